@@ -3,7 +3,7 @@ import type { Result, ScenarioResult } from '../harness/base/result.ts';
 import { NAMES } from '../harness/dev/testing/names.ts';
 import { rendered } from '../harness/dev/testing/reports.ts';
 import { checked, result } from '../harness/dev/testing/results.ts';
-import { findingsOf } from '../harness/judge/scoring/findings.ts';
+import { deriveFindings } from '../harness/judge/scoring/findings.ts';
 import { anchorsIn } from './anchors.ts';
 import { runReport } from './sections/run.ts';
 
@@ -44,7 +44,7 @@ test('plain names keep the addresses that people have stored', () => {
 
 test('every link of the page leads to one element', async () => {
   const given: Result = { ...result, scenarios };
-  const report = runReport({ ...given, findings: findingsOf(given) });
+  const report = runReport({ ...given, findings: deriveFindings(given) });
   const page = (await rendered(report, ['html']))['report.html']!;
   const ids = [...page.matchAll(/ id="([^"]*)"/g)].map(([, id]) => id);
   const links = [...page.matchAll(/ href="#([^"]*)"/g)].map(([, id]) => id);

@@ -5,7 +5,7 @@ import { pluralize } from '../harness/base/util/text.ts';
 import { budgetOf } from '../harness/judge/scoring/budget.ts';
 import { meetsBudget, reliesOnThresholds } from '../harness/judge/scoring/choice.ts';
 import { detectionStatistic } from '../harness/judge/scoring/detection-statistic.ts';
-import { type Group, passesChecks } from '../harness/judge/scoring/summary.ts';
+import { passesChecks, type ScenarioGroup } from '../harness/judge/scoring/summary.ts';
 import { showBudget, showExposure, showHeartbeatInterval, showNumber } from './quantities.ts';
 import { fewOf } from './text.ts';
 
@@ -15,7 +15,7 @@ export type BestFinding = Extract<
 >;
 
 /** The parts of a scenario group that are needed to describe a finding about it. */
-export type BestGroup = Pick<Group, 'cluster' | 'scenarios' | 'configurations'>;
+export type BestGroup = Pick<ScenarioGroup, 'cluster' | 'scenarios' | 'configurations'>;
 
 /**
  * Formats the headline that names the best configuration.

@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { validateXML } from 'xmllint-wasm';
-import { outcomeOf } from '../harness/base/result/outcome.ts';
-import type { Check, Policy, Result } from '../harness/base/result.ts';
+import { decideCheckOutcome } from '../harness/base/result/outcome.ts';
+import type { CheckResult, InconclusivePolicy, Result } from '../harness/base/result.ts';
 import { rendered } from '../harness/dev/testing/reports.ts';
 import { checked, EVIL, result } from '../harness/dev/testing/results.ts';
 import { checksOf, evidenceOf } from './checks.ts';
@@ -57,7 +57,7 @@ describe('junit', () => {
   });
 
   test('reports inconclusive checks by the policy, and never fails because of a warning', async () => {
-    const of = async (inconclusive: Policy): Promise<string | undefined> =>
+    const of = async (inconclusive: InconclusivePolicy): Promise<string | undefined> =>
       outcomes(await junitOf({ ...checked, inconclusive }))[4];
     expect([await of('fail'), await of('warn'), await of('pass')]).toEqual([
       'failure',
@@ -66,11 +66,11 @@ describe('junit', () => {
     ]);
     const warning = { level: 'warn' } as const;
     for (const verdict of ['fail', 'inconclusive'] as const)
-      expect(outcomeOf({ ...warning, verdict }, { inconclusive: 'fail' })).toBe('warned');
+      expect(decideCheckOutcome({ ...warning, verdict }, { inconclusive: 'fail' })).toBe('warned');
     // only the merged shards decide
     const shard = { index: 1, count: 2 };
     const undecided = { level: 'fail', verdict: 'inconclusive' } as const;
-    expect(outcomeOf(undecided, { inconclusive: 'fail', shard })).toBe('warned');
+    expect(decideCheckOutcome(undecided, { inconclusive: 'fail', shard })).toBe('warned');
   });
 
   test('reports failed and interrupted scenarios, and detectors that threw', async () => {
@@ -137,7 +137,7 @@ describe('github', () => {
     const [scenario] = checked.scenarios;
     const checks = Array.from(
       { length: 25 },
-      (_, i): Check => ({ ...scenario!.checks[0]!, condition: `limit ${i}` }),
+      (_, i): CheckResult => ({ ...scenario!.checks[0]!, condition: `limit ${i}` }),
     );
     const lines = await linesOf({ ...checked, scenarios: [{ ...scenario!, checks }] });
     const errors = lines.filter((line) => line.startsWith('::error'));
@@ -151,7 +151,7 @@ describe('github', () => {
     const [scenario] = checked.scenarios;
     const checks = Array.from(
       { length: 300 },
-      (_, i): Check => ({ ...scenario!.checks[0]!, condition: `limit ${i}` }),
+      (_, i): CheckResult => ({ ...scenario!.checks[0]!, condition: `limit ${i}` }),
     );
     const lines = await linesOf({ ...checked, scenarios: [{ ...scenario!, checks }] });
     const last = lines.findLast((line) => line.startsWith('::error'))!;

@@ -1,5 +1,5 @@
 import { stringify } from 'csv-stringify/sync';
-import { OVERHEAD_CSV } from '../harness/base/measured.ts';
+import { OVERHEAD_CSV_FILE } from '../harness/base/measured.ts';
 import type { Result, Row, ScenarioResult } from '../harness/base/result.ts';
 import type { Bounds } from '../harness/base/stats/intervals.ts';
 import type { BenchResult, Timing } from '../harness/judge/candidates/bench/result.ts';
@@ -15,7 +15,7 @@ export default defineReporter<Result | CurveResult | BenchResult>({
     'metrics.csv: one row per scenario, configuration and phase; overhead.csv: traffic, CPU time and memory',
   render: ({ result, files, measured }) => ({
     [files.csv]: toCsv(buildRows(result)),
-    ...(measured && 'scenarios' in result && { [OVERHEAD_CSV]: toCsv(overheadLines(result, measured)) }),
+    ...(measured && 'scenarios' in result && { [OVERHEAD_CSV_FILE]: toCsv(overheadLines(result, measured)) }),
   }),
 });
 

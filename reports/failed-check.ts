@@ -1,5 +1,5 @@
 /** Lays out a check that did not pass like a failed test: a title line, followed by labelled evidence. */
-import type { Check, Finding, Result } from '../harness/base/result.ts';
+import type { CheckResult, Finding, Result } from '../harness/base/result.ts';
 import type { Verdict } from './model.ts';
 import { showHeartbeatInterval } from './quantities.ts';
 import { fewOf, MOST_NAMES, sentence } from './text.ts';
@@ -21,7 +21,7 @@ export interface FailedCheck {
 export function checkSummary(
   scenario: string,
   configurations: string,
-  { condition, where }: Pick<Check, 'condition' | 'where'>,
+  { condition, where }: Pick<CheckResult, 'condition' | 'where'>,
 ): string {
   return `${scenario} › ${configurations}: ${condition}  (${where})`;
 }

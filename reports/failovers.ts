@@ -1,10 +1,10 @@
 /** Describes how real systems recovered from faults, in the same words for every report format. */
 import type { Ms } from '../harness/base/model.ts';
-import type { Failover, Result, TypicalFailover } from '../harness/base/result.ts';
+import type { Failover, MedianFailover, Result } from '../harness/base/result.ts';
 import { greatest, least } from '../harness/base/stats/arrays.ts';
 import { formatDurationSpaced, formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import { typicalFailovers, typicalOutage } from '../harness/judge/scoring/real-systems/failovers.ts';
-import { groupsOf } from '../harness/judge/scoring/summary.ts';
+import { groupScenarios } from '../harness/judge/scoring/summary.ts';
 import { type Cell, figures, type Table, tableOf, words } from './model.ts';
 import { outageSeconds } from './text.ts';
 
@@ -46,12 +46,12 @@ export function secondsRange(shortest: Ms, longest: Ms): string {
 const PROLONGED_DOWNTIME_RATIO = 1.1;
 
 /** Returns the clients whose longer request timeout clearly prolonged their write downtime. */
-export function slowerClients({ writes, patient }: TypicalFailover): TypicalFailover['patient'] {
+export function slowerClients({ writes, patient }: MedianFailover): MedianFailover['patient'] {
   const downtime = (writes && typicalOutage(writes).typical) ?? 0;
   return patient.filter(({ typical }) => typical !== null && typical > PROLONGED_DOWNTIME_RATIO * downtime);
 }
 
-interface FailoverRow extends TypicalFailover {
+interface FailoverRow extends MedianFailover {
   readonly label: string;
 }
 
@@ -78,7 +78,7 @@ export function failoverTables({ scenarios }: Pick<Result, 'scenarios'>): Table[
   // With a single kind of fault, the finding's text already has all the values.
   if (new Set(rows.map(({ kind }) => kind)).size < 2) return [];
   const nameOf = (label: string): string =>
-    groupsOf(scenarios)
+    groupScenarios(scenarios)
       .flatMap(({ configurations }) => configurations)
       .find((configuration) => configuration.label === label)?.name ?? label;
   const patiences = [...new Set(rows.flatMap(({ patient }) => patient.map(({ patience }) => patience)))];
@@ -127,7 +127,7 @@ export function failoverTables({ scenarios }: Pick<Result, 'scenarios'>): Table[
   ];
 }
 
-function buildDowntimeCell(writes: TypicalFailover['writes']): string | Cell {
+function buildDowntimeCell(writes: MedianFailover['writes']): string | Cell {
   if (!writes) return '–';
   const { failed } = writes;
   if (failed.length === 0) return 'none';

@@ -1,5 +1,5 @@
 /** Builds the sentences that describe the result of a heartbeat-interval sweep. */
-import type { Finding, FrontierStep, Result } from '../harness/base/result.ts';
+import type { Finding, IntervalSweepStep, Result } from '../harness/base/result.ts';
 import { greatest } from '../harness/base/stats/arrays.ts';
 import {
   formatDurationInWords,
@@ -7,7 +7,7 @@ import {
   formatMeasuredSeconds,
 } from '../harness/base/util/format-time.ts';
 import { formatList, pluralize } from '../harness/base/util/text.ts';
-import { type Group, groupsOf } from '../harness/judge/scoring/summary.ts';
+import { groupScenarios, type ScenarioGroup } from '../harness/judge/scoring/summary.ts';
 import { allCrashes, OWN_THRESHOLDS } from './best.ts';
 import { longerRun, timeToSimulate } from './next-run.ts';
 import {
@@ -27,7 +27,7 @@ type Run = Pick<Result, 'scenarios' | 'tookMs' | 'simulationSpeed' | 'shard'>;
 interface Context {
   readonly finding: FrontierFinding;
   /** The scenario group of each of the finding's steps, in the same order. */
-  readonly groups: readonly Group[];
+  readonly groups: readonly ScenarioGroup[];
 }
 
 export function frontierText(
@@ -35,7 +35,7 @@ export function frontierText(
   run: Run,
 ): { readonly text: string; readonly more: string; readonly command?: string } {
   const { steps } = finding;
-  const allGroups = groupsOf(run.scenarios);
+  const allGroups = groupScenarios(run.scenarios);
   const groups = steps.map((step) => allGroups.find(({ title }) => title === step.group)!);
   const context = { finding, groups };
   const featured = featuredStep(finding);
@@ -65,7 +65,7 @@ export function withoutSweptFindings({
   if (frontiers.length === 0) return findings;
   const swept = frontiers.flatMap(({ steps }) => steps.map(({ group }) => group));
   const featured = frontiers.map((frontier) => featuredStep(frontier).group);
-  const atOtherIntervals = groupsOf(scenarios)
+  const atOtherIntervals = groupScenarios(scenarios)
     .filter(({ title }) => swept.includes(title!) && !featured.includes(title!))
     .flatMap((group) => group.scenarios.map(({ title }) => title));
   return findings.filter((finding) => {
@@ -76,7 +76,7 @@ export function withoutSweptFindings({
 }
 
 /** Returns the step of a sweep whose interval the headline describes. */
-export function featuredStep({ steps, mainInterval }: FrontierFinding): FrontierStep {
+export function featuredStep({ steps, mainInterval }: FrontierFinding): IntervalSweepStep {
   return steps.find(({ interval }) => interval === mainInterval)!;
 }
 
@@ -84,7 +84,7 @@ export function featuredStep({ steps, mainInterval }: FrontierFinding): Frontier
  * Returns the short name of the best configuration at one step of a sweep. Short names depend on which other
  * configurations ran at that interval.
  */
-export function bestNameAt({ best, group }: FrontierStep, groups: readonly Group[]): string {
+export function bestNameAt({ best, group }: IntervalSweepStep, groups: readonly ScenarioGroup[]): string {
   const { configurations = [] } = groups.find(({ title }) => title === group) ?? {};
   return configurations.find(({ label }) => label === best?.candidate)?.name ?? best?.candidate ?? '–';
 }
@@ -96,7 +96,7 @@ export function limitName({ byThresholds }: FrontierFinding): string {
   return byThresholds ? 'the thresholds' : 'the budget';
 }
 
-function formatHeadline(step: FrontierStep, { finding, groups }: Context): string {
+function formatHeadline(step: IntervalSweepStep, { finding, groups }: Context): string {
   const { group, budget, recommendedInterval } = finding;
   const where = group === undefined ? '' : ` in ${group}`;
   const heartbeat = `with a heartbeat every ${showHeartbeatInterval(step.interval)}`;
@@ -125,14 +125,17 @@ function formatHeadline(step: FrontierStep, { finding, groups }: Context): strin
  * Whether a step's best configuration has an inconclusive check, which keeps the step undecided however low
  * its false-positive rate is.
  */
-export function hasInconclusiveCheck({ best, group }: FrontierStep, groups: readonly Group[]): boolean {
+export function hasInconclusiveCheck(
+  { best, group }: IntervalSweepStep,
+  groups: readonly ScenarioGroup[],
+): boolean {
   const { scenarios = [] } = groups.find(({ title }) => title === group) ?? {};
   return scenarios.some(({ checks }) =>
     checks.some(({ row, verdict }) => row === best?.candidate && verdict === 'inconclusive'),
   );
 }
 
-function describeEvidence(step: FrontierStep, { finding, groups }: Context): string {
+function describeEvidence(step: IntervalSweepStep, { finding, groups }: Context): string {
   const { best, verdict } = step;
   if (!best) return '';
   const name = bestNameAt(step, groups);
@@ -149,7 +152,7 @@ function describeEvidence(step: FrontierStep, { finding, groups }: Context): str
 /**
  * Describes the shortest and the longest usable interval, to show how detection time trades against traffic.
  */
-function describeOtherIntervals(featured: FrontierStep, { finding }: Context): string {
+function describeOtherIntervals(featured: IntervalSweepStep, { finding }: Context): string {
   const { steps, statistic } = finding;
   const usable = steps.filter(({ verdict, best }) => verdict === 'within budget' && !best!.isDominated);
   const ends = [...new Set([usable[0], usable.at(-1)])].filter((step) => step && step !== featured);

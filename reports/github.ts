@@ -1,6 +1,6 @@
-import { outcomeOf } from '../harness/base/result/outcome.ts';
+import { decideCheckOutcome } from '../harness/base/result/outcome.ts';
 import type { Result, ScenarioResult } from '../harness/base/result.ts';
-import { isSpare } from '../harness/judge/scoring/summary.ts';
+import { isOptionalLiveRepeat } from '../harness/judge/scoring/summary.ts';
 import { checksOf, evidenceText, type ReportedCheck, showTally, showVerdict } from './checks.ts';
 import { defineReporter } from './define.ts';
 import { headlineOf } from './findings.ts';
@@ -40,7 +40,7 @@ interface SourceLocation {
 function buildWorkflowCommands(result: Result, pathOf = (file: string) => file): string[] {
   const annotations = [
     ...result.scenarios
-      .filter((scenario) => !isSpare(scenario, result.scenarios))
+      .filter((scenario) => !isOptionalLiveRepeat(scenario, result.scenarios))
       .flatMap(annotateInvalidScenario),
     // Skip invalid checks, which would only repeat that their scenario is invalid.
     ...checksOf(result).flatMap((reported) =>
@@ -64,7 +64,7 @@ function annotateInvalidScenario({ title, file, invalid: reasons }: ScenarioResu
 
 function annotateCheck(reported: ReportedCheck, result: Result): Annotation[] {
   const { check, scenario } = reported;
-  const outcome = outcomeOf(check, result);
+  const outcome = decideCheckOutcome(check, result);
   if (outcome === 'passed') return [];
   return [
     {

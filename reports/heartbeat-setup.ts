@@ -7,11 +7,11 @@ import type { ScenarioResult } from '../harness/base/result.ts';
 import { formatDurationSpaced } from '../harness/base/util/format-time.ts';
 import { formatList } from '../harness/base/util/text.ts';
 import { heartbeatIntervalOf, patternNameOf } from '../harness/judge/scoring/row-pattern.ts';
-import type { ScoredRow } from '../harness/judge/scoring/summary.ts';
+import type { RowInScenario } from '../harness/judge/scoring/summary.ts';
 import { fewOf } from './text.ts';
 
 /** The results to describe: the rows of one configuration, or a group of scenarios. */
-type Scope = { readonly rows: readonly ScoredRow[] } | { readonly scenarios: readonly ScenarioResult[] };
+type Scope = { readonly rows: readonly RowInScenario[] } | { readonly scenarios: readonly ScenarioResult[] };
 
 /**
  * Lists the heartbeat intervals in use, as in `100 ms` or `50 ms or 250 ms`. Returns undefined for real
@@ -46,19 +46,19 @@ export function summarizeHeartbeats(scenario: ScenarioResult): string {
   return formatPatterns(listRows({ scenarios: [scenario] }));
 }
 
-function describeLinks(rows: readonly ScoredRow[], isBesidePatterns: boolean): string {
+function describeLinks(rows: readonly RowInScenario[], isBesidePatterns: boolean): string {
   const topologies = unique(rows.map(({ scenario }) => scenario.topology));
   const topology = topologies.length === 1 ? ` (${topologies[0]})` : '';
   const subject = isBesidePatterns ? 'Without a protocol, each link' : 'Each link';
   return `${subject} carries a heartbeat every ${heartbeatIntervalText({ rows })}${topology}.`;
 }
 
-function describePatterns(rows: readonly ScoredRow[]): string {
+function describePatterns(rows: readonly RowInScenario[]): string {
   return `${formatClusterSizes(rows.map(({ scenario }) => scenario))} run ${formatPatterns(rows)}.`;
 }
 
 /** Lists protocols grouped by their intervals, as in `swim or ring with an interval of 100 ms`. */
-function formatPatterns(rows: readonly ScoredRow[]): string {
+function formatPatterns(rows: readonly RowInScenario[]): string {
   const byName = Map.groupBy(rows, ({ scenario, row }) => patternNameOf(scenario, row));
   const byIntervals = Map.groupBy(byName, ([, patternRows]) => heartbeatIntervalText({ rows: patternRows }));
   const parts = [...byIntervals].map(([intervals, patterns]) => {
@@ -90,7 +90,7 @@ function formatIntervals(intervals: readonly Ms[]): string {
   return texts.length > MAX_LISTED_INTERVALS ? `${texts[0]} to ${texts.at(-1)}` : formatAlternatives(texts);
 }
 
-function listRows(scope: Scope): readonly ScoredRow[] {
+function listRows(scope: Scope): readonly RowInScenario[] {
   if ('rows' in scope) return scope.rows;
   return scope.scenarios.flatMap((scenario) => scenario.rows.map((row) => ({ row, scenario })));
 }

@@ -4,7 +4,7 @@ import { poissonInterval } from '../harness/base/stats/intervals.ts';
 import { inChromium } from '../harness/dev/testing/browser.ts';
 import { rendered } from '../harness/dev/testing/reports.ts';
 import { checked, EVIL, mistake, result, withCrashes } from '../harness/dev/testing/results.ts';
-import { findingsOf } from '../harness/judge/scoring/findings.ts';
+import { deriveFindings } from '../harness/judge/scoring/findings.ts';
 import { filesNamed, type Report, text } from './model.ts';
 import { runReport } from './sections/run.ts';
 
@@ -30,7 +30,7 @@ function rowWith(row: Row, times: readonly number[], falsePositives: number): Ro
 }
 
 function withFindings(given: Result): Result {
-  return { ...given, findings: findingsOf(given) };
+  return { ...given, findings: deriveFindings(given) };
 }
 
 /** `patient` is slower than `fixed`, but never wrong. */

@@ -1,4 +1,4 @@
-import { OVERHEAD_JSON, OVERHEAD_SCHEMA } from '../harness/base/measured.ts';
+import { OVERHEAD_JSON_FILE, OVERHEAD_SCHEMA } from '../harness/base/measured.ts';
 import type { Result } from '../harness/base/result.ts';
 import { readableJson } from '../harness/base/util/readable-json.ts';
 import { defineReporter } from './define.ts';
@@ -13,6 +13,6 @@ export default defineReporter({
     // Only runs measure overhead, so the result must be that of a run.
     const { id, flatline } = result as Result;
     const overhead = { schema: OVERHEAD_SCHEMA, run: id, flatline, detectors: measured.detectors };
-    return { ...resultFile, [OVERHEAD_JSON]: `${readableJson(overhead)}\n` };
+    return { ...resultFile, [OVERHEAD_JSON_FILE]: `${readableJson(overhead)}\n` };
   },
 });

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { outcomeOf } from '../harness/base/result/outcome.ts';
+import { decideCheckOutcome } from '../harness/base/result/outcome.ts';
 import type { Result } from '../harness/base/result.ts';
 import { checksOf, type ReportedCheck, verdictOf } from './checks.ts';
 import { defineReporter } from './define.ts';
@@ -142,7 +142,7 @@ function buildCheckEvent(
     condition,
     verdict,
     level,
-    outcome: outcomeOf(check, result),
+    outcome: decideCheckOutcome(check, result),
     why,
     ...(likely !== undefined && { likely }),
     where,

@@ -1,7 +1,7 @@
-import { outcomeOf } from '../harness/base/result/outcome.ts';
+import { decideCheckOutcome } from '../harness/base/result/outcome.ts';
 import type { Result, ScenarioResult } from '../harness/base/result.ts';
 import { escapeXml } from '../harness/base/util/escape.ts';
-import { isSpare } from '../harness/judge/scoring/summary.ts';
+import { isOptionalLiveRepeat } from '../harness/judge/scoring/summary.ts';
 import { checksOf, evidenceText, type ReportedCheck, showVerdict } from './checks.ts';
 import { defineReporter } from './define.ts';
 import { headlineOf } from './findings.ts';
@@ -42,7 +42,7 @@ function renderDocument(result: Result): string {
 function renderSuite(result: Result, scenario: ScenarioResult, checks: readonly ReportedCheck[]): string {
   const { id, title, cluster, project, length, trialCount } = scenario;
   const ran = buildCompletionCase(scenario, headlineOf(result));
-  const isSkipped = ran.outcome?.tag === 'error' && isSpare(scenario, result.scenarios);
+  const isSkipped = ran.outcome?.tag === 'error' && isOptionalLiveRepeat(scenario, result.scenarios);
   const cases = [
     isSkipped ? { ...ran, outcome: { ...ran.outcome!, tag: 'skipped' as const } } : ran,
     ...checks.map((check) => buildCheckCase(check, result)),
@@ -95,7 +95,7 @@ function buildCheckCase(reported: ReportedCheck, result: Result): TestCase {
   const message = `${showVerdict(check)}: ${check.why}`;
   // The text repeats the verdict, because some CI servers show nothing else.
   const text = evidenceText(reported);
-  const outcome = outcomeOf(check, result);
+  const outcome = decideCheckOutcome(check, result);
   if (outcome === 'invalid') return { name, outcome: { tag: 'error', message, text } };
   if (outcome === 'failed') return { name, outcome: { tag: 'failure', message, text } };
   if (check.verdict === 'pass') return { name };

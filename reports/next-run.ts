@@ -4,7 +4,7 @@
  */
 import { detectors } from '../detectors/index.ts';
 import { DEFAULT_SEED, type Ms } from '../harness/base/model.ts';
-import { scoredTime } from '../harness/base/result/values.ts';
+import { sumScoredTime } from '../harness/base/result/values.ts';
 import type { Result, Row, ScenarioResult } from '../harness/base/result.ts';
 import { sum } from '../harness/base/stats/arrays.ts';
 import { shellQuoted } from '../harness/base/util/escape.ts';
@@ -99,7 +99,7 @@ export function timeToSimulate(
   scenarios: readonly ScenarioResult[],
   observe: Ms,
 ): Ms | undefined {
-  const next = sum(scenarios.map(({ length, phases }) => (observe * length) / scoredTime(phases)));
+  const next = sum(scenarios.map(({ length, phases }) => (observe * length) / sumScoredTime(phases)));
   if (simulationSpeed !== undefined) return next / simulationSpeed;
   if (ranScenarios.some(({ cluster }) => cluster !== 'simulated')) return undefined;
   const simulated = sum(ranScenarios.map(({ length, trialCount }) => length * trialCount.completed));

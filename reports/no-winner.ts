@@ -3,7 +3,7 @@ import type { Finding } from '../harness/base/result.ts';
 import { formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import { nounForCount, pluralize } from '../harness/base/util/text.ts';
 import { budgetOf } from '../harness/judge/scoring/budget.ts';
-import { isWrongTooOften } from '../harness/judge/scoring/choice.ts';
+import { exceedsBudget } from '../harness/judge/scoring/choice.ts';
 import { type BestGroup, conditionsOf } from './best.ts';
 import { showBudget, showExposure } from './quantities.ts';
 import { fewOf } from './text.ts';
@@ -43,7 +43,7 @@ function explainNoWinner(group: BestGroup): string {
   if (eligible.length > 0 && complete.length === 0) return 'No configuration detected every crash';
   const which = complete.length < eligible.length ? ' that detected all crashes' : '';
   const hasOtherFlaws = complete.some(
-    (setting) => (setting.flaw !== undefined || !setting.isComparable) && !isWrongTooOften(setting),
+    (setting) => (setting.flaw !== undefined || !setting.isComparable) && !exceedsBudget(setting),
   );
   return `Every configuration${which} ${hasOtherFlaws ? 'was ruled out or ' : ''}exceeds ${showBudget(budgetOf(group))}`;
 }

@@ -1,6 +1,6 @@
 /** Builds the sentences that compare a live repeat of simulated scenarios with the simulation. */
 
-import type { Finding, LiveAgreement, Repeated } from '../harness/base/result.ts';
+import type { Finding, LiveAgreement, LiveRepeatFigures } from '../harness/base/result.ts';
 import { greatest } from '../harness/base/stats/arrays.ts';
 import type { Estimate } from '../harness/base/stats/intervals.ts';
 import { formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
@@ -84,7 +84,7 @@ function describeRates(finding: RepeatedLive, nameOf: NameLookup): string {
   const other = disagreeing.find((configuration) => configuration !== best);
   const rates = ({ candidate, live, simulated }: RepeatedSetting): string =>
     `Per link-hour, ${nameOf(candidate)} had ${formatLabelledRate(live.perHour!, 'false positives live')} and ${formatLabelledRate(simulated.perHour!, 'simulated')}.`;
-  const median = ({ typical }: Repeated): string =>
+  const median = ({ typical }: LiveRepeatFigures): string =>
     typical === null ? 'unknown (missed crashes)' : formatMeasuredSeconds(typical);
   const hasCrashes = best.live.crashes !== 0 && best.simulated.crashes !== 0;
   const sentences = [
@@ -105,7 +105,7 @@ export function exposureOf({ settings }: RepeatedLive, side: 'live' | 'simulated
   return showExposure(greatest(settings.map((setting) => setting[side].observedTime ?? 0)));
 }
 
-export function detectionText({ typical, crashes }: Repeated): string {
+export function detectionText({ typical, crashes }: LiveRepeatFigures): string {
   if (typical !== null) return formatMeasuredSeconds(typical);
   return crashes === 0 ? '–' : 'missed';
 }

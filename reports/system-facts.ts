@@ -2,7 +2,7 @@
  * Summarises a real system's results in one scenario as labelled values: write downtime, failover, detection
  * time and false positives.
  */
-import type { Figures, Finding, Row, TypicalFailover } from '../harness/base/result.ts';
+import type { Figures, Finding, MedianFailover, Row } from '../harness/base/result.ts';
 import { greatest, least, sum } from '../harness/base/stats/arrays.ts';
 import { formatDurationSpaced, formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import { pluralize } from '../harness/base/util/text.ts';
@@ -40,7 +40,7 @@ function formatDowntime(writes: SystemWrites): string {
  * @param isOnlyKind false if there were several kinds of faults, in which case a separate table shows the
  * times
  */
-function buildFailoverFacts(failover: TypicalFailover, isOnlyKind: boolean): SystemFact[] {
+function buildFailoverFacts(failover: MedianFailover, isOnlyKind: boolean): SystemFact[] {
   const { kind, faults, noticed, led, unreplaced, forgotten } = failover;
   const event = isOnlyKind ? '' : ` after ${eventText(failover)}`;
   const facts = slowerClients(failover).map((client): SystemFact => {
@@ -82,7 +82,7 @@ function formatFalsePositives({ falsePositives, observedTime, perHour }: Figures
   return `${count} (95% upper bound: ${showNumber(perHour.high)} per link-hour)`;
 }
 
-const CRASH_KINDS: readonly TypicalFailover['kind'][] = ['killed', 'silent', 'stopped'];
+const CRASH_KINDS: readonly MedianFailover['kind'][] = ['killed', 'silent', 'stopped'];
 
 /**
  * Explains why write downtime and detection time have different sample sizes. Returns undefined if the sizes

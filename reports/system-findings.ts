@@ -6,7 +6,7 @@ import type { Finding } from '../harness/base/result.ts';
 import { formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import { commandLine } from '../harness/base/util/host.ts';
 import { pluralize } from '../harness/base/util/text.ts';
-import type { Setting } from '../harness/judge/scoring/summary.ts';
+import type { ConfigurationSummary } from '../harness/judge/scoring/summary.ts';
 import { writeFacts } from './system-facts.ts';
 import { fewOf, outageSeconds, sentence } from './text.ts';
 
@@ -68,7 +68,7 @@ export function knownToAllText(
  * Builds the `flatline tune` command that recommends values for the user's settings file, which needs no
  * trace. Omits `--system` unless exactly one system ran; `tune` then uses every system in the file.
  */
-export function adviceCommand(settings: readonly Setting[]): string {
+export function adviceCommand(settings: readonly ConfigurationSummary[]): string {
   // Take the `--system` values as the user typed them, because a system can be given as a file path.
   const typed = settings.flatMap(({ rows }) =>
     rows.flatMap(({ scenario }) => [...scenario.again.matchAll(/--system (\S+)/g)].map(([, spec]) => spec!)),

@@ -1,4 +1,4 @@
-import { defineWrapper, movingDeadline } from '../../harness/base/detector.ts';
+import { defineWrapper, withAdjustedDeadline } from '../../harness/base/detector.ts';
 import { positiveDuration } from '../../harness/base/util/units.ts';
 
 /**
@@ -13,7 +13,7 @@ export default defineWrapper<number>({
   ),
   wrap: (inner, period, { phase = 0 }) => {
     let origin = Number.NaN;
-    return movingDeadline(inner, (deadline, at, before) => {
+    return withAdjustedDeadline(inner, (deadline, at, before) => {
       if (Number.isNaN(origin)) origin = at - phase * period;
       // A stale heartbeat leaves a suspected peer suspected. A trusted peer is not suspected until the next
       // check.

@@ -2,7 +2,7 @@
  * The wrappers, innermost first. Each adds a parameter that every detector accepts. To add a wrapper, import
  * it and list it here.
  */
-import type { Wrapper } from '../../harness/base/detector.ts';
+import type { DetectorWrapper } from '../../harness/base/detector.ts';
 import answerTimeout from './answer-timeout.ts';
 import check from './check-interval.ts';
 import cutoff from './cutoff.ts';
@@ -11,7 +11,7 @@ import pauseGuard from './pause-guard.ts';
 import samples from './samples.ts';
 import { maxTimeout, minTimeout } from './timeout-bounds.ts';
 
-export const wrappers: readonly Wrapper[] = [
+export const wrappers: readonly DetectorWrapper[] = [
   samples,
   health,
   minTimeout,

@@ -1,4 +1,4 @@
-import { defineWrapper, movingDeadline } from '../../harness/base/detector.ts';
+import { defineWrapper, withAdjustedDeadline } from '../../harness/base/detector.ts';
 import type { Ms } from '../../harness/base/model.ts';
 import { positiveDuration } from '../../harness/base/util/units.ts';
 
@@ -15,7 +15,7 @@ export default defineWrapper<Ms>({
   wrap: (inner, guard) => {
     let guardedUntil = Number.NEGATIVE_INFINITY;
     let deadline: Ms = Number.POSITIVE_INFINITY;
-    const guarded = movingDeadline(inner, (innerDeadline, at) => {
+    const guarded = withAdjustedDeadline(inner, (innerDeadline, at) => {
       deadline = innerDeadline;
       // A stale heartbeat leaves the peer suspected, even while the guard is active.
       return innerDeadline <= at ? innerDeadline : Math.max(innerDeadline, guardedUntil);

@@ -1,4 +1,4 @@
-import { defineWrapper, movingDeadline } from '../../harness/base/detector.ts';
+import { defineWrapper, withAdjustedDeadline } from '../../harness/base/detector.ts';
 import { positiveDuration } from '../../harness/base/util/units.ts';
 
 /** Sets a lower bound on the timeout after each heartbeat. */
@@ -8,7 +8,7 @@ export const minTimeout = defineWrapper<number>({
   value: positiveDuration.describe(
     'Lower bound on the timeout. Longer: fewer false positives, slower detection.',
   ),
-  wrap: (inner, shortest) => movingDeadline(inner, (deadline, at) => Math.max(deadline, at + shortest)),
+  wrap: (inner, shortest) => withAdjustedDeadline(inner, (deadline, at) => Math.max(deadline, at + shortest)),
 });
 
 /** Sets an upper bound on the timeout after each heartbeat. */
@@ -18,5 +18,5 @@ export const maxTimeout = defineWrapper<number>({
   value: positiveDuration.describe(
     'Upper bound on the timeout. Shorter: fast detection even after outages, but more false positives.',
   ),
-  wrap: (inner, longest) => movingDeadline(inner, (deadline, at) => Math.min(deadline, at + longest)),
+  wrap: (inner, longest) => withAdjustedDeadline(inner, (deadline, at) => Math.min(deadline, at + longest)),
 });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { CommonParams } from '../../harness/base/detector.ts';
+import type { WrapperParams } from '../../harness/base/detector.ts';
 import { create } from '../../harness/dev/testing/heartbeats.ts';
 import { fc, prop } from '../../harness/dev/testing/scenarios.ts';
 import { detectors } from '../index.ts';
@@ -15,7 +15,7 @@ test('no detector has a parameter with the name of a wrapper', () => {
 });
 
 test('detector.with() accepts the parameter of every wrapper', () => {
-  const all: Required<CommonParams> = {
+  const all: Required<WrapperParams> = {
     minTimeout: '1s',
     maxTimeout: '1s',
     check: '1s',
@@ -27,7 +27,7 @@ test('detector.with() accepts the parameter of every wrapper', () => {
   };
   expect(Object.keys(all).sort()).toEqual(wrappers.map(({ name }) => name).sort());
   for (const { name, value } of wrappers)
-    expect(value.safeParse(all[name as keyof CommonParams]).success).toBe(true);
+    expect(value.safeParse(all[name as keyof WrapperParams]).success).toBe(true);
 });
 
 describe('check', () => {

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import * as z from 'zod';
 import { wrappers } from '../../detectors/wrappers/index.ts';
 import { CLEAN, create, LOSSY } from '../dev/testing/heartbeats.ts';
-import { defineDetector, wrappable } from './detector.ts';
+import { defineDetector, withWrapperParams } from './detector.ts';
 
 const description = { title: 'test', cite: 'nowhere', rule: 'none', grid: () => ({}) };
 
@@ -45,5 +45,5 @@ test('rejects a detector parameter with the name of a wrapper', () => {
     params: { check: z.number().default(1) },
     create: () => ({ heartbeat: (at) => at + 1 }),
   });
-  expect(() => wrappable(conflicting, wrappers)).toThrow('parameter "check" is reserved');
+  expect(() => withWrapperParams(conflicting, wrappers)).toThrow('parameter "check" is reserved');
 });

@@ -188,11 +188,11 @@ export interface DefinedDetector<S extends ParamFields = ParamFields> extends De
    * Returns a configuration of this detector for `run()` and `tune()`. A number is read as milliseconds if the
    * parameter is a duration.
    */
-  with(params: ParamInputs<S> & CommonParams): DetectorSettings;
+  with(params: ParamInputs<S> & WrapperParams): DetectorSettings;
 }
 
 /** Parameters that every detector accepts, in addition to its own. `detectors/wrappers/` implements them. */
-export interface CommonParams {
+export interface WrapperParams {
   /** The shortest timeout, whatever the detector computes. */
   readonly minTimeout?: string | Ms;
   /** The longest timeout, whatever the detector computes. */
@@ -248,7 +248,9 @@ export function defineDetector<const S extends ParamFields>(
     grid: source.grid ?? (() => buildDefaultGrid(schema, source.family?.param)),
     ...normaliseBehaviour<ParamValues<S>>(source),
   } as unknown as DetectorDefinition;
-  return Object.assign(detector, { with: (params: ParamInputs<S> & CommonParams) => ({ detector, params }) });
+  return Object.assign(detector, {
+    with: (params: ParamInputs<S> & WrapperParams) => ({ detector, params }),
+  });
 }
 
 interface ParamProblem {
@@ -408,7 +410,7 @@ function adaptLevelDetector(inner: LevelDetector, threshold: number): Detector {
  * A decorator that changes the behaviour of any detector. It is controlled by one parameter, such as
  * `minTimeout`, which every detector accepts.
  */
-export interface Wrapper<V = unknown> {
+export interface DetectorWrapper<V = unknown> {
   /** The name of the parameter that enables the wrapper. */
   readonly name: string;
   /** The system or paper that the wrapper models. */
@@ -419,15 +421,18 @@ export interface Wrapper<V = unknown> {
 }
 
 /** Defines a wrapper. Each file in `detectors/wrappers/` exports one as its default. */
-export function defineWrapper<V>(wrapper: Wrapper<V>): Wrapper {
-  return wrapper as unknown as Wrapper;
+export function defineWrapper<V>(wrapper: DetectorWrapper<V>): DetectorWrapper {
+  return wrapper as unknown as DetectorWrapper;
 }
 
 /**
  * Returns a detector that behaves like `inner`, except that `move` adjusts each deadline.
  * @param move receives the inner deadline, the last arrival time, and the deadline that it returned last
  */
-export function movingDeadline(inner: Detector, move: (deadline: Ms, at: Ms, previous: Ms) => Ms): Detector {
+export function withAdjustedDeadline(
+  inner: Detector,
+  move: (deadline: Ms, at: Ms, previous: Ms) => Ms,
+): Detector {
   let previous = Number.POSITIVE_INFINITY;
   let last: Ms = 0;
   const moved = (deadline: Ms): Ms => {
@@ -449,7 +454,10 @@ export function movingDeadline(inner: Detector, move: (deadline: Ms, at: Ms, pre
  * Returns a definition that also accepts the parameters of the wrappers, and applies those that are set. The
  * first wrapper is the innermost.
  */
-export function wrappable(definition: DetectorDefinition, wrappers: readonly Wrapper[]): DetectorDefinition {
+export function withWrapperParams(
+  definition: DetectorDefinition,
+  wrappers: readonly DetectorWrapper[],
+): DetectorDefinition {
   const taken = wrappers.find(({ name }) => Object.hasOwn(definition.params.shape, name));
   if (taken) {
     throw new Error(`parameter "${taken.name}" is reserved for all detectors; choose another name`);
@@ -473,10 +481,10 @@ export function wrappable(definition: DetectorDefinition, wrappers: readonly Wra
  * Removes `family` and `threshold` from a definition if `params` enable a wrapper. A wrapper moves the
  * deadlines, so neither field would describe them.
  */
-export function asWrapped(
+export function dropFamilyIfWrapped(
   definition: DetectorDefinition,
   params: Readonly<Record<string, unknown>>,
-  wrappers: readonly Wrapper[],
+  wrappers: readonly DetectorWrapper[],
 ): DetectorDefinition {
   if (wrappers.every(({ name }) => params[name] === undefined)) return definition;
   const { family: _, threshold: __, ...rest } = definition;

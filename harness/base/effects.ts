@@ -3,7 +3,7 @@
  * functions instead of comparing `effect.kind`: the compiler then demands one new table row for a new kind,
  * and no caller can overlook it.
  */
-import type { Effect, Impairment, Link, Ms, NodeId, Scenario, TrialPlan } from './model.ts';
+import type { FaultEffect, Link, LinkImpairment, Ms, NodeId, Scenario, TrialPlan } from './model.ts';
 import { formatPercent } from './util/units.ts';
 
 interface EffectKind {
@@ -20,7 +20,7 @@ interface EffectKind {
   readonly state: string;
 }
 
-const EFFECT_KINDS: Readonly<Record<Effect['kind'], EffectKind>> = {
+const EFFECT_KINDS: Readonly<Record<FaultEffect['kind'], EffectKind>> = {
   impairment: { strikes: 'links', state: 'impaired' },
   down: { strikes: 'node', stops: 'node', state: 'down' },
   paused: { strikes: 'node', stops: 'process', state: 'paused' },
@@ -31,11 +31,13 @@ const EFFECT_KINDS: Readonly<Record<Effect['kind'], EffectKind>> = {
   clock: { strikes: 'node', changesClock: true, state: 'on a skewed clock' },
 };
 
-export function strikesLinks(effect: Effect): effect is Extract<Effect, { links: readonly Link[] }> {
+export function targetsLinks(
+  effect: FaultEffect,
+): effect is Extract<FaultEffect, { links: readonly Link[] }> {
   return EFFECT_KINDS[effect.kind].strikes === 'links';
 }
 
-export function strikesNode(effect: Effect): effect is Extract<Effect, { node: NodeId }> {
+export function targetsNode(effect: FaultEffect): effect is Extract<FaultEffect, { node: NodeId }> {
   return EFFECT_KINDS[effect.kind].strikes === 'node';
 }
 
@@ -43,46 +45,46 @@ export function strikesNode(effect: Effect): effect is Extract<Effect, { node: N
  * Returns the effect moved from the node `from` to `node`. In the links of an impairment, the two nodes swap
  * places.
  */
-export function movedTo(node: NodeId, effect: Effect, from: NodeId): Effect {
-  if (strikesNode(effect)) return { ...effect, node };
-  if (!strikesLinks(effect)) return effect;
+export function moveEffectToNode(node: NodeId, effect: FaultEffect, from: NodeId): FaultEffect {
+  if (targetsNode(effect)) return { ...effect, node };
+  if (!targetsLinks(effect)) return effect;
   const swap = (end: NodeId): NodeId => (end === from ? node : end === node ? from : end);
   return { ...effect, links: effect.links.map((link) => ({ from: swap(link.from), to: swap(link.to) })) };
 }
 
 /** Whether an effect acts on the host, which all nodes share. */
-export function strikesHost(effect: Effect): effect is Extract<Effect, { cores: number }> {
+export function targetsHost(effect: FaultEffect): effect is Extract<FaultEffect, { cores: number }> {
   return EFFECT_KINDS[effect.kind].strikes === 'host';
 }
 
 /** Returns the node that an effect takes down, or undefined if the effect is not a crash. */
-export function nodeCrashedBy(effect: Effect): NodeId | undefined {
-  return strikesNode(effect) && EFFECT_KINDS[effect.kind].stops === 'node' ? effect.node : undefined;
+export function getCrashedNode(effect: FaultEffect): NodeId | undefined {
+  return targetsNode(effect) && EFFECT_KINDS[effect.kind].stops === 'node' ? effect.node : undefined;
 }
 
 /**
  * Returns how an effect takes a node down: `killed`, `silent` (its sockets stay open) or `stopped` (it is
  * asked to shut down). Returns undefined for other effects.
  */
-export function wayDownBy(effect: Effect): 'killed' | 'silent' | 'stopped' | undefined {
+export function getCrashKind(effect: FaultEffect): 'killed' | 'silent' | 'stopped' | undefined {
   if (effect.kind !== 'down') return undefined;
   if (effect.grace !== undefined) return 'stopped';
   return effect.silent ? 'silent' : 'killed';
 }
 
 /** Whether a trial has a crash that closes the node's sockets. Only real systems react to closed sockets. */
-export function closesSockets({ faultEvents }: Pick<TrialPlan, 'faultEvents'>): boolean {
+export function hasSocketClosingCrash({ faultEvents }: Pick<TrialPlan, 'faultEvents'>): boolean {
   return faultEvents.some(({ effect }) => effect.kind === 'down' && !effect.silent);
 }
 
 /** Returns the node that an effect pauses or stalls, or undefined for other effects. */
-export function nodeStalledBy(effect: Effect): NodeId | undefined {
+export function getStalledNode(effect: FaultEffect): NodeId | undefined {
   const { stops = 'node' } = EFFECT_KINDS[effect.kind];
-  return strikesNode(effect) && stops !== 'node' ? effect.node : undefined;
+  return targetsNode(effect) && stops !== 'node' ? effect.node : undefined;
 }
 
 /** Returns the node in which an effect kills a single process, or undefined for other effects. */
-export function nodeLackingProcess(effect: Effect): NodeId | undefined {
+export function getNodeWithKilledProcess(effect: FaultEffect): NodeId | undefined {
   return effect.kind === 'process' ? effect.node : undefined;
 }
 
@@ -90,15 +92,17 @@ export function nodeLackingProcess(effect: Effect): NodeId | undefined {
  * Whether an effect is a stall rather than a pause. The difference matters: after a stall, Node.js runs
  * timers before it reads messages, and after a pause it reads messages first.
  */
-export function blocksEventLoop(effect: Effect): boolean {
+export function blocksEventLoop(effect: FaultEffect): boolean {
   return EFFECT_KINDS[effect.kind].stops === 'event loop';
 }
 
-export function slowsNode(effect: Effect): effect is Extract<Effect, { node: NodeId; law: string }> {
+export function slowsNode(
+  effect: FaultEffect,
+): effect is Extract<FaultEffect, { node: NodeId; law: string }> {
   return EFFECT_KINDS[effect.kind].slows ?? false;
 }
 
-export function changesClock(effect: Effect): effect is Extract<Effect, { ahead: Ms }> {
+export function changesClock(effect: FaultEffect): effect is Extract<FaultEffect, { ahead: Ms }> {
   return EFFECT_KINDS[effect.kind].changesClock ?? false;
 }
 
@@ -106,17 +110,26 @@ export function changesClock(effect: Effect): effect is Extract<Effect, { ahead:
  * Returns the links on which an effect lets nothing through, whichever fault causes it. Each effect can be
  * judged alone, because independent losses add up to 100% only if one of them is 100%.
  */
-export function linksCutBy(effect: Effect): readonly Link[] {
-  if (!strikesLinks(effect)) return [];
+export function getPartitionedLinks(effect: FaultEffect): readonly Link[] {
+  if (!targetsLinks(effect)) return [];
   const { links, impairment } = effect;
-  return impairment.cut === 'hold' || lossOf(impairment) === 1 ? links : [];
+  return impairment.cut === 'hold' || getLossProbability(impairment) === 1 ? links : [];
 }
 
 /**
  * Returns the probability that an impairment loses a heartbeat. A heartbeat that is held back is not lost.
  */
-export function lossOf({ cut, reset, loss = 0, delay, jitter, rate, draws, ...others }: Impairment): number {
-  // This fails to compile if `Impairment` gains a field that is not considered here.
+export function getLossProbability({
+  cut,
+  reset,
+  loss = 0,
+  delay,
+  jitter,
+  rate,
+  draws,
+  ...others
+}: LinkImpairment): number {
+  // This fails to compile if `LinkImpairment` gains a field that is not considered here.
   others satisfies Record<string, never>;
   return cut === 'drop' || cut === 'refuse' || reset ? 1 : loss;
 }
@@ -125,24 +138,27 @@ export function lossOf({ cut, reset, loss = 0, delay, jitter, rate, draws, ...ot
  * Returns the shortest time that an effect lasts. A persistent connection is reset only by its next
  * heartbeat, so a reset lasts one interval, plus 2% for late timers. Other effects have no minimum.
  */
-export function leastTimeOf(effect: Effect, { interval, transport }: Scenario['heartbeat']): Ms {
-  return transport === 'stream' && strikesLinks(effect) && effect.impairment.reset ? 1.02 * interval : 0;
+export function getMinEffectDuration(
+  effect: FaultEffect,
+  { interval, transport }: Scenario['heartbeat'],
+): Ms {
+  return transport === 'stream' && targetsLinks(effect) && effect.impairment.reset ? 1.02 * interval : 0;
 }
 
 /**
  * Returns the longest delay that an impairment adds, apart from random draws; Infinity if it holds heartbeats
  * until it ends.
  */
-export function longestDelayOf({ cut, delay = 0, jitter = 0 }: Impairment): Ms {
+export function getMaxAddedDelay({ cut, delay = 0, jitter = 0 }: LinkImpairment): Ms {
   return cut === 'hold' ? Number.POSITIVE_INFINITY : delay + jitter;
 }
 
 /** Describes the state of the links, node or host during an effect, as in `paused` or `losing 10%`. */
-export function stateOf(effect: Effect): string {
-  return (strikesLinks(effect) && describeImpairment(effect.impairment)) || EFFECT_KINDS[effect.kind].state;
+export function describeEffectState(effect: FaultEffect): string {
+  return (targetsLinks(effect) && describeImpairment(effect.impairment)) || EFFECT_KINDS[effect.kind].state;
 }
 
-function describeImpairment({ cut, loss, delay, rate }: Impairment): string | undefined {
+function describeImpairment({ cut, loss, delay, rate }: LinkImpairment): string | undefined {
   if (cut !== undefined || loss === 1) return 'partitioned';
   if (loss !== undefined) return `losing ${formatPercent(loss)}`;
   return delay !== undefined || rate !== undefined ? 'slow' : undefined;

@@ -6,8 +6,8 @@ import type { Estimate } from './stats/intervals.ts';
 
 export const OVERHEAD_SCHEMA = 'flatline-overhead/1';
 /** The names of the overhead files in a run's directory. */
-export const OVERHEAD_JSON = 'overhead.json';
-export const OVERHEAD_CSV = 'overhead.csv';
+export const OVERHEAD_JSON_FILE = 'overhead.json';
+export const OVERHEAD_CSV_FILE = 'overhead.csv';
 
 /** The contents of `overhead.json`. */
 export interface MeasuredOverhead {

@@ -67,7 +67,7 @@ export interface Candidate {
   readonly file?: string;
   readonly params: Record<string, unknown>;
   /** The protocol with which the nodes exchange heartbeats (default: each node sends to its observers). */
-  readonly pattern?: PatternUse;
+  readonly pattern?: PatternConfiguration;
   /** For the model of a real system: the label of that system's row. A model is never chosen as the best. */
   readonly modelOf?: string;
 }
@@ -76,7 +76,7 @@ export interface Candidate {
  * A protocol with its parameter values. A real system is represented as a protocol that forms its own
  * opinions.
  */
-export interface PatternUse {
+export interface PatternConfiguration {
   /** The protocol's name with its parameters, such as `swim helpers=1`. Unique within a scenario. */
   readonly label: string;
   readonly name: string;
@@ -127,23 +127,29 @@ export type ClusterKind = 'live' | 'simulated' | 'real';
  * Returns the kind of cluster on which a protocol's trials run. In a run of real systems, their models are
  * simulated.
  */
-export function clusterFor(cluster: ClusterKind, pattern: PatternUse | undefined): ClusterKind {
+export function selectClusterForPattern(
+  cluster: ClusterKind,
+  pattern: PatternConfiguration | undefined,
+): ClusterKind {
   return cluster === 'real' && !pattern?.isProduct ? 'simulated' : cluster;
 }
 
 /**
  * Returns the scenario with the protocol's own heartbeat interval and transport, if the protocol has them.
  */
-export function scenarioFor(scenario: Scenario, pattern: PatternUse | undefined): Scenario {
+export function applyPatternHeartbeat(
+  scenario: Scenario,
+  pattern: PatternConfiguration | undefined,
+): Scenario {
   if (!pattern?.heartbeat) return scenario;
   return { ...scenario, heartbeat: { ...scenario.heartbeat, ...pattern.heartbeat } };
 }
 
 /** Where heartbeats come from: a cluster, or a recorded trace that is replayed. */
-export type Origin = ClusterKind | 'recorded';
+export type HeartbeatOrigin = ClusterKind | 'recorded';
 
 /** A feature that a fault can require of a cluster. Live clusters lack some of these features. */
-export type Capability =
+export type ClusterCapability =
   | 'kill'
   | 'pause'
   | 'process'
@@ -169,7 +175,7 @@ export type Capability =
  * What a fault does to the heartbeats on a link, beyond the link's normal delay. Several impairments of one
  * link add up.
  */
-export interface Impairment {
+export interface LinkImpairment {
   readonly delay?: Ms;
   /** A random addition to the delay, drawn uniformly between −jitter and +jitter. */
   readonly jitter?: Ms;
@@ -204,11 +210,11 @@ export interface RandomImpairment {
  * One thing that a fault does to a cluster. `effects.ts` interprets effects for planning, scoring and
  * reports.
  */
-export type Effect =
+export type FaultEffect =
   | {
       readonly kind: 'impairment';
       readonly links: readonly Link[];
-      readonly impairment: Impairment;
+      readonly impairment: LinkImpairment;
       /** Set if each link is impaired independently. By default, all of the links fail together. */
       readonly independent?: true;
     }
@@ -245,7 +251,7 @@ export interface FaultEvent {
   readonly from: Ms;
   /** The time at which the effect ends; Infinity if it lasts until the end of the trial. */
   readonly until: Ms;
-  readonly effect: Effect;
+  readonly effect: FaultEffect;
   /** In a real system, the effect hits the current leader instead of this node, if there is a leader. */
   readonly leaderInsteadOf?: NodeId;
 }
@@ -371,13 +377,13 @@ export type ScenarioTimes = Pick<ScenarioBody, 'warmup' | 'rewarm' | 'background
 // Checks
 
 /** The unit of a metric. `share` is a fraction from 0 to 1. */
-export type Unit = 'ms' | '1/h' | 'count' | 'share' | '1/s' | 'B/s' | 'us' | 'B' | 'MB' | 'h';
+export type MetricUnit = 'ms' | '1/h' | 'count' | 'share' | '1/s' | 'B/s' | 'us' | 'B' | 'MB' | 'h';
 
 /** The properties of a metric that are needed to parse a threshold on it. */
-export interface LimitedMetric {
+export interface ThresholdMetricInfo {
   /** A one-sentence definition of the metric. */
   readonly definition: string;
-  readonly unit: Unit;
+  readonly unit: MetricUnit;
   /** The threshold is an upper limit if lower is better, a lower limit if higher is better, and either if neither is. */
   readonly better: 'lower' | 'higher' | 'neither';
   /**
@@ -388,22 +394,22 @@ export interface LimitedMetric {
 }
 
 /** How a threshold reduces many values to one: by their mean, or by a quantile (0.99 for `p(99)`). */
-export type Aggregate = 'avg' | { readonly quantile: number };
-export type Operator = '<' | '<=' | '>' | '>=';
+export type ThresholdAggregate = 'avg' | { readonly quantile: number };
+export type ThresholdOperator = '<' | '<=' | '>' | '>=';
 
 /** The condition of a threshold, such as `p(99) < 1s`. */
-export interface Expression {
-  readonly aggregate?: Aggregate;
-  readonly op: Operator;
+export interface ThresholdCondition {
+  readonly aggregate?: ThresholdAggregate;
+  readonly op: ThresholdOperator;
   /** The limit, in the unit of the metric. */
   readonly value: number;
-  readonly unit: Unit;
+  readonly unit: MetricUnit;
   /** The one-sided confidence needed to pass or fail. With less, the check is inconclusive. */
   readonly confidence: number;
 }
 
 /** Restricts a threshold to some detectors, one phase or one cause. */
-export interface Tags {
+export interface ThresholdTags {
   /** The label of one row, or the name of a detector to select all of its rows. */
   readonly detector?: string;
   readonly phase?: string;
@@ -411,10 +417,10 @@ export interface Tags {
 }
 
 /** A limit on a metric, such as `false_positive_rate: < 5/h`. */
-export interface Threshold extends Expression {
+export interface Threshold extends ThresholdCondition {
   /** The ID of the metric, such as `false_positive_rate`. */
   readonly metric: string;
-  readonly tags: Tags;
+  readonly tags: ThresholdTags;
   /** The threshold as written, such as `false_positive_rate{detector:phi} < 0.5/h`. */
   readonly text: string;
   readonly level: 'fail' | 'warn';
@@ -446,15 +452,15 @@ export interface Expectation {
 }
 
 /** Adds to a threshold or an expectation the place where the user wrote it. */
-export interface Placed {
+export interface WithSourceLocation {
   /** The source location: `file:line:column`, or `file, key` for a JavaScript or TypeScript module. */
   readonly where: string;
 }
 
 /** The thresholds and expectations against which the results of a scenario are checked. */
-export interface Checks {
-  readonly thresholds: readonly (Threshold & Placed)[];
-  readonly expectations: readonly (Expectation & Placed)[];
+export interface ScenarioChecks {
+  readonly thresholds: readonly (Threshold & WithSourceLocation)[];
+  readonly expectations: readonly (Expectation & WithSourceLocation)[];
 }
 
 // Plans and runs
@@ -483,7 +489,7 @@ export interface TrialPlan {
   readonly faultEvents: readonly FaultEvent[];
   readonly end: Ms;
   /** The protocol of this trial. Absent if each node simply sends to its observers. */
-  readonly pattern?: PatternUse;
+  readonly pattern?: PatternConfiguration;
   /**
    * The position of the trial among those of its protocol, counted from 0. Trials with the same number have
    * the same faults and random numbers.
@@ -492,7 +498,7 @@ export interface TrialPlan {
 }
 
 /** Identifies a scenario within a run, which can run the same file in several projects and with several seeds. */
-export interface ScenarioId {
+export interface ScenarioIdentity {
   /** An ID that is unique within the run and valid as a file name: `crash`, `nightly.crash`, `nightly.crash.s43`. */
   readonly id: string;
   /** The display name, such as `nightly › crash, seed 43`. */
@@ -502,7 +508,7 @@ export interface ScenarioId {
   /** The scenario's name, which defaults to its file name. */
   readonly name: string;
   /** Where the heartbeats came from, such as a live or a simulated cluster. */
-  readonly cluster: Origin;
+  readonly cluster: HeartbeatOrigin;
   /** The seed for all random numbers. */
   readonly seed: number;
   /** The command that reproduces this scenario. */
@@ -529,8 +535,8 @@ export interface ScenarioId {
 /** The seed of a scenario that does not set one. The value is arbitrary. */
 export const DEFAULT_SEED = 42;
 
-/** Returns a copy of a scenario with only the fields of `ScenarioId`. */
-export function identityOf<C extends Origin>({
+/** Returns a copy of a scenario with only the fields of `ScenarioIdentity`. */
+export function pickScenarioIdentity<C extends HeartbeatOrigin>({
   id,
   title,
   project,
@@ -542,7 +548,7 @@ export function identityOf<C extends Origin>({
   sweep,
   retimed,
   budget,
-}: ScenarioId & { readonly cluster: C }): ScenarioId & { readonly cluster: C } {
+}: ScenarioIdentity & { readonly cluster: C }): ScenarioIdentity & { readonly cluster: C } {
   return {
     id,
     title,
@@ -570,12 +576,12 @@ export interface PlannedTrials {
 }
 
 /** Builds the plans of all trials at once. Suitable only for a small number of trials. */
-export function plansOf({ trials, planOf }: PlannedTrials): TrialPlan[] {
+export function buildAllTrialPlans({ trials, planOf }: PlannedTrials): TrialPlan[] {
   return trials.map(planOf);
 }
 
 /** Wraps plans that are already in memory as `PlannedTrials`. */
-export function plannedBy(plans: readonly TrialPlan[]): PlannedTrials {
+export function toPlannedTrials(plans: readonly TrialPlan[]): PlannedTrials {
   const byIndex = new Map(plans.map((plan) => [plan.trialIndex, plan]));
   return { trials: [...byIndex.keys()], planOf: (trialIndex) => byIndex.get(trialIndex)! };
 }
@@ -584,7 +590,7 @@ export function plannedBy(plans: readonly TrialPlan[]): PlannedTrials {
  * A scenario that is ready to run: its trials are planned and its candidates are resolved. `scenario.trials`
  * counts the trials of all shards.
  */
-export interface PlannedScenario extends ScenarioId, PlannedTrials {
+export interface PlannedScenario extends ScenarioIdentity, PlannedTrials {
   readonly cluster: ClusterKind;
   readonly scenario: Scenario;
   readonly candidates: readonly Candidate[];
@@ -599,7 +605,7 @@ export interface PlannedScenario extends ScenarioId, PlannedTrials {
   readonly stretched?: number;
   /** The maximum number of trials that run at the same time (default: depends on the number of CPU cores). */
   readonly jobs?: number;
-  readonly checks: Checks;
+  readonly checks: ScenarioChecks;
 }
 
 /** One part of a run that is split across several machines. `index` counts from 1. */

@@ -1,10 +1,10 @@
-import type { Ms, PatternUse } from './model.ts';
+import type { Ms, PatternConfiguration } from './model.ts';
 
 /**
  * Returns a protocol's own heartbeat interval, as in `-p push:interval=50ms`, which overrides the scenario's.
  * Returns undefined if it has none.
  */
-export function ownIntervalOf(pattern: PatternUse | undefined): Ms | undefined {
+export function getPatternIntervalOverride(pattern: PatternConfiguration | undefined): Ms | undefined {
   const interval = pattern?.isProduct ? undefined : pattern?.params['interval'];
   return typeof interval === 'number' ? interval : undefined;
 }

@@ -1,5 +1,5 @@
 /** The callbacks through which a run reports its progress to the caller. */
-import type { EarlyStop, Ms, Origin, PlannedScenario, TrialPlan } from './model.ts';
+import type { EarlyStop, HeartbeatOrigin, Ms, PlannedScenario, TrialPlan } from './model.ts';
 import type { Result } from './result.ts';
 
 /** Receives the progress of a run. */
@@ -8,11 +8,11 @@ export interface Progress {
   recording(
     folder: string,
     engine: { readonly name: string; readonly origin: string },
-    cluster: Origin,
+    cluster: HeartbeatOrigin,
   ): void;
   /** Called when a trial reaches time 0, the start of its warm-up. */
-  begun(trial: TrialName): void;
-  ended(trial: TrialName, how: 'complete' | 'interrupted' | 'failed', why?: string): void;
+  begun(trial: TrialProgressInfo): void;
+  ended(trial: TrialProgressInfo, how: 'complete' | 'interrupted' | 'failed', why?: string): void;
   /** Called when a scenario ends early. `again` is the command that reruns it. */
   cutShort?(scenario: string, cut: EarlyStop, again: string): void;
   /** Called for simulated trials only. `reached` returns the virtual time so far, summed over all trials. */
@@ -31,7 +31,7 @@ export interface Progress {
 }
 
 /** A progress receiver that ignores every event. */
-export const silent: Progress = {
+export const silentProgress: Progress = {
   recording: () => undefined,
   begun: () => undefined,
   ended: () => undefined,
@@ -40,7 +40,7 @@ export const silent: Progress = {
 };
 
 /** Describes a trial for the progress display. */
-export interface TrialName {
+export interface TrialProgressInfo {
   /** The scenario's title. */
   readonly scenario: string;
   /** The position of the trial, counted from 0. */
@@ -58,10 +58,10 @@ export interface TrialName {
  * Describes a trial for the progress display. The display omits the trials of models, so each real system's
  * trials are numbered separately.
  */
-export function trialNameOf(
+export function describeTrialForProgress(
   { title, again, candidates }: Pick<PlannedScenario, 'title' | 'again' | 'candidates'>,
   { trialIndex, repetition = trialIndex, scenario, pattern, end: length }: TrialPlan,
-): TrialName {
+): TrialProgressInfo {
   const name = { scenario: title, length, again };
   if (!pattern?.isProduct) return { ...name, trialIndex, trialCount: scenario.trials };
   const trialCount = scenario.trials / candidates.length;

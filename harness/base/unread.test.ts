@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { accountForLeftovers } from './unread.ts';
+import { rejectOrWarnUnparsedLines } from './unread.ts';
 
 const description = 'lines that may set a timeout';
 const leftover = (line: number, isDecisive: boolean, text = `timeout: ${line}`) => ({
@@ -11,7 +11,7 @@ const leftover = (line: number, isDecisive: boolean, text = `timeout: ${line}`) 
 
 function refusalOf(leftovers) {
   try {
-    accountForLeftovers({ description, ...leftovers }, false);
+    rejectOrWarnUnparsedLines({ description, ...leftovers }, false);
   } catch (error) {
     return error;
   }
@@ -19,13 +19,13 @@ function refusalOf(leftovers) {
 }
 
 test('without leftovers there is nothing to say', () => {
-  expect(accountForLeftovers({ description, lines: [] }, false)).toBeUndefined();
+  expect(rejectOrWarnUnparsedLines({ description, lines: [] }, false)).toBeUndefined();
 });
 
 test('leftovers that cannot change the answer get one warning', () => {
-  expect(accountForLeftovers({ description, lines: [leftover(3, false), leftover(9, false)] }, false)).toBe(
-    'ignored lines that may set a timeout: a.yaml:3: timeout: 3 (and 1 more)',
-  );
+  expect(
+    rejectOrWarnUnparsedLines({ description, lines: [leftover(3, false), leftover(9, false)] }, false),
+  ).toBe('ignored lines that may set a timeout: a.yaml:3: timeout: 3 (and 1 more)');
 });
 
 test('a decisive leftover is refused with its line, and with both ways out', () => {
@@ -41,7 +41,7 @@ test('a decisive leftover is refused with its line, and with both ways out', () 
 
 test('an accepted leftover is still named', () => {
   expect(
-    accountForLeftovers({ description, lines: [leftover(3, false), leftover(9, true)] }, true),
+    rejectOrWarnUnparsedLines({ description, lines: [leftover(3, false), leftover(9, true)] }, true),
   ).toContain('a.yaml:9');
 });
 

@@ -8,7 +8,7 @@ import { FlatlineError } from './util/errors.ts';
 import { oneLine } from './util/escape.ts';
 
 /** The options with which the user accepts input that flatline would otherwise reject. */
-export interface Reading {
+export interface UnreadInputOptions {
   /** Continue even if relevant lines of the input could not be parsed (default: false). */
   readonly ignoreUnread?: boolean | undefined;
   /** Use the system's defaults if its settings file contains no known setting (default: false). */
@@ -16,7 +16,7 @@ export interface Reading {
 }
 
 /** A line of input that looks relevant, but could not be parsed. */
-export interface Leftover {
+export interface UnparsedLine {
   readonly file: string;
   /** The line number, counted from 1. */
   readonly line: number;
@@ -29,11 +29,11 @@ export interface Leftover {
 }
 
 /** The unparsed lines of one input, with the texts that an error about them needs. */
-export interface Leftovers {
+export interface UnparsedLines {
   /** A plural description of the lines, as in `lines that may set a timeout of Kafka`. */
   readonly description: string;
   /** The unparsed lines, decisive or not. A long list may be truncated. */
-  readonly lines: readonly Leftover[];
+  readonly lines: readonly UnparsedLine[];
   /** The total numbers of decisive and other lines. Set only if `lines` is truncated. */
   readonly counts?: { readonly decisive: number; readonly other: number };
   /**
@@ -55,7 +55,7 @@ const IGNORE_UNREAD_ADVICE = 'add --ignore-unread to skip these lines';
  * @returns a warning, or undefined if there are no unparsed lines
  * @throws `unread-input` if a line is decisive and the user has not accepted it
  */
-export function accountForLeftovers(leftovers: Leftovers, isAccepted: boolean): string | undefined {
+export function rejectOrWarnUnparsedLines(leftovers: UnparsedLines, isAccepted: boolean): string | undefined {
   const { description, lines, counts, settle, accept = IGNORE_UNREAD_ADVICE } = leftovers;
   const decisive = lines.filter(({ isDecisive }) => isDecisive);
   const [first = lines[0]] = decisive;
@@ -78,7 +78,7 @@ export function accountForLeftovers(leftovers: Leftovers, isAccepted: boolean): 
   });
 }
 
-function formatLocation({ file, line }: Leftover): string {
+function formatLocation({ file, line }: UnparsedLine): string {
   return `${oneLine(file)}:${line}`;
 }
 
@@ -98,12 +98,12 @@ export function hideSecretsInLine(line: string): string {
  * Formats a line for a message. Secrets are masked before the line is shortened, so that no half of a secret
  * remains.
  */
-function quote({ text }: Leftover): string {
+function quote({ text }: UnparsedLine): string {
   const hidden = oneLine(hideSecretsInLine(text.trim().slice(0, 20 * MAX_LINE_LENGTH)));
   return hidden.length > MAX_LINE_LENGTH ? `${hidden.slice(0, MAX_LINE_LENGTH - 1)}…` : hidden;
 }
 
 /** Returns the command-line flags for these options, for use in the commands that flatline suggests. */
-export function readingFlags({ ignoreUnread, useDefaults }: Reading): string[] {
+export function formatUnreadInputFlags({ ignoreUnread, useDefaults }: UnreadInputOptions): string[] {
   return [...(ignoreUnread ? ['--ignore-unread'] : []), ...(useDefaults ? ['--use-defaults'] : [])];
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { wireCostOf } from './wire.ts';
+import { computeWireCost } from './wire.ts';
 
 test.for([
   ['oneshot', 64, 8, 496],
@@ -17,6 +17,6 @@ test.for([
 ] as const)(
   '%s carries %i bytes in %i packets of %i bytes in all',
   ([transport, payload, packets, bytes]) => {
-    expect(wireCostOf(transport, payload)).toEqual({ packets, bytes });
+    expect(computeWireCost(transport, payload)).toEqual({ packets, bytes });
   },
 );

@@ -28,9 +28,9 @@ const CONNECTION: WireCost = { packets: 6, bytes: 2 * SYN_BYTES + 4 * TCP_HEADER
 /**
  * Returns the packets and bytes that one message puts on the wire.
  * @param payload the size of the message in bytes
- * @example wireCostOf('oneshot', 64) // { packets: 8, bytes: 496 }
+ * @example computeWireCost('oneshot', 64) // { packets: 8, bytes: 496 }
  */
-export function wireCostOf(transport: WireTransport, payload: number): WireCost {
+export function computeWireCost(transport: WireTransport, payload: number): WireCost {
   if (transport === 'datagram') {
     const fragments = Math.ceil((payload + UDP_HEADER) / (MTU - IP_HEADER));
     return { packets: fragments, bytes: payload + UDP_HEADER + fragments * IP_HEADER };

@@ -9,7 +9,7 @@ import { MAX_CANDIDATES } from '../judge/candidates/resolve.ts';
 import { MAX_TRIALS } from '../judge/scoring/checks/sample-size.ts';
 import { MOST_STRUCK } from '../run/scenario/fault-events.ts';
 import { LONGEST_TRIAL } from '../run/scenario/plan.ts';
-import { MOST_ALL_TO_ALL } from '../run/scenario/trials.ts';
+import { MAX_ALL_TO_ALL_NODES } from '../run/scenario/trials.ts';
 
 test('docs/limits.md names the limits that hold', () => {
   const guide = readFileSync(join(packageRoot(), 'docs', 'limits.md'), 'utf8');
@@ -22,7 +22,7 @@ test('docs/limits.md names the limits that hold', () => {
     'trials per scenario': written(MAX_TRIALS),
     'length of a trial': written(LONGEST_TRIAL / HOUR),
     'configurations per scenario': written(MAX_CANDIDATES),
-    'nodes in an all-to-all topology': written(MOST_ALL_TO_ALL),
+    'nodes in an all-to-all topology': written(MAX_ALL_TO_ALL_NODES),
     'nodes that run a protocol': written(MOST_MEMBERS.nodes),
     'nodes that run a protocol with a detector for every pair': written(MOST_PAIRS.nodes),
     'links that one fault targets': written(MOST_STRUCK),

@@ -3,12 +3,12 @@
 import type { Ms } from '../base/model.ts';
 import { type Finding, type MetricInfo, RESULT_SCHEMA, type Result } from '../base/result.ts';
 import type { FlatlineError } from '../base/util/errors.ts';
-import { findingsOf } from '../judge/scoring/findings.ts';
+import { deriveFindings } from '../judge/scoring/findings.ts';
 import { detectorMetrics } from '../judge/scoring/metrics.ts';
 import { scenarioMetrics } from '../judge/scoring/overhead/overhead.ts';
 import { commandFor, type RunManifest } from '../trace/run-folder.ts';
 import { filterScenariosByCluster, type RunRequest } from './request.ts';
-import { simulationSpeed } from './simulation-speed.ts';
+import { measureSimulationSpeed } from './simulation-speed.ts';
 
 /** The fields of a result that say how the run ended. */
 type Ending = Pick<Result, 'tookMs' | 'state' | 'answered' | 'failure' | 'parts'>;
@@ -29,14 +29,14 @@ export function describeEnding(run: {
 }
 
 /** Builds the result of a run, including its findings. */
-export function resultOf(
+export function buildResult(
   manifest: Omit<RunManifest, 'directory' | 'scenarios'>,
   scores: Pick<Result, 'scenarios' | 'pooled'>,
   ending: Ending,
   folder: string,
 ): Result {
   const { id, flatline, startedAt, machine, shard, inconclusive } = manifest;
-  const findings = findingsOf({ ...scores, ...ending, inconclusive, ...(shard && { shard }) });
+  const findings = deriveFindings({ ...scores, ...ending, inconclusive, ...(shard && { shard }) });
   return {
     schema: RESULT_SCHEMA,
     id,
@@ -71,7 +71,7 @@ export async function withSimulationSpeed(
   const live = filterScenariosByCluster(request, 'live');
   if (live.length === 0 || !result.findings.some(recommendsSimulation) || request.stop.aborted) return result;
   // Some scenarios can only run live, so simulating them may fail.
-  const speed = await simulationSpeed(live, now).catch(() => undefined);
+  const speed = await measureSimulationSpeed(live, now).catch(() => undefined);
   return { ...result, ...(speed !== undefined && { simulationSpeed: speed }) };
 }
 

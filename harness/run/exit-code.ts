@@ -1,27 +1,27 @@
 /** Decides the exit code of a run. */
-import { outcomeOf } from '../base/result/outcome.ts';
+import { decideCheckOutcome } from '../base/result/outcome.ts';
 import type { Result } from '../base/result.ts';
 import { EXIT, type Exit, FlatlineError } from '../base/util/errors.ts';
-import { isSpare } from '../judge/scoring/summary.ts';
+import { isOptionalLiveRepeat } from '../judge/scoring/summary.ts';
 
 /**
  * Returns the exit code of a run. The first of these that applies decides: an error, an interrupt, a failed
  * check, an invalid scenario, and an inconclusive check that the run's policy treats as a failure.
  */
-export function exitOf(result: Result, failure: FlatlineError | undefined): Exit {
+export function decideExitCode(result: Result, failure: FlatlineError | undefined): Exit {
   if (failure) return failure.exit;
   if (result.state === 'interrupted') return EXIT.interrupted;
   const { scenarios } = result;
   const checks = scenarios.flatMap((scenario) => scenario.checks);
-  const failed = checks.filter((check) => outcomeOf(check, result) === 'failed');
+  const failed = checks.filter((check) => decideCheckOutcome(check, result) === 'failed');
   if (failed.some(({ verdict }) => verdict === 'fail')) return EXIT.failed;
-  const required = scenarios.filter((scenario) => !isSpare(scenario, scenarios));
+  const required = scenarios.filter((scenario) => !isOptionalLiveRepeat(scenario, scenarios));
   if (required.some(({ invalid }) => invalid.length > 0)) return EXIT.invalid;
   return failed.length > 0 ? EXIT.inconclusive : EXIT.ok;
 }
 
 /** Returns an error for the first detector that threw, or undefined if none did. */
-export function detectorFailure({ scenarios }: Result): FlatlineError | undefined {
+export function findDetectorError({ scenarios }: Result): FlatlineError | undefined {
   for (const { title, rows } of scenarios) {
     const broken = rows.find(({ error }) => error !== undefined);
     if (!broken) continue;

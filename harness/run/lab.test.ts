@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { run } from '../index.ts';
-import { judge, plan, record, type ScenarioInput } from './lab.ts';
+import { planLabTrial, type ScenarioInput, scoreLabDetector, simulateLabTrial } from './lab.ts';
 
 const crashes: ScenarioInput = {
   name: 'playground',
@@ -34,7 +34,11 @@ test.each([
     seed: 42,
   });
   const expected = result.candidate(`${detector}:${settings}`);
-  const verdict = judge(await record(plan('playground', crashes)), detector, params);
+  const verdict = scoreLabDetector(
+    await simulateLabTrial(planLabTrial('playground', crashes)),
+    detector,
+    params,
+  );
   expect(verdict.typical).toBeCloseTo(expected.detectionTime.p50, 3);
   expect(verdict.falsePositives.length).toBe(expected.falsePositives);
   expect(expected.falsePositives).toBeGreaterThan(0);

@@ -21,14 +21,14 @@ export { Rng } from '../base/stats/random.ts';
 export type { ScenarioInput } from './scenario/schema.ts';
 
 /** A simulated trial, prepared so that any detector can be scored on it. */
-export interface Recording {
+export interface SimulatedLabTrial {
   readonly trial: RecordedTrial;
   readonly pairs: readonly Pair[];
   readonly scope: TrialScope;
 }
 
 /** Plans the trial that `flatline run <name>.yaml --simulate` would run for a file with this content. */
-export function plan(name: string, input: ScenarioInput, seed = 42, trialIndex = 0): TrialPlan {
+export function planLabTrial(name: string, input: ScenarioInput, seed = 42, trialIndex = 0): TrialPlan {
   const body = scenarioSchema.parse(input);
   const scenario = { ...body, name, file: name } as Scenario;
   const { planOf, problems } = planTrials(scenario, seed, () => undefined);
@@ -40,7 +40,7 @@ export function plan(name: string, input: ScenarioInput, seed = 42, trialIndex =
  * Shortens a trial to its first phase. The events of that phase do not change, because random streams are
  * derived by name.
  */
-export function firstPhase(whole: TrialPlan): TrialPlan {
+export function truncateToFirstPhase(whole: TrialPlan): TrialPlan {
   const phases = whole.phases.slice(0, 1);
   const end = phases[0]!.until;
   const faultEvents = whole.faultEvents.filter(({ from }) => from < end);
@@ -48,14 +48,14 @@ export function firstPhase(whole: TrialPlan): TrialPlan {
 }
 
 /** Simulates a trial, and prepares its heartbeats for scoring. */
-export async function record(plan: TrialPlan): Promise<Recording> {
+export async function simulateLabTrial(plan: TrialPlan): Promise<SimulatedLabTrial> {
   const trial = await simulatePush(plan, { stopped: () => false, reached: () => undefined });
   const pairs = pairsOf(trial);
   return { trial, pairs, scope: scopeOf(trial, pairs, scoredPhases(trial)) };
 }
 
 /** The detection times and false positives of one detector in one trial. */
-export interface Judgement {
+export interface LabDetectorScore {
   /** The detection time of each crash, in order; Infinity for a crash that was not detected. */
   readonly crashes: readonly Ms[];
   /** The median detection time, as in the summary of a run; null if too few crashes were detected. */
@@ -68,11 +68,11 @@ export interface Judgement {
 }
 
 /** Replays a trial through a detector, and scores the detector's opinions. */
-export function judge(
-  { trial, pairs, scope }: Recording,
+export function scoreLabDetector(
+  { trial, pairs, scope }: SimulatedLabTrial,
   detector: string,
   params: Record<string, unknown>,
-): Judgement {
+): LabDetectorScore {
   const definition = getDetectorDefinition(detector);
   const candidate = { label: detector, detector, params: definition.params.parse(params) } as Candidate;
   const opinions = pairs.map(({ observation, fresh }) =>
@@ -103,7 +103,7 @@ function getDetectorDefinition(detector: string): DetectorDefinition {
 }
 
 /** A heartbeat as a page draws it: when it was sent, when it arrived, and the deadline that it set. */
-export interface SeenBeat {
+export interface HeartbeatWithDeadline {
   readonly sentAt: Ms;
   /** The arrival time; undefined if the heartbeat was lost. */
   readonly at: Ms | undefined;
@@ -115,25 +115,25 @@ export interface SeenBeat {
  * Returns all heartbeats of the first link in send order, each with the deadline that the detector set after
  * it.
  */
-export function beats(
-  { trial, pairs }: Recording,
+export function listHeartbeatDeadlines(
+  { trial, pairs }: SimulatedLabTrial,
   detector: string,
   params: Record<string, unknown>,
-): SeenBeat[] {
+): HeartbeatWithDeadline[] {
   const { observation, fresh } = pairs[0]!;
   const definition = getDetectorDefinition(detector);
   const context = { interval: trial.plan.scenario.heartbeat.interval };
   const parsed = definition.params.parse(params);
   let instance = definition.create(parsed, context);
   const starts = new Set(fresh.starts);
-  const heard = Array.from(fresh.at, (at, i): SeenBeat => {
+  const heard = Array.from(fresh.at, (at, i): HeartbeatWithDeadline => {
     if (i > 0 && starts.has(i)) instance = definition.create(parsed, context);
     const sentAt = fresh.sentAt[i]!;
     return { sentAt, at, deadline: instance.heartbeat(at, fresh.seq[i]!, sentAt) };
   });
   const lost = Array.from(
     observation.lost.sentAt,
-    (sentAt): SeenBeat => ({ sentAt, at: undefined, deadline: undefined }),
+    (sentAt): HeartbeatWithDeadline => ({ sentAt, at: undefined, deadline: undefined }),
   );
   return [...heard, ...lost].sort((a, b) => a.sentAt - b.sentAt);
 }
@@ -142,8 +142,8 @@ export function beats(
  * Returns the value of a detector's main parameter that puts the deadline after heartbeat `row` at `wanted`,
  * so that the reader can drag a deadline. Returns undefined unless the detector is a `Family`.
  */
-export function settingFor(
-  recording: Recording,
+export function findParameterForDeadline(
+  recording: SimulatedLabTrial,
   detector: string,
   params: Record<string, unknown>,
   row: number,

@@ -5,7 +5,7 @@
 
 import type { Ms } from '../base/model.ts';
 import { asFlatlineError } from '../base/util/errors.ts';
-import { findingsOf } from '../judge/scoring/findings.ts';
+import { deriveFindings } from '../judge/scoring/findings.ts';
 import { scoreRun } from '../judge/scoring/score.ts';
 import { prepareToxiproxy } from './prepare.ts';
 import type { RunRequest } from './request.ts';
@@ -29,7 +29,7 @@ export async function reportPrimaryResults(
 ): Promise<void> {
   const scores = await scoreRun(primary.scenarios, folder, scoreCache);
   const tookMs = elapsedMs();
-  const findings = findingsOf({ ...scores, state: 'complete', inconclusive: primary.inconclusive });
+  const findings = deriveFindings({ ...scores, state: 'complete', inconclusive: primary.inconclusive });
   primary.progress.answered?.({ ...scores, findings, tookMs });
 }
 

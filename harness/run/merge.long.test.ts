@@ -2,13 +2,13 @@ import { createHash } from 'node:crypto';
 import { cpSync, existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { CIRCUMSTANCES, comparable } from '../base/result/reproducible.ts';
+import { NON_REPRODUCIBLE_KEYS, pickReproducibleFields } from '../base/result/reproducible.ts';
 import { packageRoot } from '../base/util/host.ts';
 import { completed, prepared, small, temporaryFolder, write, writeConfig } from '../dev/testing/projects.ts';
 import type { RunManifest } from '../trace/run-folder.ts';
 import { ScenarioTrace, traceFile } from '../trace/run-traces.ts';
 import { TraceWriter } from '../trace/write.ts';
-import { merge } from './merge.ts';
+import { mergeRuns } from './merge.ts';
 import type { RunOutcome } from './request.ts';
 
 const detector = `
@@ -55,7 +55,7 @@ function traceHashes(run: string): Record<string, string> {
 }
 
 function mergeAll(out: string, ...folders: string[]) {
-  return merge({ folders, out, stop: new AbortController().signal, say: () => undefined });
+  return mergeRuns({ folders, out, stop: new AbortController().signal, say: () => undefined });
 }
 
 test('gives exactly the result of an unsharded run, for any number of shards', async () => {
@@ -69,7 +69,9 @@ test('gives exactly the result of an unsharded run, for any number of shards', a
     for (let index = 1; index <= count; index++)
       await completed(scenarios, join(out, `artifact-${index}`), { index, count });
     const { result, exit, run } = await mergeAll(join(folder, 'merged'), out);
-    expect(JSON.stringify(comparable(result))).toBe(JSON.stringify(comparable(whole.result)));
+    expect(JSON.stringify(pickReproducibleFields(result))).toBe(
+      JSON.stringify(pickReproducibleFields(whole.result)),
+    );
     expect(result.parts?.length).toBe(count);
     expect(exit).toBe(whole.exit);
     expect(traceHashes(run.folder)).toEqual(traceHashes(whole.run.folder));
@@ -90,7 +92,9 @@ test('is exact for heartbeat patterns, too', async () => {
   for (const index of [1, 2, 3])
     await completed(scenarios, join(folder, 'shards', `${index}`), { index, count: 3 });
   const { result, run } = await mergeAll(join(folder, 'merged'), join(folder, 'shards'));
-  expect(JSON.stringify(comparable(result))).toBe(JSON.stringify(comparable(whole.result)));
+  expect(JSON.stringify(pickReproducibleFields(result))).toBe(
+    JSON.stringify(pickReproducibleFields(whole.result)),
+  );
   expect(traceHashes(run.folder)).toEqual(traceHashes(whole.run.folder));
   expect(result.scenarios[0]!.invalid).toEqual([]);
 });
@@ -104,7 +108,7 @@ test('two runs of the same scenarios differ only in their circumstances', async 
     (key) =>
       JSON.stringify(Reflect.get(first.result, key)) !== JSON.stringify(Reflect.get(other.result, key)),
   );
-  expect(CIRCUMSTANCES).toEqual(expect.arrayContaining(differing));
+  expect(NON_REPRODUCIBLE_KEYS).toEqual(expect.arrayContaining(differing));
   expect(differing).toContain('id');
 });
 
@@ -122,10 +126,12 @@ test('ends a scenario early where an unsharded run would, although no shard does
   for (const index of [1, 2]) parts.push(await completed(scenarios, folder, { index, count: 2 }));
   expect(parts.map(({ result }) => result.scenarios[0]!.trialCount.completed)).toEqual([6, 6]);
   const { result, run } = await mergeAll(join(folder, 'merged'), ...parts.map((part) => part.run.folder));
-  expect(JSON.stringify(comparable(result))).toBe(JSON.stringify(comparable(whole.result)));
+  expect(JSON.stringify(pickReproducibleFields(result))).toBe(
+    JSON.stringify(pickReproducibleFields(whole.result)),
+  );
   expect(traceHashes(run.folder)).toEqual(traceHashes(whole.run.folder));
   const again = await mergeAll(join(folder, 'merged'), whole.run.folder);
-  expect(comparable(again.result)).toEqual(comparable(whole.result));
+  expect(pickReproducibleFields(again.result)).toEqual(pickReproducibleFields(whole.result));
 });
 
 test('accepts a shard without trials', async () => {
@@ -193,7 +199,7 @@ test('finds detector files on this machine, and rejects changed ones', async () 
   });
   const run = await completed(await prepared(folder), folder);
   const { result } = await mergeAll(join(folder, 'merged'), run.run.folder);
-  expect(comparable(result)).toEqual(comparable(run.result));
+  expect(pickReproducibleFields(result)).toEqual(pickReproducibleFields(run.result));
   write(folder, { 'own.ts': `${detector}\n// edited` });
   await expect(mergeAll(join(folder, 'merged'), run.run.folder)).rejects.toThrow(
     expect.objectContaining({ code: 'not-comparable', where: join(folder, 'own.ts') }),

@@ -1,7 +1,7 @@
 /** Merges shards, or runs of different scenarios, into one run: joins their traces and scores them together. */
 import { existsSync, rmSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
-import type { EarlyStop, PlannedScenario, ScenarioId, TrialPlan } from '../base/model.ts';
+import type { EarlyStop, PlannedScenario, ScenarioIdentity, TrialPlan } from '../base/model.ts';
 import type { Result, ScenarioResult } from '../base/result.ts';
 import { sumBy } from '../base/stats/arrays.ts';
 import { diskFull, FlatlineError } from '../base/util/errors.ts';
@@ -19,11 +19,11 @@ import {
 } from '../trace/run-folder.ts';
 import { ScenarioRecorder, ScenarioTrace, traceFile } from '../trace/run-traces.ts';
 import type { RecordedTrial } from '../trace/trace.ts';
-import { resultOf } from './build-result.ts';
+import { buildResult } from './build-result.ts';
 import { inRounds } from './cluster/trials.ts';
-import { detectorFailure, exitOf } from './exit-code.ts';
+import { decideExitCode, findDetectorError } from './exit-code.ts';
 import { measureOverhead } from './measure-overhead.ts';
-import { NO_RESULT, partsIn, type RunPart, recordedIn } from './recover.ts';
+import { findRunsToMerge, loadRecordedScenarios, NO_RESULT_MESSAGE, type RunToMerge } from './recover.ts';
 import type { RunOutcome } from './request.ts';
 import { formatIntervals } from './scenario/interval-option.ts';
 
@@ -39,7 +39,7 @@ interface MergeRequest {
 }
 
 /** Runs that share scenarios, such as the shards of one run, in order. */
-type RunGroup = readonly [RunPart, ...RunPart[]];
+type RunGroup = readonly [RunToMerge, ...RunToMerge[]];
 
 /** A scenario of the merged run, with the traces that hold its trials. */
 interface MergedScenario {
@@ -52,8 +52,8 @@ interface MergedScenario {
  * Merges runs into a new run. Writes nothing if the runs do not belong together, and removes the new
  * directory if merging fails.
  */
-export async function merge({ folders, out, name, stop, say }: MergeRequest): Promise<RunOutcome> {
-  const parts = partsIn(folders);
+export async function mergeRuns({ folders, out, name, stop, say }: MergeRequest): Promise<RunOutcome> {
+  const parts = findRunsToMerge(folders);
   const groups = groupParts(parts);
   const merged = withUniqueIds(groups.flatMap(mergeScenarios));
   const traces = groups
@@ -85,15 +85,15 @@ export async function merge({ folders, out, name, stop, say }: MergeRequest): Pr
       scoreCache,
     );
     const scored = [...scenarios, ...traces.flatMap((trace) => findReplayResults(parts, trace))];
-    const result = resultOf(manifest, { scenarios: scored, pooled }, mergeEndings(parts), run.folder);
-    const failure = failedPartError(result) ?? detectorFailure(result);
+    const result = buildResult(manifest, { scenarios: scored, pooled }, mergeEndings(parts), run.folder);
+    const failure = failedPartError(result) ?? findDetectorError(result);
     const measured = await measureOverhead(
       result,
       merged.map(({ planned }) => planned),
       stop,
     );
     stop.throwIfAborted();
-    return { result, measured, run, exit: exitOf(result, failure), failure };
+    return { result, measured, run, exit: decideExitCode(result, failure), failure };
   } catch (error) {
     rmSync(run.folder, { recursive: true, force: true });
     throw diskFull(error, run.folder) ?? error;
@@ -108,7 +108,7 @@ function mergeScenarios(group: RunGroup): MergedScenario[] {
   return group[0].manifest.scenarios.flatMap((manifest, i): MergedScenario[] => {
     const recordings = group.flatMap((part) => {
       const partScenario = part.manifest.scenarios[i]!;
-      const [planned] = recordedIn(part.folder, [partScenario]);
+      const [planned] = loadRecordedScenarios(part.folder, [partScenario]);
       const recorded = new Set(planned?.trials);
       const scored = part.result?.scenarios.find(({ id }) => id === partScenario.id);
       const missing = partScenario.trials.find((trialIndex) => !recorded.has(trialIndex));
@@ -145,7 +145,7 @@ function mergeScenarios(group: RunGroup): MergedScenario[] {
  * Returns the result of a replayed trace. A single run replays the whole trace, so the list is empty only if
  * that run was stopped.
  */
-function findReplayResults(parts: readonly RunPart[], { id }: ScenarioId): ScenarioResult[] {
+function findReplayResults(parts: readonly RunToMerge[], { id }: ScenarioIdentity): ScenarioResult[] {
   return parts.flatMap(
     ({ result }) =>
       result?.scenarios.filter((scenario) => scenario.cluster === 'recorded' && scenario.id === id) ?? [],
@@ -271,10 +271,10 @@ function findLocalFile(file: string, directories: readonly string[]): string {
 }
 
 /** Combines how the parts ended. The merged run has failed or is interrupted if any of its parts is. */
-function mergeEndings(parts: readonly RunPart[]): Pick<Result, 'tookMs' | 'state' | 'failure' | 'parts'> {
+function mergeEndings(parts: readonly RunToMerge[]): Pick<Result, 'tookMs' | 'state' | 'failure' | 'parts'> {
   const failures = parts.flatMap(({ folder, manifest: { shard }, result }) => {
     const name = shard ? `shard ${shard.index}/${shard.count}` : folder;
-    if (!result) return [`${name}: ${NO_RESULT}`];
+    if (!result) return [`${name}: ${NO_RESULT_MESSAGE}`];
     return result.state === 'failed' ? [`${name}: ${result.failure}`] : [];
   });
   const interrupted = parts.some(({ result }) => result?.state === 'interrupted');
@@ -299,13 +299,13 @@ function failedPartError({ state, failure }: Result): FlatlineError | undefined 
  * Groups the runs that share scenarios. Throws if runs differ in their version, policy or options, or if a
  * shard is missing or duplicated.
  */
-function groupParts(parts: readonly RunPart[]): RunGroup[] {
+function groupParts(parts: readonly RunToMerge[]): RunGroup[] {
   const [first, ...others] = parts as RunGroup;
   for (const other of others) {
     requireSame('flatline version', first, other, ({ flatline }) => flatline);
     requireSame('policy for inconclusive checks', first, other, ({ inconclusive }) => inconclusive);
   }
-  const groups: [RunPart, ...RunPart[]][] = [];
+  const groups: [RunToMerge, ...RunToMerge[]][] = [];
   for (const part of parts) {
     const keys = new Set(listScenarios(part.manifest).map(scenarioKey));
     const group = groups.find(([leader]) =>
@@ -319,7 +319,7 @@ function groupParts(parts: readonly RunPart[]): RunGroup[] {
 }
 
 /** Returns the scenarios of a run, including its recorded traces. */
-function listScenarios({ scenarios, traces = [] }: RunManifest): ScenarioId[] {
+function listScenarios({ scenarios, traces = [] }: RunManifest): ScenarioIdentity[] {
   return [...scenarios, ...traces];
 }
 
@@ -327,7 +327,7 @@ function listScenarios({ scenarios, traces = [] }: RunManifest): ScenarioId[] {
  * Returns the key by which scenarios are matched across runs. The same file on another kind of cluster is a
  * different scenario.
  */
-function scenarioKey({ cluster, project, name }: ScenarioId): string {
+function scenarioKey({ cluster, project, name }: ScenarioIdentity): string {
   return JSON.stringify([cluster, project, name]);
 }
 
@@ -373,8 +373,8 @@ function validateGroup(group: RunGroup): void {
 
 function requireSame(
   field: string,
-  a: RunPart,
-  b: RunPart,
+  a: RunToMerge,
+  b: RunToMerge,
   readField: (manifest: RunManifest) => string,
 ): void {
   const first = readField(a.manifest);
@@ -389,7 +389,7 @@ function requireSame(
 }
 
 /** Returns the shard index of a run. An unsharded run counts as shard 1 of 1. */
-function shardIndex({ manifest }: RunPart): number {
+function shardIndex({ manifest }: RunToMerge): number {
   return manifest.shard?.index ?? 1;
 }
 

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { ScenarioResult } from '../base/result.ts';
 import { completed, selectedIn, temporaryFolder, write, writeConfig } from '../dev/testing/projects.ts';
 import { observationOf, steady, traceOf, writeTrace } from '../dev/testing/traces.ts';
-import { groupsOf } from '../judge/scoring/summary.ts';
+import { groupScenarios } from '../judge/scoring/summary.ts';
 import { typedDetectors } from '../judge/tuning/grid.ts';
 import { settingsInUse } from '../judge/tuning/in-use.ts';
 import { recommend } from '../judge/tuning/recommend.ts';
@@ -62,7 +62,7 @@ test('a recorded row with 1 % accuracy is not ranked, although none of its suspi
   const { scenario } = await replay(['fixed:timeout=1ms|300ms']);
   expect(scenario.rows[0]!.metrics['query_accuracy']!.value).toBeCloseTo(0.01, 6);
   expect(scenario.rows[0]!.persistent).toBeUndefined();
-  const { configurations } = groupsOf([{ ...scenario, checks: [] }])[0]!;
+  const { configurations } = groupScenarios([{ ...scenario, checks: [] }])[0]!;
   expect(configurations.map(({ isComparable, isBest }) => [isComparable, isBest])).toEqual([
     [false, false],
     [true, true],

@@ -4,8 +4,8 @@ import { describe, expect, test } from 'vitest';
 import { reporters } from '../../reports/index.ts';
 import { runReport } from '../../reports/sections/run.ts';
 import { listAsText } from '../app/cli/run-list.ts';
-import { silent } from '../base/progress.ts';
-import { comparable } from '../base/result/reproducible.ts';
+import { silentProgress } from '../base/progress.ts';
+import { pickReproducibleFields } from '../base/result/reproducible.ts';
 import type { ScenarioResult } from '../base/result.ts';
 import { flatline } from '../dev/testing/cli.ts';
 import {
@@ -19,8 +19,8 @@ import {
 import { observationOf, smallTrace, steady, traceOf, writeTrace } from '../dev/testing/traces.ts';
 import { parseDetector } from '../judge/candidates/parse.ts';
 import { computeCurves } from '../judge/tuning/curves.ts';
-import { exitOf } from './exit-code.ts';
-import { merge } from './merge.ts';
+import { decideExitCode } from './exit-code.ts';
+import { mergeRuns } from './merge.ts';
 import type { RunOutcome } from './request.ts';
 import { runPlanned } from './run.ts';
 
@@ -92,10 +92,10 @@ describe('a project of traces', () => {
     const { result } = outcome;
     const exit = (level: 'warn' | 'fail', inconclusive: 'warn' | 'fail'): number => {
       const checks = office.checks.map((check) => ({ ...check, level }));
-      return exitOf({ ...result, inconclusive, scenarios: [{ ...office, checks }] }, undefined);
+      return decideExitCode({ ...result, inconclusive, scenarios: [{ ...office, checks }] }, undefined);
     };
     expect([exit('warn', 'fail'), exit('fail', 'warn')]).toEqual([0, 1]);
-    expect([outcome.exit, exitOf({ ...result, inconclusive: 'fail' }, undefined)]).toEqual([0, 2]);
+    expect([outcome.exit, decideExitCode({ ...result, inconclusive: 'fail' }, undefined)]).toEqual([0, 2]);
   });
 
   test('has the same figures as a curve, and no others', async () => {
@@ -197,13 +197,13 @@ test('shards run each trace once, and merge to the whole run', async () => {
     ({ result }) => result.scenarios.filter(({ cluster }) => cluster === 'recorded').length,
   );
   expect(counts).toEqual([1, 1]);
-  const merged = await merge({
+  const merged = await mergeRuns({
     folders: parts.map(({ run }) => run.folder),
     out: folder,
     stop: quiet.stop,
     say: () => undefined,
   });
-  expect(comparable(merged.result)).toEqual(comparable(whole.result));
+  expect(pickReproducibleFields(merged.result)).toEqual(pickReproducibleFields(whole.result));
   expect(whole.result.scenarios.map(({ title }) => title)).toEqual([
     'virtual › a',
     'wan › home',
@@ -212,7 +212,7 @@ test('shards run each trace once, and merge to the whole run', async () => {
   const others = traces.map((trace) => ({ ...trace, wrote: 'other' }));
   const odd = await completed(scenarios, folder, { index: 2, count: 2 }, others);
   await expect(
-    merge({
+    mergeRuns({
       folders: [parts[0]!, odd].map(({ run }) => run.folder),
       out: folder,
       stop: quiet.stop,
@@ -252,7 +252,7 @@ test('a stopped run omits traces without results', async () => {
     inconclusive: 'warn',
     out: folder,
     stop: AbortSignal.abort(),
-    progress: silent,
+    progress: silentProgress,
   });
   expect([result.state, result.scenarios, exit]).toEqual(['interrupted', [], 130]);
 });

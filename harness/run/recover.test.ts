@@ -1,7 +1,7 @@
 import { existsSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { comparable } from '../base/result/reproducible.ts';
+import { pickReproducibleFields } from '../base/result/reproducible.ts';
 import { completed, prepared, small, temporaryFolder, write, writeConfig } from '../dev/testing/projects.ts';
 import { finishRun, type RunFolder, SCORES } from '../trace/run-folder.ts';
 import { traceFile } from '../trace/run-traces.ts';
@@ -22,12 +22,12 @@ const recovered = async ({ folder }: RunFolder, working?: Parameters<typeof reco
 
 test('what was scored is not scored again, and everything else is', async () => {
   const { result, run } = await killed();
-  const whole = JSON.stringify(comparable(result));
-  expect(JSON.stringify(comparable(await recovered(run)))).toBe(whole);
+  const whole = JSON.stringify(pickReproducibleFields(result));
+  expect(JSON.stringify(pickReproducibleFields(await recovered(run)))).toBe(whole);
   const lines: string[] = [];
   rmSync(join(run.folder, SCORES, 'p.b'));
   const again = await recovered(run, (line) => lines.push(line));
-  expect(JSON.stringify(comparable(again))).toBe(whole);
+  expect(JSON.stringify(pickReproducibleFields(again))).toBe(whole);
   expect(lines).toEqual([expect.stringContaining('p › b')]);
   // that score is kept, too
   expect(existsSync(join(run.folder, SCORES, 'p.b'))).toBe(true);

@@ -5,7 +5,7 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setImmediate as turn } from 'node:timers/promises';
-import { identityOf, type PlannedScenario } from '../base/model.ts';
+import { type PlannedScenario, pickScenarioIdentity } from '../base/model.ts';
 import type { Result, ScenarioResult } from '../base/result.ts';
 import { greatest } from '../base/stats/arrays.ts';
 import { FlatlineError } from '../base/util/errors.ts';
@@ -25,10 +25,11 @@ import {
   type ScenarioManifest,
 } from '../trace/run-folder.ts';
 import { isTraced, ScenarioTrace, traceFile } from '../trace/run-traces.ts';
-import { resultOf } from './build-result.ts';
+import { buildResult } from './build-result.ts';
 
 /** The message for a run that has no `result.json`. */
-export const NO_RESULT = 'the run was killed or is still running; only the trials recorded so far are scored';
+export const NO_RESULT_MESSAGE =
+  'the run was killed or is still running; only the trials recorded so far are scored';
 
 /** Shows a progress message until `work` settles. */
 type ShowProgress = (line: string, work: Promise<unknown>) => void;
@@ -53,7 +54,7 @@ export async function recoverRun(
     if (saved) scored.push(saved);
     if (saved || !('checks' in scenario)) continue;
     // Scenarios are scored one at a time, because each may need most of the memory.
-    const [planned] = recordedIn(folder, [scenario], running);
+    const [planned] = loadRecordedScenarios(folder, [scenario], running);
     if (!planned) continue;
     const scoring = scoreRecorded(planned, folder, running);
     working(`scoring the recorded trials of ${scenario.title}`, scoring);
@@ -70,13 +71,13 @@ export async function recoverRun(
     tookMs: Math.round(findLastWriteTime(folder) - Date.parse(manifest.startedAt)),
     state: running || hasAllResults(manifest, scores.scenarios) ? 'complete' : 'interrupted',
   } as const;
-  return { result: resultOf(manifest, scores, ending, folder), folder };
+  return { result: buildResult(manifest, scores, ending, folder), folder };
 }
 
 /**
  * Returns the ID of the most recent run if it was killed before it wrote a result, and undefined otherwise.
  */
-export function lastKilled(out: string): string | undefined {
+export function findLastKilledRun(out: string): string | undefined {
   const id = newestRun(out);
   const unscored = id === undefined ? undefined : findUnscored(join(out, 'runs', id), out);
   return unscored && !isRunning(unscored.manifest.pid) ? id : undefined;
@@ -130,7 +131,7 @@ async function scoreRecorded(
  * Rebuilds the planned scenarios of a run from their traces, which contain the plans and candidates. Omits
  * scenarios without recorded trials.
  */
-export function recordedIn(
+export function loadRecordedScenarios(
   folder: string,
   scenarios: readonly ScenarioManifest[],
   running = false,
@@ -142,7 +143,7 @@ export function recordedIn(
     const planned = trace.planned();
     if (planned.trials.length === 0) return [];
     const { scenario, candidates } = trace.run;
-    return [{ ...identityOf(manifest), scenario, ...planned, candidates, checks }];
+    return [{ ...pickScenarioIdentity(manifest), scenario, ...planned, candidates, checks }];
   });
 }
 
@@ -153,7 +154,7 @@ function findLastWriteTime(folder: string): number {
 }
 
 /** A run that is to be merged with others. */
-export interface RunPart {
+export interface RunToMerge {
   readonly folder: string;
   readonly manifest: RunManifest;
   /** The run's result; undefined if the run was killed before it wrote one. */
@@ -167,7 +168,7 @@ export interface RunPart {
 const MAX_SEARCH_DEPTH = 6;
 
 /** Finds all runs in or below these directories, sorted by shard and then by start time. */
-export function partsIn(folders: readonly string[]): RunPart[] {
+export function findRunsToMerge(folders: readonly string[]): RunToMerge[] {
   const runs = folders.flatMap((folder) => {
     const path = resolve(folder);
     if (!statSync(path, { throwIfNoEntry: false })?.isDirectory())
@@ -193,7 +194,7 @@ function findRunFolders(folder: string, depth: number): string[] {
   return below.flatMap(({ name }) => findRunFolders(join(folder, name), depth - 1));
 }
 
-function readPart(folder: string): RunPart {
+function readPart(folder: string): RunToMerge {
   const hasResult = existsSync(join(folder, 'result.json'));
   return {
     folder,
@@ -202,6 +203,6 @@ function readPart(folder: string): RunPart {
   };
 }
 
-function byShardAndStart({ manifest: a }: RunPart, { manifest: b }: RunPart): number {
+function byShardAndStart({ manifest: a }: RunToMerge, { manifest: b }: RunToMerge): number {
   return (a.shard?.index ?? 0) - (b.shard?.index ?? 0) || Date.parse(a.startedAt) - Date.parse(b.startedAt);
 }

@@ -2,7 +2,7 @@
 
 import type { ScenarioResult } from '../base/result.ts';
 import { saveScore } from '../judge/scoring/saved.ts';
-import { judgeTrace, RECORDED } from './recorded.ts';
+import { replayAndScoreTrace, TRACE_REPLAY_ENGINE } from './recorded.ts';
 import type { RunRequest } from './request.ts';
 
 /** Replays and scores the traces that belong to this shard. After an abort, returns the finished results. */
@@ -15,10 +15,10 @@ export async function replayTraces(
     if (stop.aborted) return results;
     const { title, length, again } = trace;
     const trial = { scenario: title, trialIndex: 0, trialCount: 1, length, again };
-    progress.recording(folder, RECORDED, 'recorded');
+    progress.recording(folder, TRACE_REPLAY_ENGINE, 'recorded');
     progress.begun(trial);
     try {
-      const result = await judgeTrace(trace, stop);
+      const result = await replayAndScoreTrace(trace, stop);
       saveScore(folder, { result, evidence: new Map() });
       results.push(result);
       progress.ended(trial, 'complete');

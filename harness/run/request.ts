@@ -3,21 +3,21 @@
 import type { MeasuredOverhead } from '../base/measured.ts';
 import type { ClusterKind, PlannedScenario, Shard } from '../base/model.ts';
 import type { Progress } from '../base/progress.ts';
-import type { Policy, Result } from '../base/result.ts';
+import type { InconclusivePolicy, Result } from '../base/result.ts';
 import type { Exit, FlatlineError } from '../base/util/errors.ts';
 import type { RemoteWorkers } from '../base/workers/work.ts';
 import type { RunFolder } from '../trace/run-folder.ts';
-import type { PlannedRecording } from './recorded.ts';
+import type { PlannedTraceReplay } from './recorded.ts';
 
 /** Everything that `runPlanned` needs: what to run, where to save it, and how to report progress. */
 export interface RunRequest {
   /** The validated and planned scenarios. In a shard, each scenario lists only that shard's trials. */
   readonly scenarios: readonly PlannedScenario[];
   /** Recorded traces, which are replayed and scored before the scenarios run. */
-  readonly traces?: readonly PlannedRecording[];
+  readonly traces?: readonly PlannedTraceReplay[];
   readonly shard?: Shard | undefined;
   /** How to treat inconclusive checks. */
-  readonly inconclusive: Policy;
+  readonly inconclusive: InconclusivePolicy;
   /** The parent directory in which each run gets its own directory. */
   readonly out: string;
   /** The name of this run's directory (default: a generated ID). */

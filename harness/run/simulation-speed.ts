@@ -12,7 +12,10 @@ const NO_PROGRESS = { stopped: () => false, reached: () => undefined };
  * Returns how many times faster than real time the first trial of each scenario is simulated and scored.
  * @param now returns the real time
  */
-export async function simulationSpeed(scenarios: readonly PlannedScenario[], now: () => Ms): Promise<number> {
+export async function measureSimulationSpeed(
+  scenarios: readonly PlannedScenario[],
+  now: () => Ms,
+): Promise<number> {
   const measured = { simulated: 0, took: 0 };
   for (const planned of scenarios) {
     const plan = planned.planOf(planned.trials[0]!);

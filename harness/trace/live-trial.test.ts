@@ -1,7 +1,7 @@
 import { appendFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { type Link, linkName, plannedBy } from '../base/model.ts';
+import { type Link, linkName, toPlannedTrials } from '../base/model.ts';
 import { temporaryFolder } from '../dev/testing/projects.ts';
 import { plan } from '../dev/testing/scenarios.ts';
 import { writeTrial } from '../dev/testing/trials.ts';
@@ -190,7 +190,7 @@ test('describes where the trace comes from', () => {
   const { scenario, links, phases, end: length } = rough;
   const engine = { name: 'a test', origin: 'none' };
   const run = { cluster: 'live', engine, scenario, candidates, links, phases, length } as const;
-  expect(aboutRun(run, plannedBy([rough]))).toEqual({
+  expect(aboutRun(run, toPlannedTrials([rough]))).toEqual({
     name: 'test',
     interval: 100,
     sendTimes: 'stamped',

@@ -1,13 +1,13 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { PatternUse, TrialPlan } from '../base/model.ts';
+import type { PatternConfiguration, TrialPlan } from '../base/model.ts';
 import { temporaryFolder } from '../dev/testing/projects.ts';
 import { plan } from '../dev/testing/scenarios.ts';
 import { JournalWriter, KIND, OPINIONS } from './journal.ts';
 import { appendFaultChange, readLiveTrial, writeEnd, writePlan } from './live-trial.ts';
 
 const [TRUST, SUSPECT, DEAD] = OPINIONS.keys();
-const planned = (use: Partial<PatternUse>): TrialPlan => ({
+const planned = (use: Partial<PatternConfiguration>): TrialPlan => ({
   ...plan({
     topology: { shape: 'all-to-all', nodes: 3 },
     phases: [{ name: 'only', for: '10s', faults: [{ fault: 'crash', node: 'n3', at: '2s', for: '3s' }] }],

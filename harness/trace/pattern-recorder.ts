@@ -7,7 +7,7 @@ import {
   type Transport,
   type TrialPlan,
 } from '../base/model.ts';
-import { wireCostOf } from '../base/wire.ts';
+import { computeWireCost } from '../base/wire.ts';
 import { MessageLog } from './message-log.ts';
 import type { Span } from './timeline.ts';
 import type { RecordedTrial } from './trace.ts';
@@ -66,7 +66,7 @@ export class PatternRecorder {
     }
     totals.messages++;
     totals.bytes += bytes;
-    totals.wireBytes += wireCostOf(this.#transport, bytes).bytes;
+    totals.wireBytes += computeWireCost(this.#transport, bytes).bytes;
     if (at >= this.#slotEnd) {
       const length = this.#interval / 100;
       this.#slotEnd = length * (Math.floor(at / length) + 1);

@@ -20,14 +20,14 @@ import { basename, isAbsolute, join, relative, resolve } from 'node:path';
 import * as z from 'zod';
 import {
   type Candidate,
-  type Checks,
   type ClusterKind,
-  identityOf,
   type PlannedScenario,
-  type ScenarioId,
+  pickScenarioIdentity,
+  type ScenarioChecks,
+  type ScenarioIdentity,
   type Shard,
 } from '../base/model.ts';
-import type { Policy } from '../base/result.ts';
+import type { InconclusivePolicy } from '../base/result.ts';
 import { FlatlineError, messageOf, writeFailed } from '../base/util/errors.ts';
 import { shellQuoted } from '../base/util/escape.ts';
 import { makeFolder, writeFiles } from '../base/util/files.ts';
@@ -290,7 +290,7 @@ export interface RunManifest {
   readonly pid: number;
   /** The run's working directory. Paths of detector files are relative to it. */
   readonly directory: string;
-  readonly inconclusive: Policy;
+  readonly inconclusive: InconclusivePolicy;
   readonly shard?: Shard;
   /** All scenarios of the run, in order, including those of which this shard runs no trial. */
   readonly scenarios: readonly ScenarioManifest[];
@@ -300,13 +300,13 @@ export interface RunManifest {
   readonly reports?: readonly string[];
 }
 
-export interface ScenarioManifest extends ScenarioId {
+export interface ScenarioManifest extends ScenarioIdentity {
   readonly cluster: ClusterKind;
   /** The total number of trials across all shards. */
   readonly trialCount: number;
   /** The zero-based indexes of the trials that this run executes. */
   readonly trials: readonly number[];
-  readonly checks: Checks;
+  readonly checks: ScenarioChecks;
   /** Hashes that show whether two runs had the same input. */
   readonly wrote: {
     readonly scenario: string;
@@ -315,7 +315,7 @@ export interface ScenarioManifest extends ScenarioId {
   };
 }
 
-interface TraceManifest extends ScenarioId {
+interface TraceManifest extends ScenarioIdentity {
   /** Whether this shard scores the trace. */
   readonly mine: boolean;
   /** A hash of the trace's heartbeats, detectors and checks. */
@@ -326,7 +326,7 @@ interface RunInput {
   readonly scenarios: readonly PlannedScenario[];
   readonly traces?: readonly TraceManifest[];
   readonly shard?: Shard | undefined;
-  readonly inconclusive: Policy;
+  readonly inconclusive: InconclusivePolicy;
 }
 
 export function createManifest(
@@ -345,7 +345,11 @@ export function createManifest(
     ...(shard && { shard }),
     scenarios: scenarios.map(buildScenarioManifest),
     ...(traces.length > 0 && {
-      traces: traces.map((trace) => ({ ...identityOf(trace), mine: trace.mine, wrote: trace.wrote })),
+      traces: traces.map((trace) => ({
+        ...pickScenarioIdentity(trace),
+        mine: trace.mine,
+        wrote: trace.wrote,
+      })),
     }),
   };
 }
@@ -355,7 +359,7 @@ function buildScenarioManifest(planned: PlannedScenario): ScenarioManifest {
   // Leave the file path out of the hash, because it may differ between machines.
   const { file: _, ...content } = scenario;
   return {
-    ...identityOf(planned),
+    ...pickScenarioIdentity(planned),
     trialCount: scenario.trials,
     trials,
     checks,

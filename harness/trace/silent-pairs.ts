@@ -2,7 +2,7 @@
  * Finds pairs in which the observer should monitor the peer but never heard from it. Such pairs have no
  * observation, so no metric covers them.
  */
-import { linksCutBy } from '../base/effects.ts';
+import { getPartitionedLinks } from '../base/effects.ts';
 import type { Ms } from '../base/model.ts';
 import { difference, intersection, union } from './timeline.ts';
 import type { NodeHistory, RecordedTrial, SilentPair } from './trace.ts';
@@ -23,7 +23,7 @@ export function findSilentPairs(
 ): SilentPair[] {
   // Heartbeats may be relayed, so a partition of any link can explain a silence.
   const partitions = faultRecords
-    .filter(({ faultEvent }) => linksCutBy(plan.faultEvents[faultEvent]!.effect).length > 0)
+    .filter(({ faultEvent }) => getPartitionedLinks(plan.faultEvents[faultEvent]!.effect).length > 0)
     .map(({ began, ended }) => ({ from: began[0], until: ended[1] }));
   const longestHealthy = (observer: NodeHistory, peer: NodeHistory): Ms =>
     difference(

@@ -4,22 +4,22 @@
  */
 import {
   changesClock,
-  linksCutBy,
-  nodeCrashedBy,
-  nodeStalledBy,
-  strikesHost,
-  strikesLinks,
+  getCrashedNode,
+  getPartitionedLinks,
+  getStalledNode,
+  targetsHost,
+  targetsLinks,
 } from '../base/effects.ts';
 import {
+  applyPatternHeartbeat,
   type ClusterKind,
-  clusterFor,
-  type Effect,
+  type FaultEffect,
   type FaultEvent,
   linkName,
   type Ms,
   type NodeId,
   type PlannedTrials,
-  scenarioFor,
+  selectClusterForPattern,
   type TrialPlan,
 } from '../base/model.ts';
 import type { Span } from './timeline.ts';
@@ -92,7 +92,7 @@ export function crashInstants(
 ): Map<NodeId, CrashInstant[]> {
   const crashes = new Map<NodeId, CrashInstant[]>();
   for (const { faultEvent, began } of records) {
-    const node = nodeCrashedBy(plan.faultEvents[faultEvent]!.effect);
+    const node = getCrashedNode(plan.faultEvents[faultEvent]!.effect);
     if (node === undefined) continue;
     crashes.set(
       node,
@@ -114,7 +114,7 @@ export function standstillsOf(
   node: NodeId,
 ): Span[] {
   return records
-    .filter(({ faultEvent }) => nodeStalledBy(plan.faultEvents[faultEvent]!.effect) === node)
+    .filter(({ faultEvent }) => getStalledNode(plan.faultEvents[faultEvent]!.effect) === node)
     .map(({ began, ended }) => ({ from: began[0], until: ended[1] }));
 }
 
@@ -130,7 +130,7 @@ export function simulatedNodes(
   const crashes = crashInstants(header, records);
   const restarts = new Map<string, Ms[]>();
   for (const { faultEvent, ended, faultLateness } of records) {
-    const node = nodeCrashedBy(header.plan.faultEvents[faultEvent]!.effect);
+    const node = getCrashedNode(header.plan.faultEvents[faultEvent]!.effect);
     if (node === undefined || faultLateness.ended === undefined) continue;
     restarts.set(
       node,
@@ -139,7 +139,7 @@ export function simulatedNodes(
   }
   // Filter once for all nodes, because a large cluster has many fault records.
   const stallRecords = records.filter(
-    ({ faultEvent }) => nodeStalledBy(header.plan.faultEvents[faultEvent]!.effect) !== undefined,
+    ({ faultEvent }) => getStalledNode(header.plan.faultEvents[faultEvent]!.effect) !== undefined,
   );
   return header.plan.nodes.map(({ id }) => {
     const lives = [0, ...(restarts.get(id) ?? [])].map((from, incarnation): Life => {
@@ -268,10 +268,10 @@ export function restoreTrial(
     until: event.until ?? Number.POSITIVE_INFINITY,
   }));
   const { links, phases, length } = run;
-  const scenario = scenarioFor(run.scenario, plan.pattern);
+  const scenario = applyPatternHeartbeat(run.scenario, plan.pattern);
   const recorded: RecordedTrial = {
     ...rest,
-    cluster: clusterFor(run.cluster, plan.pattern),
+    cluster: selectClusterForPattern(run.cluster, plan.pattern),
     plan: { ...plan, faultEvents, scenario, links, phases, end: length },
     end,
     nodes: plan.nodes.map(({ id }) => storedNodes.get(id) ?? createUneventfulHistory(id, end.end)),
@@ -322,7 +322,7 @@ export function truthIn(trial: Trial): readonly Truth[] {
     ...stalls.map((stall): Truth => ({ cause: 'stall', node, ...stall })),
   ]);
   const partitions = faultRecords.flatMap(({ faultEvent, began, ended }) =>
-    linksCutBy(plan.faultEvents[faultEvent]!.effect).map(
+    getPartitionedLinks(plan.faultEvents[faultEvent]!.effect).map(
       (link): Truth => ({ cause: 'partition', link, from: began[0], until: ended[0] }),
     ),
   );
@@ -345,9 +345,9 @@ export function marksIn(trial: Trial): readonly Mark[] {
 
 const MAX_NAMED_LINKS = 3;
 
-function formatTarget(effect: Effect): string {
-  if (strikesHost(effect)) return 'the whole host';
-  if (!strikesLinks(effect)) return effect.node;
+function formatTarget(effect: FaultEffect): string {
+  if (targetsHost(effect)) return 'the whole host';
+  if (!targetsLinks(effect)) return effect.node;
   const names = effect.links.map(linkName);
   const more = names.length - MAX_NAMED_LINKS;
   return `${names.slice(0, MAX_NAMED_LINKS).join(' ')}${more > 0 ? ` and ${more} more` : ''}`;

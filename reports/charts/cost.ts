@@ -1,5 +1,5 @@
 import type { TopLevelSpec } from 'vega-lite';
-import type { Unit } from '../../harness/base/model.ts';
+import type { MetricUnit } from '../../harness/base/model.ts';
 import type { MetricInfo, ScenarioResult } from '../../harness/base/result.ts';
 import { greatest } from '../../harness/base/stats/arrays.ts';
 import type { BenchResult, BenchRow } from '../../harness/judge/candidates/bench/result.ts';
@@ -84,7 +84,7 @@ interface Bar {
   readonly text: string;
 }
 
-function buildBar(name: string, value: number | null | undefined, unit: Unit): Bar[] {
+function buildBar(name: string, value: number | null | undefined, unit: MetricUnit): Bar[] {
   if (value === null || value === undefined) return [];
   return [{ name, value: unit === 'share' ? 100 * value : value, text: withUnit(value, unit) }];
 }

@@ -1,12 +1,12 @@
 import type { ScenarioResult } from '../../harness/base/result.ts';
-import { groupsOf, type Setting } from '../../harness/judge/scoring/summary.ts';
+import { type ConfigurationSummary, groupScenarios } from '../../harness/judge/scoring/summary.ts';
 
 /**
  * Returns the configurations of a scenario with their short names, the Pareto-optimal ones first. Works for
  * an invalid scenario too.
  */
-export function settingsOf(scenario: ScenarioResult): Setting[] {
-  const settings = groupsOf([{ ...scenario, invalid: [] }]).flatMap((group) => group.configurations);
+export function settingsOf(scenario: ScenarioResult): ConfigurationSummary[] {
+  const settings = groupScenarios([{ ...scenario, invalid: [] }]).flatMap((group) => group.configurations);
   return settings.sort((a, b) => Number(b.isBest) - Number(a.isBest));
 }
 

@@ -1,6 +1,6 @@
 import type { TopLevelSpec } from 'vega-lite';
 import type { PositionFieldDef } from 'vega-lite/types_unstable/channeldef.d.ts';
-import type { LinkPicture, ScenarioResult, TruthSpan } from '../../harness/base/result.ts';
+import type { LinkTimeline, ScenarioResult, TruthSpan } from '../../harness/base/result.ts';
 import { greatest, lastStartedIndex } from '../../harness/base/stats/arrays.ts';
 import { namesIn } from './names.ts';
 import { colour, config, WIDTH } from './theme.ts';
@@ -41,7 +41,7 @@ const LEGEND_ENTRY_WIDTH_PX = 170;
  */
 export function timelineChart(
   scenario: ScenarioResult,
-  link: LinkPicture,
+  link: LinkTimeline,
   width: number = WIDTH,
 ): TopLevelSpec {
   const getShortName = namesIn(scenario);

@@ -2,7 +2,7 @@
 import type { ScenarioResult } from '../../harness/base/result.ts';
 import { budgetOf } from '../../harness/judge/scoring/budget.ts';
 import { sweepsOf } from '../../harness/judge/scoring/frontier.ts';
-import { groupsOf } from '../../harness/judge/scoring/summary.ts';
+import { groupScenarios } from '../../harness/judge/scoring/summary.ts';
 import {
   hasDetectionTimes,
   intervalPoints,
@@ -28,7 +28,7 @@ export function frontierFigure(scenarios: readonly ScenarioResult[], width: numb
   }));
   if (frontiers.length > 0) return frontierSheet(frontiers, width);
 
-  const panels = groupsOf(scenarios)
+  const panels = groupScenarios(scenarios)
     .filter(hasDetectionTimes)
     .flatMap((group) => {
       const data = trafficData(group, tradeoffData(group, [budgetOf(group)]));

@@ -3,7 +3,7 @@
  * `flatline list metrics` prints.
  */
 
-import type { Unit } from '../../harness/base/model.ts';
+import type { MetricUnit } from '../../harness/base/model.ts';
 import type { Row } from '../../harness/base/result.ts';
 import type { Estimate } from '../../harness/base/stats/intervals.ts';
 import { FlatlineError } from '../../harness/base/util/errors.ts';
@@ -19,7 +19,7 @@ export interface Measure {
   readonly id?: string;
   /** The title of an axis or column, such as "Mean detection time". */
   readonly title: string;
-  readonly unit: Unit;
+  readonly unit: MetricUnit;
   readonly better: DetectorMetric['better'];
   /**
    * Whether the value is a time since an event, such as a crash. Such times go on a figure's horizontal axis,

@@ -2,12 +2,12 @@
  * Collects the data that figures and tables show: the configurations of a run or of `flatline tune`, with
  * their estimates.
  */
-import type { Pooled, Row, ScenarioResult } from '../../harness/base/result.ts';
+import type { PooledResult, Row, ScenarioResult } from '../../harness/base/result.ts';
 import { partsOfLabel } from '../../harness/judge/candidates/label.ts';
 import { SYSTEM } from '../../harness/judge/candidates/lineups.ts';
 import { winnersOf } from '../../harness/judge/scoring/answer.ts';
 import { recordedRow } from '../../harness/judge/scoring/row.ts';
-import { type Group, groupsOf } from '../../harness/judge/scoring/summary.ts';
+import { groupScenarios, type ScenarioGroup } from '../../harness/judge/scoring/summary.ts';
 import { frontiersOf, thinned } from '../../harness/judge/tuning/frontier.ts';
 import type { TraceCurves } from '../../harness/judge/tuning/result.ts';
 import { withFew } from '../text.ts';
@@ -23,7 +23,7 @@ export interface Plot {
   readonly observedTime: number;
   readonly settings: readonly PlottedSetting[];
   /** The group of scenarios that the plot shows. Absent for the traces of `flatline tune`. */
-  readonly group?: Group;
+  readonly group?: ScenarioGroup;
 }
 
 export interface PlottedSetting extends MeasuredRow {
@@ -43,18 +43,18 @@ export interface PlottedSetting extends MeasuredRow {
 }
 
 /** Builds one plot for each group of scenarios whose results can be pooled. */
-export function overallPlots(scenarios: readonly ScenarioResult[], pooled: readonly Pooled[]): Plot[] {
-  return groupsOf(scenarios).flatMap((group) => buildGroupPlot(group.title ?? '', group, pooled));
+export function overallPlots(scenarios: readonly ScenarioResult[], pooled: readonly PooledResult[]): Plot[] {
+  return groupScenarios(scenarios).flatMap((group) => buildGroupPlot(group.title ?? '', group, pooled));
 }
 
 /** Builds a separate plot for each scenario. */
 export function scenarioPlots(scenarios: readonly ScenarioResult[]): Plot[] {
   return scenarios.flatMap((scenario) =>
-    groupsOf([scenario]).flatMap((group) => buildGroupPlot(scenario.title, group, [])),
+    groupScenarios([scenario]).flatMap((group) => buildGroupPlot(scenario.title, group, [])),
   );
 }
 
-function buildGroupPlot(title: string, group: Group, pooled: readonly Pooled[]): Plot[] {
+function buildGroupPlot(title: string, group: ScenarioGroup, pooled: readonly PooledResult[]): Plot[] {
   // A configuration that saw no crash has no detection time to compare, so it is left out.
   const settings = group.configurations.filter(
     (configuration) => configuration.slowest !== null || configuration.unnoticed > 0,

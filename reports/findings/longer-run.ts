@@ -1,7 +1,7 @@
 /** Describes the longer run that would decide an open question. */
 
 import type { Ms } from '../../harness/base/model.ts';
-import type { Longer, Result } from '../../harness/base/result.ts';
+import type { LongerRunAction, Result } from '../../harness/base/result.ts';
 import { formatDurationInWords, formatDurationRoundedUp } from '../../harness/base/util/format-time.ts';
 import { timeToSimulate } from '../next-run.ts';
 import type { Said } from './statement.ts';
@@ -11,7 +11,7 @@ import type { Said } from './statement.ts';
  * an empty string if the time is unknown or the next run is not a simulation.
  */
 export function timeText(
-  next: Longer = 'simulate',
+  next: LongerRunAction = 'simulate',
   observe: Ms = 0,
   scenarios: Result['scenarios'],
   result: Said,
@@ -24,12 +24,12 @@ export function timeText(
  * Returns ` in one trace` if several traces were replayed. Each trace is scored separately, so several short
  * traces cannot replace a long one.
  */
-export function eachText(next: Longer | undefined, scenarios: Result['scenarios']): string {
+export function eachText(next: LongerRunAction | undefined, scenarios: Result['scenarios']): string {
   return next === 'record' && scenarios.length > 1 ? ' in one trace' : '';
 }
 
 /** Tells the user how to get more data when a run is too short, as in `rerun with --simulate 2h`. */
-export function longer(next: Longer = 'simulate', observe: Ms, time: string): string {
+export function longer(next: LongerRunAction = 'simulate', observe: Ms, time: string): string {
   return {
     simulate: `rerun with --simulate ${formatDurationRoundedUp(observe)}${time}`,
     observe: `rerun with --observe ${formatDurationRoundedUp(observe)}`,

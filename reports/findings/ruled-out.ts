@@ -1,12 +1,12 @@
 /** Describes why configurations were ruled out. */
 
-import type { RuledOut } from '../../harness/base/result.ts';
+import type { RuledOutConfigurations } from '../../harness/base/result.ts';
 import { sumBy } from '../../harness/base/stats/arrays.ts';
 import type { BestGroup } from '../best.ts';
 import { namesOrCount } from '../failed-check.ts';
 
 interface Reason {
-  readonly why: RuledOut['why'] | 'incomplete';
+  readonly why: RuledOutConfigurations['why'] | 'incomplete';
   readonly candidates: readonly string[];
 }
 
@@ -34,7 +34,7 @@ export function incompleteIn({ configurations }: BestGroup): string[] {
 /**
  * Splits the stored reason `live peers suspected`, which also covers configurations with incomplete results.
  */
-function splitReasons({ why, candidates }: RuledOut, group: BestGroup): Reason[] {
+function splitReasons({ why, candidates }: RuledOutConfigurations, group: BestGroup): Reason[] {
   if (why !== 'live peers suspected') return [{ why, candidates }];
   const incomplete = incompleteIn(group);
   const byReason = Map.groupBy(candidates, (label): Reason['why'] =>
@@ -49,7 +49,7 @@ function splitReasons({ why, candidates }: RuledOut, group: BestGroup): Reason[]
  * @param remaining the configurations that were not ruled out
  */
 export function wrongText(
-  ruledOut: readonly RuledOut[],
+  ruledOut: readonly RuledOutConfigurations[],
   remaining: readonly unknown[],
   group: BestGroup,
   nameOf: (label: string) => string,

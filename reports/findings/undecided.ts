@@ -3,7 +3,7 @@
 import type { Finding } from '../../harness/base/result.ts';
 import { formatDurationInWords, formatDurationRoundedUp } from '../../harness/base/util/format-time.ts';
 import { budgetOf } from '../../harness/judge/scoring/budget.ts';
-import { groupsOf } from '../../harness/judge/scoring/summary.ts';
+import { groupScenarios } from '../../harness/judge/scoring/summary.ts';
 import { longerRun } from '../next-run.ts';
 import { showBudget } from '../quantities.ts';
 import { adviceCommand } from '../system-findings.ts';
@@ -24,7 +24,7 @@ export function undecided(
 ): Omit<Statement, 'kind'> {
   const { group: title, open, settings: count, candidates = [], ruledOut = [] } = finding;
   const { observe, next = 'simulate' } = finding;
-  const group = groupsOf(result.scenarios).find((other) => other.title === title)!;
+  const group = groupScenarios(result.scenarios).find((other) => other.title === title)!;
   const { scenarios, configurations } = group;
   const remaining = configurations.filter(({ label }) => candidates.includes(label));
   const where = title === undefined ? '' : ` in ${title}`;

@@ -1,4 +1,4 @@
-import type { FaultDelivery, ScenarioResult } from '../../harness/base/result.ts';
+import type { MeasuredFaultEffect, ScenarioResult } from '../../harness/base/result.ts';
 import { greatest, least } from '../../harness/base/stats/arrays.ts';
 import { round } from '../../harness/base/util/units.ts';
 import { type Block, type ColumnOf, figures, tableOf, text, words } from '../model.ts';
@@ -16,7 +16,7 @@ export function deliveryBlocks({ delivery, deliveriesLeftOut }: ScenarioResult):
   const perLink = delivery.filter(({ link }) => link !== ALL_LINKS);
   const hasSeveralTrials = delivery.some(({ trialIndex }) => trialIndex > 0);
   // Bandwidth is limited per link, so the row for all links shows the range of their rates.
-  const getRates = (entry: FaultDelivery) => {
+  const getRates = (entry: MeasuredFaultEffect) => {
     const links = delivery.filter(
       ({ phase, trialIndex }) => phase === entry.phase && trialIndex === entry.trialIndex,
     );
@@ -24,7 +24,7 @@ export function deliveryBlocks({ delivery, deliveriesLeftOut }: ScenarioResult):
       .map(({ rate }) => rate)
       .filter((rate) => rate !== null);
   };
-  const columns: readonly ColumnOf<FaultDelivery>[] = [
+  const columns: readonly ColumnOf<MeasuredFaultEffect>[] = [
     words('phase', ({ phase }) => phase),
     {
       ...figures('trial', ({ trialIndex }) => (hasSeveralTrials ? String(trialIndex + 1) : '')),
@@ -71,6 +71,6 @@ export function deliveryBlocks({ delivery, deliveriesLeftOut }: ScenarioResult):
   ];
 }
 
-function isLossy({ requestedLoss, loss }: FaultDelivery): boolean {
+function isLossy({ requestedLoss, loss }: MeasuredFaultEffect): boolean {
   return requestedLoss > 0 || loss.value !== 0;
 }

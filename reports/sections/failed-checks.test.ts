@@ -1,15 +1,15 @@
 /** A failed check reads like a failed test, in every format. */
 import { expect, test } from 'vitest';
-import type { Check, Result } from '../../harness/base/result.ts';
+import type { CheckResult, Result } from '../../harness/base/result.ts';
 import { rendered } from '../../harness/dev/testing/reports.ts';
 import { checked } from '../../harness/dev/testing/results.ts';
-import { findingsOf } from '../../harness/judge/scoring/findings.ts';
+import { deriveFindings } from '../../harness/judge/scoring/findings.ts';
 import { runReport } from './run.ts';
 
 const FAILING = 'patient timeout=3s';
 const PASSING = 'fixed timeout=300ms';
 
-const rate: Check = {
+const rate: CheckResult = {
   condition: 'false_positive_rate < 5/h',
   kind: 'threshold',
   where: 'crash.yaml:8:24',
@@ -22,12 +22,12 @@ const rate: Check = {
 };
 
 /** Both configurations have false positives, and the one that passes comes first. */
-function runWith(...failed: readonly Check[]): Result {
+function runWith(...failed: readonly CheckResult[]): Result {
   const scenario = checked.scenarios[0]!;
   const rows = scenario.rows.map((row) => ({ ...row, figures: { ...row.figures, falsePositives: 7 } }));
   const checks = [{ ...rate, row: PASSING, verdict: 'pass' as const }, ...failed];
   const run = { ...checked, report: 'flatline report runs/a', scenarios: [{ ...scenario, rows, checks }] };
-  return { ...run, findings: findingsOf(run) };
+  return { ...run, findings: deriveFindings(run) };
 }
 
 async function printed(result: Result): Promise<string> {

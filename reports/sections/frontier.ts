@@ -2,11 +2,11 @@
  * The table for a sweep of heartbeat intervals: one row per interval, with its fastest configuration within
  * budget.
  */
-import type { FrontierStep } from '../../harness/base/result.ts';
+import type { IntervalSweepStep } from '../../harness/base/result.ts';
 import { greatest, least } from '../../harness/base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { formatList } from '../../harness/base/util/text.ts';
-import type { Group } from '../../harness/judge/scoring/summary.ts';
+import type { ScenarioGroup } from '../../harness/judge/scoring/summary.ts';
 import {
   bestNameAt,
   type FrontierFinding,
@@ -24,13 +24,13 @@ import {
 } from '../quantities.ts';
 import { fewOf } from '../text.ts';
 
-type Best = NonNullable<FrontierStep['best']>;
+type Best = NonNullable<IntervalSweepStep['best']>;
 
-export function frontierTable(finding: FrontierFinding, groups: readonly Group[]): Table {
+export function frontierTable(finding: FrontierFinding, groups: readonly ScenarioGroup[]): Table {
   const { steps, statistic, group, byThresholds } = finding;
-  const formatBest = (format: (best: Best) => string) => (step: FrontierStep) =>
+  const formatBest = (format: (best: Best) => string) => (step: IntervalSweepStep) =>
     step.best ? format(step.best) : '–';
-  return tableOf<FrontierStep>(
+  return tableOf<IntervalSweepStep>(
     steps,
     [
       words('heartbeat interval', ({ interval }) => showHeartbeatInterval(interval)),
@@ -77,14 +77,14 @@ export function frontierTable(finding: FrontierFinding, groups: readonly Group[]
   );
 }
 
-function buildVerdictNotes(finding: FrontierFinding, groups: readonly Group[]): string[] {
+function buildVerdictNotes(finding: FrontierFinding, groups: readonly ScenarioGroup[]): string[] {
   const hasInconclusiveChecks = finding.steps.some((step) => hasInconclusiveCheck(step, groups));
   const meanings = {
     undecided: `the run is too short to show that this configuration is within ${limitName(finding)}${hasInconclusiveChecks ? ' and passes its checks' : ''}`,
     'over budget': 'no configuration is within the budget, and this one is the closest',
     'none eligible': 'every configuration missed crashes or was ruled out',
   };
-  const explainVerdict = ({ verdict, missing }: FrontierStep): string | undefined => {
+  const explainVerdict = ({ verdict, missing }: IntervalSweepStep): string | undefined => {
     if (missing)
       return `there are no valid results for ${fewOf(missing)}, so this interval cannot be compared`;
     return verdict === 'within budget' ? undefined : meanings[verdict];
@@ -100,7 +100,7 @@ function buildVerdictNotes(finding: FrontierFinding, groups: readonly Group[]): 
  */
 const MAX_SIMILAR_TIME_RATIO = 1.25;
 
-function describeObservedTime(steps: readonly FrontierStep[]): string {
+function describeObservedTime(steps: readonly IntervalSweepStep[]): string {
   const { observedTime, traffic } = steps.find(({ best }) => best)!.best!;
   const times = steps.flatMap(({ best }) => best?.observedTime ?? []);
   const shortest = least(times);
@@ -112,7 +112,7 @@ function describeObservedTime(steps: readonly FrontierStep[]): string {
   return `Traffic is per ${traffic?.per ?? 'link'}. Each row covers ${exposure}.`;
 }
 
-function describeLimitingScenarios(steps: readonly FrontierStep[]): string {
+function describeLimitingScenarios(steps: readonly IntervalSweepStep[]): string {
   const limited = steps.filter(
     ({ verdict, best }) => verdict === 'within budget' && best!.limitedBy.length > 0,
   );
@@ -124,13 +124,13 @@ function describeLimitingScenarios(steps: readonly FrontierStep[]): string {
   return sentences.join(' ');
 }
 
-function describeDominatedIntervals(steps: readonly FrontierStep[]): string {
+function describeDominatedIntervals(steps: readonly IntervalSweepStep[]): string {
   const dominated = steps.filter(({ best }) => best?.isDominated);
   return dominated.length > 0
     ? `At ${formatIntervals(dominated)}, the extra traffic gains nothing: a longer interval is just as fast.`
     : '';
 }
 
-function formatIntervals(steps: readonly FrontierStep[]): string {
+function formatIntervals(steps: readonly IntervalSweepStep[]): string {
   return formatList(steps.map(({ interval }) => showHeartbeatInterval(interval)));
 }

@@ -1,8 +1,8 @@
 /** Tables that compare live repeats with the simulation, with a row for each configuration. */
-import type { LiveAgreement, Repeated, Result } from '../../harness/base/result.ts';
+import type { LiveAgreement, LiveRepeatFigures, Result } from '../../harness/base/result.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
 import { winnersOf } from '../../harness/judge/scoring/answer.ts';
-import { groupsOf } from '../../harness/judge/scoring/summary.ts';
+import { groupScenarios } from '../../harness/judge/scoring/summary.ts';
 import { type Cell, figures, type Section, type Table, tableOf, words } from '../model.ts';
 import { showBudget, showFalsePositiveRate, showRateInterval } from '../quantities.ts';
 import {
@@ -30,7 +30,7 @@ export function liveRepeatTables(result: Result): Table[] {
 }
 
 function buildRepeatTable(finding: RepeatedLive, { scenarios }: Result): Table {
-  const group = groupsOf(scenarios).find(({ title }) => title === finding.group);
+  const group = groupScenarios(scenarios).find(({ title }) => title === finding.group);
   const winners = (group ? winnersOf(group) : []).map(({ label }) => label);
   const findName = (label: string): string =>
     group?.configurations.find((setting) => setting.label === label)?.name ?? label;
@@ -62,7 +62,7 @@ const AGREEMENT_CELLS: Readonly<Record<LiveAgreement, Cell>> = {
   'no interval': { text: 'too little data' },
 };
 
-function buildRateCell({ perHour, falsePositives }: Repeated): Cell {
+function buildRateCell({ perHour, falsePositives }: LiveRepeatFigures): Cell {
   if (!perHour) return { text: falsePositives.toLocaleString('en') };
   return {
     text: showFalsePositiveRate(perHour),

@@ -6,7 +6,7 @@ import type { MeasuredOverhead } from '../../harness/base/measured.ts';
 import type { Traffic } from '../../harness/base/result.ts';
 import { formatList } from '../../harness/base/util/text.ts';
 import { EXAMPLE_NODES, linksIn } from '../../harness/judge/scoring/overhead/cluster-traffic.ts';
-import type { Group, Setting } from '../../harness/judge/scoring/summary.ts';
+import type { ConfigurationSummary, ScenarioGroup } from '../../harness/judge/scoring/summary.ts';
 import type { Block, Fact } from '../model.ts';
 import {
   showByteRate,
@@ -24,12 +24,12 @@ export function overheadBlocks(facts: readonly Fact[]): Block[] {
  * Lists the traffic per link and per node. Protocols are not covered here: their traffic differs between
  * configurations, so the configurations table shows it.
  */
-export function trafficFacts(group: Group): Fact[] {
+export function trafficFacts(group: ScenarioGroup): Fact[] {
   const setting = group.configurations.find(({ traffic }) => traffic?.per === 'link');
   return setting ? [...buildLinkFacts(setting.traffic!, group), ...buildNodeFacts(setting)] : [];
 }
 
-function buildLinkFacts({ messages, wireBytes }: Traffic, { scenarios }: Group): Fact[] {
+function buildLinkFacts({ messages, wireBytes }: Traffic, { scenarios }: ScenarioGroup): Fact[] {
   const usedTransports = [...new Set(scenarios.map(({ transport }) => transport))];
   const transports =
     usedTransports.length > 1 ? `mean of ${formatList(usedTransports)}` : usedTransports.join();
@@ -49,7 +49,7 @@ function buildLinkFacts({ messages, wireBytes }: Traffic, { scenarios }: Group):
  * Reports the traffic per node if it exceeds that of one link, as it does when several observers monitor the
  * node. Traffic thresholds apply to the per-node value.
  */
-function buildNodeFacts({ rows }: Setting): Fact[] {
+function buildNodeFacts({ rows }: ConfigurationSummary): Fact[] {
   const perNode = rows.flatMap(({ row: { metrics, figures }, scenario }) => {
     const wireBytes = metrics['wire_bytes_sent']?.value ?? 0;
     const hasSeveralLinks = figures.traffic && Math.round(wireBytes / figures.traffic.wireBytes) > 1;
@@ -65,7 +65,10 @@ function buildNodeFacts({ rows }: Setting): Fact[] {
  * Lists the CPU time and memory of each detector. All configurations of a detector cost about the same, so
  * the first in `shown` represents them.
  */
-export function detectorFacts(shown: readonly Setting[], measured: MeasuredOverhead | undefined): Fact[] {
+export function detectorFacts(
+  shown: readonly ConfigurationSummary[],
+  measured: MeasuredOverhead | undefined,
+): Fact[] {
   const { detectors = [] } = measured ?? {};
   const byDetector = Map.groupBy(shown, ({ detector }) => detector);
   return [...byDetector.values()].flatMap(([setting]): Fact[] => {

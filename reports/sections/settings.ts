@@ -1,5 +1,5 @@
 /** The metric columns for the configuration tables of `flatline tune`. */
-import type { Ms, Unit } from '../../harness/base/model.ts';
+import type { MetricUnit, Ms } from '../../harness/base/model.ts';
 import type { Estimate } from '../../harness/base/stats/intervals.ts';
 import { formatDuration } from '../../harness/base/util/format-time.ts';
 import { round } from '../../harness/base/util/units.ts';
@@ -34,7 +34,7 @@ export type Figure = ColumnOf<{ readonly point: SettingResult }>;
 
 function buildEstimateColumn(
   head: string,
-  unit: Unit,
+  unit: MetricUnit,
   definition: string,
   getEstimate: (point: SettingResult) => Estimate,
 ): Figure {

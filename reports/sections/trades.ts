@@ -5,15 +5,15 @@ import { thinned } from '../../harness/base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
 import { answerOf, openIn, winnersOf } from '../../harness/judge/scoring/answer.ts';
-import { isWrongTooOften } from '../../harness/judge/scoring/choice.ts';
+import { exceedsBudget } from '../../harness/judge/scoring/choice.ts';
 import { detectionStatistic } from '../../harness/judge/scoring/detection-statistic.ts';
 import { typicalOutage } from '../../harness/judge/scoring/real-systems/failovers.ts';
 import {
-  checksOn,
-  type Group,
+  type ConfigurationSummary,
+  getRowChecks,
   hasPersistentSuspicion,
-  type Setting,
-  sizesIn,
+  listClusterSizes,
+  type ScenarioGroup,
 } from '../../harness/judge/scoring/summary.ts';
 import { verdictOf } from '../checks.ts';
 import { describeHeartbeats } from '../heartbeat-setup.ts';
@@ -29,17 +29,17 @@ const KNOWN_TO_ALL_NOTE = '“Known to all nodes” is the p50 time until every 
  * only in cluster size, a second table shows how the values scale.
  * @param place Where readers can find the configurations that the table omits, as in "in the report".
  */
-export function tradesTables(group: Group, place = 'in the report'): Table[] {
+export function tradesTables(group: ScenarioGroup, place = 'in the report'): Table[] {
   const { title, scenarios } = group;
   const winners = winnersOf(group);
   const shown = tradesOf(group);
   // An interrupted run may have ended before a configuration could detect any crash.
-  const formatTime = (time: Ms | null, { crashes }: Setting): string =>
+  const formatTime = (time: Ms | null, { crashes }: ConfigurationSummary): string =>
     time === null && crashes === 0 ? '–' : formatMeasuredSeconds(time);
   if (shown.length === 0) return [];
   const areAllOptimal = shown.length > 1 && shown.every(({ isBest }) => isBest);
   const hasP99 = detectionStatistic(group) === 'p99';
-  const table = tableOf<Setting>(
+  const table = tableOf<ConfigurationSummary>(
     shown,
     [
       words('configuration', ({ name }) => name),
@@ -82,7 +82,7 @@ export function tradesTables(group: Group, place = 'in the report'): Table[] {
         traffic?.per === 'node' ? showNumber(traffic.messages) : '–',
       ),
       {
-        ...words<Setting>('mostly in', (setting) =>
+        ...words<ConfigurationSummary>('mostly in', (setting) =>
           scenarios.length > 1 ? buildWorstScenarioCell(setting, scenarios) : '',
         ),
         minor: shown.length > 1,
@@ -112,7 +112,7 @@ export function tradesTables(group: Group, place = 'in the report'): Table[] {
  * observed time. A timeout cannot be judged without the heartbeat interval, although real systems set their
  * own.
  */
-function describeTableContext(group: Group, place: string): string[] {
+function describeTableContext(group: ScenarioGroup, place: string): string[] {
   const omittedCount = group.configurations.length - tradesOf(group).length;
   const others =
     omittedCount === 1 ? 'One more configuration is' : `${pluralize(omittedCount, 'more configuration')} are`;
@@ -127,7 +127,7 @@ function describeTableContext(group: Group, place: string): string[] {
  * Formats the p99 detection time. The value is "missed" if more than 1% of the crashes ended before they were
  * detected.
  */
-function formatP99({ p99 = null, crashes }: Setting): string {
+function formatP99({ p99 = null, crashes }: ConfigurationSummary): string {
   if (p99 !== null) return formatMeasuredSeconds(p99);
   return crashes > 0 ? 'missed' : '–';
 }
@@ -145,7 +145,7 @@ function formatNodeTraffic({ traffic, cluster }: Pick<Figures, 'traffic' | 'clus
  * Builds the cell that names the scenario with the most false positives, with its percentage if other
  * scenarios had some too.
  */
-function buildWorstScenarioCell(setting: Setting, scenarios: readonly ScenarioResult[]): Cell {
+function buildWorstScenarioCell(setting: ConfigurationSummary, scenarios: readonly ScenarioResult[]): Cell {
   const [worst, next] = rankScenariosByFalsePositives(setting, scenarios);
   if (!worst) return { text: '–' };
   return {
@@ -158,11 +158,11 @@ function buildWorstScenarioCell(setting: Setting, scenarios: readonly ScenarioRe
  * Builds a table of how protocols scale with the cluster size. Returns no table unless the scenarios differ
  * only in size.
  */
-function buildScalingTable(configurations: readonly Setting[], group: Group): Table[] {
-  const sizes = sizesIn(group);
+function buildScalingTable(configurations: readonly ConfigurationSummary[], group: ScenarioGroup): Table[] {
+  const sizes = listClusterSizes(group);
   if (sizes.length === 0) return [];
   const columns = sizes.map(({ nodes, id }) =>
-    figures(`${nodes.toLocaleString('en')} nodes`, ({ byScenario }: Setting) => {
+    figures(`${nodes.toLocaleString('en')} nodes`, ({ byScenario }: ConfigurationSummary) => {
       const atSize = byScenario.get(id);
       return atSize?.cluster
         ? `${formatMeasuredSeconds(atSize.cluster.knownToAll)}, ${formatNodeTraffic(atSize)}`
@@ -184,14 +184,14 @@ const MAX_TABLE_ROWS = 8;
  * Selects the configurations for the table, sorted by fewest false positives. If there are too many, the
  * winners and their contenders have priority, then the Pareto front, then a sample of the rest.
  */
-export function tradesOf(group: Group): readonly Setting[] {
+export function tradesOf(group: ScenarioGroup): readonly ConfigurationSummary[] {
   const { configurations } = group;
   if (configurations.length <= MAX_TABLE_ROWS)
     return placeModelsAfterSystems(configurations.toSorted(compareByFalsePositives));
   const shown = new Set(
     [...winnersOf(group), ...openIn(group), ...findClosestToBudget(group)].slice(0, MAX_TABLE_ROWS / 2),
   );
-  const fill = (others: readonly Setting[]): void => {
+  const fill = (others: readonly ConfigurationSummary[]): void => {
     const remaining = others.filter((setting) => !shown.has(setting)).toSorted(compareByFalsePositives);
     for (const setting of thinned(remaining, MAX_TABLE_ROWS - shown.size)) shown.add(setting);
   };
@@ -201,7 +201,7 @@ export function tradesOf(group: Group): readonly Setting[] {
 }
 
 /** Returns the configurations that the headline names when none is within budget. */
-function findClosestToBudget(group: Group): readonly Setting[] {
+function findClosestToBudget(group: ScenarioGroup): readonly ConfigurationSummary[] {
   const answer = answerOf(group);
   if (answer?.kind !== 'nobody without false positives') return [];
   return answer.candidates.flatMap((label) =>
@@ -210,12 +210,14 @@ function findClosestToBudget(group: Group): readonly Setting[] {
 }
 
 /** Reorders the configurations so that each model directly follows the real system that it describes. */
-function placeModelsAfterSystems(configurations: readonly Setting[]): readonly Setting[] {
+function placeModelsAfterSystems(
+  configurations: readonly ConfigurationSummary[],
+): readonly ConfigurationSummary[] {
   const models = Map.groupBy(configurations, ({ modelOf }) => modelOf);
   return (models.get(undefined) ?? []).flatMap((setting) => [setting, ...(models.get(setting.label) ?? [])]);
 }
 
-function compareByFalsePositives(a: Setting, b: Setting): number {
+function compareByFalsePositives(a: ConfigurationSummary, b: ConfigurationSummary): number {
   return (
     Number(hasPersistentSuspicion(a)) - Number(hasPersistentSuspicion(b)) ||
     a.falsePositives - b.falsePositives ||
@@ -227,8 +229,8 @@ function compareByFalsePositives(a: Setting, b: Setting): number {
 /**
  * Builds the cell with the worst check verdict of a configuration. The cell is empty if there are no checks.
  */
-function buildChecksCell(setting: Setting): Cell {
-  const verdicts = setting.rows.flatMap(checksOn).map(verdictOf);
+function buildChecksCell(setting: ConfigurationSummary): Cell {
+  const verdicts = setting.rows.flatMap(getRowChecks).map(verdictOf);
   const verdict = VERDICTS_WORST_FIRST.find((severity) => verdicts.includes(severity));
   return { text: verdict === 'fail' ? 'FAIL' : (verdict ?? ''), verdict };
 }
@@ -239,10 +241,10 @@ const VERDICTS_WORST_FIRST: readonly Verdict[] = ['fail', 'invalid', 'warning', 
  * Describes why a configuration cannot win, apart from a failed check. Returns an empty string if there is no
  * such reason.
  */
-function describeDisqualification(setting: Setting): string {
+function describeDisqualification(setting: ConfigurationSummary): string {
   const { flaw } = setting;
   // A cliff is not worth mentioning if the configuration already has too many false positives.
-  if (flaw === undefined || (flaw === 'on a cliff' && isWrongTooOften(setting))) return '';
+  if (flaw === undefined || (flaw === 'on a cliff' && exceedsBudget(setting))) return '';
   return {
     'failed a check': '',
     'persistent suspicion': 'a persistent suspicion',
@@ -252,7 +254,7 @@ function describeDisqualification(setting: Setting): string {
 
 /** Returns the scenarios in which a configuration had false positives, highest count first. */
 function rankScenariosByFalsePositives(
-  { byScenario }: Setting,
+  { byScenario }: ConfigurationSummary,
   scenarios: readonly ScenarioResult[],
 ): { readonly scenario: ScenarioResult; readonly count: number }[] {
   return scenarios

@@ -8,13 +8,13 @@ import {
   formatSecondsOrMinutesInWords,
 } from '../../../harness/base/util/format-time.ts';
 import {
-  firstPhase,
-  plan,
-  type Recording,
+  planLabTrial,
   Rng,
-  record,
   type ScenarioInput,
+  type SimulatedLabTrial,
+  simulateLabTrial,
   type TrialPlan,
+  truncateToFirstPhase,
 } from '../../../harness/run/lab.ts';
 import { pictureOf } from './detectors.ts';
 import {
@@ -152,7 +152,7 @@ export const INTERVALS: Span = { from: 20_000, until: 50_000 };
 const TIMEOUT_IN_INTERVALS = 2.5;
 
 /** Simulates a crash right after a heartbeat, which is the worst case for the detection time. */
-export function recordInterval(interval: number): Promise<Recording> {
+export function recordInterval(interval: number): Promise<SimulatedLabTrial> {
   const planCrashAt = (crash: number): TrialPlan => {
     const input = {
       topology: { shape: 'star', senders: 1 },
@@ -167,15 +167,18 @@ export function recordInterval(interval: number): Promise<Recording> {
         },
       ],
     } as ScenarioInput;
-    return firstPhase(plan('interval', input));
+    return truncateToFirstPhase(planLabTrial('interval', input));
   };
   // The send schedule has a random offset, so plan the trial once to learn when heartbeats are sent.
   const { offset } = planCrashAt(15_000).nodes.find(({ id }) => id === 'n1')!;
   const beat = offset + Math.ceil((35_000 - offset) / interval) * interval;
-  return record(planCrashAt(Math.round(beat + 10 - INTERVALS.from)));
+  return simulateLabTrial(planCrashAt(Math.round(beat + 10 - INTERVALS.from)));
 }
 
-export const intervalPicture = (recording: Recording, interval: number): ReturnType<typeof pictureOf> =>
+export const intervalPicture = (
+  recording: SimulatedLabTrial,
+  interval: number,
+): ReturnType<typeof pictureOf> =>
   pictureOf(recording, { detector: 'fixed', value: TIMEOUT_IN_INTERVALS * interval }, INTERVALS);
 
 /**

@@ -21,6 +21,7 @@ import {
 import {
   $,
   type Curve,
+  findParameterForDeadline,
   formatMeasuredSecondsNoBreak,
   isCalm,
   LANES,
@@ -33,10 +34,9 @@ import {
   paramsOf,
   pictureOf,
   play,
-  type Recording,
   reveal,
   rows,
-  settingFor,
+  type SimulatedLabTrial,
   timeAxis,
   timeline,
   tradeOff,
@@ -179,7 +179,7 @@ near('three', async () => {
 /** Sets up a timeline whose timeout the reader can drag. Calls `onChange` with the result of each redraw. */
 function setUpTimeoutTimeline(
   id: string,
-  recording: Recording,
+  recording: SimulatedLabTrial,
   onChange: (value: number, alarms: number, detectionTime: number | undefined) => void,
 ): void {
   const stage = $(`#${id} .stage`);
@@ -213,7 +213,7 @@ function setUpTimeoutTimeline(
       const { last } = pictureOf(recording, { detector: 'fixed', value }, ALARMS);
       const timeout =
         last &&
-        settingFor(
+        findParameterForDeadline(
           recording,
           'fixed',
           paramsOf({ detector: 'fixed', value }),

@@ -5,12 +5,12 @@
 
 import { formatMeasuredSecondsNoBreak } from '../../../harness/base/util/format-time.ts';
 import {
-  firstPhase,
-  judge,
-  plan,
-  type Recording,
-  record,
+  planLabTrial,
   type ScenarioInput,
+  type SimulatedLabTrial,
+  scoreLabDetector,
+  simulateLabTrial,
+  truncateToFirstPhase,
 } from '../../../harness/run/lab.ts';
 import { opinionBlocks, type Row, rows, type Span, type Stills, type Values } from './draw.ts';
 
@@ -86,7 +86,7 @@ export type TroubleName = keyof typeof TROUBLES;
 
 /** How the naive and the repaired detector behaved under one fault. */
 export interface Tried {
-  readonly recording: Recording;
+  readonly recording: SimulatedLabTrial;
   /** The periods in which the naive detector suspected the server. */
   readonly first: readonly Span[];
   /** The periods in which the repaired detector, a fixed timeout of 3 s, suspected the server. */
@@ -101,15 +101,17 @@ export async function tryOut(name: TroubleName): Promise<Tried> {
     background: [{ fault: 'latency', delay: '100ms', jitter: '50ms' }],
     phases: [{ name: 'trouble', for: `${PHASE_LENGTH_MS}ms`, faults: TROUBLES[name].faults }],
   } as unknown as ScenarioInput;
-  const recording = await record(firstPhase(plan('trouble', input)));
+  const recording = await simulateLabTrial(truncateToFirstPhase(planLabTrial('trouble', input)));
   // The repaired detector uses a monotonic clock, so simulate its trial without the clock jump.
   const repairedRecording =
     name === 'clock'
-      ? await record(
-          firstPhase(plan('trouble', { ...input, phases: [{ ...input.phases![0]!, faults: [] }] })),
+      ? await simulateLabTrial(
+          truncateToFirstPhase(
+            planLabTrial('trouble', { ...input, phases: [{ ...input.phases![0]!, faults: [] }] }),
+          ),
         )
       : recording;
-  const { suspected } = judge(repairedRecording, 'fixed', { timeout: '3s' });
+  const { suspected } = scoreLabDetector(repairedRecording, 'fixed', { timeout: '3s' });
   return {
     recording,
     first: replayNaiveDetector(recording),
@@ -121,7 +123,7 @@ export async function tryOut(name: TroubleName): Promise<Tried> {
  * Replays the heartbeats through the logic of `FIRST_TRY` on the observer's wall clock, and returns the
  * periods of suspicion.
  */
-function replayNaiveDetector({ trial, pairs }: Recording): Span[] {
+function replayNaiveDetector({ trial, pairs }: SimulatedLabTrial): Span[] {
   const { heard, stalls } = pairs[0]!.observation;
   const jumps = trial.plan.faultEvents.flatMap(({ effect, from, until }) =>
     effect.kind === 'clock' ? [{ from, until, ahead: effect.ahead }] : [],
@@ -206,9 +208,9 @@ const WINDOW_SIZES = [5, 30, 300];
 const OUTAGE = { at: 20_000, for: 10_000 };
 
 /** Simulates an outage followed by a crash, and then four hours without faults to count false positives. */
-export function recordMemory(): Promise<Recording> {
-  return record(
-    plan('memory', {
+export function recordMemory(): Promise<SimulatedLabTrial> {
+  return simulateLabTrial(
+    planLabTrial('memory', {
       topology: { shape: 'star', senders: 1 },
       heartbeat: { interval: '1s' },
       warmup: '60s',
@@ -233,10 +235,10 @@ export function recordMemory(): Promise<Recording> {
  * positives per hour (`alarms`) and the periods of suspicion.
  */
 export function remembers(
-  recording: Recording,
+  recording: SimulatedLabTrial,
   window: number,
 ): { readonly took: number; readonly alarms: number; readonly suspected: readonly Span[] } {
-  const { crashes, falsePositives, suspected } = judge(recording, 'phi', { threshold: 3, window });
+  const { crashes, falsePositives, suspected } = scoreLabDetector(recording, 'phi', { threshold: 3, window });
   return {
     took: crashes[0]!,
     alarms: falsePositives.length / 4,
@@ -244,7 +246,7 @@ export function remembers(
   };
 }
 
-export function memoryRows(recording: Recording, window: number): Row[] {
+export function memoryRows(recording: SimulatedLabTrial, window: number): Row[] {
   const { truth, fresh } = recording.pairs[0]!;
   const down = [{ from: 105_000, until: 125_000 }];
   return [
@@ -270,7 +272,7 @@ export function memoryRows(recording: Recording, window: number): Row[] {
   ];
 }
 
-export const drawMemory = (recording: Recording, window: number, width: number): string =>
+export const drawMemory = (recording: SimulatedLabTrial, window: number, width: number): string =>
   rows(memoryRows(recording, window), {
     ...MEMORY,
     width,

@@ -5,21 +5,21 @@
 
 import { formatMeasuredSecondsNoBreak } from '../../../harness/base/util/format-time.ts';
 import {
-  beats,
+  listHeartbeatDeadlines,
   type Ms,
-  plan,
-  type Recording,
-  record,
+  planLabTrial,
   type ScenarioInput,
+  type SimulatedLabTrial,
+  simulateLabTrial,
 } from '../../../harness/run/lab.ts';
 
 /** The sigma of each network's log-normal latency. */
 const LATENCY_SIGMAS = { calm: 0.04, rough: 0.11 } as const;
 type Network = keyof typeof LATENCY_SIGMAS;
 
-const simulateHour = (network: Network): Promise<Recording> =>
-  record(
-    plan('phi', {
+const simulateHour = (network: Network): Promise<SimulatedLabTrial> =>
+  simulateLabTrial(
+    planLabTrial('phi', {
       topology: { shape: 'star', senders: 1 },
       heartbeat: { interval: '1s' },
       background: [{ fault: 'latency', law: `lognormal:median=2s,sigma=${LATENCY_SIGMAS[network]}` }],
@@ -28,8 +28,10 @@ const simulateHour = (network: Network): Promise<Recording> =>
   );
 
 /** Returns how long after the last heartbeat φ reaches `threshold`. */
-function timeoutAtThreshold(recording: Recording, threshold: number): Ms {
-  const last = beats(recording, 'phi', { threshold }).findLast(({ at }) => at !== undefined)!;
+function timeoutAtThreshold(recording: SimulatedLabTrial, threshold: number): Ms {
+  const last = listHeartbeatDeadlines(recording, 'phi', { threshold }).findLast(
+    ({ at }) => at !== undefined,
+  )!;
   return last.deadline! - last.at!;
 }
 

@@ -5,13 +5,13 @@
 import { upperBound } from '../../../harness/base/stats/arrays.ts';
 import { formatMeasuredSecondsNoBreak } from '../../../harness/base/util/format-time.ts';
 import {
-  beats,
+  listHeartbeatDeadlines,
   type Ms,
-  plan,
-  type Recording,
+  planLabTrial,
   Rng,
-  record,
   type ScenarioInput,
+  type SimulatedLabTrial,
+  simulateLabTrial,
 } from '../../../harness/run/lab.ts';
 import { drawPhi, phiPatience } from './4-phi.ts';
 import { type Losses, type Row, rows, type Span, type Stills, ticksOf, type Values } from './draw.ts';
@@ -24,8 +24,8 @@ const coord = (value: number): string => value.toFixed(1);
  * Simulates a day with latency, packet loss and occasional pauses, and returns its gaps in ascending order.
  */
 export async function dayOfGaps(): Promise<Float64Array> {
-  const { pairs } = await record(
-    plan('gaps', {
+  const { pairs } = await simulateLabTrial(
+    planLabTrial('gaps', {
       topology: { shape: 'star', senders: 1 },
       heartbeat: { interval: '1s' },
       warmup: '10s',
@@ -203,9 +203,9 @@ export const LEARNERS = {
  * Simulates a network that is calm at first, then has `extraDelay` ms more latency and jitter for a minute,
  * and then has an outage.
  */
-export function recordChange(extraDelay: Ms): Promise<Recording> {
-  return record(
-    plan('change', {
+export function recordChange(extraDelay: Ms): Promise<SimulatedLabTrial> {
+  return simulateLabTrial(
+    planLabTrial('change', {
       topology: { shape: 'star', senders: 1 },
       heartbeat: { interval: '1s' },
       warmup: '60s',
@@ -243,7 +243,7 @@ const CURVE_STYLES = {
 } as const;
 
 /** Draws each detector's timeout after every heartbeat as a line chart. */
-export function drawChange(recording: Recording, width: number): string {
+export function drawChange(recording: SimulatedLabTrial, width: number): string {
   const bottom = TIMEOUT_CHART.height - 24;
   const gutter = width > 700 ? 84 : 0;
   const x = (at: Ms): number =>
@@ -263,7 +263,7 @@ export function drawChange(recording: Recording, width: number): string {
       `<rect class="strip" x="${coord(x(from))}" y="${TIMEOUT_CHART.top}" width="${coord(x(until) - x(from))}" height="${bottom - TIMEOUT_CHART.top}"/><text class="tick" x="${coord(x(from) - 4)}" y="${bottom - 6}" text-anchor="end">outage</text>`,
     );
   for (const { title, detector, params } of Object.values(LEARNERS)) {
-    const visibleBeats = beats(recording, detector, params).filter(
+    const visibleBeats = listHeartbeatDeadlines(recording, detector, params).filter(
       ({ at }) => at !== undefined && at >= CHANGE.from && at < CHANGE.until,
     );
     const line = visibleBeats
@@ -282,10 +282,10 @@ export function drawChange(recording: Recording, width: number): string {
 }
 
 /** Returns a detector's longest timeout in the 15 s after the outage ends. */
-export function patienceAfter(recording: Recording, name: keyof typeof LEARNERS): Ms {
+export function patienceAfter(recording: SimulatedLabTrial, name: keyof typeof LEARNERS): Ms {
   const { detector, params } = LEARNERS[name];
   const healed = recording.pairs[0]!.truth.blocked.at(-1)!.until;
-  const after = beats(recording, detector, params).filter(
+  const after = listHeartbeatDeadlines(recording, detector, params).filter(
     ({ at }) => at !== undefined && at > healed && at < healed + 15_000,
   );
   return Math.max(...after.map(({ at, deadline }) => deadline! - at!));

@@ -3,13 +3,13 @@
  * it too.
  */
 import {
-  judge,
   type Ms,
-  plan,
-  type Recording,
+  planLabTrial,
   Rng,
-  record,
   type ScenarioInput,
+  type SimulatedLabTrial,
+  scoreLabDetector,
+  simulateLabTrial,
 } from '../../../harness/run/lab.ts';
 import { type Losses, opinionBlocks, type Row, rows, type Span, type Stills, type Values } from './draw.ts';
 import { between, box, circle, line, moved, type Place, path, picture, point, text } from './svg.ts';
@@ -23,9 +23,9 @@ const VISIBLE_WINDOW: Span = { from: 20_000, until: 50_000 };
 const TIMEOUT_MS = 2850;
 const SIMULATED_HOURS = 10;
 
-export function recordSpeed(interval: Ms, losses: Losses): Promise<Recording> {
-  return record(
-    plan('speed', {
+export function recordSpeed(interval: Ms, losses: Losses): Promise<SimulatedLabTrial> {
+  return simulateLabTrial(
+    planLabTrial('speed', {
       topology: { shape: 'star', senders: 1 },
       heartbeat: { interval: `${interval}ms` },
       warmup: '20s',
@@ -41,12 +41,13 @@ export function recordSpeed(interval: Ms, losses: Losses): Promise<Recording> {
 }
 
 /** Returns the false positives per hour of the experiment's fixed timeout. */
-export const alarmsAnHour = (recording: Recording): number =>
-  judge(recording, 'fixed', { timeout: `${TIMEOUT_MS}ms` }).falsePositives.length / SIMULATED_HOURS;
+export const alarmsAnHour = (recording: SimulatedLabTrial): number =>
+  scoreLabDetector(recording, 'fixed', { timeout: `${TIMEOUT_MS}ms` }).falsePositives.length /
+  SIMULATED_HOURS;
 
-export function drawSpeed(recording: Recording, width: number): string {
+export function drawSpeed(recording: SimulatedLabTrial, width: number): string {
   const { fresh, observation } = recording.pairs[0]!;
-  const { suspected } = judge(recording, 'fixed', { timeout: `${TIMEOUT_MS}ms` });
+  const { suspected } = scoreLabDetector(recording, 'fixed', { timeout: `${TIMEOUT_MS}ms` });
   const inPicture = (span: Span): boolean =>
     span.until > VISIBLE_WINDOW.from && span.from < VISIBLE_WINDOW.until;
   const shown: Row[] = [

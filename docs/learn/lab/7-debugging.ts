@@ -3,7 +3,13 @@
  */
 
 import { sum } from '../../../harness/base/stats/arrays.ts';
-import { judge, plan, type Recording, record, type ScenarioInput } from '../../../harness/run/lab.ts';
+import {
+  planLabTrial,
+  type ScenarioInput,
+  type SimulatedLabTrial,
+  scoreLabDetector,
+  simulateLabTrial,
+} from '../../../harness/run/lab.ts';
 import { momentAxis, type Span, type Stills, ticksOf, type Values } from './draw.ts';
 import { box, circle, line, picture, text } from './svg.ts';
 
@@ -50,9 +56,9 @@ export const ALARMS: readonly QuizCase[] = [
   },
 ];
 
-export function recordAlarm(index: number): Promise<Recording> {
-  return record(
-    plan(`alarm-${index}`, {
+export function recordAlarm(index: number): Promise<SimulatedLabTrial> {
+  return simulateLabTrial(
+    planLabTrial(`alarm-${index}`, {
       topology: { shape: 'star', senders: 3 },
       heartbeat: { interval: '1s' },
       warmup: '10s',
@@ -74,10 +80,10 @@ export interface Heard {
   readonly alarms: readonly Span[];
 }
 
-export function heardIn({ pairs, trial }: Recording): Heard[] {
+export function heardIn({ pairs, trial }: SimulatedLabTrial): Heard[] {
   return pairs.map(({ fresh, observation }, i): Heard => {
-    const singleLink: Recording = { trial, pairs: [pairs[i]!], scope: UNSCORED };
-    const { suspected } = judge(singleLink, 'fixed', { timeout: `${TIMEOUT}ms` });
+    const singleLink: SimulatedLabTrial = { trial, pairs: [pairs[i]!], scope: UNSCORED };
+    const { suspected } = scoreLabDetector(singleLink, 'fixed', { timeout: `${TIMEOUT}ms` });
     // These servers number the heartbeats that they send, as in chapter 1. `seq` does not fit here, because
     // it counts slots of the schedule, and a pause skips slots.
     const sent = [...fresh.sentAt, ...observation.lost.sentAt].sort((a, b) => a - b);
@@ -102,7 +108,7 @@ export function heardIn({ pairs, trial }: Recording): Heard[] {
 export const accused = (servers: readonly Heard[], now: number): string[] =>
   servers.filter(({ alarms }) => alarms.some(({ from }) => from <= now)).map(({ name }) => name);
 
-const UNSCORED: Recording['scope'] = {
+const UNSCORED: SimulatedLabTrial['scope'] = {
   views: [],
   planned: 0,
   unwatched: 0,
@@ -182,8 +188,8 @@ export async function week(): Promise<Week> {
   const hours: number[] = [];
   for (let day = 0; day < DAYS; day++) {
     const incident = INCIDENTS.find((planned) => planned.day === day);
-    const recording = await record(
-      plan(
+    const recording = await simulateLabTrial(
+      planLabTrial(
         `day-${day}`,
         {
           topology: { shape: 'star', senders: 1 },
@@ -201,7 +207,7 @@ export async function week(): Promise<Week> {
         42 + day,
       ),
     );
-    const { falsePositives } = judge(recording, 'fixed', { timeout: '25s' });
+    const { falsePositives } = scoreLabDetector(recording, 'fixed', { timeout: '25s' });
     const count = Array.from({ length: HOURS_PER_TRIAL }, () => 0);
     for (const { at } of falsePositives)
       count[Math.min(HOURS_PER_TRIAL - 1, Math.floor((at - 60_000) / 3_600_000))]!++;

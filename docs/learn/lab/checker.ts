@@ -4,8 +4,12 @@
  * reader's code.
  */
 import { wrappers } from '../../../detectors/wrappers/index.ts';
-import { asWrapped, type DetectorDefinition, defineDetector } from '../../../harness/base/detector.ts';
-import { type Candidate, type PlannedScenario, plannedBy } from '../../../harness/base/model.ts';
+import {
+  type DetectorDefinition,
+  defineDetector,
+  dropFamilyIfWrapped,
+} from '../../../harness/base/detector.ts';
+import { type Candidate, type PlannedScenario, toPlannedTrials } from '../../../harness/base/model.ts';
 import { messageWithPlace } from '../../../harness/base/util/error-place.ts';
 import type { Source } from '../../../harness/base/util/source-file.ts';
 import { clausesOf } from '../../../harness/judge/candidates/contract/index.ts';
@@ -13,7 +17,7 @@ import { tallyOf, verdictOn } from '../../../harness/judge/candidates/contract/v
 import { loadDetector } from '../../../harness/judge/candidates/load.ts';
 import { createCandidate } from '../../../harness/judge/candidates/resolve.ts';
 import { readChecks } from '../../../harness/judge/scoring/checks/checks.ts';
-import { findingsOf } from '../../../harness/judge/scoring/findings.ts';
+import { deriveFindings } from '../../../harness/judge/scoring/findings.ts';
 import { ScenarioScorer } from '../../../harness/judge/scoring/score.ts';
 import { SIMULATOR } from '../../../harness/run/cluster/simulated/trial.ts';
 import type { Statement } from '../../../reports/findings/statement.ts';
@@ -85,7 +89,7 @@ async function scoreTrials(candidate: Candidate, trials: NonNullable<Question['t
     seed,
     again: '',
     scenario,
-    ...plannedBy(trials.map(({ plan }) => plan)),
+    ...toPlannedTrials(trials.map(({ plan }) => plan)),
     candidates: [candidate],
     checks: readChecks(scenario, [candidate], source).checks,
   };
@@ -96,7 +100,7 @@ async function scoreTrials(candidate: Candidate, trials: NonNullable<Question['t
   }
   const { result: scored } = await scorer.score(SIMULATOR, undefined, () => trials);
   const judged = { scenarios: [scored], state: 'complete' as const, inconclusive: 'warn' as const };
-  const result = { ...judged, findings: findingsOf(judged), tookMs: 0 };
+  const result = { ...judged, findings: deriveFindings(judged), tookMs: 0 };
   const statements = statementsOf(result);
   const [first, ...others] = statements;
   return {
@@ -134,7 +138,7 @@ function statementToSentences(statement: Statement): string[] {
 
 async function checkContract(candidate: Candidate, interval: number): Promise<Feedback> {
   prepareContract();
-  const definition = asWrapped(await loadDetector(candidate), candidate.params, wrappers);
+  const definition = dropFamilyIfWrapped(await loadDetector(candidate), candidate.params, wrappers);
   const verdicts = clausesOf(definition, candidate.params, interval, 1_000_000).map((clause) => {
     reply('working');
     return verdictOn(clause);

@@ -1,7 +1,12 @@
 /** The detectors that the tutorial offers: their labels and slider ranges, and their results on a trace. */
 
 import { formatDurationExact, formatSecondsNoBreak } from '../../../harness/base/util/format-time.ts';
-import { beats, type Judgement, judge, type Recording } from '../../../harness/run/lab.ts';
+import {
+  type LabDetectorScore,
+  listHeartbeatDeadlines,
+  type SimulatedLabTrial,
+  scoreLabDetector,
+} from '../../../harness/run/lab.ts';
 import { type Curve, opinionBlocks, type Span, type Story } from './draw.ts';
 
 export type DetectorName = 'fixed' | 'phi' | 'chen';
@@ -97,7 +102,7 @@ export const paramsOf = ({ detector, value }: Setting): Record<string, unknown> 
 
 /** The data that a timeline draws for one detector, with that detector's results. */
 export interface Picture extends Omit<Story, 'width' | 'label'> {
-  readonly verdict: Judgement;
+  readonly verdict: LabDetectorScore;
   /** The number of false positives visible in the timeline, including any that began before its start. */
   readonly alarms: number;
   /**
@@ -108,10 +113,10 @@ export interface Picture extends Omit<Story, 'width' | 'label'> {
 }
 
 /** Replays a detector on a trace, and returns what a timeline of `window` needs. */
-export function pictureOf(recording: Recording, configuration: Setting, window: Span): Picture {
+export function pictureOf(recording: SimulatedLabTrial, configuration: Setting, window: Span): Picture {
   const params = paramsOf(configuration);
-  const verdict = judge(recording, configuration.detector, params);
-  const heartbeats = beats(recording, configuration.detector, params);
+  const verdict = scoreLabDetector(recording, configuration.detector, params);
+  const heartbeats = listHeartbeatDeadlines(recording, configuration.detector, params);
   const { truth, fresh } = recording.pairs[0]!;
   const crash = truth.lives.find(({ crashed, until }) => crashed && until < window.until)?.until;
   const row =
@@ -138,9 +143,13 @@ export function pictureOf(recording: Recording, configuration: Setting, window: 
 /**
  * Computes the median detection time and the number of false positives for each parameter value in `grid`.
  */
-export function curveOf(recording: Recording, detector: DetectorName, grid = KINDS[detector].grid): Curve {
+export function curveOf(
+  recording: SimulatedLabTrial,
+  detector: DetectorName,
+  grid = KINDS[detector].grid,
+): Curve {
   const points = grid.flatMap((value) => {
-    const verdict = judge(recording, detector, paramsOf({ detector, value }));
+    const verdict = scoreLabDetector(recording, detector, paramsOf({ detector, value }));
     return verdict.typical === null ? [] : [{ value, x: verdict.typical, y: verdict.falsePositives.length }];
   });
   return { name: detector, title: KINDS[detector].title, points };

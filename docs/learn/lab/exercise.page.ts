@@ -5,7 +5,15 @@
  */
 import { ask } from './exercise/ask.ts';
 import { type Answer, type Feedback, mishap, type Tick } from './exercise/messages.ts';
-import { $, later, loadScript, plan, type Recording, record, type ScenarioInput } from './shared.ts';
+import {
+  $,
+  later,
+  loadScript,
+  planLabTrial,
+  type ScenarioInput,
+  type SimulatedLabTrial,
+  simulateLabTrial,
+} from './shared.ts';
 
 const MARKS = { pass: ['✓', 'passed'], fail: ['✗', 'failed'], open: ['○', 'inconclusive'] } as const;
 
@@ -53,7 +61,7 @@ function setUpExercise(exercise: HTMLElement, storageKey: string): void {
     syncAnswer();
   });
 
-  let trials: Promise<Recording['trial'][]> | undefined;
+  let trials: Promise<SimulatedLabTrial['trial'][]> | undefined;
   let running: AbortController | undefined;
   const check = async (stop: AbortSignal): Promise<Feedback> => {
     const typed = field.value;
@@ -153,11 +161,11 @@ function parseTask(exercise: HTMLElement): ExerciseTask {
 /**
  * Simulates all trials of the exercise. The answer does not affect the heartbeats, so callers can reuse them.
  */
-async function simulateTrials(name: string, input: ScenarioInput): Promise<Recording['trial'][]> {
-  const trials: Recording['trial'][] = [];
+async function simulateTrials(name: string, input: ScenarioInput): Promise<SimulatedLabTrial['trial'][]> {
+  const trials: SimulatedLabTrial['trial'][] = [];
   do {
     await later();
-    trials.push((await record(plan(name, input, input.seed, trials.length))).trial);
+    trials.push((await simulateLabTrial(planLabTrial(name, input, input.seed, trials.length))).trial);
   } while (trials.length < trials[0]!.plan.scenario.trials);
   return trials;
 }

@@ -3,7 +3,7 @@
  * shared.js and is loaded on demand.
  */
 import fixed from '../../../detectors/fixed.ts';
-import type { Candidate, Ms, PatternUse, Scenario } from '../../../harness/base/model.ts';
+import type { Candidate, Ms, PatternConfiguration, Scenario } from '../../../harness/base/model.ts';
 import { sumBy } from '../../../harness/base/stats/arrays.ts';
 import { patterns } from '../../../harness/catalogue/patterns/index.ts';
 import { withSavings } from '../../../harness/catalogue/patterns/savings.ts';
@@ -84,10 +84,10 @@ export async function film(
   } as ScenarioInput;
   const pattern = withSavings(patterns[name]!);
   const { counts } = pattern;
-  const use: PatternUse = {
+  const use: PatternConfiguration = {
     label: name,
     name,
-    params: pattern.params.parse({}) as PatternUse['params'],
+    params: pattern.params.parse({}) as PatternConfiguration['params'],
     ...(counts && { counts }),
   };
   const scenario = { ...scenarioSchema.parse(input), name: 'cluster', file: 'cluster' } as Scenario;

@@ -4,7 +4,13 @@
  */
 
 import { formatDurationExact } from '../../../harness/base/util/format-time.ts';
-import { firstPhase, plan, type Recording, record, type ScenarioInput } from '../../../harness/run/lab.ts';
+import {
+  planLabTrial,
+  type ScenarioInput,
+  type SimulatedLabTrial,
+  simulateLabTrial,
+  truncateToFirstPhase,
+} from '../../../harness/run/lab.ts';
 import { KINDS, pictureOf, type Setting } from './detectors.ts';
 import { type Span, type Stills, timeline } from './draw.ts';
 
@@ -146,10 +152,11 @@ export const commandOf = ({ detector, value }: Settings): string =>
 export const NAME = 'playground';
 
 /** Simulates only the first phase, which the timeline shows. That takes about a millisecond. */
-export const recordPicture = (settings: Settings): Promise<Recording> =>
-  record(firstPhase(plan(NAME, scenarioOf(settings))));
+export const recordPicture = (settings: Settings): Promise<SimulatedLabTrial> =>
+  simulateLabTrial(truncateToFirstPhase(planLabTrial(NAME, scenarioOf(settings))));
 /** Simulates all phases, including the repeated crashes and the hour that counts false positives. */
-export const recordAll = (settings: Settings): Promise<Recording> => record(plan(NAME, scenarioOf(settings)));
+export const recordAll = (settings: Settings): Promise<SimulatedLabTrial> =>
+  simulateLabTrial(planLabTrial(NAME, scenarioOf(settings)));
 
 /** The playground's static picture. The site build looks this export up by name. */
 export const playgroundStills: Stills = {

@@ -4,7 +4,7 @@
  */
 import fixed from '../../../detectors/fixed.ts';
 import { wrappers } from '../../../detectors/wrappers/index.ts';
-import { type DetectorDefinition, wrappable } from '../../../harness/base/detector.ts';
+import { type DetectorDefinition, withWrapperParams } from '../../../harness/base/detector.ts';
 import { messageOf } from '../../../harness/base/util/errors.ts';
 import { Replay } from '../../../harness/judge/candidates/replay.ts';
 
@@ -20,7 +20,7 @@ export function hold(file: string, load: () => DetectorDefinition): void {
 export const stateBytes = async (): Promise<number> => 0;
 
 export const loadDetector = async (): Promise<DetectorDefinition> =>
-  wrappable(readerDetector?.definition ?? (fixed as DetectorDefinition), wrappers);
+  withWrapperParams(readerDetector?.definition ?? (fixed as DetectorDefinition), wrappers);
 export const replayLoop = async (): Promise<typeof Replay> => Replay;
 
 /**

@@ -1,18 +1,18 @@
 /** Reports the progress of a run as events, for other programs and for the `onProgress` option. */
 import { basename } from 'node:path';
 import type { RunEvent } from '../../../reports/jsonl.ts';
-import { type Progress, silent, type TrialName } from '../../base/progress.ts';
+import { type Progress, silentProgress, type TrialProgressInfo } from '../../base/progress.ts';
 
 export function eventProgress(emit: ((event: RunEvent) => void) | undefined): Progress {
-  if (!emit) return silent;
+  if (!emit) return silentProgress;
   let run = '';
-  const trialFields = ({ scenario, trialIndex, trialCount }: TrialName) => ({
+  const trialFields = ({ scenario, trialIndex, trialCount }: TrialProgressInfo) => ({
     scenario,
     trial: trialIndex + 1,
     trials: trialCount,
   });
   return {
-    ...silent,
+    ...silentProgress,
     recording: (folder) => {
       if (run) return;
       run = basename(folder);

@@ -2,7 +2,7 @@ import { isAbsolute } from 'node:path';
 import type { RenderOptions } from '../../../reports/define.ts';
 import type { UsableReporter } from '../../../reports/index.ts';
 import type { Report } from '../../../reports/model.ts';
-import { OVERHEAD_CSV, OVERHEAD_JSON } from '../../base/measured.ts';
+import { OVERHEAD_CSV_FILE, OVERHEAD_JSON_FILE } from '../../base/measured.ts';
 import { messageWithPlace } from '../../base/util/error-place.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { writeFiles } from '../../base/util/files.ts';
@@ -56,7 +56,9 @@ export async function saveReports(
       const { stdout, summary, ...files } = returned;
       if (own !== undefined) customFileNames.push(...Object.keys(files));
       const isTaken = (name: string): boolean =>
-        own === undefined && [OVERHEAD_JSON, OVERHEAD_CSV].includes(name) && customFileNames.includes(name);
+        own === undefined &&
+        [OVERHEAD_JSON_FILE, OVERHEAD_CSV_FILE].includes(name) &&
+        customFileNames.includes(name);
       write(Object.fromEntries(Object.entries(files).filter(([name]) => !isTaken(name))));
       if (stdout) printed.push(stdout);
       if (summary !== undefined) summaries.push(summary);

@@ -8,7 +8,7 @@ import { packageRoot } from '../../base/util/host.ts';
 import { flatline } from '../../dev/testing/cli.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { compare, defineFault, defineReporter, defineScenario, faults, run, tune } from '../../index.ts';
-import { groupsOf } from '../../judge/scoring/summary.ts';
+import { groupScenarios } from '../../judge/scoring/summary.ts';
 
 /** Suspects after `factor` times the longest gap so far. */
 const maxGap = defineDetector({
@@ -78,7 +78,7 @@ test('a crash that nobody is left to notice counts as missed', async () => {
   // three neighbours crash together, and in a ring only the next node watches
   const scenario = 'correlated-crashes';
   const { json } = await run({ scenario, patterns: ['ring', 'push'], simulate: true });
-  const { configurations } = groupsOf(json.scenarios)[0]!;
+  const { configurations } = groupScenarios(json.scenarios)[0]!;
   const [ring, push] = ['ring', 'push'].map(
     (name) => configurations.find((setting) => setting.name === name)!,
   );

@@ -5,7 +5,7 @@ import { findReporters, type ReporterName } from '../../../reports/index.ts';
 import type { RunEvent } from '../../../reports/jsonl.ts';
 import { runReport } from '../../../reports/sections/run.ts';
 import type { Ms } from '../../base/model.ts';
-import type { Policy, Result } from '../../base/result.ts';
+import type { InconclusivePolicy, Result } from '../../base/result.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { moduleSource } from '../../base/util/source-file.ts';
 import { wantedSystems } from '../../judge/candidates/products.ts';
@@ -13,7 +13,7 @@ import { type DetectorInput, parseDetectors } from '../../judge/candidates/resol
 import { thresholdsSchema } from '../../judge/scoring/checks/thresholds.ts';
 import { runPlanned } from '../../run/run.ts';
 import { describeLengthenedCrashes } from '../../run/scenario/at-interval.ts';
-import { settingsWarningsOf } from '../../run/scenario/load.ts';
+import { collectSettingsWarnings } from '../../run/scenario/load.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
 import { checkRunName, finishRun } from '../../trace/run-folder.ts';
 import { policy, runOptions } from '../config/run-options.ts';
@@ -90,7 +90,7 @@ export interface RunOptions {
    * How to treat an inconclusive check: `'pass'`, `'warn'` or `'fail'`. With `'fail'`, an inconclusive check makes
    * `passed` false (default: `'fail'`).
    */
-  readonly inconclusive?: Policy | undefined;
+  readonly inconclusive?: InconclusivePolicy | undefined;
   /** Directory in which to save the run, with its reports and traces (default: nothing is saved). */
   readonly out?: string | undefined;
   /** Name of the run in `out` (default: an ID based on the start time). */
@@ -154,7 +154,7 @@ export async function run(options: RunOptions): Promise<RunResult> {
     imposed: thresholds && [{ thresholds, source, at: [] }],
   });
 
-  for (const warning of settingsWarningsOf(selected.scenarios)) log?.(warning);
+  for (const warning of collectSettingsWarnings(selected.scenarios)) log?.(warning);
   const lengthened = describeLengthenedCrashes(selected.scenarios);
   if (lengthened !== undefined) log?.(lengthened);
 

@@ -4,7 +4,7 @@
  */
 
 import type { Ms } from '../../base/model.ts';
-import type { Reading } from '../../base/unread.ts';
+import type { UnreadInputOptions } from '../../base/unread.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { defaultsOf, type System, type Values } from '../../catalogue/systems/model/define.ts';
 import { loadSystem } from '../../catalogue/systems/model/load.ts';
@@ -13,7 +13,7 @@ import type { AnswerResult } from '../../judge/tuning/result.ts';
 import { settingsAround, settingsOfSystem, type WatchedSettings } from '../../judge/watch/settings.ts';
 import type { About } from '../../trace/trace.ts';
 
-export interface SettingFlags extends Reading {
+export interface SettingFlags extends UnreadInputOptions {
   /** The name or path of a system, in the same syntax as the `system` option of `tune()`. */
   readonly system?: string | undefined;
   readonly settings?: string | undefined;
@@ -110,7 +110,7 @@ async function loadCurrentSystem(
   systemSpec: string,
   file: string | undefined,
   values: Values | undefined,
-  reading: Reading,
+  reading: UnreadInputOptions,
 ): Promise<SystemInUse & Pick<SettingInUse, 'settingsFile'>> {
   if (values === undefined) return systemToday(systemSpec, file, { reading });
   const { name, system } = await loadSystem(systemSpec, process.cwd());

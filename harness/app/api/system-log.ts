@@ -2,7 +2,7 @@
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import type { Ms } from '../../base/model.ts';
-import type { Reading } from '../../base/unread.ts';
+import type { UnreadInputOptions } from '../../base/unread.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { makeFolder } from '../../base/util/files.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
@@ -28,7 +28,7 @@ export interface LogOptions {
   /** The name or path of the system, in the same syntax as the `system` option of `tune()`. */
   readonly system: string;
   readonly settings?: string | undefined;
-  readonly reading?: Reading | undefined;
+  readonly reading?: UnreadInputOptions | undefined;
   readonly signal: AbortSignal;
   /** The path at which to write a trace if the logs contain a line for every heartbeat. */
   readonly out: string;

@@ -4,8 +4,8 @@
  */
 import { stringify } from 'yaml';
 import * as z from 'zod';
-import { linksCutBy, nodeCrashedBy, nodeStalledBy } from '../../base/effects.ts';
-import type { Effect } from '../../base/model.ts';
+import { getCrashedNode, getPartitionedLinks, getStalledNode } from '../../base/effects.ts';
+import type { FaultEffect } from '../../base/model.ts';
 import { explain, type Problem } from '../../base/util/problems.ts';
 import { problemsError } from '../../base/util/source-file.ts';
 import type { FaultDefinition } from '../../catalogue/faults/define.ts';
@@ -63,17 +63,17 @@ export function factsOf(name: string, definition: FaultDefinition): FaultFacts {
  * Returns whether the cluster can inject all the effects on at least one transport. Some faults work on only
  * one of the two transports.
  */
-function canInject(cluster: Capabilities, effects: readonly Effect[]): boolean {
+function canInject(cluster: Capabilities, effects: readonly FaultEffect[]): boolean {
   const needed = effects.flatMap(capabilitiesFor);
   return (['oneshot', 'stream'] as const).some((transport) =>
     needed.every((capability) => cluster.refuses(capability, transport) === undefined),
   );
 }
 
-function findCause(effects: readonly Effect[]): Truth['cause'] | 'none' {
-  if (effects.some((effect) => nodeCrashedBy(effect) !== undefined)) return 'crash';
-  if (effects.some((effect) => nodeStalledBy(effect) !== undefined)) return 'stall';
-  return effects.some((effect) => linksCutBy(effect).length > 0) ? 'partition' : 'none';
+function findCause(effects: readonly FaultEffect[]): Truth['cause'] | 'none' {
+  if (effects.some((effect) => getCrashedNode(effect) !== undefined)) return 'crash';
+  if (effects.some((effect) => getStalledNode(effect) !== undefined)) return 'stall';
+  return effects.some((effect) => getPartitionedLinks(effect).length > 0) ? 'partition' : 'none';
 }
 
 function formatYamlEntry(entry: object): string {
@@ -87,7 +87,7 @@ function formatYamlEntry(entry: object): string {
 function buildExampleEntry(
   name: string,
   definition: FaultDefinition,
-): { entry: object; params: object; effects: Effect[] } {
+): { entry: object; params: object; effects: FaultEffect[] } {
   const { properties = {}, required = [] } = z.toJSONSchema(definition.params, {
     io: 'input',
     unrepresentable: 'any',
@@ -128,7 +128,7 @@ function planExampleEntry(
   entry: object,
   name: string,
   definition: FaultDefinition,
-): { effects: Effect[]; problems: Problem[] } {
+): { effects: FaultEffect[]; problems: Problem[] } {
   const schema = scenarioSchemaWith({ [name]: definition });
   const value = { duration: '1m', faults: [entry] };
   const parsed = schema.safeParse(value);

@@ -1,6 +1,6 @@
 /** Describes the faults of a trial in a few words, for progress output: all faults, or the active ones. */
-import { stateOf, strikesLinks, strikesNode } from '../../base/effects.ts';
-import type { Effect, FaultEvent, Ms, TrialPlan } from '../../base/model.ts';
+import { describeEffectState, targetsLinks, targetsNode } from '../../base/effects.ts';
+import type { FaultEffect, FaultEvent, Ms, TrialPlan } from '../../base/model.ts';
 
 /** Lists the faults of a trial in order, with their counts, as in "18 × pause, 4 × crash". */
 export function faultSummary({ faultEvents }: Pick<TrialPlan, 'faultEvents'>): string {
@@ -33,7 +33,7 @@ export function faultNow({ faultEvents }: Pick<TrialPlan, 'faultEvents'>, now: M
 
 /** Counts the injections of a fault. Link events that start at the same time count as one injection. */
 function countInjections(events: readonly FaultEvent[]): number {
-  const injections = new Set(events.map(({ from, effect }, i) => (strikesLinks(effect) ? from : `${i}`)));
+  const injections = new Set(events.map(({ from, effect }, i) => (targetsLinks(effect) ? from : `${i}`)));
   return injections.size;
 }
 
@@ -41,20 +41,20 @@ function countInjections(events: readonly FaultEvent[]): number {
  * Describes what a fault does to its targets, as in "n2 is down".
  * @param effects The effects of a single fault. Must not be empty.
  */
-function describeEffects(effects: readonly Effect[]): string {
-  const [first] = effects as [Effect, ...Effect[]];
-  const nodes = new Set(effects.flatMap((effect) => (strikesNode(effect) ? [effect.node] : [])));
+function describeEffects(effects: readonly FaultEffect[]): string {
+  const [first] = effects as [FaultEffect, ...FaultEffect[]];
+  const nodes = new Set(effects.flatMap((effect) => (targetsNode(effect) ? [effect.node] : [])));
   const links = new Set(
     effects.flatMap((effect) =>
-      strikesLinks(effect) ? effect.links.map(({ from, to }) => `${from} → ${to}`) : [],
+      targetsLinks(effect) ? effect.links.map(({ from, to }) => `${from} → ${to}`) : [],
     ),
   );
-  const targets = strikesLinks(first)
+  const targets = targetsLinks(first)
     ? formatSubject([...links], 'links')
-    : strikesNode(first)
+    : targetsNode(first)
       ? formatSubject([...nodes], 'nodes')
       : 'the host is';
-  return `${targets} ${stateOf(first)}`;
+  return `${targets} ${describeEffectState(first)}`;
 }
 
 /** Returns the subject and verb of a sentence, as in "n2 is", "n1 and n2 are" or "4 nodes are". */

@@ -8,7 +8,7 @@ import { describe, expect, test } from 'vitest';
 import { flatline, resultIn } from '../../dev/testing/cli.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { budgetOf } from '../../judge/scoring/budget.ts';
-import { groupsOf } from '../../judge/scoring/summary.ts';
+import { groupScenarios } from '../../judge/scoring/summary.ts';
 import { fastestWithin } from '../../judge/scoring/within-budget.ts';
 
 const PAUSES = `
@@ -277,7 +277,7 @@ thresholds: { messages_sent: < 35/s }
   });
 
   test('are never the fastest within the budget of a plain run if they fail it', async () => {
-    const [group] = groupsOf((await patternsAt('100ms')).scenarios);
+    const [group] = groupScenarios((await patternsAt('100ms')).scenarios);
     expect(fastestWithin(group, 100).setting.name).toBe('swim');
   });
 });
@@ -318,7 +318,7 @@ describe('the budget', () => {
   test('is the threshold on the rate, unless another is asked for', async () => {
     const thresholds = 'false_positive_rate: < 300/h';
     const limited = await sweep({ thresholds, intervals: '100ms', flags: [] });
-    const [group] = groupsOf(limited.result.scenarios);
+    const [group] = groupScenarios(limited.result.scenarios);
     expect(budgetOf(group)).toBe(300);
     const best = (budget) => fastestWithin(group, budget).setting.name;
     // 300 ms has about 780 false positives per link-hour, and 480 ms about 150

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { comparable } from '../../base/result/reproducible.ts';
+import { pickReproducibleFields } from '../../base/result/reproducible.ts';
 import type { Result } from '../../base/result.ts';
 import { flatline, latestRun, resultIn, spawnFlatline } from '../../dev/testing/cli.ts';
 import { small, temporaryFolder, write, writeConfig } from '../../dev/testing/projects.ts';
@@ -47,7 +47,7 @@ function tracesIn(cwd: string): Record<string, string> {
 
 /** What must not depend on who has computed it. */
 function bytesOf(cwd: string) {
-  return { result: JSON.stringify(comparable(resultIn(cwd))), traces: tracesIn(cwd) };
+  return { result: JSON.stringify(pickReproducibleFields(resultIn(cwd))), traces: tracesIn(cwd) };
 }
 
 function argumentsOf(command: string): string[] {

@@ -3,7 +3,7 @@
  */
 
 import { Command, InvalidArgumentError } from '@commander-js/extra-typings';
-import { readingFlags } from '../../base/unread.ts';
+import { formatUnreadInputFlags } from '../../base/unread.ts';
 import { machineZone } from '../../base/util/host.ts';
 import { defaultsNotice, withNotice } from '../../catalogue/systems/settings/notices.ts';
 import type { SettingFlags } from '../api/setting-in-use.ts';
@@ -86,7 +86,7 @@ export function letterCommand(terminal: Terminal) {
         const text = letterText(letter, {
           system: inUse.system?.system,
           timeZone: zone ?? machineZone(),
-          flags: [...flags, ...readingFlags(setting)],
+          flags: [...flags, ...formatUnreadInputFlags(setting)],
         });
         if (json) terminal.print(JSON.stringify({ ...letter, defaultsNotice: notice }));
         else terminal.stdout.write(withNotice(notice, text));

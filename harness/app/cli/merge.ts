@@ -34,7 +34,7 @@ export function mergeCommand(terminal: Terminal) {
     .option('--json', 'print the result as JSON')
     .action(async (folders, options) => {
       terminal.verbose = options.verbose === true;
-      const { merge } = await import('../../run/merge.ts');
+      const { mergeRuns } = await import('../../run/merge.ts');
       const { openBaseline, saveRun } = await import('./output.ts');
       const { checkRunName } = await import('../../trace/run-folder.ts');
       const config = await findConfigFor(options.config);
@@ -43,7 +43,7 @@ export function mergeCommand(terminal: Terminal) {
       if (name !== undefined) checkRunName(name, out);
       const baseline = openBaseline(options.updateBaseline);
       await interruptible(terminal, 'stopping without saving', async (stop) => {
-        const outcome = await merge({ folders, out, name, stop, say: terminal.log });
+        const outcome = await mergeRuns({ folders, out, name, stop, say: terminal.log });
         await saveRun(outcome, { ...options, config, baseline }, terminal);
       });
     });

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { Command, Option } from '@commander-js/extra-typings';
 import type { Reporter } from '../../../reports/define.ts';
 import type { Ms } from '../../base/model.ts';
-import type { Policy } from '../../base/result.ts';
+import type { InconclusivePolicy } from '../../base/result.ts';
 import { EXIT, type Exit, FlatlineError } from '../../base/util/errors.ts';
 import { formatDateIso, formatSeconds } from '../../base/util/format-time.ts';
 import type { TriesComparison } from '../../judge/outage/comparison.ts';
@@ -287,7 +287,7 @@ async function parseDowntimeThreshold(text: string) {
 function outageExitCode(
   result: OutageResult,
   comparison: TriesComparison | undefined,
-  inconclusive: Policy,
+  inconclusive: InconclusivePolicy,
 ): Exit {
   const verdicts = result.checks.map(({ verdict }) => verdict);
   if (verdicts.includes('fail') || comparison?.regressions.length) return EXIT.failed;

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { parse } from 'csv-parse/sync';
 import { describe, expect, test } from 'vitest';
 import type { MeasuredOverhead } from '../../base/measured.ts';
-import { comparable } from '../../base/result/reproducible.ts';
+import { pickReproducibleFields } from '../../base/result/reproducible.ts';
 import { flatline, resultIn, spawnFlatline } from '../../dev/testing/cli.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 
@@ -122,7 +122,9 @@ test('measuring changes neither the result, nor metrics.csv, nor what --json pri
     const args = [...RUN, '-d', 'phi', './counting.mjs', '--jobs', '1', '--name', 'same', '--json'];
     const { stdout } = await spawnFlatline(args, { cwd });
     expect(measuredIn(cwd).map(({ cpuPerHeartbeat }) => cpuPerHeartbeat!.value! > 0)).toEqual([true, true]);
-    const results = [JSON.parse(stdout), resultIn(cwd)].map((result) => JSON.stringify(comparable(result)));
+    const results = [JSON.parse(stdout), resultIn(cwd)].map((result) =>
+      JSON.stringify(pickReproducibleFields(result)),
+    );
     outputs.push([...results, fileIn(cwd, 'metrics.csv')]);
   }
   expect(outputs[1]).toEqual(outputs[0]);

@@ -5,14 +5,19 @@
 import { Listr, ListrLogger, type ListrTask, ProcessOutput } from 'listr2';
 import { statementsOf } from '../../../reports/findings.ts';
 import {
-  clusterFor,
   type EarlyStop,
+  type HeartbeatOrigin,
   type Ms,
-  type Origin,
   type PlannedScenario,
+  selectClusterForPattern,
   type TrialPlan,
 } from '../../base/model.ts';
-import { type Progress, silent, type TrialName, trialNameOf } from '../../base/progress.ts';
+import {
+  describeTrialForProgress,
+  type Progress,
+  silentProgress,
+  type TrialProgressInfo,
+} from '../../base/progress.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import { oneLine } from '../../base/util/escape.ts';
 import { formatDuration, formatDurationInWords } from '../../base/util/format-time.ts';
@@ -29,17 +34,17 @@ export interface ProgressDisplay extends Progress {
 }
 
 /** The display for `--quiet`, which shows nothing. Failed trials still appear in the result. */
-export const hiddenProgress: ProgressDisplay = { ...silent, close: async () => undefined };
+export const hiddenProgress: ProgressDisplay = { ...silentProgress, close: async () => undefined };
 
 /**
  * Creates the progress display of a run. A run replays traces first, then simulates, then runs live trials,
  * and each stage has its own display.
  */
 export function showProgress({ scenarios, traces }: Selected, terminal: Terminal): ProgressDisplay {
-  const scenariosOn = (origin: Origin): PlannedScenario[] =>
+  const scenariosOn = (origin: HeartbeatOrigin): PlannedScenario[] =>
     scenarios.filter(({ cluster }) => cluster === origin);
   const interactive = terminal.stderr.isTTY === true && !terminal.env['CI'];
-  const displays: Record<Origin, ProgressDisplay> = {
+  const displays: Record<HeartbeatOrigin, ProgressDisplay> = {
     simulated: createSimulationProgress(scenariosOn('simulated'), terminal, interactive),
     live: interactive
       ? createLiveTaskList(scenariosOn('live'), terminal)
@@ -86,7 +91,7 @@ function describeLiveRepeats(repeated: readonly PlannedScenario[]): string {
   return `Now repeating the scenarios live (up to ${formatDurationInWords(length)}, plus up to 4 minutes to install Toxiproxy on first use). Ctrl-C stops here and keeps the results.`;
 }
 
-function formatEngine({ name, origin }: TracedRun['engine'], cluster: Origin): string {
+function formatEngine({ name, origin }: TracedRun['engine'], cluster: HeartbeatOrigin): string {
   return `${cluster === 'real' ? 'system' : 'network'}: ${name} (${origin})`;
 }
 
@@ -127,8 +132,8 @@ function createLiveTaskList(
   for (const planned of scenarios) {
     for (const plan of planned.trials.map(planned.planOf)) {
       // Trials of a system's model are simulated and finish almost at once, so they get no line.
-      if (clusterFor(planned.cluster, plan.pattern) === 'simulated') continue;
-      const title = formatTrialTitle(trialNameOf(planned, plan));
+      if (selectClusterForPattern(planned.cluster, plan.pattern) === 'simulated') continue;
+      const title = formatTrialTitle(describeTrialForProgress(planned, plan));
       rows.set(title, createTrialRow(title, plan, planned.again));
     }
   }
@@ -167,7 +172,9 @@ function createLiveTaskList(
       stoppedScenario?.trials.slice(trials).forEach((trialIndex, i) => {
         const reason = `not run: ${row} violated ${condition}${i === 0 ? `; reproduce: ${reproduceCommand}` : ''}`;
         rows
-          .get(formatTrialTitle(trialNameOf(stoppedScenario, stoppedScenario.planOf(trialIndex))))
+          .get(
+            formatTrialTitle(describeTrialForProgress(stoppedScenario, stoppedScenario.planOf(trialIndex))),
+          )
           ?.end(reason);
       });
     },
@@ -317,7 +324,7 @@ export function withEvents(display: ProgressDisplay, print: (line: string) => vo
  * Formats the line for a finished trial, as in "✗ crash (trial 2): failed: no port; reproduce: flatline run
  * crash --seed 42".
  */
-export function formatEnd(trial: TrialName, how: string, why?: string): string {
+export function formatEnd(trial: TrialProgressInfo, how: string, why?: string): string {
   const outcome = [how, why].filter(Boolean).join(': ');
   const reproduceCommand = how === 'failed' ? `; reproduce: ${trial.again}` : '';
   return `${how === 'complete' ? '✓' : '✗'} ${formatTrialTitle(trial)}: ${outcome}${reproduceCommand}`;
@@ -337,7 +344,7 @@ function formatTrialTitle({
   trialIndex,
   trialCount,
   system,
-}: Pick<TrialName, 'scenario' | 'trialIndex' | 'trialCount' | 'system'>): string {
+}: Pick<TrialProgressInfo, 'scenario' | 'trialIndex' | 'trialCount' | 'system'>): string {
   const name = system === undefined ? scenario : `${scenario}, ${system}`;
   return trialCount > 1 ? `${name} (trial ${trialIndex + 1})` : name;
 }

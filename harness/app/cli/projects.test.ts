@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { comparable } from '../../base/result/reproducible.ts';
+import { pickReproducibleFields } from '../../base/result/reproducible.ts';
 import type { Result } from '../../base/result.ts';
 import { flatline, spawnFlatline } from '../../dev/testing/cli.ts';
 import { small, temporaryFolder, write, writeConfig } from '../../dev/testing/projects.ts';
@@ -76,7 +76,7 @@ test('merges shards, from a subfolder of the configuration’s', async () => {
     'traces',
   ]);
   await flatline(['run', '--project', 'virtual'], { cwd });
-  expect(comparable(resultIn(join(folder, 'kept')))).toEqual(comparable(result));
+  expect(pickReproducibleFields(resultIn(join(folder, 'kept')))).toEqual(pickReproducibleFields(result));
   const [again, failed] = await Promise.all([
     flatline(['report', 'latest', '--json'], { cwd }),
     flatline(['run', '--project', 'virtual', '--last-failed'], { cwd }),

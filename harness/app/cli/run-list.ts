@@ -1,11 +1,16 @@
 /** Formats the output of `flatline run --list`, and the message that a shard prints when it finishes. */
-import { type Candidate, clusterFor, type PlannedScenario, type Shard } from '../../base/model.ts';
+import {
+  type Candidate,
+  type PlannedScenario,
+  type Shard,
+  selectClusterForPattern,
+} from '../../base/model.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import { commandLine } from '../../base/util/host.ts';
 import { pluralize } from '../../base/util/text.ts';
 import { clusters } from '../../run/cluster/cluster.ts';
-import type { PlannedRecording } from '../../run/recorded.ts';
+import type { PlannedTraceReplay } from '../../run/recorded.ts';
 import { describeLengthenedCrashes } from '../../run/scenario/at-interval.ts';
 import type { Selected } from '../config/select.ts';
 import { heartbeatsOf } from '../config/shards.ts';
@@ -82,7 +87,7 @@ function listScenario(planned: PlannedScenario): ListedScenario {
   const { planOf, scenario, candidates, cluster } = planned;
   // Trials of a system's model are simulated and finish almost at once, so they are not listed.
   const isListed = ({ pattern }: Pick<Candidate, 'pattern'>): boolean =>
-    clusterFor(cluster, pattern) === cluster;
+    selectClusterForPattern(cluster, pattern) === cluster;
   const trials =
     cluster === 'real' ? planned.trials.filter((trialIndex) => isListed(planOf(trialIndex))) : planned.trials;
   const listedCandidates = candidates.filter(isListed);
@@ -100,7 +105,7 @@ function listScenario(planned: PlannedScenario): ListedScenario {
 }
 
 /** Builds the list entry for a trace, which counts as one trial. */
-function listTrace(planned: PlannedRecording): ListedScenario {
+function listTrace(planned: PlannedTraceReplay): ListedScenario {
   const { mine, length, heartbeats, candidates } = planned;
   return {
     ...identifyScenario(planned),
@@ -112,7 +117,7 @@ function listTrace(planned: PlannedRecording): ListedScenario {
   };
 }
 
-function identifyScenario({ project, name, title, cluster, seed }: PlannedScenario | PlannedRecording) {
+function identifyScenario({ project, name, title, cluster, seed }: PlannedScenario | PlannedTraceReplay) {
   return { project: project ?? null, scenario: name, title, cluster, seed };
 }
 

@@ -10,7 +10,7 @@ import type { Result } from '../../base/result.ts';
 import { flatline } from '../../dev/testing/cli.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { run } from '../../index.ts';
-import { groupsOf } from '../../judge/scoring/summary.ts';
+import { groupScenarios } from '../../judge/scoring/summary.ts';
 import { builtInScenarios, suites } from '../../run/scenario/find.ts';
 
 interface PrintedRow {
@@ -91,7 +91,7 @@ test.each(everything)('%s', async (title) => {
     ({ phase, interval_ms }) => phase === '' && interval_ms === (featuredInterval ?? interval_ms),
   );
   const labels = new Map(
-    groupsOf(result.scenarios).flatMap(({ configurations }) =>
+    groupScenarios(result.scenarios).flatMap(({ configurations }) =>
       configurations.map(({ name, label }) => [name, label]),
     ),
   );

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
 import type { Transport } from '../../base/model.ts';
-import { MTU, wireCostOf } from '../../base/wire.ts';
+import { computeWireCost, MTU } from '../../base/wire.ts';
 import { NO_REPORTS, resultIn } from '../../dev/testing/cli.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 
@@ -71,6 +71,6 @@ describe.skipIf(!hasNamespaces)('bytes on the wire are within 5 % of the kernelâ
     const send = `
       const socket = require('node:dgram').createSocket('udp4').on('message', () => socket.close());
       socket.bind(0, '127.0.0.1', () => socket.send(Buffer.alloc(${bytes}), socket.address().port, '127.0.0.1'));`;
-    expect(await kernelBytes([process.execPath, '-e', send])).toBe(wireCostOf('datagram', bytes).bytes);
+    expect(await kernelBytes([process.execPath, '-e', send])).toBe(computeWireCost('datagram', bytes).bytes);
   });
 });

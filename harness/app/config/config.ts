@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import * as z from 'zod';
 import { namesReporterFile, reporterProblem } from '../../../reports/index.ts';
-import type { Origin } from '../../base/model.ts';
+import type { HeartbeatOrigin } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { oneLine } from '../../base/util/escape.ts';
 import { readText } from '../../base/util/files.ts';
@@ -88,7 +88,7 @@ type ProjectInput = z.output<typeof projectSchema>;
 export interface ConfigInput extends z.input<typeof configSchema> {}
 
 export interface ProjectBody extends Omit<ProjectInput, 'cluster'> {
-  readonly cluster: Origin;
+  readonly cluster: HeartbeatOrigin;
 }
 
 /** A config file that has been loaded and validated. */
@@ -158,7 +158,7 @@ function findNearestConfig(folder: string): string | undefined {
   return parent === folder ? undefined : findNearestConfig(parent);
 }
 
-function projectOrigin({ cluster, traces, system }: ProjectInput): Origin {
+function projectOrigin({ cluster, traces, system }: ProjectInput): HeartbeatOrigin {
   return traces ? 'recorded' : system ? 'real' : (cluster ?? 'live');
 }
 

@@ -4,7 +4,7 @@
  */
 import { existsSync, globSync } from 'node:fs';
 import { basename, isAbsolute, relative, resolve, sep } from 'node:path';
-import type { ClusterKind, Ms, Origin } from '../../base/model.ts';
+import type { ClusterKind, HeartbeatOrigin, Ms } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { oneLine } from '../../base/util/escape.ts';
 import { placeOf } from '../../base/util/source-file.ts';
@@ -13,7 +13,7 @@ import { someOf } from '../../base/util/text.ts';
 import { wantedSystems } from '../../judge/candidates/products.ts';
 import { parseDetectors } from '../../judge/candidates/resolve.ts';
 import type { SharedThresholds } from '../../judge/scoring/checks/checks.ts';
-import { scenarioInterval } from '../../run/scenario/describe.ts';
+import { readScenarioInterval } from '../../run/scenario/describe.ts';
 import {
   findScenario,
   findSuite,
@@ -22,8 +22,8 @@ import {
   saysHow,
   scenarioName,
 } from '../../run/scenario/find.ts';
-import { scenarioTitle } from '../../run/scenario/identity.ts';
-import type { Overrides, ProjectContext } from '../../run/scenario/overrides.ts';
+import { formatScenarioTitle } from '../../run/scenario/identity.ts';
+import type { ProjectContext, ScenarioOverrides } from '../../run/scenario/overrides.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
 import { findTraces } from '../../trace/find.ts';
 import type { Config, ProjectBody } from './config.ts';
@@ -31,14 +31,14 @@ import type { Config, ProjectBody } from './config.ts';
 /** A reference to a scenario to run or a trace to replay, before its file is loaded. */
 export interface ScenarioRef {
   readonly context: ProjectContext;
-  readonly cluster: Origin;
+  readonly cluster: HeartbeatOrigin;
   /** The name or path that the user wrote, or a scenario object passed from code. */
   readonly written: string | ScenarioInput;
   /** The path of the scenario or trace file. Empty for a scenario object. */
   readonly path: string;
   readonly name: string;
   /** The run options that the scenario's suite sets. Flags take precedence over them. */
-  readonly inSuite?: Overrides;
+  readonly inSuite?: ScenarioOverrides;
   /**
    * Set if the run overrides the scenario's heartbeat interval. `all` lists the intervals of the sweep, and
    * `current` is the interval of this reference.
@@ -104,7 +104,7 @@ async function expandIntervals(ref: ScenarioRef, flag: readonly Ms[] | undefined
     });
   const at = (current: Ms): ScenarioRef => ({ ...ref, intervals: { all: intervals, current } });
   if (!ref.context.repeatsSimulated) return intervals.map(at);
-  const ownInterval = await scenarioInterval(ref.written);
+  const ownInterval = await readScenarioInterval(ref.written);
   return [at(intervals.includes(ownInterval) ? ownInterval : intervals[0]!)];
 }
 
@@ -205,7 +205,7 @@ function scenarioExists(name: string): Promise<boolean> {
 
 export function titleOf({ name, context, cluster, intervals }: ScenarioRef): string {
   const swept = intervals && intervals.all.length > 1 ? intervals.current : undefined;
-  return scenarioTitle(name, context.project, swept) + (context.repeatsSimulated ? `, ${cluster}` : '');
+  return formatScenarioTitle(name, context.project, swept) + (context.repeatsSimulated ? `, ${cluster}` : '');
 }
 
 async function refsByName(

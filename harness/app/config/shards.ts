@@ -1,8 +1,8 @@
 /**
  * Assigns trials to shards. The assignment is deterministic, so machines agree on it without communicating.
  */
-import type { ClusterKind, Origin, Shard, TrialPlan } from '../../base/model.ts';
-import type { PlannedRecording } from '../../run/recorded.ts';
+import type { ClusterKind, HeartbeatOrigin, Shard, TrialPlan } from '../../base/model.ts';
+import type { PlannedTraceReplay } from '../../run/recorded.ts';
 import type { Selected } from './select.ts';
 
 /** Returns the plan with only the trials of the given shard. A trace is never split across shards. */
@@ -23,13 +23,13 @@ export function shardOf({ scenarios, traces }: Selected, { index, count }: Shard
       ...scenario,
       trials: scenario.trials.filter((trialIndex) => trialsById.get(scenario.id)?.has(trialIndex)),
     })),
-    traces: traces.map((trace): PlannedRecording => ({ ...trace, mine: trialsById.has(trace.id) })),
+    traces: traces.map((trace): PlannedTraceReplay => ({ ...trace, mine: trialsById.has(trace.id) })),
   };
 }
 
 /** A unit of work to assign to a shard: one trial, or the replay of one trace. */
 export interface Piece {
-  readonly cluster: Origin;
+  readonly cluster: HeartbeatOrigin;
   /** The ID of the job's scenario or trace. */
   readonly id: string;
   readonly trialIndex: number;

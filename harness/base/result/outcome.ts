@@ -1,5 +1,5 @@
 /** Decides whether checks and scenarios pass, given the run's policy on inconclusive checks. */
-import type { Check, Policy, Result, ScenarioResult } from '../result.ts';
+import type { CheckResult, InconclusivePolicy, Result, ScenarioResult } from '../result.ts';
 
 /** The effect of a check on the run as a whole. */
 type Outcome = 'passed' | 'warned' | 'failed' | 'invalid';
@@ -8,9 +8,9 @@ type Outcome = 'passed' | 'warned' | 'failed' | 'invalid';
  * Returns the effect of a check on the run. A check of level `warn` never fails the run, and the run's
  * `inconclusive` policy decides whether an inconclusive check does.
  */
-export function outcomeOf(
-  { verdict, level }: Pick<Check, 'verdict' | 'level'>,
-  { inconclusive, shard }: { readonly inconclusive: Policy; readonly shard?: unknown },
+export function decideCheckOutcome(
+  { verdict, level }: Pick<CheckResult, 'verdict' | 'level'>,
+  { inconclusive, shard }: { readonly inconclusive: InconclusivePolicy; readonly shard?: unknown },
 ): Outcome {
   if (verdict === 'pass') return 'passed';
   if (verdict === 'invalid') return 'invalid';
@@ -22,12 +22,12 @@ export function outcomeOf(
 }
 
 /** Returns the scenarios that are invalid or incomplete, failed a check, or had a detector that threw. */
-export function notPassed(result: Result): ScenarioResult[] {
+export function findUnsuccessfulScenarios(result: Result): ScenarioResult[] {
   return result.scenarios.filter(
     ({ invalid: reasons, state, checks, rows }) =>
       reasons.length > 0 ||
       state !== 'complete' ||
-      checks.some((check) => ['failed', 'invalid'].includes(outcomeOf(check, result))) ||
+      checks.some((check) => ['failed', 'invalid'].includes(decideCheckOutcome(check, result))) ||
       rows.some(({ error }) => error !== undefined),
   );
 }

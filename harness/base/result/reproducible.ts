@@ -2,7 +2,7 @@
 import type { Result } from '../result.ts';
 
 /** The keys of a result that record when, where and how the run was executed, and so differ between runs. */
-export const CIRCUMSTANCES = [
+export const NON_REPRODUCIBLE_KEYS = [
   'id',
   'startedAt',
   'tookMs',
@@ -13,8 +13,10 @@ export const CIRCUMSTANCES = [
   'report',
 ] as const;
 
-/** Returns the result without `CIRCUMSTANCES`. Simulated runs with the same input agree on the rest. */
-export function comparable(result: Result): Omit<Result, (typeof CIRCUMSTANCES)[number]> {
-  const kept = Object.entries(result).filter(([key]) => !(CIRCUMSTANCES as readonly string[]).includes(key));
-  return Object.fromEntries(kept) as ReturnType<typeof comparable>;
+/** Returns the result without `NON_REPRODUCIBLE_KEYS`. Simulated runs with the same input agree on the rest. */
+export function pickReproducibleFields(result: Result): Omit<Result, (typeof NON_REPRODUCIBLE_KEYS)[number]> {
+  const kept = Object.entries(result).filter(
+    ([key]) => !(NON_REPRODUCIBLE_KEYS as readonly string[]).includes(key),
+  );
+  return Object.fromEntries(kept) as ReturnType<typeof pickReproducibleFields>;
 }

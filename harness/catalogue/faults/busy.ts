@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { strikesHost } from '../../base/effects.ts';
+import { targetsHost } from '../../base/effects.ts';
 import type { FaultEvent, Ms } from '../../base/model.ts';
 import { greatest, sumBy } from '../../base/stats/arrays.ts';
 import { defineFault, throughout } from './define.ts';
@@ -27,7 +27,7 @@ const MAX_WAIT_IN_MEANS = 21;
 /** Returns a practical upper bound on how long these faults make a simulated node wait for the CPU. */
 export function longestWait(faultEvents: readonly FaultEvent[]): Ms {
   const busy = faultEvents.flatMap(({ from, until, effect }) =>
-    strikesHost(effect) ? [{ from, until, cores: effect.cores }] : [],
+    targetsHost(effect) ? [{ from, until, cores: effect.cores }] : [],
   );
   const busyCores = busy.map(({ from: at }) =>
     sumBy(busy, ({ from, until, cores }) => (from <= at && at <= until ? cores : 0)),

@@ -3,7 +3,7 @@
  * ranges.
  */
 import * as z from 'zod';
-import type { Effect, Impairment } from '../../base/model.ts';
+import type { FaultEffect, LinkImpairment } from '../../base/model.ts';
 import { issueMessage, pathName } from '../../base/util/problems.ts';
 import type { TimedEffect } from './define.ts';
 
@@ -11,7 +11,7 @@ const time = z.number().nonnegative();
 const probability = z.number().min(0).max(1);
 const node = z.string();
 
-const impairment: Readonly<Record<keyof Impairment, z.ZodType>> = {
+const impairment: Readonly<Record<keyof LinkImpairment, z.ZodType>> = {
   delay: time.optional(),
   jitter: time.optional(),
   loss: probability.optional(),
@@ -23,7 +23,7 @@ const impairment: Readonly<Record<keyof Impairment, z.ZodType>> = {
     .optional(),
 };
 
-const kinds: Readonly<Record<Effect['kind'], z.ZodRawShape>> = {
+const kinds: Readonly<Record<FaultEffect['kind'], z.ZodRawShape>> = {
   impairment: {
     links: z.array(z.object({ from: node, to: node })),
     impairment: z.strictObject(impairment),

@@ -1,4 +1,4 @@
-import type { Impairment } from '../../base/model.ts';
+import type { LinkImpairment } from '../../base/model.ts';
 import { distributionText } from '../../base/stats/distributions.ts';
 import { delay as anyDelay, defineFault, positiveDelay, throughout } from './define.ts';
 
@@ -34,7 +34,7 @@ export default defineFault({
     };
   },
   effects({ delay, jitter, law }, context) {
-    const impairment: Impairment =
+    const impairment: LinkImpairment =
       law === undefined ? { delay: delay!, jitter } : { draws: [{ adds: 'delay', share: 1, law }] };
     return throughout(context, { kind: 'impairment', links: context.links, impairment });
   },

@@ -1,11 +1,11 @@
 /**
  * Computes a protocol's allowance: the time that it needs to trust, or hear from, a peer that has recovered.
  */
-import type { Ms, PatternUse } from '../../base/model.ts';
+import type { Ms, PatternConfiguration } from '../../base/model.ts';
 import { defaultAllowance, type Pattern, type PatternCluster } from './define.ts';
 import { idleNode } from './idle-node.ts';
 
-type Params = PatternUse['params'];
+type Params = PatternConfiguration['params'];
 
 /**
  * The cluster size limit when a protocol is started only to inspect its timers. The real size could be slow.

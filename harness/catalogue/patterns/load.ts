@@ -1,6 +1,6 @@
 /** Loads a built-in or user-defined protocol, and adds the parameters that every protocol accepts. */
 import { basename, extname } from 'node:path';
-import type { Ms, PatternUse } from '../../base/model.ts';
+import type { Ms, PatternConfiguration } from '../../base/model.ts';
 import { FlatlineError, messageOf } from '../../base/util/errors.ts';
 import { importModule } from '../../base/util/modules.ts';
 import { OPINIONS } from '../../trace/journal.ts';
@@ -8,7 +8,10 @@ import { type Handlers, isPattern, type NodeNumber, type Pattern } from './defin
 import { patterns } from './index.ts';
 import { changed, withSavings } from './savings.ts';
 
-export async function loadPattern({ name, file }: Pick<PatternUse, 'name' | 'file'>): Promise<Pattern> {
+export async function loadPattern({
+  name,
+  file,
+}: Pick<PatternConfiguration, 'name' | 'file'>): Promise<Pattern> {
   if (file === undefined) return withSavings(patterns[name]!);
   const { default: pattern } = (await importModule(file)) as { default: Pattern };
   if (!isPattern(pattern)) return pattern;
@@ -95,7 +98,10 @@ function withArgumentChecks(pattern: Pattern, file: string): Pattern {
  * Converts an error into a `FlatlineError` that points to the line in the user's protocol file. Returns
  * undefined if the error's stack trace does not include that file.
  */
-export function patternError({ file }: Pick<PatternUse, 'file'>, error: unknown): FlatlineError | undefined {
+export function patternError(
+  { file }: Pick<PatternConfiguration, 'file'>,
+  error: unknown,
+): FlatlineError | undefined {
   if (file === undefined || !(error instanceof Error)) return undefined;
   const [, line] = /^(:\d+:\d+)/.exec(error.stack?.split(file)[1] ?? '') ?? [];
   if (line === undefined) return undefined;

@@ -2,7 +2,7 @@
  * Compares the relay, which impairs packets between real systems, with the kernel, which forwards packets on
  * unimpaired links (`npm run bench`). The two paths are measured in alternating rounds.
  */
-import type { Impairment, Ms } from '../../base/model.ts';
+import type { LinkImpairment, Ms } from '../../base/model.ts';
 import { formatPercent, round } from '../../base/util/units.ts';
 import { sandboxProblem } from '../../run/cluster/real/sandbox-problem.ts';
 import { startNetworkTrial } from '../testing/real-network/start.ts';
@@ -10,8 +10,8 @@ import { print, printHead } from './print.ts';
 
 const ROUNDS = 3;
 /** A negligible loss rate, which routes packets through the relay without affecting them. */
-const NEGLIGIBLE_IMPAIRMENT: Impairment = { loss: 1e-12 };
-const IMPAIRMENT_BY_PATH: Readonly<Record<string, Impairment | undefined>> = {
+const NEGLIGIBLE_IMPAIRMENT: LinkImpairment = { loss: 1e-12 };
+const IMPAIRMENT_BY_PATH: Readonly<Record<string, LinkImpairment | undefined>> = {
   kernel: undefined,
   relay: NEGLIGIBLE_IMPAIRMENT,
 };
@@ -25,7 +25,7 @@ else await measureRelay();
 async function measureRelay(): Promise<void> {
   const network = await startNetworkTrial();
   /** Sends `count` UDP probes under an impairment, and returns the probes that arrived. */
-  const sendProbes = async (impairment: Impairment | undefined, count: number, every: Ms) => {
+  const sendProbes = async (impairment: LinkImpairment | undefined, count: number, every: Ms) => {
     if (impairment) await network.impair([[1, 2]], impairment);
     const { arrived } = await network.probe({ transport: 'udp', count, every, patience: 200 });
     await network.heal();

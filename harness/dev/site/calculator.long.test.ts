@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { type Heartbeats, timeoutFor } from '../../../docs/learn/lab/choose-a-timeout.ts';
-import { judge, plan, record, type ScenarioInput } from '../../run/lab.ts';
+import { planLabTrial, type ScenarioInput, scoreLabDetector, simulateLabTrial } from '../../run/lab.ts';
 
 const FASTEST = 20;
 
@@ -8,8 +8,8 @@ const FASTEST = 20;
  * The network loses 30% of the heartbeats, and its latency is uniform between the fastest and the slowest.
  */
 const simulate = ({ interval, spread }: Heartbeats) =>
-  record(
-    plan('calculator', {
+  simulateLabTrial(
+    planLabTrial('calculator', {
       topology: { shape: 'star', senders: 1 },
       heartbeat: { interval: `${interval}ms` },
       background: [
@@ -56,7 +56,7 @@ test.each([
   })).filter(({ until }) => until < 10_000 * interval);
   /** Returns how many heartbeats were missing at each false positive. */
   const lostAtAlarms = (timeout: number): number[] =>
-    judge(recording, 'fixed', { timeout: `${timeout}ms` }).suspected.flatMap(
+    scoreLabDetector(recording, 'fixed', { timeout: `${timeout}ms` }).suspected.flatMap(
       ({ from }) => gaps.find((gap) => gap.from < from && from <= gap.until)?.lost ?? [],
     );
 
@@ -67,7 +67,7 @@ test.each([
   // The latency spread is a necessary part of the timeout.
   if (spread > 0) expect(Math.min(...lostAtAlarms(timeout - spread))).toBeLessThanOrEqual(losses);
 
-  const { slowest, unnoticed } = judge(recording, 'fixed', { timeout: `${timeout}ms` });
+  const { slowest, unnoticed } = scoreLabDetector(recording, 'fixed', { timeout: `${timeout}ms` });
   expect(unnoticed).toBe(0);
   expect(slowest).toBeLessThanOrEqual(timeout + FASTEST + spread + 1);
   expect(slowest).toBeGreaterThan(timeout - interval / 2);

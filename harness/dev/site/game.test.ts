@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { WATCH, watch } from '../../../docs/learn/lab/2-failure-detection.ts';
 import { isDecided, monitor, scoresOf, story } from '../../../docs/learn/lab/game.ts';
-import { judge } from '../../run/lab.ts';
+import { scoreLabDetector } from '../../run/lab.ts';
 
 test.each([0, 1, 2, 3, 4, 5])('server %i: the programs do what the simulator scores', async (attempt) => {
   const watched = await watch(attempt);
   const { programs } = scoresOf(watched, []);
   ['1500ms', '2500ms', '4500ms'].forEach((timeout, i) => {
-    const { crashes, falsePositives } = judge(watched.recording, 'fixed', { timeout });
+    const { crashes, falsePositives } = scoreLabDetector(watched.recording, 'fixed', { timeout });
     expect(programs[i]!.took).toBeCloseTo(crashes[0]!, 3);
     expect(programs[i]!.alarms).toBe(falsePositives.length);
   });

@@ -1,5 +1,5 @@
 /** Fixtures for tests of `compare`. */
-import type { TrialColumns } from '../../base/result.ts';
+import type { PerTrialValues } from '../../base/result.ts';
 import type { Side, SideRow, SideScenario } from '../../judge/compare/result.ts';
 
 /**
@@ -7,7 +7,7 @@ import type { Side, SideRow, SideScenario } from '../../judge/compare/result.ts'
  * after 300 ms, and no false positives.
  */
 export function sideWith(
-  rows: Readonly<Record<string, Partial<TrialColumns>>>,
+  rows: Readonly<Record<string, Partial<PerTrialValues>>>,
   overrides: Partial<SideScenario> = {},
   name = 'a',
 ): Side {

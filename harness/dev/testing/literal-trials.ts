@@ -4,7 +4,7 @@
  * By default, n1 and n2 send to an observer every 100 ms. The first second is the warm-up, and the next two
  * are scored.
  */
-import type { Effect, FaultEvent, Link, Ms, NodeId, Scenario, TrialPlan } from '../../base/model.ts';
+import type { FaultEffect, FaultEvent, Link, Ms, NodeId, Scenario, TrialPlan } from '../../base/model.ts';
 import type { FaultRecord, Life, NodeHistory, Observation, RecordedTrial } from '../../trace/trace.ts';
 
 const END_MS: Ms = 3000;
@@ -77,11 +77,11 @@ export function literalTrial(
   };
 }
 
-export function faultEvent(effect: Effect, from: Ms, until: Ms): FaultEvent {
+export function faultEvent(effect: FaultEffect, from: Ms, until: Ms): FaultEvent {
   return { fault: effect.kind, effect, from, until };
 }
 
-export function partition(...links: readonly Link[]): Extract<Effect, { kind: 'impairment' }> {
+export function partition(...links: readonly Link[]): Extract<FaultEffect, { kind: 'impairment' }> {
   return { kind: 'impairment', links, impairment: { cut: 'drop' } };
 }
 

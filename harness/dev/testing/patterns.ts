@@ -1,5 +1,5 @@
 /** Simulates heartbeat protocols, and lets tests check which nodes trust or suspect which peers. */
-import type { Link, Ms, NodeId, Opinion, PatternUse } from '../../base/model.ts';
+import type { Link, Ms, NodeId, Opinion, PatternConfiguration } from '../../base/model.ts';
 import { patterns } from '../../catalogue/patterns/index.ts';
 import { opinionTimeline } from '../../judge/candidates/opinions.ts';
 import { candidatesOn } from '../../judge/candidates/patterns.ts';
@@ -40,8 +40,8 @@ export async function tryPattern(
   { nodes, length, seed = 1, delay = '0ms', faults = [], params = {} }: PatternTestOptions,
 ): Promise<PatternTrial> {
   const { counts, ...pattern } = patterns[name]!;
-  const parsed = pattern.params.parse(params) as PatternUse['params'];
-  const use: PatternUse = { label: name, name, params: parsed, ...(counts && { counts }) };
+  const parsed = pattern.params.parse(params) as PatternConfiguration['params'];
+  const use: PatternConfiguration = { label: name, name, params: parsed, ...(counts && { counts }) };
   const scenario = plan(
     {
       topology: { shape: 'all-to-all', nodes },

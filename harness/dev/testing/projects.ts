@@ -10,11 +10,11 @@ import { scenarioRefs, type WantedScenarios } from '../../app/config/projects.ts
 import { prepareAll, type Selected } from '../../app/config/select.ts';
 import { shardOf } from '../../app/config/shards.ts';
 import type { PlannedScenario, Shard } from '../../base/model.ts';
-import { silent } from '../../base/progress.ts';
+import { silentProgress } from '../../base/progress.ts';
 import { writeFiles } from '../../base/util/files.ts';
 import type { RunOutcome } from '../../run/request.ts';
 import { runPlanned } from '../../run/run.ts';
-import type { Overrides } from '../../run/scenario/overrides.ts';
+import type { ScenarioOverrides } from '../../run/scenario/overrides.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
 
 /** A six-second scenario with two senders, a crash and some loss. The last four seconds are scored. */
@@ -74,7 +74,7 @@ export function read(folder: string, named?: string): Promise<Config | undefined
 /** Selects and plans scenarios as the command line does. */
 export async function prepared(
   folder: string,
-  { wanted = {}, flags = {} }: { wanted?: Partial<WantedScenarios>; flags?: Overrides } = {},
+  { wanted = {}, flags = {} }: { wanted?: Partial<WantedScenarios>; flags?: ScenarioOverrides } = {},
 ): Promise<Selected['scenarios']> {
   return (await selectedIn(folder, { wanted, flags })).scenarios;
 }
@@ -82,7 +82,7 @@ export async function prepared(
 /** Returns the planned scenarios and the recorded traces that the command line would select. */
 export async function selectedIn(
   folder: string,
-  { wanted = {}, flags = {} }: { wanted?: Partial<WantedScenarios>; flags?: Overrides } = {},
+  { wanted = {}, flags = {} }: { wanted?: Partial<WantedScenarios>; flags?: ScenarioOverrides } = {},
 ): Promise<Selected> {
   return prepareAll(await scenarioRefs(await read(folder), { named: [], ...wanted }), flags);
 }
@@ -104,7 +104,7 @@ export async function completed(
     inconclusive: 'warn',
     out,
     stop: new AbortController().signal,
-    progress: silent,
+    progress: silentProgress,
   });
   writeFiles(outcome.run.folder, { 'result.json': JSON.stringify(outcome.result) });
   return outcome;

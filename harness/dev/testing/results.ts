@@ -1,13 +1,13 @@
 /** Result fixtures: a small result with every kind of data, and a variant with checks of every verdict. */
 import type { Ms } from '../../base/model.ts';
 import {
-  type Check,
+  type CheckResult,
   type Incident,
+  type PerTrialValues,
   RESULT_SCHEMA,
   type Result,
   type Row,
   type ScenarioResult,
-  type TrialColumns,
 } from '../../base/result.ts';
 import type { Estimate } from '../../base/stats/intervals.ts';
 import { meanOf } from '../../base/stats/restricted-mean.ts';
@@ -210,7 +210,7 @@ export function withCrashes(row: Row, crashes: readonly (readonly (Ms | null)[])
     detection_time_mean: { value: meanOf(seen.times) ?? null, n: seen.count },
   };
   const count = [row.metrics['false_positives']?.value ?? 0];
-  const trials: TrialColumns = {
+  const trials: PerTrialValues = {
     falsePositives: [count],
     suspected: [[0]],
     detection: [views.flat().map(({ time }) => time)],
@@ -233,7 +233,7 @@ const invalid = result.scenarios[0]!;
 const valid: ScenarioResult = { ...invalid, invalid: [] };
 const [fixed, patient] = valid.rows.map(({ label }) => label);
 
-const failed: Check = {
+const failed: CheckResult = {
   condition: 'detection_time{detector:fixed} p(99) < 250ms',
   kind: 'threshold',
   where: 'scenarios/crash.yaml:12:5',
@@ -247,7 +247,7 @@ const failed: Check = {
   baseline: { value: 210, low: 190, high: 240 },
 };
 
-const checks: readonly Check[] = [
+const checks: readonly CheckResult[] = [
   failed,
   {
     ...failed,

@@ -1,6 +1,6 @@
 /** Test helpers that build small scenarios and generate random scenarios. */
 import { fc, test as prop } from '@fast-check/vitest';
-import { plansOf, type Scenario } from '../../base/model.ts';
+import { buildAllTrialPlans, type Scenario } from '../../base/model.ts';
 import type { Refuses } from '../../run/cluster/cluster.ts';
 import { planTrials } from '../../run/scenario/plan.ts';
 import { type FaultInput, type ScenarioInput, scenarioSchema } from '../../run/scenario/schema.ts';
@@ -21,7 +21,7 @@ export function scenario(overrides: ScenarioOverrides = {}): Scenario {
 
 export function planned(overrides: ScenarioOverrides = {}, seed = 42, refuses: Refuses = () => undefined) {
   const { problems, ...trials } = planTrials(scenario(overrides), seed, refuses);
-  return { plans: plansOf(trials), problems };
+  return { plans: buildAllTrialPlans(trials), problems };
 }
 
 /** Returns the plan of a scenario's first trial. Throws if the scenario has problems. */

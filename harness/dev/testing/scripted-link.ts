@@ -1,5 +1,5 @@
 /** A simulated link that a test drives step by step, without random numbers. */
-import type { Impairment, Ms } from '../../base/model.ts';
+import type { LinkImpairment, Ms } from '../../base/model.ts';
 import { EventQueue } from '../../run/cluster/simulated/event-queue.ts';
 import { Flight, type LinkCallbacks, type SimulatedLink } from '../../run/cluster/simulated/link.ts';
 
@@ -40,7 +40,7 @@ export class ScriptedLink {
     return this;
   }
 
-  set(at: Ms, impairment: Impairment): this {
+  set(at: Ms, impairment: LinkImpairment): this {
     this.advanceTo(at).link.set(impairment);
     return this;
   }

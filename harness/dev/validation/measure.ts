@@ -1,18 +1,18 @@
 /** Runs a detector experiment and compares its measurements with the formulas. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { wrappers } from '../../../detectors/wrappers/index.ts';
-import { asWrapped } from '../../base/detector.ts';
+import { dropFamilyIfWrapped } from '../../base/detector.ts';
 import {
+  buildAllTrialPlans,
   type Candidate,
-  type Checks,
   type Ms,
-  plannedBy,
-  plansOf,
   type Scenario,
-  type ScenarioId,
+  type ScenarioChecks,
+  type ScenarioIdentity,
   type TrialPlan,
+  toPlannedTrials,
 } from '../../base/model.ts';
-import { silent } from '../../base/progress.ts';
+import { silentProgress } from '../../base/progress.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
 import { Rng } from '../../base/stats/random.ts';
 import type { RemoteWorkers } from '../../base/workers/work.ts';
@@ -33,7 +33,7 @@ import { trySettings } from '../../judge/tuning/task.ts';
 import { SIMULATED } from '../../run/cluster/cluster.ts';
 import { runSimulatedTrials } from '../../run/cluster/simulated/run-trials.ts';
 import { SIMULATOR } from '../../run/cluster/simulated/trial.ts';
-import { trialCount } from '../../run/scenario/adapt.ts';
+import { resolveTrialCount } from '../../run/scenario/adapt.ts';
 import { planTrials } from '../../run/scenario/plan.ts';
 import { type ScenarioInput, scenarioSchema } from '../../run/scenario/schema.ts';
 import { readModel } from '../../trace/generate/flags.ts';
@@ -150,7 +150,13 @@ async function simulateAndScore(
   const { candidates, problems } = await resolveCandidates(specs, experiment.interval, '.');
   if (problems.length > 0) throw new Error(`${experiment.id}: ${problems[0]!.message}`);
   const trials = await runTrials(plans, candidates, options);
-  const planned = { ...buildScenarioId(plans), scenario, ...plannedBy(plans), candidates, checks: NO_CHECKS };
+  const planned = {
+    ...buildScenarioId(plans),
+    scenario,
+    ...toPlannedTrials(plans),
+    candidates,
+    checks: NO_CHECKS,
+  };
   const scored = await scoreScenario(planned, () => ({ run: { engine: SIMULATOR }, trials: () => trials }));
   const { result, evidence } = scored!;
   await throwIfStopped(options);
@@ -211,7 +217,7 @@ function compareEvidence(
 // The functions below plan and simulate a scenario.
 
 /** Experiments are judged by formulas, so their scenarios have no thresholds or expectations. */
-const NO_CHECKS: Checks = { thresholds: [], expectations: [] };
+const NO_CHECKS: ScenarioChecks = { thresholds: [], expectations: [] };
 
 function planScenario(
   name: string,
@@ -219,15 +225,15 @@ function planScenario(
   seed: number,
 ): { scenario: Scenario; plans: TrialPlan[] } {
   const body = scenarioSchema.parse(input);
-  const scenario = { ...body, ...trialCount(body, {}), name, file: name };
+  const scenario = { ...body, ...resolveTrialCount(body, {}), name, file: name };
   const { problems, ...planned } = planTrials(scenario, seed, (capability) =>
     SIMULATED.refuses(capability, scenario.heartbeat.transport),
   );
   if (problems.length > 0) throw new Error(`${name}: ${problems[0]!.message}`);
-  return { scenario, plans: plansOf(planned) };
+  return { scenario, plans: buildAllTrialPlans(planned) };
 }
 
-function buildScenarioId(plans: readonly TrialPlan[]): ScenarioId & { readonly cluster: 'simulated' } {
+function buildScenarioId(plans: readonly TrialPlan[]): ScenarioIdentity & { readonly cluster: 'simulated' } {
   const { scenario, seed } = plans[0]!;
   const { name } = scenario;
   return { id: name, title: name, name, cluster: 'simulated', seed, again: '' };
@@ -244,13 +250,13 @@ async function runTrials(
     trials.push(trial);
     return [];
   };
-  const scenarios = [{ ...buildScenarioId(plans), ...plannedBy(plans), candidates, record }];
+  const scenarios = [{ ...buildScenarioId(plans), ...toPlannedTrials(plans), candidates, record }];
   const { failure } = await runSimulatedTrials({
     scenarios,
     jobs,
     workers,
     stop,
-    progress: silent,
+    progress: silentProgress,
     begin: () => undefined,
   });
   if (failure) throw failure;
@@ -290,7 +296,7 @@ async function planReplayPasses({
       const { candidates, problems } = await resolveCandidates(specs, interval, '.');
       if (problems.length > 0) throw new Error(`${validation.id}: ${problems[0]!.message}`);
       const { detector, params, label: spec } = candidates[0]!;
-      const { family } = asWrapped(await loadDetector({ detector }), params, wrappers);
+      const { family } = dropFamilyIfWrapped(await loadDetector({ detector }), params, wrappers);
       const margin = family?.margin({ ...params }, { interval }) ?? 0;
       const { [family?.param ?? '']: _, ...others } = params;
       const together = family !== undefined;

@@ -3,7 +3,7 @@
  * contains the true rate. Three ways to compute the interval are compared.
  */
 import type { Candidate } from '../../base/model.ts';
-import { plansOf } from '../../base/model.ts';
+import { buildAllTrialPlans } from '../../base/model.ts';
 import type { Figures } from '../../base/result.ts';
 import { median, sum } from '../../base/stats/arrays.ts';
 import type { Estimate } from '../../base/stats/intervals.ts';
@@ -164,7 +164,7 @@ async function runOnce(
     phases: [{ name: 'faults', for: `${DURATION_MS}ms`, faults }],
   });
   // The scenario name is part of the seed, so the runs of different networks are independent.
-  const plans = plansOf(planTrials({ ...scenario, name, file: name }, seed, () => undefined));
+  const plans = buildAllTrialPlans(planTrials({ ...scenario, name, file: name }, seed, () => undefined));
   const trial = await simulate(plans[0]!, { stopped: () => false, reached: () => undefined });
   const source = { run: { engine: SIMULATOR }, trials: () => [trial] };
   const { result, evidence } = (await scoreScenario(scenarioOf(plans, candidates, name), () => source))!;

@@ -3,7 +3,7 @@
  * ran live, from a replay, or from a protocol or real system that detects failures itself.
  */
 import type { Detector, DetectorDefinition } from '../../base/detector.ts';
-import { blocksEventLoop, nodeStalledBy } from '../../base/effects.ts';
+import { blocksEventLoop, getStalledNode } from '../../base/effects.ts';
 import type { Candidate, Link, Ms } from '../../base/model.ts';
 import { clockOf, onClocks } from '../../trace/clocks.ts';
 import { lifeIn, lookups } from '../../trace/lookups.ts';
@@ -195,7 +195,7 @@ function findObserverStandstills(trial: RecordedTrial, link: Link): Standstill[]
     .onNode(link.to)
     .flatMap(({ faultEvent, ended }) => {
       const { effect, from } = trial.plan.faultEvents[faultEvent]!;
-      if (nodeStalledBy(effect) === undefined) return [];
+      if (getStalledNode(effect) === undefined) return [];
       // A stall that is requested while the process is stopped begins only when the process resumes, so the
       // recorded end is used.
       return [{ from, until: ended[1], timersFirst: blocksEventLoop(effect) }];

@@ -1,6 +1,6 @@
 /** Resolves the protocols that a scenario compares, and derives the candidates to score for each. */
 import { resolve } from 'node:path';
-import type { Candidate, Ms, PatternUse } from '../../base/model.ts';
+import type { Candidate, Ms, PatternConfiguration } from '../../base/model.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import { importNamed } from '../../base/util/modules.ts';
 import { explain, type Problem } from '../../base/util/problems.ts';
@@ -19,7 +19,7 @@ const PATH = ['heartbeat', 'pattern'] as const;
 
 interface ResolvedPatterns {
   /** One entry for each protocol and combination of its parameters. */
-  readonly patterns: PatternUse[];
+  readonly patterns: PatternConfiguration[];
   /** Why protocols were skipped, such as a cluster that exceeds a protocol's node limit. */
   readonly leftOut: string[];
   readonly problems: Problem[];
@@ -33,7 +33,7 @@ export async function resolvePatterns(
 ): Promise<ResolvedPatterns> {
   const problems: Problem[] = [];
   const leftOut = new Set<string>();
-  const uses: PatternUse[] = [];
+  const uses: PatternConfiguration[] = [];
   for (const text of written) {
     const spec = parseDetector(text);
     const lookup = await findPattern(spec.use, folder);
@@ -80,9 +80,9 @@ function expandPatternUses(
   { pattern, file }: FoundPattern,
   cluster: PatternCluster,
   problems: Problem[],
-): PatternUse[] {
+): PatternConfiguration[] {
   const { name, counts, params: schema } = pattern;
-  return combinations(spec).flatMap((settings): PatternUse[] => {
+  return combinations(spec).flatMap((settings): PatternConfiguration[] => {
     const parsed = schema.safeParse(settings);
     if (!parsed.success) {
       for (const { message, key, path } of explain(parsed.error.issues, schema, settings)) {
@@ -103,7 +103,7 @@ function expandPatternUses(
     // A custom protocol can have the same name as a built-in one, and is then labelled with its path.
     const isTaken = file !== undefined && Object.hasOwn(patterns, name);
     const label = [isTaken ? spec.use : name, ...shown].join(' ');
-    const params = parsed.data as PatternUse['params'];
+    const params = parsed.data as PatternConfiguration['params'];
     const readmission = patternAllowance(pattern, params, cluster);
     const { allowance } = readmission;
     if (!(Number.isFinite(allowance) && allowance > 0)) {
@@ -129,7 +129,10 @@ export function detectorsFor(interval: Ms): CandidateSpec[] {
  * Returns the candidates for a set of protocols. A protocol that detects failures itself is one candidate.
  * Any other protocol gives one candidate per detector.
  */
-export function candidatesOn(patterns: readonly PatternUse[], detectors: readonly Candidate[]): Candidate[] {
+export function candidatesOn(
+  patterns: readonly PatternConfiguration[],
+  detectors: readonly Candidate[],
+): Candidate[] {
   return patterns.flatMap((pattern): Candidate[] => {
     const { label, name, params, counts } = pattern;
     if (counts) return [{ label, detector: name, params, pattern }];

@@ -4,8 +4,8 @@
  */
 
 import { resolve } from 'node:path';
-import type { Candidate, ClusterKind, Ms, PatternUse } from '../../base/model.ts';
-import type { Reading } from '../../base/unread.ts';
+import type { Candidate, ClusterKind, Ms, PatternConfiguration } from '../../base/model.ts';
+import type { UnreadInputOptions } from '../../base/unread.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { shellQuoted } from '../../base/util/escape.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
@@ -84,7 +84,7 @@ export function rejectWithSystems(
 export interface Products {
   readonly candidates: readonly Candidate[];
   /** One entry for each real system and each model. Each entry runs in separate trials. */
-  readonly patterns: readonly PatternUse[];
+  readonly patterns: readonly PatternConfiguration[];
   readonly members: number;
   /** The title of the system that needs the most nodes. */
   readonly title: string;
@@ -94,7 +94,10 @@ export interface Products {
   readonly warnings: readonly string[];
 }
 
-export async function resolveProducts(wanted: WantedSystems, reading: Reading = {}): Promise<Products> {
+export async function resolveProducts(
+  wanted: WantedSystems,
+  reading: UnreadInputOptions = {},
+): Promise<Products> {
   const resolved = await Promise.all(wanted.written.map((text) => resolveRealSystem(text, wanted, reading)));
   const labels = resolved.map(({ product }) => product.label);
   const duplicate = labels.find((label, i) => labels.indexOf(label) !== i);
@@ -115,7 +118,11 @@ export async function resolveProducts(wanted: WantedSystems, reading: Reading = 
   };
 }
 
-async function resolveRealSystem(text: string, { folder, settings }: WantedSystems, reading: Reading) {
+async function resolveRealSystem(
+  text: string,
+  { folder, settings }: WantedSystems,
+  reading: UnreadInputOptions,
+) {
   const { system: written, version } = startable(text);
   const current = await systemToday(written, settings, { folder, reading });
   const { name, system, today, settingsFile, values: given } = current;
@@ -138,7 +145,7 @@ async function resolveRealSystem(text: string, { folder, settings }: WantedSyste
   const slowest = atWorst((luck) => outlookOf(system, today).takeover(luck)) + (run.slower ?? 0);
   const heartbeat = { interval, transport: system.transport ?? 'oneshot' } as const;
   const notice = defaultsNotice(settingsFile);
-  const pattern: PatternUse = {
+  const pattern: PatternConfiguration = {
     label,
     name,
     ...(file !== undefined && { file }),
@@ -182,7 +189,7 @@ function formatLabelValue({ settings }: System, name: string, value: number): st
  */
 async function buildModelCandidate(
   { label, pattern }: Candidate,
-  { name, file }: Pick<PatternUse, 'name'> & { readonly file: string | undefined },
+  { name, file }: Pick<PatternConfiguration, 'name'> & { readonly file: string | undefined },
   settings: Record<string, string>,
   folder: string,
 ): Promise<Candidate> {
@@ -195,7 +202,7 @@ async function buildModelCandidate(
       where: 'flag --system',
     });
   const [candidate] = candidates as [Candidate];
-  const params = (await loadPattern({ name: 'push' })).params.parse({}) as PatternUse['params'];
+  const params = (await loadPattern({ name: 'push' })).params.parse({}) as PatternConfiguration['params'];
   return {
     ...candidate,
     label: candidate.label.replace(use, name),

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { TrialColumns } from '../../base/result.ts';
+import type { PerTrialValues } from '../../base/result.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { sideWith, usual } from '../../dev/testing/comparisons.ts';
 import { detectorMetrics } from '../scoring/metrics.ts';
@@ -8,7 +8,7 @@ import { BY_TRUTH, CORRECTIONS } from './corrections.ts';
 import type { Comparison, Side, SideScenario } from './result.ts';
 
 /** False positives in bursts, which depend on an impairment that both sides share, and four crashes for each trial. */
-function columns(impairment: readonly number[], random: Rng, rate = 1, time = 1): TrialColumns {
+function columns(impairment: readonly number[], random: Rng, rate = 1, time = 1): PerTrialValues {
   const falsePositives = impairment.map((mean) => {
     let count = 0;
     for (let at = random.exponential(1); at < rate * mean; at += random.exponential(1))
@@ -65,7 +65,7 @@ function only(found: ReturnType<typeof compareSides>, metric: string): Compariso
 }
 
 describe('the four verdicts', () => {
-  const noisy = (factor: number): TrialColumns['detection'] =>
+  const noisy = (factor: number): PerTrialValues['detection'] =>
     Array.from({ length: 30 }, (_, i) => [factor * (300 + (i % 10)) + (i % 3)]);
   const said = (factor: number, trials = 30) =>
     only(

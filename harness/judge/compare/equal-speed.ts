@@ -6,7 +6,7 @@
  * points, ln(false positives) is interpolated linearly. A side's value is the geometric mean along its curve,
  * taken at every detection time of either side that both curves cover.
  */
-import type { Cells } from '../../base/result.ts';
+import type { TrialBlockValues } from '../../base/result.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import { hourlyRate } from '../../base/stats/mistakes.ts';
 import { crashesOf } from '../scoring/paired-crashes.ts';
@@ -26,7 +26,7 @@ export interface MatchedMeasure {
 
 interface CurvePoint {
   readonly time: number;
-  readonly falsePositives: Cells;
+  readonly falsePositives: TrialBlockValues;
   readonly count: number;
 }
 
@@ -119,7 +119,7 @@ function coversTime(curve: readonly CurvePoint[], time: number): boolean {
  * has n of a configuration's N events, its part of M is, to first order (delta method), dM = M · Σ w·n / N.
  * These parts add up to M, since Σ w = 1.
  */
-function interpolate(curve: readonly CurvePoint[], times: readonly number[]): Cells {
+function interpolate(curve: readonly CurvePoint[], times: readonly number[]): TrialBlockValues {
   const weights = new Map<CurvePoint, number>();
   const add = (point: CurvePoint, weight: number): void => {
     weights.set(point, (weights.get(point) ?? 0) + weight / times.length);

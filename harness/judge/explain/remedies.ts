@@ -3,7 +3,7 @@
  * better.
  */
 import type { Ms } from '../../base/model.ts';
-import type { Met } from '../../base/result.ts';
+import type { HeartbeatObstacle } from '../../base/result.ts';
 import { type JudgedLife, judgeLife } from '../scoring/incident.ts';
 import { SILENCE_MARGIN } from '../tuning/silence-margin.ts';
 import type { WatchedSetting } from '../watch/settings.ts';
@@ -58,7 +58,7 @@ function stretchSilence({ story, row }: FoundEvent, factor: number) {
     at: at.subarray(0, rows).map(stretch),
     until: stretch(next),
     stalls: stalls
-      .filter((stall: Pick<Met, 'from'>) => stall.from < next)
+      .filter((stall: Pick<HeartbeatObstacle, 'from'>) => stall.from < next)
       .map((stall) => ({ from: stretch(stall.from), until: stretch(stall.until) })),
   };
 }

@@ -3,7 +3,7 @@
  * come from a run.
  */
 import type { Ms } from '../../base/model.ts';
-import type { Met } from '../../base/result.ts';
+import type { HeartbeatObstacle } from '../../base/result.ts';
 import { greatest } from '../../base/stats/arrays.ts';
 import type { Observation, Trace, Trial, Truth } from '../../trace/trace.ts';
 import type { SenderLife } from '../candidates/replay.ts';
@@ -42,7 +42,7 @@ export function* storiesIn(trace: Trace, file: string, interval: Ms): Generator<
       for (const [i, life] of lives.entries()) {
         const { link, at, stalls } = life;
         const restart = lives[i + 1]?.at[0];
-        const paused = stalls.map((stall): Met => ({ what: 'observer paused', ...stall }));
+        const paused = stalls.map((stall): HeartbeatObstacle => ({ what: 'observer paused', ...stall }));
         yield {
           ...life,
           met: [...paused, ...findFaultsOnLink(trial.truth, link)].sort((a, b) => a.from - b.from),
@@ -93,8 +93,8 @@ export function scoredIn(at: Float64Array, before = 0): Required<Pick<PeerStory,
   };
 }
 
-function findFaultsOnLink(truth: readonly Truth[], link: LifeStory['link']): Met[] {
-  return truth.flatMap(({ cause, node, link: faultyLink, from, until }): Met[] => {
+function findFaultsOnLink(truth: readonly Truth[], link: LifeStory['link']): HeartbeatObstacle[] {
+  return truth.flatMap(({ cause, node, link: faultyLink, from, until }): HeartbeatObstacle[] => {
     if (cause === 'stall' && node === link.from) return [{ what: 'peer paused', from, until }];
     if (cause === 'stall' && node === link.to) return [{ what: 'observer paused', from, until }];
     const isPartitioned =

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Expression } from '../../base/model.ts';
+import type { ThresholdCondition } from '../../base/model.ts';
 import { outageOf, type RecordingOrder, recordOutage } from '../../dev/testing/outage-recording.ts';
 import { readOutage } from './read.ts';
 
@@ -267,7 +267,7 @@ test.each([
   [8000, 'pass'],
 ])('--threshold, where each fault prolongs an outage to %i ms: %s', (length, verdict) => {
   const tries = Array.from({ length: 6 }, () => ({}));
-  const limit: Expression = {
+  const limit: ThresholdCondition = {
     aggregate: { quantile: 0.5 },
     op: '<',
     value: 10_000,

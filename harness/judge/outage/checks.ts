@@ -2,7 +2,7 @@
  * Checks the tries (fault injections) of `flatline outage` against the user's limits on downtime and lost
  * writes.
  */
-import type { Expression, Ms } from '../../base/model.ts';
+import type { Ms, ThresholdCondition } from '../../base/model.ts';
 import { greatest } from '../../base/stats/arrays.ts';
 import { formatSeconds } from '../../base/util/format-time.ts';
 import { pluralize } from '../../base/util/text.ts';
@@ -17,7 +17,7 @@ export interface OutageLimits {
   /** The longest write downtime that any single try may have. */
   readonly max?: Ms | undefined;
   /** A statistical limit on the downtime of failovers in general, such as `p(99) < 5s`. */
-  readonly threshold?: { readonly text: string; readonly limit: Expression } | undefined;
+  readonly threshold?: { readonly text: string; readonly limit: ThresholdCondition } | undefined;
   /**
    * The number of acknowledged writes that all tries of a configuration may lose together. Replaces the
    * default rule on lost writes.

@@ -1,6 +1,6 @@
 /** Compares two measurements of `flatline outage`, or two configurations within one measurement. */
 import type { Ms } from '../../base/model.ts';
-import type { TypicalOutage } from '../../base/result.ts';
+import type { MedianWriteOutage } from '../../base/result.ts';
 import { rankShift, rankTest } from '../../base/stats/rank-test.ts';
 import { type LostWrites, totalLost } from './lost-writes.ts';
 import type { TriedSetting, TryResult } from './tries.ts';
@@ -23,7 +23,7 @@ export interface TriesComparison {
 }
 
 /** A summary of the tries on one side of an outage comparison. */
-export interface ComparedTries extends TypicalOutage {
+export interface ComparedTries extends MedianWriteOutage {
   readonly name: string;
   readonly tries: number;
   /** The number of tries with an outage. `typical` is the median downtime of these tries. */

@@ -1,6 +1,6 @@
 /** Computes the write downtime and the lost writes of each try (fault injection) of `flatline outage`. */
-import type { Expression, Ms } from '../../base/model.ts';
-import type { TypicalOutage } from '../../base/result.ts';
+import type { Ms, ThresholdCondition } from '../../base/model.ts';
+import type { MedianWriteOutage } from '../../base/result.ts';
 import { greatest } from '../../base/stats/arrays.ts';
 import type { Outcome } from '../../base/stats/survival.ts';
 import { formatSeconds } from '../../base/util/format-time.ts';
@@ -98,7 +98,7 @@ export interface TriedSetting {
   readonly name?: string;
   readonly tries: readonly TryResult[];
   /** The median downtime of the tries in which writes failed. */
-  readonly typical: TypicalOutage;
+  readonly typical: MedianWriteOutage;
 }
 
 /** The results of all tries of an outage measurement, by configuration. */
@@ -312,14 +312,14 @@ function toOutcomes(tries: readonly TryResult[]): Outcome[] {
     .map(({ failed, isLonger }) => ({ kind: isLonger ? 'censored' : 'detected', time: failed }));
 }
 
-function computeTypicalDowntime(tries: readonly TryResult[]): TypicalOutage {
+function computeTypicalDowntime(tries: readonly TryResult[]): MedianWriteOutage {
   const outcomes = toOutcomes(tries);
   const unended = outcomes.filter(({ kind }) => kind === 'censored').map(({ time }) => time);
   return typicalOutage({ failed: outcomes.map(({ time }) => time), unended });
 }
 
 /** Judges a statistical limit on the downtime of failovers, with these tries as the sample. */
-export function judgeTries(tries: readonly TryResult[], limit: Expression): ThresholdVerdict {
+export function judgeTries(tries: readonly TryResult[], limit: ThresholdCondition): ThresholdVerdict {
   const tally = new EventTally();
   for (const outcome of toOutcomes(tries)) tally.add([outcome]);
   return verdictOf(limit, quantileForThreshold(tally.events(), limit));

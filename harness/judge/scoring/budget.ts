@@ -1,5 +1,5 @@
 /** The false-positive budget: how many false positives per link-hour a configuration may have and still be chosen. */
-import type { Check, ScenarioResult } from '../../base/result.ts';
+import type { CheckResult, ScenarioResult } from '../../base/result.ts';
 import { least } from '../../base/stats/arrays.ts';
 import { oncePer } from '../../base/stats/once.ts';
 
@@ -27,6 +27,6 @@ const findRateLimits = oncePer(({ checks }: ScenarioResult): readonly number[] =
  * Returns whether a check is a threshold on `false_positive_rate` that can serve as the budget of the whole
  * run. A threshold that selects some detectors or one phase cannot.
  */
-export function isBudgetCheck({ condition, phase, measured }: Check): boolean {
+export function isBudgetCheck({ condition, phase, measured }: CheckResult): boolean {
   return /^false_positive_rate\s*</.test(condition) && phase === null && (measured?.limit ?? 0) > 0;
 }

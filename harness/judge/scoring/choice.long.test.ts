@@ -5,8 +5,8 @@ import { poissonInterval } from '../../base/stats/intervals.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { result, withCrashes } from '../../dev/testing/results.ts';
 import { type DetectorInput, defineDetector, run, z } from '../../index.ts';
-import { choiceOf } from './choice.ts';
-import { groupsOf } from './summary.ts';
+import { chooseBestConfiguration } from './choice.ts';
+import { groupScenarios } from './summary.ts';
 
 /** A timeout of 450 to 550 ms, by chance for each heartbeat. Whatever the salt, it is as good. */
 const wavering = defineDetector({
@@ -102,7 +102,7 @@ function eventsIn(mean: number, random: Rng): number {
 }
 
 function choose(seed: number, hours: number, crashes: number, of?: Truth) {
-  return choiceOf(groupsOf([runOf(seed, hours, crashes, of)])[0]!.configurations);
+  return chooseBestConfiguration(groupScenarios([runOf(seed, hours, crashes, of)])[0]!.configurations);
 }
 
 const SEEDS = Array.from({ length: 100 }, (_, seed) => seed);
@@ -175,7 +175,7 @@ test('many short scenarios rule out together what none does alone, but not one o
       ...runOf(100 * seed + i, 0.03, 1, of),
       id: `t${i}`,
     }));
-    const choice = choiceOf(groupsOf(short)[0]!.configurations);
+    const choice = chooseBestConfiguration(groupScenarios(short)[0]!.configurations);
     return choice.kind === 'nobody' ? [] : choice.configurations.map(({ label }) => label).sort();
   };
   for (const seed of SEEDS.slice(0, 10)) {

@@ -1,9 +1,15 @@
 /** The choice among configurations with given figures. `choice.long.test.ts` tests it on simulated runs. */
 import { describe, expect, test } from 'vitest';
-import type { Check } from '../../base/result.ts';
+import type { CheckResult } from '../../base/result.ts';
 import { HOUR } from '../../base/util/units.ts';
-import { choiceOf, isWrongTooOften, quietestOf, ranFor, trialsOf } from './choice.ts';
-import type { ScoredRow, Setting } from './summary.ts';
+import {
+  chooseBestConfiguration,
+  countRowTrials,
+  exceedsBudget,
+  getTotalScoredTime,
+  selectFewestFalsePositives,
+} from './choice.ts';
+import type { ConfigurationSummary, RowInScenario } from './summary.ts';
 
 /** False positives per hour. */
 type Rate = readonly [low: number | null, value: number, high: number | null];
@@ -14,7 +20,7 @@ interface Outcome {
   readonly falsePositives?: number;
   readonly observedHours?: number;
   readonly crashes?: number;
-  readonly checks?: readonly Partial<Check>[];
+  readonly checks?: readonly Partial<CheckResult>[];
   /** Detection times. Without them, it is a replay. */
   readonly times?: readonly number[];
 }
@@ -48,7 +54,7 @@ function rowOf(label: string, outcome: Outcome) {
 }
 
 /** @param hours how long each scenario ran */
-function buildConfigurations(given: Record<string, Given>, hours = 1): Setting[] {
+function buildConfigurations(given: Record<string, Given>, hours = 1): ConfigurationSummary[] {
   const entries = Object.entries(given);
   const count = entries[0]?.[1].scenarios?.length ?? 1;
   const scenarios = Array.from({ length: count }, (_, i) => {
@@ -66,14 +72,15 @@ function buildConfigurations(given: Record<string, Given>, hours = 1): Setting[]
     mean: setting.mean,
     unnoticed: setting.unnoticed ?? 0,
     rows: scenarios.map((scenario) => ({ scenario, row: scenario.rows[i] })),
-  })) as unknown as Setting[];
+  })) as unknown as ConfigurationSummary[];
 }
 
-const labelsOf = (configurations: readonly Setting[]) => configurations.map(({ label }) => label);
+const labelsOf = (configurations: readonly ConfigurationSummary[]) =>
+  configurations.map(({ label }) => label);
 
 /** The choice, with labels for configurations and hours for times. */
 function choose(given: Record<string, Given>, hours?: number) {
-  const choice = choiceOf(buildConfigurations(given, hours));
+  const choice = chooseBestConfiguration(buildConfigurations(given, hours));
   if (choice.kind === 'nobody') return choice;
   const configurations = labelsOf(choice.configurations);
   if (choice.kind !== 'too short') return { ...choice, configurations };
@@ -146,7 +153,7 @@ describe('one false positive per hour is allowed', () => {
     [1, false],
     [1.01, true],
   ])('a lower bound of %s is too often: %s', (low, expected) => {
-    expect(isWrongTooOften(buildConfigurations({ a: { mean: 100, rate: [low, 2, 4] } })[0]!)).toBe(expected);
+    expect(exceedsBudget(buildConfigurations({ a: { mean: 100, rate: [low, 2, 4] } })[0]!)).toBe(expected);
   });
 
   test('configurations slower than a quiet one are out, even if the run is too short', () => {
@@ -347,7 +354,8 @@ describe('how long a run must be', () => {
 });
 
 describe('the quietest configurations', () => {
-  const quietest = (given: Record<string, Given>) => labelsOf(quietestOf(buildConfigurations(given)));
+  const quietest = (given: Record<string, Given>) =>
+    labelsOf(selectFewestFalsePositives(buildConfigurations(given)));
   const some = (mean: number, falsePositives: number, rate: Rate = NOISY): Given => ({
     mean,
     falsePositives,
@@ -405,8 +413,8 @@ describe('trials and scored time', () => {
       6,
     ],
   ])('%s', (_, own, shared, count) => {
-    const scored = { row: { trials: own }, scenario: { phases, trials: shared } } as unknown as ScoredRow;
-    expect(trialsOf(scored)).toBe(count);
-    expect(ranFor(scored)).toBe(count * 3000);
+    const scored = { row: { trials: own }, scenario: { phases, trials: shared } } as unknown as RowInScenario;
+    expect(countRowTrials(scored)).toBe(count);
+    expect(getTotalScoredTime(scored)).toBe(count * 3000);
   });
 });

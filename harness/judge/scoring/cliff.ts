@@ -2,7 +2,7 @@
  * Finds configurations that are on a cliff, which means that a slightly shorter or longer timeout changes
  * their false positives several-fold.
  */
-import { type DetectorDefinition, movingDeadline } from '../../base/detector.ts';
+import { type DetectorDefinition, withAdjustedDeadline } from '../../base/detector.ts';
 import type { Candidate, TrialPlan } from '../../base/model.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import type { Stretch } from '../../base/stats/blocks.ts';
@@ -214,7 +214,10 @@ function withScaledTimeouts(definition: DetectorDefinition, factor: number): Det
   return {
     ...definition,
     create: (params, context) =>
-      movingDeadline(definition.create(params, context), (deadline, at) => at + factor * (deadline - at)),
+      withAdjustedDeadline(
+        definition.create(params, context),
+        (deadline, at) => at + factor * (deadline - at),
+      ),
   };
 }
 

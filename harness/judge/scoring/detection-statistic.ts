@@ -1,6 +1,6 @@
 /** The statistic of detection time by which charts and tables compare configurations. */
 import { fewestFor } from '../../base/stats/intervals.ts';
-import type { Group } from './summary.ts';
+import type { ScenarioGroup } from './summary.ts';
 
 export type DetectionStatistic = 'p50' | 'p99';
 
@@ -12,7 +12,7 @@ export type DetectionStatistic = 'p50' | 'p99';
 export function detectionStatistic({
   cluster,
   configurations,
-}: Pick<Group, 'cluster' | 'configurations'>): DetectionStatistic {
+}: Pick<ScenarioGroup, 'cluster' | 'configurations'>): DetectionStatistic {
   if (cluster === 'recorded') return 'p99';
   const timed = configurations.filter(({ crashes }) => crashes > 0);
   return timed.length > 0 && timed.every(({ crashes }) => crashes >= fewestFor(0.99)) ? 'p99' : 'p50';

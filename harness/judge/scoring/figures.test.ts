@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Pooled } from '../../base/result.ts';
+import type { PooledResult } from '../../base/result.ts';
 import { result, withCrashes } from '../../dev/testing/results.ts';
 import { plan } from '../../dev/testing/scenarios.ts';
 import { scenarioOf, simulated } from '../../dev/testing/simulated.ts';
@@ -9,7 +9,7 @@ import { resolveCandidates } from '../candidates/resolve.ts';
 import { pool, type ScoredScenario } from './aggregation/pool.ts';
 import { sumOf } from './figures.ts';
 import { scoreScenario } from './score.ts';
-import { groupsOf } from './summary.ts';
+import { groupScenarios } from './summary.ts';
 
 const detectors = [{ use: 'fixed', with: {}, grid: { timeout: ['300ms', '3s'] } }];
 
@@ -36,10 +36,10 @@ const late = (name: string, first: string) =>
 test('the typical detection is the median in the table, also over several scenarios and in any order', async () => {
   const scored = [await late('one', '2s'), await late('other', '2.03s')];
   const results = scored.map((score) => score.result);
-  const [pooled] = pool(scored) as [Pooled];
+  const [pooled] = pool(scored) as [PooledResult];
   for (const given of [...results.map((result) => [result]), results, results.toReversed()]) {
     const rows = given.length === 1 ? given[0]!.rows : pooled.rows;
-    for (const setting of groupsOf(given)[0]!.configurations) {
+    for (const setting of groupScenarios(given)[0]!.configurations) {
       const { metrics } = rows.find(({ label }) => label === setting.label)!;
       expect(setting.typical).toBeCloseTo(metrics['detection_time_p50']!.value!, 3);
     }
@@ -57,8 +57,8 @@ test('a pooled row and its setting have one interval of the false-positive rate'
     return scoreSimulated({ phases: [{ name: 'a', for: '20s', faults: [...faults] }] }, name);
   };
   const scored = [await stalled('short', '100ms'), await stalled('long', '1s')];
-  const [{ rows }] = pool(scored) as [Pooled];
-  const { configurations } = groupsOf(scored.map((score) => score.result))[0]!;
+  const [{ rows }] = pool(scored) as [PooledResult];
+  const { configurations } = groupScenarios(scored.map((score) => score.result))[0]!;
   expect(rows.map(({ figures }) => figures.falsePositives)).toEqual([3, 0]);
   for (const [i, { figures, metrics }] of rows.entries()) {
     expect(metrics['false_positive_rate']).toMatchObject(figures.perHour);

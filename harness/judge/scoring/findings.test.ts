@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { statementsOf } from '../../../reports/findings.ts';
-import type { Check, Result, Row, Warning } from '../../base/result.ts';
+import type { CheckResult, Result, ResultWarning, Row } from '../../base/result.ts';
 import { poissonInterval } from '../../base/stats/intervals.ts';
 import { checked, result, withCrashes } from '../../dev/testing/results.ts';
-import { findingsOf } from './findings.ts';
-import { groupsOf } from './summary.ts';
+import { deriveFindings } from './findings.ts';
+import { groupScenarios } from './summary.ts';
 
 interface Seen {
   /** How long it watched live peers [100]. */
@@ -44,7 +44,7 @@ function run(...settings: readonly Seen[]): Result {
     }),
   );
   const changed = { ...result, simulationSpeed: 1000, scenarios: [{ ...scenario, invalid: [], rows }] };
-  return { ...changed, findings: findingsOf(changed) };
+  return { ...changed, findings: deriveFindings(changed) };
 }
 
 function rateOf(count: number, hours: number) {
@@ -185,15 +185,15 @@ test.each<[string, Seen[], string[]]>([
 
 /** Three settings, of which the fastest has a flaw. */
 function flawed(flaw: {
-  readonly checks?: readonly Partial<Check>[];
-  readonly warnings?: readonly Warning[];
+  readonly checks?: readonly Partial<CheckResult>[];
+  readonly warnings?: readonly ResultWarning[];
 }) {
   const given = run({ times: [100] }, { times: [200] }, { times: [300] });
   const [scenario] = given.scenarios as [Result['scenarios'][0]];
-  const [check] = checked.scenarios[0]!.checks as [Check];
+  const [check] = checked.scenarios[0]!.checks as [CheckResult];
   const checks = (flaw.checks ?? []).map((overrides) => ({ ...check, ...overrides }));
   const changed = { ...given, scenarios: [{ ...scenario, checks, warnings: flaw.warnings ?? [] }] };
-  return { ...changed, findings: findingsOf(changed) };
+  return { ...changed, findings: deriveFindings(changed) };
 }
 
 test('a setting that fails a check never wins, and one that passes all is named', () => {
@@ -206,7 +206,7 @@ test('a setting that fails a check never wins, and one that passes all is named'
   const [failed, best] = said(given);
   expect(failed).toMatch(/^FAIL {2}crash › fixed 1s: detection_time.* fixed 2s passed all checks\.$/);
   expect(best).toMatch(/^Best: fixed 2s, the fastest /);
-  const [group] = groupsOf(given.scenarios);
+  const [group] = groupScenarios(given.scenarios);
   expect(group!.configurations.map(({ isBest }) => isBest)).toEqual([false, true, false]);
 });
 
@@ -214,13 +214,16 @@ test('a setting that fails a check in one project has not passed all of them', (
   const [of, pass] = ['fail', 'pass'].map((verdict) =>
     flawed({
       checks: [
-        { row: 'fixed timeout=1s', verdict: verdict as Check['verdict'] },
+        { row: 'fixed timeout=1s', verdict: verdict as CheckResult['verdict'] },
         { row: 'fixed timeout=2s', verdict: 'pass' },
       ],
     }),
   );
   const other = { ...pass!.scenarios[0]!, project: 'other', title: 'other › crash' };
-  const [failed] = said({ ...of!, findings: findingsOf({ ...of!, scenarios: [...of!.scenarios, other] }) });
+  const [failed] = said({
+    ...of!,
+    findings: deriveFindings({ ...of!, scenarios: [...of!.scenarios, other] }),
+  });
   expect(failed).toMatch(/^FAIL {2}crash › fixed 1s: detection_time.* fixed 2s passed all checks\.$/);
 });
 
@@ -235,7 +238,7 @@ test('who passed all checks is named, first of all if the run does not say which
     ...scenario,
     checks: [{ ...checked.scenarios[0]!.checks[0]!, ...pass }],
   }));
-  expect(findingsOf({ ...short, scenarios })).toMatchObject([
+  expect(deriveFindings({ ...short, scenarios })).toMatchObject([
     { kind: 'passed all checks' },
     { kind: 'too short to choose' },
   ]);
@@ -265,7 +268,7 @@ test('a detector that threw in one scenario has not passed, and is blamed for no
     { ...sound, checks: [{ ...check, verdict: 'pass' }] },
     { ...broken, id: 'other', title: 'other', checks: [{ ...check, verdict: 'fail' }] },
   ] as const;
-  const kinds = findingsOf({ ...result, scenarios }).map(({ kind }) => kind);
+  const kinds = deriveFindings({ ...result, scenarios }).map(({ kind }) => kind);
   expect(kinds).toEqual(['detector failed', 'fastest without false positives']);
 });
 
@@ -274,7 +277,7 @@ test('scenarios that had not begun when a run was stopped say nothing about sett
   const [first] = given.scenarios as [Result['scenarios'][0]];
   const idle = run({ hours: 0 }, { hours: 0 }).scenarios[0]!;
   const scenarios = [first, { ...idle, id: 'next', title: 'next' }];
-  expect(findingsOf({ ...given, scenarios })).toMatchObject([
+  expect(deriveFindings({ ...given, scenarios })).toMatchObject([
     { kind: 'fastest without false positives', candidate: 'fixed timeout=1s' },
   ]);
 });
@@ -286,7 +289,7 @@ test('failed checks come before those that the run is too short for', () => {
     { ...first, verdict: 'inconclusive' as const, row: 'fixed timeout=1s' },
     { ...first, verdict: 'fail' as const, row: 'fixed timeout=2s' },
   ];
-  const found = findingsOf({ ...checked, inconclusive: 'fail', scenarios: [{ ...scenario, checks }] });
+  const found = deriveFindings({ ...checked, inconclusive: 'fail', scenarios: [{ ...scenario, checks }] });
   expect(found.slice(0, 2)).toMatchObject([
     { kind: 'failed check', candidates: ['fixed timeout=2s'], checked: 2 },
     { kind: 'inconclusive check', candidates: ['fixed timeout=1s'], checked: 2 },
@@ -298,7 +301,7 @@ test('another run of a real system would not tell which timeout suits a network'
   const again = 'npx flatline run crash --system ./mine.ts:timeout=1s --system ./mine.ts:timeout=2s';
   const scenarios = short.scenarios.map((scenario) => ({ ...scenario, cluster: 'real' as const, again }));
   const real = { ...short, scenarios };
-  const [answer] = statementsOf({ ...real, findings: findingsOf(real) });
+  const [answer] = statementsOf({ ...real, findings: deriveFindings(real) });
   expect(answer!.command).toBe('npx flatline tune --system ./mine.ts --settings <your file>');
 });
 
@@ -324,7 +327,7 @@ test('a real run that was stopped before its first crash gets no advice about cr
     state: 'interrupted' as const,
     scenarios: [{ ...scenario, cluster: 'real' as const, rows }],
   };
-  expect(findingsOf(stopped).map(({ kind }) => kind)).toEqual(['interrupted']);
+  expect(deriveFindings(stopped).map(({ kind }) => kind)).toEqual(['interrupted']);
 });
 
 test.each([
@@ -338,7 +341,7 @@ test.each([
   const [scenario] = given.scenarios as [Result['scenarios'][0]];
   const rows = scenario.rows.map((row) => ({ ...row, metrics: { ...row.metrics, [metric]: { value: 1 } } }));
   const changed = { ...given, scenarios: [{ ...scenario, rows }] };
-  expect(statementsOf({ ...changed, findings: findingsOf(changed) })[0]!.text).toBe(text);
+  expect(statementsOf({ ...changed, findings: deriveFindings(changed) })[0]!.text).toBe(text);
 });
 
 test('a run with real systems begins with how long nobody could write, or until all members agreed', () => {
@@ -352,8 +355,8 @@ test('a run with real systems begins with how long nobody could write, or until 
     { ...serf, label: 'model', modelOf: serf.label },
   ];
   const scenarios = [{ ...scenario, cluster: 'real' as const, rows }];
-  expect(groupsOf(scenarios)[0]!.configurations.map(({ name }) => name)).toContain('model of fixed 2s');
-  expect(findingsOf({ ...given, scenarios }).slice(0, 2)).toMatchObject([
+  expect(groupScenarios(scenarios)[0]!.configurations.map(({ name }) => name)).toContain('model of fixed 2s');
+  expect(deriveFindings({ ...given, scenarios }).slice(0, 2)).toMatchObject([
     { kind: 'writes failed', systems: [{ candidate: etcd.label, typical: 9000, isLonger: true }] },
     { kind: 'known to all', systems: [{ candidate: serf.label, typical: 5000, crashes: 10 }] },
   ]);
@@ -381,7 +384,7 @@ function realRun(...changes: readonly ((row: Row) => Partial<Row>)[]): Result {
     cluster: 'real' as const,
     rows: scenario.rows.map((row, i) => ({ ...row, ...changes[i]!(row) })),
   }));
-  return { ...given, scenarios, findings: findingsOf({ ...given, scenarios }) };
+  return { ...given, scenarios, findings: deriveFindings({ ...given, scenarios }) };
 }
 
 test('a graceful handover is neither a missed crash nor a run without faults', () => {
@@ -411,7 +414,7 @@ function inTwoScenarios(given: Result, ...kept: readonly [number[], number[]]): 
     id: `scenario-${i}`,
     rows: indexes.map((index) => scenario.rows[index]!),
   }));
-  return { ...given, scenarios, findings: findingsOf({ ...given, scenarios }) };
+  return { ...given, scenarios, findings: deriveFindings({ ...given, scenarios }) };
 }
 
 test('a configuration that skipped a scenario is not said to have suspected live peers', () => {

@@ -1,16 +1,16 @@
 /** Converts the frontier of a heartbeat-interval sweep into the finding that reports and programs read. */
-import type { Finding, FrontierStep, ScenarioResult } from '../../base/result.ts';
+import type { Finding, IntervalSweepStep, ScenarioResult } from '../../base/result.ts';
 import { budgetOf } from './budget.ts';
 import { reliesOnThresholds } from './choice.ts';
 import { detectionStatistic } from './detection-statistic.ts';
 import { type FrontierPoint, frontierOf, recommendedPoint, type Sweep, sweepsOf } from './frontier.ts';
-import type { Group } from './summary.ts';
+import type { ScenarioGroup } from './summary.ts';
 
 /**
  * Returns the `interval frontier` finding if `group` is the main group of a sweep. Returns an empty list for
  * other groups, and for a sweep in which no interval has an eligible configuration.
  */
-export function frontierFindings(group: Group, scenarios: readonly ScenarioResult[]): Finding[] {
+export function frontierFindings(group: ScenarioGroup, scenarios: readonly ScenarioResult[]): Finding[] {
   const sweep = sweepsOf(scenarios).find(({ main }) => main === group);
   return sweep ? describeFrontier(sweep) : [];
 }
@@ -19,7 +19,10 @@ export function frontierFindings(group: Group, scenarios: readonly ScenarioResul
  * Orders the groups of a run for reporting, so that the main group of each sweep comes before the sweep's
  * other intervals.
  */
-export function mainGroupsFirst(groups: readonly Group[], scenarios: readonly ScenarioResult[]): Group[] {
+export function mainGroupsFirst(
+  groups: readonly ScenarioGroup[],
+  scenarios: readonly ScenarioResult[],
+): ScenarioGroup[] {
   const sweeps = sweepsOf(scenarios);
   const ordered = groups.flatMap((group) => {
     const sweep = sweeps.find((candidate) => candidate.groups.includes(group));
@@ -53,7 +56,7 @@ function describeFrontier(sweep: Sweep): Finding[] {
   ];
 }
 
-function toStep(point: FrontierPoint): FrontierStep {
+function toStep(point: FrontierPoint): IntervalSweepStep {
   const {
     interval,
     verdict,

@@ -6,7 +6,7 @@ import type { Ms } from '../../base/model.ts';
 import type { ScenarioResult } from '../../base/result.ts';
 import { oncePer } from '../../base/stats/once.ts';
 import { budgetOf } from './budget.ts';
-import { checksOn, type Group, groupsOf, type Setting } from './summary.ts';
+import { type ConfigurationSummary, getRowChecks, groupScenarios, type ScenarioGroup } from './summary.ts';
 import { type BudgetChoice, fastestWithin, isTrafficCheck } from './within-budget.ts';
 
 /** The results of running the same scenarios at several heartbeat intervals. */
@@ -14,15 +14,15 @@ export interface Sweep {
   /** The name of the sweep's project or cluster. Undefined if the run contains nothing but this sweep. */
   readonly title: string | undefined;
   /** One group of results for each heartbeat interval, shortest interval first. */
-  readonly groups: readonly Group[];
+  readonly groups: readonly ScenarioGroup[];
   /** The group that the headline describes: the recommended interval, or else the scenarios' own, or else the first one listed. */
-  readonly main: Group;
+  readonly main: ScenarioGroup;
 }
 
 /** The fastest configuration within the false-positive budget at one heartbeat interval. */
 export interface FrontierPoint extends BudgetChoice {
   readonly interval: Ms;
-  readonly group: Group;
+  readonly group: ScenarioGroup;
   /**
    * The names of scenarios that have valid results at other intervals but not at this interval. If any are
    * missing, the verdict is never `within budget`.
@@ -48,7 +48,7 @@ export interface FrontierPoint extends BudgetChoice {
  * intervals.
  */
 export const sweepsOf = oncePer((scenarios: readonly ScenarioResult[]): readonly Sweep[] => {
-  const allGroups = groupsOf(scenarios);
+  const allGroups = groupScenarios(scenarios);
   const swept = allGroups.filter((group) => group.scenarios.every(({ sweep }) => sweep !== undefined));
   const byProject = Map.groupBy(swept, ({ scenarios: [first] }) => `${first!.cluster} ${first!.project}`);
   return [...byProject.values()]
@@ -68,7 +68,7 @@ export const sweepsOf = oncePer((scenarios: readonly ScenarioResult[]): readonly
     });
 });
 
-function getInterval({ scenarios }: Group): Ms {
+function getInterval({ scenarios }: ScenarioGroup): Ms {
   return scenarios[0]!.interval;
 }
 
@@ -90,7 +90,7 @@ export function frontierOf({ groups }: Pick<Sweep, 'groups'>, budget: number): F
   return choices.map((choice): FrontierPoint => {
     const { setting: configuration, group, interval } = choice;
     const cheaper = choices.filter((other) => other.interval > interval && other.verdict === 'within budget');
-    const trafficChecks = configuration?.rows.flatMap(checksOn).filter(isTrafficCheck) ?? [];
+    const trafficChecks = configuration?.rows.flatMap(getRowChecks).filter(isTrafficCheck) ?? [];
     const exceeded = trafficChecks.filter(({ verdict }) => verdict !== 'pass');
     return {
       ...choice,
@@ -104,7 +104,7 @@ export function frontierOf({ groups }: Pick<Sweep, 'groups'>, budget: number): F
   });
 }
 
-function listScenarioNames({ configurations }: Group): string[] {
+function listScenarioNames({ configurations }: ScenarioGroup): string[] {
   return configurations.flatMap(({ rows }) => rows.map(({ scenario }) => scenario.name));
 }
 
@@ -123,7 +123,11 @@ export function recommendedPoint(points: readonly FrontierPoint[]): FrontierPoin
  * first. A configuration of the same detector is preferred, because users would try its next shorter timeout
  * first.
  */
-function findLimitingScenarios(chosen: Setting, { configurations }: Group, budget: number): string[] {
+function findLimitingScenarios(
+  chosen: ConfigurationSummary,
+  { configurations }: ScenarioGroup,
+  budget: number,
+): string[] {
   const faster = configurations
     .filter(({ mean, modelOf }) => modelOf === undefined && mean !== null && mean < chosen.mean!)
     .toSorted((a, b) => b.mean! - a.mean!);

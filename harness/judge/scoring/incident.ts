@@ -4,8 +4,8 @@
  */
 import type { Detector } from '../../base/detector.ts';
 import type { Ms } from '../../base/model.ts';
-import { finite } from '../../base/result/values.ts';
-import type { Incident, IncidentCause, IncidentHeartbeat, Met } from '../../base/result.ts';
+import { finiteOrNull } from '../../base/result/values.ts';
+import type { HeartbeatObstacle, Incident, IncidentCause, IncidentHeartbeat } from '../../base/result.ts';
 import { lowerBound } from '../../base/stats/arrays.ts';
 import { wholeMicroseconds } from '../../base/util/units.ts';
 import type { Span } from '../../trace/timeline.ts';
@@ -18,7 +18,7 @@ import type { CountedFalsePositive } from './counted-false-positives.ts';
  */
 export interface LifeStory extends SenderLife {
   /** The pauses and partitions that affected the link, in chronological order. */
-  readonly met: readonly Met[];
+  readonly met: readonly HeartbeatObstacle[];
   /** How the peer's incarnation ended. Absent if the observation ended first. */
   readonly ending?: 'restarted' | 'gone';
   /**
@@ -198,7 +198,7 @@ function describeHeartbeat(life: LifeStory, deadlines: Float64Array, row: number
   return {
     at: wholeMicroseconds(from),
     // A deadline in the past is reported as a timeout of 0.
-    deadline: finite(wholeMicroseconds(Math.max(0, deadlines[row]! - from))),
+    deadline: finiteOrNull(wholeMicroseconds(Math.max(0, deadlines[row]! - from))),
     next: isLast ? null : wholeMicroseconds(until - from),
     lost: isLast ? 0 : countLostAfter(life, row),
     ...(met.length > 0 && { met }),
@@ -211,7 +211,7 @@ function countLostAfter({ seq, sentAt, ownInterval }: LifeStory, row: number): n
   return Math.max(0, Math.round((sentAt[row + 1]! - sentAt[row]!) / ownInterval) - 1);
 }
 
-function findOverlappingDisruptions({ met }: LifeStory, from: Ms, until: Ms): Met[] {
+function findOverlappingDisruptions({ met }: LifeStory, from: Ms, until: Ms): HeartbeatObstacle[] {
   return met.filter((disruption) => disruption.from < until && disruption.until > from);
 }
 
@@ -225,7 +225,7 @@ function findGapCause(life: LifeStory, row: number, allowed: Ms, interval: Ms): 
   const length = (next ?? until) - from;
   // A pause or partition explains the gap only if it covers at least half of the time beyond one interval.
   const minOverlap = Math.max(0, (length - interval) / 2);
-  const overlap = (disruption: Met): Ms =>
+  const overlap = (disruption: HeartbeatObstacle): Ms =>
     Math.min(disruption.until, from + length) - Math.max(disruption.from, from);
   const [longest] = findOverlappingDisruptions(life, from, from + length).sort(
     (a, b) => overlap(b) - overlap(a),

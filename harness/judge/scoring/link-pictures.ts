@@ -1,6 +1,6 @@
 /** Collects the data for the timeline charts of a scenario, while its trials are scored. */
 import type { PlannedScenario } from '../../base/model.ts';
-import type { LinkPicture } from '../../base/result.ts';
+import type { LinkTimeline } from '../../base/result.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import { linkPictures } from './description.ts';
 import type { PairOpinions } from './pairs.ts';
@@ -37,7 +37,7 @@ export class LinkPictureCollector {
   }
 
   /** Returns the existing charts, with the suspicions of another protocol added. */
-  #overlay(added: readonly LinkPicture[]): LinkPicture[] {
+  #overlay(added: readonly LinkTimeline[]): LinkTimeline[] {
     return this.#pictures.links.map((picture) => {
       const other = added.find(({ link }) => link === picture.link);
       return other ? { ...picture, suspected: [...picture.suspected, ...other.suspected] } : picture;

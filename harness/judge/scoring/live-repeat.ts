@@ -3,27 +3,29 @@
  * times differ a hundredfold, so rates are compared rather than counts.
  */
 
-import type { Finding, LiveAgreement, Repeated, ScenarioResult } from '../../base/result.ts';
+import type { Finding, LiveAgreement, LiveRepeatFigures, ScenarioResult } from '../../base/result.ts';
 import { greatest } from '../../base/stats/arrays.ts';
 import type { Estimate } from '../../base/stats/intervals.ts';
 import { winnersOf } from './answer.ts';
 import { budgetOf } from './budget.ts';
-import { type Group, groupsOf, isRepeat, type Setting } from './summary.ts';
+import { type ConfigurationSummary, groupScenarios, isLiveRepeat, type ScenarioGroup } from './summary.ts';
 import { BUSY } from './warnings.ts';
 
 /**
  * Returns the finding that compares a group's simulated results with their live repeats, or an empty list if
  * no repeat ended.
  */
-export function repeatedIn(group: Group, allScenarios: readonly ScenarioResult[]): Finding[] {
+export function repeatedIn(group: ScenarioGroup, allScenarios: readonly ScenarioResult[]): Finding[] {
   const { title, scenarios, configurations, repeated } = group;
-  const planned = allScenarios.filter((scenario) => isRepeat(scenario, scenarios));
+  const planned = allScenarios.filter((scenario) => isLiveRepeat(scenario, scenarios));
   const valid = repeated?.scenarios ?? [];
   const reason = planned.flatMap((scenario) => scenario.invalid)[0];
   // The run was interrupted before any live repeat ended.
   if (valid.length === 0 && reason === undefined) return [];
   // Scenarios differ in their rates, so the simulated side leaves out those without a valid live repeat.
-  const [simulation] = groupsOf(scenarios.filter(({ id }) => valid.some(({ repeats }) => repeats === id)));
+  const [simulation] = groupScenarios(
+    scenarios.filter(({ id }) => valid.some(({ repeats }) => repeats === id)),
+  );
   const budget = budgetOf(group);
   const wasBusy = valid.some(({ warnings }) => warnings.some(({ id }) => BUSY.includes(id)));
   const winnersFirst = [...new Set([...winnersOf(group), ...configurations])];
@@ -71,7 +73,10 @@ function getUpperBound({ high }: Estimate): number {
   return high ?? Number.POSITIVE_INFINITY;
 }
 
-function findFigures(label: string, configurations: readonly Setting[] = []): Required<Repeated> | undefined {
+function findFigures(
+  label: string,
+  configurations: readonly ConfigurationSummary[] = [],
+): Required<LiveRepeatFigures> | undefined {
   const match = configurations.find((configuration) => configuration.label === label);
   if (!match) return undefined;
   const { typical, falsePositives, perHour, observedTime, crashes } = match;

@@ -2,7 +2,7 @@
  * The shape of a metric definition, and the functions that derive result columns, thresholds and targets from
  * a definition.
  */
-import type { Aggregate, LimitedMetric, Ms, Threshold } from '../../base/model.ts';
+import type { Ms, Threshold, ThresholdAggregate, ThresholdMetricInfo } from '../../base/model.ts';
 import type { MetricInfo, PersistentSuspicions } from '../../base/result.ts';
 import type { Bounds, Estimate } from '../../base/stats/intervals.ts';
 import type { Events } from './aggregation/events.ts';
@@ -21,7 +21,7 @@ export interface Metric extends Omit<MetricInfo, 'scope'> {
    * this run.
    * @param aggregate given only if the metric has `aggregates`
    */
-  compute(evidence: Evidence, aggregate?: Aggregate): Estimate;
+  compute(evidence: Evidence, aggregate?: ThresholdAggregate): Estimate;
   /**
    * The aggregates that results show, such as p50 and p99, if the metric has one value per event (such as a
    * crash). A threshold may use any quantile.
@@ -91,7 +91,7 @@ export interface Metric extends Omit<MetricInfo, 'scope'> {
    * Computes the metric from a trace replay, which `tune --target` also uses. Absent if a trace cannot
    * provide the metric.
    */
-  replayed?(replay: ReplayedFigures, aggregate?: Aggregate): Estimate;
+  replayed?(replay: ReplayedFigures, aggregate?: ThresholdAggregate): Estimate;
   /** Computes the metric from a trace replay for a threshold or a target. Defaults to `replayed`. */
   replayedForThreshold?(replay: ReplayedFigures, threshold: MeasuredThreshold): ThresholdEstimate;
   /** The reason why a trace replay cannot provide this metric. */
@@ -212,7 +212,7 @@ export interface DetectorMetric extends MetricInfo, Pick<Metric, 'perPhase' | 'c
   readonly scope: 'detector';
   /** The metric definition from which this value is derived. */
   readonly metric: Metric;
-  readonly aggregate?: Aggregate;
+  readonly aggregate?: ThresholdAggregate;
   compute(evidence: Evidence): Estimate;
 }
 
@@ -247,7 +247,7 @@ export function figuresOf(metric: Metric): DetectorMetric[] {
 function computeWithNote(
   { unbounded, compute }: Metric,
   evidence: Evidence,
-  aggregate?: Aggregate,
+  aggregate?: ThresholdAggregate,
 ): Estimate {
   const estimate = compute(evidence, aggregate);
   return unbounded === undefined || estimate.value === null
@@ -262,7 +262,7 @@ export function limitedMetric({
   better,
   aggregates = {},
   hasCause,
-}: Metric): LimitedMetric {
+}: Metric): ThresholdMetricInfo {
   const names = Object.keys(aggregates);
   const tag = ' The `cause` tag filters by cause: clean, stall or partition.';
   return {
@@ -277,15 +277,15 @@ export function limitedMetric({
 }
 
 /** Formats an aggregate as it appears in metric IDs: `mean`, `p99` or `p99.9`. */
-export function aggregateId(aggregate: Aggregate): AggregateId {
+export function aggregateId(aggregate: ThresholdAggregate): AggregateId {
   return aggregate === 'avg' ? 'mean' : `p${Number((100 * aggregate.quantile).toPrecision(12))}`;
 }
 
-function parseAggregateId(name: AggregateId): Aggregate {
+function parseAggregateId(name: AggregateId): ThresholdAggregate {
   return name === 'mean' ? 'avg' : { quantile: Number(`${name.slice(1)}e-2`) };
 }
 
-function formatAggregateTitle(aggregate: Aggregate): string {
+function formatAggregateTitle(aggregate: ThresholdAggregate): string {
   if (aggregate === 'avg') return 'Mean';
   return aggregate.quantile === 0.5 ? 'Median' : `${aggregateId(aggregate).slice(1)}th percentile of the`;
 }

@@ -1,7 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import { life } from '../../dev/testing/literal-trials.ts';
 import { Timeline } from '../../trace/timeline.ts';
-import { observedTimeOf, type PairView, scoreObservation, scorePart } from './observation.ts';
+import {
+  computeObservedTime,
+  narrowScoreToPhase,
+  type PairScoringContext,
+  scoreObservation,
+} from './observation.ts';
 import type { PairTruth } from './truth.ts';
 
 const span = (from: number, until: number) => ({ from, until });
@@ -12,7 +17,7 @@ function heard(at: number[], sentAt = at, starts = [0]) {
 }
 
 /** A trial of one second with a 10 ms interval, scored from 100 ms on. */
-function view(truth: Partial<PairTruth> = {}, given: Partial<PairView> = {}): PairView {
+function view(truth: Partial<PairTruth> = {}, given: Partial<PairScoringContext> = {}): PairScoringContext {
   return {
     truth: {
       sender: 'n1',
@@ -64,7 +69,7 @@ test('a pair with a false positive, a partition and a crash', () => {
 
 test('without a partition, reachable time is observed time, and blocks of time need no second list', () => {
   const whole = scoreObservation(view(), opinion(300, 340));
-  const part = scorePart(view({}, { scored: [span(100, 320)] }), opinion(300, 340), whole);
+  const part = narrowScoreToPhase(view({}, { scored: [span(100, 320)] }), opinion(300, 340), whole);
   for (const score of [whole, part]) {
     expect(score.reachable).toBe(score.observedTime);
     expect(score.suspectedReachable).toBe(score.suspected);
@@ -73,7 +78,7 @@ test('without a partition, reachable time is observed time, and blocks of time n
 });
 
 describe('a crash at 500 ms', () => {
-  const counts = (truth: Partial<PairTruth>, given: Partial<PairView> = {}) => {
+  const counts = (truth: Partial<PairTruth>, given: Partial<PairScoringContext> = {}) => {
     const { crashes, discarded } = scoreObservation(
       view({ lives: [crashed], ...truth }, given),
       opinion(560),
@@ -170,7 +175,7 @@ describe('the time in which a peer is up', () => {
   test('begins 50 ms after the first heartbeat of each new life', () => {
     // the heartbeat at 405 ms is a late one of the first life
     const fresh = heard([5, 405, 420, 730], [4, 295, 419, 729], [0, 2, 3]);
-    expect(observedTimeOf(view({ lives }, { fresh })).up).toEqual([
+    expect(computeObservedTime(view({ lives }, { fresh })).up).toEqual([
       span(0, 300),
       span(470, 600),
       span(780, 1000),
@@ -179,7 +184,7 @@ describe('the time in which a peer is up', () => {
 
   test('begins 50 ms after the restart if the observer saw no change of life', () => {
     const fresh = heard([420, 430]);
-    expect(observedTimeOf(view({ lives }, { fresh })).up).toEqual([
+    expect(computeObservedTime(view({ lives }, { fresh })).up).toEqual([
       span(0, 300),
       span(450, 600),
       span(750, 1000),
@@ -188,15 +193,15 @@ describe('the time in which a peer is up', () => {
 
   test('begins 50 ms after a restart of the observer, so a life that ends by then has none', () => {
     const observed = life(250, 900, { incarnation: 1 });
-    const { up, alive } = observedTimeOf(view({ lives, observed }, { fresh: heard([]) }));
+    const { up, alive } = computeObservedTime(view({ lives, observed }, { fresh: heard([]) }));
     expect(up).toEqual([span(450, 600), span(750, 1000)]);
     expect(alive).toEqual([span(450, 600), span(750, 900)]);
-    expect(observedTimeOf(view({ observed })).up).toEqual([span(300, 1000)]);
+    expect(computeObservedTime(view({ observed })).up).toEqual([span(300, 1000)]);
   });
 
   test('ends before the uncertainty of a kill and before a graceful shutdown', () => {
     const leaving = { ...crashed, bracket: 3, leaving: 40 };
-    expect(observedTimeOf(view({ lives: [leaving] })).up).toEqual([span(0, 500 - 3 - 40)]);
+    expect(computeObservedTime(view({ lives: [leaving] })).up).toEqual([span(0, 500 - 3 - 40)]);
   });
 });
 
@@ -208,12 +213,12 @@ test.each([
   'paused: %s, partitioned: %s excuses faults and two more intervals',
   (paused, partitioned, excused) => {
     const truth = { senderStalls: [span(200, 250)], blocked: [span(400, 450)], lacking: [span(600, 650)] };
-    expect(observedTimeOf(view(truth, { policy: { paused, partitioned } })).excused).toEqual(excused);
+    expect(computeObservedTime(view(truth, { policy: { paused, partitioned } })).excused).toEqual(excused);
   },
 );
 
 describe('a suspicion at 300 ms, after a heartbeat sent at 289 ms', () => {
-  const falsePositives = (truth: Partial<PairTruth>, given: Partial<PairView> = {}) =>
+  const falsePositives = (truth: Partial<PairTruth>, given: Partial<PairScoringContext> = {}) =>
     scoreObservation(view(truth, given), opinion(300, 340)).falsePositives;
 
   test('is no false positive if scored time begins with it', () => {
@@ -249,7 +254,7 @@ describe('a suspicion at 300 ms, after a heartbeat sent at 289 ms', () => {
 });
 
 describe('a partition from 200 to 300 ms', () => {
-  const waits = (truth: Partial<PairTruth>, given: Partial<PairView> = {}) =>
+  const waits = (truth: Partial<PairTruth>, given: Partial<PairScoringContext> = {}) =>
     scoreObservation(view({ blocked: [span(200, 300)], ...truth }, given), opinion(230));
   const NOTICED = [{ cut: 200, time: 30, seen: true }];
 
@@ -288,8 +293,8 @@ describe('a partition from 200 to 300 ms', () => {
 });
 
 describe('a phase', () => {
-  const scoreIn = (scored: PairView['scored'], truth: Partial<PairTruth>, flips: Timeline) =>
-    scorePart(view(truth, { scored }), flips, scoreObservation(view(truth), flips));
+  const scoreIn = (scored: PairScoringContext['scored'], truth: Partial<PairTruth>, flips: Timeline) =>
+    narrowScoreToPhase(view(truth, { scored }), flips, scoreObservation(view(truth), flips));
 
   test('has only its own crashes, suspicions and partitions', () => {
     const lives = [

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
 import { Timeline, total } from '../../trace/timeline.ts';
 import type { Life } from '../../trace/trace.ts';
-import { type PairView, scoreObservation, scorePart } from './observation.ts';
+import { narrowScoreToPhase, type PairScoringContext, scoreObservation } from './observation.ts';
 import type { PairTruth } from './truth.ts';
 
 const END = 1000;
@@ -12,10 +12,10 @@ const whole: Life = { incarnation: 0, from: 0, until: END, crashed: false, brack
 function view(
   flips: readonly number[],
   truth: Partial<PairTruth> = {},
-  more: Partial<PairView> = {},
-): [PairView, Timeline] {
+  more: Partial<PairScoringContext> = {},
+): [PairScoringContext, Timeline] {
   const beats = Array.from({ length: 100 }, (_, i) => i * 10);
-  const pair: PairView = {
+  const pair: PairScoringContext = {
     truth: {
       sender: 'n1',
       lives: [whole],
@@ -169,7 +169,7 @@ describe('a false positive', () => {
 });
 
 describe('a truth policy', () => {
-  const falsePositivesOf = (truth: Partial<PairTruth>, policy: PairView['policy']) =>
+  const falsePositivesOf = (truth: Partial<PairTruth>, policy: PairScoringContext['policy']) =>
     scoreObservation(...view([5, 300, 340], truth, { policy })).falsePositives.map(({ cause, excused }) => [
       cause,
       excused,
@@ -245,7 +245,7 @@ prop.prop([
   const until = Math.max(...edges);
   const truth = { lives: crashAt(crash), blocked: [{ from: 400, until: 450 }] };
   const [part, opinion] = view(flips, truth, { scored: [{ from, until }] });
-  const derived = scorePart(part, opinion, scoreObservation(...view(flips, truth)));
+  const derived = narrowScoreToPhase(part, opinion, scoreObservation(...view(flips, truth)));
   const { falsePositives, ...others } = scoreObservation(part, opinion);
   expect(derived).toMatchObject(others);
   expect(derived.falsePositives.map(({ at, cause }) => [at, cause])).toEqual(

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { PatternUse } from '../../base/model.ts';
+import type { PatternConfiguration } from '../../base/model.ts';
 import {
   FROM_N1,
   faultEvent,
@@ -12,7 +12,7 @@ import {
 import type { Life, Observation, RecordedTrial } from '../../trace/trace.ts';
 import { pairsOf, viewOf } from './pairs.ts';
 
-const PROTOCOL: PatternUse = { label: 'swim', name: 'swim', params: {}, counts: 'suspect' };
+const PROTOCOL: PatternConfiguration = { label: 'swim', name: 'swim', params: {}, counts: 'suspect' };
 const crashed = (from: number, until: number, given = {}) => life(from, until, { crashed: true, ...given });
 
 /** @param states by the time at which they begin */

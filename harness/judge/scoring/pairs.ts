@@ -7,7 +7,7 @@ import { lookups } from '../../trace/lookups.ts';
 import { intersection, type Span, type Timeline } from '../../trace/timeline.ts';
 import type { Observation, RecordedTrial } from '../../trace/trace.ts';
 import { dropStale, type Fresh } from '../candidates/fresh.ts';
-import { observedTimeOf, type PairView } from './observation.ts';
+import { computeObservedTime, type PairScoringContext } from './observation.ts';
 import { shouldDetect } from './real-systems/watchers.ts';
 import { type PairTruth, restartsIn, rewarmOf, truthOf } from './truth.ts';
 
@@ -91,7 +91,11 @@ export const WIDEST_PRODUCT_BRACKET: Ms = 50;
 /**
  * Builds everything that scoring needs to know about a pair, apart from opinions, for the given scored time.
  */
-export function viewOf(trial: RecordedTrial, { fresh, truth }: Pair, scored: readonly Span[]): PairView {
+export function viewOf(
+  trial: RecordedTrial,
+  { fresh, truth }: Pair,
+  scored: readonly Span[],
+): PairScoringContext {
   const { plan, end } = trial;
   const view = {
     truth,
@@ -104,5 +108,5 @@ export function viewOf(trial: RecordedTrial, { fresh, truth }: Pair, scored: rea
     stopped: end.how !== 'complete',
     ...(plan.pattern?.isProduct && { widestBracket: WIDEST_PRODUCT_BRACKET, restarts: restartsIn(trial) }),
   };
-  return { ...view, time: observedTimeOf(view) };
+  return { ...view, time: computeObservedTime(view) };
 }

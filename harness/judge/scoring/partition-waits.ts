@@ -4,7 +4,7 @@ import type { Span, Timeline } from '../../trace/timeline.ts';
 import type { PairTruth } from './truth.ts';
 
 /** How long an observer took to change its opinion after a partition began or healed. */
-export interface Wait {
+export interface OpinionChangeDelay {
   /** The time at which the partition began. */
   readonly cut: Ms;
   readonly time: Ms;
@@ -15,9 +15,9 @@ export interface Wait {
 /** An observer's reaction times to the partitions of one link. */
 export interface PartitionWaits {
   /** For each partition, the time from its start until the peer was suspected. */
-  readonly unreachable: readonly Wait[];
+  readonly unreachable: readonly OpinionChangeDelay[];
   /** For each partition that healed while the peer was suspected, the time until the peer was trusted. */
-  readonly retrust: readonly Wait[];
+  readonly retrust: readonly OpinionChangeDelay[];
 }
 
 interface PartitionedPair {
@@ -39,8 +39,8 @@ export function measurePartitionWaits(
 ): PartitionWaits {
   const { observed, blocked: partitions } = truth;
   if (partitions.length === 0) return NO_WAITS;
-  const unreachable: Wait[] = [];
-  const retrust: Wait[] = [];
+  const unreachable: OpinionChangeDelay[] = [];
+  const retrust: OpinionChangeDelay[] = [];
   for (const [i, partition] of partitions.entries()) {
     // Each incarnation of the observer has its own observation, which covers its own partitions.
     if (partition.from < observed.from || partition.until > observed.until) continue;
@@ -60,7 +60,7 @@ export function measurePartitionWaits(
   return { unreachable, retrust };
 }
 
-function waitFor(wanted: Opinion, opinion: Timeline, from: Ms, until: Ms): Omit<Wait, 'cut'> {
+function waitFor(wanted: Opinion, opinion: Timeline, from: Ms, until: Ms): Omit<OpinionChangeDelay, 'cut'> {
   const first = opinion.spans(wanted, from, until)[0];
   return first ? { time: first.from - from, seen: true } : { time: until - from, seen: false };
 }

@@ -10,7 +10,7 @@ import {
 } from '../../dev/testing/literal-trials.ts';
 import { Timeline } from '../../trace/timeline.ts';
 import { allowanceEnd, allowanceOf, detectorAllowance } from './allowance.ts';
-import { type PairView, scoreObservation, scorePart } from './observation.ts';
+import { narrowScoreToPhase, type PairScoringContext, scoreObservation } from './observation.ts';
 import { type PairTruth, truthOf } from './truth.ts';
 
 const span = (from: number, until: number) => ({ from, until });
@@ -30,7 +30,7 @@ function heartbeats(...spans: { from: number; until: number }[]) {
 }
 
 /** A trial of one second, scored from 100 ms on. The allowance of its detector is 50 ms. */
-function view(truth: Partial<PairTruth> = {}, given: Partial<PairView> = {}): PairView {
+function view(truth: Partial<PairTruth> = {}, given: Partial<PairScoringContext> = {}): PairScoringContext {
   return {
     truth: {
       sender: 'n1',
@@ -87,7 +87,7 @@ describe('after a heal', () => {
         fresh: heartbeats(span(0, 300), span(deliveredFrom, 1000)),
       },
     );
-  const counted = (pair: PairView, timeline: Timeline) =>
+  const counted = (pair: PairScoringContext, timeline: Timeline) =>
     scoreObservation(pair, timeline).falsePositives.filter(({ excused }) => !excused);
 
   test('trust at the very end of the allowance is no mistake', () => {
@@ -168,7 +168,7 @@ describe('after a restart', () => {
   test('a phase has the false positive if it began there, and the persistent suspicion as long as it lasts', () => {
     const whole = scoreObservation(view({ lives }, { fresh }), opinion(320));
     const phase = (from: number, until: number) =>
-      scorePart(view({ lives }, { fresh, scored: [span(from, until)] }), opinion(320), whole);
+      narrowScoreToPhase(view({ lives }, { fresh, scored: [span(from, until)] }), opinion(320), whole);
     expect(phase(100, 651)).toMatchObject({ falsePositives: [], persistent: [], suspected: [] });
     expect(phase(651, 700)).toMatchObject({
       falsePositives: [persisted(651, 1000)],

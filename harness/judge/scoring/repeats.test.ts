@@ -3,9 +3,9 @@ import { runReport } from '../../../reports/sections/run.ts';
 import type { ScenarioResult } from '../../base/result.ts';
 import { rendered } from '../../dev/testing/reports.ts';
 import { result } from '../../dev/testing/results.ts';
-import { exitOf } from '../../run/exit-code.ts';
-import { findingsOf } from './findings.ts';
-import { groupsOf } from './summary.ts';
+import { decideExitCode } from '../../run/exit-code.ts';
+import { deriveFindings } from './findings.ts';
+import { groupScenarios } from './summary.ts';
 
 const [scenario] = result.scenarios as [ScenarioResult];
 const valid = { ...scenario, invalid: [], checks: [], warnings: [] };
@@ -14,12 +14,12 @@ const live: ScenarioResult = { ...valid, id: 'crash.live', title: 'crash, live',
 const busy: ScenarioResult = { ...live, invalid: ['late timers: a quarter came late'] };
 
 function judged(...scenarios: readonly ScenarioResult[]) {
-  const changed = { ...result, scenarios, findings: findingsOf({ ...result, scenarios }) };
-  return { findings: changed.findings, exit: exitOf(changed, undefined) };
+  const changed = { ...result, scenarios, findings: deriveFindings({ ...result, scenarios }) };
+  return { findings: changed.findings, exit: decideExitCode(changed, undefined) };
 }
 
 test('virtual time decides, and real processes are compared with it', () => {
-  expect(groupsOf([simulated, live])).toMatchObject([
+  expect(groupScenarios([simulated, live])).toMatchObject([
     { scenarios: [simulated], repeated: { scenarios: [live] } },
   ]);
   const { findings, exit } = judged(simulated, live);

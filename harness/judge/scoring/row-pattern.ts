@@ -4,7 +4,7 @@
  */
 
 import type { Candidate, Ms, Scenario } from '../../base/model.ts';
-import { ownIntervalOf } from '../../base/pattern-interval.ts';
+import { getPatternIntervalOverride } from '../../base/pattern-interval.ts';
 import type { Row, ScenarioResult } from '../../base/result.ts';
 import { parseDuration } from '../../base/util/units.ts';
 
@@ -22,7 +22,7 @@ export function describePatternUse(
   const patterns = [...Map.groupBy(withPattern, ({ pattern }) => pattern!.label).values()].map(
     (patternCandidates) => {
       const pattern = patternCandidates[0]!.pattern!;
-      const interval = ownIntervalOf(pattern) ?? heartbeat.interval;
+      const interval = getPatternIntervalOverride(pattern) ?? heartbeat.interval;
       return {
         label: pattern.label,
         name: pattern.name,

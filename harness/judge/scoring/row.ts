@@ -1,6 +1,6 @@
 /** Builds a candidate's row in a result from its evidence. */
 import type { Ms } from '../../base/model.ts';
-import { NOTHING } from '../../base/result/values.ts';
+import { EMPTY_ESTIMATE } from '../../base/result/values.ts';
 import type { Figures, Row } from '../../base/result.ts';
 import { type Frequencies, FrequencyTally } from '../../base/stats/frequencies.ts';
 import type { Estimate } from '../../base/stats/intervals.ts';
@@ -52,7 +52,7 @@ export function plainRow(
 export function recordedRow({ label, detector, title, params }: RowName, replay: ReplayedFigures): Row {
   const metrics = detectorMetrics.map(({ id, metric, aggregate }) => [
     id,
-    metric.replayed?.(replay, aggregate) ?? NOTHING,
+    metric.replayed?.(replay, aggregate) ?? EMPTY_ESTIMATE,
   ]);
   return withFigures({
     label,
@@ -214,7 +214,7 @@ export function metricsOf(evidence: Evidence, metrics: typeof detectorMetrics): 
  * would describe only part of the run.
  */
 export function brokenRow({ label, detector, title, params }: RowName, error: string): Row {
-  const none: Estimate = { ...NOTHING, note: 'the detector threw an error' };
+  const none: Estimate = { ...EMPTY_ESTIMATE, note: 'the detector threw an error' };
   return withFigures({
     label,
     detector,

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { Effect, TrialPlan } from '../../base/model.ts';
+import type { FaultEffect, TrialPlan } from '../../base/model.ts';
 import {
   FROM_N1,
   FROM_N2,
@@ -16,8 +16,8 @@ import { groups, scopeOf, scoreScope } from './scope.ts';
 
 const span = (from: number, until: number) => ({ from, until });
 const scope = (trial: RecordedTrial, wanted = [span(1000, 3000)]) => scopeOf(trial, pairsOf(trial), wanted);
-const CRASH: Effect = { kind: 'down', node: 'n1' };
-const PAUSE: Effect = { kind: 'paused', node: 'observer' };
+const CRASH: FaultEffect = { kind: 'down', node: 'n1' };
+const PAUSE: FaultEffect = { kind: 'paused', node: 'observer' };
 
 describe('two links with partitions, and three pairs to which nothing happened', () => {
   const faultEvents = [
@@ -141,7 +141,7 @@ describe('the most pairs that one fault affects', () => {
     scope(literalTrial({ nodes, links, ...plan }, { observations: [] }), [span(1000, 2000), span(2800, 3000)])
       .maxPairsPerFault;
 
-  test.each<[string, Effect, number]>([
+  test.each<[string, FaultEffect, number]>([
     ['a crash', { kind: 'down', node: 'observer' }, 1],
     ['a partition of two links', partition(FROM_N1, FROM_N2), 2],
     ['independent faults of two links', { ...partition(FROM_N1, FROM_N2), independent: true }, 1],

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { silent } from '../../base/progress.ts';
+import { silentProgress } from '../../base/progress.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { SIMULATED } from '../../run/cluster/cluster.ts';
 import type { RunOutcome } from '../../run/request.ts';
@@ -37,7 +37,7 @@ async function completed(
     inconclusive: 'warn',
     out: folder,
     stop,
-    progress: silent,
+    progress: silentProgress,
   } as const;
   return runPlanned({ scenarios, ...how });
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Pooled } from '../../base/result.ts';
+import type { PooledResult } from '../../base/result.ts';
 import { crashes, scoreTrials } from '../../dev/testing/trials.ts';
 import { pool } from './aggregation/pool.ts';
 
@@ -162,7 +162,7 @@ test('pools scenarios of the same interval by adding counts and observed time', 
     { heartbeat: { interval: '200ms' }, phases: [{ name: 'a', for: '9s' }] },
     { name: 'other' },
   );
-  const [pooled] = pool([one, two, other]) as [Pooled];
+  const [pooled] = pool([one, two, other]) as [PooledResult];
   expect(pooled.scenarios).toEqual(['one', 'two']);
   const bound = (rows: readonly { metrics: Readonly<Record<string, { high?: number | null }>> }[]): number =>
     1 / rows[0]!.metrics['false_positive_rate']!.high!;

@@ -1,8 +1,8 @@
 /** Builds the history of each peer in a trial, one incarnation at a time, for explaining incidents. */
 import type { Detector } from '../../base/detector.ts';
 import type { Ms } from '../../base/model.ts';
-import { ownIntervalOf } from '../../base/pattern-interval.ts';
-import type { Met } from '../../base/result.ts';
+import { getPatternIntervalOverride } from '../../base/pattern-interval.ts';
+import type { HeartbeatObstacle } from '../../base/result.ts';
 import { clockOf, onClocks } from '../../trace/clocks.ts';
 import { lookups } from '../../trace/lookups.ts';
 import type { Span } from '../../trace/timeline.ts';
@@ -10,7 +10,7 @@ import type { RecordedTrial } from '../../trace/trace.ts';
 import { type Fresh, livesIn } from '../candidates/fresh.ts';
 import { checkPhase } from '../candidates/monitor.ts';
 import type { LifeStory } from './incident.ts';
-import { observedTimeOf } from './observation.ts';
+import { computeObservedTime } from './observation.ts';
 import { type Pair, viewOf } from './pairs.ts';
 import { scoredSpans } from './truth.ts';
 
@@ -69,16 +69,16 @@ export function storiesOf(trial: RecordedTrial, pair: Pair): PeerStory[] {
   const { observation, fresh, truth } = pair;
   const { link } = observation;
   const view = viewOf(trial, pair, scoredSpans(trial));
-  const { observedTime } = view.time ?? observedTimeOf(view);
+  const { observedTime } = view.time ?? computeObservedTime(view);
   const crashes = truth.lives.filter(({ crashed }) => crashed).map(({ until }) => until);
   const disruptions = [
-    ...truth.observerStalls.map((span): Met => ({ what: 'observer paused', ...span })),
-    ...truth.senderStalls.map((span): Met => ({ what: 'peer paused', ...span })),
-    ...truth.blocked.map((span): Met => ({ what: 'link cut', ...span })),
+    ...truth.observerStalls.map((span): HeartbeatObstacle => ({ what: 'observer paused', ...span })),
+    ...truth.senderStalls.map((span): HeartbeatObstacle => ({ what: 'peer paused', ...span })),
+    ...truth.blocked.map((span): HeartbeatObstacle => ({ what: 'link cut', ...span })),
   ].sort((a, b) => a.from - b.from);
   const isUnheard = fresh.at.length === 0;
   const isImplied = isUnheard || plan.pattern?.counts !== undefined;
-  const ownInterval = ownIntervalOf(plan.pattern);
+  const ownInterval = getPatternIntervalOverride(plan.pattern);
   const heard = isUnheard ? createPlaceholderHeartbeat(observation.from) : fresh;
   return livesIn(link, heard, Math.min(end.end, observation.until)).map((life): PeerStory => {
     const hasCrashed = crashes.some((crash) => crash >= life.at[0]! && crash <= life.until);

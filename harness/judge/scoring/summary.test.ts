@@ -1,18 +1,26 @@
 import { describe, expect, test } from 'vitest';
-import type { Check, Row, ScenarioResult } from '../../base/result.ts';
+import type { CheckResult, Row, ScenarioResult } from '../../base/result.ts';
 import { literalResult, literalRow } from '../../dev/testing/literal-rows.ts';
-import { bestOf, groupsOf, isRepeat, isSpare, observedTimeIn, passesChecks, sizesIn } from './summary.ts';
+import {
+  findParetoFront,
+  getScenarioObservedTime,
+  groupScenarios,
+  isLiveRepeat,
+  isOptionalLiveRepeat,
+  listClusterSizes,
+  passesChecks,
+} from './summary.ts';
 
 const scenario = (id: string, given: Partial<ScenarioResult> = {}) =>
   literalResult(id, [literalRow('fixed')], given);
-const settingsOf = (...scenarios: ScenarioResult[]) => groupsOf(scenarios)[0]!.configurations;
+const settingsOf = (...scenarios: ScenarioResult[]) => groupScenarios(scenarios)[0]!.configurations;
 const idsOf = (scenarios: readonly ScenarioResult[]) => scenarios.map(({ id }) => id);
-const check = (row: string, verdict: Check['verdict']) => ({ row, verdict }) as Check;
+const check = (row: string, verdict: CheckResult['verdict']) => ({ row, verdict }) as CheckResult;
 const INVALID = { invalid: ['late timers'] };
 
 describe('groups', () => {
   test('a single one has no title, and adds up the observed time of its valid scenarios', () => {
-    const groups = groupsOf([scenario('a'), scenario('b', INVALID), scenario('c')]);
+    const groups = groupScenarios([scenario('a'), scenario('b', INVALID), scenario('c')]);
     expect(groups).toMatchObject([{ title: undefined, cluster: 'live', observedTime: 7_200_000 }]);
     expect(idsOf(groups[0]!.scenarios)).toEqual(['a', 'c']);
     expect(groups[0]).not.toHaveProperty('repeated');
@@ -32,13 +40,13 @@ describe('groups', () => {
       ['live, every 100 ms', 'live, every 50 ms', 'edge'],
     ],
   ])('of %j are titled %j', (kinds, titles) => {
-    expect(groupsOf(kinds.map((kind, i) => scenario(`s${i}`, kind))).map(({ title }) => title)).toEqual(
+    expect(groupScenarios(kinds.map((kind, i) => scenario(`s${i}`, kind))).map(({ title }) => title)).toEqual(
       titles,
     );
   });
 
   test('have the complete, valid repetitions of their own scenarios', () => {
-    const groups = groupsOf([
+    const groups = groupScenarios([
       scenario('a', { cluster: 'simulated' }),
       scenario('b', { cluster: 'simulated', interval: 50 }),
       scenario('a again', { repeats: 'a' }),
@@ -64,13 +72,13 @@ test('a repetition needs a valid original, and is spare if it has no checks', ()
     scenario('of a missing one', { repeats: 'c' }),
     scenario('original'),
   ];
-  expect(idsOf(candidates.filter((candidate) => isRepeat(candidate, all)))).toEqual(['again', 'checked']);
-  expect(idsOf(candidates.filter((candidate) => isSpare(candidate, all)))).toEqual(['again']);
+  expect(idsOf(candidates.filter((candidate) => isLiveRepeat(candidate, all)))).toEqual(['again', 'checked']);
+  expect(idsOf(candidates.filter((candidate) => isOptionalLiveRepeat(candidate, all)))).toEqual(['again']);
 });
 
 test('sizes of a cluster are in ascending order, if there are several and nothing else differs', () => {
   const sizes = (...kinds: Partial<ScenarioResult>[]) =>
-    sizesIn(groupsOf(kinds.map((kind, i) => scenario(`s${i}`, kind)))[0]!);
+    listClusterSizes(groupScenarios(kinds.map((kind, i) => scenario(`s${i}`, kind)))[0]!);
   expect(sizes({ nodes: 9 }, {}, { nodes: 3 })).toEqual([
     { nodes: 3, id: 's2' },
     { nodes: 9, id: 's0' },
@@ -82,8 +90,10 @@ test('sizes of a cluster are in ascending order, if there are several and nothin
 
 test('the observed time of a scenario is that of a detector that did not throw', () => {
   const broken = literalRow('broken', { observedTime: 5 }, { error: 'out of range' });
-  expect(observedTimeIn(literalResult('a', [broken, literalRow('fixed', { observedTime: 700 })]))).toBe(700);
-  expect(observedTimeIn(literalResult('a', [broken]))).toBe(0);
+  expect(
+    getScenarioObservedTime(literalResult('a', [broken, literalRow('fixed', { observedTime: 700 })])),
+  ).toBe(700);
+  expect(getScenarioObservedTime(literalResult('a', [broken]))).toBe(0);
 });
 
 describe('a setting', () => {
@@ -187,7 +197,7 @@ describe('the best settings', () => {
       { ...base, id: 'base' },
       { ...base, ...difference, id: 'other' },
     ];
-    expect(bestOf(settings).map(({ id }) => id)).toEqual(best);
+    expect(findParetoFront(settings).map(({ id }) => id)).toEqual(best);
   });
 });
 

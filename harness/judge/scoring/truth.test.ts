@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { plannedBy, type TruthPolicy } from '../../base/model.ts';
+import { type TruthPolicy, toPlannedTrials } from '../../base/model.ts';
 import { planned } from '../../dev/testing/scenarios.ts';
 import { type Fault, scenarioOf, simulated } from '../../dev/testing/simulated.ts';
 import { sourceOf } from '../../dev/testing/trials.ts';
@@ -24,7 +24,7 @@ async function scored(fault: Fault, partitioned: TruthPolicy['partitioned']) {
   const values = result.rows.map(({ metrics }) =>
     Object.entries(metrics).map(([id, { value, n, views }]) => [id, value, n, views]),
   );
-  return { rows: result.rows, values, truth: truthIn(trial), sample: plannedSample(plannedBy(plans)) };
+  return { rows: result.rows, values, truth: truthIn(trial), sample: plannedSample(toPlannedTrials(plans)) };
 }
 
 test.for<[string, Fault]>([

@@ -7,7 +7,7 @@ import { difference, union } from '../../trace/timeline.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import { suspicionsOf } from '../candidates/fresh.ts';
 import { changesOf, opinionTimeline } from '../candidates/opinions.ts';
-import { type PairScore, type PairView, scoreObservation } from './observation.ts';
+import { type PairScore, type PairScoringContext, scoreObservation } from './observation.ts';
 import type { Lateness } from './overhead/lateness.ts';
 import type { TrialScope } from './scope.ts';
 
@@ -49,7 +49,7 @@ export function controlProblem(
  * Checks the score of the control detector that never suspects. Time before the first heartbeat is ignored,
  * because every detector suspects a peer until then.
  */
-function checkNeverSuspectsScore(score: PairScore, { fresh }: PairView): string | undefined {
+function checkNeverSuspectsScore(score: PairScore, { fresh }: PairScoringContext): string | undefined {
   const heard = fresh.at[0];
   if (heard === undefined) return undefined;
   const suspects = score.suspected.some(({ until }) => until > heard);

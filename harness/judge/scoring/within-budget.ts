@@ -2,23 +2,23 @@
  * Finds the fastest configuration within any false-positive budget, which may differ from the budget that the
  * run used.
  */
-import type { BudgetVerdict, Check } from '../../base/result.ts';
+import type { BudgetVerdict, CheckResult } from '../../base/result.ts';
 import { oncePer } from '../../base/stats/once.ts';
 import { eligibleIn } from './answer.ts';
 import { budgetOf, isBudgetCheck } from './budget.ts';
-import { choiceOf, meetsBudget, timeToDecide } from './choice.ts';
-import { type Group, groupsOf, type Setting } from './summary.ts';
+import { chooseBestConfiguration, estimateTimeToDecide, meetsBudget } from './choice.ts';
+import { type ConfigurationSummary, groupScenarios, type ScenarioGroup } from './summary.ts';
 
 /** The fastest configuration within a false-positive budget, and how certain that choice is. */
 export interface BudgetChoice {
   readonly verdict: BudgetVerdict;
   /** The chosen configuration of the group. Absent only if the verdict is `none eligible`. */
-  readonly setting?: Setting;
+  readonly setting?: ConfigurationSummary;
   /**
    * The other configurations that the run cannot rule out: they are about as fast, or faster and possibly
    * within the budget.
    */
-  readonly rivals: readonly Setting[];
+  readonly rivals: readonly ConfigurationSummary[];
   /**
    * The scored time in ms that each scenario would need for the run to decide. Absent if a longer run would
    * not help.
@@ -26,9 +26,9 @@ export interface BudgetChoice {
   readonly observe?: number;
 }
 
-const getChoiceCache = oncePer((_: Group) => new Map<number, BudgetChoice>());
+const getChoiceCache = oncePer((_: ScenarioGroup) => new Map<number, BudgetChoice>());
 
-export function fastestWithin(group: Group, budget: number): BudgetChoice {
+export function fastestWithin(group: ScenarioGroup, budget: number): BudgetChoice {
   const choices = getChoiceCache(group);
   if (!choices.has(budget)) choices.set(budget, chooseWithin(group, budget));
   return choices.get(budget)!;
@@ -42,7 +42,7 @@ export function isTooShort({ verdict, observe }: BudgetChoice): boolean {
   return verdict === 'undecided' || (verdict === 'within budget' && observe !== undefined);
 }
 
-export function isTrafficCheck({ condition }: Pick<Check, 'condition'>): boolean {
+export function isTrafficCheck({ condition }: Pick<CheckResult, 'condition'>): boolean {
   return /^(?:messages_|bytes_|wire_bytes_|peak_messages)/.test(condition);
 }
 
@@ -50,7 +50,7 @@ export function isTrafficCheck({ condition }: Pick<Check, 'condition'>): boolean
  * Chooses the fastest configuration within the budget. If traffic thresholds exclude an interval of a sweep,
  * the choice is repeated without them, to show what the traffic limit costs.
  */
-function chooseWithin(group: Group, budget: number): BudgetChoice {
+function chooseWithin(group: ScenarioGroup, budget: number): BudgetChoice {
   const choice = chooseWithChecks(group, budget, () => true);
   const isExcluded = choice.verdict === 'none eligible' || choice.verdict === 'over budget';
   if (!isExcluded || group.scenarios.every(({ sweep }) => sweep === undefined)) return choice;
@@ -58,26 +58,26 @@ function chooseWithin(group: Group, budget: number): BudgetChoice {
 }
 
 function chooseWithChecks(
-  group: Group,
+  group: ScenarioGroup,
   budget: number,
-  shouldCount: (check: Check) => boolean,
+  shouldCount: (check: CheckResult) => boolean,
 ): BudgetChoice {
   // `eligibleIn` accepts a lone configuration whatever its flaws, so filter by flaw again.
   const eligible = eligibleIn(applyBudget(group, budget, shouldCount)).filter(
     ({ flaw }) => flaw === undefined || flaw === 'on a cliff',
   );
   if (eligible.length === 0) return { verdict: 'none eligible', rivals: [] };
-  const choice = choiceOf(eligible);
+  const choice = chooseBestConfiguration(eligible);
   const open =
     choice.kind === 'nobody'
       ? [eligible.reduce((a, b) => (b.falsePositives < a.falsePositives ? b : a))]
       : choice.configurations;
   const best = open.find(meetsBudget) ?? open[0]!;
-  const findOriginal = ({ label }: Setting): Setting =>
+  const findOriginal = ({ label }: ConfigurationSummary): ConfigurationSummary =>
     group.configurations.find((configuration) => configuration.label === label)!;
   const within = meetsBudget(best);
   const observe =
-    choice.kind === 'too short' ? choice.observe : within === undefined ? timeToDecide(best) : 0;
+    choice.kind === 'too short' ? choice.observe : within === undefined ? estimateTimeToDecide(best) : 0;
   return {
     verdict: within === undefined ? 'undecided' : within ? 'within budget' : 'over budget',
     setting: findOriginal(best),
@@ -89,14 +89,19 @@ function chooseWithChecks(
 /**
  * Returns the group as if it had run with this budget, keeping only the checks that `shouldCount` accepts.
  */
-function applyBudget(group: Group, budget: number, shouldCount: (check: Check) => boolean): Group {
+function applyBudget(
+  group: ScenarioGroup,
+  budget: number,
+  shouldCount: (check: CheckResult) => boolean,
+): ScenarioGroup {
   const isRunBudget = budget === budgetOf(group);
-  const applies = (check: Check): boolean => shouldCount(check) && (isRunBudget || !isBudgetCheck(check));
+  const applies = (check: CheckResult): boolean =>
+    shouldCount(check) && (isRunBudget || !isBudgetCheck(check));
   if (isRunBudget && group.scenarios.every(({ checks }) => checks.every(applies))) return group;
   const scenarios = group.scenarios.map((scenario) => ({
     ...scenario,
     ...(!isRunBudget && { budget }),
     checks: scenario.checks.filter(applies),
   }));
-  return groupsOf(scenarios)[0]!;
+  return groupScenarios(scenarios)[0]!;
 }

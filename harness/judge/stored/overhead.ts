@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
-import { type MeasuredOverhead, OVERHEAD_JSON, OVERHEAD_SCHEMA } from '../../base/measured.ts';
+import { type MeasuredOverhead, OVERHEAD_JSON_FILE, OVERHEAD_SCHEMA } from '../../base/measured.ts';
 import type { Result } from '../../base/result.ts';
 import { messageOf } from '../../base/util/errors.ts';
 
@@ -29,7 +29,7 @@ export function readOverhead(
   folder: string,
   warn: (problem: { readonly message: string; readonly where: string }) => void = () => undefined,
 ): MeasuredOverhead | undefined {
-  const where = join(folder, OVERHEAD_JSON);
+  const where = join(folder, OVERHEAD_JSON_FILE);
   try {
     const stored = Object(JSON.parse(readFileSync(where, 'utf8')));
     // The file may be a user's own file with the same name, or belong to another run.

@@ -5,12 +5,12 @@
 import {
   RESULT_SCHEMA,
   type Result,
+  type ResultWarning,
   type Row,
   type ScenarioResult,
-  type Warning,
 } from '../../base/result.ts';
 import { type Crashes, CrashTally } from '../scoring/aggregation/events.ts';
-import { findingsOf } from '../scoring/findings.ts';
+import { deriveFindings } from '../scoring/findings.ts';
 import { crashesOf } from '../scoring/paired-crashes.ts';
 import { withFigures } from '../scoring/row.ts';
 import { withSums } from './recounted.ts';
@@ -32,7 +32,7 @@ export function fromResult6(stored: Result6): Result {
   );
   const pooled = stored.pooled.map((group) => withSums(group, scenarios));
   const result = { ...stored, schema: RESULT_SCHEMA, scenarios, pooled } as const;
-  return { ...result, findings: findingsOf(result) };
+  return { ...result, findings: deriveFindings(result) };
 }
 
 function rebuildCrashStats(scenario: Pick<ScenarioResult, 'trials'>, row: Row6): Crashes | undefined {
@@ -46,7 +46,7 @@ function rebuildCrashStats(scenario: Pick<ScenarioResult, 'trials'>, row: Row6):
 /**
  * Adds `candidate` to a cliff warning. In flatline 0.1, only the warning's message named the configuration.
  */
-function withCandidate(warning: Warning): Warning {
+function withCandidate(warning: ResultWarning): ResultWarning {
   const [, candidate] = /would give (.+) \d+ false positives instead of/.exec(warning.message) ?? [];
   return warning.id === 'cliff' && candidate !== undefined ? { ...warning, candidate } : warning;
 }

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import type { Check, CheckVerdict, Row, ScenarioResult } from '../../base/result.ts';
+import type { CheckResult, CheckVerdict, Row, ScenarioResult } from '../../base/result.ts';
 import { poissonInterval } from '../../base/stats/intervals.ts';
 import { checked, result, withCrashes } from '../../dev/testing/results.ts';
-import { groupsOf } from '../scoring/summary.ts';
+import { groupScenarios } from '../scoring/summary.ts';
 import { decideAfterRun } from './after-run.ts';
 
 interface Seen {
@@ -30,10 +30,10 @@ function decided(settings: readonly Seen[], hours = 100) {
       Array.from({ length: 20 }, (_, crash) => [time + crash]),
     );
   });
-  const checks = settings.flatMap(({ verdict }, i): Check[] =>
+  const checks = settings.flatMap(({ verdict }, i): CheckResult[] =>
     verdict ? [{ ...checked.scenarios[0]!.checks[0]!, verdict, row: rows[i]!.label }] : [],
   );
-  const [group] = groupsOf([{ ...scenario, invalid: [], rows, checks }]);
+  const [group] = groupScenarios([{ ...scenario, invalid: [], rows, checks }]);
   const { decision, chosen, perhaps, calmer } = decideAfterRun(group!.configurations[0]!, group!);
   const other = perhaps ?? calmer;
   return [decision, chosen?.setting.name, ...(other ? [other.setting.name] : [])];

@@ -4,19 +4,23 @@
  */
 import type { Ms } from '../../base/model.ts';
 import { answerOf } from '../scoring/answer.ts';
-import { type Group, passesChecks, type Setting } from '../scoring/summary.ts';
+import { type ConfigurationSummary, passesChecks, type ScenarioGroup } from '../scoring/summary.ts';
 import { type Advice, decide, type Option, RUN } from './decision.ts';
 
 /**
  * Decides whether to keep or change the current configuration. Only the configurations that the run's
  * headline names are considered as alternatives.
  */
-export function decideAfterRun(current: Setting, group: Group): Advice<Option<Setting>> {
+export function decideAfterRun(
+  current: ConfigurationSummary,
+  group: ScenarioGroup,
+): Advice<Option<ConfigurationSummary>> {
   const answer = answerOf(group);
   const named = answer && 'typical' in answer ? answer.candidates : [];
   const isNamed = named.includes(current.label);
   const isJudged = current.flaw !== undefined || passesChecks(current) !== undefined;
-  const toOption = (setting: Setting): Option<Setting> => toDecisionOption(setting, current, isJudged);
+  const toOption = (setting: ConfigurationSummary): Option<ConfigurationSummary> =>
+    toDecisionOption(setting, current, isJudged);
   return decide({
     today: [toOption(current)],
     changes: isNamed ? [] : group.configurations.filter(({ label }) => named.includes(label)).map(toOption),
@@ -27,7 +31,11 @@ export function decideAfterRun(current: Setting, group: Group): Advice<Option<Se
   });
 }
 
-function toDecisionOption(setting: Setting, current: Setting, isJudged: boolean): Option<Setting> {
+function toDecisionOption(
+  setting: ConfigurationSummary,
+  current: ConfigurationSummary,
+  isJudged: boolean,
+): Option<ConfigurationSummary> {
   const { flaw, detector, falsePositives, unnoticed, rows } = setting;
   const verdict = flaw ? 'fail' : passesChecks(setting) === false ? 'inconclusive' : 'pass';
   const errorCounts = rows.map(({ row: { figures } }) => figures.falsePositives + figures.unnoticed);

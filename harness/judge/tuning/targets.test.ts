@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { Unit } from '../../base/model.ts';
+import type { MetricUnit } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
 import { aggregateName } from '../scoring/checks/limit-expression.ts';
@@ -182,7 +182,7 @@ const aggregates = {
   p: fc.integer({ min: 1, max: 999 }).map((tenths) => `p(${tenths / 10})`),
   avg: fc.constant('avg'),
 };
-const units: Readonly<Partial<Record<Unit, string[]>>> = {
+const units: Readonly<Partial<Record<MetricUnit, string[]>>> = {
   ms: ['us', 'ms', 's', 'm', 'h', 'd'],
   '1/h': ['/s', '/m', '/h', '/d', '/30d'],
   share: ['%'],

@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Detector } from '../../base/detector.ts';
-import { linksCutBy, nodeStalledBy } from '../../base/effects.ts';
+import { getPartitionedLinks, getStalledNode } from '../../base/effects.ts';
 import {
   type Candidate,
   type Link,
@@ -111,8 +111,8 @@ export class TrialWatch {
     const { partitioned, paused } = scenario.truth;
     spans = faultEvents.filter(
       ({ effect }) =>
-        (partitioned === 'suspect' && linksCutBy(effect).some((link) => linkName(link) === name)) ||
-        (paused === 'suspect' && nodeStalledBy(effect) === from),
+        (partitioned === 'suspect' && getPartitionedLinks(effect).some((link) => linkName(link) === name)) ||
+        (paused === 'suspect' && getStalledNode(effect) === from),
     );
     this.#excusedSpans.set(name, spans);
     return spans;

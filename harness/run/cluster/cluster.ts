@@ -1,10 +1,10 @@
 /** The interface through which faults act on a cluster, and the faults that each kind of cluster supports. */
 import type {
-  Capability,
+  ClusterCapability,
   ClusterKind,
-  Effect,
-  Impairment,
+  FaultEffect,
   Link,
+  LinkImpairment,
   Ms,
   NodeId,
   Transport,
@@ -37,7 +37,7 @@ export interface Cluster {
   /** Puts CPU load on the given number of the host's cores. */
   busy(cores: number): Promise<Undo>;
   /** Adds a network impairment, such as latency or loss, to the given links. */
-  impairment(links: readonly Link[], impairment: Impairment): Promise<Undo>;
+  impairment(links: readonly Link[], impairment: LinkImpairment): Promise<Undo>;
   /**
    * Adds a random processing delay to each message and timer of a node.
    * @param law The probability distribution of the delay, in the syntax of `parseDistribution`.
@@ -65,7 +65,7 @@ export interface Capabilities {
    * Returns the reason why the cluster does not support a capability on this transport, or undefined if the
    * capability is supported.
    */
-  refuses(capability: Capability, transport: Transport): string | undefined;
+  refuses(capability: ClusterCapability, transport: Transport): string | undefined;
   readonly maxNodes: number;
   /** Maximum total duration of all trials of a scenario. */
   readonly maxDuration: Ms;
@@ -75,7 +75,7 @@ export interface Capabilities {
  * Returns the reason why a cluster does not support a capability, or undefined if the capability is
  * supported.
  */
-export type Refuses = (capability: Capability) => string | undefined;
+export type Refuses = (capability: ClusterCapability) => string | undefined;
 
 const SINGLE_PROCESS_REASON =
   'flatline’s own nodes have only one process; use the crash fault, or start a real system with --system';
@@ -114,7 +114,7 @@ export const REAL: Capabilities = {
   maxDuration: 24 * HOUR,
 };
 
-const UNSUPPORTED_BY_REAL_SYSTEMS: { readonly [capability in Capability]?: string } = {
+const UNSUPPORTED_BY_REAL_SYSTEMS: { readonly [capability in ClusterCapability]?: string } = {
   stall:
     'flatline cannot block a thread in a real system; use the pause fault, which stops the whole process',
   slow: 'flatline cannot add random processing delays to a real system; use the pause or busy fault',
@@ -128,7 +128,7 @@ export const clusters: Readonly<Record<ClusterKind, Capabilities>> = {
 };
 
 /** Returns the capabilities that a cluster needs in order to inject a fault effect. */
-export function capabilitiesFor(effect: Effect): Capability[] {
+export function capabilitiesFor(effect: FaultEffect): ClusterCapability[] {
   switch (effect.kind) {
     case 'down':
       return ['kill'];
@@ -155,7 +155,7 @@ function listImpairmentCapabilities({
   reset,
   draws = [],
   ...others
-}: Impairment): Capability[] {
+}: LinkImpairment): ClusterCapability[] {
   others satisfies Record<string, never>;
   return [
     ...(delay || jitter ? (['delay'] as const) : []),
@@ -171,7 +171,7 @@ function listImpairmentCapabilities({
   ];
 }
 
-const SIMULATED_ONLY: { readonly [capability in Capability]?: string } = {
+const SIMULATED_ONLY: { readonly [capability in ClusterCapability]?: string } = {
   'delay-law':
     'Toxiproxy cannot draw delays from a distribution, and supports only whole milliseconds with uniform jitter',
   'fine-bandwidth': 'Toxiproxy limits bandwidth to whole kB/s, so `rate` must be a whole number',
@@ -185,7 +185,7 @@ const SIMULATED_ONLY: { readonly [capability in Capability]?: string } = {
  * Returns the reason why TCP makes a capability impossible on this transport, or undefined if it is possible.
  * Simulated links follow the same rules.
  */
-function findTcpLimitation(capability: Capability, transport: Transport): string | undefined {
+function findTcpLimitation(capability: ClusterCapability, transport: Transport): string | undefined {
   if (capability === 'loss' && transport === 'stream') {
     return 'the stream transport cannot lose individual heartbeats, because TCP retransmits them; use transport oneshot, or burst-loss with lossGood 0% and lossBad 100%';
   }

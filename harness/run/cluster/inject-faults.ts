@@ -1,4 +1,4 @@
-import { blocksEventLoop, movedTo } from '../../base/effects.ts';
+import { blocksEventLoop, moveEffectToNode } from '../../base/effects.ts';
 import type { Clock, FaultEvent, Ms, NodeId, TrialPlan } from '../../base/model.ts';
 import type { FaultChange } from '../../trace/trace.ts';
 import type { Cluster, Undo } from './cluster.ts';
@@ -53,7 +53,7 @@ export function injectFaults(
         const { leaderInsteadOf: plannedNode } = faultEvent;
         const leader = plannedNode === undefined ? undefined : cluster.leader?.();
         const actual = leader
-          ? { ...faultEvent, effect: movedTo(leader, faultEvent.effect, plannedNode!) }
+          ? { ...faultEvent, effect: moveEffectToNode(leader, faultEvent.effect, plannedNode!) }
           : faultEvent;
         const act = async (): Promise<void> => {
           undo = await startFault(cluster, actual, plan.end);

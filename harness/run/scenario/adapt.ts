@@ -7,7 +7,7 @@ import { namesRegions, readRegions } from '../../trace/generate/regions/regions.
 import { atInterval, type RetimedScenario } from './at-interval.ts';
 import { betweenRegions } from './between-regions.ts';
 import { fitted } from './fit.ts';
-import type { Overrides, ScenarioLoadRequest } from './overrides.ts';
+import type { ScenarioLoadRequest, ScenarioOverrides } from './overrides.ts';
 import { onRecordedNetwork } from './recorded-network.ts';
 
 /** A scenario with the overrides of a run applied. */
@@ -45,7 +45,7 @@ export function adaptScenario(
   const scenario: Scenario = {
     ...body,
     ...(overrides.patience && { patience: overrides.patience }),
-    ...trialCount(body, overrides),
+    ...resolveTrialCount(body, overrides),
     name: source.name,
     file: source.file,
   };
@@ -64,9 +64,9 @@ function applyNetwork(body: ScenarioBody, network: string | undefined): Scenario
  * Returns the number of trials to run. An override of `trials` or `observe` replaces both of the scenario's
  * values. Where both keys are set, the key that needs more trials wins.
  */
-export function trialCount(
+export function resolveTrialCount(
   scenario: ScenarioBody,
-  { trials, observe }: Pick<Overrides, 'trials' | 'observe'>,
+  { trials, observe }: Pick<ScenarioOverrides, 'trials' | 'observe'>,
 ): { trials: number } {
   if (observe !== undefined)
     return { trials: Math.max(trials ?? 1, countTrialsToObserve(scenario, observe)) };

@@ -1,10 +1,10 @@
 /** All intervals of a sweep meet the same faults, in every built-in scenario. */
 import { fc, test as prop } from '@fast-check/vitest';
 import { expect, test } from 'vitest';
-import { leastTimeOf, nodeCrashedBy } from '../../base/effects.ts';
-import { type Ms, type PlannedScenario, plansOf } from '../../base/model.ts';
+import { getCrashedNode, getMinEffectDuration } from '../../base/effects.ts';
+import { buildAllTrialPlans, type Ms, type PlannedScenario } from '../../base/model.ts';
 import { SIMULATED } from '../cluster/cluster.ts';
-import { scenarioInterval } from './describe.ts';
+import { readScenarioInterval } from './describe.ts';
 import { builtInScenarios } from './find.ts';
 import { loadScenario } from './load.ts';
 
@@ -31,7 +31,7 @@ function expectSameFaults(planned: PlannedScenario, reference: PlannedScenario):
     if (at === otherAt && (at === 0 || at === Number.POSITIVE_INFINITY)) return;
     expect(Math.abs(at - warmup - (otherAt - other.warmup)), planned.title).toBeLessThan(ROUNDING);
   };
-  for (const plan of plansOf(planned)) {
+  for (const plan of buildAllTrialPlans(planned)) {
     const { faultEvents, phases, links, nodes } = reference.planOf(plan.trialIndex);
     expect(plan.links).toEqual(links);
     expect(plan.nodes.map(({ id }) => id)).toEqual(nodes.map(({ id }) => id));
@@ -42,7 +42,7 @@ function expectSameFaults(planned: PlannedScenario, reference: PlannedScenario):
     plan.faultEvents.forEach(({ effect, from, until }, i) => {
       expectSameTime(from, faultEvents[i]!.from);
       // the reset of a persistent connection ends with the next heartbeat
-      if (leastTimeOf(effect, heartbeat) === 0) expectSameTime(until, faultEvents[i]!.until);
+      if (getMinEffectDuration(effect, heartbeat) === 0) expectSameTime(until, faultEvents[i]!.until);
     });
   }
 }
@@ -71,7 +71,7 @@ prop.prop([fc.constantFrom(...smaller), anyIntervals, fc.nat()], { numRuns: 150,
     expect(minCrashLength).toBe(12 * longest);
     const { faultEvents, end, scenario } = first!.planOf(0);
     for (const { effect, from, until } of faultEvents) {
-      if (nodeCrashedBy(effect) === undefined || from < scenario.warmup) continue;
+      if (getCrashedNode(effect) === undefined || from < scenario.warmup) continue;
       // a crash starts up to one interval late, and ends with its phase
       expect(Math.min(until, end) - from).toBeGreaterThan(11 * longest - ROUNDING);
     }
@@ -80,8 +80,8 @@ prop.prop([fc.constantFrom(...smaller), anyIntervals, fc.nat()], { numRuns: 150,
 
 test.each(smaller)('%s at its own interval has the plans of a plain run', async (name) => {
   const plain = await loadScenario(name, SIMULATED, { trials: 2 });
-  const [own] = await sweep(name, [await scenarioInterval(name)]);
-  expect(plansOf(own!)).toEqual(plansOf(plain));
+  const [own] = await sweep(name, [await readScenarioInterval(name)]);
+  expect(buildAllTrialPlans(own!)).toEqual(buildAllTrialPlans(plain));
   expect(own!.candidates).toEqual(plain.candidates);
 });
 

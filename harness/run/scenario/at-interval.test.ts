@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { type Ms, plansOf } from '../../base/model.ts';
+import { buildAllTrialPlans, type Ms } from '../../base/model.ts';
 import { scenario } from '../../dev/testing/scenarios.ts';
 import { atInterval } from './at-interval.ts';
 import { planTrials } from './plan.ts';
@@ -11,7 +11,7 @@ function retimed(given: Partial<ScenarioInput>, interval: Ms, intervals: readonl
   const { body, pacing, minCrashLength } = atInterval(written, interval, intervals);
   const { problems, ...trials } = planTrials({ ...written, ...body }, 42, () => undefined, {}, [], pacing);
   expect(problems).toEqual([]);
-  return { body, minCrashLength, plans: plansOf(trials) };
+  return { body, minCrashLength, plans: buildAllTrialPlans(trials) };
 }
 
 /** The faults of one phase at 50 ms, in seconds from its start. */

@@ -1,7 +1,7 @@
 /**
  * Adapts a scenario to another heartbeat interval, so that every interval of a sweep sees the same faults.
  */
-import type { FaultSpec, Ms, ScenarioBody, ScenarioId } from '../../base/model.ts';
+import type { FaultSpec, Ms, ScenarioBody, ScenarioIdentity } from '../../base/model.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import { someOf } from '../../base/util/text.ts';
 import { wholeMicroseconds } from '../../base/util/units.ts';
@@ -83,7 +83,7 @@ export function atInterval(
 }
 
 /** Returns a one-line notice that crashes were lengthened, or undefined if none was. */
-export function describeLengthenedCrashes(scenarios: readonly ScenarioId[]): string | undefined {
+export function describeLengthenedCrashes(scenarios: readonly ScenarioIdentity[]): string | undefined {
   const lengthened = scenarios.filter(({ retimed }) => retimed?.minCrashLength !== undefined);
   if (lengthened.length === 0) return undefined;
   const names = new Set(lengthened.map(({ name }) => name));

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { run } from '../../app/api/run.ts';
-import { strikesLinks } from '../../base/effects.ts';
+import { targetsLinks } from '../../base/effects.ts';
 import { LIVE, SIMULATED } from '../cluster/cluster.ts';
 import { loadScenario } from './load.ts';
-import type { Overrides } from './overrides.ts';
+import type { ScenarioOverrides } from './overrides.ts';
 
 const STAR = {
   description: 'calm',
@@ -14,11 +14,11 @@ const STAR = {
 } as const;
 const THREE = 'azure:eastus,westeurope,japaneast';
 
-async function delays(overrides: Overrides, cluster = SIMULATED) {
+async function delays(overrides: ScenarioOverrides, cluster = SIMULATED) {
   const { planOf } = await loadScenario(STAR, cluster, overrides);
   return Object.fromEntries(
     planOf(0).faultEvents.flatMap(({ effect }) =>
-      strikesLinks(effect)
+      targetsLinks(effect)
         ? effect.links.map(({ from, to }) => [`${from} ${to}`, effect.impairment.delay])
         : [],
     ),

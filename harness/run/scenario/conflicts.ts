@@ -5,12 +5,12 @@
 import {
   blocksEventLoop,
   changesClock,
-  longestDelayOf,
-  nodeCrashedBy,
-  nodeStalledBy,
-  strikesLinks,
+  getCrashedNode,
+  getMaxAddedDelay,
+  getStalledNode,
+  targetsLinks,
 } from '../../base/effects.ts';
-import type { Effect, Ms, NodeId, ScenarioBody } from '../../base/model.ts';
+import type { FaultEffect, Ms, NodeId, ScenarioBody } from '../../base/model.ts';
 import { greatest, sumBy } from '../../base/stats/arrays.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
@@ -25,7 +25,7 @@ import { isRandom, possibleTimes, RESTART_MS } from './fault-times.ts';
 interface Claim {
   readonly path: ScheduledFault['path'];
   readonly fault: string;
-  readonly effect: Effect;
+  readonly effect: FaultEffect;
   /** Whether the effect occupies only a part of the period from `from` to `until`, chosen by the seed. */
   readonly random: boolean;
   readonly from: Ms;
@@ -146,7 +146,7 @@ function groupByNode(claims: readonly Claim[]): Map<NodeId, Claim[]> {
   const nodes = new Map<NodeId, Claim[]>();
   for (const claim of claims) {
     const { effect } = claim;
-    const claimedNodes = strikesLinks(effect) ? effect.links.map(({ to }) => to) : [occupiedNode(effect)!];
+    const claimedNodes = targetsLinks(effect) ? effect.links.map(({ to }) => to) : [occupiedNode(effect)!];
     for (const node of new Set(claimedNodes)) {
       const nodeClaims = nodes.get(node) ?? [];
       nodeClaims.push(claim);
@@ -163,9 +163,9 @@ function describeConflict(claim: Claim, other: Claim, node: NodeId): string | un
     ? `at a random time between ${formatDuration(claim.from)} and ${formatDuration(claim.until)}`
     : `at ${formatDuration(claim.from)}`;
   const otherTime = `${other.random ? 'at random times ' : ''}from ${formatDuration(other.from)} to ${formatDuration(other.until)}`;
-  if (nodeCrashedBy(other.effect) !== undefined) {
+  if (getCrashedNode(other.effect) !== undefined) {
     // When two crashes conflict, only the later crash is reported.
-    if (nodeCrashedBy(claim.effect) !== undefined && claim.from < other.from) return undefined;
+    if (getCrashedNode(claim.effect) !== undefined && claim.from < other.from) return undefined;
     if (claim.from < other.until)
       return `targets ${node} ${start}, but a ${other.fault} keeps the node down ${otherTime}`;
     const spread =
@@ -178,7 +178,7 @@ function describeConflict(claim: Claim, other: Claim, node: NodeId): string | un
     return `stalls ${node} ${start}, but the node is already stalled ${otherTime}`;
   // Toxiproxy opens a connection to the observer for each incoming connection. A stopped observer accepts
   // none, so the proxy hangs.
-  if (isRefusal(other.effect) && nodeStalledBy(claim.effect) !== undefined)
+  if (isRefusal(other.effect) && getStalledNode(claim.effect) !== undefined)
     return `pauses the observer ${node} ${start}, while a partition refuses connections to it; Toxiproxy cannot combine these faults`;
   return undefined;
 }
@@ -187,12 +187,12 @@ function describeConflict(claim: Claim, other: Claim, node: NodeId): string | un
  * Returns the node that an effect crashes, pauses or stalls. Slowdowns and clock faults never conflict, so
  * they occupy no node.
  */
-function occupiedNode(effect: Effect): NodeId | undefined {
-  return nodeCrashedBy(effect) ?? nodeStalledBy(effect);
+function occupiedNode(effect: FaultEffect): NodeId | undefined {
+  return getCrashedNode(effect) ?? getStalledNode(effect);
 }
 
-function isRefusal(effect: Effect): boolean {
-  return strikesLinks(effect) && effect.impairment.cut === 'refuse';
+function isRefusal(effect: FaultEffect): boolean {
+  return targetsLinks(effect) && effect.impairment.cut === 'refuse';
 }
 
 /**
@@ -212,8 +212,8 @@ export function queueProblems(
 /** Returns the longest time for which these effects can hold back a heartbeat. */
 function longestHeartbeatDelay(effects: readonly TimedEffect[]): Ms {
   return effects.reduce((longest, { from, until, effect }) => {
-    if (!strikesLinks(effect)) return longest;
-    const delay = longestDelayOf(effect.impairment);
+    if (!targetsLinks(effect)) return longest;
+    const delay = getMaxAddedDelay(effect.impairment);
     return Math.max(longest, Number.isFinite(delay) ? delay : until - from);
   }, 0);
 }

@@ -8,7 +8,7 @@ import type { ScenarioInput } from './schema.ts';
 import { countScenarioNodes } from './subjects.ts';
 
 /** Returns the heartbeat interval that a scenario has without overrides. */
-export async function scenarioInterval(given: string | ScenarioInput): Promise<Ms> {
+export async function readScenarioInterval(given: string | ScenarioInput): Promise<Ms> {
   const { body } = await parseScenario(given);
   return body.heartbeat.interval;
 }

@@ -1,6 +1,6 @@
 /** The faults of a scenario and their targets. The interval is 100 ms; phase a lasts from 1 s to 5 s, phase b until 11 s. */
 import { describe, expect, test } from 'vitest';
-import type { Effect, FaultSpec, Link, ScenarioBody } from '../../base/model.ts';
+import type { FaultEffect, FaultSpec, Link, ScenarioBody } from '../../base/model.ts';
 import type { Problem } from '../../base/util/problems.ts';
 import {
   defineFault,
@@ -17,11 +17,11 @@ const PHASES = [
 ];
 const PATH = ['phases', 0, 'faults', 0];
 
-const PAUSE: Effect = { kind: 'paused', node: 'n1' };
-const CRASH: Effect = { kind: 'down', node: 'n1' };
-const EXACT_CRASH: Effect = { kind: 'down', node: 'n1', exact: true };
+const PAUSE: FaultEffect = { kind: 'paused', node: 'n1' };
+const CRASH: FaultEffect = { kind: 'down', node: 'n1' };
+const EXACT_CRASH: FaultEffect = { kind: 'down', node: 'n1', exact: true };
 
-function simple(name: string, effects: Effect[], changes: object = {}) {
+function simple(name: string, effects: FaultEffect[], changes: object = {}) {
   const definition = defineFault({
     name,
     target: 'node',

@@ -1,5 +1,5 @@
 /** Expands the fault entries of a scenario into a flat list, and resolves their parameters and targets. */
-import { nodeCrashedBy } from '../../base/effects.ts';
+import { getCrashedNode } from '../../base/effects.ts';
 import {
   type FaultSpec,
   type Link,
@@ -119,7 +119,7 @@ function expandFault(
       const random = new Rng(0);
       const sample = definition.effects(params, { ...PLACEHOLDER_TARGET, for: longest, interval, random });
       rejectInvalidEffects(sample);
-      const crashes = sample.filter(({ effect }) => nodeCrashedBy(effect) !== undefined);
+      const crashes = sample.filter(({ effect }) => getCrashedNode(effect) !== undefined);
       const isSpread = crashes.some(({ effect }) => nodeSpreadBy(effect) !== undefined);
       const margins =
         crashes.length === 0 ? NO_MARGINS : { shift: isSpread ? crashShift : 0, recovery: RESTART_MS };

@@ -1,6 +1,6 @@
 /** Fault times computed by hand. Unless a test says otherwise, the phase lasts 1000 ms and the interval is 10 ms. */
 import { describe, expect, test } from 'vitest';
-import type { Effect } from '../../base/model.ts';
+import type { FaultEffect } from '../../base/model.ts';
 import { Rng } from '../../base/stats/random.ts';
 import type { Span } from '../../trace/timeline.ts';
 import {
@@ -149,14 +149,14 @@ describe('timingProblems', () => {
 });
 
 describe('spreading crashes over the heartbeat period', () => {
-  const crash = (node: string): Effect => ({ kind: 'down', node });
-  const EXACT: Effect = { kind: 'down', node: 'n1', exact: true };
-  const PAUSE: Effect = { kind: 'paused', node: 'n1' };
+  const crash = (node: string): FaultEffect => ({ kind: 'down', node });
+  const EXACT: FaultEffect = { kind: 'down', node: 'n1', exact: true };
+  const PAUSE: FaultEffect = { kind: 'paused', node: 'n1' };
   const NODES = [
     { id: 'n1', offset: 10 },
     { id: 'n2', offset: 70 },
   ];
-  const event = (effect: Effect, from: number, until: number) => ({
+  const event = (effect: FaultEffect, from: number, until: number) => ({
     faultEvent: { fault: 'mine', effect, from, until },
     phaseEnd: 1000,
   });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { movedTo, nodeCrashedBy } from '../../base/effects.ts';
-import { type PlannedScenario, plansOf } from '../../base/model.ts';
+import { getCrashedNode, moveEffectToNode } from '../../base/effects.ts';
+import { buildAllTrialPlans, type PlannedScenario } from '../../base/model.ts';
 import { moduleSource } from '../../base/util/source-file.ts';
 import { REAL } from '../cluster/cluster.ts';
 import { loadScenario } from './load.ts';
@@ -10,9 +10,9 @@ const load = (scenario: string, ...written: string[]) =>
 
 test('each crash outlasts the slowest of several settings, and all of them have the same faults', async () => {
   const planned = await load('crash', 'redis-sentinel', 'redis-sentinel:down-after-milliseconds=2000');
-  const plans = plansOf(planned);
+  const plans = buildAllTrialPlans(planned);
   const crashes = plans.map(({ faultEvents }) =>
-    faultEvents.filter(({ effect }) => nodeCrashedBy(effect) !== undefined),
+    faultEvents.filter(({ effect }) => getCrashedNode(effect) !== undefined),
   );
   expect(crashes[0]!.length).toBe(4);
   for (const own of crashes) expect(own).toEqual(crashes[0]);
@@ -94,7 +94,7 @@ test('without a crash, other faults have to last long enough', async () => {
 test('one sender crashes at a time, and whoever leads comes first', async () => {
   const { faultEvents, nodes } = (await load('crash', 'redis-sentinel')).planOf(0);
   expect(nodes.map(({ id }) => id)).toEqual(['n1', 'n2', 'n3']);
-  expect(faultEvents.map(({ effect }) => nodeCrashedBy(effect))).toEqual(['n2', 'n3', 'n2', 'n3']);
+  expect(faultEvents.map(({ effect }) => getCrashedNode(effect))).toEqual(['n2', 'n3', 'n2', 'n3']);
   expect(faultEvents.map(({ leaderInsteadOf }) => leaderInsteadOf)).toEqual(['n2', 'n3', 'n2', 'n3']);
   faultEvents.slice(1).forEach(({ from }, i) => expect(from).toBeGreaterThan(faultEvents[i]!.until));
 });
@@ -107,7 +107,7 @@ test('a partition can strike whoever leads', async () => {
   const linksOf = ({ links }) => links.map(({ from, to }) => `${from}-${to}`).toSorted();
   expect(event!.leaderInsteadOf).toBe('n2');
   expect(linksOf(event!.effect)).toEqual(['n1-n2', 'n2-n1', 'n2-n3', 'n3-n2']);
-  expect(linksOf(movedTo('n3', event!.effect, 'n2'))).toEqual(['n1-n3', 'n2-n3', 'n3-n1', 'n3-n2']);
+  expect(linksOf(moveEffectToNode('n3', event!.effect, 'n2'))).toEqual(['n1-n3', 'n2-n3', 'n3-n1', 'n3-n2']);
 });
 
 test('names what a real system cannot do, and nodes that it does not have', async () => {

@@ -2,7 +2,7 @@
  * Adapts a scenario to real systems: to their number of nodes, and to the time that they need to detect a
  * crash.
  */
-import { nodeCrashedBy } from '../../base/effects.ts';
+import { getCrashedNode } from '../../base/effects.ts';
 import type { FaultSpec, Ms, Scenario, ScenarioBody, ScenarioTimes } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { faults as builtIn } from '../../catalogue/faults/index.ts';
@@ -126,7 +126,7 @@ function findShortestFault(
   const { faults } = scheduledFaults(body, planPhases(body, []), { ...builtIn, ...customFaults } as Faults);
   const lengths = faults.flatMap(({ spec: { for: length }, sample }) =>
     sample.map(({ effect, from, until }) => ({
-      crashes: nodeCrashedBy(effect) !== undefined,
+      crashes: getCrashedNode(effect) !== undefined,
       length: typeof length === 'object' ? length.mean : until - from,
     })),
   );

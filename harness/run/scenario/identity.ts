@@ -1,7 +1,7 @@
 /** Identifies a loaded scenario: its ID and title, the command that reruns it, and the faults it stands for. */
 
-import type { Ms, PlannedScenario, Scenario, ScenarioId } from '../../base/model.ts';
-import { readingFlags } from '../../base/unread.ts';
+import type { Ms, PlannedScenario, Scenario, ScenarioIdentity } from '../../base/model.ts';
+import { formatUnreadInputFlags } from '../../base/unread.ts';
 import { shellQuoted } from '../../base/util/escape.ts';
 import { formatDurationAsTyped, formatDurationExact } from '../../base/util/format-time.ts';
 import { hash } from '../../base/util/hash.ts';
@@ -10,20 +10,20 @@ import { exactRate } from '../../base/util/units.ts';
 import type { AdaptedScenario } from './adapt.ts';
 import type { Faults } from './fault-events.ts';
 import { formatIntervals, intervalTitle } from './interval-option.ts';
-import type { Overrides, ScenarioLoadRequest } from './overrides.ts';
+import type { ScenarioLoadRequest, ScenarioOverrides } from './overrides.ts';
 import type { TrialPlanningResult } from './trials.ts';
 
 /** Returns the fields that tell a scenario apart from the others of its run, and say how to run it again. */
 export function identifyScenario(
   request: ScenarioLoadRequest,
   { scenario, seed, retimed }: AdaptedScenario,
-): ScenarioId & Pick<PlannedScenario, 'cluster' | 'jobs'> {
+): ScenarioIdentity & Pick<PlannedScenario, 'cluster' | 'jobs'> {
   const { capabilities, context, overrides, parsed } = request;
   const { cluster } = capabilities;
   const { interval: intervals, seedStep, jobs, budget } = overrides;
   const isSweep = intervals !== undefined && intervals.length > 1;
   const sweptInterval = isSweep ? scenario.heartbeat.interval : undefined;
-  const names = namesOf(
+  const names = buildScenarioNames(
     scenario.name,
     context.project,
     seedStep === undefined ? undefined : seed,
@@ -52,7 +52,7 @@ export function identifyScenario(
  * @param seed set only if the scenario runs with several seeds
  * @param interval set only if the scenario runs at several heartbeat intervals
  */
-export function namesOf(
+export function buildScenarioNames(
   name: string,
   project: string | undefined,
   seed: number | undefined,
@@ -65,12 +65,12 @@ export function namesOf(
     seed !== undefined && `s${seed}`,
   ];
   const id = parts.filter(Boolean).join('.');
-  const title = scenarioTitle(name, project, interval) + (seed === undefined ? '' : `, seed ${seed}`);
+  const title = formatScenarioTitle(name, project, interval) + (seed === undefined ? '' : `, seed ${seed}`);
   return { id, title, ...(project !== undefined && { project }), name };
 }
 
 /** Returns the display name of a scenario: its name, with its project and swept interval if it has them. */
-export function scenarioTitle(name: string, project: string | undefined, interval?: Ms): string {
+export function formatScenarioTitle(name: string, project: string | undefined, interval?: Ms): string {
   const title = project === undefined ? name : `${project} › ${name}`;
   return interval === undefined ? title : `${title}, ${intervalTitle(interval)}`;
 }
@@ -88,14 +88,14 @@ function describeRerun(
   // The faults depend on all intervals of a sweep, so the command plans them all and selects this one.
   const selection =
     sweptInterval === undefined ? [] : ['--grep', `${intervalTitle(sweptInterval).replace('.', '\\.')}$`];
-  return againOf(name, ['--seed', String(seed), ...context.flags, ...selection], {
+  return formatRerunCommand(name, ['--seed', String(seed), ...context.flags, ...selection], {
     ...flags,
     simulate: capabilities.cluster === 'simulated',
   });
 }
 
 /** Formats the `flatline run` command that runs a scenario with these overrides, quoted for a shell. */
-export function againOf(
+export function formatRerunCommand(
   name: string,
   flags: readonly string[],
   {
@@ -111,7 +111,7 @@ export function againOf(
     network,
     ignoreUnread,
     useDefaults,
-  }: Overrides & { readonly simulate: boolean },
+  }: ScenarioOverrides & { readonly simulate: boolean },
 ): string {
   const time = observe === undefined ? [] : [formatDurationAsTyped(observe)];
   return [
@@ -125,7 +125,7 @@ export function againOf(
     ...(patterns ?? []).map((text) => `-p ${shellQuoted(text)}`),
     ...(systems?.written ?? []).map((text) => `--system ${shellQuoted(text)}`),
     ...(systems?.settings === undefined ? [] : [`--settings ${shellQuoted(systems.settings)}`]),
-    ...readingFlags({ ignoreUnread, useDefaults }),
+    ...formatUnreadInputFlags({ ignoreUnread, useDefaults }),
     ...(patience ? [`--patience ${patience.map(formatDurationExact).join(' ')}`] : []),
     ...(network === undefined ? [] : [`--network ${shellQuoted(network)}`]),
   ].join(' ');

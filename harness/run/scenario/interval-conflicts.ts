@@ -1,5 +1,5 @@
 /** Rejects `--interval` for subjects that set their own heartbeat interval. */
-import type { PatternUse } from '../../base/model.ts';
+import type { PatternConfiguration } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { SYSTEM } from '../../judge/candidates/lineups.ts';
 import type { WantedSystems } from '../../judge/candidates/products.ts';
@@ -20,7 +20,7 @@ export function rejectIntervalWithSystems({ written }: WantedSystems): never {
  * Throws if any protocol sets its own `interval` parameter, which conflicts with `--interval`.
  * @param where the flag or file that names the protocols
  */
-export function rejectPatternIntervals(patterns: readonly PatternUse[], where: string): void {
+export function rejectPatternIntervals(patterns: readonly PatternConfiguration[], where: string): void {
   const fixed = patterns.find(({ label }) => / interval=/.test(label));
   if (!fixed) return;
   throw new FlatlineError(

@@ -1,5 +1,5 @@
 /** Lengthens the crashes of a scenario, so that detectors with slow heartbeats have time to detect them. */
-import { nodeCrashedBy } from '../../base/effects.ts';
+import { getCrashedNode } from '../../base/effects.ts';
 import type { FaultSpec, Ms, ScenarioBody } from '../../base/model.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import type { Span } from '../../trace/timeline.ts';
@@ -57,7 +57,7 @@ export function isPlainCrash({ around, sample }: ScheduledFault): boolean {
   return (
     around.length === 0 &&
     sample.length > 0 &&
-    sample.every(({ effect, from }) => nodeCrashedBy(effect) !== undefined && from === 0)
+    sample.every(({ effect, from }) => getCrashedNode(effect) !== undefined && from === 0)
   );
 }
 

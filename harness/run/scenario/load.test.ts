@@ -3,7 +3,7 @@ import { FlatlineError } from '../../base/util/errors.ts';
 import { head, said } from '../../dev/testing/invalid-scenarios.ts';
 import { scenario } from '../../dev/testing/scenarios.ts';
 import { SIMULATED } from '../cluster/cluster.ts';
-import { trialCount } from './adapt.ts';
+import { resolveTrialCount } from './adapt.ts';
 import { loadScenario } from './load.ts';
 import { type ScenarioInput, scenarioSchema } from './schema.ts';
 
@@ -15,14 +15,14 @@ const tenSeconds = {
 };
 
 test('runs as many trials as needed to score the requested time', () => {
-  expect(trialCount(scenario(tenSeconds), { observe: 60_000 })).toEqual({ trials: 6 });
-  expect(trialCount(scenario(tenSeconds), { observe: 60_001 })).toEqual({ trials: 7 });
-  expect(trialCount(scenario({ ...tenSeconds, observe: '1m' }), {})).toEqual({ trials: 6 });
+  expect(resolveTrialCount(scenario(tenSeconds), { observe: 60_000 })).toEqual({ trials: 6 });
+  expect(resolveTrialCount(scenario(tenSeconds), { observe: 60_001 })).toEqual({ trials: 7 });
+  expect(resolveTrialCount(scenario({ ...tenSeconds, observe: '1m' }), {})).toEqual({ trials: 6 });
 });
 
 test('`trials` is a minimum in a scenario, and exact as an override', () => {
-  expect(trialCount(scenario({ ...tenSeconds, observe: '1m', trials: 9 }), {})).toEqual({ trials: 9 });
-  expect(trialCount(scenario({ ...tenSeconds, observe: '1m' }), { trials: 2 })).toEqual({ trials: 2 });
+  expect(resolveTrialCount(scenario({ ...tenSeconds, observe: '1m', trials: 9 }), {})).toEqual({ trials: 9 });
+  expect(resolveTrialCount(scenario({ ...tenSeconds, observe: '1m' }), { trials: 2 })).toEqual({ trials: 2 });
 });
 
 test('rejects live scenarios that would take days', async () => {

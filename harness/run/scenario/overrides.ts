@@ -1,7 +1,7 @@
 /** The inputs of loading a scenario: the overrides of flags and projects, and how they combine. */
 
 import type { Ms } from '../../base/model.ts';
-import type { Reading } from '../../base/unread.ts';
+import type { UnreadInputOptions } from '../../base/unread.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { rejectWithSystems, type WantedSystems } from '../../judge/candidates/products.ts';
 import type { ParsedDetectors } from '../../judge/candidates/resolve.ts';
@@ -12,7 +12,7 @@ import type { ParsedScenario } from './parse.ts';
 import type { ScenarioInput } from './schema.ts';
 
 /** What flags and projects can change about a scenario. */
-export interface Overrides extends Reading {
+export interface ScenarioOverrides extends UnreadInputOptions {
   readonly seed?: number | undefined;
   /** An offset that is added to the seed. Set only if the scenario runs with several seeds. */
   readonly seedStep?: number | undefined;
@@ -48,7 +48,7 @@ export interface ProjectContext {
   /** True if the scenario is the live repeat of a simulated one. Its ID and title then get a suffix. */
   readonly repeatsSimulated?: boolean;
   /** The project's overrides. Flags take precedence over them. */
-  readonly own?: Overrides;
+  readonly own?: ScenarioOverrides;
 }
 
 /** The arguments of `loadScenario` and the parsed scenario, which all later steps of loading share. */
@@ -56,10 +56,10 @@ export interface ScenarioLoadRequest {
   readonly given: string | ScenarioInput;
   readonly capabilities: Capabilities;
   /** The overrides from the command line or the API alone. */
-  readonly flags: Overrides;
+  readonly flags: ScenarioOverrides;
   readonly context: ProjectContext;
   /** The project's overrides, merged with `flags`. */
-  readonly overrides: Overrides;
+  readonly overrides: ScenarioOverrides;
   readonly parsed: ParsedScenario;
 }
 
@@ -67,7 +67,10 @@ export interface ScenarioLoadRequest {
  * Merges a project's overrides with flags, which take precedence. `trials` and `observe` both set the number
  * of trials, so a flag for either replaces both of the project's values.
  */
-export function overriding({ trials, observe, ...project }: Overrides = {}, flags: Overrides): Overrides {
+export function mergeOverrides(
+  { trials, observe, ...project }: ScenarioOverrides = {},
+  flags: ScenarioOverrides,
+): ScenarioOverrides {
   const setFlags = Object.fromEntries(Object.entries(flags).filter(([, value]) => value !== undefined));
   const flagsSetTrialCount = 'trials' in setFlags || 'observe' in setFlags;
   return { ...project, ...(flagsSetTrialCount ? {} : { trials, observe }), ...setFlags };

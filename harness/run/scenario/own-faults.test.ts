@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { type PlannedScenario, plansOf } from '../../base/model.ts';
+import { buildAllTrialPlans, type PlannedScenario } from '../../base/model.ts';
 import { defineFault } from '../../catalogue/faults/define.ts';
 import { faults } from '../../catalogue/faults/index.ts';
 import { said } from '../../dev/testing/invalid-scenarios.ts';
@@ -17,7 +17,7 @@ const load = (input: ScenarioInput): Promise<PlannedScenario> => loadScenario(in
 
 async function eventsOf(during: FaultInput[], more: Partial<ScenarioInput> = {}) {
   const planned = await load({ duration: '60s', faults: during, trials: 2, ...more });
-  return plansOf(planned).map(({ faultEvents }) => faultEvents);
+  return buildAllTrialPlans(planned).map(({ faultEvents }) => faultEvents);
 }
 
 const cable = defineFault({
@@ -72,7 +72,7 @@ describe('a composed fault has the same fault events as its parts in the scenari
       phases: [{ name: 'a', for: '10s', faults: [fault] }],
     });
     const events = async (fault: FaultInput) =>
-      plansOf(await load({ ...scenario(fault) })).map(({ faultEvents }) => faultEvents);
+      buildAllTrialPlans(await load({ ...scenario(fault) })).map(({ faultEvents }) => faultEvents);
     expect(await events(cut.with({}))).toEqual(await events(drop));
   });
 });

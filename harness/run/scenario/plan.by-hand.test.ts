@@ -1,6 +1,13 @@
 /** Plans small enough to write down. Unless a test says otherwise, n1 to n3 send every 100 ms, and the phase lasts from 1 s to 11 s. */
 import { describe, expect, test } from 'vitest';
-import type { Effect, FaultEvent, FaultSpec, Impairment, Link, PatternUse } from '../../base/model.ts';
+import type {
+  FaultEffect,
+  FaultEvent,
+  FaultSpec,
+  Link,
+  LinkImpairment,
+  PatternConfiguration,
+} from '../../base/model.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { defineFault, type FaultContext, type TimedEffect } from '../../catalogue/faults/define.ts';
 import { faults } from '../../catalogue/faults/index.ts';
@@ -20,7 +27,7 @@ const eventsOf = (fault: FaultInput, given: Given = {}) =>
   plan({ ...phaseWith(fault), ...given }).faultEvents;
 const spansOf = (events: readonly FaultEvent[]) => events.map(({ from, until }) => [from, until]);
 const nodeOf = ({ effect }: FaultEvent) => ('node' in effect ? effect.node : undefined);
-const impair = (links: readonly Link[], impairment: Impairment): Effect => ({
+const impair = (links: readonly Link[], impairment: LinkImpairment): FaultEffect => ({
   kind: 'impairment',
   links,
   impairment,
@@ -164,7 +171,7 @@ test('each pattern gets the same trials, with its own heartbeat settings', () =>
   const patterns = [
     { label: 'swim', name: 'swim', params: {} },
     { label: 'gossip', name: 'gossip', params: {}, heartbeat: { interval: 250 } },
-  ] as PatternUse[];
+  ] as PatternConfiguration[];
   const given = scenario({ ...phaseWith({ fault: 'crash', node: 'n1' }), trials: 3 });
   const { trials, planOf } = planTrials(given, 42, () => undefined, {}, patterns);
   const plans = trials.map(planOf);

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { run } from '../../app/api/run.ts';
-import { strikesLinks } from '../../base/effects.ts';
+import { targetsLinks } from '../../base/effects.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { observationOf, type SentHeartbeat, traceOf, writeTrace } from '../../dev/testing/traces.ts';
 import type { About } from '../../trace/trace.ts';
@@ -35,7 +35,7 @@ async function played(network: string) {
   return planOf(0).faultEvents.map(({ from, until, effect }) => [
     from,
     until,
-    strikesLinks(effect) && effect.impairment.delay,
+    targetsLinks(effect) && effect.impairment.delay,
   ]);
 }
 

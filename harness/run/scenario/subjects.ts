@@ -1,6 +1,13 @@
 /** Resolves what a scenario tests (its protocols, detectors or real systems) and the checks that apply to them. */
 
-import type { Candidate, Checks, Ms, PatternUse, Scenario, ScenarioBody } from '../../base/model.ts';
+import type {
+  Candidate,
+  Ms,
+  PatternConfiguration,
+  Scenario,
+  ScenarioBody,
+  ScenarioChecks,
+} from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import type { Problem } from '../../base/util/problems.ts';
 import { problemLines } from '../../base/util/text.ts';
@@ -14,7 +21,7 @@ import {
 } from '../../judge/candidates/resolve.ts';
 import { readChecks } from '../../judge/scoring/checks/checks.ts';
 import { rejectPatternIntervals } from './interval-conflicts.ts';
-import type { Overrides, ScenarioLoadRequest } from './overrides.ts';
+import type { ScenarioLoadRequest, ScenarioOverrides } from './overrides.ts';
 
 type ResolvedProtocols = Awaited<ReturnType<typeof resolvePatterns>>;
 
@@ -44,7 +51,7 @@ export function countScenarioNodes({ topology }: ScenarioBody): number {
 }
 
 /** Throws the problems of protocols that came from `--pattern`, since they have no place in the scenario file. */
-export function rejectInvalidPatternFlag(overrides: Overrides, problems: readonly Problem[]): void {
+export function rejectInvalidPatternFlag(overrides: ScenarioOverrides, problems: readonly Problem[]): void {
   if (!overrides.patterns || problems.length === 0) return;
   throw new FlatlineError('invalid-value', problemLines(problems.map(({ message }) => message)), {
     where: 'flag --pattern',
@@ -56,7 +63,7 @@ export function rejectInvalidPatternFlag(overrides: Overrides, problems: readonl
 export async function loadCandidates(
   request: ScenarioLoadRequest,
   scenario: Scenario,
-  patterns: readonly PatternUse[],
+  patterns: readonly PatternConfiguration[],
   systems: Products | undefined,
 ): Promise<ResolvedCandidates> {
   if (systems) return { candidates: [...systems.candidates], problems: [] };
@@ -83,7 +90,7 @@ async function resolveDetectors(
 export function checkDetectorsAreUsed(
   { flags, overrides }: ScenarioLoadRequest,
   scenario: Scenario,
-  patterns: readonly PatternUse[],
+  patterns: readonly PatternConfiguration[],
 ): Problem[] {
   if (patterns.length === 0 || !patterns.every(({ counts }) => counts)) return [];
   const names = [...new Set(patterns.map(({ name }) => name))];
@@ -101,7 +108,7 @@ export async function loadChecks(
   request: ScenarioLoadRequest,
   scenario: Scenario,
   candidates: readonly Candidate[],
-): Promise<{ checks: Checks; problems: readonly Problem[] }> {
+): Promise<{ checks: ScenarioChecks; problems: readonly Problem[] }> {
   const { imposed = [] } = request.overrides;
   const inactive = await resolveInactiveCandidates(request, scenario);
   return readChecks(scenario, [...candidates, ...inactive], request.parsed.source, imposed);

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { plansOf } from '../../base/model.ts';
+import { buildAllTrialPlans } from '../../base/model.ts';
 import { parseDistribution } from '../../base/stats/distributions.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { writeScenario } from '../../dev/testing/simulated.ts';
@@ -56,7 +56,7 @@ test('accepts the trace of a run', async () => {
   const planned = await loadScenario(written(measured(), steadyLink), SIMULATED);
   const run = temporaryFolder();
   mkdirSync(join(run, 'traces'));
-  await writeScenario(run, 'crash', plansOf(planned));
+  await writeScenario(run, 'crash', buildAllTrialPlans(planned));
   const from = (path: string) =>
     loadScenario(written(undefined, SCENARIO.replaceAll('sub/wired.fltrace', path)), SIMULATED);
   // the delay of the link and that of the fault, 20 ms each

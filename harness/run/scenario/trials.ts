@@ -1,5 +1,5 @@
 /** Plans the trials of a scenario that is being loaded, and checks that the cluster can run them. */
-import type { Ms, PatternUse, PlannedTrials, Scenario, ScenarioBody } from '../../base/model.ts';
+import type { Ms, PatternConfiguration, PlannedTrials, Scenario, ScenarioBody } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { shellQuoted } from '../../base/util/escape.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
@@ -13,7 +13,7 @@ import type { ScenarioLoadRequest } from './overrides.ts';
 import { planTrials } from './plan.ts';
 
 /** The most nodes that may send heartbeats all-to-all without a protocol. The links grow with its square. */
-export const MOST_ALL_TO_ALL = 60;
+export const MAX_ALL_TO_ALL_NODES = 60;
 
 /** The planned trials of a scenario, and the problems that planning found. */
 export interface TrialPlanningResult {
@@ -27,7 +27,7 @@ export interface TrialPlanningResult {
 export function planScenarioTrials(
   { capabilities, flags, overrides, parsed }: ScenarioLoadRequest,
   { scenario, seed, atOwnInterval, retimed }: AdaptedScenario,
-  patterns: readonly PatternUse[],
+  patterns: readonly PatternConfiguration[],
 ): TrialPlanningResult {
   if (flags.observe !== undefined && scenario.trials > MAX_TRIALS)
     throw observedTimeTooLongError(scenario, flags.observe);
@@ -68,8 +68,8 @@ export function findSizeProblems(
   const plan = planned.planOf(0);
   const problems: Problem[] = [];
   const { shape } = scenario.topology;
-  if (shape === 'all-to-all' && !plan.pattern && plan.nodes.length > MOST_ALL_TO_ALL) {
-    const message = `all-to-all heartbeats support at most ${MOST_ALL_TO_ALL} nodes, not ${plan.nodes.length}; use fewer nodes, or set \`heartbeat.pattern\` to a protocol that scales, such as swim`;
+  if (shape === 'all-to-all' && !plan.pattern && plan.nodes.length > MAX_ALL_TO_ALL_NODES) {
+    const message = `all-to-all heartbeats support at most ${MAX_ALL_TO_ALL_NODES} nodes, not ${plan.nodes.length}; use fewer nodes, or set \`heartbeat.pattern\` to a protocol that scales, such as swim`;
     problems.push({ path: ['topology', 'nodes'], message });
   }
   if (plan.nodes.length > maxNodes) {

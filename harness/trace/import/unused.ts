@@ -2,7 +2,7 @@
  * Inspects the columns and lines that an import format did not use. Any of them might indicate a failed
  * attempt, and counting that attempt as a heartbeat would lead to a timeout that is too short.
  */
-import { accountForLeftovers, type Leftover } from '../../base/unread.ts';
+import { rejectOrWarnUnparsedLines, type UnparsedLine } from '../../base/unread.ts';
 import { someOf } from '../../base/util/text.ts';
 import { EMPTY, mentionsFailure, numberIn } from './cell-values.ts';
 import { namesMeasurement } from './column-names.ts';
@@ -23,7 +23,7 @@ export class UnusedInput {
   /** The hint that tells the user how to resolve the unused input in this format, for example with a flag. */
   resolutionHint: string | undefined;
   readonly #file: string;
-  readonly #lines: Leftover[] = [];
+  readonly #lines: UnparsedLine[] = [];
   readonly #counts = { decisive: 0, other: 0 };
   readonly #columns = new Map<number, UnusedColumn>();
   readonly #words: UnusedColumn[] = [];
@@ -89,7 +89,7 @@ export class UnusedInput {
     }
     const unclear = [...this.#unclearColumns].map((name) => `"${name}"`);
     const place = unclear.length > 0 ? `values in ${someOf(unclear)}` : 'lines';
-    const lineWarning = accountForLeftovers(
+    const lineWarning = rejectOrWarnUnparsedLines(
       {
         description:
           this.#counts.decisive > 0 ? `${place} that may mark lost heartbeats` : 'lines without a heartbeat',

@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import type { Result, Row } from '../../../harness/base/result.ts';
 import { poissonInterval } from '../../../harness/base/stats/intervals.ts';
 import { result, withCrashes } from '../../../harness/dev/testing/results.ts';
-import { findingsOf } from '../../../harness/judge/scoring/findings.ts';
-import { groupsOf } from '../../../harness/judge/scoring/summary.ts';
+import { deriveFindings } from '../../../harness/judge/scoring/findings.ts';
+import { groupScenarios } from '../../../harness/judge/scoring/summary.ts';
 import { headlineOf } from '../../findings.ts';
 import { budgetStatement } from '../../html/run/budget-selector.ts';
 import { tradeoffData } from './data.ts';
@@ -29,9 +29,9 @@ function rowOf(timeout: number, falsePositives: number): Row {
 function shown(falsePositivesOfFaster: number) {
   const rows = [rowOf(500, falsePositivesOfFaster), rowOf(900, 0)];
   const run = { ...result, scenarios: [{ ...scenario, invalid: [], rows }] };
-  const group = groupsOf(run.scenarios)[0]!;
+  const group = groupScenarios(run.scenarios)[0]!;
   return {
-    headline: headlineOf({ ...run, findings: findingsOf(run) }),
+    headline: headlineOf({ ...run, findings: deriveFindings(run) }),
     view: tradeoffData(group, [1]).views[0]!,
     statement: budgetStatement(group).text,
   };

@@ -7,7 +7,7 @@ import { pluralize } from '../../../harness/base/util/text.ts';
 import { partsOfLabel } from '../../../harness/judge/candidates/label.ts';
 import { winnersOf } from '../../../harness/judge/scoring/answer.ts';
 import { budgetOf } from '../../../harness/judge/scoring/budget.ts';
-import { isWrongTooOften } from '../../../harness/judge/scoring/choice.ts';
+import { exceedsBudget } from '../../../harness/judge/scoring/choice.ts';
 import {
   type DetectionStatistic,
   detectionStatistic,
@@ -19,10 +19,10 @@ import {
   type Sweep,
 } from '../../../harness/judge/scoring/frontier.ts';
 import {
-  type Group,
-  groupsOf,
+  type ConfigurationSummary,
+  groupScenarios,
   hasPersistentSuspicion,
-  type Setting,
+  type ScenarioGroup,
 } from '../../../harness/judge/scoring/summary.ts';
 import { fastestWithin, isTooShort } from '../../../harness/judge/scoring/within-budget.ts';
 import {
@@ -39,8 +39,8 @@ import type { BudgetView, TradeoffData, TradeoffPoint } from './model.ts';
  * Chooses the detection-time statistic that all groups of a chart share: p99 if every group uses it, and
  * otherwise p50. Results saved by earlier versions may lack p99.
  */
-export function statisticOf(...groups: readonly Group[]): DetectionStatistic {
-  const hasP99 = (group: Group): boolean =>
+export function statisticOf(...groups: readonly ScenarioGroup[]): DetectionStatistic {
+  const hasP99 = (group: ScenarioGroup): boolean =>
     detectionStatistic(group) === 'p99' && group.configurations.every(({ p99 }) => p99 !== undefined);
   return groups.every(hasP99) ? 'p99' : 'p50';
 }
@@ -53,7 +53,7 @@ export function detectionTimeOf(figures: Figures, statistic: DetectionStatistic)
  * Returns whether any configuration has a scored crash or a detection time. A replayed trace has detection
  * times but no crashes.
  */
-export function hasDetectionTimes({ configurations }: Pick<Group, 'configurations'>): boolean {
+export function hasDetectionTimes({ configurations }: Pick<ScenarioGroup, 'configurations'>): boolean {
   return configurations.some(({ crashes, slowest }) => crashes > 0 || slowest !== null);
 }
 
@@ -61,7 +61,7 @@ export function hasDetectionTimes({ configurations }: Pick<Group, 'configuration
  * Builds the points of a group's trade-off chart, and one view per false-positive budget. Without crashes
  * there is no time axis, and the configurations are placed side by side.
  */
-export function tradeoffData(group: Group, budgets: readonly number[]): TradeoffData {
+export function tradeoffData(group: ScenarioGroup, budgets: readonly number[]): TradeoffData {
   const statistic = statisticOf(group);
   const isTimed = hasDetectionTimes(group);
   const { highlighted } = buildBudgetView(group, budgetOf(group));
@@ -81,8 +81,12 @@ export function tradeoffData(group: Group, budgets: readonly number[]): Tradeoff
  * Builds the chart data of one scenario of a group, marking the choice that was made over all scenarios. A
  * scenario without crashes borrows the group's detection times.
  */
-export function scenarioData(scenario: ScenarioResult, group: Group, overall: TradeoffData): TradeoffData {
-  const [scenarioGroup] = groupsOf([scenario]) as [Group];
+export function scenarioData(
+  scenario: ScenarioResult,
+  group: ScenarioGroup,
+  overall: TradeoffData,
+): TradeoffData {
+  const [scenarioGroup] = groupScenarios([scenario]) as [ScenarioGroup];
   const statistic = scenarioStatistic(scenarioGroup, group);
   const points = scenarioGroup.configurations.flatMap((setting): TradeoffPoint[] => {
     const pooled = overall.points[group.configurations.findIndex(({ label }) => label === setting.label)];
@@ -100,14 +104,18 @@ const MIN_CRASHES_FOR_P99 = 100;
  * Chooses the detection-time statistic of a scenario's panel. Panels break down the main chart, so they keep
  * its statistic if they have enough crashes: p50 would hide the scenario that causes a long tail.
  */
-export function scenarioStatistic(scenarioGroup: Group, group: Group): DetectionStatistic {
+export function scenarioStatistic(scenarioGroup: ScenarioGroup, group: ScenarioGroup): DetectionStatistic {
   const hasEnough =
     scenarioGroup.cluster === 'recorded' ||
     scenarioGroup.configurations.every(({ crashes }) => crashes >= MIN_CRASHES_FOR_P99);
   return hasEnough ? statisticOf(group) : 'p50';
 }
 
-function buildPoint(setting: Setting, curve: string, statistic: DetectionStatistic): TradeoffPoint {
+function buildPoint(
+  setting: ConfigurationSummary,
+  curve: string,
+  statistic: DetectionStatistic,
+): TradeoffPoint {
   const time = detectionTimeOf(setting, statistic);
   const flaw = describeFlaw(setting);
   const isOffCurve = !setting.isComparable || setting.unnoticed > 0 || hasPersistentSuspicion(setting);
@@ -135,14 +143,14 @@ function buildPoint(setting: Setting, curve: string, statistic: DetectionStatist
  * Returns the name of the curve that a configuration belongs to. A sweep of both a protocol and its detector
  * has one curve per protocol variant, such as `push+fixed interval=50ms`.
  */
-function getCurveName(setting: Setting, { configurations }: Group): string {
+function getCurveName(setting: ConfigurationSummary, { configurations }: ScenarioGroup): string {
   const { name, params } = partsOfLabel(setting);
   if (setting.traffic?.per !== 'node') return name;
   const sameSubject = configurations.filter((other) => partsOfLabel(other).name === name);
   // Detectors on the same protocol variant see the same messages, so equal traffic identifies a variant.
   const sameTraffic = sameSubject.filter(({ traffic }) => traffic?.wireBytes === setting.traffic?.wireBytes);
   if (sameTraffic.length < 2) return name;
-  const isInAll = (param: string, configurations: readonly Setting[]): boolean =>
+  const isInAll = (param: string, configurations: readonly ConfigurationSummary[]): boolean =>
     configurations.every((other) => partsOfLabel(other).params.includes(param));
   return [
     name,
@@ -159,7 +167,7 @@ export function flawsIn({ points }: TradeoffData): string {
   return [...new Set(flaws)].join(', ');
 }
 
-function describeFlaw(setting: Setting): string | undefined {
+function describeFlaw(setting: ConfigurationSummary): string | undefined {
   const { flaw, unnoticed, isComparable, crashes, observedTime } = setting;
   if (flaw === 'failed a check') return flaw;
   if (hasPersistentSuspicion(setting)) return 'kept a peer suspected';
@@ -167,13 +175,13 @@ function describeFlaw(setting: Setting): string | undefined {
   if (!isComparable) return 'not comparable';
   if (crashes > 0 && observedTime === 0) return 'false positives not measured';
   // A cliff is not worth mentioning for a configuration that is already far above the budget.
-  return flaw === 'on a cliff' && !isWrongTooOften(setting) ? flaw : undefined;
+  return flaw === 'on a cliff' && !exceedsBudget(setting) ? flaw : undefined;
 }
 
 /** The most configurations that get a ring. More rings would hide the points. */
 const MAX_RINGS = 3;
 
-function buildBudgetView(group: Group, budget: number): BudgetView {
+function buildBudgetView(group: ScenarioGroup, budget: number): BudgetView {
   const fastest = fastestWithin(group, budget);
   const { verdict, setting } = fastest;
   // With the run's own budget, the chart must show the same winners as the headline.
@@ -201,14 +209,14 @@ function buildBudgetView(group: Group, budget: number): BudgetView {
 export interface TrafficAxis {
   /** The title of the axis, such as "traffic per link, on the wire". */
   readonly title: string;
-  bytesPerSecond(setting: Setting): number | undefined;
+  bytesPerSecond(setting: ConfigurationSummary): number | undefined;
 }
 
 /**
  * Returns the title and the value accessor of the traffic axis. Results saved by earlier versions have only
  * the payload bytes of protocols, not wire bytes.
  */
-export function trafficAxisOf(configurations: readonly Setting[]): TrafficAxis {
+export function trafficAxisOf(configurations: readonly ConfigurationSummary[]): TrafficAxis {
   const per = configurations.find(({ traffic }) => traffic)?.traffic?.per;
   if (per === undefined)
     return {
@@ -231,7 +239,7 @@ const SAME_TRAFFIC_RATIO = 1.05;
  * Builds the data for a chart of traffic against detection time. Returns undefined if all configurations
  * cause the same traffic.
  */
-export function trafficData(group: Group, tradeoff: TradeoffData): TradeoffData | undefined {
+export function trafficData(group: ScenarioGroup, tradeoff: TradeoffData): TradeoffData | undefined {
   const { bytesPerSecond } = trafficAxisOf(group.configurations);
   const points = group.configurations.flatMap((setting, index) => {
     const value = bytesPerSecond(setting);

@@ -3,7 +3,7 @@
  * the same layers.
  */
 import { budgetOf } from '../../../harness/judge/scoring/budget.ts';
-import type { Group } from '../../../harness/judge/scoring/summary.ts';
+import type { ScenarioGroup } from '../../../harness/judge/scoring/summary.ts';
 import { WIDTH } from '../theme.ts';
 import { hasDetectionTimes, statisticOf, tradeoffData } from './data.ts';
 import { tradeoffSheet } from './sheet.ts';
@@ -11,7 +11,7 @@ import { tradeoffSheet } from './sheet.ts';
 export const RATE_TITLE = 'False positives per link-hour';
 
 /** Builds a trade-off chart with one panel per group. Returns undefined if no group has detection times. */
-export function tradeoffChart(groups: readonly Group[]): object | undefined {
+export function tradeoffChart(groups: readonly ScenarioGroup[]): object | undefined {
   const panels = groups.filter(hasDetectionTimes).map((group) => ({
     title: group.title ?? '',
     xTitle: `Detection time, ${statisticOf(group)}`,

@@ -6,7 +6,7 @@
 import { formatMeasuredSeconds } from '../../../harness/base/util/format-time.ts';
 import { budgetOf } from '../../../harness/judge/scoring/budget.ts';
 import { reliesOnThresholds } from '../../../harness/judge/scoring/choice.ts';
-import type { Group, Setting } from '../../../harness/judge/scoring/summary.ts';
+import type { ConfigurationSummary, ScenarioGroup } from '../../../harness/judge/scoring/summary.ts';
 import { fastestWithin, isTooShort } from '../../../harness/judge/scoring/within-budget.ts';
 import { detectionTimeOf, hasDetectionTimes, statisticOf } from '../../charts/tradeoff/data.ts';
 import { showFalsePositiveRate, showNumber } from '../../quantities.ts';
@@ -17,7 +17,7 @@ import { BUDGET_FACTORS, budgetId, budgetsAround, forEachBudget, OWN_BUDGET_INDE
  * Renders the radio buttons. If there is only one scenario group, its best configuration is named beside
  * them.
  */
-export function budgetSelector(groups: readonly Group[]): Html {
+export function budgetSelector(groups: readonly ScenarioGroup[]): Html {
   const groupBudgets = [...new Set(groups.map(budgetOf))];
   const isShared = groupBudgets.length === 1;
   const labels = isShared
@@ -35,13 +35,13 @@ ${groups.length === 1 && budgetStatement(groups[0]!)}</div>`;
 /**
  * Renders the sentence that names the fastest configuration within budget, once for each selectable budget.
  */
-export function budgetStatement(group: Group): Html {
+export function budgetStatement(group: ScenarioGroup): Html {
   if (!hasDetectionTimes(group)) return html``;
   const versions = forEachBudget('span', budgetOf(group), (budget) => renderBudgetChoice(group, budget));
   return html`<p class="budget-choice" aria-live="polite">${versions}</p>`;
 }
 
-function renderBudgetChoice(group: Group, budget: number): Html {
+function renderBudgetChoice(group: ScenarioGroup, budget: number): Html {
   const fastest = fastestWithin(group, budget);
   const { verdict, setting, rivals } = fastest;
   if (!setting) return html`<b class="bad">Every configuration is ruled out.</b>`;
@@ -78,9 +78,9 @@ function renderBudgetChoice(group: Group, budget: number): Html {
  * Explains why a configuration that looks better on the chart (faster, and within budget) was not chosen.
  * Returns an empty string if there is nothing to explain.
  */
-function explainFasterRival(group: Group, chosen: Setting, budget: number): string {
+function explainFasterRival(group: ScenarioGroup, chosen: ConfigurationSummary, budget: number): string {
   const statistic = statisticOf(group);
-  const getTime = (setting: Setting): number =>
+  const getTime = (setting: ConfigurationSummary): number =>
     detectionTimeOf(setting, statistic) ?? Number.POSITIVE_INFINITY;
   const [fastestRival] = group.configurations
     .filter(
@@ -104,7 +104,7 @@ function explainFasterRival(group: Group, chosen: Setting, budget: number): stri
  * Describes the worst scenario that exceeds the budget with 95% confidence, as in "420 per link-hour in
  * gc-pause". Returns undefined if no scenario does.
  */
-function describeWorstScenario({ rows }: Setting, budget: number): string | undefined {
+function describeWorstScenario({ rows }: ConfigurationSummary, budget: number): string | undefined {
   const [worst] = rows
     .filter(({ row }) => (row.figures.perHour.low ?? 0) > budget)
     .sort((a, b) => b.row.figures.perHour.value! - a.row.figures.perHour.value!);

@@ -6,7 +6,7 @@ import { greatest } from '../../../harness/base/stats/arrays.ts';
 import { nounForCount, pluralize } from '../../../harness/base/util/text.ts';
 import { budgetOf } from '../../../harness/judge/scoring/budget.ts';
 import { frontierOf, type Sweep } from '../../../harness/judge/scoring/frontier.ts';
-import type { Group } from '../../../harness/judge/scoring/summary.ts';
+import type { ScenarioGroup } from '../../../harness/judge/scoring/summary.ts';
 import { curveNamesOf } from '../../charts/tradeoff/curves.ts';
 import {
   flawsIn,
@@ -61,7 +61,11 @@ export interface Placing {
   readonly isAlone: boolean;
 }
 
-export async function tradeoffFigure(group: Group, data: TradeoffData, placement: Placing): Promise<Html> {
+export async function tradeoffFigure(
+  group: ScenarioGroup,
+  data: TradeoffData,
+  placement: Placing,
+): Promise<Html> {
   const isTimed = hasDetectionTimes(group);
   const formats: AxisFormats = { x: isTimed ? 'seconds' : 'none', y: 'number' };
   const variants: Variant[] = placement.isAlone ? ['full', 'main', 'phone'] : ['main', 'phone'];
@@ -84,7 +88,7 @@ export async function tradeoffFigure(group: Group, data: TradeoffData, placement
   });
 }
 
-export async function trafficFigure(group: Group, data: TradeoffData, level: 2 | 3): Promise<Html> {
+export async function trafficFigure(group: ScenarioGroup, data: TradeoffData, level: 2 | 3): Promise<Html> {
   const { title } = trafficAxisOf(group.configurations);
   const formats: AxisFormats = { x: 'seconds', y: 'bytes per second' };
   return renderFigure({
@@ -103,7 +107,7 @@ export async function trafficFigure(group: Group, data: TradeoffData, level: 2 |
  * Renders detection times with one horizontal lane per detector. When there are no false positives, all
  * points of the trade-off chart fall on one line, and the lanes separate them.
  */
-export async function lanesFigure(group: Group, data: TradeoffData, level: 2 | 3): Promise<Html> {
+export async function lanesFigure(group: ScenarioGroup, data: TradeoffData, level: 2 | 3): Promise<Html> {
   const options = { curveOrder: curveNamesOf(data.points), isSmall: false };
   const margins = { ...RATE_MARGINS, left: 14 };
   const drawings = await drawVariants(['side', 'phone'], chartHeight(data), margins, (size) =>
@@ -156,7 +160,7 @@ export async function frontierFigure(sweep: Sweep, height: number, level: 2 | 3)
  * Describes the conditions of a run, as in "3 scenarios pooled, simulated, a heartbeat every 100 ms." The
  * interval is omitted for protocols and real systems, which set their own.
  */
-function describeConditions({ scenarios, cluster, configurations }: Group): string {
+function describeConditions({ scenarios, cluster, configurations }: ScenarioGroup): string {
   const { name, interval } = scenarios[0]!;
   const hasOwnIntervals =
     cluster === 'real' || configurations.some(({ rows }) => rows[0]!.row.figures.cluster);
@@ -172,7 +176,7 @@ function describeConditions({ scenarios, cluster, configurations }: Group): stri
   return `${conditions.join(', ')}.`;
 }
 
-function formatTimeAxisTitle(group: Group): string {
+function formatTimeAxisTitle(group: ScenarioGroup): string {
   const crashes = greatest(group.configurations.map((setting) => setting.crashes));
   const sample = crashes > 0 ? ` of ${grouped(crashes)} ${nounForCount(crashes, 'crash', 'crashes')}` : '';
   return `detection time, ${statisticOf(group)}${sample} →`;

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Result, Row, ScenarioResult } from '../../../harness/base/result.ts';
 import { rendered } from '../../../harness/dev/testing/reports.ts';
 import { mistake, result } from '../../../harness/dev/testing/results.ts';
-import { findingsOf } from '../../../harness/judge/scoring/findings.ts';
+import { deriveFindings } from '../../../harness/judge/scoring/findings.ts';
 import { runReport } from '../../sections/run.ts';
 
 async function pageWith(settings: number, scenarios: number): Promise<string> {
@@ -17,7 +17,7 @@ async function pageWith(settings: number, scenarios: number): Promise<string> {
     return { ...scenario, id: name, title: name, name, invalid: [], rows };
   });
   const given: Result = { ...result, report: 'npx flatline report x', scenarios: all };
-  const report = runReport({ ...given, findings: findingsOf(given) });
+  const report = runReport({ ...given, findings: deriveFindings(given) });
   return (await rendered(report, ['html']))['report.html']!;
 }
 

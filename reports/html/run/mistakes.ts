@@ -6,7 +6,7 @@ import type { Ms } from '../../../harness/base/model.ts';
 import type { Incident, Row, ScenarioResult } from '../../../harness/base/result.ts';
 import { formatMeasuredSeconds } from '../../../harness/base/util/format-time.ts';
 import { pluralize } from '../../../harness/base/util/text.ts';
-import type { Setting } from '../../../harness/judge/scoring/summary.ts';
+import type { ConfigurationSummary } from '../../../harness/judge/scoring/summary.ts';
 import { clockFrom } from '../../incident/clock.ts';
 import { explainCommand } from '../../incident/command.ts';
 import { barsOf, type IncidentBar, lostIn, scaleOf } from '../../incident/picture.ts';
@@ -19,7 +19,7 @@ const MAX_SHOWN_EVENTS = 12;
 const MAX_EVENTS_PER_CONFIGURATION = 3;
 
 interface FalsePositive {
-  readonly setting: Setting;
+  readonly setting: ConfigurationSummary;
   readonly scenario: ScenarioResult;
   readonly longest: NonNullable<Row['longest']>;
 }
@@ -39,11 +39,11 @@ export function mistakesSection(page: RunPage): Html {
 ${shown.map((falsePositive) => renderFalsePositive(falsePositive, page))}</section>`;
 }
 
-function getPriority(setting: Setting, winner: Setting | undefined): number {
+function getPriority(setting: ConfigurationSummary, winner: ConfigurationSummary | undefined): number {
   return setting === winner ? 2 : Number(setting.isBest);
 }
 
-function listLongestFalsePositives(setting: Setting): FalsePositive[] {
+function listLongestFalsePositives(setting: ConfigurationSummary): FalsePositive[] {
   return setting.rows
     .flatMap(({ row: { longest }, scenario }) => (longest ? [{ setting, scenario, longest }] : []))
     .sort((a, b) => b.longest.lasted - a.longest.lasted);

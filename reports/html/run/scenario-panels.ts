@@ -2,7 +2,11 @@
 import type { ScenarioResult } from '../../../harness/base/result.ts';
 import { greatest } from '../../../harness/base/stats/arrays.ts';
 import { nounForCount, pluralize } from '../../../harness/base/util/text.ts';
-import { type Group, groupsOf, observedTimeIn } from '../../../harness/judge/scoring/summary.ts';
+import {
+  getScenarioObservedTime,
+  groupScenarios,
+  type ScenarioGroup,
+} from '../../../harness/judge/scoring/summary.ts';
 import { curveNamesOf } from '../../charts/tradeoff/curves.ts';
 import {
   flawsIn,
@@ -40,7 +44,7 @@ const MARGINS: PlotMargins = { left: 34, right: 10, top: 6, bottom: 20 };
 interface Panel {
   readonly scenario: ScenarioResult;
   /** A group that contains only this scenario. */
-  readonly alone: Group;
+  readonly alone: ScenarioGroup;
   readonly data: TradeoffData;
 }
 
@@ -48,7 +52,7 @@ export async function scenarioPanels(group: ShownGroup, overall: TradeoffData, p
   if (group.scenarios.length < 2) return html``;
   const panels = group.ranked.slice(0, MAX_PANELS).map((scenario) => ({
     scenario,
-    alone: groupsOf([scenario])[0]!,
+    alone: groupScenarios([scenario])[0]!,
     data: scenarioData(scenario, group, overall),
   }));
   const isWide = panels.length <= MAX_WIDE_PANELS;
@@ -95,12 +99,16 @@ function formatPanelTitle({ title, project, sweep }: ScenarioResult): string {
   return sweep ? shortTitle.replace(/, every [^,]+/, '') : shortTitle;
 }
 
-function formatCaptions({ scenario, alone, data }: Panel, hasNoFalsePositives: boolean, group: Group) {
+function formatCaptions(
+  { scenario, alone, data }: Panel,
+  hasNoFalsePositives: boolean,
+  group: ScenarioGroup,
+) {
   const bound = greatest(data.points.map(({ y }) => y.high ?? 0));
   const rates =
     hasNoFalsePositives && bound > 0
       ? `none seen: < ${showNumber(bound)}/link-hour`
-      : showExposure(observedTimeIn(scenario));
+      : showExposure(getScenarioObservedTime(scenario));
   if (!hasDetectionTimes(alone))
     return {
       rates,

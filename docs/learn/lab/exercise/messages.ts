@@ -1,5 +1,5 @@
 /** The messages between a page and the worker that checks an exercise. */
-import type { Recording } from '../../../../harness/run/lab.ts';
+import type { SimulatedLabTrial } from '../../../../harness/run/lab.ts';
 
 /** The reader's answer: either a detector file, or a value for a parameter of the fixed timeout. */
 export type Answer = { readonly file: string } | { readonly param: string; readonly value: string };
@@ -10,7 +10,7 @@ export interface Question {
    * The trials to score, as `flatline run --simulate` does. If absent, the worker checks the detector
    * contract, as `flatline detectors check` does.
    */
-  readonly trials?: readonly Recording['trial'][];
+  readonly trials?: readonly SimulatedLabTrial['trial'][];
 }
 
 /** One line in the checklist of the feedback: a threshold or a contract rule, with its verdict. */

@@ -1,7 +1,7 @@
 /** Loads a system's metrics from Prometheus or from a file, and derives a recommendation from them. */
 import { existsSync } from 'node:fs';
 import type { Ms } from '../../../base/model.ts';
-import type { Reading } from '../../../base/unread.ts';
+import type { UnreadInputOptions } from '../../../base/unread.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { readText, sizeOf } from '../../../base/util/files.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
@@ -38,7 +38,7 @@ export interface PrometheusRequest extends Access {
    */
   readonly system?: string | undefined;
   readonly settings?: string | undefined;
-  readonly reading?: Reading | undefined;
+  readonly reading?: UnreadInputOptions | undefined;
   readonly labels?: string | undefined;
   readonly last?: Ms | undefined;
   readonly targets?: readonly string[] | undefined;

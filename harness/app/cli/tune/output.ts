@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import type { ReporterName } from '../../../../reports/index.ts';
 import type { Report } from '../../../../reports/model.ts';
 import type { Ms } from '../../../base/model.ts';
-import type { Reading } from '../../../base/unread.ts';
+import type { UnreadInputOptions } from '../../../base/unread.ts';
 import { EXIT, type Exit, FlatlineError } from '../../../base/util/errors.ts';
 import { writeFiles } from '../../../base/util/files.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
@@ -78,7 +78,7 @@ export async function regionsOf(
 interface SettingsQuery {
   readonly system: string;
   readonly settings?: string | undefined;
-  readonly reading: Reading;
+  readonly reading: UnreadInputOptions;
 }
 
 /**

@@ -1,7 +1,7 @@
 /** Selects the mode of `flatline tune`, checks the flags against it, and runs it. */
 import { join } from 'node:path';
 import type { Ms } from '../../../base/model.ts';
-import type { Reading } from '../../../base/unread.ts';
+import type { UnreadInputOptions } from '../../../base/unread.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { oneLine } from '../../../base/util/escape.ts';
 import { takesFiles } from '../../../base/util/files.ts';
@@ -26,7 +26,7 @@ import {
 import { showPrometheus } from './prometheus.ts';
 import { forEachSystem } from './several.ts';
 
-interface TuneFlags extends Reading, Partial<AnalyticOptions> {
+interface TuneFlags extends UnreadInputOptions, Partial<AnalyticOptions> {
   readonly system?: string;
   readonly settings?: readonly string[];
   readonly network?: string;
@@ -64,7 +64,7 @@ interface Invocation {
 
 interface Session extends Invocation {
   readonly options: TuneOptions;
-  readonly reading: Reading;
+  readonly reading: UnreadInputOptions;
   readonly output: TuneOutput;
   readonly signal: AbortSignal;
 }

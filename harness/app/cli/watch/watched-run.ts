@@ -2,7 +2,7 @@
 import { EventHistory } from '../../../../reports/watch/history.ts';
 import { type Listening, type Snapshot, snapshotOf } from '../../../../reports/watch/snapshot.ts';
 import type { Ms, NodeId, PlannedScenario, TrialPlan } from '../../../base/model.ts';
-import type { TrialName } from '../../../base/progress.ts';
+import type { TrialProgressInfo } from '../../../base/progress.ts';
 import { HOUR } from '../../../base/util/units.ts';
 import type { WatchedSettings } from '../../../judge/watch/settings.ts';
 import { settingsOfRun, TrialWatch } from '../../../judge/watch/trial-watch.ts';
@@ -11,7 +11,7 @@ import { liveTrialFolder } from '../../../trace/run-traces.ts';
 import { faultNow } from '../fault-now.ts';
 
 interface WatchedTrial {
-  readonly name: TrialName;
+  readonly name: TrialProgressInfo;
   readonly plan: TrialPlan;
   readonly watch: TrialWatch;
   /** The start of the trial, on the run's clock. */
@@ -64,7 +64,7 @@ export class WatchedRun {
   }
 
   /** Starts tracking a trial, and returns whether the trial can be watched. */
-  begin(name: TrialName): boolean {
+  begin(name: TrialProgressInfo): boolean {
     const [planned, settings] = [...this.#settings].find(([{ title }]) => title === name.scenario) ?? [];
     if (!planned || !settings) return false;
     const start = this.#clock.now();
@@ -88,7 +88,7 @@ export class WatchedRun {
     return true;
   }
 
-  end(name: TrialName): void {
+  end(name: TrialProgressInfo): void {
     const trial = this.#trials.find(
       (candidate) =>
         candidate.name.scenario === name.scenario && candidate.name.trialIndex === name.trialIndex,

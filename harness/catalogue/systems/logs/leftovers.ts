@@ -3,7 +3,7 @@
  * result. The inspection takes one pass and constant memory.
  */
 import type { Ms } from '../../../base/model.ts';
-import { hideSecretsInLine, type Leftover, type Leftovers } from '../../../base/unread.ts';
+import { hideSecretsInLine, type UnparsedLine, type UnparsedLines } from '../../../base/unread.ts';
 import { MINUTE } from '../../../base/util/units.ts';
 import type { SystemLog } from './events.ts';
 import { rateWording, type WordingLevel } from './wording.ts';
@@ -35,7 +35,7 @@ const MAX_VISIBLE_COLUMN = 90;
 const CONTEXT_CHARS = 40;
 const MAX_KEPT_CHARS = 4000;
 
-interface KeptLine extends Omit<Leftover, 'isDecisive'> {
+interface KeptLine extends Omit<UnparsedLine, 'isDecisive'> {
   /** The word that made the line match. The excerpt of a long line starts shortly before this word. */
   readonly word: string;
 }
@@ -144,7 +144,7 @@ export class LogLeftovers {
    * more readily a line counts as decisive.
    * @param title the system's display name
    */
-  finish(recognized: Recognized, title: string): Leftovers {
+  finish(recognized: Recognized, title: string): UnparsedLines {
     this.#closeIncident();
     const samples = [
       { sample: this.#unexplained, isDecisive: true },
@@ -152,7 +152,7 @@ export class LogLeftovers {
       { sample: this.#failures, isDecisive: recognized === 'nothing' },
     ];
     const counts = { decisive: 0, other: 0 };
-    const lines: Leftover[] = [];
+    const lines: UnparsedLine[] = [];
     for (const { sample, isDecisive } of samples) {
       counts[isDecisive ? 'decisive' : 'other'] += sample.count;
       for (const kept of sample.lines)

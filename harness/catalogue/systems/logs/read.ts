@@ -3,7 +3,7 @@
  */
 import type { Ms } from '../../../base/model.ts';
 import { sum } from '../../../base/stats/arrays.ts';
-import { accountForLeftovers } from '../../../base/unread.ts';
+import { rejectOrWarnUnparsedLines } from '../../../base/unread.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { shellQuoted } from '../../../base/util/escape.ts';
 import { withRecords } from '../../../trace/import/json-records.ts';
@@ -179,7 +179,7 @@ export async function readSystemLog(
   const settle =
     suggestOtherSystem([...unused.lines.map(({ text }) => text), ...(isEmpty ? heads : [])], parser) ??
     `check that the log is from ${system.title} and that its log level includes “${parser.suspicion}”`;
-  const unread = accountForLeftovers({ ...unused, settle }, ignoreUnread);
+  const unread = rejectOrWarnUnparsedLines({ ...unused, settle }, ignoreUnread);
   if (isEmpty && (unread === undefined || !hasTimes)) throw noSuspicionsError(files, heads, system);
   const { hasDates, epoch } = clock;
   events.sort((a, b) => a.at - b.at);

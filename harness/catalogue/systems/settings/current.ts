@@ -1,5 +1,5 @@
 /** Resolves `--system` and `--settings` to a system and the values that it currently runs with. */
-import type { Reading } from '../../../base/unread.ts';
+import type { UnreadInputOptions } from '../../../base/unread.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { defaultsOf, type System, type Values } from '../model/define.ts';
 import { systemAsWritten } from '../model/parse-spec.ts';
@@ -44,7 +44,7 @@ interface CurrentSettingsOptions {
   readonly folder?: string;
   /** Where the system was named, for error messages. */
   readonly where?: string;
-  readonly reading?: Reading | undefined;
+  readonly reading?: UnreadInputOptions | undefined;
 }
 
 /**

@@ -1,5 +1,5 @@
 /** Locates the effective settings of a system in a settings file. */
-import type { Reading } from '../../../base/unread.ts';
+import type { UnreadInputOptions } from '../../../base/unread.ts';
 import type { System, Values } from '../model/define.ts';
 import { chosenIn } from './choose.ts';
 import { type Entries, type FoundEntry, readEntries } from './entries.ts';
@@ -11,7 +11,7 @@ import { matchesOf } from './matches.ts';
 import { bareOf, parseValue, shown } from './value.ts';
 
 /** Where a settings file comes from and how to interpret it. */
-export interface SettingsSource extends Reading {
+export interface SettingsSource extends UnreadInputOptions {
   /** The file's path, as shown in messages. */
   readonly path: string;
   /**

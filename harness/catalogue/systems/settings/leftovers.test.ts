@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { Reading } from '../../../base/unread.ts';
+import type { UnreadInputOptions } from '../../../base/unread.ts';
 import type { FlatlineError } from '../../../base/util/errors.ts';
 import { systems } from '../index.ts';
 import type { Values } from '../model/define.ts';
@@ -7,7 +7,7 @@ import { readSettings } from './read.ts';
 
 const LIVENESS = 'kubernetes:liveness';
 
-function read(system: string, text: string, options: Reading & { given?: Values } = {}) {
+function read(system: string, text: string, options: UnreadInputOptions & { given?: Values } = {}) {
   return readSettings(systems[system]!, text, { path: 'f', ...options });
 }
 

@@ -1,7 +1,7 @@
 /**
  * Looks for settings that the parsers may have missed: unused numbers next to timing words, in any format.
  */
-import type { Leftover } from '../../../base/unread.ts';
+import type { UnparsedLine } from '../../../base/unread.ts';
 import type { System } from '../model/define.ts';
 import { withoutComments } from './comments.ts';
 import type { TextRange } from './entry.ts';
@@ -12,7 +12,7 @@ import { Resemblance } from './resemblance.ts';
 import { templateInsertsIn } from './template-inserts.ts';
 
 /** A line that looks like a timing setting but was not read. */
-export interface SettingLeftover extends Leftover {
+export interface SettingLeftover extends UnparsedLine {
   /** The setting that the line resembles most, if any. */
   readonly setting: string | undefined;
 }

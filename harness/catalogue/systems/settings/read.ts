@@ -1,5 +1,5 @@
 /** Reads a system's failure detection settings from a file of any format. */
-import { accountForLeftovers } from '../../../base/unread.ts';
+import { rejectOrWarnUnparsedLines } from '../../../base/unread.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { systems } from '../index.ts';
 import type { Library, System, Values } from '../model/define.ts';
@@ -108,14 +108,15 @@ function checkUnclearSettings({ places, unclear }: Found, source: SettingsSource
 function checkUnreadLines(system: System, found: Found, source: SettingsSource): string | undefined {
   const lines = leftoversIn(system, found, source);
   const setting = lines.find(({ isDecisive }) => isDecisive)?.setting;
-  if (setting === undefined) return accountForLeftovers({ description: 'other timing values', lines }, false);
+  if (setting === undefined)
+    return rejectOrWarnUnparsedLines({ description: 'other timing values', lines }, false);
   const leftovers = {
     description: `lines that resemble settings of ${system.title}`,
     lines,
     settle: `pass the effective values, as in --system ${nameOfSystem(system)}:${setting}=…`,
   };
-  if (found.places.size > 0) return accountForLeftovers(leftovers, source.ignoreUnread ?? false);
-  return accountForLeftovers({ ...leftovers, accept: USE_DEFAULTS }, source.useDefaults ?? false);
+  if (found.places.size > 0) return rejectOrWarnUnparsedLines(leftovers, source.ignoreUnread ?? false);
+  return rejectOrWarnUnparsedLines({ ...leftovers, accept: USE_DEFAULTS }, source.useDefaults ?? false);
 }
 
 /**

@@ -2,7 +2,7 @@
  * The IPC messages between a test, the lab process in its sandbox, and the nodes there. All processes share a
  * clock.
  */
-import type { Impairment, Ms } from '../../../base/model.ts';
+import type { LinkImpairment, Ms } from '../../../base/model.ts';
 
 /** A series of evenly spaced messages from one node to another. */
 export interface Probe {
@@ -24,7 +24,11 @@ export interface Arrivals {
 }
 
 export type TestStep =
-  | { readonly do: 'impair'; readonly links: readonly [number, number][]; readonly impairment: Impairment }
+  | {
+      readonly do: 'impair';
+      readonly links: readonly [number, number][];
+      readonly impairment: LinkImpairment;
+    }
   | { readonly do: 'heal' }
   /** Kills a node. `heal` ends the silence of a silent crash, but does not restart the node. */
   | { readonly do: 'crash'; readonly member: number; readonly silent: boolean }

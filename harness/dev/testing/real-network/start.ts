@@ -1,13 +1,13 @@
 /** Lets a test outside the sandbox drive and measure the network that real systems run on. */
 import { fileURLToPath } from 'node:url';
-import type { Impairment } from '../../../base/model.ts';
+import type { LinkImpairment } from '../../../base/model.ts';
 import { startInSandbox } from '../../../run/cluster/real/sandbox.ts';
 import type { Arrivals, Probe, TestStep } from './messages.ts';
 
 export interface NetworkTrial {
   /** The sandbox's PID namespace, as `/proc/<pid>/ns/pid` shows it for each process inside. */
   readonly sandbox: string;
-  impair(links: readonly [from: number, to: number][], impairment: Impairment): Promise<void>;
+  impair(links: readonly [from: number, to: number][], impairment: LinkImpairment): Promise<void>;
   /** Kills a node permanently. */
   crash(member: number, silent: boolean): Promise<void>;
   /** Ends all impairments. */

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { Effect, FaultEvent } from '../../../base/model.ts';
+import type { FaultEffect, FaultEvent } from '../../../base/model.ts';
 import {
   FROM_N1,
   FROM_N2,
@@ -8,12 +8,12 @@ import {
   literalScenario,
   partition,
 } from '../../../dev/testing/literal-trials.ts';
-import type { PairScore, PairView } from '../observation.ts';
+import type { PairScore, PairScoringContext } from '../observation.ts';
 import { BlockedSpan, blockLength, longestFaultEvent } from './blocks.ts';
 
 const span = (from: number, until: number) => ({ from, until });
 type Spans = ReturnType<typeof span>[];
-const view = (...observedTime: Spans) => ({ time: { observedTime } }) as unknown as PairView;
+const view = (...observedTime: Spans) => ({ time: { observedTime } }) as unknown as PairScoringContext;
 const score = (suspected: Spans, suspectedReachable = suspected) =>
   ({ falsePositives: [], extraTime: [], suspected, suspectedReachable }) as unknown as PairScore;
 const falsePositives = (times: number[], excused = false) =>
@@ -84,9 +84,9 @@ describe('a span in blocks', () => {
 });
 
 describe('the longest fault event, with phases from 0 to 1 s and to 3 s,', () => {
-  const pause = (node: string): Effect => ({ kind: 'paused', node });
-  const busy: Effect = { kind: 'busy', cores: 1 };
-  const adjacent = (first: Effect, second: Effect) => [
+  const pause = (node: string): FaultEffect => ({ kind: 'paused', node });
+  const busy: FaultEffect = { kind: 'busy', cores: 1 };
+  const adjacent = (first: FaultEffect, second: FaultEffect) => [
     faultEvent(first, 1100, 1300),
     faultEvent(second, 1300, 1600),
   ];

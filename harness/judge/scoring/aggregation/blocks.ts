@@ -2,12 +2,12 @@
  * Divides scored time into blocks that are long enough to be statistically independent. The counts per block
  * show how strongly false positives cluster.
  */
-import { nodeCrashedBy, strikesHost, strikesLinks } from '../../../base/effects.ts';
+import { getCrashedNode, targetsHost, targetsLinks } from '../../../base/effects.ts';
 import { linkName, type Ms, type TrialPlan } from '../../../base/model.ts';
 import type { Stretch } from '../../../base/stats/blocks.ts';
 import { oncePer } from '../../../base/stats/once.ts';
 import { type Span, union } from '../../../trace/timeline.ts';
-import type { PairScore, PairView } from '../observation.ts';
+import type { PairScore, PairScoringContext } from '../observation.ts';
 import { randomFaultLength } from '../random-faults.ts';
 
 /** A span of scored time, cut into blocks of about equal length. */
@@ -19,7 +19,12 @@ export class BlockedSpan {
   /** The observed time in each block, summed over all pairs. */
   readonly #observedTime: readonly number[];
 
-  constructor({ from, until }: Span, blockLength: Ms, views: readonly PairView[], quietPairs: number) {
+  constructor(
+    { from, until }: Span,
+    blockLength: Ms,
+    views: readonly PairScoringContext[],
+    quietPairs: number,
+  ) {
     const count = Math.max(1, Math.floor((until - from) / blockLength));
     this.#from = from;
     this.#until = until;
@@ -104,10 +109,10 @@ export function blockLength(plan: TrialPlan): Ms {
 export const longestFaultEvent = oncePer((plan: TrialPlan): Ms => {
   const parts = new Map<string, Span[]>();
   for (const { fault, effect, from, until } of plan.faultEvents) {
-    if (nodeCrashedBy(effect) !== undefined) continue;
-    const target = strikesLinks(effect)
+    if (getCrashedNode(effect) !== undefined) continue;
+    const target = targetsLinks(effect)
       ? effect.links.map(linkName).join()
-      : strikesHost(effect)
+      : targetsHost(effect)
         ? 'host'
         : effect.node;
     for (const phase of plan.phases) {

@@ -1,7 +1,7 @@
 /** Accumulates one candidate's scores over the trials of a scenario, and builds its result row and checks. */
 import type { DetectorDefinition } from '../../../base/detector.ts';
-import type { Candidate, Checks, ClusterKind, PlannedScenario } from '../../../base/model.ts';
-import type { Check, Row } from '../../../base/result.ts';
+import type { Candidate, ClusterKind, PlannedScenario, ScenarioChecks } from '../../../base/model.ts';
+import type { CheckResult, Row } from '../../../base/result.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { Tallies } from '../../../base/stats/tally.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
@@ -137,7 +137,10 @@ export class CandidateTally extends Tallies<CandidateTotals> {
     super.join(parts);
   }
 
-  checks({ thresholds, expectations }: Checks, run: Pick<RunFacts, 'isPartial' | 'plansCrashes'>): Check[] {
+  checks(
+    { thresholds, expectations }: ScenarioChecks,
+    run: Pick<RunFacts, 'isPartial' | 'plansCrashes'>,
+  ): CheckResult[] {
     // Checks apply to the real system. Its model only shows what to expect.
     if (this.#candidate.modelOf !== undefined) return [];
     const [failure] = this.failures;

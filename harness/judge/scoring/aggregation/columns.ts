@@ -2,7 +2,7 @@
  * Builds the compact per-trial results that a run stores, so that two runs of the same trials can be
  * compared.
  */
-import type { Cells, ScenarioResult, TrialColumns } from '../../../base/result.ts';
+import type { PerTrialValues, ScenarioResult, TrialBlockValues } from '../../../base/result.ts';
 import type { Stretch } from '../../../base/stats/blocks.ts';
 import { amountsOf } from '../../../base/stats/rates.ts';
 import { wholeMicroseconds } from '../../../base/util/units.ts';
@@ -20,7 +20,7 @@ export interface Columns {
   /** The per-trial data that all rows of the scenario have in common. */
   readonly shared: ScenarioResult['trials'];
   /** The per-trial data of this candidate. */
-  readonly own: TrialColumns;
+  readonly own: PerTrialValues;
 }
 
 export function columnsOf(
@@ -30,7 +30,7 @@ export function columnsOf(
 ): Columns {
   const byTrial = time.byTrial();
   const maxCellsPerTrial = Math.max(1, Math.floor(MAX_CELLS / byTrial.length));
-  const cells = (what: keyof Stretch): Cells =>
+  const cells = (what: keyof Stretch): TrialBlockValues =>
     byTrial.map((stretches) =>
       joined(
         stretches.flatMap((stretch) => amountsOf(stretch, what)),

@@ -7,7 +7,7 @@ import { Most, Tallies } from '../../../base/stats/tally.ts';
 import type { ClusterEvidence } from '../cluster.ts';
 import { type Lateness, sumOfLateness } from '../overhead/lateness.ts';
 import type { SentTraffic } from '../overhead/traffic.ts';
-import type { Wait } from '../partition-waits.ts';
+import type { OpinionChangeDelay } from '../partition-waits.ts';
 import { groups, type ScopeScore } from '../scope.ts';
 import { type Columns, columnsOf } from './columns.ts';
 import { type Crashes, CrashTally, type Events, EventTally, sumOfEvents } from './events.ts';
@@ -109,7 +109,7 @@ export class EvidenceTally extends Tallies<ReturnType<typeof emptyEvidenceTotals
  * Converts the wait for a change of opinion into a detection outcome, so that the statistics for crashes
  * apply.
  */
-function waitToOutcome({ time, seen }: Wait): Outcome {
+function waitToOutcome({ time, seen }: OpinionChangeDelay): Outcome {
   return { kind: seen ? 'detected' : 'censored', time };
 }
 

@@ -1,6 +1,6 @@
 /** Pools each candidate's results over several scenarios. */
 import { isDeepStrictEqual } from 'node:util';
-import type { Figures, Pooled, Row, ScenarioResult } from '../../../base/result.ts';
+import type { Figures, PooledResult, Row, ScenarioResult } from '../../../base/result.ts';
 import type { Estimate } from '../../../base/stats/intervals.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { checkHeap } from '../../../base/util/memory.ts';
@@ -28,7 +28,7 @@ export function forPooling({ columns: _, ...evidence }: Evidence): Evidence {
  * Pools the scenarios of each project and cluster kind into one row per candidate. A sweep is pooled
  * separately for each heartbeat interval.
  */
-export function pool(scenarios: readonly ScoredScenario[]): Pooled[] {
+export function pool(scenarios: readonly ScoredScenario[]): PooledResult[] {
   const sweptProjects = new Set(scenarios.flatMap(({ result }) => (result.sweep ? [result.project] : [])));
   const groups = Map.groupBy(scenarios, ({ result: { project, cluster, interval } }) =>
     JSON.stringify([project, cluster, sweptProjects.has(project) && interval]),
@@ -40,7 +40,7 @@ export function pool(scenarios: readonly ScoredScenario[]): Pooled[] {
  * Pools the valid scenarios that have the most common heartbeat interval. Only candidates that ran in all of
  * those scenarios get a row.
  */
-function poolGroup(scenarios: readonly ScoredScenario[]): Pooled | undefined {
+function poolGroup(scenarios: readonly ScoredScenario[]): PooledResult | undefined {
   const valid = scenarios.filter(({ result }) => result.invalid.length === 0 && result.state === 'complete');
   const intervals = valid.map(({ result }) => result.interval);
   const count = (interval: number): number => intervals.filter((other) => other === interval).length;

@@ -4,7 +4,7 @@
  * docs/evidence/pooled-rates.md measures its coverage.
  */
 
-import { finite, NOTHING } from '../../../base/result/values.ts';
+import { EMPTY_ESTIMATE, finiteOrNull } from '../../../base/result/values.ts';
 import type { Figures } from '../../../base/result.ts';
 import { greatest, sum } from '../../../base/stats/arrays.ts';
 import type { Estimate } from '../../../base/stats/intervals.ts';
@@ -19,7 +19,7 @@ export type ScenarioRate = Pick<Figures, 'falsePositives' | 'observedTime' | 'pe
  */
 export function pooledRate(scenarios: readonly ScenarioRate[]): Estimate {
   const observed = scenarios.filter(({ observedTime }) => observedTime > 0);
-  if (observed.length === 0) return NOTHING;
+  if (observed.length === 0) return EMPTY_ESTIMATE;
   const time = sum(observed.map(({ observedTime }) => observedTime));
   const { value, low, high } = pooledCount(observed.map(toCountEstimate));
   return {
@@ -59,5 +59,5 @@ export function pooledCount(counts: readonly Estimate[]): PooledCount {
   const total = sum(nonZero.map(({ value }) => value));
   const below = Math.hypot(...nonZero.map(({ value, low }) => value - low));
   const above = Math.hypot(zeroCountBound, ...nonZero.map(({ value, high }) => high - value));
-  return { value: total, low: Math.max(0, total - below), high: finite(total + above) };
+  return { value: total, low: Math.max(0, total - below), high: finiteOrNull(total + above) };
 }

@@ -2,15 +2,15 @@
  * Finds the likely cause of each failed or inconclusive check. To add a cause, add an entry to a list in
  * `false-positives.ts` or `slow-detection.ts`.
  */
-import type { Checks, Expectation, Threshold } from '../../../base/model.ts';
-import type { Check } from '../../../base/result.ts';
+import type { Expectation, ScenarioChecks, Threshold } from '../../../base/model.ts';
+import type { CheckResult } from '../../../base/result.ts';
 import { greatest } from '../../../base/stats/arrays.ts';
 import { metricNamed } from '../metrics.ts';
 import type { Cause, FailureContext } from './context.ts';
 import { FalsePositives, mechanisms, persistence, places } from './false-positives.ts';
 import { detectionCauses, type SlowDetections } from './slow-detection.ts';
 
-export function needsCause({ verdict }: Check): boolean {
+export function needsCause({ verdict }: CheckResult): boolean {
   return verdict === 'fail' || verdict === 'inconclusive';
 }
 
@@ -19,10 +19,10 @@ export function needsCause({ verdict }: Check): boolean {
  * shows a cause.
  */
 export function addCauses(
-  checks: readonly Check[],
-  { thresholds, expectations }: Checks,
+  checks: readonly CheckResult[],
+  { thresholds, expectations }: ScenarioChecks,
   context: FailureContext,
-): Check[] {
+): CheckResult[] {
   return checks.map((check) => {
     if (!needsCause(check)) return check;
     const isSource = ({ text, where }: { text: string; where: string }): boolean =>

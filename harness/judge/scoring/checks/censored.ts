@@ -5,7 +5,7 @@
  * If too many events are censored, a quantile has no upper bound. More trials do not change that, so the
  * check fails instead of staying inconclusive.
  */
-import type { Expression, Ms } from '../../../base/model.ts';
+import type { Ms, ThresholdCondition } from '../../../base/model.ts';
 import { greatest, sum } from '../../../base/stats/arrays.ts';
 import { shareBounds } from '../../../base/stats/intervals.ts';
 import { detectionQuantile, medianOf } from '../../../base/stats/survival.ts';
@@ -81,7 +81,7 @@ export const OUTAGE_WAITS: TimedEvents = {
 export function settleIfCensored(
   estimate: ThresholdEstimate,
   events: Events,
-  limit: Expression,
+  limit: ThresholdCondition,
   words: TimedEvents,
 ): ThresholdEstimate {
   const quantile = typeof limit.aggregate === 'object' ? limit.aggregate.quantile : 1 - NEGLIGIBLE_SHARE;
@@ -128,7 +128,7 @@ export function settleIfCensored(
 export function settleIfBlind(
   estimate: ThresholdEstimate,
   crashes: Events,
-  limit: Expression,
+  limit: ThresholdCondition,
 ): ThresholdEstimate {
   if (crashes.count === 0 || !hasNeverReacted(crashes) || !keeps(limit, estimate.value!)) return estimate;
   const description = describeCensoring(crashes, measureCensoring(crashes).longestWait, CRASH_WAITS);

@@ -1,7 +1,7 @@
 /** From thresholds to checks, with given estimates instead of trials. */
 import { describe, expect, test } from 'vitest';
 import type { Candidate } from '../../../base/model.ts';
-import type { Check } from '../../../base/result.ts';
+import type { CheckResult } from '../../../base/result.ts';
 import { moduleSource } from '../../../base/util/source-file.ts';
 import { HOUR } from '../../../base/util/units.ts';
 import { literalEvidence } from '../../../dev/testing/literal-evidence.ts';
@@ -256,7 +256,7 @@ test('the first reason why a run is invalid replaces verdicts and forecasts', ()
     verdict: 'inconclusive',
     why: 'too few',
     moreObservedTime: 2,
-  } as Check;
+  } as CheckResult;
   expect(invalidate([check], [])).toStrictEqual([check]);
   expect(invalidate([check], ['late timers', 'lost fault'])).toStrictEqual([
     { condition: 'missed < 1', verdict: 'invalid', why: 'late timers' },

@@ -4,8 +4,14 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type * as z from 'zod';
-import type { Candidate, Checks, Placed, Scenario, Threshold } from '../../../base/model.ts';
-import type { Check } from '../../../base/result.ts';
+import type {
+  Candidate,
+  Scenario,
+  ScenarioChecks,
+  Threshold,
+  WithSourceLocation,
+} from '../../../base/model.ts';
+import type { CheckResult } from '../../../base/result.ts';
 import type { Problem } from '../../../base/util/problems.ts';
 import { placeOf, problemsError, type Source } from '../../../base/util/source-file.ts';
 import type { Evidence } from '../aggregation/evidence.ts';
@@ -38,14 +44,14 @@ export function readChecks(
   candidates: readonly Candidate[],
   source: Source,
   shared: readonly SharedThresholds[] = [],
-): { checks: Checks; problems: Problem[] } {
+): { checks: ScenarioChecks; problems: Problem[] } {
   const tagValues: Named = {
     ...detectorsIn(candidates),
     phases: scenario.phases.filter(({ score }) => score).map(({ name }) => name),
   };
   const limits = readThresholds(scenario.thresholds, tagValues);
   const expected = readExpectations(scenario);
-  const withLocation = <T extends { readonly path: Problem['path'] }>(check: T): T & Placed => ({
+  const withLocation = <T extends { readonly path: Problem['path'] }>(check: T): T & WithSourceLocation => ({
     ...check,
     where: placeOf(source, check.path),
   });
@@ -81,7 +87,7 @@ export function applyShared(
   { thresholds: body, source, at }: SharedThresholds,
   tagValues: Named,
   unsupported: (key: string) => string | undefined = () => undefined,
-): (Threshold & Placed)[] {
+): (Threshold & WithSourceLocation)[] {
   const rejected = Object.keys(body).flatMap((key): Problem[] => {
     const message = unsupported(key);
     return message === undefined ? [] : [{ path: ['thresholds'], key, message }];
@@ -119,11 +125,11 @@ export interface RunFacts extends JudgedSubject {
  * @param getEvidence Returns the evidence of a phase, or of all scored time for undefined.
  */
 export function thresholdChecks(
-  thresholds: readonly (Threshold & Placed)[],
+  thresholds: readonly (Threshold & WithSourceLocation)[],
   row: CandidateName,
   getEvidence: (phase: string | undefined) => Evidence,
   facts: RunFacts,
-): Check[] {
+): CheckResult[] {
   return limitChecks(thresholds, row, (threshold) => {
     const estimate = estimateWithVerdict(threshold, getEvidence(threshold.tags.phase), facts);
     // Cluster evidence exists only for whole trials, not for single phases.
@@ -233,13 +239,13 @@ export function estimateFor(
  * Builds one check for each threshold that applies to the row, from the estimates that the callback supplies.
  */
 export function limitChecks(
-  thresholds: readonly (Threshold & Placed)[],
+  thresholds: readonly (Threshold & WithSourceLocation)[],
   row: CandidateName,
   estimateOf: (threshold: Threshold) => ThresholdEstimate,
-): Check[] {
+): CheckResult[] {
   return thresholds
     .filter((threshold) => appliesTo(threshold, row))
-    .map((threshold): Check => {
+    .map((threshold): CheckResult => {
       const estimate = estimateOf(threshold);
       const { verdict, why, low, high, moreObservedTime, undecidable, endless } = verdictOf(
         threshold,
@@ -283,10 +289,10 @@ interface CandidateName {
 
 /** Returns a failed check for every threshold and expectation of a detector that threw an error. */
 export function brokenChecks(
-  { thresholds, expectations }: Checks,
+  { thresholds, expectations }: ScenarioChecks,
   row: CandidateName,
   error: string,
-): Check[] {
+): CheckResult[] {
   const failed = { verdict: 'fail', why: `the detector threw an error: ${error}` } as const;
   return [
     ...thresholds
@@ -308,7 +314,7 @@ export function brokenChecks(
  * Marks all checks as invalid if there is a reason why the run is invalid. No check of such a run passes or
  * fails.
  */
-export function invalidate(checks: readonly Check[], reasons: readonly string[]): Check[] {
+export function invalidate(checks: readonly CheckResult[], reasons: readonly string[]): CheckResult[] {
   const [first] = reasons;
   if (first === undefined) return [...checks];
   return checks.map(({ moreObservedTime: _, ...check }) => ({ ...check, verdict: 'invalid', why: first }));
@@ -320,6 +326,9 @@ export function appliesTo({ metric, shared, tags: { detector } }: Threshold, row
   return detector === undefined || detector === row.detector || detector === row.label;
 }
 
-function buildCheckIdentity({ text, where, level, tags }: Threshold & Placed, { label }: CandidateName) {
+function buildCheckIdentity(
+  { text, where, level, tags }: Threshold & WithSourceLocation,
+  { label }: CandidateName,
+) {
   return { condition: text, kind: 'threshold' as const, where, level, row: label, phase: tags.phase ?? null };
 }

@@ -3,8 +3,8 @@
  * and how soon.
  */
 import * as z from 'zod';
-import type { Expectation, Ms, Placed, Scenario } from '../../../base/model.ts';
-import type { Check } from '../../../base/result.ts';
+import type { Expectation, Ms, Scenario, WithSourceLocation } from '../../../base/model.ts';
+import type { CheckResult } from '../../../base/result.ts';
 import { Tallies } from '../../../base/stats/tally.ts';
 import { formatDurationAbbreviated, formatDurationExact } from '../../../base/util/format-time.ts';
 import type { Problem } from '../../../base/util/problems.ts';
@@ -123,9 +123,9 @@ const emptyExpectationTotals = () => ({
 
 /** Checks one expectation for one candidate, trial by trial. */
 export class ExpectationTally extends Tallies<ReturnType<typeof emptyExpectationTotals>> {
-  readonly #expectation: Expectation & Placed;
+  readonly #expectation: Expectation & WithSourceLocation;
 
-  constructor(expectation: Expectation & Placed) {
+  constructor(expectation: Expectation & WithSourceLocation) {
     super(emptyExpectationTotals());
     this.#expectation = expectation;
   }
@@ -138,7 +138,7 @@ export class ExpectationTally extends Tallies<ReturnType<typeof emptyExpectation
     else this.all.first ??= { trial: trialIndex + 1, violation };
   }
 
-  check(row: string): Check {
+  check(row: string): CheckResult {
     const { text, where, level, phase } = this.#expectation;
     const { kept, relevant, first } = this.all;
     const count = `held in ${kept} of ${relevant} trials`;

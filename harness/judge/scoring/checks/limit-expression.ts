@@ -1,5 +1,11 @@
 /** Parses the limit of a threshold or target, such as `p(99) < 1s` or `< 0.5/h @99%`. */
-import type { Aggregate, Expression, LimitedMetric, Operator, Unit } from '../../../base/model.ts';
+import type {
+  MetricUnit,
+  ThresholdAggregate,
+  ThresholdCondition,
+  ThresholdMetricInfo,
+  ThresholdOperator,
+} from '../../../base/model.ts';
 import { nearest } from '../../../base/util/suggest.ts';
 import { formatList } from '../../../base/util/text.ts';
 import { HOUR, parseDuration, parsePercent, parseRate } from '../../../base/util/units.ts';
@@ -19,7 +25,11 @@ const EXPRESSION_SYNTAX =
  * Parses `[aggregate] <op> <value> [@confidence]`, such as `p(99) < 1s` or `< 0.5/h @99%`.
  * @param name The metric's name, for error messages.
  */
-export function parseExpression(text: string, name: string, metric: LimitedMetric): Expression | ParseError {
+export function parseExpression(
+  text: string,
+  name: string,
+  metric: ThresholdMetricInfo,
+): ThresholdCondition | ParseError {
   const match = EXPRESSION_SYNTAX.exec(text);
   if (!match)
     return {
@@ -47,7 +57,7 @@ export function isParseError(parsed: unknown): parsed is ParseError {
 }
 
 /** Formats an aggregate as a threshold writes it: `p(99.9)`, `avg`, or an empty string if there is none. */
-export function aggregateName(aggregate: Aggregate | undefined): string {
+export function aggregateName(aggregate: ThresholdAggregate | undefined): string {
   if (aggregate === undefined || aggregate === 'avg') return aggregate ?? '';
   return `p(${Number((100 * aggregate.quantile).toPrecision(12))})`;
 }
@@ -60,8 +70,8 @@ interface ExpressionPart {
 function parseAggregate(
   { text, at }: ExpressionPart,
   name: string,
-  metric: LimitedMetric,
-): Aggregate | undefined | ParseError {
+  metric: ThresholdMetricInfo,
+): ThresholdAggregate | undefined | ParseError {
   const supported = metric.aggregates.map((aggregate) => (aggregate === 'p' ? 'p(99)' : aggregate));
   if (text === '' && supported.length === 0) return undefined;
   if (text === '' || supported.length === 0) {
@@ -84,11 +94,11 @@ function parseAggregate(
 function parseOperator(
   { text: typed, at }: ExpressionPart,
   name: string,
-  { better }: LimitedMetric,
-): Operator | ParseError {
+  { better }: ThresholdMetricInfo,
+): ThresholdOperator | ParseError {
   const text = typed.replace('≤', '<=').replace('≥', '>=');
   const allowed = { lower: ['<', '<='], higher: ['>', '>='], neither: ['<', '<=', '>', '>='] }[better];
-  if (allowed.includes(text)) return text as Operator;
+  if (allowed.includes(text)) return text as ThresholdOperator;
   const fix = `write ${formatList(allowed, 'or')}`;
   if (!['<', '<=', '>', '>='].includes(text)) {
     return { message: `unsupported operator "${text}"`, at, fix };
@@ -99,9 +109,9 @@ function parseOperator(
 
 function parseLimitValue(
   { text, at }: ExpressionPart,
-  op: Operator,
+  op: ThresholdOperator,
   name: string,
-  metric: LimitedMetric,
+  metric: ThresholdMetricInfo,
 ): number | ParseError {
   const { unit } = metric;
   const { read, fix } = UNITS[unit];
@@ -137,7 +147,7 @@ const RATE_HINT = 'write a rate, such as 0.5/h or 1/30d (units: /s, /m, /h, /d)'
 const SIZE_HINT = 'write a size, such as 500B or 4kB (units: B, kB, MB)';
 
 /** The syntax of a limit in each unit: its parser, the hint for errors, and an example. */
-const UNITS: Readonly<Record<Unit, UnitSyntax>> = {
+const UNITS: Readonly<Record<MetricUnit, UnitSyntax>> = {
   ms: { read: parseDuration, fix: DURATION_HINT, example: '1s' },
   us: { read: (text) => scaled(parseDuration(text), 1000), fix: DURATION_HINT, example: '50us' },
   h: { read: parseHours, fix: DURATION_HINT, example: '1h' },
@@ -185,7 +195,7 @@ function parseConfidence(part: ExpressionPart | undefined): number | ParseError 
 }
 
 /** Returns an example of a valid limit on a metric, such as `detection_time p(99) < 1s`. */
-export function exampleLimit(name: string, { aggregates, better, unit }: LimitedMetric): string {
+export function exampleLimit(name: string, { aggregates, better, unit }: ThresholdMetricInfo): string {
   const aggregate = aggregates.includes('p') ? 'p(99)' : aggregates[0];
   const value = unit === 'share' && better === 'higher' ? '99.9%' : UNITS[unit].example;
   const op = better === 'higher' ? '>' : unit === 'count' ? '<=' : '<';

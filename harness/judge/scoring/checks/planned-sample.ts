@@ -1,5 +1,5 @@
 /** Estimates from the trial plans how much data a run will yield, before the run starts. */
-import { linksCutBy, nodeCrashedBy, nodeStalledBy, strikesHost } from '../../../base/effects.ts';
+import { getCrashedNode, getPartitionedLinks, getStalledNode, targetsHost } from '../../../base/effects.ts';
 import { linkName, type Ms, type NodeId, type PlannedTrials, type TrialPlan } from '../../../base/model.ts';
 import { lastStartedIndex, sumBy } from '../../../base/stats/arrays.ts';
 import { difference, intersection, type Span, total, union } from '../../../trace/timeline.ts';
@@ -81,7 +81,7 @@ function measurePlannedTrial(plan: TrialPlan, phase: string | undefined): Planne
   // Overlapping partitions of several links count as a single partition.
   const partitions = union([...partitionsByLink.values()].flat());
   const stalls = plan.faultEvents.filter(
-    ({ effect }) => strikesHost(effect) || nodeStalledBy(effect) !== undefined,
+    ({ effect }) => targetsHost(effect) || getStalledNode(effect) !== undefined,
   );
   const length = blockLength(plan);
   const observedOnLinks = sumBy(plan.links, (link) =>
@@ -107,7 +107,7 @@ function measurePlannedTrial(plan: TrialPlan, phase: string | undefined): Planne
 function findDownSpans({ faultEvents, end }: TrialPlan): Map<NodeId, Span[]> {
   const downs = new Map<NodeId, Span[]>();
   for (const { effect, from, until } of faultEvents) {
-    const node = nodeCrashedBy(effect);
+    const node = getCrashedNode(effect);
     if (node === undefined) continue;
     downs.set(node, [...(downs.get(node) ?? []), { from, until: Math.min(until, end) }]);
   }
@@ -118,7 +118,7 @@ function findDownSpans({ faultEvents, end }: TrialPlan): Map<NodeId, Span[]> {
 function findPartitionSpans({ faultEvents, end }: TrialPlan): Map<string, Span[]> {
   const partitions = new Map<string, Span[]>();
   for (const { effect, from, until } of faultEvents) {
-    for (const name of linksCutBy(effect).map(linkName)) {
+    for (const name of getPartitionedLinks(effect).map(linkName)) {
       const spans = partitions.get(name) ?? [];
       partitions.set(name, spans);
       spans.push({ from, until: Math.min(until, end) });
@@ -144,7 +144,7 @@ function findObservedSpans(
   const senderDown = extend(downs.get(sender) ?? [], rewarm + heartbeat.interval / 2);
   const observerDown = extend(downs.get(observer) ?? [], rewarm);
   const stalls = faultEvents.flatMap(({ effect, from, until }) =>
-    nodeStalledBy(effect) === sender ? { from, until } : [],
+    getStalledNode(effect) === sender ? { from, until } : [],
   );
   const excused = [
     ...(truth.partitioned === 'suspect' ? partitions : []),

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Candidate } from '../../../base/model.ts';
-import { plannedBy } from '../../../base/model.ts';
+import { toPlannedTrials } from '../../../base/model.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { yamlSource } from '../../../base/util/source-file.ts';
 import { planned, scenario } from '../../../dev/testing/scenarios.ts';
@@ -68,7 +68,7 @@ test.each([
       { lateness: new Lateness(), stateBytes: undefined, random: new Rng(1) },
       false,
     );
-    const sample = plannedSample(plannedBy(plans), phase);
+    const sample = plannedSample(toPlannedTrials(plans), phase);
     expect(sample.observedTime / evidence.observedTime).toBeCloseTo(1, 1.5);
     expect(sample.crashes).toBe(evidence.crashes.count);
     expect(sample.partitions).toBe(evidence.unreachable.count);
@@ -77,7 +77,7 @@ test.each([
 });
 
 test('counts restarts and stalls', () => {
-  const singleTrial = plannedBy(planned({ ...trouble, trials: 1 }).plans);
+  const singleTrial = toPlannedTrials(planned({ ...trouble, trials: 1 }).plans);
   expect(plannedSample(singleTrial)).toMatchObject({ crashes: 3, restarts: 3, partitions: 3 });
   expect(plannedSample(singleTrial).stalls).toBeGreaterThan(0);
   expect(plannedSample(singleTrial, 'calm')).toMatchObject({
@@ -89,8 +89,8 @@ test('counts restarts and stalls', () => {
 });
 
 test('extrapolates from some of the trials if there are very many', () => {
-  const few = plannedBy(planned({ ...trouble, trials: 10 }).plans);
-  const many = plannedBy(planned({ ...trouble, trials: 1000 }).plans);
+  const few = toPlannedTrials(planned({ ...trouble, trials: 10 }).plans);
+  const many = toPlannedTrials(planned({ ...trouble, trials: 1000 }).plans);
   expect(plannedSample(many).observedTime / plannedSample(few).observedTime).toBeCloseTo(100, 0);
   expect(plannedSample(many).crashes).toBe(3000);
 });
@@ -100,7 +100,7 @@ function messagesFor(given: Partial<ScenarioInput>, candidates: readonly Candida
   const source = yamlSource('test.yaml', JSON.stringify(given, undefined, 1));
   const { checks, problems } = readChecks(scenario(given), candidates, source);
   expect(problems).toEqual([]);
-  return undecidableChecks({ ...plannedBy(plans), candidates, cluster: 'simulated', checks }).map(
+  return undecidableChecks({ ...toPlannedTrials(plans), candidates, cluster: 'simulated', checks }).map(
     ({ message }) => message,
   );
 }
@@ -209,7 +209,7 @@ test('points to the threshold in the file', () => {
   const { checks } = readChecks(scenario(given), [], source);
   expect(
     undecidableChecks({
-      ...plannedBy(planned(given).plans),
+      ...toPlannedTrials(planned(given).plans),
       candidates: [],
       cluster: 'simulated',
       checks,

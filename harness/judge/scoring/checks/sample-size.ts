@@ -1,5 +1,5 @@
 /** Finds, before a run starts, the checks that cannot fail, cannot pass or need a longer run. */
-import { nodeCrashedBy, strikesHost, strikesLinks } from '../../../base/effects.ts';
+import { getCrashedNode, targetsHost, targetsLinks } from '../../../base/effects.ts';
 import {
   type Candidate,
   type ClusterKind,
@@ -7,13 +7,13 @@ import {
   linkName,
   type Ms,
   type NodeId,
-  type Placed,
   type PlannedScenario,
   type PlannedTrials,
   type Threshold,
   type TrialPlan,
+  type WithSourceLocation,
 } from '../../../base/model.ts';
-import { scoredTime } from '../../../base/result/values.ts';
+import { sumScoredTime } from '../../../base/result/values.ts';
 import { greatest } from '../../../base/stats/arrays.ts';
 import { formatDurationAbbreviated } from '../../../base/util/format-time.ts';
 import { round } from '../../../base/util/units.ts';
@@ -48,7 +48,7 @@ export function undecidableChecks({
     samples.set(phase, sample);
     return sample;
   };
-  const collectProblems = <T extends Placed>(
+  const collectProblems = <T extends WithSourceLocation>(
     list: readonly T[],
     problemWith: (check: T) => string | undefined,
   ): UndecidableCheck[] =>
@@ -126,7 +126,7 @@ const SAMPLE_WORDING: Readonly<Record<keyof PlannedSample, { unit: string; none:
 };
 
 function describeTooSmallSample(
-  limit: Threshold & Placed,
+  limit: Threshold & WithSourceLocation,
   sample: PlannedSample,
   { trials: planned, planOf }: PlannedTrials,
 ): string | undefined {
@@ -147,7 +147,7 @@ function describeTooSmallSample(
   const more =
     trials > MAX_TRIALS
       ? `That would take more than ${MAX_TRIALS} trials, so make the phases longer.`
-      : `Run it with --observe ${formatScoredTime(trials, scoredTime(planOf(planned[0]!).phases))}.`;
+      : `Run it with --observe ${formatScoredTime(trials, sumScoredTime(planOf(planned[0]!).phases))}.`;
   return `${limit.text} needs ${amount(Math.ceil(least))} ${unit}; this run has ${amount(Math.floor(amountPlanned))}. ${more}`;
 }
 
@@ -174,7 +174,7 @@ function formatScoredTime(trials: number, scored: Ms): string {
 const MAX_SEARCHED_PLANS = 1000;
 
 function describeExpectationProblem(
-  expectation: Expectation & Placed,
+  expectation: Expectation & WithSourceLocation,
   { trials, planOf }: PlannedTrials,
 ): string | undefined {
   const { opinion, nodes, text } = expectation;
@@ -196,13 +196,13 @@ function isAffected({ faultEvents, links }: TrialPlan, node: NodeId, until: numb
   const names = new Set(outgoing.map(linkName));
   return faultEvents.some(({ effect, from }) => {
     if (from >= until) return false;
-    if (strikesLinks(effect)) return effect.links.some((link) => names.has(linkName(link)));
-    return strikesHost(effect) || effect.node === node || outgoing.some(({ to }) => to === effect.node);
+    if (targetsLinks(effect)) return effect.links.some((link) => names.has(linkName(link)));
+    return targetsHost(effect) || effect.node === node || outgoing.some(({ to }) => to === effect.node);
   });
 }
 
 function isDown({ faultEvents }: TrialPlan, node: NodeId, { from: due, until: over }: Expectation): boolean {
   return faultEvents.some(
-    ({ effect, from, until }) => nodeCrashedBy(effect) === node && from <= due && until >= over,
+    ({ effect, from, until }) => getCrashedNode(effect) === node && from <= due && until >= over,
   );
 }

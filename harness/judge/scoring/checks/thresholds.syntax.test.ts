@@ -1,23 +1,23 @@
 /** How thresholds are written. Messages are checked for their place and their facts, not for their wording. */
 import { describe, expect, test } from 'vitest';
-import type { LimitedMetric, Unit } from '../../../base/model.ts';
+import type { MetricUnit, ThresholdMetricInfo } from '../../../base/model.ts';
 import { aggregateName, exampleLimit, isParseError, parseExpression } from './limit-expression.ts';
 import { detectorIn, level, type Named, readThresholds, thresholdsSchema } from './thresholds.ts';
 
 function metric(
-  unit: Unit,
-  better: LimitedMetric['better'] = 'neither',
-  aggregates: LimitedMetric['aggregates'] = [],
-): LimitedMetric {
+  unit: MetricUnit,
+  better: ThresholdMetricInfo['better'] = 'neither',
+  aggregates: ThresholdMetricInfo['aggregates'] = [],
+): ThresholdMetricInfo {
   return { definition: '', unit, better, aggregates };
 }
 
 const LATENCY = metric('ms', 'lower', ['p', 'avg']);
 const ACCURACY = metric('share', 'higher');
 
-const parse = (text: string, limited: LimitedMetric) => parseExpression(text, 'gauge', limited);
+const parse = (text: string, limited: ThresholdMetricInfo) => parseExpression(text, 'gauge', limited);
 
-function errorOf(text: string, limited: LimitedMetric) {
+function errorOf(text: string, limited: ThresholdMetricInfo) {
   const parsed = parse(text, limited);
   if (!isParseError(parsed)) throw new Error(`"${text}" was accepted`);
   return parsed;

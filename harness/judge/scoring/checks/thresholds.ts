@@ -1,6 +1,6 @@
 /** Reads thresholds: limits on metrics, such as `detection_time{detector:phi}: p(99) < 1s`. */
 import * as z from 'zod';
-import type { Ms, Tags, Threshold } from '../../../base/model.ts';
+import type { Ms, Threshold, ThresholdTags } from '../../../base/model.ts';
 import type { Problem } from '../../../base/util/problems.ts';
 import { didYouMean } from '../../../base/util/suggest.ts';
 import { someOf } from '../../../base/util/text.ts';
@@ -125,7 +125,7 @@ function duplicateKey({ metric, tags, aggregate, level: onFailure }: Omit<Thresh
 function parseThresholdKey(
   key: string,
   tagValues: Named,
-): { metric: string; tags: Tags } | { message: string } {
+): { metric: string; tags: ThresholdTags } | { message: string } {
   const [, name = '', rest] = /^\s*([^{]*?)\s*(\{.*)?$/s.exec(key) ?? [];
   const metric = metricAliases.get(name) ?? name;
   const metrics = [...Object.keys(thresholdMetrics), ...metricAliases.keys()];
@@ -141,8 +141,8 @@ function parseThresholdKey(
   return 'message' in tags ? tags : { metric, tags };
 }
 
-function parseTags(inner: string, metric: string, tagValues: Named): Tags | { message: string } {
-  const values: Readonly<Record<keyof Tags, readonly string[] | undefined>> = {
+function parseTags(inner: string, metric: string, tagValues: Named): ThresholdTags | { message: string } {
+  const values: Readonly<Record<keyof ThresholdTags, readonly string[] | undefined>> = {
     detector: tagValues.detectors,
     phase: tagValues.phases,
     cause: metricNamed(metric).hasCause ? CAUSES : [],
@@ -150,14 +150,16 @@ function parseTags(inner: string, metric: string, tagValues: Named): Tags | { me
   const tags: Record<string, string> = {};
   for (const part of inner.split(',')) {
     const [, tag = '', value = ''] = /^\s*([\w-]*)\s*:\s*(.*?)\s*$/.exec(part) ?? [];
-    const supportedTags = Object.keys(values).filter((name) => values[name as keyof Tags]?.length !== 0);
+    const supportedTags = Object.keys(values).filter(
+      (name) => values[name as keyof ThresholdTags]?.length !== 0,
+    );
     if (!supportedTags.includes(tag)) {
       return {
         message: `unknown tag "${tag || part.trim()}"${didYouMean(tag, supportedTags)} (${metric} takes ${supportedTags.join(', ')})`,
       };
     }
     if (Object.hasOwn(tags, tag)) return { message: `tag "${tag}" is given twice` };
-    const names = values[tag as keyof Tags];
+    const names = values[tag as keyof ThresholdTags];
     if (names && !names.includes(value)) {
       return { message: `unknown ${tag} "${value}"${didYouMean(value, names)} (known: ${someOf(names)})` };
     }

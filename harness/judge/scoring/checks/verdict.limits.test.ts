@@ -1,9 +1,9 @@
 /** Verdicts on estimates whose bounds are given, so that each result can be computed by hand. */
 import { describe, expect, test } from 'vitest';
-import type { Expression, Operator, Unit } from '../../../base/model.ts';
+import type { MetricUnit, ThresholdCondition, ThresholdOperator } from '../../../base/model.ts';
 import { scaledBounds, type ThresholdEstimate, verdictOf } from './verdict.ts';
 
-function limit(op: Operator, value: number, unit: Unit = 'ms'): Expression {
+function limit(op: ThresholdOperator, value: number, unit: MetricUnit = 'ms'): ThresholdCondition {
   return { op, value, unit, confidence: 0.95 };
 }
 
@@ -232,7 +232,7 @@ describe('scaled bounds', () => {
 
   test('no bound is negative, and only that of a share stops at 1', () => {
     // z is 2.576 at 99.5 %: 0.5 ± 0.49 × 2.576 / 1.960 = 0.5 ± 0.644
-    const boundsIn = (unit: Unit) =>
+    const boundsIn = (unit: MetricUnit) =>
       verdictOf({ ...limit('<', 0.5, unit), confidence: 0.995 }, { value: 0.5, low: 0.01, high: 0.99 });
     expect(boundsIn('share')).toMatchObject({ low: 0, high: 1 });
     expect(boundsIn('ms')).toMatchObject({ low: 0, high: expect.closeTo(1.144, 3) });

@@ -9,7 +9,7 @@
  * If the true rate equals the threshold, up to 5% of runs pass wrongly at 95% confidence. Simulations show a
  * higher error with few clusters of events: 6% with ten clusters, and 9% with six.
  */
-import type { Expression } from '../../../base/model.ts';
+import type { ThresholdCondition } from '../../../base/model.ts';
 import type { CheckVerdict } from '../../../base/result.ts';
 import type { Estimate } from '../../../base/stats/intervals.ts';
 import { type Bounds, deviationsOf } from '../../../base/stats/intervals.ts';
@@ -92,7 +92,7 @@ interface BoundedValue {
 }
 
 /** Judges an estimate against a limit, and explains the verdict in words. */
-export function verdictOf(limit: Expression, estimate: ThresholdEstimate): ThresholdVerdict {
+export function verdictOf(limit: ThresholdCondition, estimate: ThresholdEstimate): ThresholdVerdict {
   const { value, settled } = estimate;
   if (settled) {
     const { needsAllTrials: _, ...verdict } = settled;
@@ -165,7 +165,7 @@ function findEventShortage({ n, fewest }: ThresholdEstimate): { n: number; fewes
  * Converts an estimate's bounds to the threshold's confidence level, using normal quantiles. Returns the
  * reason as a string if nothing was measured.
  */
-function toBoundedValue(estimate: ThresholdEstimate, limit: Expression): BoundedValue | string {
+function toBoundedValue(estimate: ThresholdEstimate, limit: ThresholdCondition): BoundedValue | string {
   const { value, low = null, high = null, oneSided = DEFAULT_ONE_SIDED_CONFIDENCE } = estimate;
   if (value === null && low === null) {
     const { n = 0, fewest = 0 } = estimate;
@@ -208,7 +208,11 @@ export function scaledBounds(
   return (factor) => ({ low: scaleBound(low, factor), high: scaleBound(high, factor) });
 }
 
-function decide(limit: Expression, low: number | null, high: number | null): ThresholdVerdict['verdict'] {
+function decide(
+  limit: ThresholdCondition,
+  low: number | null,
+  high: number | null,
+): ThresholdVerdict['verdict'] {
   const below = limit.op.startsWith('<');
   const worst = below ? high : low;
   const best = below ? low : high;
@@ -216,7 +220,7 @@ function decide(limit: Expression, low: number | null, high: number | null): Thr
   return best !== null && !keeps(limit, best) ? 'fail' : 'inconclusive';
 }
 
-export function keeps({ op, value }: Expression, measured: number): boolean {
+export function keeps({ op, value }: ThresholdCondition, measured: number): boolean {
   switch (op) {
     case '<':
       return measured < value;
@@ -233,7 +237,7 @@ export function keeps({ op, value }: Expression, measured: number): boolean {
  * Finds the factor by which the data must grow to decide the check, rounded up to two significant digits.
  * More data only moves the bounds towards the value, so bisection works.
  */
-function findDecidingFactor(limit: Expression, { value, bounds }: BoundedValue): number | undefined {
+function findDecidingFactor(limit: ThresholdCondition, { value, bounds }: BoundedValue): number | undefined {
   const { low, high } = bounds(MAX_RUN_LENGTH_FACTOR);
   const above = value > limit.value;
   if (above ? low === null : high === null)
@@ -259,7 +263,7 @@ function roundUpToTwoDigits(value: number): number {
   return Number((Math.ceil(value / digit - 1e-9) * digit).toPrecision(3));
 }
 
-function formatValue(value: number, { unit }: Pick<Expression, 'unit'>): string {
+function formatValue(value: number, { unit }: Pick<ThresholdCondition, 'unit'>): string {
   switch (unit) {
     case 'ms':
       return formatDurationAbbreviated(value);

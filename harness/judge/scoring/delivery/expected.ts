@@ -2,8 +2,8 @@
  * Computes what network impairments should do to heartbeats, from the times at which the impairments really
  * took effect.
  */
-import { longestDelayOf, strikesHost } from '../../../base/effects.ts';
-import type { Impairment, Ms, Transport } from '../../../base/model.ts';
+import { getMaxAddedDelay, targetsHost } from '../../../base/effects.ts';
+import type { LinkImpairment, Ms, Transport } from '../../../base/model.ts';
 import { lastStartedIndex, sumBy } from '../../../base/stats/arrays.ts';
 import { parseDistribution } from '../../../base/stats/distributions.ts';
 import { longestWait } from '../../../catalogue/faults/busy.ts';
@@ -21,10 +21,10 @@ export const GUARD: Ms = 20;
 interface ImpairmentPeriod {
   readonly from: Ms;
   readonly until: Ms;
-  readonly impairment: Impairment;
+  readonly impairment: LinkImpairment;
 }
 
-const UNIMPAIRED: Impairment = {};
+const UNIMPAIRED: LinkImpairment = {};
 
 /** The impairments of one link over the course of a trial. */
 export class ImpairmentHistory {
@@ -33,7 +33,7 @@ export class ImpairmentHistory {
   readonly #uncertainSpans: readonly Span[];
 
   constructor(
-    faultEvents: readonly { readonly faultRecord: FaultRecord; readonly impairment: Impairment }[],
+    faultEvents: readonly { readonly faultRecord: FaultRecord; readonly impairment: LinkImpairment }[],
   ) {
     const changes = faultEvents.flatMap(({ faultRecord: { began, ended } }) => [began, ended]);
     this.#uncertainSpans = union(
@@ -62,7 +62,7 @@ export class ImpairmentHistory {
 }
 
 function buildStages(
-  faultEvents: readonly { readonly faultRecord: FaultRecord; readonly impairment: Impairment }[],
+  faultEvents: readonly { readonly faultRecord: FaultRecord; readonly impairment: LinkImpairment }[],
 ): readonly ImpairmentPeriod[] {
   const begin = Map.groupBy(faultEvents, ({ faultRecord }) => faultRecord.began[1]);
   const end = Map.groupBy(faultEvents, ({ faultRecord }) => faultRecord.ended[0]);
@@ -110,12 +110,12 @@ export function passage(
 ): Passage {
   const exposed = GUARD + (transport === 'stream' ? travel : 0);
   let { impairment } = stages[stage]!;
-  let by = sentAt + longestDelayOf(impairment);
+  let by = sentAt + getMaxAddedDelay(impairment);
   for (let next = stage + 1; next < stages.length && stages[next]!.from < by + exposed; next++) {
     const { from, impairment: changed } = stages[next]!;
     if (changed.cut === 'refuse') return { by, broken: true };
     if (from < by && delaysDiffer(impairment, changed))
-      by = transport === 'oneshot' ? from : Math.max(from, sentAt + longestDelayOf(changed));
+      by = transport === 'oneshot' ? from : Math.max(from, sentAt + getMaxAddedDelay(changed));
     impairment = changed;
   }
   return { by, broken: false };
@@ -136,16 +136,16 @@ export function releaseAfter(stages: readonly ImpairmentPeriod[], stage: number)
  * Returns whether two impairments have different delays after rounding. Toxiproxy takes delays in whole
  * milliseconds.
  */
-function delaysDiffer(before: Impairment, after: Impairment): boolean {
+function delaysDiffer(before: LinkImpairment, after: LinkImpairment): boolean {
   if (before === after) return false;
-  const rounded = ({ cut, delay = 0, jitter = 0 }: Impairment): string =>
+  const rounded = ({ cut, delay = 0, jitter = 0 }: LinkImpairment): string =>
     cut === 'hold' ? cut : `${Math.round(delay)} ${Math.round(jitter)}`;
   return rounded(before) !== rounded(after);
 }
 
 /** The delay that an impairment should add to a heartbeat. */
 export interface ExpectedDelivery {
-  readonly impairment: Impairment;
+  readonly impairment: LinkImpairment;
   /** The median added delay. Undefined if it is not known. */
   readonly delay: Ms | undefined;
   /** A bound that randomly drawn delays almost never exceed. */
@@ -161,7 +161,7 @@ export function expectationsFor(stages: readonly ImpairmentPeriod[]): (stage: nu
   return (stage) => (cache[stage] ??= computeExpectedDelay(stages[stage]!.impairment));
 }
 
-function computeExpectedDelay(impairment: Impairment): ExpectedDelivery {
+function computeExpectedDelay(impairment: LinkImpairment): ExpectedDelivery {
   const { delay = 0, jitter = 0, draws = [] } = impairment;
   const random = draws.filter(({ adds }) => adds === 'delay');
   if (random.length === 0) return { impairment, delay, maxRandomDelay: 0 };
@@ -175,7 +175,7 @@ function computeExpectedDelay(impairment: Impairment): ExpectedDelivery {
 }
 
 /** Returns whether an impairment leaves heartbeats unaffected. */
-export function isQuiet({ delay, loss, cut, rate, reset, draws }: Impairment): boolean {
+export function isQuiet({ delay, loss, cut, rate, reset, draws }: LinkImpairment): boolean {
   return !delay && !loss && !cut && !rate && !reset && !draws;
 }
 
@@ -216,6 +216,6 @@ export function busySpans({ cluster, plan, faultRecords }: RecordedTrial): Span[
   if (cluster !== 'simulated') return [];
   const wait = longestWait(plan.faultEvents);
   return faultRecords
-    .filter(({ faultEvent }) => strikesHost(plan.faultEvents[faultEvent]!.effect))
+    .filter(({ faultEvent }) => targetsHost(plan.faultEvents[faultEvent]!.effect))
     .map(({ began, ended }) => ({ from: began[0], until: ended[1] + wait }));
 }

@@ -1,6 +1,6 @@
 /** Determines what faults should have done to each heartbeat, and what really happened to it. */
-import { lossOf, slowsNode, strikesLinks } from '../../../base/effects.ts';
-import type { Impairment, Link, Ms, NodeId } from '../../../base/model.ts';
+import { getLossProbability, slowsNode, targetsLinks } from '../../../base/effects.ts';
+import type { Link, LinkImpairment, Ms, NodeId } from '../../../base/model.ts';
 import { lastStartedIndex } from '../../../base/stats/arrays.ts';
 import { lookups } from '../../../trace/lookups.ts';
 import { messagesOn, type SentHeartbeats, sentOn } from '../../../trace/sent.ts';
@@ -19,7 +19,7 @@ import {
 
 /** A span in which a link treated all heartbeats alike. */
 interface Treatment extends Span {
-  readonly impairment: Impairment;
+  readonly impairment: LinkImpairment;
   /** The probability that a heartbeat is lost. */
   readonly loss: number;
   /** Whether the impairment leaves heartbeats unaffected. */
@@ -246,7 +246,7 @@ class LinkHistory {
     this.#treatment = {
       ...period,
       impairment,
-      loss: lossOf(impairment),
+      loss: getLossProbability(impairment),
       isQuiet: isQuiet(impairment),
       expectedDelay: delay,
       released: releaseAfter(stages, period.stage),
@@ -350,7 +350,7 @@ function buildImpairmentHistory(trial: RecordedTrial, link: Link): ImpairmentHis
       .impairment(link)
       .flatMap((faultRecord) => {
         const { effect } = faultEvents[faultRecord.faultEvent]!;
-        return strikesLinks(effect) ? [{ faultRecord, impairment: effect.impairment }] : [];
+        return targetsLinks(effect) ? [{ faultRecord, impairment: effect.impairment }] : [];
       }),
   );
 }

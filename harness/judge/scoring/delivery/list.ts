@@ -2,19 +2,19 @@
  * Selects the fault deliveries that a result lists: all deliveries of the first trials, and every missed
  * delivery.
  */
-import type { FaultDelivery } from '../../../base/result.ts';
+import type { MeasuredFaultEffect } from '../../../base/result.ts';
 import { Tallies } from '../../../base/stats/tally.ts';
 
 /** The number of trials whose fault deliveries are all listed. Later trials list only missed deliveries. */
 const MAX_LISTED_TRIALS = 10;
 
 /** Collects the fault deliveries that a report lists, and counts the others. */
-export class DeliveryList extends Tallies<{ readonly listed: FaultDelivery[]; omitted: number }> {
+export class DeliveryList extends Tallies<{ readonly listed: MeasuredFaultEffect[]; omitted: number }> {
   constructor() {
     super({ listed: [], omitted: 0 });
   }
 
-  get listed(): readonly FaultDelivery[] {
+  get listed(): readonly MeasuredFaultEffect[] {
     return this.all.listed;
   }
 
@@ -23,7 +23,7 @@ export class DeliveryList extends Tallies<{ readonly listed: FaultDelivery[]; om
     return this.all.omitted;
   }
 
-  add(deliveries: readonly FaultDelivery[]): void {
+  add(deliveries: readonly MeasuredFaultEffect[]): void {
     for (const delivery of deliveries) {
       if (delivery.trialIndex < MAX_LISTED_TRIALS || delivery.verdict === 'missed')
         this.all.listed.push(delivery);

@@ -1,5 +1,5 @@
 import type { Ms } from '../../../base/model.ts';
-import { NOTHING } from '../../../base/result/values.ts';
+import { EMPTY_ESTIMATE } from '../../../base/result/values.ts';
 import type { Estimate } from '../../../base/stats/intervals.ts';
 
 export interface LatenessParts {
@@ -39,7 +39,7 @@ export class Lateness {
 
   at(quantile: number): Estimate {
     const n = this.count;
-    if (n === 0) return NOTHING;
+    if (n === 0) return EMPTY_ESTIMATE;
     this.#ordered ??= Float64Array.from(this.#late).sort();
     const rank = Math.min(n - 1, Math.floor(quantile * n));
     return { value: rank < this.#onTime ? 0 : this.#ordered[rank - this.#onTime]!, n };

@@ -2,9 +2,9 @@
  * Computes the metrics of a whole scenario: network traffic, CPU time, memory, and the punctuality of the
  * harness.
  */
-import { nodeCrashedBy } from '../../../base/effects.ts';
+import { getCrashedNode } from '../../../base/effects.ts';
 import type { Ms, NodeId } from '../../../base/model.ts';
-import { NOTHING } from '../../../base/result/values.ts';
+import { EMPTY_ESTIMATE } from '../../../base/result/values.ts';
 import type { MetricInfo } from '../../../base/result.ts';
 import type { Estimate } from '../../../base/stats/intervals.ts';
 import { Tallies } from '../../../base/stats/tally.ts';
@@ -206,7 +206,7 @@ export class OverheadTally extends Tallies<ReturnType<typeof emptyOverheadTotals
       const { effect, from } = trial.plan.faultEvents[faultEvent]!;
       if (!touches(phases, from, from)) continue;
       all.faultLateness.add(faultLateness.began);
-      if (nodeCrashedBy(effect) !== undefined) all.crashLateness.add(faultLateness.began);
+      if (getCrashedNode(effect) !== undefined) all.crashLateness.add(faultLateness.began);
     }
   }
 
@@ -247,15 +247,15 @@ function addUsage(
 }
 
 function cpuPerHeartbeat({ cpuUs, heartbeats }: Usage): Estimate {
-  return heartbeats === 0 ? NOTHING : { value: cpuUs / heartbeats, n: heartbeats };
+  return heartbeats === 0 ? EMPTY_ESTIMATE : { value: cpuUs / heartbeats, n: heartbeats };
 }
 
 function computeCpuUtilization({ cpuUs, elapsed }: Usage): Estimate {
-  return elapsed === 0 ? NOTHING : { value: cpuUs / 1000 / elapsed };
+  return elapsed === 0 ? EMPTY_ESTIMATE : { value: cpuUs / 1000 / elapsed };
 }
 
 function peakMemory({ memoryKb }: Usage): Estimate {
-  return memoryKb === 0 ? NOTHING : { value: memoryKb / 1024 };
+  return memoryKb === 0 ? EMPTY_ESTIMATE : { value: memoryKb / 1024 };
 }
 
 function listSendTimes({ observations, unheard }: RecordedTrial, node: NodeId): Float64Array[] {

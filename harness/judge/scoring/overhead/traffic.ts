@@ -3,12 +3,12 @@
  * sending nodes.
  */
 
-import { NOTHING } from '../../../base/result/values.ts';
+import { EMPTY_ESTIMATE } from '../../../base/result/values.ts';
 import type { Traffic } from '../../../base/result.ts';
 import { sum } from '../../../base/stats/arrays.ts';
 import type { Estimate } from '../../../base/stats/intervals.ts';
 import { Tallies } from '../../../base/stats/tally.ts';
-import { wireCostOf } from '../../../base/wire.ts';
+import { computeWireCost } from '../../../base/wire.ts';
 import { APPLICATION } from '../../../catalogue/patterns/define.ts';
 import { total } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
@@ -30,11 +30,11 @@ export interface SentTraffic {
  * not overhead.
  */
 export function perNode(sent: SentTraffic | undefined, what: 'messages' | 'bytes' | 'wireBytes'): Estimate {
-  if (!sent || sent.upSeconds === 0 || Object.keys(sent.traffic).length === 0) return NOTHING;
+  if (!sent || sent.upSeconds === 0 || Object.keys(sent.traffic).length === 0) return EMPTY_ESTIMATE;
   const amounts = Object.entries(sent.traffic).map(([kind, counts]) =>
     kind === APPLICATION ? 0 : counts[what],
   );
-  if (!amounts.every((amount) => amount !== undefined)) return NOTHING;
+  if (!amounts.every((amount) => amount !== undefined)) return EMPTY_ESTIMATE;
   return { value: sum(amounts) / sent.upSeconds };
 }
 
@@ -61,7 +61,7 @@ export function sentIn({ traffic, plan }: RecordedTrial): RecordedTrial['traffic
   const { transport } = plan.scenario.heartbeat;
   const kinds = Object.entries(traffic).map(([kind, { messages, bytes, wireBytes }]) => {
     const size = messages === 0 ? 0 : bytes / messages;
-    const onWire = wireBytes ?? Math.round(messages * wireCostOf(transport, size).bytes);
+    const onWire = wireBytes ?? Math.round(messages * computeWireCost(transport, size).bytes);
     return [kind, { messages, bytes, wireBytes: onWire }];
   });
   return Object.fromEntries(kinds);

@@ -2,15 +2,15 @@
  * Warns if a real system detected crashes much faster than its model, which assumes a host failure that
  * leaves sockets open.
  */
-import type { Row, Warning } from '../../../base/result.ts';
+import type { ResultWarning, Row } from '../../../base/result.ts';
 import { formatDurationAbbreviated } from '../../../base/util/format-time.ts';
 
 /**
  * Returns a warning for each real system that detected crashes at least twice as fast as its model.
  * @param rows The rows of a run that killed real processes, so that their peers saw closed connections.
  */
-export function noticedSockets(rows: readonly Pick<Row, 'label' | 'modelOf' | 'figures'>[]): Warning[] {
-  return rows.flatMap(({ label, figures: { typical } }): Warning[] => {
+export function noticedSockets(rows: readonly Pick<Row, 'label' | 'modelOf' | 'figures'>[]): ResultWarning[] {
+  return rows.flatMap(({ label, figures: { typical } }): ResultWarning[] => {
     const modelTime = rows.find(({ modelOf }) => modelOf === label)?.figures.typical ?? null;
     if (typical === null || modelTime === null || typical > modelTime / 2) return [];
     const time = formatDurationAbbreviated(Math.round(modelTime / 100) * 100);

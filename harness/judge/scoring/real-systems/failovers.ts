@@ -2,14 +2,14 @@
  * Reconstructs a real system's failover after each fault: detection, the new leader and the write downtime.
  */
 import {
-  linksCutBy,
-  nodeCrashedBy,
-  nodeLackingProcess,
-  nodeStalledBy,
-  wayDownBy,
+  getCrashedNode,
+  getCrashKind,
+  getNodeWithKilledProcess,
+  getPartitionedLinks,
+  getStalledNode,
 } from '../../../base/effects.ts';
 import type { FaultEvent, Ms } from '../../../base/model.ts';
-import type { Failover, Figures, TypicalFailover, TypicalOutage } from '../../../base/result.ts';
+import type { Failover, Figures, MedianFailover, MedianWriteOutage } from '../../../base/result.ts';
 import { greatest, least } from '../../../base/stats/arrays.ts';
 import { detectionTimes, medianOf, type Outcome } from '../../../base/stats/survival.ts';
 import type { Timeline } from '../../../trace/timeline.ts';
@@ -95,14 +95,14 @@ function groupSimultaneousFaults({ plan, faultRecords }: RecordedTrial): Simulta
 function classifyFault(events: readonly FaultEvent[], nodeCount: number): Pick<Failover, 'kind' | 'node'> {
   const effects = events.map(({ effect }) => effect);
   const first = effects[0]!;
-  const struck = effects.flatMap((effect) => nodeCrashedBy(effect) ?? nodeStalledBy(effect) ?? []);
+  const struck = effects.flatMap((effect) => getCrashedNode(effect) ?? getStalledNode(effect) ?? []);
   const node = new Set(struck).size === 1 ? { node: struck[0]! } : {};
-  const wayDown = wayDownBy(first);
+  const wayDown = getCrashKind(first);
   if (wayDown) return { kind: wayDown, ...node };
-  const lacking = nodeLackingProcess(first);
+  const lacking = getNodeWithKilledProcess(first);
   if (lacking !== undefined) return { kind: 'process', node: lacking };
   if (struck.length > 0) return { kind: 'paused', ...node };
-  const partitionedLinks = effects.flatMap((effect) => linksCutBy(effect));
+  const partitionedLinks = effects.flatMap((effect) => getPartitionedLinks(effect));
   const isolated = [...new Set(partitionedLinks.map(({ from }) => from))].filter((sender) => {
     const out = partitionedLinks.filter(({ from }) => from === sender);
     const back = partitionedLinks.filter(({ to }) => to === sender);
@@ -154,7 +154,7 @@ export function outageTimes(failovers: readonly Failover[]): Outcome[] {
 }
 
 /** Summarises the failovers with medians, separately for each kind of fault, in order of first occurrence. */
-export function typicalFailovers(failovers: readonly Failover[]): TypicalFailover[] {
+export function typicalFailovers(failovers: readonly Failover[]): MedianFailover[] {
   const kinds = Map.groupBy(
     failovers.filter(({ early }) => !early),
     ({ kind }) => kind,
@@ -184,7 +184,7 @@ function computeLowerMedian(times: readonly (Ms | undefined)[]): Ms | null {
   return medianOf(detectionTimes(outcomes)) ?? null;
 }
 
-function collectWriteDowntimes(failovers: readonly Failover[]): Required<TypicalFailover>['writes'] {
+function collectWriteDowntimes(failovers: readonly Failover[]): Required<MedianFailover>['writes'] {
   const times = outageTimes(failovers);
   const unended = times.filter(({ kind }) => kind === 'censored');
   return { failed: times.map(({ time }) => time), unended: unended.map(({ time }) => time) };
@@ -196,7 +196,7 @@ function collectWriteDowntimes(failovers: readonly Failover[]): Required<Typical
 export function typicalOutage({
   failed,
   unended,
-}: Pick<Required<Figures>['writes'], 'failed' | 'unended'>): TypicalOutage {
+}: Pick<Required<Figures>['writes'], 'failed' | 'unended'>): MedianWriteOutage {
   const typical = medianOf(detectionTimes(failed.map((time) => ({ kind: 'detected', time })))) ?? null;
   // An unfinished outage that is already longer than the median cannot change the median.
   const isLonger = typical !== null && unended.some((time) => time <= typical);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { Ms, NodeId, PatternUse } from '../../../base/model.ts';
+import type { Ms, NodeId, PatternConfiguration } from '../../../base/model.ts';
 import { literalEvidence } from '../../../dev/testing/literal-evidence.ts';
 import {
   faultEvent,
@@ -26,7 +26,7 @@ const ONE = { oneJudges: true } as const;
 const BOTH = { ...LEADER, ...ONE };
 
 interface Run {
-  readonly judges?: Partial<PatternUse>;
+  readonly judges?: Partial<PatternConfiguration>;
   readonly product?: Partial<ProductRecord>;
   /** This node crashes at 2 s, and stays down. */
   readonly crash?: { readonly node: NodeId } & Partial<Life>;
@@ -38,7 +38,7 @@ interface Run {
 
 /** Scores four members from 1 s to 3 s. */
 function score({ judges, product, crash, suspicions = {}, isSparse }: Run) {
-  const pattern: PatternUse = {
+  const pattern: PatternConfiguration = {
     label: 'p',
     name: 'p',
     params: {},

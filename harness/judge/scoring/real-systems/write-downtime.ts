@@ -3,7 +3,7 @@
  * come from a scenario or from the user's own commands.
  */
 import type { Ms } from '../../../base/model.ts';
-import type { Outage } from '../../../base/result.ts';
+import type { WriteOutage } from '../../../base/result.ts';
 import { greatest } from '../../../base/stats/arrays.ts';
 import { intersection, type Span, total } from '../../../trace/timeline.ts';
 import { SHORTEST_OUTAGE, type Writes } from '../../../trace/writes.ts';
@@ -26,7 +26,7 @@ export function outagesAfter(
   { failed, forgotten = [] }: Pick<Writes, 'failed' | 'forgotten'>,
   end: Ms,
   shortest: Ms = SHORTEST_OUTAGE,
-): Outage[] {
+): WriteOutage[] {
   return gapsAfter(strikes, failed, shortest).map((gaps, i) => {
     const { at, healed } = strikes[i]!;
     // Only the longest gap counts, because on a busy host single writes also fail at other times.
@@ -66,7 +66,7 @@ export function longestOf(gaps: readonly Span[]): Span | undefined {
   return gaps.find(({ from, until }) => until - from === longest);
 }
 
-function classifyOutageEnd({ from, until }: Span, healed: Ms, end: Ms): Outage['end'] {
+function classifyOutageEnd({ from, until }: Span, healed: Ms, end: Ms): WriteOutage['end'] {
   if (until >= end) return 'open';
   // A gap that began after the repair was not ended by the repair.
   return from < healed && healed <= until ? 'healed' : 'took over';

@@ -1,7 +1,7 @@
 import {
-  type Capability,
-  type Impairment,
+  type ClusterCapability,
   type Link,
+  type LinkImpairment,
   linkName,
   type Ms,
   type NodeId,
@@ -21,7 +21,7 @@ type Nodes = Pick<NodeProcesses, 'kill' | 'start' | 'go' | 'signal' | 'stall'>;
 interface LiveLink {
   readonly link: Link;
   readonly network: NetworkLink;
-  readonly impairments: Set<Impairment>;
+  readonly impairments: Set<LinkImpairment>;
   last: Promise<unknown>;
 }
 
@@ -98,7 +98,7 @@ export class LiveCluster implements Cluster {
     };
   }
 
-  async impairment(links: readonly Link[], impairment: Impairment): Promise<Undo> {
+  async impairment(links: readonly Link[], impairment: LinkImpairment): Promise<Undo> {
     const affected = links.map((link) => this.#links.get(linkName(link))!);
     // Copy the impairment, because two fault events may share one object and the set compares by identity.
     const added = { ...impairment };
@@ -133,7 +133,7 @@ export class LiveCluster implements Cluster {
  * Rejects a fault that live runs do not support. Scenario validation normally catches this first, using
  * `LIVE`.
  */
-function rejectUnsupported(capability: Capability): Promise<never> {
+function rejectUnsupported(capability: ClusterCapability): Promise<never> {
   return Promise.reject(new Error(`not supported in a live run: ${capability}`));
 }
 

@@ -1,5 +1,5 @@
 /** The interface to the network between live nodes. Toxiproxy implements it. */
-import type { Capability, Impairment, Transport } from '../../../base/model.ts';
+import type { ClusterCapability, LinkImpairment, Transport } from '../../../base/model.ts';
 
 export interface LinkRequest {
   /** The link's name, as the engine's own tools display it. May contain letters, digits and dashes. */
@@ -8,14 +8,14 @@ export interface LinkRequest {
   readonly upstream: number;
   readonly transport: Transport;
   /** The kinds of fault that the trial will inject into this link. Only these are set up. */
-  readonly needs: ReadonlySet<Capability>;
+  readonly needs: ReadonlySet<ClusterCapability>;
 }
 
 /** One directed link. A change applies to all of the link's connections once its promise resolves. */
 export interface NetworkLink {
   /** The local port that the sender connects to. */
   readonly port: number;
-  set(impairment: Impairment): Promise<void>;
+  set(impairment: LinkImpairment): Promise<void>;
   /**
    * Sets whether the observer is kept from seeing a killed sender's connections close. Only missing
    * heartbeats may reveal a crash.

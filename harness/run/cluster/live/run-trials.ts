@@ -1,8 +1,8 @@
 /** Runs live trials, as many at once as the CPU cores can handle. */
 import { availableParallelism } from 'node:os';
-import { strikesHost } from '../../../base/effects.ts';
+import { targetsHost } from '../../../base/effects.ts';
 import type { TrialPlan } from '../../../base/model.ts';
-import { trialNameOf } from '../../../base/progress.ts';
+import { describeTrialForProgress } from '../../../base/progress.ts';
 import { asFlatlineError, EXIT, FlatlineError, messageOf } from '../../../base/util/errors.ts';
 import { isLiveTrial, readLiveTrial } from '../../../trace/live-trial.ts';
 import { liveTrialFolder } from '../../../trace/run-traces.ts';
@@ -55,7 +55,7 @@ async function runAll(
   const stop = AbortSignal.any([userStop, fatalError.signal]);
   let failure: FlatlineError | undefined;
   const runOne = async (planned: LiveRequest['scenarios'][number], plan: TrialPlan): Promise<void> => {
-    const name = trialNameOf(planned, plan);
+    const name = describeTrialForProgress(planned, plan);
     const folder = liveTrialFolder(runFolder, planned.id, plan.trialIndex);
     try {
       const started = (): void => progress.begun(name);
@@ -73,7 +73,7 @@ async function runAll(
   /** Returns how many semaphore slots a trial takes: one with `--jobs`, and otherwise one per node. */
   const countSlots = ({ nodes, faultEvents }: TrialPlan): number => {
     // A trial that puts CPU load on the host must run alone.
-    if (faultEvents.some(({ effect }) => strikesHost(effect))) return slots.size;
+    if (faultEvents.some(({ effect }) => targetsHost(effect))) return slots.size;
     return jobs === undefined ? nodes.length : 1;
   };
   // Reading journals and scoring are CPU-heavy, and would disturb the timing of running trials.

@@ -1,4 +1,4 @@
-import type { Capability, Impairment, Link, Ms, NodeId } from '../../../base/model.ts';
+import type { ClusterCapability, Link, LinkImpairment, Ms, NodeId } from '../../../base/model.ts';
 import type { Cluster, Undo } from '../cluster.ts';
 import { startBurner } from '../live/burners.ts';
 import { ProcessFaults } from '../process-faults.ts';
@@ -42,7 +42,7 @@ export class RealCluster implements Cluster {
     return this.#faults.pause(this.#getNodeNumber(node));
   }
 
-  impairment(links: readonly Link[], impairment: Impairment): Promise<Undo> {
+  impairment(links: readonly Link[], impairment: LinkImpairment): Promise<Undo> {
     const numberedLinks = links.map(
       ({ from, to }) => [this.#getNodeNumber(from), this.#getNodeNumber(to)] as const,
     );
@@ -81,6 +81,6 @@ export class RealCluster implements Cluster {
  * Rejects a fault that real systems do not support. Scenario validation normally catches this first, using
  * `REAL`.
  */
-function rejectUnsupported(capability: Capability): Promise<never> {
+function rejectUnsupported(capability: ClusterCapability): Promise<never> {
   return Promise.reject(new Error(`not supported with a real system: ${capability}`));
 }

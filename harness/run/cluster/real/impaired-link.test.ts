@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import type { Impairment, Ms } from '../../../base/model.ts';
+import type { LinkImpairment, Ms } from '../../../base/model.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { VirtualClock } from '../../../dev/testing/heartbeats.ts';
 import { tcpPacket, udpPacket } from '../../../dev/testing/packets.ts';
 import { ImpairedLink, MOST_PACKETS, MOST_QUEUED } from './impaired-link.ts';
 
 /** Creates a link, and records which packets it delivers and when. */
-function linkWith(impairment: Impairment, seed = 1) {
+function linkWith(impairment: LinkImpairment, seed = 1) {
   const clock = new VirtualClock();
   const arrivals: { data: string; at: Ms }[] = [];
   const link = new ImpairedLink(clock, new Rng(seed), (packet) =>

@@ -1,5 +1,5 @@
 /** Applies delay, loss, bandwidth limits and other impairments to the individual packets of a link. */
-import type { Clock, Impairment, Ms } from '../../../base/model.ts';
+import type { Clock, LinkImpairment, Ms } from '../../../base/model.ts';
 import { type Distribution, parseDistribution } from '../../../base/stats/distributions.ts';
 import type { Rng } from '../../../base/stats/random.ts';
 import { protocolOf, TCP } from './packet.ts';
@@ -26,7 +26,7 @@ export class ImpairedLink {
   readonly #random: Rng;
   readonly #deliver: (packet: Buffer) => void;
   readonly #distributions = new Map<string, Distribution>();
-  #impairment: Impairment = {};
+  #impairment: LinkImpairment = {};
   /** The packets that await in-order delivery, oldest first. */
   #waiting: QueuedPacket[] = [];
   #cancel: (() => void) | undefined;
@@ -49,7 +49,7 @@ export class ImpairedLink {
    * Changes the impairment. Queued packets never wait longer than new packets would, so they arrive in a
    * burst when the link heals.
    */
-  set(impairment: Impairment): void {
+  set(impairment: LinkImpairment): void {
     this.#impairment = impairment;
     const { cut, delay = 0, jitter = 0, rate = Infinity, draws = [] } = impairment;
     if (cut === 'refuse') this.#waiting = [];

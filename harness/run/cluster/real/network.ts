@@ -7,7 +7,7 @@ import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { basename } from 'node:path';
 import { execa } from 'execa';
-import type { Impairment } from '../../../base/model.ts';
+import type { LinkImpairment } from '../../../base/model.ts';
 import type { Rng } from '../../../base/stats/random.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { addImpairments } from '../../../catalogue/faults/define.ts';
@@ -36,7 +36,7 @@ const RULE_ACTIONS: Readonly<Record<Exclude<Routing, 'direct'>, string>> = {
 const RULE_PRIORITIES: Readonly<Record<Exclude<Routing, 'direct'>, number>> = { cut: 100, relay: 200 };
 
 interface LinkState {
-  readonly impairments: Set<Impairment>;
+  readonly impairments: Set<LinkImpairment>;
   way: Routing;
 }
 
@@ -171,7 +171,7 @@ export class RealNetwork {
   }
 
   /** Throws if the impairment needs the packet relay and this host cannot provide it. */
-  requireFor(impairment: Impairment): void {
+  requireFor(impairment: LinkImpairment): void {
     if (this.#relay instanceof FlatlineError && chooseRouting(impairment) === 'relay') throw this.#relay;
   }
 
@@ -182,7 +182,7 @@ export class RealNetwork {
   }
 
   /** Adds an impairment to the given links. Multiple impairments on one link are combined. */
-  async impair(links: readonly NodeLink[], impairment: Impairment): Promise<Undo> {
+  async impair(links: readonly NodeLink[], impairment: LinkImpairment): Promise<Undo> {
     this.requireFor(impairment);
     // Copy the impairment, because two fault events may share one object and the set compares by identity.
     const added = { ...impairment };
@@ -238,7 +238,7 @@ function formatNodeAddress(member: number): string {
   return `10.0.0.${member}`;
 }
 
-function chooseRouting({ cut, loss = 0, delay, jitter, rate, reset, draws }: Impairment): Routing {
+function chooseRouting({ cut, loss = 0, delay, jitter, rate, reset, draws }: LinkImpairment): Routing {
   if (cut === 'drop' || (loss === 1 && cut !== 'refuse')) return 'cut';
   return cut || loss || delay || jitter || rate || reset || draws ? 'relay' : 'direct';
 }

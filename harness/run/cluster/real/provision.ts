@@ -1,7 +1,7 @@
 /**
  * Checks the sandbox and finds or installs the programs for a run with real systems, before any trial starts.
  */
-import type { PatternUse, PlannedScenario } from '../../../base/model.ts';
+import type { PatternConfiguration, PlannedScenario } from '../../../base/model.ts';
 import { loadSystem } from '../../../catalogue/systems/model/load.ts';
 import type { TracedRun } from '../../../trace/trace.ts';
 import type { InstallLog } from '../installing.ts';
@@ -11,9 +11,9 @@ import { sandboxProblem } from './sandbox-problem.ts';
 
 export interface Programs {
   /** Returns the names, versions and paths of the programs that these systems use. */
-  engineOf(patterns: readonly PatternUse[]): TracedRun['engine'];
+  engineOf(patterns: readonly PatternConfiguration[]): TracedRun['engine'];
   /** Returns the directories that contain a system's executables. */
-  foldersOf(pattern: PatternUse): readonly string[];
+  foldersOf(pattern: PatternConfiguration): readonly string[];
 }
 
 export async function provisionProducts(
@@ -59,6 +59,6 @@ export async function provisionProducts(
  * Returns a key that identifies a system and its version. Built-in systems are identified by name, and others
  * by file.
  */
-function formatSystemKey({ name, file, version = '' }: PatternUse): string {
+function formatSystemKey({ name, file, version = '' }: PatternConfiguration): string {
   return `${file ?? name}@${version}`;
 }

@@ -5,7 +5,7 @@
  */
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
-import type { Clock, Impairment } from '../../../base/model.ts';
+import type { Clock, LinkImpairment } from '../../../base/model.ts';
 import type { Rng } from '../../../base/stats/random.ts';
 import { FlatlineError, messageOf } from '../../../base/util/errors.ts';
 import { ImpairedLink } from './impaired-link.ts';
@@ -80,7 +80,7 @@ export class Relay {
    * Sets the impairment of a link.
    * @param route The source and destination addresses, as `routeOf` formats them.
    */
-  set(route: string, impairment: Impairment): void {
+  set(route: string, impairment: LinkImpairment): void {
     let link = this.#links.get(route);
     if (!link) {
       link = new ImpairedLink(this.#clock, this.#random.fork(route), (packet) => this.#send(packet));

@@ -1,8 +1,8 @@
 /** Runs each trial of a real system in its own sandbox, and simulates the trials of the systems' models. */
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
-import { clusterFor, type Ms, type TrialPlan } from '../../../base/model.ts';
-import { trialNameOf } from '../../../base/progress.ts';
+import { type Ms, selectClusterForPattern, type TrialPlan } from '../../../base/model.ts';
+import { describeTrialForProgress } from '../../../base/progress.ts';
 import { greatest, sum } from '../../../base/stats/arrays.ts';
 import { asFlatlineError, EXIT, FlatlineError, messageOf } from '../../../base/util/errors.ts';
 import { makeFolder } from '../../../base/util/files.ts';
@@ -44,7 +44,7 @@ export async function runRealTrials(
     scenarios.map((planned) => {
       const { id, trials, planOf, look, record } = planned;
       const runOne = async (plan: TrialPlan, folder: string): Promise<void> => {
-        const name = trialNameOf(planned, plan);
+        const name = describeTrialForProgress(planned, plan);
         // A system's data directories can be large, and are not needed after the trial.
         for (const { id: node } of plan.nodes) reaper.remove(join(folder, node));
         try {
@@ -116,7 +116,8 @@ function logTimeEstimate({ scenarios, progress }: TrialRequest, concurrency: num
       );
 }
 
-const usesRealSystem = ({ pattern }: TrialPlan): boolean => clusterFor('real', pattern) === 'real';
+const usesRealSystem = ({ pattern }: TrialPlan): boolean =>
+  selectClusterForPattern('real', pattern) === 'real';
 
 /** Simulates the trial of a model. Progress is not reported, because a simulation takes only moments. */
 function simulateModelTrial(plan: TrialPlan, stop: AbortSignal): Promise<RecordedTrial> {

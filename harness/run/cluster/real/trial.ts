@@ -2,7 +2,7 @@
  * Runs one trial inside the sandbox: starts the system, injects the planned faults, and records what happens.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { nodeCrashedBy, strikesLinks } from '../../../base/effects.ts';
+import { getCrashedNode, targetsLinks } from '../../../base/effects.ts';
 import type { Ms, TrialPlan } from '../../../base/model.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { diskFull, messageOf } from '../../../base/util/errors.ts';
@@ -59,7 +59,7 @@ export async function runLabTrial({
     const nodes = plan.nodes.map(({ id }) => id);
     const network = await RealNetwork.create(nodes.length, new Rng(plan.seed, 'network'));
     for (const { effect } of plan.faultEvents)
-      if (strikesLinks(effect)) network.requireFor(effect.impairment);
+      if (targetsLinks(effect)) network.requireFor(effect.impairment);
     const values = { ...defaultsOf(system), ...params } as Values;
     const members = new Members({ nodes, system, values, folder, programs, network, stop, say });
     const prepare = async (): Promise<void> => {
@@ -97,7 +97,7 @@ export async function runLabTrial({
     const how = stop.aborted ? 'interrupted' : 'complete';
     members.end();
     await clients.end();
-    const hasCrashes = plan.faultEvents.some(({ effect }) => nodeCrashedBy(effect) !== undefined);
+    const hasCrashes = plan.faultEvents.some(({ effect }) => getCrashedNode(effect) !== undefined);
     // The log patterns of built-in systems are known to match, so for them a silent log is a valid result.
     if (how === 'complete' && file !== undefined && hasCrashes && members.silence) throw members.silence;
     finish(how);

@@ -1,8 +1,8 @@
 import { changesClock, slowsNode } from '../../../base/effects.ts';
 import type {
   FaultEvent,
-  Impairment,
   Link,
+  LinkImpairment,
   Ms,
   NodeId,
   RandomImpairment,
@@ -123,7 +123,7 @@ export class SimulatedCluster implements Cluster {
     return async () => undefined;
   }
 
-  async impairment(links: readonly Link[], impairment: Impairment): Promise<Undo> {
+  async impairment(links: readonly Link[], impairment: LinkImpairment): Promise<Undo> {
     // Copy the impairment, because two fault events may share one object and the set compares by identity.
     const added = { ...impairment };
     this.#network.add(links, added);

@@ -6,7 +6,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import { expect, test } from 'vitest';
 import { linkName, type Ms } from '../../../base/model.ts';
-import { comparable } from '../../../base/result/reproducible.ts';
+import { pickReproducibleFields } from '../../../base/result/reproducible.ts';
 import type { Result } from '../../../base/result.ts';
 import { flatline } from '../../../dev/testing/cli.ts';
 import { temporaryFolder } from '../../../dev/testing/projects.ts';
@@ -44,7 +44,7 @@ async function hashesWith(jobs: number): Promise<Record<string, string>> {
   const { stderr, exitCode } = await flatline([...args, '-o', 'out'], { cwd: folder });
   expect(exitCode, stderr).toBe(0);
   const run = join(folder, 'out', 'latest');
-  const result = comparable(JSON.parse(readFileSync(join(run, 'result.json'), 'utf8')) as Result);
+  const result = pickReproducibleFields(JSON.parse(readFileSync(join(run, 'result.json'), 'utf8')) as Result);
   const traces = readdirSync(join(run, 'traces'), { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .map((entry) => join(entry.parentPath, entry.name).slice(run.length));

@@ -1,6 +1,6 @@
 /** Tests the behaviour that all simulated links share, regardless of transport. */
 import { describe, expect, test } from 'vitest';
-import type { Impairment, RandomImpairment } from '../../../base/model.ts';
+import type { LinkImpairment, RandomImpairment } from '../../../base/model.ts';
 import type { VirtualTime } from './event-queue.ts';
 import {
   Copy,
@@ -60,7 +60,7 @@ const HEALTHY = {
 const flightOn = (link: SimulatedLink) => new Flight(link, 7, 700, 2, 3, 0.25);
 
 describe('conditions', () => {
-  test.each<[Impairment, Partial<LinkConditions>]>([
+  test.each<[LinkImpairment, Partial<LinkConditions>]>([
     [{}, {}],
     [
       { delay: 20.4, jitter: 4.5 },
@@ -124,7 +124,7 @@ describe('random impairments', () => {
   ];
   const BOTH_APPLY = Float64Array.of(0, 0, 0, 0);
 
-  function carry(impairments: Impairment[], numbers?: Float64Array) {
+  function carry(impairments: LinkImpairment[], numbers?: Float64Array) {
     const link = new RecordingLink(
       randomImpairments(draws.map((draw) => ({ draw, faultEvent: { from: 0, until: 1 } }))),
     );

@@ -1,6 +1,6 @@
 /** Simulated links behave like Toxiproxy. */
 import { describe, expect, test } from 'vitest';
-import type { Impairment, Ms } from '../../../base/model.ts';
+import type { LinkImpairment, Ms } from '../../../base/model.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { fc, prop } from '../../../dev/testing/scenarios.ts';
 import { EventQueue } from './event-queue.ts';
@@ -18,7 +18,7 @@ const BYTES = 100;
  */
 function trial(
   transport: 'oneshot' | 'stream',
-  changes: readonly (readonly [at: Ms, impairment: Impairment])[],
+  changes: readonly (readonly [at: Ms, impairment: LinkImpairment])[],
   more: { gap?: number; until?: Ms; last?: Ms; gone?: Ms } = {},
 ) {
   const { gap = 10, until = 100, last = until, gone = Number.POSITIVE_INFINITY } = more;
@@ -214,7 +214,7 @@ describe('stream', () => {
 
   test('a connection loses all of its heartbeats or none', () => {
     const whole = Array.from({ length: 40 }, (_, i) => {
-      const changes = Array.from({ length: i + 1 }, (__, n): [Ms, Impairment] => [
+      const changes = Array.from({ length: i + 1 }, (__, n): [Ms, LinkImpairment] => [
         n / 100,
         { loss: 0.5, delay: n },
       ]);

@@ -1,12 +1,12 @@
 /** Holds the links of a simulated cluster, and applies impairments to them. */
-import type { Impairment, Link, NodeId, TrialPlan } from '../../../base/model.ts';
+import type { Link, LinkImpairment, NodeId, TrialPlan } from '../../../base/model.ts';
 import { addImpairments } from '../../../catalogue/faults/define.ts';
 import type { SimulatedLink } from './link.ts';
 
 interface LinkEntry {
   readonly carrier: SimulatedLink;
   /** The impairments that are currently active on the link. */
-  readonly impairments: Set<Impairment>;
+  readonly impairments: Set<LinkImpairment>;
 }
 
 /** The links between simulated nodes, created on demand. A node's number is its index in the trial plan. */
@@ -41,15 +41,15 @@ export class SimulatedNetwork {
     return this.between(from, to) ?? this.create({ from: this.#nodes[from]!.id, to: this.#nodes[to]!.id });
   }
 
-  add(links: readonly Link[], impairment: Impairment): void {
+  add(links: readonly Link[], impairment: LinkImpairment): void {
     this.#change(links, (impairments) => impairments.add(impairment));
   }
 
-  remove(links: readonly Link[], impairment: Impairment): void {
+  remove(links: readonly Link[], impairment: LinkImpairment): void {
     this.#change(links, (impairments) => impairments.delete(impairment));
   }
 
-  #change(links: readonly Link[], act: (impairments: Set<Impairment>) => void): void {
+  #change(links: readonly Link[], act: (impairments: Set<LinkImpairment>) => void): void {
     for (const link of links) {
       const { carrier, impairments } = this.#getOrCreate(link);
       act(impairments);

@@ -1,16 +1,16 @@
 /** Arrival times on transport oneshot, computed by hand. Unless a test says otherwise, the link itself takes 1 ms. */
 import { describe, expect, test } from 'vitest';
-import type { Impairment } from '../../../base/model.ts';
+import type { LinkImpairment } from '../../../base/model.ts';
 import { ScriptedLink } from '../../../dev/testing/scripted-link.ts';
 import { OneShotLink } from './oneshot.ts';
 
 const NEVER = Number.POSITIVE_INFINITY;
 
-const linkWith = (impairment: Impairment) =>
+const linkWith = (impairment: LinkImpairment) =>
   new ScriptedLink((queue, callbacks) => new OneShotLink(queue, callbacks)).set(0, impairment);
 
 describe('delay', () => {
-  test.each<[Impairment, number, number]>([
+  test.each<[LinkImpairment, number, number]>([
     [{}, 0.5, 13], // 10 + 3
     [{ delay: 20 }, 0.5, 33], // 10 + 20 + 3
     [{ delay: 20, jitter: 8 }, 0.25, 29], // 10 + (20 − 8 + 0.25 × 16) + 3
@@ -27,7 +27,7 @@ describe('delay', () => {
 });
 
 describe('loss', () => {
-  test.each<Impairment>([{ cut: 'refuse' }, { cut: 'drop' }, { reset: true }, { loss: 0.51 }])(
+  test.each<LinkImpairment>([{ cut: 'refuse' }, { cut: 'drop' }, { reset: true }, { loss: 0.51 }])(
     '%j loses a heartbeat with loss chance 0.5',
     (impairment) => {
       const script = linkWith(impairment).send(10);
@@ -56,7 +56,7 @@ describe('loss', () => {
 });
 
 describe('a change of the link', () => {
-  test.each<Impairment>([{}, { delay: 90 }, { delay: 20, jitter: 1 }, { cut: 'hold' }])(
+  test.each<LinkImpairment>([{}, { delay: 90 }, { delay: 20, jitter: 1 }, { cut: 'hold' }])(
     'to %j releases all delayed heartbeats',
     (impairment) => {
       const script = linkWith({ delay: 20 }).send(0).send(5).set(10, impairment);
@@ -102,7 +102,7 @@ describe('hold', () => {
   });
 });
 
-test.each<Impairment>([{ cut: 'hold' }, { delay: 500 }])(
+test.each<LinkImpairment>([{ cut: 'hold' }, { delay: 500 }])(
   '%j releases a backlog of 60 in full',
   (impairment) => {
     const script = linkWith(impairment);

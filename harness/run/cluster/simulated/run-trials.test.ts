@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { plannedBy } from '../../../base/model.ts';
-import { silent } from '../../../base/progress.ts';
+import { toPlannedTrials } from '../../../base/model.ts';
+import { silentProgress } from '../../../base/progress.ts';
 import { planned } from '../../../dev/testing/scenarios.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import { runSimulatedTrials } from './run-trials.ts';
@@ -12,8 +12,14 @@ function run(
   stop = new AbortController().signal,
 ) {
   const { plans } = planned({ phases: [{ name: 'a', for: '10m' }], trials: 60 });
-  const scenario = { id: 'a', title: 'a', ...plannedBy(plans), candidates: [], again: '', record };
-  return runSimulatedTrials({ scenarios: [scenario], jobs, stop, progress: silent, begin: () => undefined });
+  const scenario = { id: 'a', title: 'a', ...toPlannedTrials(plans), candidates: [], again: '', record };
+  return runSimulatedTrials({
+    scenarios: [scenario],
+    jobs,
+    stop,
+    progress: silentProgress,
+    begin: () => undefined,
+  });
 }
 
 test.each([1, 3])('ends all work if a trial cannot be recorded, with %d threads', async (jobs) => {

@@ -1,13 +1,13 @@
 /** Arrival times on transport stream, computed by hand. Unless a test says otherwise, a heartbeat has 100 bytes and the link itself takes 1 ms. */
 import { describe, expect, test } from 'vitest';
-import type { Impairment } from '../../../base/model.ts';
+import type { LinkImpairment } from '../../../base/model.ts';
 import type { Rng } from '../../../base/stats/random.ts';
 import { ScriptedLink } from '../../../dev/testing/scripted-link.ts';
 import type { Flight } from './link.ts';
 import { StreamLink } from './stream.ts';
 
 /** @param draws decide the loss of connections; the link removes those that it uses */
-function linkWith(impairment: Impairment, draws: number[] = [], sizeOf = (_: Flight) => 100) {
+function linkWith(impairment: LinkImpairment, draws: number[] = [], sizeOf = (_: Flight) => 100) {
   const random = { float: () => draws.shift() } as Rng;
   return new ScriptedLink((queue, callbacks) => new StreamLink(queue, callbacks, sizeOf, random)).set(
     0,
@@ -68,7 +68,7 @@ describe('connections', () => {
     expect(script.opened).toEqual([0, 30]);
   });
 
-  test.each<Impairment>([{ delay: 50 }, { rate: 2 }])(
+  test.each<LinkImpairment>([{ delay: 50 }, { rate: 2 }])(
     'an observer crash also breaks an old connection that waits for %j',
     (impairment) => {
       const script = linkWith(impairment).send(0).stopSender(5).send(10).stopObserver(20);

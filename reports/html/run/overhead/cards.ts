@@ -7,7 +7,7 @@ import type { ScenarioResult } from '../../../../harness/base/result.ts';
 import { greatest, least } from '../../../../harness/base/stats/arrays.ts';
 import type { Estimate } from '../../../../harness/base/stats/intervals.ts';
 import { formatList } from '../../../../harness/base/util/text.ts';
-import { type WireTransport, wireCostOf } from '../../../../harness/base/wire.ts';
+import { computeWireCost, type WireTransport } from '../../../../harness/base/wire.ts';
 import { heartbeatIntervalText } from '../../../heartbeat-setup.ts';
 import { showBytes, showCpuTime, showNumber } from '../../../quantities.ts';
 import { fewOf } from '../../../text.ts';
@@ -53,7 +53,7 @@ export function wireCard({ groups }: RunPage): Html | undefined {
   const byPayload = [...Map.groupBy(heartbeatFormats, ({ payload }) => payload)];
   const [payload] = byPayload.toSorted(([, a], [, b]) => b.length - a.length)[0]!;
   const rows = TRANSPORT_NAMES.map(([transport, description]) => {
-    const { packets, bytes } = wireCostOf(transport, payload);
+    const { packets, bytes } = computeWireCost(transport, payload);
     return [
       html`${transport}<small>${description}</small>`,
       packets,

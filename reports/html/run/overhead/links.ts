@@ -14,7 +14,7 @@ import {
   sweepsOf,
 } from '../../../../harness/judge/scoring/frontier.ts';
 import type { ClusterTopology } from '../../../../harness/judge/scoring/overhead/cluster-traffic.ts';
-import type { Group, Setting } from '../../../../harness/judge/scoring/summary.ts';
+import type { ConfigurationSummary, ScenarioGroup } from '../../../../harness/judge/scoring/summary.ts';
 import {
   showBudget,
   showByteRate,
@@ -48,7 +48,7 @@ ${bodies}</table>
  * Returns the sweeps that have per-link traffic. A group outside any sweep is treated as a sweep of one
  * interval.
  */
-function listSweepsWithTraffic(sweeps: readonly Sweep[], groups: readonly Group[]): Sweep[] {
+function listSweepsWithTraffic(sweeps: readonly Sweep[], groups: readonly ScenarioGroup[]): Sweep[] {
   const swept = new Set(sweeps.flatMap((sweep) => sweep.groups.map(({ scenarios }) => scenarios[0])));
   const single = groups
     .filter(({ scenarios }) => !swept.has(scenarios[0]))
@@ -60,8 +60,8 @@ function listSweepsWithTraffic(sweeps: readonly Sweep[], groups: readonly Group[
  * Returns the project or cluster name of a group, if the groups differ in it. The title omits the interval,
  * which the row already shows.
  */
-function formatGroupTitle(group: Group, groups: readonly Group[]): string | undefined {
-  const getTitle = ({ scenarios, cluster }: Group): string => scenarios[0]!.project ?? cluster;
+function formatGroupTitle(group: ScenarioGroup, groups: readonly ScenarioGroup[]): string | undefined {
+  const getTitle = ({ scenarios, cluster }: ScenarioGroup): string => scenarios[0]!.project ?? cluster;
   return groups.some((other) => getTitle(other) !== getTitle(group)) ? getTitle(group) : undefined;
 }
 
@@ -69,7 +69,7 @@ function formatGroupTitle(group: Group, groups: readonly Group[]): string | unde
  * Returns the per-link traffic of a group. Any configuration will do, because all receive the same
  * heartbeats.
  */
-function getLinkTraffic({ configurations }: Group): Traffic | undefined {
+function getLinkTraffic({ configurations }: ScenarioGroup): Traffic | undefined {
   return configurations.find(({ traffic }) => traffic?.per === 'link')?.traffic;
 }
 
@@ -78,8 +78,8 @@ function getLinkTraffic({ configurations }: Group): Traffic | undefined {
  */
 const MIN_SENT_FRACTION = 0.99;
 
-function buildTrafficNotes(groups: readonly Group[]): string[] {
-  const hasSkippedHeartbeats = (group: Group): boolean =>
+function buildTrafficNotes(groups: readonly ScenarioGroup[]): string[] {
+  const hasSkippedHeartbeats = (group: ScenarioGroup): boolean =>
     (getLinkTraffic(group)!.messages * group.scenarios[0]!.interval) / 1000 < MIN_SENT_FRACTION;
   return [
     ...(groups.some(hasSkippedHeartbeats)
@@ -91,7 +91,7 @@ function buildTrafficNotes(groups: readonly Group[]): string[] {
   ];
 }
 
-function hasMixedTraffic({ scenarios }: Group): boolean {
+function hasMixedTraffic({ scenarios }: ScenarioGroup): boolean {
   const sizes = scenarios
     .flatMap(({ rows }) => rows.flatMap(({ figures }) => figures.traffic ?? []))
     .filter(({ per, messages }) => per === 'link' && messages > 0)
@@ -108,7 +108,7 @@ interface Column {
   cell(point: FrontierPoint): Html;
 }
 
-function buildColumns(groups: readonly Group[]): Column[] {
+function buildColumns(groups: readonly ScenarioGroup[]): Column[] {
   const hasP99 = groups.every((group) => detectionStatistic(group) === 'p99');
   const hasRivals = groups.some(({ configurations }) => configurations.length > 1);
   const limitedBy: Column = {
@@ -143,7 +143,7 @@ function buildColumns(groups: readonly Group[]): Column[] {
   ];
 }
 
-function renderDetectionCell(setting: Setting, hasP99: boolean): Html {
+function renderDetectionCell(setting: ConfigurationSummary, hasP99: boolean): Html {
   const { p99 = null, slowest } = setting;
   if (hasP99) {
     return html`<b>${p99 === null ? 'missed' : formatMeasuredSeconds(p99)}</b><small>p50 ${typicalSeconds(setting)}</small>`;
@@ -151,12 +151,12 @@ function renderDetectionCell(setting: Setting, hasP99: boolean): Html {
   return html`<b>${typicalSeconds(setting)}</b><small>max ${formatMeasuredSeconds(slowest)}</small>`;
 }
 
-function renderRateCell({ perHour }: Setting): Html {
+function renderRateCell({ perHour }: ConfigurationSummary): Html {
   const detail = perHour.value === 0 ? 'none seen' : showRateInterval(perHour);
   return html`${showFalsePositiveRate(perHour)}<small>${detail}</small>`;
 }
 
-function renderLinkCell(group: Group): Html {
+function renderLinkCell(group: ScenarioGroup): Html {
   const { wireBytes, messages } = getLinkTraffic(group)!;
   return html`${showByteRate(wireBytes)}<small>${showMessageRate(messages)}</small>`;
 }

@@ -7,7 +7,7 @@ import { sum } from '../../../../harness/base/stats/arrays.ts';
 import { APPLICATION } from '../../../../harness/catalogue/patterns/define.ts';
 import { sumOf } from '../../../../harness/judge/scoring/figures.ts';
 import { heartbeatIntervalOf, patternLabelOf } from '../../../../harness/judge/scoring/row-pattern.ts';
-import type { Group, ScoredRow } from '../../../../harness/judge/scoring/summary.ts';
+import type { RowInScenario, ScenarioGroup } from '../../../../harness/judge/scoring/summary.ts';
 import { describeTopologyChange } from '../../../heartbeat-setup.ts';
 import { showByteRate, showHeartbeatInterval, showMessageRate, showNumber } from '../../../quantities.ts';
 import { type Html, html } from '../../markup.ts';
@@ -16,7 +16,7 @@ import type { RunPage } from '../page.ts';
 /** The traffic of one protocol at one cluster size, with one result row per scenario. */
 interface PatternTraffic {
   readonly name: string;
-  readonly rows: readonly ScoredRow[];
+  readonly rows: readonly RowInScenario[];
   /**
    * The total traffic. Undefined in results from flatline 0.3.0 and earlier, which record only messages and
    * payload per message kind.
@@ -34,7 +34,7 @@ export function patternTrafficHtml({ groups }: RunPage): Html | undefined {
 <p class="say">Protocol traffic is measured at this run’s cluster size. It is not extrapolated, because each protocol scales differently.${isMean && ' Values are means over the scenarios.'} ${describeTopologyChange(groups.flatMap(({ scenarios }) => scenarios))}</p>`;
 }
 
-function collectPatternTraffic({ scenarios }: Group): PatternTraffic[] {
+function collectPatternTraffic({ scenarios }: ScenarioGroup): PatternTraffic[] {
   const rows = scenarios.flatMap((scenario) => {
     const counted = scenario.rows.filter(
       (row) => row.modelOf === undefined && Object.keys(row.traffic ?? {}).length > 0,
@@ -74,8 +74,8 @@ interface KindTraffic extends Pick<Traffic, 'messages' | 'bytes'> {
  * Returns the mean traffic of each message kind, most frequent first. Scenarios are weighted by their
  * duration, as in the total.
  */
-function computeTrafficByKind(rows: readonly ScoredRow[]): KindTraffic[] {
-  const getWeight = ({ row }: ScoredRow): number => row.figures.traffic?.seconds ?? 1;
+function computeTrafficByKind(rows: readonly RowInScenario[]): KindTraffic[] {
+  const getWeight = ({ row }: RowInScenario): number => row.figures.traffic?.seconds ?? 1;
   const computeMean = (kind: string, field: 'messages' | 'bytes'): number =>
     sum(rows.map((scoredRow) => getWeight(scoredRow) * (scoredRow.row.traffic?.[kind]?.[field] ?? 0))) /
     sum(rows.map(getWeight));

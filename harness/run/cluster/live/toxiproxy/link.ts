@@ -1,5 +1,5 @@
 import type { ICreateToxicBody, Proxy as ServerProxy } from 'toxiproxy-node-client';
-import type { Impairment } from '../../../../base/model.ts';
+import type { LinkImpairment } from '../../../../base/model.ts';
 import { DAY } from '../../../../base/util/units.ts';
 import type { LinkRequest, NetworkLink } from '../network.ts';
 import type { ToxiproxyControl } from './client.ts';
@@ -56,7 +56,7 @@ export class ToxiproxyLink implements NetworkLink {
     return new ToxiproxyLink(control, proxy, new Set(toxics.map(({ name }) => name)), port);
   }
 
-  async set(impairment: Impairment): Promise<void> {
+  async set(impairment: LinkImpairment): Promise<void> {
     // `draws` is ignored here, because `LIVE` rejects scenarios that need random per-message impairments.
     const { delay = 0, jitter = 0, loss = 0, cut, rate, reset, draws, ...others } = impairment;
     others satisfies Record<string, never>;
