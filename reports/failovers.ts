@@ -3,7 +3,10 @@ import type { Ms } from '../harness/base/model.ts';
 import type { Failover, MedianFailover, Result } from '../harness/base/result.ts';
 import { greatest, least } from '../harness/base/stats/arrays.ts';
 import { formatDurationSpaced, formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
-import { typicalFailovers, typicalOutage } from '../harness/judge/scoring/real-systems/failovers.ts';
+import {
+  computeMedianOutage,
+  summarizeFailoversByKind,
+} from '../harness/judge/scoring/real-systems/failovers.ts';
 import { groupScenarios } from '../harness/judge/scoring/summary.ts';
 import { type Cell, figures, type Table, tableOf, words } from './model.ts';
 import { outageSeconds } from './text.ts';
@@ -47,7 +50,7 @@ const PROLONGED_DOWNTIME_RATIO = 1.1;
 
 /** Returns the clients whose longer request timeout clearly prolonged their write downtime. */
 export function slowerClients({ writes, patient }: MedianFailover): MedianFailover['patient'] {
-  const downtime = (writes && typicalOutage(writes).typical) ?? 0;
+  const downtime = (writes && computeMedianOutage(writes).typical) ?? 0;
   return patient.filter(({ typical }) => typical !== null && typical > PROLONGED_DOWNTIME_RATIO * downtime);
 }
 
@@ -73,7 +76,7 @@ export function failoverTables({ scenarios }: Pick<Result, 'scenarios'>): Table[
     const failovers = valid.flatMap(
       (scenario) => scenario.rows.find((row) => row.label === label)?.failovers ?? [],
     );
-    return typicalFailovers(failovers).map((failover) => ({ ...failover, label }));
+    return summarizeFailoversByKind(failovers).map((failover) => ({ ...failover, label }));
   });
   // With a single kind of fault, the finding's text already has all the values.
   if (new Set(rows.map(({ kind }) => kind)).size < 2) return [];
@@ -133,7 +136,7 @@ function buildDowntimeCell(writes: MedianFailover['writes']): string | Cell {
   if (failed.length === 0) return 'none';
   const [from, to] = [least(failed), greatest(failed)].map((time) => (time / 1000).toFixed(2));
   return {
-    text: outageSeconds(typicalOutage(writes)),
+    text: outageSeconds(computeMedianOutage(writes)),
     ...(failed.length > 1 && { small: `${from}–${to}` }),
   };
 }

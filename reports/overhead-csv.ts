@@ -5,7 +5,10 @@
 import type { DetectorOverhead, MeasuredOverhead } from '../harness/base/measured.ts';
 import type { Result, Traffic } from '../harness/base/result.ts';
 import { pooledTraffic } from '../harness/judge/scoring/figures.ts';
-import { clusterTraffic, EXAMPLE_NODES } from '../harness/judge/scoring/overhead/cluster-traffic.ts';
+import {
+  EXTRAPOLATED_CLUSTER_SIZE,
+  extrapolateClusterTraffic,
+} from '../harness/judge/scoring/overhead/cluster-traffic.ts';
 
 type Cells = Readonly<Record<string, string | number | null>>;
 
@@ -38,17 +41,17 @@ export function overheadLines(result: Result, measured: MeasuredOverhead): Cells
 }
 
 function buildTrafficCells(traffic: Traffic | undefined): Cells {
-  const star = traffic && clusterTraffic(traffic, 'star', EXAMPLE_NODES);
-  const allToAll = traffic && clusterTraffic(traffic, 'all-to-all', EXAMPLE_NODES);
+  const star = traffic && extrapolateClusterTraffic(traffic, 'star', EXTRAPOLATED_CLUSTER_SIZE);
+  const allToAll = traffic && extrapolateClusterTraffic(traffic, 'all-to-all', EXTRAPOLATED_CLUSTER_SIZE);
   return {
     traffic_per: traffic?.per ?? null,
     messages_per_s: traffic?.messages ?? null,
     payload_B_per_s: traffic?.bytes ?? null,
     wire_B_per_s: traffic?.wireBytes ?? null,
-    [`star_${EXAMPLE_NODES}_messages_per_s`]: star?.messages ?? null,
-    [`star_${EXAMPLE_NODES}_wire_B_per_s`]: star?.wireBytes ?? null,
-    [`all_to_all_${EXAMPLE_NODES}_messages_per_s`]: allToAll?.messages ?? null,
-    [`all_to_all_${EXAMPLE_NODES}_wire_B_per_s`]: allToAll?.wireBytes ?? null,
+    [`star_${EXTRAPOLATED_CLUSTER_SIZE}_messages_per_s`]: star?.messages ?? null,
+    [`star_${EXTRAPOLATED_CLUSTER_SIZE}_wire_B_per_s`]: star?.wireBytes ?? null,
+    [`all_to_all_${EXTRAPOLATED_CLUSTER_SIZE}_messages_per_s`]: allToAll?.messages ?? null,
+    [`all_to_all_${EXTRAPOLATED_CLUSTER_SIZE}_wire_B_per_s`]: allToAll?.wireBytes ?? null,
   };
 }
 

@@ -6,7 +6,7 @@ import { packageRoot } from '../base/util/host.ts';
 import { HOUR } from '../base/util/units.ts';
 import { MOST_MEMBERS, MOST_PAIRS } from '../catalogue/patterns/define.ts';
 import { MAX_CANDIDATES } from '../judge/candidates/resolve.ts';
-import { MAX_TRIALS } from '../judge/scoring/checks/sample-size.ts';
+import { MAX_TRIALS_PER_SCENARIO } from '../judge/scoring/checks/sample-size.ts';
 import { MOST_STRUCK } from '../run/scenario/fault-events.ts';
 import { LONGEST_TRIAL } from '../run/scenario/plan.ts';
 import { MAX_ALL_TO_ALL_NODES } from '../run/scenario/trials.ts';
@@ -19,7 +19,7 @@ test('docs/limits.md names the limits that hold', () => {
   ]);
   const written = (limit: number): string => limit.toLocaleString('en');
   expect(Object.fromEntries(limits)).toEqual({
-    'trials per scenario': written(MAX_TRIALS),
+    'trials per scenario': written(MAX_TRIALS_PER_SCENARIO),
     'length of a trial': written(LONGEST_TRIAL / HOUR),
     'configurations per scenario': written(MAX_CANDIDATES),
     'nodes in an all-to-all topology': written(MAX_ALL_TO_ALL_NODES),

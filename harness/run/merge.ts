@@ -8,7 +8,7 @@ import { diskFull, FlatlineError } from '../base/util/errors.ts';
 import { nounForCount } from '../base/util/text.ts';
 import { exactRate } from '../base/util/units.ts';
 import type { ScoredScenario } from '../judge/scoring/aggregation/pool.ts';
-import { watchThresholds } from '../judge/scoring/checks/early-stop.ts';
+import { createEarlyStopCheck } from '../judge/scoring/checks/early-stop.ts';
 import { ScenarioScorer, scoreRun } from '../judge/scoring/score.ts';
 import {
   detectorsHash,
@@ -182,7 +182,7 @@ async function joinTraces(
   const recorder = ScenarioRecorder.create(run, planned, engine);
   const scorer = await ScenarioScorer.create(planned);
   let earlyStop: EarlyStop | undefined;
-  const checkEarlyStop = watchThresholds(planned, scorer, (decision) => {
+  const checkEarlyStop = createEarlyStopCheck(planned, scorer, (decision) => {
     earlyStop = decision;
   });
   const trials = mergeTrialsByIndex(open);

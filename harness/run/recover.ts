@@ -12,10 +12,10 @@ import { FlatlineError } from '../base/util/errors.ts';
 import { isRunning } from '../base/util/host.ts';
 import { checkHeap } from '../base/util/memory.ts';
 import { isObject } from '../judge/candidates/kinds.ts';
-import { pool, type ScoredScenario } from '../judge/scoring/aggregation/pool.ts';
+import { poolScenarios, type ScoredScenario } from '../judge/scoring/aggregation/pool.ts';
 import { savedScore, saveScore } from '../judge/scoring/saved.ts';
 import { ScenarioScorer } from '../judge/scoring/score.ts';
-import { readResult } from '../judge/stored/result.ts';
+import { readStoredResult } from '../judge/stored/result.ts';
 import {
   findUnscored,
   MANIFEST,
@@ -66,7 +66,7 @@ export async function recoverRun(
       where: folder,
       fix: 'run it again',
     });
-  const scores = { scenarios: scored.map(({ result }) => result), pooled: pool(scored) };
+  const scores = { scenarios: scored.map(({ result }) => result), pooled: poolScenarios(scored) };
   const ending = {
     tookMs: Math.round(findLastWriteTime(folder) - Date.parse(manifest.startedAt)),
     state: running || hasAllResults(manifest, scores.scenarios) ? 'complete' : 'interrupted',
@@ -199,7 +199,7 @@ function readPart(folder: string): RunToMerge {
   return {
     folder,
     manifest: readManifest(folder),
-    result: hasResult ? readResult(folder, '.').result : undefined,
+    result: hasResult ? readStoredResult(folder, '.').result : undefined,
   };
 }
 

@@ -1,12 +1,12 @@
 import type { TopLevelSpec } from 'vega-lite';
 import type { ComparisonVerdict } from '../../harness/base/result.ts';
 import { greatest, least } from '../../harness/base/stats/arrays.ts';
-import type { Comparison, Margins } from '../../harness/judge/compare/result.ts';
+import type { ComparisonMargins, MetricComparison } from '../../harness/judge/compare/result.ts';
 import { type Colour, colour, config, WIDTH } from './theme.ts';
 
 interface ComparisonRow {
   readonly name: string;
-  readonly comparison: Comparison;
+  readonly comparison: MetricComparison;
   /** The values of a and b as text, for the tooltip. */
   readonly figures: string;
   readonly change: string;
@@ -18,7 +18,7 @@ interface ComparisonRow {
  */
 export function comparisonChart(
   rows: readonly ComparisonRow[],
-  margins: Margins,
+  margins: ComparisonMargins,
   width: number = WIDTH,
 ): TopLevelSpec | undefined {
   const isNarrow = width < WIDTH;

@@ -1,7 +1,7 @@
 import type { TopLevelSpec } from 'vega-lite';
 import type { PositionFieldDef } from 'vega-lite/types_unstable/channeldef.d.ts';
 import { greatest } from '../../harness/base/stats/arrays.ts';
-import type { TriedSetting, TryResult } from '../../harness/judge/outage/tries.ts';
+import type { OutageConfigurationResult, OutageTryResult } from '../../harness/judge/outage/tries.ts';
 import { colour, config, PHONE, WIDTH } from '../charts/theme.ts';
 
 const ROW_HEIGHT = 22;
@@ -28,8 +28,8 @@ interface Bar {
  * @param allConfigurations all configurations of the measurement, whose charts share one time axis
  */
 export function triesChart(
-  { tries }: TriedSetting,
-  allConfigurations: readonly TriedSetting[],
+  { tries }: OutageConfigurationResult,
+  allConfigurations: readonly OutageConfigurationResult[],
   isNarrow = false,
 ): TopLevelSpec {
   const rows = tries.map((_, i) => `trial ${i + 1}`);
@@ -73,7 +73,7 @@ export function triesChart(
   };
 }
 
-function buildBars({ gaps, noticed, tookOver, healed }: TryResult, row: string): Bar[] {
+function buildBars({ gaps, noticed, tookOver, healed }: OutageTryResult, row: string): Bar[] {
   const phaseBoundaries = [noticed, tookOver].filter((at) => at !== undefined);
   const phaseAt = (at: number): PhaseName => {
     if (noticed === undefined) return 'writes failing';

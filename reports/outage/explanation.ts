@@ -2,15 +2,15 @@
 import type { Ms } from '../../harness/base/model.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
-import type { OutageResult, StopwatchRecording } from '../../harness/judge/outage/result.ts';
+import type { OutageMeasurement, OutageResult } from '../../harness/judge/outage/result.ts';
 import { verdictSentence } from './report.ts';
 
-const MILESTONE_LABELS: Readonly<Record<StopwatchRecording['milestones'][number]['what'], string>> = {
+const MILESTONE_LABELS: Readonly<Record<OutageMeasurement['milestones'][number]['what'], string>> = {
   noticed: 'detected',
   'took over': 'new leader',
 };
 
-export function outageStory(recording: StopwatchRecording, result: OutageResult): string {
+export function outageStory(recording: OutageMeasurement, result: OutageResult): string {
   const failedChecks = result.checks.filter(({ verdict }) => verdict === 'fail').map(verdictSentence);
   const paragraphs = [
     failedChecks.join('\n'),
@@ -34,7 +34,7 @@ function describeLostWrites({ settings }: OutageResult): string[] {
   );
 }
 
-function describeLongestOutage(recording: StopwatchRecording, { settings }: OutageResult): string {
+function describeLongestOutage(recording: OutageMeasurement, { settings }: OutageResult): string {
   const results = settings.flatMap(({ tries }) => tries);
   const [longest] = results.toSorted((a, b) => b.failed - a.failed);
   if (!longest) return 'Nothing was measured.';

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import type { OutageResult } from '../../harness/judge/outage/result.ts';
-import type { TryResult } from '../../harness/judge/outage/tries.ts';
+import type { OutageTryResult } from '../../harness/judge/outage/tries.ts';
 import { outageReport, verdictSentence } from './report.ts';
 
 /** Somebody could always write. */
-function titleWith(trouble: Partial<TryResult>): string {
+function titleWith(trouble: Partial<OutageTryResult>): string {
   const one = { failed: 0, error: 0, gaps: [], forgotten: 0, stuck: 0, began: 0, later: 0 };
   const tries = [{ ...one, refused: 0, unanswered: 0, ...trouble }];
   const result = { settings: [{ tries }], commands: {}, reasons: [], checks: [], comparisons: [], pace: 20 };
@@ -76,7 +76,7 @@ test('the charts of two settings have the same axis', () => {
   expect(ends).toEqual(['6.24', '6.24']);
 });
 
-test.each<[Partial<TryResult>, string]>([
+test.each<[Partial<OutageTryResult>, string]>([
   [{ healed: { at: 5000, failed: 12_000 } }, ' After --heal, writes failed for 12.0 s.'],
   [{ healed: { at: 5000, failed: 300 } }, ''],
   [{ later: 12_000 }, ' After a trial had ended, writes failed for 12.0 s.'],

@@ -10,10 +10,14 @@ import {
 import { pluralize } from '../../harness/base/util/text.ts';
 import { formatPercent } from '../../harness/base/util/units.ts';
 import { withNotice } from '../../harness/catalogue/systems/settings/notices.ts';
-import type { TriesCheck } from '../../harness/judge/outage/checks.ts';
-import type { ComparedTries, TriesComparison } from '../../harness/judge/outage/comparison.ts';
+import type { OutageCheck } from '../../harness/judge/outage/checks.ts';
+import type { OutageComparison, OutageComparisonSide } from '../../harness/judge/outage/comparison.ts';
 import type { OutageResult } from '../../harness/judge/outage/result.ts';
-import { failedLater, type TriedSetting, type TryResult } from '../../harness/judge/outage/tries.ts';
+import {
+  getDowntimeAfterRepair,
+  type OutageConfigurationResult,
+  type OutageTryResult,
+} from '../../harness/judge/outage/tries.ts';
 import {
   type Block,
   type ColumnOf,
@@ -65,7 +69,7 @@ export function outageReport(result: OutageResult): Report<OutageResult> {
   };
 }
 
-export function outageComparisonReport(comparison: TriesComparison): Report<TriesComparison> {
+export function outageComparisonReport(comparison: OutageComparison): Report<OutageComparison> {
   return {
     title:
       comparison.regressions.length > 0 ? 'Outages: the new side regressed' : 'Outages: no regression found',
@@ -76,7 +80,7 @@ export function outageComparisonReport(comparison: TriesComparison): Report<Trie
   };
 }
 
-const isFailed = ({ verdict }: TriesCheck): boolean => verdict === 'fail';
+const isFailed = ({ verdict }: OutageCheck): boolean => verdict === 'fail';
 
 /**
  * Shorter delays are not reported, because reading back the stored data can itself hold up writes briefly.
@@ -103,9 +107,9 @@ function formatTitle({ settings, before, lost, confirmed }: OutageResult): strin
  * Describes outages that lasted longer than those in the headline, and can therefore fail a limit that the
  * headline's values meet.
  */
-function describeLongerOutages({ tries }: TriedSetting): string[] {
+function describeLongerOutages({ tries }: OutageConfigurationResult): string[] {
   const headlineDowntime = greatest(tries.map(({ failed }) => failed));
-  const later = greatest(tries.map(failedLater));
+  const later = greatest(tries.map(getDowntimeAfterRepair));
   const prolonged = tries.flatMap((tryResult) => tryResult.prolonged ?? []);
   const longest = (kind: 'intermittent' | 'unstored'): Ms =>
     greatest([0, ...prolonged.filter((outage) => outage.kind === kind).map(({ time }) => time)]);
@@ -131,7 +135,7 @@ function describeLongerOutages({ tries }: TriedSetting): string[] {
  * Returns a clause about tries in which the cluster did not recover, to append to the sentence from
  * `describeOutcome`. Returns an empty string if that sentence already says so.
  */
-function describeRecovery({ tries }: TriedSetting): string {
+function describeRecovery({ tries }: OutageConfigurationResult): string {
   const unrecovered = tries.flatMap((tryResult) => tryResult.unrecovered ?? []);
   const outages = tries.filter(({ failed }) => failed > 0);
   if (unrecovered.length === 0 || (outages.length > 0 && outages.every(({ isLonger }) => isLonger)))
@@ -142,13 +146,13 @@ function describeRecovery({ tries }: TriedSetting): string {
   return `; the cluster ${how} in ${pluralize(unrecovered.length, 'trial')}`;
 }
 
-function describeOutcome({ tries, typical, name }: TriedSetting): string {
+function describeOutcome({ tries, typical, name }: OutageConfigurationResult): string {
   const whose = name === undefined ? '' : ` with ${name}`;
   if (tries.length === 0) return `Nothing was measured${whose}`;
   const interrupted = tries.filter(({ failed }) => failed > 0);
   const among = pluralize(tries.length, 'trial');
   if (interrupted.length === 0) {
-    const late = greatest(tries.map(failedLater));
+    const late = greatest(tries.map(getDowntimeAfterRepair));
     if (late >= MIN_REPORTED_DELAY_MS)
       return `Writes failed for ${formatMeasuredSeconds(late)}${whose}, but only after --heal or after a trial had ended`;
     // The reported period also covers writes that were only slow.
@@ -174,14 +178,17 @@ function describeOutcome({ tries, typical, name }: TriedSetting): string {
  * Returns the try with the median downtime. The phases of one try add up to its downtime, whereas the medians
  * of each phase would not.
  */
-function findMedianTry(tries: readonly TryResult[]): TryResult | undefined {
+function findMedianTry(tries: readonly OutageTryResult[]): OutageTryResult | undefined {
   const recovered = tries.filter(({ failed, isLonger }) => failed > 0 && !isLonger);
   return recovered.toSorted((a, b) => a.failed - b.failed)[Math.floor((recovered.length - 1) / 2)];
 }
 
-const getRecoveryTime = ({ gaps }: TryResult): Ms => gaps.at(-1)?.until ?? 0;
+const getRecoveryTime = ({ gaps }: OutageTryResult): Ms => gaps.at(-1)?.until ?? 0;
 
-function describePhases({ tries, name }: TriedSetting, { system, patience }: OutageResult): Block[] {
+function describePhases(
+  { tries, name }: OutageConfigurationResult,
+  { system, patience }: OutageResult,
+): Block[] {
   const medianTry = findMedianTry(tries);
   if (!medianTry) return [];
   const { noticed: detectedAfter, stuck, trouble, gaps } = medianTry;
@@ -232,11 +239,11 @@ function describePhases({ tries, name }: TriedSetting, { system, patience }: Out
 const MIN_PHASE_MS: Ms = 50;
 
 /** Whether clients could write again before the log named a new leader. */
-const isLogLate = (tryResult: TryResult): boolean =>
+const isLogLate = (tryResult: OutageTryResult): boolean =>
   tryResult.failed > 0 && (tryResult.tookOver ?? 0) > getRecoveryTime(tryResult) + MIN_PHASE_MS;
 
 /** Builds the timeline of one outage, whose phases add up to its length. */
-function buildTimelineBlock(summary: string, tryResult: TryResult, detectedAfter: Ms): Block {
+function buildTimelineBlock(summary: string, tryResult: OutageTryResult, detectedAfter: Ms): Block {
   const back = getRecoveryTime(tryResult);
   const { tookOver } = tryResult;
   const led = tookOver === undefined || isLogLate(tryResult) ? undefined : Math.min(tookOver, back);
@@ -254,7 +261,7 @@ function buildTimelineBlock(summary: string, tryResult: TryResult, detectedAfter
 function buildTimeoutAdvice(
   { name, setting, flags = `--system ${name}` }: NonNullable<OutageResult['system']>,
   detectedAfter: Ms,
-  { failed }: TryResult,
+  { failed }: OutageTryResult,
 ): Block[] {
   if (!setting) return [];
   const value = formatDurationSpaced(setting.value);
@@ -292,7 +299,7 @@ function buildTimeoutAdvice(
 /**
  * Warns about a period in which all acknowledged writes were lost, which clients cannot see for themselves.
  */
-function describeLossWindow({ tries, name }: TriedSetting): Block[] {
+function describeLossWindow({ tries, name }: OutageConfigurationResult): Block[] {
   const longest = greatest(tries.map(({ forgotten }) => forgotten ?? 0));
   if (longest < MIN_NOTABLE_DURATION_MS) return [];
   const which = name === undefined ? '' : `With ${name}: `;
@@ -305,7 +312,7 @@ function describeLossWindow({ tries, name }: TriedSetting): Block[] {
 }
 
 /** Warns about downtime that occurred after a try had ended. */
-function describeLateDowntime({ tries }: TriedSetting): Block[] {
+function describeLateDowntime({ tries }: OutageConfigurationResult): Block[] {
   const later = greatest(tries.map((tryResult) => tryResult.later));
   if (later < MIN_REPORTED_DELAY_MS) return [];
   return [
@@ -318,17 +325,17 @@ function describeLateDowntime({ tries }: TriedSetting): Block[] {
 
 const VERDICT_LABELS = { pass: 'Passed', fail: 'Failed', inconclusive: 'Inconclusive' } as const;
 
-function buildCheckBlock(check: TriesCheck): Text {
+function buildCheckBlock(check: OutageCheck): Text {
   return text(verdictSentence(check), check.verdict);
 }
 
-export function verdictSentence({ text: limit, verdict, why, setting }: TriesCheck): string {
+export function verdictSentence({ text: limit, verdict, why, setting }: OutageCheck): string {
   const which = setting === undefined ? '' : ` with ${setting}`;
   const name = limit.replace(/ for each try$/, ' per trial');
   return `${VERDICT_LABELS[verdict]}: ${name}${which}. ${sentence(why)}.`;
 }
 
-function buildTriesSection(setting: TriedSetting, result: OutageResult): Section {
+function buildTriesSection(setting: OutageConfigurationResult, result: OutageResult): Section {
   const { name, tries } = setting;
   return {
     heading: name ?? pluralize(tries.length, 'trial'),
@@ -346,14 +353,14 @@ function buildTriesSection(setting: TriedSetting, result: OutageResult): Section
 }
 
 /** Defines a numeric column that formats with little room may drop. */
-function defineMinorColumn(...args: Parameters<typeof figures<TryResult>>): ColumnOf<TryResult> {
+function defineMinorColumn(...args: Parameters<typeof figures<OutageTryResult>>): ColumnOf<OutageTryResult> {
   return { ...figures(...args), minor: true };
 }
 
 const formatOptionalSeconds = (time: Ms | undefined): string =>
   time === undefined ? '–' : formatMeasuredSeconds(time);
 
-const COLUMNS: readonly ColumnOf<TryResult>[] = [
+const COLUMNS: readonly ColumnOf<OutageTryResult>[] = [
   words('', (_, i) => `trial ${i + 1}`),
   figures(
     'write downtime',
@@ -404,7 +411,7 @@ const COLUMNS: readonly ColumnOf<TryResult>[] = [
   defineMinorColumn('timeouts', ({ unanswered }) => String(unanswered), 'Writes that timed out.'),
 ];
 
-function buildTableNotes({ tries }: TriedSetting, { pace }: OutageResult): string[] {
+function buildTableNotes({ tries }: OutageConfigurationResult, { pace }: OutageResult): string[] {
   const errors = tries.filter(({ failed }) => failed > 0).map(({ error }) => error);
   const often = `A write started every ${formatDurationSpaced(pace)}`;
   return [
@@ -434,7 +441,7 @@ function buildWriteErrorsSection({ reasons }: OutageResult): Section {
   };
 }
 
-export function triesComparisonText(comparison: TriesComparison): string {
+export function triesComparisonText(comparison: OutageComparison): string {
   const { a, b, regressions } = comparison;
   const sentences = [compareDowntime(comparison)];
   if (regressions.includes('recovery'))
@@ -445,7 +452,7 @@ export function triesComparisonText(comparison: TriesComparison): string {
     sentences.unshift(
       `Regression: writes acknowledged over 1 s before the fault were lost: ${b.lost!.old} (${b.name}), compared with none (${a.name}).`,
     );
-  const formatLostWrites = ({ lost, name }: ComparedTries): string =>
+  const formatLostWrites = ({ lost, name }: OutageComparisonSide): string =>
     `${lost?.total ?? 'not checked'} (${name})`;
   sentences.push(
     a.lost || b.lost
@@ -455,7 +462,7 @@ export function triesComparisonText(comparison: TriesComparison): string {
   return sentences.join(' ');
 }
 
-function compareDowntime({ a, b, chance, difference }: TriesComparison): string {
+function compareDowntime({ a, b, chance, difference }: OutageComparison): string {
   if (chance === null) return `Nothing to compare: ${a.tries === 0 ? a.name : b.name} has no trials.`;
   if (a.outages === 0 && b.outages === 0) return `No write downtime in any trial of ${a.name} or ${b.name}.`;
   const seen = `Write downtime: ${formatDowntime(b)}, compared with ${formatDowntime(a)}.`;
@@ -465,7 +472,7 @@ function compareDowntime({ a, b, chance, difference }: TriesComparison): string 
     : `${seen} The difference is not significant (${pValue}). Run more trials to detect a smaller difference.`;
 }
 
-function formatDowntime(side: ComparedTries): string {
+function formatDowntime(side: OutageComparisonSide): string {
   const { name, tries, outages } = side;
   const among = pluralize(tries, 'trial');
   if (outages === 0) return `none in ${among} (${name})`;

@@ -5,8 +5,8 @@ import { formatNines, formatPercent, round } from '../../harness/base/util/units
 import {
   type ComparedRow,
   type ComparedScenario,
-  type Comparison,
-  isTraffic,
+  isTrafficMetric,
+  type MetricComparison,
 } from '../../harness/judge/compare/result.ts';
 import { type ColumnOf, figures, type Table, tableOf, type Verdict, words } from '../model.ts';
 import { showTraffic } from './comparison-traffic.ts';
@@ -15,7 +15,7 @@ import { change } from './ratio.ts';
 /** One line of a comparison table: one metric of one configuration, on the old and the new side. */
 export interface ComparisonLine {
   readonly row: string;
-  readonly comparison: Comparison;
+  readonly comparison: MetricComparison;
 }
 
 const VERDICT_ORDER: readonly ComparisonVerdict[] = ['worse', 'better', 'inconclusive', 'no difference'];
@@ -26,7 +26,7 @@ export function linesOf({ rows, matched, traffic }: ComparedScenario): Compariso
     ...(traffic ?? []).map((comparison) => ({ row: 'heartbeats', comparison })),
     ...rows.flatMap((row) =>
       row.comparisons
-        .filter(({ metric }) => !traffic || !isTraffic(metric))
+        .filter(({ metric }) => !traffic || !isTrafficMetric(metric))
         .map((comparison) => ({ row: nameOf(row), comparison: toDisplayedComparison(comparison) })),
     ),
     ...matched.flatMap(({ detector, comparison }) =>
@@ -41,7 +41,7 @@ export function linesOf({ rows, matched, traffic }: ComparedScenario): Compariso
  * Replaces query accuracy with its complement, the time falsely suspected. The ratio is computed on the
  * complement, so the values beside it must match.
  */
-function toDisplayedComparison(comparison: Comparison): Comparison {
+function toDisplayedComparison(comparison: MetricComparison): MetricComparison {
   const { metric, a, b } = comparison;
   if (metric !== 'query_accuracy') return comparison;
   const complement = (accuracy: number | null): number | null => (accuracy === null ? null : 1 - accuracy);
@@ -108,17 +108,17 @@ function buildColumns(confidence: number): ColumnOf<ComparisonLine>[] {
   ];
 }
 
-function formatVerdict({ verdict, corrected, unjudged }: Comparison): string {
+function formatVerdict({ verdict, corrected, unjudged }: MetricComparison): string {
   if (corrected) return 'computed differently';
   if (unjudged) return 'no verdict';
   return verdict === 'no difference' ? 'unchanged' : verdict;
 }
 
 export function showCompared(
-  { metric, unit }: Pick<Comparison, 'metric' | 'unit'>,
+  { metric, unit }: Pick<MetricComparison, 'metric' | 'unit'>,
   value: number | null,
 ): string {
-  if (isTraffic(metric)) return value === null ? 'not measured' : showTraffic({ metric }, value);
+  if (isTrafficMetric(metric)) return value === null ? 'not measured' : showTraffic({ metric }, value);
   if (value === null) return '–';
   if (unit === 'ms') return formatDurationInSentence(value);
   if (unit === '1/h') return `${round(value)}/h`;
@@ -127,7 +127,7 @@ export function showCompared(
 }
 
 /** Formats the confidence interval of a change, as in "+5% … +12%". */
-export function between(comparison: Comparison): string {
+export function between(comparison: MetricComparison): string {
   const { identical, low, high } = comparison;
   if (identical) return 'identical';
   if (low === null && high === null) return comparison.chance === null ? '' : 'unbounded';

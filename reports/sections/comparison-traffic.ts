@@ -7,9 +7,9 @@ import { formatDurationInSentence } from '../../harness/base/util/format-time.ts
 import {
   type ComparedScenario,
   type CompareResult,
-  type Comparison,
   type HeartbeatChanges,
-  isTraffic,
+  isTrafficMetric,
+  type MetricComparison,
   TRAFFIC_METRICS,
 } from '../../harness/judge/compare/result.ts';
 import {
@@ -26,8 +26,8 @@ import { change } from './ratio.ts';
  * that use this traffic.
  */
 interface TrafficGroup {
-  readonly traffic: readonly Comparison[];
-  readonly comparisons: readonly Comparison[];
+  readonly traffic: readonly MetricComparison[];
+  readonly comparisons: readonly MetricComparison[];
 }
 
 /**
@@ -60,7 +60,7 @@ export function trafficSummary({ scenarios }: CompareResult): string | undefined
 }
 
 function groupByTraffic({ traffic, rows }: ComparedScenario): TrafficGroup[] {
-  const selectTrafficMetrics = (comparisons: readonly Comparison[]): Comparison[] =>
+  const selectTrafficMetrics = (comparisons: readonly MetricComparison[]): MetricComparison[] =>
     TRAFFIC_METRICS.flatMap((id) => comparisons.filter(({ metric }) => metric === id));
   if (traffic)
     return [{ traffic: selectTrafficMetrics(traffic), comparisons: rows.flatMap((row) => row.comparisons) }];
@@ -71,14 +71,14 @@ function groupByTraffic({ traffic, rows }: ComparedScenario): TrafficGroup[] {
  * Returns the comparison with the largest relative change. A null ratio means an increase from zero, and
  * counts as infinite.
  */
-function findLargestChange(comparisons: readonly Comparison[]): Comparison {
-  const size = ({ ratio }: Comparison): number => Math.abs(Math.log(ratio ?? Number.POSITIVE_INFINITY));
+function findLargestChange(comparisons: readonly MetricComparison[]): MetricComparison {
+  const size = ({ ratio }: MetricComparison): number => Math.abs(Math.log(ratio ?? Number.POSITIVE_INFINITY));
   return comparisons.reduce((largest, comparison) =>
     size(comparison) > size(largest) ? comparison : largest,
   );
 }
 
-function describeTraffic(leading: Comparison, traffic: readonly Comparison[]): string {
+function describeTraffic(leading: MetricComparison, traffic: readonly MetricComparison[]): string {
   const { metric, ratio, a, b } = leading;
   const values = `${showTraffic(leading, a!)} → ${showTraffic(leading, b!)} per node`;
   if (metric === 'messages_sent') return `${formatRatioPhrase(ratio)} messages (${values})`;
@@ -98,10 +98,10 @@ function formatRatioPhrase(ratio: number | null): string {
   return `${showNumber(100 * ratio)}% of the`;
 }
 
-function describeDetection(comparisons: readonly Comparison[]): string {
+function describeDetection(comparisons: readonly MetricComparison[]): string {
   const times = comparisons.filter(({ metric }) => metric.startsWith('detection_time'));
   if (times.length === 0) return 'detection time not compared';
-  const formatLargest = (subset: readonly Comparison[]): string => {
+  const formatLargest = (subset: readonly MetricComparison[]): string => {
     const { metric, ratio } = findLargestChange(subset);
     return `(${metric.replace('detection_time_', '')} ${change(ratio)})`;
   };
@@ -117,7 +117,7 @@ function describeDetection(comparisons: readonly Comparison[]): string {
     : `detection time inconclusive ${formatLargest(inconclusive)}`;
 }
 
-function describeFalsePositives(comparisons: readonly Comparison[]): string {
+function describeFalsePositives(comparisons: readonly MetricComparison[]): string {
   const rates = comparisons.filter(({ metric }) => metric === 'false_positive_rate');
   if (rates.length === 0) return 'false positives not compared';
   if (rates.every(({ a, b }) => a === 0 && b === 0)) return 'no false positives on either side';
@@ -129,7 +129,7 @@ function describeFalsePositives(comparisons: readonly Comparison[]): string {
   return verdicts.has('inconclusive') ? 'false positives inconclusive' : 'same false-positive rate';
 }
 
-export function showTraffic({ metric }: Pick<Comparison, 'metric'>, perSecond: number): string {
+export function showTraffic({ metric }: Pick<MetricComparison, 'metric'>, perSecond: number): string {
   return metric === 'messages_sent' ? showMessageRate(perSecond) : showByteRate(perSecond);
 }
 
@@ -180,5 +180,5 @@ export function describeUnmeasured({ unmeasured = [] }: ComparedScenario): strin
 export function lacksTrafficVerdict({ scenarios }: CompareResult): boolean {
   return scenarios
     .flatMap(({ traffic, rows }) => traffic ?? rows.flatMap((row) => row.comparisons))
-    .some(({ metric, a, b }) => isTraffic(metric) && (a === null || b === null));
+    .some(({ metric, a, b }) => isTrafficMetric(metric) && (a === null || b === null));
 }

@@ -5,7 +5,10 @@
 import type { MeasuredOverhead } from '../../harness/base/measured.ts';
 import type { Traffic } from '../../harness/base/result.ts';
 import { formatList } from '../../harness/base/util/text.ts';
-import { EXAMPLE_NODES, linksIn } from '../../harness/judge/scoring/overhead/cluster-traffic.ts';
+import {
+  countClusterLinks,
+  EXTRAPOLATED_CLUSTER_SIZE,
+} from '../../harness/judge/scoring/overhead/cluster-traffic.ts';
 import type { ConfigurationSummary, ScenarioGroup } from '../../harness/judge/scoring/summary.ts';
 import type { Block, Fact } from '../model.ts';
 import {
@@ -34,14 +37,14 @@ function buildLinkFacts({ messages, wireBytes }: Traffic, { scenarios }: Scenari
   const transports =
     usedTransports.length > 1 ? `mean of ${formatList(usedTransports)}` : usedTransports.join();
   const interval = showHeartbeatInterval(scenarios[0]!.interval);
-  const star = showByteRate(wireBytes * linksIn('star', EXAMPLE_NODES));
-  const allToAll = showByteRate(wireBytes * linksIn('all-to-all', EXAMPLE_NODES));
+  const star = showByteRate(wireBytes * countClusterLinks('star', EXTRAPOLATED_CLUSTER_SIZE));
+  const allToAll = showByteRate(wireBytes * countClusterLinks('all-to-all', EXTRAPOLATED_CLUSTER_SIZE));
   return [
     [
       'overhead per link',
       `${showMessageRate(messages)}, ${showByteRate(wireBytes)} on the wire (${interval} interval, ${transports})`,
     ],
-    [`for ${EXAMPLE_NODES} nodes`, `${star} as a star, ${allToAll} all-to-all (extrapolated)`],
+    [`for ${EXTRAPOLATED_CLUSTER_SIZE} nodes`, `${star} as a star, ${allToAll} all-to-all (extrapolated)`],
   ];
 }
 

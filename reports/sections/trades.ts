@@ -7,7 +7,7 @@ import { pluralize } from '../../harness/base/util/text.ts';
 import { answerOf, openIn, winnersOf } from '../../harness/judge/scoring/answer.ts';
 import { exceedsBudget } from '../../harness/judge/scoring/choice.ts';
 import { detectionStatistic } from '../../harness/judge/scoring/detection-statistic.ts';
-import { typicalOutage } from '../../harness/judge/scoring/real-systems/failovers.ts';
+import { computeMedianOutage } from '../../harness/judge/scoring/real-systems/failovers.ts';
 import {
   type ConfigurationSummary,
   getRowChecks,
@@ -45,7 +45,7 @@ export function tradesTables(group: ScenarioGroup, place = 'in the report'): Tab
       words('configuration', ({ name }) => name),
       figures(
         'write downtime',
-        ({ writes }) => (writes ? outageSeconds(typicalOutage(writes)) : '–'),
+        ({ writes }) => (writes ? outageSeconds(computeMedianOutage(writes)) : '–'),
         'Median write downtime of the faults that interrupted writes.',
       ),
       figures(

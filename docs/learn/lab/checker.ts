@@ -16,7 +16,7 @@ import { clausesOf } from '../../../harness/judge/candidates/contract/index.ts';
 import { tallyOf, verdictOn } from '../../../harness/judge/candidates/contract/verdicts.ts';
 import { loadDetector } from '../../../harness/judge/candidates/load.ts';
 import { createCandidate } from '../../../harness/judge/candidates/resolve.ts';
-import { readChecks } from '../../../harness/judge/scoring/checks/checks.ts';
+import { readScenarioChecks } from '../../../harness/judge/scoring/checks/checks.ts';
 import { deriveFindings } from '../../../harness/judge/scoring/findings.ts';
 import { ScenarioScorer } from '../../../harness/judge/scoring/score.ts';
 import { SIMULATOR } from '../../../harness/run/cluster/simulated/trial.ts';
@@ -91,7 +91,7 @@ async function scoreTrials(candidate: Candidate, trials: NonNullable<Question['t
     scenario,
     ...toPlannedTrials(trials.map(({ plan }) => plan)),
     candidates: [candidate],
-    checks: readChecks(scenario, [candidate], source).checks,
+    checks: readScenarioChecks(scenario, [candidate], source).checks,
   };
   const scorer = await ScenarioScorer.create(planned);
   for (const trial of trials) {

@@ -13,15 +13,15 @@ export const mainGroupsFirst = <Group>(groups: Group[]): Group[] => groups;
 export const withoutSweptFindings = ({ findings }: Result): Result['findings'] => findings;
 export const longerRun = (): undefined => undefined;
 export const timeToSimulate = (): undefined => undefined;
-export const shouldDetect = (): boolean => true;
-export const watchedSpans = (): undefined => undefined;
-export const watchingPairs = (): undefined => undefined;
-export const watchingQuietPairs = ({ quietPairs = 0 }: RecordedTrial): number => quietPairs;
-export const unscoredCrashes = (): object => ({ handovers: [], unwatched: [] });
-export const failoversIn = (): never[] => [];
-export const outageTimes = (): never[] => [];
-export const deliveriesIn = (): never[] => [];
-export const falseAlarmsPerTest = (): number => 0;
+export const shouldObserverDetectCrash = (): boolean => true;
+export const findMonitoredSpans = (): undefined => undefined;
+export const countMonitoringPairs = (): undefined => undefined;
+export const countMonitoringQuietPairs = ({ quietPairs = 0 }: RecordedTrial): number => quietPairs;
+export const findUnscoredCrashes = (): object => ({ handovers: [], unwatched: [] });
+export const extractTrialFailovers = (): never[] => [];
+export const listWriteDowntimes = (): never[] => [];
+export const verifyFaultDeliveries = (): never[] => [];
+export const computePerTestSignificance = (): number => 0;
 export const repeatedIn = (): never[] => [];
 
 /** A stand-in that tracks nothing, because only the HTML report describes the longest false positive. */

@@ -5,8 +5,13 @@ import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
 import { HOUR } from '../../base/util/units.ts';
 import { compareSides } from '../../judge/compare/compare.ts';
-import { type CompareResult, type Margins, type Side, sideOf } from '../../judge/compare/result.ts';
-import { plainTitle } from '../../judge/compare/scenario-matching.ts';
+import {
+  type CompareResult,
+  type ComparisonMargins,
+  type ComparisonSide,
+  resultToComparisonSide,
+} from '../../judge/compare/result.ts';
+import { stripSweepSuffix } from '../../judge/compare/scenario-matching.ts';
 import { recoverRun } from '../../run/recover.ts';
 import { formatIntervals, intervalsInCode } from '../../run/scenario/interval-option.ts';
 import { count, time } from '../config/run-options.ts';
@@ -23,7 +28,7 @@ const DEFAULT_SCENARIOS = ['crash', 'lossy-link'];
  */
 export interface CompareOptions {
   /** Ignore relative differences below these margins (default: `{ time: 0.05, rate: 0.1 }`, which is 5% and 10%). */
-  readonly margins?: Partial<Margins> | undefined;
+  readonly margins?: Partial<ComparisonMargins> | undefined;
   /** Joint confidence level of all verdicts (default: 0.95). */
   readonly confidence?: number | undefined;
   /** Configurations to compare even though their labels differ, such as `[['phi threshold=8', 'phi threshold=5']]`. */
@@ -96,10 +101,10 @@ export async function compare(
 
 /** Compares two runs like `compare()`, and also returns both sides so that the caller can save a baseline. */
 export async function compareNamed(
-  a: Comparable | Side,
-  b: Comparable | Side,
+  a: Comparable | ComparisonSide,
+  b: Comparable | ComparisonSide,
   options: CompareOptions,
-): Promise<{ result: CompareResult; sides: readonly [Side, Side] }> {
+): Promise<{ result: CompareResult; sides: readonly [ComparisonSide, ComparisonSide] }> {
   const parsed = readOptions('compare()', optionsSchema, options);
   const { margins, confidence, pairs, unpaired, runs } = parsed;
   const resolved = [await resolveSide(a, 'a', runs), await resolveSide(b, 'b', runs)] as const;
@@ -117,19 +122,25 @@ export async function compareNamed(
 /**
  * Resolves a name to a saved result or to a code version. Runs nothing, so a mistyped name fails immediately.
  */
-async function resolveSide(given: Comparable | Side, name: string, runs: string): Promise<Side | Version> {
-  if (given instanceof RunResult) return sideOf(given.json, name, `run ${given.json.id}`);
+async function resolveSide(
+  given: Comparable | ComparisonSide,
+  name: string,
+  runs: string,
+): Promise<ComparisonSide | Version> {
+  if (given instanceof RunResult) return resultToComparisonSide(given.json, name, `run ${given.json.id}`);
   if (typeof given !== 'string') return given;
   const recovered = await recoverRun(given, runs);
-  return recovered ? sideOf(recovered.result, given, `run ${recovered.result.id}`) : findSide(given, runs);
+  return recovered
+    ? resultToComparisonSide(recovered.result, given, `run ${recovered.result.id}`)
+    : findSide(given, runs);
 }
 
 /**
  * Returns the heartbeat intervals of a baseline's sweep, in the syntax of `--interval`. Returns undefined
  * unless all chosen scenarios use the same intervals.
  */
-function findSweepIntervals({ scenarios }: Side, chosen: readonly string[]): string | undefined {
-  const matching = scenarios.filter((scenario) => chosen.includes(plainTitle(scenario)));
+function findSweepIntervals({ scenarios }: ComparisonSide, chosen: readonly string[]): string | undefined {
+  const matching = scenarios.filter((scenario) => chosen.includes(stripSweepSuffix(scenario)));
   const sweeps = new Set(
     (matching.length > 0 ? matching : scenarios).map(
       ({ sweep }) => sweep && formatIntervals(sweep.intervals),
@@ -140,16 +151,16 @@ function findSweepIntervals({ scenarios }: Side, chosen: readonly string[]): str
 
 /** Runs the scenarios if the side is a commit or the working tree. A saved result is returned unchanged. */
 async function measureSide(
-  side: Side | Version,
-  both: readonly (Side | Version)[],
+  side: ComparisonSide | Version,
+  both: readonly (ComparisonSide | Version)[],
   { scenarios, projects, suite, detectors, seed, trials, interval, observe }: z.output<typeof optionsSchema>,
   { signal, log }: CompareOptions,
-): Promise<Side> {
+): Promise<ComparisonSide> {
   if (!isVersion(side)) return side;
   const baseline = both.find(
-    (other): other is Side => !isVersion(other) && other.what.startsWith('baseline'),
+    (other): other is ComparisonSide => !isVersion(other) && other.what.startsWith('baseline'),
   );
-  const scenarioNames = scenarios ?? (baseline && [...new Set(baseline.scenarios.map(plainTitle))]);
+  const scenarioNames = scenarios ?? (baseline && [...new Set(baseline.scenarios.map(stripSweepSuffix))]);
   const inProjects = scenarioNames === undefined && suite === undefined ? projects : undefined;
   const chosen = scenarioNames ?? (suite === undefined && !inProjects ? DEFAULT_SCENARIOS : []);
   const description = inProjects

@@ -6,7 +6,7 @@ import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { isRunning } from '../../base/util/host.ts';
 import { spawnFlatline } from '../../dev/testing/cli.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { readOutage } from '../../judge/outage/read.ts';
+import { readOutageMeasurement } from '../../judge/outage/read.ts';
 import { JournalReader } from '../../trace/journal.ts';
 import { TRIES_FILE, WRITES_JOURNAL } from '../../trace/outage/format.ts';
 import { measureOutages, type OutageOptions } from './outage.ts';
@@ -73,7 +73,7 @@ test('a server that is silent for 1.5 s', async () => {
   expect(failed).toBeGreaterThan(SILENT - error - 1);
   expect(isLonger).toBeUndefined();
   expect(asked).toEqual(['/break', '/heal']);
-  expect(readOutage(folder)!.result).toEqual(result);
+  expect(readOutageMeasurement(folder)!.result).toEqual(result);
 });
 
 test('heals the cluster when it is stopped, and leaves no process', async () => {
@@ -149,7 +149,7 @@ test('a folder can be used again until it has a measurement', async () => {
   await expect(unwell).rejects.toMatchObject({ code: 'invalid-run' });
   const { result } = await measure({ write: `${url}/write`, folder });
   await expect(measure({ write: `${url}/write`, folder })).rejects.toMatchObject({ code: 'invalid-value' });
-  expect(readOutage(folder)!.result).toEqual(result);
+  expect(readOutageMeasurement(folder)!.result).toEqual(result);
 });
 
 test('a running measurement keeps others out of its folder, and a killed one does not', async () => {
@@ -183,5 +183,5 @@ test('two measurements that start at the same time get folders of their own', as
   const options = { write: `${url}/write`, folder: join(temporaryFolder(), 'now'), uniqueFolder: true };
   const both = await Promise.all([measure(options), measure(options)]);
   expect(both.map(({ folder }) => folder)).toEqual([options.folder, `${options.folder}-2`]);
-  for (const { folder, result } of both) expect(readOutage(folder)!.result).toEqual(result);
+  for (const { folder, result } of both) expect(readOutageMeasurement(folder)!.result).toEqual(result);
 });

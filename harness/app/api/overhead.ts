@@ -6,7 +6,7 @@ import { FlatlineError } from '../../base/util/errors.ts';
 import {
   type ClusterTopology,
   type ClusterTraffic,
-  clusterTraffic,
+  extrapolateClusterTraffic,
 } from '../../judge/scoring/overhead/cluster-traffic.ts';
 
 const TOPOLOGIES: readonly ClusterTopology[] = ['star', 'all-to-all'];
@@ -44,7 +44,7 @@ export class CandidateOverhead {
         fix: "pass 'star' or 'all-to-all', and a whole number of at least 2 nodes",
       }).explained();
     }
-    const total = this.traffic && clusterTraffic(this.traffic, topology, nodes);
+    const total = this.traffic && extrapolateClusterTraffic(this.traffic, topology, nodes);
     if (total) return total;
     throw new FlatlineError('not-enough-data', `the run has no per-link traffic for ${this.#label}`, {
       fix: this.traffic

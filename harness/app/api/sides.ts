@@ -11,10 +11,10 @@ import { makeFolder } from '../../base/util/files.ts';
 import { packageRoot } from '../../base/util/host.ts';
 import { parseDetector } from '../../judge/candidates/parse.ts';
 import { namesFile } from '../../judge/candidates/resolve.ts';
-import { baselineSide, isBaseline, readBaseline } from '../../judge/compare/baseline.ts';
-import { type Side, sideOf } from '../../judge/compare/result.ts';
-import { rejectOtherOutput } from '../../judge/stored/other-output.ts';
-import { readResult } from '../../judge/stored/result.ts';
+import { baselineToComparisonSide, isBaselineFile, readBaseline } from '../../judge/compare/baseline.ts';
+import { type ComparisonSide, resultToComparisonSide } from '../../judge/compare/result.ts';
+import { rejectNonRunOutput } from '../../judge/stored/other-output.ts';
+import { readStoredResult } from '../../judge/stored/result.ts';
 import { isScenarioPath } from '../../run/scenario/find.ts';
 import { findResult } from '../../trace/run-folder.ts';
 
@@ -28,7 +28,7 @@ export interface Version {
   readonly root: string;
 }
 
-export function isVersion(side: Side | Version): side is Version {
+export function isVersion(side: ComparisonSide | Version): side is Version {
   return 'root' in side;
 }
 
@@ -36,18 +36,18 @@ export function isVersion(side: Side | Version): side is Version {
  * Resolves a name to a baseline, a saved run, a commit or the working tree. Runs nothing, so a mistyped name
  * fails immediately.
  */
-export async function findSide(name: string, out: string): Promise<Side | Version> {
+export async function findSide(name: string, out: string): Promise<ComparisonSide | Version> {
   const repository = await repositoryRoot();
   if (name === '.') return { name, root: repository ?? realpathSync('.') };
-  if (statSync(name, { throwIfNoEntry: false })?.isFile() && isBaseline(name))
-    return baselineSide(readBaseline(name), name);
+  if (statSync(name, { throwIfNoEntry: false })?.isFile() && isBaselineFile(name))
+    return baselineToComparisonSide(readBaseline(name), name);
   if (findResult(name, out) !== undefined) {
-    const { result } = readResult(name, out);
-    return sideOf(result, name, `run ${result.id}`);
+    const { result } = readStoredResult(name, out);
+    return resultToComparisonSide(result, name, `run ${result.id}`);
   }
   const commit = repository && (await findCommit(name));
   if (commit) return { name, commit, root: repository };
-  rejectOtherOutput(name);
+  rejectNonRunOutput(name);
   throw new FlatlineError('unknown-name', `unknown run, baseline or commit "${name}"`, {
     where: repository
       ? `searched ${resolve(out)} and the git repository ${repository}`
@@ -66,7 +66,11 @@ export interface RunArguments {
 }
 
 /** Runs the scenarios on a code version: the working tree in place, or a commit in a temporary checkout. */
-export async function runVersion(version: Version, args: RunArguments, stop: AbortSignal): Promise<Side> {
+export async function runVersion(
+  version: Version,
+  args: RunArguments,
+  stop: AbortSignal,
+): Promise<ComparisonSide> {
   const { name, commit, root } = version;
   const temporary = realpathSync(mkdtempSync(join(tmpdir(), 'flatline-compare-')));
   const checkout = join(temporary, 'checkout');
@@ -81,7 +85,7 @@ export async function runVersion(version: Version, args: RunArguments, stop: Abo
     if (commit) await checkOut(version, checkout, stop);
     const out = join(temporary, 'out');
     await runFlatline(version, commit ? checkout : root, out, args, stop);
-    return sideOf(readNewResult(version, out), name, titleOf(version));
+    return resultToComparisonSide(readNewResult(version, out), name, titleOf(version));
   } finally {
     process.off('exit', remove);
     remove();
@@ -172,7 +176,7 @@ async function runFlatline(
  */
 function readNewResult(version: Version, out: string): Result {
   try {
-    return readResult('latest', out).result;
+    return readStoredResult('latest', out).result;
   } catch (error) {
     if (!(error instanceof FlatlineError)) throw error;
     const what = `cannot read the result of ${titleOf(version)}: ${error.message}`;

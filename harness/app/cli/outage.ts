@@ -9,7 +9,7 @@ import type { Ms } from '../../base/model.ts';
 import type { InconclusivePolicy } from '../../base/result.ts';
 import { EXIT, type Exit, FlatlineError } from '../../base/util/errors.ts';
 import { formatDateIso, formatSeconds } from '../../base/util/format-time.ts';
-import type { TriesComparison } from '../../judge/outage/comparison.ts';
+import type { OutageComparison } from '../../judge/outage/comparison.ts';
 import type { OutageResult } from '../../judge/outage/result.ts';
 import type { MeasuredOutages } from '../api/outage.ts';
 import { policy } from '../config/run-options.ts';
@@ -220,7 +220,7 @@ export function outageCommand(terminal: Terminal) {
 const DEFAULT_RECOVERY_LIMIT_MS: Ms = 120_000;
 
 interface OutageOutputOptions {
-  readonly comparison: TriesComparison | undefined;
+  readonly comparison: OutageComparison | undefined;
   readonly open: true | undefined;
   readonly json: true | undefined;
 }
@@ -254,14 +254,14 @@ async function publishOutageResult(
   );
 }
 
-async function compareWith(earlier: OutageResult, now: OutageResult): Promise<TriesComparison> {
-  const { compareTries } = await import('../../judge/outage/comparison.ts');
-  return compareTries(['before', earlier.settings[0]!], ['now', now.settings[0]!]);
+async function compareWith(earlier: OutageResult, now: OutageResult): Promise<OutageComparison> {
+  const { compareOutageMeasurements } = await import('../../judge/outage/comparison.ts');
+  return compareOutageMeasurements(['before', earlier.settings[0]!], ['now', now.settings[0]!]);
 }
 
 async function readEarlierResult(named: string): Promise<OutageResult> {
-  const { readOutage } = await import('../../judge/outage/read.ts');
-  const stored = readOutage(named);
+  const { readOutageMeasurement } = await import('../../judge/outage/read.ts');
+  const stored = readOutageMeasurement(named);
   if (stored?.result.settings.some(({ tries }) => tries.length > 0)) return stored.result;
   throw new FlatlineError('file-not-found', 'no completed flatline outage trial was found at this path', {
     where: `flag --compare ${named}`,
@@ -274,10 +274,12 @@ function appendFlagValue(value: string, previous: readonly string[] = []): strin
 }
 
 async function parseDowntimeThreshold(text: string) {
-  const { isParseError, parseExpression } = await import('../../judge/scoring/checks/limit-expression.ts');
+  const { isLimitParseError, parseLimitExpression } = await import(
+    '../../judge/scoring/checks/limit-expression.ts'
+  );
   const { thresholdMetrics } = await import('../../judge/scoring/metrics.ts');
-  const limit = parseExpression(text, 'write_outage', thresholdMetrics['write_outage']!);
-  if (!isParseError(limit)) return { text: `write_outage ${text}`, limit };
+  const limit = parseLimitExpression(text, 'write_outage', thresholdMetrics['write_outage']!);
+  if (!isLimitParseError(limit)) return { text: `write_outage ${text}`, limit };
   const fix = text.includes('writes_lost')
     ? 'limit lost writes with --max-lost, such as --max-lost 0'
     : limit.fix;
@@ -286,7 +288,7 @@ async function parseDowntimeThreshold(text: string) {
 
 function outageExitCode(
   result: OutageResult,
-  comparison: TriesComparison | undefined,
+  comparison: OutageComparison | undefined,
   inconclusive: InconclusivePolicy,
 ): Exit {
   const verdicts = result.checks.map(({ verdict }) => verdict);

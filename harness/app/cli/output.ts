@@ -14,14 +14,14 @@ import { appendText, sizeOf } from '../../base/util/files.ts';
 import { commandLine } from '../../base/util/host.ts';
 import { MOST_PROBLEMS, moreThanShown, someOf } from '../../base/util/text.ts';
 import {
+  attachBaselineValues,
   type Baseline,
-  baselineFile,
-  defaultBaseline,
-  rejectOverwrite,
+  readDefaultBaseline,
+  rejectNonBaselineOverwrite,
+  resolveBaselinePath,
   updateBaseline,
-  withBaseline,
 } from '../../judge/compare/baseline.ts';
-import { type Side, sideOf } from '../../judge/compare/result.ts';
+import { type ComparisonSide, resultToComparisonSide } from '../../judge/compare/result.ts';
 import type { RunOutcome } from '../../run/request.ts';
 import { DEFAULT_KEEP, finishRun, type Keep, type RunFolder, removeOldRuns } from '../../trace/run-folder.ts';
 import { type SavedReports, saveReports } from '../api/reports.ts';
@@ -56,7 +56,7 @@ export async function saveRun(
   // The run's error is printed first, because writing the reports may fail for the same reason.
   if (failure) terminal.fail(failure);
   terminal.exitCode = exit;
-  const result = baseline ? withBaseline(scored, baseline) : scored;
+  const result = baseline ? attachBaselineValues(scored, baseline) : scored;
   const names = withHtml(selectReporters(reporter, config, terminal.env), open).filter(
     // If the run failed and has no valid scenario, the terminal report would add nothing to the error.
     (name) => name !== 'terminal' || !failure || result.scenarios.some(({ invalid }) => invalid.length === 0),
@@ -70,7 +70,8 @@ export async function saveRun(
     return;
   }
   finishRun(run);
-  if (baselineName !== undefined) saveBaseline(baselineName, sideOf(result, result.id, 'run'), log);
+  if (baselineName !== undefined)
+    saveBaseline(baselineName, resultToComparisonSide(result, result.id, 'run'), log);
   // Old runs are kept if they may be needed: shards wait to be merged, and projects may replay earlier
   // traces.
   const needsRuns = result.shard !== undefined || JSON.stringify(config?.projects ?? []).includes('runs/');
@@ -179,18 +180,18 @@ export function openBaseline(
   update: string | true | undefined,
   shard?: Shard | undefined,
 ): Baseline | undefined {
-  if (update === undefined) return defaultBaseline();
+  if (update === undefined) return readDefaultBaseline();
   if (shard)
     throw new FlatlineError('conflicting-options', 'a shard cannot be a baseline', {
       where: 'flag --update-baseline',
       fix: `update the baseline when you merge the shards: ${commandLine()} merge <directory…> --update-baseline`,
     });
-  rejectOverwrite(baselineFile(update));
+  rejectNonBaselineOverwrite(resolveBaselinePath(update));
   return undefined;
 }
 
-export function saveBaseline(name: string | true, side: Side, log: (line: string) => void): void {
-  const file = baselineFile(name);
+export function saveBaseline(name: string | true, side: ComparisonSide, log: (line: string) => void): void {
+  const file = resolveBaselinePath(name);
   const isNew = !existsSync(file);
   const { figures, changed, unread } = updateBaseline(file, side);
   if (unread !== undefined) log(`${file}: replaced a file that could not be read: ${unread}`);

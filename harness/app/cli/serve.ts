@@ -7,8 +7,8 @@ import { findReporters } from '../../../reports/index.ts';
 import { runReport } from '../../../reports/sections/run.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { isLocal, isRunning } from '../../base/util/host.ts';
-import { readOverhead } from '../../judge/stored/overhead.ts';
-import { readResult } from '../../judge/stored/result.ts';
+import { readStoredOverhead } from '../../judge/stored/overhead.ts';
+import { readStoredResult } from '../../judge/stored/result.ts';
 import { recoverRun } from '../../run/recover.ts';
 import { findResult, readManifest } from '../../trace/run-folder.ts';
 import { recordedSoFar } from '../../trace/run-traces.ts';
@@ -84,13 +84,13 @@ export async function serveReport(folder: string): Promise<{ url: string; close:
     const running = !ended && isRunning(readManifest(folder).pid);
     const progress = `${running} ${ended ? 'all' : recordedSoFar(folder)}`;
     if (progress === renderedProgress) return state;
-    const stored = ended ? readResult(folder, '.') : await recoverRun(folder, '.', running);
+    const stored = ended ? readStoredResult(folder, '.') : await recoverRun(folder, '.', running);
     // The run has ended since the check above, so the next poll reads its result.
     if (!stored) return state;
     // The HTML report links to the CSV and JSON files, so all three are rendered.
     const reporters = await findReporters(['html', 'csv', 'json']);
     const options = { color: false, width: Number.POSITIVE_INFINITY };
-    const report = runReport(stored.result, readOverhead(stored.result, folder));
+    const report = runReport(stored.result, readStoredOverhead(stored.result, folder));
     const rendered = await Promise.all(reporters.map(async (reporter) => reporter.render(report, options)));
     files = Object.assign({}, ...rendered) as typeof files;
     renderedProgress = progress;

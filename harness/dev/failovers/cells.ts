@@ -5,16 +5,16 @@
 import type { Ms } from '../../base/model.ts';
 import { greatest, least } from '../../base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../base/util/format-time.ts';
-import { typicalFailovers, typicalOutage } from '../../judge/scoring/real-systems/failovers.ts';
+import { computeMedianOutage, summarizeFailoversByKind } from '../../judge/scoring/real-systems/failovers.ts';
 import { SHORTEST_OUTAGE } from '../../trace/writes.ts';
 import type { MeasuredFault } from './data.ts';
 
 /** Formats the write downtime and lost writes. Like every cell, it summarizes faults of a single kind. */
 export function outageCell(faults: readonly MeasuredFault[]): string {
-  const [typical] = typicalFailovers(faults.map((fault) => ({ ...fault, trial: 0 })));
+  const [typical] = summarizeFailoversByKind(faults.map((fault) => ({ ...fault, trial: 0 })));
   if (!typical?.writes) return NOT_MEASURED;
   const { failed } = typical.writes;
-  const { typical: time, isLonger } = typicalOutage(typical.writes);
+  const { typical: time, isLonger } = computeMedianOutage(typical.writes);
   const cell =
     failed.length === 0
       ? `none (${faults.length})`
@@ -52,7 +52,7 @@ export function timeCell(
  * recovery of writes.
  */
 function computeMedian(times: readonly Ms[]): Ms | null {
-  return typicalOutage({ failed: times, unended: [] }).typical;
+  return computeMedianOutage({ failed: times, unended: [] }).typical;
 }
 
 const NOT_MEASURED = 'not measured yet';

@@ -1,6 +1,10 @@
 /** Fixtures for tests of `compare`. */
 import type { PerTrialValues } from '../../base/result.ts';
-import type { Side, SideRow, SideScenario } from '../../judge/compare/result.ts';
+import type {
+  ComparisonSide,
+  ComparisonSideRow,
+  ComparisonSideScenario,
+} from '../../judge/compare/result.ts';
 
 /**
  * Builds one side of a comparison from one-minute trials. By default, each trial has one crash, detected
@@ -8,13 +12,13 @@ import type { Side, SideRow, SideScenario } from '../../judge/compare/result.ts'
  */
 export function sideWith(
   rows: Readonly<Record<string, Partial<PerTrialValues>>>,
-  overrides: Partial<SideScenario> = {},
+  overrides: Partial<ComparisonSideScenario> = {},
   name = 'a',
-): Side {
+): ComparisonSide {
   const first = Object.values(rows)[0] ?? {};
   const trials = (first.falsePositives ?? first.detection ?? [[0]]).length;
   const perTrial = <T>(value: T): T[] => Array.from({ length: trials }, () => value);
-  const scenario: SideScenario = {
+  const scenario: ComparisonSideScenario = {
     name: 'test',
     seed: 42,
     interval: 100,
@@ -31,7 +35,7 @@ export function sideWith(
     cluster: 'live',
     engine: 'toxiproxy 2.12.0',
     flatline: '0.1.0',
-    rows: Object.entries(rows).map(([label, columns]): SideRow => {
+    rows: Object.entries(rows).map(([label, columns]): ComparisonSideRow => {
       const detection = columns.detection ?? perTrial([300]);
       return {
         label,

@@ -5,16 +5,16 @@ import type { Stretch } from '../../base/stats/blocks.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { listOf } from '../../base/stats/restricted-mean.ts';
 import type { CrashOutcome } from '../../base/stats/survival.ts';
-import { CrashTally, EventTally } from '../../judge/scoring/aggregation/events.ts';
+import { CrashDetectionTally, EventDetectionTally } from '../../judge/scoring/aggregation/events.ts';
 import type { Evidence } from '../../judge/scoring/aggregation/evidence.ts';
-import { NO_FALSE_POSITIVES, NO_SUMS } from '../../judge/scoring/aggregation/sums.ts';
-import { Lateness } from '../../judge/scoring/overhead/lateness.ts';
+import { ZERO_CANDIDATE_SUMS, ZERO_FALSE_POSITIVE_COUNTS } from '../../judge/scoring/aggregation/sums.ts';
+import { LatenessTally } from '../../judge/scoring/overhead/lateness.ts';
 
 export function literalEvidence(overrides: Partial<Evidence> = {}): Evidence {
-  const noEvents = new EventTally().events();
+  const noEvents = new EventDetectionTally().events();
   return {
-    ...NO_SUMS,
-    crashes: new CrashTally().crashes(),
+    ...ZERO_CANDIDATE_SUMS,
+    crashes: new CrashDetectionTally().crashes(),
     firstCrashes: listOf([]),
     unreachable: noEvents,
     retrust: noEvents,
@@ -22,7 +22,7 @@ export function literalEvidence(overrides: Partial<Evidence> = {}): Evidence {
     stretches: [],
     maxPairsPerFault: 1,
     longestPersistent: 0,
-    lateness: new Lateness(),
+    lateness: new LatenessTally(),
     stateBytes: undefined,
     random: new Rng(1),
     ...overrides,
@@ -43,7 +43,7 @@ export function crashEvidence(
   overrides: Partial<Evidence> = {},
 ): Evidence {
   const events = crashes.map((views) => [views].flat());
-  const tally = new CrashTally();
+  const tally = new CrashDetectionTally();
   for (const views of events) tally.add(views);
   return literalEvidence({ crashes: tally.crashes(), firstCrashes: listOf(events), ...overrides });
 }
@@ -62,7 +62,7 @@ export function blockEvidence(count: readonly number[], overrides: Partial<Stret
   return literalEvidence({
     stretches: [stretch],
     blocks: count.length,
-    falsePositives: { ...NO_FALSE_POSITIVES, clean: sum(count) },
+    falsePositives: { ...ZERO_FALSE_POSITIVE_COUNTS, clean: sum(count) },
     observedTime: sum(stretch.observedTime),
     reachable: sum(stretch.observedTime),
     suspected: sum(stretch.suspected),

@@ -12,7 +12,7 @@ import {
 import type { Estimate } from '../../base/stats/intervals.ts';
 import { meanOf } from '../../base/stats/restricted-mean.ts';
 import { medianOf } from '../../base/stats/survival.ts';
-import { CrashTally } from '../../judge/scoring/aggregation/events.ts';
+import { CrashDetectionTally } from '../../judge/scoring/aggregation/events.ts';
 import { detectorMetrics } from '../../judge/scoring/metrics.ts';
 import { scenarioMetrics } from '../../judge/scoring/overhead/overhead.ts';
 import { withFigures } from '../../judge/scoring/row.ts';
@@ -201,7 +201,7 @@ export function withCrashes(row: Row, crashes: readonly (readonly (Ms | null)[])
         : ({ ...outcome, kind: 'detected', time } as const);
     }),
   );
-  const tally = new CrashTally();
+  const tally = new CrashDetectionTally();
   for (const outcomes of views) tally.add(outcomes);
   const seen = tally.crashes();
   const metrics = {

@@ -13,8 +13,8 @@ import { Rng } from '../../base/stats/random.ts';
 import { HOUR, round } from '../../base/util/units.ts';
 import { resolveCandidates } from '../../judge/candidates/resolve.ts';
 import { poolEvidence } from '../../judge/scoring/aggregation/evidence.ts';
-import { pool, type ScoredScenario } from '../../judge/scoring/aggregation/pool.ts';
-import { pooledRate } from '../../judge/scoring/aggregation/pooled-rate.ts';
+import { poolScenarios, type ScoredScenario } from '../../judge/scoring/aggregation/pool.ts';
+import { poolFalsePositiveRates } from '../../judge/scoring/aggregation/pooled-rate.ts';
 import { falsePositiveRate } from '../../judge/scoring/estimates.ts';
 import { scoreScenario } from '../../judge/scoring/score.ts';
 import { simulate } from '../../run/cluster/simulated/simulate.ts';
@@ -87,7 +87,7 @@ const METHODS = {
    * that assumes independent false positives.
    */
   'sum, independent if unseen': (scenarios: readonly ScoredScenario[]): Estimate =>
-    pooledRate(
+    poolFalsePositiveRates(
       scenarios.map(getFigures).map((figures) => {
         const high = unseenBound(figures.observedTime) * HOUR;
         return figures.falsePositives > 0 ? figures : { ...figures, perHour: { value: 0, low: 0, high } };
@@ -95,7 +95,7 @@ const METHODS = {
     ),
   /** The method that flatline uses in its results. */
   sum: (scenarios: readonly ScoredScenario[]): Estimate =>
-    pool(scenarios)[0]!.rows[0]!.metrics['false_positive_rate']!,
+    poolScenarios(scenarios)[0]!.rows[0]!.metrics['false_positive_rate']!,
 } as const;
 
 export type PoolingMethod = keyof typeof METHODS;

@@ -4,8 +4,14 @@ import { expect, test } from 'vitest';
 import { sideWith } from '../../dev/testing/comparisons.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { checked } from '../../dev/testing/results.ts';
-import { isBaseline, readBaseline, rejectOverwrite, updateBaseline, withBaseline } from './baseline.ts';
-import { sideOf } from './result.ts';
+import {
+  attachBaselineValues,
+  isBaselineFile,
+  readBaseline,
+  rejectNonBaselineOverwrite,
+  updateBaseline,
+} from './baseline.ts';
+import { resultToComparisonSide } from './result.ts';
 
 const rows = { 'b y=1': { falsePositives: [[1]] }, 'a y=1': { falsePositives: [[0]] } };
 
@@ -16,7 +22,7 @@ test('unchanged results give the same bytes, in whatever order they come', () =>
   const other = sideWith({ 'a y=1': rows['a y=1'], 'b y=1': rows['b y=1'] });
   expect(updateBaseline(file, other)).toEqual({ figures: 2, changed: 0 });
   expect(readFileSync(file, 'utf8')).toBe(before);
-  expect(isBaseline(file)).toBe(true);
+  expect(isBaselineFile(file)).toBe(true);
 });
 
 test('replaces only scenarios that the run contains', () => {
@@ -43,7 +49,7 @@ test('rejects an invalid result, and a file that is not a baseline', () => {
   );
   writeFileSync(file, '{"schema":"flatline-result/3"}');
   expect(() => readBaseline(file)).toThrow(/its schema is flatline-result\/3/);
-  expect(isBaseline(file)).toBe(false);
+  expect(isBaselineFile(file)).toBe(false);
 });
 
 test.each([
@@ -63,7 +69,7 @@ test.each([
       fix: expect.stringMatching(/--update-baseline/),
     }),
   );
-  rejectOverwrite(file);
+  rejectNonBaselineOverwrite(file);
   expect(updateBaseline(file, sideWith(rows))).toEqual({
     figures: 2,
     changed: 2,
@@ -79,24 +85,24 @@ test('never overwrites a file that is not a baseline', () => {
   writeFileSync(file, 'description: mine\n');
   mkdirSync(join(folder, 'flatline-baseline.json'));
   for (const path of [file, join(folder, 'flatline-baseline.json')]) {
-    expect(() => rejectOverwrite(path)).toThrow(
+    expect(() => rejectNonBaselineOverwrite(path)).toThrow(
       expect.objectContaining({ code: 'file-exists', where: path }),
     );
     expect(() => updateBaseline(path, sideWith(rows))).toThrow(expect.objectContaining({ where: path }));
   }
   expect(readFileSync(file, 'utf8')).toBe('description: mine\n');
-  rejectOverwrite(join(folder, 'none.json'));
+  rejectNonBaselineOverwrite(join(folder, 'none.json'));
   writeFileSync(join(folder, 'nightly.json'), '<<<<<<< ours\n{"schema": "flatline-baseline/1"}');
-  rejectOverwrite(join(folder, 'nightly.json'));
+  rejectNonBaselineOverwrite(join(folder, 'nightly.json'));
 });
 
 test('rejects an incomplete run as a baseline', () => {
   const file = join(temporaryFolder(), 'flatline-baseline.json');
-  const shard = sideOf({ ...checked, shard: { index: 1, count: 2 } }, 'part', 'run');
+  const shard = resultToComparisonSide({ ...checked, shard: { index: 1, count: 2 } }, 'part', 'run');
   expect(() => updateBaseline(file, { ...shard, invalid: [] })).toThrow(/cannot be a baseline: a shard/);
   const [scenario] = checked.scenarios;
   const cutShort = { why: 'a limit', planned: 4, completed: 2 } as never;
-  const cut = sideOf({ ...checked, scenarios: [{ ...scenario!, cutShort }] }, 'part', 'run');
+  const cut = resultToComparisonSide({ ...checked, scenarios: [{ ...scenario!, cutShort }] }, 'part', 'run');
   expect(() => updateBaseline(file, { ...cut, invalid: [] })).toThrow(/cannot be a baseline: .* ended early/);
 });
 
@@ -106,17 +112,19 @@ test('adds the earlier figure to checks of an unchanged scenario', () => {
   const limit = { ...scenario!.checks[0]!.measured!, metric: 'detection_time_p99' };
   const { baseline: _, ...check } = { ...scenario!.checks[0]!, measured: limit };
   const now = { ...checked, scenarios: [{ ...scenario!, checks: [check] }] };
-  updateBaseline(file, sideOf(now, 'before', 'run'));
+  updateBaseline(file, resultToComparisonSide(now, 'before', 'run'));
   const baselines = (given: typeof now) =>
-    withBaseline(given, readBaseline(file)).scenarios[0]!.checks.map(({ baseline }) => baseline?.value);
+    attachBaselineValues(given, readBaseline(file)).scenarios[0]!.checks.map(
+      ({ baseline }) => baseline?.value,
+    );
   expect(baselines(now)).toEqual([290]);
   const inPhase = { ...check, phase: 'crashes', measured: { ...limit, metric: 'detection_time_p50' } };
   const figures = { detection_time_p50: { value: 123 } };
   const rows = scenario!.rows.map((row) => ({ ...row, phases: [{ phase: 'crashes', metrics: figures }] }));
   const phased = { ...now, scenarios: [{ ...scenario!, rows, checks: [inPhase] }] };
-  updateBaseline(file, sideOf(phased, 'before', 'run'));
+  updateBaseline(file, resultToComparisonSide(phased, 'before', 'run'));
   expect(baselines(phased)).toEqual([123]);
-  updateBaseline(file, sideOf(now, 'before', 'run'));
+  updateBaseline(file, resultToComparisonSide(now, 'before', 'run'));
   const simulated = { ...now.scenarios[0]!, cluster: 'simulated' as const };
   expect(baselines({ ...now, scenarios: [simulated] })).toEqual([undefined]);
   const other = { ...now.scenarios[0]!, content: { phases: 'others' } };

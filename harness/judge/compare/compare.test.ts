@@ -4,8 +4,8 @@ import { Rng } from '../../base/stats/random.ts';
 import { sideWith, usual } from '../../dev/testing/comparisons.ts';
 import { detectorMetrics } from '../scoring/metrics.ts';
 import { compareSides } from './compare.ts';
-import { BY_TRUTH, CORRECTIONS } from './corrections.ts';
-import type { Comparison, Side, SideScenario } from './result.ts';
+import { METRIC_CORRECTIONS, TRUTH_DEPENDENT_METRICS } from './corrections.ts';
+import type { ComparisonSide, ComparisonSideScenario, MetricComparison } from './result.ts';
 
 /** False positives in bursts, which depend on an impairment that both sides share, and four crashes for each trial. */
 function columns(impairment: readonly number[], random: Rng, rate = 1, time = 1): PerTrialValues {
@@ -60,7 +60,7 @@ test('finds three times the false positives, and a detection time that is a fift
   }
 });
 
-function only(found: ReturnType<typeof compareSides>, metric: string): Comparison {
+function only(found: ReturnType<typeof compareSides>, metric: string): MetricComparison {
   return found.scenarios[0]!.rows[0]!.comparisons.find((comparison) => comparison.metric === metric)!;
 }
 
@@ -263,7 +263,7 @@ describe('figures that both sides compute differently', () => {
   test('are metrics', () => {
     const ids = detectorMetrics.map(({ id }) => id);
     const known = (metric: string) => ids.some((id) => id === metric || id.startsWith(`${metric}_`));
-    const named = [...BY_TRUTH, ...CORRECTIONS.flatMap(({ metrics }) => metrics)];
+    const named = [...TRUTH_DEPENDENT_METRICS, ...METRIC_CORRECTIONS.flatMap(({ metrics }) => metrics)];
     expect(named.filter((metric) => !known(metric))).toEqual([]);
   });
 });
@@ -274,7 +274,7 @@ describe('a baseline from before 0.4.0', () => {
   const side = (
     flatline: string,
     count: number,
-    given: Partial<SideScenario> = {},
+    given: Partial<ComparisonSideScenario> = {},
     observedTime = 60_000,
   ) => {
     const falsePositives = Array.from({ length: TRIALS }, (_, i) => [count + (i % 2)]);
@@ -286,7 +286,7 @@ describe('a baseline from before 0.4.0', () => {
     const scenario = { cluster: 'simulated', flatline, trials, ...given } as const;
     return sideWith({ 'x y=1': { falsePositives, suspected } }, scenario, flatline);
   };
-  const verdictsOf = (a: Side, b: Side): string[] => {
+  const verdictsOf = (a: ComparisonSide, b: ComparisonSide): string[] => {
     const found = compareSides(a, b, usual);
     return ['false_positive_rate', 'query_accuracy'].map((metric) => only(found, metric).verdict);
   };
@@ -298,7 +298,9 @@ describe('a baseline from before 0.4.0', () => {
   test('passes an unchanged subject, and names the redefined metrics all the same', () => {
     const found = compareSides(side('0.3.0', 20), side('0.4.0', 20), usual);
     expect(found.verdicts).toMatchObject({ worse: 0, better: 0, inconclusive: 0 });
-    expect(found.redefined!.flatMap(({ metrics }) => metrics).sort()).toEqual([...BY_TRUTH].sort());
+    expect(found.redefined!.flatMap(({ metrics }) => metrics).sort()).toEqual(
+      [...TRUTH_DEPENDENT_METRICS].sort(),
+    );
     expect(compareSides(side('0.4.0', 20), side('0.10.0', 20), usual)).not.toHaveProperty('redefined');
   });
 

@@ -10,18 +10,18 @@ import type { TrialBlockValues } from '../../base/result.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import { hourlyRate } from '../../base/stats/mistakes.ts';
 import { crashesOf } from '../scoring/paired-crashes.ts';
-import { amounts, type Measured } from './measures.ts';
+import { prepareRateTest, type UnjudgedComparison } from './measures.ts';
 import type { ScenarioPair } from './pairs.ts';
-import type { SideRow, SideScenario } from './result.ts';
+import type { ComparisonSideRow, ComparisonSideScenario } from './result.ts';
 
 /** One detector's false-positive rates on both sides, measured at equal detection times. */
-export interface MatchedMeasure {
+export interface EqualSpeedMeasurement {
   readonly detector: string;
   /** The reason why the detector cannot be compared this way. Absent if `measured` is set. */
   readonly unmatched?: string;
   /** The mean detection times at which the curves are compared, in ms. */
   readonly times?: readonly number[];
-  readonly measured?: Measured;
+  readonly measured?: UnjudgedComparison;
 }
 
 interface CurvePoint {
@@ -34,10 +34,10 @@ interface CurvePoint {
  * Measures each detector of both sides at equal detection times. A detector that cannot be measured, for
  * example because a side ran only one configuration, gets the reason instead.
  */
-export function matchedIn(pair: ScenarioPair, paired: boolean): MatchedMeasure[] {
+export function measureAtEqualSpeed(pair: ScenarioPair, paired: boolean): EqualSpeedMeasurement[] {
   const rows = [...pair.a.rows, ...pair.b.rows];
   const detectors = [...new Set(rows.map(({ detector }) => detector))];
-  const selectRows = (side: SideScenario, detector: string): SideRow[] =>
+  const selectRows = (side: ComparisonSideScenario, detector: string): ComparisonSideRow[] =>
     side.rows.filter((row) => row.detector === detector);
   return detectors.flatMap((detector) => {
     const a = selectRows(pair.a, detector);
@@ -53,7 +53,7 @@ export function matchedIn(pair: ScenarioPair, paired: boolean): MatchedMeasure[]
 }
 
 /** Returns the names of the parameters whose values differ between the rows. */
-function findVaryingParams(rows: readonly SideRow[]): string[] {
+function findVaryingParams(rows: readonly ComparisonSideRow[]): string[] {
   const names = [...new Set(rows.flatMap(({ params }) => Object.keys(params)))];
   return names.filter((name) => new Set(rows.map(({ params }) => JSON.stringify(params[name]))).size > 1);
 }
@@ -62,7 +62,7 @@ function findVaryingParams(rows: readonly SideRow[]): string[] {
  * Builds a detector's curve, fastest point first. Configurations without false positives are left out,
  * because zero has no logarithm.
  */
-function buildCurve(side: SideScenario, rows: readonly SideRow[]): CurvePoint[] {
+function buildCurve(side: ComparisonSideScenario, rows: readonly ComparisonSideRow[]): CurvePoint[] {
   return rows
     .flatMap((row): CurvePoint[] => {
       const detectionTimes = [...crashesOf(side, row).values()].flatMap(({ views }) =>
@@ -82,17 +82,17 @@ function compareCurves(
   a: readonly CurvePoint[],
   b: readonly CurvePoint[],
   paired: boolean,
-): Pick<MatchedMeasure, 'unmatched' | 'times' | 'measured'> {
+): Pick<EqualSpeedMeasurement, 'unmatched' | 'times' | 'measured'> {
   const times = [...new Set([...a, ...b].map(({ time }) => time))]
     .filter((time) => coversTime(a, time) && coversTime(b, time))
     .sort((x, y) => x - y);
   if (times.length === 0)
     return { unmatched: 'the configurations with false positives do not overlap in detection time' };
-  const rates = amounts(pair, interpolate(a, times), interpolate(b, times), paired);
+  const rates = prepareRateTest(pair, interpolate(a, times), interpolate(b, times), paired);
   if (!rates) return { unmatched: 'no time with a live peer was scored' };
   const { totals, observedTimes, test, identical } = rates;
   const rate = (side: 0 | 1): number => hourlyRate(totals[side], observedTimes[side]);
-  const measured: Measured = {
+  const measured: UnjudgedComparison = {
     metric: 'false_positive_rate_matched',
     label: 'false-positive rate at equal detection time',
     unit: '1/h',

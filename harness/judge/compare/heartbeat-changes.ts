@@ -6,13 +6,13 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Ms } from '../../base/model.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import { findHeartbeatSize } from './heartbeat-size.ts';
-import type { Changed, HeartbeatChanges, SideScenario } from './result.ts';
+import type { ChangedValue, ComparisonSideScenario, HeartbeatChanges } from './result.ts';
 
 /**
  * Returns the differences in heartbeats and timing. The result is empty if both sides send the same
  * heartbeats and have the same fault schedule.
  */
-export function heartbeatChanges(a: SideScenario, b: SideScenario): HeartbeatChanges {
+export function findHeartbeatChanges(a: ComparisonSideScenario, b: ComparisonSideScenario): HeartbeatChanges {
   const changes: HeartbeatChanges = {
     ...recordIfChanged('interval', a.interval, b.interval),
     ...recordIfChanged('transport', a.transport, b.transport),
@@ -23,7 +23,7 @@ export function heartbeatChanges(a: SideScenario, b: SideScenario): HeartbeatCha
     const isUnexplained = Object.keys(changes).length === 0 && bytes.a === null;
     if (bytes.a !== bytes.b || isUnexplained) Object.assign(changes, { bytes });
   }
-  if (!isRescheduled(a, b)) return changes;
+  if (!hasDifferentSchedule(a, b)) return changes;
   return {
     ...changes,
     ...recordIfChanged('warmup', a.timing?.warmup, b.timing?.warmup),
@@ -33,7 +33,7 @@ export function heartbeatChanges(a: SideScenario, b: SideScenario): HeartbeatCha
 }
 
 /** Returns whether any of the heartbeat changes can alter the network traffic. */
-export function changesTraffic({ interval, bytes, transport, pattern }: HeartbeatChanges = {}): boolean {
+export function canAffectTraffic({ interval, bytes, transport, pattern }: HeartbeatChanges = {}): boolean {
   return [interval, bytes, transport, pattern].some((change) => change !== undefined);
 }
 
@@ -42,7 +42,7 @@ export function changesTraffic({ interval, bytes, transport, pattern }: Heartbea
  * of a run determines the rewarm period, the gap between random faults and, with `--interval`, the length of
  * crashes.
  */
-export function isRescheduled(a: SideScenario, b: SideScenario): boolean {
+export function hasDifferentSchedule(a: ComparisonSideScenario, b: ComparisonSideScenario): boolean {
   if (a.interval !== b.interval || longestInterval(a) !== longestInterval(b)) return true;
   // Even at an equal interval, `--interval` rescales times that the scenario file states explicitly.
   if (!a.retimed && !b.retimed) return false;
@@ -52,9 +52,9 @@ export function isRescheduled(a: SideScenario, b: SideScenario): boolean {
 
 /**
  * Removes the parts that only state the heartbeat interval from a protocol or a row label.
- * @example withoutInterval('push:interval=50ms') // 'push'
+ * @example stripIntervalFromLabel('push:interval=50ms') // 'push'
  */
-export function withoutInterval(text: string): string {
+export function stripIntervalFromLabel(text: string): string {
   return text
     .replace(/:interval=[^\s,]+,(?=\S)/g, ':')
     .replace(/[:, ]interval=[^\s,]+/g, '')
@@ -62,11 +62,11 @@ export function withoutInterval(text: string): string {
 }
 
 /** Returns the mean time per trial in which false positives are counted, summed over all links. */
-export function observedPerTrial({ trials, trialCount }: SideScenario): Ms {
+export function computeObservedTimePerTrial({ trials, trialCount }: ComparisonSideScenario): Ms {
   return sum(trials.observedTime.flat()) / trialCount.completed;
 }
 
-function longestInterval({ interval, sweep }: SideScenario): Ms {
+function longestInterval({ interval, sweep }: ComparisonSideScenario): Ms {
   return Math.max(interval, ...(sweep?.intervals ?? []));
 }
 
@@ -74,7 +74,7 @@ function recordIfChanged<K extends keyof HeartbeatChanges, T>(
   key: K,
   a: T | undefined,
   b: T | undefined,
-): Partial<Record<K, Changed<T>>> {
+): Partial<Record<K, ChangedValue<T>>> {
   if (a === undefined || b === undefined || a === b) return {};
-  return { [key]: { a, b } } as Record<K, Changed<T>>;
+  return { [key]: { a, b } } as Record<K, ChangedValue<T>>;
 }

@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import { sideWith, usual } from '../../dev/testing/comparisons.ts';
-import { withoutInterval } from './heartbeat-changes.ts';
-import { pairUp } from './pairs.ts';
-import type { Side, SideScenario } from './result.ts';
+import { stripIntervalFromLabel } from './heartbeat-changes.ts';
+import { pairScenariosAndRows } from './pairs.ts';
+import type { ComparisonSide, ComparisonSideScenario } from './result.ts';
 
 const rows = { 'x y=1': { falsePositives: [[1], [0]] } };
 
 describe('sides', () => {
-  test.each<[string, Partial<SideScenario>, RegExp]>([
+  test.each<[string, Partial<ComparisonSideScenario>, RegExp]>([
     ['another engine', { engine: 'toxiproxy 2.5.0' }, /differ in engine/],
     ['another topology', { interval: 200, topology: '9 senders → 1 observer' }, /differ in topology/],
     ['another pattern', { pattern: 'ring:interval=50ms' }, /differ in pattern/],
@@ -22,7 +22,7 @@ describe('sides', () => {
     ['more trials', { trials: { observedTime: [[1]], crashes: [[]] } }, /differ in trials: 2 and 1/],
     ['another scenario', { name: 'other' }, /no scenario in common/],
   ])('with %s are rejected', (_, given, message) => {
-    expect(() => pairUp(sideWith(rows), sideWith(rows, given, 'b'), usual)).toThrow(
+    expect(() => pairScenariosAndRows(sideWith(rows), sideWith(rows, given, 'b'), usual)).toThrow(
       expect.objectContaining({ code: 'not-comparable', message: expect.stringMatching(message) }),
     );
   });
@@ -33,13 +33,16 @@ describe('sides', () => {
       content: { phases: '0123', warmup: '9999' },
       trials: { observedTime: [[60_000]], crashes: [['n1.0']] },
     };
-    expect(pairUp(sideWith(rows), sideWith(rows, other), usual)).toMatchObject([{ paired: false }]);
+    expect(pairScenariosAndRows(sideWith(rows), sideWith(rows, other), usual)).toMatchObject([
+      { paired: false },
+    ]);
   });
 
   test('stay paired with another transport, unless it changed the trials', () => {
     const simulated = { cluster: 'simulated' } as const;
-    const pairedWith = (given: Partial<SideScenario>): boolean =>
-      pairUp(sideWith(rows, simulated), sideWith(rows, { ...simulated, ...given }), usual)[0]!.paired;
+    const pairedWith = (given: Partial<ComparisonSideScenario>): boolean =>
+      pairScenariosAndRows(sideWith(rows, simulated), sideWith(rows, { ...simulated, ...given }), usual)[0]!
+        .paired;
     const trials = { observedTime: [[60_000], [59_000]], crashes: [['n1.0'], ['n1.0']] };
     expect(pairedWith({ transport: 'stream' })).toBe(true);
     expect(pairedWith({ transport: 'stream', trials })).toBe(false);
@@ -47,7 +50,9 @@ describe('sides', () => {
 
   test('can have other seeds and trials with --unpaired', () => {
     const other = { seed: 7, trials: { observedTime: [[60_000]], crashes: [['n1.0']] } };
-    expect(pairUp(sideWith(rows), sideWith(rows, other), { ...usual, unpaired: true })).toHaveLength(1);
+    expect(
+      pairScenariosAndRows(sideWith(rows), sideWith(rows, other), { ...usual, unpaired: true }),
+    ).toHaveLength(1);
   });
 
   test('can be a live and a simulated run of the same scenario', () => {
@@ -57,7 +62,7 @@ describe('sides', () => {
       content: { phases: '0123', warmup: '4567', simulated: '89ab' },
       trials: { observedTime: [[61_000], [59_000]], crashes: [['n1.0'], ['n1.0']] },
     } as const;
-    const [pair] = pairUp(sideWith(rows), sideWith(rows, other, 'b'), usual);
+    const [pair] = pairScenariosAndRows(sideWith(rows), sideWith(rows, other, 'b'), usual);
     expect(pair!.rows.map((row) => [row.a.label, row.b.label])).toEqual([['x y=1', 'x y=1']]);
   });
 
@@ -67,7 +72,8 @@ describe('sides', () => {
       ...virtual,
       trials: { observedTime: [[60_000], [59_000]], crashes: [['n1.0'], ['n1.0']] },
     };
-    const pairing = (): unknown => pairUp(sideWith(rows, virtual), sideWith(rows, other), usual);
+    const pairing = (): unknown =>
+      pairScenariosAndRows(sideWith(rows, virtual), sideWith(rows, other), usual);
     expect(pairing).toThrow(
       expect.objectContaining({ code: 'not-comparable', fix: expect.stringContaining('--unpaired') }),
     );
@@ -83,21 +89,21 @@ describe('sides', () => {
         trials: { observedTime: [[40_000], [39_000]], crashes: [['n1.0'], [crash]] },
       });
     const a = sideWith(rows, simulated);
-    expect(pairUp(a, other('n1.0'), usual)).toHaveLength(1);
-    expect(() => pairUp(a, other('n2.0'), usual)).toThrow(/ran different trials/);
+    expect(pairScenariosAndRows(a, other('n1.0'), usual)).toHaveLength(1);
+    expect(() => pairScenariosAndRows(a, other('n2.0'), usual)).toThrow(/ran different trials/);
   });
 });
 
 describe('sweeps', () => {
-  function sweep(...intervals: number[]): Side {
+  function sweep(...intervals: number[]): ComparisonSide {
     const scenarios = intervals.flatMap(
       (interval) =>
         sideWith(rows, { name: `test, every ${interval} ms`, interval, sweep: { intervals } }).scenarios,
     );
     return { ...sideWith(rows), scenarios };
   }
-  const matches = (a: Side, b: Side) =>
-    pairUp(a, b, usual).map((pair) => [pair.a.interval, pair.b.interval, pair.paired]);
+  const matches = (a: ComparisonSide, b: ComparisonSide) =>
+    pairScenariosAndRows(a, b, usual).map((pair) => [pair.a.interval, pair.b.interval, pair.paired]);
 
   test('are paired with the same sweep, in any order', () => {
     expect(matches(sweep(50, 100), sweep(100, 50))).toEqual([
@@ -125,13 +131,13 @@ test.each([
   ['system:akka ×0.25', 'system:akka'],
   ['cassandra maxInterval=2s', 'cassandra maxInterval=2s'],
 ])('%s without its interval is %s', (text, expected) => {
-  expect(withoutInterval(text)).toBe(expected);
+  expect(stripIntervalFromLabel(text)).toBe(expected);
 });
 
 describe('rows', () => {
   const side = (...labels: string[]) => sideWith(Object.fromEntries(labels.map((label) => [label, {}])));
   const paired = (a: string[], b: string[], pairs: [string, string][] = []) => {
-    const [found] = pairUp(side(...a), side(...b), { unpaired: false, pairs });
+    const [found] = pairScenariosAndRows(side(...a), side(...b), { unpaired: false, pairs });
     return { ...found!, rows: found!.rows.map((row) => `${row.a.label} | ${row.b.label}`) };
   };
 

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { PersistentSuspicions } from '../../base/result.ts';
 import { sideWith, usual } from '../../dev/testing/comparisons.ts';
 import { compareSides } from './compare.ts';
-import type { Side } from './result.ts';
+import type { ComparisonSide } from './result.ts';
 
 const NONE = { count: 0, endless: 0, longest: 0 };
 const SLOW = { count: 3, endless: 0, longest: 2000 };
@@ -10,7 +10,11 @@ const ENDLESS = { count: 3, endless: 3, longest: 16_000 };
 const TRIALS = 40;
 
 /** @param falsePositives per trial */
-function side(detectionTime: number, falsePositives: number, persistent?: PersistentSuspicions): Side {
+function side(
+  detectionTime: number,
+  falsePositives: number,
+  persistent?: PersistentSuspicions,
+): ComparisonSide {
   const columns = {
     detection: Array.from({ length: TRIALS }, (_, trial) => [detectionTime + (trial % 5)]),
     falsePositives: Array.from({ length: TRIALS }, () => [falsePositives]),
@@ -23,7 +27,7 @@ function side(detectionTime: number, falsePositives: number, persistent?: Persis
   return { ...plain, scenarios };
 }
 
-function compare(a: Side, b: Side) {
+function compare(a: ComparisonSide, b: ComparisonSide) {
   const { scenarios, verdicts } = compareSides(a, b, usual);
   const row = scenarios[0]!.rows[0]!;
   const byMetric = Object.fromEntries(row.comparisons.map(({ metric, verdict }) => [metric, verdict]));

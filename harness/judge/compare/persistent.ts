@@ -5,15 +5,15 @@
  */
 import type { PersistentSuspicions } from '../../base/result.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
-import type { Measured } from './measures.ts';
-import type { RowPair } from './pairs.ts';
-import type { SideRow } from './result.ts';
+import type { UnjudgedComparison } from './measures.ts';
+import type { MatchedRowPair } from './pairs.ts';
+import type { ComparisonSideRow } from './result.ts';
 
 /**
  * Compares the counts of persistent or endless suspicions. Returns undefined unless one side has a kind of
  * suspicion that the other side lacks. A single such suspicion decides, because it is a defect and not noise.
  */
-export function measurePersistent(row: RowPair): Measured | undefined {
+export function measurePersistentSuspicions(row: MatchedRowPair): UnjudgedComparison | undefined {
   const a = row.a.persistent;
   const b = row.b.persistent;
   if (!b || (!a && b.count === 0)) return undefined;
@@ -49,13 +49,13 @@ export function measurePersistent(row: RowPair): Measured | undefined {
 }
 
 /** A row of the new side (`b`), with its counterpart on the old side (`a`) if there is one. */
-export interface RowOfB {
-  readonly a: SideRow | undefined;
-  readonly b: SideRow;
+export interface NewRowWithCounterpart {
+  readonly a: ComparisonSideRow | undefined;
+  readonly b: ComparisonSideRow;
 }
 
 /** Returns whether the new row's persistent suspicions could explain an improvement in its other metrics. */
-export function isFlattered({ a, b }: RowOfB): boolean {
+export function canSuspicionsExplainImprovement({ a, b }: NewRowWithCounterpart): boolean {
   if (!b.persistent?.count) return false;
   return b.persistent.endless > 0 || b.persistent.count > (a?.persistent?.count ?? 0);
 }

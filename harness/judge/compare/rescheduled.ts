@@ -2,15 +2,19 @@
  * A different heartbeat interval changes the trial schedule. This file withholds the verdicts that the new
  * schedule alone could cause.
  */
-import { BY_TRUTH } from './corrections.ts';
-import { isRescheduled, observedPerTrial } from './heartbeat-changes.ts';
-import type { Measured } from './measures.ts';
+import { TRUTH_DEPENDENT_METRICS } from './corrections.ts';
+import { computeObservedTimePerTrial, hasDifferentSchedule } from './heartbeat-changes.ts';
+import type { UnjudgedComparison } from './measures.ts';
 import type { ScenarioPair } from './pairs.ts';
-import type { Margins } from './result.ts';
+import type { ComparisonMargins } from './result.ts';
 
 /** Marks the verdicts of a metric that must be withheld because the sides have different trial schedules. */
-export function withRescheduling(measured: Measured, pair: ScenarioPair, margins: Margins): Measured {
-  if (!isRescheduled(pair.a, pair.b)) return measured;
+export function withholdScheduleDependentVerdicts(
+  measured: UnjudgedComparison,
+  pair: ScenarioPair,
+  margins: ComparisonMargins,
+): UnjudgedComparison {
+  if (!hasDifferentSchedule(pair.a, pair.b)) return measured;
   const withheld =
     measured.metric === 'undetected'
       ? withholdForCrashLength(pair)
@@ -22,7 +26,11 @@ export function withRescheduling(measured: Measured, pair: ScenarioPair, margins
  * Withholds the verdicts on undetected crashes that a different crash length could explain. A longer crash is
  * missed less often.
  */
-function withholdForCrashLength({ a, b, changes: { scoredTime } }: ScenarioPair): Measured['withheld'] {
+function withholdForCrashLength({
+  a,
+  b,
+  changes: { scoredTime },
+}: ScenarioPair): UnjudgedComparison['withheld'] {
   if (!a.timing && b.interval > a.interval)
     return { verdicts: ['better'], why: 'the old side did not record how long its crashes lasted' };
   if (!scoredTime) return undefined;
@@ -39,12 +47,12 @@ function withholdForCrashLength({ a, b, changes: { scoredTime } }: ScenarioPair)
  * have different faults. A regression still fails, as it does after a metric is redefined.
  */
 function withholdForObservedTime(
-  { metric }: Measured,
+  { metric }: UnjudgedComparison,
   { a, b }: ScenarioPair,
-  margins: Margins,
-): Measured['withheld'] {
-  if (!BY_TRUTH.some((id) => metric.startsWith(id))) return undefined;
-  const ratio = observedPerTrial(b) / observedPerTrial(a);
+  margins: ComparisonMargins,
+): UnjudgedComparison['withheld'] {
+  if (!TRUTH_DEPENDENT_METRICS.some((id) => metric.startsWith(id))) return undefined;
+  const ratio = computeObservedTimePerTrial(b) / computeObservedTimePerTrial(a);
   if (Math.max(ratio, 1 / ratio) <= 1 + margins.rate) return undefined;
   return {
     verdicts: ['better'],

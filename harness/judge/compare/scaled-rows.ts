@@ -3,7 +3,7 @@
  * their time parameters with the interval, so their parameters differ between such runs.
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { SideRow } from './result.ts';
+import type { ComparisonSideRow } from './result.ts';
 
 /**
  * The relative tolerance for a scaled parameter. The default detectors' times are rounded to three digits.
@@ -15,7 +15,11 @@ const ROUNDING_TOLERANCE = 0.01;
  * several rows fit, the row with the fewest changes wins: at twice the interval, `threshold=8` matches 8, not
  * 16.
  */
-export function findScaledRow(row: SideRow, others: readonly SideRow[], factor: number): SideRow | undefined {
+export function findRowScaledToInterval(
+  row: ComparisonSideRow,
+  others: readonly ComparisonSideRow[],
+  factor: number,
+): ComparisonSideRow | undefined {
   const isScaled = (value: unknown, other: unknown): boolean =>
     typeof value === 'number' &&
     typeof other === 'number' &&
@@ -23,12 +27,14 @@ export function findScaledRow(row: SideRow, others: readonly SideRow[], factor: 
   const fitting = others.filter(
     (other) =>
       other.detector === row.detector &&
-      changedParams(row, other).every((name) => isScaled(row.params[name], other.params[name])),
+      findChangedParamNames(row, other).every((name) => isScaled(row.params[name], other.params[name])),
   );
-  return fitting.toSorted((x, y) => changedParams(row, x).length - changedParams(row, y).length)[0];
+  return fitting.toSorted(
+    (x, y) => findChangedParamNames(row, x).length - findChangedParamNames(row, y).length,
+  )[0];
 }
 
-export function changedParams(a: SideRow, b: SideRow): string[] {
+export function findChangedParamNames(a: ComparisonSideRow, b: ComparisonSideRow): string[] {
   const names = Object.keys({ ...a.params, ...b.params });
   return names.filter((name) => !isDeepStrictEqual(a.params[name], b.params[name]));
 }

@@ -1,16 +1,19 @@
 /** Matches the scenarios of two sides, including scenarios from sweeps of the heartbeat interval. */
-import type { SideScenario } from './result.ts';
+import type { ComparisonSideScenario } from './result.ts';
 
-type Match = readonly [a: SideScenario, b: SideScenario];
+type Match = readonly [a: ComparisonSideScenario, b: ComparisonSideScenario];
 
 /**
  * Matches scenarios by title, and then by base title and interval, which pairs a plain run with the same
  * interval in a sweep. Two plain runs have the same title even if their intervals differ.
  */
-export function matchScenarios(a: readonly SideScenario[], b: readonly SideScenario[]): Match[] {
+export function matchScenarios(
+  a: readonly ComparisonSideScenario[],
+  b: readonly ComparisonSideScenario[],
+): Match[] {
   const unmatched = new Set(b);
-  const partners = new Map<SideScenario, SideScenario>();
-  const matchBy = (keyOf: (scenario: SideScenario) => string): void => {
+  const partners = new Map<ComparisonSideScenario, ComparisonSideScenario>();
+  const matchBy = (keyOf: (scenario: ComparisonSideScenario) => string): void => {
     for (const inA of a) {
       if (partners.has(inA)) continue;
       const inB = [...unmatched].find((other) => keyOf(other) === keyOf(inA));
@@ -20,7 +23,7 @@ export function matchScenarios(a: readonly SideScenario[], b: readonly SideScena
     }
   };
   matchBy(({ name }) => name);
-  matchBy((scenario) => `${scenario.interval} ${plainTitle(scenario)}`);
+  matchBy((scenario) => `${scenario.interval} ${stripSweepSuffix(scenario)}`);
   return a.flatMap((inA): Match[] => {
     const inB = partners.get(inA);
     return inB ? [[inA, inB]] : [];
@@ -28,6 +31,6 @@ export function matchScenarios(a: readonly SideScenario[], b: readonly SideScena
 }
 
 /** Returns a scenario's title without the sweep suffix: `gc-pause` for `gc-pause, every 250 ms`. */
-export function plainTitle({ name, sweep }: Pick<SideScenario, 'name' | 'sweep'>): string {
+export function stripSweepSuffix({ name, sweep }: Pick<ComparisonSideScenario, 'name' | 'sweep'>): string {
   return sweep ? name.replace(/^(.*), every [^,]+/, '$1') : name;
 }

@@ -2,16 +2,16 @@ import { describe, expect, test } from 'vitest';
 import { hash } from '../../base/util/hash.ts';
 import { sideWith, usual } from '../../dev/testing/comparisons.ts';
 import { compareSides } from './compare.ts';
-import type { CompareResult, Side, SideScenario } from './result.ts';
+import type { CompareResult, ComparisonSide, ComparisonSideScenario } from './result.ts';
 
-interface Heartbeats extends Partial<SideScenario> {
+interface Heartbeats extends Partial<ComparisonSideScenario> {
   readonly bytes?: number;
   /** Messages per second as counted (default: one per interval); null for a baseline without traffic. */
   readonly counted?: number | null;
   readonly columns?: Parameters<typeof sideWith>[0];
 }
 
-function side({ bytes = 64, counted, columns, ...given }: Heartbeats = {}): Side {
+function side({ bytes = 64, counted, columns, ...given }: Heartbeats = {}): ComparisonSide {
   const { interval = 100, transport = 'oneshot' } = given;
   const heartbeat = hash({ interval, pattern: [], transport, bytes }).slice(0, 12);
   const made = sideWith(columns ?? { 'x y=1': {}, 'x y=2': {} }, { content: { heartbeat }, ...given });

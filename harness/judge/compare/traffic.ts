@@ -1,9 +1,14 @@
 /** Compares the network traffic of two sides, and reports the traffic metrics that a side did not measure. */
 import { detectorMetrics } from '../scoring/metrics.ts';
-import { changesTraffic } from './heartbeat-changes.ts';
-import { type Measured, sameAs } from './measures.ts';
-import { bothSimulated, hasPatterns, type ScenarioPair } from './pairs.ts';
-import { type SideRow, type SideScenario, TRAFFIC_METRICS, type UnmeasuredTraffic } from './result.ts';
+import { canAffectTraffic } from './heartbeat-changes.ts';
+import { isIdenticalInSimulation, type UnjudgedComparison } from './measures.ts';
+import { areBothSimulated, hasPatternRows, type ScenarioPair } from './pairs.ts';
+import {
+  type ComparisonSideRow,
+  type ComparisonSideScenario,
+  TRAFFIC_METRICS,
+  type UnmeasuredTraffic,
+} from './result.ts';
 
 type TrafficMetric = (typeof TRAFFIC_METRICS)[number];
 
@@ -11,25 +16,29 @@ type TrafficMetric = (typeof TRAFFIC_METRICS)[number];
  * Returns whether all rows have the same traffic. Without a protocol, all detectors receive the same
  * heartbeats.
  */
-export function sharesTraffic({ a, b }: ScenarioPair): boolean {
-  return !hasPatterns(a) && !hasPatterns(b);
+export function hasSharedTraffic({ a, b }: ScenarioPair): boolean {
+  return !hasPatternRows(a) && !hasPatternRows(b);
 }
 
 /**
  * Measures the traffic of a scenario without a protocol. Any row has that traffic, so no rows need to match.
  */
-export function measureSharedTraffic(pair: ScenarioPair): Measured[] {
+export function measureSharedTraffic(pair: ScenarioPair): UnjudgedComparison[] {
   const [a] = pair.a.rows;
   const [b] = pair.b.rows;
   if (!a || !b) return [];
-  const measured = measureTraffic(pair, a, b);
-  if (changesTraffic(pair.changes) || (pair.paired && bothSimulated(pair))) return measured;
+  const measured = measureRowTraffic(pair, a, b);
+  if (canAffectTraffic(pair.changes) || (pair.paired && areBothSimulated(pair))) return measured;
   const why = 'both sides send the same heartbeats, so the difference must come from pauses or a busy host';
   return measured.map((metric) => ({ ...metric, withheld: { verdicts: ['better', 'worse'], why } }));
 }
 
-export function measureTraffic(pair: ScenarioPair, rowA: SideRow, rowB: SideRow): Measured[] {
-  return TRAFFIC_METRICS.flatMap((metric): Measured[] => {
+export function measureRowTraffic(
+  pair: ScenarioPair,
+  rowA: ComparisonSideRow,
+  rowB: ComparisonSideRow,
+): UnjudgedComparison[] {
+  return TRAFFIC_METRICS.flatMap((metric): UnjudgedComparison[] => {
     const { label, unit } = getMetricInfo(metric);
     const common = { metric, label, unit, margin: 'rate', test: null } as const;
     const countedA = rowA.metrics[metric]?.value ?? null;
@@ -49,7 +58,7 @@ export function measureTraffic(pair: ScenarioPair, rowA: SideRow, rowB: SideRow)
         b,
         ratio: a === b ? 1 : b / a,
         repeatable: true,
-        identical: isCounted && sameAs(pair, pair.paired, a, b),
+        identical: isCounted && isIdenticalInSimulation(pair, pair.paired, a, b),
         evidence: isCounted
           ? 'counted over all trials'
           : 'the heartbeat interval and size, where traffic was not counted',
@@ -62,14 +71,14 @@ export function measureTraffic(pair: ScenarioPair, rowA: SideRow, rowB: SideRow)
  * Lists the traffic metrics that no row of a side has. These metrics get no verdict, so that a baseline from
  * an earlier version still passes `--strict`.
  */
-export function unmeasuredTraffic(
+export function findUnmeasuredTraffic(
   { a, b }: ScenarioPair,
-  compared: readonly Measured[],
+  compared: readonly UnjudgedComparison[],
 ): UnmeasuredTraffic[] {
   return TRAFFIC_METRICS.flatMap((metric) => {
     if (compared.some((measured) => measured.metric === metric && measured.a !== null && measured.b !== null))
       return [];
-    const lacks = ({ rows }: SideScenario): boolean =>
+    const lacks = ({ rows }: ComparisonSideScenario): boolean =>
       rows.every(({ metrics }) => typeof metrics[metric]?.value !== 'number');
     const sides = [...(lacks(a) ? (['a'] as const) : []), ...(lacks(b) ? (['b'] as const) : [])];
     return sides.length === 0 ? [] : [{ metric, label: getMetricInfo(metric).label, sides }];
@@ -83,7 +92,7 @@ export function unmeasuredTraffic(
  */
 function deriveTraffic(metric: TrafficMetric, pair: ScenarioPair, side: 'a' | 'b'): number | null {
   const { interval, bytes } = pair.changes;
-  if (metric === 'wire_bytes_sent' || !sharesTraffic(pair) || !(interval || bytes)) return null;
+  if (metric === 'wire_bytes_sent' || !hasSharedTraffic(pair) || !(interval || bytes)) return null;
   const other = side === 'a' ? 'b' : 'a';
   const counted = pair[other].rows[0]?.metrics[metric]?.value ?? null;
   if (counted === null) return null;

@@ -10,7 +10,7 @@ import type { Result } from '../../base/result.ts';
 import { FlatlineError, messageOf } from '../../base/util/errors.ts';
 import { isObject } from '../candidates/kinds.ts';
 import { loadDetector } from '../candidates/load.ts';
-import { readResult } from '../stored/result.ts';
+import { readStoredResult } from '../stored/result.ts';
 import type { ReplayMismatch, RunCounts } from './explain.ts';
 
 /**
@@ -22,7 +22,7 @@ export function resultBeside(trace: string): Result | undefined {
   const file = join(folder, 'result.json');
   if (!existsSync(file)) return undefined;
   try {
-    return readResult(file, folder).result;
+    return readStoredResult(file, folder).result;
   } catch (error) {
     if (error instanceof FlatlineError) return undefined;
     throw error;

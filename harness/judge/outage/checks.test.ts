@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import type { ThresholdCondition } from '../../base/model.ts';
 import { outageOf, type RecordingOrder, recordOutage } from '../../dev/testing/outage-recording.ts';
-import { readOutage } from './read.ts';
+import { readOutageMeasurement } from './read.ts';
 
 /** The first fault strikes at 20 s, and its try ends at 35 s. The second: 40 s and 55 s. */
 function resultOf(order: RecordingOrder) {
-  return readOutage(recordOutage({ max: 10_000, isDown: outageOf(2000), ...order }))!.result;
+  return readOutageMeasurement(recordOutage({ max: 10_000, isDown: outageOf(2000), ...order }))!.result;
 }
 
 const verdictsOf = (order: RecordingOrder): string[] => resultOf(order).checks.map(({ verdict }) => verdict);

@@ -9,9 +9,14 @@ import { pluralize } from '../../base/util/text.ts';
 import type { RecordedTries } from '../../trace/outage/format.ts';
 import { REPLICATION_GRACE } from '../../trace/outage/format.ts';
 import type { ThresholdVerdict } from '../scoring/checks/verdict.ts';
-import { totalLost } from './lost-writes.ts';
+import { sumLostWrites } from './lost-writes.ts';
 import type { ProlongedOutage } from './prolonged.ts';
-import { judgeLongest, judgeTries, type TriedSetting, type TryResult } from './tries.ts';
+import {
+  judgeDowntimeThreshold,
+  judgeMaxDowntime,
+  type OutageConfigurationResult,
+  type OutageTryResult,
+} from './tries.ts';
 
 export interface OutageLimits {
   /** The longest write downtime that any single try may have. */
@@ -27,7 +32,7 @@ export interface OutageLimits {
 
 type Judgement = Pick<ThresholdVerdict, 'verdict' | 'why'>;
 
-export interface TriesCheck extends Judgement {
+export interface OutageCheck extends Judgement {
   /** The description of the check. Programs identify a check by this text, so its wording must not change. */
   readonly text: string;
   /** The name of the checked configuration. Absent if only one configuration was measured. */
@@ -35,21 +40,21 @@ export interface TriesCheck extends Judgement {
 }
 
 /** Returns the longest outage that any of the time limits accepts, or 0 if there is no time limit. */
-export function longestAcceptedOutage({ max = 0, threshold }: OutageLimits): Ms {
+export function getLongestAcceptedOutage({ max = 0, threshold }: OutageLimits): Ms {
   return Math.max(max, threshold?.limit.value ?? 0);
 }
 
 /** Checks the tries of one configuration against the limits. Returns no checks if the user set no limit. */
-export function checksOf(
-  { name, tries }: TriedSetting,
+export function checkOutageLimits(
+  { name, tries }: OutageConfigurationResult,
   recording: OutageLimits & Pick<RecordedTries, 'readFailure'>,
-): TriesCheck[] {
+): OutageCheck[] {
   const { max, threshold, maxLost, readFailure } = recording;
   const hasTimeLimit = max !== undefined || threshold !== undefined;
   if (!hasTimeLimit && maxLost === undefined) return [];
-  const recovery = judgeRecovery(tries, longestAcceptedOutage(recording));
+  const recovery = judgeRecovery(tries, getLongestAcceptedOutage(recording));
   const losses = judgeLosses(tries, maxLost, readFailure);
-  const checks: TriesCheck[] = [];
+  const checks: OutageCheck[] = [];
   const add = (text: string, judgements: readonly Judgement[]): void => {
     checks.push({ ...(name !== undefined && { setting: name }), text, ...combine(judgements) });
   };
@@ -70,13 +75,13 @@ export function checksOf(
   const prolonged = tries.flatMap((tryResult) => tryResult.prolonged ?? []).filter(isDowntime);
   const judged = tries.map((tryResult) => withProlongedOutages(tryResult, isDowntime));
   if (max !== undefined) {
-    const judgement = explainProlonged(judgeLongest(judged, max), prolonged, max);
+    const judgement = explainProlonged(judgeMaxDowntime(judged, max), prolonged, max);
     add(`the limit of ${max / 1000} s for each try`, [unlessUnrecovered(judgement), ...notes]);
   }
   if (threshold) {
     const causedByFaults = prolonged.filter(({ isLater }) => !isLater);
     const judgement = explainProlonged(
-      judgeTries(judged, threshold.limit),
+      judgeDowntimeThreshold(judged, threshold.limit),
       causedByFaults,
       threshold.limit.value,
     );
@@ -94,9 +99,9 @@ export function checksOf(
  * to.
  */
 function withProlongedOutages(
-  tryResult: TryResult,
+  tryResult: OutageTryResult,
   isDowntime: (outage: ProlongedOutage) => boolean,
-): TryResult {
+): OutageTryResult {
   let { failed, error, later } = tryResult;
   for (const outage of tryResult.prolonged?.filter(isDowntime) ?? []) {
     if (outage.isLater) later = Math.max(later, outage.time);
@@ -151,7 +156,7 @@ const NOT_RECOVERED = {
  * Judges whether the cluster recovered from each fault. Returns undefined if it always did. A try that was
  * stopped early fails only if its outage had already exceeded the limit.
  */
-function judgeRecovery(tries: readonly TryResult[], longestAccepted: Ms): Judgement | undefined {
+function judgeRecovery(tries: readonly OutageTryResult[], longestAccepted: Ms): Judgement | undefined {
   const unrecovered = tries.flatMap(({ unrecovered: outage }, i) =>
     outage ? [{ ...outage, number: i + 1 }] : [],
   );
@@ -170,11 +175,11 @@ function judgeRecovery(tries: readonly TryResult[], longestAccepted: Ms): Judgem
 }
 
 function judgeLosses(
-  tries: readonly TryResult[],
+  tries: readonly OutageTryResult[],
   maxLost: number | undefined,
   readFailure: string | undefined,
 ): Judgement {
-  const lost = totalLost(tries);
+  const lost = sumLostWrites(tries);
   const wereLost = (count: number): string =>
     `${formatWriteCount(count, 'acknowledged')} ${count === 1 ? 'was' : 'were'} lost`;
   if (lost && maxLost !== undefined && lost.total > maxLost)

@@ -2,12 +2,12 @@
 import type { Ms } from '../../base/model.ts';
 import type { MedianWriteOutage } from '../../base/result.ts';
 import { rankShift, rankTest } from '../../base/stats/rank-test.ts';
-import { type LostWrites, totalLost } from './lost-writes.ts';
-import type { TriedSetting, TryResult } from './tries.ts';
+import { type LostWriteCounts, sumLostWrites } from './lost-writes.ts';
+import type { OutageConfigurationResult, OutageTryResult } from './tries.ts';
 
-export interface TriesComparison {
-  readonly a: ComparedTries;
-  readonly b: ComparedTries;
+export interface OutageComparison {
+  readonly a: OutageComparisonSide;
+  readonly b: OutageComparisonSide;
   /**
    * The p-value of the rank test over all tries, including tries without an outage. Null if a side has no
    * tries.
@@ -23,7 +23,7 @@ export interface TriesComparison {
 }
 
 /** A summary of the tries on one side of an outage comparison. */
-export interface ComparedTries extends MedianWriteOutage {
+export interface OutageComparisonSide extends MedianWriteOutage {
   readonly name: string;
   readonly tries: number;
   /** The number of tries with an outage. `typical` is the median downtime of these tries. */
@@ -31,16 +31,16 @@ export interface ComparedTries extends MedianWriteOutage {
   /** The number of tries in which the cluster did not recover. */
   readonly unrecovered: number;
   /** The acknowledged writes that were lost in all tries. Null if no writes were read back. */
-  readonly lost: LostWrites | null;
+  readonly lost: LostWriteCounts | null;
 }
 
 /** The conventional 5% level, matching the 95% confidence of other verdicts. */
 const SIGNIFICANCE_LEVEL = 0.05;
 
-export function compareTries(
-  [nameOfA, first]: readonly [string, TriedSetting],
-  [nameOfB, second]: readonly [string, TriedSetting],
-): TriesComparison {
+export function compareOutageMeasurements(
+  [nameOfA, first]: readonly [string, OutageConfigurationResult],
+  [nameOfB, second]: readonly [string, OutageConfigurationResult],
+): OutageComparison {
   const a = summarize(nameOfA, first);
   const b = summarize(nameOfB, second);
   const before = first.tries.map(getRankedDowntime);
@@ -48,7 +48,7 @@ export function compareTries(
   const chance = rankTest(before, after) ?? null;
   const direction = rankShift(before, after) > 0 ? 'longer' : 'shorter';
   const difference = chance !== null && chance <= SIGNIFICANCE_LEVEL ? direction : null;
-  const regressions: TriesComparison['regressions'][number][] = [];
+  const regressions: OutageComparison['regressions'][number][] = [];
   if (difference === 'longer') regressions.push('downtime');
   if (hasStoppedRecovering(first.tries, second.tries)) regressions.push('recovery');
   if (a.lost?.old === 0 && b.lost !== null && b.lost.old > 0) regressions.push('lost-writes');
@@ -59,7 +59,7 @@ export function compareTries(
  * Returns a try's downtime for the rank test. A try that did not recover counts with the time that flatline
  * waited.
  */
-function getRankedDowntime({ failed, unrecovered }: TryResult): Ms {
+function getRankedDowntime({ failed, unrecovered }: OutageTryResult): Ms {
   return Math.max(failed, unrecovered?.after ?? 0);
 }
 
@@ -67,7 +67,10 @@ function getRankedDowntime({ failed, unrecovered }: TryResult): Ms {
  * Returns whether the cluster always recovered in `before` but stayed down in `after`. A measurement ends at
  * the first try that stays down, so the rank test would never have enough tries to detect this.
  */
-function hasStoppedRecovering(before: readonly TryResult[], after: readonly TryResult[]): boolean {
+function hasStoppedRecovering(
+  before: readonly OutageTryResult[],
+  after: readonly OutageTryResult[],
+): boolean {
   if (before.length === 0 || before.some(({ unrecovered }) => unrecovered)) return false;
   return after.some(
     ({ unrecovered }) =>
@@ -77,13 +80,13 @@ function hasStoppedRecovering(before: readonly TryResult[], after: readonly TryR
   );
 }
 
-function summarize(name: string, { tries, typical }: TriedSetting): ComparedTries {
+function summarize(name: string, { tries, typical }: OutageConfigurationResult): OutageComparisonSide {
   return {
     name,
     ...typical,
     tries: tries.length,
     outages: tries.filter(({ failed }) => failed > 0).length,
     unrecovered: tries.filter(({ unrecovered }) => unrecovered).length,
-    lost: totalLost(tries),
+    lost: sumLostWrites(tries),
   };
 }

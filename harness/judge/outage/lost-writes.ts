@@ -4,7 +4,7 @@ import { type JournalReader, KIND } from '../../trace/journal.ts';
 import { REPLICATION_GRACE, type RecordedTries } from '../../trace/outage/format.ts';
 import { Readings } from '../../trace/readings.ts';
 
-export interface LostWrites {
+export interface LostWriteCounts {
   /** The number of acknowledged writes that were missing when read back. */
   readonly total: number;
   /**
@@ -15,8 +15,8 @@ export interface LostWrites {
 }
 
 /** The lost writes that are attributed to one try (fault injection). */
-export interface LossesOfTry {
-  readonly lost: LostWrites;
+export interface OutageTryLosses {
+  readonly lost: LostWriteCounts;
   /** The total time during which the lost writes were acknowledged, before or after the fault. */
   readonly forgotten: Ms;
   /**
@@ -30,10 +30,10 @@ export interface LossesOfTry {
  * Attributes each lost write to the try that caused the loss.
  * @returns one entry per try, which is null if the writes were not read back after that try
  */
-export function lostWritesByTry(
+export function attributeLostWritesToTries(
   { tries, end }: RecordedTries,
   journal: JournalReader,
-): (LossesOfTry | null)[] {
+): (OutageTryLosses | null)[] {
   const readings = new Readings(journal);
   const { last = Number.NEGATIVE_INFINITY } = readings;
   // Writes that are missing from a read-back before the first fault are only replication lag, not losses.
@@ -103,7 +103,9 @@ function withoutLaggingTail(journal: JournalReader, readings: Readings, lastTryE
 }
 
 /** Sums the lost writes of the tries that were read back. Returns null if no try was read back. */
-export function totalLost(tries: readonly { readonly lost: LostWrites | null }[]): LostWrites | null {
+export function sumLostWrites(
+  tries: readonly { readonly lost: LostWriteCounts | null }[],
+): LostWriteCounts | null {
   const checked = tries.flatMap(({ lost }) => lost ?? []);
   if (checked.length === 0) return null;
   return checked.reduce((a, b) => ({ total: a.total + b.total, old: a.old + b.old }));

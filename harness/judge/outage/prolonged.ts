@@ -53,7 +53,7 @@ interface TryWriteHistory {
  */
 const MIN_UPTIME_MS: Ms = 1000;
 
-export function prolongedOutages(history: TryWriteHistory): ProlongedOutage[] {
+export function findProlongedOutages(history: TryWriteHistory): ProlongedOutage[] {
   const { acknowledgements, period, faultUntil, shortest } = history;
   const gaps = history.gaps.map((gap) => ({ ...gap, from: Math.max(gap.from, period.from) }));
   const describe = (kind: ProlongedOutage['kind'], group: readonly Gap[], excused: Ms): ProlongedOutage => ({

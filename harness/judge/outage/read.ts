@@ -4,11 +4,11 @@ import { dirname, join, resolve } from 'node:path';
 import { FlatlineError, messageOf } from '../../base/util/errors.ts';
 import { readText } from '../../base/util/files.ts';
 import { TRIES_FILE } from '../../trace/outage/format.ts';
-import { type OutageResult, outageResult, type StopwatchRecording } from './result.ts';
+import { computeOutageResult, type OutageMeasurement, type OutageResult } from './result.ts';
 
 interface StoredOutage {
   readonly result: OutageResult;
-  readonly recording: StopwatchRecording;
+  readonly recording: OutageMeasurement;
   readonly folder: string;
 }
 
@@ -17,15 +17,15 @@ interface StoredOutage {
  * @param path The measurement's directory, or a file in that directory.
  * @returns undefined if the path is not an outage measurement
  */
-export function readOutage(path: string): StoredOutage | undefined {
+export function readOutageMeasurement(path: string): StoredOutage | undefined {
   const folder = [resolve(path), dirname(resolve(path))].find((directory) =>
     statSync(join(directory, TRIES_FILE), { throwIfNoEntry: false })?.isFile(),
   );
   if (folder === undefined) return undefined;
   const file = join(folder, TRIES_FILE);
   try {
-    const recording = JSON.parse(readText(file, 'recording').text) as StopwatchRecording;
-    return { result: outageResult(recording, folder), recording, folder };
+    const recording = JSON.parse(readText(file, 'recording').text) as OutageMeasurement;
+    return { result: computeOutageResult(recording, folder), recording, folder };
   } catch (error) {
     if (error instanceof FlatlineError) throw error;
     throw new FlatlineError('invalid-file', `this outage measurement is corrupt: ${messageOf(error)}`, {

@@ -5,14 +5,14 @@
 import type { RecordedTries } from '../../trace/outage/format.ts';
 import { openWritesJournal } from '../../trace/outage/writes-journal.ts';
 import type { NoticingSetting } from '../tuning/noticing.ts';
-import { checksOf, type OutageLimits, type TriesCheck } from './checks.ts';
-import { compareTries, type TriesComparison } from './comparison.ts';
-import { figuresOfTries, type TriesFigures } from './tries.ts';
+import { checkOutageLimits, type OutageCheck, type OutageLimits } from './checks.ts';
+import { compareOutageMeasurements, type OutageComparison } from './comparison.ts';
+import { type OutageMeasurementSummary, summarizeOutageTries } from './tries.ts';
 
 const OUTAGE_SCHEMA = 'flatline-outage/1';
 
 /** What the user asked `flatline outage` to measure, as plain JSON. */
-export interface StopwatchPlan extends OutageLimits {
+export interface OutageMeasurementPlan extends OutageLimits {
   readonly flatline: string;
   /** The start time of the measurement, in ISO 8601. */
   readonly date: string;
@@ -33,26 +33,26 @@ export interface StopwatchPlan extends OutageLimits {
 }
 
 /** A stored outage measurement: what the user asked for, and the tries that were recorded. */
-export interface StopwatchRecording extends StopwatchPlan, RecordedTries {}
+export interface OutageMeasurement extends OutageMeasurementPlan, RecordedTries {}
 
 /** The result of `flatline outage`, as plain JSON. */
 export interface OutageResult
-  extends Omit<StopwatchPlan, 'names' | keyof OutageLimits>,
+  extends Omit<OutageMeasurementPlan, 'names' | keyof OutageLimits>,
     Pick<RecordedTries, 'pace' | 'patience' | 'reasons'>,
-    TriesFigures {
+    OutageMeasurementSummary {
   readonly schema: typeof OUTAGE_SCHEMA;
-  readonly checks: readonly TriesCheck[];
-  readonly comparisons: readonly TriesComparison[];
+  readonly checks: readonly OutageCheck[];
+  readonly comparisons: readonly OutageComparison[];
 }
 
 /**
  * Computes the downtimes, checks and comparisons of a measurement.
  * @param folder The directory that contains the measurement's journal of writes.
  */
-export function outageResult(recording: StopwatchRecording, folder: string): OutageResult {
+export function computeOutageResult(recording: OutageMeasurement, folder: string): OutageResult {
   const { flatline, date, commands, system, names, pace, patience, reasons } = recording;
   const journal = openWritesJournal(folder, recording);
-  const figures = figuresOfTries(recording, journal, names.length > 0 ? names : [undefined]);
+  const figures = summarizeOutageTries(recording, journal, names.length > 0 ? names : [undefined]);
   const [first, ...others] = figures.settings;
   return {
     schema: OUTAGE_SCHEMA,
@@ -64,7 +64,9 @@ export function outageResult(recording: StopwatchRecording, folder: string): Out
     patience,
     ...figures,
     reasons,
-    checks: figures.settings.flatMap((setting) => checksOf(setting, recording)),
-    comparisons: others.map((other) => compareTries([first!.name!, first!], [other.name!, other])),
+    checks: figures.settings.flatMap((setting) => checkOutageLimits(setting, recording)),
+    comparisons: others.map((other) =>
+      compareOutageMeasurements([first!.name!, first!], [other.name!, other]),
+    ),
   };
 }

@@ -7,7 +7,7 @@ import { ReadBack } from '../../run/cluster/read-back.ts';
 import { WriteLoop } from '../../run/cluster/write-loop.ts';
 import { JournalReader, JournalWriter, KIND } from '../../trace/journal.ts';
 import type { RecordedTries, RecordedTry } from '../../trace/outage/format.ts';
-import { figuresOfTries, judgeLongest, type TryResult } from './tries.ts';
+import { judgeMaxDowntime, type OutageTryResult, summarizeOutageTries } from './tries.ts';
 
 const STRUCK = 10_000;
 const END = 60_000;
@@ -46,7 +46,7 @@ async function tryWith(
   journal.close();
   const one: RecordedTry = { setting: 0, struck: STRUCK, broken: STRUCK, end: END, ...about };
   const recorded = { pace: PACE, patience, well, tries: [one], milestones, end: END, reasons: [] };
-  const { settings, before } = figuresOfTries(recorded, new JournalReader(path), [undefined]);
+  const { settings, before } = summarizeOutageTries(recorded, new JournalReader(path), [undefined]);
   return { ...settings[0]!.tries[0]!, before };
 }
 
@@ -149,8 +149,8 @@ test.each([
   [[4000, 5000, 10_050], 'inconclusive', /close/],
   [[0, 0, 0], 'inconclusive', /--break/],
 ])('limits tries of %j to 10 s: %s', (times, verdict, why) => {
-  const tries = times.map((failed) => ({ failed, trouble: failed, error: 100, later: 0 }) as TryResult);
-  expect(judgeLongest(tries, 10_000)).toEqual({ verdict, why: expect.stringMatching(why) });
+  const tries = times.map((failed) => ({ failed, trouble: failed, error: 100, later: 0 }) as OutageTryResult);
+  expect(judgeMaxDowntime(tries, 10_000)).toEqual({ verdict, why: expect.stringMatching(why) });
 });
 
 test('each try has its own lost writes, and not those of later tries', () => {
@@ -171,7 +171,7 @@ test('each try has its own lost writes, and not those of later tries', () => {
     end: struck + 5000,
   }));
   const recorded = { pace: 100, patience: 5000, well: 0, tries, milestones: [], end: END, reasons: [] };
-  const { settings, lost } = figuresOfTries(recorded, new JournalReader(path), [undefined]);
+  const { settings, lost } = summarizeOutageTries(recorded, new JournalReader(path), [undefined]);
   expect(settings[0]!.tries.map(({ forgotten }) => forgotten)).toEqual([1000, 3000]);
   expect(lost).toBe(40);
 });
@@ -191,6 +191,6 @@ test('if some writes fail, a moment in which flatline stood still is no outage',
   journal.close();
   const tries = [{ setting: 0, struck: 50, broken: 50, end: 420 }];
   const recorded = { pace: PACE, patience: 5000, well: 0, tries, milestones: [], end: 420, reasons: [] };
-  const { settings } = figuresOfTries(recorded, new JournalReader(path), [undefined]);
+  const { settings } = summarizeOutageTries(recorded, new JournalReader(path), [undefined]);
   expect(settings[0]!.tries[0]).toMatchObject({ failed: 0, refused: 2 });
 });

@@ -15,19 +15,29 @@ import {
 } from '../../trace/outage/format.ts';
 import { type Span, total } from '../../trace/timeline.ts';
 import { TOO_LONG, type Writes, writesIn } from '../../trace/writes.ts';
-import { EventTally } from '../scoring/aggregation/events.ts';
-import { type ThresholdVerdict, verdictOf } from '../scoring/checks/verdict.ts';
+import { EventDetectionTally } from '../scoring/aggregation/events.ts';
+import { judgeThreshold, type ThresholdVerdict } from '../scoring/checks/verdict.ts';
 import { quantileForThreshold } from '../scoring/estimates.ts';
-import { typicalOutage } from '../scoring/real-systems/failovers.ts';
-import { gapsAfter, longestOf, outagesAfter, type Strike } from '../scoring/real-systems/write-downtime.ts';
-import { type LossesOfTry, type LostWrites, lostWritesByTry, totalLost } from './lost-writes.ts';
-import { type ProlongedOutage, prolongedOutages } from './prolonged.ts';
+import { computeMedianOutage } from '../scoring/real-systems/failovers.ts';
+import {
+  computeOutagePerFault,
+  type FaultTiming,
+  findLongestWriteGap,
+  groupWriteGapsByFault,
+} from '../scoring/real-systems/write-downtime.ts';
+import {
+  attributeLostWritesToTries,
+  type LostWriteCounts,
+  type OutageTryLosses,
+  sumLostWrites,
+} from './lost-writes.ts';
+import { findProlongedOutages, type ProlongedOutage } from './prolonged.ts';
 
 /**
  * The outcome of one try (fault injection). Times are measured from the last successful write before the
  * outage, or from the start of the `--break` command if there was no outage.
  */
-export interface TryResult {
+export interface OutageTryResult {
   /** The write downtime: the longest time in which no write succeeded. 0 if there was no outage. */
   readonly failed: Ms;
   /**
@@ -58,7 +68,7 @@ export interface TryResult {
    */
   readonly forgotten: Ms | null;
   /** The acknowledged writes that this try lost. Null if no writes were read back. */
-  readonly lost: LostWrites | null;
+  readonly lost: LostWriteCounts | null;
   /**
    * Set if the cluster had not recovered by the time `after`. The state is `stopped` if writes were failing
    * when the try was interrupted, or if the measurement does not say why the try ended.
@@ -93,19 +103,19 @@ export interface TryResult {
 }
 
 /** The tries of one configuration. Each `--before` command defines a configuration. */
-export interface TriedSetting {
+export interface OutageConfigurationResult {
   /** The name of the configuration. Absent if only one configuration was measured. */
   readonly name?: string;
-  readonly tries: readonly TryResult[];
+  readonly tries: readonly OutageTryResult[];
   /** The median downtime of the tries in which writes failed. */
   readonly typical: MedianWriteOutage;
 }
 
 /** The results of all tries of an outage measurement, by configuration. */
-export interface TriesFigures extends Pick<Writes, 'confirmed' | 'lost'> {
+export interface OutageMeasurementSummary extends Pick<Writes, 'confirmed' | 'lost'> {
   /** The total write downtime before the first fault was injected. */
   readonly before: Ms;
-  readonly settings: readonly TriedSetting[];
+  readonly settings: readonly OutageConfigurationResult[];
 }
 
 /** One attempted write, from its start to its answer. */
@@ -119,11 +129,11 @@ interface WriteAttempt extends Span {
  * Computes the result of every try, grouped by configuration.
  * @param names The names of the configurations.
  */
-export function figuresOfTries(
+export function summarizeOutageTries(
   recorded: RecordedTries,
   journal: JournalReader,
   names: readonly (string | undefined)[],
-): TriesFigures {
+): OutageMeasurementSummary {
   const { tries, pace, end, well } = recorded;
   const shortest = shortestOutage(pace);
   const attempts = Array.from(
@@ -137,7 +147,7 @@ export function figuresOfTries(
   ).sort((a, b) => a.from - b.from);
   const writes = writesIn(journal, end, journal, shortest);
   const failed = writes.failed.filter((gap) => isOutage(gap, attempts, pace));
-  const losses = lostWritesByTry(recorded, journal);
+  const losses = attributeLostWritesToTries(recorded, journal);
   const results = tries.map((recordedTry, i) => ({
     setting: recordedTry.setting,
     result: computeTryResult(recordedTry, tries, {
@@ -166,7 +176,7 @@ export function figuresOfTries(
       };
     }),
     confirmed: writes.confirmed,
-    lost: totalLost(results.map(({ result }) => result))?.total ?? null,
+    lost: sumLostWrites(results.map(({ result }) => result))?.total ?? null,
   };
 }
 
@@ -175,27 +185,27 @@ interface TryContext {
   readonly tried: readonly WriteAttempt[];
   readonly writes: Writes;
   readonly shortest: Ms;
-  readonly losses: LossesOfTry | null;
+  readonly losses: OutageTryLosses | null;
 }
 
 function computeTryResult(
   recordedTry: RecordedTry,
   allTries: readonly RecordedTry[],
   { recorded, tried: attempts, writes, shortest, losses }: TryContext,
-): TryResult {
+): OutageTryResult {
   const { struck, healed = Number.POSITIVE_INFINITY, end } = recordedTry;
   const repair = Math.min(healed, end);
   const next = allTries[allTries.indexOf(recordedTry) + 1]?.struck ?? Number.POSITIVE_INFINITY;
-  const strike: Strike = { at: struck, healed };
+  const strike: FaultTiming = { at: struck, healed };
   // A gap starts at the last successful write, so a gap that the repair causes starts shortly before the
   // repair.
   const hadRecovered = recordedTry.gaveUp === undefined || recordedTry.gaveUp.at > repair;
   const faultUntil = hadRecovered ? repair - shortest : repair;
   const during = writes.failed.filter(({ from, until }) => from < faultUntil && until > struck);
-  const [gaps = []] = gapsAfter([strike], during, shortest);
-  const [outage] = outagesAfter([strike], { failed: during }, recorded.end, shortest);
+  const [gaps = []] = groupWriteGapsByFault([strike], during, shortest);
+  const [outage] = computeOutagePerFault([strike], { failed: during }, recorded.end, shortest);
   const isLonger = outage!.end !== 'took over';
-  const longest = longestOf(gaps);
+  const longest = findLongestWriteGap(gaps);
   const origin = gaps[0]?.from ?? struck;
   const longestGap = (isIncluded: (gap: Span) => boolean): Ms =>
     Math.max(0, ...writes.failed.filter(isIncluded).map(lengthOf));
@@ -214,7 +224,7 @@ function computeTryResult(
   const tookOver = findMilestone('took over', noticed ?? origin);
   const dropped = losses?.dropped ?? new Map<number, Ms>();
   const period = { from: struck, until: Math.min(next, recorded.end) };
-  const prolonged = prolongedOutages({
+  const prolonged = findProlongedOutages({
     gaps: writes.failed
       .filter(({ until }) => until > period.from && until <= period.until)
       .map((gap) => ({ ...gap, error: computeGapUncertainty(gap, attempts) })),
@@ -306,36 +316,39 @@ function computeGapUncertainty({ from, until }: Span, attempts: readonly WriteAt
   return Math.max(until - from - minDuration, last ? lengthOf(last) : 0);
 }
 
-function toOutcomes(tries: readonly TryResult[]): Outcome[] {
+function toOutcomes(tries: readonly OutageTryResult[]): Outcome[] {
   return tries
     .filter(({ failed }) => failed > 0)
     .map(({ failed, isLonger }) => ({ kind: isLonger ? 'censored' : 'detected', time: failed }));
 }
 
-function computeTypicalDowntime(tries: readonly TryResult[]): MedianWriteOutage {
+function computeTypicalDowntime(tries: readonly OutageTryResult[]): MedianWriteOutage {
   const outcomes = toOutcomes(tries);
   const unended = outcomes.filter(({ kind }) => kind === 'censored').map(({ time }) => time);
-  return typicalOutage({ failed: outcomes.map(({ time }) => time), unended });
+  return computeMedianOutage({ failed: outcomes.map(({ time }) => time), unended });
 }
 
 /** Judges a statistical limit on the downtime of failovers, with these tries as the sample. */
-export function judgeTries(tries: readonly TryResult[], limit: ThresholdCondition): ThresholdVerdict {
-  const tally = new EventTally();
+export function judgeDowntimeThreshold(
+  tries: readonly OutageTryResult[],
+  limit: ThresholdCondition,
+): ThresholdVerdict {
+  const tally = new EventDetectionTally();
   for (const outcome of toOutcomes(tries)) tally.add([outcome]);
-  return verdictOf(limit, quantileForThreshold(tally.events(), limit));
+  return judgeThreshold(limit, quantileForThreshold(tally.events(), limit));
 }
 
 /**
  * Judges a limit that every single try must meet. The verdict is exact for these tries, and the reason of a
  * pass says how much their number proves about other failovers.
  */
-export function judgeLongest(
-  tries: readonly TryResult[],
+export function judgeMaxDowntime(
+  tries: readonly OutageTryResult[],
   limit: Ms,
 ): Pick<ThresholdVerdict, 'verdict' | 'why'> {
   const longer = tries.filter(({ failed, error }) => failed - error > limit).length;
   if (longer > 0) return { verdict: 'fail', why: `${longer} of ${tries.length} trials exceeded the limit` };
-  const later = greatest(tries.map(failedLater));
+  const later = greatest(tries.map(getDowntimeAfterRepair));
   if (later > limit)
     return {
       verdict: 'fail',
@@ -366,6 +379,6 @@ export function judgeLongest(
  * Returns the longest write downtime after the repair or after the try, which cannot be attributed to the
  * fault itself.
  */
-export function failedLater({ later, healed }: Pick<TryResult, 'later' | 'healed'>): Ms {
+export function getDowntimeAfterRepair({ later, healed }: Pick<OutageTryResult, 'later' | 'healed'>): Ms {
   return Math.max(later, healed?.failed ?? 0);
 }

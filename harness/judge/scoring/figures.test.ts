@@ -6,7 +6,7 @@ import { scenarioOf, simulated } from '../../dev/testing/simulated.ts';
 import { scoreTrials, sourceOf } from '../../dev/testing/trials.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
 import { resolveCandidates } from '../candidates/resolve.ts';
-import { pool, type ScoredScenario } from './aggregation/pool.ts';
+import { poolScenarios, type ScoredScenario } from './aggregation/pool.ts';
 import { sumOf } from './figures.ts';
 import { scoreScenario } from './score.ts';
 import { groupScenarios } from './summary.ts';
@@ -36,7 +36,7 @@ const late = (name: string, first: string) =>
 test('the typical detection is the median in the table, also over several scenarios and in any order', async () => {
   const scored = [await late('one', '2s'), await late('other', '2.03s')];
   const results = scored.map((score) => score.result);
-  const [pooled] = pool(scored) as [PooledResult];
+  const [pooled] = poolScenarios(scored) as [PooledResult];
   for (const given of [...results.map((result) => [result]), results, results.toReversed()]) {
     const rows = given.length === 1 ? given[0]!.rows : pooled.rows;
     for (const setting of groupScenarios(given)[0]!.configurations) {
@@ -57,7 +57,7 @@ test('a pooled row and its setting have one interval of the false-positive rate'
     return scoreSimulated({ phases: [{ name: 'a', for: '20s', faults: [...faults] }] }, name);
   };
   const scored = [await stalled('short', '100ms'), await stalled('long', '1s')];
-  const [{ rows }] = pool(scored) as [PooledResult];
+  const [{ rows }] = poolScenarios(scored) as [PooledResult];
   const { configurations } = groupScenarios(scored.map((score) => score.result))[0]!;
   expect(rows.map(({ figures }) => figures.falsePositives)).toEqual([3, 0]);
   for (const [i, { figures, metrics }] of rows.entries()) {

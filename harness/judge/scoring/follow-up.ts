@@ -4,8 +4,8 @@
  */
 import type { PlannedScenario } from '../../base/model.ts';
 import type { FollowUp, GroupSum, StartFollowUp } from '../../trace/follow-up.ts';
-import type { JudgedScenario } from './aggregation/candidate-tally.ts';
-import { ScenarioTally, sumsOnly } from './aggregation/scenario-tally.ts';
+import type { ScenarioScoringInput } from './aggregation/candidate-tally.ts';
+import { dropIndividualCrashes, ScenarioTally } from './aggregation/scenario-tally.ts';
 import { type ScoringPlan, scoringPlan, type TrialScore, TrialScorer } from './trial.ts';
 
 /** Returns the follow-up that makes worker threads score each trial of a scenario. */
@@ -28,7 +28,7 @@ export const followUp: StartFollowUp<ScoringPlan, TrialScore> = async (plan) => 
 
 /** Everything that a remote worker needs to score and aggregate trials itself, as serialisable data. */
 export interface SummingPlan extends ScoringPlan {
-  readonly judged: JudgedScenario;
+  readonly judged: ScenarioScoringInput;
 }
 
 export function summingPlan(planned: PlannedScenario): SummingPlan {
@@ -49,7 +49,7 @@ export async function groupSums({ judged, ...plan }: SummingPlan): Promise<(isEa
     return {
       add: (trial) => void tally.add(trial, scorer.score(trial)),
       get parts() {
-        return isEarly ? tally.parts : sumsOnly(tally.parts);
+        return isEarly ? tally.parts : dropIndividualCrashes(tally.parts);
       },
     };
   };

@@ -5,10 +5,10 @@
 import type { Ms, Threshold, ThresholdAggregate, ThresholdMetricInfo } from '../../base/model.ts';
 import type { MetricInfo, PersistentSuspicions } from '../../base/result.ts';
 import type { Bounds, Estimate } from '../../base/stats/intervals.ts';
-import type { Events } from './aggregation/events.ts';
+import type { EventDetectionStats } from './aggregation/events.ts';
 import type { Evidence } from './aggregation/evidence.ts';
-import type { TimedEvents } from './checks/censored.ts';
-import type { WhyUnmeasured } from './checks/unmeasured.ts';
+import type { CensoredEventWording } from './checks/censored.ts';
+import type { MetricPrecondition } from './checks/unmeasured.ts';
 import type { ThresholdEstimate } from './checks/verdict.ts';
 
 /**
@@ -48,14 +48,17 @@ export interface Metric extends Omit<MetricInfo, 'scope'> {
    * Set if the metric is a time that a restart or the end of a trial can censor. Provides the timed events
    * and the wording for messages about them.
    */
-  readonly timed?: { readonly words: TimedEvents; eventsIn(evidence: Evidence): Events };
+  readonly timed?: {
+    readonly words: CensoredEventWording;
+    eventsIn(evidence: Evidence): EventDetectionStats;
+  };
   /**
    * Set if the metric is computed from observed crashes. A threshold on it fails if none of the planned
    * crashes could be observed.
    */
   readonly ofCrashes?: true;
   /** Explains which kinds of run never measure the metric. Absent if every run measures it. */
-  readonly whyUnmeasured?: WhyUnmeasured;
+  readonly whyUnmeasured?: MetricPrecondition;
   /**
    * Set if the metric describes writes. A threshold from the config file then applies only to systems that
    * accept writes.

@@ -5,12 +5,12 @@ import {
   crashView,
   literalEvidence,
 } from '../../dev/testing/literal-evidence.ts';
-import { EventTally } from './aggregation/events.ts';
+import { EventDetectionTally } from './aggregation/events.ts';
 import type { Evidence } from './aggregation/evidence.ts';
 import type { ClusterEvidence } from './cluster.ts';
 import type { ReplayedFigures } from './metric.ts';
 import { detectorMetrics, metricNamed, targetMetrics, thresholdMetrics } from './metrics.ts';
-import { Lateness } from './overhead/lateness.ts';
+import { LatenessTally } from './overhead/lateness.ts';
 
 const estimate = (id: string, evidence: Evidence) =>
   detectorMetrics.find((figure) => figure.id === id)!.compute(evidence);
@@ -20,7 +20,7 @@ const MEDIAN = { quantile: 0.5 };
 
 /** For each event, how long each of its observers took. */
 function events(...all: number[][]) {
-  const tally = new EventTally();
+  const tally = new EventDetectionTally();
   for (const times of all) tally.add(times.map((time) => ({ kind: 'detected', time })));
   return tally.events();
 }
@@ -38,7 +38,7 @@ const cluster: ClusterEvidence = {
   failovers: [],
 };
 
-const lateness = new Lateness();
+const lateness = new LatenessTally();
 for (const late of [1.5, 2.5, 3.5]) lateness.add(late);
 
 // 16 observations of 5 crashes: 9 detected, 3 missed, 4 censored

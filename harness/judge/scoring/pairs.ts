@@ -8,7 +8,7 @@ import { intersection, type Span, type Timeline } from '../../trace/timeline.ts'
 import type { Observation, RecordedTrial } from '../../trace/trace.ts';
 import { dropStale, type Fresh } from '../candidates/fresh.ts';
 import { computeObservedTime, type PairScoringContext } from './observation.ts';
-import { shouldDetect } from './real-systems/watchers.ts';
+import { shouldObserverDetectCrash } from './real-systems/watchers.ts';
 import { type PairTruth, restartsIn, rewarmOf, truthOf } from './truth.ts';
 
 /** One observer and one of its peers, in one trial. */
@@ -61,7 +61,7 @@ function createPlaceholderHeartbeats(
   // observer need not detect.
   const lives = lookups(trial)
     .node(link.from)
-    .lives.filter((life) => !life.crashed || shouldDetect(trial, link, life));
+    .lives.filter((life) => !life.crashed || shouldObserverDetectCrash(trial, link, life));
   const before = CAUSE_LOOKBACK_INTERVALS * trial.plan.scenario.heartbeat.interval;
   const changes = opinions[0]!;
   const suspected = changes.flatMap(({ state, at }, i) =>

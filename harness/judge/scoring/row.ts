@@ -6,7 +6,11 @@ import { type Frequencies, FrequencyTally } from '../../base/stats/frequencies.t
 import type { Estimate } from '../../base/stats/intervals.ts';
 import type { IncidenceStep, TimesByOutcome } from '../../base/stats/survival.ts';
 import { HOUR, wholeMicroseconds } from '../../base/util/units.ts';
-import { type Crashes, curveIn, type Events } from './aggregation/events.ts';
+import {
+  type CrashDetectionStats,
+  type EventDetectionStats,
+  getDetectionCurve,
+} from './aggregation/events.ts';
 import type { Evidence } from './aggregation/evidence.ts';
 import type { ClusterEvidence } from './cluster.ts';
 import type { ReplayedFigures } from './metric.ts';
@@ -32,7 +36,7 @@ export function plainRow(
     params,
     phases,
     metrics: metricsOf(evidence, detectorMetrics),
-    detection: keepVisibleSteps(curveIn(crashes)),
+    detection: keepVisibleSteps(getDetectionCurve(crashes)),
     crashes: crashes.count,
     views: crashes.views,
     ...(columns && { trials: columns.own }),
@@ -71,7 +75,11 @@ export function recordedRow({ label, detector, title, params }: RowName, replay:
  * Completes a row with its headline estimates and detection times.
  * @param crashes omit for a trace replay, which assumes a crash at every instant
  */
-export function withFigures(row: RowWithoutFigures, crashes?: Crashes, outages?: Events): Row {
+export function withFigures(
+  row: RowWithoutFigures,
+  crashes?: CrashDetectionStats,
+  outages?: EventDetectionStats,
+): Row {
   if (!crashes) return { ...row, figures: computeFigures(undefined, row) };
   const writes = summariseWrites(row, outages);
   return {
@@ -81,7 +89,10 @@ export function withFigures(row: RowWithoutFigures, crashes?: Crashes, outages?:
   };
 }
 
-function summariseWrites({ metrics }: RowWithoutFigures, outages: Events | undefined): Figures['writes'] {
+function summariseWrites(
+  { metrics }: RowWithoutFigures,
+  outages: EventDetectionStats | undefined,
+): Figures['writes'] {
   const { n: faults } = metrics['write_outages'] ?? {};
   if (!outages || faults === undefined) return undefined;
   const ended = expandFrequencies(outages.times.detected);
@@ -95,7 +106,7 @@ function expandFrequencies({ times, counts }: Frequencies): Ms[] {
 }
 
 function computeFigures(
-  crashes: Crashes | undefined,
+  crashes: CrashDetectionStats | undefined,
   { metrics, phases, ...row }: RowWithoutFigures,
 ): Figures {
   const getValue = (id: string): number | null => metrics[id]?.value ?? null;

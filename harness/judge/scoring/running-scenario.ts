@@ -13,11 +13,11 @@ import {
 import type { RecordedTrial, TracedRun } from '../../trace/trace.ts';
 import { isObject } from '../candidates/kinds.ts';
 import type { ScoredScenario } from './aggregation/pool.ts';
-import type { ScenarioParts } from './aggregation/scenario-tally.ts';
-import { watchThresholds } from './checks/early-stop.ts';
+import type { SerializedScenarioTally } from './aggregation/scenario-tally.ts';
+import { createEarlyStopCheck } from './checks/early-stop.ts';
 import { shareOf } from './cliff.ts';
 import { scoringFollowUp, summingPlan } from './follow-up.ts';
-import { failoversIn, wasNeverReplaced } from './real-systems/failovers.ts';
+import { extractTrialFailovers, hasFailedToFailOver } from './real-systems/failovers.ts';
 import { saveScore } from './saved.ts';
 import { ScenarioScorer } from './score.ts';
 import type { TrialScore } from './trial.ts';
@@ -65,7 +65,7 @@ export class RunningScenario {
     this.#scorer = scorer;
     const check =
       onEarlyStop &&
-      watchThresholds(planned, scorer, (earlyStop) => {
+      createEarlyStopCheck(planned, scorer, (earlyStop) => {
         this.#earlyStop = earlyStop;
         this.#recorder!.endEarly(earlyStop);
         onEarlyStop(earlyStop);
@@ -155,7 +155,7 @@ export class RunningScenario {
     if (score && 'plan' in trial) this.#scores.set(trial.plan.trialIndex, score);
     if (this.#isSimulated) checkHeap();
     // Keep the logs if a failed node was never replaced, because the user will want to find out why.
-    if ('plan' in trial && failoversIn(trial).some(wasNeverReplaced))
+    if ('plan' in trial && extractTrialFailovers(trial).some(hasFailedToFailOver))
       keepLogsOf(liveTrialFolder(this.#folder, this.#planned.id, trial.plan.trialIndex));
     try {
       const written = this.#recorder!.add(trial);
@@ -182,7 +182,7 @@ export class RunningScenario {
     const trials: RecordedTrial[] = [];
     for (const trial of this.#unscored) {
       if ('packed' in trial) {
-        this.#scorer!.join(trial.sums as ScenarioParts);
+        this.#scorer!.join(trial.sums as SerializedScenarioTally);
         continue;
       }
       trials.push(trial);

@@ -13,7 +13,7 @@ import { checkHeap } from '../../base/util/memory.ts';
 import { SCORES } from '../../trace/run-folder.ts';
 import type { Evidence } from './aggregation/evidence.ts';
 import type { ScoredScenario } from './aggregation/pool.ts';
-import { type LatenessParts, sumOfLateness } from './overhead/lateness.ts';
+import { mergeLatenessTallies, type SerializedLatenessTally } from './overhead/lateness.ts';
 import { withFigures } from './row.ts';
 
 /** A scenario's score as plain data, which is serialised without loss of precision. */
@@ -26,7 +26,7 @@ interface SavedScore {
   readonly result: ScenarioResult;
   readonly evidence: ReadonlyMap<
     string,
-    { readonly sums: Omit<Evidence, 'lateness' | 'random'>; readonly lateness: LatenessParts }
+    { readonly sums: Omit<Evidence, 'lateness' | 'random'>; readonly lateness: SerializedLatenessTally }
   >;
 }
 
@@ -86,7 +86,7 @@ export function savedScore(folder: string, id: string): ScoredScenario | undefin
       // The random stream need not be restored, because pooling scenarios uses a separate stream.
       [
         label,
-        { ...sums, lateness: sumOfLateness([{ parts: lateness }]), random: new Rng(result.seed) },
+        { ...sums, lateness: mergeLatenessTallies([{ parts: lateness }]), random: new Rng(result.seed) },
       ] as const,
   );
   return { result, evidence: new Map(evidence) };

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { PooledResult } from '../../base/result.ts';
 import { crashes, scoreTrials } from '../../dev/testing/trials.ts';
-import { pool } from './aggregation/pool.ts';
+import { poolScenarios } from './aggregation/pool.ts';
 
 test('detection times of a fixed timeout are spread over one heartbeat interval', async () => {
   const { result } = await scoreTrials(crashes);
@@ -162,10 +162,10 @@ test('pools scenarios of the same interval by adding counts and observed time', 
     { heartbeat: { interval: '200ms' }, phases: [{ name: 'a', for: '9s' }] },
     { name: 'other' },
   );
-  const [pooled] = pool([one, two, other]) as [PooledResult];
+  const [pooled] = poolScenarios([one, two, other]) as [PooledResult];
   expect(pooled.scenarios).toEqual(['one', 'two']);
   const bound = (rows: readonly { metrics: Readonly<Record<string, { high?: number | null }>> }[]): number =>
     1 / rows[0]!.metrics['false_positive_rate']!.high!;
   expect(bound(pooled.rows)).toBeCloseTo(bound(one.result.rows) + bound(two.result.rows), 9);
-  expect(pool([one])).toEqual([]);
+  expect(poolScenarios([one])).toEqual([]);
 });

@@ -5,7 +5,7 @@ import { type Fault, scenarioOf, simulated } from '../../dev/testing/simulated.t
 import { sourceOf } from '../../dev/testing/trials.ts';
 import { truthIn } from '../../trace/trial.ts';
 import { resolveCandidates } from '../candidates/resolve.ts';
-import { plannedSample } from './checks/planned-sample.ts';
+import { estimatePlannedSampleSize } from './checks/planned-sample.ts';
 import { scoreScenario } from './score.ts';
 
 const time = { from: 'senders', to: 'observer', at: '2s', every: '4s', for: '1s' } as const;
@@ -24,7 +24,12 @@ async function scored(fault: Fault, partitioned: TruthPolicy['partitioned']) {
   const values = result.rows.map(({ metrics }) =>
     Object.entries(metrics).map(([id, { value, n, views }]) => [id, value, n, views]),
   );
-  return { rows: result.rows, values, truth: truthIn(trial), sample: plannedSample(toPlannedTrials(plans)) };
+  return {
+    rows: result.rows,
+    values,
+    truth: truthIn(trial),
+    sample: estimatePlannedSampleSize(toPlannedTrials(plans)),
+  };
 }
 
 test.for<[string, Fault]>([

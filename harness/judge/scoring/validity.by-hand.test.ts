@@ -13,7 +13,7 @@ import {
   partition,
 } from '../../dev/testing/literal-trials.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
-import { Lateness } from './overhead/lateness.ts';
+import { LatenessTally } from './overhead/lateness.ts';
 import { pairsOf, viewOf } from './pairs.ts';
 import { controlProblem, timerProblems } from './validity.ts';
 
@@ -94,7 +94,7 @@ describe('controls', () => {
 
 describe('timers, of which a quarter may be late by 10 % of 100 ms,', () => {
   const problems = (onTime: number, late: number[]) => {
-    const lateness = new Lateness();
+    const lateness = new LatenessTally();
     lateness.join({ onTime, late });
     return timerProblems(lateness, literalScenario());
   };

@@ -8,7 +8,7 @@ import type { RecordedTrial } from '../../trace/trace.ts';
 import { suspicionsOf } from '../candidates/fresh.ts';
 import { changesOf, opinionTimeline } from '../candidates/opinions.ts';
 import { type PairScore, type PairScoringContext, scoreObservation } from './observation.ts';
-import type { Lateness } from './overhead/lateness.ts';
+import type { LatenessTally } from './overhead/lateness.ts';
 import type { TrialScope } from './scope.ts';
 
 const NEVER_SUSPECTS: Detector = { heartbeat: () => Number.POSITIVE_INFINITY };
@@ -90,7 +90,7 @@ const MAX_LATE_FRACTION = 0.25;
  * Returns a reason to invalidate the run if too many suspicions were raised late, or else an empty list.
  * @param lateness the lateness of all suspicions in the scored time
  */
-export function timerProblems(lateness: Lateness, { heartbeat, lateness: limit }: Scenario): string[] {
+export function timerProblems(lateness: LatenessTally, { heartbeat, lateness: limit }: Scenario): string[] {
   const late = lateness.at(1 - MAX_LATE_FRACTION).value;
   if (late === null || lateness.count < MIN_SUSPICIONS || late <= limit * heartbeat.interval) return [];
   return [

@@ -24,7 +24,7 @@ const TUNE_SCHEMAS = [
 const HEAD_BYTES = 200;
 
 /** Throws `invalid-file` if the path is a trace, or the output of `flatline outage` or `flatline tune`. */
-export function rejectOtherOutput(path: string): void {
+export function rejectNonRunOutput(path: string): void {
   const head = readHead(path);
   const [, schema = ''] = SCHEMA.exec(head) ?? [];
   const notARun = (what: string, fix: string): FlatlineError =>

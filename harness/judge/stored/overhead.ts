@@ -24,7 +24,7 @@ const storedSchema = z.object({
  * @param warn Called if the file cannot be read. That is not an error, because the result is complete without
  * the file.
  */
-export function readOverhead(
+export function readStoredOverhead(
   { id }: Pick<Result, 'id'>,
   folder: string,
   warn: (problem: { readonly message: string; readonly where: string }) => void = () => undefined,

@@ -4,7 +4,7 @@
  */
 import type { Result, Row } from '../../base/result.ts';
 
-export function withP99(result: Result): Result {
+export function backfillDetectionP99(result: Result): Result {
   const scenarios = result.scenarios.map((scenario) => ({
     ...scenario,
     rows: scenario.rows.map(rowWithP99),

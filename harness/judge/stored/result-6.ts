@@ -9,11 +9,11 @@ import {
   type Row,
   type ScenarioResult,
 } from '../../base/result.ts';
-import { type Crashes, CrashTally } from '../scoring/aggregation/events.ts';
+import { type CrashDetectionStats, CrashDetectionTally } from '../scoring/aggregation/events.ts';
 import { deriveFindings } from '../scoring/findings.ts';
 import { crashesOf } from '../scoring/paired-crashes.ts';
 import { withFigures } from '../scoring/row.ts';
-import { withSums } from './recounted.ts';
+import { recomputePooledRows } from './recounted.ts';
 
 type Row6 = Omit<Row, 'figures' | 'detectionTimes'>;
 
@@ -22,7 +22,7 @@ interface Result6 extends Omit<Result, 'schema' | 'scenarios' | 'pooled'> {
   readonly pooled: readonly (Omit<Result['pooled'][0], 'rows'> & { readonly rows: readonly Row6[] })[];
 }
 
-export function fromResult6(stored: Result6): Result {
+export function upgradeResultFromSchema6(stored: Result6): Result {
   const scenarios = stored.scenarios.map(
     (scenario): ScenarioResult => ({
       ...scenario,
@@ -30,14 +30,17 @@ export function fromResult6(stored: Result6): Result {
       rows: scenario.rows.map((row) => withFigures(row, rebuildCrashStats(scenario, row))),
     }),
   );
-  const pooled = stored.pooled.map((group) => withSums(group, scenarios));
+  const pooled = stored.pooled.map((group) => recomputePooledRows(group, scenarios));
   const result = { ...stored, schema: RESULT_SCHEMA, scenarios, pooled } as const;
   return { ...result, findings: deriveFindings(result) };
 }
 
-function rebuildCrashStats(scenario: Pick<ScenarioResult, 'trials'>, row: Row6): Crashes | undefined {
+function rebuildCrashStats(
+  scenario: Pick<ScenarioResult, 'trials'>,
+  row: Row6,
+): CrashDetectionStats | undefined {
   if (!row.trials) return undefined;
-  const tally = new CrashTally();
+  const tally = new CrashDetectionTally();
   for (const { views } of crashesOf(scenario, row).values())
     tally.add(views.map((view) => ({ ...view, crash: '', already: false, wavered: false })));
   return tally.crashes();

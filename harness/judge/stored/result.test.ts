@@ -5,7 +5,7 @@ import type { Result, Row, ScenarioResult } from '../../base/result.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { result } from '../../dev/testing/results.ts';
 import { run } from '../../index.ts';
-import { readResult } from './result.ts';
+import { readStoredResult } from './result.ts';
 
 function folderWith(text: string): string {
   const folder = temporaryFolder();
@@ -16,7 +16,7 @@ function folderWith(text: string): string {
 
 test('reads a result', () => {
   const folder = folderWith(JSON.stringify(result));
-  expect(readResult(folder, '.')).toMatchObject({ result: { id: result.id }, folder });
+  expect(readStoredResult(folder, '.')).toMatchObject({ result: { id: result.id }, folder });
 });
 
 test.each([
@@ -31,7 +31,7 @@ test.each([
 ])('rejects a result.json with %j', (text) => {
   const folder = folderWith(text);
   const error = { code: 'invalid-file', where: join(folder, 'result.json') };
-  expect(() => readResult(folder, '.')).toThrow(expect.objectContaining(error) as Error);
+  expect(() => readStoredResult(folder, '.')).toThrow(expect.objectContaining(error) as Error);
 });
 
 function withoutWireTraffic(key: string, value: unknown): unknown {
@@ -67,7 +67,9 @@ test('adds to a result of version 6 what a new one has, except traffic on the wi
   ]);
   for (const { json } of runs) {
     const folder = folderWith(asVersion6(json));
-    expect(readResult(folder, '.').result).toEqual(JSON.parse(JSON.stringify(json), withoutWireTraffic));
+    expect(readStoredResult(folder, '.').result).toEqual(
+      JSON.parse(JSON.stringify(json), withoutWireTraffic),
+    );
   }
 });
 
@@ -87,7 +89,7 @@ test('headlines of 0.2.0 left out what came while a link was silent', async () =
     ) as unknown as Row[],
   });
   const folder = folderWith(JSON.stringify({ ...json, findings: [], scenarios: json.scenarios.map(old) }));
-  expect(readResult(folder, '.').result).toEqual(JSON.parse(JSON.stringify(json)));
+  expect(readStoredResult(folder, '.').result).toEqual(JSON.parse(JSON.stringify(json)));
 });
 
 test('a pooled row of 0.3.0 with two upper bounds gets one', async () => {
@@ -103,7 +105,7 @@ test('a pooled row of 0.3.0 with two upper bounds gets one', async () => {
       figures: { ...row.figures, perHour: { value: 0, low: 0, high: 0.24 } },
     })),
   }));
-  const { result: read } = readResult(folderWith(JSON.stringify({ ...json, pooled })), '.');
+  const { result: read } = readStoredResult(folderWith(JSON.stringify({ ...json, pooled })), '.');
   expect(read.pooled[0]!.rows[0]!.figures.perHour.high).toBeGreaterThan(10);
   expect(read).toEqual(JSON.parse(JSON.stringify(json)));
 });

@@ -4,18 +4,18 @@ import { resolve } from 'node:path';
 import { RESULT_SCHEMA, type Result } from '../../base/result.ts';
 import { FlatlineError, messageOf } from '../../base/util/errors.ts';
 import { COPY_AGAIN, findResult, resultPlaces } from '../../trace/run-folder.ts';
-import { rejectOtherOutput } from './other-output.ts';
-import { withP99 } from './p99.ts';
-import { recounted } from './recounted.ts';
-import { canUpgrade, upgraded } from './upgrades.ts';
+import { rejectNonRunOutput } from './other-output.ts';
+import { backfillDetectionP99 } from './p99.ts';
+import { recomputeOutdatedFigures } from './recounted.ts';
+import { canUpgradeResultSchema, upgradeStoredResult } from './upgrades.ts';
 
 /**
  * Reads a run's result and upgrades it to the current format.
  * @param run The id, directory or result file of the run, or `latest`.
  */
-export function readResult(run: string, out: string): { result: Result; folder: string } {
+export function readStoredResult(run: string, out: string): { result: Result; folder: string } {
   const file = findResult(run, out);
-  rejectOtherOutput(file ?? run);
+  rejectNonRunOutput(file ?? run);
   if (file !== undefined) {
     const folder = resolve(file, '..');
     return { result: parseResult(readFileSync(file, 'utf8'), file), folder };
@@ -36,7 +36,7 @@ function parseResult(text: string, file: string): Result {
     throw damagedResultError(messageOf(error));
   }
   const { schema = 'missing' } = stored ?? {};
-  if (schema !== RESULT_SCHEMA && !canUpgrade(schema))
+  if (schema !== RESULT_SCHEMA && !canUpgradeResultSchema(schema))
     throw new FlatlineError(
       'invalid-file',
       `cannot read this result: \`schema\` is ${schema}, expected ${RESULT_SCHEMA}`,
@@ -44,7 +44,7 @@ function parseResult(text: string, file: string): Result {
     );
   if (!Array.isArray(stored!.scenarios)) throw damagedResultError('`scenarios` is missing');
   try {
-    return recounted(withP99(upgraded(stored!) as Result));
+    return recomputeOutdatedFigures(backfillDetectionP99(upgradeStoredResult(stored!) as Result));
   } catch (error) {
     throw damagedResultError(`the file is incomplete (${messageOf(error)})`);
   }

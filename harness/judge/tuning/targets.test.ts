@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { MetricUnit } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
-import { aggregateName } from '../scoring/checks/limit-expression.ts';
+import { formatAggregate } from '../scoring/checks/limit-expression.ts';
 import { targetMetrics } from '../scoring/metrics.ts';
 import type { SettingResult } from './result.ts';
 import { best, parseTarget, parseTargets, rankOf } from './targets.ts';
@@ -205,7 +205,7 @@ prop.prop([written])('accepts every aggregate, operator and unit of every metric
     `${made.name} ${made.aggregate} ${made.op} ${made.amount}${made.unit} @${made.confidence}%`,
   );
   expect(target).toMatchObject({ metric: made.name, op: made.op });
-  expect(aggregateName(target.aggregate)).toBe(made.aggregate);
+  expect(formatAggregate(target.aggregate)).toBe(made.aggregate);
   expect(target.confidence).toBeCloseTo(made.confidence / 100, 12);
   const once = parseTarget(`${made.name} ${made.aggregate} ${made.op} 1${made.unit}`).value;
   expect(target.value / once).toBeCloseTo(made.amount, 6);

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { VirtualClock } from '../../dev/testing/heartbeats.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { outagesAfter } from '../../judge/scoring/real-systems/write-downtime.ts';
+import { computeOutagePerFault } from '../../judge/scoring/real-systems/write-downtime.ts';
 import { JournalReader, JournalWriter } from '../../trace/journal.ts';
 import { writesIn } from '../../trace/writes.ts';
 import { writesOf } from './system-writes.ts';
@@ -53,7 +53,7 @@ async function failover(atOnce: number, patience: number) {
   loop.stop();
   journal.close();
   const strike = { at: SILENT, healed: Number.POSITIVE_INFINITY };
-  const [outage] = outagesAfter([strike], writesIn(new JournalReader(path), END), END);
+  const [outage] = computeOutagePerFault([strike], writesIn(new JournalReader(path), END), END);
   return { outage: outage!.time, mostWaiting, searches, written };
 }
 

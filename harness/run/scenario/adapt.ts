@@ -2,7 +2,7 @@
 import type { Ms, Scenario, ScenarioBody } from '../../base/model.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
 import type { Products } from '../../judge/candidates/products.ts';
-import { MAX_TRIALS } from '../../judge/scoring/checks/sample-size.ts';
+import { MAX_TRIALS_PER_SCENARIO } from '../../judge/scoring/checks/sample-size.ts';
 import { namesRegions, readRegions } from '../../trace/generate/regions/regions.ts';
 import { atInterval, type RetimedScenario } from './at-interval.ts';
 import { betweenRegions } from './between-regions.ts';
@@ -79,7 +79,7 @@ function countTrialsToObserve(scenario: ScenarioBody, time: Ms): number {
   // `planTrials` rejects a scenario without scored time, so any count will do.
   if (scoredPerTrial === 0) return 1;
   // The epsilon keeps a rounding error in the division from adding a trial.
-  return Math.min(MAX_TRIALS + 1, Math.ceil(time / scoredPerTrial - 1e-9));
+  return Math.min(MAX_TRIALS_PER_SCENARIO + 1, Math.ceil(time / scoredPerTrial - 1e-9));
 }
 
 /** Returns the total duration of a scenario's scored phases, which is the scored time of one trial. */

@@ -8,7 +8,7 @@ import { FlatlineError } from '../../base/util/errors.ts';
 import { faults as builtIn } from '../../catalogue/faults/index.ts';
 import type { Products } from '../../judge/candidates/products.ts';
 import type { SharedThresholds } from '../../judge/scoring/checks/checks.ts';
-import { longestDetectionLimit } from '../../judge/scoring/checks/thresholds.ts';
+import { findLongestDetectionLimit } from '../../judge/scoring/checks/thresholds.ts';
 import { type Faults, scheduledFaults } from './fault-events.ts';
 import { planPhases } from './plan.ts';
 
@@ -67,7 +67,7 @@ export function fitted(
   };
   const thresholds = [body, ...extraThresholds].map((source) => source.thresholds);
   const phases = body.phases.map(({ name }) => name);
-  const limit = shortest?.isCrash ? longestDetectionLimit(thresholds, phases) : 0;
+  const limit = shortest?.isCrash ? findLongestDetectionLimit(thresholds, phases) : 0;
   const modelFactor = factorFor(slowest);
   const stretched = Math.max(modelFactor, factorFor(limit));
   return {

@@ -19,7 +19,7 @@ import {
   requireCandidates,
   resolveCandidates,
 } from '../../judge/candidates/resolve.ts';
-import { readChecks } from '../../judge/scoring/checks/checks.ts';
+import { readScenarioChecks } from '../../judge/scoring/checks/checks.ts';
 import { rejectPatternIntervals } from './interval-conflicts.ts';
 import type { ScenarioLoadRequest, ScenarioOverrides } from './overrides.ts';
 
@@ -111,7 +111,7 @@ export async function loadChecks(
 ): Promise<{ checks: ScenarioChecks; problems: readonly Problem[] }> {
   const { imposed = [] } = request.overrides;
   const inactive = await resolveInactiveCandidates(request, scenario);
-  return readChecks(scenario, [...candidates, ...inactive], request.parsed.source, imposed);
+  return readScenarioChecks(scenario, [...candidates, ...inactive], request.parsed.source, imposed);
 }
 
 /** Returns the configurations that do not run here, but that a threshold may still name without an error. */

@@ -5,7 +5,7 @@ import { shellQuoted } from '../../base/util/escape.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import type { Problem } from '../../base/util/problems.ts';
 import { HOUR } from '../../base/util/units.ts';
-import { MAX_TRIALS } from '../../judge/scoring/checks/sample-size.ts';
+import { MAX_TRIALS_PER_SCENARIO } from '../../judge/scoring/checks/sample-size.ts';
 import type { Capabilities, Refuses } from '../cluster/cluster.ts';
 import { type AdaptedScenario, sumScoredPhases } from './adapt.ts';
 import { formatIntervals } from './interval-option.ts';
@@ -29,13 +29,13 @@ export function planScenarioTrials(
   { scenario, seed, atOwnInterval, retimed }: AdaptedScenario,
   patterns: readonly PatternConfiguration[],
 ): TrialPlanningResult {
-  if (flags.observe !== undefined && scenario.trials > MAX_TRIALS)
+  if (flags.observe !== undefined && scenario.trials > MAX_TRIALS_PER_SCENARIO)
     throw observedTimeTooLongError(scenario, flags.observe);
   const { ownFaults, source } = parsed;
   const refuses: Refuses = (capability) => capabilities.refuses(capability, scenario.heartbeat.transport);
   const totalTrials = scenario.trials * Math.max(1, patterns.length);
   // `findSizeProblems` rejects too many trials, and planning them all first would be slow.
-  const plannable = totalTrials > MAX_TRIALS ? { ...scenario, trials: 1 } : scenario;
+  const plannable = totalTrials > MAX_TRIALS_PER_SCENARIO ? { ...scenario, trials: 1 } : scenario;
   const { problems, ...planned } = planTrials(plannable, seed, refuses, ownFaults, patterns, retimed?.pacing);
   const intervals = overrides.interval;
   if (!intervals || problems.length === 0) return { planned, totalTrials, problems };
@@ -53,8 +53,8 @@ function blameIntervals(problem: Problem, intervals: readonly Ms[]): Problem {
 }
 
 function observedTimeTooLongError(scenario: Scenario, observe: Ms): FlatlineError {
-  const maxHours = Math.floor((MAX_TRIALS * sumScoredPhases(scenario)) / HOUR);
-  const message = `observing ${scenario.name} for ${formatDuration(observe)} would take more than ${MAX_TRIALS} trials`;
+  const maxHours = Math.floor((MAX_TRIALS_PER_SCENARIO * sumScoredPhases(scenario)) / HOUR);
+  const message = `observing ${scenario.name} for ${formatDuration(observe)} would take more than ${MAX_TRIALS_PER_SCENARIO} trials`;
   const fix = `run at most ${formatDuration(maxHours * HOUR)}`;
   return new FlatlineError('too-large', message, { where: 'the observed time', fix });
 }
@@ -77,8 +77,8 @@ export function findSizeProblems(
     problems.push({ path: ['topology', shape === 'star' ? 'senders' : 'nodes'], message });
   }
   const path = [scenario.observe === undefined ? 'trials' : 'observe'];
-  if (totalTrials > MAX_TRIALS) {
-    const message = `needs more than ${MAX_TRIALS} trials: use longer phases`;
+  if (totalTrials > MAX_TRIALS_PER_SCENARIO) {
+    const message = `needs more than ${MAX_TRIALS_PER_SCENARIO} trials: use longer phases`;
     problems.push({ path, message });
   }
   const duration = totalTrials * plan.end;

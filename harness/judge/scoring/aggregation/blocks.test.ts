@@ -9,7 +9,7 @@ import {
   partition,
 } from '../../../dev/testing/literal-trials.ts';
 import type { PairScore, PairScoringContext } from '../observation.ts';
-import { BlockedSpan, blockLength, longestFaultEvent } from './blocks.ts';
+import { computeBlockLength, findLongestFaultDuration, TimeBlockGrid } from './blocks.ts';
 
 const span = (from: number, until: number) => ({ from, until });
 type Spans = ReturnType<typeof span>[];
@@ -21,14 +21,14 @@ const falsePositives = (times: number[], excused = false) =>
 
 describe('a span in blocks', () => {
   /** Blocks from 1, 2 and 3 s on. */
-  const threeBlocks = () => new BlockedSpan(span(1000, 4000), 1000, [], 0).tally();
+  const threeBlocks = () => new TimeBlockGrid(span(1000, 4000), 1000, [], 0).tally();
 
   test.each([
     [1000, [1000, 1000, 1000]],
     [1001, [1500, 1500]],
     [5000, [3000]],
   ])('of at least %d ms divides 3 s into %j', (length, blocks) => {
-    expect(new BlockedSpan(span(1000, 4000), length, [], 1).tally().stretch().observedTime).toEqual(blocks);
+    expect(new TimeBlockGrid(span(1000, 4000), length, [], 1).tally().stretch().observedTime).toEqual(blocks);
   });
 
   test('has the observed time of all pairs, as far as it lies within', () => {
@@ -37,7 +37,7 @@ describe('a span in blocks', () => {
       view(span(3950, 4500), span(4600, 4700)),
     ];
     // two quiet pairs add 2000 to each: 200 + 100, 1000, 300 + 50
-    expect(new BlockedSpan(span(1000, 4000), 1000, views, 2).tally().stretch()).toStrictEqual({
+    expect(new TimeBlockGrid(span(1000, 4000), 1000, views, 2).tally().stretch()).toStrictEqual({
       count: [0, 0, 0],
       observedTime: [2300, 3000, 2350],
       suspected: [0, 0, 0],
@@ -57,7 +57,7 @@ describe('a span in blocks', () => {
     // the edge 17 × 0.1 is 1.7000000000000002, but 1.7 / 0.1 is 17
     [2, 1.7, 16],
   ])('goes by the edges where division rounds to a neighbouring block (%d ms)', (until, at, block) => {
-    const tally = new BlockedSpan(span(0, until), until === 7 ? 0.7 : 0.1, [], 0).tally();
+    const tally = new TimeBlockGrid(span(0, until), until === 7 ? 0.7 : 0.1, [], 0).tally();
     tally.add(falsePositives([at]));
     expect(tally.stretch().count.indexOf(1)).toBe(block);
   });
@@ -106,14 +106,18 @@ describe('the longest fault event, with phases from 0 to 1 s and to 3 s,', () =>
     ['keeps links apart', adjacent(partition(FROM_N1), partition(FROM_N2)), 300],
     ['keeps faults apart', adjacent(pause('n1'), { kind: 'stalled', node: 'n1' }), 300],
   ])('%s', (_, faultEvents, length) => {
-    expect(longestFaultEvent(literalPlan({ faultEvents }))).toBe(length);
+    expect(findLongestFaultDuration(literalPlan({ faultEvents }))).toBe(length);
   });
 
   test('is the length of a block, unless ten intervals or a random fault last longer', () => {
-    expect(blockLength(literalPlan({ faultEvents: [faultEvent(pause('n1'), 1100, 2099)] }))).toBe(1000);
+    expect(computeBlockLength(literalPlan({ faultEvents: [faultEvent(pause('n1'), 1100, 2099)] }))).toBe(
+      1000,
+    );
     const faultEvents = [faultEvent(pause('n1'), 1100, 2600)];
-    expect(blockLength(literalPlan({ faultEvents }))).toBe(1500);
+    expect(computeBlockLength(literalPlan({ faultEvents }))).toBe(1500);
     const background = [{ fault: 'pause', every: { mean: 60_000 }, for: 1800 }] as never;
-    expect(blockLength(literalPlan({ faultEvents, scenario: literalScenario({ background }) }))).toBe(1800);
+    expect(computeBlockLength(literalPlan({ faultEvents, scenario: literalScenario({ background }) }))).toBe(
+      1800,
+    );
   });
 });

@@ -11,7 +11,7 @@ import type { PairScore, PairScoringContext } from '../observation.ts';
 import { randomFaultLength } from '../random-faults.ts';
 
 /** A span of scored time, cut into blocks of about equal length. */
-export class BlockedSpan {
+export class TimeBlockGrid {
   readonly #from: Ms;
   readonly #until: Ms;
   readonly #length: Ms;
@@ -97,8 +97,12 @@ export class BlockedSpan {
  * Returns the length of a block of scored time. A block is at least as long as the longest fault, so that the
  * false positives of one fault fall into one or two blocks.
  */
-export function blockLength(plan: TrialPlan): Ms {
-  return Math.max(10 * plan.scenario.heartbeat.interval, longestFaultEvent(plan), randomFaultLength(plan));
+export function computeBlockLength(plan: TrialPlan): Ms {
+  return Math.max(
+    10 * plan.scenario.heartbeat.interval,
+    findLongestFaultDuration(plan),
+    randomFaultLength(plan),
+  );
 }
 
 /**
@@ -106,7 +110,7 @@ export function blockLength(plan: TrialPlan): Ms {
  * that fills a whole phase is ignored, because it affects all blocks of the phase equally. Crashes are
  * ignored too, because they cause no false positives.
  */
-export const longestFaultEvent = oncePer((plan: TrialPlan): Ms => {
+export const findLongestFaultDuration = oncePer((plan: TrialPlan): Ms => {
   const parts = new Map<string, Span[]>();
   for (const { fault, effect, from, until } of plan.faultEvents) {
     if (getCrashedNode(effect) !== undefined) continue;

@@ -8,21 +8,26 @@ import type { RecordedTrial } from '../../../trace/trace.ts';
 import { stateBytes } from '../../candidates/bench/memory.ts';
 import { isProgram, isReplayed } from '../../candidates/kinds.ts';
 import { ContextTally } from '../causes/context.ts';
-import { appliesTo, brokenChecks, type RunFacts, thresholdChecks } from '../checks/checks.ts';
+import {
+  doesThresholdApplyToRow,
+  evaluateThresholds,
+  failChecksOnDetectorError,
+  type ThresholdRunContext,
+} from '../checks/checks.ts';
 import { ExpectationTally } from '../checks/expectations.ts';
-import { needsDetectorState } from '../checks/unmeasured.ts';
+import { explainIfStateSizeUnmeasured } from '../checks/unmeasured.ts';
 import { addClusterEvidence, type ClusterEvidence } from '../cluster.ts';
 import { LongestTally } from '../longest.ts';
 import { detectorMetrics } from '../metrics.ts';
-import { Lateness } from '../overhead/lateness.ts';
-import { TrafficTally, trafficRates } from '../overhead/traffic.ts';
+import { LatenessTally } from '../overhead/lateness.ts';
+import { computeTrafficRates, TrafficTally } from '../overhead/traffic.ts';
 import { brokenRow, metricsOf, plainRow, withFigures } from '../row.ts';
 import type { CandidateScore, Failure } from '../trial.ts';
 import { unsettledAfterWarmup } from '../warnings.ts';
 import { type Evidence, EvidenceTally } from './evidence.ts';
 
 /** The part of a planned scenario that scoring needs. It contains only plain data. */
-export type JudgedScenario = Pick<PlannedScenario, 'scenario' | 'seed' | 'cluster' | 'checks'>;
+export type ScenarioScoringInput = Pick<PlannedScenario, 'scenario' | 'seed' | 'cluster' | 'checks'>;
 
 interface CandidateTotals {
   readonly failures: Failure[];
@@ -31,7 +36,7 @@ interface CandidateTotals {
   readonly phases: readonly EvidenceTally[];
   readonly expectations: readonly ExpectationTally[];
   readonly longest: LongestTally;
-  readonly lateness: Lateness;
+  readonly lateness: LatenessTally;
   readonly traffic: TrafficTally;
 }
 
@@ -52,7 +57,7 @@ export class CandidateTally extends Tallies<CandidateTotals> {
   #stateBytes: number | undefined;
 
   constructor(
-    { scenario, seed, cluster, checks }: JudgedScenario,
+    { scenario, seed, cluster, checks }: ScenarioScoringInput,
     candidate: Candidate,
     definition: DetectorDefinition,
     phases: readonly string[],
@@ -64,7 +69,7 @@ export class CandidateTally extends Tallies<CandidateTotals> {
       phases: phases.map(() => new EvidenceTally(trials)),
       expectations: checks.expectations.map((expectation) => new ExpectationTally(expectation)),
       longest: new LongestTally(candidate, definition),
-      lateness: new Lateness(),
+      lateness: new LatenessTally(),
       traffic: new TrafficTally(),
     });
     this.#phases = phases;
@@ -72,14 +77,14 @@ export class CandidateTally extends Tallies<CandidateTotals> {
     this.#clusterKind = cluster;
     this.#simulated = cluster === 'simulated';
     this.#hasStateLimit = checks.thresholds.some(
-      (threshold) => threshold.metric === 'state_bytes' && appliesTo(threshold, candidate),
+      (threshold) => threshold.metric === 'state_bytes' && doesThresholdApplyToRow(threshold, candidate),
     );
     this.#candidate = candidate;
     this.#definition = definition;
     this.#random = new Rng(seed, scenario.name, 'resampling', candidate.label);
   }
 
-  get lateness(): Lateness {
+  get lateness(): LatenessTally {
     return this.all.lateness;
   }
 
@@ -139,13 +144,14 @@ export class CandidateTally extends Tallies<CandidateTotals> {
 
   checks(
     { thresholds, expectations }: ScenarioChecks,
-    run: Pick<RunFacts, 'isPartial' | 'plansCrashes'>,
+    run: Pick<ThresholdRunContext, 'isPartial' | 'plansCrashes'>,
   ): CheckResult[] {
     // Checks apply to the real system. Its model only shows what to expect.
     if (this.#candidate.modelOf !== undefined) return [];
     const [failure] = this.failures;
-    if (failure) return brokenChecks({ thresholds, expectations }, this.#candidate, failure.message);
-    const facts: RunFacts = {
+    if (failure)
+      return failChecksOnDetectorError({ thresholds, expectations }, this.#candidate, failure.message);
+    const facts: ThresholdRunContext = {
       ...run,
       candidate: this.#candidate,
       cluster: this.#clusterKind,
@@ -153,7 +159,7 @@ export class CandidateTally extends Tallies<CandidateTotals> {
       hasWrites: this.#cluster && this.#cluster.writes !== undefined,
     };
     return [
-      ...thresholdChecks(thresholds, this.#candidate, (phase) => this.#evidence(phase), facts),
+      ...evaluateThresholds(thresholds, this.#candidate, (phase) => this.#evidence(phase), facts),
       ...(expectations.length === 0
         ? []
         : this.all.expectations.map((tally) => tally.check(this.#candidate.label))),
@@ -172,7 +178,7 @@ export class CandidateTally extends Tallies<CandidateTotals> {
   async measureState(): Promise<void> {
     const candidate = this.#candidate;
     const isWanted = this.#hasStateLimit || (!this.#isReplayed && !this.#simulated);
-    const isPossible = needsDetectorState({ candidate, cluster: this.#clusterKind }) === undefined;
+    const isPossible = explainIfStateSizeUnmeasured({ candidate, cluster: this.#clusterKind }) === undefined;
     if (!isWanted || !isPossible || this.#stateBytes !== undefined) return;
     const { interval } = this.#scenario.heartbeat;
     // The size stays undefined if the detector throws.
@@ -196,7 +202,7 @@ export class CandidateTally extends Tallies<CandidateTotals> {
     const row = withFigures(plainRow(this.#name, evidence, phases), evidence.crashes, evidence.outages);
     // A model's row gets no traffic, because the model does not send the real system's messages.
     const isModel = this.#candidate.modelOf !== undefined;
-    const traffic = isModel ? undefined : trafficRates(evidence.cluster ?? evidence.heartbeats);
+    const traffic = isModel ? undefined : computeTrafficRates(evidence.cluster ?? evidence.heartbeats);
     return { ...row, figures: { ...row.figures, ...(traffic && { traffic }) }, ...(longest && { longest }) };
   }
 

@@ -6,8 +6,8 @@ import type { PerTrialValues, ScenarioResult, TrialBlockValues } from '../../../
 import type { Stretch } from '../../../base/stats/blocks.ts';
 import { amountsOf } from '../../../base/stats/rates.ts';
 import { wholeMicroseconds } from '../../../base/util/units.ts';
-import type { FirstTrials } from './first-trials.ts';
-import { joined, type StretchTally } from './stretches.ts';
+import type { FirstTrialsBuffer } from './first-trials.ts';
+import { mergeAdjacentBlocks, type TimeBlockTally } from './stretches.ts';
 
 /**
  * The maximum number of cells (blocks of time) that a column stores over all trials. Each trial still gets at
@@ -16,23 +16,23 @@ import { joined, type StretchTally } from './stretches.ts';
 const MAX_CELLS = 240;
 const OUTCOME_LETTERS = { detected: 'd', missed: 'm', censored: 'c' } as const;
 
-export interface Columns {
+export interface PerTrialColumns {
   /** The per-trial data that all rows of the scenario have in common. */
   readonly shared: ScenarioResult['trials'];
   /** The per-trial data of this candidate. */
   readonly own: PerTrialValues;
 }
 
-export function columnsOf(
-  { parts: trials }: FirstTrials,
-  time: Pick<StretchTally, 'byTrial' | 'trialsPerEntry'>,
+export function buildPerTrialColumns(
+  { parts: trials }: FirstTrialsBuffer,
+  time: Pick<TimeBlockTally, 'byTrial' | 'trialsPerEntry'>,
   isCluster: boolean,
-): Columns {
+): PerTrialColumns {
   const byTrial = time.byTrial();
   const maxCellsPerTrial = Math.max(1, Math.floor(MAX_CELLS / byTrial.length));
   const cells = (what: keyof Stretch): TrialBlockValues =>
     byTrial.map((stretches) =>
-      joined(
+      mergeAdjacentBlocks(
         stretches.flatMap((stretch) => amountsOf(stretch, what)),
         maxCellsPerTrial,
       ).map(wholeMicroseconds),

@@ -17,7 +17,7 @@ import {
 import { Tallies } from '../../../base/stats/tally.ts';
 
 /** The detection statistics of a set of crashes, partitions or write outages. */
-export interface Events {
+export interface EventDetectionStats {
   readonly count: number;
   /** The number of views: each event counts once for each of its observers. */
   readonly views: number;
@@ -31,7 +31,7 @@ export interface Events {
   readonly last: TimesByOutcome;
 }
 
-export interface Crashes extends Events {
+export interface CrashDetectionStats extends EventDetectionStats {
   /** The number of views in which the node was already suspected when it crashed. */
   readonly already: number;
   /** The number of views in which a late heartbeat made the observer trust the crashed node again. */
@@ -46,22 +46,25 @@ export interface Crashes extends Events {
  * Returns the cumulative fraction of events detected over time: by each observer, or by the first or the
  * last.
  */
-export function curveIn(events: Events, by: 'times' | 'first' | 'last' = 'times'): readonly IncidenceStep[] {
+export function getDetectionCurve(
+  events: EventDetectionStats,
+  by: 'times' | 'first' | 'last' = 'times',
+): readonly IncidenceStep[] {
   const curves = getCurveCache(events);
-  curves[by] ??= curveOf(events[by], by === 'times' ? worthOf(events) / events.views : 1);
+  curves[by] ??= curveOf(events[by], by === 'times' ? computeEffectiveSampleSize(events) / events.views : 1);
   return curves[by];
 }
 
 /** A cache of the detection curves, because several quantiles need the same curve. */
 const getCurveCache = oncePer(
-  (_: Events): { [by in 'times' | 'first' | 'last']?: readonly IncidenceStep[] } => ({}),
+  (_: EventDetectionStats): { [by in 'times' | 'first' | 'last']?: readonly IncidenceStep[] } => ({}),
 );
 
 /**
  * Returns the number of independent views that would be as informative (Kish's effective sample size). The
  * observers of one event are strongly correlated.
  */
-export function worthOf({ views, squares }: Events): number {
+export function computeEffectiveSampleSize({ views, squares }: EventDetectionStats): number {
   return views ** 2 / squares;
 }
 
@@ -78,7 +81,7 @@ const emptyEventTotals = () => ({
   last: new DetectionTally(),
 });
 
-export class EventTally extends Tallies<ReturnType<typeof emptyEventTotals>> {
+export class EventDetectionTally extends Tallies<ReturnType<typeof emptyEventTotals>> {
   constructor() {
     super(emptyEventTotals());
   }
@@ -103,7 +106,7 @@ export class EventTally extends Tallies<ReturnType<typeof emptyEventTotals>> {
     all.last.add(findLastDetection(lasting));
   }
 
-  events(): Events {
+  events(): EventDetectionStats {
     const { alone, times, first, last, ...counts } = this.parts;
     if (counts.views === counts.count) return { ...counts, times: alone, first: alone, last: alone };
     const withAlone = (shared: TimesByOutcome): TimesByOutcome => sumOfTimes([alone, shared]);
@@ -124,14 +127,14 @@ function findLastDetection(views: Views<Outcome>): Outcome {
 }
 
 const emptyCrashTotals = () => ({
-  events: new EventTally(),
+  events: new EventDetectionTally(),
   already: 0,
   wavered: 0,
   outlived: 0,
   noticed: 0,
 });
 
-export class CrashTally extends Tallies<ReturnType<typeof emptyCrashTotals>> {
+export class CrashDetectionTally extends Tallies<ReturnType<typeof emptyCrashTotals>> {
   constructor() {
     super(emptyCrashTotals());
   }
@@ -149,14 +152,14 @@ export class CrashTally extends Tallies<ReturnType<typeof emptyCrashTotals>> {
     if (lasting.length > 0 && lasting.every(({ kind }) => kind === 'detected')) all.noticed++;
   }
 
-  crashes(): Crashes {
+  crashes(): CrashDetectionStats {
     const { events, ...counts } = this.all;
     return { ...events.events(), ...counts };
   }
 }
 
 /** Sums the statistics of one kind of event over several scenarios. */
-export function sumOfEvents<T extends Events>(scenarios: readonly T[]): T {
+export function sumEventDetectionStats<T extends EventDetectionStats>(scenarios: readonly T[]): T {
   const names = Object.keys(scenarios[0]!) as (keyof T)[];
   const added = names.map((name) => {
     const values = scenarios.map((events) => events[name]);

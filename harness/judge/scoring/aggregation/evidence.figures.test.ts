@@ -2,11 +2,11 @@ import { expect, test } from 'vitest';
 import { Rng } from '../../../base/stats/random.ts';
 import type { CrashOutcome } from '../../../base/stats/survival.ts';
 import type { ClusterEvidence } from '../cluster.ts';
-import { Lateness } from '../overhead/lateness.ts';
+import { LatenessTally } from '../overhead/lateness.ts';
 import type { ScopeScore } from '../scope.ts';
 import { EvidenceTally, poolEvidence } from './evidence.ts';
-import { MOST_VIEWS } from './first-trials.ts';
-import { NO_SUMS } from './sums.ts';
+import { MAX_KEPT_CRASH_OUTCOMES } from './first-trials.ts';
+import { ZERO_CANDIDATE_SUMS } from './sums.ts';
 
 const crash = (name: string, time: number): CrashOutcome => ({
   crash: name,
@@ -18,7 +18,7 @@ const crash = (name: string, time: number): CrashOutcome => ({
 
 /** Two observers saw the first crash and the partition, and one saw the second crash. */
 const FIRST: ScopeScore = {
-  ...NO_SUMS,
+  ...ZERO_CANDIDATE_SUMS,
   planned: 2,
   observedTime: 2000,
   suspected: 30,
@@ -36,7 +36,7 @@ const FIRST: ScopeScore = {
 };
 
 const SECOND: ScopeScore = {
-  ...NO_SUMS,
+  ...ZERO_CANDIDATE_SUMS,
   planned: 1,
   observedTime: 1000,
   crashes: [crash('n1.0', 400)],
@@ -67,7 +67,7 @@ function tallyOf(...scores: ScopeScore[]) {
 }
 
 function extra(stateBytes = 64, late = 0) {
-  const lateness = new Lateness();
+  const lateness = new LatenessTally();
   lateness.add(late);
   return { lateness, stateBytes, random: new Rng(1) };
 }
@@ -101,8 +101,8 @@ test('columns keep figures by trial, and a heartbeat pattern keeps its own obser
 });
 
 test.each([
-  [MOST_VIEWS - 1, false],
-  [MOST_VIEWS, true],
+  [MAX_KEPT_CRASH_OUTCOMES - 1, false],
+  [MAX_KEPT_CRASH_OUTCOMES, true],
 ])('after %d views of crashes, the first trials are complete: %s', (views, expected) => {
   expect(tallyOf({ ...SECOND, crashes: new Array(views).fill(crash('n1.0', 100)) }).hasFirst).toBe(expected);
 });

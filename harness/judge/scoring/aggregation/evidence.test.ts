@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { Rng } from '../../../base/stats/random.ts';
 import type { CrashOutcome } from '../../../base/stats/survival.ts';
-import { Lateness } from '../overhead/lateness.ts';
+import { LatenessTally } from '../overhead/lateness.ts';
 import type { ScopeScore } from '../scope.ts';
 import { EvidenceTally } from './evidence.ts';
-import { MOST_VIEWS } from './first-trials.ts';
-import { NO_SUMS } from './sums.ts';
+import { MAX_KEPT_CRASH_OUTCOMES } from './first-trials.ts';
+import { ZERO_CANDIDATE_SUMS } from './sums.ts';
 
 const BLOCKS = 6;
 
@@ -19,7 +19,7 @@ function trial(index: number): ScopeScore {
   });
   const observedTime = amounts(1000).map((time) => time + random.float());
   return {
-    ...NO_SUMS,
+    ...ZERO_CANDIDATE_SUMS,
     planned: 2,
     observedTime: 1000 * random.float(),
     suspected: random.float(),
@@ -36,7 +36,7 @@ function trial(index: number): ScopeScore {
 function evidenceOf(trials: readonly number[], planned = trials.length) {
   const tally = new EvidenceTally(planned);
   for (const index of trials) tally.add(index, trial(index));
-  const extra = { lateness: new Lateness(), stateBytes: undefined, random: new Rng(1) };
+  const extra = { lateness: new LatenessTally(), stateBytes: undefined, random: new Rng(1) };
   return tally.evidence(extra, true);
 }
 
@@ -52,9 +52,9 @@ test('a long run takes no more memory than a shorter one, and loses no sum', () 
   const { columns, stretches, crashes, firstCrashes, blocks } = evidenceOf(indexes(count));
   const { shared, own } = columns!;
   expect([crashes.count, crashes.views, blocks]).toEqual([2 * count, 4 * count, BLOCKS * count]);
-  expect(firstCrashes.times).toHaveLength(MOST_VIEWS);
-  expect(own.detection.flat()).toHaveLength(MOST_VIEWS);
-  expect(crashes.times.detected.times.length).toBeLessThan(MOST_VIEWS);
+  expect(firstCrashes.times).toHaveLength(MAX_KEPT_CRASH_OUTCOMES);
+  expect(own.detection.flat()).toHaveLength(MAX_KEPT_CRASH_OUTCOMES);
+  expect(crashes.times.detected.times.length).toBeLessThan(MAX_KEPT_CRASH_OUTCOMES);
   expect(shared.trialsPerEntry).toBe(2);
   expect(shared.observedTime).toHaveLength(count / 2);
   expect(stretches).toHaveLength(count / 2);

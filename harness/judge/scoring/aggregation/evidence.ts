@@ -5,31 +5,37 @@ import { joinedLists, listOf, type ViewList } from '../../../base/stats/restrict
 import type { Outcome } from '../../../base/stats/survival.ts';
 import { Most, Tallies } from '../../../base/stats/tally.ts';
 import type { ClusterEvidence } from '../cluster.ts';
-import { type Lateness, sumOfLateness } from '../overhead/lateness.ts';
+import { type LatenessTally, mergeLatenessTallies } from '../overhead/lateness.ts';
 import type { SentTraffic } from '../overhead/traffic.ts';
 import type { OpinionChangeDelay } from '../partition-waits.ts';
 import { groups, type ScopeScore } from '../scope.ts';
-import { type Columns, columnsOf } from './columns.ts';
-import { type Crashes, CrashTally, type Events, EventTally, sumOfEvents } from './events.ts';
-import { FirstTrials } from './first-trials.ts';
-import { StretchTally } from './stretches.ts';
-import { add, NO_SUMS, type Sums, SumTally } from './sums.ts';
+import { buildPerTrialColumns, type PerTrialColumns } from './columns.ts';
+import {
+  type CrashDetectionStats,
+  CrashDetectionTally,
+  type EventDetectionStats,
+  EventDetectionTally,
+  sumEventDetectionStats,
+} from './events.ts';
+import { FirstTrialsBuffer } from './first-trials.ts';
+import { TimeBlockTally } from './stretches.ts';
+import { addFieldwise, type CandidateSums, CandidateSumsTally, ZERO_CANDIDATE_SUMS } from './sums.ts';
 
 /** The pooled measurements of one candidate, from which all of its metrics are computed. */
 export interface Evidence
-  extends Sums,
+  extends CandidateSums,
     Pick<ScopeScore, 'stretches' | 'maxPairsPerFault' | 'longestPersistent'> {
-  readonly crashes: Crashes;
+  readonly crashes: CrashDetectionStats;
   /** The individual crashes of the first trials, with each observer's outcome. */
   readonly firstCrashes: ViewList;
   /** The partitions, with the time until the peer was suspected on each partitioned link. */
-  readonly unreachable: Events;
+  readonly unreachable: EventDetectionStats;
   /** The healed partitions, with the time until the peer was trusted again on each link. */
-  readonly retrust: Events;
+  readonly retrust: EventDetectionStats;
   /** The write downtime after each fault. Empty unless the subject is a real system. */
-  readonly outages: Events;
+  readonly outages: EventDetectionStats;
   /** The delay with which each suspicion was raised, except during injected stalls. */
-  readonly lateness: Lateness;
+  readonly lateness: LatenessTally;
   readonly stateBytes: number | undefined;
   /**
    * The heartbeat traffic of a scenario without a protocol. Absent for single phases and pooled scenarios.
@@ -38,20 +44,20 @@ export interface Evidence
   /** The measurements of the cluster as a whole. Present only for protocols. */
   readonly cluster?: ClusterEvidence | undefined;
   /** The results of each trial. Absent for single phases and pooled scenarios. */
-  readonly columns?: Columns;
+  readonly columns?: PerTrialColumns;
   readonly random: Rng;
 }
 
 const emptyEvidenceTotals = (plannedTrials: number) => ({
-  sums: new SumTally(plannedTrials),
-  crashes: new CrashTally(),
-  unreachable: new EventTally(),
-  retrust: new EventTally(),
-  outages: new EventTally(),
+  sums: new CandidateSumsTally(plannedTrials),
+  crashes: new CrashDetectionTally(),
+  unreachable: new EventDetectionTally(),
+  retrust: new EventDetectionTally(),
+  outages: new EventDetectionTally(),
   maxPairsPerFault: new Most(1),
   longestPersistent: new Most(0),
-  first: new FirstTrials(),
-  time: new StretchTally(plannedTrials),
+  first: new FirstTrialsBuffer(),
+  time: new TimeBlockTally(plannedTrials),
 });
 
 /** Accumulates one candidate's evidence, trial by trial. */
@@ -99,7 +105,7 @@ export class EvidenceTally extends Tallies<ReturnType<typeof emptyEvidenceTotals
       stretches: time.byTrial().flat(),
       maxPairsPerFault: maxPairsPerFault.parts,
       longestPersistent: longestPersistent.parts,
-      ...(withColumns && { columns: columnsOf(first, time, extra.cluster !== undefined) }),
+      ...(withColumns && { columns: buildPerTrialColumns(first, time, extra.cluster !== undefined) }),
       ...extra,
     };
   }
@@ -116,16 +122,19 @@ function waitToOutcome({ time, seen }: OpinionChangeDelay): Outcome {
 /** Combines one candidate's evidence from several scenarios. */
 export function poolEvidence(scenarios: readonly Evidence[], random: Rng): Evidence {
   return {
-    ...scenarios.reduce<Sums>((total, evidence) => add(total, evidence), NO_SUMS),
-    crashes: sumOfEvents(scenarios.map(({ crashes }) => crashes)),
+    ...scenarios.reduce<CandidateSums>(
+      (total, evidence) => addFieldwise(total, evidence),
+      ZERO_CANDIDATE_SUMS,
+    ),
+    crashes: sumEventDetectionStats(scenarios.map(({ crashes }) => crashes)),
     firstCrashes: joinedLists(scenarios.map(({ firstCrashes }) => firstCrashes)),
-    unreachable: sumOfEvents(scenarios.map(({ unreachable }) => unreachable)),
-    retrust: sumOfEvents(scenarios.map(({ retrust }) => retrust)),
-    outages: sumOfEvents(scenarios.map(({ outages }) => outages)),
+    unreachable: sumEventDetectionStats(scenarios.map(({ unreachable }) => unreachable)),
+    retrust: sumEventDetectionStats(scenarios.map(({ retrust }) => retrust)),
+    outages: sumEventDetectionStats(scenarios.map(({ outages }) => outages)),
     stretches: scenarios.flatMap(({ stretches }) => stretches),
     maxPairsPerFault: Math.max(...scenarios.map((evidence) => evidence.maxPairsPerFault)),
     longestPersistent: Math.max(...scenarios.map(({ longestPersistent }) => longestPersistent)),
-    lateness: sumOfLateness(scenarios.map(({ lateness }) => lateness)),
+    lateness: mergeLatenessTallies(scenarios.map(({ lateness }) => lateness)),
     stateBytes: scenarios[0]!.stateBytes,
     random,
   };

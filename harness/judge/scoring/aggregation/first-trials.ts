@@ -8,45 +8,46 @@ import type { CrashOutcome } from '../../../base/stats/survival.ts';
  * The number of crash outcomes (one per crash and observer) to keep. The trial that reaches the limit is kept
  * whole.
  */
-export const MOST_VIEWS = 10_000;
+export const MAX_KEPT_CRASH_OUTCOMES = 10_000;
 
-export interface KeptTrial {
+export interface TrialCrashOutcomes {
   readonly index: number;
   /** The outcome of each crash for each of its observers. */
   readonly crashes: readonly CrashOutcome[];
 }
 
 /**
- * Keeps the trials with the lowest indices, up to `MOST_VIEWS` crash outcomes. Trials may be added in any
+ * Keeps the trials with the lowest indices, up to `MAX_KEPT_CRASH_OUTCOMES` crash outcomes. Trials may be added in any
  * order: an earlier trial evicts a later one.
  */
-export class FirstTrials {
+export class FirstTrialsBuffer {
   /** The kept trials, sorted by index. */
-  readonly parts: KeptTrial[] = [];
+  readonly parts: TrialCrashOutcomes[] = [];
   #size = 0;
 
   /** Whether the limit is reached, so that later trials would not be kept. */
   get isFull(): boolean {
-    return this.#size >= MOST_VIEWS;
+    return this.#size >= MAX_KEPT_CRASH_OUTCOMES;
   }
 
-  join(trials: readonly KeptTrial[]): void {
+  join(trials: readonly TrialCrashOutcomes[]): void {
     for (const trial of trials) this.add(trial);
   }
 
-  add(trial: KeptTrial): void {
+  add(trial: TrialCrashOutcomes): void {
     const { parts: trials } = this;
     let position = trials.length;
     while (position > 0 && trials[position - 1]!.index > trial.index) position--;
     trials.splice(position, 0, trial);
     this.#size += sizeOf(trial);
-    while (this.#size - sizeOf(trials.at(-1)!) >= MOST_VIEWS) this.#size -= sizeOf(trials.pop()!);
+    while (this.#size - sizeOf(trials.at(-1)!) >= MAX_KEPT_CRASH_OUTCOMES)
+      this.#size -= sizeOf(trials.pop()!);
   }
 }
 
 /**
  * Returns a trial's size against the limit. A trial without crashes counts as 1, because it takes memory too.
  */
-function sizeOf({ crashes }: KeptTrial): number {
+function sizeOf({ crashes }: TrialCrashOutcomes): number {
   return Math.max(1, crashes.length);
 }

@@ -7,14 +7,14 @@ import {
   literalEvidence,
 } from '../../../dev/testing/literal-evidence.ts';
 import { literalResult, literalRow } from '../../../dev/testing/literal-rows.ts';
-import { forPooling, pool } from './pool.ts';
+import { compactEvidenceForPooling, poolScenarios } from './pool.ts';
 
 const scored = (id: string, given: Partial<ScenarioResult> = {}, rows: Row[] = [literalRow('fixed')]) => ({
   result: literalResult(id, rows, given),
   evidence: new Map(rows.map(({ label }) => [label, literalEvidence()])),
 });
 const titles = (...scenarios: ReturnType<typeof scored>[]) =>
-  pool(scenarios).map((pooled) => pooled.scenarios);
+  poolScenarios(scenarios).map((pooled) => pooled.scenarios);
 
 test('pools the evidence and the figures of each candidate', () => {
   const scenario = (id: string, times: number[], falsePositives: number) => ({
@@ -27,7 +27,7 @@ test('pools the evidence and the figures of each candidate', () => {
       ['phi', crashEvidence([crashView(900)])],
     ]),
   });
-  const [pooled] = pool([scenario('a', [100, 500], 3), scenario('b', [200], 4)]);
+  const [pooled] = poolScenarios([scenario('a', [100, 500], 3), scenario('b', [200], 4)]);
   const { rows, ...rest } = pooled!;
   expect(rest).toStrictEqual({ cluster: 'live', interval: 100, scenarios: ['a', 'b'] });
   expect(rows).toMatchObject([
@@ -48,7 +48,9 @@ test('pools the evidence and the figures of each candidate', () => {
 
 test('keeps projects and clusters apart', () => {
   const kinds = [{}, { project: 'edge' }, { cluster: 'simulated' }] as const;
-  const pooled = pool([1, 2].flatMap((round) => kinds.map((kind, i) => scored(`${i}.${round}`, kind))));
+  const pooled = poolScenarios(
+    [1, 2].flatMap((round) => kinds.map((kind, i) => scored(`${i}.${round}`, kind))),
+  );
   expect(pooled).toMatchObject([
     { cluster: 'live', scenarios: ['0.1', '0.2'] },
     { cluster: 'live', project: 'edge', scenarios: ['1.1', '1.2'] },
@@ -86,14 +88,14 @@ test('leaves out a candidate that threw, is missing or has other parameters in o
     literalRow('changed', {}, { params: { window: 5 } }),
   ]);
   second.evidence.delete('threw');
-  expect(pool([first, second])[0]!.rows.map(({ label }) => label)).toEqual(['same']);
+  expect(poolScenarios([first, second])[0]!.rows.map(({ label }) => label)).toEqual(['same']);
   second.evidence.delete('same');
-  expect(pool([first, second])).toEqual([]);
+  expect(poolScenarios([first, second])).toEqual([]);
 });
 
 test('evidence for pooling is the same without its columns', () => {
   const evidence = { ...blockEvidence([1, 2]), crashes: crashEvidence([crashView(100)]).crashes };
-  const kept = forPooling({ ...evidence, columns: {} as never });
+  const kept = compactEvidenceForPooling({ ...evidence, columns: {} as never });
   expect(kept).toStrictEqual(evidence);
   // curves are cached for as long as their events live
   expect(kept.crashes).not.toBe(evidence.crashes);

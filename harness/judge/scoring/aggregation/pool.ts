@@ -7,8 +7,8 @@ import { checkHeap } from '../../../base/util/memory.ts';
 import { sumOf } from '../figures.ts';
 import { plainRow } from '../row.ts';
 import { type Evidence, poolEvidence } from './evidence.ts';
-import { pooledCount } from './pooled-rate.ts';
-import { pooledStretches } from './stretches.ts';
+import { poolCountEstimates } from './pooled-rate.ts';
+import { compactBlocksForPooling } from './stretches.ts';
 
 export interface ScoredScenario {
   readonly result: ScenarioResult;
@@ -17,18 +17,18 @@ export interface ScoredScenario {
 }
 
 /** Returns a copy of the evidence that is small enough to keep in memory until all scenarios have run. */
-export function forPooling({ columns: _, ...evidence }: Evidence): Evidence {
+export function compactEvidenceForPooling({ columns: _, ...evidence }: Evidence): Evidence {
   const { crashes, unreachable, retrust, stretches } = evidence;
   // Copying the event objects lets their cached detection curves be garbage-collected.
   const events = { crashes: { ...crashes }, unreachable: { ...unreachable }, retrust: { ...retrust } };
-  return { ...evidence, ...events, stretches: pooledStretches(stretches) };
+  return { ...evidence, ...events, stretches: compactBlocksForPooling(stretches) };
 }
 
 /**
  * Pools the scenarios of each project and cluster kind into one row per candidate. A sweep is pooled
  * separately for each heartbeat interval.
  */
-export function pool(scenarios: readonly ScoredScenario[]): PooledResult[] {
+export function poolScenarios(scenarios: readonly ScoredScenario[]): PooledResult[] {
   const sweptProjects = new Set(scenarios.flatMap(({ result }) => (result.sweep ? [result.project] : [])));
   const groups = Map.groupBy(scenarios, ({ result: { project, cluster, interval } }) =>
     JSON.stringify([project, cluster, sweptProjects.has(project) && interval]),
@@ -60,7 +60,7 @@ function poolGroup(scenarios: readonly ScoredScenario[]): PooledResult | undefin
     );
     if (evidence.length < pooled.length || candidateRows.length < pooled.length) return [];
     const row = plainRow(first, poolEvidence(evidence, random.fork(label)));
-    return [withPooledFigures(row, candidateRows)];
+    return [attachPooledFigures(row, candidateRows)];
   });
   if (rows.length === 0) return undefined;
   const titles = pooled.map(({ result }) => result.title);
@@ -82,7 +82,7 @@ const SUSPICION_COUNTS = /^(false_positives(_|$)|excused_suspicions$)/;
  * bursts.
  * @param parts The candidate's rows in the pooled scenarios.
  */
-export function withPooledFigures<T extends Pick<Row, 'metrics'>>(
+export function attachPooledFigures<T extends Pick<Row, 'metrics'>>(
   row: T,
   parts: readonly Row[],
 ): T & Pick<Row, 'figures'> {
@@ -92,7 +92,7 @@ export function withPooledFigures<T extends Pick<Row, 'metrics'>>(
     if (observed.length === 0) return estimate;
     if (id === 'false_positive_rate') return toRateEstimate(figures);
     if (!SUSPICION_COUNTS.test(id)) return estimate;
-    const { low, high } = pooledCount(observed.flatMap(({ metrics }) => metrics[id] ?? []));
+    const { low, high } = poolCountEstimates(observed.flatMap(({ metrics }) => metrics[id] ?? []));
     return { ...estimate, low, high };
   };
   const metrics = Object.entries(row.metrics).map(([id, estimate]) => [id, pooledMetric(id, estimate)]);

@@ -11,17 +11,17 @@ import type { Estimate } from '../../../base/stats/intervals.ts';
 import { hourlyRate } from '../../../base/stats/mistakes.ts';
 import { HOUR } from '../../../base/util/units.ts';
 
-export type ScenarioRate = Pick<Figures, 'falsePositives' | 'observedTime' | 'perHour'>;
+export type ScenarioFalsePositiveRate = Pick<Figures, 'falsePositives' | 'observedTime' | 'perHour'>;
 
 /**
  * Returns the false positives per link-hour over the observed time of all scenarios, with a confidence
  * interval.
  */
-export function pooledRate(scenarios: readonly ScenarioRate[]): Estimate {
+export function poolFalsePositiveRates(scenarios: readonly ScenarioFalsePositiveRate[]): Estimate {
   const observed = scenarios.filter(({ observedTime }) => observedTime > 0);
   if (observed.length === 0) return EMPTY_ESTIMATE;
   const time = sum(observed.map(({ observedTime }) => observedTime));
-  const { value, low, high } = pooledCount(observed.map(toCountEstimate));
+  const { value, low, high } = poolCountEstimates(observed.map(toCountEstimate));
   return {
     value: hourlyRate(value, time),
     low: hourlyRate(low, time),
@@ -29,7 +29,11 @@ export function pooledRate(scenarios: readonly ScenarioRate[]): Estimate {
   };
 }
 
-function toCountEstimate({ falsePositives, observedTime, perHour: { low, high } }: ScenarioRate): Estimate {
+function toCountEstimate({
+  falsePositives,
+  observedTime,
+  perHour: { low, high },
+}: ScenarioFalsePositiveRate): Estimate {
   const events = (rate: number | null | undefined): number | null =>
     typeof rate === 'number' ? (rate * observedTime) / HOUR : null;
   return { value: falsePositives, low: events(low), high: events(high) };
@@ -48,7 +52,7 @@ interface PooledCount {
  * Scenarios without any event are treated as one long scenario without events, whose bound does not grow with
  * its length. The widest of their bounds is used, which allows for one fault that affects many pairs at once.
  */
-export function pooledCount(counts: readonly Estimate[]): PooledCount {
+export function poolCountEstimates(counts: readonly Estimate[]): PooledCount {
   const bounded = counts.map(({ value, low, high }) => ({
     value: value ?? 0,
     low: low ?? 0,

@@ -8,10 +8,10 @@ import { scenarioOf, simulated } from '../../../dev/testing/simulated.ts';
 import type { ScenarioInput } from '../../../run/scenario/schema.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import { resolveCandidates } from '../../candidates/resolve.ts';
-import { readChecks } from '../checks/checks.ts';
-import { sumOfLateness } from '../overhead/lateness.ts';
+import { readScenarioChecks } from '../checks/checks.ts';
+import { mergeLatenessTallies } from '../overhead/lateness.ts';
 import { scoringPlan, TrialScorer } from '../trial.ts';
-import { type ScenarioParts, ScenarioTally } from './scenario-tally.ts';
+import { ScenarioTally, type SerializedScenarioTally } from './scenario-tally.ts';
 
 /** Crashes, false positives, and expectations that some trials do not meet. */
 const given: Partial<ScenarioInput> = {
@@ -53,7 +53,7 @@ beforeAll(async () => {
 /** @param trialCount of the scenario: long ones keep less of each trial */
 async function tallies(trialCount: number, indexes: readonly number[]) {
   const body = { ...scenario(given), trials: trialCount };
-  const { checks, problems } = readChecks(body, candidates, moduleSource('test.ts', given));
+  const { checks, problems } = readScenarioChecks(body, candidates, moduleSource('test.ts', given));
   expect(problems).toEqual([]);
   const plans = simulatedOnce.map(({ plan }) => ({ ...plan, scenario: body }));
   const judged = { ...scenarioOf(plans, candidates), scenario: body, checks };
@@ -84,7 +84,7 @@ async function tallies(trialCount: number, indexes: readonly number[]) {
         rows: await Promise.all(all.map((tally) => tally.row())),
         checks: all.map((tally) => tally.checks(checks)),
         evidence: all.map((tally) => tally.evidence),
-        overhead: overhead.overhead(sumOfLateness(all.map(({ lateness }) => lateness))),
+        overhead: overhead.overhead(mergeLatenessTallies(all.map(({ lateness }) => lateness))),
         description: description.describe(body),
         deliveries,
         control,
@@ -109,7 +109,7 @@ prop.prop([fc.constantFrom(TRIALS, 2001, 30_000), fc.uniqueArray(cut, { minLengt
   let from = first!;
   for (const until of others) {
     // as they travel
-    joined.join(deserialize(serialize(of(from, until).parts)) as ScenarioParts);
+    joined.join(deserialize(serialize(of(from, until).parts)) as SerializedScenarioTally);
     from = until;
   }
   const whole = await contentOf(of(0, TRIALS));

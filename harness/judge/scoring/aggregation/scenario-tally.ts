@@ -6,31 +6,31 @@ import type { DetectorDefinition } from '../../../base/detector.ts';
 import type { Candidate } from '../../../base/model.ts';
 import { Most, Tallies } from '../../../base/stats/tally.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
-import { DeliveryList } from '../delivery/list.ts';
+import { FaultDeliveryTally } from '../delivery/list.ts';
 import { DescriptionTally } from '../description.ts';
 import { OverheadTally } from '../overhead/overhead.ts';
 import type { TrialScore } from '../trial.ts';
-import { longestFaultEvent } from './blocks.ts';
-import { CandidateTally, type JudgedScenario } from './candidate-tally.ts';
+import { findLongestFaultDuration } from './blocks.ts';
+import { CandidateTally, type ScenarioScoringInput } from './candidate-tally.ts';
 
 interface ScenarioTotals {
   trialCount: number;
   readonly candidates: readonly CandidateTally[];
   readonly description: DescriptionTally;
   readonly overhead: OverheadTally;
-  readonly deliveries: DeliveryList;
+  readonly deliveries: FaultDeliveryTally;
   /** The first problem that showed the scoring itself to be broken. Undefined if there was none. */
   control: string | undefined;
   readonly longestFault: Most;
 }
 
 /** The contents of a `ScenarioTally` for some of the trials, as plain data that another process can merge. */
-export type ScenarioParts = ScenarioTally['parts'];
+export type SerializedScenarioTally = ScenarioTally['parts'];
 
 export class ScenarioTally extends Tallies<ScenarioTotals> {
   /** @param phases The names of the scored phases. Empty unless the scenario has several. */
   constructor(
-    scenario: JudgedScenario,
+    scenario: ScenarioScoringInput,
     candidates: readonly Candidate[],
     definitions: readonly DetectorDefinition[],
     phases: readonly string[],
@@ -42,7 +42,7 @@ export class ScenarioTally extends Tallies<ScenarioTotals> {
       ),
       description: new DescriptionTally(),
       overhead: new OverheadTally(),
-      deliveries: new DeliveryList(),
+      deliveries: new FaultDeliveryTally(),
       control: undefined,
       longestFault: new Most(0),
     });
@@ -59,7 +59,7 @@ export class ScenarioTally extends Tallies<ScenarioTotals> {
     all.overhead.add(trial);
     all.deliveries.add(score.deliveries);
     all.control ??= score.controlProblem;
-    all.longestFault.join(longestFaultEvent(trial.plan));
+    all.longestFault.join(findLongestFaultDuration(trial.plan));
   }
 
   /**
@@ -72,7 +72,7 @@ export class ScenarioTally extends Tallies<ScenarioTotals> {
 }
 
 /** Removes the individual crashes from a partial tally. Only the first trials need to keep them. */
-export function sumsOnly(parts: ScenarioParts): ScenarioParts {
+export function dropIndividualCrashes(parts: SerializedScenarioTally): SerializedScenarioTally {
   const candidates = parts.candidates.map(({ whole, phases, ...rest }) => ({
     ...rest,
     whole: { ...whole, first: [] },

@@ -30,7 +30,7 @@ interface StretchParts {
  * Collects the blocks of time of all trials, and merges them when there are too many. Trials may be added in
  * any order.
  */
-export class StretchTally {
+export class TimeBlockTally {
   /** The number of consecutive trials that one entry covers. */
   #trialsPerEntry = 1;
   /** The maximum number of blocks per entry. Infinite until blocks are merged. */
@@ -105,8 +105,8 @@ export class StretchTally {
 }
 
 /** Merges a scenario's blocks of time down to the number that is kept for pooling. */
-export function pooledStretches(stretches: readonly Stretch[]): Stretch[] {
-  const tally = new StretchTally(stretches.length, MAX_POOLED_BLOCKS);
+export function compactBlocksForPooling(stretches: readonly Stretch[]): Stretch[] {
+  const tally = new TimeBlockTally(stretches.length, MAX_POOLED_BLOCKS);
   for (const [i, stretch] of stretches.entries()) tally.add(i, [stretch]);
   return tally.byTrial().flat();
 }
@@ -114,7 +114,7 @@ export function pooledStretches(stretches: readonly Stretch[]): Stretch[] {
 function mergeStretches(stretches: readonly Stretch[], maxBlocks: number): Stretch {
   // Rounding to whole microseconds makes the sums exact, so that the order of trials does not matter.
   const cells = (what: keyof Stretch): number[] =>
-    joined(
+    mergeAdjacentBlocks(
       stretches.flatMap((stretch) => amountsOf(stretch, what)),
       maxBlocks,
     ).map(wholeMicroseconds);
@@ -144,7 +144,7 @@ function buildStretch(parts: readonly Stretch[], cells: (what: keyof Stretch) =>
 }
 
 /** Sums the amounts of neighbouring blocks, so that at most `maxBlocks` blocks remain. */
-export function joined(amounts: readonly number[], maxBlocks: number): number[] {
+export function mergeAdjacentBlocks(amounts: readonly number[], maxBlocks: number): number[] {
   const size = Math.max(1, Math.ceil(amounts.length / maxBlocks));
   return Array.from({ length: Math.ceil(amounts.length / size) }, (_, i) =>
     sum(amounts.slice(i * size, (i + 1) * size)),

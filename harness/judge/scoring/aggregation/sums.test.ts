@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { add, NO_SUMS, SumTally } from './sums.ts';
+import { addFieldwise, CandidateSumsTally, ZERO_CANDIDATE_SUMS } from './sums.ts';
 
 /** Amounts that all differ. */
 const times = (factor: number) => ({
@@ -21,16 +21,16 @@ const times = (factor: number) => ({
     heal: { expected: 21 * factor, seen: 22 * factor },
   },
 });
-const suspected = (time: number) => ({ ...NO_SUMS, suspected: time });
+const suspected = (time: number) => ({ ...ZERO_CANDIDATE_SUMS, suspected: time });
 
 test.each([3, 2001])(
   'adds up trials and other tallies of %d planned trials, and nothing but their sums',
   (planned) => {
-    const tally = new SumTally(planned);
+    const tally = new CandidateSumsTally(planned);
     expect(tally.sums()).toEqual(times(0));
     tally.add(2, { ...times(1), crashes: ['n1.0'] } as never);
     tally.add(0, times(10));
-    const other = new SumTally(planned);
+    const other = new CandidateSumsTally(planned);
     other.add(1, times(100));
     tally.join(other.parts);
     expect(tally.sums()).toEqual(times(111));
@@ -38,7 +38,7 @@ test.each([3, 2001])(
 );
 
 test('adds trials in the order of their indexes, whichever ends first', () => {
-  const tally = new SumTally(3);
+  const tally = new CandidateSumsTally(3);
   tally.add(1, suspected(0.2));
   tally.add(2, suspected(0.3));
   tally.add(0, suspected(0.1));
@@ -47,15 +47,15 @@ test('adds trials in the order of their indexes, whichever ends first', () => {
 });
 
 test('keeps up to 2000 trials one by one and exactly', () => {
-  const tally = new SumTally(2000);
+  const tally = new CandidateSumsTally(2000);
   tally.add(7, suspected(1.0004));
-  expect(tally.parts).toEqual({ trials: [[7, suspected(1.0004)]], total: NO_SUMS });
+  expect(tally.parts).toEqual({ trials: [[7, suspected(1.0004)]], total: ZERO_CANDIDATE_SUMS });
   tally.join({ trials: [], total: suspected(5) });
-  expect(tally.parts.total).toEqual(NO_SUMS);
+  expect(tally.parts.total).toEqual(ZERO_CANDIDATE_SUMS);
 });
 
 test('keeps only the total of more trials, in whole microseconds', () => {
-  const tally = new SumTally(2001);
+  const tally = new CandidateSumsTally(2001);
   tally.add(7, suspected(1.0004));
   tally.join({ trials: [], total: suspected(2.0004) });
   expect(tally.parts).toEqual({ trials: [], total: suspected(3) });
@@ -63,7 +63,7 @@ test('keeps only the total of more trials, in whole microseconds', () => {
 
 test('rounds what is added and the sum, also of nested amounts', () => {
   // round(0.3 + round(1.4)) = 1, but round(1.7) = 2
-  expect(add({ a: 0.3, inner: { b: 0.3 } }, { a: 1.4, inner: { b: 2.4 } }, Math.round)).toEqual({
+  expect(addFieldwise({ a: 0.3, inner: { b: 0.3 } }, { a: 1.4, inner: { b: 2.4 } }, Math.round)).toEqual({
     a: 1,
     inner: { b: 2 },
   });

@@ -7,7 +7,7 @@ import { wholeMicroseconds } from '../../../base/util/units.ts';
 import type { FalsePositiveCause } from '../observation.ts';
 import { NO_READMISSIONS, type Readmissions } from '../persistence.ts';
 
-export interface Sums {
+export interface CandidateSums {
   /** The number of crashes that were planned in scored time. */
   readonly planned: number;
   /**
@@ -44,14 +44,19 @@ export interface FalsePositiveCounts extends Readonly<Record<FalsePositiveCause,
   readonly byObserver: number;
 }
 
-export const NO_FALSE_POSITIVES: FalsePositiveCounts = { clean: 0, stall: 0, partition: 0, byObserver: 0 };
+export const ZERO_FALSE_POSITIVE_COUNTS: FalsePositiveCounts = {
+  clean: 0,
+  stall: 0,
+  partition: 0,
+  byObserver: 0,
+};
 
-export const NO_SUMS: Sums = {
+export const ZERO_CANDIDATE_SUMS: CandidateSums = {
   planned: 0,
   unwatched: 0,
   discarded: 0,
-  falsePositives: NO_FALSE_POSITIVES,
-  excused: NO_FALSE_POSITIVES,
+  falsePositives: ZERO_FALSE_POSITIVE_COUNTS,
+  excused: ZERO_FALSE_POSITIVE_COUNTS,
   persistent: { count: 0, endless: 0 },
   readmissions: NO_READMISSIONS,
   observedTime: 0,
@@ -70,29 +75,29 @@ export const NO_SUMS: Sums = {
 const MAX_SEPARATE_TRIALS = 2000;
 
 interface SumParts {
-  readonly trials: readonly (readonly [trialIndex: number, sums: Sums])[];
-  readonly total: Sums;
+  readonly trials: readonly (readonly [trialIndex: number, sums: CandidateSums])[];
+  readonly total: CandidateSums;
 }
 
 /** Sums the totals of trials. The result does not depend on the order in which trials are added. */
-export class SumTally {
+export class CandidateSumsTally {
   /**
    * The totals of each trial by index, so that they are always summed in the same order. Undefined in a long
    * run.
    */
-  #trials: Map<number, Sums> | undefined;
-  #total: Sums = NO_SUMS;
+  #trials: Map<number, CandidateSums> | undefined;
+  #total: CandidateSums = ZERO_CANDIDATE_SUMS;
 
   /** @param planned The number of planned trials. */
   constructor(planned: number) {
     this.#trials = planned > MAX_SEPARATE_TRIALS ? undefined : new Map();
   }
 
-  add(trialIndex: number, sums: Sums): void {
-    // Adding to `NO_SUMS` drops the argument's other fields, which are not totals.
-    const trialSums = add(NO_SUMS, sums);
+  add(trialIndex: number, sums: CandidateSums): void {
+    // Adding to `ZERO_CANDIDATE_SUMS` drops the argument's other fields, which are not totals.
+    const trialSums = addFieldwise(ZERO_CANDIDATE_SUMS, sums);
     if (!this.#trials) {
-      this.#total = add(this.#total, trialSums, wholeMicroseconds);
+      this.#total = addFieldwise(this.#total, trialSums, wholeMicroseconds);
       return;
     }
     this.#trials.set(trialIndex, trialSums);
@@ -105,13 +110,13 @@ export class SumTally {
   /** Merges in the `parts` of another tally, which must have the same number of planned trials. */
   join({ trials, total }: SumParts): void {
     for (const [trialIndex, sums] of trials) this.#trials!.set(trialIndex, sums);
-    if (!this.#trials) this.#total = add(this.#total, total, wholeMicroseconds);
+    if (!this.#trials) this.#total = addFieldwise(this.#total, total, wholeMicroseconds);
   }
 
-  sums(): Sums {
+  sums(): CandidateSums {
     if (!this.#trials) return this.#total;
     const inOrder = [...this.#trials].sort(([a], [b]) => a - b);
-    return inOrder.reduce((total, [, trialSums]) => add(total, trialSums), NO_SUMS);
+    return inOrder.reduce((total, [, trialSums]) => addFieldwise(total, trialSums), ZERO_CANDIDATE_SUMS);
   }
 }
 
@@ -120,14 +125,14 @@ export class SumTally {
  * @param round Applied to each amount of `b` and to each sum. Rounded amounts add up exactly in any order. By
  * default, nothing is rounded.
  */
-export function add<T extends object>(a: T, b: T, round = (amount: number): number => amount): T {
+export function addFieldwise<T extends object>(a: T, b: T, round = (amount: number): number => amount): T {
   const entries = Object.entries(a).map(([name, amount]) => {
     const other = b[name as keyof T];
     return [
       name,
       typeof amount === 'number'
         ? round(amount + round(other as number))
-        : add(amount as object, other as object, round),
+        : addFieldwise(amount as object, other as object, round),
     ];
   });
   return Object.fromEntries(entries) as T;

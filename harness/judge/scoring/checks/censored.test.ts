@@ -2,25 +2,25 @@
 import { describe, expect, test } from 'vitest';
 import type { CrashOutcome, Outcome } from '../../../base/stats/survival.ts';
 import { crashEvidence, crashView, literalEvidence } from '../../../dev/testing/literal-evidence.ts';
-import { EventTally } from '../aggregation/events.ts';
+import { EventDetectionTally } from '../aggregation/events.ts';
 import type { Evidence } from '../aggregation/evidence.ts';
-import { type RunFacts, thresholdChecks } from './checks.ts';
+import { evaluateThresholds, type ThresholdRunContext } from './checks.ts';
 import { readThresholds } from './thresholds.ts';
 
 const SYSTEM = { label: 'redis', name: 'redis', params: {}, isProduct: true } as const;
 
-function check(metric: string, limit: string, evidence: Evidence, given: Partial<RunFacts> = {}) {
+function check(metric: string, limit: string, evidence: Evidence, given: Partial<ThresholdRunContext> = {}) {
   const { thresholds, problems } = readThresholds({ [metric]: limit }, { phases: [] });
   expect(problems).toEqual([]);
   const placed = thresholds.map((threshold) => ({ ...threshold, where: 'test' }));
-  const facts: RunFacts = {
+  const facts: ThresholdRunContext = {
     candidate: { pattern: SYSTEM },
     cluster: 'real',
     isPartial: false,
     plansCrashes: () => true,
     ...given,
   };
-  return thresholdChecks(placed, { label: 'redis', detector: 'redis' }, () => evidence, facts)[0]!;
+  return evaluateThresholds(placed, { label: 'redis', detector: 'redis' }, () => evidence, facts)[0]!;
 }
 
 const detected = (count: number): CrashOutcome[] =>
@@ -30,7 +30,7 @@ const missed = (count: number, wait = 3000, kind: Outcome['kind'] = 'missed'): C
 
 /** The same waits as crashes, partitions, heals and write outages. */
 function evidenceOf(waits: readonly CrashOutcome[]): Evidence {
-  const tally = new EventTally();
+  const tally = new EventDetectionTally();
   for (const wait of waits) tally.add([wait]);
   const events = tally.events();
   return crashEvidence(waits, { unreachable: events, retrust: events, outages: events });

@@ -11,20 +11,24 @@ import { shareBounds } from '../../../base/stats/intervals.ts';
 import { detectionQuantile, medianOf } from '../../../base/stats/survival.ts';
 import { formatDurationAbbreviated } from '../../../base/util/format-time.ts';
 import { formatPercent } from '../../../base/util/units.ts';
-import { curveIn, type Events, worthOf } from '../aggregation/events.ts';
-import { keeps, type ThresholdEstimate, verdictOf } from './verdict.ts';
+import {
+  computeEffectiveSampleSize,
+  type EventDetectionStats,
+  getDetectionCurve,
+} from '../aggregation/events.ts';
+import { judgeThreshold, meetsLimit, type ThresholdEstimate } from './verdict.ts';
 
 /**
  * A mean has an upper bound only if less than this fraction of the events outlasts the longest wait. A
  * judgement call: with 0, a single censored event would make a limit on the mean impossible to pass.
  */
-export const NEGLIGIBLE_SHARE = 0.001;
+export const NEGLIGIBLE_CENSORED_FRACTION = 0.001;
 
 /**
  * The phrases with which messages describe the events that a time metric measures, such as crashes or
  * partitions.
  */
-export interface TimedEvents {
+export interface CensoredEventWording {
   /**
    * The kind of planned fault whose end also ends the wait. Absent if the plan does not determine the wait.
    */
@@ -40,7 +44,7 @@ export interface TimedEvents {
   readonly fix: string;
 }
 
-export const CRASH_WAITS: TimedEvents = {
+export const CENSORED_CRASH_WORDING: CensoredEventWording = {
   lastAsLongAs: 'crashes',
   plural: 'crashes',
   outcome: 'went undetected',
@@ -49,16 +53,16 @@ export const CRASH_WAITS: TimedEvents = {
   fix: 'check that the detector suspects silent peers, and shorten its timeout',
 };
 
-export const PARTITION_WAITS: TimedEvents = {
+export const CENSORED_PARTITION_WORDING: CensoredEventWording = {
   lastAsLongAs: 'partitions',
   plural: 'partitions',
   outcome: 'went undetected',
   cutoff: 'the partition healed or the trial ended',
   lengthen: (limit) => `make partitions last longer than ${limit} (raise \`for\` on the fault and its phase)`,
-  fix: CRASH_WAITS.fix,
+  fix: CENSORED_CRASH_WORDING.fix,
 };
 
-export const HEAL_WAITS: TimedEvents = {
+export const CENSORED_HEAL_WORDING: CensoredEventWording = {
   plural: 'healed partitions',
   outcome: 'left a live peer suspected',
   cutoff: 'the next fault or the end of the trial',
@@ -66,7 +70,7 @@ export const HEAL_WAITS: TimedEvents = {
   fix: 'check that the detector trusts a peer again when its heartbeats resume',
 };
 
-export const OUTAGE_WAITS: TimedEvents = {
+export const CENSORED_OUTAGE_WORDING: CensoredEventWording = {
   plural: 'write outages',
   outcome: 'lasted',
   cutoff: 'the fault was repaired or the trial ended',
@@ -78,26 +82,27 @@ export const OUTAGE_WAITS: TimedEvents = {
  * Attaches a verdict to an estimate whose mean or quantile lies beyond the longest wait, and so cannot be
  * measured. Returns other estimates unchanged.
  */
-export function settleIfCensored(
+export function attachVerdictIfCensored(
   estimate: ThresholdEstimate,
-  events: Events,
+  events: EventDetectionStats,
   limit: ThresholdCondition,
-  words: TimedEvents,
+  words: CensoredEventWording,
 ): ThresholdEstimate {
-  const quantile = typeof limit.aggregate === 'object' ? limit.aggregate.quantile : 1 - NEGLIGIBLE_SHARE;
+  const quantile =
+    typeof limit.aggregate === 'object' ? limit.aggregate.quantile : 1 - NEGLIGIBLE_CENSORED_FRACTION;
   if (events.count === 0) return estimate;
   const hasNoReaction = hasNeverReacted(events);
-  if (!hasNoReaction && detectionQuantile(curveIn(events), quantile) !== undefined) return estimate;
+  if (!hasNoReaction && detectionQuantile(getDetectionCurve(events), quantile) !== undefined) return estimate;
 
   const censoring = measureCensoring(events);
   const description = describeCensoring(events, censoring.longestWait, words);
-  const byValue = verdictOf(limit, estimate);
+  const byValue = judgeThreshold(limit, estimate);
   if (byValue.verdict === 'pass') return estimate;
   if (byValue.verdict === 'fail')
     return { ...estimate, settled: { verdict: 'fail', why: `${description}; ${words.fix}` } };
 
   const isUpperLimit = limit.op.startsWith('<');
-  const isTooShort = keeps(limit, censoring.longestWait) === isUpperLimit;
+  const isTooShort = meetsLimit(limit, censoring.longestWait) === isUpperLimit;
   // For a lower limit, waits that outlast the limit are evidence in its favour, so the usual verdict applies.
   if (!isUpperLimit && !isTooShort) return estimate;
 
@@ -125,14 +130,19 @@ export function settleIfCensored(
  * Fails a limit on a count of crashes if the subject detected none. A crash is either `missed` or
  * `undetected`, so such a subject would otherwise pass a limit on the other count.
  */
-export function settleIfBlind(
+export function failIfNoCrashDetected(
   estimate: ThresholdEstimate,
-  crashes: Events,
+  crashes: EventDetectionStats,
   limit: ThresholdCondition,
 ): ThresholdEstimate {
-  if (crashes.count === 0 || !hasNeverReacted(crashes) || !keeps(limit, estimate.value!)) return estimate;
-  const description = describeCensoring(crashes, measureCensoring(crashes).longestWait, CRASH_WAITS);
-  const why = `${description}; ${CRASH_WAITS.fix}, or make crashes last longer`;
+  if (crashes.count === 0 || !hasNeverReacted(crashes) || !meetsLimit(limit, estimate.value!))
+    return estimate;
+  const description = describeCensoring(
+    crashes,
+    measureCensoring(crashes).longestWait,
+    CENSORED_CRASH_WORDING,
+  );
+  const why = `${description}; ${CENSORED_CRASH_WORDING.fix}, or make crashes last longer`;
   return { ...estimate, settled: { verdict: 'fail', why, needsAllTrials: true } };
 }
 
@@ -141,7 +151,7 @@ export function settleIfBlind(
  * suspected. Such times count as reactions only if they are the majority, as when a closed socket informs the
  * subject at once.
  */
-function hasNeverReacted({ times: { detected }, views }: Events): boolean {
+function hasNeverReacted({ times: { detected }, views }: EventDetectionStats): boolean {
   return detected.times.every((time) => time === 0) && sum(detected.counts) <= views / 2;
 }
 
@@ -157,7 +167,7 @@ interface Censoring {
  * Measures how many events are censored. Events that ended before the median reaction time are left out,
  * because a healthy subject misses them too.
  */
-function measureCensoring(events: Events): Censoring {
+function measureCensoring(events: EventDetectionStats): Censoring {
   const { detected, missed, censored } = events.times;
   const none = { times: [], counts: [] };
   const typical = medianOf({ detected, missed: none, censored: none }) ?? 0;
@@ -167,7 +177,7 @@ function measureCensoring(events: Events): Censoring {
   const views = unanswered + sum(detected.counts);
   return {
     share: unanswered / views,
-    sampleSize: (views * worthOf(events)) / events.views,
+    sampleSize: (views * computeEffectiveSampleSize(events)) / events.views,
     longestWait: greatest([missed, censored].flatMap(({ times }) => times.slice(-1))),
   };
 }
@@ -182,7 +192,7 @@ function judgeCensoredFraction(
   confidence: number,
 ): { isTooMany: boolean; moreObservedTime: number | undefined } {
   const count = share * sampleSize;
-  const { verdict, moreObservedTime } = verdictOf(
+  const { verdict, moreObservedTime } = judgeThreshold(
     { op: '<=', value: allowed, unit: 'share', confidence },
     { value: share, bounds: (factor) => shareBounds(factor * count, factor * sampleSize, confidence) },
   );
@@ -190,7 +200,11 @@ function judgeCensoredFraction(
   return { isTooMany: count > 1 + 1e-9, moreObservedTime: 2 };
 }
 
-function describeCensoring({ times, count, views }: Events, longestWait: Ms, words: TimedEvents): string {
+function describeCensoring(
+  { times, count, views }: EventDetectionStats,
+  longestWait: Ms,
+  words: CensoredEventWording,
+): string {
   const unanswered = views - sum(times.detected.counts);
   const counted = views === count ? words.plural : `${words.plural} (counted once per observer)`;
   return `${unanswered} of ${views} ${counted} ${words.outcome} until ${words.cutoff} (up to ${formatDurationAbbreviated(longestWait)})`;

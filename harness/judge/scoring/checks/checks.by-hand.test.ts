@@ -8,16 +8,16 @@ import { literalEvidence } from '../../../dev/testing/literal-evidence.ts';
 import { scenario } from '../../../dev/testing/scenarios.ts';
 import type { Evidence } from '../aggregation/evidence.ts';
 import {
-  applyShared,
-  brokenChecks,
-  detectorsIn,
-  estimateFor,
-  invalidate,
-  limitChecks,
-  readChecks,
+  buildChecksFromEstimates,
+  deduplicateThresholds,
+  estimateThresholdMetric,
+  evaluateThresholds,
+  failChecksOnDetectorError,
+  listDetectorTagValues,
+  markChecksInvalid,
+  parseSharedThresholds,
+  readScenarioChecks,
   type SharedThresholds,
-  thresholdChecks,
-  uniqueThresholds,
 } from './checks.ts';
 import { thresholdsSchema } from './thresholds.ts';
 
@@ -38,7 +38,7 @@ function read(thresholds: object, shared?: SharedThresholds[], suspected = 'n1')
       { name: 'rest', for: '10s', score: false },
     ],
   });
-  return readChecks(given, CANDIDATES, moduleSource('crash.ts', {}), shared);
+  return readScenarioChecks(given, CANDIDATES, moduleSource('crash.ts', {}), shared);
 }
 
 const thresholdsOf = (thresholds: object) => read(thresholds).checks.thresholds;
@@ -75,7 +75,7 @@ describe('reading', () => {
   });
 
   test('tags may name each detector and each setting', () => {
-    expect(detectorsIn(CANDIDATES)).toEqual({
+    expect(listDetectorTagValues(CANDIDATES)).toEqual({
       detectors: ['fixed', 'fixed timeout=1s', 'fixed timeout=2s', 'phi'],
     });
   });
@@ -86,7 +86,7 @@ describe('reading', () => {
       { text: 'missed < 1', level: 'warn' },
       { text: 'missed < 2', level: 'fail' },
     ] as const;
-    expect(uniqueThresholds([...distinct, { ...distinct[1] }])).toEqual(distinct);
+    expect(deduplicateThresholds([...distinct, { ...distinct[1] }])).toEqual(distinct);
   });
 });
 
@@ -96,15 +96,17 @@ describe('shared thresholds', () => {
 
   test('those of a configuration may name any detector, those of a project only its own', () => {
     const body = { 'missed{detector:chen}': '< 1' };
-    expect(applyShared(shared(body), NAMED)).toMatchObject([{ tags: { detector: 'chen' } }]);
-    expect(() => applyShared(shared(body, ['projects', 1]), NAMED)).toThrow(
+    expect(parseSharedThresholds(shared(body), NAMED)).toMatchObject([{ tags: { detector: 'chen' } }]);
+    expect(() => parseSharedThresholds(shared(body, ['projects', 1]), NAMED)).toThrow(
       invalidConfig(/^config\.ts, projects\[1\]\.thresholds.*"chen"/),
     );
   });
 
   test('an unsupported one is reported once, together with the errors of others', () => {
     const unsupported = (key: string) => (key === 'missed' ? 'needs crashes' : undefined);
-    expect(() => applyShared(shared({ missed: '< x', undetected: '< y' }), NAMED, unsupported)).toThrow(
+    expect(() =>
+      parseSharedThresholds(shared({ missed: '< x', undetected: '< y' }), NAMED, unsupported),
+    ).toThrow(
       invalidConfig(
         /^config\.ts, thresholds\.missed: needs crashes\nconfig\.ts, thresholds\.undetected: "< y".*$/,
       ),
@@ -118,7 +120,7 @@ describe('checking', () => {
       'detection_time{phase:calm}': { limit: 'p(50) < 1s @90%', level: 'warn' },
     });
     expect(
-      limitChecks(thresholds, ROW, () => ({ value: 500, low: 400, high: 700, oneSided: 0.9 })),
+      buildChecksFromEstimates(thresholds, ROW, () => ({ value: 500, low: 400, high: 700, oneSided: 0.9 })),
     ).toStrictEqual([
       {
         condition: 'detection_time{phase:calm} p(50) < 1s @90%',
@@ -147,7 +149,11 @@ describe('checking', () => {
     ['100ms', null], // never, and JSON has no infinity
   ])('100 ± 20 ms against %s needs %s times the data', (limit, moreObservedTime) => {
     const estimate = { value: 100, low: 80, high: 120, oneSided: 0.95 };
-    const checks = limitChecks(thresholdsOf({ detection_time: `avg < ${limit}` }), ROW, () => estimate);
+    const checks = buildChecksFromEstimates(
+      thresholdsOf({ detection_time: `avg < ${limit}` }),
+      ROW,
+      () => estimate,
+    );
     expect(checks).toMatchObject([{ verdict: 'inconclusive', moreObservedTime }]);
   });
 
@@ -162,7 +168,7 @@ describe('checking', () => {
     ['detection_time{phase:calm}', 'p(99) < 1s', undefined],
     ['missed', '< 1', undefined],
   ])('%s %s refers to the figure %s', (key, limit, figure) => {
-    const [check] = limitChecks(thresholdsOf({ [key]: limit }), ROW, () => ({ value: 1 }));
+    const [check] = buildChecksFromEstimates(thresholdsOf({ [key]: limit }), ROW, () => ({ value: 1 }));
     expect(check!.measured!.metric).toBe(figure);
   });
 
@@ -174,7 +180,7 @@ describe('checking', () => {
       'missed{detector:fixed timeout=2s}': '< 4',
       'missed{detector:phi}': '< 5',
     });
-    const checks = limitChecks(thresholds, ROW, () => ({ value: 2 }));
+    const checks = buildChecksFromEstimates(thresholds, ROW, () => ({ value: 2 }));
     expect(checks.map(({ measured, verdict }) => [measured!.limit, verdict])).toEqual([
       [1, 'fail'],
       [2, 'fail'],
@@ -188,7 +194,7 @@ describe('checking', () => {
     ['> 1h', 'fail'],
     ['>= 1h', 'pass'],
   ])('exactly one observed hour against %s: %s', (limit, verdict) => {
-    const checks = thresholdChecks(
+    const checks = evaluateThresholds(
       thresholdsOf({ observed_time: limit }),
       ROW,
       () => literalEvidence({ observedTime: HOUR }),
@@ -201,7 +207,7 @@ describe('checking', () => {
     const thresholds = thresholdsOf({ observed_time: '> 2h', 'observed_time{phase:calm}': '> 2h' });
     const evidenceIn = (phase?: string) =>
       literalEvidence({ observedTime: (phase === 'calm' ? 1 : 3) * HOUR });
-    expect(thresholdChecks(thresholds, ROW, evidenceIn, FACTS)).toMatchObject([
+    expect(evaluateThresholds(thresholds, ROW, evidenceIn, FACTS)).toMatchObject([
       { phase: null, verdict: 'pass', measured: { value: 3 } },
       { phase: 'calm', verdict: 'fail', measured: { value: 1 } },
     ]);
@@ -210,7 +216,7 @@ describe('checking', () => {
 
 describe('estimates', () => {
   const estimateOf = (body: object, evidence: object) =>
-    estimateFor(thresholdsOf(body)[0]!, evidence as Evidence);
+    estimateThresholdMetric(thresholdsOf(body)[0]!, evidence as Evidence);
 
   test('a cause selects its false positives', () => {
     const falsePositives = { clean: 1, stall: 2, partition: 4 };
@@ -230,7 +236,7 @@ describe('estimates', () => {
 test('a detector that threw fails its thresholds and all expectations', () => {
   const { checks } = read({ missed: '< 1', 'missed{detector:phi}': '< 1' });
   const failed = { row: 'fixed timeout=1s', verdict: 'fail', why: expect.stringContaining('out of range') };
-  expect(brokenChecks(checks, ROW, 'out of range')).toStrictEqual([
+  expect(failChecksOnDetectorError(checks, ROW, 'out of range')).toStrictEqual([
     {
       ...failed,
       condition: 'missed < 1',
@@ -257,8 +263,8 @@ test('the first reason why a run is invalid replaces verdicts and forecasts', ()
     why: 'too few',
     moreObservedTime: 2,
   } as CheckResult;
-  expect(invalidate([check], [])).toStrictEqual([check]);
-  expect(invalidate([check], ['late timers', 'lost fault'])).toStrictEqual([
+  expect(markChecksInvalid([check], [])).toStrictEqual([check]);
+  expect(markChecksInvalid([check], ['late timers', 'lost fault'])).toStrictEqual([
     { condition: 'missed < 1', verdict: 'invalid', why: 'late timers' },
   ]);
 });

@@ -3,9 +3,9 @@ import { scenario } from '../../../dev/testing/scenarios.ts';
 import { crashes, scoreTrials } from '../../../dev/testing/trials.ts';
 import type { FaultInput } from '../../../run/scenario/schema.ts';
 import type { Evidence } from '../aggregation/evidence.ts';
-import { estimateFor } from './checks.ts';
+import { estimateThresholdMetric } from './checks.ts';
 import { readThresholds } from './thresholds.ts';
-import { verdictOf } from './verdict.ts';
+import { judgeThreshold } from './verdict.ts';
 
 const verdictsOf = (checks: readonly { condition: string; row: string; verdict: string }[], text: string) =>
   checks.filter(({ condition }) => condition === text).map(({ row, verdict }) => `${row}: ${verdict}`);
@@ -134,10 +134,10 @@ test('a detector that always suspects fails limits on false positives, although 
     observedTime: 1000,
   };
   const estimate = (suspected: number) =>
-    estimateFor(threshold!, { ...evidence, suspected } as unknown as Evidence);
-  expect(verdictOf(threshold!, estimate(1000))).toMatchObject({
+    estimateThresholdMetric(threshold!, { ...evidence, suspected } as unknown as Evidence);
+  expect(judgeThreshold(threshold!, estimate(1000))).toMatchObject({
     verdict: 'fail',
     why: expect.stringMatching(/all the time/),
   });
-  expect(verdictOf(threshold!, estimate(999)).verdict).toBe('inconclusive');
+  expect(judgeThreshold(threshold!, estimate(999)).verdict).toBe('inconclusive');
 });

@@ -17,13 +17,13 @@ import { placeOf, problemsError, type Source } from '../../../base/util/source-f
 import type { Evidence } from '../aggregation/evidence.ts';
 import type { MeasuredThreshold } from '../metric.ts';
 import { detectorMetrics, metricNamed } from '../metrics.ts';
-import { settleIfBlind, settleIfCensored } from './censored.ts';
-import { verdictOnEndless } from './endless.ts';
+import { attachVerdictIfCensored, failIfNoCrashDetected } from './censored.ts';
+import { judgeEndlessSuspicions } from './endless.ts';
 import { readExpectations } from './expectations.ts';
-import { describeGap } from './pattern-gaps.ts';
-import { type Named, readThresholds, type thresholdsSchema } from './thresholds.ts';
-import type { JudgedSubject } from './unmeasured.ts';
-import { type SettledVerdict, type ThresholdEstimate, verdictOf } from './verdict.ts';
+import { describeMissingEvidence } from './pattern-gaps.ts';
+import { type AllowedTagValues, readThresholds, type thresholdsSchema } from './thresholds.ts';
+import type { ThresholdSubject } from './unmeasured.ts';
+import { judgeThreshold, type PredeterminedVerdict, type ThresholdEstimate } from './verdict.ts';
 
 /** Thresholds that the config file, or one of its projects, sets for all of its scenarios. */
 export interface SharedThresholds {
@@ -39,14 +39,14 @@ export interface SharedThresholds {
  * shared thresholds are thrown, because they are in another file.
  * @param candidates The candidates that tags may name, including those that a command-line flag replaces.
  */
-export function readChecks(
+export function readScenarioChecks(
   scenario: Scenario,
   candidates: readonly Candidate[],
   source: Source,
   shared: readonly SharedThresholds[] = [],
 ): { checks: ScenarioChecks; problems: Problem[] } {
-  const tagValues: Named = {
-    ...detectorsIn(candidates),
+  const tagValues: AllowedTagValues = {
+    ...listDetectorTagValues(candidates),
     phases: scenario.phases.filter(({ score }) => score).map(({ name }) => name),
   };
   const limits = readThresholds(scenario.thresholds, tagValues);
@@ -59,7 +59,7 @@ export function readChecks(
     checks: {
       thresholds: [
         ...limits.thresholds.map(withLocation),
-        ...uniqueThresholds(shared.flatMap((group) => applyShared(group, tagValues))),
+        ...deduplicateThresholds(shared.flatMap((group) => parseSharedThresholds(group, tagValues))),
       ],
       expectations: expected.expectations.map(withLocation),
     },
@@ -68,13 +68,17 @@ export function readChecks(
 }
 
 /** Removes duplicate thresholds. The config file and one of its projects may contain the same threshold. */
-export function uniqueThresholds<T extends Pick<Threshold, 'text' | 'level'>>(limits: readonly T[]): T[] {
+export function deduplicateThresholds<T extends Pick<Threshold, 'text' | 'level'>>(
+  limits: readonly T[],
+): T[] {
   const isSame = (a: T, b: T): boolean => a.text === b.text && a.level === b.level;
   return limits.filter((limit, i) => limits.findIndex((other) => isSame(limit, other)) === i);
 }
 
 /** Lists the detector names and configuration labels that a threshold's `detector` tag may use. */
-export function detectorsIn(candidates: readonly Candidate[]): Required<Pick<Named, 'detectors'>> {
+export function listDetectorTagValues(
+  candidates: readonly Candidate[],
+): Required<Pick<AllowedTagValues, 'detectors'>> {
   return { detectors: [...new Set(candidates.flatMap(({ detector, label }) => [detector, label]))] };
 }
 
@@ -83,9 +87,9 @@ export function detectorsIn(candidates: readonly Candidate[]): Required<Pick<Nam
  * @param unsupported Returns the reason why the threshold with this key cannot be checked here, or undefined
  * if it can.
  */
-export function applyShared(
+export function parseSharedThresholds(
   { thresholds: body, source, at }: SharedThresholds,
-  tagValues: Named,
+  tagValues: AllowedTagValues,
   unsupported: (key: string) => string | undefined = () => undefined,
 ): (Threshold & WithSourceLocation)[] {
   const rejected = Object.keys(body).flatMap((key): Problem[] => {
@@ -113,7 +117,7 @@ export function applyShared(
 }
 
 /** The facts about a run that verdicts need in addition to the evidence. */
-export interface RunFacts extends JudgedSubject {
+export interface ThresholdRunContext extends ThresholdSubject {
   /** Whether more trials are still to come, or run in other shards. */
   readonly isPartial: boolean;
   /** Whether a node is planned to crash while one of its observers is up. */
@@ -124,18 +128,18 @@ export interface RunFacts extends JudgedSubject {
  * Evaluates the thresholds that apply to a candidate.
  * @param getEvidence Returns the evidence of a phase, or of all scored time for undefined.
  */
-export function thresholdChecks(
+export function evaluateThresholds(
   thresholds: readonly (Threshold & WithSourceLocation)[],
   row: CandidateName,
   getEvidence: (phase: string | undefined) => Evidence,
-  facts: RunFacts,
+  facts: ThresholdRunContext,
 ): CheckResult[] {
-  return limitChecks(thresholds, row, (threshold) => {
+  return buildChecksFromEstimates(thresholds, row, (threshold) => {
     const estimate = estimateWithVerdict(threshold, getEvidence(threshold.tags.phase), facts);
     // Cluster evidence exists only for whole trials, not for single phases.
     const { cluster } = getEvidence(undefined);
-    const missingEvidence = cluster && describeGap(threshold, estimate.value, cluster);
-    if (missingEvidence && verdictOf(threshold, estimate).verdict !== 'fail')
+    const missingEvidence = cluster && describeMissingEvidence(threshold, estimate.value, cluster);
+    if (missingEvidence && judgeThreshold(threshold, estimate).verdict !== 'fail')
       return { value: estimate.value, settled: failAsNotMeasured(missingEvidence) };
 
     if (!facts.isPartial || !estimate.settled?.needsAllTrials) return estimate;
@@ -147,19 +151,23 @@ export function thresholdChecks(
 /**
  * Returns the estimate for a threshold, with a verdict attached if the value alone cannot decide the check.
  */
-function estimateWithVerdict(threshold: Threshold, evidence: Evidence, facts: RunFacts): ThresholdEstimate {
+function estimateWithVerdict(
+  threshold: Threshold,
+  evidence: Evidence,
+  facts: ThresholdRunContext,
+): ThresholdEstimate {
   const { timed, ofCrashes, whyMissing } = metricNamed(threshold.metric);
-  if (hasNothingToJudge(threshold, facts))
+  if (isSharedThresholdInapplicable(threshold, facts))
     return {
       value: null,
       settled: { verdict: 'inconclusive', why: 'the metric does not apply to this configuration' },
     };
 
-  const unmeasured = whyUnmeasured(threshold, facts);
+  const unmeasured = explainUnmeasuredThreshold(threshold, facts);
   if (unmeasured !== undefined) return { value: null, settled: failAsNotMeasured(unmeasured) };
 
-  const estimate = estimateFor(threshold, evidence);
-  const onEndless = verdictOnEndless(threshold, evidence);
+  const estimate = estimateThresholdMetric(threshold, evidence);
+  const onEndless = judgeEndlessSuspicions(threshold, evidence);
   if (onEndless) return { value: estimate.value, settled: onEndless };
 
   if (estimate.value === null && whyMissing !== undefined)
@@ -169,15 +177,21 @@ function estimateWithVerdict(threshold: Threshold, evidence: Evidence, facts: Ru
     const settled = judgeWithoutCrashes(evidence, () => facts.plansCrashes(threshold.tags.phase));
     if (settled) return { value: null, settled };
   }
-  if (ofCrashes && threshold.unit === 'count') return settleIfBlind(estimate, evidence.crashes, threshold);
-  return timed ? settleIfCensored(estimate, timed.eventsIn(evidence), threshold, timed.words) : estimate;
+  if (ofCrashes && threshold.unit === 'count')
+    return failIfNoCrashDetected(estimate, evidence.crashes, threshold);
+  return timed
+    ? attachVerdictIfCensored(estimate, timed.eventsIn(evidence), threshold, timed.words)
+    : estimate;
 }
 
 /**
  * Returns whether a shared threshold does not apply to this subject, because only other kinds of subject have
  * its metric.
  */
-export function hasNothingToJudge({ metric: id, shared }: Threshold, subject: JudgedSubject): boolean {
+export function isSharedThresholdInapplicable(
+  { metric: id, shared }: Threshold,
+  subject: ThresholdSubject,
+): boolean {
   const metric = metricNamed(id);
   return shared === true && metric.ofSomeSubjects === true && metric.whyUnmeasured?.(subject) !== undefined;
 }
@@ -186,14 +200,17 @@ export function hasNothingToJudge({ metric: id, shared }: Threshold, subject: Ju
  * Explains why this kind of run never measures a threshold's metric, and how to fix that. Returns undefined
  * if the run does measure it.
  */
-export function whyUnmeasured({ metric: id, tags }: Threshold, subject: JudgedSubject): string | undefined {
+export function explainUnmeasuredThreshold(
+  { metric: id, tags }: Threshold,
+  subject: ThresholdSubject,
+): string | undefined {
   const metric = metricNamed(id);
   const why = metric.whyUnmeasured?.(subject);
   if (why !== undefined || !metric.wholeTrials || tags.phase === undefined) return why;
   return 'this metric is not measured per phase; remove the `phase` tag';
 }
 
-function failAsNotMeasured(why: string): SettledVerdict {
+function failAsNotMeasured(why: string): PredeterminedVerdict {
   return { verdict: 'fail', why: `not measured: ${why}`, undecidable: true };
 }
 
@@ -204,7 +221,7 @@ function failAsNotMeasured(why: string): SettledVerdict {
 function judgeWithoutCrashes(
   { planned, unwatched, discarded }: Evidence,
   plansCrashes: () => boolean,
-): SettledVerdict | undefined {
+): PredeterminedVerdict | undefined {
   if (discarded > 0) {
     const why = `no crash was scored: ${discarded} of ${planned} were discarded (see crashes_discarded)`;
     return { verdict: 'inconclusive', why };
@@ -224,7 +241,7 @@ function judgeWithoutCrashes(
 }
 
 /** Estimates the metric that a threshold limits from the evidence. */
-export function estimateFor(
+export function estimateThresholdMetric(
   threshold: MeasuredThreshold & Pick<Threshold, 'metric'>,
   evidence: Evidence,
 ): ThresholdEstimate {
@@ -238,16 +255,16 @@ export function estimateFor(
 /**
  * Builds one check for each threshold that applies to the row, from the estimates that the callback supplies.
  */
-export function limitChecks(
+export function buildChecksFromEstimates(
   thresholds: readonly (Threshold & WithSourceLocation)[],
   row: CandidateName,
   estimateOf: (threshold: Threshold) => ThresholdEstimate,
 ): CheckResult[] {
   return thresholds
-    .filter((threshold) => appliesTo(threshold, row))
+    .filter((threshold) => doesThresholdApplyToRow(threshold, row))
     .map((threshold): CheckResult => {
       const estimate = estimateOf(threshold);
-      const { verdict, why, low, high, moreObservedTime, undecidable, endless } = verdictOf(
+      const { verdict, why, low, high, moreObservedTime, undecidable, endless } = judgeThreshold(
         threshold,
         estimate,
       );
@@ -288,7 +305,7 @@ interface CandidateName {
 }
 
 /** Returns a failed check for every threshold and expectation of a detector that threw an error. */
-export function brokenChecks(
+export function failChecksOnDetectorError(
   { thresholds, expectations }: ScenarioChecks,
   row: CandidateName,
   error: string,
@@ -296,7 +313,7 @@ export function brokenChecks(
   const failed = { verdict: 'fail', why: `the detector threw an error: ${error}` } as const;
   return [
     ...thresholds
-      .filter((threshold) => appliesTo(threshold, row))
+      .filter((threshold) => doesThresholdApplyToRow(threshold, row))
       .map((threshold) => ({ ...buildCheckIdentity(threshold, row), ...failed })),
     ...expectations.map(({ text, where, level, phase }) => ({
       condition: text,
@@ -314,13 +331,16 @@ export function brokenChecks(
  * Marks all checks as invalid if there is a reason why the run is invalid. No check of such a run passes or
  * fails.
  */
-export function invalidate(checks: readonly CheckResult[], reasons: readonly string[]): CheckResult[] {
+export function markChecksInvalid(checks: readonly CheckResult[], reasons: readonly string[]): CheckResult[] {
   const [first] = reasons;
   if (first === undefined) return [...checks];
   return checks.map(({ moreObservedTime: _, ...check }) => ({ ...check, verdict: 'invalid', why: first }));
 }
 
-export function appliesTo({ metric, shared, tags: { detector } }: Threshold, row: CandidateName): boolean {
+export function doesThresholdApplyToRow(
+  { metric, shared, tags: { detector } }: Threshold,
+  row: CandidateName,
+): boolean {
   const acceptsWrites = row.pattern?.isProduct && !row.pattern.lacksClient;
   if (shared && metricNamed(metric).ofWrites && !acceptsWrites) return false;
   return detector === undefined || detector === row.detector || detector === row.label;

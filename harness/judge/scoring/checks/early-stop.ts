@@ -10,7 +10,7 @@ import type { ScenarioScorer } from '../score.ts';
  * allowed error α = 1 − confidence (alpha spending). Since Σ α / 2^k ≤ α, all looks together stop a good run
  * with a probability of at most α, however they depend on each other (union bound).
  */
-export function watchThresholds(
+export function createEarlyStopCheck(
   planned: PlannedScenario,
   scorer: ScenarioScorer,
   onStop: (stop: EarlyStop) => void,

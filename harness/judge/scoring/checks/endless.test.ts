@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { verdictOnEndless } from './endless.ts';
+import { judgeEndlessSuspicions } from './endless.ts';
 
 const evidence = (endless: number, already: number, allowed = 0) => ({
   observedTime: 1000,
@@ -29,7 +29,7 @@ test.each([
 ])(
   '%s with %d endless suspicions and %d of 10 peers already suspected: %s',
   (metric, endless, already, verdict) => {
-    expect(verdictOnEndless({ metric }, evidence(endless, already))?.verdict).toBe(verdict);
+    expect(judgeEndlessSuspicions({ metric }, evidence(endless, already))?.verdict).toBe(verdict);
   },
 );
 
@@ -43,12 +43,12 @@ test.each([
 ])(
   '%s with %d of 10 already suspected and %d of 1,000 ms within a long allowance: %s',
   (metric, already, allowed, verdict) => {
-    expect(verdictOnEndless({ metric }, evidence(0, already, allowed))?.verdict).toBe(verdict);
+    expect(judgeEndlessSuspicions({ metric }, evidence(0, already, allowed))?.verdict).toBe(verdict);
   },
 );
 
 test('the reason says how long a live peer stayed suspected', () => {
-  expect(verdictOnEndless({ metric: 'false_positives' }, evidence(2, 0)).why).toBe(
+  expect(judgeEndlessSuspicions({ metric: 'false_positives' }, evidence(2, 0)).why).toBe(
     '2 false positives never ended, and a live peer stayed suspected for up to 40 s; this fails every threshold because it hides later false positives',
   );
 });

@@ -10,7 +10,7 @@ import { pluralize } from '../../../base/util/text.ts';
 import { formatPercent } from '../../../base/util/units.ts';
 import type { Evidence } from '../aggregation/evidence.ts';
 import type { ReplayedFigures } from '../metric.ts';
-import type { SettledVerdict } from './verdict.ts';
+import type { PredeterminedVerdict } from './verdict.ts';
 
 const FALSE_POSITIVE_LIMITS = /^false_positive(?:s|_rate)/;
 const DETECTION_LIMITS = /^(?:detection_time|first_detection|full_detection|missed|undetected)$/;
@@ -26,10 +26,10 @@ const MAX_SUSPECTED_FRACTION = 0.9;
  * Returns a failed verdict if endless or near-constant suspicions make the metric meaningless. Returns
  * undefined if the measured value can be trusted.
  */
-export function verdictOnEndless(
+export function judgeEndlessSuspicions(
   { metric }: Pick<Threshold, 'metric'>,
   evidence: Evidence,
-): SettledVerdict | undefined {
+): PredeterminedVerdict | undefined {
   const { persistent, longestPersistent, observedTime, suspected, allowed } = evidence;
   const alreadySuspected = describeAlreadySuspected(metric, evidence);
   const onEndless = failIfEndless(metric, { ...persistent, longest: longestPersistent }, alreadySuspected);
@@ -63,7 +63,7 @@ function describeAlreadySuspected(metric: string, { crashes, unreachable }: Evid
   return already > unreachable.views / 2 ? `${already} of ${unreachable.views} partitioned peers` : undefined;
 }
 
-function failForConstantSuspicion(reason: string, suspectedFraction: number): SettledVerdict {
+function failForConstantSuspicion(reason: string, suspectedFraction: number): PredeterminedVerdict {
   const remedy =
     'check that the detector trusts live peers, and space faults further apart than its allowance';
   const why = `not measured: ${reason}; ${remedy}`;
@@ -72,13 +72,13 @@ function failForConstantSuspicion(reason: string, suspectedFraction: number): Se
 }
 
 /**
- * Like `verdictOnEndless`, for a replayed trace. A replay assumes a crash at every instant, so query accuracy
+ * Like `judgeEndlessSuspicions`, for a replayed trace. A replay assumes a crash at every instant, so query accuracy
  * equals the fraction of crashes in which the peer was still trusted.
  */
-export function verdictOnReplayedEndless(
+export function judgeEndlessSuspicionsInReplay(
   { metric }: Pick<Threshold, 'metric'>,
   { persistent, accuracy }: Pick<ReplayedFigures, 'persistent' | 'accuracy'>,
-): SettledVerdict | undefined {
+): PredeterminedVerdict | undefined {
   if (!persistent) return undefined;
   const isMostlySuspected = DETECTION_LIMITS.test(metric) && accuracy < 0.5;
   return failIfEndless(
@@ -97,7 +97,7 @@ function failIfEndless(
   metric: string,
   { endless, longest }: PersistentSuspicions,
   alreadySuspected: string | undefined,
-): SettledVerdict | undefined {
+): PredeterminedVerdict | undefined {
   if (endless === 0) return undefined;
   const suspicions = pluralize(endless, 'false positive');
   const finding = `${suspicions} never ended, and a live peer stayed suspected for up to ${formatDurationAbbreviated(longest)}`;

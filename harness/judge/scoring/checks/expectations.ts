@@ -14,7 +14,7 @@ import { intersection, type Span, type Timeline } from '../../../trace/timeline.
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import type { Pair } from '../pairs.ts';
 import { phaseSpan } from '../truth.ts';
-import { level } from './thresholds.ts';
+import { checkLevelSchema } from './thresholds.ts';
 
 const opinion = z.strictObject({
   nodes: z
@@ -33,7 +33,7 @@ const opinion = z.strictObject({
     ),
 });
 
-export const expectSchema = z
+export const expectationsSchema = z
   .array(
     z
       .strictObject({
@@ -43,7 +43,7 @@ export const expectSchema = z
         trusted: opinion
           .optional()
           .describe('Nodes that must be trusted. Set either this key or `suspected`.'),
-        level,
+        level: checkLevelSchema,
       })
       .refine(({ suspected, trusted }) => (suspected === undefined) !== (trusted === undefined), {
         error: 'expected either `suspected` or `trusted`',
@@ -92,7 +92,7 @@ export function readExpectations(scenario: Scenario): { expectations: Expectatio
 }
 
 /** The outcome of one expectation in one trial. */
-export interface Expected {
+export interface ExpectationOutcome {
   readonly trialIndex: number;
   /** A description of how the expectation was violated. Undefined if it was met. */
   readonly violation: string | undefined;
@@ -107,7 +107,7 @@ export function judgeExpectation(
   trial: RecordedTrial,
   pairs: readonly Pair[],
   opinions: readonly Timeline[],
-): Expected | undefined {
+): ExpectationOutcome | undefined {
   if (trial.end.end < expectation.until) return undefined;
   return {
     trialIndex: trial.plan.trialIndex,
@@ -130,7 +130,7 @@ export class ExpectationTally extends Tallies<ReturnType<typeof emptyExpectation
     this.#expectation = expectation;
   }
 
-  add(judged: Expected | undefined): void {
+  add(judged: ExpectationOutcome | undefined): void {
     if (!judged) return;
     const { trialIndex, violation } = judged;
     this.all.relevant++;

@@ -25,7 +25,7 @@ const EXPRESSION_SYNTAX =
  * Parses `[aggregate] <op> <value> [@confidence]`, such as `p(99) < 1s` or `< 0.5/h @99%`.
  * @param name The metric's name, for error messages.
  */
-export function parseExpression(
+export function parseLimitExpression(
   text: string,
   name: string,
   metric: ThresholdMetricInfo,
@@ -35,29 +35,29 @@ export function parseExpression(
     return {
       message: `"${text.trim()}" is not a valid limit`,
       at: 0,
-      fix: `write ${exampleLimit(name, metric)}`,
+      fix: `write ${formatExampleLimit(name, metric)}`,
     };
   const part = (group: 'aggregate' | 'op' | 'value' | 'confidence'): ExpressionPart | undefined => {
     const range = match.indices!.groups![group];
     return range && { text: match.groups![group]!, at: range[0] };
   };
   const aggregate = parseAggregate(part('aggregate')!, name, metric);
-  if (isParseError(aggregate)) return aggregate;
+  if (isLimitParseError(aggregate)) return aggregate;
   const op = parseOperator(part('op')!, name, metric);
-  if (isParseError(op)) return op;
+  if (isLimitParseError(op)) return op;
   const value = parseLimitValue(part('value')!, op, name, metric);
-  if (isParseError(value)) return value;
+  if (isLimitParseError(value)) return value;
   const confidence = parseConfidence(part('confidence'));
-  if (isParseError(confidence)) return confidence;
+  if (isLimitParseError(confidence)) return confidence;
   return { ...(aggregate && { aggregate }), op, value, unit: metric.unit, confidence };
 }
 
-export function isParseError(parsed: unknown): parsed is ParseError {
+export function isLimitParseError(parsed: unknown): parsed is ParseError {
   return typeof parsed === 'object' && parsed !== null && 'message' in parsed;
 }
 
 /** Formats an aggregate as a threshold writes it: `p(99.9)`, `avg`, or an empty string if there is none. */
-export function aggregateName(aggregate: ThresholdAggregate | undefined): string {
+export function formatAggregate(aggregate: ThresholdAggregate | undefined): string {
   if (aggregate === undefined || aggregate === 'avg') return aggregate ?? '';
   return `p(${Number((100 * aggregate.quantile).toPrecision(12))})`;
 }
@@ -77,7 +77,7 @@ function parseAggregate(
   if (text === '' || supported.length === 0) {
     const message =
       text === '' ? `${name} needs an aggregate` : `${name} does not take an aggregate such as "${text}"`;
-    return { message, at, fix: `write ${exampleLimit(name, metric)}` };
+    return { message, at, fix: `write ${formatExampleLimit(name, metric)}` };
   }
   const takes = (aggregate: 'p' | 'avg'): boolean => metric.aggregates.includes(aggregate);
   if (text === 'avg' && takes('avg')) return 'avg';
@@ -131,7 +131,7 @@ function parseLimitValue(
     return { message: 'a count cannot be below 0', at, fix: `write ${name} <= 0` };
   const isPossible = op.startsWith('<') ? value > 0 : unit !== 'share' || value < 1;
   if (unit === 'count' || isPossible) return value;
-  const allow = `allow a small margin, as in ${exampleLimit(name, metric)}`;
+  const allow = `allow a small margin, as in ${formatExampleLimit(name, metric)}`;
   return { message: `no run is long enough to prove ${name} ${op} ${text}`, at, fix: allow };
 }
 
@@ -195,7 +195,7 @@ function parseConfidence(part: ExpressionPart | undefined): number | ParseError 
 }
 
 /** Returns an example of a valid limit on a metric, such as `detection_time p(99) < 1s`. */
-export function exampleLimit(name: string, { aggregates, better, unit }: ThresholdMetricInfo): string {
+export function formatExampleLimit(name: string, { aggregates, better, unit }: ThresholdMetricInfo): string {
   const aggregate = aggregates.includes('p') ? 'p(99)' : aggregates[0];
   const value = unit === 'share' && better === 'higher' ? '99.9%' : UNITS[unit].example;
   const op = better === 'higher' ? '>' : unit === 'count' ? '<=' : '<';

@@ -3,7 +3,7 @@ import type { Threshold } from '../../../base/model.ts';
 import { round } from '../../../base/util/units.ts';
 import type { ClusterEvidence } from '../cluster.ts';
 import { metricNamed } from '../metrics.ts';
-import { keeps } from './verdict.ts';
+import { meetsLimit } from './verdict.ts';
 
 const METRICS_OVER_ALL_PAIRS = /^(?:false_positive|query_accuracy|disagreement)/;
 const MAX_NAMED_PAIRS = 3;
@@ -12,7 +12,7 @@ const MAX_NAMED_PAIRS = 3;
  * Describes the missing evidence and how to fix it. Returns undefined if nothing is missing that could break
  * the limit.
  */
-export function describeGap(
+export function describeMissingEvidence(
   threshold: Threshold,
   value: number | null,
   { silentPairs = [], undeclaredBytes = 0, upSeconds }: ClusterEvidence,
@@ -20,7 +20,7 @@ export function describeGap(
   const { id, ofCrashes, timed } = metricNamed(threshold.metric);
   if ((id === 'bytes_sent' || id === 'wire_bytes_sent') && value !== null && undeclaredBytes > 0) {
     const undeclared = undeclaredBytes / upSeconds;
-    if (keeps(threshold, value + undeclared)) return undefined;
+    if (meetsLimit(threshold, value + undeclared)) return undefined;
     return `payloads without a declared size add about ${round(undeclared)} B/s; pass their size as the fourth argument of node.send()`;
   }
   const coversPairs = METRICS_OVER_ALL_PAIRS.test(id) || ((ofCrashes || timed) && value !== null);

@@ -3,9 +3,9 @@ import { getCrashedNode, getPartitionedLinks, getStalledNode, targetsHost } from
 import { linkName, type Ms, type NodeId, type PlannedTrials, type TrialPlan } from '../../../base/model.ts';
 import { lastStartedIndex, sumBy } from '../../../base/stats/arrays.ts';
 import { difference, intersection, type Span, total, union } from '../../../trace/timeline.ts';
-import { blockLength } from '../aggregation/blocks.ts';
+import { computeBlockLength } from '../aggregation/blocks.ts';
 import type { PlannedSample } from '../metric.ts';
-import { watchingPairs } from '../real-systems/watchers.ts';
+import { countMonitoringPairs } from '../real-systems/watchers.ts';
 
 /** The number of trial plans that are sampled. Plans differ only by chance, so a sample is enough. */
 const MAX_SAMPLED_PLANS = 100;
@@ -19,9 +19,9 @@ const GRACE_INTERVALS = 2;
  * Estimates how much data the planned trials will yield: observed time, crashes, partitions and so on.
  * @param phase Restricts the estimate to one phase. By default, all scored phases count.
  */
-export function plannedSample(planned: PlannedTrials, phase?: string): PlannedSample {
+export function estimatePlannedSampleSize(planned: PlannedTrials, phase?: string): PlannedSample {
   const { trials } = planned;
-  const parts = samplePlans(planned).map((plan) => measurePlannedTrial(plan, phase));
+  const parts = sampleTrialPlans(planned).map((plan) => measurePlannedTrial(plan, phase));
   const extrapolate = (of: keyof PlannedSample): number =>
     (sumBy(parts, (part) => part[of]) * trials.length) / parts.length;
   return {
@@ -35,7 +35,7 @@ export function plannedSample(planned: PlannedTrials, phase?: string): PlannedSa
 }
 
 /** Returns up to `MAX_SAMPLED_PLANS` trial plans, evenly spaced over the planned trials. */
-export function samplePlans({ trials, planOf }: PlannedTrials): TrialPlan[] {
+export function sampleTrialPlans({ trials, planOf }: PlannedTrials): TrialPlan[] {
   const step = Math.max(1, trials.length / MAX_SAMPLED_PLANS);
   return Array.from({ length: Math.min(trials.length, MAX_SAMPLED_PLANS) }, (_, i) =>
     planOf(trials[Math.floor(i * step)]!),
@@ -83,7 +83,7 @@ function measurePlannedTrial(plan: TrialPlan, phase: string | undefined): Planne
   const stalls = plan.faultEvents.filter(
     ({ effect }) => targetsHost(effect) || getStalledNode(effect) !== undefined,
   );
-  const length = blockLength(plan);
+  const length = computeBlockLength(plan);
   const observedOnLinks = sumBy(plan.links, (link) =>
     total(
       intersection(findObservedSpans(plan, link, downs, partitionsByLink.get(linkName(link)) ?? []), scored),
@@ -91,7 +91,7 @@ function measurePlannedTrial(plan: TrialPlan, phase: string | undefined): Planne
   );
   // The leader is not known before the run, so the time is scaled by the fraction of links that are
   // monitored.
-  const pairs = watchingPairs(plan);
+  const pairs = countMonitoringPairs(plan);
   return {
     observedTime: pairs === undefined ? observedOnLinks : (observedOnLinks * pairs) / plan.links.length,
     crashes: crashes.length,

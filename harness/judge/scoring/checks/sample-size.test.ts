@@ -10,13 +10,13 @@ import { opinionTimeline } from '../../candidates/opinions.ts';
 import { resolveCandidates } from '../../candidates/resolve.ts';
 import { EvidenceTally } from '../aggregation/evidence.ts';
 import { scoreObservation } from '../observation.ts';
-import { Lateness } from '../overhead/lateness.ts';
+import { LatenessTally } from '../overhead/lateness.ts';
 import { pairsOf } from '../pairs.ts';
 import { scopeOf, scoreScope } from '../scope.ts';
 import { phaseSpan, scoredPhases } from '../truth.ts';
-import { readChecks } from './checks.ts';
-import { plannedSample } from './planned-sample.ts';
-import { undecidableChecks } from './sample-size.ts';
+import { readScenarioChecks } from './checks.ts';
+import { estimatePlannedSampleSize } from './planned-sample.ts';
+import { findUndecidableChecks } from './sample-size.ts';
 
 type PhaseInput = NonNullable<ScenarioInput['phases']>[number];
 
@@ -65,10 +65,10 @@ test.each([
       );
     });
     const evidence = tally.evidence(
-      { lateness: new Lateness(), stateBytes: undefined, random: new Rng(1) },
+      { lateness: new LatenessTally(), stateBytes: undefined, random: new Rng(1) },
       false,
     );
-    const sample = plannedSample(toPlannedTrials(plans), phase);
+    const sample = estimatePlannedSampleSize(toPlannedTrials(plans), phase);
     expect(sample.observedTime / evidence.observedTime).toBeCloseTo(1, 1.5);
     expect(sample.crashes).toBe(evidence.crashes.count);
     expect(sample.partitions).toBe(evidence.unreachable.count);
@@ -78,9 +78,9 @@ test.each([
 
 test('counts restarts and stalls', () => {
   const singleTrial = toPlannedTrials(planned({ ...trouble, trials: 1 }).plans);
-  expect(plannedSample(singleTrial)).toMatchObject({ crashes: 3, restarts: 3, partitions: 3 });
-  expect(plannedSample(singleTrial).stalls).toBeGreaterThan(0);
-  expect(plannedSample(singleTrial, 'calm')).toMatchObject({
+  expect(estimatePlannedSampleSize(singleTrial)).toMatchObject({ crashes: 3, restarts: 3, partitions: 3 });
+  expect(estimatePlannedSampleSize(singleTrial).stalls).toBeGreaterThan(0);
+  expect(estimatePlannedSampleSize(singleTrial, 'calm')).toMatchObject({
     crashes: 0,
     restarts: 0,
     partitions: 0,
@@ -91,16 +91,18 @@ test('counts restarts and stalls', () => {
 test('extrapolates from some of the trials if there are very many', () => {
   const few = toPlannedTrials(planned({ ...trouble, trials: 10 }).plans);
   const many = toPlannedTrials(planned({ ...trouble, trials: 1000 }).plans);
-  expect(plannedSample(many).observedTime / plannedSample(few).observedTime).toBeCloseTo(100, 0);
-  expect(plannedSample(many).crashes).toBe(3000);
+  expect(
+    estimatePlannedSampleSize(many).observedTime / estimatePlannedSampleSize(few).observedTime,
+  ).toBeCloseTo(100, 0);
+  expect(estimatePlannedSampleSize(many).crashes).toBe(3000);
 });
 
 function messagesFor(given: Partial<ScenarioInput>, candidates: readonly Candidate[] = []): string[] {
   const { plans } = planned(given);
   const source = yamlSource('test.yaml', JSON.stringify(given, undefined, 1));
-  const { checks, problems } = readChecks(scenario(given), candidates, source);
+  const { checks, problems } = readScenarioChecks(scenario(given), candidates, source);
   expect(problems).toEqual([]);
-  return undecidableChecks({ ...toPlannedTrials(plans), candidates, cluster: 'simulated', checks }).map(
+  return findUndecidableChecks({ ...toPlannedTrials(plans), candidates, cluster: 'simulated', checks }).map(
     ({ message }) => message,
   );
 }
@@ -206,9 +208,9 @@ test('finds expectations that cannot pass', () => {
 test('points to the threshold in the file', () => {
   const given = { thresholds: { false_positive_rate: '< 1/h' } };
   const source = yamlSource('test.yaml', 'thresholds:\n  false_positive_rate: "< 1/h"\n');
-  const { checks } = readChecks(scenario(given), [], source);
+  const { checks } = readScenarioChecks(scenario(given), [], source);
   expect(
-    undecidableChecks({
+    findUndecidableChecks({
       ...toPlannedTrials(planned(given).plans),
       candidates: [],
       cluster: 'simulated',
@@ -232,7 +234,7 @@ test('the planned observed time of a real system counts only pairs that watch ea
     tags: {},
     text: 'rate',
   };
-  const [problem] = undecidableChecks({
+  const [problem] = findUndecidableChecks({
     checks: { thresholds: [limit], expectations: [] } as never,
     candidates: patterns.map((pattern) => ({ label: pattern.label, detector: 'p', params: {}, pattern })),
     cluster: 'real',

@@ -20,8 +20,12 @@ import { round } from '../../../base/util/units.ts';
 import type { PlannedSample } from '../metric.ts';
 import { metricNamed } from '../metrics.ts';
 import { showLinkTime } from '../prose.ts';
-import { appliesTo, hasNothingToJudge, whyUnmeasured } from './checks.ts';
-import { findScoredFaults, plannedSample, samplePlans } from './planned-sample.ts';
+import {
+  doesThresholdApplyToRow,
+  explainUnmeasuredThreshold,
+  isSharedThresholdInapplicable,
+} from './checks.ts';
+import { estimatePlannedSampleSize, findScoredFaults, sampleTrialPlans } from './planned-sample.ts';
 
 export interface UndecidableCheck {
   /** The location of the check: `file:line:column`, or `file, key` for a JavaScript or TypeScript module. */
@@ -29,7 +33,7 @@ export interface UndecidableCheck {
   readonly message: string;
 }
 
-export function undecidableChecks({
+export function findUndecidableChecks({
   checks,
   candidates,
   cluster,
@@ -44,7 +48,7 @@ export function undecidableChecks({
   const planned = { trials: trials.filter((_, i) => i % patterns === Math.max(0, systemIndex)), planOf };
   const samples = new Map<string | undefined, PlannedSample>();
   const getSample = (phase: string | undefined): PlannedSample => {
-    const sample = samples.get(phase) ?? plannedSample(planned, phase);
+    const sample = samples.get(phase) ?? estimatePlannedSampleSize(planned, phase);
     samples.set(phase, sample);
     return sample;
   };
@@ -57,7 +61,7 @@ export function undecidableChecks({
       return message === undefined ? [] : [{ where: check.where, message }];
     });
   const thresholds = checks.thresholds.filter(
-    (limit) => !limit.shared || candidates.some((candidate) => appliesTo(limit, candidate)),
+    (limit) => !limit.shared || candidates.some((candidate) => doesThresholdApplyToRow(limit, candidate)),
   );
   return [
     ...collectProblems(
@@ -78,13 +82,13 @@ function describeUnmeasuredThreshold(
   candidates: readonly Candidate[],
   cluster: ClusterKind,
 ): string | undefined {
-  const selected = candidates.filter((candidate) => appliesTo(limit, candidate));
+  const selected = candidates.filter((candidate) => doesThresholdApplyToRow(limit, candidate));
   const judged = selected.filter(({ modelOf }) => modelOf === undefined);
   if (selected.length > 0 && judged.length === 0)
     return `${limit.text} checks nothing: thresholds never apply to a system’s model. Name the real system in the tag.`;
   for (const candidate of judged) {
-    if (hasNothingToJudge(limit, { candidate, cluster })) continue;
-    const why = whyUnmeasured(limit, { candidate, cluster });
+    if (isSharedThresholdInapplicable(limit, { candidate, cluster })) continue;
+    const why = explainUnmeasuredThreshold(limit, { candidate, cluster });
     if (why !== undefined) return `${limit.text} will fail for ${candidate.label}: ${why}.`;
   }
   return undefined;
@@ -98,7 +102,7 @@ function describeTooShortFaults(limit: Threshold, planned: PlannedTrials): strin
   const words = metricNamed(limit.metric).timed?.words;
   const kind = words?.lastAsLongAs;
   if (!words || !kind) return undefined;
-  const lengths = samplePlans(planned).flatMap((plan) =>
+  const lengths = sampleTrialPlans(planned).flatMap((plan) =>
     findScoredFaults(plan, limit.tags.phase)[kind].map(({ from, until }) => until - from),
   );
   if (lengths.length === 0 || greatest(lengths) >= limit.value) return undefined;
@@ -145,14 +149,14 @@ function describeTooSmallSample(
   const amount = of === 'observedTime' ? showLinkTime : round;
   const trials = Math.ceil((planned.length * least) / amountPlanned - 1e-9);
   const more =
-    trials > MAX_TRIALS
-      ? `That would take more than ${MAX_TRIALS} trials, so make the phases longer.`
+    trials > MAX_TRIALS_PER_SCENARIO
+      ? `That would take more than ${MAX_TRIALS_PER_SCENARIO} trials, so make the phases longer.`
       : `Run it with --observe ${formatScoredTime(trials, sumScoredTime(planOf(planned[0]!).phases))}.`;
   return `${limit.text} needs ${amount(Math.ceil(least))} ${unit}; this run has ${amount(Math.floor(amountPlanned))}. ${more}`;
 }
 
 /** The largest number of trials that one scenario may run. */
-export const MAX_TRIALS = 1_000_000;
+export const MAX_TRIALS_PER_SCENARIO = 1_000_000;
 
 const UNITS = [
   ['h', 3_600_000],

@@ -1,8 +1,19 @@
 /** How thresholds are written. Messages are checked for their place and their facts, not for their wording. */
 import { describe, expect, test } from 'vitest';
 import type { MetricUnit, ThresholdMetricInfo } from '../../../base/model.ts';
-import { aggregateName, exampleLimit, isParseError, parseExpression } from './limit-expression.ts';
-import { detectorIn, level, type Named, readThresholds, thresholdsSchema } from './thresholds.ts';
+import {
+  formatAggregate,
+  formatExampleLimit,
+  isLimitParseError,
+  parseLimitExpression,
+} from './limit-expression.ts';
+import {
+  type AllowedTagValues,
+  checkLevelSchema,
+  extractDetectorTag,
+  readThresholds,
+  thresholdsSchema,
+} from './thresholds.ts';
 
 function metric(
   unit: MetricUnit,
@@ -15,11 +26,11 @@ function metric(
 const LATENCY = metric('ms', 'lower', ['p', 'avg']);
 const ACCURACY = metric('share', 'higher');
 
-const parse = (text: string, limited: ThresholdMetricInfo) => parseExpression(text, 'gauge', limited);
+const parse = (text: string, limited: ThresholdMetricInfo) => parseLimitExpression(text, 'gauge', limited);
 
 function errorOf(text: string, limited: ThresholdMetricInfo) {
   const parsed = parse(text, limited);
-  if (!isParseError(parsed)) throw new Error(`"${text}" was accepted`);
+  if (!isLimitParseError(parsed)) throw new Error(`"${text}" was accepted`);
   return parsed;
 }
 
@@ -187,11 +198,11 @@ describe('aggregates', () => {
     ['p(0.1)', { quantile: 0.001 }, 'p(0.1)'],
   ] as const)('reads and names %s', (written, aggregate, name) => {
     expect(parse(`${written} < 1s`, LATENCY)).toHaveProperty('aggregate', aggregate);
-    expect(aggregateName(aggregate)).toBe(name);
+    expect(formatAggregate(aggregate)).toBe(name);
   });
 
   test('no aggregate has no name', () => {
-    expect(aggregateName(undefined)).toBe('');
+    expect(formatAggregate(undefined)).toBe('');
   });
 
   test.each([
@@ -254,7 +265,7 @@ test.each(['1s', '@95% avg < 1s'])('"%s" is no limit at all', (text) => {
 });
 
 test('only an object with a message is a parse error', () => {
-  expect([{ message: '' }, {}, null, undefined, 'avg'].map(isParseError)).toEqual([
+  expect([{ message: '' }, {}, null, undefined, 'avg'].map(isLimitParseError)).toEqual([
     true,
     false,
     false,
@@ -276,7 +287,7 @@ test.each([
   ['gauge < 100MB', metric('MB')],
   ['gauge < 4kB/s', metric('B/s')],
 ])('gives the example %s', (example, limited) => {
-  expect(exampleLimit('gauge', limited)).toBe(example);
+  expect(formatExampleLimit('gauge', limited)).toBe(example);
 });
 
 describe('the schema', () => {
@@ -285,7 +296,7 @@ describe('the schema', () => {
     expect(thresholdsSchema.parse({ missed: { limit: '< 1' } })).toEqual({
       missed: { limit: '< 1', level: 'fail', abortOnFail: false },
     });
-    expect(['fail', 'warn'].map((name) => level.parse(name))).toEqual(['fail', 'warn']);
+    expect(['fail', 'warn'].map((name) => checkLevelSchema.parse(name))).toEqual(['fail', 'warn']);
   });
 
   test.each([[[]], [3], [{ limit: '< 1', level: 'info' }], [{ limit: '< 1', abort: true }]])(
@@ -307,7 +318,7 @@ describe('the schema', () => {
   });
 });
 
-const NAMED: Named = { detectors: ['phi', 'fixed timeout=1s'], phases: ['calm', 'lossy'] };
+const NAMED: AllowedTagValues = { detectors: ['phi', 'fixed timeout=1s'], phases: ['calm', 'lossy'] };
 const read = (body: object, named = NAMED) => readThresholds(thresholdsSchema.parse(body), named);
 
 describe('keys', () => {
@@ -351,7 +362,7 @@ describe('keys', () => {
     ['missed{detector  :phi}', 'phi'],
     ['missed{mydetector:phi}', undefined],
   ])('the detector in "%s" is %s', (key, detector) => {
-    expect(detectorIn(key)).toBe(detector);
+    expect(extractDetectorTag(key)).toBe(detector);
   });
 });
 

@@ -2,11 +2,11 @@ import { describe, expect, test } from 'vitest';
 import { scenario } from '../../../dev/testing/scenarios.ts';
 import type { ScenarioInput } from '../../../run/scenario/schema.ts';
 import { thresholdMetrics } from '../metrics.ts';
-import { isParseError, parseExpression } from './limit-expression.ts';
-import { type Named, readThresholds } from './thresholds.ts';
+import { isLimitParseError, parseLimitExpression } from './limit-expression.ts';
+import { type AllowedTagValues, readThresholds } from './thresholds.ts';
 
 const named = { detectors: ['phi', 'phi threshold=8'], phases: ['quiet'] };
-const read = (thresholds: NonNullable<ScenarioInput['thresholds']>, known: Named = named) =>
+const read = (thresholds: NonNullable<ScenarioInput['thresholds']>, known: AllowedTagValues = named) =>
   readThresholds(scenario({ thresholds }).thresholds, known);
 
 test('reads metric, tags, limit and options', () => {
@@ -74,7 +74,10 @@ test('accepts any detector in tags if detectors are not known', () => {
 });
 
 test.each(Object.entries(thresholdMetrics))('suggests a valid limit for %s', (name, metric) => {
-  const empty = parseExpression('', name, metric);
-  const limit = isParseError(empty) && empty.fix!.replace(`write ${name} `, '');
-  expect(parseExpression(String(limit), name, metric)).toMatchObject({ unit: metric.unit, confidence: 0.95 });
+  const empty = parseLimitExpression('', name, metric);
+  const limit = isLimitParseError(empty) && empty.fix!.replace(`write ${name} `, '');
+  expect(parseLimitExpression(String(limit), name, metric)).toMatchObject({
+    unit: metric.unit,
+    confidence: 0.95,
+  });
 });

@@ -5,9 +5,9 @@ import type { Problem } from '../../../base/util/problems.ts';
 import { didYouMean } from '../../../base/util/suggest.ts';
 import { someOf } from '../../../base/util/text.ts';
 import { metricAliases, metricNamed, thresholdMetrics } from '../metrics.ts';
-import { aggregateName, isParseError, parseExpression } from './limit-expression.ts';
+import { formatAggregate, isLimitParseError, parseLimitExpression } from './limit-expression.ts';
 
-export const level = z
+export const checkLevelSchema = z
   .enum(['fail', 'warn'])
   .default('fail')
   .describe(
@@ -19,7 +19,7 @@ const limit = z.union(
     z.string(),
     z.strictObject({
       limit: z.string().describe('`[aggregate] <op> <value> [@confidence]`, such as `p(99) < 1s`.'),
-      level,
+      level: checkLevelSchema,
       abortOnFail: z
         .boolean()
         .default(false)
@@ -43,7 +43,7 @@ type ThresholdsBody = z.output<typeof thresholdsSchema>;
 const CAUSES = ['clean', 'stall', 'partition'] as const;
 
 /** The values that a threshold's tags may have, as in `{detector:phi,phase:quiet}`. */
-export interface Named {
+export interface AllowedTagValues {
   /** The allowed detector names and labels. If absent, any name is allowed. */
   readonly detectors?: readonly string[];
   /** The names of the scored phases. */
@@ -52,7 +52,7 @@ export interface Named {
 
 export function readThresholds(
   body: ThresholdsBody,
-  tagValues: Named,
+  tagValues: AllowedTagValues,
 ): { thresholds: Threshold[]; problems: Problem[] } {
   const thresholds: Threshold[] = [];
   const problems: Problem[] = [];
@@ -75,8 +75,8 @@ export function readThresholds(
         ...(typeof limitEntry === 'string' ? [] : ['limit']),
       ];
       const metric = thresholdMetrics[subject.metric]!;
-      const parsed = parseExpression(options.limit, subject.metric, metric);
-      if (isParseError(parsed)) {
+      const parsed = parseLimitExpression(options.limit, subject.metric, metric);
+      if (isLimitParseError(parsed)) {
         const fix = parsed.fix ? `; ${parsed.fix.replace(`${subject.metric} `, '')}` : '';
         problems.push({
           path,
@@ -106,7 +106,7 @@ export function readThresholds(
  * Returns the longest limit that any threshold sets on crash detection time, or 0 if there is none.
  * Thresholds with errors are ignored.
  */
-export function longestDetectionLimit(bodies: readonly ThresholdsBody[], phases: readonly string[]): Ms {
+export function findLongestDetectionLimit(bodies: readonly ThresholdsBody[], phases: readonly string[]): Ms {
   const limits = bodies
     .flatMap((body) => readThresholds(body, { phases }).thresholds)
     .filter(({ metric }) => metricNamed(metric).timed?.words.lastAsLongAs === 'crashes');
@@ -119,12 +119,12 @@ export function longestDetectionLimit(bodies: readonly ThresholdsBody[], phases:
  */
 function duplicateKey({ metric, tags, aggregate, level: onFailure }: Omit<Threshold, 'path'>): string {
   const { detector = '', phase = '', cause = '' } = tags;
-  return JSON.stringify([metric, detector, phase, cause, aggregateName(aggregate), onFailure]);
+  return JSON.stringify([metric, detector, phase, cause, formatAggregate(aggregate), onFailure]);
 }
 
 function parseThresholdKey(
   key: string,
-  tagValues: Named,
+  tagValues: AllowedTagValues,
 ): { metric: string; tags: ThresholdTags } | { message: string } {
   const [, name = '', rest] = /^\s*([^{]*?)\s*(\{.*)?$/s.exec(key) ?? [];
   const metric = metricAliases.get(name) ?? name;
@@ -141,7 +141,11 @@ function parseThresholdKey(
   return 'message' in tags ? tags : { metric, tags };
 }
 
-function parseTags(inner: string, metric: string, tagValues: Named): ThresholdTags | { message: string } {
+function parseTags(
+  inner: string,
+  metric: string,
+  tagValues: AllowedTagValues,
+): ThresholdTags | { message: string } {
   const values: Readonly<Record<keyof ThresholdTags, readonly string[] | undefined>> = {
     detector: tagValues.detectors,
     phase: tagValues.phases,
@@ -169,6 +173,6 @@ function parseTags(inner: string, metric: string, tagValues: Named): ThresholdTa
 }
 
 /** Returns the value of the `detector` tag in a threshold's key, or undefined if the key has no such tag. */
-export function detectorIn(key: string): string | undefined {
+export function extractDetectorTag(key: string): string | undefined {
   return /[{,]\s*detector\s*:\s*([^,}]*?)\s*[,}]/.exec(key)?.[1];
 }

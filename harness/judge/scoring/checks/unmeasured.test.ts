@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { literalEvidence } from '../../../dev/testing/literal-evidence.ts';
 import type { ClusterEvidence } from '../cluster.ts';
-import { thresholdChecks } from './checks.ts';
+import { evaluateThresholds } from './checks.ts';
 import { readThresholds } from './thresholds.ts';
 
 const pattern = { label: 'redis', name: 'redis', params: {}, counts: 'suspect', isProduct: true } as const;
@@ -10,7 +10,7 @@ const pattern = { label: 'redis', name: 'redis', params: {}, counts: 'suspect', 
 function check(metric: string, limit: string, writes: ClusterEvidence['writes']) {
   const { thresholds } = readThresholds({ [metric]: limit }, { phases: [] });
   const cluster = { writes, traffic: {}, upSeconds: 60 } as ClusterEvidence;
-  return thresholdChecks(
+  return evaluateThresholds(
     thresholds.map((threshold) => ({ ...threshold, where: 'test' })),
     { label: 'redis', detector: 'redis' },
     () => literalEvidence({ cluster }),
@@ -51,7 +51,7 @@ describe('a threshold that the subject has no metric for', () => {
   function verdicts(body: Record<string, string>, subject: object | undefined, shared: boolean) {
     const { thresholds } = readThresholds(body, { phases: [] });
     const candidate = { label: 'own', detector: 'own', pattern: subject };
-    return thresholdChecks(
+    return evaluateThresholds(
       thresholds.map((threshold) => ({ ...threshold, where: 'test', ...(shared && { shared }) })),
       candidate,
       () => literalEvidence(),

@@ -6,7 +6,7 @@ import type { Candidate, ClusterKind } from '../../../base/model.ts';
 import { isProgram } from '../../candidates/kinds.ts';
 
 /** The candidate that a threshold is applied to, and the kind of run that it is in. */
-export interface JudgedSubject {
+export interface ThresholdSubject {
   readonly candidate: Pick<Candidate, 'file' | 'pattern'>;
   readonly cluster: ClusterKind;
   /** Whether a client wrote to the system. Undefined before the run. */
@@ -17,41 +17,41 @@ export interface JudgedSubject {
  * A precondition of a metric. Returns the reason and the fix if the precondition is not met, and undefined if
  * the metric is measured.
  */
-export type WhyUnmeasured = (subject: JudgedSubject) => string | undefined;
+export type MetricPrecondition = (subject: ThresholdSubject) => string | undefined;
 
 const MOVE_HINT = 'move the threshold to a project that';
 
-export const needsSystem: WhyUnmeasured = ({ candidate }) =>
+export const explainIfNotRealSystem: MetricPrecondition = ({ candidate }) =>
   candidate.pattern?.isProduct
     ? undefined
     : `this metric needs a real system; run with --system, or ${MOVE_HINT} has one`;
 
-export const needsWrites: WhyUnmeasured = (subject) =>
-  needsSystem(subject) ??
+export const explainIfNoClientWrites: MetricPrecondition = (subject) =>
+  explainIfNotRealSystem(subject) ??
   (subject.hasWrites === false
     ? 'no client wrote to this system; check that its client can connect, or remove the threshold'
     : undefined);
 
-export const needsPattern: WhyUnmeasured = ({ candidate }) =>
+export const explainIfNotPattern: MetricPrecondition = ({ candidate }) =>
   candidate.pattern ? undefined : `this metric needs a protocol; run with --pattern, or ${MOVE_HINT} has one`;
 
-export const needsRefutation: WhyUnmeasured = ({ candidate }) =>
+export const explainIfNoSuspicionStage: MetricPrecondition = ({ candidate }) =>
   candidate.pattern?.counts === 'dead'
     ? undefined
     : 'this metric needs a protocol that suspects a node before declaring it dead; select one with a tag, such as {detector:swim}';
 
-export const needsSimulatedPattern: WhyUnmeasured = (subject) =>
-  needsPattern(subject) ??
+export const explainIfNotSimulatedPattern: MetricPrecondition = (subject) =>
+  explainIfNotPattern(subject) ??
   (subject.cluster === 'simulated'
     ? undefined
     : `this metric needs a simulated run; run with --simulate, or ${MOVE_HINT} is simulated`);
 
-export const needsCountedTraffic: WhyUnmeasured = ({ candidate }) =>
+export const explainIfTrafficUnmeasured: MetricPrecondition = ({ candidate }) =>
   candidate.pattern?.isProduct
     ? `flatline does not measure a real system’s traffic, and the model’s traffic is not a substitute; ${MOVE_HINT} has no system`
     : undefined;
 
-export const needsDetectorState: WhyUnmeasured = ({ candidate }) => {
+export const explainIfStateSizeUnmeasured: MetricPrecondition = ({ candidate }) => {
   if (candidate.pattern?.isProduct)
     return `flatline cannot measure the memory of a real system; ${MOVE_HINT} has no system`;
   if (candidate.pattern?.counts !== undefined)

@@ -1,7 +1,7 @@
 /** Verdicts on estimates whose bounds are given, so that each result can be computed by hand. */
 import { describe, expect, test } from 'vitest';
 import type { MetricUnit, ThresholdCondition, ThresholdOperator } from '../../../base/model.ts';
-import { scaledBounds, type ThresholdEstimate, verdictOf } from './verdict.ts';
+import { judgeThreshold, rescaleConfidenceBounds, type ThresholdEstimate } from './verdict.ts';
 
 function limit(op: ThresholdOperator, value: number, unit: MetricUnit = 'ms'): ThresholdCondition {
   return { op, value, unit, confidence: 0.95 };
@@ -19,11 +19,13 @@ describe('an exact value', () => {
     ['>', ['fail', 'fail', 'pass']],
     ['>=', ['fail', 'pass', 'pass']],
   ] as const)('%s 3 with 2, 3 and 4: %j', (op, verdicts) => {
-    expect([2, 3, 4].map((value) => verdictOf(limit(op, 3, 'count'), { value }).verdict)).toEqual(verdicts);
+    expect([2, 3, 4].map((value) => judgeThreshold(limit(op, 3, 'count'), { value }).verdict)).toEqual(
+      verdicts,
+    );
   });
 
   test('is its own bounds, and is explained by its basis', () => {
-    expect(verdictOf(limit('<', 3, 'count'), { value: 2, basis: '2 of 12 crashes' })).toStrictEqual({
+    expect(judgeThreshold(limit('<', 3, 'count'), { value: 2, basis: '2 of 12 crashes' })).toStrictEqual({
       verdict: 'pass',
       low: 2,
       high: 2,
@@ -43,12 +45,12 @@ describe('an exact value', () => {
     ['B/s', 2000, '2000 B/s'],
     ['MB', 1.234, '1.23 MB'],
   ] as const)('in %s, %d is shown as %s', (unit, value, shown) => {
-    expect(` ${verdictOf(limit('<', 1, unit), { value }).why} `).toContain(` ${shown} `);
+    expect(` ${judgeThreshold(limit('<', 1, unit), { value }).why} `).toContain(` ${shown} `);
   });
 
   test('a value with only one bound is not exact', () => {
-    expect(verdictOf(limit('<', 100), { value: 90, low: 80 }).verdict).toBe('inconclusive');
-    expect(verdictOf(limit('>', 80), { value: 90, high: 100 }).verdict).toBe('inconclusive');
+    expect(judgeThreshold(limit('<', 100), { value: 90, low: 80 }).verdict).toBe('inconclusive');
+    expect(judgeThreshold(limit('>', 80), { value: 90, high: 100 }).verdict).toBe('inconclusive');
   });
 });
 
@@ -60,7 +62,7 @@ describe('an interval from 80 to 120', () => {
     ['>=', ['pass', 'pass', 'inconclusive', 'inconclusive', 'fail']],
   ] as const)('%s 79, 80, 100, 120 and 121: %j', (op, verdicts) => {
     const limits = [79, 80, 100, 120, 121].map((value) => limit(op, value));
-    expect(limits.map((each) => verdictOf(each, interval(80, 100, 120)).verdict)).toEqual(verdicts);
+    expect(limits.map((each) => judgeThreshold(each, interval(80, 100, 120)).verdict)).toEqual(verdicts);
   });
 
   test.each([
@@ -69,7 +71,7 @@ describe('an interval from 80 to 120', () => {
     ['>', 70, 'pass', /^100 ms.*least 80 ms.*\b95%/],
     ['>=', 130, 'fail', /^100 ms.*most 120 ms.*\b95%/],
   ] as const)('%s %d: %s, with the bound that decides', (op, value, verdict, why) => {
-    expect(verdictOf(limit(op, value), interval(80, 100, 120))).toStrictEqual({
+    expect(judgeThreshold(limit(op, value), interval(80, 100, 120))).toStrictEqual({
       verdict,
       low: 80,
       high: 120,
@@ -86,7 +88,7 @@ describe('an interval from 80 to 120', () => {
     ['>', 93, 8.2, 'pass'],
     ['>', 106, 12, 'fail'],
   ] as const)('%s %d needs %d times the data to %s', (op, value, moreObservedTime, outcome) => {
-    expect(verdictOf(limit(op, value), { ...interval(80, 100, 120), basis: '7 in 2h' })).toStrictEqual({
+    expect(judgeThreshold(limit(op, value), { ...interval(80, 100, 120), basis: '7 in 2h' })).toStrictEqual({
       verdict: 'inconclusive',
       low: 80,
       high: 120,
@@ -99,7 +101,7 @@ describe('an interval from 80 to 120', () => {
 
   // (20 / 0.6)² = 1111
   test.each([100, 100.6])('a limit of %d needs more than 1000 times the data', (value) => {
-    expect(verdictOf(limit('<', value), interval(80, 100, 120))).toMatchObject({
+    expect(judgeThreshold(limit('<', value), interval(80, 100, 120))).toMatchObject({
       moreObservedTime: Number.POSITIVE_INFINITY,
       why: expect.stringContaining('1000×'),
     });
@@ -116,7 +118,7 @@ describe('a missing bound', () => {
   ] as const)(
     '%s %d with bounds %s and %s is inconclusive, without a forecast',
     (op, value, low, high, why) => {
-      expect(verdictOf(limit(op, value), interval(low, 100, high))).toStrictEqual({
+      expect(judgeThreshold(limit(op, value), interval(low, 100, high))).toStrictEqual({
         verdict: 'inconclusive',
         low,
         high,
@@ -127,15 +129,15 @@ describe('a missing bound', () => {
 
   test('does not matter on the far side of the limit', () => {
     // (20 / 15)² = 1.78
-    expect(verdictOf(limit('<', 115), interval(null, 100, 120)).moreObservedTime).toBe(1.8);
-    expect(verdictOf(limit('<', 85), interval(80, 100, null)).moreObservedTime).toBe(1.8);
+    expect(judgeThreshold(limit('<', 115), interval(null, 100, 120)).moreObservedTime).toBe(1.8);
+    expect(judgeThreshold(limit('<', 85), interval(80, 100, null)).moreObservedTime).toBe(1.8);
   });
 
   test.each([
     [80, null],
     [null, 120],
   ])('no data decides a value at the limit, with bounds %s and %s', (low, high) => {
-    const { moreObservedTime } = verdictOf(limit('<', 100), interval(low, 100, high));
+    const { moreObservedTime } = judgeThreshold(limit('<', 100), interval(low, 100, high));
     expect(moreObservedTime).toBe(Number.POSITIVE_INFINITY);
   });
 
@@ -146,7 +148,7 @@ describe('a missing bound', () => {
     [56, 50, 1.2], // 1.12
     [299, 2, 150], // 149.5
   ])('that needs %d events and has %d needs %d times the data', (fewest, n, moreObservedTime) => {
-    expect(verdictOf(limit('<', 110), { ...interval(80, 100, null), n, fewest })).toStrictEqual({
+    expect(judgeThreshold(limit('<', 110), { ...interval(80, 100, null), n, fewest })).toStrictEqual({
       verdict: 'inconclusive',
       low: 80,
       high: null,
@@ -156,7 +158,7 @@ describe('a missing bound', () => {
   });
 
   test.each([{ n: 12 }, { fewest: 36 }, { n: 0, fewest: 36 }])('has no forecast with only %j', (events) => {
-    const result = verdictOf(limit('<', 110), { ...interval(80, 100, null), ...events });
+    const result = judgeThreshold(limit('<', 110), { ...interval(80, 100, null), ...events });
     expect(result).not.toHaveProperty('moreObservedTime');
   });
 });
@@ -168,7 +170,7 @@ describe('without a value', () => {
     [{ n: 5, fewest: 3 }, / 5 events.* 6 events/],
     [{ n: 5 }, / 5 events.* 6 events/],
   ])('and with %j, the verdict is inconclusive', (events, why) => {
-    expect(verdictOf(limit('<', 100), { value: null, ...events })).toStrictEqual({
+    expect(judgeThreshold(limit('<', 100), { value: null, ...events })).toStrictEqual({
       verdict: 'inconclusive',
       low: null,
       high: null,
@@ -178,13 +180,13 @@ describe('without a value', () => {
 
   test('a lower bound can still fail a limit, but never pass it', () => {
     const censored = interval(200, null, 250);
-    expect(verdictOf(limit('<', 200), censored)).toStrictEqual({
+    expect(judgeThreshold(limit('<', 200), censored)).toStrictEqual({
       verdict: 'fail',
       low: 200,
       high: null,
       why: expect.stringMatching(/too few.*least 200 ms/),
     });
-    expect(verdictOf(limit('<', 300), censored)).toMatchObject({
+    expect(judgeThreshold(limit('<', 300), censored)).toMatchObject({
       verdict: 'inconclusive',
       moreObservedTime: Number.POSITIVE_INFINITY,
     });
@@ -193,7 +195,7 @@ describe('without a value', () => {
 
 test('a settled verdict holds whatever the value is', () => {
   const settled = { verdict: 'fail', why: 'always suspected' } as const;
-  expect(verdictOf(limit('<', 100), { value: 0, settled })).toStrictEqual({
+  expect(judgeThreshold(limit('<', 100), { value: 0, settled })).toStrictEqual({
     ...settled,
     low: null,
     high: null,
@@ -203,7 +205,7 @@ test('a settled verdict holds whatever the value is', () => {
 test('an estimate may compute its own bounds', () => {
   const bounds = (factor: number) => ({ low: 0, high: 3 / factor });
   // 3 / 0.7 = 4.29
-  expect(verdictOf(limit('<', 0.7, '1/h'), { value: 0, bounds })).toMatchObject({
+  expect(judgeThreshold(limit('<', 0.7, '1/h'), { value: 0, bounds })).toMatchObject({
     low: 0,
     high: 3,
     moreObservedTime: 4.3,
@@ -213,27 +215,27 @@ test('an estimate may compute its own bounds', () => {
 describe('scaled bounds', () => {
   test('a 95 % interval shrinks to one-sided 95 % bounds', () => {
     // z is 1.960 at 97.5 % and 1.645 at 95 %
-    expect(verdictOf(limit('<', 1), { value: 1000, low: 804, high: 1392 })).toMatchObject({
+    expect(judgeThreshold(limit('<', 1), { value: 1000, low: 804, high: 1392 })).toMatchObject({
       low: expect.closeTo(1000 - 164.5, 1),
       high: expect.closeTo(1000 + 329, 1),
     });
   });
 
   test('four times the data halves the distance to the value', () => {
-    const bounds = scaledBounds({ value: 100, low: 80, high: 140 }, 0.975, 1000);
+    const bounds = rescaleConfidenceBounds({ value: 100, low: 80, high: 140 }, 0.975, 1000);
     expect(bounds(1)).toEqual({ low: 80, high: 140 });
     expect(bounds(4)).toEqual({ low: 90, high: 120 });
   });
 
   test('bounds at 50 % confidence are kept, although z is 0', () => {
-    const bounds = scaledBounds({ value: 100, low: 80, high: 140, oneSided: 0.5 }, 0.5, 1000);
+    const bounds = rescaleConfidenceBounds({ value: 100, low: 80, high: 140, oneSided: 0.5 }, 0.5, 1000);
     expect(bounds(1)).toEqual({ low: 80, high: 140 });
   });
 
   test('no bound is negative, and only that of a share stops at 1', () => {
     // z is 2.576 at 99.5 %: 0.5 ± 0.49 × 2.576 / 1.960 = 0.5 ± 0.644
     const boundsIn = (unit: MetricUnit) =>
-      verdictOf({ ...limit('<', 0.5, unit), confidence: 0.995 }, { value: 0.5, low: 0.01, high: 0.99 });
+      judgeThreshold({ ...limit('<', 0.5, unit), confidence: 0.995 }, { value: 0.5, low: 0.01, high: 0.99 });
     expect(boundsIn('share')).toMatchObject({ low: 0, high: 1 });
     expect(boundsIn('ms')).toMatchObject({ low: 0, high: expect.closeTo(1.144, 3) });
   });

@@ -6,7 +6,7 @@ import { rateEstimate } from '../../../base/stats/rates.ts';
 import { HOUR } from '../../../base/util/units.ts';
 import { parseTarget } from '../../tuning/targets.ts';
 import { countedRate } from '../estimates.ts';
-import { verdictOf } from './verdict.ts';
+import { judgeThreshold } from './verdict.ts';
 
 type Counted = Parameters<typeof countedRate>[0];
 
@@ -20,7 +20,7 @@ const over = (count: number, hours: number, clustering: number | null = 1): Coun
 
 /** The verdict on a number of false positives in observed time. */
 const verdictOn = (limit: ReturnType<typeof parseTarget>, counted: Counted) =>
-  verdictOf(limit, countedRate(counted, limit.confidence));
+  judgeThreshold(limit, countedRate(counted, limit.confidence));
 
 /** Blocks of an hour, or of another length, without time in suspicion. */
 function hourly(count: readonly number[], length = HOUR): Stretch {

@@ -6,7 +6,7 @@ import { fc, prop } from '../../../dev/testing/scenarios.ts';
 import { parseTarget } from '../../tuning/targets.ts';
 import { countedRate } from '../estimates.ts';
 import { readThresholds } from './thresholds.ts';
-import { type ThresholdEstimate, verdictOf } from './verdict.ts';
+import { judgeThreshold, type ThresholdEstimate } from './verdict.ts';
 
 type Counted = Parameters<typeof countedRate>[0];
 
@@ -20,7 +20,7 @@ const over = (count: number, hours: number, clustering: number | null = 1): Coun
 
 /** The verdict on a number of false positives in observed time. */
 const verdictOn = (limit: ReturnType<typeof parseTarget>, counted: Counted) =>
-  verdictOf(limit, countedRate(counted, limit.confidence));
+  judgeThreshold(limit, countedRate(counted, limit.confidence));
 
 // one-sided 95 % bounds of Poisson counts: 0 → 3.00, 2 → 0.355 to 6.30, 64 → 51.3 to 78.8
 test.each([
@@ -73,10 +73,10 @@ test('without any suspicion, computes how much observed time would decide from t
   const bounds = (factor: number) => ({ low: 0.05 ** (1 / (blocks * factor)), high: 1 });
   const accurate = { value: 1, bounds };
   const limit = parseTarget('query_accuracy > 99%');
-  const result = verdictOf(limit, accurate);
+  const result = judgeThreshold(limit, accurate);
   expect(result).toMatchObject({ verdict: 'inconclusive', moreObservedTime: 15 });
   const after = (times: number) =>
-    verdictOf(limit, { ...accurate, bounds: (factor) => bounds(times * factor) }).verdict;
+    judgeThreshold(limit, { ...accurate, bounds: (factor) => bounds(times * factor) }).verdict;
   expect([after(15), after(14)]).toEqual(['pass', 'inconclusive']);
 });
 
@@ -88,7 +88,7 @@ test.each([
 ])('a value without an interval is exact: %s, measured %d: %s', (text, value, verdict, why) => {
   const [metric, ...limit] = text.split(' ');
   const { thresholds } = readThresholds({ [metric!]: limit.join(' ') }, { phases: [] });
-  expect(verdictOf(thresholds[0]!, { value })).toMatchObject({ verdict, why, low: value, high: value });
+  expect(judgeThreshold(thresholds[0]!, { value })).toMatchObject({ verdict, why, low: value, high: value });
 });
 
 test('uses the confidence of the threshold', () => {
@@ -155,25 +155,25 @@ test.each([
   ['800ms', { value: 900, low: 880, high: null }, 'fail', /; the true value is at least 883 ms with /],
   ['1s', { value: null }, 'inconclusive', /^no such event was observed$/],
 ] as const)('detection within %s, measured %o: %s', (limit, measured, verdict, why) => {
-  expect(verdictOf(within(limit), measured)).toMatchObject({ verdict, why: expect.stringMatching(why) });
+  expect(judgeThreshold(within(limit), measured)).toMatchObject({ verdict, why: expect.stringMatching(why) });
 });
 
 test('does not scale bounds that have the confidence of the threshold', () => {
   const measured: ThresholdEstimate = { value: 900, low: 880, high: 990, oneSided: 0.95 };
-  expect(verdictOf(within('1s'), measured)).toMatchObject({ low: 880, high: 990 });
+  expect(judgeThreshold(within('1s'), measured)).toMatchObject({ low: 880, high: 990 });
 });
 
 test('if higher is better, the lower bound must keep the threshold', () => {
   const target = parseTarget('query_accuracy > 99.9%');
-  expect(verdictOf(target, { value: 0.9996, low: 0.9993, high: 0.9998 })).toMatchObject({
+  expect(judgeThreshold(target, { value: 0.9996, low: 0.9993, high: 0.9998 })).toMatchObject({
     verdict: 'pass',
     why: '99.96% in this run; the true value is at least 99.935% with 95% confidence',
   });
-  expect(verdictOf(target, { value: 0.9985, low: 0.998, high: 0.9988 })).toMatchObject({
+  expect(judgeThreshold(target, { value: 0.9985, low: 0.998, high: 0.9988 })).toMatchObject({
     verdict: 'fail',
     why: '99.85% in this run; the true value is at most 99.88% with 95% confidence',
   });
-  expect(verdictOf(target, { value: 0.9993, low: 0.998, high: 0.9998 }).verdict).toBe('inconclusive');
+  expect(judgeThreshold(target, { value: 0.9993, low: 0.998, high: 0.9998 }).verdict).toBe('inconclusive');
 });
 
 const confidence = fc.integer({ min: 50, max: 99 });
@@ -227,10 +227,10 @@ prop.prop([intervals, fc.integer({ min: 1, max: 1000 }), confidence])(
       low: value - below / Math.sqrt(factor),
       high: value + above / Math.sqrt(factor),
     });
-    const { verdict, moreObservedTime } = verdictOf(target, measured(1));
-    if (verdict !== 'inconclusive') expect(verdictOf(target, measured(4)).verdict).toBe(verdict);
+    const { verdict, moreObservedTime } = judgeThreshold(target, measured(1));
+    if (verdict !== 'inconclusive') expect(judgeThreshold(target, measured(4)).verdict).toBe(verdict);
     if (verdict === 'inconclusive' && Number.isFinite(moreObservedTime)) {
-      expect(verdictOf(target, measured(moreObservedTime!)).verdict).not.toBe('inconclusive');
+      expect(judgeThreshold(target, measured(moreObservedTime!)).verdict).not.toBe('inconclusive');
     }
   },
 );

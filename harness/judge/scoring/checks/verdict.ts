@@ -40,13 +40,13 @@ export interface ThresholdEstimate extends Estimate {
   /** The number of events that a bound needs. Set only if there are too few. */
   readonly fewest?: number;
   /** A verdict that was decided in advance. Set if the verdict does not depend on the value. */
-  readonly settled?: SettledVerdict;
+  readonly settled?: PredeterminedVerdict;
 }
 
 /**
  * A verdict that does not depend on the measured value, for example because the metric could not be measured.
  */
-export interface SettledVerdict extends Omit<ThresholdVerdict, 'low' | 'high'> {
+export interface PredeterminedVerdict extends Omit<ThresholdVerdict, 'low' | 'high'> {
   /**
    * Set if the check fails for lack of evidence that other trials may still provide. A partial run, such as a
    * shard, must not fail such a check.
@@ -92,7 +92,7 @@ interface BoundedValue {
 }
 
 /** Judges an estimate against a limit, and explains the verdict in words. */
-export function verdictOf(limit: ThresholdCondition, estimate: ThresholdEstimate): ThresholdVerdict {
+export function judgeThreshold(limit: ThresholdCondition, estimate: ThresholdEstimate): ThresholdVerdict {
   const { value, settled } = estimate;
   if (settled) {
     const { needsAllTrials: _, ...verdict } = settled;
@@ -100,7 +100,7 @@ export function verdictOf(limit: ThresholdCondition, estimate: ThresholdEstimate
   }
   if (value !== null && isExact(estimate)) {
     const why = estimate.basis ?? `${formatValue(value, limit)} in this run`;
-    return { verdict: keeps(limit, value) ? 'pass' : 'fail', low: value, high: value, why };
+    return { verdict: meetsLimit(limit, value) ? 'pass' : 'fail', low: value, high: value, why };
   }
   const measured = toBoundedValue(estimate, limit);
   if (typeof measured === 'string') return { verdict: 'inconclusive', low: null, high: null, why: measured };
@@ -144,7 +144,7 @@ export function verdictOf(limit: ThresholdCondition, estimate: ThresholdEstimate
     return { verdict, low, high, moreObservedTime, why };
   }
   const outlook = Number.isFinite(moreObservedTime)
-    ? `If this value holds, the check would ${keeps(limit, measured.value) ? 'pass' : 'fail'} with ${moreObservedTime}× the observed time`
+    ? `If this value holds, the check would ${meetsLimit(limit, measured.value) ? 'pass' : 'fail'} with ${moreObservedTime}× the observed time`
     : `Even ${MAX_RUN_LENGTH_FACTOR}× the observed time would not decide the check`;
   return { verdict, low, high, moreObservedTime, why: `${summary}. ${outlook}` };
 }
@@ -182,7 +182,8 @@ function toBoundedValue(estimate: ThresholdEstimate, limit: ThresholdCondition):
   return {
     value,
     basis: estimate.basis ?? `${formatValue(value, limit)} in this run`,
-    bounds: estimate.bounds ?? scaledBounds({ value, low, high, oneSided }, limit.confidence, maxValue),
+    bounds:
+      estimate.bounds ?? rescaleConfidenceBounds({ value, low, high, oneSided }, limit.confidence, maxValue),
   };
 }
 
@@ -190,7 +191,7 @@ function toBoundedValue(estimate: ThresholdEstimate, limit: ThresholdCondition):
  * Rescales an estimate's bounds to another confidence level. The returned function gives the bounds for
  * `factor` times as much data, which approach the value with the square root of the factor.
  */
-export function scaledBounds(
+export function rescaleConfidenceBounds(
   {
     value,
     low,
@@ -216,11 +217,11 @@ function decide(
   const below = limit.op.startsWith('<');
   const worst = below ? high : low;
   const best = below ? low : high;
-  if (worst !== null && keeps(limit, worst)) return 'pass';
-  return best !== null && !keeps(limit, best) ? 'fail' : 'inconclusive';
+  if (worst !== null && meetsLimit(limit, worst)) return 'pass';
+  return best !== null && !meetsLimit(limit, best) ? 'fail' : 'inconclusive';
 }
 
-export function keeps({ op, value }: ThresholdCondition, measured: number): boolean {
+export function meetsLimit({ op, value }: ThresholdCondition, measured: number): boolean {
   switch (op) {
     case '<':
       return measured < value;

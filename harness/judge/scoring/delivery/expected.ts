@@ -15,7 +15,7 @@ import type { FaultRecord, RecordedTrial } from '../../../trace/trace.ts';
  * A heartbeat that is sent within this time of a change may meet either the old or the new impairment, and is
  * not checked. A judgement call: a wider margin leaves fewer heartbeats to check.
  */
-export const GUARD: Ms = 20;
+export const IMPAIRMENT_CHANGE_MARGIN_MS: Ms = 20;
 
 /** A period in which a link's impairment does not change, also called a stage. */
 interface ImpairmentPeriod {
@@ -37,7 +37,10 @@ export class ImpairmentHistory {
   ) {
     const changes = faultEvents.flatMap(({ faultRecord: { began, ended } }) => [began, ended]);
     this.#uncertainSpans = union(
-      changes.map(([before, after]) => ({ from: before - GUARD, until: after + GUARD })),
+      changes.map(([before, after]) => ({
+        from: before - IMPAIRMENT_CHANGE_MARGIN_MS,
+        until: after + IMPAIRMENT_CHANGE_MARGIN_MS,
+      })),
     );
     this.stages = buildStages(faultEvents);
   }
@@ -101,14 +104,14 @@ interface Passage {
  * @param stage The index of the stage in which the heartbeat was sent.
  * @param travel The longest time that the heartbeat takes to arrive after its release.
  */
-export function passage(
+export function predictHeartbeatRelease(
   stages: readonly ImpairmentPeriod[],
   stage: number,
   sentAt: Ms,
   transport: Transport,
   travel: Ms,
 ): Passage {
-  const exposed = GUARD + (transport === 'stream' ? travel : 0);
+  const exposed = IMPAIRMENT_CHANGE_MARGIN_MS + (transport === 'stream' ? travel : 0);
   let { impairment } = stages[stage]!;
   let by = sentAt + getMaxAddedDelay(impairment);
   for (let next = stage + 1; next < stages.length && stages[next]!.from < by + exposed; next++) {
@@ -125,7 +128,7 @@ export function passage(
  * Returns when the heartbeats that a stage holds back are released, or undefined if the stage does not hold
  * any back.
  */
-export function releaseAfter(stages: readonly ImpairmentPeriod[], stage: number): Ms | undefined {
+export function findHoldReleaseTime(stages: readonly ImpairmentPeriod[], stage: number): Ms | undefined {
   if (stages[stage]!.impairment.cut !== 'hold') return undefined;
   let last = stage;
   while (stages[last]!.impairment.cut === 'hold' && last + 1 < stages.length) last++;
@@ -144,7 +147,7 @@ function delaysDiffer(before: LinkImpairment, after: LinkImpairment): boolean {
 }
 
 /** The delay that an impairment should add to a heartbeat. */
-export interface ExpectedDelivery {
+export interface ExpectedImpairmentDelay {
   readonly impairment: LinkImpairment;
   /** The median added delay. Undefined if it is not known. */
   readonly delay: Ms | undefined;
@@ -156,12 +159,14 @@ export interface ExpectedDelivery {
  * Returns a function that gives the expected delay in a stage. Results are cached, so the work is done once
  * per stage and not per heartbeat.
  */
-export function expectationsFor(stages: readonly ImpairmentPeriod[]): (stage: number) => ExpectedDelivery {
-  const cache: ExpectedDelivery[] = [];
+export function createExpectedDelayLookup(
+  stages: readonly ImpairmentPeriod[],
+): (stage: number) => ExpectedImpairmentDelay {
+  const cache: ExpectedImpairmentDelay[] = [];
   return (stage) => (cache[stage] ??= computeExpectedDelay(stages[stage]!.impairment));
 }
 
-function computeExpectedDelay(impairment: LinkImpairment): ExpectedDelivery {
+function computeExpectedDelay(impairment: LinkImpairment): ExpectedImpairmentDelay {
   const { delay = 0, jitter = 0, draws = [] } = impairment;
   const random = draws.filter(({ adds }) => adds === 'delay');
   if (random.length === 0) return { impairment, delay, maxRandomDelay: 0 };
@@ -175,12 +180,12 @@ function computeExpectedDelay(impairment: LinkImpairment): ExpectedDelivery {
 }
 
 /** Returns whether an impairment leaves heartbeats unaffected. */
-export function isQuiet({ delay, loss, cut, rate, reset, draws }: LinkImpairment): boolean {
+export function isNoOpImpairment({ delay, loss, cut, rate, reset, draws }: LinkImpairment): boolean {
   return !delay && !loss && !cut && !rate && !reset && !draws;
 }
 
 /** The delay of a link without faults. */
-export interface LinkDelay {
+export interface BaseLinkDelay {
   /** The median delay. */
   readonly middle: Ms;
   /** The range from nearly the shortest to nearly the longest delay. */
@@ -201,7 +206,7 @@ const VERY_RARE_DEVIATIONS = 6;
  * Returns the delay of a simulated link without faults. Returns undefined for a live trial, where the delay
  * is not known in advance.
  */
-export function simulatedDelay({ cluster, plan }: RecordedTrial): LinkDelay | undefined {
+export function getSimulatedBaseDelay({ cluster, plan }: RecordedTrial): BaseLinkDelay | undefined {
   if (cluster !== 'simulated') return undefined;
   const { simulated, heartbeat } = plan.scenario;
   const distribution = parseDistribution(simulated.delay);
@@ -212,7 +217,7 @@ export function simulatedDelay({ cluster, plan }: RecordedTrial): LinkDelay | un
 }
 
 /** Returns the spans in which simulated nodes waited for the CPU because of a `busy` fault. */
-export function busySpans({ cluster, plan, faultRecords }: RecordedTrial): Span[] {
+export function findBusyHostSpans({ cluster, plan, faultRecords }: RecordedTrial): Span[] {
   if (cluster !== 'simulated') return [];
   const wait = longestWait(plan.faultEvents);
   return faultRecords

@@ -7,14 +7,14 @@ import { messagesOn, type SentHeartbeats, sentOn } from '../../../trace/sent.ts'
 import { type Span, touches, union } from '../../../trace/timeline.ts';
 import type { Life, RecordedTrial } from '../../../trace/trace.ts';
 import {
-  type ExpectedDelivery,
-  expectationsFor,
-  GUARD,
+  type BaseLinkDelay,
+  createExpectedDelayLookup,
+  type ExpectedImpairmentDelay,
+  findHoldReleaseTime,
+  IMPAIRMENT_CHANGE_MARGIN_MS,
   ImpairmentHistory,
-  isQuiet,
-  type LinkDelay,
-  passage,
-  releaseAfter,
+  isNoOpImpairment,
+  predictHeartbeatRelease,
 } from './expected.ts';
 
 /** A span in which a link treated all heartbeats alike. */
@@ -33,7 +33,7 @@ interface Treatment extends Span {
 }
 
 /** What happened to one heartbeat, and how the link should have treated it. */
-export interface HeartbeatFate {
+export interface HeartbeatOutcome {
   /** The position of the heartbeat among all heartbeats sent on the link. */
   readonly index: number;
   readonly phase: number;
@@ -59,25 +59,25 @@ interface HeartbeatRun {
 }
 
 /** What happened to the heartbeats of one link during one phase. */
-export interface LinkFates {
+export interface LinkHeartbeatOutcomes {
   readonly runs: HeartbeatRun[];
-  readonly fates: HeartbeatFate[];
+  readonly fates: HeartbeatOutcome[];
 }
 
 /**
  * Determines what happened to the heartbeats of a link, in the warm-up and in each phase. A heartbeat is left
  * out if it is uncertain which impairment it met.
- * @param busy The result of `busySpans`, computed once for all links of the trial.
+ * @param busy The result of `findBusyHostSpans`, computed once for all links of the trial.
  */
-export function heartbeatFates(
+export function collectHeartbeatOutcomes(
   trial: RecordedTrial,
   link: Link,
-  baseDelay: LinkDelay | undefined,
+  baseDelay: BaseLinkDelay | undefined,
   busy: readonly Span[],
-): { readonly warmup: LinkFates; readonly phases: LinkFates[] } {
+): { readonly warmup: LinkHeartbeatOutcomes; readonly phases: LinkHeartbeatOutcomes[] } {
   const history = new LinkHistory(trial, link, baseDelay, busy);
-  const warmup: LinkFates = { runs: [], fates: [] };
-  const phases = trial.plan.phases.map((): LinkFates => ({ runs: [], fates: [] }));
+  const warmup: LinkHeartbeatOutcomes = { runs: [], fates: [] };
+  const phases = trial.plan.phases.map((): LinkHeartbeatOutcomes => ({ runs: [], fates: [] }));
   for (let index = 0; index < history.count; ) {
     const run = history.runFrom(index);
     if (run) {
@@ -101,7 +101,7 @@ class LinkHistory {
   readonly #trial: RecordedTrial;
   readonly #sent: SentHeartbeats;
   readonly #impairments: ImpairmentHistory;
-  readonly #expectationsFor: (stage: number) => ExpectedDelivery;
+  readonly #expectationsFor: (stage: number) => ExpectedImpairmentDelay;
   /** Whether a very late heartbeat can block all later ones, as it does in a stream with random delays. */
   readonly #hasHeadOfLineBlocking: boolean;
   /**
@@ -132,7 +132,7 @@ class LinkHistory {
   #treatment: (Treatment & { readonly stage: number; readonly heardBefore: Ms }) | undefined;
 
   /** @param baseDelay The link's delay without faults, if it is known. */
-  constructor(trial: RecordedTrial, link: Link, baseDelay: LinkDelay | undefined, busy: readonly Span[]) {
+  constructor(trial: RecordedTrial, link: Link, baseDelay: BaseLinkDelay | undefined, busy: readonly Span[]) {
     const { plan, end } = trial;
     const { node } = lookups(trial);
     const { transport, interval, bytes } = plan.scenario.heartbeat;
@@ -142,7 +142,7 @@ class LinkHistory {
     this.#sent = plan.pattern ? messagesOn(trial, link) : sentOn(trial, link);
     this.#impairments = buildImpairmentHistory(trial, link);
     const { stages } = this.#impairments;
-    this.#expectationsFor = expectationsFor(stages);
+    this.#expectationsFor = createExpectedDelayLookup(stages);
     this.#hasHeadOfLineBlocking = transport === 'stream' && stages.some(({ impairment }) => impairment.draws);
     // A protocol's messages may be larger and more frequent than plain heartbeats, so any limit can make them
     // queue.
@@ -208,13 +208,13 @@ class LinkHistory {
    * Determines what happened to one heartbeat. Returns undefined if it is uncertain which impairment the
    * heartbeat met.
    */
-  fateOf(index: number): HeartbeatFate | undefined {
+  fateOf(index: number): HeartbeatOutcome | undefined {
     const sentAt = this.#sent.at[index]!;
     const treatment = this.#treatmentAt(sentAt);
     if (!treatment) return undefined;
     const life = this.#lifeOf(index);
     const untilCrash = life?.crashed ? life.until - sentAt : Number.POSITIVE_INFINITY;
-    if (untilCrash < GUARD) return undefined;
+    if (untilCrash < IMPAIRMENT_CHANGE_MARGIN_MS) return undefined;
     if (sentAt >= treatment.heardBefore && !this.#wouldBeHeard(sentAt, treatment.stage)) return undefined;
     const recorded = this.#sent.arrival[index]!;
     const arrival = Number.isNaN(recorded) ? undefined : recorded;
@@ -247,9 +247,9 @@ class LinkHistory {
       ...period,
       impairment,
       loss: getLossProbability(impairment),
-      isQuiet: isQuiet(impairment),
+      isQuiet: isNoOpImpairment(impairment),
       expectedDelay: delay,
-      released: releaseAfter(stages, period.stage),
+      released: findHoldReleaseTime(stages, period.stage),
       changesAt: stages[period.stage]!.until,
       heardBefore: this.#heardBefore(period),
     };
@@ -269,7 +269,7 @@ class LinkHistory {
     const { delay = 0, jitter = 0 } = impairment;
     const travel = this.#maxBaseDelay + this.#expectationsFor(stage).maxRandomDelay;
     const ends = Math.min(until, this.#end, observer.crashed ? observer.until : Number.POSITIVE_INFINITY);
-    return ends - (delay + jitter + travel + MAX_ARRIVAL_DELAY_MS + GUARD);
+    return ends - (delay + jitter + travel + MAX_ARRIVAL_DELAY_MS + IMPAIRMENT_CHANGE_MARGIN_MS);
   }
 
   /** Returns the index of the phase that contains the time, or −1 if there is none. */
@@ -285,7 +285,13 @@ class LinkHistory {
   #wouldBeHeard(sentAt: Ms, stage: number): boolean {
     const { transport } = this.#trial.plan.scenario.heartbeat;
     const travel = this.#maxBaseDelay + this.#expectationsFor(stage).maxRandomDelay;
-    const { by, broken } = passage(this.#impairments.stages, stage, sentAt, transport, travel);
+    const { by, broken } = predictHeartbeatRelease(
+      this.#impairments.stages,
+      stage,
+      sentAt,
+      transport,
+      travel,
+    );
     const heard = findLatestReadTime(by + travel + MAX_ARRIVAL_DELAY_MS, sentAt, this.#observerStalls);
     if (broken || heard > this.#end) return false;
     return this.#observerLives.some(
@@ -301,7 +307,7 @@ class LinkHistory {
     if (arrival === undefined) return rate !== undefined || (this.#hasHeadOfLineBlocking && loss < 1);
     if (rate === undefined || loss === 0) return false;
     const { bytes } = this.#trial.plan.scenario.heartbeat;
-    return this.#canQueue || changesAt < sentAt + (2 * bytes) / rate + GUARD;
+    return this.#canQueue || changesAt < sentAt + (2 * bytes) / rate + IMPAIRMENT_CHANGE_MARGIN_MS;
   }
 
   /**

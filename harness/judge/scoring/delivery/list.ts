@@ -9,7 +9,7 @@ import { Tallies } from '../../../base/stats/tally.ts';
 const MAX_LISTED_TRIALS = 10;
 
 /** Collects the fault deliveries that a report lists, and counts the others. */
-export class DeliveryList extends Tallies<{ readonly listed: MeasuredFaultEffect[]; omitted: number }> {
+export class FaultDeliveryTally extends Tallies<{ readonly listed: MeasuredFaultEffect[]; omitted: number }> {
   constructor() {
     super({ listed: [], omitted: 0 });
   }

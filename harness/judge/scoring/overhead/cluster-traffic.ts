@@ -4,10 +4,10 @@ import type { Traffic } from '../../../base/result.ts';
 export type ClusterTopology = 'star' | 'all-to-all';
 
 /** The cluster size that reports extrapolate to. */
-export const EXAMPLE_NODES = 100;
+export const EXTRAPOLATED_CLUSTER_SIZE = 100;
 
 /** Returns the number of links in a cluster. In a star, one node monitors all others. */
-export function linksIn(topology: ClusterTopology, nodes: number): number {
+export function countClusterLinks(topology: ClusterTopology, nodes: number): number {
   return topology === 'star' ? nodes - 1 : nodes * (nodes - 1);
 }
 
@@ -20,12 +20,12 @@ export interface ClusterTraffic extends Pick<Traffic, 'messages' | 'bytes' | 'wi
  * Extrapolates per-link traffic to a cluster. Returns undefined for a protocol, because each protocol's
  * traffic grows differently with the cluster size.
  */
-export function clusterTraffic(
+export function extrapolateClusterTraffic(
   { per, messages, bytes, wireBytes }: Traffic,
   topology: ClusterTopology,
   nodes: number,
 ): ClusterTraffic | undefined {
   if (per !== 'link') return undefined;
-  const links = linksIn(topology, nodes);
+  const links = countClusterLinks(topology, nodes);
   return { links, messages: links * messages, bytes: links * bytes, wireBytes: links * wireBytes };
 }

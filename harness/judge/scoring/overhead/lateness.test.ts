@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
-import { Lateness, sumOfLateness } from './lateness.ts';
+import { LatenessTally, mergeLatenessTallies } from './lateness.ts';
 
 test('what was on time counts as 0 in quantiles, also after adding up', () => {
-  const a = new Lateness();
-  const b = new Lateness();
+  const a = new LatenessTally();
+  const b = new LatenessTally();
   for (const late of [0, 30, 0]) a.add(late);
   for (const late of [10, 0]) b.add(late);
-  const sum = sumOfLateness([a, b]);
+  const sum = mergeLatenessTallies([a, b]);
   expect([0.5, 0.6, 0.99].map((quantile) => sum.at(quantile).value)).toEqual([0, 10, 30]);
   expect(sum.at(0.5).n).toBe(5);
-  expect(new Lateness().at(0.5).value).toBeNull();
+  expect(new LatenessTally().at(0.5).value).toBeNull();
 });

@@ -2,7 +2,7 @@ import type { Ms } from '../../../base/model.ts';
 import { EMPTY_ESTIMATE } from '../../../base/result/values.ts';
 import type { Estimate } from '../../../base/stats/intervals.ts';
 
-export interface LatenessParts {
+export interface SerializedLatenessTally {
   readonly onTime: number;
   readonly late: readonly Ms[];
 }
@@ -11,7 +11,7 @@ export interface LatenessParts {
  * Collects how late events such as suspicions or faults were, and computes quantiles. Punctual events are
  * only counted, because a simulation has millions of them.
  */
-export class Lateness {
+export class LatenessTally {
   #onTime = 0;
   readonly #late: Ms[] = [];
   /** The sorted delays, cached because several quantiles need them. */
@@ -27,11 +27,11 @@ export class Lateness {
     this.#ordered = undefined;
   }
 
-  get parts(): LatenessParts {
+  get parts(): SerializedLatenessTally {
     return { onTime: this.#onTime, late: this.#late };
   }
 
-  join({ onTime, late }: LatenessParts): void {
+  join({ onTime, late }: SerializedLatenessTally): void {
     this.#onTime += onTime;
     for (const delay of late) this.#late.push(delay);
     this.#ordered = undefined;
@@ -46,8 +46,8 @@ export class Lateness {
   }
 }
 
-export function sumOfLateness(tallies: readonly Pick<Lateness, 'parts'>[]): Lateness {
-  const sum = new Lateness();
+export function mergeLatenessTallies(tallies: readonly Pick<LatenessTally, 'parts'>[]): LatenessTally {
+  const sum = new LatenessTally();
   for (const { parts } of tallies) sum.join(parts);
   return sum;
 }

@@ -12,15 +12,15 @@ import {
 } from '../../../dev/testing/literal-trials.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import { pairsOf } from '../pairs.ts';
-import { Lateness } from './lateness.ts';
-import { latenessOf, OverheadTally, scenarioMetrics } from './overhead.ts';
+import { LatenessTally } from './lateness.ts';
+import { measureSuspicionLateness, OverheadTally, scenarioMetrics } from './overhead.ts';
 
 const span = (from: number, until: number) => ({ from, until });
 
 function overheadOf(...trials: RecordedTrial[]) {
   const tally = new OverheadTally();
   for (const trial of trials) tally.add(trial);
-  return tally.overhead(new Lateness());
+  return tally.overhead(new LatenessTally());
 }
 
 function metricsOf(overhead: ReturnType<typeof overheadOf>) {
@@ -178,8 +178,8 @@ describe('lateness', () => {
   });
 
   test('is reported as p50 and p99 of suspicions, and as p50 and p90 of faults', () => {
-    const lateness = new Lateness();
-    const faultLateness = new Lateness();
+    const lateness = new LatenessTally();
+    const faultLateness = new LatenessTally();
     for (let late = 0; late <= 100; late++) {
       lateness.add(late);
       faultLateness.add(2 * late);
@@ -214,6 +214,6 @@ describe('lateness', () => {
       change('suspect', 1990, 10),
       change('suspect', 2101, 5),
     ];
-    expect(latenessOf([span(1000, 3000)], pair!, changes)).toEqual([2, 4, 9, 5]);
+    expect(measureSuspicionLateness([span(1000, 3000)], pair!, changes)).toEqual([2, 4, 9, 5]);
   });
 });

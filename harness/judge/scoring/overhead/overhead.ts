@@ -13,12 +13,12 @@ import { difference, type Span, total, touches, union } from '../../../trace/tim
 import type { NodeHistory, OpinionChange, RecordedTrial } from '../../../trace/trace.ts';
 import type { Pair } from '../pairs.ts';
 import { scoredPhases, scoredSpans } from '../truth.ts';
-import { Lateness } from './lateness.ts';
-import { perNode, type SentTraffic, TrafficTally } from './traffic.ts';
+import { LatenessTally } from './lateness.ts';
+import { computeTrafficPerNode, type SentTraffic, TrafficTally } from './traffic.ts';
 
 export interface ScenarioMetric extends MetricInfo {
   readonly scope: 'scenario';
-  compute(overhead: Overhead): Estimate;
+  compute(overhead: ScenarioOverhead): Estimate;
 }
 
 const scenario = { scope: 'scenario', better: 'lower' } as const;
@@ -30,7 +30,7 @@ export const scenarioMetrics: readonly ScenarioMetric[] = [
     label: 'messages',
     unit: '1/s',
     definition: 'The name of `messages_sent` in a scenario without a protocol. Thresholds accept both names.',
-    compute: ({ heartbeats }) => perNode(heartbeats, 'messages'),
+    compute: ({ heartbeats }) => computeTrafficPerNode(heartbeats, 'messages'),
   },
   {
     ...scenario,
@@ -38,7 +38,7 @@ export const scenarioMetrics: readonly ScenarioMetric[] = [
     label: 'bytes',
     unit: 'B/s',
     definition: 'The name of `bytes_sent` in a scenario without a protocol. Thresholds accept both names.',
-    compute: ({ heartbeats }) => perNode(heartbeats, 'bytes'),
+    compute: ({ heartbeats }) => computeTrafficPerNode(heartbeats, 'bytes'),
   },
   {
     ...scenario,
@@ -132,23 +132,23 @@ export const scenarioMetrics: readonly ScenarioMetric[] = [
     unit: 'share',
     definition:
       'Share of scored time in which an observer lagged by more than 10% of the heartbeat interval. Injected stalls are excluded.',
-    compute: (overhead) => ({ value: laggingShare(overhead) }),
+    compute: (overhead) => ({ value: computeLaggingFraction(overhead) }),
   },
 ];
 
 /** The cost of running a scenario, over all of its trials. */
-export interface Overhead {
+export interface ScenarioOverhead {
   readonly heartbeats: SentTraffic;
   /** The resource usage of the processes that only send heartbeats. */
   readonly senders: Usage;
   /** The resource usage of the processes that observe peers. */
   readonly observers: Usage;
   /** The delay with which each suspicion was raised, over all candidates. */
-  readonly lateness: Lateness;
+  readonly lateness: LatenessTally;
   /** The delay with which each fault in a scored phase took effect. */
-  readonly faultLateness: Lateness;
+  readonly faultLateness: LatenessTally;
   /** The part of `faultLateness` that belongs to crashes. */
-  readonly crashLateness: Lateness;
+  readonly crashLateness: LatenessTally;
   /** The scored time, summed over all observers. */
   readonly watched: Ms;
   /** The part of `watched` in which an observer's event loop lagged although no fault stalled it. */
@@ -169,8 +169,8 @@ const emptyOverheadTotals = () => ({
   /** `watched` and `lagging` are in microseconds here, because integers add up exactly in any order. */
   watched: 0,
   lagging: 0,
-  faultLateness: new Lateness(),
-  crashLateness: new Lateness(),
+  faultLateness: new LatenessTally(),
+  crashLateness: new LatenessTally(),
 });
 
 export class OverheadTally extends Tallies<ReturnType<typeof emptyOverheadTotals>> {
@@ -210,7 +210,7 @@ export class OverheadTally extends Tallies<ReturnType<typeof emptyOverheadTotals
     }
   }
 
-  overhead(lateness: Lateness): Overhead {
+  overhead(lateness: LatenessTally): ScenarioOverhead {
     const { traffic, watched, lagging, ...rest } = this.all;
     return {
       ...rest,
@@ -278,7 +278,10 @@ function listArrivalTimes({ observations }: RecordedTrial, node: NodeId): Float6
  * Returns the fraction of scored time in which an observer's event loop lagged by more than a tenth of the
  * heartbeat interval.
  */
-export function laggingShare({ lagging, watched }: Pick<Overhead, 'lagging' | 'watched'>): number {
+export function computeLaggingFraction({
+  lagging,
+  watched,
+}: Pick<ScenarioOverhead, 'lagging' | 'watched'>): number {
   return watched === 0 ? 0 : lagging / watched;
 }
 
@@ -293,7 +296,7 @@ function findLagSpans({ lags, stalls }: NodeHistory): { from: Ms; until: Ms }[] 
  * Returns the delay with which each suspicion in scored time was raised. Suspicions delayed by an injected
  * stall are left out. Changes to trust are never late.
  */
-export function latenessOf(
+export function measureSuspicionLateness(
   scored: readonly Span[],
   { truth: { observerStalls } }: Pair,
   changes: readonly OpinionChange[],

@@ -3,7 +3,7 @@ import type { Link, Transport } from '../../../base/model.ts';
 import { FROM_N1, FROM_N2, literalTrial } from '../../../dev/testing/literal-trials.ts';
 import type { ClusterEvidence } from '../cluster.ts';
 import { pooledTraffic } from '../figures.ts';
-import { perNode, sentIn, TrafficTally, trafficRates } from './traffic.ts';
+import { computeTrafficPerNode, computeTrafficRates, getTrialTraffic, TrafficTally } from './traffic.ts';
 
 const cluster = (traffic: ClusterEvidence['traffic'], upSeconds: number) =>
   ({ traffic, upSeconds }) as ClusterEvidence;
@@ -15,13 +15,13 @@ const TRAFFIC = {
 };
 
 test('traffic per node and second leaves out messages of the application', () => {
-  expect(perNode(cluster(TRAFFIC, 8), 'messages')).toEqual({ value: 40 / 8 });
-  expect(perNode(cluster(TRAFFIC, 8), 'bytes')).toEqual({ value: 1000 / 8 });
+  expect(computeTrafficPerNode(cluster(TRAFFIC, 8), 'messages')).toEqual({ value: 40 / 8 });
+  expect(computeTrafficPerNode(cluster(TRAFFIC, 8), 'bytes')).toEqual({ value: 1000 / 8 });
 });
 
 test('traffic has no value if it was not counted, or if no node was up', () => {
-  expect(perNode(cluster({}, 8), 'messages')).toEqual({ value: null });
-  expect(perNode(cluster(TRAFFIC, 0), 'messages')).toEqual({ value: null });
+  expect(computeTrafficPerNode(cluster({}, 8), 'messages')).toEqual({ value: null });
+  expect(computeTrafficPerNode(cluster(TRAFFIC, 0), 'messages')).toEqual({ value: null });
 });
 
 describe('without a pattern', () => {
@@ -31,7 +31,10 @@ describe('without a pattern', () => {
     const heartbeat = { ...scenario.heartbeat, transport };
     const tally = new TrafficTally();
     tally.add({ ...trial, plan: { ...trial.plan, links, scenario: { ...scenario, heartbeat } } });
-    return { perLink: trafficRates(tally.sent()), perNode: perNode(tally.sent(), 'wireBytes').value };
+    return {
+      perLink: computeTrafficRates(tally.sent()),
+      perNode: computeTrafficPerNode(tally.sent(), 'wireBytes').value,
+    };
   };
 
   test('wire bytes depend on the transport', () => {
@@ -56,20 +59,20 @@ test('a pattern has traffic per node, and a real system has none', () => {
     ping: { messages: 8, bytes: 800, wireBytes: 4000 },
     application: { messages: 500, bytes: 70_000, wireBytes: 286_000 },
   };
-  expect(trafficRates(cluster(traffic, 8))).toEqual({
+  expect(computeTrafficRates(cluster(traffic, 8))).toEqual({
     per: 'node',
     messages: 1,
     bytes: 100,
     wireBytes: 500,
     seconds: 8,
   });
-  expect(trafficRates(cluster({}, 8))).toBeUndefined();
-  expect(perNode(cluster({}, 8), 'wireBytes')).toEqual({ value: null });
+  expect(computeTrafficRates(cluster({}, 8))).toBeUndefined();
+  expect(computeTrafficPerNode(cluster({}, 8), 'wireBytes')).toEqual({ value: null });
 });
 
 test('recorded wire bytes count, and a trace without them has those of its mean message', () => {
   const traffic = { mixed: { messages: 2, bytes: 2960, wireBytes: 3876 }, old: { messages: 2, bytes: 200 } };
-  const sent = sentIn(literalTrial({}, { traffic }));
+  const sent = getTrialTraffic(literalTrial({}, { traffic }));
   expect(sent['mixed']?.wireBytes).toBe(3876);
   expect(sent['old']?.wireBytes).toBe(2 * 532);
 });

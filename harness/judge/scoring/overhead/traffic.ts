@@ -29,7 +29,10 @@ export interface SentTraffic {
  * Returns the messages or bytes sent per node and second. Application messages are left out, because they are
  * not overhead.
  */
-export function perNode(sent: SentTraffic | undefined, what: 'messages' | 'bytes' | 'wireBytes'): Estimate {
+export function computeTrafficPerNode(
+  sent: SentTraffic | undefined,
+  what: 'messages' | 'bytes' | 'wireBytes',
+): Estimate {
   if (!sent || sent.upSeconds === 0 || Object.keys(sent.traffic).length === 0) return EMPTY_ESTIMATE;
   const amounts = Object.entries(sent.traffic).map(([kind, counts]) =>
     kind === APPLICATION ? 0 : counts[what],
@@ -42,13 +45,13 @@ export function perNode(sent: SentTraffic | undefined, what: 'messages' | 'bytes
  * Returns the traffic per second: per node for a protocol, and per link otherwise. Returns undefined if
  * nothing was counted.
  */
-export function trafficRates(sent: SentTraffic | undefined): Traffic | undefined {
+export function computeTrafficRates(sent: SentTraffic | undefined): Traffic | undefined {
   if (!sent) return undefined;
   const seconds = sent.linkSeconds ?? sent.upSeconds;
   const perUnit = { traffic: sent.traffic, upSeconds: seconds };
-  const messages = perNode(perUnit, 'messages').value;
-  const bytes = perNode(perUnit, 'bytes').value;
-  const wireBytes = perNode(perUnit, 'wireBytes').value;
+  const messages = computeTrafficPerNode(perUnit, 'messages').value;
+  const bytes = computeTrafficPerNode(perUnit, 'bytes').value;
+  const wireBytes = computeTrafficPerNode(perUnit, 'wireBytes').value;
   if (messages === null || bytes === null || wireBytes === null) return undefined;
   return { per: sent.linkSeconds === undefined ? 'node' : 'link', messages, bytes, wireBytes, seconds };
 }
@@ -57,7 +60,7 @@ export function trafficRates(sent: SentTraffic | undefined): Traffic | undefined
  * Returns what a trial sent, by kind of message. If the trial did not record its bytes on the wire, they are
  * estimated by assuming that all messages of a kind have the same size.
  */
-export function sentIn({ traffic, plan }: RecordedTrial): RecordedTrial['traffic'] {
+export function getTrialTraffic({ traffic, plan }: RecordedTrial): RecordedTrial['traffic'] {
   const { transport } = plan.scenario.heartbeat;
   const kinds = Object.entries(traffic).map(([kind, { messages, bytes, wireBytes }]) => {
     const size = messages === 0 ? 0 : bytes / messages;
@@ -103,7 +106,7 @@ export class TrafficTally extends Tallies<ReturnType<typeof emptyTrafficTotals>>
   add(trial: RecordedTrial): void {
     if (trial.plan.pattern !== undefined) return;
     const { all } = this;
-    for (const { messages, bytes, wireBytes = 0 } of Object.values(sentIn(trial))) {
+    for (const { messages, bytes, wireBytes = 0 } of Object.values(getTrialTraffic(trial))) {
       all.messages += messages;
       all.bytes += bytes;
       all.wireBytes += wireBytes;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Figures } from '../../../base/result.ts';
-import { noticedSockets } from './closed-sockets.ts';
+import { buildClosedSocketWarnings } from './closed-sockets.ts';
 
 const row = (label: string, typical: number | null, modelOf?: string) => ({
   label,
@@ -9,7 +9,7 @@ const row = (label: string, typical: number | null, modelOf?: string) => ({
 });
 
 test('names systems that are much faster than their models', () => {
-  const found = noticedSockets([
+  const found = buildClosedSocketWarnings([
     row('mongodb', 180),
     row('model of mongodb', 9260, 'mongodb'),
     row('etcd', 1150),

@@ -9,7 +9,9 @@ import { formatDurationAbbreviated } from '../../../base/util/format-time.ts';
  * Returns a warning for each real system that detected crashes at least twice as fast as its model.
  * @param rows The rows of a run that killed real processes, so that their peers saw closed connections.
  */
-export function noticedSockets(rows: readonly Pick<Row, 'label' | 'modelOf' | 'figures'>[]): ResultWarning[] {
+export function buildClosedSocketWarnings(
+  rows: readonly Pick<Row, 'label' | 'modelOf' | 'figures'>[],
+): ResultWarning[] {
   return rows.flatMap(({ label, figures: { typical } }): ResultWarning[] => {
     const modelTime = rows.find(({ modelOf }) => modelOf === label)?.figures.typical ?? null;
     if (typical === null || modelTime === null || typical > modelTime / 2) return [];

@@ -1,5 +1,10 @@
 import { expect, test } from 'vitest';
-import { failoversIn, noticedAfter, outageTimes, typicalOutage } from './failovers.ts';
+import {
+  computeMedianOutage,
+  extractTrialFailovers,
+  findFirstDetectionTime,
+  listWriteDowntimes,
+} from './failovers.ts';
 
 const NODES = ['n1', 'n2', 'n3'];
 const span = ([from, until]) => ({ from, until });
@@ -20,7 +25,7 @@ function failoversAfter(faults, { failed = [], leaders = [[0, 'n1']], patient = 
   const all = faults.flatMap(([events, from, until, ready = until]) =>
     events.map((event) => ({ event, began: [from, from], ended: [until, ready] })),
   );
-  return failoversIn({
+  return extractTrialFailovers({
     plan: {
       trialIndex: 0,
       nodes: NODES,
@@ -74,13 +79,13 @@ test.each([
 test('if nobody takes over before the node is back, nobody knows how long it would have taken', () => {
   const all = failoversAfter([[[crash('n1')], 10_000, 30_000]], { failed: [[10_000, 30_400]] });
   expect(all).toMatchObject([{ outage: { time: 20_400, end: 'healed' } }]);
-  expect(outageTimes(all)).toEqual([{ kind: 'censored', time: 20_000 }]);
+  expect(listWriteDowntimes(all)).toEqual([{ kind: 'censored', time: 20_000 }]);
 });
 
 test('a leader that only stood still goes on by itself', () => {
   const pause = { fault: 'pause', effect: { kind: 'paused', node: 'n1' } };
   const all = failoversAfter([[[pause], 10_000, 13_000]], { failed: [[10_000, 13_100]] });
-  expect(outageTimes(all)).toEqual([{ kind: 'detected', time: 3100 }]);
+  expect(listWriteDowntimes(all)).toEqual([{ kind: 'detected', time: 3100 }]);
 });
 
 test('a fault that strikes while another member is still starting does not count', () => {
@@ -103,8 +108,10 @@ test('a patient client has an outage of its own', () => {
 test('whoever suspected the member before has noticed nothing', () => {
   const opinion = (...from) => ({ spans: () => from.map((at) => ({ from: at, until: at + 1 })) });
   const fault = { at: 10_000, healed: 20_000 };
-  expect(noticedAfter(fault as never, [opinion(9000), opinion(12_000), opinion(11_500)] as never)).toBe(1500);
-  expect(noticedAfter(fault as never, [opinion(9000)] as never)).toBeUndefined();
+  expect(
+    findFirstDetectionTime(fault as never, [opinion(9000), opinion(12_000), opinion(11_500)] as never),
+  ).toBe(1500);
+  expect(findFirstDetectionTime(fault as never, [opinion(9000)] as never)).toBeUndefined();
 });
 
 test.each([
@@ -113,5 +120,5 @@ test.each([
   [[9000], [9000], { typical: 9000, isLonger: true }],
   [[], [], { typical: null }],
 ])('of outages of %j, of which %j went on, the typical one', (failed, unended, typical) => {
-  expect(typicalOutage({ failed, unended, faults: 3, lost: 0 })).toEqual(typical);
+  expect(computeMedianOutage({ failed, unended, faults: 3, lost: 0 })).toEqual(typical);
 });

@@ -15,10 +15,10 @@ import { detectionTimes, medianOf, type Outcome } from '../../../base/stats/surv
 import type { Timeline } from '../../../trace/timeline.ts';
 import type { FaultRecord, RecordedTrial } from '../../../trace/trace.ts';
 import { restartsIn } from '../truth.ts';
-import { outagesAfter, type Strike } from './write-downtime.ts';
+import { computeOutagePerFault, type FaultTiming } from './write-downtime.ts';
 
 /** A group of faults that began within one heartbeat interval, and that count as a single fault. */
-interface SimultaneousFaults extends Strike {
+interface SimultaneousFaults extends FaultTiming {
   readonly events: readonly FaultEvent[];
 }
 
@@ -26,15 +26,15 @@ interface SimultaneousFaults extends Strike {
  * Returns the failover after each fault of a trial, in chronological order. Empty unless the trial ran a real
  * system.
  */
-export function failoversIn(trial: RecordedTrial): Failover[] {
+export function extractTrialFailovers(trial: RecordedTrial): Failover[] {
   const { plan, product, end } = trial;
   if (!product) return [];
   const strikes = groupSimultaneousFaults(trial);
   const { writes, patient = [], leaders } = product;
-  const outages = writes && outagesAfter(strikes, writes, end.end);
+  const outages = writes && computeOutagePerFault(strikes, writes, end.end);
   const patientClients = patient.map((client) => ({
     ...client,
-    outages: outagesAfter(strikes, client.writes, end.end),
+    outages: computeOutagePerFault(strikes, client.writes, end.end),
   }));
   const restarts = restartsIn(trial);
   return strikes.map(({ at, healed, events }, i): Failover => {
@@ -116,7 +116,7 @@ function classifyFault(events: readonly FaultEvent[], nodeCount: number): Pick<F
  * did.
  * @param opinions The other nodes' opinions of the affected node.
  */
-export function noticedAfter(
+export function findFirstDetectionTime(
   { at, healed = Number.POSITIVE_INFINITY }: Failover,
   opinions: readonly Timeline[],
 ): Ms | undefined {
@@ -131,30 +131,30 @@ export function noticedAfter(
  * Returns whether another node should replace the affected node. A node that was only paused resumes by
  * itself.
  */
-export function needsSuccessor({ kind }: Failover): boolean {
+export function shouldTriggerFailover({ kind }: Failover): boolean {
   return kind !== 'paused' && kind !== 'process' && kind !== 'other';
 }
 
 /**
  * Returns whether writes failed until the fault was repaired, although another node should have taken over.
  */
-export function wasNeverReplaced(failover: Failover): boolean {
-  return failover.outage?.end === 'healed' && needsSuccessor(failover);
+export function hasFailedToFailOver(failover: Failover): boolean {
+  return failover.outage?.end === 'healed' && shouldTriggerFailover(failover);
 }
 
 /** Returns the write downtime of each fault that made writes fail. */
-export function outageTimes(failovers: readonly Failover[]): Outcome[] {
+export function listWriteDowntimes(failovers: readonly Failover[]): Outcome[] {
   return failovers.flatMap((failover): Outcome[] => {
     const { outage, healed = 0 } = failover;
     if (!outage || outage.time === 0) return [];
     // Without the repair the outage would have lasted longer, so its time is censored.
-    if (wasNeverReplaced(failover)) return [{ kind: 'censored', time: healed }];
+    if (hasFailedToFailOver(failover)) return [{ kind: 'censored', time: healed }];
     return [{ kind: outage.end === 'open' ? 'censored' : 'detected', time: outage.time }];
   });
 }
 
 /** Summarises the failovers with medians, separately for each kind of fault, in order of first occurrence. */
-export function typicalFailovers(failovers: readonly Failover[]): MedianFailover[] {
+export function summarizeFailoversByKind(failovers: readonly Failover[]): MedianFailover[] {
   const kinds = Map.groupBy(
     failovers.filter(({ early }) => !early),
     ({ kind }) => kind,
@@ -165,11 +165,11 @@ export function typicalFailovers(failovers: readonly Failover[]): MedianFailover
     noticed: computeLowerMedian(ofKind.map(({ noticed }) => noticed)),
     led: computeLowerMedian(ofKind.map(({ leader }) => leader?.after)),
     ...(ofKind.some(({ outage }) => outage) && { writes: collectWriteDowntimes(ofKind) }),
-    unreplaced: ofKind.filter(wasNeverReplaced).length,
+    unreplaced: ofKind.filter(hasFailedToFailOver).length,
     forgotten: computeLowerMedian(ofKind.map(({ outage }) => outage?.forgotten)) ?? 0,
     patient: (ofKind[0]!.patient ?? []).map(({ patience }, i) => ({
       patience,
-      ...typicalOutage(
+      ...computeMedianOutage(
         collectWriteDowntimes(ofKind.map((failover) => ({ ...failover, outage: failover.patient![i]! }))),
       ),
     })),
@@ -185,7 +185,7 @@ function computeLowerMedian(times: readonly (Ms | undefined)[]): Ms | null {
 }
 
 function collectWriteDowntimes(failovers: readonly Failover[]): Required<MedianFailover>['writes'] {
-  const times = outageTimes(failovers);
+  const times = listWriteDowntimes(failovers);
   const unended = times.filter(({ kind }) => kind === 'censored');
   return { failed: times.map(({ time }) => time), unended: unended.map(({ time }) => time) };
 }
@@ -193,7 +193,7 @@ function collectWriteDowntimes(failovers: readonly Failover[]): Required<MedianF
 /**
  * Returns the median write downtime. `isLonger` is set if unfinished outages make the median a lower bound.
  */
-export function typicalOutage({
+export function computeMedianOutage({
   failed,
   unended,
 }: Pick<Required<Figures>['writes'], 'failed' | 'unended'>): MedianWriteOutage {

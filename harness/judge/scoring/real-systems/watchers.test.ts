@@ -10,14 +10,14 @@ import {
 } from '../../../dev/testing/literal-trials.ts';
 import type { Life, OpinionChange, ProductRecord } from '../../../trace/trace.ts';
 import { opinionTimeline } from '../../candidates/opinions.ts';
-import { thresholdChecks } from '../checks/checks.ts';
+import { evaluateThresholds } from '../checks/checks.ts';
 import { clusterEvidence } from '../cluster.ts';
 import { suspicionsIn, unobserved } from '../estimates.ts';
 import { scoreObservation } from '../observation.ts';
 import { pairsOf } from '../pairs.ts';
 import { scopeOf, scoreScope } from '../scope.ts';
 import { scoredPhases } from '../truth.ts';
-import { watchingPairs } from './watchers.ts';
+import { countMonitoringPairs } from './watchers.ts';
 
 const MEMBERS = ['n1', 'n2', 'n3', 'n4'];
 const SCORED: Ms = 2000;
@@ -105,7 +105,7 @@ describe('observed time', () => {
     ['a leader and its followers', { judges: BOTH, product: { leaders: [leads('n2')] } }, 6],
   ])('%s: as planned', (_, run, pairs) => {
     expect(score(run).pairs).toBe(pairs);
-    expect(watchingPairs({ pattern: run.judges, nodes: MEMBERS } as never) ?? 12).toBe(pairs);
+    expect(countMonitoringPairs({ pattern: run.judges, nodes: MEMBERS } as never) ?? 12).toBe(pairs);
   });
 
   test('a false positive of a server counts in its three pairs, and nobody disagrees', () => {
@@ -146,7 +146,7 @@ describe('crashes', () => {
     expect(unobserved(evidence).value).toBe(0);
     const limit = { metric: 'missed', op: '<=', value: 0, unit: 'count', tags: {} } as never;
     const facts = { isPartial: false, plansCrashes: () => true } as never;
-    const [check] = thresholdChecks([limit], { label: 'p', detector: 'p' }, () => evidence, facts);
+    const [check] = evaluateThresholds([limit], { label: 'p', detector: 'p' }, () => evidence, facts);
     expect(check).toMatchObject({ verdict: 'fail', why: expect.stringContaining('no node monitors') });
   });
 

@@ -29,13 +29,13 @@ const INSTANT_MS: Ms = 0.001;
  * Returns the spans in which the observer monitored the peer. Returns undefined if all nodes always monitor
  * each other.
  */
-export function watchedSpans(trial: RecordedTrial, observation: Observation): Span[] | undefined {
+export function findMonitoredSpans(trial: RecordedTrial, observation: Observation): Span[] | undefined {
   const roles = findRoles(trial);
   if (!roles) return undefined;
   const { link } = observation;
   const { lives } = lookups(trial).node(link.from);
   const crashes = lives
-    .filter((life) => life.crashed && shouldDetect(trial, link, life))
+    .filter((life) => life.crashed && shouldObserverDetectCrash(trial, link, life))
     .map(({ until: crash }) => ({ from: crash, until: crash + INSTANT_MS }));
   // A false positive counts regardless of the roles, because an observer may not know yet that the roles have
   // changed.
@@ -50,7 +50,7 @@ export function watchedSpans(trial: RecordedTrial, observation: Observation): Sp
  * Returns the average number of monitoring pairs among the pairs for which the trace has no observation. For
  * real systems, only traces of flatline 0.3.0 and earlier have such pairs.
  */
-export function watchingQuietPairs(trial: RecordedTrial): number {
+export function countMonitoringQuietPairs(trial: RecordedTrial): number {
   const { quietPairs = 0, nodes, observations, end } = trial;
   const roles = findRoles(trial);
   if (!roles || quietPairs === 0 || end.end === 0) return quietPairs;
@@ -64,7 +64,11 @@ export function watchingQuietPairs(trial: RecordedTrial): number {
  * Returns whether a link's observer is expected to detect the crash that ended the given incarnation of its
  * peer.
  */
-export function shouldDetect(trial: RecordedTrial, { from: peer, to: observer }: Link, life: Life): boolean {
+export function shouldObserverDetectCrash(
+  trial: RecordedTrial,
+  { from: peer, to: observer }: Link,
+  life: Life,
+): boolean {
   const roles = findRoles(trial);
   if (!isWatchedCrash(trial, peer, life)) return false;
   if (!roles) return true;
@@ -80,7 +84,7 @@ export function shouldDetect(trial: RecordedTrial, { from: peer, to: observer }:
  * Returns the times of the crashes that no node had to detect: graceful handovers, and crashes of unmonitored
  * nodes.
  */
-export function unscoredCrashes(trial: RecordedTrial): {
+export function findUnscoredCrashes(trial: RecordedTrial): {
   readonly handovers: Ms[];
   readonly unwatched: Ms[];
 } {
@@ -100,7 +104,10 @@ export function unscoredCrashes(trial: RecordedTrial): {
  * Returns the number of monitoring pairs at any one time, according to `judges` in the system's definition.
  * Returns undefined if the system does not declare `judges`.
  */
-export function watchingPairs({ pattern, nodes }: Pick<TrialPlan, 'pattern' | 'nodes'>): number | undefined {
+export function countMonitoringPairs({
+  pattern,
+  nodes,
+}: Pick<TrialPlan, 'pattern' | 'nodes'>): number | undefined {
   const roles = [pattern?.judgesLeader, pattern?.oneJudges].filter(Boolean).length;
   return roles === 0 ? undefined : roles * (nodes.length - 1);
 }

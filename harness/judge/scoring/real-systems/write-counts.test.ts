@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { literalEvidence } from '../../../dev/testing/literal-evidence.ts';
 import { lostWritesForThreshold } from '../estimates.ts';
-import { sumOfWrites, type WriteCounts } from './write-counts.ts';
+import { sumWriteCounts, type WriteCounts } from './write-counts.ts';
 
 const intact = { confirmed: 100, lost: 0 };
 const lossy = { confirmed: 100, lost: 5 };
@@ -15,11 +15,11 @@ test.each([
   [[intact, neverRead], { confirmed: 200, lost: null, unread: 100 }],
   [[neverRead, lossy, partlyRead], { confirmed: 300, lost: 5, unread: 140 }],
 ])('unread writes are not "0 lost", and hide no loss: %j', (parts, total) => {
-  expect(sumOfWrites(parts)).toEqual(total);
+  expect(sumWriteCounts(parts)).toEqual(total);
 });
 
 test('a count that leaves unread writes out cannot keep a limit', () => {
   const countOf = (...parts: WriteCounts[]) =>
-    lostWritesForThreshold(literalEvidence({ cluster: { writes: sumOfWrites(parts) } as never })).value;
+    lostWritesForThreshold(literalEvidence({ cluster: { writes: sumWriteCounts(parts) } as never })).value;
   expect([countOf(lossy, intact), countOf(lossy, partlyRead)]).toEqual([5, null]);
 });

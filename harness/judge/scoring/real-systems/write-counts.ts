@@ -8,7 +8,7 @@ export type WriteCounts = Pick<Writes, 'confirmed' | 'lost' | 'unread'>;
  * Sums write counts. Known losses are always reported. If there are none, `lost` is 0 only if every write was
  * read back, and null otherwise.
  */
-export function sumOfWrites(parts: readonly WriteCounts[]): WriteCounts {
+export function sumWriteCounts(parts: readonly WriteCounts[]): WriteCounts {
   const unread = sum(parts.map(({ confirmed, lost, unread }) => unread ?? (lost === null ? confirmed : 0)));
   const knownLost = sum(parts.map(({ lost }) => lost ?? 0));
   const isComplete = unread === 0 && parts.every(({ lost }) => lost !== null);

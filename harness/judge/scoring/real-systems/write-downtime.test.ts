@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { outagesAfter } from './write-downtime.ts';
+import { computeOutagePerFault } from './write-downtime.ts';
 
 const END = 20_000;
 
 /** Two faults, at 1 s until 8 s and at 11 s until 18 s, and when writes failed. */
 const after = (...failed: readonly (readonly [number, number])[]) =>
-  outagesAfter(
+  computeOutagePerFault(
     [
       { at: 1000, healed: 8000 },
       { at: 11_000, healed: 18_000 },
@@ -47,7 +47,7 @@ test('of several gaps after one fault, the longest counts', () => {
 test('writes that were confirmed and lost are no errors', () => {
   const forgotten = [{ from: 1010, until: 6000 }];
   const failed = [{ from: 6000, until: 7000 }];
-  expect(outagesAfter([{ at: 1000, healed: 9000 }], { failed, forgotten }, END)).toEqual([
+  expect(computeOutagePerFault([{ at: 1000, healed: 9000 }], { failed, forgotten }, END)).toEqual([
     { time: 1000, end: 'took over', forgotten: 4990 },
   ]);
 });

@@ -9,7 +9,7 @@ import { intersection, type Span, total } from '../../../trace/timeline.ts';
 import { SHORTEST_OUTAGE, type Writes } from '../../../trace/writes.ts';
 
 /** The times at which a fault was injected into a cluster and repaired. */
-export interface Strike {
+export interface FaultTiming {
   readonly at: Ms;
   /** The time of the repair. Infinity if the fault was never repaired. */
   readonly healed: Ms;
@@ -21,16 +21,16 @@ export interface Strike {
  * @param strikes The faults, in chronological order.
  * @param shortest The shortest gap that counts as an outage. If writes are rare, a short gap means nothing.
  */
-export function outagesAfter(
-  strikes: readonly Strike[],
+export function computeOutagePerFault(
+  strikes: readonly FaultTiming[],
   { failed, forgotten = [] }: Pick<Writes, 'failed' | 'forgotten'>,
   end: Ms,
   shortest: Ms = SHORTEST_OUTAGE,
 ): WriteOutage[] {
-  return gapsAfter(strikes, failed, shortest).map((gaps, i) => {
+  return groupWriteGapsByFault(strikes, failed, shortest).map((gaps, i) => {
     const { at, healed } = strikes[i]!;
     // Only the longest gap counts, because on a busy host single writes also fail at other times.
-    const longest = longestOf(gaps);
+    const longest = findLongestWriteGap(gaps);
     const next = strikes[i + 1]?.at ?? Number.POSITIVE_INFINITY;
     return {
       time: longest ? longest.until - longest.from : 0,
@@ -41,14 +41,14 @@ export function outagesAfter(
 }
 
 /** Returns, for each fault, the spans in which writes failed because of that fault. */
-export function gapsAfter(
-  strikes: readonly Strike[],
+export function groupWriteGapsByFault(
+  strikes: readonly FaultTiming[],
   failed: readonly Span[],
   shortest: Ms = SHORTEST_OUTAGE,
 ): Span[][] {
   // A gap starts at the last successful write, which is shortly before its fault, or long before it on a busy
   // host.
-  const findCause = ({ from, until }: Span): Strike | undefined => {
+  const findCause = ({ from, until }: Span): FaultTiming | undefined => {
     const before = strikes.findLast(({ at }) => at <= from);
     if (before !== undefined && from - before.at < shortest) return before;
     return strikes.find(({ at }) => from < at && at < until) ?? before;
@@ -61,7 +61,7 @@ export function gapsAfter(
   );
 }
 
-export function longestOf(gaps: readonly Span[]): Span | undefined {
+export function findLongestWriteGap(gaps: readonly Span[]): Span | undefined {
   const longest = greatest(gaps.map(({ from, until }) => until - from));
   return gaps.find(({ from, until }) => until - from === longest);
 }

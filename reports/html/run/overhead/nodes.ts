@@ -4,8 +4,8 @@
  */
 import {
   type ClusterTopology,
-  EXAMPLE_NODES,
-  linksIn,
+  countClusterLinks,
+  EXTRAPOLATED_CLUSTER_SIZE,
 } from '../../../../harness/judge/scoring/overhead/cluster-traffic.ts';
 import { showByteRate, showBytes, showMessageRate, showNumber } from '../../../quantities.ts';
 import { type Html, html } from '../../markup.ts';
@@ -20,12 +20,12 @@ const FORMATS = { B: showBytes, 'B/s': showByteRate, 'msg/s': showMessageRate, '
  * needs JavaScript.
  */
 export function nodesField(): Html {
-  return html`<label id="nodes:" hidden>Nodes <input type="number" min="2" max="${MAX_NODES}" value="${EXAMPLE_NODES}" required></label>`;
+  return html`<label id="nodes:" hidden>Nodes <input type="number" min="2" max="${MAX_NODES}" value="${EXTRAPOLATED_CLUSTER_SIZE}" required></label>`;
 }
 
 /** Renders the cluster size as a `<span>` that follows the input field. */
 export function nodeCount(): Html {
-  return html`<span data-scale="nodes 1">${EXAMPLE_NODES}</span>`;
+  return html`<span data-scale="nodes 1">${EXTRAPOLATED_CLUSTER_SIZE}</span>`;
 }
 
 /**
@@ -38,12 +38,12 @@ export function timesLinks(
   unit: keyof typeof FORMATS = '',
 ): Html {
   const rounded = Number(perLink.toPrecision(7));
-  const total = FORMATS[unit](rounded * linksIn(topology, EXAMPLE_NODES));
+  const total = FORMATS[unit](rounded * countClusterLinks(topology, EXTRAPOLATED_CLUSTER_SIZE));
   return html`<span data-scale="${`${topology} ${rounded} ${unit}`.trim()}">${total}</span>`;
 }
 
 /**
- * The browser script that updates the totals when the cluster size changes. The script duplicates `linksIn()`
+ * The browser script that updates the totals when the cluster size changes. The script duplicates `countClusterLinks()`
  * and the formatters of quantities.ts, and a test checks that they agree.
  */
 export const nodesScript = `(() => {

@@ -9,7 +9,7 @@ import type { Result } from '../../../../harness/base/result.ts';
 import { inChromium } from '../../../../harness/dev/testing/browser.ts';
 import { flatline, resultIn } from '../../../../harness/dev/testing/cli.ts';
 import { rendered } from '../../../../harness/dev/testing/reports.ts';
-import { linksIn } from '../../../../harness/judge/scoring/overhead/cluster-traffic.ts';
+import { countClusterLinks } from '../../../../harness/judge/scoring/overhead/cluster-traffic.ts';
 import { showByteRate, showMessageRate, showNumber } from '../../../quantities.ts';
 import { runReport } from '../../../sections/run.ts';
 
@@ -116,7 +116,7 @@ inChromium((openPage) => {
     for (const nodes of [2, 3, 15, 203, 20_000]) {
       await field.fill(String(nodes));
       const cells = await clusterCells();
-      const links = [linksIn('star', nodes), linksIn('all-to-all', nodes)];
+      const links = [countClusterLinks('star', nodes), countClusterLinks('all-to-all', nodes)];
       expect(cells.map((cell) => `${cell.split('/s')[0]}/s`)).toEqual(
         links.map((count) => showByteRate(count * wireBytes)),
       );
