@@ -1,6 +1,6 @@
 import { type Detector, defineDetector } from '../harness/base/detector.ts';
 import { RunningWindow } from '../harness/base/stats/moving-window.ts';
-import { deviationsOfLogisticPhi, logisticPhi } from '../harness/base/stats/normal.ts';
+import { inverseLogisticPhi, logisticPhi } from '../harness/base/stats/normal.ts';
 import { duration, positiveDuration } from '../harness/base/util/units.ts';
 import { gapWindow, phiThreshold } from './shared/params.ts';
 
@@ -68,7 +68,7 @@ class AkkaPhi implements Detector {
 
   constructor(params: AkkaParams) {
     this.#params = params;
-    this.#margin = deviationsOfLogisticPhi(params.threshold);
+    this.#margin = inverseLogisticPhi(params.threshold);
     this.#gaps = new RunningWindow(params.window);
     this.#gaps.push(params.firstEstimate * 0.75);
     this.#gaps.push(params.firstEstimate * 1.25);

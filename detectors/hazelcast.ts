@@ -1,6 +1,6 @@
 import { defineDetector, type FamilyState } from '../harness/base/detector.ts';
 import { RunningWindow } from '../harness/base/stats/moving-window.ts';
-import { deviationsOfLogisticPhi, logisticPhi } from '../harness/base/stats/normal.ts';
+import { inverseLogisticPhi, logisticPhi } from '../harness/base/stats/normal.ts';
 import { duration, positiveDuration } from '../harness/base/util/units.ts';
 import { gapWindow, phiThreshold } from './shared/params.ts';
 
@@ -49,7 +49,7 @@ export default defineDetector({
   }),
   family: {
     param: 'threshold',
-    margin: ({ threshold }) => deviationsOfLogisticPhi(threshold),
+    margin: ({ threshold }) => inverseLogisticPhi(threshold),
     level: logisticPhi,
     create: (params) => new PausedGaps(params),
   },

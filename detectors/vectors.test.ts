@@ -1,8 +1,8 @@
 /** Detectors based on timeouts and expected arrivals, against independently computed values. */
 import { test } from 'vitest';
 import {
-  deviationsOfLogisticPhi,
   deviationsOfPhi,
+  inverseLogisticPhi,
   logisticPhi,
   phiOfDeviations,
 } from '../harness/base/stats/normal.ts';
@@ -17,7 +17,7 @@ test('tail of the normal distribution, its inverse, and the logistic approximati
   for (const [y, phi] of Object.entries<number>(vectors.akka_phi_table))
     near(`logistic φ(${y})`, logisticPhi(+y), phi, 9);
   for (const [phi, y] of Object.entries<number>(vectors.akka_y_of_phi))
-    near(`logistic y(${phi})`, deviationsOfLogisticPhi(+phi), y, 9);
+    near(`logistic y(${phi})`, inverseLogisticPhi(+phi), y, 9);
 });
 
 test('fixed timeout and missed heartbeats', () => {

@@ -2,9 +2,9 @@
 import type { Finding } from '../harness/base/result.ts';
 import { formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import { pluralize } from '../harness/base/util/text.ts';
-import { budgetOf } from '../harness/judge/scoring/budget.ts';
+import { resolveFalsePositiveBudget } from '../harness/judge/scoring/budget.ts';
 import { meetsBudget, reliesOnThresholds } from '../harness/judge/scoring/choice.ts';
-import { detectionStatistic } from '../harness/judge/scoring/detection-statistic.ts';
+import { chooseDetectionStatistic } from '../harness/judge/scoring/detection-statistic.ts';
 import { passesChecks, type ScenarioGroup } from '../harness/judge/scoring/summary.ts';
 import { showBudget, showExposure, showHeartbeatInterval, showNumber } from './quantities.ts';
 import { fewOf } from './text.ts';
@@ -52,7 +52,7 @@ export const OWN_THRESHOLDS = 'the thresholds on false positives';
 /** Says by which criterion the winner is the best, without claiming more than the run has shown. */
 function describeCriterion({ candidate, passedChecks }: BestFinding, group: BestGroup): string {
   const best = group.configurations.find(({ label }) => label === candidate);
-  const budget = showBudget(budgetOf(group));
+  const budget = showBudget(resolveFalsePositiveBudget(group));
   const fasterOnePassed = group.configurations.some(
     (other) => best && other.mean !== null && other.mean < best.mean! && passesChecks(other),
   );
@@ -70,7 +70,7 @@ function describeCriterion({ candidate, passedChecks }: BestFinding, group: Best
  * that it meets the budget.
  */
 function isOnlyQuietSoFar({ isOnlyQuiet, atMost = 0 }: BestFinding, group: BestGroup): boolean {
-  return isOnlyQuiet === true && atMost > budgetOf(group);
+  return isOnlyQuiet === true && atMost > resolveFalsePositiveBudget(group);
 }
 
 /**
@@ -98,7 +98,7 @@ export function bestEvidence(finding: BestFinding, group: BestGroup): string {
   const { candidate, typical, slowest, crashes, falsePositives, observedTime, settings } = finding;
   const { p99 } = group.configurations.find(({ label }) => label === candidate) ?? {};
   const tail =
-    detectionStatistic(group) === 'p99' && p99
+    chooseDetectionStatistic(group) === 'p99' && p99
       ? `p99 ${formatMeasuredSeconds(p99)}`
       : `max ${formatMeasuredSeconds(slowest)}`;
   const times = `(p50 ${formatMeasuredSeconds(typical)}, ${tail})`;
@@ -115,7 +115,7 @@ export function bestEvidence(finding: BestFinding, group: BestGroup): string {
  * empty string if it does not.
  */
 export function upperBoundText({ atMost = 0 }: BestFinding, group: BestGroup): string {
-  return atMost > budgetOf(group)
+  return atMost > resolveFalsePositiveBudget(group)
     ? ` The true false-positive rate may be up to ${showNumber(atMost)} per link-hour (95% confidence).`
     : '';
 }

@@ -1,9 +1,9 @@
 import { stringify } from 'csv-stringify/sync';
 import { OVERHEAD_CSV_FILE } from '../harness/base/measured.ts';
 import type { Result, Row, ScenarioResult } from '../harness/base/result.ts';
-import type { Bounds } from '../harness/base/stats/intervals.ts';
+import type { ConfidenceBounds } from '../harness/base/stats/intervals.ts';
 import type { BenchResult, Timing } from '../harness/judge/candidates/bench/result.ts';
-import { heartbeatIntervalOf } from '../harness/judge/scoring/row-pattern.ts';
+import { getRowHeartbeatInterval } from '../harness/judge/scoring/row-pattern.ts';
 import { frontiersOf, QUANTILES, type Step, type TraceFrontiers } from '../harness/judge/tuning/frontier.ts';
 import type { CurveResult, DetectorCurve, SettingResult } from '../harness/judge/tuning/result.ts';
 import { defineReporter } from './define.ts';
@@ -65,7 +65,7 @@ function buildRunRow(
     scenario: scenario.name,
     state: scenario.invalid.length > 0 ? 'invalid' : scenario.state,
     seed: scenario.seed,
-    interval_ms: heartbeatIntervalOf(scenario, row) ?? scenario.interval,
+    interval_ms: getRowHeartbeatInterval(scenario, row) ?? scenario.interval,
     transport: scenario.transport,
     detector: row.detector,
     candidate: row.label,
@@ -168,7 +168,7 @@ function buildMetricCells(point: SettingResult, quantiles: Quantiles): CsvRow {
 function buildBoundedCells(
   name: string,
   value: number | null | undefined,
-  bounds: Partial<Bounds> | undefined,
+  bounds: Partial<ConfidenceBounds> | undefined,
 ): CsvRow {
   return {
     [name]: value ?? null,

@@ -1,7 +1,7 @@
 /** Describes how real systems recovered from faults, in the same words for every report format. */
 import type { Ms } from '../harness/base/model.ts';
 import type { Failover, MedianFailover, Result } from '../harness/base/result.ts';
-import { greatest, least } from '../harness/base/stats/arrays.ts';
+import { findMax, findMin } from '../harness/base/stats/arrays.ts';
 import { formatDurationSpaced, formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import {
   computeMedianOutage,
@@ -134,7 +134,7 @@ function buildDowntimeCell(writes: MedianFailover['writes']): string | Cell {
   if (!writes) return '–';
   const { failed } = writes;
   if (failed.length === 0) return 'none';
-  const [from, to] = [least(failed), greatest(failed)].map((time) => (time / 1000).toFixed(2));
+  const [from, to] = [findMin(failed), findMax(failed)].map((time) => (time / 1000).toFixed(2));
   return {
     text: outageSeconds(computeMedianOutage(writes)),
     ...(failed.length > 1 && { small: `${from}–${to}` }),

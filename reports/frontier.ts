@@ -1,6 +1,6 @@
 /** Builds the sentences that describe the result of a heartbeat-interval sweep. */
 import type { Finding, IntervalSweepStep, Result } from '../harness/base/result.ts';
-import { greatest } from '../harness/base/stats/arrays.ts';
+import { findMax } from '../harness/base/stats/arrays.ts';
 import {
   formatDurationInWords,
   formatDurationRoundedUp,
@@ -187,7 +187,7 @@ function suggestLongerRun(
 ): { text: string; command?: string } | undefined {
   const open = finding.steps.filter(({ observe }) => observe !== undefined);
   if (open.length === 0) return undefined;
-  const observe = greatest(open.map((step) => step.observe!));
+  const observe = findMax(open.map((step) => step.observe!));
   const intervals = fewOf(open.map(({ interval }) => showHeartbeatInterval(interval)));
   const problem = `There is no winner yet with a heartbeat every ${intervals}.`;
   if (run.shard) return { text: `${problem} Merge all shards first with flatline merge.` };

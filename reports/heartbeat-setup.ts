@@ -6,7 +6,7 @@ import type { Ms } from '../harness/base/model.ts';
 import type { ScenarioResult } from '../harness/base/result.ts';
 import { formatDurationSpaced } from '../harness/base/util/format-time.ts';
 import { formatList } from '../harness/base/util/text.ts';
-import { heartbeatIntervalOf, patternNameOf } from '../harness/judge/scoring/row-pattern.ts';
+import { getRowHeartbeatInterval, getRowPatternName } from '../harness/judge/scoring/row-pattern.ts';
 import type { RowInScenario } from '../harness/judge/scoring/summary.ts';
 import { fewOf } from './text.ts';
 
@@ -18,7 +18,9 @@ type Scope = { readonly rows: readonly RowInScenario[] } | { readonly scenarios:
  * systems, whose interval flatline does not set.
  */
 export function heartbeatIntervalText(scope: Scope): string | undefined {
-  const intervals = listRows(scope).flatMap(({ scenario, row }) => heartbeatIntervalOf(scenario, row) ?? []);
+  const intervals = listRows(scope).flatMap(
+    ({ scenario, row }) => getRowHeartbeatInterval(scenario, row) ?? [],
+  );
   return intervals.length === 0 ? undefined : formatIntervals(intervals);
 }
 
@@ -59,7 +61,7 @@ function describePatterns(rows: readonly RowInScenario[]): string {
 
 /** Lists protocols grouped by their intervals, as in `swim or ring with an interval of 100 ms`. */
 function formatPatterns(rows: readonly RowInScenario[]): string {
-  const byName = Map.groupBy(rows, ({ scenario, row }) => patternNameOf(scenario, row));
+  const byName = Map.groupBy(rows, ({ scenario, row }) => getRowPatternName(scenario, row));
   const byIntervals = Map.groupBy(byName, ([, patternRows]) => heartbeatIntervalText({ rows: patternRows }));
   const parts = [...byIntervals].map(([intervals, patterns]) => {
     const names = patterns.map(([name]) => name);

@@ -2,7 +2,7 @@
 import type { Finding } from '../harness/base/result.ts';
 import { formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import { nounForCount, pluralize } from '../harness/base/util/text.ts';
-import { budgetOf } from '../harness/judge/scoring/budget.ts';
+import { resolveFalsePositiveBudget } from '../harness/judge/scoring/budget.ts';
 import { exceedsBudget } from '../harness/judge/scoring/choice.ts';
 import { type BestGroup, conditionsOf } from './best.ts';
 import { showBudget, showExposure } from './quantities.ts';
@@ -45,7 +45,7 @@ function explainNoWinner(group: BestGroup): string {
   const hasOtherFlaws = complete.some(
     (setting) => (setting.flaw !== undefined || !setting.isComparable) && !exceedsBudget(setting),
   );
-  return `Every configuration${which} ${hasOtherFlaws ? 'was ruled out or ' : ''}exceeds ${showBudget(budgetOf(group))}`;
+  return `Every configuration${which} ${hasOtherFlaws ? 'was ruled out or ' : ''}exceeds ${showBudget(resolveFalsePositiveBudget(group))}`;
 }
 
 /**

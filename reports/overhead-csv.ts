@@ -4,7 +4,7 @@
  */
 import type { DetectorOverhead, MeasuredOverhead } from '../harness/base/measured.ts';
 import type { Result, Traffic } from '../harness/base/result.ts';
-import { pooledTraffic } from '../harness/judge/scoring/figures.ts';
+import { poolTraffic } from '../harness/judge/scoring/figures.ts';
 import {
   EXTRAPOLATED_CLUSTER_SIZE,
   extrapolateClusterTraffic,
@@ -35,7 +35,7 @@ export function overheadLines(result: Result, measured: MeasuredOverhead): Cells
   );
   return [...Map.groupBy(entries, ({ names }) => JSON.stringify(names)).values()].map((group) => {
     const { names } = group[0]!;
-    const traffic = pooledTraffic(group.map(({ row }) => row.figures.traffic));
+    const traffic = poolTraffic(group.map(({ row }) => row.figures.traffic));
     return { ...names, ...buildTrafficCells(traffic), ...buildCostCells(costs.get(names.candidate)) };
   });
 }

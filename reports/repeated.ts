@@ -1,7 +1,7 @@
 /** Builds the sentences that compare a live repeat of simulated scenarios with the simulation. */
 
 import type { Finding, LiveAgreement, LiveRepeatFigures } from '../harness/base/result.ts';
-import { greatest } from '../harness/base/stats/arrays.ts';
+import { findMax } from '../harness/base/stats/arrays.ts';
 import type { Estimate } from '../harness/base/stats/intervals.ts';
 import { formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import { pluralize } from '../harness/base/util/text.ts';
@@ -102,7 +102,7 @@ function describeRates(finding: RepeatedLive, nameOf: NameLookup): string {
  * which differ only where a persistent suspicion shortened the time.
  */
 export function exposureOf({ settings }: RepeatedLive, side: 'live' | 'simulated'): string {
-  return showExposure(greatest(settings.map((setting) => setting[side].observedTime ?? 0)));
+  return showExposure(findMax(settings.map((setting) => setting[side].observedTime ?? 0)));
 }
 
 export function detectionText({ typical, crashes }: LiveRepeatFigures): string {

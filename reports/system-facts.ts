@@ -3,7 +3,7 @@
  * time and false positives.
  */
 import type { Figures, Finding, MedianFailover, Row } from '../harness/base/result.ts';
-import { greatest, least, sum } from '../harness/base/stats/arrays.ts';
+import { findMax, findMin, sum } from '../harness/base/stats/arrays.ts';
 import { formatDurationSpaced, formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import { pluralize } from '../harness/base/util/text.ts';
 import { eventText, secondsRange, slowerClients } from './failovers.ts';
@@ -32,7 +32,7 @@ function formatDowntime(writes: SystemWrites): string {
   const proportion = `${failed.length} of ${pluralize(faults, 'fault')} interrupted writes`;
   if (writes.typical === null) return `none (${proportion})`;
   if (failed.length === 1) return `${outageSeconds(writes)} (${proportion})`;
-  return `p50 ${outageSeconds(writes)} (range ${secondsRange(least(failed), greatest(failed))}; ${proportion})`;
+  return `p50 ${outageSeconds(writes)} (range ${secondsRange(findMin(failed), findMax(failed))}; ${proportion})`;
 }
 
 /**

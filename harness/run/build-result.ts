@@ -4,7 +4,7 @@ import type { Ms } from '../base/model.ts';
 import { type Finding, type MetricInfo, RESULT_SCHEMA, type Result } from '../base/result.ts';
 import type { FlatlineError } from '../base/util/errors.ts';
 import { deriveFindings } from '../judge/scoring/findings.ts';
-import { detectorMetrics } from '../judge/scoring/metrics.ts';
+import { perCandidateMetrics } from '../judge/scoring/metrics.ts';
 import { scenarioMetrics } from '../judge/scoring/overhead/overhead.ts';
 import { commandFor, type RunManifest } from '../trace/run-folder.ts';
 import { filterScenariosByCluster, type RunRequest } from './request.ts';
@@ -49,7 +49,7 @@ export function buildResult(
     report: commandFor(folder),
     machine,
     harnessMemory: Math.round(process.resourceUsage().maxRSS / 1024),
-    metrics: [...detectorMetrics, ...scenarioMetrics].map(pickMetricInfo),
+    metrics: [...perCandidateMetrics, ...scenarioMetrics].map(pickMetricInfo),
     ...scores,
   };
 }

@@ -7,9 +7,9 @@ import { type DetectorDefinition, FamilyDetector } from '../base/detector.ts';
 import type { Candidate, Ms, Scenario, TrialPlan } from '../base/model.ts';
 import { opinionTimeline, replayOpinions } from '../judge/candidates/opinions.ts';
 import { type FalsePositive, scoreObservation } from '../judge/scoring/observation.ts';
-import { type Pair, pairsOf } from '../judge/scoring/pairs.ts';
-import { scopeOf, scoreScope, type TrialScope } from '../judge/scoring/scope.ts';
-import { scoredPhases } from '../judge/scoring/truth.ts';
+import { buildObserverPeerPairs, type ObserverPeerPair } from '../judge/scoring/pairs.ts';
+import { buildScoringScope, sumPairScores, type TrialScoringScope } from '../judge/scoring/scope.ts';
+import { getPlannedScoredSpans } from '../judge/scoring/truth.ts';
 import type { Span } from '../trace/timeline.ts';
 import type { RecordedTrial } from '../trace/trace.ts';
 import { simulatePush } from './cluster/simulated/trial.ts';
@@ -23,8 +23,8 @@ export type { ScenarioInput } from './scenario/schema.ts';
 /** A simulated trial, prepared so that any detector can be scored on it. */
 export interface SimulatedLabTrial {
   readonly trial: RecordedTrial;
-  readonly pairs: readonly Pair[];
-  readonly scope: TrialScope;
+  readonly pairs: readonly ObserverPeerPair[];
+  readonly scope: TrialScoringScope;
 }
 
 /** Plans the trial that `flatline run <name>.yaml --simulate` would run for a file with this content. */
@@ -50,8 +50,8 @@ export function truncateToFirstPhase(whole: TrialPlan): TrialPlan {
 /** Simulates a trial, and prepares its heartbeats for scoring. */
 export async function simulateLabTrial(plan: TrialPlan): Promise<SimulatedLabTrial> {
   const trial = await simulatePush(plan, { stopped: () => false, reached: () => undefined });
-  const pairs = pairsOf(trial);
-  return { trial, pairs, scope: scopeOf(trial, pairs, scoredPhases(trial)) };
+  const pairs = buildObserverPeerPairs(trial);
+  return { trial, pairs, scope: buildScoringScope(trial, pairs, getPlannedScoredSpans(trial)) };
 }
 
 /** The detection times and false positives of one detector in one trial. */
@@ -79,7 +79,7 @@ export function scoreLabDetector(
     opinionTimeline(replayOpinions(trial, observation, fresh, definition, candidate), trial.end.end),
   );
   const scores = scope.views.map((view, i) => scoreObservation(view, opinions[i]!));
-  const { crashes: outcomes } = scoreScope(scope, scores);
+  const { crashes: outcomes } = sumPairScores(scope, scores);
   const crashes = outcomes.map(({ kind, time }) => (kind === 'detected' ? time : Number.POSITIVE_INFINITY));
   const detected = crashes.filter(Number.isFinite);
   const median = [...crashes].sort((a, b) => a - b)[Math.ceil(crashes.length / 2) - 1];

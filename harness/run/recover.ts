@@ -7,13 +7,13 @@ import { join, resolve } from 'node:path';
 import { setImmediate as turn } from 'node:timers/promises';
 import { type PlannedScenario, pickScenarioIdentity } from '../base/model.ts';
 import type { Result, ScenarioResult } from '../base/result.ts';
-import { greatest } from '../base/stats/arrays.ts';
+import { findMax } from '../base/stats/arrays.ts';
 import { FlatlineError } from '../base/util/errors.ts';
 import { isRunning } from '../base/util/host.ts';
 import { checkHeap } from '../base/util/memory.ts';
 import { isObject } from '../judge/candidates/kinds.ts';
 import { poolScenarios, type ScoredScenario } from '../judge/scoring/aggregation/pool.ts';
-import { savedScore, saveScore } from '../judge/scoring/saved.ts';
+import { loadSavedScenarioScore, saveScenarioScore } from '../judge/scoring/saved.ts';
 import { ScenarioScorer } from '../judge/scoring/score.ts';
 import { readStoredResult } from '../judge/stored/result.ts';
 import {
@@ -50,7 +50,7 @@ export async function recoverRun(
   const { folder, manifest } = unscored;
   const scored: ScoredScenario[] = [];
   for (const scenario of [...manifest.scenarios, ...(manifest.traces ?? [])]) {
-    const saved = savedScore(folder, scenario.id);
+    const saved = loadSavedScenarioScore(folder, scenario.id);
     if (saved) scored.push(saved);
     if (saved || !('checks' in scenario)) continue;
     // Scenarios are scored one at a time, because each may need most of the memory.
@@ -123,7 +123,7 @@ async function scoreRecorded(
   if (scorer.trialCount === 0) return undefined;
   const rereadTrials = () => new ScenarioTrace(path, running).trials();
   const scored = await scorer.score(trace.run.engine, trace.earlyStop, rereadTrials);
-  if (!running) saveScore(folder, scored);
+  if (!running) saveScenarioScore(folder, scored);
   return scored;
 }
 
@@ -150,7 +150,7 @@ export function loadRecordedScenarios(
 /** Returns the time of the last write to a run's traces, in ms since the Unix epoch. */
 function findLastWriteTime(folder: string): number {
   const files = readdirSync(join(folder, 'traces'), { recursive: true });
-  return greatest(files.map((name) => statSync(join(folder, 'traces', String(name))).mtimeMs));
+  return findMax(files.map((name) => statSync(join(folder, 'traces', String(name))).mtimeMs));
 }
 
 /** A run that is to be merged with others. */

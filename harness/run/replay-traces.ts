@@ -1,7 +1,7 @@
 /** The step of a run that replays recorded traces instead of starting a cluster. */
 
 import type { ScenarioResult } from '../base/result.ts';
-import { saveScore } from '../judge/scoring/saved.ts';
+import { saveScenarioScore } from '../judge/scoring/saved.ts';
 import { replayAndScoreTrace, TRACE_REPLAY_ENGINE } from './recorded.ts';
 import type { RunRequest } from './request.ts';
 
@@ -19,7 +19,7 @@ export async function replayTraces(
     progress.begun(trial);
     try {
       const result = await replayAndScoreTrace(trace, stop);
-      saveScore(folder, { result, evidence: new Map() });
+      saveScenarioScore(folder, { result, evidence: new Map() });
       results.push(result);
       progress.ended(trial, 'complete');
     } catch (error) {

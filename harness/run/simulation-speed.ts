@@ -3,7 +3,7 @@
  * takes.
  */
 import type { Ms, PlannedScenario } from '../base/model.ts';
-import { scoringPlan, TrialScorer } from '../judge/scoring/trial.ts';
+import { buildScoringPlan, TrialScorer } from '../judge/scoring/trial.ts';
 import { simulate } from './cluster/simulated/simulate.ts';
 
 const NO_PROGRESS = { stopped: () => false, reached: () => undefined };
@@ -19,7 +19,7 @@ export async function measureSimulationSpeed(
   const measured = { simulated: 0, took: 0 };
   for (const planned of scenarios) {
     const plan = planned.planOf(planned.trials[0]!);
-    const scorer = await TrialScorer.create(scoringPlan(planned));
+    const scorer = await TrialScorer.create(buildScoringPlan(planned));
     const run = async (): Promise<unknown> => scorer.score(await simulate(plan, NO_PROGRESS));
     // The first run only warms up the JIT compiler.
     await run();

@@ -4,7 +4,7 @@
  * watch.
  */
 import { linkName, type Ms } from '../base/model.ts';
-import { lastStartedIndex, lowerBound, sumBy } from '../base/stats/arrays.ts';
+import { findLastStartedSpanIndex, lowerBound, sumBy } from '../base/stats/arrays.ts';
 import { DAY, wholeMicroseconds } from '../base/util/units.ts';
 import { emptyColumns, OneAtATime } from './store.ts';
 import { BLINK, difference, type Span, union } from './timeline.ts';
@@ -27,7 +27,7 @@ export interface OneRecording extends Trace {
 
 /** Converts a trace time to the time that a clock with these offsets showed. */
 export function clockTime(shifts: readonly Shift[], at: Ms): Ms {
-  return at + (shifts[lastStartedIndex(shifts, at)]?.by ?? 0);
+  return at + (shifts[findLastStartedSpanIndex(shifts, at)]?.by ?? 0);
 }
 
 /** Returns the periods in which nothing was recorded, in order. */

@@ -1,6 +1,6 @@
 /** Represents opinions over time, and provides set operations on time spans. */
 import type { Ms, Opinion } from '../base/model.ts';
-import { lastStartedIndex, sumBy, upperBound } from '../base/stats/arrays.ts';
+import { findLastStartedSpanIndex, sumBy, upperBound } from '../base/stats/arrays.ts';
 
 export interface Span {
   readonly from: Ms;
@@ -104,7 +104,7 @@ export function union(spans: readonly Span[]): Span[] {
 export function intersection(spans: readonly Span[], within: readonly Span[]): Span[] {
   const parts: Span[] = [];
   for (const a of spans) {
-    for (let i = Math.max(0, lastStartedIndex(within, a.from)); i < within.length; i++) {
+    for (let i = Math.max(0, findLastStartedSpanIndex(within, a.from)); i < within.length; i++) {
       const b = within[i]!;
       if (b.from >= a.until) break;
       const from = Math.max(a.from, b.from);
@@ -120,7 +120,7 @@ export function difference(spans: readonly Span[], holes: readonly Span[]): Span
   const parts: Span[] = [];
   for (const span of spans) {
     let from = span.from;
-    for (let i = Math.max(0, lastStartedIndex(holes, from)); i < holes.length; i++) {
+    for (let i = Math.max(0, findLastStartedSpanIndex(holes, from)); i < holes.length; i++) {
       const hole = holes[i]!;
       if (hole.from >= span.until) break;
       if (hole.until <= from) continue;

@@ -3,7 +3,7 @@
  */
 import type { TopLevelSpec } from 'vega-lite';
 import type { Ms } from '../../harness/base/model.ts';
-import { greatest, least } from '../../harness/base/stats/arrays.ts';
+import { findMax, findMin } from '../../harness/base/stats/arrays.ts';
 import type { RowMark } from '../model.ts';
 import { alongLines, nameAt, type Point, placeLabels } from './labels.ts';
 import { along, countAxis, logScale, stripLayer } from './scale.ts';
@@ -53,7 +53,7 @@ export function adviceChart(
   const height = counts.length === 0 ? STRIP_HEIGHT_PX + LABEL_ROW_HEIGHT_PX : Math.max(defaultHeight, 220);
   const x = logScale(computeTimeRange(timed.map(({ time }) => time! / 1000)), length, 0, 'low');
   const y = logScale(
-    [MIN_PLOTTED_COUNT / 1.25, Math.max(12, 1.4 * greatest([1, ...counts]))],
+    [MIN_PLOTTED_COUNT / 1.25, Math.max(12, 1.4 * findMax([1, ...counts]))],
     height,
     STRIP_HEIGHT_PX,
     'low',
@@ -135,8 +135,8 @@ export function adviceChart(
  * look small and the axis has enough ticks.
  */
 function computeTimeRange(times: readonly number[]): [number, number] {
-  const low = least(times) / 1.15;
-  const high = greatest(times) * 1.15;
+  const low = findMin(times) / 1.15;
+  const high = findMax(times) * 1.15;
   const missing = Math.max(1, Math.sqrt((10 * low) / high));
   return [low / missing, high * missing];
 }

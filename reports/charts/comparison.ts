@@ -1,6 +1,6 @@
 import type { TopLevelSpec } from 'vega-lite';
 import type { ComparisonVerdict } from '../../harness/base/result.ts';
-import { greatest, least } from '../../harness/base/stats/arrays.ts';
+import { findMax, findMin } from '../../harness/base/stats/arrays.ts';
 import type { ComparisonMargins, MetricComparison } from '../../harness/judge/compare/result.ts';
 import { type Colour, colour, config, WIDTH } from './theme.ts';
 
@@ -29,8 +29,8 @@ export function comparisonChart(
   const exactRatios = lines.flatMap(({ comparison: { chance, ratio } }) =>
     chance === null && ratio ? [ratio] : [],
   );
-  const lowest = least([1 / MAX_PLOTTED_RATIO, ...exactRatios]);
-  const highest = greatest([MAX_PLOTTED_RATIO, ...exactRatios]);
+  const lowest = findMin([1 / MAX_PLOTTED_RATIO, ...exactRatios]);
+  const highest = findMax([MAX_PLOTTED_RATIO, ...exactRatios]);
   const clamped = (value: number): number => Math.min(highest, Math.max(lowest, value));
   const values = lines.map(({ name, comparison, figures, change }) => {
     const { metric, verdict, ratio, low, high, evidence, chance } = comparison;
@@ -49,7 +49,7 @@ export function comparisonChart(
     };
   });
   const extremes = values.flatMap(({ ratio, low, high, from, until }) => [ratio, low, high, from, until]);
-  const domain = [least(extremes) / 1.05, greatest(extremes) * 1.05];
+  const domain = [findMin(extremes) / 1.05, findMax(extremes) * 1.05];
   const ticks = domain[1]! / domain[0]! < 3 ? FINE_TICKS : TICKS;
   const verdicts = (Object.keys(COLOURS) as ComparisonVerdict[]).filter((verdict) =>
     values.some((value) => value.verdict === verdict),

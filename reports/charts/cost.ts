@@ -1,7 +1,7 @@
 import type { TopLevelSpec } from 'vega-lite';
 import type { MetricUnit } from '../../harness/base/model.ts';
 import type { MetricInfo, ScenarioResult } from '../../harness/base/result.ts';
-import { greatest } from '../../harness/base/stats/arrays.ts';
+import { findMax } from '../../harness/base/stats/arrays.ts';
 import type { BenchResult, BenchRow } from '../../harness/judge/candidates/bench/result.ts';
 import { withUnit } from '../text.ts';
 import { namesIn } from './names.ts';
@@ -29,7 +29,7 @@ export function costChart(
   );
   if (cpu.length + state.length === 0) return undefined;
   const traffic = buildTrafficBars(scenario);
-  const longestName = greatest([...cpu, ...state, ...traffic].map(({ name }) => name.length));
+  const longestName = findMax([...cpu, ...state, ...traffic].map(({ name }) => name.length));
   const labelWidth = Math.min(width / 3, CHAR_WIDTH_PX * longestName);
   const buildPanel = (values: typeof cpu, title: string) => ({
     data: { values },

@@ -2,7 +2,7 @@
  * Prepares the data for the chart of `flatline tune`: a curve for each detector, and the current
  * configurations.
  */
-import { greatest, least } from '../../harness/base/stats/arrays.ts';
+import { findMax, findMin } from '../../harness/base/stats/arrays.ts';
 import { HOUR } from '../../harness/base/util/units.ts';
 import {
   type Quantile,
@@ -95,9 +95,9 @@ function computeAxisRanges(
     ...today.flatMap(({ rateLow, rateHigh }) => [rateLow, rateHigh]),
   ].filter((rate) => rate > 0);
   return {
-    times: [roundForChart(least(times) / 1.06), roundForChart(greatest(times) * 1.15)],
+    times: [roundForChart(findMin(times) / 1.06), roundForChart(findMax(times) * 1.15)],
     rates:
-      rates.length > 0 ? [roundForChart(least(rates) / 1.3), roundForChart(greatest(rates) * 1.3)] : [1, 10],
+      rates.length > 0 ? [roundForChart(findMin(rates) / 1.3), roundForChart(findMax(rates) * 1.3)] : [1, 10],
   };
 }
 

@@ -1,6 +1,6 @@
 import type { TopLevelSpec } from 'vega-lite';
 import type { Row, ScenarioResult } from '../../harness/base/result.ts';
-import { greatest, least } from '../../harness/base/stats/arrays.ts';
+import { findMax, findMin } from '../../harness/base/stats/arrays.ts';
 import { alongLines, nameAt, type Point, placeLabels } from './labels.ts';
 import { settingsOf } from './names.ts';
 import { along, logScale } from './scale.ts';
@@ -20,8 +20,8 @@ export function detectionChart(scenario: ScenarioResult, width: number = WIDTH):
   const times = rows.flatMap(({ detection }) =>
     detection.flatMap(({ time }) => (time > 0 ? [time / 1000] : [])),
   );
-  const low = least(times) / 1.1;
-  const high = greatest(times) * 1.1;
+  const low = findMin(times) / 1.1;
+  const high = findMax(times) * 1.1;
   const x = logScale([Math.max(low, high / 1000), high], length, 0, 'low');
   const curves = rows.map((row) => ({ name: row.label, points: buildCurvePoints(row, x.domain) }));
   const pixel = ({ time, detected }: Step): Point => ({ x: x.at(time), y: height * (1 - detected) });

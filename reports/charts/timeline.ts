@@ -1,7 +1,7 @@
 import type { TopLevelSpec } from 'vega-lite';
 import type { PositionFieldDef } from 'vega-lite/types_unstable/channeldef.d.ts';
 import type { LinkTimeline, ScenarioResult, TruthSpan } from '../../harness/base/result.ts';
-import { greatest, lastStartedIndex } from '../../harness/base/stats/arrays.ts';
+import { findLastStartedSpanIndex, findMax } from '../../harness/base/stats/arrays.ts';
 import { namesIn } from './names.ts';
 import { colour, config, WIDTH } from './theme.ts';
 
@@ -50,7 +50,7 @@ export function timelineChart(
   const rows = ['truth', ...(observerFailed ? ['observer'] : []), 'faults', ...labels];
   const observedTime = link.observedTime.map(([from, until]) => ({ from, until }));
   const end = link.end / 1000;
-  const longest = CHAR_WIDTH_PX * greatest(rows.map((row) => (ROW_TITLES[row] ?? row).length));
+  const longest = CHAR_WIDTH_PX * findMax(rows.map((row) => (ROW_TITLES[row] ?? row).length));
   const length = Math.round(width - Math.min(longest, width / 3) - MARGIN_PX);
   const bars = [
     ...buildStateBars('truth', link.truth),
@@ -208,5 +208,8 @@ function findOverlappingSpans<T extends Stretch>(
   from: number,
   until: number,
 ): readonly T[] {
-  return spans.slice(Math.max(0, lastStartedIndex(spans, from)), lastStartedIndex(spans, until) + 1);
+  return spans.slice(
+    Math.max(0, findLastStartedSpanIndex(spans, from)),
+    findLastStartedSpanIndex(spans, until) + 1,
+  );
 }

@@ -1,7 +1,7 @@
 /** The figure of detection time against traffic. */
 import type { ScenarioResult } from '../../harness/base/result.ts';
-import { budgetOf } from '../../harness/judge/scoring/budget.ts';
-import { sweepsOf } from '../../harness/judge/scoring/frontier.ts';
+import { resolveFalsePositiveBudget } from '../../harness/judge/scoring/budget.ts';
+import { findIntervalSweeps } from '../../harness/judge/scoring/frontier.ts';
 import { groupScenarios } from '../../harness/judge/scoring/summary.ts';
 import {
   hasDetectionTimes,
@@ -20,18 +20,18 @@ import { sentence } from '../text.ts';
  * the same traffic.
  */
 export function frontierFigure(scenarios: readonly ScenarioResult[], width: number): object | undefined {
-  const frontiers = sweepsOf(scenarios).map((sweep) => ({
+  const frontiers = findIntervalSweeps(scenarios).map((sweep) => ({
     title: sweep.title ?? '',
     xTitle: `Detection time, ${statisticOf(...sweep.groups)}`,
     yTitle: sentence(trafficAxisOf(sweep.main.configurations).title),
-    data: intervalPoints(sweep, budgetOf(sweep.main)),
+    data: intervalPoints(sweep, resolveFalsePositiveBudget(sweep.main)),
   }));
   if (frontiers.length > 0) return frontierSheet(frontiers, width);
 
   const panels = groupScenarios(scenarios)
     .filter(hasDetectionTimes)
     .flatMap((group) => {
-      const data = trafficData(group, tradeoffData(group, [budgetOf(group)]));
+      const data = trafficData(group, tradeoffData(group, [resolveFalsePositiveBudget(group)]));
       const xTitle = `Detection time, ${statisticOf(group)}`;
       const yTitle = sentence(trafficAxisOf(group.configurations).title);
       return data ? [{ title: group.title ?? '', xTitle, yTitle, data }] : [];

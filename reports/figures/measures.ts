@@ -8,8 +8,8 @@ import type { Row } from '../../harness/base/result.ts';
 import type { Estimate } from '../../harness/base/stats/intervals.ts';
 import { FlatlineError } from '../../harness/base/util/errors.ts';
 import { didYouMean } from '../../harness/base/util/suggest.ts';
-import type { DetectorMetric } from '../../harness/judge/scoring/metric.ts';
-import { detectorMetrics } from '../../harness/judge/scoring/metrics.ts';
+import type { PerCandidateMetric } from '../../harness/judge/scoring/metric.ts';
+import { perCandidateMetrics } from '../../harness/judge/scoring/metrics.ts';
 import { sentence } from '../text.ts';
 
 export interface Measure {
@@ -20,7 +20,7 @@ export interface Measure {
   /** The title of an axis or column, such as "Mean detection time". */
   readonly title: string;
   readonly unit: MetricUnit;
-  readonly better: DetectorMetric['better'];
+  readonly better: PerCandidateMetric['better'];
   /**
    * Whether the value is a time since an event, such as a crash. Such times go on a figure's horizontal axis,
    * and all other values on the vertical axis.
@@ -40,7 +40,7 @@ export interface Measure {
 export type MeasuredRow = Pick<Row, 'figures'> & Partial<Pick<Row, 'metrics'>>;
 
 export function measureNamed(id: string): Measure {
-  const definition = detectorMetrics.find((metric) => metric.id === id);
+  const definition = perCandidateMetrics.find((metric) => metric.id === id);
   if (definition)
     return {
       id,
@@ -51,7 +51,7 @@ export function measureNamed(id: string): Measure {
       // The false-positive rate is read from `figures`, so that it matches the charts and headlines.
       of: ({ figures, metrics }) => (id === 'false_positive_rate' ? figures.perHour : metrics?.[id]),
     };
-  const metricIds = detectorMetrics.map((metric) => metric.id);
+  const metricIds = perCandidateMetrics.map((metric) => metric.id);
   throw new FlatlineError('unknown-name', `unknown metric "${id}"${didYouMean(id, metricIds)}`, {
     where: 'flag --metric',
     fix: 'see flatline list metrics',
@@ -62,7 +62,7 @@ export function measureNamed(id: string): Measure {
  * Returns the display title of a metric, so that `detection_time_p99` becomes “Detection time, 99th
  * percentile”.
  */
-function formatMetricTitle({ metric, aggregate }: DetectorMetric): string {
+function formatMetricTitle({ metric, aggregate }: PerCandidateMetric): string {
   // The title omits the word "rate", because the unit already says so.
   if (metric.id === 'false_positive_rate') return 'False positives';
   const name = metric.id.replaceAll('_', ' ');

@@ -5,8 +5,8 @@
 import type { PooledResult, Row, ScenarioResult } from '../../harness/base/result.ts';
 import { partsOfLabel } from '../../harness/judge/candidates/label.ts';
 import { SYSTEM } from '../../harness/judge/candidates/lineups.ts';
-import { winnersOf } from '../../harness/judge/scoring/answer.ts';
-import { recordedRow } from '../../harness/judge/scoring/row.ts';
+import { findWinningConfigurations } from '../../harness/judge/scoring/answer.ts';
+import { buildTraceReplayRow } from '../../harness/judge/scoring/row.ts';
 import { groupScenarios, type ScenarioGroup } from '../../harness/judge/scoring/summary.ts';
 import { frontiersOf, thinned } from '../../harness/judge/tuning/frontier.ts';
 import type { TraceCurves } from '../../harness/judge/tuning/result.ts';
@@ -60,7 +60,7 @@ function buildGroupPlot(title: string, group: ScenarioGroup, pooled: readonly Po
     (configuration) => configuration.slowest !== null || configuration.unnoticed > 0,
   );
   if (settings.length === 0) return [];
-  const winners = winnersOf(group);
+  const winners = findWinningConfigurations(group);
   const titles = group.scenarios.map((scenario) => scenario.title).join();
   const pooledResult = pooled.find(
     (pool) => pool.cluster === group.cluster && pool.scenarios.join() === titles,
@@ -113,7 +113,7 @@ export function recordingPlots(
       settings: [...inUse, ...best.filter(({ point }) => !today.includes(point))].map(({ title, point }) => {
         const { detector, params } = point;
         const label = specToLabel(point);
-        const { figures, metrics } = recordedRow(
+        const { figures, metrics } = buildTraceReplayRow(
           { label, detector, title, params },
           { ...point, observedTime },
         );

@@ -3,7 +3,7 @@ import { basename, extname } from 'node:path';
 import type { Estimate } from '../../harness/base/stats/intervals.ts';
 import { FlatlineError } from '../../harness/base/util/errors.ts';
 import { didYouMean } from '../../harness/base/util/suggest.ts';
-import { budgetOf } from '../../harness/judge/scoring/budget.ts';
+import { resolveFalsePositiveBudget } from '../../harness/judge/scoring/budget.ts';
 import { statisticOf, tradeoffData } from '../charts/tradeoff/data.ts';
 import { RATE_TITLE } from '../charts/tradeoff/index.ts';
 import type { TradeoffData, TradeoffPoint } from '../charts/tradeoff/model.ts';
@@ -63,7 +63,7 @@ function buildPanelData(
   axes: Axes,
   highlightedDetectors: readonly string[],
 ): TradeoffData {
-  const chart = group ? tradeoffData(group, [budgetOf(group)]) : buildTraceData(settings);
+  const chart = group ? tradeoffData(group, [resolveFalsePositiveBudget(group)]) : buildTraceData(settings);
   const configurationByLabel = new Map(settings.map((setting) => [setting.label, setting]));
   const points = chart.points.flatMap((point) => {
     const setting = configurationByLabel.get(point.id);

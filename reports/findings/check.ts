@@ -1,7 +1,7 @@
 /** Describes the checks that did not pass. */
 
 import type { Finding } from '../../harness/base/result.ts';
-import { greatest } from '../../harness/base/stats/arrays.ts';
+import { findMax } from '../../harness/base/stats/arrays.ts';
 import { type CheckFinding, evidenceProse, failedCheckOf } from '../failed-check.ts';
 import { eachText, longer, timeText } from './longer-run.ts';
 import type { Said, Statement } from './statement.ts';
@@ -25,7 +25,7 @@ export function checkStatement(
   const scenarios = result.scenarios.filter(({ title }) =>
     findings.some(({ scenario }) => scenario === title),
   );
-  const observe = greatest(findings.map((finding) => finding.observe ?? 0));
+  const observe = findMax(findings.map((finding) => finding.observe ?? 0));
   const time = timeText(next, observe, scenarios, result) + eachText(next, scenarios);
   const toDecide = needed === undefined ? undefined : longer(next, observe, time);
   const check = failedCheckOf(findings, result.scenarios, nameOf, toDecide);

@@ -2,7 +2,7 @@
 
 import type { Finding } from '../../harness/base/result.ts';
 import { formatDurationInWords, formatDurationRoundedUp } from '../../harness/base/util/format-time.ts';
-import { budgetOf } from '../../harness/judge/scoring/budget.ts';
+import { resolveFalsePositiveBudget } from '../../harness/judge/scoring/budget.ts';
 import { groupScenarios } from '../../harness/judge/scoring/summary.ts';
 import { longerRun } from '../next-run.ts';
 import { showBudget } from '../quantities.ts';
@@ -46,7 +46,7 @@ export function undecided(
       more: 'This run shows how fast each configuration is. Its false-positive rate depends on your network, so evaluate it with:',
       command: adviceCommand(remaining),
     };
-  const tooShort = `The run is too short to tell which configuration detects crashes fastest with at most ${showBudget(budgetOf(group))}.`;
+  const tooShort = `The run is too short to tell which configuration detects crashes fastest with at most ${showBudget(resolveFalsePositiveBudget(group))}.`;
   const time = timeText(next, observe, scenarios, result);
   // Suggest a command only together with a time estimate, because the run may take hours.
   const command = time === '' ? undefined : longerRun(scenarios, candidates, observe);

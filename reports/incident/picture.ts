@@ -4,7 +4,7 @@
  */
 import type { Ms } from '../../harness/base/model.ts';
 import type { Incident, IncidentHeartbeat } from '../../harness/base/result.ts';
-import { greatest } from '../../harness/base/stats/arrays.ts';
+import { findMax } from '../../harness/base/stats/arrays.ts';
 import { formatDurationTwoUnits, formatSeconds } from '../../harness/base/util/format-time.ts';
 
 const TIMELINE_COLUMNS = 45;
@@ -22,9 +22,9 @@ const LONG_TICK_STEPS_MS: readonly Ms[] = [60, 120, 300, 600, 1200, 3600, 7200, 
  * off.
  */
 export function scaleOf({ heartbeats, silence, allowed }: Incident) {
-  const last = greatest([silence ?? 0, Math.min(allowed ?? 0, 5 * (silence ?? allowed ?? 0))]);
-  const others = greatest(heartbeats.map(({ next }) => next ?? 0));
-  const deadlines = greatest(
+  const last = findMax([silence ?? 0, Math.min(allowed ?? 0, 5 * (silence ?? allowed ?? 0))]);
+  const others = findMax(heartbeats.map(({ next }) => next ?? 0));
+  const deadlines = findMax(
     heartbeats.map(({ deadline }) => Math.min(deadline ?? 0, 5 * Math.max(last, others))),
   );
   const longest = 1.04 * Math.max(last, Math.min(others, 20 * last), deadlines, 1);

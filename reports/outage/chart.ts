@@ -1,6 +1,6 @@
 import type { TopLevelSpec } from 'vega-lite';
 import type { PositionFieldDef } from 'vega-lite/types_unstable/channeldef.d.ts';
-import { greatest } from '../../harness/base/stats/arrays.ts';
+import { findMax } from '../../harness/base/stats/arrays.ts';
 import type { OutageConfigurationResult, OutageTryResult } from '../../harness/judge/outage/tries.ts';
 import { colour, config, PHONE, WIDTH } from '../charts/theme.ts';
 
@@ -37,7 +37,7 @@ export function triesChart(
   const ends = allConfigurations.flatMap((setting) =>
     setting.tries.flatMap((tryResult) => buildBars(tryResult, '').map(({ until }) => until)),
   );
-  const end = Math.max(1, 1.04 * greatest(ends));
+  const end = Math.max(1, 1.04 * findMax(ends));
   const length = (isNarrow ? PHONE : WIDTH) - LABEL_MARGIN;
   const kinds = Object.keys(PHASE_COLOURS) as PhaseName[];
   const x = {

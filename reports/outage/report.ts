@@ -1,7 +1,7 @@
 /** Builds the report of `flatline outage`: how long writes failed, and what clients were waiting for. */
 
 import type { Ms } from '../../harness/base/model.ts';
-import { greatest, least, sum } from '../../harness/base/stats/arrays.ts';
+import { findMax, findMin, sum } from '../../harness/base/stats/arrays.ts';
 import {
   formatDuration,
   formatDurationSpaced,
@@ -108,11 +108,11 @@ function formatTitle({ settings, before, lost, confirmed }: OutageResult): strin
  * headline's values meet.
  */
 function describeLongerOutages({ tries }: OutageConfigurationResult): string[] {
-  const headlineDowntime = greatest(tries.map(({ failed }) => failed));
-  const later = greatest(tries.map(getDowntimeAfterRepair));
+  const headlineDowntime = findMax(tries.map(({ failed }) => failed));
+  const later = findMax(tries.map(getDowntimeAfterRepair));
   const prolonged = tries.flatMap((tryResult) => tryResult.prolonged ?? []);
   const longest = (kind: 'intermittent' | 'unstored'): Ms =>
-    greatest([0, ...prolonged.filter((outage) => outage.kind === kind).map(({ time }) => time)]);
+    findMax([0, ...prolonged.filter((outage) => outage.kind === kind).map(({ time }) => time)]);
   const sentences: string[] = [];
   // If no try had an outage, `describeOutcome` already reports the later outage.
   if (later > headlineDowntime && (headlineDowntime > 0 || later < MIN_REPORTED_DELAY_MS)) {
@@ -152,25 +152,25 @@ function describeOutcome({ tries, typical, name }: OutageConfigurationResult): s
   const interrupted = tries.filter(({ failed }) => failed > 0);
   const among = pluralize(tries.length, 'trial');
   if (interrupted.length === 0) {
-    const late = greatest(tries.map(getDowntimeAfterRepair));
+    const late = findMax(tries.map(getDowntimeAfterRepair));
     if (late >= MIN_REPORTED_DELAY_MS)
       return `Writes failed for ${formatMeasuredSeconds(late)}${whose}, but only after --heal or after a trial had ended`;
     // The reported period also covers writes that were only slow.
     const degraded = tries.filter(({ refused, unanswered }) => refused + unanswered > 0);
     if (degraded.length === 0) return `No write failed in ${among}${whose}`;
-    const longest = greatest(degraded.map(({ trouble }) => trouble));
+    const longest = findMax(degraded.map(({ trouble }) => trouble));
     return `No full outage in ${among}${whose}, but some writes failed for up to ${formatMeasuredSeconds(longest)}`;
   }
   const times = interrupted.map(({ failed }) => failed);
   if (interrupted.every(({ isLonger }) => isLonger))
-    return `Write downtime${whose}: over ${formatMeasuredSeconds(greatest(times))} (the cluster had not recovered by then)`;
-  const over = interrupted.some(({ isLonger, failed }) => isLonger && failed === greatest(times))
+    return `Write downtime${whose}: over ${formatMeasuredSeconds(findMax(times))} (the cluster had not recovered by then)`;
+  const over = interrupted.some(({ isLonger, failed }) => isLonger && failed === findMax(times))
     ? 'over '
     : '';
   const proportion = `${interrupted.length} of ${among} interrupted writes`;
   if (interrupted.length === 1)
     return `Write downtime${whose}: ${outageSeconds(typical)}${tries.length > 1 ? ` (${proportion})` : ''}`;
-  const range = `min ${formatMeasuredSeconds(least(times))}, max ${over}${formatMeasuredSeconds(greatest(times))}`;
+  const range = `min ${formatMeasuredSeconds(findMin(times))}, max ${over}${formatMeasuredSeconds(findMax(times))}`;
   return `Write downtime${whose}: p50 ${outageSeconds(typical)} (${range}; ${proportion})`;
 }
 
@@ -300,7 +300,7 @@ function buildTimeoutAdvice(
  * Warns about a period in which all acknowledged writes were lost, which clients cannot see for themselves.
  */
 function describeLossWindow({ tries, name }: OutageConfigurationResult): Block[] {
-  const longest = greatest(tries.map(({ forgotten }) => forgotten ?? 0));
+  const longest = findMax(tries.map(({ forgotten }) => forgotten ?? 0));
   if (longest < MIN_NOTABLE_DURATION_MS) return [];
   const which = name === undefined ? '' : `With ${name}: `;
   return [
@@ -313,7 +313,7 @@ function describeLossWindow({ tries, name }: OutageConfigurationResult): Block[]
 
 /** Warns about downtime that occurred after a try had ended. */
 function describeLateDowntime({ tries }: OutageConfigurationResult): Block[] {
-  const later = greatest(tries.map((tryResult) => tryResult.later));
+  const later = findMax(tries.map((tryResult) => tryResult.later));
   if (later < MIN_REPORTED_DELAY_MS) return [];
   return [
     text(
@@ -417,7 +417,7 @@ function buildTableNotes({ tries }: OutageConfigurationResult, { pace }: OutageR
   return [
     errors.length === 0
       ? `${often}, so outages shorter than ${formatMeasuredSeconds(Math.max(200, 3 * pace))} are not visible.`
-      : `${often}, so each downtime is accurate to within ${formatMeasuredSeconds(greatest(errors))}.`,
+      : `${often}, so each downtime is accurate to within ${formatMeasuredSeconds(findMax(errors))}.`,
     ...(tries.every(({ lost }) => lost)
       ? []
       : ['Lost writes were not checked in trials without a read-back (see --read).']),

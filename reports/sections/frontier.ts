@@ -3,7 +3,7 @@
  * budget.
  */
 import type { IntervalSweepStep } from '../../harness/base/result.ts';
-import { greatest, least } from '../../harness/base/stats/arrays.ts';
+import { findMax, findMin } from '../../harness/base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { formatList } from '../../harness/base/util/text.ts';
 import type { ScenarioGroup } from '../../harness/judge/scoring/summary.ts';
@@ -103,8 +103,8 @@ const MAX_SIMILAR_TIME_RATIO = 1.25;
 function describeObservedTime(steps: readonly IntervalSweepStep[]): string {
   const { observedTime, traffic } = steps.find(({ best }) => best)!.best!;
   const times = steps.flatMap(({ best }) => best?.observedTime ?? []);
-  const shortest = least(times);
-  const longest = greatest(times);
+  const shortest = findMin(times);
+  const longest = findMax(times);
   const exposure =
     longest <= MAX_SIMILAR_TIME_RATIO * shortest
       ? `about ${showExposure(observedTime)}`

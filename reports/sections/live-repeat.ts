@@ -1,7 +1,7 @@
 /** Tables that compare live repeats with the simulation, with a row for each configuration. */
 import type { LiveAgreement, LiveRepeatFigures, Result } from '../../harness/base/result.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
-import { winnersOf } from '../../harness/judge/scoring/answer.ts';
+import { findWinningConfigurations } from '../../harness/judge/scoring/answer.ts';
 import { groupScenarios } from '../../harness/judge/scoring/summary.ts';
 import { type Cell, figures, type Section, type Table, tableOf, words } from '../model.ts';
 import { showBudget, showFalsePositiveRate, showRateInterval } from '../quantities.ts';
@@ -31,7 +31,7 @@ export function liveRepeatTables(result: Result): Table[] {
 
 function buildRepeatTable(finding: RepeatedLive, { scenarios }: Result): Table {
   const group = groupScenarios(scenarios).find(({ title }) => title === finding.group);
-  const winners = (group ? winnersOf(group) : []).map(({ label }) => label);
+  const winners = (group ? findWinningConfigurations(group) : []).map(({ label }) => label);
   const findName = (label: string): string =>
     group?.configurations.find((setting) => setting.label === label)?.name ?? label;
   const quantity = finding.budget === undefined ? 'false positives' : 'false positives per link-hour';

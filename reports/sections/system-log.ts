@@ -3,7 +3,7 @@
  * a longer timeout would have avoided.
  */
 
-import { greatest } from '../../harness/base/stats/arrays.ts';
+import { findMax } from '../../harness/base/stats/arrays.ts';
 import { formatDurationInWords, formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
 import { type System, withDefaults } from '../../harness/catalogue/systems/model/define.ts';
@@ -132,7 +132,7 @@ function describeRecovery({ suspicions, undated }: HistoryResult): string {
     return isSingle ? 'The alarm did not clear in this log.' : 'No alarm cleared in this log.';
   }
   const bound = undated ? 'after at least' : durations.length > 1 ? 'within' : 'after';
-  const when = `${bound} ${formatDurationInWords(greatest(durations))}`;
+  const when = `${bound} ${formatDurationInWords(findMax(durations))}`;
   if (isSingle) return `The alarm cleared ${when}.`;
   if (durations.length === suspicions.length && !undated) return `Every alarm cleared ${when}.`;
   if (durations.length > 1 && undated) return `${durations.length} alarms cleared, the longest ${when}.`;

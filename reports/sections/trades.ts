@@ -1,12 +1,16 @@
 /** The configurations table of a run. Every report format shows the same rows in the same order. */
 import type { Ms } from '../../harness/base/model.ts';
 import type { Figures, ScenarioResult } from '../../harness/base/result.ts';
-import { thinned } from '../../harness/base/stats/arrays.ts';
+import { downsampleEvenly } from '../../harness/base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
-import { answerOf, openIn, winnersOf } from '../../harness/judge/scoring/answer.ts';
+import {
+  findHeadlineAnswer,
+  findUndecidedConfigurations,
+  findWinningConfigurations,
+} from '../../harness/judge/scoring/answer.ts';
 import { exceedsBudget } from '../../harness/judge/scoring/choice.ts';
-import { detectionStatistic } from '../../harness/judge/scoring/detection-statistic.ts';
+import { chooseDetectionStatistic } from '../../harness/judge/scoring/detection-statistic.ts';
 import { computeMedianOutage } from '../../harness/judge/scoring/real-systems/failovers.ts';
 import {
   type ConfigurationSummary,
@@ -31,14 +35,14 @@ const KNOWN_TO_ALL_NOTE = '“Known to all nodes” is the p50 time until every 
  */
 export function tradesTables(group: ScenarioGroup, place = 'in the report'): Table[] {
   const { title, scenarios } = group;
-  const winners = winnersOf(group);
+  const winners = findWinningConfigurations(group);
   const shown = tradesOf(group);
   // An interrupted run may have ended before a configuration could detect any crash.
   const formatTime = (time: Ms | null, { crashes }: ConfigurationSummary): string =>
     time === null && crashes === 0 ? '–' : formatMeasuredSeconds(time);
   if (shown.length === 0) return [];
   const areAllOptimal = shown.length > 1 && shown.every(({ isBest }) => isBest);
-  const hasP99 = detectionStatistic(group) === 'p99';
+  const hasP99 = chooseDetectionStatistic(group) === 'p99';
   const table = tableOf<ConfigurationSummary>(
     shown,
     [
@@ -189,11 +193,15 @@ export function tradesOf(group: ScenarioGroup): readonly ConfigurationSummary[] 
   if (configurations.length <= MAX_TABLE_ROWS)
     return placeModelsAfterSystems(configurations.toSorted(compareByFalsePositives));
   const shown = new Set(
-    [...winnersOf(group), ...openIn(group), ...findClosestToBudget(group)].slice(0, MAX_TABLE_ROWS / 2),
+    [
+      ...findWinningConfigurations(group),
+      ...findUndecidedConfigurations(group),
+      ...findClosestToBudget(group),
+    ].slice(0, MAX_TABLE_ROWS / 2),
   );
   const fill = (others: readonly ConfigurationSummary[]): void => {
     const remaining = others.filter((setting) => !shown.has(setting)).toSorted(compareByFalsePositives);
-    for (const setting of thinned(remaining, MAX_TABLE_ROWS - shown.size)) shown.add(setting);
+    for (const setting of downsampleEvenly(remaining, MAX_TABLE_ROWS - shown.size)) shown.add(setting);
   };
   fill(configurations.filter(({ isBest }) => isBest));
   fill(configurations);
@@ -202,7 +210,7 @@ export function tradesOf(group: ScenarioGroup): readonly ConfigurationSummary[] 
 
 /** Returns the configurations that the headline names when none is within budget. */
 function findClosestToBudget(group: ScenarioGroup): readonly ConfigurationSummary[] {
-  const answer = answerOf(group);
+  const answer = findHeadlineAnswer(group);
   if (answer?.kind !== 'nobody without false positives') return [];
   return answer.candidates.flatMap((label) =>
     group.configurations.filter((setting) => setting.label === label),

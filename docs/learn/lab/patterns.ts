@@ -8,7 +8,7 @@ import { sumBy } from '../../../harness/base/stats/arrays.ts';
 import { patterns } from '../../../harness/catalogue/patterns/index.ts';
 import { withSavings } from '../../../harness/catalogue/patterns/savings.ts';
 import { opinionsOf, opinionTimeline } from '../../../harness/judge/candidates/opinions.ts';
-import { pairsOf } from '../../../harness/judge/scoring/pairs.ts';
+import { buildObserverPeerPairs } from '../../../harness/judge/scoring/pairs.ts';
 import { simulatePattern } from '../../../harness/run/cluster/simulated/pattern-trial.ts';
 import { planTrials } from '../../../harness/run/scenario/plan.ts';
 import { type ScenarioInput, scenarioSchema } from '../../../harness/run/scenario/schema.ts';
@@ -114,7 +114,7 @@ export async function film(
   const candidate = { label: name, detector: 'fixed', params, pattern: use } as Candidate;
   const source = opinionsOf(candidate, fixed as never, 0);
   const indexById = new Map(ids.map((id, i) => [id, i]));
-  const suspicions = pairsOf(trial).flatMap(({ observation, fresh }) => {
+  const suspicions = buildObserverPeerPairs(trial).flatMap(({ observation, fresh }) => {
     const { from, to } = observation.link;
     const changes = source.opinionsIn(trial, observation, fresh);
     return opinionTimeline(changes, trial.end.end, source.counts)

@@ -7,9 +7,9 @@ import type { Scenario } from '../../../harness/base/model.ts';
 import type { Result } from '../../../harness/base/result.ts';
 import type { RecordedTrial } from '../../../harness/trace/trace.ts';
 
-export const frontierFindings = (): never[] => [];
+export const buildIntervalFrontierFindings = (): never[] => [];
 export const frontierText = (): object => ({});
-export const mainGroupsFirst = <Group>(groups: Group[]): Group[] => groups;
+export const sortMainSweepGroupsFirst = <Group>(groups: Group[]): Group[] => groups;
 export const withoutSweptFindings = ({ findings }: Result): Result['findings'] => findings;
 export const longerRun = (): undefined => undefined;
 export const timeToSimulate = (): undefined => undefined;
@@ -22,11 +22,11 @@ export const extractTrialFailovers = (): never[] => [];
 export const listWriteDowntimes = (): never[] => [];
 export const verifyFaultDeliveries = (): never[] => [];
 export const computePerTestSignificance = (): number => 0;
-export const repeatedIn = (): never[] => [];
+export const buildLiveRepeatFindings = (): never[] => [];
 
 /** A stand-in that tracks nothing, because only the HTML report describes the longest false positive. */
-export const longerMistake = (): undefined => undefined;
-export class LongestTally {
+export const updateLongestFalsePositive = (): undefined => undefined;
+export class LongestFalsePositiveTally {
   readonly longest: undefined;
   add(): void {
     // No page shows the longest false positive, so this stand-in stores nothing.

@@ -7,9 +7,9 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { flatline, resultIn } from '../../dev/testing/cli.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { budgetOf } from '../../judge/scoring/budget.ts';
+import { resolveFalsePositiveBudget } from '../../judge/scoring/budget.ts';
 import { groupScenarios } from '../../judge/scoring/summary.ts';
-import { fastestWithin } from '../../judge/scoring/within-budget.ts';
+import { findFastestWithinBudget } from '../../judge/scoring/within-budget.ts';
 
 const PAUSES = `
 topology: { shape: star, senders: 1 }
@@ -278,7 +278,7 @@ thresholds: { messages_sent: < 35/s }
 
   test('are never the fastest within the budget of a plain run if they fail it', async () => {
     const [group] = groupScenarios((await patternsAt('100ms')).scenarios);
-    expect(fastestWithin(group, 100).setting.name).toBe('swim');
+    expect(findFastestWithinBudget(group, 100).setting.name).toBe('swim');
   });
 });
 
@@ -319,11 +319,11 @@ describe('the budget', () => {
     const thresholds = 'false_positive_rate: < 300/h';
     const limited = await sweep({ thresholds, intervals: '100ms', flags: [] });
     const [group] = groupScenarios(limited.result.scenarios);
-    expect(budgetOf(group)).toBe(300);
-    const best = (budget) => fastestWithin(group, budget).setting.name;
+    expect(resolveFalsePositiveBudget(group)).toBe(300);
+    const best = (budget) => findFastestWithinBudget(group, budget).setting.name;
     // 300 ms has about 780 false positives per link-hour, and 480 ms about 150
     expect([10_000, 300, 10].map(best)).toEqual(['fixed 300ms', 'fixed 480ms', 'fixed 560ms']);
-    expect(fastestWithin(group, 0.1).verdict).toBe('undecided');
+    expect(findFastestWithinBudget(group, 0.1).verdict).toBe('undecided');
     const stricter = await sweep({ thresholds, intervals: '100ms' });
     expect(stricter.result.findings.find(({ typical }) => typical).candidate).toBe('fixed timeout=560ms');
   });

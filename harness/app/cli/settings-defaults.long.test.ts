@@ -6,7 +6,7 @@ import { flatline } from '../../dev/testing/cli.ts';
 import { apiAnswer, kubeletSeries } from '../../dev/testing/metrics.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { resolveProducts } from '../../judge/candidates/products.ts';
-import { describePatternUse } from '../../judge/scoring/row-pattern.ts';
+import { describeScenarioPatterns } from '../../judge/scoring/row-pattern.ts';
 import { run } from '../api/run.ts';
 
 const FILES = {
@@ -100,7 +100,7 @@ test('the headline of a run says that a real system used the defaults', async ()
   const folder = project();
   const wanted = { written: ['etcd'], settings: join(folder, 'etcd.env'), folder, where: 'test' };
   const { candidates } = await resolveProducts(wanted, { useDefaults: true });
-  const stored = describePatternUse({ heartbeat: { pattern: [] } }, candidates);
+  const stored = describeScenarioPatterns({ heartbeat: { pattern: [] } }, candidates);
   const { json } = await run({ scenario: 'crash', detectors: ['fixed'], simulate: true, trials: 1 });
   const scenarios = json.scenarios.map((scenario) => ({ ...scenario, ...stored }));
   expect(headlineOf({ ...json, scenarios })).toBe(

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
 import {
-  greatest,
-  lastStartedIndex,
-  least,
+  findLastStartedSpanIndex,
+  findMax,
+  findMin,
   lowerBound,
   median,
   partitionPoint,
@@ -14,8 +14,8 @@ import {
 
 test('the extremes of a million are found, and of none there are none', () => {
   const many = Array.from({ length: 1_000_000 }, (_, i) => (i * 7919) % 1_000_003);
-  expect([least(many), greatest(many)]).toEqual([0, 1_000_002]);
-  expect([least([]), greatest([])]).toEqual([Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY]);
+  expect([findMin(many), findMax(many)]).toEqual([0, 1_000_002]);
+  expect([findMin([]), findMax([])]).toEqual([Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY]);
 });
 
 prop.prop([fc.array(fc.integer({ min: -5, max: 5 }), { minLength: 1, maxLength: 40 })])(
@@ -41,14 +41,14 @@ test.each([
   const spans = sorted.map((from) => ({ from }));
   expect(lowerBound(sorted, value)).toBe(lower);
   expect(upperBound(sorted, value)).toBe(upper);
-  expect(lastStartedIndex(spans, value)).toBe(upper - 1);
+  expect(findLastStartedSpanIndex(spans, value)).toBe(upper - 1);
   expect(partitionPoint(sorted.length, (index) => sorted[index]! < value)).toBe(lower);
 });
 
 test('binary search accepts an empty array', () => {
   expect(lowerBound([], 1)).toBe(0);
   expect(upperBound([], 1)).toBe(0);
-  expect(lastStartedIndex([], 1)).toBe(-1);
+  expect(findLastStartedSpanIndex([], 1)).toBe(-1);
   expect(partitionPoint(0, () => true)).toBe(0);
 });
 

@@ -4,12 +4,12 @@
  * Returns the largest value, or −Infinity for an empty array. Unlike `Math.max(...values)`, this does not
  * overflow the stack at a few hundred thousand values.
  */
-export function greatest(values: readonly number[]): number {
+export function findMax(values: readonly number[]): number {
   return values.reduce((max, value) => Math.max(max, value), Number.NEGATIVE_INFINITY);
 }
 
 /** Returns the smallest value, or Infinity for an empty array. */
-export function least(values: readonly number[]): number {
+export function findMin(values: readonly number[]): number {
   return values.reduce((min, value) => Math.min(min, value), Number.POSITIVE_INFINITY);
 }
 
@@ -89,9 +89,9 @@ export function upperBound(sorted: ArrayLike<number>, value: number): number {
  *
  * @param spans in ascending order of `from`
  * @example
- * lastStartedIndex([{ from: 0 }, { from: 100 }, { from: 200 }], 150); // 1
+ * findLastStartedSpanIndex([{ from: 0 }, { from: 100 }, { from: 200 }], 150); // 1
  */
-export function lastStartedIndex(spans: readonly { readonly from: number }[], time: number): number {
+export function findLastStartedSpanIndex(spans: readonly { readonly from: number }[], time: number): number {
   let low = 0;
   let high = spans.length;
   while (low < high) {
@@ -125,7 +125,11 @@ export function partitionPoint(length: number, isBefore: (index: number) => bool
  * Returns at most `maxCount` evenly spaced items in their original order, including the first and the last.
  * If the `required` item is not selected, it replaces the second selected item.
  */
-export function thinned<T extends object>(items: readonly T[], maxCount: number, required?: T): readonly T[] {
+export function downsampleEvenly<T extends object>(
+  items: readonly T[],
+  maxCount: number,
+  required?: T,
+): readonly T[] {
   if (items.length <= maxCount) return items;
   const step = (items.length - 1) / (maxCount - 1);
   const chosen = new Set(Array.from({ length: maxCount }, (_, i) => items[Math.round(i * step)]!));

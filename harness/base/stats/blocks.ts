@@ -7,7 +7,7 @@
  * Totals for an uninterrupted series of time blocks, summed over all observer–peer pairs of a trial. Each
  * array has one entry per block. Adjacent blocks may be merged within a series, but never across two series.
  */
-export interface Stretch {
+export interface TimeBlockSeries {
   /** The number of false positives in each block. */
   readonly count: readonly number[];
   /** The time for which live peers were observed in each block, in ms. */
@@ -21,7 +21,7 @@ export interface Stretch {
 }
 
 /** Counts the time blocks that contain any observed time. */
-export function observedBlocks(stretches: readonly Stretch[]): number {
+export function countObservedBlocks(stretches: readonly TimeBlockSeries[]): number {
   let blocks = 0;
   for (const { observedTime } of stretches) for (const time of observedTime) if (time > 0) blocks++;
   return blocks;

@@ -2,18 +2,18 @@ import { describe, expect, test } from 'vitest';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
 import {
   type Distribution,
-  distributions,
-  empiricalDistribution,
+  distributionFamilies,
+  formatEmpiricalDistribution,
   parseDistribution,
 } from './distributions.ts';
-import { logUpperTail } from './normal.ts';
+import { logNormalUpperTail } from './normal.ts';
 import { Rng } from './random.ts';
 
 prop.prop([fc.array(fc.integer({ min: 0, max: 500 }), { minLength: 1, maxLength: 400 })], { numRuns: 50 })(
   'it lies within what was seen, and its median is the sample’s',
   (tenths) => {
     const sorted = Float64Array.from(tenths, (tenth) => tenth / 10).sort();
-    const law = parseDistribution(empiricalDistribution(sorted));
+    const law = parseDistribution(formatEmpiricalDistribution(sorted));
     const random = new Rng(1, 'sample');
     for (let i = 0; i < 200; i++) {
       const delay = law.sample(random);
@@ -29,7 +29,7 @@ test('a long tail of a large sample is kept up to its longest', () => {
   const source = parseDistribution('pareto:scale=10ms,shape=2');
   const random = new Rng(3, 'source');
   const delays = Float64Array.from({ length: 100_000 }, () => source.sample(random));
-  const law = parseDistribution(empiricalDistribution(delays));
+  const law = parseDistribution(formatEmpiricalDistribution(delays));
   // Kolmogorov and Smirnov: 1.95 / √n is passed once in a thousand; a hundredth is what lies between two quantiles
   for (const delay of delays.toSorted().filter((_, i) => i % 100 === 0)) {
     expect(Math.abs(law.tail(delay) - source.tail(delay))).toBeLessThan(
@@ -41,7 +41,7 @@ test('a long tail of a large sample is kept up to its longest', () => {
 });
 
 test('an empty sample has no distribution', () => {
-  expect(() => empiricalDistribution(new Float64Array())).toThrow('the sample is empty');
+  expect(() => formatEmpiricalDistribution(new Float64Array())).toThrow('the sample is empty');
 });
 
 const CONTINUOUS = [
@@ -59,7 +59,7 @@ const CONTINUOUS = [
 
 test('every distribution is tested', () => {
   const tested = [...CONTINUOUS, 'constant:value=20ms'].map((text) => text.split(':')[0]);
-  expect([...new Set(tested)].sort()).toEqual(Object.keys(distributions).sort());
+  expect([...new Set(tested)].sort()).toEqual(Object.keys(distributionFamilies).sort());
 });
 
 /** ∫ tail and ∫ 2x·tail, by Simpson's rule up to where next to nothing is left. */
@@ -106,7 +106,7 @@ describe.each(CONTINUOUS)('%s', (text) => {
     'a normal number and its delay have the same rank',
     (tenths) => {
       const z = tenths / 10;
-      const rank = Math.exp(logUpperTail(z));
+      const rank = Math.exp(logNormalUpperTail(z));
       expect(law.tail(law.ofNormal(z)) / rank).toBeCloseTo(1, 6);
     },
   );

@@ -9,7 +9,7 @@ import { formatDurationExact } from '../util/format-time.ts';
 import { didYouMean } from '../util/suggest.ts';
 import { expectedNot, parseDuration } from '../util/units.ts';
 import { partitionPoint, upperBound } from './arrays.ts';
-import { deviationsOfPhi, logUpperTail, phiOfDeviations } from './normal.ts';
+import { deviationsOfPhi, logNormalUpperTail, phiOfDeviations } from './normal.ts';
 import type { Rng } from './random.ts';
 
 /** A duration in milliseconds. */
@@ -49,7 +49,7 @@ interface DistributionParam {
 /**
  * A family of distributions, such as log-normal: its parameters, and a factory for given parameter values.
  */
-export interface DistributionKind<P extends string = string> {
+export interface DistributionFamily<P extends string = string> {
   /** A one-sentence description of the family for help texts and the reference. */
   readonly why: string;
   readonly params: Readonly<Record<P, DistributionParam>>;
@@ -65,12 +65,12 @@ export interface DistributionKind<P extends string = string> {
 const time = (effect: string): DistributionParam => ({ unit: 'ms', effect });
 const positiveTime = (effect: string): DistributionParam => ({ unit: 'ms', effect, above: 0 });
 const positive = (effect: string): DistributionParam => ({ unit: 'number', effect, above: 0 });
-const define = <P extends string>(definition: DistributionKind<P>): DistributionKind<P> => definition;
+const define = <P extends string>(definition: DistributionFamily<P>): DistributionFamily<P> => definition;
 
-const upperTail = (z: number): number => Math.exp(logUpperTail(z));
+const upperTail = (z: number): number => Math.exp(logNormalUpperTail(z));
 
 /** The built-in families of delay distributions, by name. */
-export const distributions = {
+export const distributionFamilies = {
   constant: define({
     why: 'A fixed delay.',
     params: { value: time('The delay.') },
@@ -152,7 +152,7 @@ export const distributions = {
       mean,
       variance: mean * mean,
       tail: (x) => Math.exp(-Math.max(0, x) / mean),
-      ofNormal: (z) => -mean * logUpperTail(z),
+      ofNormal: (z) => -mean * logNormalUpperTail(z),
       sample: (random) => random.exponential(mean),
     }),
   }),
@@ -169,7 +169,7 @@ export const distributions = {
       variance:
         shape > 2 ? (scale * scale * shape) / ((shape - 1) ** 2 * (shape - 2)) : Number.POSITIVE_INFINITY,
       tail: (x) => (x <= scale ? 1 : (scale / x) ** shape),
-      ofNormal: (z) => scale * Math.exp(-logUpperTail(z) / shape),
+      ofNormal: (z) => scale * Math.exp(-logNormalUpperTail(z) / shape),
       sample: (random) => scale * (1 - random.float()) ** (-1 / shape),
     }),
   }),
@@ -190,17 +190,17 @@ export const distributions = {
   }),
 };
 
-type DistributionName = keyof typeof distributions;
+type DistributionName = keyof typeof distributionFamilies;
 
 /**
  * Creates a distribution from its name and parameters, with durations in milliseconds. The optional `shift`
  * parameter is added to every delay.
  */
-export function distributionOf(
+export function createDistribution(
   name: DistributionName,
   { shift = 0, ...familyParams }: Readonly<Record<string, number>>,
 ): Distribution {
-  const definition: DistributionKind = distributions[name];
+  const definition: DistributionFamily = distributionFamilies[name];
   const { mean, variance, tail, ofNormal, sample } = definition.create(familyParams);
   const params = { ...familyParams, ...(shift > 0 && { shift }) };
   const assignments = Object.entries(params).map(([param, value]) => {
@@ -236,15 +236,16 @@ export function parseDistribution(text: string): Distribution {
 
 function parseUncached(text: string): Distribution {
   const constant = parseDuration(text);
-  if (constant !== undefined) return distributionOf('constant', { value: constant });
+  if (constant !== undefined) return createDistribution('constant', { value: constant });
   const [, name = '', rest = ''] = /^\s*([^:]*?)\s*(?::(.*))?$/s.exec(text) ?? [];
-  if (!Object.hasOwn(distributions, name)) {
-    const knownNames = Object.keys(distributions);
+  if (!Object.hasOwn(distributionFamilies, name)) {
+    const knownNames = Object.keys(distributionFamilies);
     throw new RangeError(
       `unknown distribution "${name}"${didYouMean(name, knownNames)} (use a duration, or one of: ${knownNames.join(', ')})`,
     );
   }
-  const { params: fixedParams, quantiles }: DistributionKind = distributions[name as DistributionName];
+  const { params: fixedParams, quantiles }: DistributionFamily =
+    distributionFamilies[name as DistributionName];
   const quantileParams = quantiles
     ? findQuantileNames(rest).map((quantileName) => [quantileName, quantiles] as const)
     : [];
@@ -258,7 +259,7 @@ function parseUncached(text: string): Distribution {
   for (const [param, value] of readSettings(rest, knownParams, name)) {
     params[param] = parseParamValue(value, acceptedParams[param]!, `${name}: ${param}`);
   }
-  return distributionOf(name as DistributionName, params);
+  return createDistribution(name as DistributionName, params);
 }
 
 function findQuantileNames(assignments: string): string[] {
@@ -281,7 +282,7 @@ function parseParamValue(text: string, { unit, above }: DistributionParam, label
  * The schema of a field that holds a distribution, such as `'exponential:mean=20ms'`. The parsed value is the
  * normalised text, not a distribution object.
  */
-export const distributionText: z.ZodType<string, string> = z
+export const distributionTextSchema: z.ZodType<string, string> = z
   .string({ error: expectedNot('expected a distribution such as "exponential:mean=20ms", or a duration') })
   .transform((text, context) => {
     try {
@@ -316,7 +317,7 @@ const SAMPLE_PERCENTILES = [
  * from the sample's by at most 0.01, and by less for long delays.
  * @param delays non-negative delays in ms, in any order
  */
-export function empiricalDistribution(delays: Float64Array): string {
+export function formatEmpiricalDistribution(delays: Float64Array): string {
   if (delays.length === 0) throw new RangeError('empirical: the sample is empty');
   const sorted = delays.toSorted();
   const assignments = SAMPLE_PERCENTILES.map((percent) => {

@@ -2,7 +2,7 @@
 import type { Ms } from '../model.ts';
 
 /** A frequency table: `counts[i]` is how often the duration `times[i]` occurred. */
-export interface Frequencies {
+export interface DurationFrequencyTable {
   /** The distinct durations, in ascending order. */
   readonly times: readonly Ms[];
   readonly counts: readonly number[];
@@ -11,7 +11,7 @@ export interface Frequencies {
 }
 
 /** A frequency table with more distinct durations than this rounds them, which bounds its memory. */
-export const MOST_EXACT = 10_000;
+export const MAX_UNROUNDED_DISTINCT_TIMES = 10_000;
 
 /** The significant bits that a rounded duration keeps. The relative error is at most 2^−13, or 0.012%. */
 const ROUNDED_SIGNIFICANT_BITS = 13;
@@ -33,7 +33,10 @@ export class FrequencyTally {
   readonly #maxExactTimes: number;
   readonly #significantBits: number;
 
-  constructor(maxExactTimes: number = MOST_EXACT, significantBits: number = ROUNDED_SIGNIFICANT_BITS) {
+  constructor(
+    maxExactTimes: number = MAX_UNROUNDED_DISTINCT_TIMES,
+    significantBits: number = ROUNDED_SIGNIFICANT_BITS,
+  ) {
     this.#maxExactTimes = maxExactTimes;
     this.#significantBits = significantBits;
   }
@@ -45,12 +48,12 @@ export class FrequencyTally {
     if (times.length >= Math.max(MIN_BUFFERED_TIMES, this.#times.length / 4)) this.#flushBuffer();
   }
 
-  join(other: Frequencies): void {
+  join(other: DurationFrequencyTable): void {
     if (other.rounded && !this.#rounded) this.#round();
     other.times.forEach((time, i) => void this.add(time, other.counts[i]));
   }
 
-  get parts(): Frequencies {
+  get parts(): DurationFrequencyTable {
     this.#flushBuffer();
     return { times: [...this.#times], counts: [...this.#counts], ...(this.#rounded && { rounded: true }) };
   }

@@ -2,18 +2,18 @@
 import { describe, expect, test } from 'vitest';
 import { sixDigits } from '../../dev/testing/six-digits.ts';
 import {
-  bootstrap,
-  effectiveGroups,
-  effectiveNumber,
-  fewestFor,
+  bootstrapInterval,
+  chooseBootstrapGroupCount,
+  clopperPearsonBounds,
+  countEffectiveGroups,
   gammaQuantile,
+  isProportionSignificantlyAbove,
+  isProportionSignificantlyBelow,
+  kishEffectiveSampleSize,
+  minSampleSizeForQuantile,
   poissonBounds,
   poissonInterval,
-  resampledGroups,
-  shareBounds,
-  surelyAtLeast,
-  surelyAtMost,
-  unseenBound,
+  ruleOfThreeUpperBound,
   wilsonInterval,
 } from './intervals.ts';
 import { Rng } from './random.ts';
@@ -27,7 +27,7 @@ describe('counts', () => {
 
   test('without any event, the upper bound is −ln(chance of error)', () => {
     expect(poissonBounds(0, 0.9)).toEqual(sixDigits({ low: 0, high: Math.LN10 }));
-    expect(unseenBound(4)).toEqual(sixDigits(Math.log(20) / 4));
+    expect(ruleOfThreeUpperBound(4)).toEqual(sixDigits(Math.log(20) / 4));
   });
 
   test.each([
@@ -63,51 +63,60 @@ describe('proportions', () => {
     [0, 10, undefined, 0, 1 - 0.025 ** 0.1],
     [10, 10, undefined, 0.025 ** 0.1, 1],
   ])('Clopper–Pearson bounds of %d in %d at confidence %s', (successes, trials, confidence, low, high) => {
-    expect(shareBounds(successes, trials, confidence)).toEqual(sixDigits({ low, high }));
+    expect(clopperPearsonBounds(successes, trials, confidence)).toEqual(sixDigits({ low, high }));
   });
 
   test('the exact test changes its answer at the Clopper–Pearson bounds of 5 in 20', () => {
-    expect([0.0865, 0.0866].map((p) => surelyAtLeast(p, 0.25, 20))).toEqual([true, false]);
-    expect([0.491, 0.4911].map((p) => surelyAtMost(p, 0.25, 20))).toEqual([false, true]);
-    expect([0.1269, 0.127].map((p) => surelyAtLeast(p, 0.25, 20, 0.1))).toEqual([true, false]);
-    expect([0.4148, 0.4149].map((p) => surelyAtMost(p, 0.25, 20, 0.1))).toEqual([false, true]);
+    expect([0.0865, 0.0866].map((p) => isProportionSignificantlyAbove(p, 0.25, 20))).toEqual([true, false]);
+    expect([0.491, 0.4911].map((p) => isProportionSignificantlyBelow(p, 0.25, 20))).toEqual([false, true]);
+    expect([0.1269, 0.127].map((p) => isProportionSignificantlyAbove(p, 0.25, 20, 0.1))).toEqual([
+      true,
+      false,
+    ]);
+    expect([0.4148, 0.4149].map((p) => isProportionSignificantlyBelow(p, 0.25, 20, 0.1))).toEqual([
+      false,
+      true,
+    ]);
   });
 
   test('without a success, no proportion is sure', () => {
-    expect([0, 1e-9].map((p) => surelyAtLeast(p, 0, 20))).toEqual([false, false]);
+    expect([0, 1e-9].map((p) => isProportionSignificantlyAbove(p, 0, 20))).toEqual([false, false]);
   });
 
   test('an upper bound of a quantile needs the smallest n with quantile^n ≤ chance of error', () => {
-    expect([fewestFor(0.5), fewestFor(0.9), fewestFor(0.99), fewestFor(0.99, 0.05)]).toEqual([
-      6, 36, 368, 299,
-    ]);
+    expect([
+      minSampleSizeForQuantile(0.5),
+      minSampleSizeForQuantile(0.9),
+      minSampleSizeForQuantile(0.99),
+      minSampleSizeForQuantile(0.99, 0.05),
+    ]).toEqual([6, 36, 368, 299]);
   });
 });
 
 test('the effective sample size is (Σ size)² / Σ size²', () => {
-  expect(effectiveNumber([1, 3, 4])).toBe(64 / 26);
-  expect(effectiveGroups([['a'], ['b', 'c', 'd']])).toBe(16 / 10);
-  expect([effectiveNumber([]), effectiveNumber([0, 0])]).toEqual([0, 0]);
+  expect(kishEffectiveSampleSize([1, 3, 4])).toBe(64 / 26);
+  expect(countEffectiveGroups([['a'], ['b', 'c', 'd']])).toBe(16 / 10);
+  expect([kishEffectiveSampleSize([]), kishEffectiveSampleSize([0, 0])]).toEqual([0, 0]);
 });
 
 describe('the bootstrap', () => {
   test('draws from at most 500 groups, and from at least 10', () => {
-    expect([499, 500, 501].map(resampledGroups)).toEqual([499, 500, 500]);
-    expect(bootstrap(9, () => 7, new Rng(1))).toEqual({ low: null, high: null });
-    expect(bootstrap(10, () => 7, new Rng(1))).toEqual({ low: 7, high: 7 });
+    expect([499, 500, 501].map(chooseBootstrapGroupCount)).toEqual([499, 500, 500]);
+    expect(bootstrapInterval(9, () => 7, new Rng(1))).toEqual({ low: null, high: null });
+    expect(bootstrapInterval(10, () => 7, new Rng(1))).toEqual({ low: 7, high: 7 });
   });
 
   test('takes the percentiles 2.5 and 97.5 of 2000 resamples', () => {
     // the statistic counts down from 1999 to 0, so each value is its own rank
     let rank = 2000;
-    expect(bootstrap(10, () => --rank, new Rng(1))).toEqual({ low: 50, high: 1950 });
+    expect(bootstrapInterval(10, () => --rank, new Rng(1))).toEqual({ low: 50, high: 1950 });
     expect(rank).toBe(0);
   });
 
   test('draws as many groups as there are, with replacement', () => {
     const drawn = (counts: Uint32Array) => counts.reduce((sum, count) => sum + count);
-    expect(bootstrap(10, drawn, new Rng(1))).toEqual({ low: 10, high: 10 });
+    expect(bootstrapInterval(10, drawn, new Rng(1))).toEqual({ low: 10, high: 10 });
     // a group is drawn Binomial(10, 0.1) times: never in 35 %, at most twice in 93 %, at most 3 times in 98.7 %
-    expect(bootstrap(10, (counts) => counts[9]!, new Rng(1))).toEqual({ low: 0, high: 3 });
+    expect(bootstrapInterval(10, (counts) => counts[9]!, new Rng(1))).toEqual({ low: 0, high: 3 });
   });
 });

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import {
-  bootstrap,
-  deviationsOf,
-  effectiveGroups,
-  FEWEST_RESAMPLED,
+  bootstrapInterval,
+  chooseBootstrapGroupCount,
+  countEffectiveGroups,
+  MIN_BOOTSTRAP_SAMPLE_SIZE,
+  normalQuantile,
   poissonBounds,
   poissonInterval,
-  resampledGroups,
-  unseenBound,
+  ruleOfThreeUpperBound,
   wilsonInterval,
 } from './intervals.ts';
 import { Rng } from './random.ts';
@@ -52,7 +52,7 @@ test('bounds of many events go on where those of fewer end', () => {
   for (const confidence of [0.9, 0.999]) {
     const [few, many] = [9990, 10_010].map((count) => poissonBounds(count, confidence));
     // the bounds lie that many deviations away from the count, or nearly so
-    const far = deviationsOf(confidence) * 100;
+    const far = normalQuantile(confidence) * 100;
     expect((9990 - few!.low) / far).toBeCloseTo((10_010 - many!.low) / far, 2);
     expect((few!.high - 9990) / far).toBeCloseTo((many!.high - 10_010) / far, 2);
   }
@@ -64,12 +64,12 @@ test.each([
   [0.975, 1.959964],
   [0.05, -1.644854],
 ])('%d of a normal law ends %d deviations above its mean', (share, deviations) => {
-  expect(deviationsOf(share)).toBeCloseTo(deviations, 5);
+  expect(normalQuantile(share)).toBeCloseTo(deviations, 5);
 });
 
 test('nothing seen bounds the rate by three over the observed time', () => {
-  expect(unseenBound(1)).toBeCloseTo(2.996, 3);
-  expect(unseenBound(30)).toBeCloseTo(2.9957 / 30, 5);
+  expect(ruleOfThreeUpperBound(1)).toBeCloseTo(2.996, 3);
+  expect(ruleOfThreeUpperBound(30)).toBeCloseTo(2.9957 / 30, 5);
 });
 
 test.each([200, 1500, 12_500])(
@@ -77,7 +77,7 @@ test.each([200, 1500, 12_500])(
   (n) => {
     const random = new Rng(3, 'bootstrap');
     const items = Array.from({ length: n }, () => random.exponential(10));
-    const groups = resampledGroups(n);
+    const groups = chooseBootstrapGroupCount(n);
     const mean = (counts: Uint32Array): number => {
       let drawn = 0;
       let total = 0;
@@ -88,7 +88,7 @@ test.each([200, 1500, 12_500])(
       }
       return total / drawn;
     };
-    const { low, high } = bootstrap(groups, mean, random);
+    const { low, high } = bootstrapInterval(groups, mean, random);
     const m = mean(new Uint32Array(groups).fill(1));
     const error = Math.sqrt(items.reduce((a, b) => a + (b - m) ** 2, 0)) / n;
     expect((high! - low!) / (2 * 1.96 * error)).toBeGreaterThan(0.85);
@@ -98,19 +98,19 @@ test.each([200, 1500, 12_500])(
 
 test('too few items are not resampled: they know no spread but their own', () => {
   const first = (counts: Uint32Array): number => counts[0]!;
-  const few = FEWEST_RESAMPLED - 1;
-  expect(bootstrap(few, first, new Rng(1, 'few'))).toEqual({ low: null, high: null });
-  expect(bootstrap(FEWEST_RESAMPLED, first, new Rng(1, 'few')).low).not.toBeNull();
+  const few = MIN_BOOTSTRAP_SAMPLE_SIZE - 1;
+  expect(bootstrapInterval(few, first, new Rng(1, 'few'))).toEqual({ low: null, high: null });
+  expect(bootstrapInterval(MIN_BOOTSTRAP_SAMPLE_SIZE, first, new Rng(1, 'few')).low).not.toBeNull();
 });
 
 test('groups of one size are worth their number, and uneven ones less', () => {
-  expect(effectiveGroups([[1], [2], [3]])).toBe(3);
+  expect(countEffectiveGroups([[1], [2], [3]])).toBe(3);
   expect(
-    effectiveGroups([
+    countEffectiveGroups([
       [1, 1],
       [2, 2],
       [3, 3],
     ]),
   ).toBe(3);
-  expect(effectiveGroups([[1], [2, 2, 2, 2, 2]])).toBeLessThan(1.5);
+  expect(countEffectiveGroups([[1], [2, 2, 2, 2, 2]])).toBeLessThan(1.5);
 });

@@ -7,12 +7,12 @@ import type { Ms } from '../model.ts';
 import { HOUR } from '../util/units.ts';
 
 /** Returns the false-positive rate (λ_M) per hour of observed time. */
-export function hourlyRate(count: number, observedTime: Ms): number {
+export function computeHourlyRate(count: number, observedTime: Ms): number {
   return (count * HOUR) / observedTime;
 }
 
 /** Returns the query accuracy (P_A): the probability that a live peer is trusted at a random instant. */
-export function accuracyOf(suspected: Ms, observedTime: Ms): number {
+export function computeQueryAccuracy(suspected: Ms, observedTime: Ms): number {
   return 1 - suspected / observedTime;
 }
 
@@ -20,6 +20,6 @@ export function accuracyOf(suspected: Ms, observedTime: Ms): number {
  * Returns the mean duration of a false positive (T_M), from the total suspected time and the number of false
  * positives.
  */
-export function durationOf(suspected: Ms, count: number): Ms {
+export function computeMeanFalsePositiveDuration(suspected: Ms, count: number): Ms {
   return suspected / count;
 }

@@ -11,9 +11,9 @@ const HALF_LN_2PI = 0.5 * Math.log(2 * Math.PI);
  * Returns ln P(Z > y) for a standard normal Z, with a relative error of about 1e-12. Uses a power series for
  * y below 3, and Laplace's continued fraction from 3 upwards.
  */
-export function logUpperTail(y: number): number {
+export function logNormalUpperTail(y: number): number {
   // The probability is close to 1 here, so compute it from the small opposite tail to keep precision.
-  if (y < -1) return Math.log1p(-Math.exp(logUpperTail(-y)));
+  if (y < -1) return Math.log1p(-Math.exp(logNormalUpperTail(-y)));
   if (y < 3) return Math.log(0.5 - oddSeries(y));
   let fraction = y;
   for (let k = 80; k >= 1; k--) fraction = y + k / fraction;
@@ -34,7 +34,7 @@ function oddSeries(y: number): number {
 
 /** Returns the suspicion level φ at `y` standard deviations above the mean of a normal distribution. */
 export function phiOfDeviations(y: number): number {
-  return -logUpperTail(y) / LN10;
+  return -logNormalUpperTail(y) / LN10;
 }
 
 /**
@@ -45,7 +45,7 @@ export function deviationsOfPhi(phi: number): number {
   let y = phi <= 1 ? 0 : Math.sqrt(2 * phi * LN10);
   for (let i = 0; i < 60; i++) {
     // Newton's method: d(phi)/dy is the hazard pdf(y) / P(Z > y), divided by ln 10.
-    const hazard = Math.exp(-0.5 * y * y - HALF_LN_2PI - logUpperTail(y));
+    const hazard = Math.exp(-0.5 * y * y - HALF_LN_2PI - logNormalUpperTail(y));
     const step = Math.max(-2, Math.min(2, ((phi - phiOfDeviations(y)) * LN10) / hazard));
     y += step;
     if (Math.abs(step) <= 1e-15 * Math.max(1, Math.abs(y))) break;
@@ -70,7 +70,7 @@ export function logisticPhi(y: number): number {
  * Returns the number of standard deviations at which `logisticPhi` equals `phi`. This is the real root of
  * B·y³ + A·y = ln(10^phi − 1), by Cardano's formula.
  */
-export function deviationsOfLogisticPhi(phi: number): number {
+export function inverseLogisticPhi(phi: number): number {
   const scaled = phi * Math.LN10;
   const right = scaled > 30 ? scaled + Math.log1p(-Math.exp(-scaled)) : Math.log(Math.expm1(scaled));
   const p = A / B;

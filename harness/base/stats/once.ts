@@ -1,5 +1,5 @@
 /** Memoizes a function of one object. The cache is a WeakMap, so it does not keep the objects alive. */
-export function oncePer<Key extends WeakKey, Value>(compute: (key: Key) => Value): (key: Key) => Value {
+export function memoizeWeak<Key extends WeakKey, Value>(compute: (key: Key) => Value): (key: Key) => Value {
   const cache = new WeakMap<Key, Value>();
   return (key) => {
     if (!cache.has(key)) cache.set(key, compute(key));

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
-import { estimateTest, holm, quantileTest, ratioTest } from './paired-tests.ts';
+import { fiellerRatioTest, holmAdjustPValues, moverRatioTest, quantileRatioTest } from './paired-tests.ts';
 import { Rng } from './random.ts';
 
-const paired = (a: readonly number[], b: readonly number[]) => ratioTest([{ a, b, paired: true }]);
+const paired = (a: readonly number[], b: readonly number[]) => fiellerRatioTest([{ a, b, paired: true }]);
 const zeros = (count: number): number[] => Array.from({ length: count }, () => 0);
 const ones = (count: number): number[] => Array.from({ length: count }, () => 1);
 
@@ -15,7 +15,7 @@ test('shared units are tested by Student’s paired t test', () => {
   // all nine patients with a difference slept longer: by signs alone that is as rare as nine heads in a row
   expect(paired(a, b).large(1)).toBeCloseTo(1 / 512, 10);
   // the same numbers as independent groups: Welch's t = 1.86 with 17.8 degrees of freedom, p = 0.0794
-  expect(2 * ratioTest([{ a, b, paired: false }]).large(1)).toBeCloseTo(0.0794, 4);
+  expect(2 * fiellerRatioTest([{ a, b, paired: false }]).large(1)).toBeCloseTo(0.0794, 4);
 });
 
 test.each([
@@ -38,7 +38,7 @@ test('what both sides share cancels: paired units tell what independent ones can
   const shared = Array.from({ length: 40 }, (_, i) => 10 * (i % 7));
   const more = shared.map((falsePositives, i) => falsePositives + (i % 4 === 0 ? 3 : 0));
   expect(paired(shared, more).large(1)).toBeLessThan(0.002);
-  expect(ratioTest([{ a: shared, b: more, paired: false }]).large(1)).toBeGreaterThan(0.2);
+  expect(fiellerRatioTest([{ a: shared, b: more, paired: false }]).large(1)).toBeGreaterThan(0.2);
 });
 
 test('where a side has none the ratio has no upper bound, and the exact lower one', () => {
@@ -53,8 +53,8 @@ test('where a side has none the ratio has no upper bound, and the exact lower on
 test('of units that hang together the longer ones count', () => {
   const short = { a: zeros(16), b: zeros(16).map((_, i) => (i < 8 ? 1 : 0)), paired: true };
   const long = { a: zeros(8), b: zeros(8).map((_, i) => (i < 4 ? 2 : 0)), paired: true };
-  expect(ratioTest([short]).large(1)).toBeLessThan(0.01);
-  expect(ratioTest([short, long]).large(1)).toBeCloseTo(1 / 16, 10);
+  expect(fiellerRatioTest([short]).large(1)).toBeLessThan(0.01);
+  expect(fiellerRatioTest([short, long]).large(1)).toBeCloseTo(1 / 16, 10);
 });
 
 test.each([
@@ -85,14 +85,14 @@ test.each([
 );
 
 test('by hand: 4 × 0.005, 3 × 0.01, then 2 × 0.03, and 0.04 not below that', () => {
-  expect(holm([0.01, 0.04, 0.03, 0.005])).toEqual([0.03, 0.06, 0.06, 0.02]);
+  expect(holmAdjustPValues([0.01, 0.04, 0.03, 0.005])).toEqual([0.03, 0.06, 0.06, 0.02]);
 });
 
 prop.prop([fc.array(fc.integer({ min: 0, max: 100 }), { minLength: 1, maxLength: 12 })])(
   'no chance becomes smaller, none larger than by Bonferroni, and the order stays',
   (percents) => {
     const chances = percents.map((percent) => percent / 100);
-    const adjusted = holm(chances);
+    const adjusted = holmAdjustPValues(chances);
     for (const [i, chance] of chances.entries()) {
       expect(adjusted[i]).toBeGreaterThanOrEqual(chance);
       expect(adjusted[i]).toBeLessThanOrEqual(Math.min(1, chances.length * chance));
@@ -109,34 +109,34 @@ const crashes = (count: number, factor: number) =>
   ]);
 
 test('a tenth more is found in many crashes, and not in few', () => {
-  const many = quantileTest(crashes(800, 1), crashes(800, 1.1), 0.5)!;
+  const many = quantileRatioTest(crashes(800, 1), crashes(800, 1.1), 0.5)!;
   expect(many.ratio).toBeCloseTo(1.1, 3);
   expect(many.large(1.05)).toBeLessThan(0.001);
-  expect(quantileTest(crashes(20, 1), crashes(20, 1.1), 0.5)!.large(1.05)).toBeGreaterThan(0.1);
+  expect(quantileRatioTest(crashes(20, 1), crashes(20, 1.1), 0.5)!.large(1.05)).toBeGreaterThan(0.1);
 });
 
 test('where a side has no upper bound the ratio has none', () => {
-  const { low, high } = quantileTest(crashes(50, 1), crashes(50, 1.1), 0.99)!.within(0.025);
+  const { low, high } = quantileRatioTest(crashes(50, 1), crashes(50, 1.1), 0.99)!.within(0.025);
   expect([low, high]).toEqual([null, null]);
 });
 
 test('what most crashes did not come to has no quantile', () => {
   const lost = Array.from({ length: 10 }, () => [{ kind: 'missed' as const, time: 500 }]);
-  expect(quantileTest(crashes(10, 1), lost, 0.5)).toBe(undefined);
+  expect(quantileRatioTest(crashes(10, 1), lost, 0.5)).toBe(undefined);
 });
 
 test('estimates are compared by their intervals alone', () => {
   // standard errors of 5.10 each: 30 / 7.22 = 4.16 of them, which a normal value exceeds once in 62,700
   const a = { value: 100, low: 90, high: 110 };
   const b = { value: 130, low: 120, high: 140 };
-  expect(1 / estimateTest(a, b).large(1)).toBeCloseTo(62_700, -3);
-  expect(estimateTest(b, a).small(1)).toBeCloseTo(estimateTest(a, b).large(1), 12);
-  const { low, high } = estimateTest(a, b).within(0.025);
+  expect(1 / moverRatioTest(a, b).large(1)).toBeCloseTo(62_700, -3);
+  expect(moverRatioTest(b, a).small(1)).toBeCloseTo(moverRatioTest(a, b).large(1), 12);
+  const { low, high } = moverRatioTest(a, b).within(0.025);
   // Fieller's interval of a ratio of independent normal values
   expect([low, high]).toEqual([expect.closeTo(1.147, 2), expect.closeTo(1.48, 2)]);
   // a side without bound, or without any event
-  expect(estimateTest(a, { value: 130, low: null, high: 140 }).large(1)).toBe(0.5);
+  expect(moverRatioTest(a, { value: 130, low: null, high: 140 }).large(1)).toBe(0.5);
   const none = { value: 0, low: 0, high: 3 };
-  expect(estimateTest(none, { value: 20, low: 12, high: 31 }).large(1)).toBeLessThan(1e-4);
-  expect(estimateTest(none, none).within(0.025)).toEqual({ low: null, high: null });
+  expect(moverRatioTest(none, { value: 20, low: 12, high: 31 }).large(1)).toBeLessThan(1e-4);
+  expect(moverRatioTest(none, none).within(0.025)).toEqual({ low: null, high: null });
 });

@@ -4,9 +4,15 @@
  */
 import jstat from 'jstat';
 import { sum } from './arrays.ts';
-import { type Bounds, deviationsOf, type Estimate, TAIL } from './intervals.ts';
-import { logUpperTail } from './normal.ts';
-import { detectionCurve, detectionQuantile, type Outcome, quantileInterval, type Views } from './survival.ts';
+import { CI_TAIL_PROBABILITY, type ConfidenceBounds, type Estimate, normalQuantile } from './intervals.ts';
+import { logNormalUpperTail } from './normal.ts';
+import {
+  type DetectionOutcome,
+  findCurveQuantile,
+  kaplanMeierDetectionCurve,
+  type PerObserver,
+  quantileConfidenceInterval,
+} from './survival.ts';
 
 /** A hypothesis test for the ratio b / a of two measurements, with its p-values and confidence interval. */
 export interface RatioTest {
@@ -26,7 +32,7 @@ export interface RatioTest {
    * Returns the confidence interval of the ratio, with error probability `tail` on each side. A null bound
    * means that the side is unbounded.
    */
-  within(tail: number): Bounds;
+  within(tail: number): ConfidenceBounds;
 }
 
 /**
@@ -40,8 +46,8 @@ export interface RatioTest {
  * @param samples the same data, divided into units of different lengths. The largest p-value is used, because
  * a burst of related events can last longer than one unit.
  */
-export function ratioTest(samples: readonly Amounts[]): RatioTest {
-  const [{ a, b }] = samples as [Amounts];
+export function fiellerRatioTest(samples: readonly ComparisonSamples[]): RatioTest {
+  const [{ a, b }] = samples as [ComparisonSamples];
   const ratio = sum(b) / sum(a);
   const large = (at: number): number => Math.max(...samples.map((sample) => computePValue(sample, at, 1)));
   const small = (at: number): number => Math.max(...samples.map((sample) => computePValue(sample, at, -1)));
@@ -70,7 +76,7 @@ function buildRatioTest(ratio: number, large: RatioTest['large'], small: RatioTe
 /**
  * The two samples of a comparison, with one value for each sampling unit (a trial, a time block or a crash).
  */
-export interface Amounts {
+export interface ComparisonSamples {
   readonly a: readonly number[];
   readonly b: readonly number[];
   /** Whether `a[i]` and `b[i]` were measured on the same sampling unit. */
@@ -84,7 +90,7 @@ export interface Amounts {
  * falls on side b with probability θ / (1 + θ), so m units all favour b with probability (θ / (1 + θ))^m, and
  * no outcome of m units is less likely. For θ = 1, this floor is the sign test.
  */
-function computePValue({ a, b, paired }: Amounts, ratio: number, side: 1 | -1): number {
+function computePValue({ a, b, paired }: ComparisonSamples, ratio: number, side: 1 | -1): number {
   const groups = paired
     ? [b.map((amount, i) => amount - ratio * a[i]!)]
     : [b, a.map((amount) => -ratio * amount)];
@@ -145,7 +151,7 @@ function bisect(
 }
 
 /** The half-width of a 95% confidence interval, in standard errors. */
-const Z_95 = deviationsOf(1 - TAIL);
+const Z_95 = normalQuantile(1 - CI_TAIL_PROBABILITY);
 
 const MIN_P_VALUE = 1e-7;
 const P_VALUE_BISECTION_STEPS = 30;
@@ -157,20 +163,20 @@ const P_VALUE_BISECTION_STEPS = 30;
  * too narrow for p99.
  * @returns undefined if the quantile is unknown or 0 on either side
  */
-export function quantileTest(
-  a: readonly Views<Outcome>[],
-  b: readonly Views<Outcome>[],
+export function quantileRatioTest(
+  a: readonly PerObserver<DetectionOutcome>[],
+  b: readonly PerObserver<DetectionOutcome>[],
   quantile: number,
 ): (RatioTest & { readonly a: number; readonly b: number }) | undefined {
-  const curveA = detectionCurve(a);
-  const curveB = detectionCurve(b);
-  const valueA = detectionQuantile(curveA, quantile);
-  const valueB = detectionQuantile(curveB, quantile);
+  const curveA = kaplanMeierDetectionCurve(a);
+  const curveB = kaplanMeierDetectionCurve(b);
+  const valueA = findCurveQuantile(curveA, quantile);
+  const valueB = findCurveQuantile(curveB, quantile);
   if (!valueA || !valueB) return undefined;
   const ratio = valueB / valueA;
-  const within = (tail: number): Bounds => {
-    const boundsA = quantileInterval(curveA, quantile, tail);
-    const boundsB = quantileInterval(curveB, quantile, tail);
+  const within = (tail: number): ConfidenceBounds => {
+    const boundsA = quantileConfidenceInterval(curveA, quantile, tail);
+    const boundsB = quantileConfidenceInterval(curveB, quantile, tail);
     const bound = (side: 1 | -1, boundA: number | null, boundB: number | null): number | null =>
       boundA && boundB
         ? ratio * Math.exp(side * Math.hypot(Math.log(boundA / valueA), Math.log(boundB / valueB)))
@@ -189,19 +195,19 @@ export function quantileTest(
 }
 
 /** An estimate whose value is not null. */
-export type Known = Estimate & { readonly value: number };
+export type NonNullEstimate = Estimate & { readonly value: number };
 
 /**
  * Tests the ratio b / a of two estimates, using only their confidence intervals. The MOVER method derives the
  * standard error of b − θ·a from the intervals (Zou and Donner, Stat. Med. 27, 2008). MOVER assumes
  * independent sides, so the test is conservative for paired data.
  */
-export function estimateTest(a: Known, b: Known): RatioTest {
-  const error = ({ value }: Known, bound: number | null | undefined): number =>
+export function moverRatioTest(a: NonNullEstimate, b: NonNullEstimate): RatioTest {
+  const error = ({ value }: NonNullEstimate, bound: number | null | undefined): number =>
     bound === null ? Infinity : Math.abs((bound ?? value) - value) / Z_95;
   const pValue = (difference: number, deviation: number): number => {
     if (deviation === 0) return difference > 0 ? 0 : 1;
-    return Math.exp(logUpperTail(difference / deviation));
+    return Math.exp(logNormalUpperTail(difference / deviation));
   };
   return buildRatioTest(
     b.value / a.value,
@@ -226,7 +232,7 @@ function findSmallestTail(excludes: (tail: number) => boolean): number {
  * up to α count as significant, the family-wise error rate is at most α, however the tests depend on each
  * other.
  */
-export function holm(pValues: readonly number[]): number[] {
+export function holmAdjustPValues(pValues: readonly number[]): number[] {
   const order = pValues.map((_, i) => i).sort((i, j) => pValues[i]! - pValues[j]!);
   const adjusted = new Array<number>(pValues.length);
   let runningMax = 0;

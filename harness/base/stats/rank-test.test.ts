@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { rankShift, rankTest } from './rank-test.ts';
+import { centredRankSum, wilcoxonRankSumTest } from './rank-test.ts';
 
 test.each([
   // the tables of Wilcoxon: 2 / C(6, 3), 2 / C(8, 4), 2 / C(10, 5)
@@ -9,23 +9,23 @@ test.each([
   [[1, 4], [2, 3], 1],
   [[5, 5], [5, 5], 1],
 ])('%j against %j', (a, b, chance) => {
-  expect(rankTest(a, b)).toBeCloseTo(chance, 10);
+  expect(wilcoxonRankSumTest(a, b)).toBeCloseTo(chance, 10);
 });
 
 const from = (first: number, length: number): number[] => Array.from({ length }, (_, i) => first + i);
 
 test('is exact for samples with too many splits to list', () => {
   // C(24, 12) = 2,704,156
-  expect(rankTest(new Array(12).fill(0), from(1, 12))! * 2_704_156).toBeCloseTo(2, 6);
+  expect(wilcoxonRankSumTest(new Array(12).fill(0), from(1, 12))! * 2_704_156).toBeCloseTo(2, 6);
 });
 
 test('uses the normal approximation for large samples', () => {
   // U = 1250 against an expected 1800; 50 ties of two give a deviation of 190.49, so z = 2.885
-  expect(rankTest(from(0, 60), from(10, 60))).toBeCloseTo(0.0039, 4);
+  expect(wilcoxonRankSumTest(from(0, 60), from(10, 60))).toBeCloseTo(0.0039, 4);
 });
 
 test('the shift has the sign of the difference, also with infinite values', () => {
   const never = Number.POSITIVE_INFINITY;
-  expect(rankShift([1, 2], [never, never])).toBe(2);
-  expect(rankShift([3, 4], [1, 2])).toBe(-2);
+  expect(centredRankSum([1, 2], [never, never])).toBe(2);
+  expect(centredRankSum([3, 4], [1, 2])).toBe(-2);
 });

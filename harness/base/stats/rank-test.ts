@@ -1,6 +1,6 @@
 /** The Wilcoxon rank-sum test, which compares two samples without assuming a distribution. */
 import { sum } from './arrays.ts';
-import { logUpperTail } from './normal.ts';
+import { logNormalUpperTail } from './normal.ts';
 
 /**
  * The largest combined sample size for which the p-value is exact. For larger samples, the exact distribution
@@ -14,10 +14,10 @@ const MAX_EXACT_SIZE = 100;
  * never below 0.1.
  * @returns undefined if either sample is empty
  */
-export function rankTest(a: readonly number[], b: readonly number[]): number | undefined {
+export function wilcoxonRankSumTest(a: readonly number[], b: readonly number[]): number | undefined {
   if (a.length === 0 || b.length === 0) return undefined;
   const ranks = midRanks([...a, ...b]);
-  const distance = Math.abs(rankShift(a, b));
+  const distance = Math.abs(centredRankSum(a, b));
   if (distance === 0) return 1;
   const size = Math.min(a.length, b.length);
   return ranks.length <= MAX_EXACT_SIZE
@@ -29,7 +29,7 @@ export function rankTest(a: readonly number[], b: readonly number[]): number | u
  * Returns the rank sum of `b` minus its expected value. The result is positive if the values of `b` tend to
  * be larger than those of `a`.
  */
-export function rankShift(a: readonly number[], b: readonly number[]): number {
+export function centredRankSum(a: readonly number[], b: readonly number[]): number {
   const ranks = midRanks([...a, ...b]);
   return sum(ranks.slice(a.length)) - (b.length * (ranks.length + 1)) / 2;
 }
@@ -66,5 +66,5 @@ function normalPValue(ranks: readonly number[], size: number, distance: number):
   const n = ranks.length;
   const squares = sum(ranks.map((rank) => (rank - (n + 1) / 2) ** 2));
   const deviation = Math.sqrt((size * (n - size) * squares) / (n * (n - 1)));
-  return Math.min(1, 2 * Math.exp(logUpperTail((distance - 0.5) / deviation)));
+  return Math.min(1, 2 * Math.exp(logNormalUpperTail((distance - 0.5) / deviation)));
 }

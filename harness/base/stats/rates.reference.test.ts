@@ -1,15 +1,15 @@
 // Quantiles come from scipy.stats. G(p, shape) is that of the gamma distribution.
 import { describe, expect, test } from 'vitest';
 import { sixDigits } from '../../dev/testing/six-digits.ts';
-import type { Stretch } from './blocks.ts';
+import type { TimeBlockSeries } from './blocks.ts';
 import {
-  accuracyAfter,
-  amountsOf,
-  durationBounds,
-  errorOfSum,
-  joinNeighbours,
-  rateEstimate,
-  suspectedShare,
+  accuracyLowerBoundWithoutSuspicions,
+  estimateClusterRobustError,
+  estimateRateFromBlocks,
+  falsePositiveDurationBounds,
+  getBlockValues,
+  sumAdjacentBlockPairs,
+  suspectedTimeFractionBounds,
 } from './rates.ts';
 
 /** Student's t at 97.5 %, with 7 and 15 degrees of freedom. */
@@ -21,7 +21,7 @@ const repeat = <T>(times: number, ...items: T[]): T[] =>
   Array.from({ length: times }, () => items).flat() as T[];
 
 /** Blocks of one second. By default, each false positive lasts 50 ms. */
-function seconds(count: number[], given: Partial<Stretch> = {}): Stretch[] {
+function seconds(count: number[], given: Partial<TimeBlockSeries> = {}): TimeBlockSeries[] {
   return [
     { count, observedTime: count.map(() => 1000), suspected: count.map((events) => 50 * events), ...given },
   ];
@@ -33,36 +33,38 @@ const BURST = [8, 0, 0, 0, 0, 0, 0, 0];
 describe('the error of a sum', () => {
   test('is t · √(n / (n − 1) · Σ residual²), from 8 blocks on', () => {
     const variance = (8 / 7) * 8 * 9;
-    expect(errorOfSum([repeat(4, 3, -3)])).toEqual(
+    expect(estimateClusterRobustError([repeat(4, 3, -3)])).toEqual(
       sixDigits({ variance, half: T7 * Math.sqrt(variance), blocks: 8 }),
     );
-    expect(errorOfSum([[3, -3, 3, -3, 3, -3, 0]])).toBeUndefined();
+    expect(estimateClusterRobustError([[3, -3, 3, -3, 3, -3, 0]])).toBeUndefined();
   });
 
   test('comes from joined blocks if neighbours are alike', () => {
     // joined: 8 blocks of ±2
     const variance = (8 / 7) * 8 * 4;
-    expect(errorOfSum([repeat(4, 1, 1, -1, -1)])).toEqual(
+    expect(estimateClusterRobustError([repeat(4, 1, 1, -1, -1)])).toEqual(
       sixDigits({ variance, half: T7 * Math.sqrt(variance), blocks: 8 }),
     );
   });
 
   test('comes from single blocks unless joined ones give a larger error', () => {
     const variance = (16 / 15) * 16;
-    expect(errorOfSum([repeat(8, 1, -1)])).toEqual(
+    expect(estimateClusterRobustError([repeat(8, 1, -1)])).toEqual(
       sixDigits({ variance, half: T15 * Math.sqrt(variance), blocks: 16 }),
     );
-    expect(errorOfSum([repeat(16, 0)])).toEqual({ variance: 0, half: 0, blocks: 16 });
+    expect(estimateClusterRobustError([repeat(16, 0)])).toEqual({ variance: 0, half: 0, blocks: 16 });
   });
 
   test('joins blocks within each stretch until every stretch has only one', () => {
     const stretches = [[2], [1, 1], [1, 1], [1, 1], [-1, -1], [-1, -1], [-1, -1], [-2]];
-    expect(errorOfSum(stretches)).toMatchObject(sixDigits({ variance: (8 / 7) * 8 * 4, blocks: 8 }));
+    expect(estimateClusterRobustError(stretches)).toMatchObject(
+      sixDigits({ variance: (8 / 7) * 8 * 4, blocks: 8 }),
+    );
   });
 
   test('keeps an odd block at the end by itself', () => {
-    expect(joinNeighbours([1, 2, 4, 8, 16])).toEqual([3, 12, 16]);
-    expect(joinNeighbours([1, 2])).toEqual([3]);
+    expect(sumAdjacentBlockPairs([1, 2, 4, 8, 16])).toEqual([3, 12, 16]);
+    expect(sumAdjacentBlockPairs([1, 2])).toEqual([3]);
   });
 });
 
@@ -70,7 +72,7 @@ describe('a rate', () => {
   test('weighs blocks by their observed time, and leaves out those without any', () => {
     const observedTime = [2000, 2000, 0, 500, 500, 500, 500, 1000, 1000];
     // 1 per second: the residuals are 1, −1, 0.5, −0.5, 0.5, −0.5, 0, 0, and their squares add up to 3
-    expect(rateEstimate(seconds([3, 1, 0, 1, 0, 1, 0, 1, 1], { observedTime }))).toEqual(
+    expect(estimateRateFromBlocks(seconds([3, 1, 0, 1, 0, 1, 0, 1, 1], { observedTime }))).toEqual(
       sixDigits({
         value: 8 / 8000,
         low: 3.45383 / 8000, // G(0.025, 8)
@@ -88,7 +90,7 @@ describe('a rate', () => {
   test('of a burst has the interval of fewer independent events', () => {
     // variance 8 / 7 · (7² + 7 · 1²) = 64; the 8 events are worth 8 / 11.6444 = 0.687024
     const clustering = (64 / 8) * (T7 / 1.95996) ** 2;
-    expect(rateEstimate(seconds(BURST))).toEqual(
+    expect(estimateRateFromBlocks(seconds(BURST))).toEqual(
       sixDigits({
         value: 8 / 8000,
         low: (0.00404506 * clustering) / 8000, // G(0.025, 0.687024)
@@ -105,14 +107,14 @@ describe('a rate', () => {
 
   test('counts as clustered only above a dispersion of 1.3', () => {
     // 22 events in 11 blocks: 11 / 10 · 26 / 22 = 1.3, and 11 / 10 · 28 / 22 = 1.4
-    const atLimit = rateEstimate(seconds([4, 0, 4, 0, 4, 0, 3, 1, 2, 2, 2]));
+    const atLimit = estimateRateFromBlocks(seconds([4, 0, 4, 0, 4, 0, 3, 1, 2, 2, 2]));
     expect(atLimit).toMatchObject({ dispersion: 1.3, method: 'poisson', clustering: 1 });
-    const above = rateEstimate(seconds([4, 0, 4, 0, 4, 0, 3, 1, 3, 1, 2]));
+    const above = estimateRateFromBlocks(seconds([4, 0, 4, 0, 4, 0, 3, 1, 3, 1, 2]));
     expect(above).toMatchObject(sixDigits({ dispersion: 1.4, method: 'clustered' }));
   });
 
   test('without events is bounded by ln 20 over the trusted time', () => {
-    expect(rateEstimate(seconds([0, 0], { suspected: [400, 100] }))).toEqual(
+    expect(estimateRateFromBlocks(seconds([0, 0], { suspected: [400, 100] }))).toEqual(
       sixDigits({
         value: 0,
         low: 0,
@@ -125,11 +127,11 @@ describe('a rate', () => {
         method: 'unseen',
       }),
     );
-    expect(rateEstimate(seconds([0], { suspected: [1000] })).high).toBeNull();
+    expect(estimateRateFromBlocks(seconds([0], { suspected: [1000] })).high).toBeNull();
   });
 
   test('from 7 blocks has no interval', () => {
-    expect(rateEstimate(seconds(repeat(7, 2)))).toEqual({
+    expect(estimateRateFromBlocks(seconds(repeat(7, 2)))).toEqual({
       ...NO_BOUNDS,
       value: 14 / 7000,
       count: 14,
@@ -161,19 +163,21 @@ describe('the mean duration', () => {
     // e is at least 1, w = 1.1
     ['one burst', seconds(BURST), 14.117, null],
   ])('of %s', (_, stretches, low, high) => {
-    expect(durationBounds(stretches)).toEqual(sixDigits({ low, high }));
+    expect(falsePositiveDurationBounds(stretches)).toEqual(sixDigits({ low, high }));
   });
 
   test('outside partitions uses only that part of the suspicions', () => {
     const partly = seconds(STEADY, { suspectedReachable: repeat(8, 20) });
-    expect(durationBounds(partly, 'suspectedReachable')).toEqual(sixDigits({ low: 12.6676, high: 36.229 }));
+    expect(falsePositiveDurationBounds(partly, 'suspectedReachable')).toEqual(
+      sixDigits({ low: 12.6676, high: 36.229 }),
+    );
     const never = seconds(STEADY, { suspectedReachable: repeat(8, 0) });
-    expect(durationBounds(never, 'suspectedReachable')).toEqual({ low: 0, high: null });
+    expect(falsePositiveDurationBounds(never, 'suspectedReachable')).toEqual({ low: 0, high: null });
   });
 
   test('has no bounds without events, or from 7 blocks', () => {
-    expect(durationBounds(seconds(repeat(8, 0)))).toEqual(NO_BOUNDS);
-    expect(durationBounds(seconds(repeat(7, 1)))).toEqual(NO_BOUNDS);
+    expect(falsePositiveDurationBounds(seconds(repeat(8, 0)))).toEqual(NO_BOUNDS);
+    expect(falsePositiveDurationBounds(seconds(repeat(7, 1)))).toEqual(NO_BOUNDS);
   });
 });
 
@@ -182,36 +186,40 @@ describe('the share of time in suspicion', () => {
     // exp √(ln²(8 / 3.45383) + ln²(50 / 31.669)) = 2.60148, and exp √(ln²(15.7632 / 8) + ln²(90.5725 / 50)) = 2.46369
     const bounds = (share: number) => sixDigits({ low: share / 2.60148, high: share * 2.46369 });
     const stretches = seconds(STEADY, { suspectedReachable: repeat(8, 20) });
-    expect(suspectedShare(stretches)).toEqual(bounds(0.05));
-    expect(suspectedShare(stretches, 'suspectedReachable')).toEqual(bounds(0.02));
-    expect(suspectedShare(seconds(STEADY), 'suspectedReachable')).toEqual(bounds(0.05));
+    expect(suspectedTimeFractionBounds(stretches)).toEqual(bounds(0.05));
+    expect(suspectedTimeFractionBounds(stretches, 'suspectedReachable')).toEqual(bounds(0.02));
+    expect(suspectedTimeFractionBounds(seconds(STEADY), 'suspectedReachable')).toEqual(bounds(0.05));
   });
 
   test('is at most 1', () => {
-    expect(suspectedShare(seconds(STEADY, { suspected: repeat(8, 500) })).high).toBe(1);
+    expect(suspectedTimeFractionBounds(seconds(STEADY, { suspected: repeat(8, 500) })).high).toBe(1);
   });
 
   test('is bounded by the share of affected blocks if durations have no upper bound', () => {
     // Clopper–Pearson upper bounds of 1, 2 and 0 in 8
-    expect(suspectedShare(seconds(BURST))).toEqual(sixDigits({ low: 0.05 / 198.009, high: 0.52651 }));
+    expect(suspectedTimeFractionBounds(seconds(BURST))).toEqual(
+      sixDigits({ low: 0.05 / 198.009, high: 0.52651 }),
+    );
     const uncounted = seconds(repeat(8, 0), { suspected: [5, 5, 0, 0, 0, 0, 0, 0] });
-    expect(suspectedShare(uncounted)).toEqual(sixDigits({ low: 0, high: 0.650856 }));
+    expect(suspectedTimeFractionBounds(uncounted)).toEqual(sixDigits({ low: 0, high: 0.650856 }));
     const partitioned = seconds(STEADY, { suspectedReachable: repeat(8, 0) });
-    expect(suspectedShare(partitioned, 'suspectedReachable')).toEqual(sixDigits({ low: 0, high: 0.369417 }));
+    expect(suspectedTimeFractionBounds(partitioned, 'suspectedReachable')).toEqual(
+      sixDigits({ low: 0, high: 0.369417 }),
+    );
   });
 
   test('has no bounds from 7 blocks', () => {
-    expect(suspectedShare(seconds(repeat(7, 1)))).toEqual(NO_BOUNDS);
+    expect(suspectedTimeFractionBounds(seconds(repeat(7, 1)))).toEqual(NO_BOUNDS);
   });
 });
 
 test('n blocks without suspicion bound the accuracy by the n-th root of the chance of error', () => {
-  expect(accuracyAfter(8, 1 / 256)).toEqual(sixDigits(0.5));
-  expect(accuracyAfter(7, 1 / 256)).toBeNull();
+  expect(accuracyLowerBoundWithoutSuspicions(8, 1 / 256)).toEqual(sixDigits(0.5));
+  expect(accuracyLowerBoundWithoutSuspicions(7, 1 / 256)).toBeNull();
 });
 
 test('without partitions, all suspected time is reachable time', () => {
   const [stretch] = seconds([1, 2]);
-  expect(amountsOf(stretch!, 'suspectedReachable')).toEqual([50, 100]);
-  expect(amountsOf(stretch!, 'count')).toEqual([1, 2]);
+  expect(getBlockValues(stretch!, 'suspectedReachable')).toEqual([50, 100]);
+  expect(getBlockValues(stretch!, 'count')).toEqual([1, 2]);
 });

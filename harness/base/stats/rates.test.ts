@@ -1,40 +1,45 @@
 import { expect, test } from 'vitest';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
-import type { Stretch } from './blocks.ts';
+import type { TimeBlockSeries } from './blocks.ts';
 import { poissonInterval } from './intervals.ts';
 import { Rng } from './random.ts';
-import { durationBounds, FEWEST_BLOCKS, rateEstimate, suspectedShare } from './rates.ts';
+import {
+  estimateRateFromBlocks,
+  falsePositiveDurationBounds,
+  MIN_BLOCKS_FOR_CI,
+  suspectedTimeFractionBounds,
+} from './rates.ts';
 
-const blocks = (count: readonly number[]): Stretch => ({
+const blocks = (count: readonly number[]): TimeBlockSeries => ({
   count,
   observedTime: count.map(() => 10),
   suspected: count.map((blockCount) => blockCount / 2),
 });
 
 test('independent false positives get the exact Poisson interval', () => {
-  const rate = rateEstimate([blocks([1, 0, 2, 1, 0, 1, 1, 2, 1, 1])]);
+  const rate = estimateRateFromBlocks([blocks([1, 0, 2, 1, 0, 1, 1, 2, 1, 1])]);
   expect(rate).toMatchObject({ method: 'poisson', value: expect.closeTo(0.1, 12) });
   expect(rate.low).toBeCloseTo(poissonInterval(10).low / 100, 9);
 });
 
 test('no false positive is an upper bound, not a zero', () => {
-  const rate = rateEstimate([blocks([0, 0, 0])]);
+  const rate = estimateRateFromBlocks([blocks([0, 0, 0])]);
   expect(rate).toMatchObject({ value: 0, low: 0, method: 'unseen' });
   expect(rate.high).toBeCloseTo(2.996 / 30, 4);
 });
 
 test('only trusted time speaks for a detector that made no false positive', () => {
-  const suspecting = (share: number): Stretch => ({
+  const suspecting = (share: number): TimeBlockSeries => ({
     count: [0],
     observedTime: [40],
     suspected: [40 * share],
   });
-  expect(rateEstimate([suspecting(0.25)]).high).toBeCloseTo(2.996 / 30, 4);
-  expect(rateEstimate([suspecting(1)]).high).toBe(null);
+  expect(estimateRateFromBlocks([suspecting(0.25)]).high).toBeCloseTo(2.996 / 30, 4);
+  expect(estimateRateFromBlocks([suspecting(1)]).high).toBe(null);
 });
 
 test('clustered false positives widen the interval', () => {
-  const rate = rateEstimate([blocks([10, 0, 0, 0, 0, 10, 0, 0, 0, 0])]);
+  const rate = estimateRateFromBlocks([blocks([10, 0, 0, 0, 0, 10, 0, 0, 0, 0])]);
   expect(rate.method).toBe('clustered');
   expect(rate.high! * 100).toBeCloseTo(poissonInterval(20 / rate.clustering!).high * rate.clustering!, 9);
   expect(rate.high! * 100).toBeGreaterThan(1.3 * poissonInterval(20).high);
@@ -43,35 +48,42 @@ test('clustered false positives widen the interval', () => {
 test('clusters that are longer than a block are found all the same', () => {
   // within a block every count is what is to be expected of its neighbours
   const counts = Array.from({ length: 80 }, (_, i) => (i % 40 < 10 ? 1 : 0));
-  const rate = rateEstimate([blocks(counts)]);
+  const rate = estimateRateFromBlocks([blocks(counts)]);
   expect(rate).toMatchObject({ method: 'clustered', blocks: 10 });
   expect(rate.dispersion).toBeGreaterThan(5);
 });
 
 test('too few blocks give no interval, and a share of time has none either', () => {
-  const few = [blocks([5, 0, 0, 3, 0, 0, 1].slice(0, FEWEST_BLOCKS - 1))];
-  expect(rateEstimate(few)).toMatchObject({ method: 'too few blocks', low: null, high: null });
-  expect(suspectedShare(few)).toEqual({ low: null, high: null });
+  const few = [blocks([5, 0, 0, 3, 0, 0, 1].slice(0, MIN_BLOCKS_FOR_CI - 1))];
+  expect(estimateRateFromBlocks(few)).toMatchObject({ method: 'too few blocks', low: null, high: null });
+  expect(suspectedTimeFractionBounds(few)).toEqual({ low: null, high: null });
 });
 
 test('a few false positives bound the length of others only from below, and fill their blocks at worst', () => {
   const singleSuspicion = [blocks([0, 0, 0, 0, 1, 0, 0, 0, 0, 0])];
   // 0.5 / the 97.5 % quantile of an exponential time with a mean of about 1
-  expect(durationBounds(singleSuspicion)).toEqual({ low: expect.closeTo(0.5 / 3.69, 1), high: null });
+  expect(falsePositiveDurationBounds(singleSuspicion)).toEqual({
+    low: expect.closeTo(0.5 / 3.69, 1),
+    high: null,
+  });
   // Clopper and Pearson's upper bound of 1 in 10
-  expect(suspectedShare(singleSuspicion).high).toBeCloseTo(0.445, 3);
-  const { low, high } = durationBounds([blocks(Array.from({ length: 60 }, (_, i) => i % 2))]);
+  expect(suspectedTimeFractionBounds(singleSuspicion).high).toBeCloseTo(0.445, 3);
+  const { low, high } = falsePositiveDurationBounds([blocks(Array.from({ length: 60 }, (_, i) => i % 2))]);
   expect(low).toBeLessThan(0.5);
   expect(high).toBeLessThan(0.8);
 });
 
 test('never merges blocks of different trials', () => {
   const trials = Array.from({ length: 20 }, (_, i) => blocks([i % 2 === 0 ? 4 : 0]));
-  expect(rateEstimate(trials).blocks).toBe(20);
+  expect(estimateRateFromBlocks(trials).blocks).toBe(20);
 });
 
 /** Blocks of a second, in which bad periods of `length` seconds begin at random, 3 × as long apart; one false positive a second. */
-function badFaultEvents(seconds: number, length: number, random: Rng): { stretch: Stretch; rate: number } {
+function badFaultEvents(
+  seconds: number,
+  length: number,
+  random: Rng,
+): { stretch: TimeBlockSeries; rate: number } {
   const bad = new Array<number>(seconds).fill(0);
   for (let at = -length * random.float(); at < seconds; at += length + random.exponential(3 * length)) {
     for (let i = Math.max(0, Math.floor(at)); i < Math.min(seconds, at + length); i++) {
@@ -108,9 +120,9 @@ test.each([
     let shares = 0;
     for (let round = 0; round < ROUNDS; round++) {
       const { stretch, rate } = badFaultEvents(seconds + 10 * length, length, random);
-      const estimate = rateEstimate([stretch]);
+      const estimate = estimateRateFromBlocks([stretch]);
       if (estimate.low! <= rate && rate <= estimate.high!) rates++;
-      const { low, high } = suspectedShare([stretch]);
+      const { low, high } = suspectedTimeFractionBounds([stretch]);
       if ((low ?? 0) <= 0.3 * rate && 0.3 * rate <= (high ?? 1)) shares++;
     }
     expect(rates / ROUNDS).toBeGreaterThan(0.9);
@@ -127,7 +139,7 @@ test.each([
   let covered = 0;
   for (let round = 0; round < ROUNDS; round++) {
     const counts = Array.from({ length: count }, () => (random.float() < 0.3 ? cluster : 0));
-    const { low, high } = rateEstimate([blocks(counts)]);
+    const { low, high } = estimateRateFromBlocks([blocks(counts)]);
     if (low! <= 0.03 * cluster && 0.03 * cluster <= high!) covered++;
   }
   expect(covered / ROUNDS).toBeGreaterThan(0.93);
@@ -136,7 +148,7 @@ test.each([
 prop.prop([fc.array(fc.integer({ min: 0, max: 5 }), { minLength: 1, maxLength: 40 })])(
   'the estimate lies within its interval',
   (counts) => {
-    const { low, high, value } = rateEstimate([blocks(counts)]);
+    const { low, high, value } = estimateRateFromBlocks([blocks(counts)]);
     expect(low ?? 0).toBeLessThanOrEqual(value);
     expect(high ?? Number.POSITIVE_INFINITY).toBeGreaterThanOrEqual(value);
   },

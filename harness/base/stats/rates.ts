@@ -16,26 +16,26 @@
  */
 
 import jstat from 'jstat';
-import { observedBlocks, type Stretch } from './blocks.ts';
+import { countObservedBlocks, type TimeBlockSeries } from './blocks.ts';
 import {
-  type Bounds,
-  deviationsOf,
+  CI_TAIL_PROBABILITY,
+  type ConfidenceBounds,
+  clopperPearsonBounds,
   gammaQuantile,
+  normalQuantile,
   poissonInterval,
-  shareBounds,
-  TAIL,
-  UNBOUNDED,
-  unseenBound,
+  ruleOfThreeUpperBound,
+  UNBOUNDED_INTERVAL,
 } from './intervals.ts';
-import { oncePer } from './once.ts';
+import { memoizeWeak } from './once.ts';
 
 /**
  * A rate gets a confidence interval only with at least this many time blocks. A judgement call: a lower limit
  * would give short runs an interval, but from a very uncertain variance.
  */
-export const FEWEST_BLOCKS = 8;
+export const MIN_BLOCKS_FOR_CI = 8;
 /** With fewer time blocks than this, reports warn that the confidence interval of a rate is approximate. */
-export const ENOUGH_BLOCKS = 30;
+export const MIN_BLOCKS_FOR_RELIABLE_CI = 30;
 
 /** The sampling error of a sum of residuals. */
 interface SumError {
@@ -51,16 +51,16 @@ interface SumError {
  * the largest error is returned (see the file header). Returns undefined if there are too few blocks.
  * @param stretches the residual of each block, grouped by uninterrupted period of time
  */
-export function errorOfSum(stretches: readonly (readonly number[])[]): SumError | undefined {
+export function estimateClusterRobustError(stretches: readonly (readonly number[])[]): SumError | undefined {
   let worst: SumError | undefined;
-  for (let merged = stretches; ; merged = merged.map(joinNeighbours)) {
+  for (let merged = stretches; ; merged = merged.map(sumAdjacentBlockPairs)) {
     let blocks = 0;
     let squares = 0;
     for (const residuals of merged) {
       blocks += residuals.length;
       for (const residual of residuals) squares += residual * residual;
     }
-    if (blocks < FEWEST_BLOCKS) return worst;
+    if (blocks < MIN_BLOCKS_FOR_CI) return worst;
     const variance = (squares * blocks) / (blocks - 1);
     const half = studentQuantile(blocks - 1) * Math.sqrt(variance);
     if (!worst || half > worst.half) worst = { half, variance, blocks };
@@ -69,7 +69,7 @@ export function errorOfSum(stretches: readonly (readonly number[])[]): SumError 
 }
 
 /** Adds up each pair of adjacent values, which gives the totals for blocks of twice the length. */
-export function joinNeighbours(amounts: readonly number[]): number[] {
+export function sumAdjacentBlockPairs(amounts: readonly number[]): number[] {
   const joined: number[] = [];
   for (let i = 0; i < amounts.length; i += 2) joined.push(amounts[i]! + (amounts[i + 1] ?? 0));
   return joined;
@@ -83,13 +83,14 @@ const studentQuantileCache = new Map<number, number>();
 
 function studentQuantile(degreesOfFreedom: number): number {
   const quantile =
-    studentQuantileCache.get(degreesOfFreedom) ?? jstat.jStat.studentt.inv(1 - TAIL, degreesOfFreedom);
+    studentQuantileCache.get(degreesOfFreedom) ??
+    jstat.jStat.studentt.inv(1 - CI_TAIL_PROBABILITY, degreesOfFreedom);
   studentQuantileCache.set(degreesOfFreedom, quantile);
   return quantile;
 }
 
 /** A false-positive rate per millisecond of observed time, with its 95% CI and how the CI was computed. */
-export interface RateEstimate extends Bounds {
+export interface RateEstimate extends ConfidenceBounds {
   readonly value: number;
   readonly count: number;
   /**
@@ -114,29 +115,30 @@ export interface RateEstimate extends Bounds {
  * overlook mild clustering.
  */
 const MAX_POISSON_DISPERSION = 1.3;
-const Z_95 = deviationsOf(1 - TAIL);
+const Z_95 = normalQuantile(1 - CI_TAIL_PROBABILITY);
 
 /**
  * Estimates the false positives per millisecond of observed time. If false positives cluster, the CI is that
  * of an overdispersed Poisson count: the exact interval for `count / clustering` independent events, scaled
  * back up.
  */
-export const rateEstimate: (stretches: readonly Stretch[]) => RateEstimate = oncePer(computeBlockRate);
+export const estimateRateFromBlocks: (stretches: readonly TimeBlockSeries[]) => RateEstimate =
+  memoizeWeak(computeBlockRate);
 
-function computeBlockRate(stretches: readonly Stretch[]): RateEstimate {
+function computeBlockRate(stretches: readonly TimeBlockSeries[]): RateEstimate {
   const { count, observedTime, suspected } = sumBlocks(stretches);
   const value = count / observedTime;
-  const blocks = observedBlocks(stretches);
+  const blocks = countObservedBlocks(stretches);
   const plain = { value, count, observedTime, clustering: 1, dispersion: 1, blocks };
   if (count === 0) {
     // A detector that already suspects a peer cannot raise a new false positive, so suspected time is no
     // evidence of a low rate.
     const trusted = observedTime - suspected;
-    const high = trusted > 0 ? unseenBound(trusted) : null;
+    const high = trusted > 0 ? ruleOfThreeUpperBound(trusted) : null;
     return { ...plain, observedTime: trusted, low: 0, high, method: 'unseen' };
   }
-  const error = errorOfSum(computeResiduals(stretches, 'count', 'observedTime'));
-  if (!error) return { ...plain, clustering: null, ...UNBOUNDED, method: 'too few blocks' };
+  const error = estimateClusterRobustError(computeResiduals(stretches, 'count', 'observedTime'));
+  if (!error) return { ...plain, clustering: null, ...UNBOUNDED_INTERVAL, method: 'too few blocks' };
   const dispersion = error.variance / count;
   const clustered = dispersion > MAX_POISSON_DISPERSION;
   // The design effect is the dispersion times the squared ratio of Student's t quantile to the normal
@@ -164,17 +166,17 @@ type SuspectedTimeField = 'suspected' | 'suspectedReachable';
  * and Donner, Stat. Med. 27, 2008).
  * @param field selects all suspected time, or only suspected time outside partitions
  */
-export function suspectedShare(
-  stretches: readonly Stretch[],
+export function suspectedTimeFractionBounds(
+  stretches: readonly TimeBlockSeries[],
   field: SuspectedTimeField = 'suspected',
-): Bounds {
-  const blocks = observedBlocks(stretches);
-  if (blocks < FEWEST_BLOCKS) return UNBOUNDED;
+): ConfidenceBounds {
+  const blocks = countObservedBlocks(stretches);
+  if (blocks < MIN_BLOCKS_FOR_CI) return UNBOUNDED_INTERVAL;
   const { count, observedTime, [field]: amount } = sumBlocks(stretches);
   const fraction = amount / observedTime;
   const length = amount / count;
-  const rate = rateEstimate(stretches);
-  const duration = durationBounds(stretches, field);
+  const rate = estimateRateFromBlocks(stretches);
+  const duration = falsePositiveDurationBounds(stretches, field);
   const factor = (rateFactor: number, durationFactor: number): number =>
     Math.exp(Math.hypot(Math.log(rateFactor), Math.log(durationFactor)));
   return {
@@ -182,14 +184,15 @@ export function suspectedShare(
     high:
       rate.high === null || duration.high === null
         ? // In the worst case, each suspicion fills its whole block.
-          shareBounds(countBlocksWithSuspicion(field, stretches), blocks).high
+          clopperPearsonBounds(countBlocksWithSuspicion(field, stretches), blocks).high
         : Math.min(1, fraction * factor(rate.high / rate.value, duration.high / length)),
   };
 }
 
-function countBlocksWithSuspicion(field: SuspectedTimeField, stretches: readonly Stretch[]): number {
+function countBlocksWithSuspicion(field: SuspectedTimeField, stretches: readonly TimeBlockSeries[]): number {
   let blocks = 0;
-  for (const stretch of stretches) for (const amount of amountsOf(stretch, field)) if (amount > 0) blocks++;
+  for (const stretch of stretches)
+    for (const amount of getBlockValues(stretch, field)) if (amount > 0) blocks++;
   return blocks;
 }
 
@@ -205,15 +208,15 @@ const PRIOR_DURATION_COUNT = 10;
  * Returns the 95% CI for the mean duration of a false positive. The mean is treated as gamma-distributed,
  * like the mean of the number of exponential durations that would have the same relative error.
  */
-export function durationBounds(
-  stretches: readonly Stretch[],
+export function falsePositiveDurationBounds(
+  stretches: readonly TimeBlockSeries[],
   field: SuspectedTimeField = 'suspected',
-): Bounds {
+): ConfidenceBounds {
   const { count, [field]: amount } = sumBlocks(stretches);
-  const { clustering } = rateEstimate(stretches);
-  if (clustering === null || count === 0) return UNBOUNDED;
+  const { clustering } = estimateRateFromBlocks(stretches);
+  if (clustering === null || count === 0) return UNBOUNDED_INTERVAL;
   if (amount === 0) return { low: 0, high: null };
-  const error = errorOfSum(computeResiduals(stretches, field, 'count'))!;
+  const error = estimateClusterRobustError(computeResiduals(stretches, field, 'count'))!;
   const events = Math.max(1, count / clustering);
   // `measured` and the prior are both squared relative errors.
   const measured = (error.half / Z_95 / amount) ** 2;
@@ -222,8 +225,9 @@ export function durationBounds(
     Math.max(measured, (events * measured + PRIOR_DURATION_COUNT / events) / (events + PRIOR_DURATION_COUNT));
   const total = (gammaShape * amount) / count;
   return {
-    low: total / gammaQuantile(1 - TAIL, gammaShape),
-    high: events < MIN_EVENTS_FOR_DURATION_BOUND ? null : total / gammaQuantile(TAIL, gammaShape),
+    low: total / gammaQuantile(1 - CI_TAIL_PROBABILITY, gammaShape),
+    high:
+      events < MIN_EVENTS_FOR_DURATION_BOUND ? null : total / gammaQuantile(CI_TAIL_PROBABILITY, gammaShape),
   };
 }
 
@@ -233,21 +237,21 @@ export function durationBounds(
  * bound for n successes in n trials: tail^(1/n).
  * @param tail the one-sided error probability
  */
-export function accuracyAfter(blocks: number, tail: number): number | null {
-  return blocks < FEWEST_BLOCKS ? null : tail ** (1 / blocks);
+export function accuracyLowerBoundWithoutSuspicions(blocks: number, tail: number): number | null {
+  return blocks < MIN_BLOCKS_FOR_CI ? null : tail ** (1 / blocks);
 }
 
-type SummedField = Exclude<keyof Stretch, 'sharedTime'>;
+type SummedField = Exclude<keyof TimeBlockSeries, 'sharedTime'>;
 
 /**
  * Returns the residual x − R·y of each block, where R = Σx / Σy. Blocks without observed time are skipped.
  */
-function computeResiduals(stretches: readonly Stretch[], x: SummedField, y: SummedField): number[][] {
+function computeResiduals(stretches: readonly TimeBlockSeries[], x: SummedField, y: SummedField): number[][] {
   const totals = sumBlocks(stretches);
   const ratio = totals[x] / totals[y];
   return stretches.map((stretch) => {
-    const xValues = amountsOf(stretch, x);
-    const yValues = amountsOf(stretch, y);
+    const xValues = getBlockValues(stretch, x);
+    const yValues = getBlockValues(stretch, y);
     const { observedTime } = stretch;
     const residuals: number[] = [];
     for (let i = 0; i < observedTime.length; i++)
@@ -260,19 +264,21 @@ function computeResiduals(stretches: readonly Stretch[], x: SummedField, y: Summ
  * Returns the per-block values of a field. If absent, `sharedTime` defaults to the observed time, and
  * `suspectedReachable` to the suspected time.
  */
-export function amountsOf(stretch: Stretch, field: keyof Stretch): readonly number[] {
+export function getBlockValues(stretch: TimeBlockSeries, field: keyof TimeBlockSeries): readonly number[] {
   return stretch[field] ?? (field === 'sharedTime' ? stretch.observedTime : stretch.suspected);
 }
 
-const sumBlocks = oncePer((stretches: readonly Stretch[]): Readonly<Record<SummedField, number>> => {
-  const totals = { count: 0, observedTime: 0, suspected: 0, suspectedReachable: 0 };
-  for (const { count, observedTime, suspected, suspectedReachable = suspected } of stretches) {
-    for (let i = 0; i < count.length; i++) {
-      totals.count += count[i]!;
-      totals.observedTime += observedTime[i]!;
-      totals.suspected += suspected[i]!;
-      totals.suspectedReachable += suspectedReachable[i]!;
+const sumBlocks = memoizeWeak(
+  (stretches: readonly TimeBlockSeries[]): Readonly<Record<SummedField, number>> => {
+    const totals = { count: 0, observedTime: 0, suspected: 0, suspectedReachable: 0 };
+    for (const { count, observedTime, suspected, suspectedReachable = suspected } of stretches) {
+      for (let i = 0; i < count.length; i++) {
+        totals.count += count[i]!;
+        totals.observedTime += observedTime[i]!;
+        totals.suspected += suspected[i]!;
+        totals.suspectedReachable += suspectedReachable[i]!;
+      }
     }
-  }
-  return totals;
-});
+    return totals;
+  },
+);

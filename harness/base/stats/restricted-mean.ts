@@ -3,21 +3,21 @@
  * recompute it for bootstrap resamples.
  */
 import type { Ms } from '../model.ts';
-import { greatest } from './arrays.ts';
+import { findMax } from './arrays.ts';
 import {
   type CrashOutcome,
-  curveOf,
-  type IncidenceStep,
-  type Outcome,
-  type TimesByOutcome,
-  type Views,
+  type DetectionCurveStep,
+  type DetectionOutcome,
+  type DetectionTimesByOutcome,
+  kaplanMeierFromFrequencies,
+  type PerObserver,
 } from './survival.ts';
 
 /**
  * Crash outcomes in compact, columnar form. A view is what one observer saw of one crash. `times`, `kinds`
  * and `events` hold each view's detection time, outcome and crash index.
  */
-export interface ViewList {
+export interface CrashOutcomeColumns {
   /** The number of crashes, which is less than the number of views if a crash has several observers. */
   readonly count: number;
   readonly times: Float64Array;
@@ -27,12 +27,14 @@ export interface ViewList {
   readonly shares: Float64Array;
 }
 
-const OUTCOME_KINDS: readonly Outcome['kind'][] = ['censored', 'detected', 'missed'];
-/** The value in `ViewList.kinds` that marks a detected crash. */
-export const DETECTED = OUTCOME_KINDS.indexOf('detected');
+const OUTCOME_KINDS: readonly DetectionOutcome['kind'][] = ['censored', 'detected', 'missed'];
+/** The value in `CrashOutcomeColumns.kinds` that marks a detected crash. */
+export const DETECTED_OUTCOME_CODE = OUTCOME_KINDS.indexOf('detected');
 
 /** Packs the outcomes of crashes, grouped by crash, into typed arrays. */
-export function listOf(events: readonly Views<Outcome & Pick<CrashOutcome, 'share'>>[]): ViewList {
+export function packCrashOutcomes(
+  events: readonly PerObserver<DetectionOutcome & Pick<CrashOutcome, 'share'>>[],
+): CrashOutcomeColumns {
   const views = events.flat();
   return {
     count: events.length,
@@ -44,7 +46,7 @@ export function listOf(events: readonly Views<Outcome & Pick<CrashOutcome, 'shar
 }
 
 /** Concatenates columns of crash outcomes, renumbering the crashes so that their indices stay unique. */
-export function joinedLists(lists: readonly ViewList[]): ViewList {
+export function concatCrashOutcomeColumns(lists: readonly CrashOutcomeColumns[]): CrashOutcomeColumns {
   let count = 0;
   const events = lists.flatMap((list) => {
     const first = count;
@@ -64,25 +66,27 @@ export function joinedLists(lists: readonly ViewList[]): ViewList {
  * Returns the mean detection time, or undefined if there were no crashes. The mean is restricted: a detection
  * time beyond the longest observed wait counts as that wait.
  */
-export function meanOf(times: TimesByOutcome): Ms | undefined {
-  const longest = longestIn(times);
-  return longest === undefined ? undefined : areaAbove(curveOf(times, 1), longest);
+export function computeMeanDetectionTime(times: DetectionTimesByOutcome): Ms | undefined {
+  const longest = findLongestObservedWait(times);
+  return longest === undefined
+    ? undefined
+    : computeRestrictedMean(kaplanMeierFromFrequencies(times, 1), longest);
 }
 
 /**
  * Returns the longest time that an observer waited after a crash, whether or not it detected the crash.
  * Returns undefined if there were no crashes.
  */
-export function longestIn(times: TimesByOutcome): Ms | undefined {
+export function findLongestObservedWait(times: DetectionTimesByOutcome): Ms | undefined {
   const longest = Object.values(times).flatMap((table) => table.times.at(-1) ?? []);
-  return longest.length > 0 ? greatest(longest) : undefined;
+  return longest.length > 0 ? findMax(longest) : undefined;
 }
 
 /**
  * Returns the restricted mean detection time: the area above the detection curve up to `limit`. A crash that
  * is still undetected at `limit` counts as `limit`.
  */
-export function areaAbove(curve: readonly IncidenceStep[], limit: Ms): Ms {
+export function computeRestrictedMean(curve: readonly DetectionCurveStep[], limit: Ms): Ms {
   let area = 0;
   let from = 0;
   let undetected = 1;
@@ -103,12 +107,12 @@ export function areaAbove(curve: readonly IncidenceStep[], limit: Ms): Ms {
  * @returns a function that takes how often each group was drawn, and returns the restricted mean of that
  * resample
  */
-export function restrictedMean(
-  list: ViewList,
+export function createRestrictedMeanStatistic(
+  list: CrashOutcomeColumns,
   limit: Ms,
   groups: number = list.count,
 ): (counts: Uint32Array) => Ms {
-  if (list.kinds.every((kind) => kind === DETECTED) && list.times.every((time) => time <= limit))
+  if (list.kinds.every((kind) => kind === DETECTED_OUTCOME_CODE) && list.times.every((time) => time <= limit))
     return createPlainMeanStatistic(list, groups);
   const order = Uint32Array.from(list.times.keys()).sort((a, b) => list.times[a]! - list.times[b]!);
   const times = Float64Array.from(order, (view) => list.times[view]!);
@@ -142,7 +146,7 @@ export function restrictedMean(
       let ended = 0;
       for (; i < times.length && times[i] === time; i++) {
         const count = counts[owners[i]!]!;
-        if (kinds[i] === DETECTED) detections += count;
+        if (kinds[i] === DETECTED_OUTCOME_CODE) detections += count;
         else ended += count;
       }
       if (detections + ended === 0) continue;
@@ -184,7 +188,8 @@ function findDetectionSequences(
 ): Map<number, DetectionSequence> {
   const sequences = new Map<number, DetectionSequence>();
   for (let start = 0, end = 0; start < times.length; start = end + 1) {
-    for (end = start; end < times.length && kinds[end] === DETECTED && times[end]! < limit; ) end++;
+    for (end = start; end < times.length && kinds[end] === DETECTED_OUTCOME_CODE && times[end]! < limit; )
+      end++;
     // A detection at the same time as a censored or missed crash is processed with that crash, so exclude it
     // from the sequence.
     let first = start;
@@ -217,7 +222,10 @@ function dotProduct(counts: Uint32Array, amounts: Float64Array | Uint32Array): n
  * Returns a function that computes the ordinary mean of a resample. The ordinary mean equals the restricted
  * mean if every crash was detected within the limit.
  */
-function createPlainMeanStatistic({ times, events }: ViewList, groups: number): (counts: Uint32Array) => Ms {
+function createPlainMeanStatistic(
+  { times, events }: CrashOutcomeColumns,
+  groups: number,
+): (counts: Uint32Array) => Ms {
   const views = new Float64Array(groups);
   const totals = new Float64Array(groups);
   events.forEach((event, view) => {

@@ -1,8 +1,13 @@
 import { expect, test } from 'vitest';
 import { Rng } from './random.ts';
-import { listOf } from './restricted-mean.ts';
-import { gainBySpread } from './spread.ts';
-import { curveOf, detectionQuantile, detectionTimes, quantileInterval } from './survival.ts';
+import { packCrashOutcomes } from './restricted-mean.ts';
+import { estimateSystematicSamplingGain } from './spread.ts';
+import {
+  findCurveQuantile,
+  kaplanMeierFromFrequencies,
+  quantileConfidenceInterval,
+  tabulateDetectionTimes,
+} from './survival.ts';
 
 /** A timeout of 250 ms with a heartbeat every 100 ms, a part of which are lost. The median is 200 ms without losses. */
 function crashes(count: number, isEven: boolean, loss: number, random: Rng) {
@@ -30,10 +35,13 @@ test.each([
     let plainWidth = 0;
     for (let round = 0; round < ROUNDS; round++) {
       const views = crashes(count, spread === 'evenly', loss, random);
-      const curve = curveOf(detectionTimes(views), 1);
-      const gain = gainBySpread(listOf(views.map((view) => [view])), detectionQuantile(curve, 0.5)!);
-      const { low, high } = quantileInterval(curve, 0.5, 0.025, gain);
-      const plain = quantileInterval(curve, 0.5);
+      const curve = kaplanMeierFromFrequencies(tabulateDetectionTimes(views), 1);
+      const gain = estimateSystematicSamplingGain(
+        packCrashOutcomes(views.map((view) => [view])),
+        findCurveQuantile(curve, 0.5)!,
+      );
+      const { low, high } = quantileConfidenceInterval(curve, 0.5, 0.025, gain);
+      const plain = quantileConfidenceInterval(curve, 0.5);
       if (low! <= median && median <= high!) covered++;
       width += high! - low!;
       plainWidth += plain.high! - plain.low!;
@@ -45,5 +53,5 @@ test.each([
 
 test('without the place of crashes in the heartbeat period, nothing is gained', () => {
   const views = crashes(24, true, 0, new Rng(3, 'unknown')).map(({ kind, time }) => [{ kind, time }]);
-  expect(gainBySpread(listOf(views), 200)).toBe(1);
+  expect(estimateSystematicSamplingGain(packCrashOutcomes(views), 200)).toBe(1);
 });

@@ -3,8 +3,8 @@
  * sampling).
  */
 import type { Ms } from '../model.ts';
-import { deviationsOf, effectiveNumber, TAIL } from './intervals.ts';
-import { DETECTED, type ViewList } from './restricted-mean.ts';
+import { CI_TAIL_PROBABILITY, kishEffectiveSampleSize, normalQuantile } from './intervals.ts';
+import { type CrashOutcomeColumns, DETECTED_OUTCOME_CODE } from './restricted-mean.ts';
 
 /**
  * Returns how many randomly timed crashes carry as much information as one evenly spread crash, for the
@@ -21,15 +21,15 @@ import { DETECTED, type ViewList } from './restricted-mean.ts';
  * @param unseen the fraction of crashes that could hit an already suspected peer, if no crash in the sample
  * did
  */
-export function gainBySpread(
-  { count, times, kinds, events, shares }: ViewList,
+export function estimateSystematicSamplingGain(
+  { count, times, kinds, events, shares }: CrashOutcomeColumns,
   time: Ms,
   unseen = 0,
 ): number {
   const seen = new Float64Array(count);
   const detected = new Float64Array(count);
   events.forEach((event, view) => {
-    const isDetected = kinds[view] === DETECTED;
+    const isDetected = kinds[view] === DETECTED_OUTCOME_CODE;
     // The wait ended before `time` without a detection, so this view cannot tell whether the crash is
     // detected by then.
     if (!isDetected && times[view]! < time) return;
@@ -58,9 +58,9 @@ export function gainBySpread(
     previousResidual = residual;
     discrepancy = Math.max(discrepancy, Math.abs(shares[event]! - (i + 0.5) / n) - 0.5 / n);
   });
-  const z = deviationsOf(1 - TAIL);
+  const z = normalQuantile(1 - CI_TAIL_PROBABILITY);
   const halfWidth =
     (z * Math.sqrt((squares * n) / (2 * (n - 1)))) / views + discrepancy + unseen * (1 - detectedFraction);
   const effectiveSize = detectedFraction * (1 - detectedFraction) * (z / halfWidth) ** 2;
-  return Math.max(1, effectiveSize / effectiveNumber([...seen]));
+  return Math.max(1, effectiveSize / kishEffectiveSampleSize([...seen]));
 }

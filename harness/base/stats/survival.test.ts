@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
-import { fewestFor } from './intervals.ts';
+import { minSampleSizeForQuantile } from './intervals.ts';
 import { Rng } from './random.ts';
-import { detectionCurve, detectionQuantile, quantileInterval } from './survival.ts';
+import { findCurveQuantile, kaplanMeierDetectionCurve, quantileConfidenceInterval } from './survival.ts';
 
 const detected = (time: number) => ({ kind: 'detected' as const, time });
 const censored = (time: number) => ({ kind: 'censored' as const, time });
@@ -10,7 +10,8 @@ const missed = (time: number) => ({ kind: 'missed' as const, time });
 type Outcome = ReturnType<typeof detected | typeof censored | typeof missed>;
 
 /** Each crash seen by one observer. */
-const curveOf = (outcomes: readonly Outcome[]) => detectionCurve(outcomes.map((outcome) => [outcome]));
+const curveOf = (outcomes: readonly Outcome[]) =>
+  kaplanMeierDetectionCurve(outcomes.map((outcome) => [outcome]));
 
 test('where every crash is detected the curve is the plain share', () => {
   const curve = curveOf([30, 10, 20, 20].map(detected));
@@ -19,7 +20,7 @@ test('where every crash is detected the curve is the plain share', () => {
     { time: 20, detected: 0.75 },
     { time: 30, detected: 1 },
   ]);
-  expect(detectionQuantile(curve, 0.5)).toBe(20);
+  expect(findCurveQuantile(curve, 0.5)).toBe(20);
 });
 
 test('a censored crash counts as long as it was looked at (Kaplan and Meier)', () => {
@@ -31,14 +32,14 @@ test('a censored crash counts as long as it was looked at (Kaplan and Meier)', (
 test('a restart only ends the wait, so crashes that were too short change no detection time', () => {
   const curve = curveOf([detected(1), missed(2), detected(3), missed(4)]);
   expect(curve.at(-1)).toMatchObject({ time: 3, detected: 0.625 });
-  expect(detectionQuantile(curve, 0.9)).toBeUndefined();
+  expect(findCurveQuantile(curve, 0.9)).toBeUndefined();
   const random = new Rng(6, 'restarts');
   const outcomes = Array.from({ length: 20_000 }, () => {
     const time = 150 + 100 * random.float();
     const back = random.exponential(400);
     return time <= back ? detected(time) : missed(back);
   });
-  expect(detectionQuantile(curveOf(outcomes), 0.5)).toBeCloseTo(200, -0.5);
+  expect(findCurveQuantile(curveOf(outcomes), 0.5)).toBeCloseTo(200, -0.5);
 });
 
 test('leaving out or miscounting censored crashes would bias: the estimate does not', () => {
@@ -49,9 +50,9 @@ test('leaving out or miscounting censored crashes would bias: the estimate does 
     return time <= looked ? detected(time) : censored(looked);
   });
   // the true median of an exponential law of mean 10
-  expect(detectionQuantile(curveOf(outcomes), 0.5)).toBeCloseTo(6.93, 0);
+  expect(findCurveQuantile(curveOf(outcomes), 0.5)).toBeCloseTo(6.93, 0);
   const only = outcomes.filter(({ kind }) => kind === 'detected');
-  expect(detectionQuantile(curveOf(only), 0.5)!).toBeLessThan(4);
+  expect(findCurveQuantile(curveOf(only), 0.5)!).toBeLessThan(4);
 });
 
 test.each([
@@ -60,14 +61,14 @@ test.each([
   [0.99, 368],
 ])('the %d quantile has an upper bound from %d crashes on, and none from one fewer', (share, fewest) => {
   const high = (n: number) =>
-    quantileInterval(curveOf(Array.from({ length: n }, (_, i) => detected(i))), share).high;
-  expect(fewestFor(share)).toBe(fewest);
+    quantileConfidenceInterval(curveOf(Array.from({ length: n }, (_, i) => detected(i))), share).high;
+  expect(minSampleSizeForQuantile(share)).toBe(fewest);
   expect(high(fewest)).not.toBeNull();
   expect(high(fewest - 1)).toBeNull();
 });
 
 test('of one crash nothing is known about any quantile', () => {
-  expect(quantileInterval(curveOf([detected(100)]), 0.5)).toEqual({ low: null, high: null });
+  expect(quantileConfidenceInterval(curveOf([detected(100)]), 0.5)).toEqual({ low: null, high: null });
 });
 
 test('an interval is that of the order statistics where nothing is censored, and covers as often as it promises', () => {
@@ -75,7 +76,7 @@ test('an interval is that of the order statistics where nothing is censored, and
   let covered = 0;
   for (let round = 0; round < 1000; round++) {
     const curve = curveOf(Array.from({ length: 60 }, () => detected(random.float())));
-    const { low, high } = quantileInterval(curve, 0.5);
+    const { low, high } = quantileConfidenceInterval(curve, 0.5);
     // the 22nd and the 39th of 60
     expect([low, high]).toEqual([curve[21]!.time, curve[38]!.time]);
     if (low! <= 0.5 && 0.5 <= high!) covered++;
@@ -87,7 +88,9 @@ test('crashes that were watched for a moment only neither move the interval off 
   const times = Array.from({ length: 20 }, (_, i) => 500 + 50 * i);
   const few = times.map(detected);
   const more = [...times.map(detected), ...times.map(() => censored(0.1))];
-  expect(quantileInterval(curveOf(more), 0.5)).toEqual(quantileInterval(curveOf(few), 0.5));
+  expect(quantileConfidenceInterval(curveOf(more), 0.5)).toEqual(
+    quantileConfidenceInterval(curveOf(few), 0.5),
+  );
 });
 
 test('the interval covers under censoring too', () => {
@@ -101,7 +104,7 @@ test('the interval covers under censoring too', () => {
         return time <= looked ? detected(time) : censored(looked);
       }),
     );
-    const { low, high } = quantileInterval(curve, 0.5);
+    const { low, high } = quantileConfidenceInterval(curve, 0.5);
     if ((low ?? 0) <= 6.931 && 6.931 <= (high ?? Number.POSITIVE_INFINITY)) covered++;
   }
   expect(covered / 500).toBeGreaterThan(0.93);
@@ -115,7 +118,7 @@ test('a crash that eight observers saw alike bounds no more than one that one ob
       const time = random.float();
       return Array.from({ length: 8 }, () => detected(time + 1e-6 * random.float()));
     });
-    const { low, high } = quantileInterval(detectionCurve(events), 0.5);
+    const { low, high } = quantileConfidenceInterval(kaplanMeierDetectionCurve(events), 0.5);
     if (low! <= 0.5 && 0.5 <= high!) covered++;
   }
   expect(covered / 500).toBeGreaterThan(0.93);
@@ -145,9 +148,9 @@ prop.prop([
   ),
   fc.constantFrom(0.5, 0.9, 0.99),
 ])('an estimate lies within its interval', (events, share) => {
-  const curve = detectionCurve(events.map((views) => views.map(([time, make]) => make(time))));
-  const value = detectionQuantile(curve, share);
-  const { low, high } = quantileInterval(curve, share);
+  const curve = kaplanMeierDetectionCurve(events.map((views) => views.map(([time, make]) => make(time))));
+  const value = findCurveQuantile(curve, share);
+  const { low, high } = quantileConfidenceInterval(curve, share);
   if (value !== undefined && low !== null) expect(low).toBeLessThanOrEqual(value);
   if (value !== undefined && high !== null) expect(high).toBeGreaterThanOrEqual(value);
 });

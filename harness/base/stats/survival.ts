@@ -8,9 +8,15 @@
  */
 import type { Ms } from '../model.ts';
 import { partitionPoint, sum } from './arrays.ts';
-import { type Frequencies, FrequencyTally } from './frequencies.ts';
-import { type Bounds, effectiveGroups, surelyAtLeast, surelyAtMost, TAIL } from './intervals.ts';
-import { Tallies } from './tally.ts';
+import { type DurationFrequencyTable, FrequencyTally } from './frequencies.ts';
+import {
+  CI_TAIL_PROBABILITY,
+  type ConfidenceBounds,
+  countEffectiveGroups,
+  isProportionSignificantlyAbove,
+  isProportionSignificantlyBelow,
+} from './intervals.ts';
+import { CompositeTally } from './tally.ts';
 
 /** Whether and when one observer detected one crash. */
 export interface CrashOutcome {
@@ -40,16 +46,16 @@ export interface CrashOutcome {
 }
 
 /** A possibly censored detection time: the fields of a crash outcome that survival analysis needs. */
-export type Outcome = Pick<CrashOutcome, 'kind' | 'time'>;
+export type DetectionOutcome = Pick<CrashOutcome, 'kind' | 'time'>;
 
 /**
  * One entry for each observer of a single event, such as a crash or a partition. The entries are not
  * statistically independent.
  */
-export type Views<T> = readonly T[];
+export type PerObserver<T> = readonly T[];
 
 /** One step of the cumulative detection curve. */
-export interface IncidenceStep {
+export interface DetectionCurveStep {
   readonly time: Ms;
   /** The fraction of crashes detected by `time`. */
   readonly detected: number;
@@ -67,20 +73,25 @@ export interface IncidenceStep {
  * The effective sample size at a step is the number at risk divided by the surviving fraction (Peto 1977;
  * Dorey and Korn, Stat. Med. 6, 1987). All observers of one crash count as one sample.
  */
-export function detectionCurve(events: readonly Views<Outcome>[]): readonly IncidenceStep[] {
+export function kaplanMeierDetectionCurve(
+  events: readonly PerObserver<DetectionOutcome>[],
+): readonly DetectionCurveStep[] {
   const views = events.flat();
-  return curveOf(detectionTimes(views), effectiveGroups(events) / views.length);
+  return kaplanMeierFromFrequencies(
+    tabulateDetectionTimes(views),
+    countEffectiveGroups(events) / views.length,
+  );
 }
 
 /**
  * Computes the cumulative detection curve (one minus Kaplan–Meier) from frequency tables of detection times.
  * @param sampleWeight the number of independent crashes that one recorded time is equivalent to
  */
-export function curveOf(
-  { detected: detections, missed, censored }: TimesByOutcome,
+export function kaplanMeierFromFrequencies(
+  { detected: detections, missed, censored }: DetectionTimesByOutcome,
   sampleWeight: number,
-): IncidenceStep[] {
-  const steps: IncidenceStep[] = [];
+): DetectionCurveStep[] {
+  const steps: DetectionCurveStep[] = [];
   let atRisk = sum([detections, missed, censored].flatMap(({ counts }) => counts));
   let surviving = 1;
   let detected = 0;
@@ -103,7 +114,7 @@ export function curveOf(
  * Frequency tables of how long observers waited after a crash, one for each outcome: detected, missed or
  * censored.
  */
-export type TimesByOutcome = Readonly<Record<Outcome['kind'], Frequencies>>;
+export type DetectionTimesByOutcome = Readonly<Record<DetectionOutcome['kind'], DurationFrequencyTable>>;
 
 const createEmptyTables = () => ({
   detected: new FrequencyTally(),
@@ -112,45 +123,48 @@ const createEmptyTables = () => ({
 });
 
 /** Accumulates detection times in one frequency table per outcome. */
-export class DetectionTally extends Tallies<ReturnType<typeof createEmptyTables>> {
+export class DetectionTimeTally extends CompositeTally<ReturnType<typeof createEmptyTables>> {
   constructor() {
     super(createEmptyTables());
   }
 
-  add({ kind, time }: Outcome, count = 1): void {
+  add({ kind, time }: DetectionOutcome, count = 1): void {
     this.all[kind].add(time, count);
   }
 }
 
 /** Builds one frequency table of waiting times for each outcome: detected, missed and censored. */
-export function detectionTimes(views: readonly Outcome[]): TimesByOutcome {
-  const tally = new DetectionTally();
+export function tabulateDetectionTimes(views: readonly DetectionOutcome[]): DetectionTimesByOutcome {
+  const tally = new DetectionTimeTally();
   for (const view of views) tally.add(view);
   return tally.parts;
 }
 
-export function sumOfTimes(tables: readonly TimesByOutcome[]): TimesByOutcome {
+export function mergeDetectionTimes(tables: readonly DetectionTimesByOutcome[]): DetectionTimesByOutcome {
   if (tables.length === 1) return tables[0]!;
-  const tally = new DetectionTally();
+  const tally = new DetectionTimeTally();
   for (const times of tables) tally.join(times);
   return tally.parts;
 }
 
 /** Returns the median detection time, or undefined if too few crashes were detected. */
-export function medianOf(times: TimesByOutcome): Ms | undefined {
-  return quantileOfTimes(times, 0.5);
+export function computeMedianDetectionTime(times: DetectionTimesByOutcome): Ms | undefined {
+  return computeDetectionTimeQuantile(times, 0.5);
 }
 
 /**
  * Returns the time by which the given fraction of crashes is detected, or undefined if too few crashes were
  * detected.
  */
-export function quantileOfTimes(times: TimesByOutcome, fraction: number): Ms | undefined {
-  return detectionQuantile(curveOf(times, 1), fraction);
+export function computeDetectionTimeQuantile(
+  times: DetectionTimesByOutcome,
+  fraction: number,
+): Ms | undefined {
+  return findCurveQuantile(kaplanMeierFromFrequencies(times, 1), fraction);
 }
 
 /** Returns the time at which a detection curve reaches the given fraction, or undefined if it never does. */
-export function detectionQuantile(steps: readonly IncidenceStep[], fraction: number): Ms | undefined {
+export function findCurveQuantile(steps: readonly DetectionCurveStep[], fraction: number): Ms | undefined {
   return steps.find(({ detected }) => detected >= fraction - 1e-12)?.time;
 }
 
@@ -160,20 +174,25 @@ export function detectionQuantile(steps: readonly IncidenceStep[], fraction: num
  * Without censoring, the bounds are order statistics. A bound is null if there are too few crashes.
  * @param tail the error probability on each side
  * @param gain the factor by which evenly spread crashes increase the effective sample size (see
- * `gainBySpread`)
+ * `estimateSystematicSamplingGain`)
  */
-export function quantileInterval(
-  steps: readonly IncidenceStep[],
+export function quantileConfidenceInterval(
+  steps: readonly DetectionCurveStep[],
   fraction: number,
-  tail: number = TAIL,
+  tail: number = CI_TAIL_PROBABILITY,
   gain = 1,
-): Bounds {
+): ConfidenceBounds {
   const high = partitionPoint(
     steps.length,
-    (i) => !surelyAtLeast(fraction, steps[i]!.detected, gain * steps[i]!.worth, tail),
+    (i) => !isProportionSignificantlyAbove(fraction, steps[i]!.detected, gain * steps[i]!.worth, tail),
   );
   const low = partitionPoint(steps.length, (i) =>
-    surelyAtMost(fraction, i === 0 ? 0 : steps[i - 1]!.detected, gain * steps[i]!.worth, tail),
+    isProportionSignificantlyBelow(
+      fraction,
+      i === 0 ? 0 : steps[i - 1]!.detected,
+      gain * steps[i]!.worth,
+      tail,
+    ),
   );
   return { low: steps[low - 1]?.time ?? null, high: steps[high]?.time ?? null };
 }

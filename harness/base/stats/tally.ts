@@ -18,7 +18,7 @@ type PartOf<T> = T extends Tally<infer P> ? P : T extends readonly Tally<infer P
  * A record of named accumulators that are merged together. A field can be a number, an array, a nested tally,
  * or any other value, of which the first is kept.
  */
-export class Tallies<T extends object> {
+export class CompositeTally<T extends object> {
   readonly all: T;
 
   constructor(all: T) {
@@ -56,7 +56,7 @@ function isTally(value: unknown): value is Tally {
 }
 
 /** A tally that keeps the maximum of all numbers joined into it. */
-export class Most implements Tally<number> {
+export class MaxTally implements Tally<number> {
   parts: number;
 
   constructor(initial: number) {

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { targetsHost } from '../../base/effects.ts';
 import type { FaultEvent, Ms } from '../../base/model.ts';
-import { greatest, sumBy } from '../../base/stats/arrays.ts';
+import { findMax, sumBy } from '../../base/stats/arrays.ts';
 import { defineFault, throughout } from './define.ts';
 
 export default defineFault({
@@ -32,5 +32,5 @@ export function longestWait(faultEvents: readonly FaultEvent[]): Ms {
   const busyCores = busy.map(({ from: at }) =>
     sumBy(busy, ({ from, until, cores }) => (from <= at && at <= until ? cores : 0)),
   );
-  return MAX_WAIT_IN_MEANS * WAIT_PER_CORE * greatest([0, ...busyCores]);
+  return MAX_WAIT_IN_MEANS * WAIT_PER_CORE * findMax([0, ...busyCores]);
 }

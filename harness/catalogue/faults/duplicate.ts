@@ -1,4 +1,4 @@
-import { distributionText } from '../../base/stats/distributions.ts';
+import { distributionTextSchema } from '../../base/stats/distributions.ts';
 import { percent } from '../../base/util/units.ts';
 import { defineFault, throughout } from './define.ts';
 
@@ -9,7 +9,7 @@ export default defineFault({
   target: 'link',
   params: {
     rate: percent.describe('Probability that a heartbeat arrives twice.'),
-    after: distributionText
+    after: distributionTextSchema
       .prefault('1ms')
       .describe('Time between the two copies, as a duration or a distribution.'),
   },

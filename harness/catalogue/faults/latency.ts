@@ -1,5 +1,5 @@
 import type { LinkImpairment } from '../../base/model.ts';
-import { distributionText } from '../../base/stats/distributions.ts';
+import { distributionTextSchema } from '../../base/stats/distributions.ts';
 import { delay as anyDelay, defineFault, positiveDelay, throughout } from './define.ts';
 
 export default defineFault({
@@ -15,7 +15,7 @@ export default defineFault({
       .describe(
         'The delay varies uniformly by up to this much in either direction. Must not exceed `delay`.',
       ),
-    law: distributionText
+    law: distributionTextSchema
       .optional()
       .describe(
         'Delay distribution to use instead of `delay`, such as `lognormal:median=80ms,sigma=0.4`. `trace:mine.fltrace` uses the delays of a trace. Not available on live links.',

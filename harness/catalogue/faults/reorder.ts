@@ -1,4 +1,4 @@
-import { distributionText } from '../../base/stats/distributions.ts';
+import { distributionTextSchema } from '../../base/stats/distributions.ts';
 import { percent } from '../../base/util/units.ts';
 import { defineFault, throughout } from './define.ts';
 
@@ -8,7 +8,7 @@ export default defineFault({
   target: 'link',
   params: {
     rate: percent.describe('Probability that a heartbeat is delayed.'),
-    by: distributionText.describe(
+    by: distributionTextSchema.describe(
       'The delay, as a duration or a distribution. A delay of more than one interval reorders heartbeats.',
     ),
   },

@@ -1,4 +1,4 @@
-import { distributionText } from '../../base/stats/distributions.ts';
+import { distributionTextSchema } from '../../base/stats/distributions.ts';
 import { defineFault, throughout } from './define.ts';
 
 export default defineFault({
@@ -6,7 +6,7 @@ export default defineFault({
   description: 'slows down a node, as with swapping, CPU throttling or a failing disk',
   target: 'node',
   params: {
-    work: distributionText.describe(
+    work: distributionTextSchema.describe(
       'Processing time per message or timer, as a duration or a distribution. The node processes one at a time.',
     ),
   },

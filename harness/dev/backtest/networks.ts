@@ -1,7 +1,7 @@
 /** Generates heartbeat traces for the backtest, on networks with different kinds of faults. */
 import type { Link, Ms } from '../../base/model.ts';
 import { lowerBound } from '../../base/stats/arrays.ts';
-import { distributionOf } from '../../base/stats/distributions.ts';
+import { createDistribution } from '../../base/stats/distributions.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { HOUR } from '../../base/util/units.ts';
 import { generate } from '../../trace/generate/generate.ts';
@@ -38,7 +38,7 @@ const drawLogUniform = (random: Rng, low: number, high: number): number =>
 const FAULT_MODELS: Readonly<Record<string, FaultModel>> = {
   quiet: () => ({}),
   jitter: (random) => ({
-    delay: distributionOf('lognormal', {
+    delay: createDistribution('lognormal', {
       median: drawLogUniform(random, 5, 100),
       sigma: drawLogUniform(random, 0.5, 1.2),
     }),
@@ -53,14 +53,14 @@ const FAULT_MODELS: Readonly<Record<string, FaultModel>> = {
   pauses: (random) => ({
     stalls: {
       every: drawLogUniform(random, HOUR / 2, 12 * HOUR),
-      for: distributionOf('lognormal', { median: drawLogUniform(random, 500, 15_000), sigma: 0.5 }),
+      for: createDistribution('lognormal', { median: drawLogUniform(random, 500, 15_000), sigma: 0.5 }),
     },
   }),
   outages: (random) => ({
     outages: [
       {
         every: drawLogUniform(random, 0.5 * DAY_MS, 4 * DAY_MS),
-        for: distributionOf('lognormal', { median: drawLogUniform(random, 10_000, 120_000), sigma: 1 }),
+        for: createDistribution('lognormal', { median: drawLogUniform(random, 10_000, 120_000), sigma: 1 }),
       },
     ],
   }),
@@ -84,7 +84,7 @@ export function generateNetwork(seed: number, days: number): RecordedNetwork {
   const model: TraceModel = {
     interval: INTERVAL_MS,
     schedule: 'absolute',
-    delay: distributionOf('lognormal', { median: drawLogUniform(random, 0.2, 40), sigma: 0.3 }),
+    delay: createDistribution('lognormal', { median: drawLogUniform(random, 0.2, 40), sigma: 0.3 }),
     correlation: 0,
     loss: 0,
     fifo: true,

@@ -3,7 +3,7 @@
  * and the number of faults.
  */
 import type { Ms } from '../../base/model.ts';
-import { greatest, least } from '../../base/stats/arrays.ts';
+import { findMax, findMin } from '../../base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../base/util/format-time.ts';
 import { computeMedianOutage, summarizeFailoversByKind } from '../../judge/scoring/real-systems/failovers.ts';
 import { SHORTEST_OUTAGE } from '../../trace/writes.ts';
@@ -60,7 +60,7 @@ const NOT_MEASURED = 'not measured yet';
 function formatCell(times: readonly Ms[], faults: number, typical: string): string {
   if (times.length === 0) return `never (${faults})`;
   const number = times.length === faults ? String(faults) : `${times.length} of ${faults}`;
-  const [from, to] = [least(times), greatest(times)].map((time) =>
+  const [from, to] = [findMin(times), findMax(times)].map((time) =>
     formatMeasuredSeconds(time).replace(' s', ''),
   );
   return `${typical} (${times.length > 1 ? `${from}–${to}, ` : ''}${number})`;

@@ -1,9 +1,9 @@
 /** Builds `Evidence` from plain data, for tests whose expected estimates are computed by hand. */
 import type { Ms } from '../../base/model.ts';
 import { sum } from '../../base/stats/arrays.ts';
-import type { Stretch } from '../../base/stats/blocks.ts';
+import type { TimeBlockSeries } from '../../base/stats/blocks.ts';
 import { Rng } from '../../base/stats/random.ts';
-import { listOf } from '../../base/stats/restricted-mean.ts';
+import { packCrashOutcomes } from '../../base/stats/restricted-mean.ts';
 import type { CrashOutcome } from '../../base/stats/survival.ts';
 import { CrashDetectionTally, EventDetectionTally } from '../../judge/scoring/aggregation/events.ts';
 import type { Evidence } from '../../judge/scoring/aggregation/evidence.ts';
@@ -15,7 +15,7 @@ export function literalEvidence(overrides: Partial<Evidence> = {}): Evidence {
   return {
     ...ZERO_CANDIDATE_SUMS,
     crashes: new CrashDetectionTally().crashes(),
-    firstCrashes: listOf([]),
+    firstCrashes: packCrashOutcomes([]),
     unreachable: noEvents,
     retrust: noEvents,
     outages: noEvents,
@@ -45,15 +45,15 @@ export function crashEvidence(
   const events = crashes.map((views) => [views].flat());
   const tally = new CrashDetectionTally();
   for (const views of events) tally.add(views);
-  return literalEvidence({ crashes: tally.crashes(), firstCrashes: listOf(events), ...overrides });
+  return literalEvidence({ crashes: tally.crashes(), firstCrashes: packCrashOutcomes(events), ...overrides });
 }
 
 /**
  * Builds evidence of false positives in one-second blocks.
  * @param count the number of false positives in each block. By default, each lasts 50 ms.
  */
-export function blockEvidence(count: readonly number[], overrides: Partial<Stretch> = {}): Evidence {
-  const stretch: Stretch = {
+export function blockEvidence(count: readonly number[], overrides: Partial<TimeBlockSeries> = {}): Evidence {
+  const stretch: TimeBlockSeries = {
     count,
     observedTime: count.map(() => 1000),
     suspected: count.map((events) => 50 * events),

@@ -6,9 +6,9 @@ import { median } from '../../base/stats/arrays.ts';
 import { loadDetector } from '../../judge/candidates/load.ts';
 import { opinionTimeline, replayOpinions } from '../../judge/candidates/opinions.ts';
 import { scoreObservation } from '../../judge/scoring/observation.ts';
-import { pairsOf } from '../../judge/scoring/pairs.ts';
-import { scopeOf } from '../../judge/scoring/scope.ts';
-import { scoredPhases } from '../../judge/scoring/truth.ts';
+import { buildObserverPeerPairs } from '../../judge/scoring/pairs.ts';
+import { buildScoringScope } from '../../judge/scoring/scope.ts';
+import { getPlannedScoredSpans } from '../../judge/scoring/truth.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 
 export interface ParityFigures {
@@ -63,8 +63,10 @@ export async function figuresOf(
   let missed = 0;
   const detections: Ms[] = [];
   for (const trial of trials) {
-    const pairs = pairsOf(trial).filter(({ observation }) => names.has(linkName(observation.link)));
-    const { views } = scopeOf(trial, pairs, scoredPhases(trial));
+    const pairs = buildObserverPeerPairs(trial).filter(({ observation }) =>
+      names.has(linkName(observation.link)),
+    );
+    const { views } = buildScoringScope(trial, pairs, getPlannedScoredSpans(trial));
     pairs.forEach(({ observation, fresh }, i) => {
       const changes = replayOpinions(trial, observation, fresh, definition, candidate);
       const score = scoreObservation(views[i]!, opinionTimeline(changes, trial.end.end));

@@ -10,12 +10,12 @@ import {
   type ScenarioResult,
 } from '../../base/result.ts';
 import type { Estimate } from '../../base/stats/intervals.ts';
-import { meanOf } from '../../base/stats/restricted-mean.ts';
-import { medianOf } from '../../base/stats/survival.ts';
+import { computeMeanDetectionTime } from '../../base/stats/restricted-mean.ts';
+import { computeMedianDetectionTime } from '../../base/stats/survival.ts';
 import { CrashDetectionTally } from '../../judge/scoring/aggregation/events.ts';
-import { detectorMetrics } from '../../judge/scoring/metrics.ts';
+import { perCandidateMetrics } from '../../judge/scoring/metrics.ts';
 import { scenarioMetrics } from '../../judge/scoring/overhead/overhead.ts';
-import { withFigures } from '../../judge/scoring/row.ts';
+import { addFiguresToRow } from '../../judge/scoring/row.ts';
 
 /** A name that breaks HTML, Markdown and CSV unless it is escaped. */
 export const EVIL = '</script><img src=x onerror=alert(1)>|`=1+1';
@@ -31,14 +31,16 @@ export const result: Result = {
   findings: [{ kind: 'invalid', scenario: 'crash', reason: 'a fault was not delivered' }],
   machine: { platform: 'linux x64', cpu: 'Test CPU', cores: 2, memoryGb: 8, node: '24.0.0' },
   harnessMemory: 120,
-  metrics: [...detectorMetrics, ...scenarioMetrics].map(({ id, label, unit, better, scope, definition }) => ({
-    id,
-    label,
-    unit,
-    better,
-    scope,
-    definition,
-  })),
+  metrics: [...perCandidateMetrics, ...scenarioMetrics].map(
+    ({ id, label, unit, better, scope, definition }) => ({
+      id,
+      label,
+      unit,
+      better,
+      scope,
+      definition,
+    }),
+  ),
   scenarios: [
     {
       id: 'crash',
@@ -135,7 +137,7 @@ export const result: Result = {
 };
 
 function row(detector: string, title: string, timeout: string, hasFalsePositives: boolean): Row {
-  return withFigures({
+  return addFiguresToRow({
     label: `${detector} timeout=${timeout}`,
     detector,
     title,
@@ -206,8 +208,8 @@ export function withCrashes(row: Row, crashes: readonly (readonly (Ms | null)[])
   const seen = tally.crashes();
   const metrics = {
     ...row.metrics,
-    detection_time_p50: { value: medianOf(seen.times) ?? null, n: seen.count },
-    detection_time_mean: { value: meanOf(seen.times) ?? null, n: seen.count },
+    detection_time_p50: { value: computeMedianDetectionTime(seen.times) ?? null, n: seen.count },
+    detection_time_mean: { value: computeMeanDetectionTime(seen.times) ?? null, n: seen.count },
   };
   const count = [row.metrics['false_positives']?.value ?? 0];
   const trials: PerTrialValues = {
@@ -222,11 +224,11 @@ export function withCrashes(row: Row, crashes: readonly (readonly (Ms | null)[])
     ],
     observed: { observedTime: [[1000]], crashes: [views.flat().map(({ crash }) => crash)] },
   };
-  return withFigures({ ...row, metrics, trials }, seen);
+  return addFiguresToRow({ ...row, metrics, trials }, seen);
 }
 
 function allMetrics(values: Record<string, Estimate>): Record<string, Estimate> {
-  return Object.fromEntries(detectorMetrics.map(({ id }) => [id, values[id] ?? { value: null }]));
+  return Object.fromEntries(perCandidateMetrics.map(({ id }) => [id, values[id] ?? { value: null }]));
 }
 
 const invalid = result.scenarios[0]!;

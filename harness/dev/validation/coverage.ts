@@ -5,7 +5,7 @@
 import { run } from '../../app/api/run.ts';
 import type { Row } from '../../base/result.ts';
 import type { Estimate } from '../../base/stats/intervals.ts';
-import { detectorMetrics } from '../../judge/scoring/metrics.ts';
+import { perCandidateMetrics } from '../../judge/scoring/metrics.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
 
 interface CoverageCase {
@@ -101,7 +101,7 @@ export async function measureCoverage(seed: number, signal?: AbortSignal): Promi
     const truth = await simulateMetrics(seed, LONG_RUN_DURATION);
     const shortRuns: Row['metrics'][] = [];
     for (let i = 1; i <= SHORT_RUN_COUNT; i++) shortRuns.push(await simulateMetrics(seed + i, true));
-    for (const { id, unit } of detectorMetrics) {
+    for (const { id, unit } of perCandidateMetrics) {
       const runsWithValue = shortRuns.filter(
         (metrics) => metrics[id]!.value !== null || typeof metrics[id]!.low === 'number',
       );
@@ -162,7 +162,7 @@ export function coverageSection(coverages: readonly Coverage[]): string {
     '',
     `| metric | ${titles.join(' | ')} |`,
     `|---|${titles.map(() => '---:|').join('')}`,
-    ...detectorMetrics
+    ...perCandidateMetrics
       .filter(({ id }) => coverages.some(({ figure }) => figure === id))
       .map(({ id, label }) => `| ${label} | ${titles.map((title) => formatCell(id, title)).join(' | ')} |`),
     '',

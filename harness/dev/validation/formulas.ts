@@ -1,7 +1,7 @@
 /** Formulas that predict the quality of service of detectors, for comparison with simulated values. */
 import jstat from 'jstat';
 import type { Ms } from '../../base/model.ts';
-import { deviationsOfPhi, logUpperTail } from '../../base/stats/normal.ts';
+import { deviationsOfPhi, logNormalUpperTail } from '../../base/stats/normal.ts';
 import { type Delays, qualityOf } from '../../judge/tuning/chen-quality.ts';
 
 // Chen's NFD-E with exponential delays is NFD-S with δ = margin + the mean of the last `window` delays. That
@@ -107,7 +107,7 @@ function expectedSampleDeviation(size: number): number {
  */
 function priorSuspicionCorrection(deviations: number, sd: Ms, mean: Ms): Ms {
   const density = Math.exp(-0.5 * deviations ** 2) / Math.sqrt(2 * Math.PI);
-  const square = (1 + deviations ** 2) * Math.exp(logUpperTail(deviations)) - deviations * density;
+  const square = (1 + deviations ** 2) * Math.exp(logNormalUpperTail(deviations)) - deviations * density;
   return (sd ** 2 * square) / (2 * mean);
 }
 

@@ -22,10 +22,10 @@ import { Replay, type SenderLife } from '../../judge/candidates/replay.ts';
 import { resolveCandidates } from '../../judge/candidates/resolve.ts';
 import type { Evidence } from '../../judge/scoring/aggregation/evidence.ts';
 import { scoreObservation } from '../../judge/scoring/observation.ts';
-import { scopeOf } from '../../judge/scoring/scope.ts';
+import { buildScoringScope } from '../../judge/scoring/scope.ts';
 import { scoreScenario } from '../../judge/scoring/score.ts';
-import { type ScoringPlan, scoringPlan, TrialScorer } from '../../judge/scoring/trial.ts';
-import { scoredPhases } from '../../judge/scoring/truth.ts';
+import { buildScoringPlan, type ScoringPlan, TrialScorer } from '../../judge/scoring/trial.ts';
+import { getPlannedScoredSpans } from '../../judge/scoring/truth.ts';
 import { TradeoffCurveAccumulator } from '../../judge/tuning/curve.ts';
 import { placed } from '../../judge/tuning/heartbeats.ts';
 import { observedTimeIn, type ReplayTask } from '../../judge/tuning/replay-input.ts';
@@ -160,7 +160,7 @@ async function simulateAndScore(
   const scored = await scoreScenario(planned, () => ({ run: { engine: SIMULATOR }, trials: () => trials }));
   const { result, evidence } = scored!;
   await throwIfStopped(options);
-  const durations = await collectFalsePositiveDurations(scoringPlan(planned), trials);
+  const durations = await collectFalsePositiveDurations(buildScoringPlan(planned), trials);
   const comparisons = experiment.cases.flatMap((validation, i) =>
     compareEvidence(validation, evidence.get(candidates[i]!.label)!, durations[i]!),
   );
@@ -176,7 +176,7 @@ async function collectFalsePositiveDurations(
   const durations: Ms[][] = plan.candidates.map(() => []);
   for (const trial of trials) {
     const { pairs, opinionOf } = scorer.opinionsIn(trial);
-    const { views } = scopeOf(trial, pairs, scoredPhases(trial));
+    const { views } = buildScoringScope(trial, pairs, getPlannedScoredSpans(trial));
     durations.forEach((candidateDurations, candidate) => {
       for (const [i, pair] of pairs.entries()) {
         const opinion = opinionOf(candidate, pair);

@@ -1,5 +1,5 @@
 /** Renders docs/evidence/validation.md. The same seeds give the same bytes on every machine. */
-import { greatest } from '../../base/stats/arrays.ts';
+import { findMax } from '../../base/stats/arrays.ts';
 import { pluralize } from '../../base/util/text.ts';
 import type { Experiment, Quantity, ValidatedQuantity } from './agreement.ts';
 import type { ExperimentResult } from './measure.ts';
@@ -24,7 +24,7 @@ export function pageOf(runs: readonly [CompletedRun, ...CompletedRun[]], version
   const agreeing = allValues.filter(agrees).length;
   const [{ seed, completed }] = runs;
   const deviating = completed.filter(({ experiment }) => experiment.deviates);
-  const largest = greatest(
+  const largest = findMax(
     runs.flatMap((run) =>
       listComparisons(run.completed, true).map(({ measured, expected }) => Math.abs(measured / expected - 1)),
     ),

@@ -7,15 +7,15 @@ import { buildAllTrialPlans } from '../../base/model.ts';
 import type { Figures } from '../../base/result.ts';
 import { median, sum } from '../../base/stats/arrays.ts';
 import type { Estimate } from '../../base/stats/intervals.ts';
-import { unseenBound } from '../../base/stats/intervals.ts';
-import { hourlyRate } from '../../base/stats/mistakes.ts';
+import { ruleOfThreeUpperBound } from '../../base/stats/intervals.ts';
+import { computeHourlyRate } from '../../base/stats/mistakes.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { HOUR, round } from '../../base/util/units.ts';
 import { resolveCandidates } from '../../judge/candidates/resolve.ts';
 import { poolEvidence } from '../../judge/scoring/aggregation/evidence.ts';
 import { poolScenarios, type ScoredScenario } from '../../judge/scoring/aggregation/pool.ts';
 import { poolFalsePositiveRates } from '../../judge/scoring/aggregation/pooled-rate.ts';
-import { falsePositiveRate } from '../../judge/scoring/estimates.ts';
+import { estimateFalsePositiveRate } from '../../judge/scoring/estimates.ts';
 import { scoreScenario } from '../../judge/scoring/score.ts';
 import { simulate } from '../../run/cluster/simulated/simulate.ts';
 import { SIMULATOR } from '../../run/cluster/simulated/trial.ts';
@@ -80,7 +80,7 @@ const METHODS = {
   /** Computes one interval from the time blocks of all scenarios, as if they were a single scenario. */
   'pooled blocks': (scenarios: readonly ScoredScenario[]): Estimate => {
     const evidence = scenarios.flatMap((scenario) => [...scenario.evidence.values()]);
-    return falsePositiveRate(poolEvidence(evidence, new Rng(0, 'unused')));
+    return estimateFalsePositiveRate(poolEvidence(evidence, new Rng(0, 'unused')));
   },
   /**
    * Sums the scenarios as flatline does, except that a scenario without false positives gets the upper bound
@@ -89,7 +89,7 @@ const METHODS = {
   'sum, independent if unseen': (scenarios: readonly ScoredScenario[]): Estimate =>
     poolFalsePositiveRates(
       scenarios.map(getFigures).map((figures) => {
-        const high = unseenBound(figures.observedTime) * HOUR;
+        const high = ruleOfThreeUpperBound(figures.observedTime) * HOUR;
         return figures.falsePositives > 0 ? figures : { ...figures, perHour: { value: 0, low: 0, high } };
       }),
     ),
@@ -136,7 +136,7 @@ export async function measurePooledCoverage(seed: number): Promise<PooledCoverag
       networks.map(({ name }) => runs.get(name)![i]!),
     );
     const expected = sum(networks.map((network) => network.expected));
-    const trueRate = hourlyRate(expected, networks.length * LINKS * DURATION_MS);
+    const trueRate = computeHourlyRate(expected, networks.length * LINKS * DURATION_MS);
     const methods = Object.entries(METHODS).map(([method, estimate]) => [
       method,
       computeCoverage(pooledRuns.map(estimate), trueRate),

@@ -3,7 +3,7 @@
  * 16) with the built-in `raft` protocol.
  */
 import type { Ms } from '../../base/model.ts';
-import { greatest, median, sum } from '../../base/stats/arrays.ts';
+import { findMax, median, sum } from '../../base/stats/arrays.ts';
 import { changesIn, patternTrials } from '../pattern-trials.ts';
 
 /** One curve of the paper's Figure 16: election timeouts are drawn uniformly between `from` and `to`. */
@@ -126,7 +126,7 @@ function summarizeTimes(times: readonly Ms[]) {
     median: formatElectionTime(median(times)!),
     // The mean is unknown if any trial ended before a leader was elected.
     mean: Number.isFinite(mean) ? formatElectionTime(mean) : '–',
-    worst: formatElectionTime(greatest(times)),
+    worst: formatElectionTime(findMax(times)),
   };
 }
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { PerTrialValues } from '../../base/result.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { sideWith, usual } from '../../dev/testing/comparisons.ts';
-import { detectorMetrics } from '../scoring/metrics.ts';
+import { perCandidateMetrics } from '../scoring/metrics.ts';
 import { compareSides } from './compare.ts';
 import { METRIC_CORRECTIONS, TRUTH_DEPENDENT_METRICS } from './corrections.ts';
 import type { ComparisonSide, ComparisonSideScenario, MetricComparison } from './result.ts';
@@ -261,7 +261,7 @@ describe('figures that both sides compute differently', () => {
   });
 
   test('are metrics', () => {
-    const ids = detectorMetrics.map(({ id }) => id);
+    const ids = perCandidateMetrics.map(({ id }) => id);
     const known = (metric: string) => ids.some((id) => id === metric || id.startsWith(`${metric}_`));
     const named = [...TRUTH_DEPENDENT_METRICS, ...METRIC_CORRECTIONS.flatMap(({ metrics }) => metrics)];
     expect(named.filter((metric) => !known(metric))).toEqual([]);

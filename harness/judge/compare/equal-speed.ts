@@ -8,8 +8,8 @@
  */
 import type { TrialBlockValues } from '../../base/result.ts';
 import { sum } from '../../base/stats/arrays.ts';
-import { hourlyRate } from '../../base/stats/mistakes.ts';
-import { crashesOf } from '../scoring/paired-crashes.ts';
+import { computeHourlyRate } from '../../base/stats/mistakes.ts';
+import { decodeObservedCrashes } from '../scoring/paired-crashes.ts';
 import { prepareRateTest, type UnjudgedComparison } from './measures.ts';
 import type { ScenarioPair } from './pairs.ts';
 import type { ComparisonSideRow, ComparisonSideScenario } from './result.ts';
@@ -65,7 +65,7 @@ function findVaryingParams(rows: readonly ComparisonSideRow[]): string[] {
 function buildCurve(side: ComparisonSideScenario, rows: readonly ComparisonSideRow[]): CurvePoint[] {
   return rows
     .flatMap((row): CurvePoint[] => {
-      const detectionTimes = [...crashesOf(side, row).values()].flatMap(({ views }) =>
+      const detectionTimes = [...decodeObservedCrashes(side, row).values()].flatMap(({ views }) =>
         views.filter(({ kind }) => kind === 'detected').map(({ time }) => time),
       );
       const { falsePositives } = row.trials!;
@@ -91,7 +91,7 @@ function compareCurves(
   const rates = prepareRateTest(pair, interpolate(a, times), interpolate(b, times), paired);
   if (!rates) return { unmatched: 'no time with a live peer was scored' };
   const { totals, observedTimes, test, identical } = rates;
-  const rate = (side: 0 | 1): number => hourlyRate(totals[side], observedTimes[side]);
+  const rate = (side: 0 | 1): number => computeHourlyRate(totals[side], observedTimes[side]);
   const measured: UnjudgedComparison = {
     metric: 'false_positive_rate_matched',
     label: 'false-positive rate at equal detection time',
@@ -113,7 +113,7 @@ function coversTime(curve: readonly CurvePoint[], time: number): boolean {
 
 /**
  * Returns the geometric mean of a curve's false positives at the given detection times, split over blocks of
- * time so that `ratioTest` can estimate its variance.
+ * time so that `fiellerRatioTest` can estimate its variance.
  *
  * With weights w and false-positive counts N of the configurations, the mean is M = exp(Σ w·ln N). If a block
  * has n of a configuration's N events, its part of M is, to first order (delta method), dM = M · Σ w·n / N.

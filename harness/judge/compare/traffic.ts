@@ -1,5 +1,5 @@
 /** Compares the network traffic of two sides, and reports the traffic metrics that a side did not measure. */
-import { detectorMetrics } from '../scoring/metrics.ts';
+import { perCandidateMetrics } from '../scoring/metrics.ts';
 import { canAffectTraffic } from './heartbeat-changes.ts';
 import { isIdenticalInSimulation, type UnjudgedComparison } from './measures.ts';
 import { areBothSimulated, hasPatternRows, type ScenarioPair } from './pairs.ts';
@@ -110,6 +110,6 @@ function wouldShowChange(metric: TrafficMetric, { changes }: ScenarioPair): bool
   return changes.interval !== undefined || changes.pattern !== undefined;
 }
 
-function getMetricInfo(metric: TrafficMetric): (typeof detectorMetrics)[number] {
-  return detectorMetrics.find(({ id }) => id === metric)!;
+function getMetricInfo(metric: TrafficMetric): (typeof perCandidateMetrics)[number] {
+  return perCandidateMetrics.find(({ id }) => id === metric)!;
 }

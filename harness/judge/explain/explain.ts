@@ -11,8 +11,8 @@ import { didYouMean } from '../../base/util/suggest.ts';
 import type { DamagedFile } from '../../trace/damage.ts';
 import type { Span } from '../../trace/timeline.ts';
 import type { About, TracedRun } from '../../trace/trace.ts';
-import { incidentOf, incidentOfFalsePositive } from '../scoring/incident.ts';
-import type { PeerStory } from '../scoring/stories.ts';
+import { buildFalsePositiveIncident, buildIncident as incidentOf } from '../scoring/incident.ts';
+import type { ReplayablePeerHistory } from '../scoring/stories.ts';
 import type { WatchedSetting } from '../watch/settings.ts';
 import { type Gap, SAME_TIME } from './gaps.ts';
 import { outcomeOf, remedyAmong, type SettingOutcome } from './remedies.ts';
@@ -165,7 +165,7 @@ export class BasisTally {
   #length: Ms = 0;
   #chapterLength: Ms = 0;
 
-  add(story: PeerStory): void {
+  add(story: ReplayablePeerHistory): void {
     this.#peers.add(story.link.from);
     this.#heartbeats += story.at.length;
     this.#chapterLength = Math.max(this.#chapterLength, story.time(story.until));
@@ -292,7 +292,7 @@ class SharedSilence {
     this.#interval = interval;
   }
 
-  add({ trial, link, at, until, after, time }: PeerStory): void {
+  add({ trial, link, at, until, after, time }: ReplayablePeerHistory): void {
     const { story, from } = this.#event;
     // In a watch, each peer has its own time base, so convert to a common one before comparing.
     const moment = story.time(from);
@@ -355,7 +355,7 @@ export function aboutSetting({ kind, title, settings, repeats, isPast }: Explain
 
 function buildIncident(event: FoundEvent, interval: Ms, memory: number | undefined): Incident {
   const { kind, row, from, story, judged, counted } = event;
-  if (counted) return incidentOfFalsePositive(story, judged, counted, interval);
+  if (counted) return buildFalsePositiveIncident(story, judged, counted, interval);
   return incidentOf(
     story,
     judged,
@@ -369,7 +369,7 @@ function buildIncident(event: FoundEvent, interval: Ms, memory: number | undefin
  * Converts the times of an incident to clock time, which the user reads. A peer's own time base excludes the
  * pauses of the watch. Incidents of a run are returned unchanged.
  */
-function toClockTime(incident: Incident, story: PeerStory): Incident {
+function toClockTime(incident: Incident, story: ReplayablePeerHistory): Incident {
   if (story.trial !== undefined) return incident;
   const { cause } = incident;
   return {
@@ -383,7 +383,7 @@ function toClockTime(incident: Incident, story: PeerStory): Incident {
   };
 }
 
-function spanCauseToClockTime(cause: IncidentCause, { time }: PeerStory): IncidentCause {
+function spanCauseToClockTime(cause: IncidentCause, { time }: ReplayablePeerHistory): IncidentCause {
   return 'from' in cause ? { ...cause, from: time(cause.from), until: time(cause.until) } : cause;
 }
 

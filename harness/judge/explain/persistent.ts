@@ -4,12 +4,12 @@
  */
 import type { Ms } from '../../base/model.ts';
 import type { PersistentSuspicions } from '../../base/result.ts';
-import { greatest, sum } from '../../base/stats/arrays.ts';
+import { findMax, sum } from '../../base/stats/arrays.ts';
 import { wholeMicroseconds } from '../../base/util/units.ts';
-import { allowanceEnd, detectorAllowance } from '../scoring/allowance.ts';
-import type { JudgedLife } from '../scoring/incident.ts';
+import { computeAllowanceEnd, defaultDetectorAllowance } from '../scoring/allowance.ts';
+import type { ReplayedDeadlinesAndSuspicions } from '../scoring/incident.ts';
 import type { PairScore } from '../scoring/observation.ts';
-import type { PeerStory } from '../scoring/stories.ts';
+import type { ReplayablePeerHistory } from '../scoring/stories.ts';
 
 /** Returns the persistent suspicions that scoring found for one observer and peer in a run. */
 export function persistentInPair({ persistent }: PairScore): PersistentSuspicions[] {
@@ -22,12 +22,16 @@ export function persistentInPair({ persistent }: PairScore): PersistentSuspicion
  * Finds persistent suspicions in a trace that does not come from a run. Without ground truth, a peer counts
  * as up and reachable while its heartbeats arrive.
  */
-export function persistentInLife(story: PeerStory, judged: JudgedLife, interval: Ms): PersistentSuspicions[] {
-  const allowance = { afterFirstHeartbeat: detectorAllowance(interval) };
+export function persistentInLife(
+  story: ReplayablePeerHistory,
+  judged: ReplayedDeadlinesAndSuspicions,
+  interval: Ms,
+): PersistentSuspicions[] {
+  const allowance = { afterFirstHeartbeat: defaultDetectorAllowance(interval) };
   const lastArrival = story.at.at(-1)!;
   const isSuspectedAtEnd = judged.deadlines.at(-1)! <= lastArrival;
   return judged.suspicions
-    .filter(({ from, until }) => allowanceEnd(allowance, story, from) < Math.min(until, lastArrival))
+    .filter(({ from, until }) => computeAllowanceEnd(allowance, story, from) < Math.min(until, lastArrival))
     .map(({ from, until }) =>
       summarizeSuspicion(Math.min(until, lastArrival) - from, isSuspectedAtEnd && until >= lastArrival),
     );
@@ -39,7 +43,7 @@ export function totalPersistent(parts: readonly PersistentSuspicions[]): Persist
   return {
     count: sum(parts.map(({ count }) => count)),
     endless: sum(parts.map(({ endless }) => endless)),
-    longest: greatest(parts.map(({ longest }) => longest)),
+    longest: findMax(parts.map(({ longest }) => longest)),
   };
 }
 

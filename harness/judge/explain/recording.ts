@@ -1,6 +1,6 @@
 /** Explains an event in a trace that does not come from a run, such as the trace of a watch. */
 import type { Ms } from '../../base/model.ts';
-import { greatest, sum } from '../../base/stats/arrays.ts';
+import { findMax, sum } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import { writtenIn } from '../../base/util/units.ts';
@@ -199,11 +199,9 @@ function parseRequestedSpan(
 /** Returns the latest clock time in a period, relative to the start of the whole trace. */
 function findEndTime({ recording, trace, offset }: Pick<Period, 'recording' | 'trace' | 'offset'>): Ms {
   if (recording)
-    return (
-      offset + greatest([0, ...recording.listened.map(({ until }) => clockTime(recording.clock, until))])
-    );
+    return offset + findMax([0, ...recording.listened.map(({ until }) => clockTime(recording.clock, until))]);
   const lengths = (trace?.trials ?? []).map(({ observations }) =>
-    greatest([0, ...observations.map(({ until }) => until)]),
+    findMax([0, ...observations.map(({ until }) => until)]),
   );
   return sum([offset, ...lengths]);
 }

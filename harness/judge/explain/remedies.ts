@@ -4,7 +4,7 @@
  */
 import type { Ms } from '../../base/model.ts';
 import type { HeartbeatObstacle } from '../../base/result.ts';
-import { type JudgedLife, judgeLife } from '../scoring/incident.ts';
+import { type ReplayedDeadlinesAndSuspicions, replayPeerIncarnation } from '../scoring/incident.ts';
 import { SILENCE_MARGIN } from '../tuning/silence-margin.ts';
 import type { WatchedSetting } from '../watch/settings.ts';
 import { type FoundEvent, SLOW, type Tried } from './search.ts';
@@ -27,11 +27,11 @@ export interface SettingOutcome extends Tried {
 export function outcomeOf(event: FoundEvent, setting: WatchedSetting, totals: Tried): SettingOutcome {
   const { kind, story, row } = event;
   const { name, isToday } = setting;
-  const judge = (factor: number): JudgedLife =>
-    judgeLife(stretchSilence(event, factor), story.adapt(setting.create(undefined, story.phase)));
+  const judge = (factor: number): ReplayedDeadlinesAndSuspicions =>
+    replayPeerIncarnation(stretchSilence(event, factor), story.adapt(setting.create(undefined, story.phase)));
   const judged = judge(1);
   const wait = Math.max(0, judged.deadlines[row]! - story.at[row]!);
-  const suspects = ({ suspicions }: JudgedLife): boolean =>
+  const suspects = ({ suspicions }: ReplayedDeadlinesAndSuspicions): boolean =>
     suspicions.some(({ until }) => until > story.at[row]!);
   const outcome =
     kind === 'slow detection' || kind === 'detection'

@@ -7,8 +7,12 @@ import type { Incident, PersistentSuspicions } from '../../base/result.ts';
 import { lowerBound, median } from '../../base/stats/arrays.ts';
 import type { Span } from '../../trace/timeline.ts';
 import type { CountedFalsePositive } from '../scoring/counted-false-positives.ts';
-import { type JudgedLife, judgeLife, rowBefore } from '../scoring/incident.ts';
-import type { PeerStory } from '../scoring/stories.ts';
+import {
+  findHeartbeatIndexBeforeSuspicion,
+  type ReplayedDeadlinesAndSuspicions,
+  replayPeerIncarnation,
+} from '../scoring/incident.ts';
+import type { ReplayablePeerHistory } from '../scoring/stories.ts';
 import type { WatchedSetting } from '../watch/settings.ts';
 import { SAME_TIME } from './gaps.ts';
 import { persistentInLife, totalPersistent } from './persistent.ts';
@@ -18,7 +22,7 @@ import type { ExplainedStory } from './run-stories.ts';
 export interface EventChoice {
   readonly peer?: NodeId | undefined;
   /**
-   * Selects the event in this span, or else the closest event. Times are as `PeerStory.time` returns them.
+   * Selects the event in this span, or else the closest event. Times are as `ReplayablePeerHistory.time` returns them.
    * The default is a peer that is still silent, or else the last false positive or slow detection.
    */
   readonly at?: Span | undefined;
@@ -28,8 +32,8 @@ export interface EventChoice {
 
 export interface FoundEvent {
   readonly kind: Incident['kind'];
-  readonly story: PeerStory;
-  readonly judged: JudgedLife;
+  readonly story: ReplayablePeerHistory;
+  readonly judged: ReplayedDeadlinesAndSuspicions;
   /** The index of the last heartbeat before the silence. */
   readonly row: number;
   /** When the peer was suspected. For a close call, when the late heartbeat arrived. */
@@ -110,7 +114,7 @@ export class Search {
     const { at, isImplied } = story;
     const judged = isImplied
       ? { deadlines: at.map(() => Number.POSITIVE_INFINITY), suspicions: [] }
-      : judgeLife(story, story.adapt(this.#setting.create(undefined, story.phase)));
+      : replayPeerIncarnation(story, story.adapt(this.#setting.create(undefined, story.phase)));
     const timeouts: Ms[] = [];
     const step = Math.max(1, Math.floor(at.length / TIMEOUT_SAMPLES_PER_LIFE));
     for (let row = at.length - 1; row >= 0; row -= step) {
@@ -160,7 +164,7 @@ export class Search {
     for (const { from } of [...early, ...replayedFalsePositives])
       this.#keepIfBetter({ kind: 'false positive', story, judged, row: rowAt(from), from });
     for (const falsePositive of counted) {
-      const row = Math.max(0, rowBefore(story, judged, falsePositive.at));
+      const row = Math.max(0, findHeartbeatIndexBeforeSuspicion(story, judged, falsePositive.at));
       this.#keepIfBetter({
         kind: 'false positive',
         story,
@@ -191,7 +195,7 @@ export class Search {
     if (!bestRank || (first >= 0 && rank[first]! > bestRank[first]!)) this.found = found;
   }
 
-  #isWithin(story: PeerStory, at: Ms): boolean {
+  #isWithin(story: ReplayablePeerHistory, at: Ms): boolean {
     const { within } = this.#wanted!;
     // A peer that is still silent always qualifies, whichever configuration applied when its silence began.
     const isNow = story.after?.what === 'silent now' && at > story.at.at(-1)!;
@@ -223,7 +227,7 @@ export class Search {
    * Returns the distance from a silence to the requested time, or 0 if they overlap. If the user named the
    * peer, the silence after a crash lasts until the peer is heard again.
    */
-  #distanceToSilence(story: PeerStory, row: number, from: Ms): Ms {
+  #distanceToSilence(story: ReplayablePeerHistory, row: number, from: Ms): Ms {
     const { peer, at: wanted } = this.#wanted!;
     if (!wanted) return 0;
     const next = story.at[row + 1];
@@ -233,7 +237,7 @@ export class Search {
     return Math.max(0, wanted.from - end, story.time(story.at[row]!) - wanted.until);
   }
 
-  #trackClosestCall(story: PeerStory, judged: JudgedLife): void {
+  #trackClosestCall(story: ReplayablePeerHistory, judged: ReplayedDeadlinesAndSuspicions): void {
     const { at } = story;
     const { deadlines } = judged;
     const isWanted = (row: number): boolean =>
@@ -253,7 +257,7 @@ export class Search {
 }
 
 interface LoggedAndReplayed {
-  readonly told: NonNullable<PeerStory['told']>;
+  readonly told: NonNullable<ReplayablePeerHistory['told']>;
   /** The false positives that the replay of the trace found. */
   readonly found: Span[];
 }

@@ -4,11 +4,11 @@
  */
 import type { Ms } from '../../base/model.ts';
 import type { HeartbeatObstacle } from '../../base/result.ts';
-import { greatest } from '../../base/stats/arrays.ts';
+import { findMax } from '../../base/stats/arrays.ts';
 import type { Observation, Trace, Trial, Truth } from '../../trace/trace.ts';
 import type { SenderLife } from '../candidates/replay.ts';
-import type { LifeStory } from '../scoring/incident.ts';
-import type { PeerStory } from '../scoring/stories.ts';
+import type { PeerIncarnationHistory } from '../scoring/incident.ts';
+import type { ReplayablePeerHistory } from '../scoring/stories.ts';
 import { LifeWindow } from '../tuning/heartbeats.ts';
 import { placedLives } from '../tuning/lives.ts';
 import { SystemRecording } from '../tuning/system-replay.ts';
@@ -28,13 +28,13 @@ export const GONE = 2;
  * @param file the path of the trace, for error messages
  * @param interval the system's heartbeat interval; throws if it is shorter than the trace's interval
  */
-export function* storiesIn(trace: Trace, file: string, interval: Ms): Generator<PeerStory> {
+export function* storiesIn(trace: Trace, file: string, interval: Ms): Generator<ReplayablePeerHistory> {
   const every = everyIn(trace, file, interval);
   let next = 0;
   for (const trial of trace.trials) {
     // Trials are laid end to end on one time axis.
     const start = next;
-    const end = greatest([0, ...trial.observations.map(({ until }) => until)]);
+    const end = findMax([0, ...trial.observations.map(({ until }) => until)]);
     next += end;
     const time = (trialTime: Ms): Ms => start + trialTime;
     for (const observation of trial.observations) {
@@ -84,7 +84,10 @@ export function livesOf(trace: Trace, trial: Trial, observation: Observation, ev
  * Returns predicates that tell whether a suspicion is scored, or began while the detector was still learning.
  * @param before the number of heartbeats of earlier incarnations, which count towards the learning phase
  */
-export function scoredIn(at: Float64Array, before = 0): Required<Pick<PeerStory, 'isScored' | 'isEarly'>> {
+export function scoredIn(
+  at: Float64Array,
+  before = 0,
+): Required<Pick<ReplayablePeerHistory, 'isScored' | 'isEarly'>> {
   const learned = at[Math.max(0, LEARNING_HEARTBEATS - before)] ?? Number.POSITIVE_INFINITY;
   const last = at.at(-1)!;
   return {
@@ -93,7 +96,10 @@ export function scoredIn(at: Float64Array, before = 0): Required<Pick<PeerStory,
   };
 }
 
-function findFaultsOnLink(truth: readonly Truth[], link: LifeStory['link']): HeartbeatObstacle[] {
+function findFaultsOnLink(
+  truth: readonly Truth[],
+  link: PeerIncarnationHistory['link'],
+): HeartbeatObstacle[] {
   return truth.flatMap(({ cause, node, link: faultyLink, from, until }): HeartbeatObstacle[] => {
     if (cause === 'stall' && node === link.from) return [{ what: 'peer paused', from, until }];
     if (cause === 'stall' && node === link.to) return [{ what: 'observer paused', from, until }];

@@ -5,7 +5,7 @@ import type { Span } from '../../trace/timeline.ts';
 import { observationsIn, type Shift } from '../../trace/trace.ts';
 import { withoutBreaks } from '../../trace/without-pauses.ts';
 import type { SenderLife } from '../candidates/replay.ts';
-import type { PeerStory } from '../scoring/stories.ts';
+import type { ReplayablePeerHistory } from '../scoring/stories.ts';
 import type { WatchEvent } from '../watch/peer.ts';
 import { suspectedAfter } from '../watch/recall.ts';
 import { diedAfterRecordedHeartbeats } from '../watch/unrecorded-death.ts';
@@ -39,7 +39,7 @@ interface Stay {
   readonly suspected: WatchEvent | null | undefined;
   /** The logged events that ended a suspicion of the peer. Undefined if no event log is available. */
   readonly returns: readonly WatchEvent[] | undefined;
-  readonly told: NonNullable<PeerStory['told']>;
+  readonly told: NonNullable<ReplayablePeerHistory['told']>;
 }
 
 const NEVER = Number.POSITIVE_INFINITY;
@@ -53,7 +53,7 @@ export function* watchedStories(
   file: string,
   interval: Ms,
   told: WatchLog | undefined,
-): Generator<PeerStory> {
+): Generator<ReplayablePeerHistory> {
   const steady = withoutBreaks(recording);
   const every = everyIn(steady, file, interval);
   const stays = observationsIn(recording);
@@ -91,7 +91,7 @@ export function* watchedStories(
  * Builds the stories of one stay. This is a separate function so that a retained story does not keep the
  * other heartbeats of the trace in memory.
  */
-function buildStayStories(stay: Stay, interval: Ms): PeerStory[] {
+function buildStayStories(stay: Stay, interval: Ms): ReplayablePeerHistory[] {
   const { lives, clock, returns, told } = stay;
   const time = (peerTime: Ms): Ms => clockTime(clock, peerTime);
   const isLogged = (at: Ms): boolean =>
@@ -125,7 +125,7 @@ function describeEnding(
   { clock, until, isForgotten, again, suspected }: Stay,
   last: Ms,
   interval: Ms,
-): Pick<PeerStory, 'ending' | 'after' | 'forgotten'> {
+): Pick<ReplayablePeerHistory, 'ending' | 'after' | 'forgotten'> {
   // No event is logged if a peer is forgotten while the watch is off, so an older suspicion may be stale.
   if (suspected && (!isForgotten || suspected.at > until)) {
     const diedUnrecorded = diedAfterRecordedHeartbeats({ clock, lastHeartbeat: last, interval }, suspected);

@@ -3,7 +3,7 @@
  * writes.
  */
 import type { Ms, ThresholdCondition } from '../../base/model.ts';
-import { greatest } from '../../base/stats/arrays.ts';
+import { findMax } from '../../base/stats/arrays.ts';
 import { formatSeconds } from '../../base/util/format-time.ts';
 import { pluralize } from '../../base/util/text.ts';
 import type { RecordedTries } from '../../trace/outage/format.ts';
@@ -201,7 +201,7 @@ function judgeLosses(
   }
   if (lost.total === 0) return { verdict: 'pass', why: 'no acknowledged write was lost' };
   if (maxLost !== undefined) return { verdict: 'pass', why: wereLost(lost.total) };
-  const droppedUntil = greatest(tries.map((tryResult) => tryResult.droppedUntil ?? 0));
+  const droppedUntil = findMax(tries.map((tryResult) => tryResult.droppedUntil ?? 0));
   const remark =
     droppedUntil > REPLICATION_GRACE
       ? `but some up to ${formatSeconds(droppedUntil, 1)} after --break started`

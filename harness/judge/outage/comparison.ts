@@ -1,7 +1,7 @@
 /** Compares two measurements of `flatline outage`, or two configurations within one measurement. */
 import type { Ms } from '../../base/model.ts';
 import type { MedianWriteOutage } from '../../base/result.ts';
-import { rankShift, rankTest } from '../../base/stats/rank-test.ts';
+import { centredRankSum, wilcoxonRankSumTest } from '../../base/stats/rank-test.ts';
 import { type LostWriteCounts, sumLostWrites } from './lost-writes.ts';
 import type { OutageConfigurationResult, OutageTryResult } from './tries.ts';
 
@@ -45,8 +45,8 @@ export function compareOutageMeasurements(
   const b = summarize(nameOfB, second);
   const before = first.tries.map(getRankedDowntime);
   const after = second.tries.map(getRankedDowntime);
-  const chance = rankTest(before, after) ?? null;
-  const direction = rankShift(before, after) > 0 ? 'longer' : 'shorter';
+  const chance = wilcoxonRankSumTest(before, after) ?? null;
+  const direction = centredRankSum(before, after) > 0 ? 'longer' : 'shorter';
   const difference = chance !== null && chance <= SIGNIFICANCE_LEVEL ? direction : null;
   const regressions: OutageComparison['regressions'][number][] = [];
   if (difference === 'longer') regressions.push('downtime');

@@ -4,7 +4,7 @@
  * to these outages too.
  */
 import type { Ms } from '../../base/model.ts';
-import { greatest } from '../../base/stats/arrays.ts';
+import { findMax } from '../../base/stats/arrays.ts';
 import { REPLICATION_GRACE } from '../../trace/outage/format.ts';
 import { type Span, total } from '../../trace/timeline.ts';
 
@@ -59,7 +59,7 @@ export function findProlongedOutages(history: TryWriteHistory): ProlongedOutage[
   const describe = (kind: ProlongedOutage['kind'], group: readonly Gap[], excused: Ms): ProlongedOutage => ({
     kind,
     time: total(group) - excused,
-    error: greatest(group.map(({ error }) => error)),
+    error: findMax(group.map(({ error }) => error)),
     isLater: group[0]!.from >= faultUntil,
   });
   const intermittent = groupGaps(gaps)

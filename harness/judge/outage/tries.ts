@@ -1,8 +1,8 @@
 /** Computes the write downtime and the lost writes of each try (fault injection) of `flatline outage`. */
 import type { Ms, ThresholdCondition } from '../../base/model.ts';
 import type { MedianWriteOutage } from '../../base/result.ts';
-import { greatest } from '../../base/stats/arrays.ts';
-import type { Outcome } from '../../base/stats/survival.ts';
+import { findMax } from '../../base/stats/arrays.ts';
+import type { DetectionOutcome } from '../../base/stats/survival.ts';
 import { formatSeconds } from '../../base/util/format-time.ts';
 import { formatPercent } from '../../base/util/units.ts';
 import { type JournalReader, KIND } from '../../trace/journal.ts';
@@ -17,7 +17,7 @@ import { type Span, total } from '../../trace/timeline.ts';
 import { TOO_LONG, type Writes, writesIn } from '../../trace/writes.ts';
 import { EventDetectionTally } from '../scoring/aggregation/events.ts';
 import { judgeThreshold, type ThresholdVerdict } from '../scoring/checks/verdict.ts';
-import { quantileForThreshold } from '../scoring/estimates.ts';
+import { estimateQuantileForThreshold } from '../scoring/estimates.ts';
 import { computeMedianOutage } from '../scoring/real-systems/failovers.ts';
 import {
   computeOutagePerFault,
@@ -243,14 +243,14 @@ function computeTryResult(
     error: longest ? computeGapUncertainty(longest, attempts) : 0,
     gaps: gaps.map(({ from, until }) => ({ from: from - origin, until: Math.min(until, repair) - origin })),
     ...(prolonged.length > 0 && { prolonged }),
-    ...(dropped.size > 0 && { droppedUntil: greatest([...dropped.values()]) - struck }),
+    ...(dropped.size > 0 && { droppedUntil: findMax([...dropped.values()]) - struck }),
     forgotten: losses?.forgotten ?? null,
     lost: losses?.lost ?? null,
     ...(recordedTry.isInterrupted && { isInterrupted: true }),
     ...(unrecovered && { unrecovered: { state: unrecovered.state, after: unrecovered.at - origin } }),
     trouble:
       failedOrSlow.length === 0 ? 0 : failedOrSlow.at(-1)!.from - failedOrSlow[0]!.from + recorded.pace,
-    stuck: Math.max(0, greatest(attemptsDuringFault.map(lengthOf))),
+    stuck: Math.max(0, findMax(attemptsDuringFault.map(lengthOf))),
     refused: attemptsDuringFault.filter(({ flag }) => flag === 0).length,
     unanswered: attemptsDuringFault.filter(({ flag }) => flag === 2).length,
     began: origin - struck,
@@ -287,7 +287,7 @@ function isOutage(gap: Span, attempts: readonly WriteAttempt[], pace: Ms): boole
   if (attemptsInGap.every(({ from, flag }) => flag === 1 && gap.until - from < TOO_LONG)) return false;
   // While flatline's own process was stalled, hardly any writes were attempted, so that time is subtracted.
   const longestStall =
-    greatest(attemptsInGap.map(({ from }, i) => from - (attemptsInGap[i - 1]?.from ?? gap.from))) - pace;
+    findMax(attemptsInGap.map(({ from }, i) => from - (attemptsInGap[i - 1]?.from ?? gap.from))) - pace;
   return (
     lengthOf(gap) - longestStall >= shortestOutage(pace) &&
     computeGapUncertainty(gap, attempts) < lengthOf(gap) / 2
@@ -316,7 +316,7 @@ function computeGapUncertainty({ from, until }: Span, attempts: readonly WriteAt
   return Math.max(until - from - minDuration, last ? lengthOf(last) : 0);
 }
 
-function toOutcomes(tries: readonly OutageTryResult[]): Outcome[] {
+function toOutcomes(tries: readonly OutageTryResult[]): DetectionOutcome[] {
   return tries
     .filter(({ failed }) => failed > 0)
     .map(({ failed, isLonger }) => ({ kind: isLonger ? 'censored' : 'detected', time: failed }));
@@ -335,7 +335,7 @@ export function judgeDowntimeThreshold(
 ): ThresholdVerdict {
   const tally = new EventDetectionTally();
   for (const outcome of toOutcomes(tries)) tally.add([outcome]);
-  return judgeThreshold(limit, quantileForThreshold(tally.events(), limit));
+  return judgeThreshold(limit, estimateQuantileForThreshold(tally.events(), limit));
 }
 
 /**
@@ -348,7 +348,7 @@ export function judgeMaxDowntime(
 ): Pick<ThresholdVerdict, 'verdict' | 'why'> {
   const longer = tries.filter(({ failed, error }) => failed - error > limit).length;
   if (longer > 0) return { verdict: 'fail', why: `${longer} of ${tries.length} trials exceeded the limit` };
-  const later = greatest(tries.map(getDowntimeAfterRepair));
+  const later = findMax(tries.map(getDowntimeAfterRepair));
   if (later > limit)
     return {
       verdict: 'fail',

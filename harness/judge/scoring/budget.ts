@@ -1,7 +1,7 @@
 /** The false-positive budget: how many false positives per link-hour a configuration may have and still be chosen. */
 import type { CheckResult, ScenarioResult } from '../../base/result.ts';
-import { least } from '../../base/stats/arrays.ts';
-import { oncePer } from '../../base/stats/once.ts';
+import { findMin } from '../../base/stats/arrays.ts';
+import { memoizeWeak } from '../../base/stats/once.ts';
 
 /**
  * The default budget, in false positives per link-hour. A judgement call: by the rule of three, three
@@ -13,20 +13,24 @@ const DEFAULT_BUDGET_PER_LINK_HOUR = 1;
  * Returns the false-positive budget per link-hour: the requested budget if there is one, or else the
  * strictest threshold on `false_positive_rate`, or else the default.
  */
-export function budgetOf({ scenarios }: { readonly scenarios: readonly ScenarioResult[] }): number {
+export function resolveFalsePositiveBudget({
+  scenarios,
+}: {
+  readonly scenarios: readonly ScenarioResult[];
+}): number {
   const requested = scenarios.flatMap(({ budget }) => budget ?? []);
   const limits = requested.length > 0 ? requested : scenarios.flatMap(findRateLimits);
-  return limits.length > 0 ? least(limits) : DEFAULT_BUDGET_PER_LINK_HOUR;
+  return limits.length > 0 ? findMin(limits) : DEFAULT_BUDGET_PER_LINK_HOUR;
 }
 
-const findRateLimits = oncePer(({ checks }: ScenarioResult): readonly number[] => [
-  ...new Set(checks.filter(isBudgetCheck).map(({ measured }) => measured!.limit)),
+const findRateLimits = memoizeWeak(({ checks }: ScenarioResult): readonly number[] => [
+  ...new Set(checks.filter(isFalsePositiveBudgetCheck).map(({ measured }) => measured!.limit)),
 ]);
 
 /**
  * Returns whether a check is a threshold on `false_positive_rate` that can serve as the budget of the whole
  * run. A threshold that selects some detectors or one phase cannot.
  */
-export function isBudgetCheck({ condition, phase, measured }: CheckResult): boolean {
+export function isFalsePositiveBudgetCheck({ condition, phase, measured }: CheckResult): boolean {
   return /^false_positive_rate\s*</.test(condition) && phase === null && (measured?.limit ?? 0) > 0;
 }

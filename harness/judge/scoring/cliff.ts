@@ -5,23 +5,23 @@
 import { type DetectorDefinition, withAdjustedDeadline } from '../../base/detector.ts';
 import type { Candidate, TrialPlan } from '../../base/model.ts';
 import { sum } from '../../base/stats/arrays.ts';
-import type { Stretch } from '../../base/stats/blocks.ts';
-import { surelyAtMost } from '../../base/stats/intervals.ts';
-import { rateEstimate } from '../../base/stats/rates.ts';
+import type { TimeBlockSeries } from '../../base/stats/blocks.ts';
+import { isProportionSignificantlyBelow } from '../../base/stats/intervals.ts';
+import { estimateRateFromBlocks } from '../../base/stats/rates.ts';
 import { intersection, type Timeline } from '../../trace/timeline.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import { isProgram } from '../candidates/kinds.ts';
 import { type OpinionSource, opinionTimeline, replayOpinions } from '../candidates/opinions.ts';
 import { scoreObservation } from './observation.ts';
-import type { Pair, PairOpinions } from './pairs.ts';
-import { scopeOf, scoreScope, type TrialScope } from './scope.ts';
-import { scoredPhases } from './truth.ts';
+import type { ObserverPeerPair, TrialPairOpinions } from './pairs.ts';
+import { buildScoringScope, sumPairScores, type TrialScoringScope } from './scope.ts';
+import { getPlannedScoredSpans } from './truth.ts';
 
 /**
  * The fraction by which the cliff search shortens and lengthens each timeout. A judgement call: it stands for
  * a change so small that a robust configuration should barely react.
  */
-export const MOVED_BY = 0.03;
+export const CLIFF_TIMEOUT_SHIFT_FRACTION = 0.03;
 /**
  * A configuration is on a cliff if the shifted timeout changes its false positives by more than this factor.
  * A judgement call: a lower factor would flag ordinary sensitivity to the timeout.
@@ -36,11 +36,11 @@ const MAX_REPLAYED_HEARTBEATS = 10_000;
 /**
  * A configuration whose false positives change several-fold if its timeouts are slightly shorter or longer.
  */
-export interface Cliff {
+export interface FalsePositiveCliff {
   readonly label: string;
   readonly falsePositives: number;
   /**
-   * The direction in which the deadlines were shifted (by `MOVED_BY`), and the number of false positives that
+   * The direction in which the deadlines were shifted (by `CLIFF_TIMEOUT_SHIFT_FRACTION`), and the number of false positives that
    * resulted.
    */
   readonly moved: { readonly deadlines: 'later' | 'earlier'; readonly falsePositives: number };
@@ -79,8 +79,8 @@ export class CliffSearch {
    * Replays as much of a trial as the heartbeat limit allows.
    * @param getOpinions called only if part of the trial is replayed
    */
-  add(trial: RecordedTrial, getOpinions: () => PairOpinions): void {
-    const maxHeartbeats = shareOf(trial.plan);
+  add(trial: RecordedTrial, getOpinions: () => TrialPairOpinions): void {
+    const maxHeartbeats = countCliffReplayHeartbeats(trial.plan);
     if (maxHeartbeats === 0) {
       this.#complete = false;
       return;
@@ -92,7 +92,11 @@ export class CliffSearch {
     if (sample.length === 0) return;
     for (const { fresh } of sample) this.#heartbeats += fresh.at.length;
     const until = isTruncated ? sample[0]!.fresh.at.at(-1)! : trial.end.end;
-    const scope = scopeOf(trial, sample, intersection(scoredPhases(trial), [{ from: 0, until }]));
+    const scope = buildScoringScope(
+      trial,
+      sample,
+      intersection(getPlannedScoredSpans(trial), [{ from: 0, until }]),
+    );
     const untruncatedPairs = pairs.slice(0, sample.length);
     this.#replays.forEach((replay, i) => {
       replay?.add(
@@ -104,7 +108,7 @@ export class CliffSearch {
     });
   }
 
-  cliffs(): Cliff[] {
+  cliffs(): FalsePositiveCliff[] {
     const sample = this.#complete ? undefined : this.#heartbeats;
     return this.#replays.flatMap((replay) => {
       const cliff = replay?.cliff();
@@ -117,7 +121,7 @@ export class CliffSearch {
  * Returns how many heartbeats of a trial the cliff search may replay, which is 0 for all but the first
  * trials. The result depends only on the plan, so trials can be scored in any order.
  */
-export function shareOf({ trialIndex, links, end, scenario }: TrialPlan): number {
+export function countCliffReplayHeartbeats({ trialIndex, links, end, scenario }: TrialPlan): number {
   const planned = (links.length * end) / scenario.heartbeat.interval;
   return Math.max(0, Math.floor(MAX_REPLAYED_HEARTBEATS - trialIndex * planned));
 }
@@ -126,7 +130,7 @@ export function shareOf({ trialIndex, links, end, scenario }: TrialPlan): number
  * Returns the leading pairs that together have at most `maxHeartbeats` heartbeats. If the first pair alone
  * has more, returns that pair truncated.
  */
-function takeLeadingPairs(pairs: readonly Pair[], maxHeartbeats: number): Pair[] {
+function takeLeadingPairs(pairs: readonly ObserverPeerPair[], maxHeartbeats: number): ObserverPeerPair[] {
   let heartbeats = 0;
   const sample = pairs.filter(({ fresh }) => {
     heartbeats += fresh.at.length;
@@ -136,7 +140,7 @@ function takeLeadingPairs(pairs: readonly Pair[], maxHeartbeats: number): Pair[]
   return sample.length > 0 || !first ? sample : [truncatePair(first, maxHeartbeats)];
 }
 
-function truncatePair({ fresh, ...pair }: Pair, count: number): Pair {
+function truncatePair({ fresh, ...pair }: ObserverPeerPair, count: number): ObserverPeerPair {
   const { at, seq, sentAt, starts, stalls } = fresh;
   const until = at[count - 1]!;
   return {
@@ -156,18 +160,27 @@ class ShiftedDeadlineReplay {
   readonly #candidate: Candidate;
   readonly #earlier: DetectorDefinition;
   readonly #later: DetectorDefinition;
-  readonly #stretches = { asIs: [] as Stretch[], earlier: [] as Stretch[], later: [] as Stretch[] };
+  readonly #stretches = {
+    asIs: [] as TimeBlockSeries[],
+    earlier: [] as TimeBlockSeries[],
+    later: [] as TimeBlockSeries[],
+  };
   #failed = false;
 
   constructor(candidate: Candidate, definition: DetectorDefinition) {
     this.#candidate = candidate;
-    this.#earlier = withScaledTimeouts(definition, 1 - MOVED_BY);
-    this.#later = withScaledTimeouts(definition, 1 + MOVED_BY);
+    this.#earlier = withScaledTimeouts(definition, 1 - CLIFF_TIMEOUT_SHIFT_FRACTION);
+    this.#later = withScaledTimeouts(definition, 1 + CLIFF_TIMEOUT_SHIFT_FRACTION);
   }
 
-  add(trial: RecordedTrial, pairs: readonly Pair[], scope: TrialScope, opinions: readonly Timeline[]): void {
+  add(
+    trial: RecordedTrial,
+    pairs: readonly ObserverPeerPair[],
+    scope: TrialScoringScope,
+    opinions: readonly Timeline[],
+  ): void {
     if (this.#failed) return;
-    const replay = (definition: DetectorDefinition): readonly Stretch[] => {
+    const replay = (definition: DetectorDefinition): readonly TimeBlockSeries[] => {
       const moved = pairs.map(({ observation, fresh }) =>
         opinionTimeline(
           replayOpinions(trial, observation, fresh, definition, this.#candidate),
@@ -189,7 +202,7 @@ class ShiftedDeadlineReplay {
     }
   }
 
-  cliff(): Omit<Cliff, 'sample'> | undefined {
+  cliff(): Omit<FalsePositiveCliff, 'sample'> | undefined {
     if (this.#failed) return undefined;
     const { asIs, earlier, later } = this.#stretches;
     const { label } = this.#candidate;
@@ -221,12 +234,15 @@ function withScaledTimeouts(definition: DetectorDefinition, factor: number): Det
   };
 }
 
-function scoreTimeBlocks(scope: TrialScope, opinions: readonly Timeline[]): readonly Stretch[] {
+function scoreTimeBlocks(
+  scope: TrialScoringScope,
+  opinions: readonly Timeline[],
+): readonly TimeBlockSeries[] {
   const scores = scope.views.map((view, i) => scoreObservation(view, opinions[i]!));
-  return scoreScope(scope, scores).stretches;
+  return sumPairScores(scope, scores).stretches;
 }
 
-function countFalsePositives(stretches: readonly Stretch[]): number {
+function countFalsePositives(stretches: readonly TimeBlockSeries[]): number {
   return sum(stretches.map(({ count }) => sum(count)));
 }
 
@@ -235,10 +251,13 @@ function countFalsePositives(stretches: readonly Stretch[]): number {
  * proportion of the original count, and that proportion must be significantly below 1 / `MIN_CLIFF_FACTOR`.
  * @param more the time blocks of a replay with earlier deadlines than `fewer`
  */
-function isCliff(more: readonly Stretch[], fewer: readonly Stretch[]): boolean {
+function isCliff(more: readonly TimeBlockSeries[], fewer: readonly TimeBlockSeries[]): boolean {
   const count = countFalsePositives(more);
   const remaining = countFalsePositives(fewer);
   if (count <= MIN_CLIFF_FACTOR * remaining) return false;
-  const { clustering } = rateEstimate(more);
-  return clustering !== null && surelyAtMost(1 / MIN_CLIFF_FACTOR, remaining / count, count / clustering);
+  const { clustering } = estimateRateFromBlocks(more);
+  return (
+    clustering !== null &&
+    isProportionSignificantlyBelow(1 / MIN_CLIFF_FACTOR, remaining / count, count / clustering)
+  );
 }

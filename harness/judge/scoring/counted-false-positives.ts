@@ -19,12 +19,12 @@ export interface CountedFalsePositive extends Pick<FalsePositive, 'at' | 'until'
  * Returns the false positives of a pair in chronological order, without the suspicions that the truth policy
  * excuses.
  */
-export function countedFalsePositives(score: PairScore): CountedFalsePositive[] {
+export function listCountedFalsePositives(score: PairScore): CountedFalsePositive[] {
   return score.falsePositives
     .filter(({ excused }) => !excused)
     .map((falsePositive) => {
       const { at, until, persisted } = falsePositive;
-      const persistence = persistenceOf(falsePositive, score);
+      const persistence = findPersistentSuspicionSpan(falsePositive, score);
       return { at, until, ...(persisted && { persisted }), ...(persistence && { persistence }) };
     });
 }
@@ -33,7 +33,10 @@ export function countedFalsePositives(score: PairScore): CountedFalsePositive[] 
  * Returns the span of the persistent suspicion that a false positive belongs to, or undefined if the
  * suspicion ended within its allowance.
  */
-export function persistenceOf({ at, persisted }: FalsePositive, { persistent }: PairScore): Span | undefined {
+export function findPersistentSuspicionSpan(
+  { at, persisted }: FalsePositive,
+  { persistent }: PairScore,
+): Span | undefined {
   const countsFrom = ({ since, overdue }: PairScore['persistent'][number]): Ms =>
     persisted ? overdue[0]!.from : since;
   const match = persistent.find((suspicion) => countsFrom(suspicion) === at);

@@ -1,5 +1,5 @@
 /** The statistic of detection time by which charts and tables compare configurations. */
-import { fewestFor } from '../../base/stats/intervals.ts';
+import { minSampleSizeForQuantile } from '../../base/stats/intervals.ts';
 import type { ScenarioGroup } from './summary.ts';
 
 export type DetectionStatistic = 'p50' | 'p99';
@@ -9,11 +9,13 @@ export type DetectionStatistic = 'p50' | 'p99';
  * but its CI has no upper bound with fewer than 368 crashes. A trace replay always uses p99, because it
  * assumes a crash at every instant.
  */
-export function detectionStatistic({
+export function chooseDetectionStatistic({
   cluster,
   configurations,
 }: Pick<ScenarioGroup, 'cluster' | 'configurations'>): DetectionStatistic {
   if (cluster === 'recorded') return 'p99';
   const timed = configurations.filter(({ crashes }) => crashes > 0);
-  return timed.length > 0 && timed.every(({ crashes }) => crashes >= fewestFor(0.99)) ? 'p99' : 'p50';
+  return timed.length > 0 && timed.every(({ crashes }) => crashes >= minSampleSizeForQuantile(0.99))
+    ? 'p99'
+    : 'p50';
 }

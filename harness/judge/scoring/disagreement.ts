@@ -4,10 +4,10 @@ import type { Candidate, Ms } from '../../base/model.ts';
 import type { OpinionChange, RecordedTrial } from '../../trace/trace.ts';
 import { suspicionsOf } from '../candidates/fresh.ts';
 import { changesOf, detectorFactory, opinionTimeline } from '../candidates/opinions.ts';
-import type { Pair } from './pairs.ts';
+import type { ObserverPeerPair } from './pairs.ts';
 
 /** The number of opinion changes that occurred only in the live trial, and only in its replay. */
-export interface Disagreement {
+export interface LiveReplayDisagreement {
   readonly liveOnly: number;
   readonly replayedOnly: number;
 }
@@ -28,13 +28,13 @@ const MATCH_TOLERANCE_MS: Ms = 1e-3;
  * so their opinions should change at the same instants.
  * @param getLiveChanges returns the opinion changes of the live detector for a pair
  */
-export function disagreementIn(
+export function compareLiveWithReplay(
   trial: RecordedTrial,
-  pairs: readonly Pair[],
-  getLiveChanges: (pair: Pair) => readonly OpinionChange[],
+  pairs: readonly ObserverPeerPair[],
+  getLiveChanges: (pair: ObserverPeerPair) => readonly OpinionChange[],
   definition: DetectorDefinition,
   { params }: Candidate,
-): Disagreement {
+): LiveReplayDisagreement {
   let liveOnly = 0;
   let replayedOnly = 0;
   if (trial.cluster === 'simulated' || trial.end.how === 'failed') return { liveOnly, replayedOnly };

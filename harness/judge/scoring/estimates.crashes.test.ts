@@ -4,19 +4,19 @@ import { crashEvidence, crashView, literalEvidence } from '../../dev/testing/lit
 import { sixDigits } from '../../dev/testing/six-digits.ts';
 import type { ClusterEvidence } from './cluster.ts';
 import {
-  convergenceTime,
-  countForThreshold,
-  countOf,
-  detectionBy,
-  detectionForThreshold,
-  detectionTime,
-  discardedCrashes,
-  quantileForThreshold,
-  quantileOf,
-  shareForThreshold,
-  shareOf,
-  unobserved,
-  writeOutages,
+  createCrashCountEstimator,
+  createCrashCountThresholdEstimator,
+  createCrashFractionEstimator,
+  createCrashFractionThresholdEstimator,
+  estimateConvergenceTime,
+  estimateDetectionTime,
+  estimateDetectionTimeForThreshold,
+  estimateDiscardedCrashes,
+  estimateEventTimeQuantile,
+  estimateFirstOrLastDetection,
+  estimateQuantileForThreshold,
+  estimateUnobservedCrashes,
+  estimateWriteOutageCount,
 } from './estimates.ts';
 
 const NO_VALUE = { value: null };
@@ -37,15 +37,15 @@ const LEAST_ACCURACY = 0.05 ** (1 / 1000);
 test('without events, no estimate has a value', () => {
   const nothing = literalEvidence();
   const estimates = [
-    detectionTime(nothing),
-    detectionTime(nothing, 'avg'),
-    shareOf('already')(nothing),
-    countOf('missed')(nothing),
-    unobserved(nothing),
-    discardedCrashes(nothing),
-    writeOutages(nothing),
-    detectionForThreshold(nothing, AT_90),
-    shareForThreshold('already')(nothing, AT_90),
+    estimateDetectionTime(nothing),
+    estimateDetectionTime(nothing, 'avg'),
+    createCrashFractionEstimator('already')(nothing),
+    createCrashCountEstimator('missed')(nothing),
+    estimateUnobservedCrashes(nothing),
+    estimateDiscardedCrashes(nothing),
+    estimateWriteOutageCount(nothing),
+    estimateDetectionTimeForThreshold(nothing, AT_90),
+    createCrashFractionThresholdEstimator('already')(nothing, AT_90),
   ];
   expect(estimates).toEqual(repeat(9, NO_VALUE));
 });
@@ -55,36 +55,41 @@ describe('the mean detection time', () => {
   const oneSlow = [...repeat(9, crashView(100)), crashView(200)];
 
   test('allows for one more slow crash, and for peers that could have been suspected already', () => {
-    expect(detectionTime(crashEvidence(oneSlow, QUIET), 'avg')).toEqual(
+    expect(estimateDetectionTime(crashEvidence(oneSlow, QUIET), 'avg')).toEqual(
       sixDigits({ value: 110, low: 100 * LEAST_ACCURACY, high: 130 + (200 - 130) / 10, n: 10 }),
     );
   });
 
   test('can be as low as 0 if the accuracy has no bound', () => {
-    expect(detectionTime(crashEvidence(oneSlow), 'avg').low).toBe(0);
+    expect(estimateDetectionTime(crashEvidence(oneSlow), 'avg').low).toBe(0);
   });
 
   test('keeps its lower bound if a peer was suspected already', () => {
     const crashes = [...repeat(9, crashView(100)), crashView(0, { already: true })];
-    expect(detectionTime(crashEvidence(crashes), 'avg')).toEqual({ value: 90, low: 70, high: 100, n: 10 });
+    expect(estimateDetectionTime(crashEvidence(crashes), 'avg')).toEqual({
+      value: 90,
+      low: 70,
+      high: 100,
+      n: 10,
+    });
   });
 
   test('of four times as many crashes as are kept has an interval half as wide', () => {
     const { firstCrashes } = crashEvidence(oneSlow);
     const all = [...repeat(32, crashView(100)), ...repeat(8, crashView(200))];
     // the first ten give 110 −10 / +20, so all give 120 −5 / +10
-    expect(detectionTime(crashEvidence(all, { ...QUIET, firstCrashes }), 'avg')).toEqual(
+    expect(estimateDetectionTime(crashEvidence(all, { ...QUIET, firstCrashes }), 'avg')).toEqual(
       sixDigits({ value: 120, low: 115 * LEAST_ACCURACY, high: 130 + (200 - 130) / 40, n: 40 }),
     );
     const tooFew = crashEvidence(oneSlow.slice(1)).firstCrashes;
-    expect(detectionTime(crashEvidence(all, { ...QUIET, firstCrashes: tooFew }), 'avg')).toMatchObject(
-      NO_BOUNDS,
-    );
+    expect(
+      estimateDetectionTime(crashEvidence(all, { ...QUIET, firstCrashes: tooFew }), 'avg'),
+    ).toMatchObject(NO_BOUNDS);
   });
 
   test('counts an undetected crash as the longest wait, and then has no upper bound', () => {
     const crashes = [...repeat(9, crashView(100)), censored(300)];
-    expect(detectionTime(crashEvidence(crashes, QUIET), 'avg')).toEqual(
+    expect(estimateDetectionTime(crashEvidence(crashes, QUIET), 'avg')).toEqual(
       sixDigits({
         value: 120,
         low: 100 * LEAST_ACCURACY,
@@ -102,14 +107,14 @@ describe('the mean detection time', () => {
   ])('with one undetected crash in %d has the upper bound %s', (count, high) => {
     const { firstCrashes } = crashEvidence(repeat(10, crashView(100)));
     const crashes = [...repeat(count - 1, crashView(100)), censored(300)];
-    const estimate = detectionTime(crashEvidence(crashes, { firstCrashes }), 'avg');
+    const estimate = estimateDetectionTime(crashEvidence(crashes, { firstCrashes }), 'avg');
     expect(estimate.high).toEqual(sixDigits(high));
     expect('note' in estimate).toBe(high === null);
   });
 
   test('needs 10 crashes for an interval, however many observers saw them', () => {
     const evidence = crashEvidence(repeat(9, [crashView(100), crashView(200)]));
-    expect(detectionTime(evidence, 'avg')).toEqual({
+    expect(estimateDetectionTime(evidence, 'avg')).toEqual({
       ...NO_BOUNDS,
       value: 150,
       n: 9,
@@ -119,7 +124,7 @@ describe('the mean detection time', () => {
   });
 
   test('of a few undetected crashes has both notes', () => {
-    const estimate = detectionTime(crashEvidence([censored(300)]), 'avg');
+    const estimate = estimateDetectionTime(crashEvidence([censored(300)]), 'avg');
     expect(estimate).toEqual({
       ...NO_BOUNDS,
       value: 300,
@@ -130,13 +135,13 @@ describe('the mean detection time', () => {
 
   test('for a threshold says how many crashes it needs instead of a note', () => {
     const threshold = { ...AT_90, aggregate: 'avg' } as const;
-    expect(detectionForThreshold(crashEvidence(oneSlow), threshold)).toEqual({
+    expect(estimateDetectionTimeForThreshold(crashEvidence(oneSlow), threshold)).toEqual({
       value: 110,
       low: 0,
       high: 137,
       n: 10,
     });
-    expect(detectionForThreshold(crashEvidence(repeat(9, crashView(100))), threshold)).toEqual({
+    expect(estimateDetectionTimeForThreshold(crashEvidence(repeat(9, crashView(100))), threshold)).toEqual({
       ...NO_BOUNDS,
       value: 100,
       n: 9,
@@ -149,13 +154,13 @@ describe('a quantile', () => {
   test('lies between order statistics: the 6th and the 15th of 20 for the median', () => {
     const evidence = crashEvidence(ladder(20));
     const median = { value: 100, low: 60, high: 150, n: 20 };
-    expect(detectionTime(evidence)).toEqual(median);
-    expect(quantileOf(evidence.crashes, 'times', undefined, 'crashes')).toEqual(median);
+    expect(estimateDetectionTime(evidence)).toEqual(median);
+    expect(estimateEventTimeQuantile(evidence.crashes, 'times', undefined, 'crashes')).toEqual(median);
   });
 
   test('p90 has no upper bound from fewer than 36 crashes', () => {
     // P(Binomial(20, 0.9) ≤ 14) = 0.011, and P(… ≤ 15) = 0.043
-    expect(detectionTime(crashEvidence(ladder(20)), { quantile: 0.9 })).toEqual({
+    expect(estimateDetectionTime(crashEvidence(ladder(20)), { quantile: 0.9 })).toEqual({
       value: 180,
       low: 150,
       high: null,
@@ -168,8 +173,12 @@ describe('a quantile', () => {
     // one change between detected and not: each crash is worth 4.6 random ones, which gives the 8th and the 13th of 20
     const spread = ladder(20).map((view, i) => ({ ...view, share: (i + 0.5) / 20 }));
     const evidence = crashEvidence(spread, QUIET);
-    expect(detectionTime(evidence)).toEqual({ value: 100, low: 80, high: 130, n: 20 });
-    expect(detectionForThreshold(evidence, AT_90)).toMatchObject({ value: 100, low: 90, high: 120 });
+    expect(estimateDetectionTime(evidence)).toEqual({ value: 100, low: 80, high: 130, n: 20 });
+    expect(estimateDetectionTimeForThreshold(evidence, AT_90)).toMatchObject({
+      value: 100,
+      low: 90,
+      high: 120,
+    });
   });
 
   test.each([
@@ -182,14 +191,14 @@ describe('a quantile', () => {
       { value: null, low: 60, high: null, n: 20, note: noteWith(/^\D*crashes\D*$/) },
     ],
   ])('uses a gain of 4 only if the median has a value and enough crashes: %s', (_, crashes, expected) => {
-    expect(quantileOf(crashEvidence(crashes).crashes, 'times', undefined, 'crashes', () => 4)).toEqual(
-      expected,
-    );
+    expect(
+      estimateEventTimeQuantile(crashEvidence(crashes).crashes, 'times', undefined, 'crashes', () => 4),
+    ).toEqual(expected);
   });
 
   test('does not ask for more crashes if censoring is why the upper bound is missing', () => {
     const evidence = crashEvidence([...ladder(4), censored(500), censored(500)]);
-    expect(detectionTime(evidence)).toEqual({ value: 30, low: 10, high: null, n: 6 });
+    expect(estimateDetectionTime(evidence)).toEqual({ value: 30, low: 10, high: null, n: 6 });
   });
 });
 
@@ -198,37 +207,49 @@ describe('several observers', () => {
   const alone = crashEvidence(ladder(6));
 
   test('count as views of one crash', () => {
-    expect(detectionTime(evidence)).toMatchObject({ value: 60, n: 6, views: 12 });
+    expect(estimateDetectionTime(evidence)).toMatchObject({ value: 60, n: 6, views: 12 });
   });
 
   test('have a first and a last one', () => {
-    expect(detectionBy('first', evidence, undefined)).toEqual({ value: 30, low: 10, high: 60, n: 6 });
-    expect(detectionBy('last', evidence, undefined)).toEqual({ value: 130, low: 110, high: 160, n: 6 });
-    expect(detectionBy('last', evidence, { quantile: 0.9 })).toMatchObject({
+    expect(estimateFirstOrLastDetection('first', evidence, undefined)).toEqual({
+      value: 30,
+      low: 10,
+      high: 60,
+      n: 6,
+    });
+    expect(estimateFirstOrLastDetection('last', evidence, undefined)).toEqual({
+      value: 130,
+      low: 110,
+      high: 160,
+      n: 6,
+    });
+    expect(estimateFirstOrLastDetection('last', evidence, { quantile: 0.9 })).toMatchObject({
       value: 160,
       note: noteWith(/36 crashes/),
     });
   });
 
   test('are needed for that, except with a heartbeat pattern', () => {
-    expect(detectionBy('first', alone, undefined)).toEqual(NO_VALUE);
-    expect(detectionBy('first', { ...alone, cluster: {} as ClusterEvidence }, undefined).value).toBe(30);
+    expect(estimateFirstOrLastDetection('first', alone, undefined)).toEqual(NO_VALUE);
+    expect(
+      estimateFirstOrLastDetection('first', { ...alone, cluster: {} as ClusterEvidence }, undefined).value,
+    ).toBe(30);
   });
 
   test('converge when the last one trusts again', () => {
     const heals = literalEvidence({ retrust: evidence.crashes });
-    expect(convergenceTime(heals)).toEqual({ value: 130, low: 110, high: 160, n: 6 });
-    expect(convergenceTime(heals, { quantile: 0.9 })).toMatchObject({
+    expect(estimateConvergenceTime(heals)).toEqual({ value: 130, low: 110, high: 160, n: 6 });
+    expect(estimateConvergenceTime(heals, { quantile: 0.9 })).toMatchObject({
       value: 160,
       note: noteWith(/36 partitions/),
     });
-    expect(convergenceTime(literalEvidence({ retrust: alone.crashes }))).toEqual(NO_VALUE);
+    expect(estimateConvergenceTime(literalEvidence({ retrust: alone.crashes }))).toEqual(NO_VALUE);
   });
 });
 
 describe('the median for a threshold at 90 % confidence', () => {
   test('lies between the 7th and the 14th of 20', () => {
-    expect(quantileForThreshold(crashEvidence(ladder(20)).crashes, AT_90)).toEqual({
+    expect(estimateQuantileForThreshold(crashEvidence(ladder(20)).crashes, AT_90)).toEqual({
       value: 100,
       low: 70,
       high: 140,
@@ -239,14 +260,14 @@ describe('the median for a threshold at 90 % confidence', () => {
 
   test('needs 4 crashes for bounds and for a gain, because 0.5⁴ < 0.1 < 0.5³', () => {
     const withGain = (count: number) =>
-      quantileForThreshold(crashEvidence(ladder(count)).crashes, AT_90, () => 4);
+      estimateQuantileForThreshold(crashEvidence(ladder(count)).crashes, AT_90, () => 4);
     expect(withGain(4)).toEqual({ value: 20, low: 20, high: 30, oneSided: 0.9, n: 4 });
     expect(withGain(3)).toEqual({ ...NO_BOUNDS, value: 20, oneSided: 0.9, n: 3, fewest: 4 });
   });
 
   test('takes its lower bound from how long undetected crashes were observed', () => {
     const waits = ladder(20).map(({ time }) => (time % 20 === 0 ? missed(time) : censored(time)));
-    expect(detectionForThreshold(crashEvidence(waits), AT_90)).toEqual({
+    expect(estimateDetectionTimeForThreshold(crashEvidence(waits), AT_90)).toEqual({
       value: null,
       low: 70,
       high: null,
@@ -257,7 +278,7 @@ describe('the median for a threshold at 90 % confidence', () => {
 
   test('does not count a short wait as a detection if the median is known', () => {
     const crashes = [...repeat(5, censored(1)), ...ladder(20)];
-    expect(quantileForThreshold(crashEvidence(crashes).crashes, AT_90)).toMatchObject({
+    expect(estimateQuantileForThreshold(crashEvidence(crashes).crashes, AT_90)).toMatchObject({
       value: 100,
       low: 70,
     });
@@ -275,33 +296,36 @@ describe('10 crashes with two observers each are worth 10 independent ones', () 
   const size = { n: 10, views: 20 };
 
   test('for shares', () => {
-    expect(shareOf('already')(evidence)).toEqual(
+    expect(createCrashFractionEstimator('already')(evidence)).toEqual(
       sixDigits({ ...size, value: 0.2, low: 0.0252107, high: 0.556095 }),
     );
-    expect(shareOf('wavered')(evidence)).toEqual(
+    expect(createCrashFractionEstimator('wavered')(evidence)).toEqual(
       sixDigits({ ...size, value: 0.1, low: 0.00252858, high: 0.445016 }),
     );
   });
 
   test('for shares in a threshold, also with twice the data', () => {
-    const { value, bounds } = shareForThreshold('already')(evidence, AT_90);
+    const { value, bounds } = createCrashFractionThresholdEstimator('already')(evidence, AT_90);
     expect(value).toBe(0.2);
     expect(bounds!(1)).toEqual(sixDigits({ low: 0.0545286, high: 0.449604 }));
     expect(bounds!(2)).toEqual(sixDigits({ low: 0.0902135, high: 0.360662 }));
   });
 
   test('for counts', () => {
-    expect(countOf('missed')(evidence)).toEqual(
+    expect(createCrashCountEstimator('missed')(evidence)).toEqual(
       sixDigits({ ...size, value: 6, low: 20 * 0.0667395, high: 20 * 0.652453 }),
     );
-    expect(countOf('censored')(evidence)).toEqual(
+    expect(createCrashCountEstimator('censored')(evidence)).toEqual(
       sixDigits({ ...size, value: 0, low: 0, high: 20 * 0.308497 }),
     );
   });
 
   test('but a threshold compares the count itself', () => {
-    expect(countForThreshold('missed')(evidence)).toEqual({ value: 6, basis: noteWith(/\b6\b.*\b20\b/) });
-    expect(countForThreshold('missed')(literalEvidence()).value).toBe(0);
+    expect(createCrashCountThresholdEstimator('missed')(evidence)).toEqual({
+      value: 6,
+      basis: noteWith(/\b6\b.*\b20\b/),
+    });
+    expect(createCrashCountThresholdEstimator('missed')(literalEvidence()).value).toBe(0);
   });
 });
 
@@ -311,21 +335,23 @@ describe('of 10 planned faults', () => {
 
   test('5 observed and 3 discarded crashes leave 2 unobserved', () => {
     const evidence = crashEvidence(ladder(5), { planned: 10, discarded: 3 });
-    expect(unobserved(evidence)).toEqual(TWO);
-    expect(discardedCrashes(evidence)).toEqual(THREE);
+    expect(estimateUnobservedCrashes(evidence)).toEqual(TWO);
+    expect(estimateDiscardedCrashes(evidence)).toEqual(THREE);
   });
 
   test('11 can happen in scored time, because an earlier one was late', () => {
     const evidence = literalEvidence({ planned: 10, discarded: 11 });
-    expect(unobserved(evidence)).toEqual(sixDigits({ value: 0, low: 0, high: 3.08497, n: 10 }));
-    expect(discardedCrashes(evidence)).toEqual(
+    expect(estimateUnobservedCrashes(evidence)).toEqual(
+      sixDigits({ value: 0, low: 0, high: 3.08497, n: 10 }),
+    );
+    expect(estimateDiscardedCrashes(evidence)).toEqual(
       sixDigits({ value: 11, low: 11 * 0.025 ** (1 / 11), high: 11, n: 10 }),
     );
   });
 
   test('2 cause a write outage', () => {
-    expect(writeOutages(literalEvidence({ struck: 10, outages: crashEvidence(ladder(2)).crashes }))).toEqual(
-      TWO,
-    );
+    expect(
+      estimateWriteOutageCount(literalEvidence({ struck: 10, outages: crashEvidence(ladder(2)).crashes })),
+    ).toEqual(TWO);
   });
 });

@@ -3,19 +3,19 @@ import { describe, expect, test } from 'vitest';
 import { blockEvidence, literalEvidence } from '../../dev/testing/literal-evidence.ts';
 import { sixDigits } from '../../dev/testing/six-digits.ts';
 import {
-  accuracy,
-  accuracyForThreshold,
-  accuracyReachable,
-  countedRate,
-  durationForThreshold,
-  falsePositiveDuration,
-  falsePositiveRate,
-  rateForThreshold,
-  replayedAccuracy,
-  suspicionsIn,
-  suspicionsOf,
+  createSuspicionCountEstimator,
+  estimateAccuracyForThreshold,
+  estimateAccuracyOutsidePartitions,
+  estimateFalsePositiveDuration,
+  estimateFalsePositiveDurationForThreshold,
+  estimateFalsePositiveRate,
+  estimateFalsePositiveRateForThreshold,
+  estimateHourlyRateFromCount,
+  estimateQueryAccuracy,
+  estimateReplayAccuracyForThreshold,
+  sumSuspicionCounts,
 } from './estimates.ts';
-import type { ReplayedFigures } from './metric.ts';
+import type { TraceReplayMeasurements } from './metric.ts';
 
 const NO_VALUE = { value: null };
 const NO_BOUNDS = { low: null, high: null };
@@ -36,29 +36,33 @@ const SHORT = blockEvidence(repeat(4, 2));
 test('without observed time, no estimate has a value', () => {
   const nothing = literalEvidence();
   const estimates = [
-    falsePositiveRate(nothing),
-    falsePositiveDuration(nothing),
-    accuracy(nothing),
-    accuracyReachable(nothing),
-    rateForThreshold(nothing, AT_90),
-    accuracyForThreshold(nothing, AT_90),
+    estimateFalsePositiveRate(nothing),
+    estimateFalsePositiveDuration(nothing),
+    estimateQueryAccuracy(nothing),
+    estimateAccuracyOutsidePartitions(nothing),
+    estimateFalsePositiveRateForThreshold(nothing, AT_90),
+    estimateAccuracyForThreshold(nothing, AT_90),
   ];
   expect(estimates).toEqual(new Array(6).fill(NO_VALUE));
 });
 
 describe('a count of false positives', () => {
   test('adds up the three causes', () => {
-    expect(suspicionsIn({ clean: 1, stall: 2, partition: 4, byObserver: 8 })).toBe(7);
+    expect(sumSuspicionCounts({ clean: 1, stall: 2, partition: 4, byObserver: 8 })).toBe(7);
   });
 
   test('of one kind has a Poisson interval, widened by the clustering of all kinds', () => {
-    expect(suspicionsOf(() => 2)(STEADY)).toEqual(sixDigits({ value: 2, low: 0.242209, high: 7.22469 }));
-    expect(suspicionsOf(() => 8)(BURST)).toEqual(sixDigits({ value: 8, low: 0.0471024, high: 58.4278 }));
-    expect(suspicionsOf(() => 2)(SHORT)).toEqual({ ...NO_BOUNDS, value: 2 });
+    expect(createSuspicionCountEstimator(() => 2)(STEADY)).toEqual(
+      sixDigits({ value: 2, low: 0.242209, high: 7.22469 }),
+    );
+    expect(createSuspicionCountEstimator(() => 8)(BURST)).toEqual(
+      sixDigits({ value: 8, low: 0.0471024, high: 58.4278 }),
+    );
+    expect(createSuspicionCountEstimator(() => 2)(SHORT)).toEqual({ ...NO_BOUNDS, value: 2 });
   });
 
   test('of 0 allows for one fault that affects 3 pairs at once', () => {
-    expect(suspicionsOf(() => 0)({ ...QUIET, maxPairsPerFault: 3 })).toEqual(
+    expect(createSuspicionCountEstimator(() => 0)({ ...QUIET, maxPairsPerFault: 3 })).toEqual(
       sixDigits({ value: 0, low: 0, high: 3 * Math.log(40) }),
     );
   });
@@ -66,23 +70,23 @@ describe('a count of false positives', () => {
 
 describe('the false positive rate', () => {
   test('of independent events has the Poisson interval, however many pairs a fault affects', () => {
-    expect(falsePositiveRate({ ...STEADY, maxPairsPerFault: 3 })).toEqual(
+    expect(estimateFalsePositiveRate({ ...STEADY, maxPairsPerFault: 3 })).toEqual(
       sixDigits({ value: 3600, low: 3.45383 * PER_HOUR, high: 15.7632 * PER_HOUR, n: 8 }),
     );
   });
 
   test('without events follows the rule of three, times the pairs that one fault affects', () => {
-    expect(falsePositiveRate({ ...QUIET, maxPairsPerFault: 3 })).toEqual(
+    expect(estimateFalsePositiveRate({ ...QUIET, maxPairsPerFault: 3 })).toEqual(
       sixDigits({ value: 0, low: 0, high: 3 * Math.log(20) * PER_HOUR, n: 0, note: textWith(/95/) }),
     );
   });
 
   test('has no upper bound if the peer was never trusted', () => {
-    expect(falsePositiveRate(blockEvidence([0], { suspected: [1000] })).high).toBeNull();
+    expect(estimateFalsePositiveRate(blockEvidence([0], { suspected: [1000] })).high).toBeNull();
   });
 
   test('of a burst is wider, and its note has the dispersion and the number of blocks', () => {
-    expect(falsePositiveRate(BURST)).toEqual(
+    expect(estimateFalsePositiveRate(BURST)).toEqual(
       sixDigits({
         value: 3600,
         low: 0.0471024 * PER_HOUR,
@@ -97,14 +101,14 @@ describe('the false positive rate', () => {
     // one block in each trial, so none are joined; 8 events in one of them have a dispersion of 8
     const noteOf = (blocks: number) => {
       const stretches = [8, ...repeat(blocks - 1, 0)].flatMap((count) => blockEvidence([count]).stretches);
-      return falsePositiveRate(literalEvidence({ stretches, observedTime: 1000 * blocks })).note;
+      return estimateFalsePositiveRate(literalEvidence({ stretches, observedTime: 1000 * blocks })).note;
     };
     expect(noteOf(29)).toMatch(/8\.0.*\b29\b/);
     expect(noteOf(30)).toMatch(/8\.0\W*$/);
   });
 
   test('from 4 blocks has no interval, and its note says that it needs 8', () => {
-    expect(falsePositiveRate(SHORT)).toEqual({
+    expect(estimateFalsePositiveRate(SHORT)).toEqual({
       ...NO_BOUNDS,
       value: 7200,
       n: 8,
@@ -115,43 +119,47 @@ describe('the false positive rate', () => {
 
 describe('the rate for a threshold at 90 % confidence', () => {
   test('has one-sided Poisson bounds, also with twice the data', () => {
-    const { bounds, ...estimate } = rateForThreshold(STEADY, AT_90);
+    const { bounds, ...estimate } = estimateFalsePositiveRateForThreshold(STEADY, AT_90);
     expect(estimate).toEqual({ value: 3600, basis: textWith(/^\D*8\D+8 link-seconds$/) });
     expect(bounds!(1)).toEqual(sixDigits({ low: 4.65612 * PER_HOUR, high: 12.9947 * PER_HOUR }));
     expect(bounds!(2)).toEqual(sixDigits({ low: (11.1353 * PER_HOUR) / 2, high: (22.4516 * PER_HOUR) / 2 }));
   });
 
   test('counts 8 events in clusters of 4 as 2', () => {
-    const { value, bounds } = countedRate({ count: 8, observedTime: 2 * HOUR, clustering: 4 }, 0.9);
+    const { value, bounds } = estimateHourlyRateFromCount(
+      { count: 8, observedTime: 2 * HOUR, clustering: 4 },
+      0.9,
+    );
     expect(value).toBe(4);
     expect(bounds!(1)).toEqual(sixDigits({ low: (4 * 0.531812) / 2, high: (4 * 5.32232) / 2 }));
   });
 
   test('without events allows for one fault that affects 3 pairs at once', () => {
-    const { bounds } = rateForThreshold({ ...QUIET, maxPairsPerFault: 3 }, AT_90);
+    const { bounds } = estimateFalsePositiveRateForThreshold({ ...QUIET, maxPairsPerFault: 3 }, AT_90);
     expect(bounds!(1)).toEqual(sixDigits({ low: 0, high: 3 * Math.LN10 * PER_HOUR }));
   });
 
   test('states the assumption of independence only without events and without clustering', () => {
     const basis = (clustering: number) =>
-      countedRate({ count: 0, observedTime: 2 * HOUR, clustering }, 0.9).basis;
+      estimateHourlyRateFromCount({ count: 0, observedTime: 2 * HOUR, clustering }, 0.9).basis;
     expect(basis(1)).toMatch(/2 link-hours.*independen/);
     expect(basis(3)).toMatch(/^(no|0 ).*2 link-hours$/);
   });
 
   test('is inconclusive without observed time, or if clustering is unknown', () => {
-    expect(countedRate({ count: 0, observedTime: 0, clustering: 1 }, 0.9)).toEqual({
+    expect(estimateHourlyRateFromCount({ count: 0, observedTime: 0, clustering: 1 }, 0.9)).toEqual({
       value: null,
       settled: { verdict: 'inconclusive', why: ANY_TEXT },
     });
-    expect(rateForThreshold(SHORT, AT_90)).toEqual({
+    expect(estimateFalsePositiveRateForThreshold(SHORT, AT_90)).toEqual({
       value: 7200,
       settled: { verdict: 'inconclusive', why: textWith(/\b8\b/) },
     });
   });
 
   test('fails only if live peers were suspected all the time', () => {
-    const suspectedFor = (time: number) => rateForThreshold(blockEvidence([0], { suspected: [time] }), AT_90);
+    const suspectedFor = (time: number) =>
+      estimateFalsePositiveRateForThreshold(blockEvidence([0], { suspected: [time] }), AT_90);
     expect(suspectedFor(1000)).toEqual({ value: null, settled: { verdict: 'fail', why: ANY_TEXT } });
     expect(suspectedFor(999).value).toBe(0);
   });
@@ -159,8 +167,8 @@ describe('the rate for a threshold at 90 % confidence', () => {
 
 test('the duration of false positives is suspected time over their number', () => {
   const duration = sixDigits({ value: 400 / 8, low: 31.669, high: 90.5725 });
-  expect(falsePositiveDuration(STEADY)).toEqual({ ...duration, n: 8 });
-  expect(durationForThreshold(STEADY)).toEqual(duration);
+  expect(estimateFalsePositiveDuration(STEADY)).toEqual({ ...duration, n: 8 });
+  expect(estimateFalsePositiveDurationForThreshold(STEADY)).toEqual(duration);
 });
 
 describe('accuracy', () => {
@@ -168,24 +176,24 @@ describe('accuracy', () => {
   const OF_QUIET = sixDigits({ value: 1, low: 0.05 ** (1 / 8), high: 1, note: textWith(/95/) });
 
   test('is the complement of the share of time in suspicion', () => {
-    expect(accuracy(STEADY)).toEqual(OF_STEADY);
-    expect(accuracyForThreshold(STEADY, AT_90)).toEqual(OF_STEADY);
+    expect(estimateQueryAccuracy(STEADY)).toEqual(OF_STEADY);
+    expect(estimateAccuracyForThreshold(STEADY, AT_90)).toEqual(OF_STEADY);
   });
 
   test('without suspicions has a one-sided lower bound', () => {
-    expect(accuracy(QUIET)).toEqual(OF_QUIET);
-    expect(accuracyReachable(QUIET)).toEqual(OF_QUIET);
+    expect(estimateQueryAccuracy(QUIET)).toEqual(OF_QUIET);
+    expect(estimateAccuracyOutsidePartitions(QUIET)).toEqual(OF_QUIET);
   });
 
   test('without suspicions has the confidence of a threshold, also with twice the data', () => {
-    const { value, bounds } = accuracyForThreshold(QUIET, AT_90);
+    const { value, bounds } = estimateAccuracyForThreshold(QUIET, AT_90);
     expect(value).toBe(1);
     expect(bounds!(2)).toEqual(sixDigits({ low: 0.1 ** (1 / 16), high: 1 }));
   });
 
   test('from 4 blocks has no interval', () => {
-    expect(accuracy(SHORT)).toEqual({ ...NO_BOUNDS, value: 0.9 });
-    expect(accuracyReachable(SHORT)).toEqual({ ...NO_BOUNDS, value: 0.9 });
+    expect(estimateQueryAccuracy(SHORT)).toEqual({ ...NO_BOUNDS, value: 0.9 });
+    expect(estimateAccuracyOutsidePartitions(SHORT)).toEqual({ ...NO_BOUNDS, value: 0.9 });
   });
 
   describe('outside partitions', () => {
@@ -193,16 +201,16 @@ describe('accuracy', () => {
     const evidence = blockEvidence(repeat(8, 1), { suspectedReachable: repeat(8, 20) });
 
     test('refers to reachable time', () => {
-      expect(accuracyReachable({ ...evidence, reachable: 4000 })).toEqual(
+      expect(estimateAccuracyOutsidePartitions({ ...evidence, reachable: 4000 })).toEqual(
         sixDigits({ value: 0.96, low: 1 - 2 * 0.0492738, high: 1 - 2 * 0.00768793 }),
       );
     });
 
     test('is never below 0, and has no value if a link was always cut', () => {
-      expect(accuracyReachable({ ...evidence, reachable: 200 })).toMatchObject(
+      expect(estimateAccuracyOutsidePartitions({ ...evidence, reachable: 200 })).toMatchObject(
         sixDigits({ value: 0.2, low: 0 }),
       );
-      expect(accuracyReachable({ ...evidence, reachable: 0 })).toEqual(NO_VALUE);
+      expect(estimateAccuracyOutsidePartitions({ ...evidence, reachable: 0 })).toEqual(NO_VALUE);
     });
   });
 });
@@ -214,11 +222,13 @@ describe('accuracy on a recording', () => {
       falsePositiveDuration: NO_BOUNDS,
       chances,
     };
-    return replayedAccuracy({ accuracy: value, bounds } as ReplayedFigures, { confidence: 0.975 });
+    return estimateReplayAccuracyForThreshold({ accuracy: value, bounds } as TraceReplayMeasurements, {
+      confidence: 0.975,
+    });
   };
 
   test('has no bounds if it was replayed without intervals', () => {
-    expect(replayedAccuracy({ accuracy: 0.9 } as ReplayedFigures, AT_90)).toEqual({
+    expect(estimateReplayAccuracyForThreshold({ accuracy: 0.9 } as TraceReplayMeasurements, AT_90)).toEqual({
       ...NO_BOUNDS,
       value: 0.9,
     });

@@ -1,16 +1,16 @@
 import { describe, expect, test } from 'vitest';
 import type { Figures } from '../../base/result.ts';
-import { detectionTimes } from '../../base/stats/survival.ts';
+import { tabulateDetectionTimes } from '../../base/stats/survival.ts';
 import { literalRow } from '../../dev/testing/literal-rows.ts';
-import { sumOf } from './figures.ts';
+import { poolFigures } from './figures.ts';
 
 const HOUR = 3_600_000;
-const sum = (...all: Partial<Figures>[]) => sumOf(all.map((figures) => literalRow('fixed', figures)));
+const sum = (...all: Partial<Figures>[]) => poolFigures(all.map((figures) => literalRow('fixed', figures)));
 const detected = (...times: number[]) =>
   literalRow(
     'fixed',
     { typical: 1, mean: 1 },
-    { detectionTimes: detectionTimes(times.map((time) => ({ kind: 'detected', time }))) },
+    { detectionTimes: tabulateDetectionTimes(times.map((time) => ({ kind: 'detected', time }))) },
   );
 
 test('counts add up, the slowest detection is the greatest, and phases and clusters have no sum', () => {
@@ -52,7 +52,10 @@ test('counts add up, the slowest detection is the greatest, and phases and clust
 
 test('median and mean are those of all detection times together', () => {
   // 1500 / 5
-  expect(sumOf([detected(100, 150, 600), detected(200, 450)])).toMatchObject({ typical: 200, mean: 300 });
+  expect(poolFigures([detected(100, 150, 600), detected(200, 450)])).toMatchObject({
+    typical: 200,
+    mean: 300,
+  });
 });
 
 test('median and mean of replays stand for their crashes', () => {
@@ -66,7 +69,7 @@ test('median and mean of replays stand for their crashes', () => {
 });
 
 test('without a detection there are no times', () => {
-  expect(sumOf([detected(), detected()])).toMatchObject({ typical: null, mean: null, slowest: null });
+  expect(poolFigures([detected(), detected()])).toMatchObject({ typical: null, mean: null, slowest: null });
 });
 
 test('write outages are listed together, and lost writes are unknown if any part of them is', () => {

@@ -7,7 +7,7 @@ import { scoreTrials, sourceOf } from '../../dev/testing/trials.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
 import { resolveCandidates } from '../candidates/resolve.ts';
 import { poolScenarios, type ScoredScenario } from './aggregation/pool.ts';
-import { sumOf } from './figures.ts';
+import { poolFigures } from './figures.ts';
 import { scoreScenario } from './score.ts';
 import { groupScenarios } from './summary.ts';
 
@@ -82,7 +82,7 @@ test('a crash that one observer did not notice is unnoticed', () => {
   const other = withCrashes(row!, [[null, 900], [400, 500], [null]]);
   expect(one.figures).toMatchObject({ crashes: 2, typical: 200, slowest: 300, unnoticed: 0 });
   expect(other.figures).toMatchObject({ crashes: 3, typical: 900, slowest: 900, unnoticed: 2 });
-  expect(sumOf([one, other])).toMatchObject({ crashes: 5, typical: 400, slowest: 900, unnoticed: 2 });
+  expect(poolFigures([one, other])).toMatchObject({ crashes: 5, typical: 400, slowest: 900, unnoticed: 2 });
 });
 
 test('a suspicion from before a crash is no detection if hardly any other crash was noticed', () => {

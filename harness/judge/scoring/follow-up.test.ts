@@ -3,8 +3,8 @@ import { planned } from '../../dev/testing/scenarios.ts';
 import { scenarioOf, simulated } from '../../dev/testing/simulated.ts';
 import { runTask } from '../../run/cluster/simulated/task.ts';
 import { resolveCandidates } from '../candidates/resolve.ts';
-import { scoringFollowUp } from './follow-up.ts';
-import { scoringPlan, TrialScorer } from './trial.ts';
+import { createScoringFollowUp } from './follow-up.ts';
+import { buildScoringPlan, TrialScorer } from './trial.ts';
 
 test('a thread that simulates a trial can score it too, with the same result', async () => {
   const { plans } = planned({
@@ -20,9 +20,9 @@ test('a thread that simulates a trial can score it too, with the same result', a
     mostUnrecorded: 0,
     reached: new Float64Array(new SharedArrayBuffer(16)),
   };
-  const followUp = scoringFollowUp(scenario);
+  const followUp = createScoringFollowUp(scenario);
   const outcomes = await runTask({ plans, followUp, place: 0, memory: [], shared });
-  const scorer = await TrialScorer.create(scoringPlan(scenario));
+  const scorer = await TrialScorer.create(buildScoringPlan(scenario));
   const expected = [];
   for (const plan of plans) expected.push(scorer.score(await simulated(plan)));
   expect(expected[0]!.candidates[0]!.whole.observedTime).toBeGreaterThan(0);

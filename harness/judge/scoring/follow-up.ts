@@ -6,14 +6,14 @@ import type { PlannedScenario } from '../../base/model.ts';
 import type { FollowUp, GroupSum, StartFollowUp } from '../../trace/follow-up.ts';
 import type { ScenarioScoringInput } from './aggregation/candidate-tally.ts';
 import { dropIndividualCrashes, ScenarioTally } from './aggregation/scenario-tally.ts';
-import { type ScoringPlan, scoringPlan, type TrialScore, TrialScorer } from './trial.ts';
+import { buildScoringPlan, type ScoringPlan, type TrialScore, TrialScorer } from './trial.ts';
 
 /** Returns the follow-up that makes worker threads score each trial of a scenario. */
-export function scoringFollowUp(planned: PlannedScenario): FollowUp {
-  return followUpWith(scoringPlan(planned));
+export function createScoringFollowUp(planned: PlannedScenario): FollowUp {
+  return createFollowUpFromScoringPlan(buildScoringPlan(planned));
 }
 
-export function followUpWith(plan: ScoringPlan): FollowUp {
+export function createFollowUpFromScoringPlan(plan: ScoringPlan): FollowUp {
   return { module: import.meta.url, plan };
 }
 
@@ -27,13 +27,13 @@ export const followUp: StartFollowUp<ScoringPlan, TrialScore> = async (plan) => 
 };
 
 /** Everything that a remote worker needs to score and aggregate trials itself, as serialisable data. */
-export interface SummingPlan extends ScoringPlan {
+export interface TrialAggregationPlan extends ScoringPlan {
   readonly judged: ScenarioScoringInput;
 }
 
-export function summingPlan(planned: PlannedScenario): SummingPlan {
+export function buildTrialAggregationPlan(planned: PlannedScenario): TrialAggregationPlan {
   const { scenario, seed, cluster, checks } = planned;
-  return { ...scoringPlan(planned), judged: { scenario, seed, cluster, checks } };
+  return { ...buildScoringPlan(planned), judged: { scenario, seed, cluster, checks } };
 }
 
 /**
@@ -42,7 +42,10 @@ export function summingPlan(planned: PlannedScenario): SummingPlan {
  * @returns the factory. Its `isEarly` argument says whether the group may be among the first trials, whose
  * per-trial details are kept.
  */
-export async function groupSums({ judged, ...plan }: SummingPlan): Promise<(isEarly: boolean) => GroupSum> {
+export async function createTrialAggregatorFactory({
+  judged,
+  ...plan
+}: TrialAggregationPlan): Promise<(isEarly: boolean) => GroupSum> {
   const scorer = await TrialScorer.create(plan);
   return (isEarly) => {
     const tally = new ScenarioTally(judged, plan.candidates, scorer.definitions, plan.phases);

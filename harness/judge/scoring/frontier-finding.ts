@@ -1,17 +1,26 @@
 /** Converts the frontier of a heartbeat-interval sweep into the finding that reports and programs read. */
 import type { Finding, IntervalSweepStep, ScenarioResult } from '../../base/result.ts';
-import { budgetOf } from './budget.ts';
+import { resolveFalsePositiveBudget } from './budget.ts';
 import { reliesOnThresholds } from './choice.ts';
-import { detectionStatistic } from './detection-statistic.ts';
-import { type FrontierPoint, frontierOf, recommendedPoint, type Sweep, sweepsOf } from './frontier.ts';
+import { chooseDetectionStatistic } from './detection-statistic.ts';
+import {
+  computeIntervalFrontier,
+  findIntervalSweeps,
+  findRecommendedFrontierPoint,
+  type HeartbeatIntervalSweep,
+  type IntervalFrontierPoint,
+} from './frontier.ts';
 import type { ScenarioGroup } from './summary.ts';
 
 /**
  * Returns the `interval frontier` finding if `group` is the main group of a sweep. Returns an empty list for
  * other groups, and for a sweep in which no interval has an eligible configuration.
  */
-export function frontierFindings(group: ScenarioGroup, scenarios: readonly ScenarioResult[]): Finding[] {
-  const sweep = sweepsOf(scenarios).find(({ main }) => main === group);
+export function buildIntervalFrontierFindings(
+  group: ScenarioGroup,
+  scenarios: readonly ScenarioResult[],
+): Finding[] {
+  const sweep = findIntervalSweeps(scenarios).find(({ main }) => main === group);
   return sweep ? describeFrontier(sweep) : [];
 }
 
@@ -19,11 +28,11 @@ export function frontierFindings(group: ScenarioGroup, scenarios: readonly Scena
  * Orders the groups of a run for reporting, so that the main group of each sweep comes before the sweep's
  * other intervals.
  */
-export function mainGroupsFirst(
+export function sortMainSweepGroupsFirst(
   groups: readonly ScenarioGroup[],
   scenarios: readonly ScenarioResult[],
 ): ScenarioGroup[] {
-  const sweeps = sweepsOf(scenarios);
+  const sweeps = findIntervalSweeps(scenarios);
   const ordered = groups.flatMap((group) => {
     const sweep = sweeps.find((candidate) => candidate.groups.includes(group));
     return sweep ? [sweep.main, ...sweep.groups] : group;
@@ -31,17 +40,17 @@ export function mainGroupsFirst(
   return [...new Set(ordered)];
 }
 
-function describeFrontier(sweep: Sweep): Finding[] {
+function describeFrontier(sweep: HeartbeatIntervalSweep): Finding[] {
   const { title, main, groups } = sweep;
-  const budget = budgetOf(main);
-  const points = frontierOf(sweep, budget);
+  const budget = resolveFalsePositiveBudget(main);
+  const points = computeIntervalFrontier(sweep, budget);
   if (points.every(({ setting: configuration }) => configuration === undefined)) return [];
-  const recommended = recommendedPoint(points);
+  const recommended = findRecommendedFrontierPoint(points);
   const byThresholds = points.some(
     ({ setting: configuration, verdict }) =>
       verdict !== 'over budget' && configuration && reliesOnThresholds(configuration),
   );
-  const hasTails = groups.every((group) => detectionStatistic(group) === 'p99');
+  const hasTails = groups.every((group) => chooseDetectionStatistic(group) === 'p99');
   return [
     {
       kind: 'interval frontier',
@@ -56,7 +65,7 @@ function describeFrontier(sweep: Sweep): Finding[] {
   ];
 }
 
-function toStep(point: FrontierPoint): IntervalSweepStep {
+function toStep(point: IntervalFrontierPoint): IntervalSweepStep {
   const {
     interval,
     verdict,

@@ -4,13 +4,13 @@
  */
 import type { Ms } from '../../base/model.ts';
 import type { ScenarioResult } from '../../base/result.ts';
-import { oncePer } from '../../base/stats/once.ts';
-import { budgetOf } from './budget.ts';
+import { memoizeWeak } from '../../base/stats/once.ts';
+import { resolveFalsePositiveBudget } from './budget.ts';
 import { type ConfigurationSummary, getRowChecks, groupScenarios, type ScenarioGroup } from './summary.ts';
-import { type BudgetChoice, fastestWithin, isTrafficCheck } from './within-budget.ts';
+import { type FastestWithinBudget, findFastestWithinBudget, isTrafficCheck } from './within-budget.ts';
 
 /** The results of running the same scenarios at several heartbeat intervals. */
-export interface Sweep {
+export interface HeartbeatIntervalSweep {
   /** The name of the sweep's project or cluster. Undefined if the run contains nothing but this sweep. */
   readonly title: string | undefined;
   /** One group of results for each heartbeat interval, shortest interval first. */
@@ -20,7 +20,7 @@ export interface Sweep {
 }
 
 /** The fastest configuration within the false-positive budget at one heartbeat interval. */
-export interface FrontierPoint extends BudgetChoice {
+export interface IntervalFrontierPoint extends FastestWithinBudget {
   readonly interval: Ms;
   readonly group: ScenarioGroup;
   /**
@@ -47,26 +47,30 @@ export interface FrontierPoint extends BudgetChoice {
  * Returns the heartbeat-interval sweeps of a run. The list is empty unless the run compared several
  * intervals.
  */
-export const sweepsOf = oncePer((scenarios: readonly ScenarioResult[]): readonly Sweep[] => {
-  const allGroups = groupScenarios(scenarios);
-  const swept = allGroups.filter((group) => group.scenarios.every(({ sweep }) => sweep !== undefined));
-  const byProject = Map.groupBy(swept, ({ scenarios: [first] }) => `${first!.cluster} ${first!.project}`);
-  return [...byProject.values()]
-    .filter((groups) => groups.length > 1)
-    .map((groups) => {
-      const { project, cluster, sweep } = groups[0]!.scenarios[0]!;
-      const recommended = recommendedPoint(frontierOf({ groups }, budgetOf(groups[0]!)));
-      const preferred = [recommended?.interval, sweep!.written, ...sweep!.intervals];
-      const [main] = preferred.flatMap((interval) =>
-        groups.filter((group) => getInterval(group) === interval),
-      );
-      return {
-        title: allGroups.length > groups.length ? (project ?? cluster) : undefined,
-        groups: groups.toSorted((a, b) => getInterval(a) - getInterval(b)),
-        main: main ?? groups[0]!,
-      };
-    });
-});
+export const findIntervalSweeps = memoizeWeak(
+  (scenarios: readonly ScenarioResult[]): readonly HeartbeatIntervalSweep[] => {
+    const allGroups = groupScenarios(scenarios);
+    const swept = allGroups.filter((group) => group.scenarios.every(({ sweep }) => sweep !== undefined));
+    const byProject = Map.groupBy(swept, ({ scenarios: [first] }) => `${first!.cluster} ${first!.project}`);
+    return [...byProject.values()]
+      .filter((groups) => groups.length > 1)
+      .map((groups) => {
+        const { project, cluster, sweep } = groups[0]!.scenarios[0]!;
+        const recommended = findRecommendedFrontierPoint(
+          computeIntervalFrontier({ groups }, resolveFalsePositiveBudget(groups[0]!)),
+        );
+        const preferred = [recommended?.interval, sweep!.written, ...sweep!.intervals];
+        const [main] = preferred.flatMap((interval) =>
+          groups.filter((group) => getInterval(group) === interval),
+        );
+        return {
+          title: allGroups.length > groups.length ? (project ?? cluster) : undefined,
+          groups: groups.toSorted((a, b) => getInterval(a) - getInterval(b)),
+          main: main ?? groups[0]!,
+        };
+      });
+  },
+);
 
 function getInterval({ scenarios }: ScenarioGroup): Ms {
   return scenarios[0]!.interval;
@@ -76,10 +80,13 @@ function getInterval({ scenarios }: ScenarioGroup): Ms {
  * Returns one frontier point for each group, in the order of the groups. A run without a sweep has a single
  * point.
  */
-export function frontierOf({ groups }: Pick<Sweep, 'groups'>, budget: number): FrontierPoint[] {
+export function computeIntervalFrontier(
+  { groups }: Pick<HeartbeatIntervalSweep, 'groups'>,
+  budget: number,
+): IntervalFrontierPoint[] {
   const everyScenario = new Set(groups.flatMap(listScenarioNames));
   const choices = groups.map((group) => {
-    const choice = fastestWithin(group, budget);
+    const choice = findFastestWithinBudget(group, budget);
     const present = new Set(listScenarioNames(group));
     const missing = [...everyScenario].filter((name) => !present.has(name));
     // A missing scenario could have ruled out the configuration, so the verdict stays undecided.
@@ -87,7 +94,7 @@ export function frontierOf({ groups }: Pick<Sweep, 'groups'>, budget: number): F
     const verdict = isUnproven ? 'undecided' : choice.verdict;
     return { ...choice, verdict, missing, group, interval: getInterval(group) };
   });
-  return choices.map((choice): FrontierPoint => {
+  return choices.map((choice): IntervalFrontierPoint => {
     const { setting: configuration, group, interval } = choice;
     const cheaper = choices.filter((other) => other.interval > interval && other.verdict === 'within budget');
     const trafficChecks = configuration?.rows.flatMap(getRowChecks).filter(isTrafficCheck) ?? [];
@@ -112,7 +119,9 @@ function listScenarioNames({ configurations }: ScenarioGroup): string[] {
  * Returns the fastest point that is within the budget and passes the traffic thresholds. Without a traffic
  * threshold there is no recommendation, because the acceptable cost of speed is unknown.
  */
-export function recommendedPoint(points: readonly FrontierPoint[]): FrontierPoint | undefined {
+export function findRecommendedFrontierPoint(
+  points: readonly IntervalFrontierPoint[],
+): IntervalFrontierPoint | undefined {
   return points
     .filter(({ verdict, exceededLimits }) => verdict === 'within budget' && exceededLimits?.length === 0)
     .toSorted((a, b) => a.setting!.mean! - b.setting!.mean! || b.interval - a.interval)[0];

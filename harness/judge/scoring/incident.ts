@@ -16,7 +16,7 @@ import type { CountedFalsePositive } from './counted-false-positives.ts';
  * The heartbeats that an observer received from one incarnation of a peer, with the pauses and partitions
  * during that time.
  */
-export interface LifeStory extends SenderLife {
+export interface PeerIncarnationHistory extends SenderLife {
   /** The pauses and partitions that affected the link, in chronological order. */
   readonly met: readonly HeartbeatObstacle[];
   /** How the peer's incarnation ended. Absent if the observation ended first. */
@@ -39,7 +39,7 @@ export interface LifeStory extends SenderLife {
 }
 
 /** The deadlines and suspicions that a detector produced for one incarnation of a peer. */
-export interface JudgedLife {
+export interface ReplayedDeadlinesAndSuspicions {
   /** The deadline that the detector returned after each heartbeat. */
   readonly deadlines: Float64Array;
   /** The suspicions in chronological order. Adjacent suspicions are merged. */
@@ -50,7 +50,7 @@ export interface JudgedLife {
  * Replays the heartbeats of one peer incarnation through a detector, and records every deadline and
  * suspicion.
  */
-export function judgeLife(life: SenderLife, detector: Detector): JudgedLife {
+export function replayPeerIncarnation(life: SenderLife, detector: Detector): ReplayedDeadlinesAndSuspicions {
   const deadlines = new Float64Array(life.at.length);
   const suspicions: { from: Ms; until: Ms }[] = [];
   let next = 0;
@@ -87,9 +87,9 @@ interface Silence {
  * Describes the gap after one heartbeat, with its cause and the heartbeats that led up to it.
  * @param memory the number of heartbeats after which the detector forgets a gap
  */
-export function incidentOf(
-  life: LifeStory,
-  { deadlines }: Pick<JudgedLife, 'deadlines'>,
+export function buildIncident(
+  life: PeerIncarnationHistory,
+  { deadlines }: Pick<ReplayedDeadlinesAndSuspicions, 'deadlines'>,
   { kind, row, suspected }: Silence,
   scenarioInterval: Ms,
   memory?: number,
@@ -117,9 +117,9 @@ export function incidentOf(
 }
 
 /** Returns the index of the last heartbeat before a suspicion, or -1 if there is none. */
-export function rowBefore(
-  { at }: LifeStory,
-  { deadlines }: Pick<JudgedLife, 'deadlines'>,
+export function findHeartbeatIndexBeforeSuspicion(
+  { at }: PeerIncarnationHistory,
+  { deadlines }: Pick<ReplayedDeadlinesAndSuspicions, 'deadlines'>,
   suspected: Ms,
 ): number {
   let row = lowerBound(at, suspected) - 1;
@@ -132,17 +132,17 @@ export function rowBefore(
 }
 
 /** Builds the incident that explains a false positive found while scoring a run. */
-export function incidentOfFalsePositive(
-  life: LifeStory,
-  judged: Pick<JudgedLife, 'deadlines'>,
+export function buildFalsePositiveIncident(
+  life: PeerIncarnationHistory,
+  judged: Pick<ReplayedDeadlinesAndSuspicions, 'deadlines'>,
   { at, until, persisted, persistence }: CountedFalsePositive,
   interval: Ms,
 ): Incident {
-  const row = life.isImplied ? -1 : rowBefore(life, judged, at);
+  const row = life.isImplied ? -1 : findHeartbeatIndexBeforeSuspicion(life, judged, at);
   const incident =
     row < 0
       ? buildProtocolIncident(life, { from: at, until }, life.ownInterval ?? interval)
-      : incidentOf(life, judged, { kind: 'false positive', row, suspected: at }, interval);
+      : buildIncident(life, judged, { kind: 'false positive', row, suspected: at }, interval);
   if (!persistence) return incident;
   const heard = lowerBound(life.at, persistence.until) - lowerBound(life.at, persistence.from);
   return {
@@ -163,7 +163,7 @@ const CAUSE_LOOKBACK_INTERVALS = 5;
  * Builds the incident for a suspicion by a protocol that makes its own decisions. The heartbeats that the
  * protocol received are unknown, so the incident lists none.
  */
-function buildProtocolIncident(life: LifeStory, { from, until }: Span, interval: Ms): Incident {
+function buildProtocolIncident(life: PeerIncarnationHistory, { from, until }: Span, interval: Ms): Incident {
   const since = from - CAUSE_LOOKBACK_INTERVALS * interval;
   const [longest] = findOverlappingDisruptions(life, since, from).sort(
     (a, b) => b.until - b.from - (a.until - a.from),
@@ -181,7 +181,11 @@ function buildProtocolIncident(life: LifeStory, { from, until }: Span, interval:
   };
 }
 
-function describeHeartbeat(life: LifeStory, deadlines: Float64Array, row: number): IncidentHeartbeat {
+function describeHeartbeat(
+  life: PeerIncarnationHistory,
+  deadlines: Float64Array,
+  row: number,
+): IncidentHeartbeat {
   const { at } = life;
   const from = at[row]!;
   const isLast = row + 1 === at.length;
@@ -206,19 +210,23 @@ function describeHeartbeat(life: LifeStory, deadlines: Float64Array, row: number
 }
 
 /** Returns the number of heartbeats missing between the heartbeat at `row` and the next that arrived. */
-function countLostAfter({ seq, sentAt, ownInterval }: LifeStory, row: number): number {
+function countLostAfter({ seq, sentAt, ownInterval }: PeerIncarnationHistory, row: number): number {
   if (ownInterval === undefined) return seq[row + 1]! - seq[row]! - 1;
   return Math.max(0, Math.round((sentAt[row + 1]! - sentAt[row]!) / ownInterval) - 1);
 }
 
-function findOverlappingDisruptions({ met }: LifeStory, from: Ms, until: Ms): HeartbeatObstacle[] {
+function findOverlappingDisruptions(
+  { met }: PeerIncarnationHistory,
+  from: Ms,
+  until: Ms,
+): HeartbeatObstacle[] {
   return met.filter((disruption) => disruption.from < until && disruption.until > from);
 }
 
 /** A gap of up to this many heartbeat intervals is normal, and is not attributed to a pause or partition. */
 const MAX_NORMAL_GAP_INTERVALS = 1.5;
 
-function findGapCause(life: LifeStory, row: number, allowed: Ms, interval: Ms): IncidentCause {
+function findGapCause(life: PeerIncarnationHistory, row: number, allowed: Ms, interval: Ms): IncidentCause {
   const { at, sentAt, ending, until } = life;
   const from = at[row]!;
   const next = at[row + 1];
@@ -259,7 +267,10 @@ const OFF_SCHEDULE = { part: 0.05, usual: 3 };
  * Returns whether missing sequence numbers were skipped by a paused sender rather than lost. The sign of a
  * pause is that the next heartbeat was sent off schedule.
  */
-function wasSenderPaused({ at, seq, sentAt, time, ownInterval }: LifeStory, row: number): boolean {
+function wasSenderPaused(
+  { at, seq, sentAt, time, ownInterval }: PeerIncarnationHistory,
+  row: number,
+): boolean {
   const first = Math.max(0, row - MAX_SHOWN_HEARTBEATS);
   if (first === row || ownInterval !== undefined) return false;
   // If the trace has no send times, `sentAt` equals the arrival time and says nothing about the sender's
@@ -280,7 +291,7 @@ function wasSenderPaused({ at, seq, sentAt, time, ownInterval }: LifeStory, row:
  * timeout was shorter before that gap.
  */
 function findLearnedGap(
-  { at }: LifeStory,
+  { at }: PeerIncarnationHistory,
   deadlines: Float64Array,
   row: number,
   memory = Number.POSITIVE_INFINITY,

@@ -2,29 +2,29 @@
 import type { PlannedScenario } from '../../base/model.ts';
 import type { LinkTimeline } from '../../base/result.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
-import { linkPictures } from './description.ts';
-import type { PairOpinions } from './pairs.ts';
+import { buildLinkTimelines } from './description.ts';
+import type { TrialPairOpinions } from './pairs.ts';
 
 /** Draws the first trial of each protocol. These trials have the same faults, so they share the charts. */
 export class LinkPictureCollector {
   readonly #planned: PlannedScenario;
   /** The labels of the protocols that have been drawn; '' stands for plain heartbeats. */
   readonly #drawnProtocols = new Set<string>();
-  #pictures: ReturnType<typeof linkPictures> = { links: [], linksLeftOut: 0 };
+  #pictures: ReturnType<typeof buildLinkTimelines> = { links: [], linksLeftOut: 0 };
 
   constructor(planned: PlannedScenario) {
     this.#planned = planned;
   }
 
-  get pictures(): ReturnType<typeof linkPictures> {
+  get pictures(): ReturnType<typeof buildLinkTimelines> {
     return this.#pictures;
   }
 
   /** Draws the trial if it is the first of its protocol. `getOpinions` is called only in that case. */
-  add(trial: RecordedTrial, getOpinions: () => PairOpinions): void {
+  add(trial: RecordedTrial, getOpinions: () => TrialPairOpinions): void {
     const protocol = trial.plan.pattern?.label ?? '';
     if (!this.#canDraw(trial) || this.#drawnProtocols.has(protocol)) return;
-    const added = linkPictures(trial, getOpinions(), this.#planned.candidates);
+    const added = buildLinkTimelines(trial, getOpinions(), this.#planned.candidates);
     this.#pictures =
       this.#drawnProtocols.size === 0 ? added : { ...this.#pictures, links: this.#overlay(added.links) };
     this.#drawnProtocols.add(protocol);

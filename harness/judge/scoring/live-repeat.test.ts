@@ -6,7 +6,7 @@ import { poissonInterval } from '../../base/stats/intervals.ts';
 import { HOUR } from '../../base/util/units.ts';
 import { result } from '../../dev/testing/results.ts';
 import { deriveFindings } from './findings.ts';
-import { compareRates } from './live-repeat.ts';
+import { compareSimulatedAndLiveRates } from './live-repeat.ts';
 
 const base: ScenarioResult = { ...result.scenarios[0]!, invalid: [], checks: [], warnings: [] };
 
@@ -60,13 +60,13 @@ describe('two rates', () => {
     [{ value: 40, low: 25, high: null }, 'compatible'],
     [{ value: null }, 'no interval'],
   ])('disagree only if their intervals do not overlap: %o', (live, expected) => {
-    expect(compareRates(simulated, live, 1)).toBe(expected);
+    expect(compareSimulatedAndLiveRates(simulated, live, 1)).toBe(expected);
   });
 
   test('confirm the budget only if the live upper bound is within it', () => {
     const quiet = { value: 0, low: 0, high: 0.25 };
-    expect(compareRates(quiet, { value: 0, low: 0, high: 1 }, 1)).toBe('compatible');
-    expect(compareRates(quiet, { value: 0, low: 0, high: 24 }, 1)).toBe('too short');
+    expect(compareSimulatedAndLiveRates(quiet, { value: 0, low: 0, high: 1 }, 1)).toBe('compatible');
+    expect(compareSimulatedAndLiveRates(quiet, { value: 0, low: 0, high: 24 }, 1)).toBe('too short');
   });
 });
 

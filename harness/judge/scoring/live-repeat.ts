@@ -4,18 +4,21 @@
  */
 
 import type { Finding, LiveAgreement, LiveRepeatFigures, ScenarioResult } from '../../base/result.ts';
-import { greatest } from '../../base/stats/arrays.ts';
+import { findMax } from '../../base/stats/arrays.ts';
 import type { Estimate } from '../../base/stats/intervals.ts';
-import { winnersOf } from './answer.ts';
-import { budgetOf } from './budget.ts';
+import { findWinningConfigurations } from './answer.ts';
+import { resolveFalsePositiveBudget } from './budget.ts';
 import { type ConfigurationSummary, groupScenarios, isLiveRepeat, type ScenarioGroup } from './summary.ts';
-import { BUSY } from './warnings.ts';
+import { BUSY_HOST_WARNING_IDS } from './warnings.ts';
 
 /**
  * Returns the finding that compares a group's simulated results with their live repeats, or an empty list if
  * no repeat ended.
  */
-export function repeatedIn(group: ScenarioGroup, allScenarios: readonly ScenarioResult[]): Finding[] {
+export function buildLiveRepeatFindings(
+  group: ScenarioGroup,
+  allScenarios: readonly ScenarioResult[],
+): Finding[] {
   const { title, scenarios, configurations, repeated } = group;
   const planned = allScenarios.filter((scenario) => isLiveRepeat(scenario, scenarios));
   const valid = repeated?.scenarios ?? [];
@@ -26,9 +29,9 @@ export function repeatedIn(group: ScenarioGroup, allScenarios: readonly Scenario
   const [simulation] = groupScenarios(
     scenarios.filter(({ id }) => valid.some(({ repeats }) => repeats === id)),
   );
-  const budget = budgetOf(group);
-  const wasBusy = valid.some(({ warnings }) => warnings.some(({ id }) => BUSY.includes(id)));
-  const winnersFirst = [...new Set([...winnersOf(group), ...configurations])];
+  const budget = resolveFalsePositiveBudget(group);
+  const wasBusy = valid.some(({ warnings }) => warnings.some(({ id }) => BUSY_HOST_WARNING_IDS.includes(id)));
+  const winnersFirst = [...new Set([...findWinningConfigurations(group), ...configurations])];
   return [
     {
       kind: 'repeated live',
@@ -43,7 +46,7 @@ export function repeatedIn(group: ScenarioGroup, allScenarios: readonly Scenario
         const simulated = findFigures(label, simulation?.configurations);
         const live = findFigures(label, repeated?.configurations);
         if (!simulated || !live) return [];
-        const agreement = compareRates(simulated.perHour, live.perHour, budget);
+        const agreement = compareSimulatedAndLiveRates(simulated.perHour, live.perHour, budget);
         return [{ candidate: label, simulated, live, agreement }];
       }),
     },
@@ -54,7 +57,11 @@ export function repeatedIn(group: ScenarioGroup, allScenarios: readonly Scenario
  * Compares a simulated and a live false-positive rate. The rates disagree if their 95% CIs do not overlap.
  * That happens by chance in under 1% of comparisons, so a run can compare dozens of configurations.
  */
-export function compareRates(simulated: Estimate, live: Estimate, budget: number): LiveAgreement {
+export function compareSimulatedAndLiveRates(
+  simulated: Estimate,
+  live: Estimate,
+  budget: number,
+): LiveAgreement {
   if (simulated.value === null || live.value === null) return 'no interval';
   if ((live.low ?? 0) > getUpperBound(simulated)) return 'higher live';
   if (getUpperBound(live) < (simulated.low ?? 0)) return 'lower live';
@@ -84,5 +91,5 @@ function findFigures(
 }
 
 function findMaxTrialCount(scenarios: readonly ScenarioResult[]): number {
-  return greatest(scenarios.map(({ trialCount }) => trialCount.completed));
+  return findMax(scenarios.map(({ trialCount }) => trialCount.completed));
 }

@@ -5,26 +5,26 @@ import type { Incident, Row } from '../../base/result.ts';
 import { wholeMicroseconds } from '../../base/util/units.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import { isProgram } from '../candidates/kinds.ts';
-import { type CountedFalsePositive, countedFalsePositives } from './counted-false-positives.ts';
-import { incidentOfFalsePositive, judgeLife } from './incident.ts';
+import { type CountedFalsePositive, listCountedFalsePositives } from './counted-false-positives.ts';
+import { buildFalsePositiveIncident, replayPeerIncarnation } from './incident.ts';
 import type { PairScore } from './observation.ts';
-import { pairOf } from './pairs.ts';
-import { type PeerStory, storiesOf, storyAt } from './stories.ts';
+import { buildObserverPeerPair } from './pairs.ts';
+import { buildPeerHistories, findPeerHistoryAtTime, type ReplayablePeerHistory } from './stories.ts';
 
 /** The longest false positive of a trial, and the pair in which it occurred. */
-export interface LongestMistake extends CountedFalsePositive {
+export interface LongestFalsePositive extends CountedFalsePositive {
   /** The index of the observer–peer pair in the trial's observations. */
   readonly pair: number;
 }
 
 /** Returns the longest false positive among the previous longest and the false positives of one more pair. */
-export function longerMistake(
-  before: LongestMistake | undefined,
+export function updateLongestFalsePositive(
+  before: LongestFalsePositive | undefined,
   score: PairScore,
   pair: number,
-): LongestMistake | undefined {
+): LongestFalsePositive | undefined {
   let longest = before;
-  for (const falsePositive of countedFalsePositives(score))
+  for (const falsePositive of listCountedFalsePositives(score))
     if (falsePositive.until - falsePositive.at > (longest ? longest.until - longest.at : 0))
       longest = { ...falsePositive, pair };
   return longest;
@@ -39,7 +39,7 @@ interface LongestParts {
  * Tracks a candidate's longest false positive over all trials. Heartbeats are replayed only when a new
  * maximum is found, which is rare after the first trials.
  */
-export class LongestTally {
+export class LongestFalsePositiveTally {
   readonly #candidate: Candidate;
   readonly #definition: DetectorDefinition;
   #lasted: Ms = 0;
@@ -50,7 +50,7 @@ export class LongestTally {
     this.#definition = definition;
   }
 
-  add(trial: RecordedTrial, falsePositive: LongestMistake | undefined): void {
+  add(trial: RecordedTrial, falsePositive: LongestFalsePositive | undefined): void {
     // Detectors that run as external programs are skipped, because replaying them would take too long.
     if (
       !falsePositive ||
@@ -59,8 +59,8 @@ export class LongestTally {
     )
       return;
     this.#lasted = falsePositive.until - falsePositive.at;
-    const history = storyAt(
-      storiesOf(trial, pairOf(trial, trial.observations[falsePositive.pair]!)),
+    const history = findPeerHistoryAtTime(
+      buildPeerHistories(trial, buildObserverPeerPair(trial, trial.observations[falsePositive.pair]!)),
       falsePositive.at,
     );
     this.longest = {
@@ -82,16 +82,16 @@ export class LongestTally {
     }
   }
 
-  #incident(history: PeerStory, falsePositive: LongestMistake, interval: Ms): Incident {
+  #incident(history: ReplayablePeerHistory, falsePositive: LongestFalsePositive, interval: Ms): Incident {
     if (history.isImplied)
-      return incidentOfFalsePositive(history, { deadlines: history.at }, falsePositive, interval);
+      return buildFalsePositiveIncident(history, { deadlines: history.at }, falsePositive, interval);
     const row = history.at.findLastIndex((arrival) => arrival <= falsePositive.at);
     const detector = this.#definition.create(this.#candidate.params, {
       interval,
       ...(history.phase !== undefined && { phase: history.phase }),
     });
-    const judged = judgeLife(truncateHistory(history, row + 2), history.adapt(detector));
-    return incidentOfFalsePositive(history, judged, falsePositive, interval);
+    const judged = replayPeerIncarnation(truncateHistory(history, row + 2), history.adapt(detector));
+    return buildFalsePositiveIncident(history, judged, falsePositive, interval);
   }
 }
 
@@ -99,7 +99,7 @@ export class LongestTally {
  * Keeps only the first `rows` heartbeats. Later heartbeats do not affect the incident and could take long to
  * replay.
  */
-function truncateHistory(history: PeerStory, rows: number): PeerStory {
+function truncateHistory(history: ReplayablePeerHistory, rows: number): ReplayablePeerHistory {
   const { at, seq, sentAt } = history;
   return {
     ...history,

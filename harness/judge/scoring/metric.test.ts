@@ -1,8 +1,13 @@
 import { expect, test } from 'vitest';
 import { literalEvidence } from '../../dev/testing/literal-evidence.ts';
-import { aggregateId, figuresOf, limitedMetric, type Metric } from './metric.ts';
+import {
+  describeMetricForThresholds,
+  expandMetricAggregates,
+  formatAggregateId,
+  type MetricDefinition,
+} from './metric.ts';
 
-const metric: Metric = {
+const metric: MetricDefinition = {
   id: 'wait',
   label: 'waiting',
   unit: 'ms',
@@ -15,7 +20,7 @@ const metric: Metric = {
 const evidence = literalEvidence({ planned: 1000 });
 
 test('a metric without aggregates is one figure', () => {
-  const [figure, ...others] = figuresOf(metric);
+  const [figure, ...others] = expandMetricAggregates(metric);
   const { compute, ...described } = figure!;
   expect(others).toEqual([]);
   expect(described).toStrictEqual({
@@ -28,13 +33,13 @@ test('a metric without aggregates is one figure', () => {
     metric,
   });
   expect(compute(evidence)).toEqual({ value: 1000 });
-  expect(figuresOf({ ...metric, perPhase: true, compare: false })).toMatchObject([
+  expect(expandMetricAggregates({ ...metric, perPhase: true, compare: false })).toMatchObject([
     { perPhase: true, compare: false },
   ]);
 });
 
 test('each aggregate is a figure with its own name, definition and value', () => {
-  const figures = figuresOf({ ...metric, aggregates: { p50: {}, 'p99.9': {}, mean: {} } });
+  const figures = expandMetricAggregates({ ...metric, aggregates: { p50: {}, 'p99.9': {}, mean: {} } });
   expect(figures).toMatchObject([
     {
       id: 'wait_p50',
@@ -57,7 +62,7 @@ test('each aggregate is a figure with its own name, definition and value', () =>
 
 test('an aggregate inherits from its metric what it does not say itself', () => {
   const aggregates = { p50: {}, p90: { compare: false, definition: 'Its own.' } } as const;
-  expect(figuresOf({ ...metric, perPhase: true, compare: 'sizes', aggregates })).toMatchObject([
+  expect(expandMetricAggregates({ ...metric, perPhase: true, compare: 'sizes', aggregates })).toMatchObject([
     { perPhase: true, compare: 'sizes' },
     { perPhase: true, compare: false, definition: 'Its own.' },
   ]);
@@ -65,9 +70,12 @@ test('an aggregate inherits from its metric what it does not say itself', () => 
 
 test('a value without an interval says why, and a missing value does not', () => {
   const unbounded = { ...metric, unbounded: 'too rare' };
-  expect(figuresOf(unbounded)[0]!.compute(evidence)).toEqual({ value: 1000, note: 'no CI: too rare' });
+  expect(expandMetricAggregates(unbounded)[0]!.compute(evidence)).toEqual({
+    value: 1000,
+    note: 'no CI: too rare',
+  });
   const missing = { ...unbounded, compute: () => ({ value: null }) };
-  expect(figuresOf(missing)[0]!.compute(evidence)).toEqual({ value: null });
+  expect(expandMetricAggregates(missing)[0]!.compute(evidence)).toEqual({ value: null });
 });
 
 test.each([
@@ -76,7 +84,7 @@ test.each([
   [{ mean: {} }, ['avg']],
   [{ p50: {}, mean: {} }, ['p', 'avg']],
 ])('thresholds on a metric with the aggregates %j may use %j', (aggregates, allowed) => {
-  expect(limitedMetric({ ...metric, aggregates })).toEqual({
+  expect(describeMetricForThresholds({ ...metric, aggregates })).toEqual({
     definition: 'Time in a queue.',
     unit: 'ms',
     better: 'lower',
@@ -85,14 +93,16 @@ test.each([
 });
 
 test('the definition for thresholds mentions the tag cause if the metric has it', () => {
-  expect(limitedMetric({ ...metric, hasCause: true }).definition).toMatch(/^Time in a queue\. .*`cause`/);
+  expect(describeMetricForThresholds({ ...metric, hasCause: true }).definition).toMatch(
+    /^Time in a queue\. .*`cause`/,
+  );
 });
 
 test('names of aggregates have no rounding errors', () => {
   // 100 × 0.07 is 7.000000000000001
-  expect([aggregateId({ quantile: 0.07 }), aggregateId({ quantile: 0.9999 }), aggregateId('avg')]).toEqual([
-    'p7',
-    'p99.99',
-    'mean',
-  ]);
+  expect([
+    formatAggregateId({ quantile: 0.07 }),
+    formatAggregateId({ quantile: 0.9999 }),
+    formatAggregateId('avg'),
+  ]).toEqual(['p7', 'p99.99', 'mean']);
 });

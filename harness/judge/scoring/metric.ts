@@ -4,7 +4,7 @@
  */
 import type { Ms, Threshold, ThresholdAggregate, ThresholdMetricInfo } from '../../base/model.ts';
 import type { MetricInfo, PersistentSuspicions } from '../../base/result.ts';
-import type { Bounds, Estimate } from '../../base/stats/intervals.ts';
+import type { ConfidenceBounds, Estimate } from '../../base/stats/intervals.ts';
 import type { EventDetectionStats } from './aggregation/events.ts';
 import type { Evidence } from './aggregation/evidence.ts';
 import type { CensoredEventWording } from './checks/censored.ts';
@@ -15,7 +15,7 @@ import type { ThresholdEstimate } from './checks/verdict.ts';
  * The definition of a per-candidate metric. Every field after `compute` is optional. Metrics of a whole
  * scenario are in `overhead.ts`.
  */
-export interface Metric extends Omit<MetricInfo, 'scope'> {
+export interface MetricDefinition extends Omit<MetricInfo, 'scope'> {
   /**
    * Computes the metric from a candidate's evidence. An estimate without a CI, such as a count, is exact for
    * this run.
@@ -38,12 +38,12 @@ export interface Metric extends Omit<MetricInfo, 'scope'> {
    * How `compare` tests this metric between two results, or `false` to skip it. By default, the CIs are
    * compared, and the verdict is inconclusive without them.
    */
-  readonly compare?: PairedComparison | false;
+  readonly compare?: MetricComparisonKind | false;
   /**
    * Measures the metric for a threshold. Defaults to `compute`, with its 95% CI scaled to the threshold's
    * confidence level.
    */
-  forThreshold?(evidence: Evidence, threshold: MeasuredThreshold): ThresholdEstimate;
+  forThreshold?(evidence: Evidence, threshold: ThresholdMeasurementOptions): ThresholdEstimate;
   /**
    * Set if the metric is a time that a restart or the end of a trial can censor. Provides the timed events
    * and the wording for messages about them.
@@ -94,9 +94,12 @@ export interface Metric extends Omit<MetricInfo, 'scope'> {
    * Computes the metric from a trace replay, which `tune --target` also uses. Absent if a trace cannot
    * provide the metric.
    */
-  replayed?(replay: ReplayedFigures, aggregate?: ThresholdAggregate): Estimate;
+  replayed?(replay: TraceReplayMeasurements, aggregate?: ThresholdAggregate): Estimate;
   /** Computes the metric from a trace replay for a threshold or a target. Defaults to `replayed`. */
-  replayedForThreshold?(replay: ReplayedFigures, threshold: MeasuredThreshold): ThresholdEstimate;
+  replayedForThreshold?(
+    replay: TraceReplayMeasurements,
+    threshold: ThresholdMeasurementOptions,
+  ): ThresholdEstimate;
   /** The reason why a trace replay cannot provide this metric. */
   readonly notReplayed?: string;
 }
@@ -104,7 +107,7 @@ export interface Metric extends Omit<MetricInfo, 'scope'> {
 /** The name of an aggregate as it appears in metric IDs, such as `mean` or `p99`. */
 export type AggregateId = 'mean' | `p${number}`;
 
-interface ShownAggregate extends Pick<Metric, 'perPhase' | 'compare'> {
+interface ShownAggregate extends Pick<MetricDefinition, 'perPhase' | 'compare'> {
   /**
    * The definition of this aggregate. Defaults to the metric's definition with a prefix such as "Median", so
    * that text must read well after the prefix.
@@ -116,7 +119,7 @@ interface ShownAggregate extends Pick<Metric, 'perPhase' | 'compare'> {
  * The per-trial data that a comparison of two results tests: detection times, undetected crashes, or amounts
  * per observed time. Sizes are not subject to chance, so one value from each side is enough.
  */
-export type PairedComparison =
+export type MetricComparisonKind =
   | 'detection times'
   | 'undetected crashes'
   | 'false positives'
@@ -124,11 +127,11 @@ export type PairedComparison =
   | 'sizes';
 
 /** The fields of a threshold that affect how its metric is measured. */
-export type MeasuredThreshold = Pick<Threshold, 'aggregate' | 'confidence'> &
+export type ThresholdMeasurementOptions = Pick<Threshold, 'aggregate' | 'confidence'> &
   Partial<Pick<Threshold, 'tags'>>;
 
 interface RequiredSample {
-  readonly of: keyof PlannedSample;
+  readonly of: keyof PlannedSampleSizes;
   /**
    * The minimum sample size. Absent for a count, which needs no minimum but always passes if there is nothing
    * to count.
@@ -137,7 +140,7 @@ interface RequiredSample {
 }
 
 /** The amount of data that a scenario's trials will provide, according to their plans. */
-export interface PlannedSample {
+export interface PlannedSampleSizes {
   /** The time in which a suspicion would be a false positive, summed over all pairs. */
   readonly observedTime: Ms;
   /** The number of crashes that at least one observer can detect. */
@@ -152,7 +155,7 @@ export interface PlannedSample {
 }
 
 /** The values measured by replaying a trace with one configuration. */
-export interface ReplayedFigures {
+export interface TraceReplayMeasurements {
   readonly falsePositives: number;
   /** False positives per link-hour. The CI accounts for clustering. */
   readonly rate: Estimate;
@@ -177,19 +180,19 @@ export interface ReplayedFigures {
   readonly persistent?: PersistentSuspicions;
   /** Confidence bounds. Present only if the replay was asked to compute CIs. */
   readonly bounds?: {
-    readonly accuracy: Bounds;
-    readonly falsePositiveDuration: Bounds;
+    readonly accuracy: ConfidenceBounds;
+    readonly falsePositiveDuration: ConfidenceBounds;
     /**
      * The scored time divided by the longest gap, which is the number of opportunities for another such gap.
      */
     readonly chances: number;
   };
   /** The detection times, assuming a crash at every instant of the scored time. */
-  readonly detection: ReplayedDetection;
+  readonly detection: ReplayedDetectionTimes;
 }
 
 /** The detection times of a trace replay, which assumes a crash at every instant. */
-export interface ReplayedDetection {
+export interface ReplayedDetectionTimes {
   readonly mean: Ms | null;
   readonly p50: Ms | null;
   readonly p90: Ms | null;
@@ -204,17 +207,17 @@ export interface ReplayedDetection {
   /**
    * The CI of each detection-time statistic, by name. Present only if the replay was asked to compute CIs.
    */
-  readonly intervals?: Readonly<Record<string, Bounds>>;
+  readonly intervals?: Readonly<Record<string, ConfidenceBounds>>;
 }
 
 /**
  * A value that results report for every candidate: either a metric, or one aggregate of a metric, such as
  * `detection_time_p99`.
  */
-export interface DetectorMetric extends MetricInfo, Pick<Metric, 'perPhase' | 'compare'> {
+export interface PerCandidateMetric extends MetricInfo, Pick<MetricDefinition, 'perPhase' | 'compare'> {
   readonly scope: 'detector';
   /** The metric definition from which this value is derived. */
-  readonly metric: Metric;
+  readonly metric: MetricDefinition;
   readonly aggregate?: ThresholdAggregate;
   compute(evidence: Evidence): Estimate;
 }
@@ -223,7 +226,7 @@ export interface DetectorMetric extends MetricInfo, Pick<Metric, 'perPhase' | 'c
  * Expands a metric definition into the values that results report: one for each aggregate, or the metric
  * itself if it has no aggregates.
  */
-export function figuresOf(metric: Metric): DetectorMetric[] {
+export function expandMetricAggregates(metric: MetricDefinition): PerCandidateMetric[] {
   const { id, label, unit, better, definition, perPhase, compare } = metric;
   const shared = { unit, better, scope: 'detector', metric } as const;
   if (!metric.aggregates) {
@@ -248,7 +251,7 @@ export function figuresOf(metric: Metric): DetectorMetric[] {
 }
 
 function computeWithNote(
-  { unbounded, compute }: Metric,
+  { unbounded, compute }: MetricDefinition,
   evidence: Evidence,
   aggregate?: ThresholdAggregate,
 ): Estimate {
@@ -259,13 +262,13 @@ function computeWithNote(
 }
 
 /** Returns what the scenario schema and the reference need to know about thresholds on a metric. */
-export function limitedMetric({
+export function describeMetricForThresholds({
   definition,
   unit,
   better,
   aggregates = {},
   hasCause,
-}: Metric): ThresholdMetricInfo {
+}: MetricDefinition): ThresholdMetricInfo {
   const names = Object.keys(aggregates);
   const tag = ' The `cause` tag filters by cause: clean, stall or partition.';
   return {
@@ -280,7 +283,7 @@ export function limitedMetric({
 }
 
 /** Formats an aggregate as it appears in metric IDs: `mean`, `p99` or `p99.9`. */
-export function aggregateId(aggregate: ThresholdAggregate): AggregateId {
+export function formatAggregateId(aggregate: ThresholdAggregate): AggregateId {
   return aggregate === 'avg' ? 'mean' : `p${Number((100 * aggregate.quantile).toPrecision(12))}`;
 }
 
@@ -290,5 +293,7 @@ function parseAggregateId(name: AggregateId): ThresholdAggregate {
 
 function formatAggregateTitle(aggregate: ThresholdAggregate): string {
   if (aggregate === 'avg') return 'Mean';
-  return aggregate.quantile === 0.5 ? 'Median' : `${aggregateId(aggregate).slice(1)}th percentile of the`;
+  return aggregate.quantile === 0.5
+    ? 'Median'
+    : `${formatAggregateId(aggregate).slice(1)}th percentile of the`;
 }

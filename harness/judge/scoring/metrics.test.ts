@@ -8,13 +8,13 @@ import {
 import { EventDetectionTally } from './aggregation/events.ts';
 import type { Evidence } from './aggregation/evidence.ts';
 import type { ClusterEvidence } from './cluster.ts';
-import type { ReplayedFigures } from './metric.ts';
-import { detectorMetrics, metricNamed, targetMetrics, thresholdMetrics } from './metrics.ts';
+import type { TraceReplayMeasurements } from './metric.ts';
+import { perCandidateMetrics, requireMetric, thresholdMetrics, tuneTargetMetrics } from './metrics.ts';
 import { LatenessTally } from './overhead/lateness.ts';
 
 const estimate = (id: string, evidence: Evidence) =>
-  detectorMetrics.find((figure) => figure.id === id)!.compute(evidence);
-const allMetrics = () => Object.keys(thresholdMetrics).map(metricNamed);
+  perCandidateMetrics.find((figure) => figure.id === id)!.compute(evidence);
+const allMetrics = () => Object.keys(thresholdMetrics).map(requireMetric);
 const idsOf = (rows: readonly { id: string }[]) => rows.map(({ id }) => id);
 const MEDIAN = { quantile: 0.5 };
 
@@ -117,7 +117,7 @@ describe('each metric has its value, unit and direction', () => {
     ['lateness_p50', 2.5, 'ms', 'lower'],
     ['lateness_p99', 3.5, 'ms', 'lower'],
   ])('%s is %d (%s, %s is better)', (id, value, unit, better) => {
-    expect(detectorMetrics.find((figure) => figure.id === id)).toMatchObject({ unit, better });
+    expect(perCandidateMetrics.find((figure) => figure.id === id)).toMatchObject({ unit, better });
     expect(estimate(id, evidence).value).toBeCloseTo(value, 9);
   });
 
@@ -170,14 +170,16 @@ describe('what was not measured has no value', () => {
 
 describe('the table', () => {
   test('gives every figure a label of its own and a definition', () => {
-    expect(new Set(detectorMetrics.map(({ label }) => label)).size).toBe(detectorMetrics.length);
+    expect(new Set(perCandidateMetrics.map(({ label }) => label)).size).toBe(perCandidateMetrics.length);
     expect(
-      idsOf([...allMetrics(), ...detectorMetrics].filter(({ label, definition }) => !label || !definition)),
+      idsOf(
+        [...allMetrics(), ...perCandidateMetrics].filter(({ label, definition }) => !label || !definition),
+      ),
     ).toEqual([]);
   });
 
   test('names the figures that are computed per phase', () => {
-    expect(idsOf(detectorMetrics.filter(({ perPhase }) => perPhase))).toEqual([
+    expect(idsOf(perCandidateMetrics.filter(({ perPhase }) => perPhase))).toEqual([
       'detection_time_p50',
       'detection_time_p90',
       'already_suspected',
@@ -200,7 +202,7 @@ describe('the table', () => {
   });
 
   test('says how figures are compared; all others are not', () => {
-    const compared = detectorMetrics.filter(({ compare }) => compare !== false);
+    const compared = perCandidateMetrics.filter(({ compare }) => compare !== false);
     expect(Object.fromEntries(compared.map(({ id, compare }) => [id, compare ?? 'intervals']))).toEqual({
       detection_time_p50: 'detection times',
       detection_time_p99: 'detection times',
@@ -245,7 +247,7 @@ describe('the table', () => {
   });
 
   test('offers as targets what a replay measures, except counts and figures without a direction', () => {
-    expect(Object.keys(targetMetrics)).toEqual([
+    expect(Object.keys(tuneTargetMetrics)).toEqual([
       'detection_time',
       'false_positive_rate',
       'false_positive_duration',
@@ -258,7 +260,7 @@ describe('the table', () => {
   });
 
   test('refuses an unknown name', () => {
-    expect(() => metricNamed('speed')).toThrow('unknown metric speed');
+    expect(() => requireMetric('speed')).toThrow('unknown metric speed');
   });
 });
 
@@ -281,13 +283,15 @@ describe('a threshold', () => {
     ['write_outages', {}, 5],
   ] as const)('on %s %j measures %d', (id, given, value) => {
     const threshold = { aggregate: MEDIAN, confidence: 0.95, ...given };
-    expect(metricNamed(id).forThreshold!(evidence, threshold).value).toBeCloseTo(value, 9);
+    expect(requireMetric(id).forThreshold!(evidence, threshold).value).toBeCloseTo(value, 9);
   });
 
   test('on the false positive rate agrees with the figure in the table', () => {
     // 8 in 8 s
     const blocks = blockEvidence([1, 1, 1, 1, 1, 1, 1, 1]);
-    const { value } = metricNamed('false_positive_rate').forThreshold!(blocks, { confidence: 0.95 } as never);
+    const { value } = requireMetric('false_positive_rate').forThreshold!(blocks, {
+      confidence: 0.95,
+    } as never);
     expect([value, estimate('false_positive_rate', blocks).value]).toEqual([3600, 3600]);
   });
 
@@ -323,12 +327,12 @@ describe('a threshold', () => {
     ['write_outages', {}, { of: 'crashes' }],
   ])('on %s %j needs its smallest sample', (id, given, sample) => {
     const threshold = { aggregate: MEDIAN, confidence: 0.95, op: '<', tags: {}, ...given };
-    expect(metricNamed(id).needs!(threshold as never)).toEqual(sample);
+    expect(requireMetric(id).needs!(threshold as never)).toEqual(sample);
   });
 });
 
 describe('a replay', () => {
-  const plain: ReplayedFigures = {
+  const plain: TraceReplayMeasurements = {
     falsePositives: 6,
     rate: { value: 12, low: 4, high: 26 },
     observedTime: 1_800_000,
@@ -337,7 +341,7 @@ describe('a replay', () => {
     falsePositiveDuration: 45,
     detection: { mean: 260, p50: 250, p90: 290, p99: null, worst: 300 },
   };
-  const bounded: ReplayedFigures = {
+  const bounded: TraceReplayMeasurements = {
     ...plain,
     bounds: {
       accuracy: { low: 0.97, high: 0.99 },
@@ -355,12 +359,12 @@ describe('a replay', () => {
     ['false_positive_duration', { value: 45, n: 6, ...none }, { low: 30, high: 70 }],
     ['query_accuracy', { value: 0.98, ...none }, { low: 0.97, high: 0.99 }],
   ])('gives %s, with bounds if it has them', (id, expected, bounds) => {
-    expect(metricNamed(id).replayed!(plain)).toEqual(expected);
-    expect(metricNamed(id).replayed!(bounded)).toEqual({ ...expected, ...bounds });
+    expect(requireMetric(id).replayed!(plain)).toEqual(expected);
+    expect(requireMetric(id).replayed!(bounded)).toEqual({ ...expected, ...bounds });
   });
 
   test('gives the mean detection time, or the quantile that is asked for', () => {
-    const { replayed } = metricNamed('detection_time');
+    const { replayed } = requireMetric('detection_time');
     expect(replayed!(plain)).toEqual({ value: 260, ...none, note: 'for a crash at every instant' });
     expect(replayed!(bounded, MEDIAN)).toMatchObject({ value: 250, low: 240, high: 255 });
     expect(replayed!(bounded, { quantile: 0.9 })).toMatchObject({ value: 290, ...none });
@@ -369,11 +373,11 @@ describe('a replay', () => {
 
   test('without false positives gives no duration', () => {
     const quiet = { ...bounded, falsePositiveDuration: null };
-    expect(metricNamed('false_positive_duration').replayed!(quiet)).toEqual({ value: null });
+    expect(requireMetric('false_positive_duration').replayed!(quiet)).toEqual({ value: null });
   });
 
   test('counts the rate for a target anew', () => {
-    const { replayedForThreshold } = metricNamed('false_positive_rate');
+    const { replayedForThreshold } = requireMetric('false_positive_rate');
     // 9 in half an hour
     expect(replayedForThreshold!({ ...plain, falsePositives: 9 }, { confidence: 0.95 } as never).value).toBe(
       18,

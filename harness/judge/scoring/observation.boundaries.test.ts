@@ -7,7 +7,7 @@ import {
   type PairScoringContext,
   scoreObservation,
 } from './observation.ts';
-import type { PairTruth } from './truth.ts';
+import type { PairGroundTruth } from './truth.ts';
 
 const span = (from: number, until: number) => ({ from, until });
 
@@ -17,7 +17,10 @@ function heard(at: number[], sentAt = at, starts = [0]) {
 }
 
 /** A trial of one second with a 10 ms interval, scored from 100 ms on. */
-function view(truth: Partial<PairTruth> = {}, given: Partial<PairScoringContext> = {}): PairScoringContext {
+function view(
+  truth: Partial<PairGroundTruth> = {},
+  given: Partial<PairScoringContext> = {},
+): PairScoringContext {
   return {
     truth: {
       sender: 'n1',
@@ -78,7 +81,7 @@ test('without a partition, reachable time is observed time, and blocks of time n
 });
 
 describe('a crash at 500 ms', () => {
-  const counts = (truth: Partial<PairTruth>, given: Partial<PairScoringContext> = {}) => {
+  const counts = (truth: Partial<PairGroundTruth>, given: Partial<PairScoringContext> = {}) => {
     const { crashes, discarded } = scoreObservation(
       view({ lives: [crashed], ...truth }, given),
       opinion(560),
@@ -218,7 +221,7 @@ test.each([
 );
 
 describe('a suspicion at 300 ms, after a heartbeat sent at 289 ms', () => {
-  const falsePositives = (truth: Partial<PairTruth>, given: Partial<PairScoringContext> = {}) =>
+  const falsePositives = (truth: Partial<PairGroundTruth>, given: Partial<PairScoringContext> = {}) =>
     scoreObservation(view(truth, given), opinion(300, 340)).falsePositives;
 
   test('is no false positive if scored time begins with it', () => {
@@ -254,7 +257,7 @@ describe('a suspicion at 300 ms, after a heartbeat sent at 289 ms', () => {
 });
 
 describe('a partition from 200 to 300 ms', () => {
-  const waits = (truth: Partial<PairTruth>, given: Partial<PairScoringContext> = {}) =>
+  const waits = (truth: Partial<PairGroundTruth>, given: Partial<PairScoringContext> = {}) =>
     scoreObservation(view({ blocked: [span(200, 300)], ...truth }, given), opinion(230));
   const NOTICED = [{ cut: 200, time: 30, seen: true }];
 
@@ -293,7 +296,7 @@ describe('a partition from 200 to 300 ms', () => {
 });
 
 describe('a phase', () => {
-  const scoreIn = (scored: PairScoringContext['scored'], truth: Partial<PairTruth>, flips: Timeline) =>
+  const scoreIn = (scored: PairScoringContext['scored'], truth: Partial<PairGroundTruth>, flips: Timeline) =>
     narrowScoreToPhase(view(truth, { scored }), flips, scoreObservation(view(truth), flips));
 
   test('has only its own crashes, suspicions and partitions', () => {

@@ -3,7 +3,7 @@ import { fc, prop } from '../../dev/testing/scenarios.ts';
 import { Timeline, total } from '../../trace/timeline.ts';
 import type { Life } from '../../trace/trace.ts';
 import { narrowScoreToPhase, type PairScoringContext, scoreObservation } from './observation.ts';
-import type { PairTruth } from './truth.ts';
+import type { PairGroundTruth } from './truth.ts';
 
 const END = 1000;
 const whole: Life = { incarnation: 0, from: 0, until: END, crashed: false, bracket: 0 };
@@ -11,7 +11,7 @@ const whole: Life = { incarnation: 0, from: 0, until: END, crashed: false, brack
 /** A pair without faults and a heartbeat every 10 ms, scored from 100 ms on. `flips` begin with a change to trust. */
 function view(
   flips: readonly number[],
-  truth: Partial<PairTruth> = {},
+  truth: Partial<PairGroundTruth> = {},
   more: Partial<PairScoringContext> = {},
 ): [PairScoringContext, Timeline] {
   const beats = Array.from({ length: 100 }, (_, i) => i * 10);
@@ -153,7 +153,7 @@ describe('a false positive', () => {
     // both ended before the last heartbeat was sent
     ['clean', { blocked: [{ from: 250, until: 270 }], senderStalls: [{ from: 250, until: 280 }] }, false],
   ] as const)('has cause %s after %j', (cause, truth, byObserver) => {
-    const { falsePositives } = scoreObservation(...view([5, 300, 340], truth as Partial<PairTruth>));
+    const { falsePositives } = scoreObservation(...view([5, 300, 340], truth as Partial<PairGroundTruth>));
     expect(falsePositives).toEqual([{ at: 300, until: 340, cause, byObserver, excused: false }]);
   });
 
@@ -169,7 +169,7 @@ describe('a false positive', () => {
 });
 
 describe('a truth policy', () => {
-  const falsePositivesOf = (truth: Partial<PairTruth>, policy: PairScoringContext['policy']) =>
+  const falsePositivesOf = (truth: Partial<PairGroundTruth>, policy: PairScoringContext['policy']) =>
     scoreObservation(...view([5, 300, 340], truth, { policy })).falsePositives.map(({ cause, excused }) => [
       cause,
       excused,

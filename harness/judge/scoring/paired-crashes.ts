@@ -1,19 +1,19 @@
 /** Pairs the detection times that two candidates had for the same crashes, for paired tests. */
 import type { Row, ScenarioResult } from '../../base/result.ts';
-import { oncePer } from '../../base/stats/once.ts';
-import type { Amounts } from '../../base/stats/paired-tests.ts';
-import type { CrashOutcome, Views } from '../../base/stats/survival.ts';
+import { memoizeWeak } from '../../base/stats/once.ts';
+import type { ComparisonSamples } from '../../base/stats/paired-tests.ts';
+import type { CrashOutcome, PerObserver } from '../../base/stats/survival.ts';
 
 /**
  * With at least this many trials, a test uses whole trials as its sampling units. With fewer, it uses time
  * blocks or single crashes.
  */
-export const ENOUGH_TRIALS = 20;
+export const MIN_TRIALS_FOR_PER_TRIAL_TEST = 20;
 
 /** The outcome of one crash at each observer, for one candidate. */
-export interface Crash {
+export interface ObservedCrash {
   readonly trial: number;
-  readonly views: Views<ObserverOutcome>;
+  readonly views: PerObserver<ObserverOutcome>;
 }
 
 type ObserverOutcome = Pick<CrashOutcome, 'kind' | 'time' | 'observerEnded'>;
@@ -26,10 +26,10 @@ const OUTCOMES_BY_LETTER = {
 } as const;
 
 /** Decodes the crash outcomes that a row stores, keyed by trial index and crash name. */
-export function crashesOf(
+export function decodeObservedCrashes(
   { trials: scenarioTrials }: Pick<ScenarioResult, 'trials'>,
   { trials: rowTrials }: Pick<Row, 'trials'>,
-): Map<string, Crash> {
+): Map<string, ObservedCrash> {
   const { crashes } = rowTrials?.observed ?? scenarioTrials;
   const crashesByKey = new Map<string, { trial: number; views: ObserverOutcome[] }>();
   for (const [trial, keys] of buildCrashKeys(crashes).entries()) {
@@ -48,7 +48,7 @@ export function crashesOf(
  * Builds the map key of each crash. The keys are memoized because the rows of a scenario share one list of
  * crashes.
  */
-const buildCrashKeys = oncePer((crashes: ScenarioResult['trials']['crashes']) =>
+const buildCrashKeys = memoizeWeak((crashes: ScenarioResult['trials']['crashes']) =>
   crashes.map((names, trial) => names.map((name) => `${trial} ${name}`)),
 );
 
@@ -56,11 +56,11 @@ const buildCrashKeys = oncePer((crashes: ScenarioResult['trials']['crashes']) =>
  * Pairs the detection times of the crashes that every observer detected on both sides. With enough trials,
  * the test samples (`amounts`) are sums per trial rather than single crashes.
  */
-export function timePairing(
-  a: ReadonlyMap<string, Crash>,
-  b: ReadonlyMap<string, Crash>,
+export function pairDetectionTimes(
+  a: ReadonlyMap<string, ObservedCrash>,
+  b: ReadonlyMap<string, ObservedCrash>,
   trials: number,
-): { amounts: Amounts; times: readonly (readonly [number, number])[] } {
+): { amounts: ComparisonSamples; times: readonly (readonly [number, number])[] } {
   const times: [number, number][] = [];
   const byTrial = new Map<number, { a: number; b: number }>();
   for (const [key, crash] of a) {
@@ -75,7 +75,7 @@ export function timePairing(
     } else byTrial.set(crash.trial, { a: timeA, b: timeB });
   }
   const units =
-    trials >= ENOUGH_TRIALS
+    trials >= MIN_TRIALS_FOR_PER_TRIAL_TEST
       ? [...byTrial.values()]
       : times.map(([crashTimeA, crashTimeB]) => ({ a: crashTimeA, b: crashTimeB }));
   return { amounts: { a: units.map((unit) => unit.a), b: units.map((unit) => unit.b), paired: true }, times };
@@ -85,7 +85,7 @@ export function timePairing(
  * Returns the mean detection time over a crash's observers, or undefined if any observer did not detect the
  * crash.
  */
-function averageDetectionTime(crash: Crash | undefined): number | undefined {
+function averageDetectionTime(crash: ObservedCrash | undefined): number | undefined {
   if (!crash) return undefined;
   let total = 0;
   for (const { kind, time } of crash.views) {

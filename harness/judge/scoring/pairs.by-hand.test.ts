@@ -10,7 +10,7 @@ import {
   observation,
 } from '../../dev/testing/literal-trials.ts';
 import type { Life, Observation, RecordedTrial } from '../../trace/trace.ts';
-import { pairsOf, viewOf } from './pairs.ts';
+import { buildObserverPeerPairs, buildPairScoringInput } from './pairs.ts';
 
 const PROTOCOL: PatternConfiguration = { label: 'swim', name: 'swim', params: {}, counts: 'suspect' };
 const crashed = (from: number, until: number, given = {}) => life(from, until, { crashed: true, ...given });
@@ -30,14 +30,16 @@ const pairsIn = (
   given: Partial<RecordedTrial> = {},
 ) => {
   const nodes = [nodeHistory('n1', { lives }), nodeHistory('n2'), nodeHistory('n3')];
-  return pairsOf(literalTrial({ pattern: { ...PROTOCOL, ...pattern } }, { nodes, observations, ...given }));
+  return buildObserverPeerPairs(
+    literalTrial({ pattern: { ...PROTOCOL, ...pattern } }, { nodes, observations, ...given }),
+  );
 };
 
 test('a pair has the heartbeats that arrived, without duplicates, unless a protocol decides by itself', () => {
   const observations = [observation(FROM_N1, [100, 200, 200, 300])];
   const push = { label: 'push', name: 'push', params: {} };
   for (const plan of [{}, { pattern: push }]) {
-    const [pair] = pairsOf(literalTrial(plan, { observations }));
+    const [pair] = buildObserverPeerPairs(literalTrial(plan, { observations }));
     expect([...pair!.fresh.at]).toEqual([100, 200, 300]);
     expect(pair).toMatchObject({ observation: observations[0], truth: { sender: 'n1' } });
   }
@@ -146,7 +148,8 @@ describe('where one member judges a crash at 1 s, it is the first', () => {
 
 describe('the view of a pair', () => {
   const scored = [{ from: 1000, until: 2500 }];
-  const viewIn = (trial: RecordedTrial) => viewOf(trial, pairsOf(trial)[0]!, scored);
+  const viewIn = (trial: RecordedTrial) =>
+    buildPairScoringInput(trial, buildObserverPeerPairs(trial)[0]!, scored);
 
   test('has the settings of the scenario and the observed time', () => {
     const view = viewIn(literalTrial());

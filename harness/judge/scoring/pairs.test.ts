@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { pairsOf } from './pairs.ts';
+import { buildObserverPeerPairs } from './pairs.ts';
 
 const names = ['n1', 'n2', 'n3', 'n4'];
 
@@ -30,7 +30,7 @@ const noticedBy = (crashed: string, judges: object, opinions: Readonly<Record<st
     product: { leaders: [{ at: 0, node: 'n1' }] },
     end: { end: 9000 },
   };
-  return pairsOf(trial as never).flatMap(({ fresh, observation }) =>
+  return buildObserverPeerPairs(trial as never).flatMap(({ fresh, observation }) =>
     fresh.at.length > 0 ? observation.link.to : [],
   );
 };

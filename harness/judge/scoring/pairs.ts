@@ -9,37 +9,42 @@ import type { Observation, RecordedTrial } from '../../trace/trace.ts';
 import { dropStale, type Fresh } from '../candidates/fresh.ts';
 import { computeObservedTime, type PairScoringContext } from './observation.ts';
 import { shouldObserverDetectCrash } from './real-systems/watchers.ts';
-import { type PairTruth, restartsIn, rewarmOf, truthOf } from './truth.ts';
+import {
+  buildPairGroundTruth,
+  findNodeRestartSpans,
+  getRewarmDuration,
+  type PairGroundTruth,
+} from './truth.ts';
 
 /** One observer and one of its peers, in one trial. */
-export interface Pair {
+export interface ObserverPeerPair {
   readonly observation: Observation;
   /** The heartbeats that the observer received, without stale heartbeats. */
   readonly fresh: Fresh;
-  readonly truth: PairTruth;
+  readonly truth: PairGroundTruth;
 }
 
 /** The observer–peer pairs of a trial, with access to each candidate's opinions about them. */
-export interface PairOpinions {
-  readonly pairs: readonly Pair[];
+export interface TrialPairOpinions {
+  readonly pairs: readonly ObserverPeerPair[];
   /**
    * Replays a pair and returns the opinion timeline of the candidate at this index. Returns undefined if the
    * candidate uses a different pattern than the trial.
    */
-  opinionOf(candidate: number, pair: Pair): Timeline | undefined;
+  opinionOf(candidate: number, pair: ObserverPeerPair): Timeline | undefined;
 }
 
-export function pairsOf(trial: RecordedTrial): Pair[] {
-  return trial.observations.map((observation) => pairOf(trial, observation));
+export function buildObserverPeerPairs(trial: RecordedTrial): ObserverPeerPair[] {
+  return trial.observations.map((observation) => buildObserverPeerPair(trial, observation));
 }
 
-export function pairOf(trial: RecordedTrial, observation: Observation): Pair {
+export function buildObserverPeerPair(trial: RecordedTrial, observation: Observation): ObserverPeerPair {
   return {
     observation,
     fresh: trial.plan.pattern?.counts
       ? createPlaceholderHeartbeats(trial, observation)
       : dropStale(observation),
-    truth: truthOf(trial, observation),
+    truth: buildPairGroundTruth(trial, observation),
   };
 }
 
@@ -86,14 +91,14 @@ function createPlaceholderHeartbeats(
  * A crash of a real system is scored only if its time is known to within this limit. A judgement call: real
  * systems take seconds to detect a crash, so this much uncertainty is negligible.
  */
-export const WIDEST_PRODUCT_BRACKET: Ms = 50;
+export const MAX_SYSTEM_CRASH_TIME_UNCERTAINTY_MS: Ms = 50;
 
 /**
  * Builds everything that scoring needs to know about a pair, apart from opinions, for the given scored time.
  */
-export function viewOf(
+export function buildPairScoringInput(
   trial: RecordedTrial,
-  { fresh, truth }: Pair,
+  { fresh, truth }: ObserverPeerPair,
   scored: readonly Span[],
 ): PairScoringContext {
   const { plan, end } = trial;
@@ -102,11 +107,14 @@ export function viewOf(
     fresh,
     scored: truth.watched ? intersection(scored, truth.watched) : scored,
     policy: plan.scenario.truth,
-    rewarm: rewarmOf(trial),
+    rewarm: getRewarmDuration(trial),
     interval: plan.scenario.heartbeat.interval,
     end: end.end,
     stopped: end.how !== 'complete',
-    ...(plan.pattern?.isProduct && { widestBracket: WIDEST_PRODUCT_BRACKET, restarts: restartsIn(trial) }),
+    ...(plan.pattern?.isProduct && {
+      widestBracket: MAX_SYSTEM_CRASH_TIME_UNCERTAINTY_MS,
+      restarts: findNodeRestartSpans(trial),
+    }),
   };
   return { ...view, time: computeObservedTime(view) };
 }

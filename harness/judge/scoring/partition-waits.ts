@@ -1,7 +1,7 @@
 /** Measures how long an observer takes to suspect a partitioned peer, and to trust it again after the heal. */
 import type { Ms, Opinion } from '../../base/model.ts';
 import type { Span, Timeline } from '../../trace/timeline.ts';
-import type { PairTruth } from './truth.ts';
+import type { PairGroundTruth } from './truth.ts';
 
 /** How long an observer took to change its opinion after a partition began or healed. */
 export interface OpinionChangeDelay {
@@ -21,7 +21,7 @@ export interface PartitionWaits {
 }
 
 interface PartitionedPair {
-  readonly truth: PairTruth;
+  readonly truth: PairGroundTruth;
   readonly scored: readonly Span[];
   readonly end: Ms;
 }

@@ -9,9 +9,9 @@ import {
   partition,
 } from '../../dev/testing/literal-trials.ts';
 import { Timeline } from '../../trace/timeline.ts';
-import { allowanceEnd, allowanceOf, detectorAllowance } from './allowance.ts';
+import { computeAllowanceEnd, defaultDetectorAllowance, resolveAllowance } from './allowance.ts';
 import { narrowScoreToPhase, type PairScoringContext, scoreObservation } from './observation.ts';
-import { type PairTruth, truthOf } from './truth.ts';
+import { buildPairGroundTruth, type PairGroundTruth } from './truth.ts';
 
 const span = (from: number, until: number) => ({ from, until });
 
@@ -30,7 +30,10 @@ function heartbeats(...spans: { from: number; until: number }[]) {
 }
 
 /** A trial of one second, scored from 100 ms on. The allowance of its detector is 50 ms. */
-function view(truth: Partial<PairTruth> = {}, given: Partial<PairScoringContext> = {}): PairScoringContext {
+function view(
+  truth: Partial<PairGroundTruth> = {},
+  given: Partial<PairScoringContext> = {},
+): PairScoringContext {
   return {
     truth: {
       sender: 'n1',
@@ -39,7 +42,7 @@ function view(truth: Partial<PairTruth> = {}, given: Partial<PairScoringContext>
       senderStalls: [],
       observerStalls: [],
       blocked: [],
-      allowance: { afterFirstHeartbeat: detectorAllowance(10) },
+      allowance: { afterFirstHeartbeat: defaultDetectorAllowance(10) },
       ...truth,
     },
     fresh: heartbeats(span(0, 1000)),
@@ -183,22 +186,22 @@ describe('after a restart', () => {
 });
 
 describe('the end of an allowance', () => {
-  const detector = { afterFirstHeartbeat: detectorAllowance(10) };
+  const detector = { afterFirstHeartbeat: defaultDetectorAllowance(10) };
 
   test('waits for five more heartbeats if some are lost', () => {
-    expect(allowanceEnd(detector, heartbeats(span(0, 30), span(200, 300)), 0)).toBe(221);
+    expect(computeAllowanceEnd(detector, heartbeats(span(0, 30), span(200, 300)), 0)).toBe(221);
   });
 
   test('waits for five intervals if a backlog arrives at once, and ignores what was sent before', () => {
     const sentAt = Float64Array.from([80, 90, 100, 110, 120, 130, 140, 150]);
     const at = Float64Array.from([105, 105, 160, 160, 160, 160, 160, 160]);
-    expect(allowanceEnd(detector, { at, sentAt }, 100)).toBe(210);
+    expect(computeAllowanceEnd(detector, { at, sentAt }, 100)).toBe(210);
   });
 
   test('never comes for a detector without heartbeats, but does for a pattern that delivers none', () => {
     const silence = heartbeats(span(0, 100));
-    expect(allowanceEnd(detector, silence, 400)).toBe(Number.POSITIVE_INFINITY);
-    expect(allowanceEnd({ ...detector, afterRecovery: 150 }, silence, 400)).toBe(550);
+    expect(computeAllowanceEnd(detector, silence, 400)).toBe(Number.POSITIVE_INFINITY);
+    expect(computeAllowanceEnd({ ...detector, afterRecovery: 150 }, silence, 400)).toBe(550);
   });
 });
 
@@ -218,7 +221,7 @@ describe('the allowance of a trial', () => {
       undefined,
     ],
   ])('%s', (_, plan, expected) => {
-    expect(allowanceOf(literalPlan(plan))).toEqual(expected);
+    expect(resolveAllowance(literalPlan(plan))).toEqual(expected);
   });
 
   test('of a protocol grows with the delay of links', () => {
@@ -227,7 +230,7 @@ describe('the allowance of a trial', () => {
       pattern: { ...pattern, counts: 'dead' },
       faultEvents: [faultEvent(slow, 0, 3000)],
     });
-    expect(allowanceOf(plan)).toEqual({ afterRecovery: 3000 + 20 * 110 });
+    expect(resolveAllowance(plan)).toEqual({ afterRecovery: 3000 + 20 * 110 });
   });
 
   test('of a real system starts after its restart, and after TCP backoff as long as the outage', () => {
@@ -238,7 +241,7 @@ describe('the allowance of a trial', () => {
     ];
     const product = { ...pattern, counts: 'suspect', isProduct: true };
     const trial = literalTrial({ pattern: product, faultEvents }, { product: { leaders: [], blind: [] } });
-    expect(truthOf(trial, trial.observations[0]).reconnecting).toEqual([
+    expect(buildPairGroundTruth(trial, trial.observations[0]).reconnecting).toEqual([
       span(1000, 1400),
       span(1500, 1600),
       span(2000, 2600),

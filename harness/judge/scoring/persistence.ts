@@ -1,19 +1,19 @@
 /** Finds suspicions that outlast their allowance although the peer is up and reachable. */
 import type { Ms } from '../../base/model.ts';
-import { lastStartedIndex } from '../../base/stats/arrays.ts';
+import { findLastStartedSpanIndex } from '../../base/stats/arrays.ts';
 import { difference, intersection, type Span, type Timeline, union } from '../../trace/timeline.ts';
 import type { Fresh } from '../candidates/fresh.ts';
-import { allowanceEnd } from './allowance.ts';
-import type { PairTruth } from './truth.ts';
+import { computeAllowanceEnd } from './allowance.ts';
+import type { PairGroundTruth } from './truth.ts';
 
 interface PairScoringInput {
-  readonly truth: PairTruth;
+  readonly truth: PairGroundTruth;
   readonly fresh: Fresh;
   readonly scored: readonly Span[];
 }
 
 /** The time spans of an observer–peer pair that determine whether a suspicion counts against the subject. */
-export interface PairTimes {
+export interface PairTimeSpans {
   /** The spans in which both the observer and the peer were up. */
   readonly running: readonly Span[];
   /** The parts of `running` without any fault that would justify a suspicion. */
@@ -37,7 +37,7 @@ export interface PersistentSuspicion {
  * Returns the spans in which nothing prevents trust: both nodes are up and not stalled, the link works, and
  * the observer monitors the peer. Each span starts a new allowance.
  */
-export function healthySpans({ truth }: PairScoringInput, running: readonly Span[]): Span[] {
+export function findHealthySpans({ truth }: PairScoringInput, running: readonly Span[]): Span[] {
   const { blocked, senderStalls, observerStalls, lacking = [], reconnecting = [] } = truth;
   const obstacles = union([...blocked, ...senderStalls, ...observerStalls, ...lacking, ...reconnecting]);
   return difference(truth.watched ? intersection(running, truth.watched) : running, obstacles);
@@ -51,22 +51,22 @@ export function healthySpans({ truth }: PairScoringInput, running: readonly Span
 export function findPersistentSuspicions(
   view: PairScoringInput,
   suspicions: readonly Span[],
-  { running, healthy, excused }: PairTimes,
+  { running, healthy, excused }: PairTimeSpans,
 ): { readonly persistent: PersistentSuspicion[]; readonly pastAllowance: Span[] } {
   const persistent: PersistentSuspicion[] = [];
   const pastAllowance: Span[] = [];
   const { allowance } = view.truth;
   if (!allowance) return { persistent, pastAllowance };
   for (const { from: since, until } of intersection(suspicions, healthy)) {
-    const end = allowanceEnd(allowance, view.fresh, since);
+    const end = computeAllowanceEnd(allowance, view.fresh, since);
     if (end >= until) continue;
     pastAllowance.push({ from: end, until });
     const endless =
-      suspicions[lastStartedIndex(suspicions, since)]!.until >=
-      running[lastStartedIndex(running, since)]!.until;
+      suspicions[findLastStartedSpanIndex(suspicions, since)]!.until >=
+      running[findLastStartedSpanIndex(running, since)]!.until;
     const due =
       allowance.isEstimate && !endless
-        ? allowanceEnd({ ...allowance, afterRecovery: Number.POSITIVE_INFINITY }, view.fresh, since)
+        ? computeAllowanceEnd({ ...allowance, afterRecovery: Number.POSITIVE_INFINITY }, view.fresh, since)
         : end;
     if (due >= until) continue;
     const overdue = difference(intersection([{ from: due, until }], view.scored), excused);
@@ -79,15 +79,15 @@ export function findPersistentSuspicions(
  * Returns the observed time in which the observer still suspected a peer after a restart or a healed
  * partition, but was within its allowance. A suspicion in this time is not a false positive.
  */
-export function findAllowedTime(
+export function findSuspectedTimeWithinAllowance(
   view: PairScoringInput,
   suspicions: readonly Span[],
-  time: PairTimes,
+  time: PairTimeSpans,
   pastAllowance: readonly Span[],
 ): Span[] {
   if (!view.truth.allowance) return [];
   const carriedOver = time.observedTime.flatMap(({ from, until }): Span[] => {
-    const suspicion = suspicions[lastStartedIndex(suspicions, from)];
+    const suspicion = suspicions[findLastStartedSpanIndex(suspicions, from)];
     if (!suspicion || suspicion.until <= from || !spansRecovery(suspicion.from, from, view, time)) return [];
     return [{ from, until: Math.min(until, suspicion.until) }];
   });
@@ -104,14 +104,14 @@ function spansRecovery(
   from: Ms,
   now: Ms,
   { truth }: PairScoringInput,
-  { running, excused }: PairTimes,
+  { running, excused }: PairTimeSpans,
 ): boolean {
-  const index = lastStartedIndex(running, now);
+  const index = findLastStartedSpanIndex(running, now);
   const hasRestarted = index > 0 || truth.observed.incarnation > 0;
   if (hasRestarted && from <= running[index]!.from) return true;
-  const watchedSince = truth.watched?.[lastStartedIndex(truth.watched, now)]?.from;
+  const watchedSince = truth.watched?.[findLastStartedSpanIndex(truth.watched, now)]?.from;
   if (watchedSince !== undefined && from < watchedSince) return true;
-  const lastExcuse = excused[lastStartedIndex(excused, now)];
+  const lastExcuse = excused[findLastStartedSpanIndex(excused, now)];
   return lastExcuse !== undefined && from < lastExcuse.until;
 }
 
@@ -128,9 +128,9 @@ interface ReadmissionCounts {
  * How often recovered peers were trusted again, counted separately after restarts and after healed faults. A
  * subject can handle one case and not the other, because a restart gives it a new detector.
  */
-export type Readmissions = Readonly<Record<'restart' | 'heal', ReadmissionCounts>>;
+export type PeerReadmissionCounts = Readonly<Record<'restart' | 'heal', ReadmissionCounts>>;
 
-export const NO_READMISSIONS: Readmissions = {
+export const ZERO_READMISSION_COUNTS: PeerReadmissionCounts = {
   restart: { expected: 0, seen: 0 },
   heal: { expected: 0, seen: 0 },
 };
@@ -138,16 +138,17 @@ export const NO_READMISSIONS: Readmissions = {
 export function countReadmissions(
   { scored }: PairScoringInput,
   opinion: Timeline,
-  { running, healthy }: PairTimes,
-): Readmissions {
-  let counts = NO_READMISSIONS;
+  { running, healthy }: PairTimeSpans,
+): PeerReadmissionCounts {
+  let counts = ZERO_READMISSION_COUNTS;
   // Skip the first healthy span: it begins when the observer starts, so there is no earlier suspicion to
   // revise.
   for (let i = 1; i < healthy.length; i++) {
     const { from, until } = healthy[i]!;
-    const isScored = from < (scored[lastStartedIndex(scored, from)]?.until ?? 0);
+    const isScored = from < (scored[findLastStartedSpanIndex(scored, from)]?.until ?? 0);
     if (!isScored || opinion.at(from) === 'trust') continue;
-    const isAfterRestart = lastStartedIndex(running, from) > lastStartedIndex(running, healthy[i - 1]!.from);
+    const isAfterRestart =
+      findLastStartedSpanIndex(running, from) > findLastStartedSpanIndex(running, healthy[i - 1]!.from);
     const kind = isAfterRestart ? 'restart' : 'heal';
     const wasSeen = opinion.flipsUntil(until) > opinion.flipsUntil(from);
     const { expected, seen } = counts[kind];

@@ -10,7 +10,7 @@ const LINK_UNITS = [
 ] as const;
 
 /** Formats an observed time that is summed over links, as in "2.24 link-hours" or "1 link-minute". */
-export function showLinkTime(observedTime: Ms): string {
+export function formatLinkTime(observedTime: Ms): string {
   const [size, unit] = LINK_UNITS.find(([unitMs]) => observedTime >= unitMs) ?? LINK_UNITS[2];
   const amount = round(observedTime / size);
   return pluralize(amount, `link-${unit}`);

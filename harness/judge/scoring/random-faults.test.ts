@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { planned } from '../../dev/testing/scenarios.ts';
 import type { Fault } from '../../dev/testing/simulated.ts';
-import { pairsOfAbsentFaults, randomFaultLength } from './random-faults.ts';
+import { countMaxPairsAffectedByUnfiredFaults, findLongestRandomFaultDuration } from './random-faults.ts';
 
 const rarely = { every: { mean: '1000h' }, for: { mean: '3s' } } as const;
 
@@ -17,6 +17,6 @@ test.for<[string, Fault, number]>([
     phases: [{ name: 'all', for: '20s', faults: [fault] }],
   });
   expect(problems).toEqual([]);
-  expect(pairsOfAbsentFaults(plans[0]!)).toBe(pairs);
-  expect(randomFaultLength(plans[0]!)).toBe(pairs > 0 ? 3000 : 0);
+  expect(countMaxPairsAffectedByUnfiredFaults(plans[0]!)).toBe(pairs);
+  expect(findLongestRandomFaultDuration(plans[0]!)).toBe(pairs > 0 ? 3000 : 0);
 });

@@ -3,12 +3,12 @@
  * must allow for faults that happened not to occur.
  */
 import type { FaultSpec, Ms, NodeId, TrialPlan } from '../../base/model.ts';
-import { oncePer } from '../../base/stats/once.ts';
+import { memoizeWeak } from '../../base/stats/once.ts';
 
 /** The faults that take a node down. They are ignored here because they cause no false positives. */
 const CRASH_FAULTS = ['crash', 'shutdown'];
 
-const listRandomFaults = oncePer(({ scenario }: TrialPlan): readonly FaultSpec[] => {
+const listRandomFaults = memoizeWeak(({ scenario }: TrialPlan): readonly FaultSpec[] => {
   const scored = scenario.phases.filter(({ score }) => score);
   return [...scenario.background, ...scored.flatMap(({ faults }) => faults)].filter(
     ({ fault, every }) => typeof every === 'object' && !CRASH_FAULTS.includes(fault),
@@ -16,7 +16,7 @@ const listRandomFaults = oncePer(({ scenario }: TrialPlan): readonly FaultSpec[]
 });
 
 /** Returns the longest mean duration of any randomly timed fault, or 0 if there are no such faults. */
-export function randomFaultLength(plan: TrialPlan): Ms {
+export function findLongestRandomFaultDuration(plan: TrialPlan): Ms {
   const lengths = listRandomFaults(plan).map(({ for: length = 0 }) =>
     typeof length === 'object' ? length.mean : length,
   );
@@ -27,7 +27,7 @@ export function randomFaultLength(plan: TrialPlan): Ms {
  * Returns the largest number of pairs that one random fault could have affected at once, among the random
  * faults that did not occur in this trial.
  */
-export function pairsOfAbsentFaults(plan: TrialPlan): number {
+export function countMaxPairsAffectedByUnfiredFaults(plan: TrialPlan): number {
   const occurred = new Set(plan.faultEvents.map(({ fault }) => fault));
   const absent = listRandomFaults(plan).filter(({ fault }) => !occurred.has(fault));
   return Math.max(0, ...absent.map((spec) => countAffectedPairs(spec, plan)));

@@ -12,7 +12,7 @@ import { parseDuration } from '../../base/util/units.ts';
  * Builds the fields that a result stores about a scenario's patterns. A scenario of real systems has no
  * `patterns` field.
  */
-export function describePatternUse(
+export function describeScenarioPatterns(
   { heartbeat, topology }: Scenario,
   candidates: readonly Candidate[],
 ): Pick<ScenarioResult, 'patterns' | 'writtenTopology' | 'defaultsNotice'> {
@@ -40,7 +40,7 @@ type RowLabel = Pick<Row, 'label'>;
  * Returns the heartbeat interval with which a row ran. Returns undefined for real systems, whose interval
  * flatline does not set.
  */
-export function heartbeatIntervalOf(scenario: ScenarioResult, row: RowLabel): Ms | undefined {
+export function getRowHeartbeatInterval(scenario: ScenarioResult, row: RowLabel): Ms | undefined {
   if (scenario.cluster === 'real') return undefined;
   return (
     findStoredPattern(scenario, row)?.interval ?? parseIntervalFromLabel(scenario, row) ?? scenario.interval
@@ -48,15 +48,15 @@ export function heartbeatIntervalOf(scenario: ScenarioResult, row: RowLabel): Ms
 }
 
 /** Returns the name of a row's pattern without its parameters, such as `push`. */
-export function patternNameOf(scenario: ScenarioResult, row: RowLabel): string {
-  return findStoredPattern(scenario, row)?.name ?? patternLabelOf(scenario, row).split(/[ +]/)[0]!;
+export function getRowPatternName(scenario: ScenarioResult, row: RowLabel): string {
+  return findStoredPattern(scenario, row)?.name ?? getRowPatternLabel(scenario, row).split(/[ +]/)[0]!;
 }
 
 /**
  * Returns the label of a row's pattern, such as `push interval=50ms`. Rows with the same pattern label share
  * their trials, and therefore their traffic.
  */
-export function patternLabelOf(scenario: ScenarioResult, row: RowLabel): string {
+export function getRowPatternLabel(scenario: ScenarioResult, row: RowLabel): string {
   const stored = findStoredPattern(scenario, row);
   if (stored) return stored.label;
   // In results of flatline 0.3.0 and earlier, the label of a row names its pattern only if the scenario has several.
@@ -70,6 +70,6 @@ function findStoredPattern({ patterns }: ScenarioResult, { label }: RowLabel) {
 
 function parseIntervalFromLabel(scenario: ScenarioResult, row: RowLabel): Ms | undefined {
   if (!scenario.pattern.includes('interval=')) return undefined;
-  const intervalText = / interval=(\S+)/.exec(patternLabelOf(scenario, row))?.[1];
+  const intervalText = / interval=(\S+)/.exec(getRowPatternLabel(scenario, row))?.[1];
   return intervalText === undefined ? undefined : parseDuration(intervalText);
 }

@@ -2,8 +2,14 @@ import { describe, expect, test } from 'vitest';
 import type { Row } from '../../base/result.ts';
 import { crashEvidence, crashView, literalEvidence } from '../../dev/testing/literal-evidence.ts';
 import type { ClusterEvidence } from './cluster.ts';
-import { detectorMetrics } from './metrics.ts';
-import { brokenRow, figuresIn, plainRow, recordedRow, withFigures } from './row.ts';
+import { perCandidateMetrics } from './metrics.ts';
+import {
+  addFiguresToRow,
+  buildDetectorErrorRow,
+  buildRowWithoutFigures,
+  buildTraceReplayRow,
+  extractFiguresFromMetrics,
+} from './row.ts';
 
 const name = {
   label: 'fixed timeout=1s',
@@ -29,7 +35,7 @@ describe('a plain row', () => {
   } as unknown as ClusterEvidence;
 
   test('has the name, every metric, the detection curve and the numbers of crashes and observations', () => {
-    const { metrics, ...row } = plainRow(
+    const { metrics, ...row } = buildRowWithoutFigures(
       name,
       crashEvidence([[crashView(100), crashView(200), missed], crashView(200)]),
     );
@@ -38,25 +44,27 @@ describe('a plain row', () => {
       { time: 200, detected: 0.75 },
     ];
     expect(row).toStrictEqual({ ...name, phases: [], detection, crashes: 2, views: 4 });
-    expect(Object.keys(metrics)).toEqual(detectorMetrics.map(({ id }) => id));
+    expect(Object.keys(metrics)).toEqual(perCandidateMetrics.map(({ id }) => id));
     expect(metrics['missed']!.value).toBe(1);
   });
 
   test('has the traffic per second and node, and failovers only if there were any', () => {
-    const row = plainRow(name, literalEvidence({ cluster }));
+    const row = buildRowWithoutFigures(name, literalEvidence({ cluster }));
     expect(row.traffic).toEqual({ ping: { messages: 3, bytes: 200 }, ack: { messages: 2, bytes: 50 } });
     expect(row).not.toHaveProperty('failovers');
     const failovers = [{ trial: 0, at: 1500, kind: 'killed', fault: 'crash' }] as const;
-    expect(plainRow(name, literalEvidence({ cluster: { ...cluster, failovers } })).failovers).toEqual(
-      failovers,
-    );
+    expect(
+      buildRowWithoutFigures(name, literalEvidence({ cluster: { ...cluster, failovers } })).failovers,
+    ).toEqual(failovers);
   });
 
   test('keeps phases, trials and whose model it is', () => {
     const phases = [{ phase: 'calm', metrics: {} }];
     const own = { falsePositives: [[1]], suspected: [[50]], detection: [], outcomes: [] };
     const columns = { own, shared: { observedTime: [], crashes: [] } };
-    expect(plainRow({ ...name, modelOf: 'etcd' }, literalEvidence({ columns }), phases)).toMatchObject({
+    expect(
+      buildRowWithoutFigures({ ...name, modelOf: 'etcd' }, literalEvidence({ columns }), phases),
+    ).toMatchObject({
       phases,
       trials: own,
       modelOf: 'etcd',
@@ -68,7 +76,9 @@ describe('a plain row', () => {
     const detected = { times: [1, 2, 3, 4, 5, 6], counts: [1, 1, 1, 1, 1995, 1] };
     const few = crashEvidence([crashView(1)]);
     const crashes = { ...few.crashes, times: { ...few.crashes.times, detected } };
-    expect(plainRow(name, { ...few, crashes }).detection.map(({ time }) => time)).toEqual([2, 4, 5, 6]);
+    expect(buildRowWithoutFigures(name, { ...few, crashes }).detection.map(({ time }) => time)).toEqual([
+      2, 4, 5, 6,
+    ]);
   });
 });
 
@@ -82,7 +92,9 @@ describe('figures', () => {
       excused_suspicions: 2,
       observed_time: 0.5,
     });
-    expect(figuresIn({ ...metrics, false_positive_rate: { value: 14, low: 6, high: 29, n: 7 } })).toEqual({
+    expect(
+      extractFiguresFromMetrics({ ...metrics, false_positive_rate: { value: 14, low: 6, high: 29, n: 7 } }),
+    ).toEqual({
       typical: 250,
       mean: 260.001,
       falsePositives: 7,
@@ -94,7 +106,7 @@ describe('figures', () => {
   });
 
   test('of missing metrics are 0 for counts and null for the rest', () => {
-    expect(withFigures(rowWith({})).figures).toStrictEqual({
+    expect(addFiguresToRow(rowWith({})).figures).toStrictEqual({
       typical: null,
       p99: null,
       mean: null,
@@ -119,14 +131,14 @@ describe('figures', () => {
   );
 
   test('count the crashes that an observer outlived', () => {
-    const { figures } = withFigures(rowWith({ crashes_unobserved: 5, detection_time_p99: 290 }), crashes);
+    const { figures } = addFiguresToRow(rowWith({ crashes_unobserved: 5, detection_time_p99: 290 }), crashes);
     expect(figures).toMatchObject({ crashes: 3, unnoticed: 1, slowest: 300 });
     expect(figures).not.toHaveProperty('cluster');
     expect(figures).not.toHaveProperty('writes');
   });
 
   test('of a detector with traffic are not those of a cluster', () => {
-    expect(withFigures(rowWith({ bytes_sent: 640 }), crashes).figures).not.toHaveProperty('cluster');
+    expect(addFiguresToRow(rowWith({ bytes_sent: 640 }), crashes).figures).not.toHaveProperty('cluster');
   });
 
   test('of a cluster count all crashes, unobserved ones too', () => {
@@ -134,25 +146,27 @@ describe('figures', () => {
       ...rowWith({ crashes_unobserved: 5, bytes_sent: 640, full_detection_p50: 410.0004 }),
       traffic: { ping: { messages: 10, bytes: 640 } },
     };
-    expect(withFigures(row, crashes).figures).toMatchObject({
+    expect(addFiguresToRow(row, crashes).figures).toMatchObject({
       crashes: 9,
       unnoticed: 7,
       cluster: { knownToAll: 410, traffic: 640 },
     });
-    expect(withFigures({ ...row, modelOf: 'etcd' }, crashes).figures.cluster).toEqual({
+    expect(addFiguresToRow({ ...row, modelOf: 'etcd' }, crashes).figures.cluster).toEqual({
       knownToAll: 410,
       traffic: null,
     });
-    expect(withFigures(rowWith({}, { traffic: {} }), crashes).figures).toMatchObject({
+    expect(addFiguresToRow(rowWith({}, { traffic: {} }), crashes).figures).toMatchObject({
       crashes: 4,
       cluster: { knownToAll: null, traffic: null },
     });
   });
 
   test('have a slowest detection of 0 only if there is a median', () => {
-    expect(withFigures(rowWith({ detection_time_p50: 0 }), crashesOf(crashView(0))).figures.slowest).toBe(0);
-    expect(withFigures(rowWith({}), crashesOf(crashView(0), missed, missed)).figures.slowest).toBeNull();
-    expect(withFigures(rowWith({}), crashesOf(missed)).figures.slowest).toBeNull();
+    expect(addFiguresToRow(rowWith({ detection_time_p50: 0 }), crashesOf(crashView(0))).figures.slowest).toBe(
+      0,
+    );
+    expect(addFiguresToRow(rowWith({}), crashesOf(crashView(0), missed, missed)).figures.slowest).toBeNull();
+    expect(addFiguresToRow(rowWith({}), crashesOf(missed)).figures.slowest).toBeNull();
   });
 
   test('have the median of each phase with crashes', () => {
@@ -162,7 +176,7 @@ describe('figures', () => {
       { phase: 'crashes', metrics: { detection_time_p50: { value: 210.0004, n: 3 } } },
       { phase: 'blind', metrics: { detection_time_p50: { value: null, n: 2 } } },
     ];
-    expect(withFigures(rowWith({}, { phases })).figures.phases).toEqual([
+    expect(addFiguresToRow(rowWith({}, { phases })).figures.phases).toEqual([
       { phase: 'crashes', typical: 210 },
       { phase: 'blind', typical: null },
     ]);
@@ -177,7 +191,7 @@ describe('figures', () => {
     );
     const metrics = { write_outages: { value: 4, n: 6 } };
     const writes = (given: Row['metrics']) =>
-      withFigures(rowWith({}, { metrics: given }), crashes, outages).figures.writes;
+      addFiguresToRow(rowWith({}, { metrics: given }), crashes, outages).figures.writes;
     expect(writes({ ...metrics, writes_lost: { value: 11 } })).toEqual({
       failed: [800, 900, 900, 700],
       unended: [700],
@@ -186,14 +200,14 @@ describe('figures', () => {
     });
     expect(writes(metrics)!.lost).toBeNull();
     expect(writes({})).toBeUndefined();
-    expect(withFigures(rowWith({}, { metrics }), crashes).figures.writes).toBeUndefined();
+    expect(addFiguresToRow(rowWith({}, { metrics }), crashes).figures.writes).toBeUndefined();
   });
 });
 
 describe('detection times', () => {
   const stored = (detected: object) => {
     const crashes = crashesOf(missed);
-    return withFigures(rowWith({}), { ...crashes, times: { ...crashes.times, detected } } as never)
+    return addFiguresToRow(rowWith({}), { ...crashes, times: { ...crashes.times, detected } } as never)
       .detectionTimes!.detected;
   };
 
@@ -206,7 +220,7 @@ describe('detection times', () => {
       missed,
       crashView(7.0006, { kind: 'censored' }),
     );
-    expect(withFigures(rowWith({}), crashes).detectionTimes).toEqual({
+    expect(addFiguresToRow(rowWith({}), crashes).detectionTimes).toEqual({
       detected: { times: [100], counts: [2] },
       missed: { times: [5000], counts: [3] },
       censored: { times: [7.001], counts: [1] },
@@ -233,7 +247,7 @@ describe('detection times', () => {
 });
 
 test('the row of a replay has what a recording can provide, with p99 as the slowest detection', () => {
-  const { metrics, figures, ...row } = recordedRow(name, {
+  const { metrics, figures, ...row } = buildTraceReplayRow(name, {
     falsePositives: 6,
     rate: { value: 12 },
     observedTime: 1_800_000,
@@ -254,9 +268,9 @@ test('the row of a replay has what a recording can provide, with p99 as the slow
 });
 
 test('the row of a detector that threw has its error and no values', () => {
-  const { metrics, figures, ...row } = brokenRow(name, 'out of range');
+  const { metrics, figures, ...row } = buildDetectorErrorRow(name, 'out of range');
   expect(row).toStrictEqual({ ...name, ...EMPTY, error: 'out of range' });
   const none = { value: null, note: 'the detector threw an error' };
-  expect(Object.entries(metrics)).toEqual(detectorMetrics.map(({ id }) => [id, none]));
+  expect(Object.entries(metrics)).toEqual(perCandidateMetrics.map(({ id }) => [id, none]));
   expect(figures).toMatchObject({ typical: null, crashes: 0, observedTime: 0 });
 });

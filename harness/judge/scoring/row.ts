@@ -2,9 +2,9 @@
 import type { Ms } from '../../base/model.ts';
 import { EMPTY_ESTIMATE } from '../../base/result/values.ts';
 import type { Figures, Row } from '../../base/result.ts';
-import { type Frequencies, FrequencyTally } from '../../base/stats/frequencies.ts';
+import { type DurationFrequencyTable, FrequencyTally } from '../../base/stats/frequencies.ts';
 import type { Estimate } from '../../base/stats/intervals.ts';
-import type { IncidenceStep, TimesByOutcome } from '../../base/stats/survival.ts';
+import type { DetectionCurveStep, DetectionTimesByOutcome } from '../../base/stats/survival.ts';
 import { HOUR, wholeMicroseconds } from '../../base/util/units.ts';
 import {
   type CrashDetectionStats,
@@ -13,8 +13,8 @@ import {
 } from './aggregation/events.ts';
 import type { Evidence } from './aggregation/evidence.ts';
 import type { ClusterEvidence } from './cluster.ts';
-import type { ReplayedFigures } from './metric.ts';
-import { detectorMetrics } from './metrics.ts';
+import type { TraceReplayMeasurements } from './metric.ts';
+import { perCandidateMetrics } from './metrics.ts';
 
 type RowWithoutFigures = Omit<Row, 'figures' | 'detectionTimes'>;
 type RowName = Pick<Row, 'label' | 'detector' | 'title' | 'params' | 'modelOf'>;
@@ -23,7 +23,7 @@ type RowName = Pick<Row, 'label' | 'detector' | 'title' | 'params' | 'modelOf'>;
  * Builds a row without its headline estimates (`figures`). They are added separately, because a row that
  * pools several scenarios gets them from other sources.
  */
-export function plainRow(
+export function buildRowWithoutFigures(
   { label, detector, title, params, modelOf }: RowName,
   evidence: Evidence,
   phases: Row['phases'] = [],
@@ -35,7 +35,7 @@ export function plainRow(
     title,
     params,
     phases,
-    metrics: metricsOf(evidence, detectorMetrics),
+    metrics: computeRowMetrics(evidence, perCandidateMetrics),
     detection: keepVisibleSteps(getDetectionCurve(crashes)),
     crashes: crashes.count,
     views: crashes.views,
@@ -53,12 +53,15 @@ export function plainRow(
  * Builds the row of a configuration that was replayed on a trace. Metrics that a trace cannot provide have no
  * value.
  */
-export function recordedRow({ label, detector, title, params }: RowName, replay: ReplayedFigures): Row {
-  const metrics = detectorMetrics.map(({ id, metric, aggregate }) => [
+export function buildTraceReplayRow(
+  { label, detector, title, params }: RowName,
+  replay: TraceReplayMeasurements,
+): Row {
+  const metrics = perCandidateMetrics.map(({ id, metric, aggregate }) => [
     id,
     metric.replayed?.(replay, aggregate) ?? EMPTY_ESTIMATE,
   ]);
-  return withFigures({
+  return addFiguresToRow({
     label,
     detector,
     title,
@@ -75,7 +78,7 @@ export function recordedRow({ label, detector, title, params }: RowName, replay:
  * Completes a row with its headline estimates and detection times.
  * @param crashes omit for a trace replay, which assumes a crash at every instant
  */
-export function withFigures(
+export function addFiguresToRow(
   row: RowWithoutFigures,
   crashes?: CrashDetectionStats,
   outages?: EventDetectionStats,
@@ -101,7 +104,7 @@ function summariseWrites(
 }
 
 /** Lists each duration of a frequency table as often as it occurred, rounded to whole microseconds. */
-function expandFrequencies({ times, counts }: Frequencies): Ms[] {
+function expandFrequencies({ times, counts }: DurationFrequencyTable): Ms[] {
   return times.flatMap((time, i) => Array.from({ length: counts[i]! }, () => wholeMicroseconds(time)));
 }
 
@@ -113,7 +116,7 @@ function computeFigures(
   const getTime = (id: string): Ms | null => roundNullableTime(getValue(id));
   const getCount = (id: string): number => getValue(id) ?? 0;
   const traffic = getValue('bytes_sent');
-  const metricFigures = figuresIn(metrics);
+  const metricFigures = extractFiguresFromMetrics(metrics);
   const longest = roundNullableTime(crashes?.times.detected.times.at(-1) ?? null);
   // If too few crashes were detected for a median, a time of 0 only reflects an earlier suspicion and is not
   // a real detection.
@@ -146,7 +149,7 @@ function computeFigures(
  * Extracts the headline estimates that come directly from a row's metrics. Headlines, charts and the choice
  * of a winner use them.
  */
-export function figuresIn(
+export function extractFiguresFromMetrics(
   metrics: Row['metrics'],
 ): Pick<
   Figures,
@@ -171,7 +174,11 @@ export function figuresIn(
 const MAX_UNROUNDED_STORED_TIMES = 1000;
 const STORED_SIGNIFICANT_BITS = 11;
 
-function roundTimesForStorage({ detected, missed, censored }: TimesByOutcome): TimesByOutcome {
+function roundTimesForStorage({
+  detected,
+  missed,
+  censored,
+}: DetectionTimesByOutcome): DetectionTimesByOutcome {
   return {
     detected: roundTableForStorage(detected),
     missed: roundTableForStorage(missed),
@@ -179,7 +186,7 @@ function roundTimesForStorage({ detected, missed, censored }: TimesByOutcome): T
   };
 }
 
-function roundTableForStorage(table: Frequencies): Frequencies {
+function roundTableForStorage(table: DurationFrequencyTable): DurationFrequencyTable {
   const tally = new FrequencyTally(MAX_UNROUNDED_STORED_TIMES, STORED_SIGNIFICANT_BITS);
   if (table.rounded) {
     tally.join(table);
@@ -199,7 +206,7 @@ function roundNullableTime(time: Ms | null): Ms | null {
  */
 const MIN_VISIBLE_STEP_FRACTION = 1e-3;
 
-function keepVisibleSteps(curve: readonly IncidenceStep[]): Row['detection'] {
+function keepVisibleSteps(curve: readonly DetectionCurveStep[]): Row['detection'] {
   let shown = 0;
   return curve.flatMap(({ time, detected }, i) => {
     if (i < curve.length - 1 && detected - shown < MIN_VISIBLE_STEP_FRACTION - 1e-9) return [];
@@ -216,7 +223,7 @@ function computeTrafficRates({ traffic, upSeconds }: ClusterEvidence): Required<
   return Object.fromEntries(rates);
 }
 
-export function metricsOf(evidence: Evidence, metrics: typeof detectorMetrics): Row['metrics'] {
+export function computeRowMetrics(evidence: Evidence, metrics: typeof perCandidateMetrics): Row['metrics'] {
   return Object.fromEntries(metrics.map((metric) => [metric.id, metric.compute(evidence)]));
 }
 
@@ -224,15 +231,15 @@ export function metricsOf(evidence: Evidence, metrics: typeof detectorMetrics): 
  * Builds the row of a detector that threw an error. The row has no values, because the data up to the error
  * would describe only part of the run.
  */
-export function brokenRow({ label, detector, title, params }: RowName, error: string): Row {
+export function buildDetectorErrorRow({ label, detector, title, params }: RowName, error: string): Row {
   const none: Estimate = { ...EMPTY_ESTIMATE, note: 'the detector threw an error' };
-  return withFigures({
+  return addFiguresToRow({
     label,
     detector,
     title,
     params,
     error,
-    metrics: Object.fromEntries(detectorMetrics.map(({ id }) => [id, none])),
+    metrics: Object.fromEntries(perCandidateMetrics.map(({ id }) => [id, none])),
     detection: [],
     crashes: 0,
     views: 0,

@@ -15,10 +15,10 @@ import { isObject } from '../candidates/kinds.ts';
 import type { ScoredScenario } from './aggregation/pool.ts';
 import type { SerializedScenarioTally } from './aggregation/scenario-tally.ts';
 import { createEarlyStopCheck } from './checks/early-stop.ts';
-import { shareOf } from './cliff.ts';
-import { scoringFollowUp, summingPlan } from './follow-up.ts';
+import { countCliffReplayHeartbeats } from './cliff.ts';
+import { buildTrialAggregationPlan, createScoringFollowUp } from './follow-up.ts';
 import { extractTrialFailovers, hasFailedToFailOver } from './real-systems/failovers.ts';
-import { saveScore } from './saved.ts';
+import { saveScenarioScore } from './saved.ts';
 import { ScenarioScorer } from './score.ts';
 import type { TrialScore } from './trial.ts';
 
@@ -91,11 +91,11 @@ export class RunningScenario {
     return {
       ...this.#planned,
       look: this.#checkEarlyStop,
-      followUp: canScoreOnWorkers ? scoringFollowUp(this.#planned) : undefined,
+      followUp: canScoreOnWorkers ? createScoringFollowUp(this.#planned) : undefined,
       ...(canAggregateOnWorkers && {
         groups: {
-          plan: summingPlan(this.#planned),
-          needsTrials: (index: number) => shareOf(this.#planned.planOf(index)) > 0,
+          plan: buildTrialAggregationPlan(this.#planned),
+          needsTrials: (index: number) => countCliffReplayHeartbeats(this.#planned.planOf(index)) > 0,
           isEarly: () => !this.#scorer!.hasFirst,
           record: (group: RecordedGroup) => void this.#record(group, undefined),
         },
@@ -140,7 +140,7 @@ export class RunningScenario {
     const scored = await scorer.score(this.#engine!, this.#earlyStop, () => new ScenarioTrace(path).trials());
     // Keep the score on disk if possible: the scores of many long scenarios take more memory than the running
     // scenario.
-    return saveScore(this.#folder, scored) ? undefined : scored;
+    return saveScenarioScore(this.#folder, scored) ? undefined : scored;
   }
 
   get #isSimulated(): boolean {

@@ -14,7 +14,7 @@ import { SCORES } from '../../trace/run-folder.ts';
 import type { Evidence } from './aggregation/evidence.ts';
 import type { ScoredScenario } from './aggregation/pool.ts';
 import { mergeLatenessTallies, type SerializedLatenessTally } from './overhead/lateness.ts';
-import { withFigures } from './row.ts';
+import { addFiguresToRow } from './row.ts';
 
 /** A scenario's score as plain data, which is serialised without loss of precision. */
 interface SavedScore {
@@ -36,7 +36,7 @@ const writtenBy = (): string => `${version()} ${RESULT_SCHEMA}`;
  * Saves a scenario's score, and returns whether the write succeeded.
  * @param folder the run's directory
  */
-export function saveScore(folder: string, { result, evidence }: ScoredScenario): boolean {
+export function saveScenarioScore(folder: string, { result, evidence }: ScoredScenario): boolean {
   const saved: SavedScore = {
     writtenBy: writtenBy(),
     result,
@@ -63,7 +63,7 @@ const MEMORY_PER_FILE_BYTE = 3;
  * Loads a scenario's saved score, or returns undefined if there is none that this version can use. Throws if
  * the heap is nearly full, because the scores of all scenarios must be in memory at once.
  */
-export function savedScore(folder: string, id: string): ScoredScenario | undefined {
+export function loadSavedScenarioScore(folder: string, id: string): ScoredScenario | undefined {
   // Versions up to 0.3 used the unescaped ID as the file name.
   const path = [portableName(id), id].map((name) => join(folder, SCORES, name)).find(existsSync);
   if (path === undefined) return undefined;
@@ -79,7 +79,10 @@ export function savedScore(folder: string, id: string): ScoredScenario | undefin
     if (result.cluster !== 'recorded') return undefined;
     // The score of a trace replay cannot be recomputed, because the replayed trace is not stored with the
     // run.
-    return { result: { ...result, rows: result.rows.map((row) => withFigures(row)) }, evidence: new Map() };
+    return {
+      result: { ...result, rows: result.rows.map((row) => addFiguresToRow(row)) },
+      evidence: new Map(),
+    };
   }
   const evidence = [...saved.evidence].map(
     ([label, { sums, lateness }]) =>

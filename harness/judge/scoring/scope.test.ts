@@ -11,11 +11,12 @@ import {
 } from '../../dev/testing/literal-trials.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import type { FalsePositive, PairScore } from './observation.ts';
-import { pairsOf } from './pairs.ts';
-import { groups, scopeOf, scoreScope } from './scope.ts';
+import { buildObserverPeerPairs } from './pairs.ts';
+import { buildScoringScope, groupObservationsByEvent, sumPairScores } from './scope.ts';
 
 const span = (from: number, until: number) => ({ from, until });
-const scope = (trial: RecordedTrial, wanted = [span(1000, 3000)]) => scopeOf(trial, pairsOf(trial), wanted);
+const scope = (trial: RecordedTrial, wanted = [span(1000, 3000)]) =>
+  buildScoringScope(trial, buildObserverPeerPairs(trial), wanted);
 const CRASH: FaultEffect = { kind: 'down', node: 'n1' };
 const PAUSE: FaultEffect = { kind: 'paused', node: 'observer' };
 
@@ -70,7 +71,7 @@ describe('two links with partitions, and three pairs to which nothing happened',
       unreachable: [wait(1400, 180)],
       retrust: [wait(1400, 20)],
     };
-    expect(scoreScope(scope(trial), [first, second])).toEqual({
+    expect(sumPairScores(scope(trial), [first, second])).toEqual({
       crashes: [crash('n1.0'), crash('n2.0')],
       planned: 0,
       discarded: 2,
@@ -105,7 +106,7 @@ describe('two links with partitions, and three pairs to which nothing happened',
   });
 
   test('have empty lists and no suspected time without any score', () => {
-    expect(scoreScope(scope(trial), [])).toMatchObject({
+    expect(sumPairScores(scope(trial), [])).toMatchObject({
       crashes: [],
       unreachable: [],
       retrust: [],
@@ -126,7 +127,7 @@ test.each([
   [2000, 0],
 ])('a crash planned at %d ms counts %d times in a phase from 1 s to 2 s', (at, planned) => {
   const trial = literalTrial({ faultEvents: [faultEvent(CRASH, at, 2900), faultEvent(PAUSE, 1500, 1600)] });
-  expect(scoreScope(scope(trial, [span(1000, 2000), span(2500, 3000)]), []).planned).toBe(planned);
+  expect(sumPairScores(scope(trial, [span(1000, 2000), span(2500, 3000)]), []).planned).toBe(planned);
 });
 
 describe('the most pairs that one fault affects', () => {
@@ -195,15 +196,18 @@ describe('failovers of a real system', () => {
       wanted,
     );
     expect(scoped.failovers.map(({ at }) => at)).toEqual([1000, 1600, 2200]);
-    expect(scoreScope(scoped, [])).toMatchObject({ struck: 2, outages: [{ kind: 'detected', time: 300 }] });
+    expect(sumPairScores(scoped, [])).toMatchObject({
+      struck: 2,
+      outages: [{ kind: 'detected', time: 300 }],
+    });
   });
 
   test('do not count without a client that writes', () => {
     const scoped = scope(literalTrial({ faultEvents }, { faultRecords, product }), wanted);
-    expect(scoreScope(scoped, [])).toMatchObject({ struck: 0, outages: [] });
+    expect(sumPairScores(scoped, [])).toMatchObject({ struck: 0, outages: [] });
   });
 });
 
 test('views are grouped by event, in the order of their first appearance', () => {
-  expect(groups(['b1', 'a1', 'b2'], (view) => view[0])).toEqual([['b1', 'b2'], ['a1']]);
+  expect(groupObservationsByEvent(['b1', 'a1', 'b2'], (view) => view[0])).toEqual([['b1', 'b2'], ['a1']]);
 });

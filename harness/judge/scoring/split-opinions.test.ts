@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { Rng } from '../../base/stats/random.ts';
 import { Timeline, union } from '../../trace/timeline.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
-import type { Pair } from './pairs.ts';
-import { splitOpinions } from './split-opinions.ts';
+import type { ObserverPeerPair } from './pairs.ts';
+import { findObserverDisagreementSpans } from './split-opinions.ts';
 
 const END = 30;
 
@@ -38,8 +38,9 @@ test.each([0, 1])('finds what a look at every instant finds, with %i quiet obser
     }));
     const trial = { nodes: { length: 4 + quiet }, quietPairs: quiet } as RecordedTrial;
     const opinions = seen.map(({ opinion }) => opinion);
-    expect(splitOpinions(trial, pairs as unknown as Pair[], opinions), `seed ${seed}`).toEqual(
-      union(instants.filter(({ from }) => isSplit(from, 'a') || isSplit(from, 'b'))),
-    );
+    expect(
+      findObserverDisagreementSpans(trial, pairs as unknown as ObserverPeerPair[], opinions),
+      `seed ${seed}`,
+    ).toEqual(union(instants.filter(({ from }) => isSplit(from, 'a') || isSplit(from, 'b'))));
   }
 });

@@ -5,15 +5,15 @@
 import type { Ms } from '../../base/model.ts';
 import { intersection, type Span, type Timeline } from '../../trace/timeline.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
-import type { Pair } from './pairs.ts';
+import type { ObserverPeerPair } from './pairs.ts';
 
 /**
  * Returns the spans in which some, but not all, of a peer's observers suspected that peer.
  * @param opinions the opinion timeline of each pair, in the order of `pairs`
  */
-export function splitOpinions(
+export function findObserverDisagreementSpans(
   { nodes, quietPairs }: RecordedTrial,
-  pairs: readonly Pair[],
+  pairs: readonly ObserverPeerPair[],
   opinions: readonly Timeline[],
 ): Span[] {
   const split = new SpanEndpoints();

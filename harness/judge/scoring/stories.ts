@@ -9,16 +9,16 @@ import type { Span } from '../../trace/timeline.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import { type Fresh, livesIn } from '../candidates/fresh.ts';
 import { checkPhase } from '../candidates/monitor.ts';
-import type { LifeStory } from './incident.ts';
+import type { PeerIncarnationHistory } from './incident.ts';
 import { computeObservedTime } from './observation.ts';
-import { type Pair, viewOf } from './pairs.ts';
-import { scoredSpans } from './truth.ts';
+import { buildPairScoringInput, type ObserverPeerPair } from './pairs.ts';
+import { getActualScoredSpans } from './truth.ts';
 
 /**
  * The history of one incarnation of a peer, with the context needed to replay it and to place it in its run
  * or trace.
  */
-export interface PeerStory extends LifeStory {
+export interface ReplayablePeerHistory extends PeerIncarnationHistory {
   /** The zero-based trial index. Present only if the history comes from a run. */
   readonly trial?: number;
   /**
@@ -63,12 +63,12 @@ export interface PeerStory extends LifeStory {
  * Returns one history for each incarnation of a pair's peer, annotated with the pauses and partitions that
  * really happened. The result is never empty.
  */
-export function storiesOf(trial: RecordedTrial, pair: Pair): PeerStory[] {
+export function buildPeerHistories(trial: RecordedTrial, pair: ObserverPeerPair): ReplayablePeerHistory[] {
   const { plan, end } = trial;
   const { clocks } = lookups(trial);
   const { observation, fresh, truth } = pair;
   const { link } = observation;
-  const view = viewOf(trial, pair, scoredSpans(trial));
+  const view = buildPairScoringInput(trial, pair, getActualScoredSpans(trial));
   const { observedTime } = view.time ?? computeObservedTime(view);
   const crashes = truth.lives.filter(({ crashed }) => crashed).map(({ until }) => until);
   const disruptions = [
@@ -80,7 +80,7 @@ export function storiesOf(trial: RecordedTrial, pair: Pair): PeerStory[] {
   const isImplied = isUnheard || plan.pattern?.counts !== undefined;
   const ownInterval = getPatternIntervalOverride(plan.pattern);
   const heard = isUnheard ? createPlaceholderHeartbeat(observation.from) : fresh;
-  return livesIn(link, heard, Math.min(end.end, observation.until)).map((life): PeerStory => {
+  return livesIn(link, heard, Math.min(end.end, observation.until)).map((life): ReplayablePeerHistory => {
     const hasCrashed = crashes.some((crash) => crash >= life.at[0]! && crash <= life.until);
     return {
       ...life,
@@ -109,6 +109,9 @@ function createPlaceholderHeartbeat(time: Ms): Fresh {
  * Returns the history of the latest incarnation that the observer had heard from at `time`, or the first
  * history if it had heard from none.
  */
-export function storyAt(histories: readonly PeerStory[], time: Ms): PeerStory {
+export function findPeerHistoryAtTime(
+  histories: readonly ReplayablePeerHistory[],
+  time: Ms,
+): ReplayablePeerHistory {
   return histories.findLast(({ at }) => at[0]! <= time) ?? histories[0]!;
 }

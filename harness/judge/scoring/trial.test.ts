@@ -14,7 +14,7 @@ import {
 } from '../../dev/testing/literal-trials.ts';
 import type { OpinionChange, RecordedTrial } from '../../trace/trace.ts';
 import type { OpinionSource } from '../candidates/opinions.ts';
-import { isIn, type ScoringPlan, scoringPlan, TrialScorer } from './trial.ts';
+import { buildScoringPlan, isCandidateInTrial, type ScoringPlan, TrialScorer } from './trial.ts';
 
 const fixed = (timeout: number): Candidate => ({
   label: `fixed ${timeout}`,
@@ -39,7 +39,7 @@ describe('the scoring plan', () => {
   const phase = (name: string, score: boolean) => ({ name, for: 1000, score, faults: [], expect: [] });
   const checks = { thresholds: [], expectations: [{ ...N1_SUSPECTED, where: 'test.yaml:1:1' }] };
   const planOf = (given: Partial<PlannedScenario>) =>
-    scoringPlan({
+    buildScoringPlan({
       id: 'test',
       title: 'test',
       name: 'test',
@@ -77,12 +77,14 @@ test('a candidate takes part only in trials of its own heartbeat pattern', () =>
     { ...fixed(150), pattern: RING },
     { ...fixed(150), pattern: { ...RING, label: 'other' } },
   ];
-  expect(candidates.map((candidate) => isIn(literalTrial(), candidate))).toEqual([true, false, false]);
-  expect(candidates.map((candidate) => isIn(literalTrial({ pattern: RING }), candidate))).toEqual([
-    false,
+  expect(candidates.map((candidate) => isCandidateInTrial(literalTrial(), candidate))).toEqual([
     true,
     false,
+    false,
   ]);
+  expect(
+    candidates.map((candidate) => isCandidateInTrial(literalTrial({ pattern: RING }), candidate)),
+  ).toEqual([false, true, false]);
 });
 
 const change = (state: OpinionChange['state'], exact: number, late = 0) => ({

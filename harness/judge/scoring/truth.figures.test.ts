@@ -12,10 +12,17 @@ import {
   partition,
 } from '../../dev/testing/literal-trials.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
-import { phaseSpan, restartsIn, rewarmOf, scoredPhases, scoredSpans, truthOf } from './truth.ts';
+import {
+  buildPairGroundTruth,
+  findNodeRestartSpans,
+  getActualScoredSpans,
+  getPhaseSpans,
+  getPlannedScoredSpans,
+  getRewarmDuration,
+} from './truth.ts';
 
 const span = (from: number, until: number) => ({ from, until });
-const truthOfN1 = (trial: RecordedTrial) => truthOf(trial, observation(FROM_N1, []));
+const truthOfN1 = (trial: RecordedTrial) => buildPairGroundTruth(trial, observation(FROM_N1, []));
 const product = { blind: [], leaders: [] };
 
 test('the truth of a pair has the lives of the sender, one life of the observer, and their merged stalls', () => {
@@ -25,7 +32,7 @@ test('the truth of a pair has the lives of the sender, one life of the observer,
     nodeHistory('n1', { lives, stalls: [span(150, 300), span(100, 200)] }),
     nodeHistory('observer', { lives: [life(0, 800), observed], stalls: [span(400, 500), span(500, 600)] }),
   ];
-  expect(truthOf(literalTrial({}, { nodes }), observation(FROM_N1, [], { life: 2 }))).toEqual({
+  expect(buildPairGroundTruth(literalTrial({}, { nodes }), observation(FROM_N1, [], { life: 2 }))).toEqual({
     sender: 'n1',
     lives,
     observed,
@@ -85,8 +92,8 @@ describe('a member of a real system', () => {
   });
 
   test('restarts from the end of its crash until it is ready', () => {
-    expect(restartsIn(trial)).toEqual([span(2202, 2600)]);
-    expect(restartsIn(literalTrial({ faultEvents }, { faultRecords }))).toEqual([]);
+    expect(findNodeRestartSpans(trial)).toEqual([span(2202, 2600)]);
+    expect(findNodeRestartSpans(literalTrial({ faultEvents }, { faultRecords }))).toEqual([]);
   });
 });
 
@@ -104,12 +111,12 @@ describe('scored time', () => {
   );
 
   test('as planned joins adjacent scored phases', () => {
-    expect(scoredPhases(interrupted)).toEqual([span(1000, 2000), span(2400, 3000)]);
-    expect(phaseSpan(interrupted, 'second')).toEqual([span(1500, 2000)]);
+    expect(getPlannedScoredSpans(interrupted)).toEqual([span(1000, 2000), span(2400, 3000)]);
+    expect(getPhaseSpans(interrupted, 'second')).toEqual([span(1500, 2000)]);
   });
 
   test('ends when the trial is interrupted', () => {
-    expect(scoredSpans(interrupted)).toEqual([span(1000, 2000), span(2400, 2700)]);
+    expect(getActualScoredSpans(interrupted)).toEqual([span(1000, 2000), span(2400, 2700)]);
   });
 });
 
@@ -118,5 +125,5 @@ test.each([
   [0, 0],
   [350, 350],
 ])('with rewarm %s, the warm-up after a restart takes %d ms', (rewarm, expected) => {
-  expect(rewarmOf(literalTrial({ scenario: literalScenario({ rewarm }) }))).toBe(expected);
+  expect(getRewarmDuration(literalTrial({ scenario: literalScenario({ rewarm }) }))).toBe(expected);
 });

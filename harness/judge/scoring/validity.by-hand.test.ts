@@ -14,8 +14,8 @@ import {
 } from '../../dev/testing/literal-trials.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import { LatenessTally } from './overhead/lateness.ts';
-import { pairsOf, viewOf } from './pairs.ts';
-import { controlProblem, timerProblems } from './validity.ts';
+import { buildObserverPeerPairs, buildPairScoringInput } from './pairs.ts';
+import { findLateTimerProblems, findScoringSelfCheckProblem } from './validity.ts';
 
 describe('controls', () => {
   /** Every 100 ms, both ends included. */
@@ -23,8 +23,10 @@ describe('controls', () => {
     Array.from({ length: (last - first) / 100 + 1 }, (_, i) => first + 100 * i);
   const timeout = (length: number): Detector => ({ heartbeat: (at) => at + length });
   const problem = (trial: RecordedTrial, never?: Detector, always?: Detector) => {
-    const views = pairsOf(trial).map((pair) => viewOf(trial, pair, [{ from: 1000, until: 3000 }]));
-    return controlProblem(trial, { views }, never, always);
+    const views = buildObserverPeerPairs(trial).map((pair) =>
+      buildPairScoringInput(trial, pair, [{ from: 1000, until: 3000 }]),
+    );
+    return findScoringSelfCheckProblem(trial, { views }, never, always);
   };
   const steady = observation(FROM_N1, slots(0, 2900));
   const calm = literalTrial({}, { observations: [steady] });
@@ -96,7 +98,7 @@ describe('timers, of which a quarter may be late by 10 % of 100 ms,', () => {
   const problems = (onTime: number, late: number[]) => {
     const lateness = new LatenessTally();
     lateness.join({ onTime, late });
-    return timerProblems(lateness, literalScenario());
+    return findLateTimerProblems(lateness, literalScenario());
   };
 
   test('make a run invalid if 3 of 10 suspicions are later', () => {

@@ -4,10 +4,10 @@ import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { plan } from '../../dev/testing/scenarios.ts';
 import { writeTrial } from '../../dev/testing/trials.ts';
 import { readLiveTrial } from '../../trace/live-trial.ts';
-import { pairsOf } from './pairs.ts';
-import { scopeOf } from './scope.ts';
-import { scoredPhases } from './truth.ts';
-import { controlProblem } from './validity.ts';
+import { buildObserverPeerPairs } from './pairs.ts';
+import { buildScoringScope } from './scope.ts';
+import { getPlannedScoredSpans } from './truth.ts';
+import { findScoringSelfCheckProblem } from './validity.ts';
 
 /** The problem of each control in a trial with many faults. */
 async function faultyTrial(): Promise<(never?: Detector, always?: Detector) => string | undefined> {
@@ -20,8 +20,8 @@ async function faultyTrial(): Promise<(never?: Detector, always?: Detector) => s
       seq % 7 === 3 || (from === 'n3' && at < 5000) ? undefined : at + 40 * (seq % 5),
   });
   const trial = readLiveTrial(folder);
-  const scope = scopeOf(trial, pairsOf(trial), scoredPhases(trial));
-  return (never, always) => controlProblem(trial, scope, never, always);
+  const scope = buildScoringScope(trial, buildObserverPeerPairs(trial), getPlannedScoredSpans(trial));
+  return (never, always) => findScoringSelfCheckProblem(trial, scope, never, always);
 }
 
 test('controls get the expected results in spite of faults', async () => {

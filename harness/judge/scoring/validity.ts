@@ -9,7 +9,7 @@ import { suspicionsOf } from '../candidates/fresh.ts';
 import { changesOf, opinionTimeline } from '../candidates/opinions.ts';
 import { type PairScore, type PairScoringContext, scoreObservation } from './observation.ts';
 import type { LatenessTally } from './overhead/lateness.ts';
-import type { TrialScope } from './scope.ts';
+import type { TrialScoringScope } from './scope.ts';
 
 const NEVER_SUSPECTS: Detector = { heartbeat: () => Number.POSITIVE_INFINITY };
 const ALWAYS_SUSPECTS: Detector = { heartbeat: (at) => at };
@@ -19,9 +19,9 @@ const ALWAYS_SUSPECTS: Detector = { heartbeat: (at) => at };
  * Returns a description of the problem if either gets an unexpected score. The first trial checks every link,
  * and each later trial checks one link in turn.
  */
-export function controlProblem(
+export function findScoringSelfCheckProblem(
   trial: RecordedTrial,
-  { views }: Pick<TrialScope, 'views'>,
+  { views }: Pick<TrialScoringScope, 'views'>,
   never = NEVER_SUSPECTS,
   always = ALWAYS_SUSPECTS,
 ): string | undefined {
@@ -90,7 +90,10 @@ const MAX_LATE_FRACTION = 0.25;
  * Returns a reason to invalidate the run if too many suspicions were raised late, or else an empty list.
  * @param lateness the lateness of all suspicions in the scored time
  */
-export function timerProblems(lateness: LatenessTally, { heartbeat, lateness: limit }: Scenario): string[] {
+export function findLateTimerProblems(
+  lateness: LatenessTally,
+  { heartbeat, lateness: limit }: Scenario,
+): string[] {
   const late = lateness.at(1 - MAX_LATE_FRACTION).value;
   if (late === null || lateness.count < MIN_SUSPICIONS || late <= limit * heartbeat.interval) return [];
   return [

@@ -3,14 +3,14 @@
  * run used.
  */
 import type { BudgetVerdict, CheckResult } from '../../base/result.ts';
-import { oncePer } from '../../base/stats/once.ts';
-import { eligibleIn } from './answer.ts';
-import { budgetOf, isBudgetCheck } from './budget.ts';
+import { memoizeWeak } from '../../base/stats/once.ts';
+import { findEligibleConfigurations } from './answer.ts';
+import { isFalsePositiveBudgetCheck, resolveFalsePositiveBudget } from './budget.ts';
 import { chooseBestConfiguration, estimateTimeToDecide, meetsBudget } from './choice.ts';
 import { type ConfigurationSummary, groupScenarios, type ScenarioGroup } from './summary.ts';
 
 /** The fastest configuration within a false-positive budget, and how certain that choice is. */
-export interface BudgetChoice {
+export interface FastestWithinBudget {
   readonly verdict: BudgetVerdict;
   /** The chosen configuration of the group. Absent only if the verdict is `none eligible`. */
   readonly setting?: ConfigurationSummary;
@@ -26,9 +26,9 @@ export interface BudgetChoice {
   readonly observe?: number;
 }
 
-const getChoiceCache = oncePer((_: ScenarioGroup) => new Map<number, BudgetChoice>());
+const getChoiceCache = memoizeWeak((_: ScenarioGroup) => new Map<number, FastestWithinBudget>());
 
-export function fastestWithin(group: ScenarioGroup, budget: number): BudgetChoice {
+export function findFastestWithinBudget(group: ScenarioGroup, budget: number): FastestWithinBudget {
   const choices = getChoiceCache(group);
   if (!choices.has(budget)) choices.set(budget, chooseWithin(group, budget));
   return choices.get(budget)!;
@@ -38,7 +38,7 @@ export function fastestWithin(group: ScenarioGroup, budget: number): BudgetChoic
  * Returns whether the run is too short to name the fastest configuration. This includes the case where one
  * configuration is within the budget while a faster configuration is still undecided.
  */
-export function isTooShort({ verdict, observe }: BudgetChoice): boolean {
+export function isRunTooShortToChoose({ verdict, observe }: FastestWithinBudget): boolean {
   return verdict === 'undecided' || (verdict === 'within budget' && observe !== undefined);
 }
 
@@ -50,7 +50,7 @@ export function isTrafficCheck({ condition }: Pick<CheckResult, 'condition'>): b
  * Chooses the fastest configuration within the budget. If traffic thresholds exclude an interval of a sweep,
  * the choice is repeated without them, to show what the traffic limit costs.
  */
-function chooseWithin(group: ScenarioGroup, budget: number): BudgetChoice {
+function chooseWithin(group: ScenarioGroup, budget: number): FastestWithinBudget {
   const choice = chooseWithChecks(group, budget, () => true);
   const isExcluded = choice.verdict === 'none eligible' || choice.verdict === 'over budget';
   if (!isExcluded || group.scenarios.every(({ sweep }) => sweep === undefined)) return choice;
@@ -61,9 +61,9 @@ function chooseWithChecks(
   group: ScenarioGroup,
   budget: number,
   shouldCount: (check: CheckResult) => boolean,
-): BudgetChoice {
-  // `eligibleIn` accepts a lone configuration whatever its flaws, so filter by flaw again.
-  const eligible = eligibleIn(applyBudget(group, budget, shouldCount)).filter(
+): FastestWithinBudget {
+  // `findEligibleConfigurations` accepts a lone configuration whatever its flaws, so filter by flaw again.
+  const eligible = findEligibleConfigurations(applyBudget(group, budget, shouldCount)).filter(
     ({ flaw }) => flaw === undefined || flaw === 'on a cliff',
   );
   if (eligible.length === 0) return { verdict: 'none eligible', rivals: [] };
@@ -94,9 +94,9 @@ function applyBudget(
   budget: number,
   shouldCount: (check: CheckResult) => boolean,
 ): ScenarioGroup {
-  const isRunBudget = budget === budgetOf(group);
+  const isRunBudget = budget === resolveFalsePositiveBudget(group);
   const applies = (check: CheckResult): boolean =>
-    shouldCount(check) && (isRunBudget || !isBudgetCheck(check));
+    shouldCount(check) && (isRunBudget || !isFalsePositiveBudgetCheck(check));
   if (isRunBudget && group.scenarios.every(({ checks }) => checks.every(applies))) return group;
   const scenarios = group.scenarios.map((scenario) => ({
     ...scenario,

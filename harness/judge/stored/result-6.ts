@@ -11,8 +11,8 @@ import {
 } from '../../base/result.ts';
 import { type CrashDetectionStats, CrashDetectionTally } from '../scoring/aggregation/events.ts';
 import { deriveFindings } from '../scoring/findings.ts';
-import { crashesOf } from '../scoring/paired-crashes.ts';
-import { withFigures } from '../scoring/row.ts';
+import { decodeObservedCrashes } from '../scoring/paired-crashes.ts';
+import { addFiguresToRow } from '../scoring/row.ts';
 import { recomputePooledRows } from './recounted.ts';
 
 type Row6 = Omit<Row, 'figures' | 'detectionTimes'>;
@@ -27,7 +27,7 @@ export function upgradeResultFromSchema6(stored: Result6): Result {
     (scenario): ScenarioResult => ({
       ...scenario,
       warnings: scenario.warnings.map(withCandidate),
-      rows: scenario.rows.map((row) => withFigures(row, rebuildCrashStats(scenario, row))),
+      rows: scenario.rows.map((row) => addFiguresToRow(row, rebuildCrashStats(scenario, row))),
     }),
   );
   const pooled = stored.pooled.map((group) => recomputePooledRows(group, scenarios));
@@ -41,7 +41,7 @@ function rebuildCrashStats(
 ): CrashDetectionStats | undefined {
   if (!row.trials) return undefined;
   const tally = new CrashDetectionTally();
-  for (const { views } of crashesOf(scenario, row).values())
+  for (const { views } of decodeObservedCrashes(scenario, row).values())
     tally.add(views.map((view) => ({ ...view, crash: '', already: false, wavered: false })));
   return tally.crashes();
 }

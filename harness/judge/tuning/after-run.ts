@@ -3,7 +3,7 @@
  * better.
  */
 import type { Ms } from '../../base/model.ts';
-import { answerOf } from '../scoring/answer.ts';
+import { findHeadlineAnswer } from '../scoring/answer.ts';
 import { type ConfigurationSummary, passesChecks, type ScenarioGroup } from '../scoring/summary.ts';
 import { type Advice, decide, type Option, RUN } from './decision.ts';
 
@@ -15,7 +15,7 @@ export function decideAfterRun(
   current: ConfigurationSummary,
   group: ScenarioGroup,
 ): Advice<Option<ConfigurationSummary>> {
-  const answer = answerOf(group);
+  const answer = findHeadlineAnswer(group);
   const named = answer && 'typical' in answer ? answer.candidates : [];
   const isNamed = named.includes(current.label);
   const isJudged = current.flaw !== undefined || passesChecks(current) !== undefined;

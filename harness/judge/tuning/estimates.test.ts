@@ -1,6 +1,6 @@
 /** Measures how often intervals contain the true value, known from a much longer trace of the same kind. */
 import { describe, expect, test } from 'vitest';
-import type { Bounds } from '../../base/stats/intervals.ts';
+import type { ConfidenceBounds } from '../../base/stats/intervals.ts';
 import { smallTrace } from '../../dev/testing/traces.ts';
 import type { Trace } from '../../trace/trace.ts';
 import { parseDetector } from '../candidates/parse.ts';
@@ -26,7 +26,7 @@ async function measured(written: string, trace: Trace): Promise<SettingResult> {
 
 const FIGURES: readonly [
   string,
-  (point: SettingResult) => { value: number | null; bounds: Bounds | undefined },
+  (point: SettingResult) => { value: number | null; bounds: ConfidenceBounds | undefined },
 ][] = [
   ['mean', ({ detection }) => ({ value: detection.mean, bounds: detection.intervals?.['mean'] })],
   ['p50', ({ detection }) => ({ value: detection.p50, bounds: detection.intervals?.['p50'] })],

@@ -1,13 +1,22 @@
 /** Computes the metrics of a configuration from the counts of its replay, with 95% confidence intervals. */
 import type { Ms } from '../../base/model.ts';
 import { sum } from '../../base/stats/arrays.ts';
-import { observedBlocks, type Stretch } from '../../base/stats/blocks.ts';
-import { type Bounds, effectiveNumber, UNBOUNDED } from '../../base/stats/intervals.ts';
-import { accuracyOf, durationOf } from '../../base/stats/mistakes.ts';
-import { durationBounds, errorOfSum, rateEstimate, suspectedShare } from '../../base/stats/rates.ts';
+import { countObservedBlocks, type TimeBlockSeries } from '../../base/stats/blocks.ts';
+import {
+  type ConfidenceBounds,
+  kishEffectiveSampleSize,
+  UNBOUNDED_INTERVAL,
+} from '../../base/stats/intervals.ts';
+import { computeMeanFalsePositiveDuration, computeQueryAccuracy } from '../../base/stats/mistakes.ts';
+import {
+  estimateClusterRobustError,
+  estimateRateFromBlocks,
+  falsePositiveDurationBounds,
+  suspectedTimeFractionBounds,
+} from '../../base/stats/rates.ts';
 import type { Tally } from '../candidates/replay.ts';
-import { perHour } from '../scoring/estimates.ts';
-import { aggregateId, type ReplayedDetection } from '../scoring/metric.ts';
+import { toHourlyRateEstimate } from '../scoring/estimates.ts';
+import { formatAggregateId, type ReplayedDetectionTimes } from '../scoring/metric.ts';
 import type { TradeoffCurveAccumulator } from './curve.ts';
 import { atNextCheck, type DetectionTimes, type Part, quantilesOf, weightWithin } from './detection-times.ts';
 import { chancesIn, type DetectorSetting, type ReplayInput } from './replay-input.ts';
@@ -80,27 +89,30 @@ export function replayedPoint(
     ? detectionIntervals(tallies, mixture, { interval, shares }, check / 2)
     : undefined;
   if (!confidenceIntervals) return point;
-  const { low, high } = suspectedShare([blocks]);
+  const { low, high } = suspectedTimeFractionBounds([blocks]);
   const bounds = {
     accuracy: { low: high === null ? null : 1 - high, high: low === null ? null : 1 - low },
-    falsePositiveDuration: durationBounds([blocks]),
-    chances: observedBlocks([blocks]) * chancesIn(input),
+    falsePositiveDuration: falsePositiveDurationBounds([blocks]),
+    chances: countObservedBlocks([blocks]) * chancesIn(input),
   };
   return { ...point, bounds, detection: { ...detection, intervals: confidenceIntervals } };
 }
 
-function computeAccuracyMetrics(setting: DetectorSetting, blocks: Stretch): Omit<SettingResult, 'detection'> {
+function computeAccuracyMetrics(
+  setting: DetectorSetting,
+  blocks: TimeBlockSeries,
+): Omit<SettingResult, 'detection'> {
   const observedTime = sum(blocks.observedTime);
   const suspected = sum(blocks.suspected);
-  const rate = rateEstimate([blocks]);
+  const rate = estimateRateFromBlocks([blocks]);
   return {
     ...setting,
     falsePositives: rate.count,
-    rate: perHour(rate),
+    rate: toHourlyRateEstimate(rate),
     observedTime: rate.observedTime,
     clustering: rate.clustering,
-    accuracy: accuracyOf(suspected, observedTime),
-    falsePositiveDuration: rate.count > 0 ? durationOf(suspected, rate.count) : null,
+    accuracy: computeQueryAccuracy(suspected, observedTime),
+    falsePositiveDuration: rate.count > 0 ? computeMeanFalsePositiveDuration(suspected, rate.count) : null,
   };
 }
 
@@ -113,12 +125,12 @@ function buildDetectionMetrics(
   shares: readonly number[],
   quantiles: readonly Ms[],
   worst: Ms,
-): ReplayedDetection {
+): ReplayedDetectionTimes {
   const finiteOrNull = (value: Ms): Ms | null => (Number.isFinite(value) ? value : null);
   const named = shares.map(
-    (share, i) => [aggregateId({ quantile: share }), finiteOrNull(quantiles[i]!)] as const,
+    (share, i) => [formatAggregateId({ quantile: share }), finiteOrNull(quantiles[i]!)] as const,
   );
-  const quantilesById = Object.fromEntries(named) as Pick<ReplayedDetection, 'p50' | 'p90' | 'p99'>;
+  const quantilesById = Object.fromEntries(named) as Pick<ReplayedDetectionTimes, 'p50' | 'p90' | 'p99'>;
   return { mean: finiteOrNull(mean), ...quantilesById, worst: finiteOrNull(worst) };
 }
 
@@ -141,10 +153,10 @@ function detectionIntervals(
   mixture: readonly Part[],
   { interval, shares }: Pick<ReplayInput, 'interval' | 'shares'>,
   wait: Ms,
-): NonNullable<ReplayedDetection['intervals']> | undefined {
+): NonNullable<ReplayedDetectionTimes['intervals']> | undefined {
   const time = sum(tallies.map(({ crashTime }) => crashTime));
   const mean = sum(tallies.map(({ detection }) => detection)) / time;
-  const error = errorOfSum([
+  const error = estimateClusterRobustError([
     tallies.flatMap(({ crashTime, detection }) => (crashTime > 0 ? [detection - mean * crashTime] : [])),
   ]);
   if (!error) return undefined;
@@ -155,7 +167,7 @@ function detectionIntervals(
   const bounds = shares.map((share, i) => {
     const { low, high } = quantileBounds(share, quantiles[i]!, tallies, mixture, time);
     lowerBound = low === null ? lowerBound : Math.max(low, lowerBound ?? 0);
-    return [aggregateId({ quantile: share }), { low: lowerBound, high }] as const;
+    return [formatAggregateId({ quantile: share }), { low: lowerBound, high }] as const;
   });
   return {
     mean: { low: Math.max(0, mean + wait - half), high: mean + wait + half },
@@ -174,12 +186,12 @@ function quantileBounds(
   tallies: readonly Tally[],
   mixture: readonly Part[],
   time: Ms,
-): Bounds {
-  if (!Number.isFinite(quantile)) return UNBOUNDED;
+): ConfidenceBounds {
+  if (!Number.isFinite(quantile)) return UNBOUNDED_INTERVAL;
   const longer = tallies.map(({ crashTime }, i) => crashTime - weightWithin(mixture[i]!, quantile));
-  if (effectiveNumber(longer) < MIN_BLOCKS) return UNBOUNDED;
+  if (kishEffectiveSampleSize(longer) < MIN_BLOCKS) return UNBOUNDED_INTERVAL;
   const tailFraction = 1 - share;
-  const { half } = errorOfSum([
+  const { half } = estimateClusterRobustError([
     longer.flatMap((weight, i) =>
       tallies[i]!.crashTime > 0 ? [weight - tailFraction * tallies[i]!.crashTime] : [],
     ),

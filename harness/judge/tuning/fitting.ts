@@ -7,7 +7,7 @@ import type { Ms } from '../../base/model.ts';
 import type { System, SystemSetting, Values } from '../../catalogue/systems/model/define.ts';
 import { isPossible, toleratedBy } from '../../catalogue/systems/model/modelled-detector.ts';
 import { isSensible, tunable, withValue } from '../../catalogue/systems/model/suggested-values.ts';
-import type { ReplayedFigures } from '../scoring/metric.ts';
+import type { TraceReplayMeasurements } from '../scoring/metric.ts';
 import type { AdviceResult } from './result.ts';
 import { silencesIn } from './silences.ts';
 import type { SystemRecording } from './system-replay.ts';
@@ -139,7 +139,7 @@ const LIMIT_FRACTIONS = [0.995, 0.95];
 export function slowestInTime(
   system: System,
   targets: readonly Target[],
-  tried: readonly { readonly values: Values; readonly figures: ReplayedFigures }[],
+  tried: readonly { readonly values: Values; readonly figures: TraceReplayMeasurements }[],
 ): Values[] {
   const limits = targets.filter(isOnTime);
   const [main, second] = tunable(system);
@@ -167,7 +167,7 @@ export function slowestInTime(
 function interpolateValueAtLimit(
   target: Target,
   main: string,
-  sorted: readonly { readonly values: Values; readonly figures: ReplayedFigures }[],
+  sorted: readonly { readonly values: Values; readonly figures: TraceReplayMeasurements }[],
 ): number {
   const points = sorted.flatMap(({ values, figures }) => {
     const time = figureOf(target, figures).value;

@@ -3,7 +3,7 @@ import * as z from 'zod';
 import { wrappers } from '../../../detectors/wrappers/index.ts';
 import { type DetectorDefinition, dropFamilyIfWrapped } from '../../base/detector.ts';
 import type { Candidate, Ms } from '../../base/model.ts';
-import { oncePer } from '../../base/stats/once.ts';
+import { memoizeWeak } from '../../base/stats/once.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
 import { asWritten } from '../../base/util/params.ts';
@@ -323,7 +323,7 @@ interface Property {
 /**
  * Returns the JSON Schema of each parameter. Memoized, because one detector has thousands of configurations.
  */
-const getParamSchemas = oncePer((schema: DetectorDefinition['params']): Map<string, Property> => {
+const getParamSchemas = memoizeWeak((schema: DetectorDefinition['params']): Map<string, Property> => {
   const { properties = {} } = z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' });
   return new Map(Object.entries(properties) as [string, Property][]);
 });

@@ -3,7 +3,7 @@
  * decision.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { greatest, sum } from '../../base/stats/arrays.ts';
+import { findMax, sum } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
 import type { System, Values } from '../../catalogue/systems/model/define.ts';
@@ -13,7 +13,7 @@ import {
   recordingInterval,
 } from '../../catalogue/systems/model/suggested-values.ts';
 import type { SystemInUse } from '../../catalogue/systems/settings/current.ts';
-import type { ReplayedFigures } from '../scoring/metric.ts';
+import type { TraceReplayMeasurements } from '../scoring/metric.ts';
 import { isProven, type Option, type Question } from './decision.ts';
 import { patientValues, slowestInTime } from './fitting.ts';
 import { measuredThere } from './other-recording.ts';
@@ -59,7 +59,7 @@ export function judge(
     verdicts,
     isMet,
     ...(targets.length > 0 && isMet && !isMetWithMargin && { barely: true }),
-    more: greatest(verdicts.map(estimateDataFactor)),
+    more: findMax(verdicts.map(estimateDataFactor)),
     typical: detection.p50 ?? Number.POSITIVE_INFINITY,
     slowest: detection.p99 ?? Number.POSITIVE_INFINITY,
     falsePositives,
@@ -69,7 +69,7 @@ export function judge(
   };
 }
 
-export function meets(targets: readonly Target[], figures: ReplayedFigures): boolean {
+export function meets(targets: readonly Target[], figures: TraceReplayMeasurements): boolean {
   return rankOf(targets, figures)[0] === 1;
 }
 

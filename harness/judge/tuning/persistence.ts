@@ -4,9 +4,9 @@
  */
 import type { Ms } from '../../base/model.ts';
 import type { PersistentSuspicions } from '../../base/result.ts';
-import { greatest } from '../../base/stats/arrays.ts';
+import { findMax } from '../../base/stats/arrays.ts';
 import { wholeMicroseconds } from '../../base/util/units.ts';
-import { allowanceEnd, detectorAllowance } from '../scoring/allowance.ts';
+import { computeAllowanceEnd, defaultDetectorAllowance } from '../scoring/allowance.ts';
 import { LifeWindow, type PlacedLife } from './heartbeats.ts';
 
 /**
@@ -92,12 +92,12 @@ export class PersistenceFinder {
   }
 
   #outlastsAllowance({ from, until }: OpenSuspicion): boolean {
-    const afterFirstHeartbeat = detectorAllowance(this.#interval);
+    const afterFirstHeartbeat = defaultDetectorAllowance(this.#interval);
     if (until - from <= afterFirstHeartbeat.time) return false;
     const first = this.#rows.indexAtOrAfter(from);
     const last = Math.min(this.#rows.indexAtOrAfter(until), first + MAX_BACKLOG_HEARTBEATS);
     const following = this.#rows.moveTo(first, last);
-    return allowanceEnd({ afterFirstHeartbeat }, following, from) < until;
+    return computeAllowanceEnd({ afterFirstHeartbeat }, following, from) < until;
   }
 }
 
@@ -115,6 +115,6 @@ export function summarizePersistent(
   return {
     count: suspicions.length,
     endless: suspicions.filter(({ endless }) => endless).length,
-    longest: wholeMicroseconds(greatest(suspicions.map(({ lasted }) => lasted))),
+    longest: wholeMicroseconds(findMax(suspicions.map(({ lasted }) => lasted))),
   };
 }

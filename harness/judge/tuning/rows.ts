@@ -3,7 +3,7 @@ import type { Values } from '../../catalogue/systems/model/define.ts';
 import type { SystemInUse } from '../../catalogue/systems/settings/current.ts';
 import { writeValue } from '../../catalogue/systems/settings/value.ts';
 import { SYSTEM } from '../candidates/lineups.ts';
-import type { ReplayedFigures } from '../scoring/metric.ts';
+import type { TraceReplayMeasurements } from '../scoring/metric.ts';
 import { specWith } from './changes.ts';
 import type { Option } from './decision.ts';
 import type { SettingResult, SystemOption, TunedRow, TuneResult } from './result.ts';
@@ -17,7 +17,7 @@ export function rowOf(
   { verdict, verdicts, barely }: Pick<SystemOption, 'verdict' | 'verdicts' | 'barely'>,
   wasChosen: boolean,
 ): Pick<TunedRow, 'point' | 'before' | 'verdict' | 'verdicts' | 'barely'> {
-  const [before, after] = parts!.map((part: ReplayedFigures) => ({ ...figures, ...part }));
+  const [before, after] = parts!.map((part: TraceReplayMeasurements) => ({ ...figures, ...part }));
   const point = wasChosen ? after! : figures;
   return { point, before: before!, verdict: verdict!, verdicts, ...(barely && { barely }) };
 }

@@ -1,6 +1,6 @@
 /** Analyses a system's log to find which suspicions a longer timeout would have avoided. */
 import type { Ms } from '../../base/model.ts';
-import { greatest } from '../../base/stats/arrays.ts';
+import { findMax } from '../../base/stats/arrays.ts';
 import type { SlowTime, SystemLogEvents, TimedEvent } from '../../catalogue/systems/logs/read.ts';
 import type { Model, System, Values } from '../../catalogue/systems/model/define.ts';
 import { checkPeriodOf, toleratedSilence } from '../../catalogue/systems/model/modelled-detector.ts';
@@ -35,7 +35,7 @@ export function historyOf(system: System, today: Values, log: SystemLogEvents): 
     today,
     interval: system.model(today).interval,
     suspicions,
-    late: { count: silences.length, longest: Math.max(0, greatest(silences)) },
+    late: { count: silences.length, longest: Math.max(0, findMax(silences)) },
     ...(system.log?.showsFailovers && { failovers: log.failovers }),
     ...(slow.length > 0 && { slow }),
     ...(!hasDates && { undated: true }),
@@ -71,7 +71,7 @@ function summarizeSlowOperations(
   return Array.from(
     Map.groupBy(relevant, ({ what }) => what),
     ([what, group]) => {
-      const longest = greatest(group.map(({ took = 0 }) => took));
+      const longest = findMax(group.map(({ took = 0 }) => took));
       // The line is logged after the operation ends, and may not state its duration.
       const isNear = (suspicion: Suspicion): boolean =>
         group.some(({ at, took = soon }) => suspicion.at > at - took - 1000 && suspicion.at < at + soon);

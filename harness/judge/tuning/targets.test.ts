@@ -3,7 +3,7 @@ import type { MetricUnit } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
 import { formatAggregate } from '../scoring/checks/limit-expression.ts';
-import { targetMetrics } from '../scoring/metrics.ts';
+import { tuneTargetMetrics } from '../scoring/metrics.ts';
 import type { SettingResult } from './result.ts';
 import { best, parseTarget, parseTargets, rankOf } from './targets.ts';
 
@@ -187,7 +187,7 @@ const units: Readonly<Partial<Record<MetricUnit, string[]>>> = {
   '1/h': ['/s', '/m', '/h', '/d', '/30d'],
   share: ['%'],
 };
-const written = fc.constantFrom(...Object.entries(targetMetrics)).chain(([name, limited]) => {
+const written = fc.constantFrom(...Object.entries(tuneTargetMetrics)).chain(([name, limited]) => {
   const { unit, better, aggregates: has } = limited;
   const ops = better === 'lower' ? ['<', '<='] : ['>', '>='];
   return fc.record({

@@ -5,7 +5,7 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Ms } from '../../base/model.ts';
-import { greatest } from '../../base/stats/arrays.ts';
+import { findMax } from '../../base/stats/arrays.ts';
 import type { Rng } from '../../base/stats/random.ts';
 import { FlatlineError, messageOf } from '../../base/util/errors.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
@@ -496,7 +496,7 @@ class OutageTryRunner {
       try {
         const numbers = await writer.read(AbortSignal.any([over, stop, timeout]));
         this.#readings.found(numbers, at);
-        this.#newestFound = greatest([0, ...numbers.filter((number) => number <= this.#newestAcknowledged)]);
+        this.#newestFound = findMax([0, ...numbers.filter((number) => number <= this.#newestAcknowledged)]);
         this.#readFailure = undefined;
         return undefined;
       } catch (error) {

@@ -11,7 +11,7 @@ import {
   targetsLinks,
 } from '../../base/effects.ts';
 import type { FaultEffect, Ms, NodeId, ScenarioBody } from '../../base/model.ts';
-import { greatest, sumBy } from '../../base/stats/arrays.ts';
+import { findMax, sumBy } from '../../base/stats/arrays.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import type { Problem } from '../../base/util/problems.ts';
@@ -236,7 +236,7 @@ export function clockProblems(
   const jumps = faults
     .map((fault) => ({
       fault,
-      by: greatest([
+      by: findMax([
         0,
         ...fault.sample.map(({ effect }) => (changesClock(effect) ? Math.abs(effect.ahead) : 0)),
       ]),

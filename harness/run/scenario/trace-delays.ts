@@ -1,7 +1,7 @@
 /** Replaces `trace:mine.fltrace` in a scenario with the distribution of the delays in that trace. */
 import { resolve } from 'node:path';
 import { linkName, type Ms } from '../../base/model.ts';
-import { empiricalDistribution } from '../../base/stats/distributions.ts';
+import { formatEmpiricalDistribution } from '../../base/stats/distributions.ts';
 import { FlatlineError, messageOf } from '../../base/util/errors.ts';
 import type { Problem } from '../../base/util/problems.ts';
 import { SeenSlots } from '../../trace/info/link.ts';
@@ -53,7 +53,7 @@ function measureDelays(path: string): string {
   if (trace.about.sendTimes === 'unknown') throw new Error('the trace has no send times');
   const delays = collectDelays(trace);
   if (delays.length === 0) throw new Error('the trace has no heartbeats');
-  return empiricalDistribution(delays);
+  return formatEmpiricalDistribution(delays);
 }
 
 function describeError(error: unknown): string {

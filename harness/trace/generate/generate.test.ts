@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { distributionOf, parseDistribution } from '../../base/stats/distributions.ts';
+import { createDistribution, parseDistribution } from '../../base/stats/distributions.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
 import type { Truth } from '../trace.ts';
@@ -212,7 +212,7 @@ describe('an outage of 2 s every 20 s', () => {
 test('heartbeats with an extreme delay at the end are lost', () => {
   // two heartbeats in three take an hour
   const delay = {
-    ...distributionOf('constant', { value: 0 }),
+    ...createDistribution('constant', { value: 0 }),
     sample: (random: Rng) => (random.float() < 2 / 3 ? 3.6e6 : 1),
   };
   const { heard, lost, until } = make({}, 300, 1, { delay });

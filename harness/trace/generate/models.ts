@@ -1,7 +1,7 @@
 /** Network models for generated traces. */
 import type { Ms } from '../../base/model.ts';
 import { sum } from '../../base/stats/arrays.ts';
-import { type Distribution, distributionOf } from '../../base/stats/distributions.ts';
+import { createDistribution, type Distribution } from '../../base/stats/distributions.ts';
 import { deviationsOfPhi, phiOfDeviations } from '../../base/stats/normal.ts';
 import { DAY } from '../../base/util/units.ts';
 import { type NetworkModel, networks } from './networks.ts';
@@ -87,9 +87,9 @@ const lan: NamedModel = {
   model: {
     interval: 20,
     schedule: 'absolute',
-    sendJitter: distributionOf('normal', { mean: 0, sd: 0.125 }),
+    sendJitter: createDistribution('normal', { mean: 0, sd: 0.125 }),
     // The median is chosen so that the mean delay is half the round trip.
-    delay: distributionOf('lognormal', { median: 0.0895 / Math.exp(0.3 ** 2 / 2), sigma: 0.3 }),
+    delay: createDistribution('lognormal', { median: 0.0895 / Math.exp(0.3 ** 2 / 2), sigma: 0.3 }),
     correlation: 0,
     loss: 0,
     fifo: false,
@@ -116,7 +116,7 @@ const starlink: NamedModel = {
   model: {
     interval: 10,
     schedule: 'absolute',
-    delay: distributionOf('lognormal', {
+    delay: createDistribution('lognormal', {
       median: PING_ROUND_TRIP_MS.p50 / 2,
       sigma: Math.log(PING_ROUND_TRIP_MS.p99 / PING_ROUND_TRIP_MS.p50) / Z99,
     }),
@@ -127,7 +127,7 @@ const starlink: NamedModel = {
       enter: OTHER_BURSTS.count / (PINGS - PINGS_LOST),
       leave: OTHER_BURSTS.count / OTHER_BURSTS.lost,
     },
-    outages: [{ every: 15_000, for: distributionOf('uniform', { min: 300, max: 350 }), regular: true }],
+    outages: [{ every: 15_000, for: createDistribution('uniform', { min: 300, max: 350 }), regular: true }],
     fifo: true,
   },
 };
@@ -150,7 +150,7 @@ const WAN_ROUND_TRIP_MS = { mean: 283.338, sd: 27.342, min: 270.201 };
 const wanSender = {
   interval: 100,
   schedule: 'relative',
-  sendJitter: distributionOf('normal', { mean: 3.501, sd: 0.189 }),
+  sendJitter: createDistribution('normal', { mean: 3.501, sd: 0.189 }),
 } as const;
 
 /**
@@ -213,7 +213,7 @@ function heavyTailedDelay(): Distribution {
   const shift = WAN_ROUND_TRIP_MS.min / 2;
   const mean = (WAN_ROUND_TRIP_MS.mean - WAN_ROUND_TRIP_MS.min) / 2;
   const sigma = Math.sqrt(Math.log1p(WAN_ROUND_TRIP_MS.sd ** 2 / 2 / mean ** 2));
-  return distributionOf('lognormal', { median: mean / Math.exp(sigma ** 2 / 2), sigma, shift });
+  return createDistribution('lognormal', { median: mean / Math.exp(sigma ** 2 / 2), sigma, shift });
 }
 
 const wanLight: NamedModel = {
@@ -223,7 +223,7 @@ const wanLight: NamedModel = {
   model: {
     ...wanBase,
     // Without losses, the gaps between arrivals have a standard deviation of 16 ms, as in `wan`.
-    delay: distributionOf('normal', { mean: WAN_ROUND_TRIP_MS.mean / 2, sd: 16 / Math.SQRT2 }),
+    delay: createDistribution('normal', { mean: WAN_ROUND_TRIP_MS.mean / 2, sd: 16 / Math.SQRT2 }),
     correlation: 0,
   },
 };

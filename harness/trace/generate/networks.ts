@@ -4,7 +4,7 @@
  * failure rates are assumptions.
  */
 import type { Ms } from '../../base/model.ts';
-import { type Distribution, distributionOf } from '../../base/stats/distributions.ts';
+import { createDistribution, type Distribution } from '../../base/stats/distributions.ts';
 import { HOUR, MINUTE } from '../../base/util/units.ts';
 import type { Recurring } from './recurrence.ts';
 
@@ -27,8 +27,8 @@ interface NamedNetwork extends NetworkModel {
   readonly source: string;
 }
 
-const lognormal = (median: Ms, sigma: number) => distributionOf('lognormal', { median, sigma });
-const exponential = (mean: Ms) => distributionOf('exponential', { mean });
+const lognormal = (median: Ms, sigma: number) => createDistribution('lognormal', { median, sigma });
+const exponential = (mean: Ms) => createDistribution('exponential', { mean });
 
 const quiet = { delay: lognormal(0.3, 0.5), loss: 0.0001 };
 const ASSUMED = 'Assumed.';
@@ -68,7 +68,7 @@ export const networks = {
     delay: lognormal(75, 0.16),
     loss: 0.01,
     outages: [
-      { every: 15_000, for: distributionOf('constant', { value: 320 }), regular: true },
+      { every: 15_000, for: createDistribution('constant', { value: 320 }), regular: true },
       { every: 10 * MINUTE, for: exponential(2000) },
     ],
   },

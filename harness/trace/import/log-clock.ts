@@ -1,7 +1,7 @@
 /** Parses the timestamps of log lines in all common formats. */
 import { stripVTControlCharacters } from 'node:util';
 import type { Ms } from '../../base/model.ts';
-import { greatest } from '../../base/stats/arrays.ts';
+import { findMax } from '../../base/stats/arrays.ts';
 import { DAY, HOUR, MINUTE } from '../../base/util/units.ts';
 import { DateWords, ENGLISH } from './date-words.ts';
 
@@ -151,7 +151,7 @@ export class LogClock {
   #chooseFormat(texts: readonly string[]): void {
     const timeTexts = texts.map((text) => this.#words.recognize(text));
     const counts = FORMATS.map((format) => timeTexts.filter((timeText) => format.test(timeText)).length);
-    const maxCount = greatest(counts);
+    const maxCount = findMax(counts);
     const index = counts.findIndex((count) => count >= maxCount / 2);
     this.#format = FORMATS[index]!;
     this.hasDates &&= index < DATED_PATTERNS.length || maxCount === 0;

@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import type { Ms } from '../../base/model.ts';
-import { greatest, sum } from '../../base/stats/arrays.ts';
+import { findMax, sum } from '../../base/stats/arrays.ts';
 import { FlatlineError, messageOf } from '../../base/util/errors.ts';
 import { JournalReader, type JournalRecord, KIND } from '../journal.ts';
 import { type JournalChecksum, type RecordedTries, WRITES_JOURNAL } from './format.ts';
@@ -92,7 +92,7 @@ function findConsistencyProblem(
   { tries, pace, well, reasons }: RecordedTries,
 ): string | undefined {
   const writes = [...journal.indexesOf(KIND.wrote)];
-  const lastWrite = greatest(writes.map((i) => journal.at(i)));
+  const lastWrite = findMax(writes.map((i) => journal.at(i)));
   if (lastWrite < (tries.at(-1)?.end ?? 0) - pace - MAX_UNJOURNALED_MS)
     return 'the journal ends before the last trial does';
   const failures = writes.filter((i) => journal.flag(i) !== 1).length;

@@ -1,22 +1,22 @@
 /** Converts the results of a run into the points of its trade-off charts. */
 import type { Ms } from '../../../harness/base/model.ts';
 import type { Figures, ScenarioResult } from '../../../harness/base/result.ts';
-import { greatest, least } from '../../../harness/base/stats/arrays.ts';
+import { findMax, findMin } from '../../../harness/base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../../harness/base/util/format-time.ts';
 import { pluralize } from '../../../harness/base/util/text.ts';
 import { partsOfLabel } from '../../../harness/judge/candidates/label.ts';
-import { winnersOf } from '../../../harness/judge/scoring/answer.ts';
-import { budgetOf } from '../../../harness/judge/scoring/budget.ts';
+import { findWinningConfigurations } from '../../../harness/judge/scoring/answer.ts';
+import { resolveFalsePositiveBudget } from '../../../harness/judge/scoring/budget.ts';
 import { exceedsBudget } from '../../../harness/judge/scoring/choice.ts';
 import {
+  chooseDetectionStatistic,
   type DetectionStatistic,
-  detectionStatistic,
 } from '../../../harness/judge/scoring/detection-statistic.ts';
 import {
-  type FrontierPoint,
-  frontierOf,
-  recommendedPoint,
-  type Sweep,
+  computeIntervalFrontier,
+  findRecommendedFrontierPoint,
+  type HeartbeatIntervalSweep,
+  type IntervalFrontierPoint,
 } from '../../../harness/judge/scoring/frontier.ts';
 import {
   type ConfigurationSummary,
@@ -24,7 +24,10 @@ import {
   hasPersistentSuspicion,
   type ScenarioGroup,
 } from '../../../harness/judge/scoring/summary.ts';
-import { fastestWithin, isTooShort } from '../../../harness/judge/scoring/within-budget.ts';
+import {
+  findFastestWithinBudget,
+  isRunTooShortToChoose,
+} from '../../../harness/judge/scoring/within-budget.ts';
 import {
   showByteRate,
   showExposure,
@@ -41,7 +44,7 @@ import type { BudgetView, TradeoffData, TradeoffPoint } from './model.ts';
  */
 export function statisticOf(...groups: readonly ScenarioGroup[]): DetectionStatistic {
   const hasP99 = (group: ScenarioGroup): boolean =>
-    detectionStatistic(group) === 'p99' && group.configurations.every(({ p99 }) => p99 !== undefined);
+    chooseDetectionStatistic(group) === 'p99' && group.configurations.every(({ p99 }) => p99 !== undefined);
   return groups.every(hasP99) ? 'p99' : 'p50';
 }
 
@@ -64,7 +67,7 @@ export function hasDetectionTimes({ configurations }: Pick<ScenarioGroup, 'confi
 export function tradeoffData(group: ScenarioGroup, budgets: readonly number[]): TradeoffData {
   const statistic = statisticOf(group);
   const isTimed = hasDetectionTimes(group);
-  const { highlighted } = buildBudgetView(group, budgetOf(group));
+  const { highlighted } = buildBudgetView(group, resolveFalsePositiveBudget(group));
   const points = group.configurations.map((setting, index) => {
     const point = buildPoint(setting, getCurveName(setting, group), statistic);
     return isTimed ? point : { ...point, x: { value: 2 ** (index / group.configurations.length) } };
@@ -182,13 +185,13 @@ function describeFlaw(setting: ConfigurationSummary): string | undefined {
 const MAX_RINGS = 3;
 
 function buildBudgetView(group: ScenarioGroup, budget: number): BudgetView {
-  const fastest = fastestWithin(group, budget);
+  const fastest = findFastestWithinBudget(group, budget);
   const { verdict, setting } = fastest;
   // With the run's own budget, the chart must show the same winners as the headline.
-  const winners = budget === budgetOf(group) ? winnersOf(group) : [];
+  const winners = budget === resolveFalsePositiveBudget(group) ? findWinningConfigurations(group) : [];
   const isCandidate = setting !== undefined && verdict !== 'over budget';
   const chosen = winners.length > 0 ? winners.slice(0, MAX_RINGS) : isCandidate ? [setting] : [];
-  const isUndecided = isTooShort(fastest);
+  const isUndecided = isRunTooShortToChoose(fastest);
   const statistic = statisticOf(group);
   const choices = chosen.map((choice, index) => {
     const time = `${statistic} ${formatMeasuredSeconds(detectionTimeOf(choice, statistic))}`;
@@ -249,7 +252,7 @@ export function trafficData(group: ScenarioGroup, tradeoff: TradeoffData): Trade
     ];
   });
   const amounts = points.map(({ y }) => y.value);
-  if (points.length < 2 || greatest(amounts) <= SAME_TRAFFIC_RATIO * least(amounts)) return undefined;
+  if (points.length < 2 || findMax(amounts) <= SAME_TRAFFIC_RATIO * findMin(amounts)) return undefined;
   const views = tradeoff.views.map(({ budget, choices, ...view }) => ({
     ...view,
     choices: choices.map(({ id }) => {
@@ -267,12 +270,12 @@ export function trafficData(group: ScenarioGroup, tradeoff: TradeoffData): Trade
  * Returns one chart point per heartbeat interval of a sweep. Omits the intervals at which no configuration
  * can be within the budget.
  */
-export function intervalPoints(sweep: Sweep, budget: number): IntervalPoint[] {
+export function intervalPoints(sweep: HeartbeatIntervalSweep, budget: number): IntervalPoint[] {
   const statistic = statisticOf(...sweep.groups);
   const { bytesPerSecond } = trafficAxisOf(sweep.groups.flatMap(({ configurations }) => configurations));
-  const frontier = frontierOf(sweep, budget);
+  const frontier = computeIntervalFrontier(sweep, budget);
   const hasTrafficLimit = frontier.some(({ exceededLimits }) => exceededLimits !== undefined);
-  const chosen = hasTrafficLimit ? recommendedPoint(frontier)?.group : sweep.main;
+  const chosen = hasTrafficLimit ? findRecommendedFrontierPoint(frontier)?.group : sweep.main;
   return frontier.flatMap((point): IntervalPoint[] => {
     const { setting, verdict, interval, group } = point;
     if (!setting || verdict === 'over budget') return [];
@@ -293,7 +296,11 @@ export function intervalPoints(sweep: Sweep, budget: number): IntervalPoint[] {
   });
 }
 
-function describeCaveat({ verdict, exceededLimits = [], isDominated }: FrontierPoint): string | undefined {
+function describeCaveat({
+  verdict,
+  exceededLimits = [],
+  isDominated,
+}: IntervalFrontierPoint): string | undefined {
   if (verdict === 'undecided') return 'undecided';
   if (exceededLimits.length > 0) return 'over the traffic limit';
   return isDominated ? 'more traffic, no faster' : undefined;

@@ -1,5 +1,5 @@
 /** The two logarithmic axes of a trade-off chart. */
-import { greatest, least } from '../../../harness/base/stats/arrays.ts';
+import { findMax, findMin } from '../../../harness/base/stats/arrays.ts';
 import type { Point } from '../labels.ts';
 import { along, gridColour, logScale, type Scale } from '../scale.ts';
 import type { PlotSize, TradeoffData, TradeoffPoint } from './model.ts';
@@ -70,7 +70,7 @@ export function frameOf(
   const noneStrip = points.some((point) => plottedAmount(point) === undefined) ? NONE_STRIP_HEIGHT_PX : 0;
 
   const times = points.flatMap(({ x }) => x.value || []);
-  const plottedTimes = times.filter((time) => time >= greatest(times) / MAX_TIME_RATIO);
+  const plottedTimes = times.filter((time) => time >= findMax(times) / MAX_TIME_RATIO);
   const sideMargin = Math.min(56, 0.1 * width) / (width - missedStrip);
   const timeRange = computePaddedRange(plottedTimes, MIN_TIME_RATIO, sideMargin, sideMargin);
 
@@ -121,9 +121,9 @@ function computePaddedRange(
 ): [number, number] {
   if (values.length === 0) return [0.1, 10];
   const covered = [...values, ...alsoCovered];
-  const ratio = (greatest(covered) / least(covered)) ** (1 / (1 - lowMargin - highMargin));
-  const low = least([least(values) / ratio ** lowMargin, ...alsoCovered]);
-  const paddedHigh = greatest([greatest(values) * ratio ** highMargin, ...alsoCovered]);
+  const ratio = (findMax(covered) / findMin(covered)) ** (1 / (1 - lowMargin - highMargin));
+  const low = findMin([findMin(values) / ratio ** lowMargin, ...alsoCovered]);
+  const paddedHigh = findMax([findMax(values) * ratio ** highMargin, ...alsoCovered]);
   // An axis that ends just short of a power of ten is extended to it, or its largest values would have no
   // tick.
   const nextPower = 1.02 * 10 ** Math.ceil(Math.log10(paddedHigh));

@@ -2,7 +2,7 @@
  * The entry point of the trade-off charts. The HTML page of a run, `--figure` and report sections all draw
  * the same layers.
  */
-import { budgetOf } from '../../../harness/judge/scoring/budget.ts';
+import { resolveFalsePositiveBudget } from '../../../harness/judge/scoring/budget.ts';
 import type { ScenarioGroup } from '../../../harness/judge/scoring/summary.ts';
 import { WIDTH } from '../theme.ts';
 import { hasDetectionTimes, statisticOf, tradeoffData } from './data.ts';
@@ -16,7 +16,7 @@ export function tradeoffChart(groups: readonly ScenarioGroup[]): object | undefi
     title: group.title ?? '',
     xTitle: `Detection time, ${statisticOf(group)}`,
     yTitle: RATE_TITLE,
-    data: tradeoffData(group, [budgetOf(group)]),
+    data: tradeoffData(group, [resolveFalsePositiveBudget(group)]),
   }));
   return panels.length > 0 ? tradeoffSheet(panels, WIDTH) : undefined;
 }

@@ -2,7 +2,7 @@
  * Draws the trade-off scatter plot: detection time against false positives or traffic, with one curve per
  * detector.
  */
-import { least } from '../../../harness/base/stats/arrays.ts';
+import { findMin } from '../../../harness/base/stats/arrays.ts';
 import { type Colour, colour } from '../theme.ts';
 import { CalloutPlacer } from './callouts.ts';
 import {
@@ -73,7 +73,7 @@ export function scatterOf(data: TradeoffData, frame: PlotFrame, options: Scatter
  */
 function findLowestUpperBound(points: readonly PlacedPoint[]): number | undefined {
   const bounds = points.filter(isNoneSeen).flatMap(({ y }) => y.high || []);
-  return bounds.length > 0 ? least(bounds) : undefined;
+  return bounds.length > 0 ? findMin(bounds) : undefined;
 }
 
 function drawShadedZones(points: readonly PlacedPoint[], frame: PlotFrame): ChartMark[] {

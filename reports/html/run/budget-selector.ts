@@ -4,10 +4,13 @@
  */
 
 import { formatMeasuredSeconds } from '../../../harness/base/util/format-time.ts';
-import { budgetOf } from '../../../harness/judge/scoring/budget.ts';
+import { resolveFalsePositiveBudget } from '../../../harness/judge/scoring/budget.ts';
 import { reliesOnThresholds } from '../../../harness/judge/scoring/choice.ts';
 import type { ConfigurationSummary, ScenarioGroup } from '../../../harness/judge/scoring/summary.ts';
-import { fastestWithin, isTooShort } from '../../../harness/judge/scoring/within-budget.ts';
+import {
+  findFastestWithinBudget,
+  isRunTooShortToChoose,
+} from '../../../harness/judge/scoring/within-budget.ts';
 import { detectionTimeOf, hasDetectionTimes, statisticOf } from '../../charts/tradeoff/data.ts';
 import { showFalsePositiveRate, showNumber } from '../../quantities.ts';
 import { type Html, html } from '../markup.ts';
@@ -18,7 +21,7 @@ import { BUDGET_FACTORS, budgetId, budgetsAround, forEachBudget, OWN_BUDGET_INDE
  * them.
  */
 export function budgetSelector(groups: readonly ScenarioGroup[]): Html {
-  const groupBudgets = [...new Set(groups.map(budgetOf))];
+  const groupBudgets = [...new Set(groups.map(resolveFalsePositiveBudget))];
   const isShared = groupBudgets.length === 1;
   const labels = isShared
     ? budgetsAround(groupBudgets[0]!).map(showNumber)
@@ -37,12 +40,14 @@ ${groups.length === 1 && budgetStatement(groups[0]!)}</div>`;
  */
 export function budgetStatement(group: ScenarioGroup): Html {
   if (!hasDetectionTimes(group)) return html``;
-  const versions = forEachBudget('span', budgetOf(group), (budget) => renderBudgetChoice(group, budget));
+  const versions = forEachBudget('span', resolveFalsePositiveBudget(group), (budget) =>
+    renderBudgetChoice(group, budget),
+  );
   return html`<p class="budget-choice" aria-live="polite">${versions}</p>`;
 }
 
 function renderBudgetChoice(group: ScenarioGroup, budget: number): Html {
-  const fastest = fastestWithin(group, budget);
+  const fastest = findFastestWithinBudget(group, budget);
   const { verdict, setting, rivals } = fastest;
   if (!setting) return html`<b class="bad">Every configuration is ruled out.</b>`;
   const { name, perHour } = setting;
@@ -64,8 +69,9 @@ function renderBudgetChoice(group: ScenarioGroup, budget: number): Html {
   const statistic = statisticOf(group);
   const time = `${statistic} ${formatMeasuredSeconds(detectionTimeOf(setting, statistic))}`;
   const names = rivals.length === 1 ? rivals[0]!.name : `${rivals.length} others`;
-  const limit = budget === budgetOf(group) && reliesOnThresholds(setting) ? 'the thresholds' : 'budget';
-  if (isTooShort(fastest)) {
+  const limit =
+    budget === resolveFalsePositiveBudget(group) && reliesOnThresholds(setting) ? 'the thresholds' : 'budget';
+  if (isRunTooShortToChoose(fastest)) {
     const rival = rivals.length === 1 ? names : `one of ${names}`;
     return html`<b>This run is too short to decide:</b> ${name} is within ${limit}, but a longer run may prefer ${rival}.`;
   }

@@ -2,10 +2,13 @@
  * The large charts at the top of the run page: detection time against false positives, and a second chart
  * beside it, usually for traffic.
  */
-import { greatest } from '../../../harness/base/stats/arrays.ts';
+import { findMax } from '../../../harness/base/stats/arrays.ts';
 import { nounForCount, pluralize } from '../../../harness/base/util/text.ts';
-import { budgetOf } from '../../../harness/judge/scoring/budget.ts';
-import { frontierOf, type Sweep } from '../../../harness/judge/scoring/frontier.ts';
+import { resolveFalsePositiveBudget } from '../../../harness/judge/scoring/budget.ts';
+import {
+  computeIntervalFrontier,
+  type HeartbeatIntervalSweep,
+} from '../../../harness/judge/scoring/frontier.ts';
 import type { ScenarioGroup } from '../../../harness/judge/scoring/summary.ts';
 import { curveNamesOf } from '../../charts/tradeoff/curves.ts';
 import {
@@ -129,14 +132,18 @@ export async function lanesFigure(group: ScenarioGroup, data: TradeoffData, leve
  * Renders traffic against detection time for the fastest configuration within budget at each heartbeat
  * interval.
  */
-export async function frontierFigure(sweep: Sweep, height: number, level: 2 | 3): Promise<Html> {
-  const runBudget = budgetOf(sweep.main);
+export async function frontierFigure(
+  sweep: HeartbeatIntervalSweep,
+  height: number,
+  level: 2 | 3,
+): Promise<Html> {
+  const runBudget = resolveFalsePositiveBudget(sweep.main);
   const views = budgetsAround(runBudget).map((budget) => intervalPoints(sweep, budget));
   const drawings = await drawVariants(['side', 'phone'], height, TRAFFIC_MARGINS, (size) => {
     return frontierPlot(views, size).layers;
   });
   const overBudgetNote = forEachBudget('span', runBudget, (budget) => {
-    const intervals = frontierOf(sweep, budget)
+    const intervals = computeIntervalFrontier(sweep, budget)
       .filter(({ verdict }) => verdict === 'over budget' || verdict === 'none eligible')
       .map(({ interval }) => showHeartbeatInterval(interval));
     return html`${intervals.length > 0 && html`<b class="bad">none within budget at ${fewOf(intervals)}</b>`}`;
@@ -177,7 +184,7 @@ function describeConditions({ scenarios, cluster, configurations }: ScenarioGrou
 }
 
 function formatTimeAxisTitle(group: ScenarioGroup): string {
-  const crashes = greatest(group.configurations.map((setting) => setting.crashes));
+  const crashes = findMax(group.configurations.map((setting) => setting.crashes));
   const sample = crashes > 0 ? ` of ${grouped(crashes)} ${nounForCount(crashes, 'crash', 'crashes')}` : '';
   return `detection time, ${statisticOf(group)}${sample} →`;
 }

@@ -4,8 +4,8 @@
  */
 
 import { pluralize } from '../../../harness/base/util/text.ts';
-import { budgetOf } from '../../../harness/judge/scoring/budget.ts';
-import { type Sweep, sweepsOf } from '../../../harness/judge/scoring/frontier.ts';
+import { resolveFalsePositiveBudget } from '../../../harness/judge/scoring/budget.ts';
+import { findIntervalSweeps, type HeartbeatIntervalSweep } from '../../../harness/judge/scoring/frontier.ts';
 import { hasDetectionTimes, tradeoffData, trafficData } from '../../charts/tradeoff/data.ts';
 import { isNoneSeen } from '../../charts/tradeoff/frame.ts';
 import type { TradeoffData } from '../../charts/tradeoff/model.ts';
@@ -34,7 +34,9 @@ export async function chartsSection(page: RunPage): Promise<Html> {
   const chartedGroups = groups.slice(0, MAX_CHARTED_GROUPS);
   const parts = await Promise.all(
     chartedGroups.map(async (group, index) => {
-      const sweep = sweepsOf(page.result.scenarios).find(({ main }) => main.scenarios === group.scenarios);
+      const sweep = findIntervalSweeps(page.result.scenarios).find(
+        ({ main }) => main.scenarios === group.scenarios,
+      );
       const charts = await renderGroupCharts(group, sweep, index === 0, page);
       if (groups.length === 1) return charts;
       const title = sweep?.title ?? group.title;
@@ -51,12 +53,12 @@ ${parts}${omitted > 0 && html`<p class="aside">Charts are omitted for ${omitted}
 
 async function renderGroupCharts(
   group: ShownGroup,
-  sweep: Sweep | undefined,
+  sweep: HeartbeatIntervalSweep | undefined,
   isFirst: boolean,
   page: RunPage,
 ): Promise<Html> {
   const level = page.mainGroups.length === 1 ? 2 : 3;
-  const data = tradeoffData(group, budgetsAround(budgetOf(group)));
+  const data = tradeoffData(group, budgetsAround(resolveFalsePositiveBudget(group)));
   const sideFigure = await renderSideFigure(group, sweep, data, level);
   const main = await tradeoffFigure(group, data, { level, isAlone: sideFigure === undefined });
   const panels = await scenarioPanels(group, data, page);
@@ -73,7 +75,7 @@ const MIN_POINTS_FOR_LANES = 6;
 
 function renderSideFigure(
   group: ShownGroup,
-  sweep: Sweep | undefined,
+  sweep: HeartbeatIntervalSweep | undefined,
   data: TradeoffData,
   level: 2 | 3,
 ): Promise<Html> | undefined {
@@ -86,10 +88,10 @@ function renderSideFigure(
   return needsLanes ? lanesFigure(group, data, level) : undefined;
 }
 
-async function renderOtherIntervals({ groups, main }: Sweep): Promise<Html> {
+async function renderOtherIntervals({ groups, main }: HeartbeatIntervalSweep): Promise<Html> {
   const others = groups.filter((group) => group !== main).slice(0, MAX_CHARTED_GROUPS);
   const details = others.map(async (group) => {
-    const data = tradeoffData(group, budgetsAround(budgetOf(group)));
+    const data = tradeoffData(group, budgetsAround(resolveFalsePositiveBudget(group)));
     const figure = await tradeoffFigure(group, data, { level: 3, isAlone: false });
     const interval = showHeartbeatInterval(group.scenarios[0]!.interval);
     return html`<details><summary>The trade-off with a heartbeat every ${interval}</summary>${budgetStatement(group)}<div class="chart-row">${figure}</div></details>`;

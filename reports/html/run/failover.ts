@@ -4,7 +4,7 @@
  */
 import type { Ms } from '../../../harness/base/model.ts';
 import type { Failover } from '../../../harness/base/result.ts';
-import { greatest } from '../../../harness/base/stats/arrays.ts';
+import { findMax } from '../../../harness/base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../../harness/base/util/format-time.ts';
 import { failoversIn, storyText, struckText } from '../../failovers.ts';
 import { type Html, html } from '../markup.ts';
@@ -42,7 +42,7 @@ function getWriteRecoveryTime({ outage }: Failover): Ms | undefined {
 function renderTimeline(failover: Failover): Html {
   const { node = 'the cluster', noticed, leader, outage } = failover;
   const recoveryTime = getWriteRecoveryTime(failover);
-  const until = 1.25 * greatest([noticed, leader?.after, outage?.time].flatMap((time) => time ?? []));
+  const until = 1.25 * findMax([noticed, leader?.after, outage?.time].flatMap((time) => time ?? []));
   const from = -0.15 * until;
   const toPercent = (time: Ms): number => Number(((100 * (time - from)) / (until - from)).toFixed(2));
   const renderBar = (kind: string, start: Ms, end: Ms, label: string): Html | undefined =>

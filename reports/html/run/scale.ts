@@ -1,5 +1,5 @@
 import type { Ms } from '../../../harness/base/model.ts';
-import { greatest, least } from '../../../harness/base/stats/arrays.ts';
+import { findMax, findMin } from '../../../harness/base/stats/arrays.ts';
 import { ticksBetween } from '../../charts/scale.ts';
 
 /** A logarithmic axis of detection times. */
@@ -12,10 +12,10 @@ export interface TimeScale {
 
 export function timeScale(times: readonly Ms[]): TimeScale {
   const positiveTimes = times.filter((time) => time > 0);
-  const high = 1.15 * (positiveTimes.length > 0 ? greatest(positiveTimes) : 1000);
+  const high = 1.15 * (positiveTimes.length > 0 ? findMax(positiveTimes) : 1000);
   // The axis spans at least a factor of 10, so that small differences look small, and at most a factor of
   // 10,000.
-  const low = Math.min(high / 10, Math.max(high / 1e4, least(positiveTimes) / 1.15));
+  const low = Math.min(high / 10, Math.max(high / 1e4, findMin(positiveTimes) / 1.15));
   const at = (time: Ms): number => Math.log(Math.min(high, Math.max(low, time)) / low) / Math.log(high / low);
   return {
     at,

@@ -1,6 +1,6 @@
 /** Renders a small trade-off chart for each scenario, all with the same axes. */
 import type { ScenarioResult } from '../../../harness/base/result.ts';
-import { greatest } from '../../../harness/base/stats/arrays.ts';
+import { findMax } from '../../../harness/base/stats/arrays.ts';
 import { nounForCount, pluralize } from '../../../harness/base/util/text.ts';
 import {
   getScenarioObservedTime,
@@ -104,7 +104,7 @@ function formatCaptions(
   hasNoFalsePositives: boolean,
   group: ScenarioGroup,
 ) {
-  const bound = greatest(data.points.map(({ y }) => y.high ?? 0));
+  const bound = findMax(data.points.map(({ y }) => y.high ?? 0));
   const rates =
     hasNoFalsePositives && bound > 0
       ? `none seen: < ${showNumber(bound)}/link-hour`
@@ -114,7 +114,7 @@ function formatCaptions(
       rates,
       times: hasDetectionTimes(group) ? `no crashes; pooled ${statisticOf(group)}` : 'no crashes',
     };
-  const crashes = greatest(alone.configurations.map((setting) => setting.crashes));
+  const crashes = findMax(alone.configurations.map((setting) => setting.crashes));
   const sample = crashes > 0 ? ` of ${grouped(crashes)} ${nounForCount(crashes, 'crash', 'crashes')}` : '';
   return { rates, times: `${scenarioStatistic(alone, group)}${sample}` };
 }

@@ -2,7 +2,11 @@
 
 import { refuseForeign } from '../../../base/workers/user-files.ts';
 import type { BeginWork } from '../../../base/workers/work.ts';
-import { followUpWith, groupSums, type SummingPlan } from '../../../judge/scoring/follow-up.ts';
+import {
+  createFollowUpFromScoringPlan,
+  createTrialAggregatorFactory,
+  type TrialAggregationPlan,
+} from '../../../judge/scoring/follow-up.ts';
 import type { ScoringPlan } from '../../../judge/scoring/trial.ts';
 import {
   type SimulatedPiece,
@@ -12,11 +16,11 @@ import {
 
 export const begin: BeginWork<SimulationInput, SimulatedPiece, unknown> = async (input, files) => {
   const plan = input.followUp as ScoringPlan | undefined;
-  const groups = input.groups as SummingPlan | undefined;
+  const groups = input.groups as TrialAggregationPlan | undefined;
   for (const sentPlan of [plan, groups])
     refuseForeign(sentPlan?.candidates.flatMap((candidate) => [candidate, candidate.pattern]) ?? [], files);
-  const followUp = plan && followUpWith(plan);
-  const startSum = groups && (await groupSums(groups));
+  const followUp = plan && createFollowUpFromScoringPlan(plan);
+  const startSum = groups && (await createTrialAggregatorFactory(groups));
   return (job) => {
     refuseForeign(
       job.plans.map(({ pattern }) => pattern),

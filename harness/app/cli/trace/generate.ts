@@ -1,6 +1,6 @@
 import { basename, extname } from 'node:path';
 import { Command } from '@commander-js/extra-typings';
-import { type DistributionKind, distributions } from '../../../base/stats/distributions.ts';
+import { type DistributionFamily, distributionFamilies } from '../../../base/stats/distributions.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { oneLine, printable, shellQuoted } from '../../../base/util/escape.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
@@ -24,7 +24,7 @@ ${Object.entries(models)
 Flags such as --loss override that part of the model. To remove a part, pass \`none\`, as in --loss none.
 
 Distributions, such as lognormal:median=20ms,sigma=0.5 (a plain duration such as 20ms means a constant delay):
-${Object.entries(distributions).map(formatDistributionHelp).join('\n')}
+${Object.entries(distributionFamilies).map(formatDistributionHelp).join('\n')}
   Every distribution also accepts shift, a fixed time that is added to each delay.
 
 Burst loss follows the Gilbert model: the link alternates between a good state and a bad state that drops every packet.
@@ -33,7 +33,7 @@ Burst loss follows the Gilbert model: the link alternates between a good state a
 
 The same options and seed produce the same trace. Delay, loss and the other parts of the model draw their random numbers independently. For example, changing --delay does not change which packets --loss drops.`;
 
-function formatDistributionHelp([name, { why, params, quantiles }]: [string, DistributionKind]): string {
+function formatDistributionHelp([name, { why, params, quantiles }]: [string, DistributionFamily]): string {
   const allParams = { ...params, ...(quantiles && { 'p50, …': quantiles }) };
   const settings = Object.entries(allParams).map(
     ([param, { effect }]) => `    ${param.padEnd(10)} ${effect}`,

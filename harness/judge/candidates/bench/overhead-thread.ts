@@ -7,7 +7,7 @@ import type * as detectorModule from '../../../base/detector.ts';
 import { type Detector, type DetectorDefinition, FamilyDetector } from '../../../base/detector.ts';
 import type { DetectorOverhead } from '../../../base/measured.ts';
 import type { Ms } from '../../../base/model.ts';
-import { greatest, least, median } from '../../../base/stats/arrays.ts';
+import { findMax, findMin, median } from '../../../base/stats/arrays.ts';
 import type { Estimate } from '../../../base/stats/intervals.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { messageOf } from '../../../base/util/errors.ts';
@@ -100,13 +100,13 @@ async function measureTimePerHeartbeat(
     if (medians.length <= ROUNDS) continue;
     const last = medians.slice(-ROUNDS);
     if (
-      greatest(last) <= MAX_ROUND_SPREAD_RATIO * least(last) ||
+      findMax(last) <= MAX_ROUND_SPREAD_RATIO * findMin(last) ||
       cpuTime() - timingStart > MAX_TIMING_TIME_MS
     )
       break;
   }
   const rounds = medians.slice(-ROUNDS);
-  return { value: median(rounds)!, low: least(rounds), high: greatest(rounds), n: ROUNDS };
+  return { value: median(rounds)!, low: findMin(rounds), high: findMax(rounds), n: ROUNDS };
 }
 
 /**

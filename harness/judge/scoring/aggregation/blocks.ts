@@ -4,11 +4,11 @@
  */
 import { getCrashedNode, targetsHost, targetsLinks } from '../../../base/effects.ts';
 import { linkName, type Ms, type TrialPlan } from '../../../base/model.ts';
-import type { Stretch } from '../../../base/stats/blocks.ts';
-import { oncePer } from '../../../base/stats/once.ts';
+import type { TimeBlockSeries } from '../../../base/stats/blocks.ts';
+import { memoizeWeak } from '../../../base/stats/once.ts';
 import { type Span, union } from '../../../trace/timeline.ts';
 import type { PairScore, PairScoringContext } from '../observation.ts';
-import { randomFaultLength } from '../random-faults.ts';
+import { findLongestRandomFaultDuration } from '../random-faults.ts';
 
 /** A span of scored time, cut into blocks of about equal length. */
 export class TimeBlockGrid {
@@ -39,7 +39,7 @@ export class TimeBlockGrid {
    * Returns an accumulator that sums the false positives and suspected time of each block, one pair at a
    * time.
    */
-  tally(): { add(score: PairScore): void; stretch(): Stretch } {
+  tally(): { add(score: PairScore): void; stretch(): TimeBlockSeries } {
     const zeros = (): number[] => new Array<number>(this.#observedTime.length).fill(0);
     const count = zeros();
     const suspected = zeros();
@@ -101,7 +101,7 @@ export function computeBlockLength(plan: TrialPlan): Ms {
   return Math.max(
     10 * plan.scenario.heartbeat.interval,
     findLongestFaultDuration(plan),
-    randomFaultLength(plan),
+    findLongestRandomFaultDuration(plan),
   );
 }
 
@@ -110,7 +110,7 @@ export function computeBlockLength(plan: TrialPlan): Ms {
  * that fills a whole phase is ignored, because it affects all blocks of the phase equally. Crashes are
  * ignored too, because they cause no false positives.
  */
-export const findLongestFaultDuration = oncePer((plan: TrialPlan): Ms => {
+export const findLongestFaultDuration = memoizeWeak((plan: TrialPlan): Ms => {
   const parts = new Map<string, Span[]>();
   for (const { fault, effect, from, until } of plan.faultEvents) {
     if (getCrashedNode(effect) !== undefined) continue;

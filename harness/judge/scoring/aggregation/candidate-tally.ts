@@ -3,11 +3,11 @@ import type { DetectorDefinition } from '../../../base/detector.ts';
 import type { Candidate, ClusterKind, PlannedScenario, ScenarioChecks } from '../../../base/model.ts';
 import type { CheckResult, Row } from '../../../base/result.ts';
 import { Rng } from '../../../base/stats/random.ts';
-import { Tallies } from '../../../base/stats/tally.ts';
+import { CompositeTally } from '../../../base/stats/tally.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import { stateBytes } from '../../candidates/bench/memory.ts';
 import { isProgram, isReplayed } from '../../candidates/kinds.ts';
-import { ContextTally } from '../causes/context.ts';
+import { FailedCheckContextTally } from '../causes/context.ts';
 import {
   doesThresholdApplyToRow,
   evaluateThresholds,
@@ -16,31 +16,31 @@ import {
 } from '../checks/checks.ts';
 import { ExpectationTally } from '../checks/expectations.ts';
 import { explainIfStateSizeUnmeasured } from '../checks/unmeasured.ts';
-import { addClusterEvidence, type ClusterEvidence } from '../cluster.ts';
-import { LongestTally } from '../longest.ts';
-import { detectorMetrics } from '../metrics.ts';
+import { type ClusterEvidence, mergeClusterEvidence } from '../cluster.ts';
+import { LongestFalsePositiveTally } from '../longest.ts';
+import { perCandidateMetrics } from '../metrics.ts';
 import { LatenessTally } from '../overhead/lateness.ts';
 import { computeTrafficRates, TrafficTally } from '../overhead/traffic.ts';
-import { brokenRow, metricsOf, plainRow, withFigures } from '../row.ts';
-import type { CandidateScore, Failure } from '../trial.ts';
-import { unsettledAfterWarmup } from '../warnings.ts';
+import { addFiguresToRow, buildDetectorErrorRow, buildRowWithoutFigures, computeRowMetrics } from '../row.ts';
+import type { CandidateTrialScore, ThrownDetectorFailure } from '../trial.ts';
+import { measureTimeoutDeviationAfterWarmup } from '../warnings.ts';
 import { type Evidence, EvidenceTally } from './evidence.ts';
 
 /** The part of a planned scenario that scoring needs. It contains only plain data. */
 export type ScenarioScoringInput = Pick<PlannedScenario, 'scenario' | 'seed' | 'cluster' | 'checks'>;
 
 interface CandidateTotals {
-  readonly failures: Failure[];
+  readonly failures: ThrownDetectorFailure[];
   readonly whole: EvidenceTally;
   /** One tally for each scored phase. Empty unless the scenario has several scored phases. */
   readonly phases: readonly EvidenceTally[];
   readonly expectations: readonly ExpectationTally[];
-  readonly longest: LongestTally;
+  readonly longest: LongestFalsePositiveTally;
   readonly lateness: LatenessTally;
   readonly traffic: TrafficTally;
 }
 
-export class CandidateTally extends Tallies<CandidateTotals> {
+export class CandidateTally extends CompositeTally<CandidateTotals> {
   readonly #scenario: PlannedScenario['scenario'];
   readonly #clusterKind: ClusterKind;
   readonly #simulated: boolean;
@@ -68,7 +68,7 @@ export class CandidateTally extends Tallies<CandidateTotals> {
       whole: new EvidenceTally(trials),
       phases: phases.map(() => new EvidenceTally(trials)),
       expectations: checks.expectations.map((expectation) => new ExpectationTally(expectation)),
-      longest: new LongestTally(candidate, definition),
+      longest: new LongestFalsePositiveTally(candidate, definition),
       lateness: new LatenessTally(),
       traffic: new TrafficTally(),
     });
@@ -88,7 +88,7 @@ export class CandidateTally extends Tallies<CandidateTotals> {
     return this.all.lateness;
   }
 
-  get failures(): readonly Failure[] {
+  get failures(): readonly ThrownDetectorFailure[] {
     return this.all.failures;
   }
 
@@ -114,7 +114,7 @@ export class CandidateTally extends Tallies<CandidateTotals> {
 
   add(
     trial: RecordedTrial,
-    { failures, whole, phases, expected, longest, lateness, disagreement, cluster }: CandidateScore,
+    { failures, whole, phases, expected, longest, lateness, disagreement, cluster }: CandidateTrialScore,
   ): void {
     const { trialIndex } = trial.plan;
     const { all } = this;
@@ -125,7 +125,7 @@ export class CandidateTally extends Tallies<CandidateTotals> {
     all.expectations.forEach((tally, i) => void tally.add(expected[i]));
     all.lateness.join(lateness);
     all.traffic.add(trial);
-    if (cluster) this.#cluster = addClusterEvidence(this.#cluster, cluster);
+    if (cluster) this.#cluster = mergeClusterEvidence(this.#cluster, cluster);
     if (this.failed) return;
     all.longest.add(trial, longest);
     this.#liveOnly += disagreement.liveOnly;
@@ -188,18 +188,22 @@ export class CandidateTally extends Tallies<CandidateTotals> {
 
   async row(): Promise<Row> {
     const [failure] = this.failures;
-    if (failure) return brokenRow(this.#name, failure.message);
+    if (failure) return buildDetectorErrorRow(this.#name, failure.message);
     await this.measureState();
     const phases = this.#phases.map((phase) => ({
       phase,
-      metrics: metricsOf(
+      metrics: computeRowMetrics(
         this.#evidence(phase),
-        detectorMetrics.filter(({ perPhase }) => perPhase),
+        perCandidateMetrics.filter(({ perPhase }) => perPhase),
       ),
     }));
     const evidence = this.#evidence();
     const { longest } = this.all.longest;
-    const row = withFigures(plainRow(this.#name, evidence, phases), evidence.crashes, evidence.outages);
+    const row = addFiguresToRow(
+      buildRowWithoutFigures(this.#name, evidence, phases),
+      evidence.crashes,
+      evidence.outages,
+    );
     // A model's row gets no traffic, because the model does not send the real system's messages.
     const isModel = this.#candidate.modelOf !== undefined;
     const traffic = isModel ? undefined : computeTrafficRates(evidence.cluster ?? evidence.heartbeats);
@@ -210,13 +214,13 @@ export class CandidateTally extends Tallies<CandidateTotals> {
    * Checks whether the detector is still unsettled after the warm-up. Returns undefined for a protocol, and
    * for an external program, which would take too long.
    */
-  unsettled(): ReturnType<typeof unsettledAfterWarmup> | undefined {
+  unsettled(): ReturnType<typeof measureTimeoutDeviationAfterWarmup> | undefined {
     if (isProgram(this.#candidate.file) || this.#candidate.pattern) return undefined;
-    return unsettledAfterWarmup(this.#definition, this.#candidate, this.#scenario);
+    return measureTimeoutDeviationAfterWarmup(this.#definition, this.#candidate, this.#scenario);
   }
 
-  context(): ContextTally {
-    return new ContextTally(this.#candidate, this.#definition);
+  context(): FailedCheckContextTally {
+    return new FailedCheckContextTally(this.#candidate, this.#definition);
   }
 
   /** Returns the evidence of one phase, or of all scored time if `phase` is omitted. */

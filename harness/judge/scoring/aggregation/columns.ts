@@ -3,8 +3,8 @@
  * compared.
  */
 import type { PerTrialValues, ScenarioResult, TrialBlockValues } from '../../../base/result.ts';
-import type { Stretch } from '../../../base/stats/blocks.ts';
-import { amountsOf } from '../../../base/stats/rates.ts';
+import type { TimeBlockSeries } from '../../../base/stats/blocks.ts';
+import { getBlockValues } from '../../../base/stats/rates.ts';
 import { wholeMicroseconds } from '../../../base/util/units.ts';
 import type { FirstTrialsBuffer } from './first-trials.ts';
 import { mergeAdjacentBlocks, type TimeBlockTally } from './stretches.ts';
@@ -30,10 +30,10 @@ export function buildPerTrialColumns(
 ): PerTrialColumns {
   const byTrial = time.byTrial();
   const maxCellsPerTrial = Math.max(1, Math.floor(MAX_CELLS / byTrial.length));
-  const cells = (what: keyof Stretch): TrialBlockValues =>
+  const cells = (what: keyof TimeBlockSeries): TrialBlockValues =>
     byTrial.map((stretches) =>
       mergeAdjacentBlocks(
-        stretches.flatMap((stretch) => amountsOf(stretch, what)),
+        stretches.flatMap((stretch) => getBlockValues(stretch, what)),
         maxCellsPerTrial,
       ).map(wholeMicroseconds),
     );

@@ -1,10 +1,14 @@
 import { expect, test } from 'vitest';
 import { FrequencyTally } from '../../../base/stats/frequencies.ts';
-import { curveOf, detectionQuantile, quantileInterval } from '../../../base/stats/survival.ts';
+import {
+  findCurveQuantile,
+  kaplanMeierFromFrequencies,
+  quantileConfidenceInterval,
+} from '../../../base/stats/survival.ts';
 import { plan } from '../../../dev/testing/scenarios.ts';
 import { scenarioOf, simulated } from '../../../dev/testing/simulated.ts';
 import { resolveCandidates } from '../../candidates/resolve.ts';
-import { scoringPlan, TrialScorer } from '../trial.ts';
+import { buildScoringPlan, TrialScorer } from '../trial.ts';
 
 const NONE = { times: [], counts: [] };
 
@@ -12,7 +16,7 @@ const NONE = { times: [], counts: [] };
 function curveWith(times: readonly number[], mostExact: number) {
   const tally = new FrequencyTally(mostExact);
   for (const time of times) tally.add(time);
-  return curveOf({ detected: tally.parts, missed: NONE, censored: NONE }, 1);
+  return kaplanMeierFromFrequencies({ detected: tally.parts, missed: NONE, censored: NONE }, 1);
 }
 
 test('the rounded times of long runs change quantiles by less than a fifth of what chance does', async () => {
@@ -27,15 +31,15 @@ test('the rounded times of long runs change quantiles by less than a fifth of wh
   });
   const uses = ['fixed', 'phi', 'chen'].map((use) => ({ use, with: {}, grid: {} }));
   const { candidates } = await resolveCandidates(uses, 100, '.');
-  const scorer = await TrialScorer.create(scoringPlan(scenarioOf([long], candidates)));
+  const scorer = await TrialScorer.create(buildScoringPlan(scenarioOf([long], candidates)));
   for (const score of scorer.score(await simulated(long)).candidates) {
     const times = score!.whole.crashes.map(({ time }) => time);
     expect(times.length).toBeGreaterThan(1000);
     const exact = curveWith(times, times.length);
     const rounded = curveWith(times, 0);
     for (const share of [0.5, 0.9, 0.99]) {
-      const { low, high } = quantileInterval(exact, share);
-      const change = Math.abs(detectionQuantile(rounded, share)! - detectionQuantile(exact, share)!);
+      const { low, high } = quantileConfidenceInterval(exact, share);
+      const change = Math.abs(findCurveQuantile(rounded, share)! - findCurveQuantile(exact, share)!);
       expect(change).toBeLessThan((high! - low!) / 2 / 5);
     }
   }

@@ -3,18 +3,18 @@
  * observer's outcome is called a *view*.
  */
 import { sum } from '../../../base/stats/arrays.ts';
-import { oncePer } from '../../../base/stats/once.ts';
+import { memoizeWeak } from '../../../base/stats/once.ts';
 import {
   type CrashOutcome,
-  curveOf,
-  DetectionTally,
-  type IncidenceStep,
-  type Outcome,
-  sumOfTimes,
-  type TimesByOutcome,
-  type Views,
+  type DetectionCurveStep,
+  type DetectionOutcome,
+  type DetectionTimesByOutcome,
+  DetectionTimeTally,
+  kaplanMeierFromFrequencies,
+  mergeDetectionTimes,
+  type PerObserver,
 } from '../../../base/stats/survival.ts';
-import { Tallies } from '../../../base/stats/tally.ts';
+import { CompositeTally } from '../../../base/stats/tally.ts';
 
 /** The detection statistics of a set of crashes, partitions or write outages. */
 export interface EventDetectionStats {
@@ -24,11 +24,11 @@ export interface EventDetectionStats {
   /** The sum over all events of the squared number of views, which gives the effective sample size. */
   readonly squares: number;
   /** The detection time of every observer. */
-  readonly times: TimesByOutcome;
+  readonly times: DetectionTimesByOutcome;
   /** The detection time of each event's fastest observer. */
-  readonly first: TimesByOutcome;
+  readonly first: DetectionTimesByOutcome;
   /** The detection time of each event's slowest observer. */
-  readonly last: TimesByOutcome;
+  readonly last: DetectionTimesByOutcome;
 }
 
 export interface CrashDetectionStats extends EventDetectionStats {
@@ -49,15 +49,18 @@ export interface CrashDetectionStats extends EventDetectionStats {
 export function getDetectionCurve(
   events: EventDetectionStats,
   by: 'times' | 'first' | 'last' = 'times',
-): readonly IncidenceStep[] {
+): readonly DetectionCurveStep[] {
   const curves = getCurveCache(events);
-  curves[by] ??= curveOf(events[by], by === 'times' ? computeEffectiveSampleSize(events) / events.views : 1);
+  curves[by] ??= kaplanMeierFromFrequencies(
+    events[by],
+    by === 'times' ? computeEffectiveSampleSize(events) / events.views : 1,
+  );
   return curves[by];
 }
 
 /** A cache of the detection curves, because several quantiles need the same curve. */
-const getCurveCache = oncePer(
-  (_: EventDetectionStats): { [by in 'times' | 'first' | 'last']?: readonly IncidenceStep[] } => ({}),
+const getCurveCache = memoizeWeak(
+  (_: EventDetectionStats): { [by in 'times' | 'first' | 'last']?: readonly DetectionCurveStep[] } => ({}),
 );
 
 /**
@@ -75,13 +78,13 @@ const emptyEventTotals = () => ({
   /**
    * The events with a single observer, which is both the first and the last. Most events are of this kind.
    */
-  alone: new DetectionTally(),
-  times: new DetectionTally(),
-  first: new DetectionTally(),
-  last: new DetectionTally(),
+  alone: new DetectionTimeTally(),
+  times: new DetectionTimeTally(),
+  first: new DetectionTimeTally(),
+  last: new DetectionTimeTally(),
 });
 
-export class EventDetectionTally extends Tallies<ReturnType<typeof emptyEventTotals>> {
+export class EventDetectionTally extends CompositeTally<ReturnType<typeof emptyEventTotals>> {
   constructor() {
     super(emptyEventTotals());
   }
@@ -91,7 +94,7 @@ export class EventDetectionTally extends Tallies<ReturnType<typeof emptyEventTot
    * @param lasting The views of the observers that did not crash themselves, or all views if every observer
    * crashed.
    */
-  add(views: Views<Outcome>, lasting: Views<Outcome> = views): void {
+  add(views: PerObserver<DetectionOutcome>, lasting: PerObserver<DetectionOutcome> = views): void {
     const { all } = this;
     all.count++;
     all.views += views.length;
@@ -109,19 +112,20 @@ export class EventDetectionTally extends Tallies<ReturnType<typeof emptyEventTot
   events(): EventDetectionStats {
     const { alone, times, first, last, ...counts } = this.parts;
     if (counts.views === counts.count) return { ...counts, times: alone, first: alone, last: alone };
-    const withAlone = (shared: TimesByOutcome): TimesByOutcome => sumOfTimes([alone, shared]);
+    const withAlone = (shared: DetectionTimesByOutcome): DetectionTimesByOutcome =>
+      mergeDetectionTimes([alone, shared]);
     return { ...counts, times: withAlone(times), first: withAlone(first), last: withAlone(last) };
   }
 }
 
-function findFirstDetection(views: Views<Outcome>): Outcome {
+function findFirstDetection(views: PerObserver<DetectionOutcome>): DetectionOutcome {
   const detections = views.filter(({ kind }) => kind === 'detected');
   return detections.length > 0
     ? detections.reduce((a, b) => (b.time < a.time ? b : a))
     : findLastDetection(views);
 }
 
-function findLastDetection(views: Views<Outcome>): Outcome {
+function findLastDetection(views: PerObserver<DetectionOutcome>): DetectionOutcome {
   const undetected = views.find(({ kind }) => kind !== 'detected');
   return undetected ?? views.reduce((a, b) => (b.time > a.time ? b : a));
 }
@@ -134,12 +138,12 @@ const emptyCrashTotals = () => ({
   noticed: 0,
 });
 
-export class CrashDetectionTally extends Tallies<ReturnType<typeof emptyCrashTotals>> {
+export class CrashDetectionTally extends CompositeTally<ReturnType<typeof emptyCrashTotals>> {
   constructor() {
     super(emptyCrashTotals());
   }
 
-  add(views: Views<CrashOutcome>): void {
+  add(views: PerObserver<CrashOutcome>): void {
     const { all } = this;
     // An observer that crashed too can no longer detect anything.
     const lasting = views.filter(({ observerEnded }) => !observerEnded);
@@ -165,7 +169,9 @@ export function sumEventDetectionStats<T extends EventDetectionStats>(scenarios:
     const values = scenarios.map((events) => events[name]);
     return [
       name,
-      typeof values[0] === 'number' ? sum(values as number[]) : sumOfTimes(values as TimesByOutcome[]),
+      typeof values[0] === 'number'
+        ? sum(values as number[])
+        : mergeDetectionTimes(values as DetectionTimesByOutcome[]),
     ];
   });
   return Object.fromEntries(added);

@@ -1,14 +1,18 @@
 /** Accumulates a candidate's *evidence*: everything that was measured, pooled over node pairs and trials. */
 
 import type { Rng } from '../../../base/stats/random.ts';
-import { joinedLists, listOf, type ViewList } from '../../../base/stats/restricted-mean.ts';
-import type { Outcome } from '../../../base/stats/survival.ts';
-import { Most, Tallies } from '../../../base/stats/tally.ts';
+import {
+  type CrashOutcomeColumns,
+  concatCrashOutcomeColumns,
+  packCrashOutcomes,
+} from '../../../base/stats/restricted-mean.ts';
+import type { DetectionOutcome } from '../../../base/stats/survival.ts';
+import { CompositeTally, MaxTally } from '../../../base/stats/tally.ts';
 import type { ClusterEvidence } from '../cluster.ts';
 import { type LatenessTally, mergeLatenessTallies } from '../overhead/lateness.ts';
 import type { SentTraffic } from '../overhead/traffic.ts';
 import type { OpinionChangeDelay } from '../partition-waits.ts';
-import { groups, type ScopeScore } from '../scope.ts';
+import { groupObservationsByEvent, type ScopeScore } from '../scope.ts';
 import { buildPerTrialColumns, type PerTrialColumns } from './columns.ts';
 import {
   type CrashDetectionStats,
@@ -27,7 +31,7 @@ export interface Evidence
     Pick<ScopeScore, 'stretches' | 'maxPairsPerFault' | 'longestPersistent'> {
   readonly crashes: CrashDetectionStats;
   /** The individual crashes of the first trials, with each observer's outcome. */
-  readonly firstCrashes: ViewList;
+  readonly firstCrashes: CrashOutcomeColumns;
   /** The partitions, with the time until the peer was suspected on each partitioned link. */
   readonly unreachable: EventDetectionStats;
   /** The healed partitions, with the time until the peer was trusted again on each link. */
@@ -54,14 +58,14 @@ const emptyEvidenceTotals = (plannedTrials: number) => ({
   unreachable: new EventDetectionTally(),
   retrust: new EventDetectionTally(),
   outages: new EventDetectionTally(),
-  maxPairsPerFault: new Most(1),
-  longestPersistent: new Most(0),
+  maxPairsPerFault: new MaxTally(1),
+  longestPersistent: new MaxTally(0),
   first: new FirstTrialsBuffer(),
   time: new TimeBlockTally(plannedTrials),
 });
 
 /** Accumulates one candidate's evidence, trial by trial. */
-export class EvidenceTally extends Tallies<ReturnType<typeof emptyEvidenceTotals>> {
+export class EvidenceTally extends CompositeTally<ReturnType<typeof emptyEvidenceTotals>> {
   constructor(plannedTrials: number) {
     super(emptyEvidenceTotals(plannedTrials));
   }
@@ -75,7 +79,7 @@ export class EvidenceTally extends Tallies<ReturnType<typeof emptyEvidenceTotals
     const { all } = this;
     const { crashes } = score;
     all.sums.add(trialIndex, score);
-    for (const views of groups(crashes, ({ crash }) => crash)) all.crashes.add(views);
+    for (const views of groupObservationsByEvent(crashes, ({ crash }) => crash)) all.crashes.add(views);
     for (const waits of score.unreachable) all.unreachable.add(waits.map(waitToOutcome));
     for (const waits of score.retrust) all.retrust.add(waits.map(waitToOutcome));
     for (const outage of score.outages) all.outages.add([outage]);
@@ -101,7 +105,9 @@ export class EvidenceTally extends Tallies<ReturnType<typeof emptyEvidenceTotals
       unreachable: unreachable.events(),
       retrust: retrust.events(),
       outages: outages.events(),
-      firstCrashes: listOf(first.parts.flatMap((trial) => groups(trial.crashes, ({ crash }) => crash))),
+      firstCrashes: packCrashOutcomes(
+        first.parts.flatMap((trial) => groupObservationsByEvent(trial.crashes, ({ crash }) => crash)),
+      ),
       stretches: time.byTrial().flat(),
       maxPairsPerFault: maxPairsPerFault.parts,
       longestPersistent: longestPersistent.parts,
@@ -115,7 +121,7 @@ export class EvidenceTally extends Tallies<ReturnType<typeof emptyEvidenceTotals
  * Converts the wait for a change of opinion into a detection outcome, so that the statistics for crashes
  * apply.
  */
-function waitToOutcome({ time, seen }: OpinionChangeDelay): Outcome {
+function waitToOutcome({ time, seen }: OpinionChangeDelay): DetectionOutcome {
   return { kind: seen ? 'detected' : 'censored', time };
 }
 
@@ -127,7 +133,7 @@ export function poolEvidence(scenarios: readonly Evidence[], random: Rng): Evide
       ZERO_CANDIDATE_SUMS,
     ),
     crashes: sumEventDetectionStats(scenarios.map(({ crashes }) => crashes)),
-    firstCrashes: joinedLists(scenarios.map(({ firstCrashes }) => firstCrashes)),
+    firstCrashes: concatCrashOutcomeColumns(scenarios.map(({ firstCrashes }) => firstCrashes)),
     unreachable: sumEventDetectionStats(scenarios.map(({ unreachable }) => unreachable)),
     retrust: sumEventDetectionStats(scenarios.map(({ retrust }) => retrust)),
     outages: sumEventDetectionStats(scenarios.map(({ outages }) => outages)),

@@ -4,8 +4,8 @@ import type { Figures, PooledResult, Row, ScenarioResult } from '../../../base/r
 import type { Estimate } from '../../../base/stats/intervals.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { checkHeap } from '../../../base/util/memory.ts';
-import { sumOf } from '../figures.ts';
-import { plainRow } from '../row.ts';
+import { poolFigures } from '../figures.ts';
+import { buildRowWithoutFigures } from '../row.ts';
 import { type Evidence, poolEvidence } from './evidence.ts';
 import { poolCountEstimates } from './pooled-rate.ts';
 import { compactBlocksForPooling } from './stretches.ts';
@@ -59,7 +59,7 @@ function poolGroup(scenarios: readonly ScoredScenario[]): PooledResult | undefin
       ),
     );
     if (evidence.length < pooled.length || candidateRows.length < pooled.length) return [];
-    const row = plainRow(first, poolEvidence(evidence, random.fork(label)));
+    const row = buildRowWithoutFigures(first, poolEvidence(evidence, random.fork(label)));
     return [attachPooledFigures(row, candidateRows)];
   });
   if (rows.length === 0) return undefined;
@@ -86,7 +86,7 @@ export function attachPooledFigures<T extends Pick<Row, 'metrics'>>(
   row: T,
   parts: readonly Row[],
 ): T & Pick<Row, 'figures'> {
-  const figures = sumOf(parts);
+  const figures = poolFigures(parts);
   const observed = parts.filter((part) => part.figures.observedTime > 0);
   const pooledMetric = (id: string, estimate: Estimate): Estimate => {
     if (observed.length === 0) return estimate;

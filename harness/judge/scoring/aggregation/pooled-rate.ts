@@ -6,9 +6,9 @@
 
 import { EMPTY_ESTIMATE, finiteOrNull } from '../../../base/result/values.ts';
 import type { Figures } from '../../../base/result.ts';
-import { greatest, sum } from '../../../base/stats/arrays.ts';
+import { findMax, sum } from '../../../base/stats/arrays.ts';
 import type { Estimate } from '../../../base/stats/intervals.ts';
-import { hourlyRate } from '../../../base/stats/mistakes.ts';
+import { computeHourlyRate } from '../../../base/stats/mistakes.ts';
 import { HOUR } from '../../../base/util/units.ts';
 
 export type ScenarioFalsePositiveRate = Pick<Figures, 'falsePositives' | 'observedTime' | 'perHour'>;
@@ -23,9 +23,9 @@ export function poolFalsePositiveRates(scenarios: readonly ScenarioFalsePositive
   const time = sum(observed.map(({ observedTime }) => observedTime));
   const { value, low, high } = poolCountEstimates(observed.map(toCountEstimate));
   return {
-    value: hourlyRate(value, time),
-    low: hourlyRate(low, time),
-    high: high === null ? null : hourlyRate(high, time),
+    value: computeHourlyRate(value, time),
+    low: computeHourlyRate(low, time),
+    high: high === null ? null : computeHourlyRate(high, time),
   };
 }
 
@@ -59,7 +59,7 @@ export function poolCountEstimates(counts: readonly Estimate[]): PooledCount {
     high: high ?? Number.POSITIVE_INFINITY,
   }));
   const nonZero = bounded.filter(({ value }) => value > 0);
-  const zeroCountBound = greatest([0, ...bounded.filter(({ value }) => value === 0).map(({ high }) => high)]);
+  const zeroCountBound = findMax([0, ...bounded.filter(({ value }) => value === 0).map(({ high }) => high)]);
   const total = sum(nonZero.map(({ value }) => value));
   const below = Math.hypot(...nonZero.map(({ value, low }) => value - low));
   const above = Math.hypot(zeroCountBound, ...nonZero.map(({ value, high }) => high - value));

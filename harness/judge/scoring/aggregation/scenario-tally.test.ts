@@ -10,7 +10,7 @@ import type { RecordedTrial } from '../../../trace/trace.ts';
 import { resolveCandidates } from '../../candidates/resolve.ts';
 import { readScenarioChecks } from '../checks/checks.ts';
 import { mergeLatenessTallies } from '../overhead/lateness.ts';
-import { scoringPlan, TrialScorer } from '../trial.ts';
+import { buildScoringPlan, TrialScorer } from '../trial.ts';
 import { ScenarioTally, type SerializedScenarioTally } from './scenario-tally.ts';
 
 /** Crashes, false positives, and expectations that some trials do not meet. */
@@ -57,7 +57,7 @@ async function tallies(trialCount: number, indexes: readonly number[]) {
   expect(problems).toEqual([]);
   const plans = simulatedOnce.map(({ plan }) => ({ ...plan, scenario: body }));
   const judged = { ...scenarioOf(plans, candidates), scenario: body, checks };
-  const plan = scoringPlan(judged);
+  const plan = buildScoringPlan(judged);
   const scorer = await TrialScorer.create(plan);
   const scored = indexes.map((trialIndex, i) => {
     const place = i % plans.length;

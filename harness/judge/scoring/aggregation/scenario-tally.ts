@@ -4,10 +4,10 @@
  */
 import type { DetectorDefinition } from '../../../base/detector.ts';
 import type { Candidate } from '../../../base/model.ts';
-import { Most, Tallies } from '../../../base/stats/tally.ts';
+import { CompositeTally, MaxTally } from '../../../base/stats/tally.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import { FaultDeliveryTally } from '../delivery/list.ts';
-import { DescriptionTally } from '../description.ts';
+import { ScenarioDescriptionTally } from '../description.ts';
 import { OverheadTally } from '../overhead/overhead.ts';
 import type { TrialScore } from '../trial.ts';
 import { findLongestFaultDuration } from './blocks.ts';
@@ -16,18 +16,18 @@ import { CandidateTally, type ScenarioScoringInput } from './candidate-tally.ts'
 interface ScenarioTotals {
   trialCount: number;
   readonly candidates: readonly CandidateTally[];
-  readonly description: DescriptionTally;
+  readonly description: ScenarioDescriptionTally;
   readonly overhead: OverheadTally;
   readonly deliveries: FaultDeliveryTally;
   /** The first problem that showed the scoring itself to be broken. Undefined if there was none. */
   control: string | undefined;
-  readonly longestFault: Most;
+  readonly longestFault: MaxTally;
 }
 
 /** The contents of a `ScenarioTally` for some of the trials, as plain data that another process can merge. */
 export type SerializedScenarioTally = ScenarioTally['parts'];
 
-export class ScenarioTally extends Tallies<ScenarioTotals> {
+export class ScenarioTally extends CompositeTally<ScenarioTotals> {
   /** @param phases The names of the scored phases. Empty unless the scenario has several. */
   constructor(
     scenario: ScenarioScoringInput,
@@ -40,11 +40,11 @@ export class ScenarioTally extends Tallies<ScenarioTotals> {
       candidates: candidates.map(
         (candidate, i) => new CandidateTally(scenario, candidate, definitions[i]!, phases),
       ),
-      description: new DescriptionTally(),
+      description: new ScenarioDescriptionTally(),
       overhead: new OverheadTally(),
       deliveries: new FaultDeliveryTally(),
       control: undefined,
-      longestFault: new Most(0),
+      longestFault: new MaxTally(0),
     });
   }
 

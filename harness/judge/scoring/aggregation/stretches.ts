@@ -3,8 +3,8 @@
  * merged into longer ones, so that memory use stays bounded.
  */
 import { sum } from '../../../base/stats/arrays.ts';
-import type { Stretch } from '../../../base/stats/blocks.ts';
-import { amountsOf } from '../../../base/stats/rates.ts';
+import type { TimeBlockSeries } from '../../../base/stats/blocks.ts';
+import { getBlockValues } from '../../../base/stats/rates.ts';
 import { wholeMicroseconds } from '../../../base/util/units.ts';
 
 /** Above this number of blocks, neighbouring blocks are merged, and consecutive trials too if necessary. */
@@ -23,7 +23,7 @@ interface StretchParts {
    * than its trial.
    */
   readonly isJoined: boolean;
-  readonly entries: readonly (readonly [index: number, stretches: readonly Stretch[]])[];
+  readonly entries: readonly (readonly [index: number, stretches: readonly TimeBlockSeries[]])[];
 }
 
 /**
@@ -37,7 +37,7 @@ export class TimeBlockTally {
   #maxBlocksPerEntry = Number.POSITIVE_INFINITY;
   readonly #planned: number;
   readonly #maxBlocks: number;
-  #trials = new Map<number, readonly Stretch[]>();
+  #trials = new Map<number, readonly TimeBlockSeries[]>();
   #blocks = 0;
 
   /** @param planned The number of planned trials, which determines how blocks are merged. */
@@ -48,7 +48,7 @@ export class TimeBlockTally {
     if (planned > maxBlocks) this.#startMerging();
   }
 
-  add(trialIndex: number, stretches: readonly Stretch[]): void {
+  add(trialIndex: number, stretches: readonly TimeBlockSeries[]): void {
     this.#blocks += sum(stretches.map(({ count }) => count.length));
     if (this.#blocks > this.#maxBlocks && !this.#isJoined) this.#startMerging();
     this.#put(trialIndex, stretches);
@@ -80,7 +80,7 @@ export class TimeBlockTally {
   }
 
   /** Returns the stretches in trial order, with one entry per trial or per group of merged trials. */
-  byTrial(): readonly (readonly Stretch[])[] {
+  byTrial(): readonly (readonly TimeBlockSeries[])[] {
     return [...this.#trials].sort(([a], [b]) => a - b).map(([, stretches]) => stretches);
   }
 
@@ -92,7 +92,7 @@ export class TimeBlockTally {
     for (const [trialIndex, stretches] of trials) this.#put(trialIndex, stretches);
   }
 
-  #put(trialIndex: number, stretches: readonly Stretch[]): void {
+  #put(trialIndex: number, stretches: readonly TimeBlockSeries[]): void {
     if (!this.#isJoined) {
       this.#trials.set(trialIndex, stretches);
       return;
@@ -105,33 +105,36 @@ export class TimeBlockTally {
 }
 
 /** Merges a scenario's blocks of time down to the number that is kept for pooling. */
-export function compactBlocksForPooling(stretches: readonly Stretch[]): Stretch[] {
+export function compactBlocksForPooling(stretches: readonly TimeBlockSeries[]): TimeBlockSeries[] {
   const tally = new TimeBlockTally(stretches.length, MAX_POOLED_BLOCKS);
   for (const [i, stretch] of stretches.entries()) tally.add(i, [stretch]);
   return tally.byTrial().flat();
 }
 
-function mergeStretches(stretches: readonly Stretch[], maxBlocks: number): Stretch {
+function mergeStretches(stretches: readonly TimeBlockSeries[], maxBlocks: number): TimeBlockSeries {
   // Rounding to whole microseconds makes the sums exact, so that the order of trials does not matter.
-  const cells = (what: keyof Stretch): number[] =>
+  const cells = (what: keyof TimeBlockSeries): number[] =>
     mergeAdjacentBlocks(
-      stretches.flatMap((stretch) => amountsOf(stretch, what)),
+      stretches.flatMap((stretch) => getBlockValues(stretch, what)),
       maxBlocks,
     ).map(wholeMicroseconds);
   return buildStretch(stretches, cells);
 }
 
-function addStretches(a: Stretch, b: Stretch): Stretch {
-  const cells = (what: keyof Stretch): number[] => {
-    const amountsA = amountsOf(a, what);
-    const amountsB = amountsOf(b, what);
+function addStretches(a: TimeBlockSeries, b: TimeBlockSeries): TimeBlockSeries {
+  const cells = (what: keyof TimeBlockSeries): number[] => {
+    const amountsA = getBlockValues(a, what);
+    const amountsB = getBlockValues(b, what);
     const longer = amountsA.length > amountsB.length ? amountsA : amountsB;
     return longer.map((_, i) => wholeMicroseconds((amountsA[i] ?? 0) + (amountsB[i] ?? 0)));
   };
   return buildStretch([a, b], cells);
 }
 
-function buildStretch(parts: readonly Stretch[], cells: (what: keyof Stretch) => readonly number[]): Stretch {
+function buildStretch(
+  parts: readonly TimeBlockSeries[],
+  cells: (what: keyof TimeBlockSeries) => readonly number[],
+): TimeBlockSeries {
   return {
     count: cells('count'),
     observedTime: cells('observedTime'),

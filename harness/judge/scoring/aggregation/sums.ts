@@ -5,7 +5,7 @@
 import type { Ms } from '../../../base/model.ts';
 import { wholeMicroseconds } from '../../../base/util/units.ts';
 import type { FalsePositiveCause } from '../observation.ts';
-import { NO_READMISSIONS, type Readmissions } from '../persistence.ts';
+import { type PeerReadmissionCounts, ZERO_READMISSION_COUNTS } from '../persistence.ts';
 
 export interface CandidateSums {
   /** The number of crashes that were planned in scored time. */
@@ -23,7 +23,7 @@ export interface CandidateSums {
   readonly excused: FalsePositiveCounts;
   /** The number of suspicions that outlasted their allowance, and how many of them never ended. */
   readonly persistent: { readonly count: number; readonly endless: number };
-  readonly readmissions: Readmissions;
+  readonly readmissions: PeerReadmissionCounts;
   readonly observedTime: Ms;
   /** The number of independent blocks of time that contain observed time. */
   readonly blocks: number;
@@ -58,7 +58,7 @@ export const ZERO_CANDIDATE_SUMS: CandidateSums = {
   falsePositives: ZERO_FALSE_POSITIVE_COUNTS,
   excused: ZERO_FALSE_POSITIVE_COUNTS,
   persistent: { count: 0, endless: 0 },
-  readmissions: NO_READMISSIONS,
+  readmissions: ZERO_READMISSION_COUNTS,
   observedTime: 0,
   blocks: 0,
   suspected: 0,

@@ -1,16 +1,21 @@
 /** Likely causes of false positives: what triggered them, and where most of them happened. */
 import type { Ms } from '../../../base/model.ts';
-import { greatest, median, sum } from '../../../base/stats/arrays.ts';
+import { findMax, median, sum } from '../../../base/stats/arrays.ts';
 import { formatDurationAbbreviated } from '../../../base/util/format-time.ts';
-import { type Cause, type FailureContext, type FalsePositiveInContext, MOST } from './context.ts';
+import {
+  type FailedCheckCause,
+  type FailedCheckContext,
+  type FalsePositiveInContext,
+  MIN_FRACTION_EXPLAINED_BY_CAUSE,
+} from './context.ts';
 
 /** The set of false positives that a check covers. Subsets are weighted either by count or by duration. */
-export class FalsePositives {
+export class WeightedFalsePositiveSet {
   readonly all: readonly FalsePositiveInContext[];
-  readonly context: FailureContext;
+  readonly context: FailedCheckContext;
   readonly #byDuration: boolean;
 
-  constructor(all: readonly FalsePositiveInContext[], context: FailureContext, byDuration: boolean) {
+  constructor(all: readonly FalsePositiveInContext[], context: FailedCheckContext, byDuration: boolean) {
     this.all = all;
     this.context = context;
     this.#byDuration = byDuration;
@@ -38,7 +43,9 @@ export class FalsePositives {
     matches: (falsePositive: FalsePositiveInContext) => boolean,
   ): readonly FalsePositiveInContext[] | undefined {
     const matching = this.all.filter((falsePositive) => !falsePositive.persisted && matches(falsePositive));
-    return matching.length > 0 && this.share(matching) >= MOST ? matching : undefined;
+    return matching.length > 0 && this.share(matching) >= MIN_FRACTION_EXPLAINED_BY_CAUSE
+      ? matching
+      : undefined;
   }
 
   #weight(matching: readonly FalsePositiveInContext[]): number {
@@ -50,12 +57,12 @@ export class FalsePositives {
  * The cause for suspicions that outlasted their allowance. It is reported even for a few cases, because each
  * is a bug in the detector that no timeout can fix.
  */
-export const persistence: Cause<FalsePositives> = {
+export const persistentSuspicionCause: FailedCheckCause<WeightedFalsePositiveSet> = {
   id: 'not-trusted-again',
   sentence: (falsePositives) => {
     const matching = falsePositives.all.filter(({ isPersistent }) => isPersistent);
     if (matching.length === 0) return undefined;
-    const longest = greatest(matching.map(({ at, until }) => until - at));
+    const longest = findMax(matching.map(({ at, until }) => until - at));
     return `in ${falsePositives.countOf(matching)}, a reachable peer stayed suspected past the allowance (for up to ${formatDurationAbbreviated(longest)})`;
   },
 };
@@ -64,7 +71,7 @@ export const persistence: Cause<FalsePositives> = {
  * The possible triggers of false positives. The first trigger that explains most of the false positives is
  * reported.
  */
-export const mechanisms: readonly Cause<FalsePositives>[] = [
+export const falsePositiveTriggerCauses: readonly FailedCheckCause<WeightedFalsePositiveSet>[] = [
   {
     id: 'observer-stalled',
     sentence: (falsePositives) => {
@@ -92,7 +99,7 @@ export const mechanisms: readonly Cause<FalsePositives>[] = [
         ({ cause, cut, at }) => cause === 'partition' && !!cut && cut.until <= at,
       );
       if (!matching) return undefined;
-      const after = greatest(matching.map(({ at, cut }) => at - cut!.until));
+      const after = findMax(matching.map(({ at, cut }) => at - cut!.until));
       return `${falsePositives.countOf(matching)} occurred within ${formatDurationAbbreviated(after)} after a partition healed`;
     },
   },
@@ -111,7 +118,7 @@ export const mechanisms: readonly Cause<FalsePositives>[] = [
     sentence: (falsePositives) => {
       const matching = falsePositives.most(({ lag, at, until }) => lag > 0 && lag >= until - at);
       if (!matching) return undefined;
-      const lag = greatest(matching.map((falsePositive) => falsePositive.lag));
+      const lag = findMax(matching.map((falsePositive) => falsePositive.lag));
       return `a busy host caused ${falsePositives.countOf(matching)}: they were no longer than the observer’s event-loop lag (up to ${formatDurationAbbreviated(lag)})`;
     },
   },
@@ -122,7 +129,7 @@ export const mechanisms: readonly Cause<FalsePositives>[] = [
       if (!memory || !Number.isFinite(memory) || warmingUp > 0.5) return undefined;
       const matching = falsePositives.most(({ heard }) => heard < memory);
       if (!matching) return undefined;
-      const heard = greatest(matching.map((falsePositive) => falsePositive.heard));
+      const heard = findMax(matching.map((falsePositive) => falsePositive.heard));
       return `${falsePositives.countOf(matching)} occurred within ${heard} heartbeats of a node starting, before the detector had filled its ${memory}-heartbeat window`;
     },
   },
@@ -145,7 +152,7 @@ export const mechanisms: readonly Cause<FalsePositives>[] = [
         ({ cause, lost, timeout }) => cause === 'clean' && lost > 0 && (lost + 1) * interval >= timeout,
       );
       if (!matching) return undefined;
-      const minLost = -greatest(matching.map(({ lost }) => -lost));
+      const minLost = -findMax(matching.map(({ lost }) => -lost));
       const losses = minLost === 1 ? 'a lost heartbeat' : `${minLost} or more consecutive lost heartbeats`;
       return `${falsePositives.countOf(matching)} followed ${losses}. With a heartbeat every ${formatDurationAbbreviated(interval)}, the resulting gap outlasts the timeout (median ${formatMedianTimeout(matching)})`;
     },
@@ -189,7 +196,7 @@ const BURST_WINDOW_FRACTION = 0.02;
  * Causes that say where false positives were concentrated: in a burst, a phase, a peer or an observer. A
  * place that covers most of the observed time is not reported.
  */
-export const places: readonly Cause<FalsePositives>[] = [
+export const falsePositiveConcentrationCauses: readonly FailedCheckCause<WeightedFalsePositiveSet>[] = [
   {
     id: 'burst',
     sentence: (falsePositives) => {
@@ -203,7 +210,10 @@ export const places: readonly Cause<FalsePositives>[] = [
       const largestBurst = [...Map.groupBy(triggered, ({ trial }) => trial).values()]
         .map((inTrial) => findLargestBurst(inTrial, windowMs))
         .reduce((best, burst) => (burst.length > best.length ? burst : best), []);
-      if (largestBurst.length < MIN_CONCENTRATED_FALSE_POSITIVES || falsePositives.share(largestBurst) < MOST)
+      if (
+        largestBurst.length < MIN_CONCENTRATED_FALSE_POSITIVES ||
+        falsePositives.share(largestBurst) < MIN_FRACTION_EXPLAINED_BY_CAUSE
+      )
         return undefined;
       const span = largestBurst.at(-1)!.at - largestBurst[0]!.at;
       return `${falsePositives.countOf(largestBurst)} occurred in a single ${formatDurationAbbreviated(span)} burst in trial ${largestBurst[0]!.trial + 1}`;
@@ -223,7 +233,7 @@ export const places: readonly Cause<FalsePositives>[] = [
     },
   },
   ...(['sender', 'observer'] as const).map(
-    (role): Cause<FalsePositives> => ({
+    (role): FailedCheckCause<WeightedFalsePositiveSet> => ({
       id: role === 'sender' ? 'one-peer' : 'one-observer',
       sentence: (falsePositives) => {
         const { senders, observers } = falsePositives.context;

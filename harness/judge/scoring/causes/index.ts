@@ -4,13 +4,18 @@
  */
 import type { Expectation, ScenarioChecks, Threshold } from '../../../base/model.ts';
 import type { CheckResult } from '../../../base/result.ts';
-import { greatest } from '../../../base/stats/arrays.ts';
-import { metricNamed } from '../metrics.ts';
-import type { Cause, FailureContext } from './context.ts';
-import { FalsePositives, mechanisms, persistence, places } from './false-positives.ts';
-import { detectionCauses, type SlowDetections } from './slow-detection.ts';
+import { findMax } from '../../../base/stats/arrays.ts';
+import { requireMetric } from '../metrics.ts';
+import type { FailedCheckCause, FailedCheckContext } from './context.ts';
+import {
+  falsePositiveConcentrationCauses,
+  falsePositiveTriggerCauses,
+  persistentSuspicionCause,
+  WeightedFalsePositiveSet,
+} from './false-positives.ts';
+import { type SlowDetections, slowDetectionCauses } from './slow-detection.ts';
 
-export function needsCause({ verdict }: CheckResult): boolean {
+export function isFailedOrInconclusive({ verdict }: CheckResult): boolean {
   return verdict === 'fail' || verdict === 'inconclusive';
 }
 
@@ -18,13 +23,13 @@ export function needsCause({ verdict }: CheckResult): boolean {
  * Returns the checks with a `likely` cause added to each failed or inconclusive check for which the data
  * shows a cause.
  */
-export function addCauses(
+export function addLikelyCausesToChecks(
   checks: readonly CheckResult[],
   { thresholds, expectations }: ScenarioChecks,
-  context: FailureContext,
+  context: FailedCheckContext,
 ): CheckResult[] {
   return checks.map((check) => {
-    if (!needsCause(check)) return check;
+    if (!isFailedOrInconclusive(check)) return check;
     const isSource = ({ text, where }: { text: string; where: string }): boolean =>
       text === check.condition && where === check.where;
     const threshold = thresholds.find(isSource);
@@ -36,8 +41,11 @@ export function addCauses(
   });
 }
 
-function explainThreshold({ metric, tags, value }: Threshold, context: FailureContext): string | undefined {
-  const { explainedBy } = metricNamed(metric);
+function explainThreshold(
+  { metric, tags, value }: Threshold,
+  context: FailedCheckContext,
+): string | undefined {
+  const { explainedBy } = requireMetric(metric);
   if (!explainedBy) return undefined;
   switch (explainedBy) {
     case 'false positives':
@@ -47,7 +55,7 @@ function explainThreshold({ metric, tags, value }: Threshold, context: FailureCo
           !excused && phase === (tags.phase ?? phase) && cause === (tags.cause ?? cause),
       );
       return explainFalsePositives(
-        new FalsePositives(relevant, context, explainedBy === 'time in suspicion'),
+        new WeightedFalsePositiveSet(relevant, context, explainedBy === 'time in suspicion'),
       );
     }
     case 'slow detections':
@@ -58,26 +66,26 @@ function explainThreshold({ metric, tags, value }: Threshold, context: FailureCo
       const slow = all.filter(({ kind, time }) =>
         limit === undefined ? kind === explainedBy : kind !== 'detected' || time > limit,
       );
-      return explainWithFirstCause(detectionCauses, { slow, all, limit, context });
+      return explainWithFirstCause(slowDetectionCauses, { slow, all, limit, context });
     }
   }
 }
 
 function explainExpectation(
   { opinion, nodes, phase, from, until }: Expectation,
-  context: FailureContext,
+  context: FailedCheckContext,
 ): string | undefined {
   if (opinion === 'trust') {
     const relevant = context.falsePositives.filter(
       (falsePositive) =>
         nodes.includes(falsePositive.sender) && falsePositive.until > from && falsePositive.at < until,
     );
-    return explainFalsePositives(new FalsePositives(relevant, context, false));
+    return explainFalsePositives(new WeightedFalsePositiveSet(relevant, context, false));
   }
   const all = context.crashes.filter((crash) => nodes.includes(crash.sender) && crash.phase === phase);
   const slow = all.filter(({ kind, at, time }) => kind !== 'detected' || at + time > from);
-  const limit = -greatest(slow.map(({ at }) => at - from));
-  return explainWithFirstCause(detectionCauses, {
+  const limit = -findMax(slow.map(({ at }) => at - from));
+  return explainWithFirstCause(slowDetectionCauses, {
     slow,
     all,
     limit: Number.isFinite(limit) ? limit : undefined,
@@ -85,12 +93,12 @@ function explainExpectation(
   });
 }
 
-function explainFalsePositives(falsePositives: FalsePositives): string | undefined {
+function explainFalsePositives(falsePositives: WeightedFalsePositiveSet): string | undefined {
   if (falsePositives.all.length === 0) return undefined;
   const sentences = [
-    persistence.sentence(falsePositives),
-    explainWithFirstCause(mechanisms, falsePositives),
-    explainWithFirstCause(places, falsePositives),
+    persistentSuspicionCause.sentence(falsePositives),
+    explainWithFirstCause(falsePositiveTriggerCauses, falsePositives),
+    explainWithFirstCause(falsePositiveConcentrationCauses, falsePositives),
   ].filter((sentence) => sentence !== undefined);
   return sentences.length > 0 ? sentences.reduce(appendSentence) : undefined;
 }
@@ -104,8 +112,8 @@ function appendSentence(text: string, next: string): string {
 }
 
 /** Returns the explanation of the first cause that the data supports. */
-function explainWithFirstCause<Events extends FalsePositives | SlowDetections>(
-  causes: readonly Cause<Events>[],
+function explainWithFirstCause<Events extends WeightedFalsePositiveSet | SlowDetections>(
+  causes: readonly FailedCheckCause<Events>[],
   events: Events,
 ): string | undefined {
   for (const cause of causes) {

@@ -1,9 +1,13 @@
 import { describe, expect, test } from 'vitest';
-import type { CrashInContext, FailureContext, FalsePositiveInContext } from './context.ts';
-import { FalsePositives, mechanisms, places } from './false-positives.ts';
-import { detectionCauses } from './slow-detection.ts';
+import type { CrashInContext, FailedCheckContext, FalsePositiveInContext } from './context.ts';
+import {
+  falsePositiveConcentrationCauses,
+  falsePositiveTriggerCauses,
+  WeightedFalsePositiveSet,
+} from './false-positives.ts';
+import { slowDetectionCauses } from './slow-detection.ts';
 
-const context: FailureContext = {
+const context: FailedCheckContext = {
   interval: 100,
   memory: 200,
   falsePositives: [],
@@ -37,15 +41,15 @@ function falsePositive(given: Partial<FalsePositiveInContext>, i = 0): FalsePosi
 const falsePositives = (
   count: number,
   given: (i: number) => Partial<FalsePositiveInContext>,
-): FalsePositives =>
-  new FalsePositives(
+): WeightedFalsePositiveSet =>
+  new WeightedFalsePositiveSet(
     Array.from({ length: count }, (_, i) => falsePositive(given(i), i)),
     context,
     false,
   );
 
 describe('causes of false positives', () => {
-  const all = [...mechanisms, ...places];
+  const all = [...falsePositiveTriggerCauses, ...falsePositiveConcentrationCauses];
   const cases: [id: string, given: (i: number) => Partial<FalsePositiveInContext>, says: RegExp][] = [
     [
       'observer-stalled',
@@ -108,18 +112,20 @@ describe('causes of false positives', () => {
   });
 
   test('a place or a warm-up that takes most of the time explains nothing', () => {
-    const phase = places.find(({ id }) => id === 'phase')!;
+    const phase = falsePositiveConcentrationCauses.find(({ id }) => id === 'phase')!;
     expect(phase.sentence(falsePositives(9, () => ({ phase: 'calm' })))).toBeUndefined();
-    const warmup = mechanisms.find(({ id }) => id === 'warming-up')!;
+    const warmup = falsePositiveTriggerCauses.find(({ id }) => id === 'warming-up')!;
     const early = Array.from({ length: 9 }, () => falsePositive({ heard: 3 }));
-    expect(warmup.sentence(new FalsePositives(early, { ...context, warmingUp: 0.9 }, false))).toBeUndefined();
+    expect(
+      warmup.sentence(new WeightedFalsePositiveSet(early, { ...context, warmingUp: 0.9 }, false)),
+    ).toBeUndefined();
   });
 
   test('weighted by duration, one long false positive outweighs many short ones', () => {
     const long = falsePositive({ cause: 'stall', at: 0, until: 8000 });
     const short = Array.from({ length: 9 }, (_, i) => falsePositive({ at: 9000 + i, until: 9000 + i + 10 }));
-    const both = new FalsePositives([long, ...short], context, true);
-    expect(mechanisms[1]!.sentence(both)).toMatch(
+    const both = new WeightedFalsePositiveSet([long, ...short], context, true);
+    expect(falsePositiveTriggerCauses[1]!.sentence(both)).toMatch(
       /^1 of 10 false positives \(8 s of 8.09 s in total\) occurred while the peer was paused/,
     );
   });
@@ -145,7 +151,7 @@ describe('causes of slow detection', () => {
   });
   const quick = Array.from({ length: 9 }, () => crash({ time: 100, phase: 'storm' }));
   const sentenceOf = (id: string, slow: readonly CrashInContext[], limit: number | undefined = 500) =>
-    detectionCauses
+    slowDetectionCauses
       .find((entry) => entry.id === id)!
       .sentence({ slow, all: [...slow, ...quick], limit, context });
   const cases: [id: string, given: Partial<CrashInContext>, says: RegExp, limit?: null][] = [
@@ -186,6 +192,6 @@ describe('causes of slow detection', () => {
   });
 
   test('every cause has a test', () => {
-    expect(cases.map(([id]) => id)).toEqual(detectionCauses.map(({ id }) => id));
+    expect(cases.map(([id]) => id)).toEqual(slowDetectionCauses.map(({ id }) => id));
   });
 });

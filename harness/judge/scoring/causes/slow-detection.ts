@@ -2,7 +2,12 @@
 import type { Ms } from '../../../base/model.ts';
 import { median } from '../../../base/stats/arrays.ts';
 import { formatDurationAbbreviated } from '../../../base/util/format-time.ts';
-import { type Cause, type CrashInContext, type FailureContext, MOST } from './context.ts';
+import {
+  type CrashInContext,
+  type FailedCheckCause,
+  type FailedCheckContext,
+  MIN_FRACTION_EXPLAINED_BY_CAUSE,
+} from './context.ts';
 
 export interface SlowDetections {
   /** The crashes that were detected too late or not at all, with one entry per observer. */
@@ -11,7 +16,7 @@ export interface SlowDetections {
   readonly all: readonly CrashInContext[];
   /** The longest detection time that the check allows. Undefined if any detection is fast enough. */
   readonly limit: Ms | undefined;
-  readonly context: FailureContext;
+  readonly context: FailedCheckContext;
 }
 
 /**
@@ -24,7 +29,7 @@ const OUTAGE = { intervals: 3, factor: 1.5 } as const;
  * The possible causes of slow detections. The first cause that explains most of the slow detections is
  * reported.
  */
-export const detectionCauses: readonly Cause<SlowDetections>[] = [
+export const slowDetectionCauses: readonly FailedCheckCause<SlowDetections>[] = [
   {
     id: 'outage-remembered',
     sentence: (detections) => {
@@ -118,7 +123,9 @@ function findMajority(
   matches: (crash: CrashInContext) => boolean,
 ): readonly CrashInContext[] | undefined {
   const matching = slow.filter(matches);
-  return matching.length > 0 && matching.length >= MOST * slow.length ? matching : undefined;
+  return matching.length > 0 && matching.length >= MIN_FRACTION_EXPLAINED_BY_CAUSE * slow.length
+    ? matching
+    : undefined;
 }
 
 function formatCount({ slow, limit }: SlowDetections, matching: readonly CrashInContext[]): string {

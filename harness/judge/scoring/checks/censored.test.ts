@@ -1,6 +1,6 @@
 /** Thresholds on censored times, from evidence that is written out by hand. */
 import { describe, expect, test } from 'vitest';
-import type { CrashOutcome, Outcome } from '../../../base/stats/survival.ts';
+import type { CrashOutcome, DetectionOutcome } from '../../../base/stats/survival.ts';
 import { crashEvidence, crashView, literalEvidence } from '../../../dev/testing/literal-evidence.ts';
 import { EventDetectionTally } from '../aggregation/events.ts';
 import type { Evidence } from '../aggregation/evidence.ts';
@@ -25,7 +25,7 @@ function check(metric: string, limit: string, evidence: Evidence, given: Partial
 
 const detected = (count: number): CrashOutcome[] =>
   Array.from({ length: count }, (_, i) => crashView(500 + (i % 100)));
-const missed = (count: number, wait = 3000, kind: Outcome['kind'] = 'missed'): CrashOutcome[] =>
+const missed = (count: number, wait = 3000, kind: DetectionOutcome['kind'] = 'missed'): CrashOutcome[] =>
   Array.from({ length: count }, () => crashView(wait, { kind }));
 
 /** The same waits as crashes, partitions, heals and write outages. */

@@ -6,9 +6,9 @@
  * check fails instead of staying inconclusive.
  */
 import type { Ms, ThresholdCondition } from '../../../base/model.ts';
-import { greatest, sum } from '../../../base/stats/arrays.ts';
-import { shareBounds } from '../../../base/stats/intervals.ts';
-import { detectionQuantile, medianOf } from '../../../base/stats/survival.ts';
+import { findMax, sum } from '../../../base/stats/arrays.ts';
+import { clopperPearsonBounds } from '../../../base/stats/intervals.ts';
+import { computeMedianDetectionTime, findCurveQuantile } from '../../../base/stats/survival.ts';
 import { formatDurationAbbreviated } from '../../../base/util/format-time.ts';
 import { formatPercent } from '../../../base/util/units.ts';
 import {
@@ -92,7 +92,7 @@ export function attachVerdictIfCensored(
     typeof limit.aggregate === 'object' ? limit.aggregate.quantile : 1 - NEGLIGIBLE_CENSORED_FRACTION;
   if (events.count === 0) return estimate;
   const hasNoReaction = hasNeverReacted(events);
-  if (!hasNoReaction && detectionQuantile(getDetectionCurve(events), quantile) !== undefined) return estimate;
+  if (!hasNoReaction && findCurveQuantile(getDetectionCurve(events), quantile) !== undefined) return estimate;
 
   const censoring = measureCensoring(events);
   const description = describeCensoring(events, censoring.longestWait, words);
@@ -170,7 +170,7 @@ interface Censoring {
 function measureCensoring(events: EventDetectionStats): Censoring {
   const { detected, missed, censored } = events.times;
   const none = { times: [], counts: [] };
-  const typical = medianOf({ detected, missed: none, censored: none }) ?? 0;
+  const typical = computeMedianDetectionTime({ detected, missed: none, censored: none }) ?? 0;
   const unanswered = sum(
     [missed, censored].flatMap(({ times, counts }) => counts.filter((_, i) => times[i]! >= typical)),
   );
@@ -178,7 +178,7 @@ function measureCensoring(events: EventDetectionStats): Censoring {
   return {
     share: unanswered / views,
     sampleSize: (views * computeEffectiveSampleSize(events)) / events.views,
-    longestWait: greatest([missed, censored].flatMap(({ times }) => times.slice(-1))),
+    longestWait: findMax([missed, censored].flatMap(({ times }) => times.slice(-1))),
   };
 }
 
@@ -194,7 +194,10 @@ function judgeCensoredFraction(
   const count = share * sampleSize;
   const { verdict, moreObservedTime } = judgeThreshold(
     { op: '<=', value: allowed, unit: 'share', confidence },
-    { value: share, bounds: (factor) => shareBounds(factor * count, factor * sampleSize, confidence) },
+    {
+      value: share,
+      bounds: (factor) => clopperPearsonBounds(factor * count, factor * sampleSize, confidence),
+    },
   );
   if (verdict !== 'fail') return { isTooMany: false, moreObservedTime };
   return { isTooMany: count > 1 + 1e-9, moreObservedTime: 2 };

@@ -15,8 +15,8 @@ import type { CheckResult } from '../../../base/result.ts';
 import type { Problem } from '../../../base/util/problems.ts';
 import { placeOf, problemsError, type Source } from '../../../base/util/source-file.ts';
 import type { Evidence } from '../aggregation/evidence.ts';
-import type { MeasuredThreshold } from '../metric.ts';
-import { detectorMetrics, metricNamed } from '../metrics.ts';
+import type { ThresholdMeasurementOptions } from '../metric.ts';
+import { perCandidateMetrics, requireMetric } from '../metrics.ts';
 import { attachVerdictIfCensored, failIfNoCrashDetected } from './censored.ts';
 import { judgeEndlessSuspicions } from './endless.ts';
 import { readExpectations } from './expectations.ts';
@@ -156,7 +156,7 @@ function estimateWithVerdict(
   evidence: Evidence,
   facts: ThresholdRunContext,
 ): ThresholdEstimate {
-  const { timed, ofCrashes, whyMissing } = metricNamed(threshold.metric);
+  const { timed, ofCrashes, whyMissing } = requireMetric(threshold.metric);
   if (isSharedThresholdInapplicable(threshold, facts))
     return {
       value: null,
@@ -192,7 +192,7 @@ export function isSharedThresholdInapplicable(
   { metric: id, shared }: Threshold,
   subject: ThresholdSubject,
 ): boolean {
-  const metric = metricNamed(id);
+  const metric = requireMetric(id);
   return shared === true && metric.ofSomeSubjects === true && metric.whyUnmeasured?.(subject) !== undefined;
 }
 
@@ -204,7 +204,7 @@ export function explainUnmeasuredThreshold(
   { metric: id, tags }: Threshold,
   subject: ThresholdSubject,
 ): string | undefined {
-  const metric = metricNamed(id);
+  const metric = requireMetric(id);
   const why = metric.whyUnmeasured?.(subject);
   if (why !== undefined || !metric.wholeTrials || tags.phase === undefined) return why;
   return 'this metric is not measured per phase; remove the `phase` tag';
@@ -242,10 +242,10 @@ function judgeWithoutCrashes(
 
 /** Estimates the metric that a threshold limits from the evidence. */
 export function estimateThresholdMetric(
-  threshold: MeasuredThreshold & Pick<Threshold, 'metric'>,
+  threshold: ThresholdMeasurementOptions & Pick<Threshold, 'metric'>,
   evidence: Evidence,
 ): ThresholdEstimate {
-  const metric = metricNamed(threshold.metric);
+  const metric = requireMetric(threshold.metric);
   if (metric.forThreshold) return metric.forThreshold(evidence, threshold);
   const estimate = metric.compute(evidence, threshold.aggregate);
   // A limit on a count applies to this run only, so the count is compared exactly, without bounds.
@@ -291,7 +291,7 @@ export function buildChecksFromEstimates(
  * if there is no such metric, and for counts.
  */
 function findResultMetricId({ metric: id, aggregate, tags, unit }: Threshold): string | undefined {
-  const resultMetric = detectorMetrics.find(
+  const resultMetric = perCandidateMetrics.find(
     ({ metric, ...entry }) => metric.id === id && isDeepStrictEqual(entry.aggregate, aggregate),
   );
   const isSame = unit !== 'count' && (tags.phase === undefined || resultMetric?.perPhase);
@@ -342,7 +342,7 @@ export function doesThresholdApplyToRow(
   row: CandidateName,
 ): boolean {
   const acceptsWrites = row.pattern?.isProduct && !row.pattern.lacksClient;
-  if (shared && metricNamed(metric).ofWrites && !acceptsWrites) return false;
+  if (shared && requireMetric(metric).ofWrites && !acceptsWrites) return false;
   return detector === undefined || detector === row.detector || detector === row.label;
 }
 

@@ -4,12 +4,12 @@
  */
 import type { Threshold } from '../../../base/model.ts';
 import type { PersistentSuspicions } from '../../../base/result.ts';
-import { accuracyOf } from '../../../base/stats/mistakes.ts';
+import { computeQueryAccuracy } from '../../../base/stats/mistakes.ts';
 import { formatDurationAbbreviated } from '../../../base/util/format-time.ts';
 import { pluralize } from '../../../base/util/text.ts';
 import { formatPercent } from '../../../base/util/units.ts';
 import type { Evidence } from '../aggregation/evidence.ts';
-import type { ReplayedFigures } from '../metric.ts';
+import type { TraceReplayMeasurements } from '../metric.ts';
 import type { PredeterminedVerdict } from './verdict.ts';
 
 const FALSE_POSITIVE_LIMITS = /^false_positive(?:s|_rate)/;
@@ -36,7 +36,7 @@ export function judgeEndlessSuspicions(
   if (onEndless || observedTime === 0) return onEndless;
 
   // A long or missing allowance can hide an endless suspicion, so the total suspected time is checked too.
-  const suspectedFraction = 1 - accuracyOf(suspected + allowed, observedTime);
+  const suspectedFraction = 1 - computeQueryAccuracy(suspected + allowed, observedTime);
   const distrust = `live peers were suspected for ${formatPercent(suspectedFraction)} of the observed time`;
   if (alreadySuspected !== undefined && suspectedFraction > 0.5)
     return failForConstantSuspicion(
@@ -77,7 +77,7 @@ function failForConstantSuspicion(reason: string, suspectedFraction: number): Pr
  */
 export function judgeEndlessSuspicionsInReplay(
   { metric }: Pick<Threshold, 'metric'>,
-  { persistent, accuracy }: Pick<ReplayedFigures, 'persistent' | 'accuracy'>,
+  { persistent, accuracy }: Pick<TraceReplayMeasurements, 'persistent' | 'accuracy'>,
 ): PredeterminedVerdict | undefined {
   if (!persistent) return undefined;
   const isMostlySuspected = DETECTION_LIMITS.test(metric) && accuracy < 0.5;

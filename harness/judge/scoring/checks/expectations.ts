@@ -5,15 +5,15 @@
 import * as z from 'zod';
 import type { Expectation, Ms, Scenario, WithSourceLocation } from '../../../base/model.ts';
 import type { CheckResult } from '../../../base/result.ts';
-import { Tallies } from '../../../base/stats/tally.ts';
+import { CompositeTally } from '../../../base/stats/tally.ts';
 import { formatDurationAbbreviated, formatDurationExact } from '../../../base/util/format-time.ts';
 import type { Problem } from '../../../base/util/problems.ts';
 import { positiveDuration } from '../../../base/util/units.ts';
 import { nodesOf, topologyOf } from '../../../catalogue/patterns/topology.ts';
 import { intersection, type Span, type Timeline } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
-import type { Pair } from '../pairs.ts';
-import { phaseSpan } from '../truth.ts';
+import type { ObserverPeerPair } from '../pairs.ts';
+import { getPhaseSpans } from '../truth.ts';
 import { checkLevelSchema } from './thresholds.ts';
 
 const opinion = z.strictObject({
@@ -105,7 +105,7 @@ export interface ExpectationOutcome {
 export function judgeExpectation(
   expectation: Expectation,
   trial: RecordedTrial,
-  pairs: readonly Pair[],
+  pairs: readonly ObserverPeerPair[],
   opinions: readonly Timeline[],
 ): ExpectationOutcome | undefined {
   if (trial.end.end < expectation.until) return undefined;
@@ -122,7 +122,7 @@ const emptyExpectationTotals = () => ({
 });
 
 /** Checks one expectation for one candidate, trial by trial. */
-export class ExpectationTally extends Tallies<ReturnType<typeof emptyExpectationTotals>> {
+export class ExpectationTally extends CompositeTally<ReturnType<typeof emptyExpectationTotals>> {
   readonly #expectation: Expectation & WithSourceLocation;
 
   constructor(expectation: Expectation & WithSourceLocation) {
@@ -163,14 +163,14 @@ interface Watcher {
 function describeViolation(
   expectation: Expectation,
   trial: RecordedTrial,
-  pairs: readonly Pair[],
+  pairs: readonly ObserverPeerPair[],
   opinions: readonly Timeline[],
 ): string | undefined {
   for (const node of expectation.nodes) {
     const ofNode = [...pairs.keys()].filter((i) => pairs[i]!.observation.link.from === node);
     const watching = ofNode.filter((i) => {
       const { watched } = pairs[i]!.truth;
-      return !watched || intersection(watched, phaseSpan(trial, expectation.phase)).length > 0;
+      return !watched || intersection(watched, getPhaseSpans(trial, expectation.phase)).length > 0;
     });
     // If no observer monitors the node, all of its pairs are checked, so that the expectation does not pass
     // vacuously.

@@ -2,7 +2,7 @@
 import type { Threshold } from '../../../base/model.ts';
 import { round } from '../../../base/util/units.ts';
 import type { ClusterEvidence } from '../cluster.ts';
-import { metricNamed } from '../metrics.ts';
+import { requireMetric } from '../metrics.ts';
 import { meetsLimit } from './verdict.ts';
 
 const METRICS_OVER_ALL_PAIRS = /^(?:false_positive|query_accuracy|disagreement)/;
@@ -17,7 +17,7 @@ export function describeMissingEvidence(
   value: number | null,
   { silentPairs = [], undeclaredBytes = 0, upSeconds }: ClusterEvidence,
 ): string | undefined {
-  const { id, ofCrashes, timed } = metricNamed(threshold.metric);
+  const { id, ofCrashes, timed } = requireMetric(threshold.metric);
   if ((id === 'bytes_sent' || id === 'wire_bytes_sent') && value !== null && undeclaredBytes > 0) {
     const undeclared = undeclaredBytes / upSeconds;
     if (meetsLimit(threshold, value + undeclared)) return undefined;

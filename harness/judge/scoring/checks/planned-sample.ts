@@ -1,10 +1,10 @@
 /** Estimates from the trial plans how much data a run will yield, before the run starts. */
 import { getCrashedNode, getPartitionedLinks, getStalledNode, targetsHost } from '../../../base/effects.ts';
 import { linkName, type Ms, type NodeId, type PlannedTrials, type TrialPlan } from '../../../base/model.ts';
-import { lastStartedIndex, sumBy } from '../../../base/stats/arrays.ts';
+import { findLastStartedSpanIndex, sumBy } from '../../../base/stats/arrays.ts';
 import { difference, intersection, type Span, total, union } from '../../../trace/timeline.ts';
 import { computeBlockLength } from '../aggregation/blocks.ts';
-import type { PlannedSample } from '../metric.ts';
+import type { PlannedSampleSizes } from '../metric.ts';
 import { countMonitoringPairs } from '../real-systems/watchers.ts';
 
 /** The number of trial plans that are sampled. Plans differ only by chance, so a sample is enough. */
@@ -19,10 +19,10 @@ const GRACE_INTERVALS = 2;
  * Estimates how much data the planned trials will yield: observed time, crashes, partitions and so on.
  * @param phase Restricts the estimate to one phase. By default, all scored phases count.
  */
-export function estimatePlannedSampleSize(planned: PlannedTrials, phase?: string): PlannedSample {
+export function estimatePlannedSampleSize(planned: PlannedTrials, phase?: string): PlannedSampleSizes {
   const { trials } = planned;
   const parts = sampleTrialPlans(planned).map((plan) => measurePlannedTrial(plan, phase));
-  const extrapolate = (of: keyof PlannedSample): number =>
+  const extrapolate = (of: keyof PlannedSampleSizes): number =>
     (sumBy(parts, (part) => part[of]) * trials.length) / parts.length;
   return {
     observedTime: extrapolate('observedTime'),
@@ -73,7 +73,7 @@ export function findScoredFaults(
   };
 }
 
-function measurePlannedTrial(plan: TrialPlan, phase: string | undefined): PlannedSample {
+function measurePlannedTrial(plan: TrialPlan, phase: string | undefined): PlannedSampleSizes {
   const scored = findScoredSpans(plan, phase);
   const { crashes, partitions: scoredPartitions } = findScoredFaults(plan, phase);
   const downs = findDownSpans(plan);
@@ -96,7 +96,7 @@ function measurePlannedTrial(plan: TrialPlan, phase: string | undefined): Planne
     observedTime: pairs === undefined ? observedOnLinks : (observedOnLinks * pairs) / plan.links.length,
     crashes: crashes.length,
     restarts: crashes.filter(({ until }) => until < plan.end).length,
-    partitions: new Set(scoredPartitions.map(({ from }) => lastStartedIndex(partitions, from))).size,
+    partitions: new Set(scoredPartitions.map(({ from }) => findLastStartedSpanIndex(partitions, from))).size,
     stalls: stalls.filter(({ from, until }) => scored.some((span) => from < span.until && until > span.from))
       .length,
     blocks: sumBy(scored, ({ from, until }) => Math.max(1, Math.floor((until - from) / length))),

@@ -11,9 +11,9 @@ import { resolveCandidates } from '../../candidates/resolve.ts';
 import { EvidenceTally } from '../aggregation/evidence.ts';
 import { scoreObservation } from '../observation.ts';
 import { LatenessTally } from '../overhead/lateness.ts';
-import { pairsOf } from '../pairs.ts';
-import { scopeOf, scoreScope } from '../scope.ts';
-import { phaseSpan, scoredPhases } from '../truth.ts';
+import { buildObserverPeerPairs } from '../pairs.ts';
+import { buildScoringScope, sumPairScores } from '../scope.ts';
+import { getPhaseSpans, getPlannedScoredSpans } from '../truth.ts';
 import { readScenarioChecks } from './checks.ts';
 import { estimatePlannedSampleSize } from './planned-sample.ts';
 import { findUndecidableChecks } from './sample-size.ts';
@@ -53,12 +53,12 @@ test.each([
   for (const phase of [undefined, 'calm', 'trouble']) {
     const tally = new EvidenceTally(trials.length);
     trials.forEach((trial, i) => {
-      const scored = phase ? phaseSpan(trial, phase) : scoredPhases(trial);
+      const scored = phase ? getPhaseSpans(trial, phase) : getPlannedScoredSpans(trial);
       const timelines = opinions[i]!.map(([changes]) => opinionTimeline(changes!, trial.end.end));
-      const scope = scopeOf(trial, pairsOf(trial), scored);
+      const scope = buildScoringScope(trial, buildObserverPeerPairs(trial), scored);
       tally.add(
         i,
-        scoreScope(
+        sumPairScores(
           scope,
           scope.views.map((view, pair) => scoreObservation(view, timelines[pair]!)),
         ),

@@ -14,12 +14,12 @@ import {
   type WithSourceLocation,
 } from '../../../base/model.ts';
 import { sumScoredTime } from '../../../base/result/values.ts';
-import { greatest } from '../../../base/stats/arrays.ts';
+import { findMax } from '../../../base/stats/arrays.ts';
 import { formatDurationAbbreviated } from '../../../base/util/format-time.ts';
 import { round } from '../../../base/util/units.ts';
-import type { PlannedSample } from '../metric.ts';
-import { metricNamed } from '../metrics.ts';
-import { showLinkTime } from '../prose.ts';
+import type { PlannedSampleSizes } from '../metric.ts';
+import { requireMetric } from '../metrics.ts';
+import { formatLinkTime } from '../prose.ts';
 import {
   doesThresholdApplyToRow,
   explainUnmeasuredThreshold,
@@ -46,8 +46,8 @@ export function findUndecidableChecks({
   // Thresholds apply to a real system and not to its model, so the real system's trials are preferred.
   const systemIndex = trials.slice(0, patterns).findIndex((index) => planOf(index).pattern?.isProduct);
   const planned = { trials: trials.filter((_, i) => i % patterns === Math.max(0, systemIndex)), planOf };
-  const samples = new Map<string | undefined, PlannedSample>();
-  const getSample = (phase: string | undefined): PlannedSample => {
+  const samples = new Map<string | undefined, PlannedSampleSizes>();
+  const getSample = (phase: string | undefined): PlannedSampleSizes => {
     const sample = samples.get(phase) ?? estimatePlannedSampleSize(planned, phase);
     samples.set(phase, sample);
     return sample;
@@ -99,20 +99,22 @@ function describeUnmeasuredThreshold(
  * fails, even if it would have met the limit.
  */
 function describeTooShortFaults(limit: Threshold, planned: PlannedTrials): string | undefined {
-  const words = metricNamed(limit.metric).timed?.words;
+  const words = requireMetric(limit.metric).timed?.words;
   const kind = words?.lastAsLongAs;
   if (!words || !kind) return undefined;
   const lengths = sampleTrialPlans(planned).flatMap((plan) =>
     findScoredFaults(plan, limit.tags.phase)[kind].map(({ from, until }) => until - from),
   );
-  if (lengths.length === 0 || greatest(lengths) >= limit.value) return undefined;
-  const longest = formatDurationAbbreviated(greatest(lengths));
+  if (lengths.length === 0 || findMax(lengths) >= limit.value) return undefined;
+  const longest = formatDurationAbbreviated(findMax(lengths));
   const wanted = formatDurationAbbreviated(limit.value);
   return `${limit.text} allows more time than the ${kind} last (at most ${longest}), so a detector that needs more than ${longest} cannot pass. To test the limit itself, ${words.lengthen(wanted)}.`;
 }
 
 /** The wording for each kind of sample: its unit, what an empty sample means, and how to get a sample. */
-const SAMPLE_WORDING: Readonly<Record<keyof PlannedSample, { unit: string; none: string; fix: string }>> = {
+const SAMPLE_WORDING: Readonly<
+  Record<keyof PlannedSampleSizes, { unit: string; none: string; fix: string }>
+> = {
   observedTime: {
     unit: 'without a false positive',
     none: 'no live node is observed',
@@ -131,10 +133,10 @@ const SAMPLE_WORDING: Readonly<Record<keyof PlannedSample, { unit: string; none:
 
 function describeTooSmallSample(
   limit: Threshold & WithSourceLocation,
-  sample: PlannedSample,
+  sample: PlannedSampleSizes,
   { trials: planned, planOf }: PlannedTrials,
 ): string | undefined {
-  const needs = metricNamed(limit.metric).needs?.(limit);
+  const needs = requireMetric(limit.metric).needs?.(limit);
   if (!needs) return undefined;
   const { of, least } = needs;
   const amountPlanned = sample[of];
@@ -146,7 +148,7 @@ function describeTooSmallSample(
     return `${limit.text} ${what}: ${none} ${where}. ${fix}, or remove the threshold.`;
   }
   if (least === undefined) return undefined;
-  const amount = of === 'observedTime' ? showLinkTime : round;
+  const amount = of === 'observedTime' ? formatLinkTime : round;
   const trials = Math.ceil((planned.length * least) / amountPlanned - 1e-9);
   const more =
     trials > MAX_TRIALS_PER_SCENARIO

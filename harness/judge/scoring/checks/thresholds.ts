@@ -4,7 +4,7 @@ import type { Ms, Threshold, ThresholdTags } from '../../../base/model.ts';
 import type { Problem } from '../../../base/util/problems.ts';
 import { didYouMean } from '../../../base/util/suggest.ts';
 import { someOf } from '../../../base/util/text.ts';
-import { metricAliases, metricNamed, thresholdMetrics } from '../metrics.ts';
+import { metricAliases, requireMetric, thresholdMetrics } from '../metrics.ts';
 import { formatAggregate, isLimitParseError, parseLimitExpression } from './limit-expression.ts';
 
 export const checkLevelSchema = z
@@ -109,7 +109,7 @@ export function readThresholds(
 export function findLongestDetectionLimit(bodies: readonly ThresholdsBody[], phases: readonly string[]): Ms {
   const limits = bodies
     .flatMap((body) => readThresholds(body, { phases }).thresholds)
-    .filter(({ metric }) => metricNamed(metric).timed?.words.lastAsLongAs === 'crashes');
+    .filter(({ metric }) => requireMetric(metric).timed?.words.lastAsLongAs === 'crashes');
   return Math.max(0, ...limits.map(({ value }) => value));
 }
 
@@ -149,7 +149,7 @@ function parseTags(
   const values: Readonly<Record<keyof ThresholdTags, readonly string[] | undefined>> = {
     detector: tagValues.detectors,
     phase: tagValues.phases,
-    cause: metricNamed(metric).hasCause ? CAUSES : [],
+    cause: requireMetric(metric).hasCause ? CAUSES : [],
   };
   const tags: Record<string, string> = {};
   for (const part of inner.split(',')) {

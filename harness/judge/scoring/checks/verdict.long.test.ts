@@ -1,14 +1,14 @@
 /** How often verdicts are wrong, over thousands of simulated runs. */
 import { expect, test } from 'vitest';
-import type { Stretch } from '../../../base/stats/blocks.ts';
+import type { TimeBlockSeries } from '../../../base/stats/blocks.ts';
 import { Rng } from '../../../base/stats/random.ts';
-import { rateEstimate } from '../../../base/stats/rates.ts';
+import { estimateRateFromBlocks } from '../../../base/stats/rates.ts';
 import { HOUR } from '../../../base/util/units.ts';
 import { parseTarget } from '../../tuning/targets.ts';
-import { countedRate } from '../estimates.ts';
+import { estimateHourlyRateFromCount } from '../estimates.ts';
 import { judgeThreshold } from './verdict.ts';
 
-type Counted = Parameters<typeof countedRate>[0];
+type Counted = Parameters<typeof estimateHourlyRateFromCount>[0];
 
 const rate = (limit: number, confidence = 95) =>
   parseTarget(`false_positive_rate < ${limit}/h @${confidence}%`);
@@ -20,10 +20,10 @@ const over = (count: number, hours: number, clustering: number | null = 1): Coun
 
 /** The verdict on a number of false positives in observed time. */
 const verdictOn = (limit: ReturnType<typeof parseTarget>, counted: Counted) =>
-  judgeThreshold(limit, countedRate(counted, limit.confidence));
+  judgeThreshold(limit, estimateHourlyRateFromCount(counted, limit.confidence));
 
 /** Blocks of an hour, or of another length, without time in suspicion. */
-function hourly(count: readonly number[], length = HOUR): Stretch {
+function hourly(count: readonly number[], length = HOUR): TimeBlockSeries {
   return { count, observedTime: count.map(() => length), suspected: count.map(() => 0) };
 }
 
@@ -67,7 +67,7 @@ test.each([
       counts[block] = counts[block]! + members;
     }
     const blocks = hourly(counts, observedTime);
-    if (verdictOn(rate(1), rateEstimate([blocks])).verdict === 'pass') passed++;
+    if (verdictOn(rate(1), estimateRateFromBlocks([blocks])).verdict === 'pass') passed++;
   }
   expect(passed / ROUNDS).toBeLessThan(MAX_WRONG_FRACTION);
 });

@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
-import type { Stretch } from '../../../base/stats/blocks.ts';
-import { rateEstimate } from '../../../base/stats/rates.ts';
+import type { TimeBlockSeries } from '../../../base/stats/blocks.ts';
+import { estimateRateFromBlocks } from '../../../base/stats/rates.ts';
 import { HOUR } from '../../../base/util/units.ts';
 import { fc, prop } from '../../../dev/testing/scenarios.ts';
 import { parseTarget } from '../../tuning/targets.ts';
-import { countedRate } from '../estimates.ts';
+import { estimateHourlyRateFromCount } from '../estimates.ts';
 import { readThresholds } from './thresholds.ts';
 import { judgeThreshold, type ThresholdEstimate } from './verdict.ts';
 
-type Counted = Parameters<typeof countedRate>[0];
+type Counted = Parameters<typeof estimateHourlyRateFromCount>[0];
 
 const rate = (limit: number, confidence = 95) =>
   parseTarget(`false_positive_rate < ${limit}/h @${confidence}%`);
@@ -20,7 +20,7 @@ const over = (count: number, hours: number, clustering: number | null = 1): Coun
 
 /** The verdict on a number of false positives in observed time. */
 const verdictOn = (limit: ReturnType<typeof parseTarget>, counted: Counted) =>
-  judgeThreshold(limit, countedRate(counted, limit.confidence));
+  judgeThreshold(limit, estimateHourlyRateFromCount(counted, limit.confidence));
 
 // one-sided 95 % bounds of Poisson counts: 0 → 3.00, 2 → 0.355 to 6.30, 64 → 51.3 to 78.8
 test.each([
@@ -103,23 +103,23 @@ test('without false positives, the upper bound follows the rule of three, times 
 });
 
 /** Blocks of an hour, or of another length, without time in suspicion. */
-function hourly(count: readonly number[], length = HOUR): Stretch {
+function hourly(count: readonly number[], length = HOUR): TimeBlockSeries {
   return { count, observedTime: count.map(() => length), suspected: count.map(() => 0) };
 }
 
 test('takes clustering from the estimate of the rate', () => {
   const counts = Array.from({ length: 40 }, (_, i) => (i % 10 === 0 ? 10 : 0));
-  const estimate = rateEstimate([hourly(counts)]);
+  const estimate = estimateRateFromBlocks([hourly(counts)]);
   expect(estimate.clustering).toBeGreaterThan(5);
   const result = verdictOn(rate(1.5), estimate);
   expect(result.verdict).toBe('inconclusive');
   expect(verdictOn(rate(1.5), { ...estimate, clustering: 1 }).verdict).toBe('pass');
-  expect(verdictOn(rate(1.5), rateEstimate([hourly(counts.slice(0, 5))])).why).toMatch(
+  expect(verdictOn(rate(1.5), estimateRateFromBlocks([hourly(counts.slice(0, 5))])).why).toMatch(
     /too little observed time/,
   );
   // a detector that always suspects has no false positives, but no trusted time either
   const suspecting = { count: [0], observedTime: [HOUR], suspected: [HOUR] };
-  expect(verdictOn(rate(1.5), rateEstimate([suspecting])).verdict).toBe('inconclusive');
+  expect(verdictOn(rate(1.5), estimateRateFromBlocks([suspecting])).verdict).toBe('inconclusive');
 });
 
 const within = (limit: string): ReturnType<typeof parseTarget> =>

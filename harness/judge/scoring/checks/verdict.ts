@@ -12,7 +12,7 @@
 import type { ThresholdCondition } from '../../../base/model.ts';
 import type { CheckVerdict } from '../../../base/result.ts';
 import type { Estimate } from '../../../base/stats/intervals.ts';
-import { type Bounds, deviationsOf } from '../../../base/stats/intervals.ts';
+import { type ConfidenceBounds, normalQuantile } from '../../../base/stats/intervals.ts';
 import { formatDurationAbbreviated } from '../../../base/util/format-time.ts';
 import { formatNines, HOUR, round } from '../../../base/util/units.ts';
 
@@ -36,7 +36,7 @@ export interface ThresholdEstimate extends Estimate {
    * Returns the bounds at the threshold's confidence level for `factor` times as much data. By default, the
    * distance of `low` and `high` from the value shrinks with the square root of the factor.
    */
-  readonly bounds?: (factor: number) => Bounds;
+  readonly bounds?: (factor: number) => ConfidenceBounds;
   /** The number of events that a bound needs. Set only if there are too few. */
   readonly fewest?: number;
   /** A verdict that was decided in advance. Set if the verdict does not depend on the value. */
@@ -88,7 +88,7 @@ interface BoundedValue {
   /** The data behind the value, in words. */
   readonly basis: string;
   /** Returns the bounds for `factor` times as much data, assuming that the value stays the same. */
-  bounds(factor: number): Bounds;
+  bounds(factor: number): ConfidenceBounds;
 }
 
 /** Judges an estimate against a limit, and explains the verdict in words. */
@@ -197,11 +197,11 @@ export function rescaleConfidenceBounds(
     low,
     high,
     oneSided = DEFAULT_ONE_SIDED_CONFIDENCE,
-  }: Bounds & { readonly value: number; readonly oneSided?: number },
+  }: ConfidenceBounds & { readonly value: number; readonly oneSided?: number },
   confidence: number,
   maxValue: number,
 ): BoundedValue['bounds'] {
-  const confidenceScale = oneSided === confidence ? 1 : deviationsOf(confidence) / deviationsOf(oneSided);
+  const confidenceScale = oneSided === confidence ? 1 : normalQuantile(confidence) / normalQuantile(oneSided);
   const scaleBound = (bound: number | null, factor: number): number | null =>
     bound === null
       ? null

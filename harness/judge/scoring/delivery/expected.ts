@@ -4,7 +4,7 @@
  */
 import { getMaxAddedDelay, targetsHost } from '../../../base/effects.ts';
 import type { LinkImpairment, Ms, Transport } from '../../../base/model.ts';
-import { lastStartedIndex, sumBy } from '../../../base/stats/arrays.ts';
+import { findLastStartedSpanIndex, sumBy } from '../../../base/stats/arrays.ts';
 import { parseDistribution } from '../../../base/stats/distributions.ts';
 import { longestWait } from '../../../catalogue/faults/busy.ts';
 import { addImpairments } from '../../../catalogue/faults/define.ts';
@@ -50,11 +50,11 @@ export class ImpairmentHistory {
    * Returns undefined if a heartbeat sent at that time may meet another stage.
    */
   at(time: Ms): (Span & { readonly stage: number }) | undefined {
-    const index = lastStartedIndex(this.#uncertainSpans, time);
+    const index = findLastStartedSpanIndex(this.#uncertainSpans, time);
     const zone = this.#uncertainSpans[index];
     const next = this.#uncertainSpans[index + 1];
     if (zone && zone.from < time && time < zone.until) return undefined;
-    const stage = lastStartedIndex(this.stages, time);
+    const stage = findLastStartedSpanIndex(this.stages, time);
     const { from, until } = this.stages[stage]!;
     return {
       stage,

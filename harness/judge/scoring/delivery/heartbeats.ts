@@ -1,7 +1,7 @@
 /** Determines what faults should have done to each heartbeat, and what really happened to it. */
 import { getLossProbability, slowsNode, targetsLinks } from '../../../base/effects.ts';
 import type { Link, LinkImpairment, Ms, NodeId } from '../../../base/model.ts';
-import { lastStartedIndex } from '../../../base/stats/arrays.ts';
+import { findLastStartedSpanIndex } from '../../../base/stats/arrays.ts';
 import { lookups } from '../../../trace/lookups.ts';
 import { messagesOn, type SentHeartbeats, sentOn } from '../../../trace/sent.ts';
 import { type Span, touches, union } from '../../../trace/timeline.ts';
@@ -329,7 +329,7 @@ class LinkHistory {
  */
 function findLatestReadTime(arrivedBy: Ms, sentAt: Ms, stalls: readonly Span[]): Ms {
   let by = arrivedBy;
-  for (let next = Math.max(0, lastStartedIndex(stalls, sentAt)); next < stalls.length; next++) {
+  for (let next = Math.max(0, findLastStartedSpanIndex(stalls, sentAt)); next < stalls.length; next++) {
     const { from, until } = stalls[next]!;
     if (from > by) break;
     if (until >= sentAt) by = Math.max(by, until + MAX_ARRIVAL_DELAY_MS);

@@ -3,13 +3,16 @@
  * delivery.
  */
 import type { MeasuredFaultEffect } from '../../../base/result.ts';
-import { Tallies } from '../../../base/stats/tally.ts';
+import { CompositeTally } from '../../../base/stats/tally.ts';
 
 /** The number of trials whose fault deliveries are all listed. Later trials list only missed deliveries. */
 const MAX_LISTED_TRIALS = 10;
 
 /** Collects the fault deliveries that a report lists, and counts the others. */
-export class FaultDeliveryTally extends Tallies<{ readonly listed: MeasuredFaultEffect[]; omitted: number }> {
+export class FaultDeliveryTally extends CompositeTally<{
+  readonly listed: MeasuredFaultEffect[];
+  omitted: number;
+}> {
   constructor() {
     super({ listed: [], omitted: 0 });
   }

@@ -11,7 +11,7 @@ import {
   observation,
 } from '../../../dev/testing/literal-trials.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
-import { pairsOf } from '../pairs.ts';
+import { buildObserverPeerPairs } from '../pairs.ts';
 import { LatenessTally } from './lateness.ts';
 import { measureSuspicionLateness, OverheadTally, scenarioMetrics } from './overhead.ts';
 
@@ -198,7 +198,7 @@ describe('lateness', () => {
       nodeHistory('n2'),
       nodeHistory('observer', { stalls: [span(2000, 2100)] }),
     ];
-    const [pair] = pairsOf(literalTrial({}, { nodes }));
+    const [pair] = buildObserverPeerPairs(literalTrial({}, { nodes }));
     const change = (state: 'trust' | 'suspect' | 'dead', exact: number, late: number) => ({
       state,
       exact,

@@ -7,12 +7,12 @@ import type { Ms, NodeId } from '../../../base/model.ts';
 import { EMPTY_ESTIMATE } from '../../../base/result/values.ts';
 import type { MetricInfo } from '../../../base/result.ts';
 import type { Estimate } from '../../../base/stats/intervals.ts';
-import { Tallies } from '../../../base/stats/tally.ts';
+import { CompositeTally } from '../../../base/stats/tally.ts';
 import { lookups } from '../../../trace/lookups.ts';
 import { difference, type Span, total, touches, union } from '../../../trace/timeline.ts';
 import type { NodeHistory, OpinionChange, RecordedTrial } from '../../../trace/trace.ts';
-import type { Pair } from '../pairs.ts';
-import { scoredPhases, scoredSpans } from '../truth.ts';
+import type { ObserverPeerPair } from '../pairs.ts';
+import { getActualScoredSpans, getPlannedScoredSpans } from '../truth.ts';
 import { LatenessTally } from './lateness.ts';
 import { computeTrafficPerNode, type SentTraffic, TrafficTally } from './traffic.ts';
 
@@ -173,7 +173,7 @@ const emptyOverheadTotals = () => ({
   crashLateness: new LatenessTally(),
 });
 
-export class OverheadTally extends Tallies<ReturnType<typeof emptyOverheadTotals>> {
+export class OverheadTally extends CompositeTally<ReturnType<typeof emptyOverheadTotals>> {
   /**
    * The resource usage of real processes. It is not part of the mergeable totals, because live trials are all
    * added to this tally directly.
@@ -191,7 +191,7 @@ export class OverheadTally extends Tallies<ReturnType<typeof emptyOverheadTotals
     const { all } = this;
     const { observers } = lookups(trial);
     all.traffic.add(trial);
-    const scored = scoredSpans(trial);
+    const scored = getActualScoredSpans(trial);
     const microseconds = (spans: readonly Span[]): number => Math.round(1000 * total(spans));
     for (const node of trial.nodes) {
       const observes = observers.has(node.id);
@@ -201,7 +201,7 @@ export class OverheadTally extends Tallies<ReturnType<typeof emptyOverheadTotals
       all.watched += microseconds(scored);
       all.lagging += microseconds(findLagSpans(node).filter(({ from }) => touches(scored, from, from)));
     }
-    const phases = scoredPhases(trial);
+    const phases = getPlannedScoredSpans(trial);
     for (const { faultEvent, faultLateness } of trial.faultRecords) {
       const { effect, from } = trial.plan.faultEvents[faultEvent]!;
       if (!touches(phases, from, from)) continue;
@@ -298,7 +298,7 @@ function findLagSpans({ lags, stalls }: NodeHistory): { from: Ms; until: Ms }[] 
  */
 export function measureSuspicionLateness(
   scored: readonly Span[],
-  { truth: { observerStalls } }: Pair,
+  { truth: { observerStalls } }: ObserverPeerPair,
   changes: readonly OpinionChange[],
 ): Ms[] {
   return changes

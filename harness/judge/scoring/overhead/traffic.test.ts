@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { Link, Transport } from '../../../base/model.ts';
 import { FROM_N1, FROM_N2, literalTrial } from '../../../dev/testing/literal-trials.ts';
 import type { ClusterEvidence } from '../cluster.ts';
-import { pooledTraffic } from '../figures.ts';
+import { poolTraffic } from '../figures.ts';
 import { computeTrafficPerNode, computeTrafficRates, getTrialTraffic, TrafficTally } from './traffic.ts';
 
 const cluster = (traffic: ClusterEvidence['traffic'], upSeconds: number) =>
@@ -82,12 +82,12 @@ describe('over several scenarios', () => {
   const long = { per: 'link', messages: 10, bytes: 640, wireBytes: 1680, seconds: 30 } as const;
 
   test('traffic is weighted by time', () => {
-    expect(pooledTraffic([short, long])).toEqual({ ...short, wireBytes: 2500, seconds: 40 });
+    expect(poolTraffic([short, long])).toEqual({ ...short, wireBytes: 2500, seconds: 40 });
   });
 
   test('there is none if a scenario has none, or if links and nodes would be mixed', () => {
-    expect(pooledTraffic([short, undefined])).toBeUndefined();
-    expect(pooledTraffic([short, { ...long, per: 'node' }])).toBeUndefined();
-    expect(pooledTraffic([])).toBeUndefined();
+    expect(poolTraffic([short, undefined])).toBeUndefined();
+    expect(poolTraffic([short, { ...long, per: 'node' }])).toBeUndefined();
+    expect(poolTraffic([])).toBeUndefined();
   });
 });

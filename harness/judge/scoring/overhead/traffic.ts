@@ -7,7 +7,7 @@ import { EMPTY_ESTIMATE } from '../../../base/result/values.ts';
 import type { Traffic } from '../../../base/result.ts';
 import { sum } from '../../../base/stats/arrays.ts';
 import type { Estimate } from '../../../base/stats/intervals.ts';
-import { Tallies } from '../../../base/stats/tally.ts';
+import { CompositeTally } from '../../../base/stats/tally.ts';
 import { computeWireCost } from '../../../base/wire.ts';
 import { APPLICATION } from '../../../catalogue/patterns/define.ts';
 import { total } from '../../../trace/timeline.ts';
@@ -98,7 +98,7 @@ const emptyTrafficTotals = () => ({
  * Sums the heartbeat traffic of trials without a protocol. A protocol's traffic is part of its
  * `ClusterEvidence`.
  */
-export class TrafficTally extends Tallies<ReturnType<typeof emptyTrafficTotals>> {
+export class TrafficTally extends CompositeTally<ReturnType<typeof emptyTrafficTotals>> {
   constructor() {
     super(emptyTrafficTotals());
   }

@@ -10,11 +10,15 @@ import {
 } from '../../../base/effects.ts';
 import type { FaultEvent, Ms } from '../../../base/model.ts';
 import type { Failover, Figures, MedianFailover, MedianWriteOutage } from '../../../base/result.ts';
-import { greatest, least } from '../../../base/stats/arrays.ts';
-import { detectionTimes, medianOf, type Outcome } from '../../../base/stats/survival.ts';
+import { findMax, findMin } from '../../../base/stats/arrays.ts';
+import {
+  computeMedianDetectionTime,
+  type DetectionOutcome,
+  tabulateDetectionTimes,
+} from '../../../base/stats/survival.ts';
 import type { Timeline } from '../../../trace/timeline.ts';
 import type { FaultRecord, RecordedTrial } from '../../../trace/trace.ts';
-import { restartsIn } from '../truth.ts';
+import { findNodeRestartSpans } from '../truth.ts';
 import { computeOutagePerFault, type FaultTiming } from './write-downtime.ts';
 
 /** A group of faults that began within one heartbeat interval, and that count as a single fault. */
@@ -36,7 +40,7 @@ export function extractTrialFailovers(trial: RecordedTrial): Failover[] {
     ...client,
     outages: computeOutagePerFault(strikes, client.writes, end.end),
   }));
-  const restarts = restartsIn(trial);
+  const restarts = findNodeRestartSpans(trial);
   return strikes.map(({ at, healed, events }, i): Failover => {
     const { kind, node } = classifyFault(events, plan.nodes.length);
     const previousLeader = leaders.findLast((change) => change.at <= at)?.node;
@@ -79,7 +83,7 @@ function groupSimultaneousFaults({ plan, faultRecords }: RecordedTrial): Simulta
   }
   return groups.map((records) => ({
     at: records[0]!.began[0],
-    healed: greatest(
+    healed: findMax(
       records.map(({ ended, faultLateness }) =>
         faultLateness.ended === undefined ? Number.POSITIVE_INFINITY : ended[0],
       ),
@@ -124,7 +128,7 @@ export function findFirstDetectionTime(
     // A suspicion that began before the fault is not a detection.
     opinion.spans('suspect', 0, at + healed).flatMap(({ from }) => (from > at ? [from - at] : [])),
   );
-  return times.length === 0 ? undefined : least(times);
+  return times.length === 0 ? undefined : findMin(times);
 }
 
 /**
@@ -143,8 +147,8 @@ export function hasFailedToFailOver(failover: Failover): boolean {
 }
 
 /** Returns the write downtime of each fault that made writes fail. */
-export function listWriteDowntimes(failovers: readonly Failover[]): Outcome[] {
-  return failovers.flatMap((failover): Outcome[] => {
+export function listWriteDowntimes(failovers: readonly Failover[]): DetectionOutcome[] {
+  return failovers.flatMap((failover): DetectionOutcome[] => {
     const { outage, healed = 0 } = failover;
     if (!outage || outage.time === 0) return [];
     // Without the repair the outage would have lasted longer, so its time is censored.
@@ -178,10 +182,10 @@ export function summarizeFailoversByKind(failovers: readonly Failover[]): Median
 
 /** Returns the median of the known times. As for detection times, the lower of two middle values is taken. */
 function computeLowerMedian(times: readonly (Ms | undefined)[]): Ms | null {
-  const outcomes = times.flatMap((time): Outcome[] =>
+  const outcomes = times.flatMap((time): DetectionOutcome[] =>
     time === undefined ? [] : [{ kind: 'detected', time }],
   );
-  return medianOf(detectionTimes(outcomes)) ?? null;
+  return computeMedianDetectionTime(tabulateDetectionTimes(outcomes)) ?? null;
 }
 
 function collectWriteDowntimes(failovers: readonly Failover[]): Required<MedianFailover>['writes'] {
@@ -197,7 +201,9 @@ export function computeMedianOutage({
   failed,
   unended,
 }: Pick<Required<Figures>['writes'], 'failed' | 'unended'>): MedianWriteOutage {
-  const typical = medianOf(detectionTimes(failed.map((time) => ({ kind: 'detected', time })))) ?? null;
+  const typical =
+    computeMedianDetectionTime(tabulateDetectionTimes(failed.map((time) => ({ kind: 'detected', time })))) ??
+    null;
   // An unfinished outage that is already longer than the median cannot change the median.
   const isLonger = typical !== null && unended.some((time) => time <= typical);
   return { typical, ...(isLonger && { isLonger }) };

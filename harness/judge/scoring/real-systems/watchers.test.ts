@@ -11,12 +11,12 @@ import {
 import type { Life, OpinionChange, ProductRecord } from '../../../trace/trace.ts';
 import { opinionTimeline } from '../../candidates/opinions.ts';
 import { evaluateThresholds } from '../checks/checks.ts';
-import { clusterEvidence } from '../cluster.ts';
-import { suspicionsIn, unobserved } from '../estimates.ts';
+import { collectClusterEvidence } from '../cluster.ts';
+import { estimateUnobservedCrashes, sumSuspicionCounts } from '../estimates.ts';
 import { scoreObservation } from '../observation.ts';
-import { pairsOf } from '../pairs.ts';
-import { scopeOf, scoreScope } from '../scope.ts';
-import { scoredPhases } from '../truth.ts';
+import { buildObserverPeerPairs } from '../pairs.ts';
+import { buildScoringScope, sumPairScores } from '../scope.ts';
+import { getPlannedScoredSpans } from '../truth.ts';
 import { countMonitoringPairs } from './watchers.ts';
 
 const MEMBERS = ['n1', 'n2', 'n3', 'n4'];
@@ -66,15 +66,18 @@ function score({ judges, product, crash, suspicions = {}, isSparse }: Run) {
     { pattern, faultEvents },
     { nodes, observations, quietPairs, product: { blind: [], leaders: [], ...product } },
   );
-  const pairs = pairsOf(trial);
+  const pairs = buildObserverPeerPairs(trial);
   const opinions = observations.map(({ opinions: [changes] }) => opinionTimeline(changes!, 3000));
-  const scope = scopeOf(trial, pairs, scoredPhases(trial));
+  const scope = buildScoringScope(trial, pairs, getPlannedScoredSpans(trial));
   const scores = scope.views.map((view, i) => scoreObservation(view, opinions[i]!));
-  const { observedTime, falsePositives, suspected, crashes, planned, unwatched } = scoreScope(scope, scores);
-  const { disagreed, failovers } = clusterEvidence(trial, pattern, pairs, opinions, scope);
+  const { observedTime, falsePositives, suspected, crashes, planned, unwatched } = sumPairScores(
+    scope,
+    scores,
+  );
+  const { disagreed, failovers } = collectClusterEvidence(trial, pattern, pairs, opinions, scope);
   return {
     pairs: Math.round((1000 * observedTime) / SCORED) / 1000,
-    falsePositives: suspicionsIn(falsePositives),
+    falsePositives: sumSuspicionCounts(falsePositives),
     crashes: crashes.map(({ kind }) => kind),
     knownToAll: failovers[0]?.knownToAll,
     suspected,
@@ -143,7 +146,7 @@ describe('crashes', () => {
 
   test('a limit on crashes fails if only unwatched members crashed, which count as no missed crash', () => {
     const evidence = literalEvidence({ planned: 2, unwatched: 2 });
-    expect(unobserved(evidence).value).toBe(0);
+    expect(estimateUnobservedCrashes(evidence).value).toBe(0);
     const limit = { metric: 'missed', op: '<=', value: 0, unit: 'count', tags: {} } as never;
     const facts = { isPartial: false, plansCrashes: () => true } as never;
     const [check] = evaluateThresholds([limit], { label: 'p', detector: 'p' }, () => evidence, facts);

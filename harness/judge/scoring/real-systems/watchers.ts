@@ -6,7 +6,7 @@
  */
 import { type Link, linkName, type Ms, type NodeId, type TrialPlan } from '../../../base/model.ts';
 import { sum } from '../../../base/stats/arrays.ts';
-import { oncePer } from '../../../base/stats/once.ts';
+import { memoizeWeak } from '../../../base/stats/once.ts';
 import { lookups } from '../../../trace/lookups.ts';
 import { type Span, total, union } from '../../../trace/timeline.ts';
 import type { Life, Observation, RecordedTrial, RoleChange } from '../../../trace/trace.ts';
@@ -193,7 +193,7 @@ function holderAt(terms: readonly Term[], at: Ms): NodeId | undefined {
  * Returns the role holders of a trial. Returns undefined if every node monitors every other, or if nothing
  * shows which node has a role. In those cases, every crash is scored.
  */
-const findRoles = oncePer((trial: RecordedTrial): Roles | undefined => {
+const findRoles = memoizeWeak((trial: RecordedTrial): Roles | undefined => {
   const { judgesLeader, oneJudges } = trial.plan.pattern ?? {};
   if (!judgesLeader && !oneJudges) return inferRoles(trial);
   const { leaders = [], controllers = [], server } = trial.product ?? {};

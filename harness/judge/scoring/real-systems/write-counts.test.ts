@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { literalEvidence } from '../../../dev/testing/literal-evidence.ts';
-import { lostWritesForThreshold } from '../estimates.ts';
+import { countLostWritesForThreshold } from '../estimates.ts';
 import { sumWriteCounts, type WriteCounts } from './write-counts.ts';
 
 const intact = { confirmed: 100, lost: 0 };
@@ -20,6 +20,7 @@ test.each([
 
 test('a count that leaves unread writes out cannot keep a limit', () => {
   const countOf = (...parts: WriteCounts[]) =>
-    lostWritesForThreshold(literalEvidence({ cluster: { writes: sumWriteCounts(parts) } as never })).value;
+    countLostWritesForThreshold(literalEvidence({ cluster: { writes: sumWriteCounts(parts) } as never }))
+      .value;
   expect([countOf(lossy, intact), countOf(lossy, partlyRead)]).toEqual([5, null]);
 });

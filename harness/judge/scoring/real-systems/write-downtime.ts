@@ -4,7 +4,7 @@
  */
 import type { Ms } from '../../../base/model.ts';
 import type { WriteOutage } from '../../../base/result.ts';
-import { greatest } from '../../../base/stats/arrays.ts';
+import { findMax } from '../../../base/stats/arrays.ts';
 import { intersection, type Span, total } from '../../../trace/timeline.ts';
 import { SHORTEST_OUTAGE, type Writes } from '../../../trace/writes.ts';
 
@@ -62,7 +62,7 @@ export function groupWriteGapsByFault(
 }
 
 export function findLongestWriteGap(gaps: readonly Span[]): Span | undefined {
-  const longest = greatest(gaps.map(({ from, until }) => until - from));
+  const longest = findMax(gaps.map(({ from, until }) => until - from));
   return gaps.find(({ from, until }) => until - from === longest);
 }
 

@@ -1,7 +1,7 @@
 /**
  * Implements `flatline tune --prometheus`, which evaluates a system's settings from its Prometheus metrics.
  */
-import { greatest } from '../../../base/stats/arrays.ts';
+import { findMax } from '../../../base/stats/arrays.ts';
 import { version } from '../../../base/util/host.ts';
 import type { SystemMetrics } from '../../../catalogue/systems/model/define.ts';
 import {
@@ -75,7 +75,7 @@ export function adviseFromSeries(request: SeriesRequest): PrometheusResult {
     source: request.source,
     ...(sampling.length > 0 && { period: sampling }),
     restarts: stretches.filter(({ isRestart }) => isRestart).length,
-    longestGap: greatest([0, ...stretches.map(({ from, until, isGap }) => (isGap ? until - from : 0))]),
+    longestGap: findMax([0, ...stretches.map(({ from, until, isGap }) => (isGap ? until - from : 0))]),
     missing: seriesNames(metrics).filter((seriesName) => !seriesByName.has(seriesName)),
     histograms: Array.from(histograms, ([histogram, buckets]) => {
       const { over, stretches: slow } = slowStretches(buckets, today[metrics.timeout]!);

@@ -3,7 +3,7 @@
  * extrapolate.
  */
 import type { Ms } from '../../../base/model.ts';
-import { greatest, least, median, sum } from '../../../base/stats/arrays.ts';
+import { findMax, findMin, median, sum } from '../../../base/stats/arrays.ts';
 import type { Between } from './result.ts';
 
 export interface Series {
@@ -86,8 +86,8 @@ export function samplingOf(series: readonly Series[]): Sampling {
   const steps = series.flatMap(
     ({ samples }) => median(samples.slice(1).map(([at], i) => at - samples[i]![0])) ?? [],
   );
-  const from = least(series.map(({ samples }) => samples[0]![0]));
-  const length = greatest(series.map(({ samples }) => samples.at(-1)![0])) - from;
+  const from = findMin(series.map(({ samples }) => samples[0]![0]));
+  const length = findMax(series.map(({ samples }) => samples.at(-1)![0])) - from;
   return steps.length === 0 ? { from, length: 0, step: 0 } : { from, length, step: median(steps)! };
 }
 

@@ -3,7 +3,7 @@
  * the distribution within a bucket.
  */
 import type { Ms } from '../../../base/model.ts';
-import { greatest, least } from '../../../base/stats/arrays.ts';
+import { findMax, findMin } from '../../../base/stats/arrays.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { wholeMicroseconds } from '../../../base/util/units.ts';
 import {
@@ -103,8 +103,8 @@ function boundTailQuantile(buckets: Buckets, fraction: number): HistogramSummary
         listEdges(growth).find((edge) => countAbove(growth, edge).most <= fraction * total.least) ?? Infinity,
     };
   });
-  const most = greatest(perProcess.map((bounds) => bounds.most));
-  return { least: greatest(perProcess.map((bounds) => bounds.least)), most: most < Infinity ? most : null };
+  const most = findMax(perProcess.map((bounds) => bounds.most));
+  return { least: findMax(perProcess.map((bounds) => bounds.least)), most: most < Infinity ? most : null };
 }
 
 export function summaryOf(buckets: Buckets): Pick<HistogramSummary, 'count' | 'typical' | 'longest'> {
@@ -120,7 +120,7 @@ export function summaryOf(buckets: Buckets): Pick<HistogramSummary, 'count' | 't
  * `over` is that boundary.
  */
 export function slowStretches(buckets: Buckets, limit: Ms): { over: Ms; stretches: SampleStretch[] } {
-  const over = least(buckets.map((growth) => findEdgeAtOrBelow(growth, limit)));
+  const over = findMin(buckets.map((growth) => findEdgeAtOrBelow(growth, limit)));
   const stretches = buckets.flatMap((growth) => {
     const counts = growth.counts.get(findEdgeAtOrBelow(growth, limit))!;
     return growth.stretches.filter(({ isGap }, i) => !isGap && counts[i]!.least > 0);

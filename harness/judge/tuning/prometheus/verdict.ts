@@ -4,7 +4,7 @@
  */
 
 import { poissonBounds } from '../../../base/stats/intervals.ts';
-import { hourlyRate } from '../../../base/stats/mistakes.ts';
+import { computeHourlyRate } from '../../../base/stats/mistakes.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import type { Model } from '../../../catalogue/systems/model/define.ts';
 import type { TunedRow } from '../result.ts';
@@ -74,5 +74,7 @@ function checkFalsePositiveRate(
   { most, isToday, probes }: ProbeEvidence,
 ): TunedRow['verdict'] {
   const count = isToday ? most : Math.max(2 * most, poissonBounds(most, confidence).high);
-  return hourlyRate(count, SCORED_TIME_FRACTION * probes.observedTime) < value ? 'pass' : 'inconclusive';
+  return computeHourlyRate(count, SCORED_TIME_FRACTION * probes.observedTime) < value
+    ? 'pass'
+    : 'inconclusive';
 }

@@ -3,7 +3,7 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { type Ms, selectClusterForPattern, type TrialPlan } from '../../../base/model.ts';
 import { describeTrialForProgress } from '../../../base/progress.ts';
-import { greatest, sum } from '../../../base/stats/arrays.ts';
+import { findMax, sum } from '../../../base/stats/arrays.ts';
 import { asFlatlineError, EXIT, FlatlineError, messageOf } from '../../../base/util/errors.ts';
 import { makeFolder } from '../../../base/util/files.ts';
 import { formatDurationMinutesSeconds } from '../../../base/util/format-time.ts';
@@ -107,7 +107,7 @@ function logTimeEstimate({ scenarios, progress }: TrialRequest, concurrency: num
   const lengths = scenarios.flatMap(({ trials, planOf }) =>
     trials.map(planOf).flatMap(({ pattern, end }) => (pattern?.isProduct ? end + ESTIMATED_STARTUP_MS : [])),
   );
-  const length = Math.max(greatest(lengths), sum(lengths) / concurrency);
+  const length = Math.max(findMax(lengths), sum(lengths) / concurrency);
   progress.log(`estimated time: ${formatDurationMinutesSeconds(length)} (real systems run in real time)`);
   for (const { title, stretched = 1 } of scenarios)
     if (stretched > 1)

@@ -4,7 +4,7 @@
  */
 import type { DetectorOverhead, MeasuredOverhead } from '../../../../harness/base/measured.ts';
 import type { ScenarioResult } from '../../../../harness/base/result.ts';
-import { greatest, least } from '../../../../harness/base/stats/arrays.ts';
+import { findMax, findMin } from '../../../../harness/base/stats/arrays.ts';
 import type { Estimate } from '../../../../harness/base/stats/intervals.ts';
 import { formatList } from '../../../../harness/base/util/text.ts';
 import { computeWireCost, type WireTransport } from '../../../../harness/base/wire.ts';
@@ -98,7 +98,7 @@ export function detectorCard(
     const memory = overheads.flatMap(({ memoryPerPeer }) => memoryPerPeer ?? []);
     if (cpu.length + memory.length === 0) return [];
     const bytes = memory.flatMap(({ value }) => value ?? []);
-    const observerMemory = bytes.length > 0 ? timesLinks('star', greatest(bytes), 'B') : '–';
+    const observerMemory = bytes.length > 0 ? timesLinks('star', findMax(bytes), 'B') : '–';
     return [
       [
         name,
@@ -149,8 +149,8 @@ function renderEstimates(estimates: readonly Estimate[], format: (value: number)
 /** Formats the range of the values, as in `24 ns`, `24–28 ns` or `900 B–11 kB`. */
 function formatRange(values: readonly number[], format: (value: number) => string): string {
   if (values.length === 0) return '–';
-  const low = format(least(values));
-  const high = format(greatest(values));
+  const low = format(findMin(values));
+  const high = format(findMax(values));
   if (low === high) return low;
   const unit = /[^\d.,]*$/;
   const hasSameUnit = low.match(unit)![0] === high.match(unit)![0];

@@ -4,14 +4,14 @@
  */
 import type { BudgetVerdict, Traffic } from '../../../../harness/base/result.ts';
 import { formatMeasuredSeconds } from '../../../../harness/base/util/format-time.ts';
-import { budgetOf } from '../../../../harness/judge/scoring/budget.ts';
-import { detectionStatistic } from '../../../../harness/judge/scoring/detection-statistic.ts';
+import { resolveFalsePositiveBudget } from '../../../../harness/judge/scoring/budget.ts';
+import { chooseDetectionStatistic } from '../../../../harness/judge/scoring/detection-statistic.ts';
 import {
-  type FrontierPoint,
-  frontierOf,
-  recommendedPoint,
-  type Sweep,
-  sweepsOf,
+  computeIntervalFrontier,
+  findIntervalSweeps,
+  findRecommendedFrontierPoint,
+  type HeartbeatIntervalSweep,
+  type IntervalFrontierPoint,
 } from '../../../../harness/judge/scoring/frontier.ts';
 import type { ClusterTopology } from '../../../../harness/judge/scoring/overhead/cluster-traffic.ts';
 import type { ConfigurationSummary, ScenarioGroup } from '../../../../harness/judge/scoring/summary.ts';
@@ -32,12 +32,14 @@ import { nodeCount, timesLinks } from './nodes.ts';
 
 /** Renders the per-link traffic table. Returns undefined if no scenario counted traffic per link. */
 export function linkTrafficHtml({ result, groups }: RunPage): Html | undefined {
-  const sweeps = listSweepsWithTraffic(sweepsOf(result.scenarios), groups);
+  const sweeps = listSweepsWithTraffic(findIntervalSweeps(result.scenarios), groups);
   if (sweeps.length === 0) return undefined;
   const shown = sweeps.flatMap((sweep) => sweep.groups);
   const columns = buildColumns(shown);
   const bodies = sweeps.map((sweep) =>
-    forEachBudget('tbody', budgetOf(sweep.main), (budget) => renderSweepRows(sweep, budget, columns)),
+    forEachBudget('tbody', resolveFalsePositiveBudget(sweep.main), (budget) =>
+      renderSweepRows(sweep, budget, columns),
+    ),
   );
   return html`<table class="links"><thead><tr><th scope="col">Heartbeat interval<small>fastest configuration within budget</small></th>${columns.map(({ head, detail, isText }) => html`<th scope="col"${isText && html` class="words"`}>${head}<small>${detail}</small></th>`)}</tr></thead>
 ${bodies}</table>
@@ -48,7 +50,10 @@ ${bodies}</table>
  * Returns the sweeps that have per-link traffic. A group outside any sweep is treated as a sweep of one
  * interval.
  */
-function listSweepsWithTraffic(sweeps: readonly Sweep[], groups: readonly ScenarioGroup[]): Sweep[] {
+function listSweepsWithTraffic(
+  sweeps: readonly HeartbeatIntervalSweep[],
+  groups: readonly ScenarioGroup[],
+): HeartbeatIntervalSweep[] {
   const swept = new Set(sweeps.flatMap((sweep) => sweep.groups.map(({ scenarios }) => scenarios[0])));
   const single = groups
     .filter(({ scenarios }) => !swept.has(scenarios[0]))
@@ -105,11 +110,11 @@ interface Column {
   /** The label above the cell on a phone, where the table's header row is hidden. */
   readonly label: string;
   readonly isText?: true;
-  cell(point: FrontierPoint): Html;
+  cell(point: IntervalFrontierPoint): Html;
 }
 
 function buildColumns(groups: readonly ScenarioGroup[]): Column[] {
-  const hasP99 = groups.every((group) => detectionStatistic(group) === 'p99');
+  const hasP99 = groups.every((group) => chooseDetectionStatistic(group) === 'p99');
   const hasRivals = groups.some(({ configurations }) => configurations.length > 1);
   const limitedBy: Column = {
     head: html`Next faster`,
@@ -173,8 +178,8 @@ function buildClusterColumn(topology: ClusterTopology, name: string): Column {
   };
 }
 
-function renderSweepRows(sweep: Sweep, budget: number, columns: readonly Column[]): Html {
-  const points = frontierOf(sweep, budget);
+function renderSweepRows(sweep: HeartbeatIntervalSweep, budget: number, columns: readonly Column[]): Html {
+  const points = computeIntervalFrontier(sweep, budget);
   const chosen = findHighlightedPoint(sweep, points);
   const rows = points.map((point) => {
     const interval = `every ${showHeartbeatInterval(point.interval)}`;
@@ -193,9 +198,13 @@ function renderSweepRows(sweep: Sweep, budget: number, columns: readonly Column[
  * Returns the row to highlight. If there is a threshold on traffic, that is the recommended interval, and
  * otherwise the interval that the headline describes.
  */
-function findHighlightedPoint({ main }: Sweep, points: readonly FrontierPoint[]): FrontierPoint | undefined {
+function findHighlightedPoint(
+  { main }: HeartbeatIntervalSweep,
+  points: readonly IntervalFrontierPoint[],
+): IntervalFrontierPoint | undefined {
   if (points.length === 1) return undefined;
-  if (points.some(({ exceededLimits }) => exceededLimits !== undefined)) return recommendedPoint(points);
+  if (points.some(({ exceededLimits }) => exceededLimits !== undefined))
+    return findRecommendedFrontierPoint(points);
   return points.find(({ group, verdict }) => group === main && verdict === 'within budget');
 }
 
@@ -206,13 +215,18 @@ const VERDICT_NOTES: Readonly<Record<BudgetVerdict, string | undefined>> = {
   'none eligible': 'no configuration is eligible',
 };
 
-function renderConfiguration({ setting, verdict, exceededLimits = [], isDominated }: FrontierPoint): Html {
+function renderConfiguration({
+  setting,
+  verdict,
+  exceededLimits = [],
+  isDominated,
+}: IntervalFrontierPoint): Html {
   const problems = [VERDICT_NOTES[verdict], ...exceededLimits.map((limit) => `does not pass ${limit}`)];
   return html`${setting && html`<small>${setting.name}</small>`}${problems.map((problem) => problem !== undefined && html`<small class="bad">${problem}</small>`)}${isDominated && html`<small>a longer interval is as fast</small>`}`;
 }
 
-function renderClusterBudget(sweeps: readonly Sweep[]): Html {
-  const [runBudget, ...others] = new Set(sweeps.map(({ main }) => budgetOf(main)));
+function renderClusterBudget(sweeps: readonly HeartbeatIntervalSweep[]): Html {
+  const [runBudget, ...others] = new Set(sweeps.map(({ main }) => resolveFalsePositiveBudget(main)));
   if (others.length > 0) return html`False positives also grow with the number of links.`;
   return forEachBudget(
     'span',

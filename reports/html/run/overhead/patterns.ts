@@ -5,8 +5,11 @@
 import type { Traffic } from '../../../../harness/base/result.ts';
 import { sum } from '../../../../harness/base/stats/arrays.ts';
 import { APPLICATION } from '../../../../harness/catalogue/patterns/define.ts';
-import { sumOf } from '../../../../harness/judge/scoring/figures.ts';
-import { heartbeatIntervalOf, patternLabelOf } from '../../../../harness/judge/scoring/row-pattern.ts';
+import { poolFigures } from '../../../../harness/judge/scoring/figures.ts';
+import {
+  getRowHeartbeatInterval,
+  getRowPatternLabel,
+} from '../../../../harness/judge/scoring/row-pattern.ts';
 import type { RowInScenario, ScenarioGroup } from '../../../../harness/judge/scoring/summary.ts';
 import { describeTopologyChange } from '../../../heartbeat-setup.ts';
 import { showByteRate, showHeartbeatInterval, showMessageRate, showNumber } from '../../../quantities.ts';
@@ -40,20 +43,20 @@ function collectPatternTraffic({ scenarios }: ScenarioGroup): PatternTraffic[] {
       (row) => row.modelOf === undefined && Object.keys(row.traffic ?? {}).length > 0,
     );
     // All detectors on one protocol receive the same messages, so the first row represents the protocol.
-    const byPattern = Map.groupBy(counted, (row) => patternLabelOf(scenario, row));
+    const byPattern = Map.groupBy(counted, (row) => getRowPatternLabel(scenario, row));
     return [...byPattern].map(([label, [row]]) => ({ label, row: row!, scenario }));
   });
   const bySize = Map.groupBy(rows, ({ label, scenario }) => `${label} ${scenario.nodes}`);
   return [...bySize.values()].map((patternRows) => {
     const { label, scenario } = patternRows[0]!;
     const name = scenario.project === undefined ? label : `${scenario.project}, ${label}`;
-    return { name, rows: patternRows, traffic: sumOf(patternRows.map(({ row }) => row)).traffic };
+    return { name, rows: patternRows, traffic: poolFigures(patternRows.map(({ row }) => row)).traffic };
   });
 }
 
 function renderPatternRow({ name, rows, traffic }: PatternTraffic): Html {
   const { scenario, row } = rows[0]!;
-  const interval = showHeartbeatInterval(heartbeatIntervalOf(scenario, row)!);
+  const interval = showHeartbeatInterval(getRowHeartbeatInterval(scenario, row)!);
   const transports = [...new Set(rows.map((scoredRow) => scoredRow.scenario.transport))].join(' and ');
   const kinds = computeTrafficByKind(rows);
   const wireBytes = traffic ? showByteRate(traffic.wireBytes) : 'not measured';
