@@ -1,7 +1,7 @@
 /** Simulates trials of a heartbeat protocol, for tests and validation. */
 import type { Ms } from '../base/model.ts';
 import { resolvePatterns } from '../judge/candidates/patterns.ts';
-import { simulate } from '../run/cluster/simulated/simulate.ts';
+import { simulateTrial } from '../run/cluster/simulated/simulate.ts';
 import { planTrials } from '../run/scenario/plan.ts';
 import { type ScenarioInput, scenarioSchema } from '../run/scenario/schema.ts';
 import type { RecordedTrial } from '../trace/trace.ts';
@@ -30,7 +30,7 @@ export async function* eachTrial(
   const planned = planTrials(scenario, seed, () => undefined, {}, patterns);
   for (const { message } of [...problems, ...planned.problems]) throw new Error(`${name}: ${message}`);
   for (const index of planned.trials)
-    yield await simulate(planned.planOf(index), { stopped: () => false, reached: () => undefined });
+    yield await simulateTrial(planned.planOf(index), { stopped: () => false, reached: () => undefined });
 }
 
 export async function patternTrials(

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { packageRoot } from '../base/util/host.ts';
-import { sandboxProblem } from '../run/cluster/real/sandbox-problem.ts';
+import { checkSandboxSupport } from '../run/cluster/real/sandbox-problem.ts';
 import { abridged } from './testing/guides.ts';
 import { write } from './testing/projects.ts';
 import { type CommandStep, type PageStep, readSteps } from './testing/walkthrough.ts';
@@ -94,7 +94,7 @@ async function createProject(name: string) {
   return cwd;
 }
 
-const noSandbox = await sandboxProblem();
+const noSandbox = await checkSandboxSupport();
 
 describe.skipIf(!existsSync(join(root, '.git')))('a new user', () => {
   beforeAll(async () => {

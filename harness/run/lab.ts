@@ -12,7 +12,7 @@ import { buildScoringScope, sumPairScores, type TrialScoringScope } from '../jud
 import { getPlannedScoredSpans } from '../judge/scoring/truth.ts';
 import type { Span } from '../trace/timeline.ts';
 import type { RecordedTrial } from '../trace/trace.ts';
-import { simulatePush } from './cluster/simulated/trial.ts';
+import { simulatePushTrial } from './cluster/simulated/trial.ts';
 import { planTrials } from './scenario/plan.ts';
 import { type ScenarioInput, scenarioSchema } from './scenario/schema.ts';
 
@@ -49,7 +49,7 @@ export function truncateToFirstPhase(whole: TrialPlan): TrialPlan {
 
 /** Simulates a trial, and prepares its heartbeats for scoring. */
 export async function simulateLabTrial(plan: TrialPlan): Promise<SimulatedLabTrial> {
-  const trial = await simulatePush(plan, { stopped: () => false, reached: () => undefined });
+  const trial = await simulatePushTrial(plan, { stopped: () => false, reached: () => undefined });
   const pairs = buildObserverPeerPairs(trial);
   return { trial, pairs, scope: buildScoringScope(trial, pairs, getPlannedScoredSpans(trial)) };
 }

@@ -20,7 +20,7 @@ import {
 import { ScenarioRecorder, ScenarioTrace, traceFile } from '../trace/run-traces.ts';
 import type { RecordedTrial } from '../trace/trace.ts';
 import { buildResult } from './build-result.ts';
-import { inRounds } from './cluster/trials.ts';
+import { runTrialsInRounds } from './cluster/trials.ts';
 import { decideExitCode, findDetectorError } from './exit-code.ts';
 import { measureOverhead } from './measure-overhead.ts';
 import { findRunsToMerge, loadRecordedScenarios, NO_RESULT_MESSAGE, type RunToMerge } from './recover.ts';
@@ -186,7 +186,7 @@ async function joinTraces(
     earlyStop = decision;
   });
   const trials = mergeTrialsByIndex(open);
-  await inRounds(
+  await runTrialsInRounds(
     planned.trials,
     checkEarlyStop,
     () => stop.aborted,

@@ -1,18 +1,18 @@
 /** Finds or installs the external programs that a run needs. A simulated run needs none, and loads no installer. */
 
-import type { InstallLog } from './cluster/installing.ts';
-import type { Toxiproxies } from './cluster/live/toxiproxy/install.ts';
-import type { Programs } from './cluster/real/provision.ts';
+import type { InstallLogger } from './cluster/installing.ts';
+import type { ToxiproxyLocation } from './cluster/live/toxiproxy/install.ts';
+import type { ProvisionedPrograms } from './cluster/real/provision.ts';
 import { filterScenariosByCluster, hasLiveTrials, type RunRequest } from './request.ts';
 
 /** The external programs of a run. A field is undefined if no scenario needs that program. */
 export interface InstalledPrograms {
-  readonly toxiproxy: Toxiproxies | undefined;
-  readonly programs: Programs | undefined;
+  readonly toxiproxy: ToxiproxyLocation | undefined;
+  readonly programs: ProvisionedPrograms | undefined;
 }
 
 /** Finds or installs Toxiproxy, which carries the heartbeats of live clusters. */
-export async function prepareToxiproxy(request: RunRequest): Promise<Toxiproxies | undefined> {
+export async function prepareToxiproxy(request: RunRequest): Promise<ToxiproxyLocation | undefined> {
   if (!hasLiveTrials(request)) return undefined;
   const { provisionToxiproxy } = await import('./cluster/live/toxiproxy/install.ts');
   const toxiproxy = await provisionToxiproxy(createInstallLog(request), request.stop);
@@ -21,13 +21,13 @@ export async function prepareToxiproxy(request: RunRequest): Promise<Toxiproxies
 }
 
 /** Finds or installs the real systems under test, and the sandbox in which they run. */
-export async function prepareRealSystems(request: RunRequest): Promise<Programs | undefined> {
+export async function prepareRealSystems(request: RunRequest): Promise<ProvisionedPrograms | undefined> {
   const scenarios = filterScenariosByCluster(request, 'real');
   if (scenarios.length === 0) return undefined;
-  const { provisionProducts } = await import('./cluster/real/provision.ts');
-  return provisionProducts(scenarios, createInstallLog(request), request.stop);
+  const { provisionRealSystems } = await import('./cluster/real/provision.ts');
+  return provisionRealSystems(scenarios, createInstallLog(request), request.stop);
 }
 
-function createInstallLog({ progress }: RunRequest): InstallLog {
+function createInstallLog({ progress }: RunRequest): InstallLogger {
   return (line, work) => (progress.working ? progress.working(line, work) : progress.log(line));
 }

@@ -6,8 +6,8 @@ import type { ScoredScenario } from '../judge/scoring/aggregation/pool.ts';
 import { RunningScenario } from '../judge/scoring/running-scenario.ts';
 import { commandFor } from '../trace/run-folder.ts';
 import { runSimulatedTrials } from './cluster/simulated/run-trials.ts';
-import { isInterrupted } from './cluster/terminal-signals.ts';
-import type { TrialRequest } from './cluster/trials.ts';
+import { waitForPossibleInterrupt } from './cluster/terminal-signals.ts';
+import type { RunTrialsRequest } from './cluster/trials.ts';
 import type { InstalledPrograms } from './prepare.ts';
 import { filterScenariosByCluster, type RunRequest } from './request.ts';
 
@@ -76,7 +76,7 @@ async function runBatch(
 ): Promise<FlatlineError | undefined> {
   const { cluster, jobs } = batch[0]!;
   let hasBegun = false;
-  const trials: TrialRequest = {
+  const trials: RunTrialsRequest = {
     scenarios: running.map((scenario) => scenario.request()),
     jobs,
     workers,
@@ -92,7 +92,7 @@ async function runBatch(
     const { failure } = await runOnCluster(cluster, trials, installed, keepLogs, folder);
     return failure;
   } catch (error) {
-    const wasInterruptedAtStartup = !hasBegun && (await isInterrupted(stop));
+    const wasInterruptedAtStartup = !hasBegun && (await waitForPossibleInterrupt(stop));
     return wasInterruptedAtStartup ? undefined : asFlatlineError(error, folder);
   }
 }
@@ -100,7 +100,7 @@ async function runBatch(
 /** Hands trials to their cluster. The code that starts processes is loaded only by the runs that need it. */
 async function runOnCluster(
   cluster: ClusterKind,
-  trials: TrialRequest,
+  trials: RunTrialsRequest,
   { toxiproxy, programs }: InstalledPrograms,
   keepLogs: boolean | undefined,
   folder: string,
@@ -113,8 +113,8 @@ async function runOnCluster(
       return runLiveTrials({ ...trials, toxiproxy: toxiproxy! }, folder);
     }
     case 'real': {
-      const { runRealTrials } = await import('./cluster/real/run-trials.ts');
-      return runRealTrials({ ...trials, programs: programs!, keepLogs }, folder);
+      const { runRealSystemTrials } = await import('./cluster/real/run-trials.ts');
+      return runRealSystemTrials({ ...trials, programs: programs!, keepLogs }, folder);
     }
   }
 }

@@ -4,7 +4,7 @@
  */
 import type { Ms, PlannedScenario } from '../base/model.ts';
 import { buildScoringPlan, TrialScorer } from '../judge/scoring/trial.ts';
-import { simulate } from './cluster/simulated/simulate.ts';
+import { simulateTrial } from './cluster/simulated/simulate.ts';
 
 const NO_PROGRESS = { stopped: () => false, reached: () => undefined };
 
@@ -20,7 +20,7 @@ export async function measureSimulationSpeed(
   for (const planned of scenarios) {
     const plan = planned.planOf(planned.trials[0]!);
     const scorer = await TrialScorer.create(buildScoringPlan(planned));
-    const run = async (): Promise<unknown> => scorer.score(await simulate(plan, NO_PROGRESS));
+    const run = async (): Promise<unknown> => scorer.score(await simulateTrial(plan, NO_PROGRESS));
     // The first run only warms up the JIT compiler.
     await run();
     const start = now();

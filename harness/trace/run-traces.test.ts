@@ -7,7 +7,7 @@ import { planned } from '../dev/testing/scenarios.ts';
 import { scenarioOf, simulated } from '../dev/testing/simulated.ts';
 import { plain } from '../dev/testing/traces.ts';
 import { writeTrial } from '../dev/testing/trials.ts';
-import { SIMULATOR } from '../run/cluster/simulated/trial.ts';
+import { SIMULATOR_ENGINE_INFO } from '../run/cluster/simulated/trial.ts';
 import type { ScenarioInput } from '../run/scenario/schema.ts';
 import { MAX_ROWS, PART } from './format.ts';
 import { isLiveTrial, readLiveTrial, writeEnd, writePlan } from './live-trial.ts';
@@ -45,7 +45,7 @@ function newRun(): string {
 
 /** Returns the path of the trace. */
 function write(trials: readonly RecordedTrial[], scenario: PlannedScenario, run = newRun()): string {
-  const recorder = ScenarioRecorder.create(run, scenario, SIMULATOR);
+  const recorder = ScenarioRecorder.create(run, scenario, SIMULATOR_ENGINE_INFO);
   for (const trial of trials) recorder.add(trial);
   recorder.finish();
   return traceFile(run, scenario.id);
@@ -116,7 +116,12 @@ test.each([1, 40])('reads back %d simulated trials', async (count) => {
   const path = write(trials, scenario);
   expect(read(path).map(contentOf)).toEqual(trials.map(contentOf));
   const { run, about } = new ScenarioTrace(path);
-  expect(run).toMatchObject({ candidates, engine: SIMULATOR, cluster: 'simulated', length: 9000 });
+  expect(run).toMatchObject({
+    candidates,
+    engine: SIMULATOR_ENGINE_INFO,
+    cluster: 'simulated',
+    length: 9000,
+  });
   expect(about).toMatchObject({ name: 'test', interval: 100, seed: 42 });
 });
 
@@ -133,7 +138,7 @@ test('takes over the trials of another process, and the file is the same', async
   const { phases, links, end: length, scenario: body } = plans[0]!;
   const run: TracedRun = {
     cluster: 'simulated' as const,
-    engine: SIMULATOR,
+    engine: SIMULATOR_ENGINE_INFO,
     scenario: body,
     candidates,
     phases,
@@ -207,7 +212,7 @@ test('has all live trials after a kill, each once, and removes their folders at 
   const run = newRun();
   const { plans } = planned({ ...rough, trials: 3 });
   const scenario: PlannedScenario = { ...scenarioOf(plans, candidates), cluster: 'live' };
-  const recorder = ScenarioRecorder.create(run, scenario, SIMULATOR);
+  const recorder = ScenarioRecorder.create(run, scenario, SIMULATOR_ENGINE_INFO);
   const folders = plans.map(({ trialIndex }) => liveTrialFolder(run, 'test', trialIndex));
   for (const [i, plan] of plans.entries()) {
     await writeTrial(folders[i]!, { plan, candidates });
@@ -242,7 +247,7 @@ test('each long trial is complete on disk as soon as it is over', async () => {
     phases: [{ name: 'a', for: `${seconds}s` }],
   });
   const run = newRun();
-  const recorder = ScenarioRecorder.create(run, scenarioOf(plans, candidates), SIMULATOR);
+  const recorder = ScenarioRecorder.create(run, scenarioOf(plans, candidates), SIMULATOR_ENGINE_INFO);
   for (const plan of plans.slice(0, 2)) recorder.add(await simulated(plan));
   recorder.abandon();
   expect(read(traceFile(run, scenarioOf(plans, candidates).id))).toHaveLength(2);

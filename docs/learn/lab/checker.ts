@@ -19,7 +19,7 @@ import { createCandidate } from '../../../harness/judge/candidates/resolve.ts';
 import { readScenarioChecks } from '../../../harness/judge/scoring/checks/checks.ts';
 import { deriveFindings } from '../../../harness/judge/scoring/findings.ts';
 import { ScenarioScorer } from '../../../harness/judge/scoring/score.ts';
-import { SIMULATOR } from '../../../harness/run/cluster/simulated/trial.ts';
+import { SIMULATOR_ENGINE_INFO } from '../../../harness/run/cluster/simulated/trial.ts';
 import type { Statement } from '../../../reports/findings/statement.ts';
 import { statementsOf } from '../../../reports/findings.ts';
 import { withUnit } from '../../../reports/text.ts';
@@ -98,7 +98,7 @@ async function scoreTrials(candidate: Candidate, trials: NonNullable<Question['t
     scorer.add(trial);
     reply('working');
   }
-  const { result: scored } = await scorer.score(SIMULATOR, undefined, () => trials);
+  const { result: scored } = await scorer.score(SIMULATOR_ENGINE_INFO, undefined, () => trials);
   const judged = { scenarios: [scored], state: 'complete' as const, inconclusive: 'warn' as const };
   const result = { ...judged, findings: deriveFindings(judged), tookMs: 0 };
   const statements = statementsOf(result);

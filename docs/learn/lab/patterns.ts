@@ -9,7 +9,7 @@ import { patterns } from '../../../harness/catalogue/patterns/index.ts';
 import { withSavings } from '../../../harness/catalogue/patterns/savings.ts';
 import { opinionsOf, opinionTimeline } from '../../../harness/judge/candidates/opinions.ts';
 import { buildObserverPeerPairs } from '../../../harness/judge/scoring/pairs.ts';
-import { simulatePattern } from '../../../harness/run/cluster/simulated/pattern-trial.ts';
+import { simulatePatternTrial } from '../../../harness/run/cluster/simulated/pattern-trial.ts';
 import { planTrials } from '../../../harness/run/scenario/plan.ts';
 import { type ScenarioInput, scenarioSchema } from '../../../harness/run/scenario/schema.ts';
 
@@ -96,7 +96,7 @@ export async function film(
   const plan = planOf(0);
   const faultAt = HEALTHY_MS + 1000;
   const messages: Message[] = [];
-  const trial = await simulatePattern(plan, pattern, use.params, {
+  const trial = await simulatePatternTrial(plan, pattern, use.params, {
     stopped: () => false,
     reached: () => undefined,
     message: ({ from, to, kind, sentAt, at }) => {

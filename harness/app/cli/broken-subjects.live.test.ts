@@ -4,10 +4,10 @@ import type { Result } from '../../base/result.ts';
 import { resultIn, spawnFlatline } from '../../dev/testing/cli.ts';
 import { write } from '../../dev/testing/projects.ts';
 import { failedMetrics, initProject, subject } from '../../dev/testing/subjects/project.ts';
-import { sandboxProblem } from '../../run/cluster/real/sandbox-problem.ts';
+import { checkSandboxSupport } from '../../run/cluster/real/sandbox-problem.ts';
 
 const SYSTEMS = new URL('../../dev/testing/subjects/systems.ts', import.meta.url).href;
-const problem = await sandboxProblem();
+const problem = await checkSandboxSupport();
 
 /** By bug, the metric whose check must fail. On a busy machine, the same bug may fail others too. */
 type Reasons = Readonly<Record<string, string>>;

@@ -1,7 +1,7 @@
 /** What the catalogue claims about faults and suites is true. */
 import { expect, test } from 'vitest';
 import { flatline } from '../../dev/testing/cli.ts';
-import { LIVE } from '../../run/cluster/cluster.ts';
+import { LIVE_CAPABILITIES } from '../../run/cluster/cluster.ts';
 import { describeScenario } from '../../run/scenario/describe.ts';
 import { suites } from '../../run/scenario/find.ts';
 import { catalogue } from './catalogue.ts';
@@ -23,5 +23,6 @@ test('explain reports that kill-process needs a real system', async () => {
 test('the standard suite states its size, and all of its scenarios can run live', async () => {
   const { description, scenarios } = (await suites())['standard']!;
   expect(description).toContain(`${scenarios.length} detector scenarios`);
-  for (const name of scenarios) expect((await describeScenario(name, [LIVE])).clusters, name).toEqual([LIVE]);
+  for (const name of scenarios)
+    expect((await describeScenario(name, [LIVE_CAPABILITIES])).clusters, name).toEqual([LIVE_CAPABILITIES]);
 });

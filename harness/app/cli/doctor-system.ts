@@ -6,8 +6,8 @@ import { EXIT, FlatlineError } from '../../base/util/errors.ts';
 import { guidePath } from '../../base/util/host.ts';
 import { loadSystem } from '../../catalogue/systems/model/load.ts';
 import { startable } from '../../catalogue/systems/run/shared/startable.ts';
-import type { FoundProgram, WantedProgram } from '../../run/cluster/real/install.ts';
-import type { Installer } from '../../run/cluster/real/installers.ts';
+import type { InstalledProgram, RequiredProgram } from '../../run/cluster/real/install.ts';
+import type { ProgramInstaller } from '../../run/cluster/real/installers.ts';
 import { type CheckedItem, checklist } from './checklist.ts';
 import { sandboxField, sandboxItem } from './doctor-sandbox.ts';
 import { interruptible, type Terminal } from './terminal.ts';
@@ -23,15 +23,14 @@ interface SystemRequest {
  * or an error.
  */
 interface ProgramStatus {
-  readonly needed: WantedProgram['needed'];
-  readonly found: FoundProgram | Installer | FlatlineError;
+  readonly needed: RequiredProgram['needed'];
+  readonly found: InstalledProgram | ProgramInstaller | FlatlineError;
 }
 
 export async function examineSystem(terminal: Terminal, request: SystemRequest): Promise<void> {
-  const { findProgram, provisionPrograms, requireInstaller, wantedBy } = await import(
-    '../../run/cluster/real/install.ts'
-  );
-  const { sandboxProblem } = await import('../../run/cluster/real/sandbox-problem.ts');
+  const { findInstalledProgram, findOrInstallPrograms, requireInstaller, listRequiredPrograms } =
+    await import('../../run/cluster/real/install.ts');
+  const { checkSandboxSupport } = await import('../../run/cluster/real/sandbox-problem.ts');
   const spec = startable(request.name);
   const { name, system } = await loadSystem(spec.system, process.cwd());
   if (!system.run)
@@ -40,15 +39,15 @@ export async function examineSystem(terminal: Terminal, request: SystemRequest):
       fix: `use its model instead: flatline run crash -d system:${name}\nTo start the real system, write a system definition: see ${guidePath('custom-systems.md')}`,
     });
   const statuses: ProgramStatus[] = [];
-  for (const wanted of wantedBy(system, spec.version)) {
-    const find = async (stop: AbortSignal): Promise<FoundProgram | Installer> =>
+  for (const wanted of listRequiredPrograms(system, spec.version)) {
+    const find = async (stop: AbortSignal): Promise<InstalledProgram | ProgramInstaller> =>
       request.install
-        ? (await provisionPrograms([wanted], terminal.working, stop))[0]!
-        : ((await findProgram(wanted)) ?? (await requireInstaller(wanted)));
+        ? (await findOrInstallPrograms([wanted], terminal.working, stop))[0]!
+        : ((await findInstalledProgram(wanted)) ?? (await requireInstaller(wanted)));
     const found = await interruptible(terminal, 'stopping', find).catch(catchEnvironmentError);
     statuses.push({ needed: wanted.needed, found });
   }
-  const sandbox = await sandboxProblem();
+  const sandbox = await checkSandboxSupport();
   if (request.json) {
     const [program, ...others] = statuses.map(programStatusJson);
     const programs = others.length > 0 ? { programs: [program, ...others] } : {};

@@ -3,8 +3,8 @@ import { EXIT, FlatlineError } from '../../base/util/errors.ts';
 import { printable } from '../../base/util/escape.ts';
 import { formatRoundedMilliseconds } from '../../base/util/format-time.ts';
 import { machine, version } from '../../base/util/host.ts';
-import type { Examination, Spread } from '../../run/cluster/live/self-test.ts';
-import type { Toxiproxies } from '../../run/cluster/live/toxiproxy/install.ts';
+import type { HostTimingReport, LatencyPercentiles } from '../../run/cluster/live/self-test.ts';
+import type { ToxiproxyLocation } from '../../run/cluster/live/toxiproxy/install.ts';
 import { type CheckedItem, checklist } from './checklist.ts';
 import { sandboxField, sandboxItem } from './doctor-sandbox.ts';
 import { interruptible, type Terminal } from './terminal.ts';
@@ -31,16 +31,16 @@ export function doctorCommand(terminal: Terminal) {
 }
 
 async function examineMachine(terminal: Terminal, json: true | undefined): Promise<void> {
-  const { examine } = await import('../../run/cluster/live/self-test.ts');
+  const { measureHostTiming } = await import('../../run/cluster/live/self-test.ts');
   const { TOXIPROXY_VERSION } = await import('../../run/cluster/live/toxiproxy/install.ts');
   const { found, examination } = await interruptible(terminal, 'stopping', async (stop) => {
     const toxiproxy = await findToxiproxy(terminal.working, stop);
     const usable = toxiproxy instanceof FlatlineError ? undefined : toxiproxy;
-    return { found: toxiproxy, examination: await examine(usable, stop) };
+    return { found: toxiproxy, examination: await measureHostTiming(usable, stop) };
   });
   // The sandbox is checked last, so that it does not disturb the timing measurements.
-  const { sandboxProblem } = await import('../../run/cluster/real/sandbox-problem.ts');
-  const sandbox = await sandboxProblem();
+  const { checkSandboxSupport } = await import('../../run/cluster/real/sandbox-problem.ts');
+  const sandbox = await checkSandboxSupport();
   const accuracy = estimateTimingAccuracy(examination);
   if (json) {
     const toxiproxy = found instanceof FlatlineError ? null : { version: TOXIPROXY_VERSION, ...found };
@@ -55,7 +55,7 @@ async function examineMachine(terminal: Terminal, json: true | undefined): Promi
 async function findToxiproxy(
   working: Terminal['working'],
   stop: AbortSignal,
-): Promise<Toxiproxies | FlatlineError> {
+): Promise<ToxiproxyLocation | FlatlineError> {
   const { provisionToxiproxy } = await import('../../run/cluster/live/toxiproxy/install.ts');
   try {
     return await provisionToxiproxy(working, stop);
@@ -67,8 +67,8 @@ async function findToxiproxy(
 
 function formatDoctorReport(
   toxiproxyVersion: string,
-  found: Toxiproxies | FlatlineError,
-  examination: Examination,
+  found: ToxiproxyLocation | FlatlineError,
+  examination: HostTimingReport,
   sandbox: CheckedItem,
 ): string {
   const { cores, cpu, platform, node } = machine();
@@ -138,7 +138,7 @@ function formatDoctorReport(
   ].join('\n');
 }
 
-function formatSpread({ p50, p99, max }: Spread): string {
+function formatSpread({ p50, p99, max }: LatencyPercentiles): string {
   return `p50 ${formatRoundedMilliseconds(p50)}, p99 ${formatRoundedMilliseconds(p99)}, max ${formatRoundedMilliseconds(max)}`;
 }
 
@@ -146,7 +146,7 @@ function formatSpread({ p50, p99, max }: Spread): string {
  * Estimates the error of a detection time on this machine, and the shortest heartbeat interval that keeps the
  * error within 10% of the interval. The error is the p99 timer lateness plus half the p99 round trip.
  */
-function estimateTimingAccuracy({ timerLateness, proxied, loopback }: Examination) {
+function estimateTimingAccuracy({ timerLateness, proxied, loopback }: HostTimingReport) {
   const errorMs = timerLateness.p99 + (proxied ?? loopback).p99 / 2;
   const steps = [10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000];
   return { errorMs, shortestInterval: steps.find((step) => step >= 10 * errorMs) ?? 10_000 };

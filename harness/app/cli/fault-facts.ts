@@ -9,7 +9,12 @@ import type { FaultEffect } from '../../base/model.ts';
 import { explain, type Problem } from '../../base/util/problems.ts';
 import { problemsError } from '../../base/util/source-file.ts';
 import type { FaultDefinition } from '../../catalogue/faults/define.ts';
-import { type Capabilities, capabilitiesFor, LIVE, SIMULATED } from '../../run/cluster/cluster.ts';
+import {
+  type ClusterCapabilities,
+  LIVE_CAPABILITIES,
+  listRequiredCapabilities,
+  SIMULATED_CAPABILITIES,
+} from '../../run/cluster/cluster.ts';
 import { planTrials } from '../../run/scenario/plan.ts';
 import { scenarioSchemaWith } from '../../run/scenario/schema.ts';
 import type { Truth } from '../../trace/trace.ts';
@@ -45,8 +50,8 @@ const SCORING_BY_CAUSE = {
 export function factsOf(name: string, definition: FaultDefinition): FaultFacts {
   const { entry, params, effects } = buildExampleEntry(name, definition);
   const { target } = definition;
-  const isLive = canInject(LIVE, effects);
-  const isSimulated = canInject(SIMULATED, effects);
+  const isLive = canInject(LIVE_CAPABILITIES, effects);
+  const isSimulated = canInject(SIMULATED_CAPABILITIES, effects);
   return {
     example: formatYamlEntry(entry),
     affects: { node: '`node`', link: '`from`, `to`, `ways`', host: 'the host' }[target],
@@ -63,8 +68,8 @@ export function factsOf(name: string, definition: FaultDefinition): FaultFacts {
  * Returns whether the cluster can inject all the effects on at least one transport. Some faults work on only
  * one of the two transports.
  */
-function canInject(cluster: Capabilities, effects: readonly FaultEffect[]): boolean {
-  const needed = effects.flatMap(capabilitiesFor);
+function canInject(cluster: ClusterCapabilities, effects: readonly FaultEffect[]): boolean {
+  const needed = effects.flatMap(listRequiredCapabilities);
   return (['oneshot', 'stream'] as const).some((transport) =>
     needed.every((capability) => cluster.refuses(capability, transport) === undefined),
   );

@@ -9,7 +9,7 @@ import { sum } from '../../base/stats/arrays.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import { commandLine } from '../../base/util/host.ts';
 import { pluralize } from '../../base/util/text.ts';
-import { clusters } from '../../run/cluster/cluster.ts';
+import { CAPABILITIES_BY_CLUSTER } from '../../run/cluster/cluster.ts';
 import type { PlannedTraceReplay } from '../../run/recorded.ts';
 import { describeLengthenedCrashes } from '../../run/scenario/at-interval.ts';
 import type { Selected } from '../config/select.ts';
@@ -60,7 +60,7 @@ export function listAsText(selected: Selected): string {
       return `${title.padEnd(width)}  ${count} × ${time}${formatHeartbeatCount(heartbeats)}, ${configurations}, seed ${seed}`;
     },
   );
-  const totals = Object.keys(clusters).flatMap((cluster) => {
+  const totals = Object.keys(CAPABILITIES_BY_CLUSTER).flatMap((cluster) => {
     const clusterEntries = entries.filter((entry) => entry.cluster === cluster && entry.trials > 0);
     if (clusterEntries.length === 0) return [];
     const trials = pluralize(sum(clusterEntries.map((entry) => entry.trials)), 'trial');

@@ -7,7 +7,7 @@ import { resultIn, spawnFlatline } from '../../dev/testing/cli.ts';
 import { leftovers, ownToxiproxy, scenario, started } from '../../dev/testing/live-runs.ts';
 import { commandOf, survivors } from '../../dev/testing/processes.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { ToxiproxyControl } from '../../run/cluster/live/toxiproxy/client.ts';
+import { ToxiproxyApiClient } from '../../run/cluster/live/toxiproxy/client.ts';
 
 test('a run is invalid if Toxiproxy dies, and exits with 3', async () => {
   const { run, children, cwd, result } = await started(scenario('40s'));
@@ -66,7 +66,7 @@ test('a busy Toxiproxy costs a trial, not the run', async () => {
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   onTestFinished(() => void server.close());
-  const control = new ToxiproxyControl(`http://127.0.0.1:${(server.address() as { port: number }).port}`);
+  const control = new ToxiproxyApiClient(`http://127.0.0.1:${(server.address() as { port: number }).port}`);
   onTestFinished(() => control.close());
   await expect(control.enable('a', false)).rejects.toMatchObject({
     name: 'FlatlineError',

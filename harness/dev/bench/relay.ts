@@ -4,7 +4,7 @@
  */
 import type { LinkImpairment, Ms } from '../../base/model.ts';
 import { formatPercent, round } from '../../base/util/units.ts';
-import { sandboxProblem } from '../../run/cluster/real/sandbox-problem.ts';
+import { checkSandboxSupport } from '../../run/cluster/real/sandbox-problem.ts';
 import { startNetworkTrial } from '../testing/real-network/start.ts';
 import { print, printHead } from './print.ts';
 
@@ -18,7 +18,7 @@ const IMPAIRMENT_BY_PATH: Readonly<Record<string, LinkImpairment | undefined>> =
 
 printHead();
 
-const problem = await sandboxProblem();
+const problem = await checkSandboxSupport();
 if (problem) print(problem.explained().message);
 else await measureRelay();
 

@@ -10,7 +10,7 @@ import { systems } from '../../catalogue/systems/index.ts';
 import { defaultsOf, type System } from '../../catalogue/systems/model/define.ts';
 import { firstProcesses } from '../../catalogue/systems/run/shared/processes.ts';
 import { type RunOptions, run } from '../../index.ts';
-import { provisionPrograms, wantedBy } from '../../run/cluster/real/install.ts';
+import { findOrInstallPrograms, listRequiredPrograms } from '../../run/cluster/real/install.ts';
 import { DEFAULT_SEED } from '../scripts.ts';
 import type { MeasuredProduct, MeasuredTrial } from './data.ts';
 import { ENOUGH, KINDS, SCENARIO } from './products.ts';
@@ -37,7 +37,7 @@ export async function measureProduct(
   { stop, log, save }: MeasureOptions,
 ): Promise<void> {
   const system = systems[name]!;
-  const provisioned = await provisionPrograms(wantedBy(system), log, stop);
+  const provisioned = await findOrInstallPrograms(listRequiredPrograms(system), log, stop);
   const about = {
     system: name,
     programs: provisioned.map(({ program, version }) => [program, version].filter(Boolean).join(' ')),

@@ -3,7 +3,7 @@
  * run.
  */
 import { systems } from '../../catalogue/systems/index.ts';
-import { provisionPrograms, wantedBy } from '../../run/cluster/real/install.ts';
+import { findOrInstallPrograms, listRequiredPrograms } from '../../run/cluster/real/install.ts';
 
 /**
  * The systems to test, in two groups. Each group has its own test file, so that the groups can run in
@@ -21,5 +21,5 @@ export function setup(): void {
 async function installAll(): Promise<void> {
   // Ignore failures here, because the test that needs the system reports the reason.
   for (const name of ['redis-sentinel', ...products.small, ...products.java])
-    await provisionPrograms(wantedBy(systems[name]!), () => undefined).catch(() => undefined);
+    await findOrInstallPrograms(listRequiredPrograms(systems[name]!), () => undefined).catch(() => undefined);
 }

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { expect } from 'vitest';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { LIVE } from '../../run/cluster/cluster.ts';
+import { LIVE_CAPABILITIES } from '../../run/cluster/cluster.ts';
 import { loadScenario } from '../../run/scenario/load.ts';
 import { temporaryFolder } from './projects.ts';
 
@@ -16,7 +16,7 @@ export async function said(text: string, extension = 'yaml', folder = temporaryF
   writeFileSync(path, text);
   const shown = relative(process.cwd(), path);
   const file = shown.startsWith('..') ? path : shown;
-  const error = await loadScenario(path, LIVE).then(
+  const error = await loadScenario(path, LIVE_CAPABILITIES).then(
     () => undefined,
     (thrown: unknown) => thrown,
   );

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { Toxiproxy } from 'toxiproxy-node-client';
 import { expect, onTestFinished } from 'vitest';
 import type { Ms } from '../../base/model.ts';
-import { Ports } from '../../run/cluster/live/ports.ts';
-import { startReaper } from '../../run/cluster/live/reaper.ts';
+import { PortPool } from '../../run/cluster/live/ports.ts';
+import { startOrphanReaper } from '../../run/cluster/live/reaper.ts';
 import { startToxiproxy } from '../../run/cluster/live/toxiproxy/engine.ts';
 import { provisionToxiproxy } from '../../run/cluster/live/toxiproxy/install.ts';
 import { JournalReader } from '../../trace/journal.ts';
@@ -83,9 +83,14 @@ export async function toxiproxyBinary(): Promise<string> {
  * not report which port it got for port 0.
  */
 export async function ownToxiproxy(): Promise<{ url: string; client: Toxiproxy }> {
-  const reaper = await startReaper();
+  const reaper = await startOrphanReaper();
   onTestFinished(() => reaper.close());
-  const server = await startToxiproxy(await toxiproxyBinary(), await Ports.open(), reaper, temporaryFolder());
+  const server = await startToxiproxy(
+    await toxiproxyBinary(),
+    await PortPool.open(),
+    reaper,
+    temporaryFolder(),
+  );
   onTestFinished(() => server.stop());
   return { url: server.url, client: new Toxiproxy(server.url) };
 }

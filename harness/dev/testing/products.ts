@@ -4,13 +4,13 @@ import type { Failover } from '../../base/result.ts';
 import { messageOf } from '../../base/util/errors.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 import { run } from '../../index.ts';
-import { provisionPrograms, wantedBy } from '../../run/cluster/real/install.ts';
-import { sandboxProblem } from '../../run/cluster/real/sandbox-problem.ts';
+import { findOrInstallPrograms, listRequiredPrograms } from '../../run/cluster/real/install.ts';
+import { checkSandboxSupport } from '../../run/cluster/real/sandbox-problem.ts';
 import { preciseCrashes } from './fault-checks.ts';
 import { temporaryFolder } from './projects.ts';
 import { productTrials, recordedSuspicions } from './suspicions.ts';
 
-const problem = (await sandboxProblem())?.message;
+const problem = (await checkSandboxSupport())?.message;
 
 /**
  * Returns why a system cannot be started on this machine, or undefined if it can. Installs the system on
@@ -18,7 +18,7 @@ const problem = (await sandboxProblem())?.message;
  */
 const findSkipReason = async (name: string): Promise<string | undefined> =>
   problem ??
-  (await provisionPrograms(wantedBy(systems[name]!), () => undefined).then(
+  (await findOrInstallPrograms(listRequiredPrograms(systems[name]!), () => undefined).then(
     () => undefined,
     (error: unknown) => messageOf(error),
   ));

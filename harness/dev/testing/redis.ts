@@ -10,8 +10,8 @@ import { execa } from 'execa';
 import { expect } from 'vitest';
 import { type earlierKeys, keys, type WorkerInfo } from '../../base/workers/work.ts';
 import { systems } from '../../catalogue/systems/index.ts';
-import { Ports } from '../../run/cluster/live/ports.ts';
-import { provisionPrograms, wantedBy } from '../../run/cluster/real/install.ts';
+import { PortPool } from '../../run/cluster/live/ports.ts';
+import { findOrInstallPrograms, listRequiredPrograms } from '../../run/cluster/real/install.ts';
 
 export interface RedisServer {
   readonly address: string;
@@ -29,9 +29,10 @@ export const PASSWORD = 'a b:c@d/é';
  * installed.
  */
 export async function findRedis(): Promise<string | undefined> {
-  const programs = await provisionPrograms(wantedBy(systems['redis-sentinel']!), () => undefined).catch(
+  const programs = await findOrInstallPrograms(
+    listRequiredPrograms(systems['redis-sentinel']!),
     () => undefined,
-  );
+  ).catch(() => undefined);
   if (!programs) process.stderr.write('Skipped: workers, because there is no Redis\n');
   return programs && join(programs[0]!.folder, 'redis-server');
 }
@@ -44,9 +45,9 @@ export async function withRedis(
   program: string,
   use: (server: RedisServer) => Promise<void>,
   settings: readonly string[] = [],
-  ports?: Ports,
+  ports?: PortPool,
 ): Promise<void> {
-  const port = await (ports ?? (await Ports.open())).take();
+  const port = await (ports ?? (await PortPool.open())).take();
   const folder = mkdtempSync(join(tmpdir(), 'flatline-redis-'));
   let running: ReturnType<typeof launch> | undefined;
   const server: RedisServer = {
@@ -85,7 +86,7 @@ export async function withRedisCluster(
   count: number,
   use: (nodes: readonly RedisServer[]) => Promise<void>,
 ): Promise<void> {
-  const ports = await Ports.open();
+  const ports = await PortPool.open();
   const nodes: RedisServer[] = [];
   const startNext = async (): Promise<void> => {
     const bus = String(await ports.take());

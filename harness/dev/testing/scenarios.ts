@@ -1,7 +1,7 @@
 /** Test helpers that build small scenarios and generate random scenarios. */
 import { fc, test as prop } from '@fast-check/vitest';
 import { buildAllTrialPlans, type Scenario } from '../../base/model.ts';
-import type { Refuses } from '../../run/cluster/cluster.ts';
+import type { UnsupportedCapabilityCheck } from '../../run/cluster/cluster.ts';
 import { planTrials } from '../../run/scenario/plan.ts';
 import { type FaultInput, type ScenarioInput, scenarioSchema } from '../../run/scenario/schema.ts';
 
@@ -19,7 +19,11 @@ export function scenario(overrides: ScenarioOverrides = {}): Scenario {
   return { ...scenarioSchema.parse({ ...BASE_SCENARIO, ...overrides }), name: 'test', file: 'test.yaml' };
 }
 
-export function planned(overrides: ScenarioOverrides = {}, seed = 42, refuses: Refuses = () => undefined) {
+export function planned(
+  overrides: ScenarioOverrides = {},
+  seed = 42,
+  refuses: UnsupportedCapabilityCheck = () => undefined,
+) {
   const { problems, ...trials } = planTrials(scenario(overrides), seed, refuses);
   return { plans: buildAllTrialPlans(trials), problems };
 }

@@ -1,7 +1,7 @@
 /** A simulated link that a test drives step by step, without random numbers. */
 import type { LinkImpairment, Ms } from '../../base/model.ts';
 import { EventQueue } from '../../run/cluster/simulated/event-queue.ts';
-import { Flight, type LinkCallbacks, type SimulatedLink } from '../../run/cluster/simulated/link.ts';
+import { InFlightMessage, type LinkCallbacks, type SimulatedLink } from '../../run/cluster/simulated/link.ts';
 
 interface HeartbeatOptions {
   /** The delay of the link itself (default: 1 ms). */
@@ -46,7 +46,10 @@ export class ScriptedLink {
   }
 
   send(at: Ms, { travel = 1, jitterChance = 0.5, lossChance = 0.5 }: HeartbeatOptions = {}): this {
-    this.advanceTo(at).link.carry(new Flight(this.link, at, at, 0, travel, jitterChance), lossChance);
+    this.advanceTo(at).link.carry(
+      new InFlightMessage(this.link, at, at, 0, travel, jitterChance),
+      lossChance,
+    );
     return this;
   }
 

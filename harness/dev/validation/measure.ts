@@ -30,9 +30,9 @@ import { TradeoffCurveAccumulator } from '../../judge/tuning/curve.ts';
 import { placed } from '../../judge/tuning/heartbeats.ts';
 import { observedTimeIn, type ReplayTask } from '../../judge/tuning/replay-input.ts';
 import { trySettings } from '../../judge/tuning/task.ts';
-import { SIMULATED } from '../../run/cluster/cluster.ts';
+import { SIMULATED_CAPABILITIES } from '../../run/cluster/cluster.ts';
 import { runSimulatedTrials } from '../../run/cluster/simulated/run-trials.ts';
-import { SIMULATOR } from '../../run/cluster/simulated/trial.ts';
+import { SIMULATOR_ENGINE_INFO } from '../../run/cluster/simulated/trial.ts';
 import { resolveTrialCount } from '../../run/scenario/adapt.ts';
 import { planTrials } from '../../run/scenario/plan.ts';
 import { type ScenarioInput, scenarioSchema } from '../../run/scenario/schema.ts';
@@ -157,7 +157,10 @@ async function simulateAndScore(
     candidates,
     checks: NO_CHECKS,
   };
-  const scored = await scoreScenario(planned, () => ({ run: { engine: SIMULATOR }, trials: () => trials }));
+  const scored = await scoreScenario(planned, () => ({
+    run: { engine: SIMULATOR_ENGINE_INFO },
+    trials: () => trials,
+  }));
   const { result, evidence } = scored!;
   await throwIfStopped(options);
   const durations = await collectFalsePositiveDurations(buildScoringPlan(planned), trials);
@@ -227,7 +230,7 @@ function planScenario(
   const body = scenarioSchema.parse(input);
   const scenario = { ...body, ...resolveTrialCount(body, {}), name, file: name };
   const { problems, ...planned } = planTrials(scenario, seed, (capability) =>
-    SIMULATED.refuses(capability, scenario.heartbeat.transport),
+    SIMULATED_CAPABILITIES.refuses(capability, scenario.heartbeat.transport),
   );
   if (problems.length > 0) throw new Error(`${name}: ${problems[0]!.message}`);
   return { scenario, plans: buildAllTrialPlans(planned) };

@@ -17,8 +17,8 @@ import { poolScenarios, type ScoredScenario } from '../../judge/scoring/aggregat
 import { poolFalsePositiveRates } from '../../judge/scoring/aggregation/pooled-rate.ts';
 import { estimateFalsePositiveRate } from '../../judge/scoring/estimates.ts';
 import { scoreScenario } from '../../judge/scoring/score.ts';
-import { simulate } from '../../run/cluster/simulated/simulate.ts';
-import { SIMULATOR } from '../../run/cluster/simulated/trial.ts';
+import { simulateTrial } from '../../run/cluster/simulated/simulate.ts';
+import { SIMULATOR_ENGINE_INFO } from '../../run/cluster/simulated/trial.ts';
 import { planTrials } from '../../run/scenario/plan.ts';
 import { type FaultInput, scenarioSchema } from '../../run/scenario/schema.ts';
 import { scenarioOf } from '../testing/simulated.ts';
@@ -165,8 +165,8 @@ async function runOnce(
   });
   // The scenario name is part of the seed, so the runs of different networks are independent.
   const plans = buildAllTrialPlans(planTrials({ ...scenario, name, file: name }, seed, () => undefined));
-  const trial = await simulate(plans[0]!, { stopped: () => false, reached: () => undefined });
-  const source = { run: { engine: SIMULATOR }, trials: () => [trial] };
+  const trial = await simulateTrial(plans[0]!, { stopped: () => false, reached: () => undefined });
+  const source = { run: { engine: SIMULATOR_ENGINE_INFO }, trials: () => [trial] };
   const { result, evidence } = (await scoreScenario(scenarioOf(plans, candidates, name), () => source))!;
   // The per-link chart data is dropped, because keeping it for thousands of runs would exhaust memory.
   return { result: { ...result, links: [] }, evidence };

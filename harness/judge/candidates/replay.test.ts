@@ -3,7 +3,7 @@ import type { Detector } from '../../base/detector.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { create, stalls, VirtualClock } from '../../dev/testing/heartbeats.ts';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
-import { Observer } from '../../run/cluster/observer.ts';
+import { LiveDetectorRunner } from '../../run/cluster/observer.ts';
 import type { JournalRecord } from '../../trace/journal.ts';
 import { type Span, Timeline } from '../../trace/timeline.ts';
 import { dropStale, suspicionsOf } from './fresh.ts';
@@ -109,7 +109,7 @@ describe.each([
         candidates: [{ candidate, definition }],
         failed: () => expect.unreachable(),
       };
-      const observer = new Observer(bench, [{ index: 0, id: 'n1', phase: PHASE }]);
+      const observer = new LiveDetectorRunner(bench, [{ index: 0, id: 'n1', phase: PHASE }]);
       const pending = [...frozen];
       const advanceTo = (to: number): void => {
         for (let next = pending[0]; next && next.until <= to; next = pending[0]) {

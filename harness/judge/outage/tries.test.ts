@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { Clock, Ms } from '../../base/model.ts';
 import { VirtualClock } from '../../dev/testing/heartbeats.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { ReadBack } from '../../run/cluster/read-back.ts';
+import { ReadBackRecorder } from '../../run/cluster/read-back.ts';
 import { WriteLoop } from '../../run/cluster/write-loop.ts';
 import { JournalReader, JournalWriter, KIND } from '../../trace/journal.ts';
 import type { RecordedTries, RecordedTry } from '../../trace/outage/format.ts';
@@ -159,7 +159,7 @@ test('each try has its own lost writes, and not those of later tries', () => {
   const isLost = (at: Ms): boolean => (at > 10_000 && at <= 11_000) || (at > 30_000 && at <= 33_000);
   const times = Array.from({ length: END / 100 }, (_, i) => 100 * (i + 1));
   for (const at of times) journal.write({ kind: KIND.wrote, flag: 1, seq: at, at, other: at - 1 });
-  new ReadBack(journal).found(
+  new ReadBackRecorder(journal).found(
     times.filter((at) => !isLost(at)),
     END,
   );

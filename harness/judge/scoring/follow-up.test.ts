@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { planned } from '../../dev/testing/scenarios.ts';
 import { scenarioOf, simulated } from '../../dev/testing/simulated.ts';
-import { runTask } from '../../run/cluster/simulated/task.ts';
+import { runSimulationTask } from '../../run/cluster/simulated/task.ts';
 import { resolveCandidates } from '../candidates/resolve.ts';
 import { createScoringFollowUp } from './follow-up.ts';
 import { buildScoringPlan, TrialScorer } from './trial.ts';
@@ -21,7 +21,7 @@ test('a thread that simulates a trial can score it too, with the same result', a
     reached: new Float64Array(new SharedArrayBuffer(16)),
   };
   const followUp = createScoringFollowUp(scenario);
-  const outcomes = await runTask({ plans, followUp, place: 0, memory: [], shared });
+  const outcomes = await runSimulationTask({ plans, followUp, place: 0, memory: [], shared });
   const scorer = await TrialScorer.create(buildScoringPlan(scenario));
   const expected = [];
   for (const plan of plans) expected.push(scorer.score(await simulated(plan)));

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { silentProgress } from '../../base/progress.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { SIMULATED } from '../../run/cluster/cluster.ts';
+import { SIMULATED_CAPABILITIES } from '../../run/cluster/cluster.ts';
 import type { RunOutcome } from '../../run/request.ts';
 import { runPlanned } from '../../run/run.ts';
 import { loadScenario } from '../../run/scenario/load.ts';
@@ -31,7 +31,7 @@ async function completed(
 ): Promise<RunOutcome> {
   const path = join(folder, 'lossy.yaml');
   writeFileSync(path, JSON.stringify(input));
-  const scenarios = [{ ...(await loadScenario(path, SIMULATED, { seed })), jobs }];
+  const scenarios = [{ ...(await loadScenario(path, SIMULATED_CAPABILITIES, { seed })), jobs }];
   const stop = new AbortController().signal;
   const how = {
     inconclusive: 'warn',

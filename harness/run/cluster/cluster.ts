@@ -17,49 +17,49 @@ import { HOUR } from '../../base/util/units.ts';
  */
 export interface Cluster {
   /**
-   * Kills a node. The returned `Undo` restarts the node as a new incarnation.
+   * Kills a node. The returned `UndoFault` restarts the node as a new incarnation.
    * @param silent Whether to hide the closing of the node's sockets from its peers, as in a host failure.
    * @param grace Time for a graceful shutdown before the node is killed. By default, the node is killed at
    * once.
    */
-  kill(node: NodeId, silent: boolean, grace?: Ms): Promise<Undo>;
+  kill(node: NodeId, silent: boolean, grace?: Ms): Promise<UndoFault>;
   /**
-   * Kills one named process of a node. The returned `Undo` restarts the process only if flatline started it.
+   * Kills one named process of a node. The returned `UndoFault` restarts the process only if flatline started it.
    */
-  killProcess(node: NodeId, process: string): Promise<Undo>;
-  /** Freezes the node's whole process until the returned `Undo` is called. */
-  pause(node: NodeId): Promise<Undo>;
+  killProcess(node: NodeId, process: string): Promise<UndoFault>;
+  /** Freezes the node's whole process until the returned `UndoFault` is called. */
+  pause(node: NodeId): Promise<UndoFault>;
   /**
-   * Blocks a node's event loop for `length`. The stall ends by itself, so the returned `Undo` only waits for
+   * Blocks a node's event loop for `length`. The stall ends by itself, so the returned `UndoFault` only waits for
    * its end.
    */
-  stall(node: NodeId, length: Ms): Promise<Undo>;
+  stall(node: NodeId, length: Ms): Promise<UndoFault>;
   /** Puts CPU load on the given number of the host's cores. */
-  busy(cores: number): Promise<Undo>;
+  busy(cores: number): Promise<UndoFault>;
   /** Adds a network impairment, such as latency or loss, to the given links. */
-  impairment(links: readonly Link[], impairment: LinkImpairment): Promise<Undo>;
+  impairment(links: readonly Link[], impairment: LinkImpairment): Promise<UndoFault>;
   /**
    * Adds a random processing delay to each message and timer of a node.
    * @param law The probability distribution of the delay, in the syntax of `parseDistribution`.
    */
-  slow(node: NodeId, law: string): Promise<Undo>;
+  slow(node: NodeId, law: string): Promise<UndoFault>;
   /** Applies the clock fault that the trial plan specifies for a node. See `clockOf`. */
-  clock(node: NodeId): Promise<Undo>;
+  clock(node: NodeId): Promise<UndoFault>;
   /** Returns the current leader, if one is known. Only real systems have leaders. */
   leader?(): NodeId | undefined;
 }
 
 /** Reverts an injected fault, and resolves once its effect has ended. */
-export type Undo = () => Promise<void>;
+export type UndoFault = () => Promise<void>;
 
 /**
  * Maximum number of heartbeats in flight on one link with the `oneshot` transport. Beyond this limit, the
  * oldest heartbeat is dropped.
  */
-export const MOST_WAITING = 2048;
+export const MAX_IN_FLIGHT_HEARTBEATS = 2048;
 
 /** The faults that a kind of cluster supports, and its limits on the size of a scenario. */
-export interface Capabilities {
+export interface ClusterCapabilities {
   readonly cluster: ClusterKind;
   /**
    * Returns the reason why the cluster does not support a capability on this transport, or undefined if the
@@ -75,12 +75,12 @@ export interface Capabilities {
  * Returns the reason why a cluster does not support a capability, or undefined if the capability is
  * supported.
  */
-export type Refuses = (capability: ClusterCapability) => string | undefined;
+export type UnsupportedCapabilityCheck = (capability: ClusterCapability) => string | undefined;
 
 const SINGLE_PROCESS_REASON =
   'flatline’s own nodes have only one process; use the crash fault, or start a real system with --system';
 
-export const LIVE: Capabilities = {
+export const LIVE_CAPABILITIES: ClusterCapabilities = {
   cluster: 'live',
   refuses(capability, transport) {
     if (capability === 'process') return SINGLE_PROCESS_REASON;
@@ -95,7 +95,7 @@ export const LIVE: Capabilities = {
   maxDuration: 24 * HOUR,
 };
 
-export const SIMULATED: Capabilities = {
+export const SIMULATED_CAPABILITIES: ClusterCapabilities = {
   cluster: 'simulated',
   refuses: (capability, transport) =>
     capability === 'process' ? SINGLE_PROCESS_REASON : findTcpLimitation(capability, transport),
@@ -107,7 +107,7 @@ export const SIMULATED: Capabilities = {
  * Capabilities of a cluster that runs a real system. Its relay works on individual packets, so it supports
  * every link fault that the simulator does.
  */
-export const REAL: Capabilities = {
+export const REAL_SYSTEM_CAPABILITIES: ClusterCapabilities = {
   cluster: 'real',
   refuses: (capability) => UNSUPPORTED_BY_REAL_SYSTEMS[capability],
   maxNodes: 250,
@@ -121,14 +121,14 @@ const UNSUPPORTED_BY_REAL_SYSTEMS: { readonly [capability in ClusterCapability]?
   clock: 'all nodes share this machine’s clock; test the model instead, with --simulate -d system:<name>',
 };
 
-export const clusters: Readonly<Record<ClusterKind, Capabilities>> = {
-  live: LIVE,
-  simulated: SIMULATED,
-  real: REAL,
+export const CAPABILITIES_BY_CLUSTER: Readonly<Record<ClusterKind, ClusterCapabilities>> = {
+  live: LIVE_CAPABILITIES,
+  simulated: SIMULATED_CAPABILITIES,
+  real: REAL_SYSTEM_CAPABILITIES,
 };
 
 /** Returns the capabilities that a cluster needs in order to inject a fault effect. */
-export function capabilitiesFor(effect: FaultEffect): ClusterCapability[] {
+export function listRequiredCapabilities(effect: FaultEffect): ClusterCapability[] {
   switch (effect.kind) {
     case 'down':
       return ['kill'];

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { VirtualClock } from '../../dev/testing/heartbeats.ts';
 import { plan } from '../../dev/testing/scenarios.ts';
 import type { FaultChange } from '../../trace/trace.ts';
-import type { Cluster, Undo } from './cluster.ts';
+import type { Cluster, UndoFault } from './cluster.ts';
 import { injectFaults } from './inject-faults.ts';
 
 /** A promise, and the function that resolves it. */
@@ -18,15 +18,15 @@ function deferred(): { promise: Promise<void>; resolve: () => void } {
 class SlowCluster implements Cluster {
   readonly stalls: number[] = [];
   readonly restarted = deferred();
-  readonly #undo: Undo = async () => undefined;
+  readonly #undo: UndoFault = async () => undefined;
 
-  kill = async (): Promise<Undo> => () => this.restarted.promise;
-  pause = async (): Promise<Undo> => this.#undo;
-  busy = async (): Promise<Undo> => this.#undo;
-  impairment = async (): Promise<Undo> => this.#undo;
-  slow = async (): Promise<Undo> => this.#undo;
-  clock = async (): Promise<Undo> => this.#undo;
-  stall = async (_: string, length: number): Promise<Undo> => {
+  kill = async (): Promise<UndoFault> => () => this.restarted.promise;
+  pause = async (): Promise<UndoFault> => this.#undo;
+  busy = async (): Promise<UndoFault> => this.#undo;
+  impairment = async (): Promise<UndoFault> => this.#undo;
+  slow = async (): Promise<UndoFault> => this.#undo;
+  clock = async (): Promise<UndoFault> => this.#undo;
+  stall = async (_: string, length: number): Promise<UndoFault> => {
     this.stalls.push(length);
     return () => new Promise(() => undefined);
   };

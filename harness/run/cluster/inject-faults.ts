@@ -1,7 +1,7 @@
 import { blocksEventLoop, moveEffectToNode } from '../../base/effects.ts';
 import type { Clock, FaultEvent, Ms, NodeId, TrialPlan } from '../../base/model.ts';
 import type { FaultChange } from '../../trace/trace.ts';
-import type { Cluster, Undo } from './cluster.ts';
+import type { Cluster, UndoFault } from './cluster.ts';
 
 /**
  * Applies the fault events of a trial plan to a cluster at their scheduled times. Resolves when the plan ends
@@ -47,7 +47,7 @@ export function injectFaults(
       if (!blocksEventLoop(effect)) pendingChanges.add(work);
     };
     plan.faultEvents.forEach((faultEvent, index) => {
-      let undo: Undo | undefined;
+      let undo: UndoFault | undefined;
       let beginning: Promise<void> = Promise.resolve();
       const begin = (): void => {
         const { leaderInsteadOf: plannedNode } = faultEvent;
@@ -76,7 +76,7 @@ export function injectFaults(
   });
 }
 
-function startFault(cluster: Cluster, { effect, from, until }: FaultEvent, end: Ms): Promise<Undo> {
+function startFault(cluster: Cluster, { effect, from, until }: FaultEvent, end: Ms): Promise<UndoFault> {
   switch (effect.kind) {
     case 'down':
       return cluster.kill(effect.node, effect.silent ?? false, effect.grace);

@@ -7,7 +7,7 @@ import { INSTALL_TIMEOUT_MS } from '../../base/util/install-folder.ts';
  * Announces an installation to the user. `work` is the installation in progress. If `work` resolves with a
  * string, that string is shown too.
  */
-export type InstallLog = (line: string, work: Promise<unknown>) => void;
+export type InstallLogger = (line: string, work: Promise<unknown>) => void;
 
 /**
  * Runs an installer command, such as `pip install`. On failure, rejects with the last line of the command's
@@ -31,7 +31,7 @@ export async function runInstaller(
 }
 
 /** Builds a Go program into a directory with `go install`, which verifies the module checksums. */
-export async function goInstall(
+export async function runGoInstall(
   go: string,
   target: string,
   { folder, flags = [], stop }: { folder: string; flags?: readonly string[]; stop?: AbortSignal | undefined },

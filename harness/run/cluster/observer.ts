@@ -40,7 +40,7 @@ interface ObserverContext {
  * Runs every candidate detector against every peer of one observer, using real timers. The resulting opinions
  * are the ones that an application on this node would see.
  */
-export class Observer {
+export class LiveDetectorRunner {
   readonly #peers = new Map<number, { filter: FreshnessFilter; monitors: TimedMonitor[] }>();
 
   constructor(context: ObserverContext, peers: readonly Peer[]) {

@@ -1,5 +1,5 @@
 /** Kills, pauses and restarts operating-system processes, for both flatline's own nodes and real systems. */
-import type { Undo } from './cluster.ts';
+import type { UndoFault } from './cluster.ts';
 
 interface Processes<Id> {
   signal(node: Id, name: 'SIGSTOP' | 'SIGCONT'): void;
@@ -7,7 +7,7 @@ interface Processes<Id> {
   restart(node: Id): Promise<void>;
 }
 
-export class ProcessFaults<Id> {
+export class ProcessFaultInjector<Id> {
   readonly #processes: Processes<Id>;
   /** Nodes that were killed and have not been restarted yet. */
   readonly #down = new Set<Id>();
@@ -27,7 +27,7 @@ export class ProcessFaults<Id> {
    * Kills a node, and resolves with a function that restarts it.
    * @param end Terminates the process. May return a step that must complete before the restart.
    */
-  kill(node: Id, end: () => Promise<Undo | undefined>): Promise<Undo> {
+  kill(node: Id, end: () => Promise<UndoFault | undefined>): Promise<UndoFault> {
     return this.inTurn(node, async () => {
       const prepare = await end();
       this.#down.add(node);
@@ -41,7 +41,7 @@ export class ProcessFaults<Id> {
     });
   }
 
-  pause(node: Id): Promise<Undo> {
+  pause(node: Id): Promise<UndoFault> {
     const adjustPauseCount = (change: 1 | -1) => async (): Promise<void> => {
       const pauseCount = this.#pauses.get(node) ?? 0;
       this.#pauses.set(node, pauseCount + change);

@@ -3,7 +3,7 @@ import { access, constants } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 
 /** The file extension of executables on this platform. */
-export const PROGRAM_SUFFIX = process.platform === 'win32' ? '.exe' : '';
+export const EXECUTABLE_EXTENSION = process.platform === 'win32' ? '.exe' : '';
 
 /**
  * Returns the path of an executable, or undefined if it is not found.
@@ -13,7 +13,7 @@ export async function which(
   program: string,
   folders: readonly string[] = (process.env['PATH'] ?? '').split(delimiter),
 ): Promise<string | undefined> {
-  const file = `${program}${PROGRAM_SUFFIX}`;
+  const file = `${program}${EXECUTABLE_EXTENSION}`;
   for (const folder of folders.filter(Boolean)) {
     const path = join(folder, file);
     const isExecutable = await access(path, constants.X_OK).then(

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Push, type PushContext } from './push.ts';
+import { PushHeartbeatScheduler, type PushSchedulerContext } from './push.ts';
 
 /** Runs the pattern from `now` to `end`; each timer fires `late` ms after it is due. */
 function sent(
@@ -11,7 +11,7 @@ function sent(
   const beats: [number, number][] = [];
   let wake = Number.POSITIVE_INFINITY;
   let at = now;
-  const context: PushContext = {
+  const context: PushSchedulerContext = {
     interval: 100,
     offset,
     wake: (time) => {
@@ -19,7 +19,7 @@ function sent(
     },
     send: (seq) => beats.push([seq, at]),
   };
-  const node = new Push(context);
+  const node = new PushHeartbeatScheduler(context);
   node.start(at);
   while (wake < end) {
     at = wake + late(wake);

@@ -2,7 +2,7 @@
 import type { Ms } from '../../base/model.ts';
 import { type JournalWriter, KIND } from '../../trace/journal.ts';
 
-export class ReadBack {
+export class ReadBackRecorder {
   readonly #journal: Pick<JournalWriter, 'write'>;
   /** The sequence numbers of the writes that the latest read returned. */
   readonly #present = new Set<number>();

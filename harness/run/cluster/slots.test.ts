@@ -1,9 +1,9 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { Slots } from './slots.ts';
+import { Semaphore } from './slots.ts';
 
 test('never gives out more slots than there are, and keeps the order of requests', async () => {
-  const slots = new Slots(3);
+  const slots = new Semaphore(3);
   const order: string[] = [];
   let used = 0;
   let most = 0;
@@ -23,7 +23,7 @@ test('never gives out more slots than there are, and keeps the order of requests
 
 test('when there are more slots, waiting work gets them', async () => {
   let size = 1;
-  const slots = new Slots(() => size);
+  const slots = new Semaphore(() => size);
   const ends: (() => void)[] = [];
   const all = Array.from({ length: 5 }, () => slots.use(1, () => new Promise<void>((end) => ends.push(end))));
   const endOne = async () => {

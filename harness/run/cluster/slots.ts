@@ -1,5 +1,5 @@
 /** A counting semaphore that grants its slots in FIFO order. */
-export class Slots {
+export class Semaphore {
   readonly #size: () => number;
   #used = 0;
   readonly #waiting: { count: number; start: () => void }[] = [];

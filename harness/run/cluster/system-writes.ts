@@ -8,7 +8,7 @@ import type { Ask, Member, SystemClient } from '../../catalogue/systems/run/shar
  * @param find Looks up the node to write to. Each call gets a new number, so that it can start with a
  * different node.
  */
-export function staying<Target>(
+export function createStickyWriter<Target>(
   find: (turn: number) => Promise<Target>,
 ): (write: (to: Target) => Promise<void>) => Promise<void> {
   let idleTarget: Target | undefined;
@@ -26,13 +26,13 @@ export function staying<Target>(
  * Creates a function that writes a number to the cluster.
  * @param askQuickly Sends the requests that look up the node to write to.
  */
-export function writesOf(
+export function createSystemWriter(
   client: SystemClient,
   members: readonly Member[],
   ask: Ask,
   askQuickly: Ask = ask,
 ): (number: number) => Promise<void> {
-  const withStickyTarget = staying((turn) => client.find(inTurn(members, turn), askQuickly));
+  const withStickyTarget = createStickyWriter((turn) => client.find(rotateList(members, turn), askQuickly));
   return (number) => withStickyTarget((to) => client.write(number, to, ask));
 }
 
@@ -41,14 +41,14 @@ export function writesOf(
  * node that a new client would choose, because an existing client may still be using a deposed leader. The
  * function queries the nodes with `askQuickly`, so that an unresponsive node does not delay the read.
  */
-export function readsOf(
+export function createSystemReader(
   client: SystemClient,
   members: readonly Member[],
 ): (ask: Ask, askQuickly: Ask) => Promise<readonly number[]> {
   let failures = 0;
   return async (ask, askQuickly) => {
     try {
-      const rotated = inTurn(members, failures);
+      const rotated = rotateList(members, failures);
       const from = await (client.findNewest?.(rotated, askQuickly) ?? client.find(rotated, ask));
       return await client.read(from, ask);
     } catch (error) {
@@ -59,7 +59,7 @@ export function readsOf(
 }
 
 /** Returns a copy of the list, rotated left by `offset` positions. */
-export function inTurn<T>(items: readonly T[], offset: number): T[] {
+export function rotateList<T>(items: readonly T[], offset: number): T[] {
   const first = offset % items.length;
   return [...items.slice(first), ...items.slice(0, first)];
 }

@@ -11,7 +11,7 @@ import { scenario } from '../../dev/testing/live-runs.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { TOXIPROXY_VERSION } from './live/toxiproxy/install.ts';
 import { which } from './programs.ts';
-import { sandboxProblem } from './real/sandbox-problem.ts';
+import { checkSandboxSupport } from './real/sandbox-problem.ts';
 
 const CTRL_C = 'kill -INT $PPID $$';
 const RUN = ['run', 'long.yaml'];
@@ -58,7 +58,7 @@ test('while Toxiproxy starts', async () => {
   await expectInterrupted(RUN, { TOXIPROXY_BIN: path, TOXIPROXY_URL: '' });
 });
 
-test.skipIf(await sandboxProblem()).each([
+test.skipIf(await checkSandboxSupport()).each([
   ['is tried', '*true'],
   ['of a trial starts', '*/lab.*'],
 ])('while the sandbox %s', async (_, command) => {

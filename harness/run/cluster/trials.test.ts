@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { inRounds } from './trials.ts';
+import { runTrialsInRounds } from './trials.ts';
 
 const trials = (count: number): number[] => Array.from({ length: count }, (_, i) => i);
 
@@ -10,7 +10,7 @@ async function rounds(count: number, ends: (completed: number) => boolean, halte
     looks.push([completed, which]);
     return ends(completed);
   };
-  await inRounds(trials(count), look, halted, async (round) => sizes.push(round.length));
+  await runTrialsInRounds(trials(count), look, halted, async (round) => sizes.push(round.length));
   return { sizes, looks };
 }
 
@@ -38,7 +38,7 @@ test('runs no more trials once a check finds enough or the run is stopped', asyn
 
 test('runs all trials in one round without a check', async () => {
   const sizes: number[] = [];
-  await inRounds(
+  await runTrialsInRounds(
     trials(5),
     undefined,
     () => false,

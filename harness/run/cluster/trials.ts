@@ -9,7 +9,7 @@ import type { FollowUp } from '../../trace/follow-up.ts';
 import type { RecordedGroup } from '../../trace/run-traces.ts';
 import type { RecordedTrial, TracedRun } from '../../trace/trace.ts';
 
-export interface TrialRequest {
+export interface RunTrialsRequest {
   readonly scenarios: readonly (PlannedTrials & {
     readonly id: string;
     readonly title: string;
@@ -65,7 +65,7 @@ export interface TrialRequest {
  * round.
  * @param isHalted Returns whether the run was stopped.
  */
-export async function inRounds<P>(
+export async function runTrialsInRounds<P>(
   trials: readonly P[],
   shouldStopEarly: EarlyStopCheck | undefined,
   isHalted: () => boolean,

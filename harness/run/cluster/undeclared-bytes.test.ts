@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { UndeclaredBytes } from './undeclared-bytes.ts';
+import { UndeclaredBytesEstimator } from './undeclared-bytes.ts';
 
 const cyclic: unknown[] = ['x'.repeat(100)];
 cyclic.push(cyclic);
@@ -14,16 +14,16 @@ test.each([
   ['a map', new Map([['ab', 'x'.repeat(100)]]), 0, 38],
   ['a cycle', cyclic, 0, 36],
 ])('estimates the undeclared bytes of %s', (_, payload, bytes, expected) => {
-  expect(new UndeclaredBytes(64).of('heartbeat', payload, bytes)).toBe(expected);
+  expect(new UndeclaredBytesEstimator(64).of('heartbeat', payload, bytes)).toBe(expected);
 });
 
 test('a batch does not hide the undeclared payloads of its parts', () => {
   const parts = [0, 1000].map((bytes) => ({ kind: 'state', payload: 'x'.repeat(1000), bytes }));
-  expect(new UndeclaredBytes(64).of('batch', parts, 1008)).toBe(936);
+  expect(new UndeclaredBytesEstimator(64).of('batch', parts, 1008)).toBe(936);
 });
 
 test('the sample estimates the total if only every tenth payload is large', () => {
-  const undeclared = new UndeclaredBytes(64);
+  const undeclared = new UndeclaredBytesEstimator(64);
   let total = 0;
   for (let i = 0; i < 100_000; i++) total += undeclared.of('state', i % 10 === 0 ? 'x'.repeat(1064) : i, 0);
   expect(total / 10_000_000).toBeCloseTo(1, 1);

@@ -9,7 +9,7 @@ const EXACT_PAYLOADS = 1000;
 const SAMPLE_EVERY = 61;
 const NUMBER_BYTES = 8;
 
-export class UndeclaredBytes {
+export class UndeclaredBytesEstimator {
   readonly #headerBytes: number;
   #payloads = 0;
 

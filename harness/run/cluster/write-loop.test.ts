@@ -5,8 +5,8 @@ import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { computeOutagePerFault } from '../../judge/scoring/real-systems/write-downtime.ts';
 import { JournalReader, JournalWriter } from '../../trace/journal.ts';
 import { writesIn } from '../../trace/writes.ts';
-import { writesOf } from './system-writes.ts';
-import { PACE, WriteLoop } from './write-loop.ts';
+import { createSystemWriter } from './system-writes.ts';
+import { WRITE_INTERVAL_MS, WriteLoop } from './write-loop.ts';
 
 const SILENT = 1000;
 const TAKEN_OVER = 2200;
@@ -43,8 +43,8 @@ async function failover(atOnce: number, patience: number) {
   };
   const path = join(temporaryFolder(), 'writes.journal');
   const journal = new JournalWriter(path);
-  const write = writesOf(client, members, undefined as never);
-  const loop = new WriteLoop({ clock, journal, first: 2, step: 3, pace: PACE, atOnce, write });
+  const write = createSystemWriter(client, members, undefined as never);
+  const loop = new WriteLoop({ clock, journal, first: 2, step: 3, pace: WRITE_INTERVAL_MS, atOnce, write });
   loop.start();
   for (let at = 0; at <= END; at += 5) {
     clock.advance(at);
@@ -61,7 +61,7 @@ test.each([500, 5000])(
   'writes on schedule tell when anybody can write, whatever the patience: %d ms',
   async (patience) => {
     const { outage } = await failover(200, patience);
-    expect(Math.abs(outage - (TAKEN_OVER - SILENT))).toBeLessThanOrEqual(PACE);
+    expect(Math.abs(outage - (TAKEN_OVER - SILENT))).toBeLessThanOrEqual(WRITE_INTERVAL_MS);
   },
 );
 
@@ -72,7 +72,7 @@ test.each([
   'one write at a time, with a patience of %d ms, cannot write for %d ms',
   async (patience, expected, searches) => {
     const found = await failover(1, patience);
-    expect(Math.abs(found.outage - expected)).toBeLessThanOrEqual(PACE);
+    expect(Math.abs(found.outage - expected)).toBeLessThanOrEqual(WRITE_INTERVAL_MS);
     // Users' clients rely on this: writes are sequential, and the node is looked up at the start and after
     // each failure.
     expect(found).toMatchObject({ mostWaiting: 1, searches });

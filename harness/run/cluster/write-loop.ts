@@ -49,7 +49,7 @@ interface PendingWrite {
 }
 
 /** The interval between writes for clients that do not start a process per write. */
-export const PACE: Ms = 20;
+export const WRITE_INTERVAL_MS: Ms = 20;
 /**
  * How many of the oldest hung writes are never evicted for new writes. They show how long a client with a
  * long timeout stays blocked.

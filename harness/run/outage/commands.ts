@@ -4,14 +4,14 @@
  */
 import type { ChildProcess } from 'node:child_process';
 import { createInterface } from 'node:readline';
-import type { Reaper } from '../cluster/live/reaper.ts';
+import type { OrphanProcessReaper } from '../cluster/live/reaper.ts';
 import { type CommandEnd, endOf, groupOf, killAll, startInShell } from './shell.ts';
 
 export class Commands {
-  readonly #reaper: Reaper;
+  readonly #reaper: OrphanProcessReaper;
   readonly #running = new Map<ChildProcess, Promise<void>>();
 
-  constructor(reaper: Reaper) {
+  constructor(reaper: OrphanProcessReaper) {
     this.#reaper = reaper;
   }
 

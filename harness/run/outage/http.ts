@@ -1,6 +1,6 @@
 import { type Address, basicAuthorization } from '../../base/secrets/address.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { PACE } from '../cluster/write-loop.ts';
+import { WRITE_INTERVAL_MS } from '../cluster/write-loop.ts';
 import { numbered, type RunningWriter } from './writer.ts';
 
 /**
@@ -28,7 +28,7 @@ export function httpWriter(method: string, { login, withoutLogin }: Address, ok?
   // URL parsing percent-encodes braces, so the `{n}` placeholder has to be restored.
   const address = url.href.replaceAll(/%7Bn%7D/gi, '{n}');
   return {
-    pace: PACE,
+    pace: WRITE_INTERVAL_MS,
     atOnce: 200,
     async write(number, signal) {
       const response = await fetch(numbered(address, number), {

@@ -1,7 +1,7 @@
 import postgres from 'postgres';
 import type { Ms } from '../../base/model.ts';
 import type { Address } from '../../base/secrets/address.ts';
-import { inTurn, staying } from '../cluster/system-writes.ts';
+import { createStickyWriter, rotateList } from '../cluster/system-writes.ts';
 import type { RunningWriter } from './writer.ts';
 
 const MISSING_TABLE = '42P01';
@@ -37,7 +37,7 @@ export function postgresWriter(address: Address, patience: Ms): RunningWriter {
   };
   // Each search for the primary starts at another host, because an unresponsive host would delay every write
   // that tries it first.
-  const stay = staying(async (turn) => `${scheme}://${inTurn(hosts, turn).join(',')}${rest}`);
+  const stay = createStickyWriter(async (turn) => `${scheme}://${rotateList(hosts, turn).join(',')}${rest}`);
   return {
     // Writes are spaced out, because each write logs in, which costs client and server a few milliseconds.
     pace: 100,

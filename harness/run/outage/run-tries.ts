@@ -20,8 +20,8 @@ import {
 } from '../../trace/outage/format.ts';
 import { RunningChecksum } from '../../trace/outage/writes-journal.ts';
 import { LiveClock } from '../../trace/record/clock.ts';
-import { startReaper } from '../cluster/live/reaper.ts';
-import { ReadBack } from '../cluster/read-back.ts';
+import { startOrphanReaper } from '../cluster/live/reaper.ts';
+import { ReadBackRecorder } from '../cluster/read-back.ts';
 import { WriteLoop } from '../cluster/write-loop.ts';
 import { type Changes, startChanges } from './changes.ts';
 import { Commands } from './commands.ts';
@@ -111,7 +111,7 @@ const MIN_READ_TIMEOUT_MS: Ms = 120_000;
 
 /** Runs all tries of an outage measurement, and stops every process that it started before it returns. */
 export async function breakAgainAndAgain(options: TryOrder): Promise<EndedTries> {
-  const reaper = await startReaper();
+  const reaper = await startOrphanReaper();
   const commands = new Commands(reaper);
   const over = new AbortController();
   let changes: Changes | undefined;
@@ -139,7 +139,7 @@ class OutageTryRunner {
   readonly #tools: Tools;
   readonly #clock = LiveClock.fromNow();
   readonly #journal: JournalWriter;
-  readonly #readings: ReadBack;
+  readonly #readings: ReadBackRecorder;
   readonly #loop: WriteLoop;
   readonly #logs: readonly LogListener[];
   readonly #pace: Ms;
@@ -169,7 +169,7 @@ class OutageTryRunner {
         this.#checksum.add(record);
       },
     };
-    this.#readings = new ReadBack(journal);
+    this.#readings = new ReadBackRecorder(journal);
     this.#logs = options.logs.map((_, i) => new LogListener(i, options.system!, this.#clock));
     const { patience, first } = options;
     this.#loop = new WriteLoop({

@@ -8,9 +8,9 @@ import { FlatlineError, messageOf } from '../../base/util/errors.ts';
 import { loadSystem } from '../../catalogue/systems/model/load.ts';
 import { sentinelClient } from '../../catalogue/systems/run/redis-sentinel.ts';
 import type { Ask, Endpoint, Member, Say, SystemClient } from '../../catalogue/systems/run/shared/define.ts';
-import { askWithin } from '../cluster/real/ask.ts';
-import { readsOf, writesOf } from '../cluster/system-writes.ts';
-import { PACE } from '../cluster/write-loop.ts';
+import { createRequesterWithTimeout } from '../cluster/real/ask.ts';
+import { createSystemReader, createSystemWriter } from '../cluster/system-writes.ts';
+import { WRITE_INTERVAL_MS } from '../cluster/write-loop.ts';
 import type { RunningWriter } from './writer.ts';
 
 const READ_TIMEOUT_MS: Ms = 10_000;
@@ -52,16 +52,16 @@ export async function systemWriter(
   );
   const tls = scheme.startsWith('rediss');
   const createAsk = (limit: Ms): Ask => {
-    const ask = withPortsAndTls(askWithin(limit), tls);
+    const ask = withPortsAndTls(createRequesterWithTimeout(limit), tls);
     return login?.password === undefined ? ask : withRedisLogin(ask, login.user, login.password);
   };
   const askForWrite = createAsk(patience);
   const askForFind = createAsk(Math.min(patience, FIND_TIMEOUT_MS));
   const askForRead = createAsk(READ_TIMEOUT_MS);
-  const readStored = readsOf(client, members);
-  const write = writesOf(client, members, askForWrite, askForFind);
+  const readStored = createSystemReader(client, members);
+  const write = createSystemWriter(client, members, askForWrite, askForFind);
   return {
-    pace: PACE,
+    pace: WRITE_INTERVAL_MS,
     atOnce: 200,
     write: (number) =>
       write(number).catch((error: unknown) => {

@@ -5,7 +5,7 @@
 import type { ChildProcess } from 'node:child_process';
 import type { Ms } from '../../base/model.ts';
 import { parseAddress } from '../../base/secrets/address.ts';
-import { PACE } from '../cluster/write-loop.ts';
+import { WRITE_INTERVAL_MS } from '../cluster/write-loop.ts';
 import type { Commands } from './commands.ts';
 import { misleading } from './exit-codes.ts';
 import { httpWriter } from './http.ts';
@@ -116,7 +116,7 @@ function createClientWriter(command: string, commands: Commands, over: AbortSign
   return {
     // Pending writes are unlimited: each costs only a line of input, and a client that handles them in order
     // answers them all eventually.
-    pace: PACE,
+    pace: WRITE_INTERVAL_MS,
     atOnce: Number.POSITIVE_INFINITY,
     write: (number, stop) =>
       new Promise((resolve, reject) => {

@@ -3,7 +3,7 @@ import { fc, test as prop } from '@fast-check/vitest';
 import { expect, test } from 'vitest';
 import { getCrashedNode, getMinEffectDuration } from '../../base/effects.ts';
 import { buildAllTrialPlans, type Ms, type PlannedScenario } from '../../base/model.ts';
-import { SIMULATED } from '../cluster/cluster.ts';
+import { SIMULATED_CAPABILITIES } from '../cluster/cluster.ts';
 import { readScenarioInterval } from './describe.ts';
 import { builtInScenarios } from './find.ts';
 import { loadScenario } from './load.ts';
@@ -15,7 +15,7 @@ const names = (await builtInScenarios()).filter((name) => name !== REFUSED);
 function sweep(name: string, interval: readonly Ms[], seed?: number): Promise<PlannedScenario[]> {
   return Promise.all(
     interval.map((currentInterval) =>
-      loadScenario(name, SIMULATED, { interval, currentInterval, seed, trials: 2 }),
+      loadScenario(name, SIMULATED_CAPABILITIES, { interval, currentInterval, seed, trials: 2 }),
     ),
   );
 }
@@ -48,7 +48,7 @@ function expectSameFaults(planned: PlannedScenario, reference: PlannedScenario):
 }
 
 test.each(names)('%s keeps its topology and its faults from 50 ms to 1 s', async (name) => {
-  const plain = await loadScenario(name, SIMULATED, { trials: 2 });
+  const plain = await loadScenario(name, SIMULATED_CAPABILITIES, { trials: 2 });
   const [first, ...others] = await sweep(name, [50, 100, 250, 1000]);
   for (const planned of others) expectSameFaults(planned, first!);
   for (const planned of [first!, ...others]) {
@@ -79,7 +79,7 @@ prop.prop([fc.constantFrom(...smaller), anyIntervals, fc.nat()], { numRuns: 150,
 );
 
 test.each(smaller)('%s at its own interval has the plans of a plain run', async (name) => {
-  const plain = await loadScenario(name, SIMULATED, { trials: 2 });
+  const plain = await loadScenario(name, SIMULATED_CAPABILITIES, { trials: 2 });
   const [own] = await sweep(name, [await readScenarioInterval(name)]);
   expect(buildAllTrialPlans(own!)).toEqual(buildAllTrialPlans(plain));
   expect(own!.candidates).toEqual(plain.candidates);

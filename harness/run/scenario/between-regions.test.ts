@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { run } from '../../app/api/run.ts';
 import { targetsLinks } from '../../base/effects.ts';
-import { LIVE, SIMULATED } from '../cluster/cluster.ts';
+import { LIVE_CAPABILITIES, SIMULATED_CAPABILITIES } from '../cluster/cluster.ts';
 import { loadScenario } from './load.ts';
 import type { ScenarioOverrides } from './overrides.ts';
 
@@ -14,7 +14,7 @@ const STAR = {
 } as const;
 const THREE = 'azure:eastus,westeurope,japaneast';
 
-async function delays(overrides: ScenarioOverrides, cluster = SIMULATED) {
+async function delays(overrides: ScenarioOverrides, cluster = SIMULATED_CAPABILITIES) {
   const { planOf } = await loadScenario(STAR, cluster, overrides);
   return Object.fromEntries(
     planOf(0).faultEvents.flatMap(({ effect }) =>
@@ -25,9 +25,12 @@ async function delays(overrides: ScenarioOverrides, cluster = SIMULATED) {
   );
 }
 
-test.each([SIMULATED, LIVE])('nodes take the regions in turn: $cluster', async (cluster) => {
-  expect(await delays({ network: THREE }, cluster)).toEqual({ 'n1 observer': 44, 'n2 observer': 86 });
-});
+test.each([SIMULATED_CAPABILITIES, LIVE_CAPABILITIES])(
+  'nodes take the regions in turn: $cluster',
+  async (cluster) => {
+    expect(await delays({ network: THREE }, cluster)).toEqual({ 'n1 observer': 44, 'n2 observer': 86 });
+  },
+);
 
 test('with a pattern, both directions add up to the round trip of each pair', async () => {
   const found = await delays({ network: THREE, patterns: ['swim'] });
@@ -58,7 +61,9 @@ test('a crash is noticed later by the time that the last heartbeat travels', asy
 
 test('refuses large clusters', async () => {
   const large = { ...STAR, topology: { shape: 'all-to-all', nodes: 500 } } as const;
-  await expect(loadScenario(large, SIMULATED, { network: THREE, patterns: ['swim'] })).rejects.toMatchObject({
+  await expect(
+    loadScenario(large, SIMULATED_CAPABILITIES, { network: THREE, patterns: ['swim'] }),
+  ).rejects.toMatchObject({
     code: 'too-large',
     where: 'flag --network',
   });

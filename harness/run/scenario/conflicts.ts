@@ -17,7 +17,7 @@ import { formatDuration } from '../../base/util/format-time.ts';
 import type { Problem } from '../../base/util/problems.ts';
 import type { TimedEffect } from '../../catalogue/faults/define.ts';
 import type { Topology } from '../../catalogue/patterns/topology.ts';
-import { MOST_WAITING } from '../cluster/cluster.ts';
+import { MAX_IN_FLIGHT_HEARTBEATS } from '../cluster/cluster.ts';
 import { levelsOf, problemOf, type ScheduledFault, targetsOf } from './fault-events.ts';
 import { isRandom, possibleTimes, RESTART_MS } from './fault-times.ts';
 
@@ -204,8 +204,8 @@ export function queueProblems(
   { interval, transport }: ScenarioBody['heartbeat'],
 ): Problem[] {
   const waiting = Math.ceil(longestHeartbeatDelay(fault.sample) / interval);
-  if (transport !== 'oneshot' || waiting <= MOST_WAITING) return [];
-  const message = `queues ${waiting} heartbeats on one link, but the oneshot transport can queue only ${MOST_WAITING}; use a shorter fault, a longer interval, or the stream transport`;
+  if (transport !== 'oneshot' || waiting <= MAX_IN_FLIGHT_HEARTBEATS) return [];
+  const message = `queues ${waiting} heartbeats on one link, but the oneshot transport can queue only ${MAX_IN_FLIGHT_HEARTBEATS}; use a shorter fault, a longer interval, or the stream transport`;
   return [problemOf(fault, 'fault', message)];
 }
 

@@ -1,7 +1,7 @@
 /** Answers questions about a scenario without loading its detectors and checks. */
 
 import type { Ms } from '../../base/model.ts';
-import type { Capabilities } from '../cluster/cluster.ts';
+import type { ClusterCapabilities } from '../cluster/cluster.ts';
 import { parseScenario } from './parse.ts';
 import { planTrials } from './plan.ts';
 import type { ScenarioInput } from './schema.ts';
@@ -16,12 +16,12 @@ export async function readScenarioInterval(given: string | ScenarioInput): Promi
 /** Returns the description of a built-in scenario, and the given clusters that are able to run it. */
 export async function describeScenario(
   name: string,
-  clusters: readonly Capabilities[],
-): Promise<{ name: string; description: string; clusters: Capabilities[] }> {
+  clusters: readonly ClusterCapabilities[],
+): Promise<{ name: string; description: string; clusters: ClusterCapabilities[] }> {
   const { body } = await parseScenario(name);
   const scenario = { ...body, name, file: name };
   const { transport } = scenario.heartbeat;
-  const canRun = ({ refuses, maxNodes: mostNodes }: Capabilities): boolean =>
+  const canRun = ({ refuses, maxNodes: mostNodes }: ClusterCapabilities): boolean =>
     countScenarioNodes(scenario) <= mostNodes &&
     planTrials(scenario, scenario.seed, (capability) => refuses(capability, transport)).problems.length === 0;
   return { name, description: scenario.description, clusters: clusters.filter(canRun) };

@@ -2,11 +2,13 @@ import { describe, expect, test } from 'vitest';
 import { getCrashedNode, moveEffectToNode } from '../../base/effects.ts';
 import { buildAllTrialPlans, type PlannedScenario } from '../../base/model.ts';
 import { moduleSource } from '../../base/util/source-file.ts';
-import { REAL } from '../cluster/cluster.ts';
+import { REAL_SYSTEM_CAPABILITIES } from '../cluster/cluster.ts';
 import { loadScenario } from './load.ts';
 
 const load = (scenario: string, ...written: string[]) =>
-  loadScenario(scenario, REAL, { systems: { written, folder: '.', where: 'flag --system' } });
+  loadScenario(scenario, REAL_SYSTEM_CAPABILITIES, {
+    systems: { written, folder: '.', where: 'flag --system' },
+  });
 
 test('each crash outlasts the slowest of several settings, and all of them have the same faults', async () => {
   const planned = await load('crash', 'redis-sentinel', 'redis-sentinel:down-after-milliseconds=2000');
@@ -37,8 +39,8 @@ describe('limits on detection time', () => {
     async (metric) => {
       const thresholds = { [metric]: 'p(50) < 1m' };
       const imposed = [{ thresholds, source: moduleSource('flatline.config.ts'), at: [] }];
-      const own = await loadScenario({ ...crashing, thresholds }, REAL, { systems });
-      const configured = await loadScenario(crashing, REAL, { systems, imposed });
+      const own = await loadScenario({ ...crashing, thresholds }, REAL_SYSTEM_CAPABILITIES, { systems });
+      const configured = await loadScenario(crashing, REAL_SYSTEM_CAPABILITIES, { systems, imposed });
       expect(shortestCrash(own)).toBeGreaterThan(60_000);
       expect(shortestCrash(configured)).toBe(shortestCrash(own));
     },
@@ -46,16 +48,18 @@ describe('limits on detection time', () => {
 
   test('a short one, and other limits, change nothing', async () => {
     const thresholds = { detection_time: 'p(50) < 1s', false_positive_duration: '< 1m' };
-    const plain = await loadScenario(crashing, REAL, { systems });
-    const limited = await loadScenario({ ...crashing, thresholds }, REAL, { systems });
+    const plain = await loadScenario(crashing, REAL_SYSTEM_CAPABILITIES, { systems });
+    const limited = await loadScenario({ ...crashing, thresholds }, REAL_SYSTEM_CAPABILITIES, { systems });
     expect(limited.scenario.phases).toEqual(plain.scenario.phases);
     expect(limited.scenario).not.toHaveProperty('timesWithoutLimits');
   });
 
   test('a long one keeps the times that identify the scenario in a baseline', async () => {
     const thresholds = { detection_time: 'p(50) < 1m' };
-    const { warmup, background, phases } = (await loadScenario(crashing, REAL, { systems })).scenario;
-    const limited = await loadScenario({ ...crashing, thresholds }, REAL, { systems });
+    const { warmup, background, phases } = (
+      await loadScenario(crashing, REAL_SYSTEM_CAPABILITIES, { systems })
+    ).scenario;
+    const limited = await loadScenario({ ...crashing, thresholds }, REAL_SYSTEM_CAPABILITIES, { systems });
     expect(limited.scenario.timesWithoutLimits).toEqual({ warmup, background, phases });
   });
 });
@@ -68,7 +72,7 @@ test('a scenario that leaves enough time is not stretched', async () => {
       duration: '5m',
       faults: [{ fault: 'crash', node: 'senders', at: '10s', for: '1m' }],
     },
-    REAL,
+    REAL_SYSTEM_CAPABILITIES,
     { systems },
   );
   expect(planned.stretched).toBeUndefined();
@@ -78,16 +82,22 @@ test('a scenario that leaves enough time is not stretched', async () => {
 test('a scenario can insist on its times', async () => {
   const systems = { written: ['redis-sentinel'], folder: '.', where: '' };
   const faults = [{ fault: 'pause' as const, node: 'senders', at: '1s', for: '3s' }];
-  const paused = await loadScenario({ name: 'paused', stretch: false, duration: '7s', faults }, REAL, {
-    systems,
-  });
+  const paused = await loadScenario(
+    { name: 'paused', stretch: false, duration: '7s', faults },
+    REAL_SYSTEM_CAPABILITIES,
+    {
+      systems,
+    },
+  );
   expect(paused.planOf(0).faultEvents.map(({ from, until }) => until - from)).toEqual([3000]);
 });
 
 test('without a crash, other faults have to last long enough', async () => {
   const systems = { written: ['redis-sentinel:down-after-milliseconds=2000'], folder: '.', where: '' };
   const faults = [{ fault: 'partition' as const, from: 'n1', to: 'n2', at: '2s', for: '20s' }];
-  const cut = await loadScenario({ name: 'cut', duration: '60s', faults }, REAL, { systems });
+  const cut = await loadScenario({ name: 'cut', duration: '60s', faults }, REAL_SYSTEM_CAPABILITIES, {
+    systems,
+  });
   expect(cut.stretched).toBeUndefined();
 });
 
@@ -102,7 +112,11 @@ test('one sender crashes at a time, and whoever leads comes first', async () => 
 test('a partition can strike whoever leads', async () => {
   const systems = { written: ['redis-sentinel'], folder: '.', where: '' };
   const faults = [{ fault: 'partition' as const, from: 'leader', to: 'all', at: '5s', for: '20s' }];
-  const { planOf } = await loadScenario({ name: 'isolated', duration: '60s', faults }, REAL, { systems });
+  const { planOf } = await loadScenario(
+    { name: 'isolated', duration: '60s', faults },
+    REAL_SYSTEM_CAPABILITIES,
+    { systems },
+  );
   const [event] = planOf(0).faultEvents;
   const linksOf = ({ links }) => links.map(({ from, to }) => `${from}-${to}`).toSorted();
   expect(event!.leaderInsteadOf).toBe('n2');
@@ -113,7 +127,9 @@ test('a partition can strike whoever leads', async () => {
 test('names what a real system cannot do, and nodes that it does not have', async () => {
   const systems = { written: ['redis-sentinel'], folder: '.', where: '' };
   const faults = [{ fault: 'stall' as const, node: 'n1', at: '1s', for: '1s' }];
-  const stalled = loadScenario({ name: 'stalled', duration: '9s', faults }, REAL, { systems });
+  const stalled = loadScenario({ name: 'stalled', duration: '9s', faults }, REAL_SYSTEM_CAPABILITIES, {
+    systems,
+  });
   await expect(stalled).rejects.toThrow(/use the pause fault/);
   await expect(load('crash', 'memberlist:ProbeInterval=2s')).rejects.toThrow(
     /Serf supports only the profiles/,

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { head, said } from '../../dev/testing/invalid-scenarios.ts';
 import { scenario } from '../../dev/testing/scenarios.ts';
-import { SIMULATED } from '../cluster/cluster.ts';
+import { SIMULATED_CAPABILITIES } from '../cluster/cluster.ts';
 import { resolveTrialCount } from './adapt.ts';
 import { loadScenario } from './load.ts';
 import { type ScenarioInput, scenarioSchema } from './schema.ts';
@@ -81,14 +81,18 @@ expect: [{ suspected: { nodes: n1, within: 11s } }]
 
 test('accepts an object, and names it in errors', async () => {
   const scenario = { duration: '10s', faults: [{ fault: 'crash', node: 'n1' }] } satisfies ScenarioInput;
-  expect(await loadScenario(scenario, SIMULATED, { seed: 7 })).toMatchObject({
+  expect(await loadScenario(scenario, SIMULATED_CAPABILITIES, { seed: 7 })).toMatchObject({
     id: 'scenario',
     scenario: { name: 'scenario', file: 'scenario "scenario"' },
     again: 'run({ …, seed: 7 })',
   });
-  expect(await loadScenario({ ...scenario, name: 'mine' }, SIMULATED)).toMatchObject({ id: 'mine' });
+  expect(await loadScenario({ ...scenario, name: 'mine' }, SIMULATED_CAPABILITIES)).toMatchObject({
+    id: 'mine',
+  });
   const phases = [{ name: 'a', for: '10s', faults: [{ fault: 'crash' as const, node: 'n9' }] }];
-  const error = await loadScenario({ name: 'mine', phases }, SIMULATED).catch((thrown: unknown) => thrown);
+  const error = await loadScenario({ name: 'mine', phases }, SIMULATED_CAPABILITIES).catch(
+    (thrown: unknown) => thrown,
+  );
   expect(error).toBeInstanceOf(FlatlineError);
   expect((error as FlatlineError).code).toBe('invalid-scenario');
   expect((error as FlatlineError).message).toMatch(

@@ -6,7 +6,7 @@ import { FlatlineError } from '../../base/util/errors.ts';
 import { rejectWithSystems, type WantedSystems } from '../../judge/candidates/products.ts';
 import type { ParsedDetectors } from '../../judge/candidates/resolve.ts';
 import type { SharedThresholds } from '../../judge/scoring/checks/checks.ts';
-import type { Capabilities } from '../cluster/cluster.ts';
+import type { ClusterCapabilities } from '../cluster/cluster.ts';
 import { rejectIntervalWithSystems } from './interval-conflicts.ts';
 import type { ParsedScenario } from './parse.ts';
 import type { ScenarioInput } from './schema.ts';
@@ -54,7 +54,7 @@ export interface ProjectContext {
 /** The arguments of `loadScenario` and the parsed scenario, which all later steps of loading share. */
 export interface ScenarioLoadRequest {
   readonly given: string | ScenarioInput;
-  readonly capabilities: Capabilities;
+  readonly capabilities: ClusterCapabilities;
   /** The overrides from the command line or the API alone. */
   readonly flags: ScenarioOverrides;
   readonly context: ProjectContext;

@@ -8,12 +8,12 @@ import { faults } from '../../catalogue/faults/index.ts';
 import { said } from '../../dev/testing/invalid-scenarios.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { createManifest } from '../../trace/run-folder.ts';
-import { LIVE, SIMULATED } from '../cluster/cluster.ts';
+import { LIVE_CAPABILITIES, SIMULATED_CAPABILITIES } from '../cluster/cluster.ts';
 import { scenarioName } from './find.ts';
 import { loadScenario } from './load.ts';
 import { type FaultInput, isFaultFile, type ScenarioInput } from './schema.ts';
 
-const load = (input: ScenarioInput): Promise<PlannedScenario> => loadScenario(input, SIMULATED);
+const load = (input: ScenarioInput): Promise<PlannedScenario> => loadScenario(input, SIMULATED_CAPABILITIES);
 
 async function eventsOf(during: FaultInput[], more: Partial<ScenarioInput> = {}) {
   const planned = await load({ duration: '60s', faults: during, trials: 2, ...more });
@@ -218,7 +218,7 @@ test('a TypeScript scenario names a fault file, or imports it', async () => {
       path,
       `import mine from './mine.ts';\nexport default { name: 'x', duration: '9s', faults: [${code}] };\n`,
     );
-    const { planOf, name } = await loadScenario(path, SIMULATED);
+    const { planOf, name } = await loadScenario(path, SIMULATED_CAPABILITIES);
     expect([name, await scenarioName(path)]).toEqual(['x', 'x']);
     return planOf(0).faultEvents.map(({ fault: _, ...event }) => event);
   };
@@ -237,7 +237,7 @@ test('a changed fault file changes the hash that merging compares', async () => 
     writeFileSync(join(folder, 'mine.ts'), fileWith(code));
     const path = join(folder, 'a.yaml');
     writeFileSync(path, 'duration: 10s\nfaults: [{ fault: ./mine.ts, for: 3s }]\n');
-    const scenarios = [await loadScenario(path, SIMULATED)];
+    const scenarios = [await loadScenario(path, SIMULATED_CAPABILITIES)];
     return createManifest('id', new Date(0), { scenarios, inconclusive: 'warn' }).scenarios[0]!.wrote
       .scenario;
   };
@@ -260,5 +260,5 @@ test('Toxiproxy has whole numbers for the rate of a link, a simulation has any',
     faults: [trickle.with({})],
   };
   await expect(load(scenario)).resolves.toBeDefined();
-  await expect(loadScenario(scenario, LIVE)).rejects.toMatchObject({ code: 'invalid-scenario' });
+  await expect(loadScenario(scenario, LIVE_CAPABILITIES)).rejects.toMatchObject({ code: 'invalid-scenario' });
 });

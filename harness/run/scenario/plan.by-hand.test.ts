@@ -12,7 +12,7 @@ import { Rng } from '../../base/stats/random.ts';
 import { defineFault, type FaultContext, type TimedEffect } from '../../catalogue/faults/define.ts';
 import { faults } from '../../catalogue/faults/index.ts';
 import { plan, planned, scenario } from '../../dev/testing/scenarios.ts';
-import type { Refuses } from '../cluster/cluster.ts';
+import type { UnsupportedCapabilityCheck } from '../cluster/cluster.ts';
 import { planPhases, planTrials } from './plan.ts';
 import type { FaultInput, ScenarioInput } from './schema.ts';
 
@@ -48,7 +48,7 @@ function planOwn(
   definition: unknown,
   spec: Partial<FaultSpec> = {},
   trials = 1,
-  refuses: Refuses = () => undefined,
+  refuses: UnsupportedCapabilityCheck = () => undefined,
 ) {
   const base = scenario({ ...phaseWith(), trials });
   const fault = { fault: 'mine', at: 0, from: 'senders', to: 'observer', ...spec } as FaultSpec;
@@ -420,7 +420,8 @@ describe('problems', () => {
     expect(problems).toEqual([problem([...PATH, 'node'], /"n9"/)]);
   });
 
-  const refusesKill: Refuses = (capability) => (capability === 'kill' ? 'cannot kill' : undefined);
+  const refusesKill: UnsupportedCapabilityCheck = (capability) =>
+    capability === 'kill' ? 'cannot kill' : undefined;
 
   test('what the cluster refuses is reported once for each fault', () => {
     const given = { ...phaseWith({ ...crash, node: 'senders' }, { fault: 'loss', rate: '5%' }), trials: 2 };
@@ -446,7 +447,8 @@ describe('problems', () => {
       ],
       true,
     );
-    const refusesDelay: Refuses = (capability) => (capability === 'delay' ? 'cannot delay' : undefined);
+    const refusesDelay: UnsupportedCapabilityCheck = (capability) =>
+      capability === 'delay' ? 'cannot delay' : undefined;
     expect(planOwn(fault, {}, 1, refusesDelay).problems).toEqual([]);
     expect(planOwn(fault, {}, 3, refusesDelay).problems).toEqual([
       { path: [...PATH, 'fault'], message: 'cannot delay' },

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { head, said, withFault } from '../../dev/testing/invalid-scenarios.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { SIMULATED } from '../cluster/cluster.ts';
+import { SIMULATED_CAPABILITIES } from '../cluster/cluster.ts';
 import { loadScenario } from './load.ts';
 
 test('reports a misspelt key once, with the nearest valid name', async () => {
@@ -46,7 +46,7 @@ test('reads scenarios as other programs save them', async () => {
   const read = Object.entries(saved).map(async ([name, content]) => {
     const path = join(folder, name);
     writeFileSync(path, content);
-    const { description, phases } = (await loadScenario(path, SIMULATED)).scenario;
+    const { description, phases } = (await loadScenario(path, SIMULATED_CAPABILITIES)).scenario;
     return { description, phases };
   });
   const [plain, ...others] = await Promise.all(read);

@@ -5,7 +5,7 @@ import { targetsLinks } from '../../base/effects.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { observationOf, type SentHeartbeat, traceOf, writeTrace } from '../../dev/testing/traces.ts';
 import type { About } from '../../trace/trace.ts';
-import { SIMULATED } from '../cluster/cluster.ts';
+import { SIMULATED_CAPABILITIES } from '../cluster/cluster.ts';
 import { loadScenario } from './load.ts';
 
 /** A heartbeat each second for an hour. Three are lost from 1000 s on, and a connection stands still for 4 s from 2000 s on. */
@@ -31,7 +31,7 @@ const SCENARIO = {
 } as const;
 
 async function played(network: string) {
-  const { planOf } = await loadScenario(SCENARIO, SIMULATED, { network });
+  const { planOf } = await loadScenario(SCENARIO, SIMULATED_CAPABILITIES, { network });
   return planOf(0).faultEvents.map(({ from, until, effect }) => [
     from,
     until,
@@ -69,7 +69,7 @@ test('a timeout survives what it survived in the recording', async () => {
 
 test('rejects a recording that does not say when heartbeats were sent', async () => {
   const network = recording({ sendTimes: 'unknown' });
-  await expect(loadScenario(SCENARIO, SIMULATED, { network })).rejects.toMatchObject({
+  await expect(loadScenario(SCENARIO, SIMULATED_CAPABILITIES, { network })).rejects.toMatchObject({
     code: 'invalid-file',
     where: network,
   });

@@ -8,7 +8,7 @@ import { writeScenario } from '../../dev/testing/simulated.ts';
 import { observationOf, steady, traceOf, writeTrace } from '../../dev/testing/traces.ts';
 import { traceFile } from '../../trace/run-traces.ts';
 import type { About, Trace } from '../../trace/trace.ts';
-import { LIVE, SIMULATED } from '../cluster/cluster.ts';
+import { LIVE_CAPABILITIES, SIMULATED_CAPABILITIES } from '../cluster/cluster.ts';
 import { loadScenario } from './load.ts';
 
 const SCENARIO = `description: a test of distributions
@@ -35,7 +35,7 @@ function measured(ahead = 0, about: Partial<About> = {}): Trace {
 }
 
 test('replaces every reference to a trace with the distribution of its delays', async () => {
-  const { scenario, planOf } = await loadScenario(written(measured()), SIMULATED);
+  const { scenario, planOf } = await loadScenario(written(measured()), SIMULATED_CAPABILITIES);
   const [{ effect } = { effect: undefined }] = planOf(0).faultEvents;
   const law = effect?.kind === 'impairment' ? effect.impairment.draws![0]!.law : '';
   expect(law).toBe(scenario.simulated.delay);
@@ -47,18 +47,18 @@ test('replaces every reference to a trace with the distribution of its delays', 
 
 test('replaces them in a scenario without phases, too', async () => {
   const text = "duration: 5s\nfaults: [{ fault: latency, law: 'trace:wired.fltrace' }]\n";
-  const { scenario } = await loadScenario(written(measured(), text), SIMULATED);
+  const { scenario } = await loadScenario(written(measured(), text), SIMULATED_CAPABILITIES);
   expect(scenario.phases[0]!.faults[0]!['law']).toMatch(/^empirical:p0=10ms/);
 });
 
 test('accepts the trace of a run', async () => {
   const steadyLink = SCENARIO.replace(/phases: .*/, 'phases: [{ name: a, for: 10m }]');
-  const planned = await loadScenario(written(measured(), steadyLink), SIMULATED);
+  const planned = await loadScenario(written(measured(), steadyLink), SIMULATED_CAPABILITIES);
   const run = temporaryFolder();
   mkdirSync(join(run, 'traces'));
   await writeScenario(run, 'crash', buildAllTrialPlans(planned));
   const from = (path: string) =>
-    loadScenario(written(undefined, SCENARIO.replaceAll('sub/wired.fltrace', path)), SIMULATED);
+    loadScenario(written(undefined, SCENARIO.replaceAll('sub/wired.fltrace', path)), SIMULATED_CAPABILITIES);
   // the delay of the link and that of the fault, 20 ms each
   const { scenario } = await from(traceFile(run, 'crash'));
   expect(parseDistribution(scenario.simulated.delay).mean).toBeCloseTo(40, 0);
@@ -68,7 +68,7 @@ test('accepts the trace of a run', async () => {
 });
 
 test('counts delays from the smallest if the clock of the sender is ahead', async () => {
-  const { scenario } = await loadScenario(written(measured(500)), SIMULATED);
+  const { scenario } = await loadScenario(written(measured(500)), SIMULATED_CAPABILITIES);
   expect(parseDistribution(scenario.simulated.delay)).toMatchObject({ mean: expect.closeTo(10, 1) });
   expect(scenario.simulated.delay).toMatch(/p0=0ms.*p100=20ms$/);
 });
@@ -78,7 +78,7 @@ test.each([
   ['without send times', measured(0, { sendTimes: 'unknown' }), 'the trace has no send times'],
   ['without heartbeats', traceOf([observationOf(steady(3, 100, () => null))]), 'the trace has no heartbeats'],
 ] as const)('rejects a trace %s, at every place', async (_, trace, why) => {
-  const loading = loadScenario(written(trace), SIMULATED);
+  const loading = loadScenario(written(trace), SIMULATED_CAPABILITIES);
   await expect(loading).rejects.toThrow(
     `mine.yaml:5:21 simulated.delay: cannot use the delays of wired.fltrace: ${why}`,
   );
@@ -94,8 +94,8 @@ test.each([
   '{ fault: clock-jump, node: n1, by: 5s }',
 ])('only a simulated cluster supports %s', async (fault) => {
   const file = written(undefined, SCENARIO.replace(/simulated.*\n/, '').replace(/- \{.*/, `- ${fault}`));
-  await expect(loadScenario(file, SIMULATED)).resolves.toBeDefined();
-  await expect(loadScenario(file, LIVE)).rejects.toThrow(
+  await expect(loadScenario(file, SIMULATED_CAPABILITIES)).resolves.toBeDefined();
+  await expect(loadScenario(file, LIVE_CAPABILITIES)).rejects.toThrow(
     /mine\.yaml:6:14 background\[0\]\.fault: .*use --simulate/,
   );
 });
@@ -105,6 +105,6 @@ test.each(['duplicate, rate: 5%', 'reorder, rate: 5%, by: 200ms'])(
   async (fault) => {
     const text = SCENARIO.replace(/simulated.*\n/, '').replace(/- \{.*/, `- { fault: ${fault} }`);
     const file = written(undefined, text.replace('100ms }', '100ms, transport: stream }'));
-    await expect(loadScenario(file, SIMULATED)).rejects.toThrow('use transport oneshot');
+    await expect(loadScenario(file, SIMULATED_CAPABILITIES)).rejects.toThrow('use transport oneshot');
   },
 );

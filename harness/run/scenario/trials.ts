@@ -6,7 +6,7 @@ import { formatDuration } from '../../base/util/format-time.ts';
 import type { Problem } from '../../base/util/problems.ts';
 import { HOUR } from '../../base/util/units.ts';
 import { MAX_TRIALS_PER_SCENARIO } from '../../judge/scoring/checks/sample-size.ts';
-import type { Capabilities, Refuses } from '../cluster/cluster.ts';
+import type { ClusterCapabilities, UnsupportedCapabilityCheck } from '../cluster/cluster.ts';
 import { type AdaptedScenario, sumScoredPhases } from './adapt.ts';
 import { formatIntervals } from './interval-option.ts';
 import type { ScenarioLoadRequest } from './overrides.ts';
@@ -32,7 +32,8 @@ export function planScenarioTrials(
   if (flags.observe !== undefined && scenario.trials > MAX_TRIALS_PER_SCENARIO)
     throw observedTimeTooLongError(scenario, flags.observe);
   const { ownFaults, source } = parsed;
-  const refuses: Refuses = (capability) => capabilities.refuses(capability, scenario.heartbeat.transport);
+  const refuses: UnsupportedCapabilityCheck = (capability) =>
+    capabilities.refuses(capability, scenario.heartbeat.transport);
   const totalTrials = scenario.trials * Math.max(1, patterns.length);
   // `findSizeProblems` rejects too many trials, and planning them all first would be slow.
   const plannable = totalTrials > MAX_TRIALS_PER_SCENARIO ? { ...scenario, trials: 1 } : scenario;
@@ -63,7 +64,7 @@ function observedTimeTooLongError(scenario: Scenario, observe: Ms): FlatlineErro
 export function findSizeProblems(
   scenario: ScenarioBody,
   { planned, totalTrials }: TrialPlanningResult,
-  { cluster, maxNodes, maxDuration }: Capabilities,
+  { cluster, maxNodes, maxDuration }: ClusterCapabilities,
 ): Problem[] {
   const plan = planned.planOf(0);
   const problems: Problem[] = [];

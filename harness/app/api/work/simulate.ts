@@ -9,12 +9,12 @@ import {
 } from '../../../judge/scoring/follow-up.ts';
 import type { ScoringPlan } from '../../../judge/scoring/trial.ts';
 import {
-  type SimulatedPiece,
-  type SimulationInput,
-  simulatePiece,
+  runSimulationJob,
+  type SharedJobInput,
+  type SimulationJob,
 } from '../../../run/cluster/simulated/remote.ts';
 
-export const begin: BeginWork<SimulationInput, SimulatedPiece, unknown> = async (input, files) => {
+export const begin: BeginWork<SharedJobInput, SimulationJob, unknown> = async (input, files) => {
   const plan = input.followUp as ScoringPlan | undefined;
   const groups = input.groups as TrialAggregationPlan | undefined;
   for (const sentPlan of [plan, groups])
@@ -26,6 +26,6 @@ export const begin: BeginWork<SimulationInput, SimulatedPiece, unknown> = async 
       job.plans.map(({ pattern }) => pattern),
       files,
     );
-    return simulatePiece(job, followUp, startSum);
+    return runSimulationJob(job, followUp, startSum);
   };
 };

@@ -3,12 +3,12 @@ import { expect, test } from 'vitest';
 import { anyScenario, fc, planned, prop } from '../../../dev/testing/scenarios.ts';
 import { simulated } from '../../../dev/testing/simulated.ts';
 import { deliveryIn } from '../../../dev/testing/trials.ts';
-import { SIMULATED } from '../../../run/cluster/cluster.ts';
+import { SIMULATED_CAPABILITIES } from '../../../run/cluster/cluster.ts';
 import type { FaultInput, ScenarioInput } from '../../../run/scenario/schema.ts';
 
 function plansOf(given: Partial<ScenarioInput>, seed = 42) {
   const transport = given.heartbeat?.transport ?? 'oneshot';
-  return planned(given, seed, (capability) => SIMULATED.refuses(capability, transport));
+  return planned(given, seed, (capability) => SIMULATED_CAPABILITIES.refuses(capability, transport));
 }
 
 async function deliveriesIn(given: Partial<ScenarioInput>, seed?: number) {

@@ -8,7 +8,7 @@ interface Burner {
   end(): Promise<void>;
 }
 
-export function startBurner(): Burner {
+export function startCpuBurner(): Burner {
   const child = execaNode(entry('burner', import.meta.url), {
     ipc: true,
     stdio: 'ignore',

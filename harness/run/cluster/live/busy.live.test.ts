@@ -3,8 +3,8 @@ import { expect, onTestFinished, test } from 'vitest';
 import { survivors } from '../../../dev/testing/processes.ts';
 import { temporaryFolder } from '../../../dev/testing/projects.ts';
 import { LiveCluster } from './cluster.ts';
-import { NodeProcesses } from './processes.ts';
-import { startReaper } from './reaper.ts';
+import { NodeProcessManager } from './processes.ts';
+import { startOrphanReaper } from './reaper.ts';
 
 /** Whether a process has used a second of CPU time, which is several times what Node needs to start. */
 async function hasComputed(pid: number) {
@@ -13,14 +13,14 @@ async function hasComputed(pid: number) {
 }
 
 test('the fault busy starts one computing process per core, and ends them', async () => {
-  const reaper = await startReaper();
+  const reaper = await startOrphanReaper();
   onTestFinished(() => reaper.close());
   const pids: number[] = [];
   const watch = (pid: number) => {
     pids.push(pid);
     reaper.watch(pid);
   };
-  const nodes = new NodeProcesses(temporaryFolder(), reaper, () => expect.unreachable());
+  const nodes = new NodeProcessManager(temporaryFolder(), reaper, () => expect.unreachable());
   const cluster = new LiveCluster(nodes, { ...reaper, watch }, 0n, []);
   onTestFinished(() => cluster.close());
   const undo = await cluster.busy(2);

@@ -7,15 +7,15 @@ import {
   type NodeId,
 } from '../../../base/model.ts';
 import { addImpairments } from '../../../catalogue/faults/define.ts';
-import type { Cluster, Undo } from '../cluster.ts';
-import { ProcessFaults } from '../process-faults.ts';
-import { startBurner } from './burners.ts';
+import type { Cluster, UndoFault } from '../cluster.ts';
+import { ProcessFaultInjector } from '../process-faults.ts';
+import { startCpuBurner } from './burners.ts';
 import type { NetworkLink } from './network.ts';
-import type { NodeProcesses } from './processes.ts';
-import type { Reaper } from './reaper.ts';
+import type { NodeProcessManager } from './processes.ts';
+import type { OrphanProcessReaper } from './reaper.ts';
 
-/** The methods of `NodeProcesses` that fault injection needs. */
-type Nodes = Pick<NodeProcesses, 'kill' | 'start' | 'go' | 'signal' | 'stall'>;
+/** The methods of `NodeProcessManager` that fault injection needs. */
+type Nodes = Pick<NodeProcessManager, 'kill' | 'start' | 'go' | 'signal' | 'stall'>;
 
 /** A link and its active impairments. `last` is the latest change, which the next change waits for. */
 interface LiveLink {
@@ -28,20 +28,20 @@ interface LiveLink {
 /** Injects faults into real processes and the proxies between them. */
 export class LiveCluster implements Cluster {
   readonly #nodes: Nodes;
-  readonly #faults: ProcessFaults<NodeId>;
-  readonly #reaper: Reaper;
+  readonly #faults: ProcessFaultInjector<NodeId>;
+  readonly #reaper: OrphanProcessReaper;
   readonly #links = new Map<string, LiveLink>();
   readonly #burners = new Set<() => Promise<void>>();
 
   constructor(
     nodes: Nodes,
-    reaper: Reaper,
+    reaper: OrphanProcessReaper,
     origin: bigint,
     links: readonly { link: Link; network: NetworkLink }[],
   ) {
     this.#nodes = nodes;
     this.#reaper = reaper;
-    this.#faults = new ProcessFaults({
+    this.#faults = new ProcessFaultInjector({
       signal: (node, name) => nodes.signal(node, name),
       restart: async (node) => {
         await this.#hideDisconnects(node, false);
@@ -58,7 +58,7 @@ export class LiveCluster implements Cluster {
    * Kills a node. Live crashes are always silent: detectors see only messages, and the observer never sees
    * the peer's connections close.
    */
-  kill(node: NodeId): Promise<Undo> {
+  kill(node: NodeId): Promise<UndoFault> {
     return this.#faults.kill(node, async () => {
       await this.#hideDisconnects(node, true);
       this.#nodes.kill(node);
@@ -66,15 +66,15 @@ export class LiveCluster implements Cluster {
     });
   }
 
-  killProcess(): Promise<Undo> {
+  killProcess(): Promise<UndoFault> {
     return Promise.reject(new Error('a node has only one process'));
   }
 
-  pause(node: NodeId): Promise<Undo> {
+  pause(node: NodeId): Promise<UndoFault> {
     return this.#faults.pause(node);
   }
 
-  async stall(node: NodeId, length: Ms): Promise<Undo> {
+  async stall(node: NodeId, length: Ms): Promise<UndoFault> {
     const { began, ended } = await this.#faults.inTurn(node, () => this.#nodes.stall(node, length));
     // Wait outside the node's operation queue: a paused node responds late, and resuming it must not be
     // blocked.
@@ -82,9 +82,9 @@ export class LiveCluster implements Cluster {
     return () => ended;
   }
 
-  async busy(cores: number): Promise<Undo> {
+  async busy(cores: number): Promise<UndoFault> {
     const burners = Array.from({ length: cores }, () => {
-      const { pid, end } = startBurner();
+      const { pid, end } = startCpuBurner();
       if (pid !== undefined) this.#reaper.watch(pid);
       return async () => {
         await end();
@@ -98,7 +98,7 @@ export class LiveCluster implements Cluster {
     };
   }
 
-  async impairment(links: readonly Link[], impairment: LinkImpairment): Promise<Undo> {
+  async impairment(links: readonly Link[], impairment: LinkImpairment): Promise<UndoFault> {
     const affected = links.map((link) => this.#links.get(linkName(link))!);
     // Copy the impairment, because two fault events may share one object and the set compares by identity.
     const added = { ...impairment };
@@ -110,11 +110,11 @@ export class LiveCluster implements Cluster {
     return change((link) => link.impairments.delete(added));
   }
 
-  slow(): Promise<Undo> {
+  slow(): Promise<UndoFault> {
     return rejectUnsupported('slow');
   }
 
-  clock(): Promise<Undo> {
+  clock(): Promise<UndoFault> {
     return rejectUnsupported('clock');
   }
 

@@ -7,7 +7,7 @@ const HEADER_BYTES = 32;
 /** Larger frames are too slow to decode. */
 const MAX_FRAME_BYTES = 1 << 24;
 
-export interface Frame {
+export interface MessageFrame {
   /** Index of the sending node. */
   readonly from: number;
   readonly message: Heartbeat;
@@ -21,7 +21,7 @@ export interface Frame {
  * @param size The minimum size of the whole frame in bytes. The frame grows if the header and body need more.
  */
 export function encodeFrame(
-  { from, message, body }: Omit<Frame, 'body'> & { body?: Buffer },
+  { from, message, body }: Omit<MessageFrame, 'body'> & { body?: Buffer },
   size: number,
 ): Buffer {
   const length = Math.max(size, HEADER_BYTES + (body?.length ?? 0));
@@ -47,9 +47,9 @@ export function encodeFrame(
 export class FrameDecoder {
   #rest: Buffer = Buffer.alloc(0);
 
-  push(chunk: Buffer): Frame[] {
+  push(chunk: Buffer): MessageFrame[] {
     const bytes = this.#rest.length === 0 ? chunk : Buffer.concat([this.#rest, chunk]);
-    const frames: Frame[] = [];
+    const frames: MessageFrame[] = [];
     let at = findHeader(bytes, 0);
     while (at + HEADER_BYTES <= bytes.length) {
       const end = at + bytes.readUInt32LE(at + 4);
@@ -85,7 +85,7 @@ function isHeader(bytes: Buffer, at: number): boolean {
   );
 }
 
-function decodeFrameAt(bytes: Buffer, at: number, body: Buffer): Frame {
+function decodeFrameAt(bytes: Buffer, at: number, body: Buffer): MessageFrame {
   return {
     from: bytes.readUInt16LE(at + 2),
     message: {

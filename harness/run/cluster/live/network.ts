@@ -1,7 +1,7 @@
 /** The interface to the network between live nodes. Toxiproxy implements it. */
 import type { ClusterCapability, LinkImpairment, Transport } from '../../../base/model.ts';
 
-export interface LinkRequest {
+export interface OpenLinkRequest {
   /** The link's name, as the engine's own tools display it. May contain letters, digits and dashes. */
   readonly name: string;
   /** The observer’s local port. */
@@ -35,14 +35,14 @@ export interface NetworkEngine {
   readonly name: string;
   /** Where the engine was found, as in `PATH: /usr/bin/toxiproxy-server`. */
   readonly origin: string;
-  open(requests: readonly LinkRequest[]): Promise<Network>;
+  open(requests: readonly OpenLinkRequest[]): Promise<Network>;
   /** Resolves with the reason if the engine dies. Never rejects. */
   readonly died: Promise<string>;
   close(): Promise<void>;
 }
 
 /** The network engine has exited or stopped responding, which invalidates all later measurements. */
-export class EngineDied extends Error {
+export class NetworkEngineDiedError extends Error {
   constructor(reason: string, options?: ErrorOptions) {
     super(reason, options);
     this.name = 'EngineDied';

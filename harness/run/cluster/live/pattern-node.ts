@@ -15,24 +15,24 @@ import { Schedule } from '../../../catalogue/patterns/schedule.ts';
 import { JournalWriter, KIND, OPINIONS } from '../../../trace/journal.ts';
 import { LagProbe, type LiveClock } from '../../../trace/record/clock.ts';
 import type { Heartbeat } from '../push.ts';
-import { UndeclaredBytes } from '../undeclared-bytes.ts';
-import { encodeFrame, type Frame } from './frames.ts';
-import type { PatternConfig } from './messages.ts';
-import { type Sender, senderTo } from './transport.ts';
+import { UndeclaredBytesEstimator } from '../undeclared-bytes.ts';
+import { encodeFrame, type MessageFrame } from './frames.ts';
+import type { PatternNodeConfig } from './messages.ts';
+import { createFrameSender, type FrameSender } from './transport.ts';
 
-export class LivePeer implements PatternNode {
+export class LivePatternNode implements PatternNode {
   readonly self: NodeNumber;
   readonly size: number;
   readonly interval: Ms;
   readonly incarnation: number;
-  readonly #config: PatternConfig;
+  readonly #config: PatternNodeConfig;
   readonly #clock: LiveClock;
   readonly #pattern: Pattern;
   readonly #journal: JournalWriter;
   readonly #random: Rng;
   readonly #lag: LagProbe;
-  readonly #undeclared: UndeclaredBytes;
-  readonly #senders = new Map<NodeNumber, Sender>();
+  readonly #undeclared: UndeclaredBytesEstimator;
+  readonly #senders = new Map<NodeNumber, FrameSender>();
   /** Maps each message kind that this node has sent to its numeric ID in the journal. */
   readonly #kindIds = new Map<string, number>();
   /** The number of messages sent to each node, indexed by node number. */
@@ -46,7 +46,7 @@ export class LivePeer implements PatternNode {
   readonly #beats = new Beats();
   #schedule!: Schedule;
 
-  constructor(config: PatternConfig, clock: LiveClock, pattern: Pattern) {
+  constructor(config: PatternNodeConfig, clock: LiveClock, pattern: Pattern) {
     const { self, nodes, interval, incarnation, random, journal, audience, transport } = config;
     this.#config = config;
     this.#clock = clock;
@@ -57,13 +57,13 @@ export class LivePeer implements PatternNode {
     this.interval = interval;
     this.incarnation = incarnation;
     this.#journal = new JournalWriter(journal);
-    this.#undeclared = new UndeclaredBytes(config.frameBytes);
+    this.#undeclared = new UndeclaredBytesEstimator(config.frameBytes);
     this.#random = new Rng(...random);
     this.#lag = new LagProbe(clock, this.#journal, interval, () => undefined);
     for (const { to, port } of audience) {
       const peer = nodes.indexOf(to);
       const opened = (): void => this.#journal.write({ kind: KIND.opened, peer, at: this.now() });
-      this.#senders.set(peer, senderTo(port, transport, opened));
+      this.#senders.set(peer, createFrameSender(port, transport, opened));
     }
   }
 
@@ -80,7 +80,7 @@ export class LivePeer implements PatternNode {
     this.#handlers = this.#pattern.create(params, this);
   }
 
-  received({ from, message, body }: Frame, at: Ms): void {
+  received({ from, message, body }: MessageFrame, at: Ms): void {
     this.#lag.checkStall(at);
     const { kind, payload, number: seq } = deserialize(body) as FrameBody;
     const { incarnation } = message;

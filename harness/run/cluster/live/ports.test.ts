@@ -1,10 +1,10 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
-import { Ports } from './ports.ts';
+import { PortPool } from './ports.ts';
 
 test('lends each port once until it is given back', async () => {
-  const ports = new Ports(20_000, 20_000, async () => true);
+  const ports = new PortPool(20_000, 20_000, async () => true);
   expect(await ports.take()).toBe(20_000);
   await expect(ports.take()).rejects.toThrow('no free port between 20000 and 20000');
   ports.giveBack(20_000);
@@ -16,5 +16,5 @@ test('does not lend a port on which a server listens', async () => {
   await once(server, 'listening');
   onTestFinished(() => void server.close());
   const { port } = server.address() as AddressInfo;
-  await expect(new Ports(port, port).take()).rejects.toMatchObject({ code: 'network-unavailable' });
+  await expect(new PortPool(port, port).take()).rejects.toMatchObject({ code: 'network-unavailable' });
 });

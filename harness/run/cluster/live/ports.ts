@@ -24,7 +24,7 @@ async function findUsableRange(): Promise<{ first: number; last: number }> {
  * Allocates ports from a range. Each run starts at a different offset, so that concurrent runs rarely
  * collide.
  */
-export class Ports {
+export class PortPool {
   readonly #first: number;
   readonly #count: number;
   readonly #reserved = new Set<number>();
@@ -38,9 +38,9 @@ export class Ports {
     this.#next = (process.pid * 577) % this.#count;
   }
 
-  static async open(): Promise<Ports> {
+  static async open(): Promise<PortPool> {
     const { first, last } = await findUsableRange();
-    return new Ports(first, last);
+    return new PortPool(first, last);
   }
 
   /** Reserves a port that was free a moment ago. Another process may still bind it first. */
@@ -66,7 +66,7 @@ export class Ports {
 }
 
 /** Probes `count` evenly spaced ports and counts the free ones, for `flatline doctor`. */
-export async function countFree(
+export async function countFreePorts(
   count: number,
 ): Promise<{ first: number; last: number; free: number; asked: number }> {
   const { first, last } = await findUsableRange();

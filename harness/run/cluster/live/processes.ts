@@ -7,8 +7,8 @@ import type { Ms, NodeId } from '../../../base/model.ts';
 import { diskFull, FlatlineError } from '../../../base/util/errors.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
 import { entry } from '../../../base/util/host.ts';
-import type { FromNode, NodeConfig, ToNode } from './messages.ts';
-import type { Reaper } from './reaper.ts';
+import type { MessageFromNode, MessageToNode, NodeConfig } from './messages.ts';
+import type { OrphanProcessReaper } from './reaper.ts';
 
 const START_TIMEOUT_MS: Ms = 30_000;
 const STOP_TIMEOUT_MS: Ms = 3000;
@@ -27,9 +27,9 @@ interface DetectorFailure {
 
 type NodeConfigFactory = (identity: Pick<NodeConfig, 'self' | 'incarnation' | 'journal'>) => NodeConfig;
 
-export class NodeProcesses {
+export class NodeProcessManager {
   readonly #folder: string;
-  readonly #reaper: Reaper;
+  readonly #reaper: OrphanProcessReaper;
   readonly #createConfig: NodeConfigFactory;
   readonly #children = new Map<NodeId, { child: NodeProcess; incarnation: number }>();
   /** Processes that are being stopped on purpose, so their exit is not a failure. */
@@ -40,7 +40,7 @@ export class NodeProcesses {
   /** Rejects when a node fails or exits unexpectedly. Never resolves. */
   readonly failure: Promise<never>;
 
-  constructor(folder: string, reaper: Reaper, createConfig: NodeConfigFactory) {
+  constructor(folder: string, reaper: OrphanProcessReaper, createConfig: NodeConfigFactory) {
     this.#folder = folder;
     this.#reaper = reaper;
     this.#createConfig = createConfig;
@@ -96,7 +96,7 @@ export class NodeProcesses {
     const ready = await withTimeout(START_TIMEOUT_MS, `node ${node} did not start`, answer);
     if (ready.kind === 'port-taken') {
       this.#stopping.add(child);
-      throw new PortTaken(ready.port);
+      throw new PortTakenError(ready.port);
     }
     if (ready.kind === 'failed') {
       this.#stopping.add(child);
@@ -155,7 +155,7 @@ export class NodeProcesses {
     return this.#children.get(node)!.child;
   }
 
-  #onMessage(node: NodeId, message: FromNode): void {
+  #onMessage(node: NodeId, message: MessageFromNode): void {
     if (message.kind === 'detector-failed') {
       const { candidate, peer, message: text } = message;
       this.detectorFailures.push({ candidate, node, peer, message: text });
@@ -164,14 +164,14 @@ export class NodeProcesses {
 }
 
 /** Another process bound the observer's port after flatline had chosen it. */
-export class PortTaken extends Error {
+export class PortTakenError extends Error {
   constructor(port: number) {
     super(`port ${port} is in use`);
     this.name = 'PortTaken';
   }
 }
 
-function nodeFailedError(node: NodeId, failed: Extract<FromNode, { kind: 'failed' }>): FlatlineError {
+function nodeFailedError(node: NodeId, failed: Extract<MessageFromNode, { kind: 'failed' }>): FlatlineError {
   if (failed.details) return FlatlineError.from(failed.details);
   const diskFullError = diskFull(
     Object.assign(new Error(`node ${node}: ${failed.message}`), { code: failed.code }),
@@ -214,15 +214,18 @@ class NodeProcess {
   readonly pid: number;
   /** Resolves when the process has exited, with its exit code or signal and the tail of its log. */
   readonly ended: Promise<string>;
-  readonly #send: (message: ToNode) => Promise<void>;
-  readonly #waiting = new Set<{ kinds: readonly FromNode['kind'][]; resolve: (message: FromNode) => void }>();
+  readonly #send: (message: MessageToNode) => Promise<void>;
+  readonly #waiting = new Set<{
+    kinds: readonly MessageFromNode['kind'][];
+    resolve: (message: MessageFromNode) => void;
+  }>();
 
   /**
    * @param log The file that receives the process's stderr.
    * @param onMessage Called for each message that no call of `next` is waiting for.
    */
-  constructor(log: string, reaper: Reaper, onMessage: (message: FromNode) => void) {
-    const file = openLog(log);
+  constructor(log: string, reaper: OrphanProcessReaper, onMessage: (message: MessageFromNode) => void) {
+    const file = openChildLogFile(log);
     const child = execaNode(entry('node', import.meta.url), {
       ipc: true,
       stdin: 'ignore',
@@ -237,7 +240,7 @@ class NodeProcess {
     this.pid = child.pid ?? -1;
     if (child.pid !== undefined) reaper.watch(child.pid);
     this.#send = (message) => child.sendMessage(message as never);
-    void this.#listen(child.getEachMessage() as AsyncIterableIterator<FromNode>, onMessage);
+    void this.#listen(child.getEachMessage() as AsyncIterableIterator<MessageFromNode>, onMessage);
     this.ended = child.then((result) => {
       reaper.forget(this.pid);
       file.destroy();
@@ -247,13 +250,13 @@ class NodeProcess {
     });
   }
 
-  async send(message: ToNode): Promise<void> {
+  async send(message: MessageToNode): Promise<void> {
     await this.#send(message);
   }
 
   /** Resolves with the next message of one of these kinds. Rejects if the process exits first. */
-  async next(...kinds: FromNode['kind'][]): Promise<FromNode> {
-    const message = new Promise<FromNode>((resolve) => this.#waiting.add({ kinds, resolve }));
+  async next(...kinds: MessageFromNode['kind'][]): Promise<MessageFromNode> {
+    const message = new Promise<MessageFromNode>((resolve) => this.#waiting.add({ kinds, resolve }));
     const ended = this.ended.then((exitReason) => {
       throw new Error(`the process exited (${exitReason})`);
     });
@@ -270,8 +273,8 @@ class NodeProcess {
   }
 
   async #listen(
-    messages: AsyncIterableIterator<FromNode>,
-    onMessage: (message: FromNode) => void,
+    messages: AsyncIterableIterator<MessageFromNode>,
+    onMessage: (message: MessageFromNode) => void,
   ): Promise<void> {
     try {
       for await (const message of messages) {
@@ -292,6 +295,6 @@ class NodeProcess {
  * Opens a log file that a child process can write to directly. An unread pipe would fill up and block the
  * child.
  */
-export function openLog(path: string): WriteStream {
+export function openChildLogFile(path: string): WriteStream {
   return createWriteStream('', { fd: openSync(path, 'a') });
 }

@@ -6,13 +6,13 @@ import type { Candidate, Ms, NodeId } from '../../../base/model.ts';
 import { isReplayed } from '../../../judge/candidates/kinds.ts';
 import { JournalWriter, KIND } from '../../../trace/journal.ts';
 import { LagProbe, type LiveClock } from '../../../trace/record/clock.ts';
-import { type LoadedCandidate, Observer } from '../observer.ts';
-import { type Heartbeat, Push, type PushContext } from '../push.ts';
-import { encodeFrame, type Frame } from './frames.ts';
-import type { PushConfig } from './messages.ts';
-import { type Sender, senderTo } from './transport.ts';
+import { LiveDetectorRunner, type LoadedCandidate } from '../observer.ts';
+import { type Heartbeat, PushHeartbeatScheduler, type PushSchedulerContext } from '../push.ts';
+import { encodeFrame, type MessageFrame } from './frames.ts';
+import type { PushNodeConfig } from './messages.ts';
+import { createFrameSender, type FrameSender } from './transport.ts';
 
-export async function loadDetectors(candidates: readonly Candidate[]): Promise<LoadedCandidate[]> {
+export async function loadLiveDetectors(candidates: readonly Candidate[]): Promise<LoadedCandidate[]> {
   // A node that only sends starts in a third of the time if it skips the import below.
   if (candidates.length === 0) return [];
   const { loadDetector } = await import('../../../judge/candidates/load.ts');
@@ -26,20 +26,20 @@ export async function loadDetectors(candidates: readonly Candidate[]): Promise<L
   );
 }
 
-export class PushNode {
-  readonly #config: PushConfig;
+export class LivePushNode {
+  readonly #config: PushNodeConfig;
   readonly #clock: LiveClock;
   readonly #journal: JournalWriter;
   readonly #indexByNode: ReadonlyMap<NodeId, number>;
-  readonly #senders = new Map<NodeId, Sender>();
-  readonly #scheduler: Push;
-  readonly #observer: Observer;
+  readonly #senders = new Map<NodeId, FrameSender>();
+  readonly #scheduler: PushHeartbeatScheduler;
+  readonly #observer: LiveDetectorRunner;
   readonly #lag: LagProbe;
   #cancelWake: () => void = () => undefined;
 
   /** @param failed Called when a detector throws. */
   constructor(
-    config: PushConfig,
+    config: PushNodeConfig,
     clock: LiveClock,
     candidates: readonly LoadedCandidate[],
     failed: (candidate: Candidate, peer: NodeId, error: unknown) => void,
@@ -51,7 +51,7 @@ export class PushNode {
     for (const { to, port } of config.audience) {
       const peer = this.#indexByNode.get(to)!;
       const opened = (): void => this.#journal.write({ kind: KIND.opened, peer, at: clock.now() });
-      this.#senders.set(to, senderTo(port, config.transport, opened));
+      this.#senders.set(to, createFrameSender(port, config.transport, opened));
     }
     const peers = config.hears.map(({ from: id, phase }) => ({
       index: this.#indexByNode.get(id)!,
@@ -63,11 +63,11 @@ export class PushNode {
       this.#observer.stalled(from, until),
     );
     const awake = (): void => this.#lag.checkStall(clock.now());
-    this.#observer = new Observer(
+    this.#observer = new LiveDetectorRunner(
       { clock, journal: this.#journal, interval, awake, candidates, failed },
       peers,
     );
-    this.#scheduler = new Push(this.#context());
+    this.#scheduler = new PushHeartbeatScheduler(this.#context());
   }
 
   start(): void {
@@ -80,13 +80,13 @@ export class PushNode {
     this.#scheduler.start(now);
   }
 
-  received({ from, message }: Frame, at: Ms): void {
+  received({ from, message }: MessageFrame, at: Ms): void {
     const sender = this.#config.nodes[from];
     const isMonitored = this.#config.hears.some(({ from: id }) => id === sender);
     if (sender !== undefined && isMonitored) this.#heard(sender, message, at);
   }
 
-  #context(): PushContext {
+  #context(): PushSchedulerContext {
     const { interval, offset } = this.#config;
     return {
       interval,

@@ -4,7 +4,7 @@
  */
 import { rmSync } from 'node:fs';
 
-export type Command =
+export type ReaperCommand =
   | { readonly watch: number }
   | { readonly forget: number }
   | { readonly remove: string }
@@ -15,7 +15,7 @@ const folders = new Set<string>();
 /** Removal is retried, because a killed process may keep writing for a moment. */
 const REMOVE_OPTIONS = { recursive: true, force: true, maxRetries: 10, retryDelay: 200 } as const;
 
-process.on('message', (command: Command) => {
+process.on('message', (command: ReaperCommand) => {
   if (command === 'end') process.exit(0);
   else if ('watch' in command) pids.add(command.watch);
   else if ('remove' in command) folders.add(command.remove);

@@ -1,13 +1,13 @@
 import { execaNode } from 'execa';
 import { entry } from '../../../base/util/host.ts';
-import { isFromTerminal } from '../terminal-signals.ts';
-import type { Command } from './reaper-process.ts';
+import { isTerminalSignal } from '../terminal-signals.ts';
+import type { ReaperCommand } from './reaper-process.ts';
 
 /**
  * A handle to a small watchdog process that kills a run's child processes if the harness dies, even by
  * SIGKILL.
  */
-export interface Reaper {
+export interface OrphanProcessReaper {
   watch(pid: number): void;
   forget(pid: number): void;
   /** Registers a directory to remove if the harness dies. Normally, the run removes the directory itself. */
@@ -15,7 +15,7 @@ export interface Reaper {
   close(): Promise<void>;
 }
 
-export async function startReaper(): Promise<Reaper> {
+export async function startOrphanReaper(): Promise<OrphanProcessReaper> {
   const child = execaNode(entry('reaper-process', import.meta.url), {
     ipc: true,
     detached: true,
@@ -28,12 +28,12 @@ export async function startReaper(): Promise<Reaper> {
     await child.getOneMessage();
   } catch (error) {
     // A terminal signal killed the reaper before it had installed its signal handlers, so try again.
-    if (isFromTerminal((await child).signal)) return startReaper();
+    if (isTerminalSignal((await child).signal)) return startOrphanReaper();
     throw error;
   }
-  const sendOrReject = async (command: Command): Promise<void> => child.sendMessage(command);
+  const sendOrReject = async (command: ReaperCommand): Promise<void> => child.sendMessage(command);
   // Send errors are ignored, because the run can continue without a reaper.
-  const send = (command: Command): void => void sendOrReject(command).catch(() => undefined);
+  const send = (command: ReaperCommand): void => void sendOrReject(command).catch(() => undefined);
   return {
     watch: (pid) => send({ watch: pid }),
     forget: (pid) => send({ forget: pid }),

@@ -6,17 +6,17 @@ import { describeTrialForProgress } from '../../../base/progress.ts';
 import { asFlatlineError, EXIT, FlatlineError, messageOf } from '../../../base/util/errors.ts';
 import { isLiveTrial, readLiveTrial } from '../../../trace/live-trial.ts';
 import { liveTrialFolder } from '../../../trace/run-traces.ts';
-import { Slots } from '../slots.ts';
-import { inRounds, type TrialRequest } from '../trials.ts';
-import { EngineDied } from './network.ts';
-import { Ports } from './ports.ts';
-import { startReaper } from './reaper.ts';
-import { openToxiproxy } from './toxiproxy/engine.ts';
-import type { Toxiproxies } from './toxiproxy/install.ts';
-import { runTrial, type SharedResources } from './trial.ts';
+import { Semaphore } from '../slots.ts';
+import { type RunTrialsRequest, runTrialsInRounds } from '../trials.ts';
+import { NetworkEngineDiedError } from './network.ts';
+import { PortPool } from './ports.ts';
+import { startOrphanReaper } from './reaper.ts';
+import { openToxiproxyEngine } from './toxiproxy/engine.ts';
+import type { ToxiproxyLocation } from './toxiproxy/install.ts';
+import { runLiveTrial, type SharedTrialResources } from './trial.ts';
 
-interface LiveRequest extends TrialRequest {
-  readonly toxiproxy: Toxiproxies;
+interface LiveRequest extends RunTrialsRequest {
+  readonly toxiproxy: ToxiproxyLocation;
 }
 
 /**
@@ -29,10 +29,10 @@ export async function runLiveTrials(
   request: LiveRequest,
   folder: string,
 ): Promise<{ readonly failure: FlatlineError | undefined }> {
-  const reaper = await startReaper();
+  const reaper = await startOrphanReaper();
   try {
-    const ports = await Ports.open();
-    const engine = await openToxiproxy(request.toxiproxy, ports, reaper, folder);
+    const ports = await PortPool.open();
+    const engine = await openToxiproxyEngine(request.toxiproxy, ports, reaper, folder);
     const { name, origin } = engine;
     request.begin({ name, origin });
     try {
@@ -49,7 +49,7 @@ export async function runLiveTrials(
 async function runAll(
   { scenarios, jobs, stop: userStop, progress }: LiveRequest,
   runFolder: string,
-  resources: Omit<SharedResources, 'stop'>,
+  resources: Omit<SharedTrialResources, 'stop'>,
 ): Promise<FlatlineError | undefined> {
   const fatalError = new AbortController();
   const stop = AbortSignal.any([userStop, fatalError.signal]);
@@ -59,7 +59,7 @@ async function runAll(
     const folder = liveTrialFolder(runFolder, planned.id, plan.trialIndex);
     try {
       const started = (): void => progress.begun(name);
-      const end = await runTrial(plan, planned.candidates, folder, { ...resources, stop }, started);
+      const end = await runLiveTrial(plan, planned.candidates, folder, { ...resources, stop }, started);
       progress.ended(name, end.how);
     } catch (error) {
       const fatal = toFatalError(error, runFolder);
@@ -69,7 +69,7 @@ async function runAll(
       if (fatal) fatalError.abort();
     }
   };
-  const slots = new Slots(jobs ?? NODES_PER_CORE * availableParallelism());
+  const slots = new Semaphore(jobs ?? NODES_PER_CORE * availableParallelism());
   /** Returns how many semaphore slots a trial takes: one with `--jobs`, and otherwise one per node. */
   const countSlots = ({ nodes, faultEvents }: TrialPlan): number => {
     // A trial that puts CPU load on the host must run alone.
@@ -85,7 +85,7 @@ async function runAll(
         slots.use(countSlots(plan), async () => {
           if (!stop.aborted) await runOne(planned, plan);
         });
-      return inRounds(
+      return runTrialsInRounds(
         trials,
         look && ((...args) => runExclusively(async () => !stop.aborted && (await look(...args)))),
         () => stop.aborted,
@@ -106,7 +106,7 @@ async function runAll(
 
 /** Returns the error if it must end the whole run, or undefined if it affects only one trial. */
 function toFatalError(error: unknown, folder: string): FlatlineError | undefined {
-  if (error instanceof EngineDied) {
+  if (error instanceof NetworkEngineDiedError) {
     const fix = 'repeat the run; its trace is kept, but marked as invalid';
     return new FlatlineError('invalid-run', error.message, { where: folder, fix, cause: error });
   }

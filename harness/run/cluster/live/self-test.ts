@@ -6,28 +6,28 @@ import { join } from 'node:path';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Ms } from '../../../base/model.ts';
-import { countFree, Ports } from './ports.ts';
-import { startReaper } from './reaper.ts';
-import { openToxiproxy } from './toxiproxy/engine.ts';
-import type { Toxiproxies } from './toxiproxy/install.ts';
+import { countFreePorts, PortPool } from './ports.ts';
+import { startOrphanReaper } from './reaper.ts';
+import { openToxiproxyEngine } from './toxiproxy/engine.ts';
+import type { ToxiproxyLocation } from './toxiproxy/install.ts';
 
-export interface Spread {
+export interface LatencyPercentiles {
   readonly p50: Ms;
   readonly p99: Ms;
   readonly max: Ms;
 }
 
-export interface Examination {
+export interface HostTimingReport {
   /** How long after their due time timers fire. */
-  readonly timerLateness: Spread;
+  readonly timerLateness: LatencyPercentiles;
   /** The event-loop delay of an idle process. */
-  readonly loopLag: Spread;
+  readonly loopLag: LatencyPercentiles;
   /** The round-trip time of 64 bytes over loopback. */
-  readonly loopback: Spread;
+  readonly loopback: LatencyPercentiles;
   /** The round-trip time of 64 bytes through Toxiproxy. Absent if Toxiproxy is unavailable. */
-  readonly proxied?: Spread;
+  readonly proxied?: LatencyPercentiles;
   /** The time that Toxiproxy takes to change a link's latency. Absent if Toxiproxy is unavailable. */
-  readonly change?: Spread;
+  readonly change?: LatencyPercentiles;
   readonly ports: {
     readonly first: number;
     readonly last: number;
@@ -40,7 +40,10 @@ export interface Examination {
  * Measures timer precision, loopback latency and port availability. Rejects with the abort reason if `stop`
  * is aborted.
  */
-export async function examine(toxiproxy: Toxiproxies | undefined, stop: AbortSignal): Promise<Examination> {
+export async function measureHostTiming(
+  toxiproxy: ToxiproxyLocation | undefined,
+  stop: AbortSignal,
+): Promise<HostTimingReport> {
   const loop = monitorEventLoopDelay({ resolution: 1 });
   loop.enable();
   const lateness = await measureTimerLateness(300, stop);
@@ -54,11 +57,11 @@ export async function examine(toxiproxy: Toxiproxies | undefined, stop: AbortSig
     loopLag: { p50: lag(50), p99: lag(99), max: Math.max(0, loop.max / 1e6 - 1) },
     loopback: direct,
     ...proxyTimings,
-    ports: await countFree(200),
+    ports: await countFreePorts(200),
   };
 }
 
-async function measureTimerLateness(count: number, signal: AbortSignal): Promise<Spread> {
+async function measureTimerLateness(count: number, signal: AbortSignal): Promise<LatencyPercentiles> {
   const late: Ms[] = [];
   for (let i = 0; i < count; i++) {
     const since = performance.now();
@@ -69,13 +72,13 @@ async function measureTimerLateness(count: number, signal: AbortSignal): Promise
 }
 
 async function measureProxy(
-  toxiproxy: Toxiproxies,
+  toxiproxy: ToxiproxyLocation,
   stop: AbortSignal,
-): Promise<{ proxied: Spread; change: Spread }> {
+): Promise<{ proxied: LatencyPercentiles; change: LatencyPercentiles }> {
   const folder = mkdtempSync(join(tmpdir(), 'flatline-doctor-'));
-  const reaper = await startReaper();
+  const reaper = await startOrphanReaper();
   try {
-    const engine = await openToxiproxy(toxiproxy, await Ports.open(), reaper, folder);
+    const engine = await openToxiproxyEngine(toxiproxy, await PortPool.open(), reaper, folder);
     try {
       return await withEchoServer(async (upstream) => {
         const needs = new Set(['delay'] as const);
@@ -117,7 +120,11 @@ async function withEchoServer<T>(use: (port: number) => Promise<T>): Promise<T> 
   }
 }
 
-async function measureRoundTrips(port: number, count: number, signal: AbortSignal): Promise<Spread> {
+async function measureRoundTrips(
+  port: number,
+  count: number,
+  signal: AbortSignal,
+): Promise<LatencyPercentiles> {
   const socket = connect({ port, host: '127.0.0.1', noDelay: true });
   const times: Ms[] = [];
   try {
@@ -136,7 +143,7 @@ async function measureRoundTrips(port: number, count: number, signal: AbortSigna
   return computePercentiles(times);
 }
 
-function computePercentiles(values: readonly Ms[]): Spread {
+function computePercentiles(values: readonly Ms[]): LatencyPercentiles {
   const sorted = [...values].sort((a, b) => a - b);
   const quantile = (fraction: number): Ms =>
     sorted[Math.min(sorted.length - 1, Math.floor(fraction * sorted.length))]!;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { fc, prop } from '../../../dev/testing/scenarios.ts';
-import { encodeFrame, type Frame, FrameDecoder } from './frames.ts';
+import { encodeFrame, FrameDecoder, type MessageFrame } from './frames.ts';
 
 const HEADER = 32;
 const message = fc.record({
@@ -53,7 +53,7 @@ prop.prop([stream, fc.nat(), fc.integer({ min: 1, max: 150 })])(
   },
 );
 
-const frame: Frame = {
+const frame: MessageFrame = {
   from: 1,
   message: { kind: 'heartbeat', seq: 7, incarnation: 0, sentAt: 1.5 },
   body: Buffer.alloc(100 - HEADER),

@@ -1,8 +1,8 @@
 /** Sends and receives the messages of live nodes over TCP. */
 import { connect, createServer, type Socket } from 'node:net';
 import type { Ms, Transport } from '../../../base/model.ts';
-import { MOST_WAITING } from '../cluster.ts';
-import { type Frame, FrameDecoder } from './frames.ts';
+import { MAX_IN_FLIGHT_HEARTBEATS } from '../cluster.ts';
+import { FrameDecoder, type MessageFrame } from './frames.ts';
 
 const HOST = '127.0.0.1';
 /** The listen backlog: how many connections can queue while the node is paused. The kernel may cap it. */
@@ -10,7 +10,7 @@ const BACKLOG = 4096;
 /** Heartbeats are dropped while a connection has this many unsent bytes. */
 const MAX_QUEUED_BYTES = 1 << 20;
 
-export interface Sender {
+export interface FrameSender {
   send(frame: Buffer): void;
 }
 
@@ -19,14 +19,18 @@ export interface Sender {
  * @param port The local port of the link's proxy.
  * @param opened Called whenever the `stream` transport opens a connection.
  */
-export function senderTo(port: number, transport: Transport, opened: () => void): Sender {
+export function createFrameSender(port: number, transport: Transport, opened: () => void): FrameSender {
   return transport === 'oneshot' ? new OneShotSender(port) : new StreamSender(port, opened);
 }
 
 /**
  * Listens on a loopback port and passes each frame to `received`. The arrival time is taken before decoding.
  */
-export function listen(port: number, received: (frame: Frame, at: Ms) => void, now: () => Ms): Promise<void> {
+export function listenForFrames(
+  port: number,
+  received: (frame: MessageFrame, at: Ms) => void,
+  now: () => Ms,
+): Promise<void> {
   const server = createServer({ noDelay: true }, (socket) => {
     const decoder = new FrameDecoder();
     socket.on('data', (chunk) => {
@@ -46,7 +50,7 @@ export function listen(port: number, received: (frame: Frame, at: Ms) => void, n
  * Opens one connection per heartbeat, like a health check. Heartbeats are lost independently, and jitter can
  * reorder them.
  */
-class OneShotSender implements Sender {
+class OneShotSender implements FrameSender {
   readonly #port: number;
   readonly #openSockets = new Set<Socket>();
 
@@ -63,7 +67,7 @@ class OneShotSender implements Sender {
     socket.resume();
     socket.end(frame);
     // Dropping the oldest connection bounds memory while the link holds heartbeats back.
-    if (this.#openSockets.size > MOST_WAITING) this.#openSockets.values().next().value?.destroy();
+    if (this.#openSockets.size > MAX_IN_FLIGHT_HEARTBEATS) this.#openSockets.values().next().value?.destroy();
   }
 }
 
@@ -71,7 +75,7 @@ class OneShotSender implements Sender {
  * Sends all heartbeats over one persistent connection. If the connection breaks, the next heartbeat opens
  * another.
  */
-class StreamSender implements Sender {
+class StreamSender implements FrameSender {
   readonly #port: number;
   readonly #opened: () => void;
   #socket: Socket | undefined;

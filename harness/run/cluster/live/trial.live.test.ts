@@ -7,10 +7,10 @@ import { ownToxiproxy } from '../../../dev/testing/live-runs.ts';
 import { temporaryFolder } from '../../../dev/testing/projects.ts';
 import { plan } from '../../../dev/testing/scenarios.ts';
 import { readLiveTrial } from '../../../trace/live-trial.ts';
-import { Ports } from './ports.ts';
-import { startReaper } from './reaper.ts';
-import { openToxiproxy } from './toxiproxy/engine.ts';
-import { runTrial } from './trial.ts';
+import { PortPool } from './ports.ts';
+import { startOrphanReaper } from './reaper.ts';
+import { openToxiproxyEngine } from './toxiproxy/engine.ts';
+import { runLiveTrial } from './trial.ts';
 
 test('a trial whose port is in use starts again, and frees all ports and proxies', async () => {
   const other = createServer();
@@ -18,10 +18,10 @@ test('a trial whose port is in use starts again, and frees all ports and proxies
   onTestFinished(() => void other.close());
   const { port: taken } = other.address() as { port: number };
   const { url, client } = await ownToxiproxy();
-  const ports = await Ports.open();
+  const ports = await PortPool.open();
   const folder = temporaryFolder();
-  const reaper = await startReaper();
-  const engine = await openToxiproxy({ url, origin: 'a test' }, ports, reaper, folder);
+  const reaper = await startOrphanReaper();
+  const engine = await openToxiproxyEngine({ url, origin: 'a test' }, ports, reaper, folder);
   onTestFinished(async () => {
     await engine.close();
     await reaper.close();
@@ -32,7 +32,7 @@ test('a trial whose port is in use starts again, and frees all ports and proxies
   const stop = new AbortController().signal;
   const take = vi.spyOn(ports, 'take').mockResolvedValueOnce(taken);
   const giveBack = vi.spyOn(ports, 'giveBack');
-  const end = await runTrial(short, [], trial, { engine, ports, reaper, stop }, () => undefined);
+  const end = await runLiveTrial(short, [], trial, { engine, ports, reaper, stop }, () => undefined);
   expect(end.how).toBe('complete');
   const { observations } = readLiveTrial(trial);
   // a late sender skips heartbeats, but all that it sends must arrive
@@ -47,10 +47,10 @@ test('a trial whose port is in use starts again, and frees all ports and proxies
 /** Each node gets SIGINT at startup, as it would from a terminal before it has left the process group. */
 async function trialWithEarlySignal(isFromUser: boolean) {
   const { url } = await ownToxiproxy();
-  const ports = await Ports.open();
+  const ports = await PortPool.open();
   const folder = temporaryFolder();
-  const reaper = await startReaper();
-  const engine = await openToxiproxy({ url, origin: 'a test' }, ports, reaper, folder);
+  const reaper = await startOrphanReaper();
+  const engine = await openToxiproxyEngine({ url, origin: 'a test' }, ports, reaper, folder);
   onTestFinished(async () => {
     await engine.close();
     await reaper.close();
@@ -64,7 +64,7 @@ async function trialWithEarlySignal(isFromUser: boolean) {
   };
   const resources = { engine, ports, reaper: { ...reaper, watch, forget }, stop: user.signal };
   const short = plan({ phases: [{ name: 'only', for: '1s' }] });
-  return runTrial(short, [], join(folder, 'test.1'), resources, () => undefined);
+  return runLiveTrial(short, [], join(folder, 'test.1'), resources, () => undefined);
 }
 
 test('a node that Ctrl-C strikes while it starts interrupts the trial, and does not fail it', async () => {

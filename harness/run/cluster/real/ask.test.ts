@@ -1,6 +1,6 @@
 import { createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
-import { askWithin } from './ask.ts';
+import { createRequesterWithTimeout } from './ask.ts';
 
 const isLine = (answer: Uint8Array): boolean => answer.at(-1) === 10;
 
@@ -25,7 +25,7 @@ async function serve(answer: (line: string) => string | undefined) {
 
 test('an answer is whole when it says so, or when the connection closes', async () => {
   const { to } = await serve((line) => (line === 'quit' ? undefined : `${line}?\n`));
-  const ask = askWithin(5000);
+  const ask = createRequesterWithTimeout(5000);
   expect(String(await ask(to, 'hello\n', isLine))).toBe('hello?\n');
   expect(String(await ask(to, 'quit\n'))).toBe('bye\n');
   await expect(ask(to, 'quit\n', (answer) => answer.length > 100)).rejects.toThrow('closed the connection');
@@ -33,7 +33,7 @@ test('an answer is whole when it says so, or when the connection closes', async 
 
 test('a login takes several turns on one connection', async () => {
   const { to, connections } = await serve((line) => (line === 'user' ? 'password?\n' : 'welcome\n'));
-  const greeting = await askWithin(5000).talk(to, async (say) => {
+  const greeting = await createRequesterWithTimeout(5000).talk(to, async (say) => {
     const question = String(await say('user\n', isLine));
     return question === 'password?\n' ? String(await say('secret\n', isLine)) : question;
   });
@@ -42,5 +42,7 @@ test('a login takes several turns on one connection', async () => {
 
 test('who is silent is given up', async () => {
   const { to } = await serve(() => '');
-  await expect(askWithin(50)(to, 'hello\n', isLine)).rejects.toThrow('did not answer in time');
+  await expect(createRequesterWithTimeout(50)(to, 'hello\n', isLine)).rejects.toThrow(
+    'did not answer in time',
+  );
 });

@@ -7,7 +7,7 @@ import type { Ask, Endpoint, Say } from '../../../catalogue/systems/run/shared/d
  * Creates the `Ask` function through which a system's client sends TCP requests.
  * @param timeout The time limit for one request, or for a whole `talk` conversation.
  */
-export function askWithin(timeout: Ms): Ask {
+export function createRequesterWithTimeout(timeout: Ms): Ask {
   const talk = <T>(to: Endpoint, turns: (say: Say) => Promise<T>): Promise<T> =>
     new Promise((resolve, reject) => {
       const address = `${to.address}:${to.port}`;

@@ -2,7 +2,7 @@
 import { loadSystem } from '../../../catalogue/systems/model/load.ts';
 import type { SystemClient } from '../../../catalogue/systems/run/shared/define.ts';
 
-export interface ClientProcess {
+export interface ClientProcessControl {
   /** Resolves with time 0 of the trial, as a reading of `process.hrtime.bigint()`. */
   readonly origin: Promise<bigint>;
   /** Whether the parent has told this process to stop. */
@@ -16,13 +16,13 @@ export interface ClientProcess {
  * Runs `work` when the parent sends the config, and exits the process once `work` resolves. Call this once
  * per process.
  */
-export function takeOrders<O extends { readonly system: string }>(
-  work: (client: SystemClient, order: O, control: ClientProcess) => Promise<void>,
+export function runClientProcess<O extends { readonly system: string }>(
+  work: (client: SystemClient, order: O, control: ClientProcessControl) => Promise<void>,
 ): void {
   const origin = Promise.withResolvers<bigint>();
   const over = Promise.withResolvers<void>();
   let isOver = false;
-  const control: ClientProcess = {
+  const control: ClientProcessControl = {
     origin: origin.promise,
     over: over.promise,
     get isOver() {

@@ -7,12 +7,12 @@ import type { Ms } from '../../../base/model.ts';
 import type { Member, SystemClient } from '../../../catalogue/systems/run/shared/define.ts';
 import { JournalWriter } from '../../../trace/journal.ts';
 import { LiveClock } from '../../../trace/record/clock.ts';
-import { writesOf } from '../system-writes.ts';
-import { PACE, WriteLoop } from '../write-loop.ts';
-import { askWithin } from './ask.ts';
-import { type ClientProcess, takeOrders } from './client-orders.ts';
+import { createSystemWriter } from '../system-writes.ts';
+import { WRITE_INTERVAL_MS, WriteLoop } from '../write-loop.ts';
+import { createRequesterWithTimeout } from './ask.ts';
+import { type ClientProcessControl, runClientProcess } from './client-orders.ts';
 
-export interface ClientOrder {
+export interface WriteClientConfig {
   /** The system's name, or the path of the file that defines it. */
   readonly system: string;
   readonly members: readonly Member[];
@@ -30,12 +30,12 @@ export interface ClientOrder {
 /** A system that accepts no write within this time may never become writable. */
 const FIRST_WRITE_TIMEOUT_MS: Ms = 30_000;
 
-takeOrders<ClientOrder>(writeContinuously);
+runClientProcess<WriteClientConfig>(writeContinuously);
 
 async function writeContinuously(
   client: SystemClient,
-  config: ClientOrder,
-  control: ClientProcess,
+  config: WriteClientConfig,
+  control: ClientProcessControl,
 ): Promise<void> {
   const { members, journal: path, patience, first, step } = config;
   await performFirstWrite(client, config, control);
@@ -47,10 +47,10 @@ async function writeContinuously(
     journal,
     first: first + step,
     step,
-    pace: PACE,
+    pace: WRITE_INTERVAL_MS,
     // `SystemClient` guarantees that only one write is pending at a time.
     atOnce: 1,
-    write: writesOf(client, members, askWithin(patience)),
+    write: createSystemWriter(client, members, createRequesterWithTimeout(patience)),
   });
   loop.start();
   await control.over;
@@ -64,16 +64,16 @@ async function writeContinuously(
  */
 async function performFirstWrite(
   client: SystemClient,
-  { members, first }: ClientOrder,
-  control: ClientProcess,
+  { members, first }: WriteClientConfig,
+  control: ClientProcessControl,
 ): Promise<void> {
-  const write = writesOf(client, members, askWithin(FIRST_WRITE_TIMEOUT_MS));
+  const write = createSystemWriter(client, members, createRequesterWithTimeout(FIRST_WRITE_TIMEOUT_MS));
   const deadline = performance.now() + FIRST_WRITE_TIMEOUT_MS;
   while (!control.isOver && performance.now() < deadline) {
     try {
       return await write(first);
     } catch {
-      await sleep(PACE);
+      await sleep(WRITE_INTERVAL_MS);
     }
   }
 }

@@ -1,27 +1,27 @@
 import type { ClusterCapability, Link, LinkImpairment, Ms, NodeId } from '../../../base/model.ts';
-import type { Cluster, Undo } from '../cluster.ts';
-import { startBurner } from '../live/burners.ts';
-import { ProcessFaults } from '../process-faults.ts';
-import type { Members } from './members.ts';
-import type { RealNetwork } from './network.ts';
+import type { Cluster, UndoFault } from '../cluster.ts';
+import { startCpuBurner } from '../live/burners.ts';
+import { ProcessFaultInjector } from '../process-faults.ts';
+import type { SystemNodeManager } from './members.ts';
+import type { NamespaceNetwork } from './network.ts';
 
-/** The members of `Members` that fault injection needs. */
-type NodeControls = Pick<Members, 'all' | 'kill' | 'killProcess' | 'restart' | 'signal' | 'stop'> &
-  Partial<Pick<Members, 'leader'>>;
+/** The members of `SystemNodeManager` that fault injection needs. */
+type NodeControls = Pick<SystemNodeManager, 'all' | 'kill' | 'killProcess' | 'restart' | 'signal' | 'stop'> &
+  Partial<Pick<SystemNodeManager, 'leader'>>;
 
 /** Injects faults into the processes of a real system and the network between them. */
-export class RealCluster implements Cluster {
+export class RealSystemCluster implements Cluster {
   readonly #members: NodeControls;
-  readonly #network: RealNetwork;
-  readonly #faults: ProcessFaults<number>;
+  readonly #network: NamespaceNetwork;
+  readonly #faults: ProcessFaultInjector<number>;
 
-  constructor(members: NodeControls, network: RealNetwork) {
+  constructor(members: NodeControls, network: NamespaceNetwork) {
     this.#members = members;
     this.#network = network;
-    this.#faults = new ProcessFaults(members);
+    this.#faults = new ProcessFaultInjector(members);
   }
 
-  kill(node: NodeId, silent: boolean, grace?: Ms): Promise<Undo> {
+  kill(node: NodeId, silent: boolean, grace?: Ms): Promise<UndoFault> {
     const member = this.#getNodeNumber(node);
     return this.#faults.kill(member, async () => {
       const heal = silent ? await this.#network.isolate(member) : undefined;
@@ -34,15 +34,15 @@ export class RealCluster implements Cluster {
     });
   }
 
-  async killProcess(node: NodeId, process: string): Promise<Undo> {
+  async killProcess(node: NodeId, process: string): Promise<UndoFault> {
     return this.#members.killProcess(this.#getNodeNumber(node), process);
   }
 
-  pause(node: NodeId): Promise<Undo> {
+  pause(node: NodeId): Promise<UndoFault> {
     return this.#faults.pause(this.#getNodeNumber(node));
   }
 
-  impairment(links: readonly Link[], impairment: LinkImpairment): Promise<Undo> {
+  impairment(links: readonly Link[], impairment: LinkImpairment): Promise<UndoFault> {
     const numberedLinks = links.map(
       ({ from, to }) => [this.#getNodeNumber(from), this.#getNodeNumber(to)] as const,
     );
@@ -50,20 +50,20 @@ export class RealCluster implements Cluster {
   }
 
   /** Starts one CPU burner per core. The burners need no reaper, because they die with the sandbox. */
-  async busy(cores: number): Promise<Undo> {
-    const burners = Array.from({ length: cores }, startBurner);
+  async busy(cores: number): Promise<UndoFault> {
+    const burners = Array.from({ length: cores }, startCpuBurner);
     return async () => void (await Promise.all(burners.map(({ end }) => end())));
   }
 
-  stall(_node: NodeId, _length: Ms): Promise<Undo> {
+  stall(_node: NodeId, _length: Ms): Promise<UndoFault> {
     return rejectUnsupported('stall');
   }
 
-  slow(): Promise<Undo> {
+  slow(): Promise<UndoFault> {
     return rejectUnsupported('slow');
   }
 
-  clock(): Promise<Undo> {
+  clock(): Promise<UndoFault> {
     return rejectUnsupported('clock');
   }
 

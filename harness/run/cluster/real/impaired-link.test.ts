@@ -3,7 +3,7 @@ import type { LinkImpairment, Ms } from '../../../base/model.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { VirtualClock } from '../../../dev/testing/heartbeats.ts';
 import { tcpPacket, udpPacket } from '../../../dev/testing/packets.ts';
-import { ImpairedLink, MOST_PACKETS, MOST_QUEUED } from './impaired-link.ts';
+import { ImpairedLink, MAX_LINK_QUEUE_BYTES, MAX_QUEUED_PACKETS } from './impaired-link.ts';
 
 /** Creates a link, and records which packets it delivers and when. */
 function linkWith(impairment: LinkImpairment, seed = 1) {
@@ -126,13 +126,13 @@ test('a reset link passes on what opens or confirms a connection, and loses data
 
 test('queues have an end', () => {
   const held = linkWith({ cut: 'hold' });
-  held.send(0, MOST_PACKETS + 10, 0);
+  held.send(0, MAX_QUEUED_PACKETS + 10, 0);
   held.link.set({});
-  expect(held.seen()).toEqual(numbers(MOST_PACKETS));
+  expect(held.seen()).toEqual(numbers(MAX_QUEUED_PACKETS));
 
   const slow = linkWith({ rate: 1 });
   const large = 'x'.repeat(1400);
   for (let i = 0; i < 1000; i++) slow.link.take(udpPacket(large));
   slow.link.set({});
-  expect(slow.arrivals.length).toBe(Math.ceil(MOST_QUEUED / 1428));
+  expect(slow.arrivals.length).toBe(Math.ceil(MAX_LINK_QUEUE_BYTES / 1428));
 });

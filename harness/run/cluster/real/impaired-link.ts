@@ -2,13 +2,13 @@
 import type { Clock, LinkImpairment, Ms } from '../../../base/model.ts';
 import { type Distribution, parseDistribution } from '../../../base/stats/distributions.ts';
 import type { Rng } from '../../../base/stats/random.ts';
-import { protocolOf, TCP } from './packet.ts';
-import { carriesData, refusals, resets } from './refusal.ts';
+import { IP_PROTOCOL_TCP, readIpProtocol } from './packet.ts';
+import { buildRefusalPackets, buildResetPackets, hasTcpPayload } from './refusal.ts';
 
 /** Maximum number of packets that a link holds at once. Further packets are dropped, as in a router. */
-export const MOST_PACKETS = 4096;
+export const MAX_QUEUED_PACKETS = 4096;
 /** Maximum number of bytes that can queue on a bandwidth-limited link. */
-export const MOST_QUEUED = 1 << 20;
+export const MAX_LINK_QUEUE_BYTES = 1 << 20;
 
 interface QueuedPacket {
   readonly packet: Buffer;
@@ -69,12 +69,12 @@ export class ImpairedLink {
     const { cut, reset, loss = 0, draws = [] } = this.#impairment;
     if (cut === 'drop') return;
     if (cut === 'refuse') {
-      for (const answer of refusals(packet)) this.#deliver(answer);
+      for (const answer of buildRefusalPackets(packet)) this.#deliver(answer);
       return;
     }
     // A datagram has no connection to reset, so it is dropped, like TCP data.
-    if (reset && (protocolOf(packet) !== TCP || carriesData(packet))) {
-      for (const answer of resets(packet)) this.#deliver(answer);
+    if (reset && (readIpProtocol(packet) !== IP_PROTOCOL_TCP || hasTcpPayload(packet))) {
+      for (const answer of buildResetPackets(packet)) this.#deliver(answer);
       return;
     }
     if (loss > 0 && this.#random.float() < loss) return;
@@ -95,7 +95,7 @@ export class ImpairedLink {
     const now = this.#clock.now();
     const { cut, rate = Infinity } = this.#impairment;
     const queued = this.#busyUntil > now ? (this.#busyUntil - now) * rate : 0;
-    if (queued > MOST_QUEUED || this.#isFull()) return;
+    if (queued > MAX_LINK_QUEUE_BYTES || this.#isFull()) return;
     // `rate` is in kB/s, which equals bytes per millisecond.
     this.#busyUntil = Math.max(now, this.#busyUntil) + packet.length / rate;
     const earliest = this.#busyUntil + this.#sampleDelay() + extraDelay;
@@ -118,7 +118,7 @@ export class ImpairedLink {
   }
 
   #isFull(): boolean {
-    return this.#waiting.length + this.#unorderedCount >= MOST_PACKETS;
+    return this.#waiting.length + this.#unorderedCount >= MAX_QUEUED_PACKETS;
   }
 
   #sampleDelay(): Ms {

@@ -4,9 +4,14 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { EXIT } from '../../../base/util/errors.ts';
 import { systems } from '../../../catalogue/systems/index.ts';
 import { temporaryFolder } from '../../../dev/testing/projects.ts';
-import { findProgram, provisionPrograms, requireInstaller, wantedBy } from './install.ts';
+import {
+  findInstalledProgram,
+  findOrInstallPrograms,
+  listRequiredPrograms,
+  requireInstaller,
+} from './install.ts';
 
-const etcd = wantedBy(systems['etcd']!);
+const etcd = listRequiredPrograms(systems['etcd']!);
 /** Has the programs that a test puts there. */
 let path: string;
 let cache: string;
@@ -33,29 +38,29 @@ const INSTALLS = ['mkdir -p "$4/bin"', 'echo > "$4/bin/etcd"'];
 test('the program of the user comes first, and says its version', async () => {
   program('etcd', 'echo "etcd Version: 3.5.9"', 'echo "Go Version: go1.19.9"');
   const found = { program: 'etcd', version: '3.5.9', origin: join(path, 'etcd'), folder: path };
-  expect(await provisionPrograms(etcd, () => expect.unreachable())).toEqual([found]);
+  expect(await findOrInstallPrograms(etcd, () => expect.unreachable())).toEqual([found]);
 });
 
 test('an installed program is found again, without what installed it', async () => {
   program('micromamba', ...INSTALLS);
   const lines: string[] = [];
-  const [installed] = await provisionPrograms(etcd, (line) => lines.push(line));
+  const [installed] = await findOrInstallPrograms(etcd, (line) => lines.push(line));
   expect(installed!.version).toBe(etcd[0]!.needed.version);
   expect(readdirSync(installed!.folder)).toEqual(['etcd']);
   expect(lines).toEqual([expect.stringMatching(/etcd 3.*24 MB.*\n.*conda-forge etcd=3/)]);
   program('micromamba', 'exit 1');
-  expect(await findProgram(etcd[0]!)).toEqual(installed);
+  expect(await findInstalledProgram(etcd[0]!)).toEqual(installed);
 });
 
 test('what fails or is interrupted leaves nothing', async () => {
   program('micromamba', ...INSTALLS, 'echo "no space left" >&2', 'exit 1');
-  await expect(provisionPrograms(etcd, () => undefined)).rejects.toMatchObject({
+  await expect(findOrInstallPrograms(etcd, () => undefined)).rejects.toMatchObject({
     message: expect.stringContaining('no space left'),
     exit: EXIT.environment,
   });
   program('micromamba', ...INSTALLS, 'exec sleep 20');
   const interrupt = new AbortController();
-  const interrupted = provisionPrograms(etcd, () => interrupt.abort(), interrupt.signal);
+  const interrupted = findOrInstallPrograms(etcd, () => interrupt.abort(), interrupt.signal);
   await expect(interrupted).rejects.toThrow('aborted');
   expect(readdirSync(join(cache, 'flatline', 'programs'))).toEqual([]);
 });
@@ -65,7 +70,7 @@ test.each([
   ['memberlist', /install Go/],
   ['pekko', /default-jre/],
 ])('%s names the package that is missing', async (name, fix) => {
-  const [wanted] = wantedBy(systems[name]!);
-  const found = findProgram(wanted!).then(() => requireInstaller(wanted!));
+  const [wanted] = listRequiredPrograms(systems[name]!);
+  const found = findInstalledProgram(wanted!).then(() => requireInstaller(wanted!));
   await expect(found).rejects.toMatchObject({ exit: EXIT.environment, fix: expect.stringMatching(fix) });
 });

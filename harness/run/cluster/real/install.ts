@@ -11,12 +11,12 @@ import { inNewFolder, isComplete, STAMP } from '../../../base/util/install-folde
 import type { System } from '../../../catalogue/systems/model/define.ts';
 import type { ProgramSource } from '../../../catalogue/systems/run/shared/define.ts';
 import { type NeededProgram, programsOf } from '../../../catalogue/systems/run/shared/processes.ts';
-import type { InstallLog } from '../installing.ts';
+import type { InstallLogger } from '../installing.ts';
 import { which } from '../programs.ts';
-import { type Installer, installerOf } from './installers.ts';
-import { isBefore, isVersion } from './versions.ts';
+import { type ProgramInstaller, selectInstaller } from './installers.ts';
+import { isOlderVersion, matchesVersionPrefix } from './versions.ts';
 
-export interface FoundProgram {
+export interface InstalledProgram {
   readonly program: string;
   /** The program's version, or undefined if it is unknown. */
   readonly version: string | undefined;
@@ -40,7 +40,7 @@ interface Stamp {
 }
 
 /** A program that a system needs, together with the system's title for messages. */
-export interface WantedProgram {
+export interface RequiredProgram {
   readonly title: string;
   readonly needed: NeededProgram;
 }
@@ -50,7 +50,7 @@ export interface WantedProgram {
  * @param version The version of the main program, such as `7.2`. By default, any installed version is
  * accepted.
  */
-export function wantedBy(system: System, version?: string): readonly WantedProgram[] {
+export function listRequiredPrograms(system: System, version?: string): readonly RequiredProgram[] {
   const { title } = system;
   return programsOf(system).map((needed, i) => {
     if (i > 0 || version === undefined) return { title, needed };
@@ -66,16 +66,16 @@ export function wantedBy(system: System, version?: string): readonly WantedProgr
 }
 
 /** Finds or installs each program, and returns them in the given order, with the main program first. */
-export async function provisionPrograms(
-  wantedPrograms: readonly WantedProgram[],
-  log: InstallLog,
+export async function findOrInstallPrograms(
+  wantedPrograms: readonly RequiredProgram[],
+  log: InstallLogger,
   stop?: AbortSignal,
-): Promise<FoundProgram[]> {
-  const found: FoundProgram[] = [];
+): Promise<InstalledProgram[]> {
+  const found: InstalledProgram[] = [];
   for (const wanted of wantedPrograms) {
-    const existing = await findProgram(wanted);
+    const existing = await findInstalledProgram(wanted);
     if (!existing) await install(wanted, await requireInstaller(wanted), log, stop);
-    found.push(existing ?? (await findProgram(wanted))!);
+    found.push(existing ?? (await findInstalledProgram(wanted))!);
   }
   return found;
 }
@@ -84,13 +84,16 @@ export async function provisionPrograms(
  * Looks for a program on this machine, then in flatline's cache. The user's own installation wins unless a
  * different version was requested.
  */
-export async function findProgram({ title, needed }: WantedProgram): Promise<FoundProgram | undefined> {
+export async function findInstalledProgram({
+  title,
+  needed,
+}: RequiredProgram): Promise<InstalledProgram | undefined> {
   if (needed.maven) {
     await requireJava(title);
     return fromCache(needed);
   }
   const installed = await fromPath(needed);
-  if (installed && needed.isPinned && !isVersion(installed.version, needed.version!))
+  if (installed && needed.isPinned && !matchesVersionPrefix(installed.version, needed.version!))
     return fromCache(needed);
   if (installed) rejectOutdatedVersion(title, needed, installed.version, installed.origin);
   return installed ?? fromCache(needed);
@@ -100,13 +103,13 @@ export async function findProgram({ title, needed }: WantedProgram): Promise<Fou
  * Returns the installer for a missing program. Rejects with instructions for the user if flatline cannot
  * install the program.
  */
-export async function requireInstaller({ title, needed }: WantedProgram): Promise<Installer> {
+export async function requireInstaller({ title, needed }: RequiredProgram): Promise<ProgramInstaller> {
   const { program, version, debian } = needed;
   if (!isInstallable(needed)) {
     const manualFix = 'install the program, or give its absolute path in run.start()';
     throw missingProgramError(title, program, debian === undefined ? manualFix : formatAptCommand(debian));
   }
-  const installer = await installerOf(needed);
+  const installer = await selectInstaller(needed);
   if ('make' in installer) return installer;
   const installerFix = `install ${installer.missing}, which flatline then uses to install ${program} ${version}`;
   throw missingProgramError(
@@ -121,9 +124,9 @@ function isInstallable(needed: NeededProgram): needed is ProgramSource {
 }
 
 async function install(
-  { title, needed: { program, version } }: WantedProgram,
-  { how, effort, make }: Installer,
-  log: InstallLog,
+  { title, needed: { program, version } }: RequiredProgram,
+  { how, effort, make }: ProgramInstaller,
+  log: InstallLogger,
   stop?: AbortSignal,
 ): Promise<void> {
   await inNewFolder(cacheFolder('programs'), `${program}-${version}`, async (folder) => {
@@ -145,7 +148,7 @@ async function install(
   });
 }
 
-async function fromPath(needed: NeededProgram): Promise<FoundProgram | undefined> {
+async function fromPath(needed: NeededProgram): Promise<InstalledProgram | undefined> {
   const { program } = needed;
   const path = isAbsolute(program) ? program : ((await which(program)) ?? (await fromOtherFolders(needed)));
   const isExecutable =
@@ -168,7 +171,7 @@ const VERSION_PLACEHOLDER = '<version>';
 async function fromOtherFolders({ program, beside = '' }: NeededProgram): Promise<string | undefined> {
   const [before = '', after = ''] = beside.split(VERSION_PLACEHOLDER);
   const versions = after === '' ? [] : await readdir(before).catch(() => []);
-  const newestFirst = versions.toSorted((a, b) => (isBefore(a, b) ? 1 : -1));
+  const newestFirst = versions.toSorted((a, b) => (isOlderVersion(a, b) ? 1 : -1));
   const folders = [...newestFirst.map((version) => join(before, version, after)), ...SBIN_FOLDERS];
   return which(program, folders);
 }
@@ -180,7 +183,7 @@ async function readVersion(path: string, { program, asked }: NeededProgram): Pro
   return /\d+(?:\.\d+)+/.exec(output)?.[0];
 }
 
-async function fromCache(needed: NeededProgram): Promise<FoundProgram | undefined> {
+async function fromCache(needed: NeededProgram): Promise<InstalledProgram | undefined> {
   const { program, version } = needed;
   const cache = cacheFolder('programs');
   const names = await readdir(cache).catch(() => []);
@@ -206,7 +209,7 @@ function rejectOutdatedVersion(
   version: string | undefined,
   where: string,
 ): void {
-  if (oldest === undefined || version === undefined || !isBefore(version, oldest)) return;
+  if (oldest === undefined || version === undefined || !isOlderVersion(version, oldest)) return;
   throw new FlatlineError(
     'unsupported',
     `flatline needs ${program} ${oldest} or later to run ${title}, but found ${version}`,

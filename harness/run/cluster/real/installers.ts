@@ -2,11 +2,11 @@
 import { chmod, mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ProgramSource } from '../../../catalogue/systems/run/shared/define.ts';
-import { goInstall, runInstaller } from '../installing.ts';
+import { runGoInstall, runInstaller } from '../installing.ts';
 import { which } from '../programs.ts';
 
 /** A way to install one program. */
-export interface Installer {
+export interface ProgramInstaller {
   /** The command to show the user, as in `micromamba create …`. */
   readonly how: string;
   /** The download size or build time to show the user, as in "12 MB". */
@@ -20,7 +20,7 @@ interface MissingInstaller {
   readonly missing: string;
 }
 
-export async function installerOf(source: ProgramSource): Promise<Installer | MissingInstaller> {
+export async function selectInstaller(source: ProgramSource): Promise<ProgramInstaller | MissingInstaller> {
   if (source.conda !== undefined) return fromConda(source, source.conda);
   if (source.go !== undefined) return fromGo(source, source.go);
   if (source.pypi !== undefined) return fromPypi(source, source.pypi);
@@ -30,7 +30,7 @@ export async function installerOf(source: ProgramSource): Promise<Installer | Mi
 async function fromPypi(
   { megabytes }: ProgramSource,
   names: readonly string[],
-): Promise<Installer | MissingInstaller> {
+): Promise<ProgramInstaller | MissingInstaller> {
   const python = await which('python3');
   if (python === undefined) return { missing: 'Python' };
   return {
@@ -49,7 +49,7 @@ async function fromPypi(
 async function fromConda(
   { version, megabytes }: ProgramSource,
   name: string,
-): Promise<Installer | MissingInstaller> {
+): Promise<ProgramInstaller | MissingInstaller> {
   const tool = (await which('micromamba')) ?? (await which('mamba')) ?? (await which('conda'));
   if (tool === undefined) return { missing: 'micromamba' };
   const packageArgs = ['--override-channels', '-c', 'conda-forge', `${name}=${version}`];
@@ -70,7 +70,7 @@ async function fromConda(
 async function fromGo(
   { version, megabytes }: ProgramSource,
   name: string,
-): Promise<Installer | MissingInstaller> {
+): Promise<ProgramInstaller | MissingInstaller> {
   const go = await which('go');
   if (go === undefined) return { missing: 'Go' };
   const target = `${name}@v${version}`;
@@ -78,7 +78,7 @@ async function fromGo(
     how: `${go} install ${target}`,
     effort: `${megabytes} MB, one to four minutes`,
     async make(folder, stop) {
-      await goInstall(go, target, { folder: join(folder, 'bin'), stop });
+      await runGoInstall(go, target, { folder: join(folder, 'bin'), stop });
       return 'bin';
     },
   };
@@ -91,7 +91,7 @@ async function fromGo(
 async function fromMaven(
   { program, megabytes }: ProgramSource,
   names: readonly string[],
-): Promise<Installer | MissingInstaller> {
+): Promise<ProgramInstaller | MissingInstaller> {
   const maven = await which('mvn');
   if (maven === undefined) return { missing: 'Maven' };
   return {

@@ -10,7 +10,7 @@ const SYNC_COMMAND = 'rule show pref 0';
 const SYNC_RESPONSE = /^0:\s.*\n/m;
 
 /** Runs `ip` commands in the given network namespace. */
-export async function ipIn(namespace: string, commands: readonly string[]): Promise<void> {
+export async function runIpInNamespace(namespace: string, commands: readonly string[]): Promise<void> {
   requireSandbox();
   await execa('ip', ['-n', namespace, '-batch', '-'], { input: joinLines(commands) });
 }
@@ -19,7 +19,7 @@ export async function ipIn(namespace: string, commands: readonly string[]): Prom
  * A long-lived `ip -batch` process. Starting a new process would take ten times as long as running the
  * commands.
  */
-export class Ip {
+export class IpBatchProcess {
   readonly #child: ChildProcessWithoutNullStreams;
   readonly #waiting: { resolve(): void; reject(error: Error): void }[] = [];
   #output = '';

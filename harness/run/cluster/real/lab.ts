@@ -3,13 +3,13 @@
  * processes in the sandbox die with it.
  */
 import { asFlatlineError } from '../../../base/util/errors.ts';
-import type { FromLab, ToLab } from './messages.ts';
-import { runLabTrial } from './trial.ts';
+import type { MessageFromSandbox, MessageToSandbox } from './messages.ts';
+import { runTrialInSandbox } from './trial.ts';
 
 const stop = new AbortController();
-const sendToHarness = (message: FromLab): void => void process.send?.(message);
+const sendToHarness = (message: MessageFromSandbox): void => void process.send?.(message);
 
-process.on('message', (message: ToLab) => {
+process.on('message', (message: MessageToSandbox) => {
   if (message.kind === 'stop') {
     stop.abort();
     return;
@@ -17,7 +17,7 @@ process.on('message', (message: ToLab) => {
   const { plan, folder, programs } = message;
   const started = (): void => sendToHarness({ kind: 'started' });
   const say = (line: string): void => sendToHarness({ kind: 'log', line });
-  runLabTrial({ plan, folder, programs, stop: stop.signal, started, say }).then(
+  runTrialInSandbox({ plan, folder, programs, stop: stop.signal, started, say }).then(
     (how) => sendToHarness({ kind: 'ended', how }),
     (error: unknown) => sendToHarness({ kind: 'failed', error: asFlatlineError(error, folder).details }),
   );

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { acceptsPeers } from './listening.ts';
+import { hasExternalListener } from './listening.ts';
 
 const HEADER =
   '  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode';
@@ -14,5 +14,5 @@ test.each([
   ['a debugger on loopback', 'tcp', '0100007F:240D 00000000:0000 0A', false],
   ['the same with IPv6', 'tcp6', `${'0'.repeat(24)}01000000:240D ${'0'.repeat(32)}:0000 0A`, false],
 ] as const)('%s', (_, table, socket, accepts) => {
-  expect(acceptsPeers(table, `${HEADER}\n   0: ${socket} 00000000:00000000\n`)).toBe(accepts);
+  expect(hasExternalListener(table, `${HEADER}\n   0: ${socket} 00000000:00000000\n`)).toBe(accepts);
 });

@@ -15,7 +15,7 @@ import type { Member, MemberProcess } from '../../../catalogue/systems/run/share
 import { MemberOpinions } from '../../../catalogue/systems/run/shared/opinions.ts';
 import { processesOf } from '../../../catalogue/systems/run/shared/processes.ts';
 import { type JournalRecord, JournalWriter, KIND, OPINIONS } from '../../../trace/journal.ts';
-import type { RealNetwork } from './network.ts';
+import type { NamespaceNetwork } from './network.ts';
 
 /** The timeout is long because Java can take minutes to start on a busy machine. */
 const START_TIMEOUT_MS: Ms = 300_000;
@@ -39,7 +39,7 @@ interface MembersSetup {
   readonly folder: string;
   /** The directories to search for executables before the PATH. */
   readonly programs: readonly string[];
-  readonly network: RealNetwork;
+  readonly network: NamespaceNetwork;
   /** Aborting this signal ends any wait for nodes to become ready. */
   readonly stop: AbortSignal;
   /** Shows the user a message about what the run is waiting for. */
@@ -51,7 +51,7 @@ interface StartedProcess {
   readonly process: MemberProcess;
 }
 
-export class Members {
+export class SystemNodeManager {
   readonly all: readonly Member[];
   readonly #setup: MembersSetup;
   readonly #opinions: MemberOpinions;

@@ -2,7 +2,7 @@
 import type { TrialPlan } from '../../../base/model.ts';
 import type { ErrorDetails } from '../../../base/util/errors.ts';
 
-export type ToLab =
+export type MessageToSandbox =
   | {
       readonly kind: 'run';
       readonly plan: TrialPlan;
@@ -14,7 +14,7 @@ export type ToLab =
   /** Tells the lab to end the trial now and keep what has been recorded. */
   | { readonly kind: 'stop' };
 
-export type FromLab =
+export type MessageFromSandbox =
   | { readonly kind: 'ready' }
   /** The trial has reached time 0. */
   | { readonly kind: 'started' }

@@ -9,9 +9,9 @@ import { temporaryFolder } from '../../../dev/testing/projects.ts';
 import type { Arrivals } from '../../../dev/testing/real-network/messages.ts';
 import { type NetworkTrial, startNetworkTrial } from '../../../dev/testing/real-network/start.ts';
 import { surelyRepeatedBefore } from '../../../trace/generate/tcp.ts';
-import { sandboxProblem } from './sandbox-problem.ts';
+import { checkSandboxSupport } from './sandbox-problem.ts';
 
-const problem = await sandboxProblem();
+const problem = await checkSandboxSupport();
 const TRANSPORTS = ['udp', 'tcp'] as const;
 /** This wait is long enough to conclude that nothing arrives. */
 const BRIEF: Ms = 50;

@@ -12,9 +12,9 @@ import type { Rng } from '../../../base/stats/random.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { addImpairments } from '../../../catalogue/faults/define.ts';
 import { LiveClock } from '../../../trace/record/clock.ts';
-import type { Undo } from '../cluster.ts';
-import { Ip, ipIn } from './ip.ts';
-import { RELAY_TABLE, Relay } from './relay.ts';
+import type { UndoFault } from '../cluster.ts';
+import { IpBatchProcess, runIpInNamespace } from './ip.ts';
+import { PacketRelay, RELAY_ROUTING_TABLE_ID } from './relay.ts';
 import { requireSandbox } from './sandbox.ts';
 
 const ROUTER = '10.0.0.254';
@@ -31,7 +31,7 @@ type Routing = 'direct' | 'relay' | 'cut';
 
 const RULE_ACTIONS: Readonly<Record<Exclude<Routing, 'direct'>, string>> = {
   cut: 'blackhole',
-  relay: `lookup ${RELAY_TABLE}`,
+  relay: `lookup ${RELAY_ROUTING_TABLE_ID}`,
 };
 const RULE_PRIORITIES: Readonly<Record<Exclude<Routing, 'direct'>, number>> = { cut: 100, relay: 200 };
 
@@ -44,20 +44,20 @@ interface LinkState {
  * A virtual network of nodes that are numbered from 1. The extra number `client` is for programs that no
  * fault targets.
  */
-export class RealNetwork {
+export class NamespaceNetwork {
   readonly members: number;
   readonly client: number;
-  readonly #ip: Ip;
+  readonly #ip: IpBatchProcess;
   /**
    * The packet relay, or the error that explains why this host has none. Without a relay, links can only be
    * partitioned.
    */
-  readonly #relay: Relay | FlatlineError;
+  readonly #relay: PacketRelay | FlatlineError;
   readonly #links = new Map<string, LinkState>();
   /** The latest change, which the next change waits for. */
   #lastChange: Promise<unknown> = Promise.resolve();
 
-  private constructor(members: number, ip: Ip, relay: Relay | FlatlineError) {
+  private constructor(members: number, ip: IpBatchProcess, relay: PacketRelay | FlatlineError) {
     this.members = members;
     this.client = members + 1;
     this.#ip = ip;
@@ -68,7 +68,7 @@ export class RealNetwork {
    * Creates the namespaces and routes for `members` nodes and the client.
    * @param random The source of randomness for packet loss and delays.
    */
-  static async create(members: number, random: Rng): Promise<RealNetwork> {
+  static async create(members: number, random: Rng): Promise<NamespaceNetwork> {
     requireSandbox();
     if (!(members >= 1 && members <= MAX_NODES)) throw new RangeError(`cannot connect ${members} members`);
     const numbers = Array.from({ length: members + 1 }, (_, i) => i + 1);
@@ -76,7 +76,7 @@ export class RealNetwork {
     for (const name of ['all', 'default']) writeFileSync(`/proc/sys/net/ipv4/conf/${name}/rp_filter`, '0');
     writeFileSync('/proc/sys/net/ipv4/ip_forward', '1');
     await mountHostsFile(members);
-    const ip = new Ip();
+    const ip = new IpBatchProcess();
     await ip.run([
       'link set lo up',
       ...numbers.flatMap((i) => [
@@ -89,7 +89,7 @@ export class RealNetwork {
     ]);
     await Promise.all(
       numbers.map((i) =>
-        ipIn(`m${i}`, [
+        runIpInNamespace(`m${i}`, [
           'link set lo up',
           'link set eth0 up',
           `addr add ${formatNodeAddress(i)}/32 dev eth0`,
@@ -97,13 +97,13 @@ export class RealNetwork {
         ]),
       ),
     );
-    const relay = await Relay.open(ip, new LiveClock(process.hrtime.bigint()), random).catch(
+    const relay = await PacketRelay.open(ip, new LiveClock(process.hrtime.bigint()), random).catch(
       (error: unknown) => {
         if (error instanceof FlatlineError) return error;
         throw error;
       },
     );
-    return new RealNetwork(members, ip, relay);
+    return new NamespaceNetwork(members, ip, relay);
   }
 
   address(member: number): string {
@@ -166,7 +166,7 @@ export class RealNetwork {
   }
 
   /** Silently drops all packets on the given links. */
-  cut(links: readonly NodeLink[]): Promise<Undo> {
+  cut(links: readonly NodeLink[]): Promise<UndoFault> {
     return this.impair(links, { cut: 'drop' });
   }
 
@@ -176,13 +176,13 @@ export class RealNetwork {
   }
 
   /** Partitions a node from all other nodes and from the client. */
-  isolate(member: number): Promise<Undo> {
+  isolate(member: number): Promise<UndoFault> {
     const others = Array.from({ length: this.client }, (_, i) => i + 1).filter((other) => other !== member);
     return this.cut(others.flatMap((other) => [[member, other] as const, [other, member] as const]));
   }
 
   /** Adds an impairment to the given links. Multiple impairments on one link are combined. */
-  async impair(links: readonly NodeLink[], impairment: LinkImpairment): Promise<Undo> {
+  async impair(links: readonly NodeLink[], impairment: LinkImpairment): Promise<UndoFault> {
     this.requireFor(impairment);
     // Copy the impairment, because two fault events may share one object and the set compares by identity.
     const added = { ...impairment };
@@ -192,7 +192,7 @@ export class RealNetwork {
 
   /** Closes the relay and the `ip` process. The nodes keep running until the sandbox exits. */
   close(): Promise<void> {
-    if (this.#relay instanceof Relay) this.#relay.close();
+    if (this.#relay instanceof PacketRelay) this.#relay.close();
     this.#ip.close();
     return Promise.resolve();
   }
@@ -213,7 +213,7 @@ export class RealNetwork {
     const impairment = addImpairments(state.impairments);
     const before = state.way;
     state.way = chooseRouting(impairment);
-    if (state.way !== 'cut' && this.#relay instanceof Relay) this.#relay.set(route, impairment);
+    if (state.way !== 'cut' && this.#relay instanceof PacketRelay) this.#relay.set(route, impairment);
     if (state.way === before) return [];
     const rule = (way: Routing, change: 'add' | 'del'): string[] =>
       way === 'direct'

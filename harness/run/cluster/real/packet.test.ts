@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { tcpPacket, udpPacket } from '../../../dev/testing/packets.ts';
-import { checksum, fillChecksum, routeOf } from './packet.ts';
+import { computeInternetChecksum, fillChecksum, formatSourceAndDestination } from './packet.ts';
 
 test('the example of RFC 1071 has its checksum', () => {
   const bytes = Buffer.from('0001f203f4f5f6f7', 'hex');
-  expect(checksum(bytes, 0, bytes.length)).toBe(0xffff - 0xddf2);
+  expect(computeInternetChecksum(bytes, 0, bytes.length)).toBe(0xffff - 0xddf2);
 });
 
 /** Verifies a checksum as a receiver would. The result is 0 if the packet is intact. */
@@ -14,7 +14,7 @@ function sumAtReceiver(packet: Buffer): number {
   pseudo[9] = packet[9]!;
   pseudo.writeUInt16BE(packet.length - 20, 10);
   const all = Buffer.concat([pseudo, packet.subarray(20)]);
-  return checksum(all, 0, all.length);
+  return computeInternetChecksum(all, 0, all.length);
 }
 
 test.each([
@@ -36,5 +36,5 @@ test('fragments are complete, and stay as they are', () => {
 });
 
 test('a route is named by its addresses', () => {
-  expect(routeOf(udpPacket('x'))).toBe('10.0.0.1 10.0.0.2');
+  expect(formatSourceAndDestination(udpPacket('x'))).toBe('10.0.0.1 10.0.0.2');
 });

@@ -1,24 +1,24 @@
 /** Reads IPv4 packets that carry TCP or UDP, and fills in their checksums. */
 
-export const TCP = 6;
-export const UDP = 17;
-export const ICMP = 1;
+export const IP_PROTOCOL_TCP = 6;
+export const IP_PROTOCOL_UDP = 17;
+export const IP_PROTOCOL_ICMP = 1;
 
 const SOURCE_OFFSET = 12;
 const DESTINATION_OFFSET = 16;
 /** The offset of the checksum field within the TCP or UDP header, by protocol number. */
-const CHECKSUM_OFFSETS: Readonly<Record<number, number>> = { [TCP]: 16, [UDP]: 6 };
+const CHECKSUM_OFFSETS: Readonly<Record<number, number>> = { [IP_PROTOCOL_TCP]: 16, [IP_PROTOCOL_UDP]: 6 };
 
-export function protocolOf(packet: Buffer): number {
+export function readIpProtocol(packet: Buffer): number {
   return packet[9]!;
 }
 
 /** Returns a packet's source and destination addresses, as in `10.0.0.1 10.0.0.2`. */
-export function routeOf(packet: Buffer): string {
+export function formatSourceAndDestination(packet: Buffer): string {
   return `${readAddress(packet, SOURCE_OFFSET)} ${readAddress(packet, DESTINATION_OFFSET)}`;
 }
 
-export function headerLength(packet: Buffer): number {
+export function readIpHeaderLength(packet: Buffer): number {
   return (packet[0]! & 15) * 4;
 }
 
@@ -32,21 +32,21 @@ export function isFragment(packet: Buffer): boolean {
  * that does not exist. Fragments already have their checksum.
  */
 export function fillChecksum(packet: Buffer): void {
-  const protocol = protocolOf(packet);
+  const protocol = readIpProtocol(packet);
   const field = CHECKSUM_OFFSETS[protocol];
   if (field === undefined || isFragment(packet)) return;
-  const start = headerLength(packet);
+  const start = readIpHeaderLength(packet);
   const end = packet.readUInt16BE(2);
   packet.writeUInt16BE(0, start + field);
   let sum = protocol + end - start;
   // The checksum also covers the source and destination addresses (the pseudo-header).
   for (let at = SOURCE_OFFSET; at < SOURCE_OFFSET + 8; at += 2) sum += packet.readUInt16BE(at);
   // A checksum of 0 would mean "no checksum", so it is sent as 0xffff.
-  packet.writeUInt16BE(checksum(packet, start, end, sum) || 0xffff, start + field);
+  packet.writeUInt16BE(computeInternetChecksum(packet, start, end, sum) || 0xffff, start + field);
 }
 
 /** Computes the Internet checksum (RFC 1071). */
-export function checksum(bytes: Buffer, start: number, end: number, sum = 0): number {
+export function computeInternetChecksum(bytes: Buffer, start: number, end: number, sum = 0): number {
   let total = sum;
   for (let at = start; at < end - 1; at += 2) total += (bytes[at]! << 8) | bytes[at + 1]!;
   if ((end - start) % 2) total += bytes[end - 1]! << 8;

@@ -4,32 +4,32 @@
 import type { PatternConfiguration, PlannedScenario } from '../../../base/model.ts';
 import { loadSystem } from '../../../catalogue/systems/model/load.ts';
 import type { TracedRun } from '../../../trace/trace.ts';
-import type { InstallLog } from '../installing.ts';
-import { isInterrupted } from '../terminal-signals.ts';
-import { type FoundProgram, provisionPrograms, wantedBy } from './install.ts';
-import { sandboxProblem } from './sandbox-problem.ts';
+import type { InstallLogger } from '../installing.ts';
+import { waitForPossibleInterrupt } from '../terminal-signals.ts';
+import { findOrInstallPrograms, type InstalledProgram, listRequiredPrograms } from './install.ts';
+import { checkSandboxSupport } from './sandbox-problem.ts';
 
-export interface Programs {
+export interface ProvisionedPrograms {
   /** Returns the names, versions and paths of the programs that these systems use. */
   engineOf(patterns: readonly PatternConfiguration[]): TracedRun['engine'];
   /** Returns the directories that contain a system's executables. */
   foldersOf(pattern: PatternConfiguration): readonly string[];
 }
 
-export async function provisionProducts(
+export async function provisionRealSystems(
   scenarios: readonly Pick<PlannedScenario, 'candidates'>[],
-  log: InstallLog,
+  log: InstallLogger,
   stop: AbortSignal,
-): Promise<Programs> {
-  const problem = await sandboxProblem();
-  if (problem) throw (await isInterrupted(stop)) ? stop.reason : problem;
-  const programsBySystem = new Map<string, readonly FoundProgram[]>();
+): Promise<ProvisionedPrograms> {
+  const problem = await checkSandboxSupport();
+  if (problem) throw (await waitForPossibleInterrupt(stop)) ? stop.reason : problem;
+  const programsBySystem = new Map<string, readonly InstalledProgram[]>();
   for (const { pattern } of scenarios.flatMap(({ candidates }) => candidates)) {
     if (!pattern?.isProduct || programsBySystem.has(formatSystemKey(pattern))) continue;
     const { system } = await loadSystem(pattern.file ?? pattern.name, '.');
     programsBySystem.set(
       formatSystemKey(pattern),
-      await provisionPrograms(wantedBy(system, pattern.version), log, stop),
+      await findOrInstallPrograms(listRequiredPrograms(system, pattern.version), log, stop),
     );
     stop.throwIfAborted();
   }

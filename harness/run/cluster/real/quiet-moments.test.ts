@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { quietMoments } from './quiet-moments.ts';
+import { findQuietTimesBeforeFaults } from './quiet-moments.ts';
 
 test('finds the moments before faults, except while another one is at work', () => {
   const faults = [
@@ -10,5 +10,5 @@ test('finds the moments before faults, except while another one is at work', () 
     { from: 30_000, until: Number.POSITIVE_INFINITY },
     { from: 40_000, until: 45_000 },
   ];
-  expect(quietMoments(faults)).toEqual([9500, 29_500]);
+  expect(findQuietTimesBeforeFaults(faults)).toEqual([9500, 29_500]);
 });

@@ -7,12 +7,12 @@ import type { Ms } from '../../../base/model.ts';
 import type { Member, SystemClient } from '../../../catalogue/systems/run/shared/define.ts';
 import { JournalWriter } from '../../../trace/journal.ts';
 import { LiveClock } from '../../../trace/record/clock.ts';
-import { ReadBack } from '../read-back.ts';
-import { readsOf } from '../system-writes.ts';
-import { askWithin } from './ask.ts';
-import { type ClientProcess, takeOrders } from './client-orders.ts';
+import { ReadBackRecorder } from '../read-back.ts';
+import { createSystemReader } from '../system-writes.ts';
+import { createRequesterWithTimeout } from './ask.ts';
+import { type ClientProcessControl, runClientProcess } from './client-orders.ts';
 
-export interface ReaderOrder {
+export interface ReadClientConfig {
   /** The system's name, or the path of the file that defines it. */
   readonly system: string;
   readonly members: readonly Member[];
@@ -28,21 +28,27 @@ const QUICK_READ_TIMEOUT_MS: Ms = 1000;
 const FIND_LEADER_FRACTION = 0.25;
 const RETRY_DELAY_MS: Ms = 20;
 
-takeOrders<ReaderOrder>(readAll);
+runClientProcess<ReadClientConfig>(readAll);
 
 async function readAll(
   client: SystemClient,
-  { members, journal: path, quiet }: ReaderOrder,
-  control: ClientProcess,
+  { members, journal: path, quiet }: ReadClientConfig,
+  control: ClientProcessControl,
 ): Promise<void> {
   control.tell('ready');
   const clock = new LiveClock(await control.origin);
   const journal = new JournalWriter(path);
-  const readings = new ReadBack(journal);
-  const readStored = readsOf(client, members);
+  const readings = new ReadBackRecorder(journal);
+  const readStored = createSystemReader(client, members);
   const read = async (timeout: Ms): Promise<void> => {
     const at = clock.now();
-    readings.found(await readStored(askWithin(timeout), askWithin(timeout * FIND_LEADER_FRACTION)), at);
+    readings.found(
+      await readStored(
+        createRequesterWithTimeout(timeout),
+        createRequesterWithTimeout(timeout * FIND_LEADER_FRACTION),
+      ),
+      at,
+    );
   };
   for (const moment of client.readsOnce ? [] : quiet) {
     await Promise.race([sleep(Math.max(0, moment - clock.now())), control.over]);

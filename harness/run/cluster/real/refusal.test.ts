@@ -1,24 +1,24 @@
 import { expect, test } from 'vitest';
 import { ACK, RST, SYN, tcpPacket, udpPacket } from '../../../dev/testing/packets.ts';
-import { checksum, routeOf } from './packet.ts';
-import { refusals, resets } from './refusal.ts';
+import { computeInternetChecksum, formatSourceAndDestination } from './packet.ts';
+import { buildRefusalPackets, buildResetPackets } from './refusal.ts';
 
 const read = (packet: Buffer) => ({
-  route: routeOf(packet),
+  route: formatSourceAndDestination(packet),
   ports: [packet.readUInt16BE(20), packet.readUInt16BE(22)],
   seq: packet.readUInt32BE(24),
   ack: packet.readUInt32BE(28),
   flags: packet[33],
-  headerSum: checksum(packet, 0, 20),
+  headerSum: computeInternetChecksum(packet, 0, 20),
 });
 
 test('a new connection is refused as by a host on which nothing listens (RFC 9293, 3.10.7.1)', () => {
-  expect(refusals(tcpPacket({ flags: SYN, seq: 1000, ack: 0 })).map(read)).toEqual([
+  expect(buildRefusalPackets(tcpPacket({ flags: SYN, seq: 1000, ack: 0 })).map(read)).toEqual([
     { route: '10.0.0.2 10.0.0.1', ports: [7000, 5000], seq: 0, ack: 1001, flags: RST | ACK, headerSum: 0 },
   ]);
 });
 
-test.each([refusals, resets])(
+test.each([buildRefusalPackets, buildResetPackets])(
   '%o breaks a connection at both ends, with the numbers they expect',
   (breaks) => {
     expect(breaks(tcpPacket({ data: 'beat', seq: 1000, ack: 2000 })).map(read)).toEqual([
@@ -36,20 +36,20 @@ test.each([refusals, resets])(
 );
 
 test('only what carries data is reset', () => {
-  expect(resets(tcpPacket({ flags: SYN }))).toEqual([]);
-  expect(resets(tcpPacket())).toEqual([]);
-  expect(resets(udpPacket('x'))).toEqual([]);
+  expect(buildResetPackets(tcpPacket({ flags: SYN }))).toEqual([]);
+  expect(buildResetPackets(tcpPacket())).toEqual([]);
+  expect(buildResetPackets(udpPacket('x'))).toEqual([]);
 });
 
 test('nobody answers a reset', () => {
-  expect(refusals(tcpPacket({ flags: RST }))).toEqual([]);
+  expect(buildRefusalPackets(tcpPacket({ flags: RST }))).toEqual([]);
 });
 
 test('a refused datagram comes back as "port unreachable" (RFC 792)', () => {
-  const [answer, ...others] = refusals(udpPacket('beat'));
+  const [answer, ...others] = buildRefusalPackets(udpPacket('beat'));
   expect(others).toEqual([]);
-  expect(routeOf(answer!)).toBe('10.0.0.2 10.0.0.1');
+  expect(formatSourceAndDestination(answer!)).toBe('10.0.0.2 10.0.0.1');
   expect([answer![9], answer![20], answer![21]]).toEqual([1, 3, 3]);
-  expect(checksum(answer!, 20, answer!.length)).toBe(0);
+  expect(computeInternetChecksum(answer!, 20, answer!.length)).toBe(0);
   expect(answer!.subarray(28)).toEqual(udpPacket('beat').subarray(0, 28));
 });

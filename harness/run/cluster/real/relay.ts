@@ -9,8 +9,8 @@ import type { Clock, LinkImpairment } from '../../../base/model.ts';
 import type { Rng } from '../../../base/stats/random.ts';
 import { FlatlineError, messageOf } from '../../../base/util/errors.ts';
 import { ImpairedLink } from './impaired-link.ts';
-import { type Ip, ipIn } from './ip.ts';
-import { fillChecksum, routeOf } from './packet.ts';
+import { type IpBatchProcess, runIpInNamespace } from './ip.ts';
+import { fillChecksum, formatSourceAndDestination } from './packet.ts';
 
 const VXLAN_PORT = 4789;
 const RELAY_ADDRESS = '10.255.1.1';
@@ -31,13 +31,13 @@ const ENVELOPE = Buffer.from(`0800000000000100${DEVICE_MAC}${NEIGHBOUR_MAC}0800`
 const BUFFER_BYTES = 1 << 22;
 
 /** The ID of the kernel routing table that sends packets to the relay. */
-export const RELAY_TABLE = 200;
+export const RELAY_ROUTING_TABLE_ID = 200;
 
-export class Relay {
+export class PacketRelay {
   readonly #socket: Socket;
   readonly #clock: Clock;
   readonly #random: Rng;
-  /** The impaired links, keyed by source and destination address as `routeOf` formats them. */
+  /** The impaired links, keyed by source and destination address as `formatSourceAndDestination` formats them. */
   readonly #links = new Map<string, ImpairedLink>();
 
   private constructor(socket: Socket, clock: Clock, random: Rng) {
@@ -47,7 +47,7 @@ export class Relay {
     socket.on('message', (datagram) => this.#receive(datagram));
   }
 
-  static async open(ip: Ip, clock: Clock, random: Rng): Promise<Relay> {
+  static async open(ip: IpBatchProcess, clock: Clock, random: Rng): Promise<PacketRelay> {
     // The kernel's tunnel endpoint needs its own namespace, because VXLAN refuses to send to its own host.
     await ip.run([
       'netns add relay',
@@ -55,7 +55,7 @@ export class Relay {
       `addr add ${RELAY_ADDRESS}/30 dev relay0`,
       'link set relay0 mtu 1600 up',
     ]);
-    await ipIn('relay', [
+    await runIpInNamespace('relay', [
       `addr add ${KERNEL_ADDRESS}/30 dev relay1`,
       'link set relay1 mtu 1600 up',
       `link add relay address ${DEVICE_MAC} type vxlan id 1 local ${KERNEL_ADDRESS} remote ${RELAY_ADDRESS} dstport ${VXLAN_PORT} nolearning`,
@@ -67,18 +67,18 @@ export class Relay {
       // Limit GSO to one segment, or the kernel would hand over packets of up to 64 kB.
       'link set relay mtu 1500 gso_max_segs 1 up',
       `neigh add 10.255.0.1 lladdr ${NEIGHBOUR_MAC} dev relay nud permanent`,
-      `route add default via 10.255.0.1 dev relay onlink table ${RELAY_TABLE}`,
+      `route add default via 10.255.0.1 dev relay onlink table ${RELAY_ROUTING_TABLE_ID}`,
       'rule add pref 50 iif relay lookup main',
     ]);
     const socket = createSocket({ type: 'udp4', recvBufferSize: BUFFER_BYTES });
     socket.bind(VXLAN_PORT, RELAY_ADDRESS);
     await once(socket, 'listening');
-    return new Relay(socket, clock, random);
+    return new PacketRelay(socket, clock, random);
   }
 
   /**
    * Sets the impairment of a link.
-   * @param route The source and destination addresses, as `routeOf` formats them.
+   * @param route The source and destination addresses, as `formatSourceAndDestination` formats them.
    */
   set(route: string, impairment: LinkImpairment): void {
     let link = this.#links.get(route);
@@ -97,7 +97,7 @@ export class Relay {
     // The device also sends IPv6 traffic of its own, which is ignored.
     if (datagram.readUInt16BE(ENVELOPE.length - 2) !== ETHERTYPE_IPV4) return;
     const packet = datagram.subarray(ENVELOPE.length);
-    const link = this.#links.get(routeOf(packet));
+    const link = this.#links.get(formatSourceAndDestination(packet));
     fillChecksum(packet);
     if (link) link.take(packet);
     else this.#send(packet);

@@ -11,14 +11,14 @@ import { entry } from '../../../base/util/host.ts';
 import { isLiveTrial, readLiveTrial, writePlan } from '../../../trace/live-trial.ts';
 import { keepLogsOf, liveTrialFolder } from '../../../trace/run-traces.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
-import { openLog } from '../live/processes.ts';
-import { startReaper } from '../live/reaper.ts';
-import { simulate } from '../simulated/simulate.ts';
-import { Slots } from '../slots.ts';
-import { isFromTerminal, isInterrupted } from '../terminal-signals.ts';
-import { inRounds, type TrialRequest } from '../trials.ts';
-import type { FromLab, ToLab } from './messages.ts';
-import type { Programs } from './provision.ts';
+import { openChildLogFile } from '../live/processes.ts';
+import { startOrphanReaper } from '../live/reaper.ts';
+import { simulateTrial } from '../simulated/simulate.ts';
+import { Semaphore } from '../slots.ts';
+import { isTerminalSignal, waitForPossibleInterrupt } from '../terminal-signals.ts';
+import { type RunTrialsRequest, runTrialsInRounds } from '../trials.ts';
+import type { MessageFromSandbox, MessageToSandbox } from './messages.ts';
+import type { ProvisionedPrograms } from './provision.ts';
 import { startInSandbox } from './sandbox.ts';
 
 /**
@@ -26,8 +26,11 @@ import { startInSandbox } from './sandbox.ts';
  * @returns The fatal error that ended the run early, if any. The failure of a single trial is reported with
  * that trial.
  */
-export async function runRealTrials(
-  request: TrialRequest & { readonly programs: Programs; readonly keepLogs?: boolean | undefined },
+export async function runRealSystemTrials(
+  request: RunTrialsRequest & {
+    readonly programs: ProvisionedPrograms;
+    readonly keepLogs?: boolean | undefined;
+  },
   runFolder: string,
 ): Promise<{ readonly failure: FlatlineError | undefined }> {
   const { scenarios, jobs, stop: userStop, progress, begin, programs, keepLogs } = request;
@@ -38,8 +41,8 @@ export async function runRealTrials(
   const fatalError = new AbortController();
   const stop = AbortSignal.any([userStop, fatalError.signal]);
   let failure: FlatlineError | undefined;
-  const slots = new Slots(concurrency);
-  const reaper = await startReaper();
+  const slots = new Semaphore(concurrency);
+  const reaper = await startOrphanReaper();
   await Promise.all(
     scenarios.map((planned) => {
       const { id, trials, planOf, look, record } = planned;
@@ -65,7 +68,7 @@ export async function runRealTrials(
         }
       };
       let hasBegun = false;
-      return inRounds(
+      return runTrialsInRounds(
         trials,
         look,
         () => stop.aborted,
@@ -103,7 +106,7 @@ export async function runRealTrials(
 const ESTIMATED_STARTUP_MS: Ms = 20_000;
 
 /** Logs the estimated duration of the run, and which scenarios were stretched. */
-function logTimeEstimate({ scenarios, progress }: TrialRequest, concurrency: number): void {
+function logTimeEstimate({ scenarios, progress }: RunTrialsRequest, concurrency: number): void {
   const lengths = scenarios.flatMap(({ trials, planOf }) =>
     trials.map(planOf).flatMap(({ pattern, end }) => (pattern?.isProduct ? end + ESTIMATED_STARTUP_MS : [])),
   );
@@ -121,7 +124,7 @@ const usesRealSystem = ({ pattern }: TrialPlan): boolean =>
 
 /** Simulates the trial of a model. Progress is not reported, because a simulation takes only moments. */
 function simulateModelTrial(plan: TrialPlan, stop: AbortSignal): Promise<RecordedTrial> {
-  return simulate(plan, { stopped: () => stop.aborted, reached: () => undefined });
+  return simulateTrial(plan, { stopped: () => stop.aborted, reached: () => undefined });
 }
 
 /**
@@ -137,14 +140,14 @@ async function runInLab(
 ): Promise<'complete' | 'interrupted'> {
   makeFolder(folder);
   writePlan(folder, plan);
-  const log = openLog(join(folder, 'lab.log'));
+  const log = openChildLogFile(join(folder, 'lab.log'));
   const lab = startInSandbox(entry('lab', import.meta.url), log);
   // `async` turns the synchronous error that `sendMessage` throws after the lab has exited into a rejection.
-  const send = async (message: ToLab): Promise<void> => lab.sendMessage(message as never);
+  const send = async (message: MessageToSandbox): Promise<void> => lab.sendMessage(message as never);
   const halt = (): void => void send({ kind: 'stop' }).catch(() => undefined);
   stop.addEventListener('abort', halt, { once: true });
   try {
-    for await (const message of lab.getEachMessage() as AsyncIterable<FromLab>) {
+    for await (const message of lab.getEachMessage() as AsyncIterable<MessageFromSandbox>) {
       if (message.kind === 'ready') await send({ kind: 'run', plan, folder, programs });
       else if (message.kind === 'started') started();
       else if (message.kind === 'log') say(message.line);
@@ -152,7 +155,7 @@ async function runInLab(
       else throw FlatlineError.from(message.error);
     }
     const { exitCode, signal } = await lab;
-    if (isFromTerminal(signal) && (await isInterrupted(stop))) return 'interrupted';
+    if (isTerminalSignal(signal) && (await waitForPossibleInterrupt(stop))) return 'interrupted';
     throw new FlatlineError(
       'invalid-run',
       `the sandbox exited unexpectedly (${signal ?? `exit code ${exitCode}`})`,

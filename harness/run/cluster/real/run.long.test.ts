@@ -15,12 +15,12 @@ import { survivors } from '../../../dev/testing/processes.ts';
 import { temporaryFolder } from '../../../dev/testing/projects.ts';
 import { productTrials, recordedSuspicions } from '../../../dev/testing/suspicions.ts';
 import { run } from '../../../index.ts';
-import { provisionPrograms, wantedBy } from './install.ts';
-import { sandboxProblem } from './sandbox-problem.ts';
+import { findOrInstallPrograms, listRequiredPrograms } from './install.ts';
+import { checkSandboxSupport } from './sandbox-problem.ts';
 
 const small = fileURLToPath(new URL('../../../dev/testing/real-system/system.ts', import.meta.url));
 const sentinel = fileURLToPath(new URL('../../../dev/testing/real-system/sentinel.ts', import.meta.url));
-const problem = await sandboxProblem();
+const problem = await checkSandboxSupport();
 const LONG = `warmup: 500ms
 duration: 60s
 faults:
@@ -157,7 +157,7 @@ describe.skipIf(problem)(`a small product${problem ? `: ${problem.message}` : ''
 
 const missing =
   problem?.message ??
-  (await provisionPrograms(wantedBy(redisSentinel), () => undefined).then(
+  (await findOrInstallPrograms(listRequiredPrograms(redisSentinel), () => undefined).then(
     () => undefined,
     (error: unknown) => messageOf(error),
   ));

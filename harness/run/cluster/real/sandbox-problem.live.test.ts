@@ -4,9 +4,9 @@ import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../../dev/testing/projects.ts';
-import { sandboxProblem } from './sandbox-problem.ts';
+import { checkSandboxSupport } from './sandbox-problem.ts';
 
-const problem = await sandboxProblem();
+const problem = await checkSandboxSupport();
 
 test.skipIf(problem)('a run with real systems says at once why this machine cannot do it', async () => {
   const folder = temporaryFolder();

@@ -1,7 +1,10 @@
 import { expect, test } from 'vitest';
-import { explain, type Restrictions } from './sandbox-problem.ts';
+import { diagnoseSandboxFailure, type HostRestrictions } from './sandbox-problem.ts';
 
-const machine = (settings: Record<string, string>, more: Partial<Restrictions> = {}): Restrictions => ({
+const machine = (
+  settings: Record<string, string>,
+  more: Partial<HostRestrictions> = {},
+): HostRestrictions => ({
   isRoot: false,
   inContainer: false,
   setting: (name) => settings[name],
@@ -51,9 +54,15 @@ test.each([
     'install a current util-linux (Alpine Linux: apk add util-linux util-linux-misc)',
   ],
 ])('%s: names what helps', (_, output, restrictions, fix) => {
-  expect(explain(output, restrictions)).toMatchObject({ code: 'sandbox-unavailable', exit: 69, fix });
+  expect(diagnoseSandboxFailure(output, restrictions)).toMatchObject({
+    code: 'sandbox-unavailable',
+    exit: 69,
+    fix,
+  });
 });
 
 test('what nobody knows is shown as it is', () => {
-  expect(explain('unshare: something new\nmore', machine({})).where).toBe('unshare: something new');
+  expect(diagnoseSandboxFailure('unshare: something new\nmore', machine({})).where).toBe(
+    'unshare: something new',
+  );
 });

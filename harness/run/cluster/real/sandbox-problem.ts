@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { execa } from 'execa';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { which } from '../programs.ts';
-import { sandboxCommand } from './sandbox.ts';
+import { buildSandboxCommand } from './sandbox.ts';
 
 /** The programs that a sandbox needs, each with the Debian package that provides it. */
 const PACKAGE_BY_PROGRAM: Readonly<Record<string, string>> = {
@@ -19,7 +19,7 @@ const PRIVILEGED_FIX = 'start the container with `docker run --privileged`';
 const OTHER_HOST_FIX = 'use a Linux host that you control, a virtual machine, or `docker run --privileged`';
 
 /** The facts about a host that can explain why it forbids sandboxes. */
-export interface Restrictions {
+export interface HostRestrictions {
   readonly isRoot: boolean;
   readonly inContainer: boolean;
   /**
@@ -32,7 +32,7 @@ export interface Restrictions {
  * Tries to create a sandbox, which takes a moment. Returns an error that explains a failure, or undefined on
  * success.
  */
-export async function sandboxProblem(): Promise<FlatlineError | undefined> {
+export async function checkSandboxSupport(): Promise<FlatlineError | undefined> {
   if (process.platform !== 'linux')
     return sandboxError('Linux namespaces are required', process.platform, OTHER_HOST_FIX);
   const programPaths = await Promise.all(
@@ -50,16 +50,16 @@ export async function sandboxProblem(): Promise<FlatlineError | undefined> {
   }
   // Test a nested user namespace too, because every node runs in its own.
   const command = ['unshare', '--user', '--map-user=1000', '--map-group=1000', 'true'];
-  const [program, ...args] = sandboxCommand(command);
+  const [program, ...args] = buildSandboxCommand(command);
   const { exitCode, stderr, shortMessage } = await execa(program, args, {
     reject: false,
     stdin: 'ignore',
     env: { LC_ALL: 'C' },
   });
-  return exitCode === 0 ? undefined : explain(stderr || shortMessage || '', thisMachine);
+  return exitCode === 0 ? undefined : diagnoseSandboxFailure(stderr || shortMessage || '', thisMachine);
 }
 
-const thisMachine: Restrictions = {
+const thisMachine: HostRestrictions = {
   isRoot: process.getuid?.() === 0,
   inContainer: existsSync('/.dockerenv') || existsSync('/run/.containerenv'),
   setting(name) {
@@ -75,7 +75,10 @@ const thisMachine: Restrictions = {
  * Returns an error with the likely cause of a failure to create a sandbox, and a fix.
  * @param output The error output of the sandbox command.
  */
-export function explain(output: string, { isRoot, inContainer, setting }: Restrictions): FlatlineError {
+export function diagnoseSandboxFailure(
+  output: string,
+  { isRoot, inContainer, setting }: HostRestrictions,
+): FlatlineError {
   const disabledKind = ['user', 'net', 'mnt', 'pid'].find(
     (kind) => setting(`user/max_${kind}_namespaces`) === '0',
   );

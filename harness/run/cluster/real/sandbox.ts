@@ -23,7 +23,7 @@ const SETUP_SCRIPT = [
 ].join(' && ');
 
 /** Returns the command line that runs `command` in a new sandbox. */
-export function sandboxCommand(command: readonly string[]): [program: string, ...args: string[]] {
+export function buildSandboxCommand(command: readonly string[]): [program: string, ...args: string[]] {
   const namespaces = ['--user', '--map-root-user', '--net', '--mount', '--pid'];
   return [
     // With `unshare --kill-child` alone, the sandbox would outlive its parent process.
@@ -49,7 +49,7 @@ export function sandboxCommand(command: readonly string[]): [program: string, ..
  */
 export function startInSandbox(module: string, log: WriteStream | 'inherit' = 'inherit') {
   const options = process.execArgv.filter((option) => !option.startsWith('--inspect'));
-  const [program, ...args] = sandboxCommand([process.execPath, ...options, module]);
+  const [program, ...args] = buildSandboxCommand([process.execPath, ...options, module]);
   return execa(program, args, {
     ipc: true,
     stdin: 'ignore',

@@ -3,10 +3,10 @@ import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../../dev/testing/projects.ts';
 import { productTrials } from '../../../dev/testing/suspicions.ts';
 import { run } from '../../../index.ts';
-import { sandboxProblem } from './sandbox-problem.ts';
+import { checkSandboxSupport } from './sandbox-problem.ts';
 
 const star = fileURLToPath(new URL('../../../dev/testing/real-system/star.ts', import.meta.url));
-const problem = await sandboxProblem();
+const problem = await checkSandboxSupport();
 
 test.skipIf(problem)(
   `only the server has to detect the crash of a client, and fails if it does not${problem ? `: ${problem.message}` : ''}`,

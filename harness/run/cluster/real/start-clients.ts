@@ -5,11 +5,11 @@ import { FlatlineError } from '../../../base/util/errors.ts';
 import { entry } from '../../../base/util/host.ts';
 import type { SystemClient } from '../../../catalogue/systems/run/shared/define.ts';
 import { CLIENT_JOURNAL, patientJournal, READER_JOURNAL } from '../../../trace/live-trial.ts';
-import { askWithin } from './ask.ts';
-import type { ClientOrder } from './client.ts';
-import type { Members } from './members.ts';
-import type { RealNetwork } from './network.ts';
-import type { ReaderOrder } from './reader.ts';
+import { createRequesterWithTimeout } from './ask.ts';
+import type { WriteClientConfig } from './client.ts';
+import type { SystemNodeManager } from './members.ts';
+import type { NamespaceNetwork } from './network.ts';
+import type { ReadClientConfig } from './reader.ts';
 
 interface StartedClients {
   /** Resolves when all clients are ready. A writer is ready after its first write. */
@@ -24,7 +24,7 @@ interface StartedClients {
   end(): Promise<void>;
 }
 
-interface ClientsSetup extends Pick<ReaderOrder, 'system' | 'quiet'> {
+interface ClientsSetup extends Pick<ReadClientConfig, 'system' | 'quiet'> {
   /** The system's client, or undefined if the system does not support writes. */
   readonly client: SystemClient | undefined;
   /** The trial's directory. */
@@ -40,9 +40,9 @@ interface ClientsSetup extends Pick<ReaderOrder, 'system' | 'quiet'> {
 const DEFAULT_REQUEST_TIMEOUT_MS: Ms = 500;
 const FIND_LEADER_TIMEOUT_MS: Ms = 2000;
 
-export function startClients(
-  members: Members,
-  network: RealNetwork,
+export function startSystemClients(
+  members: SystemNodeManager,
+  network: NamespaceNetwork,
   { system, client, folder, quiet, patience }: ClientsSetup,
 ): StartedClients {
   if (!client) {
@@ -53,7 +53,7 @@ export function startClients(
   const common = { system, members: members.all };
   const timeouts = patience ?? [DEFAULT_REQUEST_TIMEOUT_MS, ...(client.usual ? [client.usual.patience] : [])];
   const writers = timeouts.map((timeout, i) =>
-    startProcess<ClientOrder>(network, 'client', {
+    startProcess<WriteClientConfig>(network, 'client', {
       ...common,
       journal: join(folder, i === 0 ? CLIENT_JOURNAL : patientJournal(timeout)),
       patience: timeout,
@@ -61,7 +61,7 @@ export function startClients(
       step: timeouts.length,
     }),
   );
-  const reader = startProcess<ReaderOrder>(network, 'reader', {
+  const reader = startProcess<ReadClientConfig>(network, 'reader', {
     ...common,
     journal: join(folder, READER_JOURNAL),
     quiet,
@@ -77,7 +77,7 @@ export function startClients(
     async findLeader() {
       if (members.leader !== undefined) return;
       const endpoint = await Promise.resolve()
-        .then(() => client.find(members.all, askWithin(FIND_LEADER_TIMEOUT_MS)))
+        .then(() => client.find(members.all, createRequesterWithTimeout(FIND_LEADER_TIMEOUT_MS)))
         .catch(() => undefined);
       const leader = members.all.find(({ address }) => address === endpoint?.address);
       if (leader) members.leads(leader.number);
@@ -90,8 +90,8 @@ export function startClients(
   };
 }
 
-function startProcess<O extends ClientOrder | ReaderOrder>(
-  network: RealNetwork,
+function startProcess<O extends WriteClientConfig | ReadClientConfig>(
+  network: NamespaceNetwork,
   program: 'client' | 'reader',
   config: O,
 ) {

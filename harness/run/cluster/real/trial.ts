@@ -12,13 +12,13 @@ import { appendFaultChange, writeEnd } from '../../../trace/live-trial.ts';
 import { LiveClock } from '../../../trace/record/clock.ts';
 import type { TrialEnd } from '../../../trace/trace.ts';
 import { injectFaults } from '../inject-faults.ts';
-import { askWithin } from './ask.ts';
-import { RealCluster } from './cluster.ts';
-import { findServer } from './listening.ts';
-import { Members } from './members.ts';
-import { RealNetwork } from './network.ts';
-import { quietMoments } from './quiet-moments.ts';
-import { startClients } from './start-clients.ts';
+import { createRequesterWithTimeout } from './ask.ts';
+import { RealSystemCluster } from './cluster.ts';
+import { findSoleServerNode } from './listening.ts';
+import { SystemNodeManager } from './members.ts';
+import { NamespaceNetwork } from './network.ts';
+import { findQuietTimesBeforeFaults } from './quiet-moments.ts';
+import { startSystemClients } from './start-clients.ts';
 
 /** The delay between the end of the preparations and time 0. */
 const START_DELAY_MS: Ms = 100;
@@ -37,7 +37,7 @@ interface SandboxTrialOptions {
 }
 
 /** Runs one trial of a real system. Its processes are left running, because they die with the sandbox. */
-export async function runLabTrial({
+export async function runTrialInSandbox({
   plan,
   folder,
   programs,
@@ -57,14 +57,14 @@ export async function runLabTrial({
     const { name, file, params } = plan.pattern!;
     const { system } = await loadSystem(file ?? name, folder);
     const nodes = plan.nodes.map(({ id }) => id);
-    const network = await RealNetwork.create(nodes.length, new Rng(plan.seed, 'network'));
+    const network = await NamespaceNetwork.create(nodes.length, new Rng(plan.seed, 'network'));
     for (const { effect } of plan.faultEvents)
       if (targetsLinks(effect)) network.requireFor(effect.impairment);
     const values = { ...defaultsOf(system), ...params } as Values;
-    const members = new Members({ nodes, system, values, folder, programs, network, stop, say });
+    const members = new SystemNodeManager({ nodes, system, values, folder, programs, network, stop, say });
     const prepare = async (): Promise<void> => {
       await members.startAll();
-      await system.run!.form?.(members.all, values, askWithin(FORM_CLUSTER_TIMEOUT_MS));
+      await system.run!.form?.(members.all, values, createRequesterWithTimeout(FORM_CLUSTER_TIMEOUT_MS));
       await sleep(system.run!.settle ?? DEFAULT_SETTLE_MS, undefined, { signal: stop });
     };
     const aborted = new Promise<void>((resolve) => {
@@ -76,22 +76,22 @@ export async function runLabTrial({
       finish('interrupted');
       return 'interrupted';
     }
-    const clients = startClients(members, network, {
+    const clients = startSystemClients(members, network, {
       system: file ?? name,
       client: system.run!.client,
       folder,
-      quiet: quietMoments(plan.faultEvents),
+      quiet: findQuietTimesBeforeFaults(plan.faultEvents),
       patience: plan.scenario.patience,
     });
     await Promise.race([clients.ready, clients.failure, members.failure, aborted]);
-    const server = system.run!.judges === 'all' ? undefined : findServer(network);
+    const server = system.run!.judges === 'all' ? undefined : findSoleServerNode(network);
     const origin = process.hrtime.bigint() + BigInt(START_DELAY_MS * 1e6);
     clock = new LiveClock(origin);
     members.go(clock, server);
     clients.go(origin);
     clock.at(0, started);
     await clients.findLeader();
-    const cluster = new RealCluster(members, network);
+    const cluster = new RealSystemCluster(members, network);
     const faults = injectFaults(plan, cluster, clock, stop, (change) => appendFaultChange(folder, change));
     await Promise.race([faults, members.failure, clients.failure]);
     const how = stop.aborted ? 'interrupted' : 'complete';

@@ -8,11 +8,11 @@ import type {
   RandomImpairment,
   TrialPlan,
 } from '../../../base/model.ts';
-import type { Cluster, Undo } from '../cluster.ts';
-import type { Host } from './host.ts';
+import type { Cluster, UndoFault } from '../cluster.ts';
+import type { SimulatedHost } from './host.ts';
 import type { SimulatedNetwork } from './network.ts';
 import type { SimulatedNode } from './node.ts';
-import { type ActiveImpairments, randomImpairments } from './randomness.ts';
+import { collectRandomImpairments, type RandomImpairmentSet } from './randomness.ts';
 
 /** Describes a slow node's processing time as a random delay on every message and timer. */
 function createProcessingDelay(law: string): RandomImpairment {
@@ -20,7 +20,9 @@ function createProcessingDelay(law: string): RandomImpairment {
 }
 
 /** Groups the plan's slow-node and clock faults by node. */
-export function timingFaultsIn({ faultEvents }: TrialPlan): ReadonlyMap<NodeId, readonly FaultEvent[]> {
+export function groupTimingFaultsByNode({
+  faultEvents,
+}: TrialPlan): ReadonlyMap<NodeId, readonly FaultEvent[]> {
   const timingFaults = faultEvents.flatMap((faultEvent) => {
     const { effect } = faultEvent;
     return slowsNode(effect) || changesClock(effect) ? [{ node: effect.node, faultEvent }] : [];
@@ -36,8 +38,8 @@ export function timingFaultsIn({ faultEvents }: TrialPlan): ReadonlyMap<NodeId, 
 /**
  * Collects the processing delays that a node's faults can cause. Returns undefined if the node is never slow.
  */
-export function slowWorkIn(faultEvents: readonly FaultEvent[]): ActiveImpairments | undefined {
-  return randomImpairments(
+export function collectProcessingDelays(faultEvents: readonly FaultEvent[]): RandomImpairmentSet | undefined {
+  return collectRandomImpairments(
     faultEvents.flatMap((faultEvent) => {
       const { effect } = faultEvent;
       return slowsNode(effect) ? [{ faultEvent, draw: createProcessingDelay(effect.law) }] : [];
@@ -49,18 +51,18 @@ export function slowWorkIn(faultEvents: readonly FaultEvent[]): ActiveImpairment
 export class SimulatedCluster implements Cluster {
   readonly #nodes: ReadonlyMap<NodeId, SimulatedNode>;
   readonly #network: SimulatedNetwork;
-  readonly #host: Host;
+  readonly #host: SimulatedHost;
   readonly #slow = new Map<NodeId, Set<RandomImpairment>>();
   /** The nodes that are restarting. Further faults on such a node wait until it is up. */
   readonly #starting = new Map<NodeId, Promise<void>>();
 
-  constructor(nodes: ReadonlyMap<NodeId, SimulatedNode>, network: SimulatedNetwork, host: Host) {
+  constructor(nodes: ReadonlyMap<NodeId, SimulatedNode>, network: SimulatedNetwork, host: SimulatedHost) {
     this.#nodes = nodes;
     this.#network = network;
     this.#host = host;
   }
 
-  async kill(id: NodeId): Promise<Undo> {
+  async kill(id: NodeId): Promise<UndoFault> {
     if (this.#starting.has(id)) await this.#starting.get(id);
     const node = this.#nodes.get(id)!;
     node.kill();
@@ -80,18 +82,18 @@ export class SimulatedCluster implements Cluster {
    * Does nothing. Only models of real systems get this fault, and a model keeps sending heartbeats when
    * another process of the system dies.
    */
-  async killProcess(): Promise<Undo> {
+  async killProcess(): Promise<UndoFault> {
     return async () => undefined;
   }
 
-  async pause(id: NodeId): Promise<Undo> {
+  async pause(id: NodeId): Promise<UndoFault> {
     if (this.#starting.has(id)) await this.#starting.get(id);
     const { pauseState } = this.#nodes.get(id)!;
     pauseState.pause();
     return async () => pauseState.resume();
   }
 
-  async stall(id: NodeId, length: Ms): Promise<Undo> {
+  async stall(id: NodeId, length: Ms): Promise<UndoFault> {
     if (this.#starting.has(id)) await this.#starting.get(id);
     const began = Promise.withResolvers<void>();
     const ended = Promise.withResolvers<void>();
@@ -100,12 +102,12 @@ export class SimulatedCluster implements Cluster {
     return () => ended.promise;
   }
 
-  async busy(cores: number): Promise<Undo> {
+  async busy(cores: number): Promise<UndoFault> {
     this.#host.busy(cores);
     return async () => this.#host.busy(-cores);
   }
 
-  async slow(id: NodeId, law: string): Promise<Undo> {
+  async slow(id: NodeId, law: string): Promise<UndoFault> {
     const added = createProcessingDelay(law);
     const active = this.#slow.get(id) ?? new Set();
     this.#slow.set(id, active);
@@ -117,13 +119,13 @@ export class SimulatedCluster implements Cluster {
     return async () => change(() => active.delete(added));
   }
 
-  async clock(): Promise<Undo> {
+  async clock(): Promise<UndoFault> {
     // There is nothing to do here: timers must know of clock changes in advance, so node clocks are computed
     // from the plan.
     return async () => undefined;
   }
 
-  async impairment(links: readonly Link[], impairment: LinkImpairment): Promise<Undo> {
+  async impairment(links: readonly Link[], impairment: LinkImpairment): Promise<UndoFault> {
     // Copy the impairment, because two fault events may share one object and the set compares by identity.
     const added = { ...impairment };
     this.#network.add(links, added);

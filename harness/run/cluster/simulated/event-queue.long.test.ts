@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
 import { fc, prop } from '../../../dev/testing/scenarios.ts';
-import { EventQueue, QueuedEvent, RANK } from './event-queue.ts';
+import { EventQueue, QueuedEvent, SAME_TIME_EVENT_RANK } from './event-queue.ts';
 
 class Note extends QueuedEvent {
   readonly #happened: () => void;
@@ -17,7 +17,7 @@ class Note extends QueuedEvent {
 
 const change = fc.record({
   at: fc.oneof(fc.integer({ min: 0, max: 20 }), fc.integer({ min: 0, max: 200_000 })),
-  rank: fc.constantFrom(RANK.work, RANK.after, RANK.harness),
+  rank: fc.constantFrom(SAME_TIME_EVENT_RANK.work, SAME_TIME_EVENT_RANK.after, SAME_TIME_EVENT_RANK.harness),
   cancel: fc.nat({ max: 30 }),
   run: fc.nat({ max: 3 }),
 });

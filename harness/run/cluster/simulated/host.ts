@@ -5,9 +5,9 @@ import type { Ms, NodeId, TrialPlan } from '../../../base/model.ts';
 import { type Distribution, parseDistribution } from '../../../base/stats/distributions.ts';
 import type { Rng } from '../../../base/stats/random.ts';
 import { WAIT_PER_CORE } from '../../../catalogue/faults/busy.ts';
-import { type EventQueue, later } from './event-queue.ts';
+import { addRoundedDelay, type EventQueue } from './event-queue.ts';
 
-export class Host {
+export class SimulatedHost {
   readonly #queue: EventQueue;
   readonly #random: Rng;
   readonly #restart: Distribution;
@@ -34,7 +34,7 @@ export class Host {
     if (this.#restart.mean === 0) return undefined;
     const now = this.#queue.now();
     // The random stream is keyed by the current time, so that the node's other faults do not affect it.
-    const at = later(now, this.#restart.sample(this.#random.fork('restart', id, now)));
+    const at = addRoundedDelay(now, this.#restart.sample(this.#random.fork('restart', id, now)));
     return new Promise((resolve) => this.#queue.at(Math.min(at, this.#end), resolve));
   }
 }

@@ -1,6 +1,6 @@
 /** Queues the messages that a simulated node cannot handle yet, because it is slow or paused. */
 import type { Ms } from '../../../base/model.ts';
-import { QueuedEvent, type VirtualTime, wholeMicros } from './event-queue.ts';
+import { ceilToMicrosecond, QueuedEvent, type VirtualTimeScheduler } from './event-queue.ts';
 
 /** A message that a node cannot handle yet. */
 export interface WaitingMessage {
@@ -10,14 +10,14 @@ export interface WaitingMessage {
 }
 
 /** The messages that a node has received but not yet handled. They are handled one at a time, in order. */
-export class Inbox {
-  readonly #queue: VirtualTime;
+export class NodeInbox {
+  readonly #queue: VirtualTimeScheduler;
   readonly #isPaused: () => boolean;
   #waiting: PendingMessage[] = [];
   /** The node handles no message before this time. */
   busyUntil: Ms = 0;
 
-  constructor(queue: VirtualTime, isPaused: () => boolean) {
+  constructor(queue: VirtualTimeScheduler, isPaused: () => boolean) {
     this.#queue = queue;
     this.#isPaused = isPaused;
   }
@@ -38,7 +38,7 @@ export class Inbox {
    * @returns The time at which the work will be finished.
    */
   schedule(ready: Ms, work: Ms): Ms {
-    this.busyUntil = wholeMicros(Math.max(ready, this.busyUntil) + work);
+    this.busyUntil = ceilToMicrosecond(Math.max(ready, this.busyUntil) + work);
     return this.busyUntil;
   }
 
@@ -70,9 +70,9 @@ class PendingMessage extends QueuedEvent {
   readonly message: WaitingMessage;
   readonly ready: Ms;
   readonly work: Ms;
-  readonly #inbox: Inbox;
+  readonly #inbox: NodeInbox;
 
-  constructor(inbox: Inbox, message: WaitingMessage, ready: Ms, work: Ms) {
+  constructor(inbox: NodeInbox, message: WaitingMessage, ready: Ms, work: Ms) {
     super();
     this.#inbox = inbox;
     this.message = message;

@@ -1,36 +1,36 @@
 /** Tests the behaviour that all simulated links share, regardless of transport. */
 import { describe, expect, test } from 'vitest';
 import type { LinkImpairment, RandomImpairment } from '../../../base/model.ts';
-import type { VirtualTime } from './event-queue.ts';
+import type { VirtualTimeScheduler } from './event-queue.ts';
 import {
-  Copy,
-  delaysDiffer,
-  Flight,
+  computeJitteredLatency,
+  DuplicateMessage,
+  hasDelayChanged,
+  InFlightMessage,
   type LinkCallbacks,
   type LinkConditions,
-  latencyOf,
   SimulatedLink,
 } from './link.ts';
-import { type ActiveImpairments, randomImpairments } from './randomness.ts';
+import { collectRandomImpairments, type RandomImpairmentSet } from './randomness.ts';
 
 /** Records what a transport is asked to do. */
 class RecordingLink extends SimulatedLink {
-  readonly taken: { flight: Flight; chance: number }[] = [];
-  readonly arrived: Flight[] = [];
+  readonly taken: { flight: InFlightMessage; chance: number }[] = [];
+  readonly arrived: InFlightMessage[] = [];
   readonly changes: { before: LinkConditions; after: LinkConditions }[] = [];
 
-  constructor(draws?: ActiveImpairments, catchUp = () => {}) {
-    super({ catchUp } as VirtualTime, {} as LinkCallbacks, draws);
+  constructor(draws?: RandomImpairmentSet, catchUp = () => {}) {
+    super({ catchUp } as VirtualTimeScheduler, {} as LinkCallbacks, draws);
   }
 
   senderStopped(): void {}
   observerStopped(): void {}
 
-  arrive(flight: Flight): void {
+  arrive(flight: InFlightMessage): void {
     this.arrived.push(flight);
   }
 
-  held(): Flight[] {
+  held(): InFlightMessage[] {
     return [];
   }
 
@@ -38,7 +38,7 @@ class RecordingLink extends SimulatedLink {
     return Number.POSITIVE_INFINITY;
   }
 
-  protected take(flight: Flight, chance: number): void {
+  protected take(flight: InFlightMessage, chance: number): void {
     this.taken.push({ flight, chance });
   }
 
@@ -57,7 +57,7 @@ const HEALTHY = {
 };
 
 /** Heartbeat 7 of incarnation 2, sent at 700 ms over a link that takes 3 ms. */
-const flightOn = (link: SimulatedLink) => new Flight(link, 7, 700, 2, 3, 0.25);
+const flightOn = (link: SimulatedLink) => new InFlightMessage(link, 7, 700, 2, 3, 0.25);
 
 describe('conditions', () => {
   test.each<[LinkImpairment, Partial<LinkConditions>]>([
@@ -98,7 +98,7 @@ describe('conditions', () => {
     [{ jitter: 1 }, true],
     [{ loss: 0.5, rate: 1 }, false],
   ])('a change to %j reschedules heartbeats: %s', (change, expected) => {
-    expect(delaysDiffer(HEALTHY, { ...HEALTHY, ...change })).toBe(expected);
+    expect(hasDelayChanged(HEALTHY, { ...HEALTHY, ...change })).toBe(expected);
   });
 });
 
@@ -114,7 +114,7 @@ test.each([
   [5, 10, 0.25, 0],
   [5, 10, 0.3, 1],
 ])('a latency of %d ± %d ms with the random number %d takes %d ms', (latency, jitter, chance, expected) => {
-  expect(latencyOf({ ...HEALTHY, latency, jitter }, chance)).toBe(expected);
+  expect(computeJitteredLatency({ ...HEALTHY, latency, jitter }, chance)).toBe(expected);
 });
 
 describe('random impairments', () => {
@@ -126,7 +126,7 @@ describe('random impairments', () => {
 
   function carry(impairments: LinkImpairment[], numbers?: Float64Array) {
     const link = new RecordingLink(
-      randomImpairments(draws.map((draw) => ({ draw, faultEvent: { from: 0, until: 1 } }))),
+      collectRandomImpairments(draws.map((draw) => ({ draw, faultEvent: { from: 0, until: 1 } }))),
     );
     for (const impairment of impairments) link.set(impairment);
     link.carry(flightOn(link), 0.75, numbers);
@@ -170,7 +170,7 @@ describe('a heartbeat in flight', () => {
     flight.wait = 1.5;
     flight.work = Float64Array.of(0.5, 1);
     const copy = flight.copy(10);
-    expect(copy).toBeInstanceOf(Copy);
+    expect(copy).toBeInstanceOf(DuplicateMessage);
     expect({ ...copy }).toEqual({ ...flight, travel: 13 });
   });
 });

@@ -7,7 +7,7 @@ import { EventQueue } from './event-queue.ts';
 import { HeartbeatSender } from './heartbeat-sender.ts';
 import type { SimulatedLink } from './link.ts';
 import { OneShotLink } from './oneshot.ts';
-import { SlotRandom, uniform } from './randomness.ts';
+import { drawUniform, PerSlotRandom } from './randomness.ts';
 import { StreamLink } from './stream.ts';
 
 const OWN: Ms = 0.5;
@@ -35,9 +35,9 @@ function trial(
   };
   const random = new Rng(1, transport);
   const randomness = {
-    travel: new SlotRandom(random, () => OWN),
-    jitter: new SlotRandom(random.fork('jitter'), uniform),
-    loss: new SlotRandom(random.fork('loss'), uniform),
+    travel: new PerSlotRandom(random, () => OWN),
+    jitter: new PerSlotRandom(random.fork('jitter'), drawUniform),
+    loss: new PerSlotRandom(random.fork('loss'), drawUniform),
     draws: undefined,
     wait: undefined,
     work: undefined,

@@ -6,7 +6,7 @@ import { differences, figuresOf } from '../../../dev/testing/parity.ts';
 import { anyScenario, fc, planned, prop } from '../../../dev/testing/scenarios.ts';
 import { simulated } from '../../../dev/testing/simulated.ts';
 import { deliveryIn } from '../../../dev/testing/trials.ts';
-import { type Refuses, SIMULATED } from '../cluster.ts';
+import { SIMULATED_CAPABILITIES, type UnsupportedCapabilityCheck } from '../cluster.ts';
 
 testParity('simulated', { count: 0, detection: 5 });
 
@@ -18,7 +18,8 @@ const usual = anyScenario('100ms', '50ms').map((given) => ({
 
 prop.prop([usual, fc.nat()], { numRuns: 40 })('any combination of faults', async (given, seed) => {
   const transport = given.heartbeat?.transport ?? 'oneshot';
-  const refuses: Refuses = (capability) => SIMULATED.refuses(capability, transport);
+  const refuses: UnsupportedCapabilityCheck = (capability) =>
+    SIMULATED_CAPABILITIES.refuses(capability, transport);
   const run = (pattern?: 'push') => {
     const heartbeat = { ...given.heartbeat, ...(pattern && { pattern }) };
     const { plans, problems } = planned({ ...given, heartbeat }, seed, refuses);

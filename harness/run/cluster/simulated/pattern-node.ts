@@ -12,28 +12,28 @@ import type {
 } from '../../../catalogue/patterns/define.ts';
 import { Schedule } from '../../../catalogue/patterns/schedule.ts';
 import type { PatternRecorder } from '../../../trace/pattern-recorder.ts';
-import type { UndeclaredBytes } from '../undeclared-bytes.ts';
-import { later, type QueuedEvent } from './event-queue.ts';
+import type { UndeclaredBytesEstimator } from '../undeclared-bytes.ts';
+import { addRoundedDelay, type QueuedEvent } from './event-queue.ts';
 import type { WaitingMessage } from './inbox.ts';
-import { Flight, type LinkCallbacks, type SimulatedLink } from './link.ts';
-import { type NodeEnvironment, type NodeTimer, type NodeTiming, SimulatedNode } from './node.ts';
-import type { ActiveImpairments } from './randomness.ts';
+import { InFlightMessage, type LinkCallbacks, type SimulatedLink } from './link.ts';
+import { type NodeEnvironment, type NodeTimer, type NodeTimingFaults, SimulatedNode } from './node.ts';
+import type { RandomImpairmentSet } from './randomness.ts';
 
-export interface PatternEnvironment extends NodeEnvironment {
+export interface PatternNodeEnvironment extends NodeEnvironment {
   readonly recorder: PatternRecorder;
   /** All nodes, indexed by node number. */
-  readonly peers: readonly SimulatedPeer[];
+  readonly peers: readonly SimulatedPatternNode[];
   /** Returns the link that a message must pass through, or undefined if only the base latency applies. */
   link(from: NodeNumber, to: NodeNumber): SimulatedLink | undefined;
   /** All random impairments that links may have during the trial, or undefined if there are none. */
-  readonly draws: ActiveImpairments | undefined;
+  readonly draws: RandomImpairmentSet | undefined;
   /** The distribution of a link's base latency. */
   readonly delay: Distribution;
   /** The distribution of the delay with which timers fire. */
   readonly lag: Distribution;
   /** The size of each message in bytes, excluding its payload. */
   readonly headerBytes: number;
-  readonly undeclared: UndeclaredBytes;
+  readonly undeclared: UndeclaredBytesEstimator;
   /**
    * Whether the protocol forms its own opinions. If so, received heartbeats are not recorded for detectors.
    */
@@ -51,7 +51,7 @@ export interface PatternEnvironment extends NodeEnvironment {
   }): void;
 }
 
-export class SimulatedPeer extends SimulatedNode implements PatternNode {
+export class SimulatedPatternNode extends SimulatedNode implements PatternNode {
   /**
    * Whether no fault ever affects this node. Most nodes of a large cluster can then take a fast path for each
    * event.
@@ -64,11 +64,11 @@ export class SimulatedPeer extends SimulatedNode implements PatternNode {
   #currentMessage!: PatternMessage;
   /** The random stream for the protocol itself, and for the delays of its messages and timers. */
   readonly #random: Rng;
-  readonly #environment: PatternEnvironment;
+  readonly #environment: PatternNodeEnvironment;
   #incarnationState!: IncarnationState;
   readonly size: number;
   readonly #offset: Ms;
-  readonly #work: ActiveImpairments | undefined;
+  readonly #work: RandomImpairmentSet | undefined;
   readonly #create: (node: PatternNode) => Handlers;
   /** A separate random stream for faults, so that faults do not change any other random numbers. */
   readonly #faultRandom: Rng;
@@ -77,11 +77,11 @@ export class SimulatedPeer extends SimulatedNode implements PatternNode {
   #distrusted = new Map<NodeNumber, OpinionState>();
 
   constructor(
-    environment: PatternEnvironment,
+    environment: PatternNodeEnvironment,
     { id, offset }: { readonly id: NodeId; readonly offset: Ms },
     self: NodeNumber,
     size: number,
-    timing: NodeTiming & { readonly isCalm: boolean },
+    timing: NodeTimingFaults & { readonly isCalm: boolean },
     random: Rng,
     create: (node: PatternNode) => Handlers,
   ) {
@@ -133,7 +133,7 @@ export class SimulatedPeer extends SimulatedNode implements PatternNode {
   }
 
   set(timer: Timer, delay: Ms): void {
-    if (this.isFaultFree) this.queue.put(later(this.queue.now() + delay, this.latenessOf()), timer);
+    if (this.isFaultFree) this.queue.put(addRoundedDelay(this.queue.now() + delay, this.latenessOf()), timer);
     else this.wakeAt(this.now() + delay, timer);
   }
 
@@ -162,11 +162,11 @@ export class SimulatedPeer extends SimulatedNode implements PatternNode {
     const travel = delay.sample(this.#random);
     const link = this.#environment.link(this.self, to);
     if (link === undefined) {
-      this.queue.put(later(now, travel), letter);
+      this.queue.put(addRoundedDelay(now, travel), letter);
       return;
     }
     const random = this.#faultRandom;
-    const parcel = new Parcel(link, letter, travel, random.float(), size);
+    const parcel = new InFlightPatternMessage(link, letter, travel, random.float(), size);
     link.carry(parcel, random.float(), draws?.numbersNow(random));
   }
 
@@ -229,7 +229,7 @@ export class SimulatedPeer extends SimulatedNode implements PatternNode {
     return wait === 0 ? late : late + this.#faultRandom.exponential(wait);
   }
 
-  protected override workOn(_: NodeTimer, work: ActiveImpairments): Ms {
+  protected override workOn(_: NodeTimer, work: RandomImpairmentSet): Ms {
     return work.delay(work.numbersNow(this.#faultRandom));
   }
 
@@ -249,10 +249,10 @@ class Timer implements NodeTimer, PatternTimer {
   after: QueuedEvent | undefined = undefined;
   isWorkDone = false;
   readonly fire: () => void;
-  readonly #node: SimulatedPeer;
+  readonly #node: SimulatedPatternNode;
   readonly #incarnation: number;
 
-  constructor(node: SimulatedPeer, fire: () => void) {
+  constructor(node: SimulatedPatternNode, fire: () => void) {
     this.fire = fire;
     this.#node = node;
     this.#incarnation = node.incarnation;
@@ -287,14 +287,14 @@ interface IncarnationState {
 
 /**
  * A protocol message. The message is also the event of its own arrival, unless a link carries it in a
- * `Parcel`.
+ * `InFlightPatternMessage`.
  */
 class PatternMessage implements QueuedEvent, WaitingMessage {
   at: Ms = 0;
   ticket = 0;
   before: QueuedEvent | undefined = undefined;
   after: QueuedEvent | undefined = undefined;
-  readonly to: SimulatedPeer;
+  readonly to: SimulatedPatternNode;
   readonly from: NodeNumber;
   readonly life: IncarnationState;
   readonly kind: string;
@@ -304,7 +304,7 @@ class PatternMessage implements QueuedEvent, WaitingMessage {
   number = 0;
 
   constructor(
-    to: SimulatedPeer,
+    to: SimulatedPatternNode,
     from: NodeNumber,
     life: IncarnationState,
     kind: string,
@@ -348,7 +348,7 @@ class PatternMessage implements QueuedEvent, WaitingMessage {
 }
 
 /** A protocol message in flight on a simulated link. */
-export class Parcel extends Flight {
+export class InFlightPatternMessage extends InFlightMessage {
   readonly letter: PatternMessage;
   readonly bytes: number;
 
@@ -358,31 +358,31 @@ export class Parcel extends Flight {
     this.bytes = bytes;
   }
 
-  override copy(after: Ms): Parcel {
-    return new Parcel(this.link, this.letter, this.travel + after, this.chance, this.bytes);
+  override copy(after: Ms): InFlightPatternMessage {
+    return new InFlightPatternMessage(this.link, this.letter, this.travel + after, this.chance, this.bytes);
   }
 }
 
 /** Forwards the events of a link, such as arrivals and losses, to the receiving protocol node. */
-export class Delivery implements LinkCallbacks {
-  readonly #to: SimulatedPeer;
+export class PatternLinkCallbacks implements LinkCallbacks {
+  readonly #to: SimulatedPatternNode;
   readonly #opened: (at: Ms) => void;
 
-  constructor(to: SimulatedPeer, opened: (at: Ms) => void) {
+  constructor(to: SimulatedPatternNode, opened: (at: Ms) => void) {
     this.#to = to;
     this.#opened = opened;
   }
 
-  arrived(parcel: Flight): void {
-    this.#to.arrived((parcel as Parcel).letter);
+  arrived(parcel: InFlightMessage): void {
+    this.#to.arrived((parcel as InFlightPatternMessage).letter);
   }
 
   willArrive(): void {
     throw new Error('messages of patterns influence one another, so none is certain to arrive');
   }
 
-  lost(parcel: Flight): void {
-    this.#to.lost((parcel as Parcel).letter);
+  lost(parcel: InFlightMessage): void {
+    this.#to.lost((parcel as InFlightPatternMessage).letter);
   }
 
   opened(at: Ms): void {

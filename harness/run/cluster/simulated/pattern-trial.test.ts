@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { loadPattern } from '../../../catalogue/patterns/load.ts';
 import { planned } from '../../../dev/testing/scenarios.ts';
 import { resolvePatterns } from '../../../judge/candidates/patterns.ts';
-import { simulatePattern } from './pattern-trial.ts';
+import { simulatePatternTrial } from './pattern-trial.ts';
 
 const undisturbed = { stopped: () => false, reached: () => undefined };
 
@@ -17,7 +17,7 @@ test('a listener hears of every message, and whether it arrived', async () => {
   const heard: { from: number; to: number; sentAt: number; at: number | undefined }[] = [];
   const message = (delivered: (typeof heard)[number]) => void heard.push(delivered);
   const plan = { ...plans[0]!, pattern: patterns[0]! };
-  const { traffic } = await simulatePattern(plan, await loadPattern(patterns[0]!), patterns[0]!.params, {
+  const { traffic } = await simulatePatternTrial(plan, await loadPattern(patterns[0]!), patterns[0]!.params, {
     ...undisturbed,
     message,
   });

@@ -1,12 +1,12 @@
 import type { Ms } from '../../../base/model.ts';
-import { later, QueuedEvent, type VirtualTime } from './event-queue.ts';
+import { addRoundedDelay, QueuedEvent, type VirtualTimeScheduler } from './event-queue.ts';
 
 /**
  * Tracks whether a node is paused or stalled. If several faults overlap, the node resumes when the last fault
  * ends.
  */
 export class PauseState {
-  readonly #queue: VirtualTime;
+  readonly #queue: VirtualTimeScheduler;
   readonly #resumed: (since: Ms, byStall: boolean) => void;
   #pauseCount = 0;
   #stall: { readonly over: QueuedEvent; readonly ended: () => void } | undefined;
@@ -21,7 +21,7 @@ export class PauseState {
    * @param resumed Called when the node runs again, with the time at which it stopped and whether a stall was
    * involved.
    */
-  constructor(queue: VirtualTime, resumed: (since: Ms, byStall: boolean) => void) {
+  constructor(queue: VirtualTimeScheduler, resumed: (since: Ms, byStall: boolean) => void) {
     this.#queue = queue;
     this.#resumed = resumed;
   }
@@ -59,7 +59,7 @@ export class PauseState {
         this.#thaw();
       });
       this.#stall = { over, ended };
-      this.#queue.put(later(this.#queue.now(), length), over);
+      this.#queue.put(addRoundedDelay(this.#queue.now(), length), over);
       began();
     };
     const drop = (): void => {

@@ -4,28 +4,28 @@
  */
 import type { Ms, NodeId } from '../../../base/model.ts';
 import type { TrialRecorder } from '../../../trace/trial-recorder.ts';
-import { type Heartbeat, Push, type PushContext } from '../push.ts';
+import { type Heartbeat, PushHeartbeatScheduler, type PushSchedulerContext } from '../push.ts';
 import { QueuedEvent } from './event-queue.ts';
 import type { HeartbeatSender } from './heartbeat-sender.ts';
-import { Copy, type Flight, type Incoming } from './link.ts';
-import { type NodeEnvironment, type NodeTimer, type NodeTiming, SimulatedNode } from './node.ts';
-import type { ActiveImpairments, SlotNumberSource, SlotRandom } from './randomness.ts';
+import { DuplicateMessage, type IncomingLink, type InFlightMessage } from './link.ts';
+import { type NodeEnvironment, type NodeTimer, type NodeTimingFaults, SimulatedNode } from './node.ts';
+import type { ImpairmentRandomSource, PerSlotRandom, RandomImpairmentSet } from './randomness.ts';
 
 /** The random streams for a node's timers, indexed by heartbeat slot. */
 interface TimerRandomness {
   /** The delay with which timers fire, or undefined if they fire on time. */
-  readonly late: SlotRandom | undefined;
+  readonly late: PerSlotRandom | undefined;
   /**
    * How long timers wait for the CPU, as a multiple of the mean wait. Undefined if no fault keeps the host
    * busy.
    */
-  readonly wait: SlotRandom | undefined;
+  readonly wait: PerSlotRandom | undefined;
   /** The numbers for the processing time of timers. Undefined if the node is never slow. */
-  readonly work: SlotNumberSource | undefined;
+  readonly work: ImpairmentRandomSource | undefined;
 }
 
 /** Hooks that let a test follow an observer while the trial runs. */
-export interface Witness {
+export interface ObserverTestHooks {
   heard(from: NodeId, message: Heartbeat, at: Ms): void;
   /** Called when the node detects that it did not run between `from` and `until`. */
   froze(from: Ms, until: Ms): void;
@@ -37,27 +37,27 @@ export interface Witness {
 
 interface PushEnvironment extends NodeEnvironment {
   readonly recorder: TrialRecorder;
-  readonly witness?: ((node: SimulatedPushNode) => Witness) | undefined;
+  readonly witness?: ((node: SimulatedPushNode) => ObserverTestHooks) | undefined;
 }
 
 export class SimulatedPushNode extends SimulatedNode {
   /** One sender for each observer of this node. */
   readonly outgoing: HeartbeatSender[] = [];
   /** The links from the peers that this node monitors. */
-  readonly incoming: Incoming[] = [];
+  readonly incoming: IncomingLink[] = [];
   readonly #environment: PushEnvironment;
   readonly #offset: Ms;
-  readonly #work: ActiveImpairments | undefined;
+  readonly #work: RandomImpairmentSet | undefined;
   readonly #random: TimerRandomness;
   readonly #timer: HeartbeatTimer;
-  #scheduler!: Push;
-  #witness: Witness | undefined;
+  #scheduler!: PushHeartbeatScheduler;
+  #witness: ObserverTestHooks | undefined;
 
   constructor(
     environment: PushEnvironment,
     id: NodeId,
     offset: Ms,
-    timing: NodeTiming,
+    timing: NodeTimingFaults,
     random: TimerRandomness,
   ) {
     super(environment, id, timing);
@@ -75,7 +75,7 @@ export class SimulatedPushNode extends SimulatedNode {
     for (const incomingLink of this.incoming)
       incomingLink.observation = recorder.startObservation(incomingLink.link, this.since);
     this.#witness = witness?.(this);
-    this.#scheduler = new Push(this.#context());
+    this.#scheduler = new PushHeartbeatScheduler(this.#context());
     this.#scheduler.start(this.readClock(this.since));
   }
 
@@ -107,7 +107,7 @@ export class SimulatedPushNode extends SimulatedNode {
   }
 
   /** Receives a heartbeat, and handles, queues or drops it depending on the node's state. */
-  arrived(from: Incoming, flight: Flight): void {
+  arrived(from: IncomingLink, flight: InFlightMessage): void {
     if (!this.alive || flight.sentAt < this.since) {
       this.#recordUnseen(from, flight);
       return;
@@ -126,12 +126,12 @@ export class SimulatedPushNode extends SimulatedNode {
   }
 
   /** Records, at send time, a heartbeat that is certain to be received at time `at`. */
-  hears({ observation }: Incoming, seq: number, sentAt: Ms, at: Ms, incarnation: number): void {
+  hears({ observation }: IncomingLink, seq: number, sentAt: Ms, at: Ms, incarnation: number): void {
     this.#environment.recorder.heard(observation, seq, sentAt, at, incarnation);
   }
 
-  lost({ link, observation }: Incoming, flight: Flight): void {
-    if (flight instanceof Copy) return;
+  lost({ link, observation }: IncomingLink, flight: InFlightMessage): void {
+    if (flight instanceof DuplicateMessage) return;
     const { recorder } = this.#environment;
     const { seq, sentAt } = flight;
     if (!this.alive || sentAt < this.since) recorder.unseen(link, seq, sentAt);
@@ -144,7 +144,7 @@ export class SimulatedPushNode extends SimulatedNode {
     return (late === undefined ? 0 : late.at(slot)) + (mean === 0 ? 0 : mean * wait!.at(slot));
   }
 
-  protected override workOn({ slot }: HeartbeatTimer, work: ActiveImpairments): Ms | undefined {
+  protected override workOn({ slot }: HeartbeatTimer, work: RandomImpairmentSet): Ms | undefined {
     return this.outgoing.length > 0 ? work.delay(this.#random.work!.at(slot)) : undefined;
   }
 
@@ -157,17 +157,22 @@ export class SimulatedPushNode extends SimulatedNode {
     super.catchUp(after);
   }
 
-  #recordUnseen({ link }: Incoming, flight: Flight): void {
-    if (!(flight instanceof Copy)) this.#environment.recorder.unseen(link, flight.seq, flight.sentAt);
+  #recordUnseen({ link }: IncomingLink, flight: InFlightMessage): void {
+    if (!(flight instanceof DuplicateMessage))
+      this.#environment.recorder.unseen(link, flight.seq, flight.sentAt);
   }
 
-  #recordHeard({ link, observation }: Incoming, { seq, sentAt, incarnation }: Flight, at: Ms): void {
+  #recordHeard(
+    { link, observation }: IncomingLink,
+    { seq, sentAt, incarnation }: InFlightMessage,
+    at: Ms,
+  ): void {
     // The trace stores true time, because each node's clock can be reconstructed from the plan.
     this.#environment.recorder.heard(observation, seq, sentAt, at, incarnation);
     this.#witness?.heard(link.from, { kind: 'heartbeat', seq, sentAt, incarnation }, at);
   }
 
-  #context(): PushContext {
+  #context(): PushSchedulerContext {
     const { interval } = this.#environment;
     return {
       interval,

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { parseDistribution } from '../../../base/stats/distributions.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { fc, prop } from '../../../dev/testing/scenarios.ts';
-import { normal, SlotRandom, uniform } from './randomness.ts';
+import { drawStandardNormal, drawUniform, PerSlotRandom } from './randomness.ts';
 
 const far = fc.integer({ min: -3000, max: 3000 });
 
@@ -12,12 +12,12 @@ prop.prop([
   fc.constantFrom('exponential:mean=5ms', 'normal:mean=0ms,sd=3ms'),
 ])('a slot has the same number, whichever slots were used before', (slots, distribution) => {
   const { sample } = parseDistribution(distribution);
-  const chance = new SlotRandom(new Rng(1), sample);
-  for (const slot of slots) expect(chance.at(slot)).toBe(new SlotRandom(new Rng(1), sample).at(slot));
+  const chance = new PerSlotRandom(new Rng(1), sample);
+  for (const slot of slots) expect(chance.at(slot)).toBe(new PerSlotRandom(new Rng(1), sample).at(slot));
 });
 
 test('slots are independent, also across blocks', () => {
-  const chance = new SlotRandom(new Rng(2), normal);
+  const chance = new PerSlotRandom(new Rng(2), drawStandardNormal);
   const drawn = Array.from({ length: 50_000 }, (_, slot) => chance.at(slot));
   const mean = drawn.reduce((sum, x) => sum + x, 0) / drawn.length;
   expect(Math.abs(mean)).toBeLessThan(4 / Math.sqrt(drawn.length));
@@ -29,7 +29,7 @@ test('slots are independent, also across blocks', () => {
 });
 
 test('distant slots are as fast as near ones', () => {
-  const chance = new SlotRandom(new Rng(3), uniform);
+  const chance = new PerSlotRandom(new Rng(3), drawUniform);
   const since = process.cpuUsage().user;
   for (let i = 1; i < 1000; i++) chance.at(i * 1e12);
   expect(process.cpuUsage().user - since).toBeLessThan(2e6);

@@ -13,7 +13,7 @@ const MAX_RANDOM_DELAY_MS: Ms = 1e13;
  * Two random numbers for each kind of impairment: a uniform number in [0, 1) that decides whether it applies,
  * and a standard normal number that decides its size.
  */
-export type SlotNumbers = Float64Array;
+export type ImpairmentRandomNumbers = Float64Array;
 
 interface ImpairmentKind {
   readonly name: string;
@@ -23,7 +23,7 @@ interface ImpairmentKind {
 /**
  * The random impairments that a plan contains for one link or node, and which of them are currently active.
  */
-export class ActiveImpairments {
+export class RandomImpairmentSet {
   readonly #kinds: readonly ImpairmentKind[];
   #active: { readonly draw: RandomImpairment; readonly kind: number }[] = [];
 
@@ -35,23 +35,23 @@ export class ActiveImpairments {
   }
 
   /** Returns a copy for another link, with the same kinds and no active impairments. */
-  fresh(): ActiveImpairments {
-    return new ActiveImpairments(this.#kinds);
+  fresh(): RandomImpairmentSet {
+    return new RandomImpairmentSet(this.#kinds);
   }
 
   /**
    * Creates a source of per-slot random numbers. Each kind has its own stream, so that no kind affects
    * another.
    */
-  numbersFrom(random: Rng): SlotNumberSource {
+  numbersFrom(random: Rng): ImpairmentRandomSource {
     const names = this.#kinds.map(({ name }) => name);
-    return new SlotNumberSource(
+    return new ImpairmentRandomSource(
       names.map((name, i) => random.fork(name, names.slice(0, i).filter((n) => n === name).length)),
     );
   }
 
   /** Draws the numbers for each kind immediately, for messages that follow no schedule. */
-  numbersNow(random: Rng): SlotNumbers {
+  numbersNow(random: Rng): ImpairmentRandomNumbers {
     const numbers = new Float64Array(2 * this.#kinds.length);
     for (let i = 0; i < numbers.length; i += 2) {
       numbers[i] = random.float();
@@ -70,7 +70,7 @@ export class ActiveImpairments {
   }
 
   /** Returns the sum of all active random delays. */
-  delay(numbers: SlotNumbers): Ms {
+  delay(numbers: ImpairmentRandomNumbers): Ms {
     let sum = 0;
     for (const { draw, kind } of this.#active) {
       if (draw.adds === 'delay') sum += this.#computeDelay(draw, kind, numbers) ?? 0;
@@ -79,30 +79,30 @@ export class ActiveImpairments {
   }
 
   /** Returns, for each duplicate of a message, how long after the original it arrives. */
-  copies(numbers: SlotNumbers): Ms[] {
+  copies(numbers: ImpairmentRandomNumbers): Ms[] {
     return this.#active.flatMap(({ draw, kind }) =>
       draw.adds === 'copy' ? (this.#computeDelay(draw, kind, numbers) ?? []) : [],
     );
   }
 
-  #computeDelay({ share }: RandomImpairment, kind: number, numbers: SlotNumbers): Ms | undefined {
+  #computeDelay({ share }: RandomImpairment, kind: number, numbers: ImpairmentRandomNumbers): Ms | undefined {
     if (numbers[2 * kind]! >= share) return undefined;
     return Math.min(MAX_RANDOM_DELAY_MS, this.#kinds[kind]!.law.ofNormal(numbers[2 * kind + 1]!));
   }
 }
 
 /** Provides each slot's random numbers for every kind of impairment, whether or not that kind is active. */
-export class SlotNumberSource {
-  readonly #applies: readonly SlotRandom[];
-  readonly #sizes: readonly SlotRandom[];
+export class ImpairmentRandomSource {
+  readonly #applies: readonly PerSlotRandom[];
+  readonly #sizes: readonly PerSlotRandom[];
 
   /** @param streams One random stream for each kind of impairment. */
   constructor(streams: readonly Rng[]) {
-    this.#applies = streams.map((random) => new SlotRandom(random.fork('applies'), uniform));
-    this.#sizes = streams.map((random) => new SlotRandom(random.fork('size'), normal));
+    this.#applies = streams.map((random) => new PerSlotRandom(random.fork('applies'), drawUniform));
+    this.#sizes = streams.map((random) => new PerSlotRandom(random.fork('size'), drawStandardNormal));
   }
 
-  at(slot: number): SlotNumbers {
+  at(slot: number): ImpairmentRandomNumbers {
     const kinds = this.#applies.length;
     const numbers = new Float64Array(2 * kinds);
     for (let kind = 0; kind < kinds; kind++) {
@@ -114,12 +114,12 @@ export class SlotNumberSource {
 }
 
 /** Collects the random impairments of the given fault events. Returns undefined if there are none. */
-export function randomImpairments(
+export function collectRandomImpairments(
   faultEvents: readonly {
     readonly faultEvent: Pick<FaultEvent, 'from' | 'until'>;
     readonly draw: RandomImpairment;
   }[],
-): ActiveImpairments | undefined {
+): RandomImpairmentSet | undefined {
   if (faultEvents.length === 0) return undefined;
   const kinds = [...Map.groupBy(faultEvents, ({ draw }) => formatKindName(draw)).values()].flatMap(
     (sameKind) => {
@@ -131,7 +131,7 @@ export function randomImpairments(
       }));
     },
   );
-  return new ActiveImpairments(kinds);
+  return new RandomImpairmentSet(kinds);
 }
 
 /**
@@ -163,7 +163,7 @@ const BLOCK_SIZE = 1024;
  * Provides one random number for each heartbeat slot, regardless of which other slots are read. Reading in
  * ascending order is fastest.
  */
-export class SlotRandom {
+export class PerSlotRandom {
   readonly #random: Rng;
   readonly #draw: (random: Rng) => number;
   #block: Rng | undefined;
@@ -196,15 +196,15 @@ export class SlotRandom {
   }
 }
 
-export function uniform(random: Rng): number {
+export function drawUniform(random: Rng): number {
   return random.float();
 }
 
-export function normal(random: Rng): number {
+export function drawStandardNormal(random: Rng): number {
   return random.normal();
 }
 
 /** Draws from the exponential distribution with mean 1. */
-export function exponential(random: Rng): number {
+export function drawUnitExponential(random: Rng): number {
   return random.exponential(1);
 }

@@ -7,12 +7,12 @@ import type { FollowUp, GroupSum } from '../../../trace/follow-up.ts';
 import { packTrials, unpackTrials } from '../../../trace/packed-trials.ts';
 import type { RecordedGroup } from '../../../trace/run-traces.ts';
 import type { RecordedTrial, TracedRun } from '../../../trace/trace.ts';
-import type { TrialRequest } from '../trials.ts';
-import { runTask, type TaskOutcome } from './task.ts';
-import { SIMULATOR } from './trial.ts';
+import type { RunTrialsRequest } from '../trials.ts';
+import { runSimulationTask, type TrialResultOrFailure } from './task.ts';
+import { SIMULATOR_ENGINE_INFO } from './trial.ts';
 
 /** The input that all remote jobs of a scenario share. */
-export interface SimulationInput {
+export interface SharedJobInput {
   /**
    * The plain-data plans for the work after each trial (`followUp`), and for aggregating groups of trials
    * (`groups`).
@@ -21,7 +21,7 @@ export interface SimulationInput {
   readonly groups: unknown;
 }
 
-export interface SimulatedPiece {
+export interface SimulationJob {
   readonly plans: readonly TrialPlan[];
   /** Whether the worker should aggregate the trials. */
   readonly isGroup: boolean;
@@ -40,9 +40,9 @@ interface SimulatedTrials {
 }
 
 /** Sends the trials of one scenario to remote workers, and decodes their results. */
-export class RemoteSimulation {
-  readonly #work: Promise<RemoteWork<SimulatedPiece, SimulatedTrials>>;
-  readonly #groups: TrialRequest['scenarios'][number]['groups'];
+export class RemoteSimulationClient {
+  readonly #work: Promise<RemoteWork<SimulationJob, SimulatedTrials>>;
+  readonly #groups: RunTrialsRequest['scenarios'][number]['groups'];
 
   /**
    * Creates a remote simulation, or returns undefined if the scenario's protocol files cannot be sent to
@@ -50,24 +50,24 @@ export class RemoteSimulation {
    */
   static for(
     workers: RemoteWorkers,
-    { candidates, followUp, groups }: TrialRequest['scenarios'][number],
-  ): RemoteSimulation | undefined {
+    { candidates, followUp, groups }: RunTrialsRequest['scenarios'][number],
+  ): RemoteSimulationClient | undefined {
     const listFiles = (subjects: readonly (Candidate | Candidate['pattern'])[]): string[] =>
       subjects.flatMap((subject) => subject?.file ?? []);
     const patterns = listFiles(candidates.map(({ pattern }) => pattern));
     const allFiles = travelling(workers, [...patterns, ...listFiles(candidates)]);
-    if (allFiles) return new RemoteSimulation(workers, followUp, groups, allFiles);
+    if (allFiles) return new RemoteSimulationClient(workers, followUp, groups, allFiles);
     const patternFiles = travelling(workers, patterns);
-    return patternFiles && new RemoteSimulation(workers, undefined, undefined, patternFiles);
+    return patternFiles && new RemoteSimulationClient(workers, undefined, undefined, patternFiles);
   }
 
   private constructor(
     workers: RemoteWorkers,
     followUp: FollowUp | undefined,
-    groups: TrialRequest['scenarios'][number]['groups'],
+    groups: RunTrialsRequest['scenarios'][number]['groups'],
     files: UserFiles,
   ) {
-    const input: SimulationInput = { followUp: followUp?.plan, groups: groups?.plan };
+    const input: SharedJobInput = { followUp: followUp?.plan, groups: groups?.plan };
     this.#work = workers.begin('simulate', input, files);
     this.#groups = groups;
   }
@@ -76,13 +76,16 @@ export class RemoteSimulation {
    * Simulates trials on a worker.
    * @param isGroup Whether the trials form one group, as defined by `groupSize`.
    */
-  async run(plans: readonly TrialPlan[], isGroup: boolean): Promise<readonly TaskOutcome[] | RecordedGroup> {
+  async run(
+    plans: readonly TrialPlan[],
+    isGroup: boolean,
+  ): Promise<readonly TrialResultOrFailure[] | RecordedGroup> {
     const shouldAggregate = isGroup && this.#groups?.needsTrials(plans[0]!.trialIndex) === false;
     const job = { plans, isGroup: shouldAggregate, isEarly: this.#groups?.isEarly() ?? true };
     const { packed, followedUp, sums, failure } = await (await this.#work).run(job);
     if (sums !== undefined)
       return { trials: plans.map(({ trialIndex }) => trialIndex), packed: Buffer.from(packed!), sums };
-    const outcomes: TaskOutcome[] = packed
+    const outcomes: TrialResultOrFailure[] = packed
       ? unpackTrials(packed).map((trial, i) => ({ trial, followedUp: followedUp[i] }))
       : [];
     return failure ? [...outcomes, { failure }] : outcomes;
@@ -90,8 +93,8 @@ export class RemoteSimulation {
 }
 
 /** Runs one simulation job. This function runs on the worker. */
-export async function simulatePiece(
-  { plans, isGroup, isEarly }: SimulatedPiece,
+export async function runSimulationJob(
+  { plans, isGroup, isEarly }: SimulationJob,
   followUp: FollowUp | undefined,
   startSum: ((isEarly: boolean) => GroupSum) | undefined,
 ): Promise<SimulatedTrials> {
@@ -103,7 +106,7 @@ export async function simulatePiece(
   };
   const sum = isGroup ? startSum?.(isEarly) : undefined;
   const task = { plans, followUp: sum ? undefined : followUp, place: 0, memory: [], shared };
-  const outcomes = await runTask(task);
+  const outcomes = await runSimulationTask(task);
   const trials: RecordedTrial[] = [];
   const followedUp: unknown[] = [];
   let failure: ErrorDetails | undefined;
@@ -120,7 +123,7 @@ export async function simulatePiece(
   const { scenario, links, phases, end: length } = plans[0]!;
   const run: TracedRun = {
     cluster: 'simulated',
-    engine: SIMULATOR,
+    engine: SIMULATOR_ENGINE_INFO,
     scenario,
     candidates: [],
     links,

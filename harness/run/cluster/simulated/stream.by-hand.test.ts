@@ -3,11 +3,11 @@ import { describe, expect, test } from 'vitest';
 import type { LinkImpairment } from '../../../base/model.ts';
 import type { Rng } from '../../../base/stats/random.ts';
 import { ScriptedLink } from '../../../dev/testing/scripted-link.ts';
-import type { Flight } from './link.ts';
+import type { InFlightMessage } from './link.ts';
 import { StreamLink } from './stream.ts';
 
 /** @param draws decide the loss of connections; the link removes those that it uses */
-function linkWith(impairment: LinkImpairment, draws: number[] = [], sizeOf = (_: Flight) => 100) {
+function linkWith(impairment: LinkImpairment, draws: number[] = [], sizeOf = (_: InFlightMessage) => 100) {
   const random = { float: () => draws.shift() } as Rng;
   return new ScriptedLink((queue, callbacks) => new StreamLink(queue, callbacks, sizeOf, random)).set(
     0,

@@ -3,9 +3,9 @@ import type { TrialPlan } from '../../../base/model.ts';
 import { asFlatlineError, type ErrorDetails } from '../../../base/util/errors.ts';
 import type { FollowUp, StartFollowUp } from '../../../trace/follow-up.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
-import { simulate } from './simulate.ts';
+import { simulateTrial } from './simulate.ts';
 
-export interface Task {
+export interface SimulationTask {
   readonly plans: readonly TrialPlan[];
   readonly followUp: FollowUp | undefined;
   /** The index of the task's first trial in `SharedState.reached`. */
@@ -31,21 +31,27 @@ interface SharedState {
  * The result of one trial of a task. The plan is omitted because the receiver has it, and errors are plain
  * data because they cross threads.
  */
-export type TaskOutcome =
+export type TrialResultOrFailure =
   | { readonly trial: Omit<RecordedTrial, 'plan'>; readonly followedUp: unknown }
   | { readonly failure: ErrorDetails };
 
 /**
  * Simulates the trials of a task in order. Stops at the first failure, or when the shared stop flag is set.
  */
-export async function runTask({ plans, followUp, place, memory, shared }: Task): Promise<TaskOutcome[]> {
+export async function runSimulationTask({
+  plans,
+  followUp,
+  place,
+  memory,
+  shared,
+}: SimulationTask): Promise<TrialResultOrFailure[]> {
   const { stop, unrecorded, reached } = shared;
-  const outcomes: TaskOutcome[] = [];
+  const outcomes: TrialResultOrFailure[] = [];
   const runFollowUp = followUp && (await startFollowUp(followUp));
   for (const [i, plan] of plans.entries()) {
     if (Atomics.load(stop, 0) === 1) break;
     try {
-      const recorded = await simulate(plan, {
+      const recorded = await simulateTrial(plan, {
         stopped: () => Atomics.load(stop, 0) === 1,
         reached: (now) => {
           reached[place + i] = now;

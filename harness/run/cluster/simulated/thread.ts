@@ -1,10 +1,10 @@
 /** The entry point of a worker thread that simulates trials. */
-import { runTask, type Task, type TaskOutcome } from './task.ts';
+import { runSimulationTask, type SimulationTask, type TrialResultOrFailure } from './task.ts';
 
 let previousTask: Promise<unknown> = Promise.resolve();
 
 /** Runs tasks one at a time. Further tasks arrive while a task is running, and wait for their turn. */
-export default function enqueueTask(task: Task): Promise<TaskOutcome[]> {
+export default function enqueueTask(task: SimulationTask): Promise<TrialResultOrFailure[]> {
   const outcomes = previousTask.then(() => run(task));
   previousTask = outcomes.catch(() => undefined);
   return outcomes;
@@ -19,8 +19,8 @@ const MAX_BACKLOG_SCORE = 10;
  * Runs a task, and leaves scoring to the main thread unless that thread cannot keep up. If every thread
  * scored trials, V8 would compile the scoring code in each thread, which takes longer than a short run.
  */
-function run(task: Task): Promise<TaskOutcome[]> {
+function run(task: SimulationTask): Promise<TrialResultOrFailure[]> {
   const { unrecorded, mostUnrecorded } = task.shared;
   backlogScore = Math.max(0, backlogScore + (Atomics.load(unrecorded, 0) > mostUnrecorded ? 1 : -1));
-  return runTask(backlogScore > MAX_BACKLOG_SCORE ? task : { ...task, followUp: undefined });
+  return runSimulationTask(backlogScore > MAX_BACKLOG_SCORE ? task : { ...task, followUp: undefined });
 }

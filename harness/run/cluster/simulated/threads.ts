@@ -2,7 +2,7 @@
 import { availableParallelism } from 'node:os';
 import { extname } from 'node:path';
 import { Piscina } from 'piscina';
-import type { Task, TaskOutcome } from './task.ts';
+import type { SimulationTask, TrialResultOrFailure } from './task.ts';
 
 /**
  * The number of tasks that each thread is given at once, because the main thread may be too busy to send the
@@ -10,7 +10,7 @@ import type { Task, TaskOutcome } from './task.ts';
  */
 export const TASKS_PER_THREAD = 4;
 
-type ThreadPool = Piscina<Task, TaskOutcome[]>;
+type ThreadPool = Piscina<SimulationTask, TrialResultOrFailure[]>;
 
 let prestartedPool: ThreadPool | undefined;
 
@@ -18,12 +18,12 @@ let prestartedPool: ThreadPool | undefined;
  * Starts a worker thread early, so that it loads the simulator while the run is still being planned.
  * @param jobs The maximum number of threads, including the main thread.
  */
-export function startThreads(jobs: number = availableParallelism()): void {
+export function prestartThreadPool(jobs: number = availableParallelism()): void {
   if (jobs > 1) prestartedPool ??= createThreadPool(1, jobs - 1);
 }
 
-/** Returns a pool of `count` threads. Reuses the pool from `startThreads` if its maximum size matches. */
-export function takeThreads(count: number): ThreadPool {
+/** Returns a pool of `count` threads. Reuses the pool from `prestartThreadPool` if its maximum size matches. */
+export function acquireThreadPool(count: number): ThreadPool {
   const pool = prestartedPool;
   prestartedPool = undefined;
   if (pool?.options.maxThreads === count) return pool;
@@ -32,7 +32,7 @@ export function takeThreads(count: number): ThreadPool {
 }
 
 function createThreadPool(minThreads: number, maxThreads: number): ThreadPool {
-  return new Piscina<Task, TaskOutcome[]>({
+  return new Piscina<SimulationTask, TrialResultOrFailure[]>({
     filename: new URL(`./thread${extname(import.meta.url)}`, import.meta.url).href,
     minThreads,
     maxThreads,

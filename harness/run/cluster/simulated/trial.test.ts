@@ -7,7 +7,7 @@ import { temporaryFolder } from '../../../dev/testing/projects.ts';
 import { plan } from '../../../dev/testing/scenarios.ts';
 import { simulated } from '../../../dev/testing/simulated.ts';
 import { sentOn } from '../../../trace/sent.ts';
-import { simulate } from './simulate.ts';
+import { simulateTrial } from './simulate.ts';
 
 test('a stopped trial keeps its recording and is marked as interrupted', async () => {
   let calls = 0;
@@ -17,7 +17,7 @@ test('a stopped trial keeps its recording and is marked as interrupted', async (
   const {
     end: { end, how },
     observations,
-  } = await simulate(given, watching);
+  } = await simulateTrial(given, watching);
   expect(how).toBe('interrupted');
   expect(end).toBeLessThan(given.end);
   expect(observations.every(({ heard }) => heard.at.length > 0 && heard.at.at(-1)! <= end)).toBe(true);

@@ -7,7 +7,7 @@ const { setImmediate: immediately = postToSelf, process: nodeProcess } = globalT
 };
 
 /** Resolves in a later iteration of the event loop, after other pending work has run. */
-export function nextTurn(): Promise<void> {
+export function waitForNextMacrotask(): Promise<void> {
   return new Promise((resolve) => void immediately(resolve));
 }
 
@@ -15,7 +15,7 @@ export function nextTurn(): Promise<void> {
  * Resolves once the microtask queue is empty. In Node.js, this is much faster than a full iteration of the
  * event loop.
  */
-export async function promisesSettled(): Promise<void> {
+export async function flushMicrotasks(): Promise<void> {
   // Without this first `await`, the callback below could run before the pending microtasks.
   await Promise.resolve();
   await new Promise<void>(

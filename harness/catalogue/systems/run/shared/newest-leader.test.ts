@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { readsOf } from '../../../../run/cluster/system-writes.ts';
+import { createSystemReader } from '../../../../run/cluster/system-writes.ts';
 import { mongodb } from '../mongodb.ts';
 import { patroni } from '../patroni.ts';
 import { sentinelClient } from '../redis-sentinel.ts';
@@ -50,7 +50,7 @@ describe('Redis Sentinel', () => {
       n3: sentinel('n3', 10, '1'),
     });
     expect((await client.find(members, ask)).address).toBe('n1');
-    expect(await readsOf(client, members)(ask, ask)).toEqual([1]);
+    expect(await createSystemReader(client, members)(ask, ask)).toEqual([1]);
   });
 
   test('one Sentinel may be down, but a minority cannot say who leads', async () => {

@@ -1,7 +1,7 @@
 import { Agent, request } from 'node:http';
 import { Toxiproxy } from 'toxiproxy-node-client';
 import { FlatlineError } from '../../../../base/util/errors.ts';
-import { EngineDied } from '../network.ts';
+import { NetworkEngineDiedError } from '../network.ts';
 
 /** The timeout for injecting a fault. A fault that starts later than this no longer matches the scenario. */
 const FAULT_TIMEOUT_MS = 2000;
@@ -25,7 +25,7 @@ class ToxiproxyRefused extends Error {
  * Sends all Toxiproxy API calls over a few keep-alive connections, with a timeout. By default,
  * toxiproxy-node-client waits forever, loses error messages and opens a socket for each concurrent call.
  */
-export class ToxiproxyControl {
+export class ToxiproxyApiClient {
   readonly client: Toxiproxy;
   readonly #url: URL;
   readonly #agent = new Agent({ keepAlive: true, maxSockets: 16, timeout: IDLE_TIMEOUT_MS });
@@ -78,7 +78,7 @@ export class ToxiproxyControl {
       return await this.#send(method, path, body, FAULT_TIMEOUT_MS);
     } catch (error) {
       // If the server still responds, only this trial is invalid, and the run can continue.
-      if (!(error instanceof EngineDied) || (await this.version()) === undefined) throw error;
+      if (!(error instanceof NetworkEngineDiedError) || (await this.version()) === undefined) throw error;
       const fix = 'run fewer trials at once with --jobs 1, or use --simulate';
       throw new FlatlineError('invalid-run', `a fault was injected too late: ${error.message}`, {
         fix,
@@ -122,7 +122,7 @@ export class ToxiproxyControl {
       outgoing.on('error', (error) => {
         const isTimeout = error.name === 'TimeoutError' || error.name === 'AbortError';
         const why = isTimeout ? `no response within ${deadline} ms` : error.message;
-        reject(new EngineDied(`Toxiproxy ${method} ${path}: ${why}`, { cause: error }));
+        reject(new NetworkEngineDiedError(`Toxiproxy ${method} ${path}: ${why}`, { cause: error }));
       });
       outgoing.end(data);
     });

@@ -5,12 +5,12 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { temporaryFolder } from '../../../../dev/testing/projects.ts';
 import { which } from '../../programs.ts';
 import {
-  cachedBinary,
-  goInstall,
-  programVersion,
+  buildToxiproxyWithGo,
+  findCachedToxiproxy,
   provisionToxiproxy,
+  readToxiproxyVersion,
   TOXIPROXY_VERSION,
-  toxiproxyFolder,
+  toxiproxyCacheFolder,
 } from './install.ts';
 
 const silent = (): void => undefined;
@@ -35,13 +35,13 @@ test.skipIf(!hasGo)(
   async () => {
     const lines: string[] = [];
     const both = await Promise.all([
-      goInstall((line) => lines.push(line)),
-      goInstall((line) => lines.push(line)),
+      buildToxiproxyWithGo((line) => lines.push(line)),
+      buildToxiproxyWithGo((line) => lines.push(line)),
     ]);
     expect(new Set(both.map(({ path }) => path)).size).toBe(1);
-    expect(await programVersion(both[0]!.path)).toBe(TOXIPROXY_VERSION);
+    expect(await readToxiproxyVersion(both[0]!.path)).toBe(TOXIPROXY_VERSION);
     expect(lines).toEqual([expect.stringContaining('go install'), expect.stringContaining('go install')]);
-    expect(readdirSync(toxiproxyFolder()).filter((name) => name.startsWith('making-'))).toEqual([]);
+    expect(readdirSync(toxiproxyCacheFolder()).filter((name) => name.startsWith('making-'))).toEqual([]);
 
     // The next run finds the binary in the cache.
     vi.stubEnv('PATH', temporaryFolder());
@@ -49,14 +49,14 @@ test.skipIf(!hasGo)(
     for (const path of new Set(both.map((installed) => installed.path))) {
       writeFileSync(path, Buffer.concat([readFileSync(path), Buffer.from('x')]));
     }
-    await expect(cachedBinary()).rejects.toThrow('has changed since it was installed');
+    await expect(findCachedToxiproxy()).rejects.toThrow('has changed since it was installed');
   },
 );
 
 test.skipIf(!hasGo)('an interrupted installation leaves no files', async () => {
   const interrupt = new AbortController();
-  await expect(goInstall(() => interrupt.abort(), interrupt.signal)).rejects.toThrow();
-  expect(readdirSync(toxiproxyFolder())).toEqual([]);
+  await expect(buildToxiproxyWithGo(() => interrupt.abort(), interrupt.signal)).rejects.toThrow();
+  expect(readdirSync(toxiproxyCacheFolder())).toEqual([]);
   // No other installation method is tried.
   vi.stubEnv('PATH', temporaryFolder());
   await expect(provisionToxiproxy(silent, interrupt.signal)).rejects.toThrow(/aborted/);

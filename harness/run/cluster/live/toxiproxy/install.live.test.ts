@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { temporaryFolder } from '../../../../dev/testing/projects.ts';
 import { which } from '../../programs.ts';
-import { downloadRelease, toxiproxyFolder } from './install.ts';
+import { downloadToxiproxyRelease, toxiproxyCacheFolder } from './install.ts';
 
 const silent = (): void => undefined;
 const hasGo = (await which('go')) !== undefined;
@@ -21,11 +21,11 @@ test('deletes a download with the wrong checksum', async () => {
   const server = createServer((_, response) => response.end('not what was promised'));
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const { port } = server.address() as { port: number };
-  await expect(downloadRelease(silent, undefined, `http://127.0.0.1:${port}`)).rejects.toThrow(
+  await expect(downloadToxiproxyRelease(silent, undefined, `http://127.0.0.1:${port}`)).rejects.toThrow(
     'does not match the pinned SHA-256',
   );
   server.close();
-  expect(readdirSync(toxiproxyFolder())).toEqual([]);
+  expect(readdirSync(toxiproxyCacheFolder())).toEqual([]);
 });
 
 test('does not wait for a network that never answers, and does not call that a failure if Go can help', async () => {
@@ -34,7 +34,7 @@ test('does not wait for a network that never answers, and does not call that a f
   const { port } = server.address() as { port: number };
   const outcomes: Promise<unknown>[] = [];
   const log = (_: string, work: Promise<unknown>): void => void outcomes.push(work.catch(() => 'failed'));
-  await expect(downloadRelease(log, undefined, `http://127.0.0.1:${port}`, 100)).rejects.toThrow(
+  await expect(downloadToxiproxyRelease(log, undefined, `http://127.0.0.1:${port}`, 100)).rejects.toThrow(
     'no response within 0.1 s',
   );
   server.closeAllConnections();
@@ -48,7 +48,7 @@ test('reports the URL of a failed download', async () => {
   const server = createServer((_, response) => response.writeHead(404).end());
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const { port } = server.address() as { port: number };
-  await expect(downloadRelease(silent, undefined, `http://127.0.0.1:${port}`)).rejects.toThrow(
+  await expect(downloadToxiproxyRelease(silent, undefined, `http://127.0.0.1:${port}`)).rejects.toThrow(
     /toxiproxy-server-\w+-\w+: HTTP 404/,
   );
   server.close();

@@ -8,15 +8,15 @@ import { secretHider } from '../../../../base/secrets/hide.ts';
 import { FlatlineError, messageOf } from '../../../../base/util/errors.ts';
 import { cacheFolder } from '../../../../base/util/host.ts';
 import { inNewFolder, STAMP } from '../../../../base/util/install-folder.ts';
-import { goInstall as build, type InstallLog } from '../../installing.ts';
-import { PROGRAM_SUFFIX, which } from '../../programs.ts';
-import { ToxiproxyControl } from './client.ts';
+import { runGoInstall as build, type InstallLogger } from '../../installing.ts';
+import { EXECUTABLE_EXTENSION, which } from '../../programs.ts';
+import { ToxiproxyApiClient } from './client.ts';
 
 /**
  * The URL of a running Toxiproxy server, or the path of a binary to start. `origin` describes where it was
  * found.
  */
-export type Toxiproxies = { readonly origin: string } & (
+export type ToxiproxyLocation = { readonly origin: string } & (
   | { readonly url: string }
   | { readonly binary: string }
 );
@@ -27,17 +27,17 @@ export type Toxiproxies = { readonly origin: string } & (
  * @param stop Cancels the installation. The promise then rejects with the abort reason, and no partial files
  * remain.
  */
-export async function provisionToxiproxy(log: InstallLog, stop?: AbortSignal): Promise<Toxiproxies> {
+export async function provisionToxiproxy(log: InstallLogger, stop?: AbortSignal): Promise<ToxiproxyLocation> {
   const { TOXIPROXY_URL: url, TOXIPROXY_BIN: binary } = process.env;
   if (url) return fromUrl(url);
   if (binary) return fromBinaryPath(binary);
   const failures: string[] = [];
   for (const [name, locate] of [
     ['PATH', fromPath],
-    ['cache', cachedBinary],
+    ['cache', findCachedToxiproxy],
     // Downloading comes first because it takes seconds, whereas building with Go takes minutes.
-    ['download', downloadRelease],
-    ['go install', goInstall],
+    ['download', downloadToxiproxyRelease],
+    ['go install', buildToxiproxyWithGo],
   ] as const) {
     try {
       const { path, how } = await locate(log, stop);
@@ -50,7 +50,7 @@ export async function provisionToxiproxy(log: InstallLog, stop?: AbortSignal): P
   throw notFoundError(failures);
 }
 
-async function fromUrl(url: string): Promise<Toxiproxies> {
+async function fromUrl(url: string): Promise<ToxiproxyLocation> {
   const fix = `start toxiproxy-server ${TOXIPROXY_VERSION} there, or unset TOXIPROXY_URL to let flatline find one`;
   const redactedUrl = secretHider([url])(url);
   if (!URL.canParse(url) || new URL(url).protocol !== 'http:') {
@@ -59,7 +59,7 @@ async function fromUrl(url: string): Promise<Toxiproxies> {
       fix,
     });
   }
-  const control = new ToxiproxyControl(url);
+  const control = new ToxiproxyApiClient(url);
   try {
     const version = await control.version();
     if (version !== TOXIPROXY_VERSION) {
@@ -88,16 +88,16 @@ async function fromUrl(url: string): Promise<Toxiproxies> {
 async function fromPath(): Promise<{ path: string; how: string }> {
   const path = await which('toxiproxy-server');
   if (!path) throw new Error('no toxiproxy-server found');
-  const version = await programVersion(path).catch((error: unknown) => {
+  const version = await readToxiproxyVersion(path).catch((error: unknown) => {
     throw new Error(`cannot run ${path}: ${messageOf(error).split('\n')[0]}`);
   });
   if (version !== TOXIPROXY_VERSION) throw new Error(`${path} is ${describeVersion(version)}`);
   return { path, how: `PATH: ${path}` };
 }
 
-async function fromBinaryPath(binary: string): Promise<Toxiproxies> {
+async function fromBinaryPath(binary: string): Promise<ToxiproxyLocation> {
   const fix = `set TOXIPROXY_BIN to the path of toxiproxy-server ${TOXIPROXY_VERSION}, or unset it to let flatline find one`;
-  const version = await programVersion(binary).catch((error: unknown) => {
+  const version = await readToxiproxyVersion(binary).catch((error: unknown) => {
     throw new FlatlineError('toxiproxy-unavailable', `cannot run ${binary}: ${messageOf(error)}`, {
       where: 'TOXIPROXY_BIN',
       fix,
@@ -136,7 +136,7 @@ function notFoundError(failures: readonly string[]): Error {
  * Returns the version that a Toxiproxy binary prints, or undefined if it prints none. Unversioned builds
  * print `git`. Rejects if the binary cannot run.
  */
-export async function programVersion(binary: string): Promise<string | undefined> {
+export async function readToxiproxyVersion(binary: string): Promise<string | undefined> {
   const { stdout } = await execa(binary, ['-version'], { timeout: 5000, stdin: 'ignore' });
   return /version\s+(\S+)/.exec(stdout)?.[1];
 }
@@ -176,31 +176,31 @@ interface Stamp {
 /**
  * Returns the binary that an earlier run installed. Rejects if the binary is missing or has been modified.
  */
-export async function cachedBinary(): Promise<InstalledBinary> {
-  const text = await readFile(join(toxiproxyFolder(), STAMP), 'utf8').catch(() => {
-    throw new Error(`nothing in ${toxiproxyFolder()}`);
+export async function findCachedToxiproxy(): Promise<InstalledBinary> {
+  const text = await readFile(join(toxiproxyCacheFolder(), STAMP), 'utf8').catch(() => {
+    throw new Error(`nothing in ${toxiproxyCacheFolder()}`);
   });
   const { file, sha256, how } = JSON.parse(text) as Stamp;
-  const path = join(toxiproxyFolder(), file);
+  const path = join(toxiproxyCacheFolder(), file);
   const actual = computeSha256(await readFile(path));
   if (actual !== sha256) throw new Error(`${path} has changed since it was installed; installing it again`);
   return { path, how: `cache: ${path} (${how})` };
 }
 
 /** Builds the pinned Toxiproxy version with `go install`, which verifies the module checksums. */
-export async function goInstall(log: InstallLog, stop?: AbortSignal): Promise<InstalledBinary> {
+export async function buildToxiproxyWithGo(log: InstallLogger, stop?: AbortSignal): Promise<InstalledBinary> {
   const go = await which('go');
   if (!go) throw new Error('Go is not on the PATH');
   return install(`go install ${MODULE}@v${TOXIPROXY_VERSION}`, 'one to four minutes', log, async (folder) => {
     const flags = ['-ldflags', `-s -w -X ${MODULE}.Version=${TOXIPROXY_VERSION}`];
     await build(go, `${MODULE}/cmd/server@v${TOXIPROXY_VERSION}`, { folder, flags, stop });
-    return join(folder, `server${PROGRAM_SUFFIX}`);
+    return join(folder, `server${EXECUTABLE_EXTENSION}`);
   });
 }
 
 /** Downloads the release and verifies its pinned checksum. */
-export async function downloadRelease(
-  log: InstallLog,
+export async function downloadToxiproxyRelease(
+  log: InstallLogger,
   stop?: AbortSignal,
   from: string = RELEASE_URL,
   responseTimeout: Ms = RESPONSE_TIMEOUT_MS,
@@ -211,7 +211,7 @@ export async function downloadRelease(
   if (!pinned) throw new Error(`no pinned release for ${process.platform} on ${process.arch}`);
   const url = `${from}/toxiproxy-server-${platform}`;
   const hasGo = (await which('go')) !== undefined;
-  const announce: InstallLog = (line, work) =>
+  const announce: InstallLogger = (line, work) =>
     log(line, hasGo ? work.catch(() => 'download failed; building with Go instead') : work);
   return install(`download ${url}`, '12 MB', announce, async (folder) => {
     const noResponse = new AbortController();
@@ -245,10 +245,10 @@ export async function downloadRelease(
 async function install(
   how: string,
   effort: string,
-  log: InstallLog,
+  log: InstallLogger,
   make: (folder: string) => Promise<string>,
 ): Promise<InstalledBinary> {
-  const cache = toxiproxyFolder();
+  const cache = toxiproxyCacheFolder();
   return inNewFolder(cache, 'making', async (folder) => {
     const making = make(folder);
     log(
@@ -257,12 +257,12 @@ async function install(
     );
     const binaryPath = await making;
     await chmod(binaryPath, 0o755);
-    const version = await programVersion(binaryPath);
+    const version = await readToxiproxyVersion(binaryPath);
     if (version !== TOXIPROXY_VERSION)
       throw new Error(`the installed program has version ${version ?? 'unknown'}`);
     // The file name contains the hash, so that concurrent installations cannot mismatch a binary and a stamp.
     const sha256 = computeSha256(await readFile(binaryPath));
-    const file = `toxiproxy-server-${sha256.slice(0, 12)}${PROGRAM_SUFFIX}`;
+    const file = `toxiproxy-server-${sha256.slice(0, 12)}${EXECUTABLE_EXTENSION}`;
     const path = join(cache, file);
     const stamp = join(folder, 'stamp');
     await writeFile(stamp, JSON.stringify({ file, sha256, how } satisfies Stamp));
@@ -272,7 +272,7 @@ async function install(
   });
 }
 
-export function toxiproxyFolder(): string {
+export function toxiproxyCacheFolder(): string {
   return cacheFolder(`toxiproxy-${TOXIPROXY_VERSION}`);
 }
 

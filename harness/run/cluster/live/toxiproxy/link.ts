@@ -1,8 +1,8 @@
 import type { ICreateToxicBody, Proxy as ServerProxy } from 'toxiproxy-node-client';
 import type { LinkImpairment } from '../../../../base/model.ts';
 import { DAY } from '../../../../base/util/units.ts';
-import type { LinkRequest, NetworkLink } from '../network.ts';
-import type { ToxiproxyControl } from './client.ts';
+import type { NetworkLink, OpenLinkRequest } from '../network.ts';
+import type { ToxiproxyApiClient } from './client.ts';
 
 /**
  * A delay longer than any run. It holds heartbeats until the delay is changed, and they then arrive in order.
@@ -15,7 +15,7 @@ const FOREVER_MS = DAY;
  * hang the server.
  */
 export class ToxiproxyLink implements NetworkLink {
-  readonly #control: ToxiproxyControl;
+  readonly #control: ToxiproxyApiClient;
   readonly #proxy: ServerProxy;
   readonly #toxics: ReadonlySet<string>;
   readonly port: number;
@@ -23,7 +23,7 @@ export class ToxiproxyLink implements NetworkLink {
   #enabled = true;
 
   private constructor(
-    control: ToxiproxyControl,
+    control: ToxiproxyApiClient,
     proxy: ServerProxy,
     toxics: ReadonlySet<string>,
     port: number,
@@ -38,7 +38,11 @@ export class ToxiproxyLink implements NetworkLink {
    * Creates the proxy and its toxics.
    * @param port The port to listen on. If it is in use, the server responds with status 500.
    */
-  static async open(control: ToxiproxyControl, request: LinkRequest, port: number): Promise<ToxiproxyLink> {
+  static async open(
+    control: ToxiproxyApiClient,
+    request: OpenLinkRequest,
+    port: number,
+  ): Promise<ToxiproxyLink> {
     const proxy = await control.client.createProxy({
       name: request.name,
       listen: `127.0.0.1:${port}`,
@@ -104,7 +108,7 @@ export class ToxiproxyLink implements NetworkLink {
  * Lists the toxics of a link, in order from sender to observer. A blocking toxic precedes any toxic that it
  * must not block. `cut` precedes `lat`, so that heartbeats already in flight still arrive.
  */
-function listToxics({ needs, transport }: LinkRequest): ICreateToxicBody<object>[] {
+function listToxics({ needs, transport }: OpenLinkRequest): ICreateToxicBody<object>[] {
   const toxic = (name: string, type: string, toxicity: number, attributes: object) =>
     ({ name, type, stream: 'upstream', toxicity, attributes }) as ICreateToxicBody<object>;
   const needsDrop = needs.has('drop') || needs.has('loss');
