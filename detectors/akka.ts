@@ -2,7 +2,7 @@ import { type Detector, defineDetector } from '../harness/base/detector.ts';
 import { RunningWindow } from '../harness/base/stats/moving-window.ts';
 import { inverseLogisticPhi, logisticPhi } from '../harness/base/stats/normal.ts';
 import { duration, positiveDuration } from '../harness/base/util/units.ts';
-import { gapWindow, phiThreshold } from './shared/params.ts';
+import { gapWindowParam, phiThresholdParam } from './shared/params.ts';
 
 /**
  * φ accrual as implemented in Akka and Pekko. It approximates the tail of the normal distribution, adds a pause to the
@@ -18,10 +18,10 @@ export default defineDetector({
   formula:
     'τ = T_last + mean + pause + y(threshold) · max(deviation, minStd),  φ(y) = log10(1 + exp(1.5976·y + 0.070566·y³))',
   params: {
-    threshold: phiThreshold.describe(
+    threshold: phiThresholdParam.describe(
       'Suspicion level at which a peer is suspected. Akka only approximates φ, so its 8 equals an exact φ of about 7.06.',
     ),
-    window: gapWindow().describe(
+    window: gapWindowParam().describe(
       'Number of recent gaps in the window (max-sample-size). More: a steadier timeout, but slower to adapt.',
     ),
     minStd: positiveDuration

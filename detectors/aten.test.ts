@@ -1,21 +1,23 @@
 import { expect, test } from 'vitest';
 import { create } from '../harness/dev/testing/heartbeats.ts';
-import { timeoutsAfter } from './testdata/timeouts.ts';
+import { timeoutsAfterGaps } from './testdata/timeouts.ts';
 
 test('the timeout is scale times the gap of rank ⌈theta·n⌉ in the window', () => {
   const aten = create('aten', { scale: 2, theta: 0.5, window: 4 });
   // the interval, then rank 1 of 1, 1 of 2, 2 of 3, 2 of 4, and 2 of 4 without the first gap
-  expect(timeoutsAfter(aten, [10, 40, 30, 20, 50])).toEqual([200, 20, 20, 60, 40, 60]);
+  expect(timeoutsAfterGaps(aten, [10, 40, 30, 20, 50])).toEqual([200, 20, 20, 60, 40, 60]);
 });
 
 test('rounding does not raise the rank', () => {
   const gaps = Array.from({ length: 25 }, (_, i) => i + 1);
   // 0.28 · 25 is 7.000000000000001 in floating point
-  expect(timeoutsAfter(create('aten', { scale: 1, theta: 0.28 }), gaps).at(-1)).toBe(7);
+  expect(timeoutsAfterGaps(create('aten', { scale: 1, theta: 0.28 }), gaps).at(-1)).toBe(7);
 });
 
 test('a tiny theta takes the shortest gap', () => {
-  expect(timeoutsAfter(create('aten', { scale: 1, theta: 1e-12 }), [30, 20, 40])).toEqual([100, 30, 20, 20]);
+  expect(timeoutsAfterGaps(create('aten', { scale: 1, theta: 1e-12 }), [30, 20, 40])).toEqual([
+    100, 30, 20, 20,
+  ]);
 });
 
 test('before the first gap, the level jumps to 1 after scale times the interval', () => {
@@ -26,7 +28,7 @@ test('before the first gap, the level jumps to 1 after scale times the interval'
 
 test('the level is the share of scaled gaps that the silence has reached', () => {
   const aten = create('aten', { scale: 2 });
-  timeoutsAfter(aten, [10, 40, 30, 20]);
+  timeoutsAfterGaps(aten, [10, 40, 30, 20]);
   expect([19, 20, 59, 60, 80].map((silence) => aten.suspicion!(1100 + silence))).toEqual([
     0, 0.25, 0.5, 0.75, 1,
   ]);

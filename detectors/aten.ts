@@ -1,7 +1,7 @@
 import { defineDetector } from '../harness/base/detector.ts';
-import { GapSpread } from './shared/arrivals.ts';
-import { RankWindow } from './shared/moving-quantile.ts';
-import { gapWindow, scale, theta } from './shared/params.ts';
+import { GapQuantileState } from './shared/arrivals.ts';
+import { OrderStatisticWindow } from './shared/moving-quantile.ts';
+import { gapQuantileParam, gapScaleParam, gapWindowParam } from './shared/params.ts';
 
 /** One nanosecond, added to a silence so that rounding cannot make it shorter than an equally long gap. */
 const ROUNDING_TOLERANCE_MS = 1e-6;
@@ -18,9 +18,9 @@ export default defineDetector({
   rule: 'suspect when the silence exceeds `scale` times the quantile `theta` of the last `window` gaps',
   formula: 'τ = T_last + scale · S(k),  S(k) the k-th smallest gap, k = ⌈theta·n⌉',
   params: {
-    scale,
-    theta,
-    window: gapWindow(1),
+    scale: gapScaleParam,
+    theta: gapQuantileParam,
+    window: gapWindowParam(1),
   },
   memory: ({ window }) => window,
   grid: () => ({
@@ -36,14 +36,14 @@ export default defineDetector({
   threshold: (params) => params.theta,
 });
 
-class RankedGap extends GapSpread {
+class RankedGap extends GapQuantileState {
   readonly #scale: number;
-  readonly #gaps: RankWindow;
+  readonly #gaps: OrderStatisticWindow;
 
   constructor(scale: number, theta: number, window: number, interval: number) {
     // The epsilon keeps floating-point error from rounding a whole rank, such as 0.9 · 10, up to the next
     // rank.
-    const gaps = new RankWindow(window, (count) => Math.max(1, Math.ceil(theta * count - 1e-9)));
+    const gaps = new OrderStatisticWindow(window, (count) => Math.max(1, Math.ceil(theta * count - 1e-9)));
     super(gaps, interval);
     this.#scale = scale;
     this.#gaps = gaps;

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { defineDetector, type FamilyState } from '../harness/base/detector.ts';
-import { ExpectedArrival } from './shared/arrivals.ts';
-import { arrivalWindow } from './shared/params.ts';
+import { ArrivalEstimator } from './shared/arrivals.ts';
+import { arrivalWindowParam } from './shared/params.ts';
 
 /**
  * Chen's estimate with a margin that adapts to the prediction error, as TCP's retransmission timer adapts to the round
@@ -36,7 +36,7 @@ export default defineDetector({
       .max(1)
       .default(0.1)
       .describe('Weight of the newest error. Higher: adapts faster, forgets faster.'),
-    window: arrivalWindow,
+    window: arrivalWindowParam,
   },
   memory: ({ window, gamma }) => Math.max(window, Math.ceil(10 / gamma)),
   grid: () => ({ phi: [1, 2, 4, 8, 16], gamma: [0.01, 0.05, 0.1, 0.2], beta: [0, 1] }),
@@ -48,7 +48,7 @@ export default defineDetector({
 });
 
 class PredictionError implements FamilyState {
-  readonly #expected: ExpectedArrival;
+  readonly #expected: ArrivalEstimator;
   readonly #beta: number;
   readonly #gamma: number;
   #delay = 0;
@@ -57,7 +57,7 @@ class PredictionError implements FamilyState {
   spread = 0;
 
   constructor(window: number, interval: number, beta: number, gamma: number) {
-    this.#expected = new ExpectedArrival(window, interval);
+    this.#expected = new ArrivalEstimator(window, interval);
     this.#beta = beta;
     this.#gamma = gamma;
   }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { create } from '../harness/dev/testing/heartbeats.ts';
-import { closeTo, timeoutsAfter } from './testdata/timeouts.ts';
+import { closeToEach, timeoutsAfterGaps } from './testdata/timeouts.ts';
 
 test('gives the deadlines of its formula and ignores gaps above maxInterval', () => {
   const cassandra = create('cassandra', { threshold: 8, maxInterval: '2s' }, 1000);
@@ -22,5 +22,5 @@ test.each([
 test('learns a gap of exactly maxInterval, and forgets gaps that leave the window', () => {
   // with this threshold, the timeout is the mean gap
   const cassandra = create('cassandra', { threshold: 1 / Math.LN10, window: 2, maxInterval: '300ms' });
-  expect(timeoutsAfter(cassandra, [100, 100, 301, 300])).toEqual(closeTo([300, 200, 100, 100, 200]));
+  expect(timeoutsAfterGaps(cassandra, [100, 100, 301, 300])).toEqual(closeToEach([300, 200, 100, 100, 200]));
 });

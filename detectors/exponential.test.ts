@@ -1,8 +1,10 @@
 import { expect, test } from 'vitest';
 import { create } from '../harness/dev/testing/heartbeats.ts';
-import { closeTo, timeoutsAfter } from './testdata/timeouts.ts';
+import { closeToEach, timeoutsAfterGaps } from './testdata/timeouts.ts';
 
 test('the timeout is a multiple of the mean gap in the window, or of the interval before the first gap', () => {
   const exponential = create('exponential', { threshold: 2 / Math.LN10, window: 2 });
-  expect(timeoutsAfter(exponential, [80, 140, 200])).toEqual(closeTo([2 * 100, 2 * 80, 2 * 110, 2 * 170]));
+  expect(timeoutsAfterGaps(exponential, [80, 140, 200])).toEqual(
+    closeToEach([2 * 100, 2 * 80, 2 * 110, 2 * 170]),
+  );
 });

@@ -1,6 +1,6 @@
 import { defineDetector, type FamilyState } from '../harness/base/detector.ts';
 import { RunningWindow } from '../harness/base/stats/moving-window.ts';
-import { gapWindow, phiThreshold } from './shared/params.ts';
+import { gapWindowParam, phiThresholdParam } from './shared/params.ts';
 
 /**
  * Accrual detector for exponentially distributed gaps: only the mean gap counts, and jitter has no effect. The paper
@@ -13,7 +13,7 @@ export default defineDetector({
   cite: 'Xiong, Défago, ED FD: Improving the Phi Accrual Failure Detector, JAIST IS-RR-2007-007, 2007',
   rule: 'suspect when the probability of so long a silence falls to 10^−threshold, assuming that gaps are exponentially distributed',
   formula: 'τ = T_last + threshold · ln 10 · mean  (= T_last − mean · ln(1 − E))',
-  params: { threshold: phiThreshold.default(2), window: gapWindow(1) },
+  params: { threshold: phiThresholdParam.default(2), window: gapWindowParam(1) },
   memory: ({ window }) => window,
   grid: () => ({ threshold: [0.301, 1, 2, 3, 5, 8], window: [30, 100, 1000] }),
   family: {

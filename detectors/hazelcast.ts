@@ -2,7 +2,7 @@ import { defineDetector, type FamilyState } from '../harness/base/detector.ts';
 import { RunningWindow } from '../harness/base/stats/moving-window.ts';
 import { inverseLogisticPhi, logisticPhi } from '../harness/base/stats/normal.ts';
 import { duration, positiveDuration } from '../harness/base/util/units.ts';
-import { gapWindow, phiThreshold } from './shared/params.ts';
+import { gapWindowParam, phiThresholdParam } from './shared/params.ts';
 
 /**
  * φ as implemented in Hazelcast: Akka's formula with `max.no.heartbeat.seconds` as the pause, which makes it slower than
@@ -17,12 +17,12 @@ export default defineDetector({
   formula:
     'τ = T_last + mean + pause + y(threshold) · max(deviation, minStd),  φ(y) = log10(1 + exp(1.5976·y + 0.070566·y³))',
   params: {
-    threshold: phiThreshold
+    threshold: phiThresholdParam
       .default(10)
       .describe(
         'Suspicion level at which a peer is suspected. Hazelcast only approximates φ, and reaches the threshold earlier than the exact φ would.',
       ),
-    window: gapWindow(2, 200),
+    window: gapWindowParam(2, 200),
     minStd: positiveDuration
       .prefault('100ms')
       .describe(

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { create } from '../harness/dev/testing/heartbeats.ts';
 import { fc, prop } from '../harness/dev/testing/scenarios.ts';
-import { WeibullLaw } from './shared/weibull.ts';
+import { WeibullDistribution } from './shared/weibull.ts';
 
 /** Gaps in whole milliseconds, some as long as an outage, and steps of the sequence number. */
 const history = fc.array(fc.tuple(fc.integer({ min: 1, max: 400 }), fc.integer({ min: 1, max: 3 })), {
@@ -145,7 +145,7 @@ test('hazelcast with regular gaps = a fixed timeout that depends on minStd', () 
 });
 
 test('Weibull distribution with equal mean and deviation = exponential distribution', () => {
-  const law = new WeibullLaw();
+  const law = new WeibullDistribution();
   law.fit(130, 130);
   const { shape, scale } = law;
   expect(shape).toBeCloseTo(1, 9);

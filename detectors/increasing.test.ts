@@ -1,14 +1,16 @@
 import { expect, test } from 'vitest';
 import { create } from '../harness/dev/testing/heartbeats.ts';
-import { timeoutsAfter } from './testdata/timeouts.ts';
+import { timeoutsAfterGaps } from './testdata/timeouts.ts';
 
 test('a heartbeat at the deadline or later raises the timeout to Δ·factor + increment, up to max', () => {
   const increasing = create('increasing', { timeout: '100ms', factor: 2, increment: '10ms', max: '500ms' });
-  expect(timeoutsAfter(increasing, [99, 100, 300, 430, 600])).toEqual([100, 100, 210, 430, 500, 500]);
+  expect(timeoutsAfterGaps(increasing, [99, 100, 300, 430, 600])).toEqual([100, 100, 210, 430, 500, 500]);
 });
 
 test('a max below the first timeout does not shorten it', () => {
-  expect(timeoutsAfter(create('increasing', { timeout: '100ms', max: '50ms' }), [200])).toEqual([100, 100]);
+  expect(timeoutsAfterGaps(create('increasing', { timeout: '100ms', max: '50ms' }), [200])).toEqual([
+    100, 100,
+  ]);
 });
 
 test('decays after every decayEvery heartbeats since the last false positive, down to the first timeout', () => {
@@ -18,13 +20,13 @@ test('decays after every decayEvery heartbeats since the last false positive, do
     decay: '30ms',
     decayEvery: 3,
   });
-  expect(timeoutsAfter(increasing, [100, 50, 50, 50, 50, 50, 50])).toEqual([
+  expect(timeoutsAfterGaps(increasing, [100, 50, 50, 50, 50, 50, 50])).toEqual([
     100, 150, 150, 150, 120, 120, 120, 100,
   ]);
 });
 
 test('the level is the silence as a share of the current timeout', () => {
   const increasing = create('increasing', { timeout: '100ms', increment: '100ms' });
-  timeoutsAfter(increasing, [100]);
+  timeoutsAfterGaps(increasing, [100]);
   expect([1150, 1300].map((now) => increasing.suspicion!(now))).toEqual([0.25, 1]);
 });

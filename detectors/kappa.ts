@@ -1,8 +1,8 @@
 import * as z from 'zod';
 import { defineDetector } from '../harness/base/detector.ts';
 import { duration } from '../harness/base/util/units.ts';
-import { NextArrival } from './shared/arrivals.ts';
-import { arrivalWindow } from './shared/params.ts';
+import { ExpectedArrivalState } from './shared/arrivals.ts';
+import { arrivalWindowParam } from './shared/params.ts';
 
 /**
  * κ accrual counts overdue heartbeats. Each contributes 0 to 1, depending on how late it is: 1 as soon as it
@@ -35,7 +35,7 @@ export default defineDetector({
     to: duration
       .optional()
       .describe('Lateness at which a heartbeat counts in full, for `ramp` (default: `from` + one interval).'),
-    window: arrivalWindow,
+    window: arrivalWindowParam,
   },
   problem: ({ from, to }) =>
     to !== undefined && to <= from ? { param: 'to', message: 'must be longer than `from`' } : undefined,
@@ -45,7 +45,7 @@ export default defineDetector({
     param: 'threshold',
     margin: (params, { interval }) => findThresholdCrossing(buildRamp(params, interval), params.threshold),
     level: (late, params, { interval }) => kappaAfter(buildRamp(params, interval), late),
-    create: ({ window }, { interval }) => new NextArrival(window, interval),
+    create: ({ window }, { interval }) => new ExpectedArrivalState(window, interval),
   },
 });
 

@@ -1,6 +1,6 @@
 import { defineDetector } from '../harness/base/detector.ts';
 import { duration } from '../harness/base/util/units.ts';
-import { AfterSending } from './shared/arrivals.ts';
+import { SendTimeState } from './shared/arrivals.ts';
 
 /**
  * Chen's detector for synchronized clocks. Deadlines follow the sending schedule, so detection takes at most one interval
@@ -25,6 +25,6 @@ export default defineDetector({
   family: {
     param: 'delta',
     margin: ({ delta }) => delta,
-    create: (_, { interval }) => new AfterSending(interval),
+    create: (_, { interval }) => new SendTimeState(interval),
   },
 });

@@ -1,7 +1,7 @@
 import { defineDetector } from '../harness/base/detector.ts';
 import { duration } from '../harness/base/util/units.ts';
-import { AfterSending } from './shared/arrivals.ts';
-import { alpha, MARGINS } from './shared/params.ts';
+import { SendTimeState } from './shared/arrivals.ts';
+import { SAFETY_MARGIN_GRID, safetyMarginParam } from './shared/params.ts';
 
 /**
  * Chen's detector for unsynchronized clocks with known expected arrivals: NFD-E with a perfect estimate. It needs the true
@@ -14,15 +14,15 @@ export default defineDetector({
   rule: 'suspect when a heartbeat is `alpha` later than expected (needs the mean network delay)',
   formula: 'τ = EA(ℓ+1) + alpha,  EA(ℓ+1) = time of sending + η + delay',
   params: {
-    alpha,
+    alpha: safetyMarginParam,
     delay: duration
       .prefault('0ms')
       .describe('True mean delay of a heartbeat. Too short: false positives. Too long: slower detection.'),
   },
-  grid: ({ interval }) => ({ alpha: MARGINS.map((beats) => beats * interval) }),
+  grid: ({ interval }) => ({ alpha: SAFETY_MARGIN_GRID.map((beats) => beats * interval) }),
   family: {
     param: 'alpha',
     margin: (params) => params.alpha,
-    create: ({ delay }, { interval }) => new AfterSending(interval + delay),
+    create: ({ delay }, { interval }) => new SendTimeState(interval + delay),
   },
 });

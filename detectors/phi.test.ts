@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { CLEAN, create, LOSSY, lastDeadline } from '../harness/dev/testing/heartbeats.ts';
-import { closeTo, timeoutsAfter } from './testdata/timeouts.ts';
+import { closeToEach, timeoutsAfterGaps } from './testdata/timeouts.ts';
 
 test.each([
   [1, CLEAN, 1899 + 103.222261],
@@ -52,5 +52,7 @@ test('learns the gap of an outage, which delays the detection of the next crash'
 test('uses the interval and a quarter of it until there are two gaps, then the gaps in the window', () => {
   // P(Z > 1) = 0.158655…, so the margin is one deviation
   const phi = create('phi', { threshold: -Math.log10(0.158_655_253_931_457), window: 2, minStd: '5ms' });
-  expect(timeoutsAfter(phi, [80, 140, 140])).toEqual(closeTo([100 + 25, 100 + 25, 110 + 30, 140 + 5]));
+  expect(timeoutsAfterGaps(phi, [80, 140, 140])).toEqual(
+    closeToEach([100 + 25, 100 + 25, 110 + 30, 140 + 5]),
+  );
 });

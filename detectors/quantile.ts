@@ -1,9 +1,9 @@
 import * as z from 'zod';
 import { defineDetector } from '../harness/base/detector.ts';
 import { duration } from '../harness/base/util/units.ts';
-import { GapSpread } from './shared/arrivals.ts';
-import { quantileWindow } from './shared/moving-quantile.ts';
-import { gapWindow } from './shared/params.ts';
+import { GapQuantileState } from './shared/arrivals.ts';
+import { createQuantileWindow } from './shared/moving-quantile.ts';
+import { gapWindowParam } from './shared/params.ts';
 
 /**
  * A high quantile of the gaps plus a margin: like φ, but without an assumed distribution. The quantile is exact, accurate
@@ -39,7 +39,7 @@ export default defineDetector({
       .describe(
         '`exact` is the most expensive, `hdr` is accurate to 1%, `p2` needs the least memory but never forgets.',
       ),
-    window: gapWindow(2),
+    window: gapWindowParam(2),
   },
   memory: ({ mode, window }) => (mode === 'p2' ? Number.POSITIVE_INFINITY : window),
   grid: ({ interval }) => ({
@@ -51,6 +51,6 @@ export default defineDetector({
     param: 'margin',
     margin: ({ margin }) => 1 + margin,
     create: ({ mode, p, window, extra }, { interval }) =>
-      new GapSpread(quantileWindow(mode, p, window), interval, extra),
+      new GapQuantileState(createQuantileWindow(mode, p, window), interval, extra),
   },
 });

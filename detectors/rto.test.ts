@@ -1,16 +1,20 @@
 import { expect, test } from 'vitest';
 import { create } from '../harness/dev/testing/heartbeats.ts';
-import { timeoutsAfter } from './testdata/timeouts.ts';
+import { timeoutsAfterGaps } from './testdata/timeouts.ts';
 
 const params = { k: 2, a: 0.5, b: 0.25 };
 
 test('starts with the interval, restarts with the first gap, and smooths later gaps', () => {
   // RTTVAR is half of the first value. Then RTTVAR = 0.75·40 + 0.25·|80 − 160| = 50, SRTT = 0.5·80 + 0.5·160 = 120
-  expect(timeoutsAfter(create('rto', params), [80, 160])).toEqual([100 + 2 * 50, 80 + 2 * 40, 120 + 2 * 50]);
+  expect(timeoutsAfterGaps(create('rto', params), [80, 160])).toEqual([
+    100 + 2 * 50,
+    80 + 2 * 40,
+    120 + 2 * 50,
+  ]);
 });
 
 test('the deviation is at least minVar', () => {
-  expect(timeoutsAfter(create('rto', { ...params, minVar: '45ms' }), [80])).toEqual([
+  expect(timeoutsAfterGaps(create('rto', { ...params, minVar: '45ms' }), [80])).toEqual([
     100 + 2 * 50,
     80 + 2 * 45,
   ]);

@@ -1,7 +1,7 @@
 import { defineDetector, type FamilyState } from '../harness/base/detector.ts';
 import { positiveDuration } from '../harness/base/util/units.ts';
-import { BinnedRanks } from './shared/moving-quantile.ts';
-import { gapWindow, scale, theta } from './shared/params.ts';
+import { DecayingHistogram } from './shared/moving-quantile.ts';
+import { gapQuantileParam, gapScaleParam, gapWindowParam } from './shared/params.ts';
 
 const MAX_BINS = 100_000;
 
@@ -16,15 +16,15 @@ export default defineDetector({
   rule: 'suspect when the silence exceeds `scale` times the quantile `theta` of past gaps',
   formula: 'τ = T_last + scale · H(theta),  H the quantile of the histogram',
   params: {
-    scale,
-    theta,
+    scale: gapScaleParam,
+    theta: gapQuantileParam,
     bin: positiveDuration
       .prefault('1ms')
       .describe('Width of a histogram bin. Longer: less memory, but detection up to this much later.'),
     max: positiveDuration
       .prefault('10s')
       .describe('Longer gaps count as this long. Shorter: less memory, and outages have less effect.'),
-    window: gapWindow(2).describe(
+    window: gapWindowParam(2).describe(
       'Number of gaps after which all counts are halved. More: a steadier timeout, but slower to forget.',
     ),
   },
@@ -53,7 +53,7 @@ interface HistogramParams {
 
 /** Keeps a histogram of the gaps. The spread is the nominal interval until the first gap is measured. */
 class BinnedGap implements FamilyState {
-  readonly #gaps: BinnedRanks;
+  readonly #gaps: DecayingHistogram;
   readonly #scale: number;
   readonly #bin: number;
   #last = Number.NaN;
@@ -61,7 +61,7 @@ class BinnedGap implements FamilyState {
   spread: number;
 
   constructor({ scale, theta, bin, max, window }: HistogramParams, interval: number) {
-    this.#gaps = new BinnedRanks(Math.ceil(max / bin) + 1, theta, window);
+    this.#gaps = new DecayingHistogram(Math.ceil(max / bin) + 1, theta, window);
     this.#scale = scale;
     this.#bin = bin;
     this.spread = interval;

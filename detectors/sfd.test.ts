@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { create } from '../harness/dev/testing/heartbeats.ts';
-import { timeoutsAfter } from './testdata/timeouts.ts';
+import { timeoutsAfterGaps } from './testdata/timeouts.ts';
 
 /** The margin after each heartbeat. It starts at 50 ms, and moves by 10 ms after every two gaps. */
 function marginsAfter(targets: Record<string, unknown>, gaps: number[]) {
@@ -15,7 +15,7 @@ function marginsAfter(targets: Record<string, unknown>, gaps: number[]) {
     ...targets,
   });
   // with a window of 1, the next heartbeat is expected one interval after the last
-  return timeoutsAfter(sfd, gaps).map((timeout) => timeout - 100);
+  return timeoutsAfterGaps(sfd, gaps).map((timeout) => timeout - 100);
 }
 
 test('shrinks the margin until the mean timeout is at most detectWithin', () => {

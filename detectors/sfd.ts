@@ -1,8 +1,8 @@
 import * as z from 'zod';
 import { type Detector, defineDetector } from '../harness/base/detector.ts';
 import { duration, percent, positiveDuration } from '../harness/base/util/units.ts';
-import { ExpectedArrival } from './shared/arrivals.ts';
-import { arrivalWindow } from './shared/params.ts';
+import { ArrivalEstimator } from './shared/arrivals.ts';
+import { arrivalWindowParam } from './shared/params.ts';
 
 /**
  * Chen's estimate with a margin that adjusts itself in steps until it meets its targets. After every `slot` heartbeats the
@@ -45,7 +45,7 @@ export default defineDetector({
     accuracy: percent
       .prefault('99.9%')
       .describe('Target for the fraction of time for which a live peer is trusted. Higher: a longer margin.'),
-    window: arrivalWindow,
+    window: arrivalWindowParam,
   },
   // The detector never forgets an outage: each increases the margin, which shrinks only if detection is too
   // slow.
@@ -71,7 +71,7 @@ interface SfdParams {
 class SelfTuning implements Detector {
   readonly #params: SfdParams;
   readonly #target: Quality;
-  readonly #expected: ExpectedArrival;
+  readonly #expected: ArrivalEstimator;
   #margin: number;
   #deadline = Number.POSITIVE_INFINITY;
   #slotStart = Number.NaN;
@@ -84,7 +84,7 @@ class SelfTuning implements Detector {
     this.#params = params;
     const { detectWithin: detection, falsePositivesPerHour, accuracy } = params;
     this.#target = { detection, falsePositiveRate: falsePositivesPerHour / 3600, accuracy };
-    this.#expected = new ExpectedArrival(params.window, interval);
+    this.#expected = new ArrivalEstimator(params.window, interval);
     this.#margin = params.margin;
   }
 
@@ -110,7 +110,7 @@ class SelfTuning implements Detector {
       falsePositiveRate: (this.#falsePositives / elapsed) * 1000,
       accuracy: 1 - Math.min(1, this.#suspectedTime / elapsed),
     };
-    this.#margin = Math.max(0, this.#margin + correction(measured, this.#target) * rate * step);
+    this.#margin = Math.max(0, this.#margin + chooseMarginDirection(measured, this.#target) * rate * step);
     this.#slotStart = at;
     this.#heartbeats = 0;
     this.#falsePositives = 0;
@@ -133,7 +133,7 @@ interface Quality {
  * Returns the direction in which to move the margin: 1 (longer), −1 (shorter) or 0. If detection is both too
  * slow and too inaccurate, no margin helps, so the result is 0.
  */
-export function correction(measured: Quality, target: Quality): -1 | 0 | 1 {
+export function chooseMarginDirection(measured: Quality, target: Quality): -1 | 0 | 1 {
   const isTooSlow = measured.detection > target.detection;
   const isInaccurate =
     measured.falsePositiveRate > target.falsePositiveRate || measured.accuracy < target.accuracy;

@@ -1,6 +1,6 @@
 import { defineDetector, type FamilyState } from '../harness/base/detector.ts';
-import { ExpectedArrival } from './shared/arrivals.ts';
-import { alpha, arrivalWindow, MARGINS } from './shared/params.ts';
+import { ArrivalEstimator } from './shared/arrivals.ts';
+import { arrivalWindowParam, SAFETY_MARGIN_GRID, safetyMarginParam } from './shared/params.ts';
 
 /**
  * Chen's estimate over a short and a long window; the later one counts. The short window reacts at once when the network
@@ -13,18 +13,18 @@ export default defineDetector({
   rule: 'suspect when a heartbeat is `alpha` later than expected. Its arrival is predicted from a short and from a long window of past arrivals, and the later prediction counts',
   formula: 'τ = max(EA_short(ℓ+1), EA_long(ℓ+1)) + alpha',
   params: {
-    alpha,
-    short: arrivalWindow
+    alpha: safetyMarginParam,
+    short: arrivalWindowParam
       .default(1)
       .describe(
         'Number of heartbeats in the short window. Fewer: reacts faster when heartbeats become later.',
       ),
-    long: arrivalWindow.describe(
+    long: arrivalWindowParam.describe(
       'Number of heartbeats in the long window. More: a steadier timeout, but slower to adapt to a faster network.',
     ),
   },
   memory: ({ short, long }) => Math.max(short, long),
-  grid: ({ interval }) => ({ alpha: MARGINS.map((beats) => beats * interval), long: [100, 1000] }),
+  grid: ({ interval }) => ({ alpha: SAFETY_MARGIN_GRID.map((beats) => beats * interval), long: [100, 1000] }),
   family: {
     param: 'alpha',
     margin: (params) => params.alpha,
@@ -33,14 +33,14 @@ export default defineDetector({
 });
 
 class LaterArrival implements FamilyState {
-  readonly #short: ExpectedArrival;
-  readonly #long: ExpectedArrival;
+  readonly #short: ArrivalEstimator;
+  readonly #long: ArrivalEstimator;
   centre = 0;
   readonly spread = 1;
 
   constructor(short: number, long: number, interval: number) {
-    this.#short = new ExpectedArrival(short, interval);
-    this.#long = new ExpectedArrival(long, interval);
+    this.#short = new ArrivalEstimator(short, interval);
+    this.#long = new ArrivalEstimator(long, interval);
   }
 
   heartbeat(at: number, seq: number): void {

@@ -1,7 +1,7 @@
 import { type Detector, defineDetector } from '../harness/base/detector.ts';
 import { RunningWindow } from '../harness/base/stats/moving-window.ts';
-import { gapWindow, phiThreshold } from './shared/params.ts';
-import { WeibullLaw } from './shared/weibull.ts';
+import { gapWindowParam, phiThresholdParam } from './shared/params.ts';
+import { WeibullDistribution } from './shared/weibull.ts';
 
 /**
  * Accrual detector for Weibull-distributed gaps. With shape 1 it equals `exponential`; the more regular the gaps, the
@@ -14,7 +14,7 @@ export default defineDetector({
   cite: 'Liu, Wu, Li et al., A Weibull distribution accrual failure detector for cloud computing, PLoS ONE 12(3), 2017',
   rule: 'suspect when the probability of so long a silence falls to 10^−threshold, assuming that gaps are Weibull-distributed',
   formula: 'τ = T_last + scale · (threshold · ln 10)^(1/shape)',
-  params: { threshold: phiThreshold, window: gapWindow() },
+  params: { threshold: phiThresholdParam, window: gapWindowParam() },
   memory: ({ window }) => window,
   grid: () => ({ threshold: [0.5, 1, 2, 3, 5, 8, 12, 16], window: [30, 100, 1000] }),
   threshold: ({ threshold }) => threshold,
@@ -29,7 +29,7 @@ class WeibullGaps implements Detector {
   readonly #lnLevel: number;
   readonly #gaps: RunningWindow;
   readonly #interval: number;
-  readonly #distribution = new WeibullLaw();
+  readonly #distribution = new WeibullDistribution();
   #last = Number.NaN;
 
   constructor(threshold: number, window: number, interval: number) {

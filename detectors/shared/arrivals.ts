@@ -8,7 +8,7 @@ import type { QuantileWindow } from './moving-quantile.ts';
  * `window` of them, so lost heartbeats do not distort it. Times are relative to the first heartbeat: small sums keep
  * their precision.
  */
-export class ExpectedArrival {
+export class ArrivalEstimator {
   readonly #shifted: RunningWindow;
   readonly #interval: number;
   #firstAt = Number.NaN;
@@ -34,13 +34,13 @@ export class ExpectedArrival {
 }
 
 /** Detector state whose deadline is based on the next expected arrival, by Chen's estimate. */
-export class NextArrival implements FamilyState {
-  protected readonly expected: ExpectedArrival;
+export class ExpectedArrivalState implements FamilyState {
+  protected readonly expected: ArrivalEstimator;
   centre = 0;
   readonly spread = 1;
 
   constructor(window: number, interval: number) {
-    this.expected = new ExpectedArrival(window, interval);
+    this.expected = new ArrivalEstimator(window, interval);
   }
 
   heartbeat(at: number, seq: number): void {
@@ -53,7 +53,7 @@ export class NextArrival implements FamilyState {
  * Detector state whose deadline is based on the last heartbeat's send time plus `ahead`. Requires
  * synchronized clocks.
  */
-export class AfterSending implements FamilyState {
+export class SendTimeState implements FamilyState {
   readonly #ahead: number;
   centre = 0;
   readonly spread = 1;
@@ -68,7 +68,7 @@ export class AfterSending implements FamilyState {
 }
 
 /** Detector state whose spread is a quantile of past gaps, or the nominal interval until the first gap. */
-export class GapSpread implements FamilyState {
+export class GapQuantileState implements FamilyState {
   readonly #gaps: QuantileWindow;
   readonly #extra: number;
   #last = Number.NaN;

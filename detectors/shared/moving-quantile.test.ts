@@ -1,8 +1,14 @@
 import { describe, expect, test } from 'vitest';
 import { Rng } from '../../harness/base/stats/random.ts';
 import { fc, prop } from '../../harness/dev/testing/scenarios.ts';
-import { closeTo } from '../testdata/timeouts.ts';
-import { BinnedRanks, HdrQuantile, P2Quantile, quantileWindow, RankWindow } from './moving-quantile.ts';
+import { closeToEach } from '../testdata/timeouts.ts';
+import {
+  createQuantileWindow,
+  DecayingHistogram,
+  HdrQuantile,
+  OrderStatisticWindow,
+  P2Quantile,
+} from './moving-quantile.ts';
 
 const samples = fc.array(fc.integer({ min: 0, max: 20 }), { minLength: 1, maxLength: 200 });
 const size = fc.integer({ min: 1, max: 30 });
@@ -13,7 +19,7 @@ describe('RankWindow', () => {
     'has the sample of the rank, and the one after it, as sorting would',
     (list, n, p) => {
       const rankOf = (count: number): number => Math.max(1, Math.ceil(p * count - 1e-9));
-      const window = new RankWindow(n, rankOf);
+      const window = new OrderStatisticWindow(n, rankOf);
       list.forEach((sample, i) => {
         window.push(sample);
         const sorted = list.slice(Math.max(0, i + 1 - n), i + 1).sort((a, b) => a - b);
@@ -30,7 +36,7 @@ describe('BinnedRanks', () => {
   prop.prop([samples, fc.integer({ min: 2, max: 50 }), share])(
     'has the bin of the share, after halvings too',
     (list, window, p) => {
-      const ranks = new BinnedRanks(16, p, window);
+      const ranks = new DecayingHistogram(16, p, window);
       let counts = new Array<number>(16).fill(0);
       list.forEach((sample, i) => {
         ranks.push(sample);
@@ -76,11 +82,11 @@ test('before five samples the five markers are the samples themselves', () => {
 });
 
 test.each(['exact', 'hdr', 'p2'] as const)('the %s quantile of no samples is NaN', (mode) => {
-  expect(quantileWindow(mode, 0.5, 10).value).toBeNaN();
+  expect(createQuantileWindow(mode, 0.5, 10).value).toBeNaN();
 });
 
 test('an empty RankWindow has no sample of any rank', () => {
-  const window = new RankWindow(3, () => 1);
+  const window = new OrderStatisticWindow(3, () => 1);
   expect([window.count, window.value, window.countUpTo(5)]).toEqual([0, Number.NaN, 0]);
 });
 
@@ -100,7 +106,7 @@ test.each([
 });
 
 test('the share up to a bin includes that bin, and is 0 without samples', () => {
-  const ranks = new BinnedRanks(4, 0.5, 100);
+  const ranks = new DecayingHistogram(4, 0.5, 100);
   expect(ranks.fractionUpTo(3)).toBe(0);
   for (const bin of [0, 2, 2, 9]) ranks.push(bin);
   expect([-1, 0, 1, 2, 3, 4].map((bin) => ranks.fractionUpTo(bin))).toEqual([0, 0.25, 0.25, 0.75, 1, 1]);
@@ -143,7 +149,7 @@ describe('P²', () => {
     // ranks 1, 2, 3, 4, 7: the fourth rises likewise
     ['stays below samples that equal the fourth', [0, 10, 20, 30, 40, 30, 30], [0, 10, 20, 30 + 20 / 3, 40]],
   ])('a marker %s', (_, list, markers) => {
-    expect(estimate(0.5, list).markers).toEqual(closeTo(markers));
+    expect(estimate(0.5, list).markers).toEqual(closeToEach(markers));
   });
 
   test('a marker does not move to the rank of its neighbour', () => {

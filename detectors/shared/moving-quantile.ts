@@ -7,7 +7,7 @@ export interface QuantileWindow {
   readonly value: number;
 }
 
-export function quantileWindow(
+export function createQuantileWindow(
   mode: 'exact' | 'hdr' | 'p2',
   fraction: number,
   window: number,
@@ -18,12 +18,12 @@ export function quantileWindow(
 
 /** A quantile of the last `size` samples, interpolated between two ranks (Hyndman and Fan's type 7). */
 export class ExactQuantile implements QuantileWindow {
-  readonly #samples: RankWindow;
+  readonly #samples: OrderStatisticWindow;
   readonly #fraction: number;
 
   constructor(fraction: number, size: number) {
     this.#fraction = fraction;
-    this.#samples = new RankWindow(size, (count) => Math.floor((count - 1) * fraction) + 1);
+    this.#samples = new OrderStatisticWindow(size, (count) => Math.floor((count - 1) * fraction) + 1);
   }
 
   push(sample: number): void {
@@ -38,7 +38,7 @@ export class ExactQuantile implements QuantileWindow {
 }
 
 /** The r-th smallest of the last `size` samples. r can grow with the number of samples, while the window fills. */
-export class RankWindow {
+export class OrderStatisticWindow {
   /**
    * The samples in order of arrival, as a ring buffer. `#sorted` holds the same samples in ascending order.
    */
@@ -106,10 +106,14 @@ const double = new DataView(new ArrayBuffer(8));
 
 /** A quantile from logarithmic bins, like an HDR histogram. Old samples fade. O(1) per sample. */
 export class HdrQuantile implements QuantileWindow {
-  readonly #ranks: BinnedRanks;
+  readonly #ranks: DecayingHistogram;
 
   constructor(fraction: number, window: number) {
-    this.#ranks = new BinnedRanks((EXPONENT_RANGE[1] - EXPONENT_RANGE[0]) << MANTISSA_BITS, fraction, window);
+    this.#ranks = new DecayingHistogram(
+      (EXPONENT_RANGE[1] - EXPONENT_RANGE[0]) << MANTISSA_BITS,
+      fraction,
+      window,
+    );
   }
 
   push(sample: number): void {
@@ -132,7 +136,7 @@ export class HdrQuantile implements QuantileWindow {
  * All counts are halved after every `window` samples, so old ones fade. Halving visits only filled bins, so a sample costs O(1)
  * on average.
  */
-export class BinnedRanks {
+export class DecayingHistogram {
   readonly #counts: Uint32Array;
   /** The indexes of all non-empty bins, unordered. */
   #filled: number[] = [];

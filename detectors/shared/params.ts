@@ -3,7 +3,7 @@ import * as z from 'zod';
 import { duration } from '../../harness/base/util/units.ts';
 
 /** Suspicion level on the φ scale: −log10 of the probability that a heartbeat arrives even later. */
-export const phiThreshold = z
+export const phiThresholdParam = z
   .number()
   .positive()
   .max(1000)
@@ -13,7 +13,7 @@ export const phiThreshold = z
   );
 
 /** Returns the schema of a `window` parameter: the number of heartbeat gaps that a detector remembers. */
-export function gapWindow(min = 2, defaultSize = 1000): z.ZodDefault<z.ZodInt> {
+export function gapWindowParam(min = 2, defaultSize = 1000): z.ZodDefault<z.ZodInt> {
   return z
     .int()
     .min(min)
@@ -25,7 +25,7 @@ export function gapWindow(min = 2, defaultSize = 1000): z.ZodDefault<z.ZodInt> {
 }
 
 /** Satzger's factor: a silence exceeds a past gap when it is this many times as long. */
-export const scale = z
+export const gapScaleParam = z
   .number()
   .positive()
   .max(1000)
@@ -33,7 +33,7 @@ export const scale = z
   .describe('Factor by which past gaps are lengthened. Higher: fewer false positives, slower detection.');
 
 /** Satzger's threshold: the fraction of past gaps that a silence must exceed. */
-export const theta = z
+export const gapQuantileParam = z
   .number()
   .positive()
   .max(1)
@@ -43,7 +43,7 @@ export const theta = z
   );
 
 /** The number of past arrivals that Chen's estimate averages. */
-export const arrivalWindow = z
+export const arrivalWindowParam = z
   .int()
   .min(1)
   .max(1_000_000)
@@ -53,11 +53,13 @@ export const arrivalWindow = z
   );
 
 /** Chen's safety margin: how long after the expected arrival a peer is suspected. */
-export const alpha = duration
+export const safetyMarginParam = duration
   .prefault('500ms')
   .describe(
     'Safety margin after the expected arrival. Longer: fewer false positives, but detection is slower by the same amount.',
   );
 
 /** The safety margins in the detectors' tuning grids, as multiples of the heartbeat interval. */
-export const MARGINS: readonly number[] = [0, 0.01, 0.02, 0.05, 0.1, 0.25, 0.5, 1, 2, 3, 5, 10, 20];
+export const SAFETY_MARGIN_GRID: readonly number[] = [
+  0, 0.01, 0.02, 0.05, 0.1, 0.25, 0.5, 1, 2, 3, 5, 10, 20,
+];

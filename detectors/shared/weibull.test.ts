@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { fc, prop } from '../../harness/dev/testing/scenarios.ts';
-import { lnGamma, WeibullLaw } from './weibull.ts';
+import { lnGamma, WeibullDistribution } from './weibull.ts';
 
 test('ln Γ is the logarithm of the factorial, and of √π/2 in between', () => {
   let factorial = 1;
@@ -15,7 +15,7 @@ prop.prop([fc.integer({ min: 1, max: 2000 }), fc.integer({ min: 2, max: 400 })])
   'the law has the mean and the deviation that were asked for',
   (mean, percent) => {
     const deviation = (mean * percent) / 100;
-    const law = new WeibullLaw();
+    const law = new WeibullDistribution();
     law.fit(mean, deviation);
     const { shape, scale } = law;
     const first = scale * Math.exp(lnGamma(1 + 1 / shape));
@@ -28,7 +28,7 @@ prop.prop([fc.integer({ min: 1, max: 2000 }), fc.integer({ min: 2, max: 400 })])
 prop.prop([fc.integer({ min: 1, max: 400 }), fc.double({ min: 0.1, max: 16, noNaN: true })])(
   'the silence of a level has that level',
   (percent, level) => {
-    const law = new WeibullLaw();
+    const law = new WeibullDistribution();
     law.fit(100, percent);
     const silence = law.silenceOf(Math.log(level));
     expect(law.levelOf(silence)).toBeCloseTo(level, 9);
@@ -43,7 +43,7 @@ const unsolved: typeof import('./weibull.ts') = await import(
 
 // with shape 1/n, the mean is scale · n! and the second moment scale² · (2n)!
 test('solves for shapes whose moments have a closed form', () => {
-  const law = new unsolved.WeibullLaw();
+  const law = new unsolved.WeibullDistribution();
   for (const { shape, variation, scalePerMean } of [
     { shape: 2, variation: Math.sqrt(4 / Math.PI - 1), scalePerMean: 2 / Math.sqrt(Math.PI) },
     { shape: 1, variation: 1, scalePerMean: 1 },
@@ -63,7 +63,7 @@ test.each([
   [0, 0.01],
   [1e6, 50],
 ])('a deviation of %d is limited to %d times the mean', (deviation, limit) => {
-  const law = new WeibullLaw();
+  const law = new WeibullDistribution();
   law.fit(100, deviation);
   const variation = Math.sqrt(Math.expm1(lnGamma(1 + 2 / law.shape) - 2 * lnGamma(1 + 1 / law.shape)));
   expect(variation / limit).toBeCloseTo(1, 6);

@@ -33,7 +33,7 @@ const STEP = (Math.log(MAX_VARIATION) - LN_MIN_VARIATION) / STEPS;
 let grid: Float64Array | undefined;
 
 /** A Weibull distribution that is refitted in place, so that a heartbeat allocates no memory. */
-export class WeibullLaw {
+export class WeibullDistribution {
   #mean = Number.NaN;
   #inverseShape = Number.NaN;
   /** The fitted scale relative to the mean, as ln(scale / mean). */

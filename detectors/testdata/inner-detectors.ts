@@ -5,7 +5,7 @@ import type { Ms } from '../../harness/base/model.ts';
 type Heartbeat = readonly [at: Ms, seq: number, sentAt: Ms];
 
 /** A spy with a fixed timeout of 150 ms. Implements every optional method and records the calls. */
-export class RecordingDetector implements Detector {
+export class SpyDetector implements Detector {
   readonly heartbeats: Heartbeat[] = [];
   readonly overtakenHeartbeats: Heartbeat[] = [];
   readonly pauses: (readonly [from: Ms, until: Ms])[] = [];

@@ -13,7 +13,7 @@ const FIRST_ARRIVAL: Ms = 1000;
  * Feeds the detector heartbeats with the given gaps and no loss. Returns the timeout after each heartbeat,
  * including the first.
  */
-export function timeoutsAfter(detector: Detector, gaps: readonly Ms[]): Ms[] {
+export function timeoutsAfterGaps(detector: Detector, gaps: readonly Ms[]): Ms[] {
   let at = FIRST_ARRIVAL;
   return [0, ...gaps].map((gap, seq) => {
     at += gap;
@@ -22,6 +22,6 @@ export function timeoutsAfter(detector: Detector, gaps: readonly Ms[]): Ms[] {
 }
 
 /** Returns matchers that compare a list with `expected`, to six decimals. */
-export function closeTo(expected: readonly number[]): unknown[] {
+export function closeToEach(expected: readonly number[]): unknown[] {
   return expected.map((value) => expect.closeTo(value, 6));
 }

@@ -5,9 +5,11 @@ import type { Detector } from '../../harness/base/detector.ts';
 import { detectors } from '../index.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: nested objects of numbers
-export const vectors: any = JSON.parse(readFileSync(new URL('./vectors.json', import.meta.url), 'utf8'));
+export const referenceVectors: any = JSON.parse(
+  readFileSync(new URL('./vectors.json', import.meta.url), 'utf8'),
+);
 /** Three test traces, as lists of `[sequence number, arrival time]`. */
-export const { T1, T2, T3 } = vectors.traces as Record<'T1' | 'T2' | 'T3', [number, number][]>;
+export const { T1, T2, T3 } = referenceVectors.traces as Record<'T1' | 'T2' | 'T3', [number, number][]>;
 
 const compared = { count: 0, worst: 0, where: '' };
 afterAll(() => {
@@ -20,7 +22,7 @@ afterAll(() => {
  * Asserts that `actual` matches a reference value, and tracks the largest error for the summary.
  * @param decimals the number of decimals to which `expected` was rounded
  */
-export function near(what: string, actual: number, expected: number, decimals = 6): void {
+export function expectNearReference(what: string, actual: number, expected: number, decimals = 6): void {
   const error = Math.abs(actual - expected);
   expect(error, `${what}: expected ${expected}, got ${actual}`).toBeLessThanOrEqual(
     0.501 * 10 ** -decimals + 1e-9 * Math.abs(expected),
@@ -31,7 +33,7 @@ export function near(what: string, actual: number, expected: number, decimals = 
 }
 
 /** Creates a built-in detector by name. */
-export function make(
+export function createBuiltInDetector(
   name: string,
   params: Record<string, unknown> = {},
   interval = 100,
@@ -45,16 +47,16 @@ export function make(
  * Feeds a trace to the detector, and returns the deadline after each heartbeat.
  * @param first the send time of heartbeat 0
  */
-export function feed(detector: Detector, trace: readonly [number, number][], first = 1000): number[] {
+export function feedTrace(detector: Detector, trace: readonly [number, number][], first = 1000): number[] {
   return trace.map(([seq, at]) => detector.heartbeat(at, seq, first + 100 * seq));
 }
 
 /** Returns the deadline of a built-in detector after the last heartbeat of a trace. */
-export function last(
+export function deadlineAfterTrace(
   name: string,
   params: Record<string, unknown>,
   trace: readonly [number, number][],
   phase = 0,
 ) {
-  return feed(make(name, params, 100, phase), trace).at(-1)!;
+  return feedTrace(createBuiltInDetector(name, params, 100, phase), trace).at(-1)!;
 }

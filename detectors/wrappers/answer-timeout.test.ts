@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { RecordingDetector } from '../testdata/inner-detectors.ts';
+import { SpyDetector } from '../testdata/inner-detectors.ts';
 import answerTimeout from './answer-timeout.ts';
 
-const wrap = (inner = new RecordingDetector()) => answerTimeout.wrap(inner, 50, { interval: 100 });
+const wrap = (inner = new SpyDetector()) => answerTimeout.wrap(inner, 50, { interval: 100 });
 
 test('a slow answer counts only if the peer was already suspected at the one before', () => {
   const detector = wrap();
@@ -11,7 +11,7 @@ test('a slow answer counts only if the peer was already suspected at the one bef
 });
 
 test('passes on an overtaken answer only if it is in time', () => {
-  const inner = new RecordingDetector();
+  const inner = new SpyDetector();
   const detector = wrap(inner);
   detector.overtaken!(1050, 1, 1000);
   detector.overtaken!(1151, 2, 1100);

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { RecordingDetector } from '../testdata/inner-detectors.ts';
+import { SpyDetector } from '../testdata/inner-detectors.ts';
 import cutoff from './cutoff.ts';
 
 test('accepts heartbeats with a delay of exactly the cutoff, also overtaken ones, and no slower ones', () => {
-  const inner = new RecordingDetector();
+  const inner = new SpyDetector();
   const detector = cutoff.wrap(inner, 20, { interval: 100 });
   expect(detector.heartbeat(1020, 2, 1000)).toBe(1170);
   expect(detector.heartbeat(1121, 3, 1100)).toBe(1170);

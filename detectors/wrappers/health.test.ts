@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { RecordingDetector, scriptedDetector } from '../testdata/inner-detectors.ts';
+import { SpyDetector, scriptedDetector } from '../testdata/inner-detectors.ts';
 import health from './health.ts';
 
 const context = { interval: 100 };
@@ -9,11 +9,11 @@ test('the highest score is an integer from 1 to 1000', () => {
 });
 
 test('heartbeats before the first are not missed', () => {
-  expect(health.wrap(new RecordingDetector(), 8, context).heartbeat(1000, 5, 1000)).toBe(1150);
+  expect(health.wrap(new SpyDetector(), 8, context).heartbeat(1000, 5, 1000)).toBe(1150);
 });
 
 test('a missed heartbeat and a heartbeat at the deadline each add 1 to the score', () => {
-  const detector = health.wrap(new RecordingDetector(), 8, context);
+  const detector = health.wrap(new SpyDetector(), 8, context);
   expect(detector.heartbeat(1000, 0, 1000)).toBe(1000 + 150);
   expect(detector.heartbeat(1100, 2, 1100)).toBe(1100 + 2 * 150);
   expect(detector.heartbeat(1400, 3, 1400)).toBe(1400 + 3 * 150);
@@ -33,7 +33,7 @@ test('each pause adds 1 to the score, up to the highest', () => {
 });
 
 test('multiplies the timeout that the wrapped detector has after a pause', () => {
-  const detector = health.wrap(new RecordingDetector(), 8, context);
+  const detector = health.wrap(new SpyDetector(), 8, context);
   detector.heartbeat(1000, 0, 1000);
   expect(detector.stalled!(1100, 1200)).toBe(1000 + 2 * 230);
 });

@@ -1,13 +1,13 @@
 /** What holds for every wrapper. */
 import { describe, expect, test } from 'vitest';
 import type { Detector } from '../../harness/base/detector.ts';
-import { RecordingDetector, scriptedDetector } from '../testdata/inner-detectors.ts';
-import { wrappers } from './index.ts';
+import { SpyDetector, scriptedDetector } from '../testdata/inner-detectors.ts';
+import { detectorWrappers } from './index.ts';
 
 const VALUES: Record<string, unknown> = { samples: 'clamp:1s', health: 8 };
 const ADDS_PAUSES = ['health', 'pauseGuard'];
 
-describe.each(wrappers)('$name', ({ name, cite, value, wrap }) => {
+describe.each(detectorWrappers)('$name', ({ name, cite, value, wrap }) => {
   const wrapped = (inner: Detector) => wrap(inner, value.parse(VALUES[name] ?? '1s'), { interval: 100 });
 
   test('cites its source and describes its parameter', () => {
@@ -16,7 +16,7 @@ describe.each(wrappers)('$name', ({ name, cite, value, wrap }) => {
   });
 
   test('passes on heartbeats, pauses and the level', () => {
-    const inner = new RecordingDetector();
+    const inner = new SpyDetector();
     const detector = wrapped(inner);
     detector.heartbeat(1000, 7, 990);
     detector.stalled!(1010, 1020);
@@ -34,10 +34,10 @@ describe.each(wrappers)('$name', ({ name, cite, value, wrap }) => {
 });
 
 // `samples` renumbers heartbeats, so an overtaken one has no place in its sequence
-test.each(wrappers.filter(({ name }) => name !== 'samples'))(
+test.each(detectorWrappers.filter(({ name }) => name !== 'samples'))(
   '$name passes on overtaken heartbeats',
   ({ name, value, wrap }) => {
-    const inner = new RecordingDetector();
+    const inner = new SpyDetector();
     wrap(inner, value.parse(VALUES[name] ?? '1s'), { interval: 100 }).overtaken!(1000, 7, 990);
     expect(inner.overtakenHeartbeats).toEqual([[1000, 7, 990]]);
   },

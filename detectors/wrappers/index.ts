@@ -9,13 +9,13 @@ import cutoff from './cutoff.ts';
 import health from './health.ts';
 import pauseGuard from './pause-guard.ts';
 import samples from './samples.ts';
-import { maxTimeout, minTimeout } from './timeout-bounds.ts';
+import { maxTimeoutWrapper, minTimeoutWrapper } from './timeout-bounds.ts';
 
-export const wrappers: readonly DetectorWrapper[] = [
+export const detectorWrappers: readonly DetectorWrapper[] = [
   samples,
   health,
-  minTimeout,
-  maxTimeout,
+  minTimeoutWrapper,
+  maxTimeoutWrapper,
   pauseGuard,
   check,
   cutoff,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { RecordingDetector, scriptedDetector } from '../testdata/inner-detectors.ts';
+import { SpyDetector, scriptedDetector } from '../testdata/inner-detectors.ts';
 import pauseGuard from './pause-guard.ts';
 
 const context = { interval: 100 };
@@ -10,7 +10,7 @@ test.each([
 ])(
   'after a pause from 1100 to %d, a guard of 200 ms or the wrapped detector sets the deadline %d',
   (until, deadline) => {
-    const detector = pauseGuard.wrap(new RecordingDetector(), 200, context);
+    const detector = pauseGuard.wrap(new SpyDetector(), 200, context);
     detector.heartbeat(1000, 0, 1000);
     expect(detector.stalled!(1100, until)).toBe(deadline);
   },

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Detector } from '../../harness/base/detector.ts';
-import { RecordingDetector, scriptedDetector } from '../testdata/inner-detectors.ts';
-import { closeTo } from '../testdata/timeouts.ts';
+import { SpyDetector, scriptedDetector } from '../testdata/inner-detectors.ts';
+import { closeToEach } from '../testdata/timeouts.ts';
 import samples from './samples.ts';
 
 const wrap = (inner: Detector, policy: string) =>
@@ -11,7 +11,7 @@ type Step = [gap: number, seqStep: number];
 
 /** The steps from one heartbeat to the next, as the wrapped detector sees them. */
 function stepsSeen(policy: string, steps: Step[]) {
-  const inner = new RecordingDetector();
+  const inner = new SpyDetector();
   const detector = wrap(inner, policy);
   let at = 1000;
   let seq = 10;
@@ -46,7 +46,7 @@ test('accepts its own examples', () => {
 });
 
 test('keep leaves the detector as it is', () => {
-  const inner = new RecordingDetector();
+  const inner = new SpyDetector();
   expect(wrap(inner, 'keep')).toBe(inner);
 });
 
@@ -69,7 +69,7 @@ test('skip-if-suspected learns a gap after a stale heartbeat, so that the peer c
 });
 
 test('shifts arrivals, send times, levels and pauses by the removed gap', () => {
-  const inner = new RecordingDetector();
+  const inner = new SpyDetector();
   const detector = wrap(inner, 'drop-above:300ms');
   expect(detector.heartbeat(1000, 10, 990)).toBe(1150);
   expect(detector.heartbeat(1400, 14, 1390)).toBe(1550);
@@ -96,5 +96,5 @@ test.each<[string, string, Step[], number[]]>([
   ['after a clamped gap', 'clamp:300ms', [[500, 1], [20, 1]], [3, 0.2]],
   ['unless lost heartbeats explain the clamped gap', 'clamp:300ms', [[500, 5], [20, 1]], [3, 1]],
 ])('a sender catches up %s', (_, policy, steps, seqSteps) => {
-  expect(stepsSeen(policy, steps).map(([, seqStep]) => seqStep)).toEqual(closeTo(seqSteps));
+  expect(stepsSeen(policy, steps).map(([, seqStep]) => seqStep)).toEqual(closeToEach(seqSteps));
 });

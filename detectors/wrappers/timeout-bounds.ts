@@ -2,7 +2,7 @@ import { defineWrapper, withAdjustedDeadline } from '../../harness/base/detector
 import { positiveDuration } from '../../harness/base/util/units.ts';
 
 /** Sets a lower bound on the timeout after each heartbeat. */
-export const minTimeout = defineWrapper<number>({
+export const minTimeoutWrapper = defineWrapper<number>({
   name: 'minTimeout',
   cite: 'RFC 6298, section 2.4; Orleans ClusterMembershipOptions.cs (dotnet/orleans@e558829)',
   value: positiveDuration.describe(
@@ -12,7 +12,7 @@ export const minTimeout = defineWrapper<number>({
 });
 
 /** Sets an upper bound on the timeout after each heartbeat. */
-export const maxTimeout = defineWrapper<number>({
+export const maxTimeoutWrapper = defineWrapper<number>({
   name: 'maxTimeout',
   cite: 'RFC 6298, section 2.5; Orleans ClusterMembershipOptions.cs (dotnet/orleans@e558829)',
   value: positiveDuration.describe(

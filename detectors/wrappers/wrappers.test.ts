@@ -3,12 +3,12 @@ import type { WrapperParams } from '../../harness/base/detector.ts';
 import { create } from '../../harness/dev/testing/heartbeats.ts';
 import { fc, prop } from '../../harness/dev/testing/scenarios.ts';
 import { detectors } from '../index.ts';
-import { wrappers } from './index.ts';
+import { detectorWrappers } from './index.ts';
 
 const gaps = fc.array(fc.integer({ min: 1, max: 400 }), { minLength: 2, maxLength: 40 });
 
 test('no detector has a parameter with the name of a wrapper', () => {
-  const taken = wrappers.map(({ name }) => name);
+  const taken = detectorWrappers.map(({ name }) => name);
   for (const { params } of Object.values(detectors)) {
     expect(Object.keys(params.shape).filter((param) => taken.includes(param))).toEqual([]);
   }
@@ -25,8 +25,8 @@ test('detector.with() accepts the parameter of every wrapper', () => {
     samples: 'keep',
     health: 8,
   };
-  expect(Object.keys(all).sort()).toEqual(wrappers.map(({ name }) => name).sort());
-  for (const { name, value } of wrappers)
+  expect(Object.keys(all).sort()).toEqual(detectorWrappers.map(({ name }) => name).sort());
+  for (const { name, value } of detectorWrappers)
     expect(value.safeParse(all[name as keyof WrapperParams]).success).toBe(true);
 });
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import * as z from 'zod';
-import { wrappers } from '../../detectors/wrappers/index.ts';
+import { detectorWrappers } from '../../detectors/wrappers/index.ts';
 import { CLEAN, create, LOSSY } from '../dev/testing/heartbeats.ts';
 import { defineDetector, withWrapperParams } from './detector.ts';
 
@@ -45,5 +45,5 @@ test('rejects a detector parameter with the name of a wrapper', () => {
     params: { check: z.number().default(1) },
     create: () => ({ heartbeat: (at) => at + 1 }),
   });
-  expect(() => withWrapperParams(conflicting, wrappers)).toThrow('parameter "check" is reserved');
+  expect(() => withWrapperParams(conflicting, detectorWrappers)).toThrow('parameter "check" is reserved');
 });

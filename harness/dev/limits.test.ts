@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { packageRoot } from '../base/util/host.ts';
 import { HOUR } from '../base/util/units.ts';
-import { MOST_MEMBERS, MOST_PAIRS } from '../catalogue/patterns/define.ts';
+import { ALL_PAIRS_NODE_LIMIT, MEMBERSHIP_NODE_LIMIT } from '../catalogue/patterns/define.ts';
 import { MAX_CANDIDATES } from '../judge/candidates/resolve.ts';
 import { MAX_TRIALS_PER_SCENARIO } from '../judge/scoring/checks/sample-size.ts';
-import { MOST_STRUCK } from '../run/scenario/fault-events.ts';
-import { LONGEST_TRIAL } from '../run/scenario/plan.ts';
+import { MAX_TARGETED_LINKS } from '../run/scenario/fault-events.ts';
+import { MAX_TRIAL_MS } from '../run/scenario/plan.ts';
 import { MAX_ALL_TO_ALL_NODES } from '../run/scenario/trials.ts';
 
 test('docs/limits.md names the limits that hold', () => {
@@ -20,11 +20,11 @@ test('docs/limits.md names the limits that hold', () => {
   const written = (limit: number): string => limit.toLocaleString('en');
   expect(Object.fromEntries(limits)).toEqual({
     'trials per scenario': written(MAX_TRIALS_PER_SCENARIO),
-    'length of a trial': written(LONGEST_TRIAL / HOUR),
+    'length of a trial': written(MAX_TRIAL_MS / HOUR),
     'configurations per scenario': written(MAX_CANDIDATES),
     'nodes in an all-to-all topology': written(MAX_ALL_TO_ALL_NODES),
-    'nodes that run a protocol': written(MOST_MEMBERS.nodes),
-    'nodes that run a protocol with a detector for every pair': written(MOST_PAIRS.nodes),
-    'links that one fault targets': written(MOST_STRUCK),
+    'nodes that run a protocol': written(MEMBERSHIP_NODE_LIMIT.nodes),
+    'nodes that run a protocol with a detector for every pair': written(ALL_PAIRS_NODE_LIMIT.nodes),
+    'links that one fault targets': written(MAX_TARGETED_LINKS),
   });
 });

@@ -3,7 +3,7 @@
  * the page reports what the terminal would. The page loads it on the first Run, and appends it to the
  * reader's code.
  */
-import { wrappers } from '../../../detectors/wrappers/index.ts';
+import { detectorWrappers } from '../../../detectors/wrappers/index.ts';
 import {
   type DetectorDefinition,
   defineDetector,
@@ -138,7 +138,7 @@ function statementToSentences(statement: Statement): string[] {
 
 async function checkContract(candidate: Candidate, interval: number): Promise<Feedback> {
   prepareContract();
-  const definition = dropFamilyIfWrapped(await loadDetector(candidate), candidate.params, wrappers);
+  const definition = dropFamilyIfWrapped(await loadDetector(candidate), candidate.params, detectorWrappers);
   const verdicts = clausesOf(definition, candidate.params, interval, 1_000_000).map((clause) => {
     reply('working');
     return verdictOn(clause);

@@ -6,7 +6,7 @@ import fixed from '../../../detectors/fixed.ts';
 import type { Candidate, Ms, PatternConfiguration, Scenario } from '../../../harness/base/model.ts';
 import { sumBy } from '../../../harness/base/stats/arrays.ts';
 import { patterns } from '../../../harness/catalogue/patterns/index.ts';
-import { withSavings } from '../../../harness/catalogue/patterns/savings.ts';
+import { withTrafficParams } from '../../../harness/catalogue/patterns/savings.ts';
 import { opinionsOf, opinionTimeline } from '../../../harness/judge/candidates/opinions.ts';
 import { buildObserverPeerPairs } from '../../../harness/judge/scoring/pairs.ts';
 import { simulatePatternTrial } from '../../../harness/run/cluster/simulated/pattern-trial.ts';
@@ -82,7 +82,7 @@ export async function film(
     background: [{ fault: 'latency', delay: '100ms', jitter: '80ms', from: 'all', to: 'all' }],
     faults,
   } as ScenarioInput;
-  const pattern = withSavings(patterns[name]!);
+  const pattern = withTrafficParams(patterns[name]!);
   const { counts } = pattern;
   const use: PatternConfiguration = {
     label: name,

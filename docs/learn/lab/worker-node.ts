@@ -3,7 +3,7 @@
  * modules, and for the flatline modules that load detectors, measure their memory and locate errors.
  */
 import fixed from '../../../detectors/fixed.ts';
-import { wrappers } from '../../../detectors/wrappers/index.ts';
+import { detectorWrappers } from '../../../detectors/wrappers/index.ts';
 import { type DetectorDefinition, withWrapperParams } from '../../../harness/base/detector.ts';
 import { messageOf } from '../../../harness/base/util/errors.ts';
 import { Replay } from '../../../harness/judge/candidates/replay.ts';
@@ -20,7 +20,7 @@ export function hold(file: string, load: () => DetectorDefinition): void {
 export const stateBytes = async (): Promise<number> => 0;
 
 export const loadDetector = async (): Promise<DetectorDefinition> =>
-  withWrapperParams(readerDetector?.definition ?? (fixed as DetectorDefinition), wrappers);
+  withWrapperParams(readerDetector?.definition ?? (fixed as DetectorDefinition), detectorWrappers);
 export const replayLoop = async (): Promise<typeof Replay> => Replay;
 
 /**

@@ -13,7 +13,7 @@ import {
 } from '../../judge/compare/result.ts';
 import { stripSweepSuffix } from '../../judge/compare/scenario-matching.ts';
 import { recoverRun } from '../../run/recover.ts';
-import { formatIntervals, intervalsInCode } from '../../run/scenario/interval-option.ts';
+import { apiIntervalsSchema, formatIntervals } from '../../run/scenario/interval-option.ts';
 import { count, time } from '../config/run-options.ts';
 import { any, readOptions } from './options.ts';
 import { RunResult } from './result.ts';
@@ -79,7 +79,7 @@ const optionsSchema = z.strictObject({
   detectors: z.array(z.string()).default([]),
   seed: count(0).optional(),
   trials: count(1).optional(),
-  interval: intervalsInCode.optional(),
+  interval: apiIntervalsSchema.optional(),
   observe: time.optional(),
   signal: any.optional(),
   log: any.optional(),

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { flatline } from '../../dev/testing/cli.ts';
 import { LIVE_CAPABILITIES } from '../../run/cluster/cluster.ts';
 import { describeScenario } from '../../run/scenario/describe.ts';
-import { suites } from '../../run/scenario/find.ts';
+import { loadBuiltInSuites } from '../../run/scenario/find.ts';
 import { catalogue } from './catalogue.ts';
 
 test('marks the faults that need --simulate or --system', async () => {
@@ -21,7 +21,7 @@ test('explain reports that kill-process needs a real system', async () => {
 });
 
 test('the standard suite states its size, and all of its scenarios can run live', async () => {
-  const { description, scenarios } = (await suites())['standard']!;
+  const { description, scenarios } = (await loadBuiltInSuites())['standard']!;
   expect(description).toContain(`${scenarios.length} detector scenarios`);
   for (const name of scenarios)
     expect((await describeScenario(name, [LIVE_CAPABILITIES])).clusters, name).toEqual([LIVE_CAPABILITIES]);

@@ -1,7 +1,7 @@
 import { join, resolve } from 'node:path';
 import { Command } from '@commander-js/extra-typings';
 import { detectors } from '../../../detectors/index.ts';
-import { wrappers } from '../../../detectors/wrappers/index.ts';
+import { detectorWrappers } from '../../../detectors/wrappers/index.ts';
 import { dropFamilyIfWrapped } from '../../base/detector.ts';
 import type { Candidate, Ms } from '../../base/model.ts';
 import { EXIT, FlatlineError } from '../../base/util/errors.ts';
@@ -61,7 +61,7 @@ function checkCommand(terminal: Terminal) {
 const PROGRESS_INTERVAL_MS: Ms = 2000;
 
 async function checkContract(candidate: Candidate, log: (line: string) => void): Promise<ClauseVerdict[]> {
-  const definition = dropFamilyIfWrapped(await loadDetector(candidate), candidate.params, wrappers);
+  const definition = dropFamilyIfWrapped(await loadDetector(candidate), candidate.params, detectorWrappers);
   const heartbeatCount = isProgram(candidate.file) ? PROGRAM_CHECK_HEARTBEATS : CHECK_HEARTBEATS;
   let lastLoggedAt = performance.now();
   return clausesOf(definition, candidate.params, CHECK_INTERVAL_MS, heartbeatCount).map(

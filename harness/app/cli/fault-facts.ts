@@ -16,7 +16,7 @@ import {
   SIMULATED_CAPABILITIES,
 } from '../../run/cluster/cluster.ts';
 import { planTrials } from '../../run/scenario/plan.ts';
-import { scenarioSchemaWith } from '../../run/scenario/schema.ts';
+import { scenarioSchemaWithCustomFaults } from '../../run/scenario/schema.ts';
 import type { Truth } from '../../trace/trace.ts';
 
 export interface FaultFacts {
@@ -134,7 +134,7 @@ function planExampleEntry(
   name: string,
   definition: FaultDefinition,
 ): { effects: FaultEffect[]; problems: Problem[] } {
-  const schema = scenarioSchemaWith({ [name]: definition });
+  const schema = scenarioSchemaWithCustomFaults({ [name]: definition });
   const value = { duration: '1m', faults: [entry] };
   const parsed = schema.safeParse(value);
   if (!parsed.success) return { effects: [], problems: explain(parsed.error.issues, schema, value) };

@@ -11,7 +11,7 @@ import { flatline } from '../../dev/testing/cli.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { run } from '../../index.ts';
 import { groupScenarios } from '../../judge/scoring/summary.ts';
-import { builtInScenarios, suites } from '../../run/scenario/find.ts';
+import { listBuiltInScenarios, loadBuiltInSuites } from '../../run/scenario/find.ts';
 
 interface PrintedRow {
   readonly name: string;
@@ -63,8 +63,8 @@ const SIMULATED = { simulate: '2m', seed: 7 } as const;
 const isLarge = (named: readonly string[]): boolean => /scale|crash-of/.test(named.join());
 
 const everything = [
-  ...(await builtInScenarios()),
-  ...Object.keys(await suites()).map((name) => `--suite ${name}`),
+  ...(await listBuiltInScenarios()),
+  ...Object.keys(await loadBuiltInSuites()).map((name) => `--suite ${name}`),
 ];
 
 test.each(everything)('%s', async (title) => {

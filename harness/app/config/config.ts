@@ -15,7 +15,7 @@ import { explain, type Problem } from '../../base/util/problems.ts';
 import { isYaml, moduleSource, problemsError, type Source, yamlSource } from '../../base/util/source-file.ts';
 import { didYouMean } from '../../base/util/suggest.ts';
 import { thresholdsSchema } from '../../judge/scoring/checks/thresholds.ts';
-import { type ScenarioSuite, saysHow, suites } from '../../run/scenario/find.ts';
+import { loadBuiltInSuites, type ScenarioSuite, suiteHasRunOptions } from '../../run/scenario/find.ts';
 import { policy, runOptions } from './run-options.ts';
 
 const PROJECT_NAME_PATTERN = /^[A-Za-z][A-Za-z0-9_-]{0,39}$/;
@@ -167,7 +167,7 @@ function projectOrigin({ cluster, traces, system }: ProjectInput): HeartbeatOrig
  * effect.
  */
 async function findConfigProblems({ projects = [], reporters = [] }: ConfigBody): Promise<Problem[]> {
-  const suitesByName = await suites();
+  const suitesByName = await loadBuiltInSuites();
   const knownSuites = Object.keys(suitesByName);
   const firstIndexByName = new Map(projects.map(({ name }, i) => [name, i] as const).reverse());
   const unknown = (kind: string, name: string, known: readonly string[]): string =>
@@ -181,7 +181,7 @@ async function findConfigProblems({ projects = [], reporters = [] }: ConfigBody)
       ...(suite !== undefined && !knownSuites.includes(suite)
         ? [{ path: ['projects', i, 'suite'], message: unknown('suite', suite, knownSuites) }]
         : []),
-      ...(suite !== undefined && knownSuites.includes(suite) && saysHow(suitesByName[suite]!)
+      ...(suite !== undefined && knownSuites.includes(suite) && suiteHasRunOptions(suitesByName[suite]!)
         ? [{ path: ['projects', i, 'suite'], message: suiteNeedsFlagMessage(suite, suitesByName[suite]!) }]
         : []),
     ]),

@@ -15,12 +15,12 @@ import { parseDetectors } from '../../judge/candidates/resolve.ts';
 import type { SharedThresholds } from '../../judge/scoring/checks/checks.ts';
 import { readScenarioInterval } from '../../run/scenario/describe.ts';
 import {
-  findScenario,
   findSuite,
   isScenarioPath,
+  readScenarioName,
+  resolveScenarioPath,
   type ScenarioSuite,
-  saysHow,
-  scenarioName,
+  suiteHasRunOptions,
 } from '../../run/scenario/find.ts';
 import { formatScenarioTitle } from '../../run/scenario/identity.ts';
 import type { ProjectContext, ScenarioOverrides } from '../../run/scenario/overrides.ts';
@@ -73,7 +73,7 @@ export async function scenarioRefs(
   const suiteDefinition = suite === undefined ? undefined : await findSuite(suite);
   const inSuite = suiteDefinition?.scenarios ?? [];
   const baseRefs =
-    suiteDefinition && saysHow(suiteDefinition) && !wanted.projects
+    suiteDefinition && suiteHasRunOptions(suiteDefinition) && !wanted.projects
       ? await refsOfSuite(suiteDefinition, wanted, config)
       : config?.projects
         ? await refsInProjects(config, inSuite, wanted)
@@ -197,7 +197,7 @@ async function refsInProjects(
 }
 
 function scenarioExists(name: string): Promise<boolean> {
-  return findScenario(name).then(
+  return resolveScenarioPath(name).then(
     () => true,
     () => false,
   );
@@ -241,9 +241,9 @@ async function refsByName(
   const configOptions = config && { imposed: [sharedThresholds(config)] };
   return Promise.all(
     [...new Set(names)].map(async (written) => {
-      const path = typeof written === 'string' ? await findScenario(written) : '';
+      const path = typeof written === 'string' ? await resolveScenarioPath(written) : '';
       const context = { flags, ...(configOptions && { own: configOptions }) };
-      return { context, cluster, written, path, name: await scenarioName(path || written) };
+      return { context, cluster, written, path, name: await readScenarioName(path || written) };
     }),
   );
 }
@@ -286,7 +286,7 @@ async function refsOfProject(config: Config, project: ProjectBody): Promise<Scen
   const inSuite = suite === undefined ? [] : (await findSuite(suite)).scenarios;
   const paths = [
     ...lists.flat(),
-    ...(await Promise.all(inSuite.map((name) => findScenario(name)))),
+    ...(await Promise.all(inSuite.map((name) => resolveScenarioPath(name)))),
     ...traces.flatMap((text, i) => tracePaths(text, config.folder, place('traces', i))),
   ];
   const projectOptions = {
@@ -312,7 +312,7 @@ async function refsOfProject(config: Config, project: ProjectBody): Promise<Scen
       cluster,
       written: path,
       path,
-      name: cluster === 'recorded' ? traceName(path) : await scenarioName(path),
+      name: cluster === 'recorded' ? traceName(path) : await readScenarioName(path),
     })),
   );
 }
@@ -343,7 +343,7 @@ function tracePaths(text: string, folder: string, where: string): string[] {
 }
 
 async function scenarioPaths(text: string, folder: string, where: string): Promise<string[]> {
-  return isGlob(text) ? expandGlob(text, folder, where) : [await findScenario(text, folder, where)];
+  return isGlob(text) ? expandGlob(text, folder, where) : [await resolveScenarioPath(text, folder, where)];
 }
 
 function isGlob(text: string): boolean {

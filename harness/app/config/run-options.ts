@@ -6,7 +6,7 @@
 import * as z from 'zod';
 import { duration, positiveDuration, positiveRate } from '../../base/util/units.ts';
 import type { DetectorInput } from '../../judge/candidates/resolve.ts';
-import { intervalsInCode, intervalsInFile } from '../../run/scenario/interval-option.ts';
+import { apiIntervalsSchema, fileIntervalsSchema } from '../../run/scenario/interval-option.ts';
 
 /** A schema for a positive duration, given as text such as `'10m'` or as milliseconds. */
 export const time = z.union(
@@ -53,8 +53,8 @@ export const runOptions = {
       '--interval <times>',
       "heartbeat interval, or several to compare under the same faults, such as '50ms|100ms|1s' (default: set by the scenario)",
     ],
-    code: intervalsInCode,
-    project: intervalsInFile
+    code: apiIntervalsSchema,
+    project: fileIntervalsSchema
       .optional()
       .describe(
         'Heartbeat interval, or several to compare under the same faults: `50ms|100ms|1s` or a list (default: set by each scenario).',

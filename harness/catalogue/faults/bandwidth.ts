@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { defineFault, throughout } from './define.ts';
+import { applyThroughoutFault, defineFault } from './define.ts';
 
 export default defineFault({
   name: 'bandwidth',
@@ -16,7 +16,7 @@ export default defineFault({
       ),
   },
   effects: ({ kilobytesPerSecond }, context) =>
-    throughout(context, {
+    applyThroughoutFault(context, {
       kind: 'impairment',
       links: context.links,
       impairment: { rate: kilobytesPerSecond },

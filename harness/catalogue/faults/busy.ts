@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { targetsHost } from '../../base/effects.ts';
 import type { FaultEvent, Ms } from '../../base/model.ts';
 import { findMax, sumBy } from '../../base/stats/arrays.ts';
-import { defineFault, throughout } from './define.ts';
+import { applyThroughoutFault, defineFault } from './define.ts';
 
 export default defineFault({
   name: 'busy',
@@ -12,25 +12,25 @@ export default defineFault({
   params: {
     cores: z.int().min(1).max(64).default(1).describe('Number of processes that each keep a core busy.'),
   },
-  effects: ({ cores }, context) => throughout(context, { kind: 'busy', cores }),
+  effects: ({ cores }, context) => applyThroughoutFault(context, { kind: 'busy', cores }),
 });
 
 /**
  * The mean time that a simulated node waits for the CPU, per busy core. The wait is exponentially
  * distributed.
  */
-export const WAIT_PER_CORE: Ms = 2;
+export const CPU_WAIT_PER_CORE_MS: Ms = 2;
 
 /** An exponential wait exceeds 21 times its mean with a probability of e⁻²¹, about one in a billion. */
 const MAX_WAIT_IN_MEANS = 21;
 
 /** Returns a practical upper bound on how long these faults make a simulated node wait for the CPU. */
-export function longestWait(faultEvents: readonly FaultEvent[]): Ms {
+export function maxCpuWait(faultEvents: readonly FaultEvent[]): Ms {
   const busy = faultEvents.flatMap(({ from, until, effect }) =>
     targetsHost(effect) ? [{ from, until, cores: effect.cores }] : [],
   );
   const busyCores = busy.map(({ from: at }) =>
     sumBy(busy, ({ from, until, cores }) => (from <= at && at <= until ? cores : 0)),
   );
-  return MAX_WAIT_IN_MEANS * WAIT_PER_CORE * findMax([0, ...busyCores]);
+  return MAX_WAIT_IN_MEANS * CPU_WAIT_PER_CORE_MS * findMax([0, ...busyCores]);
 }

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { defineFault, throughout } from './define.ts';
+import { applyThroughoutFault, defineFault } from './define.ts';
 
 const MAX_PPM = 100_000;
 
@@ -19,5 +19,6 @@ export default defineFault({
       ),
   },
   problem: ({ ppm }) => (ppm === 0 ? { param: 'ppm', message: 'must not be 0' } : undefined),
-  effects: ({ ppm }, context) => throughout(context, { kind: 'clock', node: context.node, ahead: 0, ppm }),
+  effects: ({ ppm }, context) =>
+    applyThroughoutFault(context, { kind: 'clock', node: context.node, ahead: 0, ppm }),
 });

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { positiveDuration } from '../../base/util/units.ts';
-import { defineFault, throughout } from './define.ts';
+import { applyThroughoutFault, defineFault } from './define.ts';
 
 export default defineFault({
   name: 'clock-jump',
@@ -16,7 +16,7 @@ export default defineFault({
       ),
   },
   effects: ({ by, direction }, context) =>
-    throughout(context, {
+    applyThroughoutFault(context, {
       kind: 'clock',
       node: context.node,
       ahead: direction === 'forward' ? by : -by,

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { defineFault, throughout } from './define.ts';
+import { applyThroughoutFault, defineFault } from './define.ts';
 
 export default defineFault({
   name: 'crash',
@@ -20,7 +20,7 @@ export default defineFault({
       ),
   },
   effects: ({ exact, sockets }, context) =>
-    throughout(context, {
+    applyThroughoutFault(context, {
       kind: 'down',
       node: context.node,
       ...(exact && { exact: true as const }),

@@ -1,6 +1,6 @@
 import { distributionTextSchema } from '../../base/stats/distributions.ts';
 import { percent } from '../../base/util/units.ts';
-import { defineFault, throughout } from './define.ts';
+import { applyThroughoutFault, defineFault } from './define.ts';
 
 export default defineFault({
   name: 'duplicate',
@@ -14,7 +14,7 @@ export default defineFault({
       .describe('Time between the two copies, as a duration or a distribution.'),
   },
   effects: ({ rate, after }, context) =>
-    throughout(context, {
+    applyThroughoutFault(context, {
       kind: 'impairment',
       links: context.links,
       impairment: { draws: [{ adds: 'copy', share: rate, law: after }] },

@@ -1,6 +1,6 @@
 import { positiveDuration } from '../../base/util/units.ts';
 import { defineFault, type TimedEffect } from './define.ts';
-import { cutKind } from './partition.ts';
+import { partitionKindParam } from './partition.ts';
 
 export default defineFault({
   name: 'flapping',
@@ -8,7 +8,7 @@ export default defineFault({
   target: 'link',
   together: true,
   params: {
-    kind: cutKind.default('drop'),
+    kind: partitionKindParam.default('drop'),
     down: positiveDuration.describe('How long the link is down in each cycle.'),
     up: positiveDuration.describe('How long the link is up in each cycle.'),
   },

@@ -3,8 +3,8 @@ import * as z from 'zod';
 import { Rng } from '../../base/stats/random.ts';
 import { faultCases } from '../../dev/testing/clusters.ts';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
-import { addImpairments, type FaultContext, type FaultDefinition, type TimedEffect } from './define.ts';
-import { RESERVED } from './entry.ts';
+import { combineImpairments, type FaultContext, type FaultDefinition, type TimedEffect } from './define.ts';
+import { RESERVED_PARAM_NAMES } from './entry.ts';
 import { type FaultName, faults } from './index.ts';
 
 const all = Object.entries(faults) as unknown as [string, FaultDefinition][];
@@ -22,7 +22,9 @@ function exampleOf(name: string): Record<string, unknown> {
   const own = faultCases[name as FaultName];
   if (!own) throw new Error(`add a case for "${name}" to faultCases in harness/dev/testing/clusters.ts`);
   const [example] = own.scenario.phases![0]!.faults!;
-  return Object.fromEntries(Object.entries(example!).filter(([param]) => !RESERVED.includes(param)));
+  return Object.fromEntries(
+    Object.entries(example!).filter(([param]) => !RESERVED_PARAM_NAMES.includes(param)),
+  );
 }
 
 function effectsOf(name: string, written: Record<string, unknown>, given: Partial<FaultContext> = {}) {
@@ -56,7 +58,7 @@ describe.each(all)('%s', (name, fault) => {
 /** The delay in force at an instant. */
 function delayAt(effects: readonly TimedEffect[], at: number): number {
   const active = effects.filter(({ from, until }) => from <= at && at < until);
-  return addImpairments(
+  return combineImpairments(
     active.flatMap(({ effect }) => (effect.kind === 'impairment' ? [effect.impairment] : [])),
   ).delay!;
 }
@@ -103,8 +105,8 @@ prop.prop([fc.integer({ min: 1, max: 1000 })], { numRuns: 20 })(
     const impairments = effects
       .slice(0, 2)
       .map(({ effect }) => (effect.kind === 'impairment' ? effect.impairment : {}));
-    expect(addImpairments(impairments.slice(0, 1)).loss).toBeCloseTo(0.1, 12);
-    expect(addImpairments(impairments).loss).toBeCloseTo(0.7, 12);
+    expect(combineImpairments(impairments.slice(0, 1)).loss).toBeCloseTo(0.1, 12);
+    expect(combineImpairments(impairments).loss).toBeCloseTo(0.7, 12);
   },
 );
 
@@ -122,7 +124,7 @@ test('latency takes either a delay or a distribution', () => {
 test('several distributions of delay apply to a link at once', () => {
   const laws = ['20ms', 'exponential:mean=5ms'].flatMap((law) => effectsOf('latency', { law }));
   const impairments = laws.map(({ effect }) => (effect.kind === 'impairment' ? effect.impairment : {}));
-  expect(addImpairments(impairments).draws).toEqual([
+  expect(combineImpairments(impairments).draws).toEqual([
     { adds: 'delay', share: 1, law: 'constant:value=20ms' },
     { adds: 'delay', share: 1, law: 'exponential:mean=5ms' },
   ]);

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { defineFault, throughout } from './define.ts';
+import { applyThroughoutFault, defineFault } from './define.ts';
 
 export default defineFault({
   name: 'kill-process',
@@ -15,5 +15,6 @@ export default defineFault({
         'The program name, such as `postgres`, or a word of its command line. If flatline started the process, flatline restarts it when the fault ends.',
       ),
   },
-  effects: ({ process }, context) => throughout(context, { kind: 'process', node: context.node, process }),
+  effects: ({ process }, context) =>
+    applyThroughoutFault(context, { kind: 'process', node: context.node, process }),
 });

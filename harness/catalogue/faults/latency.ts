@@ -1,13 +1,13 @@
 import type { LinkImpairment } from '../../base/model.ts';
 import { distributionTextSchema } from '../../base/stats/distributions.ts';
-import { delay as anyDelay, defineFault, positiveDelay, throughout } from './define.ts';
+import { delayParam as anyDelay, applyThroughoutFault, defineFault, positiveDelayParam } from './define.ts';
 
 export default defineFault({
   name: 'latency',
   description: 'delays heartbeats, as on a long route or a congested path',
   target: 'link',
   params: {
-    delay: positiveDelay
+    delay: positiveDelayParam
       .optional()
       .describe('Delay added to every heartbeat, in whole milliseconds. Required unless `law` is set.'),
     jitter: anyDelay
@@ -36,6 +36,6 @@ export default defineFault({
   effects({ delay, jitter, law }, context) {
     const impairment: LinkImpairment =
       law === undefined ? { delay: delay!, jitter } : { draws: [{ adds: 'delay', share: 1, law }] };
-    return throughout(context, { kind: 'impairment', links: context.links, impairment });
+    return applyThroughoutFault(context, { kind: 'impairment', links: context.links, impairment });
   },
 });

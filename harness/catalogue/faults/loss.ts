@@ -1,5 +1,5 @@
 import { percent } from '../../base/util/units.ts';
-import { defineFault, throughout } from './define.ts';
+import { applyThroughoutFault, defineFault } from './define.ts';
 
 export default defineFault({
   name: 'loss',
@@ -9,5 +9,5 @@ export default defineFault({
     rate: percent.describe('Probability of losing a heartbeat.'),
   },
   effects: ({ rate }, context) =>
-    throughout(context, { kind: 'impairment', links: context.links, impairment: { loss: rate } }),
+    applyThroughoutFault(context, { kind: 'impairment', links: context.links, impairment: { loss: rate } }),
 });

@@ -1,11 +1,11 @@
 import * as z from 'zod';
-import { defineFault, throughout } from './define.ts';
+import { applyThroughoutFault, defineFault } from './define.ts';
 
 /**
  * The schema of the `kind` parameter, which distinguishes three faults that are all commonly called a
  * partition.
  */
-export const cutKind = z
+export const partitionKindParam = z
   .enum(['drop', 'hold', 'refuse'])
   .describe(
     '`drop` discards heartbeats silently. `hold` delivers them in a burst afterwards. `refuse` closes connections and refuses new ones.',
@@ -16,7 +16,7 @@ export default defineFault({
   description: 'blocks a link, as with a failed switch, a firewall rule or a lost route',
   target: 'link',
   together: true,
-  params: { kind: cutKind.default('drop') },
+  params: { kind: partitionKindParam.default('drop') },
   effects: ({ kind }, context) =>
-    throughout(context, { kind: 'impairment', links: context.links, impairment: { cut: kind } }),
+    applyThroughoutFault(context, { kind: 'impairment', links: context.links, impairment: { cut: kind } }),
 });

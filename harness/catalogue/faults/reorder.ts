@@ -1,6 +1,6 @@
 import { distributionTextSchema } from '../../base/stats/distributions.ts';
 import { percent } from '../../base/util/units.ts';
-import { defineFault, throughout } from './define.ts';
+import { applyThroughoutFault, defineFault } from './define.ts';
 
 export default defineFault({
   name: 'reorder',
@@ -13,7 +13,7 @@ export default defineFault({
     ),
   },
   effects: ({ rate, by }, context) =>
-    throughout(context, {
+    applyThroughoutFault(context, {
       kind: 'impairment',
       links: context.links,
       impairment: { draws: [{ adds: 'delay', share: rate, law: by }] },

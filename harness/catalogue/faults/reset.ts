@@ -1,4 +1,4 @@
-import { defineFault, throughout } from './define.ts';
+import { applyThroughoutFault, defineFault } from './define.ts';
 
 export default defineFault({
   name: 'reset',
@@ -6,5 +6,5 @@ export default defineFault({
   target: 'link',
   params: {},
   effects: (_, context) =>
-    throughout(context, { kind: 'impairment', links: context.links, impairment: { reset: true } }),
+    applyThroughoutFault(context, { kind: 'impairment', links: context.links, impairment: { reset: true } }),
 });

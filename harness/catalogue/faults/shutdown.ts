@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { positiveDuration } from '../../base/util/units.ts';
-import { defineFault, throughout } from './define.ts';
+import { applyThroughoutFault, defineFault } from './define.ts';
 
 export default defineFault({
   name: 'shutdown',
@@ -21,5 +21,10 @@ export default defineFault({
       ),
   },
   effects: ({ exact, grace }, context) =>
-    throughout(context, { kind: 'down', node: context.node, ...(exact && { exact: true as const }), grace }),
+    applyThroughoutFault(context, {
+      kind: 'down',
+      node: context.node,
+      ...(exact && { exact: true as const }),
+      grace,
+    }),
 });

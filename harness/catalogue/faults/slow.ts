@@ -1,5 +1,5 @@
 import { distributionTextSchema } from '../../base/stats/distributions.ts';
-import { defineFault, throughout } from './define.ts';
+import { applyThroughoutFault, defineFault } from './define.ts';
 
 export default defineFault({
   name: 'slow',
@@ -10,5 +10,6 @@ export default defineFault({
       'Processing time per message or timer, as a duration or a distribution. The node processes one at a time.',
     ),
   },
-  effects: ({ work }, context) => throughout(context, { kind: 'slow', node: context.node, law: work }),
+  effects: ({ work }, context) =>
+    applyThroughoutFault(context, { kind: 'slow', node: context.node, law: work }),
 });

@@ -1,15 +1,15 @@
 import * as z from 'zod';
-import { defineFault, delaySteps, positiveDelay } from './define.ts';
+import { buildDelaySteps, defineFault, positiveDelayParam } from './define.ts';
 
 export default defineFault({
   name: 'spike',
   description: 'adds a sudden delay that then decays, as with bufferbloat or a route change',
   target: 'link',
   params: {
-    peak: positiveDelay.describe(
+    peak: positiveDelayParam.describe(
       'Delay at the start. The delay falls linearly to zero by the end of the fault.',
     ),
     steps: z.int().min(1).max(100).default(8).describe('Number of steps down to zero.'),
   },
-  effects: ({ peak, steps }, context) => delaySteps(context, steps, (progress) => peak * (1 - progress)),
+  effects: ({ peak, steps }, context) => buildDelaySteps(context, steps, (progress) => peak * (1 - progress)),
 });

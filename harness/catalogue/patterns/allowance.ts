@@ -2,8 +2,8 @@
  * Computes a protocol's allowance: the time that it needs to trust, or hear from, a peer that has recovered.
  */
 import type { Ms, PatternConfiguration } from '../../base/model.ts';
-import { defaultAllowance, type Pattern, type PatternCluster } from './define.ts';
-import { idleNode } from './idle-node.ts';
+import { type ClusterSizeAndInterval, defaultAllowance, type Pattern } from './define.ts';
+import { createStubNode } from './idle-node.ts';
 
 type Params = PatternConfiguration['params'];
 
@@ -15,10 +15,10 @@ const MAX_PROBED_NODES = 10;
 /**
  * Returns the allowance that the protocol declares, or else an estimate based on its slowest periodic timer.
  */
-export function patternAllowance(
+export function computePatternAllowance(
   pattern: Pattern,
   params: Params,
-  { size, interval }: PatternCluster,
+  { size, interval }: ClusterSizeAndInterval,
 ): { readonly allowance: Ms; readonly isAllowanceEstimate?: true } {
   const savings = params as { readonly interval?: Ms; readonly stretch?: number; readonly batch?: Ms };
   const cluster = {
@@ -34,13 +34,13 @@ export function patternAllowance(
 }
 
 /** Returns the longest period of the timers that a node starts with `every`. */
-function findLongestPeriod(pattern: Pattern, params: Params, cluster: PatternCluster): Ms {
+function findLongestPeriod(pattern: Pattern, params: Params, cluster: ClusterSizeAndInterval): Ms {
   let longest = 0;
   const every = (period: Ms): void => {
     longest = Math.max(longest, period);
   };
   try {
-    pattern.create(params, { ...idleNode(cluster), every });
+    pattern.create(params, { ...createStubNode(cluster), every });
   } catch {
     // Ignore the error here. The run reports it, with its source location.
   }

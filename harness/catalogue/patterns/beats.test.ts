@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import { FreshnessFilter } from '../../trace/trace.ts';
-import { Beats } from './beats.ts';
+import { HeartbeatSequencer } from './beats.ts';
 
 /** Which messages are news of peer 1. Each is the sender, its incarnation, and the number of its heartbeat. */
 function fresh(
   ...messages: readonly (readonly [from: number, incarnation: number, seq: number])[]
 ): boolean[] {
-  const beats = new Beats();
+  const beats = new HeartbeatSequencer();
   const filter = new FreshnessFilter();
   return messages.map(([from, incarnation, seq]) => {
     const beat = beats.next(1, from, { incarnation, seq });

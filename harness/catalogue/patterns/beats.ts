@@ -1,16 +1,16 @@
-import type { Beat, NodeNumber } from './define.ts';
+import type { HeartbeatId, NodeNumber } from './define.ts';
 
 interface PeerNumbering {
   /** The latest heartbeat received directly from the peer, with the peer's own numbering. */
-  own: Beat;
+  own: HeartbeatId;
   /** The latest sequence number assigned to any evidence of the peer, direct or relayed. */
-  given: Beat;
+  given: HeartbeatId;
 }
 
-const NO_BEAT: Beat = { incarnation: -1, seq: -1 };
+const NO_BEAT: HeartbeatId = { incarnation: -1, seq: -1 };
 
 /** Assigns sequence numbers to the heartbeats of peers, for protocols that do not number them. */
-export class Beats {
+export class HeartbeatSequencer {
   readonly #peers = new Map<NodeNumber, PeerNumbering>();
 
   /**
@@ -18,7 +18,7 @@ export class Beats {
    * @param from the sender of the message that carried the evidence
    * @param senderBeat the sender's own heartbeat number when it sent that message
    */
-  next(peer: NodeNumber, from: NodeNumber, senderBeat: Beat): Beat {
+  next(peer: NodeNumber, from: NodeNumber, senderBeat: HeartbeatId): HeartbeatId {
     let numbering = this.#peers.get(peer);
     if (!numbering) {
       numbering = { own: NO_BEAT, given: NO_BEAT };
@@ -40,6 +40,6 @@ export class Beats {
   }
 }
 
-function isNewer(beat: Beat, other: Beat): boolean {
+function isNewer(beat: HeartbeatId, other: HeartbeatId): boolean {
   return beat.incarnation === other.incarnation ? beat.seq > other.seq : beat.incarnation > other.incarnation;
 }

@@ -6,7 +6,7 @@ const ENTRY_BYTES = 12;
 const COUNTS_PER_INCARNATION = 2 ** 24;
 
 /** A message with the heartbeat counters of consecutive nodes, starting at node `first`. */
-export interface News {
+export interface CountersMessage {
   readonly first: NodeNumber;
   readonly counters: Uint32Array;
 }
@@ -14,7 +14,7 @@ export interface News {
 /**
  * One node's view of the heartbeat counters of all nodes. Nodes relay counters, and the highest value wins.
  */
-export class Counters {
+export class HeartbeatCounters {
   readonly #node: PatternNode;
   readonly #counters: Uint32Array;
   readonly #grewAt: Float64Array;
@@ -36,10 +36,15 @@ export class Counters {
   /** Sends the counters of the nodes from `first` to `end` (exclusive). */
   send(to: NodeNumber, first: NodeNumber, end: NodeNumber): void {
     const counters = this.#counters.slice(first, end);
-    this.#node.send(to, 'counters', { first, counters } satisfies News, ENTRY_BYTES * counters.length);
+    this.#node.send(
+      to,
+      'counters',
+      { first, counters } satisfies CountersMessage,
+      ENTRY_BYTES * counters.length,
+    );
   }
 
-  learn({ first, counters }: News): void {
+  learn({ first, counters }: CountersMessage): void {
     counters.forEach((counter, i) => {
       const peer = first + i;
       if (counter <= this.#counters[peer]!) return;

@@ -43,7 +43,7 @@ export interface PatternNode {
    * or for fresh news about that peer.
    * @param beat identifies the heartbeat (default: the peer's next heartbeat)
    */
-  heard(peer: NodeNumber, beat?: Beat): void;
+  heard(peer: NodeNumber, beat?: HeartbeatId): void;
   /** Sets this node's view of `peer` to `trust`, `suspect` or `dead`. A node starts by trusting every peer. */
   think(peer: NodeNumber, state: OpinionState): void;
 }
@@ -56,7 +56,7 @@ export interface PatternTimer {
 }
 
 /** Identifies one heartbeat of a node. `seq` restarts with each incarnation. */
-export interface Beat {
+export interface HeartbeatId {
   readonly incarnation: number;
   readonly seq: number;
 }
@@ -87,14 +87,14 @@ export interface Pattern {
   /** Whether `node` is expected to detect a crash of `peer`. */
   watches(node: NodeNumber, peer: NodeNumber, size: number, params: Params): boolean;
   /** Returns the longest time that a node needs to trust or hear from a peer that is back. */
-  allowance?(params: Params, cluster: PatternCluster): Ms;
+  allowance?(params: Params, cluster: ClusterSizeAndInterval): Ms;
   /** Starts a node, and returns its message handlers. */
   create(params: Params, node: PatternNode): Handlers;
 }
 
 type Params = Readonly<Record<string, unknown>>;
 
-export type PatternCluster = Pick<PatternNode, 'size' | 'interval'>;
+export type ClusterSizeAndInterval = Pick<PatternNode, 'size' | 'interval'>;
 
 interface Description<S extends ParamFields> {
   /** The protocol's name in results (default: the file name). */
@@ -116,7 +116,7 @@ interface Description<S extends ParamFields> {
    * Returns the longest time, in milliseconds, that a node needs to trust or hear from a peer that is back. A
    * suspicion that lasts longer is a false positive (default: estimated from the protocol's periodic timers).
    */
-  allowance?(params: ParamValues<S>, cluster: PatternCluster): Ms;
+  allowance?(params: ParamValues<S>, cluster: ClusterSizeAndInterval): Ms;
   /**
    * The largest supported cluster, and the reason for the limit (default: 100,000 nodes with `counts`, otherwise
    * 200).
@@ -129,18 +129,18 @@ interface Description<S extends ParamFields> {
 /**
  * The message kind of application traffic, which is sent anyway and so does not count as protocol overhead.
  */
-export const APPLICATION = 'application';
+export const APPLICATION_MESSAGE_KIND = 'application';
 
 /** The default size limit of a protocol that suspects peers itself. */
-export const MOST_MEMBERS = { nodes: 100_000, why: 'larger clusters need too much memory' };
+export const MEMBERSHIP_NODE_LIMIT = { nodes: 100_000, why: 'larger clusters need too much memory' };
 /** The default size limit of a protocol whose heartbeats are evaluated by detectors. */
-export const MOST_PAIRS = {
+export const ALL_PAIRS_NODE_LIMIT = {
   nodes: 200,
   why: 'detectors run for every pair of nodes',
 };
 
 /** Returns the time allowed for a message or a gossiped update to reach every node. */
-export function defaultAllowance({ size, interval }: PatternCluster): Ms {
+export function defaultAllowance({ size, interval }: ClusterSizeAndInterval): Ms {
   return 10 * Math.max(1, Math.log10(size)) * interval;
 }
 
@@ -159,7 +159,7 @@ export function defaultAllowance({ size, interval }: PatternCluster): Ms {
  */
 export function definePattern<const S extends ParamFields>(description: Description<S>): Pattern {
   const { name = '', description: text = '', cite = '', params = {}, counts } = description;
-  const defaults = { most: counts ? MOST_MEMBERS : MOST_PAIRS, watches: () => true };
+  const defaults = { most: counts ? MEMBERSHIP_NODE_LIMIT : ALL_PAIRS_NODE_LIMIT, watches: () => true };
   return {
     ...defaults,
     ...description,

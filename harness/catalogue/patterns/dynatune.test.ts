@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { changesIn, patternTrials } from '../../dev/pattern-trials.ts';
 import type { FaultInput } from '../../run/scenario/schema.ts';
-import { Measurements } from './dynatune.ts';
+import { FollowerNetworkStats } from './dynatune.ts';
 
 /** After eleven heartbeats with round trips of 20 ms. */
-function measured({ safety = 2, reach = 0.999, last = 11 } = {}): Measurements {
-  const measurements = new Measurements(safety, reach);
+function measured({ safety = 2, reach = 0.999, last = 11 } = {}): FollowerNetworkStats {
+  const measurements = new FollowerNetworkStats(safety, reach);
   for (let beat = 1; beat <= 10; beat++) {
     expect(measurements.timeout(20)).toBeUndefined();
     expect(measurements.pace(beat, 1000)).toBeUndefined();

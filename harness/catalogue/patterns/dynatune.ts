@@ -15,10 +15,10 @@ const MAX_SAMPLES = 1000;
 /** Round-trip times are stored as whole nanoseconds, so that their running sum is exact. */
 const NS_PER_MS = 1e6;
 /** The bytes that Dynatune adds to a heartbeat and to its reply: three numbers. */
-export const MEASURED_BYTES = 24;
+export const DYNATUNE_EXTRA_BYTES = 24;
 
 /** The fields that Dynatune adds to a Raft heartbeat. */
-export interface TimedBeat {
+export interface DynatuneHeartbeat {
   /** The heartbeat's sequence number, counted separately for each follower. */
   readonly beat: number;
   readonly sent: Ms;
@@ -27,7 +27,7 @@ export interface TimedBeat {
 }
 
 /** The fields that Dynatune adds to a follower's reply to a heartbeat. */
-export interface Wish {
+export interface DynatuneReply {
   /** The heartbeat's send time, echoed so that the leader can measure the round-trip time. */
   readonly sent: Ms;
   /** The heartbeat interval that the follower requests. Undefined until the follower has enough samples. */
@@ -35,7 +35,7 @@ export interface Wish {
 }
 
 /** A follower's measurements of round-trip times and loss, collected under its current leader. */
-export class Measurements {
+export class FollowerNetworkStats {
   readonly #safety: number;
   readonly #reach: number;
   readonly #trips: number[] = [];
@@ -95,10 +95,10 @@ export class Measurements {
 }
 
 /** Sends the leader's heartbeats to one follower, at the interval that the follower requests. */
-export class Pacer {
+export class HeartbeatPacer {
   readonly #node: PatternNode;
   readonly #defaultInterval: Ms;
-  readonly #send: (measured: TimedBeat) => boolean;
+  readonly #send: (measured: DynatuneHeartbeat) => boolean;
   #pace: Ms;
   #beat = 0;
   #sent: Ms = 0;
@@ -109,7 +109,7 @@ export class Pacer {
    * @param defaultInterval the heartbeat interval until the follower requests another
    * @param send sends a heartbeat, or returns false if this node is not the leader any more
    */
-  constructor(node: PatternNode, defaultInterval: Ms, send: (measured: TimedBeat) => boolean) {
+  constructor(node: PatternNode, defaultInterval: Ms, send: (measured: DynatuneHeartbeat) => boolean) {
     this.#node = node;
     this.#defaultInterval = defaultInterval;
     this.#pace = defaultInterval;
@@ -122,7 +122,7 @@ export class Pacer {
     this.#scheduleNext(0);
   }
 
-  answered({ sent, pace }: Wish): void {
+  answered({ sent, pace }: DynatuneReply): void {
     const now = this.#node.now();
     this.#trip = Math.max(0, now - sent);
     if (pace === undefined) return;

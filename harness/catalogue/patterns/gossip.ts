@@ -1,5 +1,5 @@
 import { wholeParam } from '../../base/util/params.ts';
-import { Counters, type News } from './counters.ts';
+import { type CountersMessage, HeartbeatCounters } from './counters.ts';
 import { defaultAllowance, definePattern } from './define.ts';
 
 export default definePattern({
@@ -14,12 +14,12 @@ export default definePattern({
   allowance: (_, cluster) => 3 * defaultAllowance(cluster),
   create({ fanout }, node) {
     const { self, size } = node;
-    const counters = new Counters(node);
+    const counters = new HeartbeatCounters(node);
     node.every(node.interval, () => {
       counters.beat();
       for (let i = 0; i < fanout; i++)
         counters.send((self + 1 + Math.floor(node.random() * (size - 1))) % size, 0, size);
     });
-    return { counters: (_, news: News) => counters.learn(news) };
+    return { counters: (_, news: CountersMessage) => counters.learn(news) };
   },
 });

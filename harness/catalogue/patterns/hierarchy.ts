@@ -1,5 +1,5 @@
 import { positiveParam, wholeParam } from '../../base/util/params.ts';
-import { Counters, type News } from './counters.ts';
+import { type CountersMessage, HeartbeatCounters } from './counters.ts';
 import { defaultAllowance, definePattern, type NodeNumber } from './define.ts';
 
 export default definePattern({
@@ -22,7 +22,7 @@ export default definePattern({
     const { self, size, interval } = node;
     const zoneSize = zone || Math.round(Math.sqrt(size));
     const zoneStart = self - (self % zoneSize);
-    const counters = new Counters(node);
+    const counters = new HeartbeatCounters(node);
     /** Returns the first node of the zone that appears to be up, or all nodes of the zone if none does. */
     const representatives = (first: NodeNumber): NodeNumber[] => {
       const members = Array.from({ length: Math.min(zoneSize, size - first) }, (_, i) => first + i);
@@ -43,6 +43,6 @@ export default definePattern({
         for (const peer of representatives(otherStart)) counters.send(peer, zoneStart, zoneStart + zoneSize);
       }
     });
-    return { counters: (_, news: News) => counters.learn(news) };
+    return { counters: (_, news: CountersMessage) => counters.learn(news) };
   },
 });

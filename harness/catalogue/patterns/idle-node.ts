@@ -1,7 +1,7 @@
-import type { PatternCluster, PatternNode } from './define.ts';
+import type { ClusterSizeAndInterval, PatternNode } from './define.ts';
 
 /** Creates a stub node whose methods do nothing, to inspect what a protocol does when it starts. */
-export function idleNode({ size, interval }: PatternCluster): PatternNode {
+export function createStubNode({ size, interval }: ClusterSizeAndInterval): PatternNode {
   const noop = (): void => undefined;
   return {
     self: 0,

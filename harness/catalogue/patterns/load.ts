@@ -6,17 +6,17 @@ import { importModule } from '../../base/util/modules.ts';
 import { OPINIONS } from '../../trace/journal.ts';
 import { type Handlers, isPattern, type NodeNumber, type Pattern } from './define.ts';
 import { patterns } from './index.ts';
-import { changed, withSavings } from './savings.ts';
+import { withNodeOverrides, withTrafficParams } from './savings.ts';
 
 export async function loadPattern({
   name,
   file,
 }: Pick<PatternConfiguration, 'name' | 'file'>): Promise<Pattern> {
-  if (file === undefined) return withSavings(patterns[name]!);
+  if (file === undefined) return withTrafficParams(patterns[name]!);
   const { default: pattern } = (await importModule(file)) as { default: Pattern };
   if (!isPattern(pattern)) return pattern;
   return {
-    ...withSavings(withArgumentChecks(pattern, file)),
+    ...withTrafficParams(withArgumentChecks(pattern, file)),
     name: pattern.name || basename(file, extname(file)),
   };
 }
@@ -39,7 +39,7 @@ function withArgumentChecks(pattern: Pattern, file: string): Pattern {
       };
       handlers = pattern.create(
         params,
-        changed(node, {
+        withNodeOverrides(node, {
           after(delay, call) {
             checkDelay(delay, 'after');
             return node.after(delay, call);

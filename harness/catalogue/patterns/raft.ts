@@ -1,7 +1,13 @@
 import type { Ms, OpinionState } from '../../base/model.ts';
 import { param, positiveParam, wholeParam } from '../../base/util/params.ts';
 import { defaultAllowance, definePattern, type NodeNumber } from './define.ts';
-import { MEASURED_BYTES, Measurements, Pacer, type TimedBeat, type Wish } from './dynatune.ts';
+import {
+  DYNATUNE_EXTRA_BYTES,
+  type DynatuneHeartbeat,
+  type DynatuneReply,
+  FollowerNetworkStats,
+  HeartbeatPacer,
+} from './dynatune.ts';
 
 const TERM_BYTES = 8;
 const ELECTION_ROUNDS = 4;
@@ -57,8 +63,8 @@ export default definePattern({
     let leader = node.incarnation === 0 ? INITIAL_LEADER : undefined;
     let leaderHeardAt = node.now();
     let isPreVoting = false;
-    let measurements = new Measurements(safety, reach);
-    const pacers = new Map<NodeNumber, Pacer>();
+    let measurements = new FollowerNetworkStats(safety, reach);
+    const pacers = new Map<NodeNumber, HeartbeatPacer>();
     let initialLeaderState: OpinionState = 'trust';
     let initialLeaderHeardAt = node.now();
     let cancel = (): void => undefined;
@@ -83,7 +89,7 @@ export default definePattern({
     const forgetLeader = (): void => {
       leader = undefined;
       isPreVoting = false;
-      measurements = new Measurements(safety, reach);
+      measurements = new FollowerNetworkStats(safety, reach);
     };
     const onElectionTimeout = (): void => {
       if (leader === INITIAL_LEADER) setInitialLeaderState('suspect');
@@ -115,13 +121,13 @@ export default definePattern({
       for (const pacer of pacers.values()) pacer.start();
       lead();
     };
-    const sendPacedHeartbeat = (peer: NodeNumber, measured: TimedBeat): boolean => {
+    const sendPacedHeartbeat = (peer: NodeNumber, measured: DynatuneHeartbeat): boolean => {
       if (leader !== self) return false;
       node.send(
         peer,
         'heartbeat',
         { term, first: initialLeaderState, measured } satisfies Heartbeat,
-        TERM_BYTES + MEASURED_BYTES,
+        TERM_BYTES + DYNATUNE_EXTRA_BYTES,
       );
       return true;
     };
@@ -149,7 +155,7 @@ export default definePattern({
       if (peer !== self)
         pacers.set(
           peer,
-          new Pacer(node, interval * heartbeat, (measured) => sendPacedHeartbeat(peer, measured)),
+          new HeartbeatPacer(node, interval * heartbeat, (measured) => sendPacedHeartbeat(peer, measured)),
         );
     }
     if (leader === self) {
@@ -160,7 +166,7 @@ export default definePattern({
       heartbeat(from, message: Heartbeat) {
         observeTerm(from, message.term);
         const { measured } = message;
-        let wish: Wish | undefined;
+        let wish: DynatuneReply | undefined;
         if (message.term === term) {
           leader = from;
           leaderHeardAt = node.now();
@@ -169,7 +175,7 @@ export default definePattern({
           const time = resetElectionTimer(measured && measurements.timeout(measured.trip));
           if (measured) wish = { sent: measured.sent, pace: measurements.pace(measured.beat, time) };
         }
-        const bytes = TERM_BYTES + (wish ? MEASURED_BYTES : 0);
+        const bytes = TERM_BYTES + (wish ? DYNATUNE_EXTRA_BYTES : 0);
         node.send(from, 'answer', { term, vote: false, ...(wish && { wish }) } satisfies Answer, bytes);
       },
       ask(from, request: VoteRequest) {
@@ -217,7 +223,7 @@ interface Heartbeat {
   /** The sender's opinion of the initial leader. */
   readonly first: OpinionState;
   /** The data for measuring the network. Present only with Dynatune. */
-  readonly measured?: TimedBeat;
+  readonly measured?: DynatuneHeartbeat;
 }
 
 interface VoteRequest {
@@ -233,5 +239,5 @@ interface Answer {
    * The heartbeat interval that the follower requests. Present only with Dynatune, in the reply to a
    * heartbeat.
    */
-  readonly wish?: Wish;
+  readonly wish?: DynatuneReply;
 }

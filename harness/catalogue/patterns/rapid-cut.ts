@@ -3,7 +3,7 @@ import type { NodeNumber } from './define.ts';
 /**
  * Rapid's multi-node cut detection: collects alerts until it is clear which nodes must be removed together.
  */
-export class CutDetector {
+export class MultiNodeCutDetector {
   readonly #low: number;
   readonly #high: number;
   /** For each reported node, the rings on which its observer has raised an alert. */

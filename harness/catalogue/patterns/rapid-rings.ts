@@ -8,7 +8,7 @@ const RING_COUNT = 10;
  * successor. Rapid orders its rings by hash. This model walks the integers modulo a prime with a different
  * step for each ring, so that all rings of a larger cluster differ.
  */
-export class Rings {
+export class MonitoringRings {
   readonly #size: number;
   /**
    * The number of positions on a ring: a prime, so that every step size visits all positions. Positions

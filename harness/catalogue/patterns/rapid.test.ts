@@ -1,16 +1,16 @@
 import { describe, expect, test } from 'vitest';
 import { T, tryPattern } from '../../dev/testing/patterns.ts';
 import type { FaultInput } from '../../run/scenario/schema.ts';
-import { CutDetector } from './rapid-cut.ts';
-import { Rings } from './rapid-rings.ts';
+import { MultiNodeCutDetector } from './rapid-cut.ts';
+import { MonitoringRings } from './rapid-rings.ts';
 
 describe('the cut', () => {
   /** Reports of the observers on the first rings, or on those from `first`. */
-  const reports = (detector: CutDetector, node: number, count: number, first = 0): number[] =>
+  const reports = (detector: MultiNodeCutDetector, node: number, count: number, first = 0): number[] =>
     Array.from({ length: count }, (_, i) => detector.report(node, first + i)).flat();
 
   test('a node goes with the ninth report, and one observer counts once', () => {
-    const detector = new CutDetector(4, 9);
+    const detector = new MultiNodeCutDetector(4, 9);
     expect(reports(detector, 1, 8)).toEqual([]);
     expect(reports(detector, 1, 8)).toEqual([]);
     expect(detector.report(1, 8)).toEqual([1]);
@@ -18,7 +18,7 @@ describe('the cut', () => {
   });
 
   test('nodes wait for any that has four to eight reports, and go with it', () => {
-    const detector = new CutDetector(4, 9);
+    const detector = new MultiNodeCutDetector(4, 9);
     expect(reports(detector, 2, 4)).toEqual([]);
     expect(reports(detector, 1, 10)).toEqual([]);
     expect(reports(detector, 3, 9)).toEqual([]);
@@ -27,7 +27,7 @@ describe('the cut', () => {
   });
 
   test('three reports hold up nobody', () => {
-    const detector = new CutDetector(4, 9);
+    const detector = new MultiNodeCutDetector(4, 9);
     expect(reports(detector, 2, 3)).toEqual([]);
     expect(reports(detector, 1, 9)).toEqual([1]);
     expect(detector.isUnstable(2)).toBe(false);
@@ -36,7 +36,7 @@ describe('the cut', () => {
   });
 
   test('observers that fail themselves count as if they had reported', () => {
-    const detector = new CutDetector(4, 9);
+    const detector = new MultiNodeCutDetector(4, 9);
     // the last two observers of node 0 are nodes 8 and 9
     const observersOf = (node: number) => (node === 0 ? [10, 1, 2, 3, 4, 5, 6, 7, 8, 9] : []);
     expect(reports(detector, 0, 8)).toEqual([]);
@@ -49,25 +49,25 @@ describe('the cut', () => {
 describe('the rings', () => {
   // modulo 5, the inverses of 1, 2, 3 and 4 are 1, 3, 2 and 4
   test('have steps of their own', () => {
-    expect(new Rings(5).observersOf(0, new Set())).toEqual([1, 3, 2, 4, 1, 3, 2, 4, 1, 3]);
-    expect(new Rings(5).observersOf(3, new Set())).toEqual([4, 1, 0, 2, 4, 1, 0, 2, 4, 1]);
+    expect(new MonitoringRings(5).observersOf(0, new Set())).toEqual([1, 3, 2, 4, 1, 3, 2, 4, 1, 3]);
+    expect(new MonitoringRings(5).observersOf(3, new Set())).toEqual([4, 1, 0, 2, 4, 1, 0, 2, 4, 1]);
   });
 
   test('close where a node was removed, and its observers go on looking for it', () => {
     const removed = new Set([3]);
-    expect(new Rings(5).observersOf(0, removed)).toEqual([1, 1, 2, 4, 1, 1, 2, 4, 1, 1]);
-    const subjects = new Rings(5).subjectsOf(1, removed);
+    expect(new MonitoringRings(5).observersOf(0, removed)).toEqual([1, 1, 2, 4, 1, 1, 2, 4, 1, 1]);
+    const subjects = new MonitoringRings(5).subjectsOf(1, removed);
     expect(Object.fromEntries(subjects)).toEqual({
       0: [0, 1, 4, 5, 8, 9],
       2: [3, 7],
       3: [1, 5, 9],
       4: [2, 6],
     });
-    expect(new Rings(5).subjectsOf(3, removed).size).toBe(0);
+    expect(new MonitoringRings(5).subjectsOf(3, removed).size).toBe(0);
   });
 
   test.each([2, 3, 10, 11, 12, 100])('of %i nodes say the same about observers and subjects', (size) => {
-    const rings = new Rings(size);
+    const rings = new MonitoringRings(size);
     for (const removed of [new Set<number>(), new Set(size > 3 ? [1, 2] : [])]) {
       for (let node = 0; node < size; node++) {
         const observers = rings.observersOf(node, removed);

@@ -2,8 +2,8 @@ import * as z from 'zod';
 import { sumBy } from '../../base/stats/arrays.ts';
 import { wholeParam } from '../../base/util/params.ts';
 import { defaultAllowance, definePattern, type NodeNumber } from './define.ts';
-import { CutDetector } from './rapid-cut.ts';
-import { Rings } from './rapid-rings.ts';
+import { MultiNodeCutDetector } from './rapid-cut.ts';
+import { MonitoringRings } from './rapid-rings.ts';
 
 const NUMBER_BYTES = 4;
 /** How long an observer waits to batch an alert with further alerts, in intervals. */
@@ -44,10 +44,10 @@ export default definePattern({
   allowance: ({ failures }, cluster) => 6 * failures * cluster.interval + defaultAllowance(cluster),
   create({ failures, high, low }, node) {
     const { self, size, interval } = node;
-    const rings = new Rings(size);
+    const rings = new MonitoringRings(size);
     let view: View = { version: 0, removed: [] };
     let removed: ReadonlySet<NodeNumber> = new Set();
-    let detector = new CutDetector(low, high);
+    let detector = new MultiNodeCutDetector(low, high);
     let edges = createEdges(rings.subjectsOf(self, removed));
     let alerts: Alert[] = [];
     let stopWaiting = (): void => undefined;
@@ -60,7 +60,7 @@ export default definePattern({
       removed = new Set(next.removed);
       for (const peer of before) if (!removed.has(peer) && peer !== self) node.think(peer, 'trust');
       for (const peer of removed) if (!before.has(peer) && peer !== self) node.think(peer, 'dead');
-      detector = new CutDetector(low, high);
+      detector = new MultiNodeCutDetector(low, high);
       edges = createEdges(rings.subjectsOf(self, removed));
       alerts = [];
       stopWaiting();

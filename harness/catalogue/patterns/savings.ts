@@ -7,8 +7,14 @@ import type { Ms } from '../../base/model.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
 import type { ParamSchema } from '../../base/util/params.ts';
 import { percent, positiveDuration } from '../../base/util/units.ts';
-import { APPLICATION, type Handlers, type NodeNumber, type Pattern, type PatternNode } from './define.ts';
-import { idleNode } from './idle-node.ts';
+import {
+  APPLICATION_MESSAGE_KIND,
+  type Handlers,
+  type NodeNumber,
+  type Pattern,
+  type PatternNode,
+} from './define.ts';
+import { createStubNode } from './idle-node.ts';
 
 interface TrafficParam<V> {
   readonly value: z.ZodType<V>;
@@ -39,7 +45,7 @@ const application: TrafficParam<number> = {
   wrap(rate, node, create) {
     const sentAt = new Float64Array(node.size).fill(Number.NEGATIVE_INFINITY);
     const handlers = create(
-      changed(node, {
+      withNodeOverrides(node, {
         send(to, kind, payload, bytes) {
           const isHeartbeat = payload === undefined;
           if (!isHeartbeat || node.now() - sentAt[to]! > node.interval / 2)
@@ -50,9 +56,9 @@ const application: TrafficParam<number> = {
     node.every(1000 / rate, () => {
       const peer = (node.self + 1 + Math.floor(node.random() * (node.size - 1))) % node.size;
       sentAt[peer] = node.now();
-      node.send(peer, APPLICATION);
+      node.send(peer, APPLICATION_MESSAGE_KIND);
     });
-    return { ...handlers, [APPLICATION]: (from) => node.heard(from) };
+    return { ...handlers, [APPLICATION_MESSAGE_KIND]: (from) => node.heard(from) };
   },
 };
 
@@ -76,7 +82,7 @@ const batch: TrafficParam<Ms> = {
         );
     };
     const handlers = create(
-      changed(node, {
+      withNodeOverrides(node, {
         send(to, kind, payload, bytes = 0) {
           const parts = waiting.get(to);
           if (parts) parts.push({ kind, payload, bytes });
@@ -103,7 +109,7 @@ const jitter: TrafficParam<number> = {
   needs: 'repeats',
   wrap: (fraction, node, create) =>
     create(
-      changed(node, {
+      withNodeOverrides(node, {
         every(interval, call) {
           node.every(interval, () => node.after(fraction * interval * node.random(), call));
         },
@@ -120,7 +126,7 @@ const together: TrafficParam<boolean> = {
   needs: 'repeats',
   wrap: (isTogether, node, create) =>
     create(
-      changed(
+      withNodeOverrides(
         node,
         isTogether && {
           every(interval, call) {
@@ -139,7 +145,7 @@ const interval: TrafficParam<Ms> = {
   value: positiveDuration.describe(
     'The heartbeat interval of this protocol (default: the scenario’s interval). Use it to compare protocols at equal traffic.',
   ),
-  wrap: (patternInterval, node, create) => create(changed(node, { interval: patternInterval })),
+  wrap: (patternInterval, node, create) => create(withNodeOverrides(node, { interval: patternInterval })),
 };
 
 /** The number of intervals without a missed heartbeat after which `stretch` considers the network stable. */
@@ -159,7 +165,7 @@ const stretch: TrafficParam<number> = {
     let lastMissAt = node.now();
     const isStable = (): boolean => node.now() - lastMissAt > STABLE_AFTER_INTERVALS * node.interval;
     return create(
-      changed(node, {
+      withNodeOverrides(node, {
         every(interval, call) {
           let skipsLeft = 0;
           node.every(interval, () => {
@@ -186,7 +192,7 @@ const stretch: TrafficParam<number> = {
  * The traffic parameters that every protocol accepts, innermost wrapper first. `application` comes after
  * `batch` and `jitter`, because application messages are never held back and keep their own rate.
  */
-export const savings = { batch, jitter, stretch, together, application, interval };
+export const trafficParams = { batch, jitter, stretch, together, application, interval };
 
 /** The traits of a protocol that decide whether a traffic parameter has any effect on it. */
 interface PatternTraits {
@@ -202,10 +208,13 @@ const NO_EFFECT_REASONS = {
 } as const satisfies Record<keyof PatternTraits, string>;
 
 /** Returns a message for each traffic parameter in `params` that has no effect on the protocol. */
-export function uselessSavings(pattern: Pattern, params: Readonly<Record<string, unknown>>): string[] {
-  const used = Object.entries(savings as unknown as Readonly<Record<string, TrafficParam<unknown>>>).filter(
-    ([name, { needs }]) => needs && params[name] !== undefined,
-  );
+export function describeIneffectiveTrafficParams(
+  pattern: Pattern,
+  params: Readonly<Record<string, unknown>>,
+): string[] {
+  const used = Object.entries(
+    trafficParams as unknown as Readonly<Record<string, TrafficParam<unknown>>>,
+  ).filter(([name, { needs }]) => needs && params[name] !== undefined);
   if (used.length === 0) return [];
   const traits = detectTraits(pattern, params);
   return used.flatMap(([name, { needs }]) =>
@@ -221,7 +230,7 @@ function detectTraits(pattern: Pattern, params: Readonly<Record<string, unknown>
   const traits = { repeats: false, sendsBareHeartbeats: false };
   const timers: (() => void)[] = [];
   const node: PatternNode = {
-    ...idleNode({ size: 4, interval: 1000 }),
+    ...createStubNode({ size: 4, interval: 1000 }),
     after(_, call) {
       timers.push(call);
       return () => undefined;
@@ -235,7 +244,7 @@ function detectTraits(pattern: Pattern, params: Readonly<Record<string, unknown>
       if (payload === undefined) traits.sendsBareHeartbeats = true;
     },
   };
-  const patternParams = Object.entries(params).filter(([name]) => !Object.hasOwn(savings, name));
+  const patternParams = Object.entries(params).filter(([name]) => !Object.hasOwn(trafficParams, name));
   try {
     pattern.create(Object.fromEntries(patternParams), node);
     for (const call of [...timers]) call();
@@ -247,7 +256,7 @@ function detectTraits(pattern: Pattern, params: Readonly<Record<string, unknown>
 }
 
 /** Returns a node that delegates to `node`, except for the members in `changes`. */
-export function changed(node: PatternNode, changes: Partial<PatternNode> | false): PatternNode {
+export function withNodeOverrides(node: PatternNode, changes: Partial<PatternNode> | false): PatternNode {
   return {
     self: node.self,
     size: node.size,
@@ -266,9 +275,9 @@ export function changed(node: PatternNode, changes: Partial<PatternNode> | false
 }
 
 /** Adds the traffic parameters, such as `batch` and `jitter`, to a protocol. */
-export function withSavings(pattern: Pattern): Pattern {
+export function withTrafficParams(pattern: Pattern): Pattern {
   const trafficEntries = Object.entries(
-    savings as unknown as Readonly<Record<string, TrafficParam<unknown>>>,
+    trafficParams as unknown as Readonly<Record<string, TrafficParam<unknown>>>,
   );
   const clash = trafficEntries.find(([name]) => Object.hasOwn(pattern.params.shape, name));
   if (clash)

@@ -4,7 +4,7 @@ import type { Ms } from '../../base/model.ts';
  * Computes when a node's periodic timers fire, and the sequence number of each heartbeat. Live and simulated
  * nodes both use this class.
  */
-export class Schedule {
+export class PeriodicTimerSchedule {
   readonly #interval: Ms;
   /**
    * The phase of the planned schedule: heartbeats are due at `offset` plus whole intervals, whenever the node

@@ -3,7 +3,7 @@ import { changesTo } from '../../dev/pattern-trials.ts';
 import { trialsOf } from '../../dev/validation/patterns/measure.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
-import { suspicionTimeout } from './swim.ts';
+import { computeSuspicionTimeout } from './swim.ts';
 
 type Faults = NonNullable<ScenarioInput['faults']>;
 
@@ -31,13 +31,13 @@ describe('suspicionTimeout', () => {
   ])(
     'is that of memberlist: $nodes nodes, $confirmations confirmations',
     ({ nodes, confirmations, expected }) => {
-      expect(suspicionTimeout(settings, nodes, confirmations)).toBeCloseTo(expected, 2);
+      expect(computeSuspicionTimeout(settings, nodes, confirmations)).toBeCloseTo(expected, 2);
     },
   );
 
   test('is that of the paper with three confirmations', () => {
     const shorter = { ...settings, suspicion: 5 };
-    const timeouts = [0, 1, 2, 3].map((confirmations) => suspicionTimeout(shorter, 10, confirmations));
+    const timeouts = [0, 1, 2, 3].map((confirmations) => computeSuspicionTimeout(shorter, 10, confirmations));
     expect(timeouts.map((timeout) => Number(timeout.toFixed(3)))).toEqual([30, 17.5, 10.188, 5]);
   });
 });

@@ -308,7 +308,7 @@ class SwimNode {
     const { self, size, interval } = this.#node;
     suspicion.by.add(by);
     suspicion.cancel();
-    const length = interval * suspicionTimeout(this.#params, size, suspicion.by.size - 1);
+    const length = interval * computeSuspicionTimeout(this.#params, size, suspicion.by.size - 1);
     const left = suspicion.since + length - this.#node.now();
     const die = (): void => this.#apply({ about, state: 'dead', version, by: self });
     this.#suspicions.set(about, suspicion);
@@ -357,7 +357,11 @@ function confirmationsNeeded({ suspicion, suspicionByHealth }: SuspicionParams, 
 }
 
 /** Returns the time, in intervals, that a node has to refute a suspicion with this many confirmations. */
-export function suspicionTimeout(params: SuspicionParams, size: number, confirmations: number): number {
+export function computeSuspicionTimeout(
+  params: SuspicionParams,
+  size: number,
+  confirmations: number,
+): number {
   const shortest = params.suspicion * Math.max(1, Math.log10(size));
   const needed = confirmationsNeeded(params, size);
   if (confirmations >= needed) return shortest;

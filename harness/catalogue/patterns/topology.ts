@@ -20,7 +20,7 @@ export interface Topology {
  * The target name for the node that leads a real system when a fault starts. In other clusters, it means the
  * first sender.
  */
-export const LEADER = 'leader';
+export const LEADER_TARGET_NAME = 'leader';
 
 /**
  * The largest cluster for which the links between all pairs of nodes are listed. Above it, the list is empty.
@@ -28,7 +28,7 @@ export const LEADER = 'leader';
 const MAX_NODES_WITH_LINK_LIST = 201;
 
 /** Builds a scenario's nodes, links and names, and reports invalid groups as problems. */
-export function topologyOf(scenario: ScenarioBody): { topology: Topology; problems: Problem[] } {
+export function buildTopology(scenario: ScenarioBody): { topology: Topology; problems: Problem[] } {
   const { shape } = scenario.topology;
   const count = scenario.topology.shape === 'star' ? scenario.topology.senders : scenario.topology.nodes;
   const numbered = Array.from({ length: count }, (_, i) => `n${i + 1}`);
@@ -49,7 +49,7 @@ export function topologyOf(scenario: ScenarioBody): { topology: Topology; proble
   if (areMembers) names.set('observer', numbered.slice(0, 1));
   const problems = addGroups(scenario.groups, nodes, names);
   // A scenario's own group named `leader` takes precedence.
-  if (!names.has(LEADER)) names.set(LEADER, names.get('senders')!.slice(0, 1));
+  if (!names.has(LEADER_TARGET_NAME)) names.set(LEADER_TARGET_NAME, names.get('senders')!.slice(0, 1));
   return { topology: { nodes, links, names, ...(areMembers && { inTurn: true }) }, problems };
 }
 
@@ -76,7 +76,7 @@ function addGroups(
 }
 
 /** Resolves node and group names to nodes, in cluster order. Adds a problem for each unknown name. */
-export function nodesOf(
+export function resolveNodeSelector(
   selector: string | readonly string[],
   topology: Topology,
   path: readonly (string | number)[],

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import * as z from 'zod';
 import { detectors } from '../../../detectors/index.ts';
-import { wrappers } from '../../../detectors/wrappers/index.ts';
+import { detectorWrappers } from '../../../detectors/wrappers/index.ts';
 import { parseDuration } from '../../base/util/units.ts';
 import { systems } from './index.ts';
 import { defaultsOf } from './model/define.ts';
@@ -171,7 +171,7 @@ describe.each(Object.entries(systems))('%s', (name, system) => {
         ([, field]) => (field as { unit?: string }).unit === 'ms',
       );
       expect(Object.keys(model.with)).toEqual(expect.arrayContaining(durations.map(([param]) => param)));
-      const known = [...Object.keys(params.shape), ...wrappers.map((wrapper) => wrapper.name)];
+      const known = [...Object.keys(params.shape), ...detectorWrappers.map((wrapper) => wrapper.name)];
       expect(known).toEqual(expect.arrayContaining(Object.keys(model.with)));
     }
   });

@@ -1,6 +1,6 @@
 /** Generates docs/reference/scenario-keys.md from the schema of scenario files. */
 import * as z from 'zod';
-import { targets, times } from '../../catalogue/faults/entry.ts';
+import { faultTargetSchemas, faultTimingSchemas } from '../../catalogue/faults/entry.ts';
 import { scenarioJsonSchema } from '../../run/scenario/json-schema.ts';
 import { splitDefault } from './defaults.ts';
 import { anchorOf, bullets, code, page, prose, table } from './markdown.ts';
@@ -61,9 +61,9 @@ export function scenarioKeysPage(): string {
 function faultEntrySchema(): JsonSchema {
   const entry = z.object({
     fault: z.string().describe('Name of a built-in fault, or path of a fault file relative to the scenario.'),
-    node: targets.node.node.optional(),
-    ...targets.link,
-    ...times,
+    node: faultTargetSchemas.node.node.optional(),
+    ...faultTargetSchemas.link,
+    ...faultTimingSchemas,
   });
   return z.toJSONSchema(entry, { io: 'input', unrepresentable: 'any' }) as JsonSchema;
 }

@@ -1,6 +1,6 @@
 /** Fixtures for detector tests: detectors, heartbeat sequences, observer pauses and a virtual clock. */
 import { detectors } from '../../../detectors/index.ts';
-import { wrappers } from '../../../detectors/wrappers/index.ts';
+import { detectorWrappers } from '../../../detectors/wrappers/index.ts';
 import { type Detector, withWrapperParams } from '../../base/detector.ts';
 import type { Clock, Ms } from '../../base/model.ts';
 import { fc } from './scenarios.ts';
@@ -41,7 +41,7 @@ export function create(
   interval: Ms = 100,
   phase = 0,
 ): Detector {
-  const definition = withWrapperParams(detectors[name]!, wrappers);
+  const definition = withWrapperParams(detectors[name]!, detectorWrappers);
   return definition.create(definition.params.parse(params) as Record<string, unknown>, { interval, phase });
 }
 

@@ -1,6 +1,6 @@
 /** Runs a detector experiment and compares its measurements with the formulas. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { wrappers } from '../../../detectors/wrappers/index.ts';
+import { detectorWrappers } from '../../../detectors/wrappers/index.ts';
 import { dropFamilyIfWrapped } from '../../base/detector.ts';
 import {
   buildAllTrialPlans,
@@ -299,7 +299,7 @@ async function planReplayPasses({
       const { candidates, problems } = await resolveCandidates(specs, interval, '.');
       if (problems.length > 0) throw new Error(`${validation.id}: ${problems[0]!.message}`);
       const { detector, params, label: spec } = candidates[0]!;
-      const { family } = dropFamilyIfWrapped(await loadDetector({ detector }), params, wrappers);
+      const { family } = dropFamilyIfWrapped(await loadDetector({ detector }), params, detectorWrappers);
       const margin = family?.margin({ ...params }, { interval }) ?? 0;
       const { [family?.param ?? '']: _, ...others } = params;
       const together = family !== undefined;

@@ -5,11 +5,11 @@ import { formatDuration } from '../../base/util/format-time.ts';
 import { importNamed } from '../../base/util/modules.ts';
 import { explain, type Problem } from '../../base/util/problems.ts';
 import { didYouMean } from '../../base/util/suggest.ts';
-import { patternAllowance } from '../../catalogue/patterns/allowance.ts';
-import { isPattern, type Pattern, type PatternCluster } from '../../catalogue/patterns/define.ts';
+import { computePatternAllowance } from '../../catalogue/patterns/allowance.ts';
+import { type ClusterSizeAndInterval, isPattern, type Pattern } from '../../catalogue/patterns/define.ts';
 import { patterns } from '../../catalogue/patterns/index.ts';
 import { loadPattern } from '../../catalogue/patterns/load.ts';
-import { uselessSavings } from '../../catalogue/patterns/savings.ts';
+import { describeIneffectiveTrafficParams } from '../../catalogue/patterns/savings.ts';
 import { partsOfLabel } from './label.ts';
 import { type CandidateSpec, combinations } from './lineups.ts';
 import { parseDetector } from './parse.ts';
@@ -29,7 +29,7 @@ interface ResolvedPatterns {
 export async function resolvePatterns(
   written: readonly string[],
   folder: string,
-  cluster: PatternCluster,
+  cluster: ClusterSizeAndInterval,
 ): Promise<ResolvedPatterns> {
   const problems: Problem[] = [];
   const leftOut = new Set<string>();
@@ -78,7 +78,7 @@ async function findPattern(use: string, folder: string): Promise<FoundPattern | 
 function expandPatternUses(
   spec: CandidateSpec,
   { pattern, file }: FoundPattern,
-  cluster: PatternCluster,
+  cluster: ClusterSizeAndInterval,
   problems: Problem[],
 ): PatternConfiguration[] {
   const { name, counts, params: schema } = pattern;
@@ -94,7 +94,7 @@ function expandPatternUses(
       }
       return [];
     }
-    const useless = uselessSavings(pattern, parsed.data);
+    const useless = describeIneffectiveTrafficParams(pattern, parsed.data);
     if (useless.length > 0) {
       problems.push(...useless.map((message) => ({ path: PATH, message })));
       return [];
@@ -104,7 +104,7 @@ function expandPatternUses(
     const isTaken = file !== undefined && Object.hasOwn(patterns, name);
     const label = [isTaken ? spec.use : name, ...shown].join(' ');
     const params = parsed.data as PatternConfiguration['params'];
-    const readmission = patternAllowance(pattern, params, cluster);
+    const readmission = computePatternAllowance(pattern, params, cluster);
     const { allowance } = readmission;
     if (!(Number.isFinite(allowance) && allowance > 0)) {
       const message = `${name}: allowance() must return a positive time in milliseconds, not ${allowance}`;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { near, vectors } from '../../../detectors/testdata/vectors.ts';
+import { expectNearReference, referenceVectors } from '../../../detectors/testdata/vectors.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
 import { configure, configureBlind, type Requirements } from './chen-procedure.ts';
@@ -24,11 +24,11 @@ describe('qualityOf', () => {
     ['eta1_delta1.5_pL.01_expD.02', 1500, 5],
   ])('%s', (key, delta, digits) => {
     const quality = qualityOf({ interval: 1000, delta }, { loss: 0.01, delays: exponential(20) });
-    const { E_TMR, E_TM, PA, TD_bound } = vectors.chen_qos[key];
-    near('E(T_MR)', quality.recurrence / 1000, E_TMR, digits);
-    near('E(T_M)', quality.duration / 1000, E_TM, digits);
-    near('P_A', quality.accuracy, PA, 6);
-    near('T_D bound', quality.detectionBound / 1000, TD_bound);
+    const { E_TMR, E_TM, PA, TD_bound } = referenceVectors.chen_qos[key];
+    expectNearReference('E(T_MR)', quality.recurrence / 1000, E_TMR, digits);
+    expectNearReference('E(T_M)', quality.duration / 1000, E_TM, digits);
+    expectNearReference('P_A', quality.accuracy, PA, 6);
+    expectNearReference('T_D bound', quality.detectionBound / 1000, TD_bound);
   });
 
   // the network of the paper, and others; expected values come from independent programs and simulations
@@ -109,24 +109,29 @@ const paper: Requirements = { detection: 30_000, recurrence: 30 * DAY, duration:
 
 describe('configure', () => {
   test('solves the paper’s example with a known distribution', () => {
-    const { eta, delta, f } = vectors.chen_config_known_exp_dist;
+    const { eta, delta, f } = referenceVectors.chen_config_known_exp_dist;
     const network = { loss: 0.01, delays: exponential(20) };
     const found = configure(paper, network, 0.1);
     expect(found).toEqual({ interval: 9976.4, delta: 20_023.6, alpha: 20_003.6 });
-    near('η', 9976.4 / 1000, eta, 4);
-    near('δ', 20_023.6 / 1000, delta, 4);
-    near('E(T_MR)', qualityOf({ interval: 9976.4, delta: 20_023.6 }, network).recurrence / 1000, f, 0);
+    expectNearReference('η', 9976.4 / 1000, eta, 4);
+    expectNearReference('δ', 20_023.6 / 1000, delta, 4);
+    expectNearReference(
+      'E(T_MR)',
+      qualityOf({ interval: 9976.4, delta: 20_023.6 }, network).recurrence / 1000,
+      f,
+      0,
+    );
   });
 
   test.each([
     ['VD_0_02', 0.02e6, 9709.8],
     ['VD_0_0004', 400, 9954.5],
   ])('solves the paper’s example with known mean and variance: %s', (key, variance, interval) => {
-    const { eta, delta } = vectors.chen_config_unknown_dist[key];
+    const { eta, delta } = referenceVectors.chen_config_unknown_dist[key];
     const found = configureBlind(paper, { loss: 0.01, mean: 20, variance }, 0.1);
     expect(found).toMatchObject({ interval });
-    near('η', interval / 1000, eta, 4);
-    near('δ', 30 - interval / 1000, delta, 4);
+    expectNearReference('η', interval / 1000, eta, 4);
+    expectNearReference('δ', 30 - interval / 1000, delta, 4);
   });
 
   test('fails if heartbeats take longer than the detection time', () => {

@@ -1,6 +1,6 @@
 /** Expands the detectors that the user named into grids of configurations to replay. */
 import * as z from 'zod';
-import { wrappers } from '../../../detectors/wrappers/index.ts';
+import { detectorWrappers } from '../../../detectors/wrappers/index.ts';
 import { type DetectorDefinition, dropFamilyIfWrapped } from '../../base/detector.ts';
 import type { Candidate, Ms } from '../../base/model.ts';
 import { memoizeWeak } from '../../base/stats/once.ts';
@@ -139,7 +139,7 @@ async function expandDetector(
   const { candidates, problems } = await resolveCandidates([use], interval, directory);
   const [first] = candidates;
   if (problems.length > 0 || !first) return { results: [], problems };
-  const definition = dropFamilyIfWrapped(await loadDetector(first), first.params, wrappers);
+  const definition = dropFamilyIfWrapped(await loadDetector(first), first.params, detectorWrappers);
   const { family } = definition;
   const given = listAxes(use, definition, candidates, interval);
   const axes =

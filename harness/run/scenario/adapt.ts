@@ -4,11 +4,11 @@ import { sumBy } from '../../base/stats/arrays.ts';
 import type { Products } from '../../judge/candidates/products.ts';
 import { MAX_TRIALS_PER_SCENARIO } from '../../judge/scoring/checks/sample-size.ts';
 import { namesRegions, readRegions } from '../../trace/generate/regions/regions.ts';
-import { atInterval, type RetimedScenario } from './at-interval.ts';
-import { betweenRegions } from './between-regions.ts';
-import { fitted } from './fit.ts';
+import { adaptScenarioToInterval, type IntervalAdaptedScenario } from './at-interval.ts';
+import { placeNodesInRegions } from './between-regions.ts';
+import { fitScenarioToSystems } from './fit.ts';
 import type { ScenarioLoadRequest, ScenarioOverrides } from './overrides.ts';
-import { onRecordedNetwork } from './recorded-network.ts';
+import { withNetworkFromTrace } from './recorded-network.ts';
 
 /** A scenario with the overrides of a run applied. */
 export interface AdaptedScenario {
@@ -17,7 +17,7 @@ export interface AdaptedScenario {
   /** The scenario with every override but `--interval` applied. */
   readonly atOwnInterval: ScenarioBody;
   /** The changes that `--interval` made. Undefined without that override. */
-  readonly retimed: RetimedScenario | undefined;
+  readonly retimed: IntervalAdaptedScenario | undefined;
   /** The factor by which the scenario's times were stretched for a real system; 1 if they were not. */
   readonly stretched: number;
 }
@@ -30,7 +30,7 @@ export function adaptScenario(
   const { source, ownFaults } = parsed;
   const { network, interval: intervals, currentInterval = intervals?.[0] } = overrides;
   const { body: fittedBody, stretched } = systems
-    ? fitted(parsed.body, systems, ownFaults, overrides.imposed)
+    ? fitScenarioToSystems(parsed.body, systems, ownFaults, overrides.imposed)
     : { body: parsed.body, stretched: 1 };
   const pattern = overrides.patterns ?? fittedBody.heartbeat.pattern;
   const withProtocols = { ...fittedBody, heartbeat: { ...fittedBody.heartbeat, pattern } };
@@ -39,7 +39,8 @@ export function adaptScenario(
   // A recorded network is trimmed to the length of a trial, so it is applied after that length is known.
   const replaysNetwork = network !== undefined && !namesRegions(network);
   const retimed =
-    intervals && atInterval(withProtocols, currentInterval!, intervals, ownFaults, replaysNetwork);
+    intervals &&
+    adaptScenarioToInterval(withProtocols, currentInterval!, intervals, ownFaults, replaysNetwork);
   const body = retimed ? applyNetwork(retimed.body, network) : atOwnInterval;
 
   const scenario: Scenario = {
@@ -56,8 +57,8 @@ export function adaptScenario(
 function applyNetwork(body: ScenarioBody, network: string | undefined): ScenarioBody {
   if (network === undefined) return body;
   return namesRegions(network)
-    ? betweenRegions(body, readRegions(network))
-    : onRecordedNetwork(body, network);
+    ? placeNodesInRegions(body, readRegions(network))
+    : withNetworkFromTrace(body, network);
 }
 
 /**

@@ -5,12 +5,12 @@ import { getCrashedNode, getMinEffectDuration } from '../../base/effects.ts';
 import { buildAllTrialPlans, type Ms, type PlannedScenario } from '../../base/model.ts';
 import { SIMULATED_CAPABILITIES } from '../cluster/cluster.ts';
 import { readScenarioInterval } from './describe.ts';
-import { builtInScenarios } from './find.ts';
+import { listBuiltInScenarios } from './find.ts';
 import { loadScenario } from './load.ts';
 
 /** Its patterns set their own intervals. */
 const REFUSED = 'equal-traffic';
-const names = (await builtInScenarios()).filter((name) => name !== REFUSED);
+const names = (await listBuiltInScenarios()).filter((name) => name !== REFUSED);
 
 function sweep(name: string, interval: readonly Ms[], seed?: number): Promise<PlannedScenario[]> {
   return Promise.all(

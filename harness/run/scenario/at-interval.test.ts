@@ -1,14 +1,14 @@
 import { describe, expect, test } from 'vitest';
 import { buildAllTrialPlans, type Ms } from '../../base/model.ts';
 import { scenario } from '../../dev/testing/scenarios.ts';
-import { atInterval } from './at-interval.ts';
+import { adaptScenarioToInterval } from './at-interval.ts';
 import { planTrials } from './plan.ts';
 import type { FaultInput, ScenarioInput } from './schema.ts';
 
 /** The scenarios of these tests have an interval of 100 ms and a warm-up of 1 s. */
 function retimed(given: Partial<ScenarioInput>, interval: Ms, intervals: readonly Ms[]) {
   const written = scenario(given);
-  const { body, pacing, minCrashLength } = atInterval(written, interval, intervals);
+  const { body, pacing, minCrashLength } = adaptScenarioToInterval(written, interval, intervals);
   const { problems, ...trials } = planTrials({ ...written, ...body }, 42, () => undefined, {}, [], pacing);
   expect(problems).toEqual([]);
   return { body, minCrashLength, plans: buildAllTrialPlans(trials) };

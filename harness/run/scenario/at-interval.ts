@@ -6,9 +6,9 @@ import { formatDuration } from '../../base/util/format-time.ts';
 import { someOf } from '../../base/util/text.ts';
 import { wholeMicroseconds } from '../../base/util/units.ts';
 import { faults as builtIn } from '../../catalogue/faults/index.ts';
-import { type Faults, type ScheduledFault, scheduledFaults } from './fault-events.ts';
+import { expandScenarioFaults, type FaultDefinitionsByName, type ScheduledFault } from './fault-events.ts';
 import { isPlainCrash, lengthenCrashes } from './lengthen-crashes.ts';
-import { type Pacing, planPhases } from './plan.ts';
+import { planPhases, type SweepFaultPacing } from './plan.ts';
 
 /**
  * The minimum length of a crash, as a multiple of the longest interval. The longest default timeout is 10
@@ -20,9 +20,9 @@ const CRASH_INTERVALS = 12;
 const REWARM_INTERVALS = 20;
 
 /** A scenario that has been adapted to one heartbeat interval of a sweep. */
-export interface RetimedScenario {
+export interface IntervalAdaptedScenario {
   readonly body: ScenarioBody;
-  readonly pacing: Pacing;
+  readonly pacing: SweepFaultPacing;
   /** The length to which short crashes were extended. Absent if no crash was lengthened. */
   readonly minCrashLength?: Ms;
 }
@@ -34,16 +34,16 @@ export interface RetimedScenario {
  * @param customFaults user-defined faults, by the name that the scenario uses
  * @param replaysNetwork whether background faults from a trace will be added to the result
  */
-export function atInterval(
+export function adaptScenarioToInterval(
   original: ScenarioBody,
   interval: Ms,
   intervals: readonly Ms[],
-  customFaults: Faults = {},
+  customFaults: FaultDefinitionsByName = {},
   replaysNetwork = false,
-): RetimedScenario {
+): IntervalAdaptedScenario {
   const longest = Math.max(...intervals);
-  const definitions = { ...builtIn, ...customFaults } as Faults;
-  const { faults } = scheduledFaults(original, planPhases(original, []), definitions);
+  const definitions = { ...builtIn, ...customFaults } as FaultDefinitionsByName;
+  const { faults } = expandScenarioFaults(original, planPhases(original, []), definitions);
 
   const isSlower = longest > original.heartbeat.interval;
   const lengthened =

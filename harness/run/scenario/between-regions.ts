@@ -5,7 +5,7 @@
 import type { FaultSpec, NodeId, ScenarioBody } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
-import { topologyOf } from '../../catalogue/patterns/topology.ts';
+import { buildTopology } from '../../catalogue/patterns/topology.ts';
 import { MEDIANS, type Regions } from '../../trace/generate/regions/regions.ts';
 
 /** Every link gets its own delay, and the number of links grows with the square of the number of nodes. */
@@ -15,8 +15,8 @@ const MAX_NODES = 200;
  * Assigns the nodes to regions round-robin, starting with the observer, and adds the delays as background
  * faults.
  */
-export function betweenRegions(body: ScenarioBody, { source, regions, pairs }: Regions): ScenarioBody {
-  const { nodes, links } = topologyOf(body).topology;
+export function placeNodesInRegions(body: ScenarioBody, { source, regions, pairs }: Regions): ScenarioBody {
+  const { nodes, links } = buildTopology(body).topology;
   if (links.length === 0 && nodes.length > MAX_NODES)
     throw new FlatlineError('too-large', `cannot place ${nodes.length} nodes in regions`, {
       where: 'flag --network',

@@ -18,8 +18,13 @@ import type { Problem } from '../../base/util/problems.ts';
 import type { TimedEffect } from '../../catalogue/faults/define.ts';
 import type { Topology } from '../../catalogue/patterns/topology.ts';
 import { MAX_IN_FLIGHT_HEARTBEATS } from '../cluster/cluster.ts';
-import { levelsOf, problemOf, type ScheduledFault, targetsOf } from './fault-events.ts';
-import { isRandom, possibleTimes, RESTART_MS } from './fault-times.ts';
+import {
+  createFaultProblem,
+  listScheduleLevels,
+  resolveFaultTargets,
+  type ScheduledFault,
+} from './fault-events.ts';
+import { computePossibleFaultPeriods, hasRandomTiming, NODE_RESTART_MS } from './fault-times.ts';
 
 /** The period during which one effect may occupy its target. */
 interface Claim {
@@ -41,7 +46,11 @@ interface Claim {
  * Finds faults that cannot overlap as scheduled, such as a pause of a crashed node. Reports at most one
  * problem per fault.
  */
-export function conflicts(faults: readonly ScheduledFault[], topology: Topology, interval: Ms): Problem[] {
+export function findFaultConflicts(
+  faults: readonly ScheduledFault[],
+  topology: Topology,
+  interval: Ms,
+): Problem[] {
   const problems = findPairwiseConflicts(faults, topology, interval);
   // The parts of a randomly timed composed fault have the same order in every occurrence, so check them
   // against each other in a single occurrence.
@@ -61,7 +70,7 @@ export function conflicts(faults: readonly ScheduledFault[], topology: Topology,
 function findRandomComposedFault({
   around: [whole],
 }: ScheduledFault): ScheduledFault['around'][number] | undefined {
-  return whole && isRandom(whole.spec) ? whole : undefined;
+  return whole && hasRandomTiming(whole.spec) ? whole : undefined;
 }
 
 function withSingleOccurrence(part: ScheduledFault): ScheduledFault {
@@ -110,10 +119,14 @@ function findPairwiseConflicts(
 
 function buildClaims(fault: ScheduledFault, topology: Topology, interval: Ms): Claim[] {
   const { definition, params, path, phase, margins } = fault;
-  const { random, times } = possibleTimes(levelsOf(fault), phase.until - phase.from, interval);
+  const { random, times } = computePossibleFaultPeriods(
+    listScheduleLevels(fault),
+    phase.until - phase.from,
+    interval,
+  );
   const unused = new Rng(0);
   const whole = findRandomComposedFault(fault);
-  return targetsOf(fault, topology, []).flatMap(({ node, links }) =>
+  return resolveFaultTargets(fault, topology, []).flatMap(({ node, links }) =>
     times.flatMap((time) =>
       definition
         .effects(params, { node, links, for: time.until - time.from, interval, random: unused })
@@ -172,7 +185,7 @@ function describeConflict(claim: Claim, other: Claim, node: NodeId): string | un
       other.shift > 0
         ? `, plus one interval (${formatDuration(other.shift)}) because a crash can start that much later`
         : '';
-    return `targets ${node} ${start}, too soon after a ${other.fault} that keeps the node down ${otherTime}; allow ${formatDuration(RESTART_MS)} for the restart${spread}`;
+    return `targets ${node} ${start}, too soon after a ${other.fault} that keeps the node down ${otherTime}; allow ${formatDuration(NODE_RESTART_MS)} for the restart${spread}`;
   }
   if (blocksEventLoop(claim.effect) && blocksEventLoop(other.effect))
     return `stalls ${node} ${start}, but the node is already stalled ${otherTime}`;
@@ -199,14 +212,14 @@ function isRefusal(effect: FaultEffect): boolean {
  * Reports a fault that delays more heartbeats than the oneshot transport can queue, because the excess would
  * be lost.
  */
-export function queueProblems(
+export function findQueueOverflowProblems(
   fault: ScheduledFault,
   { interval, transport }: ScenarioBody['heartbeat'],
 ): Problem[] {
   const waiting = Math.ceil(longestHeartbeatDelay(fault.sample) / interval);
   if (transport !== 'oneshot' || waiting <= MAX_IN_FLIGHT_HEARTBEATS) return [];
   const message = `queues ${waiting} heartbeats on one link, but the oneshot transport can queue only ${MAX_IN_FLIGHT_HEARTBEATS}; use a shorter fault, a longer interval, or the stream transport`;
-  return [problemOf(fault, 'fault', message)];
+  return [createFaultProblem(fault, 'fault', message)];
 }
 
 /** Returns the longest time for which these effects can hold back a heartbeat. */
@@ -227,7 +240,7 @@ const MAX_TIME_MS: Ms = 2 ** 51 / 1000;
  * Reports clock jumps that would overflow a heartbeat's sequence number or timestamp, which both come from
  * the clock. The jumps on one node add up.
  */
-export function clockProblems(
+export function findClockJumpProblems(
   faults: readonly ScheduledFault[],
   topology: Topology,
   interval: Ms,
@@ -240,7 +253,7 @@ export function clockProblems(
         0,
         ...fault.sample.map(({ effect }) => (changesClock(effect) ? Math.abs(effect.ahead) : 0)),
       ]),
-      nodes: targetsOf(fault, topology, []).map(({ node }) => node),
+      nodes: resolveFaultTargets(fault, topology, []).map(({ node }) => node),
     }))
     .filter(({ by }) => by > 0);
   // Reserve twice the trial's length, because a clock can also run fast during the trial.
@@ -251,6 +264,6 @@ export function clockProblems(
     if (sum <= maxJump) return [];
     const total = sum > by ? `the jumps on this node add up to ${formatDuration(sum)}; ` : '';
     const message = `jump too large: ${total}with heartbeats every ${formatDuration(interval)}, a clock can jump by at most ${formatDuration(maxJump)}`;
-    return [problemOf(fault, 'by' in fault.params ? 'by' : 'fault', message)];
+    return [createFaultProblem(fault, 'by' in fault.params ? 'by' : 'fault', message)];
   });
 }

@@ -3,13 +3,19 @@ import { describe, expect, test } from 'vitest';
 import type { FaultEffect, FaultSpec, Link, ScenarioBody } from '../../base/model.ts';
 import type { Problem } from '../../base/util/problems.ts';
 import {
+  applyThroughoutFault,
   defineFault,
   type FaultDefinition,
   type FaultSettings,
-  throughout,
 } from '../../catalogue/faults/define.ts';
 import type { Topology } from '../../catalogue/patterns/topology.ts';
-import { levelsOf, named, problemOf, scheduledFaults, targetsOf } from './fault-events.ts';
+import {
+  createFaultProblem,
+  expandScenarioFaults,
+  listScheduleLevels,
+  resolveFaultTargets,
+  withDefaultFaultName,
+} from './fault-events.ts';
 
 const PHASES = [
   { name: 'a', from: 1000, until: 5000, score: true },
@@ -26,7 +32,7 @@ function simple(name: string, effects: FaultEffect[], changes: object = {}) {
     name,
     target: 'node',
     params: {},
-    effects: (_, context) => effects.flatMap((effect) => throughout(context, effect)),
+    effects: (_, context) => effects.flatMap((effect) => applyThroughoutFault(context, effect)),
   });
   return { ...definition, ...changes } as unknown as FaultDefinition;
 }
@@ -52,7 +58,9 @@ function scenarioOf(background: object[], ...phases: object[][]) {
 
 /** Schedules one fault in phase a. */
 function schedule(definition: FaultDefinition, spec: Partial<FaultSpec> = {}) {
-  return scheduledFaults(scenarioOf([], [{ fault: 'mine', at: 0, ...spec }]), PHASES, { mine: definition });
+  return expandScenarioFaults(scenarioOf([], [{ fault: 'mine', at: 0, ...spec }]), PHASES, {
+    mine: definition,
+  });
 }
 
 describe('scheduledFaults', () => {
@@ -60,7 +68,7 @@ describe('scheduledFaults', () => {
     const single = { fault: 'pause', at: 0 };
     const pair = composed('pair', [{ fault: pause }, { fault: pause }]);
     const scenario = scenarioOf([single], [single], [{ fault: 'pair', at: 0 }, single]);
-    const { faults, problems } = scheduledFaults(scenario, PHASES, { pause, pair });
+    const { faults, problems } = expandScenarioFaults(scenario, PHASES, { pause, pair });
     expect(problems).toEqual([]);
     expect(faults.map(({ path, index, phase }) => [path, index, phase])).toEqual([
       [['background', 0], 0, { name: 'background', from: 0, until: 11_000 }],
@@ -73,7 +81,7 @@ describe('scheduledFaults', () => {
 
   test('background faults last until the last of three phases ends', () => {
     const phases = [...PHASES, { name: 'c', from: 11_000, until: 12_000, score: true }];
-    const { faults } = scheduledFaults(scenarioOf([{ fault: 'pause', at: 0 }]), phases, { pause });
+    const { faults } = expandScenarioFaults(scenarioOf([{ fault: 'pause', at: 0 }]), phases, { pause });
     expect(faults[0]!.phase.until).toBe(12_000);
   });
 
@@ -131,7 +139,7 @@ describe('composed faults', () => {
     const whole = composed('whole', [{ fault: limited, size: 4, at: '1s', for: '2s' }]);
     const [part] = schedule(whole, { ...targets, at: 30, every: 3500 }).faults;
     expect(part!.spec).toEqual({ ...targets, fault: 'limited', size: 4, at: 1000, for: 2000 });
-    expect(levelsOf(part!).map(({ spec }) => spec.at)).toEqual([30, 1000]);
+    expect(listScheduleLevels(part!).map(({ spec }) => spec.at)).toEqual([30, 1000]);
   });
 
   test('a part is sampled within the whole', () => {
@@ -186,8 +194,8 @@ describe('composed faults', () => {
 });
 
 test('named keeps an existing name', () => {
-  expect(named(pause, 'other').name).toBe('pause');
-  expect(named(simple('', []), 'other')).toMatchObject({ name: 'other', target: 'node' });
+  expect(withDefaultFaultName(pause, 'other').name).toBe('pause');
+  expect(withDefaultFaultName(simple('', []), 'other')).toMatchObject({ name: 'other', target: 'node' });
 });
 
 test.each([
@@ -205,7 +213,7 @@ test.each([
     message: 'pause: wrong',
   },
 ])('problemOf reports `$key` of $definition.name at `$place`', ({ definition, key, place, message }) => {
-  expect(problemOf(schedule(definition).faults[0]!, key, 'wrong')).toEqual({
+  expect(createFaultProblem(schedule(definition).faults[0]!, key, 'wrong')).toEqual({
     path: [...PATH, place],
     message,
   });
@@ -228,7 +236,7 @@ describe('targetsOf', () => {
 
   function resolve(definition: FaultDefinition, spec: Partial<FaultSpec>, topology = topologyWith(3, MESH)) {
     const problems: Problem[] = [];
-    const targets = targetsOf(schedule(definition, spec).faults[0]!, topology, problems);
+    const targets = resolveFaultTargets(schedule(definition, spec).faults[0]!, topology, problems);
     return { targets, keys: targets.map(({ key }) => key), problems };
   }
 

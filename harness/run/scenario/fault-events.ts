@@ -14,15 +14,21 @@ import { messageWithPlace } from '../../base/util/error-place.ts';
 import { explain, type Problem, pathName } from '../../base/util/problems.ts';
 import type { FaultDefinition, FaultSettings, TimedEffect } from '../../catalogue/faults/define.ts';
 import { rejectInvalidEffects } from '../../catalogue/faults/effect-schema.ts';
-import { times as timesSchema } from '../../catalogue/faults/entry.ts';
-import { nodesOf, type Topology } from '../../catalogue/patterns/topology.ts';
-import { type FaultSchedule, type Level, NO_MARGINS, nodeSpreadBy, RESTART_MS } from './fault-times.ts';
+import { faultTimingSchemas as timesSchema } from '../../catalogue/faults/entry.ts';
+import { resolveNodeSelector, type Topology } from '../../catalogue/patterns/topology.ts';
+import {
+  type FaultSchedule,
+  findShiftableCrashNode,
+  NO_FAULT_MARGINS,
+  NODE_RESTART_MS,
+  type ScheduleLevel,
+} from './fault-times.ts';
 
 /** Fault definitions, keyed by the name that a scenario uses for them. */
-export type Faults = Readonly<Record<string, FaultDefinition>>;
+export type FaultDefinitionsByName = Readonly<Record<string, FaultDefinition>>;
 
 /** One fault of a scenario, or one part of a composed fault, with its definition, parameters and phase. */
-export interface ScheduledFault extends Level {
+export interface ScheduledFault extends ScheduleLevel {
   readonly spec: FaultSpec;
   readonly definition: FaultDefinition;
   /** The values of the fault's own parameters, without its targets and times. */
@@ -50,7 +56,7 @@ export interface ScheduledFault extends Level {
  * A fault that consists of other faults. Each part has its own times within each occurrence of the composed
  * fault.
  */
-interface ComposedFault extends Level {
+interface ComposedFault extends ScheduleLevel {
   /** Whether all targets are affected at the same times, which is the case if any part requires it. */
   readonly together: boolean;
   /** The key from which the composed fault's random number stream is derived. */
@@ -61,10 +67,10 @@ interface ComposedFault extends Level {
  * Lists all faults of a scenario in order, with composed faults replaced by their parts.
  * @param crashShift how much later than specified a crash may start
  */
-export function scheduledFaults(
+export function expandScenarioFaults(
   scenario: ScenarioBody,
   phases: readonly PlannedPhase[],
-  definitions: Faults,
+  definitions: FaultDefinitionsByName,
   crashShift: Ms = scenario.heartbeat.interval,
 ): { faults: ScheduledFault[]; problems: Problem[] } {
   const { interval } = scenario.heartbeat;
@@ -120,9 +126,11 @@ function expandFault(
       const sample = definition.effects(params, { ...PLACEHOLDER_TARGET, for: longest, interval, random });
       rejectInvalidEffects(sample);
       const crashes = sample.filter(({ effect }) => getCrashedNode(effect) !== undefined);
-      const isSpread = crashes.some(({ effect }) => nodeSpreadBy(effect) !== undefined);
+      const isSpread = crashes.some(({ effect }) => findShiftableCrashNode(effect) !== undefined);
       const margins =
-        crashes.length === 0 ? NO_MARGINS : { shift: isSpread ? crashShift : 0, recovery: RESTART_MS };
+        crashes.length === 0
+          ? NO_FAULT_MARGINS
+          : { shift: isSpread ? crashShift : 0, recovery: NODE_RESTART_MS };
       const isSampleRandom = random.isUsed;
       return [{ spec, definition, params, path, phase, sample, isSampleRandom, margins, around: [] }];
     }
@@ -176,7 +184,7 @@ function resolvePart(
   composedSpec: FaultSpec,
   { target }: FaultDefinition,
 ): { spec: FaultSpec; definition: FaultDefinition } {
-  const definition = named(fault, 'custom');
+  const definition = withDefaultFaultName(fault, 'custom');
   const { name } = definition;
   if (definition.target !== target && definition.target !== 'host')
     throw new TypeError(`its target is "${target}", but its part ${name} targets "${definition.target}"`);
@@ -194,7 +202,7 @@ function resolvePart(
 }
 
 /** Returns the definition with `name` filled in, unless it already has a name. */
-export function named(definition: FaultDefinition, name: string): FaultDefinition {
+export function withDefaultFaultName(definition: FaultDefinition, name: string): FaultDefinition {
   return definition.name ? definition : { ...definition, name };
 }
 
@@ -202,7 +210,7 @@ export function named(definition: FaultDefinition, name: string): FaultDefinitio
  * Creates a problem that points to one key of a fault's entry. A part of a composed fault has no entry of its
  * own, so its problem points to the composed fault.
  */
-export function problemOf(
+export function createFaultProblem(
   { path, around, definition }: Pick<ScheduledFault, 'path' | 'around' | 'definition'>,
   key: string,
   message: string,
@@ -216,7 +224,7 @@ export function problemOf(
  * Returns the schedules that determine a fault's times: its enclosing composed faults, outermost first, then
  * its own.
  */
-export function levelsOf(fault: ScheduledFault): readonly Level[] {
+export function listScheduleLevels(fault: ScheduledFault): readonly ScheduleLevel[] {
   return [...fault.around, fault];
 }
 
@@ -232,23 +240,23 @@ export interface FaultTarget {
  * Resolves the nodes or links that a fault targets. Each target gets its own random times, except in faults
  * such as partitions, where all links form a single target.
  */
-export function targetsOf(
+export function resolveFaultTargets(
   { spec, definition, path }: ScheduledFault,
   topology: Topology,
   problems: Problem[],
 ): FaultTarget[] {
   if (definition.target === 'host') return [{ node: '', links: [], key: 'host' }];
   if (definition.target === 'node') {
-    const nodes = nodesOf(spec.node!, topology, [...path, 'node'], problems);
+    const nodes = resolveNodeSelector(spec.node!, topology, [...path, 'node'], problems);
     return nodes.map((node) => ({ node, links: [], key: node }));
   }
-  const from = new Set(nodesOf(spec.from!, topology, [...path, 'from'], problems));
-  const to = new Set(nodesOf(spec.to!, topology, [...path, 'to'], problems));
+  const from = new Set(resolveNodeSelector(spec.from!, topology, [...path, 'from'], problems));
+  const to = new Set(resolveNodeSelector(spec.to!, topology, [...path, 'to'], problems));
   const both = (spec.ways ?? (definition.together ? 'both' : 'one')) === 'both';
   const linkCount = (both ? 2 : 1) * from.size * to.size;
   const isUnlisted = topology.links.length === 0;
-  if (isUnlisted && linkCount > MOST_STRUCK) {
-    const message = `targets ${linkCount} links, but the limit in a cluster of ${topology.nodes.length} nodes is ${MOST_STRUCK}; list fewer nodes in \`from\` or \`to\``;
+  if (isUnlisted && linkCount > MAX_TARGETED_LINKS) {
+    const message = `targets ${linkCount} links, but the limit in a cluster of ${topology.nodes.length} nodes is ${MAX_TARGETED_LINKS}; list fewer nodes in \`from\` or \`to\``;
     problems.push({ path, message });
     return [];
   }
@@ -269,7 +277,7 @@ export function targetsOf(
 /**
  * The maximum number of links that one fault may target in a cluster that is too large to list all its links.
  */
-export const MOST_STRUCK = 1_000_000;
+export const MAX_TARGETED_LINKS = 1_000_000;
 
 function linksBetween(from: ReadonlySet<NodeId>, to: ReadonlySet<NodeId>, both: boolean): Link[] {
   const links = new Map<string, Link>();

@@ -4,26 +4,26 @@ import type { FaultEffect } from '../../base/model.ts';
 import { Rng } from '../../base/stats/random.ts';
 import type { Span } from '../../trace/timeline.ts';
 import {
+  computeFaultOccurrences,
+  computePossibleFaultPeriods,
+  drawCrashOffsetFractions,
   type FaultSchedule,
-  isRandom,
-  NO_MARGINS,
-  nodeSpreadBy,
-  possibleTimes,
-  sharesOfPeriod,
-  spreadCrashes,
-  timesOf,
-  timingProblems,
+  findShiftableCrashNode,
+  findTimingProblems,
+  hasRandomTiming,
+  NO_FAULT_MARGINS,
+  spreadCrashesOverInterval,
 } from './fault-times.ts';
 
-const level = (spec: FaultSchedule, margins = NO_MARGINS) => ({ spec, margins });
+const level = (spec: FaultSchedule, margins = NO_FAULT_MARGINS) => ({ spec, margins });
 const written = (spans: readonly Span[]) => spans.map(({ from, until }) => `${from}–${until}`);
 
 /** Its exponential draws are these multiples of the mean, and then the mean. */
 const multiples = (...factors: number[]) =>
   ({ exponential: (mean: number) => mean * (factors.shift() ?? 1) }) as Rng;
 
-const spansOf = (spec: FaultSchedule, margins = NO_MARGINS, random = multiples()) =>
-  written(timesOf([level(spec, margins)], 1000, 10, [random]));
+const spansOf = (spec: FaultSchedule, margins = NO_FAULT_MARGINS, random = multiples()) =>
+  written(computeFaultOccurrences([level(spec, margins)], 1000, 10, [random]));
 
 test.each<[FaultSchedule, boolean]>([
   [{ at: 0 }, false],
@@ -31,7 +31,7 @@ test.each<[FaultSchedule, boolean]>([
   [{ at: 0, for: { mean: 5 }, every: 10 }, true],
   [{ at: 0, for: 5, every: { mean: 10 } }, true],
 ])('isRandom(%j) is %s', (spec, expected) => {
-  expect(isRandom(spec)).toBe(expected);
+  expect(hasRandomTiming(spec)).toBe(expected);
 });
 
 describe('fixed times', () => {
@@ -63,7 +63,9 @@ describe('fixed times', () => {
   });
 
   test('without `times`, it stops after 20 000 repetitions', () => {
-    expect(timesOf([level({ at: 0, for: 1, every: 1 })], 20_005, 10, [multiples()]).length).toBe(20_000);
+    expect(
+      computeFaultOccurrences([level({ at: 0, for: 1, every: 1 })], 20_005, 10, [multiples()]).length,
+    ).toBe(20_000);
   });
 });
 
@@ -71,17 +73,17 @@ describe('random times', () => {
   test('the first start is one draw after `at`, and each next one a draw later', () => {
     // 100 + 0.5 × 200 = 200, + 2 × 200 = 600, + 3 × 200 is too late
     const spec = { at: 100, for: 30, every: { mean: 200 } };
-    expect(spansOf(spec, NO_MARGINS, multiples(0.5, 2, 3))).toEqual(['200–230', '600–630']);
+    expect(spansOf(spec, NO_FAULT_MARGINS, multiples(0.5, 2, 3))).toEqual(['200–230', '600–630']);
   });
 
   test('a random duration is cut off at the end of the phase', () => {
     // 100 + 0.5 × 200; 700 + 2 × 200 = 1100
     const spec = { at: 100, for: { mean: 200 }, every: 600 };
-    expect(spansOf(spec, NO_MARGINS, multiples(0.5, 2))).toEqual(['100–200', '700–1000']);
+    expect(spansOf(spec, NO_FAULT_MARGINS, multiples(0.5, 2))).toEqual(['100–200', '700–1000']);
   });
 
   test.each([
-    { margins: NO_MARGINS, second: '120–220' }, // 100 + 2 × 10
+    { margins: NO_FAULT_MARGINS, second: '120–220' }, // 100 + 2 × 10
     { margins: { shift: 10, recovery: 50 }, second: '160–260' }, // 100 + 10 + 50
   ])('with margins $margins, an overlapping repetition moves to $second', ({ margins, second }) => {
     expect(spansOf({ at: 0, for: { mean: 100 }, every: 30, times: 2 }, margins)).toEqual(['0–100', second]);
@@ -93,14 +95,16 @@ describe('parts of a composed fault', () => {
 
   test('strike in each occurrence of the whole, and are cut off at its end', () => {
     const part = level({ at: 20, for: 50, every: 150 }); // 20–70 and 170–220
-    const spans = timesOf([whole, part], 1000, 10, [multiples(), multiples()]);
+    const spans = computeFaultOccurrences([whole, part], 1000, 10, [multiples(), multiples()]);
     expect(written(spans)).toEqual(['120–170', '270–300', '620–670', '770–800']);
   });
 
   test('draw from their own random stream', () => {
     // the whole lasts 3 × 100, the part 0.5 × 100
     const levels = [level({ at: 100, for: { mean: 100 } }), level({ at: 200, for: { mean: 100 } })];
-    expect(written(timesOf(levels, 1000, 10, [multiples(3), multiples(0.5)]))).toEqual(['300–350']);
+    expect(written(computeFaultOccurrences(levels, 1000, 10, [multiples(3), multiples(0.5)]))).toEqual([
+      '300–350',
+    ]);
   });
 
   test.each([
@@ -108,7 +112,7 @@ describe('parts of a composed fault', () => {
     { levels: [whole, level({ at: 20, for: { mean: 5 } })], random: true, spans: ['120–300', '620–800'] },
     { levels: [level({ at: 40, for: { mean: 5 } }), whole], random: true, spans: ['40–1000'] },
   ])('can strike in $spans', ({ levels, random, spans }) => {
-    const possible = possibleTimes(levels, 1000, 10);
+    const possible = computePossibleFaultPeriods(levels, 1000, 10);
     expect(possible.random).toBe(random);
     expect(written(possible.times)).toEqual(spans);
   });
@@ -116,7 +120,7 @@ describe('parts of a composed fault', () => {
 
 describe('timingProblems', () => {
   const problemsOf = (spec: FaultSchedule, shift = 0, phase = 'load') =>
-    timingProblems(level(spec, { shift, recovery: 0 }), 1000, phase);
+    findTimingProblems(level(spec, { shift, recovery: 0 }), 1000, phase);
 
   test.each<[FaultSchedule, number]>([
     [{ at: 999 }, 0],
@@ -161,18 +165,18 @@ describe('spreading crashes over the heartbeat period', () => {
     phaseEnd: 1000,
   });
   const spread = (events: ReturnType<typeof event>[], ...shares: number[]) =>
-    spreadCrashes(events, NODES, 100, Float64Array.from(shares));
+    spreadCrashesOverInterval(events, NODES, 100, Float64Array.from(shares));
 
   test('applies only to crashes that are not exact', () => {
-    expect([crash('n2'), EXACT, PAUSE].map(nodeSpreadBy)).toEqual(['n2', undefined, undefined]);
+    expect([crash('n2'), EXACT, PAUSE].map(findShiftableCrashNode)).toEqual(['n2', undefined, undefined]);
   });
 
   test('each crash gets its own stratum of the period', () => {
     // (i + 0.5) / 4, rotated by one, then read from the end
     const rotated = ([first, ...rest]: number[]) => [...rest, first];
     const random = { float: () => 0.5, shuffled: rotated } as unknown as Rng;
-    expect([...sharesOfPeriod(4, random)]).toEqual([0.125, 0.875, 0.625, 0.375]);
-    expect(sharesOfPeriod(0, new Rng(1))).toHaveLength(0);
+    expect([...drawCrashOffsetFractions(4, random)]).toEqual([0.125, 0.875, 0.625, 0.375]);
+    expect(drawCrashOffsetFractions(0, new Rng(1))).toHaveLength(0);
   });
 
   test('a crash moves forward to its share of the period of its node', () => {

@@ -12,7 +12,7 @@ import { explain } from '../../base/util/problems.ts';
 import { isYaml, moduleSource, problemsError, type Source, yamlSource } from '../../base/util/source-file.ts';
 import { didYouMean } from '../../base/util/suggest.ts';
 import { positiveRate } from '../../base/util/units.ts';
-import { intervalsInFile } from './interval-option.ts';
+import { fileIntervalsSchema } from './interval-option.ts';
 import type { ScenarioInput } from './schema.ts';
 
 const builtInFolder = fileURLToPath(new URL('../../../scenarios/', import.meta.url));
@@ -21,7 +21,7 @@ const STANDARD_INPUT = '-';
 const EXTENSION = /\.(ya?ml|json|[cm]?[tj]s)$/i;
 
 /** Returns the names of all built-in scenarios, sorted. */
-export async function builtInScenarios(): Promise<string[]> {
+export async function listBuiltInScenarios(): Promise<string[]> {
   const files = await readdir(builtInFolder);
   return files
     .filter((file) => /\.(yaml|ts|js)$/.test(file) && !/\.(d|test)\.ts$|^suites\.yaml$/.test(file))
@@ -33,7 +33,7 @@ export async function builtInScenarios(): Promise<string[]> {
  * Returns a scenario's `name`, or else its file name without the extension. An object without a name is
  * called `scenario`.
  */
-export async function scenarioName(scenario: string | ScenarioInput): Promise<string> {
+export async function readScenarioName(scenario: string | ScenarioInput): Promise<string> {
   if (typeof scenario !== 'string') return oneLine(String(scenario.name ?? 'scenario'));
   // Ignore an unreadable file here, because `loadScenario` reports it.
   const source = await readSource(scenario).catch(() => undefined);
@@ -58,10 +58,10 @@ interface ScenarioSource extends Source {
  */
 export async function readScenario(scenario: string | ScenarioInput): Promise<ScenarioSource> {
   if (typeof scenario !== 'string') {
-    const name = await scenarioName(scenario);
+    const name = await readScenarioName(scenario);
     return { ...moduleSource(`scenario "${name}"`, scenario), name, folder: process.cwd() };
   }
-  const path = await findScenario(scenario);
+  const path = await resolveScenarioPath(scenario);
   const source = await readSource(path);
   return { ...source, name: resolveName(source.value, path), folder: dirname(path) };
 }
@@ -77,7 +77,7 @@ export function isScenarioPath(name: string): boolean {
  * @param from the directory against which relative paths are resolved
  * @param where the flag or file that gave the name, for the error message
  */
-export async function findScenario(name: string, from = '.', where?: string): Promise<string> {
+export async function resolveScenarioPath(name: string, from = '.', where?: string): Promise<string> {
   if (name === STANDARD_INPUT) return name;
   if (isScenarioPath(name)) return resolve(from, name);
   for (const folder of [builtInFolder, resolve(from, 'scenarios')]) {
@@ -87,7 +87,7 @@ export async function findScenario(name: string, from = '.', where?: string): Pr
     );
     if (match) return join(folder, match);
   }
-  const names = await builtInScenarios();
+  const names = await listBuiltInScenarios();
   throw new FlatlineError('unknown-name', `unknown scenario "${name}"${didYouMean(name, names)}`, {
     where,
     fix: `run \`flatline list scenarios\` to see the built-in scenarios, or pass the path of a file: ./${name}.yaml`,
@@ -118,7 +118,7 @@ const suitesSchema = z.record(
     /** The detectors, in the syntax of `-d` (default: each scenario's own detectors). */
     detectors: z.array(z.string()).min(1).optional(),
     /** The heartbeat intervals, in the syntax of `--interval` (default: each scenario's own interval). */
-    interval: intervalsInFile.optional(),
+    interval: fileIntervalsSchema.optional(),
     /** The false-positive budget, in the syntax of `--budget`. */
     budget: positiveRate.optional(),
     /** The number of trials of each scenario to simulate before it runs live. */
@@ -129,12 +129,12 @@ const suitesSchema = z.record(
 export type ScenarioSuite = z.output<typeof suitesSchema>[string];
 
 /** Whether a suite sets any run option, such as detectors or an interval, besides listing its scenarios. */
-export function saysHow({ detectors, interval, budget, simulate }: ScenarioSuite): boolean {
+export function suiteHasRunOptions({ detectors, interval, budget, simulate }: ScenarioSuite): boolean {
   return [detectors, interval, budget, simulate].some((option) => option !== undefined);
 }
 
 /** Reads the built-in suites, keyed by name. */
-export async function suites(): Promise<Readonly<Record<string, ScenarioSuite>>> {
+export async function loadBuiltInSuites(): Promise<Readonly<Record<string, ScenarioSuite>>> {
   const source = yamlSource(suitesFile, await readFile(suitesFile, 'utf8'));
   const parsed = suitesSchema.safeParse(source.value);
   if (parsed.success) return parsed.data;
@@ -142,7 +142,7 @@ export async function suites(): Promise<Readonly<Record<string, ScenarioSuite>>>
 }
 
 export async function findSuite(name: string): Promise<ScenarioSuite> {
-  const suitesByName = await suites();
+  const suitesByName = await loadBuiltInSuites();
   const suite = Object.hasOwn(suitesByName, name) ? suitesByName[name] : undefined;
   if (suite) return suite;
   const names = Object.keys(suitesByName);

@@ -9,7 +9,7 @@ import { faults as builtIn } from '../../catalogue/faults/index.ts';
 import type { Products } from '../../judge/candidates/products.ts';
 import type { SharedThresholds } from '../../judge/scoring/checks/checks.ts';
 import { findLongestDetectionLimit } from '../../judge/scoring/checks/thresholds.ts';
-import { type Faults, scheduledFaults } from './fault-events.ts';
+import { expandScenarioFaults, type FaultDefinitionsByName } from './fault-events.ts';
 import { planPhases } from './plan.ts';
 
 /**
@@ -28,7 +28,7 @@ const WARMUP_INTERVALS = 10;
 const DURATION_PARAMS = ['up', 'down', 'good', 'bad'];
 
 /** A scenario that has been adapted to the size and the timeouts of real systems. */
-export interface FittedScenario {
+export interface SystemFittedScenario {
   readonly body: ScenarioBody & Pick<Scenario, 'timesWithoutLimits'>;
   /** The factor by which the scenario's times were multiplied, or 1 if they are unchanged. */
   readonly stretched: number;
@@ -40,12 +40,12 @@ export interface FittedScenario {
  * the system before a regression.
  * @param extraThresholds thresholds that apply in addition to the scenario's own
  */
-export function fitted(
+export function fitScenarioToSystems(
   body: ScenarioBody,
   { members, title, slowest, patterns }: Products,
-  customFaults: Faults,
+  customFaults: FaultDefinitionsByName,
   extraThresholds: readonly SharedThresholds[] = [],
-): FittedScenario {
+): SystemFittedScenario {
   const needed = findHighestNodeNumber(body);
   if (needed > members)
     throw new FlatlineError(
@@ -121,9 +121,12 @@ function roundUpFactor(factor: number): number {
  */
 function findShortestFault(
   body: ScenarioBody,
-  customFaults: Faults,
+  customFaults: FaultDefinitionsByName,
 ): { length: Ms; isCrash: boolean } | undefined {
-  const { faults } = scheduledFaults(body, planPhases(body, []), { ...builtIn, ...customFaults } as Faults);
+  const { faults } = expandScenarioFaults(body, planPhases(body, []), {
+    ...builtIn,
+    ...customFaults,
+  } as FaultDefinitionsByName);
   const lengths = faults.flatMap(({ spec: { for: length }, sample }) =>
     sample.map(({ effect, from, until }) => ({
       crashes: getCrashedNode(effect) !== undefined,

@@ -8,8 +8,8 @@ import { hash } from '../../base/util/hash.ts';
 import { commandLine } from '../../base/util/host.ts';
 import { exactRate } from '../../base/util/units.ts';
 import type { AdaptedScenario } from './adapt.ts';
-import type { Faults } from './fault-events.ts';
-import { formatIntervals, intervalTitle } from './interval-option.ts';
+import type { FaultDefinitionsByName } from './fault-events.ts';
+import { formatIntervals, formatIntervalTitle } from './interval-option.ts';
 import type { ScenarioLoadRequest, ScenarioOverrides } from './overrides.ts';
 import type { TrialPlanningResult } from './trials.ts';
 
@@ -72,7 +72,7 @@ export function buildScenarioNames(
 /** Returns the display name of a scenario: its name, with its project and swept interval if it has them. */
 export function formatScenarioTitle(name: string, project: string | undefined, interval?: Ms): string {
   const title = project === undefined ? name : `${project} › ${name}`;
-  return interval === undefined ? title : `${title}, ${intervalTitle(interval)}`;
+  return interval === undefined ? title : `${title}, ${formatIntervalTitle(interval)}`;
 }
 
 /** Returns the command that reruns the scenario, or an API call if code passed objects that no flag can name. */
@@ -87,7 +87,9 @@ function describeRerun(
   const name = context.project === undefined ? given : scenario.name;
   // The faults depend on all intervals of a sweep, so the command plans them all and selects this one.
   const selection =
-    sweptInterval === undefined ? [] : ['--grep', `${intervalTitle(sweptInterval).replace('.', '\\.')}$`];
+    sweptInterval === undefined
+      ? []
+      : ['--grep', `${formatIntervalTitle(sweptInterval).replace('.', '\\.')}$`];
   return formatRerunCommand(name, ['--seed', String(seed), ...context.flags, ...selection], {
     ...flags,
     simulate: capabilities.cluster === 'simulated',
@@ -135,7 +137,7 @@ export function formatRerunCommand(
 export function withFaultIdentity(
   { scenario, atOwnInterval }: AdaptedScenario,
   { planned, totalTrials }: TrialPlanningResult,
-  ownFaults: Faults,
+  ownFaults: FaultDefinitionsByName,
 ): Scenario {
   const { background, phases } = atOwnInterval;
   // Unchanged faults add no field, so that `--interval` at the scenario's own interval gives identical traces.

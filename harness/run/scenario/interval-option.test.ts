@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { exactRate, parseRate, positiveRate } from '../../base/util/units.ts';
 import {
+  apiIntervalsSchema,
+  fileIntervalsSchema,
   formatIntervals,
-  intervalsInCode,
-  intervalsInFile,
-  intervalTitle,
-  MAX_INTERVALS,
+  formatIntervalTitle,
+  MAX_SWEEP_INTERVALS,
   parseIntervals,
 } from './interval-option.ts';
 
@@ -21,7 +21,7 @@ test.each([
   expect(parseIntervals([formatIntervals(intervals)])).toEqual(intervals);
 });
 
-const tooMany = Array.from({ length: MAX_INTERVALS + 1 }, (_, i) => i + 1);
+const tooMany = Array.from({ length: MAX_SWEEP_INTERVALS + 1 }, (_, i) => i + 1);
 
 test.each([
   [['0ms'], 'at least 1ms'],
@@ -41,12 +41,12 @@ test.each([
 });
 
 test('a number is milliseconds in code, and an error in a file', () => {
-  expect(intervalsInCode.parse([50, '1s'])).toEqual([50, 1000]);
-  expect(intervalsInFile.safeParse([50, '1s']).success).toBe(false);
+  expect(apiIntervalsSchema.parse([50, '1s'])).toEqual([50, 1000]);
+  expect(fileIntervalsSchema.safeParse([50, '1s']).success).toBe(false);
 });
 
 test('titles name an interval exactly', () => {
-  expect([250, 1000, 1234].map(intervalTitle)).toEqual(['every 250 ms', 'every 1 s', 'every 1.234 s']);
+  expect([250, 1000, 1234].map(formatIntervalTitle)).toEqual(['every 250 ms', 'every 1 s', 'every 1.234 s']);
 });
 
 test.each(['10/h', '0.5/h', '1/d', '1/30d', '1/7h'])('the budget %s is written as it was read', (text) => {

@@ -11,7 +11,7 @@ import { parseDuration } from '../../base/util/units.ts';
  * The limit on the intervals of a sweep. Each interval reruns every scenario, and adds its default timeouts
  * to all shorter intervals.
  */
-export const MAX_INTERVALS = 16;
+export const MAX_SWEEP_INTERVALS = 16;
 
 /** Timers have a resolution of one millisecond. */
 const MIN_INTERVAL_MS: Ms = 1;
@@ -27,8 +27,8 @@ export function parseIntervals(values: readonly (string | Ms)[]): Ms[] | { probl
     typeof value === 'string' ? value.split('|') : [value],
   );
   if (listed.length === 0) return { problem: `${EXPECTED}, not an empty list` };
-  if (listed.length > MAX_INTERVALS)
-    return { problem: `too many intervals: ${listed.length} (maximum: ${MAX_INTERVALS})` };
+  if (listed.length > MAX_SWEEP_INTERVALS)
+    return { problem: `too many intervals: ${listed.length} (maximum: ${MAX_SWEEP_INTERVALS})` };
 
   const intervals: Ms[] = [];
   for (const value of listed) {
@@ -66,7 +66,7 @@ export function formatIntervals(intervals: readonly Ms[]): string {
 }
 
 /** Formats an interval for a title, as in `every 250 ms`. */
-export function intervalTitle(interval: Ms): string {
+export function formatIntervalTitle(interval: Ms): string {
   return `every ${formatDurationExact(interval).replace(/m?s$/, ' $&')}`;
 }
 
@@ -81,9 +81,11 @@ const error = ({ input }: { readonly input?: unknown }): string =>
   `${EXPECTED}, not ${JSON.stringify(input)}`;
 
 /** The schema of the `interval` option in a file, where every duration needs a unit. */
-export const intervalsInFile = z.union([z.string(), z.array(z.string())], { error }).transform(toIntervals);
+export const fileIntervalsSchema = z
+  .union([z.string(), z.array(z.string())], { error })
+  .transform(toIntervals);
 
 /** The schema of the `interval` option in code, where a number means milliseconds. */
-export const intervalsInCode = z
+export const apiIntervalsSchema = z
   .union([z.string(), z.number(), z.array(z.union([z.string(), z.number()]))], { error })
   .transform(toIntervals);

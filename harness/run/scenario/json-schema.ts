@@ -1,8 +1,8 @@
 /** Generates the JSON Schema of scenario files. */
 import * as z from 'zod';
-import { targets, times } from '../../catalogue/faults/entry.ts';
+import { faultTargetSchemas, faultTimingSchemas } from '../../catalogue/faults/entry.ts';
 import { patterns } from '../../catalogue/patterns/index.ts';
-import { FILE, patternName, scenarioSchema } from './schema.ts';
+import { FAULT_PATH_REGEX, patternNameSchema, scenarioSchema } from './schema.ts';
 
 /** Returns the JSON Schema that editors use to complete and validate scenario files. */
 export function scenarioJsonSchema(): Record<string, unknown> {
@@ -10,7 +10,7 @@ export function scenarioJsonSchema(): Record<string, unknown> {
     io: 'input',
     unrepresentable: 'any',
     override: ({ zodSchema, jsonSchema }) => {
-      if (zodSchema === patternName) jsonSchema.enum = Object.keys(patterns);
+      if (zodSchema === patternNameSchema) jsonSchema.enum = Object.keys(patterns);
     },
   }) as {
     $defs: Record<string, object>;
@@ -26,12 +26,15 @@ export function scenarioJsonSchema(): Record<string, unknown> {
 function withFaultFiles(fault: object): object {
   const entry = z.looseObject({
     fault: z.string().describe('Path of a fault file, relative to the scenario.'),
-    node: targets.node.node.optional(),
-    ...targets.link,
-    ...times,
+    node: faultTargetSchemas.node.node.optional(),
+    ...faultTargetSchemas.link,
+    ...faultTimingSchemas,
   });
   const { $schema: _, ...file } = z.toJSONSchema(entry, { io: 'input', unrepresentable: 'any' });
-  const isFile = { properties: { fault: { type: 'string', pattern: FILE.source } }, required: ['fault'] };
+  const isFile = {
+    properties: { fault: { type: 'string', pattern: FAULT_PATH_REGEX.source } },
+    required: ['fault'],
+  };
   // biome-ignore lint/suspicious/noThenProperty: a keyword of JSON Schema
   return { if: isFile, then: file, else: fault };
 }

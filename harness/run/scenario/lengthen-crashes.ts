@@ -4,7 +4,7 @@ import type { FaultSpec, Ms, ScenarioBody } from '../../base/model.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import type { Span } from '../../trace/timeline.ts';
 import type { ScheduledFault } from './fault-events.ts';
-import { isRandom, possibleTimes, RESTART_MS } from './fault-times.ts';
+import { computePossibleFaultPeriods, hasRandomTiming, NODE_RESTART_MS } from './fault-times.ts';
 
 interface CrashLimits {
   readonly minLength: Ms;
@@ -26,7 +26,7 @@ export function lengthenCrashes(
 ): ScenarioBody | undefined {
   // A crash can end up to one interval late. The node must then restart and send a heartbeat before it fails
   // again.
-  const limits = { minLength, minGap: interval + Math.max(RESTART_MS, interval) };
+  const limits = { minLength, minGap: interval + Math.max(NODE_RESTART_MS, interval) };
   const crashes = faults.filter(isPlainCrash);
 
   const inPhases = body.phases.map((phase, i) => {
@@ -85,11 +85,11 @@ function lengthenWithin(
   const tooShort = new Map(
     crashes
       .filter(({ spec }) => meanFaultLength(spec, phaseLength) < limits.minLength)
-      .map((crash) => [crash.spec, possibleTimes([crash], phaseLength, 0).times]),
+      .map((crash) => [crash.spec, computePossibleFaultPeriods([crash], phaseLength, 0).times]),
   );
   if (tooShort.size === 0) return { specs: [...specs], added: 0, isChanged: false };
 
-  const fixedTimes = [...tooShort].flatMap(([spec, times]) => (isRandom(spec) ? [] : times));
+  const fixedTimes = [...tooShort].flatMap(([spec, times]) => (hasRandomTiming(spec) ? [] : times));
   const starts = [...specs.map(({ at }) => at), ...fixedTimes.map(({ from }) => from)];
   const moved = insertTime(fixedTimes, starts, limits);
 
@@ -101,7 +101,7 @@ function lengthenWithin(
 
     const extension = limits.minLength - meanFaultLength(spec, phaseLength);
     const longer = { ...spec, at, for: extend(spec.for, extension) };
-    if (isRandom(spec)) {
+    if (hasRandomTiming(spec)) {
       end = Math.max(end, at - spec.at + phaseLength + extension * expectedCount(spec, phaseLength));
       return spec.every === undefined ? longer : { ...longer, every: extend(spec.every, extension) };
     }

@@ -9,7 +9,7 @@ import { said } from '../../dev/testing/invalid-scenarios.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { createManifest } from '../../trace/run-folder.ts';
 import { LIVE_CAPABILITIES, SIMULATED_CAPABILITIES } from '../cluster/cluster.ts';
-import { scenarioName } from './find.ts';
+import { readScenarioName } from './find.ts';
 import { loadScenario } from './load.ts';
 import { type FaultInput, isFaultFile, type ScenarioInput } from './schema.ts';
 
@@ -219,7 +219,7 @@ test('a TypeScript scenario names a fault file, or imports it', async () => {
       `import mine from './mine.ts';\nexport default { name: 'x', duration: '9s', faults: [${code}] };\n`,
     );
     const { planOf, name } = await loadScenario(path, SIMULATED_CAPABILITIES);
-    expect([name, await scenarioName(path)]).toEqual(['x', 'x']);
+    expect([name, await readScenarioName(path)]).toEqual(['x', 'x']);
     return planOf(0).faultEvents.map(({ fault: _, ...event }) => event);
   };
   const named = await eventsIn("{ fault: './mine.ts', down: '1s', from: 'n2' }");

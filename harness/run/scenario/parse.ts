@@ -3,12 +3,12 @@
 import type { ScenarioBody } from '../../base/model.ts';
 import { explain, knownKeys, type Problem, pathName } from '../../base/util/problems.ts';
 import { problemsError } from '../../base/util/source-file.ts';
-import type { Faults } from './fault-events.ts';
+import type { FaultDefinitionsByName } from './fault-events.ts';
 import { readScenario } from './find.ts';
-import { withOwnFaults } from './own-faults.ts';
-import { repaired, withoutFaults } from './repair.ts';
-import { type ScenarioInput, scenarioSchemaWith } from './schema.ts';
-import { withTraceDelays } from './trace-delays.ts';
+import { resolveCustomFaults } from './own-faults.ts';
+import { patchSchemaErrors, replaceInvalidFaults } from './repair.ts';
+import { type ScenarioInput, scenarioSchemaWithCustomFaults } from './schema.ts';
+import { inlineTraceDelayDistributions } from './trace-delays.ts';
 
 type ScenarioFile = Awaited<ReturnType<typeof readScenario>>;
 
@@ -19,7 +19,7 @@ export interface ParsedScenario {
   /** The file, and a function that maps the path of a problem to the key that the author wrote. */
   readonly source: ScenarioFile & { readonly written: (path: Problem['path']) => Problem['path'] };
   /** The faults that the user defined, by the name that the scenario uses. */
-  readonly ownFaults: Faults;
+  readonly ownFaults: FaultDefinitionsByName;
   /** The violations of the schema. */
   readonly problems: readonly Problem[];
 }
@@ -27,22 +27,24 @@ export interface ParsedScenario {
 /** Reads and validates a scenario. Throws only if its problems prevent any further validation. */
 export async function parseScenario(given: string | ScenarioInput): Promise<ParsedScenario> {
   const file = await readScenario(given);
-  const faults = await withOwnFaults(file.value, file.folder);
-  const { value, problems: delayProblems } = withTraceDelays(faults.value, file.folder);
+  const faults = await resolveCustomFaults(file.value, file.folder);
+  const { value, problems: delayProblems } = inlineTraceDelayDistributions(faults.value, file.folder);
   const fileProblems = [...faults.problems, ...delayProblems];
   if (fileProblems.length > 0) throw problemsError(file, fileProblems);
 
   const ownFaults = faults.own;
   const source = { ...file, written: (path: Problem['path']) => toWrittenPath(path, value) };
-  const schema = scenarioSchemaWith(ownFaults);
+  const schema = scenarioSchemaWithCustomFaults(ownFaults);
   const parsed = schema.safeParse(value);
   if (parsed.success) return { body: parsed.data, source, ownFaults, problems: [] };
 
   // Continue with what the author probably meant, so that later steps can report their problems too.
   const problems = explain(parsed.error.issues, schema, value);
-  const guess = repaired(value, parsed.error.issues, (path) => knownKeys(schema, path, value));
+  const guess = patchSchemaErrors(value, parsed.error.issues, (path) => knownKeys(schema, path, value));
   const retry = schema.safeParse(guess);
-  const body = retry.success ? retry.data : schema.safeParse(withoutFaults(guess, retry.error.issues)).data;
+  const body = retry.success
+    ? retry.data
+    : schema.safeParse(replaceInvalidFaults(guess, retry.error.issues)).data;
   if (body === undefined) throw problemsError(file, problems);
   return { body, source, ownFaults, problems };
 }

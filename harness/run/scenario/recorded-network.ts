@@ -26,7 +26,7 @@ interface SentHeartbeat {
  * aligned to put the longest silence in the middle of the first scored phase.
  * @param file a trace, in any form that `flatline tune` accepts
  */
-export function onRecordedNetwork(body: ScenarioBody, file: string): ScenarioBody {
+export function withNetworkFromTrace(body: ScenarioBody, file: string): ScenarioBody {
   const { warmup, phases, background } = body;
   const first = phases.findIndex(({ score }) => score);
   const phase = phases[first];

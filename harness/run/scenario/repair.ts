@@ -14,7 +14,7 @@ const PLACEHOLDER_FAULT = { fault: 'loss', rate: '1%' };
  * get a unit, and other invalid values are removed.
  * @param allowedKeys returns the keys that are allowed at a path
  */
-export function repaired(
+export function patchSchemaErrors(
   scenario: unknown,
   issues: readonly z.core.$ZodIssue[],
   allowedKeys: (path: Path) => readonly string[],
@@ -46,7 +46,7 @@ export function repaired(
 /**
  * Returns a copy of the scenario in which each fault that still fails to parse is replaced by a placeholder.
  */
-export function withoutFaults(scenario: unknown, issues: readonly z.core.$ZodIssue[]): unknown {
+export function replaceInvalidFaults(scenario: unknown, issues: readonly z.core.$ZodIssue[]): unknown {
   const copy = structuredClone(scenario);
   for (const { path } of issues) {
     const faults = path.indexOf('faults');

@@ -17,7 +17,10 @@ const DISTRIBUTION_KEYS = ['simulated', 'background', 'faults', 'phases'] as con
  * self-contained.
  * @param folder the directory against which the paths of traces are resolved
  */
-export function withTraceDelays(scenario: unknown, folder: string): { value: unknown; problems: Problem[] } {
+export function inlineTraceDelayDistributions(
+  scenario: unknown,
+  folder: string,
+): { value: unknown; problems: Problem[] } {
   const problems: Problem[] = [];
   const cache = new Map<string, string>();
   const loadDistribution = (file: string): string => {

@@ -3,7 +3,7 @@
  * longest silence that it tolerates.
  */
 import { detectors } from '../../../../detectors/index.ts';
-import { wrappers } from '../../../../detectors/wrappers/index.ts';
+import { detectorWrappers } from '../../../../detectors/wrappers/index.ts';
 import { type DetectorDefinition, withWrapperParams } from '../../../base/detector.ts';
 import type { Ms } from '../../../base/model.ts';
 import { formatDurationExactInMs } from '../../../base/util/format-time.ts';
@@ -12,7 +12,7 @@ import { parseDuration } from '../../../base/util/units.ts';
 import { defaultsOf, type ModelledDetector, type System, type Values } from './define.ts';
 
 export function definitionOf({ use }: ModelledDetector): DetectorDefinition {
-  return withWrapperParams(detectors[use]!, wrappers);
+  return withWrapperParams(detectors[use]!, detectorWrappers);
 }
 
 /** Returns the detector's parameters as a scenario writes them, where durations have a unit. */

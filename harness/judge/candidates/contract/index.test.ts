@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { detectors } from '../../../../detectors/index.ts';
-import { wrappers } from '../../../../detectors/wrappers/index.ts';
+import { detectorWrappers } from '../../../../detectors/wrappers/index.ts';
 import { dropFamilyIfWrapped } from '../../../base/detector.ts';
 import { systems } from '../../../catalogue/systems/index.ts';
 import { defaultsOf } from '../../../catalogue/systems/model/define.ts';
@@ -35,7 +35,11 @@ describe('with wrappers and settings of real systems', () => {
   ];
   test.each(specs)('%s keeps the contract', async (spec) => {
     const [candidate] = await namedCandidates([spec], 1000, 'test');
-    const definition = dropFamilyIfWrapped(await loadDetector(candidate!), candidate!.params, wrappers);
+    const definition = dropFamilyIfWrapped(
+      await loadDetector(candidate!),
+      candidate!.params,
+      detectorWrappers,
+    );
     for (const { check } of clausesOf(definition, candidate!.params, 1000, 20_000)) check();
   });
 });

@@ -9,7 +9,7 @@ import { CompositeTally } from '../../../base/stats/tally.ts';
 import { formatDurationAbbreviated, formatDurationExact } from '../../../base/util/format-time.ts';
 import type { Problem } from '../../../base/util/problems.ts';
 import { positiveDuration } from '../../../base/util/units.ts';
-import { nodesOf, topologyOf } from '../../../catalogue/patterns/topology.ts';
+import { buildTopology, resolveNodeSelector } from '../../../catalogue/patterns/topology.ts';
 import { intersection, type Span, type Timeline } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import type { ObserverPeerPair } from '../pairs.ts';
@@ -55,7 +55,7 @@ export const expectationsSchema = z
 const MICROSECOND_MS: Ms = 0.001;
 
 export function readExpectations(scenario: Scenario): { expectations: Expectation[]; problems: Problem[] } {
-  const { topology } = topologyOf(scenario);
+  const { topology } = buildTopology(scenario);
   const problems: Problem[] = [];
   let nextPhaseStart = scenario.warmup;
   const expectations = scenario.phases.flatMap(({ name: phase, for: length, expect }, i) => {
@@ -65,7 +65,7 @@ export function readExpectations(scenario: Scenario): { expectations: Expectatio
       const verb = suspected ? 'suspected' : 'trusted';
       const { nodes: names, by, within = length } = (suspected ?? trusted)!;
       const path = ['phases', i, 'expect', k, verb];
-      const nodes = nodesOf(names, topology, [...path, 'nodes'], problems);
+      const nodes = resolveNodeSelector(names, topology, [...path, 'nodes'], problems);
       for (const node of nodes) {
         if (topology.links.some(({ from }) => from === node)) continue;
         problems.push({ path: [...path, 'nodes'], message: `no node observes ${node}` });

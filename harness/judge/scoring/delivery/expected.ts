@@ -6,8 +6,8 @@ import { getMaxAddedDelay, targetsHost } from '../../../base/effects.ts';
 import type { LinkImpairment, Ms, Transport } from '../../../base/model.ts';
 import { findLastStartedSpanIndex, sumBy } from '../../../base/stats/arrays.ts';
 import { parseDistribution } from '../../../base/stats/distributions.ts';
-import { longestWait } from '../../../catalogue/faults/busy.ts';
-import { addImpairments } from '../../../catalogue/faults/define.ts';
+import { maxCpuWait } from '../../../catalogue/faults/busy.ts';
+import { combineImpairments } from '../../../catalogue/faults/define.ts';
 import { type Span, union } from '../../../trace/timeline.ts';
 import type { FaultRecord, RecordedTrial } from '../../../trace/trace.ts';
 
@@ -82,7 +82,7 @@ function buildStages(
       impairment =
         active.size === 0
           ? UNIMPAIRED
-          : addImpairments([...active].map((faultEvent) => faultEvent.impairment));
+          : combineImpairments([...active].map((faultEvent) => faultEvent.impairment));
     return { from, until: starts[i + 1] ?? Number.POSITIVE_INFINITY, impairment };
   });
 }
@@ -213,13 +213,13 @@ export function getSimulatedBaseDelay({ cluster, plan }: RecordedTrial): BaseLin
   const deviations = heartbeat.transport === 'stream' ? VERY_RARE_DEVIATIONS : RARE_DEVIATIONS;
   const most = distribution.ofNormal(deviations);
   const spread = most - distribution.ofNormal(-deviations);
-  return { middle: distribution.ofNormal(0), spread, most: most + longestWait(plan.faultEvents) };
+  return { middle: distribution.ofNormal(0), spread, most: most + maxCpuWait(plan.faultEvents) };
 }
 
 /** Returns the spans in which simulated nodes waited for the CPU because of a `busy` fault. */
 export function findBusyHostSpans({ cluster, plan, faultRecords }: RecordedTrial): Span[] {
   if (cluster !== 'simulated') return [];
-  const wait = longestWait(plan.faultEvents);
+  const wait = maxCpuWait(plan.faultEvents);
   return faultRecords
     .filter(({ faultEvent }) => targetsHost(plan.faultEvents[faultEvent]!.effect))
     .map(({ began, ended }) => ({ from: began[0], until: ended[1] + wait }));

@@ -9,7 +9,7 @@ import { sum } from '../../../base/stats/arrays.ts';
 import type { Estimate } from '../../../base/stats/intervals.ts';
 import { CompositeTally } from '../../../base/stats/tally.ts';
 import { computeWireCost } from '../../../base/wire.ts';
-import { APPLICATION } from '../../../catalogue/patterns/define.ts';
+import { APPLICATION_MESSAGE_KIND } from '../../../catalogue/patterns/define.ts';
 import { total } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 
@@ -35,7 +35,7 @@ export function computeTrafficPerNode(
 ): Estimate {
   if (!sent || sent.upSeconds === 0 || Object.keys(sent.traffic).length === 0) return EMPTY_ESTIMATE;
   const amounts = Object.entries(sent.traffic).map(([kind, counts]) =>
-    kind === APPLICATION ? 0 : counts[what],
+    kind === APPLICATION_MESSAGE_KIND ? 0 : counts[what],
   );
   if (!amounts.every((amount) => amount !== undefined)) return EMPTY_ESTIMATE;
   return { value: sum(amounts) / sent.upSeconds };

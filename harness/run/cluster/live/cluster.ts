@@ -6,7 +6,7 @@ import {
   type Ms,
   type NodeId,
 } from '../../../base/model.ts';
-import { addImpairments } from '../../../catalogue/faults/define.ts';
+import { combineImpairments } from '../../../catalogue/faults/define.ts';
 import type { Cluster, UndoFault } from '../cluster.ts';
 import { ProcessFaultInjector } from '../process-faults.ts';
 import { startCpuBurner } from './burners.ts';
@@ -139,7 +139,7 @@ function rejectUnsupported(capability: ClusterCapability): Promise<never> {
 
 /** Queues an update that applies the link's combined impairments, as they are when the update runs. */
 function applyImpairments(link: LiveLink): Promise<unknown> {
-  const change = link.last.then(() => link.network.set(addImpairments(link.impairments)));
+  const change = link.last.then(() => link.network.set(combineImpairments(link.impairments)));
   link.last = change.catch(() => undefined);
   return change;
 }

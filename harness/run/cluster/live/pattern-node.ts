@@ -2,16 +2,16 @@
 import { deserialize, serialize } from 'node:v8';
 import type { Ms, OpinionState } from '../../../base/model.ts';
 import { Rng } from '../../../base/stats/random.ts';
-import { Beats } from '../../../catalogue/patterns/beats.ts';
+import { HeartbeatSequencer } from '../../../catalogue/patterns/beats.ts';
 import type {
-  Beat,
   Handlers,
+  HeartbeatId,
   NodeNumber,
   Pattern,
   PatternNode,
   PatternTimer,
 } from '../../../catalogue/patterns/define.ts';
-import { Schedule } from '../../../catalogue/patterns/schedule.ts';
+import { PeriodicTimerSchedule } from '../../../catalogue/patterns/schedule.ts';
 import { JournalWriter, KIND, OPINIONS } from '../../../trace/journal.ts';
 import { LagProbe, type LiveClock } from '../../../trace/record/clock.ts';
 import type { Heartbeat } from '../push.ts';
@@ -43,8 +43,8 @@ export class LivePatternNode implements PatternNode {
   #handlers: Handlers = {};
   /** The message that is currently being handled, and its arrival time. */
   #currentMessage!: { readonly from: NodeNumber; readonly message: Heartbeat; readonly at: Ms };
-  readonly #beats = new Beats();
-  #schedule!: Schedule;
+  readonly #beats = new HeartbeatSequencer();
+  #schedule!: PeriodicTimerSchedule;
 
   constructor(config: PatternNodeConfig, clock: LiveClock, pattern: Pattern) {
     const { self, nodes, interval, incarnation, random, journal, audience, transport } = config;
@@ -70,7 +70,7 @@ export class LivePatternNode implements PatternNode {
   start(): void {
     const { params } = this.#config.pattern;
     const since = this.now();
-    this.#schedule = new Schedule(this.interval, this.#config.offset, since);
+    this.#schedule = new PeriodicTimerSchedule(this.interval, this.#config.offset, since);
     this.#journal.write({ kind: KIND.began, flag: 1, at: since });
     for (let peer = 0; peer < this.size; peer++)
       if (peer !== this.self && this.#pattern.watches(this.self, peer, this.size, params))
@@ -146,7 +146,7 @@ export class LivePatternNode implements PatternNode {
     else this.#senders.get(to)!.send(frame);
   }
 
-  heard(peer: NodeNumber, beat?: Beat): void {
+  heard(peer: NodeNumber, beat?: HeartbeatId): void {
     const { from, message, at } = this.#currentMessage;
     const { seq, incarnation } = beat ?? this.#beats.next(peer, from, message);
     this.#journal.write({ kind: KIND.heard, peer, seq, incarnation, at, other: message.sentAt });

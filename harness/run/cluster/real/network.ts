@@ -10,7 +10,7 @@ import { execa } from 'execa';
 import type { LinkImpairment } from '../../../base/model.ts';
 import type { Rng } from '../../../base/stats/random.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
-import { addImpairments } from '../../../catalogue/faults/define.ts';
+import { combineImpairments } from '../../../catalogue/faults/define.ts';
 import { LiveClock } from '../../../trace/record/clock.ts';
 import type { UndoFault } from '../cluster.ts';
 import { IpBatchProcess, runIpInNamespace } from './ip.ts';
@@ -210,7 +210,7 @@ export class NamespaceNetwork {
     const state = this.#links.get(route) ?? { impairments: new Set(), way: 'direct' };
     this.#links.set(route, state);
     act(state);
-    const impairment = addImpairments(state.impairments);
+    const impairment = combineImpairments(state.impairments);
     const before = state.way;
     state.way = chooseRouting(impairment);
     if (state.way !== 'cut' && this.#relay instanceof PacketRelay) this.#relay.set(route, impairment);

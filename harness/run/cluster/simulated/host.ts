@@ -4,7 +4,7 @@
 import type { Ms, NodeId, TrialPlan } from '../../../base/model.ts';
 import { type Distribution, parseDistribution } from '../../../base/stats/distributions.ts';
 import type { Rng } from '../../../base/stats/random.ts';
-import { WAIT_PER_CORE } from '../../../catalogue/faults/busy.ts';
+import { CPU_WAIT_PER_CORE_MS } from '../../../catalogue/faults/busy.ts';
 import { addRoundedDelay, type EventQueue } from './event-queue.ts';
 
 export class SimulatedHost {
@@ -22,7 +22,7 @@ export class SimulatedHost {
   }
 
   /** Returns the mean time that a node currently waits for the CPU. */
-  readonly wait = (): Ms => WAIT_PER_CORE * this.#busyCores;
+  readonly wait = (): Ms => CPU_WAIT_PER_CORE_MS * this.#busyCores;
 
   /** Adds to the number of busy cores. A negative value frees cores. */
   busy(cores: number): void {

@@ -1,6 +1,6 @@
 /** Holds the links of a simulated cluster, and applies impairments to them. */
 import type { Link, LinkImpairment, NodeId, TrialPlan } from '../../../base/model.ts';
-import { addImpairments } from '../../../catalogue/faults/define.ts';
+import { combineImpairments } from '../../../catalogue/faults/define.ts';
 import type { SimulatedLink } from './link.ts';
 
 interface LinkEntry {
@@ -53,7 +53,7 @@ export class SimulatedNetwork {
     for (const link of links) {
       const { carrier, impairments } = this.#getOrCreate(link);
       act(impairments);
-      carrier.set(addImpairments(impairments));
+      carrier.set(combineImpairments(impairments));
     }
   }
 

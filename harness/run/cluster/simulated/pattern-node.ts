@@ -2,15 +2,15 @@
 import type { Ms, NodeId, OpinionState } from '../../../base/model.ts';
 import type { Distribution } from '../../../base/stats/distributions.ts';
 import type { Rng } from '../../../base/stats/random.ts';
-import { Beats } from '../../../catalogue/patterns/beats.ts';
+import { HeartbeatSequencer } from '../../../catalogue/patterns/beats.ts';
 import type {
-  Beat,
   Handlers,
+  HeartbeatId,
   NodeNumber,
   PatternNode,
   PatternTimer,
 } from '../../../catalogue/patterns/define.ts';
-import { Schedule } from '../../../catalogue/patterns/schedule.ts';
+import { PeriodicTimerSchedule } from '../../../catalogue/patterns/schedule.ts';
 import type { PatternRecorder } from '../../../trace/pattern-recorder.ts';
 import type { UndeclaredBytesEstimator } from '../undeclared-bytes.ts';
 import { addRoundedDelay, type QueuedEvent } from './event-queue.ts';
@@ -72,7 +72,7 @@ export class SimulatedPatternNode extends SimulatedNode implements PatternNode {
   readonly #create: (node: PatternNode) => Handlers;
   /** A separate random stream for faults, so that faults do not change any other random numbers. */
   readonly #faultRandom: Rng;
-  #beats: Beats | undefined;
+  #beats: HeartbeatSequencer | undefined;
   /** This node's opinion of each peer that it does not trust. Trusted peers have no entry. */
   #distrusted = new Map<NodeNumber, OpinionState>();
 
@@ -101,7 +101,7 @@ export class SimulatedPatternNode extends SimulatedNode implements PatternNode {
   override start(): void {
     super.start();
     this.#distrusted = new Map();
-    const schedule = new Schedule(this.interval, this.#offset, this.now());
+    const schedule = new PeriodicTimerSchedule(this.interval, this.#offset, this.now());
     this.#incarnationState = { incarnation: this.incarnation, schedule, reading: (at) => this.readClock(at) };
     this.#handlers = this.#create(this);
   }
@@ -170,11 +170,11 @@ export class SimulatedPatternNode extends SimulatedNode implements PatternNode {
     link.carry(parcel, random.float(), draws?.numbersNow(random));
   }
 
-  heard(peer: NodeNumber, explicitBeat?: Beat): void {
+  heard(peer: NodeNumber, explicitBeat?: HeartbeatId): void {
     // A protocol that forms its own opinions has no detector that would read this record.
     if (this.#environment.decides) return;
     const { from, sentAt, beat } = this.#currentMessage;
-    this.#beats ??= new Beats();
+    this.#beats ??= new HeartbeatSequencer();
     const { seq, incarnation } = explicitBeat ?? this.#beats.next(peer, from, beat);
     this.#environment.recorder.heard(this.self, peer, this.queue.now(), sentAt, seq, incarnation);
   }
@@ -280,7 +280,7 @@ class Timer implements NodeTimer, PatternTimer {
 /** The state of one incarnation of a sender, which receivers may need after the sender has restarted. */
 interface IncarnationState {
   readonly incarnation: number;
-  readonly schedule: Schedule;
+  readonly schedule: PeriodicTimerSchedule;
   /** Converts true time to the time on the sender's clock. */
   reading(at: Ms): Ms;
 }
@@ -320,7 +320,7 @@ class PatternMessage implements QueuedEvent, WaitingMessage {
   }
 
   /** The incarnation and sequence number of this message when it counts as a heartbeat of the sender. */
-  get beat(): Beat {
+  get beat(): HeartbeatId {
     const { incarnation, schedule, reading } = this.life;
     return { incarnation, seq: schedule.seqAt(reading(this.sentAt)) };
   }

@@ -4,7 +4,7 @@
  */
 import type { Traffic } from '../../../../harness/base/result.ts';
 import { sum } from '../../../../harness/base/stats/arrays.ts';
-import { APPLICATION } from '../../../../harness/catalogue/patterns/define.ts';
+import { APPLICATION_MESSAGE_KIND } from '../../../../harness/catalogue/patterns/define.ts';
 import { poolFigures } from '../../../../harness/judge/scoring/figures.ts';
 import {
   getRowHeartbeatInterval,
@@ -84,7 +84,7 @@ function computeTrafficByKind(rows: readonly RowInScenario[]): KindTraffic[] {
     sum(rows.map(getWeight));
   const kinds = new Set(rows.flatMap(({ row }) => Object.keys(row.traffic ?? {})));
   // Application messages do not count as detection overhead.
-  kinds.delete(APPLICATION);
+  kinds.delete(APPLICATION_MESSAGE_KIND);
   return [...kinds]
     .map((kind) => ({ kind, messages: computeMean(kind, 'messages'), bytes: computeMean(kind, 'bytes') }))
     .toSorted((a, b) => b.messages - a.messages);
