@@ -1,6 +1,6 @@
 /** What the detectors tell the planner, the tuner and the reports about themselves. */
 import { expect, test } from 'vitest';
-import { asWritten } from '../harness/base/util/params.ts';
+import { toScenarioParamSyntax } from '../harness/base/util/params.ts';
 import { detectors } from './index.ts';
 
 const context = { interval: 200 };
@@ -98,5 +98,7 @@ test.each(Object.keys(detectors))('the grid of %s covers its range with valid va
   const ranges = axes.map(([param, values]) => [param, [values[0], values.at(-1)]]);
   expect(Object.fromEntries(ranges)).toEqual(GRID_RANGES[name]);
   const settings = axes.flatMap(([param, values]) => values.map((value) => ({ [param]: value })));
-  expect(settings.filter((setting) => !params.safeParse(asWritten(params, setting)).success)).toEqual([]);
+  expect(
+    settings.filter((setting) => !params.safeParse(toScenarioParamSyntax(params, setting)).success),
+  ).toEqual([]);
 });

@@ -4,7 +4,7 @@
  */
 import { relative, resolve } from 'node:path';
 import { FlatlineError } from '../harness/base/util/errors.ts';
-import { importDefault } from '../harness/base/util/modules.ts';
+import { importDefaultExport } from '../harness/base/util/modules.ts';
 import { didYouMean } from '../harness/base/util/suggest.ts';
 import type { Reporter } from './define.ts';
 
@@ -72,7 +72,7 @@ function requireBuiltIn(name: string): UsableReporter {
 async function importReporter(path: string): Promise<UsableReporter> {
   const shown = relative('.', path);
   const file = shown.startsWith('..') ? path : shown;
-  const exported = (await importDefault(
+  const exported = (await importDefaultExport(
     resolve(path),
     file,
     'reporter',

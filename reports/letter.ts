@@ -5,9 +5,9 @@
  */
 import type { Ms } from '../harness/base/model.ts';
 import { sumBy } from '../harness/base/stats/arrays.ts';
-import { shellQuoted, withoutControls } from '../harness/base/util/escape.ts';
+import { escapeControlCharacters, quoteShellArgument } from '../harness/base/util/escape.ts';
 import { formatDurationInWords, formatDurationTwoUnits } from '../harness/base/util/format-time.ts';
-import { commandLine } from '../harness/base/util/host.ts';
+import { flatlineCommandPrefix } from '../harness/base/util/host.ts';
 import { formatList, pluralize } from '../harness/base/util/text.ts';
 import { DAY } from '../harness/base/util/units.ts';
 import type { System } from '../harness/catalogue/systems/model/define.ts';
@@ -58,7 +58,7 @@ export function letterText(result: LetterResult, style: LetterStyle): string {
  * on `<!here>` even inside code.
  */
 function inlineCode(text: string): string {
-  const safe = withoutControls(text).replaceAll('\n', ' ').replaceAll('`', 'ˋ');
+  const safe = escapeControlCharacters(text).replaceAll('\n', ' ').replaceAll('`', 'ˋ');
   return `\`${safe.replace(/<(?=\S)/g, '‹')}\``;
 }
 
@@ -303,10 +303,10 @@ function formatCloseCallLines(
     const at = new Date(closest.at).toISOString().slice(0, 16);
     // Pass the time in UTC, because a local time can occur twice when daylight saving time ends.
     const when = timeZone === 'UTC' ? [at] : [`${at}Z`, '--time-zone', timeZone];
-    const words = ['explain', folder, ...flags, '--peer', peer, '--at', ...when].map(shellQuoted);
+    const words = ['explain', folder, ...flags, '--peer', peer, '--at', ...when].map(quoteShellArgument);
     const who = `${inlineCode(peer)}${others > 0 ? ` and ${pluralize(others, 'other')} at the same time` : ''}`;
     lines.push(
-      `- ${who}, ${formatDateTime(closest.at, timeZone)}, ${formatTimeLeft(closest)}${calls > 1 ? `, the closest of ${calls}` : ''}: ${inlineCode(`${commandLine()} ${words.join(' ')}`)}`,
+      `- ${who}, ${formatDateTime(closest.at, timeZone)}, ${formatTimeLeft(closest)}${calls > 1 ? `, the closest of ${calls}` : ''}: ${inlineCode(`${flatlineCommandPrefix()} ${words.join(' ')}`)}`,
     );
   }
   if (lines.length === 0) return [];

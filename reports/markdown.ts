@@ -1,4 +1,4 @@
-import { escapeMarkdown, escapeMarkdownHtml, withoutControls } from '../harness/base/util/escape.ts';
+import { escapeControlCharacters, escapeMarkdown, escapeMarkdownHtml } from '../harness/base/util/escape.ts';
 import { defineReporter } from './define.ts';
 import {
   type Block,
@@ -63,7 +63,7 @@ function renderBlock(block: Block): string {
     case 'code': {
       const signs = { added: '+', removed: '-' } as const;
       const lines = block.lines.map(
-        ({ text, change }) => (change ? signs[change] : ' ') + withoutControls(text),
+        ({ text, change }) => (change ? signs[change] : ' ') + escapeControlCharacters(text),
       );
       return `\`\`\`diff\n${lines.join('\n').replaceAll('```', 'ˋˋˋ')}\n\`\`\`\n`;
     }
@@ -98,7 +98,7 @@ function renderFacts(facts: readonly Fact[]): string {
 
 function renderCell({ text, small, mark = '', verdict, best, code }: Cell): string {
   // Replace backticks and line breaks, which could end the code span.
-  if (code) return `\`${withoutControls(text).replaceAll('`', 'ˋ').replaceAll('\n', ' ')}\``;
+  if (code) return `\`${escapeControlCharacters(text).replaceAll('`', 'ˋ').replaceAll('\n', ' ')}\``;
   const shown = withIcon(`${text} ${mark}`.trim(), verdict) + (small ? ` (${escapeMarkdown(small)})` : '');
   return best ? `**${shown}**` : shown;
 }

@@ -7,7 +7,7 @@ import { DEFAULT_SEED, type Ms } from '../harness/base/model.ts';
 import { sumScoredTime } from '../harness/base/result/values.ts';
 import type { Result, Row, ScenarioResult } from '../harness/base/result.ts';
 import { sum } from '../harness/base/stats/arrays.ts';
-import { shellQuoted } from '../harness/base/util/escape.ts';
+import { quoteShellArgument } from '../harness/base/util/escape.ts';
 import { formatDurationRoundedUp } from '../harness/base/util/format-time.ts';
 import { patterns } from '../harness/catalogue/patterns/index.ts';
 import { partsOfLabel } from '../harness/judge/candidates/label.ts';
@@ -81,7 +81,7 @@ function buildSubjectArguments(rows: readonly Row[], flags: string): string[] | 
     // Drop the scale from a name such as `system:akka ×0.1`, because the scenario applies it again.
     const [use] = name.split(' ×') as [string];
     const isKnown = Object.hasOwn(builtIns, use) || (use.startsWith('system:') && !flags.includes('scale='));
-    return isKnown ? shellQuoted([use, params.join(',')].filter(Boolean).join(':')) : [];
+    return isKnown ? quoteShellArgument([use, params.join(',')].filter(Boolean).join(':')) : [];
   });
   return specs.length > 0 && specs.length === rows.length ? [isPattern ? '-p' : '-d', ...specs] : undefined;
 }

@@ -4,7 +4,7 @@
  */
 import type { Finding } from '../harness/base/result.ts';
 import { formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
-import { commandLine } from '../harness/base/util/host.ts';
+import { flatlineCommandPrefix } from '../harness/base/util/host.ts';
 import { pluralize } from '../harness/base/util/text.ts';
 import type { ConfigurationSummary } from '../harness/judge/scoring/summary.ts';
 import { writeFacts } from './system-facts.ts';
@@ -75,5 +75,5 @@ export function adviceCommand(settings: readonly ConfigurationSummary[]): string
   );
   const systems = [...new Set(typed.map((spec) => spec.replace(/(?:@\d[\w.]*)?(?::[^:=]+=.*)?$/, '')))];
   const flag = systems.length === 1 ? ` --system ${systems[0]!}` : '';
-  return `${commandLine()} tune${flag} --settings <your file>`;
+  return `${flatlineCommandPrefix()} tune${flag} --settings <your file>`;
 }

@@ -1,7 +1,7 @@
 import { styleText } from 'node:util';
 import stringWidth from 'string-width';
 import { sumBy } from '../harness/base/stats/arrays.ts';
-import { printable } from '../harness/base/util/escape.ts';
+import { escapeForTerminal } from '../harness/base/util/escape.ts';
 import { wrapText } from '../harness/base/util/text.ts';
 import { defineReporter } from './define.ts';
 import {
@@ -28,14 +28,15 @@ export default defineReporter({
       const inside = heading === undefined ? room : room - 2;
       const body = blocks.flatMap((block) => [...renderBlock(block, style, inside), '']);
       if (heading === undefined || body.length === 0) return body;
-      return [style('heading', printable(heading)), ...indent(body)];
+      return [style('heading', escapeForTerminal(heading)), ...indent(body)];
     });
     const below = sections[0]?.blocks[0];
     const verdict = below?.kind === 'facts' ? below.verdict : undefined;
     // Never wrap a check's title line, so that searching the log finds it.
-    const head = wrapText(printable(title), isBrief && !verdict ? room : printable(title).length).map(
-      (line) => style(verdict ?? 'heading', line),
-    );
+    const head = wrapText(
+      escapeForTerminal(title),
+      isBrief && !verdict ? room : escapeForTerminal(title).length,
+    ).map((line) => style(verdict ?? 'heading', line));
     const gap = below === undefined || below.kind === 'table' ? [''] : [];
     const output = [...head, ...gap, ...lines, ...(isBrief ? [] : renderFacts(facts))];
     return {
@@ -84,7 +85,7 @@ function renderBlock(block: Block, style: Style, width: number): string[] {
       // Code is never wrapped, because users copy it.
       return block.lines.map(({ text, change }) => {
         const [sign, tone] = change ? DIFF_STYLES[change] : ['', undefined];
-        return style(tone, `  ${sign}${printable(text)}`);
+        return style(tone, `  ${sign}${escapeForTerminal(text)}`);
       });
     case 'details': {
       if (!block.open) return [];
@@ -95,7 +96,7 @@ function renderBlock(block: Block, style: Style, width: number): string[] {
           ? renderFacts(child.facts, width - 2)
           : renderBlock(child, style, width - 2),
       );
-      return [style(verdict, start + printable(summary)), ...indent(inside), ''];
+      return [style(verdict, start + escapeForTerminal(summary)), ...indent(inside), ''];
     }
     case 'chart':
       return [];
@@ -103,7 +104,7 @@ function renderBlock(block: Block, style: Style, width: number): string[] {
 }
 
 function renderText({ text, tone }: Omit<Text, 'kind'>, style: Style, width: number): string[] {
-  return wrapText(printable(text), Math.min(width, MAX_TEXT_WIDTH)).map((line) => style(tone, line));
+  return wrapText(escapeForTerminal(text), Math.min(width, MAX_TEXT_WIDTH)).map((line) => style(tone, line));
 }
 
 /**
@@ -114,7 +115,7 @@ function renderFacts(facts: readonly Fact[], width?: number): string[] {
   const longest = Math.max(...facts.map(([name]) => name.length));
   return facts.flatMap(([name, value]) => {
     const { text, small, code }: Cell = typeof value === 'string' ? { text: value } : value;
-    const fullText = `${printable(text)}${small ? ` (${printable(small)})` : ''}`;
+    const fullText = `${escapeForTerminal(text)}${small ? ` (${escapeForTerminal(small)})` : ''}`;
     const isWrapped = width !== undefined && !code;
     const lines = isWrapped
       ? wrapText(fullText, Math.max(20, Math.min(width, MAX_TEXT_WIDTH) - longest - 2))
@@ -131,7 +132,7 @@ const MAX_COLUMNS = 14;
 
 function renderTable(fullTable: Table, style: Style, width: number): string[] {
   if (fullTable.rows.length === 0)
-    return fullTable.title === undefined ? [] : [printable(fullTable.title), ''];
+    return fullTable.title === undefined ? [] : [escapeForTerminal(fullTable.title), ''];
   const table = compact(fullTable, (candidate) => {
     const columns = candidate.columns.map((column, i) => layOutColumn(column, i, candidate.rows));
     const total = sumBy(columns, (column) => column.width + 2) - 2;
@@ -153,7 +154,7 @@ function renderTable(fullTable: Table, style: Style, width: number): string[] {
       .join('  ')
       .trimEnd();
   return [
-    ...(table.title === undefined ? [] : ['', printable(table.title)]),
+    ...(table.title === undefined ? [] : ['', escapeForTerminal(table.title)]),
     ...Array.from({ length: height }, (_, i) =>
       style('aside', margin() + line(({ head }) => [head[i - height + head.length] ?? ''])),
     ),
@@ -183,9 +184,9 @@ function layOutColumn(
   const marks = cells.map(({ best, mark }) => (best ? '*' : mark));
   // If any cell has a mark, every cell reserves room for a mark, so that the numbers stay aligned.
   const hasMarks = marks.some((mark) => mark !== undefined);
-  const texts = cells.map(({ text }, i) => printable(text) + (hasMarks ? ` ${marks[i] ?? ' '}` : ''));
+  const texts = cells.map(({ text }, i) => escapeForTerminal(text) + (hasMarks ? ` ${marks[i] ?? ' '}` : ''));
   const longest = Math.max(...[...texts, ...head.split(' ')].map((text) => stringWidth(text)));
-  const lines = wrapText(printable(head), longest);
+  const lines = wrapText(escapeForTerminal(head), longest);
   // A number and its unit stay on one line, so a heading line can be wider than its longest word.
   const width = Math.max(longest, ...lines.map((line) => stringWidth(line)));
   return { index, words, head: lines, texts, width };

@@ -2,13 +2,13 @@
 import type * as z from 'zod';
 import type { Ms } from './model.ts';
 import {
-  asWritten,
-  limitsOf,
+  buildParamSchema,
+  getParamBounds,
   type ParamFields,
   type ParamInputs,
   type ParamSchema,
   type ParamValues,
-  paramSchema,
+  toScenarioParamSyntax,
 } from './util/params.ts';
 
 /**
@@ -234,7 +234,7 @@ export function defineDetector<const S extends ParamFields>(
   source: Description<S> & Behaviour<ParamValues<S>>,
 ): DefinedDetector<S> {
   const { name = '', title = name, cite = '', rule = '', formula, problem, memory } = source;
-  const schema = paramSchema(source.params ?? {});
+  const schema = buildParamSchema(source.params ?? {});
   const detector = {
     name,
     title,
@@ -285,11 +285,15 @@ function buildDefaultGrid(schema: ParamSchema, param?: string): Record<string, n
   const defaultValue = name === undefined ? undefined : defaults[name];
   if (name === undefined || typeof defaultValue !== 'number' || defaultValue === 0) return {};
   const multiples = [0.25, 0.5, 0.75, 1, 1.5, 2, 3, 4].map((factor) => factor * defaultValue);
-  const limits = limitsOf(schema, name).filter(
+  const limits = getParamBounds(schema, name).filter(
     (limit) => limit / defaultValue > 1 / MAX_LIMIT_RATIO && limit / defaultValue < MAX_LIMIT_RATIO,
   );
   const values = [...new Set([...multiples, ...limits])].sort((a, b) => a - b);
-  return { [name]: values.filter((value) => schema.safeParse(asWritten(schema, { [name]: value })).success) };
+  return {
+    [name]: values.filter(
+      (value) => schema.safeParse(toScenarioParamSyntax(schema, { [name]: value })).success,
+    ),
+  };
 }
 
 /** Converts any of the three ways to define a detector into the fields of a `DetectorDefinition`. */

@@ -3,9 +3,9 @@
  * of settings, logs and tables list the unparsed lines that look relevant. This file applies one rule to all
  * of them: throw if such a line could change the result, and otherwise warn once.
  */
-import { secretHider } from './secrets/hide.ts';
+import { createSecretRedactor } from './secrets/hide.ts';
 import { FlatlineError } from './util/errors.ts';
-import { oneLine } from './util/escape.ts';
+import { escapeToSingleLine } from './util/escape.ts';
 
 /** The options with which the user accepts input that flatline would otherwise reject. */
 export interface UnreadInputOptions {
@@ -79,11 +79,11 @@ export function rejectOrWarnUnparsedLines(leftovers: UnparsedLines, isAccepted: 
 }
 
 function formatLocation({ file, line }: UnparsedLine): string {
-  return `${oneLine(file)}:${line}`;
+  return `${escapeToSingleLine(file)}:${line}`;
 }
 
 /**
- * Matches `password: value` as YAML, properties files and logs write it. `secretHider` covers only the forms
+ * Matches `password: value` as YAML, properties files and logs write it. `createSecretRedactor` covers only the forms
  * used in commands.
  */
 const SECRET_AFTER_COLON =
@@ -91,7 +91,7 @@ const SECRET_AFTER_COLON =
 
 /** Returns a line of a file with its passwords, keys and tokens masked. */
 export function hideSecretsInLine(line: string): string {
-  return secretHider([], {})(line).replaceAll(SECRET_AFTER_COLON, '$1•••');
+  return createSecretRedactor([], {})(line).replaceAll(SECRET_AFTER_COLON, '$1•••');
 }
 
 /**
@@ -99,7 +99,7 @@ export function hideSecretsInLine(line: string): string {
  * remains.
  */
 function quote({ text }: UnparsedLine): string {
-  const hidden = oneLine(hideSecretsInLine(text.trim().slice(0, 20 * MAX_LINE_LENGTH)));
+  const hidden = escapeToSingleLine(hideSecretsInLine(text.trim().slice(0, 20 * MAX_LINE_LENGTH)));
   return hidden.length > MAX_LINE_LENGTH ? `${hidden.slice(0, MAX_LINE_LENGTH - 1)}…` : hidden;
 }
 

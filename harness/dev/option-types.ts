@@ -4,15 +4,15 @@
  */
 import { expectTypeOf } from 'vitest';
 import type * as z from 'zod';
-import type { optionsSchema, RunOptions } from '../app/api/run.ts';
-import type { runOptions } from '../app/config/run-options.ts';
+import type { RunOptions, runOptionsSchema } from '../app/api/run.ts';
+import type { runOptionDefinitions } from '../app/config/run-options.ts';
 
 /** Strips `readonly` from an array type, because the schemas infer mutable arrays. */
 type Writable<T> = T extends readonly (infer Item)[] ? Item[] : T;
-type SchemaOptions = Required<z.input<typeof optionsSchema>>;
+type SchemaOptions = Required<z.input<typeof runOptionsSchema>>;
 type DocumentedOptions = { -readonly [Name in keyof RunOptions]-?: Writable<RunOptions[Name]> };
 
 expectTypeOf<keyof DocumentedOptions>().toEqualTypeOf<keyof SchemaOptions>();
-expectTypeOf<Pick<DocumentedOptions, keyof typeof runOptions>>().toEqualTypeOf<
-  Pick<SchemaOptions, keyof typeof runOptions>
+expectTypeOf<Pick<DocumentedOptions, keyof typeof runOptionDefinitions>>().toEqualTypeOf<
+  Pick<SchemaOptions, keyof typeof runOptionDefinitions>
 >();

@@ -1,7 +1,7 @@
 /** Helpers shared by the npm scripts that measure flatline, such as `npm run backtest`. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { withWorkers } from '../app/api/workers.ts';
+import { withRemoteWorkers } from '../app/api/workers.ts';
 import { interruptible, processTerminal } from '../app/cli/terminal.ts';
 import { packageRoot } from '../base/util/host.ts';
 import type { RemoteWorkers } from '../base/workers/work.ts';
@@ -30,6 +30,8 @@ export function measured<T>(
   measure: (workers: RemoteWorkers | undefined, stop: AbortSignal) => Promise<T>,
 ): Promise<T> {
   return interruptible({ env: process.env, log }, 'stopping', (stop) =>
-    withWorkers({ address, where: 'flag --workers', stop, say: log }, (workers) => measure(workers, stop)),
+    withRemoteWorkers({ address, where: 'flag --workers', stop, say: log }, (workers) =>
+      measure(workers, stop),
+    ),
   ).catch((error: unknown) => process.exit(processTerminal().fail(error)));
 }

@@ -2,7 +2,7 @@
 import { fileURLToPath } from 'node:url';
 import { execaNode } from 'execa';
 import { expect, test } from 'vitest';
-import { withWorkers } from '../app/api/workers.ts';
+import { withRemoteWorkers } from '../app/api/workers.ts';
 import type { RemoteWorkers } from '../base/workers/work.ts';
 import { begin } from './backtest/advise.ts';
 import type { AdviceOutcome } from './backtest/backtest.ts';
@@ -30,7 +30,7 @@ async function withWorker(isOurs: boolean, use: (workers: RemoteWorkers) => Prom
     try {
       await printed(worker.stderr!, 'is waiting for jobs');
       const queue = `redis://:${encodeURIComponent(PASSWORD)}@${new URL(address).host}`;
-      await withWorkers({ address: queue, where: 'test', stop, say: () => undefined }, (workers) =>
+      await withRemoteWorkers({ address: queue, where: 'test', stop, say: () => undefined }, (workers) =>
         use(workers!),
       );
     } finally {

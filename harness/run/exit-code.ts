@@ -1,23 +1,23 @@
 /** Decides the exit code of a run. */
 import { decideCheckOutcome } from '../base/result/outcome.ts';
 import type { Result } from '../base/result.ts';
-import { EXIT, type Exit, FlatlineError } from '../base/util/errors.ts';
+import { EXIT_CODES, type ExitCode, FlatlineError } from '../base/util/errors.ts';
 import { isOptionalLiveRepeat } from '../judge/scoring/summary.ts';
 
 /**
  * Returns the exit code of a run. The first of these that applies decides: an error, an interrupt, a failed
  * check, an invalid scenario, and an inconclusive check that the run's policy treats as a failure.
  */
-export function decideExitCode(result: Result, failure: FlatlineError | undefined): Exit {
+export function decideExitCode(result: Result, failure: FlatlineError | undefined): ExitCode {
   if (failure) return failure.exit;
-  if (result.state === 'interrupted') return EXIT.interrupted;
+  if (result.state === 'interrupted') return EXIT_CODES.interrupted;
   const { scenarios } = result;
   const checks = scenarios.flatMap((scenario) => scenario.checks);
   const failed = checks.filter((check) => decideCheckOutcome(check, result) === 'failed');
-  if (failed.some(({ verdict }) => verdict === 'fail')) return EXIT.failed;
+  if (failed.some(({ verdict }) => verdict === 'fail')) return EXIT_CODES.failed;
   const required = scenarios.filter((scenario) => !isOptionalLiveRepeat(scenario, scenarios));
-  if (required.some(({ invalid }) => invalid.length > 0)) return EXIT.invalid;
-  return failed.length > 0 ? EXIT.inconclusive : EXIT.ok;
+  if (required.some(({ invalid }) => invalid.length > 0)) return EXIT_CODES.invalid;
+  return failed.length > 0 ? EXIT_CODES.inconclusive : EXIT_CODES.ok;
 }
 
 /** Returns an error for the first detector that threw, or undefined if none did. */

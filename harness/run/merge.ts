@@ -4,9 +4,9 @@ import { relative, resolve } from 'node:path';
 import type { EarlyStop, PlannedScenario, ScenarioIdentity, TrialPlan } from '../base/model.ts';
 import type { Result, ScenarioResult } from '../base/result.ts';
 import { sumBy } from '../base/stats/arrays.ts';
-import { diskFull, FlatlineError } from '../base/util/errors.ts';
+import { asDiskFullError, FlatlineError } from '../base/util/errors.ts';
 import { nounForCount } from '../base/util/text.ts';
-import { exactRate } from '../base/util/units.ts';
+import { formatRateExact } from '../base/util/units.ts';
 import type { ScoredScenario } from '../judge/scoring/aggregation/pool.ts';
 import { createEarlyStopCheck } from '../judge/scoring/checks/early-stop.ts';
 import { ScenarioScorer, scoreRun } from '../judge/scoring/score.ts';
@@ -96,7 +96,7 @@ export async function mergeRuns({ folders, out, name, stop, say }: MergeRequest)
     return { result, measured, run, exit: decideExitCode(result, failure), failure };
   } catch (error) {
     rmSync(run.folder, { recursive: true, force: true });
-    throw diskFull(error, run.folder) ?? error;
+    throw asDiskFullError(error, run.folder) ?? error;
   }
 }
 
@@ -336,7 +336,7 @@ const SHARED_FIELDS: readonly (readonly [field: string, fieldOf: (scenario: Scen
   [
     ['seed', ({ seed }) => String(seed)],
     ['intervals', ({ sweep }) => (sweep ? formatIntervals(sweep.intervals) : 'no sweep')],
-    ['budget', ({ budget }) => (budget === undefined ? 'none' : exactRate(budget))],
+    ['budget', ({ budget }) => (budget === undefined ? 'none' : formatRateExact(budget))],
     ['number of trials', ({ trialCount }) => String(trialCount)],
     ['content', ({ wrote }) => wrote.scenario],
     ['detectors', ({ wrote }) => wrote.detectors],

@@ -9,8 +9,8 @@ import { type PlannedScenario, pickScenarioIdentity } from '../base/model.ts';
 import type { Result, ScenarioResult } from '../base/result.ts';
 import { findMax } from '../base/stats/arrays.ts';
 import { FlatlineError } from '../base/util/errors.ts';
-import { isRunning } from '../base/util/host.ts';
-import { checkHeap } from '../base/util/memory.ts';
+import { isProcessRunning } from '../base/util/host.ts';
+import { assertHeapAvailable } from '../base/util/memory.ts';
 import { isObject } from '../judge/candidates/kinds.ts';
 import { poolScenarios, type ScoredScenario } from '../judge/scoring/aggregation/pool.ts';
 import { loadSavedScenarioScore, saveScenarioScore } from '../judge/scoring/saved.ts';
@@ -80,7 +80,7 @@ export async function recoverRun(
 export function findLastKilledRun(out: string): string | undefined {
   const id = newestRun(out);
   const unscored = id === undefined ? undefined : findUnscored(join(out, 'runs', id), out);
-  return unscored && !isRunning(unscored.manifest.pid) ? id : undefined;
+  return unscored && !isProcessRunning(unscored.manifest.pid) ? id : undefined;
 }
 
 /** Whether all planned trials and traces have results, as when a run was killed after its last trial. */
@@ -115,7 +115,7 @@ async function scoreRecorded(
   const scorer = await ScenarioScorer.create(planned);
   const trace = new ScenarioTrace(path, running);
   for (const trial of trace.trials()) {
-    checkHeap();
+    assertHeapAvailable();
     scorer.add(trial);
     // Yield to the event loop, so that the progress display stays alive.
     await turn();

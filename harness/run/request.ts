@@ -4,7 +4,7 @@ import type { MeasuredOverhead } from '../base/measured.ts';
 import type { ClusterKind, PlannedScenario, Shard } from '../base/model.ts';
 import type { Progress } from '../base/progress.ts';
 import type { InconclusivePolicy, Result } from '../base/result.ts';
-import type { Exit, FlatlineError } from '../base/util/errors.ts';
+import type { ExitCode, FlatlineError } from '../base/util/errors.ts';
 import type { RemoteWorkers } from '../base/workers/work.ts';
 import type { RunFolder } from '../trace/run-folder.ts';
 import type { PlannedTraceReplay } from './recorded.ts';
@@ -38,7 +38,7 @@ export interface RunOutcome {
   readonly result: Result;
   readonly measured: MeasuredOverhead;
   readonly run: RunFolder;
-  readonly exit: Exit;
+  readonly exit: ExitCode;
   /** The error that ended the run, or that a detector threw. A failed check is not an error. */
   readonly failure: FlatlineError | undefined;
 }

@@ -1,7 +1,7 @@
 /** Resolves a file path, directory or run id to traces. */
 import { existsSync, statSync } from 'node:fs';
 import { FlatlineError } from '../base/util/errors.ts';
-import { oneLine } from '../base/util/escape.ts';
+import { escapeToSingleLine } from '../base/util/escape.ts';
 import { PART } from './format.ts';
 import { RecordingParts, readParts } from './parts.ts';
 import { readTrace } from './read.ts';
@@ -42,7 +42,7 @@ export function findTraces(name: string, out: string): string[] {
   const fix = 'pass a trace file, a run or watch directory, a run id, or latest';
   if (existsSync(path))
     throw new FlatlineError('invalid-file', 'the directory contains no traces', { where: path, fix });
-  throw new FlatlineError('unknown-name', `unknown trace "${oneLine(name)}"`, {
+  throw new FlatlineError('unknown-name', `unknown trace "${escapeToSingleLine(name)}"`, {
     where: `searched ${searchPaths.join(', ')}`,
     fix,
   });

@@ -5,7 +5,7 @@
  */
 import { linkName, type Ms } from '../base/model.ts';
 import { findLastStartedSpanIndex, lowerBound, sumBy } from '../base/stats/arrays.ts';
-import { DAY, wholeMicroseconds } from '../base/util/units.ts';
+import { DAY, roundToMicroseconds } from '../base/util/units.ts';
 import { emptyColumns, OneAtATime } from './store.ts';
 import { BLINK, difference, type Span, union } from './timeline.ts';
 import type { Gone, Heard, Lost, Observation, Shift, Trace, Trial, WatchLog } from './trace.ts';
@@ -50,7 +50,7 @@ export function watchLogOf({ watch, observations }: Trial, from: Ms = 0): WatchL
 }
 
 export function movedSpan({ from, until }: Span, offset: Ms): Span {
-  return { from: wholeMicroseconds(from + offset), until: wholeMicroseconds(until + offset) };
+  return { from: roundToMicroseconds(from + offset), until: roundToMicroseconds(until + offset) };
 }
 
 /**
@@ -102,7 +102,7 @@ export function oneRecording(trace: Trace): OneRecording {
   const pauses = difference(union(stalls), gaps);
   const gone = placed
     .flatMap(({ log, later }) =>
-      log.gone.map((departure) => ({ ...departure, at: wholeMicroseconds(departure.at + later) })),
+      log.gone.map((departure) => ({ ...departure, at: roundToMicroseconds(departure.at + later) })),
     )
     .sort((a, b) => a.at - b.at);
   const goneByPeer = Map.groupBy(gone, (departure) => ('peer' in departure ? departure.peer : undefined));
@@ -158,7 +158,7 @@ function joinHeartbeats(pieces: readonly ShiftedObservation[], gaps: readonly Sp
     const { heard } = observation;
     let isFirst = count > 0;
     for (let row = 0; row < heard.at.length; row++) {
-      const time = wholeMicroseconds(heard.at[row]! + later);
+      const time = roundToMicroseconds(heard.at[row]! + later);
       const sequenceNumber = heard.seq[row]!;
       const incarnation = heard.incarnation?.[row] ?? 0;
       // Skip the first heartbeat of a trace if it repeats the last heartbeat of the previous trace.
@@ -186,7 +186,7 @@ function joinHeartbeats(pieces: readonly ShiftedObservation[], gaps: readonly Sp
       isFirst = false;
       at[count] = time;
       seq[count] = sequenceNumber;
-      sentAt[count] = wholeMicroseconds(heard.sentAt[row]! + later);
+      sentAt[count] = roundToMicroseconds(heard.sentAt[row]! + later);
       lives[count++] = life;
     }
   }
@@ -231,7 +231,7 @@ function collectLost(
   for (const { observation, later } of pieces) {
     const { lost } = observation;
     for (let row = 0; row < lost.seq.length; row++) {
-      const time = wholeMicroseconds(lost.sentAt[row]! + later);
+      const time = roundToMicroseconds(lost.sentAt[row]! + later);
       if (time < from || time >= until) continue;
       seq.push(lost.seq[row]!);
       sentAt.push(time);

@@ -28,13 +28,18 @@ import {
   type Shard,
 } from '../base/model.ts';
 import type { InconclusivePolicy } from '../base/result.ts';
-import { FlatlineError, messageOf, writeFailed } from '../base/util/errors.ts';
-import { shellQuoted } from '../base/util/escape.ts';
-import { makeFolder, writeFiles } from '../base/util/files.ts';
+import { FlatlineError, getErrorMessage, writeFailedError } from '../base/util/errors.ts';
+import { quoteShellArgument } from '../base/util/escape.ts';
+import { ensureFolder, writeFilesAtomically } from '../base/util/files.ts';
 import { formatDateIso } from '../base/util/format-time.ts';
-import { hash } from '../base/util/hash.ts';
-import { commandLine, type Machine, machine, version } from '../base/util/host.ts';
-import { issueMessage, pathName } from '../base/util/problems.ts';
+import { hashJson } from '../base/util/hash.ts';
+import {
+  flatlineCommandPrefix,
+  flatlineVersion,
+  getMachineInfo,
+  type MachineInfo,
+} from '../base/util/host.ts';
+import { formatKeyPath, formatSchemaIssue } from '../base/util/problems.ts';
 
 export interface RunFolder {
   readonly id: string;
@@ -49,15 +54,15 @@ export function newRunFolder(out: string, now: Date, name: string | undefined): 
   const id = name ?? generateRunId(now);
   const folder = resolve(out, 'runs', id);
   try {
-    makeFolder(resolve(folder, '..'));
+    ensureFolder(resolve(folder, '..'));
     // This call is not recursive, so it fails if another run has just taken the name.
     mkdirSync(folder);
     writeFileSync(join(folder, RUNNING_MARKER_FILE), '');
-    makeFolder(join(folder, 'traces'));
+    ensureFolder(join(folder, 'traces'));
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'EEXIST') throw nameTakenError(id, folder);
     const fix = 'choose another directory with --out';
-    throw writeFailed('cannot create the run directory', error, folder, fix);
+    throw writeFailedError('cannot create the run directory', error, folder, fix);
   }
   return { id, folder };
 }
@@ -222,7 +227,7 @@ function tryRemove(folder: string): boolean {
  * directory.
  */
 export function commandFor(folder: string): string {
-  return `${commandLine()} report ${shellQuoted(relative('.', folder))}`;
+  return `${flatlineCommandPrefix()} report ${quoteShellArgument(relative('.', folder))}`;
 }
 
 /** Atomically points the `latest` link to a run. */
@@ -285,7 +290,7 @@ export interface RunManifest {
   readonly id: string;
   readonly flatline: string;
   readonly startedAt: string;
-  readonly machine: Machine;
+  readonly machine: MachineInfo;
   /** The id of the process that executes the run. */
   readonly pid: number;
   /** The run's working directory. Paths of detector files are relative to it. */
@@ -336,9 +341,9 @@ export function createManifest(
 ): RunManifest {
   return {
     id,
-    flatline: version(),
+    flatline: flatlineVersion(),
     startedAt: startedAt.toISOString(),
-    machine: machine(),
+    machine: getMachineInfo(),
     pid: process.pid,
     directory: process.cwd(),
     inconclusive,
@@ -363,13 +368,13 @@ function buildScenarioManifest(planned: PlannedScenario): ScenarioManifest {
     trialCount: scenario.trials,
     trials,
     checks,
-    wrote: { scenario: hash(content), detectors: detectorsHash(candidates) },
+    wrote: { scenario: hashJson(content), detectors: detectorsHash(candidates) },
   };
 }
 
 /** Hashes the candidates' configurations together with the current content of their detector files. */
 export function detectorsHash(candidates: readonly Candidate[]): string {
-  return hash(
+  return hashJson(
     candidates.map(({ file, ...rest }) => [rest, file && (isAbsolute(file) ? hashFile(file) : file)]),
   );
 }
@@ -381,7 +386,7 @@ function hashFile(file: string): string {
 export const MANIFEST = 'run.json';
 
 export function writeManifest(folder: string, manifest: RunManifest): void {
-  writeFiles(folder, { [MANIFEST]: JSON.stringify(manifest) });
+  writeFilesAtomically(folder, { [MANIFEST]: JSON.stringify(manifest) });
 }
 
 export function readManifest(folder: string): RunManifest {
@@ -390,7 +395,7 @@ export function readManifest(folder: string): RunManifest {
   try {
     value = JSON.parse(readFileSync(file, 'utf8'));
   } catch (error) {
-    throw new FlatlineError('invalid-file', `cannot read the run manifest: ${messageOf(error)}`, {
+    throw new FlatlineError('invalid-file', `cannot read the run manifest: ${getErrorMessage(error)}`, {
       where: file,
       fix: COPY_AGAIN,
     });
@@ -400,9 +405,9 @@ export function readManifest(folder: string): RunManifest {
   const { flatline } = Object(value) as { flatline?: unknown };
   const issue = error.issues[0]!;
   const problem =
-    typeof flatline === 'string' && flatline !== version()
-      ? `it was written by flatline ${flatline}, and this is flatline ${version()}`
-      : [pathName(issue.path), issueMessage(issue)].filter(Boolean).join(': ');
+    typeof flatline === 'string' && flatline !== flatlineVersion()
+      ? `it was written by flatline ${flatline}, and this is flatline ${flatlineVersion()}`
+      : [formatKeyPath(issue.path), formatSchemaIssue(issue)].filter(Boolean).join(': ');
   throw new FlatlineError('invalid-file', `invalid run manifest: ${problem}`, {
     where: file,
     fix: COPY_AGAIN,

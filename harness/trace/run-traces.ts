@@ -3,7 +3,7 @@ import { existsSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:f
 import { join } from 'node:path';
 import type { EarlyStop, PlannedScenario, PlannedTrials, TrialPlan } from '../base/model.ts';
 import { FlatlineError } from '../base/util/errors.ts';
-import { portableName } from '../base/util/files.ts';
+import { toPortableFileName } from '../base/util/files.ts';
 import { PART } from './format.ts';
 import { hasEnded, isLiveTrial, readLiveTrial, readPlan } from './live-trial.ts';
 import { unpackTrials } from './packed-trials.ts';
@@ -21,7 +21,7 @@ const TRACE_EXTENSION = '.fltrace';
  */
 export function traceFile(run: string, id: string): string {
   const toPath = (name: string): string => join(run, 'traces', `${name}${TRACE_EXTENSION}`);
-  const name = portableName(id);
+  const name = toPortableFileName(id);
   // Versions up to 0.3 used the id as the file name without making it portable.
   return name !== id && isTraced(toPath(id)) ? toPath(id) : toPath(name);
 }

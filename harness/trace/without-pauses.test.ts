@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { Rng } from '../base/stats/random.ts';
-import { wholeMicroseconds } from '../base/util/units.ts';
+import { roundToMicroseconds } from '../base/util/units.ts';
 import { observationOf, plain, type SentHeartbeat, traceOf } from '../dev/testing/traces.ts';
 import { clockTime } from './one-recording.ts';
 import type { Span } from './timeline.ts';
@@ -32,11 +32,11 @@ function rowsWithout(stalls: readonly Span[], beats: readonly SentHeartbeat[]) {
 test('a pause of flatline watch leaves neither a silence nor a gap in numbers', () => {
   const random = new Rng(2, 'pauses');
   for (let i = 0; i < 200; i++) {
-    const from = wholeMicroseconds(1000 + 5000 * random.float());
-    const until = wholeMicroseconds(from + 2000 * random.float());
+    const from = roundToMicroseconds(1000 + 5000 * random.float());
+    const until = roundToMicroseconds(from + 2000 * random.float());
     const pauses = [
       { from, until },
-      { from: until + 500, until: wholeMicroseconds(until + 5000 * random.float() + 501) },
+      { from: until + 500, until: roundToMicroseconds(until + 5000 * random.float() + 501) },
     ];
     const { heard, stalls } = rowsWithout(pauses, heardWith(pauses));
     expect(stalls).toEqual([]);

@@ -5,7 +5,7 @@
  * all code that scores a watch trace applies it through `withoutPauses`.
  */
 import type { Ms } from '../base/model.ts';
-import { wholeMicroseconds } from '../base/util/units.ts';
+import { roundToMicroseconds } from '../base/util/units.ts';
 import { clockTime, gapsIn, type OneRecording, oneRecording } from './one-recording.ts';
 import { emptyColumns, OneAtATime } from './store.ts';
 import { BLINK, type Span } from './timeline.ts';
@@ -245,7 +245,7 @@ function adjustHeartbeats(
   const clock: Shift[] = [];
   const setClock = (from: Ms, now: Ms): void => {
     while (clock.length > 0 && clock.at(-1)!.from >= from) clock.pop();
-    clock.push({ from, by: wholeMicroseconds(peer.behind + clockTime(recording.clock, now) - now) });
+    clock.push({ from, by: roundToMicroseconds(peer.behind + clockTime(recording.clock, now) - now) });
   };
   let count = 0;
   let next = 0;

@@ -3,7 +3,7 @@ import { closeSync, existsSync, openSync, readSync, renameSync, rmSync, writeSyn
 import { isDeepStrictEqual } from 'node:util';
 import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import { type EarlyStop, type Link, linkName, type Ms } from '../base/model.ts';
-import { FlatlineError, writeFailed } from '../base/util/errors.ts';
+import { FlatlineError, writeFailedError } from '../base/util/errors.ts';
 import {
   encodeHead,
   HEAD_BYTES,
@@ -609,5 +609,5 @@ export function refuseOverwrite(path: string, force: boolean | undefined): void 
 }
 
 function writeError(error: unknown, path: string): FlatlineError {
-  return writeFailed('cannot write the trace', error, path, 'choose an existing, writable directory');
+  return writeFailedError('cannot write the trace', error, path, 'choose an existing, writable directory');
 }

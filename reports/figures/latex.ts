@@ -1,5 +1,5 @@
 /** Escapes user-supplied text for LaTeX. */
-import { withoutControls } from '../../harness/base/util/escape.ts';
+import { escapeControlCharacters } from '../../harness/base/util/escape.ts';
 
 /**
  * The LaTeX replacements of special characters. Without extra packages, LaTeX has no glyph for some of them.
@@ -25,7 +25,7 @@ const REPLACEMENTS: Readonly<Record<string, string>> = {
 };
 
 export function escapeLatex(text: string): string {
-  return withoutControls(text).replace(
+  return escapeControlCharacters(text).replace(
     /[[{}$&#%_\\~^<>|"–›φκµ≤≥\n]/g,
     (letter) => REPLACEMENTS[letter] ?? `\\${letter}`,
   );

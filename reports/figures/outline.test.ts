@@ -1,6 +1,6 @@
 import subsetFont from 'subset-font';
 import { expect, test } from 'vitest';
-import { writeFiles } from '../../harness/base/util/files.ts';
+import { writeFilesAtomically } from '../../harness/base/util/files.ts';
 import { temporaryFolder } from '../../harness/dev/testing/projects.ts';
 import { facesFor, readFont } from './font.ts';
 import { outlineText } from './outline.ts';
@@ -11,7 +11,7 @@ const svg = (text: string): string =>
 test('letters that the font of figures lacks come from a font of this machine', async () => {
   const inter = await readFont('regular');
   const folder = temporaryFolder();
-  writeFiles(folder, { 'Damaged Sans.ttf': 'no font', 'deep/Whole Sans.ttf': inter });
+  writeFilesAtomically(folder, { 'Damaged Sans.ttf': 'no font', 'deep/Whole Sans.ttf': inter });
   const own = await subsetFont(inter, 'abc', { targetFormat: 'truetype' });
   const faces = await facesFor(new Set('aбв测'), 'regular', own, [folder, `${folder}/missing`]);
   expect(faces.map(({ has }) => [...has].join(''))).toEqual(['a', 'aбв']);

@@ -1,5 +1,5 @@
 /** Replaces the text of an SVG chart with glyph outlines, because no font is installed on every machine. */
-import { withoutControls } from '../../harness/base/util/escape.ts';
+import { escapeControlCharacters } from '../../harness/base/util/escape.ts';
 import { partsFromLeft } from './direction.ts';
 import { type Face, facesFor, readFont, type Weight, weights } from './font.ts';
 
@@ -25,7 +25,7 @@ export async function outlineText(
   drawn: string,
   { foreignOnly = false, onMissing, folders }: OutlineOptions = {},
 ): Promise<string> {
-  const svg = withoutControls(drawn);
+  const svg = escapeControlCharacters(drawn);
   const texts = [...svg.matchAll(TEXT_ELEMENT)].map(([, attributes = '', escaped = '']) => ({
     weight: readFontWeight(attributes),
     text: unescapeXml(escaped),

@@ -6,7 +6,7 @@
 import { sumBy } from '../../harness/base/stats/arrays.ts';
 import type { Estimate } from '../../harness/base/stats/intervals.ts';
 import { nounForCount, wrapText } from '../../harness/base/util/text.ts';
-import { HOUR, round } from '../../harness/base/util/units.ts';
+import { formatThreeDigits, HOUR } from '../../harness/base/util/units.ts';
 import { headWithUnit, showValue } from '../text.ts';
 import { escapeLatex, foreignLetter } from './latex.ts';
 import type { Size } from './list.ts';
@@ -195,7 +195,7 @@ function renderHeader(block: readonly ColumnGroup[]): string {
 }
 
 function formatSampleSize({ crashes, observedTime }: Plot): string {
-  const time = `${round(observedTime / HOUR)} h`;
+  const time = `${formatThreeDigits(observedTime / HOUR)} h`;
   return crashes === undefined
     ? time
     : `${crashes.toLocaleString('en')} ${nounForCount(crashes, 'crash', 'crashes')}, ${time}`;

@@ -1,7 +1,7 @@
 /** Formats the times in an incident explanation. */
 import type { Ms } from '../../harness/base/model.ts';
 import { formatSeconds } from '../../harness/base/util/format-time.ts';
-import { writtenIn } from '../../harness/base/util/units.ts';
+import { formatIsoInTimeZone } from '../../harness/base/util/units.ts';
 
 /** Formats an incident's times as wall-clock times, or as offsets from the start of the trace or trial. */
 export interface IncidentClock {
@@ -33,7 +33,8 @@ export function clockFrom(
       isRun: trial !== undefined,
     };
   }
-  const time = (at: Ms): string => writtenIn(timeZone, startedAt + at).slice(11, digits === 0 ? 19 : 22);
+  const time = (at: Ms): string =>
+    formatIsoInTimeZone(timeZone, startedAt + at).slice(11, digits === 0 ? 19 : 22);
   const date = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'long', timeZone });
   return {
     on: (at) => `on ${date.format(startedAt + at)} at ${time(at)} ${timeZone}`,

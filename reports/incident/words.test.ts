@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { explainRecording } from '../../harness/app/api/explain.ts';
+import { explainTrace } from '../../harness/app/api/explain.ts';
 import { Rng } from '../../harness/base/stats/random.ts';
 import { FlatlineError } from '../../harness/base/util/errors.ts';
 import { writeIncident } from '../../harness/dev/testing/incidents.ts';
@@ -9,9 +9,7 @@ import { explanationLines } from './words.ts';
 
 async function textOf(name: Parameters<typeof writeIncident>[1], detector: string): Promise<string> {
   const path = writeIncident(temporaryFolder(), name);
-  return explanationLines(await explainRecording([path], { recording: `${name}.fltrace`, detector })).join(
-    '\n',
-  );
+  return explanationLines(await explainTrace([path], { recording: `${name}.fltrace`, detector })).join('\n');
 }
 
 test('an outage that was learned', async () => {
@@ -224,7 +222,7 @@ test('any recording gets an explanation, or a clear answer that nothing happened
     const path = `${folder}/${i}.fltrace`;
     writeTrace(path, anyRecording(random));
     const given = { recording: path, detector: detectors[i % detectors.length]! };
-    const lines = await explainRecording([path], given).then(explanationLines, (error: unknown) => {
+    const lines = await explainTrace([path], given).then(explanationLines, (error: unknown) => {
       if (error instanceof FlatlineError && error.code === 'not-enough-data') return [error.message];
       throw error;
     });

@@ -4,15 +4,15 @@
  */
 
 import type { Ms } from '../../harness/base/model.ts';
-import { shellQuoted } from '../../harness/base/util/escape.ts';
+import { quoteShellArgument } from '../../harness/base/util/escape.ts';
 import {
   formatDuration,
   formatDurationInWords,
   formatMeasuredSeconds,
 } from '../../harness/base/util/format-time.ts';
-import { commandLine } from '../../harness/base/util/host.ts';
+import { flatlineCommandPrefix } from '../../harness/base/util/host.ts';
 import { formatList, nounForCount } from '../../harness/base/util/text.ts';
-import { round } from '../../harness/base/util/units.ts';
+import { formatThreeDigits } from '../../harness/base/util/units.ts';
 import { defaultsOf, type System } from '../../harness/catalogue/systems/model/define.ts';
 import { writeSystem } from '../../harness/catalogue/systems/model/parse-spec.ts';
 import { recordingInterval } from '../../harness/catalogue/systems/model/suggested-values.ts';
@@ -134,7 +134,7 @@ function buildBasisNote(result: AdviceResult, system: System): Block[] {
     ...damageNotes(result.damaged),
     ...(every > 1
       ? [
-          `Only 1 in ${round(every)} heartbeats of the trace was used, to match the heartbeat interval of ${title} (${formatDurationInWords(interval)}).`,
+          `Only 1 in ${formatThreeDigits(every)} heartbeats of the trace was used, to match the heartbeat interval of ${title} (${formatDurationInWords(interval)}).`,
           ...(Number.isInteger(every)
             ? []
             : [`Gaps may be up to ${formatDurationInWords(about.interval)} longer or shorter than shown.`]),
@@ -298,9 +298,9 @@ function buildVerificationCommand(
 ): Block[] {
   if (!system.run || about.sendTimes === 'unknown') return [];
   const systemSpecs = [today, { ...today, ...changes }].map((values) =>
-    shellQuoted(writeSystem(name, system, values)),
+    quoteShellArgument(writeSystem(name, system, values)),
   );
-  const command = `${commandLine()} run steady --system ${systemSpecs.join(' ')} --network ${shellQuoted(file)}`;
+  const command = `${flatlineCommandPrefix()} run steady --system ${systemSpecs.join(' ')} --network ${quoteShellArgument(file)}`;
   return [
     text(`To test both configurations on the real ${system.title}, replay the worst part of this trace:`),
     { kind: 'code', lines: [{ text: command }] },

@@ -1,7 +1,7 @@
 /** The tables of `flatline compare`: one table per configuration, with a line per metric. */
 import type { ComparisonVerdict } from '../../harness/base/result.ts';
 import { formatDurationInSentence } from '../../harness/base/util/format-time.ts';
-import { formatNines, formatPercent, round } from '../../harness/base/util/units.ts';
+import { formatPercent, formatPercentWithNines, formatThreeDigits } from '../../harness/base/util/units.ts';
 import {
   type ComparedRow,
   type ComparedScenario,
@@ -97,7 +97,8 @@ function buildColumns(confidence: number): ColumnOf<ComparisonLine>[] {
     ),
     figures(
       'p-value',
-      ({ comparison: { chance } }) => (chance === null ? '' : chance < 0.001 ? '<0.001' : round(chance)),
+      ({ comparison: { chance } }) =>
+        chance === null ? '' : chance < 0.001 ? '<0.001' : formatThreeDigits(chance),
       'Probability of a difference this large if the true change is within the margin. Holm-corrected across all comparisons.',
     ),
     words('verdict', ({ comparison }) => ({
@@ -121,9 +122,9 @@ export function showCompared(
   if (isTrafficMetric(metric)) return value === null ? 'not measured' : showTraffic({ metric }, value);
   if (value === null) return '–';
   if (unit === 'ms') return formatDurationInSentence(value);
-  if (unit === '1/h') return `${round(value)}/h`;
-  if (unit === 'share') return value < 0.5 ? formatPercent(value) : formatNines(value);
-  return unit === 'B' ? `${round(value)} B` : round(value);
+  if (unit === '1/h') return `${formatThreeDigits(value)}/h`;
+  if (unit === 'share') return value < 0.5 ? formatPercent(value) : formatPercentWithNines(value);
+  return unit === 'B' ? `${formatThreeDigits(value)} B` : formatThreeDigits(value);
 }
 
 /** Formats the confidence interval of a change, as in "+5% … +12%". */

@@ -1,6 +1,6 @@
 import type { MeasuredFaultEffect, ScenarioResult } from '../../harness/base/result.ts';
 import { findMax, findMin } from '../../harness/base/stats/arrays.ts';
-import { round } from '../../harness/base/util/units.ts';
+import { formatThreeDigits } from '../../harness/base/util/units.ts';
 import { type Block, type ColumnOf, figures, tableOf, text, words } from '../model.ts';
 import { estimateCell, showValue } from '../text.ts';
 
@@ -44,7 +44,9 @@ export function deliveryBlocks({ delivery, deliveriesLeftOut }: ScenarioResult):
     figures('rate requested, kB/s', (entry) => String(getRates(entry)[0]?.requested ?? '–')),
     figures('rate delivered, kB/s', (entry) => {
       const rates = getRates(entry).map(({ delivered }) => delivered);
-      return rates.length === 0 ? '–' : [...new Set([findMin(rates), findMax(rates)].map(round))].join(' – ');
+      return rates.length === 0
+        ? '–'
+        : [...new Set([findMin(rates), findMax(rates)].map(formatThreeDigits))].join(' – ');
     }),
     figures(
       'held, then delivered',

@@ -3,10 +3,10 @@
  * record it.
  */
 import type { Ms } from '../../harness/base/model.ts';
-import { EXIT } from '../../harness/base/util/errors.ts';
-import { shellQuoted } from '../../harness/base/util/escape.ts';
+import { EXIT_CODES } from '../../harness/base/util/errors.ts';
+import { quoteShellArgument } from '../../harness/base/util/escape.ts';
 import { formatDurationExact, formatDurationInWords } from '../../harness/base/util/format-time.ts';
-import { commandLine, OPEN_PORT } from '../../harness/base/util/host.ts';
+import { flatlineCommandPrefix, OPEN_PORT_WARNING } from '../../harness/base/util/host.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
 import { DAY } from '../../harness/base/util/units.ts';
 import type { AnswerResult } from '../../harness/judge/tuning/result.ts';
@@ -21,7 +21,7 @@ function formatDays(time: Ms): string {
 }
 
 /** Appended to inconclusive answers, to explain why the command printed a result but did not exit with 0. */
-export const EXITS_INCONCLUSIVE = `(exit code ${EXIT.inconclusive})`;
+export const EXITS_INCONCLUSIVE = `(exit code ${EXIT_CODES.inconclusive})`;
 
 /**
  * Formats the headline for a trace that allows no decision.
@@ -42,7 +42,7 @@ interface HostLabels {
 const DEFAULT_HOST_LABELS: HostLabels = { observer: 'on one host', sender: 'on another' };
 
 function buildStep(label: string, command: string): Fact {
-  return [label, { text: `${commandLine()} ${command}`, code: true }];
+  return [label, { text: `${flatlineCommandPrefix()} ${command}`, code: true }];
 }
 
 function buildRecordingSteps(interval: Ms, days: number, file: string, hosts: HostLabels): Fact[] {
@@ -80,7 +80,7 @@ export function howToRecord(
       kind: 'facts',
       facts: buildRecordingSteps(interval, roundUpToDays(needed), 'heartbeats.fltrace', DEFAULT_HOST_LABELS),
     },
-    text(OPEN_PORT),
+    text(OPEN_PORT_WARNING),
   ];
 }
 
@@ -94,13 +94,13 @@ export function stepsToRecord(
 ): Block[] {
   const { path, choice } = settingsFile ?? {};
   const file = [path, choice].filter((part) => part !== undefined).join(':');
-  const settings = file ? ` --settings ${shellQuoted(file)}` : '';
+  const settings = file ? ` --settings ${quoteShellArgument(file)}` : '';
   const trace = length === 'week' ? 'week.fltrace' : 'heartbeats.fltrace';
   const facts = [
     ...buildRecordingSteps(interval, length === 'week' ? 7 : 1, trace, hosts),
-    buildStep('then', `tune ${trace} --system ${shellQuoted(system)}${settings}`),
+    buildStep('then', `tune ${trace} --system ${quoteShellArgument(system)}${settings}`),
   ];
-  return [{ kind: 'facts', facts }, text(OPEN_PORT)];
+  return [{ kind: 'facts', facts }, text(OPEN_PORT_WARNING)];
 }
 
 /**

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { settingInUse } from '../../harness/app/api/setting-in-use.ts';
+import { resolveCurrentConfiguration } from '../../harness/app/api/setting-in-use.ts';
 import { temporaryFolder, write } from '../../harness/dev/testing/projects.ts';
 import { settingsBasis } from './settings-file.ts';
 
@@ -8,7 +8,7 @@ test('says where the values of today come from, also if the file has none', asyn
   write(folder, { 'a.conf': 'akka.cluster.failure-detector.threshold = 12', 'b.conf': 'name = shop' });
   const basisOf = async (file: string | undefined) => {
     const settings = file && `${folder}/${file}`;
-    const { system, settingsFile } = await settingInUse({ system: 'akka', settings });
+    const { system, settingsFile } = await resolveCurrentConfiguration({ system: 'akka', settings });
     return settingsBasis({ today: system!.today, ...(settingsFile && { settingsFile }) }, system!.system);
   };
   expect(await basisOf('a.conf')).toMatch(
@@ -24,7 +24,10 @@ test('says that a file sets nothing, also if its defaults are others than those 
   const folder = temporaryFolder();
   write(folder, { 'a.yml': 'registry:\n  zookeeper:\n    session-timeout: 60s\n' });
   const basisOf = async (name: string) => {
-    const { system, settingsFile } = await settingInUse({ system: name, settings: `${folder}/a.yml` });
+    const { system, settingsFile } = await resolveCurrentConfiguration({
+      system: name,
+      settings: `${folder}/a.yml`,
+    });
     return settingsBasis({ today: system!.today, ...(settingsFile && { settingsFile }) }, system!.system);
   };
   expect(await basisOf('zookeeper')).toMatch(

@@ -2,7 +2,7 @@
 import type { MetricUnit, Ms } from '../../harness/base/model.ts';
 import type { Estimate } from '../../harness/base/stats/intervals.ts';
 import { formatDuration } from '../../harness/base/util/format-time.ts';
-import { round } from '../../harness/base/util/units.ts';
+import { formatThreeDigits } from '../../harness/base/util/units.ts';
 import { systems } from '../../harness/catalogue/systems/index.ts';
 import { defaultsOf, settingNamed } from '../../harness/catalogue/systems/model/define.ts';
 import { SYSTEM } from '../../harness/judge/candidates/lineups.ts';
@@ -24,7 +24,7 @@ export function scalingNotes(specs: readonly string[], interval: Ms): string[] {
     const isModel = Object.keys(given).some((name) => settingNamed(system, name) === undefined);
     if (systemInterval === interval || (systemInterval > interval && !isModel)) return [];
     return [
-      `${spec} expects a heartbeat interval of ${formatDuration(systemInterval)}, but this trace has ${formatDuration(interval)}. All of the model’s times are scaled by ${round(interval / systemInterval)}. Add :scale=1 to turn scaling off.`,
+      `${spec} expects a heartbeat interval of ${formatDuration(systemInterval)}, but this trace has ${formatDuration(interval)}. All of the model’s times are scaled by ${formatThreeDigits(interval / systemInterval)}. Add :scale=1 to turn scaling off.`,
     ];
   });
 }

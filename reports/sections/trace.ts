@@ -2,7 +2,7 @@
 import type { TopLevelSpec } from 'vega-lite';
 import { formatDurationFiveDigits } from '../../harness/base/util/format-time.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
-import { round } from '../../harness/base/util/units.ts';
+import { formatThreeDigits } from '../../harness/base/util/units.ts';
 import type { DetectorFrontier, Quantile, TraceFrontiers } from '../../harness/judge/tuning/frontier.ts';
 import type { TraceCurves } from '../../harness/judge/tuning/result.ts';
 import { curveChart } from '../charts/curve.ts';
@@ -15,7 +15,9 @@ type TraceSummary = Omit<TraceCurves, 'curves' | 'today'>;
 export function heartbeatsText({ interval, every = 1, heard, lost, senders }: TraceSummary): string {
   const lostPercentage = lost > 0 ? ` (${showValue(lost / (heard + lost), 'share')})` : '';
   const downsamplingNote =
-    every > 1 ? `; 1 in ${round(every)} was used, to match the system's longer heartbeat interval` : '';
+    every > 1
+      ? `; 1 in ${formatThreeDigits(every)} was used, to match the system's longer heartbeat interval`
+      : '';
   return `${pluralize(senders, 'sender')}, heartbeats every ${formatDurationFiveDigits(interval / every)}: ${heard} received, ${lost} lost${lostPercentage}${downsamplingNote}`;
 }
 

@@ -3,13 +3,13 @@
  * none.
  */
 import stringWidth from 'string-width';
-import { withoutControls } from '../../harness/base/util/escape.ts';
+import { escapeControlCharacters } from '../../harness/base/util/escape.ts';
 
 const graphemes = new Intl.Segmenter('en', { granularity: 'grapheme' });
 
 /** Escapes control characters and line breaks (as `\n`), so that a name from another program cannot move the cursor. */
 export function escapeForScreen(text: string): string {
-  return withoutControls(text).replaceAll('\n', '\\n');
+  return escapeControlCharacters(text).replaceAll('\n', '\\n');
 }
 
 /** Left-aligns text in exactly `width` columns. Longer text is truncated with an ellipsis. */

@@ -10,8 +10,8 @@ import {
   dropFamilyIfWrapped,
 } from '../../../harness/base/detector.ts';
 import { type Candidate, type PlannedScenario, toPlannedTrials } from '../../../harness/base/model.ts';
-import { messageWithPlace } from '../../../harness/base/util/error-place.ts';
-import type { Source } from '../../../harness/base/util/source-file.ts';
+import { messageWithSourceLocation } from '../../../harness/base/util/error-place.ts';
+import type { ParsedSourceFile } from '../../../harness/base/util/source-file.ts';
 import { clausesOf } from '../../../harness/judge/candidates/contract/index.ts';
 import { tallyOf, verdictOn } from '../../../harness/judge/candidates/contract/verdicts.ts';
 import { loadDetector } from '../../../harness/judge/candidates/load.ts';
@@ -36,7 +36,7 @@ const reply = (message: Reply): void => postMessage(message);
 
 addEventListener('message', ({ data }: MessageEvent<Question>) => {
   void checkAnswer(data)
-    .catch((error: unknown) => mishap('Your answer has an error.', messageWithPlace(error)))
+    .catch((error: unknown) => mishap('Your answer has an error.', messageWithSourceLocation(error)))
     .then(reply);
 });
 
@@ -74,7 +74,7 @@ function evaluateReaderFile(file: string): DetectorDefinition {
 async function scoreTrials(candidate: Candidate, trials: NonNullable<Question['trials']>): Promise<Feedback> {
   const { scenario, seed } = trials[0]!.plan;
   const { name } = scenario;
-  const source: Source = {
+  const source: ParsedSourceFile = {
     file: `${name}.yaml`,
     value: scenario,
     lines: [],

@@ -5,7 +5,7 @@
 import fixed from '../../../detectors/fixed.ts';
 import { detectorWrappers } from '../../../detectors/wrappers/index.ts';
 import { type DetectorDefinition, withWrapperParams } from '../../../harness/base/detector.ts';
-import { messageOf } from '../../../harness/base/util/errors.ts';
+import { getErrorMessage } from '../../../harness/base/util/errors.ts';
 import { Replay } from '../../../harness/judge/candidates/replay.ts';
 
 let readerDetector: { readonly file: string; definition?: DetectorDefinition } | undefined;
@@ -27,14 +27,14 @@ export const replayLoop = async (): Promise<typeof Replay> => Replay;
  * Returns an error's message, with its position if it was thrown in the reader's code. That code is at the
  * top of the worker's script, so the line numbers match the editor's.
  */
-export function messageWithPlace(thrown: unknown): string {
+export function messageWithSourceLocation(thrown: unknown): string {
   const stack = thrown instanceof Error ? (thrown.stack ?? '') : '';
   const [, line, column] = /blob:\S*:(\d+):(\d+)/.exec(stack) ?? [];
   const isInReaderCode =
     readerDetector && Number(line) <= (globalThis as { readerLines?: number }).readerLines!;
   return isInReaderCode
-    ? `${messageOf(thrown)} (${readerDetector!.file}:${line}:${column})`
-    : messageOf(thrown);
+    ? `${getErrorMessage(thrown)} (${readerDetector!.file}:${line}:${column})`
+    : getErrorMessage(thrown);
 }
 
 /**

@@ -14,10 +14,16 @@ import {
 import { stripSweepSuffix } from '../../judge/compare/scenario-matching.ts';
 import { recoverRun } from '../../run/recover.ts';
 import { apiIntervalsSchema, formatIntervals } from '../../run/scenario/interval-option.ts';
-import { count, time } from '../config/run-options.ts';
-import { any, readOptions } from './options.ts';
+import { durationOrMsSchema, integerAtLeast } from '../config/run-options.ts';
+import { anyValueSchema, parseApiOptions } from './options.ts';
 import { RunResult } from './result.ts';
-import { findSide, isVersion, runVersion, titleOf, type Version } from './sides.ts';
+import {
+  type CodeVersion,
+  describeCodeVersion,
+  findComparisonSide,
+  isCodeVersion,
+  runCodeVersion,
+} from './sides.ts';
 
 /** `crash` measures how fast crashes are detected, and `lossy-link` how often live peers are suspected. */
 const DEFAULT_SCENARIOS = ['crash', 'lossy-link'];
@@ -77,12 +83,12 @@ const optionsSchema = z.strictObject({
   projects: z.array(z.string()).min(1).optional(),
   suite: z.string().optional(),
   detectors: z.array(z.string()).default([]),
-  seed: count(0).optional(),
-  trials: count(1).optional(),
+  seed: integerAtLeast(0).optional(),
+  trials: integerAtLeast(1).optional(),
   interval: apiIntervalsSchema.optional(),
-  observe: time.optional(),
-  signal: any.optional(),
-  log: any.optional(),
+  observe: durationOrMsSchema.optional(),
+  signal: anyValueSchema.optional(),
+  log: anyValueSchema.optional(),
 });
 
 /**
@@ -91,21 +97,21 @@ const optionsSchema = z.strictObject({
  */
 export type Comparable = string | RunResult;
 
-export async function compare(
+export async function compareRuns(
   a: Comparable,
   b: Comparable,
   options: CompareOptions = {},
 ): Promise<CompareResult> {
-  return (await compareNamed(a, b, options)).result;
+  return (await compareAndReturnSides(a, b, options)).result;
 }
 
 /** Compares two runs like `compare()`, and also returns both sides so that the caller can save a baseline. */
-export async function compareNamed(
+export async function compareAndReturnSides(
   a: Comparable | ComparisonSide,
   b: Comparable | ComparisonSide,
   options: CompareOptions,
 ): Promise<{ result: CompareResult; sides: readonly [ComparisonSide, ComparisonSide] }> {
-  const parsed = readOptions('compare()', optionsSchema, options);
+  const parsed = parseApiOptions('compare()', optionsSchema, options);
   const { margins, confidence, pairs, unpaired, runs } = parsed;
   const resolved = [await resolveSide(a, 'a', runs), await resolveSide(b, 'b', runs)] as const;
   const sides = [
@@ -126,13 +132,13 @@ async function resolveSide(
   given: Comparable | ComparisonSide,
   name: string,
   runs: string,
-): Promise<ComparisonSide | Version> {
+): Promise<ComparisonSide | CodeVersion> {
   if (given instanceof RunResult) return resultToComparisonSide(given.json, name, `run ${given.json.id}`);
   if (typeof given !== 'string') return given;
   const recovered = await recoverRun(given, runs);
   return recovered
     ? resultToComparisonSide(recovered.result, given, `run ${recovered.result.id}`)
-    : findSide(given, runs);
+    : findComparisonSide(given, runs);
 }
 
 /**
@@ -151,14 +157,14 @@ function findSweepIntervals({ scenarios }: ComparisonSide, chosen: readonly stri
 
 /** Runs the scenarios if the side is a commit or the working tree. A saved result is returned unchanged. */
 async function measureSide(
-  side: ComparisonSide | Version,
-  both: readonly (ComparisonSide | Version)[],
+  side: ComparisonSide | CodeVersion,
+  both: readonly (ComparisonSide | CodeVersion)[],
   { scenarios, projects, suite, detectors, seed, trials, interval, observe }: z.output<typeof optionsSchema>,
   { signal, log }: CompareOptions,
 ): Promise<ComparisonSide> {
-  if (!isVersion(side)) return side;
+  if (!isCodeVersion(side)) return side;
   const baseline = both.find(
-    (other): other is ComparisonSide => !isVersion(other) && other.what.startsWith('baseline'),
+    (other): other is ComparisonSide => !isCodeVersion(other) && other.what.startsWith('baseline'),
   );
   const scenarioNames = scenarios ?? (baseline && [...new Set(baseline.scenarios.map(stripSweepSuffix))]);
   const inProjects = scenarioNames === undefined && suite === undefined ? projects : undefined;
@@ -168,7 +174,7 @@ async function measureSide(
     : suite === undefined
       ? chosen.join(' and ')
       : `the suite ${suite}`;
-  log?.(`running ${description} in ${titleOf(side)}`);
+  log?.(`running ${description} in ${describeCodeVersion(side)}`);
   const observed = observe ?? (trials === undefined ? HOUR : undefined);
   const flags = Object.entries({
     suite,
@@ -177,7 +183,7 @@ async function measureSide(
     interval: interval ? formatIntervals(interval) : baseline && findSweepIntervals(baseline, chosen),
     observe: observed && formatDurationExact(observed),
   });
-  return runVersion(
+  return runCodeVersion(
     side,
     {
       scenarios: chosen,

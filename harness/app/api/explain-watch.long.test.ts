@@ -15,7 +15,7 @@ import { readWeek } from '../../judge/watch/letter/week.ts';
 import type { WatchEvent } from '../../judge/watch/peer.ts';
 import { joinParts, RecordingParts, readParts } from '../../trace/parts.ts';
 import { withoutPauses } from '../../trace/without-pauses.ts';
-import { explainRecording } from './explain.ts';
+import { explainTrace } from './explain.ts';
 
 /** More find rarer faults: `FLATLINE_SEEDS=100 npx vitest run explain-watch`. */
 const SEEDS = Number(process.env.FLATLINE_SEEDS ?? 3);
@@ -29,7 +29,7 @@ const LETTERS: Record<string, string> = {
   gone: 'g',
 };
 
-const explain = (recording: string, options = {}) => explainRecording([recording], { ...options, recording });
+const explain = (recording: string, options = {}) => explainTrace([recording], { ...options, recording });
 const count = (events: readonly WatchEvent[], what: string) =>
   events.filter((event) => event.what === what).length;
 const sum = <T>(all: readonly T[], of: (item: T) => number) =>

@@ -10,11 +10,11 @@ import { observationOf, steady, traceOf, writeTrace } from '../../dev/testing/tr
 import { watchSession } from '../../dev/testing/watch-session.ts';
 import type { Explanation } from '../../judge/explain/explain.ts';
 import { appendEvents } from '../../judge/watch/events.ts';
-import { explainRecording, recordingNamed } from './explain.ts';
+import { explainTrace, findTracePaths } from './explain.ts';
 
-type Options = Omit<Parameters<typeof explainRecording>[1], 'recording'>;
+type Options = Omit<Parameters<typeof explainTrace>[1], 'recording'>;
 
-const explain = (path: string, options: Options) => explainRecording([path], { ...options, recording: path });
+const explain = (path: string, options: Options) => explainTrace([path], { ...options, recording: path });
 const write = (name: Parameters<typeof writeIncident>[1], watched = false) =>
   writeIncident(temporaryFolder(), name, watched);
 
@@ -112,9 +112,9 @@ test('a recording that does not exist is no detector', async () => {
 
 test('what is no recording is left to others', () => {
   const folder = temporaryFolder();
-  expect(recordingNamed('phi', join(folder, '.flatline'))).toBeUndefined();
+  expect(findTracePaths('phi', join(folder, '.flatline'))).toBeUndefined();
   writeIncident(folder, 'observer-pause');
-  expect(recordingNamed(folder, '.flatline')).toEqual([folder]);
+  expect(findTracePaths(folder, '.flatline')).toEqual([folder]);
 });
 
 test('a run brings its own settings, and its report names the command for each false positive', async () => {
@@ -185,7 +185,7 @@ function writeWatch(
 }
 
 const explainWatch = (folder: string, options: Options = {}) =>
-  explainRecording(recordingNamed(folder, '.flatline')!, { ...options, recording: folder });
+  explainTrace(findTracePaths(folder, '.flatline')!, { ...options, recording: folder });
 
 /** Numbers 50 to 59 are missing. */
 const interrupted = steady(100, 100, (seq) => (seq >= 50 && seq < 60 ? null : 1));

@@ -3,7 +3,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
-import { isRunning } from '../../base/util/host.ts';
+import { isProcessRunning } from '../../base/util/host.ts';
 import { spawnFlatline } from '../../dev/testing/cli.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { readOutageMeasurement } from '../../judge/outage/read.ts';
@@ -96,7 +96,7 @@ test('heals the cluster when it is stopped, and leaves no process', async () => 
   expect(asked).toEqual(['/before', '/break', '/heal']);
   const pid = Number(readFileSync(file, 'utf8'));
   // whoever takes in orphans may need a moment
-  await expect.poll(() => isRunning(pid), { timeout: 10_000 }).toBe(false);
+  await expect.poll(() => isProcessRunning(pid), { timeout: 10_000 }).toBe(false);
 });
 
 test('heals the cluster when flatline is killed, after the command that breaks it has ended', async () => {

@@ -3,7 +3,7 @@ import { basename } from 'node:path';
 import type { RunEvent } from '../../../reports/jsonl.ts';
 import { type Progress, silentProgress, type TrialProgressInfo } from '../../base/progress.ts';
 
-export function eventProgress(emit: ((event: RunEvent) => void) | undefined): Progress {
+export function createProgressEmitter(emit: ((event: RunEvent) => void) | undefined): Progress {
   if (!emit) return silentProgress;
   let run = '';
   const trialFields = ({ scenario, trialIndex, trialCount }: TrialProgressInfo) => ({

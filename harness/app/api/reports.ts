@@ -3,10 +3,10 @@ import type { RenderOptions } from '../../../reports/define.ts';
 import type { UsableReporter } from '../../../reports/index.ts';
 import type { Report } from '../../../reports/model.ts';
 import { OVERHEAD_CSV_FILE, OVERHEAD_JSON_FILE } from '../../base/measured.ts';
-import { messageWithPlace } from '../../base/util/error-place.ts';
+import { messageWithSourceLocation } from '../../base/util/error-place.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { writeFiles } from '../../base/util/files.ts';
-import { checkHeap } from '../../base/util/memory.ts';
+import { writeFilesAtomically } from '../../base/util/files.ts';
+import { assertHeapAvailable } from '../../base/util/memory.ts';
 import { isNeeded, rememberReports } from '../../trace/run-folder.ts';
 
 export interface SavedReports {
@@ -40,7 +40,7 @@ export async function saveReports(
   let unwritten: FlatlineError | undefined;
   const write = (files: Readonly<Record<string, string | Uint8Array>>): void => {
     try {
-      if (!unwritten) paths.push(...writeFiles(folder, files));
+      if (!unwritten) paths.push(...writeFilesAtomically(folder, files));
     } catch (error) {
       if (!(error instanceof FlatlineError)) throw error;
       unwritten = error;
@@ -49,7 +49,7 @@ export async function saveReports(
   // If a custom reporter writes a file with the name of an overhead report, the custom file takes precedence.
   const customFileNames: string[] = [];
   for (const { render, own } of reporters) {
-    checkHeap();
+    assertHeapAvailable();
     try {
       const returned = await render(report, options);
       if (own !== undefined) rejectInvalidOutput(returned, own);
@@ -68,7 +68,7 @@ export async function saveReports(
       failure ??=
         error instanceof FlatlineError
           ? error
-          : new FlatlineError('reporter-failed', `the reporter threw: ${messageWithPlace(error)}`, {
+          : new FlatlineError('reporter-failed', `the reporter threw: ${messageWithSourceLocation(error)}`, {
               where: own,
               fix: 'the run is saved, so fix the reporter and then run flatline report',
             });

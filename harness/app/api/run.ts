@@ -7,7 +7,7 @@ import { runReport } from '../../../reports/sections/run.ts';
 import type { Ms } from '../../base/model.ts';
 import type { InconclusivePolicy, Result } from '../../base/result.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { moduleSource } from '../../base/util/source-file.ts';
+import { createModuleSource } from '../../base/util/source-file.ts';
 import { wantedSystems } from '../../judge/candidates/products.ts';
 import { type DetectorInput, parseDetectors } from '../../judge/candidates/resolve.ts';
 import { thresholdsSchema } from '../../judge/scoring/checks/thresholds.ts';
@@ -16,14 +16,14 @@ import { describeLengthenedCrashes } from '../../run/scenario/at-interval.ts';
 import { collectSettingsWarnings } from '../../run/scenario/load.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
 import { checkRunName, finishRun } from '../../trace/run-folder.ts';
-import { policy, runOptions } from '../config/run-options.ts';
+import { inconclusivePolicySchema, runOptionDefinitions } from '../config/run-options.ts';
 import { planRun } from '../config/select.ts';
-import { any, readOptions } from './options.ts';
-import { eventProgress } from './progress.ts';
+import { anyValueSchema, parseApiOptions } from './options.ts';
+import { createProgressEmitter } from './progress.ts';
 import { saveReports } from './reports.ts';
-import { labelsFor, RunResult } from './result.ts';
-import { removeFolder, temporaryFolder } from './temporary.ts';
-import { withWorkers } from './workers.ts';
+import { RunResult, resolveRowLabels } from './result.ts';
+import { createTemporaryFolder, removeTemporaryFolder } from './temporary.ts';
+import { withRemoteWorkers } from './workers.ts';
 
 /** The options of `run()`. Most of them match a flag of `flatline run`. */
 export interface RunOptions {
@@ -109,29 +109,29 @@ export interface RunOptions {
 }
 
 const sharedOptionSchemas = Object.fromEntries(
-  Object.entries(runOptions).map(([name, { code }]) => [name, code]),
+  Object.entries(runOptionDefinitions).map(([name, { code }]) => [name, code]),
 ) as {
-  [Name in keyof typeof runOptions]: (typeof runOptions)[Name]['code'];
+  [Name in keyof typeof runOptionDefinitions]: (typeof runOptionDefinitions)[Name]['code'];
 };
 
 /** Validates the options of `run()`. Exported so that a test can check its type against `RunOptions`. */
-export const optionsSchema = z
+export const runOptionsSchema = z
   .strictObject({
-    scenario: any,
+    scenario: anyValueSchema,
     ...sharedOptionSchemas,
     thresholds: thresholdsSchema,
-    inconclusive: policy,
+    inconclusive: inconclusivePolicySchema,
     out: z.string().min(1),
     name: z.string(),
-    reporters: z.array(any),
-    onProgress: any,
-    log: any,
-    signal: any,
+    reporters: z.array(anyValueSchema),
+    onProgress: anyValueSchema,
+    log: anyValueSchema,
+    signal: anyValueSchema,
   })
   .partial();
 
-export async function run(options: RunOptions): Promise<RunResult> {
-  const parsed = readOptions('run()', optionsSchema, options);
+export async function runScenarios(options: RunOptions): Promise<RunResult> {
+  const parsed = parseApiOptions('run()', runOptionsSchema, options);
   const { simulate, thresholds, inconclusive = 'fail', out, name } = parsed;
   const { scenario = [], reporters = ['html', 'csv', 'markdown'], onProgress, log, signal } = options;
   if (typeof simulate === 'number' && parsed.observe !== undefined)
@@ -143,7 +143,7 @@ export async function run(options: RunOptions): Promise<RunResult> {
   if (out !== undefined && name !== undefined) checkRunName(name, out);
   const loadedReporters = await findReporters(['json', ...(out === undefined ? [] : reporters)]);
   const detectors = parsed.detectors && parseDetectors(parsed.detectors, process.cwd(), 'run(), detectors');
-  const source = moduleSource('run()', options, 'invalid-value');
+  const source = createModuleSource('run()', options, 'invalid-value');
   const selected = await planRun(undefined, {
     ...parsed,
     named: Array.isArray(scenario) ? scenario : [scenario],
@@ -168,10 +168,10 @@ export async function run(options: RunOptions): Promise<RunResult> {
       callbackFailure.abort(error);
     }
   };
-  const folder = out ?? temporaryFolder();
+  const folder = out ?? createTemporaryFolder();
   try {
     const say = log ?? (() => undefined);
-    const outcome = await withWorkers(
+    const outcome = await withRemoteWorkers(
       { address: parsed.workers, where: 'run(), workers', scenarios: selected.scenarios, stop, say },
       (workers) =>
         runPlanned({
@@ -183,7 +183,7 @@ export async function run(options: RunOptions): Promise<RunResult> {
           name,
           stop,
           unsaved: out === undefined,
-          progress: { ...eventProgress(emit), ...(log && { log }) },
+          progress: { ...createProgressEmitter(emit), ...(log && { log }) },
         }),
     );
     const { result, measured, run: saved, failure } = outcome;
@@ -196,13 +196,13 @@ export async function run(options: RunOptions): Promise<RunResult> {
     stop.throwIfAborted();
     const problem = failure ?? reports?.failure;
     if (problem) throw problem;
-    const labels = await labelsFor(selected.scenarios, parsed.detectors ?? [], detectors);
+    const labels = await resolveRowLabels(selected.scenarios, parsed.detectors ?? [], detectors);
     // Without `out`, the directory is deleted, so drop the `report` command that refers to it.
     const { report: _, ...unsaved } = result;
     return out === undefined
       ? new RunResult(unsaved, labels, undefined, measured)
       : new RunResult(result, labels, saved.folder, measured);
   } finally {
-    if (out === undefined) removeFolder(folder);
+    if (out === undefined) removeTemporaryFolder(folder);
   }
 }

@@ -13,7 +13,7 @@ import type { AnswerResult } from '../../judge/tuning/result.ts';
 import { settingsAround, settingsOfSystem, type WatchedSettings } from '../../judge/watch/settings.ts';
 import type { About } from '../../trace/trace.ts';
 
-export interface SettingFlags extends UnreadInputOptions {
+export interface CurrentConfigurationFlags extends UnreadInputOptions {
   /** The name or path of a system, in the same syntax as the `system` option of `tune()`. */
   readonly system?: string | undefined;
   readonly settings?: string | undefined;
@@ -25,7 +25,7 @@ export interface SettingFlags extends UnreadInputOptions {
   readonly interval?: Ms | undefined;
 }
 
-export interface SettingInUse {
+export interface ResolvedCurrentConfiguration {
   /** The heartbeat interval. */
   readonly interval: Ms;
   /** True if the user gave no heartbeat interval, so the configuration applies to any interval. */
@@ -41,7 +41,7 @@ export interface SettingInUse {
 const DEFAULT_INTERVAL_MS: Ms = 1000;
 
 /** Loads the configuration that the flags describe. Exactly one of `system` and `detector` must be set. */
-export async function settingInUse({
+export async function resolveCurrentConfiguration({
   system: systemSpec,
   settings: file,
   values,
@@ -49,7 +49,7 @@ export async function settingInUse({
   interval,
   ignoreUnread,
   useDefaults,
-}: SettingFlags): Promise<SettingInUse> {
+}: CurrentConfigurationFlags): Promise<ResolvedCurrentConfiguration> {
   if ((systemSpec === undefined) === (detector === undefined))
     throw new FlatlineError(
       systemSpec === undefined ? 'missing-value' : 'conflicting-options',
@@ -111,7 +111,7 @@ async function loadCurrentSystem(
   file: string | undefined,
   values: Values | undefined,
   reading: UnreadInputOptions,
-): Promise<SystemInUse & Pick<SettingInUse, 'settingsFile'>> {
+): Promise<SystemInUse & Pick<ResolvedCurrentConfiguration, 'settingsFile'>> {
   if (values === undefined) return systemToday(systemSpec, file, { reading });
   const { name, system } = await loadSystem(systemSpec, process.cwd());
   return { name, system, today: { ...defaultsOf(system), ...values } };
@@ -121,7 +121,10 @@ async function loadCurrentSystem(
  * Returns the flags unchanged if they name a configuration. Otherwise, fills in the configuration that the
  * watch stored in the trace.
  */
-export function settingOfRecording<T extends SettingFlags>(flags: T, { setting }: Pick<About, 'setting'>): T {
+export function withRecordedConfiguration<T extends CurrentConfigurationFlags>(
+  flags: T,
+  { setting }: Pick<About, 'setting'>,
+): T {
   const isGiven = [flags.system, flags.settings, flags.detector].some((flag) => flag !== undefined);
   const { interval } = flags;
   return isGiven ? flags : { ...flags, ...setting, ...(interval !== undefined && { interval }) };

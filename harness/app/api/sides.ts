@@ -5,9 +5,9 @@ import { dirname, extname, join, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa, execaSync } from 'execa';
 import type { Result } from '../../base/result.ts';
-import { EXIT, FlatlineError } from '../../base/util/errors.ts';
-import { shellQuoted } from '../../base/util/escape.ts';
-import { makeFolder } from '../../base/util/files.ts';
+import { EXIT_CODES, FlatlineError } from '../../base/util/errors.ts';
+import { quoteShellArgument } from '../../base/util/escape.ts';
+import { ensureFolder } from '../../base/util/files.ts';
 import { packageRoot } from '../../base/util/host.ts';
 import { parseDetector } from '../../judge/candidates/parse.ts';
 import { namesFile } from '../../judge/candidates/resolve.ts';
@@ -19,7 +19,7 @@ import { isScenarioPath } from '../../run/scenario/find.ts';
 import { findResult } from '../../trace/run-folder.ts';
 
 /** A commit or the working tree, on which `flatline run` must run to produce a result. */
-export interface Version {
+export interface CodeVersion {
   /** The name that the user typed, such as `main` or `.`. */
   readonly name: string;
   /** The commit hash, or undefined for the working tree. */
@@ -28,7 +28,7 @@ export interface Version {
   readonly root: string;
 }
 
-export function isVersion(side: ComparisonSide | Version): side is Version {
+export function isCodeVersion(side: ComparisonSide | CodeVersion): side is CodeVersion {
   return 'root' in side;
 }
 
@@ -36,7 +36,7 @@ export function isVersion(side: ComparisonSide | Version): side is Version {
  * Resolves a name to a baseline, a saved run, a commit or the working tree. Runs nothing, so a mistyped name
  * fails immediately.
  */
-export async function findSide(name: string, out: string): Promise<ComparisonSide | Version> {
+export async function findComparisonSide(name: string, out: string): Promise<ComparisonSide | CodeVersion> {
   const repository = await repositoryRoot();
   if (name === '.') return { name, root: repository ?? realpathSync('.') };
   if (statSync(name, { throwIfNoEntry: false })?.isFile() && isBaselineFile(name))
@@ -57,7 +57,7 @@ export async function findSide(name: string, out: string): Promise<ComparisonSid
 }
 
 /** The arguments for `flatline run`, which are identical for both sides of a comparison. */
-export interface RunArguments {
+export interface VersionRunArguments {
   readonly scenarios: readonly string[];
   readonly detectors: readonly string[];
   readonly flags: readonly string[];
@@ -66,9 +66,9 @@ export interface RunArguments {
 }
 
 /** Runs the scenarios on a code version: the working tree in place, or a commit in a temporary checkout. */
-export async function runVersion(
-  version: Version,
-  args: RunArguments,
+export async function runCodeVersion(
+  version: CodeVersion,
+  args: VersionRunArguments,
   stop: AbortSignal,
 ): Promise<ComparisonSide> {
   const { name, commit, root } = version;
@@ -85,18 +85,18 @@ export async function runVersion(
     if (commit) await checkOut(version, checkout, stop);
     const out = join(temporary, 'out');
     await runFlatline(version, commit ? checkout : root, out, args, stop);
-    return resultToComparisonSide(readNewResult(version, out), name, titleOf(version));
+    return resultToComparisonSide(readNewResult(version, out), name, describeCodeVersion(version));
   } finally {
     process.off('exit', remove);
     remove();
   }
 }
 
-export function titleOf({ commit }: Version): string {
+export function describeCodeVersion({ commit }: CodeVersion): string {
   return commit ? `commit ${commit.slice(0, 10)}` : 'the working tree';
 }
 
-async function checkOut({ commit, root }: Version, checkout: string, stop: AbortSignal): Promise<void> {
+async function checkOut({ commit, root }: CodeVersion, checkout: string, stop: AbortSignal): Promise<void> {
   const { failed, stderr } = await git(root, 'worktree', 'add', '--detach', '--quiet', checkout, commit!);
   stop.throwIfAborted();
   if (failed)
@@ -108,7 +108,7 @@ async function checkOut({ commit, root }: Version, checkout: string, stop: Abort
     const installed = join(folder, 'node_modules');
     const link = join(target, 'node_modules');
     if (existsSync(installed) && !existsSync(link)) {
-      makeFolder(target);
+      ensureFolder(target);
       symlinkSync(installed, link, 'junction');
     }
     if (folder === root) return;
@@ -117,21 +117,21 @@ async function checkOut({ commit, root }: Version, checkout: string, stop: Abort
 
 /** The exit codes with which `flatline run` has produced a result, whether or not its checks passed. */
 const EXIT_CODES_WITH_RESULT: readonly (number | undefined)[] = [
-  EXIT.ok,
-  EXIT.failed,
-  EXIT.inconclusive,
-  EXIT.invalid,
+  EXIT_CODES.ok,
+  EXIT_CODES.failed,
+  EXIT_CODES.inconclusive,
+  EXIT_CODES.invalid,
 ];
 
 async function runFlatline(
-  version: Version,
+  version: CodeVersion,
   checkout: string,
   out: string,
-  args: RunArguments,
+  args: VersionRunArguments,
   stop: AbortSignal,
 ): Promise<void> {
   const cwd = join(checkout, relative(version.root, realpathSync('.')));
-  makeFolder(cwd);
+  ensureFolder(cwd);
   requirePathsExist(version, cwd, args);
   const command = [
     'run',
@@ -165,21 +165,25 @@ async function runFlatline(
   stop.throwIfAborted();
   if (EXIT_CODES_WITH_RESULT.includes(exitCode)) return;
   const message = extractErrorMessage(stderr, checkout, out) || `exit code ${exitCode}`;
-  throw new FlatlineError('command-failed', `flatline run failed in ${titleOf(version)}: ${message}`, {
-    where: ['flatline', ...command].map(shellQuoted).join(' '),
-  });
+  throw new FlatlineError(
+    'command-failed',
+    `flatline run failed in ${describeCodeVersion(version)}: ${message}`,
+    {
+      where: ['flatline', ...command].map(quoteShellArgument).join(' '),
+    },
+  );
 }
 
 /**
  * Reads the result that a code version produced. In flatline's own repository, an older commit may write a
  * format that this version cannot read.
  */
-function readNewResult(version: Version, out: string): Result {
+function readNewResult(version: CodeVersion, out: string): Result {
   try {
     return readStoredResult('latest', out).result;
   } catch (error) {
     if (!(error instanceof FlatlineError)) throw error;
-    const what = `cannot read the result of ${titleOf(version)}: ${error.message}`;
+    const what = `cannot read the result of ${describeCodeVersion(version)}: ${error.message}`;
     throw new FlatlineError('not-comparable', what, { fix: 'use a later commit' });
   }
 }
@@ -200,12 +204,16 @@ function flatlineEntryArguments(checkout: string, root: string): string[] {
   return installed.endsWith('.ts') ? ['--conditions=flatline-source', installed] : [installed];
 }
 
-function requirePathsExist(version: Version, cwd: string, { scenarios, detectors }: RunArguments): void {
+function requirePathsExist(
+  version: CodeVersion,
+  cwd: string,
+  { scenarios, detectors }: VersionRunArguments,
+): void {
   const files = detectors.map((detector) => parseDetector(detector).use).filter(namesFile);
   for (const path of [...scenarios.filter(isScenarioPath), ...files]) {
     if (existsSync(resolve(cwd, path))) continue;
     const here = resolve(path);
-    throw new FlatlineError('file-not-found', `${path} does not exist in ${titleOf(version)}`, {
+    throw new FlatlineError('file-not-found', `${path} does not exist in ${describeCodeVersion(version)}`, {
       fix:
         version.commit && existsSync(here)
           ? `to use the working tree’s file on both sides, give its absolute path: ${here}`

@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { historyReport } from '../../../reports/sections/system-log.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { readLogs } from './system-log.ts';
+import { analyzeSystemLogs } from './system-log.ts';
 
 async function read(system: string, lines: readonly string[], { ignoreUnread = false, settings = '' } = {}) {
   const folder = temporaryFolder();
@@ -13,7 +13,7 @@ async function read(system: string, lines: readonly string[], { ignoreUnread = f
   const settingsPath = join(folder, 'consumer.properties');
   writeFileSync(path, `${lines.join('\n')}\n`);
   writeFileSync(settingsPath, settings);
-  const { history } = await readLogs({
+  const { history } = await analyzeSystemLogs({
     logs: [path],
     system,
     settings: settings === '' ? undefined : settingsPath,

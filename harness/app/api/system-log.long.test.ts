@@ -2,7 +2,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { readLogs } from './system-log.ts';
+import { analyzeSystemLogs } from './system-log.ts';
 
 /** Extracts of logs as people post them, which stay outside. */
 const FOLDER = join(import.meta.dirname, '../../../../shared/reference/inputs/logs');
@@ -89,7 +89,7 @@ const LOGS: Readonly<Record<string, Expected>> = {
 };
 
 const read = (path: string, system: string) =>
-  readLogs({
+  analyzeSystemLogs({
     logs: [path],
     system,
     signal: new AbortController().signal,

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { readTrace } from '../../trace/read.ts';
-import { readLogs } from './system-log.ts';
+import { analyzeSystemLogs } from './system-log.ts';
 
 const DAY = 86_400_000;
 /** A time without a fraction can be this much later, and a suspicion is taken to be as long as it can have been. */
@@ -14,7 +14,7 @@ function read(system: string, text: string) {
   const folder = temporaryFolder();
   const path = join(folder, 'node.log');
   writeFileSync(path, text);
-  return readLogs({
+  return analyzeSystemLogs({
     logs: [path],
     system,
     signal: new AbortController().signal,

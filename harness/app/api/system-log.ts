@@ -4,9 +4,9 @@ import { basename, dirname } from 'node:path';
 import type { Ms } from '../../base/model.ts';
 import type { UnreadInputOptions } from '../../base/unread.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { makeFolder } from '../../base/util/files.ts';
+import { ensureFolder } from '../../base/util/files.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
-import { version } from '../../base/util/host.ts';
+import { flatlineVersion } from '../../base/util/host.ts';
 import { timeoutInForce } from '../../catalogue/systems/logs/bounds.ts';
 import { conversionOf, LogHeartbeats } from '../../catalogue/systems/logs/heartbeats.ts';
 import { readSystemLog, type SystemLogEvents, systemsWriting } from '../../catalogue/systems/logs/read.ts';
@@ -22,7 +22,7 @@ import { Rows, writeRows } from '../../trace/import/rows.ts';
 import { nominalInterval } from '../../trace/import/schedule.ts';
 import { ScratchFile } from '../../trace/import/scratch.ts';
 
-export interface LogOptions {
+export interface ReadSystemLogsOptions {
   /** The log files, optionally gzipped. They must come from one node, unless they contain heartbeats. */
   readonly logs: readonly string[];
   /** The name or path of the system, in the same syntax as the `system` option of `tune()`. */
@@ -35,12 +35,19 @@ export interface LogOptions {
 }
 
 /** Extracts the history of suspicions from the logs. If they record every heartbeat, also writes a trace. */
-export async function readLogs({ logs, system: systemSpec, settings, reading, signal, out }: LogOptions) {
+export async function analyzeSystemLogs({
+  logs,
+  system: systemSpec,
+  settings,
+  reading,
+  signal,
+  out,
+}: ReadSystemLogsOptions) {
   const current = await systemToday(systemSpec, settings, { reading });
   const open = async function* () {
     for (const path of logs) yield await openLog(logFile(path), path, signal);
   };
-  makeFolder(dirname(out));
+  ensureFolder(dirname(out));
   const scratch = new ScratchFile(`${out}.scratch`);
   try {
     const rows = new Rows(scratch);
@@ -69,7 +76,7 @@ export async function readLogs({ logs, system: systemSpec, settings, reading, si
  * Infers the system if the user did not name it: either the only system in the settings file, or the system
  * whose log format matches. Returns undefined if neither identifies a system, and throws if several match.
  */
-export async function systemOfLogs(
+export async function inferSystemFromLogs(
   logs: readonly string[],
   settings: string | undefined,
   signal: AbortSignal,
@@ -205,7 +212,7 @@ function buildHistory(log: SystemLogEvents, logs: readonly string[], current: Cu
   const contradicted = (settingsFile?.set ?? []).filter((key) => today[key] !== configured[key]);
   return {
     schema: HISTORY_SCHEMA,
-    flatline: version(),
+    flatline: flatlineVersion(),
     system: name,
     title: system.title,
     logs,
@@ -237,7 +244,7 @@ function buildHistory(log: SystemLogEvents, logs: readonly string[], current: Cu
  * Returns whether the path could be a log: either a pipe, or a file that does not start with the trace
  * signature.
  */
-export function isLog(path: string): boolean {
+export function isLogInput(path: string): boolean {
   const stats = statSync(path, { throwIfNoEntry: false });
   if (!stats?.isFile()) return stats?.isFIFO() ?? false;
   const start = Buffer.alloc(SIGNATURE.length - 1);
@@ -254,8 +261,8 @@ export function isLog(path: string): boolean {
  * Returns the names of the systems whose log format matches the file. The list is empty if the file is not a
  * log or matches no system.
  */
-export async function systemsThatWrote(path: string): Promise<string[]> {
-  if (!isLog(path)) return [];
+export async function listSystemsMatchingLog(path: string): Promise<string[]> {
+  if (!isLogInput(path)) return [];
   try {
     return await systemsWriting(await openLog(logFile(path), path, new AbortController().signal));
   } catch {

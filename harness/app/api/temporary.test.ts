@@ -2,7 +2,7 @@ import { chmodSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { temporaryFolder as testFolder } from '../../dev/testing/projects.ts';
-import { removeFolder, temporaryFolder } from './temporary.ts';
+import { createTemporaryFolder, removeTemporaryFolder } from './temporary.ts';
 
 /** Some number that no process has. */
 const KILLED = '999999999';
@@ -11,9 +11,9 @@ function shared() {
   const folder = testFolder();
   vi.stubEnv('TMPDIR', folder);
   onTestFinished(() => void vi.unstubAllEnvs());
-  const own = temporaryFolder();
+  const own = createTemporaryFolder();
   const killed = join(folder, basename(own).replace(`-${process.pid}-`, `-${KILLED}-`));
-  removeFolder(own);
+  removeTemporaryFolder(own);
   return { folder, killed };
 }
 
@@ -22,9 +22,9 @@ test('removes what a killed process has left, but nothing of other containers', 
   const elsewhere = `flatline-run-pid1-${KILLED}-abc`;
   mkdirSync(killed);
   mkdirSync(join(folder, elsewhere));
-  const own = temporaryFolder();
+  const own = createTemporaryFolder();
   expect(readdirSync(folder).sort()).toEqual([basename(own), elsewhere].sort());
-  removeFolder(own);
+  removeTemporaryFolder(own);
 });
 
 test.skipIf(process.getuid?.() !== 0)('leaves alone what belongs to another user', () => {
@@ -34,7 +34,7 @@ test.skipIf(process.getuid?.() !== 0)('leaves alone what belongs to another user
   chmodSync(folder, 0o1777);
   process.seteuid!(65_534);
   try {
-    removeFolder(temporaryFolder());
+    removeTemporaryFolder(createTemporaryFolder());
   } finally {
     process.seteuid!(0);
   }

@@ -1,15 +1,15 @@
 import { mkdtempSync, readdirSync, readlinkSync, rmSync } from 'node:fs';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { isRunning } from '../../base/util/host.ts';
+import { isProcessRunning } from '../../base/util/host.ts';
 
 const folders = new Set<string>();
 
 /**
  * Creates a temporary directory for a run or a worker that saves no output. The directory is deleted by
- * `removeFolder`, or when the process exits.
+ * `removeTemporaryFolder`, or when the process exits.
  */
-export function temporaryFolder(): string {
+export function createTemporaryFolder(): string {
   if (folders.size === 0) process.once('exit', removeAll);
   removeLeftovers();
   const folder = mkdtempSync(join(tmpdir(), `${folderPrefix()}${process.pid}-`));
@@ -17,7 +17,7 @@ export function temporaryFolder(): string {
   return folder;
 }
 
-export function removeFolder(folder: string): void {
+export function removeTemporaryFolder(folder: string): void {
   rmSync(folder, { recursive: true, force: true });
   folders.delete(folder);
   if (folders.size === 0) process.off('exit', removeAll);
@@ -46,7 +46,7 @@ function removeLeftovers(): void {
   const prefix = folderPrefix();
   for (const name of readdirSync(tmpdir())) {
     const pid = name.startsWith(prefix) ? Number.parseInt(name.slice(prefix.length), 10) : 0;
-    if (!(pid > 0) || isRunning(pid)) continue;
+    if (!(pid > 0) || isProcessRunning(pid)) continue;
     try {
       rmSync(join(tmpdir(), name), { recursive: true, force: true });
     } catch {

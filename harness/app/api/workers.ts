@@ -1,7 +1,7 @@
 /** Connects API calls and commands to workers on other machines. */
 import type { PlannedScenario } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { queueAddress } from '../../base/workers/address.ts';
+import { parseQueueAddress } from '../../base/workers/address.ts';
 import type { RemoteWorkers } from '../../base/workers/work.ts';
 
 interface WorkersRequest {
@@ -21,7 +21,7 @@ interface WorkersRequest {
  * Opens the work queue, calls `work` with the remote workers, and closes the queue afterwards. Without an
  * address, `work` receives undefined.
  */
-export async function withWorkers<T>(
+export async function withRemoteWorkers<T>(
   { address, scenarios, ...options }: WorkersRequest,
   work: (workers: RemoteWorkers | undefined) => Promise<T>,
 ): Promise<T> {
@@ -32,7 +32,7 @@ export async function withWorkers<T>(
       'workers only run simulations, but none of the selected scenarios is simulated',
       { where: options.where, fix: 'simulate the scenarios, or run without workers' },
     );
-  const parsedAddress = queueAddress(address, process.env, options.where);
+  const parsedAddress = parseQueueAddress(address, process.env, options.where);
   const { WorkQueue } = await import('../../base/workers/queue.ts');
   const workers = await WorkQueue.open({ ...options, address: parsedAddress });
   try {

@@ -5,7 +5,7 @@ import { formatDuration } from '../../base/util/format-time.ts';
 import { pluralize } from '../../base/util/text.ts';
 import { formatPercent } from '../../base/util/units.ts';
 import type { TippingPoint } from '../api/cliff.ts';
-import { runOptions } from '../config/run-options.ts';
+import { runOptionDefinitions } from '../config/run-options.ts';
 import { duration, wholeNumber } from './options.ts';
 import { interruptible, type Terminal } from './terminal.ts';
 
@@ -23,8 +23,8 @@ export function cliffCommand(terminal: Terminal) {
         'delay',
       ] as const),
     )
-    .option(...runOptions.detectors.flag)
-    .addOption(new Option(...runOptions.system.flag).conflicts(['detector', 'simulate']))
+    .option(...runOptionDefinitions.detectors.flag)
+    .addOption(new Option(...runOptionDefinitions.system.flag).conflicts(['detector', 'simulate']))
     .option('--simulate', 'simulate the trials instead of starting live processes')
     .addOption(durationOption('--step <time>', 'precision of the result', 100))
     .addOption(durationOption('--up-to <time>', 'longest pause or delay to try', 10_000))

@@ -4,10 +4,10 @@ import { detectors } from '../../../detectors/index.ts';
 import { detectorWrappers } from '../../../detectors/wrappers/index.ts';
 import { dropFamilyIfWrapped } from '../../base/detector.ts';
 import type { Candidate, Ms } from '../../base/model.ts';
-import { EXIT, FlatlineError } from '../../base/util/errors.ts';
-import { printable } from '../../base/util/escape.ts';
-import { createFiles } from '../../base/util/files.ts';
-import { commandLine, packageRoot } from '../../base/util/host.ts';
+import { EXIT_CODES, FlatlineError } from '../../base/util/errors.ts';
+import { escapeForTerminal } from '../../base/util/escape.ts';
+import { createNewFiles } from '../../base/util/files.ts';
+import { flatlineCommandPrefix, packageRoot } from '../../base/util/host.ts';
 import { clausesOf } from '../../judge/candidates/contract/index.ts';
 import { type ClauseVerdict, tallyOf, verdictOn } from '../../judge/candidates/contract/verdicts.ts';
 import { isProgram } from '../../judge/candidates/kinds.ts';
@@ -53,7 +53,7 @@ function checkCommand(terminal: Terminal) {
         terminal.print(
           `${results.length - broken.length} of ${results.length} detectors follow the contract`,
         );
-      if (broken.length > 0) terminal.exitCode = EXIT.failed;
+      if (broken.length > 0) terminal.exitCode = EXIT_CODES.failed;
     });
 }
 
@@ -86,7 +86,7 @@ function formatVerdicts(
     ...(broken ? [`      ${broken.what}`] : []),
     ...(broken?.fix ? [`      fix: ${broken.fix}`] : []),
   ]);
-  return printable([tallyOf(label, clauses), ...lines].join('\n'));
+  return escapeForTerminal([tallyOf(label, clauses), ...lines].join('\n'));
 }
 
 function newCommand(terminal: Terminal) {
@@ -110,16 +110,16 @@ function newCommand(terminal: Terminal) {
       const templateFiles = detectorFiles(name);
       const files =
         resolve(out) === join(packageRoot(), 'detectors') ? useBuiltInImports(templateFiles) : templateFiles;
-      createFiles(resolve(out), files);
+      createNewFiles(resolve(out), files);
       const path = pathIn(out, `${name}.ts`);
       const lines = [
         ...Object.keys(files).map((file) => `created ${join(out, file)}`),
         'next:',
-        `  ${commandLine()} detectors check ${path}`,
-        `  ${commandLine()} run crash -d ${path}`,
+        `  ${flatlineCommandPrefix()} detectors check ${path}`,
+        `  ${flatlineCommandPrefix()} run crash -d ${path}`,
         `  npx vitest run ${name}`,
       ];
-      terminal.print(printable(lines.join('\n')));
+      terminal.print(escapeForTerminal(lines.join('\n')));
     });
 }
 

@@ -2,8 +2,8 @@
  * `flatline doctor --system`: checks whether this machine can start a real system, and shows where its
  * programs come from.
  */
-import { EXIT, FlatlineError } from '../../base/util/errors.ts';
-import { guidePath } from '../../base/util/host.ts';
+import { EXIT_CODES, FlatlineError } from '../../base/util/errors.ts';
+import { docsPagePath } from '../../base/util/host.ts';
 import { loadSystem } from '../../catalogue/systems/model/load.ts';
 import { startable } from '../../catalogue/systems/run/shared/startable.ts';
 import type { InstalledProgram, RequiredProgram } from '../../run/cluster/real/install.ts';
@@ -36,7 +36,7 @@ export async function examineSystem(terminal: Terminal, request: SystemRequest):
   if (!system.run)
     throw new FlatlineError('unsupported', `flatline cannot start ${system.title}`, {
       where: 'flag --system',
-      fix: `use its model instead: flatline run crash -d system:${name}\nTo start the real system, write a system definition: see ${guidePath('custom-systems.md')}`,
+      fix: `use its model instead: flatline run crash -d system:${name}\nTo start the real system, write a system definition: see ${docsPagePath('custom-systems.md')}`,
     });
   const statuses: ProgramStatus[] = [];
   for (const wanted of listRequiredPrograms(system, spec.version)) {
@@ -60,7 +60,7 @@ export async function examineSystem(terminal: Terminal, request: SystemRequest):
       ]),
     );
   if (sandbox || statuses.some(({ found }) => found instanceof FlatlineError))
-    terminal.exitCode = EXIT.environment;
+    terminal.exitCode = EXIT_CODES.environment;
 }
 
 function programStatusJson({ needed: { program, version }, found }: ProgramStatus): object {
@@ -84,6 +84,6 @@ function programChecklistItem(
  * Returns an error that is about the environment, such as a missing program, and rethrows any other error.
  */
 function catchEnvironmentError(error: unknown): FlatlineError {
-  if (error instanceof FlatlineError && error.exit === EXIT.environment) return error;
+  if (error instanceof FlatlineError && error.exit === EXIT_CODES.environment) return error;
   throw error;
 }

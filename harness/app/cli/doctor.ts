@@ -1,8 +1,8 @@
 import { Command } from '@commander-js/extra-typings';
-import { EXIT, FlatlineError } from '../../base/util/errors.ts';
-import { printable } from '../../base/util/escape.ts';
+import { EXIT_CODES, FlatlineError } from '../../base/util/errors.ts';
+import { escapeForTerminal } from '../../base/util/escape.ts';
 import { formatRoundedMilliseconds } from '../../base/util/format-time.ts';
-import { machine, version } from '../../base/util/host.ts';
+import { flatlineVersion, getMachineInfo } from '../../base/util/host.ts';
 import type { HostTimingReport, LatencyPercentiles } from '../../run/cluster/live/self-test.ts';
 import type { ToxiproxyLocation } from '../../run/cluster/live/toxiproxy/install.ts';
 import { type CheckedItem, checklist } from './checklist.ts';
@@ -44,12 +44,18 @@ async function examineMachine(terminal: Terminal, json: true | undefined): Promi
   const accuracy = estimateTimingAccuracy(examination);
   if (json) {
     const toxiproxy = found instanceof FlatlineError ? null : { version: TOXIPROXY_VERSION, ...found };
-    const about = { flatline: version(), machine: machine(), toxiproxy, ...examination, ...accuracy };
+    const about = {
+      flatline: flatlineVersion(),
+      machine: getMachineInfo(),
+      toxiproxy,
+      ...examination,
+      ...accuracy,
+    };
     terminal.print(JSON.stringify({ ...about, sandbox: sandboxField(sandbox) }));
   } else terminal.print(formatDoctorReport(TOXIPROXY_VERSION, found, examination, sandboxItem(sandbox)));
   if (!(found instanceof FlatlineError)) return;
   if (!json) terminal.fail(found);
-  terminal.exitCode = EXIT.environment;
+  terminal.exitCode = EXIT_CODES.environment;
 }
 
 async function findToxiproxy(
@@ -71,17 +77,20 @@ function formatDoctorReport(
   examination: HostTimingReport,
   sandbox: CheckedItem,
 ): string {
-  const { cores, cpu, platform, node } = machine();
+  const { cores, cpu, platform, node } = getMachineInfo();
   const { timerLateness, loopLag, loopback, proxied, change, ports } = examination;
   const isToxiproxyMissing = found instanceof FlatlineError;
   const busyHint = 'the machine is busy: stop other programs, or use --jobs 1 or --simulate';
   const items: readonly CheckedItem[] = [
-    { name: 'flatline', text: `${version()} on Node ${node}, ${platform}, ${cores} × ${printable(cpu)}` },
+    {
+      name: 'flatline',
+      text: `${flatlineVersion()} on Node ${node}, ${platform}, ${cores} × ${escapeForTerminal(cpu)}`,
+    },
     {
       name: 'network',
       text: isToxiproxyMissing
         ? `Toxiproxy ${toxiproxyVersion} not found`
-        : `Toxiproxy ${toxiproxyVersion}, found via ${printable(found.origin)}`,
+        : `Toxiproxy ${toxiproxyVersion}, found via ${escapeForTerminal(found.origin)}`,
       problem: isToxiproxyMissing && 'see the error below',
     },
     {

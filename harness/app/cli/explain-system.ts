@@ -1,8 +1,8 @@
 /** `flatline explain <system>`: describes a system's failure detection and its settings. */
 import { detectors } from '../../../detectors/index.ts';
-import { shellQuoted } from '../../base/util/escape.ts';
+import { quoteShellArgument } from '../../base/util/escape.ts';
 import { formatDuration, formatDurationExact } from '../../base/util/format-time.ts';
-import { OPEN_PORT } from '../../base/util/host.ts';
+import { OPEN_PORT_WARNING } from '../../base/util/host.ts';
 import { wrapText } from '../../base/util/text.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 import { defaultsOf, type System, type Values } from '../../catalogue/systems/model/define.ts';
@@ -129,16 +129,16 @@ function formatExampleCommands({
   recording,
   program,
 }: ReturnType<typeof aboutSystem>): string[] {
-  const system = shellQuoted(name);
-  const model = shellQuoted(`${SYSTEM}${name}`);
+  const system = quoteShellArgument(name);
+  const model = quoteShellArgument(`${SYSTEM}${name}`);
   const start = program ? [`  flatline run crash --system ${system}`] : [];
   if (example === undefined) return [`  flatline run crash -d ${model}`, ...start];
   return [
     ...start,
-    `  flatline run crash -d ${model} ${shellQuoted(`${SYSTEM}${name}:${example}`)}`,
+    `  flatline run crash -d ${model} ${quoteShellArgument(`${SYSTEM}${name}:${example}`)}`,
     `  flatline trace record --host 0.0.0.0 --interval ${formatDurationExact(recording)} --for 7d -o week.fltrace`,
     `  flatline tune week.fltrace --system ${system}${file ? ` --settings ${file}` : ''}`,
     '',
-    ...wrapText(OPEN_PORT, 80),
+    ...wrapText(OPEN_PORT_WARNING, 80),
   ];
 }

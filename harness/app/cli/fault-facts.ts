@@ -6,8 +6,8 @@ import { stringify } from 'yaml';
 import * as z from 'zod';
 import { getCrashedNode, getPartitionedLinks, getStalledNode } from '../../base/effects.ts';
 import type { FaultEffect } from '../../base/model.ts';
-import { explain, type Problem } from '../../base/util/problems.ts';
-import { problemsError } from '../../base/util/source-file.ts';
+import { explainSchemaIssues, type ValidationProblem } from '../../base/util/problems.ts';
+import { combineProblemsIntoError } from '../../base/util/source-file.ts';
 import type { FaultDefinition } from '../../catalogue/faults/define.ts';
 import {
   type ClusterCapabilities,
@@ -110,7 +110,7 @@ function buildExampleEntry(
     const missing = String(problems[0]!.path.at(-1));
     if (needed.has(missing) || !(missing in properties)) {
       const source = { file: name, value: entry, locate: () => undefined, lines: [] };
-      throw problemsError({ ...source, errorCode: 'invalid-file' }, problems);
+      throw combineProblemsIntoError({ ...source, errorCode: 'invalid-file' }, problems);
     }
     needed.add(missing);
   }
@@ -133,11 +133,12 @@ function planExampleEntry(
   entry: object,
   name: string,
   definition: FaultDefinition,
-): { effects: FaultEffect[]; problems: Problem[] } {
+): { effects: FaultEffect[]; problems: ValidationProblem[] } {
   const schema = scenarioSchemaWithCustomFaults({ [name]: definition });
   const value = { duration: '1m', faults: [entry] };
   const parsed = schema.safeParse(value);
-  if (!parsed.success) return { effects: [], problems: explain(parsed.error.issues, schema, value) };
+  if (!parsed.success)
+    return { effects: [], problems: explainSchemaIssues(parsed.error.issues, schema, value) };
   const scenario = { ...parsed.data, name: 'example', file: '' };
   const { planOf, problems } = planTrials(scenario, 1, () => undefined, { [name]: definition });
   return { effects: planOf(0).faultEvents.map(({ effect }) => effect), problems };

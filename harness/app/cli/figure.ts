@@ -5,7 +5,7 @@ import { drawFigures, drawRecordings } from '../../../reports/figures/index.ts';
 import { type FigureName, type Format, formats, type Size } from '../../../reports/figures/list.ts';
 import type { Result } from '../../base/result.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { writeFiles } from '../../base/util/files.ts';
+import { writeFilesAtomically } from '../../base/util/files.ts';
 import type { CurveResult } from '../../judge/tuning/result.ts';
 
 /**
@@ -62,12 +62,12 @@ export async function saveFigures(
       message: `no installed font has glyphs for ${[...missingGlyphs].join('')}, so the figure shows empty boxes. Install a font such as Noto Sans, or write an SVG, which uses the reader’s fonts`,
       where: `flag --format ${chosen}`,
     });
-  if (!extensionFormat) return writeFiles(out, files);
+  if (!extensionFormat) return writeFilesAtomically(out, files);
   const [content, ...more] = Object.values(files);
   if (more.length > 0)
     throw new FlatlineError('conflicting-options', `--figure ${figure} writes one file per scenario`, {
       where: 'flag --out',
       fix: 'pass a directory, or select one scenario with --scenario',
     });
-  return writeFiles(dirname(out), { [basename(out)]: content! });
+  return writeFilesAtomically(dirname(out), { [basename(out)]: content! });
 }

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { portableName } from '../../base/util/files.ts';
+import { toPortableFileName } from '../../base/util/files.ts';
 import { flatline, latestRun, resultIn } from '../../dev/testing/cli.ts';
 import { small, temporaryFolder, write } from '../../dev/testing/projects.ts';
 
@@ -42,11 +42,11 @@ test('a name is no path', async () => {
 
 test('only names that some system cannot save are changed, and they stay apart', () => {
   for (const name of ['crash', 'p.crash.s7', 'Netz-Ausfälle (1)', 'console'])
-    expect(portableName(name)).toBe(name);
+    expect(toPortableFileName(name)).toBe(name);
   const odd = ['a:b', 'a*b', 'a\\b', 'a.', 'aux', 'NUL.crash', 'ä'.repeat(200), 'ä'.repeat(201)];
-  const saved = odd.map(portableName);
+  const saved = odd.map(toPortableFileName);
   expect(new Set([...odd, ...saved]).size).toBe(2 * odd.length);
-  expect(saved.map(portableName)).toEqual(saved);
+  expect(saved.map(toPortableFileName)).toEqual(saved);
 });
 
 test('Windows can save a run, and a run with the plain names of earlier versions opens', async () => {

@@ -5,16 +5,16 @@
 import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { execa } from 'execa';
-import { FlatlineError, messageOf } from '../../base/util/errors.ts';
+import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import {
   copyFile,
-  createFiles,
-  makeFolder,
-  readText,
-  replaceText,
-  writeFiles,
+  createNewFiles,
+  ensureFolder,
+  readTextFile,
+  replaceFileContents,
+  writeFilesAtomically,
 } from '../../base/util/files.ts';
-import { packageRoot, version } from '../../base/util/host.ts';
+import { flatlineVersion, packageRoot } from '../../base/util/host.ts';
 
 interface PackageManager {
   readonly lock: string;
@@ -80,7 +80,7 @@ export class Installation {
         .replaceAll(/[^a-z0-9-]+/g, '-')
         .replaceAll(/^-+|-+$/g, '');
       const text = { ...(name && { name }), private: true, type: 'module' };
-      createFiles(this.#folder, { 'package.json': `${JSON.stringify(text, null, 2)}\n` });
+      createNewFiles(this.#folder, { 'package.json': `${JSON.stringify(text, null, 2)}\n` });
       writtenPaths.push(manifest);
     }
     const source = this.#readSpecifier();
@@ -107,7 +107,7 @@ export class Installation {
       const { dependencies, devDependencies } = JSON.parse(readFileSync(path, 'utf8')) as Manifest;
       return { ...devDependencies, ...dependencies }['flatline'];
     } catch (error) {
-      throw new FlatlineError('invalid-file', `cannot read package.json: ${messageOf(error)}`, {
+      throw new FlatlineError('invalid-file', `cannot read package.json: ${getErrorMessage(error)}`, {
         where: path,
       });
     }
@@ -132,10 +132,10 @@ export class Installation {
     const localTarball = source?.endsWith('.tgz')
       ? resolve(this.#folder, source.replace(/^file:/, ''))
       : undefined;
-    const archive = join(folder, localTarball ? basename(localTarball) : `flatline-${version()}.tgz`);
+    const archive = join(folder, localTarball ? basename(localTarball) : `flatline-${flatlineVersion()}.tgz`);
     if (localTarball && existsSync(localTarball)) copyFile(localTarball, archive);
     else {
-      makeFolder(folder);
+      ensureFolder(folder);
       const root = packageRoot();
       // An installed package is already built. A clone needs the scripts of `npm pack` to build it.
       const skipBuildFlags = root.split(sep).includes('node_modules') ? ['--ignore-scripts'] : [];
@@ -149,7 +149,7 @@ export class Installation {
   #unignore(archive: string): void {
     const path = join(this.#folder, '.gitignore');
     const line = `!/${relative(this.#folder, archive).replaceAll('\\', '/')}\n`;
-    if (!existsSync(path)) writeFiles(this.#folder, { '.gitignore': line });
+    if (!existsSync(path)) writeFilesAtomically(this.#folder, { '.gitignore': line });
     else addLine(path, line);
   }
 
@@ -187,9 +187,9 @@ export class Installation {
  * Appends a line to one of the user's text files, adding a newline first if the file does not end with one.
  */
 export function addLine(path: string, line: string): void {
-  const file = readText(path, 'file');
+  const file = readTextFile(path, 'file');
   const end = file.text === '' || file.text.endsWith('\n') ? '' : '\n';
-  replaceText(path, { ...file, text: `${file.text}${end}${line}` });
+  replaceFileContents(path, { ...file, text: `${file.text}${end}${line}` });
 }
 
 /** Returns the nearest directory, from `folder` up to `top`, that contains a file called `name`. */

@@ -7,7 +7,7 @@ import type { Result } from '../../base/result.ts';
 import { flatline, latestRun, resultIn, spawnFlatline } from '../../dev/testing/cli.ts';
 import { small, temporaryFolder, write, writeConfig } from '../../dev/testing/projects.ts';
 import { findRedis, PASSWORD, printed, withRedis } from '../../dev/testing/redis.ts';
-import { run } from '../api/run.ts';
+import { runScenarios } from '../api/run.ts';
 import { planRun } from '../config/select.ts';
 
 const OUT = ['--reporter', 'json', '--out', 'out'];
@@ -291,7 +291,7 @@ test('a project has intervals and a budget, which flags replace', async () => {
 test.each([['50ms|1s'], [['50ms', 1000]]])('run() takes the intervals %j and a budget', async (interval) => {
   const lines: string[] = [];
   const log = (line: string): void => void lines.push(line);
-  const result = await run({ scenario: small, simulate: true, interval, budget: '10/h', log });
+  const result = await runScenarios({ scenario: small, simulate: true, interval, budget: '10/h', log });
   expect(result.scenario('scenario, every 1 s').json).toMatchObject({ interval: 1000, budget: 10 });
   expect(result.json.scenarios).toHaveLength(2);
   expect(lines.filter((line) => line.includes('lengthened'))).toHaveLength(1);

@@ -4,9 +4,9 @@
 
 import { Command, InvalidArgumentError } from '@commander-js/extra-typings';
 import { formatUnreadInputFlags } from '../../base/unread.ts';
-import { machineZone } from '../../base/util/host.ts';
+import { localTimeZone } from '../../base/util/host.ts';
 import { defaultsNotice, withNotice } from '../../catalogue/systems/settings/notices.ts';
-import type { SettingFlags } from '../api/setting-in-use.ts';
+import type { CurrentConfigurationFlags } from '../api/setting-in-use.ts';
 import { duration, IGNORE_UNREAD, timeZone, USE_DEFAULTS } from './options.ts';
 import { interruptible, type Terminal } from './terminal.ts';
 
@@ -59,21 +59,26 @@ export function letterCommand(terminal: Terminal) {
     .option('--json', 'print the weekly summary as JSON')
     .addHelpText('after', HELP)
     .action(async (folder, { json, until = Date.now(), target = [], timeZone: zone, ...setting }) => {
-      const { settingInUse, settingOfRecording } = await import('../api/setting-in-use.ts');
+      const { resolveCurrentConfiguration, withRecordedConfiguration } = await import(
+        '../api/setting-in-use.ts'
+      );
       const { SYSTEM } = await import('../../judge/candidates/lineups.ts');
       const { latestAbout, letterOf } = await import('../../judge/watch/letter/letter.ts');
       const { letterText } = await import('../../../reports/letter.ts');
       const { parseTargets } = await import('../../judge/tuning/targets.ts');
       const { exitCodeOf } = await import('./tune/output.ts');
       const { system, settings, detector, ignoreUnread, useDefaults } = setting;
-      const effectiveFlags = settingOfRecording<SettingFlags>(setting, latestAbout(folder, setting));
+      const effectiveFlags = withRecordedConfiguration<CurrentConfigurationFlags>(
+        setting,
+        latestAbout(folder, setting),
+      );
       // `-d system:x` is another way to write `--system x`. A system has its own heartbeat interval, so any
       // other interval is dropped.
-      const normalizedFlags: SettingFlags =
+      const normalizedFlags: CurrentConfigurationFlags =
         effectiveFlags.system === undefined && effectiveFlags.detector?.startsWith(SYSTEM)
           ? { system: effectiveFlags.detector.slice(SYSTEM.length), settings, ignoreUnread, useDefaults }
           : effectiveFlags;
-      const inUse = await settingInUse(normalizedFlags);
+      const inUse = await resolveCurrentConfiguration(normalizedFlags);
       const notice = defaultsNotice(inUse.settingsFile);
       for (const note of inUse.settingsFile?.notes ?? []) terminal.log(note);
       const request = { folder, until, setting: inUse, system: inUse.system };
@@ -85,7 +90,7 @@ export function letterCommand(terminal: Terminal) {
         );
         const text = letterText(letter, {
           system: inUse.system?.system,
-          timeZone: zone ?? machineZone(),
+          timeZone: zone ?? localTimeZone(),
           flags: [...flags, ...formatUnreadInputFlags(setting)],
         });
         if (json) terminal.print(JSON.stringify({ ...letter, defaultsNotice: notice }));

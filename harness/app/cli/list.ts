@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { Argument, Command } from '@commander-js/extra-typings';
-import { printable } from '../../base/util/escape.ts';
+import { escapeForTerminal } from '../../base/util/escape.ts';
 import type { Kind } from './catalogue.ts';
 import type { Terminal } from './terminal.ts';
 
@@ -20,7 +20,7 @@ export async function listCommand(terminal: Terminal) {
       for (const kind of selected) {
         const [head, ...rows] = formatSection(kind);
         terminal.print(head!);
-        for (const row of rows) terminal.print(printable(row));
+        for (const row of rows) terminal.print(escapeForTerminal(row));
         terminal.print('');
       }
     });

@@ -1,8 +1,8 @@
 /** The top level of the CLI: selects the command, runs it, and maps every outcome to an exit code. */
 
 import { Command, CommanderError, type CommandUnknownOpts } from '@commander-js/extra-typings';
-import { asFlatlineError, EXIT, type Exit } from '../../base/util/errors.ts';
-import { guidePath, version } from '../../base/util/host.ts';
+import { asFlatlineError, EXIT_CODES as EXIT, type ExitCode } from '../../base/util/errors.ts';
+import { docsPagePath, flatlineVersion } from '../../base/util/host.ts';
 import { wrapHelp } from './help.ts';
 import { warnOfRepeatedFlag, warnOfRepeatedSettings } from './repeated-settings.ts';
 import { processTerminal, type Terminal } from './terminal.ts';
@@ -167,10 +167,10 @@ export const COMMANDS: Readonly<Record<string, CommandEntry>> = Object.assign(
 );
 
 /** Runs the CLI with the given arguments, and returns the exit code. */
-export async function main(argv: readonly string[], terminal = processTerminal()): Promise<Exit> {
+export async function main(argv: readonly string[], terminal = processTerminal()): Promise<ExitCode> {
   const program = new Command('flatline')
     .description(INTRODUCTION)
-    .version(version(), '-V, --version', 'print the version')
+    .version(flatlineVersion(), '-V, --version', 'print the version')
     .helpOption('-h, --help', 'show this help')
     .showSuggestionAfterError()
     .commandsGroup(LAST_GROUP)
@@ -218,10 +218,10 @@ export async function main(argv: readonly string[], terminal = processTerminal()
 async function prepareErrorForUser(error: unknown, argv: readonly string[]): Promise<unknown> {
   const hasLogin = argv[0] === 'outage' || argv.some((arg) => /:.*@/s.test(arg));
   const secrets = hasLogin ? await import('../../base/secrets/hide.ts') : undefined;
-  const hide = secrets?.secretHider(argv) ?? ((text: string): string => text);
+  const hide = secrets?.createSecretRedactor(argv) ?? ((text: string): string => text);
   const flatlineError = asFlatlineError(error);
-  if (flatlineError.code !== 'out-of-memory') return secrets?.hideInError(error, hide) ?? error;
-  return (await import('../../base/util/memory.ts')).withLargerHeap(flatlineError, argv.map(hide));
+  if (flatlineError.code !== 'out-of-memory') return secrets?.redactError(error, hide) ?? error;
+  return (await import('../../base/util/memory.ts')).withLargerHeapHint(flatlineError, argv.map(hide));
 }
 
 /**
@@ -244,11 +244,11 @@ async function loadCommands(argv: readonly string[], terminal: Terminal): Promis
 }
 
 function formatManualLinks(): string {
-  return `\nGetting started: ${guidePath('getting-started.md')}\nAll guides:      ${guidePath('README.md')}`;
+  return `\nGetting started: ${docsPagePath('getting-started.md')}\nAll guides:      ${docsPagePath('README.md')}`;
 }
 
 function formatGuideLinks(pages: readonly string[]): string {
-  return `\nGuide: ${pages.map(guidePath).join('\n       ')}`;
+  return `\nGuide: ${pages.map(docsPagePath).join('\n       ')}`;
 }
 
 function inheritSettings(command: CommandUnknownOpts, program: CommandUnknownOpts): CommandUnknownOpts {

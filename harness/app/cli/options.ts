@@ -7,8 +7,8 @@ import type { Shard } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { parseDuration } from '../../base/util/units.ts';
 import { DEFAULT_OUT, type Keep } from '../../trace/run-folder.ts';
-import type { Config } from '../config/config.ts';
-import { runOptions } from '../config/run-options.ts';
+import type { LoadedConfig } from '../config/config.ts';
+import { runOptionDefinitions } from '../config/run-options.ts';
 import type { Terminal } from './terminal.ts';
 
 // Help texts of shared options.
@@ -21,10 +21,10 @@ export const KEEP =
   'number of runs to keep, or "all"; older unnamed runs are deleted (default: 20 live runs and 20 simulated runs)';
 export const VERBOSE = 'also print the metrics for each scenario';
 export const REPORTERS = `comma-separated reporters: ${Object.keys(reporters).join(', ')}, or a file such as ./my-reporter.ts (default: terminal, html, csv and markdown, plus junit and github in CI)`;
-export const [, WORKERS] = runOptions.workers.flag;
+export const [, WORKERS] = runOptionDefinitions.workers.flag;
 export const OPEN = 'open the HTML report in the browser';
-export const [, IGNORE_UNREAD] = runOptions.ignoreUnread.flag;
-export const [, USE_DEFAULTS] = runOptions.useDefaults.flag;
+export const [, IGNORE_UNREAD] = runOptionDefinitions.ignoreUnread.flag;
+export const [, USE_DEFAULTS] = runOptionDefinitions.useDefaults.flag;
 export const UPDATE_BASELINE =
   'save the result as a baseline for later comparisons (default: flatline-baseline.json)';
 
@@ -120,17 +120,17 @@ export function refuseTogether(flags: Readonly<Record<string, unknown>>, beside:
  * Loads the config file that `--config` names, or else the nearest config file.
  * @param flag The path given to `--config`, or false for `--no-config`.
  */
-export async function findConfigFor(flag: string | boolean | undefined): Promise<Config | undefined> {
+export async function findConfigFor(flag: string | boolean | undefined): Promise<LoadedConfig | undefined> {
   if (flag === false) return undefined;
-  const { findConfig } = await import('../config/config.ts');
-  return findConfig(typeof flag === 'string' ? flag : undefined, process.cwd());
+  const { findAndLoadConfig } = await import('../config/config.ts');
+  return findAndLoadConfig(typeof flag === 'string' ? flag : undefined, process.cwd());
 }
 
 /**
  * Returns the directory where commands look for runs and traces, and save new ones. `--out` changes only
  * where a command writes. To read a run from another directory, the user passes its path.
  */
-export function runsFolder(config: Config | undefined): string {
+export function runsFolder(config: LoadedConfig | undefined): string {
   return config === undefined
     ? DEFAULT_OUT
     : relative('.', resolve(config.folder, config.out ?? DEFAULT_OUT));
@@ -142,7 +142,7 @@ export function runsFolder(config: Config | undefined): string {
  */
 export function selectReporters(
   flag: readonly ReporterName[] | undefined,
-  config: Config | undefined,
+  config: LoadedConfig | undefined,
   { CI, GITHUB_ACTIONS }: Terminal['env'],
 ): readonly ReporterName[] {
   return (

@@ -7,12 +7,12 @@ import { Command, Option } from '@commander-js/extra-typings';
 import type { Reporter } from '../../../reports/define.ts';
 import type { Ms } from '../../base/model.ts';
 import type { InconclusivePolicy } from '../../base/result.ts';
-import { EXIT, type Exit, FlatlineError } from '../../base/util/errors.ts';
+import { EXIT_CODES, type ExitCode, FlatlineError } from '../../base/util/errors.ts';
 import { formatDateIso, formatSeconds } from '../../base/util/format-time.ts';
 import type { OutageComparison } from '../../judge/outage/comparison.ts';
 import type { OutageResult } from '../../judge/outage/result.ts';
-import type { MeasuredOutages } from '../api/outage.ts';
-import { policy } from '../config/run-options.ts';
+import type { OutageMeasurementOutcome } from '../api/outage.ts';
+import { inconclusivePolicySchema } from '../config/run-options.ts';
 import { duration, IGNORE_UNREAD, OPEN, pattern, USE_DEFAULTS, wholeNumber } from './options.ts';
 import { interruptible, type Terminal } from './terminal.ts';
 
@@ -104,7 +104,7 @@ export function outageCommand(terminal: Terminal) {
       new Option(
         '--inconclusive <policy>',
         'how to treat a check that the data cannot decide; with fail, the command exits 2 (default: warn)',
-      ).choices(policy.options),
+      ).choices(inconclusivePolicySchema.options),
     )
     .option(
       '--patience <time>',
@@ -207,8 +207,8 @@ export function outageCommand(terminal: Terminal) {
             const exit = terminal.fail(failure);
             // If the cluster failed a check and then stayed unhealthy, the measurement counts as failed, not
             // as invalid.
-            terminal.exitCode = exit === EXIT.invalid && verdict === EXIT.failed ? verdict : exit;
-          } else terminal.exitCode = stop.aborted ? EXIT.interrupted : verdict;
+            terminal.exitCode = exit === EXIT_CODES.invalid && verdict === EXIT_CODES.failed ? verdict : exit;
+          } else terminal.exitCode = stop.aborted ? EXIT_CODES.interrupted : verdict;
         });
       },
     );
@@ -226,7 +226,7 @@ interface OutageOutputOptions {
 }
 
 async function publishOutageResult(
-  { result, folder }: MeasuredOutages,
+  { result, folder }: OutageMeasurementOutcome,
   { comparison, open, json }: OutageOutputOptions,
   terminal: Terminal,
 ): Promise<void> {
@@ -290,8 +290,10 @@ function outageExitCode(
   result: OutageResult,
   comparison: OutageComparison | undefined,
   inconclusive: InconclusivePolicy,
-): Exit {
+): ExitCode {
   const verdicts = result.checks.map(({ verdict }) => verdict);
-  if (verdicts.includes('fail') || comparison?.regressions.length) return EXIT.failed;
-  return verdicts.includes('inconclusive') && inconclusive === 'fail' ? EXIT.inconclusive : EXIT.ok;
+  if (verdicts.includes('fail') || comparison?.regressions.length) return EXIT_CODES.failed;
+  return verdicts.includes('inconclusive') && inconclusive === 'fail'
+    ? EXIT_CODES.inconclusive
+    : EXIT_CODES.ok;
 }

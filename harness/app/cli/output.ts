@@ -9,10 +9,10 @@ import type { Report } from '../../../reports/model.ts';
 import { runReport } from '../../../reports/sections/run.ts';
 import type { Shard } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { oneLine } from '../../base/util/escape.ts';
-import { appendText, sizeOf } from '../../base/util/files.ts';
-import { commandLine } from '../../base/util/host.ts';
-import { MOST_PROBLEMS, moreThanShown, someOf } from '../../base/util/text.ts';
+import { escapeToSingleLine } from '../../base/util/escape.ts';
+import { appendJobSummary, fileSizeBytes } from '../../base/util/files.ts';
+import { flatlineCommandPrefix } from '../../base/util/host.ts';
+import { formatOmittedCount, formatTruncatedList, MAX_LISTED_PROBLEMS } from '../../base/util/text.ts';
 import {
   attachBaselineValues,
   type Baseline,
@@ -25,7 +25,7 @@ import { type ComparisonSide, resultToComparisonSide } from '../../judge/compare
 import type { RunOutcome } from '../../run/request.ts';
 import { DEFAULT_KEEP, finishRun, type Keep, type RunFolder, removeOldRuns } from '../../trace/run-folder.ts';
 import { type SavedReports, saveReports } from '../api/reports.ts';
-import type { Config } from '../config/config.ts';
+import type { LoadedConfig } from '../config/config.ts';
 import { openInBrowser } from './browser.ts';
 import { selectReporters } from './options.ts';
 import type { Terminal } from './terminal.ts';
@@ -37,7 +37,7 @@ export interface OutputOptions {
   readonly updateBaseline?: string | true | undefined;
   /** The baseline whose values the report shows next to the checks. */
   readonly baseline?: Baseline | undefined;
-  readonly config?: Config | undefined;
+  readonly config?: LoadedConfig | undefined;
   readonly keep?: Keep | undefined;
   /** Whether to open the HTML report in the browser. */
   readonly open?: true | undefined;
@@ -99,7 +99,7 @@ export function showFiles(
 ): void {
   const html = paths.filter(isHtml);
   for (const path of paths) if (!html.includes(path)) log(shortenPath(path));
-  for (const path of html) log(`report: ${oneLine(shortenPath(path))}`);
+  for (const path of html) log(`report: ${escapeToSingleLine(shortenPath(path))}`);
   if (open && html[0] !== undefined) openInBrowser(resolve(html[0]), terminal);
 }
 
@@ -137,7 +137,7 @@ export async function writeReports(
   if (!quiet) saved.printed.forEach(terminal.print);
   if (GITHUB_STEP_SUMMARY && saved.summaries.length > 0) {
     try {
-      appendText(GITHUB_STEP_SUMMARY, saved.summaries.map((summary) => `${summary}\n`).join(''));
+      appendJobSummary(GITHUB_STEP_SUMMARY, saved.summaries.map((summary) => `${summary}\n`).join(''));
     } catch (error) {
       if (!(error instanceof FlatlineError)) throw error;
       warnOfUnwritten({ unwritten: error }, terminal);
@@ -166,7 +166,9 @@ function renderOptions({ stdout: { isTTY, columns }, env, verbose }: Terminal): 
     color: isColorForced || (isTTY === true && !NO_COLOR && !CI),
     width: (isTTY && columns) || Number.POSITIVE_INFINITY,
     verbose,
-    ...(GITHUB_STEP_SUMMARY && { summaryRoom: MAX_STEP_SUMMARY_BYTES - 1 - sizeOf(GITHUB_STEP_SUMMARY) }),
+    ...(GITHUB_STEP_SUMMARY && {
+      summaryRoom: MAX_STEP_SUMMARY_BYTES - 1 - fileSizeBytes(GITHUB_STEP_SUMMARY),
+    }),
     ...(GITHUB_WORKSPACE && { pathOf: (file: string) => relative(GITHUB_WORKSPACE, resolve(file)) }),
   };
 }
@@ -184,7 +186,7 @@ export function openBaseline(
   if (shard)
     throw new FlatlineError('conflicting-options', 'a shard cannot be a baseline', {
       where: 'flag --update-baseline',
-      fix: `update the baseline when you merge the shards: ${commandLine()} merge <directory…> --update-baseline`,
+      fix: `update the baseline when you merge the shards: ${flatlineCommandPrefix()} merge <directory…> --update-baseline`,
     });
   rejectNonBaselineOverwrite(resolveBaselinePath(update));
   return undefined;
@@ -207,12 +209,15 @@ export function warnOnce(
   warnings: readonly { readonly message: string; readonly where: string }[],
 ): void {
   const byMessage = [...Map.groupBy(warnings, ({ message }) => message)];
-  for (const [message, occurrences] of byMessage.slice(0, MOST_PROBLEMS))
+  for (const [message, occurrences] of byMessage.slice(0, MAX_LISTED_PROBLEMS))
     terminal.warn({
       message,
-      where: someOf([...new Set(occurrences.map(({ where }) => oneLine(where)))], MAX_LISTED_PLACES),
+      where: formatTruncatedList(
+        [...new Set(occurrences.map(({ where }) => escapeToSingleLine(where)))],
+        MAX_LISTED_PLACES,
+      ),
     });
-  for (const line of moreThanShown(byMessage.length, 'warning'))
+  for (const line of formatOmittedCount(byMessage.length, 'warning'))
     terminal.log(`${line}; flatline validate lists them all`);
 }
 

@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { test as property } from '@fast-check/vitest';
 import { expect, onTestFinished, test } from 'vitest';
-import { shellQuoted } from '../../base/util/escape.ts';
+import { quoteShellArgument } from '../../base/util/escape.ts';
 import { flatline } from '../../dev/testing/cli.ts';
 import { leakedParts, passwords } from '../../dev/testing/passwords.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
@@ -54,9 +54,9 @@ property.prop([passwords, passwords], { seed: 1, numRuns: 6, endOnFailure: true 
       '--write',
       `POST http://me:${encodeDelimiters(password)}@${host}/{n}`,
       '--break',
-      `PGPASSWORD=${shellQuoted(other)} true`,
+      `PGPASSWORD=${quoteShellArgument(other)} true`,
       '--read',
-      `PGPASSWORD=${shellQuoted(other)} sh -c 'printf "%s refused" "$PGPASSWORD"; exit 1'`,
+      `PGPASSWORD=${quoteShellArgument(other)} sh -c 'printf "%s refused" "$PGPASSWORD"; exit 1'`,
       ...ONCE,
     ]);
     expect(exitCode, output).toBe(0);

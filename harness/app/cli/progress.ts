@@ -19,12 +19,12 @@ import {
   type TrialProgressInfo,
 } from '../../base/progress.ts';
 import { sum } from '../../base/stats/arrays.ts';
-import { oneLine } from '../../base/util/escape.ts';
+import { escapeToSingleLine } from '../../base/util/escape.ts';
 import { formatDuration, formatDurationInWords } from '../../base/util/format-time.ts';
 import { pluralize, wrapText } from '../../base/util/text.ts';
 import type { TracedRun } from '../../trace/trace.ts';
-import { eventProgress } from '../api/progress.ts';
-import type { Selected } from '../config/select.ts';
+import { createProgressEmitter } from '../api/progress.ts';
+import type { SelectedRunPlan } from '../config/select.ts';
 import { faultNow, faultSummary } from './fault-now.ts';
 import type { Terminal } from './terminal.ts';
 
@@ -40,7 +40,7 @@ export const hiddenProgress: ProgressDisplay = { ...silentProgress, close: async
  * Creates the progress display of a run. A run replays traces first, then simulates, then runs live trials,
  * and each stage has its own display.
  */
-export function showProgress({ scenarios, traces }: Selected, terminal: Terminal): ProgressDisplay {
+export function showProgress({ scenarios, traces }: SelectedRunPlan, terminal: Terminal): ProgressDisplay {
   const scenariosOn = (origin: HeartbeatOrigin): PlannedScenario[] =>
     scenarios.filter(({ cluster }) => cluster === origin);
   const interactive = terminal.stderr.isTTY === true && !terminal.env['CI'];
@@ -109,7 +109,7 @@ function createLiveLog(scenarios: readonly PlannedScenario[], { log }: Terminal)
       if (started) return;
       started = true;
       log(formatEngine(engine, cluster));
-      log(`recording to ${oneLine(folder)}`);
+      log(`recording to ${escapeToSingleLine(folder)}`);
       log('starting processes');
     },
     begun: (trial) => {
@@ -162,7 +162,7 @@ function createLiveTaskList(
     recording: (folder, engine, cluster) => {
       if (running) return;
       log(formatEngine(engine, cluster));
-      log(`recording to ${oneLine(folder)}`);
+      log(`recording to ${escapeToSingleLine(folder)}`);
       running = list.run();
     },
     begun: (trial) => rows.get(formatTrialTitle(trial))?.start(),
@@ -263,7 +263,7 @@ function createSimulationProgress(
   return {
     log: logBelow,
     recording: (folder) => {
-      if (!started) log(`recording to ${oneLine(folder)}`);
+      if (!started) log(`recording to ${escapeToSingleLine(folder)}`);
       started = true;
     },
     begun: () => undefined,
@@ -298,7 +298,7 @@ function createReplayLog({ log }: Terminal): ProgressDisplay {
  * Wraps a display so that it also prints each event of the run as a line of JSON, for the `jsonl` reporter.
  */
 export function withEvents(display: ProgressDisplay, print: (line: string) => void): ProgressDisplay {
-  const events = eventProgress((event) => print(JSON.stringify(event)));
+  const events = createProgressEmitter((event) => print(JSON.stringify(event)));
   return {
     ...display,
     recording: (...how) => {

@@ -7,13 +7,13 @@ import {
 } from '../../base/model.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
-import { commandLine } from '../../base/util/host.ts';
+import { flatlineCommandPrefix } from '../../base/util/host.ts';
 import { pluralize } from '../../base/util/text.ts';
 import { CAPABILITIES_BY_CLUSTER } from '../../run/cluster/cluster.ts';
 import type { PlannedTraceReplay } from '../../run/recorded.ts';
 import { describeLengthenedCrashes } from '../../run/scenario/at-interval.ts';
-import type { Selected } from '../config/select.ts';
-import { heartbeatsOf } from '../config/shards.ts';
+import type { SelectedRunPlan } from '../config/select.ts';
+import { estimateTrialHeartbeats } from '../config/shards.ts';
 
 interface ListedScenario {
   readonly project: string | null;
@@ -35,7 +35,7 @@ interface ListedScenario {
   readonly candidates: number;
 }
 
-export function listAsJson(selected: Selected): string {
+export function listAsJson(selected: SelectedRunPlan): string {
   return JSON.stringify(listAll(selected));
 }
 
@@ -44,7 +44,7 @@ function formatHeartbeatCount(heartbeats: number): string {
 }
 
 /** Formats one line per scenario, followed by the totals for each kind of cluster. */
-export function listAsText(selected: Selected): string {
+export function listAsText(selected: SelectedRunPlan): string {
   const entries = listAll(selected);
   const width = Math.max(0, ...entries.map(({ title }) => title.length));
   const lines = entries.map(
@@ -79,7 +79,7 @@ export function listAsText(selected: Selected): string {
   return [...lines, '', ...(totals.length > 0 ? totals : ['no trials'])].join('\n');
 }
 
-function listAll({ scenarios, traces }: Selected): ListedScenario[] {
+function listAll({ scenarios, traces }: SelectedRunPlan): ListedScenario[] {
   return [...scenarios.map(listScenario), ...traces.map(listTrace)];
 }
 
@@ -99,7 +99,7 @@ function listScenario(planned: PlannedScenario): ListedScenario {
     // The length comes from the scenario instead of a trial plan, because this shard may have no trial of the
     // scenario.
     length: sum([scenario.warmup, ...scenario.phases.map((phase) => phase.for)]),
-    heartbeats: first && !first.pattern ? Math.round(trials.length * heartbeatsOf(first)) : 0,
+    heartbeats: first && !first.pattern ? Math.round(trials.length * estimateTrialHeartbeats(first)) : 0,
     candidates: listedCandidates.length,
   };
 }
@@ -122,7 +122,7 @@ function identifyScenario({ project, name, title, cluster, seed }: PlannedScenar
 }
 
 /** Returns the message that a shard prints when it finishes: what it ran, and how to merge the shards. */
-export function describeShard({ index, count }: Shard, { scenarios, traces }: Selected): string {
+export function describeShard({ index, count }: Shard, { scenarios, traces }: SelectedRunPlan): string {
   const trials = sum(scenarios.map((planned) => planned.trials.length));
   const replays = traces.filter(({ mine }) => mine).length;
   const parts = [
@@ -130,5 +130,5 @@ export function describeShard({ index, count }: Shard, { scenarios, traces }: Se
     ...(replays === 0 ? [] : [pluralize(replays, 'trace')]),
   ];
   const content = parts.length === 0 ? 'no trials' : parts.join(' and ');
-  return `finished shard ${index} of ${count} (${content}); when all shards are done, run: ${commandLine()} merge <directory…>`;
+  return `finished shard ${index} of ${count} (${content}); when all shards are done, run: ${flatlineCommandPrefix()} merge <directory…>`;
 }

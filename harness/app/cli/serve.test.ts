@@ -2,7 +2,7 @@ import { readFileSync, rmSync } from 'node:fs';
 import { request } from 'node:http';
 import { join } from 'node:path';
 import { onTestFinished, test } from 'vitest';
-import { writeFiles } from '../../base/util/files.ts';
+import { writeFilesAtomically } from '../../base/util/files.ts';
 import { completed, prepared, small, temporaryFolder } from '../../dev/testing/projects.ts';
 import { serveReport } from './serve.ts';
 
@@ -35,7 +35,7 @@ test('serves the trials recorded so far, then the whole run', async ({ expect })
   expect(await statusFor('other.example')).toBe(403);
   expect(await statusFor('localhost:8080')).toBe(200);
 
-  writeFiles(run.folder, { 'result.json': result });
+  writeFilesAtomically(run.folder, { 'result.json': result });
   expect(await state()).toEqual({ version: 2, note: '' });
   expect((await fetch(`${url}run.json`)).status).toBe(404);
 });

@@ -6,7 +6,7 @@ import { extname } from 'node:path';
 import { findReporters } from '../../../reports/index.ts';
 import { runReport } from '../../../reports/sections/run.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { isLocal, isRunning } from '../../base/util/host.ts';
+import { isLoopbackHost, isProcessRunning } from '../../base/util/host.ts';
 import { readStoredOverhead } from '../../judge/stored/overhead.ts';
 import { readStoredResult } from '../../judge/stored/result.ts';
 import { recoverRun } from '../../run/recover.ts';
@@ -81,7 +81,7 @@ export async function serveReport(folder: string): Promise<{ url: string; close:
   let renderedProgress: string | undefined;
   const update = async (): Promise<ReportState> => {
     const ended = findResult(folder, '.') !== undefined;
-    const running = !ended && isRunning(readManifest(folder).pid);
+    const running = !ended && isProcessRunning(readManifest(folder).pid);
     const progress = `${running} ${ended ? 'all' : recordedSoFar(folder)}`;
     if (progress === renderedProgress) return state;
     const stored = ended ? readStoredResult(folder, '.') : await recoverRun(folder, '.', running);
@@ -121,7 +121,7 @@ export async function serveReport(folder: string): Promise<{ url: string; close:
   };
   const server = createServer((request, response) => {
     // Checking the Host header prevents DNS rebinding, by which another site could read the results.
-    if (isLocal(request.headers.host)) void respond(request.url, response);
+    if (isLoopbackHost(request.headers.host)) void respond(request.url, response);
     else response.writeHead(403).end('open this page as http://127.0.0.1 or http://localhost');
   });
   await new Promise<void>((resolve, reject) => {

@@ -7,7 +7,7 @@ import { apiAnswer, kubeletSeries } from '../../dev/testing/metrics.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { resolveProducts } from '../../judge/candidates/products.ts';
 import { describeScenarioPatterns } from '../../judge/scoring/row-pattern.ts';
-import { run } from '../api/run.ts';
+import { runScenarios } from '../api/run.ts';
 
 const FILES = {
   'none.yaml': 'livenessProbe:\n  httpGet: { path: /up }\n',
@@ -76,7 +76,7 @@ test('run takes --use-defaults', async () => {
 });
 
 test('run() refuses too', async () => {
-  const running = run({ scenario: 'crash', system: 'etcd', settings: join(project(), 'etcd.env') });
+  const running = runScenarios({ scenario: 'crash', system: 'etcd', settings: join(project(), 'etcd.env') });
   await expect(running).rejects.toMatchObject({ details: { code: 'unread-input' } });
 });
 
@@ -101,7 +101,7 @@ test('the headline of a run says that a real system used the defaults', async ()
   const wanted = { written: ['etcd'], settings: join(folder, 'etcd.env'), folder, where: 'test' };
   const { candidates } = await resolveProducts(wanted, { useDefaults: true });
   const stored = describeScenarioPatterns({ heartbeat: { pattern: [] } }, candidates);
-  const { json } = await run({ scenario: 'crash', detectors: ['fixed'], simulate: true, trials: 1 });
+  const { json } = await runScenarios({ scenario: 'crash', detectors: ['fixed'], simulate: true, trials: 1 });
   const scenarios = json.scenarios.map((scenario) => ({ ...scenario, ...stored }));
   expect(headlineOf({ ...json, scenarios })).toBe(
     `No settings read: using the defaults. ${headlineOf(json)}`,

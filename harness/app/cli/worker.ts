@@ -1,8 +1,8 @@
 import { availableParallelism } from 'node:os';
 import { Command } from '@commander-js/extra-typings';
 import { pluralize } from '../../base/util/text.ts';
-import { queueAddress } from '../../base/workers/address.ts';
-import type { WorkModules } from '../../base/workers/work.ts';
+import { parseQueueAddress } from '../../base/workers/address.ts';
+import type { WorkerJobModules } from '../../base/workers/work.ts';
 import { wholeNumber } from './options.ts';
 import { interruptible, type Terminal } from './terminal.ts';
 
@@ -19,7 +19,7 @@ Workers must run the same version of flatline as the run. If the server needs a 
  * Creates the `worker` command.
  * @param more Additional job modules that the published package does not include.
  */
-export function workerCommand(terminal: Terminal, more: WorkModules = {}) {
+export function workerCommand(terminal: Terminal, more: WorkerJobModules = {}) {
   return new Command('worker')
     .argument('<address>', 'Redis or Valkey server, such as redis://queue:6379, or rediss:// for TLS')
     .option('-j, --jobs <number>', 'number of threads (default: the number of CPU cores)', wholeNumber(1))
@@ -30,20 +30,20 @@ export function workerCommand(terminal: Terminal, more: WorkModules = {}) {
     .addHelpText('after', HELP)
     .action(async (text, { jobs: threads = availableParallelism(), trust }) => {
       const where = 'argument <address>';
-      const address = queueAddress(text, terminal.env, where);
-      const { serve } = await import('../../base/workers/serve.ts');
-      const { modules } = await import('../api/work/index.ts');
-      const { temporaryFolder } = await import('../api/temporary.ts');
+      const address = parseQueueAddress(text, terminal.env, where);
+      const { serveWorkerJobs } = await import('../../base/workers/serve.ts');
+      const { jobModulesByKind } = await import('../api/work/index.ts');
+      const { createTemporaryFolder } = await import('../api/temporary.ts');
       const { log } = terminal;
       const jobCount = await interruptible(
         { env: terminal.env, log },
         'finishing the jobs in progress',
         (stop) =>
-          serve({
+          serveWorkerJobs({
             address,
             threads,
-            folder: trust && temporaryFolder(),
-            modules: { ...modules, ...more },
+            folder: trust && createTemporaryFolder(),
+            modules: { ...jobModulesByKind, ...more },
             where,
             stop,
             say: log,

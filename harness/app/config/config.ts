@@ -8,15 +8,21 @@ import * as z from 'zod';
 import { namesReporterFile, reporterProblem } from '../../../reports/index.ts';
 import type { HeartbeatOrigin } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { oneLine } from '../../base/util/escape.ts';
-import { readText } from '../../base/util/files.ts';
-import { importDefault } from '../../base/util/modules.ts';
-import { explain, type Problem } from '../../base/util/problems.ts';
-import { isYaml, moduleSource, problemsError, type Source, yamlSource } from '../../base/util/source-file.ts';
+import { escapeToSingleLine } from '../../base/util/escape.ts';
+import { readTextFile } from '../../base/util/files.ts';
+import { importDefaultExport } from '../../base/util/modules.ts';
+import { explainSchemaIssues, type ValidationProblem } from '../../base/util/problems.ts';
+import {
+  combineProblemsIntoError,
+  createModuleSource,
+  isYamlOrJsonPath,
+  type ParsedSourceFile,
+  parseYamlSource,
+} from '../../base/util/source-file.ts';
 import { didYouMean } from '../../base/util/suggest.ts';
 import { thresholdsSchema } from '../../judge/scoring/checks/thresholds.ts';
 import { loadBuiltInSuites, type ScenarioSuite, suiteHasRunOptions } from '../../run/scenario/find.ts';
-import { policy, runOptions } from './run-options.ts';
+import { inconclusivePolicySchema, runOptionDefinitions } from './run-options.ts';
 
 const PROJECT_NAME_PATTERN = /^[A-Za-z][A-Za-z0-9_-]{0,39}$/;
 const optionalStringList = z.array(z.string().min(1)).min(1).optional();
@@ -38,27 +44,27 @@ export const projectSchema = z
     scenarios: optionalStringList.describe(
       'Scenario names, paths or globs. Paths are relative to the config file.',
     ),
-    system: runOptions.system.project,
-    settings: runOptions.settings.project,
-    network: runOptions.network.project,
-    suite: runOptions.suite.project,
+    system: runOptionDefinitions.system.project,
+    settings: runOptionDefinitions.settings.project,
+    network: runOptionDefinitions.network.project,
+    suite: runOptionDefinitions.suite.project,
     traces: optionalStringList.describe(
       'Traces to replay instead of scenarios. Each entry is a path or glob that matches .fltrace files, trials or runs, relative to the config file.',
     ),
-    detectors: runOptions.detectors.project,
-    interval: runOptions.interval.project,
-    budget: runOptions.budget.project,
-    seed: runOptions.seed.project,
-    trials: runOptions.trials.project,
-    observe: runOptions.observe.project,
-    jobs: runOptions.jobs.project,
+    detectors: runOptionDefinitions.detectors.project,
+    interval: runOptionDefinitions.interval.project,
+    budget: runOptionDefinitions.budget.project,
+    seed: runOptionDefinitions.seed.project,
+    trials: runOptionDefinitions.trials.project,
+    observe: runOptionDefinitions.observe.project,
+    jobs: runOptionDefinitions.jobs.project,
     thresholds: thresholdsSchema,
   })
   .refine(({ scenarios, suite, traces }) => scenarios ?? suite ?? traces, {
     error: 'nothing to run: add `scenarios`, a `suite` or `traces`',
   });
 
-export const configSchema = z.strictObject({
+export const configFileSchema = z.strictObject({
   projects: z
     .array(projectSchema)
     .min(1)
@@ -78,25 +84,27 @@ export const configSchema = z.strictObject({
     .describe(
       'Number of runs to keep, or `all` (default: 20 live and 20 simulated). Older runs are deleted after each run, unless they were given a `--name`.',
     ),
-  inconclusive: policy.default('warn').describe('How to treat inconclusive checks (default: warn).'),
+  inconclusive: inconclusivePolicySchema
+    .default('warn')
+    .describe('How to treat inconclusive checks (default: warn).'),
   thresholds: thresholdsSchema,
 });
 
-type ConfigBody = z.output<typeof configSchema>;
+type ConfigBody = z.output<typeof configFileSchema>;
 type ProjectInput = z.output<typeof projectSchema>;
 /** The contents of `flatline.config.ts`. */
-export interface ConfigInput extends z.input<typeof configSchema> {}
+export interface ConfigInput extends z.input<typeof configFileSchema> {}
 
-export interface ProjectBody extends Omit<ProjectInput, 'cluster'> {
+export interface ProjectConfig extends Omit<ProjectInput, 'cluster'> {
   readonly cluster: HeartbeatOrigin;
 }
 
 /** A config file that has been loaded and validated. */
-export interface Config extends Omit<ConfigBody, 'projects'> {
-  readonly projects?: readonly ProjectBody[];
+export interface LoadedConfig extends Omit<ConfigBody, 'projects'> {
+  readonly projects?: readonly ProjectConfig[];
   /** The path of the config file, as shown to the user. */
   readonly file: string;
-  readonly source: Source;
+  readonly source: ParsedSourceFile;
   /** The absolute path of the config file's directory. Paths in the config file are relative to it. */
   readonly folder: string;
   /**
@@ -114,21 +122,24 @@ const FILE_NAMES = ['ts', 'mts', 'mjs', 'js', 'yaml', 'yml', 'json'].map(
  * Loads the config file, or returns undefined if there is none.
  * @param named the value of `--config`. If undefined, `from` and its parent directories are searched.
  */
-export async function findConfig(named: string | undefined, from: string): Promise<Config | undefined> {
+export async function findAndLoadConfig(
+  named: string | undefined,
+  from: string,
+): Promise<LoadedConfig | undefined> {
   const path = named === undefined ? findNearestConfig(resolve(from)) : resolve(from, named);
   if (path === undefined) return undefined;
   if (!existsSync(path))
-    throw new FlatlineError('file-not-found', `config file ${oneLine(named ?? path)} not found`, {
+    throw new FlatlineError('file-not-found', `config file ${escapeToSingleLine(named ?? path)} not found`, {
       where: 'flag --config',
     });
   const file = relative(from, path);
   const source = await readSource(path, file);
   const { value } = source;
-  const parsed = configSchema.safeParse(value);
+  const parsed = configFileSchema.safeParse(value);
   const problems = parsed.success
     ? await findConfigProblems(parsed.data)
-    : explain(parsed.error.issues, configSchema, value);
-  if (!parsed.success || problems.length > 0) throw problemsError(source, problems);
+    : explainSchemaIssues(parsed.error.issues, configFileSchema, value);
+  if (!parsed.success || problems.length > 0) throw combineProblemsIntoError(source, problems);
   const { projects, reporters, ...rest } = parsed.data;
   const folder = dirname(path);
   return {
@@ -146,9 +157,14 @@ export async function findConfig(named: string | undefined, from: string): Promi
   };
 }
 
-async function readSource(path: string, file: string): Promise<Source> {
-  if (isYaml(path)) return yamlSource(file, readText(path, 'config file').text, 'invalid-config');
-  return moduleSource(file, await importDefault(path, file, 'config file', 'defineConfig'), 'invalid-config');
+async function readSource(path: string, file: string): Promise<ParsedSourceFile> {
+  if (isYamlOrJsonPath(path))
+    return parseYamlSource(file, readTextFile(path, 'config file').text, 'invalid-config');
+  return createModuleSource(
+    file,
+    await importDefaultExport(path, file, 'config file', 'defineConfig'),
+    'invalid-config',
+  );
 }
 
 function findNearestConfig(folder: string): string | undefined {
@@ -166,7 +182,10 @@ function projectOrigin({ cluster, traces, system }: ProjectInput): HeartbeatOrig
  * Finds the problems that the schema cannot detect: unknown names, duplicate names, and keys that have no
  * effect.
  */
-async function findConfigProblems({ projects = [], reporters = [] }: ConfigBody): Promise<Problem[]> {
+async function findConfigProblems({
+  projects = [],
+  reporters = [],
+}: ConfigBody): Promise<ValidationProblem[]> {
   const suitesByName = await loadBuiltInSuites();
   const knownSuites = Object.keys(suitesByName);
   const firstIndexByName = new Map(projects.map(({ name }, i) => [name, i] as const).reverse());
@@ -174,7 +193,7 @@ async function findConfigProblems({ projects = [], reporters = [] }: ConfigBody)
     `unknown ${kind} "${name}"${didYouMean(name, known)} (known: ${known.join(', ')})`;
   return [
     ...projects.flatMap(findUnusedKeys),
-    ...projects.flatMap(({ name, suite }, i): Problem[] => [
+    ...projects.flatMap(({ name, suite }, i): ValidationProblem[] => [
       ...(firstIndexByName.get(name)! < i
         ? [{ path: ['projects', i, 'name'], message: `duplicate project name "${name}"` }]
         : []),
@@ -185,7 +204,7 @@ async function findConfigProblems({ projects = [], reporters = [] }: ConfigBody)
         ? [{ path: ['projects', i, 'suite'], message: suiteNeedsFlagMessage(suite, suitesByName[suite]!) }]
         : []),
     ]),
-    ...reporters.flatMap((written, i): Problem[] => {
+    ...reporters.flatMap((written, i): ValidationProblem[] => {
       const message = reporterProblem(written);
       return message === undefined ? [] : [{ path: ['reporters', i], message }];
     }),
@@ -200,8 +219,8 @@ function suiteNeedsFlagMessage(name: string, { scenarios }: ScenarioSuite): stri
   return `the suite ${name} sets its own run options, so it only works with \`flatline run --suite ${name}\`; in a project, list its scenarios instead (${scenarios.join(', ')})`;
 }
 
-function findUnusedKeys(project: ProjectInput, i: number): Problem[] {
-  const problems = (keys: readonly (keyof ProjectInput)[], other: string): Problem[] =>
+function findUnusedKeys(project: ProjectInput, i: number): ValidationProblem[] {
+  const problems = (keys: readonly (keyof ProjectInput)[], other: string): ValidationProblem[] =>
     keys
       .filter((key) => project[key] !== undefined)
       .map((key) => ({

@@ -6,10 +6,10 @@ import { existsSync, globSync } from 'node:fs';
 import { basename, isAbsolute, relative, resolve, sep } from 'node:path';
 import type { ClusterKind, HeartbeatOrigin, Ms } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { oneLine } from '../../base/util/escape.ts';
-import { placeOf } from '../../base/util/source-file.ts';
+import { escapeToSingleLine } from '../../base/util/escape.ts';
+import { formatSourceLocation } from '../../base/util/source-file.ts';
 import { didYouMean } from '../../base/util/suggest.ts';
-import { someOf } from '../../base/util/text.ts';
+import { formatTruncatedList } from '../../base/util/text.ts';
 import { wantedSystems } from '../../judge/candidates/products.ts';
 import { parseDetectors } from '../../judge/candidates/resolve.ts';
 import type { SharedThresholds } from '../../judge/scoring/checks/checks.ts';
@@ -26,7 +26,7 @@ import { formatScenarioTitle } from '../../run/scenario/identity.ts';
 import type { ProjectContext, ScenarioOverrides } from '../../run/scenario/overrides.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
 import { findTraces } from '../../trace/find.ts';
-import type { Config, ProjectBody } from './config.ts';
+import type { LoadedConfig, ProjectConfig } from './config.ts';
 
 /** A reference to a scenario to run or a trace to replay, before its file is loaded. */
 export interface ScenarioRef {
@@ -47,7 +47,7 @@ export interface ScenarioRef {
 }
 
 /** The scenarios that the user selected, on the command line or in code. */
-export interface WantedScenarios {
+export interface ScenarioSelection {
   /** Scenario names, paths, or scenario objects passed from code. */
   readonly named: readonly (string | ScenarioInput)[];
   readonly suite?: string | undefined;
@@ -64,9 +64,9 @@ export interface WantedScenarios {
 /**
  * Returns references to the scenarios that the user named, or to everything in the config file's projects.
  */
-export async function scenarioRefs(
-  config: Config | undefined,
-  given: WantedScenarios,
+export async function resolveScenarioRefs(
+  config: LoadedConfig | undefined,
+  given: ScenarioSelection,
 ): Promise<ScenarioRef[]> {
   const wanted = { ...given, named: given.named.flatMap(expandScenarioGlob) };
   const { named, suite, grep } = wanted;
@@ -80,12 +80,15 @@ export async function scenarioRefs(
         : await refsByName([...named, ...inSuite], wanted, config);
   const refs = (await Promise.all(baseRefs.map((ref) => expandIntervals(ref, wanted.interval)))).flat();
   // Also match the title without its interval, so that `crash$` selects the scenario at every interval.
-  const titlesOf = (ref: ScenarioRef): string[] => [titleOf(ref), titleOf({ ...ref, intervals: undefined })];
+  const titlesOf = (ref: ScenarioRef): string[] => [
+    formatScenarioRefTitle(ref),
+    formatScenarioRefTitle({ ...ref, intervals: undefined }),
+  ];
   const matching = grep ? refs.filter((ref) => titlesOf(ref).some((title) => grep.test(title))) : refs;
   if (matching.length > 0) return matching;
   throw new FlatlineError('unknown-name', `no scenario matches ${grep}`, {
     where: 'flag --grep',
-    fix: `choose from: ${someOf(refs.map(titleOf))}`,
+    fix: `choose from: ${formatTruncatedList(refs.map(formatScenarioRefTitle))}`,
   });
 }
 
@@ -124,8 +127,8 @@ function expandScenarioGlob(named: string | ScenarioInput): (string | ScenarioIn
  */
 async function refsOfSuite(
   { scenarios, detectors, interval, budget, simulate }: ScenarioSuite,
-  wanted: WantedScenarios,
-  config: Config | undefined,
+  wanted: ScenarioSelection,
+  config: LoadedConfig | undefined,
 ): Promise<ScenarioRef[]> {
   const { named, cluster } = wanted;
   const suiteOptions = {
@@ -158,9 +161,9 @@ async function refsOfSuite(
  * `--project` is given.
  */
 async function refsInProjects(
-  config: Config,
+  config: LoadedConfig,
   inSuite: readonly string[],
-  wanted: WantedScenarios,
+  wanted: ScenarioSelection,
 ): Promise<ScenarioRef[]> {
   const { named, projects, suite } = wanted;
   const projectRefs = await refsOfProjects(config, wanted);
@@ -182,7 +185,7 @@ async function refsInProjects(
     const isTypo = hint !== '' && !(await scenarioExists(name as string));
     if (!named.includes(name) || !(projects || isTypo)) continue;
     throw new FlatlineError('unknown-name', `no project contains the scenario "${String(name)}"${hint}`, {
-      fix: `choose from: ${someOf(knownNames)}`,
+      fix: `choose from: ${formatTruncatedList(knownNames)}`,
     });
   }
   const selected = [
@@ -192,7 +195,7 @@ async function refsInProjects(
   if (selected.length > 0) return [...new Set(selected)];
   throw new FlatlineError('unknown-name', `no project contains a scenario from the suite ${suite}`, {
     where: 'flag --suite',
-    fix: `choose from: ${someOf(knownNames)}`,
+    fix: `choose from: ${formatTruncatedList(knownNames)}`,
   });
 }
 
@@ -203,15 +206,15 @@ function scenarioExists(name: string): Promise<boolean> {
   );
 }
 
-export function titleOf({ name, context, cluster, intervals }: ScenarioRef): string {
+export function formatScenarioRefTitle({ name, context, cluster, intervals }: ScenarioRef): string {
   const swept = intervals && intervals.all.length > 1 ? intervals.current : undefined;
   return formatScenarioTitle(name, context.project, swept) + (context.repeatsSimulated ? `, ${cluster}` : '');
 }
 
 async function refsByName(
   names: readonly (string | ScenarioInput)[],
-  { cluster = 'live', projects, configless }: WantedScenarios,
-  config: Config | undefined,
+  { cluster = 'live', projects, configless }: ScenarioSelection,
+  config: LoadedConfig | undefined,
 ): Promise<ScenarioRef[]> {
   if (projects && !config)
     throw new FlatlineError(
@@ -250,8 +253,8 @@ async function refsByName(
 
 /** Returns the scenarios and traces of the selected projects, or of all projects if none is selected. */
 async function refsOfProjects(
-  config: Config,
-  { projects: selected, cluster }: WantedScenarios,
+  config: LoadedConfig,
+  { projects: selected, cluster }: ScenarioSelection,
 ): Promise<ScenarioRef[]> {
   const allProjects = config.projects!;
   const projectNames = allProjects.map(({ name }) => name);
@@ -262,7 +265,7 @@ async function refsOfProjects(
       `unknown project "${unknown}"${didYouMean(unknown, projectNames)}`,
       {
         where: 'flag --project',
-        fix: `choose from: ${someOf(projectNames)}`,
+        fix: `choose from: ${formatTruncatedList(projectNames)}`,
       },
     );
   const projects = allProjects.filter(({ name }) => selected?.includes(name) ?? true);
@@ -271,14 +274,15 @@ async function refsOfProjects(
 }
 
 /** Returns the top-level thresholds of the config file, which apply to all scenarios. */
-function sharedThresholds({ thresholds, source }: Config): SharedThresholds {
+function sharedThresholds({ thresholds, source }: LoadedConfig): SharedThresholds {
   return { thresholds, source, at: [] };
 }
 
-async function refsOfProject(config: Config, project: ProjectBody): Promise<ScenarioRef[]> {
+async function refsOfProject(config: LoadedConfig, project: ProjectConfig): Promise<ScenarioRef[]> {
   const { cluster, thresholds } = project;
   const at = ['projects', config.projects!.indexOf(project)];
-  const place = (...path: readonly (string | number)[]): string => placeOf(config.source, [...at, ...path]);
+  const place = (...path: readonly (string | number)[]): string =>
+    formatSourceLocation(config.source, [...at, ...path]);
   const { scenarios = [], suite, traces = [], detectors, system, settings, network } = project;
   const lists = await Promise.all(
     scenarios.map((text, i) => scenarioPaths(text, config.folder, place('scenarios', i))),
@@ -327,7 +331,7 @@ function resolveNetworkPath(folder: string, written: string): string {
 
 /** Derives the name of a trace from its path. */
 function traceName(path: string): string {
-  return oneLine(basename(path).replace(/\.fltrace(\.part)?$/, ''));
+  return escapeToSingleLine(basename(path).replace(/\.fltrace(\.part)?$/, ''));
 }
 
 function tracePaths(text: string, folder: string, where: string): string[] {
@@ -355,7 +359,7 @@ function expandGlob(text: string, folder: string, where?: string): string[] {
   // Sort the matches, because file systems list files in different orders.
   const files = globSync(text, { cwd: folder }).sort();
   if (files.length === 0)
-    throw new FlatlineError('file-not-found', `no file matches ${oneLine(text)}`, { where });
+    throw new FlatlineError('file-not-found', `no file matches ${escapeToSingleLine(text)}`, { where });
   return files.map((file) => resolve(folder, file));
 }
 

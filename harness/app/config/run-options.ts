@@ -4,17 +4,17 @@
  * `--help` loads this file, so keep its imports light.
  */
 import * as z from 'zod';
-import { duration, positiveDuration, positiveRate } from '../../base/util/units.ts';
+import { duration, positiveDuration, positiveRateSchema } from '../../base/util/units.ts';
 import type { DetectorInput } from '../../judge/candidates/resolve.ts';
 import { apiIntervalsSchema, fileIntervalsSchema } from '../../run/scenario/interval-option.ts';
 
 /** A schema for a positive duration, given as text such as `'10m'` or as milliseconds. */
-export const time = z.union(
+export const durationOrMsSchema = z.union(
   [z.number().positive(), duration.refine((ms) => ms > 0, { error: 'must be longer than 0' })],
   { error: ({ input }) => `expected a duration such as '10m', not ${JSON.stringify(input)}` },
 );
 
-export const count = (min: number) => z.int().min(min);
+export const integerAtLeast = (min: number) => z.int().min(min);
 
 const nonEmptyString = z.string().min(1);
 
@@ -23,7 +23,7 @@ const forCodeAndProject = <T extends z.ZodType>(schema: T, description: string) 
   project: schema.optional().describe(description),
 });
 
-export const runOptions = {
+export const runOptionDefinitions = {
   suite: {
     flag: ['--suite <name>', 'run every scenario in a suite (see flatline list suites)'],
     code: z.string(),
@@ -66,7 +66,7 @@ export const runOptions = {
       'highest acceptable false-positive rate per link, such as 10/h or 1/d. The fastest configuration within this rate is reported as the best. A higher rate does not fail the run (default: the limit that your thresholds set for false_positive_rate, if any, otherwise 1/h)',
     ],
     ...forCodeAndProject(
-      positiveRate,
+      positiveRateSchema,
       'False-positive budget per link, such as `10/h` or `1/d`. The budget is used to choose the best configuration, and never fails a run (default: the threshold on `false_positive_rate`, or 1/h).',
     ),
   },
@@ -110,7 +110,7 @@ export const runOptions = {
       'with --system: start one writing client for each of these request timeouts, such as 500ms 5s. Thresholds apply to the first client. By default, one client uses 500ms, and a second one uses the timeout of the system’s usual client library, if that is known',
     ],
     ...forCodeAndProject(
-      z.array(time).min(1).max(8),
+      z.array(durationOrMsSchema).min(1).max(8),
       'With `system`: client request timeouts. Each timeout gets its own client (default: 500ms, plus the timeout of the system’s usual client).',
     ),
   },
@@ -136,14 +136,14 @@ export const runOptions = {
       '--simulate [time]',
       'simulate the run instead of starting live processes. --simulate 10h is short for --simulate --observe 10h',
     ],
-    code: z.union([z.boolean(), time]),
+    code: z.union([z.boolean(), durationOrMsSchema]),
   },
   observe: {
     flag: [
       '--observe <time>',
       'total time to observe each scenario, such as 10m, excluding warm-up; flatline runs as many trials as it takes to fill this time',
     ],
-    code: time,
+    code: durationOrMsSchema,
     project: positiveDuration
       .optional()
       .describe(
@@ -152,11 +152,11 @@ export const runOptions = {
   },
   trials: {
     flag: ['--trials <number>', 'number of trials per scenario (default: set by the scenario)'],
-    ...forCodeAndProject(count(1), 'Number of trials per scenario (default: set by each scenario).'),
+    ...forCodeAndProject(integerAtLeast(1), 'Number of trials per scenario (default: set by each scenario).'),
   },
   seed: {
     flag: ['--seed <number>', 'random seed (default: set by the scenario)'],
-    ...forCodeAndProject(count(0), 'Random seed (default: set by each scenario).'),
+    ...forCodeAndProject(integerAtLeast(0), 'Random seed (default: set by each scenario).'),
   },
   jobs: {
     flag: [
@@ -164,7 +164,7 @@ export const runOptions = {
       'maximum number of trials to run in parallel (default: based on the number of CPU cores)',
     ],
     ...forCodeAndProject(
-      count(1),
+      integerAtLeast(1),
       'Maximum number of trials to run in parallel (default: based on the number of CPU cores).',
     ),
   },
@@ -181,4 +181,4 @@ export const runOptions = {
  * A schema for how a run treats inconclusive checks. A flag, `run()` or the config file sets it for the whole
  * run.
  */
-export const policy = z.enum(['pass', 'warn', 'fail']);
+export const inconclusivePolicySchema = z.enum(['pass', 'warn', 'fail']);

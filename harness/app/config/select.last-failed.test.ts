@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import type { Result } from '../../base/result.ts';
 import { folderWith, read } from '../../dev/testing/projects.ts';
 import { result } from '../../dev/testing/results.ts';
-import { scenarioRefs, titleOf, type WantedScenarios } from './projects.ts';
-import { lastFailed, prepareAll } from './select.ts';
+import { formatScenarioRefTitle, resolveScenarioRefs, type ScenarioSelection } from './projects.ts';
+import { planScenarioRefs, selectLastFailed } from './select.ts';
 
 const passed = { ...result.scenarios[0]!, invalid: [], checks: [], state: 'complete' as const };
 const check = { condition: 'x', kind: 'threshold', where: 'y', row: 'phi', phase: null, why: '' } as const;
@@ -20,12 +20,12 @@ function lastRun(...scenarios: Partial<Result['scenarios'][number]>[]): Result {
   };
 }
 
-async function refs(wanted: Partial<WantedScenarios> = {}) {
-  return scenarioRefs(await read(folderWith()), { named: [], ...wanted });
+async function refs(wanted: Partial<ScenarioSelection> = {}) {
+  return resolveScenarioRefs(await read(folderWith()), { named: [], ...wanted });
 }
 
 test('repeats scenarios that did not pass, with their seeds', async () => {
-  const failed = lastFailed(
+  const failed = selectLastFailed(
     await refs(),
     lastRun(
       { name: 'a', title: 'virtual › a', seed: 7, invalid: ['a delivery was missed'] },
@@ -34,7 +34,7 @@ test('repeats scenarios that did not pass, with their seeds', async () => {
       { name: 'crash', title: 'virtual › crash, seed 9', seed: 9 },
     ),
   );
-  const { scenarios } = await prepareAll(failed, { trials: 1 });
+  const { scenarios } = await planScenarioRefs(failed, { trials: 1 });
   expect(scenarios.map(({ id, seed }) => [id, seed])).toEqual([
     ['virtual.a', 7],
     ['virtual.crash.s8', 8],
@@ -44,8 +44,8 @@ test('repeats scenarios that did not pass, with their seeds', async () => {
 test('repeats failed checks, but not failed warnings', async () => {
   const all = await refs({ projects: ['virtual'] });
   const failed = (level: 'fail' | 'warn') =>
-    lastFailed(all, lastRun({ name: 'a', seed: 1, checks: [{ ...check, level, verdict: 'fail' }] }));
-  expect(failed('fail').map(titleOf)).toEqual(['virtual › a']);
+    selectLastFailed(all, lastRun({ name: 'a', seed: 1, checks: [{ ...check, level, verdict: 'fail' }] }));
+  expect(failed('fail').map(formatScenarioRefTitle)).toEqual(['virtual › a']);
   expect(failed('warn')).toEqual([]);
 });
 
@@ -53,23 +53,23 @@ test('repeats inconclusive checks only if they failed the run', async () => {
   const all = await refs({ projects: ['virtual'] });
   const inconclusive = { ...check, level: 'fail', verdict: 'inconclusive' } as const;
   const failed = (policy: Result['inconclusive']) =>
-    lastFailed(all, { ...lastRun({ name: 'a', checks: [inconclusive] }), inconclusive: policy });
-  expect(failed('fail').map(titleOf)).toEqual(['virtual › a']);
+    selectLastFailed(all, { ...lastRun({ name: 'a', checks: [inconclusive] }), inconclusive: policy });
+  expect(failed('fail').map(formatScenarioRefTitle)).toEqual(['virtual › a']);
   expect(failed('warn')).toEqual([]);
 });
 
 test('repeats scenarios with a detector that threw', async () => {
   const rows = [{ ...passed.rows[0]!, error: 'oops' }];
-  const failed = lastFailed(await refs({ projects: ['virtual'] }), lastRun({ name: 'b', rows }));
-  expect(failed.map(titleOf)).toEqual(['virtual › b']);
+  const failed = selectLastFailed(await refs({ projects: ['virtual'] }), lastRun({ name: 'b', rows }));
+  expect(failed.map(formatScenarioRefTitle)).toEqual(['virtual › b']);
 });
 
 test('uses the cluster of the last run, unless a project or a flag chooses one', async () => {
-  const named = await scenarioRefs(undefined, { named: ['crash'] });
+  const named = await resolveScenarioRefs(undefined, { named: ['crash'] });
   const { project: _, ...failed } = lastRun({ name: 'crash', state: 'failed' }).scenarios[0]!;
   const last = { ...result, scenarios: [failed] };
-  expect(lastFailed(named, last).map(({ cluster }) => cluster)).toEqual(['simulated']);
-  expect(() => lastFailed(named, last, 'live')).toThrow(
+  expect(selectLastFailed(named, last).map(({ cluster }) => cluster)).toEqual(['simulated']);
+  expect(() => selectLastFailed(named, last, 'live')).toThrow(
     expect.objectContaining({ code: 'conflicting-options', where: 'flag --last-failed' }),
   );
 });
@@ -77,7 +77,7 @@ test('uses the cluster of the last run, unless a project or a flag chooses one',
 test('throws if only other scenarios failed, and names them', async () => {
   const last = lastRun({ name: 'a', title: 'virtual › a', state: 'failed' });
   const selected = await refs({ named: ['b'] });
-  expect(() => lastFailed(selected, last)).toThrow(
+  expect(() => selectLastFailed(selected, last)).toThrow(
     expect.objectContaining({
       code: 'conflicting-options',
       where: 'flag --last-failed',

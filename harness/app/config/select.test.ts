@@ -11,11 +11,13 @@ import {
   writeConfig,
 } from '../../dev/testing/projects.ts';
 import type { ConfigInput } from './config.ts';
-import { scenarioRefs, titleOf, type WantedScenarios } from './projects.ts';
-import { prepareAll, rejectUnmatchedThresholds } from './select.ts';
+import { formatScenarioRefTitle, resolveScenarioRefs, type ScenarioSelection } from './projects.ts';
+import { planScenarioRefs, rejectUnmatchedThresholds } from './select.ts';
 
-async function titles(folder: string, wanted: Partial<WantedScenarios> = {}): Promise<string[]> {
-  return (await scenarioRefs(await read(folder), { named: [], ...wanted })).map(titleOf);
+async function titles(folder: string, wanted: Partial<ScenarioSelection> = {}): Promise<string[]> {
+  return (await resolveScenarioRefs(await read(folder), { named: [], ...wanted })).map(
+    formatScenarioRefTitle,
+  );
 }
 
 const including = (text: string) => expect.stringContaining(text);
@@ -27,7 +29,7 @@ describe('selects', () => {
     expect(all.slice(4)).toContain('real › crash-after-heal');
   });
 
-  test.each<[Partial<WantedScenarios>, string[]]>([
+  test.each<[Partial<ScenarioSelection>, string[]]>([
     [{ projects: ['virtual'] }, ['virtual › a', 'virtual › b', 'virtual › crash']],
     [{ named: ['a'] }, ['virtual › a', 'real › a']],
     [{ named: ['a', 'b'], projects: ['virtual'] }, ['virtual › a', 'virtual › b']],
@@ -55,12 +57,12 @@ describe('selects', () => {
 
 test('a cluster from the command line replaces that of every project', async () => {
   const config = await read(folderWith());
-  const all = await scenarioRefs(config, { named: [], cluster: 'simulated' });
+  const all = await resolveScenarioRefs(config, { named: [], cluster: 'simulated' });
   expect([...new Set(all.map(({ cluster }) => cluster))]).toEqual(['simulated']);
-  expect(all.map(titleOf)).toContain('real › a');
+  expect(all.map(formatScenarioRefTitle)).toContain('real › a');
   // a scenario that a simulated project has too runs once
-  const named = await scenarioRefs(config, { named: ['a'], cluster: 'simulated' });
-  expect(named.map(titleOf)).toEqual(['virtual › a']);
+  const named = await resolveScenarioRefs(config, { named: ['a'], cluster: 'simulated' });
+  expect(named.map(formatScenarioRefTitle)).toEqual(['virtual › a']);
 });
 
 test('runs scenarios that no project contains, if they are named', async () => {
@@ -68,7 +70,7 @@ test('runs scenarios that no project contains, if they are named', async () => {
   expect(selected.map(({ title }) => title)).toEqual(['virtual › a', 'real › a', 'steady']);
 });
 
-test.each<[Partial<WantedScenarios>, object]>([
+test.each<[Partial<ScenarioSelection>, object]>([
   [
     { projects: ['virtul'] },
     {
@@ -140,8 +142,8 @@ describe('a scenario of a project', () => {
 
   test('runs once for each repetition, with increasing seeds in its name', async () => {
     const wanted = { projects: ['virtual'], named: ['a'] };
-    const refs = await scenarioRefs(await read(folderWith()), wanted);
-    const { scenarios: all } = await prepareAll(refs, { trials: 1 }, 3);
+    const refs = await resolveScenarioRefs(await read(folderWith()), wanted);
+    const { scenarios: all } = await planScenarioRefs(refs, { trials: 1 }, 3);
     expect(all.map(({ id, seed }) => [id, seed])).toEqual([
       ['virtual.a.s7', 7],
       ['virtual.a.s8', 8],
@@ -190,8 +192,8 @@ describe('thresholds', () => {
     const thresholds = await thresholdsIn(folder, ['crash']);
     expect(thresholds.map(({ text }) => text)).toEqual(['false_positive_rate < 9/h']);
     writeConfig(folder, { thresholds: { false_positive_rat: '< 9/h' } }, 'other.mjs');
-    const refs = await scenarioRefs(await read(folder, 'other.mjs'), { named: ['crash'] });
-    await expect(prepareAll(refs, {})).rejects.toThrow('other.mjs, thresholds.false_positive_rat: ');
+    const refs = await resolveScenarioRefs(await read(folder, 'other.mjs'), { named: ['crash'] });
+    await expect(planScenarioRefs(refs, {})).rejects.toThrow('other.mjs, thresholds.false_positive_rat: ');
   });
 
   test('that the configuration and the project share apply once', async () => {

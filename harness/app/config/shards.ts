@@ -3,20 +3,23 @@
  */
 import type { ClusterKind, HeartbeatOrigin, Shard, TrialPlan } from '../../base/model.ts';
 import type { PlannedTraceReplay } from '../../run/recorded.ts';
-import type { Selected } from './select.ts';
+import type { SelectedRunPlan } from './select.ts';
 
 /** Returns the plan with only the trials of the given shard. A trace is never split across shards. */
-export function shardOf({ scenarios, traces }: Selected, { index, count }: Shard): Selected {
-  const trialJobs = scenarios.flatMap(({ id, cluster, trials, planOf }): Piece[] => {
+export function selectShard(
+  { scenarios, traces }: SelectedRunPlan,
+  { index, count }: Shard,
+): SelectedRunPlan {
+  const trialJobs = scenarios.flatMap(({ id, cluster, trials, planOf }): ShardJob[] => {
     // All trials of a scenario have the same length, so the first trial gives the cost of each.
     const cost = estimateCost(planOf(trials[0]!), cluster);
     return trials.map((trialIndex) => ({ id, cluster, trialIndex, cost }));
   });
   const replays = traces.map(
-    ({ id, cluster, heartbeats }): Piece => ({ id, cluster, trialIndex: 0, cost: heartbeats }),
+    ({ id, cluster, heartbeats }): ShardJob => ({ id, cluster, trialIndex: 0, cost: heartbeats }),
   );
   const trialsById = new Map<string, Set<number>>();
-  for (const { id, trialIndex } of partition([...trialJobs, ...replays], count)[index - 1]!)
+  for (const { id, trialIndex } of assignJobsToShards([...trialJobs, ...replays], count)[index - 1]!)
     trialsById.set(id, (trialsById.get(id) ?? new Set()).add(trialIndex));
   return {
     scenarios: scenarios.map((scenario) => ({
@@ -28,7 +31,7 @@ export function shardOf({ scenarios, traces }: Selected, { index, count }: Shard
 }
 
 /** A unit of work to assign to a shard: one trial, or the replay of one trace. */
-export interface Piece {
+export interface ShardJob {
   readonly cluster: HeartbeatOrigin;
   /** The ID of the job's scenario or trace. */
   readonly id: string;
@@ -43,7 +46,7 @@ export interface Piece {
  * separately, because their costs are not comparable.
  * @returns the jobs of each shard
  */
-export function partition<T extends Piece>(jobs: readonly T[], count: number): T[][] {
+export function assignJobsToShards<T extends ShardJob>(jobs: readonly T[], count: number): T[][] {
   const shards = Array.from({ length: count }, (): T[] => []);
   for (const cluster of Map.groupBy(jobs, (job) => job.cluster).values()) {
     const costs = new Float64Array(count);
@@ -57,7 +60,7 @@ export function partition<T extends Piece>(jobs: readonly T[], count: number): T
 }
 
 /** Orders jobs by descending cost, with tie-breakers that give the same total order on every machine. */
-function byCost(a: Piece, b: Piece): number {
+function byCost(a: ShardJob, b: ShardJob): number {
   return b.cost - a.cost || (a.id < b.id ? -1 : a.id > b.id ? 1 : a.trialIndex - b.trialIndex);
 }
 
@@ -66,11 +69,11 @@ function byCost(a: Piece, b: Piece): number {
  * nodes.
  */
 function estimateCost({ end, nodes, links, scenario }: TrialPlan, cluster: ClusterKind): number {
-  return cluster === 'simulated' ? heartbeatsOf({ end, links, scenario }) : end * nodes.length;
+  return cluster === 'simulated' ? estimateTrialHeartbeats({ end, links, scenario }) : end * nodes.length;
 }
 
 /** Returns the approximate number of heartbeats in a trial. */
-export function heartbeatsOf({
+export function estimateTrialHeartbeats({
   end,
   links,
   scenario,

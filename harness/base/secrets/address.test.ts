@@ -1,7 +1,7 @@
 import { test as property } from '@fast-check/vitest';
 import { expect, test } from 'vitest';
 import { passwords } from '../../dev/testing/passwords.ts';
-import { basicAuthorization, parseAddress } from './address.ts';
+import { formatBasicAuthHeader, parseUrlWithCredentials } from './address.ts';
 
 const where = 'flag --write';
 
@@ -25,11 +25,11 @@ test.each([
   [' redis://db:6379\r', undefined, 'redis://db:6379'],
   ['postgres:///shop?host=/run', undefined, 'postgres:///shop?host=/run'],
 ])('%s', (text, login, withoutLogin) => {
-  expect(parseAddress(text, where)).toMatchObject({ login, withoutLogin });
+  expect(parseUrlWithCredentials(text, where)).toMatchObject({ login, withoutLogin });
 });
 
 test('separates the hosts from the rest', () => {
-  expect(parseAddress('redis-sentinel://:pw@s1,s2:26380/shop?x=1', where)).toMatchObject({
+  expect(parseUrlWithCredentials('redis-sentinel://:pw@s1,s2:26380/shop?x=1', where)).toMatchObject({
     scheme: 'redis-sentinel',
     hosts: ['s1', 's2:26380'],
     rest: '/shop?x=1',
@@ -43,21 +43,24 @@ test.each([
   'http://me:secret',
   'http://me:secret/a@shop/users/b@c',
 ])('refuses %s without repeating it', (text) => {
-  const parse = () => parseAddress(text, where);
+  const parse = () => parseUrlWithCredentials(text, where);
   expect(parse).toThrow(expect.objectContaining({ code: 'invalid-value', where }));
   expect(parse).not.toThrow('secret');
 });
 
 property.prop([passwords], { seed: 1, numRuns: 300 })('reads any percent-encoded password', (password) => {
-  const { login, withoutLogin } = parseAddress(`http://me:${encodeURIComponent(password)}@shop/a@b`, where);
+  const { login, withoutLogin } = parseUrlWithCredentials(
+    `http://me:${encodeURIComponent(password)}@shop/a@b`,
+    where,
+  );
   expect([login, withoutLogin]).toEqual([{ user: 'me', password }, 'http://shop/a@b']);
 });
 
 property.prop([passwords], { seed: 1, numRuns: 300 })('reads a pasted password of Redis', (password) => {
-  const { login, hosts } = parseAddress(`redis://:${password}@db`, where);
+  const { login, hosts } = parseUrlWithCredentials(`redis://:${password}@db`, where);
   expect([login?.password, hosts]).toEqual([password.replaceAll('%40', '@'), ['db']]);
 });
 
 test('Basic authentication is UTF-8, as in the example of RFC 7617', () => {
-  expect(basicAuthorization({ user: 'test', password: '123£' })).toBe('Basic dGVzdDoxMjPCow==');
+  expect(formatBasicAuthHeader({ user: 'test', password: '123£' })).toBe('Basic dGVzdDoxMjPCow==');
 });

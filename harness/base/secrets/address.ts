@@ -5,7 +5,7 @@
 import { unescape as percentDecode } from 'node:querystring';
 import { FlatlineError } from '../util/errors.ts';
 
-export interface Login {
+export interface UrlCredentials {
   /** The percent-decoded user name. Empty in `redis://:password@host`. */
   readonly user: string;
   /**
@@ -15,10 +15,10 @@ export interface Login {
   readonly password: string | undefined;
 }
 
-export interface Address {
+export interface ParsedAddress {
   /** The URL scheme in lower case, without `://`. */
   readonly scheme: string;
-  readonly login: Login | undefined;
+  readonly login: UrlCredentials | undefined;
   /** The hosts of the address, each with its port if one was given. */
   readonly hosts: readonly string[];
   /** The path, query and fragment, exactly as written. */
@@ -41,7 +41,7 @@ const ESCAPE_FIX = 'In a password, write @ as %40, / as %2F, ? as %3F and # as %
  * credentials.
  * @param where the flag or variable to name in errors. Errors never include the address.
  */
-export function parseAddress(written: string, where: string): Address {
+export function parseUrlWithCredentials(written: string, where: string): ParsedAddress {
   // A variable that was read from a file with CRLF line endings ends in \r.
   const text = written.trim();
   const [prefix, scheme] = SCHEME.exec(text) ?? [];
@@ -85,7 +85,7 @@ function findAuthorityEnd(text: string): number {
  * @param loginEnd the index of the `@` after the credentials, or -1 to assume that there are none
  * @returns undefined if the text after the credentials is invalid
  */
-function readAddress(scheme: string, body: string, loginEnd: number): Address | undefined {
+function readAddress(scheme: string, body: string, loginEnd: number): ParsedAddress | undefined {
   const afterLogin = body.slice(loginEnd + 1);
   const hostsEnd = findAuthorityEnd(afterLogin);
   const hosts = afterLogin.slice(0, hostsEnd).split(',');
@@ -119,17 +119,20 @@ function mayFollowHosts(scheme: string, rest: string): boolean {
   return /^(?:\/|\?\w+=)/.test(rest);
 }
 
-function readLogin(text: string): Login {
+function readLogin(text: string): UrlCredentials {
   const colon = text.indexOf(':');
-  if (colon < 0) return { user: decodeLoginPart(text), password: undefined };
-  return { user: decodeLoginPart(text.slice(0, colon)), password: decodeLoginPart(text.slice(colon + 1)) };
+  if (colon < 0) return { user: percentDecodeCredential(text), password: undefined };
+  return {
+    user: percentDecodeCredential(text.slice(0, colon)),
+    password: percentDecodeCredential(text.slice(colon + 1)),
+  };
 }
 
 /**
  * Decodes percent escapes that form valid UTF-8, and leaves other text unchanged, such as `50%off`, `100%` or
  * `%ff`.
  */
-export function decodeLoginPart(text: string): string {
+export function percentDecodeCredential(text: string): string {
   return text.replace(/(?:%[\da-f]{2})+/gi, (escapes) => {
     const decoded = percentDecode(escapes);
     return decoded.includes('\ufffd') ? escapes : decoded;
@@ -137,6 +140,6 @@ export function decodeLoginPart(text: string): string {
 }
 
 /** Returns the `Authorization` header value for HTTP Basic authentication, encoded as UTF-8 (RFC 7617). */
-export function basicAuthorization({ user, password = '' }: Login): string {
+export function formatBasicAuthHeader({ user, password = '' }: UrlCredentials): string {
   return `Basic ${Buffer.from(`${user}:${password}`).toString('base64')}`;
 }

@@ -16,13 +16,13 @@ export interface FoundSecret extends SecretRange {
 }
 
 /** Matches the names of variables, parameters, headers and JSON keys that hold a secret. */
-export const SECRET_NAME: RegExp =
+export const SECRET_NAME_PATTERN: RegExp =
   /pass|pwd(?<!^pwd|oldpwd)|token|secret|key|auth|credential|cookie|^sig(?:nature)?$/i;
 
 /**
  * Matches boolean values, which are not secrets, as in `StrictHostKeyChecking=no` or `AUTH_ENABLED=false`.
  */
-export const SWITCH: RegExp = /^(?:yes|no|true|false|on|off)$/;
+export const BOOLEAN_VALUE_PATTERN: RegExp = /^(?:yes|no|true|false|on|off)$/;
 
 /**
  * Matches flags and Redis or SQL keywords that are followed by a secret. The Redis error `-NOAUTH` does not
@@ -207,11 +207,12 @@ function findAssignments(word: string): SecretRange[] {
   const ranges: SecretRange[] = [];
   for (const { 0: assignment, 1: name, index } of word.matchAll(/(?<![\w.-])([\w.-]+)=/g)) {
     if (index > firstSpace) break;
-    if (!SECRET_NAME.test(name!) || index < (ranges.at(-1)?.end ?? 0)) continue;
+    if (!SECRET_NAME_PATTERN.test(name!) || index < (ranges.at(-1)?.end ?? 0)) continue;
     const start = index + assignment.length;
     const isParameter = /[?&]/.test(word[index - 1] ?? '');
     const length = isParameter ? word.slice(start).search(/&\w+=|$/) : word.length - start;
-    if (!SWITCH.test(word.slice(start, start + length))) ranges.push({ start, end: start + length });
+    if (!BOOLEAN_VALUE_PATTERN.test(word.slice(start, start + length)))
+      ranges.push({ start, end: start + length });
   }
   return ranges;
 }
@@ -223,14 +224,14 @@ function findAssignments(word: string): SecretRange[] {
 function findHeader(word: string): SecretRange[] {
   const header = /^(?:-H|--header=)?([\w-]+):(?!\/\/)\s*(?:(?:Bearer|Basic|Token|ApiKey) +)?/i.exec(word);
   const isImageTag = /^[a-z]+:\S+$/.test(word) && !/^(?:authorization|cookie|apikey):/.test(word);
-  return header && !isImageTag && SECRET_NAME.test(header[1]!)
+  return header && !isImageTag && SECRET_NAME_PATTERN.test(header[1]!)
     ? [{ start: header[0].length, end: word.length }]
     : [];
 }
 
 function findInCode(word: string): SecretRange[] {
   return IN_CODE.flatMap((pattern) => [...word.matchAll(pattern)])
-    .filter(({ groups }) => groups!['name'] === undefined || SECRET_NAME.test(groups!['name']))
+    .filter(({ groups }) => groups!['name'] === undefined || SECRET_NAME_PATTERN.test(groups!['name']))
     .map(({ indices }) => {
       const [start, end] = indices!.groups!['secret']!;
       return { start, end };
@@ -239,7 +240,7 @@ function findInCode(word: string): SecretRange[] {
 
 /**
  * Finds passwords in addresses, from the first colon to the last `@`. That range covers every interpretation
- * that `parseAddress` could choose.
+ * that `parseUrlWithCredentials` could choose.
  * @param extent where an address is assumed to end
  */
 function findLogins(text: string, extent: 'whole text' | 'up to a space'): SecretRange[] {

@@ -1,7 +1,7 @@
 import { fc, test as property } from '@fast-check/vitest';
 import { expect, test } from 'vitest';
 import { commandsWith, leakedParts, passwords } from '../../dev/testing/passwords.ts';
-import { secretHider } from './hide.ts';
+import { createSecretRedactor } from './hide.ts';
 
 test.each([
   ['redis-cli -h db -a hunter2 incr n', 'redis-cli -h db -a ••• incr n'],
@@ -73,35 +73,35 @@ test.each([
   ['psql postgres://me:ab&cd@db/shop', 'psql postgres://me:•••@db/shop'],
   ['psql postgres://me:ab cd@db/shop', 'psql postgres://me:•••@db/shop'],
 ])('%s', (typed, shown) => {
-  expect(secretHider([typed], {})(typed)).toBe(shown);
+  expect(createSecretRedactor([typed], {})(typed)).toBe(shown);
 });
 
 test('what a variable holds does not show in answers either', () => {
-  expect(secretHider([], { REDIS_PASSWORD: 'correct horse' })('WRONGPASS correct horse')).toBe(
+  expect(createSecretRedactor([], { REDIS_PASSWORD: 'correct horse' })('WRONGPASS correct horse')).toBe(
     'WRONGPASS •••',
   );
 });
 
 test('a password in an address also has its real letters', () => {
-  expect(secretHider(['redis://:p%40ss@db'], {})('AUTH p@ss refused')).toBe('AUTH ••• refused');
+  expect(createSecretRedactor(['redis://:p%40ss@db'], {})('AUTH p@ss refused')).toBe('AUTH ••• refused');
 });
 
 test('a short password does not hide every letter that it has', () => {
-  expect(secretHider(['redis://:e@db'])('the server refused')).toBe('the server refused');
-  expect(secretHider(['redis://:er@db'])('the server refused er')).toBe('the server refused •••');
+  expect(createSecretRedactor(['redis://:e@db'])('the server refused')).toBe('the server refused');
+  expect(createSecretRedactor(['redis://:er@db'])('the server refused er')).toBe('the server refused •••');
 });
 
 test('hides the fragment of a password that a shell or a resolver quotes', () => {
-  expect(secretHider(['psql postgres://me:ab&Kq7w@db'])('sh: 1: Kq7w@db: not found')).toBe(
+  expect(createSecretRedactor(['psql postgres://me:ab&Kq7w@db'])('sh: 1: Kq7w@db: not found')).toBe(
     'sh: 1: •••@db: not found',
   );
-  expect(secretHider(['http://me:a@Kq7w/x@db'])('getaddrinfo ENOTFOUND kq7w')).toBe(
+  expect(createSecretRedactor(['http://me:a@Kq7w/x@db'])('getaddrinfo ENOTFOUND kq7w')).toBe(
     'getaddrinfo ENOTFOUND •••',
   );
 });
 
 test('hides a password at which a long line was truncated', () => {
-  expect(secretHider(['redis://:Kq7wZx9abc@db'])('refused Kq7wZx')).toBe('refused •••');
+  expect(createSecretRedactor(['redis://:Kq7wZx9abc@db'])('refused Kq7wZx')).toBe('refused •••');
 });
 
 property.prop([passwords, fc.nat()], { seed: 1, numRuns: 1000 })(
@@ -109,7 +109,7 @@ property.prop([passwords, fc.nat()], { seed: 1, numRuns: 1000 })(
   (password, choice) => {
     const commands = commandsWith(password);
     const command = commands[choice % commands.length]!;
-    const hide = secretHider([command]);
+    const hide = createSecretRedactor([command]);
     const shown = [
       command,
       `running: ${command}`,
@@ -122,5 +122,5 @@ property.prop([passwords, fc.nat()], { seed: 1, numRuns: 1000 })(
 
 test('hides a token of any length', () => {
   const command = `mycli --token ${'ab'.repeat(50_000)} put`;
-  expect(secretHider([command])(command)).toBe('mycli --token ••• put');
+  expect(createSecretRedactor([command])(command)).toBe('mycli --token ••• put');
 });

@@ -1,9 +1,9 @@
 /** Redacts secrets from the user's commands and from their output, because reports are often shared. */
 import { FlatlineError } from '../util/errors.ts';
-import { decodeLoginPart } from './address.ts';
-import { findSecrets, SECRET_NAME, type SecretRange, SWITCH } from './find.ts';
+import { percentDecodeCredential } from './address.ts';
+import { BOOLEAN_VALUE_PATTERN, findSecrets, SECRET_NAME_PATTERN, type SecretRange } from './find.ts';
 
-export type HideSecrets = (text: string) => string;
+export type SecretRedactor = (text: string) => string;
 
 const REDACTED = '•••';
 /**
@@ -26,19 +26,23 @@ const SEPARATORS = /[\s@/?#:&;|<>()'"`$\\,]+/;
  * @param typed addresses and shell commands that may contain secrets
  * @param env environment variables. Values with names such as `…_PASSWORD` are secrets too.
  */
-export function secretHider(
+export function createSecretRedactor(
   typed: readonly string[],
   env: Readonly<Record<string, string | undefined>> = {},
-): HideSecrets {
+): SecretRedactor {
   const passwords = typed.flatMap((text) =>
     findSecrets(text).flatMap(({ start, end, value }) => [
       text.slice(start, end),
       value,
-      decodeLoginPart(value),
+      percentDecodeCredential(value),
     ]),
   );
   const variables = Object.entries(env).flatMap(([name, value = '']) =>
-    SECRET_NAME.test(name) && value.length >= MIN_DISTINCTIVE_LENGTH && !SWITCH.test(value) ? [value] : [],
+    SECRET_NAME_PATTERN.test(name) &&
+    value.length >= MIN_DISTINCTIVE_LENGTH &&
+    !BOOLEAN_VALUE_PATTERN.test(value)
+      ? [value]
+      : [],
   );
   // In postgres://postgres:postgres@db, redacting "postgres" everywhere would reveal the password.
   const publicNames = typed.flatMap((text) =>
@@ -70,7 +74,7 @@ export function secretHider(
  * Returns the error with its secrets redacted. A `FlatlineError` is copied without its cause. Other errors
  * have their message and stack redacted in place.
  */
-export function hideInError<Thrown>(error: Thrown, hide: HideSecrets): Thrown {
+export function redactError<Thrown>(error: Thrown, hide: SecretRedactor): Thrown {
   if (error instanceof FlatlineError) {
     const { code, message, where, fix } = error;
     return new FlatlineError(code, hide(message), { where, fix }) as Thrown;

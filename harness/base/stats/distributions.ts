@@ -4,10 +4,10 @@
  */
 
 import * as z from 'zod';
-import { parseAssignments, readSettings } from '../util/assignments.ts';
+import { parseAssignments, parseKnownAssignments } from '../util/assignments.ts';
 import { formatDurationExact } from '../util/format-time.ts';
 import { didYouMean } from '../util/suggest.ts';
-import { expectedNot, parseDuration } from '../util/units.ts';
+import { expectedValueMessage, parseDuration } from '../util/units.ts';
 import { partitionPoint, upperBound } from './arrays.ts';
 import { deviationsOfPhi, logNormalUpperTail, phiOfDeviations } from './normal.ts';
 import type { Rng } from './random.ts';
@@ -256,7 +256,7 @@ function parseUncached(text: string): Distribution {
   };
   const knownParams = Object.keys(acceptedParams).map((param) => (param === 'shift' ? 'shift?' : param));
   const params: Record<string, number> = {};
-  for (const [param, value] of readSettings(rest, knownParams, name)) {
+  for (const [param, value] of parseKnownAssignments(rest, knownParams, name)) {
     params[param] = parseParamValue(value, acceptedParams[param]!, `${name}: ${param}`);
   }
   return createDistribution(name as DistributionName, params);
@@ -283,7 +283,9 @@ function parseParamValue(text: string, { unit, above }: DistributionParam, label
  * normalised text, not a distribution object.
  */
 export const distributionTextSchema: z.ZodType<string, string> = z
-  .string({ error: expectedNot('expected a distribution such as "exponential:mean=20ms", or a duration') })
+  .string({
+    error: expectedValueMessage('expected a distribution such as "exponential:mean=20ms", or a duration'),
+  })
   .transform((text, context) => {
     try {
       return parseDistribution(text).text;

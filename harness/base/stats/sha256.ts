@@ -1,8 +1,8 @@
 /** SHA-256 for Node and for browsers. A digest is a string of 32 characters, one per byte. */
 import { sha256 as nobleSha256 } from '@noble/hashes/sha2.js';
-import { builtin } from '../util/builtin.ts';
+import { getNodeBuiltinModule } from '../util/builtin.ts';
 
-const crypto = builtin?.('node:crypto');
+const crypto = getNodeBuiltinModule?.('node:crypto');
 
 /**
  * Returns the SHA-256 digest of a text as a binary string. Uses Node's native hash if available, which

@@ -1,7 +1,7 @@
 /** Parses lists of the form `name=value,name=value`. */
 import { didYouMean } from './suggest.ts';
 
-export interface Assignment {
+export interface NameValueAssignment {
   readonly name: string;
   /** The text after the first `=`, which may contain further `=` signs. Undefined if there is no `=`. */
   readonly value: string | undefined;
@@ -12,7 +12,7 @@ export interface Assignment {
 }
 
 /** Parses assignments from a comma-separated string, or from a list that is already split. */
-export function parseAssignments(list: string | readonly string[]): Assignment[] {
+export function parseAssignments(list: string | readonly string[]): NameValueAssignment[] {
   const seen = new Set<string>();
   return (typeof list === 'string' ? list.split(',') : list).map((text) => {
     const equals = text.indexOf('=');
@@ -30,7 +30,11 @@ export function parseAssignments(list: string | readonly string[]): Assignment[]
  * @param what the subject of error messages
  * @throws RangeError for an unknown, repeated or missing name. The caller adds the location.
  */
-export function readSettings(text: string, known: readonly string[], what: string): Map<string, string> {
+export function parseKnownAssignments(
+  text: string,
+  known: readonly string[],
+  what: string,
+): Map<string, string> {
   const names = known.map((name) => name.replace('?', ''));
   const values = new Map<string, string>();
   for (const { name, value = '', isRepeated } of text === '' ? [] : parseAssignments(text)) {

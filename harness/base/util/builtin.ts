@@ -2,4 +2,5 @@
 const { process: nodeProcess } = globalThis as { process?: Pick<NodeJS.Process, 'getBuiltinModule'> };
 
 /** `process.getBuiltinModule`, or undefined in a browser. */
-export const builtin: NodeJS.Process['getBuiltinModule'] | undefined = nodeProcess?.getBuiltinModule;
+export const getNodeBuiltinModule: NodeJS.Process['getBuiltinModule'] | undefined =
+  nodeProcess?.getBuiltinModule;

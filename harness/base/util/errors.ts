@@ -1,7 +1,7 @@
 /** Defines `FlatlineError`, its error codes, and the exit code for each. */
 
 /** The exit codes of the flatline CLI. */
-export const EXIT = {
+export const EXIT_CODES = {
   ok: 0,
   /** A threshold failed, or a comparison found a regression. */
   failed: 1,
@@ -15,86 +15,92 @@ export const EXIT = {
   interrupted: 130,
 } as const;
 
-export type Exit = (typeof EXIT)[keyof typeof EXIT];
+export type ExitCode = (typeof EXIT_CODES)[keyof typeof EXIT_CODES];
 
 /** Every error code with its exit code and its meaning. Codes are stable: scripts and tests rely on them. */
 export const errorCodes = {
   'unknown-name': {
-    exit: EXIT.input,
+    exit: EXIT_CODES.input,
     meaning: 'A name does not match any scenario, detector, run or column.',
   },
   'invalid-value': {
-    exit: EXIT.input,
+    exit: EXIT_CODES.input,
     meaning: 'A flag, parameter or field has an invalid value.',
   },
-  'missing-value': { exit: EXIT.input, meaning: 'A required argument, flag or field is missing.' },
+  'missing-value': { exit: EXIT_CODES.input, meaning: 'A required argument, flag or field is missing.' },
   'conflicting-options': {
-    exit: EXIT.input,
+    exit: EXIT_CODES.input,
     meaning: 'Two options conflict, or an option is given twice.',
   },
-  'file-not-found': { exit: EXIT.input, meaning: 'A file or directory does not exist.' },
-  'file-exists': { exit: EXIT.input, meaning: 'The output file exists; nothing was overwritten.' },
-  'invalid-file': { exit: EXIT.input, meaning: 'A file is corrupt, empty or in the wrong format.' },
+  'file-not-found': { exit: EXIT_CODES.input, meaning: 'A file or directory does not exist.' },
+  'file-exists': { exit: EXIT_CODES.input, meaning: 'The output file exists; nothing was overwritten.' },
+  'invalid-file': { exit: EXIT_CODES.input, meaning: 'A file is corrupt, empty or in the wrong format.' },
   'unread-input': {
-    exit: EXIT.input,
+    exit: EXIT_CODES.input,
     meaning: 'A settings file, log or table has unparsed lines that could change the result.',
   },
   'invalid-scenario': {
-    exit: EXIT.input,
+    exit: EXIT_CODES.input,
     meaning: 'A scenario has errors. The first ten are listed.',
   },
   'invalid-config': {
-    exit: EXIT.input,
+    exit: EXIT_CODES.input,
     meaning: 'The config file has errors. The first ten are listed.',
   },
   'detector-failed': {
-    exit: EXIT.input,
+    exit: EXIT_CODES.input,
     meaning: 'A detector threw an error or returned an invalid value.',
   },
-  'pattern-failed': { exit: EXIT.input, meaning: 'A protocol threw an error.' },
+  'pattern-failed': { exit: EXIT_CODES.input, meaning: 'A protocol threw an error.' },
   'reporter-failed': {
-    exit: EXIT.input,
+    exit: EXIT_CODES.input,
     meaning: 'A custom reporter threw an error or returned an invalid value. The run is still saved.',
   },
-  'not-comparable': { exit: EXIT.input, meaning: 'The results or shards cannot be compared or merged.' },
-  'not-enough-data': { exit: EXIT.input, meaning: 'The trace is too short or has no heartbeats.' },
-  'too-large': { exit: EXIT.input, meaning: 'The input exceeds a size limit.' },
-  unsupported: { exit: EXIT.input, meaning: 'This combination is not supported.' },
+  'not-comparable': {
+    exit: EXIT_CODES.input,
+    meaning: 'The results or shards cannot be compared or merged.',
+  },
+  'not-enough-data': { exit: EXIT_CODES.input, meaning: 'The trace is too short or has no heartbeats.' },
+  'too-large': { exit: EXIT_CODES.input, meaning: 'The input exceeds a size limit.' },
+  unsupported: { exit: EXIT_CODES.input, meaning: 'This combination is not supported.' },
   'toxiproxy-unavailable': {
-    exit: EXIT.environment,
+    exit: EXIT_CODES.environment,
     meaning: 'Toxiproxy cannot be found, installed or reached.',
   },
   'workers-unavailable': {
-    exit: EXIT.environment,
+    exit: EXIT_CODES.environment,
     meaning: 'No compatible worker is available, or the job queue failed.',
   },
-  'network-unavailable': { exit: EXIT.environment, meaning: 'A port, host or address cannot be used.' },
-  'disk-full': { exit: EXIT.environment, meaning: 'The disk is full.' },
+  'network-unavailable': { exit: EXIT_CODES.environment, meaning: 'A port, host or address cannot be used.' },
+  'disk-full': { exit: EXIT_CODES.environment, meaning: 'The disk is full.' },
   'out-of-memory': {
-    exit: EXIT.environment,
+    exit: EXIT_CODES.environment,
     meaning: 'flatline ran out of memory. Finished scenarios are saved.',
   },
-  'write-failed': { exit: EXIT.environment, meaning: 'A file cannot be written.' },
-  'command-failed': { exit: EXIT.environment, meaning: 'An external command such as git or npm failed.' },
+  'write-failed': { exit: EXIT_CODES.environment, meaning: 'A file cannot be written.' },
+  'command-failed': {
+    exit: EXIT_CODES.environment,
+    meaning: 'An external command such as git or npm failed.',
+  },
   'host-unsuitable': {
-    exit: EXIT.environment,
+    exit: EXIT_CODES.environment,
     meaning: 'This machine cannot measure reliably, for example because its clocks disagree.',
   },
   'sandbox-unavailable': {
-    exit: EXIT.environment,
+    exit: EXIT_CODES.environment,
     meaning: 'This machine cannot run real systems in network namespaces.',
   },
   'program-unavailable': {
-    exit: EXIT.environment,
+    exit: EXIT_CODES.environment,
     meaning: 'The binary of a real system cannot be found or installed.',
   },
-  'nothing-recorded': { exit: EXIT.failed, meaning: 'No heartbeat arrived, so there is no trace.' },
+  'nothing-recorded': { exit: EXIT_CODES.failed, meaning: 'No heartbeat arrived, so there is no trace.' },
   'invalid-run': {
-    exit: EXIT.invalid,
+    exit: EXIT_CODES.invalid,
     meaning: 'A node or Toxiproxy failed during the run, or a fault did not take effect.',
   },
-  interrupted: { exit: EXIT.interrupted, meaning: 'The command was stopped before it had a result.' },
-  internal: { exit: EXIT.bug, meaning: 'A bug in flatline. Please report it.' },
+  interrupted: { exit: EXIT_CODES.interrupted, meaning: 'The command was stopped before it had a result.' },
+  internal: { exit: EXIT_CODES.bug, meaning: 'A bug in flatline. Please report it.' },
 } as const;
 
 export type ErrorCode = keyof typeof errorCodes;
@@ -131,7 +137,7 @@ export class FlatlineError extends Error implements ErrorDetails {
   }
 
   /** The exit code that the command line uses for this error. */
-  get exit(): Exit {
+  get exit(): ExitCode {
     return errorCodes[this.code].exit;
   }
 
@@ -164,11 +170,11 @@ export class FlatlineError extends Error implements ErrorDetails {
  * Returns a `disk-full` error if a write failed for lack of space or quota, and undefined for any other
  * failure.
  */
-export function diskFull(error: unknown, where?: string): FlatlineError | undefined {
+export function asDiskFullError(error: unknown, where?: string): FlatlineError | undefined {
   const { code } = error as NodeJS.ErrnoException;
   if (code !== 'ENOSPC' && code !== 'EDQUOT') return undefined;
   const fix = 'free some space, or choose another disk with --out';
-  return new FlatlineError('disk-full', `the disk is full (${messageOf(error)})`, {
+  return new FlatlineError('disk-full', `the disk is full (${getErrorMessage(error)})`, {
     where,
     fix,
     cause: error,
@@ -179,13 +185,16 @@ export function diskFull(error: unknown, where?: string): FlatlineError | undefi
  * Creates the error for a failed write: `disk-full` if that is the cause, or else `write-failed`.
  * @param what the start of the message, such as "cannot write the trace"
  */
-export function writeFailed(what: string, error: unknown, where: string, fix?: string): FlatlineError {
+export function writeFailedError(what: string, error: unknown, where: string, fix?: string): FlatlineError {
   const details = { where, fix, cause: error };
-  return diskFull(error, where) ?? new FlatlineError('write-failed', `${what}: ${messageOf(error)}`, details);
+  return (
+    asDiskFullError(error, where) ??
+    new FlatlineError('write-failed', `${what}: ${getErrorMessage(error)}`, details)
+  );
 }
 
 /** The fix that out-of-memory errors suggest. */
-export const DO_LESS = 'run fewer hours, configurations or scenarios at once';
+export const REDUCE_WORKLOAD_HINT = 'run fewer hours, configurations or scenarios at once';
 
 /** The messages with which V8 and Node.js report a full thread heap and any other failed allocation. */
 const HEAP_LIMIT_MESSAGE = /terminated due to reaching memory limit/i;
@@ -197,17 +206,17 @@ const ALLOCATION_FAILED_MESSAGE =
  */
 function asOutOfMemoryError(error: unknown): FlatlineError | undefined {
   if (error instanceof FlatlineError && error.code !== 'internal') return undefined;
-  const message = messageOf(error);
+  const message = getErrorMessage(error);
   if (HEAP_LIMIT_MESSAGE.test(message))
-    return new FlatlineError('out-of-memory', 'the heap is full', { fix: DO_LESS });
+    return new FlatlineError('out-of-memory', 'the heap is full', { fix: REDUCE_WORKLOAD_HINT });
   if (!ALLOCATION_FAILED_MESSAGE.test(message)) return undefined;
   return new FlatlineError('out-of-memory', `cannot allocate more memory (${message})`, {
-    fix: `${DO_LESS}, or raise the memory limit of this shell or container`,
+    fix: `${REDUCE_WORKLOAD_HINT}, or raise the memory limit of this shell or container`,
     cause: error,
   });
 }
 
-export function messageOf(thrown: unknown): string {
+export function getErrorMessage(thrown: unknown): string {
   return thrown instanceof Error ? thrown.message : String(thrown);
 }
 
@@ -219,5 +228,5 @@ export function asFlatlineError(error: unknown, where?: string): FlatlineError {
   if (error instanceof FlatlineError) return error;
   const memoryError = asOutOfMemoryError(error);
   if (memoryError) return memoryError;
-  return new FlatlineError('internal', messageOf(error), { where, cause: error });
+  return new FlatlineError('internal', getErrorMessage(error), { where, cause: error });
 }

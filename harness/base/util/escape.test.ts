@@ -1,18 +1,18 @@
 import { expect, test } from 'vitest';
-import { escapeHtml, escapeMarkdown, escapeMarkdownHtml, printable } from './escape.ts';
+import { escapeForTerminal, escapeHtml, escapeMarkdown, escapeMarkdownHtml } from './escape.ts';
 
 const evil = '</script><img src=x onerror=alert(1)>|`*_\u001b[2J\u202e"\'&';
 
 test('makes control characters visible in terminals', () => {
-  expect(printable('a\u001b[2Jb\r\u009bc\u202ed')).toBe('a\\u001b[2Jb\\u000d\\u009bc\\u202ed');
-  expect(printable('two\nlines')).toBe('two\nlines');
+  expect(escapeForTerminal('a\u001b[2Jb\r\u009bc\u202ed')).toBe('a\\u001b[2Jb\\u000d\\u009bc\\u202ed');
+  expect(escapeForTerminal('two\nlines')).toBe('two\nlines');
 });
 
 test('GitHub Actions finds no command in text, also where a line is wrapped', () => {
   for (const text of ['::error::b', 'a\n  ::error file=x::b', 'a ::Stop-Commands::b', 'a ##[error]b'])
-    expect(printable(text)).not.toMatch(/(^|\s)::\w|##\[/);
+    expect(escapeForTerminal(text)).not.toMatch(/(^|\s)::\w|##\[/);
   for (const text of ['::1', '::ffff:10.0.0.1', 'std::vector::at', 'a :: b :: c'])
-    expect(printable(text)).toBe(text);
+    expect(escapeForTerminal(text)).toBe(text);
 });
 
 test('GitHub makes no formulas, mentions, links or emoji of text in Markdown', () => {

@@ -8,8 +8,8 @@
  * `::error::text`. Commands are escaped after any space, because wrapping may move them to the start of a
  * line.
  */
-export function printable(text: string): string {
-  return withoutControls(text)
+export function escapeForTerminal(text: string): string {
+  return escapeControlCharacters(text)
     .replace(/(?<!\S)::(?=[a-z-]+(?: .*)?::)/gi, '\\u003a:')
     .replaceAll('##[', '\\u0023#[');
 }
@@ -18,7 +18,7 @@ export function printable(text: string): string {
  * Replaces control characters other than newlines with `\uXXXX`, because they could move the cursor or hide
  * text.
  */
-export function withoutControls(text: string): string {
+export function escapeControlCharacters(text: string): string {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: this matches control characters on purpose
   return text.replace(/[\u0000-\u001f\u007f-\u009f\u202a-\u202e\u2066-\u2069]/g, (c) =>
     c === '\n' ? '\n' : `\\u${c.charCodeAt(0).toString(16).padStart(4, '0')}`,
@@ -29,8 +29,8 @@ export function withoutControls(text: string): string {
  * Escapes control characters and newlines, so that a text such as a file name cannot start a new line of
  * output.
  */
-export function oneLine(name: string): string {
-  return withoutControls(name).replaceAll('\n', '\\u000a');
+export function escapeToSingleLine(name: string): string {
+  return escapeControlCharacters(name).replaceAll('\n', '\\u000a');
 }
 
 export function escapeHtml(text: string): string {
@@ -38,25 +38,25 @@ export function escapeHtml(text: string): string {
 }
 
 /** Quotes text as a single shell argument. */
-export function shellQuoted(text: string): string {
+export function quoteShellArgument(text: string): string {
   // Bash and Zsh understand $'…' escapes, so the command stays on one line and can still be pasted.
-  if (oneLine(text) !== text) return `$'${oneLine(text.replace(/['\\]/g, '\\$&'))}'`;
+  if (escapeToSingleLine(text) !== text) return `$'${escapeToSingleLine(text.replace(/['\\]/g, '\\$&'))}'`;
   return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }
 
 /** Escapes XML text and attribute values, including the characters that XML forbids. */
 export function escapeXml(text: string): string {
-  return escapeHtml(withoutControls(text).toWellFormed()).replace(/[\ufffe\uffff]/g, '\ufffd');
+  return escapeHtml(escapeControlCharacters(text).toWellFormed()).replace(/[\ufffe\uffff]/g, '\ufffd');
 }
 
 /** Escapes text for use in a regular expression. Node.js 22 has no `RegExp.escape()`. */
-export function escapePattern(text: string): string {
+export function escapeRegExp(text: string): string {
   return text.replace(/[\\^$.*+?()[\]{}|/-]/g, '\\$&');
 }
 
 /** Escapes text for a Markdown paragraph or table cell. */
 export function escapeMarkdown(text: string): string {
-  const escaped = withoutControls(text)
+  const escaped = escapeControlCharacters(text)
     .replace(/[\\`*_{}[\]<>#|~]|&(?=#?\w+;)|^[-+](?=[-+\s]|$)|(?<=^\d+)[.)](?=\s|$)/g, '\\$&')
     .replace(/\n/g, ' ');
   return disableGitHubMarkup(escaped);
@@ -64,7 +64,7 @@ export function escapeMarkdown(text: string): string {
 
 /** Escapes text for HTML that is embedded in Markdown. */
 export function escapeMarkdownHtml(text: string): string {
-  return disableGitHubMarkup(escapeHtml(withoutControls(text)));
+  return disableGitHubMarkup(escapeHtml(escapeControlCharacters(text)));
 }
 
 /**
@@ -79,14 +79,14 @@ function disableGitHubMarkup(markdown: string): string {
 }
 
 /**
- * Prefixes a CSV cell with an apostrophe if a spreadsheet would evaluate it as a formula. `fromCell` reverses
+ * Prefixes a CSV cell with an apostrophe if a spreadsheet would evaluate it as a formula. `unescapeCsvFormula` reverses
  * this.
  */
-export function toCell(text: string): string {
+export function escapeCsvFormula(text: string): string {
   return FORMULA.test(text) ? `'${text}` : text;
 }
 
-export function fromCell(text: string): string {
+export function unescapeCsvFormula(text: string): string {
   return text.startsWith("'") && FORMULA.test(text) ? text.slice(1) : text;
 }
 

@@ -13,33 +13,33 @@ import {
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { createFiles, makeFolder, readText, replaceText } from './files.ts';
+import { createNewFiles, ensureFolder, readTextFile, replaceFileContents } from './files.ts';
 
 test('makeFolder creates all parents, and accepts an existing folder', () => {
   const folder = join(temporaryFolder(), 'a', 'b', 'c');
-  makeFolder(folder);
-  makeFolder(folder);
+  ensureFolder(folder);
+  ensureFolder(folder);
   expect(existsSync(folder)).toBe(true);
 });
 
 test.skipIf(!existsSync('/proc/self'))('makeFolder throws in /proc', () => {
-  expect(() => makeFolder('/proc/nope/runs')).toThrow(/ENOENT|EACCES|EPERM/);
+  expect(() => ensureFolder('/proc/nope/runs')).toThrow(/ENOENT|EACCES|EPERM/);
 });
 
 test('createFiles creates all files or none, and overwrites nothing', () => {
   const folder = temporaryFolder();
   writeFileSync(join(folder, 'b'), 'mine');
-  expect(() => createFiles(folder, { a: 'x', b: 'y' })).toThrow(
+  expect(() => createNewFiles(folder, { a: 'x', b: 'y' })).toThrow(
     expect.objectContaining({ code: 'file-exists', where: join(folder, 'b') }),
   );
   expect(readFileSync(join(folder, 'b'), 'utf8')).toBe('mine');
   // b is a file, so b/e cannot be created
-  expect(() => createFiles(folder, { 'c/d': 'x', 'b/e': 'y' })).toThrow(
+  expect(() => createNewFiles(folder, { 'c/d': 'x', 'b/e': 'y' })).toThrow(
     expect.objectContaining({ code: 'write-failed', where: join(folder, 'b/e') }),
   );
   expect(existsSync(join(folder, 'a')) || existsSync(join(folder, 'c/d'))).toBe(false);
   mkdirSync(join(folder, 'f'));
-  createFiles(folder, { 'f/g/h': 'x' });
+  createNewFiles(folder, { 'f/g/h': 'x' });
   expect(readFileSync(join(folder, 'f/g/h'), 'utf8')).toBe('x');
 });
 
@@ -50,8 +50,8 @@ describe('replaceText', () => {
     return path;
   };
   const change = (path: string): void => {
-    const { text, encoding } = readText(path, 'settings file');
-    replaceText(path, { text: text.replace('8', '9'), encoding });
+    const { text, encoding } = readTextFile(path, 'settings file');
+    replaceFileContents(path, { text: text.replace('8', '9'), encoding });
   };
 
   test('keeps the mode, the owner and the link', () => {
@@ -96,10 +96,10 @@ describe('replaceText', () => {
 
   test('readText rejects what is no text', () => {
     const path = file(Buffer.from('a = 8', 'utf16le'));
-    expect(() => readText(path, 'settings file')).toThrow(
+    expect(() => readTextFile(path, 'settings file')).toThrow(
       expect.objectContaining({ code: 'invalid-file', where: path }),
     );
-    expect(() => readText(dirname(path), 'settings file')).toThrow(
+    expect(() => readTextFile(dirname(path), 'settings file')).toThrow(
       expect.objectContaining({ code: 'file-not-found' }),
     );
   });

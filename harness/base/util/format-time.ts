@@ -5,7 +5,7 @@
  * Each style is a function of its own, so that a page of the site bundles only the styles that it calls.
  */
 import { pluralize } from './text.ts';
-import { DAY, HOUR, MINUTE, round } from './units.ts';
+import { DAY, formatThreeDigits, HOUR, MINUTE } from './units.ts';
 
 type Ms = number;
 
@@ -19,10 +19,10 @@ type Ms = number;
 export function formatDuration(ms: Ms): string {
   if (!Number.isFinite(ms)) return ms > 0 ? 'never' : String(ms);
   const size = Math.abs(ms);
-  if (size >= HOUR) return `${round(ms / HOUR)}h`;
-  if (size >= MINUTE) return `${round(ms / MINUTE)}m`;
-  if (size >= 1000) return `${round(ms / 1000)}s`;
-  return `${round(ms)}ms`;
+  if (size >= HOUR) return `${formatThreeDigits(ms / HOUR)}h`;
+  if (size >= MINUTE) return `${formatThreeDigits(ms / MINUTE)}m`;
+  if (size >= 1000) return `${formatThreeDigits(ms / 1000)}s`;
+  return `${formatThreeDigits(ms)}ms`;
 }
 
 /**
@@ -31,7 +31,7 @@ export function formatDuration(ms: Ms): string {
  * @example formatDurationWithDays(30 * DAY) // '30d'
  */
 export function formatDurationWithDays(ms: Ms): string {
-  return Number.isFinite(ms) && ms >= 2 * DAY ? `${round(ms / DAY)}d` : formatDuration(ms);
+  return Number.isFinite(ms) && ms >= 2 * DAY ? `${formatThreeDigits(ms / DAY)}d` : formatDuration(ms);
 }
 
 /**
@@ -225,7 +225,7 @@ export function formatMeasuredSeconds(ms: Ms | null): string {
  * @example formatRoundedSeconds(1500) // '1.5 s'
  */
 export function formatRoundedSeconds(ms: Ms): string {
-  return `${round(ms / 1000)} s`;
+  return `${formatThreeDigits(ms / 1000)} s`;
 }
 
 /**
@@ -243,7 +243,7 @@ export function formatMilliseconds(ms: Ms): string {
  * @example formatRoundedMilliseconds(12.345) // '12.3 ms'
  */
 export function formatRoundedMilliseconds(ms: Ms): string {
-  return `${round(ms)} ms`;
+  return `${formatThreeDigits(ms)} ms`;
 }
 
 // Date formats. Dates are in milliseconds since the Unix epoch.

@@ -2,10 +2,10 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { codeFolders } from './host.ts';
+import { flatlineSourceFolders } from './host.ts';
 
 /** Returns the SHA-256 of a value's JSON, in hexadecimal. */
-export function hash(value: unknown): string {
+export function hashJson(value: unknown): string {
   return createHash('sha256').update(JSON.stringify(value)).digest('hex');
 }
 
@@ -13,9 +13,9 @@ export function hash(value: unknown): string {
  * Hashes all code that can affect results. Unlike the version number, the hash also distinguishes builds
  * between releases.
  */
-export function codeHash(): string {
+export function hashFlatlineSource(): string {
   const hasher = createHash('sha256');
-  for (const folder of codeFolders()) {
+  for (const folder of flatlineSourceFolders()) {
     for (const name of readdirSync(folder, { recursive: true }).map(String).sort()) {
       if (/\.test\.[jt]s$|\.d\.ts$/.test(name) || !/\.[jt]s$/.test(name)) continue;
       hasher.update(name).update(readFileSync(join(folder, name)));

@@ -4,7 +4,7 @@ import { cpus, devNull, homedir, totalmem } from 'node:os';
 import { dirname, extname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-export interface Machine {
+export interface MachineInfo {
   readonly platform: string;
   readonly cpu: string;
   readonly cores: number;
@@ -12,7 +12,7 @@ export interface Machine {
   readonly node: string;
 }
 
-export function machine(): Machine {
+export function getMachineInfo(): MachineInfo {
   const processors = cpus();
   return {
     platform: `${process.platform} ${process.arch}`,
@@ -43,18 +43,18 @@ export function packageRoot(): string {
  * Returns the path of a page in docs/, which the installed package includes too. The path is relative if the
  * page is below the working directory.
  */
-export function guidePath(page: string): string {
+export function docsPagePath(page: string): string {
   const path = join(packageRoot(), 'docs', page);
   const relativePath = relative('.', path);
   return relativePath.startsWith('..') ? path : relativePath;
 }
 
 /** Returns the command that starts flatline, both in a user's project and in flatline's own repository. */
-export function commandLine(): string {
+export function flatlineCommandPrefix(): string {
   return 'npx flatline';
 }
 
-export function version(): string {
+export function flatlineVersion(): string {
   const text = readFileSync(join(packageRoot(), 'package.json'), 'utf8');
   return (JSON.parse(text) as { version: string }).version;
 }
@@ -63,7 +63,7 @@ export function version(): string {
  * Returns the directories of all code that can affect results. Their hash shows when cached results are
  * stale.
  */
-export function codeFolders(): string[] {
+export function flatlineSourceFolders(): string[] {
   const harness = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
   return [harness, join(harness, '..', 'detectors')];
 }
@@ -82,7 +82,7 @@ export function homeFolder(): string {
 }
 
 /** Returns the path of a per-user cache directory that persists between runs. */
-export function cacheFolder(name: string): string {
+export function userCacheFolder(name: string): string {
   const home = homeFolder();
   const base =
     // An empty variable counts as unset, because it would otherwise resolve to the working directory.
@@ -99,7 +99,7 @@ export function cacheFolder(name: string): string {
  * Returns the path of a script to run as a child process, in the same directory as the module URL `beside`.
  * The script is TypeScript in the repository and JavaScript in the published package.
  */
-export function entry(
+export function childProcessScriptPath(
   name: 'node' | 'burner' | 'reaper-process' | 'changes-process' | 'lab' | 'client' | 'reader',
   beside: string,
 ): string {
@@ -107,7 +107,7 @@ export function entry(
 }
 
 /** Returns whether a process with this ID exists on this machine. */
-export function isRunning(pid: number): boolean {
+export function isProcessRunning(pid: number): boolean {
   try {
     process.kill(pid, 0);
     return true;
@@ -120,16 +120,16 @@ export function isRunning(pid: number): boolean {
  * Returns whether an address or a Host header names the loopback interface. Any port is accepted, because a
  * tunnel may change it.
  */
-export function isLocal(host = ''): boolean {
+export function isLoopbackHost(host = ''): boolean {
   return /^(127\.0\.0\.1|localhost|::1|\[::1\])(:\d+)?$/i.test(host);
 }
 
 /** The warning that follows every suggested command that contains `--host 0.0.0.0`. */
-export const OPEN_PORT =
+export const OPEN_PORT_WARNING =
   'With --host 0.0.0.0, anyone who can reach the port can send heartbeats, so use it only on a trusted network. To restrict senders, pass --peers with an address range (10.0.0.0/8) or a file of names.';
 
 /** Returns the IANA time zone of this machine, such as `Europe/Berlin`. */
-export function machineZone(): string {
+export function localTimeZone(): string {
   const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
   // Fall back to UTC if the TZ variable is not a valid time zone.
   return timeZone === undefined || timeZone === 'Etc/Unknown' ? 'UTC' : timeZone;

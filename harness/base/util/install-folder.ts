@@ -5,10 +5,10 @@
 import { existsSync } from 'node:fs';
 import { mkdtemp, readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { makeFolder } from './files.ts';
+import { ensureFolder } from './files.ts';
 
 /** The marker file that an installation writes last. A directory without this file is incomplete. */
-export const STAMP = 'installed.json';
+export const INSTALL_MARKER_FILE = 'installed.json';
 
 /** The time limit for an installation. A Go build on a busy two-core machine took 215 s. */
 export const INSTALL_TIMEOUT_MS = 600_000;
@@ -17,30 +17,30 @@ export const INSTALL_TIMEOUT_MS = 600_000;
  * Runs `make` in a new directory of the cache. The directory is deleted afterwards unless it contains the
  * marker file.
  */
-export async function inNewFolder<T>(
+export async function installInNewFolder<T>(
   cache: string,
   name: string,
   make: (folder: string) => Promise<T>,
 ): Promise<T> {
-  makeFolder(cache);
+  ensureFolder(cache);
   await removeAbandoned(cache);
   const folder = await mkdtemp(join(cache, `${name}-`));
   try {
     return await make(folder);
   } finally {
-    if (!isComplete(folder)) await rm(folder, { recursive: true, force: true });
+    if (!isInstallComplete(folder)) await rm(folder, { recursive: true, force: true });
   }
 }
 
-export function isComplete(folder: string): boolean {
-  return existsSync(join(folder, STAMP));
+export function isInstallComplete(folder: string): boolean {
+  return existsSync(join(folder, INSTALL_MARKER_FILE));
 }
 
 /** Deletes the directories of installations that were killed before they finished. */
 async function removeAbandoned(cache: string): Promise<void> {
   for (const entry of await readdir(cache, { withFileTypes: true })) {
     const folder = join(cache, entry.name);
-    if (!entry.isDirectory() || isComplete(folder)) continue;
+    if (!entry.isDirectory() || isInstallComplete(folder)) continue;
     const { mtimeMs } = await stat(folder).catch(() => ({ mtimeMs: Date.now() }));
     if (Date.now() - mtimeMs > 2 * INSTALL_TIMEOUT_MS) await rm(folder, { recursive: true, force: true });
   }

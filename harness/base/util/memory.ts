@@ -6,9 +6,9 @@
 import { totalmem } from 'node:os';
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { DO_LESS, FlatlineError } from './errors.ts';
-import { shellQuoted } from './escape.ts';
-import { commandLine } from './host.ts';
+import { FlatlineError, REDUCE_WORKLOAD_HINT } from './errors.ts';
+import { quoteShellArgument } from './escape.ts';
+import { flatlineCommandPrefix } from './host.ts';
 
 /**
  * The largest fraction of the heap that may be in use after a collection. The rest must suffice for a clean
@@ -35,7 +35,7 @@ let bytesAfterLastGc = 0;
  * @param extraBytes bytes that the caller is about to allocate. If positive, young objects count too, because
  * all of them may survive.
  */
-export function checkHeap(extraBytes = 0): void {
+export function assertHeapAvailable(extraBytes = 0): void {
   const isNearLimit = usedHeapFraction(extraBytes) >= FORCE_GC_HEAP_FRACTION;
   if (!isNearLimit && usedBytes() < bytesAfterLastGc + MAX_GROWTH_BYTES) return;
   setFlagsFromString('--expose-gc');
@@ -44,7 +44,9 @@ export function checkHeap(extraBytes = 0): void {
   bytesAfterLastGc = usedBytes();
   if (!isNearLimit || usedHeapFraction(extraBytes) < MAX_LIVE_HEAP_FRACTION) return;
   const megabytes = Math.round(oldGenerationLimit() / 2 ** 20);
-  throw new FlatlineError('out-of-memory', `the ${megabytes} MB heap is nearly full`, { fix: DO_LESS });
+  throw new FlatlineError('out-of-memory', `the ${megabytes} MB heap is nearly full`, {
+    fix: REDUCE_WORKLOAD_HINT,
+  });
 }
 
 /** Returns the bytes used by heap objects and buffers. */
@@ -73,12 +75,12 @@ function oldGenerationLimit(): number {
  * Extends an out-of-memory error with a command that retries with a larger heap, if this machine has enough
  * memory.
  */
-export function withLargerHeap(error: FlatlineError, args: readonly string[]): FlatlineError {
+export function withLargerHeapHint(error: FlatlineError, args: readonly string[]): FlatlineError {
   const limit = oldGenerationLimit();
   const larger = Math.floor(Math.min(4 * limit, 0.75 * totalMemoryBytes()) / 2 ** 20 / 100) * 100;
   if (error.code !== 'out-of-memory' || error.cause !== undefined || larger < (1.2 * limit) / 2 ** 20)
     return error;
-  const command = [commandLine(), ...args.map(shellQuoted)].join(' ');
+  const command = [flatlineCommandPrefix(), ...args.map(quoteShellArgument)].join(' ');
   const { message, where, fix } = error;
   return new FlatlineError('out-of-memory', message, {
     where,

@@ -3,13 +3,13 @@ import { existsSync } from 'node:fs';
 import nodeModule from 'node:module';
 import { extname } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { type ErrorDetails, FlatlineError, messageOf } from './errors.ts';
+import { type ErrorDetails, FlatlineError, getErrorMessage } from './errors.ts';
 
 /**
  * Imports a user's file. TypeScript is always loaded as an ES module: `npm init` makes a package CommonJS, in which Node
  * would reject the first import.
  */
-export async function importModule(path: string): Promise<{ readonly default?: unknown }> {
+export async function importUserModule(path: string): Promise<{ readonly default?: unknown }> {
   if (!areHooksRegistered) nodeModule.registerHooks({ resolve: typescriptAsModule });
   areHooksRegistered = true;
   return (await import(pathToFileURL(path).href)) as { default?: unknown };
@@ -48,7 +48,7 @@ function resolveFlatline(next: Parameters<Resolve>[2], context: Parameters<Resol
  * seen, so a loop that serves a single detector is several times faster than a shared loop.
  * @param module the module's path relative to `importer`, without the file extension
  */
-export async function importCopy<T>(module: string, importer: string, name: string): Promise<T> {
+export async function importSeparateInstance<T>(module: string, importer: string, name: string): Promise<T> {
   // A different query string makes Node.js load the file again.
   const url = new URL(`${module}${extname(importer)}?${encodeURIComponent(name)}`, importer);
   return (await import(url.href)) as T;
@@ -59,7 +59,7 @@ export async function importCopy<T>(module: string, importer: string, name: stri
  * @param file the path as shown to the user
  * @param helper the `define…` function to suggest if the default export is missing
  */
-export async function importDefault(
+export async function importDefaultExport(
   path: string,
   file: string,
   kind: 'scenario' | 'config file' | 'reporter',
@@ -67,7 +67,7 @@ export async function importDefault(
 ): Promise<unknown> {
   if (!existsSync(path))
     throw new FlatlineError('file-not-found', `cannot load the ${kind}: file not found`, { where: file });
-  const module = await importModule(path).catch((error: unknown) => {
+  const module = await importUserModule(path).catch((error: unknown) => {
     const { why, line, fix } = explainImportError(error, path, file);
     throw new FlatlineError('invalid-file', `cannot load the ${kind}: ${why}`, {
       where: line === undefined ? file : `${file}:${line}`,
@@ -84,7 +84,7 @@ export async function importDefault(
 }
 
 /** Describes why a file that a scenario or a flag refers to could not be loaded. */
-export interface UnusableFile {
+export interface ModuleLoadFailure {
   /** The message to show at the position in the scenario that refers to the file. */
   readonly message: string;
   /** The error to throw if the reference is not in a file, for example on the command line. */
@@ -95,14 +95,14 @@ export interface UnusableFile {
  * Loads and validates the default export of a detector, fault, protocol or system file.
  * @param written the path as the user wrote it
  */
-export async function importNamed<T>(
+export async function importUserDefinition<T>(
   written: string,
   file: string,
   {
     kind,
     helper,
     isValid,
-    load = async (path) => (await importModule(path)).default,
+    load = async (path) => (await importUserModule(path)).default,
     instead = () => undefined,
   }: {
     readonly kind: 'detector' | 'fault' | 'pattern' | 'system';
@@ -113,12 +113,12 @@ export async function importNamed<T>(
     /** Returns a suggested fix if the default export is another kind of flatline definition. */
     instead?(value: object): string | undefined;
   },
-): Promise<{ readonly value: T } | UnusableFile> {
+): Promise<{ readonly value: T } | ModuleLoadFailure> {
   if (!existsSync(file)) {
     const message = `${kind} file ${written} not found`;
     return { message, error: { code: 'file-not-found', message, fix: 'check the path' } };
   }
-  const unusable = (why: string, line: string | undefined, fix: string | undefined): UnusableFile => {
+  const unusable = (why: string, line: string | undefined, fix: string | undefined): ModuleLoadFailure => {
     const place = line === undefined ? '' : `:${line}`;
     return {
       message: `cannot load the ${kind} ${written}${place}: ${why}${fix ? `; ${fix}` : ''}`,
@@ -152,7 +152,7 @@ function explainImportError(
 ): { readonly why: string; readonly line?: string; readonly fix?: string } {
   // Drop "imported from …": the error's location already names the user's file, and this module is
   // irrelevant.
-  const why = messageOf(error)
+  const why = getErrorMessage(error)
     .replace(` imported from ${path}`, '')
     .replace(/ imported from \S*[\\/]modules\.\w+$/, '');
   const stack = error instanceof Error ? (error.stack ?? '') : '';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { oldNode } from './node-version.ts';
+import { describeUnsupportedNode } from './node-version.ts';
 
 test.each([
   ['20.20.2', true],
@@ -7,5 +7,7 @@ test.each([
   ['22.18.0', false],
   ['24.0.0', false],
 ])('Node %s is too old: %s', (version, old) => {
-  expect(oldNode(version)?.includes(`22.18 or newer, but this is v${version}`) ?? false).toBe(old);
+  expect(describeUnsupportedNode(version)?.includes(`22.18 or newer, but this is v${version}`) ?? false).toBe(
+    old,
+  );
 });

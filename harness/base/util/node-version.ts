@@ -4,10 +4,11 @@
  */
 const MIN_NODE_VERSION = [22, 18] as const;
 
-export const NEWER_NODE = 'Install a newer version from https://nodejs.org or with your version manager.';
+export const UPGRADE_NODE_HINT =
+  'Install a newer version from https://nodejs.org or with your version manager.';
 
 /** Returns an error message if the Node.js version is too old, or undefined if it is supported. */
-export function oldNode(version: string = process.versions.node): string | undefined {
+export function describeUnsupportedNode(version: string = process.versions.node): string | undefined {
   const [major = 0, minor = 0] = version.split('.').map(Number);
   if (major > MIN_NODE_VERSION[0] || (major === MIN_NODE_VERSION[0] && minor >= MIN_NODE_VERSION[1]))
     return undefined;

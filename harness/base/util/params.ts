@@ -39,13 +39,13 @@ export type ParamInputs<S> = {
 
 export type ParamSchema = z.ZodObject<z.ZodRawShape, z.core.$strict>;
 
-export function paramSchema(fields: ParamFields): ParamSchema {
+export function buildParamSchema(fields: ParamFields): ParamSchema {
   const types = Object.entries(fields).map(([name, field]) => [name, toFieldSchema(field)]);
   return z.strictObject(Object.fromEntries(types) as z.ZodRawShape);
 }
 
 /** Defines a parameter by its default value, and by a description of its effect for the reference docs. */
-export function param<const T extends number | boolean | string>(
+export function defineParam<const T extends number | boolean | string>(
   value: T,
   effect: string,
 ): z.ZodType<
@@ -56,12 +56,16 @@ export function param<const T extends number | boolean | string>(
 }
 
 /** Defines an integer parameter with a default value, a description of its effect, and a minimum. */
-export function wholeParam(value: number, effect: string, min = 1): z.ZodType<number, number | undefined> {
+export function defineIntegerParam(
+  value: number,
+  effect: string,
+  min = 1,
+): z.ZodType<number, number | undefined> {
   return z.int().min(min).default(value).describe(effect);
 }
 
 /** Defines a parameter that must be greater than 0, with a default value and a description of its effect. */
-export function positiveParam(value: number, effect: string): z.ZodType<number, number | undefined> {
+export function definePositiveParam(value: number, effect: string): z.ZodType<number, number | undefined> {
   return z.number().positive().default(value).describe(effect);
 }
 
@@ -78,7 +82,7 @@ function toFieldSchema(field: ParamField): z.ZodType {
  * Converts parameter values to the syntax of a scenario file: 200 becomes `200ms` for a duration, and 0.05
  * becomes `5%` for a percentage.
  */
-export function asWritten(
+export function toScenarioParamSyntax(
   { shape }: ParamSchema,
   params: Readonly<Record<string, unknown>>,
 ): Record<string, unknown> {
@@ -90,7 +94,7 @@ export function asWritten(
 }
 
 /** Returns the names of the parameters that are durations. */
-export function durationsOf(schema: z.ZodType): ReadonlySet<string> {
+export function listDurationParams(schema: z.ZodType): ReadonlySet<string> {
   const { properties = {} } = z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' });
   return new Set(
     Object.keys(properties).filter((name) => (properties[name] as { unit?: string }).unit === 'ms'),
@@ -101,7 +105,7 @@ export function durationsOf(schema: z.ZodType): ReadonlySet<string> {
  * Returns the minimum and maximum that a parameter's schema declares, omitting those that it does not
  * declare.
  */
-export function limitsOf(schema: ParamSchema, name: string): number[] {
+export function getParamBounds(schema: ParamSchema, name: string): number[] {
   const { properties = {} } = z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' });
   const { minimum, maximum } = properties[name] as { minimum?: number; maximum?: number };
   return [minimum, maximum].filter((limit) => typeof limit === 'number');

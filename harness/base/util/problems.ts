@@ -1,9 +1,9 @@
 /** Turns schema errors in scenarios, config files and detector parameters into readable messages. */
 import * as z from 'zod';
 import type { ErrorDetails } from './errors.ts';
-import { didYouMean, nearest } from './suggest.ts';
+import { didYouMean, findClosestName } from './suggest.ts';
 
-export interface Problem {
+export interface ValidationProblem {
   /** The path of the invalid value within the document, such as `['phases', 1, 'name']`. */
   readonly path: readonly (string | number)[];
   /** Set if the problem is a key of the object at `path`, rather than the object itself. */
@@ -17,22 +17,22 @@ export interface Problem {
 }
 
 /** Formats a path of keys and indexes, as in `phases[1].faults[0].node`. */
-export function pathName(path: readonly PropertyKey[]): string {
+export function formatKeyPath(path: readonly PropertyKey[]): string {
   return path
     .map((key, i) => (typeof key === 'number' ? `[${key}]` : i > 0 ? `.${String(key)}` : String(key)))
     .join('');
 }
 
 /** Formats a problem with a detector from the command line as "argument: parameter: message". */
-export function typedProblem(
-  { path: [, i, , param], key, message }: Problem,
+export function formatDetectorFlagProblem(
+  { path: [, i, , param], key, message }: ValidationProblem,
   typed: readonly string[],
 ): string {
   const argument = typeof i === 'number' ? typed[i] : undefined;
   return [argument, key === undefined && param, message].filter(Boolean).join(': ');
 }
 
-export type Path = (string | number)[];
+export type KeyPath = (string | number)[];
 type JsonSchema = {
   properties?: Record<string, JsonSchema>;
   additionalProperties?: JsonSchema | boolean;
@@ -49,27 +49,32 @@ type JsonSchema = {
  * Turns schema errors into messages that suggest the nearest valid name. A misspelt key is reported only
  * once, and not again as a missing key.
  */
-export function explain(issues: readonly z.core.$ZodIssue[], schema: z.ZodType, input: unknown): Problem[] {
+export function explainSchemaIssues(
+  issues: readonly z.core.$ZodIssue[],
+  schema: z.ZodType,
+  input: unknown,
+): ValidationProblem[] {
   const misspelt = new Set<string>();
   for (const issue of issues) {
     if (issue.code !== 'unrecognized_keys') continue;
-    const known = knownKeys(schema, issue.path as Path, input);
-    for (const key of issue.keys) misspelt.add(pathName([...issue.path, nearest(key, known) ?? key]));
+    const known = listValidKeys(schema, issue.path as KeyPath, input);
+    for (const key of issue.keys)
+      misspelt.add(formatKeyPath([...issue.path, findClosestName(key, known) ?? key]));
   }
   return issues
-    .filter(({ path }) => valueAt(input, path as Path) !== undefined || !misspelt.has(pathName(path)))
+    .filter(({ path }) => valueAt(input, path as KeyPath) !== undefined || !misspelt.has(formatKeyPath(path)))
     .flatMap((issue) => explainIssue(issue, schema, input));
 }
 
-function explainIssue(issue: z.core.$ZodIssue, schema: z.ZodType, input: unknown): Problem[] {
-  const path = issue.path as Path;
+function explainIssue(issue: z.core.$ZodIssue, schema: z.ZodType, input: unknown): ValidationProblem[] {
+  const path = issue.path as KeyPath;
   if (path.length === 0 && issue.code === 'invalid_type') {
-    const known = knownKeys(schema, path, {});
+    const known = listValidKeys(schema, path, {});
     const example = known.includes('faults') ? '"duration: 1m" and "faults: …"' : `"${known[0] ?? 'key'}: …"`;
     return [{ path, message: `expected key-value pairs, such as ${example}` }];
   }
   if (issue.code === 'unrecognized_keys') {
-    const known = knownKeys(schema, path, input);
+    const known = listValidKeys(schema, path, input);
     return issue.keys.map((key) => ({
       path,
       key,
@@ -100,23 +105,23 @@ function explainIssue(issue: z.core.$ZodIssue, schema: z.ZodType, input: unknown
   )
     return [{ path, message: `expected a number, not ${JSON.stringify(given)}` }];
   const showGiven = isNumber && issue.code !== 'custom' && !/, not /.test(issue.message);
-  const message = issueMessage(issue);
+  const message = formatSchemaIssue(issue);
   return [{ path, message: showGiven ? `${message}, not ${given}` : message }];
 }
 
 function explainUnion(
   issue: z.core.$ZodIssueInvalidUnion,
-  path: Path,
+  path: KeyPath,
   schema: z.ZodType,
   input: unknown,
-): Problem {
+): ValidationProblem {
   const { discriminator, options } = issue as { discriminator?: string; options?: unknown[] };
   if (discriminator) {
     const known = (options ?? []).map(String);
     const given = valueAt(input, path);
     const problem = given === undefined ? 'missing' : `unknown ${discriminator} "${String(given)}"`;
     const keys = Object.keys((valueAt(input, path.slice(0, -1)) as object | undefined) ?? {});
-    const misspelt = given === undefined ? nearest(discriminator, keys) : undefined;
+    const misspelt = given === undefined ? findClosestName(discriminator, keys) : undefined;
     const rename = misspelt ? `; is "${misspelt}" a typo?` : '';
     const hint = given === undefined ? rename : didYouMean(String(given), known);
     return { path, message: `${problem}${hint} (known: ${known.join(', ')})` };
@@ -132,14 +137,16 @@ function explainUnion(
   const best = meant[0];
   if (!best) return { path, message: issue.message };
   return {
-    path: [...path, ...(best.path as Path)],
+    path: [...path, ...(best.path as KeyPath)],
     message:
-      /^Invalid input$/.test(issue.message) || best.code === 'too_small' ? issueMessage(best) : issue.message,
+      /^Invalid input$/.test(issue.message) || best.code === 'too_small'
+        ? formatSchemaIssue(best)
+        : issue.message,
   };
 }
 
 /** Returns the message of a schema error in plain English. */
-export function issueMessage(issue: z.core.$ZodIssue): string {
+export function formatSchemaIssue(issue: z.core.$ZodIssue): string {
   if (issue.code === 'too_small' && issue.origin === 'array') return 'empty: expected at least one';
   // Rewrite only zod's default messages, because a schema may define its own.
   if (/^Too (small|big): expected (number|int) /.test(issue.message)) {
@@ -152,7 +159,7 @@ export function issueMessage(issue: z.core.$ZodIssue): string {
     .replace('expected int, received number', 'must be a whole number');
 }
 
-function valueAt(input: unknown, path: Path): unknown {
+function valueAt(input: unknown, path: KeyPath): unknown {
   return path.reduce<unknown>(
     (value, key) => (value as Record<string | number, unknown> | undefined)?.[key],
     input,
@@ -172,7 +179,7 @@ function toCachedJsonSchema(schema: z.ZodType): JsonSchema {
  * Returns the keys that the schema allows at a path. For a union, constant fields in the input select the
  * alternative.
  */
-export function knownKeys(schema: z.ZodType, path: Path, input: unknown): string[] {
+export function listValidKeys(schema: z.ZodType, path: KeyPath, input: unknown): string[] {
   const root = toCachedJsonSchema(schema);
   const expand = (node: JsonSchema | undefined, value: unknown): JsonSchema[] => {
     if (!node || typeof node !== 'object') return [];

@@ -5,7 +5,7 @@ const MAX_LINE_WIDTH = 110;
 /**
  * Formats JSON for reading and for line-based diffs. Short values and arrays of primitives stay on one line.
  */
-export function readableJson(value: unknown, indent = ''): string {
+export function formatReadableJson(value: unknown, indent = ''): string {
   const isPlain = (item: unknown): boolean => typeof item !== 'object' || item === null;
   if (isPlain(value) || (Array.isArray(value) && value.every(isPlain))) return JSON.stringify(value);
   if (!isLong(value)) {
@@ -14,11 +14,11 @@ export function readableJson(value: unknown, indent = ''): string {
   }
   const deeper = `${indent} `;
   if (Array.isArray(value)) {
-    return `[\n${value.map((item) => deeper + readableJson(item ?? null, deeper)).join(',\n')}\n${indent}]`;
+    return `[\n${value.map((item) => deeper + formatReadableJson(item ?? null, deeper)).join(',\n')}\n${indent}]`;
   }
   const fields = Object.entries(value as object).filter(([, field]) => field !== undefined);
   const lines = fields.map(
-    ([name, field]) => `${deeper}${JSON.stringify(name)}: ${readableJson(field, deeper)}`,
+    ([name, field]) => `${deeper}${JSON.stringify(name)}: ${formatReadableJson(field, deeper)}`,
   );
   return `{\n${lines.join(',\n')}\n${indent}}`;
 }

@@ -14,12 +14,12 @@ import {
   type YAMLMap,
 } from 'yaml';
 import { type ErrorCode, FlatlineError } from './errors.ts';
-import { oneLine, printable } from './escape.ts';
-import { type Problem, pathName } from './problems.ts';
-import { MOST_PROBLEMS, moreThanShown } from './text.ts';
+import { escapeForTerminal, escapeToSingleLine } from './escape.ts';
+import { formatKeyPath, type ValidationProblem } from './problems.ts';
+import { formatOmittedCount, MAX_LISTED_PROBLEMS } from './text.ts';
 
 /** The parsed contents of a scenario or config file, with what is needed to point errors at a position. */
-export interface Source {
+export interface ParsedSourceFile {
   /** The file's path, as shown to the user. */
   readonly file: string;
   readonly value: unknown;
@@ -27,16 +27,16 @@ export interface Source {
    * Returns the 1-based line and column of a problem. Returns undefined for a module, where only the key path
    * is known.
    */
-  locate(problem: Problem): { line: number; col: number } | undefined;
+  locate(problem: ValidationProblem): { line: number; col: number } | undefined;
   readonly lines: readonly string[];
   /** The error code for problems in the file's contents. */
   readonly errorCode: ErrorCode;
   /** Maps a path in the expanded value to the path that the user wrote, if the file uses a shorthand. */
-  written?(path: Problem['path']): Problem['path'];
+  written?(path: ValidationProblem['path']): ValidationProblem['path'];
 }
 
-/** Returns whether the path is a YAML or JSON file. `yamlSource` reads both, because JSON is valid YAML. */
-export function isYaml(path: string): boolean {
+/** Returns whether the path is a YAML or JSON file. `parseYamlSource` reads both, because JSON is valid YAML. */
+export function isYamlOrJsonPath(path: string): boolean {
   return /\.(ya?ml|json)$/i.test(path);
 }
 
@@ -50,7 +50,11 @@ const NO_BREAK = /(?<=^\s*(?:-\s*)*|(?:^|[\s{,])[\w$-]+:\s*|[{,]\s*)\u00a0/gm;
 const FENCED = /^(\s*)```.*(\n[\s\S]*\n)```\s*$/;
 
 /** Parses YAML or JSON text. Throws on syntax errors and duplicate keys, with their position. */
-export function yamlSource(file: string, written: string, errorCode: ErrorCode = 'invalid-scenario'): Source {
+export function parseYamlSource(
+  file: string,
+  written: string,
+  errorCode: ErrorCode = 'invalid-scenario',
+): ParsedSourceFile {
   const text = written
     .replace(NO_BREAK, ' ')
     // Classic Mac editors end lines with a lone CR.
@@ -70,36 +74,39 @@ export function yamlSource(file: string, written: string, errorCode: ErrorCode =
       errorCode,
       formatExcerpt(file, lines, counter.linePos(error.offset), error.message),
     );
-  const locate = (problem: Problem) => counter.linePos(findProblemOffset(document, problem));
+  const locate = (problem: ValidationProblem) => counter.linePos(findProblemOffset(document, problem));
   return { file, value: document.toJS(), locate, lines, errorCode };
 }
 
 /** Wraps the default export of a TypeScript or JavaScript file as a source without line positions. */
-export function moduleSource(
+export function createModuleSource(
   file: string,
   value: unknown,
   errorCode: ErrorCode = 'invalid-scenario',
-): Source {
+): ParsedSourceFile {
   return { file, value, locate: () => undefined, lines: [], errorCode };
 }
 
 /** Formats the location of a value: `file:line:column` in YAML, or `file, key` in a module. */
-export function placeOf(source: Source, full: Problem['path']): string {
+export function formatSourceLocation(source: ParsedSourceFile, full: ValidationProblem['path']): string {
   const path = source.written?.(full) ?? full;
   const place = source.locate({ path, message: '' });
   return place
     ? `${source.file}:${place.line}:${place.col}`
-    : [source.file, pathName(path)].filter(Boolean).join(', ');
+    : [source.file, formatKeyPath(path)].filter(Boolean).join(', ');
 }
 
 /**
  * Combines the problems of a file into one error, which lists the first problems in file order and counts the
  * rest.
  */
-export function problemsError(source: Source, problems: readonly Problem[]): FlatlineError {
+export function combineProblemsIntoError(
+  source: ParsedSourceFile,
+  problems: readonly ValidationProblem[],
+): FlatlineError {
   const placed = problems.map((original) => {
     const problem = { ...original, path: source.written?.(original.path) ?? original.path };
-    const key = pathName([
+    const key = formatKeyPath([
       ...problem.path,
       ...(problem.key && problem.path.at(-1) !== problem.key ? [problem.key] : []),
     ]);
@@ -112,13 +119,13 @@ export function problemsError(source: Source, problems: readonly Problem[]): Fla
   const unique = [...new Map(placed.map((problem) => [problem.message, problem])).values()].sort(
     (a, b) => (a.place?.line ?? 0) - (b.place?.line ?? 0) || (a.place?.col ?? 0) - (b.place?.col ?? 0),
   );
-  const shown = unique.slice(0, MOST_PROBLEMS).map(({ key, message, place }) => {
+  const shown = unique.slice(0, MAX_LISTED_PROBLEMS).map(({ key, message, place }) => {
     if (place) return formatExcerpt(source.file, source.lines, place, message);
-    return `${oneLine(source.file)}${key ? ', ' : ': '}${truncateMessage(message)}`;
+    return `${escapeToSingleLine(source.file)}${key ? ', ' : ': '}${truncateMessage(message)}`;
   });
   return new FlatlineError(
     source.errorCode,
-    [...shown, ...moreThanShown(unique.length, 'problem')].join('\n'),
+    [...shown, ...formatOmittedCount(unique.length, 'problem')].join('\n'),
   );
 }
 
@@ -131,7 +138,7 @@ function truncateMessage(message: string): string {
   const half = MAX_MESSAGE_LENGTH / 2;
   const short =
     message.length > MAX_MESSAGE_LENGTH ? `${message.slice(0, half)}…${message.slice(-half)}` : message;
-  return printable(short.toWellFormed());
+  return escapeForTerminal(short.toWellFormed());
 }
 
 /** Formats `file:3:7 message`, followed by the source line and a caret under the column. */
@@ -147,9 +154,9 @@ function formatExcerpt(
   const from = Math.max(0, Math.min(at - MAX_EXCERPT_LENGTH / 2, line.length - MAX_EXCERPT_LENGTH));
   const until = from + MAX_EXCERPT_LENGTH;
   const quoted = (end: number): string =>
-    printable(`${from > 0 ? '…' : ''}${line.slice(from, end).toWellFormed()}`);
+    escapeForTerminal(`${from > 0 ? '…' : ''}${line.slice(from, end).toWellFormed()}`);
   return [
-    `${oneLine(file)}:${place.line}:${place.col} ${truncateMessage(message)}`,
+    `${escapeToSingleLine(file)}:${place.line}:${place.col} ${truncateMessage(message)}`,
     `  ${number} | ${quoted(until)}${until < line.length ? '…' : ''}`,
     `  ${' '.repeat(number.length)} | ${' '.repeat(quoted(at).length)}^`,
   ].join('\n');
@@ -159,7 +166,7 @@ function formatExcerpt(
  * Returns the character offset to report for a problem: that of the invalid value or key, or of the parent's
  * key if the value is missing.
  */
-function findProblemOffset(document: Document, { path, key }: Problem): number {
+function findProblemOffset(document: Document, { path, key }: ValidationProblem): number {
   let node: Node | null = document.contents;
   /** The offset of the key whose value is `node`. */
   let keyOffset: number | undefined;

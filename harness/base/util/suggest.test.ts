@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { didYouMean, nearest } from './suggest.ts';
+import { didYouMean, findClosestName } from './suggest.ts';
 
 test.each([
   ['crsh', 'crash'],
@@ -7,12 +7,12 @@ test.each([
   ['Crash', 'crash'],
   ['partiton', 'partition'],
 ])('suggests for %s: %s', (wrong, right) => {
-  expect(nearest(wrong, ['crash', 'interval', 'partition', 'pause'])).toBe(right);
+  expect(findClosestName(wrong, ['crash', 'interval', 'partition', 'pause'])).toBe(right);
 });
 
 test('suggests nothing if no name is similar', () => {
-  expect(nearest('zzzz', ['crash', 'pause'])).toBeUndefined();
-  expect(nearest('fi', ['sfd', 'fixed'])).toBe('fixed');
+  expect(findClosestName('zzzz', ['crash', 'pause'])).toBeUndefined();
+  expect(findClosestName('fi', ['sfd', 'fixed'])).toBe('fixed');
   expect(didYouMean('zzzz', ['crash'])).toBe('');
   expect(didYouMean('crsh', ['crash'])).toBe('; did you mean "crash"?');
 });

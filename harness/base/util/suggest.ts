@@ -4,7 +4,7 @@
  * Returns the known name that is closest to a misspelt name, or undefined if none is similar. A unique prefix
  * match takes precedence over edit distance.
  */
-export function nearest(name: string, known: Iterable<string>): string | undefined {
+export function findClosestName(name: string, known: Iterable<string>): string | undefined {
   const names = [...known];
   const prefixMatches = names.filter((candidate) => candidate.toLowerCase().startsWith(name.toLowerCase()));
   if (name.length > 1 && prefixMatches.length === 1) return prefixMatches[0];
@@ -26,7 +26,7 @@ export function nearest(name: string, known: Iterable<string>): string | undefin
 
 /** Returns a message suffix such as `; did you mean "crash"?`, or an empty string if no name is similar. */
 export function didYouMean(name: string, known: Iterable<string>): string {
-  const near = nearest(name, known);
+  const near = findClosestName(name, known);
   return near === undefined ? '' : `; did you mean "${near}"?`;
 }
 

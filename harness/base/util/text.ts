@@ -1,12 +1,12 @@
 /** Formats lists, plurals and wrapped lines for messages. */
 
 /** The maximum number of problems or warnings to list. The user sees the rest after fixing these. */
-export const MOST_PROBLEMS = 10;
+export const MAX_LISTED_PROBLEMS = 10;
 /** The maximum number of names that an error message offers as choices. */
 const MAX_LISTED_NAMES = 60;
 
 /** Joins names with commas and truncates a long list, as in "a, b, c and 180 more". */
-export function someOf(names: readonly string[], maxNames = MAX_LISTED_NAMES): string {
+export function formatTruncatedList(names: readonly string[], maxNames = MAX_LISTED_NAMES): string {
   const shown = names.slice(0, maxNames).join(', ');
   return names.length > maxNames ? `${shown} and ${names.length - maxNames} more` : shown;
 }
@@ -46,16 +46,18 @@ export function formatList(items: readonly string[], conjunction = 'and'): strin
   return `${items.slice(0, -1).join(', ')} ${conjunction} ${items.at(-1)}`;
 }
 
-/** Returns a line such as "and 3 more problems" if `count` exceeds `MOST_PROBLEMS`, and no line otherwise. */
-export function moreThanShown(count: number, noun: string): string[] {
-  const more = count - MOST_PROBLEMS;
+/** Returns a line such as "and 3 more problems" if `count` exceeds `MAX_LISTED_PROBLEMS`, and no line otherwise. */
+export function formatOmittedCount(count: number, noun: string): string[] {
+  const more = count - MAX_LISTED_PROBLEMS;
   return more > 0 ? [`and ${more} more ${nounForCount(more, noun)}`] : [];
 }
 
-/** Formats problems one per line, without duplicates, and truncates the list after `MOST_PROBLEMS`. */
-export function problemLines(messages: readonly string[]): string {
+/** Formats problems one per line, without duplicates, and truncates the list after `MAX_LISTED_PROBLEMS`. */
+export function formatProblemList(messages: readonly string[]): string {
   const unique = [...new Set(messages)];
-  return [...unique.slice(0, MOST_PROBLEMS), ...moreThanShown(unique.length, 'problem')].join('\n');
+  return [...unique.slice(0, MAX_LISTED_PROBLEMS), ...formatOmittedCount(unique.length, 'problem')].join(
+    '\n',
+  );
 }
 
 /** Matches the space between a number and its unit, as in `1.40 s` or `8 link-hours`. */

@@ -1,7 +1,13 @@
 import { expect, test } from 'vitest';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
 import { formatDurationExact } from './format-time.ts';
-import { formatNines, formatPercent, parseDuration, parsePercent, round } from './units.ts';
+import {
+  formatPercent,
+  formatPercentWithNines,
+  formatThreeDigits,
+  parseDuration,
+  parsePercent,
+} from './units.ts';
 
 test.each([
   ['100us', 0.1],
@@ -38,7 +44,7 @@ test.each(['0.05', '5', '-1%', 'five%'])('"%s" is not a percentage', (text) => {
 });
 
 test('keeps all leading nines of a share', () => {
-  expect([0, 0.5, 0.9, 0.97, 0.9996, 0.999952, 1].map(formatNines)).toEqual([
+  expect([0, 0.5, 0.9, 0.97, 0.9996, 0.999952, 1].map(formatPercentWithNines)).toEqual([
     '0%',
     '50%',
     '90%',
@@ -58,7 +64,7 @@ prop.prop([fc.integer({ min: 0, max: 2 ** 50 })])(
 );
 
 test('rounds numbers to three digits', () => {
-  expect([0, 0.12345, 1.005, 12.34, 999.6, 12_345].map(round)).toEqual([
+  expect([0, 0.12345, 1.005, 12.34, 999.6, 12_345].map(formatThreeDigits)).toEqual([
     '0',
     '0.123',
     '1',

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { queueAddress } from './address.ts';
+import { parseQueueAddress } from './address.ts';
 
 const where = 'flag --workers';
 
@@ -10,13 +10,16 @@ test.each([
   ['redis://:secret%@queue', { host: 'queue', password: 'secret%' }],
   ['redis://u:12?secret@queue', { host: 'queue', username: 'u', password: '12?secret' }],
 ])('%s', (text, expected) => {
-  expect(queueAddress(text, {}, where)).toMatchObject(expected);
+  expect(parseQueueAddress(text, {}, where)).toMatchObject(expected);
 });
 
 test('user and password come from the environment too, and are never shown', () => {
   const env = { FLATLINE_REDIS_PASSWORD: 'hidden', FLATLINE_REDIS_USERNAME: 'bob' };
-  expect(queueAddress('redis://queue', env, where)).toMatchObject({ username: 'bob', password: 'hidden' });
-  const own = queueAddress('redis://ann:secret@queue', env, where);
+  expect(parseQueueAddress('redis://queue', env, where)).toMatchObject({
+    username: 'bob',
+    password: 'hidden',
+  });
+  const own = parseQueueAddress('redis://ann:secret@queue', env, where);
   expect(own).toMatchObject({ username: 'ann', password: 'secret', shown: 'redis://queue:6379' });
 });
 
@@ -29,7 +32,7 @@ test.each([
   '',
   'redis://queue/3#secret',
 ])('refuses %j without repeating it', (text) => {
-  const read = () => queueAddress(text, {}, where);
+  const read = () => parseQueueAddress(text, {}, where);
   expect(read).toThrow(expect.objectContaining({ code: 'invalid-value', where }));
   expect(read).not.toThrow('secret');
 });

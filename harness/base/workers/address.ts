@@ -1,7 +1,7 @@
 /**
  * Parses the address of the Redis or Valkey server that holds the job queue. The password is never printed.
  */
-import { parseAddress } from '../secrets/address.ts';
+import { parseUrlWithCredentials } from '../secrets/address.ts';
 import { FlatlineError } from '../util/errors.ts';
 
 export interface QueueAddress {
@@ -24,12 +24,12 @@ const ADDRESS_FIX = 'write it as redis://host:6379, or rediss://host:6379 for TL
  * the command line
  * @param where the origin of the URL for error messages, such as `flag --workers`
  */
-export function queueAddress(
+export function parseQueueAddress(
   text: string,
   env: Readonly<Record<string, string | undefined>>,
   where: string,
 ): QueueAddress {
-  const address = /^\s*rediss?:\/\//i.test(text) ? parseAddress(text, where) : undefined;
+  const address = /^\s*rediss?:\/\//i.test(text) ? parseUrlWithCredentials(text, where) : undefined;
   const url = address && URL.parse(address.withoutLogin);
   if (!url || address.hosts.length > 1)
     // The message does not quote the URL, which may contain a password.

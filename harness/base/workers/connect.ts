@@ -1,12 +1,16 @@
 /** Connects to Redis or Valkey. This file is loaded only when workers are used. */
 import { isIP } from 'node:net';
 import { Redis } from 'ioredis';
-import { FlatlineError, messageOf } from '../util/errors.ts';
-import { printable } from '../util/escape.ts';
+import { FlatlineError, getErrorMessage } from '../util/errors.ts';
+import { escapeForTerminal } from '../util/escape.ts';
 import type { QueueAddress } from './address.ts';
-import { clusterOptions, type ServerOptions, sendsElsewhere } from './redis-cluster.ts';
-import { askServer, isTooOld, OLDEST_REDIS } from './server-info.ts';
-import { keys } from './work.ts';
+import {
+  type RedisServerOptions,
+  respondsWithClusterRedirect,
+  withRedisClusterConnector,
+} from './redis-cluster.ts';
+import { fetchRedisServerInfo, isRedisTooOld, MIN_REDIS_MAJOR_VERSION } from './server-info.ts';
+import { redisKeys } from './work.ts';
 
 const CONNECT_TIMEOUT_MS = 5000;
 const MAX_RETRY_DELAY_MS = 2000;
@@ -21,7 +25,7 @@ const SOCKET_TIMEOUT_MS = 300_000;
  * unreachable, rejects the password or is too old.
  * @param closing stops reconnection when aborted, so that commands fail instead of waiting for the server
  */
-export async function connect(
+export async function connectToRedis(
   address: QueueAddress,
   where: string,
   closing: AbortSignal,
@@ -46,27 +50,27 @@ export async function connect(
       isOpen && !closing.aborted ? Math.min(MAX_RETRY_DELAY_MS, 100 * times) : null,
   };
   let redis = await open(options, address, where);
-  let server = await askServer(redis);
-  if (isTooOld(server)) {
+  let server = await fetchRedisServerInfo(redis);
+  if (isRedisTooOld(server)) {
     redis.disconnect();
     throw new FlatlineError(
       'workers-unavailable',
-      printable(`${shown} is too old: Redis ${server.version}`),
+      escapeForTerminal(`${shown} is too old: Redis ${server.version}`),
       {
         where,
-        fix: `use Redis ${OLDEST_REDIS} or newer, or Valkey`,
+        fix: `use Redis ${MIN_REDIS_MAJOR_VERSION} or newer, or Valkey`,
       },
     );
   }
-  if (server.isCluster || (await sendsElsewhere(redis))) {
+  if (server.isCluster || (await respondsWithClusterRedirect(redis))) {
     redis.disconnect();
-    redis = await open(clusterOptions(options), address, where);
-    server = await askServer(redis);
+    redis = await open(withRedisClusterConnector(options), address, where);
+    server = await fetchRedisServerInfo(redis);
   }
   // Eviction is only a warning, because lost jobs are resent and a server with enough memory works normally.
   if (server.eviction !== undefined)
     say(
-      printable(
+      escapeForTerminal(
         `warning: ${shown} evicts keys when it is full (maxmemory-policy ${server.eviction}), so a run may lose its workers or never finish. Set maxmemory-policy to noeviction.`,
       ),
     );
@@ -74,7 +78,7 @@ export async function connect(
   return redis;
 }
 
-async function open(options: ServerOptions, address: QueueAddress, where: string): Promise<Redis> {
+async function open(options: RedisServerOptions, address: QueueAddress, where: string): Promise<Redis> {
   const redis = new Redis(options);
   let cause: unknown;
   redis.on('error', (error) => {
@@ -93,7 +97,7 @@ async function open(options: ServerOptions, address: QueueAddress, where: string
 }
 
 function connectionError(error: unknown, { shown, tls }: QueueAddress, where: string): FlatlineError {
-  const message = messageOf(error);
+  const message = getErrorMessage(error);
   if (/NOAUTH|WRONGPASS|NOPERM|without any password|AUTH/.test(message))
     return new FlatlineError('workers-unavailable', `${shown} rejected the username or password`, {
       where,
@@ -111,16 +115,16 @@ function connectionError(error: unknown, { shown, tls }: QueueAddress, where: st
  * Returns the options for BullMQ queues and workers. BullMQ's version check is skipped, because it would
  * print to the console and fail as an internal error. `connect` has already checked the version.
  */
-export function sharedOptions(connection: Redis): {
+export function bullMqOptions(connection: Redis): {
   connection: Redis;
   prefix: string;
   skipVersionCheck: true;
 } {
-  return { connection, prefix: keys.prefix, skipVersionCheck: true };
+  return { connection, prefix: redisKeys.prefix, skipVersionCheck: true };
 }
 
 /** Logs one message when the connection is lost, and another when it is restored. */
-export function tellBreaks(redis: Redis, { shown }: QueueAddress, say: (line: string) => void): void {
+export function logReconnects(redis: Redis, { shown }: QueueAddress, say: (line: string) => void): void {
   let isDown = false;
   redis.on('close', () => {
     // The status "end" means that the client will not reconnect, so there is nothing to wait for.
@@ -137,6 +141,6 @@ export function tellBreaks(redis: Redis, { shown }: QueueAddress, say: (line: st
  * Returns whether an error means that Redis is out of memory. Redis then rejects writes until data is
  * removed.
  */
-export function isFull(error: unknown): boolean {
-  return /^OOM /.test(messageOf(error));
+export function isRedisOutOfMemory(error: unknown): boolean {
+  return /^OOM /.test(getErrorMessage(error));
 }

@@ -15,7 +15,7 @@ const FAST_COMPRESSION = { params: { [constants.ZSTD_c_compressionLevel]: 1 } };
  * Serialises and compresses a value. Throws if the result is too large.
  * @param what names the value in the error message, such as `a job`
  */
-export function pack(value: unknown, what: string): Buffer {
+export function encodeWorkerPayload(value: unknown, what: string): Buffer {
   const packed = zstdCompressSync(serialize(value), FAST_COMPRESSION);
   if (packed.length <= MAX_COMPRESSED_BYTES) return packed;
   throw new FlatlineError(
@@ -25,6 +25,6 @@ export function pack(value: unknown, what: string): Buffer {
   );
 }
 
-export function unpack(packed: Uint8Array): unknown {
+export function decodeWorkerPayload(packed: Uint8Array): unknown {
   return deserialize(zstdDecompressSync(packed, { maxOutputLength: MAX_UNCOMPRESSED_BYTES }));
 }

@@ -9,10 +9,10 @@ import {
   type RedisServer,
   withRedis,
 } from '../../dev/testing/redis.ts';
-import { queueAddress } from './address.ts';
+import { parseQueueAddress } from './address.ts';
 import { WorkQueue } from './queue.ts';
-import { thisBuild } from './registry.ts';
-import { keys } from './work.ts';
+import { getCurrentBuild } from './registry.ts';
+import { redisKeys } from './work.ts';
 
 const program = await findRedis();
 
@@ -34,10 +34,10 @@ async function startWorker({ address }: RedisServer) {
 
 /** A run that believes in a worker which takes nothing. */
 async function openQueue(server: RedisServer, stop: AbortSignal) {
-  await pretendWorker(server, { name: 'nobody:1', ...thisBuild(), threads: 1, trusts: false });
+  await pretendWorker(server, { name: 'nobody:1', ...getCurrentBuild(), threads: 1, trusts: false });
   const where = 'test';
   const queue = await WorkQueue.open({
-    address: queueAddress(server.address, env, where),
+    address: parseQueueAddress(server.address, env, where),
     where,
     stop,
     say: () => undefined,
@@ -52,7 +52,8 @@ describe.skipIf(program === undefined)('the queue', () => {
       const queue = await openQueue(server, new AbortController().signal);
       const work = await queue.begin('simulate', undefined);
       const result = work.run({ plans: [] });
-      const findPiece = () => server.ask('--scan', '--pattern', `${keys.prefix}:${thisBuild().build}:*-0-0`);
+      const findPiece = () =>
+        server.ask('--scan', '--pattern', `${redisKeys.prefix}:${getCurrentBuild().build}:*-0-0`);
       await expect.poll(findPiece).not.toBe('');
       // as BullMQ counts them
       await server.ask('HSET', await findPiece(), 'stc', '5');

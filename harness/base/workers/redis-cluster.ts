@@ -6,15 +6,15 @@
 import { createConnection, isIP, Socket } from 'node:net';
 import { type ConnectionOptions, connect as connectWithTls } from 'node:tls';
 import { AbstractConnector, Redis, type RedisOptions } from 'ioredis';
-import { messageOf } from '../util/errors.ts';
-import { keys } from './work.ts';
+import { getErrorMessage } from '../util/errors.ts';
+import { redisKeys } from './work.ts';
 
 interface Endpoint {
   readonly host: string;
   readonly port: number;
 }
 
-export type ServerOptions = Omit<RedisOptions, 'replyMapping' | 'tls'> &
+export type RedisServerOptions = Omit<RedisOptions, 'replyMapping' | 'tls'> &
   Endpoint & { readonly tls?: ConnectionOptions };
 
 /**
@@ -30,7 +30,7 @@ const DISCONNECT_TIMEOUT_MS = 2000;
  * Returns options that make ioredis connect to whichever node owns flatline's slot.
  * @param given the connection options for any node of the cluster
  */
-export function clusterOptions(given: ServerOptions): ServerOptions {
+export function withRedisClusterConnector(given: RedisServerOptions): RedisServerOptions {
   const nodes = new ClusterNodes(given);
   class Connector extends AbstractConnector {
     constructor() {
@@ -55,7 +55,7 @@ export function clusterOptions(given: ServerOptions): ServerOptions {
   };
 }
 
-export function isCluster({ options }: Redis): boolean {
+export function isRedisClusterConnection({ options }: Redis): boolean {
   return options.Connector !== undefined;
 }
 
@@ -63,10 +63,10 @@ export function isCluster({ options }: Redis): boolean {
  * Detects a cluster by its redirect errors. This is needed for servers whose INFO does not reveal cluster
  * mode.
  */
-export function sendsElsewhere(redis: Redis): Promise<boolean> {
+export function respondsWithClusterRedirect(redis: Redis): Promise<boolean> {
   return probeSlot(redis).then(
     () => false,
-    (error) => SLOT_UNAVAILABLE.test(messageOf(error)),
+    (error) => SLOT_UNAVAILABLE.test(getErrorMessage(error)),
   );
 }
 
@@ -75,22 +75,22 @@ export function sendsElsewhere(redis: Redis): Promise<boolean> {
  * whole slot.
  */
 function probeSlot(redis: Redis): Promise<unknown> {
-  return redis.exists(keys.prefix);
+  return redis.exists(redisKeys.prefix);
 }
 
-function openSocket({ host, port, tls }: ServerOptions): Socket {
+function openSocket({ host, port, tls }: RedisServerOptions): Socket {
   return tls ? connectWithTls({ host, port, ...tls }) : createConnection({ host, port });
 }
 
 class ClusterNodes {
-  readonly #given: ServerOptions;
+  readonly #given: RedisServerOptions;
   /**
    * The known nodes, starting with the slot's last owner. After a failover, the other nodes can name the new
    * owner.
    */
   #known: readonly Endpoint[] = [];
 
-  constructor(given: ServerOptions) {
+  constructor(given: RedisServerOptions) {
     this.#given = given;
   }
 
@@ -98,7 +98,7 @@ class ClusterNodes {
    * Returns the connection options for the node that owns the slot, or an error that says why no owner was
    * found.
    */
-  async findOwner(): Promise<ServerOptions | Error> {
+  async findOwner(): Promise<RedisServerOptions | Error> {
     const remaining = [...this.#known, this.#given];
     const asked = new Set<string>();
     let cause = new Error('the nodes of the cluster do not agree yet');
@@ -110,9 +110,9 @@ class ClusterNodes {
         this.#known = [node, ...(await this.#listNodesFromOwner(node))];
         return this.#optionsFor(node);
       } catch (error) {
-        const [, host, port] = /^MOVED \d+ (.*):(\d+)$/.exec(messageOf(error)) ?? [];
+        const [, host, port] = /^MOVED \d+ (.*):(\d+)$/.exec(getErrorMessage(error)) ?? [];
         if (port) remaining.unshift({ host: host || node.host, port: Number(port) });
-        else cause = new Error(`${messageOf(error)} (node ${name} of the cluster)`);
+        else cause = new Error(`${getErrorMessage(error)} (node ${name} of the cluster)`);
       }
     }
     return cause;
@@ -149,7 +149,7 @@ class ClusterNodes {
    * Returns the connection options for a node. If only its IP address is known, its TLS certificate is
    * checked against the host name that the user gave.
    */
-  #optionsFor({ host, port }: Endpoint): ServerOptions {
+  #optionsFor({ host, port }: Endpoint): RedisServerOptions {
     return {
       ...this.#given,
       host,

@@ -6,22 +6,29 @@ import { type Job, Worker } from 'bullmq';
 import type { Redis } from 'ioredis';
 import { Piscina } from 'piscina';
 import type { Ms } from '../model.ts';
-import { asFlatlineError, FlatlineError, messageOf } from '../util/errors.ts';
+import { asFlatlineError, FlatlineError, getErrorMessage } from '../util/errors.ts';
 import { pluralize } from '../util/text.ts';
 import type { QueueAddress } from './address.ts';
-import { connect, isFull, sharedOptions, tellBreaks } from './connect.ts';
-import { keepQueues } from './expiry.ts';
-import { pack } from './packet.ts';
-import { announce, thisBuild } from './registry.ts';
-import type { PieceTask, ThreadData } from './thread.ts';
-import { EXPIRES, FULL, keys, type PieceOutcome, type QueuedPiece, type WorkModules } from './work.ts';
+import { bullMqOptions, connectToRedis, isRedisOutOfMemory, logReconnects } from './connect.ts';
+import { renewQueueExpiry } from './expiry.ts';
+import { encodeWorkerPayload } from './packet.ts';
+import { getCurrentBuild, registerWorker } from './registry.ts';
+import type { WorkerThreadData, WorkerThreadTask } from './thread.ts';
+import {
+  type QueuedJob,
+  REDIS_KEY_TTL_MS,
+  redisKeys,
+  SERVER_FULL_MARKER,
+  type WorkerJobModules,
+  type WorkerJobOutcome,
+} from './work.ts';
 
 interface ServeOptions {
   readonly address: QueueAddress;
   readonly threads: number;
   /** The directory in which to unpack users' files. If undefined, the worker does not run users' code. */
   readonly folder: string | undefined;
-  readonly modules: WorkModules;
+  readonly modules: WorkerJobModules;
   /** The origin of the address, for error messages. */
   readonly where: string;
   readonly stop: AbortSignal;
@@ -40,14 +47,14 @@ const REGISTER_INTERVAL_MS: Ms = 5000;
 const MAX_CACHED_INPUTS = 4;
 
 /** Processes jobs until `stop` is aborted. Returns the number of completed jobs. */
-export async function serve(options: ServeOptions): Promise<number> {
+export async function serveWorkerJobs(options: ServeOptions): Promise<number> {
   const { address, threads, folder, modules, stop, say, where } = options;
-  const redis = await connect(address, where, stop, say);
+  const redis = await connectToRedis(address, where, stop, say);
   const trusts = folder !== undefined;
-  const workerInfo = { name: `${hostname()}:${process.pid}`, ...thisBuild(), threads, trusts };
-  const pool = new Piscina<PieceTask, Uint8Array>({
+  const workerInfo = { name: `${hostname()}:${process.pid}`, ...getCurrentBuild(), threads, trusts };
+  const pool = new Piscina<WorkerThreadTask, Uint8Array>({
     filename: new URL(`./thread${extname(import.meta.url)}`, import.meta.url).href,
-    workerData: { modules, folder } satisfies ThreadData,
+    workerData: { modules, folder } satisfies WorkerThreadData,
     minThreads: threads,
     maxThreads: threads,
   });
@@ -58,34 +65,34 @@ export async function serve(options: ServeOptions): Promise<number> {
     if (!hasReportedFull) say(`${address.shown} is out of memory; waiting for space`);
     hasReportedFull = true;
   };
-  const runJob = async ({ kind, input: hash, piece }: QueuedPiece): Promise<Uint8Array | undefined> => {
+  const runJob = async ({ kind, input: hash, piece }: QueuedJob): Promise<Uint8Array | undefined> => {
     const input = await inputs.get(hash);
     return input && pool.run({ kind, hash, input, piece }).catch(encodeFailure);
   };
-  const compute = async ({ data, stalledCounter }: Job<QueuedPiece>): Promise<void> => {
+  const compute = async ({ data, stalledCounter }: Job<QueuedJob>): Promise<void> => {
     // Skip the job if its run has ended.
-    if ((await redis.exists(keys.run(data.run))) === 0) return;
+    if ((await redis.exists(redisKeys.run(data.run))) === 0) return;
     const outcome =
       stalledCounter < MAX_STALLS_PER_JOB ? await runJob(data) : encodeFailure(workersDiedError());
     await sendResult(redis, data, outcome, sayFull);
     if (outcome) computed++;
   };
-  const startWorker = (trusted: boolean): Worker<QueuedPiece> => {
-    const worker = new Worker<QueuedPiece>(keys.queue(workerInfo.build, trusted), compute, {
-      ...sharedOptions(redis),
+  const startWorker = (trusted: boolean): Worker<QueuedJob> => {
+    const worker = new Worker<QueuedJob>(redisKeys.queue(workerInfo.build, trusted), compute, {
+      ...bullMqOptions(redis),
       concurrency: threads,
       lockDuration: LOCK_DURATION_MS,
       stalledInterval: STALLED_CHECK_INTERVAL_MS,
       maxStalledCount: MAX_STALLS_PER_JOB + 1,
     });
     worker.on('error', (error) => {
-      if (isFull(error)) sayFull();
+      if (isRedisOutOfMemory(error)) sayFull();
     });
     return worker;
   };
   const workers = [startWorker(false)];
   if (trusts) workers.push(startWorker(true));
-  tellBreaks(redis, address, (line) => {
+  logReconnects(redis, address, (line) => {
     if (!stop.aborted) say(line);
   });
   say(`${workerInfo.name} is waiting for jobs at ${address.shown}, with ${pluralize(threads, 'thread')}`);
@@ -93,13 +100,16 @@ export async function serve(options: ServeOptions): Promise<number> {
     while (!stop.aborted) {
       // Skip the renewal while the server is unreachable, because queued commands would delay shutdown.
       if (redis.status === 'ready')
-        void Promise.all([announce(redis, workerInfo), keepQueues(redis, workers)]).catch(
+        void Promise.all([registerWorker(redis, workerInfo), renewQueueExpiry(redis, workers)]).catch(
           () => 'the server is full, and runs will find this worker later',
         );
       await wait(REGISTER_INTERVAL_MS, undefined, { signal: stop }).catch(() => undefined);
     }
   } finally {
-    await Promise.allSettled([redis.del(keys.worker(workerInfo.name)), keepQueues(redis, workers)]);
+    await Promise.allSettled([
+      redis.del(redisKeys.worker(workerInfo.name)),
+      renewQueueExpiry(redis, workers),
+    ]);
     // Closing a BullMQ worker waits until its running jobs have finished and sent their results.
     await Promise.allSettled(workers.map((worker) => worker.close()));
     // Disconnect first, so that jobs that die with the pool are not reported as failures.
@@ -114,7 +124,10 @@ export async function serve(options: ServeOptions): Promise<number> {
  * because it would fail on other workers too.
  */
 function encodeFailure(error: unknown): Uint8Array {
-  return pack({ failure: asFlatlineError(error).details } satisfies PieceOutcome, 'an error');
+  return encodeWorkerPayload(
+    { failure: asFlatlineError(error).details } satisfies WorkerJobOutcome,
+    'an error',
+  );
 }
 
 function workersDiedError(): FlatlineError {
@@ -133,27 +146,27 @@ function workersDiedError(): FlatlineError {
  */
 async function sendResult(
   redis: Redis,
-  { run, number }: QueuedPiece,
+  { run, number }: QueuedJob,
   outcome: Uint8Array | undefined,
   sayFull: () => void,
 ): Promise<void> {
   const head = Buffer.alloc(4);
   head.writeUInt32LE(number);
   const result = Buffer.concat([head, outcome ?? Buffer.alloc(0)]);
-  const key = keys.results(run);
+  const key = redisKeys.results(run);
   const push = (value: Buffer): Promise<unknown> =>
-    redis.multi().rpush(key, value).pexpire(key, EXPIRES.results).exec();
+    redis.multi().rpush(key, value).pexpire(key, REDIS_KEY_TTL_MS.results).exec();
   for (;;) {
     try {
       await push(result);
       return;
     } catch (error) {
-      if (!isFull(error) && !/EXECABORT/.test(messageOf(error))) throw error;
+      if (!isRedisOutOfMemory(error) && !/EXECABORT/.test(getErrorMessage(error))) throw error;
       // The server is out of memory. Wait for the run to free some by collecting results.
       sayFull();
-      await push(FULL).catch(() => 'not even for this');
+      await push(SERVER_FULL_MARKER).catch(() => 'not even for this');
       await wait(500);
-      if ((await redis.exists(keys.run(run))) === 0) return;
+      if ((await redis.exists(redisKeys.run(run))) === 0) return;
     }
   }
 }
@@ -179,7 +192,7 @@ class InputCache {
   }
 
   async #fetch(hash: string): Promise<Uint8Array | undefined> {
-    const bytes = await this.#redis.getBuffer(keys.input(hash));
+    const bytes = await this.#redis.getBuffer(redisKeys.input(hash));
     if (!bytes) {
       this.#byHash.delete(hash);
       return undefined;

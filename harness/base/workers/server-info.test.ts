@@ -1,8 +1,8 @@
 import { type AddressInfo, createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
-import { queueAddress } from './address.ts';
-import { connect } from './connect.ts';
-import { isTooOld, readInfo } from './server-info.ts';
+import { parseQueueAddress } from './address.ts';
+import { connectToRedis } from './connect.ts';
+import { isRedisTooOld, parseRedisInfo } from './server-info.ts';
 
 test.each([
   ['maxmemory:1000\r\nmaxmemory_policy:volatile-lru', 'volatile-lru'],
@@ -11,7 +11,7 @@ test.each([
   ['maxmemory:0\r\nmaxmemory_human:0B\r\nmaxmemory_policy:allkeys-lru', undefined],
   ['', undefined],
 ])('a server with %j deletes keys by %s', (info, eviction) => {
-  expect(readInfo(info).eviction).toBe(eviction);
+  expect(parseRedisInfo(info).eviction).toBe(eviction);
 });
 
 test.each([
@@ -20,7 +20,7 @@ test.each([
   ['redis_version:10.0.0', false],
   ['', false],
 ])('%j is too old: %s', (info, expected) => {
-  expect(isTooOld(readInfo(info))).toBe(expected);
+  expect(isRedisTooOld(parseRedisInfo(info))).toBe(expected);
 });
 
 test('a server that is too old is refused before anything is written', async () => {
@@ -37,12 +37,16 @@ test('a server that is too old is refused before anything is written', async () 
   );
   onTestFinished(() => void server.close());
   await new Promise<void>((listening) => server.listen(0, '127.0.0.1', listening));
-  const address = queueAddress(`redis://127.0.0.1:${(server.address() as AddressInfo).port}`, {}, 'test');
-  await expect(connect(address, 'test', new AbortController().signal, () => undefined)).rejects.toMatchObject(
-    {
-      code: 'workers-unavailable',
-      message: expect.stringContaining('4.0.14'),
-    },
+  const address = parseQueueAddress(
+    `redis://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    {},
+    'test',
   );
+  await expect(
+    connectToRedis(address, 'test', new AbortController().signal, () => undefined),
+  ).rejects.toMatchObject({
+    code: 'workers-unavailable',
+    message: expect.stringContaining('4.0.14'),
+  });
   expect(asked.filter((command) => !/^(hello|client|info|ping)$/.test(command))).toEqual([]);
 });

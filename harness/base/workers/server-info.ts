@@ -1,7 +1,7 @@
 /** Reads a Redis server's version and configuration. It uses INFO, because managed servers forbid CONFIG. */
 import type { Redis } from 'ioredis';
 
-export interface ServerInfo {
+export interface RedisServerInfo {
   /** The Redis version. Valkey and other servers report the Redis version that they are compatible with. */
   readonly version: string | undefined;
   readonly isCluster: boolean;
@@ -13,17 +13,17 @@ export interface ServerInfo {
 }
 
 /** The major version of the oldest Redis that BullMQ supports. */
-export const OLDEST_REDIS = 5;
+export const MIN_REDIS_MAJOR_VERSION = 5;
 
 /**
  * Queries the server with INFO. If the server forbids that command, the version and eviction policy are
  * undefined.
  */
-export async function askServer(redis: Redis): Promise<ServerInfo> {
-  return readInfo(await redis.info().catch(() => ''));
+export async function fetchRedisServerInfo(redis: Redis): Promise<RedisServerInfo> {
+  return parseRedisInfo(await redis.info().catch(() => ''));
 }
 
-export function readInfo(text: string): ServerInfo {
+export function parseRedisInfo(text: string): RedisServerInfo {
   const field = (name: string): string | undefined => new RegExp(`^${name}:(\\S+)`, 'm').exec(text)?.[1];
   const policy = field('maxmemory_policy');
   // A server with maxmemory 0 never fills up. A missing maxmemory proves nothing, because some managed
@@ -36,6 +36,6 @@ export function readInfo(text: string): ServerInfo {
   };
 }
 
-export function isTooOld({ version }: ServerInfo): boolean {
-  return version !== undefined && Number.parseInt(version, 10) < OLDEST_REDIS;
+export function isRedisTooOld({ version }: RedisServerInfo): boolean {
+  return version !== undefined && Number.parseInt(version, 10) < MIN_REDIS_MAJOR_VERSION;
 }

@@ -2,7 +2,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { refuseForeign, travelling, UnpackedFiles } from './user-files.ts';
+import { collectFilesForWorkers, rejectUnsentFiles, UnpackedUserFiles } from './user-files.ts';
 
 const trusting = { trust: true };
 
@@ -12,14 +12,14 @@ test('a file travels with all that it imports, and paths change both ways', () =
   const other = join(folder, 'other.ts');
   writeFileSync(mine, `import './other.ts'; import { defineDetector } from 'flatline';`);
   writeFileSync(other, 'export {};');
-  const files = travelling(trusting, [mine])!;
+  const files = collectFilesForWorkers(trusting, [mine])!;
   expect(Object.keys(files.contents).sort()).toEqual(['mine.ts', 'other.ts']);
-  const unpacked = new UnpackedFiles(files, temporaryFolder());
+  const unpacked = new UnpackedUserFiles(files, temporaryFolder());
   const { file } = unpacked.toWorkerPaths({ file: mine });
   expect(readFileSync(file, 'utf8')).toBe(files.contents['mine.ts']);
   expect(unpacked.toRunPaths({ where: `${file}:3`, count: 3 })).toEqual({ where: `${mine}:3`, count: 3 });
-  expect(() => refuseForeign([{ file }, { file: undefined }, undefined], unpacked)).not.toThrow();
-  expect(() => refuseForeign([{ file: `${file}/../../../bin/sh` }], unpacked)).toThrow('bin/sh');
+  expect(() => rejectUnsentFiles([{ file }, { file: undefined }, undefined], unpacked)).not.toThrow();
+  expect(() => rejectUnsentFiles([{ file: `${file}/../../../bin/sh` }], unpacked)).toThrow('bin/sh');
   unpacked.remove();
   expect(existsSync(file)).toBe(false);
 });
@@ -29,17 +29,17 @@ test('files that workers cannot run, or that nobody trusts, stay', () => {
   // a package, what reads other files, and what Node.js finds in its own way
   for (const module of ['lodash', 'node:fs', './table', '.']) {
     writeFileSync(mine, `import _ from '${module}';`);
-    expect(travelling(trusting, [mine]), module).toBeUndefined();
+    expect(collectFilesForWorkers(trusting, [mine]), module).toBeUndefined();
   }
   writeFileSync(mine, `import { defineDetector } from 'flatline';`);
-  expect(travelling(trusting, [mine])).toBeDefined();
-  expect(travelling({ trust: false }, [mine])).toBeUndefined();
-  expect(travelling(trusting, ['object:1'])).toBeUndefined();
-  expect(travelling({ trust: false }, [])).toBeDefined();
+  expect(collectFilesForWorkers(trusting, [mine])).toBeDefined();
+  expect(collectFilesForWorkers({ trust: false }, [mine])).toBeUndefined();
+  expect(collectFilesForWorkers(trusting, ['object:1'])).toBeUndefined();
+  expect(collectFilesForWorkers({ trust: false }, [])).toBeDefined();
 });
 
 test('a worker refuses paths that the run has not sent, and names that leave the folder', () => {
-  expect(() => refuseForeign([{ file: '/etc/passwd' }], undefined)).toThrow('/etc/passwd');
+  expect(() => rejectUnsentFiles([{ file: '/etc/passwd' }], undefined)).toThrow('/etc/passwd');
   const evil = { folder: '/home', contents: { '../../evil.ts': '' } };
-  expect(() => new UnpackedFiles(evil, temporaryFolder())).toThrow('evil.ts');
+  expect(() => new UnpackedUserFiles(evil, temporaryFolder())).toThrow('evil.ts');
 });

@@ -5,10 +5,10 @@
 import { mkdtempSync, readFileSync, realpathSync, rmSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { FlatlineError } from '../util/errors.ts';
-import { writeFiles } from '../util/files.ts';
+import { writeFilesAtomically } from '../util/files.ts';
 
 /** The user's source files, as they are sent to workers. */
-export interface UserFiles {
+export interface UserSourceFiles {
   /** The common parent directory of the files, on the machine that started the run. */
   readonly folder: string;
   /** The contents of each file, keyed by its path relative to `folder`. */
@@ -18,16 +18,16 @@ export interface UserFiles {
 const IMPORT = /\b(?:from|import|require)\s*\(?\s*['"]([^'"\n]+)['"]/g;
 const MAX_TOTAL_CHARACTERS = 10 * 2 ** 20;
 
-const NO_FILES: UserFiles = { folder: '/', contents: {} };
+const NO_FILES: UserSourceFiles = { folder: '/', contents: {} };
 
 /**
  * Collects the user's files and their imports for sending to workers. Returns undefined if the work must run
  * locally, because no worker accepts users' code or the files cannot be sent.
  */
-export function travelling(
+export function collectFilesForWorkers(
   { trust }: { readonly trust: boolean },
   paths: readonly string[],
-): UserFiles | undefined {
+): UserSourceFiles | undefined {
   if (paths.length === 0) return NO_FILES;
   if (!trust || paths.some((path) => !/\.[cm]?[jt]s$/.test(path) || !isAbsolute(path))) return undefined;
   return readWithImports(paths);
@@ -37,7 +37,7 @@ export function travelling(
  * Reads the files and their transitive imports. Returns undefined if they are too large, or import anything
  * other than `flatline` and relative files, such as a package or `node:fs`.
  */
-function readWithImports(paths: readonly string[]): UserFiles | undefined {
+function readWithImports(paths: readonly string[]): UserSourceFiles | undefined {
   const contentsByPath = new Map<string, string>();
   const unread = [...new Set(paths)];
   let length = 0;
@@ -69,18 +69,18 @@ function commonFolder(paths: readonly string[]): string {
 }
 
 /** The user's files for one run, written to a temporary directory on the worker. */
-export class UnpackedFiles {
+export class UnpackedUserFiles {
   readonly #runFolder: string;
   readonly #folder: string;
 
   /** @param parent the directory in which to create a new directory for the files */
-  constructor({ folder, contents }: UserFiles, parent: string) {
+  constructor({ folder, contents }: UserSourceFiles, parent: string) {
     this.#runFolder = folder;
     this.#folder = realpathSync(mkdtempSync(join(parent, 'files-')));
     for (const [name, text] of Object.entries(contents)) {
       const path = resolve(this.#folder, name);
       if (!path.startsWith(this.#folder + sep)) throw untrustedFileError(name);
-      writeFiles(this.#folder, { [name]: text });
+      writeFilesAtomically(this.#folder, { [name]: text });
     }
   }
 
@@ -118,9 +118,9 @@ function replacePathPrefix(value: unknown, from: string, to: string): unknown {
  * Throws if a job refers to a file that its run did not send. A run must not access other files on the
  * worker.
  */
-export function refuseForeign(
+export function rejectUnsentFiles(
   named: readonly ({ readonly file?: string | undefined } | undefined)[],
-  files: UnpackedFiles | undefined,
+  files: UnpackedUserFiles | undefined,
 ): void {
   for (const entry of named)
     if (entry?.file !== undefined && !files?.has(entry.file)) throw untrustedFileError(entry.file);

@@ -1,35 +1,35 @@
 /** The messages and Redis keys through which a run and its workers communicate. */
 import type { ErrorDetails } from '../util/errors.ts';
-import type { UnpackedFiles, UserFiles } from './user-files.ts';
+import type { UnpackedUserFiles, UserSourceFiles } from './user-files.ts';
 
 /** The kinds of job that workers can run. */
-export type WorkKind = 'simulate' | 'replay' | 'advise';
+export type WorkerJobKind = 'simulate' | 'replay' | 'advise';
 
 /** The URL of the module for each kind of job. A run cannot make a worker load any other module. */
-export type WorkModules = Readonly<Partial<Record<WorkKind, string>>>;
+export type WorkerJobModules = Readonly<Partial<Record<WorkerJobKind, string>>>;
 
 /**
  * The function that a job module exports as `begin`. It receives the shared input once, and returns the
  * handler for the jobs that follow. Inputs, jobs and results are plain data. The module must reject any file
  * that is not in `files`.
  */
-export type BeginWork<I, P, R> = (
+export type JobHandlerFactory<I, P, R> = (
   input: I,
-  files: UnpackedFiles | undefined,
+  files: UnpackedUserFiles | undefined,
 ) => Promise<(job: P) => Promise<R>>;
 
 /** The input that all jobs of a batch share, with the user's files that they need. */
-export interface SentInput {
+export interface WorkerInputMessage {
   readonly input: unknown;
-  readonly files: UserFiles | undefined;
+  readonly files: UserSourceFiles | undefined;
 }
 
 /** A job as it is stored in the queue. */
-export interface QueuedPiece {
+export interface QueuedJob {
   /** The ID of the run that is waiting for the job's result. */
   readonly run: string;
   readonly number: number;
-  readonly kind: WorkKind;
+  readonly kind: WorkerJobKind;
   /** The hash of the shared input, which is stored under its own key. */
   readonly input: string;
   /** The job's encoded payload, in base64. */
@@ -37,13 +37,13 @@ export interface QueuedPiece {
 }
 
 /** A worker sends this marker in place of a result when the server has no memory for the result. */
-export const FULL = Buffer.from('full');
+export const SERVER_FULL_MARKER = Buffer.from('full');
 
 /**
  * The value or error of a job. A worker replies with the job's number followed by the encoded outcome, or
  * with the number alone to request the input.
  */
-export type PieceOutcome = { readonly value: unknown } | { readonly failure: ErrorDetails };
+export type WorkerJobOutcome = { readonly value: unknown } | { readonly failure: ErrorDetails };
 
 export interface WorkerInfo {
   /** The worker's host name and process ID, as in `host:1234`. */
@@ -63,7 +63,7 @@ export interface WorkerInfo {
 const PREFIX = 'flatline:{work}';
 
 /** The names of the Redis keys and queues. The keys expire unless they are renewed. */
-export const keys = {
+export const redisKeys = {
   prefix: PREFIX,
   worker: (name: string): string => `${PREFIX}:worker:${name}`,
   /** The set of all registered workers' names. */
@@ -77,13 +77,13 @@ export const keys = {
 };
 
 /** The keys under which workers of version 0.3 or older register. */
-export const earlierKeys = {
+export const legacyRedisKeys = {
   worker: (name: string): string => `flatline:worker:${name}`,
   workers: 'flatline:workers',
 };
 
 /** The time after which each kind of key expires unless it is renewed, in milliseconds. */
-export const EXPIRES = {
+export const REDIS_KEY_TTL_MS = {
   worker: 15_000,
   run: 60_000,
   results: 600_000,
@@ -101,9 +101,9 @@ export interface RemoteWorkers {
    * Sends the shared input, and returns a runner for the jobs that use it. The jobs may run in any order.
    * @param files the user's files, which only trusting workers run
    */
-  begin<I, P, R>(kind: WorkKind, input: I, files?: UserFiles): Promise<RemoteWork<P, R>>;
+  begin<I, P, R>(kind: WorkerJobKind, input: I, files?: UserSourceFiles): Promise<RemoteJobRunner<P, R>>;
 }
 
-export interface RemoteWork<P, R> {
+export interface RemoteJobRunner<P, R> {
   run(job: P): Promise<R>;
 }

@@ -4,7 +4,7 @@
  */
 import * as z from 'zod';
 import type { FaultEffect, LinkImpairment } from '../../base/model.ts';
-import { issueMessage, pathName } from '../../base/util/problems.ts';
+import { formatKeyPath, formatSchemaIssue } from '../../base/util/problems.ts';
 import type { TimedEffect } from './define.ts';
 
 const time = z.number().nonnegative();
@@ -56,7 +56,7 @@ export function rejectInvalidEffects(effects: readonly TimedEffect[]): void {
   for (const { effect } of effects.slice(0, MAX_CHECKED_EFFECTS)) {
     const [issue] = effectSchema.safeParse(effect).error?.issues ?? [];
     if (!issue) continue;
-    const path = ['effect', pathName(issue.path)].filter(Boolean).join('.');
-    throw new RangeError(`${path}: ${issueMessage(issue)}`);
+    const path = ['effect', formatKeyPath(issue.path)].filter(Boolean).join('.');
+    throw new RangeError(`${path}: ${formatSchemaIssue(issue)}`);
   }
 }

@@ -1,5 +1,5 @@
 import type { Ms } from '../../base/model.ts';
-import { param, wholeParam } from '../../base/util/params.ts';
+import { defineIntegerParam, defineParam } from '../../base/util/params.ts';
 import { defaultAllowance, definePattern, type NodeNumber, type PatternNode } from './define.ts';
 
 const PACKET_BYTES = 24;
@@ -16,8 +16,11 @@ export default definePattern({
   counts: 'suspect',
   most: { nodes: 200, why: 'each pair of nodes has a session' },
   params: {
-    multiplier: wholeParam(3, 'Time without a packet after which the session goes down, in intervals.'),
-    receive: param(
+    multiplier: defineIntegerParam(
+      3,
+      'Time without a packet after which the session goes down, in intervals.',
+    ),
+    receive: defineParam(
       '0ms',
       'The shortest interval at which a node accepts packets. The slower side determines the rate.',
     ),

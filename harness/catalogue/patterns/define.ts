@@ -3,7 +3,12 @@
  * concludes. A protocol is a state machine without I/O, so the same code runs in live and simulated clusters.
  */
 import type { Ms, OpinionState } from '../../base/model.ts';
-import { type ParamFields, type ParamSchema, type ParamValues, paramSchema } from '../../base/util/params.ts';
+import {
+  buildParamSchema,
+  type ParamFields,
+  type ParamSchema,
+  type ParamValues,
+} from '../../base/util/params.ts';
 
 /** A node's index in the cluster, starting at 0. */
 export type NodeNumber = number;
@@ -167,7 +172,7 @@ export function definePattern<const S extends ParamFields>(description: Descript
     description: text,
     cite,
     counts,
-    params: paramSchema(params),
+    params: buildParamSchema(params),
   } as Pattern;
 }
 

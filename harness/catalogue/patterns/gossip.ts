@@ -1,4 +1,4 @@
-import { wholeParam } from '../../base/util/params.ts';
+import { defineIntegerParam } from '../../base/util/params.ts';
 import { type CountersMessage, HeartbeatCounters } from './counters.ts';
 import { defaultAllowance, definePattern } from './define.ts';
 
@@ -8,7 +8,7 @@ export default definePattern({
     'each node increments its own heartbeat counter, and sends all counters that it knows to random nodes',
   cite: 'van Renesse, Minsky and Hayden, A Gossip-Style Failure Detection Service, Middleware 1998; Cassandra’s Gossiper',
   most: { nodes: 200, why: 'each message carries a counter for every node' },
-  params: { fanout: wholeParam(1, 'Number of nodes that receive the counters in each round.') },
+  params: { fanout: defineIntegerParam(1, 'Number of nodes that receive the counters in each round.') },
   // A counter reaches a given node only by chance, so the slowest pair of nodes needs more than the default
   // allowance.
   allowance: (_, cluster) => 3 * defaultAllowance(cluster),

@@ -1,4 +1,4 @@
-import { positiveParam, wholeParam } from '../../base/util/params.ts';
+import { defineIntegerParam, definePositiveParam } from '../../base/util/params.ts';
 import { type CountersMessage, HeartbeatCounters } from './counters.ts';
 import { defaultAllowance, definePattern, type NodeNumber } from './define.ts';
 
@@ -7,12 +7,12 @@ export default definePattern({
   description:
     'nodes send heartbeats within their zone, and one representative per zone exchanges state with the other zones',
   params: {
-    zone: wholeParam(
+    zone: defineIntegerParam(
       0,
       'Nodes per zone. 0 uses the square root of the cluster size, which minimizes the number of messages.',
       0,
     ),
-    takeover: positiveParam(
+    takeover: definePositiveParam(
       3,
       'The first node of a zone is its representative. The next node takes over after this many intervals without a heartbeat.',
     ),

@@ -1,5 +1,5 @@
 import type { Ms } from '../../base/model.ts';
-import { positiveParam } from '../../base/util/params.ts';
+import { definePositiveParam } from '../../base/util/params.ts';
 import {
   defaultAllowance,
   definePattern,
@@ -31,8 +31,11 @@ export default definePattern({
   watches: (node, peer) =>
     node === INITIAL_HOLDER ? peer === STORE : node !== STORE && peer === INITIAL_HOLDER,
   params: {
-    duration: positiveParam(7.5, 'Lease duration, in intervals.'),
-    deadline: positiveParam(5, 'How long the holder retries a renewal before it steps down, in intervals.'),
+    duration: definePositiveParam(7.5, 'Lease duration, in intervals.'),
+    deadline: definePositiveParam(
+      5,
+      'How long the holder retries a renewal before it steps down, in intervals.',
+    ),
   },
   allowance: ({ duration }, cluster) => duration * cluster.interval + defaultAllowance(cluster),
   create: ({ duration, deadline }, node) =>

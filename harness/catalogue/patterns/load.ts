@@ -1,8 +1,8 @@
 /** Loads a built-in or user-defined protocol, and adds the parameters that every protocol accepts. */
 import { basename, extname } from 'node:path';
 import type { Ms, PatternConfiguration } from '../../base/model.ts';
-import { FlatlineError, messageOf } from '../../base/util/errors.ts';
-import { importModule } from '../../base/util/modules.ts';
+import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
+import { importUserModule } from '../../base/util/modules.ts';
 import { OPINIONS } from '../../trace/journal.ts';
 import { type Handlers, isPattern, type NodeNumber, type Pattern } from './define.ts';
 import { patterns } from './index.ts';
@@ -13,7 +13,7 @@ export async function loadPattern({
   file,
 }: Pick<PatternConfiguration, 'name' | 'file'>): Promise<Pattern> {
   if (file === undefined) return withTrafficParams(patterns[name]!);
-  const { default: pattern } = (await importModule(file)) as { default: Pattern };
+  const { default: pattern } = (await importUserModule(file)) as { default: Pattern };
   if (!isPattern(pattern)) return pattern;
   return {
     ...withTrafficParams(withArgumentChecks(pattern, file)),
@@ -105,7 +105,7 @@ export function patternError(
   if (file === undefined || !(error instanceof Error)) return undefined;
   const [, line] = /^(:\d+:\d+)/.exec(error.stack?.split(file)[1] ?? '') ?? [];
   if (line === undefined) return undefined;
-  const message = `the protocol threw an error: ${messageOf(error)}`;
+  const message = `the protocol threw an error: ${getErrorMessage(error)}`;
   return new FlatlineError('pattern-failed', message, {
     where: `${file}${line}`,
     fix: 'fix this line of your protocol',

@@ -1,4 +1,4 @@
-import { param, positiveParam, wholeParam } from '../../base/util/params.ts';
+import { defineIntegerParam, defineParam, definePositiveParam } from '../../base/util/params.ts';
 import { defaultAllowance, definePattern } from './define.ts';
 
 const SEQ_BYTES = 4;
@@ -10,13 +10,13 @@ export default definePattern({
   counts: 'suspect',
   most: { nodes: 200, why: 'each node pings all others' },
   params: {
-    timeout: positiveParam(0.5, 'Ping timeout, in intervals.'),
-    pause: positiveParam(0.5, 'Delay between a failed ping and the retry, in intervals.'),
-    backoff: positiveParam(1, 'Factor by which the retry delay grows after each further failure.'),
-    longest: positiveParam(10, 'Maximum retry delay, in intervals.'),
-    spread: param('0%', 'Shortens each retry delay by a random fraction of up to this value.'),
-    failures: wholeParam(3, 'Number of failed pings before a peer is suspected.'),
-    window: wholeParam(
+    timeout: definePositiveParam(0.5, 'Ping timeout, in intervals.'),
+    pause: definePositiveParam(0.5, 'Delay between a failed ping and the retry, in intervals.'),
+    backoff: definePositiveParam(1, 'Factor by which the retry delay grows after each further failure.'),
+    longest: definePositiveParam(10, 'Maximum retry delay, in intervals.'),
+    spread: defineParam('0%', 'Shortens each retry delay by a random fraction of up to this value.'),
+    failures: defineIntegerParam(3, 'Number of failed pings before a peer is suspected.'),
+    window: defineIntegerParam(
       0,
       'Number of recent pings in which failures are counted. If this is at most `failures`, the failures must be consecutive.',
       0,

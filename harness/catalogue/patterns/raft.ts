@@ -1,5 +1,5 @@
 import type { Ms, OpinionState } from '../../base/model.ts';
-import { param, positiveParam, wholeParam } from '../../base/util/params.ts';
+import { defineIntegerParam, defineParam, definePositiveParam } from '../../base/util/params.ts';
 import { defaultAllowance, definePattern, type NodeNumber } from './define.ts';
 import {
   DYNATUNE_EXTRA_BYTES,
@@ -27,25 +27,25 @@ export default definePattern({
   counts: 'suspect',
   watches: (_, peer) => peer === INITIAL_LEADER,
   params: {
-    heartbeat: positiveParam(1, 'Time between the leader’s heartbeats, in intervals.'),
-    timeout: positiveParam(10, 'Minimum election timeout, in intervals.'),
-    spread: param('100%', 'Maximum random extension of the election timeout.'),
-    write: param('0ms', 'Time that a node needs to persist its vote before sending it.'),
-    behind: wholeParam(
+    heartbeat: definePositiveParam(1, 'Time between the leader’s heartbeats, in intervals.'),
+    timeout: definePositiveParam(10, 'Minimum election timeout, in intervals.'),
+    spread: defineParam('100%', 'Maximum random extension of the election timeout.'),
+    write: defineParam('0ms', 'Time that a node needs to persist its vote before sending it.'),
+    behind: defineIntegerParam(
       0,
       'Number of nodes with incomplete logs. These are the last nodes, and each is further behind than the previous one. They can vote, but rarely win an election.',
       0,
     ),
-    dynatune: param(
+    dynatune: defineParam(
       false,
       'Use Dynatune (arXiv 2507.15154), which adapts etcd to the network. Followers derive the election timeout and the heartbeat interval from measured round-trip times and loss. `timeout` and `heartbeat` apply until they have enough samples. With round-trip times of a few milliseconds, Dynatune often suspects a healthy leader. An election starts only if a majority has lost the leader. The model omits leaders that step down without a quorum, and the separate timeout after a lost election.',
     ),
-    safety: wholeParam(
+    safety: defineIntegerParam(
       2,
       'With `dynatune`: the number of standard deviations added to the mean round-trip time. Dynatune’s manual specifies 2, but its code uses 3.',
       0,
     ),
-    reach: param(
+    reach: defineParam(
       '99.9%',
       'With `dynatune`: the target probability that at least one heartbeat arrives before the timeout. Dynatune’s manual specifies 99.9%, but its code uses 99%.',
     ),

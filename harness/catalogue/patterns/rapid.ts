@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { sumBy } from '../../base/stats/arrays.ts';
-import { wholeParam } from '../../base/util/params.ts';
+import { defineIntegerParam } from '../../base/util/params.ts';
 import { defaultAllowance, definePattern, type NodeNumber } from './define.ts';
 import { MultiNodeCutDetector } from './rapid-cut.ts';
 import { MonitoringRings } from './rapid-rings.ts';
@@ -22,7 +22,7 @@ export default definePattern({
   counts: 'dead',
   most: { nodes: 1000, why: 'every observer broadcasts each alert to all nodes' },
   params: {
-    failures: wholeParam(
+    failures: defineIntegerParam(
       10,
       'Number of failed probes before an observer raises an alert. A successful probe does not reset the count.',
     ),

@@ -1,5 +1,5 @@
 import type { Ms, OpinionState } from '../../base/model.ts';
-import { positiveParam } from '../../base/util/params.ts';
+import { definePositiveParam } from '../../base/util/params.ts';
 import { defaultAllowance, definePattern, type NodeNumber } from './define.ts';
 
 const HEADER_BYTES = 2256;
@@ -26,7 +26,7 @@ export default definePattern({
   counts: 'dead',
   most: { nodes: 1000, why: 'each node pings all others within half a timeout' },
   params: {
-    timeout: positiveParam(15, 'Time without a reply before a peer is suspected, in intervals.'),
+    timeout: definePositiveParam(15, 'Time without a reply before a peer is suspected, in intervals.'),
   },
   watches: (_, _peer, size) => size > 2,
   // A dead node stays dead for two timeouts, and the next ping can be up to half a timeout later.

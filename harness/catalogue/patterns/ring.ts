@@ -1,4 +1,4 @@
-import { wholeParam } from '../../base/util/params.ts';
+import { defineIntegerParam } from '../../base/util/params.ts';
 import { definePattern } from './define.ts';
 
 export default definePattern({
@@ -6,7 +6,7 @@ export default definePattern({
   description:
     'each node sends heartbeats to its successors on a ring, so the load per node does not grow with the cluster',
   cite: 'Akka’s ClusterHeartbeat.scala, with nine successors',
-  params: { successors: wholeParam(1, 'Number of successors that receive a node’s heartbeats.') },
+  params: { successors: defineIntegerParam(1, 'Number of successors that receive a node’s heartbeats.') },
   watches: (node, peer, size, { successors }) => (node - peer + size) % size <= successors,
   most: { nodes: 10_000, why: 'larger clusters need too much memory' },
   create({ successors }, node) {

@@ -1,4 +1,4 @@
-import { param } from '../../base/util/params.ts';
+import { defineParam } from '../../base/util/params.ts';
 import { definePattern } from './define.ts';
 
 const LEADER = 0;
@@ -8,7 +8,7 @@ export default definePattern({
   description: 'all nodes exchange heartbeats only with the first node, which alone detects their crashes',
   cite: 'HDFS DataNodes and their NameNode',
   params: {
-    mutual: param(
+    mutual: defineParam(
       true,
       'Whether the first node also sends heartbeats, so that the other nodes can detect its crash.',
     ),

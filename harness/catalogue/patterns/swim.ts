@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import type { Ms } from '../../base/model.ts';
-import { param, positiveParam, wholeParam } from '../../base/util/params.ts';
+import { defineIntegerParam, defineParam, definePositiveParam } from '../../base/util/params.ts';
 import {
   defaultAllowance,
   definePattern,
@@ -23,11 +23,15 @@ export default definePattern({
   cite: 'Das, Gupta and Motivala, DSN 2002; Lifeguard: Dadgar, Phillips and Currey, DSN 2018; memberlist’s defaults',
   counts: 'dead',
   params: {
-    timeout: param(
+    timeout: defineParam(
       '50%',
       'Timeout of a direct probe before indirect probes start, as a fraction of the interval.',
     ),
-    helpers: wholeParam(3, 'Number of nodes that are asked to probe an unresponsive peer indirectly.', 0),
+    helpers: defineIntegerParam(
+      3,
+      'Number of nodes that are asked to probe an unresponsive peer indirectly.',
+      0,
+    ),
     suspicion: z
       .number()
       .min(0)
@@ -35,29 +39,29 @@ export default definePattern({
       .describe(
         'Time to refute a suspicion, in intervals. Above ten nodes, it is multiplied by log10(nodes). With 0, a peer is declared dead at once.',
       ),
-    longest: positiveParam(
+    longest: definePositiveParam(
       6,
       'With `suspicionByHealth`: the factor by which a suspicion lasts longer if no other node confirms it.',
     ),
-    repeats: wholeParam(
+    repeats: defineIntegerParam(
       4,
       'Retransmission multiplier. A node gossips each update this many times log10(nodes + 1), rounded up.',
       0,
     ),
-    reconnect: wholeParam(
+    reconnect: defineIntegerParam(
       30,
       'Time between pings to a dead node, in intervals. These pings heal partitions. 0 disables them.',
       0,
     ),
-    probeByHealth: param(
+    probeByHealth: defineParam(
       true,
       'Lifeguard: a node that receives few replies assumes that it is unhealthy itself. It probes less often and uses longer timeouts.',
     ),
-    suspicionByHealth: param(
+    suspicionByHealth: defineParam(
       true,
       'Lifeguard: the suspicion timeout starts long, and shrinks as other nodes confirm the suspicion.',
     ),
-    buddy: param(
+    buddy: defineParam(
       true,
       'Lifeguard: a ping tells a peer that it is suspected, so the peer can refute without waiting for gossip.',
     ),

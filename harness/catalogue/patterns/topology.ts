@@ -1,8 +1,8 @@
 /** Builds the nodes and links of a scenario, and resolves the node and group names that the scenario uses. */
 import type { Link, NodeId, ScenarioBody } from '../../base/model.ts';
-import type { Problem } from '../../base/util/problems.ts';
+import type { ValidationProblem } from '../../base/util/problems.ts';
 import { didYouMean } from '../../base/util/suggest.ts';
-import { someOf } from '../../base/util/text.ts';
+import { formatTruncatedList } from '../../base/util/text.ts';
 
 export interface Topology {
   readonly nodes: readonly NodeId[];
@@ -28,7 +28,7 @@ export const LEADER_TARGET_NAME = 'leader';
 const MAX_NODES_WITH_LINK_LIST = 201;
 
 /** Builds a scenario's nodes, links and names, and reports invalid groups as problems. */
-export function buildTopology(scenario: ScenarioBody): { topology: Topology; problems: Problem[] } {
+export function buildTopology(scenario: ScenarioBody): { topology: Topology; problems: ValidationProblem[] } {
   const { shape } = scenario.topology;
   const count = scenario.topology.shape === 'star' ? scenario.topology.senders : scenario.topology.nodes;
   const numbered = Array.from({ length: count }, (_, i) => `n${i + 1}`);
@@ -57,17 +57,17 @@ function addGroups(
   groups: ScenarioBody['groups'],
   nodes: readonly NodeId[],
   names: Map<string, readonly NodeId[]>,
-): Problem[] {
-  const problems: Problem[] = [];
+): ValidationProblem[] {
+  const problems: ValidationProblem[] = [];
   for (const [group, members] of Object.entries(groups)) {
     if (names.has(group)) {
-      const message = `the name "${group}" already refers to ${someOf(names.get(group)!)}`;
+      const message = `the name "${group}" already refers to ${formatTruncatedList(names.get(group)!)}`;
       problems.push({ path: ['groups', group], key: group, message });
       continue;
     }
     members.forEach((member, i) => {
       if (nodes.includes(member)) return;
-      const message = `unknown node "${member}"${didYouMean(member, nodes)} (nodes: ${someOf(nodes)})`;
+      const message = `unknown node "${member}"${didYouMean(member, nodes)} (nodes: ${formatTruncatedList(nodes)})`;
       problems.push({ path: ['groups', group, i], message });
     });
     names.set(group, members);
@@ -80,7 +80,7 @@ export function resolveNodeSelector(
   selector: string | readonly string[],
   topology: Topology,
   path: readonly (string | number)[],
-  problems: Problem[],
+  problems: ValidationProblem[],
 ): NodeId[] {
   const chosen = new Set<NodeId>();
   const selectorNames = typeof selector === 'string' ? [selector] : selector;
@@ -89,7 +89,7 @@ export function resolveNodeSelector(
     if (members) for (const node of members) chosen.add(node);
     else {
       const validNames = [...topology.names.keys()];
-      const message = `unknown node or group "${name}"${didYouMean(name, validNames)} (known: ${someOf(validNames)})`;
+      const message = `unknown node or group "${name}"${didYouMean(name, validNames)} (known: ${formatTruncatedList(validNames)})`;
       problems.push({ path: typeof selector === 'string' ? path : [...path, i], message });
     }
   });

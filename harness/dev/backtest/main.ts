@@ -2,8 +2,8 @@
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { Piscina } from 'piscina';
-import { EXIT } from '../../base/util/errors.ts';
-import { version } from '../../base/util/host.ts';
+import { EXIT_CODES } from '../../base/util/errors.ts';
+import { flatlineVersion } from '../../base/util/host.ts';
 import { log, measured, publish } from '../scripts.ts';
 import { sharedTrace } from '../testing/traces.ts';
 import type { AdviceOutcome } from './backtest.ts';
@@ -54,9 +54,10 @@ const outcomes = await measured(values.workers, async (workers, stop) => {
     await pool.destroy();
   }
 });
-const page = pageOf({ networks: outcomes, first, days, version: version() });
+const page = pageOf({ networks: outcomes, first, days, version: flatlineVersion() });
 const isPublishedSetup = first === PAGE.first && networks === PAGE.networks && days === PAGE.days;
 publish(page, isPublishedSetup && recording !== undefined ? 'evidence/backtest.md' : undefined);
 if (recording === undefined) log(`without ${RECORDED_TRACE}, docs/evidence/backtest.md stays as it is`);
 const { worse, found } = tallyOf(outcomes);
-process.exitCode = (worse?.value ?? 0) < 0.01 && (found?.value ?? 1) >= 0.8 ? EXIT.ok : EXIT.failed;
+process.exitCode =
+  (worse?.value ?? 0) < 0.01 && (found?.value ?? 1) >= 0.8 ? EXIT_CODES.ok : EXIT_CODES.failed;

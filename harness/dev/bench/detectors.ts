@@ -6,7 +6,7 @@ import { Bench } from 'tinybench';
 import { detectors } from '../../../detectors/index.ts';
 import type { Detector } from '../../base/detector.ts';
 import { Rng } from '../../base/stats/random.ts';
-import { round } from '../../base/util/units.ts';
+import { formatThreeDigits } from '../../base/util/units.ts';
 import { beats, INTERVAL, SEED } from '../../judge/candidates/bench/measure.ts';
 import { dropStale, suspicionsOf } from '../../judge/candidates/fresh.ts';
 import { standardLineup } from '../../judge/candidates/lineups.ts';
@@ -55,9 +55,9 @@ for (const task of bench.tasks) {
   const cost = (ms * 1e6) / heard.at.length;
   const line = [
     task.name.padEnd(18),
-    `${round(rate)} M heartbeats/s`,
-    `${round(cost)} ns each`,
-    `${round(ms / baseline)} × the loop`,
+    `${formatThreeDigits(rate)} M heartbeats/s`,
+    `${formatThreeDigits(cost)} ns each`,
+    `${formatThreeDigits(ms / baseline)} × the loop`,
   ];
   print(line.join('   '));
 }

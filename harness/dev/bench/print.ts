@@ -1,11 +1,11 @@
 /** Output helpers for the benchmarks. */
-import { machine } from '../../base/util/host.ts';
+import { getMachineInfo } from '../../base/util/host.ts';
 
 export const print = (text: string): void => void process.stdout.write(`${text}\n`);
 
 /** Prints the CPU and the Node version at the top of a benchmark, because results depend on the machine. */
 export function printHead(about = ''): void {
-  const { cores, cpu, node } = machine();
+  const { cores, cpu, node } = getMachineInfo();
   print(`${cores} × ${cpu}, Node ${node}${about && `; ${about}`}\n`);
 }
 

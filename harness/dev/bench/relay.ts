@@ -3,7 +3,7 @@
  * unimpaired links (`npm run bench`). The two paths are measured in alternating rounds.
  */
 import type { LinkImpairment, Ms } from '../../base/model.ts';
-import { formatPercent, round } from '../../base/util/units.ts';
+import { formatPercent, formatThreeDigits } from '../../base/util/units.ts';
 import { checkSandboxSupport } from '../../run/cluster/real/sandbox-problem.ts';
 import { startNetworkTrial } from '../testing/real-network/start.ts';
 import { print, printHead } from './print.ts';
@@ -45,7 +45,7 @@ async function measureRelay(): Promise<void> {
     }
     for (const path of Object.keys(IMPAIRMENT_BY_PATH))
       print(
-        `${path.padEnd(8)} ${formatMedianAndP99(delays.get(path)!)} one way   ${round(Math.max(...rates.get(path)!))} packets/s of 100 bytes`,
+        `${path.padEnd(8)} ${formatMedianAndP99(delays.get(path)!)} one way   ${formatThreeDigits(Math.max(...rates.get(path)!))} packets/s of 100 bytes`,
       );
     for (const delay of [5, 50]) {
       const arrived = await sendProbes({ delay }, 1000, 2);
@@ -69,6 +69,6 @@ async function measureRelay(): Promise<void> {
 function formatMedianAndP99(times: readonly Ms[]): string {
   const sorted = [...times].sort((a, b) => a - b);
   const formatQuantile = (fraction: number): string =>
-    round(sorted[Math.floor(fraction * (sorted.length - 1))]!);
+    formatThreeDigits(sorted[Math.floor(fraction * (sorted.length - 1))]!);
   return `${formatQuantile(0.5)} ms median, ${formatQuantile(0.99)} ms p99`;
 }

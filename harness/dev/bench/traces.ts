@@ -9,7 +9,7 @@ import type { Detector, DetectorDefinition } from '../../base/detector.ts';
 import type { Ms } from '../../base/model.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { formatRoundedSeconds } from '../../base/util/format-time.ts';
-import { round } from '../../base/util/units.ts';
+import { formatThreeDigits } from '../../base/util/units.ts';
 import { INTERVAL, SEED } from '../../judge/candidates/bench/measure.ts';
 import { dropStale, livesIn } from '../../judge/candidates/fresh.ts';
 import { newTally, Replay, type SenderLife } from '../../judge/candidates/replay.ts';
@@ -175,8 +175,8 @@ try {
   }, 3);
   printRow(
     'on disk',
-    `${round(statSync(path).size / 1e6)} MB`,
-    `${round((8 * statSync(path).size) / LARGE_TRACE_HEARTBEATS)} bits a heartbeat`,
+    `${formatThreeDigits(statSync(path).size / 1e6)} MB`,
+    `${formatThreeDigits((8 * statSync(path).size) / LARGE_TRACE_HEARTBEATS)} bits a heartbeat`,
   );
   printRow('loaded in', formatRoundedSeconds(load));
   const [recorded] = observationsIn(readTrace(path)) as [Observation];
@@ -184,7 +184,7 @@ try {
   const printRate = (name: string, time: Ms, beside = ''): void =>
     printRow(
       name.padEnd(34),
-      `${round(observation.at.length / time / 1000)} M heartbeats/s`.padEnd(22),
+      `${formatThreeDigits(observation.at.length / time / 1000)} M heartbeats/s`.padEnd(22),
       beside,
     );
 
@@ -201,7 +201,7 @@ try {
   const bareLoopTime = timeFastestAttempt(warmUp(bare, observation));
   printRate('a timeout in a bare loop', bareLoopTime);
   const fixedTime = timeFastestAttempt(prepareReplay(observation, fixed));
-  printRate('replay fixed', fixedTime, `${round(fixedTime / bareLoopTime)} × the loop`);
+  printRate('replay fixed', fixedTime, `${formatThreeDigits(fixedTime / bareLoopTime)} × the loop`);
 
   const phi = createDetectorFactory(detectors['phi']!, { threshold: 8, window: WINDOW });
   const margin = detectors['phi']!.family!.margin(parseParams(detectors['phi']!, { threshold: 8 }), {
@@ -210,7 +210,7 @@ try {
   const byHand = timeFastestAttempt(warmUp(createInlinedPhi(margin), observation));
   printRate('phi by hand, in one loop', byHand);
   const single = timeFastestAttempt(prepareReplay(observation, phi));
-  printRate('replay phi', single, `${round(single / byHand)} × by hand`);
+  printRate('replay phi', single, `${formatThreeDigits(single / byHand)} × by hand`);
 
   const margins = Float64Array.from({ length: THRESHOLDS }, (_, i) =>
     detectors['phi']!.family!.margin(
@@ -227,14 +227,21 @@ try {
     for (const { from, to } of splitIntoBlocks(observation)) phiCurve.replay(state, observation, from, to, 0);
     sink += phiCurve.falsePositives[0]!;
   }, 3);
-  printRate(`curve of phi, ${THRESHOLDS} thresholds`, curve, `${round(curve / single)} × one replay`);
-  printRow('', `100 replays would take ${round((THRESHOLDS * single) / curve)} × as long as the curve`);
+  printRate(
+    `curve of phi, ${THRESHOLDS} thresholds`,
+    curve,
+    `${formatThreeDigits(curve / single)} × one replay`,
+  );
+  printRow(
+    '',
+    `100 replays would take ${formatThreeDigits((THRESHOLDS * single) / curve)} × as long as the curve`,
+  );
   const short = takeFirstHeartbeats(observation, 100_000);
   const poll =
     timeFastestAttempt(preparePolling(short, phi()), 1) * (observation.at.length / short.at.length);
   printRow(
     '',
-    `polling them every millisecond ${round((THRESHOLDS * poll) / curve)} × (by one of them over ${short.at.length} heartbeats)`,
+    `polling them every millisecond ${formatThreeDigits((THRESHOLDS * poll) / curve)} × (by one of them over ${short.at.length} heartbeats)`,
   );
   printRow('\ncurves, from the file on disk to the result, each in a separate process');
   measureCurves('phi:minStd=10ms,window=100|1000');

@@ -5,7 +5,7 @@
  */
 import { writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { EXIT, messageOf } from '../../base/util/errors.ts';
+import { EXIT_CODES, getErrorMessage } from '../../base/util/errors.ts';
 import { startable } from '../../catalogue/systems/run/shared/startable.ts';
 import { log, measured } from '../scripts.ts';
 import { type MeasuredProduct, readProducts, writeProducts } from './data.ts';
@@ -21,7 +21,7 @@ const selected = positionals.length === 0 ? PRODUCTS : positionals.map((name) =>
 const unknown = selected.find((name) => !PRODUCTS.includes(name));
 if (unknown !== undefined) {
   log(`unknown system "${unknown}": choose from ${PRODUCTS.join(', ')}`);
-  process.exit(EXIT.input);
+  process.exit(EXIT_CODES.input);
 }
 
 const save = (results: MeasuredProduct): void => {
@@ -41,8 +41,8 @@ await measured(undefined, async (_workers, stop) => {
     } catch (error) {
       stop.throwIfAborted();
       // Keep going, because the remaining systems can still be measured.
-      log(`${name}: ${messageOf(error)}`);
-      process.exitCode = EXIT.failed;
+      log(`${name}: ${getErrorMessage(error)}`);
+      process.exitCode = EXIT_CODES.failed;
     }
   }
 });

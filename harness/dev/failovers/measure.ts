@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { availableParallelism, loadavg } from 'node:os';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import { hash } from '../../base/util/hash.ts';
+import { hashJson } from '../../base/util/hash.ts';
 import { packageRoot } from '../../base/util/host.ts';
 import { parseDuration } from '../../base/util/units.ts';
 import { systems } from '../../catalogue/systems/index.ts';
@@ -43,7 +43,7 @@ export async function measureProduct(
     programs: provisioned.map(({ program, version }) => [program, version].filter(Boolean).join(' ')),
     setup: hashSetup(system),
   };
-  const isSame = previous && hash({ ...about, trials: previous.trials }) === hash(previous);
+  const isSame = previous && hashJson({ ...about, trials: previous.trials }) === hashJson(previous);
   const trials = isSame ? [...previous.trials] : [];
   for (let i = trials.length; i < MAX_TRIALS && !isEnough(trials); i++) {
     log(`${name}: trial ${i + 1}`);
@@ -56,7 +56,7 @@ export async function measureProduct(
 /** Hashes the scenario and how the system is started, so that stale results can be recognized. */
 function hashSetup(system: System): string {
   const processes = firstProcesses(system, defaultsOf(system));
-  return hash([readScenarioText(), system.run!.members, processes]).slice(0, 8);
+  return hashJson([readScenarioText(), system.run!.members, processes]).slice(0, 8);
 }
 
 const readScenarioText = (): string =>

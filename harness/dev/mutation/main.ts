@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import type { Mutant, MutantResult, PartialStrykerOptions } from '@stryker-mutator/api/core';
 import { Stryker } from '@stryker-mutator/core';
-import { cacheFolder, packageRoot } from '../../base/util/host.ts';
+import { packageRoot, userCacheFolder } from '../../base/util/host.ts';
 import { drawMutants, formatRange } from './sample.ts';
 import { sampledLocations } from './sample-plugin.ts';
 import { MUTATION_AREAS, type MutationArea } from './targets.ts';
@@ -91,7 +91,7 @@ function describeSurvivor({ fileName, location, replacement, status }: MutantRes
 }
 
 process.chdir(packageRoot());
-process.env['NODE_COMPILE_CACHE'] ||= cacheFolder('compiled');
+process.env['NODE_COMPILE_CACHE'] ||= userCacheFolder('compiled');
 
 const allSources = Object.values(MUTATION_AREAS).flatMap(listSources);
 const unknown = named.filter((target) => !allSources.includes(stripLineRange(target)));

@@ -3,7 +3,7 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { hash } from '../../base/util/hash.ts';
+import { hashJson } from '../../base/util/hash.ts';
 import { packageRoot } from '../../base/util/host.ts';
 
 const IMPORT = /^(?:import|export) (?!type\b)[^;]*?from '(\.[^']+)'/gm;
@@ -49,7 +49,7 @@ const readEngineSource = (starts: readonly string[]): string => {
  * that the result depends on.
  */
 export function codeHashes(starts = REPLAY_ENTRY_FILES): (detector: string, parts: unknown) => string {
-  const engineHash = hash([readEngineSource(starts)]);
+  const engineHash = hashJson([readEngineSource(starts)]);
   const detectorHashes = new Map<string, string>();
   const readDetectorSource = (detector: string): string => {
     const file = `detectors/${detector}.ts`;
@@ -57,8 +57,8 @@ export function codeHashes(starts = REPLAY_ENTRY_FILES): (detector: string, part
     return readSources(collectImportedFiles(file, isMessageHelper));
   };
   return (detector, parts) => {
-    const detectorHash = detectorHashes.get(detector) ?? hash([readDetectorSource(detector)]);
+    const detectorHash = detectorHashes.get(detector) ?? hashJson([readDetectorSource(detector)]);
     detectorHashes.set(detector, detectorHash);
-    return hash([engineHash, detectorHash, parts]).slice(0, 8);
+    return hashJson([engineHash, detectorHash, parts]).slice(0, 8);
   };
 }

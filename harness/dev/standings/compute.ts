@@ -7,7 +7,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { detectors } from '../../../detectors/index.ts';
-import { tune } from '../../app/api/tune.ts';
+import { tuneFromTraces } from '../../app/api/tune.ts';
 import { main } from '../../app/cli/main.ts';
 import { Terminal } from '../../app/cli/terminal.ts';
 import type { Ms } from '../../base/model.ts';
@@ -272,7 +272,7 @@ async function replayOnGeneratedTrace(
     const exitCode = await main(['trace', 'generate', ...generateFlags(recording), '-o', file], terminal);
     if (exitCode !== 0) throw new Error(errors.join(''));
     options.stop?.throwIfAborted();
-    const { traces } = await tune({
+    const { traces } = await tuneFromTraces({
       trace: file,
       detectors: specs,
       jobs: options.jobs,

@@ -7,7 +7,7 @@ import { availableParallelism, setPriority } from 'node:os';
 import { join } from 'node:path';
 import { isDeepStrictEqual, parseArgs } from 'node:util';
 import { interruptible } from '../../app/cli/terminal.ts';
-import { packageRoot, version } from '../../base/util/host.ts';
+import { flatlineVersion, packageRoot } from '../../base/util/host.ts';
 import { log } from '../scripts.ts';
 import { computeStandings } from './compute.ts';
 import { SCHEMA, type Standings } from './data.ts';
@@ -60,7 +60,7 @@ await interruptible({ env: process.env, log }, 'stopping; what is complete is sa
     suite,
     save,
     log: logWithTime,
-    flatline: version(),
+    flatline: flatlineVersion(),
     ...(network !== undefined && { only: (name) => name === network }),
     known: previous?.schema === SCHEMA && previous.days === days ? previous.results : [],
   });

@@ -1,5 +1,5 @@
 /** Measures detectors in the scenarios of the standard suite, as `flatline run --suite standard --simulate 5m` does. */
-import { run } from '../../app/api/run.ts';
+import { runScenarios } from '../../app/api/run.ts';
 import type { Row } from '../../base/result.ts';
 import { findSuite, readScenario } from '../../run/scenario/find.ts';
 import { codeHashes, SIMULATION } from './code.ts';
@@ -95,7 +95,7 @@ export async function measureSuite({
   const missing = configurations.filter((entry) => !findCells(entry));
   if (missing.length > 0) {
     log(`${SUITE.name} suite: ${missing.length} settings`);
-    const { json } = await run({
+    const { json } = await runScenarios({
       scenario: scenarios,
       simulate: SUITE.simulate,
       jobs,

@@ -5,7 +5,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { shellQuoted } from '../../base/util/escape.ts';
+import { quoteShellArgument } from '../../base/util/escape.ts';
 import { toxiproxyBinary } from './live-runs.ts';
 import { temporaryFolder } from './projects.ts';
 
@@ -38,8 +38,8 @@ if (isMainThread) appendFileSync(${JSON.stringify(log)}, JSON.stringify(own) + '
   writeFileSync(
     wrapper,
     `#!/bin/sh
-[ "$1" = -version ] || printf '{"pid": %d, "command": "toxiproxy-server"}\\n' $$ >> ${shellQuoted(log)}
-exec ${shellQuoted(await toxiproxyBinary())} "$@"
+[ "$1" = -version ] || printf '{"pid": %d, "command": "toxiproxy-server"}\\n' $$ >> ${quoteShellArgument(log)}
+exec ${quoteShellArgument(await toxiproxyBinary())} "$@"
 `,
     { mode: 0o755 },
   );

@@ -1,7 +1,7 @@
 /** Defines a crash test for real systems, covering gossip, Raft, a replica set and Java clusters. */
 import { expect, test } from 'vitest';
 import type { Failover } from '../../base/result.ts';
-import { messageOf } from '../../base/util/errors.ts';
+import { getErrorMessage } from '../../base/util/errors.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 import { run } from '../../index.ts';
 import { findOrInstallPrograms, listRequiredPrograms } from '../../run/cluster/real/install.ts';
@@ -20,7 +20,7 @@ const findSkipReason = async (name: string): Promise<string | undefined> =>
   problem ??
   (await findOrInstallPrograms(listRequiredPrograms(systems[name]!), () => undefined).then(
     () => undefined,
-    (error: unknown) => messageOf(error),
+    (error: unknown) => getErrorMessage(error),
   ));
 
 export function testProducts(names: readonly string[]): void {

@@ -5,13 +5,13 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import { type Config, type ConfigInput, findConfig } from '../../app/config/config.ts';
-import { scenarioRefs, type WantedScenarios } from '../../app/config/projects.ts';
-import { prepareAll, type Selected } from '../../app/config/select.ts';
-import { shardOf } from '../../app/config/shards.ts';
+import { type ConfigInput, findAndLoadConfig, type LoadedConfig } from '../../app/config/config.ts';
+import { resolveScenarioRefs, type ScenarioSelection } from '../../app/config/projects.ts';
+import { planScenarioRefs, type SelectedRunPlan } from '../../app/config/select.ts';
+import { selectShard } from '../../app/config/shards.ts';
 import type { PlannedScenario, Shard } from '../../base/model.ts';
 import { silentProgress } from '../../base/progress.ts';
-import { writeFiles } from '../../base/util/files.ts';
+import { writeFilesAtomically } from '../../base/util/files.ts';
 import type { RunOutcome } from '../../run/request.ts';
 import { runPlanned } from '../../run/run.ts';
 import type { ScenarioOverrides } from '../../run/scenario/overrides.ts';
@@ -67,24 +67,24 @@ export function folderWith(config: ConfigInput = {}): string {
   return folder;
 }
 
-export function read(folder: string, named?: string): Promise<Config | undefined> {
-  return findConfig(named, folder);
+export function read(folder: string, named?: string): Promise<LoadedConfig | undefined> {
+  return findAndLoadConfig(named, folder);
 }
 
 /** Selects and plans scenarios as the command line does. */
 export async function prepared(
   folder: string,
-  { wanted = {}, flags = {} }: { wanted?: Partial<WantedScenarios>; flags?: ScenarioOverrides } = {},
-): Promise<Selected['scenarios']> {
+  { wanted = {}, flags = {} }: { wanted?: Partial<ScenarioSelection>; flags?: ScenarioOverrides } = {},
+): Promise<SelectedRunPlan['scenarios']> {
   return (await selectedIn(folder, { wanted, flags })).scenarios;
 }
 
 /** Returns the planned scenarios and the recorded traces that the command line would select. */
 export async function selectedIn(
   folder: string,
-  { wanted = {}, flags = {} }: { wanted?: Partial<WantedScenarios>; flags?: ScenarioOverrides } = {},
-): Promise<Selected> {
-  return prepareAll(await scenarioRefs(await read(folder), { named: [], ...wanted }), flags);
+  { wanted = {}, flags = {} }: { wanted?: Partial<ScenarioSelection>; flags?: ScenarioOverrides } = {},
+): Promise<SelectedRunPlan> {
+  return planScenarioRefs(await resolveScenarioRefs(await read(folder), { named: [], ...wanted }), flags);
 }
 
 /** Simulates scenarios and writes the result, like `flatline run --simulate`. */
@@ -92,10 +92,10 @@ export async function completed(
   scenarios: readonly PlannedScenario[],
   out: string,
   shard?: Shard,
-  recorded: Selected['traces'] = [],
+  recorded: SelectedRunPlan['traces'] = [],
 ): Promise<RunOutcome> {
   const selection = { scenarios, traces: recorded };
-  const shardSelection = shard ? shardOf(selection, shard) : selection;
+  const shardSelection = shard ? selectShard(selection, shard) : selection;
   const outcome = await runPlanned({
     // Use a single job, because starting a thread takes longer than such a short trial.
     scenarios: shardSelection.scenarios.map((scenario) => ({ ...scenario, jobs: 1 })),
@@ -106,7 +106,7 @@ export async function completed(
     stop: new AbortController().signal,
     progress: silentProgress,
   });
-  writeFiles(outcome.run.folder, { 'result.json': JSON.stringify(outcome.result) });
+  writeFilesAtomically(outcome.run.folder, { 'result.json': JSON.stringify(outcome.result) });
   return outcome;
 }
 

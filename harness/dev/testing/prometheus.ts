@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync } f
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { onTestFinished } from 'vitest';
-import { cacheFolder } from '../../base/util/host.ts';
+import { userCacheFolder } from '../../base/util/host.ts';
 import { printedPort } from './printed-ports.ts';
 
 /**
@@ -16,7 +16,7 @@ import { printedPort } from './printed-ports.ts';
 export async function findPrometheus(): Promise<{ prometheus: string; promtool: string } | undefined> {
   const lookup = await execa('sh', ['-c', 'command -v prometheus promtool'], { reject: false });
   if (lookup.exitCode === 0) return { prometheus: 'prometheus', promtool: 'promtool' };
-  const folder = cacheFolder('prometheus');
+  const folder = userCacheFolder('prometheus');
   if (!existsSync(folder) && !(await unpack(folder))) return undefined;
   const bin = join(folder, 'usr', 'bin');
   return { prometheus: join(bin, 'prometheus'), promtool: join(bin, 'promtool') };

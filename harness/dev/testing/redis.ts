@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { execa } from 'execa';
 import { expect } from 'vitest';
-import { type earlierKeys, keys, type WorkerInfo } from '../../base/workers/work.ts';
+import { type legacyRedisKeys, redisKeys, type WorkerInfo } from '../../base/workers/work.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 import { PortPool } from '../../run/cluster/live/ports.ts';
 import { findOrInstallPrograms, listRequiredPrograms } from '../../run/cluster/real/install.ts';
@@ -112,7 +112,7 @@ const LAST_SLOT = 16383;
 async function assignSlots(nodes: readonly RedisServer[]): Promise<void> {
   const first = nodes[0]!;
   const last = nodes.at(-1)!;
-  const slot = Number(await first.ask('CLUSTER', 'KEYSLOT', keys.prefix));
+  const slot = Number(await first.ask('CLUSTER', 'KEYSLOT', redisKeys.prefix));
   await first.ask('CLUSTER', 'ADDSLOTSRANGE', ...[0, slot - 1, slot + 1, LAST_SLOT].map(String));
   await last.ask('CLUSTER', 'ADDSLOTS', String(slot));
   for (const { ask } of nodes)
@@ -123,7 +123,7 @@ async function assignSlots(nodes: readonly RedisServer[]): Promise<void> {
 export async function pretendWorker(
   { ask }: RedisServer,
   worker: WorkerInfo,
-  where: typeof earlierKeys = keys,
+  where: typeof legacyRedisKeys = redisKeys,
 ): Promise<void> {
   await ask('SET', where.worker(worker.name), JSON.stringify(worker), 'EX', '600');
   await ask('SADD', where.workers, worker.name);

@@ -5,7 +5,7 @@
 import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import type { Ms } from '../../base/model.ts';
 import { Rng } from '../../base/stats/random.ts';
-import { DAY, wholeMicroseconds } from '../../base/util/units.ts';
+import { DAY, roundToMicroseconds } from '../../base/util/units.ts';
 import type { WatchEvent } from '../../judge/watch/peer.ts';
 import { earlierWatch } from '../../judge/watch/recall.ts';
 import { WatchSession } from '../../judge/watch/session.ts';
@@ -82,7 +82,7 @@ export async function troubledWatch(folder: string, options: TroubledWatchOption
   const start = () => {
     const earlier = earlierWatch(folder, date + now, forget);
     const ahead = date - earlier.startedAt;
-    const time = (at: Ms): Ms => wholeMicroseconds(at + ahead);
+    const time = (at: Ms): Ms => roundToMicroseconds(at + ahead);
     const limits = { keep: 30 * DAY, most: 1e9, forget };
     const listeners = [{ event: (event: WatchEvent) => void events.push(event) }];
     const session = new WatchSession(

@@ -2,7 +2,7 @@
  * Measures the coverage of 95% confidence intervals: how often the interval of a short run contains the value
  * that a long run of the same scenario finds.
  */
-import { run } from '../../app/api/run.ts';
+import { runScenarios } from '../../app/api/run.ts';
 import type { Row } from '../../base/result.ts';
 import type { Estimate } from '../../base/stats/intervals.ts';
 import { perCandidateMetrics } from '../../judge/scoring/metrics.ts';
@@ -89,7 +89,7 @@ export async function measureCoverage(seed: number, signal?: AbortSignal): Promi
   const coverages: Coverage[] = [];
   for (const { title, scenario, detector } of coverageCases) {
     const simulateMetrics = async (runSeed: number, simulate: true | string): Promise<Row['metrics']> => {
-      const result = await run({
+      const result = await runScenarios({
         scenario: { ...scenario, duration: '120s' },
         detectors: [detector],
         seed: runSeed,

@@ -4,8 +4,8 @@
  * script only prints. It exits with 1 if a value disagrees with its formula for most seeds.
  */
 import { parseArgs } from 'node:util';
-import { EXIT } from '../../base/util/errors.ts';
-import { version } from '../../base/util/host.ts';
+import { EXIT_CODES } from '../../base/util/errors.ts';
+import { flatlineVersion } from '../../base/util/host.ts';
 import { log, measured, publish } from '../scripts.ts';
 import { coverageSection, measureCoverage } from './coverage.ts';
 import { experiments } from './experiments.ts';
@@ -26,7 +26,7 @@ const seeds = positionals.length === 0 ? PUBLISHED_SEEDS : positionals.map(Numbe
 const invalidIndex = seeds.findIndex((seed) => !Number.isSafeInteger(seed) || seed < 0);
 if (invalidIndex >= 0) {
   log(`invalid seed "${positionals[invalidIndex]}": use a whole number, such as 7`);
-  process.exit(EXIT.input);
+  process.exit(EXIT_CODES.input);
 }
 const { runs, coverage } = await measured(values.workers, async (workers, stop) => {
   const completedRuns: CompletedRun[] = [];
@@ -45,8 +45,8 @@ const { runs, coverage } = await measured(values.workers, async (workers, stop) 
     coverage: await measureCoverage(seeds[0]!, stop),
   };
 });
-const page = [pageOf(runs, version()), coverageSection(coverage)].join('\n');
+const page = [pageOf(runs, flatlineVersion()), coverageSection(coverage)].join('\n');
 publish(page, positionals.length === 0 ? 'evidence/validation.md' : undefined);
 const disagreements = wrongIn(runs);
 for (const value of disagreements) log(`does not agree with most seeds: ${value}`);
-process.exitCode = disagreements.length > 0 ? EXIT.failed : EXIT.ok;
+process.exitCode = disagreements.length > 0 ? EXIT_CODES.failed : EXIT_CODES.ok;

@@ -10,7 +10,7 @@ import type { Estimate } from '../../base/stats/intervals.ts';
 import { ruleOfThreeUpperBound } from '../../base/stats/intervals.ts';
 import { computeHourlyRate } from '../../base/stats/mistakes.ts';
 import { Rng } from '../../base/stats/random.ts';
-import { HOUR, round } from '../../base/util/units.ts';
+import { formatThreeDigits, HOUR } from '../../base/util/units.ts';
 import { resolveCandidates } from '../../judge/candidates/resolve.ts';
 import { poolEvidence } from '../../judge/scoring/aggregation/evidence.ts';
 import { poolScenarios, type ScoredScenario } from '../../judge/scoring/aggregation/pool.ts';
@@ -190,12 +190,12 @@ export function pooledCoverageTable(coverages: readonly PooledCoverage[]): strin
     const cells = methods.map((method) => {
       const { bounded, upperBound } = coverage[method];
       const sample = bounded === runs ? '' : ` of ${bounded}`;
-      return `${percent(coverage[method])}%${sample} (${round(upperBound)} ×)`;
+      return `${percent(coverage[method])}%${sample} (${formatThreeDigits(upperBound)} ×)`;
     });
     // A network's name is part of its seed and cannot change, so the space before "%" is removed only for
     // display.
     const networks = POOLS[title]!.map(({ name }) => name.replace(' %', '%')).join(', ');
-    return `| ${title} | ${networks} | ${round(expected)} / ${round(measured)} | ${cells.join(' | ')} |`;
+    return `| ${title} | ${networks} | ${formatThreeDigits(expected)} / ${formatThreeDigits(measured)} | ${cells.join(' | ')} |`;
   });
   const worst = Math.min(...coverages.map((coverage) => percent(coverage.methods.sum)));
   return [

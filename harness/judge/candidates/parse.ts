@@ -1,7 +1,7 @@
 /** Parses detector specifications such as `phi:threshold=8`. */
 import { parseAssignments } from '../../base/util/assignments.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { shellQuoted } from '../../base/util/escape.ts';
+import { quoteShellArgument } from '../../base/util/escape.ts';
 import { type CandidateSpec, SYSTEM } from './lineups.ts';
 
 /** How error messages refer to the `--detector` flag. */
@@ -32,7 +32,7 @@ export function parseSpec(text: string, where: string): CandidateSpec {
         // Users often write `k=3,6` for several values, so the fix suggests `k=3|6`.
         fix:
           last !== '' && setting !== '' && !setting.includes('=')
-            ? `to try several values, write ${shellQuoted(text.replaceAll(/,(?=[^=,]+(?:,|$))/g, '|'))}`
+            ? `to try several values, write ${quoteShellArgument(text.replaceAll(/,(?=[^=,]+(?:,|$))/g, '|'))}`
             : 'write name:param=value,param=value',
       });
     }

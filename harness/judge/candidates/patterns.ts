@@ -2,8 +2,8 @@
 import { resolve } from 'node:path';
 import type { Candidate, Ms, PatternConfiguration } from '../../base/model.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
-import { importNamed } from '../../base/util/modules.ts';
-import { explain, type Problem } from '../../base/util/problems.ts';
+import { importUserDefinition } from '../../base/util/modules.ts';
+import { explainSchemaIssues, type ValidationProblem } from '../../base/util/problems.ts';
 import { didYouMean } from '../../base/util/suggest.ts';
 import { computePatternAllowance } from '../../catalogue/patterns/allowance.ts';
 import { type ClusterSizeAndInterval, isPattern, type Pattern } from '../../catalogue/patterns/define.ts';
@@ -22,7 +22,7 @@ interface ResolvedPatterns {
   readonly patterns: PatternConfiguration[];
   /** Why protocols were skipped, such as a cluster that exceeds a protocol's node limit. */
   readonly leftOut: string[];
-  readonly problems: Problem[];
+  readonly problems: ValidationProblem[];
 }
 
 /** Loads protocols by name or path, validates their parameters and expands their sweeps. */
@@ -31,7 +31,7 @@ export async function resolvePatterns(
   folder: string,
   cluster: ClusterSizeAndInterval,
 ): Promise<ResolvedPatterns> {
-  const problems: Problem[] = [];
+  const problems: ValidationProblem[] = [];
   const leftOut = new Set<string>();
   const uses: PatternConfiguration[] = [];
   for (const text of written) {
@@ -66,7 +66,7 @@ async function findPattern(use: string, folder: string): Promise<FoundPattern | 
     };
   }
   const file = resolve(folder, use);
-  const imported = await importNamed(use, file, {
+  const imported = await importUserDefinition(use, file, {
     kind: 'pattern',
     helper: 'definePattern',
     isValid: isPattern,
@@ -79,13 +79,13 @@ function expandPatternUses(
   spec: CandidateSpec,
   { pattern, file }: FoundPattern,
   cluster: ClusterSizeAndInterval,
-  problems: Problem[],
+  problems: ValidationProblem[],
 ): PatternConfiguration[] {
   const { name, counts, params: schema } = pattern;
   return combinations(spec).flatMap((settings): PatternConfiguration[] => {
     const parsed = schema.safeParse(settings);
     if (!parsed.success) {
-      for (const { message, key, path } of explain(parsed.error.issues, schema, settings)) {
+      for (const { message, key, path } of explainSchemaIssues(parsed.error.issues, schema, settings)) {
         const setting = key ?? path[0];
         problems.push({
           path: PATH,

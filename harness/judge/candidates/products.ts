@@ -7,10 +7,10 @@ import { resolve } from 'node:path';
 import type { Candidate, ClusterKind, Ms, PatternConfiguration } from '../../base/model.ts';
 import type { UnreadInputOptions } from '../../base/unread.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { shellQuoted } from '../../base/util/escape.ts';
+import { quoteShellArgument } from '../../base/util/escape.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
-import { guidePath } from '../../base/util/host.ts';
-import { problemLines } from '../../base/util/text.ts';
+import { docsPagePath } from '../../base/util/host.ts';
+import { formatProblemList } from '../../base/util/text.ts';
 import { loadPattern } from '../../catalogue/patterns/load.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 import type { System } from '../../catalogue/systems/model/define.ts';
@@ -71,7 +71,7 @@ export function rejectWithSystems(
   if (cluster === 'simulated')
     throw new FlatlineError('conflicting-options', 'a real system cannot be simulated', {
       where,
-      fix: `run its model instead: --simulate ${written.map((system) => `-d ${shellQuoted(SYSTEM + system)}`).join(' ')}`,
+      fix: `run its model instead: --simulate ${written.map((system) => `-d ${quoteShellArgument(SYSTEM + system)}`).join(' ')}`,
     });
   if (detectors || patterns)
     throw new FlatlineError('conflicting-options', 'a real system uses its own failure detection', {
@@ -198,7 +198,7 @@ async function buildModelCandidate(
   const spec = { use: `${SYSTEM}${use}`, with: { scale: 1, ...settings }, grid: {} };
   const { candidates, problems } = await resolveCandidates([spec], heartbeat!.interval, folder);
   if (problems.length > 0)
-    throw new FlatlineError('invalid-value', problemLines(problems.map(({ message }) => message)), {
+    throw new FlatlineError('invalid-value', formatProblemList(problems.map(({ message }) => message)), {
       where: 'flag --system',
     });
   const [candidate] = candidates as [Candidate];
@@ -215,6 +215,6 @@ function notStartableError(name: string, { title }: System): FlatlineError {
   const startableNames = Object.keys(systems).filter((systemName) => systems[systemName]!.run);
   return new FlatlineError('unsupported', `flatline cannot start ${title}`, {
     where: 'flag --system',
-    fix: `run its model instead: --simulate -d ${SYSTEM}${name}. flatline can start ${startableNames.join(', ')}. To add another system, see ${guidePath('custom-systems.md')}`,
+    fix: `run its model instead: --simulate -d ${SYSTEM}${name}. flatline can start ${startableNames.join(', ')}. To add another system, see ${docsPagePath('custom-systems.md')}`,
   });
 }

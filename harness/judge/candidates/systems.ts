@@ -1,6 +1,6 @@
 /** Expands a system such as `system:akka` into the detector configurations that model it. */
 import type { Ms } from '../../base/model.ts';
-import { type ErrorDetails, messageOf } from '../../base/util/errors.ts';
+import { type ErrorDetails, getErrorMessage } from '../../base/util/errors.ts';
 import { defaultsOf, type System, settingNamed, type Values } from '../../catalogue/systems/model/define.ts';
 import { findSystem } from '../../catalogue/systems/model/load.ts';
 import { scaledParams } from '../../catalogue/systems/model/modelled-detector.ts';
@@ -90,7 +90,7 @@ export function valuesOf(
     try {
       values[name] = readValue(system, name, String(value), { code: 'invalid-value', where: name });
     } catch (error) {
-      return { message: messageOf(error).replace(`${name} `, ''), key };
+      return { message: getErrorMessage(error).replace(`${name} `, ''), key };
     }
   }
   const problem = system.problem?.(values);

@@ -1,6 +1,6 @@
 /** Recovers the heartbeat size of a stored result or baseline. */
 import type { ScenarioResult } from '../../base/result.ts';
-import { hash } from '../../base/util/hash.ts';
+import { hashJson } from '../../base/util/hash.ts';
 
 /** The largest `heartbeat.bytes` that any flatline version accepts. */
 const MAX_HEARTBEAT_BYTES = 60_000;
@@ -23,7 +23,7 @@ export function findHeartbeatSize({
   const patternLists = pattern === 'push' ? [[], ['push']] : [pattern.split(', ')];
   for (let bytes = 1; bytes <= MAX_HEARTBEAT_BYTES; bytes++) {
     for (const patterns of patternLists) {
-      if (hash({ interval, pattern: patterns, transport, bytes }).startsWith(stored)) return bytes;
+      if (hashJson({ interval, pattern: patterns, transport, bytes }).startsWith(stored)) return bytes;
     }
   }
   return undefined;

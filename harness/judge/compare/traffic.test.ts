@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { hash } from '../../base/util/hash.ts';
+import { hashJson } from '../../base/util/hash.ts';
 import { sideWith, usual } from '../../dev/testing/comparisons.ts';
 import { compareSides } from './compare.ts';
 import type { CompareResult, ComparisonSide, ComparisonSideScenario } from './result.ts';
@@ -13,7 +13,7 @@ interface Heartbeats extends Partial<ComparisonSideScenario> {
 
 function side({ bytes = 64, counted, columns, ...given }: Heartbeats = {}): ComparisonSide {
   const { interval = 100, transport = 'oneshot' } = given;
-  const heartbeat = hash({ interval, pattern: [], transport, bytes }).slice(0, 12);
+  const heartbeat = hashJson({ interval, pattern: [], transport, bytes }).slice(0, 12);
   const made = sideWith(columns ?? { 'x y=1': {}, 'x y=2': {} }, { content: { heartbeat }, ...given });
   const messages = counted === undefined ? 1000 / interval : counted;
   if (messages === null) return made;

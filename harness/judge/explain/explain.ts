@@ -6,7 +6,7 @@ import type { Ms, NodeId } from '../../base/model.ts';
 import type { Incident, IncidentCause } from '../../base/result.ts';
 import { partitionPoint } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { version } from '../../base/util/host.ts';
+import { flatlineVersion } from '../../base/util/host.ts';
 import { didYouMean } from '../../base/util/suggest.ts';
 import type { DamagedFile } from '../../trace/damage.ts';
 import type { Span } from '../../trace/timeline.ts';
@@ -341,7 +341,7 @@ export function aboutSetting({ kind, title, settings, repeats, isPast }: Explain
   const today = settings.all.find(({ isToday }) => isToday)!.name;
   return {
     schema: EXPLANATION_SCHEMA,
-    flatline: version(),
+    flatline: flatlineVersion(),
     setting: {
       kind,
       title,

@@ -2,7 +2,14 @@
 import type { Ms } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDateIso } from '../../base/util/format-time.ts';
-import { DAY, datesShown, HOUR, MINUTE, parseDuration, shownIn } from '../../base/util/units.ts';
+import {
+  DAY,
+  HOUR,
+  MINUTE,
+  parseDuration,
+  utcToWallClock,
+  wallClockToUtcTimes,
+} from '../../base/util/units.ts';
 import type { Span } from '../../trace/timeline.ts';
 
 const WHERE = 'flag --at';
@@ -47,8 +54,10 @@ export function readInstant(text: string, startedAt: number | undefined, end: Ms
   }
   const time = (Number(hours) * 60 + Number(minutes)) * MINUTE + Number(seconds ?? 0) * 1000;
   const last = startedAt + end;
-  const today = Math.floor(shownIn(timeZone, last) / DAY) * DAY + time;
-  const dates = [today - 2 * DAY, today - DAY, today].flatMap((shown) => datesShown(timeZone, shown));
+  const today = Math.floor(utcToWallClock(timeZone, last) / DAY) * DAY + time;
+  const dates = [today - 2 * DAY, today - DAY, today].flatMap((shown) =>
+    wallClockToUtcTimes(timeZone, shown),
+  );
   const from = dates.findLast((candidate) => candidate <= last)! - startedAt;
   return { from, until: from + length };
 }
@@ -57,11 +66,11 @@ export function readInstant(text: string, startedAt: number | undefined, end: Ms
  * Returns the start of a local day. Where daylight saving time skips midnight, the day starts an hour later.
  */
 function startOfDay(timeZone: string, shown: number): number {
-  return datesShown(timeZone, shown)[0] ?? datesShown(timeZone, shown + HOUR)[0] ?? shown;
+  return wallClockToUtcTimes(timeZone, shown)[0] ?? wallClockToUtcTimes(timeZone, shown + HOUR)[0] ?? shown;
 }
 
 function requireUnambiguousDate(text: string, timeZone: string, shown: number): number {
-  const dates = datesShown(timeZone, shown);
+  const dates = wallClockToUtcTimes(timeZone, shown);
   if (dates.length === 1) return dates[0]!;
   const alternatives = dates.map((date) => `${formatDateIso(date)}Z`).join(' or ');
   throw new FlatlineError(

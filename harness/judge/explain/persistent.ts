@@ -5,7 +5,7 @@
 import type { Ms } from '../../base/model.ts';
 import type { PersistentSuspicions } from '../../base/result.ts';
 import { findMax, sum } from '../../base/stats/arrays.ts';
-import { wholeMicroseconds } from '../../base/util/units.ts';
+import { roundToMicroseconds } from '../../base/util/units.ts';
 import { computeAllowanceEnd, defaultDetectorAllowance } from '../scoring/allowance.ts';
 import type { ReplayedDeadlinesAndSuspicions } from '../scoring/incident.ts';
 import type { PairScore } from '../scoring/observation.ts';
@@ -48,5 +48,5 @@ export function totalPersistent(parts: readonly PersistentSuspicions[]): Persist
 }
 
 function summarizeSuspicion(lasted: Ms, isEndless: boolean): PersistentSuspicions {
-  return { count: 1, endless: isEndless ? 1 : 0, longest: wholeMicroseconds(lasted) };
+  return { count: 1, endless: isEndless ? 1 : 0, longest: roundToMicroseconds(lasted) };
 }

@@ -3,7 +3,7 @@ import type { Ms } from '../../base/model.ts';
 import { findMax, sum } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
-import { writtenIn } from '../../base/util/units.ts';
+import { formatIsoInTimeZone } from '../../base/util/units.ts';
 import { clockTime, oneRecording } from '../../trace/one-recording.ts';
 import type { Span } from '../../trace/timeline.ts';
 import {
@@ -219,7 +219,7 @@ function notRecordedError({ at, timeZone = 'UTC' }: NamedEvent, why: string): Fl
 
 function formatTraceTime(time: Ms, startedAt: number | undefined, { timeZone }: NamedEvent): string {
   if (startedAt === undefined) return formatDuration(Math.floor(time));
-  return `${writtenIn(timeZone ?? 'UTC', startedAt + time).slice(0, 19)}${timeZone === undefined ? 'Z' : ''}`;
+  return `${formatIsoInTimeZone(timeZone ?? 'UTC', startedAt + time).slice(0, 19)}${timeZone === undefined ? 'Z' : ''}`;
 }
 
 /**

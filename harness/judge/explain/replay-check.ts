@@ -7,7 +7,7 @@ import { basename, dirname, extname, join } from 'node:path';
 import * as z from 'zod';
 import type { Candidate } from '../../base/model.ts';
 import type { Result } from '../../base/result.ts';
-import { FlatlineError, messageOf } from '../../base/util/errors.ts';
+import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import { isObject } from '../candidates/kinds.ts';
 import { loadDetector } from '../candidates/load.ts';
 import { readStoredResult } from '../stored/result.ts';
@@ -70,10 +70,14 @@ export async function blamingDetector<T>(candidate: Candidate, replay: () => T |
       changes.length > 0
         ? `Its parameters have changed since the run: ${changes.join(', and ')}`
         : 'explain uses the current detector code, which may have changed since the run';
-    throw new FlatlineError('detector-failed', `cannot replay ${label}: ${messageOf(error)}. ${cause}`, {
-      where: isObject(file) ? undefined : file,
-      fix: 'repeat the run and explain the new result, or restore the original detector',
-    });
+    throw new FlatlineError(
+      'detector-failed',
+      `cannot replay ${label}: ${getErrorMessage(error)}. ${cause}`,
+      {
+        where: isObject(file) ? undefined : file,
+        fix: 'repeat the run and explain the new result, or restore the original detector',
+      },
+    );
   }
 }
 

@@ -5,7 +5,7 @@ import type { Candidate, Ms } from '../../base/model.ts';
 import type { IncidentCause } from '../../base/result.ts';
 import { parseAssignments } from '../../base/util/assignments.ts';
 import { formatDuration, formatDurationExact } from '../../base/util/format-time.ts';
-import { asWritten } from '../../base/util/params.ts';
+import { toScenarioParamSyntax } from '../../base/util/params.ts';
 import type { System, Values } from '../../catalogue/systems/model/define.ts';
 import { loadSystem } from '../../catalogue/systems/model/load.ts';
 import { scaledParams } from '../../catalogue/systems/model/modelled-detector.ts';
@@ -73,7 +73,7 @@ function listGenericRemedies(
   interval: Ms,
 ): WatchedSetting[] {
   const withParam = (name: string, value: string, shown = value): WatchedSetting[] => {
-    const rawParams = { ...asWritten(definition.params, params), [name]: value };
+    const rawParams = { ...toScenarioParamSyntax(definition.params, params), [name]: value };
     const parsed = definition.params.safeParse(rawParams);
     if (params[name] !== undefined || !parsed.success) return [];
     return [

@@ -1,8 +1,8 @@
 /** Reads a stored measurement of `flatline outage`, even if the command was killed before it finished. */
 import { statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { FlatlineError, messageOf } from '../../base/util/errors.ts';
-import { readText } from '../../base/util/files.ts';
+import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
+import { readTextFile } from '../../base/util/files.ts';
 import { TRIES_FILE } from '../../trace/outage/format.ts';
 import { computeOutageResult, type OutageMeasurement, type OutageResult } from './result.ts';
 
@@ -24,11 +24,11 @@ export function readOutageMeasurement(path: string): StoredOutage | undefined {
   if (folder === undefined) return undefined;
   const file = join(folder, TRIES_FILE);
   try {
-    const recording = JSON.parse(readText(file, 'recording').text) as OutageMeasurement;
+    const recording = JSON.parse(readTextFile(file, 'recording').text) as OutageMeasurement;
     return { result: computeOutageResult(recording, folder), recording, folder };
   } catch (error) {
     if (error instanceof FlatlineError) throw error;
-    throw new FlatlineError('invalid-file', `this outage measurement is corrupt: ${messageOf(error)}`, {
+    throw new FlatlineError('invalid-file', `this outage measurement is corrupt: ${getErrorMessage(error)}`, {
       where: file,
       fix: 'measure again with flatline outage',
     });

@@ -7,7 +7,7 @@ import type { Ms } from '../../base/model.ts';
 import { finiteOrNull } from '../../base/result/values.ts';
 import type { HeartbeatObstacle, Incident, IncidentCause, IncidentHeartbeat } from '../../base/result.ts';
 import { lowerBound } from '../../base/stats/arrays.ts';
-import { wholeMicroseconds } from '../../base/util/units.ts';
+import { roundToMicroseconds } from '../../base/util/units.ts';
 import type { Span } from '../../trace/timeline.ts';
 import { newTally, Replay, type SenderLife } from '../candidates/replay.ts';
 import type { CountedFalsePositive } from './counted-false-positives.ts';
@@ -100,12 +100,12 @@ export function buildIncident(
     describeHeartbeat(life, deadlines, first + i),
   );
   const { next: silence, deadline } = heartbeats.at(-1)!;
-  const allowed = suspected === undefined ? deadline : wholeMicroseconds(suspected - at[row]!);
+  const allowed = suspected === undefined ? deadline : roundToMicroseconds(suspected - at[row]!);
   return {
     kind,
     peer: link.from,
     observer: link.to,
-    at: wholeMicroseconds(at[row]!),
+    at: roundToMicroseconds(at[row]!),
     allowed,
     silence,
     interval,
@@ -149,8 +149,8 @@ export function buildFalsePositiveIncident(
     ...incident,
     ...(persisted && { cause: { what: 'not trusted again' } }),
     persistence: {
-      from: wholeMicroseconds(persistence.from),
-      until: wholeMicroseconds(persistence.until),
+      from: roundToMicroseconds(persistence.from),
+      until: roundToMicroseconds(persistence.until),
       heartbeats: life.isImplied ? null : heard,
     },
   };
@@ -172,9 +172,9 @@ function buildProtocolIncident(life: PeerIncarnationHistory, { from, until }: Sp
     kind: 'false positive',
     peer: life.link.from,
     observer: life.link.to,
-    at: wholeMicroseconds(from),
+    at: roundToMicroseconds(from),
     allowed: null,
-    silence: wholeMicroseconds(until - from),
+    silence: roundToMicroseconds(until - from),
     interval,
     cause: longest ?? { what: 'unknown' },
     heartbeats: [],
@@ -196,14 +196,14 @@ function describeHeartbeat(
     Math.max(until, Math.min(deadlines[row]!, life.until)),
   ).map((disruption) => ({
     ...disruption,
-    from: wholeMicroseconds(disruption.from - from),
-    until: wholeMicroseconds(disruption.until - from),
+    from: roundToMicroseconds(disruption.from - from),
+    until: roundToMicroseconds(disruption.until - from),
   }));
   return {
-    at: wholeMicroseconds(from),
+    at: roundToMicroseconds(from),
     // A deadline in the past is reported as a timeout of 0.
-    deadline: finiteOrNull(wholeMicroseconds(Math.max(0, deadlines[row]! - from))),
-    next: isLast ? null : wholeMicroseconds(until - from),
+    deadline: finiteOrNull(roundToMicroseconds(Math.max(0, deadlines[row]! - from))),
+    next: isLast ? null : roundToMicroseconds(until - from),
     lost: isLast ? 0 : countLostAfter(life, row),
     ...(met.length > 0 && { met }),
   };
@@ -247,7 +247,7 @@ function findGapCause(life: PeerIncarnationHistory, row: number, allowed: Ms, in
     return longest;
   if (next === undefined) return { what: ending ?? 'gone' };
   const count = countLostAfter(life, row);
-  const by = wholeMicroseconds(length - interval);
+  const by = roundToMicroseconds(length - interval);
   if (count > 0) return wasSenderPaused(life, row) ? { what: 'sent late', by } : { what: 'lost', count };
   if (allowed < interval) return { what: 'not due' };
   const sent = sentAt[row + 1]! - sentAt[row]!;
@@ -309,9 +309,9 @@ function findLearnedGap(
   if (length === 0 || before >= deadlines[row]! - at[row]!) return undefined;
   return {
     what: 'learned',
-    at: wholeMicroseconds(at[longest]!),
-    length: wholeMicroseconds(length),
-    before: wholeMicroseconds(Math.max(0, before)),
+    at: roundToMicroseconds(at[longest]!),
+    length: roundToMicroseconds(length),
+    before: roundToMicroseconds(Math.max(0, before)),
     ...(Number.isFinite(memory) && { memory }),
   };
 }

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { run } from '../../app/api/run.ts';
+import { runScenarios } from '../../app/api/run.ts';
 
 test('the longest false positive may come from a silent link, unless the truth allows it', async () => {
-  const { json } = await run({
+  const { json } = await runScenarios({
     scenario: ['systems-outage', 'partition-drop'],
     detectors: ['fixed:timeout=300ms'],
     simulate: true,

@@ -2,7 +2,7 @@
 import type { DetectorDefinition } from '../../base/detector.ts';
 import type { Candidate, Ms } from '../../base/model.ts';
 import type { Incident, Row } from '../../base/result.ts';
-import { wholeMicroseconds } from '../../base/util/units.ts';
+import { roundToMicroseconds } from '../../base/util/units.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import { isProgram } from '../candidates/kinds.ts';
 import { type CountedFalsePositive, listCountedFalsePositives } from './counted-false-positives.ts';
@@ -65,7 +65,7 @@ export class LongestFalsePositiveTally {
     );
     this.longest = {
       trial: trial.plan.trialIndex,
-      lasted: wholeMicroseconds(this.#lasted),
+      lasted: roundToMicroseconds(this.#lasted),
       incident: this.#incident(history, falsePositive, trial.plan.scenario.heartbeat.interval),
     };
   }

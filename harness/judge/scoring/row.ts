@@ -5,7 +5,7 @@ import type { Figures, Row } from '../../base/result.ts';
 import { type DurationFrequencyTable, FrequencyTally } from '../../base/stats/frequencies.ts';
 import type { Estimate } from '../../base/stats/intervals.ts';
 import type { DetectionCurveStep, DetectionTimesByOutcome } from '../../base/stats/survival.ts';
-import { HOUR, wholeMicroseconds } from '../../base/util/units.ts';
+import { HOUR, roundToMicroseconds } from '../../base/util/units.ts';
 import {
   type CrashDetectionStats,
   type EventDetectionStats,
@@ -41,7 +41,7 @@ export function buildRowWithoutFigures(
     views: crashes.views,
     ...(columns && { trials: columns.own }),
     ...(persistent.count > 0 && {
-      persistent: { ...persistent, longest: wholeMicroseconds(longestPersistent) },
+      persistent: { ...persistent, longest: roundToMicroseconds(longestPersistent) },
     }),
     ...(cluster && { traffic: computeTrafficRates(cluster) }),
     ...(cluster && cluster.failovers.length > 0 && { failovers: cluster.failovers }),
@@ -105,7 +105,7 @@ function summariseWrites(
 
 /** Lists each duration of a frequency table as often as it occurred, rounded to whole microseconds. */
 function expandFrequencies({ times, counts }: DurationFrequencyTable): Ms[] {
-  return times.flatMap((time, i) => Array.from({ length: counts[i]! }, () => wholeMicroseconds(time)));
+  return times.flatMap((time, i) => Array.from({ length: counts[i]! }, () => roundToMicroseconds(time)));
 }
 
 function computeFigures(
@@ -162,7 +162,7 @@ export function extractFiguresFromMetrics(
     falsePositives: metrics['false_positives']?.value ?? 0,
     suspectedWhileCut: metrics['false_positives_partition']?.value ?? 0,
     excused: metrics['excused_suspicions']?.value ?? 0,
-    observedTime: wholeMicroseconds((metrics['observed_time']?.value ?? 0) * HOUR),
+    observedTime: roundToMicroseconds((metrics['observed_time']?.value ?? 0) * HOUR),
     perHour: { value, low, high },
   };
 }
@@ -192,12 +192,12 @@ function roundTableForStorage(table: DurationFrequencyTable): DurationFrequencyT
     tally.join(table);
     return tally.parts;
   }
-  table.times.forEach((time, i) => void tally.add(wholeMicroseconds(time), table.counts[i]));
+  table.times.forEach((time, i) => void tally.add(roundToMicroseconds(time), table.counts[i]));
   return tally.parts;
 }
 
 function roundNullableTime(time: Ms | null): Ms | null {
-  return time === null ? null : wholeMicroseconds(time);
+  return time === null ? null : roundToMicroseconds(time);
 }
 
 /**

@@ -1,7 +1,7 @@
 /** Records a scenario while it runs, scores it, and ends it early if a threshold has failed. */
 import type { EarlyStop, EarlyStopCheck, PlannedScenario } from '../../base/model.ts';
 import { asFlatlineError, type FlatlineError } from '../../base/util/errors.ts';
-import { checkHeap } from '../../base/util/memory.ts';
+import { assertHeapAvailable } from '../../base/util/memory.ts';
 import {
   keepLogsOf,
   liveTrialFolder,
@@ -153,7 +153,7 @@ export class RunningScenario {
    */
   #record(trial: RecordedTrial | RecordedGroup, score: TrialScore | undefined): readonly RecordedTrial[] {
     if (score && 'plan' in trial) this.#scores.set(trial.plan.trialIndex, score);
-    if (this.#isSimulated) checkHeap();
+    if (this.#isSimulated) assertHeapAvailable();
     // Keep the logs if a failed node was never replaced, because the user will want to find out why.
     if ('plan' in trial && extractTrialFailovers(trial).some(hasFailedToFailOver))
       keepLogsOf(liveTrialFolder(this.#folder, this.#planned.id, trial.plan.trialIndex));

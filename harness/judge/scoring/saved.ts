@@ -7,9 +7,9 @@ import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { RESULT_SCHEMA, type ScenarioResult } from '../../base/result.ts';
 import { Rng } from '../../base/stats/random.ts';
-import { portableName, writeFiles } from '../../base/util/files.ts';
-import { version } from '../../base/util/host.ts';
-import { checkHeap } from '../../base/util/memory.ts';
+import { toPortableFileName, writeFilesAtomically } from '../../base/util/files.ts';
+import { flatlineVersion } from '../../base/util/host.ts';
+import { assertHeapAvailable } from '../../base/util/memory.ts';
 import { SCORES } from '../../trace/run-folder.ts';
 import type { Evidence } from './aggregation/evidence.ts';
 import type { ScoredScenario } from './aggregation/pool.ts';
@@ -30,7 +30,7 @@ interface SavedScore {
   >;
 }
 
-const writtenBy = (): string => `${version()} ${RESULT_SCHEMA}`;
+const writtenBy = (): string => `${flatlineVersion()} ${RESULT_SCHEMA}`;
 
 /**
  * Saves a scenario's score, and returns whether the write succeeded.
@@ -48,7 +48,7 @@ export function saveScenarioScore(folder: string, { result, evidence }: ScoredSc
     ),
   };
   try {
-    writeFiles(join(folder, SCORES), { [portableName(result.id)]: serialize(saved) });
+    writeFilesAtomically(join(folder, SCORES), { [toPortableFileName(result.id)]: serialize(saved) });
     return true;
   } catch {
     // A failed write, as on a full disk, is not fatal: the score can be recomputed from the trace.
@@ -65,9 +65,9 @@ const MEMORY_PER_FILE_BYTE = 3;
  */
 export function loadSavedScenarioScore(folder: string, id: string): ScoredScenario | undefined {
   // Versions up to 0.3 used the unescaped ID as the file name.
-  const path = [portableName(id), id].map((name) => join(folder, SCORES, name)).find(existsSync);
+  const path = [toPortableFileName(id), id].map((name) => join(folder, SCORES, name)).find(existsSync);
   if (path === undefined) return undefined;
-  checkHeap(MEMORY_PER_FILE_BYTE * (statSync(path, { throwIfNoEntry: false })?.size ?? 0));
+  assertHeapAvailable(MEMORY_PER_FILE_BYTE * (statSync(path, { throwIfNoEntry: false })?.size ?? 0));
   let saved: SavedScore;
   try {
     saved = deserialize(readFileSync(path)) as SavedScore;

@@ -5,7 +5,7 @@
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { shellQuoted } from '../../base/util/escape.ts';
+import { quoteShellArgument } from '../../base/util/escape.ts';
 import { SIGNATURE } from '../../trace/format.ts';
 import { TRIES_FILE } from '../../trace/outage/format.ts';
 
@@ -31,7 +31,7 @@ export function rejectNonRunOutput(path: string): void {
     new FlatlineError('invalid-file', `this is ${what}, not a run`, { where: path, fix });
   // The signature's last byte is the format version, so it is left out to match traces of any version.
   if (head.startsWith(SIGNATURE.subarray(0, -1).toString('latin1')))
-    throw notARun('a trace', `evaluate detectors on it with: flatline tune ${shellQuoted(path)}`);
+    throw notARun('a trace', `evaluate detectors on it with: flatline tune ${quoteShellArgument(path)}`);
   if (schema === 'outage' || isFile(join(path, TRIES_FILE)))
     throw notARun(
       'a result of flatline outage',

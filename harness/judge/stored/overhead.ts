@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import * as z from 'zod';
 import { type MeasuredOverhead, OVERHEAD_JSON_FILE, OVERHEAD_SCHEMA } from '../../base/measured.ts';
 import type { Result } from '../../base/result.ts';
-import { messageOf } from '../../base/util/errors.ts';
+import { getErrorMessage } from '../../base/util/errors.ts';
 
 const estimate = z.object({ value: z.number().nullable() });
 const storedSchema = z.object({
@@ -38,7 +38,7 @@ export function readStoredOverhead(
     return { detectors: stored.detectors };
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-    const message = `cannot read detector CPU time and memory, so reports omit them: ${messageOf(error)}`;
+    const message = `cannot read detector CPU time and memory, so reports omit them: ${getErrorMessage(error)}`;
     warn({ message, where });
     return undefined;
   }

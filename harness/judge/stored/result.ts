@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { RESULT_SCHEMA, type Result } from '../../base/result.ts';
-import { FlatlineError, messageOf } from '../../base/util/errors.ts';
+import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import { COPY_AGAIN, findResult, resultPlaces } from '../../trace/run-folder.ts';
 import { rejectNonRunOutput } from './other-output.ts';
 import { backfillDetectionP99 } from './p99.ts';
@@ -33,7 +33,7 @@ function parseResult(text: string, file: string): Result {
   try {
     stored = JSON.parse(text) as typeof stored;
   } catch (error) {
-    throw damagedResultError(messageOf(error));
+    throw damagedResultError(getErrorMessage(error));
   }
   const { schema = 'missing' } = stored ?? {};
   if (schema !== RESULT_SCHEMA && !canUpgradeResultSchema(schema))
@@ -46,6 +46,6 @@ function parseResult(text: string, file: string): Result {
   try {
     return recomputeOutdatedFigures(backfillDetectionP99(upgradeStoredResult(stored!) as Result));
   } catch (error) {
-    throw damagedResultError(`the file is incomplete (${messageOf(error)})`);
+    throw damagedResultError(`the file is incomplete (${getErrorMessage(error)})`);
   }
 }

@@ -4,7 +4,7 @@
  * were not used to select them.
  */
 import type { Ms } from '../../base/model.ts';
-import { machine, version } from '../../base/util/host.ts';
+import { flatlineVersion, getMachineInfo } from '../../base/util/host.ts';
 import type { System } from '../../catalogue/systems/model/define.ts';
 import { tunable } from '../../catalogue/systems/model/suggested-values.ts';
 import type { SystemInUse } from '../../catalogue/systems/settings/current.ts';
@@ -48,8 +48,8 @@ export async function advise(request: AdviceRequest): Promise<AdviceResult> {
   const refused = closest && refusedPatience(system, today, recording);
   return {
     schema: ADVICE_SCHEMA,
-    flatline: version(),
-    machine: machine(),
+    flatline: flatlineVersion(),
+    machine: getMachineInfo(),
     system: name,
     title: system.title,
     file,

@@ -1,7 +1,7 @@
 /** Computes what a system's settings imply from its model alone, without a trace. */
 import type { Ms } from '../../base/model.ts';
 import { sum } from '../../base/stats/arrays.ts';
-import { version } from '../../base/util/host.ts';
+import { flatlineVersion } from '../../base/util/host.ts';
 import { HOUR } from '../../base/util/units.ts';
 import type { System, Values } from '../../catalogue/systems/model/define.ts';
 import { otherValues, recordingInterval, tunable } from '../../catalogue/systems/model/suggested-values.ts';
@@ -29,7 +29,7 @@ export function answerFor(name: string, system: System, today: Values, roundTrip
   const silence = survives && Math.min(survives.pause, survives.refusal ?? survives.pause);
   return {
     schema: ANSWER_SCHEMA,
-    flatline: version(),
+    flatline: flatlineVersion(),
     system: name,
     title: system.title,
     today,

@@ -6,9 +6,9 @@ import type { Candidate, Ms } from '../../base/model.ts';
 import { memoizeWeak } from '../../base/stats/once.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
-import { asWritten } from '../../base/util/params.ts';
-import { type Problem, typedProblem } from '../../base/util/problems.ts';
-import { problemLines } from '../../base/util/text.ts';
+import { toScenarioParamSyntax } from '../../base/util/params.ts';
+import { formatDetectorFlagProblem, type ValidationProblem } from '../../base/util/problems.ts';
+import { formatProblemList } from '../../base/util/text.ts';
 import type { SystemInUse } from '../../catalogue/systems/settings/current.ts';
 import { type CandidateSpec, expandLineup, SYSTEM } from '../candidates/lineups.ts';
 import { loadDetector } from '../candidates/load.ts';
@@ -84,7 +84,7 @@ export async function settingsFor(
 }
 
 async function collectOrThrow<T>(
-  pending: readonly { written: string; found: Promise<{ results: T[]; problems: Problem[] }> }[],
+  pending: readonly { written: string; found: Promise<{ results: T[]; problems: ValidationProblem[] }> }[],
 ): Promise<T[]> {
   const messages: string[] = [];
   const collected: T[] = [];
@@ -92,11 +92,11 @@ async function collectOrThrow<T>(
     const { results, problems } = await found;
     collected.push(...results);
     rejectBrokenFiles(problems, 'detectors');
-    messages.push(...problems.map((problem) => typedProblem(problem, [written])));
+    messages.push(...problems.map((problem) => formatDetectorFlagProblem(problem, [written])));
   }
   if (messages.length === 0) return collected;
   const fix = 'run flatline list detectors or flatline list systems to see all names';
-  throw new FlatlineError('invalid-value', problemLines(messages), { where: 'detectors', fix });
+  throw new FlatlineError('invalid-value', formatProblemList(messages), { where: 'detectors', fix });
 }
 
 async function createExactTasks(
@@ -104,7 +104,7 @@ async function createExactTasks(
   written: string,
   interval: Ms,
   folder: string,
-): Promise<{ results: ReplayTask[]; problems: Problem[] }> {
+): Promise<{ results: ReplayTask[]; problems: ValidationProblem[] }> {
   const { candidates, problems } = await resolveCandidates([use], interval, folder);
   const results = candidates.map(
     ({ label, detector, file, params }): ReplayTask => ({
@@ -135,7 +135,7 @@ async function expandDetector(
   interval: Ms,
   directory: string,
   minPoints: number,
-): Promise<{ results: SettingGrid[]; problems: Problem[] }> {
+): Promise<{ results: SettingGrid[]; problems: ValidationProblem[] }> {
   const { candidates, problems } = await resolveCandidates([use], interval, directory);
   const [first] = candidates;
   if (problems.length > 0 || !first) return { results: [], problems };
@@ -243,7 +243,7 @@ function densifyFirstAxis(
 
 /** Whether the detector accepts this value for the parameter, with all other parameters at their defaults. */
 function isValidValue({ params }: DetectorDefinition, param: string, value: number): boolean {
-  return params.safeParse(asWritten(params, { [param]: value })).success;
+  return params.safeParse(toScenarioParamSyntax(params, { [param]: value })).success;
 }
 
 function cartesianProduct(base: Params, axes: readonly [string, readonly unknown[]][]): Params[] {

@@ -1,5 +1,5 @@
 /** Loads the hot loops that replay heartbeats. */
-import { importCopy } from '../../base/util/modules.ts';
+import { importSeparateInstance } from '../../base/util/modules.ts';
 import { replayLoop } from '../candidates/load.ts';
 import type * as curves from './curve.ts';
 import type { Loops } from './task.ts';
@@ -10,6 +10,10 @@ import type { Loops } from './task.ts';
  * loaded again each time, so keep that file small.
  */
 export async function loopsFor(detector: string): Promise<Loops> {
-  const { TradeoffCurveAccumulator } = await importCopy<typeof curves>('./curve', import.meta.url, detector);
+  const { TradeoffCurveAccumulator } = await importSeparateInstance<typeof curves>(
+    './curve',
+    import.meta.url,
+    detector,
+  );
   return { TradeoffCurveAccumulator, Replay: await replayLoop(detector) };
 }

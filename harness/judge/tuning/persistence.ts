@@ -5,7 +5,7 @@
 import type { Ms } from '../../base/model.ts';
 import type { PersistentSuspicions } from '../../base/result.ts';
 import { findMax } from '../../base/stats/arrays.ts';
-import { wholeMicroseconds } from '../../base/util/units.ts';
+import { roundToMicroseconds } from '../../base/util/units.ts';
 import { computeAllowanceEnd, defaultDetectorAllowance } from '../scoring/allowance.ts';
 import { LifeWindow, type PlacedLife } from './heartbeats.ts';
 
@@ -115,6 +115,6 @@ export function summarizePersistent(
   return {
     count: suspicions.length,
     endless: suspicions.filter(({ endless }) => endless).length,
-    longest: wholeMicroseconds(findMax(suspicions.map(({ lasted }) => lasted))),
+    longest: roundToMicroseconds(findMax(suspicions.map(({ lasted }) => lasted))),
   };
 }

@@ -5,10 +5,10 @@ import { extname, join } from 'node:path';
 import { setImmediate as turn } from 'node:timers/promises';
 import { Piscina } from 'piscina';
 import { sumBy } from '../../base/stats/arrays.ts';
-import { FlatlineError, messageOf } from '../../base/util/errors.ts';
-import { writeFiles } from '../../base/util/files.ts';
-import { codeHash } from '../../base/util/hash.ts';
-import { travelling } from '../../base/workers/user-files.ts';
+import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
+import { writeFilesAtomically } from '../../base/util/files.ts';
+import { hashFlatlineSource } from '../../base/util/hash.ts';
+import { collectFilesForWorkers } from '../../base/workers/user-files.ts';
 import type { RemoteWorkers } from '../../base/workers/work.ts';
 import { isObject } from '../candidates/kinds.ts';
 import { Replay } from '../candidates/replay.ts';
@@ -80,7 +80,7 @@ export async function tryAll(
     return results;
   }
   if (workers) {
-    const shippedFiles = travelling(
+    const shippedFiles = collectFilesForWorkers(
       workers,
       elsewhere.flatMap(({ file }) => file ?? []),
     );
@@ -126,7 +126,7 @@ function isSmall(tasks: readonly ReplayTask[], { lives }: ReplayInput): boolean 
 }
 
 function detectorFailedError({ detector, file }: ReplayTask, error: unknown): Error {
-  return new FlatlineError('detector-failed', `the detector ${detector} threw: ${messageOf(error)}`, {
+  return new FlatlineError('detector-failed', `the detector ${detector} threw: ${getErrorMessage(error)}`, {
     where: isObject(file) ? undefined : file,
     fix: 'run flatline detectors check to find the cause',
   });
@@ -139,7 +139,7 @@ function detectorFailedError({ detector, file }: ReplayTask, error: unknown): Er
  * @param input the fingerprint of the replay input
  */
 function openCache(folder: string, input: string) {
-  const code = codeHash();
+  const code = hashFlatlineSource();
   const getFileName = (task: ReplayTask): string =>
     `${createHash('sha256')
       .update(JSON.stringify([code, input, task]))
@@ -160,7 +160,7 @@ function openCache(folder: string, input: string) {
     put(task: ReplayTask, points: readonly SettingResult[]): void {
       if (isCustom(task) || failed) return;
       try {
-        writeFiles(folder, { [getFileName(task)]: JSON.stringify(points) });
+        writeFilesAtomically(folder, { [getFileName(task)]: JSON.stringify(points) });
       } catch {
         // A failed write only makes the next run slower, so carry on without writing to the cache.
         failed = true;

@@ -3,7 +3,7 @@
  * Detector configurations are selected on the first half of a trace and tested on the second half or on
  * another trace, because the best of thousands of configurations always looks better than it is.
  */
-import { machine, version } from '../../base/util/host.ts';
+import { flatlineVersion, getMachineInfo } from '../../base/util/host.ts';
 import { around, changesOf } from './changes.ts';
 import { describeTrace } from './curves.ts';
 import { decide, type Option, RECORDING } from './decision.ts';
@@ -77,8 +77,8 @@ export async function recommend(request: RecommendRequest): Promise<TuneResult> 
       ?.table.listSensitivity(row) ?? analyseSensitivity(detectors.taskOf(row), second, replay);
   return {
     schema: TUNE_SCHEMA,
-    flatline: version(),
-    machine: machine(),
+    flatline: flatlineVersion(),
+    machine: getMachineInfo(),
     targets: targets.map(({ text }) => text),
     chosenOn: {
       ...describeTrace(request, first, main.every),

@@ -1,7 +1,7 @@
 /** Reads the stored results of `flatline tune`. */
 import { readFileSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { FlatlineError, messageOf } from '../../base/util/errors.ts';
+import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import { findResult } from '../../trace/run-folder.ts';
 import { CURVE_SCHEMA, type CurveResult, TUNE_SCHEMA, type TuneResult } from './result.ts';
 
@@ -32,7 +32,7 @@ export function readCurves(named: string, out: string): Pick<CurveResult, 'flatl
     const result = JSON.parse(text) as CurveResult | TuneResult;
     return { flatline: result.flatline, traces: 'traces' in result ? result.traces : [result.chosenOn] };
   } catch (error) {
-    throw new FlatlineError('invalid-file', `invalid result: ${messageOf(error)}`, {
+    throw new FlatlineError('invalid-file', `invalid result: ${getErrorMessage(error)}`, {
       where: file,
       fix: 'run flatline tune again',
     });

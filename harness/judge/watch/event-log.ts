@@ -1,5 +1,5 @@
 /** Appends the events of `flatline watch` to disk as they happen, and buffers them while the disk is full. */
-import { hasRoom } from '../../base/util/files.ts';
+import { hasFreeDiskSpace } from '../../base/util/files.ts';
 import { appendEvents } from './events.ts';
 import type { WatchEvent } from './peer.ts';
 
@@ -29,7 +29,7 @@ export class EventLog {
    * any program that tails the file.
    */
   retry(): void {
-    if (this.waiting > 0 && hasRoom(this.#folder)) this.save();
+    if (this.waiting > 0 && hasFreeDiskSpace(this.#folder)) this.save();
   }
 
   save(): void {

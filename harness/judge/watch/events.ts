@@ -15,7 +15,7 @@ import {
 import { join } from 'node:path';
 import type { Ms } from '../../base/model.ts';
 import type { FlatlineError } from '../../base/util/errors.ts';
-import { sizeOf, writeFiles } from '../../base/util/files.ts';
+import { fileSizeBytes, writeFilesAtomically } from '../../base/util/files.ts';
 import { DAY } from '../../base/util/units.ts';
 import type { WatchEvent, What } from './peer.ts';
 
@@ -67,7 +67,7 @@ export function appendEvents(folder: string, events: readonly WatchEvent[]): voi
   } finally {
     closeSync(file);
   }
-  if (sizeOf(path) > MAX_LOG_BYTES) deleteOldEvents(folder, events.at(-1)!.at);
+  if (fileSizeBytes(path) > MAX_LOG_BYTES) deleteOldEvents(folder, events.at(-1)!.at);
 }
 
 /** Repairs a last line that a power failure left unterminated, and returns the new size of the file. */
@@ -116,12 +116,12 @@ export function readEvents(folder: string, since = 0): WatchEvent[] {
 export function deleteOldEvents(folder: string, now: number): void {
   const path = join(folder, EVENTS_FILE);
   if (!existsSync(path)) return;
-  const isLarge = sizeOf(path) > MAX_LOG_BYTES;
+  const isLarge = fileSizeBytes(path) > MAX_LOG_BYTES;
   const lines = readLinesSince(folder, 0);
   const kept = readLinesSince(folder, now - RETENTION_MS).slice(isLarge ? lines.length >> 1 : 0);
   if (kept.length === lines.length) return;
   try {
-    writeFiles(folder, { [EVENTS_FILE]: kept.map((line) => `${line}\n`).join('') });
+    writeFilesAtomically(folder, { [EVENTS_FILE]: kept.map((line) => `${line}\n`).join('') });
   } catch (error) {
     if ((error as FlatlineError).code !== 'disk-full') throw error;
   }

@@ -3,9 +3,9 @@ import { existsSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync }
 import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { Ms } from '../../base/model.ts';
-import { diskFull, FlatlineError, messageOf } from '../../base/util/errors.ts';
-import { makeFolder, sizeOf } from '../../base/util/files.ts';
-import { isRunning } from '../../base/util/host.ts';
+import { asDiskFullError, FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
+import { ensureFolder, fileSizeBytes } from '../../base/util/files.ts';
+import { isProcessRunning } from '../../base/util/host.ts';
 
 export const LOCK_FILE = 'watch.lock';
 /** A running watch touches its lock file at least this often. */
@@ -22,7 +22,7 @@ export class FolderLock {
    * @throws if another watch is recording to the directory
    */
   constructor(folder: string, now: number) {
-    runWrite(folder, () => makeFolder(folder));
+    runWrite(folder, () => ensureFolder(folder));
     this.#path = join(folder, LOCK_FILE);
     const owner = describeLiveOwner(this.#path, now);
     if (owner !== undefined)
@@ -41,7 +41,7 @@ export class FolderLock {
   renew(now: number): void {
     if (!existsSync(this.#path)) return;
     // The lock file is empty if the disk was full when it was written.
-    if (sizeOf(this.#path) === 0) this.#write();
+    if (fileSizeBytes(this.#path) === 0) this.#write();
     utimesSync(this.#path, now / 1000, now / 1000);
   }
 
@@ -63,8 +63,8 @@ function runWrite(folder: string, work: () => void): void {
     work();
   } catch (error) {
     // On a full disk, the watch keeps running without recording.
-    if (diskFull(error)) return;
-    throw new FlatlineError('write-failed', `cannot record: ${messageOf(error)}`, {
+    if (asDiskFullError(error)) return;
+    throw new FlatlineError('write-failed', `cannot record: ${getErrorMessage(error)}`, {
       where: folder,
       fix: 'choose a writable directory with --out',
       cause: error,
@@ -83,7 +83,7 @@ function describeLiveOwner(path: string, now: number): string | undefined {
   if (!owner) return undefined;
   const { process: pid, host } = owner;
   // A restarted container reuses process ids, so a lock with this process's own id is stale.
-  const hasExited = host === hostname() && (pid === process.pid || !isRunning(pid));
+  const hasExited = host === hostname() && (pid === process.pid || !isProcessRunning(pid));
   return hasExited ? undefined : `process ${pid} on ${host}`;
 }
 

@@ -5,8 +5,8 @@
 import { existsSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Link, Ms } from '../../base/model.ts';
-import { FlatlineError, messageOf } from '../../base/util/errors.ts';
-import { hasRoom, makeFolder } from '../../base/util/files.ts';
+import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
+import { ensureFolder, hasFreeDiskSpace } from '../../base/util/files.ts';
 import { formatDateIso } from '../../base/util/format-time.ts';
 import { PART } from '../../trace/format.ts';
 import { dateInName, RecordingParts, sortedAt } from '../../trace/parts.ts';
@@ -96,7 +96,7 @@ export class RollingTrace implements RecorderOutput {
     this.#options = options;
     this.#startedAt = options.startedAt;
     this.#about = options.about;
-    makeFolder(options.folder);
+    ensureFolder(options.folder);
     this.#deleteOldest();
     this.#completeSince = options.listens?.from;
     const newest = new RecordingParts(options.folder).all.at(-1);
@@ -199,7 +199,7 @@ export class RollingTrace implements RecorderOutput {
       this.#problem = undefined;
       if (statSync(`${this.#path}${PART}`).size > most * MAX_FILE_FRACTION) this.#endTrace(this.#latest());
     });
-    if (!this.#hasRoom) this.#hasRoom = hasRoom(folder);
+    if (!this.#hasRoom) this.#hasRoom = hasFreeDiskSpace(folder);
   }
 
   finish(): void {
@@ -338,5 +338,5 @@ function findUnusedPath(folder: string, date: number): string {
 function toWriteError(error: unknown, folder: string): FlatlineError {
   if (error instanceof FlatlineError) return error;
   if (!(error instanceof Error && 'syscall' in error)) throw error;
-  return new FlatlineError('write-failed', messageOf(error), { where: folder, cause: error });
+  return new FlatlineError('write-failed', getErrorMessage(error), { where: folder, cause: error });
 }

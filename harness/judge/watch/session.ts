@@ -4,7 +4,7 @@
  */
 import type { Ms, NodeId } from '../../base/model.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
-import { version } from '../../base/util/host.ts';
+import { flatlineVersion } from '../../base/util/host.ts';
 import { DAY } from '../../base/util/units.ts';
 import type { AllowedPeers } from '../../trace/record/allowed-peers.ts';
 import { Gate } from '../../trace/record/gate.ts';
@@ -247,7 +247,7 @@ export class WatchSession {
       watched: true,
       ...(this.#setting && { setting: this.#setting }),
       clock: 'arrival times from the monotonic clock of flatline watch',
-      origin: `recorded by flatline watch ${version()}`,
+      origin: `recorded by flatline watch ${flatlineVersion()}`,
     };
   }
 

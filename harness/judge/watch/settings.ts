@@ -4,7 +4,7 @@
  */
 import type { Detector } from '../../base/detector.ts';
 import type { Candidate, Ms } from '../../base/model.ts';
-import { asWritten } from '../../base/util/params.ts';
+import { toScenarioParamSyntax } from '../../base/util/params.ts';
 import type { System, Values } from '../../catalogue/systems/model/define.ts';
 import { parsedParams } from '../../catalogue/systems/model/modelled-detector.ts';
 import { tunable } from '../../catalogue/systems/model/suggested-values.ts';
@@ -101,7 +101,7 @@ export async function settingsBeside(
   const all = neighbours.map((value) => {
     const params = param === '' ? candidate.params : { ...candidate.params, [param]: value };
     return {
-      name: String(asWritten(definition.params, params)[param] ?? candidate.label),
+      name: String(toScenarioParamSyntax(definition.params, params)[param] ?? candidate.label),
       isToday: value === current,
       create: (peerInterval = interval, phase = 0) =>
         definition.create(params, { interval: peerInterval, phase }),

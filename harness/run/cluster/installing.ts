@@ -1,6 +1,6 @@
 /** Runs package managers and compilers to install the programs that a run needs. */
 import { execa } from 'execa';
-import { makeFolder } from '../../base/util/files.ts';
+import { ensureFolder } from '../../base/util/files.ts';
 import { INSTALL_TIMEOUT_MS } from '../../base/util/install-folder.ts';
 
 /**
@@ -36,7 +36,7 @@ export async function runGoInstall(
   target: string,
   { folder, flags = [], stop }: { folder: string; flags?: readonly string[]; stop?: AbortSignal | undefined },
 ): Promise<void> {
-  makeFolder(folder);
+  ensureFolder(folder);
   const env = { GOBIN: folder, GO111MODULE: 'on', CGO_ENABLED: '0' };
   await runInstaller([go, 'install', ...flags, target], { folder, env, stop });
 }

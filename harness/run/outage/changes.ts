@@ -3,7 +3,7 @@
  * flatline.
  */
 import { fork } from 'node:child_process';
-import { entry } from '../../base/util/host.ts';
+import { childProcessScriptPath } from '../../base/util/host.ts';
 import type { ChangeEnd, ChangeOrder } from './changes-process.ts';
 import type { CommandEnd } from './shell.ts';
 
@@ -23,7 +23,7 @@ export interface Changes {
 
 export async function startChanges(): Promise<Changes> {
   const options = process.execArgv.filter((option) => !option.startsWith('--inspect'));
-  const child = fork(entry('changes-process', import.meta.url), {
+  const child = fork(childProcessScriptPath('changes-process', import.meta.url), {
     detached: true,
     execArgv: options,
     stdio: ['ignore', 'ignore', 'ignore', 'ipc'],

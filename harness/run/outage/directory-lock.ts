@@ -9,8 +9,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Ms } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { writeFiles } from '../../base/util/files.ts';
-import { isRunning } from '../../base/util/host.ts';
+import { writeFilesAtomically } from '../../base/util/files.ts';
+import { isProcessRunning } from '../../base/util/host.ts';
 import { WRITES_JOURNAL } from '../../trace/outage/format.ts';
 
 interface LockOwner {
@@ -44,7 +44,7 @@ const POLL_INTERVAL_MS: Ms = 20;
 export async function lockDirectory(folder: string, now: number): Promise<() => void> {
   const name = `outage-${randomUUID()}.lock`;
   const self: LockOwner = { pid: process.pid, host: hostname(), startTime: readStartTime(process.pid) };
-  writeFiles(folder, { [name]: JSON.stringify(self) });
+  writeFilesAtomically(folder, { [name]: JSON.stringify(self) });
   const release = (): void => rmSync(join(folder, name), { force: true });
   for (let waited = 0; ; waited += POLL_INTERVAL_MS) {
     const [rival] = collectLiveLocks(folder, now).filter((lock) => lock.name !== name);
@@ -78,7 +78,7 @@ function collectLiveLocks(folder: string, now: number): { name: string; owner: L
 function isAlive({ pid, host, startTime }: LockOwner, idleTime: Ms): boolean {
   if (host !== hostname()) return idleTime < MAX_IDLE_MS;
   if (startTime !== undefined) return readStartTime(pid) === startTime;
-  return isRunning(pid) && idleTime < MAX_IDLE_MS;
+  return isProcessRunning(pid) && idleTime < MAX_IDLE_MS;
 }
 
 function modifiedAt(path: string): number {

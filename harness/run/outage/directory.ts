@@ -1,9 +1,9 @@
 /** Creates and reserves the output directory of an outage measurement. */
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { FlatlineError, writeFailed } from '../../base/util/errors.ts';
-import { shellQuoted } from '../../base/util/escape.ts';
-import { makeFolder } from '../../base/util/files.ts';
+import { FlatlineError, writeFailedError } from '../../base/util/errors.ts';
+import { quoteShellArgument } from '../../base/util/escape.ts';
+import { ensureFolder } from '../../base/util/files.ts';
 import { TRIES_FILE, WRITES_JOURNAL } from '../../trace/outage/format.ts';
 import { lockDirectory } from './directory-lock.ts';
 
@@ -15,12 +15,12 @@ export function createUniqueDirectory(path: string): string {
   for (let number = 1; ; number++) {
     const candidate = number === 1 ? path : `${path}-${number}`;
     try {
-      makeFolder(dirname(candidate));
+      ensureFolder(dirname(candidate));
       mkdirSync(candidate);
       return candidate;
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'EEXIST') continue;
-      throw writeFailed(
+      throw writeFailedError(
         'cannot create the directory',
         error,
         candidate,
@@ -42,7 +42,7 @@ export async function reserveDirectory(folder: string, now: number): Promise<() 
     release();
     throw new FlatlineError('invalid-value', 'this directory already contains a measurement', {
       where: `flag --out ${folder}`,
-      fix: `choose another directory. To compare with the existing measurement, add --compare ${shellQuoted(folder)}`,
+      fix: `choose another directory. To compare with the existing measurement, add --compare ${quoteShellArgument(folder)}`,
     });
   }
   rmSync(join(folder, WRITES_JOURNAL), { force: true });

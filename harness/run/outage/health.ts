@@ -2,7 +2,7 @@
  * Judges from the writes so far whether a cluster has recovered, and whether it is ready for the next fault.
  */
 import type { Clock, Ms } from '../../base/model.ts';
-import { messageOf } from '../../base/util/errors.ts';
+import { getErrorMessage } from '../../base/util/errors.ts';
 import { shortestOutage } from '../../trace/outage/format.ts';
 import { TOO_LONG } from '../../trace/writes.ts';
 import type { FinishedWrite, WriteLoop } from '../cluster/write-loop.ts';
@@ -50,7 +50,7 @@ export class Health {
     }
     this.#hasFailed ||= began >= this.#lastSuccessAt;
     this.#lastFailureAt = Math.max(this.#lastFailureAt, began);
-    this.#lastError = messageOf(why);
+    this.#lastError = getErrorMessage(why);
     this.reasons.set(this.#lastError, (this.reasons.get(this.#lastError) ?? 0) + 1);
   }
 

@@ -1,4 +1,4 @@
-import { type Address, basicAuthorization } from '../../base/secrets/address.ts';
+import { formatBasicAuthHeader, type ParsedAddress } from '../../base/secrets/address.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { WRITE_INTERVAL_MS } from '../cluster/write-loop.ts';
 import { numbered, type RunningWriter } from './writer.ts';
@@ -17,14 +17,18 @@ export class RedirectError extends Error {}
  * 303.
  * @param ok matches the status lines of other redirects that count as stored, such as `302 Found`
  */
-export function httpWriter(method: string, { login, withoutLogin }: Address, ok?: RegExp): RunningWriter {
+export function httpWriter(
+  method: string,
+  { login, withoutLogin }: ParsedAddress,
+  ok?: RegExp,
+): RunningWriter {
   const url = URL.parse(withoutLogin);
   if (!url)
     throw new FlatlineError('invalid-value', 'this is not a valid HTTP address', {
       where: 'flag --write',
       fix: "name one host, as in --write 'POST https://shop.example/orders/{n}'",
     });
-  const headers = login && { authorization: basicAuthorization(login) };
+  const headers = login && { authorization: formatBasicAuthHeader(login) };
   // URL parsing percent-encodes braces, so the `{n}` placeholder has to be restored.
   const address = url.href.replaceAll(/%7Bn%7D/gi, '{n}');
   return {

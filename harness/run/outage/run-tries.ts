@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Ms } from '../../base/model.ts';
 import { findMax } from '../../base/stats/arrays.ts';
 import type { Rng } from '../../base/stats/random.ts';
-import { FlatlineError, messageOf } from '../../base/util/errors.ts';
+import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import type { System } from '../../catalogue/systems/model/define.ts';
 import { type JournalRecord, JournalWriter } from '../../trace/journal.ts';
@@ -505,7 +505,7 @@ class OutageTryRunner {
           await sleep(RETRY_INTERVAL_MS);
           continue;
         }
-        const failure = timeout.aborted ? 'timed out' : messageOf(error);
+        const failure = timeout.aborted ? 'timed out' : getErrorMessage(error);
         say(`cannot read the writes back: ${failure}`);
         // The failure is not recorded if no read has ever worked and the user gave no --read: the account may
         // be write-only.

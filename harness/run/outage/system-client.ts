@@ -3,8 +3,8 @@
  * ports, passwords and TLS.
  */
 import type { Ms } from '../../base/model.ts';
-import type { Address } from '../../base/secrets/address.ts';
-import { FlatlineError, messageOf } from '../../base/util/errors.ts';
+import type { ParsedAddress } from '../../base/secrets/address.ts';
+import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import { loadSystem } from '../../catalogue/systems/model/load.ts';
 import { sentinelClient } from '../../catalogue/systems/run/redis-sentinel.ts';
 import type { Ask, Endpoint, Member, Say, SystemClient } from '../../catalogue/systems/run/shared/define.ts';
@@ -31,7 +31,7 @@ const REDIS_PORT = 6379;
  * `redis-sentinel://a,b,c` first discover where to write, as the system's own clients do.
  */
 export async function systemWriter(
-  { scheme, login, hosts, rest }: Address,
+  { scheme, login, hosts, rest }: ParsedAddress,
   patience: Ms,
 ): Promise<RunningWriter> {
   const path = /^\/([^?]*)/.exec(rest)?.[1] ?? '';
@@ -65,7 +65,7 @@ export async function systemWriter(
     atOnce: 200,
     write: (number) =>
       write(number).catch((error: unknown) => {
-        const why = messageOf(error);
+        const why = getErrorMessage(error);
         throw why.includes('NOAUTH')
           ? new Error(`${why} Put the password in the address: ${scheme}://:$PASSWORD@…`)
           : error;

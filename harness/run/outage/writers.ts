@@ -4,7 +4,7 @@
  */
 import type { ChildProcess } from 'node:child_process';
 import type { Ms } from '../../base/model.ts';
-import { parseAddress } from '../../base/secrets/address.ts';
+import { parseUrlWithCredentials } from '../../base/secrets/address.ts';
 import { WRITE_INTERVAL_MS } from '../cluster/write-loop.ts';
 import type { Commands } from './commands.ts';
 import { misleading } from './exit-codes.ts';
@@ -52,7 +52,7 @@ export async function writerOf(
   if (client !== undefined) return { ...createClientWriter(client, commands, over), ...reader };
   const { method = 'GET', written: url } = ADDRESS.exec(write)?.groups ?? {};
   if (url === undefined) return { ...createCommandWriter(options, commands), ...reader };
-  const address = parseAddress(url, 'flag --write');
+  const address = parseUrlWithCredentials(url, 'flag --write');
   const { scheme } = address;
   if (/^https?$/.test(scheme)) return { ...httpWriter(method, address, options.ok), ...reader };
   if (/^postgres(ql)?$/.test(scheme)) return { ...postgresWriter(address, patience), ...reader };

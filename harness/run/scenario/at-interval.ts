@@ -3,8 +3,8 @@
  */
 import type { FaultSpec, Ms, ScenarioBody, ScenarioIdentity } from '../../base/model.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
-import { someOf } from '../../base/util/text.ts';
-import { wholeMicroseconds } from '../../base/util/units.ts';
+import { formatTruncatedList } from '../../base/util/text.ts';
+import { roundToMicroseconds } from '../../base/util/units.ts';
 import { faults as builtIn } from '../../catalogue/faults/index.ts';
 import { expandScenarioFaults, type FaultDefinitionsByName, type ScheduledFault } from './fault-events.ts';
 import { isPlainCrash, lengthenCrashes } from './lengthen-crashes.ts';
@@ -57,7 +57,7 @@ export function adaptScenarioToInterval(
   const scaledWarmup = (at: Ms): Ms =>
     at === original.heartbeat.interval
       ? original.warmup
-      : wholeMicroseconds((original.warmup * at) / original.heartbeat.interval);
+      : roundToMicroseconds((original.warmup * at) / original.heartbeat.interval);
   // Background faults are timed from the start of the trial. If they vary over time, all intervals need the
   // same warm-up to see the same faults.
   const warmupAt = (at: Ms): Ms =>
@@ -89,7 +89,7 @@ export function describeLengthenedCrashes(scenarios: readonly ScenarioIdentity[]
   const names = new Set(lengthened.map(({ name }) => name));
   const lengths = new Set(lengthened.map(({ retimed }) => formatDuration(retimed!.minCrashLength!)));
   const length = `${[...lengths].join(' or ')} (${CRASH_INTERVALS} × the longest interval)`;
-  return `crashes are lengthened to ${length} in ${someOf([...names])}; set \`stretch: false\` to keep their original length`;
+  return `crashes are lengthened to ${length} in ${formatTruncatedList([...names])}; set \`stretch: false\` to keep their original length`;
 }
 
 /**
@@ -103,7 +103,7 @@ function computeRewarm(
 ): Ms | undefined {
   if (rewarm === undefined) return interval === longest ? undefined : REWARM_INTERVALS * longest;
   if (stretch === false || longest <= heartbeat.interval) return rewarm;
-  return wholeMicroseconds((rewarm * longest) / heartbeat.interval);
+  return roundToMicroseconds((rewarm * longest) / heartbeat.interval);
 }
 
 /** Whether a background fault has the same effect for the whole trial, such as a constant latency. */

@@ -14,7 +14,7 @@ import type { FaultEffect, Ms, NodeId, ScenarioBody } from '../../base/model.ts'
 import { findMax, sumBy } from '../../base/stats/arrays.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
-import type { Problem } from '../../base/util/problems.ts';
+import type { ValidationProblem } from '../../base/util/problems.ts';
 import type { TimedEffect } from '../../catalogue/faults/define.ts';
 import type { Topology } from '../../catalogue/patterns/topology.ts';
 import { MAX_IN_FLIGHT_HEARTBEATS } from '../cluster/cluster.ts';
@@ -50,7 +50,7 @@ export function findFaultConflicts(
   faults: readonly ScheduledFault[],
   topology: Topology,
   interval: Ms,
-): Problem[] {
+): ValidationProblem[] {
   const problems = findPairwiseConflicts(faults, topology, interval);
   // The parts of a randomly timed composed fault have the same order in every occurrence, so check them
   // against each other in a single occurrence.
@@ -84,8 +84,8 @@ function findPairwiseConflicts(
   faults: readonly ScheduledFault[],
   topology: Topology,
   interval: Ms,
-): Problem[] {
-  const problems = new Map<string, Problem>();
+): ValidationProblem[] {
+  const problems = new Map<string, ValidationProblem>();
   const claims = faults.flatMap((fault) => buildClaims(fault, topology, interval));
   for (const [node, nodeClaims] of groupByNode(claims)) {
     nodeClaims.sort((a, b) => a.from - b.from);
@@ -215,7 +215,7 @@ function isRefusal(effect: FaultEffect): boolean {
 export function findQueueOverflowProblems(
   fault: ScheduledFault,
   { interval, transport }: ScenarioBody['heartbeat'],
-): Problem[] {
+): ValidationProblem[] {
   const waiting = Math.ceil(longestHeartbeatDelay(fault.sample) / interval);
   if (transport !== 'oneshot' || waiting <= MAX_IN_FLIGHT_HEARTBEATS) return [];
   const message = `queues ${waiting} heartbeats on one link, but the oneshot transport can queue only ${MAX_IN_FLIGHT_HEARTBEATS}; use a shorter fault, a longer interval, or the stream transport`;
@@ -245,7 +245,7 @@ export function findClockJumpProblems(
   topology: Topology,
   interval: Ms,
   end: Ms,
-): Problem[] {
+): ValidationProblem[] {
   const jumps = faults
     .map((fault) => ({
       fault,

@@ -1,7 +1,7 @@
 /** The faults of a scenario and their targets. The interval is 100 ms; phase a lasts from 1 s to 5 s, phase b until 11 s. */
 import { describe, expect, test } from 'vitest';
 import type { FaultEffect, FaultSpec, Link, ScenarioBody } from '../../base/model.ts';
-import type { Problem } from '../../base/util/problems.ts';
+import type { ValidationProblem } from '../../base/util/problems.ts';
 import {
   applyThroughoutFault,
   defineFault,
@@ -235,7 +235,7 @@ describe('targetsOf', () => {
   }
 
   function resolve(definition: FaultDefinition, spec: Partial<FaultSpec>, topology = topologyWith(3, MESH)) {
-    const problems: Problem[] = [];
+    const problems: ValidationProblem[] = [];
     const targets = resolveFaultTargets(schedule(definition, spec).faults[0]!, topology, problems);
     return { targets, keys: targets.map(({ key }) => key), problems };
   }

@@ -10,8 +10,8 @@ import {
   type ScenarioBody,
 } from '../../base/model.ts';
 import { Rng } from '../../base/stats/random.ts';
-import { messageWithPlace } from '../../base/util/error-place.ts';
-import { explain, type Problem, pathName } from '../../base/util/problems.ts';
+import { messageWithSourceLocation } from '../../base/util/error-place.ts';
+import { explainSchemaIssues, formatKeyPath, type ValidationProblem } from '../../base/util/problems.ts';
 import type { FaultDefinition, FaultSettings, TimedEffect } from '../../catalogue/faults/define.ts';
 import { rejectInvalidEffects } from '../../catalogue/faults/effect-schema.ts';
 import { faultTimingSchemas as timesSchema } from '../../catalogue/faults/entry.ts';
@@ -72,9 +72,9 @@ export function expandScenarioFaults(
   phases: readonly PlannedPhase[],
   definitions: FaultDefinitionsByName,
   crashShift: Ms = scenario.heartbeat.interval,
-): { faults: ScheduledFault[]; problems: Problem[] } {
+): { faults: ScheduledFault[]; problems: ValidationProblem[] } {
   const { interval } = scenario.heartbeat;
-  const problems: Problem[] = [];
+  const problems: ValidationProblem[] = [];
   const wholeTrial = { name: 'background', from: 0, until: phases.at(-1)!.until };
   const groups = [
     { specs: scenario.background, phase: wholeTrial, at: ['background'] },
@@ -109,7 +109,7 @@ function expandFault(
   spec: FaultSpec,
   definition: FaultDefinition,
   context: ExpansionContext,
-  problems: Problem[],
+  problems: ValidationProblem[],
 ): Omit<ScheduledFault, 'index'>[] {
   const { path, phase, interval, crashShift, key } = context;
   const names = Object.keys(definition.params.shape);
@@ -156,7 +156,7 @@ function expandFault(
   } catch (error) {
     problems.push({
       path: [...path, 'fault'],
-      message: `the fault ${definition.name} failed: ${messageWithPlace(error)}`,
+      message: `the fault ${definition.name} failed: ${messageWithSourceLocation(error)}`,
     });
     return [];
   }
@@ -191,8 +191,10 @@ function resolvePart(
   const schema = definition.params.extend(timesSchema);
   const parsed = schema.safeParse(settings);
   if (!parsed.success) {
-    const [{ path, key, message }] = explain(parsed.error.issues, schema, settings) as [Problem];
-    throw new TypeError([name, key === undefined && pathName(path), message].filter(Boolean).join(': '));
+    const [{ path, key, message }] = explainSchemaIssues(parsed.error.issues, schema, settings) as [
+      ValidationProblem,
+    ];
+    throw new TypeError([name, key === undefined && formatKeyPath(path), message].filter(Boolean).join(': '));
   }
   const problem = definition.problem?.(parsed.data);
   if (problem) throw new TypeError(`${name}: ${problem.param}: ${problem.message}`);
@@ -214,7 +216,7 @@ export function createFaultProblem(
   { path, around, definition }: Pick<ScheduledFault, 'path' | 'around' | 'definition'>,
   key: string,
   message: string,
-): Problem {
+): ValidationProblem {
   if (around.length === 0) return { path: [...path, key], message };
   const prefix = key === 'fault' ? definition.name : `${definition.name}: ${key}`;
   return { path: [...path, 'fault'], message: `${prefix}: ${message}` };
@@ -243,7 +245,7 @@ export interface FaultTarget {
 export function resolveFaultTargets(
   { spec, definition, path }: ScheduledFault,
   topology: Topology,
-  problems: Problem[],
+  problems: ValidationProblem[],
 ): FaultTarget[] {
   if (definition.target === 'host') return [{ node: '', links: [], key: 'host' }];
   if (definition.target === 'node') {

@@ -5,13 +5,19 @@ import { buffer } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import * as z from 'zod';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { oneLine } from '../../base/util/escape.ts';
-import { decoded, readText } from '../../base/util/files.ts';
-import { importDefault } from '../../base/util/modules.ts';
-import { explain } from '../../base/util/problems.ts';
-import { isYaml, moduleSource, problemsError, type Source, yamlSource } from '../../base/util/source-file.ts';
+import { escapeToSingleLine } from '../../base/util/escape.ts';
+import { decodeTextFile, readTextFile } from '../../base/util/files.ts';
+import { importDefaultExport } from '../../base/util/modules.ts';
+import { explainSchemaIssues } from '../../base/util/problems.ts';
+import {
+  combineProblemsIntoError,
+  createModuleSource,
+  isYamlOrJsonPath,
+  type ParsedSourceFile,
+  parseYamlSource,
+} from '../../base/util/source-file.ts';
 import { didYouMean } from '../../base/util/suggest.ts';
-import { positiveRate } from '../../base/util/units.ts';
+import { positiveRateSchema } from '../../base/util/units.ts';
 import { fileIntervalsSchema } from './interval-option.ts';
 import type { ScenarioInput } from './schema.ts';
 
@@ -34,7 +40,7 @@ export async function listBuiltInScenarios(): Promise<string[]> {
  * called `scenario`.
  */
 export async function readScenarioName(scenario: string | ScenarioInput): Promise<string> {
-  if (typeof scenario !== 'string') return oneLine(String(scenario.name ?? 'scenario'));
+  if (typeof scenario !== 'string') return escapeToSingleLine(String(scenario.name ?? 'scenario'));
   // Ignore an unreadable file here, because `loadScenario` reports it.
   const source = await readSource(scenario).catch(() => undefined);
   return resolveName(source?.value, scenario);
@@ -42,11 +48,11 @@ export async function readScenarioName(scenario: string | ScenarioInput): Promis
 
 function resolveName(scenario: unknown, path: string): string {
   const { name } = Object(scenario) as { name?: unknown };
-  if (typeof name === 'string') return oneLine(name);
-  return path === STANDARD_INPUT ? 'stdin' : oneLine(basename(path).replace(EXTENSION, ''));
+  if (typeof name === 'string') return escapeToSingleLine(name);
+  return path === STANDARD_INPUT ? 'stdin' : escapeToSingleLine(basename(path).replace(EXTENSION, ''));
 }
 
-interface ScenarioSource extends Source {
+interface ScenarioSource extends ParsedSourceFile {
   readonly name: string;
   /** The directory against which the scenario's relative paths are resolved. */
   readonly folder: string;
@@ -59,7 +65,7 @@ interface ScenarioSource extends Source {
 export async function readScenario(scenario: string | ScenarioInput): Promise<ScenarioSource> {
   if (typeof scenario !== 'string') {
     const name = await readScenarioName(scenario);
-    return { ...moduleSource(`scenario "${name}"`, scenario), name, folder: process.cwd() };
+    return { ...createModuleSource(`scenario "${name}"`, scenario), name, folder: process.cwd() };
   }
   const path = await resolveScenarioPath(scenario);
   const source = await readSource(path);
@@ -96,16 +102,16 @@ export async function resolveScenarioPath(name: string, from = '.', where?: stri
 
 let stdinContent: Promise<Buffer> | undefined;
 
-async function readSource(path: string): Promise<Source> {
+async function readSource(path: string): Promise<ParsedSourceFile> {
   if (path === STANDARD_INPUT) {
     // Standard input can be read only once, so cache its content.
     stdinContent ??= buffer(process.stdin);
-    return yamlSource('stdin', decoded(await stdinContent, 'stdin', 'scenario').text);
+    return parseYamlSource('stdin', decodeTextFile(await stdinContent, 'stdin', 'scenario').text);
   }
   const relativePath = relative(process.cwd(), path);
   const file = relativePath.startsWith('..') ? path : relativePath;
-  if (isYaml(path)) return yamlSource(file, readText(file, 'scenario').text);
-  return moduleSource(file, await importDefault(path, file, 'scenario', 'defineScenario'));
+  if (isYamlOrJsonPath(path)) return parseYamlSource(file, readTextFile(file, 'scenario').text);
+  return createModuleSource(file, await importDefaultExport(path, file, 'scenario', 'defineScenario'));
 }
 
 const suitesFile = fileURLToPath(new URL('../../../scenarios/suites.yaml', import.meta.url));
@@ -120,7 +126,7 @@ const suitesSchema = z.record(
     /** The heartbeat intervals, in the syntax of `--interval` (default: each scenario's own interval). */
     interval: fileIntervalsSchema.optional(),
     /** The false-positive budget, in the syntax of `--budget`. */
-    budget: positiveRate.optional(),
+    budget: positiveRateSchema.optional(),
     /** The number of trials of each scenario to simulate before it runs live. */
     simulate: z.int().min(1).optional(),
   }),
@@ -135,10 +141,13 @@ export function suiteHasRunOptions({ detectors, interval, budget, simulate }: Sc
 
 /** Reads the built-in suites, keyed by name. */
 export async function loadBuiltInSuites(): Promise<Readonly<Record<string, ScenarioSuite>>> {
-  const source = yamlSource(suitesFile, await readFile(suitesFile, 'utf8'));
+  const source = parseYamlSource(suitesFile, await readFile(suitesFile, 'utf8'));
   const parsed = suitesSchema.safeParse(source.value);
   if (parsed.success) return parsed.data;
-  throw problemsError(source, explain(parsed.error.issues, suitesSchema, source.value));
+  throw combineProblemsIntoError(
+    source,
+    explainSchemaIssues(parsed.error.issues, suitesSchema, source.value),
+  );
 }
 
 export async function findSuite(name: string): Promise<ScenarioSuite> {

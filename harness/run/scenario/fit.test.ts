@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { getCrashedNode, moveEffectToNode } from '../../base/effects.ts';
 import { buildAllTrialPlans, type PlannedScenario } from '../../base/model.ts';
-import { moduleSource } from '../../base/util/source-file.ts';
+import { createModuleSource } from '../../base/util/source-file.ts';
 import { REAL_SYSTEM_CAPABILITIES } from '../cluster/cluster.ts';
 import { loadScenario } from './load.ts';
 
@@ -38,7 +38,7 @@ describe('limits on detection time', () => {
     'crashes outlast %s, in the scenario or in the configuration',
     async (metric) => {
       const thresholds = { [metric]: 'p(50) < 1m' };
-      const imposed = [{ thresholds, source: moduleSource('flatline.config.ts'), at: [] }];
+      const imposed = [{ thresholds, source: createModuleSource('flatline.config.ts'), at: [] }];
       const own = await loadScenario({ ...crashing, thresholds }, REAL_SYSTEM_CAPABILITIES, { systems });
       const configured = await loadScenario(crashing, REAL_SYSTEM_CAPABILITIES, { systems, imposed });
       expect(shortestCrash(own)).toBeGreaterThan(60_000);

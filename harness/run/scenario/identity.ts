@@ -2,11 +2,11 @@
 
 import type { Ms, PlannedScenario, Scenario, ScenarioIdentity } from '../../base/model.ts';
 import { formatUnreadInputFlags } from '../../base/unread.ts';
-import { shellQuoted } from '../../base/util/escape.ts';
+import { quoteShellArgument } from '../../base/util/escape.ts';
 import { formatDurationAsTyped, formatDurationExact } from '../../base/util/format-time.ts';
-import { hash } from '../../base/util/hash.ts';
-import { commandLine } from '../../base/util/host.ts';
-import { exactRate } from '../../base/util/units.ts';
+import { hashJson } from '../../base/util/hash.ts';
+import { flatlineCommandPrefix } from '../../base/util/host.ts';
+import { formatRateExact } from '../../base/util/units.ts';
 import type { AdaptedScenario } from './adapt.ts';
 import type { FaultDefinitionsByName } from './fault-events.ts';
 import { formatIntervals, formatIntervalTitle } from './interval-option.ts';
@@ -117,19 +117,19 @@ export function formatRerunCommand(
 ): string {
   const time = observe === undefined ? [] : [formatDurationAsTyped(observe)];
   return [
-    `${commandLine()} run ${shellQuoted(name)}`,
-    ...flags.map(shellQuoted),
+    `${flatlineCommandPrefix()} run ${quoteShellArgument(name)}`,
+    ...flags.map(quoteShellArgument),
     ...(simulate ? ['--simulate', ...time] : time.map((text) => `--observe ${text}`)),
     ...(trials === undefined ? [] : [`--trials ${trials}`]),
-    ...(interval ? [`--interval ${shellQuoted(formatIntervals(interval))}`] : []),
-    ...(budget === undefined ? [] : [`--budget ${exactRate(budget)}`]),
-    ...(detectors?.written ?? []).map((text) => `-d ${shellQuoted(text)}`),
-    ...(patterns ?? []).map((text) => `-p ${shellQuoted(text)}`),
-    ...(systems?.written ?? []).map((text) => `--system ${shellQuoted(text)}`),
-    ...(systems?.settings === undefined ? [] : [`--settings ${shellQuoted(systems.settings)}`]),
+    ...(interval ? [`--interval ${quoteShellArgument(formatIntervals(interval))}`] : []),
+    ...(budget === undefined ? [] : [`--budget ${formatRateExact(budget)}`]),
+    ...(detectors?.written ?? []).map((text) => `-d ${quoteShellArgument(text)}`),
+    ...(patterns ?? []).map((text) => `-p ${quoteShellArgument(text)}`),
+    ...(systems?.written ?? []).map((text) => `--system ${quoteShellArgument(text)}`),
+    ...(systems?.settings === undefined ? [] : [`--settings ${quoteShellArgument(systems.settings)}`]),
     ...formatUnreadInputFlags({ ignoreUnread, useDefaults }),
     ...(patience ? [`--patience ${patience.map(formatDurationExact).join(' ')}`] : []),
-    ...(network === undefined ? [] : [`--network ${shellQuoted(network)}`]),
+    ...(network === undefined ? [] : [`--network ${quoteShellArgument(network)}`]),
   ].join(' ');
 }
 
@@ -141,14 +141,15 @@ export function withFaultIdentity(
 ): Scenario {
   const { background, phases } = atOwnInterval;
   // Unchanged faults add no field, so that `--interval` at the scenario's own interval gives identical traces.
-  const wereFaultsRetimed = hash([background, phases]) !== hash([scenario.background, scenario.phases]);
+  const wereFaultsRetimed =
+    hashJson([background, phases]) !== hashJson([scenario.background, scenario.phases]);
   const hasOwnFaults = Object.keys(ownFaults).length > 0;
   return {
     ...scenario,
     trials: totalTrials,
     ...(wereFaultsRetimed && { writtenFaults: { background, phases } }),
     ...(hasOwnFaults && {
-      faultEvents: hash(planned.trials.map((index) => hash(planned.planOf(index).faultEvents))),
+      faultEvents: hashJson(planned.trials.map((index) => hashJson(planned.planOf(index).faultEvents))),
     }),
   };
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { exactRate, parseRate, positiveRate } from '../../base/util/units.ts';
+import { formatRateExact, parseRate, positiveRateSchema } from '../../base/util/units.ts';
 import {
   apiIntervalsSchema,
   fileIntervalsSchema,
@@ -50,14 +50,14 @@ test('titles name an interval exactly', () => {
 });
 
 test.each(['10/h', '0.5/h', '1/d', '1/30d', '1/7h'])('the budget %s is written as it was read', (text) => {
-  expect(exactRate(positiveRate.parse(text))).toBe(text);
+  expect(formatRateExact(positiveRateSchema.parse(text))).toBe(text);
 });
 
 test('a budget without a short form is still read back', () => {
-  const perHour = positiveRate.parse('7/13d');
-  expect(parseRate(exactRate(perHour))).toBeCloseTo(perHour, 15);
+  const perHour = positiveRateSchema.parse('7/13d');
+  expect(parseRate(formatRateExact(perHour))).toBeCloseTo(perHour, 15);
 });
 
 test.each(['10', '0/h', '-1/h', '1/0h', '1/week', ''])('"%s" is no budget', (text) => {
-  expect(positiveRate.safeParse(text).success).toBe(false);
+  expect(positiveRateSchema.safeParse(text).success).toBe(false);
 });

@@ -1,8 +1,13 @@
 /** Reads a scenario and validates it against the schema. */
 
 import type { ScenarioBody } from '../../base/model.ts';
-import { explain, knownKeys, type Problem, pathName } from '../../base/util/problems.ts';
-import { problemsError } from '../../base/util/source-file.ts';
+import {
+  explainSchemaIssues,
+  formatKeyPath,
+  listValidKeys,
+  type ValidationProblem,
+} from '../../base/util/problems.ts';
+import { combineProblemsIntoError } from '../../base/util/source-file.ts';
 import type { FaultDefinitionsByName } from './fault-events.ts';
 import { readScenario } from './find.ts';
 import { resolveCustomFaults } from './own-faults.ts';
@@ -17,11 +22,13 @@ export interface ParsedScenario {
   /** The content, with all defaults filled in. If there are problems, it is a repaired version. */
   readonly body: ScenarioBody;
   /** The file, and a function that maps the path of a problem to the key that the author wrote. */
-  readonly source: ScenarioFile & { readonly written: (path: Problem['path']) => Problem['path'] };
+  readonly source: ScenarioFile & {
+    readonly written: (path: ValidationProblem['path']) => ValidationProblem['path'];
+  };
   /** The faults that the user defined, by the name that the scenario uses. */
   readonly ownFaults: FaultDefinitionsByName;
   /** The violations of the schema. */
-  readonly problems: readonly Problem[];
+  readonly problems: readonly ValidationProblem[];
 }
 
 /** Reads and validates a scenario. Throws only if its problems prevent any further validation. */
@@ -30,22 +37,22 @@ export async function parseScenario(given: string | ScenarioInput): Promise<Pars
   const faults = await resolveCustomFaults(file.value, file.folder);
   const { value, problems: delayProblems } = inlineTraceDelayDistributions(faults.value, file.folder);
   const fileProblems = [...faults.problems, ...delayProblems];
-  if (fileProblems.length > 0) throw problemsError(file, fileProblems);
+  if (fileProblems.length > 0) throw combineProblemsIntoError(file, fileProblems);
 
   const ownFaults = faults.own;
-  const source = { ...file, written: (path: Problem['path']) => toWrittenPath(path, value) };
+  const source = { ...file, written: (path: ValidationProblem['path']) => toWrittenPath(path, value) };
   const schema = scenarioSchemaWithCustomFaults(ownFaults);
   const parsed = schema.safeParse(value);
   if (parsed.success) return { body: parsed.data, source, ownFaults, problems: [] };
 
   // Continue with what the author probably meant, so that later steps can report their problems too.
-  const problems = explain(parsed.error.issues, schema, value);
-  const guess = patchSchemaErrors(value, parsed.error.issues, (path) => knownKeys(schema, path, value));
+  const problems = explainSchemaIssues(parsed.error.issues, schema, value);
+  const guess = patchSchemaErrors(value, parsed.error.issues, (path) => listValidKeys(schema, path, value));
   const retry = schema.safeParse(guess);
   const body = retry.success
     ? retry.data
     : schema.safeParse(replaceInvalidFaults(guess, retry.error.issues)).data;
-  if (body === undefined) throw problemsError(file, problems);
+  if (body === undefined) throw combineProblemsIntoError(file, problems);
   return { body, source, ownFaults, problems };
 }
 
@@ -53,7 +60,7 @@ export async function parseScenario(given: string | ScenarioInput): Promise<Pars
  * Maps a path into `phases` back to the short form of a scenario, whose top-level `duration`, `faults` and
  * `expect` the schema turns into a single phase.
  */
-function toWrittenPath(path: Problem['path'], scenario: unknown): Problem['path'] {
+function toWrittenPath(path: ValidationProblem['path'], scenario: unknown): ValidationProblem['path'] {
   const [first, , key, ...rest] = path;
   if (first !== 'phases' || 'phases' in Object(scenario)) return path;
   return key === 'faults' || key === 'expect' ? [key, ...rest] : ['duration'];
@@ -63,14 +70,17 @@ function toWrittenPath(path: Problem['path'], scenario: unknown): Problem['path'
  * Throws one error with the schema violations and the problems of later steps, if there are any. A later
  * problem inside an entry that violates the schema is a consequence of that violation, and is left out.
  */
-export function rejectScenarioProblems(parsed: ParsedScenario, laterProblems: readonly Problem[]): void {
+export function rejectScenarioProblems(
+  parsed: ParsedScenario,
+  laterProblems: readonly ValidationProblem[],
+): void {
   const { source } = parsed;
   const invalidEntries = new Set(
-    parsed.problems.map(({ path, key }) => pathName(key === undefined ? path.slice(0, -1) : path)),
+    parsed.problems.map(({ path, key }) => formatKeyPath(key === undefined ? path.slice(0, -1) : path)),
   );
-  const isInInvalidEntry = (path: Problem['path']): boolean =>
-    path.some((_, i) => invalidEntries.has(pathName(path.slice(0, i + 1))));
+  const isInInvalidEntry = (path: ValidationProblem['path']): boolean =>
+    path.some((_, i) => invalidEntries.has(formatKeyPath(path.slice(0, i + 1))));
   const independent = laterProblems.filter(({ path }) => !isInInvalidEntry(source.written(path)));
   const problems = [...parsed.problems, ...independent];
-  if (problems.length > 0) throw problemsError(source, problems);
+  if (problems.length > 0) throw combineProblemsIntoError(source, problems);
 }

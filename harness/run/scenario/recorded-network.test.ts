@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { run } from '../../app/api/run.ts';
+import { runScenarios } from '../../app/api/run.ts';
 import { targetsLinks } from '../../base/effects.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { observationOf, type SentHeartbeat, traceOf, writeTrace } from '../../dev/testing/traces.ts';
@@ -58,7 +58,7 @@ test('lost heartbeats are late', async () => {
 });
 
 test('a timeout survives what it survived in the recording', async () => {
-  const { json } = await run({
+  const { json } = await runScenarios({
     scenario: SCENARIO,
     network: recording(),
     simulate: true,

@@ -3,8 +3,8 @@
  * patched scenario is never run.
  */
 import type * as z from 'zod';
-import type { Path } from '../../base/util/problems.ts';
-import { nearest } from '../../base/util/suggest.ts';
+import type { KeyPath } from '../../base/util/problems.ts';
+import { findClosestName } from '../../base/util/suggest.ts';
 
 /** A valid stand-in for a fault that cannot be parsed, so that the other faults keep their indexes. */
 const PLACEHOLDER_FAULT = { fault: 'loss', rate: '1%' };
@@ -17,11 +17,11 @@ const PLACEHOLDER_FAULT = { fault: 'loss', rate: '1%' };
 export function patchSchemaErrors(
   scenario: unknown,
   issues: readonly z.core.$ZodIssue[],
-  allowedKeys: (path: Path) => readonly string[],
+  allowedKeys: (path: KeyPath) => readonly string[],
 ): unknown {
   const copy = structuredClone(scenario);
   for (const issue of issues) {
-    const path = issue.path as Path;
+    const path = issue.path as KeyPath;
     const owner = valueAt(copy, path.slice(0, -1));
     const key = path.at(-1);
     if (issue.code === 'unrecognized_keys') {
@@ -30,7 +30,7 @@ export function patchSchemaErrors(
       for (const unknownKey of issue.keys) {
         const { [unknownKey]: value } = map;
         delete map[unknownKey];
-        const intendedKey = nearest(unknownKey, allowedKeys(path));
+        const intendedKey = findClosestName(unknownKey, allowedKeys(path));
         if (intendedKey !== undefined && !(intendedKey in map)) map[intendedKey] = value;
       }
     } else if (isMap(owner) && key !== undefined) {
@@ -50,13 +50,13 @@ export function replaceInvalidFaults(scenario: unknown, issues: readonly z.core.
   const copy = structuredClone(scenario);
   for (const { path } of issues) {
     const faults = path.indexOf('faults');
-    const list = faults < 0 ? undefined : valueAt(copy, path.slice(0, faults + 1) as Path);
+    const list = faults < 0 ? undefined : valueAt(copy, path.slice(0, faults + 1) as KeyPath);
     if (Array.isArray(list)) list[path[faults + 1] as number] = PLACEHOLDER_FAULT;
   }
   return copy;
 }
 
-function valueAt(value: unknown, path: Path): unknown {
+function valueAt(value: unknown, path: KeyPath): unknown {
   return path.reduce<unknown>((part, key) => (isMap(part) ? part[key] : undefined), value);
 }
 

@@ -9,8 +9,8 @@ import type {
   ScenarioChecks,
 } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import type { Problem } from '../../base/util/problems.ts';
-import { problemLines } from '../../base/util/text.ts';
+import type { ValidationProblem } from '../../base/util/problems.ts';
+import { formatProblemList } from '../../base/util/text.ts';
 import { DEFAULT_DETECTORS } from '../../judge/candidates/lineups.ts';
 import { candidatesOn, detectorsFor, resolvePatterns } from '../../judge/candidates/patterns.ts';
 import type { Products } from '../../judge/candidates/products.ts';
@@ -27,7 +27,7 @@ type ResolvedProtocols = Awaited<ReturnType<typeof resolvePatterns>>;
 
 interface ResolvedCandidates {
   readonly candidates: readonly Candidate[];
-  readonly problems: readonly Problem[];
+  readonly problems: readonly ValidationProblem[];
 }
 
 /** Resolves the protocols of a scenario. Real systems and their models each count as a protocol. */
@@ -51,9 +51,12 @@ export function countScenarioNodes({ topology }: ScenarioBody): number {
 }
 
 /** Throws the problems of protocols that came from `--pattern`, since they have no place in the scenario file. */
-export function rejectInvalidPatternFlag(overrides: ScenarioOverrides, problems: readonly Problem[]): void {
+export function rejectInvalidPatternFlag(
+  overrides: ScenarioOverrides,
+  problems: readonly ValidationProblem[],
+): void {
   if (!overrides.patterns || problems.length === 0) return;
-  throw new FlatlineError('invalid-value', problemLines(problems.map(({ message }) => message)), {
+  throw new FlatlineError('invalid-value', formatProblemList(problems.map(({ message }) => message)), {
     where: 'flag --pattern',
     fix: 'see `flatline list patterns`',
   });
@@ -75,7 +78,7 @@ export async function loadCandidates(
 async function resolveDetectors(
   { overrides, parsed }: ScenarioLoadRequest,
   scenario: Scenario,
-): Promise<{ candidates: Candidate[]; problems: Problem[] }> {
+): Promise<{ candidates: Candidate[]; problems: ValidationProblem[] }> {
   const { detectors, interval: intervals } = overrides;
   const { interval, pattern } = scenario.heartbeat;
   if (detectors) return { candidates: await requireCandidates(detectors, interval, intervals), problems: [] };
@@ -91,7 +94,7 @@ export function checkDetectorsAreUsed(
   { flags, overrides }: ScenarioLoadRequest,
   scenario: Scenario,
   patterns: readonly PatternConfiguration[],
-): Problem[] {
+): ValidationProblem[] {
   if (patterns.length === 0 || !patterns.every(({ counts }) => counts)) return [];
   const names = [...new Set(patterns.map(({ name }) => name))];
   const message = `detectors have no effect here: ${names.join(' and ')} ${names.length > 1 ? 'have' : 'has'} built-in failure detection`;
@@ -108,7 +111,7 @@ export async function loadChecks(
   request: ScenarioLoadRequest,
   scenario: Scenario,
   candidates: readonly Candidate[],
-): Promise<{ checks: ScenarioChecks; problems: readonly Problem[] }> {
+): Promise<{ checks: ScenarioChecks; problems: readonly ValidationProblem[] }> {
   const { imposed = [] } = request.overrides;
   const inactive = await resolveInactiveCandidates(request, scenario);
   return readScenarioChecks(scenario, [...candidates, ...inactive], request.parsed.source, imposed);

@@ -2,8 +2,8 @@
 import { resolve } from 'node:path';
 import { linkName, type Ms } from '../../base/model.ts';
 import { formatEmpiricalDistribution } from '../../base/stats/distributions.ts';
-import { FlatlineError, messageOf } from '../../base/util/errors.ts';
-import type { Problem } from '../../base/util/problems.ts';
+import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
+import type { ValidationProblem } from '../../base/util/problems.ts';
 import { SeenSlots } from '../../trace/info/link.ts';
 import { readTrace } from '../../trace/read.ts';
 import { type Observation, observationsIn, type Trace } from '../../trace/trace.ts';
@@ -20,8 +20,8 @@ const DISTRIBUTION_KEYS = ['simulated', 'background', 'faults', 'phases'] as con
 export function inlineTraceDelayDistributions(
   scenario: unknown,
   folder: string,
-): { value: unknown; problems: Problem[] } {
-  const problems: Problem[] = [];
+): { value: unknown; problems: ValidationProblem[] } {
+  const problems: ValidationProblem[] = [];
   const cache = new Map<string, string>();
   const loadDistribution = (file: string): string => {
     const path = resolve(folder, file);
@@ -61,7 +61,7 @@ function measureDelays(path: string): string {
 
 function describeError(error: unknown): string {
   const fix = error instanceof FlatlineError ? error.fix : undefined;
-  return [messageOf(error), fix].filter(Boolean).join('; ');
+  return [getErrorMessage(error), fix].filter(Boolean).join('; ');
 }
 
 /**

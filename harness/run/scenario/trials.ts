@@ -1,9 +1,9 @@
 /** Plans the trials of a scenario that is being loaded, and checks that the cluster can run them. */
 import type { Ms, PatternConfiguration, PlannedTrials, Scenario, ScenarioBody } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { shellQuoted } from '../../base/util/escape.ts';
+import { quoteShellArgument } from '../../base/util/escape.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
-import type { Problem } from '../../base/util/problems.ts';
+import type { ValidationProblem } from '../../base/util/problems.ts';
 import { HOUR } from '../../base/util/units.ts';
 import { MAX_TRIALS_PER_SCENARIO } from '../../judge/scoring/checks/sample-size.ts';
 import type { ClusterCapabilities, UnsupportedCapabilityCheck } from '../cluster/cluster.ts';
@@ -20,7 +20,7 @@ export interface TrialPlanningResult {
   readonly planned: PlannedTrials;
   /** The number of trials over all protocols. */
   readonly totalTrials: number;
-  readonly problems: readonly Problem[];
+  readonly problems: readonly ValidationProblem[];
 }
 
 /** Plans the trials of every protocol. Throws if the time that a flag asks to observe needs too many trials. */
@@ -48,8 +48,8 @@ export function planScenarioTrials(
   return { planned, totalTrials, problems: problems.map((problem) => blameIntervals(problem, intervals)) };
 }
 
-function blameIntervals(problem: Problem, intervals: readonly Ms[]): Problem {
-  const cause = `with --interval ${shellQuoted(formatIntervals(intervals))}`;
+function blameIntervals(problem: ValidationProblem, intervals: readonly Ms[]): ValidationProblem {
+  const cause = `with --interval ${quoteShellArgument(formatIntervals(intervals))}`;
   return { ...problem, message: `${cause}: ${problem.message}; or use other intervals` };
 }
 
@@ -65,9 +65,9 @@ export function findSizeProblems(
   scenario: ScenarioBody,
   { planned, totalTrials }: TrialPlanningResult,
   { cluster, maxNodes, maxDuration }: ClusterCapabilities,
-): Problem[] {
+): ValidationProblem[] {
   const plan = planned.planOf(0);
-  const problems: Problem[] = [];
+  const problems: ValidationProblem[] = [];
   const { shape } = scenario.topology;
   if (shape === 'all-to-all' && !plan.pattern && plan.nodes.length > MAX_ALL_TO_ALL_NODES) {
     const message = `all-to-all heartbeats support at most ${MAX_ALL_TO_ALL_NODES} nodes, not ${plan.nodes.length}; use fewer nodes, or set \`heartbeat.pattern\` to a protocol that scales, such as swim`;

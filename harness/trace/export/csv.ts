@@ -2,7 +2,7 @@ import { createWriteStream } from 'node:fs';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { stringify } from 'csv-stringify/sync';
-import { toCell } from '../../base/util/escape.ts';
+import { escapeCsvFormula } from '../../base/util/escape.ts';
 import { observationsIn, type Trace } from '../trace.ts';
 import { type ExportFormat, hasRestarts, rowsOf, trialNumber } from './define.ts';
 
@@ -30,7 +30,11 @@ function* generateCsvChunks(trace: Trace): Generator<string> {
     trial.observations.map((observation) => ({ trial: String(trialNumber(trial, i)), observation })),
   );
   for (const { trial, observation } of observations) {
-    const nameCells = formatNameCells(toCell(observation.link.from), toCell(observation.link.to), trial);
+    const nameCells = formatNameCells(
+      escapeCsvFormula(observation.link.from),
+      escapeCsvFormula(observation.link.to),
+      trial,
+    );
     for (const { count, seq, sentAt, at, incarnation } of rowsOf(observation)) {
       let text = '';
       for (let i = 0; i < count; i++) {

@@ -3,8 +3,8 @@
 import { existsSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { type Link, linkName } from '../../base/model.ts';
-import { FlatlineError, writeFailed } from '../../base/util/errors.ts';
-import { makeFolder } from '../../base/util/files.ts';
+import { FlatlineError, writeFailedError } from '../../base/util/errors.ts';
+import { ensureFolder } from '../../base/util/files.ts';
 import { didYouMean } from '../../base/util/suggest.ts';
 import { observationsIn, type Trace } from '../trace.ts';
 import { isRecorded } from '../trial.ts';
@@ -43,14 +43,14 @@ export async function exportTrace(
   };
   removeTemporary();
   try {
-    makeFolder(dirname(path));
+    ensureFolder(dirname(path));
     await format.write(trace, temporary, stop);
     rmSync(path, { recursive: true, force: true });
     renameSync(temporary, path);
   } catch (error) {
     removeTemporary();
     if (error instanceof FlatlineError || (error as Error).name === 'AbortError') throw error;
-    throw writeFailed('cannot export the trace', error, path, 'choose a writable directory with --out');
+    throw writeFailedError('cannot export the trace', error, path, 'choose a writable directory with --out');
   }
 }
 

@@ -1,7 +1,7 @@
 /**
  * Detects which columns of an arbitrary table hold the arrival times, the senders and the sequence numbers.
  */
-import { SECRET_NAME } from '../../base/secrets/find.ts';
+import { SECRET_NAME_PATTERN } from '../../base/secrets/find.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { didYouMean } from '../../base/util/suggest.ts';
@@ -197,7 +197,7 @@ export function arrivalsIn(
     if (isPeer(candidate)) return true;
     // Sender names are printed and stored, so a column of secrets must not be used. A bare `key` column is
     // allowed, because it identifies a series.
-    if (SECRET_NAME.test(name) && plainName(name) !== 'key') return false;
+    if (SECRET_NAME_PATTERN.test(name) && plainName(name) !== 'key') return false;
     // A sender column is filled in most rows, unlike a column of remarks.
     return (
       candidate.cells.length > rows.length / 2 &&

@@ -6,8 +6,8 @@
 import type { Ms } from '../../base/model.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { fromCell } from '../../base/util/escape.ts';
-import { someOf } from '../../base/util/text.ts';
+import { unescapeCsvFormula } from '../../base/util/escape.ts';
+import { formatTruncatedList } from '../../base/util/text.ts';
 import { type ArrivalColumns, isTime } from './arrival-columns.ts';
 import { Attempts, NO_SEQ } from './attempts.ts';
 import { EMPTY, mentionsFailure } from './cell-values.ts';
@@ -227,7 +227,7 @@ export class ArrivalReader {
 
   #getSender(cells: readonly string[]): string {
     const { peer } = this.#table;
-    return peer === undefined ? (this.#job.peer ?? DEFAULT_PEER) : fromCell(cells[peer] ?? '');
+    return peer === undefined ? (this.#job.peer ?? DEFAULT_PEER) : unescapeCsvFormula(cells[peer] ?? '');
   }
 
   /** Parses a time cell into microseconds. Returns undefined if the cell is not a time. */
@@ -261,7 +261,7 @@ function formatInColumn({ header }: ArrivalColumns, column: number): string {
 function describeMethod(table: ArrivalColumns, { columns, isWide }: StatusColumns): string {
   const parts = [`arrival times${formatInColumn(table, table.time)}`];
   if (table.peer !== undefined) parts.push(`senders${formatInColumn(table, table.peer)}`);
-  const names = someOf(columns.map(({ column }) => `"${getColumnName(table, column)}"`));
+  const names = formatTruncatedList(columns.map(({ column }) => `"${getColumnName(table, column)}"`));
   if (isWide) parts.push(`one sender per column, with its status, in ${names}`);
   else if (columns.length > 0) parts.push(`status in ${names}`);
   if (table.isOwnSeq)

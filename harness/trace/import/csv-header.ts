@@ -3,7 +3,7 @@
  * case and with any separator.
  */
 import { FlatlineError } from '../../base/util/errors.ts';
-import { didYouMean, nearest } from '../../base/util/suggest.ts';
+import { didYouMean, findClosestName } from '../../base/util/suggest.ts';
 import { arrivalsIn, isSeqName, withoutUnit } from './arrival-columns.ts';
 import { plainName } from './column-names.ts';
 import type { ImportJob } from './define.ts';
@@ -139,7 +139,7 @@ export function readHeader(record: readonly string[], fields: Fields, job: Impor
   }
   // A misspelled optional column is an error; any other unknown column is ignored.
   for (const name of unknown) {
-    const meant = nearest(name, OPTIONAL_COLUMNS);
+    const meant = findClosestName(name, OPTIONAL_COLUMNS);
     if (meant !== undefined && columns[meant as CsvColumn] === undefined)
       throw fields.error(`unknown column "${name}"; did you mean "${meant}"?`, { fix: HEADER });
   }

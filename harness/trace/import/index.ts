@@ -4,7 +4,7 @@ import { dirname } from 'node:path';
 import type { Readable } from 'node:stream';
 import { linkName, type Ms } from '../../base/model.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
-import { FlatlineError, writeFailed } from '../../base/util/errors.ts';
+import { FlatlineError, writeFailedError } from '../../base/util/errors.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import type { About } from '../trace.ts';
 import arrivals from './arrivals.ts';
@@ -116,7 +116,7 @@ export async function importLog(
     const unusedWarning = unused.account(request.ignoreUnread ?? false);
     if (unusedWarning) warn(unusedWarning);
     const { interval, sendTimes, clock, method, assumesInterval } = conversion;
-    const origin = `${oneLine(log.file)}, imported as ${name}: ${method}`;
+    const origin = `${escapeToSingleLine(log.file)}, imported as ${name}: ${method}`;
     const { licence } = request;
     const undated: About = {
       name: request.name,
@@ -230,7 +230,7 @@ function checkOptions(name: string, availableFormats: LogFormats, options: Forma
 function asWriteError(error: unknown, out: string): unknown {
   const { code, syscall } = error as NodeJS.ErrnoException;
   if (code === undefined || syscall === undefined) return error;
-  return writeFailed('cannot write the trace', error, out, 'choose another path with --out');
+  return writeFailedError('cannot write the trace', error, out, 'choose another path with --out');
 }
 
-import { oneLine } from '../../base/util/escape.ts';
+import { escapeToSingleLine } from '../../base/util/escape.ts';

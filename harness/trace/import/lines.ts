@@ -4,7 +4,7 @@ import { basename } from 'node:path';
 import { addAbortSignal, pipeline, Readable } from 'node:stream';
 import { stripVTControlCharacters } from 'node:util';
 import { createGunzip } from 'node:zlib';
-import { FlatlineError, messageOf } from '../../base/util/errors.ts';
+import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import { formatMilliseconds } from '../../base/util/format-time.ts';
 import { SIGNATURE } from '../format.ts';
 import { NumberStyle } from './numbers.ts';
@@ -224,7 +224,10 @@ function asReadError(error: unknown, path: string): unknown {
   if (name === 'AbortError' || error instanceof FlatlineError) return error;
   if (code === 'ENOENT') return new FlatlineError('file-not-found', 'file not found', { where: path });
   const problem = code.startsWith('Z_') ? 'the gzip file is damaged or truncated' : 'cannot read the log';
-  return new FlatlineError('invalid-file', `${problem}: ${messageOf(error)}`, { where: path, cause: error });
+  return new FlatlineError('invalid-file', `${problem}: ${getErrorMessage(error)}`, {
+    where: path,
+    cause: error,
+  });
 }
 
 function requireText(head: Buffer, path: string, compressed: boolean): void {

@@ -1,7 +1,7 @@
 /** Finds outages at the edges of a log, which do not show up as a gap between two received heartbeats. */
 import type { Ms, NodeId } from '../../base/model.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
-import { someOf } from '../../base/util/text.ts';
+import { formatTruncatedList } from '../../base/util/text.ts';
 import type { ImportJob } from './define.ts';
 import type { Rows } from './rows.ts';
 
@@ -56,6 +56,6 @@ export function warnAboutAbsentSenders(
   });
   if (absences.length > 0)
     warn(
-      `no heartbeats from ${someOf(absences)}; the trace excludes this time, although it may have been an outage`,
+      `no heartbeats from ${formatTruncatedList(absences)}; the trace excludes this time, although it may have been an outage`,
     );
 }

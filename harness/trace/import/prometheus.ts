@@ -1,7 +1,7 @@
 /**
  * Imports a saved response of the Prometheus `query_range` API, for a metric that is 1 while a target is up.
  */
-import { FlatlineError, messageOf } from '../../base/util/errors.ts';
+import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import type { ImportFormat, ImportJob } from './define.ts';
 import type { Log } from './lines.ts';
@@ -81,7 +81,7 @@ async function readResponse({ bytes, file }: Log): Promise<ApiResponse> {
   try {
     return JSON.parse(new TextDecoder().decode(Buffer.concat(chunks))) ?? {};
   } catch (error) {
-    throw invalidResponseError(file, `the file is not one complete JSON value: ${messageOf(error)}`);
+    throw invalidResponseError(file, `the file is not one complete JSON value: ${getErrorMessage(error)}`);
   }
 }
 

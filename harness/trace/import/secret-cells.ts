@@ -1,12 +1,12 @@
 /** Redacts the cells of columns such as `password` or `token` when a message quotes a table row. */
-import { SECRET_NAME } from '../../base/secrets/find.ts';
+import { SECRET_NAME_PATTERN } from '../../base/secrets/find.ts';
 
 /** Returns a function that joins the cells of a row into one line, with secret cells masked. */
 export function rowQuoter(
   header: readonly string[],
   separator: string,
 ): (cells: readonly string[]) => string {
-  const secretColumns = header.flatMap((name, column) => (SECRET_NAME.test(name) ? [column] : []));
+  const secretColumns = header.flatMap((name, column) => (SECRET_NAME_PATTERN.test(name) ? [column] : []));
   if (secretColumns.length === 0) return (cells) => cells.join(separator);
   return (cells) => {
     // In a malformed row, missing cells can shift a secret to the left, and extra cells to the right.

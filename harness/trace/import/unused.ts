@@ -3,7 +3,7 @@
  * attempt, and counting that attempt as a heartbeat would lead to a timeout that is too short.
  */
 import { rejectOrWarnUnparsedLines, type UnparsedLine } from '../../base/unread.ts';
-import { someOf } from '../../base/util/text.ts';
+import { formatTruncatedList } from '../../base/util/text.ts';
 import { EMPTY, mentionsFailure, numberIn } from './cell-values.ts';
 import { namesMeasurement } from './column-names.ts';
 import { ZeroRuns } from './zero-runs.ts';
@@ -88,7 +88,7 @@ export class UnusedInput {
       for (const { first, count } of suspects) this.addLine(first, true, count);
     }
     const unclear = [...this.#unclearColumns].map((name) => `"${name}"`);
-    const place = unclear.length > 0 ? `values in ${someOf(unclear)}` : 'lines';
+    const place = unclear.length > 0 ? `values in ${formatTruncatedList(unclear)}` : 'lines';
     const lineWarning = rejectOrWarnUnparsedLines(
       {
         description:
@@ -101,7 +101,7 @@ export class UnusedInput {
       isAccepted,
     );
     const ignored = [...this.#columns.values()].filter(({ isFilled }) => isFilled).map(({ name }) => name);
-    const columnWarning = ignored.length > 0 ? `ignored columns: ${someOf(ignored)}` : undefined;
+    const columnWarning = ignored.length > 0 ? `ignored columns: ${formatTruncatedList(ignored)}` : undefined;
     return [columnWarning, lineWarning].filter((text) => text !== undefined).join('; ') || undefined;
   }
 }

@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import type { Ms } from '../../base/model.ts';
 import { findMax, sum } from '../../base/stats/arrays.ts';
-import { FlatlineError, messageOf } from '../../base/util/errors.ts';
+import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import { JournalReader, type JournalRecord, KIND } from '../journal.ts';
 import { type JournalChecksum, type RecordedTries, WRITES_JOURNAL } from './format.ts';
 
@@ -42,7 +42,7 @@ export function openWritesJournal(folder: string, recorded: RecordedTries): Jour
   } catch (error) {
     // An error that suggests a fix, such as the error for a newer format, is more helpful as it is.
     if (error instanceof FlatlineError && error.fix !== undefined) throw error;
-    throw damagedError(messageOf(error));
+    throw damagedError(getErrorMessage(error));
   }
   if (journal.length === 0) throw damagedError('the journal is empty');
   const problem = recorded.journal

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { BlockList, isIP } from 'node:net';
 import type { NodeId } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { readText } from '../../base/util/files.ts';
+import { readTextFile } from '../../base/util/files.ts';
 import { isPeerName, PEER_FORM } from './receiver.ts';
 
 export interface AllowedPeers {
@@ -72,7 +72,7 @@ function readEntries(flagValue: string): Entry[] {
         fix: 'pass a network such as 10.0.0.0/8, or a file with one peer name or network per line',
       },
     );
-  const entries = readText(flagValue, '--peers file')
+  const entries = readTextFile(flagValue, '--peers file')
     .text.split(/\r\n?|\n/)
     .flatMap((line, i) =>
       line

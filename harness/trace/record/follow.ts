@@ -2,7 +2,7 @@
 import { closeSync, constants, existsSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { Ms } from '../../base/model.ts';
-import { FlatlineError, messageOf } from '../../base/util/errors.ts';
+import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import { STANDARD_INPUT } from '../import/lines.ts';
 import { Lines, type OnHeartbeat, type Receiver } from './receiver.ts';
 
@@ -216,7 +216,7 @@ function openOrThrow<T>(path: string, open: () => T): T {
     if (statSync(path, { throwIfNoEntry: false })?.isDirectory()) throw new Error('it is a directory');
     return open();
   } catch (error) {
-    throw new FlatlineError('invalid-file', `cannot read ${basename(path)}: ${messageOf(error)}`, {
+    throw new FlatlineError('invalid-file', `cannot read ${basename(path)}: ${getErrorMessage(error)}`, {
       where: path,
       cause: error,
     });

@@ -4,7 +4,7 @@
  * Returns the top-level JSON documents in a text. Trailing text is returned as a last document, so that
  * parsing reports it as an error.
  */
-export function splitDocuments(text: string): string[] {
+export function splitJsonDocuments(text: string): string[] {
   const documents: string[] = [];
   let start = 0;
   let depth = 0;

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import type { Ms } from '../../../base/model.ts';
 import type { UnreadInputOptions } from '../../../base/unread.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
-import { readText, sizeOf } from '../../../base/util/files.ts';
+import { fileSizeBytes, readTextFile } from '../../../base/util/files.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
 import { WEEK } from '../../../base/util/units.ts';
 import { systems } from '../../../catalogue/systems/index.ts';
@@ -15,21 +15,21 @@ import type { PrometheusResult } from '../../../judge/tuning/prometheus/result.t
 import { checkTargets } from '../../../judge/tuning/prometheus/verdict.ts';
 import { parseTargets } from '../../../judge/tuning/targets.ts';
 import {
-  apartOf,
-  choicesIn,
-  choicesText,
-  curlCommands,
-  type Matcher,
-  matching,
-  ownLabels,
-  parseLabels,
-  samplesQuery,
-  selectorOf,
+  buildSamplesQuery,
+  createSeriesFilter,
+  formatCurlCommands,
+  formatLabelChoices,
+  formatSeriesSelector,
+  type LabelMatcher,
+  listGroupingLabels,
+  listLabelChoices,
+  parseLabelMatchers,
+  systemLabelMatchers,
 } from './query.ts';
-import { MOST_BYTES, readSeries, tooLarge } from './read.ts';
-import { type Access, type PrometheusServer, serverAt } from './server.ts';
+import { MAX_PROMETHEUS_RESPONSE_BYTES, parsePrometheusSeries, responseTooLargeError } from './read.ts';
+import { createPrometheusClient, type PrometheusClient, type PrometheusClientOptions } from './server.ts';
 
-export interface PrometheusRequest extends Access {
+export interface PrometheusTuneRequest extends PrometheusClientOptions {
   /** The URL of a Prometheus server or a /metrics endpoint, or the path of a saved response. */
   readonly prometheus: string;
   /**
@@ -44,7 +44,7 @@ export interface PrometheusRequest extends Access {
   readonly targets?: readonly string[] | undefined;
 }
 
-export async function askPrometheus(request: PrometheusRequest) {
+export async function recommendFromPrometheus(request: PrometheusTuneRequest) {
   const { settings, reading } = request;
   const systemSpec = request.system ?? inferSystemWithMetrics(settings);
   const { name, system, values, today, settingsFile } = await systemToday(systemSpec, settings, { reading });
@@ -56,7 +56,11 @@ export async function askPrometheus(request: PrometheusRequest) {
     });
   const targets = parseTargets(request.targets ?? []);
   checkTargets(targets);
-  const selection = { metrics, matchers: parseLabels(request.labels ?? ''), last: request.last ?? WEEK };
+  const selection = {
+    metrics,
+    matchers: parseLabelMatchers(request.labels ?? ''),
+    last: request.last ?? WEEK,
+  };
   const { source, series } = await loadSeries(request, selection);
   const result: PrometheusResult = {
     ...adviseFromSeries({
@@ -92,19 +96,19 @@ function inferSystemWithMetrics(settings: string | undefined): string {
 interface SeriesSelection {
   readonly metrics: SystemMetrics;
   /** The label matchers that the user passed with `--labels`. */
-  readonly matchers: readonly Matcher[];
+  readonly matchers: readonly LabelMatcher[];
   readonly last: Ms;
 }
 
 async function loadSeries(
-  request: PrometheusRequest,
+  request: PrometheusTuneRequest,
   selection: SeriesSelection,
 ): Promise<{ source: string; series: Series[] }> {
   const { prometheus: location, last } = request;
   const isFile = existsSync(location) || !/:\/\/|@|^[\w.-]+:\d+(\/|$)/.test(location);
   const server = isFile
     ? undefined
-    : serverAt(location.includes('://') ? location : `http://${location}`, request);
+    : createPrometheusClient(location.includes('://') ? location : `http://${location}`, request);
   const source = server?.address ?? location;
   if (server && !server.isMetricsEndpoint) return { source, series: await querySeries(server, selection) };
   if (last !== undefined)
@@ -117,26 +121,27 @@ async function loadSeries(
       },
     );
   const queries = seriesNames(selection.metrics).map((name) => buildQuery(name, selection));
-  const fix = `save the responses like this:${curlCommands(queries)}`;
-  if (!server && sizeOf(location) > MOST_BYTES) throw tooLarge(location);
+  const fix = `save the responses like this:${formatCurlCommands(queries)}`;
+  if (!server && fileSizeBytes(location) > MAX_PROMETHEUS_RESPONSE_BYTES)
+    throw responseTooLargeError(location);
   const allSeries = server
     ? await server.query('')
-    : readSeries(readText(location, 'Prometheus response').text, location, fix);
+    : parsePrometheusSeries(readTextFile(location, 'Prometheus response').text, location, fix);
   return { source, series: selectSeries(allSeries, selection, source, fix) };
 }
 
 function buildQuery(name: string, { metrics, matchers, last }: SeriesSelection): string {
-  return samplesQuery(name, [...ownLabels(metrics), ...matchers], last);
+  return buildSamplesQuery(name, [...systemLabelMatchers(metrics), ...matchers], last);
 }
 
-async function querySeries(server: PrometheusServer, selection: SeriesSelection): Promise<Series[]> {
+async function querySeries(server: PrometheusClient, selection: SeriesSelection): Promise<Series[]> {
   const { metrics, matchers, last } = selection;
-  const systemMatchers = ownLabels(metrics);
-  const groups = (names: readonly string[], labels: readonly Matcher[]): Promise<Series[]> =>
+  const systemMatchers = systemLabelMatchers(metrics);
+  const groups = (names: readonly string[], labels: readonly LabelMatcher[]): Promise<Series[]> =>
     queryEachMetric(
       server,
       names,
-      (name) => `count by (${apartOf(metrics).join(',')}) (${selectorOf(name, labels)})`,
+      (name) => `count by (${listGroupingLabels(metrics).join(',')}) (${formatSeriesSelector(name, labels)})`,
     );
   // Check for ambiguity with a cheap count first, because querying every container of a cluster keeps
   // Prometheus busy.
@@ -166,7 +171,7 @@ async function querySeries(server: PrometheusServer, selection: SeriesSelection)
 
 /** Sends one query per metric name, sequentially, and returns all resulting series. */
 async function queryEachMetric(
-  server: PrometheusServer,
+  server: PrometheusClient,
   names: readonly string[],
   queryFor: (name: string) => string,
   time?: Ms,
@@ -189,7 +194,7 @@ function selectSeries(
   const names = seriesNames(metrics);
   const systemSeries = filterSeries(
     allSeries.filter(({ name, samples }) => names.includes(name) && samples.length > 0),
-    ownLabels(metrics),
+    systemLabelMatchers(metrics),
   );
   const invalid = (what: string): FlatlineError => new FlatlineError('invalid-file', what, { where, fix });
   if (systemSeries.length === 0) {
@@ -197,7 +202,7 @@ function selectSeries(
       throw nativeHistogramsError(where);
     if (allSeries.some(({ name }) => name === '')) throw invalid(DERIVED_VALUES_MESSAGE);
     throw invalid(
-      `the input has ${allSeries.length === 0 ? 'no series' : `none of ${names.map((name) => selectorOf(name, ownLabels(metrics))).join(', ')}`}`,
+      `the input has ${allSeries.length === 0 ? 'no series' : `none of ${names.map((name) => formatSeriesSelector(name, systemLabelMatchers(metrics))).join(', ')}`}`,
     );
   }
   const series = filterSeries(systemSeries, matchers);
@@ -211,20 +216,20 @@ function selectSeries(
 const DERIVED_VALUES_MESSAGE =
   'these values are derived, as by rate() or sum(), but flatline needs the raw counters';
 
-function filterSeries(allSeries: readonly Series[], matchers: readonly Matcher[]): Series[] {
-  const tests = matchers.map(matching);
+function filterSeries(allSeries: readonly Series[], matchers: readonly LabelMatcher[]): Series[] {
+  const tests = matchers.map(createSeriesFilter);
   return allSeries.filter((series) => tests.every((test) => test(series)));
 }
 
 function rejectSeveralGroups(series: readonly Series[], metrics: SystemMetrics, where: string): void {
-  const choices = choicesIn(series, metrics);
+  const choices = listLabelChoices(series, metrics);
   if (choices.length > 1)
     throw new FlatlineError(
       'missing-value',
       `found ${choices.length} groups of series, which may have different settings`,
       {
         where,
-        fix: `choose one:${choicesText(choices)}`,
+        fix: `choose one:${formatLabelChoices(choices)}`,
       },
     );
 }
@@ -234,10 +239,10 @@ function noMatchingSeriesError(
   metrics: SystemMetrics,
   where: string,
 ): FlatlineError {
-  const choices = choicesIn(others, metrics).filter((choice) => choice !== '');
+  const choices = listLabelChoices(others, metrics).filter((choice) => choice !== '');
   return new FlatlineError('not-enough-data', 'no series has samples with these labels', {
     where,
-    fix: choices.length > 0 ? `use one of:${choicesText(choices)}` : 'remove --labels',
+    fix: choices.length > 0 ? `use one of:${formatLabelChoices(choices)}` : 'remove --labels',
   });
 }
 

@@ -8,8 +8,8 @@ import { systems } from '../../../catalogue/systems/index.ts';
 import { temporaryFolder, write } from '../../../dev/testing/projects.ts';
 import { findPrometheus, startPrometheus } from '../../../dev/testing/prometheus.ts';
 import { seriesNames } from '../../../judge/tuning/prometheus/advice.ts';
-import { askPrometheus } from './index.ts';
-import { samplesQuery } from './query.ts';
+import { recommendFromPrometheus } from './index.ts';
+import { buildSamplesQuery } from './query.ts';
 
 const programs = await findPrometheus();
 const DISK = 'etcd_disk_wal_fsync_duration_seconds';
@@ -34,7 +34,7 @@ test('Prometheus scrapes a member that restarts: each slow write counts once, al
   const address = `http://127.0.0.1:${web}/behind/a/path`;
   const last = 600_000;
   const ask = async () =>
-    (await askPrometheus({ prometheus: address, system: 'etcd', labels: 'job=etcd', last })).result;
+    (await recommendFromPrometheus({ prometheus: address, system: 'etcd', labels: 'job=etcd', last })).result;
   const slow = async () => (await ask()).options[1]!.longer[DISK];
   const patiently = { timeout: 60_000, interval: 500 };
 
@@ -47,14 +47,14 @@ test('Prometheus scrapes a member that restarts: each slow write counts once, al
 
   let answers = '';
   for (const name of seriesNames(systems['etcd']!.metrics!)) {
-    const body = new URLSearchParams({ query: samplesQuery(name, [], last) });
+    const body = new URLSearchParams({ query: buildSamplesQuery(name, [], last) });
     answers += await (await fetch(`${address}/api/v1/query`, { method: 'POST', body })).text();
   }
   write(cwd, { 'answer.json': answers });
-  const { result } = await askPrometheus({ prometheus: join(cwd, 'answer.json'), system: 'etcd' });
+  const { result } = await recommendFromPrometheus({ prometheus: join(cwd, 'answer.json'), system: 'etcd' });
   expect(result.options[1]!.longer[DISK]).toEqual({ least: 13, most: 43 });
   await expect(
-    askPrometheus({ prometheus: address, system: 'etcd', labels: 'job=etdc' }),
+    recommendFromPrometheus({ prometheus: address, system: 'etcd', labels: 'job=etdc' }),
   ).rejects.toMatchObject({
     fix: expect.stringContaining('--labels job=etcd'),
   });

@@ -1,11 +1,11 @@
 /** Builds PromQL queries, and parses and applies label matchers. */
 import type { Ms } from '../../../base/model.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
-import { shellQuoted } from '../../../base/util/escape.ts';
+import { quoteShellArgument } from '../../../base/util/escape.ts';
 import type { SystemMetrics } from '../../../catalogue/systems/model/define.ts';
 import type { Series } from '../../../judge/tuning/prometheus/counters.ts';
 
-export interface Matcher {
+export interface LabelMatcher {
   readonly label: string;
   readonly operator: string;
   readonly value: string;
@@ -17,7 +17,7 @@ const MATCHER = /\s*([a-z_]\w*)\s*(=~|!~|!=|=)\s*(?:"((?:[^"\\]|\\.)*)"|'([^']*)
  * Parses label matchers in PromQL syntax, such as `namespace=shop,pod=~api-.*`. Braces and quotes are
  * optional.
  */
-export function parseLabels(written: string): Matcher[] {
+export function parseLabelMatchers(written: string): LabelMatcher[] {
   const text = written.trim().replace(/^\{(.*)\}$/s, '$1');
   const matches = [...text.matchAll(MATCHER)];
   if (matches.map(([whole]) => whole).join('') !== text)
@@ -41,7 +41,7 @@ function invalidLabelsError(what: string): FlatlineError {
  * Returns a predicate that applies a label matcher as Prometheus would. Used for series that were read from a
  * file.
  */
-export function matching({ label, operator, value }: Matcher): (series: Series) => boolean {
+export function createSeriesFilter({ label, operator, value }: LabelMatcher): (series: Series) => boolean {
   const pattern = operator.endsWith('~') ? compileAnchored(value) : undefined;
   return ({ labels: { [label]: actual = '' } }) =>
     (pattern?.test(actual) ?? actual === value) !== operator.startsWith('!');
@@ -56,7 +56,7 @@ function compileAnchored(pattern: string): RegExp {
 }
 
 /** Returns matchers for the fixed labels that identify a system's series. */
-export function ownLabels({ labels = {} }: SystemMetrics): Matcher[] {
+export function systemLabelMatchers({ labels = {} }: SystemMetrics): LabelMatcher[] {
   return Object.entries(labels).map(([label, value]) => ({ label, operator: '=', value }));
 }
 
@@ -64,7 +64,7 @@ export function ownLabels({ labels = {} }: SystemMetrics): Matcher[] {
  * Formats the selector for one metric, as in `name{label="value"}`. Each metric is selected by its exact
  * name, because Google's Managed Service for Prometheus rejects a regular expression on `__name__`.
  */
-export function selectorOf(name: string, matchers: readonly Matcher[]): string {
+export function formatSeriesSelector(name: string, matchers: readonly LabelMatcher[]): string {
   const labels = matchers.map(({ label, operator, value }) => label + operator + JSON.stringify(value));
   return labels.length > 0 ? `${name}{${labels.join(',')}}` : name;
 }
@@ -79,16 +79,16 @@ const SAMPLES_PER_SERIES = 2016;
  * Builds a query for the last raw sample in each step of the period. The newest step is skipped, because only
  * some of its histogram buckets may have arrived.
  */
-export function samplesQuery(name: string, matchers: readonly Matcher[], last: Ms): string {
+export function buildSamplesQuery(name: string, matchers: readonly LabelMatcher[], last: Ms): string {
   const seconds = Math.ceil(last / 1000);
   const step = `${Math.ceil(seconds / SAMPLES_PER_SERIES)}s`;
-  return `last_over_time(${selectorOf(name, matchers)}[${step}])[${seconds}s:${step}] offset ${step}`;
+  return `last_over_time(${formatSeriesSelector(name, matchers)}[${step}])[${seconds}s:${step}] offset ${step}`;
 }
 
 /** Formats one curl command per query, each on its own line. Together they save all responses in one file. */
-export function curlCommands(queries: readonly string[]): string {
+export function formatCurlCommands(queries: readonly string[]): string {
   const commands = queries.map((query, i) => {
-    const data = shellQuoted(`query=${query}`);
+    const data = quoteShellArgument(`query=${query}`);
     return `\n  curl http://localhost:9090/api/v1/query --data-urlencode ${data} ${i === 0 ? '>' : '>>'} answer.json`;
   });
   return commands.join('');
@@ -109,19 +109,21 @@ const GROUPING_LABELS = [
 ];
 
 /** Returns the labels that separate groups of series that must not be summed. */
-export function apartOf({ apart = [] }: SystemMetrics): string[] {
+export function listGroupingLabels({ apart = [] }: SystemMetrics): string[] {
   return [...GROUPING_LABELS, ...apart];
 }
 
 const MAX_LISTED_CHOICES = 10;
 
 /** Returns one `--labels` value for each group of series that could have its own settings. */
-export function choicesIn(series: readonly Series[], metrics: SystemMetrics): string[] {
-  const differing = apartOf(metrics).filter(
+export function listLabelChoices(series: readonly Series[], metrics: SystemMetrics): string[] {
+  const differing = listGroupingLabels(metrics).filter(
     (label) => new Set(series.map(({ labels }) => labels[label])).size > 1,
   );
   const names =
-    differing.length > 0 ? differing : apartOf(metrics).filter((label) => series[0]?.labels[label]);
+    differing.length > 0
+      ? differing
+      : listGroupingLabels(metrics).filter((label) => series[0]?.labels[label]);
   const quote = (value = ''): string => (/^[^,"'\s]*$/.test(value) ? value : JSON.stringify(value));
   const choices = series.map(({ labels }) =>
     names.map((label) => `${label}=${quote(labels[label])}`).join(','),
@@ -129,8 +131,10 @@ export function choicesIn(series: readonly Series[], metrics: SystemMetrics): st
   return [...new Set(choices)].sort();
 }
 
-export function choicesText(choices: readonly string[]): string {
-  const shown = choices.slice(0, MAX_LISTED_CHOICES).map((choice) => `\n  --labels ${shellQuoted(choice)}`);
+export function formatLabelChoices(choices: readonly string[]): string {
+  const shown = choices
+    .slice(0, MAX_LISTED_CHOICES)
+    .map((choice) => `\n  --labels ${quoteShellArgument(choice)}`);
   return (
     shown.join('') +
     (choices.length > MAX_LISTED_CHOICES ? `\n  and ${choices.length - MAX_LISTED_CHOICES} more` : '')

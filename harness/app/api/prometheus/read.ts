@@ -1,23 +1,27 @@
 /** Parses series from a Prometheus API response, or from the text that a process exposes at /metrics. */
 import { FlatlineError } from '../../../base/util/errors.ts';
 import type { Series } from '../../../judge/tuning/prometheus/counters.ts';
-import { splitDocuments } from './documents.ts';
+import { splitJsonDocuments } from './documents.ts';
 
 /** The size limit for a response or a saved file, which is read into memory in one piece. */
-export const MOST_BYTES = 100e6;
+export const MAX_PROMETHEUS_RESPONSE_BYTES = 100e6;
 
-export function tooLarge(where: string): FlatlineError {
-  return new FlatlineError('too-large', `the Prometheus response is larger than ${MOST_BYTES / 1e6} MB`, {
-    where,
-    fix: 'select fewer series with --labels, such as pod=~api-1.*',
-  });
+export function responseTooLargeError(where: string): FlatlineError {
+  return new FlatlineError(
+    'too-large',
+    `the Prometheus response is larger than ${MAX_PROMETHEUS_RESPONSE_BYTES / 1e6} MB`,
+    {
+      where,
+      fix: 'select fewer series with --labels, such as pod=~api-1.*',
+    },
+  );
 }
 
 /**
  * Parses an API response or /metrics output. The result includes series without samples, such as native
  * histograms.
  */
-export function readSeries(input: string, where: string, fix: string): Series[] {
+export function parsePrometheusSeries(input: string, where: string, fix: string): Series[] {
   const text = input.trim();
   const invalid = (what: string): FlatlineError => new FlatlineError('invalid-file', what, { where, fix });
   if (text === '') throw invalid('expected a Prometheus response, but the input is empty');
@@ -44,7 +48,7 @@ function tryParseJson(text: string): ApiResponse | undefined {
 }
 
 /** Returns the error message in the response to a rejected query, or undefined if there is none. */
-export function refusalIn(text: string): string | undefined {
+export function extractQueryError(text: string): string | undefined {
   const error = tryParseJson(text)?.error;
   return typeof error === 'string' ? error : undefined;
 }
@@ -53,7 +57,7 @@ export function refusalIn(text: string): string | undefined {
 function parseApiResponses(text: string, invalid: (what: string) => FlatlineError): Series[] | undefined {
   const seriesByResponse: Series[][] = [];
   const seen = new Set<string>();
-  for (const document of splitDocuments(text)) {
+  for (const document of splitJsonDocuments(text)) {
     const series = parseApiResponse(document, invalid);
     if (!series) return undefined;
     const keys = series.map(({ name, labels }) => JSON.stringify([name, Object.entries(labels).sort()]));

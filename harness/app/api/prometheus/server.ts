@@ -2,17 +2,26 @@
  * An HTTP client for Prometheus. It contacts only the server that the user names, and follows no redirects.
  */
 import type { Ms } from '../../../base/model.ts';
-import { basicAuthorization, type Login, parseAddress } from '../../../base/secrets/address.ts';
-import { secretHider } from '../../../base/secrets/hide.ts';
-import { FlatlineError, messageOf } from '../../../base/util/errors.ts';
+import {
+  formatBasicAuthHeader,
+  parseUrlWithCredentials,
+  type UrlCredentials,
+} from '../../../base/secrets/address.ts';
+import { createSecretRedactor } from '../../../base/secrets/hide.ts';
+import { FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
 import { MINUTE } from '../../../base/util/units.ts';
 import type { Series } from '../../../judge/tuning/prometheus/counters.ts';
-import { MOST_BYTES, readSeries, refusalIn, tooLarge } from './read.ts';
+import {
+  extractQueryError,
+  MAX_PROMETHEUS_RESPONSE_BYTES,
+  parsePrometheusSeries,
+  responseTooLargeError,
+} from './read.ts';
 
-export const TOKEN = 'FLATLINE_PROMETHEUS_TOKEN';
+export const PROMETHEUS_TOKEN_VARIABLE = 'FLATLINE_PROMETHEUS_TOKEN';
 
-export interface PrometheusServer {
+export interface PrometheusClient {
   /** The server's URL, without credentials or query parameters. */
   readonly address: string;
   /**
@@ -26,7 +35,7 @@ export interface PrometheusServer {
   query(query: string, time?: Ms): Promise<Series[]>;
 }
 
-export interface Access {
+export interface PrometheusClientOptions {
   readonly token?: string | undefined;
   readonly signal?: AbortSignal | undefined;
   /** The timeout for each response (default: 2 minutes, which is Prometheus's own query timeout). */
@@ -38,11 +47,11 @@ const UI_OR_API_SUFFIX = /(?:\/(?:graph|query|api\/v1(?:\/query(?:_range)?)?))?\
 const URL_FIX =
   'pass the Prometheus URL, including any path prefix, such as http://localhost:9090 or http://mimir:8080/prometheus';
 
-export function serverAt(
+export function createPrometheusClient(
   written: string,
-  { token = '', signal, patience = 2 * MINUTE }: Access,
-): PrometheusServer {
-  const { login, withoutLogin, rest } = parseAddress(written, 'flag --prometheus');
+  { token = '', signal, patience = 2 * MINUTE }: PrometheusClientOptions,
+): PrometheusClient {
+  const { login, withoutLogin, rest } = parseUrlWithCredentials(written, 'flag --prometheus');
   const url = URL.parse(withoutLogin);
   // No Prometheus path contains an @. If this path does, the start of a password was parsed as host and port.
   if (!url || !/^https?:$/.test(url.protocol) || rest.includes('@'))
@@ -51,7 +60,9 @@ export function serverAt(
       fix: `${URL_FIX}. In a password, write / as %2F, # as %23 and ? as %3F`,
     });
   const authorization = buildAuthorizationHeader(login, token.trim());
-  const hide = secretHider([written, authorization ?? ''], { [TOKEN]: token.trim() });
+  const hide = createSecretRedactor([written, authorization ?? ''], {
+    [PROMETHEUS_TOKEN_VARIABLE]: token.trim(),
+  });
   const isProcess = /\/metrics(\/probes)?$/.test(url.pathname);
   const address = url.origin + url.pathname.replace(UI_OR_API_SUFFIX, '');
   const failure = (what: string, fix: string): FlatlineError =>
@@ -71,7 +82,7 @@ export function serverAt(
           ...(authorization && { headers: { authorization } }),
         });
         const text = await readBody(response, address);
-        if (response.ok) return readSeries(text, address, URL_FIX);
+        if (response.ok) return parsePrometheusSeries(text, address, URL_FIX);
         throw failure(...describeHttpError(response, text, authorization !== undefined));
       } catch (error) {
         if (error instanceof FlatlineError)
@@ -87,13 +98,13 @@ export function serverAt(
 
 const NARROW_QUERY_FIX = 'narrow the query with --labels or --last 1d';
 
-function buildAuthorizationHeader(login: Login | undefined, token: string): string | undefined {
-  if (login?.user || login?.password) return basicAuthorization(login);
+function buildAuthorizationHeader(login: UrlCredentials | undefined, token: string): string | undefined {
+  if (login?.user || login?.password) return formatBasicAuthHeader(login);
   if (token === '') return undefined;
   const bare = token.replace(/^Bearer /i, '');
   if (/^[!-~]+$/.test(bare)) return `Bearer ${bare}`;
   throw new FlatlineError('invalid-value', 'the token contains spaces or other invalid characters', {
-    where: `variable ${TOKEN}`,
+    where: `variable ${PROMETHEUS_TOKEN_VARIABLE}`,
     fix: 'set it to the token alone',
   });
 }
@@ -103,7 +114,7 @@ async function readBody({ body }: Response, address: string): Promise<string> {
   let size = 0;
   for await (const part of body ?? []) {
     size += part.length;
-    if (size > MOST_BYTES) throw tooLarge(address);
+    if (size > MAX_PROMETHEUS_RESPONSE_BYTES) throw responseTooLargeError(address);
     parts.push(part);
   }
   return Buffer.concat(parts).toString();
@@ -126,9 +137,9 @@ function describeHttpError({ status, headers, url }: Response, text: string, has
   if (status === 401 || status === 403)
     return [
       `Prometheus ${hasLogin ? 'rejected these credentials' : 'requires authentication'} (${status})`,
-      `put the credentials in the URL, as in https://me:password@host, or put a bearer token in ${TOKEN}`,
+      `put the credentials in the URL, as in https://me:password@host, or put a bearer token in ${PROMETHEUS_TOKEN_VARIABLE}`,
     ];
-  const why = refusalIn(text);
+  const why = extractQueryError(text);
   if (why !== undefined)
     return [
       `Prometheus rejected the query (${status}): ${why}`,
@@ -142,7 +153,7 @@ function describeHttpError({ status, headers, url }: Response, text: string, has
 function describeConnectionError(error: unknown): Problem {
   const cause = ((error as Error).cause ?? error) as NodeJS.ErrnoException;
   return [
-    `cannot reach Prometheus: ${messageOf(cause) || cause.code}`,
+    `cannot reach Prometheus: ${getErrorMessage(cause) || cause.code}`,
     /CERT|SIGNATURE/.test(cause.code ?? '')
       ? 'set NODE_EXTRA_CA_CERTS to your CA certificate'
       : 'check the URL. In Kubernetes, use kubectl port-forward to reach Prometheus on localhost',

@@ -7,8 +7,8 @@ import { createHash } from 'node:crypto';
 import { readdir, readFile, rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { cacheFolder } from '../../../base/util/host.ts';
-import { INSTALL_TIMEOUT_MS, inNewFolder } from '../../../base/util/install-folder.ts';
+import { userCacheFolder } from '../../../base/util/host.ts';
+import { INSTALL_TIMEOUT_MS, installInNewFolder } from '../../../base/util/install-folder.ts';
 
 /** An npm package that contains a Node.js binary at `bin/node`. */
 export interface NodeRelease {
@@ -51,11 +51,11 @@ export async function provisionNode(
   stop: AbortSignal,
 ): Promise<string> {
   const { name, version, integrity } = release;
-  const cache = cacheFolder(`${name}-${version}`);
+  const cache = userCacheFolder(`${name}-${version}`);
   const executable = join(cache, 'node');
   if (await isVersion(executable, version)) return executable;
   log(`installing Node.js ${version} with npm (first use only)`);
-  return inNewFolder(cache, 'download', async (folder) => {
+  return installInNewFolder(cache, 'download', async (folder) => {
     await runTool(
       'npm',
       ['pack', `${name}@${version}`, '--ignore-scripts', '--pack-destination', folder],

@@ -5,8 +5,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { constants } from 'node:os';
-import { EXIT, messageOf } from '../../../base/util/errors.ts';
-import { NEWER_NODE } from '../../../base/util/node-version.ts';
+import { EXIT_CODES, getErrorMessage } from '../../../base/util/errors.ts';
+import { UPGRADE_NODE_HINT } from '../../../base/util/node-version.ts';
 import { onceOrphaned } from '../orphaned.ts';
 import { type NodeRelease, PINNED_NODES, provisionNode } from './install.ts';
 import { LAUNCHER_PID } from './launched.ts';
@@ -27,8 +27,8 @@ export async function launchOnPinnedNode(tooOld: string): Promise<number> {
   const isOff = !['', '0', 'false'].includes(process.env[OPT_OUT_ENV_VAR] ?? '');
   const release = isOff ? undefined : PINNED_NODES[`${process.platform}-${process.arch}`];
   if (!release) {
-    log(`${tooOld}\n${NEWER_NODE}`);
-    return EXIT.environment;
+    log(`${tooOld}\n${UPGRADE_NODE_HINT}`);
+    return EXIT_CODES.environment;
   }
   const stop = new AbortController();
   try {
@@ -39,13 +39,13 @@ export async function launchOnPinnedNode(tooOld: string): Promise<number> {
     stop.signal.throwIfAborted();
     return await launch(executable, release);
   } catch (error) {
-    if (stop.signal.aborted) return EXIT.interrupted;
+    if (stop.signal.aborted) return EXIT_CODES.interrupted;
     const isUnwritable = /^E(?:ACCES|ROFS|NOTDIR|NOSPC)$/.test((error as NodeJS.ErrnoException).code ?? '');
     const cacheHint = isUnwritable ? '. Set XDG_CACHE_HOME to a writable directory' : '';
     log(
-      `${tooOld}\nInstalling Node.js ${release.version} failed: ${messageOf(error)}${cacheHint}\n${NEWER_NODE}`,
+      `${tooOld}\nInstalling Node.js ${release.version} failed: ${getErrorMessage(error)}${cacheHint}\n${UPGRADE_NODE_HINT}`,
     );
-    return EXIT.environment;
+    return EXIT_CODES.environment;
   }
 }
 

@@ -1,7 +1,7 @@
 import { basename, resolve } from 'node:path';
 import { Command, Option } from '@commander-js/extra-typings';
 import { FlatlineError } from '../../../base/util/errors.ts';
-import { oneLine, printable } from '../../../base/util/escape.ts';
+import { escapeForTerminal, escapeToSingleLine } from '../../../base/util/escape.ts';
 import { damageNotes } from '../../../trace/damage.ts';
 import { anonymous } from '../../../trace/export/anonymous.ts';
 import {
@@ -68,7 +68,7 @@ export function exportCommand(terminal: Terminal) {
       const { heard, lost } = heartbeatsIn(trace);
       const summary = json
         ? JSON.stringify({ path, format: to, heard, lost })
-        : printable(`wrote ${oneLine(path)}: ${heard} heartbeats received, ${lost} lost`);
+        : escapeForTerminal(`wrote ${escapeToSingleLine(path)}: ${heard} heartbeats received, ${lost} lost`);
       terminal.print(summary);
     });
 }

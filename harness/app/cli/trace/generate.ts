@@ -2,9 +2,9 @@ import { basename, extname } from 'node:path';
 import { Command } from '@commander-js/extra-typings';
 import { type DistributionFamily, distributionFamilies } from '../../../base/stats/distributions.ts';
 import { Rng } from '../../../base/stats/random.ts';
-import { oneLine, printable, shellQuoted } from '../../../base/util/escape.ts';
+import { escapeForTerminal, escapeToSingleLine, quoteShellArgument } from '../../../base/util/escape.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
-import { version } from '../../../base/util/host.ts';
+import { flatlineVersion } from '../../../base/util/host.ts';
 import { formatPercent } from '../../../base/util/units.ts';
 import { flagsText, readModel } from '../../../trace/generate/flags.ts';
 import { generate } from '../../../trace/generate/generate.ts';
@@ -91,7 +91,7 @@ export function generateCommand(terminal: Terminal) {
     .action(async ({ seed, out, force, json, network: named, ...flags }) => {
       const network = named === undefined ? undefined : readRegions(named);
       const { model, count, source } = readModel(flags, network?.roundTrip);
-      const regions = named === undefined ? '' : ` --network ${shellQuoted(named)}`;
+      const regions = named === undefined ? '' : ` --network ${quoteShellArgument(named)}`;
       const sources = [source, network && describeRoundTrip(network)]
         .filter(Boolean)
         .map((text) => `; ${text}`);
@@ -100,11 +100,11 @@ export function generateCommand(terminal: Terminal) {
         ...(flags.for === undefined && { count: String(count) }),
       });
       const about: About = {
-        name: oneLine(basename(out, extname(out))),
+        name: escapeToSingleLine(basename(out, extname(out))),
         interval: Number(meanInterval(model).toFixed(3)),
         sendTimes: 'stamped',
         clock: 'one simulated clock, shared by sender and observer',
-        origin: `flatline ${version()} trace generate ${reproduceFlags}${regions} --seed ${seed}${sources.join('')}`,
+        origin: `flatline ${flatlineVersion()} trace generate ${reproduceFlags}${regions} --seed ${seed}${sources.join('')}`,
         seed,
       };
       const counts = await interruptible(terminal, 'stopping; nothing is saved', async (stop) => {
@@ -117,11 +117,15 @@ export function generateCommand(terminal: Terminal) {
         }
       });
       terminal.print(
-        json ? JSON.stringify({ file: out, about, network, ...counts }) : formatSummary(oneLine(out), counts),
+        json
+          ? JSON.stringify({ file: out, about, network, ...counts })
+          : formatSummary(escapeToSingleLine(out), counts),
       );
       if (network && !json)
         terminal.print(
-          printable(`${describeRoundTrip(network)}\n${MEDIANS} Add these with --model, --outage or --loss.`),
+          escapeForTerminal(
+            `${describeRoundTrip(network)}\n${MEDIANS} Add these with --model, --outage or --loss.`,
+          ),
         );
     });
 }

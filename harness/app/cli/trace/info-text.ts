@@ -1,6 +1,6 @@
 /** Formats the output of `flatline trace info`. The charts are made of block characters and need no colour. */
 import { sumBy } from '../../../base/stats/arrays.ts';
-import { printable } from '../../../base/util/escape.ts';
+import { escapeForTerminal } from '../../../base/util/escape.ts';
 import {
   formatDate,
   formatDateIso,
@@ -8,7 +8,7 @@ import {
   formatDurationFiveDigits,
 } from '../../../base/util/format-time.ts';
 import { pluralize } from '../../../base/util/text.ts';
-import { formatPercent, round } from '../../../base/util/units.ts';
+import { formatPercent, formatThreeDigits } from '../../../base/util/units.ts';
 import { COLUMNS, type TraceInfo } from '../../../trace/info/info.ts';
 import type { LinkInfo, Statistics } from '../../../trace/info/link.ts';
 import type { Span } from '../../../trace/timeline.ts';
@@ -30,7 +30,7 @@ export function infoText(info: TraceInfo): string {
   const links = selectLinks(info);
   const omittedCount = info.links.length - links.filter((link) => link !== info.all).length;
   const lines = [
-    printable(info.about.name),
+    escapeForTerminal(info.about.name),
     ...formatMetadata(info),
     '',
     ...formatTable('heartbeats', links, HEARTBEAT_COLUMNS),
@@ -89,7 +89,9 @@ function formatMetadata(info: TraceInfo) {
     ['events', events.join(' · ')],
   ];
   return lines.flatMap(([name, text]) =>
-    text === undefined ? [] : wrapWithPrefix(`  ${name.padEnd(9)} `, printable(text).replaceAll('\n', ' ')),
+    text === undefined
+      ? []
+      : wrapWithPrefix(`  ${name.padEnd(9)} `, escapeForTerminal(text).replaceAll('\n', ' ')),
   );
 }
 
@@ -162,7 +164,7 @@ function formatTable(title: string, links: readonly LinkInfo[], columns: readonl
     const width = Math.max(...column.map(({ length }) => length));
     return column.map((text) => text.padStart(width));
   });
-  const names = links.map(({ link }) => printable(link).replaceAll('\n', ' '));
+  const names = links.map(({ link }) => escapeForTerminal(link).replaceAll('\n', ' '));
   const width = Math.max(...[title, ...names].map(({ length }) => Math.min(length, NAME_WIDTH)));
   // A title that fits goes above the link names. A longer title gets its own line.
   const short = title.length <= NAME_WIDTH;
@@ -181,11 +183,14 @@ function describeLossBursts({ bursts }: LinkInfo): string[] {
   );
   const longest = bursts.longest
     .filter(({ length }) => length > 1)
-    .map(({ link, length, sentAt }) => `${length} lost at ${formatDuration(sentAt)} on ${printable(link)}`);
+    .map(
+      ({ link, length, sentAt }) =>
+        `${length} lost at ${formatDuration(sentAt)} on ${escapeForTerminal(link)}`,
+    );
   return [
     ...wrapWithPrefix(
       '  ',
-      `losses came in ${pluralize(bursts.count, 'burst')} (mean length ${round(bursts.mean!)}): ${lengths.join(', ')}`,
+      `losses came in ${pluralize(bursts.count, 'burst')} (mean length ${formatThreeDigits(bursts.mean!)}): ${lengths.join(', ')}`,
     ),
     ...(longest.length > 0 ? wrapWithPrefix('  ', `longest bursts: ${longest.join(', ')}`) : []),
   ];
@@ -209,7 +214,7 @@ function describeSendSchedule(correlation: number | null): string {
 }
 
 function formatMs(value: number | null): string {
-  return value === null ? '–' : round(value);
+  return value === null ? '–' : formatThreeDigits(value);
 }
 
 /** Wraps `text` after the prefix `lead`, with a hanging indent as wide as the prefix. */
@@ -244,7 +249,7 @@ function drawGapHistogram({ histogram }: TraceInfo): string[] {
       COLUMNS - 1,
       Math.floor((COLUMNS * Math.log(value / scaleMin)) / Math.log(last / scaleMin)),
     ),
-    label: round(value),
+    label: formatThreeDigits(value),
   }));
   const [rule, labels] = axisLines(COLUMNS, ticks);
   const blank = ' '.repeat(LABEL_WIDTH);
@@ -271,7 +276,7 @@ function drawGapTimeline({ about, from, until, all }: TraceInfo, shown: readonly
   const level = (silence: number | null): number | null =>
     silence === null ? null : Math.max(0, Math.log(silence / scaleMin) / Math.log(scaleMax / scaleMin));
   const strips = shown.slice(0, MAX_SPARKLINES).map((link) => {
-    const name = printable(link.link).replaceAll('\n', ' ');
+    const name = escapeForTerminal(link.link).replaceAll('\n', ' ');
     const label = name.length < LABEL_WIDTH ? name : `${name.slice(0, LABEL_WIDTH - 2)}…`;
     return `${label.padEnd(LABEL_WIDTH)}${strip(link.worst.map(level))}`;
   });

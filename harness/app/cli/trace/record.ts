@@ -3,9 +3,9 @@ import { basename, dirname, extname } from 'node:path';
 import { Command, InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import type { Ms } from '../../../base/model.ts';
 import { sumBy } from '../../../base/stats/arrays.ts';
-import { FlatlineError, messageOf } from '../../../base/util/errors.ts';
+import { FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import { formatDuration, formatDurationExact } from '../../../base/util/format-time.ts';
-import { version } from '../../../base/util/host.ts';
+import { flatlineVersion } from '../../../base/util/host.ts';
 import { pluralize } from '../../../base/util/text.ts';
 import { defaultsOf } from '../../../catalogue/systems/model/define.ts';
 import { systemAsWritten } from '../../../catalogue/systems/model/parse-spec.ts';
@@ -112,7 +112,7 @@ export function recordCommand(terminal: Terminal) {
               interval,
               sendTimes,
               clock: CLOCK_NOTES[sendTimes === 'unknown' ? sendTimes : clock],
-              origin: `recorded by flatline ${version()} on ${places.join(' and ')}`,
+              origin: `recorded by flatline ${flatlineVersion()} on ${places.join(' and ')}`,
             }),
             open: (about) => createTrace(out, about, force),
           }),
@@ -168,7 +168,7 @@ function requireWritableTrace(out: string, force: boolean | undefined): void {
   try {
     accessSync(dirname(out), constants.W_OK);
   } catch (error) {
-    throw new FlatlineError('write-failed', `cannot write the trace: ${messageOf(error)}`, {
+    throw new FlatlineError('write-failed', `cannot write the trace: ${getErrorMessage(error)}`, {
       where: out,
       fix: 'choose an existing, writable directory',
       cause: error,

@@ -5,14 +5,19 @@
 import { InvalidArgumentError } from '@commander-js/extra-typings';
 import type { Ms } from '../../../base/model.ts';
 import { parseDistribution } from '../../../base/stats/distributions.ts';
-import { EXIT, type Exit, FlatlineError, messageOf } from '../../../base/util/errors.ts';
-import { printable } from '../../../base/util/escape.ts';
+import { EXIT_CODES, type ExitCode, FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
+import { escapeForTerminal } from '../../../base/util/escape.ts';
 import {
   formatDuration,
   formatDurationExact,
   formatDurationWithDays,
 } from '../../../base/util/format-time.ts';
-import { formatNines, formatPercent, parsePercent, round } from '../../../base/util/units.ts';
+import {
+  formatPercent,
+  formatPercentWithNines,
+  formatThreeDigits,
+  parsePercent,
+} from '../../../base/util/units.ts';
 import {
   type Analysis,
   analyse,
@@ -31,7 +36,7 @@ export function law(text: string) {
   try {
     return { ...parseDistribution(text), text };
   } catch (error) {
-    throw new InvalidArgumentError(messageOf(error));
+    throw new InvalidArgumentError(getErrorMessage(error));
   }
 }
 
@@ -79,13 +84,13 @@ export async function analytic(
   options: AnalyticOptions,
   print: (text: string) => void,
   save?: (analysis: Analysis) => void,
-): Promise<Exit> {
+): Promise<ExitCode> {
   const { detection, recurrence, duration, json } = options;
   const analysis = analyse({ detection, recurrence, duration }, buildDelayModel(options));
   const text = json ? JSON.stringify(analysis) : formatAnalysis(analysis).join('\n');
-  print(json ? text : printable(text));
+  print(json ? text : escapeForTerminal(text));
   save?.(analysis);
-  return analysis.found ? EXIT.ok : EXIT.failed;
+  return analysis.found ? EXIT_CODES.ok : EXIT_CODES.failed;
 }
 
 function buildDelayModel({ loss, law, delayMean, delaySd }: AnalyticOptions): DelayModel {
@@ -131,7 +136,7 @@ function formatChenConfiguration(
     ...(accuracy > 0
       ? [formatDurationWithDays(recurrence), formatDurationWithDays(duration)]
       : ['always suspected', '–']),
-    formatNines(accuracy),
+    formatPercentWithNines(accuracy),
     detectionMean === undefined ? '–' : formatDuration(detectionMean),
     kept ? 'yes' : 'no',
   ]);
@@ -144,7 +149,7 @@ function formatChenConfiguration(
     'requirements met',
   ];
   return [
-    `Send a heartbeat every ${formatDurationExact(interval)} (${round(messagesPerHour)} per peer per hour).`,
+    `Send a heartbeat every ${formatDurationExact(interval)} (${formatThreeDigits(messagesPerHour)} per peer per hour).`,
     `  ${synchronized.padEnd(width)}  with synchronized clocks: suspect ${formatDurationExact(delta)} after the next heartbeat is due`,
     unsynchronized === null
       ? '  Clocks must be synchronized: otherwise, the mean delay is too long to meet the required detection time.'

@@ -8,10 +8,10 @@ import type { ReporterName } from '../../../../reports/index.ts';
 import type { Report } from '../../../../reports/model.ts';
 import type { Ms } from '../../../base/model.ts';
 import type { UnreadInputOptions } from '../../../base/unread.ts';
-import { EXIT, type Exit, FlatlineError } from '../../../base/util/errors.ts';
-import { writeFiles } from '../../../base/util/files.ts';
+import { EXIT_CODES, type ExitCode, FlatlineError } from '../../../base/util/errors.ts';
+import { writeFilesAtomically } from '../../../base/util/files.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
-import { readableJson } from '../../../base/util/readable-json.ts';
+import { formatReadableJson } from '../../../base/util/readable-json.ts';
 import type { Decision, HistoryResult } from '../../../judge/tuning/result.ts';
 import type { Regions } from '../../../trace/generate/regions/regions.ts';
 import type { TuneOptions } from '../../api/tune.ts';
@@ -28,9 +28,9 @@ export interface TuneOutput {
 }
 
 export async function showCurves(options: TuneOptions, output: TuneOutput): Promise<void> {
-  const { tune } = await import('../../api/tune.ts');
+  const { tuneFromTraces } = await import('../../api/tune.ts');
   const { curveReport } = await import('../../../../reports/sections/curves.ts');
-  await publish(curveReport(await tune(options)), ['json', 'csv', 'html'], output);
+  await publish(curveReport(await tuneFromTraces(options)), ['json', 'csv', 'html'], output);
 }
 
 /** Evaluates a system's settings on a trace, and reports whether to keep or change them. */
@@ -39,11 +39,11 @@ export async function adviseOn(
   output: TuneOutput,
   log?: HistoryResult,
 ): Promise<void> {
-  const { tune } = await import('../../api/tune.ts');
+  const { tuneFromTraces } = await import('../../api/tune.ts');
   const { adviceReport } = await import('../../../../reports/sections/advice.ts');
   const { systemAsWritten } = await import('../../../catalogue/systems/model/parse-spec.ts');
   const { system } = await systemAsWritten(options.system, process.cwd());
-  const result = { ...(await tune(options)), ...(log && { log }) };
+  const result = { ...(await tuneFromTraces(options)), ...(log && { log }) };
   await publish(adviceReport(result, system), ['json', 'html'], output);
   output.terminal.exitCode = exitCodeOf(result.decision, true);
 }
@@ -112,7 +112,7 @@ export async function showAnswer(
     ['json', 'html'],
     output,
   );
-  output.terminal.exitCode = EXIT.inconclusive;
+  output.terminal.exitCode = EXIT_CODES.inconclusive;
 }
 
 /** Reports the suspicions in a system's log that has no heartbeats. */
@@ -121,7 +121,7 @@ export async function showHistory(result: HistoryResult, written: string, output
   const { systemAsWritten } = await import('../../../catalogue/systems/model/parse-spec.ts');
   const { system } = await systemAsWritten(written, process.cwd());
   await publish(historyReport(result, system), ['json', 'html'], output);
-  output.terminal.exitCode = EXIT.inconclusive;
+  output.terminal.exitCode = EXIT_CODES.inconclusive;
 }
 
 /** Searches for a detector configuration that meets the targets on a trace, and reports it. */
@@ -129,9 +129,9 @@ export async function recommend(
   options: TuneOptions & { readonly targets: readonly string[] },
   output: TuneOutput,
 ): Promise<void> {
-  const { tune } = await import('../../api/tune.ts');
+  const { tuneFromTraces } = await import('../../api/tune.ts');
   const { recommendationReport } = await import('../../../../reports/sections/recommendation.ts');
-  const result = await tune(options);
+  const result = await tuneFromTraces(options);
   await publish(recommendationReport(result), ['json', 'html'], output);
   const hasCurrentConfiguration = result.rows.some(({ today }) => today);
   output.terminal.exitCode = exitCodeOf(result.decision, hasCurrentConfiguration);
@@ -140,12 +140,12 @@ export async function recommend(
 /**
  * Maps a decision to an exit code. "change" is a failure only if there is a current configuration to change.
  */
-export function exitCodeOf(decision: Decision, hasCurrentConfiguration: boolean): Exit {
+export function exitCodeOf(decision: Decision, hasCurrentConfiguration: boolean): ExitCode {
   const codes = {
-    keep: EXIT.ok,
-    change: hasCurrentConfiguration ? EXIT.failed : EXIT.ok,
-    'too little data': EXIT.inconclusive,
-    'no setting': EXIT.invalid,
+    keep: EXIT_CODES.ok,
+    change: hasCurrentConfiguration ? EXIT_CODES.failed : EXIT_CODES.ok,
+    'too little data': EXIT_CODES.inconclusive,
+    'no setting': EXIT_CODES.invalid,
   };
   return codes[decision];
 }
@@ -168,7 +168,7 @@ export async function publish(
 /** Saves a result that has no report as tune.json, and returns the path of that file. */
 export function saveJson(result: unknown, folder: string): string {
   removeReports(folder);
-  return writeFiles(folder, { 'tune.json': `${readableJson(result)}\n` })[0]!;
+  return writeFilesAtomically(folder, { 'tune.json': `${formatReadableJson(result)}\n` })[0]!;
 }
 
 /**

@@ -7,7 +7,7 @@ import { packageRoot } from '../../../base/util/host.ts';
 import { flatline } from '../../../dev/testing/cli.ts';
 import { apiAnswer, kubeletSeries } from '../../../dev/testing/metrics.ts';
 import { temporaryFolder, write } from '../../../dev/testing/projects.ts';
-import { askPrometheus } from '../../api/prometheus/index.ts';
+import { recommendFromPrometheus } from '../../api/prometheus/index.ts';
 
 const SERIES_NAMES = ['prober_probe_duration_seconds_bucket', 'prober_probe_total'];
 const answers = Array.from({ length: 7 * 8640 }, (_, i) => (i === 5000 ? Infinity : 20));
@@ -91,7 +91,7 @@ test.each([
   [200, NOTHING, 'not-enough-data', /prober_probe_total/],
 ])('status %i with "%s" is an error', async (status, text, code, message) => {
   const { host } = await serve((_, response) => void response.writeHead(status).end(text));
-  await expect(askPrometheus({ prometheus: `me:sesame@${host}`, system })).rejects.toMatchObject({
+  await expect(recommendFromPrometheus({ prometheus: `me:sesame@${host}`, system })).rejects.toMatchObject({
     code,
     where: `http://${host}`,
     message: expect.stringMatching(message),
@@ -104,8 +104,8 @@ test('a server that refuses a regular expression on __name__ gives the result of
     response.statusCode = 400;
     return '{"status":"error","error":"=~ is an unsupported matchtype for the __name__ label"}';
   });
-  const { result } = await askPrometheus({ prometheus: host, system });
-  const { result: fromFile } = await askPrometheus({ prometheus: saved(WEEK), system });
+  const { result } = await recommendFromPrometheus({ prometheus: host, system });
+  const { result: fromFile } = await recommendFromPrometheus({ prometheus: saved(WEEK), system });
   expect(result.probes?.failed).toEqual({ least: 1, most: 1 });
   expect(result).toEqual({ ...fromFile, source: `http://${host}` });
   const times = requests.map(({ url }) => new URL(url!, 'http://host').searchParams.get('time'));
@@ -117,8 +117,8 @@ test.each(['', '\n', '\r\n'])(
   'answers that follow one another, separated by %j, are one file',
   async (separator) => {
     const prometheus = saved(SERIES_NAMES.map(answerTo).join(separator));
-    const { result } = await askPrometheus({ prometheus, system });
-    const { result: single } = await askPrometheus({ prometheus: saved(WEEK), system });
+    const { result } = await recommendFromPrometheus({ prometheus, system });
+    const { result: single } = await recommendFromPrometheus({ prometheus: saved(WEEK), system });
     expect(result).toEqual({ ...single, source: prometheus });
   },
 );
@@ -127,7 +127,7 @@ test('the guide has the commands that the error recommends', async () => {
   const guide = readFileSync(join(packageRoot(), 'docs/prometheus.md'), 'utf8');
   const commands = guide.split('\n').filter((line) => line.startsWith('curl '));
   expect(commands).toHaveLength(3);
-  await expect(askPrometheus({ prometheus: saved(''), system: 'etcd' })).rejects.toMatchObject({
+  await expect(recommendFromPrometheus({ prometheus: saved(''), system: 'etcd' })).rejects.toMatchObject({
     fix: expect.stringContaining(commands.join('\n  ')),
   });
 });
@@ -137,13 +137,15 @@ test('a redirect is not followed', async () => {
   const { host } = await serve(
     (_, response) => void response.writeHead(302, { location: `http://${other.host}/` }).end(),
   );
-  await expect(askPrometheus({ prometheus: host, system })).rejects.toThrow(other.host);
+  await expect(recommendFromPrometheus({ prometheus: host, system })).rejects.toThrow(other.host);
   expect(other.requests).toEqual([]);
 });
 
 test('a server that stops in the middle of its answer is given up', async () => {
   const { host } = await serve((_, response) => void response.write('{'));
-  await expect(askPrometheus({ prometheus: host, system, patience: 50 })).rejects.toThrow(/within 50ms/);
+  await expect(recommendFromPrometheus({ prometheus: host, system, patience: 50 })).rejects.toThrow(
+    /within 50ms/,
+  );
 });
 
 test('an answer that is too large is refused', async () => {
@@ -152,7 +154,9 @@ test('an answer that is too large is refused', async () => {
     for (let i = 0; i < 101; i++) response.write(part);
     return '';
   });
-  await expect(askPrometheus({ prometheus: host, system })).rejects.toMatchObject({ code: 'too-large' });
+  await expect(recommendFromPrometheus({ prometheus: host, system })).rejects.toMatchObject({
+    code: 'too-large',
+  });
 });
 
 const containers = (...names: string[]) =>
@@ -160,7 +164,7 @@ const containers = (...names: string[]) =>
 
 test('of several containers you choose one, before Prometheus is asked for their samples', async () => {
   const { host, requests } = await serve(() => containers('api', 'web'));
-  await expect(askPrometheus({ prometheus: host, system })).rejects.toMatchObject({
+  await expect(recommendFromPrometheus({ prometheus: host, system })).rejects.toMatchObject({
     code: 'missing-value',
     fix: expect.stringContaining('--labels container=web'),
   });
@@ -172,7 +176,11 @@ test('of several containers you choose one, before Prometheus is asked for their
 test.each(['container=web', '{container="web"}', "container!='api', namespace=~sh.*,"])(
   '--labels %s chooses in a file too',
   async (labels) => {
-    const { result } = await askPrometheus({ prometheus: saved(containers('api', 'web')), system, labels });
+    const { result } = await recommendFromPrometheus({
+      prometheus: saved(containers('api', 'web')),
+      system,
+      labels,
+    });
     expect(result.histograms[0]!.count).toEqual({ least: 2, most: 2 });
   },
 );
@@ -180,14 +188,14 @@ test.each(['container=web', '{container="web"}', "container!='api', namespace=~s
 test('a wrong label is told from native histograms', async () => {
   const wrong = await serve((query) => (query.includes('apy') ? NOTHING : containers('api')));
   await expect(
-    askPrometheus({ prometheus: wrong.host, system, labels: 'container=apy' }),
+    recommendFromPrometheus({ prometheus: wrong.host, system, labels: 'container=apy' }),
   ).rejects.toMatchObject({
     fix: expect.stringContaining('container=api'),
   });
   const native = await serve((query) =>
     SERIES_NAMES.some((name) => query.includes(name)) ? NOTHING : containers('api'),
   );
-  await expect(askPrometheus({ prometheus: native.host, system })).rejects.toMatchObject({
+  await expect(recommendFromPrometheus({ prometheus: native.host, system })).rejects.toMatchObject({
     code: 'unsupported',
   });
 });
@@ -204,7 +212,7 @@ test.each([
   ['from Windows', Buffer.from(`\ufeff${DUMP.replaceAll('\n', '\r\n')}`, 'utf16le'), 1],
   ['of two members', DUMP + DUMP, 2],
 ])('the text of /metrics %s counts since the start', async (_, content, members) => {
-  const { result } = await askPrometheus({ prometheus: saved(content), system: 'etcd' });
+  const { result } = await recommendFromPrometheus({ prometheus: saved(content), system: 'etcd' });
   expect(result.options[1]!.longer).toEqual({
     etcd_disk_wal_fsync_duration_seconds: { least: 12 * members, most: 40 * members },
   });
@@ -240,7 +248,7 @@ test.each([
   [total('prober_probe_total', 0.3), /derived/],
   [WEEK.replace('{', '{"warnings":["a store is down"],'), /incomplete/],
 ])('file %# is refused with the command that saves a good one', async (content, message) => {
-  await expect(askPrometheus({ prometheus: saved(content), system })).rejects.toMatchObject({
+  await expect(recommendFromPrometheus({ prometheus: saved(content), system })).rejects.toMatchObject({
     code: 'invalid-file',
     message: expect.stringMatching(message),
     fix: expect.stringContaining('curl'),
@@ -255,6 +263,6 @@ test.each([
   [{ system, targets: ['query_accuracy > 99%'] }, 'unsupported'],
 ])('%j is refused before anything is sent', async (request, code) => {
   const { host, requests } = await serve(() => WEEK);
-  await expect(askPrometheus({ prometheus: host, ...request })).rejects.toMatchObject({ code });
+  await expect(recommendFromPrometheus({ prometheus: host, ...request })).rejects.toMatchObject({ code });
   expect(requests).toEqual([]);
 });

@@ -1,10 +1,10 @@
 /** `flatline tune --prometheus`: evaluates a system's settings against its Prometheus metrics. */
 import { FlatlineError } from '../../../base/util/errors.ts';
-import type { PrometheusRequest } from '../../api/prometheus/index.ts';
+import type { PrometheusTuneRequest } from '../../api/prometheus/index.ts';
 import { exitCodeOf, publish, type TuneOutput } from './output.ts';
 
 export async function showPrometheus(
-  { files, ...request }: PrometheusRequest & { readonly files: readonly string[] },
+  { files, ...request }: PrometheusTuneRequest & { readonly files: readonly string[] },
   output: TuneOutput,
 ): Promise<void> {
   if (files.length > 1)
@@ -12,14 +12,14 @@ export async function showPrometheus(
       where: 'flag --settings',
       fix: `pass only one, such as --settings ${files[0]}`,
     });
-  const { askPrometheus } = await import('../../api/prometheus/index.ts');
-  const { TOKEN } = await import('../../api/prometheus/server.ts');
+  const { recommendFromPrometheus } = await import('../../api/prometheus/index.ts');
+  const { PROMETHEUS_TOKEN_VARIABLE } = await import('../../api/prometheus/server.ts');
   const { prometheusReport } = await import('../../../../reports/sections/prometheus.ts');
   const { terminal } = output;
-  const { result, system } = await askPrometheus({
+  const { result, system } = await recommendFromPrometheus({
     ...request,
     settings: files[0],
-    token: terminal.env[TOKEN],
+    token: terminal.env[PROMETHEUS_TOKEN_VARIABLE],
   });
   await publish(prometheusReport(result, system), ['json', 'html'], output);
   terminal.exitCode = exitCodeOf(result.decision, true);

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import type { Ms } from '../../../base/model.ts';
 import type { UnreadInputOptions } from '../../../base/unread.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
-import { oneLine } from '../../../base/util/escape.ts';
-import { takesFiles } from '../../../base/util/files.ts';
+import { escapeToSingleLine } from '../../../base/util/escape.ts';
+import { isWritableFolder } from '../../../base/util/files.ts';
 import { pluralize } from '../../../base/util/text.ts';
 import type { TuneOptions } from '../../api/tune.ts';
 import { refuseFlags, reportUnusedFlags } from '../modes.ts';
@@ -136,7 +136,7 @@ async function runAnalytic({ flags, given, terminal }: Invocation): Promise<void
   terminal.exitCode = await analytic(required(flags), terminal.print, (analysis) => {
     if (out === undefined) return;
     const path = saveJson(analysis, join(out, 'tune'));
-    if (!flags.quiet) terminal.log(oneLine(path));
+    if (!flags.quiet) terminal.log(escapeToSingleLine(path));
   });
 }
 
@@ -172,8 +172,8 @@ async function runTrace(session: Session): Promise<void> {
   const { settings: files = [], target, test, write } = flags;
   // A trace already reflects its own network, so this call only serves to reject --network.
   await regionsOf(flags.network, { recording: names[0], hasSystem: true });
-  const { isLog } = await import('../../api/system-log.ts');
-  const hasLogs = names.every(isLog);
+  const { isLogInput } = await import('../../api/system-log.ts');
+  const hasLogs = names.every(isLogInput);
   const system = hasLogs ? await selectSystemOfLogs(session) : flags.system;
   if (hasLogs && system !== undefined) return runLogs(session, system);
   if (system === undefined && files.length === 0) {
@@ -197,8 +197,8 @@ async function selectSystemOfLogs({ names, flags, signal, output }: Session): Pr
       fix: `pass only one, such as --settings ${files[0]}`,
     });
   if (flags.system !== undefined || flags.from || flags.detector) return flags.system;
-  const { systemOfLogs } = await import('../../api/system-log.ts');
-  const system = await systemOfLogs(names, files[0], signal);
+  const { inferSystemFromLogs } = await import('../../api/system-log.ts');
+  const system = await inferSystemFromLogs(names, files[0], signal);
   if (system !== undefined) output.log(`detected: --system ${system}`);
   return system;
 }
@@ -211,15 +211,15 @@ async function runLogs(session: Session, system: string): Promise<void> {
   const { names: logs, flags, given, terminal, options, reading, output, signal } = session;
   // Both possible modes refuse these flags, so the error can come before a long log is read.
   refuseFlags(TUNE_MODES.advice, given);
-  const { readLogs } = await import('../../api/system-log.ts');
-  const { temporaryFolder } = await import('../../api/temporary.ts');
+  const { analyzeSystemLogs } = await import('../../api/system-log.ts');
+  const { createTemporaryFolder } = await import('../../api/temporary.ts');
   const settings = flags.settings?.[0];
-  const out = join(takesFiles(output.folder) ? output.folder : temporaryFolder(), 'log.fltrace');
-  const { history, recording } = await readLogs({ logs, system, settings, reading, signal, out });
+  const out = join(isWritableFolder(output.folder) ? output.folder : createTemporaryFolder(), 'log.fltrace');
+  const { history, recording } = await analyzeSystemLogs({ logs, system, settings, reading, signal, out });
   reportUnusedFlags(recording ? TUNE_MODES.advice : TUNE_MODES.log, given, terminal);
   if (!recording) return showHistory(history, system, output);
   const { path, heard, senders } = recording;
-  output.log(`wrote ${oneLine(path)}: ${heard} heartbeats from ${pluralize(senders, 'sender')}`);
+  output.log(`wrote ${escapeToSingleLine(path)}: ${heard} heartbeats from ${pluralize(senders, 'sender')}`);
   const request = { ...options, trace: path, system: recording.system, settings, write: flags.write };
   await adviseOn({ ...request, targets: flags.target ?? [] }, output, history);
 }

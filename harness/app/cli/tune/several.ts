@@ -3,8 +3,8 @@
  * omitted, and for each file if `--settings` is repeated.
  */
 import { join } from 'node:path';
-import { EXIT, type Exit, FlatlineError } from '../../../base/util/errors.ts';
-import { version } from '../../../base/util/host.ts';
+import { EXIT_CODES, type ExitCode, FlatlineError } from '../../../base/util/errors.ts';
+import { flatlineVersion } from '../../../base/util/host.ts';
 import { Terminal } from '../terminal.ts';
 import type { TuneOutput } from './output.ts';
 
@@ -35,7 +35,7 @@ export async function forEachSystem(
     return answer({ system: only.names[0]!, settings: only.settings }, output);
   const { terminal, json, log } = output;
   const results: unknown[] = [];
-  const exits: Exit[] = [];
+  const exits: ExitCode[] = [];
   const folders = new Set<string>();
   for (const { settings, names } of matches) {
     const printed: string[] = [];
@@ -64,14 +64,14 @@ export async function forEachSystem(
     terminal.print(
       JSON.stringify({
         schema: SYSTEMS_SCHEMA,
-        flatline: version(),
+        flatline: flatlineVersion(),
         settings: files.join(', '),
         systems: results,
       }),
     );
   else if (system === undefined)
     log(`\nto select one system: --system ${[...new Set(matches.map(({ names }) => names[0]))].join(', ')}`);
-  terminal.exitCode = exits.reduce((worst, exit) => (exit > worst ? exit : worst), EXIT.ok);
+  terminal.exitCode = exits.reduce((worst, exit) => (exit > worst ? exit : worst), EXIT_CODES.ok);
 }
 
 function ambiguousSystemError(names: readonly string[], where: string): FlatlineError {

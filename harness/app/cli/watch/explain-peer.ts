@@ -5,7 +5,7 @@
 import { setPriority } from 'node:os';
 import { execa } from 'execa';
 import type { NodeId } from '../../../base/model.ts';
-import { shellQuoted } from '../../../base/util/escape.ts';
+import { quoteShellArgument } from '../../../base/util/escape.ts';
 
 /** The nice value of the child process: the lowest scheduling priority. */
 const LOWEST_PRIORITY = 19;
@@ -20,5 +20,5 @@ export async function explainPeer(folder: string, peer: NodeId): Promise<string>
   const child = execa(process.execPath, command, { reject: false, stdin: 'ignore' });
   if (child.pid !== undefined) setPriority(child.pid, LOWEST_PRIORITY);
   const { exitCode, stdout, stderr } = await child;
-  return `$ flatline ${args.map(shellQuoted).join(' ')}\n\n${exitCode === 0 ? stdout : stderr}`;
+  return `$ flatline ${args.map(quoteShellArgument).join(' ')}\n\n${exitCode === 0 ? stdout : stderr}`;
 }

@@ -6,7 +6,7 @@
 import { Command, Option } from '@commander-js/extra-typings';
 import { settingsBasis } from '../../../../reports/sections/settings-file.ts';
 import { eventLine, stillSuspected } from '../../../../reports/watch/words.ts';
-import { oneLine } from '../../../base/util/escape.ts';
+import { escapeToSingleLine } from '../../../base/util/escape.ts';
 import { DAY } from '../../../base/util/units.ts';
 import { settingsNotices } from '../../../catalogue/systems/settings/notices.ts';
 import { deleteOldEvents, eventAsJson } from '../../../judge/watch/events.ts';
@@ -22,7 +22,7 @@ import { LiveClock } from '../../../trace/record/clock.ts';
 import { follow, followInput } from '../../../trace/record/follow.ts';
 import { hearHeartbeats } from '../../../trace/record/hear.ts';
 import { listen, type OnHeartbeat } from '../../../trace/record/receiver.ts';
-import { settingInUse } from '../../api/setting-in-use.ts';
+import { resolveCurrentConfiguration } from '../../api/setting-in-use.ts';
 import { duration, IGNORE_UNREAD, refuseTogether, size, USE_DEFAULTS } from '../options.ts';
 import { interruptible, type Terminal } from '../terminal.ts';
 import { PORT, peersOption, port } from '../trace/record.ts';
@@ -119,7 +119,7 @@ export function watchCommand(terminal: Terminal) {
         await watchRecordings(files, { ...flags, json }, terminal);
         return;
       }
-      const inUse = await settingInUse(flags);
+      const inUse = await resolveCurrentConfiguration(flags);
       const { interval, system, settingsFile } = inUse;
       for (const line of settingsNotices(settingsFile)) terminal.log(line);
       if (system)
@@ -195,7 +195,7 @@ export function watchCommand(terminal: Terminal) {
                 for (const name of watch.peers.keys()) if (!allowed.hasName(name)) watch.forget(name, now());
               if (screen) screen.open(session, now, places);
               else {
-                output.log(oneLine(`watching ${places.join(' and ')}, recording to ${out}`));
+                output.log(escapeToSingleLine(`watching ${places.join(' and ')}, recording to ${out}`));
                 for (const { name, isSuspected, lastDate } of watch.peers.values())
                   if (isSuspected) output.log(stillSuspected(name, lastDate));
               }

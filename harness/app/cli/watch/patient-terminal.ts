@@ -3,7 +3,7 @@
  * until there is space, and no partial line is left in the file.
  */
 import { fstatSync, ftruncateSync, writeSync } from 'node:fs';
-import { diskFull } from '../../../base/util/errors.ts';
+import { asDiskFullError } from '../../../base/util/errors.ts';
 import { type Output, Terminal } from '../terminal.ts';
 
 /** The maximum length of the queue. Lines that arrive while the queue is full are dropped. */
@@ -33,7 +33,7 @@ class QueuedFileWriter implements Output {
         this.#writtenBytes = 0;
       }
     } catch (error) {
-      if (!diskFull(error)) throw error;
+      if (!asDiskFullError(error)) throw error;
     }
   }
 

@@ -8,7 +8,7 @@ import { EventHistory } from '../../../../reports/watch/history.ts';
 import { peerName } from '../../../../reports/watch/peer-name.ts';
 import { type PeerState, type Snapshot, snapshotOf } from '../../../../reports/watch/snapshot.ts';
 import { clock, eventLine } from '../../../../reports/watch/words.ts';
-import { oneLine } from '../../../base/util/escape.ts';
+import { escapeToSingleLine } from '../../../base/util/escape.ts';
 import { formatDurationTwoUnits } from '../../../base/util/format-time.ts';
 import { pluralize } from '../../../base/util/text.ts';
 import { WEEK } from '../../../base/util/units.ts';
@@ -16,7 +16,11 @@ import { settingsNotices } from '../../../catalogue/systems/settings/notices.ts'
 import { eventAsJson, readEvents } from '../../../judge/watch/events.ts';
 import type { WatchEvent } from '../../../judge/watch/peer.ts';
 import { aboutRecording, WatchedRecording } from '../../../judge/watch/watched-recording.ts';
-import { type SettingFlags, settingInUse, settingOfRecording } from '../../api/setting-in-use.ts';
+import {
+  type CurrentConfigurationFlags,
+  resolveCurrentConfiguration,
+  withRecordedConfiguration,
+} from '../../api/setting-in-use.ts';
 import { interruptible, type Terminal } from '../terminal.ts';
 import { explainPeer } from './explain-peer.ts';
 import { hasScreen, View } from './view.ts';
@@ -25,10 +29,12 @@ const POLL_INTERVAL_MS = 500;
 
 export async function watchRecordings(
   folders: readonly string[],
-  { json, ...flags }: SettingFlags & { readonly json: true | undefined },
+  { json, ...flags }: CurrentConfigurationFlags & { readonly json: true | undefined },
   terminal: Terminal,
 ): Promise<void> {
-  const setup = await settingInUse(settingOfRecording(flags, aboutRecording(folders[0]!)));
+  const setup = await resolveCurrentConfiguration(
+    withRecordedConfiguration(flags, aboutRecording(folders[0]!)),
+  );
   for (const line of settingsNotices(setup.settingsFile)) terminal.log(line);
   const started = Date.now();
   const names = observerNames(folders);
@@ -46,7 +52,7 @@ export async function watchRecordings(
     new Promise((end) => stop.addEventListener('abort', () => end()));
 
   if (json || !hasScreen(terminal)) {
-    terminal.log(oneLine(`watching the traces in ${folders.join(' and ')}`));
+    terminal.log(escapeToSingleLine(`watching the traces in ${folders.join(' and ')}`));
     const printEvents = (events: typeof first): void => {
       for (const { where, event } of events) {
         const named = { ...event, peer: peerName({ name: event.peer, where }) };

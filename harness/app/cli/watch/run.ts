@@ -4,14 +4,17 @@
  */
 import type { PeerState } from '../../../../reports/watch/snapshot.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
-import { shellQuoted } from '../../../base/util/escape.ts';
-import type { Selected } from '../../config/select.ts';
+import { quoteShellArgument } from '../../../base/util/escape.ts';
+import type { SelectedRunPlan } from '../../config/select.ts';
 import { type ProgressDisplay, showProgress } from '../progress.ts';
 import { Terminal } from '../terminal.ts';
 import { hasScreen, View } from './view.ts';
 import { WatchedRun } from './watched-run.ts';
 
-export async function watchedProgress(selected: Selected, terminal: Terminal): Promise<ProgressDisplay> {
+export async function watchedProgress(
+  selected: SelectedRunPlan,
+  terminal: Terminal,
+): Promise<ProgressDisplay> {
   const run = await WatchedRun.of(selected.scenarios);
   if (run.isEmpty)
     throw new FlatlineError(
@@ -36,7 +39,7 @@ export async function watchedProgress(selected: Selected, terminal: Terminal): P
     terminal.stderr.write(heldOutput.splice(0).join(''));
   };
   const explain = async ({ name }: PeerState): Promise<string> =>
-    `After the run, explain this peer's last incident with:\n  flatline explain latest --peer ${shellQuoted(name)}`;
+    `After the run, explain this peer's last incident with:\n  flatline explain latest --peer ${quoteShellArgument(name)}`;
   let isWanted = true;
   const leave = (): void => {
     isWanted = false;

@@ -3,7 +3,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Ms } from '../../../base/model.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
-import { isLocal } from '../../../base/util/host.ts';
+import { isLoopbackHost } from '../../../base/util/host.ts';
 import type { WatchSession } from '../../../judge/watch/session.ts';
 import type { WatchListener } from '../../../judge/watch/watch.ts';
 import { formatAddress, listenError } from '../../../trace/record/receiver.ts';
@@ -38,7 +38,7 @@ export async function metricsFor(
         metrics.updateSessionMetrics(session);
         return metrics.text(session.watch, now());
       };
-      server = createMetricsServer(text, isLocal(host));
+      server = createMetricsServer(text, isLoopbackHost(host));
       return listen(server, host, port);
     },
     close: () => {
@@ -56,7 +56,7 @@ function createMetricsServer(text: () => Promise<string>, isLocalOnly: boolean):
   return createServer((request, response) => {
     response.setHeader('Content-Type', 'text/plain; version=0.0.4; charset=utf-8');
     // Checking the Host header prevents DNS rebinding, by which another site could read the names of peers.
-    if (isLocalOnly && !isLocal(request.headers.host))
+    if (isLocalOnly && !isLoopbackHost(request.headers.host))
       response.writeHead(403).end('use http://127.0.0.1, or allow remote access with --metrics-host\n');
     else if (request.url?.split('?')[0] !== '/metrics') response.writeHead(404).end('see /metrics\n');
     else

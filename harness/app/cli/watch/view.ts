@@ -9,7 +9,7 @@ import { chosen, keyOf, START } from '../../../../reports/watch/choices.ts';
 import type { Line } from '../../../../reports/watch/line.ts';
 import { type DrawnScreen, frame } from '../../../../reports/watch/screen.ts';
 import type { PeerState, Snapshot } from '../../../../reports/watch/snapshot.ts';
-import { messageOf } from '../../../base/util/errors.ts';
+import { getErrorMessage } from '../../../base/util/errors.ts';
 import type { Terminal } from '../terminal.ts';
 import { type Key, press } from './keys.ts';
 import { openKeyboard, Screen } from './screen.ts';
@@ -154,7 +154,7 @@ export class View {
     this.#explanation = undefined;
     if (!peer || !this.#source.explain) return;
     this.#explanation = 'Reading the trace …';
-    const text = await this.#source.explain(peer).catch(messageOf);
+    const text = await this.#source.explain(peer).catch(getErrorMessage);
     if (this.#choices.selected !== selected) return;
     this.#explanation = text;
     this.draw();

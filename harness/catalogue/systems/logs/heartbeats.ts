@@ -3,7 +3,7 @@
  */
 import type { Ms } from '../../../base/model.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
-import { shellQuoted } from '../../../base/util/escape.ts';
+import { quoteShellArgument } from '../../../base/util/escape.ts';
 import { HOUR, MINUTE } from '../../../base/util/units.ts';
 import type { ImportFormat } from '../../../trace/import/define.ts';
 import type { Conversion, Rows } from '../../../trace/import/rows.ts';
@@ -126,7 +126,7 @@ export const heartbeatLogs: Readonly<Record<string, ImportFormat>> = Object.from
             if (job.interval === undefined && !heartbeats.areComplete)
               throw new FlatlineError('not-enough-data', 'this log does not record individual heartbeats', {
                 where: job.log.file,
-                fix: `analyze its suspicions instead: flatline tune ${shellQuoted(job.log.file)} --system ${name}`,
+                fix: `analyze its suspicions instead: flatline tune ${quoteShellArgument(job.log.file)} --system ${name}`,
               });
             return conversionOf(system, nominalInterval(job), epoch);
           },

@@ -5,7 +5,7 @@ import type { Ms } from '../../../base/model.ts';
 import { sum } from '../../../base/stats/arrays.ts';
 import { rejectOrWarnUnparsedLines } from '../../../base/unread.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
-import { shellQuoted } from '../../../base/util/escape.ts';
+import { quoteShellArgument } from '../../../base/util/escape.ts';
 import { withRecords } from '../../../trace/import/json-records.ts';
 import { eachLine, type Fields, type Log } from '../../../trace/import/lines.ts';
 import { LogClock, SLACK } from '../../../trace/import/log-clock.ts';
@@ -209,7 +209,7 @@ async function sortLogsByStart(logs: AsyncIterable<Log>): Promise<Log[]> {
 function newestFirstError({ file }: Log): FlatlineError {
   return new FlatlineError('invalid-file', 'this log is in reverse order (newest first)', {
     where: file,
-    fix: `reverse it: tac ${shellQuoted(file)} > in-order.log`,
+    fix: `reverse it: tac ${quoteShellArgument(file)} > in-order.log`,
   });
 }
 

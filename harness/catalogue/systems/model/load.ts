@@ -1,9 +1,13 @@
 /** Loads a system: a built-in system by its name, or a custom system by the path of its file. */
 import { basename, extname, resolve } from 'node:path';
 import { detectors } from '../../../../detectors/index.ts';
-import { FlatlineError, messageOf } from '../../../base/util/errors.ts';
-import { importModule, importNamed, type UnusableFile } from '../../../base/util/modules.ts';
-import { explain, type Problem, pathName } from '../../../base/util/problems.ts';
+import { FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
+import {
+  importUserDefinition,
+  importUserModule,
+  type ModuleLoadFailure,
+} from '../../../base/util/modules.ts';
+import { explainSchemaIssues, formatKeyPath, type ValidationProblem } from '../../../base/util/problems.ts';
 import { didYouMean } from '../../../base/util/suggest.ts';
 import { systems } from '../index.ts';
 import { firstProcesses, sourcesOf } from '../run/shared/processes.ts';
@@ -41,7 +45,7 @@ export async function loadSystem(name: string, folder: string): Promise<NamedSys
  * Loads a system like `loadSystem`, but returns the problem instead of throwing, so callers can report
  * several at once.
  */
-export async function findSystem(name: string, folder: string): Promise<NamedSystem | UnusableFile> {
+export async function findSystem(name: string, folder: string): Promise<NamedSystem | ModuleLoadFailure> {
   if (Object.hasOwn(systems, name)) return { name, system: systems[name]! };
   const isName = !/[./\\]/.test(name) || Object.hasOwn(systems, name.split(':')[0]!);
   if (isName) {
@@ -53,12 +57,12 @@ export async function findSystem(name: string, folder: string): Promise<NamedSys
     return { message: `${message} (${fix})`, error: { code: 'unknown-name', message, fix } };
   }
   const file = resolve(folder, name);
-  const imported = await importNamed(name, file, {
+  const imported = await importUserDefinition(name, file, {
     kind: 'system',
     helper: 'defineSystem',
     isValid: isSystem,
     load: async (path) => {
-      const { default: system } = await importModule(path);
+      const { default: system } = await importUserModule(path);
       if (isSystem(system as System)) assertValidSystem(system as System);
       return system;
     },
@@ -93,7 +97,9 @@ function assertValidSystem(system: System): void {
   }
   const invalidParam = modelProblem(model);
   if (invalidParam)
-    throw new TypeError(`model() returns an invalid ${pathName(invalidParam.path)}: ${invalidParam.message}`);
+    throw new TypeError(
+      `model() returns an invalid ${formatKeyPath(invalidParam.path)}: ${invalidParam.message}`,
+    );
   const problem = system.problem?.(defaultsOf(system));
   if (problem !== undefined) throw new TypeError(`problem() rejects the defaults: ${problem}`);
 }
@@ -128,7 +134,7 @@ function listDetectors({ use, with: params, holder }: Model): Pick<Model, 'use' 
  * Returns the first problem with a model's heartbeat interval or detector parameters, or undefined if they
  * are valid.
  */
-export function modelProblem(model: Model): Problem | undefined {
+export function modelProblem(model: Model): ValidationProblem | undefined {
   const { interval } = model;
   if (!(interval > 0 && Number.isFinite(interval)))
     return { path: ['interval'], message: `must be greater than 0, not ${interval}` };
@@ -138,7 +144,7 @@ export function modelProblem(model: Model): Problem | undefined {
       const { params: schema } = definitionOf(model);
       const written = writtenParams(model);
       const parsed = schema.safeParse(written);
-      return parsed.success ? [] : explain(parsed.error.issues, schema, written);
+      return parsed.success ? [] : explainSchemaIssues(parsed.error.issues, schema, written);
     })
     .map((problem) => ({ ...problem, path: ['with', ...problem.path] }))[0];
 }
@@ -147,6 +153,6 @@ function buildDefaultModel(system: System): Model {
   try {
     return system.model(defaultsOf(system));
   } catch (error) {
-    throw new TypeError(`model() fails with the defaults: ${messageOf(error)}`);
+    throw new TypeError(`model() fails with the defaults: ${getErrorMessage(error)}`);
   }
 }

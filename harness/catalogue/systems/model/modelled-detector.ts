@@ -7,7 +7,7 @@ import { detectorWrappers } from '../../../../detectors/wrappers/index.ts';
 import { type DetectorDefinition, withWrapperParams } from '../../../base/detector.ts';
 import type { Ms } from '../../../base/model.ts';
 import { formatDurationExactInMs } from '../../../base/util/format-time.ts';
-import { asWritten, durationsOf } from '../../../base/util/params.ts';
+import { listDurationParams, toScenarioParamSyntax } from '../../../base/util/params.ts';
 import { parseDuration } from '../../../base/util/units.ts';
 import { defaultsOf, type ModelledDetector, type System, type Values } from './define.ts';
 
@@ -17,7 +17,7 @@ export function definitionOf({ use }: ModelledDetector): DetectorDefinition {
 
 /** Returns the detector's parameters as a scenario writes them, where durations have a unit. */
 export function writtenParams(model: ModelledDetector): Record<string, unknown> {
-  return asWritten(definitionOf(model).params, model.with);
+  return toScenarioParamSyntax(definitionOf(model).params, model.with);
 }
 
 /** Returns the detector's parameters after validation, in the form that its `create` function takes. */
@@ -42,7 +42,7 @@ export function checkPeriodOf(model: ModelledDetector): Ms {
  * durations.
  */
 export function scaledParams(model: ModelledDetector, factor: number): Record<string, unknown> {
-  const durations = durationsOf(definitionOf(model).params);
+  const durations = listDurationParams(definitionOf(model).params);
   return Object.fromEntries(
     Object.entries(model.with).map(([name, value]) => {
       if (typeof value === 'string') return [name, scaleDurationsInText(value, factor)];

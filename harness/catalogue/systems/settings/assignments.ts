@@ -1,5 +1,5 @@
 /** Finds where a program assigns its variables. Supports Go, Java, JavaScript, TypeScript, Python and C#. */
-import { escapePattern } from '../../../base/util/escape.ts';
+import { escapeRegExp } from '../../../base/util/escape.ts';
 import { blank, type TextRange } from './entry.ts';
 
 /** A place in the source code that can give a variable a value. */
@@ -89,7 +89,7 @@ export function bindingsOf(code: string, name: string): Binding[] {
  * object.
  */
 export function occurrencesOf(name: string): RegExp {
-  return new RegExp(String.raw`(?<![\w$.])(?:this\.|self\.)?${escapePattern(name)}(?![\w$])`, 'g');
+  return new RegExp(String.raw`(?<![\w$.])(?:this\.|self\.)?${escapeRegExp(name)}(?![\w$])`, 'g');
 }
 
 function isArgument(before: string, after: string, next: string | undefined): boolean {

@@ -3,7 +3,7 @@
  * services, profiles or Sentinel masters.
  */
 import { FlatlineError } from '../../../base/util/errors.ts';
-import { shellQuoted } from '../../../base/util/escape.ts';
+import { quoteShellArgument } from '../../../base/util/escape.ts';
 import { didYouMean } from '../../../base/util/suggest.ts';
 import type { System } from '../model/define.ts';
 import type { FoundEntry } from './entries.ts';
@@ -229,7 +229,7 @@ function conflictingValuesError(
   idle: readonly Group[],
 ): FlatlineError {
   const groups = [...rivals, ...idle];
-  const files = buildChoiceLabels(groups).map((label) => shellQuoted(`${path}:${label}`));
+  const files = buildChoiceLabels(groups).map((label) => quoteShellArgument(`${path}:${label}`));
   const width = Math.max(...files.map((file) => file.length));
   const lines = groups.slice(0, MAX_LISTED_CHOICES).map(({ matches }, i) => {
     const values = matches.map(

@@ -1,7 +1,7 @@
 /** Reads the file that the user passes to `--settings`. */
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join } from 'node:path';
-import { readText } from '../../../base/util/files.ts';
+import { readTextFile } from '../../../base/util/files.ts';
 import type { SettingsSource } from './find.ts';
 import { MAX_SETTINGS_BYTES, type ReadBeside } from './include.ts';
 
@@ -10,8 +10,8 @@ const SIZE_LIMIT = {
   fix: 'pass a smaller file that contains only the relevant settings',
 };
 
-export function readSettingsFile(path: string, kind = 'settings file'): ReturnType<typeof readText> {
-  return readText(path, kind, SIZE_LIMIT);
+export function readSettingsFile(path: string, kind = 'settings file'): ReturnType<typeof readTextFile> {
+  return readTextFile(path, kind, SIZE_LIMIT);
 }
 
 /**

@@ -2,7 +2,7 @@
  * The fallback for text that no parser understands, such as source code: searches for setting names and takes
  * the value that follows each.
  */
-import { escapePattern } from '../../../base/util/escape.ts';
+import { escapeRegExp } from '../../../base/util/escape.ts';
 import { withoutComments } from './comments.ts';
 import type { Entries, FoundEntry } from './entries.ts';
 import { unquoted } from './entry.ts';
@@ -18,7 +18,7 @@ export function mentionsOf(
   parsed: Entries,
 ): FoundEntry[] {
   if (names.length === 0) return [];
-  const parts = names.map((words) => words.map(escapePattern).join('[^a-z\\d\\n]{0,3}'));
+  const parts = names.map((words) => words.map(escapeRegExp).join('[^a-z\\d\\n]{0,3}'));
   const pattern = `(?:${parts.join('|')})(?:[._-]?(?:${Object.keys(UNIT_WORDS).join('|')}))?(?![a-z\\d])`;
   const plain = withoutComments(text);
   const parsedKeyEnds = new Set(parsed.entries.filter(hasPlainName).map(({ key }) => key.to));

@@ -3,7 +3,7 @@
  * instead of a result for the defaults.
  */
 import { basename } from 'node:path';
-import { shellQuoted } from '../../../base/util/escape.ts';
+import { quoteShellArgument } from '../../../base/util/escape.ts';
 import type { System } from '../model/define.ts';
 import type { FoundEntry } from './entries.ts';
 import { nameOfSystem, wordsOf } from './match.ts';
@@ -27,7 +27,7 @@ export function otherThan(
     return {
       why: 'this is a log, not a settings file',
       ...(system.log && {
-        fix: `pass it without --settings: flatline tune ${shellQuoted(path)} --system ${name}`,
+        fix: `pass it without --settings: flatline tune ${quoteShellArgument(path)} --system ${name}`,
       }),
     };
   const why = `this file has no settings for ${system.title}`;

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execaNode } from 'execa';
-import { round } from '../../../base/util/units.ts';
+import { formatThreeDigits } from '../../../base/util/units.ts';
 import { print, printHead } from '../print.ts';
 import { JOBS, type Job } from './jobs.ts';
 
@@ -71,10 +71,10 @@ async function measureGrowth(job: Job): Promise<string[]> {
   return [
     name.padEnd(16),
     `${baseSize} → ${tenfoldSize} ${of}`.padEnd(34),
-    `${round(baseUsage.seconds)} → ${round(tenfoldUsage.seconds)} s`.padEnd(15),
-    (isMeasurable ? `× ${round(factor)}` : 'hardly').padEnd(8),
-    `${round(baseUsage.megabytes)} → ${round(tenfoldUsage.megabytes)} MB`.padEnd(16),
-    `× ${round(tenfoldUsage.megabytes / baseUsage.megabytes)}`.padEnd(7),
+    `${formatThreeDigits(baseUsage.seconds)} → ${formatThreeDigits(tenfoldUsage.seconds)} s`.padEnd(15),
+    (isMeasurable ? `× ${formatThreeDigits(factor)}` : 'hardly').padEnd(8),
+    `${formatThreeDigits(baseUsage.megabytes)} → ${formatThreeDigits(tenfoldUsage.megabytes)} MB`.padEnd(16),
+    `× ${formatThreeDigits(tenfoldUsage.megabytes / baseUsage.megabytes)}`.padEnd(7),
     isMeasurable && (factor < 0 || factor > MAX_GROWTH_FACTOR) ? 'time grows faster than the work' : '',
   ];
 }

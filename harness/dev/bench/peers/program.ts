@@ -6,7 +6,7 @@ import { hash } from 'node:crypto';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ExecaError, execa } from 'execa';
-import { cacheFolder } from '../../../base/util/host.ts';
+import { userCacheFolder } from '../../../base/util/host.ts';
 
 export interface Program {
   readonly name: string;
@@ -31,7 +31,7 @@ export interface Skipped {
  */
 export async function built(program: Program): Promise<((...args: string[]) => Promise<number>) | Skipped> {
   const { name, files, build, run } = program;
-  const folder = cacheFolder(`peer-${name}-${hash('sha256', JSON.stringify(program)).slice(0, 12)}`);
+  const folder = userCacheFolder(`peer-${name}-${hash('sha256', JSON.stringify(program)).slice(0, 12)}`);
   const builtMarker = join(folder, 'built');
   if (!existsSync(builtMarker)) {
     rmSync(folder, { recursive: true, force: true });

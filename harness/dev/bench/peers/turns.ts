@@ -2,7 +2,7 @@
  * Compares throughput fairly on a busy machine: the implementations take turns, and the best turn of each
  * counts.
  */
-import { round } from '../../../base/util/units.ts';
+import { formatThreeDigits } from '../../../base/util/units.ts';
 import { print } from '../print.ts';
 import type { Skipped } from './program.ts';
 
@@ -45,8 +45,8 @@ export async function compareInTurns(
   for (const [i, { name, rate }] of contenders.entries()) {
     const cells = [name.padEnd(64)];
     if (typeof rate === 'function') {
-      cells.push(`${round(best[i]! / 1e6)} M ${unit}/s`.padEnd(22));
-      if (i > 0) cells.push(`flatline is ${round(best[0]! / best[i]!)} × as fast`);
+      cells.push(`${formatThreeDigits(best[i]! / 1e6)} M ${unit}/s`.padEnd(22));
+      if (i > 0) cells.push(`flatline is ${formatThreeDigits(best[0]! / best[i]!)} × as fast`);
     } else cells.push(`skipped: ${rate.skipped}`);
     print(cells.join('   ').trimEnd());
   }

@@ -5,7 +5,7 @@
 import { toMarkdown } from '../../../../reports/markdown.ts';
 import { answerReport } from '../../../../reports/sections/first-answer.ts';
 import { valueText } from '../../../../reports/sections/options.ts';
-import { escapeMarkdown, shellQuoted } from '../../../base/util/escape.ts';
+import { escapeMarkdown, quoteShellArgument } from '../../../base/util/escape.ts';
 import { formatDurationCoarse } from '../../../base/util/format-time.ts';
 import { tunable } from '../../../catalogue/systems/model/suggested-values.ts';
 import { readProducts } from '../../failovers/data.ts';
@@ -73,7 +73,7 @@ function renderSystemPage(wait: SystemWait, compared: readonly SystemWait[]): st
     '',
   );
   const lead = report.title.replace(`${system.title}: `, 'With default settings, ');
-  const command = `npx flatline tune --system ${shellQuoted(answer.system)}`;
+  const command = `npx flatline tune --system ${quoteShellArgument(answer.system)}`;
   return [
     `# ${escapeMarkdown(system.title)}: default timeouts`,
     escapeMarkdown(lead).replace(/(\d) (?=m?s\b|minutes|hours)/g, '$1\u00a0'),
@@ -87,9 +87,11 @@ function renderSystemPage(wait: SystemWait, compared: readonly SystemWait[]): st
     markdown.replace(' (current)', ' (default)'),
     '## Evaluate your own settings',
     renderSettingsTable(wait),
-    ['```sh', `${command}${system.file ? ` --settings ${shellQuoted(system.file.name)}` : ''}`, '```'].join(
-      '\n',
-    ),
+    [
+      '```sh',
+      `${command}${system.file ? ` --settings ${quoteShellArgument(system.file.name)}` : ''}`,
+      '```',
+    ].join('\n'),
     '[Install flatline](../guides/install.html) to run this command. With a log or a trace, `tune` also [evaluates the settings on your own network](../guides/timeout.html).',
     ...renderMeasuredDowntime(answer.system),
     `These are the defaults of ${escapeMarkdown([system.version, system.source].filter(Boolean).join(', '))}. [All systems](index.html)`,

@@ -3,7 +3,7 @@
  * writes docs/evidence/patterns.md. With another seed, as in `npm run validate-patterns -- 7`, the script
  * only prints. It exits with 1 if a measured value disagrees with its expected value.
  */
-import { EXIT } from '../../../base/util/errors.ts';
+import { EXIT_CODES } from '../../../base/util/errors.ts';
 import { DEFAULT_SEED, log, publish } from '../../scripts.ts';
 import { experiments } from './experiments.ts';
 import { lifeguard } from './lifeguard.ts';
@@ -20,4 +20,4 @@ for (const { title, run } of experiments) {
 log('Lifeguard');
 const page = pageOf(results, await lifeguard(options), seed);
 publish(page, seed === DEFAULT_SEED ? 'evidence/patterns.md' : undefined);
-process.exitCode = results.flat().every(agrees) ? EXIT.ok : EXIT.failed;
+process.exitCode = results.flat().every(agrees) ? EXIT_CODES.ok : EXIT_CODES.failed;

@@ -5,9 +5,9 @@ import * as z from 'zod';
 import { detectors } from '../../../../detectors/index.ts';
 import type { DetectorDefinition } from '../../../base/detector.ts';
 import type { Candidate } from '../../../base/model.ts';
-import { FlatlineError, messageOf } from '../../../base/util/errors.ts';
-import { machine, version } from '../../../base/util/host.ts';
-import { problemLines } from '../../../base/util/text.ts';
+import { FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
+import { flatlineVersion, getMachineInfo } from '../../../base/util/host.ts';
+import { formatProblemList } from '../../../base/util/text.ts';
 import { isProgram } from '../kinds.ts';
 import { type CandidateSpec, expandLineup, SYSTEM } from '../lineups.ts';
 import { loadDetector } from '../load.ts';
@@ -38,8 +38,8 @@ export async function runBenchmark(
   }
   return {
     schema: BENCH_SCHEMA,
-    flatline: version(),
-    machine: machine(),
+    flatline: flatlineVersion(),
+    machine: getMachineInfo(),
     seed,
     beats: BEATS,
     time,
@@ -62,7 +62,7 @@ async function measureInThread(job: Measurement): Promise<BenchFigures> {
   } catch (error) {
     const file = job.candidate?.file;
     if (file === undefined) throw error;
-    const message = `${job.candidate!.label} could not be measured: ${messageOf(error)}`;
+    const message = `${job.candidate!.label} could not be measured: ${getErrorMessage(error)}`;
     throw new FlatlineError('detector-failed', message, { where: file });
   } finally {
     await thread.terminate();
@@ -92,7 +92,7 @@ export async function benchCandidates(
     const { candidates, problems } = await resolveCandidates([spec], INTERVAL, folder);
     if (problems.length > 0) {
       rejectBrokenFiles(problems, 'flag --detector');
-      throw new FlatlineError('invalid-value', problemLines(problems.map(({ message }) => message)), {
+      throw new FlatlineError('invalid-value', formatProblemList(problems.map(({ message }) => message)), {
         where: 'flag --detector',
       });
     }

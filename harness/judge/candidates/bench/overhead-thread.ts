@@ -10,8 +10,8 @@ import type { Ms } from '../../../base/model.ts';
 import { findMax, findMin, median } from '../../../base/stats/arrays.ts';
 import type { Estimate } from '../../../base/stats/intervals.ts';
 import { Rng } from '../../../base/stats/random.ts';
-import { messageOf } from '../../../base/util/errors.ts';
-import { importCopy } from '../../../base/util/modules.ts';
+import { getErrorMessage } from '../../../base/util/errors.ts';
+import { importSeparateInstance } from '../../../base/util/modules.ts';
 import { loadDetector } from '../load.ts';
 import { cpuTime } from './cpu-time.ts';
 import type * as loops from './hear.ts';
@@ -57,7 +57,7 @@ export default async function work(request: StateQuestion): Promise<DetectorCost
       memoryPerPeer: await measureMemoryPerPeer(definition, request, cpuPerHeartbeat.value),
     };
   } catch (error) {
-    return { notMeasured: `the detector threw an error while it was measured: ${messageOf(error)}` };
+    return { notMeasured: `the detector threw an error while it was measured: ${getErrorMessage(error)}` };
   }
 }
 
@@ -72,7 +72,7 @@ async function measureTimePerHeartbeat(
   // Each detector gets a copy of the loop. A shared loop would become megamorphic and slow down all but the
   // first.
   const name = candidate.file ?? candidate.detector;
-  const { feedHeartbeats, createHeartbeatFeeder } = await importCopy<typeof loops>(
+  const { feedHeartbeats, createHeartbeatFeeder } = await importSeparateInstance<typeof loops>(
     './hear',
     import.meta.url,
     name,
@@ -124,7 +124,11 @@ function chooseBatchSize(nsPerHeartbeat: number | undefined): number {
  */
 async function withOwnCallSites(detector: Detector, name: string): Promise<Detector> {
   if (!(detector instanceof FamilyDetector)) return detector;
-  const copy = await importCopy<typeof detectorModule>('../../../base/detector', import.meta.url, name);
+  const copy = await importSeparateInstance<typeof detectorModule>(
+    '../../../base/detector',
+    import.meta.url,
+    name,
+  );
   return new copy.FamilyDetector(detector.state, detector.margin);
 }
 

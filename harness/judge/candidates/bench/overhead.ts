@@ -6,7 +6,7 @@ import { extname } from 'node:path';
 import { Piscina } from 'piscina';
 import type { DetectorOverhead, MeasuredOverhead } from '../../../base/measured.ts';
 import type { Candidate, Ms } from '../../../base/model.ts';
-import { messageOf } from '../../../base/util/errors.ts';
+import { getErrorMessage } from '../../../base/util/errors.ts';
 import { isObject, isProgram } from '../kinds.ts';
 import { loadDetector } from '../load.ts';
 import { cpuTime } from './cpu-time.ts';
@@ -131,7 +131,7 @@ class DetectorMeter {
       if (this.#stop.aborted) return { notMeasured: INTERRUPTED };
       const notMeasured = timeout.aborted
         ? `the measurement did not finish within ${this.#limits.timeout / 1000} s; use flatline bench`
-        : `the measurement failed: ${messageOf(error)}`;
+        : `the measurement failed: ${getErrorMessage(error)}`;
       this.#failures.set(source, notMeasured);
       return { notMeasured };
     }

@@ -1,6 +1,6 @@
 /** The result of `flatline bench`, as plain JSON. */
 import type { Ms } from '../../../base/model.ts';
-import type { Machine } from '../../../base/util/host.ts';
+import type { MachineInfo } from '../../../base/util/host.ts';
 
 export const BENCH_SCHEMA = 'flatline-bench/1';
 
@@ -53,7 +53,7 @@ export interface BenchRow extends BenchFigures {
 export interface BenchResult {
   readonly schema: typeof BENCH_SCHEMA;
   readonly flatline: string;
-  readonly machine: Machine;
+  readonly machine: MachineInfo;
   readonly seed: number;
   readonly beats: string;
   /** The requested duration of each timing task. */

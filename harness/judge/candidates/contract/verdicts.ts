@@ -2,7 +2,7 @@
  * Runs the contract's clauses and summarizes the results, for `flatline detectors check` and the site's
  * exercises.
  */
-import { messageOf } from '../../../base/util/errors.ts';
+import { getErrorMessage } from '../../../base/util/errors.ts';
 import { BrokenClause } from './clause.ts';
 
 export interface ClauseVerdict {
@@ -16,7 +16,7 @@ export function verdictOn({ sentence, check }: { sentence: string; check: () => 
     return { sentence };
   } catch (error) {
     if (error instanceof BrokenClause) return { sentence, broken: { what: error.what, fix: error.fix } };
-    return { sentence, broken: { what: `throws an error: ${messageOf(error)}` } };
+    return { sentence, broken: { what: `throws an error: ${getErrorMessage(error)}` } };
   }
 }
 

@@ -5,7 +5,7 @@
 import type { PerTrialValues, ScenarioResult, TrialBlockValues } from '../../../base/result.ts';
 import type { TimeBlockSeries } from '../../../base/stats/blocks.ts';
 import { getBlockValues } from '../../../base/stats/rates.ts';
-import { wholeMicroseconds } from '../../../base/util/units.ts';
+import { roundToMicroseconds } from '../../../base/util/units.ts';
 import type { FirstTrialsBuffer } from './first-trials.ts';
 import { mergeAdjacentBlocks, type TimeBlockTally } from './stretches.ts';
 
@@ -35,7 +35,7 @@ export function buildPerTrialColumns(
       mergeAdjacentBlocks(
         stretches.flatMap((stretch) => getBlockValues(stretch, what)),
         maxCellsPerTrial,
-      ).map(wholeMicroseconds),
+      ).map(roundToMicroseconds),
     );
   const shared = {
     observedTime: cells('sharedTime'),
@@ -47,7 +47,7 @@ export function buildPerTrialColumns(
     own: {
       falsePositives: cells('count'),
       suspected: cells('suspected'),
-      detection: trials.map(({ crashes }) => crashes.map((view) => wholeMicroseconds(view.time))),
+      detection: trials.map(({ crashes }) => crashes.map((view) => roundToMicroseconds(view.time))),
       outcomes: trials.map(({ crashes }) =>
         crashes.map(({ kind, observerEnded }) => (observerEnded ? 'o' : OUTCOME_LETTERS[kind])).join(''),
       ),

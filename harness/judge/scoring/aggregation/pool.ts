@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Figures, PooledResult, Row, ScenarioResult } from '../../../base/result.ts';
 import type { Estimate } from '../../../base/stats/intervals.ts';
 import { Rng } from '../../../base/stats/random.ts';
-import { checkHeap } from '../../../base/util/memory.ts';
+import { assertHeapAvailable } from '../../../base/util/memory.ts';
 import { poolFigures } from '../figures.ts';
 import { buildRowWithoutFigures } from '../row.ts';
 import { type Evidence, poolEvidence } from './evidence.ts';
@@ -50,7 +50,7 @@ function poolGroup(scenarios: readonly ScoredScenario[]): PooledResult | undefin
   const { project, cluster, seed } = pooled[0]!.result;
   const random = new Rng(seed, 'pooled');
   const rows = pooled[0]!.result.rows.flatMap((first): Row[] => {
-    checkHeap();
+    assertHeapAvailable();
     const { label, detector, params } = first;
     const evidence = pooled.flatMap((scenario) => scenario.evidence.get(label) ?? []);
     const candidateRows = pooled.flatMap(({ result }) =>

@@ -2,7 +2,7 @@
 import { deserialize, serialize } from 'node:v8';
 import { beforeAll, expect } from 'vitest';
 import type { Candidate } from '../../../base/model.ts';
-import { moduleSource } from '../../../base/util/source-file.ts';
+import { createModuleSource } from '../../../base/util/source-file.ts';
 import { fc, planned, prop, scenario } from '../../../dev/testing/scenarios.ts';
 import { scenarioOf, simulated } from '../../../dev/testing/simulated.ts';
 import type { ScenarioInput } from '../../../run/scenario/schema.ts';
@@ -53,7 +53,7 @@ beforeAll(async () => {
 /** @param trialCount of the scenario: long ones keep less of each trial */
 async function tallies(trialCount: number, indexes: readonly number[]) {
   const body = { ...scenario(given), trials: trialCount };
-  const { checks, problems } = readScenarioChecks(body, candidates, moduleSource('test.ts', given));
+  const { checks, problems } = readScenarioChecks(body, candidates, createModuleSource('test.ts', given));
   expect(problems).toEqual([]);
   const plans = simulatedOnce.map(({ plan }) => ({ ...plan, scenario: body }));
   const judged = { ...scenarioOf(plans, candidates), scenario: body, checks };

@@ -5,7 +5,7 @@
 import { sum } from '../../../base/stats/arrays.ts';
 import type { TimeBlockSeries } from '../../../base/stats/blocks.ts';
 import { getBlockValues } from '../../../base/stats/rates.ts';
-import { wholeMicroseconds } from '../../../base/util/units.ts';
+import { roundToMicroseconds } from '../../../base/util/units.ts';
 
 /** Above this number of blocks, neighbouring blocks are merged, and consecutive trials too if necessary. */
 const MAX_BLOCKS = 20_000;
@@ -117,7 +117,7 @@ function mergeStretches(stretches: readonly TimeBlockSeries[], maxBlocks: number
     mergeAdjacentBlocks(
       stretches.flatMap((stretch) => getBlockValues(stretch, what)),
       maxBlocks,
-    ).map(wholeMicroseconds);
+    ).map(roundToMicroseconds);
   return buildStretch(stretches, cells);
 }
 
@@ -126,7 +126,7 @@ function addStretches(a: TimeBlockSeries, b: TimeBlockSeries): TimeBlockSeries {
     const amountsA = getBlockValues(a, what);
     const amountsB = getBlockValues(b, what);
     const longer = amountsA.length > amountsB.length ? amountsA : amountsB;
-    return longer.map((_, i) => wholeMicroseconds((amountsA[i] ?? 0) + (amountsB[i] ?? 0)));
+    return longer.map((_, i) => roundToMicroseconds((amountsA[i] ?? 0) + (amountsB[i] ?? 0)));
   };
   return buildStretch([a, b], cells);
 }

@@ -3,7 +3,7 @@
  * scenarios and machines.
  */
 import type { Ms } from '../../../base/model.ts';
-import { wholeMicroseconds } from '../../../base/util/units.ts';
+import { roundToMicroseconds } from '../../../base/util/units.ts';
 import type { FalsePositiveCause } from '../observation.ts';
 import { type PeerReadmissionCounts, ZERO_READMISSION_COUNTS } from '../persistence.ts';
 
@@ -97,7 +97,7 @@ export class CandidateSumsTally {
     // Adding to `ZERO_CANDIDATE_SUMS` drops the argument's other fields, which are not totals.
     const trialSums = addFieldwise(ZERO_CANDIDATE_SUMS, sums);
     if (!this.#trials) {
-      this.#total = addFieldwise(this.#total, trialSums, wholeMicroseconds);
+      this.#total = addFieldwise(this.#total, trialSums, roundToMicroseconds);
       return;
     }
     this.#trials.set(trialIndex, trialSums);
@@ -110,7 +110,7 @@ export class CandidateSumsTally {
   /** Merges in the `parts` of another tally, which must have the same number of planned trials. */
   join({ trials, total }: SumParts): void {
     for (const [trialIndex, sums] of trials) this.#trials!.set(trialIndex, sums);
-    if (!this.#trials) this.#total = addFieldwise(this.#total, total, wholeMicroseconds);
+    if (!this.#trials) this.#total = addFieldwise(this.#total, total, roundToMicroseconds);
   }
 
   sums(): CandidateSums {

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Candidate } from '../../../base/model.ts';
 import type { CheckResult } from '../../../base/result.ts';
-import { moduleSource } from '../../../base/util/source-file.ts';
+import { createModuleSource } from '../../../base/util/source-file.ts';
 import { HOUR } from '../../../base/util/units.ts';
 import { literalEvidence } from '../../../dev/testing/literal-evidence.ts';
 import { scenario } from '../../../dev/testing/scenarios.ts';
@@ -38,13 +38,13 @@ function read(thresholds: object, shared?: SharedThresholds[], suspected = 'n1')
       { name: 'rest', for: '10s', score: false },
     ],
   });
-  return readScenarioChecks(given, CANDIDATES, moduleSource('crash.ts', {}), shared);
+  return readScenarioChecks(given, CANDIDATES, createModuleSource('crash.ts', {}), shared);
 }
 
 const thresholdsOf = (thresholds: object) => read(thresholds).checks.thresholds;
 
 function shared(thresholds: object, at: SharedThresholds['at'] = []): SharedThresholds {
-  const source = moduleSource('config.ts', {}, 'invalid-config');
+  const source = createModuleSource('config.ts', {}, 'invalid-config');
   return { thresholds: thresholdsSchema.parse(thresholds), source, at };
 }
 

@@ -12,8 +12,12 @@ import type {
   WithSourceLocation,
 } from '../../../base/model.ts';
 import type { CheckResult } from '../../../base/result.ts';
-import type { Problem } from '../../../base/util/problems.ts';
-import { placeOf, problemsError, type Source } from '../../../base/util/source-file.ts';
+import type { ValidationProblem } from '../../../base/util/problems.ts';
+import {
+  combineProblemsIntoError,
+  formatSourceLocation,
+  type ParsedSourceFile,
+} from '../../../base/util/source-file.ts';
 import type { Evidence } from '../aggregation/evidence.ts';
 import type { ThresholdMeasurementOptions } from '../metric.ts';
 import { perCandidateMetrics, requireMetric } from '../metrics.ts';
@@ -29,9 +33,9 @@ import { judgeThreshold, type PredeterminedVerdict, type ThresholdEstimate } fro
 export interface SharedThresholds {
   readonly thresholds: z.output<typeof thresholdsSchema>;
   /** The config file that contains the thresholds. */
-  readonly source: Source;
+  readonly source: ParsedSourceFile;
   /** The path of the thresholds' parent key in the config file. Empty at the top level. */
-  readonly at: Problem['path'];
+  readonly at: ValidationProblem['path'];
 }
 
 /**
@@ -42,18 +46,20 @@ export interface SharedThresholds {
 export function readScenarioChecks(
   scenario: Scenario,
   candidates: readonly Candidate[],
-  source: Source,
+  source: ParsedSourceFile,
   shared: readonly SharedThresholds[] = [],
-): { checks: ScenarioChecks; problems: Problem[] } {
+): { checks: ScenarioChecks; problems: ValidationProblem[] } {
   const tagValues: AllowedTagValues = {
     ...listDetectorTagValues(candidates),
     phases: scenario.phases.filter(({ score }) => score).map(({ name }) => name),
   };
   const limits = readThresholds(scenario.thresholds, tagValues);
   const expected = readExpectations(scenario);
-  const withLocation = <T extends { readonly path: Problem['path'] }>(check: T): T & WithSourceLocation => ({
+  const withLocation = <T extends { readonly path: ValidationProblem['path'] }>(
+    check: T,
+  ): T & WithSourceLocation => ({
     ...check,
-    where: placeOf(source, check.path),
+    where: formatSourceLocation(source, check.path),
   });
   return {
     checks: {
@@ -92,7 +98,7 @@ export function parseSharedThresholds(
   tagValues: AllowedTagValues,
   unsupported: (key: string) => string | undefined = () => undefined,
 ): (Threshold & WithSourceLocation)[] {
-  const rejected = Object.keys(body).flatMap((key): Problem[] => {
+  const rejected = Object.keys(body).flatMap((key): ValidationProblem[] => {
     const message = unsupported(key);
     return message === undefined ? [] : [{ path: ['thresholds'], key, message }];
   });
@@ -105,14 +111,14 @@ export function parseSharedThresholds(
   );
   const problems = [...rejected, ...parseProblems];
   if (problems.length > 0)
-    throw problemsError(
+    throw combineProblemsIntoError(
       source,
       problems.map((problem) => ({ ...problem, path: [...at, ...problem.path] })),
     );
   return thresholds.map((threshold) => ({
     ...threshold,
     shared: true,
-    where: placeOf(source, [...at, ...threshold.path]),
+    where: formatSourceLocation(source, [...at, ...threshold.path]),
   }));
 }
 

@@ -7,7 +7,7 @@ import type { Expectation, Ms, Scenario, WithSourceLocation } from '../../../bas
 import type { CheckResult } from '../../../base/result.ts';
 import { CompositeTally } from '../../../base/stats/tally.ts';
 import { formatDurationAbbreviated, formatDurationExact } from '../../../base/util/format-time.ts';
-import type { Problem } from '../../../base/util/problems.ts';
+import type { ValidationProblem } from '../../../base/util/problems.ts';
 import { positiveDuration } from '../../../base/util/units.ts';
 import { buildTopology, resolveNodeSelector } from '../../../catalogue/patterns/topology.ts';
 import { intersection, type Span, type Timeline } from '../../../trace/timeline.ts';
@@ -54,9 +54,12 @@ export const expectationsSchema = z
 
 const MICROSECOND_MS: Ms = 0.001;
 
-export function readExpectations(scenario: Scenario): { expectations: Expectation[]; problems: Problem[] } {
+export function readExpectations(scenario: Scenario): {
+  expectations: Expectation[];
+  problems: ValidationProblem[];
+} {
   const { topology } = buildTopology(scenario);
-  const problems: Problem[] = [];
+  const problems: ValidationProblem[] = [];
   let nextPhaseStart = scenario.warmup;
   const expectations = scenario.phases.flatMap(({ name: phase, for: length, expect }, i) => {
     const start = nextPhaseStart;

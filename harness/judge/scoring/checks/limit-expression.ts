@@ -6,7 +6,7 @@ import type {
   ThresholdMetricInfo,
   ThresholdOperator,
 } from '../../../base/model.ts';
-import { nearest } from '../../../base/util/suggest.ts';
+import { findClosestName } from '../../../base/util/suggest.ts';
 import { formatList } from '../../../base/util/text.ts';
 import { HOUR, parseDuration, parsePercent, parseRate } from '../../../base/util/units.ts';
 
@@ -87,7 +87,7 @@ function parseAggregate(
     if (quantile > 0 && quantile < 1) return { quantile };
     return { message: `p(${percentile[1]}) is not between p(0) and p(100)`, at, fix: 'write p(99)' };
   }
-  const fix = `write ${nearest(text, supported) ?? supported.join(' or ')}`;
+  const fix = `write ${findClosestName(text, supported) ?? supported.join(' or ')}`;
   return { message: `unknown aggregate "${text}" for ${name}`, at, fix };
 }
 

@@ -1,6 +1,6 @@
 /** Finds thresholds that a protocol would pass only because some of the evidence is missing. */
 import type { Threshold } from '../../../base/model.ts';
-import { round } from '../../../base/util/units.ts';
+import { formatThreeDigits } from '../../../base/util/units.ts';
 import type { ClusterEvidence } from '../cluster.ts';
 import { requireMetric } from '../metrics.ts';
 import { meetsLimit } from './verdict.ts';
@@ -21,7 +21,7 @@ export function describeMissingEvidence(
   if ((id === 'bytes_sent' || id === 'wire_bytes_sent') && value !== null && undeclaredBytes > 0) {
     const undeclared = undeclaredBytes / upSeconds;
     if (meetsLimit(threshold, value + undeclared)) return undefined;
-    return `payloads without a declared size add about ${round(undeclared)} B/s; pass their size as the fourth argument of node.send()`;
+    return `payloads without a declared size add about ${formatThreeDigits(undeclared)} B/s; pass their size as the fourth argument of node.send()`;
   }
   const coversPairs = METRICS_OVER_ALL_PAIRS.test(id) || ((ofCrashes || timed) && value !== null);
   if (silentPairs.length === 0 || !coversPairs) return undefined;

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Candidate } from '../../../base/model.ts';
 import { toPlannedTrials } from '../../../base/model.ts';
 import { Rng } from '../../../base/stats/random.ts';
-import { yamlSource } from '../../../base/util/source-file.ts';
+import { parseYamlSource } from '../../../base/util/source-file.ts';
 import { planned, scenario } from '../../../dev/testing/scenarios.ts';
 import { replayed, simulated } from '../../../dev/testing/simulated.ts';
 import type { ScenarioInput } from '../../../run/scenario/schema.ts';
@@ -99,7 +99,7 @@ test('extrapolates from some of the trials if there are very many', () => {
 
 function messagesFor(given: Partial<ScenarioInput>, candidates: readonly Candidate[] = []): string[] {
   const { plans } = planned(given);
-  const source = yamlSource('test.yaml', JSON.stringify(given, undefined, 1));
+  const source = parseYamlSource('test.yaml', JSON.stringify(given, undefined, 1));
   const { checks, problems } = readScenarioChecks(scenario(given), candidates, source);
   expect(problems).toEqual([]);
   return findUndecidableChecks({ ...toPlannedTrials(plans), candidates, cluster: 'simulated', checks }).map(
@@ -207,7 +207,7 @@ test('finds expectations that cannot pass', () => {
 
 test('points to the threshold in the file', () => {
   const given = { thresholds: { false_positive_rate: '< 1/h' } };
-  const source = yamlSource('test.yaml', 'thresholds:\n  false_positive_rate: "< 1/h"\n');
+  const source = parseYamlSource('test.yaml', 'thresholds:\n  false_positive_rate: "< 1/h"\n');
   const { checks } = readScenarioChecks(scenario(given), [], source);
   expect(
     findUndecidableChecks({

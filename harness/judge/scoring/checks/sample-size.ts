@@ -16,7 +16,7 @@ import {
 import { sumScoredTime } from '../../../base/result/values.ts';
 import { findMax } from '../../../base/stats/arrays.ts';
 import { formatDurationAbbreviated } from '../../../base/util/format-time.ts';
-import { round } from '../../../base/util/units.ts';
+import { formatThreeDigits } from '../../../base/util/units.ts';
 import type { PlannedSampleSizes } from '../metric.ts';
 import { requireMetric } from '../metrics.ts';
 import { formatLinkTime } from '../prose.ts';
@@ -148,7 +148,7 @@ function describeTooSmallSample(
     return `${limit.text} ${what}: ${none} ${where}. ${fix}, or remove the threshold.`;
   }
   if (least === undefined) return undefined;
-  const amount = of === 'observedTime' ? formatLinkTime : round;
+  const amount = of === 'observedTime' ? formatLinkTime : formatThreeDigits;
   const trials = Math.ceil((planned.length * least) / amountPlanned - 1e-9);
   const more =
     trials > MAX_TRIALS_PER_SCENARIO

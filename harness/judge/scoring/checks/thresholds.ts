@@ -1,9 +1,9 @@
 /** Reads thresholds: limits on metrics, such as `detection_time{detector:phi}: p(99) < 1s`. */
 import * as z from 'zod';
 import type { Ms, Threshold, ThresholdTags } from '../../../base/model.ts';
-import type { Problem } from '../../../base/util/problems.ts';
+import type { ValidationProblem } from '../../../base/util/problems.ts';
 import { didYouMean } from '../../../base/util/suggest.ts';
-import { someOf } from '../../../base/util/text.ts';
+import { formatTruncatedList } from '../../../base/util/text.ts';
 import { metricAliases, requireMetric, thresholdMetrics } from '../metrics.ts';
 import { formatAggregate, isLimitParseError, parseLimitExpression } from './limit-expression.ts';
 
@@ -53,9 +53,9 @@ export interface AllowedTagValues {
 export function readThresholds(
   body: ThresholdsBody,
   tagValues: AllowedTagValues,
-): { thresholds: Threshold[]; problems: Problem[] } {
+): { thresholds: Threshold[]; problems: ValidationProblem[] } {
   const thresholds: Threshold[] = [];
-  const problems: Problem[] = [];
+  const problems: ValidationProblem[] = [];
   for (const [key, entry] of Object.entries(body)) {
     const subject = parseThresholdKey(key, tagValues);
     if ('message' in subject) {
@@ -165,7 +165,9 @@ function parseTags(
     if (Object.hasOwn(tags, tag)) return { message: `tag "${tag}" is given twice` };
     const names = values[tag as keyof ThresholdTags];
     if (names && !names.includes(value)) {
-      return { message: `unknown ${tag} "${value}"${didYouMean(value, names)} (known: ${someOf(names)})` };
+      return {
+        message: `unknown ${tag} "${value}"${didYouMean(value, names)} (known: ${formatTruncatedList(names)})`,
+      };
     }
     tags[tag] = value;
   }

@@ -14,7 +14,7 @@ import type { CheckVerdict } from '../../../base/result.ts';
 import type { Estimate } from '../../../base/stats/intervals.ts';
 import { type ConfidenceBounds, normalQuantile } from '../../../base/stats/intervals.ts';
 import { formatDurationAbbreviated } from '../../../base/util/format-time.ts';
-import { formatNines, HOUR, round } from '../../../base/util/units.ts';
+import { formatPercentWithNines, formatThreeDigits, HOUR } from '../../../base/util/units.ts';
 
 /**
  * The estimate of the metric that a threshold limits. A plain `Estimate` is enough, and the additional fields
@@ -107,7 +107,7 @@ export function judgeThreshold(limit: ThresholdCondition, estimate: ThresholdEst
   const { low, high } = measured.bounds(1);
   const verdict = decide(limit, low, high);
   const show = (value: number): string => formatValue(value, limit);
-  const confidence = `with ${round(100 * limit.confidence)}% confidence`;
+  const confidence = `with ${formatThreeDigits(100 * limit.confidence)}% confidence`;
   const upper = limit.op.startsWith('<') ? verdict === 'pass' : verdict === 'fail';
   if (verdict !== 'inconclusive') {
     const bound = show(upper ? high! : low!);
@@ -273,15 +273,15 @@ function formatValue(value: number, { unit }: Pick<ThresholdCondition, 'unit'>):
     case 'h':
       return formatDurationAbbreviated(value * HOUR);
     case 'share':
-      return formatNines(value);
+      return formatPercentWithNines(value);
     case 'count':
       return String(value);
     case '1/h':
     case '1/s':
-      return `${round(value)}${unit.slice(1)}`;
+      return `${formatThreeDigits(value)}${unit.slice(1)}`;
     case 'B':
     case 'B/s':
     case 'MB':
-      return `${round(value)} ${unit}`;
+      return `${formatThreeDigits(value)} ${unit}`;
   }
 }

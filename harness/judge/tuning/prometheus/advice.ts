@@ -2,7 +2,7 @@
  * Implements `flatline tune --prometheus`, which evaluates a system's settings from its Prometheus metrics.
  */
 import { findMax } from '../../../base/stats/arrays.ts';
-import { version } from '../../../base/util/host.ts';
+import { flatlineVersion } from '../../../base/util/host.ts';
 import type { SystemMetrics } from '../../../catalogue/systems/model/define.ts';
 import {
   otherValues,
@@ -68,7 +68,7 @@ export function adviseFromSeries(request: SeriesRequest): PrometheusResult {
   const stretches = processes.flatMap((growth) => growth.stretches);
   return {
     schema: PROMETHEUS_SCHEMA,
-    flatline: version(),
+    flatline: flatlineVersion(),
     system: name,
     title: system.title,
     today,

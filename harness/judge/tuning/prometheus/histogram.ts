@@ -5,7 +5,7 @@
 import type { Ms } from '../../../base/model.ts';
 import { findMax, findMin } from '../../../base/stats/arrays.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
-import { wholeMicroseconds } from '../../../base/util/units.ts';
+import { roundToMicroseconds } from '../../../base/util/units.ts';
 import {
   type CounterGroup,
   countersOf,
@@ -27,7 +27,7 @@ export type Buckets = readonly Growth<Ms>[];
 export function bucketsOf(series: readonly Series[], sampling: Sampling): Buckets {
   const parseEdge = (le: string): Ms => {
     if (/^\+?inf(inity)?$/i.test(le)) return Infinity;
-    if (Number(le) > 0) return wholeMicroseconds(1000 * Number(le));
+    if (Number(le) > 0) return roundToMicroseconds(1000 * Number(le));
     throw incompleteHistogramError(
       series,
       le === '' ? 'a bucket has no le label' : `a bucket has the invalid bound "${le}"`,

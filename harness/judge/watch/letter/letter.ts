@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { FlatlineError } from '../../../base/util/errors.ts';
-import { version } from '../../../base/util/host.ts';
+import { flatlineVersion } from '../../../base/util/host.ts';
 import { WEEK } from '../../../base/util/units.ts';
 import type { SystemInUse } from '../../../catalogue/systems/settings/current.ts';
 import { RecordingParts, readParts } from '../../../trace/parts.ts';
@@ -85,7 +85,7 @@ export async function letterOf(request: LetterRequest): Promise<LetterResult> {
     throw new FlatlineError('invalid-file', problem, { where: join(folder, file) });
   }
   const advice = week ? await computeRecommendation(request) : {};
-  return { schema: LETTER_SCHEMA, flatline: version(), folder, from, until, week, before, ...advice };
+  return { schema: LETTER_SCHEMA, flatline: flatlineVersion(), folder, from, until, week, before, ...advice };
 }
 
 async function computeRecommendation({

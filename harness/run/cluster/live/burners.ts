@@ -1,6 +1,6 @@
 /** Starts child processes that put CPU load on the host. */
 import { execaNode } from 'execa';
-import { entry } from '../../../base/util/host.ts';
+import { childProcessScriptPath } from '../../../base/util/host.ts';
 
 interface Burner {
   /** The process ID, or undefined if the process failed to start. */
@@ -9,7 +9,7 @@ interface Burner {
 }
 
 export function startCpuBurner(): Burner {
-  const child = execaNode(entry('burner', import.meta.url), {
+  const child = execaNode(childProcessScriptPath('burner', import.meta.url), {
     ipc: true,
     stdio: 'ignore',
     reject: false,

@@ -4,9 +4,9 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { execaNode } from 'execa';
 import type { Ms, NodeId } from '../../../base/model.ts';
-import { diskFull, FlatlineError } from '../../../base/util/errors.ts';
+import { asDiskFullError, FlatlineError } from '../../../base/util/errors.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
-import { entry } from '../../../base/util/host.ts';
+import { childProcessScriptPath } from '../../../base/util/host.ts';
 import type { MessageFromNode, MessageToNode, NodeConfig } from './messages.ts';
 import type { OrphanProcessReaper } from './reaper.ts';
 
@@ -173,7 +173,7 @@ export class PortTakenError extends Error {
 
 function nodeFailedError(node: NodeId, failed: Extract<MessageFromNode, { kind: 'failed' }>): FlatlineError {
   if (failed.details) return FlatlineError.from(failed.details);
-  const diskFullError = diskFull(
+  const diskFullError = asDiskFullError(
     Object.assign(new Error(`node ${node}: ${failed.message}`), { code: failed.code }),
   );
   return diskFullError ?? new FlatlineError('internal', `node ${node} failed: ${failed.message}`);
@@ -226,7 +226,7 @@ class NodeProcess {
    */
   constructor(log: string, reaper: OrphanProcessReaper, onMessage: (message: MessageFromNode) => void) {
     const file = openChildLogFile(log);
-    const child = execaNode(entry('node', import.meta.url), {
+    const child = execaNode(childProcessScriptPath('node', import.meta.url), {
       ipc: true,
       stdin: 'ignore',
       stdout: 'ignore',

@@ -1,5 +1,5 @@
 import { execaNode } from 'execa';
-import { entry } from '../../../base/util/host.ts';
+import { childProcessScriptPath } from '../../../base/util/host.ts';
 import { isTerminalSignal } from '../terminal-signals.ts';
 import type { ReaperCommand } from './reaper-process.ts';
 
@@ -16,7 +16,7 @@ export interface OrphanProcessReaper {
 }
 
 export async function startOrphanReaper(): Promise<OrphanProcessReaper> {
-  const child = execaNode(entry('reaper-process', import.meta.url), {
+  const child = execaNode(childProcessScriptPath('reaper-process', import.meta.url), {
     ipc: true,
     detached: true,
     stdin: 'ignore',

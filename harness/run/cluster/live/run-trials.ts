@@ -3,7 +3,7 @@ import { availableParallelism } from 'node:os';
 import { targetsHost } from '../../../base/effects.ts';
 import type { TrialPlan } from '../../../base/model.ts';
 import { describeTrialForProgress } from '../../../base/progress.ts';
-import { asFlatlineError, EXIT, FlatlineError, messageOf } from '../../../base/util/errors.ts';
+import { asFlatlineError, EXIT_CODES, FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import { isLiveTrial, readLiveTrial } from '../../../trace/live-trial.ts';
 import { liveTrialFolder } from '../../../trace/run-traces.ts';
 import { Semaphore } from '../slots.ts';
@@ -64,7 +64,7 @@ async function runAll(
     } catch (error) {
       const fatal = toFatalError(error, runFolder);
       // A fatal error is reported once for the whole run, not for each trial.
-      progress.ended(name, 'failed', fatal ? undefined : messageOf(error));
+      progress.ended(name, 'failed', fatal ? undefined : getErrorMessage(error));
       failure ??= fatal;
       if (fatal) fatalError.abort();
     }
@@ -111,7 +111,7 @@ function toFatalError(error: unknown, folder: string): FlatlineError | undefined
     return new FlatlineError('invalid-run', error.message, { where: folder, fix, cause: error });
   }
   const flatlineError = asFlatlineError(error, folder);
-  return flatlineError.exit === EXIT.invalid ? undefined : flatlineError;
+  return flatlineError.exit === EXIT_CODES.invalid ? undefined : flatlineError;
 }
 
 /**

@@ -1,7 +1,7 @@
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { EXIT } from '../../../base/util/errors.ts';
+import { EXIT_CODES } from '../../../base/util/errors.ts';
 import { systems } from '../../../catalogue/systems/index.ts';
 import { temporaryFolder } from '../../../dev/testing/projects.ts';
 import {
@@ -56,7 +56,7 @@ test('what fails or is interrupted leaves nothing', async () => {
   program('micromamba', ...INSTALLS, 'echo "no space left" >&2', 'exit 1');
   await expect(findOrInstallPrograms(etcd, () => undefined)).rejects.toMatchObject({
     message: expect.stringContaining('no space left'),
-    exit: EXIT.environment,
+    exit: EXIT_CODES.environment,
   });
   program('micromamba', ...INSTALLS, 'exec sleep 20');
   const interrupt = new AbortController();
@@ -72,5 +72,8 @@ test.each([
 ])('%s names the package that is missing', async (name, fix) => {
   const [wanted] = listRequiredPrograms(systems[name]!);
   const found = findInstalledProgram(wanted!).then(() => requireInstaller(wanted!));
-  await expect(found).rejects.toMatchObject({ exit: EXIT.environment, fix: expect.stringMatching(fix) });
+  await expect(found).rejects.toMatchObject({
+    exit: EXIT_CODES.environment,
+    fix: expect.stringMatching(fix),
+  });
 });

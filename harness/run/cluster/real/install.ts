@@ -5,9 +5,13 @@
 import { access, constants, readdir, readFile, realpath, writeFile } from 'node:fs/promises';
 import { dirname, isAbsolute, join } from 'node:path';
 import { execa } from 'execa';
-import { FlatlineError, messageOf } from '../../../base/util/errors.ts';
-import { cacheFolder } from '../../../base/util/host.ts';
-import { inNewFolder, isComplete, STAMP } from '../../../base/util/install-folder.ts';
+import { FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
+import { userCacheFolder } from '../../../base/util/host.ts';
+import {
+  INSTALL_MARKER_FILE,
+  installInNewFolder,
+  isInstallComplete,
+} from '../../../base/util/install-folder.ts';
 import type { System } from '../../../catalogue/systems/model/define.ts';
 import type { ProgramSource } from '../../../catalogue/systems/run/shared/define.ts';
 import { type NeededProgram, programsOf } from '../../../catalogue/systems/run/shared/processes.ts';
@@ -129,14 +133,14 @@ async function install(
   log: InstallLogger,
   stop?: AbortSignal,
 ): Promise<void> {
-  await inNewFolder(cacheFolder('programs'), `${program}-${version}`, async (folder) => {
+  await installInNewFolder(userCacheFolder('programs'), `${program}-${version}`, async (folder) => {
     const making = make(folder, stop);
     log(`installing ${program} ${version} for ${title} (once, ${effort})\n  ${how}`, making);
     const programs = await making.catch((error: unknown) => {
       stop?.throwIfAborted();
       throw new FlatlineError(
         'program-unavailable',
-        `cannot install ${program} ${version}: ${messageOf(error)}`,
+        `cannot install ${program} ${version}: ${getErrorMessage(error)}`,
         {
           where: how,
           cause: error,
@@ -144,7 +148,7 @@ async function install(
       );
     });
     const stamp: Stamp = { version: version!, how, programs };
-    await writeFile(join(folder, STAMP), JSON.stringify(stamp));
+    await writeFile(join(folder, INSTALL_MARKER_FILE), JSON.stringify(stamp));
   });
 }
 
@@ -185,14 +189,14 @@ async function readVersion(path: string, { program, asked }: NeededProgram): Pro
 
 async function fromCache(needed: NeededProgram): Promise<InstalledProgram | undefined> {
   const { program, version } = needed;
-  const cache = cacheFolder('programs');
+  const cache = userCacheFolder('programs');
   const names = await readdir(cache).catch(() => []);
   const folder = names
     .filter((name) => name.startsWith(`${program}-${version}-`))
     .map((name) => join(cache, name))
-    .find(isComplete);
+    .find(isInstallComplete);
   if (folder === undefined) return undefined;
-  const { programs } = JSON.parse(await readFile(join(folder, STAMP), 'utf8')) as Stamp;
+  const { programs } = JSON.parse(await readFile(join(folder, INSTALL_MARKER_FILE), 'utf8')) as Stamp;
   const origin = join(folder, programs, program);
   // A requested version such as `7.2` may have installed 7.2.11, so ask the program for its exact version.
   const exact = needed.isPinned ? await readVersion(origin, needed) : undefined;

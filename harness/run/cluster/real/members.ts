@@ -7,8 +7,8 @@ import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { stripVTControlCharacters } from 'node:util';
 import type { Clock, Ms, NodeId, OpinionState } from '../../../base/model.ts';
-import { FlatlineError, messageOf } from '../../../base/util/errors.ts';
-import { printable } from '../../../base/util/escape.ts';
+import { FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
+import { escapeForTerminal } from '../../../base/util/escape.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
 import type { System, Values } from '../../../catalogue/systems/model/define.ts';
 import type { Member, MemberProcess } from '../../../catalogue/systems/run/shared/define.ts';
@@ -147,7 +147,7 @@ export class SystemNodeManager {
     const reason =
       stranger === undefined
         ? 'no log line matched a `suspect` pattern. Either the patterns are wrong, or the nodes never formed a cluster'
-        : `the log names the peer “${printable(stranger)}”, which is neither the name nor the address of a node`;
+        : `the log names the peer “${escapeForTerminal(stranger)}”, which is neither the name nor the address of a node`;
     return new FlatlineError(
       'invalid-run',
       `nodes crashed, but ${reason}; see ${this.#getLogPath(this.all[0]!)}`,
@@ -266,10 +266,10 @@ export class SystemNodeManager {
       reject(error);
       this.#fail(error);
     };
-    child.once('error', (error) => void ended(messageOf(error)));
+    child.once('error', (error) => void ended(getErrorMessage(error)));
     child.once('exit', (code, signal) => void ended(signal ? `signal ${signal}` : `exit code ${code}`));
     const handleLine = (line: string): void => {
-      const text = printable(stripVTControlCharacters(line).trim()).slice(0, MAX_QUOTED_LINE_CHARS);
+      const text = escapeForTerminal(stripVTControlCharacters(line).trim()).slice(0, MAX_QUOTED_LINE_CHARS);
       if (text !== '') lastLines.push(text);
       if (lastLines.length > MAX_QUOTED_LINES) lastLines.shift();
       try {

@@ -7,7 +7,7 @@ import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
 import type { Clock, LinkImpairment } from '../../../base/model.ts';
 import type { Rng } from '../../../base/stats/random.ts';
-import { FlatlineError, messageOf } from '../../../base/util/errors.ts';
+import { FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import { ImpairedLink } from './impaired-link.ts';
 import { type IpBatchProcess, runIpInNamespace } from './ip.ts';
 import { fillChecksum, formatSourceAndDestination } from './packet.ts';
@@ -61,7 +61,7 @@ export class PacketRelay {
       `link add relay address ${DEVICE_MAC} type vxlan id 1 local ${KERNEL_ADDRESS} remote ${RELAY_ADDRESS} dstport ${VXLAN_PORT} nolearning`,
       `link set relay netns ${process.pid}`,
     ]).catch((error: unknown) => {
-      throw /Unknown device type/.test(messageOf(error)) ? vxlanMissingError() : error;
+      throw /Unknown device type/.test(getErrorMessage(error)) ? vxlanMissingError() : error;
     });
     await ip.run([
       // Limit GSO to one segment, or the kernel would hand over packets of up to 64 kB.

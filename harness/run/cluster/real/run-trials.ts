@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { type Ms, selectClusterForPattern, type TrialPlan } from '../../../base/model.ts';
 import { describeTrialForProgress } from '../../../base/progress.ts';
 import { findMax, sum } from '../../../base/stats/arrays.ts';
-import { asFlatlineError, EXIT, FlatlineError, messageOf } from '../../../base/util/errors.ts';
-import { makeFolder } from '../../../base/util/files.ts';
+import { asFlatlineError, EXIT_CODES, FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
+import { ensureFolder } from '../../../base/util/files.ts';
 import { formatDurationMinutesSeconds } from '../../../base/util/format-time.ts';
-import { entry } from '../../../base/util/host.ts';
+import { childProcessScriptPath } from '../../../base/util/host.ts';
 import { isLiveTrial, readLiveTrial, writePlan } from '../../../trace/live-trial.ts';
 import { keepLogsOf, liveTrialFolder } from '../../../trace/run-traces.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
@@ -60,8 +60,8 @@ export async function runRealSystemTrials(
           );
         } catch (error) {
           const flatlineError = asFlatlineError(error, runFolder);
-          const isFatal = flatlineError.exit !== EXIT.invalid;
-          progress.ended(name, 'failed', isFatal ? undefined : messageOf(error));
+          const isFatal = flatlineError.exit !== EXIT_CODES.invalid;
+          progress.ended(name, 'failed', isFatal ? undefined : getErrorMessage(error));
           if (!isFatal) return;
           failure ??= flatlineError;
           fatalError.abort();
@@ -138,10 +138,10 @@ async function runInLab(
   stop: AbortSignal,
   { started, say }: { started(): void; say(line: string): void },
 ): Promise<'complete' | 'interrupted'> {
-  makeFolder(folder);
+  ensureFolder(folder);
   writePlan(folder, plan);
   const log = openChildLogFile(join(folder, 'lab.log'));
-  const lab = startInSandbox(entry('lab', import.meta.url), log);
+  const lab = startInSandbox(childProcessScriptPath('lab', import.meta.url), log);
   // `async` turns the synchronous error that `sendMessage` throws after the lab has exited into a rejection.
   const send = async (message: MessageToSandbox): Promise<void> => lab.sendMessage(message as never);
   const halt = (): void => void send({ kind: 'stop' }).catch(() => undefined);

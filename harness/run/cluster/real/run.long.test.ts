@@ -6,7 +6,7 @@ import { execa } from 'execa';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { findTippingPoints } from '../../../app/api/cliff.ts';
 import type { Result, Row } from '../../../base/result.ts';
-import { messageOf } from '../../../base/util/errors.ts';
+import { getErrorMessage } from '../../../base/util/errors.ts';
 import redisSentinel from '../../../catalogue/systems/redis-sentinel.ts';
 import { spawnFlatline } from '../../../dev/testing/cli.ts';
 import { preciseCrashes } from '../../../dev/testing/fault-checks.ts';
@@ -159,7 +159,7 @@ const missing =
   problem?.message ??
   (await findOrInstallPrograms(listRequiredPrograms(redisSentinel), () => undefined).then(
     () => undefined,
-    (error: unknown) => messageOf(error),
+    (error: unknown) => getErrorMessage(error),
   ));
 
 test.skipIf(missing)(

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import type { Ms } from '../../../base/model.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
-import { entry } from '../../../base/util/host.ts';
+import { childProcessScriptPath } from '../../../base/util/host.ts';
 import type { SystemClient } from '../../../catalogue/systems/run/shared/define.ts';
 import { CLIENT_JOURNAL, patientJournal, READER_JOURNAL } from '../../../trace/live-trial.ts';
 import { createRequesterWithTimeout } from './ask.ts';
@@ -98,7 +98,7 @@ function startProcess<O extends WriteClientConfig | ReadClientConfig>(
   const options = process.execArgv.filter((option) => !option.startsWith('--inspect'));
   const child = network.spawn(
     network.client,
-    [process.execPath, ...options, entry(program, import.meta.url)],
+    [process.execPath, ...options, childProcessScriptPath(program, import.meta.url)],
     { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] },
   );
   child.send(config);

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { getCrashedNode, targetsLinks } from '../../../base/effects.ts';
 import type { Ms, TrialPlan } from '../../../base/model.ts';
 import { Rng } from '../../../base/stats/random.ts';
-import { diskFull, messageOf } from '../../../base/util/errors.ts';
+import { asDiskFullError, getErrorMessage } from '../../../base/util/errors.ts';
 import { defaultsOf, type Values } from '../../../catalogue/systems/model/define.ts';
 import { loadSystem } from '../../../catalogue/systems/model/load.ts';
 import { appendFaultChange, writeEnd } from '../../../trace/live-trial.ts';
@@ -50,7 +50,7 @@ export async function runTrialInSandbox({
     writeEnd(folder, {
       end: Math.min(plan.end, Math.max(0, clock?.now() ?? 0)),
       how,
-      ...(failure !== undefined && { failure: messageOf(failure) }),
+      ...(failure !== undefined && { failure: getErrorMessage(failure) }),
       detectorFailures: [],
     });
   try {
@@ -103,7 +103,7 @@ export async function runTrialInSandbox({
     finish(how);
     return how;
   } catch (error) {
-    const reason = diskFull(error, folder) ?? error;
+    const reason = asDiskFullError(error, folder) ?? error;
     try {
       finish('failed', reason);
     } catch {

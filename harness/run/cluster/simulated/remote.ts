@@ -1,8 +1,8 @@
 /** Simulates trials on remote workers. */
 import type { Candidate, TrialPlan } from '../../../base/model.ts';
 import type { ErrorDetails } from '../../../base/util/errors.ts';
-import { travelling, type UserFiles } from '../../../base/workers/user-files.ts';
-import type { RemoteWork, RemoteWorkers } from '../../../base/workers/work.ts';
+import { collectFilesForWorkers, type UserSourceFiles } from '../../../base/workers/user-files.ts';
+import type { RemoteJobRunner, RemoteWorkers } from '../../../base/workers/work.ts';
 import type { FollowUp, GroupSum } from '../../../trace/follow-up.ts';
 import { packTrials, unpackTrials } from '../../../trace/packed-trials.ts';
 import type { RecordedGroup } from '../../../trace/run-traces.ts';
@@ -41,7 +41,7 @@ interface SimulatedTrials {
 
 /** Sends the trials of one scenario to remote workers, and decodes their results. */
 export class RemoteSimulationClient {
-  readonly #work: Promise<RemoteWork<SimulationJob, SimulatedTrials>>;
+  readonly #work: Promise<RemoteJobRunner<SimulationJob, SimulatedTrials>>;
   readonly #groups: RunTrialsRequest['scenarios'][number]['groups'];
 
   /**
@@ -55,9 +55,9 @@ export class RemoteSimulationClient {
     const listFiles = (subjects: readonly (Candidate | Candidate['pattern'])[]): string[] =>
       subjects.flatMap((subject) => subject?.file ?? []);
     const patterns = listFiles(candidates.map(({ pattern }) => pattern));
-    const allFiles = travelling(workers, [...patterns, ...listFiles(candidates)]);
+    const allFiles = collectFilesForWorkers(workers, [...patterns, ...listFiles(candidates)]);
     if (allFiles) return new RemoteSimulationClient(workers, followUp, groups, allFiles);
-    const patternFiles = travelling(workers, patterns);
+    const patternFiles = collectFilesForWorkers(workers, patterns);
     return patternFiles && new RemoteSimulationClient(workers, undefined, undefined, patternFiles);
   }
 
@@ -65,7 +65,7 @@ export class RemoteSimulationClient {
     workers: RemoteWorkers,
     followUp: FollowUp | undefined,
     groups: RunTrialsRequest['scenarios'][number]['groups'],
-    files: UserFiles,
+    files: UserSourceFiles,
   ) {
     const input: SharedJobInput = { followUp: followUp?.plan, groups: groups?.plan };
     this.#work = workers.begin('simulate', input, files);

@@ -5,8 +5,8 @@
 import { CsvError, parse } from 'csv-parse/sync';
 import type { Ms } from '../../../base/model.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
-import { readText, sizeOf } from '../../../base/util/files.ts';
-import { MINUTE, wholeMicroseconds } from '../../../base/util/units.ts';
+import { fileSizeBytes, readTextFile } from '../../../base/util/files.ts';
+import { MINUTE, roundToMicroseconds } from '../../../base/util/units.ts';
 import { RoundTrips, regionId } from './round-trips.ts';
 
 interface Line {
@@ -66,12 +66,12 @@ export function readRoundTrips(file: string): RoundTrips {
 
 /** Reads the file and splits its lines into cells. Titles, notes and empty lines are dropped. */
 function readTableLines(file: string): Line[] {
-  if (sizeOf(file) > MAX_TABLE_BYTES)
+  if (fileSizeBytes(file) > MAX_TABLE_BYTES)
     throw new FlatlineError('too-large', 'the table of round-trip times is larger than 1 MB', {
       where: file,
       fix: 'keep only your regions, with one value per pair',
     });
-  const text = readText(file, 'table of round trips').text.replace(/^\uFEFF/, '');
+  const text = readTextFile(file, 'table of round trips').text.replace(/^\uFEFF/, '');
   const delimiter = detectSeparator(text);
   const lines: Line[] = [];
   try {
@@ -231,7 +231,7 @@ function parseRoundTrip({ from, to, cell, header, where }: Entry, hasDecimalComm
   }
   const inHeader = UNIT.exec(header);
   const unit = cellUnit?.normalize('NFKC').toLowerCase() ?? (inHeader ? (inHeader[1] ? 'us' : 's') : 'ms');
-  const time = wholeMicroseconds(Number(number.replace(',', '.')) * UNITS[unit]!);
+  const time = roundToMicroseconds(Number(number.replace(',', '.')) * UNITS[unit]!);
   if (time <= MAX_ROUND_TRIP_MS) return time;
   throw invalidTableError(
     `"${cell}" ${pair} is longer than a minute`,

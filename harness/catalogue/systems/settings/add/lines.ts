@@ -1,5 +1,5 @@
 /** Adds a setting as a new line, or as a flag of a command. */
-import { escapePattern } from '../../../../base/util/escape.ts';
+import { escapeRegExp } from '../../../../base/util/escape.ts';
 import type { AddingEdit, Entry } from '../entry.ts';
 import { wordsOf } from '../match.ts';
 import { insertBeside, isToml } from './beside.ts';
@@ -13,7 +13,7 @@ export function addToLines(
   text: string,
   { paths: [keys = []], value, format, master }: First,
 ): AddingEdit | undefined {
-  const section = new RegExp(`^[ \\t]*\\[${escapePattern(keys[0]!)}\\].*`, 'm').exec(text);
+  const section = new RegExp(`^[ \\t]*\\[${escapeRegExp(keys[0]!)}\\].*`, 'm').exec(text);
   // The separator is copied from the first key-value line.
   const [, between = format === 'words' ? ' ' : '='] =
     /^[ \t]*[\w.-]+([ \t]*[=:][ \t]*|[ \t]+)\S/m.exec(text) ?? [];

@@ -4,10 +4,10 @@ import { chmod, readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import type { Ms } from '../../../../base/model.ts';
-import { secretHider } from '../../../../base/secrets/hide.ts';
-import { FlatlineError, messageOf } from '../../../../base/util/errors.ts';
-import { cacheFolder } from '../../../../base/util/host.ts';
-import { inNewFolder, STAMP } from '../../../../base/util/install-folder.ts';
+import { createSecretRedactor } from '../../../../base/secrets/hide.ts';
+import { FlatlineError, getErrorMessage } from '../../../../base/util/errors.ts';
+import { userCacheFolder } from '../../../../base/util/host.ts';
+import { INSTALL_MARKER_FILE, installInNewFolder } from '../../../../base/util/install-folder.ts';
 import { runGoInstall as build, type InstallLogger } from '../../installing.ts';
 import { EXECUTABLE_EXTENSION, which } from '../../programs.ts';
 import { ToxiproxyApiClient } from './client.ts';
@@ -44,7 +44,7 @@ export async function provisionToxiproxy(log: InstallLogger, stop?: AbortSignal)
       return { binary: path, origin: how };
     } catch (error) {
       stop?.throwIfAborted();
-      failures.push(`${name}: ${messageOf(error)}`);
+      failures.push(`${name}: ${getErrorMessage(error)}`);
     }
   }
   throw notFoundError(failures);
@@ -52,7 +52,7 @@ export async function provisionToxiproxy(log: InstallLogger, stop?: AbortSignal)
 
 async function fromUrl(url: string): Promise<ToxiproxyLocation> {
   const fix = `start toxiproxy-server ${TOXIPROXY_VERSION} there, or unset TOXIPROXY_URL to let flatline find one`;
-  const redactedUrl = secretHider([url])(url);
+  const redactedUrl = createSecretRedactor([url])(url);
   if (!URL.canParse(url) || new URL(url).protocol !== 'http:') {
     throw new FlatlineError('toxiproxy-unavailable', `"${redactedUrl}" is not an http URL`, {
       where: 'TOXIPROXY_URL',
@@ -75,11 +75,15 @@ async function fromUrl(url: string): Promise<ToxiproxyLocation> {
     return { url, origin: `TOXIPROXY_URL: ${redactedUrl}` };
   } catch (error) {
     if (error instanceof Error && error.name === 'FlatlineError') throw error;
-    throw new FlatlineError('toxiproxy-unavailable', `no response from ${redactedUrl}: ${messageOf(error)}`, {
-      where: 'TOXIPROXY_URL',
-      fix,
-      cause: error,
-    });
+    throw new FlatlineError(
+      'toxiproxy-unavailable',
+      `no response from ${redactedUrl}: ${getErrorMessage(error)}`,
+      {
+        where: 'TOXIPROXY_URL',
+        fix,
+        cause: error,
+      },
+    );
   } finally {
     control.close();
   }
@@ -89,7 +93,7 @@ async function fromPath(): Promise<{ path: string; how: string }> {
   const path = await which('toxiproxy-server');
   if (!path) throw new Error('no toxiproxy-server found');
   const version = await readToxiproxyVersion(path).catch((error: unknown) => {
-    throw new Error(`cannot run ${path}: ${messageOf(error).split('\n')[0]}`);
+    throw new Error(`cannot run ${path}: ${getErrorMessage(error).split('\n')[0]}`);
   });
   if (version !== TOXIPROXY_VERSION) throw new Error(`${path} is ${describeVersion(version)}`);
   return { path, how: `PATH: ${path}` };
@@ -98,7 +102,7 @@ async function fromPath(): Promise<{ path: string; how: string }> {
 async function fromBinaryPath(binary: string): Promise<ToxiproxyLocation> {
   const fix = `set TOXIPROXY_BIN to the path of toxiproxy-server ${TOXIPROXY_VERSION}, or unset it to let flatline find one`;
   const version = await readToxiproxyVersion(binary).catch((error: unknown) => {
-    throw new FlatlineError('toxiproxy-unavailable', `cannot run ${binary}: ${messageOf(error)}`, {
+    throw new FlatlineError('toxiproxy-unavailable', `cannot run ${binary}: ${getErrorMessage(error)}`, {
       where: 'TOXIPROXY_BIN',
       fix,
       cause: error,
@@ -177,7 +181,7 @@ interface Stamp {
  * Returns the binary that an earlier run installed. Rejects if the binary is missing or has been modified.
  */
 export async function findCachedToxiproxy(): Promise<InstalledBinary> {
-  const text = await readFile(join(toxiproxyCacheFolder(), STAMP), 'utf8').catch(() => {
+  const text = await readFile(join(toxiproxyCacheFolder(), INSTALL_MARKER_FILE), 'utf8').catch(() => {
     throw new Error(`nothing in ${toxiproxyCacheFolder()}`);
   });
   const { file, sha256, how } = JSON.parse(text) as Stamp;
@@ -249,7 +253,7 @@ async function install(
   make: (folder: string) => Promise<string>,
 ): Promise<InstalledBinary> {
   const cache = toxiproxyCacheFolder();
-  return inNewFolder(cache, 'making', async (folder) => {
+  return installInNewFolder(cache, 'making', async (folder) => {
     const making = make(folder);
     log(
       `installing Toxiproxy ${TOXIPROXY_VERSION} to inject network faults (first use only, ${effort})\n  ${how}`,
@@ -267,13 +271,13 @@ async function install(
     const stamp = join(folder, 'stamp');
     await writeFile(stamp, JSON.stringify({ file, sha256, how } satisfies Stamp));
     await rename(binaryPath, path);
-    await rename(stamp, join(cache, STAMP));
+    await rename(stamp, join(cache, INSTALL_MARKER_FILE));
     return { path, how };
   });
 }
 
 export function toxiproxyCacheFolder(): string {
-  return cacheFolder(`toxiproxy-${TOXIPROXY_VERSION}`);
+  return userCacheFolder(`toxiproxy-${TOXIPROXY_VERSION}`);
 }
 
 function computeSha256(bytes: Buffer): string {
