@@ -16,7 +16,7 @@ import { dirname, join, resolve } from 'node:path';
 import { execa } from 'execa';
 import subsetFont from 'subset-font';
 import { readWholeFont, weights } from '../../reports/figures/font.ts';
-import { catalogue } from '../app/cli/catalogue.ts';
+import { buildCatalogue } from '../app/cli/catalogue.ts';
 import { packageRoot } from '../base/util/host.ts';
 import { formatLicences, readInstalledLibrary, readLibrary } from './libraries.ts';
 import { bundlePackages } from './packages.ts';
@@ -93,7 +93,10 @@ if (process.argv[2] === 'docs') {
   const templates = join('harness', 'app', 'cli', 'templates');
   cpSync(join(root, templates), join(dist, templates), { recursive: true });
   // `flatline list` reads this precomputed catalogue.
-  writeFileSync(join(dist, 'harness', 'app', 'cli', 'catalogue.json'), JSON.stringify(await catalogue()));
+  writeFileSync(
+    join(dist, 'harness', 'app', 'cli', 'catalogue.json'),
+    JSON.stringify(await buildCatalogue()),
+  );
   chmodSync(join(dist, 'harness', 'app', 'cli', 'bin.js'), 0o755);
 }
 

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { withRemoteWorkers } from '../app/api/workers.ts';
-import { interruptible, processTerminal } from '../app/cli/terminal.ts';
+import { createProcessTerminal, runInterruptibly } from '../app/cli/terminal.ts';
 import { packageRoot } from '../base/util/host.ts';
 import type { RemoteWorkers } from '../base/workers/work.ts';
 
@@ -29,9 +29,9 @@ export function measured<T>(
   address: string | undefined,
   measure: (workers: RemoteWorkers | undefined, stop: AbortSignal) => Promise<T>,
 ): Promise<T> {
-  return interruptible({ env: process.env, log }, 'stopping', (stop) =>
+  return runInterruptibly({ env: process.env, log }, 'stopping', (stop) =>
     withRemoteWorkers({ address, where: 'flag --workers', stop, say: log }, (workers) =>
       measure(workers, stop),
     ),
-  ).catch((error: unknown) => process.exit(processTerminal().fail(error)));
+  ).catch((error: unknown) => process.exit(createProcessTerminal().fail(error)));
 }

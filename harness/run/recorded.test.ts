@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { reporters } from '../../reports/index.ts';
 import { runReport } from '../../reports/sections/run.ts';
-import { listAsText } from '../app/cli/run-list.ts';
+import { formatRunListText } from '../app/cli/run-list.ts';
 import { silentProgress } from '../base/progress.ts';
 import { pickReproducibleFields } from '../base/result/reproducible.ts';
 import type { ScenarioResult } from '../base/result.ts';
@@ -259,7 +259,7 @@ test('a stopped run omits traces without results', async () => {
 
 test('flatline run lists traces, reports progress and sets the exit code', async () => {
   const cwd = folderWith({ thresholds: { detection_time: 'p(50) < 1s' } });
-  expect(listAsText(await selectedIn(cwd))).toMatchInlineSnapshot(`
+  expect(formatRunListText(await selectedIn(cwd))).toMatchInlineSnapshot(`
     "wan › office  5m recorded, 2890 heartbeats, 2 configurations
 
     recorded: 1 trace, 2890 heartbeats"

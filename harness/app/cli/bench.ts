@@ -2,7 +2,7 @@ import { Command, InvalidArgumentError, Option } from '@commander-js/extra-typin
 import { formatDuration } from '../../base/util/format-time.ts';
 import { parseDuration } from '../../base/util/units.ts';
 import { SEED } from '../../judge/candidates/bench/measure.ts';
-import { wholeNumber } from './options.ts';
+import { wholeNumberParser } from './options.ts';
 import type { Terminal } from './terminal.ts';
 
 const MIN_MEASUREMENT_MS = 1;
@@ -30,8 +30,13 @@ export function benchCommand(terminal: Terminal) {
         .argParser(parseMeasurementTime)
         .default(250, '250ms'),
     )
-    .option('--peers <number>', 'number of peers when measuring memory', wholeNumber(1), 10_000)
-    .option('--seed <number>', 'random seed for the simulated jitter and packet loss', wholeNumber(0), SEED)
+    .option('--peers <number>', 'number of peers when measuring memory', wholeNumberParser(1), 10_000)
+    .option(
+      '--seed <number>',
+      'random seed for the simulated jitter and packet loss',
+      wholeNumberParser(0),
+      SEED,
+    )
     .option('-o, --out <directory>', 'directory for bench.html, bench.csv and bench.json', '.flatline/bench')
     .option('--json', 'print the result as JSON')
     .option('--quiet', 'hide progress')
@@ -40,7 +45,7 @@ export function benchCommand(terminal: Terminal) {
       const { benchCandidates, runBenchmark } = await import('../../judge/candidates/bench/bench.ts');
       const { parseDetector } = await import('../../judge/candidates/parse.ts');
       const { benchReport } = await import('../../../reports/sections/bench.ts');
-      const { warnOfUnwritten, writeReports } = await import('./output.ts');
+      const { warnIfReportUnwritten, writeReports } = await import('./output.ts');
       const log = quiet ? () => undefined : terminal.log;
       const candidates = await benchCandidates(detector?.map(parseDetector), window, process.cwd());
       const result = await runBenchmark(candidates, { seed, time, peers }, (name) => log(`▸ ${name}`));
@@ -48,13 +53,13 @@ export function benchCommand(terminal: Terminal) {
       const saved = await writeReports(benchReport(result), formats, out, terminal, json);
       if (json) terminal.print(JSON.stringify(result));
       saved.paths.forEach(log);
-      warnOfUnwritten(saved, terminal);
+      warnIfReportUnwritten(saved, terminal);
     });
 }
 
 /** Parses comma-separated window sizes. The minimum is 2, which every built-in detector accepts. */
 function parseWindowSizes(text: string): number[] {
-  return [...new Set(text.split(',').map(wholeNumber(2)))];
+  return [...new Set(text.split(',').map(wholeNumberParser(2)))];
 }
 
 function parseMeasurementTime(text: string): number {

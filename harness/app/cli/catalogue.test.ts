@@ -4,10 +4,10 @@ import { flatline } from '../../dev/testing/cli.ts';
 import { LIVE_CAPABILITIES } from '../../run/cluster/cluster.ts';
 import { describeScenario } from '../../run/scenario/describe.ts';
 import { loadBuiltInSuites } from '../../run/scenario/find.ts';
-import { catalogue } from './catalogue.ts';
+import { buildCatalogue } from './catalogue.ts';
 
 test('marks the faults that need --simulate or --system', async () => {
-  const faults = (await catalogue()).find(({ name }) => name === 'faults')!.items;
+  const faults = (await buildCatalogue()).find(({ name }) => name === 'faults')!.items;
   const marked = (mark: string): string[] =>
     faults.filter(({ description }) => description.endsWith(mark)).map(({ name }) => name);
   expect(marked('(--system only)')).toEqual(['kill-process']);

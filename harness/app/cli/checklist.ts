@@ -1,5 +1,5 @@
 /** The result of one check of `flatline doctor`. */
-export interface CheckedItem {
+export interface ChecklistItem {
   readonly name: string;
   readonly text: string;
   /** How to fix a failed check. Absent or false if the check passed. */
@@ -7,7 +7,7 @@ export interface CheckedItem {
 }
 
 /** Formats the checks as an aligned list, with ✓ or ✗ before each. */
-export function checklist(items: readonly CheckedItem[]): string {
+export function formatChecklist(items: readonly ChecklistItem[]): string {
   const width = Math.max(10, ...items.map(({ name }) => name.length));
   const continuation = `\n${' '.repeat(width + 4)}`;
   return items

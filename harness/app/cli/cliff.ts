@@ -6,8 +6,8 @@ import { pluralize } from '../../base/util/text.ts';
 import { formatPercent } from '../../base/util/units.ts';
 import type { TippingPoint } from '../api/cliff.ts';
 import { runOptionDefinitions } from '../config/run-options.ts';
-import { duration, wholeNumber } from './options.ts';
-import { interruptible, type Terminal } from './terminal.ts';
+import { parseDurationFlag, wholeNumberParser } from './options.ts';
+import { runInterruptibly, type Terminal } from './terminal.ts';
 
 const HELP = `
 Examples:
@@ -28,14 +28,19 @@ export function cliffCommand(terminal: Terminal) {
     .option('--simulate', 'simulate the trials instead of starting live processes')
     .addOption(durationOption('--step <time>', 'precision of the result', 100))
     .addOption(durationOption('--up-to <time>', 'longest pause or delay to try', 10_000))
-    .option('--trials <number>', 'number of trials for each pause or delay that is tried', wholeNumber(1), 10)
-    .option('--seed <number>', 'random seed (default: 42)', wholeNumber(0))
+    .option(
+      '--trials <number>',
+      'number of trials for each pause or delay that is tried',
+      wholeNumberParser(1),
+      10,
+    )
+    .option('--seed <number>', 'random seed (default: 42)', wholeNumberParser(0))
     .option('--json', 'print the result as JSON')
     .addHelpText('after', HELP)
     .action(async (what, { detector: detectors, system, simulate, step, upTo, trials, seed, json }) => {
       const { findTippingPoints } = await import('../api/cliff.ts');
       const { log } = terminal;
-      await interruptible({ env: terminal.env, log }, 'stopping', async (signal) => {
+      await runInterruptibly({ env: terminal.env, log }, 'stopping', async (signal) => {
         const trying = (length: number): void => log(`trying a ${what} of ${formatDuration(length)}`);
         const request = { what, detectors, system, simulate, step, upTo, trials, seed, signal, trying };
         const cliffs = await findTippingPoints({ ...request, ...(system && { log }) });
@@ -52,7 +57,9 @@ export function cliffCommand(terminal: Terminal) {
 
 /** Creates an option that takes a duration. The help shows its default with a unit, as in "100ms". */
 function durationOption<Flags extends string>(flags: Flags, description: string, fallback: Ms) {
-  return new Option(flags, description).argParser(duration).default(fallback, formatDuration(fallback));
+  return new Option(flags, description)
+    .argParser(parseDurationFlag)
+    .default(fallback, formatDuration(fallback));
 }
 
 /**

@@ -3,7 +3,7 @@
  * calls `flatline completion words` to get the completions for each word.
  */
 import { Argument, Command, type CommandUnknownOpts } from '@commander-js/extra-typings';
-import type { Kind } from './catalogue.ts';
+import type { CatalogueSection } from './catalogue.ts';
 import { readCatalogue } from './list.ts';
 import type { Terminal } from './terminal.ts';
 
@@ -100,7 +100,7 @@ export function completionCommand(terminal: Terminal, commands: Readonly<Record<
 function findCompletions(
   command: CommandUnknownOpts,
   typed: readonly string[],
-  sections: readonly Kind[],
+  sections: readonly CatalogueSection[],
 ): string[] {
   const [first, ...rest] = typed;
   const subcommand = command.commands.find((child) => child.name() === first);
@@ -122,7 +122,7 @@ function findCompletions(
   return positional.argChoices ? [...positional.argChoices] : listAcceptedNames(positional.name(), sections);
 }
 
-function listAcceptedNames(input: string, sections: readonly Kind[]): string[] {
+function listAcceptedNames(input: string, sections: readonly CatalogueSection[]): string[] {
   const kinds = CATALOGUE_SECTIONS_BY_INPUT[input] ?? [];
   const names = sections.filter(({ name }) => kinds.includes(name)).flatMap(({ items }) => items);
   return names.map(({ name }) => name);

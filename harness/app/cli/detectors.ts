@@ -13,7 +13,7 @@ import { type ClauseVerdict, tallyOf, verdictOn } from '../../judge/candidates/c
 import { isProgram } from '../../judge/candidates/kinds.ts';
 import { loadDetector } from '../../judge/candidates/load.ts';
 import { namedCandidates } from '../../judge/candidates/resolve.ts';
-import { detectorFiles, pathIn } from './init.ts';
+import { renderDetectorTemplates, toExplicitPath } from './init.ts';
 import type { Terminal } from './terminal.ts';
 
 /** The heartbeat interval at which detectors are checked against the contract. */
@@ -107,11 +107,11 @@ function newCommand(terminal: Terminal) {
           fix,
         });
       }
-      const templateFiles = detectorFiles(name);
+      const templateFiles = renderDetectorTemplates(name);
       const files =
         resolve(out) === join(packageRoot(), 'detectors') ? useBuiltInImports(templateFiles) : templateFiles;
       createNewFiles(resolve(out), files);
-      const path = pathIn(out, `${name}.ts`);
+      const path = toExplicitPath(out, `${name}.ts`);
       const lines = [
         ...Object.keys(files).map((file) => `created ${join(out, file)}`),
         'next:',

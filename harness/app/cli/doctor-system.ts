@@ -8,9 +8,9 @@ import { loadSystem } from '../../catalogue/systems/model/load.ts';
 import { startable } from '../../catalogue/systems/run/shared/startable.ts';
 import type { InstalledProgram, RequiredProgram } from '../../run/cluster/real/install.ts';
 import type { ProgramInstaller } from '../../run/cluster/real/installers.ts';
-import { type CheckedItem, checklist } from './checklist.ts';
-import { sandboxField, sandboxItem } from './doctor-sandbox.ts';
-import { interruptible, type Terminal } from './terminal.ts';
+import { type ChecklistItem, formatChecklist } from './checklist.ts';
+import { sandboxChecklistItem, sandboxStatusJson } from './doctor-sandbox.ts';
+import { runInterruptibly, type Terminal } from './terminal.ts';
 
 interface SystemRequest {
   readonly name: string;
@@ -27,7 +27,7 @@ interface ProgramStatus {
   readonly found: InstalledProgram | ProgramInstaller | FlatlineError;
 }
 
-export async function examineSystem(terminal: Terminal, request: SystemRequest): Promise<void> {
+export async function checkSystemPrerequisites(terminal: Terminal, request: SystemRequest): Promise<void> {
   const { findInstalledProgram, findOrInstallPrograms, requireInstaller, listRequiredPrograms } =
     await import('../../run/cluster/real/install.ts');
   const { checkSandboxSupport } = await import('../../run/cluster/real/sandbox-problem.ts');
@@ -44,19 +44,21 @@ export async function examineSystem(terminal: Terminal, request: SystemRequest):
       request.install
         ? (await findOrInstallPrograms([wanted], terminal.working, stop))[0]!
         : ((await findInstalledProgram(wanted)) ?? (await requireInstaller(wanted)));
-    const found = await interruptible(terminal, 'stopping', find).catch(catchEnvironmentError);
+    const found = await runInterruptibly(terminal, 'stopping', find).catch(catchEnvironmentError);
     statuses.push({ needed: wanted.needed, found });
   }
   const sandbox = await checkSandboxSupport();
   if (request.json) {
     const [program, ...others] = statuses.map(programStatusJson);
     const programs = others.length > 0 ? { programs: [program, ...others] } : {};
-    terminal.print(JSON.stringify({ system: name, program, ...programs, sandbox: sandboxField(sandbox) }));
+    terminal.print(
+      JSON.stringify({ system: name, program, ...programs, sandbox: sandboxStatusJson(sandbox) }),
+    );
   } else
     terminal.print(
-      checklist([
+      formatChecklist([
         ...statuses.map((status) => programChecklistItem(status, request.name)),
-        sandboxItem(sandbox),
+        sandboxChecklistItem(sandbox),
       ]),
     );
   if (sandbox || statuses.some(({ found }) => found instanceof FlatlineError))
@@ -71,7 +73,7 @@ function programStatusJson({ needed: { program, version }, found }: ProgramStatu
 function programChecklistItem(
   { needed: { program, version: pinned }, found }: ProgramStatus,
   system: string,
-): CheckedItem {
+): ChecklistItem {
   if (found instanceof FlatlineError) return { name: program, text: found.message, problem: found.fix };
   if (!('make' in found))
     return { name: program, text: [found.version, found.origin].filter(Boolean).join(', ') };

@@ -5,9 +5,9 @@ import { formatRoundedMilliseconds } from '../../base/util/format-time.ts';
 import { flatlineVersion, getMachineInfo } from '../../base/util/host.ts';
 import type { HostTimingReport, LatencyPercentiles } from '../../run/cluster/live/self-test.ts';
 import type { ToxiproxyLocation } from '../../run/cluster/live/toxiproxy/install.ts';
-import { type CheckedItem, checklist } from './checklist.ts';
-import { sandboxField, sandboxItem } from './doctor-sandbox.ts';
-import { interruptible, type Terminal } from './terminal.ts';
+import { type ChecklistItem, formatChecklist } from './checklist.ts';
+import { sandboxChecklistItem, sandboxStatusJson } from './doctor-sandbox.ts';
+import { runInterruptibly, type Terminal } from './terminal.ts';
 
 export function doctorCommand(terminal: Terminal) {
   return new Command('doctor')
@@ -19,8 +19,8 @@ export function doctorCommand(terminal: Terminal) {
     .option('--json', 'print the result as JSON')
     .action(async ({ system, install, json }) => {
       if (system !== undefined) {
-        const { examineSystem } = await import('./doctor-system.ts');
-        await examineSystem(terminal, { name: system, install, json });
+        const { checkSystemPrerequisites } = await import('./doctor-system.ts');
+        await checkSystemPrerequisites(terminal, { name: system, install, json });
       } else if (install)
         throw new FlatlineError('missing-value', '--install needs --system', {
           where: 'flag --install',
@@ -33,7 +33,7 @@ export function doctorCommand(terminal: Terminal) {
 async function examineMachine(terminal: Terminal, json: true | undefined): Promise<void> {
   const { measureHostTiming } = await import('../../run/cluster/live/self-test.ts');
   const { TOXIPROXY_VERSION } = await import('../../run/cluster/live/toxiproxy/install.ts');
-  const { found, examination } = await interruptible(terminal, 'stopping', async (stop) => {
+  const { found, examination } = await runInterruptibly(terminal, 'stopping', async (stop) => {
     const toxiproxy = await findToxiproxy(terminal.working, stop);
     const usable = toxiproxy instanceof FlatlineError ? undefined : toxiproxy;
     return { found: toxiproxy, examination: await measureHostTiming(usable, stop) };
@@ -51,8 +51,9 @@ async function examineMachine(terminal: Terminal, json: true | undefined): Promi
       ...examination,
       ...accuracy,
     };
-    terminal.print(JSON.stringify({ ...about, sandbox: sandboxField(sandbox) }));
-  } else terminal.print(formatDoctorReport(TOXIPROXY_VERSION, found, examination, sandboxItem(sandbox)));
+    terminal.print(JSON.stringify({ ...about, sandbox: sandboxStatusJson(sandbox) }));
+  } else
+    terminal.print(formatDoctorReport(TOXIPROXY_VERSION, found, examination, sandboxChecklistItem(sandbox)));
   if (!(found instanceof FlatlineError)) return;
   if (!json) terminal.fail(found);
   terminal.exitCode = EXIT_CODES.environment;
@@ -75,13 +76,13 @@ function formatDoctorReport(
   toxiproxyVersion: string,
   found: ToxiproxyLocation | FlatlineError,
   examination: HostTimingReport,
-  sandbox: CheckedItem,
+  sandbox: ChecklistItem,
 ): string {
   const { cores, cpu, platform, node } = getMachineInfo();
   const { timerLateness, loopLag, loopback, proxied, change, ports } = examination;
   const isToxiproxyMissing = found instanceof FlatlineError;
   const busyHint = 'the machine is busy: stop other programs, or use --jobs 1 or --simulate';
-  const items: readonly CheckedItem[] = [
+  const items: readonly ChecklistItem[] = [
     {
       name: 'flatline',
       text: `${flatlineVersion()} on Node ${node}, ${platform}, ${cores} × ${escapeForTerminal(cpu)}`,
@@ -140,7 +141,7 @@ function formatDoctorReport(
   ];
   const { errorMs, shortestInterval } = estimateTimingAccuracy(examination);
   return [
-    checklist(items),
+    formatChecklist(items),
     '',
     `Detection times are accurate to about ±${formatRoundedMilliseconds(errorMs)} on this machine right now.`,
     `Use heartbeat intervals of ${formatRoundedMilliseconds(shortestInterval)} or more, so that this error stays below 10% of the interval.`,

@@ -3,10 +3,10 @@ import { systems } from '../../catalogue/systems/index.ts';
 import { defaultsOf } from '../../catalogue/systems/model/define.ts';
 import { systemAsWritten } from '../../catalogue/systems/model/parse-spec.ts';
 import { namedCandidates } from '../../judge/candidates/resolve.ts';
-import { aboutSystem } from './explain-system.ts';
+import { collectSystemFacts } from './explain-system.ts';
 
 test.each(Object.entries(systems))('the examples for %s work', async (written, system) => {
-  const { example } = aboutSystem({ written, system, values: defaultsOf(system) });
+  const { example } = collectSystemFacts({ written, system, values: defaultsOf(system) });
   const names = [`system:${written}`, ...(example === undefined ? [] : [`system:${written}:${example}`])];
   expect(await namedCandidates(names, 1000, 'test')).toHaveLength(names.length);
 });

@@ -25,7 +25,7 @@ interface ResolvedSystem {
  * Resolves an argument such as `system:akka` to a system and its effective settings, or returns undefined if
  * it names no system. The `system:` prefix is optional unless a detector has the same name.
  */
-export async function systemNamed(named: string): Promise<ResolvedSystem | undefined> {
+export async function resolveSystemArgument(named: string): Promise<ResolvedSystem | undefined> {
   const bare = named.startsWith(SYSTEM) ? named.slice(SYSTEM.length) : named;
   const written = bare.replace(/:[^:=]+=.*$/, '');
   if (bare === named && !(await isSystem(written))) return undefined;
@@ -38,7 +38,7 @@ async function isSystem(name: string): Promise<boolean> {
 }
 
 /** Collects what `flatline explain` shows about a system. `--json` prints these fields. */
-export function aboutSystem({ written: name, system, values }: ResolvedSystem) {
+export function collectSystemFacts({ written: name, system, values }: ResolvedSystem) {
   const { title, version, source, verified, protocol, note, file, falsePositive } = system;
   const model = system.model(values);
   const settings = Object.entries(system.settings).map(([setting, definition]) => ({
@@ -77,7 +77,7 @@ const VERIFICATION_NOTES: Readonly<Record<System['verified'], string>> = {
   'second-hand': ' (not checked against the source code)',
 };
 
-export function systemLines(about: ReturnType<typeof aboutSystem>): string[] {
+export function formatSystemFacts(about: ReturnType<typeof collectSystemFacts>): string[] {
   const { name, title, settings, note, falsePositive, others } = about;
   const { interval, silence, file, detector, program, protocol } = about;
   const columnWidth = (key: 'name' | 'value'): number =>
@@ -128,7 +128,7 @@ function formatExampleCommands({
   file,
   recording,
   program,
-}: ReturnType<typeof aboutSystem>): string[] {
+}: ReturnType<typeof collectSystemFacts>): string[] {
   const system = quoteShellArgument(name);
   const model = quoteShellArgument(`${SYSTEM}${name}`);
   const start = program ? [`  flatline run crash --system ${system}`] : [];

@@ -47,7 +47,7 @@ const SCORING_BY_CAUSE = {
  * Returns an example of the fault, what it affects, how it is scored and where it can run.
  * @param name The name by which a scenario refers to the fault.
  */
-export function factsOf(name: string, definition: FaultDefinition): FaultFacts {
+export function deriveFaultFacts(name: string, definition: FaultDefinition): FaultFacts {
   const { entry, params, effects } = buildExampleEntry(name, definition);
   const { target } = definition;
   const isLive = canInject(LIVE_CAPABILITIES, effects);

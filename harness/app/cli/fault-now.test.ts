@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { FaultEvent } from '../../base/model.ts';
-import { faultNow, faultSummary } from './fault-now.ts';
+import { describeActiveFault, summarizeTrialFaults } from './fault-now.ts';
 
 const crash = (node: string, from: number): FaultEvent => ({
   fault: 'crash',
@@ -25,13 +25,13 @@ test.each([
   [400, '3 links are losing 10%'],
   [550, 'n3 is down (crash 3 of 3)'],
 ])('after %d ms: %s', (now, text) => {
-  expect(faultNow(plan, now)).toBe(text);
+  expect(describeActiveFault(plan, now)).toBe(text);
 });
 
 test('says nothing while there is no fault', () => {
-  expect(faultNow({ faultEvents: [crash('n1', 200)] }, 100)).toBe('');
+  expect(describeActiveFault({ faultEvents: [crash('n1', 200)] }, 100)).toBe('');
 });
 
 test('counts a fault of several links once', () => {
-  expect(faultSummary(plan)).toBe('loss, 3 × crash');
+  expect(summarizeTrialFaults(plan)).toBe('loss, 3 × crash');
 });

@@ -3,7 +3,7 @@ import { describeEffectState, targetsLinks, targetsNode } from '../../base/effec
 import type { FaultEffect, FaultEvent, Ms, TrialPlan } from '../../base/model.ts';
 
 /** Lists the faults of a trial in order, with their counts, as in "18 × pause, 4 × crash". */
-export function faultSummary({ faultEvents }: Pick<TrialPlan, 'faultEvents'>): string {
+export function summarizeTrialFaults({ faultEvents }: Pick<TrialPlan, 'faultEvents'>): string {
   return [...Map.groupBy(faultEvents, ({ fault }) => fault)]
     .map(([fault, events]) => {
       const count = countInjections(events);
@@ -17,7 +17,7 @@ export function faultSummary({ faultEvents }: Pick<TrialPlan, 'faultEvents'>): s
  * an empty string if no fault is active.
  * @param now The time since the start of the trial.
  */
-export function faultNow({ faultEvents }: Pick<TrialPlan, 'faultEvents'>, now: Ms): string {
+export function describeActiveFault({ faultEvents }: Pick<TrialPlan, 'faultEvents'>, now: Ms): string {
   const active = faultEvents.filter(({ from, until }) => from <= now && now < until);
   const newest = active.reduce<FaultEvent | undefined>(
     (last, event) => (last && last.from > event.from ? last : event),

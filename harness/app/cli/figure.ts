@@ -12,9 +12,9 @@ import type { CurveResult } from '../../judge/tuning/result.ts';
  * A result that figures can be drawn from: a run, or the trade-off curves that `flatline tune` computed from
  * traces.
  */
-export type Drawable = Result | Pick<CurveResult, 'traces' | 'flatline'>;
+export type DrawableResult = Result | Pick<CurveResult, 'traces' | 'flatline'>;
 
-export interface FigureOptions {
+export interface FigureFlags {
   readonly figure: FigureName;
   readonly format?: Format | undefined;
   readonly size?: Size | undefined;
@@ -31,8 +31,8 @@ export interface FigureOptions {
  * @param warn Called if no installed font has glyphs for some characters.
  */
 export async function saveFigures(
-  result: Drawable,
-  { figure, format, size = 'column', out = '.', ...options }: FigureOptions,
+  result: DrawableResult,
+  { figure, format, size = 'column', out = '.', ...options }: FigureFlags,
   warn: (warning: { readonly message: string; readonly where: string }) => void = () => undefined,
 ): Promise<string[]> {
   const extension = extname(out).slice(1).toLowerCase();

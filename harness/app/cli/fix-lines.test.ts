@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { flatline } from '../../dev/testing/cli.ts';
-import { fixLines } from './fix-lines.ts';
+import { formatFixLines } from './fix-lines.ts';
 import { Terminal } from './terminal.ts';
 
 const LONG = 'start the worker with --trust, but only if you trust everyone who can reach the queue';
@@ -26,12 +26,15 @@ test('a long fix wraps in a terminal, and stays on one line in a log', () => {
 
 test('a command is never broken', () => {
   const command = "npx flatline outage --fault 'docker kill a; sleep 1' --write 'redis-cli set a 1'";
-  expect(fixLines(`run it again: ${command}`, 40)).toEqual(['  fix: run it again:', `       ${command}`]);
-  expect(fixLines(`try ${command}`, 40)).toEqual([`  fix: try ${command}`]);
+  expect(formatFixLines(`run it again: ${command}`, 40)).toEqual([
+    '  fix: run it again:',
+    `       ${command}`,
+  ]);
+  expect(formatFixLines(`try ${command}`, 40)).toEqual([`  fix: try ${command}`]);
 });
 
 test('further lines are aligned, unless they are already indented', () => {
-  expect(fixLines('one\ntwo\n  three', undefined)).toEqual(['  fix: one', '       two', '  three']);
+  expect(formatFixLines('one\ntwo\n  three', undefined)).toEqual(['  fix: one', '       two', '  three']);
 });
 
 test('an unknown scenario gets a suggestion and a pointer to the list, not every name', async () => {

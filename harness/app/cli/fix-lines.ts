@@ -15,7 +15,7 @@ const COMMAND_WITH_FLAGS = /\b(?:flatline|npm) .* -/;
  * @param columns The width of the terminal. Undefined for logs and pipes, where lines are not wrapped, so
  * that they stay searchable.
  */
-export function fixLines(fix: string, columns: number | undefined): string[] {
+export function formatFixLines(fix: string, columns: number | undefined): string[] {
   const width = columns ? Math.max(MIN_WIDTH, columns - LABEL.length) : Number.POSITIVE_INFINITY;
   const [first, ...rest] = fix.split('\n').flatMap((line) => wrapAroundCommands(line, width));
   return [`${LABEL}${first}`, ...rest.map((line) => (/^(?: |$)/.test(line) ? line : `${INDENT}${line}`))];

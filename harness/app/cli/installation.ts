@@ -47,7 +47,7 @@ const PACKAGE_MANAGERS: readonly PackageManager[] = [
 type Manifest = Partial<Record<'dependencies' | 'devDependencies', Record<string, string>>>;
 
 /** Installs flatline as a dev dependency of a project, with the project's package manager. */
-export class Installation {
+export class ProjectInstaller {
   /** The directory of the nearest package.json, or the project directory if there is no package.json yet. */
   readonly #folder: string;
   readonly #manager: PackageManager;
@@ -150,7 +150,7 @@ export class Installation {
     const path = join(this.#folder, '.gitignore');
     const line = `!/${relative(this.#folder, archive).replaceAll('\\', '/')}\n`;
     if (!existsSync(path)) writeFilesAtomically(this.#folder, { '.gitignore': line });
-    else addLine(path, line);
+    else appendLineToFile(path, line);
   }
 
   async #isGitIgnored(path: string): Promise<boolean> {
@@ -186,7 +186,7 @@ export class Installation {
 /**
  * Appends a line to one of the user's text files, adding a newline first if the file does not end with one.
  */
-export function addLine(path: string, line: string): void {
+export function appendLineToFile(path: string, line: string): void {
   const file = readTextFile(path, 'file');
   const end = file.text === '' || file.text.endsWith('\n') ? '' : '\n';
   replaceFileContents(path, { ...file, text: `${file.text}${end}${line}` });

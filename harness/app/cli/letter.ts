@@ -7,8 +7,13 @@ import { formatUnreadInputFlags } from '../../base/unread.ts';
 import { localTimeZone } from '../../base/util/host.ts';
 import { defaultsNotice, withNotice } from '../../catalogue/systems/settings/notices.ts';
 import type { CurrentConfigurationFlags } from '../api/setting-in-use.ts';
-import { duration, IGNORE_UNREAD, timeZone, USE_DEFAULTS } from './options.ts';
-import { interruptible, type Terminal } from './terminal.ts';
+import {
+  IGNORE_UNREAD_FLAG_HELP,
+  parseDurationFlag,
+  parseTimeZoneFlag,
+  USE_DEFAULTS_FLAG_HELP,
+} from './options.ts';
+import { runInterruptibly, type Terminal } from './terminal.ts';
 
 const HELP = `
 Examples
@@ -35,13 +40,17 @@ export function letterCommand(terminal: Terminal) {
       '--settings <file>',
       "settings file of the system named by --system (default: the system's defaults)",
     )
-    .option('--ignore-unread', IGNORE_UNREAD)
-    .option('--use-defaults', USE_DEFAULTS)
+    .option('--ignore-unread', IGNORE_UNREAD_FLAG_HELP)
+    .option('--use-defaults', USE_DEFAULTS_FLAG_HELP)
     .option(
       '-d, --detector <spec>',
       'the detector that you use now, such as fixed:timeout=5s; an alternative to --system',
     )
-    .option('--interval <duration>', 'with --detector: the heartbeat interval (default: 1s)', duration)
+    .option(
+      '--interval <duration>',
+      'with --detector: the heartbeat interval (default: 1s)',
+      parseDurationFlag,
+    )
     .option(
       '--target <target...>',
       'with --system: recommend settings that meet these targets, such as "false_positive_rate < 1/d" (see flatline tune --help)',
@@ -54,7 +63,7 @@ export function letterCommand(terminal: Terminal) {
     .option(
       '--time-zone <name>',
       'time zone of the weekly summary, such as Europe/Berlin (default: the local time zone)',
-      timeZone,
+      parseTimeZoneFlag,
     )
     .option('--json', 'print the weekly summary as JSON')
     .addHelpText('after', HELP)
@@ -66,7 +75,7 @@ export function letterCommand(terminal: Terminal) {
       const { latestAbout, letterOf } = await import('../../judge/watch/letter/letter.ts');
       const { letterText } = await import('../../../reports/letter.ts');
       const { parseTargets } = await import('../../judge/tuning/targets.ts');
-      const { exitCodeOf } = await import('./tune/output.ts');
+      const { decisionToExitCode } = await import('./tune/output.ts');
       const { system, settings, detector, ignoreUnread, useDefaults } = setting;
       const effectiveFlags = withRecordedConfiguration<CurrentConfigurationFlags>(
         setting,
@@ -83,7 +92,7 @@ export function letterCommand(terminal: Terminal) {
       for (const note of inUse.settingsFile?.notes ?? []) terminal.log(note);
       const request = { folder, until, setting: inUse, system: inUse.system };
       const targets = parseTargets(target);
-      await interruptible(terminal, 'stopping', async (stop) => {
+      await runInterruptibly(terminal, 'stopping', async (stop) => {
         const letter = await letterOf({ ...request, targets, stop });
         const flags = Object.entries({ system, settings, detector }).flatMap(([name, value]) =>
           value === undefined ? [] : [`--${name}`, value],
@@ -96,7 +105,7 @@ export function letterCommand(terminal: Terminal) {
         if (json) terminal.print(JSON.stringify({ ...letter, defaultsNotice: notice }));
         else terminal.stdout.write(withNotice(notice, text));
         const isDecided = letter.week !== null && letter.noAdvice === undefined;
-        terminal.exitCode = exitCodeOf(
+        terminal.exitCode = decisionToExitCode(
           letter.advice?.decision ?? (isDecided ? 'keep' : 'too little data'),
           true,
         );

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { Argument, Command } from '@commander-js/extra-typings';
 import { escapeForTerminal } from '../../base/util/escape.ts';
-import type { Kind } from './catalogue.ts';
+import type { CatalogueSection } from './catalogue.ts';
 import type { Terminal } from './terminal.ts';
 
 export async function listCommand(terminal: Terminal) {
@@ -26,7 +26,7 @@ export async function listCommand(terminal: Terminal) {
     });
 }
 
-function formatSection({ name: kind, items, columns = [] }: Kind): string[] {
+function formatSection({ name: kind, items, columns = [] }: CatalogueSection): string[] {
   const rows = items.map(({ name, description, facts = {} }) => [
     `  ${name}`,
     ...columns.map((column) => facts[column]!),
@@ -47,8 +47,8 @@ function formatSection({ name: kind, items, columns = [] }: Kind): string[] {
  * Returns the catalogue of built-ins. Uses the copy that `npm run build` saves in the package if it exists,
  * because loading all definitions is slow.
  */
-export async function readCatalogue(): Promise<readonly Kind[]> {
+export async function readCatalogue(): Promise<readonly CatalogueSection[]> {
   const saved = new URL('./catalogue.json', import.meta.url);
-  if (existsSync(saved)) return JSON.parse(readFileSync(saved, 'utf8')) as Kind[];
-  return (await import('./catalogue.ts')).catalogue();
+  if (existsSync(saved)) return JSON.parse(readFileSync(saved, 'utf8')) as CatalogueSection[];
+  return (await import('./catalogue.ts')).buildCatalogue();
 }

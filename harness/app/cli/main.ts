@@ -4,9 +4,9 @@ import { Command, CommanderError, type CommandUnknownOpts } from '@commander-js/
 import { asFlatlineError, EXIT_CODES as EXIT, type ExitCode } from '../../base/util/errors.ts';
 import { docsPagePath, flatlineVersion } from '../../base/util/host.ts';
 import { wrapHelp } from './help.ts';
-import { warnOfRepeatedFlag, warnOfRepeatedSettings } from './repeated-settings.ts';
-import { processTerminal, type Terminal } from './terminal.ts';
-import { usageError } from './usage-errors.ts';
+import { warnIfSettingsRepeated, warnIfSystemFlagRepeated } from './repeated-settings.ts';
+import { createProcessTerminal, type Terminal } from './terminal.ts';
+import { commanderUsageError } from './usage-errors.ts';
 
 const EXIT_CODES = `
 Exit codes:
@@ -155,19 +155,19 @@ const COMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, CommandEnt
       guides: ['install.md'],
       load: async () => {
         const { completionCommand } = await import('./completion.ts');
-        return (terminal) => completionCommand(terminal, COMMANDS);
+        return (terminal) => completionCommand(terminal, CLI_COMMANDS);
       },
     },
   },
 };
 
-export const COMMANDS: Readonly<Record<string, CommandEntry>> = Object.assign(
+export const CLI_COMMANDS: Readonly<Record<string, CommandEntry>> = Object.assign(
   {},
   ...Object.values(COMMAND_GROUPS),
 );
 
 /** Runs the CLI with the given arguments, and returns the exit code. */
-export async function main(argv: readonly string[], terminal = processTerminal()): Promise<ExitCode> {
+export async function main(argv: readonly string[], terminal = createProcessTerminal()): Promise<ExitCode> {
   const program = new Command('flatline')
     .description(INTRODUCTION)
     .version(flatlineVersion(), '-V, --version', 'print the version')
@@ -187,8 +187,8 @@ export async function main(argv: readonly string[], terminal = processTerminal()
   program.exitOverride((error) => throwCommanderExit(error, program));
   program.hook('preAction', async (_, command) => {
     const system = command.getOptionValue('system');
-    warnOfRepeatedFlag(system, argv, terminal);
-    await warnOfRepeatedSettings(system, terminal);
+    warnIfSystemFlagRepeated(system, argv, terminal);
+    await warnIfSettingsRepeated(system, terminal);
   });
   try {
     for (const command of await loadCommands(argv, terminal))
@@ -232,13 +232,13 @@ async function loadCommands(argv: readonly string[], terminal: Terminal): Promis
   // Some package managers pass on the `--` that precedes the arguments of a script.
   const [first = '', second = ''] = argv.filter((arg) => arg !== '--');
   const typed = first === 'help' ? second : first;
-  if (!Object.hasOwn(COMMANDS, typed))
+  if (!Object.hasOwn(CLI_COMMANDS, typed))
     return Object.entries(COMMAND_GROUPS).flatMap(([group, commands]) =>
       Object.entries(commands).map(([name, { description }]) =>
         new Command(name).description(description).helpGroup(group),
       ),
     );
-  const { description, guides, load } = COMMANDS[typed]!;
+  const { description, guides, load } = CLI_COMMANDS[typed]!;
   const command = (await (await load())(terminal)) as CommandUnknownOpts;
   return [command.description(description).addHelpText('afterAll', formatGuideLinks(guides))];
 }
@@ -260,5 +260,5 @@ function inheritSettings(command: CommandUnknownOpts, program: CommandUnknownOpt
 }
 
 function throwCommanderExit(error: CommanderError, command: CommandUnknownOpts): never {
-  throw error.exitCode === 0 || error.code === 'commander.help' ? error : usageError(error, command);
+  throw error.exitCode === 0 || error.code === 'commander.help' ? error : commanderUsageError(error, command);
 }

@@ -1,20 +1,20 @@
 import { Command } from '@commander-js/extra-typings';
 import {
-  CONFIG,
-  findConfigFor,
-  KEEP,
-  keep,
-  NAME,
-  NO_CONFIG,
-  OPEN,
-  OUT,
-  REPORTERS,
-  reporterNames,
-  runsFolder,
-  UPDATE_BASELINE,
-  VERBOSE,
+  CONFIG_FLAG_HELP,
+  KEEP_FLAG_HELP,
+  loadConfigFromFlag,
+  NAME_FLAG_HELP,
+  NO_CONFIG_FLAG_HELP,
+  OPEN_FLAG_HELP,
+  OUT_FLAG_HELP,
+  parseKeepFlag,
+  parseReporterFlag,
+  REPORTER_FLAG_HELP,
+  resolveRunsFolder,
+  UPDATE_BASELINE_FLAG_HELP,
+  VERBOSE_FLAG_HELP,
 } from './options.ts';
-import { interruptible, type Terminal } from './terminal.ts';
+import { runInterruptibly, type Terminal } from './terminal.ts';
 
 export function mergeCommand(terminal: Terminal) {
   return new Command('merge')
@@ -22,29 +22,29 @@ export function mergeCommand(terminal: Terminal) {
       '<directory...>',
       'run directories, or directories that contain runs, such as downloaded CI artifacts',
     )
-    .option('--reporter <names>', REPORTERS, reporterNames)
-    .option('-o, --out <directory>', OUT)
-    .option('--name <name>', NAME)
-    .option('--keep <number>', KEEP, keep)
-    .option('--update-baseline [file]', UPDATE_BASELINE)
-    .option('--config <file>', CONFIG)
-    .option('--no-config', NO_CONFIG)
-    .option('--open', OPEN)
-    .option('--verbose', VERBOSE)
+    .option('--reporter <names>', REPORTER_FLAG_HELP, parseReporterFlag)
+    .option('-o, --out <directory>', OUT_FLAG_HELP)
+    .option('--name <name>', NAME_FLAG_HELP)
+    .option('--keep <number>', KEEP_FLAG_HELP, parseKeepFlag)
+    .option('--update-baseline [file]', UPDATE_BASELINE_FLAG_HELP)
+    .option('--config <file>', CONFIG_FLAG_HELP)
+    .option('--no-config', NO_CONFIG_FLAG_HELP)
+    .option('--open', OPEN_FLAG_HELP)
+    .option('--verbose', VERBOSE_FLAG_HELP)
     .option('--json', 'print the result as JSON')
     .action(async (folders, options) => {
       terminal.verbose = options.verbose === true;
       const { mergeRuns } = await import('../../run/merge.ts');
-      const { openBaseline, saveRun } = await import('./output.ts');
+      const { loadBaselineBeforeRun, saveAndReportRun } = await import('./output.ts');
       const { checkRunName } = await import('../../trace/run-folder.ts');
-      const config = await findConfigFor(options.config);
-      const out = options.out ?? runsFolder(config);
+      const config = await loadConfigFromFlag(options.config);
+      const out = options.out ?? resolveRunsFolder(config);
       const { name } = options;
       if (name !== undefined) checkRunName(name, out);
-      const baseline = openBaseline(options.updateBaseline);
-      await interruptible(terminal, 'stopping without saving', async (stop) => {
+      const baseline = loadBaselineBeforeRun(options.updateBaseline);
+      await runInterruptibly(terminal, 'stopping without saving', async (stop) => {
         const outcome = await mergeRuns({ folders, out, name, stop, say: terminal.log });
-        await saveRun(outcome, { ...options, config, baseline }, terminal);
+        await saveAndReportRun(outcome, { ...options, config, baseline }, terminal);
       });
     });
 }

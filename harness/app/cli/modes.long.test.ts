@@ -7,10 +7,10 @@ import { flatline } from '../../dev/testing/cli.ts';
 import { apiAnswer, kubeletSeries } from '../../dev/testing/metrics.ts';
 import { outageOf, recordOutage } from '../../dev/testing/outage-recording.ts';
 import { temporaryFolder, write } from '../../dev/testing/projects.ts';
-import { compareCommand, OUTAGE_COMPARISON } from './compare.ts';
-import type { Mode } from './modes.ts';
+import { compareCommand, OUTAGE_COMPARISON_MODE } from './compare.ts';
+import type { CommandMode } from './modes.ts';
 import { REPORT_MODES, reportCommand } from './report.ts';
-import { processTerminal } from './terminal.ts';
+import { createProcessTerminal } from './terminal.ts';
 import { tuneCommand } from './tune/index.ts';
 import { TUNE_MODES } from './tune/modes.ts';
 
@@ -85,7 +85,7 @@ function flagsOf(command: unknown): [flag: string, ...value: string[]][] {
 }
 
 interface Case {
-  readonly mode: Mode;
+  readonly mode: CommandMode;
   readonly line: () => string;
   /** Flags that select another mode, or whose absence is part of this one. */
   readonly leaves: readonly string[];
@@ -111,7 +111,7 @@ const TUNE_CASES: Record<keyof typeof TUNE_MODES, Case> = {
   },
 };
 
-const terminal = processTerminal();
+const terminal = createProcessTerminal();
 const WALKS: [string, unknown, Case][] = [
   ...Object.entries(TUNE_CASES).map(([name, walk]): [string, unknown, Case] => [
     `tune, ${name}`,
@@ -126,7 +126,7 @@ const WALKS: [string, unknown, Case][] = [
   [
     'compare, outages',
     compareCommand(terminal),
-    { mode: OUTAGE_COMPARISON, line: () => `compare ${outage()} ${outage()}`, leaves: ['--baseline'] },
+    { mode: OUTAGE_COMPARISON_MODE, line: () => `compare ${outage()} ${outage()}`, leaves: ['--baseline'] },
   ],
 ];
 

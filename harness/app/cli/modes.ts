@@ -10,7 +10,7 @@ import type { Terminal } from './terminal.ts';
  * One mode of a command, with the flags that it uses and rejects. Flags are spelled as users type them, such
  * as `--no-cache`. A positional argument is listed by a description, such as `a trace`.
  */
-export interface Mode {
+export interface CommandMode {
   /** Completes the sentence "--flag has no effect with …". */
   readonly description: string;
   readonly takes: readonly string[];
@@ -24,7 +24,7 @@ export interface Mode {
 /**
  * Returns the long names of the flags that the user passed. Flags that only have their default are omitted.
  */
-export function givenFlags(command: CommandUnknownOpts): string[] {
+export function listPassedFlags(command: CommandUnknownOpts): string[] {
   const given = command.options.filter((option) => {
     const key = option.attributeName();
     const isNegated = command.getOptionValue(key) === false;
@@ -34,7 +34,7 @@ export function givenFlags(command: CommandUnknownOpts): string[] {
 }
 
 /** Throws `conflicting-options` for the first flag in `given` that the mode refuses. */
-export function refuseFlags(mode: Mode, given: readonly string[]): void {
+export function rejectRefusedFlags(mode: CommandMode, given: readonly string[]): void {
   const refused = given.find((flag) => mode.refuses.includes(flag));
   if (refused === undefined) return;
   throw new FlatlineError('conflicting-options', `${refused} has no effect with ${mode.description}`, {
@@ -44,8 +44,8 @@ export function refuseFlags(mode: Mode, given: readonly string[]): void {
 }
 
 /** Throws for a flag that the mode refuses, and warns about every other flag that the mode does not use. */
-export function reportUnusedFlags(mode: Mode, given: readonly string[], terminal: Terminal): void {
-  refuseFlags(mode, given);
+export function reportUnusedFlags(mode: CommandMode, given: readonly string[], terminal: Terminal): void {
+  rejectRefusedFlags(mode, given);
   for (const flag of given) {
     if (mode.takes.includes(flag)) continue;
     terminal.warn({

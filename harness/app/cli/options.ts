@@ -13,24 +13,25 @@ import type { Terminal } from './terminal.ts';
 
 // Help texts of shared options.
 
-export const CONFIG = 'config file to use (default: the nearest flatline.config.ts)';
-export const NO_CONFIG = 'do not load a config file';
-export const OUT = 'directory to save the run in (default: .flatline, next to the config file)';
-export const NAME = 'name for the run; named runs are never deleted (default: an id based on the start time)';
-export const KEEP =
+export const CONFIG_FLAG_HELP = 'config file to use (default: the nearest flatline.config.ts)';
+export const NO_CONFIG_FLAG_HELP = 'do not load a config file';
+export const OUT_FLAG_HELP = 'directory to save the run in (default: .flatline, next to the config file)';
+export const NAME_FLAG_HELP =
+  'name for the run; named runs are never deleted (default: an id based on the start time)';
+export const KEEP_FLAG_HELP =
   'number of runs to keep, or "all"; older unnamed runs are deleted (default: 20 live runs and 20 simulated runs)';
-export const VERBOSE = 'also print the metrics for each scenario';
-export const REPORTERS = `comma-separated reporters: ${Object.keys(reporters).join(', ')}, or a file such as ./my-reporter.ts (default: terminal, html, csv and markdown, plus junit and github in CI)`;
-export const [, WORKERS] = runOptionDefinitions.workers.flag;
-export const OPEN = 'open the HTML report in the browser';
-export const [, IGNORE_UNREAD] = runOptionDefinitions.ignoreUnread.flag;
-export const [, USE_DEFAULTS] = runOptionDefinitions.useDefaults.flag;
-export const UPDATE_BASELINE =
+export const VERBOSE_FLAG_HELP = 'also print the metrics for each scenario';
+export const REPORTER_FLAG_HELP = `comma-separated reporters: ${Object.keys(reporters).join(', ')}, or a file such as ./my-reporter.ts (default: terminal, html, csv and markdown, plus junit and github in CI)`;
+export const [, WORKERS_FLAG_HELP] = runOptionDefinitions.workers.flag;
+export const OPEN_FLAG_HELP = 'open the HTML report in the browser';
+export const [, IGNORE_UNREAD_FLAG_HELP] = runOptionDefinitions.ignoreUnread.flag;
+export const [, USE_DEFAULTS_FLAG_HELP] = runOptionDefinitions.useDefaults.flag;
+export const UPDATE_BASELINE_FLAG_HELP =
   'save the result as a baseline for later comparisons (default: flatline-baseline.json)';
 
 // Parsers for option values.
 
-export function wholeNumber(min: number): (text: string) => number {
+export function wholeNumberParser(min: number): (text: string) => number {
   return (text) => {
     const value = Number(text);
     if (/^\d+$/.test(text) && value >= min && Number.isSafeInteger(value)) return value;
@@ -39,17 +40,17 @@ export function wholeNumber(min: number): (text: string) => number {
 }
 
 /** Returns a parser for a whole number, with the minimum that the matching option of `run()` has. */
-export function numberFor({ code }: { readonly code: z.ZodNumber }): (text: string) => number {
-  return wholeNumber(code.minValue!);
+export function runOptionNumberParser({ code }: { readonly code: z.ZodNumber }): (text: string) => number {
+  return wholeNumberParser(code.minValue!);
 }
 
-export function keep(text: string): Keep {
+export function parseKeepFlag(text: string): Keep {
   if (text === 'all') return text;
   if (/^[1-9]\d{0,8}$/.test(text)) return Number(text);
   throw new InvalidArgumentError('Expected a whole number of at least 1, or "all".');
 }
 
-export function duration(text: string): number {
+export function parseDurationFlag(text: string): number {
   const ms = parseDuration(text);
   if (ms !== undefined && ms > 0) return ms;
   throw new InvalidArgumentError('Expected a duration, such as 100ms or 2s.');
@@ -58,7 +59,7 @@ export function duration(text: string): number {
 const BYTES_PER_UNIT = { kB: 1e3, MB: 1e6, GB: 1e9, TB: 1e12 } as const;
 
 /** Parses a size such as `500MB` into bytes. */
-export function size(text: string): number {
+export function parseByteSizeFlag(text: string): number {
   const [, amount, unit] = /^(\d+(?:\.\d+)?) ?(kB|MB|GB|TB)$/i.exec(text) ?? [];
   const name = Object.keys(BYTES_PER_UNIT).find(
     (knownUnit) => knownUnit.toLowerCase() === unit?.toLowerCase(),
@@ -68,7 +69,7 @@ export function size(text: string): number {
   throw new InvalidArgumentError('Expected a size, such as 500MB or 1GB.');
 }
 
-export function pattern(text: string): RegExp {
+export function parseRegExpFlag(text: string): RegExp {
   try {
     return new RegExp(text);
   } catch (error) {
@@ -76,21 +77,21 @@ export function pattern(text: string): RegExp {
   }
 }
 
-export function shard(text: string): Shard {
+export function parseShardFlag(text: string): Shard {
   const [, index, count] = /^(\d+)\/(\d+)$/.exec(text) ?? [];
   const parsed = { index: Number(index), count: Number(count) };
   if (parsed.index >= 1 && parsed.index <= parsed.count && Number.isSafeInteger(parsed.count)) return parsed;
   throw new InvalidArgumentError('Expected a shard such as 1/4.');
 }
 
-export function names(text: string): string[] {
+export function parseNameListFlag(text: string): string[] {
   const parsed = text.split(',');
   if (parsed.every((name) => name !== '')) return parsed;
   throw new InvalidArgumentError('Expected names separated by commas.');
 }
 
-export function reporterNames(text: string): ReporterName[] {
-  return names(text).map((name) => {
+export function parseReporterFlag(text: string): ReporterName[] {
+  return parseNameListFlag(text).map((name) => {
     const problem = reporterProblem(name);
     if (problem === undefined) return name;
     throw new InvalidArgumentError(`${problem[0]!.toUpperCase()}${problem.slice(1)}.`);
@@ -98,12 +99,12 @@ export function reporterNames(text: string): ReporterName[] {
 }
 
 /** Returns the error for a flag that was passed without another flag that it requires. */
-export function flagNeeds(flag: string, needed: string, fix: string): FlatlineError {
+export function missingCompanionFlagError(flag: string, needed: string, fix: string): FlatlineError {
   return new FlatlineError('missing-value', `--${flag} needs --${needed}`, { where: `flag --${flag}`, fix });
 }
 
 /** Throws if any of `flags` is set, because these flags have no effect with `beside`. */
-export function refuseTogether(flags: Readonly<Record<string, unknown>>, beside: string): void {
+export function rejectConflictingFlags(flags: Readonly<Record<string, unknown>>, beside: string): void {
   const unused = Object.entries(flags).find(([, value]) => value !== undefined);
   if (!unused) return;
   const [name] = unused;
@@ -120,7 +121,9 @@ export function refuseTogether(flags: Readonly<Record<string, unknown>>, beside:
  * Loads the config file that `--config` names, or else the nearest config file.
  * @param flag The path given to `--config`, or false for `--no-config`.
  */
-export async function findConfigFor(flag: string | boolean | undefined): Promise<LoadedConfig | undefined> {
+export async function loadConfigFromFlag(
+  flag: string | boolean | undefined,
+): Promise<LoadedConfig | undefined> {
   if (flag === false) return undefined;
   const { findAndLoadConfig } = await import('../config/config.ts');
   return findAndLoadConfig(typeof flag === 'string' ? flag : undefined, process.cwd());
@@ -130,7 +133,7 @@ export async function findConfigFor(flag: string | boolean | undefined): Promise
  * Returns the directory where commands look for runs and traces, and save new ones. `--out` changes only
  * where a command writes. To read a run from another directory, the user passes its path.
  */
-export function runsFolder(config: LoadedConfig | undefined): string {
+export function resolveRunsFolder(config: LoadedConfig | undefined): string {
   return config === undefined
     ? DEFAULT_OUT
     : relative('.', resolve(config.folder, config.out ?? DEFAULT_OUT));
@@ -155,7 +158,7 @@ export function selectReporters(
   );
 }
 
-export function timeZone(text: string): string {
+export function parseTimeZoneFlag(text: string): string {
   try {
     return new Intl.DateTimeFormat('en', { timeZone: text }).resolvedOptions().timeZone;
   } catch {

@@ -13,8 +13,15 @@ import type { OutageComparison } from '../../judge/outage/comparison.ts';
 import type { OutageResult } from '../../judge/outage/result.ts';
 import type { OutageMeasurementOutcome } from '../api/outage.ts';
 import { inconclusivePolicySchema } from '../config/run-options.ts';
-import { duration, IGNORE_UNREAD, OPEN, pattern, USE_DEFAULTS, wholeNumber } from './options.ts';
-import { interruptible, type Terminal } from './terminal.ts';
+import {
+  IGNORE_UNREAD_FLAG_HELP,
+  OPEN_FLAG_HELP,
+  parseDurationFlag,
+  parseRegExpFlag,
+  USE_DEFAULTS_FLAG_HELP,
+  wholeNumberParser,
+} from './options.ts';
+import { runInterruptibly, type Terminal } from './terminal.ts';
 
 const HELP = `
 flatline injects no faults of its own: it only runs the commands that you pass.
@@ -83,13 +90,13 @@ export function outageCommand(terminal: Terminal) {
     .option(
       '--ok <pattern>',
       "regular expression that a write command's output must match to count as a success. For HTTP writes, a redirect also counts as a success if its status matches the expression, such as '^302'",
-      pattern,
+      parseRegExpFlag,
     )
-    .option('--times <number>', 'number of trials per configuration', wholeNumber(1), 5)
+    .option('--times <number>', 'number of trials per configuration', wholeNumberParser(1), 5)
     .option(
       '--max <time>',
       'fail if write downtime exceeds this duration in any trial, such as 10s',
-      duration,
+      parseDurationFlag,
     )
     .option(
       '--threshold <limit>',
@@ -98,7 +105,7 @@ export function outageCommand(terminal: Terminal) {
     .option(
       '--max-lost <number>',
       'fail if the cluster loses more than this many acknowledged writes in all trials together. Even writes acknowledged just before the fault count',
-      wholeNumber(0),
+      wholeNumberParser(0),
     )
     .addOption(
       new Option(
@@ -109,26 +116,30 @@ export function outageCommand(terminal: Terminal) {
     .option(
       '--patience <time>',
       'how long to wait for one write before it counts as failed (default: 5s with --write). A --client program usually has its own timeouts, so by default flatline waits as long as --limit for it',
-      duration,
+      parseDurationFlag,
     )
     .option(
       '--pace <time>',
       'interval between writes (default: 100ms if --write is a command, otherwise 20ms)',
-      duration,
+      parseDurationFlag,
     )
-    .option('--calm <time>', 'end a trial once writes have succeeded for this long (default: 5s)', duration)
+    .option(
+      '--calm <time>',
+      'end a trial once writes have succeeded for this long (default: 5s)',
+      parseDurationFlag,
+    )
     .option(
       '--limit <time>',
       'how long to wait for the cluster to recover (default: 2m). If --max or --threshold allows a longer downtime, flatline waits at least that long',
-      duration,
+      parseDurationFlag,
     )
     .option(
       '--system <name>',
       'the system that the cluster runs, such as redis-sentinel:down-after-milliseconds=5000; tells flatline how to parse the output of --log',
     )
     .option('--settings <file>', 'settings file of the system named by --system')
-    .option('--ignore-unread', IGNORE_UNREAD)
-    .option('--use-defaults', USE_DEFAULTS)
+    .option('--ignore-unread', IGNORE_UNREAD_FLAG_HELP)
+    .option('--use-defaults', USE_DEFAULTS_FLAG_HELP)
     .option(
       '--log <command>',
       'command that streams a log of the cluster; flatline uses the log to split the downtime into detection and failover (repeatable)',
@@ -138,9 +149,9 @@ export function outageCommand(terminal: Terminal) {
       '--compare <dir>',
       'compare with an earlier measurement, such as .flatline/outage/2026-12-01T080000',
     )
-    .option('--seed <number>', 'seed for the timing of faults', wholeNumber(0), 42)
+    .option('--seed <number>', 'seed for the timing of faults', wholeNumberParser(0), 42)
     .option('-o, --out <dir>', 'output directory (default: .flatline/outage/<time>)')
-    .option('--open', OPEN)
+    .option('--open', OPEN_FLAG_HELP)
     .option('--json', 'print the result as JSON')
     .addHelpText('after', HELP)
     .action(
@@ -172,7 +183,7 @@ export function outageCommand(terminal: Terminal) {
         const date = new Date(Date.now());
         const folder = out ?? join('.flatline', 'outage', formatDateIso(date).replaceAll(':', ''));
         const count = times * Math.max(1, before.length);
-        await interruptible(terminal, 'stopping after the cluster is healed', async (stop) => {
+        await runInterruptibly(terminal, 'stopping after the cluster is healed', async (stop) => {
           const measured = await measureOutages({
             ...flags,
             before,
@@ -232,7 +243,7 @@ async function publishOutageResult(
 ): Promise<void> {
   const { outageReport } = await import('../../../reports/outage/report.ts');
   const { toMarkdown } = await import('../../../reports/markdown.ts');
-  const { showFiles, writeReports } = await import('./output.ts');
+  const { printReportPaths, writeReports } = await import('./output.ts');
   const resultWithComparison = comparison
     ? { ...result, comparisons: [comparison, ...result.comparisons] }
     : result;
@@ -247,7 +258,7 @@ async function publishOutageResult(
   ];
   const { paths } = await writeReports(outageReport(resultWithComparison), formats, folder, terminal, json);
   if (json) terminal.print(JSON.stringify(resultWithComparison));
-  showFiles(
+  printReportPaths(
     paths.filter((path) => path.endsWith('.html')),
     open,
     terminal,

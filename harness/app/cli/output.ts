@@ -30,7 +30,7 @@ import { openInBrowser } from './browser.ts';
 import { selectReporters } from './options.ts';
 import type { Terminal } from './terminal.ts';
 
-export interface OutputOptions {
+export interface SaveRunOptions {
   readonly reporter?: readonly ReporterName[] | undefined;
   readonly json?: true | undefined;
   /** The baseline file to save the result to, or true for the default file. */
@@ -47,9 +47,9 @@ export interface OutputOptions {
  * Writes the reports of a finished run, marks the run as the latest, updates the baseline if requested, and
  * deletes old runs.
  */
-export async function saveRun(
+export async function saveAndReportRun(
   { result: scored, measured, run, exit, failure }: RunOutcome,
-  { reporter, json, updateBaseline: baselineName, baseline, config, keep, open }: OutputOptions,
+  { reporter, json, updateBaseline: baselineName, baseline, config, keep, open }: SaveRunOptions,
   terminal: Terminal,
   log: (line: string) => void = terminal.log,
 ): Promise<void> {
@@ -57,7 +57,7 @@ export async function saveRun(
   if (failure) terminal.fail(failure);
   terminal.exitCode = exit;
   const result = baseline ? attachBaselineValues(scored, baseline) : scored;
-  const names = withHtml(selectReporters(reporter, config, terminal.env), open).filter(
+  const names = addHtmlReporterIfOpening(selectReporters(reporter, config, terminal.env), open).filter(
     // If the run failed and has no valid scenario, the terminal report would add nothing to the error.
     (name) => name !== 'terminal' || !failure || result.scenarios.some(({ invalid }) => invalid.length === 0),
   );
@@ -66,7 +66,7 @@ export async function saveRun(
   if (json) terminal.print(JSON.stringify(result));
   if (reports.unwritten) {
     // A run without a result file counts as killed, so `flatline report` can write the result later.
-    warnOfUnwritten(reports, terminal);
+    warnIfReportUnwritten(reports, terminal);
     return;
   }
   finishRun(run);
@@ -77,13 +77,16 @@ export async function saveRun(
   const needsRuns = result.shard !== undefined || JSON.stringify(config?.projects ?? []).includes('runs/');
   if (!needsRuns) pruneOldRuns(run, keep ?? config?.keep ?? DEFAULT_KEEP, log);
   const html = reports.paths.filter(isHtml);
-  if (html.length > 0) showFiles(html, open, terminal, log);
+  if (html.length > 0) printReportPaths(html, open, terminal, log);
   else log(`saved in ${shortenPath(run.folder)}`);
   if (reports.failure) throw reports.failure;
 }
 
 /** Adds the HTML reporter if `--open` is set, even if the user selected only other reporters. */
-export function withHtml(names: readonly ReporterName[], open: true | undefined): readonly ReporterName[] {
+export function addHtmlReporterIfOpening(
+  names: readonly ReporterName[],
+  open: true | undefined,
+): readonly ReporterName[] {
   return open && !names.includes('html') ? [...names, 'html'] : names;
 }
 
@@ -91,7 +94,7 @@ export function withHtml(names: readonly ReporterName[], open: true | undefined)
  * Prints the paths of the written files, with the HTML reports last. With `--open`, opens the first HTML
  * report.
  */
-export function showFiles(
+export function printReportPaths(
   paths: readonly string[],
   open: true | undefined,
   terminal: Terminal,
@@ -140,7 +143,7 @@ export async function writeReports(
       appendJobSummary(GITHUB_STEP_SUMMARY, saved.summaries.map((summary) => `${summary}\n`).join(''));
     } catch (error) {
       if (!(error instanceof FlatlineError)) throw error;
-      warnOfUnwritten({ unwritten: error }, terminal);
+      warnIfReportUnwritten({ unwritten: error }, terminal);
     }
   }
   return saved;
@@ -150,7 +153,10 @@ export async function writeReports(
  * Warns if a report file could not be written. This is not an error, because the result has already been
  * printed.
  */
-export function warnOfUnwritten({ unwritten }: Pick<SavedReports, 'unwritten'>, terminal: Terminal): void {
+export function warnIfReportUnwritten(
+  { unwritten }: Pick<SavedReports, 'unwritten'>,
+  terminal: Terminal,
+): void {
   if (!unwritten) return;
   const { message, where = '', fix } = unwritten;
   terminal.warn({ message, where: fix === undefined ? where : `${where}\n  fix: ${fix}` });
@@ -178,7 +184,7 @@ function renderOptions({ stdout: { isTTY, columns }, env, verbose }: Terminal): 
  * before the run: it throws if the baseline cannot be read or could not be updated afterwards.
  * @param update The value of `--update-baseline`.
  */
-export function openBaseline(
+export function loadBaselineBeforeRun(
   update: string | true | undefined,
   shard?: Shard | undefined,
 ): Baseline | undefined {
@@ -204,7 +210,7 @@ export function saveBaseline(name: string | true, side: ComparisonSide, log: (li
  * Prints each distinct warning once, with the first few places where it occurs. Many projects can cause the
  * same warning.
  */
-export function warnOnce(
+export function printDistinctWarnings(
   terminal: Terminal,
   warnings: readonly { readonly message: string; readonly where: string }[],
 ): void {

@@ -10,7 +10,7 @@ import { flatline, LOG_MODULES, packagesIn } from '../../dev/testing/cli.ts';
 import { guideFiles } from '../../dev/testing/guides.ts';
 import { temporaryFolder, write } from '../../dev/testing/projects.ts';
 import { librariesInSourceMaps } from '../../dev/testing/source-maps.ts';
-import { provisionNode } from './pinned-node/install.ts';
+import { provisionPinnedNode } from './pinned-node/install.ts';
 
 /** The guides have a detector, a fault, a reporter, scenarios and a test, each in a file. */
 const guides = [
@@ -203,7 +203,7 @@ test.runIf(NODE_20_INTEGRITY)(
   'under Node.js 20, the command installs the pinned Node.js, and run() refuses',
   async () => {
     const release = { name: `node-linux-${process.arch}`, version: '20.20.2', integrity: NODE_20_INTEGRITY! };
-    const node20 = await provisionNode(release, () => undefined, new AbortController().signal);
+    const node20 = await provisionPinnedNode(release, () => undefined, new AbortController().signal);
     const { project, bin } = await installPackage();
     const options = { cwd: project, env: { XDG_CACHE_HOME: join(project, 'cache') }, reject: false } as const;
     // only a newer Node.js can load a detector in TypeScript

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { eventSchema } from '../../../reports/jsonl.ts';
 import { flatline } from '../../dev/testing/cli.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { formatEnd, withEvents } from './progress.ts';
+import { formatTrialOutcome, withJsonEventLines } from './progress.ts';
 
 test('prints a line of JSON for each event, and keeps the usual display', () => {
   const shown: string[] = [];
@@ -17,7 +17,7 @@ test('prints a line of JSON for each event, and keeps the usual display', () => 
     judging: () => void shown.push('scoring'),
     close: async () => void shown.push('closed'),
   };
-  const progress = withEvents(display, (line) => lines.push(line));
+  const progress = withJsonEventLines(display, (line) => lines.push(line));
   const engine = { name: 'a test', origin: 'none' };
   const trial = { scenario: 'crash', trialIndex: 1, trialCount: 3, length: 1000, again: 'run crash' };
   progress.recording('out/runs/2026-x', engine, 'live');
@@ -49,12 +49,14 @@ phases: [{ name: loss, for: 20s, faults: [{ fault: loss, rate: 10% }] }]
 test('a failed trial comes with the command that runs it again', () => {
   const again = 'flatline run mine --seed 7';
   const trial = { scenario: 'mine', trialIndex: 1, trialCount: 3, length: 1000, again };
-  expect(formatEnd(trial, 'failed', 'no port')).toBe(
+  expect(formatTrialOutcome(trial, 'failed', 'no port')).toBe(
     `✗ mine (trial 2): failed: no port; reproduce: ${again}`,
   );
-  expect(formatEnd({ ...trial, trialCount: 1 }, 'failed')).toBe(`✗ mine: failed; reproduce: ${again}`);
-  expect(formatEnd(trial, 'complete')).toBe('✓ mine (trial 2): complete');
-  expect(formatEnd(trial, 'interrupted')).toBe('✗ mine (trial 2): interrupted');
+  expect(formatTrialOutcome({ ...trial, trialCount: 1 }, 'failed')).toBe(
+    `✗ mine: failed; reproduce: ${again}`,
+  );
+  expect(formatTrialOutcome(trial, 'complete')).toBe('✓ mine (trial 2): complete');
+  expect(formatTrialOutcome(trial, 'interrupted')).toBe('✗ mine (trial 2): interrupted');
 });
 
 test('a scenario that ends early says why, and how to run it again', async () => {

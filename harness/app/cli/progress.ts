@@ -25,7 +25,7 @@ import { pluralize, wrapText } from '../../base/util/text.ts';
 import type { TracedRun } from '../../trace/trace.ts';
 import { createProgressEmitter } from '../api/progress.ts';
 import type { SelectedRunPlan } from '../config/select.ts';
-import { faultNow, faultSummary } from './fault-now.ts';
+import { describeActiveFault, summarizeTrialFaults } from './fault-now.ts';
 import type { Terminal } from './terminal.ts';
 
 export interface ProgressDisplay extends Progress {
@@ -34,13 +34,16 @@ export interface ProgressDisplay extends Progress {
 }
 
 /** The display for `--quiet`, which shows nothing. Failed trials still appear in the result. */
-export const hiddenProgress: ProgressDisplay = { ...silentProgress, close: async () => undefined };
+export const quietProgressDisplay: ProgressDisplay = { ...silentProgress, close: async () => undefined };
 
 /**
  * Creates the progress display of a run. A run replays traces first, then simulates, then runs live trials,
  * and each stage has its own display.
  */
-export function showProgress({ scenarios, traces }: SelectedRunPlan, terminal: Terminal): ProgressDisplay {
+export function createProgressDisplay(
+  { scenarios, traces }: SelectedRunPlan,
+  terminal: Terminal,
+): ProgressDisplay {
   const scenariosOn = (origin: HeartbeatOrigin): PlannedScenario[] =>
     scenarios.filter(({ cluster }) => cluster === origin);
   const interactive = terminal.stderr.isTTY === true && !terminal.env['CI'];
@@ -99,7 +102,7 @@ function formatEngine({ name, origin }: TracedRun['engine'], cluster: HeartbeatO
 function createLiveLog(scenarios: readonly PlannedScenario[], { log }: Terminal): ProgressDisplay {
   const faults = new Map(
     scenarios.flatMap(({ title, trials, planOf }) =>
-      trials.slice(0, 1).map((first) => [title, faultSummary(planOf(first))]),
+      trials.slice(0, 1).map((first) => [title, summarizeTrialFaults(planOf(first))]),
     ),
   );
   let started = false;
@@ -116,7 +119,7 @@ function createLiveLog(scenarios: readonly PlannedScenario[], { log }: Terminal)
       const parts = [formatDuration(trial.length), faults.get(trial.scenario)].filter(Boolean);
       log(`▸ ${formatTrialTitle(trial)}: ${parts.join(', ')}`);
     },
-    ended: (trial, how, why) => log(formatEnd(trial, how, why)),
+    ended: (trial, how, why) => log(formatTrialOutcome(trial, how, why)),
     cutShort: (scenario, stop, reproduceCommand) => log(formatEarlyStop(scenario, stop, reproduceCommand)),
     judging: () => log('scoring'),
     close: async () => undefined,
@@ -206,7 +209,7 @@ function createTrialRow(
           if (start === undefined) return;
           const now = performance.now() - start;
           const left = Math.ceil(Math.max(0, plan.end - now) / 1000);
-          task.title = [title, faultNow(plan, now), `${left} s left`].filter(Boolean).join('  ');
+          task.title = [title, describeActiveFault(plan, now), `${left} s left`].filter(Boolean).join('  ');
         }, 250);
         const { how, why } = await ended;
         clearInterval(tick);
@@ -269,7 +272,7 @@ function createSimulationProgress(
     begun: () => undefined,
     ended: (trial, how) => {
       completed++;
-      if (how === 'failed') log(formatEnd(trial, how));
+      if (how === 'failed') log(formatTrialOutcome(trial, how));
     },
     cutShort: (scenario, early, reproduceCommand) => log(formatEarlyStop(scenario, early, reproduceCommand)),
     advancing: (now) => {
@@ -285,11 +288,15 @@ function createSimulationProgress(
 
 function createReplayLog({ log }: Terminal): ProgressDisplay {
   return {
-    ...hiddenProgress,
+    ...quietProgressDisplay,
     log,
     ended: (trace, how) => {
       const { scenario, length } = trace;
-      log(how === 'complete' ? `✓ ${scenario}: replayed ${formatDuration(length)}` : formatEnd(trace, how));
+      log(
+        how === 'complete'
+          ? `✓ ${scenario}: replayed ${formatDuration(length)}`
+          : formatTrialOutcome(trace, how),
+      );
     },
   };
 }
@@ -297,7 +304,7 @@ function createReplayLog({ log }: Terminal): ProgressDisplay {
 /**
  * Wraps a display so that it also prints each event of the run as a line of JSON, for the `jsonl` reporter.
  */
-export function withEvents(display: ProgressDisplay, print: (line: string) => void): ProgressDisplay {
+export function withJsonEventLines(display: ProgressDisplay, print: (line: string) => void): ProgressDisplay {
   const events = createProgressEmitter((event) => print(JSON.stringify(event)));
   return {
     ...display,
@@ -324,7 +331,7 @@ export function withEvents(display: ProgressDisplay, print: (line: string) => vo
  * Formats the line for a finished trial, as in "✗ crash (trial 2): failed: no port; reproduce: flatline run
  * crash --seed 42".
  */
-export function formatEnd(trial: TrialProgressInfo, how: string, why?: string): string {
+export function formatTrialOutcome(trial: TrialProgressInfo, how: string, why?: string): string {
   const outcome = [how, why].filter(Boolean).join(': ');
   const reproduceCommand = how === 'failed' ? `; reproduce: ${trial.again}` : '';
   return `${how === 'complete' ? '✓' : '✗'} ${formatTrialTitle(trial)}: ${outcome}${reproduceCommand}`;

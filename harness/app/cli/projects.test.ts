@@ -5,7 +5,7 @@ import { pickReproducibleFields } from '../../base/result/reproducible.ts';
 import type { Result } from '../../base/result.ts';
 import { flatline, spawnFlatline } from '../../dev/testing/cli.ts';
 import { small, temporaryFolder, write, writeConfig } from '../../dev/testing/projects.ts';
-import { names, pattern, shard } from './options.ts';
+import { parseNameListFlag, parseRegExpFlag, parseShardFlag } from './options.ts';
 
 function folderWithProjects(): string {
   const folder = temporaryFolder();
@@ -101,12 +101,13 @@ test.each([
 });
 
 test('reads shards, patterns and lists of names', () => {
-  expect(shard('2/4')).toEqual({ index: 2, count: 4 });
-  for (const text of ['0/4', '5/4', '1', '1/x', '1/2/3']) expect(() => shard(text)).toThrow(/such as 1\/4/);
-  expect(pattern('a › b$').test('x a › b')).toBe(true);
-  expect(() => pattern('[')).toThrow(/Invalid regular expression/);
-  expect(names('a,b')).toEqual(['a', 'b']);
-  expect(() => names('a,')).toThrow(/separated by commas/);
+  expect(parseShardFlag('2/4')).toEqual({ index: 2, count: 4 });
+  for (const text of ['0/4', '5/4', '1', '1/x', '1/2/3'])
+    expect(() => parseShardFlag(text)).toThrow(/such as 1\/4/);
+  expect(parseRegExpFlag('a › b$').test('x a › b')).toBe(true);
+  expect(() => parseRegExpFlag('[')).toThrow(/Invalid regular expression/);
+  expect(parseNameListFlag('a,b')).toEqual(['a', 'b']);
+  expect(() => parseNameListFlag('a,')).toThrow(/separated by commas/);
 });
 
 test('keeps runs beside the configuration, and still finds those of a subfolder', async () => {

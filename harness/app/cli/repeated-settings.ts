@@ -9,7 +9,7 @@ import type { Terminal } from './terminal.ts';
  * Warns if `--system` is passed more than once to a command that takes one system. Such a command uses only
  * the last `--system` and its settings.
  */
-export function warnOfRepeatedFlag(flag: unknown, argv: readonly string[], terminal: Terminal): void {
+export function warnIfSystemFlagRepeated(flag: unknown, argv: readonly string[], terminal: Terminal): void {
   const uses = argv.filter((word) => word === '--system' || word.startsWith('--system='));
   if (typeof flag !== 'string' || uses.length < 2) return;
   terminal.warn({
@@ -23,7 +23,7 @@ export function warnOfRepeatedFlag(flag: unknown, argv: readonly string[], termi
  * Warns about each setting that appears more than once in a `--system` value.
  * @param flag The value of `--system`, or undefined if it is not set.
  */
-export async function warnOfRepeatedSettings(flag: unknown, terminal: Terminal): Promise<void> {
+export async function warnIfSettingsRepeated(flag: unknown, terminal: Terminal): Promise<void> {
   for (const spec of [flag].flat()) {
     if (typeof spec !== 'string' || !spec.includes(',')) continue;
     const { systemAsWritten } = await import('../../catalogue/systems/model/parse-spec.ts');

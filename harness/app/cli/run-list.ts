@@ -35,7 +35,7 @@ interface ListedScenario {
   readonly candidates: number;
 }
 
-export function listAsJson(selected: SelectedRunPlan): string {
+export function formatRunListJson(selected: SelectedRunPlan): string {
   return JSON.stringify(listAll(selected));
 }
 
@@ -44,7 +44,7 @@ function formatHeartbeatCount(heartbeats: number): string {
 }
 
 /** Formats one line per scenario, followed by the totals for each kind of cluster. */
-export function listAsText(selected: SelectedRunPlan): string {
+export function formatRunListText(selected: SelectedRunPlan): string {
   const entries = listAll(selected);
   const width = Math.max(0, ...entries.map(({ title }) => title.length));
   const lines = entries.map(
@@ -122,7 +122,10 @@ function identifyScenario({ project, name, title, cluster, seed }: PlannedScenar
 }
 
 /** Returns the message that a shard prints when it finishes: what it ran, and how to merge the shards. */
-export function describeShard({ index, count }: Shard, { scenarios, traces }: SelectedRunPlan): string {
+export function describeFinishedShard(
+  { index, count }: Shard,
+  { scenarios, traces }: SelectedRunPlan,
+): string {
   const trials = sum(scenarios.map((planned) => planned.trials.length));
   const replays = traces.filter(({ mine }) => mine).length;
   const parts = [

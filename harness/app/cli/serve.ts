@@ -141,7 +141,7 @@ export async function serveReport(folder: string): Promise<{ url: string; close:
 /**
  * Lowers the priority of this process, so that scoring does not take CPU time from the nodes of a live run.
  */
-export function yieldToRuns(): void {
+export function lowerProcessPriority(): void {
   try {
     setPriority(constants.priority.PRIORITY_LOW);
   } catch {

@@ -10,7 +10,7 @@ const MAX_LISTED_SETTINGS = 3;
  * Returns one line for each real system that runs with its default settings, listing the most important
  * values.
  */
-export async function defaultsInUse(candidates: readonly Candidate[]): Promise<string[]> {
+export async function describeSystemsOnDefaults(candidates: readonly Candidate[]): Promise<string[]> {
   const realSystems = candidates.flatMap(({ pattern }) => (pattern?.isProduct ? pattern : []));
   const unconfigured = realSystems.filter(
     ({ params, defaultsNotice }) => Object.keys(params).length === 0 && !defaultsNotice,

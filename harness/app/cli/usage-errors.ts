@@ -57,7 +57,7 @@ const MESSAGE_PATTERNS: readonly (readonly [text: RegExp, read: DetailsBuilder])
  * Converts a Commander error into a `FlatlineError`.
  * @param command The command whose arguments are invalid.
  */
-export function usageError({ message }: CommanderError, command: CommandUnknownOpts): FlatlineError {
+export function commanderUsageError({ message }: CommanderError, command: CommandUnknownOpts): FlatlineError {
   const text = message.replace(/^error: /, '');
   const name = fullName(command);
   const defaults = { where: `command ${name}`, fix: `see \`${name} --help\`` };

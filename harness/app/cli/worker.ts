@@ -3,8 +3,8 @@ import { Command } from '@commander-js/extra-typings';
 import { pluralize } from '../../base/util/text.ts';
 import { parseQueueAddress } from '../../base/workers/address.ts';
 import type { WorkerJobModules } from '../../base/workers/work.ts';
-import { wholeNumber } from './options.ts';
-import { interruptible, type Terminal } from './terminal.ts';
+import { wholeNumberParser } from './options.ts';
+import { runInterruptibly, type Terminal } from './terminal.ts';
 
 const HELP = `
 Start a worker on each machine that can reach the Redis or Valkey server:
@@ -22,7 +22,11 @@ Workers must run the same version of flatline as the run. If the server needs a 
 export function workerCommand(terminal: Terminal, more: WorkerJobModules = {}) {
   return new Command('worker')
     .argument('<address>', 'Redis or Valkey server, such as redis://queue:6379, or rediss:// for TLS')
-    .option('-j, --jobs <number>', 'number of threads (default: the number of CPU cores)', wholeNumber(1))
+    .option(
+      '-j, --jobs <number>',
+      'number of threads (default: the number of CPU cores)',
+      wholeNumberParser(1),
+    )
     .option(
       '--trust',
       'accept jobs that contain custom detectors or protocols. Anyone who can reach the Redis or Valkey server can then run code on this worker',
@@ -35,7 +39,7 @@ export function workerCommand(terminal: Terminal, more: WorkerJobModules = {}) {
       const { jobModulesByKind } = await import('../api/work/index.ts');
       const { createTemporaryFolder } = await import('../api/temporary.ts');
       const { log } = terminal;
-      const jobCount = await interruptible(
+      const jobCount = await runInterruptibly(
         { env: terminal.env, log },
         'finishing the jobs in progress',
         (stop) =>

@@ -1,6 +1,6 @@
 /** Generates docs/reference/cli.md from the definitions of the commands. */
 import type { Argument, CommandUnknownOpts, Option } from '@commander-js/extra-typings';
-import { COMMANDS } from '../../app/cli/main.ts';
+import { CLI_COMMANDS } from '../../app/cli/main.ts';
 import { Terminal } from '../../app/cli/terminal.ts';
 import { splitDefault } from './defaults.ts';
 import { anchorOf, code, page, prose, sentence, table } from './markdown.ts';
@@ -30,7 +30,7 @@ export async function cliPage(): Promise<string> {
 /** Loads all commands in the order of `flatline --help`, each followed by its subcommands. */
 async function loadAllCommands(): Promise<NamedCommand[]> {
   const commands: NamedCommand[] = [];
-  for (const { description, load } of Object.values(COMMANDS)) {
+  for (const { description, load } of Object.values(CLI_COMMANDS)) {
     const create = await load();
     const command = (await create(new Terminal())) as CommandUnknownOpts;
     commands.push(...withSubcommands('flatline', command.description(description)));

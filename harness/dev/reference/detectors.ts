@@ -1,5 +1,5 @@
 /** Generates docs/reference/detectors.md. */
-import type { Item } from '../../app/cli/catalogue.ts';
+import type { CatalogueItem } from '../../app/cli/catalogue.ts';
 import { itemsOf } from './items.ts';
 import { bullets, code, contents, page, parameterTable, sentence, table } from './markdown.ts';
 
@@ -42,7 +42,7 @@ export function detectorsPage(): string {
   ]);
 }
 
-function renderDetectorSection(detector: Item): string[] {
+function renderDetectorSection(detector: CatalogueItem): string[] {
   const { title, formula, margin } = detector.facts!;
   return [
     `## ${detector.name}`,

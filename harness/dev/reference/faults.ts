@@ -1,5 +1,5 @@
 /** Generates docs/reference/faults.md. */
-import type { Item } from '../../app/cli/catalogue.ts';
+import type { CatalogueItem } from '../../app/cli/catalogue.ts';
 import { itemsOf } from './items.ts';
 import { bullets, contents, page, parameterTable, sentence } from './markdown.ts';
 
@@ -20,7 +20,7 @@ export function faultsPage(): string {
   ]);
 }
 
-function renderFaultSection(fault: Item): string[] {
+function renderFaultSection(fault: CatalogueItem): string[] {
   const { affects, truth } = fault.facts!;
   return [
     `## ${fault.name}`,

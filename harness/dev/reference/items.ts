@@ -1,12 +1,12 @@
 /** The built-in catalogue, read once for all pages. */
-import { catalogue, type Item } from '../../app/cli/catalogue.ts';
+import { buildCatalogue, type CatalogueItem } from '../../app/cli/catalogue.ts';
 
-const kinds = await catalogue();
+const kinds = await buildCatalogue();
 
 /**
  * Returns the built-in items of one kind.
  * @param kind as in `flatline list <kind>`
  */
-export function itemsOf(kind: string): readonly Item[] {
+export function itemsOf(kind: string): readonly CatalogueItem[] {
   return kinds.find(({ name }) => name === kind)!.items;
 }

@@ -1,5 +1,5 @@
 /** Markdown helpers shared by all generated reference pages. */
-import type { Item } from '../../app/cli/catalogue.ts';
+import type { CatalogueItem } from '../../app/cli/catalogue.ts';
 
 /** The last line of every generated page. The index uses it to tell generated pages from hand-written ones. */
 export const GENERATED_NOTE = '*`npm run docs` generates this page from the code. Do not edit it.*';
@@ -25,7 +25,7 @@ export function bullets(lines: readonly string[]): string {
   return lines.map((line) => `- ${line}`).join('\n');
 }
 
-export function descriptionTable(kind: string, items: readonly Item[]): string {
+export function descriptionTable(kind: string, items: readonly CatalogueItem[]): string {
   return table(
     [kind, 'description'],
     items.map(({ name, description }) => [code(name), description]),
@@ -51,7 +51,7 @@ export function sentence(description: string): string {
 }
 
 /** Renders an item's parameters as a list with one table, or an empty list if the item has no parameters. */
-export function parameterTable({ params = [] }: Item): string[] {
+export function parameterTable({ params = [] }: CatalogueItem): string[] {
   const rows = params.map(({ name, default: value, effect }) => [
     code(name),
     value === 'required' || value === '' ? value : code(value),

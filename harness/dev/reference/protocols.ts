@@ -1,5 +1,5 @@
 /** Generates docs/reference/protocols.md. */
-import type { Item } from '../../app/cli/catalogue.ts';
+import type { CatalogueItem } from '../../app/cli/catalogue.ts';
 import { itemsOf } from './items.ts';
 import { bullets, contents, descriptionTable, page, parameterTable, sentence } from './markdown.ts';
 
@@ -21,7 +21,7 @@ export function protocolsPage(): string {
   ]);
 }
 
-function renderProtocolSection(protocol: Item): string[] {
+function renderProtocolSection(protocol: CatalogueItem): string[] {
   const { judged, nodes } = protocol.facts!;
   return [
     `## ${protocol.name}`,

@@ -1,5 +1,5 @@
 /** Generates docs/reference/systems.md. */
-import type { Item } from '../../app/cli/catalogue.ts';
+import type { CatalogueItem } from '../../app/cli/catalogue.ts';
 import { itemsOf } from './items.ts';
 import { bullets, code, page, table } from './markdown.ts';
 
@@ -34,7 +34,7 @@ export function systemsPage(): string {
   ]);
 }
 
-function renderSystemRow({ name, cite, facts }: Item): string[] {
+function renderSystemRow({ name, cite, facts }: CatalogueItem): string[] {
   const { title, heartbeat, tolerates, file, starts = '', protocol, verified, note = '' } = facts!;
   return [
     code(name),
@@ -53,7 +53,7 @@ function renderSystemRow({ name, cite, facts }: Item): string[] {
 /**
  * Returns a table row for each distinct log line. Variants of a system that write the same line share a row.
  */
-function renderLogLineRows(systems: readonly Item[]): string[][] {
+function renderLogLineRows(systems: readonly CatalogueItem[]): string[][] {
   const logged = systems.filter(({ facts }) => facts!['log']);
   return [...Map.groupBy(logged, ({ facts }) => facts!['log']!)].map(([line, variants]) => [
     variants.map(({ name }) => code(name)).join(', '),

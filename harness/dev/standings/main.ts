@@ -6,7 +6,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism, setPriority } from 'node:os';
 import { join } from 'node:path';
 import { isDeepStrictEqual, parseArgs } from 'node:util';
-import { interruptible } from '../../app/cli/terminal.ts';
+import { runInterruptibly } from '../../app/cli/terminal.ts';
 import { flatlineVersion, packageRoot } from '../../base/util/host.ts';
 import { log } from '../scripts.ts';
 import { computeStandings } from './compute.ts';
@@ -45,7 +45,7 @@ const started = performance.now();
 const logWithTime = (line: string): void =>
   log(`${((performance.now() - started) / 1000).toFixed(0).padStart(4)} s  ${line}`);
 const save = (standings: Standings): void => writeFileSync(out, jsonOf(standings));
-await interruptible({ env: process.env, log }, 'stopping; what is complete is saved', async (stop) => {
+await runInterruptibly({ env: process.env, log }, 'stopping; what is complete is saved', async (stop) => {
   const previousSuite = previous?.schema === SCHEMA ? previous.suite : undefined;
   const suite =
     network !== undefined && previousSuite

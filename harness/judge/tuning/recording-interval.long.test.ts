@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { aboutSystem, systemLines } from '../../app/cli/explain-system.ts';
+import { collectSystemFacts, formatSystemFacts } from '../../app/cli/explain-system.ts';
 import { parseDuration } from '../../base/util/units.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 import { defaultsOf } from '../../catalogue/systems/model/define.ts';
@@ -12,7 +12,7 @@ const adjustable = Object.entries(systems).filter(([, system]) => tunable(system
 
 test.each(adjustable)('a recording as `explain %s` asks for gets an answer', async (name, system) => {
   const today = defaultsOf(system);
-  const guide = systemLines(aboutSystem({ written: name, system, values: today })).join('\n');
+  const guide = formatSystemFacts(collectSystemFacts({ written: name, system, values: today })).join('\n');
   const interval = parseDuration(/trace record .*--interval (\S+)/.exec(guide)![1]!)!;
   // some systems send a heartbeat every two hours
   const count = Math.max(300, Math.ceil((20 * system.model(today).interval) / interval));

@@ -8,7 +8,7 @@ import { execa } from 'execa';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { packageRoot } from '../../../base/util/host.ts';
 import { temporaryFolder, write } from '../../../dev/testing/projects.ts';
-import { PINNED_NODES, provisionNode } from './install.ts';
+import { PINNED_NODE_RELEASES, provisionPinnedNode } from './install.ts';
 
 const never = new AbortController().signal;
 
@@ -52,13 +52,13 @@ test('the pinned releases are those of package-lock.json', () => {
       version: packages[path].version,
       integrity: packages[path].integrity,
     }));
-  expect(Object.values(PINNED_NODES)).toEqual(locked);
+  expect(Object.values(PINNED_NODE_RELEASES)).toEqual(locked);
 });
 
 test('downloads once, and again if the cached file is damaged', async () => {
   const { release, cache } = await startRegistry();
   const lines: string[] = [];
-  const provision = () => provisionNode(release, (line) => lines.push(line), never);
+  const provision = () => provisionPinnedNode(release, (line) => lines.push(line), never);
   const executable = await provision();
   expect([dirname(executable), readdirSync(cache)]).toEqual([cache, ['node']]);
   expect([await provision(), lines.length]).toEqual([executable, 1]);
@@ -73,6 +73,8 @@ test.each([
   ['a version that the registry lacks', 'v1.0.0', { version: '1.0.1' }, /npm failed: .*ETARGET/],
 ])('keeps nothing of %s', async (_, printedVersion, change, message) => {
   const { release, cache } = await startRegistry(printedVersion);
-  await expect(provisionNode({ ...release, ...change }, () => undefined, never)).rejects.toThrow(message);
+  await expect(provisionPinnedNode({ ...release, ...change }, () => undefined, never)).rejects.toThrow(
+    message,
+  );
   expect(readdirSync(dirname(cache), { recursive: true })).toHaveLength(1);
 });

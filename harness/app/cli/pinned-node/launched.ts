@@ -5,7 +5,7 @@
 import { onceOrphaned } from '../orphaned.ts';
 
 /** The environment variable in which the launcher passes its process id to the child. */
-export const LAUNCHER_PID = 'FLATLINE_LAUNCHER_PID';
+export const LAUNCHER_PID_ENV_VAR = 'FLATLINE_LAUNCHER_PID';
 
 let isFollowing = false;
 
@@ -13,11 +13,11 @@ let isFollowing = false;
  * Makes this process exit when its launcher does. The user knows only the launcher's pid, so `kill -9` on
  * that pid must end this process too.
  */
-export function followLauncher(): void {
-  const launcher = process.env[LAUNCHER_PID];
+export function exitWithLauncher(): void {
+  const launcher = process.env[LAUNCHER_PID_ENV_VAR];
   if (!launcher) return;
   // The variable is removed so that a flatline process started by this process does not inherit it.
-  delete process.env[LAUNCHER_PID];
+  delete process.env[LAUNCHER_PID_ENV_VAR];
   isFollowing = true;
   onceOrphaned(() => process.kill(process.pid, 'SIGKILL'), Number(launcher));
 }

@@ -7,12 +7,12 @@ import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
 import { descendants, survivors } from '../../../dev/testing/processes.ts';
 import { temporaryFolder, write } from '../../../dev/testing/projects.ts';
-import { PINNED_NODES } from './install.ts';
-import { LAUNCHER_PID } from './launched.ts';
+import { PINNED_NODE_RELEASES } from './install.ts';
+import { LAUNCHER_PID_ENV_VAR } from './launched.ts';
 
-const pinned = PINNED_NODES[`${process.platform}-${process.arch}`];
+const pinned = PINNED_NODE_RELEASES[`${process.platform}-${process.arch}`];
 const PRETEND_OLD = `--import=data:text/javascript,${encodeURIComponent(`
-  if (!process.env.${LAUNCHER_PID}) Object.defineProperty(process.versions, 'node', { value: '20.0.0' });
+  if (!process.env.${LAUNCHER_PID_ENV_VAR}) Object.defineProperty(process.versions, 'node', { value: '20.0.0' });
 `)}`;
 
 /** @param env with `npm_lifecycle_event`, a shell stays between the test and the command, as under npx */

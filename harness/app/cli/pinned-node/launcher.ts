@@ -8,8 +8,8 @@ import { constants } from 'node:os';
 import { EXIT_CODES, getErrorMessage } from '../../../base/util/errors.ts';
 import { UPGRADE_NODE_HINT } from '../../../base/util/node-version.ts';
 import { onceOrphaned } from '../orphaned.ts';
-import { type NodeRelease, PINNED_NODES, provisionNode } from './install.ts';
-import { LAUNCHER_PID } from './launched.ts';
+import { type NodeRelease, PINNED_NODE_RELEASES, provisionPinnedNode } from './install.ts';
+import { LAUNCHER_PID_ENV_VAR } from './launched.ts';
 
 const OPT_OUT_ENV_VAR = 'FLATLINE_NO_PINNED_NODE';
 const FORWARDED_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const;
@@ -25,7 +25,7 @@ function log(line: string): void {
  */
 export async function launchOnPinnedNode(tooOld: string): Promise<number> {
   const isOff = !['', '0', 'false'].includes(process.env[OPT_OUT_ENV_VAR] ?? '');
-  const release = isOff ? undefined : PINNED_NODES[`${process.platform}-${process.arch}`];
+  const release = isOff ? undefined : PINNED_NODE_RELEASES[`${process.platform}-${process.arch}`];
   if (!release) {
     log(`${tooOld}\n${UPGRADE_NODE_HINT}`);
     return EXIT_CODES.environment;
@@ -34,7 +34,7 @@ export async function launchOnPinnedNode(tooOld: string): Promise<number> {
   try {
     const executable = await withSignalHandler(
       () => stop.abort(),
-      () => provisionNode(release, log, stop.signal),
+      () => provisionPinnedNode(release, log, stop.signal),
     );
     stop.signal.throwIfAborted();
     return await launch(executable, release);
@@ -55,7 +55,7 @@ async function launch(executable: string, { version }: NodeRelease): Promise<num
   );
   const child = spawn(executable, [...process.execArgv, ...process.argv.slice(1)], {
     stdio: 'inherit',
-    env: { ...process.env, [LAUNCHER_PID]: String(process.pid) },
+    env: { ...process.env, [LAUNCHER_PID_ENV_VAR]: String(process.pid) },
   });
   const [code, signal] = (await withSignalHandler(
     (received) => child.kill(received),

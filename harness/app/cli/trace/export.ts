@@ -13,8 +13,14 @@ import {
 } from '../../../trace/export/index.ts';
 import { findTraces, openTrace } from '../../../trace/find.ts';
 import { heartbeatsIn } from '../../../trace/trace.ts';
-import { CONFIG, findConfigFor, NO_CONFIG, runsFolder, wholeNumber } from '../options.ts';
-import { interruptible, type Terminal } from '../terminal.ts';
+import {
+  CONFIG_FLAG_HELP,
+  loadConfigFromFlag,
+  NO_CONFIG_FLAG_HELP,
+  resolveRunsFolder,
+  wholeNumberParser,
+} from '../options.ts';
+import { runInterruptibly, type Terminal } from '../terminal.ts';
 
 const FORMAT_NAMES = Object.keys(exportFormats) as ExportName[];
 
@@ -36,15 +42,18 @@ export function exportCommand(terminal: Terminal) {
     .addOption(new Option('--to <format>', 'output format').choices(FORMAT_NAMES).default('fltrace' as const))
     .option('-o, --out <path>', 'output path (default: named after the trace, in the current directory)')
     .option('--link <from-to>', 'export only this link, such as n1-observer (default: all)')
-    .option('--trial <number>', 'export only this trial of a scenario (default: all)', wholeNumber(1))
+    .option('--trial <number>', 'export only this trial of a scenario (default: all)', wholeNumberParser(1))
     .option('--anonymous', 'rename nodes to node-1, node-2 …, and remove all other names')
     .option('--force', 'replace existing files')
-    .option('--config <file>', CONFIG)
-    .option('--no-config', NO_CONFIG)
+    .option('--config <file>', CONFIG_FLAG_HELP)
+    .option('--no-config', NO_CONFIG_FLAG_HELP)
     .option('--json', 'print a summary as JSON')
     .addHelpText('after', HELP)
     .action(async (named, { to, out, link, trial, anonymous: isAnonymous, force = false, config, json }) => {
-      const source = requireSingleTrace(named, findTraces(named, runsFolder(await findConfigFor(config))));
+      const source = requireSingleTrace(
+        named,
+        findTraces(named, resolveRunsFolder(await loadConfigFromFlag(config))),
+      );
       const whole = openTrace(source);
       const trialTrace = trial === undefined ? whole : onlyTrial(whole, trial);
       const part = link === undefined ? trialTrace : onlyLink(trialTrace, link);
@@ -62,7 +71,7 @@ export function exportCommand(terminal: Terminal) {
       damageNotes(whole.damaged).forEach(terminal.log);
       if (to !== 'fltrace' && trace.about.sendTimes === 'unknown')
         terminal.log('send times are unknown, so sent_ms contains the arrival time');
-      await interruptible(terminal, 'stopping; nothing is saved', (stop) =>
+      await runInterruptibly(terminal, 'stopping; nothing is saved', (stop) =>
         exportTrace(trace, format, path, { force, stop }),
       );
       const { heard, lost } = heartbeatsIn(trace);

@@ -12,8 +12,8 @@ import { meanInterval, models, type TraceModel } from '../../../trace/generate/m
 import { MEDIANS, type Regions, readRegions } from '../../../trace/generate/regions/regions.ts';
 import type { About } from '../../../trace/trace.ts';
 import { createTrace, type TraceWriter } from '../../../trace/write.ts';
-import { wholeNumber } from '../options.ts';
-import { interruptible, type Terminal, turn } from '../terminal.ts';
+import { wholeNumberParser } from '../options.ts';
+import { runInterruptibly, type Terminal, yieldToEventLoop } from '../terminal.ts';
 
 const LINK = { from: 'sender', to: 'observer' };
 const HELP = `
@@ -83,7 +83,7 @@ export function generateCommand(terminal: Terminal) {
       '--tcp',
       'model a persistent TCP connection: lost heartbeats are retransmitted. Retransmission backoff can make the silence nearly twice as long as the outage that caused it',
     )
-    .option('--seed <number>', 'random seed', wholeNumber(0), 1)
+    .option('--seed <number>', 'random seed', wholeNumberParser(0), 1)
     .requiredOption('-o, --out <file>', 'trace file to write, such as wan.fltrace')
     .option('--force', 'replace an existing trace')
     .option('--json', 'print a summary as JSON')
@@ -107,7 +107,7 @@ export function generateCommand(terminal: Terminal) {
         origin: `flatline ${flatlineVersion()} trace generate ${reproduceFlags}${regions} --seed ${seed}${sources.join('')}`,
         seed,
       };
-      const counts = await interruptible(terminal, 'stopping; nothing is saved', async (stop) => {
+      const counts = await runInterruptibly(terminal, 'stopping; nothing is saved', async (stop) => {
         const writer = createTrace(out, about, force);
         try {
           return await writeGeneratedTrace(writer, model, count, new Rng(seed), stop);
@@ -164,7 +164,7 @@ async function writeGeneratedTrace(
       const stalls = truth.filter(({ cause }) => cause === 'stall').length;
       return { heard, lost, stalls, outages: truth.length - stalls, until };
     }
-    await turn();
+    await yieldToEventLoop();
     stop.throwIfAborted();
   }
 }

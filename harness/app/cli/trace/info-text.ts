@@ -26,7 +26,7 @@ const SEND_TIME_NOTES = {
 type Column = readonly [head: string, cell: (link: LinkInfo) => string];
 
 /** Formats the statistics of a trace as tables and charts for a terminal of 80 columns. */
-export function infoText(info: TraceInfo): string {
+export function formatTraceInfo(info: TraceInfo): string {
   const links = selectLinks(info);
   const omittedCount = info.links.length - links.filter((link) => link !== info.all).length;
   const lines = [
@@ -241,17 +241,17 @@ function drawGapHistogram({ histogram }: TraceInfo): string[] {
   const maxCount = histogram.reduce((high, { count }) => Math.max(high, count), 0);
   // The vertical scale is logarithmic: the k-th line from the bottom is full at 10^(k−1) gaps.
   const heights = histogram.map(({ count }) => (count === 0 ? 0 : 1 + Math.log10(count)));
-  const lines = columnLines(heights, Math.ceil(1 + Math.log10(maxCount)));
+  const lines = drawBarChart(heights, Math.ceil(1 + Math.log10(maxCount)));
   const scaleMin = histogram[0]!.from;
   const last = histogram.at(-1)!.until;
-  const ticks = roundNumbers(scaleMin, last).map((value) => ({
+  const ticks = chooseLogScaleTicks(scaleMin, last).map((value) => ({
     column: Math.min(
       COLUMNS - 1,
       Math.floor((COLUMNS * Math.log(value / scaleMin)) / Math.log(last / scaleMin)),
     ),
     label: formatThreeDigits(value),
   }));
-  const [rule, labels] = axisLines(COLUMNS, ticks);
+  const [rule, labels] = drawAxis(COLUMNS, ticks);
   const blank = ' '.repeat(LABEL_WIDTH);
   return [
     '  histogram of gap lengths (log-log scale)',
@@ -278,7 +278,7 @@ function drawGapTimeline({ about, from, until, all }: TraceInfo, shown: readonly
   const strips = shown.slice(0, MAX_SPARKLINES).map((link) => {
     const name = escapeForTerminal(link.link).replaceAll('\n', ' ');
     const label = name.length < LABEL_WIDTH ? name : `${name.slice(0, LABEL_WIDTH - 2)}…`;
-    return `${label.padEnd(LABEL_WIDTH)}${strip(link.worst.map(level))}`;
+    return `${label.padEnd(LABEL_WIDTH)}${drawSparkline(link.worst.map(level))}`;
   });
   const start = formatDuration(from);
   const end = formatDuration(until);
@@ -303,7 +303,7 @@ const EIGHTHS = ' ▁▂▃▄▅▆▇█';
  * Draws a vertical bar chart with block characters, and returns its lines from top to bottom.
  * @param heights The height of each bar, in lines. Any height above 0 is visible, however small.
  */
-export function columnLines(heights: readonly number[], lines: number): string[] {
+export function drawBarChart(heights: readonly number[], lines: number): string[] {
   return Array.from({ length: lines }, (_, i) => {
     const below = lines - 1 - i;
     return heights.map((height) => blockCharacter(height - below, below === 0 && height > 0)).join('');
@@ -314,7 +314,7 @@ export function columnLines(heights: readonly number[], lines: number): string[]
  * Draws a sparkline with one block character for each level in [0, 1]. Level 0 is the lowest block, and null
  * is a space.
  */
-export function strip(levels: readonly (number | null)[]): string {
+export function drawSparkline(levels: readonly (number | null)[]): string {
   return levels.map((level) => (level === null ? ' ' : EIGHTHS[1 + Math.round(7 * level)])).join('');
 }
 
@@ -322,7 +322,7 @@ export function strip(levels: readonly (number | null)[]): string {
  * Draws a horizontal axis as two lines: a rule with tick marks, and the labels. A tick is omitted if its
  * label would overlap the previous label.
  */
-export function axisLines(
+export function drawAxis(
   width: number,
   ticks: readonly { readonly column: number; readonly label: string }[],
 ): [string, string] {
@@ -343,7 +343,7 @@ export function axisLines(
  * Returns round tick values between two positive numbers, few enough that their labels do not overlap on a
  * log scale.
  */
-export function roundNumbers(from: number, until: number): number[] {
+export function chooseLogScaleTicks(from: number, until: number): number[] {
   const decades = Math.log10(until / from);
   if (decades < 0.7) return linearTicks(from, until);
   const factors = decades > 4 ? [1] : decades > 2 ? [1, 3] : [1, 2, 5];

@@ -9,7 +9,7 @@ import { writeScenario } from '../../../dev/testing/simulated.ts';
 import { observationOf, steady, traceOf, writeTrace } from '../../../dev/testing/traces.ts';
 import { infoOf, type TraceInfo } from '../../../trace/info/info.ts';
 import type { Trace } from '../../../trace/trace.ts';
-import { axisLines, columnLines, infoText, roundNumbers, strip } from './info-text.ts';
+import { chooseLogScaleTicks, drawAxis, drawBarChart, drawSparkline, formatTraceInfo } from './info-text.ts';
 
 /** A link that jitters, loses a burst and has an outage that is held back. */
 function rough(): Trace {
@@ -25,7 +25,7 @@ function rough(): Trace {
 }
 
 test('shows one link in 80 columns, without control characters', () => {
-  const text = infoText(infoOf(rough()));
+  const text = formatTraceInfo(infoOf(rough()));
   for (const line of text.split('\n')) expect(line.length).toBeLessThanOrEqual(80);
   // biome-ignore lint/suspicious/noControlCharactersInRegex: control characters are what must not be there
   expect(text).not.toMatch(/[\u0000-\u0009\u000b-\u001f]/);
@@ -79,14 +79,14 @@ test('shows all links together, and the worst ones', () => {
       { link: { from: `sender-with-a-long-name-${i}`, to: 'o' } },
     ),
   );
-  const text = infoText(infoOf(traceOf(observations)));
+  const text = formatTraceInfo(infoOf(traceOf(observations)));
   for (const line of text.split('\n')) expect(line.length).toBeLessThanOrEqual(80);
   expect(text).toMatch(/^ {2}… and 28 more links with shorter gaps: see --json$/m);
   expect(text).toMatch(/^ {2}longest bursts: 39 lost at 2s on sender-with-a-long-name-39-o, 38 lost at 2s/m);
 });
 
 test('shows no picture of a trace without heartbeats', () => {
-  const text = infoText(infoOf({ ...traceOf([]), unfinished: true }));
+  const text = formatTraceInfo(infoOf({ ...traceOf([]), unfinished: true }));
   expect(text).toContain('0 links, unfinished');
   expect(text).not.toContain('┤');
 });
@@ -100,15 +100,15 @@ test.each([
 ])('explains a correlation of %s', (correlation, words) => {
   const info = infoOf(rough());
   const gaps = { ...info.all.gaps, correlation };
-  expect(infoText({ ...info, all: { ...info.all, gaps } })).toContain(words);
+  expect(formatTraceInfo({ ...info, all: { ...info.all, gaps } })).toContain(words);
 });
 
 test('shows when the trace began, if it is known', () => {
   const dated = traceOf(rough().trials[0]!.observations, {
     about: { startedAt: Date.UTC(2026, 11, 1, 8, 0, 59) },
   });
-  expect(infoText(infoOf(dated))).toContain('\n  started   2026-12-01 08:00 UTC\n');
-  expect(infoText(infoOf(rough()))).not.toContain('started');
+  expect(formatTraceInfo(infoOf(dated))).toContain('\n  started   2026-12-01 08:00 UTC\n');
+  expect(formatTraceInfo(infoOf(rough()))).not.toContain('started');
 });
 
 test('prints all figures as JSON', async () => {
@@ -170,16 +170,16 @@ test('rejects unknown options and commands', async () => {
 });
 
 test('columns grow by eighths of a line, and the least thing is seen', () => {
-  expect(columnLines([0, 0.001, 0.5, 1, 1.25, 2, 9], 2)).toEqual(['    ▂██', ' ▁▄████']);
+  expect(drawBarChart([0, 0.001, 0.5, 1, 1.25, 2, 9], 2)).toEqual(['    ▂██', ' ▁▄████']);
 });
 
 test('a strip has a character for every level, and none where there is no level', () => {
-  expect(strip([0, 0.5, 1, null, 0])).toBe('▁▅█ ▁');
+  expect(drawSparkline([0, 0.5, 1, null, 0])).toBe('▁▅█ ▁');
 });
 
 test('labels are under their ticks, within the axis, and never overlap', () => {
   const ticks = [0, 1, 9, 19].map((column) => ({ column, label: String(100 * column) }));
-  expect(axisLines(20, ticks)).toEqual(['┬────────┬─────────┬', '0       900     1900']);
+  expect(drawAxis(20, ticks)).toEqual(['┬────────┬─────────┬', '0       900     1900']);
 });
 
 test.each([
@@ -190,14 +190,14 @@ test.each([
   [1, 900, [1, 3, 10, 30, 100, 300]],
   [0.01, 5000, [0.01, 0.1, 1, 10, 100, 1000]],
 ])('from %d to %d one counts %j', (from, until, numbers) => {
-  expect(roundNumbers(from, until)).toEqual(numbers);
+  expect(chooseLogScaleTicks(from, until)).toEqual(numbers);
 });
 
 prop.prop([fc.integer({ min: 1, max: 1000 }), fc.integer({ min: 1001, max: 10_000_000 })])(
   'round numbers lie between the two, and there are not too many',
   (from, more) => {
     const until = from * (more / 1000);
-    const numbers = roundNumbers(from, until);
+    const numbers = chooseLogScaleTicks(from, until);
     for (const number of numbers) {
       expect(number).toBeGreaterThanOrEqual(from);
       expect(number).toBeLessThanOrEqual(until);

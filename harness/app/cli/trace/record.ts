@@ -15,10 +15,10 @@ import { allowedPeers } from '../../../trace/record/allowed-peers.ts';
 import { recordHeartbeats } from '../../../trace/record/record.ts';
 import type { RecordingSummary } from '../../../trace/record/recorder.ts';
 import { createTrace, refuseOverwrite } from '../../../trace/write.ts';
-import { duration } from '../options.ts';
-import { interruptible, type Terminal } from '../terminal.ts';
+import { parseDurationFlag } from '../options.ts';
+import { runInterruptibly, type Terminal } from '../terminal.ts';
 
-export const PORT = 7700;
+export const DEFAULT_RECORDER_PORT = 7700;
 const ARRIVAL_CLOCK_NOTE = 'arrival times from the recorder’s monotonic clock';
 const CLOCK_NOTES = {
   unknown: `${ARRIVAL_CLOCK_NOTE}; send times are unknown`,
@@ -44,16 +44,20 @@ export function recordCommand(terminal: Terminal) {
     .option(
       '--interval <duration>',
       "the senders' heartbeat interval, such as 100ms (required without --system)",
-      duration,
+      parseDurationFlag,
     )
     .option(
       '--system <name>',
       'the system that you plan to tune with this trace, such as etcd; flatline then chooses a suitable --interval',
     )
-    .option('--udp <port>', `UDP port to listen on (default: UDP and TCP port ${PORT})`, port)
-    .option('--tcp <port>', 'TCP port to listen on', port)
+    .option(
+      '--udp <port>',
+      `UDP port to listen on (default: UDP and TCP port ${DEFAULT_RECORDER_PORT})`,
+      parsePortFlag,
+    )
+    .option('--tcp <port>', 'TCP port to listen on', parsePortFlag)
     .option('--host <address>', 'address to listen on', '127.0.0.1')
-    .addOption(peersOption())
+    .addOption(createPeersOption())
     .addOption(
       new Option(
         '--clock <kind>',
@@ -62,8 +66,12 @@ export function recordCommand(terminal: Terminal) {
         .choices(['own', 'shared'])
         .default('own' as const),
     )
-    .option('--for <duration>', 'stop after this long, such as 24h (default: run until Ctrl-C)', duration)
-    .option('--flush <duration>', 'how often to save to disk (default: 1s)', duration)
+    .option(
+      '--for <duration>',
+      'stop after this long, such as 24h (default: run until Ctrl-C)',
+      parseDurationFlag,
+    )
+    .option('--flush <duration>', 'how often to save to disk (default: 1s)', parseDurationFlag)
     .option('--force', 'replace an existing trace')
     .option('--quiet', 'hide progress')
     .option('--json', 'print a summary as JSON')
@@ -88,7 +96,11 @@ export function recordCommand(terminal: Terminal) {
         requireWritableTrace(out, force);
         const allowed = peers && allowedPeers(peers);
         const usesDefaultPorts = udp === undefined && tcp === undefined;
-        const ports = { host, udp: usesDefaultPorts ? PORT : udp, tcp: usesDefaultPorts ? PORT : tcp };
+        const ports = {
+          host,
+          udp: usesDefaultPorts ? DEFAULT_RECORDER_PORT : udp,
+          tcp: usesDefaultPorts ? DEFAULT_RECORDER_PORT : tcp,
+        };
         const log = quiet ? () => undefined : terminal.log;
         if (system !== undefined) {
           const every = formatDurationExact(interval);
@@ -96,7 +108,7 @@ export function recordCommand(terminal: Terminal) {
         }
         const startedAt = Date.now();
         const surroundings = { env: terminal.env, log, outlivesTerminal: true } as const;
-        const recorded = await interruptible(surroundings, 'finishing the trace', (stop) =>
+        const recorded = await runInterruptibly(surroundings, 'finishing the trace', (stop) =>
           recordHeartbeats({
             ports,
             allowed,
@@ -176,14 +188,14 @@ function requireWritableTrace(out: string, force: boolean | undefined): void {
   }
 }
 
-export function peersOption() {
+export function createPeersOption() {
   return new Option(
     '--peers <file or network>',
     'accept heartbeats only from this network, such as 10.0.0.0/8, or from the names and networks listed in this file; repeatable (default: any sender)',
   ).argParser((text: string, before: string[] = []) => [...before, text]);
 }
 
-export function port(text: string): number {
+export function parsePortFlag(text: string): number {
   const value = Number(text);
   if (/^\d+$/.test(text) && value < 65_536) return value;
   throw new InvalidArgumentError('Expected a port from 0 to 65535.');

@@ -4,9 +4,9 @@ import { FlatlineError } from '../../../base/util/errors.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
 import { isPeerName } from '../../../trace/record/receiver.ts';
 import { sendHeartbeats } from '../../../trace/record/send.ts';
-import { duration, wholeNumber } from '../options.ts';
-import { interruptible, type Terminal } from '../terminal.ts';
-import { PORT } from './record.ts';
+import { parseDurationFlag, wholeNumberParser } from '../options.ts';
+import { runInterruptibly, type Terminal } from '../terminal.ts';
+import { DEFAULT_RECORDER_PORT } from './record.ts';
 
 /** The largest payload of a UDP datagram over IPv4. */
 const MAX_DATAGRAM_BYTES = 65_507;
@@ -14,14 +14,18 @@ const MAX_DATAGRAM_BYTES = 65_507;
 export function sendCommand(terminal: Terminal) {
   return new Command('send')
     .description('Send heartbeats to `flatline trace record`')
-    .argument('<host:port>', `address of the recorder (default port: ${PORT})`)
+    .argument('<host:port>', `address of the recorder (default port: ${DEFAULT_RECORDER_PORT})`)
     .option('--peer <name>', 'name under which the recorder lists this sender', hostname())
-    .option('--interval <duration>', 'heartbeat interval (default: 100ms)', duration)
+    .option('--interval <duration>', 'heartbeat interval (default: 100ms)', parseDurationFlag)
     .option('--udp', 'send UDP datagrams (default)')
     .option('--tcp', 'send over a persistent TCP connection, and reconnect if it breaks')
-    .option('--for <duration>', 'stop after this long, such as 30s (default: run until Ctrl-C)', duration)
-    .option('--count <number>', 'stop after this many heartbeats (default: no limit)', wholeNumber(1))
-    .option('--bytes <number>', 'minimum size of a heartbeat, in bytes', wholeNumber(1), 1)
+    .option(
+      '--for <duration>',
+      'stop after this long, such as 30s (default: run until Ctrl-C)',
+      parseDurationFlag,
+    )
+    .option('--count <number>', 'stop after this many heartbeats (default: no limit)', wholeNumberParser(1))
+    .option('--bytes <number>', 'minimum size of a heartbeat, in bytes', wholeNumberParser(1), 1)
     .option('--quiet', 'hide progress')
     .option('--json', 'print a summary as JSON')
     .action(async (target, { peer, interval, udp, tcp, count, bytes, quiet, json, for: length }) => {
@@ -43,7 +47,7 @@ export function sendCommand(terminal: Terminal) {
         });
       const transport = tcp ? 'tcp' : 'udp';
       const log = quiet ? () => undefined : terminal.log;
-      const sent = await interruptible({ env: terminal.env, log }, 'stopping', (stop) =>
+      const sent = await runInterruptibly({ env: terminal.env, log }, 'stopping', (stop) =>
         sendHeartbeats({
           host,
           port,
@@ -69,7 +73,7 @@ export function sendCommand(terminal: Terminal) {
 
 /** Parses `host:port`, `[::1]:port`, or a host without a port, which gets the recorder's default port. */
 function parseAddress(text: string): { host: string; port: number } {
-  const [, ipv6Host, plainHost, port = String(PORT)] =
+  const [, ipv6Host, plainHost, port = String(DEFAULT_RECORDER_PORT)] =
     /^(?:\[([^\]]+)\]|([^:\s]+))(?::(\d{1,5}))?$/.exec(text) ?? [];
   const host = ipv6Host ?? plainHost;
   if (host !== undefined && Number(port) > 0 && Number(port) < 65_536) return { host, port: Number(port) };

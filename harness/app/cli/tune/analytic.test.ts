@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { detectors } from '../../../../detectors/index.ts';
 import { parseDetector } from '../../../judge/candidates/parse.ts';
 import type { Analysis } from '../../../judge/tuning/chen.ts';
-import { type AnalyticOptions, analytic } from './analytic.ts';
+import { type AnalyticTuneOptions, printAnalyticConfiguration } from './analytic.ts';
 
 const law = {
   text: 'exponential:mean=20ms',
@@ -12,9 +12,9 @@ const law = {
 };
 const asked = { detection: 30_000, recurrence: 30 * 86_400_000, duration: 60_000, loss: 0.01 };
 
-async function calculate(options: AnalyticOptions): Promise<{ exit: number; text: string }> {
+async function calculate(options: AnalyticTuneOptions): Promise<{ exit: number; text: string }> {
   let text = '';
-  const exit = await analytic(options, (part) => {
+  const exit = await printAnalyticConfiguration(options, (part) => {
     text += part;
   });
   return { exit, text };

@@ -26,13 +26,13 @@ import {
   type NamedDelays,
 } from '../../../judge/tuning/chen.ts';
 
-export function share(text: string): number {
+export function parseLossFlag(text: string): number {
   const ratio = parsePercent(text);
   if (ratio !== undefined && ratio < 1) return ratio;
   throw new InvalidArgumentError('It must be a percentage below 100%, such as 1%.');
 }
 
-export function law(text: string) {
+export function parseDistributionFlag(text: string) {
   try {
     return { ...parseDistribution(text), text };
   } catch (error) {
@@ -41,7 +41,7 @@ export function law(text: string) {
 }
 
 /** Returns the options, or throws if one of the four flags that Chen's procedure needs is missing. */
-export function required<
+export function requireAnalyticFlags<
   T extends { detection?: number; recurrence?: number; duration?: number; loss?: number },
 >(options: T) {
   const requireFlag = (name: 'detection' | 'recurrence' | 'duration' | 'loss'): number => {
@@ -61,7 +61,7 @@ export function required<
   };
 }
 
-export interface AnalyticOptions {
+export interface AnalyticTuneOptions {
   readonly detection: Ms;
   readonly recurrence: Ms;
   readonly duration: Ms;
@@ -80,8 +80,8 @@ export interface AnalyticOptions {
  * @param print Prints the result on standard output.
  * @param save Receives the result as data.
  */
-export async function analytic(
-  options: AnalyticOptions,
+export async function printAnalyticConfiguration(
+  options: AnalyticTuneOptions,
   print: (text: string) => void,
   save?: (analysis: Analysis) => void,
 ): Promise<ExitCode> {
@@ -93,7 +93,7 @@ export async function analytic(
   return analysis.found ? EXIT_CODES.ok : EXIT_CODES.failed;
 }
 
-function buildDelayModel({ loss, law, delayMean, delaySd }: AnalyticOptions): DelayModel {
+function buildDelayModel({ loss, law, delayMean, delaySd }: AnalyticTuneOptions): DelayModel {
   if (law && delayMean === undefined && delaySd === undefined) return { loss, delays: law };
   if (!law && delayMean !== undefined && delaySd !== undefined) {
     return { loss, mean: delayMean, variance: delaySd ** 2 };

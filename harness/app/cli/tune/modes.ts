@@ -1,13 +1,13 @@
 /** The modes of `flatline tune`, each with the flags that it uses and rejects. */
-import type { Mode } from '../modes.ts';
+import type { CommandMode } from '../modes.ts';
 
 /** Stands for the positional trace argument in a mode's list of flags, and in messages. */
-export const TRACE = 'a trace';
+export const TRACE_ARGUMENT_LABEL = 'a trace';
 
 const OUTPUT_FLAGS = ['--json', '--out', '--quiet', '--no-config'];
 const REPORT_FLAGS = [...OUTPUT_FLAGS, '--open', '--config', '--verbose'];
 const SYSTEM_FLAGS = ['--system', '--settings', '--ignore-unread', '--use-defaults'];
-const REPLAY_FLAGS = [TRACE, '--warmup', '--jobs', '--workers', '--no-cache'];
+const REPLAY_FLAGS = [TRACE_ARGUMENT_LABEL, '--warmup', '--jobs', '--workers', '--no-cache'];
 const DETECTOR_FLAGS = ['--detector', '--from', '--interval', '--points', '--thresholds'];
 const REQUIREMENT_FLAGS = ['--detection', '--recurrence', '--duration', '--loss', '--law'];
 const PROMETHEUS_QUERY_FLAGS = ['--labels', '--last'];
@@ -18,7 +18,15 @@ export const TUNE_MODES = {
   analytic: {
     description: '--analytic',
     takes: [...OUTPUT_FLAGS, ...REQUIREMENT_FLAGS, '--analytic', '--delay-mean', '--delay-sd'],
-    refuses: [...PROMETHEUS_QUERY_FLAGS, TRACE, '--target', '--from', '--test', '--network', '--write'],
+    refuses: [
+      ...PROMETHEUS_QUERY_FLAGS,
+      TRACE_ARGUMENT_LABEL,
+      '--target',
+      '--from',
+      '--test',
+      '--network',
+      '--write',
+    ],
   },
   prometheus: {
     description: '--prometheus',
@@ -26,7 +34,7 @@ export const TUNE_MODES = {
     refuses: [
       ...REQUIREMENT_FLAGS,
       ...DETECTOR_FLAGS,
-      TRACE,
+      TRACE_ARGUMENT_LABEL,
       '--analytic',
       '--write',
       '--test',
@@ -42,7 +50,7 @@ export const TUNE_MODES = {
   },
   log: {
     description: 'a log without heartbeats',
-    takes: [...REPORT_FLAGS, ...SYSTEM_FLAGS, TRACE],
+    takes: [...REPORT_FLAGS, ...SYSTEM_FLAGS, TRACE_ARGUMENT_LABEL],
     refuses: [...REFUSED_WITH_SYSTEM, '--network', '--target', '--write'],
   },
   advice: {
@@ -60,4 +68,4 @@ export const TUNE_MODES = {
     takes: [...REPORT_FLAGS, ...REPLAY_FLAGS, ...DETECTOR_FLAGS],
     refuses: [...PROMETHEUS_QUERY_FLAGS, ...REQUIREMENT_FLAGS, '--network', '--write', '--test'],
   },
-} as const satisfies Record<string, Mode>;
+} as const satisfies Record<string, CommandMode>;

@@ -18,7 +18,7 @@ import type { TuneOptions } from '../../api/tune.ts';
 import type { Terminal } from '../terminal.ts';
 
 /** Where and how `flatline tune` prints its result and writes its reports. */
-export interface TuneOutput {
+export interface TuneOutputOptions {
   readonly folder: string;
   readonly json: true | undefined;
   readonly open: true | undefined;
@@ -27,16 +27,16 @@ export interface TuneOutput {
   readonly log: (line: string) => void;
 }
 
-export async function showCurves(options: TuneOptions, output: TuneOutput): Promise<void> {
+export async function showTradeoffCurves(options: TuneOptions, output: TuneOutputOptions): Promise<void> {
   const { tuneFromTraces } = await import('../../api/tune.ts');
   const { curveReport } = await import('../../../../reports/sections/curves.ts');
-  await publish(curveReport(await tuneFromTraces(options)), ['json', 'csv', 'html'], output);
+  await publishTuneReport(curveReport(await tuneFromTraces(options)), ['json', 'csv', 'html'], output);
 }
 
 /** Evaluates a system's settings on a trace, and reports whether to keep or change them. */
-export async function adviseOn(
+export async function showSettingsRecommendation(
   options: TuneOptions & { readonly system: string; readonly targets: readonly string[] },
-  output: TuneOutput,
+  output: TuneOutputOptions,
   log?: HistoryResult,
 ): Promise<void> {
   const { tuneFromTraces } = await import('../../api/tune.ts');
@@ -44,15 +44,15 @@ export async function adviseOn(
   const { systemAsWritten } = await import('../../../catalogue/systems/model/parse-spec.ts');
   const { system } = await systemAsWritten(options.system, process.cwd());
   const result = { ...(await tuneFromTraces(options)), ...(log && { log }) };
-  await publish(adviceReport(result, system), ['json', 'html'], output);
-  output.terminal.exitCode = exitCodeOf(result.decision, true);
+  await publishTuneReport(adviceReport(result, system), ['json', 'html'], output);
+  output.terminal.exitCode = decisionToExitCode(result.decision, true);
 }
 
 /**
  * Parses the regions of `--network`, if it is set. Throws if there is a trace or no system, because regions
  * only stand in for the network when a system is evaluated without a trace.
  */
-export async function regionsOf(
+export async function parseNetworkRegionsFlag(
   written: string | undefined,
   { recording, hasSystem }: { readonly recording: string | undefined; readonly hasSystem: boolean },
 ): Promise<Regions | undefined> {
@@ -85,9 +85,9 @@ interface SettingsQuery {
  * Reports the failover time and the tolerated faults of a system's settings, without a trace. The exit code
  * is `inconclusive`, because a recommendation needs data.
  */
-export async function showAnswer(
+export async function showSettingsAnalysis(
   { system: written, settings, reading }: SettingsQuery,
-  output: TuneOutput,
+  output: TuneOutputOptions,
   regions?: Regions,
 ): Promise<void> {
   const { systemToday } = await import('../../../catalogue/systems/settings/current.ts');
@@ -107,7 +107,7 @@ export async function showAnswer(
   const answer = regions
     ? answerBetween(systemSpec, system, today, regions)
     : answerFor(systemSpec, system, today);
-  await publish(
+  await publishTuneReport(
     answerReport({ ...answer, ...(settingsFile && { settingsFile }) }, system),
     ['json', 'html'],
     output,
@@ -116,31 +116,35 @@ export async function showAnswer(
 }
 
 /** Reports the suspicions in a system's log that has no heartbeats. */
-export async function showHistory(result: HistoryResult, written: string, output: TuneOutput): Promise<void> {
+export async function showLoggedSuspicions(
+  result: HistoryResult,
+  written: string,
+  output: TuneOutputOptions,
+): Promise<void> {
   const { historyReport } = await import('../../../../reports/sections/system-log.ts');
   const { systemAsWritten } = await import('../../../catalogue/systems/model/parse-spec.ts');
   const { system } = await systemAsWritten(written, process.cwd());
-  await publish(historyReport(result, system), ['json', 'html'], output);
+  await publishTuneReport(historyReport(result, system), ['json', 'html'], output);
   output.terminal.exitCode = EXIT_CODES.inconclusive;
 }
 
 /** Searches for a detector configuration that meets the targets on a trace, and reports it. */
-export async function recommend(
+export async function showDetectorRecommendation(
   options: TuneOptions & { readonly targets: readonly string[] },
-  output: TuneOutput,
+  output: TuneOutputOptions,
 ): Promise<void> {
   const { tuneFromTraces } = await import('../../api/tune.ts');
   const { recommendationReport } = await import('../../../../reports/sections/recommendation.ts');
   const result = await tuneFromTraces(options);
-  await publish(recommendationReport(result), ['json', 'html'], output);
+  await publishTuneReport(recommendationReport(result), ['json', 'html'], output);
   const hasCurrentConfiguration = result.rows.some(({ today }) => today);
-  output.terminal.exitCode = exitCodeOf(result.decision, hasCurrentConfiguration);
+  output.terminal.exitCode = decisionToExitCode(result.decision, hasCurrentConfiguration);
 }
 
 /**
  * Maps a decision to an exit code. "change" is a failure only if there is a current configuration to change.
  */
-export function exitCodeOf(decision: Decision, hasCurrentConfiguration: boolean): ExitCode {
+export function decisionToExitCode(decision: Decision, hasCurrentConfiguration: boolean): ExitCode {
   const codes = {
     keep: EXIT_CODES.ok,
     change: hasCurrentConfiguration ? EXIT_CODES.failed : EXIT_CODES.ok,
@@ -151,22 +155,22 @@ export function exitCodeOf(decision: Decision, hasCurrentConfiguration: boolean)
 }
 
 /** Replaces the reports in the output directory, and prints the result. */
-export async function publish(
+export async function publishTuneReport(
   report: Report,
   formats: readonly ReporterName[],
-  { folder, json, open, terminal, log }: TuneOutput,
+  { folder, json, open, terminal, log }: TuneOutputOptions,
 ): Promise<void> {
-  const { showFiles, warnOfUnwritten, writeReports } = await import('../output.ts');
+  const { printReportPaths, warnIfReportUnwritten, writeReports } = await import('../output.ts');
   const { svg } = await import('../../../../reports/index.ts');
   removeReports(folder);
   const saved = await writeReports(report, [...formats, svg, 'terminal'], folder, terminal, json);
   if (json) terminal.print(JSON.stringify(report.result));
-  showFiles(saved.paths, open, terminal, log);
-  warnOfUnwritten(saved, terminal);
+  printReportPaths(saved.paths, open, terminal, log);
+  warnIfReportUnwritten(saved, terminal);
 }
 
 /** Saves a result that has no report as tune.json, and returns the path of that file. */
-export function saveJson(result: unknown, folder: string): string {
+export function saveTuneJson(result: unknown, folder: string): string {
   removeReports(folder);
   return writeFilesAtomically(folder, { 'tune.json': `${formatReadableJson(result)}\n` })[0]!;
 }
@@ -192,7 +196,7 @@ const PROGRESS_INTERVAL_MS: Ms = 1000;
 /**
  * Returns a progress callback that logs at most once per second, and when a step with several jobs finishes.
  */
-export function progressLines(log: (line: string) => void): NonNullable<TuneOptions['onProgress']> {
+export function createProgressLogger(log: (line: string) => void): NonNullable<TuneOptions['onProgress']> {
   const start = performance.now();
   let last = start;
   return (step, done, total, cached) => {

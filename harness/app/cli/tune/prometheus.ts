@@ -1,11 +1,11 @@
 /** `flatline tune --prometheus`: evaluates a system's settings against its Prometheus metrics. */
 import { FlatlineError } from '../../../base/util/errors.ts';
 import type { PrometheusTuneRequest } from '../../api/prometheus/index.ts';
-import { exitCodeOf, publish, type TuneOutput } from './output.ts';
+import { decisionToExitCode, publishTuneReport, type TuneOutputOptions } from './output.ts';
 
-export async function showPrometheus(
+export async function showPrometheusRecommendation(
   { files, ...request }: PrometheusTuneRequest & { readonly files: readonly string[] },
-  output: TuneOutput,
+  output: TuneOutputOptions,
 ): Promise<void> {
   if (files.length > 1)
     throw new FlatlineError('conflicting-options', '--prometheus takes only one settings file', {
@@ -21,6 +21,6 @@ export async function showPrometheus(
     settings: files[0],
     token: terminal.env[PROMETHEUS_TOKEN_VARIABLE],
   });
-  await publish(prometheusReport(result, system), ['json', 'html'], output);
-  terminal.exitCode = exitCodeOf(result.decision, true);
+  await publishTuneReport(prometheusReport(result, system), ['json', 'html'], output);
+  terminal.exitCode = decisionToExitCode(result.decision, true);
 }

@@ -7,26 +7,31 @@ import { escapeToSingleLine } from '../../../base/util/escape.ts';
 import { isWritableFolder } from '../../../base/util/files.ts';
 import { pluralize } from '../../../base/util/text.ts';
 import type { TuneOptions } from '../../api/tune.ts';
-import { refuseFlags, reportUnusedFlags } from '../modes.ts';
-import { findConfigFor, flagNeeds, refuseTogether, runsFolder } from '../options.ts';
-import { interruptible, type Terminal } from '../terminal.ts';
-import { type AnalyticOptions, analytic, required } from './analytic.ts';
+import { rejectRefusedFlags, reportUnusedFlags } from '../modes.ts';
+import {
+  loadConfigFromFlag,
+  missingCompanionFlagError,
+  rejectConflictingFlags,
+  resolveRunsFolder,
+} from '../options.ts';
+import { runInterruptibly, type Terminal } from '../terminal.ts';
+import { type AnalyticTuneOptions, printAnalyticConfiguration, requireAnalyticFlags } from './analytic.ts';
 import { TUNE_MODES } from './modes.ts';
 import {
-  adviseOn,
-  progressLines,
-  recommend,
-  regionsOf,
-  saveJson,
-  showAnswer,
-  showCurves,
-  showHistory,
-  type TuneOutput,
+  createProgressLogger,
+  parseNetworkRegionsFlag,
+  saveTuneJson,
+  showDetectorRecommendation,
+  showLoggedSuspicions,
+  showSettingsAnalysis,
+  showSettingsRecommendation,
+  showTradeoffCurves,
+  type TuneOutputOptions,
 } from './output.ts';
-import { showPrometheus } from './prometheus.ts';
-import { forEachSystem } from './several.ts';
+import { showPrometheusRecommendation } from './prometheus.ts';
+import { tuneEachSystem } from './several.ts';
 
-interface TuneFlags extends UnreadInputOptions, Partial<AnalyticOptions> {
+interface TuneFlags extends UnreadInputOptions, Partial<AnalyticTuneOptions> {
   readonly system?: string;
   readonly settings?: readonly string[];
   readonly network?: string;
@@ -65,11 +70,11 @@ interface Invocation {
 interface Session extends Invocation {
   readonly options: TuneOptions;
   readonly reading: UnreadInputOptions;
-  readonly output: TuneOutput;
+  readonly output: TuneOutputOptions;
   readonly signal: AbortSignal;
 }
 
-export async function runTune(invocation: Invocation): Promise<void> {
+export async function runTuneCommand(invocation: Invocation): Promise<void> {
   const { names, flags } = invocation;
   const { prometheus } = flags;
   if (prometheus !== undefined) return runPrometheus(invocation, prometheus);
@@ -87,11 +92,19 @@ function requireCompanionFlags({
   write,
   settings,
 }: TuneFlags): void {
-  if (points !== undefined) refuseTogether({ thresholds }, '--points');
+  if (points !== undefined) rejectConflictingFlags({ thresholds }, '--points');
   if (test !== undefined && target === undefined && system === undefined)
-    throw flagNeeds('test', 'target', 'add a target, such as --target "false_positive_rate < 1/d"');
+    throw missingCompanionFlagError(
+      'test',
+      'target',
+      'add a target, such as --target "false_positive_rate < 1/d"',
+    );
   if (write && !settings?.[0])
-    throw flagNeeds('write', 'settings', 'add the file to change, such as --settings application.conf');
+    throw missingCompanionFlagError(
+      'write',
+      'settings',
+      'add the file to change, such as --settings application.conf',
+    );
 }
 
 /**
@@ -100,12 +113,12 @@ function requireCompanionFlags({
  */
 async function runInSession(invocation: Invocation, run: (session: Session) => Promise<void>): Promise<void> {
   const { names, flags, terminal } = invocation;
-  const runs = runsFolder(await findConfigFor(flags.config));
+  const runs = resolveRunsFolder(await loadConfigFromFlag(flags.config));
   const out = flags.out ?? runs;
   const log = flags.quiet ? () => undefined : terminal.log;
   const reading = { ignoreUnread: flags.ignoreUnread, useDefaults: flags.useDefaults };
   const output = { folder: join(out, 'tune'), json: flags.json, open: flags.open, terminal, log };
-  await interruptible(
+  await runInterruptibly(
     { env: terminal.env, log },
     'stopping; finished results stay in the cache',
     (signal) => {
@@ -120,7 +133,7 @@ async function runInSession(invocation: Invocation, run: (session: Session) => P
         jobs: flags.jobs,
         workers: flags.workers,
         cache: flags.cache ? join(out, 'cache', 'tune') : undefined,
-        onProgress: progressLines(log),
+        onProgress: createProgressLogger(log),
         runs,
         signal,
         log,
@@ -133,11 +146,15 @@ async function runInSession(invocation: Invocation, run: (session: Session) => P
 async function runAnalytic({ flags, given, terminal }: Invocation): Promise<void> {
   reportUnusedFlags(TUNE_MODES.analytic, given, terminal);
   const { out } = flags;
-  terminal.exitCode = await analytic(required(flags), terminal.print, (analysis) => {
-    if (out === undefined) return;
-    const path = saveJson(analysis, join(out, 'tune'));
-    if (!flags.quiet) terminal.log(escapeToSingleLine(path));
-  });
+  terminal.exitCode = await printAnalyticConfiguration(
+    requireAnalyticFlags(flags),
+    terminal.print,
+    (analysis) => {
+      if (out === undefined) return;
+      const path = saveTuneJson(analysis, join(out, 'tune'));
+      if (!flags.quiet) terminal.log(escapeToSingleLine(path));
+    },
+  );
 }
 
 async function runPrometheus(invocation: Invocation, prometheus: string): Promise<void> {
@@ -145,7 +162,10 @@ async function runPrometheus(invocation: Invocation, prometheus: string): Promis
   reportUnusedFlags(TUNE_MODES.prometheus, given, terminal);
   const { labels, last, system, settings: files = [], target: targets } = flags;
   await runInSession(invocation, ({ reading, signal, output }) =>
-    showPrometheus({ prometheus, labels, last, system, files, reading, targets, signal }, output),
+    showPrometheusRecommendation(
+      { prometheus, labels, last, system, files, reading, targets, signal },
+      output,
+    ),
   );
 }
 
@@ -157,13 +177,13 @@ const POSSIBLE_INPUTS = `pass a settings file, a log or a trace:
 async function runSettings({ flags, given, terminal, reading, output }: Session): Promise<void> {
   const { system, settings: files = [] } = flags;
   const hasSystem = system !== undefined || files.length > 0;
-  const regions = await regionsOf(flags.network, { recording: undefined, hasSystem });
+  const regions = await parseNetworkRegionsFlag(flags.network, { recording: undefined, hasSystem });
   if (!hasSystem) throw new FlatlineError('missing-value', 'nothing to tune', { fix: POSSIBLE_INPUTS });
   reportUnusedFlags(TUNE_MODES.settings, given, terminal);
   if (system !== undefined && files.length <= 1)
-    return showAnswer({ system, settings: files[0], reading }, output, regions);
-  await forEachSystem(files, system, output, (query, systemOutput) =>
-    showAnswer({ ...query, reading }, systemOutput, regions),
+    return showSettingsAnalysis({ system, settings: files[0], reading }, output, regions);
+  await tuneEachSystem(files, system, output, (query, systemOutput) =>
+    showSettingsAnalysis({ ...query, reading }, systemOutput, regions),
   );
 }
 
@@ -171,21 +191,23 @@ async function runTrace(session: Session): Promise<void> {
   const { names, flags, given, terminal, options, output } = session;
   const { settings: files = [], target, test, write } = flags;
   // A trace already reflects its own network, so this call only serves to reject --network.
-  await regionsOf(flags.network, { recording: names[0], hasSystem: true });
+  await parseNetworkRegionsFlag(flags.network, { recording: names[0], hasSystem: true });
   const { isLogInput } = await import('../../api/system-log.ts');
   const hasLogs = names.every(isLogInput);
   const system = hasLogs ? await selectSystemOfLogs(session) : flags.system;
   if (hasLogs && system !== undefined) return runLogs(session, system);
   if (system === undefined && files.length === 0) {
     reportUnusedFlags(target ? TUNE_MODES.recommendation : TUNE_MODES.curves, given, terminal);
-    return target ? recommend({ ...options, test, targets: target }, output) : showCurves(options, output);
+    return target
+      ? showDetectorRecommendation({ ...options, test, targets: target }, output)
+      : showTradeoffCurves(options, output);
   }
   reportUnusedFlags(TUNE_MODES.advice, given, terminal);
   const request = { ...options, write, targets: target ?? [] };
   if (system !== undefined && files.length <= 1)
-    return adviseOn({ ...request, system, settings: files[0] }, output);
-  await forEachSystem(files, system, output, (query, systemOutput) =>
-    adviseOn({ ...request, ...query }, systemOutput),
+    return showSettingsRecommendation({ ...request, system, settings: files[0] }, output);
+  await tuneEachSystem(files, system, output, (query, systemOutput) =>
+    showSettingsRecommendation({ ...request, ...query }, systemOutput),
   );
 }
 
@@ -210,16 +232,16 @@ async function selectSystemOfLogs({ names, flags, signal, output }: Session): Pr
 async function runLogs(session: Session, system: string): Promise<void> {
   const { names: logs, flags, given, terminal, options, reading, output, signal } = session;
   // Both possible modes refuse these flags, so the error can come before a long log is read.
-  refuseFlags(TUNE_MODES.advice, given);
+  rejectRefusedFlags(TUNE_MODES.advice, given);
   const { analyzeSystemLogs } = await import('../../api/system-log.ts');
   const { createTemporaryFolder } = await import('../../api/temporary.ts');
   const settings = flags.settings?.[0];
   const out = join(isWritableFolder(output.folder) ? output.folder : createTemporaryFolder(), 'log.fltrace');
   const { history, recording } = await analyzeSystemLogs({ logs, system, settings, reading, signal, out });
   reportUnusedFlags(recording ? TUNE_MODES.advice : TUNE_MODES.log, given, terminal);
-  if (!recording) return showHistory(history, system, output);
+  if (!recording) return showLoggedSuspicions(history, system, output);
   const { path, heard, senders } = recording;
   output.log(`wrote ${escapeToSingleLine(path)}: ${heard} heartbeats from ${pluralize(senders, 'sender')}`);
   const request = { ...options, trace: path, system: recording.system, settings, write: flags.write };
-  await adviseOn({ ...request, targets: flags.target ?? [] }, output, history);
+  await showSettingsRecommendation({ ...request, targets: flags.target ?? [] }, output, history);
 }

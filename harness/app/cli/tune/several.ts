@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { EXIT_CODES, type ExitCode, FlatlineError } from '../../../base/util/errors.ts';
 import { flatlineVersion } from '../../../base/util/host.ts';
 import { Terminal } from '../terminal.ts';
-import type { TuneOutput } from './output.ts';
+import type { TuneOutputOptions } from './output.ts';
 
 /**
  * The schema of the JSON document that combines the results of several systems. Each entry is what `--system`
@@ -19,11 +19,11 @@ const SYSTEMS_SCHEMA = 'flatline-systems/1';
  * @param system Restricts the evaluation to this system. Default: every system in the files.
  * @param answer Shows the result for one system.
  */
-export async function forEachSystem(
+export async function tuneEachSystem(
   files: readonly string[],
   system: string | undefined,
-  output: TuneOutput,
-  answer: (asked: { system: string; settings: string }, output: TuneOutput) => Promise<void>,
+  output: TuneOutputOptions,
+  answer: (asked: { system: string; settings: string }, output: TuneOutputOptions) => Promise<void>,
 ): Promise<void> {
   const { systemsInFile } = await import('../../../catalogue/systems/settings/current.ts');
   const { systems } = await import('../../../catalogue/systems/index.ts');

@@ -14,7 +14,7 @@ const LOWEST_PRIORITY = 19;
  * Returns the output of `flatline explain` for a peer, preceded by the command line.
  * @param folder The directory that `flatline watch` records to, which also stores the watched configuration.
  */
-export async function explainPeer(folder: string, peer: NodeId): Promise<string> {
+export async function explainPeerInSubprocess(folder: string, peer: NodeId): Promise<string> {
   const args = ['explain', folder, '--peer', peer];
   const command = [...process.execArgv, process.argv[1]!, ...args];
   const child = execa(process.execPath, command, { reject: false, stdin: 'ignore' });

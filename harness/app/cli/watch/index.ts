@@ -23,13 +23,19 @@ import { follow, followInput } from '../../../trace/record/follow.ts';
 import { hearHeartbeats } from '../../../trace/record/hear.ts';
 import { listen, type OnHeartbeat } from '../../../trace/record/receiver.ts';
 import { resolveCurrentConfiguration } from '../../api/setting-in-use.ts';
-import { duration, IGNORE_UNREAD, refuseTogether, size, USE_DEFAULTS } from '../options.ts';
-import { interruptible, type Terminal } from '../terminal.ts';
-import { PORT, peersOption, port } from '../trace/record.ts';
-import { PatientTerminal } from './patient-terminal.ts';
-import { metricsFor } from './serve-metrics.ts';
-import { hasScreen } from './view.ts';
-import { SessionScreen } from './watched-session.ts';
+import {
+  IGNORE_UNREAD_FLAG_HELP,
+  parseByteSizeFlag,
+  parseDurationFlag,
+  rejectConflictingFlags,
+  USE_DEFAULTS_FLAG_HELP,
+} from '../options.ts';
+import { runInterruptibly, type Terminal } from '../terminal.ts';
+import { createPeersOption, DEFAULT_RECORDER_PORT, parsePortFlag } from '../trace/record.ts';
+import { DiskFullTolerantTerminal } from './patient-terminal.ts';
+import { createMetricsEndpoint } from './serve-metrics.ts';
+import { supportsFullScreen } from './view.ts';
+import { WatchSessionView } from './watched-session.ts';
 
 const DEFAULT_FLUSH_INTERVAL_MS = 10_000;
 
@@ -67,17 +73,25 @@ export function watchCommand(terminal: Terminal) {
       '--settings <file>',
       "settings file of the system named by --system (default: the system's defaults)",
     )
-    .option('--ignore-unread', IGNORE_UNREAD)
-    .option('--use-defaults', USE_DEFAULTS)
+    .option('--ignore-unread', IGNORE_UNREAD_FLAG_HELP)
+    .option('--use-defaults', USE_DEFAULTS_FLAG_HELP)
     .option(
       '-d, --detector <spec>',
       'the detector that you use now, such as fixed:timeout=5s; an alternative to --system',
     )
-    .option('--interval <duration>', 'with --detector: the heartbeat interval (default: 1s)', duration)
-    .option('--udp <port>', `UDP port to listen on (default: UDP and TCP port ${PORT})`, port)
-    .option('--tcp <port>', 'TCP port to listen on', port)
+    .option(
+      '--interval <duration>',
+      'with --detector: the heartbeat interval (default: 1s)',
+      parseDurationFlag,
+    )
+    .option(
+      '--udp <port>',
+      `UDP port to listen on (default: UDP and TCP port ${DEFAULT_RECORDER_PORT})`,
+      parsePortFlag,
+    )
+    .option('--tcp <port>', 'TCP port to listen on', parsePortFlag)
     .option('--host <address>', 'address to listen on', '127.0.0.1')
-    .addOption(peersOption())
+    .addOption(createPeersOption())
     .addOption(
       new Option(
         '--clock <kind>',
@@ -87,15 +101,23 @@ export function watchCommand(terminal: Terminal) {
         .default('own' as const),
     )
     .option('-o, --out <directory>', 'directory to record to', '.flatline/watch')
-    .option('--keep <duration>', 'delete traces older than this (default: 30d)', duration)
-    .option('--most <size>', 'delete the oldest traces when the total exceeds this size (default: 1GB)', size)
+    .option('--keep <duration>', 'delete traces older than this (default: 30d)', parseDurationFlag)
+    .option(
+      '--most <size>',
+      'delete the oldest traces when the total exceeds this size (default: 1GB)',
+      parseByteSizeFlag,
+    )
     .option(
       '--forget <duration>',
       'stop watching a peer that has been silent for this long (default: 1d)',
-      duration,
+      parseDurationFlag,
     )
-    .option('--flush <duration>', 'how often to save to disk (default: 10s)', duration)
-    .option('--metrics <port>', 'serve Prometheus metrics on this port, such as 9464 (default: off)', port)
+    .option('--flush <duration>', 'how often to save to disk (default: 10s)', parseDurationFlag)
+    .option(
+      '--metrics <port>',
+      'serve Prometheus metrics on this port, such as 9464 (default: off)',
+      parsePortFlag,
+    )
     .option('--metrics-host <address>', 'address to serve metrics on (default: 127.0.0.1)')
     .option('--json', 'print events as JSON, one per line')
     .addHelpText('after', HELP)
@@ -114,9 +136,9 @@ export function watchCommand(terminal: Terminal) {
           forget,
           flush,
         };
-        refuseTogether(recorderFlags, 'directories of other watches');
-        const { watchRecordings } = await import('./recordings.ts');
-        await watchRecordings(files, { ...flags, json }, terminal);
+        rejectConflictingFlags(recorderFlags, 'directories of other watches');
+        const { followWatchFolders } = await import('./recordings.ts');
+        await followWatchFolders(files, { ...flags, json }, terminal);
         return;
       }
       const inUse = await resolveCurrentConfiguration(flags);
@@ -126,14 +148,19 @@ export function watchCommand(terminal: Terminal) {
         terminal.log(
           settingsBasis({ today: system.today, ...(settingsFile && { settingsFile }) }, system.system),
         );
-      const metrics = await metricsFor(flags, interval);
-      const screen = hasScreen(terminal) && !json ? new SessionScreen(terminal, out, Date.now()) : undefined;
+      const metrics = await createMetricsEndpoint(flags, interval);
+      const screen =
+        supportsFullScreen(terminal) && !json ? new WatchSessionView(terminal, out, Date.now()) : undefined;
       const usesDefaultPorts = udp === undefined && tcp === undefined && files.length === 0;
-      const ports = { host, udp: usesDefaultPorts ? PORT : udp, tcp: usesDefaultPorts ? PORT : tcp };
+      const ports = {
+        host,
+        udp: usesDefaultPorts ? DEFAULT_RECORDER_PORT : udp,
+        tcp: usesDefaultPorts ? DEFAULT_RECORDER_PORT : tcp,
+      };
       const hasPorts = ports.udp !== undefined || ports.tcp !== undefined;
-      if (!hasPorts) refuseTogether({ peers }, 'file input without --udp or --tcp');
+      if (!hasPorts) rejectConflictingFlags({ peers }, 'file input without --udp or --tcp');
       const allowed = peers && allowedPeers(peers);
-      const output = new PatientTerminal(terminal);
+      const output = new DiskFullTolerantTerminal(terminal);
 
       // The screen, the event lines and the Prometheus metrics all receive events as listeners.
       const listeners: WatchListener[] = [
@@ -173,7 +200,7 @@ export function watchCommand(terminal: Terminal) {
       const log = (line: string): void => (screen ?? output).log(line);
       const hungUp = (): void => watch.note(now(), 'is exiting because its terminal was closed');
       const surroundings = { env: terminal.env, log, outlivesTerminal: true, hungUp } as const;
-      await interruptible(surroundings, 'finishing the trace', async (stop) => {
+      await runInterruptibly(surroundings, 'finishing the trace', async (stop) => {
         try {
           const metricsUrl = await metrics?.serve(session, now);
           await hearHeartbeats({

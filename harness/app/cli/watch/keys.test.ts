@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { chosen, START } from '../../../../reports/watch/choices.ts';
 import type { PeerState } from '../../../../reports/watch/snapshot.ts';
-import { type Key, press } from './keys.ts';
+import { applyKeyPress, type KeyPress } from './keys.ts';
 
 const peers = ['db1', 'db2', 'db10', 'web1'].map(
   (name): PeerState => ({
@@ -20,10 +20,10 @@ const peers = ['db1', 'db2', 'db10', 'web1'].map(
 
 /** What is chosen after some keys: names such as `down`, or characters. */
 function after(...keys: readonly string[]) {
-  return keys.reduce<ReturnType<typeof press>>((choices, text) => {
+  return keys.reduce<ReturnType<typeof applyKeyPress>>((choices, text) => {
     if (typeof choices === 'string') throw new Error(`the view has ended with ${choices}`);
-    const key: Key = text.length > 1 ? { name: text, sequence: '' } : { name: text, sequence: text };
-    return press(choices, key, { peers: chosen(peers, choices), furthest: 5 });
+    const key: KeyPress = text.length > 1 ? { name: text, sequence: '' } : { name: text, sequence: text };
+    return applyKeyPress(choices, key, { peers: chosen(peers, choices), furthest: 5 });
   }, START);
 }
 
@@ -60,9 +60,9 @@ test('what the terminal would do with a key happens on every page', () => {
   for (const page of ['peers', 'peer', 'help'] as const) {
     for (const typing of [false, true]) {
       const choices = { ...START, page, typing };
-      expect(press(choices, { name: 'c', ctrl: true, sequence: '\x03' }, screen)).toBe('SIGINT');
-      expect(press(choices, { name: 'z', ctrl: true, sequence: '\x1a' }, screen)).toBe('SIGTSTP');
+      expect(applyKeyPress(choices, { name: 'c', ctrl: true, sequence: '\x03' }, screen)).toBe('SIGINT');
+      expect(applyKeyPress(choices, { name: 'z', ctrl: true, sequence: '\x1a' }, screen)).toBe('SIGTSTP');
     }
   }
-  expect(press(START, { name: 'q', sequence: 'q' }, screen)).toBe('end');
+  expect(applyKeyPress(START, { name: 'q', sequence: 'q' }, screen)).toBe('end');
 });

@@ -3,7 +3,7 @@ import { type Choices, keyOf, ORDERS, START } from '../../../../reports/watch/ch
 import type { PeerState } from '../../../../reports/watch/snapshot.ts';
 
 /** A key press, as the `keypress` event of Node's readline reports it. */
-export interface Key {
+export interface KeyPress {
   readonly name?: string | undefined;
   readonly sequence?: string | undefined;
   readonly ctrl?: boolean | undefined;
@@ -17,7 +17,7 @@ const SIGNALS_BY_CTRL_KEY = { c: 'SIGINT', z: 'SIGTSTP', '\\': 'SIGQUIT' } as co
 type Signal = (typeof SIGNALS_BY_CTRL_KEY)[keyof typeof SIGNALS_BY_CTRL_KEY];
 
 /** The limits within which keys can move the selection and scroll. */
-export interface OnScreen {
+export interface NavigationBounds {
   /** The peers that can be selected, in display order. */
   readonly peers: readonly PeerState[];
   /** The largest scroll offset of the current page, in lines. */
@@ -31,7 +31,11 @@ const MAX_FILTER_LENGTH = 64;
  * Returns the view state after a key press, or the signal that the key stands for, or `end` if the user
  * quits.
  */
-export function press(choices: Choices, key: Key, screen: OnScreen): Choices | Signal | 'end' {
+export function applyKeyPress(
+  choices: Choices,
+  key: KeyPress,
+  screen: NavigationBounds,
+): Choices | Signal | 'end' {
   const { name = '', ctrl, sequence = '' } = key;
   if (ctrl && Object.hasOwn(SIGNALS_BY_CTRL_KEY, name))
     return SIGNALS_BY_CTRL_KEY[name as keyof typeof SIGNALS_BY_CTRL_KEY];
@@ -61,7 +65,7 @@ export function press(choices: Choices, key: Key, screen: OnScreen): Choices | S
   return choices;
 }
 
-function stepsForKey(name: string, { peers, furthest }: OnScreen): number | undefined {
+function stepsForKey(name: string, { peers, furthest }: NavigationBounds): number | undefined {
   const maxSteps = Math.max(peers.length, furthest);
   return {
     up: -1,
@@ -83,7 +87,7 @@ function moveSelection(
   return to && keyOf(to);
 }
 
-function editFilter(choices: Choices, { name = '', sequence = '', ctrl, meta }: Key): Choices {
+function editFilter(choices: Choices, { name = '', sequence = '', ctrl, meta }: KeyPress): Choices {
   const { filter } = choices;
   if (name === 'return' || name === 'enter') return { ...choices, typing: false };
   if (name === 'escape') return { ...choices, typing: false, filter: '' };

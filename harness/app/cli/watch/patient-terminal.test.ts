@@ -4,7 +4,7 @@ import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
 import { temporaryFolder } from '../../../dev/testing/projects.ts';
 import { Terminal } from '../terminal.ts';
-import { PatientTerminal } from './patient-terminal.ts';
+import { DiskFullTolerantTerminal } from './patient-terminal.ts';
 
 test('a full disk keeps whole lines, and holds back nothing that goes to another disk', async ({ skip }) => {
   const folder = temporaryFolder();
@@ -15,7 +15,7 @@ test('a full disk keeps whole lines, and holds back nothing that goes to another
   onTestFinished(async () => void (await execa('umount', ['-l', disk], { reject: false })));
   const paths = [join(disk, 'log'), join(folder, 'errors')];
   const [stdout, stderr] = paths.map((path) => ({ fd: openSync(path, 'a'), write: () => undefined }));
-  const terminal = new PatientTerminal(new Terminal({ stdout, stderr, env: {} }));
+  const terminal = new DiskFullTolerantTerminal(new Terminal({ stdout, stderr, env: {} }));
   for (let i = 0; i < 100; i++) terminal.print('x'.repeat(999));
   terminal.log('lost');
   terminal.close();

@@ -4,12 +4,12 @@
  */
 import { fstatSync, ftruncateSync, writeSync } from 'node:fs';
 import { asDiskFullError } from '../../../base/util/errors.ts';
-import { type Output, Terminal } from '../terminal.ts';
+import { Terminal, type TextOutputStream } from '../terminal.ts';
 
 /** The maximum length of the queue. Lines that arrive while the queue is full are dropped. */
 const MAX_QUEUED_LINES = 10_000;
 
-class QueuedFileWriter implements Output {
+class QueuedFileWriter implements TextOutputStream {
   readonly #file: number;
   readonly #queue: Buffer[] = [];
   /** How many bytes of the first queued line have already been written. */
@@ -47,14 +47,14 @@ class QueuedFileWriter implements Output {
 }
 
 /** A terminal that queues its output while the disk is full, for streams that are redirected to a file. */
-export class PatientTerminal extends Terminal {
+export class DiskFullTolerantTerminal extends Terminal {
   readonly #files: readonly QueuedFileWriter[];
 
   constructor({ stdout, stderr, env }: Terminal) {
     // Streams that go to the same file (2>&1) share a queue. Other files get their own, because their disk
     // may have space.
     const files = new Map<string, QueuedFileWriter>();
-    const withQueue = (output: Output): Output => {
+    const withQueue = (output: TextOutputStream): TextOutputStream => {
       const { fd } = output as { readonly fd?: number };
       if (fd === undefined) return output;
       const stats = fstatSync(fd);

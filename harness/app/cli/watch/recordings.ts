@@ -21,13 +21,13 @@ import {
   resolveCurrentConfiguration,
   withRecordedConfiguration,
 } from '../../api/setting-in-use.ts';
-import { interruptible, type Terminal } from '../terminal.ts';
-import { explainPeer } from './explain-peer.ts';
-import { hasScreen, View } from './view.ts';
+import { runInterruptibly, type Terminal } from '../terminal.ts';
+import { explainPeerInSubprocess } from './explain-peer.ts';
+import { InteractiveWatchView, supportsFullScreen } from './view.ts';
 
 const POLL_INTERVAL_MS = 500;
 
-export async function watchRecordings(
+export async function followWatchFolders(
   folders: readonly string[],
   { json, ...flags }: CurrentConfigurationFlags & { readonly json: true | undefined },
   terminal: Terminal,
@@ -51,7 +51,7 @@ export async function watchRecordings(
   const waitForAbort = (stop: AbortSignal): Promise<void> =>
     new Promise((end) => stop.addEventListener('abort', () => end()));
 
-  if (json || !hasScreen(terminal)) {
+  if (json || !supportsFullScreen(terminal)) {
     terminal.log(escapeToSingleLine(`watching the traces in ${folders.join(' and ')}`));
     const printEvents = (events: typeof first): void => {
       for (const { where, event } of events) {
@@ -61,7 +61,7 @@ export async function watchRecordings(
     };
     printEvents(first);
     const timer = setInterval(() => printEvents(pollEvents()), POLL_INTERVAL_MS);
-    await interruptible(terminal, 'stopping', waitForAbort);
+    await runInterruptibly(terminal, 'stopping', waitForAbort);
     clearInterval(timer);
     return;
   }
@@ -95,10 +95,10 @@ export async function watchRecordings(
     });
   };
   const explain = ({ where, name }: PeerState): Promise<string> =>
-    explainPeer(recordings.find((entry) => entry.where === where)!.recording.folder, name);
+    explainPeerInSubprocess(recordings.find((entry) => entry.where === where)!.recording.folder, name);
   const leave = (): void => void process.kill(process.pid, 'SIGINT');
-  const view = new View({ snapshot, explain, leave }, terminal);
-  await interruptible({ env: terminal.env, log: () => undefined }, '', waitForAbort);
+  const view = new InteractiveWatchView({ snapshot, explain, leave }, terminal);
+  await runInterruptibly({ env: terminal.env, log: () => undefined }, '', waitForAbort);
   view.close();
 }
 

@@ -6,16 +6,16 @@ import type { PeerState } from '../../../../reports/watch/snapshot.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { quoteShellArgument } from '../../../base/util/escape.ts';
 import type { SelectedRunPlan } from '../../config/select.ts';
-import { type ProgressDisplay, showProgress } from '../progress.ts';
+import { createProgressDisplay, type ProgressDisplay } from '../progress.ts';
 import { Terminal } from '../terminal.ts';
-import { hasScreen, View } from './view.ts';
-import { WatchedRun } from './watched-run.ts';
+import { InteractiveWatchView, supportsFullScreen } from './view.ts';
+import { LiveRunViewModel } from './watched-run.ts';
 
-export async function watchedProgress(
+export async function createWatchProgressDisplay(
   selected: SelectedRunPlan,
   terminal: Terminal,
 ): Promise<ProgressDisplay> {
-  const run = await WatchedRun.of(selected.scenarios);
+  const run = await LiveRunViewModel.of(selected.scenarios);
   if (run.isEmpty)
     throw new FlatlineError(
       'conflicting-options',
@@ -25,14 +25,14 @@ export async function watchedProgress(
         fix: 'remove --watch, or run a live scenario with a built-in detector',
       },
     );
-  if (!hasScreen(terminal)) return showProgress(selected, terminal);
-  let view: View | undefined;
+  if (!supportsFullScreen(terminal)) return createProgressDisplay(selected, terminal);
+  let view: InteractiveWatchView | undefined;
   const heldOutput: string[] = [];
   const stderr = {
     write: (text: string) => (view ? heldOutput.push(text) : terminal.stderr.write(text)),
   };
   const { stdout, env } = terminal;
-  const lines = showProgress(selected, new Terminal({ stdout, stderr, env }));
+  const lines = createProgressDisplay(selected, new Terminal({ stdout, stderr, env }));
   const close = (): void => {
     view?.close();
     view = undefined;
@@ -54,7 +54,7 @@ export async function watchedProgress(
     begun: (trial) => {
       lines.begun(trial);
       if (run.begin(trial) && isWanted)
-        view ??= new View({ snapshot: () => run.snapshot(), explain, leave }, terminal);
+        view ??= new InteractiveWatchView({ snapshot: () => run.snapshot(), explain, leave }, terminal);
     },
     ended: (trial, how, why) => {
       run.end(trial);

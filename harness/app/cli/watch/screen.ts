@@ -31,7 +31,7 @@ export function openKeyboard(): ReadStream | undefined {
   }
 }
 
-export class Screen {
+export class AlternateScreen {
   /**
    * A separate, non-blocking descriptor for the terminal, because Node.js writes to a terminal's standard
    * output synchronously.

@@ -6,12 +6,12 @@ import { expect, onTestFinished, test } from 'vitest';
 import { flatline } from '../../../dev/testing/cli.ts';
 import { temporaryFolder } from '../../../dev/testing/projects.ts';
 import { watchSession } from '../../../dev/testing/watch-session.ts';
-import { metricsFor } from './serve-metrics.ts';
+import { createMetricsEndpoint } from './serve-metrics.ts';
 
 const SECOND = 1000;
 
 test('answers Prometheus on this machine, and no page that leads another name here', async () => {
-  const metrics = await metricsFor({ metrics: 0 }, SECOND);
+  const metrics = await createMetricsEndpoint({ metrics: 0 }, SECOND);
   onTestFinished(() => metrics!.close());
   const url = await metrics!.serve(await watchSession(temporaryFolder(), 0, []), () => 0);
   const answer = await fetch(url);

@@ -12,7 +12,7 @@ import { formatAddress, listenError } from '../../../trace/record/receiver.ts';
  * Creates the metrics listener and its HTTP endpoint, or returns undefined without `--metrics`. The
  * Prometheus client library is loaded only if it is needed.
  */
-export async function metricsFor(
+export async function createMetricsEndpoint(
   flags: { readonly metrics?: number | undefined; readonly metricsHost?: string | undefined },
   interval: Ms,
 ) {

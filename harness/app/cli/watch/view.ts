@@ -11,11 +11,11 @@ import { type DrawnScreen, frame } from '../../../../reports/watch/screen.ts';
 import type { PeerState, Snapshot } from '../../../../reports/watch/snapshot.ts';
 import { getErrorMessage } from '../../../base/util/errors.ts';
 import type { Terminal } from '../terminal.ts';
-import { type Key, press } from './keys.ts';
-import { openKeyboard, Screen } from './screen.ts';
+import { applyKeyPress, type KeyPress } from './keys.ts';
+import { AlternateScreen, openKeyboard } from './screen.ts';
 
 /** Supplies the view with data, and handles the user's requests. */
-export interface Shown {
+export interface WatchViewSource {
   /** Returns the current state to draw. Called for each frame. */
   snapshot(): Snapshot;
   /** Returns an explanation of the peer's last suspicion or near miss. */
@@ -28,7 +28,7 @@ export interface Shown {
  * Returns whether standard output is a terminal that supports the full-screen view. Without such a terminal,
  * `flatline watch` prints one line per event.
  */
-export function hasScreen({ stdout, env }: Terminal): boolean {
+export function supportsFullScreen({ stdout, env }: Terminal): boolean {
   return stdout.isTTY === true && env['TERM'] !== 'dumb' && !env['CI'];
 }
 
@@ -39,10 +39,10 @@ const FRAME_INTERVAL_MS = 500;
  */
 const RESUME_AFTER_SUSPEND_MS = 100;
 
-export class View {
-  readonly #source: Shown;
+export class InteractiveWatchView {
+  readonly #source: WatchViewSource;
   readonly #isColoured: boolean;
-  readonly #screen: Screen;
+  readonly #screen: AlternateScreen;
   readonly #keyboard: ReadStream | undefined;
   readonly #timer: NodeJS.Timeout;
   #choices = START;
@@ -52,11 +52,11 @@ export class View {
   readonly #linesAfterClose: string[] = [];
   #isOpen = true;
 
-  constructor(source: Shown, { env }: Pick<Terminal, 'env'>) {
+  constructor(source: WatchViewSource, { env }: Pick<Terminal, 'env'>) {
     this.#source = source;
     this.#isColoured = !env['NO_COLOR'];
     this.#snapshot = source.snapshot();
-    this.#screen = new Screen();
+    this.#screen = new AlternateScreen();
     this.#keyboard = openKeyboard();
     if (this.#keyboard) {
       emitKeypressEvents(this.#keyboard);
@@ -124,10 +124,10 @@ export class View {
     this.draw();
   };
 
-  readonly #onKeyPress = (_: string | undefined, key: Key): void => {
+  readonly #onKeyPress = (_: string | undefined, key: KeyPress): void => {
     const { peers } = this.#snapshot;
     const { furthest } = this.#frame;
-    const next = press(this.#choices, key, { peers: chosen(peers, this.#choices), furthest });
+    const next = applyKeyPress(this.#choices, key, { peers: chosen(peers, this.#choices), furthest });
     if (next === 'end') {
       this.#source.leave();
     } else if (typeof next === 'string') {

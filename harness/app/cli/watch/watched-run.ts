@@ -8,7 +8,7 @@ import type { WatchedSettings } from '../../../judge/watch/settings.ts';
 import { settingsOfRun, TrialWatch } from '../../../judge/watch/trial-watch.ts';
 import { LiveClock } from '../../../trace/record/clock.ts';
 import { liveTrialFolder } from '../../../trace/run-traces.ts';
-import { faultNow } from '../fault-now.ts';
+import { describeActiveFault } from '../fault-now.ts';
 
 interface WatchedTrial {
   readonly name: TrialProgressInfo;
@@ -29,7 +29,7 @@ interface WatchedTrial {
 /** The window of the event history. It is longer than any run, so that a run's counts never expire. */
 const HISTORY_WINDOW_MS = 100_000 * HOUR;
 
-export class WatchedRun {
+export class LiveRunViewModel {
   readonly #startedAt = Date.now();
   readonly #clock = LiveClock.fromNow();
   readonly #settings: ReadonlyMap<PlannedScenario, WatchedSettings>;
@@ -43,16 +43,16 @@ export class WatchedRun {
   }
 
   /**
-   * Creates a `WatchedRun` for the live scenarios in which a detector evaluates heartbeats. Other scenarios
+   * Creates a `LiveRunViewModel` for the live scenarios in which a detector evaluates heartbeats. Other scenarios
    * cannot be watched.
    */
-  static async of(scenarios: readonly PlannedScenario[]): Promise<WatchedRun> {
+  static async of(scenarios: readonly PlannedScenario[]): Promise<LiveRunViewModel> {
     const settings = new Map<PlannedScenario, WatchedSettings>();
     for (const planned of scenarios.filter(({ cluster }) => cluster === 'live')) {
       const watchedSettings = await settingsOfRun(planned.candidates, planned.scenario.heartbeat.interval);
       if (watchedSettings) settings.set(planned, watchedSettings);
     }
-    return new WatchedRun(settings);
+    return new LiveRunViewModel(settings);
   }
 
   get isEmpty(): boolean {
@@ -144,7 +144,7 @@ export class WatchedRun {
     const now = this.#elapsedTime(trial);
     const { trialCount, trialIndex } = trial.name;
     const faultAt = (time: Ms): string => {
-      const state = faultNow(trial.plan, time);
+      const state = describeActiveFault(trial.plan, time);
       return state !== '' && trialCount > 1 ? `trial ${trialIndex + 1}: ${state}` : state;
     };
     const times = trial.plan.faultEvents.map(({ from }) => from);

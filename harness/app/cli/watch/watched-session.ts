@@ -8,14 +8,14 @@ import type { WatchEvent } from '../../../judge/watch/peer.ts';
 import type { WatchSession } from '../../../judge/watch/session.ts';
 import type { WatchListener } from '../../../judge/watch/watch.ts';
 import type { Terminal } from '../terminal.ts';
-import { explainPeer } from './explain-peer.ts';
-import { View } from './view.ts';
+import { explainPeerInSubprocess } from './explain-peer.ts';
+import { InteractiveWatchView } from './view.ts';
 
-export class SessionScreen implements WatchListener {
+export class WatchSessionView implements WatchListener {
   readonly #terminal: Terminal;
   readonly #folder: string;
   readonly #history = new EventHistory(WEEK);
-  #view: View | undefined;
+  #view: InteractiveWatchView | undefined;
 
   /**
    * Loads the events of the last week into the history.
@@ -57,9 +57,9 @@ export class SessionScreen implements WatchListener {
     const leave = (): void => void process.kill(process.pid, 'SIGINT');
     const explain = ({ name }: PeerState): Promise<string> => {
       session.save();
-      return explainPeer(this.#folder, name);
+      return explainPeerInSubprocess(this.#folder, name);
     };
-    this.#view = new View({ snapshot, explain, leave }, this.#terminal);
+    this.#view = new InteractiveWatchView({ snapshot, explain, leave }, this.#terminal);
   }
 
   log(line: string): void {
