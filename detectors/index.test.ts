@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import * as z from 'zod';
 import { create } from '../harness/dev/testing/heartbeats.ts';
 import { fc, prop } from '../harness/dev/testing/scenarios.ts';
-import { standardLineup } from '../harness/judge/candidates/lineups.ts';
+import { buildStandardDetectorPreset } from '../harness/judge/candidates/lineups.ts';
 import { detectors } from './index.ts';
 
 /** Gaps in whole milliseconds, some as long as an outage, and steps of the sequence number. */
@@ -86,7 +86,7 @@ describe.each(Object.entries(detectors))('%s', (name, definition) => {
 
 test('the standard line-up is valid at every interval', () => {
   for (const interval of [1, 20, 100, 1000]) {
-    for (const { use, with: fixed, grid } of standardLineup(interval)) {
+    for (const { use, with: fixed, grid } of buildStandardDetectorPreset(interval)) {
       for (const [param, values] of Object.entries(grid)) {
         for (const value of values) {
           expect(detectors[use]!.params.safeParse({ ...fixed, [param]: value }).success).toBe(true);

@@ -2,7 +2,7 @@ import { stringify } from 'csv-stringify/sync';
 import { OVERHEAD_CSV_FILE } from '../harness/base/measured.ts';
 import type { Result, Row, ScenarioResult } from '../harness/base/result.ts';
 import type { ConfidenceBounds } from '../harness/base/stats/intervals.ts';
-import type { BenchResult, Timing } from '../harness/judge/candidates/bench/result.ts';
+import type { BenchResult, CallTimingStats } from '../harness/judge/candidates/bench/result.ts';
 import { getRowHeartbeatInterval } from '../harness/judge/scoring/row-pattern.ts';
 import { frontiersOf, QUANTILES, type Step, type TraceFrontiers } from '../harness/judge/tuning/frontier.ts';
 import type { CurveResult, DetectorCurve, SettingResult } from '../harness/judge/tuning/result.ts';
@@ -221,7 +221,7 @@ function buildBenchRows({ baseline, machine, seed, rows }: BenchResult): CsvRow[
   }));
 }
 
-function buildTimingCells(operation: string, timing: Timing | null): CsvRow {
+function buildTimingCells(operation: string, timing: CallTimingStats | null): CsvRow {
   return {
     [`${operation}_ns_p50`]: timing?.p50 ?? null,
     [`${operation}_ns_p99`]: timing?.p99 ?? null,

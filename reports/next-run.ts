@@ -10,7 +10,7 @@ import { sum } from '../harness/base/stats/arrays.ts';
 import { quoteShellArgument } from '../harness/base/util/escape.ts';
 import { formatDurationRoundedUp } from '../harness/base/util/format-time.ts';
 import { patterns } from '../harness/catalogue/patterns/index.ts';
-import { partsOfLabel } from '../harness/judge/candidates/label.ts';
+import { splitLabelIntoNameAndParams } from '../harness/judge/candidates/label.ts';
 
 /**
  * Splits a scenario's rerun command into the program, the scenario name, the seed and the remaining flags.
@@ -77,7 +77,7 @@ function buildSubjectArguments(rows: readonly Row[], flags: string): string[] | 
   const isPattern = rows.some(({ traffic }) => Object.keys(traffic ?? {}).length > 0);
   const builtIns = isPattern ? patterns : detectors;
   const specs = rows.flatMap((row) => {
-    const { name, params } = partsOfLabel(row);
+    const { name, params } = splitLabelIntoNameAndParams(row);
     // Drop the scale from a name such as `system:akka ×0.1`, because the scenario applies it again.
     const [use] = name.split(' ×') as [string];
     const isKnown = Object.hasOwn(builtIns, use) || (use.startsWith('system:') && !flags.includes('scale='));

@@ -5,7 +5,7 @@
 import { chen, fixed, phi } from '../../detectors/index.ts';
 import { type DetectorDefinition, FamilyDetector } from '../base/detector.ts';
 import type { Candidate, Ms, Scenario, TrialPlan } from '../base/model.ts';
-import { opinionTimeline, replayOpinions } from '../judge/candidates/opinions.ts';
+import { buildOpinionTimeline, replayOpinions } from '../judge/candidates/opinions.ts';
 import { type FalsePositive, scoreObservation } from '../judge/scoring/observation.ts';
 import { buildObserverPeerPairs, type ObserverPeerPair } from '../judge/scoring/pairs.ts';
 import { buildScoringScope, sumPairScores, type TrialScoringScope } from '../judge/scoring/scope.ts';
@@ -76,7 +76,7 @@ export function scoreLabDetector(
   const definition = getDetectorDefinition(detector);
   const candidate = { label: detector, detector, params: definition.params.parse(params) } as Candidate;
   const opinions = pairs.map(({ observation, fresh }) =>
-    opinionTimeline(replayOpinions(trial, observation, fresh, definition, candidate), trial.end.end),
+    buildOpinionTimeline(replayOpinions(trial, observation, fresh, definition, candidate), trial.end.end),
   );
   const scores = scope.views.map((view, i) => scoreObservation(view, opinions[i]!));
   const { crashes: outcomes } = sumPairScores(scope, scores);

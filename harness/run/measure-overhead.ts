@@ -2,7 +2,7 @@
 import type { MeasuredOverhead } from '../base/measured.ts';
 import type { PlannedScenario } from '../base/model.ts';
 import type { Result } from '../base/result.ts';
-import { INTERRUPTED, measureDetectors } from '../judge/candidates/bench/overhead.ts';
+import { measureDetectorOverhead, RUN_INTERRUPTED_REASON } from '../judge/candidates/bench/overhead.ts';
 
 /**
  * Measures the CPU time and memory of each configuration in a result.
@@ -22,7 +22,7 @@ export async function measureOverhead(
       notMeasured: broken.has(candidate.label) ? 'the detector threw an error' : whyNotMeasured(result),
     }));
   });
-  const { detectors } = await measureDetectors(configurations, stop);
+  const { detectors } = await measureDetectorOverhead(configurations, stop);
   // A merged run has the results of replayed traces, but not their detectors, so it cannot measure those.
   const labels = new Set(result.scenarios.flatMap(({ rows }) => rows.map(({ label }) => label)));
   for (const { label } of detectors) labels.delete(label);
@@ -31,7 +31,7 @@ export async function measureOverhead(
 }
 
 function whyNotMeasured({ state, shard }: Result): string | undefined {
-  if (state === 'interrupted') return INTERRUPTED;
+  if (state === 'interrupted') return RUN_INTERRUPTED_REASON;
   if (state === 'failed') return 'the run failed';
   return shard && 'this is a single shard; flatline merge measures the overhead';
 }

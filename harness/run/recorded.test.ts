@@ -17,7 +17,7 @@ import {
   writeConfig,
 } from '../dev/testing/projects.ts';
 import { observationOf, smallTrace, steady, traceOf, writeTrace } from '../dev/testing/traces.ts';
-import { parseDetector } from '../judge/candidates/parse.ts';
+import { parseDetectorFlag } from '../judge/candidates/parse.ts';
 import { computeCurves } from '../judge/tuning/curves.ts';
 import { decideExitCode } from './exit-code.ts';
 import { mergeRuns } from './merge.ts';
@@ -155,7 +155,7 @@ describe('a project of traces', () => {
 
 function asTyped(label: string) {
   const written = label.replace(' ', ':');
-  return { use: parseDetector(written), written };
+  return { use: parseDetectorFlag(written), written };
 }
 
 test.each([

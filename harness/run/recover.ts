@@ -11,7 +11,7 @@ import { findMax } from '../base/stats/arrays.ts';
 import { FlatlineError } from '../base/util/errors.ts';
 import { isProcessRunning } from '../base/util/host.ts';
 import { assertHeapAvailable } from '../base/util/memory.ts';
-import { isObject } from '../judge/candidates/kinds.ts';
+import { isObjectDetector } from '../judge/candidates/kinds.ts';
 import { poolScenarios, type ScoredScenario } from '../judge/scoring/aggregation/pool.ts';
 import { loadSavedScenarioScore, saveScenarioScore } from '../judge/scoring/saved.ts';
 import { ScenarioScorer } from '../judge/scoring/score.ts';
@@ -105,7 +105,7 @@ async function scoreRecorded(
   running: boolean,
 ): Promise<ScoredScenario | undefined> {
   for (const { file } of planned.candidates) {
-    if (file && !isObject(file) && !existsSync(file))
+    if (file && !isObjectDetector(file) && !existsSync(file))
       throw new FlatlineError('file-not-found', 'a detector file that this run used no longer exists', {
         where: file,
         fix: 'restore the file',

@@ -3,8 +3,8 @@
  * their estimates.
  */
 import type { PooledResult, Row, ScenarioResult } from '../../harness/base/result.ts';
-import { partsOfLabel } from '../../harness/judge/candidates/label.ts';
-import { SYSTEM } from '../../harness/judge/candidates/lineups.ts';
+import { splitLabelIntoNameAndParams } from '../../harness/judge/candidates/label.ts';
+import { SYSTEM_MODEL_PREFIX } from '../../harness/judge/candidates/lineups.ts';
 import { findWinningConfigurations } from '../../harness/judge/scoring/answer.ts';
 import { buildTraceReplayRow } from '../../harness/judge/scoring/row.ts';
 import { groupScenarios, type ScenarioGroup } from '../../harness/judge/scoring/summary.ts';
@@ -132,7 +132,7 @@ export function recordingPlots(
 function getDisplayNames(
   row: Pick<Row, 'label' | 'detector' | 'title'>,
 ): Pick<PlottedSetting, 'detector' | 'plain' | 'title'> {
-  const { name } = partsOfLabel(row);
+  const { name } = splitLabelIntoNameAndParams(row);
   return { detector: name, plain: row.detector, title: name === row.detector ? row.title : name };
 }
 
@@ -143,7 +143,7 @@ function getDisplayNames(
 function specToLabel({ spec, detector }: TraceCurves['today'][number]): string {
   if (spec.startsWith(`${detector} `)) return spec;
   const [, params = ''] = /:([\w-]+=.*)$/s.exec(spec) ?? [];
-  const name = spec.startsWith(SYSTEM)
+  const name = spec.startsWith(SYSTEM_MODEL_PREFIX)
     ? spec.slice(0, spec.length - params.length).replace(/:$/, '')
     : detector;
   return [name, ...params.split(/,(?=[\w-]+=)/)].join(' ').trim();
@@ -151,7 +151,7 @@ function specToLabel({ spec, detector }: TraceCurves['today'][number]): string {
 
 /** Formats all parameters in a configuration's label, so that readers can reproduce the configuration. */
 export function parametersOf(setting: PlottedSetting): string {
-  return partsOfLabel(setting).params.join(', ');
+  return splitLabelIntoNameAndParams(setting).params.join(', ');
 }
 
 /**

@@ -9,7 +9,7 @@ import {
 } from '../../harness/base/util/format-time.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
 import { formatPercent } from '../../harness/base/util/units.ts';
-import { withNotice } from '../../harness/catalogue/systems/settings/notices.ts';
+import { prependNoticeToHeadline } from '../../harness/catalogue/systems/settings/notices.ts';
 import type { OutageCheck } from '../../harness/judge/outage/checks.ts';
 import type { OutageComparison, OutageComparisonSide } from '../../harness/judge/outage/comparison.ts';
 import type { OutageResult } from '../../harness/judge/outage/result.ts';
@@ -37,7 +37,7 @@ import { triesChart } from './chart.ts';
 export function outageReport(result: OutageResult): Report<OutageResult> {
   const { settings, commands, flatline, date, reasons } = result;
   return {
-    title: withNotice(result.system?.defaultsNotice, formatTitle(result)),
+    title: prependNoticeToHeadline(result.system?.defaultsNotice, formatTitle(result)),
     files: filesNamed('outage'),
     facts: [
       ...Object.entries(commands).flatMap(([flag, flagCommands]) =>

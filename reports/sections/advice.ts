@@ -16,8 +16,11 @@ import { formatThreeDigits } from '../../harness/base/util/units.ts';
 import { defaultsOf, type System } from '../../harness/catalogue/systems/model/define.ts';
 import { writeSystem } from '../../harness/catalogue/systems/model/parse-spec.ts';
 import { recordingInterval } from '../../harness/catalogue/systems/model/suggested-values.ts';
-import { defaultsNotice, withNotice } from '../../harness/catalogue/systems/settings/notices.ts';
-import { changeSettings } from '../../harness/catalogue/systems/settings/write.ts';
+import {
+  formatUsingDefaultsNotice,
+  prependNoticeToHeadline,
+} from '../../harness/catalogue/systems/settings/notices.ts';
+import { applySettingChanges } from '../../harness/catalogue/systems/settings/write.ts';
 import type { AdviceResult, SystemOption } from '../../harness/judge/tuning/result.ts';
 import { damageNotes } from '../../harness/trace/damage.ts';
 import { MOST_HEARTBEATS } from '../../harness/trace/parts.ts';
@@ -35,7 +38,7 @@ import { aboutLog } from './system-log.ts';
 export function adviceReport(result: AdviceResult, system: System): Report<AdviceResult> {
   const { about, decision, flatline, settingsFile } = result;
   return {
-    title: withNotice(defaultsNotice(settingsFile), answerOf(result, system)),
+    title: prependNoticeToHeadline(formatUsingDefaultsNotice(settingsFile), answerOf(result, system)),
     files: filesNamed('tune'),
     facts: [
       ['system', `${system.title}, defaults of ${system.version}`],
@@ -254,7 +257,7 @@ function buildChangeInstructions({ settingsFile, changes }: AdviceResult, system
   const note = system.file?.note ? [text(system.file.note, 'aside')] : [];
   if (!settingsFile) {
     if (!system.file) return [];
-    const { text: lines } = changeSettings(system, '', changes);
+    const { text: lines } = applySettingChanges(system, '', changes);
     return [
       text(`Set this in ${system.file.name}:`),
       { kind: 'code', lines: lines.split('\n').map((line) => ({ text: line })) },

@@ -3,11 +3,11 @@ import { inChromium } from '../../harness/dev/testing/browser.ts';
 import { rendered } from '../../harness/dev/testing/reports.ts';
 import { EVIL } from '../../harness/dev/testing/results.ts';
 import {
-  BENCH_SCHEMA,
-  type BenchFigures,
+  BENCH_RESULT_SCHEMA_ID,
   type BenchResult,
   type BenchRow,
-  type Timing,
+  type CallTimingStats,
+  type DetectorBenchMetrics,
 } from '../../harness/judge/candidates/bench/result.ts';
 import { benchReport } from './bench.ts';
 
@@ -15,7 +15,7 @@ async function benchFiles(given: BenchResult): Promise<Record<string, string>> {
   return rendered(benchReport(given), ['terminal', 'json', 'csv', 'html']);
 }
 
-const timing = (p50: number): Timing => ({
+const timing = (p50: number): CallTimingStats => ({
   samples: 120,
   mean: 1.1 * p50,
   p50,
@@ -23,20 +23,20 @@ const timing = (p50: number): Timing => ({
   moe: 0.1 * p50,
   rme: 9.09,
 });
-const figures = (p50: number, bytesPerPeer: number, peers = 10_000): BenchFigures => ({
+const figures = (p50: number, bytesPerPeer: number, peers = 10_000): DetectorBenchMetrics => ({
   heartbeat: timing(p50),
   suspicion: null,
   state: { bytesPerPeer, peers, heartbeats: 200 },
 });
 
-function row(setting: string, window: number | null, measured: BenchFigures): BenchRow {
+function row(setting: string, window: number | null, measured: DetectorBenchMetrics): BenchRow {
   const label = window === null ? setting : `${setting} window=${window}`;
   const params = { window };
   return { label, setting, detector: setting, title: setting, window, params, ratio: 20, ...measured };
 }
 
 const result: BenchResult = {
-  schema: BENCH_SCHEMA,
+  schema: BENCH_RESULT_SCHEMA_ID,
   flatline: '0.1.0',
   machine: { platform: 'linux x64', cpu: 'Test CPU', cores: 2, memoryGb: 8, node: '24.0.0' },
   seed: 42,

@@ -5,7 +5,7 @@
 
 import { formatList } from '../../harness/base/util/text.ts';
 import { defaultsOf, type System } from '../../harness/catalogue/systems/model/define.ts';
-import { writeValue } from '../../harness/catalogue/systems/settings/value.ts';
+import { formatSettingValue } from '../../harness/catalogue/systems/settings/value.ts';
 import type { AdviceResult, SystemOption } from '../../harness/judge/tuning/result.ts';
 import { type ColumnOf, type RowMark, words } from '../model.ts';
 
@@ -59,7 +59,7 @@ export function settingColumns<T extends Pick<SystemOption, 'values' | 'changes'
  * milliseconds.
  */
 export function valueText(system: System, name: string, value: number): string {
-  return writeValue(system.settings[name]!, value);
+  return formatSettingValue(system.settings[name]!, value);
 }
 
 /** Formats changed settings: `3s` for a single change, or `ttl = 20 and retry_timeout = 3` for several. */

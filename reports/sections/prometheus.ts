@@ -11,7 +11,10 @@ import {
 import { formatList, pluralize } from '../../harness/base/util/text.ts';
 import type { System } from '../../harness/catalogue/systems/model/define.ts';
 import { tunable } from '../../harness/catalogue/systems/model/suggested-values.ts';
-import { defaultsNotice, withNotice } from '../../harness/catalogue/systems/settings/notices.ts';
+import {
+  formatUsingDefaultsNotice,
+  prependNoticeToHeadline,
+} from '../../harness/catalogue/systems/settings/notices.ts';
 import type {
   Between,
   HistogramSummary,
@@ -36,7 +39,7 @@ export function prometheusReport(result: PrometheusResult, system: System): Repo
     ? [['period', `${formatDate(period.from)} to ${formatDate(period.from + period.length)}`]]
     : [];
   return {
-    title: withNotice(defaultsNotice(settingsFile), title!),
+    title: prependNoticeToHeadline(formatUsingDefaultsNotice(settingsFile), title!),
     files: filesNamed('tune'),
     facts: [
       ['system', `${system.title}, defaults of ${system.version}`],

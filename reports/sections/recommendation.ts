@@ -1,6 +1,6 @@
 import { formatDuration, formatDurationInWords } from '../../harness/base/util/format-time.ts';
 import { formatList, pluralize } from '../../harness/base/util/text.ts';
-import { SYSTEM } from '../../harness/judge/candidates/lineups.ts';
+import { SYSTEM_MODEL_PREFIX } from '../../harness/judge/candidates/lineups.ts';
 import { frontiersOf, prominence } from '../../harness/judge/tuning/frontier.ts';
 import type { TunedRow, TuneResult } from '../../harness/judge/tuning/result.ts';
 import { type Block, figures, filesNamed, type Report, tableOf, text, words } from '../model.ts';
@@ -130,7 +130,7 @@ function formatHeadline(result: TuneResult): string {
       const inUse = rows.filter(({ today }) => today);
       const isSystem =
         inUse.length > 0 &&
-        inUse.every(({ point: { spec } }) => spec.startsWith(SYSTEM)) &&
+        inUse.every(({ point: { spec } }) => spec.startsWith(SYSTEM_MODEL_PREFIX)) &&
         collectScalingWarnings(result).length === 0;
       const which = isSystem ? `of ${formatList(inUse.map(({ title }) => title))}` : 'that was tried';
       return `No configuration ${which} meets ${targets.join(' and ')}${marginClause} on this trace.`;

@@ -4,7 +4,7 @@ import { formatDurationInWords } from '../../harness/base/util/format-time.ts';
 import { nounForCount, pluralize } from '../../harness/base/util/text.ts';
 import { systems } from '../../harness/catalogue/systems/index.ts';
 import { defaultsOf, type System, type Values } from '../../harness/catalogue/systems/model/define.ts';
-import { writeValue } from '../../harness/catalogue/systems/settings/value.ts';
+import { formatSettingValue } from '../../harness/catalogue/systems/settings/value.ts';
 import type { AnswerResult } from '../../harness/judge/tuning/result.ts';
 
 /**
@@ -22,11 +22,11 @@ export function settingsRead(
       lineNumbers.length > 0
         ? `${nounForCount(lineNumbers.length, 'line')} ${lineNumbers.join(', ')}`
         : 'included';
-    return `${name} ${writeValue(settings[name]!, today[name]!)} (${where})`;
+    return `${name} ${formatSettingValue(settings[name]!, today[name]!)} (${where})`;
   });
   if (read.length === 0) return '';
   const defaultCount = Object.keys(settings).length - read.length - given.length;
-  const overrides = given.map((name) => `${name} ${writeValue(settings[name]!, today[name]!)}`);
+  const overrides = given.map((name) => `${name} ${formatSettingValue(settings[name]!, today[name]!)}`);
   const chosen = choice === undefined || /^\d+$/.test(choice) ? '' : `, ${choice}`;
   return [
     `From ${path}${chosen}: ${read.join(', ')}.`,
@@ -45,8 +45,8 @@ function describeOutdatedDefaults({ earlier = '', settings }: System, today: Val
   return Object.entries(settings).flatMap(([name, setting]) => {
     const value = today[name]!;
     if (value === setting.default || value !== earlierSystem?.settings[name]?.default) return [];
-    const oldDefault = writeValue(setting, value);
-    const newDefault = writeValue(setting, setting.default);
+    const oldDefault = formatSettingValue(setting, value);
+    const newDefault = formatSettingValue(setting, setting.default);
     return [
       `${name} ${oldDefault} is the default for ${earlierSystem.title}. Later versions default to ${newDefault}.`,
     ];
@@ -66,7 +66,7 @@ export function settingsBasis(
     ? (settingsFile.given ?? [])
     : Object.keys(today).filter((name) => today[name] !== defaults[name]);
   const formatSettings = (names: readonly string[]): string =>
-    names.map((name) => `${name} ${writeValue(system.settings[name]!, today[name]!)}`).join(', ');
+    names.map((name) => `${name} ${formatSettingValue(system.settings[name]!, today[name]!)}`).join(', ');
   if (given.length > 0) {
     // Say "none was read" instead of "none is set": the file may contain the settings that --system
     // overrides.

@@ -5,8 +5,8 @@ import { formatDuration } from '../../harness/base/util/format-time.ts';
 import { formatThreeDigits } from '../../harness/base/util/units.ts';
 import { systems } from '../../harness/catalogue/systems/index.ts';
 import { defaultsOf, settingNamed } from '../../harness/catalogue/systems/model/define.ts';
-import { SYSTEM } from '../../harness/judge/candidates/lineups.ts';
-import { parseDetector } from '../../harness/judge/candidates/parse.ts';
+import { SYSTEM_MODEL_PREFIX } from '../../harness/judge/candidates/lineups.ts';
+import { parseDetectorFlag } from '../../harness/judge/candidates/parse.ts';
 import type { SettingResult } from '../../harness/judge/tuning/result.ts';
 import { type ColumnOf, figures } from '../model.ts';
 import { estimateCell } from '../text.ts';
@@ -17,9 +17,9 @@ import { estimateCell } from '../text.ts';
  */
 export function scalingNotes(specs: readonly string[], interval: Ms): string[] {
   return specs.flatMap((spec) => {
-    const { use, with: given } = parseDetector(spec);
-    const system = systems[use.slice(SYSTEM.length)];
-    if (!use.startsWith(SYSTEM) || !system || 'scale' in given) return [];
+    const { use, with: given } = parseDetectorFlag(spec);
+    const system = systems[use.slice(SYSTEM_MODEL_PREFIX.length)];
+    if (!use.startsWith(SYSTEM_MODEL_PREFIX) || !system || 'scale' in given) return [];
     const systemInterval = system.model(defaultsOf(system)).interval;
     const isModel = Object.keys(given).some((name) => settingNamed(system, name) === undefined);
     if (systemInterval === interval || (systemInterval > interval && !isModel)) return [];

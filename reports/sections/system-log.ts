@@ -8,8 +8,11 @@ import { formatDurationInWords, formatMeasuredSeconds } from '../../harness/base
 import { pluralize } from '../../harness/base/util/text.ts';
 import { type System, withDefaults } from '../../harness/catalogue/systems/model/define.ts';
 import { recordingInterval } from '../../harness/catalogue/systems/model/suggested-values.ts';
-import { defaultsNotice, withNotice } from '../../harness/catalogue/systems/settings/notices.ts';
-import { writeValue } from '../../harness/catalogue/systems/settings/value.ts';
+import {
+  formatUsingDefaultsNotice,
+  prependNoticeToHeadline,
+} from '../../harness/catalogue/systems/settings/notices.ts';
+import { formatSettingValue } from '../../harness/catalogue/systems/settings/value.ts';
 import type { HistoryResult, OfferedValues, SlowNode } from '../../harness/judge/tuning/result.ts';
 import { type Block, figures, filesNamed, type Report, tableOf, text } from '../model.ts';
 import { sentence } from '../text.ts';
@@ -23,8 +26,8 @@ export function historyReport(result: HistoryResult, system: System): Report<His
   const { settingsFile, stated = [] } = result;
   const given = [...(settingsFile?.given ?? []), ...stated];
   return {
-    title: withNotice(
-      defaultsNotice(settingsFile && { ...settingsFile, given }),
+    title: prependNoticeToHeadline(
+      formatUsingDefaultsNotice(settingsFile && { ...settingsFile, given }),
       formatHeadline(result, system),
     ),
     files: filesNamed('tune'),
@@ -217,7 +220,7 @@ function buildUnreadLinesWarning({ unread }: HistoryResult): Block[] {
 function buildEffectiveSettingsNote(result: HistoryResult, system: System): Block[] {
   const { settingsFile, stated = [], today } = result;
   if (stated.length === 0) return [text(settingsBasis(result, system), 'aside')];
-  const values = stated.map((name) => `${name} ${writeValue(system.settings[name]!, today[name]!)}`);
+  const values = stated.map((name) => `${name} ${formatSettingValue(system.settings[name]!, today[name]!)}`);
   const omitStated = <T>(byName: Readonly<Record<string, T>>): Record<string, T> =>
     Object.fromEntries(Object.entries(byName).filter(([name]) => !stated.includes(name)));
   const rest = { ...system, settings: omitStated(system.settings) };

@@ -12,8 +12,8 @@ import {
 import { type Candidate, type PlannedScenario, toPlannedTrials } from '../../../harness/base/model.ts';
 import { messageWithSourceLocation } from '../../../harness/base/util/error-place.ts';
 import type { ParsedSourceFile } from '../../../harness/base/util/source-file.ts';
-import { clausesOf } from '../../../harness/judge/candidates/contract/index.ts';
-import { tallyOf, verdictOn } from '../../../harness/judge/candidates/contract/verdicts.ts';
+import { buildContractChecks } from '../../../harness/judge/candidates/contract/index.ts';
+import { evaluateClause, formatVerdictSummary } from '../../../harness/judge/candidates/contract/verdicts.ts';
 import { loadDetector } from '../../../harness/judge/candidates/load.ts';
 import { createCandidate } from '../../../harness/judge/candidates/resolve.ts';
 import { readScenarioChecks } from '../../../harness/judge/scoring/checks/checks.ts';
@@ -139,13 +139,13 @@ function statementToSentences(statement: Statement): string[] {
 async function checkContract(candidate: Candidate, interval: number): Promise<Feedback> {
   prepareContract();
   const definition = dropFamilyIfWrapped(await loadDetector(candidate), candidate.params, detectorWrappers);
-  const verdicts = clausesOf(definition, candidate.params, interval, 1_000_000).map((clause) => {
+  const verdicts = buildContractChecks(definition, candidate.params, interval, 1_000_000).map((clause) => {
     reply('working');
-    return verdictOn(clause);
+    return evaluateClause(clause);
   });
   return {
     isSolved: verdicts.every(({ broken }) => !broken),
-    headline: tallyOf(candidate.label, verdicts),
+    headline: formatVerdictSummary(candidate.label, verdicts),
     ticks: verdicts.map(({ sentence, broken }) => ({
       state: broken ? 'fail' : 'pass',
       text: sentence,

@@ -7,7 +7,7 @@ import type { Candidate, Ms, PatternConfiguration, Scenario } from '../../../har
 import { sumBy } from '../../../harness/base/stats/arrays.ts';
 import { patterns } from '../../../harness/catalogue/patterns/index.ts';
 import { withTrafficParams } from '../../../harness/catalogue/patterns/savings.ts';
-import { opinionsOf, opinionTimeline } from '../../../harness/judge/candidates/opinions.ts';
+import { buildOpinionTimeline, createOpinionSource } from '../../../harness/judge/candidates/opinions.ts';
 import { buildObserverPeerPairs } from '../../../harness/judge/scoring/pairs.ts';
 import { simulatePatternTrial } from '../../../harness/run/cluster/simulated/pattern-trial.ts';
 import { planTrials } from '../../../harness/run/scenario/plan.ts';
@@ -112,12 +112,12 @@ export async function film(
   });
   const params = fixed.params.parse({ timeout: `${TIMEOUT_OVERRIDES[name] ?? DEFAULT_TIMEOUT_MS}ms` });
   const candidate = { label: name, detector: 'fixed', params, pattern: use } as Candidate;
-  const source = opinionsOf(candidate, fixed as never, 0);
+  const source = createOpinionSource(candidate, fixed as never, 0);
   const indexById = new Map(ids.map((id, i) => [id, i]));
   const suspicions = buildObserverPeerPairs(trial).flatMap(({ observation, fresh }) => {
     const { from, to } = observation.link;
     const changes = source.opinionsIn(trial, observation, fresh);
-    return opinionTimeline(changes, trial.end.end, source.counts)
+    return buildOpinionTimeline(changes, trial.end.end, source.counts)
       .spans('suspect', faultAt, trial.end.end)
       .map((span) => ({
         by: indexById.get(to)!,

@@ -5,7 +5,11 @@
 import { detectors } from '../../../detectors/index.ts';
 import type { DetectorDefinition } from '../../../harness/base/detector.ts';
 import type { Link, Ms } from '../../../harness/base/model.ts';
-import { dropStale, type Fresh, suspicionsOf } from '../../../harness/judge/candidates/fresh.ts';
+import {
+  dropStaleHeartbeats,
+  type FreshHeartbeats,
+  replaySuspicionSpans,
+} from '../../../harness/judge/candidates/fresh.ts';
 import { readTrace } from '../../../harness/trace/read.ts';
 import type { Span } from '../../../harness/trace/timeline.ts';
 import { hold } from './page-node.ts';
@@ -14,7 +18,7 @@ import { hold } from './page-node.ts';
 export interface OwnRecording {
   readonly link: Link;
   readonly interval: Ms;
-  readonly fresh: Fresh;
+  readonly fresh: FreshHeartbeats;
   readonly until: Ms;
   readonly silence: Span;
   readonly senders: number;
@@ -26,7 +30,7 @@ export function readRecording(name: string, bytes: Uint8Array<ArrayBuffer>): Own
   const { about, trials } = readTrace(name);
   const usable = trials
     .flatMap(({ observations }) => observations)
-    .map((observation) => ({ ...observation, fresh: dropStale(observation) }))
+    .map((observation) => ({ ...observation, fresh: dropStaleHeartbeats(observation) }))
     .filter(({ fresh }) => fresh.at.length > 2);
   const links = usable.map(({ link, fresh, until }) => {
     const { at } = fresh;
@@ -57,7 +61,7 @@ export function judgeRecording(
   const create = () => definition.create(parsed, { interval });
   const { at, seq, sentAt } = fresh;
   const last = at.at(-1)!;
-  const alarms = suspicionsOf(link, fresh, create, until).filter((span) => span.until <= last);
+  const alarms = replaySuspicionSpans(link, fresh, create, until).filter((span) => span.until <= last);
   const instance = create();
   let timeoutSum = 0;
   for (let i = 0; i < at.length; i++) timeoutSum += instance.heartbeat(at[i]!, seq[i]!, sentAt[i]!) - at[i]!;

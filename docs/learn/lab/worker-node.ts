@@ -17,11 +17,11 @@ export function hold(file: string, load: () => DetectorDefinition): void {
 }
 
 /** A stand-in that always reports 0 bytes, because no exercise checks a detector's memory. */
-export const stateBytes = async (): Promise<number> => 0;
+export const measureDetectorStateBytes = async (): Promise<number> => 0;
 
 export const loadDetector = async (): Promise<DetectorDefinition> =>
   withWrapperParams(readerDetector?.definition ?? (fixed as DetectorDefinition), detectorWrappers);
-export const replayLoop = async (): Promise<typeof Replay> => Replay;
+export const importReplayClassCopy = async (): Promise<typeof Replay> => Replay;
 
 /**
  * Returns an error's message, with its position if it was thrown in the reader's code. That code is at the

@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { DAY } from '../../base/util/units.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { MIDNIGHT, troubledWatch } from '../../dev/testing/troubled-watch.ts';
-import { namedCandidate } from '../../judge/candidates/resolve.ts';
+import { resolveCandidateByName } from '../../judge/candidates/resolve.ts';
 import { explainPeriods } from '../../judge/explain/recording.ts';
 import { explainedCandidate } from '../../judge/explain/settings.ts';
 import { prepareReplay } from '../../judge/tuning/replay-input.ts';
@@ -106,7 +106,7 @@ test('a recording that is too large to be read at once has the same events', asy
     calm: 100_000,
   });
   const files = new RecordingParts(folder);
-  const setting = await explainedCandidate(await namedCandidate(detector, 1000, 'test'), 1000);
+  const setting = await explainedCandidate(await resolveCandidateByName(detector, 1000, 'test'), 1000);
   const sizes: number[] = [];
   const recording = {
     parts: files.all.map((part) => ({ ...part, run: undefined, heard: 15_000_000 })),

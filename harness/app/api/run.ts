@@ -8,8 +8,8 @@ import type { Ms } from '../../base/model.ts';
 import type { InconclusivePolicy, Result } from '../../base/result.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { createModuleSource } from '../../base/util/source-file.ts';
-import { wantedSystems } from '../../judge/candidates/products.ts';
-import { type DetectorInput, parseDetectors } from '../../judge/candidates/resolve.ts';
+import { normalizeRequestedSystems } from '../../judge/candidates/products.ts';
+import { type DetectorInput, parseDetectorInputs } from '../../judge/candidates/resolve.ts';
 import { thresholdsSchema } from '../../judge/scoring/checks/thresholds.ts';
 import { runPlanned } from '../../run/run.ts';
 import { describeLengthenedCrashes } from '../../run/scenario/at-interval.ts';
@@ -142,13 +142,14 @@ export async function runScenarios(options: RunOptions): Promise<RunResult> {
   signal?.throwIfAborted();
   if (out !== undefined && name !== undefined) checkRunName(name, out);
   const loadedReporters = await findReporters(['json', ...(out === undefined ? [] : reporters)]);
-  const detectors = parsed.detectors && parseDetectors(parsed.detectors, process.cwd(), 'run(), detectors');
+  const detectors =
+    parsed.detectors && parseDetectorInputs(parsed.detectors, process.cwd(), 'run(), detectors');
   const source = createModuleSource('run()', options, 'invalid-value');
   const selected = await planRun(undefined, {
     ...parsed,
     named: Array.isArray(scenario) ? scenario : [scenario],
     detectors,
-    systems: wantedSystems({ written: parsed.system, settings: parsed.settings, where: 'run()' }),
+    systems: normalizeRequestedSystems({ written: parsed.system, settings: parsed.settings, where: 'run()' }),
     cluster: simulate ? 'simulated' : 'live',
     observe: typeof simulate === 'number' ? simulate : parsed.observe,
     imposed: thresholds && [{ thresholds, source, at: [] }],

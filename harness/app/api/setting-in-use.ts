@@ -8,7 +8,10 @@ import type { UnreadInputOptions } from '../../base/unread.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { defaultsOf, type System, type Values } from '../../catalogue/systems/model/define.ts';
 import { loadSystem } from '../../catalogue/systems/model/load.ts';
-import { type SystemInUse, systemToday } from '../../catalogue/systems/settings/current.ts';
+import {
+  loadSystemWithCurrentValues,
+  type SystemWithCurrentValues,
+} from '../../catalogue/systems/settings/current.ts';
 import type { AnswerResult } from '../../judge/tuning/result.ts';
 import { settingsAround, settingsOfSystem, type WatchedSettings } from '../../judge/watch/settings.ts';
 import type { About } from '../../trace/trace.ts';
@@ -31,7 +34,7 @@ export interface ResolvedCurrentConfiguration {
   /** True if the user gave no heartbeat interval, so the configuration applies to any interval. */
   readonly anyInterval?: boolean;
   readonly settings: WatchedSettings;
-  readonly system?: SystemInUse;
+  readonly system?: SystemWithCurrentValues;
   /** The settings file from which the system's values were read, if any. */
   readonly settingsFile?: AnswerResult['settingsFile'];
   /** The configuration in the form in which a trace stores it. */
@@ -111,8 +114,8 @@ async function loadCurrentSystem(
   file: string | undefined,
   values: Values | undefined,
   reading: UnreadInputOptions,
-): Promise<SystemInUse & Pick<ResolvedCurrentConfiguration, 'settingsFile'>> {
-  if (values === undefined) return systemToday(systemSpec, file, { reading });
+): Promise<SystemWithCurrentValues & Pick<ResolvedCurrentConfiguration, 'settingsFile'>> {
+  if (values === undefined) return loadSystemWithCurrentValues(systemSpec, file, { reading });
   const { name, system } = await loadSystem(systemSpec, process.cwd());
   return { name, system, today: { ...defaultsOf(system), ...values } };
 }

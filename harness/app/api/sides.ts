@@ -9,8 +9,8 @@ import { EXIT_CODES, FlatlineError } from '../../base/util/errors.ts';
 import { quoteShellArgument } from '../../base/util/escape.ts';
 import { ensureFolder } from '../../base/util/files.ts';
 import { packageRoot } from '../../base/util/host.ts';
-import { parseDetector } from '../../judge/candidates/parse.ts';
-import { namesFile } from '../../judge/candidates/resolve.ts';
+import { parseDetectorFlag } from '../../judge/candidates/parse.ts';
+import { isFilePath } from '../../judge/candidates/resolve.ts';
 import { baselineToComparisonSide, isBaselineFile, readBaseline } from '../../judge/compare/baseline.ts';
 import { type ComparisonSide, resultToComparisonSide } from '../../judge/compare/result.ts';
 import { rejectNonRunOutput } from '../../judge/stored/other-output.ts';
@@ -209,7 +209,7 @@ function requirePathsExist(
   cwd: string,
   { scenarios, detectors }: VersionRunArguments,
 ): void {
-  const files = detectors.map((detector) => parseDetector(detector).use).filter(namesFile);
+  const files = detectors.map((detector) => parseDetectorFlag(detector).use).filter(isFilePath);
   for (const path of [...scenarios.filter(isScenarioPath), ...files]) {
     if (existsSync(resolve(cwd, path))) continue;
     const here = resolve(path);

@@ -11,9 +11,12 @@ import { timeoutInForce } from '../../catalogue/systems/logs/bounds.ts';
 import { conversionOf, LogHeartbeats } from '../../catalogue/systems/logs/heartbeats.ts';
 import { readSystemLog, type SystemLogEvents, systemsWriting } from '../../catalogue/systems/logs/read.ts';
 import type { Values } from '../../catalogue/systems/model/define.ts';
-import { problemOf } from '../../catalogue/systems/settings/check.ts';
-import { systemsInFile, systemToday } from '../../catalogue/systems/settings/current.ts';
-import { writeValue } from '../../catalogue/systems/settings/value.ts';
+import { findSettingsProblem } from '../../catalogue/systems/settings/check.ts';
+import {
+  detectSystemsInFile,
+  loadSystemWithCurrentValues,
+} from '../../catalogue/systems/settings/current.ts';
+import { formatSettingValue } from '../../catalogue/systems/settings/value.ts';
 import { HISTORY_SCHEMA, type HistoryResult } from '../../judge/tuning/result.ts';
 import { historyOf } from '../../judge/tuning/system-log.ts';
 import { SIGNATURE } from '../../trace/format.ts';
@@ -43,7 +46,7 @@ export async function analyzeSystemLogs({
   signal,
   out,
 }: ReadSystemLogsOptions) {
-  const current = await systemToday(systemSpec, settings, { reading });
+  const current = await loadSystemWithCurrentValues(systemSpec, settings, { reading });
   const open = async function* () {
     for (const path of logs) yield await openLog(logFile(path), path, signal);
   };
@@ -81,7 +84,7 @@ export async function inferSystemFromLogs(
   settings: string | undefined,
   signal: AbortSignal,
 ): Promise<string | undefined> {
-  const possible = settings === undefined ? undefined : systemsInFile(settings).flat();
+  const possible = settings === undefined ? undefined : detectSystemsInFile(settings).flat();
   if (possible?.length === 1) return possible[0];
   const matches = new Set<string>();
   for (const path of logs) {
@@ -98,7 +101,7 @@ export async function inferSystemFromLogs(
   });
 }
 
-type CurrentSystem = Awaited<ReturnType<typeof systemToday>>;
+type CurrentSystem = Awaited<ReturnType<typeof loadSystemWithCurrentValues>>;
 
 /**
  * Extends a system spec with the values that the log reveals for settings that neither the user nor the
@@ -119,7 +122,7 @@ function appendLoggedSettings(
     effective.set(name, roundToConfiguredInterval(interval));
   const added = [...effective].filter(([key]) => !given.has(key));
   const effectiveValues = { ...current.today, ...Object.fromEntries(added) };
-  const problem = problemOf(system, effectiveValues);
+  const problem = findSettingsProblem(system, effectiveValues);
   if (problem !== undefined)
     throw new FlatlineError(
       'invalid-value',
@@ -130,7 +133,7 @@ function appendLoggedSettings(
       },
     );
   rejectIntervalMismatch(current, effectiveValues, interval);
-  const texts = added.map(([key, value]) => `${key}=${writeValue(system.settings[key]!, value)}`);
+  const texts = added.map(([key, value]) => `${key}=${formatSettingValue(system.settings[key]!, value)}`);
   if (texts.length === 0) return systemSpec;
   return `${systemSpec}${Object.keys(values).length > 0 ? ',' : ':'}${texts.join(',')}`;
 }
@@ -230,8 +233,8 @@ function buildHistory(log: SystemLogEvents, logs: readonly string[], current: Cu
         notes: [
           ...settingsFile.notes,
           ...contradicted.map((key) => {
-            const inFile = writeValue(system.settings[key]!, configured[key]!);
-            const inLog = writeValue(system.settings[key]!, today[key]!);
+            const inFile = formatSettingValue(system.settings[key]!, configured[key]!);
+            const inLog = formatSettingValue(system.settings[key]!, today[key]!);
             return `${settingsFile.path} sets ${key} to ${inFile}, but the log shows an effective value of ${inLog}.`;
           }),
         ],

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { flatline } from '../../dev/testing/cli.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { parseDetector } from '../../judge/candidates/parse.ts';
+import { parseDetectorFlag } from '../../judge/candidates/parse.ts';
 
 const run = (line: string) => flatline(line.split(' '), { cwd: temporaryFolder() });
 
@@ -29,7 +29,7 @@ test('a repeated setting of a system keeps its last value, with one warning', as
 });
 
 test('a parameter of your own detector may contain =', () => {
-  expect(parseDetector('./mine.ts:key=YQ==,k=2').with).toEqual({ key: 'YQ==', k: 2 });
+  expect(parseDetectorFlag('./mine.ts:key=YQ==,k=2').with).toEqual({ key: 'YQ==', k: 2 });
 });
 
 test('a second --system replaces the first with a warning', async () => {

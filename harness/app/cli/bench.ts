@@ -1,7 +1,7 @@
 import { Command, InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import { formatDuration } from '../../base/util/format-time.ts';
 import { parseDuration } from '../../base/util/units.ts';
-import { SEED } from '../../judge/candidates/bench/measure.ts';
+import { BENCHMARK_SEED } from '../../judge/candidates/bench/measure.ts';
 import { wholeNumberParser } from './options.ts';
 import type { Terminal } from './terminal.ts';
 
@@ -35,19 +35,25 @@ export function benchCommand(terminal: Terminal) {
       '--seed <number>',
       'random seed for the simulated jitter and packet loss',
       wholeNumberParser(0),
-      SEED,
+      BENCHMARK_SEED,
     )
     .option('-o, --out <directory>', 'directory for bench.html, bench.csv and bench.json', '.flatline/bench')
     .option('--json', 'print the result as JSON')
     .option('--quiet', 'hide progress')
     .addHelpText('after', HELP)
     .action(async ({ detector, window, time, peers, seed, out, json, quiet }) => {
-      const { benchCandidates, runBenchmark } = await import('../../judge/candidates/bench/bench.ts');
-      const { parseDetector } = await import('../../judge/candidates/parse.ts');
+      const { resolveBenchmarkCandidates, runBenchmark } = await import(
+        '../../judge/candidates/bench/bench.ts'
+      );
+      const { parseDetectorFlag } = await import('../../judge/candidates/parse.ts');
       const { benchReport } = await import('../../../reports/sections/bench.ts');
       const { warnIfReportUnwritten, writeReports } = await import('./output.ts');
       const log = quiet ? () => undefined : terminal.log;
-      const candidates = await benchCandidates(detector?.map(parseDetector), window, process.cwd());
+      const candidates = await resolveBenchmarkCandidates(
+        detector?.map(parseDetectorFlag),
+        window,
+        process.cwd(),
+      );
       const result = await runBenchmark(candidates, { seed, time, peers }, (name) => log(`▸ ${name}`));
       const formats = ['json', 'csv', 'html', 'terminal'] as const;
       const saved = await writeReports(benchReport(result), formats, out, terminal, json);

@@ -8,11 +8,15 @@ import { EXIT_CODES, FlatlineError } from '../../base/util/errors.ts';
 import { escapeForTerminal } from '../../base/util/escape.ts';
 import { createNewFiles } from '../../base/util/files.ts';
 import { flatlineCommandPrefix, packageRoot } from '../../base/util/host.ts';
-import { clausesOf } from '../../judge/candidates/contract/index.ts';
-import { type ClauseVerdict, tallyOf, verdictOn } from '../../judge/candidates/contract/verdicts.ts';
-import { isProgram } from '../../judge/candidates/kinds.ts';
+import { buildContractChecks } from '../../judge/candidates/contract/index.ts';
+import {
+  type ClauseVerdict,
+  evaluateClause,
+  formatVerdictSummary,
+} from '../../judge/candidates/contract/verdicts.ts';
+import { isExternalProgram } from '../../judge/candidates/kinds.ts';
 import { loadDetector } from '../../judge/candidates/load.ts';
-import { namedCandidates } from '../../judge/candidates/resolve.ts';
+import { resolveCandidatesByName } from '../../judge/candidates/resolve.ts';
 import { renderDetectorTemplates, toExplicitPath } from './init.ts';
 import type { Terminal } from './terminal.ts';
 
@@ -40,7 +44,7 @@ function checkCommand(terminal: Terminal) {
     .addHelpText('after', '\nThe output lists each rule. Exits 1 if a detector breaks one.')
     .action(async (named, options) => {
       const specs = named.length > 0 ? named : Object.keys(detectors);
-      const candidates = await namedCandidates(specs, CHECK_INTERVAL_MS, 'argument [detectors...]');
+      const candidates = await resolveCandidatesByName(specs, CHECK_INTERVAL_MS, 'argument [detectors...]');
       const results: { detector: string; clauses: ClauseVerdict[] }[] = [];
       for (const candidate of candidates) {
         const clauses = await checkContract(candidate, terminal.log);
@@ -62,15 +66,15 @@ const PROGRESS_INTERVAL_MS: Ms = 2000;
 
 async function checkContract(candidate: Candidate, log: (line: string) => void): Promise<ClauseVerdict[]> {
   const definition = dropFamilyIfWrapped(await loadDetector(candidate), candidate.params, detectorWrappers);
-  const heartbeatCount = isProgram(candidate.file) ? PROGRAM_CHECK_HEARTBEATS : CHECK_HEARTBEATS;
+  const heartbeatCount = isExternalProgram(candidate.file) ? PROGRAM_CHECK_HEARTBEATS : CHECK_HEARTBEATS;
   let lastLoggedAt = performance.now();
-  return clausesOf(definition, candidate.params, CHECK_INTERVAL_MS, heartbeatCount).map(
+  return buildContractChecks(definition, candidate.params, CHECK_INTERVAL_MS, heartbeatCount).map(
     (clause, done, { length }) => {
       if (performance.now() - lastLoggedAt > PROGRESS_INTERVAL_MS) {
         log(`checking ${candidate.label}: ${done} of ${length} rules`);
         lastLoggedAt = performance.now();
       }
-      return verdictOn(clause);
+      return evaluateClause(clause);
     },
   );
 }
@@ -86,7 +90,7 @@ function formatVerdicts(
     ...(broken ? [`      ${broken.what}`] : []),
     ...(broken?.fix ? [`      fix: ${broken.fix}`] : []),
   ]);
-  return escapeForTerminal([tallyOf(label, clauses), ...lines].join('\n'));
+  return escapeForTerminal([formatVerdictSummary(label, clauses), ...lines].join('\n'));
 }
 
 function newCommand(terminal: Terminal) {

@@ -2,21 +2,25 @@ import { expect, test } from 'vitest';
 import { systems } from '../../catalogue/systems/index.ts';
 import { defaultsOf } from '../../catalogue/systems/model/define.ts';
 import { systemAsWritten } from '../../catalogue/systems/model/parse-spec.ts';
-import { namedCandidates } from '../../judge/candidates/resolve.ts';
+import { resolveCandidatesByName } from '../../judge/candidates/resolve.ts';
 import { collectSystemFacts } from './explain-system.ts';
 
 test.each(Object.entries(systems))('the examples for %s work', async (written, system) => {
   const { example } = collectSystemFacts({ written, system, values: defaultsOf(system) });
   const names = [`system:${written}`, ...(example === undefined ? [] : [`system:${written}:${example}`])];
-  expect(await namedCandidates(names, 1000, 'test')).toHaveLength(names.length);
+  expect(await resolveCandidatesByName(names, 1000, 'test')).toHaveLength(names.length);
 });
 
 test.each([
   ['rabbitmq:quorum-queues', 'aten.poll_interval=2s', 'raft.adaptive_failure_detector.poll_interval', 2000],
   ['nats:route', 'ping_max=3', 'cluster.ping_max', 3],
 ])('settings of %s still answer to their old names', async (system, written, name, value) => {
-  const old = await namedCandidates([`system:${system}:${written}`], 1000, 'test');
-  const now = await namedCandidates([`system:${system}:${name}=${written.split('=')[1]}`], 1000, 'test');
+  const old = await resolveCandidatesByName([`system:${system}:${written}`], 1000, 'test');
+  const now = await resolveCandidatesByName(
+    [`system:${system}:${name}=${written.split('=')[1]}`],
+    1000,
+    'test',
+  );
   expect(old[0]!.params).toEqual(now[0]!.params);
   expect((await systemAsWritten(`${system}:${written}`, '.')).values).toEqual({ [name]: value });
 });

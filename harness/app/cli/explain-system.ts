@@ -11,8 +11,8 @@ import { toleratedSilence, writtenParams } from '../../catalogue/systems/model/m
 import { systemAsWritten } from '../../catalogue/systems/model/parse-spec.ts';
 import { otherValues, recordingInterval } from '../../catalogue/systems/model/suggested-values.ts';
 import { sourcesOf } from '../../catalogue/systems/run/shared/processes.ts';
-import { writeValue } from '../../catalogue/systems/settings/value.ts';
-import { SYSTEM } from '../../judge/candidates/lineups.ts';
+import { formatSettingValue } from '../../catalogue/systems/settings/value.ts';
+import { SYSTEM_MODEL_PREFIX } from '../../judge/candidates/lineups.ts';
 
 interface ResolvedSystem {
   /** The system's name as the user typed it, without the `system:` prefix and without setting values. */
@@ -26,7 +26,7 @@ interface ResolvedSystem {
  * it names no system. The `system:` prefix is optional unless a detector has the same name.
  */
 export async function resolveSystemArgument(named: string): Promise<ResolvedSystem | undefined> {
-  const bare = named.startsWith(SYSTEM) ? named.slice(SYSTEM.length) : named;
+  const bare = named.startsWith(SYSTEM_MODEL_PREFIX) ? named.slice(SYSTEM_MODEL_PREFIX.length) : named;
   const written = bare.replace(/:[^:=]+=.*$/, '');
   if (bare === named && !(await isSystem(written))) return undefined;
   const { system, values } = await systemAsWritten(bare, process.cwd());
@@ -43,9 +43,9 @@ export function collectSystemFacts({ written: name, system, values }: ResolvedSy
   const model = system.model(values);
   const settings = Object.entries(system.settings).map(([setting, definition]) => ({
     name: setting,
-    value: writeValue(definition, values[setting]!),
+    value: formatSettingValue(definition, values[setting]!),
     description: definition.description,
-    tune: definition.values.map((value) => writeValue(definition, value)),
+    tune: definition.values.map((value) => formatSettingValue(definition, value)),
   }));
   const paramAssignments = Object.entries(writtenParams(model)).map((entry) => entry.join('='));
   const [family = ''] = name.split(':');
@@ -119,7 +119,7 @@ function findExampleSetting(system: System, values: Values): string | undefined 
     return first === undefined || more.length > 0 ? [] : [{ name: first, value: other[first]! }];
   });
   const change = changes.find(({ name, value }) => value > values[name]!) ?? changes[0];
-  return change && `${change.name}=${writeValue(system.settings[change.name]!, change.value)}`;
+  return change && `${change.name}=${formatSettingValue(system.settings[change.name]!, change.value)}`;
 }
 
 function formatExampleCommands({
@@ -130,12 +130,12 @@ function formatExampleCommands({
   program,
 }: ReturnType<typeof collectSystemFacts>): string[] {
   const system = quoteShellArgument(name);
-  const model = quoteShellArgument(`${SYSTEM}${name}`);
+  const model = quoteShellArgument(`${SYSTEM_MODEL_PREFIX}${name}`);
   const start = program ? [`  flatline run crash --system ${system}`] : [];
   if (example === undefined) return [`  flatline run crash -d ${model}`, ...start];
   return [
     ...start,
-    `  flatline run crash -d ${model} ${quoteShellArgument(`${SYSTEM}${name}:${example}`)}`,
+    `  flatline run crash -d ${model} ${quoteShellArgument(`${SYSTEM_MODEL_PREFIX}${name}:${example}`)}`,
     `  flatline trace record --host 0.0.0.0 --interval ${formatDurationExact(recording)} --for 7d -o week.fltrace`,
     `  flatline tune week.fltrace --system ${system}${file ? ` --settings ${file}` : ''}`,
     '',

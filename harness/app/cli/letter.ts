@@ -5,7 +5,10 @@
 import { Command, InvalidArgumentError } from '@commander-js/extra-typings';
 import { formatUnreadInputFlags } from '../../base/unread.ts';
 import { localTimeZone } from '../../base/util/host.ts';
-import { defaultsNotice, withNotice } from '../../catalogue/systems/settings/notices.ts';
+import {
+  formatUsingDefaultsNotice,
+  prependNoticeToHeadline,
+} from '../../catalogue/systems/settings/notices.ts';
 import type { CurrentConfigurationFlags } from '../api/setting-in-use.ts';
 import {
   IGNORE_UNREAD_FLAG_HELP,
@@ -71,7 +74,7 @@ export function letterCommand(terminal: Terminal) {
       const { resolveCurrentConfiguration, withRecordedConfiguration } = await import(
         '../api/setting-in-use.ts'
       );
-      const { SYSTEM } = await import('../../judge/candidates/lineups.ts');
+      const { SYSTEM_MODEL_PREFIX } = await import('../../judge/candidates/lineups.ts');
       const { latestAbout, letterOf } = await import('../../judge/watch/letter/letter.ts');
       const { letterText } = await import('../../../reports/letter.ts');
       const { parseTargets } = await import('../../judge/tuning/targets.ts');
@@ -84,11 +87,16 @@ export function letterCommand(terminal: Terminal) {
       // `-d system:x` is another way to write `--system x`. A system has its own heartbeat interval, so any
       // other interval is dropped.
       const normalizedFlags: CurrentConfigurationFlags =
-        effectiveFlags.system === undefined && effectiveFlags.detector?.startsWith(SYSTEM)
-          ? { system: effectiveFlags.detector.slice(SYSTEM.length), settings, ignoreUnread, useDefaults }
+        effectiveFlags.system === undefined && effectiveFlags.detector?.startsWith(SYSTEM_MODEL_PREFIX)
+          ? {
+              system: effectiveFlags.detector.slice(SYSTEM_MODEL_PREFIX.length),
+              settings,
+              ignoreUnread,
+              useDefaults,
+            }
           : effectiveFlags;
       const inUse = await resolveCurrentConfiguration(normalizedFlags);
-      const notice = defaultsNotice(inUse.settingsFile);
+      const notice = formatUsingDefaultsNotice(inUse.settingsFile);
       for (const note of inUse.settingsFile?.notes ?? []) terminal.log(note);
       const request = { folder, until, setting: inUse, system: inUse.system };
       const targets = parseTargets(target);
@@ -103,7 +111,7 @@ export function letterCommand(terminal: Terminal) {
           flags: [...flags, ...formatUnreadInputFlags(setting)],
         });
         if (json) terminal.print(JSON.stringify({ ...letter, defaultsNotice: notice }));
-        else terminal.stdout.write(withNotice(notice, text));
+        else terminal.stdout.write(prependNoticeToHeadline(notice, text));
         const isDecided = letter.week !== null && letter.noAdvice === undefined;
         terminal.exitCode = decisionToExitCode(
           letter.advice?.decision ?? (isDecided ? 'keep' : 'too little data'),

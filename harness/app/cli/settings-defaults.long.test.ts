@@ -5,7 +5,7 @@ import { headlineOf } from '../../../reports/findings.ts';
 import { flatline } from '../../dev/testing/cli.ts';
 import { apiAnswer, kubeletSeries } from '../../dev/testing/metrics.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { resolveProducts } from '../../judge/candidates/products.ts';
+import { resolveRealSystems } from '../../judge/candidates/products.ts';
 import { describeScenarioPatterns } from '../../judge/scoring/row-pattern.ts';
 import { runScenarios } from '../api/run.ts';
 
@@ -99,7 +99,7 @@ test('the first line of an outage report says that it uses the defaults', async 
 test('the headline of a run says that a real system used the defaults', async () => {
   const folder = project();
   const wanted = { written: ['etcd'], settings: join(folder, 'etcd.env'), folder, where: 'test' };
-  const { candidates } = await resolveProducts(wanted, { useDefaults: true });
+  const { candidates } = await resolveRealSystems(wanted, { useDefaults: true });
   const stored = describeScenarioPatterns({ heartbeat: { pattern: [] } }, candidates);
   const { json } = await runScenarios({ scenario: 'crash', detectors: ['fixed'], simulate: true, trials: 1 });
   const scenarios = json.scenarios.map((scenario) => ({ ...scenario, ...stored }));

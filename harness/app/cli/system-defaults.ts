@@ -1,7 +1,7 @@
 /** Tells the user when `flatline run` starts a real system with its default settings. */
 import type { Candidate } from '../../base/model.ts';
 import { loadSystem } from '../../catalogue/systems/model/load.ts';
-import { writeValue } from '../../catalogue/systems/settings/value.ts';
+import { formatSettingValue } from '../../catalogue/systems/settings/value.ts';
 
 /** How many defaults are listed: enough for users to see whether their own settings differ. */
 const MAX_LISTED_SETTINGS = 3;
@@ -19,7 +19,7 @@ export async function describeSystemsOnDefaults(candidates: readonly Candidate[]
     const { system } = await loadSystem(file ?? name, process.cwd());
     const defaults = Object.entries(system.settings)
       .slice(0, MAX_LISTED_SETTINGS)
-      .map(([setting, definition]) => `${setting} ${writeValue(definition, definition.default)}`);
+      .map(([setting, definition]) => `${setting} ${formatSettingValue(definition, definition.default)}`);
     if (defaults.length === 0) return [];
     return `${system.title} runs with its defaults: ${defaults.join(', ')}. To use your own settings, add --settings <file>`;
   });

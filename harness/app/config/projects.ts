@@ -10,8 +10,8 @@ import { escapeToSingleLine } from '../../base/util/escape.ts';
 import { formatSourceLocation } from '../../base/util/source-file.ts';
 import { didYouMean } from '../../base/util/suggest.ts';
 import { formatTruncatedList } from '../../base/util/text.ts';
-import { wantedSystems } from '../../judge/candidates/products.ts';
-import { parseDetectors } from '../../judge/candidates/resolve.ts';
+import { normalizeRequestedSystems } from '../../judge/candidates/products.ts';
+import { parseDetectorInputs } from '../../judge/candidates/resolve.ts';
 import type { SharedThresholds } from '../../judge/scoring/checks/checks.ts';
 import { readScenarioInterval } from '../../run/scenario/describe.ts';
 import {
@@ -132,7 +132,7 @@ async function refsOfSuite(
 ): Promise<ScenarioRef[]> {
   const { named, cluster } = wanted;
   const suiteOptions = {
-    detectors: detectors && parseDetectors(detectors, '.'),
+    detectors: detectors && parseDetectorInputs(detectors, '.'),
     // Real systems and protocols send their own heartbeats, so the suite's interval does not apply.
     interval: cluster === 'real' || wanted.patterns ? undefined : interval,
     budget,
@@ -295,8 +295,8 @@ async function refsOfProject(config: LoadedConfig, project: ProjectConfig): Prom
   ];
   const projectOptions = {
     ...project,
-    detectors: detectors && parseDetectors(detectors, config.folder, place('detectors')),
-    systems: wantedSystems({
+    detectors: detectors && parseDetectorInputs(detectors, config.folder, place('detectors')),
+    systems: normalizeRequestedSystems({
       written: system,
       settings: settings && resolve(config.folder, settings),
       folder: config.folder,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { parseDetectors } from '../../judge/candidates/resolve.ts';
+import { parseDetectorInputs } from '../../judge/candidates/resolve.ts';
 import { planRun } from './select.ts';
 
 const suite = { named: [], suite: 'first-minute' };
@@ -24,7 +24,7 @@ test('a suite can run in virtual time first, and then once with real processes',
 });
 
 test('flags replace what a suite says', async () => {
-  const detectors = parseDetectors(['chen'], '.');
+  const detectors = parseDetectorInputs(['chen'], '.');
   const { scenarios } = await planRun(undefined, { ...suite, cluster: 'simulated', trials: 2, detectors });
   expect(scenarios).toHaveLength(9);
   for (const { cluster, trials, candidates, repeats } of scenarios)

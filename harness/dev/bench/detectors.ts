@@ -7,27 +7,34 @@ import { detectors } from '../../../detectors/index.ts';
 import type { Detector } from '../../base/detector.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { formatThreeDigits } from '../../base/util/units.ts';
-import { beats, INTERVAL, SEED } from '../../judge/candidates/bench/measure.ts';
-import { dropStale, suspicionsOf } from '../../judge/candidates/fresh.ts';
-import { standardLineup } from '../../judge/candidates/lineups.ts';
+import {
+  BENCHMARK_HEARTBEAT_INTERVAL_MS,
+  BENCHMARK_SEED,
+  generateSyntheticHeartbeats,
+} from '../../judge/candidates/bench/measure.ts';
+import { dropStaleHeartbeats, replaySuspicionSpans } from '../../judge/candidates/fresh.ts';
+import { buildStandardDetectorPreset } from '../../judge/candidates/lineups.ts';
 import { print, printHead } from './print.ts';
 
 const HEARTBEAT_COUNT = 100_000;
 
 /** Returns the first configuration of each detector in the standard line-up. */
 function listBenchCandidates(): { name: string; create: () => Detector }[] {
-  return standardLineup(INTERVAL).map(({ use, with: fixed, grid }) => {
+  return buildStandardDetectorPreset(BENCHMARK_HEARTBEAT_INTERVAL_MS).map(({ use, with: fixed, grid }) => {
     const definition = detectors[use]!;
     const [first] = Object.entries(grid).map(([param, values]) => ({ [param]: values[0] }));
     const params = definition.params.parse({ ...fixed, ...first }) as Record<string, unknown>;
-    return { name: use, create: () => definition.create(params, { interval: INTERVAL }) };
+    return {
+      name: use,
+      create: () => definition.create(params, { interval: BENCHMARK_HEARTBEAT_INTERVAL_MS }),
+    };
   });
 }
 
-const { slots, ...columns } = beats(new Rng(SEED, 'bench'), HEARTBEAT_COUNT);
-const heard = dropStale({ heard: columns, stalls: [] });
+const { slots, ...columns } = generateSyntheticHeartbeats(new Rng(BENCHMARK_SEED, 'bench'), HEARTBEAT_COUNT);
+const heard = dropStaleHeartbeats({ heard: columns, stalls: [] });
 const link = { from: 'sender', to: 'observer' };
-const end = slots * INTERVAL;
+const end = slots * BENCHMARK_HEARTBEAT_INTERVAL_MS;
 const bench = new Bench({ time: 1000, warmupTime: 200 });
 // Collects results so that V8 cannot remove the measured loops as dead code.
 let sink = 0;
@@ -42,12 +49,12 @@ bench.add('a bare loop', () => {
 });
 for (const { name, create } of listBenchCandidates()) {
   bench.add(`replay ${name}`, () => {
-    sink += suspicionsOf(link, heard, create, end).length;
+    sink += replaySuspicionSpans(link, heard, create, end).length;
   });
 }
 await bench.run();
 
-printHead(`${heard.at.length} heartbeats a pass, seed ${SEED}`);
+printHead(`${heard.at.length} heartbeats a pass, seed ${BENCHMARK_SEED}`);
 const baseline = medianMs(bench.tasks[0]!);
 for (const task of bench.tasks) {
   const ms = medianMs(task);

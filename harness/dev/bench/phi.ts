@@ -7,8 +7,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import phi from '../../../detectors/phi.ts';
 import { Rng } from '../../base/stats/random.ts';
-import { INTERVAL, SEED } from '../../judge/candidates/bench/measure.ts';
-import { newTally, Replay, type SenderLife } from '../../judge/candidates/replay.ts';
+import { BENCHMARK_HEARTBEAT_INTERVAL_MS, BENCHMARK_SEED } from '../../judge/candidates/bench/measure.ts';
+import { createReplayTotals, type IncarnationHeartbeats, Replay } from '../../judge/candidates/replay.ts';
 import { JAVA } from './peers/java.ts';
 import { built } from './peers/program.ts';
 import { RUST } from './peers/rust.ts';
@@ -17,8 +17,11 @@ import { printHead } from './print.ts';
 
 const HEARTBEAT_COUNT = 1_000_000;
 
-const random = new Rng(SEED, 'bench', 'phi');
-const gaps = Float64Array.from({ length: HEARTBEAT_COUNT }, () => INTERVAL + 3 * random.normal());
+const random = new Rng(BENCHMARK_SEED, 'bench', 'phi');
+const gaps = Float64Array.from(
+  { length: HEARTBEAT_COUNT },
+  () => BENCHMARK_HEARTBEAT_INTERVAL_MS + 3 * random.normal(),
+);
 const params = phi.params.parse({ threshold: 8, window: 1000 });
 
 let now = 0;
@@ -27,16 +30,27 @@ const at = gaps.map((gap) => {
   return now;
 });
 const link = { from: 'sender', to: 'observer' };
-const life: SenderLife = { link, at, seq: Uint32Array.from(at.keys()), sentAt: at, until: now, stalls: [] };
+const life: IncarnationHeartbeats = {
+  link,
+  at,
+  seq: Uint32Array.from(at.keys()),
+  sentAt: at,
+  until: now,
+  stalls: [],
+};
 
 /** Replays all heartbeats once, and returns the throughput in heartbeats per second. */
 function measureReplayRate(): number {
   const startedAt = performance.now();
-  new Replay(phi.create(params, { interval: INTERVAL }), life).replay(0, HEARTBEAT_COUNT, newTally());
+  new Replay(phi.create(params, { interval: BENCHMARK_HEARTBEAT_INTERVAL_MS }), life).replay(
+    0,
+    HEARTBEAT_COUNT,
+    createReplayTotals(),
+  );
   return (1000 * HEARTBEAT_COUNT) / (performance.now() - startedAt);
 }
 
-printHead(`φ over ${HEARTBEAT_COUNT} heartbeats on one core, seed ${SEED}`);
+printHead(`φ over ${HEARTBEAT_COUNT} heartbeats on one core, seed ${BENCHMARK_SEED}`);
 const folder = mkdtempSync(join(tmpdir(), 'flatline-bench-'));
 try {
   const file = join(folder, 'gaps');

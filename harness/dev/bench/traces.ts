@@ -10,9 +10,9 @@ import type { Ms } from '../../base/model.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { formatRoundedSeconds } from '../../base/util/format-time.ts';
 import { formatThreeDigits } from '../../base/util/units.ts';
-import { INTERVAL, SEED } from '../../judge/candidates/bench/measure.ts';
-import { dropStale, livesIn } from '../../judge/candidates/fresh.ts';
-import { newTally, Replay, type SenderLife } from '../../judge/candidates/replay.ts';
+import { BENCHMARK_HEARTBEAT_INTERVAL_MS, BENCHMARK_SEED } from '../../judge/candidates/bench/measure.ts';
+import { dropStaleHeartbeats, splitByIncarnation } from '../../judge/candidates/fresh.ts';
+import { createReplayTotals, type IncarnationHeartbeats, Replay } from '../../judge/candidates/replay.ts';
 import { TradeoffCurveAccumulator } from '../../judge/tuning/curve.ts';
 import { readTrace } from '../../trace/read.ts';
 import { type Observation, observationsIn } from '../../trace/trace.ts';
@@ -40,20 +40,20 @@ const printRow = (...cells: readonly string[]): void => print(cells.join('   '))
  * Writes a synthetic trace of `count` heartbeats with timer and network delays, but no loss or reordering.
  */
 function writeSyntheticTrace(path: string, count: number): void {
-  const random = new Rng(SEED, 'bench', 'trace');
+  const random = new Rng(BENCHMARK_SEED, 'bench', 'trace');
   const about = {
     name: 'bench',
-    interval: INTERVAL,
+    interval: BENCHMARK_HEARTBEAT_INTERVAL_MS,
     sendTimes: 'stamped',
     clock: 'one',
     origin: 'npm run bench',
-    seed: SEED,
+    seed: BENCHMARK_SEED,
   } as const;
   const writer = new TraceWriter(path, about);
   const observation = writer.startObservation({ from: 'sender', to: 'observer' });
   let last = 0;
   for (let seq = 0; seq < count; seq++) {
-    const sent = seq * INTERVAL + Math.abs(random.normal()) * TIMER_JITTER_MS;
+    const sent = seq * BENCHMARK_HEARTBEAT_INTERVAL_MS + Math.abs(random.normal()) * TIMER_JITTER_MS;
     last = Math.max(last, sent + DELAY.least + Math.exp(DELAY.mean + DELAY.deviation * random.normal()));
     writer.heard(observation, seq, sent, last);
   }
@@ -78,9 +78,9 @@ function timeFastestAttempt(work: () => void, times = DEFAULT_ATTEMPTS): Ms {
 // Collects results so that V8 cannot remove the measured loops as dead code.
 let sink = 0;
 
-function prepareReplay(observation: SenderLife, create: () => Detector): () => void {
+function prepareReplay(observation: IncarnationHeartbeats, create: () => Detector): () => void {
   return () => {
-    const tally = newTally();
+    const tally = createReplayTotals();
     const replay = new Replay(create(), observation);
     // The replay runs block by block, as it does when flatline computes curves.
     for (const { from, to } of splitIntoBlocks(observation)) replay.replay(from, to, tally);
@@ -88,7 +88,7 @@ function prepareReplay(observation: SenderLife, create: () => Detector): () => v
   };
 }
 
-function* splitIntoBlocks({ at }: SenderLife): Generator<{ from: number; to: number }> {
+function* splitIntoBlocks({ at }: IncarnationHeartbeats): Generator<{ from: number; to: number }> {
   const length = Math.ceil(at.length / BLOCKS);
   for (let from = 0; from < at.length; from += length) yield { from, to: Math.min(at.length, from + length) };
 }
@@ -97,7 +97,10 @@ function* splitIntoBlocks({ at }: SenderLife): Generator<{ from: number; to: num
  * Warms up `work` with many calls on a short input, because V8 then compiles it to faster code. Returns a
  * function that runs `work` on the full input.
  */
-function warmUp(work: (observation: SenderLife) => void, observation: SenderLife): () => void {
+function warmUp(
+  work: (observation: IncarnationHeartbeats) => void,
+  observation: IncarnationHeartbeats,
+): () => void {
   const shortInput = takeFirstHeartbeats(observation, 20_000);
   for (let i = 0; i < 200; i++) work(shortInput);
   return () => work(observation);
@@ -107,7 +110,7 @@ function warmUp(work: (observation: SenderLife) => void, observation: SenderLife
  * Returns a hand-inlined baseline that computes the same results as `phi` with a full window, in a single
  * loop with local variables.
  */
-function createInlinedPhi(z: number): (observation: SenderLife) => void {
+function createInlinedPhi(z: number): (observation: IncarnationHeartbeats) => void {
   return ({ at, until }) => {
     const gaps = new Float64Array(WINDOW);
     let base = 0;
@@ -155,7 +158,7 @@ function createInlinedPhi(z: number): (observation: SenderLife) => void {
 }
 
 /** Returns a baseline that polls the detector every millisecond to see whether the peer is suspected. */
-function preparePolling({ at, seq, sentAt, until }: SenderLife, detector: Detector): () => void {
+function preparePolling({ at, seq, sentAt, until }: IncarnationHeartbeats, detector: Detector): () => void {
   return () => {
     let deadline = Number.POSITIVE_INFINITY;
     let k = 0;
@@ -167,7 +170,7 @@ function preparePolling({ at, seq, sentAt, until }: SenderLife, detector: Detect
 }
 
 const path = join(tmpdir(), `flatline-bench-${process.pid}.fltrace`);
-printHead(`traces of ${LARGE_TRACE_HEARTBEATS} heartbeats, seed ${SEED}`);
+printHead(`traces of ${LARGE_TRACE_HEARTBEATS} heartbeats, seed ${BENCHMARK_SEED}`);
 try {
   writeSyntheticTrace(path, LARGE_TRACE_HEARTBEATS);
   const load = timeFastestAttempt(() => {
@@ -180,7 +183,9 @@ try {
   );
   printRow('loaded in', formatRoundedSeconds(load));
   const [recorded] = observationsIn(readTrace(path)) as [Observation];
-  const [observation] = livesIn(recorded.link, dropStale(recorded), recorded.until) as [SenderLife];
+  const [observation] = splitByIncarnation(recorded.link, dropStaleHeartbeats(recorded), recorded.until) as [
+    IncarnationHeartbeats,
+  ];
   const printRate = (name: string, time: Ms, beside = ''): void =>
     printRow(
       name.padEnd(34),
@@ -189,7 +194,7 @@ try {
     );
 
   const fixed = createDetectorFactory(detectors['fixed']!, { timeout: '500ms' });
-  const bare = ({ at }: SenderLife): void => {
+  const bare = ({ at }: IncarnationHeartbeats): void => {
     let suspected = 0;
     let deadline = Number.POSITIVE_INFINITY;
     for (let k = 0; k < at.length; k++) {
@@ -205,7 +210,7 @@ try {
 
   const phi = createDetectorFactory(detectors['phi']!, { threshold: 8, window: WINDOW });
   const margin = detectors['phi']!.family!.margin(parseParams(detectors['phi']!, { threshold: 8 }), {
-    interval: INTERVAL,
+    interval: BENCHMARK_HEARTBEAT_INTERVAL_MS,
   });
   const byHand = timeFastestAttempt(warmUp(createInlinedPhi(margin), observation));
   printRate('phi by hand, in one loop', byHand);
@@ -215,14 +220,14 @@ try {
   const margins = Float64Array.from({ length: THRESHOLDS }, (_, i) =>
     detectors['phi']!.family!.margin(
       parseParams(detectors['phi']!, { threshold: 0.5 * 32 ** (i / (THRESHOLDS - 1)), window: WINDOW }),
-      { interval: INTERVAL },
+      { interval: BENCHMARK_HEARTBEAT_INTERVAL_MS },
     ),
   );
   const curve = timeFastestAttempt(() => {
     const phiCurve = new TradeoffCurveAccumulator(margins, 1);
     phiCurve.begin();
     const state = detectors['phi']!.family!.create(parseParams(detectors['phi']!, { window: WINDOW }), {
-      interval: INTERVAL,
+      interval: BENCHMARK_HEARTBEAT_INTERVAL_MS,
     });
     for (const { from, to } of splitIntoBlocks(observation)) phiCurve.replay(state, observation, from, to, 0);
     sink += phiCurve.falsePositives[0]!;
@@ -264,10 +269,10 @@ function createDetectorFactory(
   rawParams: Record<string, unknown>,
 ): () => Detector {
   const params = parseParams(definition, rawParams);
-  return () => definition.create(params, { interval: INTERVAL });
+  return () => definition.create(params, { interval: BENCHMARK_HEARTBEAT_INTERVAL_MS });
 }
 
-function takeFirstHeartbeats(observation: SenderLife, count: number): SenderLife {
+function takeFirstHeartbeats(observation: IncarnationHeartbeats, count: number): IncarnationHeartbeats {
   const { at, seq, sentAt } = observation;
   return {
     ...observation,

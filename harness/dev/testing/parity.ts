@@ -4,7 +4,7 @@
 import { linkName, type Ms } from '../../base/model.ts';
 import { median } from '../../base/stats/arrays.ts';
 import { loadDetector } from '../../judge/candidates/load.ts';
-import { opinionTimeline, replayOpinions } from '../../judge/candidates/opinions.ts';
+import { buildOpinionTimeline, replayOpinions } from '../../judge/candidates/opinions.ts';
 import { scoreObservation } from '../../judge/scoring/observation.ts';
 import { buildObserverPeerPairs } from '../../judge/scoring/pairs.ts';
 import { buildScoringScope } from '../../judge/scoring/scope.ts';
@@ -69,7 +69,7 @@ export async function figuresOf(
     const { views } = buildScoringScope(trial, pairs, getPlannedScoredSpans(trial));
     pairs.forEach(({ observation, fresh }, i) => {
       const changes = replayOpinions(trial, observation, fresh, definition, candidate);
-      const score = scoreObservation(views[i]!, opinionTimeline(changes, trial.end.end));
+      const score = scoreObservation(views[i]!, buildOpinionTimeline(changes, trial.end.end));
       falsePositives += score.falsePositives.length;
       crashes += score.crashes.length;
       missed += score.crashes.filter(({ kind }) => kind === 'missed').length;

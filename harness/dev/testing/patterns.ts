@@ -1,8 +1,8 @@
 /** Simulates heartbeat protocols, and lets tests check which nodes trust or suspect which peers. */
 import type { Link, Ms, NodeId, Opinion, PatternConfiguration } from '../../base/model.ts';
 import { patterns } from '../../catalogue/patterns/index.ts';
-import { opinionTimeline } from '../../judge/candidates/opinions.ts';
-import { candidatesOn } from '../../judge/candidates/patterns.ts';
+import { buildOpinionTimeline } from '../../judge/candidates/opinions.ts';
+import { combinePatternsWithDetectors } from '../../judge/candidates/patterns.ts';
 import type { FaultInput } from '../../run/scenario/schema.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import { plan } from './scenarios.ts';
@@ -54,7 +54,7 @@ export async function tryPattern(
   );
   const fixed = { label: 'fixed', detector: 'fixed', params: { timeout: SILENCE * T } };
   const trial = await simulated({ ...scenario, pattern: use });
-  const opinions = await replayed(trial, candidatesOn([use], [fixed]));
+  const opinions = await replayed(trial, combinePatternsWithDetectors([use], [fixed]));
   const agrees = (link: Link, opinion: Opinion, from: Ms, until: Ms): boolean => {
     const i = trial.observations.findIndex(
       (observation) =>
@@ -67,7 +67,7 @@ export async function tryPattern(
     if (i < 0) return opinion === (counts ? 'trust' : 'suspect');
     // Any suspicion ends trust, but a protocol may require a later state, such as dead, to count as a
     // detection.
-    const timeline = opinionTimeline(opinions[i]![0]!, until, opinion === 'trust' ? 'suspect' : counts);
+    const timeline = buildOpinionTimeline(opinions[i]![0]!, until, opinion === 'trust' ? 'suspect' : counts);
     return timeline.spans(opinion === 'trust' ? 'suspect' : 'trust', from, until).length === 0;
   };
   return {

@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Ms, NodeId } from '../../base/model.ts';
 import type { Result } from '../../base/result.ts';
-import { opinionTimeline } from '../../judge/candidates/opinions.ts';
+import { buildOpinionTimeline } from '../../judge/candidates/opinions.ts';
 import { ScenarioTrace, traceFile } from '../../trace/run-traces.ts';
 import type { Span } from '../../trace/timeline.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
@@ -44,7 +44,7 @@ export function recordedSuspicions(trial: RecordedTrial, candidate = 0): Recorde
   const { end } = trial.end;
   const scoredFrom = trial.plan.phases.find(({ score }) => score)!.from;
   return trial.observations.flatMap(({ link, heard, opinions }) =>
-    opinionTimeline(opinions[candidate] ?? [], end, trial.plan.pattern?.counts)
+    buildOpinionTimeline(opinions[candidate] ?? [], end, trial.plan.pattern?.counts)
       .spans('suspect', 0, end)
       .filter(({ from }) => from > scoredFrom)
       .map(({ from, until }) => ({

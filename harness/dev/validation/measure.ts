@@ -16,9 +16,9 @@ import { silentProgress } from '../../base/progress.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
 import { Rng } from '../../base/stats/random.ts';
 import type { RemoteWorkers } from '../../base/workers/work.ts';
-import { dropStale, livesIn } from '../../judge/candidates/fresh.ts';
+import { dropStaleHeartbeats, splitByIncarnation } from '../../judge/candidates/fresh.ts';
 import { loadDetector } from '../../judge/candidates/load.ts';
-import { Replay, type SenderLife } from '../../judge/candidates/replay.ts';
+import { type IncarnationHeartbeats, Replay } from '../../judge/candidates/replay.ts';
 import { resolveCandidates } from '../../judge/candidates/resolve.ts';
 import type { Evidence } from '../../judge/scoring/aggregation/evidence.ts';
 import { scoreObservation } from '../../judge/scoring/observation.ts';
@@ -98,7 +98,7 @@ async function simulateAndReplay(
     const batch = plans.slice(first, first + TRIALS_PER_BATCH);
     for (const { observations } of await runTrials(batch, [], options)) {
       const lives = observations.flatMap((observation) =>
-        livesIn(observation.link, dropStale(observation), observation.until),
+        splitByIncarnation(observation.link, dropStaleHeartbeats(observation), observation.until),
       );
       heartbeats += sumBy(lives, ({ at }) => at.length);
       await replayAll(passes, lives, experiment, samples);
@@ -325,7 +325,7 @@ async function planReplayPasses({
 /** Replays each uptime period of a sender, and adds one sample per period to each validation case. */
 async function replayAll(
   passes: readonly ReplayPass[],
-  lives: readonly SenderLife[],
+  lives: readonly IncarnationHeartbeats[],
   { interval, warmup = 0 }: Pick<Experiment, 'interval' | 'warmup'>,
   samples: SamplesById,
 ): Promise<void> {

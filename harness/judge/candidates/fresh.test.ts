@@ -6,8 +6,8 @@ import { total } from '../../trace/timeline.ts';
 import type { Observation, Trial } from '../../trace/trace.ts';
 import { LifeWindow, type PlacedLife } from '../tuning/heartbeats.ts';
 import { prepareReplay, segmentsOf } from '../tuning/replay-input.ts';
-import { dropStale, livesIn, suspicionsOf } from './fresh.ts';
-import { newTally, Replay } from './replay.ts';
+import { dropStaleHeartbeats, replaySuspicionSpans, splitByIncarnation } from './fresh.ts';
+import { createReplayTotals, Replay } from './replay.ts';
 
 interface Beat {
   readonly at: number;
@@ -92,14 +92,19 @@ prop.prop([beats, stalls, fc.constantFrom(undefined, '5ms')], { numRuns: 400 })(
   (list, frozen, pauseGuard) => {
     const observation = { ...observationOf(list, 120), stalls: frozen };
     const settings = { timeout: '15ms', ...(pauseGuard && { pauseGuard }) };
-    const fresh = dropStale(observation);
+    const fresh = dropStaleHeartbeats(observation);
     let suspected = 0;
-    for (const life of livesIn(observation.link, fresh, 120)) {
-      const tally = newTally();
+    for (const life of splitByIncarnation(observation.link, fresh, 120)) {
+      const tally = createReplayTotals();
       new Replay(create('fixed', settings, 10), life).replay(0, life.at.length, tally);
       suspected += tally.suspected;
     }
-    const suspicions = suspicionsOf(observation.link, fresh, () => create('fixed', settings, 10), 120);
+    const suspicions = replaySuspicionSpans(
+      observation.link,
+      fresh,
+      () => create('fixed', settings, 10),
+      120,
+    );
     expect(suspected).toBe(total(suspicions));
   },
 );

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { partsOfLabel } from './label.ts';
+import { splitLabelIntoNameAndParams } from './label.ts';
 
 test.each([
   ['phi threshold=8 window=100', 'phi', ['threshold=8', 'window=100']],
@@ -10,7 +10,7 @@ test.each([
   ['ring+fast det successors=2 timeout=1s', 'fast det', ['successors=2', 'timeout=1s']],
   ['./my detectors/phi.ts threshold=8', 'phi', ['threshold=8']],
 ])('%s', (label, detector, params) => {
-  const parts = partsOfLabel({ label, detector });
+  const parts = splitLabelIntoNameAndParams({ label, detector });
   expect(parts.params).toEqual(params);
   expect([parts.name, ...parts.params].join(' ')).toBe(label);
 });

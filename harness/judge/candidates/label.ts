@@ -5,7 +5,7 @@ import type { Candidate } from '../../base/model.ts';
  * Splits a label into the detector's name and its parameters, such as `threshold=8`. The name can contain
  * spaces, because a detector can be named after its file.
  */
-export function partsOfLabel({
+export function splitLabelIntoNameAndParams({
   label,
   detector,
 }: Pick<Candidate, 'label'> & Partial<Pick<Candidate, 'detector'>>): {

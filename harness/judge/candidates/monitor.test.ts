@@ -2,14 +2,14 @@ import { expect, test } from 'vitest';
 import type { Detector } from '../../base/detector.ts';
 import type { Opinion } from '../../base/model.ts';
 import { FreshnessFilter } from '../../trace/trace.ts';
-import { Monitor } from './monitor.ts';
+import { PeerMonitor } from './monitor.ts';
 
 /** A detector with a fixed timeout of 10 ms. */
 const ten = (): Detector => ({ heartbeat: (at) => at + 10 });
 
 function createMonitor(create: () => Detector = ten) {
   const flips: [number, Opinion][] = [];
-  return { flips, monitor: new Monitor(create, (at, opinion) => flips.push([at, opinion])) };
+  return { flips, monitor: new PeerMonitor(create, (at, opinion) => flips.push([at, opinion])) };
 }
 
 test('suspects until the first heartbeat, trusts until the deadline', () => {

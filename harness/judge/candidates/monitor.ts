@@ -7,7 +7,7 @@ import { Rng } from '../../base/stats/random.ts';
  * trust and suspicion. The sender is suspected until its first heartbeat. A suspicion starts exactly at the
  * deadline, even if `expire()` is called later, so that live runs and replays give the same opinions.
  */
-export class Monitor {
+export class PeerMonitor {
   readonly #create: () => Detector;
   readonly #report: (at: Ms, opinion: Opinion) => void;
   #detector: Detector | undefined;
@@ -74,6 +74,6 @@ export class Monitor {
  * Derives from the seed the offset of a detector's periodic checks on one link. See `phase` in
  * `DetectorContext`.
  */
-export function checkPhase({ seed, scenario, trialIndex }: TrialPlan, link: Link): number {
+export function derivePeriodicCheckPhase({ seed, scenario, trialIndex }: TrialPlan, link: Link): number {
   return new Rng(seed, scenario.name, 'checks', trialIndex, linkName(link)).float();
 }

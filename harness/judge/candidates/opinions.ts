@@ -9,16 +9,20 @@ import { clockOf, onClocks } from '../../trace/clocks.ts';
 import { lifeIn, lookups } from '../../trace/lookups.ts';
 import { BLINK, type Span, Timeline } from '../../trace/timeline.ts';
 import type { Observation, OpinionChange, RecordedTrial } from '../../trace/trace.ts';
-import { type Fresh, suspicionsOf } from './fresh.ts';
-import { isReplayed } from './kinds.ts';
-import { checkPhase } from './monitor.ts';
+import { type FreshHeartbeats, replaySuspicionSpans } from './fresh.ts';
+import { isScoredByReplay } from './kinds.ts';
+import { derivePeriodicCheckPhase } from './monitor.ts';
 import type { Replay } from './replay.ts';
 
 export interface OpinionSource {
   /** The state that is scored: as a detection after a crash, and as a false positive if the peer is alive. */
   readonly counts: 'suspect' | 'dead';
   /** Returns the changes of opinion about one peer, in order. Throws if the candidate failed. */
-  opinionsIn(trial: RecordedTrial, observation: Observation, fresh: Fresh): readonly OpinionChange[];
+  opinionsIn(
+    trial: RecordedTrial,
+    observation: Observation,
+    fresh: FreshHeartbeats,
+  ): readonly OpinionChange[];
 }
 
 /**
@@ -26,7 +30,7 @@ export interface OpinionSource {
  * @param index The candidate's index in the trace.
  * @param OwnReplay A copy of `Replay` for this detector alone, which is faster. Defaults to the shared class.
  */
-export function opinionsOf(
+export function createOpinionSource(
   candidate: Candidate,
   definition: DetectorDefinition,
   index: number,
@@ -39,14 +43,14 @@ export function opinionsOf(
   return {
     counts: 'suspect',
     opinionsIn: (trial, observation, fresh) =>
-      isReplayed(candidate) || trial.cluster === 'simulated'
+      isScoredByReplay(candidate) || trial.cluster === 'simulated'
         ? replayOpinions(trial, observation, fresh, definition, candidate, OwnReplay)
         : (observation.opinions[index] ?? []),
   };
 }
 
 /** Builds the timeline of when a peer counts as suspected. Suspicions shorter than `BLINK` are dropped. */
-export function opinionTimeline(
+export function buildOpinionTimeline(
   changes: readonly OpinionChange[],
   end: Ms,
   counts: OpinionSource['counts'] = 'suspect',
@@ -70,15 +74,19 @@ export function opinionTimeline(
 export function replayOpinions(
   trial: RecordedTrial,
   observation: Observation,
-  fresh: Fresh,
+  fresh: FreshHeartbeats,
   definition: DetectorDefinition,
   { params }: Candidate,
   OwnReplay?: typeof Replay,
 ): readonly OpinionChange[] {
   const { link, until } = observation;
   const end = Math.min(trial.end.end, until);
-  const create = detectorFactory(trial, link, definition, params);
-  const changes = changesOf(suspicionsOf(link, fresh, create, end, OwnReplay), fresh, end);
+  const create = createLinkDetectorFactory(trial, link, definition, params);
+  const changes = suspicionsToOpinionChanges(
+    replaySuspicionSpans(link, fresh, create, end, OwnReplay),
+    fresh,
+    end,
+  );
   if (trial.cluster !== 'simulated') return changes;
   return delayByStandstills(changes, trial, observation, fresh, create);
 }
@@ -87,7 +95,11 @@ export function replayOpinions(
  * Converts suspicion spans to opinion changes. Trust begins with the first heartbeat, unless a suspicion
  * starts at that instant.
  */
-export function changesOf(suspicions: readonly Span[], { at }: Fresh, end: Ms): OpinionChange[] {
+export function suspicionsToOpinionChanges(
+  suspicions: readonly Span[],
+  { at }: FreshHeartbeats,
+  end: Ms,
+): OpinionChange[] {
   const changes: OpinionChange[] = [];
   const change = (state: OpinionChange['state'], when: Ms): void =>
     void changes.push({ state, at: when, exact: when, late: 0 });
@@ -102,7 +114,7 @@ export function changesOf(suspicions: readonly Span[], { at }: Fresh, end: Ms): 
 }
 
 /** Returns a factory of detectors for one link, which see time through the clocks of the link's two nodes. */
-export function detectorFactory(
+export function createLinkDetectorFactory(
   trial: RecordedTrial,
   link: Link,
   definition: DetectorDefinition,
@@ -113,7 +125,7 @@ export function detectorFactory(
     interval: plan.scenario.heartbeat.interval,
     // The phase is computed lazily, because few detectors use it and seeding a random generator is slow.
     get phase() {
-      return checkPhase(plan, link);
+      return derivePeriodicCheckPhase(plan, link);
     },
   };
   const { clocks } = lookups(trial);
@@ -143,7 +155,7 @@ function delayByStandstills(
   changes: readonly OpinionChange[],
   trial: RecordedTrial,
   { link, life }: Observation,
-  fresh: Fresh,
+  fresh: FreshHeartbeats,
   create: () => Detector,
 ): readonly OpinionChange[] {
   const standstills = findObserverStandstills(trial, link);
@@ -169,7 +181,7 @@ function delayByStandstills(
 function findDetectionAfterStandstill(
   standstills: readonly Standstill[],
   during: number,
-  fresh: Fresh,
+  fresh: FreshHeartbeats,
   hearsStalls: boolean,
 ): { at: Ms; overdue: boolean } {
   const { until, timersFirst } = standstills[during]!;

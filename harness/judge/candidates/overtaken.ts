@@ -6,7 +6,7 @@ import type { Detector } from '../../base/detector.ts';
 import type { Ms } from '../../base/model.ts';
 
 /** The reordered heartbeats of one link, as columns in arrival order. */
-export interface Overtaken {
+export interface ReorderedHeartbeats {
   /** For each reordered heartbeat, the index of the next fresh heartbeat. */
   readonly before: Uint32Array;
   readonly seq: Uint32Array;
@@ -22,11 +22,11 @@ export interface Overtaken {
  * Returns the reordered heartbeats between the fresh heartbeats `from` and `to` (exclusive), with indexes
  * relative to `from`. Returns undefined if there are none.
  */
-export function overtakenIn(
-  { before, seq, arrivedEarlier, sentEarlier }: Overtaken,
+export function sliceReorderedHeartbeats(
+  { before, seq, arrivedEarlier, sentEarlier }: ReorderedHeartbeats,
   from: number,
   to: number,
-): Overtaken | undefined {
+): ReorderedHeartbeats | undefined {
   const first = before.findIndex((row) => row > from);
   const next = before.findIndex((row) => row >= to);
   const end = next < 0 ? before.length : next;
@@ -40,8 +40,8 @@ export function overtakenIn(
 }
 
 /** Delivers reordered heartbeats to a detector during a replay, each just before the next fresh heartbeat. */
-export class OvertakenFeed {
-  readonly #heartbeats: Overtaken;
+export class ReorderedHeartbeatFeed {
+  readonly #heartbeats: ReorderedHeartbeats;
   readonly #deliver: NonNullable<Detector['overtaken']>;
   #deliveredCount = 0;
   /**
@@ -50,7 +50,7 @@ export class OvertakenFeed {
    */
   next: number;
 
-  constructor(heartbeats: Overtaken, deliver: NonNullable<Detector['overtaken']>) {
+  constructor(heartbeats: ReorderedHeartbeats, deliver: NonNullable<Detector['overtaken']>) {
     this.#heartbeats = heartbeats;
     this.#deliver = deliver;
     this.next = heartbeats.before[0]!;
@@ -73,11 +73,11 @@ export class OvertakenFeed {
  * Returns a feed of reordered heartbeats, or undefined if there are none or the detector has no `overtaken`
  * method.
  */
-export function feedOf(
-  { overtaken }: { readonly overtaken?: Overtaken | undefined },
+export function createReorderedHeartbeatFeed(
+  { overtaken }: { readonly overtaken?: ReorderedHeartbeats | undefined },
   detector: Pick<Detector, 'overtaken'>,
-): OvertakenFeed | undefined {
+): ReorderedHeartbeatFeed | undefined {
   return overtaken && detector.overtaken
-    ? new OvertakenFeed(overtaken, detector.overtaken.bind(detector))
+    ? new ReorderedHeartbeatFeed(overtaken, detector.overtaken.bind(detector))
     : undefined;
 }

@@ -2,14 +2,14 @@
 import { parseAssignments } from '../../base/util/assignments.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { quoteShellArgument } from '../../base/util/escape.ts';
-import { type CandidateSpec, SYSTEM } from './lineups.ts';
+import { type CandidateSpec, SYSTEM_MODEL_PREFIX } from './lineups.ts';
 
 /** How error messages refer to the `--detector` flag. */
-export const FLAG = 'flag --detector';
+export const DETECTOR_FLAG_ERROR_LOCATION = 'flag --detector';
 
 /** Parses one value of the `--detector` flag. */
-export function parseDetector(text: string): CandidateSpec {
-  return parseSpec(text, FLAG);
+export function parseDetectorFlag(text: string): CandidateSpec {
+  return parseCandidateSpec(text, DETECTOR_FLAG_ERROR_LOCATION);
 }
 
 // The name part can itself contain a colon: in a Windows drive letter, or before a system's variant.
@@ -20,8 +20,9 @@ const NAMED_SYSTEM = /^(system:(?:[A-Za-z]:[\\/])?[^:]*(?::[^:=]+(?=:|$))?)(?::(
  * Parses `phi`, `phi:threshold=8,window=100`, `./mine.ts:alpha=2` or `system:akka:cross-dc`. Several values form a grid:
  * `fixed:timeout=1s|2s`.
  */
-export function parseSpec(text: string, where: string): CandidateSpec {
-  const [, use = '', params] = (text.startsWith(SYSTEM) ? NAMED_SYSTEM : DETECTOR).exec(text) ?? [];
+export function parseCandidateSpec(text: string, where: string): CandidateSpec {
+  const [, use = '', params] =
+    (text.startsWith(SYSTEM_MODEL_PREFIX) ? NAMED_SYSTEM : DETECTOR).exec(text) ?? [];
   const fixed: Record<string, unknown> = {};
   const grid: Record<string, unknown[]> = {};
   let last = '';

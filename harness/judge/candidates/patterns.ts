@@ -10,10 +10,10 @@ import { type ClusterSizeAndInterval, isPattern, type Pattern } from '../../cata
 import { patterns } from '../../catalogue/patterns/index.ts';
 import { loadPattern } from '../../catalogue/patterns/load.ts';
 import { describeIneffectiveTrafficParams } from '../../catalogue/patterns/savings.ts';
-import { partsOfLabel } from './label.ts';
-import { type CandidateSpec, combinations } from './lineups.ts';
-import { parseDetector } from './parse.ts';
-import { namesFile } from './resolve.ts';
+import { splitLabelIntoNameAndParams } from './label.ts';
+import { type CandidateSpec, expandParameterGrid } from './lineups.ts';
+import { parseDetectorFlag } from './parse.ts';
+import { isFilePath } from './resolve.ts';
 
 const PATH = ['heartbeat', 'pattern'] as const;
 
@@ -35,7 +35,7 @@ export async function resolvePatterns(
   const leftOut = new Set<string>();
   const uses: PatternConfiguration[] = [];
   for (const text of written) {
-    const spec = parseDetector(text);
+    const spec = parseDetectorFlag(text);
     const lookup = await findPattern(spec.use, folder);
     if ('message' in lookup) {
       problems.push({ path: PATH, message: lookup.message });
@@ -59,7 +59,7 @@ interface FoundPattern {
 
 async function findPattern(use: string, folder: string): Promise<FoundPattern | { message: string }> {
   if (Object.hasOwn(patterns, use)) return { pattern: await loadPattern({ name: use }) };
-  if (!namesFile(use)) {
+  if (!isFilePath(use)) {
     const names = Object.keys(patterns);
     return {
       message: `unknown protocol "${use}"${didYouMean(use, names)} (see flatline list patterns; for a file, pass its path: ./${use}.ts)`,
@@ -82,7 +82,7 @@ function expandPatternUses(
   problems: ValidationProblem[],
 ): PatternConfiguration[] {
   const { name, counts, params: schema } = pattern;
-  return combinations(spec).flatMap((settings): PatternConfiguration[] => {
+  return expandParameterGrid(spec).flatMap((settings): PatternConfiguration[] => {
     const parsed = schema.safeParse(settings);
     if (!parsed.success) {
       for (const { message, key, path } of explainSchemaIssues(parsed.error.issues, schema, settings)) {
@@ -121,7 +121,7 @@ function expandPatternUses(
  * Returns the detector to use if a scenario has protocols but lists no detectors: a fixed timeout of ten
  * intervals.
  */
-export function detectorsFor(interval: Ms): CandidateSpec[] {
+export function getDefaultDetectorsForPatterns(interval: Ms): CandidateSpec[] {
   return [{ use: 'fixed', with: { timeout: formatDuration(10 * interval) }, grid: {} }];
 }
 
@@ -129,7 +129,7 @@ export function detectorsFor(interval: Ms): CandidateSpec[] {
  * Returns the candidates for a set of protocols. A protocol that detects failures itself is one candidate.
  * Any other protocol gives one candidate per detector.
  */
-export function candidatesOn(
+export function combinePatternsWithDetectors(
   patterns: readonly PatternConfiguration[],
   detectors: readonly Candidate[],
 ): Candidate[] {
@@ -152,7 +152,9 @@ export function candidatesOn(
 /**
  * Combines two labels: `ring successors=2` and `fixed timeout=3s` give `ring+fixed successors=2 timeout=3s`.
  */
-function joinLabels(...both: readonly [Parameters<typeof partsOfLabel>[0], Candidate]): string {
-  const parts = both.map(partsOfLabel);
+function joinLabels(
+  ...both: readonly [Parameters<typeof splitLabelIntoNameAndParams>[0], Candidate]
+): string {
+  const parts = both.map(splitLabelIntoNameAndParams);
   return [parts.map(({ name }) => name).join('+'), ...parts.flatMap(({ params }) => params)].join(' ');
 }

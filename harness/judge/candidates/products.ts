@@ -17,13 +17,16 @@ import type { System } from '../../catalogue/systems/model/define.ts';
 import { atWorst, outlookOf } from '../../catalogue/systems/model/tolerance.ts';
 import { firstProcesses } from '../../catalogue/systems/run/shared/processes.ts';
 import { startable } from '../../catalogue/systems/run/shared/startable.ts';
-import { systemToday } from '../../catalogue/systems/settings/current.ts';
-import { defaultsNotice, settingsNotices } from '../../catalogue/systems/settings/notices.ts';
-import { SYSTEM } from './lineups.ts';
+import { loadSystemWithCurrentValues } from '../../catalogue/systems/settings/current.ts';
+import {
+  formatUsingDefaultsNotice,
+  listSettingsFileNotices,
+} from '../../catalogue/systems/settings/notices.ts';
+import { SYSTEM_MODEL_PREFIX } from './lineups.ts';
 import { resolveCandidates } from './resolve.ts';
 
 /** The real systems that the user requested with a flag, the config file or the API. */
-export interface WantedSystems {
+export interface RequestedRealSystems {
   /** The systems as the user wrote them, such as `redis-sentinel:down-after-milliseconds=5000`. */
   readonly written: readonly string[];
   /** The path of a settings file that applies to all the systems. Without it, their defaults are used. */
@@ -39,15 +42,15 @@ export interface WantedSystems {
  * without a system.
  * @param folder Defaults to the working directory, which is right for flags and API calls.
  */
-export function wantedSystems({
+export function normalizeRequestedSystems({
   written,
   settings,
   folder = process.cwd(),
   where,
-}: Pick<WantedSystems, 'settings' | 'where'> & {
+}: Pick<RequestedRealSystems, 'settings' | 'where'> & {
   readonly folder?: string;
   readonly written: string | readonly string[] | undefined;
-}): WantedSystems | undefined {
+}): RequestedRealSystems | undefined {
   if (written !== undefined) return { written: [written].flat(), settings, folder, where };
   if (settings === undefined) return undefined;
   throw new FlatlineError('missing-value', 'a settings file was given without a system', {
@@ -60,8 +63,8 @@ export function wantedSystems({
  * Throws if real systems are combined with simulation, detectors or protocols. A real system runs in real
  * time and has its own failure detection.
  */
-export function rejectWithSystems(
-  { where, written }: WantedSystems,
+export function rejectOptionsIncompatibleWithRealSystems(
+  { where, written }: RequestedRealSystems,
   {
     cluster,
     detectors,
@@ -71,7 +74,7 @@ export function rejectWithSystems(
   if (cluster === 'simulated')
     throw new FlatlineError('conflicting-options', 'a real system cannot be simulated', {
       where,
-      fix: `run its model instead: --simulate ${written.map((system) => `-d ${quoteShellArgument(SYSTEM + system)}`).join(' ')}`,
+      fix: `run its model instead: --simulate ${written.map((system) => `-d ${quoteShellArgument(SYSTEM_MODEL_PREFIX + system)}`).join(' ')}`,
     });
   if (detectors || patterns)
     throw new FlatlineError('conflicting-options', 'a real system uses its own failure detection', {
@@ -81,7 +84,7 @@ export function rejectWithSystems(
 }
 
 /** The candidates and cluster requirements of the real systems in a run. */
-export interface Products {
+export interface ResolvedRealSystems {
   readonly candidates: readonly Candidate[];
   /** One entry for each real system and each model. Each entry runs in separate trials. */
   readonly patterns: readonly PatternConfiguration[];
@@ -94,10 +97,10 @@ export interface Products {
   readonly warnings: readonly string[];
 }
 
-export async function resolveProducts(
-  wanted: WantedSystems,
+export async function resolveRealSystems(
+  wanted: RequestedRealSystems,
   reading: UnreadInputOptions = {},
-): Promise<Products> {
+): Promise<ResolvedRealSystems> {
   const resolved = await Promise.all(wanted.written.map((text) => resolveRealSystem(text, wanted, reading)));
   const labels = resolved.map(({ product }) => product.label);
   const duplicate = labels.find((label, i) => labels.indexOf(label) !== i);
@@ -120,11 +123,11 @@ export async function resolveProducts(
 
 async function resolveRealSystem(
   text: string,
-  { folder, settings }: WantedSystems,
+  { folder, settings }: RequestedRealSystems,
   reading: UnreadInputOptions,
 ) {
   const { system: written, version } = startable(text);
-  const current = await systemToday(written, settings, { folder, reading });
+  const current = await loadSystemWithCurrentValues(written, settings, { folder, reading });
   const { name, system, today, settingsFile, values: given } = current;
   const { run } = system;
   if (!run) throw notStartableError(name, system);
@@ -144,7 +147,7 @@ async function resolveRealSystem(
   const { interval } = system.model(today);
   const slowest = atWorst((luck) => outlookOf(system, today).takeover(luck)) + (run.slower ?? 0);
   const heartbeat = { interval, transport: system.transport ?? 'oneshot' } as const;
-  const notice = defaultsNotice(settingsFile);
+  const notice = formatUsingDefaultsNotice(settingsFile);
   const pattern: PatternConfiguration = {
     label,
     name,
@@ -162,7 +165,7 @@ async function resolveRealSystem(
   const product: Candidate = { label, detector: name, params: values, pattern };
   return {
     product,
-    warnings: settingsNotices(settingsFile),
+    warnings: listSettingsFileNotices(settingsFile),
     model: await buildModelCandidate(product, { name, file }, Object.fromEntries(shown), folder),
     run,
     title: system.title,
@@ -195,7 +198,7 @@ async function buildModelCandidate(
 ): Promise<Candidate> {
   const { heartbeat } = pattern!;
   const use = file ?? name;
-  const spec = { use: `${SYSTEM}${use}`, with: { scale: 1, ...settings }, grid: {} };
+  const spec = { use: `${SYSTEM_MODEL_PREFIX}${use}`, with: { scale: 1, ...settings }, grid: {} };
   const { candidates, problems } = await resolveCandidates([spec], heartbeat!.interval, folder);
   if (problems.length > 0)
     throw new FlatlineError('invalid-value', formatProblemList(problems.map(({ message }) => message)), {
@@ -215,6 +218,6 @@ function notStartableError(name: string, { title }: System): FlatlineError {
   const startableNames = Object.keys(systems).filter((systemName) => systems[systemName]!.run);
   return new FlatlineError('unsupported', `flatline cannot start ${title}`, {
     where: 'flag --system',
-    fix: `run its model instead: --simulate -d ${SYSTEM}${name}. flatline can start ${startableNames.join(', ')}. To add another system, see ${docsPagePath('custom-systems.md')}`,
+    fix: `run its model instead: --simulate -d ${SYSTEM_MODEL_PREFIX}${name}. flatline can start ${startableNames.join(', ')}. To add another system, see ${docsPagePath('custom-systems.md')}`,
   });
 }

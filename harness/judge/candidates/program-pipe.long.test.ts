@@ -6,7 +6,7 @@ import type { DetectorDefinition } from '../../base/detector.ts';
 import { packageRoot } from '../../base/util/host.ts';
 import { CLEAN, create, LOSSY } from '../../dev/testing/heartbeats.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { programDefinition } from './load.ts';
+import { startDetectorProgram } from './load.ts';
 
 const python = spawnSync('python3', ['--version']).status === 0;
 
@@ -35,7 +35,7 @@ describe.runIf(python)('the Python example in the documentation', () => {
   const [, source] = /```python\n(.*?)```/s.exec(page)!;
 
   test('gives the same deadlines as the built-in detector, for two peers at once', () => {
-    const definition = programDefinition(script(source!));
+    const definition = startDetectorProgram(script(source!));
     expect(definition.name).toBe('python-chen');
     const pairs = [CLEAN, LOSSY].map((beats) => ({
       beats,
@@ -51,7 +51,7 @@ describe.runIf(python)('the Python example in the documentation', () => {
   });
 
   test('has parameters with defaults and validation', () => {
-    const definition = programDefinition(script(source!));
+    const definition = startDetectorProgram(script(source!));
     expect(definition.params.parse({})).toEqual({ alpha: 500, window: 100 });
     expect(definition.params.safeParse({ alhpa: '1s' }).success).toBe(false);
     expect(definition.params.safeParse({ alpha: 'soon' }).success).toBe(false);
@@ -59,7 +59,7 @@ describe.runIf(python)('the Python example in the documentation', () => {
 });
 
 test('finds the deadline of a program that returns suspicion levels', () => {
-  const definition = programDefinition(
+  const definition = startDetectorProgram(
     program(`(q) => q.flatline ? { name: 'levels', threshold: 3 }
       : q.now !== undefined ? { suspicion: (q.now - last) / 100 }
       : (q.at !== undefined && (last = q.at), {})`),
@@ -69,7 +69,9 @@ test('finds the deadline of a program that returns suspicion levels', () => {
 });
 
 test('reads the deadline null as never', () => {
-  const definition = programDefinition(program(`(q) => q.flatline ? { name: 'never' } : { deadline: null }`));
+  const definition = startDetectorProgram(
+    program(`(q) => q.flatline ? { name: 'never' } : { deadline: null }`),
+  );
   expect(createFrom(definition).heartbeat(0, 0, 0)).toBe(Number.POSITIVE_INFINITY);
 });
 
@@ -95,12 +97,12 @@ describe('reports a program that', () => {
       /exit code 7\): out of ideas/,
     ],
   ])('%s', (_, answer, message) => {
-    const definition = programDefinition(program(answer));
+    const definition = startDetectorProgram(program(answer));
     expect(() => createFrom(definition).heartbeat(0, 0, 0)).toThrow(failure(message));
   });
 
   test('writes a line without a question', () => {
-    const definition = programDefinition(
+    const definition = startDetectorProgram(
       program(
         `(q) => { if (!q.flatline) setTimeout(() => console.log('by the way'), 0); return q.flatline ? { name: 'chatty' } : { deadline: 1 }; }`,
       ),
@@ -114,16 +116,18 @@ describe('reports a program that', () => {
   });
 
   test('does not describe itself', () => {
-    expect(() => programDefinition(program('() => ({})'))).toThrow(failure(/"flatline":1.*name/));
-    expect(() => programDefinition(script('#!/bin/sh\necho hello\n'))).toThrow(failure(/is not JSON/));
+    expect(() => startDetectorProgram(program('() => ({})'))).toThrow(failure(/"flatline":1.*name/));
+    expect(() => startDetectorProgram(script('#!/bin/sh\necho hello\n'))).toThrow(failure(/is not JSON/));
   });
 
   test('cannot run', () => {
     const path = join(temporaryFolder(), 'plain');
     writeFileSync(path, '');
-    expect(() => programDefinition(path)).toThrow(
+    expect(() => startDetectorProgram(path)).toThrow(
       expect.objectContaining({ code: 'invalid-file', where: path }),
     );
-    expect(() => programDefinition(script('#!/no/such/interpreter\n'))).toThrow(failure(/failed to start/));
+    expect(() => startDetectorProgram(script('#!/no/such/interpreter\n'))).toThrow(
+      failure(/failed to start/),
+    );
   });
 });

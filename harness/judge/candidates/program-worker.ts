@@ -5,11 +5,11 @@
 import { spawn } from 'node:child_process';
 import type { Writable } from 'node:stream';
 import { parentPort, workerData } from 'node:worker_threads';
-import { MAX_ANSWER_BYTES, SLOT, STATE } from './program-pipe.ts';
+import { MAX_PROGRAM_RESPONSE_BYTES, PIPE_REQUEST_STATES, SHARED_HEADER_INDEXES } from './program-pipe.ts';
 
 const { program, shared } = workerData as { program: string; shared: SharedArrayBuffer };
-const slots = new Int32Array(shared, 0, SLOT.count);
-const bytes = new Uint8Array(shared, SLOT.count * 4);
+const slots = new Int32Array(shared, 0, SHARED_HEADER_INDEXES.count);
+const bytes = new Uint8Array(shared, SHARED_HEADER_INDEXES.count * 4);
 
 /** Whether a request is waiting for a response. */
 let isWaiting = false;
@@ -31,7 +31,7 @@ const child =
     ? spawn(program, [], { stdio })
     : spawn('sh', ['-c', WATCHDOG_SCRIPT, program], { stdio, detached: true });
 child.on('exit', () => (child.stdio[3] as Writable).destroy());
-Atomics.store(slots, SLOT.pid, child.pid ?? 0);
+Atomics.store(slots, SHARED_HEADER_INDEXES.pid, child.pid ?? 0);
 child.stderr.on('data', (chunk: Buffer) => {
   errorOutput = `${errorOutput}${chunk.toString()}`.slice(-2000);
 });
@@ -52,7 +52,7 @@ child.on('close', (code, signal) => {
 });
 
 parentPort!.on('message', (line: string) => {
-  if (endReason !== undefined) answer(endReason, STATE.ended);
+  if (endReason !== undefined) answer(endReason, PIPE_REQUEST_STATES.ended);
   else {
     isWaiting = true;
     child.stdin.write(`${line}\n`);
@@ -61,25 +61,25 @@ parentPort!.on('message', (line: string) => {
 
 function receive(line: string): void {
   if (!isWaiting) end(`the program wrote to standard output without a request: ${line.slice(0, 200)}`);
-  else if (Buffer.byteLength(line) > MAX_ANSWER_BYTES)
-    end(`the program's response is longer than ${MAX_ANSWER_BYTES} bytes`);
+  else if (Buffer.byteLength(line) > MAX_PROGRAM_RESPONSE_BYTES)
+    end(`the program's response is longer than ${MAX_PROGRAM_RESPONSE_BYTES} bytes`);
   else {
     isWaiting = false;
-    answer(line, STATE.answered);
+    answer(line, PIPE_REQUEST_STATES.answered);
   }
 }
 
 /** Fails the pending request and all later requests with the given reason. */
 function end(reason: string): void {
   endReason ??= errorOutput.trim() ? `${reason}: ${errorOutput.trim()}` : reason;
-  if (isWaiting) answer(endReason, STATE.ended);
+  if (isWaiting) answer(endReason, PIPE_REQUEST_STATES.ended);
   isWaiting = false;
 }
 
 function answer(text: string, state: number): void {
-  const encoded = Buffer.from(text).subarray(0, MAX_ANSWER_BYTES);
+  const encoded = Buffer.from(text).subarray(0, MAX_PROGRAM_RESPONSE_BYTES);
   bytes.set(encoded);
-  slots[SLOT.length] = encoded.length;
-  Atomics.store(slots, SLOT.state, state);
-  Atomics.notify(slots, SLOT.state);
+  slots[SHARED_HEADER_INDEXES.length] = encoded.length;
+  Atomics.store(slots, SHARED_HEADER_INDEXES.state, state);
+  Atomics.notify(slots, SHARED_HEADER_INDEXES.state);
 }

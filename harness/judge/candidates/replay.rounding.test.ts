@@ -4,9 +4,9 @@ import type { Ms } from '../../base/model.ts';
 import { plan } from '../../dev/testing/scenarios.ts';
 import { replayed, simulated } from '../../dev/testing/simulated.ts';
 import { TradeoffCurveAccumulator } from '../tuning/curve.ts';
-import { dropStale, suspicionsOf } from './fresh.ts';
-import { changesOf, opinionTimeline } from './opinions.ts';
-import { newTally, Replay, type SenderLife } from './replay.ts';
+import { dropStaleHeartbeats, replaySuspicionSpans } from './fresh.ts';
+import { buildOpinionTimeline, suspicionsToOpinionChanges } from './opinions.ts';
+import { createReplayTotals, type IncarnationHeartbeats, Replay } from './replay.ts';
 import { resolveCandidates } from './resolve.ts';
 
 /**
@@ -16,7 +16,7 @@ import { resolveCandidates } from './resolve.ts';
 function falsePositivesWith(early: Record<number, Ms>) {
   const seq = Uint32Array.from({ length: 6 }, (_, k) => k);
   const at = Float64Array.from(seq, (k) => 3_600_000 + 100 * k);
-  const life: SenderLife = {
+  const life: IncarnationHeartbeats = {
     link: { from: 'a', to: 'b' },
     at,
     seq,
@@ -26,7 +26,7 @@ function falsePositivesWith(early: Record<number, Ms>) {
   };
   const deadline = (k: number): Ms => at[k]! + 100 - (early[k] ?? -100);
   const detector = () => ({ heartbeat: (_: Ms, k: number) => deadline(k) });
-  const tally = newTally();
+  const tally = createReplayTotals();
   new Replay(detector(), life).replay(0, at.length, tally);
   const curve = new TradeoffCurveAccumulator(Float64Array.of(0), 1);
   const state = {
@@ -38,9 +38,13 @@ function falsePositivesWith(early: Record<number, Ms>) {
   };
   curve.begin();
   curve.replay(state, life, 0, at.length, 0);
-  const fresh = dropStale({ heard: { at, seq, sentAt: at }, stalls: [] });
-  const changes = changesOf(suspicionsOf(life.link, fresh, detector, life.until), fresh, life.until);
-  const spans = opinionTimeline(changes, life.until).spans('suspect', at[0]!, life.until);
+  const fresh = dropStaleHeartbeats({ heard: { at, seq, sentAt: at }, stalls: [] });
+  const changes = suspicionsToOpinionChanges(
+    replaySuspicionSpans(life.link, fresh, detector, life.until),
+    fresh,
+    life.until,
+  );
+  const spans = buildOpinionTimeline(changes, life.until).spans('suspect', at[0]!, life.until);
   return [tally.falsePositives, curve.falsePositives[0], spans.length];
 }
 
@@ -68,7 +72,7 @@ test('counts no false positives for φ with perfectly regular heartbeats and no 
   const { end } = trial.end;
   const opinions = await replayed(trial, candidates);
   const suspicions = opinions.flatMap(([changes]) =>
-    opinionTimeline(changes!, end).spans('suspect', 2000, end),
+    buildOpinionTimeline(changes!, end).spans('suspect', 2000, end),
   );
   expect(suspicions).toEqual([]);
 });

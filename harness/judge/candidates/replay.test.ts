@@ -6,10 +6,10 @@ import { fc, prop } from '../../dev/testing/scenarios.ts';
 import { LiveDetectorRunner } from '../../run/cluster/observer.ts';
 import type { JournalRecord } from '../../trace/journal.ts';
 import { type Span, Timeline } from '../../trace/timeline.ts';
-import { dropStale, suspicionsOf } from './fresh.ts';
+import { dropStaleHeartbeats, replaySuspicionSpans } from './fresh.ts';
 import { loadDetector } from './load.ts';
-import { changesOf, opinionTimeline } from './opinions.ts';
-import { newTally, Replay, type SenderLife } from './replay.ts';
+import { buildOpinionTimeline, suspicionsToOpinionChanges } from './opinions.ts';
+import { createReplayTotals, type IncarnationHeartbeats, Replay } from './replay.ts';
 
 interface Beat {
   readonly at: number;
@@ -46,8 +46,11 @@ const link = { from: 'n1', to: 'observer' };
 
 /** Returns a detector's opinions for these heartbeats. */
 function replay(list: readonly Beat[], detector: () => Detector, stalls: readonly Span[] = []): Timeline {
-  const fresh = dropStale({ heard: heard(list), stalls });
-  return opinionTimeline(changesOf(suspicionsOf(link, fresh, detector, END), fresh, END), END);
+  const fresh = dropStaleHeartbeats({ heard: heard(list), stalls });
+  return buildOpinionTimeline(
+    suspicionsToOpinionChanges(replaySuspicionSpans(link, fresh, detector, END), fresh, END),
+    END,
+  );
 }
 
 /** Whether a fixed timeout suspects at `at`, straight from its definition and without the code of a replay. */
@@ -138,7 +141,7 @@ test('suspects a peer without heartbeats all the time', () => {
 });
 
 /** Five thousand heartbeats, some of them late. */
-function lateNowAndThen(stalls: readonly Span[] = []): SenderLife {
+function lateNowAndThen(stalls: readonly Span[] = []): IncarnationHeartbeats {
   const random = new Rng(42, 'phi');
   const at = Float64Array.from({ length: 5000 }, (_, k) => 100 * k + 60 * random.float() ** 4);
   return { link, at, seq: Uint32Array.from(at.keys()), sentAt: at, until: at.at(-1)! + 200, stalls };
@@ -151,7 +154,7 @@ test.each([
   'φ with a window of %d gives the same to the last digit, however fast it is',
   (window, falsePositives, suspected) => {
     const life = lateNowAndThen();
-    const tally = newTally();
+    const tally = createReplayTotals();
     new Replay(create('phi', { threshold: 2, window }), life).replay(0, life.at.length, tally);
     expect(tally).toMatchObject({ falsePositives, suspected });
   },
@@ -167,7 +170,7 @@ test.each([
   ]);
   const suspicions = (step: number): number[] => {
     const found: number[] = [];
-    const tally = newTally(undefined, (from, until) => found.push(from, until));
+    const tally = createReplayTotals(undefined, (from, until) => found.push(from, until));
     const replay = new Replay(create(name, written), life);
     for (let from = 0; from < life.at.length; from += step)
       replay.replay(from, Math.min(life.at.length, from + step), tally);

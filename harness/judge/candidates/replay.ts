@@ -1,24 +1,28 @@
 /**
  * The hot loop that replays recorded heartbeats through a detector. It gives the same opinions as a live run,
  * without waiting or polling. Where speed matters, each detector gets a separate copy of this module (see
- * `replayLoop`), so keep other code out of it.
+ * `importReplayClassCopy`), so keep other code out of it.
  */
 import { type Detector, FamilyDetector } from '../../base/detector.ts';
 import type { Link, Ms } from '../../base/model.ts';
 import { BLINK, type Span } from '../../trace/timeline.ts';
-import { feedOf, type Overtaken, type OvertakenFeed } from './overtaken.ts';
+import {
+  createReorderedHeartbeatFeed,
+  type ReorderedHeartbeatFeed,
+  type ReorderedHeartbeats,
+} from './overtaken.ts';
 
 /**
  * The heartbeats that one observer received from one incarnation of a sender. Each incarnation is replayed
  * separately.
  */
-export interface SenderLife {
+export interface IncarnationHeartbeats {
   readonly link: Link;
   readonly at: Float64Array;
   readonly seq: Uint32Array;
   readonly sentAt: Float64Array;
   /** The heartbeats that arrived after a newer one. Absent if none were reordered. */
-  readonly overtaken?: Overtaken;
+  readonly overtaken?: ReorderedHeartbeats;
   /**
    * The index of the first heartbeat within its incarnation, if this is only a slice of the incarnation.
    * Defaults to 0.
@@ -34,7 +38,7 @@ export interface SenderLife {
  * Running totals for one detector over a block of time. Replays of several incarnations can add to the same
  * totals.
  */
-export interface Tally {
+export interface ReplayTotals {
   falsePositives: number;
   suspected: Ms;
   observedTime: Ms;
@@ -64,7 +68,7 @@ interface CrashTimes {
   add(end: Ms, spread: number, length: Ms): void;
 }
 
-export function newTally(times?: CrashTimes, suspicion?: Tally['suspicion']): Tally {
+export function createReplayTotals(times?: CrashTimes, suspicion?: ReplayTotals['suspicion']): ReplayTotals {
   return {
     falsePositives: 0,
     suspected: 0,
@@ -88,13 +92,13 @@ const deadlines = new Float64Array(BATCH_SIZE);
 /** Replays the heartbeats of one sender incarnation through a detector, and scores its deadlines. */
 export class Replay {
   readonly #detector: Detector;
-  readonly #life: SenderLife;
+  readonly #life: IncarnationHeartbeats;
   #trusting = false;
   /** The time at which the latest suspicion began. */
   #since: Ms = Number.NEGATIVE_INFINITY;
   #stall = 0;
   readonly #check: Ms;
-  readonly #overtaken: OvertakenFeed | undefined;
+  readonly #overtaken: ReorderedHeartbeatFeed | undefined;
   /** The totals of the current call to `replay`. */
   #falsePositives = 0;
   #suspectedTime: Ms = 0;
@@ -103,11 +107,11 @@ export class Replay {
    * @param check The time between deadline checks, for systems that poll. Results are averaged over all
    * phases of the checks, so counts can be fractional. Detection times exclude the wait for the next check.
    */
-  constructor(detector: Detector, life: SenderLife, check: Ms = 0) {
+  constructor(detector: Detector, life: IncarnationHeartbeats, check: Ms = 0) {
     this.#detector = detector;
     this.#life = life;
     this.#check = check;
-    this.#overtaken = feedOf(life, detector);
+    this.#overtaken = createReorderedHeartbeatFeed(life, detector);
   }
 
   /**
@@ -115,7 +119,7 @@ export class Replay {
    * continue where the previous call ended. Without `into`, the heartbeats only warm up the detector. Throws
    * if a deadline is not a number.
    */
-  replay(from: number, to: number, into?: Tally): void {
+  replay(from: number, to: number, into?: ReplayTotals): void {
     this.#falsePositives = 0;
     this.#suspectedTime = 0;
     for (let first = from; first < to; first += BATCH_SIZE) {
@@ -149,7 +153,7 @@ export class Replay {
   }
 
   /** Compares each deadline with the arrival of the next heartbeat. */
-  #scoreDeadlines(from: number, to: number, into?: Tally): void {
+  #scoreDeadlines(from: number, to: number, into?: ReplayTotals): void {
     const { at, seq, sentAt, until } = this.#life;
     const last = at.length - 1;
     const times = into?.times;
@@ -227,17 +231,17 @@ export class Replay {
   }
 }
 
-function addVirtualCrashes(into: Tally, times: CrashTimes, end: Ms, bound: Ms, length: Ms): void {
+function addVirtualCrashes(into: ReplayTotals, times: CrashTimes, end: Ms, bound: Ms, length: Ms): void {
   into.sendings++;
   into.bounds += bound;
   if (!(length > 0)) return;
   into.crashTime += length;
-  into.detection += meanOf(end, length) * length;
+  into.detection += meanOfClampedUniform(end, length) * length;
   times.add(end, 0, length);
 }
 
 /** Returns the mean of a uniform distribution on (end − length, end], with negative values counted as 0. */
-export function meanOf(end: Ms, length: Ms): Ms {
+export function meanOfClampedUniform(end: Ms, length: Ms): Ms {
   if (end >= length) return end - length / 2;
   return end > 0 ? (end * end) / (2 * length) : 0;
 }

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { temporaryFolder, write } from '../../dev/testing/projects.ts';
-import { parseDetector } from './parse.ts';
+import { parseDetectorFlag } from './parse.ts';
 import { resolveCandidates } from './resolve.ts';
 
 test.each([
@@ -14,11 +14,11 @@ test.each([
   ['system:./mine.ts:pause=1s', { use: 'system:./mine.ts', with: { pause: '1s' }, grid: {} }],
   ['C:\\work\\mine.ts:alpha=2', { use: 'C:\\work\\mine.ts', with: { alpha: 2 }, grid: {} }],
 ])('parses %s', (text, use) => {
-  expect(parseDetector(text)).toEqual(use);
+  expect(parseDetectorFlag(text)).toEqual(use);
 });
 
 test.each(['fixed:timeout', 'fixed:=5', 'fixed:timeout='])('rejects %s', (text) => {
-  expect(() => parseDetector(text)).toThrow(
+  expect(() => parseDetectorFlag(text)).toThrow(
     expect.objectContaining({ code: 'invalid-value', where: 'flag --detector' }),
   );
 });
@@ -28,7 +28,7 @@ test('a detector without a name has that of its file, with all words', async () 
   const source =
     "import { defineDetector } from 'flatline';\nexport default defineDetector({ params: { timeout: '1s' }, create: ({ timeout }) => ({ heartbeat: (at) => at + timeout }) });\n";
   write(folder, { 'fast det 1.ts': source, 'детектор 检测.ts': source });
-  const uses = ['./fast det 1.ts', './детектор 检测.ts:timeout=2s'].map(parseDetector);
+  const uses = ['./fast det 1.ts', './детектор 检测.ts:timeout=2s'].map(parseDetectorFlag);
   const { candidates } = await resolveCandidates(uses, 100, folder);
   expect(candidates.map(({ label, detector }) => [detector, label])).toEqual([
     ['fast det 1', 'fast det 1'],
@@ -38,7 +38,7 @@ test('a detector without a name has that of its file, with all words', async () 
 
 describe('labels', () => {
   const labelsOf = async (written: readonly string[], folder = '.') => {
-    const { candidates, problems } = await resolveCandidates(written.map(parseDetector), 100, folder);
+    const { candidates, problems } = await resolveCandidates(written.map(parseDetectorFlag), 100, folder);
     expect(problems).toEqual([]);
     return candidates.map(({ label }) => label);
   };
@@ -90,7 +90,8 @@ describe('labels', () => {
 });
 
 describe('systems', () => {
-  const resolve = (written: string, folder = '.') => resolveCandidates([parseDetector(written)], 100, folder);
+  const resolve = (written: string, folder = '.') =>
+    resolveCandidates([parseDetectorFlag(written)], 100, folder);
 
   test('are scaled to the heartbeat interval, with their own settings', async () => {
     const { candidates } = await resolve('system:kafka:broker:broker.session.timeout.ms=9s|12000,check=50ms');

@@ -4,8 +4,8 @@ import { type ErrorDetails, getErrorMessage } from '../../base/util/errors.ts';
 import { defaultsOf, type System, settingNamed, type Values } from '../../catalogue/systems/model/define.ts';
 import { findSystem } from '../../catalogue/systems/model/load.ts';
 import { scaledParams } from '../../catalogue/systems/model/modelled-detector.ts';
-import { readValue } from '../../catalogue/systems/settings/check.ts';
-import { type CandidateSpec, combinations, SYSTEM } from './lineups.ts';
+import { parseAndValidateValue } from '../../catalogue/systems/settings/check.ts';
+import { type CandidateSpec, expandParameterGrid, SYSTEM_MODEL_PREFIX } from './lineups.ts';
 
 interface SystemCandidate {
   /** The spec as the user wrote it, without the system's settings, which appear in the label. */
@@ -26,12 +26,12 @@ interface SystemProblem {
  * from the system's, all durations are scaled by the same factor, so the timeout stays the same number of
  * intervals. `scale: 1` keeps the original durations.
  */
-export async function systemCandidates(
+export async function expandSystemModelSpecs(
   spec: CandidateSpec,
   interval: Ms,
   folder: string,
 ): Promise<SystemCandidate[] | SystemProblem> {
-  const found = await findSystem(spec.use.slice(SYSTEM.length), folder);
+  const found = await findSystem(spec.use.slice(SYSTEM_MODEL_PREFIX.length), folder);
   if ('message' in found) {
     const { message, error } = found;
     return error.code === 'unknown-name' ? { message } : { message, error };
@@ -44,8 +44,8 @@ export async function systemCandidates(
   const [settingsGrid, othersGrid] = splitSettingsFromParams(system, spec.grid);
   const written = { ...spec, with: others, grid: othersGrid };
   const candidates: SystemCandidate[] = [];
-  for (const combination of combinations({ with: settings, grid: settingsGrid })) {
-    const read = valuesOf(system, combination);
+  for (const combination of expandParameterGrid({ with: settings, grid: settingsGrid })) {
+    const read = parseSystemSettingValues(system, combination);
     if ('message' in read) return read;
     const model = system.model(read.values);
     const factor = scale ?? interval / model.interval;
@@ -80,7 +80,7 @@ function splitSettingsFromParams<T>(
  * Parses setting values and fills in the system's defaults. Returns a problem if a value or the combination
  * is invalid.
  */
-export function valuesOf(
+export function parseSystemSettingValues(
   system: System,
   written: Readonly<Record<string, unknown>>,
 ): { readonly values: Values } | SystemProblem {
@@ -88,7 +88,10 @@ export function valuesOf(
   for (const [key, value] of Object.entries(written)) {
     const name = settingNamed(system, key)!;
     try {
-      values[name] = readValue(system, name, String(value), { code: 'invalid-value', where: name });
+      values[name] = parseAndValidateValue(system, name, String(value), {
+        code: 'invalid-value',
+        where: name,
+      });
     } catch (error) {
       return { message: getErrorMessage(error).replace(`${name} `, ''), key };
     }

@@ -8,7 +8,7 @@ import * as z from 'zod';
 import type { Candidate } from '../../base/model.ts';
 import type { Result } from '../../base/result.ts';
 import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
-import { isObject } from '../candidates/kinds.ts';
+import { isObjectDetector } from '../candidates/kinds.ts';
 import { loadDetector } from '../candidates/load.ts';
 import { readStoredResult } from '../stored/result.ts';
 import type { ReplayMismatch, RunCounts } from './explain.ts';
@@ -51,7 +51,7 @@ export function findMismatch(
   return {
     scenario: scenario.name,
     label,
-    ...(file !== undefined && !isObject(file) && { file }),
+    ...(file !== undefined && !isObjectDetector(file) && { file }),
     flatline: result.flatline,
     stored,
     replayed,
@@ -74,7 +74,7 @@ export async function blamingDetector<T>(candidate: Candidate, replay: () => T |
       'detector-failed',
       `cannot replay ${label}: ${getErrorMessage(error)}. ${cause}`,
       {
-        where: isObject(file) ? undefined : file,
+        where: isObjectDetector(file) ? undefined : file,
         fix: 'repeat the run and explain the new result, or restore the original detector',
       },
     );

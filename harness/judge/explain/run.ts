@@ -3,9 +3,9 @@ import type { Candidate, Ms } from '../../base/model.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import { ScenarioTrace } from '../../trace/run-traces.ts';
 import type { TracedRun } from '../../trace/trace.ts';
-import { partsOfLabel } from '../candidates/label.ts';
+import { splitLabelIntoNameAndParams } from '../candidates/label.ts';
 import { loadDetector } from '../candidates/load.ts';
-import { namedCandidates } from '../candidates/resolve.ts';
+import { resolveCandidatesByName } from '../candidates/resolve.ts';
 import {
   aboutSetting,
   BasisTally,
@@ -143,9 +143,9 @@ async function selectCandidates(
   // Prefer an exact label, because the label of one row can also be the detector name of several rows.
   const labelled = candidates.filter(({ label }) => label === wanted);
   const rows = labelled.length > 0 ? labelled : candidates.filter((candidate) => isNamed(candidate, wanted));
-  return rows.length > 0 ? rows : namedCandidates([wanted], interval, 'flag --detector');
+  return rows.length > 0 ? rows : resolveCandidatesByName([wanted], interval, 'flag --detector');
 }
 
 function isNamed(candidate: Candidate, name: string | undefined): boolean {
-  return candidate.label === name || partsOfLabel(candidate).name === name;
+  return candidate.label === name || splitLabelIntoNameAndParams(candidate).name === name;
 }

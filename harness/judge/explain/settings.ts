@@ -9,10 +9,10 @@ import { toScenarioParamSyntax } from '../../base/util/params.ts';
 import type { System, Values } from '../../catalogue/systems/model/define.ts';
 import { loadSystem } from '../../catalogue/systems/model/load.ts';
 import { scaledParams } from '../../catalogue/systems/model/modelled-detector.ts';
-import { partsOfLabel } from '../candidates/label.ts';
-import { SYSTEM } from '../candidates/lineups.ts';
+import { splitLabelIntoNameAndParams } from '../candidates/label.ts';
+import { SYSTEM_MODEL_PREFIX } from '../candidates/lineups.ts';
 import { loadDetector } from '../candidates/load.ts';
-import { valuesOf } from '../candidates/systems.ts';
+import { parseSystemSettingValues } from '../candidates/systems.ts';
 import {
   settingsBeside,
   settingsOfSystem,
@@ -53,12 +53,13 @@ export async function explainedSystem(system: System, currentValues: Values): Pr
 /** Describes a detector or a row of a run for `explain`, together with its alternatives. */
 export async function explainedCandidate(candidate: Candidate, interval: Ms): Promise<ExplainedSetting> {
   const decides = candidate.pattern?.counts !== undefined;
-  if (candidate.label.startsWith(SYSTEM) && !decides) return describeSystemRow(candidate, interval);
+  if (candidate.label.startsWith(SYSTEM_MODEL_PREFIX) && !decides)
+    return describeSystemRow(candidate, interval);
   const definition = await loadDetector(candidate);
   const memory = definition.memory?.(candidate.params);
   return {
     kind: 'detector',
-    title: partsOfLabel(candidate).name,
+    title: splitLabelIntoNameAndParams(candidate).name,
     settings: await settingsBeside(candidate, interval, Number.POSITIVE_INFINITY),
     ...(memory !== undefined && Number.isFinite(memory) && { memory }),
     against: (cause) => listGenericRemedies(definition, candidate, cause, interval),
@@ -104,7 +105,7 @@ async function describeSystemRow(candidate: Candidate, interval: Ms): Promise<Ex
   const { system } = await loadSystem(name, process.cwd());
   const assignments = parseAssignments(params.split(' ').filter(Boolean));
   const settingTexts = Object.fromEntries(assignments.map(({ name, value = '' }) => [name, value]));
-  const parsed = valuesOf(system, settingTexts);
+  const parsed = parseSystemSettingValues(system, settingTexts);
   const currentValues = 'values' in parsed ? parsed.values : {};
   const scaled: System = {
     ...system,

@@ -6,7 +6,7 @@ import type { Ms } from '../../base/model.ts';
 import type { HeartbeatObstacle } from '../../base/result.ts';
 import { findMax } from '../../base/stats/arrays.ts';
 import type { Observation, Trace, Trial, Truth } from '../../trace/trace.ts';
-import type { SenderLife } from '../candidates/replay.ts';
+import type { IncarnationHeartbeats } from '../candidates/replay.ts';
 import type { PeerIncarnationHistory } from '../scoring/incident.ts';
 import type { ReplayablePeerHistory } from '../scoring/stories.ts';
 import { LifeWindow } from '../tuning/heartbeats.ts';
@@ -70,7 +70,12 @@ export function everyIn(trace: Trace, file: string, systemInterval: Ms): number 
 }
 
 /** Unpacks the incarnations of a single observation, so that only its heartbeats are in memory. */
-export function livesOf(trace: Trace, trial: Trial, observation: Observation, every: number): SenderLife[] {
+export function livesOf(
+  trace: Trace,
+  trial: Trial,
+  observation: Observation,
+  every: number,
+): IncarnationHeartbeats[] {
   return placedLives({ ...trace, trials: [{ ...trial, observations: [observation] }] }, every).map(
     (placed) => {
       const { link, until, stalls, heartbeats } = placed;

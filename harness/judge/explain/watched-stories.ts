@@ -4,7 +4,7 @@ import { clockTime, type OneRecording } from '../../trace/one-recording.ts';
 import type { Span } from '../../trace/timeline.ts';
 import { observationsIn, type Shift } from '../../trace/trace.ts';
 import { withoutBreaks } from '../../trace/without-pauses.ts';
-import type { SenderLife } from '../candidates/replay.ts';
+import type { IncarnationHeartbeats } from '../candidates/replay.ts';
 import type { ReplayablePeerHistory } from '../scoring/stories.ts';
 import type { WatchEvent } from '../watch/peer.ts';
 import { suspectedAfter } from '../watch/recall.ts';
@@ -26,7 +26,7 @@ interface WatchLog {
  * clock times.
  */
 interface Stay {
-  readonly lives: readonly SenderLife[];
+  readonly lives: readonly IncarnationHeartbeats[];
   readonly clock: readonly Shift[];
   readonly until: Ms;
   readonly isForgotten: boolean;

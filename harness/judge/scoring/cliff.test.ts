@@ -4,7 +4,7 @@ import { scenarioOf, simulated } from '../../dev/testing/simulated.ts';
 import { crashes, scoreTrials, sourceOf } from '../../dev/testing/trials.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
 import { loadDetector } from '../candidates/load.ts';
-import { opinionsOf } from '../candidates/opinions.ts';
+import { createOpinionSource } from '../candidates/opinions.ts';
 import { resolveCandidates } from '../candidates/resolve.ts';
 import { scoreScenario } from './score.ts';
 
@@ -70,7 +70,7 @@ test('moves deadlines of live detectors too, but not opinions that no deadline d
   const trialPlan = plan(lossy(5, '30s'));
   const trial = await simulated(trialPlan);
   const [candidate] = await candidatesOf('200ms');
-  const source = opinionsOf(candidate!, await loadDetector(candidate!), 0);
+  const source = createOpinionSource(candidate!, await loadDetector(candidate!), 0);
   const decided = await scoreScenario(scenarioOf([trialPlan], [candidate!]), () => sourceOf([trial]), [
     source,
   ]);

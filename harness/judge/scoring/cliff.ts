@@ -10,8 +10,8 @@ import { isProportionSignificantlyBelow } from '../../base/stats/intervals.ts';
 import { estimateRateFromBlocks } from '../../base/stats/rates.ts';
 import { intersection, type Timeline } from '../../trace/timeline.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
-import { isProgram } from '../candidates/kinds.ts';
-import { type OpinionSource, opinionTimeline, replayOpinions } from '../candidates/opinions.ts';
+import { isExternalProgram } from '../candidates/kinds.ts';
+import { buildOpinionTimeline, type OpinionSource, replayOpinions } from '../candidates/opinions.ts';
 import { scoreObservation } from './observation.ts';
 import type { ObserverPeerPair, TrialPairOpinions } from './pairs.ts';
 import { buildScoringScope, sumPairScores, type TrialScoringScope } from './scope.ts';
@@ -64,7 +64,7 @@ export class CliffSearch {
     sources: readonly (OpinionSource | undefined)[],
   ) {
     this.#replays = candidates.map((candidate, i) =>
-      sources[i] || isProgram(candidate.file) || candidate.pattern
+      sources[i] || isExternalProgram(candidate.file) || candidate.pattern
         ? undefined
         : new ShiftedDeadlineReplay(candidate, definitions[i]!),
     );
@@ -182,7 +182,7 @@ class ShiftedDeadlineReplay {
     if (this.#failed) return;
     const replay = (definition: DetectorDefinition): readonly TimeBlockSeries[] => {
       const moved = pairs.map(({ observation, fresh }) =>
-        opinionTimeline(
+        buildOpinionTimeline(
           replayOpinions(trial, observation, fresh, definition, this.#candidate),
           trial.end.end,
         ),

@@ -2,8 +2,12 @@
 import type { DetectorDefinition } from '../../base/detector.ts';
 import type { Candidate, Ms } from '../../base/model.ts';
 import type { OpinionChange, RecordedTrial } from '../../trace/trace.ts';
-import { suspicionsOf } from '../candidates/fresh.ts';
-import { changesOf, detectorFactory, opinionTimeline } from '../candidates/opinions.ts';
+import { replaySuspicionSpans } from '../candidates/fresh.ts';
+import {
+  buildOpinionTimeline,
+  createLinkDetectorFactory,
+  suspicionsToOpinionChanges,
+} from '../candidates/opinions.ts';
 import type { ObserverPeerPair } from './pairs.ts';
 
 /** The number of opinion changes that occurred only in the live trial, and only in its replay. */
@@ -41,8 +45,12 @@ export function compareLiveWithReplay(
   for (const pair of pairs) {
     const { observation, fresh } = pair;
     const until = Math.min(trial.end.end, observation.until) - END_MARGIN_MS;
-    const create = detectorFactory(trial, observation.link, definition, params);
-    const replayed = changesOf(suspicionsOf(observation.link, fresh, create, until), fresh, until);
+    const create = createLinkDetectorFactory(trial, observation.link, definition, params);
+    const replayed = suspicionsToOpinionChanges(
+      replaySuspicionSpans(observation.link, fresh, create, until),
+      fresh,
+      until,
+    );
     const liveTimes = toExactChangeTimes(getLiveChanges(pair), until);
     const replayedTimes = toExactChangeTimes(replayed, until);
     const shared = countMatches(liveTimes, replayedTimes);
@@ -58,7 +66,7 @@ export function compareLiveWithReplay(
  */
 function toExactChangeTimes(changes: readonly OpinionChange[], until: Ms): readonly Ms[] {
   const exact = changes.map((change) => ({ ...change, at: change.exact })).sort((a, b) => a.at - b.at);
-  return opinionTimeline(exact, until).flips.filter((at) => at < until);
+  return buildOpinionTimeline(exact, until).flips.filter((at) => at < until);
 }
 
 /** Counts the times that appear in both sorted lists, within the tolerance. */

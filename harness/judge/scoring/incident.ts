@@ -9,14 +9,14 @@ import type { HeartbeatObstacle, Incident, IncidentCause, IncidentHeartbeat } fr
 import { lowerBound } from '../../base/stats/arrays.ts';
 import { roundToMicroseconds } from '../../base/util/units.ts';
 import type { Span } from '../../trace/timeline.ts';
-import { newTally, Replay, type SenderLife } from '../candidates/replay.ts';
+import { createReplayTotals, type IncarnationHeartbeats, Replay } from '../candidates/replay.ts';
 import type { CountedFalsePositive } from './counted-false-positives.ts';
 
 /**
  * The heartbeats that an observer received from one incarnation of a peer, with the pauses and partitions
  * during that time.
  */
-export interface PeerIncarnationHistory extends SenderLife {
+export interface PeerIncarnationHistory extends IncarnationHeartbeats {
   /** The pauses and partitions that affected the link, in chronological order. */
   readonly met: readonly HeartbeatObstacle[];
   /** How the peer's incarnation ended. Absent if the observation ended first. */
@@ -50,7 +50,10 @@ export interface ReplayedDeadlinesAndSuspicions {
  * Replays the heartbeats of one peer incarnation through a detector, and records every deadline and
  * suspicion.
  */
-export function replayPeerIncarnation(life: SenderLife, detector: Detector): ReplayedDeadlinesAndSuspicions {
+export function replayPeerIncarnation(
+  life: IncarnationHeartbeats,
+  detector: Detector,
+): ReplayedDeadlinesAndSuspicions {
   const deadlines = new Float64Array(life.at.length);
   const suspicions: { from: Ms; until: Ms }[] = [];
   let next = 0;
@@ -63,7 +66,7 @@ export function replayPeerIncarnation(life: SenderLife, detector: Detector): Rep
       return deadline;
     },
   };
-  const tally = newTally(undefined, (from, until) => {
+  const tally = createReplayTotals(undefined, (from, until) => {
     const last = suspicions.at(-1);
     if (last?.until === from) last.until = until;
     else suspicions.push({ from, until });

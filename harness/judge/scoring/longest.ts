@@ -4,7 +4,7 @@ import type { Candidate, Ms } from '../../base/model.ts';
 import type { Incident, Row } from '../../base/result.ts';
 import { roundToMicroseconds } from '../../base/util/units.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
-import { isProgram } from '../candidates/kinds.ts';
+import { isExternalProgram } from '../candidates/kinds.ts';
 import { type CountedFalsePositive, listCountedFalsePositives } from './counted-false-positives.ts';
 import { buildFalsePositiveIncident, replayPeerIncarnation } from './incident.ts';
 import type { PairScore } from './observation.ts';
@@ -55,7 +55,7 @@ export class LongestFalsePositiveTally {
     if (
       !falsePositive ||
       falsePositive.until - falsePositive.at <= this.#lasted ||
-      isProgram(this.#candidate.file)
+      isExternalProgram(this.#candidate.file)
     )
       return;
     this.#lasted = falsePositive.until - falsePositive.at;

@@ -6,7 +6,7 @@ import type { Ms } from '../../base/model.ts';
 import { lookups } from '../../trace/lookups.ts';
 import { intersection, type Span, type Timeline } from '../../trace/timeline.ts';
 import type { Observation, RecordedTrial } from '../../trace/trace.ts';
-import { dropStale, type Fresh } from '../candidates/fresh.ts';
+import { dropStaleHeartbeats, type FreshHeartbeats } from '../candidates/fresh.ts';
 import { computeObservedTime, type PairScoringContext } from './observation.ts';
 import { shouldObserverDetectCrash } from './real-systems/watchers.ts';
 import {
@@ -20,7 +20,7 @@ import {
 export interface ObserverPeerPair {
   readonly observation: Observation;
   /** The heartbeats that the observer received, without stale heartbeats. */
-  readonly fresh: Fresh;
+  readonly fresh: FreshHeartbeats;
   readonly truth: PairGroundTruth;
 }
 
@@ -43,7 +43,7 @@ export function buildObserverPeerPair(trial: RecordedTrial, observation: Observa
     observation,
     fresh: trial.plan.pattern?.counts
       ? createPlaceholderHeartbeats(trial, observation)
-      : dropStale(observation),
+      : dropStaleHeartbeats(observation),
     truth: buildPairGroundTruth(trial, observation),
   };
 }
@@ -61,7 +61,7 @@ const CAUSE_LOOKBACK_INTERVALS = 5;
 function createPlaceholderHeartbeats(
   trial: RecordedTrial,
   { link, from, until, opinions }: Observation,
-): Fresh {
+): FreshHeartbeats {
   // A crash is scored only if the observer has a heartbeat from that incarnation, so omit crashes that this
   // observer need not detect.
   const lives = lookups(trial)

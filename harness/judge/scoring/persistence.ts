@@ -2,13 +2,13 @@
 import type { Ms } from '../../base/model.ts';
 import { findLastStartedSpanIndex } from '../../base/stats/arrays.ts';
 import { difference, intersection, type Span, type Timeline, union } from '../../trace/timeline.ts';
-import type { Fresh } from '../candidates/fresh.ts';
+import type { FreshHeartbeats } from '../candidates/fresh.ts';
 import { computeAllowanceEnd } from './allowance.ts';
 import type { PairGroundTruth } from './truth.ts';
 
 interface PairScoringInput {
   readonly truth: PairGroundTruth;
-  readonly fresh: Fresh;
+  readonly fresh: FreshHeartbeats;
   readonly scored: readonly Span[];
 }
 

@@ -11,7 +11,7 @@ import {
   traceFile,
 } from '../../trace/run-traces.ts';
 import type { RecordedTrial, TracedRun } from '../../trace/trace.ts';
-import { isObject } from '../candidates/kinds.ts';
+import { isObjectDetector } from '../candidates/kinds.ts';
 import type { ScoredScenario } from './aggregation/pool.ts';
 import type { SerializedScenarioTally } from './aggregation/scenario-tally.ts';
 import { createEarlyStopCheck } from './checks/early-stop.ts';
@@ -85,7 +85,7 @@ export class RunningScenario {
     // Worker threads cannot load a detector that was passed as an object, so such trials are scored on this
     // thread.
     const { candidates } = this.#planned;
-    const canScoreOnWorkers = this.#isSimulated && !candidates.some(({ file }) => isObject(file));
+    const canScoreOnWorkers = this.#isSimulated && !candidates.some(({ file }) => isObjectDetector(file));
     const canAggregateOnWorkers =
       canScoreOnWorkers && !this.#checkEarlyStop && !candidates.some(({ pattern }) => pattern);
     return {

@@ -1,13 +1,13 @@
 /** Shortens the labels of configurations for headlines and charts, as from `fixed timeout=1s` to `fixed 1s`. */
 
 import type { Row } from '../../base/result.ts';
-import { partsOfLabel } from '../candidates/label.ts';
+import { splitLabelIntoNameAndParams } from '../candidates/label.ts';
 
-type LabelParts = ReturnType<typeof partsOfLabel>;
+type LabelParts = ReturnType<typeof splitLabelIntoNameAndParams>;
 
 /** Returns a short, unique name for each row. The model of a real system is named after that system. */
 export function abbreviateLabels(rows: readonly Row[]): string[] {
-  const labels = rows.map((row) => partsOfLabel(row));
+  const labels = rows.map((row) => splitLabelIntoNameAndParams(row));
   const shortNames = rows.map((row, i) => abbreviateLabel(row, labels[i]!, labels));
   const names = shortNames.map((name, i) =>
     shortNames.indexOf(name) === shortNames.lastIndexOf(name) ? name : rows[i]!.label,

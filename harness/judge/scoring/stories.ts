@@ -7,8 +7,8 @@ import { clockOf, onClocks } from '../../trace/clocks.ts';
 import { lookups } from '../../trace/lookups.ts';
 import type { Span } from '../../trace/timeline.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
-import { type Fresh, livesIn } from '../candidates/fresh.ts';
-import { checkPhase } from '../candidates/monitor.ts';
+import { type FreshHeartbeats, splitByIncarnation } from '../candidates/fresh.ts';
+import { derivePeriodicCheckPhase } from '../candidates/monitor.ts';
 import type { PeerIncarnationHistory } from './incident.ts';
 import { computeObservedTime } from './observation.ts';
 import { buildPairScoringInput, type ObserverPeerPair } from './pairs.ts';
@@ -80,27 +80,29 @@ export function buildPeerHistories(trial: RecordedTrial, pair: ObserverPeerPair)
   const isImplied = isUnheard || plan.pattern?.counts !== undefined;
   const ownInterval = getPatternIntervalOverride(plan.pattern);
   const heard = isUnheard ? createPlaceholderHeartbeat(observation.from) : fresh;
-  return livesIn(link, heard, Math.min(end.end, observation.until)).map((life): ReplayablePeerHistory => {
-    const hasCrashed = crashes.some((crash) => crash >= life.at[0]! && crash <= life.until);
-    return {
-      ...life,
-      trial: plan.trialIndex,
-      phase: checkPhase(plan, link),
-      met: disruptions,
-      ...(isImplied && { isImplied }),
-      ...(ownInterval !== undefined && { ownInterval }),
-      ...(hasCrashed && { ending: 'gone' }),
-      time: (at) => plan.trialIndex * plan.end + at,
-      isScored: (from) => observedTime.some((span) => span.from < from && from < span.until),
-      adapt: (detector) =>
-        clocks.length === 0
-          ? detector
-          : onClocks(detector, clockOf(clocks, link.to), clockOf(clocks, link.from)),
-    };
-  });
+  return splitByIncarnation(link, heard, Math.min(end.end, observation.until)).map(
+    (life): ReplayablePeerHistory => {
+      const hasCrashed = crashes.some((crash) => crash >= life.at[0]! && crash <= life.until);
+      return {
+        ...life,
+        trial: plan.trialIndex,
+        phase: derivePeriodicCheckPhase(plan, link),
+        met: disruptions,
+        ...(isImplied && { isImplied }),
+        ...(ownInterval !== undefined && { ownInterval }),
+        ...(hasCrashed && { ending: 'gone' }),
+        time: (at) => plan.trialIndex * plan.end + at,
+        isScored: (from) => observedTime.some((span) => span.from < from && from < span.until),
+        adapt: (detector) =>
+          clocks.length === 0
+            ? detector
+            : onClocks(detector, clockOf(clocks, link.to), clockOf(clocks, link.from)),
+      };
+    },
+  );
 }
 
-function createPlaceholderHeartbeat(time: Ms): Fresh {
+function createPlaceholderHeartbeat(time: Ms): FreshHeartbeats {
   const at = Float64Array.of(time);
   return { at, seq: Uint32Array.of(0), sentAt: at, starts: [0], stalls: [] };
 }

@@ -5,8 +5,8 @@ import { formatDurationAbbreviated } from '../../base/util/format-time.ts';
 import { formatPercent } from '../../base/util/units.ts';
 import { difference, union } from '../../trace/timeline.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
-import { suspicionsOf } from '../candidates/fresh.ts';
-import { changesOf, opinionTimeline } from '../candidates/opinions.ts';
+import { replaySuspicionSpans } from '../candidates/fresh.ts';
+import { buildOpinionTimeline, suspicionsToOpinionChanges } from '../candidates/opinions.ts';
 import { type PairScore, type PairScoringContext, scoreObservation } from './observation.ts';
 import type { LatenessTally } from './overhead/lateness.ts';
 import type { TrialScoringScope } from './scope.ts';
@@ -31,12 +31,12 @@ export function findScoringSelfCheckProblem(
     const { link, until } = trial.observations[i]!;
     const end = Math.min(trial.end.end, until);
     const score = (detector: Detector): PairScore => {
-      const changes = changesOf(
-        suspicionsOf(link, view.fresh, () => detector, end),
+      const changes = suspicionsToOpinionChanges(
+        replaySuspicionSpans(link, view.fresh, () => detector, end),
         view.fresh,
         end,
       );
-      return scoreObservation(view, opinionTimeline(changes, end));
+      return scoreObservation(view, buildOpinionTimeline(changes, end));
     };
     const problem = checkNeverSuspectsScore(score(never), view) ?? checkAlwaysSuspectsScore(score(always));
     if (problem)

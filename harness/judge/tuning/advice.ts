@@ -7,7 +7,7 @@ import type { Ms } from '../../base/model.ts';
 import { flatlineVersion, getMachineInfo } from '../../base/util/host.ts';
 import type { System } from '../../catalogue/systems/model/define.ts';
 import { tunable } from '../../catalogue/systems/model/suggested-values.ts';
-import type { SystemInUse } from '../../catalogue/systems/settings/current.ts';
+import type { SystemWithCurrentValues } from '../../catalogue/systems/settings/current.ts';
 import { heartbeatsIn } from '../../trace/trace.ts';
 import { decide, type Option, RECORDING } from './decision.ts';
 import { refusedPatience } from './fitting.ts';
@@ -19,7 +19,7 @@ import { ADVICE_SCHEMA, type AdviceResult, type Silence, type SystemOption } fro
 import { silencesIn } from './silences.ts';
 import { sharesOf, type Target } from './targets.ts';
 
-export interface AdviceRequest extends SystemInUse, NamedTrace, PoolOptions {
+export interface AdviceRequest extends SystemWithCurrentValues, NamedTrace, PoolOptions {
   /**
    * The targets to meet. Without targets, a change must be faster with no more false positives, or have fewer
    * false positives at the same speed.

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { detectors } from '../../../detectors/index.ts';
 import type { Detector } from '../../base/detector.ts';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
-import { newTally, Replay, type SenderLife } from '../candidates/replay.ts';
+import { createReplayTotals, type IncarnationHeartbeats, Replay } from '../candidates/replay.ts';
 import { TradeoffCurveAccumulator } from './curve.ts';
 import { DetectionTimes, type Part, quantilesOf, weightWithin } from './detection-times.ts';
 import { placed } from './heartbeats.ts';
@@ -17,7 +17,7 @@ const observations = fc
     minLength: 2,
     maxLength: 40,
   })
-  .map((list): SenderLife => {
+  .map((list): IncarnationHeartbeats => {
     let seq = 0;
     let at = 0;
     const beats = list.map(({ skip, late }) => {
@@ -35,13 +35,13 @@ const observations = fc
     };
   });
 
-const segments = (observation: SenderLife, warmup: number) =>
+const segments = (observation: IncarnationHeartbeats, warmup: number) =>
   segmentsOf(placed(observation, 0), { warmup, from: 0, until: observation.until, blocks: BLOCKS });
 
-function scored(observation: SenderLife, warmup: number, detector: Detector) {
+function scored(observation: IncarnationHeartbeats, warmup: number, detector: Detector) {
   const score = new Replay(detector, observation);
   const times = new DetectionTimes();
-  const all = newTally(times);
+  const all = createReplayTotals(times);
   const falsePositives = new Array<number>(BLOCKS).fill(0);
   for (const { from, to, block, observedTime } of segments(observation, warmup)) {
     const before = all.falsePositives;
@@ -55,7 +55,7 @@ function scored(observation: SenderLife, warmup: number, detector: Detector) {
 
 /** Feeds a new detector all heartbeats so far. Shares no code with the replay. */
 function suspectedAt(
-  { at, seq, sentAt }: SenderLife,
+  { at, seq, sentAt }: IncarnationHeartbeats,
   create: () => Detector,
   now: number,
   sentBy = Infinity,
@@ -170,7 +170,7 @@ describe.each(families.map((definition) => [definition.name, definition] as cons
 });
 
 test('rejects a deadline that is not a number', () => {
-  const observation: SenderLife = {
+  const observation: IncarnationHeartbeats = {
     link: { from: 'a', to: 'b' },
     at: Float64Array.of(1, 2, 3),
     seq: Uint32Array.of(0, 1, 2),

@@ -6,8 +6,8 @@
 import type { FamilyState } from '../../base/detector.ts';
 import type { Ms } from '../../base/model.ts';
 import { BLINK } from '../../trace/timeline.ts';
-import type { OvertakenFeed } from '../candidates/overtaken.ts';
-import { meanOf, type SenderLife } from '../candidates/replay.ts';
+import type { ReorderedHeartbeatFeed } from '../candidates/overtaken.ts';
+import { type IncarnationHeartbeats, meanOfClampedUniform } from '../candidates/replay.ts';
 import { DetectionTimes, type Part } from './detection-times.ts';
 
 /** Accumulates false positives and detection times for all margins of a curve at once. */
@@ -46,7 +46,7 @@ export class TradeoffCurveAccumulator {
   readonly #suspectedSince: Float64Array;
   /** The index of the lowest margin that currently trusts the peer. All higher margins trust it too. */
   #trustedFrom = 0;
-  #overtaken: OvertakenFeed | undefined;
+  #overtaken: ReorderedHeartbeatFeed | undefined;
 
   constructor(margins: Float64Array, blocks: number) {
     const marginCount = margins.length;
@@ -61,7 +61,7 @@ export class TradeoffCurveAccumulator {
   }
 
   /** Resets the suspicion state for the next incarnation of a sender. */
-  begin(overtaken?: OvertakenFeed): void {
+  begin(overtaken?: ReorderedHeartbeatFeed): void {
     this.#overtaken = overtaken;
     this.#suspectedSince.fill(Number.NEGATIVE_INFINITY);
     this.#trustedFrom = this.margins.length;
@@ -71,7 +71,13 @@ export class TradeoffCurveAccumulator {
    * Replays heartbeats `from` to `to` (exclusive), each up to the arrival of the next. If `block` is
    * undefined, the heartbeats are not scored. Throws if a deadline is NaN.
    */
-  replay(state: FamilyState, life: SenderLife, from: number, to: number, block: number | undefined): void {
+  replay(
+    state: FamilyState,
+    life: IncarnationHeartbeats,
+    from: number,
+    to: number,
+    block: number | undefined,
+  ): void {
     const { at, seq, sentAt, until, first = 0 } = life;
     const overtaken = this.#overtaken;
     const margins = this.margins;
@@ -177,7 +183,8 @@ export class TradeoffCurveAccumulator {
     for (let margin = restored; margin < this.margins.length; margin++) {
       const deadline = end + this.margins[margin]! * spread;
       if (deadline >= length) break;
-      this.#corrections[margin]! += (meanOf(deadline, length) - (deadline - length / 2)) * length;
+      this.#corrections[margin]! +=
+        (meanOfClampedUniform(deadline, length) - (deadline - length / 2)) * length;
     }
   }
 
@@ -189,7 +196,7 @@ export class TradeoffCurveAccumulator {
     for (let margin = 0; margin < restored; margin++) {
       const detectedAfter = margin >= this.#trustedFrom ? arrived : this.#suspectedSince[margin]! - sent;
       const line = end + this.margins[margin]! * spread - length / 2;
-      this.#corrections[margin]! += (meanOf(detectedAfter, length) - line) * length;
+      this.#corrections[margin]! += (meanOfClampedUniform(detectedAfter, length) - line) * length;
       this.#late[margin] ??= new DetectionTimes();
       this.#late[margin]!.add(detectedAfter, 0, length);
     }

@@ -5,7 +5,7 @@ import { detectors } from '../../../detectors/index.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { smallTrace } from '../../dev/testing/traces.ts';
 import type { Trace } from '../../trace/trace.ts';
-import { parseDetector } from '../candidates/parse.ts';
+import { parseDetectorFlag } from '../candidates/parse.ts';
 import { computeCurves } from './curves.ts';
 import { typedDetectors } from './grid.ts';
 import { settingsInUse } from './in-use.ts';
@@ -206,7 +206,7 @@ test('writes settings that `--detector` accepts', async () => {
   });
   for (const { points } of result.traces[0]!.curves) {
     for (const { spec } of points) {
-      const { use, with: written } = parseDetector(spec);
+      const { use, with: written } = parseDetectorFlag(spec);
       expect(detectors[use]!.params.safeParse(written).error, spec).toBeUndefined();
     }
   }

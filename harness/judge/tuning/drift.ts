@@ -3,7 +3,7 @@
  * system with a response timeout would mistake for slow responses.
  */
 import type { Ms } from '../../base/model.ts';
-import type { SenderLife } from '../candidates/replay.ts';
+import type { IncarnationHeartbeats } from '../candidates/replay.ts';
 
 /** Clocks rarely drift by more than 200 ppm, so a faster change in delay is attributed to the network. */
 const MAX_DRIFT_RATE = 200e-6;
@@ -18,7 +18,7 @@ const MIN_SAMPLE_HEARTBEATS = 100;
  * the incarnation. Returns the input unchanged if the drift is negligible, implausible or cannot be
  * estimated.
  */
-export function withoutDrift(life: SenderLife): SenderLife {
+export function withoutDrift(life: IncarnationHeartbeats): IncarnationHeartbeats {
   const { at, sentAt } = life;
   const sampleSize = Math.floor(SAMPLE_FRACTION * at.length);
   if (sampleSize < MIN_SAMPLE_HEARTBEATS) return life;
@@ -34,7 +34,11 @@ export function withoutDrift(life: SenderLife): SenderLife {
   return { ...life, sentAt: corrected };
 }
 
-function findMinimumDelay({ at, sentAt }: SenderLife, from: number, to: number): { delay: Ms; at: Ms } {
+function findMinimumDelay(
+  { at, sentAt }: IncarnationHeartbeats,
+  from: number,
+  to: number,
+): { delay: Ms; at: Ms } {
   let fastestRow = from;
   for (let i = from; i < to; i++)
     if (at[i]! - sentAt[i]! < at[fastestRow]! - sentAt[fastestRow]!) fastestRow = i;

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import type { ConfidenceBounds } from '../../base/stats/intervals.ts';
 import { smallTrace } from '../../dev/testing/traces.ts';
 import type { Trace } from '../../trace/trace.ts';
-import { parseDetector } from '../candidates/parse.ts';
+import { parseDetectorFlag } from '../candidates/parse.ts';
 import { Replay } from '../candidates/replay.ts';
 import { TradeoffCurveAccumulator } from './curve.ts';
 import { settingsFor } from './grid.ts';
@@ -16,7 +16,7 @@ const SHORT = 6000;
 const LONG = 400_000;
 
 async function measured(written: string, trace: Trace): Promise<SettingResult> {
-  const [task] = await settingsFor([{ written, use: parseDetector(written) }], { folder: '.' }, 100);
+  const [task] = await settingsFor([{ written, use: parseDetectorFlag(written) }], { folder: '.' }, 100);
   const [point] = await trySettings(task!, prepareReplay(trace, 'x', {}), {
     TradeoffCurveAccumulator,
     Replay,

@@ -14,7 +14,7 @@ import {
   falsePositiveDurationBounds,
   suspectedTimeFractionBounds,
 } from '../../base/stats/rates.ts';
-import type { Tally } from '../candidates/replay.ts';
+import type { ReplayTotals } from '../candidates/replay.ts';
 import { toHourlyRateEstimate } from '../scoring/estimates.ts';
 import { formatAggregateId, type ReplayedDetectionTimes } from '../scoring/metric.ts';
 import type { TradeoffCurveAccumulator } from './curve.ts';
@@ -61,7 +61,7 @@ export function curvePoints(
  */
 export function replayedPoint(
   setting: DetectorSetting,
-  tallies: readonly Tally[],
+  tallies: readonly ReplayTotals[],
   input: Omit<ReplayInput, 'lives'>,
   intervals: boolean,
 ): SettingResult {
@@ -77,7 +77,7 @@ export function replayedPoint(
     const components = distribution.components();
     return { components: check > 0 ? atNextCheck(components, check) : components, margin: 0 };
   });
-  const sumTallies = (value: (tally: Tally) => number): number => sum(tallies.map(value));
+  const sumTallies = (value: (tally: ReplayTotals) => number): number => sum(tallies.map(value));
   const detection = buildDetectionMetrics(
     sumTallies((tally) => tally.detection) / sumTallies(({ crashTime }) => crashTime) + check / 2,
     shares,
@@ -149,7 +149,7 @@ const MIN_BLOCKS = 8;
  * @param wait the mean time until the next periodic check
  */
 function detectionIntervals(
-  tallies: readonly Tally[],
+  tallies: readonly ReplayTotals[],
   mixture: readonly Part[],
   { interval, shares }: Pick<ReplayInput, 'interval' | 'shares'>,
   wait: Ms,
@@ -183,7 +183,7 @@ function detectionIntervals(
 function quantileBounds(
   share: number,
   quantile: Ms,
-  tallies: readonly Tally[],
+  tallies: readonly ReplayTotals[],
   mixture: readonly Part[],
   time: Ms,
 ): ConfidenceBounds {

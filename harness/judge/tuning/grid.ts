@@ -9,13 +9,13 @@ import { formatDurationExact } from '../../base/util/format-time.ts';
 import { toScenarioParamSyntax } from '../../base/util/params.ts';
 import { formatDetectorFlagProblem, type ValidationProblem } from '../../base/util/problems.ts';
 import { formatProblemList } from '../../base/util/text.ts';
-import type { SystemInUse } from '../../catalogue/systems/settings/current.ts';
-import { type CandidateSpec, expandLineup, SYSTEM } from '../candidates/lineups.ts';
+import type { SystemWithCurrentValues } from '../../catalogue/systems/settings/current.ts';
+import { type CandidateSpec, expandDetectorPreset, SYSTEM_MODEL_PREFIX } from '../candidates/lineups.ts';
 import { loadDetector } from '../candidates/load.ts';
 import {
   type DetectorInput,
-  parseDetectors,
-  rejectBrokenFiles,
+  parseDetectorInputs,
+  rejectUnloadableDetectorFiles,
   resolveCandidates,
 } from '../candidates/resolve.ts';
 import type { PoolOptions } from './pool.ts';
@@ -29,7 +29,7 @@ export interface TypedDetector {
 }
 
 export function typedDetectors(given: readonly DetectorInput[], folder: string): TypedDetector[] {
-  const { uses, written } = parseDetectors(given, folder);
+  const { uses, written } = parseDetectorInputs(given, folder);
   return uses.map((use, i) => ({ use, written: written[i]! }));
 }
 
@@ -38,7 +38,7 @@ export interface ReplayRequest extends ReplayOptions, PoolOptions {
   /** The detectors that are currently in use (`--from`). */
   readonly from: readonly TypedDetector[];
   /** The real systems that are currently in use. */
-  readonly systems: readonly SystemInUse[];
+  readonly systems: readonly SystemWithCurrentValues[];
   /** The minimum number of points per curve. */
   readonly thresholds: number;
   /** The directory against which the paths of detector files are resolved. */
@@ -61,7 +61,7 @@ export async function gridsFor(
 ): Promise<SettingGrid[]> {
   return collectOrThrow(
     named.flatMap(({ use, written }) =>
-      expandLineup(use, interval).map((member) => ({
+      expandDetectorPreset(use, interval).map((member) => ({
         written,
         found: expandDetector(member, interval, folder, thresholds),
       })),
@@ -91,7 +91,7 @@ async function collectOrThrow<T>(
   for (const { written, found } of pending) {
     const { results, problems } = await found;
     collected.push(...results);
-    rejectBrokenFiles(problems, 'detectors');
+    rejectUnloadableDetectorFiles(problems, 'detectors');
     messages.push(...problems.map((problem) => formatDetectorFlagProblem(problem, [written])));
   }
   if (messages.length === 0) return collected;
@@ -203,7 +203,7 @@ function listAxes(
   interval: Ms,
 ): Map<string, readonly unknown[]> {
   const axes = new Map<string, readonly unknown[]>();
-  if (use.use.startsWith(SYSTEM)) return axes;
+  if (use.use.startsWith(SYSTEM_MODEL_PREFIX)) return axes;
   for (const [param, values] of Object.entries(definition.grid({ interval }))) {
     if (!(param in use.with) && values) axes.set(param, values.map(short));
   }

@@ -1,13 +1,16 @@
 import { expect, test } from 'vitest';
 import { lowerBound } from '../../base/stats/arrays.ts';
 import { Rng } from '../../base/stats/random.ts';
-import type { SenderLife } from '../candidates/replay.ts';
+import type { IncarnationHeartbeats } from '../candidates/replay.ts';
 import { LifeWindow, type PlacedLife, partsOf, placed, withLongerGaps } from './heartbeats.ts';
 
 const COUNT = 100_000;
 
 /** With jitter, losses, and now and then a long outage. */
-function life(count: number, round = (ms: number): number => Math.round(1000 * ms) / 1000): SenderLife {
+function life(
+  count: number,
+  round = (ms: number): number => Math.round(1000 * ms) / 1000,
+): IncarnationHeartbeats {
   const random = new Rng(1);
   const at = new Float64Array(count);
   const seq = new Uint32Array(count);

@@ -14,8 +14,8 @@ import {
   unpackInto,
 } from '../../trace/store.ts';
 import type { Shift } from '../../trace/trace.ts';
-import type { Overtaken } from '../candidates/overtaken.ts';
-import type { SenderLife } from '../candidates/replay.ts';
+import type { ReorderedHeartbeats } from '../candidates/overtaken.ts';
+import type { IncarnationHeartbeats } from '../candidates/replay.ts';
 
 /**
  * The heartbeats of one incarnation, either as plain columns or packed. The memory is shared between threads.
@@ -29,7 +29,7 @@ interface Heartbeats {
 /**
  * One incarnation of a sender as one observer saw it, with its position on the time axis of the whole trace.
  */
-export interface PlacedLife extends Omit<SenderLife, keyof HeartbeatColumns | 'first'> {
+export interface PlacedLife extends Omit<IncarnationHeartbeats, keyof HeartbeatColumns | 'first'> {
   readonly heartbeats: Heartbeats;
   /** When the trial began, on a time axis where all trials are laid end to end. */
   readonly start: Ms;
@@ -55,7 +55,11 @@ const MIN_PACKED_HEARTBEATS = 1000;
  * Stores the heartbeats of an incarnation in shared memory, together with the start time of its trial.
  * @param shouldPack whether to pack the heartbeats, which saves memory but slows down each replay
  */
-export function placed({ at, seq, sentAt, ...life }: SenderLife, start: Ms, shouldPack = false): PlacedLife {
+export function placed(
+  { at, seq, sentAt, ...life }: IncarnationHeartbeats,
+  start: Ms,
+  shouldPack = false,
+): PlacedLife {
   const columns = { at, seq, sentAt };
   const packer =
     shouldPack && at.length >= MIN_PACKED_HEARTBEATS ? new Packer(at.length).add(columns) : undefined;
@@ -69,14 +73,14 @@ export function placed({ at, seq, sentAt, ...life }: SenderLife, start: Ms, shou
 export const AHEAD = 16 * BLOCK;
 
 /**
- * A sliding window over the heartbeats of one incarnation, which detectors treat as a whole `SenderLife`. The
+ * A sliding window over the heartbeats of one incarnation, which detectors treat as a whole `IncarnationHeartbeats`. The
  * columns are only valid until the window moves.
  */
-export class LifeWindow implements SenderLife {
-  readonly link: SenderLife['link'];
+export class LifeWindow implements IncarnationHeartbeats {
+  readonly link: IncarnationHeartbeats['link'];
   readonly until: Ms;
-  readonly stalls: SenderLife['stalls'];
-  readonly overtaken?: Overtaken;
+  readonly stalls: IncarnationHeartbeats['stalls'];
+  readonly overtaken?: ReorderedHeartbeats;
   first = 0;
   at: Float64Array = EMPTY_COLUMNS.at;
   seq: Uint32Array = EMPTY_COLUMNS.seq;

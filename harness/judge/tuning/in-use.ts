@@ -7,11 +7,14 @@ import { FlatlineError } from '../../base/util/errors.ts';
 import { type System, settingNamed } from '../../catalogue/systems/model/define.ts';
 import { findSystem } from '../../catalogue/systems/model/load.ts';
 import { tunable } from '../../catalogue/systems/model/suggested-values.ts';
-import { type SystemInUse, systemToday } from '../../catalogue/systems/settings/current.ts';
+import {
+  loadSystemWithCurrentValues,
+  type SystemWithCurrentValues,
+} from '../../catalogue/systems/settings/current.ts';
 import { overTcp } from '../../trace/over-tcp.ts';
 import type { Trace } from '../../trace/trace.ts';
-import { combinations, SYSTEM } from '../candidates/lineups.ts';
-import { parseDetector } from '../candidates/parse.ts';
+import { expandParameterGrid, SYSTEM_MODEL_PREFIX } from '../candidates/lineups.ts';
+import { parseDetectorFlag } from '../candidates/parse.ts';
 import type { DetectorInput } from '../candidates/resolve.ts';
 import { type ReplayRequest, typedDetectors } from './grid.ts';
 import { prepareReplay, type ReplayInput, type ReplayOptions } from './replay-input.ts';
@@ -34,15 +37,15 @@ export async function settingsInUse(
   folder: string,
   recorded: readonly Ms[] = [],
 ): Promise<Pick<ReplayRequest, 'from' | 'systems'>> {
-  const canEvaluate = ({ system, today }: SystemInUse): boolean =>
+  const canEvaluate = ({ system, today }: SystemWithCurrentValues): boolean =>
     tunable(system).length > 0 &&
     recorded.every((interval) => thinningFor(system.model(today).interval, interval) !== undefined);
   const detectors: DetectorInput[] = [];
-  const systems: SystemInUse[] = [];
+  const systems: SystemWithCurrentValues[] = [];
   for (const argument of from) {
     const names = (await expandSystemArgument(argument, folder)) ?? [];
     const pending = names.map(async (name) => ({
-      ...(await systemToday(name, undefined, { folder, where: 'flag --from' })),
+      ...(await loadSystemWithCurrentValues(name, undefined, { folder, where: 'flag --from' })),
       name,
     }));
     const resolved = await Promise.all(pending);
@@ -59,16 +62,16 @@ export async function settingsInUse(
  * system.
  */
 async function expandSystemArgument(given: DetectorInput, folder: string): Promise<string[] | undefined> {
-  if (typeof given !== 'string' || !given.startsWith(SYSTEM)) return undefined;
-  const written = given.slice(SYSTEM.length);
-  const spec = parseDetector(given);
-  const name = spec.use.slice(SYSTEM.length);
+  if (typeof given !== 'string' || !given.startsWith(SYSTEM_MODEL_PREFIX)) return undefined;
+  const written = given.slice(SYSTEM_MODEL_PREFIX.length);
+  const spec = parseDetectorFlag(given);
+  const name = spec.use.slice(SYSTEM_MODEL_PREFIX.length);
   const found = await findSystem(name, folder);
   if ('message' in found) return [written];
   const isSetting = (key: string): boolean => settingNamed(found.system, key) !== undefined;
   if (!Object.keys({ ...spec.with, ...spec.grid }).every(isSetting)) return undefined;
   if (Object.keys(spec.grid).length === 0) return [written];
-  return combinations(spec).map((values) => {
+  return expandParameterGrid(spec).map((values) => {
     const assignments = Object.entries(values).map(([key, value]) => `${key}=${String(value)}`);
     return `${name}:${assignments.join(',')}`;
   });
@@ -79,7 +82,7 @@ async function expandSystemArgument(given: DetectorInput, folder: string): Promi
  * settings.
  */
 export function recordingFor(
-  { name, system }: SystemInUse,
+  { name, system }: SystemWithCurrentValues,
   { trace, file }: NamedTrace,
   options: Pick<ReplayOptions, 'warmup' | 'shares'>,
 ): SystemRecording {

@@ -12,7 +12,7 @@ import {
   otherValues,
   recordingInterval,
 } from '../../catalogue/systems/model/suggested-values.ts';
-import type { SystemInUse } from '../../catalogue/systems/settings/current.ts';
+import type { SystemWithCurrentValues } from '../../catalogue/systems/settings/current.ts';
 import type { TraceReplayMeasurements } from '../scoring/metric.ts';
 import { isProven, type Option, type Question } from './decision.ts';
 import { patientValues, slowestInTime } from './fitting.ts';
@@ -102,7 +102,7 @@ type JudgedSystem = [today: Option<SystemOption>, ...others: Option<SystemOption
  * @param test a second trace, on which the values are measured
  */
 export async function judgeSystem(
-  { system, today }: SystemInUse,
+  { system, today }: SystemWithCurrentValues,
   recording: SystemRecording,
   { targets, ...pool }: PoolOptions & { readonly targets: readonly Target[] },
   test?: SystemRecording,

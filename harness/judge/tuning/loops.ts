@@ -1,6 +1,6 @@
 /** Loads the hot loops that replay heartbeats. */
 import { importSeparateInstance } from '../../base/util/modules.ts';
-import { replayLoop } from '../candidates/load.ts';
+import { importReplayClassCopy } from '../candidates/load.ts';
 import type * as curves from './curve.ts';
 import type { Loops } from './task.ts';
 
@@ -15,5 +15,5 @@ export async function loopsFor(detector: string): Promise<Loops> {
     import.meta.url,
     detector,
   );
-  return { TradeoffCurveAccumulator, Replay: await replayLoop(detector) };
+  return { TradeoffCurveAccumulator, Replay: await importReplayClassCopy(detector) };
 }

@@ -10,7 +10,7 @@ import { writeFilesAtomically } from '../../base/util/files.ts';
 import { hashFlatlineSource } from '../../base/util/hash.ts';
 import { collectFilesForWorkers } from '../../base/workers/user-files.ts';
 import type { RemoteWorkers } from '../../base/workers/work.ts';
-import { isObject } from '../candidates/kinds.ts';
+import { isObjectDetector } from '../candidates/kinds.ts';
 import { Replay } from '../candidates/replay.ts';
 import { TradeoffCurveAccumulator } from './curve.ts';
 import { fingerprint, type ReplayInput, type ReplayTask } from './replay-input.ts';
@@ -73,8 +73,8 @@ export async function tryAll(
     }
   };
   const canOffload = !isSmall(missing, input);
-  const here = canOffload ? missing.filter(({ file }) => isObject(file)) : missing;
-  const elsewhere = canOffload ? missing.filter(({ file }) => !isObject(file)) : [];
+  const here = canOffload ? missing.filter(({ file }) => isObjectDetector(file)) : missing;
+  const elsewhere = canOffload ? missing.filter(({ file }) => !isObjectDetector(file)) : [];
   if (elsewhere.length === 0) {
     await runLocally(here);
     return results;
@@ -127,7 +127,7 @@ function isSmall(tasks: readonly ReplayTask[], { lives }: ReplayInput): boolean 
 
 function detectorFailedError({ detector, file }: ReplayTask, error: unknown): Error {
   return new FlatlineError('detector-failed', `the detector ${detector} threw: ${getErrorMessage(error)}`, {
-    where: isObject(file) ? undefined : file,
+    where: isObjectDetector(file) ? undefined : file,
     fix: 'run flatline detectors check to find the cause',
   });
 }

@@ -1,8 +1,8 @@
 /** Builds the rows of the result table of `flatline tune`. */
 import type { Values } from '../../catalogue/systems/model/define.ts';
-import type { SystemInUse } from '../../catalogue/systems/settings/current.ts';
-import { writeValue } from '../../catalogue/systems/settings/value.ts';
-import { SYSTEM } from '../candidates/lineups.ts';
+import type { SystemWithCurrentValues } from '../../catalogue/systems/settings/current.ts';
+import { formatSettingValue } from '../../catalogue/systems/settings/value.ts';
+import { SYSTEM_MODEL_PREFIX } from '../candidates/lineups.ts';
 import type { TraceReplayMeasurements } from '../scoring/metric.ts';
 import { specWith } from './changes.ts';
 import type { Option } from './decision.ts';
@@ -26,12 +26,12 @@ export function rowOf(
  * Presents the configurations of a system as table rows, so that `--from` can show them next to detectors.
  */
 export class SystemRows {
-  readonly #inUse: SystemInUse;
+  readonly #inUse: SystemWithCurrentValues;
   /** The evaluated configurations, starting with the configuration in use. */
   readonly #options: readonly Option<SystemOption>[];
   readonly rows: readonly Option<TunedRow>[];
 
-  constructor(inUse: SystemInUse, options: readonly Option<SystemOption>[]) {
+  constructor(inUse: SystemWithCurrentValues, options: readonly Option<SystemOption>[]) {
     this.#inUse = inUse;
     this.#options = options;
     const { system, today } = inUse;
@@ -69,7 +69,7 @@ export class SystemRows {
   }
 
   #formatValue(key: string, value: number): string {
-    return writeValue(this.#inUse.system.settings[key]!, value);
+    return formatSettingValue(this.#inUse.system.settings[key]!, value);
   }
 
   #describeChange(from: Values, to: Values): string {
@@ -84,7 +84,7 @@ export class SystemRows {
       ...figures,
       spec: Object.entries(changes).reduce(
         (spec, [key, value]) => specWith(spec, key, this.#formatValue(key, value)),
-        `${SYSTEM}${this.#inUse.name}`,
+        `${SYSTEM_MODEL_PREFIX}${this.#inUse.name}`,
       ),
     };
   }

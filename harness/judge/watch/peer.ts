@@ -5,7 +5,7 @@
 import type { Ms, NodeId } from '../../base/model.ts';
 import { MINUTE } from '../../base/util/units.ts';
 import { FreshnessFilter } from '../../trace/trace.ts';
-import { Monitor } from '../candidates/monitor.ts';
+import { PeerMonitor } from '../candidates/monitor.ts';
 import type { WatchedSetting } from './settings.ts';
 
 /**
@@ -98,7 +98,7 @@ export class PeerWatch {
   readonly minutes: Minute[] = [];
   /** The peer's heartbeat interval. */
   readonly interval: Ms;
-  readonly #monitors: readonly Monitor[];
+  readonly #monitors: readonly PeerMonitor[];
   /** The index of the current configuration. */
   readonly today: number;
   readonly #listener: PeerListener;
@@ -120,7 +120,7 @@ export class PeerWatch {
     this.falsePositives = settings.map(() => 0);
     this.#monitors = settings.map(
       ({ create }, i) =>
-        new Monitor(
+        new PeerMonitor(
           () => create(interval),
           (at, opinion) => this.#handleOpinionChange(i, at, opinion === 'suspect'),
         ),

@@ -8,9 +8,9 @@ import { toScenarioParamSyntax } from '../../base/util/params.ts';
 import type { System, Values } from '../../catalogue/systems/model/define.ts';
 import { parsedParams } from '../../catalogue/systems/model/modelled-detector.ts';
 import { tunable } from '../../catalogue/systems/model/suggested-values.ts';
-import { writeValue } from '../../catalogue/systems/settings/value.ts';
+import { formatSettingValue } from '../../catalogue/systems/settings/value.ts';
 import { loadDetector } from '../candidates/load.ts';
-import { namedCandidate } from '../candidates/resolve.ts';
+import { resolveCandidateByName } from '../candidates/resolve.ts';
 import { valuesBeside } from '../tuning/answer.ts';
 
 export interface WatchedSetting {
@@ -59,7 +59,7 @@ export async function settingsOfSystem(
     const definition = await loadDetector({ detector: use });
     const params = parsedParams({ use, ...detectorModel });
     return {
-      name: writeValue(system.settings[main]!, values[main]!),
+      name: formatSettingValue(system.settings[main]!, values[main]!),
       isToday: values === currentValues,
       create: (_?: Ms, phase = 0) => definition.create(params, { interval: detectorModel.interval, phase }),
     };
@@ -75,7 +75,7 @@ export async function settingsOfSystem(
  * @param spec the value of `--detector`, such as `fixed:timeout=5s` or `phi`
  */
 export async function settingsAround(spec: string, interval: Ms): Promise<WatchedSettings> {
-  return settingsBeside(await namedCandidate(spec, interval, DETECTOR_FLAG), interval);
+  return settingsBeside(await resolveCandidateByName(spec, interval, DETECTOR_FLAG), interval);
 }
 
 /** Builds a candidate's configuration and its neighbours in the detector's parameter grid. */

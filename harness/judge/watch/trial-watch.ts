@@ -16,7 +16,7 @@ import {
 } from '../../base/model.ts';
 import { JournalReader, KIND } from '../../trace/journal.ts';
 import type { Span } from '../../trace/timeline.ts';
-import { isReplayed } from '../candidates/kinds.ts';
+import { isScoredByReplay } from '../candidates/kinds.ts';
 import { loadDetector } from '../candidates/load.ts';
 import type { WatchedSettings } from './settings.ts';
 import { Watch, type WatchListener } from './watch.ts';
@@ -29,7 +29,7 @@ export async function settingsOfRun(
   candidates: readonly Candidate[],
   interval: Ms,
 ): Promise<WatchedSettings | undefined> {
-  const running = candidates.filter((candidate) => !isReplayed(candidate));
+  const running = candidates.filter((candidate) => !isScoredByReplay(candidate));
   const all = running.map(async (candidate, i) => {
     const definition = await loadDetector(candidate);
     return {

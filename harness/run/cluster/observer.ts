@@ -1,6 +1,6 @@
 import type { DetectorDefinition } from '../../base/detector.ts';
 import type { Candidate, Clock, Ms, NodeId } from '../../base/model.ts';
-import { Monitor } from '../../judge/candidates/monitor.ts';
+import { PeerMonitor } from '../../judge/candidates/monitor.ts';
 import { type JournalWriter, KIND, VOICE } from '../../trace/journal.ts';
 import { FreshnessFilter } from '../../trace/trace.ts';
 import type { Heartbeat } from './push.ts';
@@ -82,7 +82,7 @@ export class LiveDetectorRunner {
  */
 class TimedMonitor {
   readonly #context: ObserverContext;
-  readonly #monitor: Monitor;
+  readonly #monitor: PeerMonitor;
   readonly #failed: (error: unknown) => void;
   #timer: { at: Ms; cancel: () => void } | undefined;
   #arrival: Ms = 0;
@@ -98,7 +98,7 @@ class TimedMonitor {
     const { clock, journal, interval } = context;
     this.#context = context;
     this.#failed = (error) => context.failed(candidate, id, error);
-    this.#monitor = new Monitor(
+    this.#monitor = new PeerMonitor(
       () => definition.create(candidate.params, { interval, phase }),
       (exact, opinion) => {
         const flag =

@@ -1,7 +1,7 @@
 /** Applies the overrides of a run to a parsed scenario. */
 import type { Ms, Scenario, ScenarioBody } from '../../base/model.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
-import type { Products } from '../../judge/candidates/products.ts';
+import type { ResolvedRealSystems } from '../../judge/candidates/products.ts';
 import { MAX_TRIALS_PER_SCENARIO } from '../../judge/scoring/checks/sample-size.ts';
 import { namesRegions, readRegions } from '../../trace/generate/regions/regions.ts';
 import { adaptScenarioToInterval, type IntervalAdaptedScenario } from './at-interval.ts';
@@ -25,7 +25,7 @@ export interface AdaptedScenario {
 /** Fits a scenario to the real systems, then applies the protocols, interval, network and trial count. */
 export function adaptScenario(
   { parsed, overrides }: ScenarioLoadRequest,
-  systems: Products | undefined,
+  systems: ResolvedRealSystems | undefined,
 ): AdaptedScenario {
   const { source, ownFaults } = parsed;
   const { network, interval: intervals, currentInterval = intervals?.[0] } = overrides;

@@ -6,7 +6,7 @@ import { getCrashedNode } from '../../base/effects.ts';
 import type { FaultSpec, Ms, Scenario, ScenarioBody, ScenarioTimes } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { faults as builtIn } from '../../catalogue/faults/index.ts';
-import type { Products } from '../../judge/candidates/products.ts';
+import type { ResolvedRealSystems } from '../../judge/candidates/products.ts';
 import type { SharedThresholds } from '../../judge/scoring/checks/checks.ts';
 import { findLongestDetectionLimit } from '../../judge/scoring/checks/thresholds.ts';
 import { expandScenarioFaults, type FaultDefinitionsByName } from './fault-events.ts';
@@ -42,7 +42,7 @@ export interface SystemFittedScenario {
  */
 export function fitScenarioToSystems(
   body: ScenarioBody,
-  { members, title, slowest, patterns }: Products,
+  { members, title, slowest, patterns }: ResolvedRealSystems,
   customFaults: FaultDefinitionsByName,
   extraThresholds: readonly SharedThresholds[] = [],
 ): SystemFittedScenario {

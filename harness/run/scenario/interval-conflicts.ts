@@ -1,17 +1,17 @@
 /** Rejects `--interval` for subjects that set their own heartbeat interval. */
 import type { PatternConfiguration } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { SYSTEM } from '../../judge/candidates/lineups.ts';
-import type { WantedSystems } from '../../judge/candidates/products.ts';
+import { SYSTEM_MODEL_PREFIX } from '../../judge/candidates/lineups.ts';
+import type { RequestedRealSystems } from '../../judge/candidates/products.ts';
 
-export function rejectIntervalWithSystems({ written }: WantedSystems): never {
+export function rejectIntervalWithSystems({ written }: RequestedRealSystems): never {
   const [name] = written[0]!.split(':');
   throw new FlatlineError(
     'conflicting-options',
     'a real system takes its heartbeat interval from its own settings',
     {
       where: 'flag --interval',
-      fix: `change that setting with --system '${name}:<setting>=<value>|<value>' (see: flatline explain ${SYSTEM}${name}), or sweep its model with -d ${SYSTEM}${name} --interval`,
+      fix: `change that setting with --system '${name}:<setting>=<value>|<value>' (see: flatline explain ${SYSTEM_MODEL_PREFIX}${name}), or sweep its model with -d ${SYSTEM_MODEL_PREFIX}${name} --interval`,
     },
   );
 }

@@ -3,7 +3,10 @@
 import type { Ms } from '../../base/model.ts';
 import type { UnreadInputOptions } from '../../base/unread.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { rejectWithSystems, type WantedSystems } from '../../judge/candidates/products.ts';
+import {
+  type RequestedRealSystems,
+  rejectOptionsIncompatibleWithRealSystems,
+} from '../../judge/candidates/products.ts';
 import type { ParsedDetectors } from '../../judge/candidates/resolve.ts';
 import type { SharedThresholds } from '../../judge/scoring/checks/checks.ts';
 import type { ClusterCapabilities } from '../cluster/cluster.ts';
@@ -31,7 +34,7 @@ export interface ScenarioOverrides extends UnreadInputOptions {
   /** The false positives per link-hour that the best configuration may have. */
   readonly budget?: number | undefined;
   /** The real systems to start. */
-  readonly systems?: WantedSystems | undefined;
+  readonly systems?: RequestedRealSystems | undefined;
   /** The request timeouts of the clients that write to real systems. */
   readonly patience?: readonly Ms[] | undefined;
   /** A trace whose delays and losses the links replay, or a list of regions to spread the nodes over. */
@@ -81,7 +84,7 @@ export function rejectConflictingOverrides({ capabilities, overrides, parsed }: 
   const { cluster } = capabilities;
   if (overrides.systems) {
     if (overrides.interval) rejectIntervalWithSystems(overrides.systems);
-    rejectWithSystems(overrides.systems, { ...overrides, cluster });
+    rejectOptionsIncompatibleWithRealSystems(overrides.systems, { ...overrides, cluster });
     return;
   }
   if (cluster === 'real') {

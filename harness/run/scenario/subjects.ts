@@ -12,12 +12,16 @@ import { FlatlineError } from '../../base/util/errors.ts';
 import type { ValidationProblem } from '../../base/util/problems.ts';
 import { formatProblemList } from '../../base/util/text.ts';
 import { DEFAULT_DETECTORS } from '../../judge/candidates/lineups.ts';
-import { candidatesOn, detectorsFor, resolvePatterns } from '../../judge/candidates/patterns.ts';
-import type { Products } from '../../judge/candidates/products.ts';
+import {
+  combinePatternsWithDetectors,
+  getDefaultDetectorsForPatterns,
+  resolvePatterns,
+} from '../../judge/candidates/patterns.ts';
+import type { ResolvedRealSystems } from '../../judge/candidates/products.ts';
 import {
   type ParsedDetectors,
-  requireCandidates,
   resolveCandidates,
+  resolveCandidatesOrThrow,
 } from '../../judge/candidates/resolve.ts';
 import { readScenarioChecks } from '../../judge/scoring/checks/checks.ts';
 import { rejectPatternIntervals } from './interval-conflicts.ts';
@@ -34,7 +38,7 @@ interface ResolvedCandidates {
 export async function loadProtocols(
   { overrides, parsed: { source } }: ScenarioLoadRequest,
   scenario: Scenario,
-  systems: Products | undefined,
+  systems: ResolvedRealSystems | undefined,
 ): Promise<ResolvedProtocols> {
   const { pattern, interval } = scenario.heartbeat;
   const folder = overrides.patterns ? '.' : source.folder;
@@ -67,11 +71,14 @@ export async function loadCandidates(
   request: ScenarioLoadRequest,
   scenario: Scenario,
   patterns: readonly PatternConfiguration[],
-  systems: Products | undefined,
+  systems: ResolvedRealSystems | undefined,
 ): Promise<ResolvedCandidates> {
   if (systems) return { candidates: [...systems.candidates], problems: [] };
   const { candidates: detectors, problems } = await resolveDetectors(request, scenario);
-  return { candidates: patterns.length > 0 ? candidatesOn(patterns, detectors) : [...detectors], problems };
+  return {
+    candidates: patterns.length > 0 ? combinePatternsWithDetectors(patterns, detectors) : [...detectors],
+    problems,
+  };
 }
 
 /** Resolves the detectors of the overrides, or else those of the scenario, or else the default ones. */
@@ -81,8 +88,9 @@ async function resolveDetectors(
 ): Promise<{ candidates: Candidate[]; problems: ValidationProblem[] }> {
   const { detectors, interval: intervals } = overrides;
   const { interval, pattern } = scenario.heartbeat;
-  if (detectors) return { candidates: await requireCandidates(detectors, interval, intervals), problems: [] };
-  const defaults = pattern.length === 0 ? DEFAULT_DETECTORS : detectorsFor(interval);
+  if (detectors)
+    return { candidates: await resolveCandidatesOrThrow(detectors, interval, intervals), problems: [] };
+  const defaults = pattern.length === 0 ? DEFAULT_DETECTORS : getDefaultDetectorsForPatterns(interval);
   return resolveCandidates(scenario.detectors ?? defaults, interval, parsed.source.folder, intervals);
 }
 

@@ -4,7 +4,7 @@ import type { Figures, ScenarioResult } from '../../../harness/base/result.ts';
 import { findMax, findMin } from '../../../harness/base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../../harness/base/util/format-time.ts';
 import { pluralize } from '../../../harness/base/util/text.ts';
-import { partsOfLabel } from '../../../harness/judge/candidates/label.ts';
+import { splitLabelIntoNameAndParams } from '../../../harness/judge/candidates/label.ts';
 import { findWinningConfigurations } from '../../../harness/judge/scoring/answer.ts';
 import { resolveFalsePositiveBudget } from '../../../harness/judge/scoring/budget.ts';
 import { exceedsBudget } from '../../../harness/judge/scoring/choice.ts';
@@ -147,14 +147,14 @@ function buildPoint(
  * has one curve per protocol variant, such as `push+fixed interval=50ms`.
  */
 function getCurveName(setting: ConfigurationSummary, { configurations }: ScenarioGroup): string {
-  const { name, params } = partsOfLabel(setting);
+  const { name, params } = splitLabelIntoNameAndParams(setting);
   if (setting.traffic?.per !== 'node') return name;
-  const sameSubject = configurations.filter((other) => partsOfLabel(other).name === name);
+  const sameSubject = configurations.filter((other) => splitLabelIntoNameAndParams(other).name === name);
   // Detectors on the same protocol variant see the same messages, so equal traffic identifies a variant.
   const sameTraffic = sameSubject.filter(({ traffic }) => traffic?.wireBytes === setting.traffic?.wireBytes);
   if (sameTraffic.length < 2) return name;
   const isInAll = (param: string, configurations: readonly ConfigurationSummary[]): boolean =>
-    configurations.every((other) => partsOfLabel(other).params.includes(param));
+    configurations.every((other) => splitLabelIntoNameAndParams(other).params.includes(param));
   return [
     name,
     ...params.filter((param) => isInAll(param, sameTraffic) && !isInAll(param, sameSubject)),

@@ -8,7 +8,10 @@ import { formatDuration } from '../../../base/util/format-time.ts';
 import { WEEK } from '../../../base/util/units.ts';
 import { systems } from '../../../catalogue/systems/index.ts';
 import type { SystemMetrics } from '../../../catalogue/systems/model/define.ts';
-import { systemsInFile, systemToday } from '../../../catalogue/systems/settings/current.ts';
+import {
+  detectSystemsInFile,
+  loadSystemWithCurrentValues,
+} from '../../../catalogue/systems/settings/current.ts';
 import { adviseFromSeries, seriesNames } from '../../../judge/tuning/prometheus/advice.ts';
 import type { Series } from '../../../judge/tuning/prometheus/counters.ts';
 import type { PrometheusResult } from '../../../judge/tuning/prometheus/result.ts';
@@ -47,7 +50,11 @@ export interface PrometheusTuneRequest extends PrometheusClientOptions {
 export async function recommendFromPrometheus(request: PrometheusTuneRequest) {
   const { settings, reading } = request;
   const systemSpec = request.system ?? inferSystemWithMetrics(settings);
-  const { name, system, values, today, settingsFile } = await systemToday(systemSpec, settings, { reading });
+  const { name, system, values, today, settingsFile } = await loadSystemWithCurrentValues(
+    systemSpec,
+    settings,
+    { reading },
+  );
   const { metrics } = system;
   if (!metrics)
     throw new FlatlineError('unsupported', `--prometheus does not support ${system.title}`, {
@@ -82,7 +89,7 @@ function listSystemsWithMetrics(): string[] {
 }
 
 function inferSystemWithMetrics(settings: string | undefined): string {
-  const inFile = settings === undefined ? [] : systemsInFile(settings).flat();
+  const inFile = settings === undefined ? [] : detectSystemsInFile(settings).flat();
   const [only, another] = listSystemsWithMetrics().filter((name) => inFile.includes(name));
   if (only !== undefined && another === undefined) return only;
   throw new FlatlineError('missing-value', '--prometheus needs --system', {

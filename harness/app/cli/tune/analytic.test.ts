@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { detectors } from '../../../../detectors/index.ts';
-import { parseDetector } from '../../../judge/candidates/parse.ts';
+import { parseDetectorFlag } from '../../../judge/candidates/parse.ts';
 import type { Analysis } from '../../../judge/tuning/chen.ts';
 import { type AnalyticTuneOptions, printAnalyticConfiguration } from './analytic.ts';
 
@@ -56,7 +56,7 @@ test('--json has the same, exactly, and detectors that can be run as they are', 
     [found!.detectors.synchronized, 'delta', 20_024],
     [found!.detectors.unsynchronized!, 'alpha', 20_004],
   ] as const) {
-    const { use, with: written } = parseDetector(spec);
+    const { use, with: written } = parseDetectorFlag(spec);
     expect(detectors[use]!.params.parse(written)).toMatchObject({ [param]: value });
   }
 });

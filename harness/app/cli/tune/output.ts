@@ -90,18 +90,20 @@ export async function showSettingsAnalysis(
   output: TuneOutputOptions,
   regions?: Regions,
 ): Promise<void> {
-  const { systemToday } = await import('../../../catalogue/systems/settings/current.ts');
+  const { loadSystemWithCurrentValues } = await import('../../../catalogue/systems/settings/current.ts');
   const { answerBetween } = await import('../../../judge/tuning/between-regions.ts');
   const { answerFor } = await import('../../../judge/tuning/answer.ts');
   const { answerReport } = await import('../../../../reports/sections/first-answer.ts');
-  const { name, system, values, today, settingsFile } = await systemToday(written, settings, { reading });
-  const { checkSilence } = await import('../../../catalogue/systems/settings/check.ts');
-  const { writeValue } = await import('../../../catalogue/systems/settings/value.ts');
+  const { name, system, values, today, settingsFile } = await loadSystemWithCurrentValues(written, settings, {
+    reading,
+  });
+  const { assertTimeoutExceedsInterval } = await import('../../../catalogue/systems/settings/check.ts');
+  const { formatSettingValue } = await import('../../../catalogue/systems/settings/value.ts');
   const lines = [...new Set(Object.values(settingsFile?.lines ?? {}).flat())];
   const places = lines.map((line) => `${settingsFile!.path}:${line}`).join(', ');
-  checkSilence(system, today, places || (settings ?? 'flag --system'));
+  assertTimeoutExceedsInterval(system, today, places || (settings ?? 'flag --system'));
   const assignments = Object.entries(values).map(
-    ([setting, value]) => `${setting}=${writeValue(system.settings[setting]!, value)}`,
+    ([setting, value]) => `${setting}=${formatSettingValue(system.settings[setting]!, value)}`,
   );
   const systemSpec = assignments.length > 0 ? `${name}:${assignments.join(',')}` : name;
   const answer = regions

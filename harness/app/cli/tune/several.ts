@@ -25,10 +25,10 @@ export async function tuneEachSystem(
   output: TuneOutputOptions,
   answer: (asked: { system: string; settings: string }, output: TuneOutputOptions) => Promise<void>,
 ): Promise<void> {
-  const { systemsInFile } = await import('../../../catalogue/systems/settings/current.ts');
+  const { detectSystemsInFile } = await import('../../../catalogue/systems/settings/current.ts');
   const { systems } = await import('../../../catalogue/systems/index.ts');
   const matches = files.flatMap((settings) =>
-    (system === undefined ? systemsInFile(settings) : [[system]]).map((names) => ({ settings, names })),
+    (system === undefined ? detectSystemsInFile(settings) : [[system]]).map((names) => ({ settings, names })),
   );
   const [only] = matches;
   if (only?.names.length === 1 && matches.length === 1)

@@ -8,7 +8,7 @@ import { settingsBasis } from '../../../../reports/sections/settings-file.ts';
 import { eventLine, stillSuspected } from '../../../../reports/watch/words.ts';
 import { escapeToSingleLine } from '../../../base/util/escape.ts';
 import { DAY } from '../../../base/util/units.ts';
-import { settingsNotices } from '../../../catalogue/systems/settings/notices.ts';
+import { listSettingsFileNotices } from '../../../catalogue/systems/settings/notices.ts';
 import { deleteOldEvents, eventAsJson } from '../../../judge/watch/events.ts';
 import { FolderLock, RENEW_EVERY } from '../../../judge/watch/lock.ts';
 import { earlierWatch } from '../../../judge/watch/recall.ts';
@@ -143,7 +143,7 @@ export function watchCommand(terminal: Terminal) {
       }
       const inUse = await resolveCurrentConfiguration(flags);
       const { interval, system, settingsFile } = inUse;
-      for (const line of settingsNotices(settingsFile)) terminal.log(line);
+      for (const line of listSettingsFileNotices(settingsFile)) terminal.log(line);
       if (system)
         terminal.log(
           settingsBasis({ today: system.today, ...(settingsFile && { settingsFile }) }, system.system),

@@ -12,7 +12,7 @@ import { escapeToSingleLine } from '../../../base/util/escape.ts';
 import { formatDurationTwoUnits } from '../../../base/util/format-time.ts';
 import { pluralize } from '../../../base/util/text.ts';
 import { WEEK } from '../../../base/util/units.ts';
-import { settingsNotices } from '../../../catalogue/systems/settings/notices.ts';
+import { listSettingsFileNotices } from '../../../catalogue/systems/settings/notices.ts';
 import { eventAsJson, readEvents } from '../../../judge/watch/events.ts';
 import type { WatchEvent } from '../../../judge/watch/peer.ts';
 import { aboutRecording, WatchedRecording } from '../../../judge/watch/watched-recording.ts';
@@ -35,7 +35,7 @@ export async function followWatchFolders(
   const setup = await resolveCurrentConfiguration(
     withRecordedConfiguration(flags, aboutRecording(folders[0]!)),
   );
-  for (const line of settingsNotices(setup.settingsFile)) terminal.log(line);
+  for (const line of listSettingsFileNotices(setup.settingsFile)) terminal.log(line);
   const started = Date.now();
   const names = observerNames(folders);
   const recordings = folders.map((folder, i) => ({

@@ -11,7 +11,7 @@ import { eachLine, type Fields, type Log } from '../../../trace/import/lines.ts'
 import { LogClock, SLACK } from '../../../trace/import/log-clock.ts';
 import { systems } from '../index.ts';
 import type { System, Values } from '../model/define.ts';
-import { familyOf, systemsIn } from '../settings/systems-in.ts';
+import { detectSystemsInText, stripVariantFromName } from '../settings/systems-in.ts';
 import { type TimeoutBound, tightenBound } from './bounds.ts';
 import type { LogEvent, LoggedPeer, SystemLog } from './events.ts';
 import { LogLeftovers, type Recognized } from './leftovers.ts';
@@ -171,7 +171,7 @@ export async function readSystemLog(
   }
   const isEmpty = events.length === 0 && slow.length === 0 && failovers === 0 && !heartbeats?.count;
   const hasTimes = !Number.isNaN(last);
-  if (isEmpty && !hasTimes && systemsIn(heads.join('\n'), files.join(' ')).length > 0)
+  if (isEmpty && !hasTimes && detectSystemsInText(heads.join('\n'), files.join(' ')).length > 0)
     throw settingsFileAsLogError(files);
   let recognized: Recognized = isEmpty ? 'nothing' : 'no suspicion';
   if (firstSuspicion !== undefined || heartbeats?.areComplete) recognized = 'evidence';
@@ -286,7 +286,7 @@ export async function systemsWriting(
     const names = [...readers].flatMap(([reader, name]) =>
       reader.read(message).some(({ state }) => IDENTIFYING_STATES.has(state)) ? [name] : [],
     );
-    const families = Map.groupBy(names.toReversed(), familyOf);
+    const families = Map.groupBy(names.toReversed(), stripVariantFromName);
     for (const [first] of families.values()) matchedSystems.add(first!);
   };
   await eachLine(await withRecords(log), handle, MAX_LINE_LENGTH);

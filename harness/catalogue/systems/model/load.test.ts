@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { temporaryFolder, write } from '../../../dev/testing/projects.ts';
-import { readSettings } from '../settings/read.ts';
+import { readSystemSettings } from '../settings/read.ts';
 import { loadSystem } from './load.ts';
 
 const helpers = new URL('./define.ts', import.meta.url).href;
@@ -31,7 +31,7 @@ test('finds built-in systems and variants by name', async () => {
 test('loads a file, which names the format of its settings file', async () => {
   const { name, system } = await load(`${MODEL}, file: { name: 'mine.yaml', format: 'yaml' }`);
   expect([name, system.title]).toEqual(['mine', 'mine']);
-  expect(readSettings(system, 'pause: 5s\n', { path: 'mine.yaml' }).values).toEqual({ pause: 5000 });
+  expect(readSystemSettings(system, 'pause: 5s\n', { path: 'mine.yaml' }).values).toEqual({ pause: 5000 });
 });
 
 describe('rejects a file', () => {

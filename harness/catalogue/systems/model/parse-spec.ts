@@ -5,7 +5,7 @@
 import { parseAssignments } from '../../../base/util/assignments.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { formatDurationExact } from '../../../base/util/format-time.ts';
-import { readValue } from '../settings/check.ts';
+import { parseAndValidateValue } from '../settings/check.ts';
 import { type System, settingNamed, type Values } from './define.ts';
 import { loadSystem } from './load.ts';
 
@@ -33,7 +33,7 @@ export async function systemAsWritten(
         where,
         fix: `write ${key}=${value}s or ${key}=${value}ms`,
       });
-    return [key, readValue(system, key, value, { code: 'invalid-value', where })] as const;
+    return [key, parseAndValidateValue(system, key, value, { code: 'invalid-value', where })] as const;
   });
   const keys = values.map(([key]) => key);
   const repeated = [...new Set(keys.filter((key, i) => keys.indexOf(key) < i))];

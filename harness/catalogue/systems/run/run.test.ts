@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { systems } from '../index.ts';
 import { defaultsOf, type System } from '../model/define.ts';
-import { readSettings } from '../settings/read.ts';
+import { readSystemSettings } from '../settings/read.ts';
 import type { Member } from './shared/define.ts';
 import { MemberOpinions } from './shared/opinions.ts';
 import { processesOf, programsOf } from './shared/processes.ts';
@@ -34,7 +34,7 @@ describe.each(products)('%s', (_, system) => {
       Object.entries(nodeProcess.files ?? {}),
     );
     const text = files.find(([name]) => name === file!.name)![1];
-    expect(readSettings(system, text, { path: file!.name }).values).toEqual(values);
+    expect(readSystemSettings(system, text, { path: file!.name }).values).toEqual(values);
   });
 });
 

@@ -1,9 +1,9 @@
 /** Finds where a program assigns its variables. Supports Go, Java, JavaScript, TypeScript, Python and C#. */
 import { escapeRegExp } from '../../../base/util/escape.ts';
-import { blank, type TextRange } from './entry.ts';
+import { replaceWithSpaces, type TextRange } from './entry.ts';
 
 /** A place in the source code that can give a variable a value. */
-export interface Binding {
+export interface VariableBinding {
   /** Offset of the variable's name. */
   readonly at: number;
   /**
@@ -19,9 +19,9 @@ const STRING_OR_COMMENT =
   /"""[\s\S]{0,5000}?"""|"(?:[^"\\\n]|\\.){0,2000}"|'(?:[^'\\\n]|\\.){0,2000}'|\/\/[^\n]*|\/\*[\s\S]{0,5000}?\*\/|(?<!\S)#[^\n]*/g;
 
 /** Replaces comments and the contents of strings with spaces, so that offsets stay valid. */
-export function codeOf(text: string): string {
+export function blankCommentsAndStrings(text: string): string {
   return text.replaceAll(STRING_OR_COMMENT, (token) => {
-    const spaces = token.replaceAll(/[^\r\n]+/g, blank);
+    const spaces = token.replaceAll(/[^\r\n]+/g, replaceWithSpaces);
     return /^["']/.test(token) ? `"${spaces.slice(2)}"` : spaces;
   });
 }
@@ -32,7 +32,7 @@ const MAX_EXPRESSION_LENGTH = 300;
  * Returns the range of the expression that starts at `from`. The expression ends at a comma, a semicolon, a
  * closing bracket or the end of the statement.
  */
-export function expressionAt(code: string, from: number): TextRange {
+export function findExpressionRange(code: string, from: number): TextRange {
   const rest = code.slice(from, from + MAX_EXPRESSION_LENGTH);
   let depth = 0;
   let length = 0;
@@ -65,16 +65,16 @@ const STATEMENT_START = /(?:^|[\n;])[ \t]*((?:[\w.<>?[\]]+[ \t]+)*)$/;
 const CONDITION = /\b(?:if|else|for|while|case|return)\b/;
 
 /** Finds every place that can give the variable a value, in file order. */
-export function bindingsOf(code: string, name: string): Binding[] {
-  const occurrences = code.matchAll(occurrencesOf(name));
-  return Array.from(occurrences, ({ 0: { length }, index: at }): Binding[] => {
+export function findVariableBindings(code: string, name: string): VariableBinding[] {
+  const occurrences = code.matchAll(buildVariableRegex(name));
+  return Array.from(occurrences, ({ 0: { length }, index: at }): VariableBinding[] => {
     const end = at + length;
     const before = code.slice(Math.max(0, at - CONTEXT_CHARS), at);
     const after = code.slice(end, end + CONTEXT_CHARS);
     if (isParameter(before, after)) return [{ at }];
     const assigned = ASSIGNED.exec(after);
     if (!assigned) return isChanged(before, after) ? [{ at }] : [];
-    const value = expressionAt(code, end + assigned[0].length);
+    const value = findExpressionRange(code, end + assigned[0].length);
     const [, modifiers] = STATEMENT_START.exec(before) ?? [];
     const isDeclaration = Boolean(modifiers) || assigned[1] === ':=' || isInGoGroup(code, at);
     // Named arguments and properties in C# object initializers look like assignments, but bind no variable.
@@ -88,7 +88,7 @@ export function bindingsOf(code: string, name: string): Binding[] {
  * Returns a regex that matches the variable, also after `this.` or `self.`, but not as a member of another
  * object.
  */
-export function occurrencesOf(name: string): RegExp {
+export function buildVariableRegex(name: string): RegExp {
   return new RegExp(String.raw`(?<![\w$.])(?:this\.|self\.)?${escapeRegExp(name)}(?![\w$])`, 'g');
 }
 
@@ -138,7 +138,11 @@ const MAX_USE_DISTANCE_CHARS = 20_000;
  * Returns whether the assignment has always run when the program reaches the offset `use`. For a local
  * variable, indentation must show that the assignment's block is still open there.
  */
-export function reaches(code: string, { at, isDeclaration }: Binding, use: number): boolean {
+export function doesAssignmentReachUse(
+  code: string,
+  { at, isDeclaration }: VariableBinding,
+  use: number,
+): boolean {
   const lineStart = code.lastIndexOf('\n', at) + 1;
   const line = code.slice(lineStart, at);
   const indent = line.search(/\S|$/);

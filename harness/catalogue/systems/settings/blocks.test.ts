@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { systems } from '../index.ts';
-import { readSettings } from './read.ts';
-import { changeSettings } from './write.ts';
+import { readSystemSettings } from './read.ts';
+import { applySettingChanges } from './write.ts';
 
 /** Each program sets the first setting twice: to 60 s, and further down to 30 s. */
 test.each<[language: string, system: string, setting: string, text: string]>([
@@ -55,10 +55,10 @@ test.each<[language: string, system: string, setting: string, text: string]>([
 ])('%s: two blocks are a question, and only the chosen one changes', (_, name, setting, text) => {
   const system = systems[name]!;
   const lines = text.split('\n').flatMap((line, i) => (/[63]0/.test(line) ? [String(i + 1)] : []));
-  const read = (choice?: string) => readSettings(system, text, { path: 'a', choice }).values[setting];
+  const read = (choice?: string) => readSystemSettings(system, text, { path: 'a', choice }).values[setting];
   expect(() => read()).toThrow(`the settings file has several values for ${setting}`);
   expect(lines.map(read)).toEqual([60_000, 30_000]);
-  const changed = changeSettings(system, text, { [setting]: 90_000 }, { path: 'a', choice: lines[0] });
+  const changed = applySettingChanges(system, text, { [setting]: 90_000 }, { path: 'a', choice: lines[0] });
   expect(changed.text).toBe(text.replace('60', '90'));
 });
 
@@ -66,7 +66,7 @@ test('a block keeps its settings together', () => {
   const block = (lease: number, deadline: number, retry: number) =>
     `run(LeaderElectionConfig{\n\tLeaseDuration: ${lease} * time.Second,\n\tRenewDeadline: ${deadline} * time.Second,\n\tRetryPeriod: ${retry} * time.Second,\n})\n`;
   const text = block(60, 15, 5) + block(30, 20, 2);
-  const { values } = readSettings(systems['kubernetes']!, text, { path: 'a', choice: '2' });
+  const { values } = readSystemSettings(systems['kubernetes']!, text, { path: 'a', choice: '2' });
   expect(values).toEqual({ 'lease-duration': 60_000, 'renew-deadline': 15_000, 'retry-period': 5000 });
 });
 
@@ -74,5 +74,7 @@ test.each([
   'session.timeout.ms=60000\npattern=[%d{x}\nsession.timeout.ms=30000\n',
   'void a() {\n  props.put("session.timeout.ms", 60000);\n  props.put("session.timeout.ms", 30000);\n}\n',
 ])('the last one counts where it replaces the others: %j', (text) => {
-  expect(readSettings(systems['kafka']!, text, { path: 'a' }).values['session.timeout.ms']).toBe(30_000);
+  expect(readSystemSettings(systems['kafka']!, text, { path: 'a' }).values['session.timeout.ms']).toBe(
+    30_000,
+  );
 });

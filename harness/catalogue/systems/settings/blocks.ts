@@ -4,8 +4,8 @@
  */
 
 import { partitionPoint } from '../../../base/stats/arrays.ts';
-import type { FoundEntry } from './entries.ts';
-import type { Match } from './match.ts';
+import type { LocatedEntry } from './entries.ts';
+import type { SettingMatch } from './match.ts';
 
 interface Block {
   readonly from: number;
@@ -15,14 +15,14 @@ interface Block {
 }
 
 /** Returns an ID that is equal for entries that are in the same code block and apply to the same object. */
-export type BlockOf = (entry: FoundEntry) => string;
+export type CodeBlockIdLookup = (entry: LocatedEntry) => string;
 
 /**
  * Returns a function that identifies the code block of an entry, or gives '' for an entry that is not in
  * source code. Parsers of structured formats track nesting themselves, but source code can be misparsed as
  * HOCON, with part of a function in the entry's path.
  */
-export function blocksIn(text: string): BlockOf {
+export function createCodeBlockIdLookup(text: string): CodeBlockIdLookup {
   let blocks: readonly Block[] | undefined;
   return ({ syntax, around, path, key }) => {
     const isOfProgram = syntax === 'lines' || (syntax === 'braces' && path.some((name) => /[()]/.test(name)));
@@ -78,7 +78,10 @@ function findEnclosingBlock(blocks: readonly Block[], at: number): Block | undef
  * If a setting appears in more than one code block, makes each block an owner of its matches, so that the
  * user can choose between the blocks.
  */
-export function inOwnBlocks(matches: readonly Match[], blockOf: BlockOf): readonly Match[] {
+export function groupMatchesByCodeBlock(
+  matches: readonly SettingMatch[],
+  blockOf: CodeBlockIdLookup,
+): readonly SettingMatch[] {
   const settings = Map.groupBy(matches, ({ setting }) => setting);
   const isRepeated = [...settings.values()].some(
     (occurrences) =>

@@ -3,26 +3,30 @@
  * lockDuration: 60_000 })`.
  */
 import type { System } from '../model/define.ts';
-import type { Entries, FoundEntry } from './entries.ts';
-import type { Owner, TextRange } from './entry.ts';
-import { wordsOfNames } from './match.ts';
-import { mentionsOf } from './mentions.ts';
+import type { LocatedEntry, ParsedSettingsFile } from './entries.ts';
+import type { SettingOwner, TextRange } from './entry.ts';
+import { listSettingNamesAsWords } from './match.ts';
+import { findSettingMentions } from './mentions.ts';
 
 /**
  * Returns an entry for each occurrence of `system.call` in the text, followed by the settings among its
  * options. Returns undefined if the text has no such call.
  */
-export function settingsOfCalls(system: System, text: string, read: Entries): FoundEntry[] | undefined {
+export function findSettingsInCallOptions(
+  system: System,
+  text: string,
+  read: ParsedSettingsFile,
+): LocatedEntry[] | undefined {
   const { call, settings } = system;
-  const names = Object.keys(settings).flatMap((name) => wordsOfNames(system, name));
+  const names = Object.keys(settings).flatMap((name) => listSettingNamesAsWords(system, name));
   const calls = call === undefined ? [] : findCalls(text, call);
   if (calls.length === 0) return undefined;
-  const mentions = mentionsOf(text, names, { ...read, entries: [] });
-  return calls.flatMap((callSite): FoundEntry[] => {
-    const owner: readonly Owner[] = [{ kind: 'call', name: callSite.name }];
+  const mentions = findSettingMentions(text, names, { ...read, entries: [] });
+  return calls.flatMap((callSite): LocatedEntry[] => {
+    const owner: readonly SettingOwner[] = [{ kind: 'call', name: callSite.name }];
     const inside = mentions.filter(({ from }) => callSite.from < from && from < callSite.to);
     const place = { from: callSite.from, to: callSite.from };
-    const callEntry: FoundEntry = {
+    const callEntry: LocatedEntry = {
       path: [call!],
       around: [],
       owner,

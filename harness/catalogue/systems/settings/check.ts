@@ -3,7 +3,7 @@ import { FlatlineError } from '../../../base/util/errors.ts';
 import { formatDurationExact } from '../../../base/util/format-time.ts';
 import { defaultsOf, type System, type Values } from '../model/define.ts';
 import { modelProblem } from '../model/load.ts';
-import { bareOf, parseValue, shown } from './value.ts';
+import { getImplicitUnit, parseSettingValue, redactValueForDisplay } from './value.ts';
 
 /** Where a value came from, and the error code to use if the value is invalid. */
 interface ErrorContext {
@@ -16,15 +16,15 @@ interface ErrorContext {
  * Parses a setting's value, such as `3s`. Throws if the text is malformed or the system cannot run with the
  * value.
  */
-export function readValue(
+export function parseAndValidateValue(
   system: System,
   name: string,
   text: string,
   { code, where, fix }: ErrorContext,
-  bare = bareOf(system.settings[name]!) ?? 'ms',
+  bare = getImplicitUnit(system.settings[name]!) ?? 'ms',
 ): number {
-  const value = parseValue(text.replace(/^(["'])(.*)\1$/, '$2'), bare);
-  const written = shown(text);
+  const value = parseSettingValue(text.replace(/^(["'])(.*)\1$/, '$2'), bare);
+  const written = redactValueForDisplay(text);
   const actualSuffix = written === undefined ? '' : `, not ${written}`;
   const problem =
     value === undefined ? undefined : modelProblem(system.model({ ...defaultsOf(system), [name]: value }));
@@ -49,8 +49,12 @@ export function readValue(
 }
 
 /** Throws if the system rejects this combination of values. */
-export function checkTogether(system: System, values: Values, { code, where, fix }: ErrorContext): void {
-  const problem = problemOf(system, values);
+export function assertValidCombination(
+  system: System,
+  values: Values,
+  { code, where, fix }: ErrorContext,
+): void {
+  const problem = findSettingsProblem(system, values);
   if (problem === undefined) return;
   throw new FlatlineError(code, `${system.title} cannot run with these settings: ${problem}`, { where, fix });
 }
@@ -59,7 +63,7 @@ export function checkTogether(system: System, values: Values, { code, where, fix
  * Throws if the timeout expires before the next heartbeat is due. The system may accept such values, but it
  * would suspect live peers in every gap, so no other result would be meaningful.
  */
-export function checkSilence(system: System, values: Values, where: string): void {
+export function assertTimeoutExceedsInterval(system: System, values: Values, where: string): void {
   const { holder, ...observer } = system.model(values);
   // A lease holder renews more often than the other nodes poll, so its timing is checked separately.
   const tooShort = [observer, ...(holder ? [holder] : [])].find(
@@ -77,6 +81,6 @@ export function checkSilence(system: System, values: Values, where: string): voi
 }
 
 /** Returns why the system cannot run with these values, or undefined if it can. */
-export function problemOf(system: System, values: Values): string | undefined {
+export function findSettingsProblem(system: System, values: Values): string | undefined {
   return system.problem?.(values) ?? modelProblem(system.model(values))?.message;
 }

@@ -6,26 +6,26 @@ import { FlatlineError } from '../../../base/util/errors.ts';
 import { quoteShellArgument } from '../../../base/util/escape.ts';
 import { didYouMean } from '../../../base/util/suggest.ts';
 import type { System } from '../model/define.ts';
-import type { FoundEntry } from './entries.ts';
-import type { Owner } from './entry.ts';
-import { type Match, startsName } from './match.ts';
-import { parseValue, shown } from './value.ts';
+import type { LocatedEntry } from './entries.ts';
+import type { SettingOwner } from './entry.ts';
+import { isSettingNamePrefix, type SettingMatch } from './match.ts';
+import { parseSettingValue, redactValueForDisplay } from './value.ts';
 
 /** Matches that apply together and do not contradict each other. */
 interface Group {
-  readonly owner: readonly Owner[];
+  readonly owner: readonly SettingOwner[];
   readonly home: string;
-  readonly matches: readonly Match[];
+  readonly matches: readonly SettingMatch[];
   /** Whether the group has no profile in a file that has profiles, and so provides their default values. */
   readonly isUsual?: boolean;
 }
 
 interface Chosen {
-  readonly matches: readonly Match[];
+  readonly matches: readonly SettingMatch[];
   /** Names of the containers, masters or calls that could have these settings but set none. */
   readonly idle: readonly string[];
   /** The owner that the user selected. Absent if the user made no choice. */
-  readonly owner?: readonly Owner[];
+  readonly owner?: readonly SettingOwner[];
 }
 
 /**
@@ -36,10 +36,10 @@ interface Chosen {
  * @param replaced Matches that `--system` overrides. The user can still choose them, to select the settings
  * next to them.
  */
-export function chosenIn(
+export function selectChosenMatches(
   system: System,
-  entries: readonly FoundEntry[],
-  matches: readonly Match[],
+  entries: readonly LocatedEntry[],
+  matches: readonly SettingMatch[],
   {
     path,
     choice,
@@ -47,7 +47,7 @@ export function chosenIn(
   }: {
     readonly path: string;
     readonly choice: string | undefined;
-    readonly replaced: readonly Match[];
+    readonly replaced: readonly SettingMatch[];
   },
 ): Chosen {
   const baseGroups = groupMatches(matches);
@@ -87,7 +87,7 @@ export function chosenIn(
 
 function findGroupsBesideReplaced(
   groups: readonly Group[],
-  replaced: readonly Match[],
+  replaced: readonly SettingMatch[],
   choice: string,
 ): Group[] {
   return groupMatches(replaced)
@@ -105,15 +105,15 @@ function isChosen(group: Group, choice: string): boolean {
 }
 
 /** Returns an ID that is equal for all matches in the same program or block. */
-export function homeOf({ entry: { owner }, before }: Match): string {
+export function getMatchScopeId({ entry: { owner }, before }: SettingMatch): string {
   return JSON.stringify([owner, owner.some(isExclusive) ? [] : before.map((name) => name.toLowerCase())]);
 }
 
 /** Groups matches by scope. Conflicting values of a setting each get a separate group. */
-function groupMatches(matches: readonly Match[]): Group[] {
-  const homes = Map.groupBy(matches, homeOf);
+function groupMatches(matches: readonly SettingMatch[]): Group[] {
+  const homes = Map.groupBy(matches, getMatchScopeId);
   return [...homes].flatMap(([home, scopeMatches]) => {
-    const isDisputed = (match: Match): boolean =>
+    const isDisputed = (match: SettingMatch): boolean =>
       scopeMatches.some(
         (other) => other.setting === match.setting && toComparableValue(other) !== toComparableValue(match),
       );
@@ -124,7 +124,7 @@ function groupMatches(matches: readonly Match[]): Group[] {
   });
 }
 
-function isExclusive({ kind }: Owner): boolean {
+function isExclusive({ kind }: SettingOwner): boolean {
   return kind !== 'profile' && kind !== 'object';
 }
 
@@ -136,8 +136,8 @@ function getProfileName({ owner }: Pick<Group, 'owner'>): string | undefined {
  * Returns a value for comparison, so that `10s` equals `10000` ms. Text that cannot be parsed is returned as
  * is.
  */
-function toComparableValue({ entry, bare }: Match): string | number {
-  return parseValue(entry.value, bare) ?? entry.value;
+function toComparableValue({ entry, bare }: SettingMatch): string | number {
+  return parseSettingValue(entry.value, bare) ?? entry.value;
 }
 
 /** Returns the groups that conflict with another group, so that the user must choose between them. */
@@ -180,7 +180,7 @@ function areSeparatePrograms(group: Pick<Group, 'owner'>, other: Pick<Group, 'ow
  */
 function findOwnersWithDefaults(
   system: System,
-  entries: readonly FoundEntry[],
+  entries: readonly LocatedEntry[],
   groups: readonly Group[],
 ): Group[] {
   const busy = new Set(groups.flatMap(({ owner }) => owner.map(({ name }) => name)));
@@ -191,7 +191,7 @@ function findOwnersWithDefaults(
     if (
       last.kind === 'master' ||
       last.kind === 'call' ||
-      (last.kind === 'container' && startsName(system, path.at(-1)!))
+      (last.kind === 'container' && isSettingNamePrefix(system, path.at(-1)!))
     )
       idle.set(last.name, { owner, home: last.name, matches: [] });
   }
@@ -233,7 +233,8 @@ function conflictingValuesError(
   const width = Math.max(...files.map((file) => file.length));
   const lines = groups.slice(0, MAX_LISTED_CHOICES).map(({ matches }, i) => {
     const values = matches.map(
-      ({ setting, entry }) => `${setting} ${shown(entry.value) ?? 'without a number'} (line ${entry.line})`,
+      ({ setting, entry }) =>
+        `${setting} ${redactValueForDisplay(entry.value) ?? 'without a number'} (line ${entry.line})`,
     );
     return `  ${files[i]!.padEnd(width)}  ${values.join(', ') || 'default values'}`;
   });

@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
 import { systems } from '../index.ts';
 import type { Values } from '../model/define.ts';
-import { asImplementedIn } from './libraries.ts';
-import { readSettings } from './read.ts';
+import { applyLibraryDefaults } from './libraries.ts';
+import { readSystemSettings } from './read.ts';
 
 const SESSION = 'session.timeout.ms';
 const MAX_POLL = 'max.poll.interval.ms';
 
 function read(system: string, text: string, given?: Values) {
-  return readSettings(systems[system]!, text, { path: 'a', given });
+  return readSystemSettings(systems[system]!, text, { path: 'a', given });
 }
 
 function refusalAt(line: number, words: string) {
@@ -27,7 +27,7 @@ test.each<[library: string, session: number, maxPoll: number | undefined, text: 
 ])('the defaults of %s', (_, session, maxPoll, text) => {
   const { values } = read('kafka', text);
   expect([values[SESSION], values[MAX_POLL]]).toEqual([session, maxPoll]);
-  const { besides } = asImplementedIn(systems['kafka']!, text);
+  const { besides } = applyLibraryDefaults(systems['kafka']!, text);
   expect(besides!.includes(MAX_POLL)).toBe(maxPoll !== undefined);
 });
 

@@ -30,7 +30,7 @@ const TYPE_CONVERSIONS = new Set(['int', 'integer', 'long', 'number', 'of', 'str
 /**
  * Parses an expression such as `20 * time.Second` into its amount, its unit and the text around the number.
  */
-export function amountInCode(text: string): CodeAmount | undefined {
+export function parseAmountExpression(text: string): CodeAmount | undefined {
   if (text.length > 80) return undefined;
   // A bare `time.Second` means one second.
   const [, before, number, after] = (AMOUNT.exec(/^time\.[A-Z][a-z]+$/.test(text) ? `1 * ${text}` : text) ??

@@ -3,15 +3,15 @@ import type { UnreadInputOptions } from '../../../base/unread.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { defaultsOf, type System, type Values } from '../model/define.ts';
 import { systemAsWritten } from '../model/parse-spec.ts';
-import { checkTogether } from './check.ts';
-import { besideOf, fileAsWritten, readSettingsFile } from './file.ts';
-import { asImplementedIn } from './libraries.ts';
-import { readSettings } from './read.ts';
-import { rejectOtherSystem } from './recognize.ts';
-import { systemsIn } from './systems-in.ts';
+import { assertValidCombination } from './check.ts';
+import { createIncludeReader, parseSettingsArgument, readSettingsFile } from './file.ts';
+import { applyLibraryDefaults } from './libraries.ts';
+import { readSystemSettings } from './read.ts';
+import { rejectFileOfOtherSystem } from './recognize.ts';
+import { detectSystemsInText } from './systems-in.ts';
 
 /** A system and the values that the user currently runs it with. */
-export interface SystemInUse {
+export interface SystemWithCurrentValues {
   /** The system's name, as passed to `--system`. */
   readonly name: string;
   readonly system: System;
@@ -22,9 +22,9 @@ export interface SystemInUse {
  * Detects the systems that a settings file configures, and throws if there is none. Each inner array has one
  * system name, or several if the file is ambiguous.
  */
-export function systemsInFile(settings: string): string[][] {
-  const { path } = fileAsWritten(settings);
-  const detected = systemsIn(readSettingsFile(path).text, path);
+export function detectSystemsInFile(settings: string): string[][] {
+  const { path } = parseSettingsArgument(settings);
+  const detected = detectSystemsInText(readSettingsFile(path).text, path);
   if (detected.length > 0) return detected;
   throw new FlatlineError('missing-value', 'found no settings of a supported system in this file', {
     where: path,
@@ -51,26 +51,26 @@ interface CurrentSettingsOptions {
  * Loads a system and its effective values. Values in `--system` override the settings file, which overrides
  * the defaults.
  */
-export async function systemToday(
+export async function loadSystemWithCurrentValues(
   written: string,
   settings: string | undefined,
   { folder = process.cwd(), where = 'flag --system', reading }: CurrentSettingsOptions = {},
 ) {
   const { name, system: baseSystem, values } = await systemAsWritten(written, folder, where);
   const { ignoreUnread, useDefaults } = reading ?? {};
-  const source = settings === undefined ? undefined : fileAsWritten(settings);
+  const source = settings === undefined ? undefined : parseSettingsArgument(settings);
   const file = source && {
     ...source,
-    beside: besideOf(source.path),
+    beside: createIncludeReader(source.path),
     ...readSettingsFile(source.path),
   };
   const fileSettings =
-    file && readSettings(baseSystem, file.text, { ...file, given: values, ignoreUnread, useDefaults });
+    file && readSystemSettings(baseSystem, file.text, { ...file, given: values, ignoreUnread, useDefaults });
   if (file && fileSettings)
-    rejectOtherSystem(name, baseSystem, { ...file, hasSettings: fileSettings.set.length > 0 });
-  const system = file ? asImplementedIn(baseSystem, file.text, values) : baseSystem;
+    rejectFileOfOtherSystem(name, baseSystem, { ...file, hasSettings: fileSettings.set.length > 0 });
+  const system = file ? applyLibraryDefaults(baseSystem, file.text, values) : baseSystem;
   const today: Values = fileSettings?.values ?? { ...defaultsOf(system), ...values };
-  checkTogether(system, today, { code: 'invalid-value', where });
+  assertValidCombination(system, today, { code: 'invalid-value', where });
   const settingsFile = file &&
     fileSettings && {
       path: file.path,

@@ -5,17 +5,23 @@
 
 import { upperBound } from '../../../base/stats/arrays.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
-import { blank, type Entry, moved, type Owner, type TextRange } from './entry.ts';
+import {
+  replaceWithSpaces,
+  type SettingOwner,
+  type SettingsEntry,
+  shiftRange,
+  type TextRange,
+} from './entry.ts';
 import type { LineOrigin } from './include.ts';
-import { patchesIn, withoutPatches } from './kubectl-patch.ts';
-import { withoutLiterals } from './literals.ts';
-import { resolved } from './references.ts';
-import { hasFlag, readFlags, wordsIn } from './syntax/flags.ts';
-import { readSyntax } from './syntax/index.ts';
+import { blankOutPatches, findKubectlPatches } from './kubectl-patch.ts';
+import { extractMultilineLiterals } from './literals.ts';
+import { resolveReferences } from './references.ts';
+import { hasFlag, parseFlagEntries, splitCommandLine } from './syntax/flags.ts';
+import { parseWithDetectedSyntax } from './syntax/index.ts';
 
 /** All key-value entries of a settings file. */
-export interface Entries {
-  readonly entries: readonly FoundEntry[];
+export interface ParsedSettingsFile {
+  readonly entries: readonly LocatedEntry[];
   /** Maps a character offset to its line, and to its file if the line was included. */
   readonly originOf: (at: number) => LineOrigin;
   /** The line of the first syntax error, if any. Entries after that line may be missing. */
@@ -23,7 +29,7 @@ export interface Entries {
 }
 
 /** An entry together with its line, its nesting and any doubts about its value. */
-export interface FoundEntry extends Entry, LineOrigin {
+export interface LocatedEntry extends SettingsEntry, LineOrigin {
   /**
    * The path of the value in which this entry is nested, such as a file in a ConfigMap. Empty if not nested.
    */
@@ -46,23 +52,23 @@ const MAX_NESTING_DEPTH = 6;
  * Parses the text of a settings file into entries.
  * @param origins The source of each line, if included files were expanded into the text.
  */
-export function readEntries(written: string, origins?: readonly LineOrigin[]): Entries {
+export function parseSettingsEntries(written: string, origins?: readonly LineOrigin[]): ParsedSettingsFile {
   const file = normalizeText(written);
   const lineOf = createLineLookup(file);
   const originOf = (at: number): LineOrigin => origins?.[lineOf(at) - 1] ?? { line: lineOf(at) };
-  const entries: FoundEntry[] = [];
+  const entries: LocatedEntry[] = [];
 
   /** Adds an entry, and parses its value recursively if the value itself contains settings. */
-  const addEntry = (entry: Entry, at: number, around: readonly string[], depth: number): void => {
+  const addEntry = (entry: SettingsEntry, at: number, around: readonly string[], depth: number): void => {
     if (entries.length >= MAX_ENTRIES)
       throw new FlatlineError('too-large', `the settings file has more than ${MAX_ENTRIES} values`, {
         fix: 'pass a smaller file that contains only the relevant settings',
       });
     const { path, owner, inherited, item } = entry;
     const place = {
-      ...moved(entry, at),
-      key: moved(entry.key, at),
-      whole: includeEscapedQuotes(file, moved(entry.whole, at)),
+      ...shiftRange(entry, at),
+      key: shiftRange(entry.key, at),
+      whole: includeEscapedQuotes(file, shiftRange(entry.whole, at)),
     };
     if (path.length > 0) entries.push({ ...entry, ...place, ...originOf(place.from), around });
     const text = file.slice(place.from, place.to);
@@ -87,21 +93,21 @@ export function readEntries(written: string, origins?: readonly LineOrigin[]): E
   const readText = (
     text: string,
     at: number,
-    { owner, ...inherited }: Pick<Entry, 'owner' | 'inherited' | 'patch'>,
+    { owner, ...inherited }: Pick<SettingsEntry, 'owner' | 'inherited' | 'patch'>,
     around: readonly string[],
     depth: number,
   ): number | undefined => {
-    const { documents, fault } = readSyntax(text);
+    const { documents, fault } = parseWithDetectedSyntax(text);
     for (const document of documents) {
       const outside = [...owner, ...findSpringProfile(document)];
-      for (const entry of resolved(document))
+      for (const entry of resolveReferences(document))
         addEntry({ ...inherited, ...entry, owner: [...outside, ...entry.owner] }, at, around, depth);
     }
     return fault;
   };
 
-  const patches = patchesIn(file);
-  const { rest, texts } = withoutLiterals(withoutPatches(file, patches));
+  const patches = findKubectlPatches(file);
+  const { rest, texts } = extractMultilineLiterals(blankOutPatches(file, patches));
   const fault = readText(rest, 0, { owner: [] }, [], 0);
   for (const { from, to, owner } of patches)
     readText(unescapeInPlace(file.slice(from, to)), from, { owner, patch: 'merge' }, [], 1);
@@ -132,8 +138,8 @@ function isNestedDocument(text: string): boolean {
 }
 
 /** Parses the flags or assignments within a single-line value, such as `a=1;b=2`. */
-function parseInlineSettings(text: string): Entry[] {
-  if (hasFlag(text)) return readFlags(wordsIn(text));
+function parseInlineSettings(text: string): SettingsEntry[] {
+  if (hasFlag(text)) return parseFlagEntries(splitCommandLine(text));
   // A URL can have settings in its query, as in amqp://host?heartbeat=30.
   const [address = '', scheme] = /^(\w+):\/\/[^\s?]*\?/.exec(text) ?? [];
   const rest = text.slice(address.length);
@@ -166,7 +172,7 @@ const ASSIGNMENTS =
  * Returns a document's Spring profile, from `spring.config.activate.on-profile` or, up to Spring Boot 2.3,
  * `spring.profiles`.
  */
-function findSpringProfile(entries: readonly Entry[]): Owner[] {
+function findSpringProfile(entries: readonly SettingsEntry[]): SettingOwner[] {
   const profileEntry = entries.find(({ path }) =>
     /^spring\.(?:config\.activate\.on-?profile|profiles)$/i.test(path.join('.')),
   );
@@ -187,9 +193,9 @@ function unescapeInPlace(text: string): string {
       // Extra backslashes mark a quote in a more deeply nested string, so only one level of escaping is
       // removed.
       if (deeper)
-        return `${blank(deeper).slice(deeper.length / 2)}${deeper.slice(deeper.length / 2)} ${quote}`;
+        return `${replaceWithSpaces(deeper).slice(deeper.length / 2)}${deeper.slice(deeper.length / 2)} ${quote}`;
       isOpen = !isOpen;
-      const space = blank(written).slice(1);
+      const space = replaceWithSpaces(written).slice(1);
       return isOpen ? space + quote : quote + space;
     },
   );

@@ -7,7 +7,7 @@ export interface TextRange {
 }
 
 /** One key-value pair of a settings file. `from` and `to` span the value, without quotes. */
-export interface Entry extends TextRange {
+export interface SettingsEntry extends TextRange {
   /** The keys that lead to the value, outermost first. A key can contain dots, as in `session.timeout.ms`. */
   readonly path: readonly string[];
   /** The value's text, with references resolved where possible. */
@@ -17,7 +17,7 @@ export interface Entry extends TextRange {
   /** The range of the whole pair: key, separator, value and quotes. */
   readonly whole: TextRange;
   /** The containers, services, profiles and so on that the entry applies to, outermost first. */
-  readonly owner: readonly Owner[];
+  readonly owner: readonly SettingOwner[];
   readonly syntax: Syntax;
   /** Set if the entry is a list item, such as `- --lease-duration=15s`. */
   readonly item?: true;
@@ -40,7 +40,7 @@ export interface Entry extends TextRange {
 type Syntax = 'yaml' | 'json' | 'braces' | 'lines' | 'words' | 'flags' | 'xml' | 'erlang';
 
 /** The part of a file that a setting applies to, such as a container or a Spring profile. */
-export interface Owner {
+export interface SettingOwner {
   /**
    * Containers, services, masters, peers and calls never share settings. Profiles and objects share settings
    * unless both set the same key.
@@ -53,16 +53,16 @@ export interface Owner {
 const MAX_PATH_DEPTH = 100;
 
 /** Appends a key to a path, unless the path is already at the depth limit. */
-export function deeper(path: readonly string[], name: string): readonly string[] {
+export function appendToPath(path: readonly string[], name: string): readonly string[] {
   return path.length < MAX_PATH_DEPTH ? [...path, name] : path;
 }
 
-export function moved({ from, to }: TextRange, by: number): TextRange {
+export function shiftRange({ from, to }: TextRange, by: number): TextRange {
   return { from: from + by, to: to + by };
 }
 
 /** Narrows a range to exclude surrounding whitespace and enclosing quotes. */
-export function unquoted(text: string, { from, to }: TextRange): TextRange {
+export function trimQuotesFromRange(text: string, { from, to }: TextRange): TextRange {
   const written = text.slice(from, to);
   const start = from + written.length - written.trimStart().length;
   const end = Math.max(start, from + written.trimEnd().length);
@@ -74,7 +74,7 @@ export function unquoted(text: string, { from, to }: TextRange): TextRange {
 }
 
 /** Returns as many spaces as the text has characters. */
-export function blank(text: string): string {
+export function replaceWithSpaces(text: string): string {
   return ' '.repeat(text.length);
 }
 
@@ -82,7 +82,7 @@ export function blank(text: string): string {
  * Returns whether the entry's text consists only of its key, its value and punctuation. Anything else could
  * be a password, and must not be printed or copied.
  */
-export function hasOnlySetting(text: string, { key, whole, from, to, syntax }: Entry): boolean {
+export function hasOnlyKeyAndValue(text: string, { key, whole, from, to, syntax }: SettingsEntry): boolean {
   if (key.from < whole.from || key.to > from) return false;
   const [start, between, end] = [
     text.slice(whole.from, key.from),
@@ -101,16 +101,16 @@ export function hasOnlySetting(text: string, { key, whole, from, to, syntax }: E
 }
 
 /** An edit that replaces a range of characters with the text `by`. */
-export interface Edit extends TextRange {
+export interface TextEdit extends TextRange {
   readonly by: string;
 }
 
 /** An edit that adds a setting to a file. */
-export interface AddingEdit extends Edit {
+export interface AddSettingEdit extends TextEdit {
   /** The added setting alone, without the separators and line breaks that `by` also inserts. */
   readonly text: string;
 }
 
-export function edited(text: string, { from, to, by }: Edit): string {
+export function applyTextEdit(text: string, { from, to, by }: TextEdit): string {
   return text.slice(0, from) + by + text.slice(to);
 }

@@ -14,7 +14,7 @@ const CODE =
   /(?:process\.env(?:\.|\[["'])|os\.environ(?:\.get\(|\[)["']|\b(?:get)?env\(["']|\bENV(?:\[|\.fetch\()["']|GetEnvironmentVariable\(")(\w+)/i;
 
 /** Returns the environment variable that a value reads and its fallback, or undefined if it reads none. */
-export function fromEnvironment(value: string): EnvironmentReference | undefined {
+export function parseEnvironmentReference(value: string): EnvironmentReference | undefined {
   const reference = REFERENCE.exec(value.trim());
   const code = reference ? null : CODE.exec(value);
   const variable = (reference ?? code)?.[1];

@@ -2,8 +2,8 @@
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join } from 'node:path';
 import { readTextFile } from '../../../base/util/files.ts';
-import type { SettingsSource } from './find.ts';
-import { MAX_SETTINGS_BYTES, type ReadBeside } from './include.ts';
+import type { SettingsFileReadOptions } from './find.ts';
+import { type IncludedFileReader, MAX_SETTINGS_BYTES } from './include.ts';
 
 const SIZE_LIMIT = {
   bytes: MAX_SETTINGS_BYTES,
@@ -18,7 +18,7 @@ export function readSettingsFile(path: string, kind = 'settings file'): ReturnTy
  * Splits a `--settings` argument into a path and an optional choice, as in `deployment.yaml:csi-attacher` or
  * `deployment.yaml:12`.
  */
-export function fileAsWritten(written: string): Pick<SettingsSource, 'path' | 'choice'> {
+export function parseSettingsArgument(written: string): Pick<SettingsFileReadOptions, 'path' | 'choice'> {
   const [, path = written, choice] = /^(.+):([^:/\\]+)$/.exec(written) ?? [];
   return choice !== undefined && !existsSync(written) && existsSync(path)
     ? { path, choice }
@@ -29,7 +29,7 @@ export function fileAsWritten(written: string): Pick<SettingsSource, 'path' | 'c
  * Returns a reader for the files that a settings file includes. An absolute include path refers to another
  * machine, so its base name is looked up next to the settings file.
  */
-export function besideOf(path: string): ReadBeside {
+export function createIncludeReader(path: string): IncludedFileReader {
   return (name) => {
     const localPath = join(dirname(path), isAbsolute(name) ? basename(name) : name);
     // HOCON includes may omit the file extension.

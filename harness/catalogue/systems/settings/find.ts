@@ -1,17 +1,22 @@
 /** Locates the effective settings of a system in a settings file. */
 import type { UnreadInputOptions } from '../../../base/unread.ts';
 import type { System, Values } from '../model/define.ts';
-import { chosenIn } from './choose.ts';
-import { type Entries, type FoundEntry, readEntries } from './entries.ts';
-import type { Owner, TextRange } from './entry.ts';
-import { fromEnvironment } from './environment.ts';
-import { type ReadBeside, withIncluded } from './include.ts';
-import { blocksIn, type Match, matchesIn, nameOfSystem } from './match.ts';
-import { matchesOf } from './matches.ts';
-import { bareOf, parseValue, shown } from './value.ts';
+import { selectChosenMatches } from './choose.ts';
+import { type LocatedEntry, type ParsedSettingsFile, parseSettingsEntries } from './entries.ts';
+import type { SettingOwner, TextRange } from './entry.ts';
+import { parseEnvironmentReference } from './environment.ts';
+import { type IncludedFileReader, inlineIncludedFiles } from './include.ts';
+import {
+  getSystemName,
+  matchEntriesToSettings,
+  matchUnresolvedBlockReferences,
+  type SettingMatch,
+} from './match.ts';
+import { collectSettingMatches } from './matches.ts';
+import { getImplicitUnit, parseSettingValue, redactValueForDisplay } from './value.ts';
 
 /** Where a settings file comes from and how to interpret it. */
-export interface SettingsSource extends UnreadInputOptions {
+export interface SettingsFileReadOptions extends UnreadInputOptions {
   /** The file's path, as shown in messages. */
   readonly path: string;
   /**
@@ -22,23 +27,23 @@ export interface SettingsSource extends UnreadInputOptions {
   /** Values from `--system`, which override the file's values. */
   readonly given?: Values | undefined;
   /** Reads the files that the settings file includes. */
-  readonly beside?: ReadBeside | undefined;
+  readonly beside?: IncludedFileReader | undefined;
 }
 
 /** Where a file sets a system's settings, before their values are parsed. */
-export interface Found {
+export interface LocatedSettings {
   /**
    * The matches of each setting, by setting name. A setting has several matches only if their values are
    * equal.
    */
-  readonly places: ReadonlyMap<string, readonly Match[]>;
+  readonly places: ReadonlyMap<string, readonly SettingMatch[]>;
   /** Settings that may apply but whose value cannot be determined, by setting name. */
   readonly unclear: ReadonlyMap<string, Unclear>;
   /** Names of the containers, masters or calls that could have these settings but set none. */
   readonly idle: readonly string[];
   /** The owner that the user selected. Absent if the user made no choice. */
-  readonly owner?: readonly Owner[] | undefined;
-  readonly text: Entries;
+  readonly owner?: readonly SettingOwner[] | undefined;
+  readonly text: ParsedSettingsFile;
   /** The file's text with its included files expanded. */
   readonly wholeText: string;
   /** The ranges of all keys and values that were recognized, including overridden and unselected settings. */
@@ -48,20 +53,24 @@ export interface Found {
 }
 
 interface Unclear {
-  readonly match: Match;
+  readonly match: SettingMatch;
   readonly why: string;
   readonly fix: string;
 }
 
-export function findSettings(
+export function locateSettings(
   baseSystem: System,
   written: string,
-  { path, choice, given = {}, beside = () => undefined }: SettingsSource,
-): Found {
-  const { text, origins, missing } = withIncluded(written, beside);
-  const { system, entries, matches: read } = matchesOf(baseSystem, text, readEntries(text, origins));
+  { path, choice, given = {}, beside = () => undefined }: SettingsFileReadOptions,
+): LocatedSettings {
+  const { text, origins, missing } = inlineIncludedFiles(written, beside);
+  const {
+    system,
+    entries,
+    matches: read,
+  } = collectSettingMatches(baseSystem, text, parseSettingsEntries(text, origins));
   const directMatches = findWithCustomFormat(system, text) ?? read;
-  const referencedBlocks = blocksIn(system, entries.entries).filter(
+  const referencedBlocks = matchUnresolvedBlockReferences(system, entries.entries).filter(
     (block) =>
       !directMatches.some(({ setting, entry }) => setting === block.setting && entry.from > block.entry.from),
   );
@@ -69,12 +78,12 @@ export function findSettings(
     ...directMatches.filter(({ setting }) => !referencedBlocks.some((block) => block.setting === setting)),
     ...referencedBlocks,
   ];
-  const isMeant = ({ isSure, entry }: Match): boolean =>
+  const isMeant = ({ isSure, entry }: SettingMatch): boolean =>
     isSure || (!entry.file && String(entry.line) === choice);
   const sure = allMatches.filter(isMeant);
   const doubtful = allMatches.filter((match) => !sure.some(({ setting }) => setting === match.setting));
-  const isGiven = ({ setting }: Match): boolean => given[setting] !== undefined;
-  const chosen = chosenIn(
+  const isGiven = ({ setting }: SettingMatch): boolean => given[setting] !== undefined;
+  const chosen = selectChosenMatches(
     system,
     entries.entries,
     sure.filter((match) => !isGiven(match)),
@@ -86,9 +95,9 @@ export function findSettings(
   for (const match of [...matches, ...doubtful]) {
     const why = explainUnclearValue(system, match, isMeant(match));
     if (!why || unclear.has(match.setting)) continue;
-    const { instead } = fromEnvironment(match.entry.value) ?? {};
-    const fallbackValue = instead === undefined ? undefined : parseValue(instead, match.bare);
-    const add = howToAdd(system, match.setting, fallbackValue);
+    const { instead } = parseEnvironmentReference(match.entry.value) ?? {};
+    const fallbackValue = instead === undefined ? undefined : parseSettingValue(instead, match.bare);
+    const add = formatPassValueHint(system, match.setting, fallbackValue);
     const fix = isMeant(match)
       ? add
       : `if this is the right setting, select it with --settings ${path}:${match.entry.line}. Otherwise, ${add}`;
@@ -96,7 +105,7 @@ export function findSettings(
   }
   const used = [
     ...allMatches,
-    ...matchesIn(system, entries.entries).filter(({ setting }) => places.has(setting)),
+    ...matchEntriesToSettings(system, entries.entries).filter(({ setting }) => places.has(setting)),
   ].flatMap(({ entry }) => [entry.key, entry]);
   const { idle, owner } = chosen;
   return { places, unclear, idle, owner, text: entries, wholeText: text, used, missing };
@@ -104,7 +113,7 @@ export function findSettings(
 
 function explainUnclearValue(
   system: System,
-  { entry, setting, name, bare }: Match,
+  { entry, setting, name, bare }: SettingMatch,
   isMeant: boolean,
 ): string | undefined {
   const { value, path, unless } = entry;
@@ -116,45 +125,45 @@ function explainUnclearValue(
   if (unless === value) return undefined;
   const meaning = system.settings[setting]!.off?.[value.trim().toLowerCase()];
   if (meaning !== undefined) return `${setting} is ${value.trim()}: ${meaning}`;
-  const reference = fromEnvironment(value);
+  const reference = parseEnvironmentReference(value);
   if (reference) {
     const { variable, instead } = reference;
-    const origin = shown(value) ?? `${variable} in the environment`;
+    const origin = redactValueForDisplay(value) ?? `${variable} in the environment`;
     const otherwise = instead ? `: ${instead} applies only if ${variable} is unset` : '';
     return `${setting} comes from ${origin}${otherwise}`;
   }
   if (/\$[\w({]|\{\{|\{%/.test(value))
-    return shown(value) === undefined
+    return redactValueForDisplay(value) === undefined
       ? `the value of ${setting} is substituted from outside this file`
-      : `${setting} comes from ${shown(value)}, which is not defined in this file`;
+      : `${setting} comes from ${redactValueForDisplay(value)}, which is not defined in this file`;
   if (bare === undefined && /^[\d.]+$/.test(value.trim()))
     return `${setting} is ${value.trim()}, which could be seconds or milliseconds`;
   return undefined;
 }
 
 /** Returns a hint on how to pass a setting's value with `--system` when the file does not provide it. */
-export function howToAdd(
+export function formatPassValueHint(
   system: System,
   name: string,
   exampleValue: number = system.settings[name]!.default,
 ): string {
   const { unit } = system.settings[name]!;
   const example = unit === 'number' ? String(exampleValue) : `${exampleValue / 1000}s`;
-  return `pass the effective value, as in --system ${nameOfSystem(system)}:${name}=${example}`;
+  return `pass the effective value, as in --system ${getSystemName(system)}:${name}=${example}`;
 }
 
 /**
  * Finds settings with a custom system's own file format. Returns undefined if the system uses a built-in
  * format.
  */
-function findWithCustomFormat({ file, settings }: System, text: string): Match[] | undefined {
+function findWithCustomFormat({ file, settings }: System, text: string): SettingMatch[] | undefined {
   if (!file || typeof file.format === 'string') return undefined;
   const { format } = file;
-  return Object.entries(settings).flatMap(([setting, definition]): Match[] => {
+  return Object.entries(settings).flatMap(([setting, definition]): SettingMatch[] => {
     const [found] = [...definition.path, setting].flatMap((path) => format.find(text, path) ?? []);
     if (!found) return [];
     const span = { from: found.from, to: found.to };
-    const entry: FoundEntry = {
+    const entry: LocatedEntry = {
       path: [setting],
       around: [],
       owner: [],
@@ -165,6 +174,8 @@ function findWithCustomFormat({ file, settings }: System, text: string): Match[]
       whole: span,
       line: text.slice(0, found.from).split('\n').length,
     };
-    return [{ setting, entry, name: setting, isSure: true, bare: bareOf(definition) ?? 'ms', before: [] }];
+    return [
+      { setting, entry, name: setting, isSure: true, bare: getImplicitUnit(definition) ?? 'ms', before: [] },
+    ];
   });
 }

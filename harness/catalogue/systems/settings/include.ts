@@ -5,7 +5,7 @@ import { FlatlineError } from '../../../base/util/errors.ts';
 export const MAX_SETTINGS_BYTES = 10_000_000;
 
 /** Reads an included file by name. Returns undefined if the file does not exist. */
-export type ReadBeside = (name: string) => string | undefined;
+export type IncludedFileReader = (name: string) => string | undefined;
 
 /** The file and line that a line of expanded text came from. */
 export interface LineOrigin {
@@ -29,7 +29,7 @@ const INCLUDE =
 const MAX_INCLUDE_DEPTH = 5;
 
 /** Replaces each include directive with the included file's text. Throws if the result is too large. */
-export function withIncluded(text: string, readBeside: ReadBeside): ExpandedText {
+export function inlineIncludedFiles(text: string, readBeside: IncludedFileReader): ExpandedText {
   // The total size is limited, because a small file can include another file many times.
   let length = text.length;
   return expandIncludes(text, (name) => {
@@ -44,7 +44,12 @@ export function withIncluded(text: string, readBeside: ReadBeside): ExpandedText
   });
 }
 
-function expandIncludes(text: string, readBeside: ReadBeside, file?: string, depth = 0): ExpandedText {
+function expandIncludes(
+  text: string,
+  readBeside: IncludedFileReader,
+  file?: string,
+  depth = 0,
+): ExpandedText {
   const parts = text.split('\n').map((written, i): ExpandedText => {
     const unexpanded = {
       text: written,

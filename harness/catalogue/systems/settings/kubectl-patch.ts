@@ -2,11 +2,11 @@
  * Finds the patches that a shell script passes to `kubectl patch`, as an argument, in a variable or in a
  * here-document.
  */
-import { blank, type Owner, type TextRange } from './entry.ts';
+import { replaceWithSpaces, type SettingOwner, type TextRange } from './entry.ts';
 
-export interface Patch extends TextRange {
+export interface KubectlPatch extends TextRange {
   /** The Kubernetes object that the patch changes, preceded by its namespace if the command names one. */
-  readonly owner: readonly Owner[];
+  readonly owner: readonly SettingOwner[];
 }
 
 const COMMAND = /^[^#\n]{0,200}?\b(?:kubectl|oc)\b((?:[^\n]|(?<=\\\r?)\n){0,300}?\s)patch(?=\s)/gm;
@@ -32,7 +32,7 @@ interface Word extends TextRange {
 }
 
 /** Finds the body of each `kubectl patch` command in a script, in file order. */
-export function patchesIn(text: string): Patch[] {
+export function findKubectlPatches(text: string): KubectlPatch[] {
   if (!/\spatch\s/.test(text)) return [];
   const commands = Array.from(text.matchAll(COMMAND)).slice(0, MAX_PATCHES);
   return commands.flatMap(({ 0: start, 1: options, index }) => {
@@ -44,10 +44,10 @@ export function patchesIn(text: string): Patch[] {
 }
 
 /** Replaces the patch bodies with spaces, so that offsets stay valid. */
-export function withoutPatches(text: string, patches: readonly Patch[]): string {
+export function blankOutPatches(text: string, patches: readonly KubectlPatch[]): string {
   return patches.reduce(
     (rest, { from, to }) =>
-      rest.slice(0, from) + rest.slice(from, to).replaceAll(/[^\r\n]+/g, blank) + rest.slice(to),
+      rest.slice(0, from) + rest.slice(from, to).replaceAll(/[^\r\n]+/g, replaceWithSpaces) + rest.slice(to),
     text,
   );
 }
@@ -105,12 +105,12 @@ function findHeredocBody(text: string, at: number): TextRange | undefined {
  * Returns the object that a command patches. `-n web deployment shop` and `deploy/shop --namespace=web` give
  * the same result.
  */
-function parsePatchTarget(words: readonly string[]): Owner[] {
+function parsePatchTarget(words: readonly string[]): SettingOwner[] {
   const plain = words.filter(
     (word, i) => /^["']?[\w${]/.test(word) && !FLAGS_WITH_VALUE.has(words[i - 1] ?? ''),
   );
   const [, name = 'patch'] = plain.flatMap((word) => word.replaceAll(/["']/g, '').split('/'));
   const [, namespace] = /(?:^| )(?:-n|--namespace)[ =]["']?([\w${}-]+)/.exec(words.join(' ')) ?? [];
-  const outer: Owner[] = namespace === undefined ? [] : [{ kind: 'service', name: namespace }];
+  const outer: SettingOwner[] = namespace === undefined ? [] : [{ kind: 'service', name: namespace }];
   return [...outer, { kind: 'service', name }];
 }

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { systems } from '../index.ts';
-import type { SettingsSource } from './find.ts';
-import { readSettings } from './read.ts';
-import { changeSettings } from './write.ts';
+import type { SettingsFileReadOptions } from './find.ts';
+import { readSystemSettings } from './read.ts';
+import { applySettingChanges } from './write.ts';
 
 const liveness = systems['kubernetes:liveness']!;
 
-function read(text: string, source: Partial<SettingsSource> = {}) {
-  return readSettings(liveness, text, { path: 'a', ...source });
+function read(text: string, source: Partial<SettingsFileReadOptions> = {}) {
+  return readSystemSettings(liveness, text, { path: 'a', ...source });
 }
 
 function probe(timeout: number, period: number, failureThreshold: number) {
@@ -51,11 +51,13 @@ test('describe: one of several containers must be chosen', () => {
 });
 
 test('describe: arguments count, earlier ones in annotations do not', () => {
-  expect(readSettings(systems['kubernetes']!, POD, { path: 'a' }).values['lease-duration']).toBe(30_000);
+  expect(readSystemSettings(systems['kubernetes']!, POD, { path: 'a' }).values['lease-duration']).toBe(
+    30_000,
+  );
 });
 
 test('describe: the output is never changed', () => {
-  const changed = changeSettings(liveness, POD, { failureThreshold: 10 });
+  const changed = applySettingChanges(liveness, POD, { failureThreshold: 10 });
   expect(changed).toMatchObject({ text: POD, notes: [expect.stringContaining('manifest')] });
 });
 
@@ -94,14 +96,14 @@ test.each([
   ],
 ])('a patch %s is read, and only its number is changed', (_, text) => {
   expect(read(text).values).toEqual(probe(15, 30, 10));
-  const changed = changeSettings(liveness, text, { failureThreshold: 4 });
+  const changed = applySettingChanges(liveness, text, { failureThreshold: 4 });
   expect(changed).toMatchObject({ text: text.replace('10', '4'), notes: [] });
 });
 
 test('a whole probe has the defaults for what it leaves out, and nothing is added to it', () => {
   const text = command([operation('livenessProbe', { timeoutSeconds: 5 })]);
   expect(read(text).values).toEqual(probe(5, 10, 3));
-  const changed = changeSettings(liveness, text, { failureThreshold: 4 });
+  const changed = applySettingChanges(liveness, text, { failureThreshold: 4 });
   expect(changed).toMatchObject({ text, notes: [expect.stringContaining('failureThreshold')] });
 });
 

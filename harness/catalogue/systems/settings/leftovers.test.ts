@@ -3,12 +3,12 @@ import type { UnreadInputOptions } from '../../../base/unread.ts';
 import type { FlatlineError } from '../../../base/util/errors.ts';
 import { systems } from '../index.ts';
 import type { Values } from '../model/define.ts';
-import { readSettings } from './read.ts';
+import { readSystemSettings } from './read.ts';
 
 const LIVENESS = 'kubernetes:liveness';
 
 function read(system: string, text: string, options: UnreadInputOptions & { given?: Values } = {}) {
-  return readSettings(systems[system]!, text, { path: 'f', ...options });
+  return readSystemSettings(systems[system]!, text, { path: 'f', ...options });
 }
 
 function refusalOf(...args: Parameters<typeof read>) {
@@ -134,7 +134,7 @@ describe('a file that is read in part', () => {
   test('a leftover in an included file is named with that file', () => {
     const source = { path: 'f', beside: () => '\nETCD_HEARTBEAT=500\n' };
     const text = 'ETCD_ELECTION_TIMEOUT=5000\nEnvironmentFile=etcd.env\n';
-    expect(() => readSettings(systems.etcd!, text, source)).toThrow('etcd.env:2: ETCD_HEARTBEAT=500');
+    expect(() => readSystemSettings(systems.etcd!, text, source)).toThrow('etcd.env:2: ETCD_HEARTBEAT=500');
   });
 });
 

@@ -3,16 +3,16 @@
  */
 import type { UnparsedLine } from '../../../base/unread.ts';
 import type { System } from '../model/define.ts';
-import { withoutComments } from './comments.ts';
+import { blankOutComments } from './comments.ts';
 import type { TextRange } from './entry.ts';
-import type { Found, SettingsSource } from './find.ts';
-import { asWrittenIn } from './libraries.ts';
-import { type NamedNumber, quantitiesIn } from './quantities.ts';
-import { Resemblance } from './resemblance.ts';
-import { templateInsertsIn } from './template-inserts.ts';
+import type { LocatedSettings, SettingsFileReadOptions } from './find.ts';
+import { applyLibraryNamesAndUnits } from './libraries.ts';
+import { type NumberWithKeyContext, scanNumbersWithKeys } from './quantities.ts';
+import { FuzzySettingMatcher } from './resemblance.ts';
+import { findTemplateInserts } from './template-inserts.ts';
 
 /** A line that looks like a timing setting but was not read. */
-export interface SettingLeftover extends UnparsedLine {
+export interface UnreadSettingLine extends UnparsedLine {
   /** The setting that the line resembles most, if any. */
   readonly setting: string | undefined;
 }
@@ -21,12 +21,16 @@ export interface SettingLeftover extends UnparsedLine {
  * Finds the lines that look like timing settings but were not read, with one result per line. Numbers come
  * first, in file order, followed by template inserts.
  */
-export function leftoversIn(system: System, found: Found, source: SettingsSource): SettingLeftover[] {
+export function findUnreadSettingLines(
+  system: System,
+  found: LocatedSettings,
+  source: SettingsFileReadOptions,
+): UnreadSettingLine[] {
   const { wholeText, places, used } = found;
   const { path, given = {} } = source;
-  const resemblance = new Resemblance(asWrittenIn(system, wholeText));
-  const uncommented = withoutComments(wholeText);
-  const quantities = [...quantitiesIn(uncommented)];
+  const resemblance = new FuzzySettingMatcher(applyLibraryNamesAndUnits(system, wholeText));
+  const uncommented = blankOutComments(wholeText);
+  const quantities = [...scanNumbersWithKeys(uncommented)];
   const isUsed = createRangeLookup(wholeText, used);
   const inForce = [...places.values()].flat();
   const isInForce = createRangeLookup(
@@ -37,14 +41,17 @@ export function leftoversIn(system: System, found: Found, source: SettingsSource
   const readBlocks = new Set(read.map(({ block }) => block));
   const readAmounts = new Set(read.map(({ amount }) => amount));
 
-  const couldChangeAnswer = (settings: readonly string[], { amount, block }: NamedNumber): boolean => {
+  const couldChangeAnswer = (
+    settings: readonly string[],
+    { amount, block }: NumberWithKeyContext,
+  ): boolean => {
     if (settings.length === 0 || settings.some((setting) => setting in given)) return false;
     if (settings.some((setting) => !places.has(setting))) return true;
     // A different value in the same block as a value that was read may override that value.
     return readBlocks.has(block) && amount !== undefined && !readAmounts.has(amount);
   };
 
-  const byLine = new Map<string, SettingLeftover>();
+  const byLine = new Map<string, UnreadSettingLine>();
   for (const quantity of quantities) {
     const { at, amount, keys, context, block } = quantity;
     if (isUsed(at) || keys.some((key) => isUsed(key.at))) continue;
@@ -68,7 +75,7 @@ export function leftoversIn(system: System, found: Found, source: SettingsSource
     // Only the key and the number are reported, because the rest of the line could contain a password.
     byLine.set(place, { file, line, text: `${key}=${quantity.written}`, isDecisive, setting });
   }
-  for (const { at, written, block } of templateInsertsIn(uncommented)) {
+  for (const { at, written, block } of findTemplateInserts(uncommented)) {
     const setting = resemblance.settingsOwnedBy(block).find((name) => !places.has(name) && !(name in given));
     if (setting === undefined) continue;
     const { file = path, line } = found.text.originOf(at);

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { systems } from '../index.ts';
 import type { Values } from '../model/define.ts';
-import { readSettings } from './read.ts';
-import { changeSettings } from './write.ts';
+import { readSystemSettings } from './read.ts';
+import { applySettingChanges } from './write.ts';
 
 /** Each library has names and units of its own. */
 test.each<[library: string, system: string, text: string, values: Values]>([
@@ -78,20 +78,20 @@ test.each<[library: string, system: string, text: string, values: Values]>([
     { Time: 10_000, Timeout: 5000 },
   ],
 ])('%s', (_, name, text, values) => {
-  const read = readSettings(systems[name]!, text, { path: 'a' });
+  const read = readSystemSettings(systems[name]!, text, { path: 'a' });
   expect(read.values).toMatchObject(values);
   expect(read.set).toEqual(Object.keys(systems[name]!.settings).filter((setting) => setting in values));
   const [setting, value] = Object.entries(values)[0]!;
-  const changed = changeSettings(systems[name]!, text, { [setting]: 2 * value }, { path: 'a' });
+  const changed = applySettingChanges(systems[name]!, text, { [setting]: 2 * value }, { path: 'a' });
   expect(changed.missing).toEqual([]);
-  expect(readSettings(systems[name]!, changed.text, { path: 'a', given: {} }).values[setting]).toBe(
+  expect(readSystemSettings(systems[name]!, changed.text, { path: 'a', given: {} }).values[setting]).toBe(
     2 * value,
   );
 });
 
 test('a client’s heartbeat that the broker may shorten is a question', () => {
   const text = "amqp.connect('amqp://a?heartbeat=600');\n";
-  const read = (given?: Values) => readSettings(systems['rabbitmq']!, text, { path: 'a', given });
+  const read = (given?: Values) => readSystemSettings(systems['rabbitmq']!, text, { path: 'a', given });
   expect(read).toThrow(expect.objectContaining({ code: 'invalid-file' }));
   expect(read({ heartbeat: 60_000 }).values).toEqual({ heartbeat: 60_000 });
 });
@@ -100,7 +100,7 @@ test.each<[library: string, system: string, text: string, values: Values]>([
   ['amqp091-go', 'rabbitmq', 'import amqp "github.com/rabbitmq/amqp091-go"\n', { heartbeat: 10_000 }],
   ['CAS', 'hazelcast', 'cas.server.name=a\n', { 'hazelcast.max.no.heartbeat.seconds': 300_000 }],
 ])('%s has defaults of its own', (_, name, text, values) => {
-  const read = readSettings(systems[name]!, text, { path: 'a' });
+  const read = readSystemSettings(systems[name]!, text, { path: 'a' });
   expect(read.values).toMatchObject(values);
   expect(read).toMatchObject({ set: [], lines: {} });
   expect(read.notes[0]).toContain(Object.keys(values)[0]);
@@ -111,5 +111,5 @@ test.each([
   ['ServerParameters', 0],
 ])('%s of gRPC: what the other side does', (type, notes) => {
   const text = `keepalive.${type}{\n\tTime: 10 * time.Second,\n}\n`;
-  expect(readSettings(systems['grpc']!, text, { path: 'a' }).notes).toHaveLength(notes);
+  expect(readSystemSettings(systems['grpc']!, text, { path: 'a' }).notes).toHaveLength(notes);
 });

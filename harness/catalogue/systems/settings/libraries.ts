@@ -3,21 +3,21 @@
  * and defaults.
  */
 import { type Library, type System, type SystemSetting, type Values, withDefaults } from '../model/define.ts';
-import { withoutComments } from './comments.ts';
+import { blankOutComments } from './comments.ts';
 
 const adaptedSystems = new WeakMap<System, Map<Library, System>>();
 
 /** Returns the system's client library that the text uses, if any. */
-export function libraryIn({ libraries = [] }: System, text: string): Library | undefined {
+export function detectClientLibrary({ libraries = [] }: System, text: string): Library | undefined {
   // A client that is only mentioned in a comment must not change the defaults.
   return libraries.find(
-    ({ used, client }) => used.test(text) && (!client || used.test(withoutComments(text))),
+    ({ used, client }) => used.test(text) && (!client || used.test(blankOutComments(text))),
   );
 }
 
 /** Returns the system with the setting names and units of the library that the text uses. */
-export function asWrittenIn(system: System, text: string): System {
-  const library = libraryIn(system, text);
+export function applyLibraryNamesAndUnits(system: System, text: string): System {
+  const library = detectClientLibrary(system, text);
   if (!library) return system;
   const byLibrary = adaptedSystems.get(system) ?? new Map<Library, System>();
   adaptedSystems.set(system, byLibrary);
@@ -40,8 +40,8 @@ function withNames(system: System, { names = {}, bare }: Library): System {
  * Returns the system with the defaults, limits and causes of the client library that the text uses.
  * @param given Values from `--system`. These settings are kept even if the library lacks them.
  */
-export function asImplementedIn(system: System, text: string, given: Values = {}): System {
-  const { client, defaults = {} } = libraryIn(system, text) ?? {};
+export function applyLibraryDefaults(system: System, text: string, given: Values = {}): System {
+  const { client, defaults = {} } = detectClientLibrary(system, text) ?? {};
   if (!client) return system;
   const { lacks = [], problem, ...facts } = client;
   // `earlier` describes old versions of the system's official client, so it does not apply to this library.

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { systemsInFile, systemToday } from './current.ts';
+import { detectSystemsInFile, loadSystemWithCurrentValues } from './current.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'flatline-settings-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -20,19 +20,19 @@ test.skipIf(process.platform === 'win32')('a large file is refused without being
   // more than Node reads at once, so reading it would give another error
   const huge = file('huge.conf', '');
   truncateSync(huge, 3e9);
-  await expect(systemToday('redis', huge)).rejects.toMatchObject(TOO_LARGE);
-  expect(() => systemsInFile(huge)).toThrow('larger than 10 MB');
-  await expect(systemToday('redis', file('main.conf', 'include huge.conf\n'))).rejects.toMatchObject(
-    TOO_LARGE,
-  );
+  await expect(loadSystemWithCurrentValues('redis', huge)).rejects.toMatchObject(TOO_LARGE);
+  expect(() => detectSystemsInFile(huge)).toThrow('larger than 10 MB');
+  await expect(
+    loadSystemWithCurrentValues('redis', file('main.conf', 'include huge.conf\n')),
+  ).rejects.toMatchObject(TOO_LARGE);
   // like a pipe, it has no size and no end
-  await expect(systemToday('redis', '/dev/zero')).rejects.toMatchObject(TOO_LARGE);
+  await expect(loadSystemWithCurrentValues('redis', '/dev/zero')).rejects.toMatchObject(TOO_LARGE);
 });
 
 test('included files count together', async () => {
   file('part.conf', `# ${'a'.repeat(1e6)}`);
   const main = file('many.conf', 'include part.conf\n'.repeat(11));
-  await expect(systemToday('redis', main)).rejects.toMatchObject(TOO_LARGE);
+  await expect(loadSystemWithCurrentValues('redis', main)).rejects.toMatchObject(TOO_LARGE);
 });
 
 /** Linear time needs a tenth of this, and quadratic time several times as much. Other processes do not add to CPU time. */
@@ -43,7 +43,7 @@ test.each([
   ['unclosed references', `session.timeout.ms=20000\na=${'${A:-'.repeat(40_000)}\n`],
 ])('many %s are read in linear time', async (_, text) => {
   const before = process.threadCpuUsage();
-  const { today } = await systemToday('kafka', file('long.properties', text));
+  const { today } = await loadSystemWithCurrentValues('kafka', file('long.properties', text));
   expect(process.threadCpuUsage(before).user / 1e6).toBeLessThan(MAX_CPU_SECONDS);
   expect(today['session.timeout.ms']).toBe(20_000);
 });

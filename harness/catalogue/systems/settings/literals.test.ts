@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { systems } from '../index.ts';
-import { readSettings } from './read.ts';
-import { changeSettings } from './write.ts';
+import { readSystemSettings } from './read.ts';
+import { applySettingChanges } from './write.ts';
 
 const BLOCK = 'akka.cluster.failure-detector {\n  acceptable-heartbeat-pause = 10s\n  threshold = 12\n}\n';
 const LINES = BLOCK.trimEnd().split('\n');
@@ -20,10 +20,10 @@ test.each([
   ],
 ])('%s', (_, text) => {
   const system = systems['akka']!;
-  const { values, lines } = readSettings(system, text, { path: 'a' });
+  const { values, lines } = readSystemSettings(system, text, { path: 'a' });
   expect(values).toMatchObject({ 'acceptable-heartbeat-pause': 10_000, threshold: 12 });
   const line = text.split('\n').findIndex((textLine) => textLine.includes('10s')) + 1;
   expect(lines['acceptable-heartbeat-pause']).toEqual([line]);
-  const changed = changeSettings(system, text, { 'acceptable-heartbeat-pause': 8000 }, { path: 'a' });
+  const changed = applySettingChanges(system, text, { 'acceptable-heartbeat-pause': 8000 }, { path: 'a' });
   expect(changed.text).toBe(text.replace('10s', '8s'));
 });

@@ -2,8 +2,8 @@
  * Extracts multi-line string literals from source code. A literal can hold a whole settings file, as in
  * `ParseString(@"akka { … }")`.
  */
-import { blank, type TextRange } from './entry.ts';
-import { kindOf } from './syntax/index.ts';
+import { replaceWithSpaces, type TextRange } from './entry.ts';
+import { detectSyntax } from './syntax/index.ts';
 
 interface SplitSource {
   /** The source code with the literals replaced by spaces, so that offsets stay valid. */
@@ -22,7 +22,7 @@ const QUOTED = /(?<=[(=]\s{0,99}|\breturn )[$@rf]{0,2}("""|'''|`)([\s\S]*?)\1|@"
 const JOINED = /(?<=[(=]\s{0,99}|\breturn )"((?:[^"\\]|\\.)*)"/g;
 
 /** Splits source code into its multi-line string literals and the remaining code. */
-export function withoutLiterals(file: string): SplitSource {
+export function extractMultilineLiterals(file: string): SplitSource {
   const joined = file.replaceAll(JOINT, (joint) => joint.replaceAll(/[^\r\n]/g, ' '));
   const quoted = [...joined.matchAll(QUOTED), ...(joined === file ? [] : joined.matchAll(JOINED))];
   const texts = quoted.flatMap(({ 0: literal, index }) => {
@@ -31,7 +31,7 @@ export function withoutLiterals(file: string): SplitSource {
     const text = literal.slice(start.length, end);
     return text.includes('\n') ? [{ text, from: index + start.length, to: index + end }] : [];
   });
-  if (texts.length === 0 || !/^(?:lines|braces)$/.test(kindOf(file))) return { rest: file, texts: [] };
+  if (texts.length === 0 || !/^(?:lines|braces)$/.test(detectSyntax(file))) return { rest: file, texts: [] };
   let at = 0;
   const parts = texts
     .toSorted((a, b) => a.from - b.from)
@@ -39,7 +39,7 @@ export function withoutLiterals(file: string): SplitSource {
       if (from < at) return [];
       const before = joined.slice(at, from);
       at = to;
-      return [before, text.replaceAll(/[^\r\n]+/g, blank)];
+      return [before, text.replaceAll(/[^\r\n]+/g, replaceWithSpaces)];
     });
   return { rest: parts.join('') + joined.slice(at), texts };
 }

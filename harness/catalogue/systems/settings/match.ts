@@ -2,20 +2,20 @@
 
 import { systems } from '../index.ts';
 import type { System, SystemSetting } from '../model/define.ts';
-import type { FoundEntry } from './entries.ts';
-import { type Bare, bareOf } from './value.ts';
+import type { LocatedEntry } from './entries.ts';
+import { getImplicitUnit, type ImplicitUnit } from './value.ts';
 
 /** An entry of a file that corresponds to one of a system's settings. */
-export interface Match {
+export interface SettingMatch {
   /** The setting's canonical name, as in the system's definition. */
   readonly setting: string;
-  readonly entry: FoundEntry;
+  readonly entry: LocatedEntry;
   /** The name or alias of the setting that the entry matched. */
   readonly name: string;
   /** False if a prefix may turn the key into a different setting, as in `group.max.session.timeout.ms`. */
   readonly isSure: boolean;
   /** The unit of a number that is written without one. Undefined if the unit cannot be determined. */
-  readonly bare: Bare | undefined;
+  readonly bare: ImplicitUnit | undefined;
   /** The enclosing blocks and the key's prefix words, without filler words such as `config`. */
   readonly before: readonly string[];
 }
@@ -24,11 +24,11 @@ interface ParsedName {
   readonly written: string;
   /** The words of the name, without a trailing unit. */
   readonly words: readonly string[];
-  readonly unit: Bare | undefined;
+  readonly unit: ImplicitUnit | undefined;
 }
 
 /** Maps a word at the end of a key, such as `millis`, to the unit that it implies. */
-export const UNIT_WORDS: Readonly<Record<string, Bare>> = {
+export const UNITS_BY_KEY_SUFFIX: Readonly<Record<string, ImplicitUnit>> = {
   ms: 'ms',
   millis: 'ms',
   milliseconds: 'ms',
@@ -44,7 +44,7 @@ export const UNIT_WORDS: Readonly<Record<string, Bare>> = {
  * Splits a key into lower-case words. `session.timeout-ms`, `sessionTimeoutMs` and `SESSION_TIMEOUT_MS` give
  * the same words.
  */
-export function wordsOf(name: string): string[] {
+export function splitKeyIntoWords(name: string): string[] {
   return (
     name
       .replaceAll(/([a-z\d])([A-Z])/g, '$1 $2')
@@ -54,38 +54,41 @@ export function wordsOf(name: string): string[] {
 }
 
 /** Splits a key into its words and its trailing unit, if it has one. */
-export function nameOf(written: string, words: readonly string[] = wordsOf(written)): ParsedName {
-  const unit = UNIT_WORDS[words.at(-1) ?? ''];
+export function parseSettingName(
+  written: string,
+  words: readonly string[] = splitKeyIntoWords(written),
+): ParsedName {
+  const unit = UNITS_BY_KEY_SUFFIX[words.at(-1) ?? ''];
   // A two-word name such as `timeoutSeconds` keeps its unit word, because the rest would be too generic.
   return { written, words: unit && words.length > 2 ? words.slice(0, -1) : words, unit };
 }
 
-export function endsWith(words: readonly string[], end: readonly string[]): boolean {
+export function endsWithWords(words: readonly string[], end: readonly string[]): boolean {
   return end.length <= words.length && end.every((word, i) => word === words[words.length - end.length + i]);
 }
 
 /** Returns the words of each name and alias of a setting. */
-export function wordsOfNames(system: System, setting: string): readonly (readonly string[])[] {
+export function listSettingNamesAsWords(system: System, setting: string): readonly (readonly string[])[] {
   const { names } = getNameIndex(system).settings.find((indexed) => indexed.setting === setting)!;
   return names.map(({ words }) => words);
 }
 
 /** Returns a match for each entry whose key names one of the system's settings, in file order. */
-export function matchesIn(system: System, entries: readonly FoundEntry[]): Match[] {
+export function matchEntriesToSettings(system: System, entries: readonly LocatedEntry[]): SettingMatch[] {
   const index = getNameIndex(system);
   return entries.flatMap((entry) => {
     const written = parseEntryPath(entry);
     if (entry.value === '' || !index.lastWords.has(written.words.at(-1)!)) return [];
-    return index.settings.flatMap(({ setting, definition, names }): Match[] => {
+    return index.settings.flatMap(({ setting, definition, names }): SettingMatch[] => {
       const [best] = names
-        .filter(({ words }) => endsWith(written.words, words))
+        .filter(({ words }) => endsWithWords(written.words, words))
         .sort(
           (a, b) =>
             b.words.length - a.words.length ||
             Number(b.unit === written.unit) - Number(a.unit === written.unit),
         );
       const isClaimed = (others: readonly (readonly string[])[]): boolean =>
-        others.some((other) => other.length > best!.words.length && endsWith(written.words, other));
+        others.some((other) => other.length > best!.words.length && endsWithWords(written.words, other));
       if (!best || isClaimed(index.all.get(best.words.at(-1)!) ?? [])) return [];
       const found = interpretMatch(entry, written, best, definition, index.prefixes);
       return found ? [{ setting, entry, name: best.written, ...found }] : [];
@@ -93,13 +96,13 @@ export function matchesIn(system: System, entries: readonly FoundEntry[]): Match
   });
 }
 
-const parsedPaths = new WeakMap<FoundEntry, ParsedName>();
+const parsedPaths = new WeakMap<LocatedEntry, ParsedName>();
 
 /** Parses an entry's path. The result is cached, because a large file is matched against many systems. */
-function parseEntryPath(entry: FoundEntry): ParsedName {
+function parseEntryPath(entry: LocatedEntry): ParsedName {
   const cached = parsedPaths.get(entry);
   if (cached) return cached;
-  const parsed = nameOf('', entry.path.flatMap(wordsOf));
+  const parsed = parseSettingName('', entry.path.flatMap(splitKeyIntoWords));
   parsedPaths.set(entry, parsed);
   return parsed;
 }
@@ -108,14 +111,17 @@ function parseEntryPath(entry: FoundEntry): ParsedName {
  * Returns a match for each setting whose enclosing block is an unresolved reference, as in `failure-detector
  * = ${base}`. The caller drops those that the file sets further down.
  */
-export function blocksIn(system: System, entries: readonly FoundEntry[]): Match[] {
+export function matchUnresolvedBlockReferences(
+  system: System,
+  entries: readonly LocatedEntry[],
+): SettingMatch[] {
   return entries
     .filter(({ value }) => /^(?:\$\{(?!\?)[^}]*\}|\{\{.*\}\})$/.test(value))
     .flatMap((entry) => {
-      const written = entry.path.flatMap(wordsOf);
-      return getNameIndex(system).settings.flatMap(({ setting, names }): Match[] => {
+      const written = entry.path.flatMap(splitKeyIntoWords);
+      return getNameIndex(system).settings.flatMap(({ setting, names }): SettingMatch[] => {
         const name = names.find(({ words }) =>
-          words.some((_, i) => i > 1 && i < words.length && endsWith(written, words.slice(0, i))),
+          words.some((_, i) => i > 1 && i < words.length && endsWithWords(written, words.slice(0, i))),
         );
         return name
           ? [{ setting, entry, name: name.written, isSure: true, bare: undefined, before: [] }]
@@ -129,34 +135,39 @@ export function blocksIn(system: System, entries: readonly FoundEntry[]): Match[
  * undefined if the entry is something else.
  */
 function interpretMatch(
-  { path, around, syntax }: FoundEntry,
+  { path, around, syntax }: LocatedEntry,
   written: ParsedName,
   { words, unit, written: name }: ParsedName,
   definition: SystemSetting,
   prefixes: ReadonlySet<string>,
-): Pick<Match, 'isSure' | 'bare' | 'before'> | undefined {
-  const hasCutUnit = written.unit !== undefined && words.at(-1) !== wordsOf(path.at(-1)!).at(-1);
+): Pick<SettingMatch, 'isSure' | 'bare' | 'before'> | undefined {
+  const hasCutUnit = written.unit !== undefined && words.at(-1) !== splitKeyIntoWords(path.at(-1)!).at(-1);
   const { inKey, blocks } = splitNamePrefix(path, words.length + (hasCutUnit ? 1 : 0));
   const isOwn = (word: string): boolean => prefixes.has(word);
   // A prefix can contain a user-chosen name, as in `kafka.consumers.orders.session.timeout.ms`, but a word
   // such as `max` in `kafka.group.max.session.timeout.ms` makes the key a limit.
-  const isNamed = (word: string): boolean => isOwn(word) && !FILLERS.includes(word);
+  const isNamed = (word: string): boolean => isOwn(word) && !FILLER_WORDS.includes(word);
   const isSure = inKey.every(isOwn) || (inKey.some(isNamed) && !inKey.some((word) => LIMIT_WORDS.has(word)));
   const outside = [...around, ...blocks, ...inKey];
-  const before = outside.filter((outerName) => !wordsOf(outerName).every((word) => FILLERS.includes(word)));
+  const before = outside.filter(
+    (outerName) => !splitKeyIntoWords(outerName).every((word) => FILLER_WORDS.includes(word)),
+  );
   const found = { isSure, before };
   // A one-word name is too generic to match inside an unrelated block. A block's label, such as `VI_1` in
   // `vrrp_instance VI_1`, is ignored.
   const [block = ''] = blocks.at(-1)?.split(' ') ?? [];
   const isAtTop =
-    syntax === 'flags' || blocks.length === 0 || isOwn(wordsOf(block).at(-1) ?? '') || inKey.some(isNamed);
+    syntax === 'flags' ||
+    blocks.length === 0 ||
+    isOwn(splitKeyIntoWords(block).at(-1) ?? '') ||
+    inKey.some(isNamed);
   if (words.length === 1 && !(isSure && isAtTop)) return undefined;
   if (definition.unit === 'number') return { ...found, bare: 'number' };
-  if (written.unit || !unit || words.length === wordsOf(name).length)
-    return { ...found, bare: written.unit ?? unit ?? bareOf(definition) };
+  if (written.unit || !unit || words.length === splitKeyIntoWords(name).length)
+    return { ...found, bare: written.unit ?? unit ?? getImplicitUnit(definition) };
   // A key without the unit suffix needs more evidence: `server.servlet.session.timeout` is not a Kafka
   // setting.
-  return outside.length === 0 || outside.flatMap(wordsOf).some(isNamed)
+  return outside.length === 0 || outside.flatMap(splitKeyIntoWords).some(isNamed)
     ? { ...found, bare: undefined }
     : undefined;
 }
@@ -171,12 +182,12 @@ function splitNamePrefix(
 ): { inKey: readonly string[]; blocks: readonly string[] } {
   let rest = length;
   for (let i = path.length - 1; i >= 0; i--) {
-    const words = wordsOf(path[i]!);
+    const words = splitKeyIntoWords(path[i]!);
     if (words.length >= rest) {
       // In `options.probeTimeout`, the name fits in the last dotted part, so the earlier parts count as
       // blocks.
       const parts = path[i]!.split('.');
-      const part = wordsOf(parts.at(-1)!);
+      const part = splitKeyIntoWords(parts.at(-1)!);
       const isPart = length > 1 && part.length >= rest;
       return {
         inKey: (isPart ? part : words).slice(0, -rest),
@@ -202,7 +213,7 @@ interface NameIndex {
 }
 
 /** Words in a key that do not indicate which system or component the setting belongs to. */
-export const FILLERS = wordsOf(
+export const FILLER_WORDS = splitKeyIntoWords(
   'args cfg conf config default env extra force opts options override overrides properties property set setting settings spring with',
 );
 const LIMIT_WORDS = new Set(['least', 'longest', 'max', 'maximum', 'min', 'minimum', 'most', 'shortest']);
@@ -212,21 +223,25 @@ const nameIndexes = new WeakMap<System, NameIndex>();
 function getNameIndex(system: System): NameIndex {
   const cached = nameIndexes.get(system);
   if (cached) return cached;
-  const key = nameOfSystem(system);
+  const key = getSystemName(system);
   const [family = ''] = key.split(':');
   const settings = Object.entries(system.settings).map(([setting, definition]) => ({
     setting,
     definition,
-    names: namesOf(setting, definition).map((name) => nameOf(name)),
+    names: listSettingNames(setting, definition).map((name) => parseSettingName(name)),
   }));
   const all = [system, ...Object.values(systems)]
     .flatMap((other) => Object.entries(other.settings))
-    .flatMap(([setting, definition]) => namesOf(setting, definition).map((name) => nameOf(name).words));
+    .flatMap(([setting, definition]) =>
+      listSettingNames(setting, definition).map((name) => parseSettingName(name).words),
+    );
   const index: NameIndex = {
     settings,
     lastWords: new Set(settings.flatMap(({ names }) => names.map(({ words }) => words.at(-1)!))),
     prefixes: new Set(
-      [...FILLERS, key, ...(system.prefixes ?? []), ...(systems[family]?.prefixes ?? [])].flatMap(wordsOf),
+      [...FILLER_WORDS, key, ...(system.prefixes ?? []), ...(systems[family]?.prefixes ?? [])].flatMap(
+        splitKeyIntoWords,
+      ),
     ),
     all: Map.groupBy(all, (words) => words.at(-1)!),
   };
@@ -235,7 +250,7 @@ function getNameIndex(system: System): NameIndex {
 }
 
 /** Returns the name that selects the system in `--system`, or its title if it is not built in. */
-export function nameOfSystem(system: System): string {
+export function getSystemName(system: System): string {
   return Object.keys(systems).find((name) => systems[name]!.title === system.title) ?? system.title;
 }
 
@@ -243,7 +258,7 @@ export function nameOfSystem(system: System): string {
  * Returns the names under which a setting can appear in a file. The canonical name counts only if it is
  * dotted, and so fully qualified, or if the setting has no `path`.
  */
-export function namesOf(setting: string, { path, formerly = [] }: SystemSetting): readonly string[] {
+export function listSettingNames(setting: string, { path, formerly = [] }: SystemSetting): readonly string[] {
   return [...(path.length === 0 || setting.includes('.') ? [setting] : []), ...path, ...formerly];
 }
 
@@ -251,10 +266,10 @@ export function namesOf(setting: string, { path, formerly = [] }: SystemSetting)
  * Finds entries whose key differs from a setting's name by one word, such as `leader_check.timeout` for
  * `follower_check.timeout`. The user might wrongly assume that these were read.
  */
-export function similarIn(system: System, entries: readonly FoundEntry[]): FoundEntry[] {
+export function findSimilarlyNamedEntries(system: System, entries: readonly LocatedEntry[]): LocatedEntry[] {
   const names = getNameIndex(system).settings.flatMap((indexed) => indexed.names.map(({ words }) => words));
   return entries.filter(({ path }) => {
-    const written = path.flatMap(wordsOf);
+    const written = path.flatMap(splitKeyIntoWords);
     return names.some((words) => {
       const lastWords = written.slice(-words.length);
       const different = words.flatMap((word, i) => (word === lastWords[i] ? [] : [i]));
@@ -267,8 +282,8 @@ export function similarIn(system: System, entries: readonly FoundEntry[]): Found
  * Returns whether a multi-word key is a proper prefix of a setting's name. `leader-elect` is, but
  * `leader-elect-lease-duration` is not.
  */
-export function startsName(system: System, written: string): boolean {
-  const words = wordsOf(written);
+export function isSettingNamePrefix(system: System, written: string): boolean {
+  const words = splitKeyIntoWords(written);
   return (
     words.length > 1 &&
     getNameIndex(system).settings.some(({ names }) =>

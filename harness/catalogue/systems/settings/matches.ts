@@ -1,27 +1,32 @@
 /** Collects every value that a text gives a system's settings, before the user's choice is applied. */
 import type { System } from '../model/define.ts';
-import { type BlockOf, blocksIn, inOwnBlocks } from './blocks.ts';
-import { settingsOfCalls } from './calls.ts';
-import type { Entries, FoundEntry } from './entries.ts';
-import { unquoted } from './entry.ts';
-import { asWrittenIn, libraryIn } from './libraries.ts';
-import { type Match, matchesIn, wordsOf, wordsOfNames } from './match.ts';
-import { endOfValue, hasPlainName, mentionsOf } from './mentions.ts';
-import { parseValue } from './value.ts';
-import { shorthandsIn, withVariables } from './variables.ts';
+import { type CodeBlockIdLookup, createCodeBlockIdLookup, groupMatchesByCodeBlock } from './blocks.ts';
+import { findSettingsInCallOptions } from './calls.ts';
+import type { LocatedEntry, ParsedSettingsFile } from './entries.ts';
+import { trimQuotesFromRange } from './entry.ts';
+import { applyLibraryNamesAndUnits, detectClientLibrary } from './libraries.ts';
+import {
+  listSettingNamesAsWords,
+  matchEntriesToSettings,
+  type SettingMatch,
+  splitKeyIntoWords,
+} from './match.ts';
+import { findEndOfValue, findSettingMentions, hasIdentifierKey } from './mentions.ts';
+import { parseSettingValue } from './value.ts';
+import { findShorthandProperties, resolveVariablesInMatches } from './variables.ts';
 
 interface Matches {
   /** The system with the setting names and units of the library that the text uses. */
   readonly system: System;
   /** The entries that were searched for matches. */
-  readonly entries: Entries;
-  readonly matches: readonly Match[];
+  readonly entries: ParsedSettingsFile;
+  readonly matches: readonly SettingMatch[];
 }
 
 /** Finds all matches for a system's settings in parsed entries, call options and source code. */
-export function matchesOf(baseSystem: System, text: string, read: Entries): Matches {
-  const system = asWrittenIn(baseSystem, text);
-  const options = settingsOfCalls(system, text, read);
+export function collectSettingMatches(baseSystem: System, text: string, read: ParsedSettingsFile): Matches {
+  const system = applyLibraryNamesAndUnits(baseSystem, text);
+  const options = findSettingsInCallOptions(system, text, read);
   if (!options)
     return {
       system,
@@ -29,22 +34,31 @@ export function matchesOf(baseSystem: System, text: string, read: Entries): Matc
       matches: dropOverriddenFallbacks(system, text, findMatchesInText(system, text, read)),
     };
   const entries = { entries: options, originOf: read.originOf };
-  return { system, entries, matches: withVariables(text, matchesIn(system, options), [], read.originOf) };
+  return {
+    system,
+    entries,
+    matches: resolveVariablesInMatches(text, matchEntriesToSettings(system, options), [], read.originOf),
+  };
 }
 
 /**
  * Drops fallback settings that a more specific setting overrides, and adds a `doubt` to settings that the
  * client library ignores.
  */
-function dropOverriddenFallbacks(system: System, text: string, matches: readonly Match[]): Match[] {
-  const { ignores = {} } = libraryIn(system, text) ?? {};
-  const isFallback = ({ setting, name }: Match): boolean => system.settings[setting]!.fallback?.name === name;
+function dropOverriddenFallbacks(
+  system: System,
+  text: string,
+  matches: readonly SettingMatch[],
+): SettingMatch[] {
+  const { ignores = {} } = detectClientLibrary(system, text) ?? {};
+  const isFallback = ({ setting, name }: SettingMatch): boolean =>
+    system.settings[setting]!.fallback?.name === name;
   const specific = new Set(matches.filter((match) => !isFallback(match)).map(({ setting }) => setting));
-  return matches.flatMap((match): Match[] => {
+  return matches.flatMap((match): SettingMatch[] => {
     const { setting, entry } = match;
     const { notIn = [] } = system.settings[setting]!.fallback ?? {};
     const isReplaced =
-      specific.has(setting) || entry.path.flatMap(wordsOf).some((word) => notIn.includes(word));
+      specific.has(setting) || entry.path.flatMap(splitKeyIntoWords).some((word) => notIn.includes(word));
     if (isFallback(match) && isReplaced) return [];
     const reason = ignores[setting];
     if (reason === undefined) return [match];
@@ -52,25 +66,27 @@ function dropOverriddenFallbacks(system: System, text: string, matches: readonly
   });
 }
 
-function findMatchesInText(system: System, text: string, entries: Entries): Match[] {
-  const blockOf = blocksIn(text);
-  const read = dropEnclosingMatches(keepLastDefinitions(matchesIn(system, entries.entries), blockOf))
-    .filter(({ entry }) => hasPlainName(entry))
+function findMatchesInText(system: System, text: string, entries: ParsedSettingsFile): SettingMatch[] {
+  const blockOf = createCodeBlockIdLookup(text);
+  const read = dropEnclosingMatches(
+    keepLastDefinitions(matchEntriesToSettings(system, entries.entries), blockOf),
+  )
+    .filter(({ entry }) => hasIdentifierKey(entry))
     .map((match) => trimMatchValue(text, match));
   const missing = Object.keys(system.settings).filter(
     (name) => !read.some(({ setting }) => setting === name),
   );
-  const unread = missing.flatMap((name) => wordsOfNames(system, name));
-  const isClient = libraryIn(system, text) !== undefined;
+  const unread = missing.flatMap((name) => listSettingNamesAsWords(system, name));
+  const isClient = detectClientLibrary(system, text) !== undefined;
   const format = system.file?.format;
   // Text that parses as HOCON may be source code, such as `const options = { heartbeat: 50 }`.
-  const isOwn = ({ syntax }: FoundEntry): boolean =>
+  const isOwn = ({ syntax }: LocatedEntry): boolean =>
     syntax !== 'braces' || format === 'hocon' || format === 'hcl';
   const parsedEntries = isClient ? [] : entries.entries.filter(isOwn);
-  const mentions = mentionsOf(text, unread, { ...entries, entries: parsedEntries });
-  const mentioned = matchesIn(system, mentions).flatMap((match): Match[] => {
+  const mentions = findSettingMentions(text, unread, { ...entries, entries: parsedEntries });
+  const mentioned = matchEntriesToSettings(system, mentions).flatMap((match): SettingMatch[] => {
     // A one-word name is convincing only if the text uses a client library of the system.
-    const isEnough = isClient || wordsOf(match.name).length > 1;
+    const isEnough = isClient || splitKeyIntoWords(match.name).length > 1;
     return isEnough ? [match] : isOption(text, match) ? [{ ...match, isSure: false }] : [];
   });
   const others = missing.flatMap((name) => {
@@ -80,31 +96,39 @@ function findMatchesInText(system: System, text: string, entries: Entries): Matc
       : settingMentions.slice(0, 1);
   });
   const named = findNamesInCode(system, text, entries).filter(
-    ({ name }) => isClient || wordsOf(name).length > 1,
+    ({ name }) => isClient || splitKeyIntoWords(name).length > 1,
   );
-  return [...inOwnBlocks(withVariables(text, [...read, ...others], named, entries.originOf), blockOf)];
+  return [
+    ...groupMatchesByCodeBlock(
+      resolveVariablesInMatches(text, [...read, ...others], named, entries.originOf),
+      blockOf,
+    ),
+  ];
 }
 
 /** Finds every place in source code that names a setting, whatever its value is. */
-function findNamesInCode(system: System, text: string, entries: Entries): Match[] {
-  const names = Object.keys(system.settings).flatMap((name) => wordsOfNames(system, name));
+function findNamesInCode(system: System, text: string, entries: ParsedSettingsFile): SettingMatch[] {
+  const names = Object.keys(system.settings).flatMap((name) => listSettingNamesAsWords(system, name));
   // Go's address operator is blanked out, because `&` otherwise ends a value, as in a URL.
   const withoutPointers = text.replaceAll(/(?<=[:=(,][ \t]{0,40})&(?=\w)/g, ' ');
-  const mentions = mentionsOf(withoutPointers, names, { ...entries, entries: [] });
+  const mentions = findSettingMentions(withoutPointers, names, { ...entries, entries: [] });
   const mentionedKeyEnds = new Set(mentions.map(({ key }) => key.to));
-  const shorthands = libraryIn(system, text) ? shorthandsIn(text, entries.originOf) : [];
-  return matchesIn(system, [...mentions, ...shorthands.filter(({ key }) => !mentionedKeyEnds.has(key.to))]);
+  const shorthands = detectClientLibrary(system, text) ? findShorthandProperties(text, entries.originOf) : [];
+  return matchEntriesToSettings(system, [
+    ...mentions,
+    ...shorthands.filter(({ key }) => !mentionedKeyEnds.has(key.to)),
+  ]);
 }
 
-function isReadable({ entry, bare }: Match): boolean {
-  return parseValue(entry.value, bare) !== undefined;
+function isReadable({ entry, bare }: SettingMatch): boolean {
+  return parseSettingValue(entry.value, bare) !== undefined;
 }
 
 /**
  * Returns whether the match is a numeric option in an object or argument list, as in `{ host: 'a', heartbeat:
  * 50 }`.
  */
-function isOption(text: string, match: Match): boolean {
+function isOption(text: string, match: SettingMatch): boolean {
   const { key, value } = match.entry;
   const before = text.slice(Math.max(0, key.from - 200), key.from);
   return /[[({,]\s*["']?$/.test(before) && /\d/.test(value) && isReadable(match);
@@ -114,8 +138,8 @@ function isOption(text: string, match: Match): boolean {
  * Drops matches that contain another match of the same setting. In `PERIOD=--node-monitor-period=5s`, only
  * the inner match holds the value.
  */
-function dropEnclosingMatches(matches: readonly Match[]): Match[] {
-  const outer = new Set<Match>();
+function dropEnclosingMatches(matches: readonly SettingMatch[]): SettingMatch[] {
+  const outer = new Set<SettingMatch>();
   for (const occurrences of Map.groupBy(matches, ({ setting }) => setting).values()) {
     const sorted = occurrences.toSorted((a, b) => a.entry.from - b.entry.from || b.entry.to - a.entry.to);
     sorted.forEach((match, i) => {
@@ -127,20 +151,20 @@ function dropEnclosingMatches(matches: readonly Match[]): Match[] {
 }
 
 /** Trims trailing punctuation from a value that cannot be parsed with it, as in `{ "timeout": 10 }, // s`. */
-function trimMatchValue(text: string, match: Match): Match {
+function trimMatchValue(text: string, match: SettingMatch): SettingMatch {
   const { entry, bare } = match;
-  if (parseValue(entry.value, bare) !== undefined || text.slice(entry.from, entry.to) !== entry.value)
+  if (parseSettingValue(entry.value, bare) !== undefined || text.slice(entry.from, entry.to) !== entry.value)
     return match;
   const from = entry.from + /^(?:=>\s*)?/.exec(entry.value)![0].length;
-  const span = unquoted(text, { from, to: Math.min(entry.to, endOfValue(text, from)) });
+  const span = trimQuotesFromRange(text, { from, to: Math.min(entry.to, findEndOfValue(text, from)) });
   const value = text.slice(span.from, span.to);
-  if (parseValue(value, bare) === undefined) return match;
+  if (parseSettingValue(value, bare) === undefined) return match;
   return { ...match, entry: { ...entry, ...span, value, whole: { ...entry.whole, to: span.to } } };
 }
 
 /** Keeps only the last definition of a key that is repeated in the same scope. */
-function keepLastDefinitions(matches: readonly Match[], blockOf: BlockOf): Match[] {
-  const last = new Map<string, Match>();
+function keepLastDefinitions(matches: readonly SettingMatch[], blockOf: CodeBlockIdLookup): SettingMatch[] {
+  const last = new Map<string, SettingMatch>();
   const repeated = Map.groupBy(matches, ({ setting }) => setting);
   for (const match of matches) {
     const { owner, around, path, unless, value } = match.entry;
@@ -159,7 +183,7 @@ function keepLastDefinitions(matches: readonly Match[], blockOf: BlockOf): Match
  * Drops a match that only defines a YAML anchor, because its value is already counted where the alias is
  * used.
  */
-function dropAnchorDefinitions(matches: readonly Match[]): Match[] {
+function dropAnchorDefinitions(matches: readonly SettingMatch[]): SettingMatch[] {
   const copied = new Set(matches.filter(({ entry }) => entry.inherited).map(({ entry }) => entry.from));
   return matches.filter(
     ({ entry }) =>

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { systems } from '../index.ts';
 import type { Values } from '../model/define.ts';
-import { readSettings } from './read.ts';
-import { changeSettings } from './write.ts';
+import { readSystemSettings } from './read.ts';
+import { applySettingChanges } from './write.ts';
 
-const read = (name: string, text: string) => readSettings(systems[name]!, text, { path: 'settings' });
+const read = (name: string, text: string) => readSystemSettings(systems[name]!, text, { path: 'settings' });
 
 /** Texts that are no settings files, and what they look like with another value. */
 describe.each<[kind: string, system: string, text: string, values: Values, change: Values, changed: string]>([
@@ -111,7 +111,7 @@ describe.each<[kind: string, system: string, text: string, values: Values, chang
   });
 
   test('keeps all but the value', () => {
-    const result = changeSettings(systems[system]!, text, change);
+    const result = applySettingChanges(systems[system]!, text, change);
     expect(result.text).toContain(changed);
     expect(result.text.split('\n')).toHaveLength(text.split('\n').length);
     expect(read(system, result.text).values).toMatchObject({ ...values, ...change });
@@ -156,7 +156,9 @@ test.each([
   ["<?php return ['amqp' => ['host' => 'a', 'heartbeat' => 50]];\n"],
   ["<?php\nreturn array(\n  'rabbitmq' => array(\n    'heartbeat' => 50,\n  ),\n);\n"],
 ])('an array of PHP: %j', (text) => {
-  expect(readSettings(systems['rabbitmq']!, text, { path: 'a.php' }).values).toEqual({ heartbeat: 50_000 });
+  expect(readSystemSettings(systems['rabbitmq']!, text, { path: 'a.php' }).values).toEqual({
+    heartbeat: 50_000,
+  });
 });
 
 test.each([
@@ -165,14 +167,14 @@ test.each([
   ['BROKER = {"host": "a", "heartbeat": 50}\n', '1'],
 ])('a single word in a program that names no system is a question: %j', (text, choice) => {
   const read = (source?: { choice: string }) =>
-    readSettings(systems['rabbitmq']!, text, { path: 'a', ...source });
+    readSystemSettings(systems['rabbitmq']!, text, { path: 'a', ...source });
   expect(read).toThrow('heartbeat may belong to something other than RabbitMQ clients (AMQP)');
   expect(read({ choice }).values).toEqual({ heartbeat: 50_000 });
 });
 
 test('a value of PHP that comes from the environment is a question', () => {
   const text = "<?php return ['amqp' => ['heartbeat' => env('BEAT', 50)]];\n";
-  expect(() => readSettings(systems['rabbitmq']!, text, { path: 'a.php' })).toThrow(
+  expect(() => readSystemSettings(systems['rabbitmq']!, text, { path: 'a.php' })).toThrow(
     '50 applies only if BEAT is unset',
   );
 });

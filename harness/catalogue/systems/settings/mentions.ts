@@ -3,26 +3,26 @@
  * the value that follows each.
  */
 import { escapeRegExp } from '../../../base/util/escape.ts';
-import { withoutComments } from './comments.ts';
-import type { Entries, FoundEntry } from './entries.ts';
-import { unquoted } from './entry.ts';
-import { UNIT_WORDS } from './match.ts';
+import { blankOutComments } from './comments.ts';
+import type { LocatedEntry, ParsedSettingsFile } from './entries.ts';
+import { trimQuotesFromRange } from './entry.ts';
+import { UNITS_BY_KEY_SUFFIX } from './match.ts';
 
 /**
  * Searches the text for setting names, and returns an entry for each name that is followed by a value.
  * @param names The names to search for, each split into words, such as `['session', 'timeout']`.
  */
-export function mentionsOf(
+export function findSettingMentions(
   text: string,
   names: readonly (readonly string[])[],
-  parsed: Entries,
-): FoundEntry[] {
+  parsed: ParsedSettingsFile,
+): LocatedEntry[] {
   if (names.length === 0) return [];
   const parts = names.map((words) => words.map(escapeRegExp).join('[^a-z\\d\\n]{0,3}'));
-  const pattern = `(?:${parts.join('|')})(?:[._-]?(?:${Object.keys(UNIT_WORDS).join('|')}))?(?![a-z\\d])`;
-  const plain = withoutComments(text);
-  const parsedKeyEnds = new Set(parsed.entries.filter(hasPlainName).map(({ key }) => key.to));
-  return Array.from(plain.matchAll(new RegExp(pattern, 'gi')), (match): FoundEntry[] => {
+  const pattern = `(?:${parts.join('|')})(?:[._-]?(?:${Object.keys(UNITS_BY_KEY_SUFFIX).join('|')}))?(?![a-z\\d])`;
+  const plain = blankOutComments(text);
+  const parsedKeyEnds = new Set(parsed.entries.filter(hasIdentifierKey).map(({ key }) => key.to));
+  return Array.from(plain.matchAll(new RegExp(pattern, 'gi')), (match): LocatedEntry[] => {
     const to = match.index + match[0].length;
     const from = to - /[\w.$-]*$/.exec(plain.slice(Math.max(0, to - 200), to))![0].length;
     const value = parsedKeyEnds.has(to) ? undefined : findValueAfter(plain, to);
@@ -40,7 +40,7 @@ export function mentionsOf(
  * Returns whether the entry's key looks like an identifier. Source code that is parsed as a settings file can
  * yield half a line as a key.
  */
-export function hasPlainName({ path }: Pick<FoundEntry, 'path'>): boolean {
+export function hasIdentifierKey({ path }: Pick<LocatedEntry, 'path'>): boolean {
   return /^[\w.$/@[\]-]*\w[\w.$/@[\]-]*$/.test(path.at(-1) ?? '');
 }
 
@@ -61,15 +61,15 @@ function findValueAfter(text: string, at: number): { from: number; to: number } 
   const between = VALUE_SEPARATOR.exec(text);
   if (!between) return undefined;
   const from = at + between[0].length;
-  const to = endOfValue(text, from);
-  return to > from ? unquoted(text, { from, to }) : undefined;
+  const to = findEndOfValue(text, from);
+  return to > from ? trimQuotesFromRange(text, { from, to }) : undefined;
 }
 
 /**
  * Returns the offset where the value that starts at `from` ends: at a separator, at the next word, or at a
  * bracket that closes an enclosing block.
  */
-export function endOfValue(text: string, from: number): number {
+export function findEndOfValue(text: string, from: number): number {
   let depth = 0;
   let quote = '';
   let at = from;

@@ -1,22 +1,22 @@
 /** Detects values that a system rejects, or interprets differently from what the user intended. */
 import type { System } from '../model/define.ts';
-import { type Match, UNIT_WORDS, wordsOf } from './match.ts';
-import { parseValue, writeValue } from './value.ts';
+import { type SettingMatch, splitKeyIntoWords, UNITS_BY_KEY_SUFFIX } from './match.ts';
+import { formatSettingValue, parseSettingValue } from './value.ts';
 
 const UNITS = { ms: 'milliseconds', s: 'seconds', min: 'minutes', number: 'pieces' } as const;
 
 /** Returns an explanation and a fix if the value has a unit where the system expects none, or the reverse. */
-export function misreadIn(
+export function detectUnitMistake(
   system: System,
-  { entry, setting, name }: Match,
+  { entry, setting, name }: SettingMatch,
 ): { readonly why: string; readonly fix: string } | undefined {
   const value = entry.value.trim();
   const written = entry.path.at(-1)!;
-  const unit = UNIT_WORDS[wordsOf(written).at(-1) ?? ''];
+  const unit = UNITS_BY_KEY_SUFFIX[splitKeyIntoWords(written).at(-1) ?? ''];
   const [, amount] = /^(\d+)(?:\.\d+)?\s{0,3}[a-zµ]+$/i.exec(value) ?? [];
-  const meant = parseValue(value, undefined);
+  const meant = parseSettingValue(value, undefined);
   if (unit && amount !== undefined && meant !== undefined) {
-    const plain = writeValue({ unit: 'ms' }, meant, '0', unit);
+    const plain = formatSettingValue({ unit: 'ms' }, meant, '0', unit);
     const why = system.ignoresUnits
       ? `${system.title} ignores the unit in ${value}, so ${setting} is ${amount} ${UNITS[unit]}`
       : `${setting} must be a plain number of ${UNITS[unit]}: a value with a unit, such as ${value}, is rejected`;

@@ -16,18 +16,18 @@ const USING_DEFAULTS = 'No settings read: using the defaults.';
  * Returns the notice that defaults are used. Returns undefined if there is no settings file, or if a value
  * was read from it.
  */
-export function defaultsNotice(file: SettingsSummary | undefined): string | undefined {
+export function formatUsingDefaultsNotice(file: SettingsSummary | undefined): string | undefined {
   if (!file || file.set.length > 0) return undefined;
   const { given = [] } = file;
   return given.length === 0 ? USING_DEFAULTS : `Using the defaults except for ${given.join(', ')}.`;
 }
 
 /** Returns the defaults notice, if any, followed by the warnings about the file. */
-export function settingsNotices(file: SettingsSummary | undefined): string[] {
-  const notice = defaultsNotice(file);
+export function listSettingsFileNotices(file: SettingsSummary | undefined): string[] {
+  const notice = formatUsingDefaultsNotice(file);
   return [...(notice === undefined ? [] : [notice]), ...(file?.notes ?? [])];
 }
 
-export function withNotice(notice: string | undefined, headline: string): string {
+export function prependNoticeToHeadline(notice: string | undefined, headline: string): string {
   return notice === undefined ? headline : `${notice} ${headline}`;
 }

@@ -5,24 +5,24 @@
 import { basename } from 'node:path';
 import { quoteShellArgument } from '../../../base/util/escape.ts';
 import type { System } from '../model/define.ts';
-import type { FoundEntry } from './entries.ts';
-import { nameOfSystem, wordsOf } from './match.ts';
+import type { LocatedEntry } from './entries.ts';
+import { getSystemName, splitKeyIntoWords } from './match.ts';
 
 interface SettingsText {
   readonly path: string;
   readonly text: string;
-  readonly entries: readonly FoundEntry[];
+  readonly entries: readonly LocatedEntry[];
 }
 
 /**
  * Returns why the file cannot be a settings file of the system. Returns undefined if it could be one that
  * leaves every setting at its default.
  */
-export function otherThan(
+export function explainUnrelatedFile(
   system: System,
   { path, text, entries }: SettingsText,
 ): { why: string; fix?: string } | undefined {
-  const name = nameOfSystem(system);
+  const name = getSystemName(system);
   if (isLog(text))
     return {
       why: 'this is a log, not a settings file',
@@ -35,13 +35,13 @@ export function otherThan(
   if (isManifest && system.file?.format === 'flags')
     return /^kind:\s*\w+Configuration\b/m.test(text) || hasContainers(entries) ? undefined : { why };
   // Only the last word of the name is searched for, such as "sentinel" for `redis-sentinel`.
-  const word = wordsOf(name.split(':')[0]!).at(-1)!;
+  const word = splitKeyIntoWords(name.split(':')[0]!).at(-1)!;
   const isNamed = `${basename(path)}\n${text}`.toLowerCase().includes(word);
   const isProgram = /^(?:import\s+[\w{*]|from\s+[\w.]+\s+import\s)/m.test(text);
   return (isManifest || isProgram) && !isNamed ? { why } : undefined;
 }
 
-function hasContainers(entries: readonly FoundEntry[]): boolean {
+function hasContainers(entries: readonly LocatedEntry[]): boolean {
   return entries.some(({ owner }) => owner.some(({ kind }) => kind === 'container'));
 }
 

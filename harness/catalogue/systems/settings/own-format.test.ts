@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { defineSystem, type SettingsFormat, setting } from '../model/define.ts';
-import { readSettings } from './read.ts';
-import { changeSettings } from './write.ts';
+import { readSystemSettings } from './read.ts';
+import { applySettingChanges } from './write.ts';
 
 /** Pairs in angle brackets after the name of a section, which no other file has. */
 const format: SettingsFormat = {
@@ -29,10 +29,10 @@ const system = defineSystem({
 
 test('a system of your own can bring a reader and a writer for its file', () => {
   const text = 'secret <hunter2>\n@other <ping.every|5s>\n<misses|4>\n';
-  const { values, lines } = readSettings(system, text, { path: 'own.cfg' });
+  const { values, lines } = readSystemSettings(system, text, { path: 'own.cfg' });
   expect(values).toEqual({ every: 5000, misses: 4 });
   expect(lines).toEqual({ every: [2], misses: [3] });
-  const { text: changed, replaced } = changeSettings(system, text, { every: 3000 });
+  const { text: changed, replaced } = applySettingChanges(system, text, { every: 3000 });
   expect(changed).toBe(text.replace('5s', '3s'));
   expect(replaced).toEqual([{ line: 2, before: 'every: 5s', after: 'every: 3s' }]);
 });
@@ -41,8 +41,8 @@ test.each([
   ['adds a line', 'a\n', '@pings <misses|2>\na\n'],
   ['replaces a line', 'a\n@pings\nb\n', 'a\n@pings <misses|2>\nb\n'],
 ])('%s', (_, text, changed) => {
-  const result = changeSettings(system, text, { misses: 2 });
+  const result = applySettingChanges(system, text, { misses: 2 });
   expect(result.text).toBe(changed);
   expect(result.missing).toHaveLength(1);
-  expect(readSettings(system, result.text, { path: 'own.cfg' }).values).toMatchObject({ misses: 2 });
+  expect(readSystemSettings(system, result.text, { path: 'own.cfg' }).values).toMatchObject({ misses: 2 });
 });

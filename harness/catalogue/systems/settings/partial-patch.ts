@@ -5,8 +5,8 @@
 import { basename } from 'node:path';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import type { System } from '../model/define.ts';
-import type { FoundEntry } from './entries.ts';
-import { type Found, howToAdd, type SettingsSource } from './find.ts';
+import type { LocatedEntry } from './entries.ts';
+import { formatPassValueHint, type LocatedSettings, type SettingsFileReadOptions } from './find.ts';
 
 const PROBE = 'livenessProbe';
 /** The handler keys of a Kubernetes probe. A complete probe has one handler. */
@@ -16,7 +16,11 @@ const HANDLERS = new Set(['exec', 'grpc', 'httpGet', 'tcpSocket']);
  * Throws if a patch omits some probe settings, unless `--system` provides them or `--use-defaults` accepts
  * their defaults.
  */
-export function rejectPartialPatch(system: System, found: Found, source: SettingsSource): void {
+export function rejectPartialPatch(
+  system: System,
+  found: LocatedSettings,
+  source: SettingsFileReadOptions,
+): void {
   const { path, given = {}, useDefaults } = source;
   const isProbe = Object.values(system.settings).some(({ path: [name] }) => name?.startsWith(PROBE));
   if (useDefaults || !isProbe) return;
@@ -36,12 +40,12 @@ export function rejectPartialPatch(system: System, found: Found, source: Setting
     `this patch does not set ${missing.join(' or ')}, and the cluster may not use the default`,
     {
       where: `${path}:${first.line}`,
-      fix: `check kubectl describe and ${howToAdd(system, missing[0]!)}, or add --use-defaults`,
+      fix: `check kubectl describe and ${formatPassValueHint(system, missing[0]!)}, or add --use-defaults`,
     },
   );
 }
 
-function rejectRemoval({ text }: Found, path: string): void {
+function rejectRemoval({ text }: LocatedSettings, path: string): void {
   const pointer = text.entries.find(
     (entry) => entry.path.at(-1) === 'path' && entry.value.endsWith(`/${PROBE}`),
   );
@@ -60,7 +64,7 @@ function rejectRemoval({ text }: Found, path: string): void {
  * Guesses whether the file is a strategic merge patch. Such a patch looks like a manifest, so the signs are
  * "patch" in its name and a probe without a handler.
  */
-function isMergePatchFile({ around }: FoundEntry, { text }: Found, path: string): boolean {
+function isMergePatchFile({ around }: LocatedEntry, { text }: LocatedSettings, path: string): boolean {
   const isNamedPatch = [basename(path), ...around].some((name) => /(?<!dis)patch/i.test(name));
   const hasHandler = text.entries.some(
     ({ path: names }) => names.includes(PROBE) && names.some((name) => HANDLERS.has(name)),

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { systems } from '../index.ts';
-import { readSettings } from './read.ts';
+import { readSystemSettings } from './read.ts';
 
 function controller(name: string, image: string) {
   const text = `kind: Deployment
@@ -14,7 +14,7 @@ spec:
         - name: proxy
           image: example.com/csi-attacher:v4
 `;
-  return readSettings(systems['kubernetes']!, text, { path: 'deployment.yaml', choice: name });
+  return readSystemSettings(systems['kubernetes']!, text, { path: 'deployment.yaml', choice: name });
 }
 
 test('takes what the file lacks from the defaults of its program', () => {
@@ -30,7 +30,7 @@ test.each([
   ['registry.k8s.io/autoscaling/cluster-autoscaler:v1.31.0', 15_000],
 ])('%s without any flags', (image, lease) => {
   const text = `containers: [{ name: manager, image: '${image}' }]\n`;
-  const { values, set } = readSettings(systems['kubernetes']!, text, { path: 'deployment.yaml' });
+  const { values, set } = readSystemSettings(systems['kubernetes']!, text, { path: 'deployment.yaml' });
   expect({ lease: values['lease-duration'], set }).toEqual({ lease, set: [] });
 });
 
@@ -47,6 +47,6 @@ test('needs no word about programs that have the usual ones', () => {
 test('a program that also has another failure detector keeps the defaults of its leases', () => {
   const text =
     'containers:\n  - name: kube-controller-manager\n    args: [--leader-elect-lease-duration=20s]\n';
-  const { values } = readSettings(systems.kubernetes!, text, { path: 'pod.yaml' });
+  const { values } = readSystemSettings(systems.kubernetes!, text, { path: 'pod.yaml' });
   expect(values).toEqual({ 'lease-duration': 20_000, 'renew-deadline': 10_000, 'retry-period': 2000 });
 });

@@ -3,8 +3,8 @@
  * Kubernetes controllers do.
  */
 import { absentFrom, type System, type Values } from '../model/define.ts';
-import type { Found } from './find.ts';
-import { writeValue } from './value.ts';
+import type { LocatedSettings } from './find.ts';
+import { formatSettingValue } from './value.ts';
 
 interface Defaults {
   readonly values: Values;
@@ -16,7 +16,7 @@ interface Defaults {
  * Returns the defaults of the program that the file starts, or else the system's defaults.
  * @param given Values from `--system`, which override the file's values.
  */
-export function defaultsFor(system: System, found: Found, given: Values): Defaults {
+export function selectProgramDefaults(system: System, found: LocatedSettings, given: Values): Defaults {
   const systemDefaults = { values: absentFrom(system) };
   // A variant with different settings is a different failure detector in the same program, so it is skipped.
   const editions = Object.values(system.variants ?? {}).filter(
@@ -30,7 +30,7 @@ export function defaultsFor(system: System, found: Found, given: Values): Defaul
   const started = listStartedPrograms(found);
   const isStarted = (variant: System): boolean => hasStartedProgram(variant, started);
   const formatMissing = (values: Values): string =>
-    missing.map((name) => `${name} ${writeValue(system.settings[name]!, values[name]!)}`).join(', ');
+    missing.map((name) => `${name} ${formatSettingValue(system.settings[name]!, values[name]!)}`).join(', ');
   const edition = editions.find(isStarted);
   if (edition) {
     const values = absentFrom(edition);
@@ -52,7 +52,7 @@ function hasStartedProgram({ programs = [] }: System, started: readonly string[]
  * Returns whether the file starts a program that is known to accept the system's flags. Other programs may
  * refuse to start with an unknown flag.
  */
-export function hasKnownFlags(system: System, text: string, found: Found): boolean {
+export function isProgramKnownToAcceptFlags(system: System, text: string, found: LocatedSettings): boolean {
   if (system.programs === undefined) return false;
   const started = listStartedPrograms(found);
   const variants = [system, ...Object.values(system.variants ?? {})];
@@ -63,7 +63,7 @@ export function hasKnownFlags(system: System, text: string, found: Found): boole
  * Returns the names and images of the containers that have the settings, or of all containers if none has
  * any.
  */
-function listStartedPrograms({ places, text }: Found): string[] {
+function listStartedPrograms({ places, text }: LocatedSettings): string[] {
   const settingEntries = [...places.values()].flat().map(({ entry }) => entry);
   const owners = (settingEntries.length > 0 ? settingEntries : text.entries).map(({ owner }) => owner);
   const ownerIds = new Set(owners.map((owner) => JSON.stringify(owner)));

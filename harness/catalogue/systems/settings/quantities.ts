@@ -2,9 +2,9 @@
  * Scans text of any format for numbers, and records the key before each number and the blocks around it. The
  * scan uses only tokens, brackets and indentation.
  */
-import { wordsOf } from './match.ts';
+import { splitKeyIntoWords } from './match.ts';
 
-export interface NamedNumber {
+export interface NumberWithKeyContext {
   /** Offset of the number in the text. */
   readonly at: number;
   readonly written: string;
@@ -51,7 +51,7 @@ const SECTION = /^\s*\[{1,2}[\w. "'-]+\]{1,2}\s*$/;
  * `Duration.ofSeconds(30)`.
  */
 const CONNECTIVES = new Set(
-  wordsOf(
+  splitKeyIntoWords(
     `value default name key type number integer int long string str new of from to is duration time span unit timedelta
     ms millis milliseconds millisecond second seconds minute minutes property`,
   ),
@@ -71,7 +71,7 @@ const MAX_LINES_TO_VALUE = 3;
  * Yields each number or variable reference that follows a key.
  * @param text The text to scan, with comments already removed.
  */
-export function* quantitiesIn(text: string): Generator<NamedNumber> {
+export function* scanNumbersWithKeys(text: string): Generator<NumberWithKeyContext> {
   const blocks: Block[] = [];
   let pending: readonly Key[] = [];
   let linesSinceKey = 0;
@@ -100,7 +100,7 @@ function* scanLine(
   start: number,
   blocks: readonly Block[],
   carried: readonly Key[],
-): Generator<NamedNumber, { names: readonly string[]; pending: readonly Key[] }> {
+): Generator<NumberWithKeyContext, { names: readonly string[]; pending: readonly Key[] }> {
   const outermost: Scope = { block: blocks.at(-1)?.at, names: [] };
   const scopes = [outermost];
   let pending = carried;
@@ -131,7 +131,7 @@ function* scanLine(
 
 function isName(token: string): boolean {
   if (token.length > MAX_NAME_LENGTH || !/[a-z]/i.test(token)) return false;
-  return !wordsOf(token).every((word) => CONNECTIVES.has(word));
+  return !splitKeyIntoWords(token).every((word) => CONNECTIVES.has(word));
 }
 
 /**

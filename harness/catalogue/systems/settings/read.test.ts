@@ -2,10 +2,10 @@ import { describe, expect, test } from 'vitest';
 import { systems } from '../index.ts';
 import type { Values } from '../model/define.ts';
 import { systemAsWritten } from '../model/parse-spec.ts';
-import { readSettings } from './read.ts';
+import { readSystemSettings } from './read.ts';
 
 const read = (name: string, text: string, choice?: string, given?: Values) =>
-  readSettings(systems[name]!, text, { path: 'settings', choice, given });
+  readSystemSettings(systems[name]!, text, { path: 'settings', choice, given });
 
 /** Settings in files of many kinds, with the line of each. */
 test.each<[kind: string, system: string, text: string, values: Values, lines: Record<string, number[]>]>([
@@ -493,16 +493,16 @@ test.each(['2', 'queue'])('a choice stays possible if --system has replaced its 
   const text =
     'queue:\n  session.timeout.ms: 15000\n  max.poll.interval.ms: 200000\nother:\n  max.poll.interval.ms: 600000\n';
   const given = { 'session.timeout.ms': 10_000 };
-  const { values } = readSettings(systems['kafka']!, text, { path: 'a.yml', choice, given });
+  const { values } = readSystemSettings(systems['kafka']!, text, { path: 'a.yml', choice, given });
   expect(values).toMatchObject({ ...given, 'max.poll.interval.ms': 200_000 });
 });
 
 test('a line is a choice even if nothing else is beside it', () => {
   const text = 'queue:\n  session.timeout.ms: 15000\nother:\n  session.timeout.ms: 20000\n';
   const given = { 'session.timeout.ms': 10_000 };
-  expect(readSettings(systems['kafka']!, text, { path: 'a.yml', choice: '2', given }).values).toMatchObject(
-    given,
-  );
+  expect(
+    readSystemSettings(systems['kafka']!, text, { path: 'a.yml', choice: '2', given }).values,
+  ).toMatchObject(given);
 });
 
 test.each([
@@ -511,6 +511,6 @@ test.each([
   ['{% for peer in peers %}', '{% endfor %}'],
 ])('a template stays in the language of its file: %s', (start, end) => {
   const text = `router bgp 65000\n timers bgp 1 3\n${start}\n neighbor 192.0.2.1 bfd\n${end}\n`;
-  const { values } = readSettings(systems['frr:bgp']!, text, { path: 'frr.mako' });
+  const { values } = readSystemSettings(systems['frr:bgp']!, text, { path: 'frr.mako' });
   expect(values).toMatchObject({ keepalive: 1000, holdtime: 3000 });
 });

@@ -4,18 +4,23 @@ import { FlatlineError } from '../../../base/util/errors.ts';
 import { systems } from '../index.ts';
 import type { Library, System, Values } from '../model/define.ts';
 import { tunable } from '../model/suggested-values.ts';
-import { problemOf, readValue } from './check.ts';
-import { type Found, findSettings, howToAdd, type SettingsSource } from './find.ts';
+import { findSettingsProblem, parseAndValidateValue } from './check.ts';
+import {
+  formatPassValueHint,
+  type LocatedSettings,
+  locateSettings,
+  type SettingsFileReadOptions,
+} from './find.ts';
 import type { LineOrigin } from './include.ts';
-import { leftoversIn } from './leftovers.ts';
-import { asImplementedIn, libraryIn } from './libraries.ts';
-import { matchesIn, nameOfSystem, similarIn } from './match.ts';
-import { misreadIn } from './misread.ts';
-import { otherThan } from './other-files.ts';
+import { findUnreadSettingLines } from './leftovers.ts';
+import { applyLibraryDefaults, detectClientLibrary } from './libraries.ts';
+import { findSimilarlyNamedEntries, getSystemName, matchEntriesToSettings } from './match.ts';
+import { detectUnitMistake } from './misread.ts';
+import { explainUnrelatedFile } from './other-files.ts';
 import { rejectPartialPatch } from './partial-patch.ts';
-import { defaultsFor } from './program.ts';
-import { familyOf, systemsIn } from './systems-in.ts';
-import { writeValue } from './value.ts';
+import { selectProgramDefaults } from './program.ts';
+import { detectSystemsInText, stripVariantFromName } from './systems-in.ts';
+import { formatSettingValue } from './value.ts';
 
 interface EffectiveSettings {
   /** The effective value of every setting. Settings that the file omits have their defaults. */
@@ -34,13 +39,17 @@ const USE_DEFAULTS = 'add --use-defaults if the defaults apply';
  * Reads a system's effective settings from a file's text. Throws if a value is invalid or cannot be
  * determined.
  */
-export function readSettings(system: System, text: string, source: SettingsSource): EffectiveSettings {
+export function readSystemSettings(
+  system: System,
+  text: string,
+  source: SettingsFileReadOptions,
+): EffectiveSettings {
   const { path, choice, given = {} } = source;
-  const found = findSettings(system, text, source);
+  const found = locateSettings(system, text, source);
   const { places } = found;
   const doubts = checkUnclearSettings(found, source);
   rejectMissingFiles(system, found, source);
-  const library = libraryIn(system, text);
+  const library = detectClientLibrary(system, text);
   const isOwn = library?.defaults !== undefined || system.recognized?.test(text);
   const isEmpty = places.size === 0 && choice === undefined && Object.keys(given).length === 0;
   if (isEmpty && !isOwn && !source.useDefaults) rejectWithoutSettings(system, text, found, source);
@@ -48,20 +57,20 @@ export function readSettings(system: System, text: string, source: SettingsSourc
   const read = [...places].flatMap(([name, [match]]) => {
     const { entry, bare } = match!;
     if (given[name] !== undefined || entry.unless === entry.value) return [];
-    const misread = misreadIn(system, match!);
+    const misread = detectUnitMistake(system, match!);
     if (misread)
       throw new FlatlineError('invalid-file', misread.why, {
         where: formatLocation(path, entry),
         fix: misread.fix,
       });
     // A value without digits may be the name of a constant, so the fix is to pass the value with `--system`.
-    const fix = /\d/.test(entry.value) ? undefined : howToAdd(system, name);
+    const fix = /\d/.test(entry.value) ? undefined : formatPassValueHint(system, name);
     const place = { code: 'invalid-file', where: formatLocation(path, entry), fix } as const;
-    return [[name, readValue(system, name, entry.value, place, bare)] as const];
+    return [[name, parseAndValidateValue(system, name, entry.value, place, bare)] as const];
   });
   rejectPartialPatch(system, found, source);
-  const implemented = asImplementedIn(system, text, given);
-  const defaults = defaultsFor(implemented, found, given);
+  const implemented = applyLibraryDefaults(system, text, given);
+  const defaults = selectProgramDefaults(implemented, found, given);
   const values = { ...defaults.values, ...library?.defaults, ...Object.fromEntries(read), ...given };
   const lines = Object.fromEntries(
     read.map(([name]) => {
@@ -88,7 +97,10 @@ export function readSettings(system: System, text: string, source: SettingsSourc
  * Throws if a setting's value cannot be determined. A key that may not be the setting at all gives a warning
  * instead, if the user passed `--ignore-unread` or `--use-defaults`.
  */
-function checkUnclearSettings({ places, unclear }: Found, source: SettingsSource): string[] {
+function checkUnclearSettings(
+  { places, unclear }: LocatedSettings,
+  source: SettingsFileReadOptions,
+): string[] {
   const { path, given = {}, ignoreUnread, useDefaults } = source;
   const isEmpty = places.size === 0;
   const unresolved = [...unclear].filter(([name]) => given[name] === undefined);
@@ -105,15 +117,19 @@ function checkUnclearSettings({ places, unclear }: Found, source: SettingsSource
  * Throws if a line that was not read could change the result. Otherwise returns a warning about the unread
  * lines, if any.
  */
-function checkUnreadLines(system: System, found: Found, source: SettingsSource): string | undefined {
-  const lines = leftoversIn(system, found, source);
+function checkUnreadLines(
+  system: System,
+  found: LocatedSettings,
+  source: SettingsFileReadOptions,
+): string | undefined {
+  const lines = findUnreadSettingLines(system, found, source);
   const setting = lines.find(({ isDecisive }) => isDecisive)?.setting;
   if (setting === undefined)
     return rejectOrWarnUnparsedLines({ description: 'other timing values', lines }, false);
   const leftovers = {
     description: `lines that resemble settings of ${system.title}`,
     lines,
-    settle: `pass the effective values, as in --system ${nameOfSystem(system)}:${setting}=…`,
+    settle: `pass the effective values, as in --system ${getSystemName(system)}:${setting}=…`,
   };
   if (found.places.size > 0) return rejectOrWarnUnparsedLines(leftovers, source.ignoreUnread ?? false);
   return rejectOrWarnUnparsedLines({ ...leftovers, accept: USE_DEFAULTS }, source.useDefaults ?? false);
@@ -135,14 +151,14 @@ function buildLibraryNotes(
 ): string[] {
   const doubt = Object.keys(given).length === 0 ? library.doubt?.(values, set) : undefined;
   if (doubt !== undefined) {
-    const fix = howToAdd(system, set[0] ?? Object.keys(system.settings)[0]!);
+    const fix = formatPassValueHint(system, set[0] ?? Object.keys(system.settings)[0]!);
     throw new FlatlineError('invalid-file', doubt, { where, fix });
   }
   const defaultedNames = Object.keys(library.defaults ?? {}).filter(
     (name) => !set.includes(name) && !(name in given),
   );
   const defaultTexts = defaultedNames.map(
-    (name) => `${name} ${writeValue(system.settings[name]!, values[name]!)}`,
+    (name) => `${name} ${formatSettingValue(system.settings[name]!, values[name]!)}`,
   );
   const note = set.length + defaultedNames.length > 0 ? library.note?.(values) : undefined;
   return [
@@ -160,8 +176,8 @@ function formatLocation(path: string, { file, line }: LineOrigin): string {
 /** Throws if an included file is missing and could set a tunable setting that has no value yet. */
 function rejectMissingFiles(
   system: System,
-  { places, missing: [file] }: Found,
-  { path, given = {} }: SettingsSource,
+  { places, missing: [file] }: LocatedSettings,
+  { path, given = {} }: SettingsFileReadOptions,
 ): void {
   const unsetSetting = tunable(system).find((name) => !places.has(name) && given[name] === undefined);
   if (file === undefined || unsetSetting === undefined) return;
@@ -170,7 +186,7 @@ function rejectMissingFiles(
     `the included file ${file} is missing and may set ${unsetSetting}`,
     {
       where: path,
-      fix: `put ${file} next to this file, or ${howToAdd(system, unsetSetting)}`,
+      fix: `put ${file} next to this file, or ${formatPassValueHint(system, unsetSetting)}`,
     },
   );
 }
@@ -184,7 +200,7 @@ function rejectInvalidCombination(
   lines: EffectiveSettings['lines'],
   path: string,
 ): void {
-  const problem = problemOf(system, values);
+  const problem = findSettingsProblem(system, values);
   if (problem === undefined) return;
   const named = Object.keys(system.settings).filter((name) => problem.includes(name));
   const blamed = named.some((name) => name in lines) ? named : Object.keys(lines);
@@ -194,7 +210,7 @@ function rejectInvalidCombination(
       : given[name] === undefined
         ? 'default'
         : 'given';
-    return `${name} ${writeValue(system.settings[name]!, values[name]!)} (${origin})`;
+    return `${name} ${formatSettingValue(system.settings[name]!, values[name]!)} (${origin})`;
   });
   const where = [...new Set(blamed.flatMap((name) => lines[name] ?? []))].sort((a, b) => a - b);
   // The cause may be a default that flatline assumed for a setting that is not in the file.
@@ -209,7 +225,7 @@ function rejectInvalidCombination(
       where: where.map((line) => `${path}:${line}`).join(', ') || path,
       fix:
         assumed &&
-        `if ${assumed} is not at its default, pass the effective value: --system ${nameOfSystem(system)}:${assumed}=…`,
+        `if ${assumed} is not at its default, pass the effective value: --system ${getSystemName(system)}:${assumed}=…`,
     },
   );
 }
@@ -221,8 +237,8 @@ function rejectInvalidCombination(
 function rejectWithoutSettings(
   system: System,
   text: string,
-  { text: { entries, faultyLine } }: Found,
-  { path }: SettingsSource,
+  { text: { entries, faultyLine } }: LocatedSettings,
+  { path }: SettingsFileReadOptions,
 ): void {
   const fix = USE_DEFAULTS;
   if (faultyLine !== undefined)
@@ -234,28 +250,28 @@ function rejectWithoutSettings(
         fix: `correct this line, or ${fix}`,
       },
     );
-  const [unread] = matchesIn(system, entries);
+  const [unread] = matchEntriesToSettings(system, entries);
   if (unread)
     throw new FlatlineError('invalid-file', `flatline cannot read the value of ${unread.setting} here`, {
       where: formatLocation(path, unread.entry),
-      fix: `${howToAdd(system, unread.setting)}, or ${fix}`,
+      fix: `${formatPassValueHint(system, unread.setting)}, or ${fix}`,
     });
-  const family = familyOf(nameOfSystem(system));
+  const family = stripVariantFromName(getSystemName(system));
   // A manifest can cover many systems, so only another variant of the same system counts as a mismatch.
   const isManifest = entries.some(({ owner }) => owner.some(({ kind }) => kind === 'container'));
   // A file can hold the settings of a related system: Erlang's settings belong in RabbitMQ's file.
   const isPlaceFor = (name: string): boolean =>
     Object.keys(systems).some(
       (systemName) =>
-        familyOf(systemName) === familyOf(name) &&
+        stripVariantFromName(systemName) === stripVariantFromName(name) &&
         Object.keys(systems[systemName]!.settings).some((setting) => setting in system.settings),
     );
   const other = system.inUse?.test(text)
     ? undefined
-    : systemsIn(text, path)
+    : detectSystemsInText(text, path)
         .flat()
         .find((name) =>
-          familyOf(name) === family ? systems[name] !== system : !isManifest && !isPlaceFor(name),
+          stripVariantFromName(name) === family ? systems[name] !== system : !isManifest && !isPlaceFor(name),
         );
   if (other)
     throw new FlatlineError(
@@ -263,7 +279,7 @@ function rejectWithoutSettings(
       `this file has no settings for ${system.title}, but may have some for ${systems[other]!.title}`,
       { where: path, fix: `use --system ${other}, or another file` },
     );
-  const [similar] = similarIn(system, entries);
+  const [similar] = findSimilarlyNamedEntries(system, entries);
   if (similar)
     throw new FlatlineError(
       'invalid-file',
@@ -273,7 +289,7 @@ function rejectWithoutSettings(
         fix,
       },
     );
-  const unrelated = otherThan(system, { path, text, entries });
+  const unrelated = explainUnrelatedFile(system, { path, text, entries });
   if (unrelated)
     throw new FlatlineError('invalid-file', unrelated.why, {
       where: path,
@@ -281,7 +297,10 @@ function rejectWithoutSettings(
     });
 }
 
-function buildFileNotes({ places, unclear, idle, text, missing }: Found, { path }: SettingsSource): string[] {
+function buildFileNotes(
+  { places, unclear, idle, text, missing }: LocatedSettings,
+  { path }: SettingsFileReadOptions,
+): string[] {
   const optional = [...places].flatMap(([name, [match]]) => {
     const { unless, value, line } = match!.entry;
     if (unless === undefined) return [];

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { systems } from '../index.ts';
-import { rejectOtherSystem } from './recognize.ts';
+import { rejectFileOfOtherSystem } from './recognize.ts';
 
 function otherThan(name: string, text: string, hasSettings: boolean): string | undefined {
   try {
-    rejectOtherSystem(name, systems[name]!, { path: 'a', text, hasSettings });
+    rejectFileOfOtherSystem(name, systems[name]!, { path: 'a', text, hasSettings });
   } catch (error) {
     return /--system (\S+)$/.exec((error as { fix: string }).fix)![1];
   }

@@ -5,7 +5,7 @@
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { systems } from '../index.ts';
 import type { System } from '../model/define.ts';
-import { familyOf } from './systems-in.ts';
+import { stripVariantFromName } from './systems-in.ts';
 
 interface GivenFile {
   readonly path: string;
@@ -18,7 +18,7 @@ interface GivenFile {
  * Throws if the file is recognized as belonging to a different system or variant.
  * @param name The system's name as passed to `--system`, without values.
  */
-export function rejectOtherSystem(
+export function rejectFileOfOtherSystem(
   name: string,
   system: System,
   { path, text, hasSettings }: GivenFile,
@@ -28,7 +28,7 @@ export function rejectOtherSystem(
     ([other, { recognized }]) =>
       recognized?.test(text) &&
       // A file can configure several systems, but only one variant of each.
-      (!hasSettings || familyOf(other) === familyOf(name)),
+      (!hasSettings || stripVariantFromName(other) === stripVariantFromName(name)),
   );
   if (!recognizedSystem) return;
   const [other, { title }] = recognizedSystem;

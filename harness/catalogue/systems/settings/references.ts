@@ -2,7 +2,7 @@
  * Resolves references that are defined in the same text: `${a.b}` in HOCON, `$(LEASE)` in Kubernetes and
  * `$LEASE` in a shell.
  */
-import type { Entry } from './entry.ts';
+import type { SettingsEntry } from './entry.ts';
 
 /**
  * Matches a `${…}` reference. The length is bounded, or each unclosed `${` would scan the rest of the value.
@@ -14,23 +14,23 @@ const REFERENCE = /\$\{(\??)([^}]{0,500})\}/g;
  * unchanged.
  * @param entries The entries of one document, in file order.
  */
-export function resolved(entries: readonly Entry[], round = 1): Entry[] {
+export function resolveReferences(entries: readonly SettingsEntry[], round = 1): SettingsEntry[] {
   if (!entries.some(({ value }) => value.includes('$'))) return [...entries];
   const index = new References(entries);
   const resolvedEntries = entries.flatMap((_, i) => index.resolve(i));
   // A copied block can itself refer to another block, which takes another round.
   return resolvedEntries.length > entries.length && round < 5
-    ? resolved(resolvedEntries, round + 1)
+    ? resolveReferences(resolvedEntries, round + 1)
     : resolvedEntries;
 }
 
 class References {
-  readonly #entries: readonly Entry[];
+  readonly #entries: readonly SettingsEntry[];
   readonly #byName = new Map<string, number[]>();
   readonly #byBlock = new Map<string, number[]>();
-  readonly #variables = new Map<string, Entry>();
+  readonly #variables = new Map<string, SettingsEntry>();
 
-  constructor(entries: readonly Entry[]) {
+  constructor(entries: readonly SettingsEntry[]) {
     this.#entries = entries;
     entries.forEach((entry, i) => {
       const name = joinPath(entry.path);
@@ -41,7 +41,7 @@ class References {
     });
   }
 
-  resolve(index: number): Entry[] {
+  resolve(index: number): SettingsEntry[] {
     const entry = this.#entries[index]!;
     const { value, path, owner } = entry;
     const [, name] = /^\$\(?\{?([A-Za-z_]\w*)\)?\}?$/.exec(value) ?? [];
@@ -103,6 +103,6 @@ function joinPath(path: readonly string[]): string {
  * Returns a variable's lookup key, which includes the owner because variables are scoped to a container or
  * service.
  */
-function buildVariableKey({ owner }: Entry, name: string | undefined): string {
+function buildVariableKey({ owner }: SettingsEntry, name: string | undefined): string {
   return JSON.stringify([name, ...owner.map((scope) => scope.name)]);
 }

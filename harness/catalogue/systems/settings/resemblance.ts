@@ -4,11 +4,17 @@
 
 import { systems } from '../index.ts';
 import type { System } from '../model/define.ts';
-import { FILLERS, nameOfSystem, namesOf, UNIT_WORDS, wordsOf } from './match.ts';
-import { familyOf } from './systems-in.ts';
+import {
+  FILLER_WORDS,
+  getSystemName,
+  listSettingNames,
+  splitKeyIntoWords,
+  UNITS_BY_KEY_SUFFIX,
+} from './match.ts';
+import { stripVariantFromName } from './systems-in.ts';
 
 /** A key in a file, with its surroundings. */
-export interface NameInContext {
+export interface KeyInContext {
   readonly key: string;
   /** The names of the enclosing blocks and preceding keys, nearest last. */
   readonly context: readonly string[];
@@ -31,31 +37,35 @@ const SYNONYMS = new Map(
     failure: 'failures fail fails failed',
     heartbeat: 'heartbeats hb',
     election: 'elect',
-  }).flatMap(([word, others]) => wordsOf(others).map((other) => [other, word] as const)),
+  }).flatMap(([word, others]) => splitKeyIntoWords(others).map((other) => [other, word] as const)),
 );
 
 const TIMING_WORDS = new Set(
-  wordsOf('timeout interval threshold session lease heartbeat keepalive ttl deadline ping election'),
+  splitKeyIntoWords(
+    'timeout interval threshold session lease heartbeat keepalive ttl deadline ping election',
+  ),
 );
 /** Final words which show that a key is not a time, as in `SESSION_SECRET` or `heartbeat_port`. */
-const NON_TIME_SUFFIXES = new Set(wordsOf('secret password pass token key id port size bytes enabled'));
+const NON_TIME_SUFFIXES = new Set(
+  splitKeyIntoWords('secret password pass token key id port size bytes enabled'),
+);
 /** Words that appear in all kinds of files, and so do not identify a setting by themselves. */
 const COMMON_WORDS = new Set(
-  wordsOf(
+  splitKeyIntoWords(
     `timeout interval threshold time ttl token priority max min limit size version duration retry wait check start
     cluster server node group task manager scheduler workers leader client consumer network storage store failure`,
   ),
 );
 const NEUTRAL_WORDS = new Set([
-  ...FILLERS,
-  ...Object.keys(UNIT_WORDS),
-  ...wordsOf('value in of the num count number second millisecond msec d x'),
+  ...FILLER_WORDS,
+  ...Object.keys(UNITS_BY_KEY_SUFFIX),
+  ...splitKeyIntoWords('value in of the num count number second millisecond msec d x'),
 ]);
 /** Words that mark a probe's timers that are not used for failure detection. */
-const OTHER_PURPOSES = new Set(wordsOf('success healthy initial startup termination'));
+const OTHER_PURPOSES = new Set(splitKeyIntoWords('success healthy initial startup termination'));
 
 /** Finds the settings of a system that an unrecognized key resembles. */
-export class Resemblance {
+export class FuzzySettingMatcher {
   readonly #names: readonly SettingName[];
   readonly #systemWords: ReadonlySet<string>;
   readonly #vocabulary: ReadonlySet<string>;
@@ -65,12 +75,15 @@ export class Resemblance {
   readonly #wordsByName = new Map<string, readonly string[]>();
 
   constructor(system: System) {
-    const family = familyOf(nameOfSystem(system));
+    const family = stripVariantFromName(getSystemName(system));
     const prefixes = [...(system.prefixes ?? []), ...(systems[family]?.prefixes ?? [])];
     const written = Object.entries(system.settings).flatMap(([setting, definition]) =>
-      namesOf(setting, definition).map((name) => ({ setting, name })),
+      listSettingNames(setting, definition).map((name) => ({ setting, name })),
     );
-    this.#systemWords = new Set([...wordsOf(family), ...prefixes.filter((word) => isAlias(word, family))]);
+    this.#systemWords = new Set([
+      ...splitKeyIntoWords(family),
+      ...prefixes.filter((word) => isAlias(word, family)),
+    ]);
     this.#names = written.map(({ setting, name }) => ({
       setting,
       words: this.#withoutSystem(significantWords(name)),
@@ -83,11 +96,16 @@ export class Resemblance {
     ]);
     const ownNames = new Set(written.map(({ name }) => significantWords(name).join()));
     this.#variantNames = Object.entries(systems)
-      .filter(([name]) => familyOf(name) === family)
+      .filter(([name]) => stripVariantFromName(name) === family)
       .flatMap(([, variant]) => Object.entries(variant.settings))
-      .flatMap(([setting, definition]) => namesOf(setting, definition).map(significantWords))
+      .flatMap(([setting, definition]) => listSettingNames(setting, definition).map(significantWords))
       .filter((words) => words.length > 1 && !ownNames.has(words.join()));
-    const parts = [...this.#vocabulary, ...TIMING_WORDS, ...SYNONYMS.keys(), ...Object.keys(UNIT_WORDS)];
+    const parts = [
+      ...this.#vocabulary,
+      ...TIMING_WORDS,
+      ...SYNONYMS.keys(),
+      ...Object.keys(UNITS_BY_KEY_SUFFIX),
+    ];
     this.#compoundPart = new RegExp(parts.toSorted((a, b) => b.length - a.length).join('|'), 'g');
   }
 
@@ -106,7 +124,7 @@ export class Resemblance {
   }
 
   /** Returns the settings that the key resembles most, or an empty array if it resembles none. */
-  settingsLike(name: NameInContext): string[] {
+  settingsLike(name: KeyInContext): string[] {
     const keyWords = this.#wordsOf(name.key);
     const possible = this.#names.filter(({ words }) => keyWords.some((word) => words.has(word)));
     if (possible.length === 0 || this.#belongsToVariant(name)) return [];
@@ -120,7 +138,7 @@ export class Resemblance {
    * Returns the fraction of the setting's words that the key and its context contain, or 0 if the key means
    * something else.
    */
-  #score({ key, context, isInReadBlock }: NameInContext, { words, ownerWords }: SettingName): number {
+  #score({ key, context, isInReadBlock }: KeyInContext, { words, ownerWords }: SettingName): number {
     const keyWords = this.#wordsOf(key);
     const shared = new Set(keyWords.filter((word) => words.has(word)));
     const foreign = this.#foreignWords(key);
@@ -168,7 +186,7 @@ export class Resemblance {
    * Returns whether the key is a known setting of another variant. For example, `gossip_wan.probe_interval`
    * resembles `gossip_lan.probe_interval` but is a different setting.
    */
-  #belongsToVariant({ key, context }: NameInContext): boolean {
+  #belongsToVariant({ key, context }: KeyInContext): boolean {
     const path = [...context, key].flatMap((name) => this.#wordsOf(name));
     return this.#variantNames.some((words) => words.every((word, i) => word === path.at(i - words.length)));
   }
@@ -204,10 +222,10 @@ export class Resemblance {
 }
 
 function significantWords(name: string): string[] {
-  const joined = wordsOf(name)
+  const joined = splitKeyIntoWords(name)
     .join(' ')
     .replaceAll(/\b(?:heart beat|keep alive|time out)\b/g, (pair) => pair.replace(' ', ''));
-  return wordsOf(joined)
+  return splitKeyIntoWords(joined)
     .map((word) => SYNONYMS.get(word) ?? word)
     .filter((word) => !NEUTRAL_WORDS.has(word));
 }
@@ -218,7 +236,7 @@ function significantWords(name: string): string[] {
  */
 function getParentBlockName(name: string): string {
   const owner = name.split('.').at(-2) ?? '';
-  return wordsOf(owner).length > 1 ? owner : '';
+  return splitKeyIntoWords(owner).length > 1 ? owner : '';
 }
 
 /**

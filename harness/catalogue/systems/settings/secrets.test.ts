@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { systems } from '../index.ts';
-import { readSettings } from './read.ts';
-import { changeSettings } from './write.ts';
+import { readSystemSettings } from './read.ts';
+import { applySettingChanges } from './write.ts';
 
 const SECRET = 'hunter2';
 
@@ -53,10 +53,15 @@ test.each<[system: string, text: string]>([
   };
   for (const choice of [undefined, '1', '2']) {
     const source = { path: 'settings', choice };
-    note(() => readSettings(system, text, source));
+    note(() => readSystemSettings(system, text, source));
     for (const [setting, { default: usual }] of Object.entries(system.settings))
       note(() => {
-        const { text: changed, ...rest } = changeSettings(system, text, { [setting]: usual + 1000 }, source);
+        const { text: changed, ...rest } = applySettingChanges(
+          system,
+          text,
+          { [setting]: usual + 1000 },
+          source,
+        );
         // nor does the file get another copy
         expect(changed.split(SECRET).length).toBe(text.split(SECRET).length);
         return rest;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { systemsIn } from './systems-in.ts';
+import { detectSystemsInText } from './systems-in.ts';
 
 const MANIFEST = `kind: Deployment
 spec:
@@ -17,7 +17,7 @@ spec:
 `;
 
 test('finds every system of a manifest, also one with defaults', () => {
-  expect(systemsIn(MANIFEST, 'a.yaml')).toEqual([
+  expect(detectSystemsInText(MANIFEST, 'a.yaml')).toEqual([
     ['kafka'],
     ['kubernetes'],
     ['kubernetes:liveness'],
@@ -35,5 +35,5 @@ test.each([
   ['nginx.conf', 'server {\n  keepalive_timeout 60;\n  proxy_read_timeout 5s;\n}\n', []],
   ['package.json', '{ "name": "a", "dependencies": { "kafkajs": "2" } }\n', []],
 ])('%s', (path, text, systems) => {
-  expect(systemsIn(text, path)).toEqual(systems);
+  expect(detectSystemsInText(text, path)).toEqual(systems);
 });

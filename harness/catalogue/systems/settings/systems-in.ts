@@ -2,32 +2,44 @@
 import { basename } from 'node:path';
 import { systems } from '../index.ts';
 import type { System } from '../model/define.ts';
-import { type Entries, readEntries } from './entries.ts';
-import { asWrittenIn, libraryIn } from './libraries.ts';
-import { endsWith, type Match, nameOf, wordsOf, wordsOfNames } from './match.ts';
-import { matchesOf } from './matches.ts';
+import { type ParsedSettingsFile, parseSettingsEntries } from './entries.ts';
+import { applyLibraryNamesAndUnits, detectClientLibrary } from './libraries.ts';
+import {
+  endsWithWords,
+  listSettingNamesAsWords,
+  parseSettingName,
+  type SettingMatch,
+  splitKeyIntoWords,
+} from './match.ts';
+import { collectSettingMatches } from './matches.ts';
 
 interface Claim {
   readonly name: string;
   readonly system: System;
-  readonly matches: readonly Match[];
+  readonly matches: readonly SettingMatch[];
 }
 
 /**
  * Detects the systems that a text configures. Each inner array has one system name, or several if the text is
  * ambiguous.
  */
-export function systemsIn(text: string, path: string, read: Entries = readEntries(text)): string[][] {
+export function detectSystemsInText(
+  text: string,
+  path: string,
+  read: ParsedSettingsFile = parseSettingsEntries(text),
+): string[][] {
   // Punctuation is ignored, so that `socket.io` matches `socket-io`.
   const about = normalizeForSearch(`${basename(path)}\n${text}`);
-  const isNamed = (name: string): boolean => about.includes(normalizeForSearch(familyOf(name)));
+  const isNamed = (name: string): boolean => about.includes(normalizeForSearch(stripVariantFromName(name)));
   // Entry paths are included, because some parsers generate keys that do not appear in the text.
-  const words = new Set([text, ...read.entries.flatMap(({ path: names }) => names)].flatMap(wordsOf));
+  const words = new Set(
+    [text, ...read.entries.flatMap(({ path: names }) => names)].flatMap(splitKeyIntoWords),
+  );
   const allClaims = Object.entries(systems).map(([name, system]): Claim => {
-    const isPossible = listAllNamesAsWords(asWrittenIn(system, text)).some((nameWords) =>
+    const isPossible = listAllNamesAsWords(applyLibraryNamesAndUnits(system, text)).some((nameWords) =>
       nameWords.every((word) => words.has(word)),
     );
-    const matches = isPossible ? matchesOf(system, text, read).matches : [];
+    const matches = isPossible ? collectSettingMatches(system, text, read).matches : [];
     return { name, system, matches: matches.filter(({ isSure }) => isSure) };
   });
   const closest = new Map<number, number>();
@@ -45,7 +57,7 @@ export function systemsIn(text: string, path: string, read: Entries = readEntrie
     ({ name, system, matches }) =>
       isNamed(name) ||
       system.inUse?.test(text) ||
-      libraryIn(system, text) !== undefined ||
+      detectClientLibrary(system, text) !== undefined ||
       matches.some((match) => scoreMatch(match) > 3),
   );
   // A one-word match such as `timeout` appears in all kinds of files, so it is not enough.
@@ -57,7 +69,7 @@ export function systemsIn(text: string, path: string, read: Entries = readEntrie
   return Array.from(claimsByOffsets.values(), (rivals) => {
     const names = rivals.map(({ name }) => name);
     const named = names.filter(isNamed);
-    const families = Map.groupBy(named.length > 0 ? named : names, familyOf);
+    const families = Map.groupBy(named.length > 0 ? named : names, stripVariantFromName);
     // Variants with the same settings differ only in their defaults, so one variant per system is reported.
     return Array.from(
       families.values(),
@@ -71,21 +83,21 @@ function normalizeForSearch(text: string): string {
 }
 
 function listAllNamesAsWords(system: System): readonly (readonly string[])[] {
-  return Object.keys(system.settings).flatMap((setting) => wordsOfNames(system, setting));
+  return Object.keys(system.settings).flatMap((setting) => listSettingNamesAsWords(system, setting));
 }
 
 /** Returns a system's name without its variant: the part before the colon. */
-export function familyOf(name: string): string {
+export function stripVariantFromName(name: string): string {
   return name.split(':')[0]!;
 }
 
 /** Scores a match by the number of words in the matched name, plus 0.5 if the unit suffix matches too. */
-function scoreMatch({ name, entry }: Match): number {
-  const isExact = endsWith(entry.path.flatMap(wordsOf), wordsOf(name));
-  return nameOf(name).words.length + (isExact ? 0.5 : 0);
+function scoreMatch({ name, entry }: SettingMatch): number {
+  const isExact = endsWithWords(entry.path.flatMap(splitKeyIntoWords), splitKeyIntoWords(name));
+  return parseSettingName(name).words.length + (isExact ? 0.5 : 0);
 }
 
-function collectOffsets(matches: readonly Match[]): ReadonlySet<number> {
+function collectOffsets(matches: readonly SettingMatch[]): ReadonlySet<number> {
   return new Set(matches.map(({ entry }) => entry.from));
 }
 

@@ -22,7 +22,7 @@ const BLOCK_KEY = /^[\s-]*([\w.-]+):\s*$/;
  * Yields each template action that inserts content into a YAML block.
  * @param text The text to scan, with comments already removed.
  */
-export function* templateInsertsIn(text: string): Generator<TemplateInsert> {
+export function* findTemplateInserts(text: string): Generator<TemplateInsert> {
   if (!text.includes('{{')) return;
   const parents: { indent: number; key: string | undefined }[] = [];
   for (const { 0: line, index: at } of text.matchAll(/[^\r\n]+/g)) {

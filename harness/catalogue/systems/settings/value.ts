@@ -2,17 +2,24 @@
 
 import { formatDurationExact } from '../../../base/util/format-time.ts';
 import type { SystemSetting } from '../model/define.ts';
-import { amountInCode } from './code.ts';
+import { parseAmountExpression } from './code.ts';
 
 /** The unit of a number that is written without one. `number` means that the value is not a time. */
-export type Bare = 'ms' | 's' | 'min' | 'number';
+export type ImplicitUnit = 'ms' | 's' | 'min' | 'number';
 
-const MS_PER_UNIT: Readonly<Record<Exclude<Bare, 'number'>, number>> = { ms: 1, s: 1000, min: 60_000 };
+const MS_PER_UNIT: Readonly<Record<Exclude<ImplicitUnit, 'number'>, number>> = {
+  ms: 1,
+  s: 1000,
+  min: 60_000,
+};
 
 /**
  * Returns the unit that a plain number has for this setting, or undefined if the setting does not define one.
  */
-export function bareOf({ unit, bare }: Pick<SystemSetting, 'unit' | 'bare'>): Bare | undefined {
+export function getImplicitUnit({
+  unit,
+  bare,
+}: Pick<SystemSetting, 'unit' | 'bare'>): ImplicitUnit | undefined {
   return unit === 'duration' ? bare : unit;
 }
 
@@ -57,7 +64,7 @@ function parseTime(written: string): number | undefined {
  * Parses a value into milliseconds, or into a plain number if `bare` is `number`. Returns undefined if the
  * text is malformed or its unit is unknown.
  */
-export function parseValue(written: string, bare: Bare | undefined): number | undefined {
+export function parseSettingValue(written: string, bare: ImplicitUnit | undefined): number | undefined {
   const text = written.trim();
   if (/^[+-]?(?:\d[\d_]*)?\.?\d+(?:e\d+)?$/i.test(text)) {
     const value = Number(text.replaceAll('_', ''));
@@ -65,8 +72,8 @@ export function parseValue(written: string, bare: Bare | undefined): number | un
     if (bare === 'number') return value;
     return value < 0 ? undefined : value * MS_PER_UNIT[bare];
   }
-  const inCode = amountInCode(text);
-  if (inCode && inCode.unit === undefined) return parseValue(String(inCode.amount), bare);
+  const inCode = parseAmountExpression(text);
+  if (inCode && inCode.unit === undefined) return parseSettingValue(String(inCode.amount), bare);
   if (bare === 'number') return undefined;
   const ms = getUnitMs(inCode?.unit ?? '');
   return inCode && ms !== undefined ? inCode.amount * ms : parseTime(text);
@@ -77,13 +84,13 @@ export function parseValue(written: string, bare: Bare | undefined): number | un
  * @param before The text being replaced. Its notation, unit and spacing are kept where possible.
  * @param bare The unit of a plain number at that position in the file.
  */
-export function writeValue(
+export function formatSettingValue(
   setting: Pick<SystemSetting, 'unit' | 'bare'>,
   value: number,
   before = '',
-  bare: Bare = bareOf(setting) ?? 'ms',
+  bare: ImplicitUnit = getImplicitUnit(setting) ?? 'ms',
 ): string {
-  const inCode = amountInCode(before);
+  const inCode = parseAmountExpression(before);
   if (inCode) {
     const size =
       inCode.unit === undefined ? (bare === 'number' ? 1 : MS_PER_UNIT[bare]) : getUnitMs(inCode.unit);
@@ -120,11 +127,11 @@ const MAX_REFERENCE_LENGTH = 500;
  * Returns a form of the value that is safe to print, or undefined if there is none. Settings files also hold
  * passwords, so only numbers, durations and references are shown.
  */
-export function shown(written: string): string | undefined {
+export function redactValueForDisplay(written: string): string | undefined {
   const text = written.trim();
   const [, unit = ''] = /^[-+]?[\d.,:_]{1,20}\s{0,3}([a-zµ]{0,12})$/i.exec(text) ?? [undefined, '?'];
   if (unit === '' || getUnitMs(unit) !== undefined) return text;
-  const inCode = amountInCode(text);
+  const inCode = parseAmountExpression(text);
   if (inCode && getUnitMs(inCode.unit ?? 'ms') !== undefined)
     return `${inCode.amount} ${inCode.unit ?? ''}`.trim();
   const [, template] = /^\{\{-?\s*([a-z_.][\w.]*)\s*(?:\||-?\}\})/i.exec(text) ?? [];
@@ -133,5 +140,7 @@ export function shown(written: string): string | undefined {
   const [, name, rest = ''] = /^(\$[({]?\??(?:env:)?\w[\w.]*)([\s\S]*)$/.exec(text) ?? [];
   if (name === undefined) return undefined;
   const [, fallback = '', end = ''] = /^([^)}]*)([)}]?)$/.exec(rest) ?? [];
-  return fallback === '' || shown(fallback.replace(/^:?[-=?]?/, '')) ? text : `${name}:…${end}`;
+  return fallback === '' || redactValueForDisplay(fallback.replace(/^:?[-=?]?/, ''))
+    ? text
+    : `${name}:…${end}`;
 }

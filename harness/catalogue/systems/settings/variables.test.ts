@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { systems } from '../index.ts';
 import type { Values } from '../model/define.ts';
-import { readSettings } from './read.ts';
-import { changeSettings } from './write.ts';
+import { readSystemSettings } from './read.ts';
+import { applySettingChanges } from './write.ts';
 
 const SESSION = 'session.timeout.ms';
 
 function read(system: string, text: string, given?: Values) {
-  return readSettings(systems[system]!, text, { path: 'a', given });
+  return readSystemSettings(systems[system]!, text, { path: 'a', given });
 }
 
 const MANAGER = `package main
@@ -144,7 +144,7 @@ test('a variable that follows the name of a setting in a list is not its value',
 });
 
 test('a change goes into the assignment', () => {
-  const changed = changeSettings(systems['kubernetes']!, MANAGER, { 'lease-duration': 120_000 });
+  const changed = applySettingChanges(systems['kubernetes']!, MANAGER, { 'lease-duration': 120_000 });
   expect(changed.text).toBe(MANAGER.replace('100 *', '120 *'));
   expect(changed.notes).toEqual([]);
 });
@@ -156,7 +156,7 @@ test.each([
   ],
   ['is only a factor', 'const wait = 20;\nkafka.consumer({ sessionTimeout: wait * 1000 });\n'],
 ])('a variable that %s is not changed', (_, text) => {
-  const changed = changeSettings(systems['kafka']!, text, { [SESSION]: 60_000 });
+  const changed = applySettingChanges(systems['kafka']!, text, { [SESSION]: 60_000 });
   expect(changed.text).toBe(text);
   expect(changed.notes).toEqual([expect.stringContaining('wait')]);
 });
@@ -174,6 +174,6 @@ test.each([
 test.each(['time.Second * 20', 'ptr.To(20 * time.Second)'])('Go: %s is read and changed', (value) => {
   const text = `options := ctrl.Options{\n\tLeaseDuration: ${value},\n}\n`;
   expect(read('kubernetes', text).values['lease-duration']).toBe(20_000);
-  const changed = changeSettings(systems['kubernetes']!, text, { 'lease-duration': 30_000 });
+  const changed = applySettingChanges(systems['kubernetes']!, text, { 'lease-duration': 30_000 });
   expect(changed.text).toBe(text.replace('20', '30'));
 });

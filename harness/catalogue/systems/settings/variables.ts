@@ -4,12 +4,19 @@
  */
 
 import { nounForCount } from '../../../base/util/text.ts';
-import { type Binding, bindingsOf, codeOf, expressionAt, occurrencesOf, reaches } from './assignments.ts';
-import type { Entries, FoundEntry } from './entries.ts';
-import { type TextRange, unquoted } from './entry.ts';
-import { fromEnvironment } from './environment.ts';
-import type { Match } from './match.ts';
-import { parseValue } from './value.ts';
+import {
+  blankCommentsAndStrings,
+  buildVariableRegex,
+  doesAssignmentReachUse,
+  findExpressionRange,
+  findVariableBindings,
+  type VariableBinding,
+} from './assignments.ts';
+import type { LocatedEntry, ParsedSettingsFile } from './entries.ts';
+import { type TextRange, trimQuotesFromRange } from './entry.ts';
+import { parseEnvironmentReference } from './environment.ts';
+import type { SettingMatch } from './match.ts';
+import { parseSettingValue } from './value.ts';
 
 /** Matches a variable: a name that is not a call, a member of another object or the name of an argument. */
 const VARIABLE = /(?<![\w$.])(?:this\.|self\.)?([A-Za-z_]\w*)(?![\w$]|\s*[.(={:])/g;
@@ -44,19 +51,19 @@ interface Evaluated {
  * the matches, even if a variable is named like a setting.
  * @param mentioned Further places that name a setting. Each is kept only if its value is a variable.
  */
-export function withVariables(
+export function resolveVariablesInMatches(
   text: string,
-  matches: readonly Match[],
-  mentioned: readonly Match[],
-  originOf: Entries['originOf'],
-): readonly Match[] {
+  matches: readonly SettingMatch[],
+  mentioned: readonly SettingMatch[],
+  originOf: ParsedSettingsFile['originOf'],
+): readonly SettingMatch[] {
   if (matches.length + mentioned.length === 0) return matches;
   const program = new Program(text, originOf);
   const matchedKeyEnds = new Set(matches.map(({ entry }) => entry.key.to));
   const allMatches = [...matches, ...mentioned.filter(({ entry }) => !matchedKeyEnds.has(entry.key.to))];
   const evaluated = allMatches.map((match) => program.evaluate(match));
   const variables = new Set(evaluated.flatMap((value) => value?.variables ?? []));
-  return allMatches.flatMap((match, i): Match[] => {
+  return allMatches.flatMap((match, i): SettingMatch[] => {
     const value = evaluated[i];
     if (variables.has(program.variableAssignedBy(match) ?? '')) return [];
     if (value) return [program.resolved(match, value)];
@@ -67,13 +74,13 @@ export function withVariables(
 class Program {
   readonly #text: string;
   readonly #code: string;
-  readonly #originOf: Entries['originOf'];
-  readonly #bindings = new Map<string, readonly Binding[]>();
+  readonly #originOf: ParsedSettingsFile['originOf'];
+  readonly #bindings = new Map<string, readonly VariableBinding[]>();
   readonly #occurrences = new Map<string, number>();
 
-  constructor(text: string, originOf: Entries['originOf']) {
+  constructor(text: string, originOf: ParsedSettingsFile['originOf']) {
     this.#text = text;
-    this.#code = codeOf(text);
+    this.#code = blankCommentsAndStrings(text);
     this.#originOf = originOf;
   }
 
@@ -81,7 +88,7 @@ class Program {
    * Evaluates a match's value. Returns undefined unless the value uses a variable that this file binds or is
    * a shorthand property.
    */
-  evaluate(match: Match): Evaluated | undefined {
+  evaluate(match: SettingMatch): Evaluated | undefined {
     const { key, from } = match.entry;
     if (isShorthand(this.#code, key)) {
       const name = nameEndingAt(this.#code, key.to);
@@ -91,7 +98,7 @@ class Program {
         : { ...value, doubt: 'comes from a variable that this file does not assign' };
     }
     if (!this.#isInCode(match) || this.isArgument(match)) return undefined;
-    const range = expressionAt(this.#code, from);
+    const range = findExpressionRange(this.#code, from);
     if (NO_EXPRESSION.test(this.#code.slice(range.from, range.to))) return undefined;
     const value = this.#evaluate(range, 0);
     return value.variables.length > 0 ? value : undefined;
@@ -101,7 +108,7 @@ class Program {
    * Returns whether the key is a variable passed as an argument. In `log(sessionTimeout, other)`, the text
    * after the name is not its value.
    */
-  isArgument({ entry: { key } }: Match): boolean {
+  isArgument({ entry: { key } }: SettingMatch): boolean {
     const name = nameEndingAt(this.#code, key.to);
     const isListed = /^\s*[,)]/.test(this.#code.slice(key.to, key.to + 100));
     return isListed && name !== '' && this.#getBindings(name).length > 0;
@@ -110,18 +117,18 @@ class Program {
   /**
    * Returns the name of the variable that the match assigns, or undefined if the match is not an assignment.
    */
-  variableAssignedBy({ entry: { key } }: Match): string | undefined {
+  variableAssignedBy({ entry: { key } }: SettingMatch): string | undefined {
     const name = this.#code.slice(key.from, key.to).replace(/^(?:this|self)\./, '');
     if (!/^[A-Za-z_]\w*$/.test(name)) return undefined;
     return this.#getBindings(name).some(({ at }) => at === key.from) ? name : undefined;
   }
 
-  resolved(match: Match, { expression, literal, variables, doubt }: Evaluated): Match {
+  resolved(match: SettingMatch, { expression, literal, variables, doubt }: Evaluated): SettingMatch {
     const { entry, bare } = match;
     const [name] = variables as [string];
     if (doubt !== undefined) return { ...match, entry: { ...entry, doubt } };
-    if (fromEnvironment(expression)) return { ...match, entry: { ...entry, value: expression } };
-    if (parseValue(expression, bare ?? 'ms') === undefined) {
+    if (parseEnvironmentReference(expression)) return { ...match, entry: { ...entry, value: expression } };
+    if (parseSettingValue(expression, bare ?? 'ms') === undefined) {
       const why = `comes from ${name} (${this.#formatBindingLines(name)}), which is not a literal value`;
       return { ...match, entry: { ...entry, doubt: why } };
     }
@@ -129,7 +136,7 @@ class Program {
     const isWhole = literal !== undefined && this.#text.slice(literal.from, literal.to) === expression;
     const computed = isWhole ? undefined : `it is computed from ${name}`;
     const readOnly = shared === undefined ? computed : `${shared} is also used elsewhere`;
-    const place = literal ?? expressionAt(this.#code, entry.from);
+    const place = literal ?? findExpressionRange(this.#code, entry.from);
     const resolvedEntry = {
       ...entry,
       ...place,
@@ -144,17 +151,17 @@ class Program {
    * Checks a match that uses no variable. Adds a `doubt` if the value is only the start of an expression, or
    * is assigned to a variable that is later reassigned.
    */
-  checked(match: Match): Match {
+  checked(match: SettingMatch): SettingMatch {
     const { entry } = match;
     if (!this.#isInCode(match)) return match;
     if (OPERATOR.test(this.#code.slice(entry.to, entry.to + 20)))
       return { ...match, entry: { ...entry, doubt: 'is computed, not a literal value' } };
-    const written = this.#text.slice(entry.from, expressionAt(this.#code, entry.from).to);
+    const written = this.#text.slice(entry.from, findExpressionRange(this.#code, entry.from).to);
     const converted = withoutConversions(written);
     const offset = converted === written ? -1 : written.indexOf(converted);
     if (
-      parseValue(entry.value, 'ms') === undefined &&
-      parseValue(converted, 'ms') !== undefined &&
+      parseSettingValue(entry.value, 'ms') === undefined &&
+      parseSettingValue(converted, 'ms') !== undefined &&
       offset >= 0
     ) {
       const from = entry.from + offset;
@@ -181,7 +188,7 @@ class Program {
   }
 
   /** Returns whether the value is in source code, as opposed to a string, a command line or markup. */
-  #isInCode({ entry: { from, syntax, around } }: Match): boolean {
+  #isInCode({ entry: { from, syntax, around } }: SettingMatch): boolean {
     const isCode = around.length === 0 && syntax !== 'flags' && syntax !== 'xml' && syntax !== 'erlang';
     return isCode && this.#code[from] === this.#text[from];
   }
@@ -189,7 +196,7 @@ class Program {
   #evaluate(range: TextRange, depth: number): Evaluated {
     const names = Array.from(this.#code.slice(range.from, range.to).matchAll(VARIABLE));
     const bound = names.filter(([, name]) => this.#getBindings(name!).length > 0);
-    const span = unquoted(this.#text, range);
+    const span = trimQuotesFromRange(this.#text, range);
     let expression = this.#text.slice(span.from, span.to);
     if (bound.length === 0)
       return { expression: withoutConversions(expression), literal: span, variables: [] };
@@ -211,10 +218,10 @@ class Program {
 
   #evaluateVariable(name: string, use: number, depth: number): Evaluated {
     const bindings = this.#getBindings(name);
-    const [only] = bindings as [Binding];
+    const [only] = bindings as [VariableBinding];
     const unknown = { expression: name, literal: undefined, variables: [name] };
     if (bindings.length > 1) return { ...unknown, doubt: this.#describeReassignment(name) };
-    if (!only.value || depth >= MAX_DEPTH || !reaches(this.#code, only, use))
+    if (!only.value || depth >= MAX_DEPTH || !doesAssignmentReachUse(this.#code, only, use))
       return {
         ...unknown,
         doubt: `comes from ${name} (${this.#formatBindingLines(name)}), whose value is known only at run time`,
@@ -235,15 +242,16 @@ class Program {
 
   /** Counts the uses of a variable, excluding its assignment and a key with the same name. */
   #countUses(name: string, key: TextRange): number {
-    const count = this.#occurrences.get(name) ?? Array.from(this.#code.matchAll(occurrencesOf(name))).length;
+    const count =
+      this.#occurrences.get(name) ?? Array.from(this.#code.matchAll(buildVariableRegex(name))).length;
     this.#occurrences.set(name, count);
     const isAlsoKey = this.#code.slice(key.from, key.to) === name && this.#code[key.from - 1] !== '.';
     return count - 1 - Number(isAlsoKey && !isShorthand(this.#code, key));
   }
 
-  #getBindings(name: string): readonly Binding[] {
+  #getBindings(name: string): readonly VariableBinding[] {
     if (!this.#bindings.has(name) && this.#bindings.size < MAX_VARIABLES)
-      this.#bindings.set(name, bindingsOf(this.#code, name));
+      this.#bindings.set(name, findVariableBindings(this.#code, name));
     return this.#bindings.get(name) ?? [];
   }
 }
@@ -271,10 +279,13 @@ function isShorthand(code: string, { to }: TextRange): boolean {
 }
 
 /** Finds the shorthand properties with camelCase names, which could be settings. */
-export function shorthandsIn(text: string, originOf: Entries['originOf']): FoundEntry[] {
-  const code = codeOf(text);
+export function findShorthandProperties(
+  text: string,
+  originOf: ParsedSettingsFile['originOf'],
+): LocatedEntry[] {
+  const code = blankCommentsAndStrings(text);
   return Array.from(code.matchAll(/\b[a-z]+[A-Z]\w*(?=\s{0,99}[,}])/g)).flatMap(
-    ({ 0: name, index }): FoundEntry[] => {
+    ({ 0: name, index }): LocatedEntry[] => {
       const key = { from: index, to: index + name.length };
       if (!isShorthand(code, key)) return [];
       const place = { ...key, key, whole: key, ...originOf(index) };

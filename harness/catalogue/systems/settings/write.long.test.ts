@@ -5,7 +5,7 @@ import { parseAllDocuments } from 'yaml';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { packageRoot } from '../../../base/util/host.ts';
 import { systems } from '../index.ts';
-import { changeSettings } from './write.ts';
+import { applySettingChanges } from './write.ts';
 
 /** Real-world settings files, which are kept outside the repository. */
 const FOLDER = process.env['FLATLINE_SHARED_FILES'] ?? resolve(packageRoot(), '..', 'shared', 'reference');
@@ -54,7 +54,7 @@ describe.skipIf(files.length === 0)('a file of real people', () => {
       if (setting === undefined) continue;
       const value = definition!.values.at(-1)!;
       try {
-        const result = changeSettings(system, text, { [setting]: value }, { path });
+        const result = applySettingChanges(system, text, { [setting]: value }, { path });
         const [removed, added] = difference(text, result.text);
         expect(isValid(path, result.text), name).toBe(wasValid);
         expect(removed, name).toMatch(/^[\w.: *]{0,20}$/);

@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import { systems } from '../index.ts';
 import type { Values } from '../model/define.ts';
-import { readSettings } from './read.ts';
-import { changeSettings } from './write.ts';
+import { readSystemSettings } from './read.ts';
+import { applySettingChanges } from './write.ts';
 
 const read = (name: string, text: string, choice?: string) =>
-  readSettings(systems[name]!, text, { path: 'settings', choice });
+  readSystemSettings(systems[name]!, text, { path: 'settings', choice });
 const change = (name: string, text: string, changes: Values, choice?: string) =>
-  changeSettings(systems[name]!, text, changes, { path: 'settings', choice });
+  applySettingChanges(systems[name]!, text, changes, { path: 'settings', choice });
 
 const HOCON = `include "common.conf"
 akka.cluster {

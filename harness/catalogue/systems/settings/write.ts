@@ -3,15 +3,15 @@
  * of the file is preserved.
  */
 import type { System, Values } from '../model/define.ts';
-import { addSetting } from './add/index.ts';
-import { homeOf } from './choose.ts';
-import { type AddingEdit, type Edit, edited, hasOnlySetting } from './entry.ts';
-import { type Found, findSettings, type SettingsSource } from './find.ts';
-import type { Match } from './match.ts';
+import { buildAddSettingEdits } from './add/index.ts';
+import { getMatchScopeId } from './choose.ts';
+import { type AddSettingEdit, applyTextEdit, hasOnlyKeyAndValue, type TextEdit } from './entry.ts';
+import { type LocatedSettings, locateSettings, type SettingsFileReadOptions } from './find.ts';
+import type { SettingMatch } from './match.ts';
 import { isKubectlDescribe } from './syntax/kubectl-describe.ts';
-import { parseValue, shown, writeValue } from './value.ts';
+import { formatSettingValue, parseSettingValue, redactValueForDisplay } from './value.ts';
 
-export interface ChangedSettings {
+export interface EditedSettingsFile {
   /** The whole file with all changes applied. */
   readonly text: string;
   /**
@@ -36,17 +36,17 @@ interface Addition {
 /**
  * Applies new values to the text of a settings file, and reports what changed and what could not be changed.
  */
-export function changeSettings(
+export function applySettingChanges(
   system: System,
   text: string,
   changes: Values,
-  source: SettingsSource = { path: 'settings' },
-): ChangedSettings {
+  source: SettingsFileReadOptions = { path: 'settings' },
+): EditedSettingsFile {
   // Included files are never changed, so they are not read here.
   const sourceWithoutIncludes = { ...source, beside: undefined };
-  const found = findSettings(system, text, sourceWithoutIncludes);
+  const found = locateSettings(system, text, sourceWithoutIncludes);
   const names = Object.keys(changes);
-  const formatNewValue = (name: string): string => writeValue(system.settings[name]!, changes[name]!);
+  const formatNewValue = (name: string): string => formatSettingValue(system.settings[name]!, changes[name]!);
   if (names.length > 0 && isKubectlDescribe(text)) {
     const change = names.map((name) => `${name} to ${formatNewValue(name)}`).join(' and ');
     const notes = [`Set ${change} in the manifest: this file is only the output of kubectl describe.`];
@@ -56,9 +56,9 @@ export function changeSettings(
   const present = names.flatMap((name) =>
     findEditableMatches(found, name).map((match) => ({ match, value: changes[name]! })),
   );
-  const edits = present.map(({ match, value }): Edit => {
+  const edits = present.map(({ match, value }): TextEdit => {
     const { from, to, value: before } = match.entry;
-    return { from, to, by: writeValue(system.settings[match.setting]!, value, before, match.bare) };
+    return { from, to, by: formatSettingValue(system.settings[match.setting]!, value, before, match.bare) };
   });
   const replaced = present.map(({ match }, i) => {
     const { from, to, by } = edits[i]!;
@@ -73,7 +73,7 @@ export function changeSettings(
   );
   // Applying edits from the end keeps the earlier offsets valid.
   const additions = new Additions(
-    edits.toSorted((a, b) => b.from - a.from).reduce(edited, text),
+    edits.toSorted((a, b) => b.from - a.from).reduce(applyTextEdit, text),
     sourceWithoutIncludes,
   );
   const failed = missing.filter((name) => !additions.add(system, name, changes[name]!));
@@ -92,7 +92,7 @@ export function changeSettings(
       ...uneditable.map(({ setting, entry: { line, value, readOnly } }) => {
         if (readOnly !== undefined)
           return `Line ${line} cannot be changed automatically, because ${readOnly}. Set ${setting} to ${formatNewValue(setting)} manually.`;
-        const origin = shown(value) ?? 'its value';
+        const origin = redactValueForDisplay(value) ?? 'its value';
         return `Line ${line} cannot be changed automatically. Set ${setting} to ${formatNewValue(setting)} where ${origin} is defined.`;
       }),
       ...(failed.length > 0
@@ -127,9 +127,9 @@ function findOverrideInIncludedFile(
   system: System,
   text: string,
   changes: Values,
-  source: SettingsSource,
-): Match | undefined {
-  const { places } = findSettings(system, text, source);
+  source: SettingsFileReadOptions,
+): SettingMatch | undefined {
+  const { places } = locateSettings(system, text, source);
   return Object.keys(changes)
     .flatMap((name) => places.get(name) ?? [])
     .find(({ entry }) => entry.file);
@@ -139,7 +139,7 @@ function findOverrideInIncludedFile(
  * Returns the setting's match if its value cannot be edited in place, because it is defined elsewhere or
  * cannot be parsed.
  */
-function findUneditableMatch({ places, unclear }: Found, name: string): Match | undefined {
+function findUneditableMatch({ places, unclear }: LocatedSettings, name: string): SettingMatch | undefined {
   return (
     unclear.get(name)?.match ??
     places
@@ -148,7 +148,7 @@ function findUneditableMatch({ places, unclear }: Found, name: string): Match | 
         ({ entry, bare }) =>
           entry.readOnly !== undefined ||
           entry.unless === entry.value ||
-          parseValue(entry.value, bare) === undefined,
+          parseSettingValue(entry.value, bare) === undefined,
       )
   );
 }
@@ -157,7 +157,7 @@ function findUneditableMatch({ places, unclear }: Found, name: string): Match | 
  * Returns the matches whose values can be replaced. Returns none if the value is in a block that is also used
  * elsewhere, so that an override is added instead.
  */
-function findEditableMatches(found: Found, name: string): readonly Match[] {
+function findEditableMatches(found: LocatedSettings, name: string): readonly SettingMatch[] {
   const places = findUneditableMatch(found, name) ? [] : (found.places.get(name) ?? []);
   const isShared = places.some(
     ({ entry }) =>
@@ -173,8 +173,8 @@ function findEditableMatches(found: Found, name: string): readonly Match[] {
 }
 
 /** Formats a setting as it appears in the file, with the given value and without the rest of its line. */
-function formatSettingOnly(text: string, { entry }: Match, value: string): string {
-  if (!hasOnlySetting(text, entry)) return `${entry.path.at(-1)}: ${value}`;
+function formatSettingOnly(text: string, { entry }: SettingMatch, value: string): string {
+  if (!hasOnlyKeyAndValue(text, entry)) return `${entry.path.at(-1)}: ${value}`;
   const { whole, from, to } = entry;
   return (text.slice(whole.from, from) + value + text.slice(to, whole.to)).replaceAll(/\s+/g, ' ');
 }
@@ -185,23 +185,23 @@ function formatSettingOnly(text: string, { entry }: Match, value: string): strin
  */
 class Additions {
   text: string;
-  #source: SettingsSource;
+  #source: SettingsFileReadOptions;
   readonly #added: { from: number; to: number; readonly below: number; readonly within?: true }[] = [];
 
-  constructor(text: string, source: SettingsSource) {
+  constructor(text: string, source: SettingsFileReadOptions) {
     this.text = text;
     this.#source = source;
   }
 
   /** Adds a setting. Returns false and changes nothing if the edited file would not read back as intended. */
   add(system: System, name: string, value: number): boolean {
-    const found = findSettings(system, this.text, this.#source);
+    const found = locateSettings(system, this.text, this.#source);
     // Applying edits from the end keeps the earlier offsets valid.
-    const edits = addSetting(system, { path: this.#source.path, text: this.text }, found, {
+    const edits = buildAddSettingEdits(system, { path: this.#source.path, text: this.text }, found, {
       name,
       value,
     }).toSorted((a, b) => b.from - a.from);
-    const text = edits.reduce(edited, this.text);
+    const text = edits.reduce(applyTextEdit, this.text);
     const choice = edits.reduce((line, edit) => shiftChosenLine(this.text, edit, line), this.#source.choice);
     const source = { ...this.#source, choice };
     if (edits.length === 0 || !readsBackAsIntended(system, { text, source }, found, { name, value }))
@@ -216,7 +216,7 @@ class Additions {
     return this.#added.map(({ from, to, ...place }) => ({ text: this.text.slice(from, to), ...place }));
   }
 
-  #remember({ from, to, by, text }: AddingEdit): void {
+  #remember({ from, to, by, text }: AddSettingEdit): void {
     const grown = by.length - (to - from);
     const around = this.#added.find((addition) => addition.from <= from && to <= addition.to);
     if (around) around.to += grown;
@@ -243,7 +243,11 @@ class Additions {
 }
 
 /** Adjusts a line-number choice for the lines that an edit inserts above it. */
-function shiftChosenLine(text: string, { from, by }: Edit, choice: string | undefined): string | undefined {
+function shiftChosenLine(
+  text: string,
+  { from, by }: TextEdit,
+  choice: string | undefined,
+): string | undefined {
   if (choice === undefined || !/^\d+$/.test(choice)) return choice;
   const line = text.slice(0, from).split('\n').length;
   return line < Number(choice) ? String(Number(choice) + by.split('\n').length - 1) : choice;
@@ -255,18 +259,20 @@ function shiftChosenLine(text: string, { from, by }: Edit, choice: string | unde
  */
 function readsBackAsIntended(
   system: System,
-  now: { readonly text: string; readonly source: SettingsSource },
-  before: Found,
+  now: { readonly text: string; readonly source: SettingsFileReadOptions },
+  before: LocatedSettings,
   { name, value }: { readonly name: string; readonly value: number },
 ): boolean {
-  const valuesIn = ({ places }: Found): Map<string, number | undefined> =>
-    new Map([...places].map(([setting, [match]]) => [setting, parseValue(match!.entry.value, match!.bare)]));
+  const valuesIn = ({ places }: LocatedSettings): Map<string, number | undefined> =>
+    new Map(
+      [...places].map(([setting, [match]]) => [setting, parseSettingValue(match!.entry.value, match!.bare)]),
+    );
   try {
-    const found = findSettings(system, now.text, now.source);
+    const found = locateSettings(system, now.text, now.source);
     const expected = valuesIn(before).set(name, value);
     const values = valuesIn(found);
-    const homes = new Set([...before.places.values()].flat().map(homeOf));
-    const isAtHome = (match: Match): boolean => homes.size === 0 || homes.has(homeOf(match));
+    const homes = new Set([...before.places.values()].flat().map(getMatchScopeId));
+    const isAtHome = (match: SettingMatch): boolean => homes.size === 0 || homes.has(getMatchScopeId(match));
     return (
       found.places.get(name)!.every(isAtHome) &&
       values.size === expected.size &&

@@ -4,9 +4,9 @@
  */
 import type { Ms } from '../../../base/model.ts';
 import { sum } from '../../../base/stats/arrays.ts';
-import { dropStale } from '../../../judge/candidates/fresh.ts';
+import { dropStaleHeartbeats } from '../../../judge/candidates/fresh.ts';
 import { loadDetector } from '../../../judge/candidates/load.ts';
-import { opinionsOf, opinionTimeline } from '../../../judge/candidates/opinions.ts';
+import { buildOpinionTimeline, createOpinionSource } from '../../../judge/candidates/opinions.ts';
 import { resolveCandidates } from '../../../judge/candidates/resolve.ts';
 import type { Span } from '../../../trace/timeline.ts';
 import type { Observation, RecordedTrial } from '../../../trace/trace.ts';
@@ -46,10 +46,13 @@ async function loadFixedTimeoutDetector(
 ): Promise<(trial: RecordedTrial, observation: Observation) => readonly Span[]> {
   const use = { use: 'fixed', with: { timeout: `${seconds}s` }, grid: {} };
   const [candidate] = (await resolveCandidates([use], 1000, '.')).candidates;
-  const source = opinionsOf(candidate!, (await loadDetector(candidate!))!, 0);
+  const source = createOpinionSource(candidate!, (await loadDetector(candidate!))!, 0);
   return (trial, observation) => {
     const { end } = trial.end;
-    const opinions = opinionTimeline(source.opinionsIn(trial, observation, dropStale(observation)), end);
+    const opinions = buildOpinionTimeline(
+      source.opinionsIn(trial, observation, dropStaleHeartbeats(observation)),
+      end,
+    );
     return opinions.spans('suspect', WARMUP_MS, end);
   };
 }

@@ -3,14 +3,16 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { detectors } from '../../../../detectors/index.ts';
 import { temporaryFolder } from '../../../dev/testing/projects.ts';
-import { parseDetector } from '../parse.ts';
-import { benchCandidates } from './bench.ts';
+import { parseDetectorFlag } from '../parse.ts';
+import { resolveBenchmarkCandidates } from './bench.ts';
 
 const labels = async (windows: number[], ...named: string[]): Promise<string[]> =>
-  (await benchCandidates(named.map(parseDetector), windows, '.')).map(({ candidate }) => candidate.label);
+  (await resolveBenchmarkCandidates(named.map(parseDetectorFlag), windows, '.')).map(
+    ({ candidate }) => candidate.label,
+  );
 
 test('measures all built-in detectors with every window by default', async () => {
-  const all = await benchCandidates(undefined, [100, 1000], '.');
+  const all = await resolveBenchmarkCandidates(undefined, [100, 1000], '.');
   expect(new Set(all.map(({ candidate }) => candidate.detector))).toEqual(new Set(Object.keys(detectors)));
   const windows = all.map(({ candidate, window }) => [candidate.label, window]);
   expect(windows).toContainEqual(['fixed', null]);
@@ -24,7 +26,11 @@ test('keeps a window that the user or a system sets', async () => {
     'chen window=10',
     'chen window=20',
   ]);
-  const [system] = await benchCandidates([parseDetector('system:rabbitmq:quorum-queues')], [10], '.');
+  const [system] = await resolveBenchmarkCandidates(
+    [parseDetectorFlag('system:rabbitmq:quorum-queues')],
+    [10],
+    '.',
+  );
   expect(system).toMatchObject({ setting: 'system:rabbitmq:quorum-queues', window: 1000 });
 });
 

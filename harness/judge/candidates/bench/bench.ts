@@ -8,13 +8,28 @@ import type { Candidate } from '../../../base/model.ts';
 import { FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import { flatlineVersion, getMachineInfo } from '../../../base/util/host.ts';
 import { formatProblemList } from '../../../base/util/text.ts';
-import { isProgram } from '../kinds.ts';
-import { type CandidateSpec, expandLineup, SYSTEM } from '../lineups.ts';
+import { isExternalProgram } from '../kinds.ts';
+import { type CandidateSpec, expandDetectorPreset, SYSTEM_MODEL_PREFIX } from '../lineups.ts';
 import { loadDetector } from '../load.ts';
-import { type Listed, listOnce, rejectBrokenFiles, resolveCandidates } from '../resolve.ts';
-import { systemCandidates } from '../systems.ts';
-import { BATCH, BEATS, INTERVAL, type Measurement } from './measure.ts';
-import { BENCH_SCHEMA, type BenchFigures, type BenchResult, type BenchRow } from './result.ts';
+import {
+  dedupeByLabel,
+  type LabelledSpecItem,
+  rejectUnloadableDetectorFiles,
+  resolveCandidates,
+} from '../resolve.ts';
+import { expandSystemModelSpecs } from '../systems.ts';
+import {
+  BENCHMARK_HEARTBEAT_INTERVAL_MS,
+  CALLS_PER_SAMPLE,
+  type DetectorBenchmarkOptions,
+  SYNTHETIC_HEARTBEATS_DESCRIPTION,
+} from './measure.ts';
+import {
+  BENCH_RESULT_SCHEMA_ID,
+  type BenchResult,
+  type BenchRow,
+  type DetectorBenchMetrics,
+} from './result.ts';
 
 /**
  * Measures the detectors in turn, each in a new thread. In a shared thread, the call to `heartbeat` would
@@ -23,7 +38,7 @@ import { BENCH_SCHEMA, type BenchFigures, type BenchResult, type BenchRow } from
  */
 export async function runBenchmark(
   candidates: readonly BenchCandidate[],
-  { seed, time, peers }: Pick<Measurement, 'seed' | 'time' | 'peers'>,
+  { seed, time, peers }: Pick<DetectorBenchmarkOptions, 'seed' | 'time' | 'peers'>,
   onStart: (name: string) => void,
 ): Promise<BenchResult> {
   onStart('the baseline');
@@ -37,25 +52,25 @@ export async function runBenchmark(
     rows.push({ label, setting, detector, title, window, params, ratio, ...figures });
   }
   return {
-    schema: BENCH_SCHEMA,
+    schema: BENCH_RESULT_SCHEMA_ID,
     flatline: flatlineVersion(),
     machine: getMachineInfo(),
     seed,
-    beats: BEATS,
+    beats: SYNTHETIC_HEARTBEATS_DESCRIPTION,
     time,
     peers,
-    batch: BATCH,
+    batch: CALLS_PER_SAMPLE,
     baseline,
     rows,
   };
 }
 
-async function measureInThread(job: Measurement): Promise<BenchFigures> {
+async function measureInThread(job: DetectorBenchmarkOptions): Promise<DetectorBenchMetrics> {
   const thread = new Worker(new URL(`./thread${extname(import.meta.url)}`, import.meta.url), {
     workerData: job,
   });
   try {
-    return await new Promise<BenchFigures>((resolve, reject) => {
+    return await new Promise<DetectorBenchMetrics>((resolve, reject) => {
       thread.once('message', resolve).once('error', reject);
       thread.once('exit', () => reject(new Error('the benchmark thread exited without a result')));
     });
@@ -81,23 +96,25 @@ interface BenchCandidate {
  * Returns the configurations to benchmark: each detector with each window size, unless the user or a system
  * fixes its window. Without `specs`, all built-in detectors are used.
  */
-export async function benchCandidates(
+export async function resolveBenchmarkCandidates(
   specs: readonly CandidateSpec[] | undefined,
   windows: readonly number[],
   folder: string,
 ): Promise<BenchCandidate[]> {
   const selected = specs ?? Object.keys(detectors).map((use) => ({ use, with: {}, grid: {} }));
-  const listed: Listed<BenchCandidate>[] = [];
-  for (const spec of selected.flatMap((selectedSpec) => expandLineup(selectedSpec, INTERVAL))) {
-    const { candidates, problems } = await resolveCandidates([spec], INTERVAL, folder);
+  const listed: LabelledSpecItem<BenchCandidate>[] = [];
+  for (const spec of selected.flatMap((selectedSpec) =>
+    expandDetectorPreset(selectedSpec, BENCHMARK_HEARTBEAT_INTERVAL_MS),
+  )) {
+    const { candidates, problems } = await resolveCandidates([spec], BENCHMARK_HEARTBEAT_INTERVAL_MS, folder);
     if (problems.length > 0) {
-      rejectBrokenFiles(problems, 'flag --detector');
+      rejectUnloadableDetectorFiles(problems, 'flag --detector');
       throw new FlatlineError('invalid-value', formatProblemList(problems.map(({ message }) => message)), {
         where: 'flag --detector',
       });
     }
     for (const candidate of candidates) {
-      if (isProgram(candidate.file)) {
+      if (isExternalProgram(candidate.file)) {
         const message = `cannot benchmark ${candidate.label}: for an external program, the benchmark would measure the pipe instead of the detector`;
         throw new FlatlineError('unsupported', message, {
           where: candidate.file,
@@ -114,7 +131,7 @@ export async function benchCandidates(
         listed.push({ label: item.candidate.label, spec, item });
     }
   }
-  const { items, duplicate } = listOnce(listed);
+  const { items, duplicate } = dedupeByLabel(listed);
   if (duplicate)
     throw new FlatlineError('conflicting-options', `"${duplicate}" is listed twice`, {
       where: 'flag --detector',
@@ -128,8 +145,8 @@ async function explicitParams(
   spec: CandidateSpec,
   folder: string,
 ): Promise<Readonly<Record<string, unknown>>> {
-  if (!spec.use.startsWith(SYSTEM)) return { ...spec.with, ...spec.grid };
-  const found = await systemCandidates(spec, INTERVAL, folder);
+  if (!spec.use.startsWith(SYSTEM_MODEL_PREFIX)) return { ...spec.with, ...spec.grid };
+  const found = await expandSystemModelSpecs(spec, BENCHMARK_HEARTBEAT_INTERVAL_MS, folder);
   const [first] = 'message' in found ? [] : found;
   return { ...first?.spec.with, ...first?.spec.grid };
 }

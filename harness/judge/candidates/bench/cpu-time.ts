@@ -4,7 +4,7 @@ import type { Ms } from '../../../base/model.ts';
  * Returns the CPU time that this process has used. Measurements are limited by CPU time because, on a busy
  * machine, a wall-time limit would end them at random.
  */
-export function cpuTime(): Ms {
+export function getProcessCpuTime(): Ms {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1000;
 }

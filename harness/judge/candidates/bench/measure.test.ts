@@ -2,11 +2,11 @@ import { expect, test } from 'vitest';
 import type { Detector } from '../../../base/detector.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { feedHeartbeats } from './hear.ts';
-import { beats } from './measure.ts';
+import { generateSyntheticHeartbeats } from './measure.ts';
 
 test('creates the same heartbeats for the same seed, with delays and 1 % loss', () => {
-  const heard = beats(new Rng(1, 'a'), 10_000);
-  expect(heard).toEqual(beats(new Rng(1, 'a'), 10_000));
+  const heard = generateSyntheticHeartbeats(new Rng(1, 'a'), 10_000);
+  expect(heard).toEqual(generateSyntheticHeartbeats(new Rng(1, 'a'), 10_000));
   expect(heard.at.every((at, i) => at >= heard.sentAt[i]!)).toBe(true);
   expect(heard.slots).toBeGreaterThan(10_050);
   expect(heard.slots).toBeLessThan(10_150);
@@ -18,7 +18,7 @@ test('continues with later heartbeats after the last one, in any number of calls
     const detector: Detector = { heartbeat: (at, seq, sentAt) => calls.push([at, seq, sentAt]) };
     return { calls, detector };
   };
-  const heard = beats(new Rng(1, 'a'), 10);
+  const heard = generateSyntheticHeartbeats(new Rng(1, 'a'), 10);
   const once = recorder();
   const pieces = recorder();
   feedHeartbeats(once.detector, heard, 0, 35);

@@ -6,15 +6,15 @@ import type { Candidate, Ms } from '../../../base/model.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { loadDetector } from '../load.ts';
 import { createHeartbeatFeeder, feedHeartbeats, type SyntheticHeartbeats } from './hear.ts';
-import { bytesEach } from './memory.ts';
-import type { BenchFigures, State, Timing } from './result.ts';
+import { measureBytesPerInstance } from './memory.ts';
+import type { CallTimingStats, DetectorBenchMetrics, DetectorMemoryUsage } from './result.ts';
 
 /**
  * Calls per timing sample. A judgement call: enough to make reading the clock negligible, and few enough for
  * slow detectors.
  */
-export const BATCH = 1000;
-export const HEARTBEATS = 10 * BATCH;
+export const CALLS_PER_SAMPLE = 1000;
+export const SYNTHETIC_HEARTBEAT_COUNT = 10 * CALLS_PER_SAMPLE;
 /**
  * Extra heartbeats that a detector gets after its window is full, so that start-up costs are not measured.
  */
@@ -24,7 +24,7 @@ const MAX_FILL_TIME_MS: Ms = 5000;
 const MAX_BYTES = 2 ** 30;
 
 /** The options for benchmarking one detector in a thread. */
-export interface Measurement {
+export interface DetectorBenchmarkOptions {
   /** The detector to measure. If absent, the baseline is measured. */
   readonly candidate?: Candidate;
   readonly window: number;
@@ -33,9 +33,15 @@ export interface Measurement {
   readonly peers: number;
 }
 
-export async function measure({ candidate, window, seed, time, peers }: Measurement): Promise<BenchFigures> {
+export async function benchmarkDetector({
+  candidate,
+  window,
+  seed,
+  time,
+  peers,
+}: DetectorBenchmarkOptions): Promise<DetectorBenchMetrics> {
   const random = new Rng(seed, 'bench');
-  const heartbeats = beats(random, HEARTBEATS);
+  const heartbeats = generateSyntheticHeartbeats(random, SYNTHETIC_HEARTBEAT_COUNT);
   const create = candidate ? await loadDetectorFactory(candidate) : (): Detector => new LastArrival();
   const settleCount = window + SETTLING_HEARTBEATS;
   const createSettled = (): Detector => {
@@ -52,17 +58,19 @@ export async function measure({ candidate, window, seed, time, peers }: Measurem
     throws: true,
   });
   const feedNext = createHeartbeatFeeder(createSettled(), heartbeats, settleCount);
-  bench.add('heartbeat', () => feedNext(BATCH));
+  bench.add('heartbeat', () => feedNext(CALLS_PER_SAMPLE));
   if (create().suspicion)
     bench.add('suspicion', createSuspicionTask(createSettled(), heartbeats, settleCount, random));
-  const [heartbeat, suspicion] = (await bench.run()).map((task) => timing(task, BATCH));
+  const [heartbeat, suspicion] = (await bench.run()).map((task) =>
+    toNanosecondsPerCall(task, CALLS_PER_SAMPLE),
+  );
   const state = await measureMemoryPerPeer(createSettled, peers, settleCount, heartbeat!.p50);
   return { heartbeat: heartbeat!, suspicion: suspicion ?? null, state };
 }
 
 async function loadDetectorFactory(candidate: Candidate): Promise<() => Detector> {
   const { create } = await loadDetector(candidate);
-  return () => create(candidate.params, { interval: INTERVAL });
+  return () => create(candidate.params, { interval: BENCHMARK_HEARTBEAT_INTERVAL_MS });
 }
 
 /** The baseline detector, which only stores the last arrival time. */
@@ -85,8 +93,13 @@ function createSuspicionTask(
   heard: number,
   random: Rng,
 ): () => number {
-  const last = at[(heard - 1) % at.length]! + Math.floor((heard - 1) / at.length) * slots * INTERVAL;
-  const instants = Float64Array.from({ length: BATCH }, () => last + 2 * INTERVAL * random.float());
+  const last =
+    at[(heard - 1) % at.length]! +
+    Math.floor((heard - 1) / at.length) * slots * BENCHMARK_HEARTBEAT_INTERVAL_MS;
+  const instants = Float64Array.from(
+    { length: CALLS_PER_SAMPLE },
+    () => last + 2 * BENCHMARK_HEARTBEAT_INTERVAL_MS * random.float(),
+  );
   return () => {
     let sum = 0;
     for (const now of instants) sum += detector.suspicion!(now);
@@ -98,7 +111,7 @@ function createSuspicionTask(
  * Converts a tinybench result to nanoseconds per call.
  * @param batch The number of calls in each sample.
  */
-export function timing({ name, result }: Task, batch: number): Timing {
+export function toNanosecondsPerCall({ name, result }: Task, batch: number): CallTimingStats {
   if (result.state !== 'completed') throw new Error(`the task "${name}" did not complete: ${result.state}`);
   const { samplesCount: samples, mean, p50, p99, moe, rme } = result.latency;
   const ns = (ms: Ms): number => (1e6 * ms) / batch;
@@ -110,26 +123,30 @@ async function measureMemoryPerPeer(
   requestedPeers: number,
   heartbeats: number,
   nsEach: number,
-): Promise<State> {
+): Promise<DetectorMemoryUsage> {
   // This rough first measurement also triggers compilation and caching, which must not count in the final
   // one.
-  const estimate = Math.max(1, await bytesEach(settled, 20));
+  const estimate = Math.max(1, await measureBytesPerInstance(settled, 20));
   const inMemory = Math.min(MAX_BYTES, freemem() / 2) / estimate;
   const inTime = (1e6 * MAX_FILL_TIME_MS) / (nsEach * heartbeats);
   const peers = Math.max(1, Math.floor(Math.min(requestedPeers, inMemory, inTime)));
-  return { bytesPerPeer: await bytesEach(settled, peers), peers, heartbeats };
+  return { bytesPerPeer: await measureBytesPerInstance(settled, peers), peers, heartbeats };
 }
 
-export const SEED = 42;
-export const INTERVAL: Ms = 100;
+export const BENCHMARK_SEED = 42;
+export const BENCHMARK_HEARTBEAT_INTERVAL_MS: Ms = 100;
 /** The mean of the exponentially distributed delay of the synthetic heartbeats. */
 const MEAN_JITTER_MS: Ms = 3;
 const LOSS_PROBABILITY = 0.01;
 /** Describes the synthetic heartbeats in reports. */
-export const BEATS = `heartbeats every ${INTERVAL} ms, ${MEAN_JITTER_MS} ms of jitter, ${100 * LOSS_PROBABILITY}% lost`;
+export const SYNTHETIC_HEARTBEATS_DESCRIPTION = `heartbeats every ${BENCHMARK_HEARTBEAT_INTERVAL_MS} ms, ${MEAN_JITTER_MS} ms of jitter, ${100 * LOSS_PROBABILITY}% lost`;
 
 /** Generates `count` received heartbeats, with random jitter and loss. */
-export function beats(random: Rng, count: number, interval: Ms = INTERVAL): SyntheticHeartbeats {
+export function generateSyntheticHeartbeats(
+  random: Rng,
+  count: number,
+  interval: Ms = BENCHMARK_HEARTBEAT_INTERVAL_MS,
+): SyntheticHeartbeats {
   const seq = new Uint32Array(count);
   let slots = 0;
   for (let heard = 0; heard < count; slots++) if (random.float() >= LOSS_PROBABILITY) seq[heard++] = slots;

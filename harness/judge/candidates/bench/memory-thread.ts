@@ -1,7 +1,11 @@
 import { loadDetector } from '../load.ts';
-import { measureState, type StateQuestion } from './memory.ts';
+import { type DetectorMeasurementRequest, measureDetectorMemoryInThisThread } from './memory.ts';
 
-export default async function work({ candidate, interval }: StateQuestion): Promise<number> {
-  const { bytesPerPeer } = await measureState(await loadDetector(candidate), candidate, interval);
+export default async function work({ candidate, interval }: DetectorMeasurementRequest): Promise<number> {
+  const { bytesPerPeer } = await measureDetectorMemoryInThisThread(
+    await loadDetector(candidate),
+    candidate,
+    interval,
+  );
   return bytesPerPeer;
 }

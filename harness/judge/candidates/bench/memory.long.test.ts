@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { bytesEach } from './memory.ts';
+import { measureBytesPerInstance } from './memory.ts';
 
 test('counts heap memory and array buffers', async () => {
-  const buffer = await bytesEach(() => new Float64Array(1000), 500);
+  const buffer = await measureBytesPerInstance(() => new Float64Array(1000), 500);
   expect(buffer).toBeGreaterThan(7900);
   expect(buffer).toBeLessThan(8800);
-  const list = await bytesEach(() => new Array<number>(1000).fill(0.5), 500);
+  const list = await measureBytesPerInstance(() => new Array<number>(1000).fill(0.5), 500);
   expect(list).toBeGreaterThan(7900);
   expect(list).toBeLessThan(8800);
 });
@@ -20,7 +20,7 @@ test.each([1, 2])('older memory that is freed during %i measurements is not subt
     if (made++ % instances === 0) older.pop();
     return eightKilobytes();
   };
-  const bytes = await bytesEach(make, instances);
+  const bytes = await measureBytesPerInstance(make, instances);
   expect(bytes).toBeGreaterThan(7900);
   expect(bytes).toBeLessThan(8800);
 });
@@ -32,7 +32,7 @@ test('counts instances that something else keeps alive', async () => {
     registry.push(instance);
     return instance;
   };
-  const bytes = await bytesEach(make, 500);
+  const bytes = await measureBytesPerInstance(make, 500);
   expect(bytes).toBeGreaterThan(7900);
   expect(bytes).toBeLessThan(8800);
 });

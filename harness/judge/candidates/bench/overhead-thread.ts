@@ -13,12 +13,22 @@ import { Rng } from '../../../base/stats/random.ts';
 import { getErrorMessage } from '../../../base/util/errors.ts';
 import { importSeparateInstance } from '../../../base/util/modules.ts';
 import { loadDetector } from '../load.ts';
-import { cpuTime } from './cpu-time.ts';
+import { getProcessCpuTime } from './cpu-time.ts';
 import type * as loops from './hear.ts';
-import { BATCH, beats, HEARTBEATS, SEED, timing } from './measure.ts';
-import { heartbeatsToFill, measureState, type StateQuestion } from './memory.ts';
+import {
+  BENCHMARK_SEED,
+  CALLS_PER_SAMPLE,
+  generateSyntheticHeartbeats,
+  SYNTHETIC_HEARTBEAT_COUNT,
+  toNanosecondsPerCall,
+} from './measure.ts';
+import {
+  countHeartbeatsToFillWindow,
+  type DetectorMeasurementRequest,
+  measureDetectorMemoryInThisThread,
+} from './memory.ts';
 
-export type DetectorCost = Omit<DetectorOverhead, 'label'>;
+export type DetectorCpuAndMemoryCost = Omit<DetectorOverhead, 'label'>;
 
 /** With six rounds, the fastest and the slowest round form a 97% confidence interval for the median. */
 const ROUNDS = 6;
@@ -47,7 +57,7 @@ const TOO_SLOW_MESSAGE = 'the detector is too slow to measure within a run; use 
 // Output is discarded, because anything that a detector prints would be mixed into the run's output.
 for (const stream of ['stdout', 'stderr'] as const) process[stream].write = (): boolean => true;
 
-export default async function work(request: StateQuestion): Promise<DetectorCost> {
+export default async function work(request: DetectorMeasurementRequest): Promise<DetectorCpuAndMemoryCost> {
   try {
     const definition = await loadDetector(request.candidate);
     const cpuPerHeartbeat = await measureTimePerHeartbeat(definition, request);
@@ -67,7 +77,7 @@ export default async function work(request: StateQuestion): Promise<DetectorCost
  */
 async function measureTimePerHeartbeat(
   definition: DetectorDefinition,
-  { candidate, interval }: StateQuestion,
+  { candidate, interval }: DetectorMeasurementRequest,
 ): Promise<(Estimate & { readonly value: number }) | undefined> {
   // Each detector gets a copy of the loop. A shared loop would become megamorphic and slow down all but the
   // first.
@@ -77,31 +87,35 @@ async function measureTimePerHeartbeat(
     import.meta.url,
     name,
   );
-  const heartbeats = beats(new Rng(SEED, 'bench'), HEARTBEATS, interval);
+  const heartbeats = generateSyntheticHeartbeats(
+    new Rng(BENCHMARK_SEED, 'bench'),
+    SYNTHETIC_HEARTBEAT_COUNT,
+    interval,
+  );
   const detector = await withOwnCallSites(definition.create(candidate.params, { interval }), name);
 
-  const toFill = heartbeatsToFill(definition, candidate);
-  const fillStart = cpuTime();
+  const toFill = countHeartbeatsToFillWindow(definition, candidate);
+  const fillStart = getProcessCpuTime();
   let filled = 0;
   for (; filled < toFill; filled += FILL_STEP) {
     feedHeartbeats(detector, heartbeats, filled, FILL_STEP);
-    if (cpuTime() - fillStart > MAX_FILL_TIME_MS) return undefined;
+    if (getProcessCpuTime() - fillStart > MAX_FILL_TIME_MS) return undefined;
   }
 
   const feedNext = createHeartbeatFeeder(detector, heartbeats, filled);
   const medians: number[] = [];
-  const timingStart = cpuTime();
+  const timingStart = getProcessCpuTime();
   while (medians.length < MAX_ROUNDS) {
     const batch = chooseBatchSize(medians.at(-1));
     const bench = new Bench({ time: ROUND_TIME_MS, iterations: MIN_BATCHES, warmup: false, throws: true });
     const [task] = bench.add('heartbeat', () => feedNext(batch), { async: false }).runSync();
-    medians.push(timing(task!, batch).p50);
+    medians.push(toNanosecondsPerCall(task!, batch).p50);
     // The first round is a warm-up, so more than `ROUNDS` rounds are needed.
     if (medians.length <= ROUNDS) continue;
     const last = medians.slice(-ROUNDS);
     if (
       findMax(last) <= MAX_ROUND_SPREAD_RATIO * findMin(last) ||
-      cpuTime() - timingStart > MAX_TIMING_TIME_MS
+      getProcessCpuTime() - timingStart > MAX_TIMING_TIME_MS
     )
       break;
   }
@@ -115,7 +129,7 @@ async function measureTimePerHeartbeat(
  */
 function chooseBatchSize(nsPerHeartbeat: number | undefined): number {
   if (nsPerHeartbeat === undefined) return FILL_STEP;
-  return Math.min(BATCH, Math.ceil(BATCH_NANOSECONDS / nsPerHeartbeat));
+  return Math.min(CALLS_PER_SAMPLE, Math.ceil(BATCH_NANOSECONDS / nsPerHeartbeat));
 }
 
 /**
@@ -136,14 +150,19 @@ class TooSlowError extends Error {}
 
 async function measureMemoryPerPeer(
   definition: DetectorDefinition,
-  { candidate, interval }: StateQuestion,
+  { candidate, interval }: DetectorMeasurementRequest,
   nsPerHeartbeat: number,
 ): Promise<Estimate> {
   const rejectSlow = (heartbeats: number): void => {
     if ((heartbeats * nsPerHeartbeat) / 1e6 > MAX_MEMORY_TIME_MS) throw new TooSlowError();
   };
   try {
-    const { bytesPerPeer, peers } = await measureState(definition, candidate, interval, rejectSlow);
+    const { bytesPerPeer, peers } = await measureDetectorMemoryInThisThread(
+      definition,
+      candidate,
+      interval,
+      rejectSlow,
+    );
     return {
       value: bytesPerPeer,
       n: peers,

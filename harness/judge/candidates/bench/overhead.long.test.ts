@@ -4,13 +4,13 @@ import { expect, test } from 'vitest';
 import type { Candidate } from '../../../base/model.ts';
 import { temporaryFolder } from '../../../dev/testing/projects.ts';
 import { loadDetector } from '../load.ts';
-import { namedCandidate } from '../resolve.ts';
-import { stateBytes } from './memory.ts';
-import { type MeasuringLimits, measureDetectors } from './overhead.ts';
+import { resolveCandidateByName } from '../resolve.ts';
+import { measureDetectorStateBytes } from './memory.ts';
+import { type MeasurementTimeLimits, measureDetectorOverhead } from './overhead.ts';
 
 const INTERVAL = 100;
 
-const builtIn = (spec: string): Promise<Candidate> => namedCandidate(spec, INTERVAL, 'test');
+const builtIn = (spec: string): Promise<Candidate> => resolveCandidateByName(spec, INTERVAL, 'test');
 
 /** @param body of `heartbeat(at)`, before it returns a deadline */
 function inFile(label: string, body: string, params: Candidate['params'] = {}): Candidate {
@@ -29,10 +29,13 @@ const burn = (microseconds: number): string =>
 
 async function measured(
   candidates: readonly Candidate[],
-  { stop = new AbortController().signal, limits }: { stop?: AbortSignal; limits?: MeasuringLimits } = {},
+  {
+    stop = new AbortController().signal,
+    limits,
+  }: { stop?: AbortSignal; limits?: MeasurementTimeLimits } = {},
 ) {
   const configurations = candidates.map((candidate) => ({ candidate, interval: INTERVAL }));
-  return (await measureDetectors(configurations, stop, limits)).detectors;
+  return (await measureDetectorOverhead(configurations, stop, limits)).detectors;
 }
 
 test('finds the CPU time and memory that were planted in a detector', async () => {
@@ -49,7 +52,11 @@ test('finds the CPU time and memory that were planted in a detector', async () =
 test('memory is that of state_bytes, with a full window however long', async () => {
   const candidates = await Promise.all(['phi', 'phi:window=10000'].map(builtIn));
   const [usual, long] = (await measured(candidates)).map(({ memoryPerPeer }) => memoryPerPeer!.value!);
-  const ofMetric = await stateBytes(await loadDetector(candidates[0]!), candidates[0]!, INTERVAL);
+  const ofMetric = await measureDetectorStateBytes(
+    await loadDetector(candidates[0]!),
+    candidates[0]!,
+    INTERVAL,
+  );
   expect(Math.abs(usual! / ofMetric - 1)).toBeLessThan(0.2);
   expect(long).toBeGreaterThan(8 * 10_000);
 });

@@ -7,31 +7,31 @@ import { Piscina } from 'piscina';
 import type { DetectorOverhead, MeasuredOverhead } from '../../../base/measured.ts';
 import type { Candidate, Ms } from '../../../base/model.ts';
 import { getErrorMessage } from '../../../base/util/errors.ts';
-import { isObject, isProgram } from '../kinds.ts';
+import { isExternalProgram, isObjectDetector } from '../kinds.ts';
 import { loadDetector } from '../load.ts';
-import { cpuTime } from './cpu-time.ts';
-import { costKey, type StateQuestion } from './memory.ts';
-import type { DetectorCost } from './overhead-thread.ts';
+import { getProcessCpuTime } from './cpu-time.ts';
+import { buildOverheadCacheKey, type DetectorMeasurementRequest } from './memory.ts';
+import type { DetectorCpuAndMemoryCost } from './overhead-thread.ts';
 
-export interface MeasuredConfiguration extends StateQuestion {
+export interface ConfigurationToMeasure extends DetectorMeasurementRequest {
   /** The reason why the run skips measuring this configuration, if it does. */
   readonly notMeasured?: string | undefined;
 }
 
-export interface MeasuringLimits {
+export interface MeasurementTimeLimits {
   /** The CPU time budget. No new measurement starts once it is used up. */
   readonly cpuTime: Ms;
   /** The wall time after which a detector is assumed to hang. */
   readonly timeout: Ms;
 }
 
-const DEFAULT_LIMITS: MeasuringLimits = { cpuTime: 7000, timeout: 10_000 };
+const DEFAULT_LIMITS: MeasurementTimeLimits = { cpuTime: 7000, timeout: 10_000 };
 const MAX_HEAP_MB = 512;
 
 /** The reason shown for detectors that were not measured because the run was interrupted. */
-export const INTERRUPTED = 'the run was interrupted';
+export const RUN_INTERRUPTED_REASON = 'the run was interrupted';
 
-type MeasuringThread = Piscina<StateQuestion, DetectorCost>;
+type MeasuringThread = Piscina<DetectorMeasurementRequest, DetectorCpuAndMemoryCost>;
 
 function createMeasuringThread(): MeasuringThread {
   return new Piscina({
@@ -44,16 +44,16 @@ function createMeasuringThread(): MeasuringThread {
 }
 
 /** Built-in detectors cannot change, so all runs in a process share one thread and one cache for them. */
-const builtIn = { thread: createMeasuringThread(), costs: new Map<string, DetectorCost>() };
+const builtIn = { thread: createMeasuringThread(), costs: new Map<string, DetectorCpuAndMemoryCost>() };
 
 /**
  * Measures each distinct label once, at the first heartbeat interval with which it appears. Never throws: a
  * failure is reported in the label's entry.
  */
-export async function measureDetectors(
-  configurations: readonly MeasuredConfiguration[],
+export async function measureDetectorOverhead(
+  configurations: readonly ConfigurationToMeasure[],
   stop: AbortSignal,
-  limits: MeasuringLimits = DEFAULT_LIMITS,
+  limits: MeasurementTimeLimits = DEFAULT_LIMITS,
 ): Promise<MeasuredOverhead> {
   const meter = new DetectorMeter(stop, limits);
   const detectors: DetectorOverhead[] = [];
@@ -75,7 +75,7 @@ export async function measureDetectors(
  * Returns why a configuration is not measured, or undefined if it can be.
  * @param uses All occurrences of one label, across scenarios.
  */
-function whyNotMeasured(uses: readonly MeasuredConfiguration[]): string | undefined {
+function whyNotMeasured(uses: readonly ConfigurationToMeasure[]): string | undefined {
   const sources = new Set(uses.map(({ candidate }) => candidate.file ?? candidate.detector));
   if (sources.size > 1) return 'several different detectors have this name';
   return whyImpossible(uses[0]!.candidate) ?? uses.find((use) => use.notMeasured !== undefined)?.notMeasured;
@@ -85,38 +85,41 @@ function whyImpossible({ file, pattern, modelOf }: Candidate): string | undefine
   if (pattern?.isProduct) return 'flatline cannot measure the detector inside a real system';
   if (modelOf !== undefined) return 'a model does not have the overhead of the real system';
   if (pattern?.counts !== undefined) return 'this protocol does not use a detector';
-  if (isProgram(file)) return 'the detector is an external program';
-  if (isObject(file))
+  if (isExternalProgram(file)) return 'the detector is an external program';
+  if (isObjectDetector(file))
     return 'the detector was passed as an object; pass the path of its file to measure it in isolation';
   return undefined;
 }
 
 class DetectorMeter {
   readonly #stop: AbortSignal;
-  readonly #limits: MeasuringLimits;
-  readonly #startedAt: Ms = cpuTime();
+  readonly #limits: MeasurementTimeLimits;
+  readonly #startedAt: Ms = getProcessCpuTime();
   /**
    * The thread and cache for detectors from files. The thread ends with the run, along with anything that the
    * detectors started.
    */
-  readonly #fromFiles = { thread: createMeasuringThread(), costs: new Map<string, DetectorCost>() };
+  readonly #fromFiles = {
+    thread: createMeasuringThread(),
+    costs: new Map<string, DetectorCpuAndMemoryCost>(),
+  };
   /**
    * The reason for each detector whose measurement failed. The other configurations of such a detector are
    * skipped.
    */
   readonly #failures = new Map<string, string>();
 
-  constructor(stop: AbortSignal, limits: MeasuringLimits) {
+  constructor(stop: AbortSignal, limits: MeasurementTimeLimits) {
     this.#stop = stop;
     this.#limits = limits;
   }
 
-  async costOf({ candidate, interval }: StateQuestion): Promise<DetectorCost> {
+  async costOf({ candidate, interval }: DetectorMeasurementRequest): Promise<DetectorCpuAndMemoryCost> {
     const source = candidate.file ?? candidate.detector;
     const { thread, costs } = candidate.file === undefined ? builtIn : this.#fromFiles;
     const timeout = AbortSignal.timeout(this.#limits.timeout);
     try {
-      const key = costKey(await loadDetector(candidate), candidate);
+      const key = buildOverheadCacheKey(await loadDetector(candidate), candidate);
       const cached = costs.get(key);
       if (cached) return cached;
       const notMeasured = this.#failures.get(source) ?? this.#findStopReason();
@@ -128,7 +131,7 @@ class DetectorMeter {
       costs.set(key, cost);
       return cost;
     } catch (error) {
-      if (this.#stop.aborted) return { notMeasured: INTERRUPTED };
+      if (this.#stop.aborted) return { notMeasured: RUN_INTERRUPTED_REASON };
       const notMeasured = timeout.aborted
         ? `the measurement did not finish within ${this.#limits.timeout / 1000} s; use flatline bench`
         : `the measurement failed: ${getErrorMessage(error)}`;
@@ -142,8 +145,8 @@ class DetectorMeter {
   }
 
   #findStopReason(): string | undefined {
-    if (this.#stop.aborted) return INTERRUPTED;
-    if (cpuTime() - this.#startedAt < this.#limits.cpuTime) return undefined;
+    if (this.#stop.aborted) return RUN_INTERRUPTED_REASON;
+    if (getProcessCpuTime() - this.#startedAt < this.#limits.cpuTime) return undefined;
     return 'the run has too many different detectors to measure them all; use flatline bench';
   }
 }

@@ -2,12 +2,12 @@
 import type { Ms } from '../../../base/model.ts';
 import type { MachineInfo } from '../../../base/util/host.ts';
 
-export const BENCH_SCHEMA = 'flatline-bench/1';
+export const BENCH_RESULT_SCHEMA_ID = 'flatline-bench/1';
 
 /**
  * Timing statistics from tinybench, in nanoseconds per call. Each sample is the mean of one batch of calls.
  */
-export interface Timing {
+export interface CallTimingStats {
   readonly samples: number;
   readonly mean: number;
   readonly p50: number;
@@ -19,7 +19,7 @@ export interface Timing {
 }
 
 /** Memory per peer, measured with many detectors at once. */
-export interface State {
+export interface DetectorMemoryUsage {
   readonly bytesPerPeer: number;
   /**
    * The number of detector instances that were measured. Fewer than requested if they would take too much
@@ -30,14 +30,14 @@ export interface State {
   readonly heartbeats: number;
 }
 
-export interface BenchFigures {
-  readonly heartbeat: Timing;
+export interface DetectorBenchMetrics {
+  readonly heartbeat: CallTimingStats;
   /** The time to compute the suspicion level, or null if the detector has no suspicion level. */
-  readonly suspicion: Timing | null;
-  readonly state: State;
+  readonly suspicion: CallTimingStats | null;
+  readonly state: DetectorMemoryUsage;
 }
 
-export interface BenchRow extends BenchFigures {
+export interface BenchRow extends DetectorBenchMetrics {
   readonly label: string;
   /** The configuration's label without the window size. */
   readonly setting: string;
@@ -51,7 +51,7 @@ export interface BenchRow extends BenchFigures {
 }
 
 export interface BenchResult {
-  readonly schema: typeof BENCH_SCHEMA;
+  readonly schema: typeof BENCH_RESULT_SCHEMA_ID;
   readonly flatline: string;
   readonly machine: MachineInfo;
   readonly seed: number;
@@ -63,6 +63,6 @@ export interface BenchResult {
   /** The number of calls in each timing sample. */
   readonly batch: number;
   /** The results for a baseline detector that only stores the last arrival time. */
-  readonly baseline: BenchFigures;
+  readonly baseline: DetectorBenchMetrics;
   readonly rows: readonly BenchRow[];
 }

@@ -1,4 +1,4 @@
 import { parentPort, workerData } from 'node:worker_threads';
-import { type Measurement, measure } from './measure.ts';
+import { benchmarkDetector, type DetectorBenchmarkOptions } from './measure.ts';
 
-parentPort!.postMessage(await measure(workerData as Measurement));
+parentPort!.postMessage(await benchmarkDetector(workerData as DetectorBenchmarkOptions));

@@ -2,21 +2,21 @@ import type { Detector, DetectorContext, DetectorDefinition } from '../../../bas
 import type { Ms } from '../../../base/model.ts';
 import { formatMilliseconds } from '../../../base/util/format-time.ts';
 
-export interface Arrival {
+export interface HeartbeatArrival {
   readonly at: Ms;
   readonly seq: number;
   readonly sentAt: Ms;
 }
 
 /** One rule of the detector contract, which every detector must follow. */
-export interface Clause {
+export interface ContractClause {
   readonly sentence: string;
   /** Checks the rule. Throws `BrokenClause` on a violation, and lets the detector's own errors propagate. */
-  check(subject: Subject): void;
+  check(subject: DetectorUnderTest): void;
 }
 
 /** The detector under test, with its parameters. */
-export interface Subject {
+export interface DetectorUnderTest {
   readonly definition: DetectorDefinition;
   readonly params: Readonly<Record<string, unknown>>;
   readonly context: DetectorContext;
@@ -40,11 +40,11 @@ export class BrokenClause extends Error {
   }
 }
 
-export function formatHeartbeat({ at, seq }: Arrival): string {
-  return `heartbeat ${seq} at ${formatMs(at)}`;
+export function formatHeartbeat({ at, seq }: HeartbeatArrival): string {
+  return `heartbeat ${seq} at ${formatExactMs(at)}`;
 }
 
 /** Formats a time in exact milliseconds, so that the user can find it in a debugger. */
-export function formatMs(at: Ms): string {
+export function formatExactMs(at: Ms): string {
   return Number.isFinite(at) ? formatMilliseconds(at) : String(at);
 }

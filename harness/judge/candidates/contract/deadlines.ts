@@ -1,8 +1,19 @@
 /** The contract's clauses about the deadline that a detector returns after each heartbeat. */
-import { BrokenClause, type Clause, formatHeartbeat, formatMs, type Subject } from './clause.ts';
-import { deadlinesOf, networks, regular, uneven } from './heartbeats.ts';
+import {
+  BrokenClause,
+  type ContractClause,
+  type DetectorUnderTest,
+  formatExactMs,
+  formatHeartbeat,
+} from './clause.ts';
+import {
+  collectDetectorDeadlines,
+  generateHeartbeatsByNetworkCondition,
+  generateJitteryHeartbeats,
+  generateRegularHeartbeats,
+} from './heartbeats.ts';
 
-export const deadlines: readonly Clause[] = [
+export const deadlineClauses: readonly ContractClause[] = [
   {
     sentence: 'returns a finite deadline after every heartbeat',
     check: (subject) => requireFiniteDeadlines(subject),
@@ -21,11 +32,11 @@ export const deadlines: readonly Clause[] = [
   {
     sentence: 'trusts a peer while its heartbeats are on time',
     check(subject) {
-      const heartbeats = regular(300, subject.context.interval);
-      deadlinesOf(subject.create(), heartbeats).forEach((deadline, i) => {
+      const heartbeats = generateRegularHeartbeats(300, subject.context.interval);
+      collectDetectorDeadlines(subject.create(), heartbeats).forEach((deadline, i) => {
         if (deadline > heartbeats[i]!.at) return;
         throw new BrokenClause(
-          `${formatHeartbeat(heartbeats[i]!)} is on time, but the deadline after it is ${formatMs(deadline)}, so the peer stays suspected`,
+          `${formatHeartbeat(heartbeats[i]!)} is on time, but the deadline after it is ${formatExactMs(deadline)}, so the peer stays suspected`,
           'After an on-time heartbeat, return a deadline later than `at`.',
         );
       });
@@ -34,11 +45,13 @@ export const deadlines: readonly Clause[] = [
   {
     sentence: 'trusts a peer after a lost heartbeat if the next one is on time',
     check(subject) {
-      const heartbeats = regular(600, subject.context.interval).filter(({ seq }) => seq % 50 !== 49);
-      deadlinesOf(subject.create(), heartbeats).forEach((deadline, i) => {
+      const heartbeats = generateRegularHeartbeats(600, subject.context.interval).filter(
+        ({ seq }) => seq % 50 !== 49,
+      );
+      collectDetectorDeadlines(subject.create(), heartbeats).forEach((deadline, i) => {
         if (deadline > heartbeats[i]!.at) return;
         throw new BrokenClause(
-          `with one heartbeat in 50 lost and all others on time, the deadline after ${formatHeartbeat(heartbeats[i]!)} is ${formatMs(deadline)}, so the peer stays suspected`,
+          `with one heartbeat in 50 lost and all others on time, the deadline after ${formatHeartbeat(heartbeats[i]!)} is ${formatExactMs(deadline)}, so the peer stays suspected`,
           'Use `seq` instead of counting heartbeats: sequence numbers skip lost ones.',
         );
       });
@@ -51,8 +64,8 @@ export const deadlines: readonly Clause[] = [
       // is skipped.
       const memory = subject.definition.memory?.(subject.params) ?? 0;
       const settled = Math.max(100, Math.min(memory, 10_000));
-      const heartbeats = regular(settled + 200, subject.context.interval);
-      const after = deadlinesOf(subject.create(), heartbeats);
+      const heartbeats = generateRegularHeartbeats(settled + 200, subject.context.interval);
+      const after = collectDetectorDeadlines(subject.create(), heartbeats);
       const earlier = after.findIndex((deadline, i) => i > settled && deadline < after[i - 1]!);
       // With periodic checks, the deadline may stay the same for a few heartbeats, but it must advance
       // eventually.
@@ -60,7 +73,7 @@ export const deadlines: readonly Clause[] = [
       if (earlier < 0 && !stuck) return;
       const at = earlier < 0 ? after.length - 1 : earlier;
       throw new BrokenClause(
-        `with regular heartbeats, ${formatHeartbeat(heartbeats[at]!)} moves the deadline from ${formatMs(after[at - 1]!)} to ${formatMs(after[at]!)}`,
+        `with regular heartbeats, ${formatHeartbeat(heartbeats[at]!)} moves the deadline from ${formatExactMs(after[at - 1]!)} to ${formatExactMs(after[at]!)}`,
         'After an on-time heartbeat, return a later deadline than before.',
       );
     },
@@ -69,18 +82,18 @@ export const deadlines: readonly Clause[] = [
     sentence: 'does not depend on the time at which a recording starts',
     check(subject) {
       const shift = 2 ** 31;
-      const heartbeats = uneven(500, subject.context.interval);
-      const original = deadlinesOf(subject.create(), heartbeats);
+      const heartbeats = generateJitteryHeartbeats(500, subject.context.interval);
+      const original = collectDetectorDeadlines(subject.create(), heartbeats);
       const shifted = heartbeats.map(({ at, seq, sentAt }) => ({
         at: at + shift,
         seq,
         sentAt: sentAt + shift,
       }));
-      deadlinesOf(subject.create(), shifted).forEach((deadline, i) => {
+      collectDetectorDeadlines(subject.create(), shifted).forEach((deadline, i) => {
         const error = deadline - shift - original[i]!;
         if (Math.abs(error) < 0.01) return;
         throw new BrokenClause(
-          `with all times ${shift} ms later, the deadline after ${formatHeartbeat(heartbeats[i]!)} is wrong by ${formatMs(error)}`,
+          `with all times ${shift} ms later, the deadline after ${formatHeartbeat(heartbeats[i]!)} is wrong by ${formatExactMs(error)}`,
           'Compute with time differences instead of absolute times, and avoid large sums, which lose precision.',
         );
       });
@@ -88,8 +101,10 @@ export const deadlines: readonly Clause[] = [
   },
 ];
 
-function requireFiniteDeadlines(subject: Subject, params = subject.params, prefix = ''): void {
-  for (const [network, heartbeats] of Object.entries(networks(subject.context.interval))) {
+function requireFiniteDeadlines(subject: DetectorUnderTest, params = subject.params, prefix = ''): void {
+  for (const [network, heartbeats] of Object.entries(
+    generateHeartbeatsByNetworkCondition(subject.context.interval),
+  )) {
     const detector = subject.create(params);
     for (const heartbeat of heartbeats) {
       const deadline: unknown = detector.heartbeat(heartbeat.at, heartbeat.seq, heartbeat.sentAt);

@@ -2,22 +2,22 @@
 import type { Detector } from '../../../base/detector.ts';
 import type { Ms } from '../../../base/model.ts';
 import { Rng } from '../../../base/stats/random.ts';
-import type { Arrival } from './clause.ts';
-import { Pace } from './pace.ts';
+import type { HeartbeatArrival } from './clause.ts';
+import { DetectorSlowdownGuard } from './pace.ts';
 
 /** Returns heartbeat sequences for several network conditions, keyed by a description for error messages. */
-export function networks(interval: Ms): Record<string, Arrival[]> {
+export function generateHeartbeatsByNetworkCondition(interval: Ms): Record<string, HeartbeatArrival[]> {
   return {
-    'regular heartbeats': regular(300, interval),
-    'jitter and losses': uneven(600, interval),
-    'an outage of 600 intervals': withOutage(50, 600, 50, interval),
+    'regular heartbeats': generateRegularHeartbeats(300, interval),
+    'jitter and losses': generateJitteryHeartbeats(600, interval),
+    'an outage of 600 intervals': generateHeartbeatsWithOutage(50, 600, 50, interval),
     'a burst of 40 delayed heartbeats': generateHeartbeatsWithBurst(50, 40, 50, interval),
     'a burst at the start': generateHeartbeatsWithBurst(0, 20, 20, interval),
   };
 }
 
 /** Returns heartbeats that each arrive exactly 1 ms after they were sent. */
-export function regular(count: number, interval: Ms): Arrival[] {
+export function generateRegularHeartbeats(count: number, interval: Ms): HeartbeatArrival[] {
   return Array.from({ length: count }, (_, seq) => ({ at: seq * interval + 1, seq, sentAt: seq * interval }));
 }
 
@@ -25,13 +25,13 @@ export function regular(count: number, interval: Ms): Arrival[] {
  * Returns heartbeats with 2% loss and a mean jitter of 2% of the interval. The sequence repeats every 1000
  * heartbeats.
  */
-export function uneven(count: number, interval: Ms, seed = 1): Arrival[] {
+export function generateJitteryHeartbeats(count: number, interval: Ms, seed = 1): HeartbeatArrival[] {
   const random = new Rng(seed, 'contract');
   const pattern = Array.from({ length: 1000 }, () => ({
     delay: 1 + random.exponential(0.02) * interval,
     lost: random.float() < 0.02,
   }));
-  const heartbeats: Arrival[] = [];
+  const heartbeats: HeartbeatArrival[] = [];
   for (let seq = 0; heartbeats.length < count; seq++) {
     const { delay, lost } = pattern[seq % pattern.length]!;
     if (!lost) heartbeats.push({ at: seq * interval + delay, seq, sentAt: seq * interval });
@@ -40,8 +40,13 @@ export function uneven(count: number, interval: Ms, seed = 1): Arrival[] {
 }
 
 /** Returns regular heartbeats with a run of `outage` consecutive losses. */
-export function withOutage(before: number, outage: number, after: number, interval: Ms): Arrival[] {
-  return regular(before + outage + after, interval).filter(
+export function generateHeartbeatsWithOutage(
+  before: number,
+  outage: number,
+  after: number,
+  interval: Ms,
+): HeartbeatArrival[] {
+  return generateRegularHeartbeats(before + outage + after, interval).filter(
     ({ seq }) => seq < before || seq >= before + outage,
   );
 }
@@ -52,9 +57,9 @@ function generateHeartbeatsWithBurst(
   delayed: number,
   after: number,
   interval: Ms,
-): Arrival[] {
+): HeartbeatArrival[] {
   const end = (before + delayed) * interval;
-  return regular(before + delayed + after, interval).map((heartbeat) =>
+  return generateRegularHeartbeats(before + delayed + after, interval).map((heartbeat) =>
     heartbeat.seq >= before && heartbeat.seq < before + delayed ? { ...heartbeat, at: end } : heartbeat,
   );
 }
@@ -63,8 +68,8 @@ function generateHeartbeatsWithBurst(
  * Feeds heartbeats to a detector and returns the deadline after each. Throws if the time per heartbeat keeps
  * growing.
  */
-export function deadlinesOf(detector: Detector, heartbeats: readonly Arrival[]): Ms[] {
-  const pace = new Pace();
+export function collectDetectorDeadlines(detector: Detector, heartbeats: readonly HeartbeatArrival[]): Ms[] {
+  const pace = new DetectorSlowdownGuard();
   return heartbeats.map(({ at, seq, sentAt }) => {
     const deadline = detector.heartbeat(at, seq, sentAt);
     pace.recordHeartbeat();

@@ -10,8 +10,8 @@ import outage from '../../../dev/testing/broken/outage.ts';
 import shared from '../../../dev/testing/broken/shared.ts';
 import slower from '../../../dev/testing/broken/slower.ts';
 import { loadDetector } from '../load.ts';
-import { namedCandidates } from '../resolve.ts';
-import { clausesOf, contractOf } from './index.ts';
+import { resolveCandidatesByName } from '../resolve.ts';
+import { buildContractChecks, contractOf } from './index.ts';
 
 describe.each(Object.values(detectors))('$name', (definition) => {
   // A million heartbeats, as in `flatline detectors check`, would make these long tests.
@@ -34,13 +34,13 @@ describe('with wrappers and settings of real systems', () => {
       .map(([name]) => `system:${name}${name === 'dask' ? ':distributed.scheduler.worker-ttl=30s' : ''}`),
   ];
   test.each(specs)('%s keeps the contract', async (spec) => {
-    const [candidate] = await namedCandidates([spec], 1000, 'test');
+    const [candidate] = await resolveCandidatesByName([spec], 1000, 'test');
     const definition = dropFamilyIfWrapped(
       await loadDetector(candidate!),
       candidate!.params,
       detectorWrappers,
     );
-    for (const { check } of clausesOf(definition, candidate!.params, 1000, 20_000)) check();
+    for (const { check } of buildContractChecks(definition, candidate!.params, 1000, 20_000)) check();
   });
 });
 

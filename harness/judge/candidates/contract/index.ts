@@ -1,13 +1,18 @@
 /** The contract that every detector must follow. Tests and `flatline detectors check` verify it. */
 import type { DetectorDefinition } from '../../../base/detector.ts';
 import type { Ms } from '../../../base/model.ts';
-import type { Clause, Subject } from './clause.ts';
-import { deadlines } from './deadlines.ts';
-import { levels } from './levels.ts';
-import { memory } from './memory.ts';
-import { purity } from './purity.ts';
+import type { ContractClause, DetectorUnderTest } from './clause.ts';
+import { deadlineClauses } from './deadlines.ts';
+import { suspicionLevelClauses } from './levels.ts';
+import { detectorMemoryClauses } from './memory.ts';
+import { purityClauses } from './purity.ts';
 
-const CLAUSES: readonly Clause[] = [...purity, ...deadlines, ...memory, ...levels];
+const CLAUSES: readonly ContractClause[] = [
+  ...purityClauses,
+  ...deadlineClauses,
+  ...detectorMemoryClauses,
+  ...suspicionLevelClauses,
+];
 
 /** The options of `contractOf()`. */
 export interface ContractOptions {
@@ -31,21 +36,21 @@ export function contractOf(
   { params = {}, interval = 1000, manyHeartbeats = 1_000_000 }: ContractOptions = {},
 ): { sentence: string; check: () => void }[] {
   const parsed = definition.params.parse(params) as Record<string, unknown>;
-  return clausesOf(definition, parsed, interval, manyHeartbeats);
+  return buildContractChecks(definition, parsed, interval, manyHeartbeats);
 }
 
 /**
  * Returns the contract's checks for a detector, like `contractOf()`, but takes parameters that are already
  * parsed.
  */
-export function clausesOf(
+export function buildContractChecks(
   definition: DetectorDefinition,
   params: Readonly<Record<string, unknown>>,
   interval: Ms,
   manyHeartbeats: number,
 ): { sentence: string; check: () => void }[] {
   const context = { interval };
-  const subject: Subject = {
+  const subject: DetectorUnderTest = {
     definition,
     params,
     context,

@@ -4,19 +4,23 @@
  */
 import type { Ms } from '../../../base/model.ts';
 import { DAY } from '../../../base/util/units.ts';
-import { BrokenClause, type Clause, formatHeartbeat, formatMs } from './clause.ts';
-import { regular, uneven, withOutage } from './heartbeats.ts';
+import { BrokenClause, type ContractClause, formatExactMs, formatHeartbeat } from './clause.ts';
+import {
+  generateHeartbeatsWithOutage,
+  generateJitteryHeartbeats,
+  generateRegularHeartbeats,
+} from './heartbeats.ts';
 
 const LEVEL_TOLERANCE = 1e-6;
 
-export const levels: readonly Clause[] = [
+export const suspicionLevelClauses: readonly ContractClause[] = [
   {
     sentence: 'never lowers its suspicion level during silence',
     check(subject) {
       const { interval } = subject.context;
       const detector = subject.create();
       if (!detector.suspicion) return;
-      for (const heartbeat of withOutage(60, 30, 30, interval)) {
+      for (const heartbeat of generateHeartbeatsWithOutage(60, 30, 30, interval)) {
         detector.heartbeat(heartbeat.at, heartbeat.seq, heartbeat.sentAt);
         let before = detector.suspicion(heartbeat.at);
         let since: Ms = heartbeat.at;
@@ -24,7 +28,7 @@ export const levels: readonly Clause[] = [
           const level = detector.suspicion(now);
           if (!(level >= before)) {
             throw new BrokenClause(
-              `in the silence after ${formatHeartbeat(heartbeat)}, the level is ${before} at ${formatMs(since)} and ${level} at ${formatMs(now)}`,
+              `in the silence after ${formatHeartbeat(heartbeat)}, the level is ${before} at ${formatExactMs(since)} and ${level} at ${formatExactMs(now)}`,
               'suspicion() must not decrease between heartbeats, and must never return NaN.',
             );
           }
@@ -42,14 +46,14 @@ export const levels: readonly Clause[] = [
       if (!detector.suspicion || !definition.threshold) return;
       const threshold = definition.threshold(params, context);
       const slack = LEVEL_TOLERANCE * Math.max(1, Math.abs(threshold));
-      for (const heartbeat of uneven(300, context.interval)) {
+      for (const heartbeat of generateJitteryHeartbeats(300, context.interval)) {
         const deadline = detector.heartbeat(heartbeat.at, heartbeat.seq, heartbeat.sentAt);
         if (deadline <= heartbeat.at || deadline === Number.POSITIVE_INFINITY) continue;
         const atDeadline = detector.suspicion(deadline);
         const before = detector.suspicion(deadline - context.interval / 100);
         if (atDeadline >= threshold - slack && before <= threshold + slack) continue;
         throw new BrokenClause(
-          `after ${formatHeartbeat(heartbeat)}, the deadline is ${formatMs(deadline)} and the threshold ${threshold}, but the level is ${before} shortly before the deadline and ${atDeadline} at the deadline`,
+          `after ${formatHeartbeat(heartbeat)}, the deadline is ${formatExactMs(deadline)} and the threshold ${threshold}, but the level is ${before} shortly before the deadline and ${atDeadline} at the deadline`,
           'Return the time at which suspicion() first reaches the threshold as the deadline.',
         );
       }
@@ -73,7 +77,7 @@ export const levels: readonly Clause[] = [
           detector: subject.create(withValue),
         };
       });
-      for (const heartbeat of uneven(400, context.interval)) {
+      for (const heartbeat of generateJitteryHeartbeats(400, context.interval)) {
         const { at, seq, sentAt } = heartbeat;
         reference.heartbeat(at, seq, sentAt);
         for (const { value, margin, state, detector } of settings) {
@@ -83,7 +87,7 @@ export const levels: readonly Clause[] = [
           const when = `after ${formatHeartbeat(heartbeat)}, with ${family.param}=${String(value)}`;
           if (deadline !== expected) {
             throw new BrokenClause(
-              `${when}, the detector returns ${formatMs(deadline)}, but its family gives ${formatMs(expected)}`,
+              `${when}, the detector returns ${formatExactMs(deadline)}, but its family gives ${formatExactMs(expected)}`,
               'Remove create(), so that defineDetector() derives it from the family.',
             );
           }
@@ -118,12 +122,12 @@ export const levels: readonly Clause[] = [
   {
     sentence: 'suspects a peer that stops after its first heartbeat',
     check(subject) {
-      const [heartbeat] = regular(1, subject.context.interval);
+      const [heartbeat] = generateRegularHeartbeats(1, subject.context.interval);
       const { at, seq, sentAt } = heartbeat!;
       const deadline = subject.create().heartbeat(at, seq, sentAt);
       if (deadline < at + Math.max(DAY, 1e5 * subject.context.interval)) return;
       throw new BrokenClause(
-        `after a single heartbeat, the deadline is ${formatMs(deadline)}`,
+        `after a single heartbeat, the deadline is ${formatExactMs(deadline)}`,
         'Use the nominal interval until the detector has measured a gap. create() receives it as `context.interval`.',
       );
     },

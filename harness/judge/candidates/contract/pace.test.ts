@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { Pace } from './pace.ts';
+import { DetectorSlowdownGuard } from './pace.ts';
 
 /** Records a million heartbeats. `costOf` gives the time that each takes, in milliseconds. */
 function hear(costOf: (heartbeat: number) => number): void {
   let now = 0;
-  const pace = new Pace(() => now);
+  const pace = new DetectorSlowdownGuard(() => now);
   for (let i = 0; i < 1_000_000; i++) {
     now += costOf(i);
     pace.recordHeartbeat();

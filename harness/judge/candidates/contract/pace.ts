@@ -33,7 +33,7 @@ function processorTime(): Ms {
 }
 
 /** Times a detector's heartbeats, and fails the check if they keep getting slower. */
-export class Pace {
+export class DetectorSlowdownGuard {
   #heartbeats = 0;
   #slower = 0;
   readonly #clock: () => Ms;

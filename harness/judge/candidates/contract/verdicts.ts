@@ -10,7 +10,7 @@ export interface ClauseVerdict {
   readonly broken?: { readonly what: string; readonly fix?: string };
 }
 
-export function verdictOn({ sentence, check }: { sentence: string; check: () => void }): ClauseVerdict {
+export function evaluateClause({ sentence, check }: { sentence: string; check: () => void }): ClauseVerdict {
   try {
     check();
     return { sentence };
@@ -21,7 +21,7 @@ export function verdictOn({ sentence, check }: { sentence: string; check: () => 
 }
 
 /** Formats a summary line, such as "✓ phi: 20 of 20 rules hold". */
-export function tallyOf(label: string, verdicts: readonly ClauseVerdict[]): string {
+export function formatVerdictSummary(label: string, verdicts: readonly ClauseVerdict[]): string {
   const held = verdicts.filter(({ broken }) => !broken).length;
   return `${held === verdicts.length ? '✓' : '✗'} ${label}: ${held} of ${verdicts.length} rules hold`;
 }

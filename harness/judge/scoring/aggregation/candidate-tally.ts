@@ -5,8 +5,8 @@ import type { CheckResult, Row } from '../../../base/result.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { CompositeTally } from '../../../base/stats/tally.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
-import { stateBytes } from '../../candidates/bench/memory.ts';
-import { isProgram, isReplayed } from '../../candidates/kinds.ts';
+import { measureDetectorStateBytes } from '../../candidates/bench/memory.ts';
+import { isExternalProgram, isScoredByReplay } from '../../candidates/kinds.ts';
 import { FailedCheckContextTally } from '../causes/context.ts';
 import {
   doesThresholdApplyToRow,
@@ -182,7 +182,9 @@ export class CandidateTally extends CompositeTally<CandidateTotals> {
     if (!isWanted || !isPossible || this.#stateBytes !== undefined) return;
     const { interval } = this.#scenario.heartbeat;
     // The size stays undefined if the detector throws.
-    this.#stateBytes = await stateBytes(this.#definition, candidate, interval).catch(() => undefined);
+    this.#stateBytes = await measureDetectorStateBytes(this.#definition, candidate, interval).catch(
+      () => undefined,
+    );
     this.#evidenceCache.clear();
   }
 
@@ -215,7 +217,7 @@ export class CandidateTally extends CompositeTally<CandidateTotals> {
    * for an external program, which would take too long.
    */
   unsettled(): ReturnType<typeof measureTimeoutDeviationAfterWarmup> | undefined {
-    if (isProgram(this.#candidate.file) || this.#candidate.pattern) return undefined;
+    if (isExternalProgram(this.#candidate.file) || this.#candidate.pattern) return undefined;
     return measureTimeoutDeviationAfterWarmup(this.#definition, this.#candidate, this.#scenario);
   }
 
@@ -241,7 +243,7 @@ export class CandidateTally extends CompositeTally<CandidateTotals> {
   }
 
   get #isReplayed(): boolean {
-    return isReplayed(this.#candidate);
+    return isScoredByReplay(this.#candidate);
   }
 
   get #name() {

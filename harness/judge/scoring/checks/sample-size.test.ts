@@ -6,7 +6,7 @@ import { parseYamlSource } from '../../../base/util/source-file.ts';
 import { planned, scenario } from '../../../dev/testing/scenarios.ts';
 import { replayed, simulated } from '../../../dev/testing/simulated.ts';
 import type { ScenarioInput } from '../../../run/scenario/schema.ts';
-import { opinionTimeline } from '../../candidates/opinions.ts';
+import { buildOpinionTimeline } from '../../candidates/opinions.ts';
 import { resolveCandidates } from '../../candidates/resolve.ts';
 import { EvidenceTally } from '../aggregation/evidence.ts';
 import { scoreObservation } from '../observation.ts';
@@ -54,7 +54,7 @@ test.each([
     const tally = new EvidenceTally(trials.length);
     trials.forEach((trial, i) => {
       const scored = phase ? getPhaseSpans(trial, phase) : getPlannedScoredSpans(trial);
-      const timelines = opinions[i]!.map(([changes]) => opinionTimeline(changes!, trial.end.end));
+      const timelines = opinions[i]!.map(([changes]) => buildOpinionTimeline(changes!, trial.end.end));
       const scope = buildScoringScope(trial, buildObserverPeerPairs(trial), scored);
       tally.add(
         i,

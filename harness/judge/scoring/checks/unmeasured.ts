@@ -3,7 +3,7 @@
  * no number of trials would decide it.
  */
 import type { Candidate, ClusterKind } from '../../../base/model.ts';
-import { isProgram } from '../../candidates/kinds.ts';
+import { isExternalProgram } from '../../candidates/kinds.ts';
 
 /** The candidate that a threshold is applied to, and the kind of run that it is in. */
 export interface ThresholdSubject {
@@ -56,7 +56,7 @@ export const explainIfStateSizeUnmeasured: MetricPrecondition = ({ candidate }) 
     return `flatline cannot measure the memory of a real system; ${MOVE_HINT} has no system`;
   if (candidate.pattern?.counts !== undefined)
     return 'this protocol does not use a detector, so there is no per-peer state to measure; select other configurations with a tag, such as {detector:phi}';
-  if (isProgram(candidate.file))
+  if (isExternalProgram(candidate.file))
     return 'flatline cannot measure the memory of a detector that runs as a program; select other configurations with a tag, such as {detector:phi}';
   return undefined;
 };

@@ -9,7 +9,7 @@ import {
   observation,
 } from '../../../dev/testing/literal-trials.ts';
 import type { Life, OpinionChange, ProductRecord } from '../../../trace/trace.ts';
-import { opinionTimeline } from '../../candidates/opinions.ts';
+import { buildOpinionTimeline } from '../../candidates/opinions.ts';
 import { evaluateThresholds } from '../checks/checks.ts';
 import { collectClusterEvidence } from '../cluster.ts';
 import { estimateUnobservedCrashes, sumSuspicionCounts } from '../estimates.ts';
@@ -67,7 +67,7 @@ function score({ judges, product, crash, suspicions = {}, isSparse }: Run) {
     { nodes, observations, quietPairs, product: { blind: [], leaders: [], ...product } },
   );
   const pairs = buildObserverPeerPairs(trial);
-  const opinions = observations.map(({ opinions: [changes] }) => opinionTimeline(changes!, 3000));
+  const opinions = observations.map(({ opinions: [changes] }) => buildOpinionTimeline(changes!, 3000));
   const scope = buildScoringScope(trial, pairs, getPlannedScoredSpans(trial));
   const scores = scope.views.map((view, i) => scoreObservation(view, opinions[i]!));
   const { observedTime, falsePositives, suspected, crashes, planned, unwatched } = sumPairScores(

@@ -9,7 +9,7 @@ import {
   recordingInterval,
   tunable,
 } from '../../../catalogue/systems/model/suggested-values.ts';
-import type { SystemInUse } from '../../../catalogue/systems/settings/current.ts';
+import type { SystemWithCurrentValues } from '../../../catalogue/systems/settings/current.ts';
 import { offered } from '../answer.ts';
 import { decideWithinBounds } from '../decision.ts';
 import type { Target } from '../targets.ts';
@@ -20,7 +20,7 @@ import { judgeWithin } from './options.ts';
 import { probesOf } from './probes.ts';
 import { PROMETHEUS_SCHEMA, type PrometheusResult } from './result.ts';
 
-export interface SeriesRequest extends SystemInUse {
+export interface SeriesRequest extends SystemWithCurrentValues {
   readonly metrics: SystemMetrics;
   readonly source: string;
   /** The time series to analyse. There is at least one series, and each has at least one sample. */

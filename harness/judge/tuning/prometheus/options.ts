@@ -1,6 +1,6 @@
 /** Evaluates one set of values for a system's settings against its Prometheus counts. */
 import type { SystemMetrics, Values } from '../../../catalogue/systems/model/define.ts';
-import type { SystemInUse } from '../../../catalogue/systems/settings/current.ts';
+import type { SystemWithCurrentValues } from '../../../catalogue/systems/settings/current.ts';
 import type { BoundedOption } from '../decision.ts';
 import { distanceOf, spareFactor } from '../judge.ts';
 import type { Target } from '../targets.ts';
@@ -10,7 +10,7 @@ import { type CountedProbes, mostRuns } from './probes.ts';
 import type { PrometheusOption } from './result.ts';
 import { verdictWithin } from './verdict.ts';
 
-interface PrometheusCounts extends SystemInUse {
+interface PrometheusCounts extends SystemWithCurrentValues {
   readonly metrics: SystemMetrics;
   readonly targets: readonly Target[];
   readonly histograms: ReadonlyMap<string, Buckets>;

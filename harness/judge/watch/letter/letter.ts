@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { flatlineVersion } from '../../../base/util/host.ts';
 import { WEEK } from '../../../base/util/units.ts';
-import type { SystemInUse } from '../../../catalogue/systems/settings/current.ts';
+import type { SystemWithCurrentValues } from '../../../catalogue/systems/settings/current.ts';
 import { RecordingParts, readParts } from '../../../trace/parts.ts';
 import type { About } from '../../../trace/trace.ts';
 import { withoutPauses } from '../../../trace/without-pauses.ts';
@@ -46,7 +46,7 @@ interface LetterRequest {
   readonly until: number;
   readonly setting: JudgedBy;
   /** The system to recommend settings for. Without a system, the letter has no recommendation. */
-  readonly system?: SystemInUse | undefined;
+  readonly system?: SystemWithCurrentValues | undefined;
   readonly targets: readonly Target[];
   readonly stop: AbortSignal;
 }

@@ -3,7 +3,7 @@
  * detectors.
  */
 import type { Candidate, Ms, NodeId } from '../../../base/model.ts';
-import { isReplayed } from '../../../judge/candidates/kinds.ts';
+import { isScoredByReplay } from '../../../judge/candidates/kinds.ts';
 import { JournalWriter, KIND } from '../../../trace/journal.ts';
 import { LagProbe, type LiveClock } from '../../../trace/record/clock.ts';
 import { LiveDetectorRunner, type LoadedCandidate } from '../observer.ts';
@@ -21,7 +21,7 @@ export async function loadLiveDetectors(candidates: readonly Candidate[]): Promi
       candidate,
       // External-program detectors are replayed after the trial, because waiting for them would delay the
       // observer.
-      definition: isReplayed(candidate) ? undefined : await loadDetector(candidate),
+      definition: isScoredByReplay(candidate) ? undefined : await loadDetector(candidate),
     })),
   );
 }

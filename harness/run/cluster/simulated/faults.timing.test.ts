@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { parseDistribution } from '../../../base/stats/distributions.ts';
 import { apart, completed, delaysIn, type Fault, heardIn, meanOf } from '../../../dev/testing/simulated.ts';
 import { deliveryIn } from '../../../dev/testing/trials.ts';
-import { dropStale } from '../../../judge/candidates/fresh.ts';
+import { dropStaleHeartbeats } from '../../../judge/candidates/fresh.ts';
 import { sentOn } from '../../../trace/sent.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 
@@ -131,7 +131,7 @@ test('duplicates arrive later, and do not count as sent, lost or new', async () 
   );
   // some copies arrive after the next heartbeat
   expect([...seq].some((slot, i) => i > 0 && slot < seq[i - 1]!)).toBe(true);
-  expect(dropStale(trial.observations[0]!).at.length).toBe(times.size);
+  expect(dropStaleHeartbeats(trial.observations[0]!).at.length).toBe(times.size);
   const sent = sentOn(trial, { from: 'n1', to: 'observer' });
   expect([...sent.seq]).toEqual([...sent.seq.keys()]);
   expect(deliveryIn(trial).listed[0]).toMatchObject({ verdict: 'delivered' });
@@ -143,7 +143,7 @@ test('reorder delays the expected share, and later heartbeats overtake them', as
   expect(new Set(delays.map((delay) => Math.round(1000 * delay)))).toEqual(new Set([0, 35_000]));
   expect(delays.filter((delay) => delay > 1).length / delays.length).toBeCloseTo(0.2, 1);
   const { seq } = heardIn(trial);
-  const overtaken = seq.length - dropStale(trial.observations[0]!).at.length;
+  const overtaken = seq.length - dropStaleHeartbeats(trial.observations[0]!).at.length;
   // unless the next three were all delayed as well
   expect(overtaken / delays.length).toBeCloseTo(0.2 * (1 - 0.2 ** 3), 1);
 });

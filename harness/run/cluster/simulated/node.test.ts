@@ -11,7 +11,7 @@ import {
   simulated,
 } from '../../../dev/testing/simulated.ts';
 import { deliveryIn } from '../../../dev/testing/trials.ts';
-import { opinionTimeline } from '../../../judge/candidates/opinions.ts';
+import { buildOpinionTimeline } from '../../../judge/candidates/opinions.ts';
 import { resolveCandidates } from '../../../judge/candidates/resolve.ts';
 import { prepareReplay } from '../../../judge/tuning/replay-input.ts';
 import { infoOf } from '../../../trace/info/info.ts';
@@ -70,7 +70,7 @@ async function flipsOf(
 ): Promise<readonly Ms[]> {
   const { candidates } = await resolveCandidates([{ use, with: params, grid: {} }], 10, '.');
   const [[changes]] = (await replayed(trial, candidates)) as [[readonly OpinionChange[]]];
-  return opinionTimeline(changes, trial.end.end).flips;
+  return buildOpinionTimeline(changes, trial.end.end).flips;
 }
 
 describe('a wrong clock', () => {

@@ -4,7 +4,7 @@ import { detectors } from '../../../../detectors/index.ts';
 import { type Candidate, linkName, type TrialPlan } from '../../../base/model.ts';
 import { anyScenario, fc, planned, prop } from '../../../dev/testing/scenarios.ts';
 import { judgedOnline, replayed } from '../../../dev/testing/simulated.ts';
-import { opinionTimeline } from '../../../judge/candidates/opinions.ts';
+import { buildOpinionTimeline } from '../../../judge/candidates/opinions.ts';
 import { resolveCandidates } from '../../../judge/candidates/resolve.ts';
 import type { OpinionChange } from '../../../trace/trace.ts';
 import type { FaultInput, ScenarioInput } from '../../scenario/schema.ts';
@@ -35,7 +35,7 @@ async function expectAgreement(plan: TrialPlan, judged: readonly Candidate[] = c
       // an opinion at the very end does not count
       const { end } = trial.end;
       const flips = (changes: readonly OpinionChange[]) =>
-        opinionTimeline(changes, end).flips.filter((at) => at < end);
+        buildOpinionTimeline(changes, end).flips.filter((at) => at < end);
       expect(flips(opinions[row]![i]!), where).toEqual(flips(own.voices[i]!));
       const overdue = (changes: readonly OpinionChange[]) =>
         changes.filter(({ state, late, at }) => state === 'suspect' && late > 0 && at < end);

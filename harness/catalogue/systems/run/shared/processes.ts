@@ -4,7 +4,7 @@
  */
 import { FlatlineError } from '../../../../base/util/errors.ts';
 import { defaultsOf, type System, type Values } from '../../model/define.ts';
-import { changeSettings } from '../../settings/write.ts';
+import { applySettingChanges } from '../../settings/write.ts';
 import type { Member, MemberProcess, ProgramSource } from './define.ts';
 
 /** Returns the processes that one node runs. Throws if the system cannot be started with these values. */
@@ -88,7 +88,7 @@ function rejectChangedFixedSettings(system: System, values: Values): void {
  * Writes the values into the text of a settings file, in the same way as `tune --write` edits a user's file.
  */
 function withValues(system: System, name: string, text: string, values: Values): string {
-  const changed = changeSettings(system, text, values, { path: name });
+  const changed = applySettingChanges(system, text, values, { path: name });
   if (changed.notes.length === 0) return changed.text;
   throw new FlatlineError('unsupported', changed.notes.join(' '), {
     where: name,

@@ -1,34 +1,34 @@
 /** Adds a setting next to a similar setting, with the same syntax and naming style. */
 import type { System } from '../../model/define.ts';
-import { type AddingEdit, type Entry, hasOnlySetting, type TextRange } from '../entry.ts';
-import { type Match, namesOf, wordsOf } from '../match.ts';
-import { type Bare, bareOf, writeValue } from '../value.ts';
-import type { WantedSetting } from './wanted.ts';
+import { type AddSettingEdit, hasOnlyKeyAndValue, type SettingsEntry, type TextRange } from '../entry.ts';
+import { listSettingNames, type SettingMatch, splitKeyIntoWords } from '../match.ts';
+import { formatSettingValue, getImplicitUnit, type ImplicitUnit } from '../value.ts';
+import type { SettingToAdd } from './wanted.ts';
 
 /**
  * Returns an edit that copies the entry of a similar setting with a new name and value, or undefined if that
  * is not safe.
  */
-export function addBeside(
+export function addBesideSimilarSetting(
   system: System,
   text: string,
-  match: Match,
-  wanted: WantedSetting,
-): AddingEdit | undefined {
+  match: SettingMatch,
+  wanted: SettingToAdd,
+): AddSettingEdit | undefined {
   const { key, syntax, from, to } = match.entry;
   const whole = extendToFlag(text, match.entry);
   const setting = system.settings[wanted.name]!;
   // A system lists the aliases of all its settings in the same order (settings file, flags and so on), so the
   // same index gives the matching alias.
-  const names = namesOf(wanted.name, setting);
-  const aliasIndex = namesOf(match.setting, system.settings[match.setting]!).indexOf(match.name);
+  const names = listSettingNames(wanted.name, setting);
+  const aliasIndex = listSettingNames(match.setting, system.settings[match.setting]!).indexOf(match.name);
   const [oldName, newName] = [match.name, names[aliasIndex] ?? names[0]!].map((alias) =>
     alias.replaceAll('"', ''),
   ) as [string, string];
-  const name = haveSameStyle(oldName, newName)
+  const name = haveSameNamingStyle(oldName, newName)
     ? spellNameLike(text.slice(key.from, key.to), oldName, newName)
     : undefined;
-  if (!name || !hasOnlySetting(text, match.entry)) return undefined;
+  if (!name || !hasOnlyKeyAndValue(text, match.entry)) return undefined;
   // A `value` field that holds a single flag, as in a patch, cannot take a second flag.
   if (syntax === 'flags' && match.entry.path.at(-2) === 'value') return undefined;
   const value = formatValueLike(system, match, { ...wanted, spelled: name });
@@ -51,11 +51,11 @@ export function addBeside(
     (result, span) => result.slice(0, span.from - whole.from) + span.by + result.slice(span.to - whole.from),
     text.slice(whole.from, whole.to),
   );
-  return insertBeside(text, { ...match.entry, whole }, copy);
+  return insertBesideEntry(text, { ...match.entry, whole }, copy);
 }
 
 /** Returns the entry's range, extended to include the flag that it is the argument of, as in `--conf a=1`. */
-function extendToFlag(text: string, { whole: { from, to } }: Entry): TextRange {
+function extendToFlag(text: string, { whole: { from, to } }: SettingsEntry): TextRange {
   if (/^["']?-/.test(text.slice(from, to))) return { from, to };
   const before = text.slice(text.lastIndexOf('\n', from - 1) + 1, from);
   const [, flag = '', quote = ''] =
@@ -67,7 +67,7 @@ function extendToFlag(text: string, { whole: { from, to } }: Entry): TextRange {
  * Returns whether two keys could belong to the same file, judging by naming style.
  * `leaderLeaseDurationSeconds` and `retry_timeout` could not.
  */
-export function haveSameStyle(key: string, otherKey: string): boolean {
+export function haveSameNamingStyle(key: string, otherKey: string): boolean {
   const [first, second] = [key, otherKey].map((name) => /[a-z][A-Z]/.test(name));
   const parted = [key, otherKey].filter((name) => /[._-]/.test(name));
   return first === second || parted.length !== 1;
@@ -82,7 +82,11 @@ export function isToml(text: string): boolean {
  * Returns an edit that inserts text next to an entry: on a new line if the entry has a line to itself, or
  * else on the same line.
  */
-export function insertBeside(text: string, { whole, item, syntax }: Entry, added: string): AddingEdit {
+export function insertBesideEntry(
+  text: string,
+  { whole, item, syntax }: SettingsEntry,
+  added: string,
+): AddSettingEdit {
   const start = text.lastIndexOf('\n', whole.from - 1) + 1;
   const before = text.slice(start, whole.from);
   const [after = ''] = /^[^\n]*/.exec(text.slice(whole.to))!;
@@ -109,27 +113,27 @@ export function insertBeside(text: string, { whole, item, syntax }: Entry, added
 /** Formats the new value in the unit that its key names, or else in the notation of the similar setting. */
 function formatValueLike(
   system: System,
-  { setting, entry, bare }: Match,
-  wanted: WantedSetting & { readonly spelled: string },
+  { setting, entry, bare }: SettingMatch,
+  wanted: SettingToAdd & { readonly spelled: string },
 ): string {
   const definition = system.settings[wanted.name]!;
   if (definition.unit === 'number') return String(wanted.value);
-  const last = wordsOf(wanted.spelled).at(-1)!;
-  const unit: Bare | undefined = /^(?:ms|millis|milliseconds)$/.test(last)
+  const last = splitKeyIntoWords(wanted.spelled).at(-1)!;
+  const unit: ImplicitUnit | undefined = /^(?:ms|millis|milliseconds)$/.test(last)
     ? 'ms'
     : /^(?:secs?|seconds)$/.test(last)
       ? 's'
       : undefined;
-  if (unit) return writeValue(definition, wanted.value, '0', unit);
+  if (unit) return formatSettingValue(definition, wanted.value, '0', unit);
   const isTime = system.settings[setting]!.unit !== 'number';
-  if (!isTime) return writeValue(definition, wanted.value);
+  if (!isTime) return formatSettingValue(definition, wanted.value);
   // In a value such as `ttl: 30`, the unit is implicit and comes from the system's definition.
   const isBare = /^[\d._]+$/.test(entry.value);
-  return writeValue(
+  return formatSettingValue(
     definition,
     wanted.value,
     entry.value,
-    isBare ? (definition.unit === 'duration' ? bare : bareOf(definition)) : bare,
+    isBare ? (definition.unit === 'duration' ? bare : getImplicitUnit(definition)) : bare,
   );
 }
 
@@ -153,7 +157,7 @@ function spellNameLike(written: string, known: string, wanted: string): string |
     const added = spellNameLike(last, known.split('.').at(-1)!, name);
     return known.split('.').length === wanted.split('.').length && added ? outer + added : undefined;
   }
-  const [knownWords, writtenWords, added] = [known, written, wanted].map(wordsOf) as [
+  const [knownWords, writtenWords, added] = [known, written, wanted].map(splitKeyIntoWords) as [
     string[],
     string[],
     string[],

@@ -1,13 +1,16 @@
 /** Adds a setting to a file with brace-delimited blocks: HOCON, HCL or JSON. */
-import type { AddingEdit } from '../entry.ts';
-import { readBraces } from '../syntax/braces.ts';
-import type { First } from './wanted.ts';
+import type { AddSettingEdit } from '../entry.ts';
+import { parseBraceBlocks } from '../syntax/braces.ts';
+import type { SettingToAddByPath } from './wanted.ts';
 
 /** Returns an edit that adds a setting to the deepest existing block on its path. */
-export function addToBraces(text: string, { paths: [keys = []], value, format }: First): AddingEdit {
+export function addSettingToBraceBlock(
+  text: string,
+  { paths: [keys = []], value, format }: SettingToAddByPath,
+): AddSettingEdit {
   const isJson = /^\s*\{\s*["}]/.test(text);
   const written = (isJson || format === 'hcl') && !/^[\d.]+$/.test(value) ? `"${value}"` : value;
-  const { entries, blocks } = readBraces(text);
+  const { entries, blocks } = parseBraceBlocks(text);
   const [block] = blocks
     .map(({ path, from }) => ({ from, depth: sharedDepth(path, keys), isRoot: path.length === 0 }))
     .filter(({ depth, isRoot }) => depth > 0 || isRoot)
@@ -54,7 +57,7 @@ function formatEntry(keys: readonly string[], value: string, isJson: boolean): s
  * Returns an edit that inserts an entry at the start of a block: on a new line, unless the block's content
  * starts on the line of its brace.
  */
-function insertIntoBlock(text: string, brace: number, entry: string, comma: string): AddingEdit {
+function insertIntoBlock(text: string, brace: number, entry: string, comma: string): AddSettingEdit {
   const isEmpty = /^\s*\}/.test(text.slice(brace + 1));
   const start = text.lastIndexOf('\n', brace) + 1;
   const [line = '', next = ''] = text.slice(start).split(/\r?\n/, 2);

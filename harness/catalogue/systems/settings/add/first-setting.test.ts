@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { systems } from '../../index.ts';
 import type { Values } from '../../model/define.ts';
-import { changeSettings } from '../write.ts';
+import { applySettingChanges } from '../write.ts';
 
 const change = (name: string, text: string, changes: Values, choice?: string) =>
-  changeSettings(systems[name]!, text, changes, { path: 'settings', choice });
+  applySettingChanges(systems[name]!, text, changes, { path: 'settings', choice });
 
 const SPRING = 'spring:\n  kafka:\n    consumer:\n      group-id: billing\nserver:\n  port: 8080\n';
 const FLAGS = (name: string) =>

@@ -3,32 +3,32 @@
  * system expects it.
  */
 import type { SettingsFormat, System } from '../../model/define.ts';
-import { homeOf } from '../choose.ts';
-import type { AddingEdit, Entry } from '../entry.ts';
-import type { Found } from '../find.ts';
-import { type Match, wordsOf } from '../match.ts';
-import { hasKnownFlags } from '../program.ts';
-import { kindOf } from '../syntax/index.ts';
-import { writeValue } from '../value.ts';
-import { addBeside, haveSameStyle } from './beside.ts';
-import { addToBraces } from './braces.ts';
-import { isOwnFile, isWrittenIn } from './language.ts';
-import { addToFlags, addToLines } from './lines.ts';
-import type { First, WantedSetting } from './wanted.ts';
-import { addToYaml } from './yaml.ts';
+import { getMatchScopeId } from '../choose.ts';
+import type { AddSettingEdit, SettingsEntry } from '../entry.ts';
+import type { LocatedSettings } from '../find.ts';
+import { type SettingMatch, splitKeyIntoWords } from '../match.ts';
+import { isProgramKnownToAcceptFlags } from '../program.ts';
+import { detectSyntax } from '../syntax/index.ts';
+import { formatSettingValue } from '../value.ts';
+import { addBesideSimilarSetting, haveSameNamingStyle } from './beside.ts';
+import { addSettingToBraceBlock } from './braces.ts';
+import { isNativeSettingsFile, isWrittenInFormat } from './language.ts';
+import { addSettingAsFlag, addSettingAsLine } from './lines.ts';
+import type { SettingToAdd, SettingToAddByPath } from './wanted.ts';
+import { addSettingToYaml } from './yaml.ts';
 
 /**
  * Returns the edits that add a setting: one for each program that repeats the settings, or none if there is
  * no safe place.
  */
-export function addSetting(
+export function buildAddSettingEdits(
   system: System,
   { path, text }: { readonly path: string; readonly text: string },
-  found: Found,
-  wanted: WantedSetting,
-): AddingEdit[] {
+  found: LocatedSettings,
+  wanted: SettingToAdd,
+): AddSettingEdit[] {
   const { settings } = system;
-  const isAlike = ({ setting }: Match): number =>
+  const isAlike = ({ setting }: SettingMatch): number =>
     Number(settings[setting]!.unit === settings[wanted.name]!.unit);
   const places = [...found.places.values()].flat();
   // Source code is never extended, because flatline does not parse the code around the setting.
@@ -39,14 +39,15 @@ export function addSetting(
   const similar = places
     .filter(({ entry }) => !entry.inherited && (!isSpring || /\.properties\./.test(entry.path.join('.'))))
     .toSorted((a, b) => isAlike(b) - isAlike(a));
-  const repeated = [...found.places.values()].map((places) => new Set(places.map(homeOf)));
+  const repeated = [...found.places.values()].map((places) => new Set(places.map(getMatchScopeId)));
   const [homes] = repeated.toSorted((a, b) => b.size - a.size);
-  const first = (): AddingEdit[] => [addAtDefaultPath(system, { path, text }, found, wanted) ?? []].flat();
+  const first = (): AddSettingEdit[] =>
+    [addAtDefaultPath(system, { path, text }, found, wanted) ?? []].flat();
   if (!homes || similar.length === 0) return first();
   const edits = Array.from(homes.size > 1 ? homes : [undefined], (home) => {
-    const similarInScope = similar.filter((match) => home === undefined || homeOf(match) === home);
+    const similarInScope = similar.filter((match) => home === undefined || getMatchScopeId(match) === home);
     return (
-      findFirstResult(similarInScope, (match) => addBeside(system, text, match, wanted)) ??
+      findFirstResult(similarInScope, (match) => addBesideSimilarSetting(system, text, match, wanted)) ??
       findFirstResult(similarInScope, (match) => addToSameYamlBlock(system, text, match, wanted))
     );
   });
@@ -69,40 +70,40 @@ function findFirstResult<T, R>(items: readonly T[], attempt: (item: T) => R | un
 function addToSameYamlBlock(
   system: System,
   text: string,
-  { entry, name }: Match,
-  wanted: WantedSetting,
-): AddingEdit | undefined {
+  { entry, name }: SettingMatch,
+  wanted: SettingToAdd,
+): AddSettingEdit | undefined {
   const { path, around, syntax } = entry;
-  const isOfFile = [path.at(-1)!, name].every((key) => haveSameStyle(key, wanted.name));
+  const isOfFile = [path.at(-1)!, name].every((key) => haveSameNamingStyle(key, wanted.name));
   if (syntax !== 'yaml' || around.length > 0 || !isOfFile) return undefined;
-  const { length } = wordsOf(name);
-  const inside = path.findLastIndex((_, i) => path.slice(i).flatMap(wordsOf).length >= length);
+  const { length } = splitKeyIntoWords(name);
+  const inside = path.findLastIndex((_, i) => path.slice(i).flatMap(splitKeyIntoWords).length >= length);
   if (inside <= 0) return undefined;
-  const value = writeValue(system.settings[wanted.name]!, wanted.value);
-  return addToYaml(text, { paths: [[...path.slice(0, inside), wanted.name]], value, format: 'yaml' });
+  const value = formatSettingValue(system.settings[wanted.name]!, wanted.value);
+  return addSettingToYaml(text, { paths: [[...path.slice(0, inside), wanted.name]], value, format: 'yaml' });
 }
 
 /** Adds the setting at the path where the system expects it, for files without a similar setting. */
 function addAtDefaultPath(
   system: System,
   { path, text }: { readonly path: string; readonly text: string },
-  found: Found,
-  { name, value }: WantedSetting,
-): AddingEdit | undefined {
+  found: LocatedSettings,
+  { name, value }: SettingToAdd,
+): AddSettingEdit | undefined {
   const { settings, file, spring } = system;
   const {
     owner,
     text: { entries },
   } = found;
   const setting = settings[name]!;
-  const written = writeValue(setting, value);
+  const written = formatSettingValue(setting, value);
   if (typeof file?.format === 'object')
     return addWithCustomFormat(file.format, text, setting.path[0] ?? name, written);
   const ownerEntries = owner
     ? entries.filter((entry) => JSON.stringify(entry.owner) === JSON.stringify(owner))
     : entries;
   if (isSpringConfig(entries)) {
-    const format = kindOf(text) === 'yaml' ? 'yaml' : 'properties';
+    const format = detectSyntax(text) === 'yaml' ? 'yaml' : 'properties';
     // The file must already use the system's Spring namespace, such as `spring.kafka`.
     const part = spring?.split('.').slice(0, 2).join('.');
     if (!spring || !entries.some(({ path: names }) => names.join('.').startsWith(`${part}.`)))
@@ -115,9 +116,9 @@ function addAtDefaultPath(
   const flags = ownerEntries.filter(
     ({ syntax, path: names }) => syntax === 'flags' && names.at(-2) !== 'value',
   );
-  if (flags.length > 0 && hasKnownFlags(system, text, found))
-    return addToFlags(text, flags, { paths, value: written });
-  if (!file || !isOwnFile(file, path, text)) return undefined;
+  if (flags.length > 0 && isProgramKnownToAcceptFlags(system, text, found))
+    return addSettingAsFlag(text, flags, { paths, value: written });
+  if (!file || !isNativeSettingsFile(file, path, text)) return undefined;
   return addByPath(text, { paths, value: written, format: file.format, master });
 }
 
@@ -125,12 +126,17 @@ function addAtDefaultPath(
  * Returns whether the entries are Spring Boot configuration. Spring Boot ignores settings outside its own
  * namespace.
  */
-function isSpringConfig(entries: readonly Entry[]): boolean {
+function isSpringConfig(entries: readonly SettingsEntry[]): boolean {
   return entries.some(({ path }) => path.join('.').startsWith('spring.'));
 }
 
 /** Adds a setting with a custom system's own file format. */
-function addWithCustomFormat(format: SettingsFormat, text: string, path: string, value: string): AddingEdit {
+function addWithCustomFormat(
+  format: SettingsFormat,
+  text: string,
+  path: string,
+  value: string,
+): AddSettingEdit {
   const { text: line, below, replaces } = format.add(text, path, value);
   const lines = text.split('\n');
   const end = lines.slice(0, below).join('\n').length;
@@ -139,12 +145,14 @@ function addWithCustomFormat(format: SettingsFormat, text: string, path: string,
   return { from, to: end, by: replaces ? line : by, text: line };
 }
 
-function addByPath(text: string, first: First): AddingEdit | undefined {
+function addByPath(text: string, first: SettingToAddByPath): AddSettingEdit | undefined {
   const { format } = first;
-  if (!isWrittenIn(format, text, first.paths[0]![0]!)) return undefined;
-  const kind = text.trim() === '' ? format : kindOf(text);
-  if (kind === 'yaml') return addToYaml(text, first);
-  return format === 'properties' || format === 'words' ? addToLines(text, first) : addToBraces(text, first);
+  if (!isWrittenInFormat(format, text, first.paths[0]![0]!)) return undefined;
+  const kind = text.trim() === '' ? format : detectSyntax(text);
+  if (kind === 'yaml') return addSettingToYaml(text, first);
+  return format === 'properties' || format === 'words'
+    ? addSettingAsLine(text, first)
+    : addSettingToBraceBlock(text, first);
 }
 
 /** Splits a dotted path into keys. `a."b.c"` has the keys `a` and `b.c`. */

@@ -4,7 +4,7 @@
  */
 import { basename } from 'node:path';
 import type { FormatName, SettingsFile } from '../../model/define.ts';
-import { kindOf } from '../syntax/index.ts';
+import { detectSyntax } from '../syntax/index.ts';
 
 const KEY = String.raw`(?:[\w.$/-]|"[^"\n]*")+`;
 
@@ -17,7 +17,7 @@ const LINE_PATTERNS: Readonly<Partial<Record<FormatName, RegExp>>> = {
 };
 
 /** Returns whether the file is empty or is recognized as the system's native settings file. */
-export function isOwnFile({ name, own }: SettingsFile, path: string, text: string): boolean {
+export function isNativeSettingsFile({ name, own }: SettingsFile, path: string, text: string): boolean {
   const isEmpty = /^(?:\s*(?:#.*)?\n)*\s*(?:#.*)?$/.test(text);
   return isEmpty || (own ? own.test(text) : basename(path) === name);
 }
@@ -26,8 +26,8 @@ export function isOwnFile({ name, own }: SettingsFile, path: string, text: strin
  * Returns whether the text is written in the given format.
  * @param section The section that the setting belongs in. A file with sections must have this section.
  */
-export function isWrittenIn(format: FormatName, text: string, section: string): boolean {
-  const kind = kindOf(text);
+export function isWrittenInFormat(format: FormatName, text: string, section: string): boolean {
+  const kind = detectSyntax(text);
   if (kind === 'yaml') return format === 'yaml';
   if (kind === 'flow') return format === 'yaml' || format === 'hocon' || format === 'hcl';
   const line = LINE_PATTERNS[format];

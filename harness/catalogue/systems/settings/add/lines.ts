@@ -1,18 +1,18 @@
 /** Adds a setting as a new line, or as a flag of a command. */
 import { escapeRegExp } from '../../../../base/util/escape.ts';
-import type { AddingEdit, Entry } from '../entry.ts';
-import { wordsOf } from '../match.ts';
-import { insertBeside, isToml } from './beside.ts';
-import type { First } from './wanted.ts';
+import type { AddSettingEdit, SettingsEntry } from '../entry.ts';
+import { splitKeyIntoWords } from '../match.ts';
+import { insertBesideEntry, isToml } from './beside.ts';
+import type { SettingToAddByPath } from './wanted.ts';
 
 /**
  * Returns an edit that adds a line below its section header, below its Sentinel master, or at the end of the
  * file. Returns undefined if there are several masters and none was chosen.
  */
-export function addToLines(
+export function addSettingAsLine(
   text: string,
-  { paths: [keys = []], value, format, master }: First,
-): AddingEdit | undefined {
+  { paths: [keys = []], value, format, master }: SettingToAddByPath,
+): AddSettingEdit | undefined {
   const section = new RegExp(`^[ \\t]*\\[${escapeRegExp(keys[0]!)}\\].*`, 'm').exec(text);
   // The separator is copied from the first key-value line.
   const [, between = format === 'words' ? ' ' : '='] =
@@ -36,16 +36,16 @@ export function addToLines(
  * Returns an edit that adds a flag next to the flag with the most similar name. Returns undefined if the
  * flags belong to several containers.
  */
-export function addToFlags(
+export function addSettingAsFlag(
   text: string,
-  flags: readonly Entry[],
-  { paths, value }: Pick<First, 'paths' | 'value'>,
-): AddingEdit | undefined {
+  flags: readonly SettingsEntry[],
+  { paths, value }: Pick<SettingToAddByPath, 'paths' | 'value'>,
+): AddSettingEdit | undefined {
   if (new Set(flags.map(({ owner }) => JSON.stringify(owner))).size > 1) return undefined;
   const choices = flags.flatMap((flag) =>
     paths.map(([name = '']) => {
-      const words = wordsOf(flag.path.at(-1)!);
-      const different = wordsOf(name).findIndex((word, i) => word !== words[i]);
+      const words = splitKeyIntoWords(flag.path.at(-1)!);
+      const different = splitKeyIntoWords(name).findIndex((word, i) => word !== words[i]);
       return { flag, name, common: different < 0 ? words.length : different };
     }),
   );
@@ -57,5 +57,5 @@ export function addToFlags(
   const dashes = text.slice(whole.from, key.from);
   if (!/^["']?--?$/.test(dashes)) return undefined;
   const quote = dashes.replaceAll('-', '');
-  return insertBeside(text, last.flag, `${dashes}${first.name}=${value}${quote}`);
+  return insertBesideEntry(text, last.flag, `${dashes}${first.name}=${value}${quote}`);
 }

@@ -2,14 +2,14 @@
 import type { FormatName } from '../../model/define.ts';
 
 /** A setting with its new value. */
-export interface WantedSetting {
+export interface SettingToAdd {
   readonly name: string;
   /** The new value: milliseconds for a time, or else a plain number. */
   readonly value: number;
 }
 
 /** A setting to add by its path, for a file that has no similar setting to copy. */
-export interface First {
+export interface SettingToAddByPath {
   /** The key paths at which the system looks for the setting. */
   readonly paths: readonly (readonly string[])[];
   readonly value: string;

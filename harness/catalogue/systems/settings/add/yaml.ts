@@ -1,7 +1,7 @@
 /** Adds a key to a YAML file, in the deepest map on its path that already exists. */
 import { isAlias, isMap, isScalar, type Node, type Pair, parseAllDocuments, type YAMLMap } from 'yaml';
-import type { AddingEdit } from '../entry.ts';
-import type { First } from './wanted.ts';
+import type { AddSettingEdit } from '../entry.ts';
+import type { SettingToAddByPath } from './wanted.ts';
 
 interface InsertionPoint {
   /** The keys of the path that do not exist yet. */
@@ -15,7 +15,10 @@ interface InsertionPoint {
   readonly end: number;
 }
 
-export function addToYaml(text: string, { paths, value }: First): AddingEdit | undefined {
+export function addSettingToYaml(
+  text: string,
+  { paths, value }: SettingToAddByPath,
+): AddSettingEdit | undefined {
   const documents = text.trim() === '' ? [undefined] : [...parseAllDocuments(text, { uniqueKeys: false })];
   const [best] = documents
     .flatMap((document) => paths.map((keys) => findInsertionPoint(text, document?.contents, keys)))
@@ -48,14 +51,14 @@ export function addToYaml(text: string, { paths, value }: First): AddingEdit | u
 }
 
 /** Returns an edit that gives a value to an existing key without one, such as `ttl:`. */
-function fillEmptyKey(text: string, { key }: Pair, value: string): AddingEdit {
+function fillEmptyKey(text: string, { key }: Pair, value: string): AddSettingEdit {
   const [from, to] = (key as Node).range!;
   const by = `${text.slice(from, to)}: ${value}`;
   return { from, to: text.indexOf(':', to) + 1, by, text: by };
 }
 
 /** Returns an edit that inserts an entry into a flow map such as `{ ttl: 30 }`. */
-function insertIntoFlowMap(text: string, { range, items }: YAMLMap, added: string): AddingEdit {
+function insertIntoFlowMap(text: string, { range, items }: YAMLMap, added: string): AddSettingEdit {
   const start = range![0] + 1;
   const at = start + /^[ \t]*/.exec(text.slice(start))![0].length;
   return { from: at, to: at, by: items.length > 0 ? `${added}, ` : ` ${added} `, text: added };

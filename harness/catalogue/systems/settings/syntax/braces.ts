@@ -2,8 +2,8 @@
  * Parses formats with brace-delimited blocks: HOCON, HCL, JSON with comments, and the files of NATS, Corosync
  * and keepalived.
  */
-import { deeper, type Entry, type Owner, type TextRange } from '../entry.ts';
-import { isFlag, readFlags, type Word } from './flags.ts';
+import { appendToPath, type SettingOwner, type SettingsEntry, type TextRange } from '../entry.ts';
+import { type CommandLineWord, isFlag, parseFlagEntries } from './flags.ts';
 
 /** A block with its key path. `from` is the offset of the opening bracket. */
 interface BraceBlock {
@@ -16,15 +16,15 @@ interface OpenBlock extends BraceBlock {
   /** The number of entries that were found before the block opened. */
   readonly first: number;
   /** The scalar items, if the block is a list. */
-  readonly items: Word[];
+  readonly items: CommandLineWord[];
   readonly isItem: boolean;
 }
 
-export function readBraces(text: string): {
-  readonly entries: Entry[];
+export function parseBraceBlocks(text: string): {
+  readonly entries: SettingsEntry[];
   readonly blocks: readonly BraceBlock[];
 } {
-  const entries: Entry[] = [];
+  const entries: SettingsEntry[] = [];
   const blocks: BraceBlock[] = [];
   const open: OpenBlock[] = [{ path: [], end: '', first: 0, from: 0, items: [], isItem: false }];
   let at = 0;
@@ -80,7 +80,7 @@ export function readBraces(text: string): {
       // Without a separator, the last word is the value, as in `advert_int 1`.
       const [, keyText = name, value] = isPair ? [] : (/^(.*\S)\s+(\S+)$/.exec(name) ?? []);
       const key = findKeyRange(keyText, start);
-      const path = keyText === '' ? block.path : deeper(block.path, keyText.replaceAll(/["']/g, ''));
+      const path = keyText === '' ? block.path : appendToPath(block.path, keyText.replaceAll(/["']/g, ''));
       if (value === undefined) readValue(path, key, start);
       else {
         const to = start + name.length;
@@ -123,23 +123,24 @@ function createEntry(
   { from, to }: TextRange,
   key: TextRange,
   whole: TextRange,
-): Entry {
+): SettingsEntry {
   const value = text.slice(from, to);
   return { path, value, from, to, key: { from: key.from, to: key.to }, whole, owner: [], syntax: 'braces' };
 }
 
-function closeBlock(text: string, entries: Entry[], block: OpenBlock, to: number): void {
+function closeBlock(text: string, entries: SettingsEntry[], block: OpenBlock, to: number): void {
   const { path, first, items, from } = block;
   if (items.some((item) => isFlag(item.text)))
     entries.push(
-      ...readFlags(items).map((flag) =>
+      ...parseFlagEntries(items).map((flag) =>
         flag.path.length > 0 ? { ...flag, path: [...path, ...flag.path] } : flag,
       ),
     );
   else for (const { whole, ...item } of items) entries.push(createEntry(text, path, item, item, whole));
   if (block.end !== '}') return;
   const children = entries.slice(first).filter((entry) => entry.path.length === path.length + 1);
-  const part = (name: string): Entry | undefined => children.find((entry) => entry.path.at(-1) === name);
+  const part = (name: string): SettingsEntry | undefined =>
+    children.find((entry) => entry.path.at(-1) === name);
   const name = part('name');
   const value = part('value');
   // A block with a name and a value is one setting, as in `env { name = "LEASE_DURATION", value = "10" }`.
@@ -149,7 +150,7 @@ function closeBlock(text: string, entries: Entry[], block: OpenBlock, to: number
   // a list.
   else if (name && (block.isItem || /^container/i.test(path.at(-1) ?? ''))) {
     const kind = /containers?(definitions)?$/i.test(path.at(-1) ?? '') ? 'container' : 'object';
-    const owner: Owner = { kind, name: name.value };
+    const owner: SettingOwner = { kind, name: name.value };
     for (let i = first; i < entries.length; i++)
       entries[i] = { ...entries[i]!, owner: [owner, ...entries[i]!.owner] };
   }

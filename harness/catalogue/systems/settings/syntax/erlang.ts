@@ -1,5 +1,5 @@
 /** Parses Erlang terms, such as `[{rabbit, [{heartbeat, 60}]}].` */
-import { type Entry, type TextRange, unquoted } from '../entry.ts';
+import { type SettingsEntry, type TextRange, trimQuotesFromRange } from '../entry.ts';
 
 interface Term {
   readonly from: number;
@@ -11,8 +11,8 @@ interface Term {
   parts: number;
 }
 
-export function readErlang(text: string): Entry[] {
-  const entries: Entry[] = [];
+export function parseErlangTerms(text: string): SettingsEntry[] {
+  const entries: SettingsEntry[] = [];
   const open: Term[] = [];
   for (const { 0: token, index } of text.matchAll(TOKEN)) {
     const span = { from: index, to: index + token.length };
@@ -24,10 +24,10 @@ export function readErlang(text: string): Entry[] {
     } else if (token === '}' || token === ']') {
       const closed = open.pop();
       if (!closed?.name || !closed.value || closed.parts !== 2) continue;
-      const key = unquoted(text, closed.name);
-      const value = unquoted(text, closed.value);
+      const key = trimQuotesFromRange(text, closed.name);
+      const value = trimQuotesFromRange(text, closed.value);
       const names = [...open.flatMap(({ name }) => name ?? []), closed.name].map((name) =>
-        unquoted(text, name),
+        trimQuotesFromRange(text, name),
       );
       entries.push({
         path: names.map(({ from, to }) => text.slice(from, to)),

@@ -1,8 +1,8 @@
 /** Splits command lines such as `etcd --election-timeout=1000` into words and parses their flags. */
-import { type Entry, moved, type TextRange, unquoted } from '../entry.ts';
+import { type SettingsEntry, shiftRange, type TextRange, trimQuotesFromRange } from '../entry.ts';
 
 /** One word of a command line. `from` and `to` exclude its quotes. */
-export interface Word extends TextRange {
+export interface CommandLineWord extends TextRange {
   readonly text: string;
   /** The range of the word including its quotes. */
   readonly whole: TextRange;
@@ -12,11 +12,11 @@ export interface Word extends TextRange {
  * Splits a command line into words, keeping quoted text together. In a list such as `["etcd", "--name=a"]`,
  * only the quoted strings are words.
  */
-export function wordsIn(text: string): Word[] {
+export function splitCommandLine(text: string): CommandLineWord[] {
   const isList = /\[\s*["']|["'],\s*\]?\s*$/.test(text);
   return Array.from(text.matchAll(isList ? ITEM : WORD), ({ 0: { length }, index }) => {
     const whole = { from: index, to: index + length };
-    const span = unquoted(text, whole);
+    const span = trimQuotesFromRange(text, whole);
     return { ...span, text: text.slice(span.from, span.to), whole };
   });
 }
@@ -36,14 +36,14 @@ export function hasFlag(text: string): boolean {
  * Parses `--name=value`, `--name value`, Go's `-name value` and Java's `-Dname=value`. Any other word that
  * contains `=` gives an entry with an empty path.
  */
-export function readFlags(words: readonly Word[]): Entry[] {
-  return words.flatMap((word, i): Entry[] => {
+export function parseFlagEntries(words: readonly CommandLineWord[]): SettingsEntry[] {
+  return words.flatMap((word, i): SettingsEntry[] => {
     const { text, from, whole } = word;
     const [, dashes = '', name, equals] = FLAG.exec(text) ?? [];
     if (!name) return text.includes('=') ? [createEntry([], word, word, whole)] : [];
-    const key = moved({ from: dashes.length, to: dashes.length + name.length }, from);
+    const key = shiftRange({ from: dashes.length, to: dashes.length + name.length }, from);
     if (equals) {
-      const value = moved(unquoted(text, { from: key.to + 1 - from, to: text.length }), from);
+      const value = shiftRange(trimQuotesFromRange(text, { from: key.to + 1 - from, to: text.length }), from);
       return [
         createEntry([name], { ...value, text: text.slice(value.from - from, value.to - from) }, key, whole),
       ];
@@ -68,7 +68,7 @@ function createEntry(
   value: TextRange & { readonly text: string },
   { from, to }: TextRange,
   whole: TextRange,
-): Entry {
+): SettingsEntry {
   return {
     path,
     value: value.text,

@@ -2,38 +2,40 @@
  * Detects a text's syntax and runs the matching parser. File names are unreliable, so only the content is
  * used.
  */
-import { readBraces } from './braces.ts';
-import { readErlang } from './erlang.ts';
+import { parseBraceBlocks } from './braces.ts';
+import { parseErlangTerms } from './erlang.ts';
 import { isFlag } from './flags.ts';
-import { isKubectlDescribe, readKubectlDescribe } from './kubectl-describe.ts';
-import { readLines } from './lines.ts';
-import { readXml } from './xml.ts';
-import { type ReadText, readYaml, withoutTemplates } from './yaml.ts';
+import { isKubectlDescribe, parseKubectlDescribe } from './kubectl-describe.ts';
+import { parseLineBasedSettings } from './lines.ts';
+import { parseXmlEntries } from './xml.ts';
+import { maskTemplateSyntax, type ParsedDocuments, parseYamlEntries } from './yaml.ts';
 
-export function readSyntax(text: string): ReadText {
-  if (isKubectlDescribe(text)) return { documents: [readKubectlDescribe(text)] };
-  const kind = kindOf(text);
-  if (kind === 'xml') return { documents: [readXml(text)] };
-  if (kind === 'erlang') return { documents: [readErlang(text)] };
+export function parseWithDetectedSyntax(text: string): ParsedDocuments {
+  if (isKubectlDescribe(text)) return { documents: [parseKubectlDescribe(text)] };
+  const kind = detectSyntax(text);
+  if (kind === 'xml') return { documents: [parseXmlEntries(text)] };
+  if (kind === 'erlang') return { documents: [parseErlangTerms(text)] };
   if (kind === 'yaml' || kind === 'flow') {
-    const parsed = readYaml(text);
+    const parsed = parseYamlEntries(text);
     if (parsed && (kind === 'yaml' || parsed.fault === undefined)) return parsed;
   }
-  if (kind === 'flow' || kind === 'braces') return { documents: [readBraces(text).entries] };
+  if (kind === 'flow' || kind === 'braces') return { documents: [parseBraceBlocks(text).entries] };
   // Spring separates the documents in a properties file with a `#---` comment.
   const starts = Array.from(text.matchAll(/^[#!]---\s*$/gm), ({ index }) => index);
-  const parts = Map.groupBy(readLines(text), ({ from }) => starts.findLastIndex((start) => start < from));
+  const parts = Map.groupBy(parseLineBasedSettings(text), ({ from }) =>
+    starts.findLastIndex((start) => start < from),
+  );
   return { documents: [...parts.values()] };
 }
 
 /**
  * Guesses the syntax of a text. `flow` is text that starts with a bracket, and can be JSON, YAML or HOCON.
  */
-export function kindOf(text: string): 'xml' | 'erlang' | 'flow' | 'yaml' | 'braces' | 'lines' {
+export function detectSyntax(text: string): 'xml' | 'erlang' | 'flow' | 'yaml' | 'braces' | 'lines' {
   if (/^\s*</.test(text)) return 'xml';
   if (/^\s*(?:%[^\n]*\n\s*)*\[\s*(?:%[^\n]*\n\s*)*[{\]]/.test(text) && /\]\s{0,20}\.\s{0,20}$/.test(text))
     return 'erlang';
-  const lines = withoutTemplates(text)
+  const lines = maskTemplateSyntax(text)
     .replaceAll(/\$\{[^}\n]{0,500}\}/g, '')
     .split('\n')
     .filter((line) => !/^\s*(?:$|#|\/\/|;|!)/.test(line));

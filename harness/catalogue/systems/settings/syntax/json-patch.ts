@@ -1,12 +1,12 @@
 /** Parses JSON Patch operations (RFC 6902), whose `path` names a setting. */
 import { isScalar, type Scalar, type YAMLMap } from 'yaml';
-import type { Owner } from '../entry.ts';
+import type { SettingOwner } from '../entry.ts';
 
-export interface Operation {
+export interface JsonPatchOperation {
   readonly pointer: Scalar;
   /** The keys in the JSON pointer, without array indexes. */
   readonly path: readonly string[];
-  readonly owner: readonly Owner[];
+  readonly owner: readonly SettingOwner[];
   /** The YAML node of the new value. Undefined for an operation that sets nothing, such as `test`. */
   readonly value: unknown;
 }
@@ -21,7 +21,7 @@ const NO_SETTING = /^(?:\d+|-|args|command|env|value)$/;
  * Parses a map as a JSON Patch operation. Returns undefined for other maps, removals, and pointers that name
  * no setting.
  */
-export function operationOf(map: YAMLMap): Operation | undefined {
+export function parseJsonPatchOperation(map: YAMLMap): JsonPatchOperation | undefined {
   const op = map.get('op');
   const pointer = map.get('path', true);
   if (typeof op !== 'string' || !isScalar(pointer) || !String(pointer.value).startsWith('/'))
@@ -44,7 +44,7 @@ export function operationOf(map: YAMLMap): Operation | undefined {
 /**
  * Returns the object that a Kustomize inline patch targets, or an empty array if the map is not such a patch.
  */
-export function patchTargetOf(map: YAMLMap): Owner[] {
+export function findKustomizePatchTarget(map: YAMLMap): SettingOwner[] {
   if (!map.has('patch')) return [];
   const name = ['name', 'labelSelector', 'kind']
     .map((key) => map.getIn(['target', key]))

@@ -1,6 +1,6 @@
 /** Parses the output of `kubectl describe` for pods and pod templates. */
-import { type Entry, moved, type Owner } from '../entry.ts';
-import { readLines } from './lines.ts';
+import { type SettingOwner, type SettingsEntry, shiftRange } from '../entry.ts';
+import { parseLineBasedSettings } from './lines.ts';
 
 /**
  * Matches the output of `DescribeProbe` in kubectl's pkg/describe/describe.go. These values may be on a later
@@ -33,12 +33,12 @@ interface Line {
   readonly indent: number;
 }
 
-export function readKubectlDescribe(text: string): Entry[] {
-  const entries: Entry[] = [];
+export function parseKubectlDescribe(text: string): SettingsEntry[] {
+  const entries: SettingsEntry[] = [];
   // The stack of lines that the current line is indented under.
   const parents: Line[] = [];
-  let object: Owner[] = [];
-  let probe: { readonly name: string; readonly owner: readonly Owner[] } | undefined;
+  let object: SettingOwner[] = [];
+  let probe: { readonly name: string; readonly owner: readonly SettingOwner[] } | undefined;
   for (const { 0: written, index } of text.matchAll(/[^\r\n]+/g)) {
     const line = { text: written, from: index, indent: written.search(/\S/) };
     if (line.indent < 0) continue;
@@ -61,7 +61,7 @@ export function readKubectlDescribe(text: string): Entry[] {
   return entries;
 }
 
-function findEnclosingContainer(parents: readonly Line[]): Owner[] {
+function findEnclosingContainer(parents: readonly Line[]): SettingOwner[] {
   const heading = parents.findIndex(({ text }) => CONTAINERS.test(text));
   // An excerpt of the output may start below the "Containers:" heading.
   const line = heading < 0 ? parents.at(-2) : parents[heading + 1];
@@ -69,9 +69,13 @@ function findEnclosingContainer(parents: readonly Line[]): Owner[] {
   return name === undefined ? [] : [{ kind: 'container', name }];
 }
 
-function parseProbeValues({ text, from: lineStart }: Line, probe: string, owner: readonly Owner[]): Entry[] {
+function parseProbeValues(
+  { text, from: lineStart }: Line,
+  probe: string,
+  owner: readonly SettingOwner[],
+): SettingsEntry[] {
   const values = PROBE_VALUES.exec(text)!;
-  return Array.from(values[0].matchAll(/([a-z]+)=(\d+)/g), ({ 1: name, 2: value, index }): Entry => {
+  return Array.from(values[0].matchAll(/([a-z]+)=(\d+)/g), ({ 1: name, 2: value, index }): SettingsEntry => {
     const start = lineStart + values.index + index;
     const key = { from: start, to: start + name!.length };
     const from = key.to + 1;
@@ -82,12 +86,12 @@ function parseProbeValues({ text, from: lineStart }: Line, probe: string, owner:
 }
 
 /** Parses a line that is not part of a probe, such as an argument or an environment variable. */
-function parseOtherValues({ text, from }: Line, owner: readonly Owner[]): Entry[] {
-  return readLines(text).map((entry) => ({
+function parseOtherValues({ text, from }: Line, owner: readonly SettingOwner[]): SettingsEntry[] {
+  return parseLineBasedSettings(text).map((entry) => ({
     ...entry,
-    ...moved(entry, from),
-    key: moved(entry.key, from),
-    whole: moved(entry.whole, from),
+    ...shiftRange(entry, from),
+    key: shiftRange(entry.key, from),
+    whole: shiftRange(entry.whole, from),
     owner,
   }));
 }

@@ -2,16 +2,22 @@
  * Parses formats with one setting per line: properties, INI, TOML, environment files, systemd units, scripts
  * and `redis.conf`.
  */
-import { blank, type Entry, type Owner, type TextRange, unquoted } from '../entry.ts';
-import { hasFlag, isFlag, readFlags, wordsIn } from './flags.ts';
-import { readManagement } from './management.ts';
+import {
+  replaceWithSpaces,
+  type SettingOwner,
+  type SettingsEntry,
+  type TextRange,
+  trimQuotesFromRange,
+} from '../entry.ts';
+import { hasFlag, isFlag, parseFlagEntries, splitCommandLine } from './flags.ts';
+import { parseWildFlyCommands } from './management.ts';
 
-export function readLines(text: string): Entry[] {
-  const entries: Entry[] = [];
+export function parseLineBasedSettings(text: string): SettingsEntry[] {
+  const entries: SettingsEntry[] = [];
   let section: string[] = [];
-  let peer: { readonly indent: number; readonly owner: Owner } | undefined;
+  let peer: { readonly indent: number; readonly owner: SettingOwner } | undefined;
   // A trailing backslash continues a line.
-  const joined = text.replaceAll(/\\\r?\n/g, blank);
+  const joined = text.replaceAll(/\\\r?\n/g, replaceWithSpaces);
   for (const { 0: line, index } of joined.matchAll(/[^\r\n]+/g)) {
     if (COMMENT.test(line)) continue;
     const [, header] = /^\s*\[+([^[\]]+)\]+\s*(?:[#;].*)?$/.exec(line) ?? [];
@@ -44,8 +50,8 @@ const COMMENT = /^\s*(?:[#;!%]|\/\/|--(?!\w)|REM\s)/;
 const KEY_PREFIX =
   /^\s*(?:(?:export|setx?|env|arg|declare|global|persist|session|cluster\s+setting|alter\s+system)\s+|\$env:)*/i;
 
-function readLine(line: string): Entry[] {
-  const managed = readManagement(line);
+function readLine(line: string): SettingsEntry[] {
+  const managed = parseWildFlyCommands(line);
   if (managed.length > 0) return managed;
   const timers = TIMERS.exec(line);
   if (timers) return parseTimers(line, timers);
@@ -68,8 +74,8 @@ function readLine(line: string): Entry[] {
       createEntry([name], line, { from: at, to: at + value.length }, { from, to: from + name.length }, whole),
     ];
   }
-  if (hasFlag(line)) return readFlags(wordsIn(line));
-  const words = wordsIn(withoutComment(line));
+  if (hasFlag(line)) return parseFlagEntries(splitCommandLine(line));
+  const words = splitCommandLine(withoutComment(line));
   const first = words[0];
   const last = words.at(-1);
   if (!first || !last || words.length < 2) return [];
@@ -78,7 +84,7 @@ function readLine(line: string): Entry[] {
   const whole = { from: first.whole.from, to: last.whole.to };
   // Sentinel puts the master's name before the value: `sentinel down-after-milliseconds mymaster 5000`.
   if (/^sentinel$/i.test(first.text) && words.length > 3) {
-    const owner: Owner[] = [{ kind: 'master', name: names[2]! }];
+    const owner: SettingOwner[] = [{ kind: 'master', name: names[2]! }];
     return [{ ...createEntry(names.toSpliced(2, 1), line, last, words[1]!, whole), owner, syntax: 'words' }];
   }
   return [{ ...createEntry(names, line, last, key, whole), syntax: 'words' }];
@@ -98,8 +104,12 @@ const CALL =
  */
 const TIMERS = /^\s*(?:neighbor\s+(?<peer>\S+)\s+)?(timers(?:\s+bgp)?)\s+(\S+)\s+(\S+)\s*$/;
 
-function parseTimers(line: string, { 2: command, 3: first, 4: second, groups }: RegExpExecArray): Entry[] {
-  const owner: Owner[] = groups?.['peer'] === undefined ? [] : [{ kind: 'object', name: groups['peer'] }];
+function parseTimers(
+  line: string,
+  { 2: command, 3: first, 4: second, groups }: RegExpExecArray,
+): SettingsEntry[] {
+  const owner: SettingOwner[] =
+    groups?.['peer'] === undefined ? [] : [{ kind: 'object', name: groups['peer'] }];
   const start = line.indexOf(command!);
   const key = { from: start, to: start + command!.length };
   const at = line.indexOf(first!, key.to);
@@ -118,8 +128,8 @@ function createEntry(
   value: TextRange,
   key: TextRange,
   whole: TextRange,
-): Entry {
-  const span = unquoted(line, value);
+): SettingsEntry {
+  const span = trimQuotesFromRange(line, value);
   const { from, to } = key;
   return {
     path,
@@ -132,7 +142,7 @@ function createEntry(
   };
 }
 
-function shiftIntoSection(lineEntry: Entry, by: number, section: readonly string[]): Entry {
+function shiftIntoSection(lineEntry: SettingsEntry, by: number, section: readonly string[]): SettingsEntry {
   const move = ({ from, to }: TextRange): TextRange => ({ from: from + by, to: to + by });
   const path = lineEntry.path.length > 0 ? [...section, ...lineEntry.path] : [];
   return { ...lineEntry, ...move(lineEntry), key: move(lineEntry.key), whole: move(lineEntry.whole), path };

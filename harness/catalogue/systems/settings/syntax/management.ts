@@ -2,13 +2,13 @@
  * Parses WildFly and Infinispan management commands, such as
  * `/subsystem=jgroups/stack=tcp/protocol=FD_ALL/property=timeout:add(value=9000)`.
  */
-import type { Entry, TextRange } from '../entry.ts';
+import type { SettingsEntry, TextRange } from '../entry.ts';
 
 const COMMAND = /((?:\/[\w-]{1,50}=[\w.*"-]{1,50}){1,9}):[\w-]{1,30}\(([^()\n]*)\)/g;
 const ARGUMENT = /([\w.-]{1,50})(\s{0,3}=>?\s{0,3}"?)([^\s,"{}]+)/g;
 
-export function readManagement(line: string): Entry[] {
-  return Array.from(line.matchAll(COMMAND), (command): Entry[] => {
+export function parseWildFlyCommands(line: string): SettingsEntry[] {
+  return Array.from(line.matchAll(COMMAND), (command): SettingsEntry[] => {
     const [all, address, written] = command as unknown as [string, string, string];
     const start = command.index + all.length - written.length - 1;
     const place = Array.from(address.matchAll(/=([\w.*-]+)/g), ([, name]) => name!);
@@ -22,7 +22,12 @@ export function readManagement(line: string): Entry[] {
     const labels = parsedArguments
       .filter(({ name }) => name === 'name' || name === 'key')
       .map(({ value }) => value);
-    const entry = (path: readonly string[], value: string, span: TextRange, key: TextRange): Entry => ({
+    const entry = (
+      path: readonly string[],
+      value: string,
+      span: TextRange,
+      key: TextRange,
+    ): SettingsEntry => ({
       path: path.map((key) => key.replace(/^properties\.?/, '')).filter(Boolean),
       value,
       ...span,

@@ -2,7 +2,7 @@
  * Parses XML elements, attributes and properties into entries. XML libraries are not used because they reject
  * fragments and do not report attribute positions.
  */
-import { deeper, type Entry, type TextRange, unquoted } from '../entry.ts';
+import { appendToPath, type SettingsEntry, type TextRange, trimQuotesFromRange } from '../entry.ts';
 
 interface Element {
   readonly name: string;
@@ -21,9 +21,9 @@ interface Attribute {
   readonly value: TextRange;
 }
 
-export function readXml(text: string): Entry[] {
+export function parseXmlEntries(text: string): SettingsEntry[] {
   const open: Element[] = [];
-  const entries: Entry[] = [];
+  const entries: SettingsEntry[] = [];
   for (const { 0: markup, 1: cdata, 2: closing, 3: name, index } of text.matchAll(MARKUP)) {
     const to = index + markup.length;
     const parent = open.at(-1);
@@ -46,7 +46,7 @@ export function readXml(text: string): Entry[] {
       name,
       tag,
       attributes,
-      path: deeper(parent?.path ?? [], pathKey),
+      path: appendToPath(parent?.path ?? [], pathKey),
       children: [],
       text: { from: to, to: -1 },
       to,
@@ -84,7 +84,7 @@ function findNameAttribute(attributes: Element['attributes']): TextRange | undef
   return (attributes.get('name') ?? attributes.get('key'))?.value;
 }
 
-function buildElementEntries(text: string, element: Element): Entry[] {
+function buildElementEntries(text: string, element: Element): SettingsEntry[] {
   const { name, tag, attributes, path, children } = element;
   const whole = { from: tag.from, to: element.to };
   const entry = (
@@ -92,8 +92,8 @@ function buildElementEntries(text: string, element: Element): Entry[] {
     value: TextRange,
     key: TextRange,
     all: TextRange = whole,
-  ): Entry => {
-    const span = unquoted(text, value);
+  ): SettingsEntry => {
+    const span = trimQuotesFromRange(text, value);
     return {
       path: names,
       value: text.slice(span.from, span.to),
@@ -110,12 +110,12 @@ function buildElementEntries(text: string, element: Element): Entry[] {
   const named = part('name');
   const valued = part('value');
   if (named && valued) {
-    const key = unquoted(text, named.text);
+    const key = trimQuotesFromRange(text, named.text);
     return [entry([...path.slice(0, -1), text.slice(key.from, key.to)], valued.text, key)];
   }
   const label = findNameAttribute(attributes);
   const key = label ?? { from: tag.from + 1, to: tag.from + 1 + name.length };
-  const attributeEntries = Array.from(attributes, ([attribute, { key: ownKey, value }]): Entry[] => {
+  const attributeEntries = Array.from(attributes, ([attribute, { key: ownKey, value }]): SettingsEntry[] => {
     if (value === label || attribute.startsWith('xmlns')) return [];
     const all = { from: ownKey.from, to: value.to + 1 };
     return [

@@ -12,20 +12,26 @@ import {
   type Scalar,
   type YAMLMap,
 } from 'yaml';
-import { blank, type Entry, type Owner, type TextRange, unquoted } from '../entry.ts';
-import { isFlag, readFlags, type Word } from './flags.ts';
-import { type Operation, operationOf, patchTargetOf } from './json-patch.ts';
+import {
+  replaceWithSpaces,
+  type SettingOwner,
+  type SettingsEntry,
+  type TextRange,
+  trimQuotesFromRange,
+} from '../entry.ts';
+import { type CommandLineWord, isFlag, parseFlagEntries } from './flags.ts';
+import { findKustomizePatchTarget, type JsonPatchOperation, parseJsonPatchOperation } from './json-patch.ts';
 
-export interface ReadText {
+export interface ParsedDocuments {
   /** The entries of each document in the text. */
-  readonly documents: readonly (readonly Entry[])[];
+  readonly documents: readonly (readonly SettingsEntry[])[];
   /** Offset of the first syntax error, if any. Entries after that offset may be missing. */
   readonly fault?: number;
 }
 
 /** Parses YAML or JSON into entries. Returns undefined if the text is in some other format. */
-export function readYaml(text: string): ReadText | undefined {
-  const masked = withoutTemplates(text);
+export function parseYamlEntries(text: string): ParsedDocuments | undefined {
+  const masked = maskTemplateSyntax(text);
   const documents = [...parseAllDocuments(masked, { uniqueKeys: false, logLevel: 'silent' })];
   const hasMap = documents.some(({ contents }) => isMap(contents) || isSeq(contents));
   const isOther = documents.some(({ contents }) => isScalar(contents) && contents.value !== null);
@@ -43,9 +49,9 @@ export function readYaml(text: string): ReadText | undefined {
  * Masks template syntax so that the text parses as YAML: template lines become comments, and inline
  * expressions become plain words. Offsets stay valid.
  */
-export function withoutTemplates(text: string): string {
+export function maskTemplateSyntax(text: string): string {
   return text
-    .replaceAll(TEMPLATE_LINE, (all) => `#${blank(all).slice(1)}`)
+    .replaceAll(TEMPLATE_LINE, (all) => `#${replaceWithSpaces(all).slice(1)}`)
     .replaceAll(/\{\{.{0,500}?\}\}|\{%.{0,500}?%\}/g, (all) => 'x'.repeat(all.length));
 }
 
@@ -59,12 +65,12 @@ const TEMPLATE_LINE =
 /** The position of a YAML node in its document, which the node's entries inherit. */
 interface Place {
   readonly path: readonly string[];
-  readonly owner: readonly Owner[];
+  readonly owner: readonly SettingOwner[];
   readonly key?: TextRange;
   readonly whole?: TextRange;
   readonly inherited?: true;
   readonly item?: true;
-  readonly patch?: NonNullable<Entry['patch']>;
+  readonly patch?: NonNullable<SettingsEntry['patch']>;
   /** Whether the node is in a flow map, such as `{ a: 1 }`. */
   readonly flow?: boolean | undefined;
 }
@@ -74,7 +80,7 @@ const MAX_ENTRIES = 100_000;
 const MAX_DEPTH = 100;
 
 class DocumentReader {
-  readonly #entries: Entry[] = [];
+  readonly #entries: SettingsEntry[] = [];
   readonly #text: string;
   readonly #masked: string;
   readonly #document: Document.Parsed;
@@ -85,7 +91,7 @@ class DocumentReader {
     this.#document = document;
   }
 
-  read(): readonly Entry[] {
+  read(): readonly SettingsEntry[] {
     this.#node(this.#document.contents, { path: [], owner: [] }, 0);
     return this.#entries;
   }
@@ -117,12 +123,12 @@ class DocumentReader {
 
   #list(items: readonly unknown[], place: Place, depth: number): void {
     if (items.length > 0 && items.every((item) => isScalar(item)) && items.some(isFlagItem)) {
-      const words = (items as Scalar.Parsed[]).map((item): Word => {
+      const words = (items as Scalar.Parsed[]).map((item): CommandLineWord => {
         const span = this.#contentRange(item);
         return { ...span, text: this.#text.slice(span.from, span.to), whole: getNodeRange(item) };
       });
       const { path, owner, inherited } = place;
-      for (const flag of readFlags(words)) {
+      for (const flag of parseFlagEntries(words)) {
         const all = flag.path.length > 0 ? [...path, ...flag.path] : [];
         this.#entries.push({ ...flag, path: all, owner, item: true, ...(inherited && { inherited }) });
       }
@@ -142,7 +148,7 @@ class DocumentReader {
   }
 
   #map(map: YAMLMap, place: Place, depth: number): void {
-    const operation = operationOf(map);
+    const operation = parseJsonPatchOperation(map);
     if (operation) {
       this.#operation(operation, place, depth);
       return;
@@ -156,7 +162,7 @@ class DocumentReader {
       else this.#add(inner, '$(valueFrom)', getNodeRange(named.value));
       return;
     }
-    const owner = [...place.owner, ...findKubernetesObject(map), ...patchTargetOf(map)];
+    const owner = [...place.owner, ...findKubernetesObject(map), ...findKustomizePatchTarget(map)];
     for (const { pair, merged } of this.#expandPairs(map)) {
       const name = String((pair.key as Scalar).value);
       // kubectl stores an older copy of the whole object in this annotation.
@@ -181,7 +187,7 @@ class DocumentReader {
     }
   }
 
-  #operation({ pointer, path, owner, value }: Operation, place: Place, depth: number): void {
+  #operation({ pointer, path, owner, value }: JsonPatchOperation, place: Place, depth: number): void {
     const { to } = this.#contentRange(pointer);
     const key = { from: to - String(pointer.value).split('/').at(-1)!.length, to };
     const patch = isMap(value) ? 'block' : 'field';
@@ -220,7 +226,8 @@ class DocumentReader {
   /** Returns the range of a scalar's content, without quotes or a block scalar's header. */
   #contentRange(node: Scalar): TextRange {
     const span = getNodeRange(node);
-    if (node.type !== 'BLOCK_LITERAL' && node.type !== 'BLOCK_FOLDED') return unquoted(this.#masked, span);
+    if (node.type !== 'BLOCK_LITERAL' && node.type !== 'BLOCK_FOLDED')
+      return trimQuotesFromRange(this.#masked, span);
     return { from: Math.min(span.to, this.#masked.indexOf('\n', span.from) + 1), to: span.to };
   }
 }
@@ -258,7 +265,7 @@ function parseNameValuePair(map: YAMLMap): { name: Scalar; value: Node } | undef
  * Returns the Kubernetes object that a map defines, named by `metadata.name`, or an empty array for other
  * maps.
  */
-function findKubernetesObject(map: YAMLMap): Owner[] {
+function findKubernetesObject(map: YAMLMap): SettingOwner[] {
   const kind = map.get('kind');
   const name = map.getIn(['metadata', 'name']);
   return typeof kind === 'string' && typeof name === 'string' ? [{ kind: 'object', name }] : [];
