@@ -3,8 +3,8 @@ import type { Ms } from '../../harness/base/model.ts';
 import { formatDurationInWords } from '../../harness/base/util/format-time.ts';
 import { formatList, pluralize } from '../../harness/base/util/text.ts';
 import type { System } from '../../harness/catalogue/systems/model/define.ts';
-import { checkPeriodOf } from '../../harness/catalogue/systems/model/modelled-detector.ts';
-import { leftOut } from '../../harness/catalogue/systems/model/suggested-values.ts';
+import { getDeadlineCheckPeriod } from '../../harness/catalogue/systems/model/modelled-detector.ts';
+import { groupExcludedValuesByReason } from '../../harness/catalogue/systems/model/suggested-values.ts';
 import type { AdviceResult, SystemOption } from '../../harness/judge/tuning/result.ts';
 import { costText, speedText } from './difference.ts';
 import { changesText, isSame, isToday, markOf, valueText, variedIn } from './options.ts';
@@ -237,7 +237,7 @@ function formatTraceTime(at: Ms, startedAt: number | undefined): string {
  * changed first.
  */
 export function refused({ today }: AdviceResult, system: System): string[] {
-  return Array.from(leftOut(system, today), ([why, values]) => {
+  return Array.from(groupExcludedValuesByReason(system, today), ([why, values]) => {
     const shown = values.map(([name, value]) => valueText(system, name, value));
     return `Not evaluated: ${values[0]![0]} ${formatList(shown)}, because ${why}.`;
   });
@@ -250,7 +250,7 @@ export function refused({ today }: AdviceResult, system: System): string[] {
 export function aboutQueues({ options, interval }: AdviceResult, system: System): string[] {
   const { values, figures: currentFigures } = options.find(isToday)!;
   const { p50, p99 } = currentFigures.detection;
-  const checkPeriod = checkPeriodOf(system.model(values));
+  const checkPeriod = getDeadlineCheckPeriod(system.model(values));
   if (p50 === null || p99 === null || p99 <= 1.1 * (p50 + (interval + checkPeriod) / 2)) return [];
   return [
     `The p99 detection time is ${formatDurationInWords(p99)}, because heartbeats sent before a crash can arrive late.`,

@@ -13,9 +13,9 @@ import {
 import { flatlineCommandPrefix } from '../../harness/base/util/host.ts';
 import { formatList, nounForCount } from '../../harness/base/util/text.ts';
 import { formatThreeDigits } from '../../harness/base/util/units.ts';
-import { defaultsOf, type System } from '../../harness/catalogue/systems/model/define.ts';
-import { writeSystem } from '../../harness/catalogue/systems/model/parse-spec.ts';
-import { recordingInterval } from '../../harness/catalogue/systems/model/suggested-values.ts';
+import { getDefaultSettingValues, type System } from '../../harness/catalogue/systems/model/define.ts';
+import { formatSystemSpec } from '../../harness/catalogue/systems/model/parse-spec.ts';
+import { chooseRecordingInterval } from '../../harness/catalogue/systems/model/suggested-values.ts';
 import {
   formatUsingDefaultsNotice,
   prependNoticeToHeadline,
@@ -55,7 +55,7 @@ export function adviceReport(result: AdviceResult, system: System): Report<Advic
           ...(decision === 'too little data'
             ? howToRecord(
                 result.needed,
-                recordingInterval(system, result.today),
+                chooseRecordingInterval(system, result.today),
                 result.log?.logs,
                 about.watched,
               )
@@ -120,7 +120,7 @@ function buildBasisNote(result: AdviceResult, system: System): Block[] {
     result;
   const peers =
     observedTime > 1.5 * length ? ` (${formatDurationInWords(observedTime)} summed over all peers)` : '';
-  const defaults = defaultsOf(system);
+  const defaults = getDefaultSettingValues(system);
   const isDefault = Object.entries(today).every(([name, value]) => value === defaults[name]);
   const lines = [
     // The "Too little data" title already states the length of the trace.
@@ -301,7 +301,7 @@ function buildVerificationCommand(
 ): Block[] {
   if (!system.run || about.sendTimes === 'unknown') return [];
   const systemSpecs = [today, { ...today, ...changes }].map((values) =>
-    quoteShellArgument(writeSystem(name, system, values)),
+    quoteShellArgument(formatSystemSpec(name, system, values)),
   );
   const command = `${flatlineCommandPrefix()} run steady --system ${systemSpecs.join(' ')} --network ${quoteShellArgument(file)}`;
   return [

@@ -5,7 +5,7 @@
 import type { Ms } from '../../harness/base/model.ts';
 import { formatRoundedMilliseconds } from '../../harness/base/util/format-time.ts';
 import type { System } from '../../harness/catalogue/systems/model/define.ts';
-import { parsedParams } from '../../harness/catalogue/systems/model/modelled-detector.ts';
+import { parseModelParams } from '../../harness/catalogue/systems/model/modelled-detector.ts';
 import type { AnswerOption, AnswerResult } from '../../harness/judge/tuning/result.ts';
 import { MEDIANS } from '../../harness/trace/generate/regions/regions.ts';
 import { type Block, type ColumnOf, text, words } from '../model.ts';
@@ -20,7 +20,7 @@ type Network = NonNullable<AnswerResult['network']>;
 export function verdictOnRegions({ network, today }: AnswerResult, system: System): string | undefined {
   if (!network) return undefined;
   const { rule, roundTrip } = network;
-  const limit = parsedParams(system.model(today))['answerTimeout'] as Ms | undefined;
+  const limit = parseModelParams(system.model(today))['answerTimeout'] as Ms | undefined;
   if (limit !== undefined && limit <= roundTrip)
     return `These regions are too far apart: the response timeout is ${formatRoundedMilliseconds(limit)}, but a round trip takes ${formatRoundedMilliseconds(roundTrip)}.`;
   if (!rule) return undefined;

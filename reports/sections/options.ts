@@ -4,7 +4,7 @@
  */
 
 import { formatList } from '../../harness/base/util/text.ts';
-import { defaultsOf, type System } from '../../harness/catalogue/systems/model/define.ts';
+import { getDefaultSettingValues, type System } from '../../harness/catalogue/systems/model/define.ts';
 import { formatSettingValue } from '../../harness/catalogue/systems/settings/value.ts';
 import type { AdviceResult, SystemOption } from '../../harness/judge/tuning/result.ts';
 import { type ColumnOf, type RowMark, words } from '../model.ts';
@@ -37,7 +37,7 @@ export function settingColumns<T extends Pick<SystemOption, 'values' | 'changes'
   options: readonly T[],
   system: System,
 ): ColumnOf<T>[] {
-  const defaults = defaultsOf(system);
+  const defaults = getDefaultSettingValues(system);
   const varied = variedIn(options);
   const names = varied.length > 0 ? varied : Object.keys(system.settings).slice(0, 1);
   const formatRoleSuffix = (option: T): string => {

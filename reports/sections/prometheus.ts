@@ -10,7 +10,7 @@ import {
 } from '../../harness/base/util/format-time.ts';
 import { formatList, pluralize } from '../../harness/base/util/text.ts';
 import type { System } from '../../harness/catalogue/systems/model/define.ts';
-import { tunable } from '../../harness/catalogue/systems/model/suggested-values.ts';
+import { listTunableSettings } from '../../harness/catalogue/systems/model/suggested-values.ts';
 import {
   formatUsingDefaultsNotice,
   prependNoticeToHeadline,
@@ -97,7 +97,7 @@ function describeRecommendation(result: PrometheusResult, system: System): strin
   const formatCost = (): string =>
     `${formatBounds({ least: 0, most: maxFalsePositives }, 'false positives')} ${formatPeriod(result)}`;
   if (decision === 'keep') {
-    const kept = tunable(system).map((name) => `${name} at ${formatValue(name, today[name]!)}`);
+    const kept = listTunableSettings(system).map((name) => `${name} at ${formatValue(name, today[name]!)}`);
     return [`Keep ${formatList(kept)}: the targets were met, with ${formatCost()}.`];
   }
   const parts = Object.entries(changes).map(

@@ -3,7 +3,11 @@
 import { formatDurationInWords } from '../../harness/base/util/format-time.ts';
 import { nounForCount, pluralize } from '../../harness/base/util/text.ts';
 import { systems } from '../../harness/catalogue/systems/index.ts';
-import { defaultsOf, type System, type Values } from '../../harness/catalogue/systems/model/define.ts';
+import {
+  getDefaultSettingValues,
+  type SettingValues,
+  type System,
+} from '../../harness/catalogue/systems/model/define.ts';
 import { formatSettingValue } from '../../harness/catalogue/systems/settings/value.ts';
 import type { AnswerResult } from '../../harness/judge/tuning/result.ts';
 
@@ -13,7 +17,7 @@ import type { AnswerResult } from '../../harness/judge/tuning/result.ts';
  */
 export function settingsRead(
   { path, choice, lines = {}, given = [] }: NonNullable<AnswerResult['settingsFile']>,
-  today: Values,
+  today: SettingValues,
   system: System,
 ): string {
   const { settings } = system;
@@ -40,7 +44,7 @@ export function settingsRead(
  * Points out values that equal the default of an earlier version. Users often keep the file that an old
  * version generated, and may mistake its values for the current defaults.
  */
-function describeOutdatedDefaults({ earlier = '', settings }: System, today: Values): string[] {
+function describeOutdatedDefaults({ earlier = '', settings }: System, today: SettingValues): string[] {
   const earlierSystem = systems[earlier];
   return Object.entries(settings).flatMap(([name, setting]) => {
     const value = today[name]!;
@@ -59,7 +63,7 @@ export function settingsBasis(
   system: System,
 ): string {
   if (settingsFile?.set.length) return settingsRead(settingsFile, today, system);
-  const defaults = defaultsOf(system);
+  const defaults = getDefaultSettingValues(system);
   // A file that omits a setting can imply a different default than having no file, so with a file, a
   // non-default value need not come from the command line.
   const given = settingsFile
@@ -95,7 +99,7 @@ const OTHER_DEFAULTS_NOTE = ' A Helm chart, operator or image may have different
  * Returns true if changing the setting changes the system's model. Both a larger and a smaller value are
  * tried, because a model may use only the shorter of two settings.
  */
-function affectsDetection(system: System, today: Values, name: string): boolean {
+function affectsDetection(system: System, today: SettingValues, name: string): boolean {
   const value = today[name]!;
   return [2 * value + 1, value / 3].some(
     (other) =>
@@ -107,7 +111,7 @@ function affectsDetection(system: System, today: Values, name: string): boolean 
  * Returns the system's note on what else matters apart from the evaluated settings. If the note names a
  * duration setting, its current value is inserted.
  */
-export function besidesText({ besides, settings }: System, today: Values): string[] {
+export function besidesText({ besides, settings }: System, today: SettingValues): string[] {
   if (besides === undefined) return [];
   const names = Object.keys(settings).filter((name) => settings[name]!.unit !== 'number');
   const named = names.find((name) => besides.split(/[\s,]+/).includes(name));

@@ -4,7 +4,7 @@ import type { Estimate } from '../../harness/base/stats/intervals.ts';
 import { formatDuration } from '../../harness/base/util/format-time.ts';
 import { formatThreeDigits } from '../../harness/base/util/units.ts';
 import { systems } from '../../harness/catalogue/systems/index.ts';
-import { defaultsOf, settingNamed } from '../../harness/catalogue/systems/model/define.ts';
+import { getDefaultSettingValues, resolveSettingName } from '../../harness/catalogue/systems/model/define.ts';
 import { SYSTEM_MODEL_PREFIX } from '../../harness/judge/candidates/lineups.ts';
 import { parseDetectorFlag } from '../../harness/judge/candidates/parse.ts';
 import type { SettingResult } from '../../harness/judge/tuning/result.ts';
@@ -20,8 +20,8 @@ export function scalingNotes(specs: readonly string[], interval: Ms): string[] {
     const { use, with: given } = parseDetectorFlag(spec);
     const system = systems[use.slice(SYSTEM_MODEL_PREFIX.length)];
     if (!use.startsWith(SYSTEM_MODEL_PREFIX) || !system || 'scale' in given) return [];
-    const systemInterval = system.model(defaultsOf(system)).interval;
-    const isModel = Object.keys(given).some((name) => settingNamed(system, name) === undefined);
+    const systemInterval = system.model(getDefaultSettingValues(system)).interval;
+    const isModel = Object.keys(given).some((name) => resolveSettingName(system, name) === undefined);
     if (systemInterval === interval || (systemInterval > interval && !isModel)) return [];
     return [
       `${spec} expects a heartbeat interval of ${formatDuration(systemInterval)}, but this trace has ${formatDuration(interval)}. All of the model’s times are scaled by ${formatThreeDigits(interval / systemInterval)}. Add :scale=1 to turn scaling off.`,

@@ -6,8 +6,8 @@
 import { findMax } from '../../harness/base/stats/arrays.ts';
 import { formatDurationInWords, formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
-import { type System, withDefaults } from '../../harness/catalogue/systems/model/define.ts';
-import { recordingInterval } from '../../harness/catalogue/systems/model/suggested-values.ts';
+import { deriveSystemWithDefaults, type System } from '../../harness/catalogue/systems/model/define.ts';
+import { chooseRecordingInterval } from '../../harness/catalogue/systems/model/suggested-values.ts';
 import {
   formatUsingDefaultsNotice,
   prependNoticeToHeadline,
@@ -252,7 +252,10 @@ function buildOptionBlocks(result: HistoryResult, system: System): Block[] {
     tableOf<OfferedValues>(
       allOptions,
       [
-        ...settingColumns(allOptions, withDefaults(system, { title: system.title }, clientDefaults)),
+        ...settingColumns(
+          allOptions,
+          deriveSystemWithDefaults(system, { title: system.title }, clientDefaults),
+        ),
         atTheLatest(system),
         ...(clearedCount > 0
           ? [
@@ -285,7 +288,7 @@ const UNKNOWN = 'unknown';
 function buildNextStep(result: HistoryResult, system: System): Block[] {
   if (hasKnownRemedy(result, system))
     return [text(`A log is not enough to recommend a timeout ${EXITS_INCONCLUSIVE}.`)];
-  const interval = recordingInterval(system, result.today);
+  const interval = chooseRecordingInterval(system, result.today);
   return [
     text(
       `A log is not enough for a recommendation ${EXITS_INCONCLUSIVE}. Record heartbeats to evaluate every value, including shorter ones:`,

@@ -6,7 +6,11 @@
 import type { Ms } from '../../base/model.ts';
 import type { UnreadInputOptions } from '../../base/unread.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { defaultsOf, type System, type Values } from '../../catalogue/systems/model/define.ts';
+import {
+  getDefaultSettingValues,
+  type SettingValues,
+  type System,
+} from '../../catalogue/systems/model/define.ts';
 import { loadSystem } from '../../catalogue/systems/model/load.ts';
 import {
   loadSystemWithCurrentValues,
@@ -21,7 +25,7 @@ export interface CurrentConfigurationFlags extends UnreadInputOptions {
   readonly system?: string | undefined;
   readonly settings?: string | undefined;
   /** The values of the system's settings, given directly instead of in a settings file. */
-  readonly values?: Values | undefined;
+  readonly values?: SettingValues | undefined;
   /** A detector with its parameters, such as `fixed:timeout=5s`. */
   readonly detector?: string | undefined;
   /** The heartbeat interval. Applies only with `detector` (default: 1 s). */
@@ -112,12 +116,12 @@ function withoutAnswerTimeout(system: System): System {
 async function loadCurrentSystem(
   systemSpec: string,
   file: string | undefined,
-  values: Values | undefined,
+  values: SettingValues | undefined,
   reading: UnreadInputOptions,
 ): Promise<SystemWithCurrentValues & Pick<ResolvedCurrentConfiguration, 'settingsFile'>> {
   if (values === undefined) return loadSystemWithCurrentValues(systemSpec, file, { reading });
   const { name, system } = await loadSystem(systemSpec, process.cwd());
-  return { name, system, today: { ...defaultsOf(system), ...values } };
+  return { name, system, today: { ...getDefaultSettingValues(system), ...values } };
 }
 
 /**

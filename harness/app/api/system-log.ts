@@ -7,10 +7,14 @@ import { FlatlineError } from '../../base/util/errors.ts';
 import { ensureFolder } from '../../base/util/files.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import { flatlineVersion } from '../../base/util/host.ts';
-import { timeoutInForce } from '../../catalogue/systems/logs/bounds.ts';
-import { conversionOf, LogHeartbeats } from '../../catalogue/systems/logs/heartbeats.ts';
-import { readSystemLog, type SystemLogEvents, systemsWriting } from '../../catalogue/systems/logs/read.ts';
-import type { Values } from '../../catalogue/systems/model/define.ts';
+import { inferEffectiveTimeout } from '../../catalogue/systems/logs/bounds.ts';
+import { describeLogConversion, LogHeartbeatCollector } from '../../catalogue/systems/logs/heartbeats.ts';
+import {
+  detectSystemsInLog,
+  type ParsedSystemLog,
+  readSystemLog,
+} from '../../catalogue/systems/logs/read.ts';
+import type { SettingValues } from '../../catalogue/systems/model/define.ts';
 import { findSettingsProblem } from '../../catalogue/systems/settings/check.ts';
 import {
   detectSystemsInFile,
@@ -54,7 +58,7 @@ export async function analyzeSystemLogs({
   const scratch = new ScratchFile(`${out}.scratch`);
   try {
     const rows = new Rows(scratch);
-    const heartbeats = new LogHeartbeats(rows);
+    const heartbeats = new LogHeartbeatCollector(rows);
     const log = await readSystemLog(current.system, open(), {
       heartbeats,
       ignoreUnread: reading?.ignoreUnread,
@@ -63,7 +67,7 @@ export async function analyzeSystemLogs({
     if (!heartbeats.areComplete) return { history };
     const file = logs.map((path) => basename(path)).join(', ');
     const interval = nominalInterval({ interval: undefined, rows, log: { file } });
-    const conversion = conversionOf(current.system, interval, log.epoch);
+    const conversion = describeLogConversion(current.system, interval, log.epoch);
     const { sendTimes, clock, method } = conversion;
     const about = { name: file, interval, sendTimes, clock, origin: `${file}: ${method}` };
     await writeRows(out, about, { file, rows, conversion }, signal);
@@ -91,7 +95,7 @@ export async function inferSystemFromLogs(
     // Skip pipes, which can be read only once.
     if (!statSync(path).isFile()) continue;
     const log = await openLog(logFile(path), path, signal);
-    for (const name of await systemsWriting(log, possible)) matches.add(name);
+    for (const name of await detectSystemsInLog(log, possible)) matches.add(name);
   }
   const names = matches.size > 0 ? [...matches] : (possible ?? []);
   if (names.length < 2) return names[0];
@@ -142,7 +146,11 @@ function appendLoggedSettings(
  * Throws if the settings imply a shorter heartbeat interval than the log shows. With such settings, the
  * system would have logged more heartbeats.
  */
-function rejectIntervalMismatch({ system, settingsFile }: CurrentSystem, values: Values, interval: Ms): void {
+function rejectIntervalMismatch(
+  { system, settingsFile }: CurrentSystem,
+  values: SettingValues,
+  interval: Ms,
+): void {
   const impliedInterval = system.model(values).interval;
   if (impliedInterval >= (1 - INTERVAL_TOLERANCE) * interval) return;
   const { initial } = system.file ?? {};
@@ -180,30 +188,30 @@ function roundToConfiguredInterval(interval: Ms): Ms {
  * settings file.
  */
 function findLibraryDefaults(
-  { firstSuspicion = '' }: SystemLogEvents,
+  { firstSuspicion = '' }: ParsedSystemLog,
   { system, settingsFile }: CurrentSystem,
-): Values | undefined {
+): SettingValues | undefined {
   if (settingsFile) return undefined;
   return system.libraries?.find(({ used }) => used.test(firstSuspicion))?.defaults;
 }
 
 function inferTimeouts(
-  { bounds }: SystemLogEvents,
-  configured: Values,
+  { bounds }: ParsedSystemLog,
+  configured: SettingValues,
   { system, settingsFile }: CurrentSystem,
-): Values {
+): SettingValues {
   const inferred: Record<string, number> = {};
   for (const [name, bound] of Object.entries(bounds)) {
     const setting = system.settings[name];
     if (!setting) continue;
     const isGiven = settingsFile?.set.includes(name) ?? false;
-    const value = timeoutInForce(bound, { value: configured[name]!, isGiven, usual: setting.values });
+    const value = inferEffectiveTimeout(bound, { value: configured[name]!, isGiven, usual: setting.values });
     if (value !== undefined) inferred[name] = value;
   }
   return inferred;
 }
 
-function buildHistory(log: SystemLogEvents, logs: readonly string[], current: CurrentSystem): HistoryResult {
+function buildHistory(log: ParsedSystemLog, logs: readonly string[], current: CurrentSystem): HistoryResult {
   const { name, system, values, settingsFile } = current;
   const clientDefaults = findLibraryDefaults(log, current);
   const configured = { ...current.today, ...(clientDefaults && { ...clientDefaults, ...values }) };
@@ -267,7 +275,7 @@ export function isLogInput(path: string): boolean {
 export async function listSystemsMatchingLog(path: string): Promise<string[]> {
   if (!isLogInput(path)) return [];
   try {
-    return await systemsWriting(await openLog(logFile(path), path, new AbortController().signal));
+    return await detectSystemsInLog(await openLog(logFile(path), path, new AbortController().signal));
   } catch {
     // The file is unreadable as a log (an image, for example). The code that opens it later reports the
     // error.

@@ -5,7 +5,7 @@
 import { EXIT_CODES, FlatlineError } from '../../base/util/errors.ts';
 import { docsPagePath } from '../../base/util/host.ts';
 import { loadSystem } from '../../catalogue/systems/model/load.ts';
-import { startable } from '../../catalogue/systems/run/shared/startable.ts';
+import { resolveStartableSystemSpec } from '../../catalogue/systems/run/shared/startable.ts';
 import type { InstalledProgram, RequiredProgram } from '../../run/cluster/real/install.ts';
 import type { ProgramInstaller } from '../../run/cluster/real/installers.ts';
 import { type ChecklistItem, formatChecklist } from './checklist.ts';
@@ -31,7 +31,7 @@ export async function checkSystemPrerequisites(terminal: Terminal, request: Syst
   const { findInstalledProgram, findOrInstallPrograms, requireInstaller, listRequiredPrograms } =
     await import('../../run/cluster/real/install.ts');
   const { checkSandboxSupport } = await import('../../run/cluster/real/sandbox-problem.ts');
-  const spec = startable(request.name);
+  const spec = resolveStartableSystemSpec(request.name);
   const { name, system } = await loadSystem(spec.system, process.cwd());
   if (!system.run)
     throw new FlatlineError('unsupported', `flatline cannot start ${system.title}`, {

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import { systems } from '../../catalogue/systems/index.ts';
-import { defaultsOf } from '../../catalogue/systems/model/define.ts';
-import { systemAsWritten } from '../../catalogue/systems/model/parse-spec.ts';
+import { getDefaultSettingValues } from '../../catalogue/systems/model/define.ts';
+import { parseSystemSpec } from '../../catalogue/systems/model/parse-spec.ts';
 import { resolveCandidatesByName } from '../../judge/candidates/resolve.ts';
 import { collectSystemFacts } from './explain-system.ts';
 
 test.each(Object.entries(systems))('the examples for %s work', async (written, system) => {
-  const { example } = collectSystemFacts({ written, system, values: defaultsOf(system) });
+  const { example } = collectSystemFacts({ written, system, values: getDefaultSettingValues(system) });
   const names = [`system:${written}`, ...(example === undefined ? [] : [`system:${written}:${example}`])];
   expect(await resolveCandidatesByName(names, 1000, 'test')).toHaveLength(names.length);
 });
@@ -22,5 +22,5 @@ test.each([
     'test',
   );
   expect(old[0]!.params).toEqual(now[0]!.params);
-  expect((await systemAsWritten(`${system}:${written}`, '.')).values).toEqual({ [name]: value });
+  expect((await parseSystemSpec(`${system}:${written}`, '.')).values).toEqual({ [name]: value });
 });

@@ -5,12 +5,22 @@ import { formatDuration, formatDurationExact } from '../../base/util/format-time
 import { OPEN_PORT_WARNING } from '../../base/util/host.ts';
 import { wrapText } from '../../base/util/text.ts';
 import { systems } from '../../catalogue/systems/index.ts';
-import { defaultsOf, type System, type Values } from '../../catalogue/systems/model/define.ts';
-import { findSystem } from '../../catalogue/systems/model/load.ts';
-import { toleratedSilence, writtenParams } from '../../catalogue/systems/model/modelled-detector.ts';
-import { systemAsWritten } from '../../catalogue/systems/model/parse-spec.ts';
-import { otherValues, recordingInterval } from '../../catalogue/systems/model/suggested-values.ts';
-import { sourcesOf } from '../../catalogue/systems/run/shared/processes.ts';
+import {
+  getDefaultSettingValues,
+  type SettingValues,
+  type System,
+} from '../../catalogue/systems/model/define.ts';
+import { loadSystemOrProblem } from '../../catalogue/systems/model/load.ts';
+import {
+  computeSystemToleratedSilence,
+  formatModelParams,
+} from '../../catalogue/systems/model/modelled-detector.ts';
+import { parseSystemSpec } from '../../catalogue/systems/model/parse-spec.ts';
+import {
+  chooseRecordingInterval,
+  listAlternativeValues,
+} from '../../catalogue/systems/model/suggested-values.ts';
+import { listInstallSources } from '../../catalogue/systems/run/shared/processes.ts';
 import { formatSettingValue } from '../../catalogue/systems/settings/value.ts';
 import { SYSTEM_MODEL_PREFIX } from '../../judge/candidates/lineups.ts';
 
@@ -18,7 +28,7 @@ interface ResolvedSystem {
   /** The system's name as the user typed it, without the `system:` prefix and without setting values. */
   readonly written: string;
   readonly system: System;
-  readonly values: Values;
+  readonly values: SettingValues;
 }
 
 /**
@@ -29,12 +39,12 @@ export async function resolveSystemArgument(named: string): Promise<ResolvedSyst
   const bare = named.startsWith(SYSTEM_MODEL_PREFIX) ? named.slice(SYSTEM_MODEL_PREFIX.length) : named;
   const written = bare.replace(/:[^:=]+=.*$/, '');
   if (bare === named && !(await isSystem(written))) return undefined;
-  const { system, values } = await systemAsWritten(bare, process.cwd());
-  return { written, system, values: { ...defaultsOf(system), ...values } };
+  const { system, values } = await parseSystemSpec(bare, process.cwd());
+  return { written, system, values: { ...getDefaultSettingValues(system), ...values } };
 }
 
 async function isSystem(name: string): Promise<boolean> {
-  return !Object.hasOwn(detectors, name) && 'system' in (await findSystem(name, process.cwd()));
+  return !Object.hasOwn(detectors, name) && 'system' in (await loadSystemOrProblem(name, process.cwd()));
 }
 
 /** Collects what `flatline explain` shows about a system. `--json` prints these fields. */
@@ -47,7 +57,7 @@ export function collectSystemFacts({ written: name, system, values }: ResolvedSy
     description: definition.description,
     tune: definition.values.map((value) => formatSettingValue(definition, value)),
   }));
-  const paramAssignments = Object.entries(writtenParams(model)).map((entry) => entry.join('='));
+  const paramAssignments = Object.entries(formatModelParams(model)).map((entry) => entry.join('='));
   const [family = ''] = name.split(':');
   return {
     name,
@@ -60,12 +70,12 @@ export function collectSystemFacts({ written: name, system, values }: ResolvedSy
     falsePositive,
     settings,
     interval: model.interval,
-    recording: recordingInterval(system, values),
-    silence: toleratedSilence(system, values),
+    recording: chooseRecordingInterval(system, values),
+    silence: computeSystemToleratedSilence(system, values),
     detector: `${model.use}:${paramAssignments.join(',')}`,
     file: file?.name,
-    program: system.run && sourcesOf(system)[0],
-    programs: system.run && sourcesOf(system),
+    program: system.run && listInstallSources(system)[0],
+    programs: system.run && listInstallSources(system),
     example: findExampleSetting(system, values),
     others: Object.keys(systems).filter((other) => other !== name && other.split(':')[0] === family),
   };
@@ -113,8 +123,8 @@ export function formatSystemFacts(about: ReturnType<typeof collectSystemFacts>):
 }
 
 /** Returns an example of a valid change to a single setting, as in `timeout=3s`. Prefers a larger value. */
-function findExampleSetting(system: System, values: Values): string | undefined {
-  const changes = otherValues(system, values).flatMap((other) => {
+function findExampleSetting(system: System, values: SettingValues): string | undefined {
+  const changes = listAlternativeValues(system, values).flatMap((other) => {
     const [first, ...more] = Object.keys(other).filter((name) => other[name] !== values[name]);
     return first === undefined || more.length > 0 ? [] : [{ name: first, value: other[first]! }];
   });

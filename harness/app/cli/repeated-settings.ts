@@ -26,9 +26,9 @@ export function warnIfSystemFlagRepeated(flag: unknown, argv: readonly string[],
 export async function warnIfSettingsRepeated(flag: unknown, terminal: Terminal): Promise<void> {
   for (const spec of [flag].flat()) {
     if (typeof spec !== 'string' || !spec.includes(',')) continue;
-    const { systemAsWritten } = await import('../../catalogue/systems/model/parse-spec.ts');
+    const { parseSystemSpec } = await import('../../catalogue/systems/model/parse-spec.ts');
     try {
-      const { repeated } = await systemAsWritten(spec, process.cwd());
+      const { repeated } = await parseSystemSpec(spec, process.cwd());
       for (const name of repeated)
         terminal.warn({
           message: `${name} is set more than once; using the last value`,

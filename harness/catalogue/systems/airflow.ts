@@ -1,6 +1,6 @@
 import type { Ms } from '../../base/model.ts';
 import { logLines } from './logs/lines.ts';
-import { defineSystem, number, type System, seconds } from './model/define.ts';
+import { defineSystem, numberSetting, type System, secondsSetting } from './model/define.ts';
 
 const VERSION = 'apache/airflow 3';
 const file = { name: 'airflow.cfg', format: 'properties', own: /^(?:dags_folder|executor)\s*=/m } as const;
@@ -36,7 +36,7 @@ export default {
     transport: 'oneshot',
     crash: { who: 'a worker', next: 'its tasks fail and are retried' },
     settings: {
-      task_instance_heartbeat_timeout: seconds(
+      task_instance_heartbeat_timeout: secondsSetting(
         '300s',
         'Time without a heartbeat before a task is marked as failed.',
         {
@@ -44,7 +44,7 @@ export default {
           ...schedulerKey('task_instance_heartbeat_timeout', 'scheduler_zombie_task_threshold'),
         },
       ),
-      max_failed_heartbeats: number(
+      max_failed_heartbeats: numberSetting(
         3,
         'Number of consecutive failed heartbeats before a task terminates itself.',
         {
@@ -52,12 +52,12 @@ export default {
           path: 'workers.max_failed_heartbeats',
         },
       ),
-      task_instance_heartbeat_timeout_detection_interval: seconds(
+      task_instance_heartbeat_timeout_detection_interval: secondsSetting(
         '10s',
         'How often the scheduler checks for tasks whose heartbeat has timed out.',
         schedulerKey('task_instance_heartbeat_timeout_detection_interval', 'zombie_detection_interval'),
       ),
-      min_heartbeat_interval: seconds('5s', 'Heartbeat interval.', {
+      min_heartbeat_interval: secondsSetting('5s', 'Heartbeat interval.', {
         path: ['workers.min_heartbeat_interval', 'scheduler.job_heartbeat_sec'],
         formerly: ['job_heartbeat_sec'],
       }),
@@ -108,7 +108,7 @@ export default {
       transport: 'stream',
       crash: { who: 'a worker', next: 'its tasks fail and are retried' },
       settings: {
-        scheduler_zombie_task_threshold: seconds(
+        scheduler_zombie_task_threshold: secondsSetting(
           '300s',
           'Time without a heartbeat before a task is marked as failed.',
           {
@@ -116,12 +116,12 @@ export default {
             ...schedulerKey('scheduler_zombie_task_threshold'),
           },
         ),
-        zombie_detection_interval: seconds(
+        zombie_detection_interval: secondsSetting(
           '10s',
           'How often the scheduler checks for tasks whose heartbeat has timed out.',
           schedulerKey('zombie_detection_interval'),
         ),
-        job_heartbeat_sec: seconds('5s', 'Heartbeat interval.', schedulerKey('job_heartbeat_sec')),
+        job_heartbeat_sec: secondsSetting('5s', 'Heartbeat interval.', schedulerKey('job_heartbeat_sec')),
       },
       model: (values) => ({
         interval: values.job_heartbeat_sec,
@@ -145,7 +145,7 @@ export default {
       transport: 'stream',
       crash: { who: 'a scheduler', next: 'other schedulers adopt its tasks' },
       settings: {
-        scheduler_health_check_threshold: seconds(
+        scheduler_health_check_threshold: secondsSetting(
           '30s',
           'Time without a heartbeat before other schedulers adopt a scheduler’s tasks.',
           {
@@ -153,12 +153,12 @@ export default {
             ...schedulerKey('scheduler_health_check_threshold'),
           },
         ),
-        orphaned_tasks_check_interval: seconds(
+        orphaned_tasks_check_interval: secondsSetting(
           '300s',
           'How often schedulers check for orphaned tasks.',
           schedulerKey('orphaned_tasks_check_interval'),
         ),
-        scheduler_heartbeat_sec: seconds(
+        scheduler_heartbeat_sec: secondsSetting(
           '5s',
           'Heartbeat interval.',
           schedulerKey('scheduler_heartbeat_sec'),

@@ -1,5 +1,5 @@
 import { logLines } from './logs/lines.ts';
-import { defineSystem, duration, number, type System } from './model/define.ts';
+import { defineSystem, durationSetting, numberSetting, type System } from './model/define.ts';
 
 type SystemMetadata = Pick<System, 'title' | 'version' | 'source'>;
 
@@ -11,7 +11,7 @@ const file = {
 /**
  * Defines the model of Akka Cluster or Pekko Cluster. Both have the same settings under a different prefix.
  */
-export function clusterOf(prefix: 'akka' | 'pekko', about: SystemMetadata): System {
+export function defineAkkaClusterSystem(prefix: 'akka' | 'pekko', about: SystemMetadata): System {
   const cluster = `${prefix}.cluster`;
   const detector = `${cluster}.failure-detector`;
   const name = prefix === 'akka' ? 'Akka' : 'Pekko';
@@ -28,30 +28,38 @@ export function clusterOf(prefix: 'akka' | 'pekko', about: SystemMetadata): Syst
       takes: (detectionTime, _, values) => detectionTime() + 2 * values['stable-after']!,
     },
     settings: {
-      'acceptable-heartbeat-pause': duration('3s', 'Heartbeat pause that is tolerated without suspicion.', {
-        tune: ['1s', '2s', '3s', '4s', '5s', '8s', '12s', '20s'],
-        path: `${detector}.acceptable-heartbeat-pause`,
-        bare: 'ms',
-      }),
-      threshold: number(8, 'Suspicion level φ at which a peer becomes unreachable.', {
+      'acceptable-heartbeat-pause': durationSetting(
+        '3s',
+        'Heartbeat pause that is tolerated without suspicion.',
+        {
+          tune: ['1s', '2s', '3s', '4s', '5s', '8s', '12s', '20s'],
+          path: `${detector}.acceptable-heartbeat-pause`,
+          bare: 'ms',
+        },
+      ),
+      threshold: numberSetting(8, 'Suspicion level φ at which a peer becomes unreachable.', {
         path: `${detector}.threshold`,
       }),
-      'heartbeat-interval': duration('1s', 'Heartbeat interval.', {
+      'heartbeat-interval': durationSetting('1s', 'Heartbeat interval.', {
         path: `${detector}.heartbeat-interval`,
         bare: 'ms',
       }),
-      'min-std-deviation': duration('100ms', 'Minimum standard deviation of the gaps between heartbeats.', {
-        path: `${detector}.min-std-deviation`,
-        bare: 'ms',
-      }),
-      'max-sample-size': number(1000, 'Number of heartbeat gaps in the sample window.', {
+      'min-std-deviation': durationSetting(
+        '100ms',
+        'Minimum standard deviation of the gaps between heartbeats.',
+        {
+          path: `${detector}.min-std-deviation`,
+          bare: 'ms',
+        },
+      ),
+      'max-sample-size': numberSetting(1000, 'Number of heartbeat gaps in the sample window.', {
         path: `${detector}.max-sample-size`,
       }),
-      'unreachable-nodes-reaper-interval': duration('1s', 'How often peers are checked.', {
+      'unreachable-nodes-reaper-interval': durationSetting('1s', 'How often peers are checked.', {
         path: `${cluster}.unreachable-nodes-reaper-interval`,
         bare: 'ms',
       }),
-      'stable-after': duration(
+      'stable-after': durationSetting(
         '20s',
         'How long membership must be stable before the split brain resolver downs unreachable peers.',
         { path: `${cluster}.split-brain-resolver.stable-after` },
@@ -106,11 +114,15 @@ function defineCrossDc(prefix: 'akka' | 'pekko', about: SystemMetadata): System 
     transport: 'stream',
     crash: { who: 'a node', next: 'the other data center marks it unreachable' },
     settings: {
-      'acceptable-heartbeat-pause': duration('10s', 'Heartbeat pause that is tolerated without suspicion.', {
-        tune: ['3s', '5s', '10s', '15s', '20s', '30s'],
-        path: `${detector}.acceptable-heartbeat-pause`,
-      }),
-      'heartbeat-interval': duration('3s', 'Heartbeat interval.', {
+      'acceptable-heartbeat-pause': durationSetting(
+        '10s',
+        'Heartbeat pause that is tolerated without suspicion.',
+        {
+          tune: ['3s', '5s', '10s', '15s', '20s', '30s'],
+          path: `${detector}.acceptable-heartbeat-pause`,
+        },
+      ),
+      'heartbeat-interval': durationSetting('3s', 'Heartbeat interval.', {
         path: `${detector}.heartbeat-interval`,
       }),
     },
@@ -137,14 +149,18 @@ function defineRemoteWatch(prefix: 'akka' | 'pekko', about: SystemMetadata): Sys
     transport: 'stream',
     crash: { who: 'a node', next: 'its watchers are notified' },
     settings: {
-      'acceptable-heartbeat-pause': duration('10s', 'Heartbeat pause that is tolerated without suspicion.', {
-        tune: ['2s', '3s', '5s', '10s', '15s', '20s', '30s'],
-        path: `${detector}.acceptable-heartbeat-pause`,
-      }),
-      threshold: number(10, 'Suspicion level φ at which a peer is considered crashed.', {
+      'acceptable-heartbeat-pause': durationSetting(
+        '10s',
+        'Heartbeat pause that is tolerated without suspicion.',
+        {
+          tune: ['2s', '3s', '5s', '10s', '15s', '20s', '30s'],
+          path: `${detector}.acceptable-heartbeat-pause`,
+        },
+      ),
+      threshold: numberSetting(10, 'Suspicion level φ at which a peer is considered crashed.', {
         path: `${detector}.threshold`,
       }),
-      'heartbeat-interval': duration('1s', 'Heartbeat interval.', {
+      'heartbeat-interval': durationSetting('1s', 'Heartbeat interval.', {
         path: `${detector}.heartbeat-interval`,
       }),
     },
@@ -166,7 +182,7 @@ function defineRemoteWatch(prefix: 'akka' | 'pekko', about: SystemMetadata): Sys
 }
 
 /** Defines the models of the cross-data-center and remote death watch detectors of Akka or Pekko. */
-export function otherDetectors(
+export function defineAkkaVariants(
   prefix: 'akka' | 'pekko',
   { version, name }: { readonly version: string; readonly name: string },
   sources: { readonly crossDc: string; readonly remoteWatch: string },
@@ -189,12 +205,12 @@ const VERSION = 'akka/akka@9892c5e, 2025-10';
 const CLUSTER_REFERENCE_CONF = 'akka-cluster/src/main/resources/reference.conf';
 
 export default {
-  ...clusterOf('akka', {
+  ...defineAkkaClusterSystem('akka', {
     title: 'Akka Cluster',
     version: VERSION,
     source: `${CLUSTER_REFERENCE_CONF} l.181–225, 410; PhiAccrualFailureDetector.scala`,
   }),
-  variants: otherDetectors(
+  variants: defineAkkaVariants(
     'akka',
     { version: VERSION, name: 'Akka' },
     {

@@ -1,10 +1,10 @@
-import { defineSystem, milliseconds, number, type System } from './model/define.ts';
+import { defineSystem, millisecondsSetting, numberSetting, type System } from './model/define.ts';
 
 const defineWorkerSettings = (renewals: number) => ({
-  lockDuration: milliseconds('30s', 'Time without a renewal before a job’s lock expires.', {
+  lockDuration: millisecondsSetting('30s', 'Time without a renewal before a job’s lock expires.', {
     tune: ['15s', '30s', '60s', '2m', '4m'],
   }),
-  stalledInterval: milliseconds(
+  stalledInterval: millisecondsSetting(
     '30s',
     'How often a worker checks for stalled jobs. It requeues jobs that have no lock and were already active at the previous check.',
     {
@@ -14,11 +14,11 @@ const defineWorkerSettings = (renewals: number) => ({
       }),
     },
   ),
-  lockRenewTime: milliseconds(
+  lockRenewTime: millisecondsSetting(
     '0s',
     `Locks are renewed ${renewals === 2 ? 'twice' : 'once'} in this period. 0 means half of lockDuration.`,
   ),
-  maxStalledCount: number(1, 'Number of times a job can stall without being marked as failed.'),
+  maxStalledCount: numberSetting(1, 'Number of times a job can stall without being marked as failed.'),
 });
 
 /**

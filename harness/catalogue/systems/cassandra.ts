@@ -1,5 +1,5 @@
 import { logLines } from './logs/lines.ts';
-import { defineSystem, number } from './model/define.ts';
+import { defineSystem, numberSetting } from './model/define.ts';
 
 export default defineSystem({
   title: 'Apache Cassandra',
@@ -10,7 +10,7 @@ export default defineSystem({
   transport: 'stream',
   crash: { who: 'a node', next: 'its peers mark it down' },
   settings: {
-    phi_convict_threshold: number(
+    phi_convict_threshold: numberSetting(
       8,
       'Suspicion level φ at which a node is marked as down. Each unit adds 2.3 s of tolerated silence.',
       {

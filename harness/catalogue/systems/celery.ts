@@ -1,5 +1,5 @@
 import { logLines } from './logs/lines.ts';
-import { defineSystem, duration, type System, seconds } from './model/define.ts';
+import { defineSystem, durationSetting, type System, secondsSetting } from './model/define.ts';
 
 const file = { name: 'celeryconfig.py', format: 'properties', own: /^broker_url\s*=/m } as const;
 
@@ -18,7 +18,7 @@ export default {
     besides:
       'By default, tasks are acknowledged before they start, so a crash loses running tasks. With task_acks_late, they are redelivered.',
     settings: {
-      broker_heartbeat: seconds(
+      broker_heartbeat: secondsSetting(
         '120s',
         'Heartbeat timeout. RabbitMQ closes a connection after two such periods without traffic.',
         {
@@ -28,7 +28,7 @@ export default {
           off: { 0: HEARTBEATS_OFF, none: HEARTBEATS_OFF },
         },
       ),
-      heartbeat: seconds(
+      heartbeat: secondsSetting(
         '60s',
         'Heartbeat timeout configured in RabbitMQ. The shorter of the two applies, unless this value is 0.',
       ),
@@ -57,7 +57,7 @@ export default {
       transport: 'stream',
       crash: { who: 'a worker', next: 'other workers report a missed heartbeat' },
       settings: {
-        'heartbeat-interval': seconds(
+        'heartbeat-interval': secondsSetting(
           '2s',
           'Heartbeat interval. A worker is considered lost after two intervals.',
           {
@@ -93,14 +93,14 @@ export default {
       besides:
         'This assumes task_acks_late. By default, a crash loses running tasks, and a task runs twice only if it waits in a worker past the timeout, as with a countdown.',
       settings: {
-        visibility_timeout: seconds(
+        visibility_timeout: secondsSetting(
           '3600s',
           'Time after delivery before an unacknowledged task is redelivered.',
           {
             path: ['broker_transport_options.visibility_timeout', 'visibility_timeout'],
           },
         ),
-        'longest-task': duration(
+        'longest-task': durationSetting(
           '10m',
           'Duration of your longest task, including its countdown. This is a model input, not a Celery setting.',
         ),

@@ -1,11 +1,11 @@
 import { logLines } from './logs/lines.ts';
-import { election } from './model/crash-effect.ts';
-import { defineSystem, duration, number, type System } from './model/define.ts';
+import { recoveryByElection } from './model/crash-effect.ts';
+import { defineSystem, durationSetting, numberSetting, type System } from './model/define.ts';
 
 const about = { version: 'cockroachdb, 2024', source: 'pkg/base/config.go' };
 
 /** To allow for clock skew, a leaseholder stops serving this much earlier than other nodes may take over. */
-const maxOffset = duration('500ms', 'Maximum clock offset between nodes (the --max-offset flag).');
+const maxOffset = durationSetting('500ms', 'Maximum clock offset between nodes (the --max-offset flag).');
 
 export default {
   ...defineSystem({
@@ -16,13 +16,13 @@ export default {
     transport: 'stream',
     crash: { who: 'a store', next: 'its leases move to other nodes' },
     settings: {
-      COCKROACH_STORE_LIVENESS_SUPPORT_DURATION: duration(
+      COCKROACH_STORE_LIVENESS_SUPPORT_DURATION: durationSetting(
         '3s',
         'Time without a heartbeat before a store loses its support.',
         { tune: ['2s', '3s', '4s', '6s', '9s', '15s'] },
       ),
-      COCKROACH_STORE_LIVENESS_HEARTBEAT_INTERVAL: duration('1s', 'Heartbeat interval.'),
-      COCKROACH_STORE_LIVENESS_SUPPORT_EXPIRY_INTERVAL: duration(
+      COCKROACH_STORE_LIVENESS_HEARTBEAT_INTERVAL: durationSetting('1s', 'Heartbeat interval.'),
+      COCKROACH_STORE_LIVENESS_SUPPORT_EXPIRY_INTERVAL: durationSetting(
         '100ms',
         'How often support is checked for expiry.',
       ),
@@ -66,7 +66,7 @@ export default {
         slow: { 'sent its heartbeats late': [/slow heartbeat took (?<time>[\d.]+\w+)/] },
       }),
       settings: {
-        COCKROACH_RANGE_LEASE_DURATION: duration(
+        COCKROACH_RANGE_LEASE_DURATION: durationSetting(
           '6s',
           'Time without a renewal before a node’s liveness record expires.',
           {
@@ -93,17 +93,17 @@ export default {
       verified: 'source',
       protocol: 'heartbeat',
       transport: 'stream',
-      crash: election('a leader'),
+      crash: recoveryByElection('a leader'),
       settings: {
-        COCKROACH_RAFT_ELECTION_TIMEOUT_TICKS: number(
+        COCKROACH_RAFT_ELECTION_TIMEOUT_TICKS: numberSetting(
           4,
           'Number of ticks without a heartbeat before a follower starts an election.',
           {
             tune: [3, 4, 6, 8, 10, 15, 20],
           },
         ),
-        COCKROACH_RAFT_HEARTBEAT_INTERVAL_TICKS: number(2, 'Ticks between heartbeats.'),
-        COCKROACH_RAFT_TICK_INTERVAL: duration('500ms', 'Length of a tick.'),
+        COCKROACH_RAFT_HEARTBEAT_INTERVAL_TICKS: numberSetting(2, 'Ticks between heartbeats.'),
+        COCKROACH_RAFT_TICK_INTERVAL: durationSetting('500ms', 'Length of a tick.'),
       },
       // Each replica waits for a random time between one and two election timeouts.
       model: (values) => {
@@ -126,7 +126,7 @@ export default {
       transport: 'stream',
       crash: { who: 'a node', next: 'its connections are closed' },
       settings: {
-        COCKROACH_RPC_HEARTBEAT_TIMEOUT: duration(
+        COCKROACH_RPC_HEARTBEAT_TIMEOUT: durationSetting(
           '6s',
           'Time to wait for a ping response before closing the connection.',
           {

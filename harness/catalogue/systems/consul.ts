@@ -1,5 +1,5 @@
-import { raftServers } from './hashicorp-raft.ts';
-import { membership } from './memberlist.ts';
+import { defineRaftMultiplierSystem } from './hashicorp-raft.ts';
+import { defineMemberlistSystem } from './memberlist.ts';
 import type { System } from './model/define.ts';
 
 const names = { interval: 'probe_interval', timeout: 'probe_timeout', multiplier: 'suspicion_mult' };
@@ -11,7 +11,7 @@ const file = {
 } as const;
 
 export default {
-  ...membership({
+  ...defineMemberlistSystem({
     title: 'Consul on a LAN',
     interval: '1s',
     timeout: '500ms',
@@ -22,7 +22,7 @@ export default {
     file,
   }),
   variants: {
-    wan: membership({
+    wan: defineMemberlistSystem({
       title: 'Consul across a WAN',
       interval: '5s',
       timeout: '3s',
@@ -32,7 +32,7 @@ export default {
       place: 'gossip_wan',
       file,
     }),
-    dev: membership({
+    dev: defineMemberlistSystem({
       title: 'Consul with -dev',
       interval: '100ms',
       timeout: '100ms',
@@ -42,7 +42,7 @@ export default {
       place: 'gossip_lan',
       file,
     }),
-    servers: raftServers(5, 'performance.raft_multiplier', {
+    servers: defineRaftMultiplierSystem(5, 'performance.raft_multiplier', {
       title: 'Consul servers (Raft)',
       version: 'hashicorp/raft@1837036',
       source:

@@ -1,5 +1,5 @@
 import { logLines } from './logs/lines.ts';
-import { defineSystem, milliseconds, type System } from './model/define.ts';
+import { defineSystem, millisecondsSetting, type System } from './model/define.ts';
 
 /** Corosync retransmits the token every `token timeout / 4.2`, but at most once every 30 ms. */
 const RETRANSMITS_PER_TIMEOUT = 4.2;
@@ -20,10 +20,13 @@ function defineCluster(title: string, nodes: number, note: string): System {
     },
     prefixes: ['runtime', 'totem'],
     settings: {
-      token: milliseconds('3s', 'Time before the token is declared lost in a two-node cluster.', {
+      token: millisecondsSetting('3s', 'Time before the token is declared lost in a two-node cluster.', {
         tune: ['1s', '2s', '3s', '5s', '8s', '10s', '20s', '30s'],
       }),
-      token_coefficient: milliseconds('650ms', 'Time added to the token timeout for each node beyond two.'),
+      token_coefficient: millisecondsSetting(
+        '650ms',
+        'Time added to the token timeout for each node beyond two.',
+      ),
     },
     model: ({ token, token_coefficient: perNode }) => ({
       interval: Math.floor((token + (nodes - 2) * perNode) / RETRANSMITS_PER_TIMEOUT),

@@ -1,4 +1,4 @@
-import { defineSystem, duration } from './model/define.ts';
+import { defineSystem, durationSetting } from './model/define.ts';
 
 /** Dask's heartbeat interval in clusters of up to ten workers. */
 const HEARTBEAT_INTERVAL_MS = 500;
@@ -14,7 +14,7 @@ export default defineSystem({
   transport: 'stream',
   crash: { who: 'a worker', next: 'its tasks are rescheduled' },
   settings: {
-    [TTL]: duration('5m', 'Time without a heartbeat before a worker is restarted or removed.', {
+    [TTL]: durationSetting('5m', 'Time without a heartbeat before a worker is restarted or removed.', {
       tune: ['30s', '60s', '2m', '5m', '10m', '20m'],
       path: TTL,
       off: { none: 'a dead worker is never detected', null: 'a dead worker is never detected' },

@@ -1,5 +1,5 @@
 import { logLines } from './logs/lines.ts';
-import { defineSystem, duration, number, type System } from './model/define.ts';
+import { defineSystem, durationSetting, numberSetting, type System } from './model/define.ts';
 
 type SystemMetadata = Pick<System, 'title' | 'version' | 'source' | 'file' | 'verified' | 'besides'>;
 
@@ -62,15 +62,15 @@ function defineChecks(
         : { who: 'the master', next: 'a new master is elected' },
     prefixes: ['es', 'persistent', 'transient'],
     settings: {
-      [timeout!]: duration('10s', 'Timeout of one check.', {
+      [timeout!]: durationSetting('10s', 'Timeout of one check.', {
         tune: ['2s', '3s', '5s', '10s', '15s', '20s', '30s'],
         path: [`"${timeout}"`, ...legacyPaths('ping_timeout')],
       }),
-      [count!]: number(3, `Number of consecutive failed checks before ${consequence}.`, {
+      [count!]: numberSetting(3, `Number of consecutive failed checks before ${consequence}.`, {
         tune: [1, 2, 3, 4, 5, 6, 10],
         path: [`"${count}"`, ...legacyPaths('ping_retries')],
       }),
-      [interval!]: duration('1s', 'Delay between a reply and the next check.', {
+      [interval!]: durationSetting('1s', 'Delay between a reply and the next check.', {
         path: [`"${interval}"`, ...legacyPaths('ping_interval')],
       }),
     },
@@ -100,7 +100,7 @@ function defineChecks(
  * them
  * @param master describes the leader checks
  */
-export function faultDetection(
+export function defineElasticsearchSystem(
   about: SystemMetadata & { readonly longest?: number },
   master: SystemMetadata,
 ): System {
@@ -128,7 +128,7 @@ const file = {
   note: 'Apply the change with a rolling restart of the nodes.',
 } as const;
 
-export default faultDetection(
+export default defineElasticsearchSystem(
   {
     title: 'Elasticsearch',
     version: 'elasticsearch@01ca585',

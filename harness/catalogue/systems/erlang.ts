@@ -1,5 +1,5 @@
 import { logLines } from './logs/lines.ts';
-import { defineSystem, number, seconds } from './model/define.ts';
+import { defineSystem, numberSetting, secondsSetting } from './model/define.ts';
 
 export default defineSystem({
   title: 'Erlang/OTP',
@@ -11,14 +11,14 @@ export default defineSystem({
   crash: { who: 'a node', next: 'its peers mark it down' },
   prefixes: ['kernel'],
   settings: {
-    net_ticktime: seconds(
+    net_ticktime: secondsSetting(
       '60s',
       'Time without traffic before a node is considered down, plus or minus one tick.',
       {
         tune: ['8s', '15s', '30s', '45s', '60s', '90s', '120s'],
       },
     ),
-    net_tickintensity: number(4, 'Number of ticks per net_ticktime, from 4 to 1000.'),
+    net_tickintensity: numberSetting(4, 'Number of ticks per net_ticktime, from 4 to 1000.'),
   },
   model({ net_ticktime: total, net_tickintensity: ticks }) {
     const interval = total / ticks;

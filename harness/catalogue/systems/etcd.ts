@@ -1,8 +1,8 @@
-import { slowPings } from './grpc.ts';
+import { getShortKeepaliveWarning } from './grpc.ts';
 import { logLines } from './logs/lines.ts';
-import { election } from './model/crash-effect.ts';
-import { defineSystem, duration, milliseconds, type System } from './model/define.ts';
-import { etcd } from './run/etcd.ts';
+import { recoveryByElection } from './model/crash-effect.ts';
+import { defineSystem, durationSetting, millisecondsSetting, type System } from './model/define.ts';
+import { realEtcdSystem } from './run/etcd.ts';
 
 const VERSION = 'etcd-io/etcd@c34dc7e';
 
@@ -14,17 +14,17 @@ export default {
     verified: 'partly',
     protocol: 'heartbeat',
     transport: 'stream',
-    crash: election('the leader'),
+    crash: recoveryByElection('the leader'),
     programs: ['etcd'],
     settings: {
-      'election-timeout': milliseconds(
+      'election-timeout': millisecondsSetting(
         '1s',
         'Time without a heartbeat from the leader before a follower starts an election.',
         {
           tune: ['500ms', '1s', '1.5s', '2s', '3s', '5s', '10s'],
         },
       ),
-      'heartbeat-interval': milliseconds('100ms', 'Interval between the leader’s heartbeats.'),
+      'heartbeat-interval': millisecondsSetting('100ms', 'Interval between the leader’s heartbeats.'),
     },
     // Each node waits for a random time between one and two election timeouts.
     model: (values) => {
@@ -101,7 +101,7 @@ export default {
       hidden:
         'etcd samples the round-trip time only every 4 s, exports a moving average and omits failed probes, so pauses and outages barely show.',
     },
-    run: etcd,
+    run: realEtcdSystem,
   }),
   variants: {
     grpc: defineSystem({
@@ -113,10 +113,10 @@ export default {
       transport: 'stream',
       crash: { who: 'a client', next: 'its connection is closed' },
       settings: {
-        'grpc-keepalive-interval': duration('2h', 'Idle time before the server sends a ping.', {
+        'grpc-keepalive-interval': durationSetting('2h', 'Idle time before the server sends a ping.', {
           tune: ['10s', '30s', '60s', '5m', '30m', '2h'],
         }),
-        'grpc-keepalive-timeout': duration(
+        'grpc-keepalive-timeout': durationSetting(
           '20s',
           'Time to wait for a ping response before closing the connection.',
         ),
@@ -129,7 +129,7 @@ export default {
           answerTimeout: values['grpc-keepalive-timeout'],
         },
       }),
-      warning: (values) => slowPings(values['grpc-keepalive-interval']),
+      warning: (values) => getShortKeepaliveWarning(values['grpc-keepalive-interval']),
     }),
   },
 } satisfies System;

@@ -1,5 +1,5 @@
 import { logLines } from './logs/lines.ts';
-import { defineSystem, milliseconds } from './model/define.ts';
+import { defineSystem, millisecondsSetting } from './model/define.ts';
 
 export default defineSystem({
   title: 'Apache Flink',
@@ -10,7 +10,7 @@ export default defineSystem({
   transport: 'stream',
   crash: { who: 'a TaskManager', next: 'its tasks are rescheduled' },
   settings: {
-    'heartbeat.timeout': milliseconds(
+    'heartbeat.timeout': millisecondsSetting(
       '50s',
       'Time without a heartbeat before a TaskManager is considered lost.',
       {
@@ -18,7 +18,7 @@ export default defineSystem({
         path: '"heartbeat.timeout"',
       },
     ),
-    'heartbeat.interval': milliseconds('10s', 'Heartbeat interval.', { path: '"heartbeat.interval"' }),
+    'heartbeat.interval': millisecondsSetting('10s', 'Heartbeat interval.', { path: '"heartbeat.interval"' }),
   },
   model: (values) => ({
     interval: values['heartbeat.interval'],

@@ -1,4 +1,11 @@
-import { defineSystem, milliseconds, number, type System, seconds, withDefaults } from './model/define.ts';
+import {
+  defineSystem,
+  deriveSystemWithDefaults,
+  millisecondsSetting,
+  numberSetting,
+  type System,
+  secondsSetting,
+} from './model/define.ts';
 
 const VERSION = 'FRRouting@fbfc822';
 
@@ -12,10 +19,10 @@ const bgp = defineSystem({
   crash: { who: 'a router', next: 'its routes are withdrawn' },
   prefixes: ['timers', 'bgp'],
   settings: {
-    holdtime: seconds('180s', 'Time without a message before the session is closed.', {
+    holdtime: secondsSetting('180s', 'Time without a message before the session is closed.', {
       tune: ['9s', '15s', '30s', '60s', '90s', '180s'],
     }),
-    keepalive: seconds('60s', 'Keepalive interval. FRR caps it at a third of the hold time.'),
+    keepalive: secondsSetting('60s', 'Keepalive interval. FRR caps it at a third of the hold time.'),
   },
   model: ({ holdtime, keepalive }) => ({
     interval: Math.min(keepalive || Number.POSITIVE_INFINITY, holdtime / 3),
@@ -37,17 +44,17 @@ export default {
     transport: 'oneshot',
     crash: { who: 'a router', next: 'its session goes down' },
     settings: {
-      'detect-multiplier': number(
+      'detect-multiplier': numberSetting(
         3,
         'Number of missed packets before the remote router declares the session down.',
         {
           tune: [2, 3, 4, 5, 7, 10],
         },
       ),
-      'transmit-interval': milliseconds('300ms', 'Minimum interval between transmitted packets.', {
+      'transmit-interval': millisecondsSetting('300ms', 'Minimum interval between transmitted packets.', {
         tune: ['50ms', '100ms', '200ms', '300ms', '500ms', '1s'],
       }),
-      'receive-interval': milliseconds('300ms', 'Minimum interval between received packets.'),
+      'receive-interval': millisecondsSetting('300ms', 'Minimum interval between received packets.'),
     },
     // BFD uses the interval of the slower router, and shortens each interval by a random amount of up to 25%.
     model(values) {
@@ -71,7 +78,7 @@ export default {
   }),
   variants: {
     bgp,
-    'bgp-datacenter': withDefaults(
+    'bgp-datacenter': deriveSystemWithDefaults(
       bgp,
       {
         title: 'BGP in FRRouting, profile datacenter',

@@ -1,5 +1,5 @@
 import { logLines } from './logs/lines.ts';
-import { defineSystem, duration } from './model/define.ts';
+import { defineSystem, durationSetting } from './model/define.ts';
 
 export default defineSystem({
   title: 'Galera Cluster (MariaDB, Percona XtraDB Cluster)',
@@ -10,18 +10,18 @@ export default defineSystem({
   transport: 'stream',
   crash: { who: 'a node', next: 'the cluster continues without it' },
   settings: {
-    'evs.suspect_timeout': duration('5s', 'Time without a message before a node is suspected.', {
+    'evs.suspect_timeout': durationSetting('5s', 'Time without a message before a node is suspected.', {
       tune: ['2s', '3s', '5s', '8s', '10s', '15s', '30s'],
     }),
-    'evs.inactive_timeout': duration(
+    'evs.inactive_timeout': durationSetting(
       '15s',
       'Time without a message before a node is removed, even without consensus.',
       {
         tune: ['15s', '30s', '60s'],
       },
     ),
-    'evs.keepalive_period': duration('1s', 'Keepalive interval when there is no other traffic.'),
-    'evs.inactive_check_period': duration('500ms', 'How often peers are checked.'),
+    'evs.keepalive_period': durationSetting('1s', 'Keepalive interval when there is no other traffic.'),
+    'evs.inactive_check_period': durationSetting('500ms', 'How often peers are checked.'),
   },
   model: (values) => ({
     interval: values['evs.keepalive_period'],

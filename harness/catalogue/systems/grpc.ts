@@ -1,8 +1,8 @@
 import type { Ms } from '../../base/model.ts';
-import { defineSystem, duration } from './model/define.ts';
+import { defineSystem, durationSetting } from './model/define.ts';
 
 /** Returns a warning if the keepalive interval is below 1 s, the minimum that gRPC-Go servers enforce. */
-export function slowPings(interval: Ms): string | undefined {
+export function getShortKeepaliveWarning(interval: Ms): string | undefined {
   return interval < 1000 ? 'gRPC-Go raises a keepalive time below 1 s to 1 s' : undefined;
 }
 
@@ -25,17 +25,17 @@ export default defineSystem({
   transport: 'stream',
   crash: { who: 'a client', next: 'its connection is closed' },
   settings: {
-    Time: duration('2h', 'Idle time before the server sends a ping.', {
+    Time: durationSetting('2h', 'Idle time before the server sends a ping.', {
       tune: ['10s', '30s', '60s', '5m', '30m', '2h'],
     }),
-    Timeout: duration('20s', 'Time to wait for a ping response before closing the connection.'),
+    Timeout: durationSetting('20s', 'Time to wait for a ping response before closing the connection.'),
   },
   model: ({ Time, Timeout }) => ({
     interval: Time,
     use: 'fixed',
     with: { timeout: Time + Timeout, answerTimeout: Timeout },
   }),
-  warning: ({ Time }) => slowPings(Time),
+  warning: ({ Time }) => getShortKeepaliveWarning(Time),
   libraries: [
     { used: /\bServerParameters\b|\bgrpc\.(?:aio\.)?server\(|ServerBuilder\b|new grpc\.Server\b/, names },
     {

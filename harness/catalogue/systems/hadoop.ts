@@ -1,4 +1,4 @@
-import { defineSystem, milliseconds, type System, seconds } from './model/define.ts';
+import { defineSystem, millisecondsSetting, type System, secondsSetting } from './model/define.ts';
 
 export default {
   ...defineSystem({
@@ -11,14 +11,14 @@ export default {
     crash: { who: 'a DataNode', next: 'its blocks are re-replicated' },
     prefixes: ['hdfs', 'yarn', 'site'],
     settings: {
-      'dfs.namenode.heartbeat.recheck-interval': milliseconds(
+      'dfs.namenode.heartbeat.recheck-interval': millisecondsSetting(
         '300s',
         'How often the NameNode checks for dead DataNodes.',
         {
           tune: ['15s', '30s', '60s', '120s', '300s', '600s'],
         },
       ),
-      'dfs.heartbeat.interval': seconds('3s', 'Heartbeat interval.'),
+      'dfs.heartbeat.interval': secondsSetting('3s', 'Heartbeat interval.'),
     },
     model(values) {
       const interval = values['dfs.heartbeat.interval'];
@@ -44,14 +44,17 @@ export default {
       transport: 'stream',
       crash: { who: 'a NodeManager', next: 'its containers are rescheduled' },
       settings: {
-        'yarn.nm.liveness-monitor.expiry-interval-ms': milliseconds(
+        'yarn.nm.liveness-monitor.expiry-interval-ms': millisecondsSetting(
           '600s',
           'Time without a heartbeat before a NodeManager is considered lost.',
           {
             tune: ['30s', '60s', '120s', '300s', '600s', '900s'],
           },
         ),
-        'yarn.resourcemanager.nodemanagers.heartbeat-interval-ms': milliseconds('1s', 'Heartbeat interval.'),
+        'yarn.resourcemanager.nodemanagers.heartbeat-interval-ms': millisecondsSetting(
+          '1s',
+          'Heartbeat interval.',
+        ),
       },
       model: (values) => {
         const expiry = values['yarn.nm.liveness-monitor.expiry-interval-ms'];

@@ -1,5 +1,5 @@
-import { election } from './model/crash-effect.ts';
-import { defineSystem, duration, number, type System } from './model/define.ts';
+import { recoveryByElection } from './model/crash-effect.ts';
+import { defineSystem, durationSetting, numberSetting, type System } from './model/define.ts';
 
 const VERSION = 'hashicorp/raft@1837036';
 const SOURCE = 'config.go DefaultConfig, ValidateConfig; raft.go runFollower; util.go l.29';
@@ -16,7 +16,7 @@ function followerModel(timeout: number, interval: number) {
  * Defines the model of Consul or Nomad servers, which scale all Raft timings by one setting,
  * `raft_multiplier`.
  */
-export function raftServers(
+export function defineRaftMultiplierSystem(
   defaultMultiplier: number,
   path: string,
   about: Pick<System, 'title' | 'version' | 'source'> & Partial<System>,
@@ -25,10 +25,10 @@ export function raftServers(
     verified: 'partly',
     protocol: 'heartbeat',
     transport: 'stream',
-    crash: election('the leader'),
+    crash: recoveryByElection('the leader'),
     ...about,
     settings: {
-      raft_multiplier: number(
+      raft_multiplier: numberSetting(
         defaultMultiplier,
         'Scales the 150 ms heartbeat interval and the 1 s timeout.',
         {
@@ -52,17 +52,20 @@ export default defineSystem({
   verified: 'source',
   protocol: 'heartbeat',
   transport: 'stream',
-  crash: election('the leader'),
+  crash: recoveryByElection('the leader'),
   settings: {
-    HeartbeatTimeout: duration(
+    HeartbeatTimeout: durationSetting(
       '1s',
       'Time without contact with the leader before a follower starts an election.',
       {
         tune: ['500ms', '1s', '2s', '3s', '5s', '10s'],
       },
     ),
-    ElectionTimeout: duration('1s', 'Time before an election without a winner is retried.'),
-    LeaderLeaseTimeout: duration('500ms', 'Time without contact with a quorum before the leader steps down.'),
+    ElectionTimeout: durationSetting('1s', 'Time before an election without a winner is retried.'),
+    LeaderLeaseTimeout: durationSetting(
+      '500ms',
+      'Time without contact with a quorum before the leader steps down.',
+    ),
   },
   // The leader sends heartbeats at intervals between a tenth and a fifth of the timeout.
   model: ({ HeartbeatTimeout: timeout }) => followerModel(timeout, 0.15 * timeout),

@@ -1,20 +1,27 @@
 import { logLines } from './logs/lines.ts';
-import { defineSystem, milliseconds, number, type System, seconds, type Values } from './model/define.ts';
+import {
+  defineSystem,
+  millisecondsSetting,
+  numberSetting,
+  type SettingValues,
+  type System,
+  secondsSetting,
+} from './model/define.ts';
 
 const PHI = 'hazelcast.heartbeat.phiaccrual.failuredetector';
 
 /** Returns the path of a property in hazelcast.yaml. The name is quoted because it contains dots. */
 const propertyPath = (property: string): string => `hazelcast.properties."${property}"`;
 
-const silence = seconds('60s', 'Heartbeat pause that is tolerated without suspicion.', {
+const silence = secondsSetting('60s', 'Heartbeat pause that is tolerated without suspicion.', {
   tune: ['5s', '10s', '15s', '20s', '30s', '60s', '90s', '120s'],
   path: propertyPath('hazelcast.max.no.heartbeat.seconds'),
 });
-const interval = seconds('5s', 'Heartbeat interval.', {
+const interval = secondsSetting('5s', 'Heartbeat interval.', {
   path: propertyPath('hazelcast.heartbeat.interval.seconds'),
 });
 /** Warns if the timeout does not exceed the heartbeat interval. Hazelcast itself starts with any values. */
-function getShortTimeoutWarning(values: Values): string | undefined {
+function getShortTimeoutWarning(values: SettingValues): string | undefined {
   return values['hazelcast.max.no.heartbeat.seconds']! <= values['hazelcast.heartbeat.interval.seconds']!
     ? 'hazelcast.max.no.heartbeat.seconds is not longer than hazelcast.heartbeat.interval.seconds, so healthy members are suspected between heartbeats'
     : undefined;
@@ -97,14 +104,14 @@ export default {
       crash: { who: 'a member', next: 'its partitions move' },
       settings: {
         'hazelcast.max.no.heartbeat.seconds': silence,
-        [`${PHI}.threshold`]: number(10, 'Suspicion level φ at which a member is suspected.', {
+        [`${PHI}.threshold`]: numberSetting(10, 'Suspicion level φ at which a member is suspected.', {
           path: propertyPath(`${PHI}.threshold`),
         }),
         'hazelcast.heartbeat.interval.seconds': interval,
-        [`${PHI}.sample.size`]: number(200, 'Number of heartbeat gaps in the sample window.', {
+        [`${PHI}.sample.size`]: numberSetting(200, 'Number of heartbeat gaps in the sample window.', {
           path: propertyPath(`${PHI}.sample.size`),
         }),
-        [`${PHI}.min.std.dev.millis`]: milliseconds(
+        [`${PHI}.min.std.dev.millis`]: millisecondsSetting(
           '100ms',
           'Minimum standard deviation of the gaps between heartbeats.',
           {

@@ -1,4 +1,4 @@
-import { defineSystem, milliseconds } from './model/define.ts';
+import { defineSystem, millisecondsSetting } from './model/define.ts';
 
 export default defineSystem({
   title: 'Apache Ignite, GridGain',
@@ -9,7 +9,7 @@ export default defineSystem({
   transport: 'stream',
   crash: { who: 'a node', next: 'its partitions move' },
   settings: {
-    failureDetectionTimeout: milliseconds(
+    failureDetectionTimeout: millisecondsSetting(
       '10s',
       'Time without a reply before the next node in the ring is considered failed.',
       {

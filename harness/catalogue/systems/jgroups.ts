@@ -1,10 +1,10 @@
 import { logLines } from './logs/lines.ts';
-import type { AfterCrash } from './model/crash-effect.ts';
-import { defineSystem, milliseconds, type System, withDefaults } from './model/define.ts';
+import type { CrashRecovery } from './model/crash-effect.ts';
+import { defineSystem, deriveSystemWithDefaults, millisecondsSetting, type System } from './model/define.ts';
 
 type SystemMetadata = Pick<System, 'title' | 'version' | 'source' | 'note'>;
 
-const crash: AfterCrash = {
+const crash: CrashRecovery = {
   who: 'a member',
   next: 'the cluster continues without it',
   // After the suspicion, the final probe of VERIFY_SUSPECT2 adds 1 to 1.5 s.
@@ -23,7 +23,7 @@ const log = logLines({
 });
 
 /** Defines the model of JGroups' FD_ALL3 protocol. Infinispan uses JGroups with the same values. */
-export function failureDetection(about: SystemMetadata): System {
+export function defineFdAll3System(about: SystemMetadata): System {
   return defineSystem({
     ...about,
     verified: 'source',
@@ -32,10 +32,17 @@ export function failureDetection(about: SystemMetadata): System {
     crash,
     log,
     settings: {
-      'FD_ALL3.timeout': milliseconds('40s', 'Time without a heartbeat before a member is suspected.', {
-        tune: ['8s', '16s', '24s', '32s', '40s', '64s', '80s', '120s'],
-      }),
-      'FD_ALL3.interval': milliseconds('8s', 'Interval between heartbeats, and between timeout checks.'),
+      'FD_ALL3.timeout': millisecondsSetting(
+        '40s',
+        'Time without a heartbeat before a member is suspected.',
+        {
+          tune: ['8s', '16s', '24s', '32s', '40s', '64s', '80s', '120s'],
+        },
+      ),
+      'FD_ALL3.interval': millisecondsSetting(
+        '8s',
+        'Interval between heartbeats, and between timeout checks.',
+      ),
     },
     model(values) {
       const interval = values['FD_ALL3.interval'];
@@ -54,7 +61,7 @@ export function failureDetection(about: SystemMetadata): System {
 }
 
 /** Defines the model of JGroups' FD_ALL protocol, which Infinispan used up to version 13. */
-export function olderFailureDetection(about: SystemMetadata): System {
+export function defineFdAllSystem(about: SystemMetadata): System {
   return defineSystem({
     ...about,
     verified: 'partly',
@@ -63,11 +70,11 @@ export function olderFailureDetection(about: SystemMetadata): System {
     crash,
     log,
     settings: {
-      'FD_ALL.timeout': milliseconds('10s', 'Time without a heartbeat before a member is suspected.', {
+      'FD_ALL.timeout': millisecondsSetting('10s', 'Time without a heartbeat before a member is suspected.', {
         tune: ['4s', '6s', '8s', '10s', '15s', '20s', '30s', '60s'],
       }),
-      'FD_ALL.interval': milliseconds('2s', 'Heartbeat interval.'),
-      'FD_ALL.timeout_check_interval': milliseconds('2s', 'Interval between timeout checks.'),
+      'FD_ALL.interval': millisecondsSetting('2s', 'Heartbeat interval.'),
+      'FD_ALL.timeout_check_interval': millisecondsSetting('2s', 'Interval between timeout checks.'),
     },
     model: (values) => ({
       interval: values['FD_ALL.interval'],
@@ -84,7 +91,7 @@ export function olderFailureDetection(about: SystemMetadata): System {
 const VERSION = 'belaban/JGroups@06c847b';
 const note =
   'The model covers the time until FD_ALL3 suspects a member. VERIFY_SUSPECT2 then sends a final probe, which adds 1 to 1.5 s.';
-const jgroups = failureDetection({
+const jgroups = defineFdAll3System({
   title: 'JGroups',
   version: VERSION,
   source: 'FailureDetection.java l.31–34; FD_ALL3.java; VERIFY_SUSPECT2.java l.35',
@@ -94,7 +101,7 @@ const jgroups = failureDetection({
 export default {
   ...jgroups,
   variants: {
-    tcp: withDefaults(
+    tcp: deriveSystemWithDefaults(
       jgroups,
       { title: 'JGroups with its tcp.xml', source: 'conf/tcp.xml l.18–19', note },
       { 'FD_ALL3.interval': '5s' },

@@ -1,5 +1,5 @@
 /** Describes the Kafka clients other than the Java client. Each fact cites the client's source file. */
-import type { ClientFacts, Library, Values } from './model/define.ts';
+import type { ClientLibraryOverrides, SettingValues, SystemClientLibrary } from './model/define.ts';
 
 const SESSION = 'session.timeout.ms';
 const HEARTBEAT = 'heartbeat.interval.ms';
@@ -11,13 +11,13 @@ const KAFKAJS_NAMES = { sessionTimeout: SESSION, heartbeatInterval: HEARTBEAT };
 /** The largest values that librdkafka accepts, from `rd_kafka_properties` in src/rdkafka_conf.c. */
 const LIBRDKAFKA_MAXIMUM_MS = { [SESSION]: 3_600_000, [HEARTBEAT]: 3_600_000, [MAX_POLL]: 86_400_000 };
 
-function findRangeProblem(values: Values): string | undefined {
+function findRangeProblem(values: SettingValues): string | undefined {
   const exceeded = Object.entries(LIBRDKAFKA_MAXIMUM_MS).find(([name, maximum]) => values[name]! > maximum);
   return exceeded && `${exceeded[0]} must be at most ${exceeded[1]} in librdkafka`;
 }
 
 /** How librdkafka differs from the Java client. The default values of the two are the same. */
-const librdkafka: ClientFacts = {
+const librdkafka: ClientLibraryOverrides = {
   version: 'confluentinc/librdkafka@4c3b017',
   source: 'src/rdkafka_conf.c l.1343–1419, 4493; CHANGELOG.md, v1.7.0',
   besides:
@@ -34,7 +34,7 @@ const librdkafka: ClientFacts = {
  * The Kafka client libraries that flatline recognises in a file. The first match wins, so a library that
  * borrows another library's option names is listed before that library.
  */
-export const kafkaClients: readonly Library[] = [
+export const kafkaClientLibraries: readonly SystemClientLibrary[] = [
   {
     // Confluent's JavaScript client wraps librdkafka, and accepts KafkaJS options in a `kafkaJS` block.
     used: /\bkafkaJS["']?\s*:\s*\{/,

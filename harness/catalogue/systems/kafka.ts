@@ -1,7 +1,7 @@
-import { kafkaClients } from './kafka-clients.ts';
+import { kafkaClientLibraries } from './kafka-clients.ts';
 import { logLines } from './logs/lines.ts';
-import { defineSystem, milliseconds, type System, withDefaults } from './model/define.ts';
-import { kafka } from './run/kafka.ts';
+import { defineSystem, deriveSystemWithDefaults, millisecondsSetting, type System } from './model/define.ts';
+import { realKafkaSystem } from './run/kafka.ts';
 
 const VERSION = 'apache/kafka@1eb7644, 2024-10';
 const GROUP = 'group.consumer';
@@ -96,21 +96,27 @@ const consumers = defineSystem({
   spring: 'spring.kafka.consumer.properties',
   prefixes: ['mp', 'consumer', 'connect', 'client', 'streams', 'main', 'cfg'],
   settings: {
-    'session.timeout.ms': milliseconds(
+    'session.timeout.ms': millisecondsSetting(
       '45s',
       'Time without a heartbeat before a consumer loses its partitions.',
       { tune: ['9s', '10s', '15s', '20s', '30s', '45s', '60s', '90s'] },
     ),
-    'heartbeat.interval.ms': milliseconds(
+    'heartbeat.interval.ms': millisecondsSetting(
       '3s',
       'Heartbeat interval. Keep it at or below a third of the session timeout.',
     ),
-    'max.poll.interval.ms': milliseconds(
+    'max.poll.interval.ms': millisecondsSetting(
       '5m',
       'Maximum time between polls. A consumer that exceeds it leaves the group, even if its heartbeats arrive.',
     ),
-    'group.min.session.timeout.ms': milliseconds('6s', 'Minimum session timeout that the brokers accept.'),
-    'group.max.session.timeout.ms': milliseconds('30m', 'Maximum session timeout that the brokers accept.'),
+    'group.min.session.timeout.ms': millisecondsSetting(
+      '6s',
+      'Minimum session timeout that the brokers accept.',
+    ),
+    'group.max.session.timeout.ms': millisecondsSetting(
+      '30m',
+      'Maximum session timeout that the brokers accept.',
+    ),
   },
   model: (values) => ({
     interval: values['heartbeat.interval.ms'],
@@ -127,7 +133,7 @@ const consumers = defineSystem({
       ? 'session.timeout.ms must be at most the brokers’ group.max.session.timeout.ms'
       : undefined;
   },
-  libraries: kafkaClients,
+  libraries: kafkaClientLibraries,
   besides:
     'A consumer that takes longer than max.poll.interval.ms to process one poll leaves the group, regardless of its session timeout. If consumers drop out, check this first.',
   earlier: 'kafka:2.8',
@@ -139,7 +145,7 @@ const consumers = defineSystem({
 export default {
   ...consumers,
   variants: {
-    '2.8': withDefaults(
+    '2.8': deriveSystemWithDefaults(
       consumers,
       {
         title: 'Kafka consumers up to 2.8',
@@ -164,22 +170,22 @@ export default {
           detectionTime() + random() * values[`${GROUP}.heartbeat.interval.ms`]!,
       },
       settings: {
-        [`${GROUP}.session.timeout.ms`]: milliseconds(
+        [`${GROUP}.session.timeout.ms`]: millisecondsSetting(
           '45s',
           'Time without a heartbeat before a consumer loses its partitions.',
           { tune: ['15s', '20s', '30s', '45s', '60s'] },
         ),
-        [`${GROUP}.heartbeat.interval.ms`]: milliseconds('5s', 'Heartbeat interval.'),
-        [`${GROUP}.min.session.timeout.ms`]: milliseconds(
+        [`${GROUP}.heartbeat.interval.ms`]: millisecondsSetting('5s', 'Heartbeat interval.'),
+        [`${GROUP}.min.session.timeout.ms`]: millisecondsSetting(
           '45s',
           'Minimum session timeout. A broker does not start with a shorter session timeout, so lower this limit first.',
         ),
-        [`${GROUP}.max.session.timeout.ms`]: milliseconds(
+        [`${GROUP}.max.session.timeout.ms`]: millisecondsSetting(
           '60s',
           'Maximum session timeout. A broker does not start with a longer session timeout.',
         ),
-        [`${GROUP}.min.heartbeat.interval.ms`]: milliseconds('5s', 'Minimum heartbeat interval.'),
-        [`${GROUP}.max.heartbeat.interval.ms`]: milliseconds('15s', 'Maximum heartbeat interval.'),
+        [`${GROUP}.min.heartbeat.interval.ms`]: millisecondsSetting('5s', 'Minimum heartbeat interval.'),
+        [`${GROUP}.max.heartbeat.interval.ms`]: millisecondsSetting('15s', 'Maximum heartbeat interval.'),
       },
       model: (values) => ({
         interval: values[`${GROUP}.heartbeat.interval.ms`]!,
@@ -208,12 +214,12 @@ export default {
       transport: 'stream',
       crash: { who: 'a broker', next: 'its partitions get new leaders' },
       settings: {
-        'broker.session.timeout.ms': milliseconds(
+        'broker.session.timeout.ms': millisecondsSetting(
           '9s',
           'Time without a heartbeat before a broker is fenced.',
           { tune: ['4s', '6s', '9s', '12s', '18s', '30s', '45s'] },
         ),
-        'broker.heartbeat.interval.ms': milliseconds('2s', 'Heartbeat interval.'),
+        'broker.heartbeat.interval.ms': millisecondsSetting('2s', 'Heartbeat interval.'),
       },
       model: (values) => ({
         interval: values['broker.heartbeat.interval.ms'],
@@ -242,7 +248,7 @@ export default {
           ...settingPatterns('broker.heartbeat.interval.ms'),
         },
       }),
-      run: kafka,
+      run: realKafkaSystem,
     }),
     quorum: defineSystem({
       title: 'Kafka controllers (KRaft)',
@@ -253,18 +259,18 @@ export default {
       transport: 'stream',
       crash: { who: 'the active controller', next: 'a new controller is elected' },
       settings: {
-        'controller.quorum.fetch.timeout.ms': milliseconds(
+        'controller.quorum.fetch.timeout.ms': millisecondsSetting(
           '2s',
           'Time without a fetch response before a follower starts an election.',
           {
             tune: ['1s', '2s', '3s', '5s', '8s', '10s'],
           },
         ),
-        'controller.quorum.election.timeout.ms': milliseconds(
+        'controller.quorum.election.timeout.ms': millisecondsSetting(
           '1s',
           'An election without a winner is retried after one to two times this timeout.',
         ),
-        'controller.quorum.election.backoff.max.ms': milliseconds(
+        'controller.quorum.election.backoff.max.ms': millisecondsSetting(
           '1s',
           'Maximum random backoff before an election is retried.',
         ),
@@ -288,7 +294,7 @@ export default {
       transport: 'stream',
       crash: { who: 'a broker', next: 'its partitions get new leaders' },
       settings: {
-        'zookeeper.session.timeout.ms': milliseconds(
+        'zookeeper.session.timeout.ms': millisecondsSetting(
           '18s',
           'Time without a ping before a broker’s ZooKeeper session expires.',
           {

@@ -1,4 +1,4 @@
-import { defineSystem, number, seconds } from './model/define.ts';
+import { defineSystem, numberSetting, secondsSetting } from './model/define.ts';
 
 export default defineSystem({
   title: 'keepalived (VRRP)',
@@ -10,13 +10,15 @@ export default defineSystem({
   crash: { who: 'the master', next: 'a backup takes over' },
   prefixes: ['vrrp', 'instance'],
   settings: {
-    advert_int: seconds('1s', 'Time between advertisements.', { tune: ['1s', '2s', '3s', '5s', '10s'] }),
-    priority: number(
+    advert_int: secondsSetting('1s', 'Time between advertisements.', {
+      tune: ['1s', '2s', '3s', '5s', '10s'],
+    }),
+    priority: numberSetting(
       100,
       'Priority of the backup, from 1 to 254. A backup with a lower priority waits slightly longer.',
     ),
-    down_timer_adverts: number(3, 'Number of missed advertisements before the backup takes over.'),
-    vrrp_version: number(
+    down_timer_adverts: numberSetting(3, 'Number of missed advertisements before the backup takes over.'),
+    vrrp_version: numberSetting(
       2,
       'VRRP version. The priority-based skew time is a fraction of advert_int in version 3, and of one second in version 2.',
     ),

@@ -1,5 +1,12 @@
 import { logLines } from './logs/lines.ts';
-import { defineSystem, duration, number, type System, seconds, withDefaults } from './model/define.ts';
+import {
+  defineSystem,
+  deriveSystemWithDefaults,
+  durationSetting,
+  numberSetting,
+  type System,
+  secondsSetting,
+} from './model/define.ts';
 
 const VERSION = 'kubernetes@0d17311';
 
@@ -38,7 +45,7 @@ const leaderElection = defineSystem({
   },
   prefixes: ['leader', 'elect', 'election', 'manager', 'controller', 'operator'],
   settings: {
-    'lease-duration': duration(
+    'lease-duration': durationSetting(
       '15s',
       'Time without a renewal before another replica can acquire the lease.',
       {
@@ -48,12 +55,16 @@ const leaderElection = defineSystem({
         bare: 's',
       },
     ),
-    'renew-deadline': duration('10s', 'How long the leader retries a failed renewal before it steps down.', {
-      tune: ['5s', '10s', '12s', '20s', '30s', '40s', '60s', '80s'],
-      path: ['leader-elect-renew-deadline', 'leader-election-renew-deadline', 'renew-deadline'],
-      bare: 's',
-    }),
-    'retry-period': duration('2s', 'Time between renewals.', {
+    'renew-deadline': durationSetting(
+      '10s',
+      'How long the leader retries a failed renewal before it steps down.',
+      {
+        tune: ['5s', '10s', '12s', '20s', '30s', '40s', '60s', '80s'],
+        path: ['leader-elect-renew-deadline', 'leader-election-renew-deadline', 'renew-deadline'],
+        bare: 's',
+      },
+    ),
+    'retry-period': durationSetting('2s', 'Time between renewals.', {
       path: ['leader-elect-retry-period', 'leader-election-retry-period', 'retry-period'],
       bare: 's',
     }),
@@ -126,14 +137,14 @@ const nodes = defineSystem({
   crash: { who: 'a node', next: 'it is marked NotReady' },
   prefixes: ['kube', 'controller', 'manager'],
   settings: {
-    'node-monitor-grace-period': duration(
+    'node-monitor-grace-period': durationSetting(
       '50s',
       'Time without a heartbeat before a node is marked NotReady.',
       {
         tune: ['45s', '50s', '60s', '90s', '120s'],
       },
     ),
-    'node-monitor-period': duration('5s', 'How often nodes are checked.'),
+    'node-monitor-period': durationSetting('5s', 'How often nodes are checked.'),
   },
   // A kubelet renews its 40 s lease every 10 s.
   model: (values) => ({
@@ -180,7 +191,7 @@ const nodes = defineSystem({
 export default {
   ...leaderElection,
   variants: {
-    'cert-manager': withDefaults(
+    'cert-manager': deriveSystemWithDefaults(
       leaderElection,
       {
         title: 'cert-manager leader election',
@@ -190,7 +201,7 @@ export default {
       },
       { 'lease-duration': '60s', 'renew-deadline': '40s', 'retry-period': '15s' },
     ),
-    'csi-sidecar': withDefaults(
+    'csi-sidecar': deriveSystemWithDefaults(
       leaderElection,
       {
         title: 'CSI sidecars, leader election',
@@ -206,7 +217,7 @@ export default {
       },
       { 'retry-period': '5s' },
     ),
-    flux: withDefaults(
+    flux: deriveSystemWithDefaults(
       leaderElection,
       {
         title: 'Flux controllers, leader election',
@@ -216,7 +227,7 @@ export default {
       },
       { 'lease-duration': '35s', 'renew-deadline': '30s', 'retry-period': '5s' },
     ),
-    knative: withDefaults(
+    knative: deriveSystemWithDefaults(
       leaderElection,
       {
         title: 'Knative, leader election',
@@ -226,7 +237,7 @@ export default {
       },
       { 'lease-duration': '60s', 'renew-deadline': '40s', 'retry-period': '10s' },
     ),
-    openshift: withDefaults(
+    openshift: deriveSystemWithDefaults(
       leaderElection,
       {
         title: 'OpenShift operators, leader election',
@@ -237,7 +248,7 @@ export default {
       { 'lease-duration': '137s', 'renew-deadline': '107s', 'retry-period': '26s' },
     ),
     node: nodes,
-    'node-1.31': withDefaults(
+    'node-1.31': deriveSystemWithDefaults(
       nodes,
       { title: 'Kubernetes nodes up to 1.31', version: 'kubernetes CHANGELOG-1.32', source: 'PR 126287' },
       { 'node-monitor-grace-period': '40s' },
@@ -254,7 +265,7 @@ export default {
         'These times apply to a hung container. A container that exits is restarted without a probe. Stopping a hung container can add up to terminationGracePeriodSeconds. If a container is restarted during startup, add a startupProbe.',
       inUse: /\blivenessProbe\b/,
       settings: {
-        failureThreshold: number(
+        failureThreshold: numberSetting(
           3,
           'Number of consecutive failed probes before the container is restarted.',
           {
@@ -262,11 +273,11 @@ export default {
             path: 'livenessProbe.failureThreshold',
           },
         ),
-        timeoutSeconds: seconds('1s', 'Probe timeout. A later response counts as a failure.', {
+        timeoutSeconds: secondsSetting('1s', 'Probe timeout. A later response counts as a failure.', {
           tune: ['1s', '2s', '3s', '5s', '10s'],
           path: 'livenessProbe.timeoutSeconds',
         }),
-        periodSeconds: seconds('10s', 'Time between probes.', { path: 'livenessProbe.periodSeconds' }),
+        periodSeconds: secondsSetting('10s', 'Time between probes.', { path: 'livenessProbe.periodSeconds' }),
       },
       // A probe starts only after the previous probe has ended.
       model: ({ periodSeconds: period, timeoutSeconds: limit, failureThreshold: failures }) => ({
@@ -298,8 +309,8 @@ export default {
       transport: 'stream',
       crash: { who: 'an API server', next: 'the connection to it is closed' },
       settings: {
-        HTTP2_READ_IDLE_TIMEOUT_SECONDS: seconds('30s', 'Idle time before the client sends a ping.'),
-        HTTP2_PING_TIMEOUT_SECONDS: seconds(
+        HTTP2_READ_IDLE_TIMEOUT_SECONDS: secondsSetting('30s', 'Idle time before the client sends a ping.'),
+        HTTP2_PING_TIMEOUT_SECONDS: secondsSetting(
           '15s',
           'Time to wait for a ping response before closing the connection.',
         ),

@@ -1,8 +1,8 @@
-import type { SystemLog } from './logs/events.ts';
+import type { SystemLogParser } from './logs/events.ts';
 import { logLines } from './logs/lines.ts';
-import { defineSystem, duration, number, type System } from './model/define.ts';
-import { serf } from './run/serf.ts';
-import type { RealSystem } from './run/shared/define.ts';
+import { defineSystem, durationSetting, numberSetting, type System } from './model/define.ts';
+import { defineRealSerfSystem } from './run/serf.ts';
+import type { RealSystemDefinition } from './run/shared/define.ts';
 
 type Pool = 'lan' | 'wan';
 
@@ -11,7 +11,7 @@ type Pool = 'lan' | 'wan';
  * suspicion, because the log never says how that state ends.
  * @param ownPool the gossip pool whose lines are read; Consul servers belong to two pools and log about both
  */
-function buildMembershipLog(ownPool?: Pool): SystemLog {
+function buildMembershipLog(ownPool?: Pool): SystemLogParser {
   const { read, ...log } = logLines({
     suspicion: 'EventMemberFailed',
     suspect: [
@@ -52,14 +52,14 @@ interface Profile {
   readonly place?: string;
   readonly file?: System['file'];
   readonly pool?: Pool;
-  readonly run?: RealSystem;
+  readonly run?: RealSystemDefinition;
 }
 
 /**
  * Defines a model of memberlist (SWIM with Lifeguard) as a fixed timeout. A node is declared dead when other
  * nodes have confirmed the suspicion and the node has not refuted it in time.
  */
-export function membership(profile: Profile): System {
+export function defineMemberlistSystem(profile: Profile): System {
   const { title, interval, timeout, multiplier, names, place, file, pool, run } = profile;
   const pathOption = (name: string) => (place === undefined ? {} : { path: `${place}.${name}` });
   return defineSystem({
@@ -71,7 +71,7 @@ export function membership(profile: Profile): System {
     transport: 'oneshot',
     crash: { who: 'a node', next: 'its peers declare it failed' },
     settings: {
-      [names.multiplier]: number(
+      [names.multiplier]: numberSetting(
         multiplier,
         'Time that a node has to refute a suspicion, in probe intervals.',
         {
@@ -79,8 +79,8 @@ export function membership(profile: Profile): System {
           ...pathOption(names.multiplier),
         },
       ),
-      [names.interval]: duration(interval, 'Time between probes.', pathOption(names.interval)),
-      [names.timeout]: duration(
+      [names.interval]: durationSetting(interval, 'Time between probes.', pathOption(names.interval)),
+      [names.timeout]: durationSetting(
         timeout,
         'Timeout of a direct probe. The rest of the interval is used for indirect probes through other nodes.',
         pathOption(names.timeout),
@@ -111,30 +111,30 @@ export function membership(profile: Profile): System {
 const names = { interval: 'ProbeInterval', timeout: 'ProbeTimeout', multiplier: 'SuspicionMult' };
 
 export default {
-  ...membership({
+  ...defineMemberlistSystem({
     title: 'memberlist and Serf on a LAN',
     interval: '1s',
     timeout: '500ms',
     multiplier: 4,
     names,
-    run: serf('lan'),
+    run: defineRealSerfSystem('lan'),
   }),
   variants: {
-    wan: membership({
+    wan: defineMemberlistSystem({
       title: 'memberlist and Serf across a WAN',
       interval: '5s',
       timeout: '3s',
       multiplier: 6,
       names,
-      run: serf('wan'),
+      run: defineRealSerfSystem('wan'),
     }),
-    local: membership({
+    local: defineMemberlistSystem({
       title: 'memberlist and Serf on one host',
       interval: '1s',
       timeout: '200ms',
       multiplier: 3,
       names,
-      run: serf('local'),
+      run: defineRealSerfSystem('local'),
     }),
   },
 } satisfies System;

@@ -1,4 +1,4 @@
-import { defineSystem, duration, number } from './model/define.ts';
+import { defineSystem, durationSetting, numberSetting } from './model/define.ts';
 
 export default defineSystem({
   title: 'Apache Mesos agents',
@@ -9,10 +9,14 @@ export default defineSystem({
   transport: 'stream',
   crash: { who: 'an agent', next: 'the master marks it unreachable' },
   settings: {
-    max_agent_ping_timeouts: number(5, 'Number of missed pings before an agent is marked as unreachable.', {
-      tune: [2, 3, 4, 5, 8, 10, 20],
-    }),
-    agent_ping_timeout: duration('15s', 'Ping interval, which is also the timeout of each ping.'),
+    max_agent_ping_timeouts: numberSetting(
+      5,
+      'Number of missed pings before an agent is marked as unreachable.',
+      {
+        tune: [2, 3, 4, 5, 8, 10, 20],
+      },
+    ),
+    agent_ping_timeout: durationSetting('15s', 'Ping interval, which is also the timeout of each ping.'),
   },
   model: ({ max_agent_ping_timeouts: misses, agent_ping_timeout: period }) => ({
     interval: period,

@@ -1,7 +1,7 @@
 import { logLines } from './logs/lines.ts';
-import { election } from './model/crash-effect.ts';
-import { defineSystem, milliseconds } from './model/define.ts';
-import { mongodb } from './run/mongodb.ts';
+import { recoveryByElection } from './model/crash-effect.ts';
+import { defineSystem, millisecondsSetting } from './model/define.ts';
+import { realMongodbSystem } from './run/mongodb.ts';
 
 export default defineSystem({
   title: 'MongoDB replica sets',
@@ -10,9 +10,9 @@ export default defineSystem({
   verified: 'source',
   protocol: 'probe',
   transport: 'stream',
-  crash: election('the primary'),
+  crash: recoveryByElection('the primary'),
   settings: {
-    'settings.electionTimeoutMillis': milliseconds(
+    'settings.electionTimeoutMillis': millisecondsSetting(
       '10s',
       'Time without contact with the primary before a secondary calls an election.',
       {
@@ -34,5 +34,5 @@ export default defineSystem({
     suspect: [/"Member is now in state DOWN".*"hostAndPort":"(?<peer>[^"]+)"/],
     trust: [/"Member is in new state".*"hostAndPort":"(?<peer>[^"]+)"/],
   }),
-  run: mongodb,
+  run: realMongodbSystem,
 });

@@ -1,6 +1,6 @@
-import { raftServers } from './hashicorp-raft.ts';
+import { defineRaftMultiplierSystem } from './hashicorp-raft.ts';
 import { logLines } from './logs/lines.ts';
-import { defineSystem, duration, number, type System } from './model/define.ts';
+import { defineSystem, durationSetting, numberSetting, type System } from './model/define.ts';
 
 const VERSION = 'hashicorp/nomad@aa026cc';
 const file = {
@@ -21,7 +21,7 @@ export default {
     transport: 'stream',
     crash: { who: 'a client', next: 'its allocations are rescheduled' },
     settings: {
-      heartbeat_grace: duration(
+      heartbeat_grace: durationSetting(
         '10s',
         'Grace period after a missed heartbeat before a client is marked as down.',
         {
@@ -29,17 +29,17 @@ export default {
           path: 'server.heartbeat_grace',
         },
       ),
-      min_heartbeat_ttl: duration(
+      min_heartbeat_ttl: durationSetting(
         '10s',
         'Minimum heartbeat interval. Each interval is randomized up to twice this value.',
         { path: 'server.min_heartbeat_ttl' },
       ),
-      failover_heartbeat_ttl: duration(
+      failover_heartbeat_ttl: durationSetting(
         '5m',
         'Time after a leader election before the new leader marks silent clients as down.',
         { path: 'server.failover_heartbeat_ttl' },
       ),
-      max_heartbeats_per_second: number(
+      max_heartbeats_per_second: numberSetting(
         50,
         'Cluster-wide limit on the heartbeat rate. In large clusters, the interval grows to stay within it.',
         {
@@ -64,7 +64,7 @@ export default {
     }),
   }),
   variants: {
-    servers: raftServers(1, 'server.raft_multiplier', {
+    servers: defineRaftMultiplierSystem(1, 'server.raft_multiplier', {
       title: 'Nomad servers (Raft)',
       version: VERSION,
       source: 'command/agent/agent.go l.61–65, 242–246',

@@ -1,4 +1,4 @@
-import { faultDetection } from './elasticsearch.ts';
+import { defineElasticsearchSystem } from './elasticsearch.ts';
 
 const file = {
   name: 'opensearch.yml',
@@ -6,7 +6,7 @@ const file = {
   own: /^(?:cluster\.name|node\.(?:name|roles)|discovery\.|path\.data|network\.host)\S*:/m,
 } as const;
 
-export default faultDetection(
+export default defineElasticsearchSystem(
   {
     title: 'OpenSearch',
     version: 'OpenSearch@04b4cb6',

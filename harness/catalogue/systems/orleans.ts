@@ -1,5 +1,5 @@
 import { logLines } from './logs/lines.ts';
-import { defineSystem, duration, number } from './model/define.ts';
+import { defineSystem, durationSetting, numberSetting } from './model/define.ts';
 
 export default defineSystem({
   title: 'Microsoft Orleans',
@@ -10,10 +10,10 @@ export default defineSystem({
   transport: 'stream',
   crash: { who: 'a silo', next: 'another silo suspects it' },
   settings: {
-    NumMissedProbesLimit: number(3, 'Number of missed probes before a silo is suspected.', {
+    NumMissedProbesLimit: numberSetting(3, 'Number of missed probes before a silo is suspected.', {
       tune: [1, 2, 3, 4, 6, 8, 10],
     }),
-    ProbeTimeout: duration('5s', 'Probe interval, which is also the timeout of each probe.', {
+    ProbeTimeout: durationSetting('5s', 'Probe interval, which is also the timeout of each probe.', {
       tune: ['2s', '3s', '5s', '10s', '15s', '20s'],
     }),
   },

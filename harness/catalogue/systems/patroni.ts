@@ -1,6 +1,6 @@
 import { logLines } from './logs/lines.ts';
-import { defineSystem, seconds, type Values } from './model/define.ts';
-import { patroni } from './run/patroni.ts';
+import { defineSystem, type SettingValues, secondsSetting } from './model/define.ts';
+import { realPatroniSystem } from './run/patroni.ts';
 
 /**
  * Lists the paths at which a setting can appear: in patroni.yml, in the output of `patronictl show-config`,
@@ -13,7 +13,7 @@ const settingPaths = (name: string, ...others: readonly string[]): string[] => [
 ];
 
 /** Applies the adjustments that Patroni makes to out-of-range values since version 3.2.0. */
-function effectiveValues(values: Values): { ttl: number; wait: number; retry: number } {
+function effectiveValues(values: SettingValues): { ttl: number; wait: number; retry: number } {
   const ttl = Math.max(20_000, values['ttl']!);
   const retry = Math.max(3000, values['retry_timeout']!);
   const wait = Math.max(1000, values['loop_wait']!);
@@ -38,23 +38,27 @@ export default defineSystem({
   },
   prefixes: ['dcs'],
   settings: {
-    ttl: seconds('30s', 'Time without a renewal before the leader lock expires and failover starts.', {
+    ttl: secondsSetting('30s', 'Time without a renewal before the leader lock expires and failover starts.', {
       tune: ['20s', '30s', '45s', '60s', '90s', '120s'],
       path: settingPaths('ttl', 'leaderLeaseDurationSeconds'),
     }),
-    retry_timeout: seconds('10s', 'How long the leader retries a failed renewal before it demotes itself.', {
-      tune: ['3s', '5s', '10s', '15s', '20s', '30s', '45s'],
-      path: settingPaths('retry_timeout'),
-    }),
-    loop_wait: seconds('10s', 'Time between renewals.', {
+    retry_timeout: secondsSetting(
+      '10s',
+      'How long the leader retries a failed renewal before it demotes itself.',
+      {
+        tune: ['3s', '5s', '10s', '15s', '20s', '30s', '45s'],
+        path: settingPaths('retry_timeout'),
+      },
+    ),
+    loop_wait: secondsSetting('10s', 'Time between renewals.', {
       path: settingPaths('loop_wait', 'syncPeriodSeconds'),
     }),
-    primary_race_backoff: seconds(
+    primary_race_backoff: secondsSetting(
       '0s',
       'Extra delay before the leader race while replicas are still receiving WAL from the primary.',
       { path: settingPaths('primary_race_backoff') },
     ),
-    primary_start_timeout: seconds(
+    primary_start_timeout: secondsSetting(
       '300s',
       'Time before failover if PostgreSQL crashes but Patroni keeps running.',
       { path: [...settingPaths('primary_start_timeout'), ...settingPaths('master_start_timeout')] },
@@ -115,5 +119,5 @@ export default defineSystem({
     ],
     started: [/No PostgreSQL configuration items changed, nothing to reload/],
   }),
-  run: patroni,
+  run: realPatroniSystem,
 });

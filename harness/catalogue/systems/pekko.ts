@@ -1,18 +1,18 @@
-import { clusterOf, otherDetectors } from './akka.ts';
+import { defineAkkaClusterSystem, defineAkkaVariants } from './akka.ts';
 import { defineSystem, type System } from './model/define.ts';
-import { pekko } from './run/pekko.ts';
+import { realPekkoSystem } from './run/pekko.ts';
 
 const VERSION = 'apache/pekko@9d97713, 2026-08';
 
 export default {
-  ...clusterOf('pekko', {
+  ...defineAkkaClusterSystem('pekko', {
     title: 'Apache Pekko Cluster',
     version: VERSION,
     source: 'cluster/src/main/resources/reference.conf l.183–273, 409',
   }),
-  run: pekko,
+  run: realPekkoSystem,
   variants: {
-    ...otherDetectors(
+    ...defineAkkaVariants(
       'pekko',
       { version: VERSION, name: 'Apache Pekko' },
       {

@@ -1,4 +1,10 @@
-import { defineSystem, milliseconds, number, type System, seconds } from './model/define.ts';
+import {
+  defineSystem,
+  millisecondsSetting,
+  numberSetting,
+  type System,
+  secondsSetting,
+} from './model/define.ts';
 
 const falsePositive = 'work is repeated: training restarts from the last checkpoint';
 
@@ -13,10 +19,10 @@ export default {
     transport: 'stream',
     crash: { who: 'a node', next: 'the other nodes restart without it' },
     settings: {
-      keep_alive_max_attempt: number(3, 'Number of missed heartbeats before a node is removed.', {
+      keep_alive_max_attempt: numberSetting(3, 'Number of missed heartbeats before a node is removed.', {
         tune: [2, 3, 4, 6, 10, 20],
       }),
-      keep_alive_interval: seconds('5s', 'Heartbeat interval.'),
+      keep_alive_interval: secondsSetting('5s', 'Heartbeat interval.'),
     },
     // Each node checks the other nodes whenever it sends its own heartbeat.
     model: ({ keep_alive_max_attempt: misses, keep_alive_interval: interval }) => ({
@@ -43,10 +49,14 @@ export default {
       transport: 'stream',
       crash: { who: 'a replica', next: 'the cluster continues without it' },
       settings: {
-        heartbeat_timeout_ms: milliseconds('5s', 'Time without a heartbeat before a replica is excluded.', {
-          tune: ['1s', '2s', '3s', '5s', '10s', '20s', '30s'],
-        }),
-        heartbeat_interval: milliseconds('100ms', 'Heartbeat interval.'),
+        heartbeat_timeout_ms: millisecondsSetting(
+          '5s',
+          'Time without a heartbeat before a replica is excluded.',
+          {
+            tune: ['1s', '2s', '3s', '5s', '10s', '20s', '30s'],
+          },
+        ),
+        heartbeat_interval: millisecondsSetting('100ms', 'Heartbeat interval.'),
       },
       model: ({ heartbeat_timeout_ms: timeout, heartbeat_interval: interval }) => ({
         interval,

@@ -2,14 +2,14 @@ import erlang from './erlang.ts';
 import { logLines } from './logs/lines.ts';
 import {
   defineSystem,
-  type Library,
-  milliseconds,
-  number,
+  millisecondsSetting,
+  numberSetting,
+  type SettingValues,
   type System,
-  seconds,
-  type Values,
+  type SystemClientLibrary,
+  secondsSetting,
 } from './model/define.ts';
-import { rabbitmq } from './run/rabbitmq.ts';
+import { realRabbitmqSystem } from './run/rabbitmq.ts';
 
 const ATEN = 'raft.adaptive_failure_detector';
 
@@ -33,13 +33,13 @@ const negotiatingClient = {
   names: { 'requested-heartbeat': 'heartbeat' },
   note: () =>
     'This file configures a client. The client and the broker negotiate the shorter of their heartbeat timeouts',
-  doubt: ({ heartbeat }: Values) =>
+  doubt: ({ heartbeat }: SettingValues) =>
     heartbeat! > 60_000
       ? `the client requests ${heartbeat! / 1000} s, but the broker’s heartbeat timeout (60 s by default) applies if it is shorter`
       : undefined,
 };
 
-const clients: readonly Library[] = [
+const clients: readonly SystemClientLibrary[] = [
   {
     used: /\bpika\b/,
     note: () => 'pika overrides the broker’s heartbeat timeout with this value',
@@ -78,7 +78,7 @@ export default {
     crash: { who: 'a client', next: 'its messages are redelivered' },
     prefixes: ['rabbit', 'amqp', 'amqps', 'pyamqp'],
     settings: {
-      heartbeat: seconds(
+      heartbeat: secondsSetting(
         '60s',
         'Heartbeat timeout. The broker closes a connection after two such periods without traffic.',
         {
@@ -125,7 +125,7 @@ export default {
         suspect: [/\bnode '?(?<peer>[^\s']+)'? down: /],
         trust: [/\bnode '?(?<peer>[^\s']+)'? up/],
       }),
-      run: rabbitmq,
+      run: realRabbitmqSystem,
     }),
     'quorum-queues': defineSystem({
       title: 'RabbitMQ quorum queues',
@@ -136,20 +136,20 @@ export default {
       transport: 'stream',
       crash: { who: 'a node', next: 'its queues elect new leaders' },
       settings: {
-        [`${ATEN}.poll_interval`]: milliseconds('5s', 'How often nodes are checked.', {
+        [`${ATEN}.poll_interval`]: millisecondsSetting('5s', 'How often nodes are checked.', {
           tune: ['500ms', '1s', '2s', '3s', '5s', '10s'],
           ...atenKey('poll_interval'),
         }),
-        [`${ATEN}.scaling_factor`]: number(1.5, 'Factor applied to the sampled heartbeat gaps.', {
+        [`${ATEN}.scaling_factor`]: numberSetting(1.5, 'Factor applied to the sampled heartbeat gaps.', {
           tune: [1.2, 1.5, 2, 3, 5, 10],
           ...atenKey('scaling_factor'),
         }),
-        [`${ATEN}.detection_threshold`]: number(
+        [`${ATEN}.detection_threshold`]: numberSetting(
           0.99,
           'Fraction of sampled gaps that the current silence must exceed.',
           atenKey('detection_threshold'),
         ),
-        [`${ATEN}.heartbeat_interval`]: milliseconds(
+        [`${ATEN}.heartbeat_interval`]: millisecondsSetting(
           '100ms',
           'Heartbeat interval.',
           atenKey('heartbeat_interval'),

@@ -1,4 +1,4 @@
-import { defineSystem, milliseconds } from './model/define.ts';
+import { defineSystem, millisecondsSetting } from './model/define.ts';
 
 export default defineSystem({
   title: 'Rapid',
@@ -9,9 +9,13 @@ export default defineSystem({
   transport: 'stream',
   crash: { who: 'a node', next: 'one of its observers reports it' },
   settings: {
-    failureDetectorIntervalInMs: milliseconds('1s', 'Probe interval. Ten failed probes raise an alert.', {
-      tune: ['200ms', '500ms', '1s', '2s', '3s', '5s'],
-    }),
+    failureDetectorIntervalInMs: millisecondsSetting(
+      '1s',
+      'Probe interval. Ten failed probes raise an alert.',
+      {
+        tune: ['200ms', '500ms', '1s', '2s', '3s', '5s'],
+      },
+    ),
   },
   model: ({ failureDetectorIntervalInMs: interval }) => ({
     interval,

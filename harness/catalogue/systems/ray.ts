@@ -1,5 +1,5 @@
 import { logLines } from './logs/lines.ts';
-import { defineSystem, milliseconds, number } from './model/define.ts';
+import { defineSystem, millisecondsSetting, numberSetting } from './model/define.ts';
 
 export default defineSystem({
   title: 'Ray nodes',
@@ -10,17 +10,17 @@ export default defineSystem({
   transport: 'stream',
   crash: { who: 'a node', next: 'its tasks are rescheduled' },
   settings: {
-    RAY_health_check_failure_threshold: number(
+    RAY_health_check_failure_threshold: numberSetting(
       5,
       'Number of consecutive failed checks before a node is marked as dead.',
       {
         tune: [2, 3, 5, 8, 10, 20, 30],
       },
     ),
-    RAY_health_check_timeout_ms: milliseconds('10s', 'Timeout of one check.', {
+    RAY_health_check_timeout_ms: millisecondsSetting('10s', 'Timeout of one check.', {
       tune: ['1s', '2s', '3s', '5s', '10s', '20s', '30s'],
     }),
-    RAY_health_check_period_ms: milliseconds('3s', 'Delay between a reply and the next check.'),
+    RAY_health_check_period_ms: millisecondsSetting('3s', 'Delay between a reply and the next check.'),
   },
   model: (values) => {
     const interval = values.RAY_health_check_period_ms;

@@ -1,6 +1,6 @@
 import { logLines } from './logs/lines.ts';
-import { defineSystem, milliseconds, type System, withDefaults } from './model/define.ts';
-import { redisSentinel } from './run/redis-sentinel.ts';
+import { defineSystem, deriveSystemWithDefaults, millisecondsSetting, type System } from './model/define.ts';
+import { defineRealSentinelSystem } from './run/redis-sentinel.ts';
 
 const redis = defineSystem({
   title: 'Redis Sentinel',
@@ -18,7 +18,7 @@ const redis = defineSystem({
   },
   recognized: /^[ \t\uFEFF]*sentinel\s+(?:monitor|down-after-milliseconds|known-sentinel)\s/im,
   settings: {
-    'down-after-milliseconds': milliseconds(
+    'down-after-milliseconds': millisecondsSetting(
       '30s',
       'Time without a valid reply before a node is marked as subjectively down.',
       {
@@ -53,7 +53,7 @@ const redis = defineSystem({
     slow: { 'stood still, or its clock jumped': [/\+tilt\b/] },
     inForce: { 'down-after-milliseconds': [/\+set .*\bdown-after-milliseconds (?<ms>\d+)/] },
   }),
-  run: redisSentinel('redis-server', {
+  run: defineRealSentinelSystem('redis-server', {
     version: '8.8.0',
     oldest: '6.0',
     conda: 'redis-server',
@@ -65,11 +65,11 @@ const redis = defineSystem({
 export default {
   ...redis,
   variants: {
-    valkey: withDefaults(
+    valkey: deriveSystemWithDefaults(
       redis,
       {
         title: 'Valkey Sentinel',
-        run: redisSentinel('valkey-server', {
+        run: defineRealSentinelSystem('valkey-server', {
           version: '9.1.0',
           oldest: '7.2',
           conda: 'valkey-server',

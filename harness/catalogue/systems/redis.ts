@@ -1,5 +1,5 @@
 import { logLines } from './logs/lines.ts';
-import { defineSystem, milliseconds, type System, seconds } from './model/define.ts';
+import { defineSystem, millisecondsSetting, type System, secondsSetting } from './model/define.ts';
 
 const VERSION = 'redis@4f8cdc2, 2024-10';
 const slow = { 'waited for its disk': [/AOF fsync is taking too long/] };
@@ -19,17 +19,21 @@ export default {
     transport: 'stream',
     crash: { who: 'the master', next: 'its replicas drop the connection' },
     settings: {
-      'repl-timeout': seconds(
+      'repl-timeout': secondsSetting(
         '60s',
         'Time without traffic before a master or replica closes the replication link.',
         {
           tune: ['15s', '20s', '30s', '45s', '60s', '90s', '120s'],
         },
       ),
-      'repl-ping-replica-period': seconds('10s', 'Interval between the master’s pings to its replicas.', {
-        path: ['repl-ping-replica-period', 'repl-ping-slave-period'],
-        formerly: ['repl-ping-slave-period'],
-      }),
+      'repl-ping-replica-period': secondsSetting(
+        '10s',
+        'Interval between the master’s pings to its replicas.',
+        {
+          path: ['repl-ping-replica-period', 'repl-ping-slave-period'],
+          formerly: ['repl-ping-slave-period'],
+        },
+      ),
     },
     model: (values) => ({
       interval: values['repl-ping-replica-period'],
@@ -66,7 +70,7 @@ export default {
       transport: 'stream',
       crash: { who: 'a node', next: 'a peer marks it as possibly failing' },
       settings: {
-        'cluster-node-timeout': milliseconds(
+        'cluster-node-timeout': millisecondsSetting(
           '15s',
           'Time without a reply before a node is flagged as possibly failing (PFAIL).',
           {

@@ -1,5 +1,5 @@
 import { logLines } from './logs/lines.ts';
-import { defineSystem, milliseconds, type System } from './model/define.ts';
+import { defineSystem, millisecondsSetting, type System } from './model/define.ts';
 
 const VERSION = 'scylladb/scylladb@f4a4091, 2026-08';
 const file = { name: 'scylla.yaml', format: 'yaml', own: /^(?:cluster_name|endpoint_snitch):/m } as const;
@@ -14,7 +14,7 @@ export default {
     transport: 'stream',
     crash: { who: 'a node', next: 'its peers mark it down' },
     settings: {
-      failure_detector_timeout_in_ms: milliseconds(
+      failure_detector_timeout_in_ms: millisecondsSetting(
         '20s',
         'Time without a reply before a node is marked as down.',
         {
@@ -54,7 +54,7 @@ export default {
       transport: 'stream',
       crash: { who: 'a node', next: 'its peers mark it down' },
       settings: {
-        direct_failure_detector_ping_timeout_in_ms: milliseconds(
+        direct_failure_detector_ping_timeout_in_ms: millisecondsSetting(
           '600ms',
           'Timeout of one ping. A node whose replies always take longer is marked as down.',
         ),

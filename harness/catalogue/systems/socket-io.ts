@@ -1,4 +1,4 @@
-import { defineSystem, milliseconds } from './model/define.ts';
+import { defineSystem, millisecondsSetting } from './model/define.ts';
 
 const ABOUT = { version: 'socketio/engine.io@0898a49', source: 'packages/engine.io/lib/server.ts l.184–185' };
 
@@ -29,10 +29,14 @@ export default defineSystem({
   transport: 'stream',
   crash: { who: 'a client', next: 'its connection is closed' },
   settings: {
-    pingTimeout: milliseconds('20s', 'Time to wait for a ping response before closing the connection.', {
-      tune: ['2s', '5s', '10s', '20s', '30s', '60s'],
-    }),
-    pingInterval: milliseconds('25s', 'Time between pings.', {
+    pingTimeout: millisecondsSetting(
+      '20s',
+      'Time to wait for a ping response before closing the connection.',
+      {
+        tune: ['2s', '5s', '10s', '20s', '30s', '60s'],
+      },
+    ),
+    pingInterval: millisecondsSetting('25s', 'Time between pings.', {
       tune: ['2s', '5s', '10s', '15s', '25s', '45s'],
     }),
   },

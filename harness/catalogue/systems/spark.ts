@@ -1,4 +1,4 @@
-import { defineSystem, milliseconds, seconds } from './model/define.ts';
+import { defineSystem, millisecondsSetting, secondsSetting } from './model/define.ts';
 
 const TIMEOUT_OVERRIDE = 'spark.storage.blockManagerHeartbeatTimeoutMs';
 
@@ -11,20 +11,23 @@ export default defineSystem({
   transport: 'stream',
   crash: { who: 'an executor', next: 'its tasks are rescheduled' },
   settings: {
-    'spark.network.timeout': seconds(
+    'spark.network.timeout': secondsSetting(
       '120s',
       'Time without a heartbeat before an executor is considered lost.',
       {
         tune: ['30s', '60s', '120s', '180s', '300s', '600s', '800s'],
       },
     ),
-    'spark.network.timeoutInterval': milliseconds(
+    'spark.network.timeoutInterval': millisecondsSetting(
       '60s',
       'How often executors are checked. Must not exceed spark.network.timeout.',
       { tune: ['10s', '30s', '60s'] },
     ),
-    'spark.executor.heartbeatInterval': milliseconds('10s', 'Heartbeat interval.'),
-    [TIMEOUT_OVERRIDE]: milliseconds('0s', 'Overrides spark.network.timeout for executors, unless it is 0.'),
+    'spark.executor.heartbeatInterval': millisecondsSetting('10s', 'Heartbeat interval.'),
+    [TIMEOUT_OVERRIDE]: millisecondsSetting(
+      '0s',
+      'Overrides spark.network.timeout for executors, unless it is 0.',
+    ),
   },
   model: (values) => ({
     interval: values['spark.executor.heartbeatInterval']!,

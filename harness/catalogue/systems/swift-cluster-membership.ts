@@ -1,4 +1,4 @@
-import { defineSystem, duration, number } from './model/define.ts';
+import { defineSystem, durationSetting, numberSetting } from './model/define.ts';
 
 export default defineSystem({
   title: 'Swift Cluster Membership',
@@ -9,22 +9,22 @@ export default defineSystem({
   transport: 'oneshot',
   crash: { who: 'a node', next: 'its peers declare it dead' },
   settings: {
-    'lifeguard.suspicionTimeoutMax': duration(
+    'lifeguard.suspicionTimeoutMax': durationSetting(
       '10s',
       'Time that a node has to refute an unconfirmed suspicion.',
       {
         tune: ['3s', '5s', '8s', '10s', '15s', '20s', '30s'],
       },
     ),
-    'lifeguard.suspicionTimeoutMin': duration(
+    'lifeguard.suspicionTimeoutMin': durationSetting(
       '3s',
       'Time that a node has to refute a fully confirmed suspicion.',
     ),
-    'lifeguard.maxIndependentSuspicions': number(
+    'lifeguard.maxIndependentSuspicions': numberSetting(
       4,
       'Number of independent suspicions that fully confirm a suspicion.',
     ),
-    probeInterval: duration('1s', 'Time between probes.'),
+    probeInterval: durationSetting('1s', 'Time between probes.'),
   },
   model({
     probeInterval: probe,

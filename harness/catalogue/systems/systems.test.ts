@@ -4,8 +4,8 @@ import { detectors } from '../../../detectors/index.ts';
 import { detectorWrappers } from '../../../detectors/wrappers/index.ts';
 import { parseDuration } from '../../base/util/units.ts';
 import { systems } from './index.ts';
-import { defaultsOf } from './model/define.ts';
-import { toleratedSilence } from './model/modelled-detector.ts';
+import { getDefaultSettingValues } from './model/define.ts';
+import { computeSystemToleratedSilence } from './model/modelled-detector.ts';
 
 /** Longest time from the last heartbeat to suspicion, calculated by hand from the source of each system. */
 const SILENCE: Record<string, string> = {
@@ -140,10 +140,10 @@ test('every system is in the table', () => {
 });
 
 describe.each(Object.entries(systems))('%s', (name, system) => {
-  const { interval, use, with: written, holder } = system.model(defaultsOf(system));
+  const { interval, use, with: written, holder } = system.model(getDefaultSettingValues(system));
 
   test('tolerates the stated silence with its defaults', () => {
-    expect(toleratedSilence(system) / parseDuration(SILENCE[name]!)!).toBeCloseTo(1, 2);
+    expect(computeSystemToleratedSilence(system) / parseDuration(SILENCE[name]!)!).toBeCloseTo(1, 2);
     expect(interval).toBeGreaterThan(0);
   });
 
@@ -157,7 +157,7 @@ describe.each(Object.entries(systems))('%s', (name, system) => {
   });
 
   test('accepts its own defaults, which are among the values to compare', () => {
-    expect(system.problem?.(defaultsOf(system))).toBeUndefined();
+    expect(system.problem?.(getDefaultSettingValues(system))).toBeUndefined();
     for (const { values, default: usual } of Object.values(system.settings)) {
       if (values.length > 0) expect(values).toContain(usual);
     }

@@ -1,4 +1,4 @@
-import { defineSystem, duration, type System } from './model/define.ts';
+import { defineSystem, durationSetting, type System } from './model/define.ts';
 
 export default {
   ...defineSystem({
@@ -26,14 +26,14 @@ export default {
       transport: 'stream',
       crash: { who: 'a worker', next: 'its activity is retried' },
       settings: {
-        HeartbeatTimeout: duration(
+        HeartbeatTimeout: durationSetting(
           '30s',
           'Time without a heartbeat before an activity is retried. Temporal sets no default.',
           {
             tune: ['10s', '30s', '60s', '2m', '5m', '10m'],
           },
         ),
-        MaxHeartbeatThrottleInterval: duration(
+        MaxHeartbeatThrottleInterval: durationSetting(
           '60s',
           'Upper limit on heartbeat throttling. The SDK sends at this interval or at 0.8 × HeartbeatTimeout, whichever is shorter.',
         ),

@@ -1,9 +1,9 @@
-import { election } from './model/crash-effect.ts';
-import { defineSystem, duration, number, type System } from './model/define.ts';
+import { recoveryByElection } from './model/crash-effect.ts';
+import { defineSystem, durationSetting, numberSetting, type System } from './model/define.ts';
 
 const PD_VERSION = 'tikv/pd@a186e0c';
 
-const heartbeats = duration('10s', 'Interval between a store’s heartbeats to PD.');
+const heartbeats = durationSetting('10s', 'Interval between a store’s heartbeats to PD.');
 
 export default {
   ...defineSystem({
@@ -13,18 +13,18 @@ export default {
     verified: 'source',
     protocol: 'heartbeat',
     transport: 'stream',
-    crash: election('a leader'),
+    crash: recoveryByElection('a leader'),
     settings: {
-      'raftstore.raft-election-timeout-ticks': number(
+      'raftstore.raft-election-timeout-ticks': numberSetting(
         10,
         'Number of ticks without a heartbeat before a follower starts an election.',
         {
           tune: [10, 12, 15, 20, 30],
         },
       ),
-      'raftstore.raft-heartbeat-ticks': number(2, 'Ticks between heartbeats.'),
-      'raftstore.raft-base-tick-interval': duration('1s', 'Length of a tick.'),
-      'raftstore.raft-store-max-leader-lease': duration(
+      'raftstore.raft-heartbeat-ticks': numberSetting(2, 'Ticks between heartbeats.'),
+      'raftstore.raft-base-tick-interval': durationSetting('1s', 'Length of a tick.'),
+      'raftstore.raft-store-max-leader-lease': durationSetting(
         '9s',
         'How long a leader serves local reads after its last contact with a quorum.',
       ),
@@ -78,7 +78,7 @@ export default {
       transport: 'stream',
       crash: { who: 'a store', next: 'PD re-replicates its data' },
       settings: {
-        'schedule.max-store-down-time': duration(
+        'schedule.max-store-down-time': durationSetting(
           '30m',
           'Time without a heartbeat before PD re-replicates a store’s data.',
           { tune: ['5m', '10m', '15m', '30m', '60m', '2h'] },
@@ -99,16 +99,16 @@ export default {
       verified: 'source',
       protocol: 'heartbeat',
       transport: 'stream',
-      crash: election('the leader'),
+      crash: recoveryByElection('the leader'),
       settings: {
-        'election-interval': duration(
+        'election-interval': durationSetting(
           '3s',
           'Time without a heartbeat from the leader before a follower starts an election.',
           {
             tune: ['2.5s', '3s', '4s', '5s', '8s', '10s', '15s'],
           },
         ),
-        'tick-interval': duration('500ms', 'Interval between the leader’s heartbeats.'),
+        'tick-interval': durationSetting('500ms', 'Interval between the leader’s heartbeats.'),
       },
       // Each server waits for a random time between one and two election timeouts.
       model: (values) => {

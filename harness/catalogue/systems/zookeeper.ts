@@ -1,6 +1,6 @@
 import { logLines } from './logs/lines.ts';
-import { defineSystem, milliseconds, number, type System } from './model/define.ts';
-import { zookeeper } from './run/zookeeper.ts';
+import { defineSystem, millisecondsSetting, numberSetting, type System } from './model/define.ts';
+import { realZookeeperSystem } from './run/zookeeper.ts';
 
 const VERSION = 'apache/zookeeper@53a78e3';
 const file = {
@@ -27,11 +27,14 @@ export default {
     crash: { who: 'a server', next: 'the leader drops it' },
     prefixes: ['zoo', 'zk'],
     settings: {
-      syncLimit: number(5, 'Number of ticks without a response before a server is dropped.', {
+      syncLimit: numberSetting(5, 'Number of ticks without a response before a server is dropped.', {
         tune: [2, 3, 4, 5, 8, 10, 15, 20],
       }),
-      tickTime: milliseconds('2s', 'Length of a tick. The leader sends two pings per tick.', tick),
-      initLimit: number(10, 'Number of ticks allowed for a follower to connect and sync with the leader.'),
+      tickTime: millisecondsSetting('2s', 'Length of a tick. The leader sends two pings per tick.', tick),
+      initLimit: numberSetting(
+        10,
+        'Number of ticks allowed for a follower to connect and sync with the leader.',
+      ),
     },
     model: ({ tickTime, syncLimit }) => ({
       interval: tickTime / 2,
@@ -65,7 +68,7 @@ export default {
         syncLimit: [/syncLimit set to (?<number>\d+)/],
       },
     }),
-    run: zookeeper,
+    run: realZookeeperSystem,
   }),
   variants: {
     session: defineSystem({
@@ -77,7 +80,7 @@ export default {
       transport: 'stream',
       crash: { who: 'a client', next: 'its session expires' },
       settings: {
-        tickTime: milliseconds(
+        tickTime: millisecondsSetting(
           '2s',
           'Length of a tick. By default, the minimum session timeout is two ticks.',
           {
@@ -85,8 +88,8 @@ export default {
             tune: ['500ms', '1s', '2s', '3s', '4s', '5s', '10s'],
           },
         ),
-        minSessionTimeout: milliseconds('0s', 'Minimum session timeout. 0 means 2 ticks.'),
-        maxSessionTimeout: milliseconds('0s', 'Maximum session timeout. 0 means 20 ticks.'),
+        minSessionTimeout: millisecondsSetting('0s', 'Minimum session timeout. 0 means 2 ticks.'),
+        maxSessionTimeout: millisecondsSetting('0s', 'Maximum session timeout. 0 means 20 ticks.'),
       },
       // ZooKeeper clients ping three times per session timeout, and servers check for expired sessions once
       // per tick.

@@ -5,8 +5,16 @@
 
 import { formatDurationExact } from '../../base/util/format-time.ts';
 import { systems } from '../../catalogue/systems/index.ts';
-import { defaultsOf, type System, type Values } from '../../catalogue/systems/model/define.ts';
-import { isSensible, tunable, withValue } from '../../catalogue/systems/model/suggested-values.ts';
+import {
+  getDefaultSettingValues,
+  type SettingValues,
+  type System,
+} from '../../catalogue/systems/model/define.ts';
+import {
+  applySettingChange,
+  areValuesRecommendable,
+  listTunableSettings,
+} from '../../catalogue/systems/model/suggested-values.ts';
 import { decide, type Option, RECORDING } from '../../judge/tuning/decision.ts';
 import { judgeAll, judgeValues, limitsOf, meets } from '../../judge/tuning/judge.ts';
 import { loopsFor } from '../../judge/tuning/loops.ts';
@@ -74,7 +82,7 @@ export async function backtest({ kind, halves }: RecordedNetwork): Promise<Advic
   ];
   for (const name of SYSTEMS) {
     const system = systems[name]!;
-    const current = defaultsOf(system);
+    const current = getDefaultSettingValues(system);
     const [replayFirstHalf, replaySecondHalf] = [first, second].map((recording) =>
       replaying(system, recording),
     ) as [Replay, Replay];
@@ -142,16 +150,16 @@ const BISECTION_STEPS = 8;
  */
 async function findFewestFalsePositives(
   system: System,
-  current: Values,
+  current: SettingValues,
   targets: readonly Target[],
   replay: Replay,
 ): Promise<number> {
-  const [main, second] = tunable(system) as [string, ...string[]];
+  const [main, second] = listTunableSettings(system) as [string, ...string[]];
   const bases = [
     current,
     ...(second === undefined
       ? []
-      : system.settings[second]!.values.map((value) => withValue(system, current, second, value))),
+      : system.settings[second]!.values.map((value) => applySettingChange(system, current, second, value))),
   ];
   const usual = system.settings[main]!.values;
   let fewest = Number.POSITIVE_INFINITY;
@@ -160,8 +168,8 @@ async function findFewestFalsePositives(
     let slow = 4 * usual.at(-1)!;
     for (let i = 0; i < BISECTION_STEPS; i++) {
       const middle = Math.sqrt(fast * slow);
-      const values = withValue(system, base, main, middle);
-      const [figures] = isSensible(system, values) ? await replay([values], 1) : [];
+      const values = applySettingChange(system, base, main, middle);
+      const [figures] = areValuesRecommendable(system, values) ? await replay([values], 1) : [];
       if (figures && meets(targets, figures)) {
         fewest = Math.min(fewest, figures.falsePositives);
         fast = middle;
@@ -175,7 +183,7 @@ async function findFewestFalsePositives(
 export function replaying(system: System, recording: SystemRecording): Replay {
   const cache = new Map<string, SettingResult>();
   return async (valueSets, silences) => {
-    const cacheKey = (values: Values): string => JSON.stringify([values, silences]);
+    const cacheKey = (values: SettingValues): string => JSON.stringify([values, silences]);
     const missing = valueSets.filter((values) => !cache.has(cacheKey(values)));
     const replayed = await replayValues(system, missing, recording, silences, async (tasks, input) => {
       const results = new Map<(typeof tasks)[number], SettingResult[]>();

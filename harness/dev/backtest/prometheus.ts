@@ -4,7 +4,7 @@
  */
 
 import { systems } from '../../catalogue/systems/index.ts';
-import { defaultsOf, type Values } from '../../catalogue/systems/model/define.ts';
+import { getDefaultSettingValues, type SettingValues } from '../../catalogue/systems/model/define.ts';
 import { decide, RECORDING } from '../../judge/tuning/decision.ts';
 import { judgeAll, limitsOf, meets } from '../../judge/tuning/judge.ts';
 import { adviseFromSeries } from '../../judge/tuning/prometheus/advice.ts';
@@ -20,7 +20,7 @@ const name = 'kubernetes:liveness';
 const system = systems[name]!;
 
 /** The probe configurations to start from: the defaults, an aggressive probe and a tolerant probe. */
-const STARTING_CONFIGURATIONS: readonly Values[] = [
+const STARTING_CONFIGURATIONS: readonly SettingValues[] = [
   {},
   { failureThreshold: 1 },
   { failureThreshold: 6, timeoutSeconds: 5000 },
@@ -53,7 +53,7 @@ export async function askBoth(trace: Trace): Promise<BothAnswers[]> {
   const replay = replaying(system, recording);
   const comparisons: BothAnswers[] = [];
   for (const values of STARTING_CONFIGURATIONS) {
-    const current = { ...defaultsOf(system), ...values };
+    const current = { ...getDefaultSettingValues(system), ...values };
     const { interval } = system.model(current);
     const answers = computeResponseTimes(trace, recording.downsamplingFactor(interval)!);
     const series = kubeletSeries({ answers, interval, timeout: current['timeoutSeconds']! });

@@ -6,7 +6,7 @@
 import { writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { EXIT_CODES, getErrorMessage } from '../../base/util/errors.ts';
-import { startable } from '../../catalogue/systems/run/shared/startable.ts';
+import { resolveStartableSystemSpec } from '../../catalogue/systems/run/shared/startable.ts';
 import { log, measured } from '../scripts.ts';
 import { type MeasuredProduct, readProducts, writeProducts } from './data.ts';
 import { measureProduct } from './measure.ts';
@@ -17,7 +17,8 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: { again: { type: 'boolean', default: false } },
 });
-const selected = positionals.length === 0 ? PRODUCTS : positionals.map((name) => startable(name).system);
+const selected =
+  positionals.length === 0 ? PRODUCTS : positionals.map((name) => resolveStartableSystemSpec(name).system);
 const unknown = selected.find((name) => !PRODUCTS.includes(name));
 if (unknown !== undefined) {
   log(`unknown system "${unknown}": choose from ${PRODUCTS.join(', ')}`);

@@ -7,8 +7,8 @@ import { hashJson } from '../../base/util/hash.ts';
 import { packageRoot } from '../../base/util/host.ts';
 import { parseDuration } from '../../base/util/units.ts';
 import { systems } from '../../catalogue/systems/index.ts';
-import { defaultsOf, type System } from '../../catalogue/systems/model/define.ts';
-import { firstProcesses } from '../../catalogue/systems/run/shared/processes.ts';
+import { getDefaultSettingValues, type System } from '../../catalogue/systems/model/define.ts';
+import { buildFirstNodeProcesses } from '../../catalogue/systems/run/shared/processes.ts';
 import { type RunOptions, run } from '../../index.ts';
 import { findOrInstallPrograms, listRequiredPrograms } from '../../run/cluster/real/install.ts';
 import { DEFAULT_SEED } from '../scripts.ts';
@@ -55,7 +55,7 @@ export async function measureProduct(
 
 /** Hashes the scenario and how the system is started, so that stale results can be recognized. */
 function hashSetup(system: System): string {
-  const processes = firstProcesses(system, defaultsOf(system));
+  const processes = buildFirstNodeProcesses(system, getDefaultSettingValues(system));
   return hashJson([readScenarioText(), system.run!.members, processes]).slice(0, 8);
 }
 

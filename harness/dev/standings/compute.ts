@@ -15,7 +15,7 @@ import { parseAssignments } from '../../base/util/assignments.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
 import { HOUR, parseDuration } from '../../base/util/units.ts';
 import { systems } from '../../catalogue/systems/index.ts';
-import { defaultsOf, type System } from '../../catalogue/systems/model/define.ts';
+import { getDefaultSettingValues, type System } from '../../catalogue/systems/model/define.ts';
 import type { CurveResult, SettingResult } from '../../judge/tuning/result.ts';
 import { models } from '../../trace/generate/models.ts';
 import { networks } from '../../trace/generate/networks.ts';
@@ -108,7 +108,7 @@ export async function computeStandings(options: ComputeOptions): Promise<Standin
     }
     const asked = listMainSystems().flatMap(([name, system]) => {
       const candidate = `${SYSTEM}${name}`;
-      const model = system.model(defaultsOf(system));
+      const model = system.model(getDefaultSettingValues(system));
       const code = hashCode(model.use, [model, listed[name]!, models[network]!.at!(model.interval), SEEDS]);
       return isMissing(network, candidate, code) ? [{ candidate, code, about: listed[name]! }] : [];
     });
@@ -311,7 +311,7 @@ function listMainSystems(): [string, System][] {
  * needed to reach `MIN_HEARTBEATS`.
  */
 function describeSystem(system: System, days: number): ListedSystem {
-  const { interval } = system.model(defaultsOf(system));
+  const { interval } = system.model(getDefaultSettingValues(system));
   const needed = Math.ceil((MIN_HEARTBEATS * interval) / (24 * HOUR));
   return {
     title: system.title.replace(/ \(.*\)$/, ''),

@@ -14,9 +14,12 @@ import { formatProblemList } from '../../base/util/text.ts';
 import { loadPattern } from '../../catalogue/patterns/load.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 import type { System } from '../../catalogue/systems/model/define.ts';
-import { atWorst, outlookOf } from '../../catalogue/systems/model/tolerance.ts';
-import { firstProcesses } from '../../catalogue/systems/run/shared/processes.ts';
-import { startable } from '../../catalogue/systems/run/shared/startable.ts';
+import {
+  createFaultTolerancePredictor,
+  maxOverRandomTiming,
+} from '../../catalogue/systems/model/tolerance.ts';
+import { buildFirstNodeProcesses } from '../../catalogue/systems/run/shared/processes.ts';
+import { resolveStartableSystemSpec } from '../../catalogue/systems/run/shared/startable.ts';
 import { loadSystemWithCurrentValues } from '../../catalogue/systems/settings/current.ts';
 import {
   formatUsingDefaultsNotice,
@@ -126,12 +129,12 @@ async function resolveRealSystem(
   { folder, settings }: RequestedRealSystems,
   reading: UnreadInputOptions,
 ) {
-  const { system: written, version } = startable(text);
+  const { system: written, version } = resolveStartableSystemSpec(text);
   const current = await loadSystemWithCurrentValues(written, settings, { folder, reading });
   const { name, system, today, settingsFile, values: given } = current;
   const { run } = system;
   if (!run) throw notStartableError(name, system);
-  firstProcesses(system, today);
+  buildFirstNodeProcesses(system, today);
   const isBuiltIn = systems[name] === system;
   const file = isBuiltIn ? undefined : resolve(folder, written.replace(/:[^:=]+=.*$/, ''));
   const names = [...new Set([...(settingsFile?.set ?? []), ...Object.keys(given)])];
@@ -145,7 +148,9 @@ async function resolveRealSystem(
     ...shown.map((pair) => pair.join('=')),
   ].join(' ');
   const { interval } = system.model(today);
-  const slowest = atWorst((luck) => outlookOf(system, today).takeover(luck)) + (run.slower ?? 0);
+  const slowest =
+    maxOverRandomTiming((luck) => createFaultTolerancePredictor(system, today).takeover(luck)) +
+    (run.slower ?? 0);
   const heartbeat = { interval, transport: system.transport ?? 'oneshot' } as const;
   const notice = formatUsingDefaultsNotice(settingsFile);
   const pattern: PatternConfiguration = {

@@ -1,9 +1,14 @@
 /** Expands a system such as `system:akka` into the detector configurations that model it. */
 import type { Ms } from '../../base/model.ts';
 import { type ErrorDetails, getErrorMessage } from '../../base/util/errors.ts';
-import { defaultsOf, type System, settingNamed, type Values } from '../../catalogue/systems/model/define.ts';
-import { findSystem } from '../../catalogue/systems/model/load.ts';
-import { scaledParams } from '../../catalogue/systems/model/modelled-detector.ts';
+import {
+  getDefaultSettingValues,
+  resolveSettingName,
+  type SettingValues,
+  type System,
+} from '../../catalogue/systems/model/define.ts';
+import { loadSystemOrProblem } from '../../catalogue/systems/model/load.ts';
+import { scaleModelParams } from '../../catalogue/systems/model/modelled-detector.ts';
 import { parseAndValidateValue } from '../../catalogue/systems/settings/check.ts';
 import { type CandidateSpec, expandParameterGrid, SYSTEM_MODEL_PREFIX } from './lineups.ts';
 
@@ -31,7 +36,7 @@ export async function expandSystemModelSpecs(
   interval: Ms,
   folder: string,
 ): Promise<SystemCandidate[] | SystemProblem> {
-  const found = await findSystem(spec.use.slice(SYSTEM_MODEL_PREFIX.length), folder);
+  const found = await loadSystemOrProblem(spec.use.slice(SYSTEM_MODEL_PREFIX.length), folder);
   if ('message' in found) {
     const { message, error } = found;
     return error.code === 'unknown-name' ? { message } : { message, error };
@@ -54,7 +59,7 @@ export async function expandSystemModelSpecs(
       ...(factor === 1 ? [] : [`×${scale ?? Number(factor.toPrecision(3))}`]),
       ...Object.entries(combination).map(([name, value]) => `${name}=${String(value)}`),
     ].join(' ');
-    const modelParams = { ...scaledParams(model, factor), ...others };
+    const modelParams = { ...scaleModelParams(model, factor), ...others };
     const settingNames = Object.keys(system.settings);
     candidates.push({
       written,
@@ -71,7 +76,7 @@ function splitSettingsFromParams<T>(
   params: Readonly<Record<string, T>>,
 ): [Record<string, T>, Record<string, T>] {
   const { settings = [], others = [] } = Object.groupBy(Object.entries(params), ([name]) =>
-    settingNamed(system, name) === undefined ? 'others' : 'settings',
+    resolveSettingName(system, name) === undefined ? 'others' : 'settings',
   );
   return [Object.fromEntries(settings), Object.fromEntries(others)];
 }
@@ -83,10 +88,10 @@ function splitSettingsFromParams<T>(
 export function parseSystemSettingValues(
   system: System,
   written: Readonly<Record<string, unknown>>,
-): { readonly values: Values } | SystemProblem {
-  const values: Record<string, number> = { ...defaultsOf(system) };
+): { readonly values: SettingValues } | SystemProblem {
+  const values: Record<string, number> = { ...getDefaultSettingValues(system) };
   for (const [key, value] of Object.entries(written)) {
-    const name = settingNamed(system, key)!;
+    const name = resolveSettingName(system, key)!;
     try {
       values[name] = parseAndValidateValue(system, name, String(value), {
         code: 'invalid-value',

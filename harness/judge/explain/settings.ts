@@ -6,9 +6,9 @@ import type { IncidentCause } from '../../base/result.ts';
 import { parseAssignments } from '../../base/util/assignments.ts';
 import { formatDuration, formatDurationExact } from '../../base/util/format-time.ts';
 import { toScenarioParamSyntax } from '../../base/util/params.ts';
-import type { System, Values } from '../../catalogue/systems/model/define.ts';
+import type { SettingValues, System } from '../../catalogue/systems/model/define.ts';
 import { loadSystem } from '../../catalogue/systems/model/load.ts';
-import { scaledParams } from '../../catalogue/systems/model/modelled-detector.ts';
+import { scaleModelParams } from '../../catalogue/systems/model/modelled-detector.ts';
 import { splitLabelIntoNameAndParams } from '../candidates/label.ts';
 import { SYSTEM_MODEL_PREFIX } from '../candidates/lineups.ts';
 import { loadDetector } from '../candidates/load.ts';
@@ -39,7 +39,10 @@ export interface ExplainedSetting {
   against(cause: IncidentCause): WatchedSetting[];
 }
 
-export async function explainedSystem(system: System, currentValues: Values): Promise<ExplainedSetting> {
+export async function explainedSystem(
+  system: System,
+  currentValues: SettingValues,
+): Promise<ExplainedSetting> {
   const { settings } = await settingsOfSystem(system, currentValues, Number.POSITIVE_INFINITY);
   return {
     kind: 'system',
@@ -114,7 +117,7 @@ async function describeSystemRow(candidate: Candidate, interval: Ms): Promise<Ex
       return {
         ...model,
         interval,
-        with: scaledParams(model, interval / model.interval) as typeof model.with,
+        with: scaleModelParams(model, interval / model.interval) as typeof model.with,
       };
     },
   };

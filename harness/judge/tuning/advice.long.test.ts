@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { HOUR } from '../../base/util/units.ts';
 import { systems } from '../../catalogue/systems/index.ts';
-import { defaultsOf, type Values } from '../../catalogue/systems/model/define.ts';
+import { getDefaultSettingValues, type SettingValues } from '../../catalogue/systems/model/define.ts';
 import { observationOf, type SentHeartbeat, steady, traceOf } from '../../dev/testing/traces.ts';
 import type { Trace } from '../../trace/trace.ts';
 import { advise } from './advice.ts';
@@ -18,14 +18,19 @@ function recording(time: number, silence?: { every: number; length: number }, in
   return traceOf([observationOf(beats as SentHeartbeat[])], { about: { interval } });
 }
 
-async function advice(trace: Trace, name: string, targets: readonly string[] = [], values: Values = {}) {
+async function advice(
+  trace: Trace,
+  name: string,
+  targets: readonly string[] = [],
+  values: SettingValues = {},
+) {
   const system = systems[name]!;
   return advise({
     trace,
     file: 'a.fltrace',
     name,
     system,
-    today: { ...defaultsOf(system), ...values },
+    today: { ...getDefaultSettingValues(system), ...values },
     targets: parseTargets(targets),
     jobs: 2,
     cache: undefined,

@@ -6,7 +6,7 @@
 import type { Ms } from '../../base/model.ts';
 import { flatlineVersion, getMachineInfo } from '../../base/util/host.ts';
 import type { System } from '../../catalogue/systems/model/define.ts';
-import { tunable } from '../../catalogue/systems/model/suggested-values.ts';
+import { listTunableSettings } from '../../catalogue/systems/model/suggested-values.ts';
 import type { SystemWithCurrentValues } from '../../catalogue/systems/settings/current.ts';
 import { heartbeatsIn } from '../../trace/trace.ts';
 import { decide, type Option, RECORDING } from './decision.ts';
@@ -109,7 +109,7 @@ function selectReportedOptions(
   mentioned: readonly (Option<SystemOption> | undefined)[],
 ): Option<SystemOption>[] {
   const [today] = options;
-  const main = tunable(system)[0]!;
+  const main = listTunableSettings(system)[0]!;
   const commonValues = system.settings[main]!.values;
   const byMainValue = Map.groupBy(options, ({ setting }) => setting.values[main]!);
   const shown = Array.from(byMainValue.values(), (group) => {

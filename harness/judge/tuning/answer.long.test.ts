@@ -2,8 +2,15 @@ import { expect, test } from 'vitest';
 import type { Ms } from '../../base/model.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { systems } from '../../catalogue/systems/index.ts';
-import { defaultsOf, type System, type Values } from '../../catalogue/systems/model/define.ts';
-import { definitionOf, parsedParams } from '../../catalogue/systems/model/modelled-detector.ts';
+import {
+  getDefaultSettingValues,
+  type SettingValues,
+  type System,
+} from '../../catalogue/systems/model/define.ts';
+import {
+  getModelDetectorDefinition,
+  parseModelParams,
+} from '../../catalogue/systems/model/modelled-detector.ts';
 import { readModel } from '../../trace/generate/flags.ts';
 import { generate } from '../../trace/generate/generate.ts';
 import { answerFor } from './answer.ts';
@@ -11,10 +18,13 @@ import { answerFor } from './answer.ts';
 const DAY: Ms = 86_400_000;
 
 /** How often the model suspects a live peer in a month of generated heartbeats. */
-function replayed(system: System, values: Values, network: string): number {
+function replayed(system: System, values: SettingValues, network: string): number {
   const model = system.model(values);
   const { interval } = model;
-  const detector = definitionOf(model).create(parsedParams(model), { interval, phase: 0.3 });
+  const detector = getModelDetectorDefinition(model).create(parseModelParams(model), {
+    interval,
+    phase: 0.3,
+  });
   const tcp = system.transport === 'stream';
   // the answer leaves out that TCP can also lose what it sends again
   const flags = { model: network, interval: `${interval}ms`, tcp, ...(tcp && { loss: '0%' }) };
@@ -41,7 +51,7 @@ test.each([
   ['keepalived', 'bursts'],
 ])('%s on %s: as many false positives as in generated heartbeats', (name, network) => {
   const system = systems[name]!;
-  const today = defaultsOf(system);
+  const today = getDefaultSettingValues(system);
   const { options } = answerFor(name, system, today);
   const expected = options.find(({ changes }) => Object.keys(changes).length === 0)!.falsePositives[network]!;
   const found = replayed(system, today, network);
@@ -54,7 +64,7 @@ test.each([
 test.each(Object.entries(systems))(
   '%s: calmer values are slower, and a recording can judge them',
   (name, system) => {
-    const today = defaultsOf(system);
+    const today = getDefaultSettingValues(system);
     const { options, interval } = answerFor(name, system, today);
     expect(options.filter(({ changes }) => Object.keys(changes).length === 0)).toHaveLength(1);
     const counts = options.map(({ falsePositives }) => falsePositives['outages']!);

@@ -3,15 +3,19 @@ import type { Ms } from '../../base/model.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import { flatlineVersion } from '../../base/util/host.ts';
 import { HOUR } from '../../base/util/units.ts';
-import type { System, Values } from '../../catalogue/systems/model/define.ts';
-import { otherValues, recordingInterval, tunable } from '../../catalogue/systems/model/suggested-values.ts';
+import type { SettingValues, System } from '../../catalogue/systems/model/define.ts';
 import {
-  always,
-  atWorst,
-  type Outlook,
-  onAverage,
-  outlookOf,
-  typically,
+  chooseRecordingInterval,
+  listAlternativeValues,
+  listTunableSettings,
+} from '../../catalogue/systems/model/suggested-values.ts';
+import {
+  createFaultTolerancePredictor,
+  type FaultTolerancePredictor,
+  maxOverRandomTiming,
+  meanOverRandomTiming,
+  medianOverRandomTiming,
+  minOverRandomTiming,
 } from '../../catalogue/systems/model/tolerance.ts';
 import { type NetworkModel, networks } from '../../trace/generate/networks.ts';
 import { lastRepeatBefore } from '../../trace/generate/tcp.ts';
@@ -23,7 +27,12 @@ import { yardsticksFor } from './yardsticks.ts';
  * tolerate.
  * @param roundTrip the round-trip time between the two most distant nodes
  */
-export function answerFor(name: string, system: System, today: Values, roundTrip: Ms = 0): AnswerResult {
+export function answerFor(
+  name: string,
+  system: System,
+  today: SettingValues,
+  roundTrip: Ms = 0,
+): AnswerResult {
   const survives = computeTolerances(system, today, roundTrip);
   // The holder of a lease gives up before another node takes the lease, so use the shorter time.
   const silence = survives && Math.min(survives.pause, survives.refusal ?? survives.pause);
@@ -35,7 +44,7 @@ export function answerFor(name: string, system: System, today: Values, roundTrip
     today,
     ...(survives && { survives }),
     ...(silence !== undefined && { yardsticks: { silence, places: yardsticksFor(silence) } }),
-    interval: recordingInterval(system, today),
+    interval: chooseRecordingInterval(system, today),
     options: valuesBeside(system, today).map((values) => buildOption(system, today, values, roundTrip)),
   };
 }
@@ -44,12 +53,16 @@ export function answerFor(name: string, system: System, today: Values, roundTrip
  * Returns the longest pause and outage that never cause a false positive. Returns undefined for a system that
  * redelivers tasks, where only task duration matters.
  */
-function computeTolerances(system: System, values: Values, roundTrip: Ms = 0): AnswerResult['survives'] {
+function computeTolerances(
+  system: System,
+  values: SettingValues,
+  roundTrip: Ms = 0,
+): AnswerResult['survives'] {
   if (system.redelivery !== undefined) return undefined;
-  const outlook = outlookOf(system, values);
+  const outlook = createFaultTolerancePredictor(system, values);
   // The worst case is a fault that begins just before the next heartbeat.
-  const worstCaseTolerance = (fault: Parameters<Outlook['survives']>[0]): Ms =>
-    Math.round(always((luck) => outlook.survives(fault, luck, roundTrip)));
+  const worstCaseTolerance = (fault: Parameters<FaultTolerancePredictor['survives']>[0]): Ms =>
+    Math.round(minOverRandomTiming((luck) => outlook.survives(fault, luck, roundTrip)));
   return {
     pause: worstCaseTolerance('pause'),
     outage: worstCaseTolerance('outage'),
@@ -61,20 +74,21 @@ function computeTolerances(system: System, values: Values, roundTrip: Ms = 0): A
  * Returns the current values and one alternative for each value of the main setting, with as few other
  * changes as possible. For a lease, prefers the alternative whose holder waits longest before giving up.
  */
-export function valuesBeside(system: System, today: Values): Values[] {
-  const [main, second] = tunable(system);
+export function valuesBeside(system: System, today: SettingValues): SettingValues[] {
+  const [main, second] = listTunableSettings(system);
   if (main === undefined) return [today];
-  const countChanges = (values: Values): number =>
+  const countChanges = (values: SettingValues): number =>
     Object.keys(values).filter((name) => values[name] !== today[name]).length;
   // The second setting of a lease only determines when the holder gives up.
-  const holderTimeout = (values: Values): number => (system.model(values).holder ? values[second!]! : 0);
-  const others = Map.groupBy(otherValues(system, today), (values) => values[main]!);
+  const holderTimeout = (values: SettingValues): number =>
+    system.model(values).holder ? values[second!]! : 0;
+  const others = Map.groupBy(listAlternativeValues(system, today), (values) => values[main]!);
   const best = Array.from(
     others.values(),
     (group) =>
       group.sort((a, b) => holderTimeout(b) - holderTimeout(a) || countChanges(a) - countChanges(b))[0]!,
   );
-  const isDistinct = (values: Values): boolean =>
+  const isDistinct = (values: SettingValues): boolean =>
     values[main] !== today[main] || holderTimeout(values) >= 2 * holderTimeout(today);
   return [today, ...best.filter((values) => isDistinct(values) && countChanges(values) > 0)].sort(
     (a, b) => a[main]! - b[main]! || holderTimeout(a) - holderTimeout(b),
@@ -82,20 +96,25 @@ export function valuesBeside(system: System, today: Values): Values[] {
 }
 
 /** Describes a set of values by its differences from the current values and by its failover time. */
-export function offered(system: System, today: Values, values: Values): OfferedValues {
-  const { takeover } = outlookOf(system, values);
+export function offered(system: System, today: SettingValues, values: SettingValues): OfferedValues {
+  const { takeover } = createFaultTolerancePredictor(system, values);
   const changes = Object.entries(values).filter(([name, value]) => value !== today[name]);
   return {
     values,
     changes: Object.fromEntries(changes),
-    takeover: { typical: typically(takeover), longest: atWorst(takeover) },
+    takeover: { typical: medianOverRandomTiming(takeover), longest: maxOverRandomTiming(takeover) },
   };
 }
 
-function buildOption(system: System, today: Values, values: Values, roundTrip: Ms): AnswerOption {
+function buildOption(
+  system: System,
+  today: SettingValues,
+  values: SettingValues,
+  roundTrip: Ms,
+): AnswerOption {
   const survives = computeTolerances(system, values, roundTrip);
   // The network models retransmit at fixed times.
-  const outlook = outlookOf(system, values, lastRepeatBefore);
+  const outlook = createFaultTolerancePredictor(system, values, lastRepeatBefore);
   const { interval } = system.model(values);
   return {
     ...offered(system, today, values),
@@ -115,7 +134,11 @@ const MONTH_MS: Ms = 30 * 24 * HOUR;
  * Returns the expected number of false positives per month. They come from pauses and outages that last
  * longer than the system tolerates, and from consecutive lost heartbeats.
  */
-function expectedMonthlyFalsePositives(network: NetworkModel, outlook: Outlook, interval: Ms): number {
+function expectedMonthlyFalsePositives(
+  network: NetworkModel,
+  outlook: FaultTolerancePredictor,
+  interval: Ms,
+): number {
   const { pauses, outages = [], delay, loss } = network;
   const roundTrip = 2 * delay.ofNormal(0);
   const faults = [
@@ -124,8 +147,9 @@ function expectedMonthlyFalsePositives(network: NetworkModel, outlook: Outlook, 
   ];
   const longer = faults.map(
     ({ kind, every, for: length }) =>
-      (MONTH_MS / every) * onAverage((luck) => length.tail(outlook.survives(kind, luck, roundTrip))),
+      (MONTH_MS / every) *
+      meanOverRandomTiming((luck) => length.tail(outlook.survives(kind, luck, roundTrip))),
   );
-  const lost = (MONTH_MS / interval) * onAverage((luck) => loss ** outlook.losses(luck));
+  const lost = (MONTH_MS / interval) * meanOverRandomTiming((luck) => loss ** outlook.losses(luck));
   return sum([lost, ...longer]);
 }

@@ -3,7 +3,7 @@
  * trips.
  */
 import type { Ms } from '../../base/model.ts';
-import type { RoundTripRule, System, Values } from '../../catalogue/systems/model/define.ts';
+import type { RoundTripTimeoutRule, SettingValues, System } from '../../catalogue/systems/model/define.ts';
 import type { Regions } from '../../trace/generate/regions/regions.ts';
 import { answerFor } from './answer.ts';
 import type { AnswerResult } from './result.ts';
@@ -12,7 +12,12 @@ import type { AnswerResult } from './result.ts';
  * Evaluates settings for a cluster that spans regions. Values that break the vendor's round-trip rule are
  * left out of the options, except for the current value.
  */
-export function answerBetween(name: string, system: System, today: Values, regions: Regions): AnswerResult {
+export function answerBetween(
+  name: string,
+  system: System,
+  today: SettingValues,
+  regions: Regions,
+): AnswerResult {
   const { roundTrip } = regions;
   const { roundTrips: rule } = system;
   if (!rule) return { ...answerFor(name, system, today, roundTrip), network: regions };
@@ -31,7 +36,7 @@ export function answerBetween(name: string, system: System, today: Values, regio
  */
 function restrictToRule(
   system: System,
-  { timeout }: RoundTripRule,
+  { timeout }: RoundTripTimeoutRule,
   minTimeout: Ms,
   isRuleMet: boolean,
 ): System {

@@ -1,31 +1,34 @@
 import { expect, test } from 'vitest';
 import { systems } from '../../catalogue/systems/index.ts';
-import { defaultsOf } from '../../catalogue/systems/model/define.ts';
-import { toleratedBy } from '../../catalogue/systems/model/modelled-detector.ts';
-import { isSensible, tunable } from '../../catalogue/systems/model/suggested-values.ts';
+import { getDefaultSettingValues } from '../../catalogue/systems/model/define.ts';
+import { computeSteadyStateTimeout } from '../../catalogue/systems/model/modelled-detector.ts';
+import {
+  areValuesRecommendable,
+  listTunableSettings,
+} from '../../catalogue/systems/model/suggested-values.ts';
 import { observationOf, steady, traceOf } from '../../dev/testing/traces.ts';
 import { patientValues, refusedPatience } from './fitting.ts';
 import { SystemRecording } from './system-replay.ts';
 
-const adjustable = Object.entries(systems).filter(([, system]) => tunable(system).length > 0);
+const adjustable = Object.entries(systems).filter(([, system]) => listTunableSettings(system).length > 0);
 const SPARE = 1.1;
 
 test.each(adjustable)('%s outlasts a long silence, or refuses what that takes', (name, system) => {
-  const today = defaultsOf(system);
+  const today = getDefaultSettingValues(system);
   const { holder, ...own } = system.model(today);
   const interval = Math.min(own.interval, holder?.interval ?? Number.POSITIVE_INFINITY);
   const perHeartbeat = Math.ceil(own.interval / interval);
   // far longer than it tolerates today
-  const lost = Math.ceil((4 * toleratedBy(holder ?? own)) / interval) + 2 * perHeartbeat;
+  const lost = Math.ceil((4 * computeSteadyStateTimeout(holder ?? own)) / interval) + 2 * perHeartbeat;
   const from = 500 * perHeartbeat;
   const count = 1000 * perHeartbeat + lost;
   const beats = steady(count, interval, (seq) => (seq > from && seq <= from + lost ? null : 1));
   const recording = new SystemRecording(traceOf([observationOf(beats)], { about: { interval } }), 'a');
   const found = patientValues(system, today, recording, SPARE);
   for (const values of found) {
-    expect(isSensible(system, values)).toBe(true);
+    expect(areValuesRecommendable(system, values)).toBe(true);
     const model = system.model(values);
-    expect(toleratedBy(recording.getLeaseHolderModel(model) ?? model)).toBeGreaterThan(
+    expect(computeSteadyStateTimeout(recording.getLeaseHolderModel(model) ?? model)).toBeGreaterThan(
       SPARE * lost * interval,
     );
   }

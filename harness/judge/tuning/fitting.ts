@@ -4,9 +4,16 @@
  * values, "no setting" would only mean that no value in a fixed list meets the targets.
  */
 import type { Ms } from '../../base/model.ts';
-import type { System, SystemSetting, Values } from '../../catalogue/systems/model/define.ts';
-import { isPossible, toleratedBy } from '../../catalogue/systems/model/modelled-detector.ts';
-import { isSensible, tunable, withValue } from '../../catalogue/systems/model/suggested-values.ts';
+import type { SettingValues, System, SystemSettingDefinition } from '../../catalogue/systems/model/define.ts';
+import {
+  computeSteadyStateTimeout,
+  hasValidModelParams,
+} from '../../catalogue/systems/model/modelled-detector.ts';
+import {
+  applySettingChange,
+  areValuesRecommendable,
+  listTunableSettings,
+} from '../../catalogue/systems/model/suggested-values.ts';
 import type { TraceReplayMeasurements } from '../scoring/metric.ts';
 import type { AdviceResult } from './result.ts';
 import { silencesIn } from './silences.ts';
@@ -25,15 +32,15 @@ const SILENCE_RANKS = [0, 1, 2, 4, 8, 16, 32, 64, 128, 256];
  */
 export function patientValues(
   system: System,
-  today: Values,
+  today: SettingValues,
   recording: SystemRecording,
   margin: number,
-): Values[] {
+): SettingValues[] {
   const silences = silencesIn(recording.input(getDecidingDetector(system, today, recording).interval));
-  return SILENCE_RANKS.flatMap((rank): Values[] => {
+  return SILENCE_RANKS.flatMap((rank): SettingValues[] => {
     const silence = silences[rank];
     const fitted = silence ? fitToSilence(system, today, recording, margin * silence.length) : [];
-    return fitted.filter((values) => isSensible(system, values)).slice(0, 1);
+    return fitted.filter((values) => areValuesRecommendable(system, values)).slice(0, 1);
   });
 }
 
@@ -43,12 +50,12 @@ export function patientValues(
  */
 export function refusedPatience(
   system: System,
-  today: Values,
+  today: SettingValues,
   recording: SystemRecording,
 ): AdviceResult['refused'] {
   const [longest] = silencesIn(recording.input(getDecidingDetector(system, today, recording).interval));
   const fitted = longest ? fitToSilence(system, today, recording, longest.length) : [];
-  if (fitted.some((values) => isSensible(system, values))) return undefined;
+  if (fitted.some((values) => areValuesRecommendable(system, values))) return undefined;
   const [first] = fitted;
   const why = first && (system.problem?.(first) ?? system.warning?.(first));
   if (why === undefined) return undefined;
@@ -60,7 +67,7 @@ export function refusedPatience(
  * Returns the modelled detector whose suspicions count as false positives: the lease holder's, if there is
  * any.
  */
-function getDecidingDetector(system: System, values: Values, recording: SystemRecording) {
+function getDecidingDetector(system: System, values: SettingValues, recording: SystemRecording) {
   const model = system.model(values);
   return recording.getLeaseHolderModel(model) ?? model;
 }
@@ -73,14 +80,19 @@ const BISECTION_STEPS = 20;
  * Finds the smallest values that tolerate a silence, by scaling the main setting, the second setting, and
  * both.
  */
-function fitToSilence(system: System, today: Values, recording: SystemRecording, silence: Ms): Values[] {
-  const names = tunable(system);
+function fitToSilence(
+  system: System,
+  today: SettingValues,
+  recording: SystemRecording,
+  silence: Ms,
+): SettingValues[] {
+  const names = listTunableSettings(system);
   const settingGroups = names.length > 1 ? [...names.map((name) => [name]), names] : [names];
-  return settingGroups.flatMap((changed): Values[] => {
-    const scaled = (factor: number): Values =>
+  return settingGroups.flatMap((changed): SettingValues[] => {
+    const scaled = (factor: number): SettingValues =>
       changed.reduce(
         (values, name) =>
-          withValue(
+          applySettingChange(
             system,
             values,
             name,
@@ -91,11 +103,11 @@ function fitToSilence(system: System, today: Values, recording: SystemRecording,
     const deciderAt = (factor: number) => getDecidingDetector(system, scaled(factor), recording);
     // With a short lease, the holder's timeout can become negative, which is not a valid detector.
     const tolerates = (factor: number): boolean =>
-      isPossible(deciderAt(factor)) && toleratedBy(deciderAt(factor)) > silence;
+      hasValidModelParams(deciderAt(factor)) && computeSteadyStateTimeout(deciderAt(factor)) > silence;
     let tooSmall = MIN_SCALE_FACTOR;
     let enough = MAX_SCALE_FACTOR;
     // Stay within the range of parameters that the detector accepts.
-    while (enough > 1 && !isPossible(deciderAt(enough))) enough /= 2;
+    while (enough > 1 && !hasValidModelParams(deciderAt(enough))) enough /= 2;
     // Give up if scaling these settings does not decide whether the silence is tolerated.
     if (!tolerates(enough) || tolerates(tooSmall)) return [];
     for (let i = 0; i < BISECTION_STEPS; i++) {
@@ -108,13 +120,13 @@ function fitToSilence(system: System, today: Values, recording: SystemRecording,
 }
 
 /** Returns the value to scale: the current value, or a positive fallback because 0 cannot be scaled. */
-function getBaseValue({ settings }: System, today: Values, name: string): number {
+function getBaseValue({ settings }: System, today: SettingValues, name: string): number {
   return today[name] || settings[name]!.default || settings[name]!.values.find((value) => value > 0) || 1;
 }
 
 /** Rounds a value to two significant digits, and to whole units of the settings file. */
 function roundSettingValue(
-  { unit, values, default: defaultValue }: SystemSetting,
+  { unit, values, default: defaultValue }: SystemSettingDefinition,
   value: number,
   to: 'up' | 'down',
 ): number {
@@ -139,10 +151,10 @@ const LIMIT_FRACTIONS = [0.995, 0.95];
 export function slowestInTime(
   system: System,
   targets: readonly Target[],
-  tried: readonly { readonly values: Values; readonly figures: TraceReplayMeasurements }[],
-): Values[] {
+  tried: readonly { readonly values: SettingValues; readonly figures: TraceReplayMeasurements }[],
+): SettingValues[] {
   const limits = targets.filter(isOnTime);
-  const [main, second] = tunable(system);
+  const [main, second] = listTunableSettings(system);
   if (limits.length === 0 || main === undefined) return [];
   const groups = Map.groupBy(tried, ({ values }) => (second === undefined ? 0 : values[second]!));
   return [...groups.values()].flatMap((group) => {
@@ -150,7 +162,7 @@ export function slowestInTime(
     const slowest = Math.min(...limits.map((target) => interpolateValueAtLimit(target, main, sorted)));
     if (!(slowest > 0) || !Number.isFinite(slowest)) return [];
     return LIMIT_FRACTIONS.map((fraction) =>
-      withValue(
+      applySettingChange(
         system,
         sorted[0]!.values,
         main,
@@ -167,7 +179,7 @@ export function slowestInTime(
 function interpolateValueAtLimit(
   target: Target,
   main: string,
-  sorted: readonly { readonly values: Values; readonly figures: TraceReplayMeasurements }[],
+  sorted: readonly { readonly values: SettingValues; readonly figures: TraceReplayMeasurements }[],
 ): number {
   const points = sorted.flatMap(({ values, figures }) => {
     const time = figureOf(target, figures).value;

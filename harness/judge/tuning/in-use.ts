@@ -4,9 +4,9 @@
  */
 import type { Ms } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { type System, settingNamed } from '../../catalogue/systems/model/define.ts';
-import { findSystem } from '../../catalogue/systems/model/load.ts';
-import { tunable } from '../../catalogue/systems/model/suggested-values.ts';
+import { resolveSettingName, type System } from '../../catalogue/systems/model/define.ts';
+import { loadSystemOrProblem } from '../../catalogue/systems/model/load.ts';
+import { listTunableSettings } from '../../catalogue/systems/model/suggested-values.ts';
 import {
   loadSystemWithCurrentValues,
   type SystemWithCurrentValues,
@@ -38,7 +38,7 @@ export async function settingsInUse(
   recorded: readonly Ms[] = [],
 ): Promise<Pick<ReplayRequest, 'from' | 'systems'>> {
   const canEvaluate = ({ system, today }: SystemWithCurrentValues): boolean =>
-    tunable(system).length > 0 &&
+    listTunableSettings(system).length > 0 &&
     recorded.every((interval) => thinningFor(system.model(today).interval, interval) !== undefined);
   const detectors: DetectorInput[] = [];
   const systems: SystemWithCurrentValues[] = [];
@@ -66,9 +66,9 @@ async function expandSystemArgument(given: DetectorInput, folder: string): Promi
   const written = given.slice(SYSTEM_MODEL_PREFIX.length);
   const spec = parseDetectorFlag(given);
   const name = spec.use.slice(SYSTEM_MODEL_PREFIX.length);
-  const found = await findSystem(name, folder);
+  const found = await loadSystemOrProblem(name, folder);
   if ('message' in found) return [written];
-  const isSetting = (key: string): boolean => settingNamed(found.system, key) !== undefined;
+  const isSetting = (key: string): boolean => resolveSettingName(found.system, key) !== undefined;
   if (!Object.keys({ ...spec.with, ...spec.grid }).every(isSetting)) return undefined;
   if (Object.keys(spec.grid).length === 0) return [written];
   return expandParameterGrid(spec).map((values) => {
@@ -86,7 +86,7 @@ export function recordingFor(
   { trace, file }: NamedTrace,
   options: Pick<ReplayOptions, 'warmup' | 'shares'>,
 ): SystemRecording {
-  if (tunable(system).length === 0) throw nothingToCompareError(name, system);
+  if (listTunableSettings(system).length === 0) throw nothingToCompareError(name, system);
   return new SystemRecording(system.transport === 'stream' ? overTcp(trace) : trace, file, options);
 }
 

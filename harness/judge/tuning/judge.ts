@@ -6,11 +6,11 @@ import { isDeepStrictEqual } from 'node:util';
 import { findMax, sum } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
-import type { System, Values } from '../../catalogue/systems/model/define.ts';
+import type { SettingValues, System } from '../../catalogue/systems/model/define.ts';
 import {
-  isSensible,
-  otherValues,
-  recordingInterval,
+  areValuesRecommendable,
+  chooseRecordingInterval,
+  listAlternativeValues,
 } from '../../catalogue/systems/model/suggested-values.ts';
 import type { SystemWithCurrentValues } from '../../catalogue/systems/settings/current.ts';
 import type { TraceReplayMeasurements } from '../scoring/metric.ts';
@@ -134,19 +134,19 @@ type Recordings = readonly [SystemRecording, ...SystemRecording[]];
  */
 export async function judgeAll(
   system: System,
-  today: Values,
+  today: SettingValues,
   recordings: Recordings,
   targets: readonly Target[],
-  replay: (valueSets: readonly Values[], silenceFactor: number) => Promise<readonly SettingResult[]>,
+  replay: (valueSets: readonly SettingValues[], silenceFactor: number) => Promise<readonly SettingResult[]>,
 ): Promise<JudgedSystem> {
   const margin = spareFactor(targets);
-  const filterReplayable = (valueSets: readonly Values[]): Values[] =>
+  const filterReplayable = (valueSets: readonly SettingValues[]): SettingValues[] =>
     shownBy(
       recordings,
       system,
-      valueSets.filter((values) => isSensible(system, values)),
+      valueSets.filter((values) => areValuesRecommendable(system, values)),
     );
-  const tried = [today, ...filterReplayable(otherValues(system, today))];
+  const tried = [today, ...filterReplayable(listAlternativeValues(system, today))];
   const figures = [...(await replay(tried, 1))];
   const longer = [...(await replay(tried, margin))];
   const judgeTried = () => judgeValues(tried, figures, longer, targets);
@@ -173,12 +173,15 @@ export async function judgeAll(
  * Builds the error for a system whose alternative values are all invalid, have no effect, or need a different
  * heartbeat interval than the trace has.
  */
-function noAlternativesError(system: System, today: Values, file: string): FlatlineError {
-  if (otherValues(system, today).length > 0)
+function noAlternativesError(system: System, today: SettingValues, file: string): FlatlineError {
+  if (listAlternativeValues(system, today).length > 0)
     return new FlatlineError(
       'not-enough-data',
       `the alternative values for ${system.title} need a different heartbeat interval than this trace has`,
-      { where: file, fix: `record with --interval ${formatDurationExact(recordingInterval(system, today))}` },
+      {
+        where: file,
+        fix: `record with --interval ${formatDurationExact(chooseRecordingInterval(system, today))}`,
+      },
     );
   const why = system.warning?.(today);
   return new FlatlineError(
@@ -193,7 +196,7 @@ function noAlternativesError(system: System, today: Values, file: string): Flatl
  * @param valueSets the current values, followed by the alternatives
  */
 export function judgeValues(
-  valueSets: readonly Values[],
+  valueSets: readonly SettingValues[],
   figures: readonly SettingResult[],
   stretched: readonly SettingResult[],
   targets: readonly Target[],
@@ -223,7 +226,7 @@ export function judgeValues(
 /**
  * Returns the distance between two sets of values, as the sum of the absolute log ratios of their entries.
  */
-export function distanceOf(values: Values, today: Values): number {
+export function distanceOf(values: SettingValues, today: SettingValues): number {
   return sum(
     Object.entries(values).map(([name, value]) => Math.abs(Math.log((value || 1) / (today[name] || 1)))),
   );

@@ -1,8 +1,15 @@
 /** Finds the setting that determines a system's detection time. */
 import type { Ms } from '../../base/model.ts';
-import type { System, Values } from '../../catalogue/systems/model/define.ts';
-import { isSensible, tunable, withValue } from '../../catalogue/systems/model/suggested-values.ts';
-import { outlookOf, typically } from '../../catalogue/systems/model/tolerance.ts';
+import type { SettingValues, System } from '../../catalogue/systems/model/define.ts';
+import {
+  applySettingChange,
+  areValuesRecommendable,
+  listTunableSettings,
+} from '../../catalogue/systems/model/suggested-values.ts';
+import {
+  createFaultTolerancePredictor,
+  medianOverRandomTiming,
+} from '../../catalogue/systems/model/tolerance.ts';
 
 /** The setting that determines a system's detection time, with its current value. */
 export interface NoticingSetting {
@@ -18,19 +25,19 @@ export interface NoticingSetting {
  * Returns the first tunable setting that can shorten detection time, or else the main setting. Returns
  * undefined if the system has no tunable setting.
  */
-export function noticingSetting(system: System, today: Values): NoticingSetting | undefined {
+export function noticingSetting(system: System, today: SettingValues): NoticingSetting | undefined {
   const { crash: _, ...withoutCrashRule } = system;
-  const typicalDetectionTime = (values: Values): Ms => {
-    const outlook = outlookOf(withoutCrashRule, values);
-    return typically((luck) => outlook.takeover(luck));
+  const typicalDetectionTime = (values: SettingValues): Ms => {
+    const outlook = createFaultTolerancePredictor(withoutCrashRule, values);
+    return medianOverRandomTiming((luck) => outlook.takeover(luck));
   };
   const noticed = typicalDetectionTime(today);
-  const settings = tunable(system).map((name) => {
+  const settings = listTunableSettings(system).map((name) => {
     const options = system.settings[name]!.values.map((value) => ({
       value,
-      values: withValue(system, today, name, value),
+      values: applySettingChange(system, today, name, value),
     }))
-      .filter(({ values }) => isSensible(system, values))
+      .filter(({ values }) => areValuesRecommendable(system, values))
       .map(({ value, values }) => ({ value, saves: noticed - typicalDetectionTime(values) }))
       .filter(({ saves }) => saves > 0)
       .sort((a, b) => a.saves - b.saves);

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { Rng } from '../../base/stats/random.ts';
 import { systems } from '../../catalogue/systems/index.ts';
-import { defaultsOf } from '../../catalogue/systems/model/define.ts';
+import { getDefaultSettingValues } from '../../catalogue/systems/model/define.ts';
 import { observationOf, traceOf } from '../../dev/testing/traces.ts';
 import { readModel } from '../../trace/generate/flags.ts';
 import { generate } from '../../trace/generate/generate.ts';
@@ -61,7 +61,7 @@ test.each([
       targets,
       name: 'akka',
       system,
-      today: defaultsOf(system),
+      today: getDefaultSettingValues(system),
     });
     const { decision, rows, recommended } = await recommend({
       ...shared,

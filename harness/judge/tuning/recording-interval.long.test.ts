@@ -2,23 +2,28 @@ import { expect, test } from 'vitest';
 import { collectSystemFacts, formatSystemFacts } from '../../app/cli/explain-system.ts';
 import { parseDuration } from '../../base/util/units.ts';
 import { systems } from '../../catalogue/systems/index.ts';
-import { defaultsOf } from '../../catalogue/systems/model/define.ts';
-import { otherValues, tunable } from '../../catalogue/systems/model/suggested-values.ts';
+import { getDefaultSettingValues } from '../../catalogue/systems/model/define.ts';
+import {
+  listAlternativeValues,
+  listTunableSettings,
+} from '../../catalogue/systems/model/suggested-values.ts';
 import { observationOf, steady, traceOf } from '../../dev/testing/traces.ts';
 import { advise } from './advice.ts';
 import { SystemRecording, shownBy } from './system-replay.ts';
 
-const adjustable = Object.entries(systems).filter(([, system]) => tunable(system).length > 0);
+const adjustable = Object.entries(systems).filter(([, system]) => listTunableSettings(system).length > 0);
 
 test.each(adjustable)('a recording as `explain %s` asks for gets an answer', async (name, system) => {
-  const today = defaultsOf(system);
+  const today = getDefaultSettingValues(system);
   const guide = formatSystemFacts(collectSystemFacts({ written: name, system, values: today })).join('\n');
   const interval = parseDuration(/trace record .*--interval (\S+)/.exec(guide)![1]!)!;
   // some systems send a heartbeat every two hours
   const count = Math.max(300, Math.ceil((20 * system.model(today).interval) / interval));
   const trace = traceOf([observationOf(steady(count, interval))], { about: { interval } });
   const recording = new SystemRecording(trace, 'a.fltrace');
-  expect(shownBy([recording], system, otherValues(system, today))).toEqual(otherValues(system, today));
+  expect(shownBy([recording], system, listAlternativeValues(system, today))).toEqual(
+    listAlternativeValues(system, today),
+  );
   const answer = await advise({
     trace,
     file: 'a.fltrace',

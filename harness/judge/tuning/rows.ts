@@ -1,5 +1,5 @@
 /** Builds the rows of the result table of `flatline tune`. */
-import type { Values } from '../../catalogue/systems/model/define.ts';
+import type { SettingValues } from '../../catalogue/systems/model/define.ts';
 import type { SystemWithCurrentValues } from '../../catalogue/systems/settings/current.ts';
 import { formatSettingValue } from '../../catalogue/systems/settings/value.ts';
 import { SYSTEM_MODEL_PREFIX } from '../candidates/lineups.ts';
@@ -72,7 +72,7 @@ export class SystemRows {
     return formatSettingValue(this.#inUse.system.settings[key]!, value);
   }
 
-  #describeChange(from: Values, to: Values): string {
+  #describeChange(from: SettingValues, to: SettingValues): string {
     return Object.keys(to)
       .filter((key) => to[key] !== from[key])
       .map((key) => `${key} ${this.#formatValue(key, from[key]!)} → ${this.#formatValue(key, to[key]!)}`)

@@ -1,22 +1,22 @@
 import { expect, test } from 'vitest';
 import { systems } from '../../catalogue/systems/index.ts';
-import type { TimedEvent } from '../../catalogue/systems/logs/read.ts';
-import { defaultsOf } from '../../catalogue/systems/model/define.ts';
+import type { TimedPeerEvent } from '../../catalogue/systems/logs/read.ts';
+import { getDefaultSettingValues } from '../../catalogue/systems/model/define.ts';
 import { answerFor } from './answer.ts';
 import type { OfferedValues } from './result.ts';
 import { historyOf } from './system-log.ts';
 
 const sentinel = systems['redis-sentinel']!;
 
-function suspicion(peer: string, at: number, lasted: number): TimedEvent[] {
+function suspicion(peer: string, at: number, lasted: number): TimedPeerEvent[] {
   return [
     { peer, state: 'suspect', at },
     { peer, state: 'trust', at: at + lasted },
   ];
 }
 
-function historyWith(after: number, events: readonly TimedEvent[]) {
-  const today = { ...defaultsOf(sentinel), 'down-after-milliseconds': after };
+function historyWith(after: number, events: readonly TimedPeerEvent[]) {
+  const today = { ...getDefaultSettingValues(sentinel), 'down-after-milliseconds': after };
   return historyOf(sentinel, today, {
     events,
     length: 1e9,
@@ -47,7 +47,7 @@ test('a longer timeout avoids suspicions that lasted less than the difference', 
 
 test('each value has the takeover times that it has without a log, also shorter ones', () => {
   const { options, shorter } = historyWith(10_000, suspicion('a', 0, 5));
-  const today = { ...defaultsOf(sentinel), 'down-after-milliseconds': 10_000 };
+  const today = { ...getDefaultSettingValues(sentinel), 'down-after-milliseconds': 10_000 };
   const answer = answerFor('redis-sentinel', sentinel, today);
   const timesOf = (all: readonly OfferedValues[]) => all.map(({ values, takeover }) => [values, takeover]);
   expect(shorter.map(({ values }) => values['down-after-milliseconds'])).toEqual([1000, 2000, 3000, 5000]);
@@ -70,7 +70,7 @@ test('a suspicion without an end is never avoided', () => {
   expect(options.at(-1)).toMatchObject({ value: 60_000, avoided: 0 });
 });
 
-const again = (at: number): TimedEvent => ({ peer: 'a', state: 'suspect', at });
+const again = (at: number): TimedPeerEvent => ({ peer: 'a', state: 'suspect', at });
 
 test('a peer that is suspected again soon is still suspected, and much later, again', () => {
   const { suspicions } = historyWith(10_000, [again(0), again(9000), ...suspicion('a', 900_000, 50)]);
@@ -95,7 +95,7 @@ test('lines that are repeated while a peer is away are about one suspicion', () 
 });
 
 test('connections of one host are suspected one by one, and new ones replace them', () => {
-  const closed = (instance: string, at: number): TimedEvent => ({ ...again(at), instance });
+  const closed = (instance: string, at: number): TimedPeerEvent => ({ ...again(at), instance });
   const { suspicions } = historyWith(10_000, [
     closed('1', 0),
     closed('1', 1),

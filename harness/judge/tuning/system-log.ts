@@ -1,10 +1,13 @@
 /** Analyses a system's log to find which suspicions a longer timeout would have avoided. */
 import type { Ms } from '../../base/model.ts';
 import { findMax } from '../../base/stats/arrays.ts';
-import type { SlowTime, SystemLogEvents, TimedEvent } from '../../catalogue/systems/logs/read.ts';
-import type { Model, System, Values } from '../../catalogue/systems/model/define.ts';
-import { checkPeriodOf, toleratedSilence } from '../../catalogue/systems/model/modelled-detector.ts';
-import { tunable } from '../../catalogue/systems/model/suggested-values.ts';
+import type { ParsedSystemLog, SlowNodeEvent, TimedPeerEvent } from '../../catalogue/systems/logs/read.ts';
+import type { SettingValues, System, SystemDetectorModel } from '../../catalogue/systems/model/define.ts';
+import {
+  computeSystemToleratedSilence,
+  getDeadlineCheckPeriod,
+} from '../../catalogue/systems/model/modelled-detector.ts';
+import { listTunableSettings } from '../../catalogue/systems/model/suggested-values.ts';
 import { offered, valuesBeside } from './answer.ts';
 import type { HistoryResult, SlowNode, Suspicion } from './result.ts';
 
@@ -24,7 +27,7 @@ type History = Pick<
   | 'shorter'
 >;
 
-export function historyOf(system: System, today: Values, log: SystemLogEvents): History {
+export function historyOf(system: System, today: SettingValues, log: ParsedSystemLog): History {
   const { events, length, hasDates } = log;
   const loggingSystem = withLoggingModel(system);
   const suspicions = reconstructSuspicions(events, shortestTimeout(loggingSystem, today));
@@ -48,7 +51,7 @@ export function historyOf(system: System, today: Values, log: SystemLogEvents): 
  * holder's model, because the holder gives up before other nodes detect anything.
  */
 function withLoggingModel(system: System): System {
-  const model = (values: Values): Model => {
+  const model = (values: SettingValues): SystemDetectorModel => {
     const systemModel = system.model(values);
     return systemModel.holder ?? systemModel;
   };
@@ -61,11 +64,11 @@ function withLoggingModel(system: System): System {
  */
 function summarizeSlowOperations(
   loggingSystem: System,
-  today: Values,
-  times: readonly SlowTime[],
+  today: SettingValues,
+  times: readonly SlowNodeEvent[],
   suspicions: readonly Suspicion[],
 ): SlowNode[] {
-  const soon = 2 * toleratedSilence(loggingSystem, today);
+  const soon = 2 * computeSystemToleratedSilence(loggingSystem, today);
   const { interval } = loggingSystem.model(today);
   const relevant = times.filter(({ took = interval }) => took >= interval);
   return Array.from(
@@ -93,7 +96,7 @@ interface OpenSuspicion {
  * record that a peer was trusted again.
  * @param minTimeout the minimum time between two separate suspicions of one peer
  */
-function reconstructSuspicions(events: readonly TimedEvent[], minTimeout: Ms): Suspicion[] {
+function reconstructSuspicions(events: readonly TimedPeerEvent[], minTimeout: Ms): Suspicion[] {
   const suspicions: Writable<Suspicion>[] = [];
   const byInstance = new Map<string, OpenSuspicion>();
   const byPeer = new Map<string, OpenSuspicion[]>();
@@ -156,10 +159,10 @@ function reconstructSuspicions(events: readonly TimedEvent[], minTimeout: Ms): S
 function listOptions(
   system: System,
   loggingSystem: System,
-  today: Values,
+  today: SettingValues,
   suspicions: readonly Suspicion[],
 ): Pick<HistoryResult, 'options' | 'shorter'> {
-  const [setting] = tunable(system);
+  const [setting] = listTunableSettings(system);
   if (setting === undefined) return { options: [], shorter: [] };
   const currentTimeout = shortestTimeout(loggingSystem, today);
   const others = valuesBeside(system, today)
@@ -174,7 +177,7 @@ function listOptions(
         ...option,
         setting,
         value: values[setting]!,
-        noticed: toleratedSilence(system, values),
+        noticed: computeSystemToleratedSilence(system, values),
         // A heartbeat arrived before the peer was trusted again, so the silence was shorter than the timeout
         // plus the duration of the suspicion.
         avoided: suspicions.filter(({ lasted }) => lasted !== null && lasted < extraTimeout).length,
@@ -191,6 +194,6 @@ function listOptions(
  * Returns the tolerated silence minus the wait for the next check. That wait may or may not grow with the
  * timeout, so it cannot be relied on.
  */
-function shortestTimeout(system: System, values: Values): Ms {
-  return toleratedSilence(system, values) - checkPeriodOf(system.model(values));
+function shortestTimeout(system: System, values: SettingValues): Ms {
+  return computeSystemToleratedSilence(system, values) - getDeadlineCheckPeriod(system.model(values));
 }

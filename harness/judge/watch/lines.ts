@@ -4,8 +4,8 @@
  */
 import { basename } from 'node:path';
 import type { NodeId } from '../../base/model.ts';
-import type { LogEvent } from '../../catalogue/systems/logs/events.ts';
-import { messageOf } from '../../catalogue/systems/logs/read.ts';
+import type { SystemLogEvent } from '../../catalogue/systems/logs/events.ts';
+import { unwrapLogMessage } from '../../catalogue/systems/logs/read.ts';
 import type { System } from '../../catalogue/systems/model/define.ts';
 import { withoutDecoration } from '../../trace/import/lines.ts';
 import { isPingTalk, pingedIn, replyIn, unwrapped } from '../../trace/import/ping.ts';
@@ -28,7 +28,7 @@ const NUMBERED_HEARTBEAT = /^\S+[ \t]+\d{1,10}(?:[ \t]+[\d.]+)?$/;
 const TIME_OR_NUMBER = /^[\d.,:TZ+-]+$/;
 const IPV4_ADDRESS = /^\d+\.\d+\.\d+\.\d+$/;
 
-const EVENT_KIND_BY_LOG_STATE: Partial<Record<LogEvent['state'], What>> = {
+const EVENT_KIND_BY_LOG_STATE: Partial<Record<SystemLogEvent['state'], What>> = {
   suspect: 'suspected by the system',
   trust: 'trusted by the system',
   late: 'late for the system',
@@ -102,11 +102,11 @@ export class LineReader {
       }
     }
     // Most lines of a system's log are not heartbeats, so only the events that its parser finds count.
-    if (this.#log) for (const event of this.#log.read(messageOf(text))) this.#handleLogEvent(event);
+    if (this.#log) for (const event of this.#log.read(unwrapLogMessage(text))) this.#handleLogEvent(event);
     else this.#listener.heard({ peer: this.#defaultPeer });
   }
 
-  #handleLogEvent(event: LogEvent): void {
+  #handleLogEvent(event: SystemLogEvent): void {
     if (!('peer' in event)) return;
     const peer = event.peer || this.#lastNamedPeer;
     if (event.state === 'named') this.#lastNamedPeer = peer;

@@ -5,9 +5,9 @@
 import type { Detector } from '../../base/detector.ts';
 import type { Candidate, Ms } from '../../base/model.ts';
 import { toScenarioParamSyntax } from '../../base/util/params.ts';
-import type { System, Values } from '../../catalogue/systems/model/define.ts';
-import { parsedParams } from '../../catalogue/systems/model/modelled-detector.ts';
-import { tunable } from '../../catalogue/systems/model/suggested-values.ts';
+import type { SettingValues, System } from '../../catalogue/systems/model/define.ts';
+import { parseModelParams } from '../../catalogue/systems/model/modelled-detector.ts';
+import { listTunableSettings } from '../../catalogue/systems/model/suggested-values.ts';
 import { formatSettingValue } from '../../catalogue/systems/settings/value.ts';
 import { loadDetector } from '../candidates/load.ts';
 import { resolveCandidateByName } from '../candidates/resolve.ts';
@@ -43,13 +43,13 @@ const DEFAULT_NEIGHBOURS_PER_SIDE = 2;
  */
 export async function settingsOfSystem(
   system: System,
-  currentValues: Values,
+  currentValues: SettingValues,
   eachSide = DEFAULT_NEIGHBOURS_PER_SIDE,
 ): Promise<{ interval: Ms; settings: WatchedSettings }> {
   const options = valuesBeside(system, currentValues);
   const currentIndex = options.indexOf(currentValues);
   const neighbours = options.slice(Math.max(0, currentIndex - eachSide), currentIndex + eachSide + 1);
-  const [main = Object.keys(system.settings)[0]!] = tunable(system);
+  const [main = Object.keys(system.settings)[0]!] = listTunableSettings(system);
   const { interval, holder } = system.model(currentValues);
   const all = neighbours.map(async (values) => {
     const model = system.model(values);
@@ -57,7 +57,7 @@ export async function settingsOfSystem(
     // to watch.
     const { use, ...detectorModel } = model.holder ?? model;
     const definition = await loadDetector({ detector: use });
-    const params = parsedParams({ use, ...detectorModel });
+    const params = parseModelParams({ use, ...detectorModel });
     return {
       name: formatSettingValue(system.settings[main]!, values[main]!),
       isToday: values === currentValues,

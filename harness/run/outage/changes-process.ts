@@ -3,18 +3,18 @@
  * this process lets the current command finish and then heals the cluster.
  */
 import { TERMINAL_SIGNALS } from '../cluster/terminal-signals.ts';
-import { type CommandEnd, endOf, killAll, startInShell } from './shell.ts';
+import { killProcessGroup, type ShellCommandResult, startInShell, waitForCommandResult } from './shell.ts';
 
 /** A message from flatline to the helper process: run a command, set the heal command, or exit. */
-export type ChangeOrder =
+export type ChangeProcessRequest =
   | { readonly make: string; readonly id: number }
   | { readonly healWith: string | null }
   | 'end';
 
 /** The helper process's reply when the command with this `id` has ended. */
-export interface ChangeEnd {
+export interface ChangeCommandResult {
   readonly id: number;
-  readonly end: CommandEnd;
+  readonly end: ShellCommandResult;
 }
 
 /**
@@ -22,14 +22,14 @@ export interface ChangeEnd {
  */
 const MAX_COMMAND_TIME_MS = 3_600_000;
 
-let lastCommand: Promise<CommandEnd> | undefined;
+let lastCommand: Promise<ShellCommandResult> | undefined;
 let healWith: string | null = null;
 
-async function runCommand(command: string): Promise<CommandEnd> {
+async function runCommand(command: string): Promise<ShellCommandResult> {
   const child = startInShell(command, ['ignore', 'pipe', 'pipe']);
-  const timer = setTimeout(() => killAll(child), MAX_COMMAND_TIME_MS);
+  const timer = setTimeout(() => killProcessGroup(child), MAX_COMMAND_TIME_MS);
   try {
-    return await endOf(child);
+    return await waitForCommandResult(child);
   } catch (error) {
     return { code: null, output: String(error) };
   } finally {
@@ -37,7 +37,7 @@ async function runCommand(command: string): Promise<CommandEnd> {
   }
 }
 
-process.on('message', (request: ChangeOrder) => {
+process.on('message', (request: ChangeProcessRequest) => {
   if (request === 'end') process.exit(0);
   if ('healWith' in request) {
     healWith = request.healWith;
@@ -45,7 +45,9 @@ process.on('message', (request: ChangeOrder) => {
   }
   const { id } = request;
   lastCommand = runCommand(request.make);
-  void lastCommand.then((end) => process.connected && process.send!({ id, end } satisfies ChangeEnd));
+  void lastCommand.then(
+    (end) => process.connected && process.send!({ id, end } satisfies ChangeCommandResult),
+  );
 });
 process.on('disconnect', () => {
   void Promise.resolve(lastCommand)

@@ -4,16 +4,16 @@
  */
 import { fork } from 'node:child_process';
 import { childProcessScriptPath } from '../../base/util/host.ts';
-import type { ChangeEnd, ChangeOrder } from './changes-process.ts';
-import type { CommandEnd } from './shell.ts';
+import type { ChangeCommandResult, ChangeProcessRequest } from './changes-process.ts';
+import type { ShellCommandResult } from './shell.ts';
 
 /** A handle on the helper process that runs the commands that break and heal the cluster. */
-export interface Changes {
+export interface ClusterChangeRunner {
   /**
    * Runs a command, and resolves when it has ended. The command cannot be cancelled, because running half of
    * `pause; sleep 20; unpause` would be worse than running all of it.
    */
-  make(command: string): Promise<CommandEnd>;
+  make(command: string): Promise<ShellCommandResult>;
   /**
    * Sets the command that heals the cluster if flatline is killed. Pass undefined when no healing is needed.
    */
@@ -21,7 +21,7 @@ export interface Changes {
   close(): Promise<void>;
 }
 
-export async function startChanges(): Promise<Changes> {
+export async function startClusterChangeRunner(): Promise<ClusterChangeRunner> {
   const options = process.execArgv.filter((option) => !option.startsWith('--inspect'));
   const child = fork(childProcessScriptPath('changes-process', import.meta.url), {
     detached: true,
@@ -29,15 +29,15 @@ export async function startChanges(): Promise<Changes> {
     stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
   });
   const ended = new Promise<void>((resolve) => child.once('exit', () => resolve()));
-  const waiting = new Map<number, (end: CommandEnd) => void>();
-  child.on('message', ({ id, end }: ChangeEnd) => {
+  const waiting = new Map<number, (end: ShellCommandResult) => void>();
+  child.on('message', ({ id, end }: ChangeCommandResult) => {
     waiting.get(id)?.(end);
     waiting.delete(id);
   });
   const killed = ended.then(
-    (): CommandEnd => ({ code: null, output: 'the process that runs the command was killed' }),
+    (): ShellCommandResult => ({ code: null, output: 'the process that runs the command was killed' }),
   );
-  const send = (request: ChangeOrder): void => void child.send(request, () => undefined);
+  const send = (request: ChangeProcessRequest): void => void child.send(request, () => undefined);
   let lastId = 0;
   return {
     make: (command) =>

@@ -5,9 +5,15 @@
 import type { ChildProcess } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import type { OrphanProcessReaper } from '../cluster/live/reaper.ts';
-import { type CommandEnd, endOf, groupOf, killAll, startInShell } from './shell.ts';
+import {
+  getProcessGroupId,
+  killProcessGroup,
+  type ShellCommandResult,
+  startInShell,
+  waitForCommandResult,
+} from './shell.ts';
 
-export class Commands {
+export class ShellCommandRunner {
   readonly #reaper: OrphanProcessReaper;
   readonly #running = new Map<ChildProcess, Promise<void>>();
 
@@ -16,9 +22,9 @@ export class Commands {
   }
 
   /** Runs a command to completion. Aborting `stop` kills the command and its children. */
-  async run(command: string, stop: AbortSignal): Promise<CommandEnd> {
+  async run(command: string, stop: AbortSignal): Promise<ShellCommandResult> {
     const child = this.#start(command, 'ignore', stop);
-    return endOf(child);
+    return waitForCommandResult(child);
   }
 
   /** Starts a long-running command, and passes each line of its output to `onLine`. */
@@ -36,9 +42,9 @@ export class Commands {
 
   #start(command: string, input: 'ignore' | 'pipe', stop: AbortSignal): ChildProcess {
     const child = startInShell(command, [input, 'pipe', 'pipe']);
-    const group = groupOf(child);
+    const group = getProcessGroupId(child);
     if (group === undefined) return child;
-    const kill = (): void => killAll(child);
+    const kill = (): void => killProcessGroup(child);
     if (stop.aborted) kill();
     else stop.addEventListener('abort', kill, { once: true });
     this.#reaper.watch(group);
@@ -57,7 +63,7 @@ export class Commands {
 
   async close(): Promise<void> {
     const running = [...this.#running];
-    for (const [child] of running) killAll(child);
+    for (const [child] of running) killProcessGroup(child);
     await Promise.all(running.map(([, ended]) => ended));
   }
 }

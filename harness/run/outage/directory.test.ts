@@ -3,7 +3,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { createUniqueDirectory, reserveDirectory } from './directory.ts';
+import { createUniqueDirectory, reserveOutageDirectory } from './directory.ts';
 
 test('measurements of the same second get directories of their own', () => {
   const path = join(temporaryFolder(), 'outage', '080000');
@@ -12,10 +12,10 @@ test('measurements of the same second get directories of their own', () => {
 
 test('a directory is reserved until it is released', async () => {
   const folder = temporaryFolder();
-  const release = await reserveDirectory(folder, Date.now());
-  await expect(reserveDirectory(folder, Date.now())).rejects.toMatchObject({ code: 'file-exists' });
+  const release = await reserveOutageDirectory(folder, Date.now());
+  await expect(reserveOutageDirectory(folder, Date.now())).rejects.toMatchObject({ code: 'file-exists' });
   release();
-  (await reserveDirectory(folder, Date.now()))();
+  (await reserveOutageDirectory(folder, Date.now()))();
   expect(readdirSync(folder)).toEqual([]);
 });
 
@@ -27,8 +27,8 @@ function lockedBy(owner: object | undefined): string {
 
 test('the lock of another host holds while the directory changes', async () => {
   const folder = lockedBy({ pid: 1, host: 'elsewhere' });
-  await expect(reserveDirectory(folder, Date.now())).rejects.toMatchObject({ code: 'file-exists' });
-  (await reserveDirectory(folder, Date.now() + 60_000))();
+  await expect(reserveOutageDirectory(folder, Date.now())).rejects.toMatchObject({ code: 'file-exists' });
+  (await reserveOutageDirectory(folder, Date.now() + 60_000))();
   expect(readdirSync(folder)).toEqual([]);
 });
 
@@ -37,6 +37,6 @@ test.each([
   ['that is empty', undefined],
 ])('a lock %s does not block', async (_, owner) => {
   const folder = lockedBy(owner);
-  (await reserveDirectory(folder, Date.now()))();
+  (await reserveOutageDirectory(folder, Date.now()))();
   expect(readdirSync(folder)).toEqual([]);
 });

@@ -36,7 +36,7 @@ export function createUniqueDirectory(path: string): string {
  * @param now the current time, in ms since 1970
  * @returns a function that releases the directory
  */
-export async function reserveDirectory(folder: string, now: number): Promise<() => void> {
+export async function reserveOutageDirectory(folder: string, now: number): Promise<() => void> {
   const release = await lockDirectory(folder, now);
   if (existsSync(join(folder, TRIES_FILE))) {
     release();

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { misleading } from './exit-codes.ts';
+import { getFailureOutputPattern } from './exit-codes.ts';
 
 test.each([
   // redis-cli ends with 0 after errors
@@ -14,11 +14,13 @@ test.each([
     false,
   ],
 ])('%s, which ends with 0 and “%s”: %s', (command, output, isStored) => {
-  expect(misleading(command)?.test(output) ?? false).toBe(!isStored);
+  expect(getFailureOutputPattern(command)?.test(output) ?? false).toBe(!isStored);
 });
 
 test('asks for --ok where nobody can tell whether a write has failed', () => {
-  expect(misleading('curl -sf http://shop.example/write')).toBeUndefined();
+  expect(getFailureOutputPattern('curl -sf http://shop.example/write')).toBeUndefined();
   for (const command of ['curl -s http://shop.example/write', './write.sh {n}'])
-    expect(() => misleading(command)).toThrow(expect.objectContaining({ code: 'invalid-value' }));
+    expect(() => getFailureOutputPattern(command)).toThrow(
+      expect.objectContaining({ code: 'invalid-value' }),
+    );
 });

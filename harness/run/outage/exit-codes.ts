@@ -35,7 +35,7 @@ const PROGRAMS: readonly KnownProgram[] = [
  * redis-cli does. Returns undefined if the exit code can be trusted.
  * @throws if flatline cannot tell for this command, so that the user must pass --ok
  */
-export function misleading(command: string): RegExp | undefined {
+export function getFailureOutputPattern(command: string): RegExp | undefined {
   const program = PROGRAMS.find(({ name }) => name.test(command));
   if (program && program.fix === undefined) return program.failed;
   throw new FlatlineError('invalid-value', 'flatline cannot tell whether this write command succeeded', {

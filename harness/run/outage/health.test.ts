@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Health } from './health.ts';
+import { ClusterHealthTracker } from './health.ts';
 
 const PACE = 20;
 const CALM = 5000;
@@ -8,7 +8,7 @@ const CALM = 5000;
 function cluster() {
   let now = 0;
   const loop = { waitingSince: undefined as number | undefined };
-  const health = new Health({ now: () => now }, loop, { pace: PACE, calm: CALM });
+  const health = new ClusterHealthTracker({ now: () => now }, loop, { pace: PACE, calm: CALM });
   const write = (after: number, why?: string): void => {
     now += after;
     health.recordWrite(

@@ -6,16 +6,16 @@ import { getErrorMessage } from '../../base/util/errors.ts';
 import { shortestOutage } from '../../trace/outage/format.ts';
 import { TOO_LONG } from '../../trace/writes.ts';
 import type { FinishedWrite, WriteLoop } from '../cluster/write-loop.ts';
-import { Streaks } from './streaks.ts';
+import { AcknowledgedWriteStreaks } from './streaks.ts';
 
-export class Health {
+export class ClusterHealthTracker {
   /** The number of failed writes for each error message. */
   readonly reasons = new Map<string, number>();
   readonly #clock: Pick<Clock, 'now'>;
   readonly #loop: Pick<WriteLoop, 'waitingSince'>;
   readonly #minOutage: Ms;
   readonly #calm: Ms;
-  readonly #streaks = new Streaks();
+  readonly #streaks = new AcknowledgedWriteStreaks();
   #recoveredAt: Ms = 0;
   #lastSuccessAt = Number.NEGATIVE_INFINITY;
   /** The time at which the most recent failed write began. */

@@ -1,7 +1,7 @@
 import { formatBasicAuthHeader, type ParsedAddress } from '../../base/secrets/address.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { WRITE_INTERVAL_MS } from '../cluster/write-loop.ts';
-import { numbered, type RunningWriter } from './writer.ts';
+import { type OutageWriter, substituteWriteNumber } from './writer.ts';
 
 /**
  * 303 is the only redirect that confirms that a request was carried out. Other redirects usually come from an
@@ -17,11 +17,11 @@ export class RedirectError extends Error {}
  * 303.
  * @param ok matches the status lines of other redirects that count as stored, such as `302 Found`
  */
-export function httpWriter(
+export function createHttpWriter(
   method: string,
   { login, withoutLogin }: ParsedAddress,
   ok?: RegExp,
-): RunningWriter {
+): OutageWriter {
   const url = URL.parse(withoutLogin);
   if (!url)
     throw new FlatlineError('invalid-value', 'this is not a valid HTTP address', {
@@ -35,7 +35,7 @@ export function httpWriter(
     pace: WRITE_INTERVAL_MS,
     atOnce: 200,
     async write(number, signal) {
-      const response = await fetch(numbered(address, number), {
+      const response = await fetch(substituteWriteNumber(address, number), {
         method,
         signal,
         redirect: 'manual',

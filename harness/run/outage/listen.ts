@@ -3,11 +3,11 @@
  * took over.
  */
 import type { Clock, Ms } from '../../base/model.ts';
-import { messageOf } from '../../catalogue/systems/logs/read.ts';
+import { unwrapLogMessage } from '../../catalogue/systems/logs/read.ts';
 import type { System } from '../../catalogue/systems/model/define.ts';
 import { LogClock } from '../../trace/import/log-clock.ts';
 import type { Milestone } from '../../trace/outage/format.ts';
-import type { Commands } from './commands.ts';
+import type { ShellCommandRunner } from './commands.ts';
 
 interface ObservedMilestone extends Omit<Milestone, 'at' | 'log'> {
   readonly arrived: Ms;
@@ -32,7 +32,7 @@ const MAX_LINE_AGE_MS: Ms = 2000;
 const MAX_LINE_CHARS = 300;
 
 /** Follows one log, and collects the times at which it reports a suspicion or a failover. */
-export class LogListener {
+export class LogMilestoneListener {
   readonly #logIndex: number;
   readonly #system: System;
   readonly #clock: Clock;
@@ -56,7 +56,7 @@ export class LogListener {
     this.#clock = clock;
   }
 
-  follow(command: string, commands: Commands, stop: AbortSignal): void {
+  follow(command: string, commands: ShellCommandRunner, stop: AbortSignal): void {
     const child = commands.open(command, stop, (line) => this.hear(line));
     child.once('exit', () => {
       if (!stop.aborted)
@@ -73,7 +73,7 @@ export class LogListener {
     const written = this.#logClock.read(line);
     this.#isFormatKnown ||= written !== undefined;
     if (written !== undefined) this.#clockOffset = Math.min(this.#clockOffset, arrived - written);
-    const message = messageOf(line);
+    const message = unwrapLogMessage(line);
     const add = (what: Milestone['what']): void =>
       void this.#observed.push({ what, arrived, written, line: line.slice(0, MAX_LINE_CHARS) });
     const { run, log } = this.#system;

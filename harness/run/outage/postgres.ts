@@ -2,7 +2,7 @@ import postgres from 'postgres';
 import type { Ms } from '../../base/model.ts';
 import type { ParsedAddress } from '../../base/secrets/address.ts';
 import { createStickyWriter, rotateList } from '../cluster/system-writes.ts';
-import type { RunningWriter } from './writer.ts';
+import type { OutageWriter } from './writer.ts';
 
 const MISSING_TABLE = '42P01';
 const READ_TIMEOUT_MS: Ms = 10_000;
@@ -11,7 +11,7 @@ const READ_TIMEOUT_MS: Ms = 10_000;
  * Creates a writer that inserts into its own PostgreSQL table. Given several hosts, the writer tries them in
  * turn until it finds the primary, as libpq does.
  */
-export function postgresWriter(address: ParsedAddress, patience: Ms): RunningWriter {
+export function createPostgresWriter(address: ParsedAddress, patience: Ms): OutageWriter {
   const { scheme, login, hosts, rest, withoutLogin } = address;
   const withConnection = async <T>(
     to: string,

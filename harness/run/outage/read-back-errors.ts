@@ -22,7 +22,7 @@ export function unreadableWritesError(failure: string, read: string | undefined)
   );
 }
 
-export function describeMissing(missing: readonly number[], acknowledged: number): string {
+export function describeMissingWrites(missing: readonly number[], acknowledged: number): string {
   return `the read-back is missing ${missing.length} of ${acknowledged} acknowledged writes, such as ${missing[0]}`;
 }
 
@@ -41,7 +41,7 @@ export function missingWritesError({ missing, acknowledged, waited, read }: Miss
       : 'run the --read command by hand. It must print the {n} of every stored write, and --write must store {n}';
   return new FlatlineError(
     'invalid-run',
-    `after ${formatDuration(waited)} without a fault, ${describeMissing(missing, acknowledged)}, so no fault was injected`,
+    `after ${formatDuration(waited)} without a fault, ${describeMissingWrites(missing, acknowledged)}, so no fault was injected`,
     {
       where: read === undefined ? 'flag --write' : 'flag --read',
       fix: `${check}. If a replica lags for longer, raise --limit`,

@@ -23,19 +23,19 @@ import { LiveClock } from '../../trace/record/clock.ts';
 import { startOrphanReaper } from '../cluster/live/reaper.ts';
 import { ReadBackRecorder } from '../cluster/read-back.ts';
 import { WriteLoop } from '../cluster/write-loop.ts';
-import { type Changes, startChanges } from './changes.ts';
-import { Commands } from './commands.ts';
-import { Health } from './health.ts';
+import { type ClusterChangeRunner, startClusterChangeRunner } from './changes.ts';
+import { ShellCommandRunner } from './commands.ts';
+import { ClusterHealthTracker } from './health.ts';
 import { RedirectError } from './http.ts';
-import { LogListener } from './listen.ts';
-import { describeMissing, missingWritesError, unreadableWritesError } from './read-back-errors.ts';
-import { reasonIn } from './shell.ts';
-import { type AcknowledgedWrite, hasStoredStreak } from './storage-check.ts';
-import type { RunningWriter } from './writer.ts';
-import { type WriterOrder, writerOf } from './writers.ts';
+import { LogMilestoneListener } from './listen.ts';
+import { describeMissingWrites, missingWritesError, unreadableWritesError } from './read-back-errors.ts';
+import { extractFailureReason } from './shell.ts';
+import { type AcknowledgedWrite, hasStreakOfStoredWrites } from './storage-check.ts';
+import type { OutageWriter } from './writer.ts';
+import { createOutageWriter, type OutageWriterOptions } from './writers.ts';
 
 /** The options of an outage measurement. */
-export interface TryOrder extends WriterOrder {
+export interface OutageTriesOptions extends OutageWriterOptions {
   /** The command that injects the fault. */
   readonly break: string;
   /** The command that undoes the fault. Omitted if the fault ends by itself. */
@@ -88,7 +88,7 @@ interface Gate {
  * The tries that were recorded, with the error that ended the measurement early if a command failed or the
  * cluster did not recover.
  */
-export interface EndedTries {
+export interface OutageTriesOutcome {
   readonly recorded: RecordedTries;
   readonly failure?: FlatlineError;
 }
@@ -110,14 +110,14 @@ const GATED_READ_ATTEMPTS = 3;
 const MIN_READ_TIMEOUT_MS: Ms = 120_000;
 
 /** Runs all tries of an outage measurement, and stops every process that it started before it returns. */
-export async function breakAgainAndAgain(options: TryOrder): Promise<EndedTries> {
+export async function runOutageTries(options: OutageTriesOptions): Promise<OutageTriesOutcome> {
   const reaper = await startOrphanReaper();
-  const commands = new Commands(reaper);
+  const commands = new ShellCommandRunner(reaper);
   const over = new AbortController();
-  let changes: Changes | undefined;
+  let changes: ClusterChangeRunner | undefined;
   try {
-    const writer = await writerOf(options, commands, over.signal);
-    changes = await startChanges();
+    const writer = await createOutageWriter(options, commands, over.signal);
+    changes = await startClusterChangeRunner();
     return await new OutageTryRunner(options, { writer, commands, changes, over: over.signal }).run();
   } finally {
     over.abort();
@@ -128,23 +128,23 @@ export async function breakAgainAndAgain(options: TryOrder): Promise<EndedTries>
 }
 
 interface Tools {
-  readonly writer: RunningWriter;
-  readonly commands: Commands;
-  readonly changes: Changes;
+  readonly writer: OutageWriter;
+  readonly commands: ShellCommandRunner;
+  readonly changes: ClusterChangeRunner;
   readonly over: AbortSignal;
 }
 
 class OutageTryRunner {
-  readonly #options: TryOrder;
+  readonly #options: OutageTriesOptions;
   readonly #tools: Tools;
   readonly #clock = LiveClock.fromNow();
   readonly #journal: JournalWriter;
   readonly #readings: ReadBackRecorder;
   readonly #loop: WriteLoop;
-  readonly #logs: readonly LogListener[];
+  readonly #logs: readonly LogMilestoneListener[];
   readonly #pace: Ms;
   readonly #tries: RecordedTry[] = [];
-  readonly #health: Health;
+  readonly #health: ClusterHealthTracker;
   readonly #checksum = new RunningChecksum();
   #firstHealthyAt: Ms = 0;
   #lastWriteError: unknown;
@@ -157,7 +157,7 @@ class OutageTryRunner {
   #newestFound: number | undefined;
   #readFailure: string | undefined;
 
-  constructor(options: TryOrder, tools: Tools) {
+  constructor(options: OutageTriesOptions, tools: Tools) {
     this.#options = options;
     this.#tools = tools;
     const { writer } = tools;
@@ -170,7 +170,7 @@ class OutageTryRunner {
       },
     };
     this.#readings = new ReadBackRecorder(journal);
-    this.#logs = options.logs.map((_, i) => new LogListener(i, options.system!, this.#clock));
+    this.#logs = options.logs.map((_, i) => new LogMilestoneListener(i, options.system!, this.#clock));
     const { patience, first } = options;
     this.#loop = new WriteLoop({
       clock: this.#clock,
@@ -187,10 +187,13 @@ class OutageTryRunner {
         this.#health.recordWrite(write, why);
       },
     });
-    this.#health = new Health(this.#clock, this.#loop, { pace: this.#pace, calm: options.calm });
+    this.#health = new ClusterHealthTracker(this.#clock, this.#loop, {
+      pace: this.#pace,
+      calm: options.calm,
+    });
   }
 
-  async run(): Promise<EndedTries> {
+  async run(): Promise<OutageTriesOutcome> {
     const { logs, stop } = this.#options;
     for (const [i, log] of this.#logs.entries()) log.follow(logs[i]!, this.#tools.commands, this.#tools.over);
     this.#loop.start();
@@ -301,7 +304,11 @@ class OutageTryRunner {
     const lasts = gate?.maxLost === undefined ? calm : 0;
     const check = { isFound: (number: number): boolean => this.#readings.has(number), reaches: seq, lasts };
     const deadline = this.#clock.now() + this.#recoveryLimit + lasts;
-    while (!stop.aborted && this.#readFailure === undefined && !hasStoredStreak(this.#acknowledged, check)) {
+    while (
+      !stop.aborted &&
+      this.#readFailure === undefined &&
+      !hasStreakOfStoredWrites(this.#acknowledged, check)
+    ) {
       if (this.#clock.now() > deadline) return false;
       await sleep(RETRY_INTERVAL_MS);
       await this.#readBack();
@@ -358,7 +365,9 @@ class OutageTryRunner {
         });
       if (attempt === 2) {
         const limit = formatDuration(this.#recoveryLimit);
-        say(`${describeMissing(missing, expected.length)}: waiting up to ${limit}, in case a replica lags`);
+        say(
+          `${describeMissingWrites(missing, expected.length)}: waiting up to ${limit}, in case a replica lags`,
+        );
       }
       await sleep(RETRY_INTERVAL_MS, undefined, { signal: stop });
     }
@@ -476,7 +485,7 @@ class OutageTryRunner {
   async #change(flag: 'before' | 'break' | 'heal', command: string): Promise<void> {
     const end = await this.#tools.changes.make(command);
     if (end.code === 0) return;
-    throw new FlatlineError('command-failed', `the --${flag} command failed: ${reasonIn(end)}`, {
+    throw new FlatlineError('command-failed', `the --${flag} command failed: ${extractFailureReason(end)}`, {
       where: `flag --${flag}`,
       fix: `run the command by hand: it must exit 0, but exited ${end.code}`,
     });

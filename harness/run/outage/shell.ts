@@ -1,7 +1,7 @@
 /** Starts the user's commands in a shell, collects their output and kills their process groups. */
 import { type ChildProcess, type StdioOptions, spawn } from 'node:child_process';
 
-export interface CommandEnd {
+export interface ShellCommandResult {
   /** The exit code, or null if a signal ended the command. */
   readonly code: number | null;
   /** The command's stdout and stderr combined. Very long output is truncated to its end. */
@@ -19,13 +19,13 @@ export function startInShell(command: string, stdio: StdioOptions): ChildProcess
  * Returns the id to kill so that the child's own children end too: the negated pid (its process group), or
  * the pid on Windows.
  */
-export function groupOf({ pid }: ChildProcess): number | undefined {
+export function getProcessGroupId({ pid }: ChildProcess): number | undefined {
   return pid !== undefined && !isWindows ? -pid : pid;
 }
 
 /** Kills a command, including any processes that it left running in the background. */
-export function killAll(child: ChildProcess): void {
-  const group = groupOf(child);
+export function killProcessGroup(child: ChildProcess): void {
+  const group = getProcessGroupId(child);
   if (group === undefined) return;
   try {
     if (isWindows) spawn('taskkill', ['/pid', String(group), '/t', '/f'], { stdio: 'ignore' });
@@ -44,7 +44,7 @@ const OUTPUT_GRACE_MS = 200;
  * Waits for a command to end, and resolves with its exit code and output.
  * @param child a process whose stdout and stderr are pipes
  */
-export function endOf(child: ChildProcess): Promise<CommandEnd> {
+export function waitForCommandResult(child: ChildProcess): Promise<ShellCommandResult> {
   return new Promise((resolve, reject) => {
     const parts: Buffer[] = [];
     let size = 0;
@@ -68,7 +68,7 @@ const ERROR_LINE = /error|fatal|fail|refused|denied|^[A-Z]{3,} /i;
 /**
  * Returns the line of output that best explains why a command failed, or the exit code if there is no output.
  */
-export function reasonIn({ output, code }: CommandEnd): string {
+export function extractFailureReason({ output, code }: ShellCommandResult): string {
   const lines = output.split('\n').filter((line) => line.trim() !== '');
   const line = lines.find((text) => ERROR_LINE.test(text)) ?? lines.at(-1);
   return line?.trim().slice(0, 200) ?? `exit code ${code}`;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { hasStoredStreak } from './storage-check.ts';
+import { hasStreakOfStoredWrites } from './storage-check.ts';
 
 /** A write every 100 ms for 10 s. The try ended with write 50. */
 const writes = Array.from({ length: 100 }, (_, seq) => ({ seq, at: 100 * seq }));
@@ -14,5 +14,5 @@ test.each<[string, (seq: number) => boolean, boolean]>([
   ['drops every tenth write since the fault', (seq) => seq < 30 || seq % 10 > 0, false],
   ['has stored only the newest write', (seq) => seq < 30 || seq === 99, false],
 ])('a cluster that %s', (_, isFound, storesAgain) => {
-  expect(hasStoredStreak(writes, { isFound, reaches: 50, lasts: 1000 })).toBe(storesAgain);
+  expect(hasStreakOfStoredWrites(writes, { isFound, reaches: 50, lasts: 1000 })).toBe(storesAgain);
 });

@@ -20,7 +20,7 @@ interface StorageCheck {
  * the streak may be missing, because a replica can lag.
  * @param writes the acknowledged writes, in the order of their acknowledgements
  */
-export function hasStoredStreak(
+export function hasStreakOfStoredWrites(
   writes: readonly AcknowledgedWrite[],
   { isFound, reaches, lasts }: StorageCheck,
 ): boolean {

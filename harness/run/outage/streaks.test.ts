@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { Streaks } from './streaks.ts';
+import { AcknowledgedWriteStreaks } from './streaks.ts';
 
 test('a write without an answer splits a streak until it is acknowledged', () => {
-  const streaks = new Streaks();
+  const streaks = new AcknowledgedWriteStreaks();
   for (const seq of [1, 2, 5, 4, 6]) streaks.add({ seq, began: 100 * seq });
   expect(streaks.longestSince(0)).toBe(200);
   streaks.add({ seq: 3, began: 300 });

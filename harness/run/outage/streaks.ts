@@ -13,7 +13,7 @@ interface Streak {
   readonly until: Ms;
 }
 
-export class Streaks {
+export class AcknowledgedWriteStreaks {
   readonly #byFirstSeq = new Map<number, Streak>();
   readonly #byLastSeq = new Map<number, Streak>();
 

@@ -6,12 +6,12 @@ import type { Ms } from '../../base/model.ts';
 import type { ParsedAddress } from '../../base/secrets/address.ts';
 import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import { loadSystem } from '../../catalogue/systems/model/load.ts';
-import { sentinelClient } from '../../catalogue/systems/run/redis-sentinel.ts';
+import { createSentinelClient } from '../../catalogue/systems/run/redis-sentinel.ts';
 import type { Ask, Endpoint, Member, Say, SystemClient } from '../../catalogue/systems/run/shared/define.ts';
 import { createRequesterWithTimeout } from '../cluster/real/ask.ts';
 import { createSystemReader, createSystemWriter } from '../cluster/system-writes.ts';
 import { WRITE_INTERVAL_MS } from '../cluster/write-loop.ts';
-import type { RunningWriter } from './writer.ts';
+import type { OutageWriter } from './writer.ts';
 
 const READ_TIMEOUT_MS: Ms = 10_000;
 /**
@@ -30,10 +30,10 @@ const REDIS_PORT = 6379;
  * Creates a writer for a system's address. `redis://host` writes to a single server. Addresses such as
  * `redis-sentinel://a,b,c` first discover where to write, as the system's own clients do.
  */
-export async function systemWriter(
+export async function createSystemAddressWriter(
   { scheme, login, hosts, rest }: ParsedAddress,
   patience: Ms,
-): Promise<RunningWriter> {
+): Promise<OutageWriter> {
   const path = /^\/([^?]*)/.exec(rest)?.[1] ?? '';
   const isRedis = /^(?:redis|valkey)/.test(scheme);
   if (login?.password !== undefined && !isRedis)
@@ -77,11 +77,11 @@ export async function systemWriter(
 async function loadClient(scheme: string, hosts: readonly string[], path: string): Promise<SystemClient> {
   if (/^(?:redis|valkey)s?$/.test(scheme)) {
     const [address, port = REDIS_PORT] = hosts[0]!.split(':') as [string, string?];
-    const { write, read } = sentinelClient('');
+    const { write, read } = createSentinelClient('');
     return { write, read, find: async () => ({ address, port: Number(port) }) };
   }
   const name = scheme.replace(/^rediss-/, 'redis-');
-  if (name === 'redis-sentinel') return sentinelClient(path || 'mymaster');
+  if (name === 'redis-sentinel') return createSentinelClient(path || 'mymaster');
   const { run } = (await loadSystem(name, process.cwd())).system;
   if (run?.client) return run.client;
   throw new FlatlineError('unsupported', `flatline has no client for ${scheme}`, {

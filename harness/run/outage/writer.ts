@@ -1,7 +1,7 @@
 import type { Ms } from '../../base/model.ts';
 
 /** Writes numbers to the cluster that `flatline outage` measures, and reads them back if it can. */
-export interface RunningWriter {
+export interface OutageWriter {
   /** The default time between two writes. */
   readonly pace: Ms;
   /** The largest number of writes that may be pending at once. */
@@ -16,6 +16,6 @@ export interface RunningWriter {
  * Replaces each `{n}` in a command or URL with the write's number, by which a read-back later finds the
  * write.
  */
-export function numbered(text: string, number: number): string {
+export function substituteWriteNumber(text: string, number: number): string {
   return text.replaceAll('{n}', String(number));
 }

@@ -1,8 +1,8 @@
 import { createServer as createHttpServer } from 'node:http';
 import { type AddressInfo, createServer, type Server } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
-import { Commands } from './commands.ts';
-import { writerOf } from './writers.ts';
+import { ShellCommandRunner } from './commands.ts';
+import { createOutageWriter } from './writers.ts';
 
 const nobody = {
   watch: () => undefined,
@@ -48,7 +48,11 @@ async function redis(password: string): Promise<{ port: number; stored: number[]
 
 /** What became of the write number 17. */
 async function write(to: string, ok?: RegExp): Promise<string> {
-  const writer = await writerOf({ write: to, ok, patience: 2000 }, new Commands(nobody), never);
+  const writer = await createOutageWriter(
+    { write: to, ok, patience: 2000 },
+    new ShellCommandRunner(nobody),
+    never,
+  );
   return writer.write(17, never).then(
     () => 'stored',
     (error: Error) => error.message,
@@ -113,7 +117,11 @@ test('passes over a standby of PostgreSQL', async () => {
 test('a silent host of PostgreSQL holds up only the writes that begin with it', async () => {
   const silent = await portOf(createServer((socket) => socket.on('error', () => undefined).resume()));
   const to = `postgres://me:a,b@127.0.0.1:${silent},127.0.0.1:${await postgresServer('primary')}/db`;
-  const writer = await writerOf({ write: to, patience: 600_000 }, new Commands(nobody), never);
+  const writer = await createOutageWriter(
+    { write: to, patience: 600_000 },
+    new ShellCommandRunner(nobody),
+    never,
+  );
   const stop = new AbortController();
   onTestFinished(() => stop.abort());
   writer.write(1, stop.signal).catch(() => undefined);

@@ -6,15 +6,15 @@ import type { ChildProcess } from 'node:child_process';
 import type { Ms } from '../../base/model.ts';
 import { parseUrlWithCredentials } from '../../base/secrets/address.ts';
 import { WRITE_INTERVAL_MS } from '../cluster/write-loop.ts';
-import type { Commands } from './commands.ts';
-import { misleading } from './exit-codes.ts';
-import { httpWriter } from './http.ts';
-import { postgresWriter } from './postgres.ts';
-import { reasonIn } from './shell.ts';
-import { systemWriter } from './system-client.ts';
-import { numbered, type RunningWriter } from './writer.ts';
+import type { ShellCommandRunner } from './commands.ts';
+import { getFailureOutputPattern } from './exit-codes.ts';
+import { createHttpWriter } from './http.ts';
+import { createPostgresWriter } from './postgres.ts';
+import { extractFailureReason } from './shell.ts';
+import { createSystemAddressWriter } from './system-client.ts';
+import { type OutageWriter, substituteWriteNumber } from './writer.ts';
 
-export interface WriterOrder {
+export interface OutageWriterOptions {
   /** The command to run for each write, or the address to write to. */
   readonly write?: string | undefined;
   /** A long-running program that receives one number on stdin for each write. */
@@ -36,17 +36,17 @@ const ADDRESS = /^(?:(?<method>[A-Z]+) )?(?<written>[a-z][\w-]*:\/\/.+)$/s;
  * Returns whether the writer for these options can list the stored writes. Commands, client programs and HTTP
  * addresses need `read` for that.
  */
-export function canReadBack({ write = '', client, read }: WriterOrder): boolean {
+export function canReadWritesBack({ write = '', client, read }: OutageWriterOptions): boolean {
   if (read !== undefined) return true;
   const url = client === undefined ? ADDRESS.exec(write)?.groups?.['written'] : undefined;
   return url !== undefined && !/^https?:/.test(url);
 }
 
-export async function writerOf(
-  options: WriterOrder,
-  commands: Commands,
+export async function createOutageWriter(
+  options: OutageWriterOptions,
+  commands: ShellCommandRunner,
   over: AbortSignal,
-): Promise<RunningWriter> {
+): Promise<OutageWriter> {
   const { write = '', client, read, patience } = options;
   const reader = read === undefined ? {} : { read: createCommandReader(read, commands) };
   if (client !== undefined) return { ...createClientWriter(client, commands, over), ...reader };
@@ -54,21 +54,24 @@ export async function writerOf(
   if (url === undefined) return { ...createCommandWriter(options, commands), ...reader };
   const address = parseUrlWithCredentials(url, 'flag --write');
   const { scheme } = address;
-  if (/^https?$/.test(scheme)) return { ...httpWriter(method, address, options.ok), ...reader };
-  if (/^postgres(ql)?$/.test(scheme)) return { ...postgresWriter(address, patience), ...reader };
-  return { ...(await systemWriter(address, patience)), ...reader };
+  if (/^https?$/.test(scheme)) return { ...createHttpWriter(method, address, options.ok), ...reader };
+  if (/^postgres(ql)?$/.test(scheme)) return { ...createPostgresWriter(address, patience), ...reader };
+  return { ...(await createSystemAddressWriter(address, patience)), ...reader };
 }
 
-function createCommandWriter({ write = '', ok }: WriterOrder, commands: Commands): RunningWriter {
-  const failed = ok ? undefined : misleading(write);
+function createCommandWriter(
+  { write = '', ok }: OutageWriterOptions,
+  commands: ShellCommandRunner,
+): OutageWriter {
+  const failed = ok ? undefined : getFailureOutputPattern(write);
   return {
     // Writes are spaced out and limited in number, because each write starts a process.
     pace: 100,
     atOnce: 20,
     async write(number, stop) {
-      const end = await commands.run(numbered(write, number), stop);
+      const end = await commands.run(substituteWriteNumber(write, number), stop);
       const isStored = end.code === 0 && (ok ? ok.test(end.output) : !failed?.test(end.output));
-      if (!isStored) throw new Error(reasonIn(end));
+      if (!isStored) throw new Error(extractFailureReason(end));
     },
   };
 }
@@ -76,10 +79,13 @@ function createCommandWriter({ write = '', ok }: WriterOrder, commands: Commands
 /** Returns whether a number can identify a write. Write numbers have 32 bits and are never 0. */
 const isWriteNumber = (number: number): boolean => number > 0 && number < 2 ** 32;
 
-function createCommandReader(command: string, commands: Commands): NonNullable<RunningWriter['read']> {
+function createCommandReader(
+  command: string,
+  commands: ShellCommandRunner,
+): NonNullable<OutageWriter['read']> {
   return async (stop) => {
     const end = await commands.run(command, stop);
-    if (end.code !== 0) throw new Error(reasonIn(end));
+    if (end.code !== 0) throw new Error(extractFailureReason(end));
     return Array.from(end.output.matchAll(/\b\d+\b/g), Number).filter(isWriteNumber);
   };
 }
@@ -94,7 +100,7 @@ const MIN_RESTART_INTERVAL_MS: Ms = 1000;
  * Creates a writer that sends one number per line to a long-running program. The program replies `17` if that
  * write was stored, or `17 reason` if it failed. Replies can come in any order.
  */
-function createClientWriter(command: string, commands: Commands, over: AbortSignal): RunningWriter {
+function createClientWriter(command: string, commands: ShellCommandRunner, over: AbortSignal): OutageWriter {
   const waiting = new Map<number, (why?: string) => void>();
   let child: ChildProcess | undefined;
   let opened = Number.NEGATIVE_INFINITY;

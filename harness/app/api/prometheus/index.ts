@@ -7,7 +7,7 @@ import { fileSizeBytes, readTextFile } from '../../../base/util/files.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
 import { WEEK } from '../../../base/util/units.ts';
 import { systems } from '../../../catalogue/systems/index.ts';
-import type { SystemMetrics } from '../../../catalogue/systems/model/define.ts';
+import type { SystemPrometheusMetrics } from '../../../catalogue/systems/model/define.ts';
 import {
   detectSystemsInFile,
   loadSystemWithCurrentValues,
@@ -101,7 +101,7 @@ function inferSystemWithMetrics(settings: string | undefined): string {
 }
 
 interface SeriesSelection {
-  readonly metrics: SystemMetrics;
+  readonly metrics: SystemPrometheusMetrics;
   /** The label matchers that the user passed with `--labels`. */
   readonly matchers: readonly LabelMatcher[];
   readonly last: Ms;
@@ -228,7 +228,11 @@ function filterSeries(allSeries: readonly Series[], matchers: readonly LabelMatc
   return allSeries.filter((series) => tests.every((test) => test(series)));
 }
 
-function rejectSeveralGroups(series: readonly Series[], metrics: SystemMetrics, where: string): void {
+function rejectSeveralGroups(
+  series: readonly Series[],
+  metrics: SystemPrometheusMetrics,
+  where: string,
+): void {
   const choices = listLabelChoices(series, metrics);
   if (choices.length > 1)
     throw new FlatlineError(
@@ -243,7 +247,7 @@ function rejectSeveralGroups(series: readonly Series[], metrics: SystemMetrics, 
 
 function noMatchingSeriesError(
   others: readonly Series[],
-  metrics: SystemMetrics,
+  metrics: SystemPrometheusMetrics,
   where: string,
 ): FlatlineError {
   const choices = listLabelChoices(others, metrics).filter((choice) => choice !== '');

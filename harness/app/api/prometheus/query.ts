@@ -2,7 +2,7 @@
 import type { Ms } from '../../../base/model.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { quoteShellArgument } from '../../../base/util/escape.ts';
-import type { SystemMetrics } from '../../../catalogue/systems/model/define.ts';
+import type { SystemPrometheusMetrics } from '../../../catalogue/systems/model/define.ts';
 import type { Series } from '../../../judge/tuning/prometheus/counters.ts';
 
 export interface LabelMatcher {
@@ -56,7 +56,7 @@ function compileAnchored(pattern: string): RegExp {
 }
 
 /** Returns matchers for the fixed labels that identify a system's series. */
-export function systemLabelMatchers({ labels = {} }: SystemMetrics): LabelMatcher[] {
+export function systemLabelMatchers({ labels = {} }: SystemPrometheusMetrics): LabelMatcher[] {
   return Object.entries(labels).map(([label, value]) => ({ label, operator: '=', value }));
 }
 
@@ -109,14 +109,14 @@ const GROUPING_LABELS = [
 ];
 
 /** Returns the labels that separate groups of series that must not be summed. */
-export function listGroupingLabels({ apart = [] }: SystemMetrics): string[] {
+export function listGroupingLabels({ apart = [] }: SystemPrometheusMetrics): string[] {
   return [...GROUPING_LABELS, ...apart];
 }
 
 const MAX_LISTED_CHOICES = 10;
 
 /** Returns one `--labels` value for each group of series that could have its own settings. */
-export function listLabelChoices(series: readonly Series[], metrics: SystemMetrics): string[] {
+export function listLabelChoices(series: readonly Series[], metrics: SystemPrometheusMetrics): string[] {
   const differing = listGroupingLabels(metrics).filter(
     (label) => new Set(series.map(({ labels }) => labels[label])).size > 1,
   );

@@ -7,9 +7,9 @@ import { FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import { formatDuration, formatDurationExact } from '../../../base/util/format-time.ts';
 import { flatlineVersion } from '../../../base/util/host.ts';
 import { pluralize } from '../../../base/util/text.ts';
-import { defaultsOf } from '../../../catalogue/systems/model/define.ts';
-import { systemAsWritten } from '../../../catalogue/systems/model/parse-spec.ts';
-import { recordingInterval } from '../../../catalogue/systems/model/suggested-values.ts';
+import { getDefaultSettingValues } from '../../../catalogue/systems/model/define.ts';
+import { parseSystemSpec } from '../../../catalogue/systems/model/parse-spec.ts';
+import { chooseRecordingInterval as recordingInterval } from '../../../catalogue/systems/model/suggested-values.ts';
 import { PART } from '../../../trace/format.ts';
 import { allowedPeers } from '../../../trace/record/allowed-peers.ts';
 import { recordHeartbeats } from '../../../trace/record/record.ts';
@@ -150,8 +150,8 @@ async function chooseRecordingInterval(systemSpec: string | undefined, given: Ms
     const fix = 'set the interval, such as --interval 1s, or name a system, such as --system akka';
     throw new FlatlineError('missing-value', 'no heartbeat interval given', { where, fix });
   }
-  const { system, values } = await systemAsWritten(systemSpec, process.cwd());
-  const currentValues = { ...defaultsOf(system), ...values };
+  const { system, values } = await parseSystemSpec(systemSpec, process.cwd());
+  const currentValues = { ...getDefaultSettingValues(system), ...values };
   const needed = recordingInterval(system, currentValues);
   const { interval, holder } = system.model(currentValues);
   const systemInterval = Math.min(interval, holder?.interval ?? interval);

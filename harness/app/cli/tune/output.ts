@@ -41,8 +41,8 @@ export async function showSettingsRecommendation(
 ): Promise<void> {
   const { tuneFromTraces } = await import('../../api/tune.ts');
   const { adviceReport } = await import('../../../../reports/sections/advice.ts');
-  const { systemAsWritten } = await import('../../../catalogue/systems/model/parse-spec.ts');
-  const { system } = await systemAsWritten(options.system, process.cwd());
+  const { parseSystemSpec } = await import('../../../catalogue/systems/model/parse-spec.ts');
+  const { system } = await parseSystemSpec(options.system, process.cwd());
   const result = { ...(await tuneFromTraces(options)), ...(log && { log }) };
   await publishTuneReport(adviceReport(result, system), ['json', 'html'], output);
   output.terminal.exitCode = decisionToExitCode(result.decision, true);
@@ -124,8 +124,8 @@ export async function showLoggedSuspicions(
   output: TuneOutputOptions,
 ): Promise<void> {
   const { historyReport } = await import('../../../../reports/sections/system-log.ts');
-  const { systemAsWritten } = await import('../../../catalogue/systems/model/parse-spec.ts');
-  const { system } = await systemAsWritten(written, process.cwd());
+  const { parseSystemSpec } = await import('../../../catalogue/systems/model/parse-spec.ts');
+  const { system } = await parseSystemSpec(written, process.cwd());
   await publishTuneReport(historyReport(result, system), ['json', 'html'], output);
   output.terminal.exitCode = EXIT_CODES.inconclusive;
 }

@@ -2,7 +2,7 @@
 import type { Ms } from '../../../base/model.ts';
 
 /** The parser for a system's log. Most systems build it with `logLines()`. */
-export interface SystemLog {
+export interface SystemLogParser {
   /** The text that the system logs when it suspects a peer. Error messages quote this text. */
   readonly suspicion: string;
   /** How reports describe one suspicion and several suspicions (default: the system suspected a peer). */
@@ -37,7 +37,7 @@ export interface SystemLog {
    */
   isRoutine?(line: string): boolean;
   /** Parses one log line into events. Most lines yield no event. */
-  read(line: string): readonly LogEvent[];
+  read(line: string): readonly SystemLogEvent[];
 }
 
 /**
@@ -53,7 +53,7 @@ export interface LoggedPeer {
  * An event parsed from one log line. If `peer` is empty, the event refers to the peer of the last `named`
  * event.
  */
-export type LogEvent =
+export type SystemLogEvent =
   | (LoggedPeer & {
       readonly state: 'suspect' | 'trust';
       /**

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { importText } from '../../../dev/testing/logs.ts';
 import { patroniLog } from '../../../dev/testing/patroni-log.ts';
-import { heartbeatLogs } from './heartbeats.ts';
+import { heartbeatLogImportFormats } from './heartbeats.ts';
 
-const importLines = (text: string) => importText(text, { formats: heartbeatLogs });
+const importLines = (text: string) => importText(text, { formats: heartbeatLogImportFormats });
 
 /** Written by hand, in the words of each system: three heartbeats. */
 test.each([
@@ -87,6 +87,6 @@ test('a verdict that was not understood stops the import, unless it is accepted'
 2026-12-01 08:00:15,100 ERROR: Session expired
 2026-12-01 08:00:20,100 INFO: no action. I am (pg-1), the leader with the lock`;
   await expect(importLines(log)).rejects.toMatchObject({ code: 'unread-input', where: 'x.log:3' });
-  const { said } = await importText(log, { formats: heartbeatLogs, ignoreUnread: true });
+  const { said } = await importText(log, { formats: heartbeatLogImportFormats, ignoreUnread: true });
   expect(said).toContainEqual(expect.stringMatching(/^warning: .*x\.log:3/));
 });

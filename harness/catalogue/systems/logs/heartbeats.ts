@@ -24,7 +24,7 @@ interface Sender {
 const MAX_HEARTBEAT_INTERVAL_MS: Ms = 2 * MINUTE;
 
 /** Collects the heartbeats of a log as trace rows, and numbers them consecutively for each process. */
-export class LogHeartbeats {
+export class LogHeartbeatCollector {
   count = 0;
   readonly #rows: Rows;
   readonly #senders = new Map<string, Sender>();
@@ -84,7 +84,7 @@ function daylightSavingOffset(last: Ms, at: Ms): Ms {
 }
 
 /** Returns the trace metadata that describes how the heartbeats were converted from a system's log. */
-export function conversionOf({ title, log }: System, interval: Ms, epoch: Ms): Conversion {
+export function describeLogConversion({ title, log }: System, interval: Ms, epoch: Ms): Conversion {
   return {
     interval,
     sendTimes: 'unknown',
@@ -96,7 +96,7 @@ export function conversionOf({ title, log }: System, interval: Ms, epoch: Ms): C
 }
 
 /** The `trace import` formats for the systems that log each heartbeat, keyed by system name. */
-export const heartbeatLogs: Readonly<Record<string, ImportFormat>> = Object.fromEntries(
+export const heartbeatLogImportFormats: Readonly<Record<string, ImportFormat>> = Object.fromEntries(
   Object.entries(systems).flatMap(([name, system]): [string, ImportFormat][] => {
     const { log, title } = system;
     if (log?.heartbeats === undefined || name.includes(':')) return [];
@@ -114,7 +114,7 @@ export const heartbeatLogs: Readonly<Record<string, ImportFormat>> = Object.from
                 where: 'flag --peer',
                 fix: 'remove --peer',
               });
-            const heartbeats = new LogHeartbeats(job.rows);
+            const heartbeats = new LogHeartbeatCollector(job.rows);
             const singleLog = async function* () {
               yield job.log;
             };
@@ -128,7 +128,7 @@ export const heartbeatLogs: Readonly<Record<string, ImportFormat>> = Object.from
                 where: job.log.file,
                 fix: `analyze its suspicions instead: flatline tune ${quoteShellArgument(job.log.file)} --system ${name}`,
               });
-            return conversionOf(system, nominalInterval(job), epoch);
+            return describeLogConversion(system, nominalInterval(job), epoch);
           },
         },
       ],

@@ -5,11 +5,11 @@
 import type { Ms } from '../../../base/model.ts';
 import { hideSecretsInLine, type UnparsedLine, type UnparsedLines } from '../../../base/unread.ts';
 import { MINUTE } from '../../../base/util/units.ts';
-import type { SystemLog } from './events.ts';
-import { rateWording, type WordingLevel } from './wording.ts';
+import type { SystemLogParser } from './events.ts';
+import { type FailureWordingLevel, rateFailureWording } from './wording.ts';
 
 /** A log line from which the parser extracted no event about a peer or about the node. */
-export interface UnusedLine {
+export interface UnrecognizedLogLine {
   readonly file: string;
   readonly line: number;
   readonly text: string;
@@ -23,7 +23,7 @@ export interface UnusedLine {
  * How much the parser recognised in the whole log. `evidence` means at least one suspicion, or a line for
  * every heartbeat.
  */
-export type Recognized = 'nothing' | 'no suspicion' | 'evidence';
+export type LogRecognitionLevel = 'nothing' | 'no suspicion' | 'evidence';
 
 /**
  * Lines that follow each other within this time belong to one incident, since one failure causes many lines.
@@ -69,8 +69,8 @@ function newIncident(): Incident {
  * Collects the unrecognised log lines that mention failures, and ranks them by how likely they are to be
  * suspicions.
  */
-export class LogLeftovers {
-  readonly #log: SystemLog;
+export class UnrecognizedLineTracker {
+  readonly #log: SystemLogParser;
   readonly #isFromOtherDetector: (message: string) => boolean;
   /** The fixed parts of the system's suspicion message, in lower case. */
   readonly #suspicion: readonly string[];
@@ -85,7 +85,7 @@ export class LogLeftovers {
    * @param isFromOtherDetector returns whether flatline reads a line as a suspicion by another system, which
    * may write to the same log
    */
-  constructor(log: SystemLog, isFromOtherDetector: (message: string) => boolean) {
+  constructor(log: SystemLogParser, isFromOtherDetector: (message: string) => boolean) {
     this.#log = log;
     this.#isFromOtherDetector = isFromOtherDetector;
     this.#suspicion = log.suspicion
@@ -113,7 +113,7 @@ export class LogLeftovers {
     else if (elections?.leaderUnknown.test(message)) this.#hasLeader = false;
   }
 
-  inspect({ file, line, text, message, at }: UnusedLine): void {
+  inspect({ file, line, text, message, at }: UnrecognizedLogLine): void {
     const election = this.#hasLeader && this.#log.elections?.started.exec(message);
     if (election) {
       this.#advanceTo(at);
@@ -122,13 +122,13 @@ export class LogLeftovers {
       ]);
       return;
     }
-    const messageWording = rateWording(message);
+    const messageWording = rateFailureWording(message);
     // In a JSON record, the error can be in a field other than the message.
-    const wording = messageWording ?? (message === text ? undefined : rateWording(text));
+    const wording = messageWording ?? (message === text ? undefined : rateFailureWording(text));
     const isNearMiss = this.resemblesSuspicion(message);
     if (!wording && !isNearMiss) return;
     const isRoutine = this.#log.isRoutine?.(message) ?? false;
-    let level: WordingLevel | undefined = isNearMiss && !isRoutine ? 'verdict' : wording?.level;
+    let level: FailureWordingLevel | undefined = isNearMiss && !isRoutine ? 'verdict' : wording?.level;
     if (level === undefined) return;
     if (level === 'verdict' && (isRoutine || this.#isFromOtherDetector(message))) level = 'peer failure';
     const shown = messageWording || isNearMiss ? message : text;
@@ -144,7 +144,7 @@ export class LogLeftovers {
    * more readily a line counts as decisive.
    * @param title the system's display name
    */
-  finish(recognized: Recognized, title: string): UnparsedLines {
+  finish(recognized: LogRecognitionLevel, title: string): UnparsedLines {
     this.#closeIncident();
     const samples = [
       { sample: this.#unexplained, isDecisive: true },

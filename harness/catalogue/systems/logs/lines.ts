@@ -1,7 +1,7 @@
 /** Builds the parser for a system's log from regular expressions with named groups. */
 import type { Ms } from '../../../base/model.ts';
 import { parseDuration } from '../../../base/util/units.ts';
-import type { LogEvent, LoggedPeer, SystemLog } from './events.ts';
+import type { LoggedPeer, SystemLogEvent, SystemLogParser } from './events.ts';
 
 type Patterns = readonly RegExp[];
 
@@ -14,7 +14,7 @@ type Patterns = readonly RegExp[];
  * - `number` for any other value.
  */
 interface LogLines
-  extends Omit<SystemLog, 'read' | 'isRoutine' | 'nameless' | 'lacksTrust' | 'showsFailovers'> {
+  extends Omit<SystemLogParser, 'read' | 'isRoutine' | 'nameless' | 'lacksTrust' | 'showsFailovers'> {
   /** Lines that name the peer to which the following lines refer. */
   readonly named?: Patterns;
   /** Lines that report a suspicion. */
@@ -46,14 +46,14 @@ interface LogLines
 type Groups = Readonly<Record<string, string | undefined>>;
 
 /** Builds a log parser for `defineSystem()` from regular expressions. */
-export function logLines(lines: LogLines): SystemLog {
+export function logLines(lines: LogLines): SystemLogParser {
   const { suspicion, means, heartbeats, cures, elections, each, routine } = lines;
   const listPeers = ({ peer = '', port, peers }: Groups): string[] => {
     if (peers !== undefined && each) return Array.from(peers.matchAll(each), ([, name]) => name!);
     return [port === undefined ? peer : `${peer}:${port}`];
   };
-  const rules: (readonly [RegExp, (groups: Groups) => readonly LogEvent[]])[] = [];
-  const add = (patterns: Patterns = [], event: (groups: Groups) => readonly LogEvent[]): void => {
+  const rules: (readonly [RegExp, (groups: Groups) => readonly SystemLogEvent[]])[] = [];
+  const add = (patterns: Patterns = [], event: (groups: Groups) => readonly SystemLogEvent[]): void => {
     for (const pattern of patterns) rules.push([pattern, event]);
   };
   const loggedPeers = (groups: Groups): LoggedPeer[] => {

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { openLog } from '../../../trace/import/lines.ts';
 import { systems } from '../index.ts';
 import type { System } from '../model/define.ts';
-import { messageOf, readSystemLog } from './read.ts';
+import { readSystemLog, unwrapLogMessage } from './read.ts';
 
 function read(system: System, ...texts: string[]) {
   const open = async function* () {
@@ -398,12 +398,12 @@ test.each([
   { result: { _raw: 'lost leader b at term 2' } },
   ['1796112000000000000', 'lost leader b at term 2'],
 ])('finds the line in a record of a store: %j', (record) => {
-  expect(messageOf(JSON.stringify(record))).toBe('lost leader b at term 2');
+  expect(unwrapLogMessage(JSON.stringify(record))).toBe('lost leader b at term 2');
 });
 
 test('an object of the program itself stays as it is', () => {
   const line = '{"msg":"Failed to renew lease","lock":"app/other","error":{"message":"too late"}}';
-  expect(messageOf(line)).toBe(line);
+  expect(unwrapLogMessage(line)).toBe(line);
 });
 
 test('every system that writes about its peers is in the table', () => {

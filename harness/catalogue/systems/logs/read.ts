@@ -10,26 +10,26 @@ import { withRecords } from '../../../trace/import/json-records.ts';
 import { eachLine, type Fields, type Log } from '../../../trace/import/lines.ts';
 import { LogClock, SLACK } from '../../../trace/import/log-clock.ts';
 import { systems } from '../index.ts';
-import type { System, Values } from '../model/define.ts';
+import type { SettingValues, System } from '../model/define.ts';
 import { detectSystemsInText, stripVariantFromName } from '../settings/systems-in.ts';
-import { type TimeoutBound, tightenBound } from './bounds.ts';
-import type { LogEvent, LoggedPeer, SystemLog } from './events.ts';
-import { LogLeftovers, type Recognized } from './leftovers.ts';
+import { type TimeoutUpperBound, tightenTimeoutBound } from './bounds.ts';
+import type { LoggedPeer, SystemLogEvent, SystemLogParser } from './events.ts';
+import { type LogRecognitionLevel, UnrecognizedLineTracker } from './leftovers.ts';
 
 /** Everything that `readSystemLog` extracts from a system's log. */
-export interface SystemLogEvents {
+export interface ParsedSystemLog {
   /** The events about peers in chronological order, timed from the first line of the log. */
-  readonly events: readonly TimedEvent[];
+  readonly events: readonly TimedPeerEvent[];
   /** The time from the first line of the log to the last. */
   readonly length: Ms;
   /** The times at which the logging node itself was slow. */
-  readonly slow: readonly SlowTime[];
+  readonly slow: readonly SlowNodeEvent[];
   /** The number of times that another node took over from a peer. */
   readonly failovers: number;
   /** The last value that the log states for each setting. */
-  readonly inForce: Values;
+  readonly inForce: SettingValues;
   /** Upper bounds on timeouts, inferred from how long they took to fire, keyed by setting. */
-  readonly bounds: Readonly<Record<string, TimeoutBound>>;
+  readonly bounds: Readonly<Record<string, TimeoutUpperBound>>;
   /**
    * The first line that reports a suspicion. Its wording can identify the client library that wrote the log.
    */
@@ -43,9 +43,11 @@ export interface SystemLogEvents {
 }
 
 /** A suspicion, a recovery or a late heartbeat of a peer, timed from the first line of the log. */
-export type TimedEvent = Extract<LogEvent, { state: 'suspect' | 'trust' | 'late' }> & { readonly at: Ms };
+export type TimedPeerEvent = Extract<SystemLogEvent, { state: 'suspect' | 'trust' | 'late' }> & {
+  readonly at: Ms;
+};
 /** A log entry in which the node reports that it was slow itself, timed from the first line of the log. */
-export type SlowTime = Omit<Extract<LogEvent, { state: 'slow' }>, 'state'> & { readonly at: Ms };
+export type SlowNodeEvent = Omit<Extract<SystemLogEvent, { state: 'slow' }>, 'state'> & { readonly at: Ms };
 
 /** Receives the heartbeats found in a log. Times are milliseconds since 1970, in the log's time zone. */
 interface HeartbeatSink {
@@ -69,7 +71,7 @@ interface ReadOptions {
  * The event types that make a line count as recognised, because they say what happened to a peer or to the
  * node. A line that only states a setting can still be an unrecognised suspicion.
  */
-const RECOGNIZING_STATES: ReadonlySet<LogEvent['state']> = new Set([
+const RECOGNIZING_STATES: ReadonlySet<SystemLogEvent['state']> = new Set([
   'suspect',
   'trust',
   'late',
@@ -91,15 +93,15 @@ export async function readSystemLog(
   system: System,
   logs: AsyncIterable<Log>,
   { heartbeats, ignoreUnread = false }: ReadOptions = {},
-): Promise<SystemLogEvents> {
+): Promise<ParsedSystemLog> {
   const parser = system.log;
   if (!parser) throw await unsupportedLogError(system, logs);
   const clock = new LogClock();
-  const events: TimedEvent[] = [];
-  const slow: SlowTime[] = [];
+  const events: TimedPeerEvent[] = [];
+  const slow: SlowNodeEvent[] = [];
   const inForce: Record<string, number> = {};
-  const bounds: Record<string, TimeoutBound> = {};
-  const leftovers = new LogLeftovers(
+  const bounds: Record<string, TimeoutUpperBound> = {};
+  const leftovers = new UnrecognizedLineTracker(
     parser,
     (line) => findSystemWithEvent([line], isSuspicion) !== undefined,
   );
@@ -114,13 +116,13 @@ export async function readSystemLog(
     heads.push(...log.head);
     clock.recognize(log.head);
     let named: LoggedPeer = { peer: log.file };
-    const handleEvent = (event: LogEvent, fields: Fields): void => {
+    const handleEvent = (event: SystemLogEvent, fields: Fields): void => {
       if (event.state === 'in force') {
         inForce[event.setting] = event.value;
         return;
       }
       if (event.state === 'fired') {
-        bounds[event.setting] = tightenBound(bounds[event.setting], event.after, last);
+        bounds[event.setting] = tightenTimeoutBound(bounds[event.setting], event.after, last);
         return;
       }
       if (Number.isNaN(last)) throw missingTimestampsError(fields.where);
@@ -152,7 +154,7 @@ export async function readSystemLog(
       if (line === '--') heartbeats?.interrupted();
       last = clock.read(line) ?? last;
       if (Number.isNaN(first)) first = last;
-      const message = messageOf(line);
+      const message = unwrapLogMessage(line);
       const lineEvents = parser.read(message);
       for (const event of lineEvents) handleEvent(event, fields);
       leftovers.trackLeader(message);
@@ -173,7 +175,7 @@ export async function readSystemLog(
   const hasTimes = !Number.isNaN(last);
   if (isEmpty && !hasTimes && detectSystemsInText(heads.join('\n'), files.join(' ')).length > 0)
     throw settingsFileAsLogError(files);
-  let recognized: Recognized = isEmpty ? 'nothing' : 'no suspicion';
+  let recognized: LogRecognitionLevel = isEmpty ? 'nothing' : 'no suspicion';
   if (firstSuspicion !== undefined || heartbeats?.areComplete) recognized = 'evidence';
   const unused = leftovers.finish(recognized, system.title);
   const settle =
@@ -225,7 +227,7 @@ const ENVELOPE_KEYS = ['_source', 'result', 'jsonPayload'];
  * Returns the message that the program logged, without the JSON record in which a log collector may have
  * wrapped it.
  */
-export function messageOf(line: string): string {
+export function unwrapLogMessage(line: string): string {
   if (!JSON_RECORD.test(line)) return line;
   try {
     const message = findRecordMessage(JSON.parse(line) as Readonly<Record<string, unknown>>);
@@ -270,7 +272,7 @@ const MAX_LINES_AFTER_FIRST_MATCH = 10_000;
  * match the same line, only the first variant is listed.
  * @param among the names of the systems to consider (default: all)
  */
-export async function systemsWriting(
+export async function detectSystemsInLog(
   log: Log,
   among: readonly string[] = Object.keys(systems),
 ): Promise<string[]> {
@@ -282,7 +284,7 @@ export async function systemsWriting(
   const handle = (line: string): void => {
     if (linesLeft === 0) return;
     if (matchedSystems.size > 0) linesLeft--;
-    const message = messageOf(line);
+    const message = unwrapLogMessage(line);
     const names = [...readers].flatMap(([reader, name]) =>
       reader.read(message).some(({ state }) => IDENTIFYING_STATES.has(state)) ? [name] : [],
     );
@@ -297,7 +299,7 @@ export async function systemsWriting(
  * The event types that identify the system that wrote a log. Settings and connections do not, because
  * programs also log those for other systems.
  */
-const IDENTIFYING_STATES: ReadonlySet<LogEvent['state']> = new Set([
+const IDENTIFYING_STATES: ReadonlySet<SystemLogEvent['state']> = new Set([
   'suspect',
   'slow',
   'heartbeat',
@@ -307,14 +309,14 @@ const IDENTIFYING_STATES: ReadonlySet<LogEvent['state']> = new Set([
 /** Returns the first system whose parser finds an event that satisfies `isRelevant` in any of the lines. */
 function findSystemWithEvent(
   lines: readonly string[],
-  isRelevant: (event: LogEvent) => boolean,
+  isRelevant: (event: SystemLogEvent) => boolean,
 ): string | undefined {
   return Object.keys(systems).find((name) =>
     lines.some((line) => systems[name]!.log?.read(line).some(isRelevant)),
   );
 }
 
-function isSuspicion({ state }: LogEvent): boolean {
+function isSuspicion({ state }: SystemLogEvent): boolean {
   return state === 'suspect';
 }
 
@@ -323,8 +325,8 @@ function isSuspicion({ state }: LogEvent): boolean {
  * @param given the parser in use. The lines that it recognises are ignored, so its own system is never
  * suggested.
  */
-function suggestOtherSystem(lines: readonly string[], given?: SystemLog): string | undefined {
-  const unread = lines.map(messageOf).filter((line) => !given?.read(line).length);
+function suggestOtherSystem(lines: readonly string[], given?: SystemLogParser): string | undefined {
+  const unread = lines.map(unwrapLogMessage).filter((line) => !given?.read(line).length);
   const other =
     findSystemWithEvent(unread, ({ state }) => IDENTIFYING_STATES.has(state)) ??
     findSystemWithEvent(unread, () => true);

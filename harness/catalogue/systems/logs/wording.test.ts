@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { rateWording } from './wording.ts';
+import { rateFailureWording } from './wording.ts';
 
 test.each([
   ['Heartbeat session expired - marking coordinator dead', 'verdict'],
@@ -25,10 +25,10 @@ test.each([
   ['Download for the leader finished', undefined],
   ['\tat org.example.Heartbeat.failed(Heartbeat.java:7)', undefined],
 ])('%s', (line, expected) => {
-  expect(rateWording(line)?.level).toBe(expected);
+  expect(rateFailureWording(line)?.level).toBe(expected);
 });
 
 test.each(['failed ', 'marking a ', 'timeout', 'fail'])('a line of a megabyte of "%s" is rated', (part) => {
   const line = `${part.repeat(2 ** 20 / part.length)} x lost peer`;
-  expect(rateWording(line)?.level).toMatch(/peer failure|verdict/);
+  expect(rateFailureWording(line)?.level).toMatch(/peer failure|verdict/);
 });

@@ -10,10 +10,10 @@
  * peer".
  * - `verdict`: the line says that a liveness check timed out, or that a peer is suspected.
  */
-export type WordingLevel = 'failure' | 'peer failure' | 'verdict';
+export type FailureWordingLevel = 'failure' | 'peer failure' | 'verdict';
 
-export interface Wording {
-  readonly level: WordingLevel;
+export interface FailureWordingRating {
+  readonly level: FailureWordingLevel;
   /** A word from the phrase that matched, in lower case. */
   readonly word: string;
 }
@@ -93,7 +93,7 @@ const STACK_FRAME = /^\s+at [\w$<]/;
  * Rates how closely a line resembles a suspicion, or returns undefined if the line has no failure word. Takes
  * time linear in the length of the line.
  */
-export function rateWording(line: string): Wording | undefined {
+export function rateFailureWording(line: string): FailureWordingRating | undefined {
   if (!PREFILTER.test(line) || STACK_FRAME.test(line)) return undefined;
   const words = splitIntoWords(line.replaceAll(HARMLESS, ' '));
   const [failure] = FAILURE.exec(words) ?? [];

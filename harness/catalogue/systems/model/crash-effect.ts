@@ -5,7 +5,7 @@
 import type { Ms } from '../../../base/model.ts';
 
 /** What a system does after a crash, and how long that takes. */
-export interface AfterCrash {
+export interface CrashRecovery {
   /** What crashes, as reports word it, such as "a consumer". */
   readonly who: string;
   /** What happens after the crash is detected, such as "its partitions are reassigned". */
@@ -26,7 +26,7 @@ export interface AfterCrash {
  * Describes recovery by leader election in a cluster of three nodes. Each of the two survivors has its own
  * random timeout, and the first to expire wins the election.
  */
-export function election(who: string): AfterCrash {
+export function recoveryByElection(who: string): CrashRecovery {
   return {
     who,
     next: 'a successor is elected',

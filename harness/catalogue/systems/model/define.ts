@@ -4,9 +4,9 @@
  */
 import type { Ms, Transport } from '../../../base/model.ts';
 import { parseDuration } from '../../../base/util/units.ts';
-import type { SystemLog } from '../logs/events.ts';
-import type { RealSystem } from '../run/shared/define.ts';
-import type { AfterCrash } from './crash-effect.ts';
+import type { SystemLogParser } from '../logs/events.ts';
+import type { RealSystemDefinition } from '../run/shared/define.ts';
+import type { CrashRecovery } from './crash-effect.ts';
 
 /** The model of a system: its settings, their defaults, and the detector that they configure. */
 export interface System {
@@ -29,21 +29,21 @@ export interface System {
    */
   readonly transport?: Transport;
   /** What the system does after it detects a crash, and how long that takes. */
-  readonly crash?: AfterCrash;
+  readonly crash?: CrashRecovery;
   /** The system's settings, by the names that its documentation uses. */
-  readonly settings: Readonly<Record<string, SystemSetting>>;
+  readonly settings: Readonly<Record<string, SystemSettingDefinition>>;
   /** What the model omits, or behaviour that may surprise users. */
   readonly note?: string;
   /** One sentence about a setting that can matter more than the settings that `tune` changes. */
   readonly besides?: string;
   /** The vendor's rule for networks with long round-trip times. */
-  readonly roundTrips?: RoundTripRule;
+  readonly roundTrips?: RoundTripTimeoutRule;
   /** The name of the model that has the defaults of older versions. */
   readonly earlier?: string;
   /** The consequence of a false positive, such as "a job runs twice". */
   readonly falsePositive?: string;
   /** The name and format of the system's settings file. */
-  readonly file?: SettingsFile;
+  readonly file?: SettingsFileDescription;
   /**
    * The setting that determines when an unfinished task is redelivered to another worker. Heartbeats do not extend
    * this timeout, so only the task duration matters.
@@ -64,17 +64,17 @@ export interface System {
    * Programs and client libraries that name or interpret some settings differently. The first library that matches
    * a file is used.
    */
-  readonly libraries?: readonly Library[];
+  readonly libraries?: readonly SystemClientLibrary[];
   /** The call in source code that takes the settings as options, such as `new Worker`. */
   readonly call?: string;
   /** Set if the system ignores everything after the digits of a value, so that `5s` means 5. */
   readonly ignoresUnits?: true;
   /** Parses suspicions and related events from the system's log. */
-  readonly log?: SystemLog;
+  readonly log?: SystemLogParser;
   /** The Prometheus metrics that measure the durations to which the timeout applies. */
-  readonly metrics?: SystemMetrics;
+  readonly metrics?: SystemPrometheusMetrics;
   /** How `flatline run --system` starts the real system. */
-  readonly run?: RealSystem;
+  readonly run?: RealSystemDefinition;
   /**
    * The images and commands that use these defaults. Needed if several programs share settings but have different
    * defaults.
@@ -83,22 +83,22 @@ export interface System {
   /** Models of the system's other failure detectors. */
   readonly variants?: Readonly<Record<string, System>>;
   /** Maps values of the settings to a heartbeat interval and a detector. */
-  model(values: Values): Model;
+  model(values: SettingValues): SystemDetectorModel;
   /** Returns the reason why the system rejects these values, either at startup or as a change. */
-  problem?(values: Values): string | undefined;
+  problem?(values: SettingValues): string | undefined;
   /**
    * Returns a warning if the system accepts these values, but they are harmful or have no effect. `tune` never
    * recommends such values.
    */
-  warning?(values: Values): string | undefined;
+  warning?(values: SettingValues): string | undefined;
   /** Returns the other settings that must change along with the setting `changed`. */
-  together?(values: Values, changed: string): Values;
+  together?(values: SettingValues, changed: string): SettingValues;
   /** Set to `'none'` if the source code was checked and does not restrict the values. */
   readonly limits?: 'none';
 }
 
 /** A vendor's rule for sizing timeouts by the network's round-trip time. */
-export interface RoundTripRule {
+export interface RoundTripTimeoutRule {
   /** The name of the timeout setting that must span several round trips. */
   readonly timeout: string;
   /** The minimum number of round trips that the timeout must span. */
@@ -113,7 +113,7 @@ export interface RoundTripRule {
 }
 
 /** The Prometheus metrics of a system from which `tune` can evaluate a timeout. */
-export interface SystemMetrics {
+export interface SystemPrometheusMetrics {
   /** The name of the timeout setting with which the durations in the histograms are compared. */
   readonly timeout: string;
   /** Maps the name of each histogram, without `_bucket`, to what it measures, such as "disk writes". */
@@ -142,7 +142,7 @@ export interface SystemMetrics {
 }
 
 /** A client library or program that names or interprets a system's settings in its own way. */
-export interface Library {
+export interface SystemClientLibrary {
   /** Matches the text of a file that uses the library. */
   readonly used: RegExp;
   /** Maps the library's option names to the names of the system's settings. */
@@ -150,36 +150,36 @@ export interface Library {
   /** The unit that the library assumes for a number without a unit. */
   readonly bare?: 'ms' | 's';
   /** The library's own default values, with durations in milliseconds. */
-  readonly defaults?: Values;
+  readonly defaults?: SettingValues;
   /**
    * Set if the library implements the protocol itself, so that facts about the system's official client may
    * not apply.
    */
-  readonly client?: ClientFacts;
+  readonly client?: ClientLibraryOverrides;
   /** Maps each setting that has no effect with this library to the reason. */
   readonly ignores?: Readonly<Record<string, string>>;
   /** Returns a sentence that explains what these values mean for this library. */
-  note?(values: Values): string | undefined;
+  note?(values: SettingValues): string | undefined;
   /**
    * Returns a reason why the effective values may differ from the values in the file.
    * @param set the names of the settings that the file sets
    */
-  doubt?(values: Values, set: readonly string[]): string | undefined;
+  doubt?(values: SettingValues, set: readonly string[]): string | undefined;
 }
 
 /** Facts about a client library that replace the system's own when a settings file uses that library. */
-export interface ClientFacts extends Pick<System, 'version' | 'source' | 'besides' | 'note'> {
+export interface ClientLibraryOverrides extends Pick<System, 'version' | 'source' | 'besides' | 'note'> {
   /** The system's settings that the library does not have. The model must not depend on these settings. */
   readonly lacks?: readonly string[];
   /** Returns the reason why the library rejects these values, in addition to the system's own limits. */
-  problem?(values: Values): string | undefined;
+  problem?(values: SettingValues): string | undefined;
 }
 
 /** The value of each setting of a system, keyed by name. Durations are in milliseconds. */
-export type Values = Readonly<Record<string, number>>;
+export type SettingValues = Readonly<Record<string, number>>;
 
 /** The definition of one setting of a system. */
-export interface SystemSetting {
+export interface SystemSettingDefinition {
   readonly default: number;
   /**
    * How the settings file writes the value: with a unit (`3s`), in milliseconds, in seconds, or as a plain
@@ -214,26 +214,26 @@ export interface SystemSetting {
 }
 
 /** The detector and the heartbeat interval that reproduce a system's behaviour for given setting values. */
-export interface Model extends ModelledDetector {
+export interface SystemDetectorModel extends ModelledDetectorSpec {
   /** Time between heartbeats. */
   readonly interval: Ms;
   /**
    * For leases, the detector that models the lease holder. The holder steps down before other nodes detect
    * anything, so this detector determines the false positives.
    */
-  readonly holder?: ModelledDetector & {
+  readonly holder?: ModelledDetectorSpec & {
     readonly interval: Ms;
     /** Set if the holder cannot renew an expired lease, even if no other node has taken over yet. */
     readonly final?: true;
     /**
      * The holder's detector for a trace of renewals. Needed if the holder retries more often than it renews.
      */
-    readonly renewals?: ModelledDetector & { readonly interval: Ms };
+    readonly renewals?: ModelledDetectorSpec & { readonly interval: Ms };
   };
 }
 
 /** A built-in detector with the parameter values that model a system. */
-export interface ModelledDetector {
+export interface ModelledDetectorSpec {
   /** The name of a built-in detector, such as `fixed`. */
   readonly use: string;
   /**
@@ -244,13 +244,13 @@ export interface ModelledDetector {
 }
 
 /** Describes a system's settings file: its usual name, its format, and how to recognise it. */
-export interface SettingsFile {
+export interface SettingsFileDescription {
   readonly name: string;
   /**
    * The format in which new files are written. Existing files are read in any format, unless this is a custom
    * format.
    */
-  readonly format: FormatName | SettingsFormat;
+  readonly format: SettingsFormatName | CustomSettingsFormat;
   /**
    * Matches content that only this system's settings file has (default: the file is recognised by its name).
    * A setting that has no similar line yet is added only to such a file.
@@ -273,7 +273,7 @@ export interface SettingsFile {
 }
 
 /** A custom reader and writer for a settings file whose syntax matches none of the built-in formats. */
-export interface SettingsFormat {
+export interface CustomSettingsFormat {
   /**
    * Returns the effective value of the setting at `path` and its position in the text, if the file sets it.
    */
@@ -283,28 +283,28 @@ export interface SettingsFormat {
 }
 
 /** The argument of `defineSystem()`. A custom system needs only `settings` and `model`. */
-interface Description<S extends Readonly<Record<string, SystemSetting>>>
+interface Description<S extends Readonly<Record<string, SystemSettingDefinition>>>
   extends Partial<Omit<System, 'settings' | 'model' | 'problem' | 'warning' | 'together' | 'run'>> {
   /** The system's settings, by the names that its documentation uses. */
   readonly settings: S;
   /** How `flatline run --system` starts the real system. */
-  readonly run?: RealSystem<keyof S & string>;
+  readonly run?: RealSystemDefinition<keyof S & string>;
   /** Maps values of the settings to a heartbeat interval and a detector. */
-  model(values: Readonly<Record<keyof S, number>>): Model;
+  model(values: Readonly<Record<keyof S, number>>): SystemDetectorModel;
   /** Returns the reason why the system rejects these values, if it does. */
   problem?(values: Readonly<Record<keyof S, number>>): string | undefined;
   /** Returns a warning if the system accepts these values, but they are harmful or have no effect. */
   warning?(values: Readonly<Record<keyof S, number>>): string | undefined;
   /** Returns the other settings that must change along with the setting `changed`. */
-  together?(values: Readonly<Record<keyof S, number>>, changed: string): Values;
+  together?(values: Readonly<Record<keyof S, number>>, changed: string): SettingValues;
 }
 
 /**
  * The built-in formats of settings files. `properties` has `key=value` lines, and `words` has `key value`
  * lines.
  */
-export const formatNames = ['yaml', 'properties', 'words', 'hocon', 'hcl', 'flags'] as const;
-export type FormatName = (typeof formatNames)[number];
+export const settingsFormatNames = ['yaml', 'properties', 'words', 'hocon', 'hcl', 'flags'] as const;
+export type SettingsFormatName = (typeof settingsFormatNames)[number];
 
 /**
  * Defines the model of a system. Make the result the default export of its file.
@@ -326,7 +326,7 @@ export type FormatName = (typeof formatNames)[number];
  *   file: { name: 'my-system.yaml', format: 'yaml' },
  * });
  */
-export function defineSystem<const S extends Readonly<Record<string, SystemSetting>>>(
+export function defineSystem<const S extends Readonly<Record<string, SystemSettingDefinition>>>(
   description: Description<S>,
 ): System {
   const defaults = { title: '', version: '', source: '', verified: 'source', protocol: 'heartbeat' };
@@ -338,46 +338,46 @@ interface SettingOptions<V> {
   readonly tune?: readonly V[];
   /** The path of the setting in the settings file (default: the setting's name). */
   readonly path?: string | readonly string[];
-  readonly formerly?: SystemSetting['formerly'];
-  readonly fallback?: SystemSetting['fallback'];
+  readonly formerly?: SystemSettingDefinition['formerly'];
+  readonly fallback?: SystemSettingDefinition['fallback'];
   readonly absent?: V;
-  readonly bare?: SystemSetting['bare'];
-  readonly off?: SystemSetting['off'];
+  readonly bare?: SystemSettingDefinition['bare'];
+  readonly off?: SystemSettingDefinition['off'];
 }
 
 /** Declares a setting that the settings file writes with a unit, such as `3s`. */
-export function duration(
+export function durationSetting(
   defaultValue: string,
   description: string,
   options: SettingOptions<string> = {},
-): SystemSetting {
+): SystemSettingDefinition {
   return timeSetting('duration', defaultValue, description, options);
 }
 
 /** Declares a setting that the settings file writes as a number of milliseconds. */
-export function milliseconds(
+export function millisecondsSetting(
   defaultValue: string,
   description: string,
   options: SettingOptions<string> = {},
-): SystemSetting {
+): SystemSettingDefinition {
   return timeSetting('ms', defaultValue, description, options);
 }
 
 /** Declares a setting that the settings file writes as a number of seconds. */
-export function seconds(
+export function secondsSetting(
   defaultValue: string,
   description: string,
   options: SettingOptions<string> = {},
-): SystemSetting {
+): SystemSettingDefinition {
   return timeSetting('s', defaultValue, description, options);
 }
 
 /** Declares a setting that has no unit, such as a count or a threshold. */
-export function number(
+export function numberSetting(
   defaultValue: number,
   description: string,
   options: SettingOptions<number> = {},
-): SystemSetting {
+): SystemSettingDefinition {
   const { tune = [], path = [], ...rest } = options;
   return { default: defaultValue, unit: 'number', description, values: tune, path: [path].flat(), ...rest };
 }
@@ -386,14 +386,19 @@ export function number(
  * Declares a setting in `defineSystem()`: `setting.duration`, `setting.milliseconds`, `setting.seconds` or
  * `setting.number`.
  */
-export const setting = { duration, milliseconds, seconds, number };
+export const setting = {
+  duration: durationSetting,
+  milliseconds: millisecondsSetting,
+  seconds: secondsSetting,
+  number: numberSetting,
+};
 
 function timeSetting(
-  unit: SystemSetting['unit'],
+  unit: SystemSettingDefinition['unit'],
   defaultValue: string,
   description: string,
   { tune = [], path = [], absent, ...rest }: SettingOptions<string>,
-): SystemSetting {
+): SystemSettingDefinition {
   const toMs = (text: string): Ms => {
     // Users' system files are not always type-checked, so a number can arrive here.
     if (typeof text === 'string') return parseDuration(text)!;
@@ -410,12 +415,12 @@ function timeSetting(
   };
 }
 
-export function defaultsOf({ settings }: System): Values {
+export function getDefaultSettingValues({ settings }: System): SettingValues {
   return Object.fromEntries(Object.entries(settings).map(([name, setting]) => [name, setting.default]));
 }
 
 /** Returns the effective value of each setting for a settings file that sets nothing. */
-export function absentFrom({ settings }: System): Values {
+export function getValuesWhenUnset({ settings }: System): SettingValues {
   return Object.fromEntries(
     Object.entries(settings).map(([name, { absent, default: defaultValue }]) => [
       name,
@@ -428,7 +433,7 @@ export function absentFrom({ settings }: System): Values {
  * Returns a copy of a system with different defaults, as in an older version or in a program that embeds the
  * system. The copy has no variants. Write durations with a unit, such as `3s`.
  */
-export function withDefaults(
+export function deriveSystemWithDefaults(
   system: System,
   about: Pick<System, 'title'> & Partial<System>,
   defaults: Readonly<Record<string, string | number>>,
@@ -450,7 +455,7 @@ export function withDefaults(
  * Resolves the current or a former name of a setting to its current name. Returns undefined for an unknown
  * name.
  */
-export function settingNamed({ settings }: System, name: string): string | undefined {
+export function resolveSettingName({ settings }: System, name: string): string | undefined {
   if (Object.hasOwn(settings, name)) return name;
   return Object.keys(settings).find((key) => settings[key]!.formerly?.includes(name));
 }

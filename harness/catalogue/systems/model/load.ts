@@ -10,9 +10,15 @@ import {
 import { explainSchemaIssues, formatKeyPath, type ValidationProblem } from '../../../base/util/problems.ts';
 import { didYouMean } from '../../../base/util/suggest.ts';
 import { systems } from '../index.ts';
-import { firstProcesses, sourcesOf } from '../run/shared/processes.ts';
-import { defaultsOf, type FormatName, formatNames, type Model, type System } from './define.ts';
-import { definitionOf, writtenParams } from './modelled-detector.ts';
+import { buildFirstNodeProcesses, listInstallSources } from '../run/shared/processes.ts';
+import {
+  getDefaultSettingValues,
+  type SettingsFormatName,
+  type System,
+  type SystemDetectorModel,
+  settingsFormatNames,
+} from './define.ts';
+import { formatModelParams, getModelDetectorDefinition } from './modelled-detector.ts';
 
 /** Common names whose spelling is too far from the system's name for the usual "did you mean" suggestion. */
 const ALIASES: Readonly<Record<string, string>> = {
@@ -36,7 +42,7 @@ interface NamedSystem {
  * @param folder the directory against which a relative path is resolved
  */
 export async function loadSystem(name: string, folder: string): Promise<NamedSystem> {
-  const result = await findSystem(name, folder);
+  const result = await loadSystemOrProblem(name, folder);
   if ('message' in result) throw FlatlineError.from(result.error);
   return result;
 }
@@ -45,7 +51,10 @@ export async function loadSystem(name: string, folder: string): Promise<NamedSys
  * Loads a system like `loadSystem`, but returns the problem instead of throwing, so callers can report
  * several at once.
  */
-export async function findSystem(name: string, folder: string): Promise<NamedSystem | ModuleLoadFailure> {
+export async function loadSystemOrProblem(
+  name: string,
+  folder: string,
+): Promise<NamedSystem | ModuleLoadFailure> {
   if (Object.hasOwn(systems, name)) return { name, system: systems[name]! };
   const isName = !/[./\\]/.test(name) || Object.hasOwn(systems, name.split(':')[0]!);
   if (isName) {
@@ -85,8 +94,8 @@ function assertValidSystem(system: System): void {
       );
   }
   const format: unknown = system.file?.format;
-  if (typeof format === 'string' && !formatNames.includes(format as FormatName))
-    throw new TypeError(`file.format must be one of ${formatNames.join(', ')}, not ${format}`);
+  if (typeof format === 'string' && !settingsFormatNames.includes(format as SettingsFormatName))
+    throw new TypeError(`file.format must be one of ${settingsFormatNames.join(', ')}, not ${format}`);
   if (system.run) assertValidRun(system);
   const model = buildDefaultModel(system);
   for (const { use } of listDetectors(model)) {
@@ -95,12 +104,12 @@ function assertValidSystem(system: System): void {
         `model() uses the unknown detector "${use}"${didYouMean(use, Object.keys(detectors))}`,
       );
   }
-  const invalidParam = modelProblem(model);
+  const invalidParam = findModelProblem(model);
   if (invalidParam)
     throw new TypeError(
       `model() returns an invalid ${formatKeyPath(invalidParam.path)}: ${invalidParam.message}`,
     );
-  const problem = system.problem?.(defaultsOf(system));
+  const problem = system.problem?.(getDefaultSettingValues(system));
   if (problem !== undefined) throw new TypeError(`problem() rejects the defaults: ${problem}`);
 }
 
@@ -118,15 +127,19 @@ function assertValidRun(system: System): void {
   for (const name of ['find', 'write', 'read'] as const)
     if (run!.client && typeof run!.client[name] !== 'function')
       throw new TypeError(`run.client needs the function ${name}()`);
-  for (const { program, version } of sourcesOf(system))
+  for (const { program, version } of listInstallSources(system))
     if (typeof program !== 'string' || typeof version !== 'string')
       throw new TypeError(
         "run.install needs a program and its version, as in { program: 'redis-server', version: '8.8.0', conda: 'redis-server', megabytes: 25 }",
       );
-  firstProcesses(system, defaultsOf(system));
+  buildFirstNodeProcesses(system, getDefaultSettingValues(system));
 }
 
-function listDetectors({ use, with: params, holder }: Model): Pick<Model, 'use' | 'with'>[] {
+function listDetectors({
+  use,
+  with: params,
+  holder,
+}: SystemDetectorModel): Pick<SystemDetectorModel, 'use' | 'with'>[] {
   return [{ use, with: params }, ...(holder ? [holder] : [])];
 }
 
@@ -134,24 +147,24 @@ function listDetectors({ use, with: params, holder }: Model): Pick<Model, 'use' 
  * Returns the first problem with a model's heartbeat interval or detector parameters, or undefined if they
  * are valid.
  */
-export function modelProblem(model: Model): ValidationProblem | undefined {
+export function findModelProblem(model: SystemDetectorModel): ValidationProblem | undefined {
   const { interval } = model;
   if (!(interval > 0 && Number.isFinite(interval)))
     return { path: ['interval'], message: `must be greater than 0, not ${interval}` };
   return listDetectors(model)
     .flatMap(({ use, with: params }) => {
       const model = { use, with: params };
-      const { params: schema } = definitionOf(model);
-      const written = writtenParams(model);
+      const { params: schema } = getModelDetectorDefinition(model);
+      const written = formatModelParams(model);
       const parsed = schema.safeParse(written);
       return parsed.success ? [] : explainSchemaIssues(parsed.error.issues, schema, written);
     })
     .map((problem) => ({ ...problem, path: ['with', ...problem.path] }))[0];
 }
 
-function buildDefaultModel(system: System): Model {
+function buildDefaultModel(system: System): SystemDetectorModel {
   try {
-    return system.model(defaultsOf(system));
+    return system.model(getDefaultSettingValues(system));
   } catch (error) {
     throw new TypeError(`model() fails with the defaults: ${getErrorMessage(error)}`);
   }

@@ -9,40 +9,45 @@ import type { Ms } from '../../../base/model.ts';
 import { formatDurationExactInMs } from '../../../base/util/format-time.ts';
 import { listDurationParams, toScenarioParamSyntax } from '../../../base/util/params.ts';
 import { parseDuration } from '../../../base/util/units.ts';
-import { defaultsOf, type ModelledDetector, type System, type Values } from './define.ts';
+import {
+  getDefaultSettingValues,
+  type ModelledDetectorSpec,
+  type SettingValues,
+  type System,
+} from './define.ts';
 
-export function definitionOf({ use }: ModelledDetector): DetectorDefinition {
+export function getModelDetectorDefinition({ use }: ModelledDetectorSpec): DetectorDefinition {
   return withWrapperParams(detectors[use]!, detectorWrappers);
 }
 
 /** Returns the detector's parameters as a scenario writes them, where durations have a unit. */
-export function writtenParams(model: ModelledDetector): Record<string, unknown> {
-  return toScenarioParamSyntax(definitionOf(model).params, model.with);
+export function formatModelParams(model: ModelledDetectorSpec): Record<string, unknown> {
+  return toScenarioParamSyntax(getModelDetectorDefinition(model).params, model.with);
 }
 
 /** Returns the detector's parameters after validation, in the form that its `create` function takes. */
-export function parsedParams(model: ModelledDetector): Record<string, unknown> {
-  return definitionOf(model).params.parse(writtenParams(model)) as Record<string, unknown>;
+export function parseModelParams(model: ModelledDetectorSpec): Record<string, unknown> {
+  return getModelDetectorDefinition(model).params.parse(formatModelParams(model)) as Record<string, unknown>;
 }
 
 /** Returns whether the detector accepts the model's parameters. */
-export function isPossible(model: ModelledDetector): boolean {
-  return definitionOf(model).params.safeParse(writtenParams(model)).success;
+export function hasValidModelParams(model: ModelledDetectorSpec): boolean {
+  return getModelDetectorDefinition(model).params.safeParse(formatModelParams(model)).success;
 }
 
 /**
  * Returns the interval at which the system checks its deadlines, or 0 if it reacts to a deadline immediately.
  */
-export function checkPeriodOf(model: ModelledDetector): Ms {
-  return (parsedParams(model)['check'] as Ms | undefined) ?? 0;
+export function getDeadlineCheckPeriod(model: ModelledDetectorSpec): Ms {
+  return (parseModelParams(model)['check'] as Ms | undefined) ?? 0;
 }
 
 /**
  * Returns the detector's parameters for a heartbeat interval that is `factor` times as long, by scaling the
  * durations.
  */
-export function scaledParams(model: ModelledDetector, factor: number): Record<string, unknown> {
-  const durations = listDurationParams(definitionOf(model).params);
+export function scaleModelParams(model: ModelledDetectorSpec, factor: number): Record<string, unknown> {
+  const durations = listDurationParams(getModelDetectorDefinition(model).params);
   return Object.fromEntries(
     Object.entries(model.with).map(([name, value]) => {
       if (typeof value === 'string') return [name, scaleDurationsInText(value, factor)];
@@ -71,28 +76,31 @@ function scaleDurationsInText(text: string, factor: number): string {
 }
 
 /** The largest window of past heartbeats that any system's detector uses. */
-export const REMEMBERED = 1000;
+export const MAX_WINDOW_HEARTBEATS = 1000;
 
 /** Returns the longest silence before the system suspects a peer whose heartbeats had been regular. */
-export function toleratedSilence(system: System, values: Values = defaultsOf(system)): Ms {
+export function computeSystemToleratedSilence(
+  system: System,
+  values: SettingValues = getDefaultSettingValues(system),
+): Ms {
   const model = system.model(values);
   // A periodic check can run just before the deadline, and the next check is then a whole period later.
-  return toleratedBy(model) + checkPeriodOf(model);
+  return computeSteadyStateTimeout(model) + getDeadlineCheckPeriod(model);
 }
 
 /**
  * Returns the longest timeout that the detector sets after regular heartbeats, without the delay of a
  * periodic check.
  */
-export function toleratedBy(model: ModelledDetector & { readonly interval: Ms }): Ms {
+export function computeSteadyStateTimeout(model: ModelledDetectorSpec & { readonly interval: Ms }): Ms {
   const { interval } = model;
-  const { check: _, ...params } = parsedParams(model);
-  const detector = definitionOf(model).create(params, { interval });
+  const { check: _, ...params } = parseModelParams(model);
+  const detector = getModelDetectorDefinition(model).create(params, { interval });
   let longest = 0;
-  for (let seq = 0; seq < REMEMBERED + 20; seq++) {
+  for (let seq = 0; seq < MAX_WINDOW_HEARTBEATS + 20; seq++) {
     const at = seq * interval;
     const silence = detector.heartbeat(at, seq, at) - at;
-    if (seq > REMEMBERED) longest = Math.max(longest, silence);
+    if (seq > MAX_WINDOW_HEARTBEATS) longest = Math.max(longest, silence);
   }
   return longest;
 }

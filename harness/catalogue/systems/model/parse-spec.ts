@@ -6,22 +6,22 @@ import { parseAssignments } from '../../../base/util/assignments.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { formatDurationExact } from '../../../base/util/format-time.ts';
 import { parseAndValidateValue } from '../settings/check.ts';
-import { type System, settingNamed, type Values } from './define.ts';
+import { resolveSettingName, type SettingValues, type System } from './define.ts';
 import { loadSystem } from './load.ts';
 
 /**
  * Parses a `--system` value and loads the system. If a setting is given more than once, under any of its
  * names, the last value wins and the setting is listed in `repeated`.
  */
-export async function systemAsWritten(
+export async function parseSystemSpec(
   spec: string,
   folder: string,
   where = 'flag --system',
-): Promise<{ name: string; system: System; values: Values; repeated: string[] }> {
+): Promise<{ name: string; system: System; values: SettingValues; repeated: string[] }> {
   const [, systemName = '', assignments] = /^((?:[A-Za-z]:[\\/])?[^=]*?)(?::([^:=]+=.*))?$/.exec(spec) ?? [];
   const { name, system } = await loadSystem(systemName, folder);
   const values = parseAssignments(assignments ?? []).map(({ name: settingName, value = '' }) => {
-    const key = settingNamed(system, settingName);
+    const key = resolveSettingName(system, settingName);
     if (key === undefined)
       throw new FlatlineError('unknown-name', `${settingName} is not a setting of ${system.title}`, {
         where,
@@ -40,8 +40,8 @@ export async function systemAsWritten(
   return { name, system, values: Object.fromEntries(values), repeated };
 }
 
-/** Formats a system and its non-default values as a `--system` value, which `systemAsWritten` can parse. */
-export function writeSystem(name: string, { settings }: System, values: Values): string {
+/** Formats a system and its non-default values as a `--system` value, which `parseSystemSpec` can parse. */
+export function formatSystemSpec(name: string, { settings }: System, values: SettingValues): string {
   const changed = Object.entries(values).filter(([key, value]) => value !== settings[key]?.default);
   const assignments = changed.map(
     ([key, value]) => `${key}=${settings[key]!.unit === 'number' ? value : formatDurationExact(value)}`,

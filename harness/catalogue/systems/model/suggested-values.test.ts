@@ -1,10 +1,15 @@
 import { describe, expect, test } from 'vitest';
 import { systems } from '../index.ts';
-import { defaultsOf, type System, type Values } from './define.ts';
-import { leftOut, otherValues, tunable, withValue } from './suggested-values.ts';
+import { getDefaultSettingValues, type SettingValues, type System } from './define.ts';
+import {
+  applySettingChange,
+  groupExcludedValuesByReason,
+  listAlternativeValues,
+  listTunableSettings,
+} from './suggested-values.ts';
 
 /** Where a system says which values it refuses or ignores, and the same as a rule. */
-type Limit = readonly [source: string, holds: (values: Values) => boolean];
+type Limit = readonly [source: string, holds: (values: SettingValues) => boolean];
 
 const between = (name: string, least: number, most = Number.POSITIVE_INFINITY): Limit[1] => {
   return (values) => values[name]! >= least && values[name]! <= most;
@@ -262,29 +267,34 @@ const LIMITS: Readonly<Record<string, readonly Limit[]>> = {
 };
 
 /** What people may have today: the defaults, and each setting with other values. */
-function startingPoints(system: System): Values[] {
-  const usual = defaultsOf(system);
+function startingPoints(system: System): SettingValues[] {
+  const usual = getDefaultSettingValues(system);
   const others = Object.entries(system.settings).flatMap(([name, { values, default: own }]) =>
-    [...values, own / 10, own / 2, 2 * own, 10 * own].map((value) => withValue(system, usual, name, value)),
+    [...values, own / 10, own / 2, 2 * own, 10 * own].map((value) =>
+      applySettingChange(system, usual, name, value),
+    ),
   );
   return [usual, ...others].filter((values) => system.problem?.(values) === undefined);
 }
 
 test('changes what has no effect alone, and what would be refused, together', () => {
-  const bfd = defaultsOf(systems['frr']!);
-  expect(withValue(systems['frr']!, bfd, 'transmit-interval', 100)).toMatchObject({
+  const bfd = getDefaultSettingValues(systems['frr']!);
+  expect(applySettingChange(systems['frr']!, bfd, 'transmit-interval', 100)).toMatchObject({
     'receive-interval': 100,
   });
-  expect(withValue(systems['frr']!, bfd, 'detect-multiplier', 5)).toEqual({ ...bfd, 'detect-multiplier': 5 });
-  const raft = defaultsOf(systems['hashicorp-raft']!);
-  expect(withValue(systems['hashicorp-raft']!, raft, 'HeartbeatTimeout', 5000)).toMatchObject({
+  expect(applySettingChange(systems['frr']!, bfd, 'detect-multiplier', 5)).toEqual({
+    ...bfd,
+    'detect-multiplier': 5,
+  });
+  const raft = getDefaultSettingValues(systems['hashicorp-raft']!);
+  expect(applySettingChange(systems['hashicorp-raft']!, raft, 'HeartbeatTimeout', 5000)).toMatchObject({
     ElectionTimeout: 5000,
   });
 });
 
 test('says why some values are not offered', () => {
-  const today = defaultsOf(systems['kafka:new-protocol']!);
-  const [[why, values]] = [...leftOut(systems['kafka:new-protocol']!, today)] as [
+  const today = getDefaultSettingValues(systems['kafka:new-protocol']!);
+  const [[why, values]] = [...groupExcludedValuesByReason(systems['kafka:new-protocol']!, today)] as [
     [string, [string, number][]],
   ];
   expect(why).toContain('group.consumer.min.session.timeout.ms');
@@ -303,12 +313,14 @@ describe.each(Object.entries(LIMITS))('%s', (name, limits) => {
   const starts = startingPoints(system);
 
   test.each(limits)('never offers what is refused or ignored (%s)', (_, holds) => {
-    const wrong = starts.flatMap((today) => otherValues(system, today).filter((values) => !holds(values)));
+    const wrong = starts.flatMap((today) =>
+      listAlternativeValues(system, today).filter((values) => !holds(values)),
+    );
     expect(wrong).toEqual([]);
   });
 
   test('has something to offer for its defaults', () => {
-    const offers = otherValues(system, defaultsOf(system));
-    expect(offers.length > 0).toBe(tunable(system).length > 0);
+    const offers = listAlternativeValues(system, getDefaultSettingValues(system));
+    expect(offers.length > 0).toBe(listTunableSettings(system).length > 0);
   });
 });

@@ -1,14 +1,19 @@
 /** Chooses the alternative setting values that flatline may recommend for a system. */
 import type { Ms } from '../../../base/model.ts';
-import type { System, Values } from './define.ts';
+import type { SettingValues, System } from './define.ts';
 
 /** Returns whether the system accepts these values, and none of them is harmful or without effect. */
-export function isSensible(system: System, values: Values): boolean {
+export function areValuesRecommendable(system: System, values: SettingValues): boolean {
   return system.problem?.(values) === undefined && system.warning?.(values) === undefined;
 }
 
 /** Returns the values with one setting changed, along with any settings that must change with it. */
-export function withValue(system: System, values: Values, name: string, value: number): Values {
+export function applySettingChange(
+  system: System,
+  values: SettingValues,
+  name: string,
+  value: number,
+): SettingValues {
   const changed = { ...values, [name]: value };
   return value === values[name] ? values : { ...changed, ...system.together?.(changed, name) };
 }
@@ -23,7 +28,7 @@ const MAX_TUNED_SETTINGS = 2;
  * Returns the names of the settings that `tune` varies, starting with the setting that operators usually
  * change.
  */
-export function tunable({ settings }: System): string[] {
+export function listTunableSettings({ settings }: System): string[] {
   return Object.keys(settings)
     .filter((name) => settings[name]!.values.length > 0)
     .slice(0, MAX_TUNED_SETTINGS);
@@ -32,16 +37,16 @@ export function tunable({ settings }: System): string[] {
 /**
  * Returns every recommendable combination of values for the tunable settings, except the current combination.
  */
-export function otherValues(system: System, current: Values): Values[] {
-  let combinations: Values[] = [current];
-  for (const name of tunable(system)) {
+export function listAlternativeValues(system: System, current: SettingValues): SettingValues[] {
+  let combinations: SettingValues[] = [current];
+  for (const name of listTunableSettings(system)) {
     const others = system.settings[name]!.values.filter((value) => value !== current[name]);
     combinations = combinations.flatMap((combination) => [
       combination,
-      ...others.map((value) => withValue(system, combination, name, value)),
+      ...others.map((value) => applySettingChange(system, combination, name, value)),
     ]);
   }
-  return combinations.slice(1).filter((values) => isSensible(system, values));
+  return combinations.slice(1).filter((values) => areValuesRecommendable(system, values));
 }
 
 /**
@@ -54,8 +59,8 @@ const DEFAULT_RECORDING_INTERVAL_MS: Ms = 1000;
  * Returns the heartbeat interval at which to record a trace, so that the trace can evaluate the current
  * values and all alternatives.
  */
-export function recordingInterval(system: System, current: Values): Ms {
-  const intervals = [current, ...otherValues(system, current)].flatMap((values) => {
+export function chooseRecordingInterval(system: System, current: SettingValues): Ms {
+  const intervals = [current, ...listAlternativeValues(system, current)].flatMap((values) => {
     const { interval, holder } = system.model(values);
     return [interval, holder?.interval ?? interval];
   });
@@ -66,11 +71,14 @@ export function recordingInterval(system: System, current: Values): Ms {
  * Returns the setting values that are never recommended, not even together with another change, grouped by
  * the reason.
  */
-export function leftOut(system: System, current: Values): ReadonlyMap<string, readonly [string, number][]> {
-  const alternatives = otherValues(system, current);
-  const exclusions = tunable(system).flatMap((name) =>
+export function groupExcludedValuesByReason(
+  system: System,
+  current: SettingValues,
+): ReadonlyMap<string, readonly [string, number][]> {
+  const alternatives = listAlternativeValues(system, current);
+  const exclusions = listTunableSettings(system).flatMap((name) =>
     system.settings[name]!.values.flatMap((value): { why: string; what: [string, number] }[] => {
-      const values = withValue(system, current, name, value);
+      const values = applySettingChange(system, current, name, value);
       const isIncluded =
         value === current[name] || alternatives.some((alternative) => alternative[name] === value);
       const why = isIncluded ? undefined : (system.problem?.(values) ?? system.warning?.(values));

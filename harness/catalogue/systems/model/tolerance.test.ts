@@ -4,8 +4,13 @@ import { Rng } from '../../../base/stats/random.ts';
 import { parseDuration } from '../../../base/util/units.ts';
 import { lastRepeatBefore } from '../../../trace/generate/tcp.ts';
 import { systems } from '../index.ts';
-import { defaultsOf, type Values } from './define.ts';
-import { always, atWorst, outlookOf, typically } from './tolerance.ts';
+import { getDefaultSettingValues, type SettingValues } from './define.ts';
+import {
+  createFaultTolerancePredictor,
+  maxOverRandomTiming,
+  medianOverRandomTiming,
+  minOverRandomTiming,
+} from './tolerance.ts';
 
 /**
  * For the defaults, by hand: the longest harmless pause and outage, and the time until others have taken over, typically and at the latest. A
@@ -134,12 +139,12 @@ test('every system is in the table', () => {
 
 test.each(Object.entries(EXPECTED))('%s: pause, outage, takeover', (name, expected) => {
   const system = systems[name]!;
-  const outlook = outlookOf(system, defaultsOf(system), lastRepeatBefore);
+  const outlook = createFaultTolerancePredictor(system, getDefaultSettingValues(system), lastRepeatBefore);
   const found = [
-    always((luck) => outlook.survives('pause', luck)),
-    always((luck) => outlook.survives('outage', luck)),
-    typically(outlook.takeover),
-    atWorst(outlook.takeover),
+    minOverRandomTiming((luck) => outlook.survives('pause', luck)),
+    minOverRandomTiming((luck) => outlook.survives('outage', luck)),
+    medianOverRandomTiming(outlook.takeover),
+    maxOverRandomTiming(outlook.takeover),
   ];
   for (const [i, time] of expected.entries()) {
     const wanted = parseDuration(time)!;
@@ -182,13 +187,20 @@ test.each([
   [60_000, 40_000, 15_000],
   [137_000, 107_000, 26_000],
 ])('leader election with %d, %d and %d ms: as the loops of client-go', (lease, deadline, retry) => {
-  const values: Values = { 'lease-duration': lease, 'renew-deadline': deadline, 'retry-period': retry };
-  const outlook = outlookOf(systems['kubernetes']!, values);
-  expect(always((luck) => outlook.survives('refusal', luck))).toBeCloseTo(refusalByHand(deadline, retry), 0);
+  const values: SettingValues = {
+    'lease-duration': lease,
+    'renew-deadline': deadline,
+    'retry-period': retry,
+  };
+  const outlook = createFaultTolerancePredictor(systems['kubernetes']!, values);
+  expect(minOverRandomTiming((luck) => outlook.survives('refusal', luck))).toBeCloseTo(
+    refusalByHand(deadline, retry),
+    0,
+  );
   const takeovers = takeoversByHand(lease, retry);
-  expect(typically(outlook.takeover) / takeovers[2500]!).toBeCloseTo(1, 1);
-  expect(atWorst(outlook.takeover)).toBeGreaterThanOrEqual(takeovers.at(-1)!);
-  expect(atWorst(outlook.takeover)).toBeLessThan(1.15 * takeovers.at(-1)!);
+  expect(medianOverRandomTiming(outlook.takeover) / takeovers[2500]!).toBeCloseTo(1, 1);
+  expect(maxOverRandomTiming(outlook.takeover)).toBeGreaterThanOrEqual(takeovers.at(-1)!);
+  expect(maxOverRandomTiming(outlook.takeover)).toBeLessThan(1.15 * takeovers.at(-1)!);
 });
 
 test.each([
@@ -197,8 +209,12 @@ test.each([
   [5000, 10_000, 3750, [8750, 20_000]],
 ])('a lock of %d ms, looked at every %d ms', (lockDuration, stalledInterval, pause, [first, last]) => {
   const system = systems['bullmq']!;
-  const outlook = outlookOf(system, { ...defaultsOf(system), lockDuration, stalledInterval });
-  expect(always((luck) => outlook.survives('pause', luck))).toBeCloseTo(pause, 0);
-  expect(always(outlook.takeover)).toBeCloseTo(first!, 0);
-  expect(atWorst(outlook.takeover)).toBeCloseTo(last!, 0);
+  const outlook = createFaultTolerancePredictor(system, {
+    ...getDefaultSettingValues(system),
+    lockDuration,
+    stalledInterval,
+  });
+  expect(minOverRandomTiming((luck) => outlook.survives('pause', luck))).toBeCloseTo(pause, 0);
+  expect(minOverRandomTiming(outlook.takeover)).toBeCloseTo(first!, 0);
+  expect(maxOverRandomTiming(outlook.takeover)).toBeCloseTo(last!, 0);
 });

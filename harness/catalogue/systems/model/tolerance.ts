@@ -6,8 +6,13 @@
 import type { Ms } from '../../../base/model.ts';
 import { sumBy } from '../../../base/stats/arrays.ts';
 import { surelyRepeatedBefore } from '../../../trace/generate/tcp.ts';
-import type { ModelledDetector, System, Values } from './define.ts';
-import { checkPeriodOf, definitionOf, parsedParams, REMEMBERED } from './modelled-detector.ts';
+import type { ModelledDetectorSpec, SettingValues, System } from './define.ts';
+import {
+  getDeadlineCheckPeriod,
+  getModelDetectorDefinition,
+  MAX_WINDOW_HEARTBEATS,
+  parseModelParams,
+} from './modelled-detector.ts';
 
 /**
  * Returns a new number between 0 and 1 on each call. The first number is the fraction of the heartbeat
@@ -28,7 +33,7 @@ type Disruption =
  * Predictions for one configuration of a system. Each prediction depends on the random numbers that it is
  * given.
  */
-export interface Outlook {
+export interface FaultTolerancePredictor {
   /** Returns the longest disruption of this kind that causes no false positive. */
   survives(disruption: Disruption, random: RandomSource, roundTrip?: Ms): Ms;
   /** Returns the time from a crash until the system has recovered, for example by electing a new leader. */
@@ -45,11 +50,11 @@ export interface Outlook {
  * @param repeated returns the longest network outage after which TCP still retransmits lost data by the time
  * `end`
  */
-export function outlookOf(
+export function createFaultTolerancePredictor(
   system: System,
-  values: Values,
+  values: SettingValues,
   repeated: (end: Ms, roundTrip: Ms) => Ms = surelyRepeatedBefore,
-): Outlook {
+): FaultTolerancePredictor {
   const { holder, ...observer } = system.model(values);
   const observerTimeout = createTimeoutSampler(observer);
   const holderTimeout = holder && createTimeoutSampler(holder);
@@ -110,16 +115,16 @@ const PHASES = [...Array.from({ length: 8 }, (_, i) => i / 8), 1 - 1e-9];
  * samples vary with the detector's phase and with the timing of its periodic check.
  */
 function createTimeoutSampler(
-  model: ModelledDetector & { readonly interval: Ms },
+  model: ModelledDetectorSpec & { readonly interval: Ms },
 ): (random: RandomSource) => Ms {
-  const { check: _, ...params } = parsedParams(model);
+  const { check: _, ...params } = parseModelParams(model);
   const { interval } = model;
-  const check = checkPeriodOf(model);
-  const definition = definitionOf(model);
+  const check = getDeadlineCheckPeriod(model);
+  const definition = getModelDetectorDefinition(model);
   const timeouts = PHASES.map((phase) => {
     const detector = definition.create(params, { interval, phase });
     let silence = 0;
-    for (let seq = 0; seq <= REMEMBERED; seq++) {
+    for (let seq = 0; seq <= MAX_WINDOW_HEARTBEATS; seq++) {
       const at = seq * interval;
       silence = detector.heartbeat(at, seq, at) - at;
     }
@@ -162,23 +167,23 @@ const evenSamples = (() => {
 /**
  * Returns the minimum of a predicted time over the extremes of chance, which is the time that is guaranteed.
  */
-export function always(time: (random: RandomSource) => Ms): Ms {
+export function minOverRandomTiming(time: (random: RandomSource) => Ms): Ms {
   return Math.min(...corners.map((draws) => time(replayNumbers(draws))));
 }
 
 /** Returns the maximum of a predicted time over the extremes of chance. */
-export function atWorst(time: (random: RandomSource) => Ms): Ms {
+export function maxOverRandomTiming(time: (random: RandomSource) => Ms): Ms {
   return Math.max(...corners.map((draws) => time(replayNumbers(draws))));
 }
 
 /** Returns the median of a predicted time over evenly spread random numbers. */
-export function typically(time: (random: RandomSource) => Ms): Ms {
+export function medianOverRandomTiming(time: (random: RandomSource) => Ms): Ms {
   return evenSamples.map((draws) => time(replayNumbers(draws))).sort((a, b) => a - b)[
     evenSamples.length / 2
   ]!;
 }
 
 /** Returns the mean of a predicted value over evenly spread random numbers. */
-export function onAverage(value: (random: RandomSource) => number): number {
+export function meanOverRandomTiming(value: (random: RandomSource) => number): number {
   return sumBy(evenSamples, (draws) => value(replayNumbers(draws))) / evenSamples.length;
 }

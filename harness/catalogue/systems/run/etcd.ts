@@ -1,8 +1,8 @@
-import type { Ask, Endpoint, Member, ProgramSource, RealSystem } from './shared/define.ts';
+import type { Ask, Endpoint, Member, ProgramInstallSource, RealSystemDefinition } from './shared/define.ts';
 
 const CLIENT_PORT = 2379;
 
-export const ETCD: ProgramSource = {
+export const etcdProgramSource: ProgramInstallSource = {
   program: 'etcd',
   version: '3.4.16',
   oldest: '3.4',
@@ -11,13 +11,13 @@ export const ETCD: ProgramSource = {
   debian: 'etcd-server',
 };
 
-export const etcd: RealSystem = {
-  install: ETCD,
+export const realEtcdSystem: RealSystemDefinition = {
+  install: etcdProgramSource,
   members: 3,
   start: (node, nodes) => [
     {
       command: ['etcd', '--config-file', 'etcd.yaml'],
-      files: { 'etcd.yaml': etcdFile(node, nodes) },
+      files: { 'etcd.yaml': renderEtcdConfig(node, nodes) },
       ready: /ready to serve client requests|serving client traffic/,
     },
   ],
@@ -53,7 +53,7 @@ export const etcd: RealSystem = {
  * Returns the contents of etcd.yaml for one node. Every option is in this file, because etcd ignores all
  * flags when it has a config file.
  */
-export function etcdFile({ name, address }: Member, nodes: readonly Member[]): string {
+export function renderEtcdConfig({ name, address }: Member, nodes: readonly Member[]): string {
   const peers = `http://${address}:2380`;
   const clients = `http://${address}:${CLIENT_PORT}`;
   return [

@@ -1,5 +1,5 @@
-import { int, intAt, sized } from './shared/big-endian.ts';
-import type { Ask, Endpoint, RealSystem } from './shared/define.ts';
+import { encodeInt, readIntAt, withLengthPrefix } from './shared/big-endian.ts';
+import type { Ask, Endpoint, RealSystemDefinition } from './shared/define.ts';
 
 const CLIENT_PORT = 9092;
 const CONTROLLER_PORT = 9093;
@@ -9,7 +9,7 @@ const TOPIC = 'flatline';
  * Starts a Kafka cluster in which every node is both a broker and a controller. The active controller
  * monitors all brokers and informs the other controllers.
  */
-export const kafka: RealSystem = {
+export const realKafkaSystem: RealSystemDefinition = {
   install: {
     program: 'kafka',
     version: '4.3.2',
@@ -64,8 +64,8 @@ export const kafka: RealSystem = {
     async find(nodes, ask) {
       const to = { address: nodes[0]!.address, port: CLIENT_PORT };
       // The metadata request also creates the topic.
-      const answer = await call(ask, to, METADATA, [...int(1), ...encodeString(TOPIC)]);
-      const leader = intAt(answer, findOffsetAfterTopic(answer) + 11);
+      const answer = await call(ask, to, METADATA, [...encodeInt(1), ...encodeString(TOPIC)]);
+      const leader = readIntAt(answer, findOffsetAfterTopic(answer) + 11);
       const member = nodes.find(({ number }) => number === leader);
       if (!member) throw new Error('the partition has no leader');
       return { address: member.address, port: CLIENT_PORT };
@@ -75,11 +75,11 @@ export const kafka: RealSystem = {
       // A new leader exposes earlier acknowledged records only after it has acknowledged a record itself.
       await produce(ask, from, 'end');
       // The request fetches as a consumer, without waiting, starting at the first record.
-      const options = [...int(-1), ...int(0), ...int(0), ...MAX_FETCH_BYTES, 0];
-      const partition = [...int(1), ...int(0), ...int(0, 8), ...MAX_FETCH_BYTES];
+      const options = [...encodeInt(-1), ...encodeInt(0), ...encodeInt(0), ...MAX_FETCH_BYTES, 0];
+      const partition = [...encodeInt(1), ...encodeInt(0), ...encodeInt(0, 8), ...MAX_FETCH_BYTES];
       const answer = await call(ask, from, FETCH, [
         ...options,
-        ...int(1),
+        ...encodeInt(1),
         ...encodeString(TOPIC),
         ...partition,
       ]);
@@ -94,7 +94,7 @@ const FETCH = [1, 4] as const;
 const METADATA = [3, 1] as const;
 
 /** The encoded limit on the number of bytes that a fetch returns. */
-const MAX_FETCH_BYTES = int(1e9);
+const MAX_FETCH_BYTES = encodeInt(1e9);
 
 async function call(
   ask: Ask,
@@ -102,27 +102,32 @@ async function call(
   [type, version]: readonly [number, number],
   request: readonly number[],
 ): Promise<Uint8Array> {
-  const message = sized([
-    ...int(type, 2),
-    ...int(version, 2),
-    ...int(0),
+  const message = withLengthPrefix([
+    ...encodeInt(type, 2),
+    ...encodeInt(version, 2),
+    ...encodeInt(0),
     ...encodeString('flatline'),
     ...request,
   ]);
   const isWhole = (answer: Uint8Array): boolean =>
-    answer.length >= 4 && answer.length >= 4 + intAt(answer, 0);
+    answer.length >= 4 && answer.length >= 4 + readIntAt(answer, 0);
   return ask(to, Uint8Array.from(message), isWhole);
 }
 
 /** Writes one record, and resolves when all in-sync replicas have it. */
 async function produce(ask: Ask, to: Endpoint, value: string): Promise<void> {
-  const noTransaction = int(-1, 2);
-  const allReplicas = int(-1, 2);
-  const timeout = int(500);
-  const partition = [...int(1), ...int(0), ...sized(encodeBatch(value))];
+  const noTransaction = encodeInt(-1, 2);
+  const allReplicas = encodeInt(-1, 2);
+  const timeout = encodeInt(500);
+  const partition = [...encodeInt(1), ...encodeInt(0), ...withLengthPrefix(encodeBatch(value))];
   const options = [...noTransaction, ...allReplicas, ...timeout];
-  const answer = await call(ask, to, PRODUCE, [...options, ...int(1), ...encodeString(TOPIC), ...partition]);
-  const problem = intAt(answer, findOffsetAfterTopic(answer) + 8, 2);
+  const answer = await call(ask, to, PRODUCE, [
+    ...options,
+    ...encodeInt(1),
+    ...encodeString(TOPIC),
+    ...partition,
+  ]);
+  const problem = readIntAt(answer, findOffsetAfterTopic(answer) + 8, 2);
   if (problem !== 0) throw new Error(`error ${problem}`);
 }
 
@@ -147,14 +152,21 @@ function encodeBatch(value: string): number[] {
     ...new TextEncoder().encode(value),
     smallVarint(0),
   ];
-  const attributes = int(0, 6);
-  const times = int(-1, 16);
-  const producer = int(-1, 14);
-  const content = [...attributes, ...times, ...producer, ...int(1), smallVarint(record.length), ...record];
-  const offset = int(0, 8);
-  const epoch = int(-1);
+  const attributes = encodeInt(0, 6);
+  const times = encodeInt(-1, 16);
+  const producer = encodeInt(-1, 14);
+  const content = [
+    ...attributes,
+    ...times,
+    ...producer,
+    ...encodeInt(1),
+    smallVarint(record.length),
+    ...record,
+  ];
+  const offset = encodeInt(0, 8);
+  const epoch = encodeInt(-1);
   const format = 2;
-  return [...offset, ...sized([...epoch, format, ...int(crc32c(content)), ...content])];
+  return [...offset, ...withLengthPrefix([...epoch, format, ...encodeInt(crc32c(content)), ...content])];
 }
 
 /** Encodes a number from -64 to 63 as a one-byte zigzag varint. */
@@ -173,7 +185,7 @@ function crc32c(bytes: readonly number[]): number {
 }
 
 function encodeString(value: string): number[] {
-  return [...int(value.length, 2), ...new TextEncoder().encode(value)];
+  return [...encodeInt(value.length, 2), ...new TextEncoder().encode(value)];
 }
 
 function latin1(bytes: Uint8Array): string {

@@ -1,10 +1,10 @@
-import { intAt } from './shared/big-endian.ts';
-import type { Ask, Endpoint, Member, RealSystem } from './shared/define.ts';
-import { findNewestLeader, type LeaderView } from './shared/newest-leader.ts';
+import { readIntAt } from './shared/big-endian.ts';
+import type { Ask, Endpoint, Member, RealSystemDefinition } from './shared/define.ts';
+import { findNewestLeader, type ReportedLeader } from './shared/newest-leader.ts';
 
 const PORT = 27_017;
 
-export const mongodb: RealSystem = {
+export const realMongodbSystem: RealSystemDefinition = {
   install: { program: 'mongod', version: '8.3.7', oldest: '4.4', conda: 'mongodb', megabytes: 135 },
   members: 3,
   start: () => [
@@ -71,12 +71,12 @@ export const mongodb: RealSystem = {
  * Returns the node's claim to be the primary, if it makes such a claim. Only a primary has an `electionId`, a
  * 12-byte ObjectId that ends with the election term.
  */
-async function fetchLeaderView({ address }: Member, ask: Ask): Promise<LeaderView | undefined> {
+async function fetchLeaderView({ address }: Member, ask: Ask): Promise<ReportedLeader | undefined> {
   const leader = { address, port: PORT };
   const answer = await send(ask, leader, { hello: 1, $db: 'admin' });
   const label = '\u0007electionId\0';
   const offset = new TextDecoder('latin1').decode(answer).indexOf(label);
-  return offset < 0 ? undefined : { leader, epoch: intAt(answer, offset + label.length + 8) };
+  return offset < 0 ? undefined : { leader, epoch: readIntAt(answer, offset + label.length + 8) };
 }
 
 /** Sends a command over MongoDB's wire protocol, without the driver, and resolves with the raw response. */

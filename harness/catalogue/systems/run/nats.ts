@@ -1,9 +1,9 @@
-import type { Ask, Endpoint, RealSystem } from './shared/define.ts';
+import type { Ask, Endpoint, RealSystemDefinition } from './shared/define.ts';
 
 const CLIENT_PORT = 4222;
 const ROUTE_PORT = 6222;
 
-export const nats: RealSystem = {
+export const realNatsSystem: RealSystemDefinition = {
   install: {
     program: 'nats-server',
     version: '2.12.0',

@@ -1,14 +1,14 @@
 /** Starts Patroni with PostgreSQL and an etcd on each node, which is a common deployment. */
 import { logLines } from '../logs/lines.ts';
-import { ETCD, etcdFile } from './etcd.ts';
-import { int } from './shared/big-endian.ts';
-import type { Ask, Endpoint, Member, RealSystem } from './shared/define.ts';
-import { findNewestLeader, type LeaderView } from './shared/newest-leader.ts';
+import { etcdProgramSource, renderEtcdConfig } from './etcd.ts';
+import { encodeInt } from './shared/big-endian.ts';
+import type { Ask, Endpoint, Member, RealSystemDefinition } from './shared/define.ts';
+import { findNewestLeader, type ReportedLeader } from './shared/newest-leader.ts';
 
 const POSTGRES_PORT = 5432;
 const API_PORT = 8008;
 
-export const patroni: RealSystem = {
+export const realPatroniSystem: RealSystemDefinition = {
   install: [
     {
       program: 'patroni',
@@ -27,13 +27,13 @@ export const patroni: RealSystem = {
       debian: 'postgresql',
       beside: '/usr/lib/postgresql/<version>/bin',
     },
-    ETCD,
+    etcdProgramSource,
   ],
   members: 3,
   start: (node, nodes) => [
     {
       command: ['etcd', '--config-file', 'etcd.yaml'],
-      files: { 'etcd.yaml': etcdFile(node, nodes) },
+      files: { 'etcd.yaml': renderEtcdConfig(node, nodes) },
       ready: /ready to serve client requests|serving client traffic/,
     },
     {
@@ -88,7 +88,7 @@ async function findPrimary(nodes: readonly Member[], ask: Ask): Promise<Endpoint
  * Returns the node's claim to be the primary, if it makes such a claim. Only a node that considers itself the
  * primary responds with 200. The timeline serves as the epoch, because each promotion starts a new timeline.
  */
-async function fetchLeaderView({ address }: Member, ask: Ask): Promise<LeaderView | undefined> {
+async function fetchLeaderView({ address }: Member, ask: Ask): Promise<ReportedLeader | undefined> {
   const answer = await ask({ address, port: API_PORT }, 'GET /primary HTTP/1.0\r\n\r\n');
   const reply = new TextDecoder('latin1').decode(answer);
   if (!/^HTTP\S+ 200/.test(reply)) return undefined;
@@ -132,7 +132,7 @@ function encodeCString(text: string): number[] {
 
 /** Prefixes a message with its length, which in PostgreSQL's protocol includes the four length bytes. */
 function withInclusiveLength(bytes: readonly number[]): number[] {
-  return [...int(bytes.length + 4), ...bytes];
+  return [...encodeInt(bytes.length + 4), ...bytes];
 }
 
 function renderPatroniConfig({ name, address }: Member, nodes: readonly Member[]): string {

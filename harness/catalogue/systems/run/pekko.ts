@@ -1,4 +1,4 @@
-import type { Member, RealSystem } from './shared/define.ts';
+import type { Member, RealSystemDefinition } from './shared/define.ts';
 
 const actorSystemAddress = ({ address }: Member): string => `pekko://Main@${address}:25520`;
 
@@ -6,7 +6,7 @@ const actorSystemAddress = ({ address }: Member): string => `pekko://Main@${addr
  * Starts a Pekko cluster without any application code. On each node, Pekko's own main class runs an empty
  * actor, and the settings file joins the nodes into a cluster.
  */
-export const pekko: RealSystem = {
+export const realPekkoSystem: RealSystemDefinition = {
   install: {
     program: 'pekko',
     version: '1.1.3',

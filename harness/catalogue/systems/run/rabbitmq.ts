@@ -1,8 +1,8 @@
-import type { Ask, Endpoint, RealSystem } from './shared/define.ts';
+import type { Ask, Endpoint, RealSystemDefinition } from './shared/define.ts';
 
 const STOMP_PORT = 61_613;
 
-export const rabbitmq: RealSystem = {
+export const realRabbitmqSystem: RealSystemDefinition = {
   install: {
     program: 'rabbitmq-server',
     version: '4.2.5',

@@ -1,11 +1,21 @@
 /** Starts Redis or Valkey with a data server and a Sentinel on each node, which is the usual deployment. */
-import type { Ask, Endpoint, Member, ProgramSource, RealSystem, SystemClient } from './shared/define.ts';
-import { findNewestLeader, type LeaderView } from './shared/newest-leader.ts';
+import type {
+  Ask,
+  Endpoint,
+  Member,
+  ProgramInstallSource,
+  RealSystemDefinition,
+  SystemClient,
+} from './shared/define.ts';
+import { findNewestLeader, type ReportedLeader } from './shared/newest-leader.ts';
 
 const DATA_PORT = 6379;
 const SENTINEL_PORT = 26_379;
 
-export function redisSentinel(server: string, install: Omit<ProgramSource, 'program'>): RealSystem {
+export function defineRealSentinelSystem(
+  server: string,
+  install: Omit<ProgramInstallSource, 'program'>,
+): RealSystemDefinition {
   return {
     install: { program: server, ...install },
     members: 3,
@@ -40,7 +50,7 @@ export function redisSentinel(server: string, install: Omit<ProgramSource, 'prog
     // After a failover, the old master remains suspected until it has been converted to a replica.
     renews: /\+switch-master \S+ (?<peer>\S+) (?<port>\d+)/,
     blind: { from: /\+tilt\b/, to: /-tilt\b/ },
-    client: sentinelClient('mymaster'),
+    client: createSentinelClient('mymaster'),
   };
 }
 
@@ -48,7 +58,7 @@ export function redisSentinel(server: string, install: Omit<ProgramSource, 'prog
  * Creates a client that asks the Sentinels for the master and writes to that master.
  * @param master the name of the master in the Sentinels' config files
  */
-export function sentinelClient(master: string): SystemClient {
+export function createSentinelClient(master: string): SystemClient {
   return {
     usual: { name: 'redis-py 8.2', patience: 5000 },
     find: (nodes, ask) => findMaster(nodes, ask, master),
@@ -86,7 +96,7 @@ async function askForMaster({ address }: Member, ask: Ask, name: string): Promis
  * Returns the master and the config epoch that one Sentinel reports. During a failover, `SENTINEL MASTER`
  * already shows the new epoch but still the old address, so the address is requested afterwards.
  */
-async function fetchLeaderView(member: Member, ask: Ask, name: string): Promise<LeaderView | undefined> {
+async function fetchLeaderView(member: Member, ask: Ask, name: string): Promise<ReportedLeader | undefined> {
   const reply = await command(
     ask,
     { address: member.address, port: SENTINEL_PORT },

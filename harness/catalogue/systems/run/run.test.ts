@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { systems } from '../index.ts';
-import { defaultsOf, type System } from '../model/define.ts';
+import { getDefaultSettingValues, type System } from '../model/define.ts';
 import { readSystemSettings } from '../settings/read.ts';
 import type { Member } from './shared/define.ts';
-import { MemberOpinions } from './shared/opinions.ts';
-import { processesOf, programsOf } from './shared/processes.ts';
-import { startable } from './shared/startable.ts';
+import { LogOpinionTracker } from './shared/opinions.ts';
+import { buildNodeProcesses, listProgramDependencies } from './shared/processes.ts';
+import { resolveStartableSystemSpec } from './shared/startable.ts';
 
 const members: Member[] = [1, 2, 3, 4, 5].map((number) => ({
   number,
@@ -21,8 +21,10 @@ describe.each(products)('%s', (_, system) => {
   const all = members.slice(0, run!.members);
 
   test('starts its program', () => {
-    const commands = all.flatMap((me) => processesOf(system, me, all, defaultsOf(system)));
-    const needed = programsOf(system).map(({ program }) => program);
+    const commands = all.flatMap((me) =>
+      buildNodeProcesses(system, me, all, getDefaultSettingValues(system)),
+    );
+    const needed = listProgramDependencies(system).map(({ program }) => program);
     expect(needed).toEqual(expect.arrayContaining(commands.map(({ command }) => command[0])));
   });
 
@@ -30,7 +32,7 @@ describe.each(products)('%s', (_, system) => {
     const values = Object.fromEntries(
       Object.entries(settings).map(([name, { default: usual, values }]) => [name, values.at(-1) ?? usual]),
     );
-    const files = processesOf(system, all[1]!, all, values).flatMap((nodeProcess) =>
+    const files = buildNodeProcesses(system, all[1]!, all, values).flatMap((nodeProcess) =>
       Object.entries(nodeProcess.files ?? {}),
     );
     const text = files.find(([name]) => name === file!.name)![1];
@@ -40,7 +42,7 @@ describe.each(products)('%s', (_, system) => {
 
 test('the name of a product means what can be started of it', () => {
   const names = ['kafka', 'kafka:2.8', 'nats', 'etcd', 'akka', './mine.ts', 'nats:cluster.ping_interval=5s'];
-  expect(names.map((name) => startable(name).system)).toEqual([
+  expect(names.map((name) => resolveStartableSystemSpec(name).system)).toEqual([
     'kafka:broker',
     'kafka:2.8',
     'nats:route',
@@ -52,17 +54,17 @@ test('the name of a product means what can be started of it', () => {
 });
 
 test('a version stands behind the name', () => {
-  expect(startable('redis-sentinel@7.2:down-after-milliseconds=5s')).toEqual({
+  expect(resolveStartableSystemSpec('redis-sentinel@7.2:down-after-milliseconds=5s')).toEqual({
     system: 'redis-sentinel:down-after-milliseconds=5s',
     version: '7.2',
   });
-  expect(startable('nats@2.12.0')).toEqual({ system: 'nats:route', version: '2.12.0' });
-  expect(startable('./a@b/mine.ts')).toEqual({ system: './a@b/mine.ts' });
+  expect(resolveStartableSystemSpec('nats@2.12.0')).toEqual({ system: 'nats:route', version: '2.12.0' });
+  expect(resolveStartableSystemSpec('./a@b/mine.ts')).toEqual({ system: './a@b/mine.ts' });
 });
 
 /** What the second member says of the others, line by line. */
 function hear(system: System, ...lines: string[]) {
-  const opinions = new MemberOpinions(system.log!, system.run!, members);
+  const opinions = new LogOpinionTracker(system.log!, system.run!, members);
   return lines.map((line) => {
     const changes = opinions.hear(2, line).map(({ about, state }) => `${state} ${about}`);
     const leader = opinions.leader(2, line);
@@ -75,7 +77,7 @@ test('patterns of systems that can be started say who is suspected', () => {
 });
 
 test('opinions about strangers are no opinions about members', () => {
-  const opinions = new MemberOpinions(
+  const opinions = new LogOpinionTracker(
     systems['redis-sentinel']!.log!,
     systems['redis-sentinel']!.run!,
     members,
@@ -100,7 +102,7 @@ test('a member is suspected until all of its processes are trusted again', () =>
 
 test('a member that is called by its id is trusted again, whatever it was called before', () => {
   const zookeeper = systems['zookeeper']!;
-  const opinions = new MemberOpinions(zookeeper.log!, zookeeper.run!, members);
+  const opinions = new LogOpinionTracker(zookeeper.log!, zookeeper.run!, members);
   for (const number of [1, 2, 3]) opinions.hear(number, `Starting quorum peer, myid=${number}`);
   const heard = [
     'Disconnected from leader (with address: /10.0.0.3:2888). Was connected for 19204ms. Sync state: true',

@@ -1,6 +1,6 @@
-import type { RealSystem } from './shared/define.ts';
+import type { RealSystemDefinition } from './shared/define.ts';
 
-export function serf(profile: 'lan' | 'wan' | 'local'): RealSystem {
+export function defineRealSerfSystem(profile: 'lan' | 'wan' | 'local'): RealSystemDefinition {
   return {
     install: {
       program: 'serf',

@@ -1,9 +1,9 @@
-import { int, intAt, sized } from './shared/big-endian.ts';
-import type { Ask, Endpoint, RealSystem } from './shared/define.ts';
+import { encodeInt, readIntAt, withLengthPrefix } from './shared/big-endian.ts';
+import type { Ask, Endpoint, RealSystemDefinition } from './shared/define.ts';
 
 const CLIENT_PORT = 2181;
 
-export const zookeeper: RealSystem = {
+export const realZookeeperSystem: RealSystemDefinition = {
   install: {
     program: 'zookeeper',
     version: '3.9.3',
@@ -61,7 +61,7 @@ export const zookeeper: RealSystem = {
         ...encodeString(`/write-${number}`),
         ...encodeString(''),
         ...OPEN_ACL,
-        ...int(0),
+        ...encodeInt(0),
       ]);
     },
     async read(from, ask) {
@@ -82,35 +82,39 @@ const SYNC = 9;
 const CLOSE = -11;
 
 /** An encoded ACL with a single entry, which grants all permissions to `world:anyone`. */
-const OPEN_ACL = [...int(1), ...int(31), ...encodeString('world'), ...encodeString('anyone')];
+const OPEN_ACL = [...encodeInt(1), ...encodeInt(31), ...encodeString('world'), ...encodeString('anyone')];
 
 /** The connect request of a new client, which has seen no transaction and has no session yet. */
 const CONNECT_REQUEST = [
-  ...int(0),
-  ...int(0, 8),
-  ...int(10_000),
-  ...int(0, 8),
+  ...encodeInt(0),
+  ...encodeInt(0, 8),
+  ...encodeInt(10_000),
+  ...encodeInt(0, 8),
   ...encodeString('\0'.repeat(16)),
 ];
 
 /** Sends one request in a new session, and resolves with the server's response to that request. */
 async function call(ask: Ask, to: Endpoint, type: number, request: readonly number[]): Promise<Uint8Array> {
-  const messages = [CONNECT_REQUEST, [...int(1), ...int(type), ...request], [...int(2), ...int(CLOSE)]];
+  const messages = [
+    CONNECT_REQUEST,
+    [...encodeInt(1), ...encodeInt(type), ...request],
+    [...encodeInt(2), ...encodeInt(CLOSE)],
+  ];
   // The server closes the connection after its last response, which marks the end of the data.
-  const [, answer] = splitMessages(await ask(to, Uint8Array.from(messages.flatMap(sized))));
+  const [, answer] = splitMessages(await ask(to, Uint8Array.from(messages.flatMap(withLengthPrefix))));
   if (!answer) throw new Error('no response');
   // The error code follows the request id (4 bytes) and the id of the last transaction (8 bytes).
-  const problem = intAt(answer, 12);
+  const problem = readIntAt(answer, 12);
   if (problem !== 0) throw new Error(`error ${problem}`);
   return answer;
 }
 
 function splitMessages(answer: Uint8Array): Uint8Array[] {
   if (answer.length < 4) return [];
-  const end = 4 + intAt(answer, 0);
+  const end = 4 + readIntAt(answer, 0);
   return end > answer.length ? [] : [answer.subarray(4, end), ...splitMessages(answer.subarray(end))];
 }
 
 function encodeString(value: string): number[] {
-  return sized([...new TextEncoder().encode(value)]);
+  return withLengthPrefix([...new TextEncoder().encode(value)]);
 }

@@ -1,8 +1,8 @@
 /** Validates a system's settings, whether they come from a file or from the command line. */
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { formatDurationExact } from '../../../base/util/format-time.ts';
-import { defaultsOf, type System, type Values } from '../model/define.ts';
-import { modelProblem } from '../model/load.ts';
+import { getDefaultSettingValues, type SettingValues, type System } from '../model/define.ts';
+import { findModelProblem } from '../model/load.ts';
 import { getImplicitUnit, parseSettingValue, redactValueForDisplay } from './value.ts';
 
 /** Where a value came from, and the error code to use if the value is invalid. */
@@ -27,7 +27,9 @@ export function parseAndValidateValue(
   const written = redactValueForDisplay(text);
   const actualSuffix = written === undefined ? '' : `, not ${written}`;
   const problem =
-    value === undefined ? undefined : modelProblem(system.model({ ...defaultsOf(system), [name]: value }));
+    value === undefined
+      ? undefined
+      : findModelProblem(system.model({ ...getDefaultSettingValues(system), [name]: value }));
   const meaning = system.settings[name]!.off?.[text.trim().toLowerCase()];
   if (meaning !== undefined && (value === undefined || problem))
     throw new FlatlineError(code, `${name} is ${text.trim()}: ${meaning}`, { where });
@@ -51,7 +53,7 @@ export function parseAndValidateValue(
 /** Throws if the system rejects this combination of values. */
 export function assertValidCombination(
   system: System,
-  values: Values,
+  values: SettingValues,
   { code, where, fix }: ErrorContext,
 ): void {
   const problem = findSettingsProblem(system, values);
@@ -63,7 +65,7 @@ export function assertValidCombination(
  * Throws if the timeout expires before the next heartbeat is due. The system may accept such values, but it
  * would suspect live peers in every gap, so no other result would be meaningful.
  */
-export function assertTimeoutExceedsInterval(system: System, values: Values, where: string): void {
+export function assertTimeoutExceedsInterval(system: System, values: SettingValues, where: string): void {
   const { holder, ...observer } = system.model(values);
   // A lease holder renews more often than the other nodes poll, so its timing is checked separately.
   const tooShort = [observer, ...(holder ? [holder] : [])].find(
@@ -81,6 +83,6 @@ export function assertTimeoutExceedsInterval(system: System, values: Values, whe
 }
 
 /** Returns why the system cannot run with these values, or undefined if it can. */
-export function findSettingsProblem(system: System, values: Values): string | undefined {
-  return system.problem?.(values) ?? modelProblem(system.model(values))?.message;
+export function findSettingsProblem(system: System, values: SettingValues): string | undefined {
+  return system.problem?.(values) ?? findModelProblem(system.model(values))?.message;
 }

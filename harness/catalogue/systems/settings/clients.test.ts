@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { systems } from '../index.ts';
-import type { Values } from '../model/define.ts';
+import type { SettingValues } from '../model/define.ts';
 import { applyLibraryDefaults } from './libraries.ts';
 import { readSystemSettings } from './read.ts';
 
 const SESSION = 'session.timeout.ms';
 const MAX_POLL = 'max.poll.interval.ms';
 
-function read(system: string, text: string, given?: Values) {
+function read(system: string, text: string, given?: SettingValues) {
   return readSystemSettings(systems[system]!, text, { path: 'a', given });
 }
 

@@ -1,8 +1,8 @@
 /** Resolves `--system` and `--settings` to a system and the values that it currently runs with. */
 import type { UnreadInputOptions } from '../../../base/unread.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
-import { defaultsOf, type System, type Values } from '../model/define.ts';
-import { systemAsWritten } from '../model/parse-spec.ts';
+import { getDefaultSettingValues, type SettingValues, type System } from '../model/define.ts';
+import { parseSystemSpec } from '../model/parse-spec.ts';
 import { assertValidCombination } from './check.ts';
 import { createIncludeReader, parseSettingsArgument, readSettingsFile } from './file.ts';
 import { applyLibraryDefaults } from './libraries.ts';
@@ -15,7 +15,7 @@ export interface SystemWithCurrentValues {
   /** The system's name, as passed to `--system`. */
   readonly name: string;
   readonly system: System;
-  readonly today: Values;
+  readonly today: SettingValues;
 }
 
 /**
@@ -56,7 +56,7 @@ export async function loadSystemWithCurrentValues(
   settings: string | undefined,
   { folder = process.cwd(), where = 'flag --system', reading }: CurrentSettingsOptions = {},
 ) {
-  const { name, system: baseSystem, values } = await systemAsWritten(written, folder, where);
+  const { name, system: baseSystem, values } = await parseSystemSpec(written, folder, where);
   const { ignoreUnread, useDefaults } = reading ?? {};
   const source = settings === undefined ? undefined : parseSettingsArgument(settings);
   const file = source && {
@@ -69,7 +69,7 @@ export async function loadSystemWithCurrentValues(
   if (file && fileSettings)
     rejectFileOfOtherSystem(name, baseSystem, { ...file, hasSettings: fileSettings.set.length > 0 });
   const system = file ? applyLibraryDefaults(baseSystem, file.text, values) : baseSystem;
-  const today: Values = fileSettings?.values ?? { ...defaultsOf(system), ...values };
+  const today: SettingValues = fileSettings?.values ?? { ...getDefaultSettingValues(system), ...values };
   assertValidCombination(system, today, { code: 'invalid-value', where });
   const settingsFile = file &&
     fileSettings && {

@@ -1,6 +1,6 @@
 /** Locates the effective settings of a system in a settings file. */
 import type { UnreadInputOptions } from '../../../base/unread.ts';
-import type { System, Values } from '../model/define.ts';
+import type { SettingValues, System } from '../model/define.ts';
 import { selectChosenMatches } from './choose.ts';
 import { type LocatedEntry, type ParsedSettingsFile, parseSettingsEntries } from './entries.ts';
 import type { SettingOwner, TextRange } from './entry.ts';
@@ -25,7 +25,7 @@ export interface SettingsFileReadOptions extends UnreadInputOptions {
    */
   readonly choice?: string | undefined;
   /** Values from `--system`, which override the file's values. */
-  readonly given?: Values | undefined;
+  readonly given?: SettingValues | undefined;
   /** Reads the files that the settings file includes. */
   readonly beside?: IncludedFileReader | undefined;
 }

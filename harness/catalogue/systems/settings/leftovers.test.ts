@@ -2,12 +2,12 @@ import { describe, expect, test } from 'vitest';
 import type { UnreadInputOptions } from '../../../base/unread.ts';
 import type { FlatlineError } from '../../../base/util/errors.ts';
 import { systems } from '../index.ts';
-import type { Values } from '../model/define.ts';
+import type { SettingValues } from '../model/define.ts';
 import { readSystemSettings } from './read.ts';
 
 const LIVENESS = 'kubernetes:liveness';
 
-function read(system: string, text: string, options: UnreadInputOptions & { given?: Values } = {}) {
+function read(system: string, text: string, options: UnreadInputOptions & { given?: SettingValues } = {}) {
   return readSystemSettings(systems[system]!, text, { path: 'f', ...options });
 }
 

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { systems } from '../index.ts';
-import type { Values } from '../model/define.ts';
+import type { SettingValues } from '../model/define.ts';
 import { readSystemSettings } from './read.ts';
 import { applySettingChanges } from './write.ts';
 
 /** Each library has names and units of its own. */
-test.each<[library: string, system: string, text: string, values: Values]>([
+test.each<[library: string, system: string, text: string, values: SettingValues]>([
   ['pika', 'rabbitmq', 'c = pika.ConnectionParameters(host="a", heartbeat=600)\n', { heartbeat: 600_000 }],
   ['amqplib', 'rabbitmq', "await amqp.connect('amqp://a:5672?heartbeat=20');\n", { heartbeat: 20_000 }],
   ['kombu', 'rabbitmq', 'url = "pyamqp://guest@a?heartbeat=5"\n', { heartbeat: 5000 }],
@@ -91,12 +91,13 @@ test.each<[library: string, system: string, text: string, values: Values]>([
 
 test('a client’s heartbeat that the broker may shorten is a question', () => {
   const text = "amqp.connect('amqp://a?heartbeat=600');\n";
-  const read = (given?: Values) => readSystemSettings(systems['rabbitmq']!, text, { path: 'a', given });
+  const read = (given?: SettingValues) =>
+    readSystemSettings(systems['rabbitmq']!, text, { path: 'a', given });
   expect(read).toThrow(expect.objectContaining({ code: 'invalid-file' }));
   expect(read({ heartbeat: 60_000 }).values).toEqual({ heartbeat: 60_000 });
 });
 
-test.each<[library: string, system: string, text: string, values: Values]>([
+test.each<[library: string, system: string, text: string, values: SettingValues]>([
   ['amqp091-go', 'rabbitmq', 'import amqp "github.com/rabbitmq/amqp091-go"\n', { heartbeat: 10_000 }],
   ['CAS', 'hazelcast', 'cas.server.name=a\n', { 'hazelcast.max.no.heartbeat.seconds': 300_000 }],
 ])('%s has defaults of its own', (_, name, text, values) => {

@@ -2,13 +2,22 @@
  * Adapts a system to the client library that a file uses. Libraries can have their own setting names, units
  * and defaults.
  */
-import { type Library, type System, type SystemSetting, type Values, withDefaults } from '../model/define.ts';
+import {
+  deriveSystemWithDefaults,
+  type SettingValues,
+  type System,
+  type SystemClientLibrary,
+  type SystemSettingDefinition,
+} from '../model/define.ts';
 import { blankOutComments } from './comments.ts';
 
-const adaptedSystems = new WeakMap<System, Map<Library, System>>();
+const adaptedSystems = new WeakMap<System, Map<SystemClientLibrary, System>>();
 
 /** Returns the system's client library that the text uses, if any. */
-export function detectClientLibrary({ libraries = [] }: System, text: string): Library | undefined {
+export function detectClientLibrary(
+  { libraries = [] }: System,
+  text: string,
+): SystemClientLibrary | undefined {
   // A client that is only mentioned in a comment must not change the defaults.
   return libraries.find(
     ({ used, client }) => used.test(text) && (!client || used.test(blankOutComments(text))),
@@ -19,20 +28,22 @@ export function detectClientLibrary({ libraries = [] }: System, text: string): L
 export function applyLibraryNamesAndUnits(system: System, text: string): System {
   const library = detectClientLibrary(system, text);
   if (!library) return system;
-  const byLibrary = adaptedSystems.get(system) ?? new Map<Library, System>();
+  const byLibrary = adaptedSystems.get(system) ?? new Map<SystemClientLibrary, System>();
   adaptedSystems.set(system, byLibrary);
   const adapted = byLibrary.get(library) ?? withNames(system, library);
   byLibrary.set(library, adapted);
   return adapted;
 }
 
-function withNames(system: System, { names = {}, bare }: Library): System {
-  const settings = Object.entries(system.settings).map(([name, setting]): [string, SystemSetting] => {
-    const added = Object.keys(names).filter((alias) => names[alias] === name);
-    const path = [...(setting.path.length > 0 ? setting.path : [name]), ...added];
-    const isTime = setting.unit !== 'number' && bare !== undefined;
-    return [name, { ...setting, path, ...(isTime && { unit: 'duration', bare }) }];
-  });
+function withNames(system: System, { names = {}, bare }: SystemClientLibrary): System {
+  const settings = Object.entries(system.settings).map(
+    ([name, setting]): [string, SystemSettingDefinition] => {
+      const added = Object.keys(names).filter((alias) => names[alias] === name);
+      const path = [...(setting.path.length > 0 ? setting.path : [name]), ...added];
+      const isTime = setting.unit !== 'number' && bare !== undefined;
+      return [name, { ...setting, path, ...(isTime && { unit: 'duration', bare }) }];
+    },
+  );
   return { ...system, settings: Object.fromEntries(settings) };
 }
 
@@ -40,12 +51,16 @@ function withNames(system: System, { names = {}, bare }: Library): System {
  * Returns the system with the defaults, limits and causes of the client library that the text uses.
  * @param given Values from `--system`. These settings are kept even if the library lacks them.
  */
-export function applyLibraryDefaults(system: System, text: string, given: Values = {}): System {
+export function applyLibraryDefaults(system: System, text: string, given: SettingValues = {}): System {
   const { client, defaults = {} } = detectClientLibrary(system, text) ?? {};
   if (!client) return system;
   const { lacks = [], problem, ...facts } = client;
   // `earlier` describes old versions of the system's official client, so it does not apply to this library.
-  const { earlier: _, ...adapted } = withDefaults(system, { title: system.title, ...facts }, defaults);
+  const { earlier: _, ...adapted } = deriveSystemWithDefaults(
+    system,
+    { title: system.title, ...facts },
+    defaults,
+  );
   const settings = Object.entries(adapted.settings).filter(
     ([name]) => !lacks.includes(name) || name in given,
   );

@@ -1,7 +1,7 @@
 /** Matches the entries of a file to a system's settings, regardless of how the keys are spelled. */
 
 import { systems } from '../index.ts';
-import type { System, SystemSetting } from '../model/define.ts';
+import type { System, SystemSettingDefinition } from '../model/define.ts';
 import type { LocatedEntry } from './entries.ts';
 import { getImplicitUnit, type ImplicitUnit } from './value.ts';
 
@@ -138,7 +138,7 @@ function interpretMatch(
   { path, around, syntax }: LocatedEntry,
   written: ParsedName,
   { words, unit, written: name }: ParsedName,
-  definition: SystemSetting,
+  definition: SystemSettingDefinition,
   prefixes: ReadonlySet<string>,
 ): Pick<SettingMatch, 'isSure' | 'bare' | 'before'> | undefined {
   const hasCutUnit = written.unit !== undefined && words.at(-1) !== splitKeyIntoWords(path.at(-1)!).at(-1);
@@ -202,7 +202,7 @@ function splitNamePrefix(
 interface NameIndex {
   readonly settings: readonly {
     readonly setting: string;
-    readonly definition: SystemSetting;
+    readonly definition: SystemSettingDefinition;
     readonly names: readonly ParsedName[];
   }[];
   readonly lastWords: ReadonlySet<string>;
@@ -258,7 +258,10 @@ export function getSystemName(system: System): string {
  * Returns the names under which a setting can appear in a file. The canonical name counts only if it is
  * dotted, and so fully qualified, or if the setting has no `path`.
  */
-export function listSettingNames(setting: string, { path, formerly = [] }: SystemSetting): readonly string[] {
+export function listSettingNames(
+  setting: string,
+  { path, formerly = [] }: SystemSettingDefinition,
+): readonly string[] {
   return [...(path.length === 0 || setting.includes('.') ? [setting] : []), ...path, ...formerly];
 }
 

@@ -1,13 +1,15 @@
 import { describe, expect, test } from 'vitest';
 import { systems } from '../index.ts';
-import type { Values } from '../model/define.ts';
+import type { SettingValues } from '../model/define.ts';
 import { readSystemSettings } from './read.ts';
 import { applySettingChanges } from './write.ts';
 
 const read = (name: string, text: string) => readSystemSettings(systems[name]!, text, { path: 'settings' });
 
 /** Texts that are no settings files, and what they look like with another value. */
-describe.each<[kind: string, system: string, text: string, values: Values, change: Values, changed: string]>([
+describe.each<
+  [kind: string, system: string, text: string, values: SettingValues, change: SettingValues, changed: string]
+>([
   [
     'PHP',
     'kafka',

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { defineSystem, type SettingsFormat, setting } from '../model/define.ts';
+import { type CustomSettingsFormat, defineSystem, setting } from '../model/define.ts';
 import { readSystemSettings } from './read.ts';
 import { applySettingChanges } from './write.ts';
 
 /** Pairs in angle brackets after the name of a section, which no other file has. */
-const format: SettingsFormat = {
+const format: CustomSettingsFormat = {
   find(text, path) {
     const match = new RegExp(`<${path}\\|(.*?)>`).exec(text);
     if (!match) return undefined;

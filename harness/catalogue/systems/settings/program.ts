@@ -2,12 +2,12 @@
  * Determines which defaults apply when several programs share settings but have different defaults, as
  * Kubernetes controllers do.
  */
-import { absentFrom, type System, type Values } from '../model/define.ts';
+import { getValuesWhenUnset, type SettingValues, type System } from '../model/define.ts';
 import type { LocatedSettings } from './find.ts';
 import { formatSettingValue } from './value.ts';
 
 interface Defaults {
-  readonly values: Values;
+  readonly values: SettingValues;
   /** Tells the user where the defaults come from. Absent if that is obvious. */
   readonly note?: string;
 }
@@ -16,8 +16,12 @@ interface Defaults {
  * Returns the defaults of the program that the file starts, or else the system's defaults.
  * @param given Values from `--system`, which override the file's values.
  */
-export function selectProgramDefaults(system: System, found: LocatedSettings, given: Values): Defaults {
-  const systemDefaults = { values: absentFrom(system) };
+export function selectProgramDefaults(
+  system: System,
+  found: LocatedSettings,
+  given: SettingValues,
+): Defaults {
+  const systemDefaults = { values: getValuesWhenUnset(system) };
   // A variant with different settings is a different failure detector in the same program, so it is skipped.
   const editions = Object.values(system.variants ?? {}).filter(
     ({ programs, settings }) =>
@@ -29,11 +33,11 @@ export function selectProgramDefaults(system: System, found: LocatedSettings, gi
   if (editions.length === 0 || missing.length === 0) return systemDefaults;
   const started = listStartedPrograms(found);
   const isStarted = (variant: System): boolean => hasStartedProgram(variant, started);
-  const formatMissing = (values: Values): string =>
+  const formatMissing = (values: SettingValues): string =>
     missing.map((name) => `${name} ${formatSettingValue(system.settings[name]!, values[name]!)}`).join(', ');
   const edition = editions.find(isStarted);
   if (edition) {
-    const values = absentFrom(edition);
+    const values = getValuesWhenUnset(edition);
     return {
       values,
       note: `Not set in the file, so using the defaults of ${edition.title}: ${formatMissing(values)}.`,

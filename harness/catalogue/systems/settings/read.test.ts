@@ -1,14 +1,16 @@
 import { describe, expect, test } from 'vitest';
 import { systems } from '../index.ts';
-import type { Values } from '../model/define.ts';
-import { systemAsWritten } from '../model/parse-spec.ts';
+import type { SettingValues } from '../model/define.ts';
+import { parseSystemSpec } from '../model/parse-spec.ts';
 import { readSystemSettings } from './read.ts';
 
-const read = (name: string, text: string, choice?: string, given?: Values) =>
+const read = (name: string, text: string, choice?: string, given?: SettingValues) =>
   readSystemSettings(systems[name]!, text, { path: 'settings', choice, given });
 
 /** Settings in files of many kinds, with the line of each. */
-test.each<[kind: string, system: string, text: string, values: Values, lines: Record<string, number[]>]>([
+test.each<
+  [kind: string, system: string, text: string, values: SettingValues, lines: Record<string, number[]>]
+>([
   [
     'extraArgs of kubeadm',
     'kubernetes:node',
@@ -276,7 +278,7 @@ spring.kafka.properties.session.timeout.ms: 10000
 `;
 
 describe('several values', () => {
-  test.each<[what: string, system: string, text: string, choices: Record<string, Values>]>([
+  test.each<[what: string, system: string, text: string, choices: Record<string, SettingValues>]>([
     [
       'of containers, also of one with default values',
       'kubernetes',
@@ -482,7 +484,7 @@ test.each([
   'acceptable-heartbeat-pause=soon',
 ])('rejects --system akka:%s', async (written) => {
   const [name] = written.split('=');
-  await expect(systemAsWritten(`akka:${written}`, '.')).rejects.toMatchObject({
+  await expect(parseSystemSpec(`akka:${written}`, '.')).rejects.toMatchObject({
     code: 'invalid-value',
     where: 'flag --system',
     message: expect.stringContaining(name!),

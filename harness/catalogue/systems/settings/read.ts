@@ -2,8 +2,8 @@
 import { rejectOrWarnUnparsedLines } from '../../../base/unread.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { systems } from '../index.ts';
-import type { Library, System, Values } from '../model/define.ts';
-import { tunable } from '../model/suggested-values.ts';
+import type { SettingValues, System, SystemClientLibrary } from '../model/define.ts';
+import { listTunableSettings } from '../model/suggested-values.ts';
 import { findSettingsProblem, parseAndValidateValue } from './check.ts';
 import {
   formatPassValueHint,
@@ -24,7 +24,7 @@ import { formatSettingValue } from './value.ts';
 
 interface EffectiveSettings {
   /** The effective value of every setting. Settings that the file omits have their defaults. */
-  readonly values: Values;
+  readonly values: SettingValues;
   /** The names of the settings that the file sets. */
   readonly set: readonly string[];
   /** The line numbers from which each setting was read, by setting name. */
@@ -141,12 +141,12 @@ function checkUnreadLines(
  */
 function buildLibraryNotes(
   system: System,
-  library: Library,
+  library: SystemClientLibrary,
   {
     values,
     set,
     given,
-  }: { readonly values: Values; readonly set: readonly string[]; readonly given: Values },
+  }: { readonly values: SettingValues; readonly set: readonly string[]; readonly given: SettingValues },
   where: string,
 ): string[] {
   const doubt = Object.keys(given).length === 0 ? library.doubt?.(values, set) : undefined;
@@ -179,7 +179,9 @@ function rejectMissingFiles(
   { places, missing: [file] }: LocatedSettings,
   { path, given = {} }: SettingsFileReadOptions,
 ): void {
-  const unsetSetting = tunable(system).find((name) => !places.has(name) && given[name] === undefined);
+  const unsetSetting = listTunableSettings(system).find(
+    (name) => !places.has(name) && given[name] === undefined,
+  );
   if (file === undefined || unsetSetting === undefined) return;
   throw new FlatlineError(
     'invalid-file',
@@ -196,7 +198,7 @@ function rejectMissingFiles(
  */
 function rejectInvalidCombination(
   system: System,
-  { values, given }: { readonly values: Values; readonly given: Values },
+  { values, given }: { readonly values: SettingValues; readonly given: SettingValues },
   lines: EffectiveSettings['lines'],
   path: string,
 ): void {

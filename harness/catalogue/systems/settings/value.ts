@@ -1,7 +1,7 @@
 /** Parses and formats setting values in their common notations, such as `10s`, `10000` and `PT10S`. */
 
 import { formatDurationExact } from '../../../base/util/format-time.ts';
-import type { SystemSetting } from '../model/define.ts';
+import type { SystemSettingDefinition } from '../model/define.ts';
 import { parseAmountExpression } from './code.ts';
 
 /** The unit of a number that is written without one. `number` means that the value is not a time. */
@@ -19,7 +19,7 @@ const MS_PER_UNIT: Readonly<Record<Exclude<ImplicitUnit, 'number'>, number>> = {
 export function getImplicitUnit({
   unit,
   bare,
-}: Pick<SystemSetting, 'unit' | 'bare'>): ImplicitUnit | undefined {
+}: Pick<SystemSettingDefinition, 'unit' | 'bare'>): ImplicitUnit | undefined {
   return unit === 'duration' ? bare : unit;
 }
 
@@ -85,7 +85,7 @@ export function parseSettingValue(written: string, bare: ImplicitUnit | undefine
  * @param bare The unit of a plain number at that position in the file.
  */
 export function formatSettingValue(
-  setting: Pick<SystemSetting, 'unit' | 'bare'>,
+  setting: Pick<SystemSettingDefinition, 'unit' | 'bare'>,
   value: number,
   before = '',
   bare: ImplicitUnit = getImplicitUnit(setting) ?? 'ms',

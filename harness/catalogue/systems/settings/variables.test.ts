@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import { systems } from '../index.ts';
-import type { Values } from '../model/define.ts';
+import type { SettingValues } from '../model/define.ts';
 import { readSystemSettings } from './read.ts';
 import { applySettingChanges } from './write.ts';
 
 const SESSION = 'session.timeout.ms';
 
-function read(system: string, text: string, given?: Values) {
+function read(system: string, text: string, given?: SettingValues) {
   return readSystemSettings(systems[system]!, text, { path: 'a', given });
 }
 

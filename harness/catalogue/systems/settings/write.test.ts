@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import { systems } from '../index.ts';
-import type { Values } from '../model/define.ts';
+import type { SettingValues } from '../model/define.ts';
 import { readSystemSettings } from './read.ts';
 import { applySettingChanges } from './write.ts';
 
 const read = (name: string, text: string, choice?: string) =>
   readSystemSettings(systems[name]!, text, { path: 'settings', choice });
-const change = (name: string, text: string, changes: Values, choice?: string) =>
+const change = (name: string, text: string, changes: SettingValues, choice?: string) =>
   applySettingChanges(systems[name]!, text, changes, { path: 'settings', choice });
 
 const HOCON = `include "common.conf"
@@ -20,7 +20,14 @@ akka.cluster {
 `;
 
 describe.each<
-  [format: string, system: string, text: string, values: Values, changes: Values, changed: string]
+  [
+    format: string,
+    system: string,
+    text: string,
+    values: SettingValues,
+    changes: SettingValues,
+    changed: string,
+  ]
 >([
   [
     'HOCON with comments and a reference',
@@ -180,7 +187,7 @@ describe.each<
 });
 
 describe('settings that are missing', () => {
-  test.each<[where: string, system: string, text: string, changes: Values, changed: string]>([
+  test.each<[where: string, system: string, text: string, changes: SettingValues, changed: string]>([
     [
       'come with the flag that others are the value of',
       'spark',

@@ -2,7 +2,7 @@
  * Edits a settings file: replaces the values that were read and adds missing settings next to them. The rest
  * of the file is preserved.
  */
-import type { System, Values } from '../model/define.ts';
+import type { SettingValues, System } from '../model/define.ts';
 import { buildAddSettingEdits } from './add/index.ts';
 import { getMatchScopeId } from './choose.ts';
 import { type AddSettingEdit, applyTextEdit, hasOnlyKeyAndValue, type TextEdit } from './entry.ts';
@@ -39,7 +39,7 @@ interface Addition {
 export function applySettingChanges(
   system: System,
   text: string,
-  changes: Values,
+  changes: SettingValues,
   source: SettingsFileReadOptions = { path: 'settings' },
 ): EditedSettingsFile {
   // Included files are never changed, so they are not read here.
@@ -126,7 +126,7 @@ function formatManualInstructions(
 function findOverrideInIncludedFile(
   system: System,
   text: string,
-  changes: Values,
+  changes: SettingValues,
   source: SettingsFileReadOptions,
 ): SettingMatch | undefined {
   const { places } = locateSettings(system, text, source);

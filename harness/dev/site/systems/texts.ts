@@ -7,7 +7,7 @@ import { answerReport } from '../../../../reports/sections/first-answer.ts';
 import { valueText } from '../../../../reports/sections/options.ts';
 import { escapeMarkdown, quoteShellArgument } from '../../../base/util/escape.ts';
 import { formatDurationCoarse } from '../../../base/util/format-time.ts';
-import { tunable } from '../../../catalogue/systems/model/suggested-values.ts';
+import { listTunableSettings } from '../../../catalogue/systems/model/suggested-values.ts';
 import { readProducts } from '../../failovers/data.ts';
 import { DATA, tableOfOne } from '../../failovers/page.ts';
 import { type SystemWait, systemWaits, waitsFigure } from './wait.ts';
@@ -54,7 +54,7 @@ function renderOverview(wellKnown: readonly SystemWait[], waits: readonly System
     [
       '| system | main setting | typical failover | worst case |\n|---|---|--:|--:|',
       ...byName.map(({ system, file, typical, longest }) => {
-        const [main] = tunable(system);
+        const [main] = listTunableSettings(system);
         return `| [${escapeMarkdown(system.title)}](${file}) | ${main ?? 'none'} | ${formatDurationCoarse(typical)} | ${formatDurationCoarse(longest, Math.ceil)} |`;
       }),
     ].join('\n'),

@@ -6,7 +6,7 @@ import type { Ms } from '../../../base/model.ts';
 import { formatDurationCoarse } from '../../../base/util/format-time.ts';
 import { HOUR } from '../../../base/util/units.ts';
 import { systems } from '../../../catalogue/systems/index.ts';
-import { defaultsOf, type System } from '../../../catalogue/systems/model/define.ts';
+import { getDefaultSettingValues, type System } from '../../../catalogue/systems/model/define.ts';
 import { answerFor } from '../../../judge/tuning/answer.ts';
 import type { AnswerResult } from '../../../judge/tuning/result.ts';
 
@@ -24,7 +24,7 @@ export interface SystemWait {
 export function systemWaits(): SystemWait[] {
   return Object.entries(systems)
     .map(([name, system]): SystemWait => {
-      const answer = answerFor(name, system, defaultsOf(system));
+      const answer = answerFor(name, system, getDefaultSettingValues(system));
       const { takeover } = answer.options.find(({ changes }) => Object.keys(changes).length === 0)!;
       return { system, answer, ...takeover, file: `${name.replaceAll(':', '-')}.html` };
     })

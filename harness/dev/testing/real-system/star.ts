@@ -4,13 +4,13 @@
  */
 import { fileURLToPath } from 'node:url';
 import { logLines } from '../../../catalogue/systems/logs/lines.ts';
-import { defineSystem, milliseconds } from '../../../catalogue/systems/model/define.ts';
+import { defineSystem, millisecondsSetting } from '../../../catalogue/systems/model/define.ts';
 
 const program = fileURLToPath(new URL('./star-member.ts', import.meta.url));
 
 export default defineSystem({
   title: 'a server with clients',
-  settings: { timeout: milliseconds('400ms', 'Silence after which a client is suspected.') },
+  settings: { timeout: millisecondsSetting('400ms', 'Silence after which a client is suspected.') },
   model: ({ timeout }) => ({ interval: 50, use: 'fixed', with: { timeout } }),
   log: logLines({
     suspicion: 'suspects',

@@ -3,7 +3,7 @@ import { detectors } from '../../../../detectors/index.ts';
 import { detectorWrappers } from '../../../../detectors/wrappers/index.ts';
 import { dropFamilyIfWrapped } from '../../../base/detector.ts';
 import { systems } from '../../../catalogue/systems/index.ts';
-import { defaultsOf } from '../../../catalogue/systems/model/define.ts';
+import { getDefaultSettingValues } from '../../../catalogue/systems/model/define.ts';
 import clock from '../../../dev/testing/broken/clock.ts';
 import falling from '../../../dev/testing/broken/falling.ts';
 import outage from '../../../dev/testing/broken/outage.ts';
@@ -29,7 +29,7 @@ describe('with wrappers and settings of real systems', () => {
     ),
     ...Object.entries(systems)
       // these never forget a miss, by design
-      .filter(([, system]) => system.model(defaultsOf(system)).with['reset'] !== 'never')
+      .filter(([, system]) => system.model(getDefaultSettingValues(system)).with['reset'] !== 'never')
       // by default, Dask looks at its workers only every 600 heartbeats
       .map(([name]) => `system:${name}${name === 'dask' ? ':distributed.scheduler.worker-ttl=30s' : ''}`),
   ];

@@ -1,15 +1,15 @@
 import { describe, expect, test } from 'vitest';
 import { Rng } from '../../../base/stats/random.ts';
 import { systems } from '../../../catalogue/systems/index.ts';
-import { defaultsOf, type Values } from '../../../catalogue/systems/model/define.ts';
+import { getDefaultSettingValues, type SettingValues } from '../../../catalogue/systems/model/define.ts';
 import { kubeletSeries } from '../../../dev/testing/metrics.ts';
 import { parseTargets } from '../targets.ts';
 import { adviseFromSeries } from './advice.ts';
 import type { Series } from './counters.ts';
 
-function ask(name: string, series: Series[], targets: string[] = [], values: Values = {}) {
+function ask(name: string, series: Series[], targets: string[] = [], values: SettingValues = {}) {
   const system = systems[name]!;
-  const today = { ...defaultsOf(system), ...values };
+  const today = { ...getDefaultSettingValues(system), ...values };
   const request = { name, system, today, metrics: system.metrics!, source: '', series };
   const result = adviseFromSeries({ ...request, targets: parseTargets(targets) });
   return { ...result, now: result.options.find(({ changes }) => Object.keys(changes).length === 0)! };

@@ -3,11 +3,11 @@
  */
 import { findMax } from '../../../base/stats/arrays.ts';
 import { flatlineVersion } from '../../../base/util/host.ts';
-import type { SystemMetrics } from '../../../catalogue/systems/model/define.ts';
+import type { SystemPrometheusMetrics } from '../../../catalogue/systems/model/define.ts';
 import {
-  otherValues,
-  recordingInterval,
-  tunable,
+  chooseRecordingInterval,
+  listAlternativeValues,
+  listTunableSettings,
 } from '../../../catalogue/systems/model/suggested-values.ts';
 import type { SystemWithCurrentValues } from '../../../catalogue/systems/settings/current.ts';
 import { offered } from '../answer.ts';
@@ -21,7 +21,7 @@ import { probesOf } from './probes.ts';
 import { PROMETHEUS_SCHEMA, type PrometheusResult } from './result.ts';
 
 export interface SeriesRequest extends SystemWithCurrentValues {
-  readonly metrics: SystemMetrics;
+  readonly metrics: SystemPrometheusMetrics;
   readonly source: string;
   /** The time series to analyse. There is at least one series, and each has at least one sample. */
   readonly series: readonly Series[];
@@ -55,7 +55,7 @@ export function adviseFromSeries(request: SeriesRequest): PrometheusResult {
     Number.isFinite(probes.interval) &&
     sampling.length > 10 * interval &&
     Math.max(probes.interval / interval, interval / probes.interval) > MAX_PROBE_INTERVAL_RATIO;
-  const [inUse, ...others] = [today, ...otherValues(system, today)].map((values) =>
+  const [inUse, ...others] = [today, ...listAlternativeValues(system, today)].map((values) =>
     judgeWithin({ ...request, histograms, probes }, values),
   );
   const isUsable = probes !== undefined && Number.isFinite(probes.interval) && !isOtherInterval;
@@ -98,17 +98,20 @@ export function adviseFromSeries(request: SeriesRequest): PrometheusResult {
     targets: targets.map(({ text }) => text),
     decision,
     changes: chosen ? offered(system, today, chosen.values).changes : {},
-    interval: recordingInterval(system, today),
+    interval: chooseRecordingInterval(system, today),
     options: [inUse!, ...others.filter((option) => option.changed === 1 || option === chosen)]
       .map(({ values, changed, distance, ...bounds }) => ({ ...offered(system, today, values), ...bounds }))
       .sort((a, b) =>
-        tunable(system).reduce((order, setting) => order || a.values[setting]! - b.values[setting]!, 0),
+        listTunableSettings(system).reduce(
+          (order, setting) => order || a.values[setting]! - b.values[setting]!,
+          0,
+        ),
       ),
   };
 }
 
 /** Returns the names of all Prometheus series that are read for a system. */
-export function seriesNames({ histograms, leaders, probes }: SystemMetrics): string[] {
+export function seriesNames({ histograms, leaders, probes }: SystemPrometheusMetrics): string[] {
   const counters = [leaders, probes?.counter].filter((counter) => counter !== undefined);
   return [...Object.keys(histograms).map((histogram) => `${histogram}_bucket`), ...counters];
 }

@@ -1,5 +1,5 @@
 /** Evaluates one set of values for a system's settings against its Prometheus counts. */
-import type { SystemMetrics, Values } from '../../../catalogue/systems/model/define.ts';
+import type { SettingValues, SystemPrometheusMetrics } from '../../../catalogue/systems/model/define.ts';
 import type { SystemWithCurrentValues } from '../../../catalogue/systems/settings/current.ts';
 import type { BoundedOption } from '../decision.ts';
 import { distanceOf, spareFactor } from '../judge.ts';
@@ -11,7 +11,7 @@ import type { PrometheusOption } from './result.ts';
 import { verdictWithin } from './verdict.ts';
 
 interface PrometheusCounts extends SystemWithCurrentValues {
-  readonly metrics: SystemMetrics;
+  readonly metrics: SystemPrometheusMetrics;
   readonly targets: readonly Target[];
   readonly histograms: ReadonlyMap<string, Buckets>;
   readonly probes: CountedProbes | undefined;
@@ -19,7 +19,7 @@ interface PrometheusCounts extends SystemWithCurrentValues {
 
 export function judgeWithin(
   counts: PrometheusCounts,
-  values: Values,
+  values: SettingValues,
 ): BoundedOption & Pick<PrometheusOption, 'values' | 'longer' | 'mostFalsePositives'> {
   const { system, today, metrics, targets, histograms, probes } = counts;
   // A failed probe may have taken any amount of time, so it may have exceeded the timeout.
@@ -54,7 +54,10 @@ export function judgeWithin(
  * Lowers the number of consecutive failures that are needed, to simulate longer silences. As with a trace, a
  * change must meet the targets even if every silence had lasted longer.
  */
-function applySilenceMargin({ system, metrics, targets }: PrometheusCounts, values: Values): Values {
+function applySilenceMargin(
+  { system, metrics, targets }: PrometheusCounts,
+  values: SettingValues,
+): SettingValues {
   const { inRow } = metrics.probes!;
   const model = system.model(values);
   const failures = Math.floor(Number(model.with['timeout']) / (spareFactor(targets) * model.interval));
@@ -67,7 +70,7 @@ function applySilenceMargin({ system, metrics, targets }: PrometheusCounts, valu
  */
 function boundRestarts(
   { today, metrics, histograms }: PrometheusCounts,
-  values: Values,
+  values: SettingValues,
   probes: CountedProbes,
 ): number | undefined {
   const timeout = metrics.timeout;

@@ -1,6 +1,6 @@
 /** The result of `flatline tune --prometheus`. docs/json.md documents the format. */
 import type { Ms } from '../../../base/model.ts';
-import type { Values } from '../../../catalogue/systems/model/define.ts';
+import type { SettingValues } from '../../../catalogue/systems/model/define.ts';
 import type { AnswerResult, Decision, OfferedValues, TunedRow } from '../result.ts';
 
 export const PROMETHEUS_SCHEMA = 'flatline-prometheus/1';
@@ -46,7 +46,7 @@ export interface PrometheusResult
   readonly targets: readonly string[];
   readonly decision: Decision;
   /** The settings to change, with their new values. Empty unless the decision is `change`. */
-  readonly changes: Values;
+  readonly changes: SettingValues;
   /** The evaluated options. The option without changes is the current configuration. */
   readonly options: readonly PrometheusOption[];
 }

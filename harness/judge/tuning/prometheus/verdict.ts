@@ -6,13 +6,13 @@
 import { poissonBounds } from '../../../base/stats/intervals.ts';
 import { computeHourlyRate } from '../../../base/stats/mistakes.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
-import type { Model } from '../../../catalogue/systems/model/define.ts';
+import type { SystemDetectorModel } from '../../../catalogue/systems/model/define.ts';
 import type { TunedRow } from '../result.ts';
 import { isOnTime, type Target } from '../targets.ts';
 import type { CountedProbes } from './probes.ts';
 
 interface ProbeEvidence {
-  readonly model: Model;
+  readonly model: SystemDetectorModel;
   readonly isToday: boolean;
   /** An upper bound on the number of false positives. For a change, it includes the safety margin. */
   readonly most: number;

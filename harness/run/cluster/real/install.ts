@@ -13,8 +13,11 @@ import {
   isInstallComplete,
 } from '../../../base/util/install-folder.ts';
 import type { System } from '../../../catalogue/systems/model/define.ts';
-import type { ProgramSource } from '../../../catalogue/systems/run/shared/define.ts';
-import { type NeededProgram, programsOf } from '../../../catalogue/systems/run/shared/processes.ts';
+import type { ProgramInstallSource } from '../../../catalogue/systems/run/shared/define.ts';
+import {
+  listProgramDependencies,
+  type ProgramDependency,
+} from '../../../catalogue/systems/run/shared/processes.ts';
 import type { InstallLogger } from '../installing.ts';
 import { which } from '../programs.ts';
 import { type ProgramInstaller, selectInstaller } from './installers.ts';
@@ -46,7 +49,7 @@ interface Stamp {
 /** A program that a system needs, together with the system's title for messages. */
 export interface RequiredProgram {
   readonly title: string;
-  readonly needed: NeededProgram;
+  readonly needed: ProgramDependency;
 }
 
 /**
@@ -56,7 +59,7 @@ export interface RequiredProgram {
  */
 export function listRequiredPrograms(system: System, version?: string): readonly RequiredProgram[] {
   const { title } = system;
-  return programsOf(system).map((needed, i) => {
+  return listProgramDependencies(system).map((needed, i) => {
     if (i > 0 || version === undefined) return { title, needed };
     const isPinned = needed.conda !== undefined || needed.go !== undefined;
     if (!isPinned)
@@ -123,7 +126,7 @@ export async function requireInstaller({ title, needed }: RequiredProgram): Prom
   );
 }
 
-function isInstallable(needed: NeededProgram): needed is ProgramSource {
+function isInstallable(needed: ProgramDependency): needed is ProgramInstallSource {
   return [needed.conda, needed.go, needed.pypi, needed.maven].some((source) => source !== undefined);
 }
 
@@ -152,7 +155,7 @@ async function install(
   });
 }
 
-async function fromPath(needed: NeededProgram): Promise<InstalledProgram | undefined> {
+async function fromPath(needed: ProgramDependency): Promise<InstalledProgram | undefined> {
   const { program } = needed;
   const path = isAbsolute(program) ? program : ((await which(program)) ?? (await fromOtherFolders(needed)));
   const isExecutable =
@@ -172,7 +175,7 @@ async function fromPath(needed: NeededProgram): Promise<InstalledProgram | undef
 const SBIN_FOLDERS = ['/usr/sbin', '/usr/local/sbin'];
 const VERSION_PLACEHOLDER = '<version>';
 
-async function fromOtherFolders({ program, beside = '' }: NeededProgram): Promise<string | undefined> {
+async function fromOtherFolders({ program, beside = '' }: ProgramDependency): Promise<string | undefined> {
   const [before = '', after = ''] = beside.split(VERSION_PLACEHOLDER);
   const versions = after === '' ? [] : await readdir(before).catch(() => []);
   const newestFirst = versions.toSorted((a, b) => (isOlderVersion(a, b) ? 1 : -1));
@@ -180,14 +183,14 @@ async function fromOtherFolders({ program, beside = '' }: NeededProgram): Promis
   return which(program, folders);
 }
 
-async function readVersion(path: string, { program, asked }: NeededProgram): Promise<string | undefined> {
+async function readVersion(path: string, { program, asked }: ProgramDependency): Promise<string | undefined> {
   const [name, ...args] = asked ?? [program, '--version'];
   const options = { timeout: 30_000, stdin: 'ignore', all: true, reject: false } as const;
   const { all: output } = await execa(join(dirname(path), name!), args, options);
   return /\d+(?:\.\d+)+/.exec(output)?.[0];
 }
 
-async function fromCache(needed: NeededProgram): Promise<InstalledProgram | undefined> {
+async function fromCache(needed: ProgramDependency): Promise<InstalledProgram | undefined> {
   const { program, version } = needed;
   const cache = userCacheFolder('programs');
   const names = await readdir(cache).catch(() => []);
@@ -209,7 +212,7 @@ async function fromCache(needed: NeededProgram): Promise<InstalledProgram | unde
  */
 function rejectOutdatedVersion(
   title: string,
-  { program, oldest }: NeededProgram,
+  { program, oldest }: ProgramDependency,
   version: string | undefined,
   where: string,
 ): void {

@@ -1,7 +1,7 @@
 /** Installs programs without root, from conda-forge, Go modules, PyPI or Maven. */
 import { chmod, mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { ProgramSource } from '../../../catalogue/systems/run/shared/define.ts';
+import type { ProgramInstallSource } from '../../../catalogue/systems/run/shared/define.ts';
 import { runGoInstall, runInstaller } from '../installing.ts';
 import { which } from '../programs.ts';
 
@@ -20,7 +20,9 @@ interface MissingInstaller {
   readonly missing: string;
 }
 
-export async function selectInstaller(source: ProgramSource): Promise<ProgramInstaller | MissingInstaller> {
+export async function selectInstaller(
+  source: ProgramInstallSource,
+): Promise<ProgramInstaller | MissingInstaller> {
   if (source.conda !== undefined) return fromConda(source, source.conda);
   if (source.go !== undefined) return fromGo(source, source.go);
   if (source.pypi !== undefined) return fromPypi(source, source.pypi);
@@ -28,7 +30,7 @@ export async function selectInstaller(source: ProgramSource): Promise<ProgramIns
 }
 
 async function fromPypi(
-  { megabytes }: ProgramSource,
+  { megabytes }: ProgramInstallSource,
   names: readonly string[],
 ): Promise<ProgramInstaller | MissingInstaller> {
   const python = await which('python3');
@@ -47,7 +49,7 @@ async function fromPypi(
 }
 
 async function fromConda(
-  { version, megabytes }: ProgramSource,
+  { version, megabytes }: ProgramInstallSource,
   name: string,
 ): Promise<ProgramInstaller | MissingInstaller> {
   const tool = (await which('micromamba')) ?? (await which('mamba')) ?? (await which('conda'));
@@ -68,7 +70,7 @@ async function fromConda(
 }
 
 async function fromGo(
-  { version, megabytes }: ProgramSource,
+  { version, megabytes }: ProgramInstallSource,
   name: string,
 ): Promise<ProgramInstaller | MissingInstaller> {
   const go = await which('go');
@@ -89,7 +91,7 @@ async function fromGo(
  * the class path.
  */
 async function fromMaven(
-  { program, megabytes }: ProgramSource,
+  { program, megabytes }: ProgramInstallSource,
   names: readonly string[],
 ): Promise<ProgramInstaller | MissingInstaller> {
   const maven = await which('mvn');

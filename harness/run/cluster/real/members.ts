@@ -10,10 +10,10 @@ import type { Clock, Ms, NodeId, OpinionState } from '../../../base/model.ts';
 import { FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import { escapeForTerminal } from '../../../base/util/escape.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
-import type { System, Values } from '../../../catalogue/systems/model/define.ts';
-import type { Member, MemberProcess } from '../../../catalogue/systems/run/shared/define.ts';
-import { MemberOpinions } from '../../../catalogue/systems/run/shared/opinions.ts';
-import { processesOf } from '../../../catalogue/systems/run/shared/processes.ts';
+import type { SettingValues, System } from '../../../catalogue/systems/model/define.ts';
+import type { Member, NodeProcessSpec } from '../../../catalogue/systems/run/shared/define.ts';
+import { LogOpinionTracker } from '../../../catalogue/systems/run/shared/opinions.ts';
+import { buildNodeProcesses } from '../../../catalogue/systems/run/shared/processes.ts';
 import { type JournalRecord, JournalWriter, KIND, OPINIONS } from '../../../trace/journal.ts';
 import type { NamespaceNetwork } from './network.ts';
 
@@ -34,7 +34,7 @@ interface MembersSetup {
   /** The node IDs, in order. Node numbers start at 1. */
   readonly nodes: readonly NodeId[];
   readonly system: System;
-  readonly values: Values;
+  readonly values: SettingValues;
   /** The trial's directory. */
   readonly folder: string;
   /** The directories to search for executables before the PATH. */
@@ -48,13 +48,13 @@ interface MembersSetup {
 
 interface StartedProcess {
   readonly child: ChildProcess;
-  readonly process: MemberProcess;
+  readonly process: NodeProcessSpec;
 }
 
 export class SystemNodeManager {
   readonly all: readonly Member[];
   readonly #setup: MembersSetup;
-  readonly #opinions: MemberOpinions;
+  readonly #opinions: LogOpinionTracker;
   /** Processes that are being stopped on purpose, so their exit is not a failure. */
   readonly #stopping = new WeakSet<ChildProcess>();
   readonly #processes = new Map<number, StartedProcess[]>();
@@ -87,7 +87,7 @@ export class SystemNodeManager {
       address: network.address(i + 1),
       folder: join(folder, name),
     }));
-    this.#opinions = new MemberOpinions(system.log!, system.run!, this.all);
+    this.#opinions = new LogOpinionTracker(system.log!, system.run!, this.all);
     this.failure = new Promise((_, reject) => {
       this.#fail = reject;
     });
@@ -227,10 +227,11 @@ export class SystemNodeManager {
     const { system, values } = this.#setup;
     mkdirSync(member.folder, { recursive: true });
     this.#processes.set(member.number, []);
-    for (const process of processesOf(system, member, this.all, values)) await this.#launch(member, process);
+    for (const process of buildNodeProcesses(system, member, this.all, values))
+      await this.#launch(member, process);
   }
 
-  async #launch(member: Member, process: MemberProcess): Promise<void> {
+  async #launch(member: Member, process: NodeProcessSpec): Promise<void> {
     const { command, files = {}, environment, ready } = process;
     for (const [name, text] of Object.entries(files)) {
       const path = join(member.folder, name);

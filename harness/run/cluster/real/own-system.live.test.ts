@@ -2,11 +2,11 @@
 import { createInterface } from 'node:readline';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
-import { defaultsOf } from '../../../catalogue/systems/model/define.ts';
+import { getDefaultSettingValues } from '../../../catalogue/systems/model/define.ts';
 import { loadSystem } from '../../../catalogue/systems/model/load.ts';
 import type { Member } from '../../../catalogue/systems/run/shared/define.ts';
-import { MemberOpinions } from '../../../catalogue/systems/run/shared/opinions.ts';
-import { processesOf } from '../../../catalogue/systems/run/shared/processes.ts';
+import { LogOpinionTracker } from '../../../catalogue/systems/run/shared/opinions.ts';
+import { buildNodeProcesses } from '../../../catalogue/systems/run/shared/processes.ts';
 import { guideFolder } from '../../../dev/testing/guides.ts';
 import { which } from '../programs.ts';
 
@@ -18,14 +18,14 @@ test.skipIf(process.platform !== 'linux' || !(await which('python3')))(
     const all = [1, 2, 3].map((number): Member => {
       return { number, name: `n${number}`, address: `127.7.0.${number}`, folder };
     });
-    const opinions = new MemberOpinions(system.log!, system.run!, all);
+    const opinions = new LogOpinionTracker(system.log!, system.run!, all);
     const heard: string[] = [];
     const waiting: { readonly line: string; resolve(): void }[] = [];
     const saidBy = (line: string): Promise<void> => new Promise((resolve) => waiting.push({ line, resolve }));
 
     /** Resolves with what ends the member. */
     const start = async (me: Member): Promise<() => void> => {
-      const { command, ready } = processesOf(system, me, all, defaultsOf(system))[0]!;
+      const { command, ready } = buildNodeProcesses(system, me, all, getDefaultSettingValues(system))[0]!;
       const member = execa(command[0]!, command.slice(1), { reject: false });
       const kill = (): void => void member.kill('SIGKILL');
       onTestFinished(kill);

@@ -6,7 +6,7 @@ import { getCrashedNode, targetsLinks } from '../../../base/effects.ts';
 import type { Ms, TrialPlan } from '../../../base/model.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { asDiskFullError, getErrorMessage } from '../../../base/util/errors.ts';
-import { defaultsOf, type Values } from '../../../catalogue/systems/model/define.ts';
+import { getDefaultSettingValues, type SettingValues } from '../../../catalogue/systems/model/define.ts';
 import { loadSystem } from '../../../catalogue/systems/model/load.ts';
 import { appendFaultChange, writeEnd } from '../../../trace/live-trial.ts';
 import { LiveClock } from '../../../trace/record/clock.ts';
@@ -60,7 +60,7 @@ export async function runTrialInSandbox({
     const network = await NamespaceNetwork.create(nodes.length, new Rng(plan.seed, 'network'));
     for (const { effect } of plan.faultEvents)
       if (targetsLinks(effect)) network.requireFor(effect.impairment);
-    const values = { ...defaultsOf(system), ...params } as Values;
+    const values = { ...getDefaultSettingValues(system), ...params } as SettingValues;
     const members = new SystemNodeManager({ nodes, system, values, folder, programs, network, stop, say });
     const prepare = async (): Promise<void> => {
       await members.startAll();

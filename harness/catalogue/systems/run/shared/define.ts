@@ -4,7 +4,7 @@
  * connections.
  */
 import type { Ms } from '../../../../base/model.ts';
-import type { SystemLog } from '../../logs/events.ts';
+import type { SystemLogParser } from '../../logs/events.ts';
 
 /** One node of a real system. */
 export interface Member {
@@ -19,7 +19,7 @@ export interface Member {
 }
 
 /** Describes one process that a node of a real system runs. */
-export interface MemberProcess {
+export interface NodeProcessSpec {
   /** The program and its arguments. flatline finds the program on this machine or installs it. */
   readonly command: readonly string[];
   /**
@@ -34,7 +34,7 @@ export interface MemberProcess {
 }
 
 /** Describes how to install a program if this machine does not have it. */
-export interface ProgramSource {
+export interface ProgramInstallSource {
   /** The name of the executable that must be available. */
   readonly program: string;
   /**
@@ -71,12 +71,12 @@ export interface ProgramSource {
 }
 
 /** Describes how to install and start a real system, and how to interpret the logs of its nodes. */
-export interface RealSystem<Setting extends string = string> {
+export interface RealSystemDefinition<Setting extends string = string> {
   /**
    * The programs to install, with the main program first. Any other program that `start` uses must be on the
    * PATH.
    */
-  readonly install?: ProgramSource | readonly ProgramSource[];
+  readonly install?: ProgramInstallSource | readonly ProgramInstallSource[];
   readonly members: number;
   /**
    * Set if the system can run only with its default settings. The value is the reason, for the error message.
@@ -90,7 +90,7 @@ export interface RealSystem<Setting extends string = string> {
     me: Member,
     all: readonly Member[],
     values: Readonly<Record<Setting, number>>,
-  ): readonly MemberProcess[];
+  ): readonly NodeProcessSpec[];
   /**
    * Joins the nodes into a cluster, for systems that do not do so themselves. Called once, when all nodes are
    * ready.
@@ -102,7 +102,7 @@ export interface RealSystem<Setting extends string = string> {
    * The parser for what the nodes log about each other. Set it if the system's own `log` reports something
    * else.
    */
-  readonly log?: SystemLog;
+  readonly log?: SystemLogParser;
   /**
    * Returns the id of the node that wrote this line, if the line states it. Needed if the logs name nodes by
    * id.

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { createSystemReader } from '../../../../run/cluster/system-writes.ts';
-import { mongodb } from '../mongodb.ts';
-import { patroni } from '../patroni.ts';
-import { sentinelClient } from '../redis-sentinel.ts';
-import { int } from './big-endian.ts';
+import { realMongodbSystem } from '../mongodb.ts';
+import { realPatroniSystem } from '../patroni.ts';
+import { createSentinelClient } from '../redis-sentinel.ts';
+import { encodeInt } from './big-endian.ts';
 import type { Ask, Endpoint, Member, SystemClient } from './define.ts';
 
 const members: Member[] = ['n1', 'n2', 'n3'].map((name, i) => ({
@@ -31,7 +31,7 @@ async function newest(client: SystemClient, servers: Readonly<Record<string, Ser
 }
 
 describe('Redis Sentinel', () => {
-  const client = sentinelClient('mymaster');
+  const client = createSentinelClient('mymaster');
   const list = (...words: string[]): string =>
     `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`;
   /** `SENTINEL MASTER` always has the first master, as it does until a failover has ended. */
@@ -68,15 +68,22 @@ describe('MongoDB', () => {
   const primary =
     (term: number): Server =>
     () =>
-      Uint8Array.from([7, ...new TextEncoder().encode('electionId\0'), ...int(0x7fffffff), ...int(term, 8)]);
+      Uint8Array.from([
+        7,
+        ...new TextEncoder().encode('electionId\0'),
+        ...encodeInt(0x7fffffff),
+        ...encodeInt(term, 8),
+      ]);
   const secondary: Server = () => '\u0002primary\0';
 
   test('of two primaries, the one with the later election term counts', async () => {
-    expect(await newest(mongodb.client!, { n1: primary(127), n2: secondary, n3: primary(130) })).toBe('n3');
+    expect(
+      await newest(realMongodbSystem.client!, { n1: primary(127), n2: secondary, n3: primary(130) }),
+    ).toBe('n3');
   });
 
   test('nothing is read during an election', async () => {
-    await expect(newest(mongodb.client!, { n2: secondary, n3: secondary })).rejects.toThrow(
+    await expect(newest(realMongodbSystem.client!, { n2: secondary, n3: secondary })).rejects.toThrow(
       'no node reports',
     );
   });
@@ -87,7 +94,7 @@ test('of two Patroni primaries, the one with the later timeline counts', async (
     (status: number, timeline: number): Server =>
     () =>
       `HTTP/1.0 ${status} \r\n\r\n{"state": "running", "timeline": ${timeline}}`;
-  expect(await newest(patroni.client!, { n1: member(200, 1), n2: member(503, 2), n3: member(200, 2) })).toBe(
-    'n3',
-  );
+  expect(
+    await newest(realPatroniSystem.client!, { n1: member(200, 1), n2: member(503, 2), n3: member(200, 2) }),
+  ).toBe('n3');
 });

@@ -5,7 +5,7 @@
 import type { Endpoint, Member } from './define.ts';
 
 /** The leader according to one node. */
-export interface LeaderView {
+export interface ReportedLeader {
   readonly leader: Endpoint;
   /** A number that increases with each failover: a config epoch, an election term or a timeline. */
   readonly epoch: number;
@@ -18,7 +18,7 @@ export interface LeaderView {
  */
 export async function findNewestLeader(
   nodes: readonly Member[],
-  fetchView: (member: Member) => Promise<LeaderView | undefined>,
+  fetchView: (member: Member) => Promise<ReportedLeader | undefined>,
 ): Promise<Endpoint> {
   const replies = await Promise.allSettled(nodes.map(fetchView));
   const answers = replies.filter((reply) => reply.status === 'fulfilled').map(({ value }) => value);

@@ -1,6 +1,6 @@
 /** Tracks which nodes of a real cluster suspect which peers, based on the nodes' log lines. */
-import type { SystemLog } from '../../logs/events.ts';
-import type { Member, RealSystem } from './define.ts';
+import type { SystemLogParser } from '../../logs/events.ts';
+import type { Member, RealSystemDefinition } from './define.ts';
 
 interface OpinionChange {
   /** The number of the node that is suspected or trusted. */
@@ -9,9 +9,9 @@ interface OpinionChange {
 }
 
 /** Turns the log lines of all nodes into changes of opinion and of leadership. */
-export class MemberOpinions {
-  readonly #log: SystemLog;
-  readonly #run: RealSystem;
+export class LogOpinionTracker {
+  readonly #log: SystemLogParser;
+  readonly #run: RealSystemDefinition;
   readonly #members: readonly Member[];
   readonly #ids = new Map<string, number>();
   /**
@@ -25,7 +25,7 @@ export class MemberOpinions {
   stranger: string | undefined;
 
   /** @param log the system's log parser, which is used unless `run` has its own parser */
-  constructor(log: SystemLog, run: RealSystem, members: readonly Member[]) {
+  constructor(log: SystemLogParser, run: RealSystemDefinition, members: readonly Member[]) {
     this.#log = run.log ?? log;
     this.#run = run;
     this.#members = members;

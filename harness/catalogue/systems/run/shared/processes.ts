@@ -3,24 +3,24 @@
  * file.
  */
 import { FlatlineError } from '../../../../base/util/errors.ts';
-import { defaultsOf, type System, type Values } from '../../model/define.ts';
+import { getDefaultSettingValues, type SettingValues, type System } from '../../model/define.ts';
 import { applySettingChanges } from '../../settings/write.ts';
-import type { Member, MemberProcess, ProgramSource } from './define.ts';
+import type { Member, NodeProcessSpec, ProgramInstallSource } from './define.ts';
 
 /** Returns the processes that one node runs. Throws if the system cannot be started with these values. */
-export function processesOf(
+export function buildNodeProcesses(
   system: System,
   node: Member,
   nodes: readonly Member[],
-  values: Values,
-): readonly MemberProcess[] {
+  values: SettingValues,
+): readonly NodeProcessSpec[] {
   rejectChangedFixedSettings(system, values);
   const processes = system.run!.start(node, nodes, values);
   if (!Array.isArray(processes) || processes.length === 0 || !processes.every(isComplete))
     throw new TypeError(
       'run.start() must return a list like [{ command: ["program", "--flag"], ready: /ready/ }]',
     );
-  return processes.map((process: MemberProcess) => ({
+  return processes.map((process: NodeProcessSpec) => ({
     ...process,
     files: Object.fromEntries(
       Object.entries(process.files ?? {}).map(([name, text]) => [
@@ -31,7 +31,7 @@ export function processesOf(
   }));
 }
 
-function isComplete({ command, ready }: Partial<MemberProcess>): boolean {
+function isComplete({ command, ready }: Partial<NodeProcessSpec>): boolean {
   const isCommand = Array.isArray(command) && command.length > 0;
   return isCommand && command.every((word) => typeof word === 'string') && ready instanceof RegExp;
 }
@@ -40,37 +40,39 @@ function isComplete({ command, ready }: Partial<MemberProcess>): boolean {
  * Builds the processes of a placeholder first node, which validates the system's `run` before anything is
  * started.
  */
-export function firstProcesses(system: System, values: Values): readonly MemberProcess[] {
+export function buildFirstNodeProcesses(system: System, values: SettingValues): readonly NodeProcessSpec[] {
   const nodes = Array.from({ length: system.run!.members }, (_, i): Member => {
     return { number: i + 1, name: `n${i + 1}`, address: `10.0.0.${i + 1}`, folder: '/tmp' };
   });
-  return processesOf(system, nodes[0]!, nodes, values);
+  return buildNodeProcesses(system, nodes[0]!, nodes, values);
 }
 
 /** A program that a node needs. If it has no install source, the program must be on the PATH. */
-export interface NeededProgram extends Partial<ProgramSource> {
+export interface ProgramDependency extends Partial<ProgramInstallSource> {
   readonly program: string;
   /** Set if the user asked for this specific version. */
   readonly isPinned?: true;
 }
 
 /** Lists the programs that the system's nodes need, with the main program first. */
-export function programsOf(system: System): readonly NeededProgram[] {
-  const sources = sourcesOf(system);
-  const called = firstProcesses(system, defaultsOf(system)).map(({ command }) => command[0]!);
+export function listProgramDependencies(system: System): readonly ProgramDependency[] {
+  const sources = listInstallSources(system);
+  const called = buildFirstNodeProcesses(system, getDefaultSettingValues(system)).map(
+    ({ command }) => command[0]!,
+  );
   const others = [...new Set(called)].filter(
     (program) => !sources.some((source) => source.program === program),
   );
   return [...sources, ...others.map((program) => ({ program }))];
 }
 
-export function sourcesOf({ run }: System): readonly ProgramSource[] {
+export function listInstallSources({ run }: System): readonly ProgramInstallSource[] {
   return [run!.install ?? []].flat();
 }
 
-function rejectChangedFixedSettings(system: System, values: Values): void {
+function rejectChangedFixedSettings(system: System, values: SettingValues): void {
   const { fixed } = system.run!;
-  const changed = Object.entries(defaultsOf(system)).find(
+  const changed = Object.entries(getDefaultSettingValues(system)).find(
     ([name, defaultValue]) => values[name] !== defaultValue,
   );
   if (fixed === undefined || !changed) return;
@@ -87,7 +89,7 @@ function rejectChangedFixedSettings(system: System, values: Values): void {
 /**
  * Writes the values into the text of a settings file, in the same way as `tune --write` edits a user's file.
  */
-function withValues(system: System, name: string, text: string, values: Values): string {
+function withValues(system: System, name: string, text: string, values: SettingValues): string {
   const changed = applySettingChanges(system, text, values, { path: name });
   if (changed.notes.length === 0) return changed.text;
   throw new FlatlineError('unsupported', changed.notes.join(' '), {

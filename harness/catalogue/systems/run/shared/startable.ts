@@ -3,7 +3,7 @@ import { systems } from '../../index.ts';
 /**
  * A `--system` value such as `redis-sentinel@7.2:down-after-milliseconds=5s`, split into system and version.
  */
-export interface WrittenProduct {
+export interface VersionedSystemSpec {
   /** The system's name and settings, without the version. */
   readonly system: string;
   readonly version?: string;
@@ -15,7 +15,7 @@ const VERSION = /@(?<version>\d[\w.]*)(?=:|$)/;
  * Splits off the version, and resolves the name to the variant that can be started: `kafka` becomes
  * `kafka:broker`.
  */
-export function startable(spec: string): WrittenProduct {
+export function resolveStartableSystemSpec(spec: string): VersionedSystemSpec {
   const { version } = VERSION.exec(spec)?.groups ?? {};
   const text = spec.replace(VERSION, '');
   const settings = /:[^:=]+=.*$/s.exec(text)?.[0] ?? '';

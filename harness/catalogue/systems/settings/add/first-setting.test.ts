@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { systems } from '../../index.ts';
-import type { Values } from '../../model/define.ts';
+import type { SettingValues } from '../../model/define.ts';
 import { applySettingChanges } from '../write.ts';
 
-const change = (name: string, text: string, changes: Values, choice?: string) =>
+const change = (name: string, text: string, changes: SettingValues, choice?: string) =>
   applySettingChanges(systems[name]!, text, changes, { path: 'settings', choice });
 
 const SPRING = 'spring:\n  kafka:\n    consumer:\n      group-id: billing\nserver:\n  port: 8080\n';
@@ -13,7 +13,14 @@ const FLAGS = (name: string) =>
 /** An edit must never produce a file that the program rejects, or a line that it ignores. */
 describe('a first setting', () => {
   test.each<
-    [where: string, system: string, text: string, changes: Values, choice: string | undefined, added: string]
+    [
+      where: string,
+      system: string,
+      text: string,
+      changes: SettingValues,
+      choice: string | undefined,
+      added: string,
+    ]
   >([
     [
       'is below the properties of Spring in YAML',

@@ -2,7 +2,7 @@
  * Adds a setting to a file in the file's own syntax: next to a similar setting, or else at the path where the
  * system expects it.
  */
-import type { SettingsFormat, System } from '../../model/define.ts';
+import type { CustomSettingsFormat, System } from '../../model/define.ts';
 import { getMatchScopeId } from '../choose.ts';
 import type { AddSettingEdit, SettingsEntry } from '../entry.ts';
 import type { LocatedSettings } from '../find.ts';
@@ -132,7 +132,7 @@ function isSpringConfig(entries: readonly SettingsEntry[]): boolean {
 
 /** Adds a setting with a custom system's own file format. */
 function addWithCustomFormat(
-  format: SettingsFormat,
+  format: CustomSettingsFormat,
   text: string,
   path: string,
   value: string,

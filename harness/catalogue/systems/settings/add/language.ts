@@ -3,13 +3,13 @@
  * units, environment files, source code and Terraform can look similar.
  */
 import { basename } from 'node:path';
-import type { FormatName, SettingsFile } from '../../model/define.ts';
+import type { SettingsFileDescription, SettingsFormatName } from '../../model/define.ts';
 import { detectSyntax } from '../syntax/index.ts';
 
 const KEY = String.raw`(?:[\w.$/-]|"[^"\n]*")+`;
 
 /** The pattern that every unindented line of a format must match for a new line to be safe to add. */
-const LINE_PATTERNS: Readonly<Partial<Record<FormatName, RegExp>>> = {
+const LINE_PATTERNS: Readonly<Partial<Record<SettingsFormatName, RegExp>>> = {
   properties: new RegExp(String.raw`^${KEY}(?:\[[^\]\n]*\])?\s*[=:]`),
   words: /^[a-z][\w.-]*[ \t]+[^\s=:]/,
   hocon: new RegExp(String.raw`^(?:include\s|[}\])]|${KEY}\s*(?:\{|\+?=|:))`),
@@ -17,7 +17,11 @@ const LINE_PATTERNS: Readonly<Partial<Record<FormatName, RegExp>>> = {
 };
 
 /** Returns whether the file is empty or is recognized as the system's native settings file. */
-export function isNativeSettingsFile({ name, own }: SettingsFile, path: string, text: string): boolean {
+export function isNativeSettingsFile(
+  { name, own }: SettingsFileDescription,
+  path: string,
+  text: string,
+): boolean {
   const isEmpty = /^(?:\s*(?:#.*)?\n)*\s*(?:#.*)?$/.test(text);
   return isEmpty || (own ? own.test(text) : basename(path) === name);
 }
@@ -26,7 +30,7 @@ export function isNativeSettingsFile({ name, own }: SettingsFile, path: string, 
  * Returns whether the text is written in the given format.
  * @param section The section that the setting belongs in. A file with sections must have this section.
  */
-export function isWrittenInFormat(format: FormatName, text: string, section: string): boolean {
+export function isWrittenInFormat(format: SettingsFormatName, text: string, section: string): boolean {
   const kind = detectSyntax(text);
   if (kind === 'yaml') return format === 'yaml';
   if (kind === 'flow') return format === 'yaml' || format === 'hocon' || format === 'hcl';

@@ -1,5 +1,5 @@
 /** Types that describe a setting to be added to a file. */
-import type { FormatName } from '../../model/define.ts';
+import type { SettingsFormatName } from '../../model/define.ts';
 
 /** A setting with its new value. */
 export interface SettingToAdd {
@@ -14,7 +14,7 @@ export interface SettingToAddByPath {
   readonly paths: readonly (readonly string[])[];
   readonly value: string;
   /** The format of the system's native settings file. */
-  readonly format: FormatName;
+  readonly format: SettingsFormatName;
   /** The Redis Sentinel master that the user selected, if any. */
   readonly master?: string | undefined;
 }
