@@ -14,7 +14,7 @@ import type { System } from '../harness/catalogue/systems/model/define.ts';
 import type { AdviceResult } from '../harness/judge/tuning/result.ts';
 import type { LetterResult } from '../harness/judge/watch/letter/letter.ts';
 import type { CloseCall, PeerWeek, Week } from '../harness/judge/watch/letter/week.ts';
-import type { Span } from '../harness/trace/timeline.ts';
+import type { TimeSpan } from '../harness/trace/timeline.ts';
 import { answerOf, calmerThanToday, comparisons } from './sections/advice-text.ts';
 import { valueText, variedIn } from './sections/options.ts';
 import { sentence } from './text.ts';
@@ -258,7 +258,7 @@ function formatStatusLines(week: Week, before: Week | null, { timeZone }: Letter
   ];
 }
 
-function findBreaks({ recorded, from, until }: Week): Span[] {
+function findBreaks({ recorded, from, until }: Week): TimeSpan[] {
   if (recorded.length === 0) return [];
   const edges = [from, ...recorded.flatMap((span) => [span.from, span.until]), until];
   return Array.from({ length: edges.length / 2 }, (_, i) => ({

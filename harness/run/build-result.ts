@@ -6,7 +6,7 @@ import type { FlatlineError } from '../base/util/errors.ts';
 import { deriveFindings } from '../judge/scoring/findings.ts';
 import { perCandidateMetrics } from '../judge/scoring/metrics.ts';
 import { scenarioMetrics } from '../judge/scoring/overhead/overhead.ts';
-import { commandFor, type RunManifest } from '../trace/run-folder.ts';
+import { formatReportCommand, type RunManifest } from '../trace/run-folder.ts';
 import { filterScenariosByCluster, type RunRequest } from './request.ts';
 import { measureSimulationSpeed } from './simulation-speed.ts';
 
@@ -46,7 +46,7 @@ export function buildResult(
     ...ending,
     ...(shard && { shard }),
     findings,
-    report: commandFor(folder),
+    report: formatReportCommand(folder),
     machine,
     harnessMemory: Math.round(process.resourceUsage().maxRSS / 1024),
     metrics: [...perCandidateMetrics, ...scenarioMetrics].map(pickMetricInfo),

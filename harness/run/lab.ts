@@ -10,7 +10,7 @@ import { type FalsePositive, scoreObservation } from '../judge/scoring/observati
 import { buildObserverPeerPairs, type ObserverPeerPair } from '../judge/scoring/pairs.ts';
 import { buildScoringScope, sumPairScores, type TrialScoringScope } from '../judge/scoring/scope.ts';
 import { getPlannedScoredSpans } from '../judge/scoring/truth.ts';
-import type { Span } from '../trace/timeline.ts';
+import type { TimeSpan } from '../trace/timeline.ts';
 import type { RecordedTrial } from '../trace/trace.ts';
 import { simulatePushTrial } from './cluster/simulated/trial.ts';
 import { planTrials } from './scenario/plan.ts';
@@ -64,7 +64,7 @@ export interface LabDetectorScore {
   readonly unnoticed: number;
   readonly falsePositives: readonly FalsePositive[];
   /** The spans in which the sender of the first link was suspected. */
-  readonly suspected: readonly Span[];
+  readonly suspected: readonly TimeSpan[];
 }
 
 /** Replays a trial through a detector, and scores the detector's opinions. */

@@ -6,7 +6,7 @@ import { NON_REPRODUCIBLE_KEYS, pickReproducibleFields } from '../base/result/re
 import { packageRoot } from '../base/util/host.ts';
 import { completed, prepared, small, temporaryFolder, write, writeConfig } from '../dev/testing/projects.ts';
 import type { RunManifest } from '../trace/run-folder.ts';
-import { ScenarioTrace, traceFile } from '../trace/run-traces.ts';
+import { ScenarioTraceReader, scenarioTracePath } from '../trace/run-traces.ts';
 import { TraceWriter } from '../trace/write.ts';
 import { mergeRuns } from './merge.ts';
 import type { RunOutcome } from './request.ts';
@@ -35,7 +35,7 @@ function folderWithProjects(): string {
 
 /** Leaves an unfinished trace, as a kill does. */
 function loseFirstTrial(path: string): void {
-  const trace = new ScenarioTrace(path);
+  const trace = new ScenarioTraceReader(path);
   const [, ...others] = trace.trials();
   rmSync(path);
   const writer = new TraceWriter(path, trace.about, trace.run);
@@ -181,7 +181,7 @@ test('scores the recorded trials of a killed shard, and marks the merged run as 
   const runs = [];
   for (const index of [1, 2]) runs.push((await completed(scenarios, folder, { index, count: 2 })).run.folder);
   rmSync(join(runs[1]!, 'result.json'));
-  loseFirstTrial(traceFile(runs[1]!, 'one.a'));
+  loseFirstTrial(scenarioTracePath(runs[1]!, 'one.a'));
   const { result, exit } = await mergeAll(join(folder, 'merged'), ...runs);
   expect(result).toMatchObject({
     state: 'failed',

@@ -11,13 +11,13 @@ import type { ScoredScenario } from '../judge/scoring/aggregation/pool.ts';
 import { createEarlyStopCheck } from '../judge/scoring/checks/early-stop.ts';
 import { ScenarioScorer, scoreRun } from '../judge/scoring/score.ts';
 import {
-  detectorsHash,
-  newRunFolder,
+  createRunFolder,
+  hashCandidates,
   type RunManifest,
   type ScenarioManifest,
   writeManifest,
 } from '../trace/run-folder.ts';
-import { ScenarioRecorder, ScenarioTrace, traceFile } from '../trace/run-traces.ts';
+import { ScenarioTraceReader, ScenarioTraceWriter, scenarioTracePath } from '../trace/run-traces.ts';
 import type { RecordedTrial } from '../trace/trace.ts';
 import { buildResult } from './build-result.ts';
 import { runTrialsInRounds } from './cluster/trials.ts';
@@ -59,7 +59,7 @@ export async function mergeRuns({ folders, out, name, stop, say }: MergeRequest)
   const traces = groups
     .flatMap(([first]) => first.manifest.traces ?? [])
     .map((trace) => ({ ...trace, mine: true }));
-  const run = newRunFolder(out, new Date(), name);
+  const run = createRunFolder(out, new Date(), name);
   const { flatline, machine, inconclusive } = parts[0]!.manifest;
   const manifest: RunManifest = {
     id: run.id,
@@ -117,11 +117,11 @@ function mergeScenarios(group: RunGroup): MergedScenario[] {
           'file-not-found',
           `trial ${missing + 1} of ${partScenario.title} is missing`,
           {
-            where: traceFile(part.folder, partScenario.id),
+            where: scenarioTracePath(part.folder, partScenario.id),
             fix: 'copy the whole run directory',
           },
         );
-      return planned ? [{ planned, trace: traceFile(part.folder, partScenario.id) }] : [];
+      return planned ? [{ planned, trace: scenarioTracePath(part.folder, partScenario.id) }] : [];
     });
     const [first] = recordings;
     if (!first) return [];
@@ -177,9 +177,9 @@ async function joinTraces(
   run: string,
   stop: AbortSignal,
 ): Promise<ScoredScenario> {
-  const open = traces.map((path) => new ScenarioTrace(path));
+  const open = traces.map((path) => new ScenarioTraceReader(path));
   const { engine } = open[0]!.run;
-  const recorder = ScenarioRecorder.create(run, planned, engine);
+  const recorder = ScenarioTraceWriter.create(run, planned, engine);
   const scorer = await ScenarioScorer.create(planned);
   let earlyStop: EarlyStop | undefined;
   const checkEarlyStop = createEarlyStopCheck(planned, scorer, (decision) => {
@@ -205,11 +205,13 @@ async function joinTraces(
   earlyStop ??= open.find((trace) => trace.earlyStop)?.earlyStop;
   if (earlyStop) recorder.endEarly(earlyStop);
   recorder.finish();
-  return scorer.score(engine, earlyStop, () => new ScenarioTrace(traceFile(run, planned.id)).trials());
+  return scorer.score(engine, earlyStop, () =>
+    new ScenarioTraceReader(scenarioTracePath(run, planned.id)).trials(),
+  );
 }
 
 /** Merges the trials of several traces in order of their index. Each trace must already be sorted. */
-function* mergeTrialsByIndex(traces: readonly ScenarioTrace[]): Generator<RecordedTrial, undefined> {
+function* mergeTrialsByIndex(traces: readonly ScenarioTraceReader[]): Generator<RecordedTrial, undefined> {
   const sources = traces.map((trace) => trace.trials());
   const heads = sources.map((source) => source.next());
   try {
@@ -240,7 +242,7 @@ function withLocalDetectors(
       ? candidate
       : { ...candidate, file: findLocalFile(candidate.file, directories) },
   );
-  if (detectorsHash(candidates) === manifest.wrote.detectors) return { ...scenario, candidates };
+  if (hashCandidates(candidates) === manifest.wrote.detectors) return { ...scenario, candidates };
   const files = candidates.flatMap(({ file }) => file ?? []);
   throw new FlatlineError(
     'not-comparable',

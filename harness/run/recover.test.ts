@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { pickReproducibleFields } from '../base/result/reproducible.ts';
 import { completed, prepared, small, temporaryFolder, write, writeConfig } from '../dev/testing/projects.ts';
-import { finishRun, type RunFolder, SCORES } from '../trace/run-folder.ts';
-import { traceFile } from '../trace/run-traces.ts';
+import { markRunFinished, type RunFolder, SCORES_FOLDER } from '../trace/run-folder.ts';
+import { scenarioTracePath } from '../trace/run-traces.ts';
 import { recoverRun } from './recover.ts';
 
 /** A run of three scenarios that was killed before it wrote its result. */
@@ -25,30 +25,30 @@ test('what was scored is not scored again, and everything else is', async () => 
   const whole = JSON.stringify(pickReproducibleFields(result));
   expect(JSON.stringify(pickReproducibleFields(await recovered(run)))).toBe(whole);
   const lines: string[] = [];
-  rmSync(join(run.folder, SCORES, 'p.b'));
+  rmSync(join(run.folder, SCORES_FOLDER, 'p.b'));
   const again = await recovered(run, (line) => lines.push(line));
   expect(JSON.stringify(pickReproducibleFields(again))).toBe(whole);
   expect(lines).toEqual([expect.stringContaining('p › b')]);
   // that score is kept, too
-  expect(existsSync(join(run.folder, SCORES, 'p.b'))).toBe(true);
+  expect(existsSync(join(run.folder, SCORES_FOLDER, 'p.b'))).toBe(true);
 });
 
 test('a score is enough: its trace is not read', async () => {
   const { result, run } = await killed();
-  for (const { id } of result.scenarios) rmSync(traceFile(run.folder, id));
+  for (const { id } of result.scenarios) rmSync(scenarioTracePath(run.folder, id));
   expect((await recovered(run)).pooled).toEqual(result.pooled);
 });
 
 test('a scenario that never started makes the run incomplete', async () => {
   const { run } = await killed();
-  rmSync(join(run.folder, SCORES, 'p.c'));
-  renameSync(traceFile(run.folder, 'p.c'), join(run.folder, 'elsewhere'));
+  rmSync(join(run.folder, SCORES_FOLDER, 'p.c'));
+  renameSync(scenarioTracePath(run.folder, 'p.c'), join(run.folder, 'elsewhere'));
   const { state, scenarios } = await recovered(run);
   expect([state, scenarios.length]).toEqual(['interrupted', 2]);
 });
 
 test('a run with a result keeps no separate scores', async () => {
   const { run } = await killed();
-  finishRun(run);
-  expect(existsSync(join(run.folder, SCORES))).toBe(false);
+  markRunFinished(run);
+  expect(existsSync(join(run.folder, SCORES_FOLDER))).toBe(false);
 });

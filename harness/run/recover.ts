@@ -17,14 +17,14 @@ import { loadSavedScenarioScore, saveScenarioScore } from '../judge/scoring/save
 import { ScenarioScorer } from '../judge/scoring/score.ts';
 import { readStoredResult } from '../judge/stored/result.ts';
 import {
-  findUnscored,
-  MANIFEST,
-  newestRun,
+  findNewestRunId,
+  findUnscoredRun,
+  MANIFEST_FILE,
   type RunManifest,
   readManifest,
   type ScenarioManifest,
 } from '../trace/run-folder.ts';
-import { isTraced, ScenarioTrace, traceFile } from '../trace/run-traces.ts';
+import { ScenarioTraceReader, scenarioTracePath, traceExists } from '../trace/run-traces.ts';
 import { buildResult } from './build-result.ts';
 
 /** The message for a run that has no `result.json`. */
@@ -45,7 +45,7 @@ export async function recoverRun(
   running = false,
   working: ShowProgress = () => undefined,
 ): Promise<{ result: Result; folder: string } | undefined> {
-  const unscored = findUnscored(named, out);
+  const unscored = findUnscoredRun(named, out);
   if (!unscored) return undefined;
   const { folder, manifest } = unscored;
   const scored: ScoredScenario[] = [];
@@ -78,8 +78,8 @@ export async function recoverRun(
  * Returns the ID of the most recent run if it was killed before it wrote a result, and undefined otherwise.
  */
 export function findLastKilledRun(out: string): string | undefined {
-  const id = newestRun(out);
-  const unscored = id === undefined ? undefined : findUnscored(join(out, 'runs', id), out);
+  const id = findNewestRunId(out);
+  const unscored = id === undefined ? undefined : findUnscoredRun(join(out, 'runs', id), out);
   return unscored && !isProcessRunning(unscored.manifest.pid) ? id : undefined;
 }
 
@@ -111,9 +111,9 @@ async function scoreRecorded(
         fix: 'restore the file',
       });
   }
-  const path = traceFile(folder, planned.id);
+  const path = scenarioTracePath(folder, planned.id);
   const scorer = await ScenarioScorer.create(planned);
-  const trace = new ScenarioTrace(path, running);
+  const trace = new ScenarioTraceReader(path, running);
   for (const trial of trace.trials()) {
     assertHeapAvailable();
     scorer.add(trial);
@@ -121,7 +121,7 @@ async function scoreRecorded(
     await turn();
   }
   if (scorer.trialCount === 0) return undefined;
-  const rereadTrials = () => new ScenarioTrace(path, running).trials();
+  const rereadTrials = () => new ScenarioTraceReader(path, running).trials();
   const scored = await scorer.score(trace.run.engine, trace.earlyStop, rereadTrials);
   if (!running) saveScenarioScore(folder, scored);
   return scored;
@@ -137,9 +137,9 @@ export function loadRecordedScenarios(
   running = false,
 ): PlannedScenario[] {
   return scenarios.flatMap(({ checks, ...manifest }) => {
-    const path = traceFile(folder, manifest.id);
-    if (!isTraced(path)) return [];
-    const trace = new ScenarioTrace(path, running);
+    const path = scenarioTracePath(folder, manifest.id);
+    if (!traceExists(path)) return [];
+    const trace = new ScenarioTraceReader(path, running);
     const planned = trace.planned();
     if (planned.trials.length === 0) return [];
     const { scenario, candidates } = trace.run;
@@ -179,7 +179,7 @@ export function findRunsToMerge(folders: readonly string[]): RunToMerge[] {
     if (runFolders.length > 0) return runFolders;
     throw new FlatlineError('file-not-found', `no run found in ${folder}`, {
       where: path,
-      fix: `pass a directory that contains ${MANIFEST} and traces/, or any of its parents`,
+      fix: `pass a directory that contains ${MANIFEST_FILE} and traces/, or any of its parents`,
     });
   });
   // The given directories may overlap, and so contain the same run twice.
@@ -187,7 +187,7 @@ export function findRunsToMerge(folders: readonly string[]): RunToMerge[] {
 }
 
 function findRunFolders(folder: string, depth: number): string[] {
-  if (existsSync(join(folder, MANIFEST)) && existsSync(join(folder, 'traces'))) return [folder];
+  if (existsSync(join(folder, MANIFEST_FILE)) && existsSync(join(folder, 'traces'))) return [folder];
   if (depth === 0) return [];
   // This skips symbolic links such as `latest`, whose targets are found under their own names.
   const below = readdirSync(folder, { withFileTypes: true }).filter((entry) => entry.isDirectory());

@@ -4,7 +4,7 @@ import type { ClusterKind, EarlyStop, PlannedScenario } from '../base/model.ts';
 import { asFlatlineError, FlatlineError } from '../base/util/errors.ts';
 import type { ScoredScenario } from '../judge/scoring/aggregation/pool.ts';
 import { RunningScenario } from '../judge/scoring/running-scenario.ts';
-import { commandFor } from '../trace/run-folder.ts';
+import { formatReportCommand } from '../trace/run-folder.ts';
 import { runSimulatedTrials } from './cluster/simulated/run-trials.ts';
 import { waitForPossibleInterrupt } from './cluster/terminal-signals.ts';
 import type { RunTrialsRequest } from './cluster/trials.ts';
@@ -130,6 +130,6 @@ async function cacheScores(running: readonly RunningScenario[], scoreCache: Scor
 function withReportHint({ code, message, fix }: FlatlineError, folder: string): FlatlineError {
   return new FlatlineError(code, `${message}; the results so far are saved`, {
     where: folder,
-    fix: `view the results with ${commandFor(folder)}, or ${fix}`,
+    fix: `view the results with ${formatReportCommand(folder)}, or ${fix}`,
   });
 }

@@ -1,16 +1,16 @@
 import { expect, test } from 'vitest';
 import type { FaultEvent } from '../base/model.ts';
 import { fc, prop } from '../dev/testing/scenarios.ts';
-import { clockOf, onClocks } from './clocks.ts';
+import { buildNodeClock, withNodeClocks } from './clocks.ts';
 
 function clockFault(from: number, until: number, { ahead = 0, ppm = 0 }): FaultEvent {
   return { fault: 'clock', from, until, effect: { kind: 'clock', node: 'n1', ahead, ppm } };
 }
 
-const clock = (...faultEvents: FaultEvent[]) => clockOf(faultEvents, 'n1')!;
+const clock = (...faultEvents: FaultEvent[]) => buildNodeClock(faultEvents, 'n1')!;
 
 test('has no clock for a node without clock faults', () => {
-  expect(clockOf([clockFault(0, 10, { ahead: 5 })], 'n2')).toBeUndefined();
+  expect(buildNodeClock([clockFault(0, 10, { ahead: 5 })], 'n2')).toBeUndefined();
 });
 
 test('accumulates drift during the fault and keeps it afterwards', () => {
@@ -73,7 +73,7 @@ test('gives clock times to a detector and returns true times', () => {
   };
   const observer = clock(clockFault(50, 1000, { ahead: 30 }));
   const sender = clock(clockFault(0, 1000, { ahead: -7 }));
-  const detector = onClocks(inner, observer, sender);
+  const detector = withNodeClocks(inner, observer, sender);
   expect(detector.heartbeat(10, 0, 9)).toBe(80);
   expect(detector.heartbeat(60, 1, 59)).toBe(160);
   expect(received).toEqual([

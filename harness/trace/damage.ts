@@ -8,7 +8,7 @@ export interface DamagedFile {
 }
 
 /** Returns one sentence that lists the damaged files, or an empty array if there are none. */
-export function damageNotes(damaged: readonly DamagedFile[] = []): string[] {
+export function formatDamageNotes(damaged: readonly DamagedFile[] = []): string[] {
   const files = damaged.map(({ file, problem }) => `${file} (${problem})`);
   return files.length === 0 ? [] : [`Damaged traces, not fully read: ${files.join(', ')}.`];
 }

@@ -3,34 +3,40 @@ import { zstdDecompressSync } from 'node:zlib';
 import type { Link, NodeId } from '../base/model.ts';
 import { sumBy } from '../base/stats/arrays.ts';
 import {
-  MAX_ROWS,
-  OPINION,
-  OPINION_COLUMNS,
-  PIECE,
-  PIECE_COLUMNS,
-  SECTION,
-  STATES,
-  unpack,
+  decodeColumn,
+  MAX_SECTION_ROWS,
+  OPINION_COLUMN,
+  OPINION_COLUMN_COUNT,
+  PIECE_COLUMN,
+  PIECE_COLUMN_COUNT,
+  SECTION_KIND,
+  STORED_OPINION_STATES,
 } from './format.ts';
-import { dropUnusedIncarnation, SharedColumns } from './rows.ts';
+import { dropUnusedIncarnationColumn, SharedColumnAllocator } from './rows.ts';
 import {
-  emptyColumns,
-  MOST_UNPACKED,
-  type ObservedRows,
-  OneAtATime,
-  type Packed,
-  Packer,
-  unpacked,
+  allocateHeartbeatColumns,
+  type HeardAndLostHeartbeats,
+  HeartbeatPacker,
+  MAX_UNPACKED_HEARTBEATS,
+  type PackedHeartbeats,
+  SingleEntryCache,
+  unpackHeartbeats,
 } from './store.ts';
-import type { Span } from './timeline.ts';
-import type { Heard, LinkMessages, Lost, Observation, OpinionChange } from './trace.ts';
-import type { TrialDescription } from './trial.ts';
+import type { TimeSpan } from './timeline.ts';
+import type {
+  LinkMessages,
+  LostHeartbeats,
+  Observation,
+  OpinionChange,
+  ReceivedHeartbeats,
+} from './trace.ts';
+import type { StoredTrialDescription } from './trial.ts';
 
-export interface Reading {
+export interface TraceReadOptions {
   /**
    * If set, only each sender's most recent heartbeats are decoded, so that earlier heartbeats take no memory.
    */
-  readonly last?: LastHeartbeats | undefined;
+  readonly last?: RecentHeartbeatsQuery | undefined;
   /**
    * Whether heartbeats stay packed in memory and are unpacked on access. By default, only large traces are
    * packed.
@@ -42,14 +48,14 @@ export interface Reading {
  * A request for the most recent heartbeats of each sender, including senders that have long been silent. Pass
  * the same object for each trace file, newest file first.
  */
-export interface LastHeartbeats {
+export interface RecentHeartbeatsQuery {
   /** The minimum number of heartbeats to read per sender, if that many exist. */
   readonly each: number;
   /** The number of heartbeats read so far, by sender. */
   readonly found: Map<NodeId, number>;
 }
 
-export interface Section {
+export interface TraceSection {
   readonly kind: number;
   readonly rows: number;
   /** The section's content, still compressed with zstd. */
@@ -66,17 +72,17 @@ interface DecodedTrial {
 interface FileContext {
   readonly links: readonly Link[];
   readonly interval: number;
-  readonly stalls: readonly Span[];
+  readonly stalls: readonly TimeSpan[];
 }
 
 /**
  * Decodes the observations of each trial in a batch. The rows of each observation are counted before its
  * columns are filled, so that nothing is copied twice.
  */
-export function observationsIn(
-  sections: readonly Section[],
-  { links, interval, stalls, last, isPacked }: Reading & FileContext,
-  descriptions: readonly TrialDescription[],
+export function decodeObservations(
+  sections: readonly TraceSection[],
+  { links, interval, stalls, last, isPacked }: TraceReadOptions & FileContext,
+  descriptions: readonly StoredTrialDescription[],
 ): DecodedTrial[] {
   const trials = descriptions.map(() => ({
     observed: [] as ObservationBuilder[],
@@ -92,13 +98,16 @@ export function observationsIn(
   const builders = trials.flatMap(({ observed, others }) => [...Object.values(observed), ...others]);
   const rows = (field: 'heardRows' | 'lostRows'): number => sumBy(builders, (builder) => builder[field]);
   // Packing a single observation saves nothing, because it is always unpacked as a whole.
-  const isLarge = rows('heardRows') + rows('lostRows') > MOST_UNPACKED && builders.length > 1;
+  const isLarge = rows('heardRows') + rows('lostRows') > MAX_UNPACKED_HEARTBEATS && builders.length > 1;
   if ((isPacked ?? isLarge) && trials.every(({ others }) => others.length === 0)) {
     for (const builder of builders)
-      builder.packers = { heard: new Packer(builder.heardRows), lost: new Packer(builder.lostRows) };
+      builder.packers = {
+        heard: new HeartbeatPacker(builder.heardRows),
+        lost: new HeartbeatPacker(builder.lostRows),
+      };
   } else {
-    const restarts = sections.some(({ kind }) => kind === SECTION.heardRestarted);
-    const columns = new SharedColumns(rows('heardRows'), rows('lostRows'), restarts);
+    const restarts = sections.some(({ kind }) => kind === SECTION_KIND.heardRestarted);
+    const columns = new SharedColumnAllocator(rows('heardRows'), rows('lostRows'), restarts);
     for (const builder of builders) {
       builder.heard = columns.heard(builder.heardRows);
       builder.lost = columns.lost(builder.lostRows);
@@ -121,20 +130,20 @@ type Table = readonly Float64Array[];
 /** A table of pieces, together with the sections that hold the rows of those pieces. */
 interface Chunk {
   readonly table: Table;
-  readonly heard?: Section;
-  readonly lost?: Section;
-  readonly opinions?: Section;
+  readonly heard?: TraceSection;
+  readonly lost?: TraceSection;
+  readonly opinions?: TraceSection;
   /** Whether to decode each piece. If absent, all pieces are decoded. */
   readonly isWanted?: readonly boolean[];
 }
 
-function groupIntoChunks(sections: readonly Section[]): Chunk[] {
-  const chunks: { table: Table; heard?: Section; lost?: Section; opinions?: Section }[] = [];
+function groupIntoChunks(sections: readonly TraceSection[]): Chunk[] {
+  const chunks: { table: Table; heard?: TraceSection; lost?: TraceSection; opinions?: TraceSection }[] = [];
   for (const section of sections) {
     const last = chunks.at(-1);
-    if (section.kind === SECTION.pieces) chunks.push({ table: readTable(section, PIECE_COLUMNS) });
-    else if (section.kind === SECTION.lost) last!.lost = section;
-    else if (section.kind === SECTION.opinions) last!.opinions = section;
+    if (section.kind === SECTION_KIND.pieces) chunks.push({ table: readTable(section, PIECE_COLUMN_COUNT) });
+    else if (section.kind === SECTION_KIND.lost) last!.lost = section;
+    else if (section.kind === SECTION_KIND.opinions) last!.opinions = section;
     else last!.heard = section;
   }
   return chunks;
@@ -142,21 +151,21 @@ function groupIntoChunks(sections: readonly Section[]): Chunk[] {
 
 /** Selects the chunks and pieces that hold each sender's most recent heartbeats. */
 function selectRecentChunks(
-  sections: readonly Section[],
+  sections: readonly TraceSection[],
   links: readonly Link[],
-  { each: minPerSender, found: readCounts }: LastHeartbeats,
+  { each: minPerSender, found: readCounts }: RecentHeartbeatsQuery,
 ): Chunk[] {
   const chunks: Chunk[] = [];
   let end = sections.length;
   for (let i = sections.length - 1; i >= 0; i--) {
-    if (sections[i]!.kind !== SECTION.pieces) continue;
+    if (sections[i]!.kind !== SECTION_KIND.pieces) continue;
     const chunk = groupIntoChunks(sections.slice(i, end))[0]!;
     const { table, heard } = chunk;
-    const peers = Array.from(table[PIECE.link]!, (link) => links[link]!.from);
+    const peers = Array.from(table[PIECE_COLUMN.link]!, (link) => links[link]!.from);
     const isWanted = peers.map((peer) => (readCounts.get(peer) ?? 0) < minPerSender);
     peers.forEach((peer, row) => {
       if (heard && isWanted[row])
-        readCounts.set(peer, (readCounts.get(peer) ?? 0) + table[PIECE.heard]![row]!);
+        readCounts.set(peer, (readCounts.get(peer) ?? 0) + table[PIECE_COLUMN.heard]![row]!);
     });
     if (isWanted.includes(true)) chunks.push({ ...chunk, isWanted });
     end = i;
@@ -164,12 +173,12 @@ function selectRecentChunks(
   return chunks.reverse();
 }
 
-function readTable({ rows, body }: Section, width: number): Table {
+function readTable({ rows, body }: TraceSection, width: number): Table {
   const plain = zstdDecompressSync(body);
   let offset = 0;
   return Array.from({ length: width }, () => {
     const column = new Float64Array(rows);
-    offset = unpack(plain, offset, column);
+    offset = decodeColumn(plain, offset, column);
     return column;
   });
 }
@@ -182,24 +191,25 @@ function assignPieces(
   links: readonly Link[],
   trials: readonly { readonly observed: ObservationBuilder[]; readonly others: ObservationBuilder[] }[],
 ): ObservationBuilder[] {
-  return Array.from(table[PIECE.trial]!, (trial, row) => {
+  return Array.from(table[PIECE_COLUMN.trial]!, (trial, row) => {
     const piece = (column: number): number => table[column]![row]!;
     const { observed, others } = trials[trial]!;
-    const life = piece(PIECE.life);
-    const link = links[piece(PIECE.link)]!;
+    const life = piece(PIECE_COLUMN.life);
+    const link = links[piece(PIECE_COLUMN.link)]!;
     // An unwanted piece gets a throwaway builder, for which no columns are allocated.
     if (isWanted?.[row] === false) return new ObservationBuilder(link, life, 0);
     const last = others.at(-1);
-    let owner = life >= 0 ? observed[piece(PIECE.observation)] : last?.link === link ? last : undefined;
+    let owner =
+      life >= 0 ? observed[piece(PIECE_COLUMN.observation)] : last?.link === link ? last : undefined;
     if (!owner) {
-      owner = new ObservationBuilder(link, life, piece(PIECE.from) / 1000);
+      owner = new ObservationBuilder(link, life, piece(PIECE_COLUMN.from) / 1000);
       if (life < 0) others.push(owner);
-      else observed[piece(PIECE.observation)] = owner;
+      else observed[piece(PIECE_COLUMN.observation)] = owner;
     }
     // An unfinished file may end before the piece's heartbeats. The end of the observation is then unknown.
-    if (heard) owner.heardRows += piece(PIECE.heard);
-    if (lost) owner.lostRows += piece(PIECE.lost);
-    owner.until = heard || piece(PIECE.heard) === 0 ? piece(PIECE.until) / 1000 : -1;
+    if (heard) owner.heardRows += piece(PIECE_COLUMN.heard);
+    if (lost) owner.lostRows += piece(PIECE_COLUMN.lost);
+    owner.until = heard || piece(PIECE_COLUMN.heard) === 0 ? piece(PIECE_COLUMN.until) / 1000 : -1;
     return owner;
   });
 }
@@ -213,10 +223,10 @@ class ObservationBuilder {
   until = 0;
   heardRows = 0;
   lostRows = 0;
-  heard!: Heard;
-  lost!: Lost;
+  heard!: ReceivedHeartbeats;
+  lost!: LostHeartbeats;
   /** When set, rows go into these packers instead of the `heard` and `lost` columns. */
-  packers: { readonly heard: Packer; readonly lost: Packer } | undefined;
+  packers: { readonly heard: HeartbeatPacker; readonly lost: HeartbeatPacker } | undefined;
   readonly opinions: OpinionChange[][] = [];
   #nextHeard = 0;
   #nextLost = 0;
@@ -278,14 +288,14 @@ class ObservationBuilder {
 
   messages(): LinkMessages {
     const { link, heard, lost } = this;
-    return { link, heard: dropUnusedIncarnation(heard), lost };
+    return { link, heard: dropUnusedIncarnationColumn(heard), lost };
   }
 
   observation(stalls: Observation['stalls']): Observation {
     const { link, life, from, packers } = this;
     const getRows = packers
       ? createUnpacker(packers.heard.finish(), packers.lost.finish())
-      : () => ({ heard: dropUnusedIncarnation(this.heard), lost: this.lost });
+      : () => ({ heard: dropUnusedIncarnationColumn(this.heard), lost: this.lost });
     const until = this.until < 0 ? Math.max(from, getRows().heard.at.at(-1) ?? from) : this.until;
     // A candidate without any opinion change leaves a hole in the array.
     const opinions = Array.from(this.opinions, (changes) => changes ?? []);
@@ -296,20 +306,23 @@ class ObservationBuilder {
 }
 
 /** The cache of unpacked heartbeats. All files share it, because a directory of traces can have hundreds. */
-const rowCache = new OneAtATime();
+const rowCache = new SingleEntryCache();
 
-function createUnpacker(heard: Packed, lost: Packed): () => ObservedRows {
+function createUnpacker(heard: PackedHeartbeats, lost: PackedHeartbeats): () => HeardAndLostHeartbeats {
   return () => {
-    const { seq, sentAt } = unpacked(lost);
-    return { heard: unpacked(heard), lost: { seq, sentAt } };
+    const { seq, sentAt } = unpackHeartbeats(lost);
+    return { heard: unpackHeartbeats(heard), lost: { seq, sentAt } };
   };
 }
 
-let pieceBuffer: Required<Heard> | undefined;
+let pieceBuffer: Required<ReceivedHeartbeats> | undefined;
 
 /** Returns the reusable buffer into which one piece is decoded before it is packed. */
-function getPieceBuffer(): Required<Heard> {
-  pieceBuffer ??= { ...emptyColumns(MAX_ROWS), incarnation: new Uint32Array(MAX_ROWS) };
+function getPieceBuffer(): Required<ReceivedHeartbeats> {
+  pieceBuffer ??= {
+    ...allocateHeartbeatColumns(MAX_SECTION_ROWS),
+    incarnation: new Uint32Array(MAX_SECTION_ROWS),
+  };
   return pieceBuffer;
 }
 
@@ -328,27 +341,27 @@ interface EncodedColumns {
 /** Reusable buffers for the decoded columns of one section. */
 const scratch = Array.from({ length: 4 }, () => new Float64Array(0));
 
-function readColumns({ kind, rows, body }: Section): EncodedColumns {
+function readColumns({ kind, rows, body }: TraceSection): EncodedColumns {
   const plain = zstdDecompressSync(body);
   let offset = 0;
   const next = (i: number): Float64Array => {
-    if (scratch[i]!.length < rows) scratch[i] = new Float64Array(MAX_ROWS);
+    if (scratch[i]!.length < rows) scratch[i] = new Float64Array(MAX_SECTION_ROWS);
     const column = scratch[i]!.subarray(0, rows);
-    offset = unpack(plain, offset, column);
+    offset = decodeColumn(plain, offset, column);
     return column;
   };
   const seq = next(0);
   const sent = next(1);
-  if (kind === SECTION.lost) return { seq, sent, delay: sent, incarnation: undefined };
+  if (kind === SECTION_KIND.lost) return { seq, sent, delay: sent, incarnation: undefined };
   const delay = next(2);
-  return { seq, sent, delay, incarnation: kind === SECTION.heardRestarted ? next(3) : undefined };
+  return { seq, sent, delay, incarnation: kind === SECTION_KIND.heardRestarted ? next(3) : undefined };
 }
 
 function fillHeartbeats(
   { table, heard, lost, owners }: Chunk & { readonly owners: readonly ObservationBuilder[] },
   interval: number,
 ): void {
-  const fill = (section: Section, count: number, firstSeq: number, firstSent: number): void => {
+  const fill = (section: TraceSection, count: number, firstSeq: number, firstSent: number): void => {
     const columns = readColumns(section);
     let from = 0;
     owners.forEach((owner, row) => {
@@ -365,8 +378,8 @@ function fillHeartbeats(
       from = to;
     });
   };
-  if (heard) fill(heard, PIECE.heard, PIECE.firstSeq, PIECE.firstSent);
-  if (lost) fill(lost, PIECE.lost, PIECE.firstLostSeq, PIECE.firstLostSent);
+  if (heard) fill(heard, PIECE_COLUMN.heard, PIECE_COLUMN.firstSeq, PIECE_COLUMN.firstSent);
+  if (lost) fill(lost, PIECE_COLUMN.lost, PIECE_COLUMN.firstLostSeq, PIECE_COLUMN.firstLostSent);
 }
 
 function fillOpinions({
@@ -375,21 +388,21 @@ function fillOpinions({
   owners,
 }: Chunk & { readonly owners: readonly ObservationBuilder[] }): void {
   if (!opinions) return;
-  const columns = readTable(opinions, OPINION_COLUMNS);
+  const columns = readTable(opinions, OPINION_COLUMN_COUNT);
   let row = 0;
   owners.forEach((owner, piece) => {
-    for (const end = row + table[PIECE.opinions]![piece]!; row < end; row++) {
+    for (const end = row + table[PIECE_COLUMN.opinions]![piece]!; row < end; row++) {
       const field = (column: number): number => columns[column]![row]!;
-      const noticed = field(OPINION.noticed) / 1000;
-      const late = field(OPINION.late) / 1000;
-      const exact = (field(OPINION.noticed) - field(OPINION.late)) / 1000;
+      const noticed = field(OPINION_COLUMN.noticed) / 1000;
+      const late = field(OPINION_COLUMN.late) / 1000;
+      const exact = (field(OPINION_COLUMN.noticed) - field(OPINION_COLUMN.late)) / 1000;
       const change = {
-        state: STATES[field(OPINION.state)]!,
-        at: field(OPINION.overdue) === 1 ? exact : noticed,
+        state: STORED_OPINION_STATES[field(OPINION_COLUMN.state)]!,
+        at: field(OPINION_COLUMN.overdue) === 1 ? exact : noticed,
         exact,
         late,
       };
-      const candidate = field(OPINION.candidate);
+      const candidate = field(OPINION_COLUMN.candidate);
       owner.opinions[candidate] ??= [];
       owner.opinions[candidate].push(change);
     }

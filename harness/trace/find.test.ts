@@ -5,8 +5,8 @@ import { temporaryFolder } from '../dev/testing/projects.ts';
 import { planned } from '../dev/testing/scenarios.ts';
 import { writeScenario } from '../dev/testing/simulated.ts';
 import { observationOf, steady, traceOf, writeTrace } from '../dev/testing/traces.ts';
-import { findTraces, openTraces } from './find.ts';
-import { traceFile } from './run-traces.ts';
+import { openTraces, resolveTracePaths } from './find.ts';
+import { scenarioTracePath } from './run-traces.ts';
 
 /** A folder of runs with one run, which has scenarios 1, 2 and 11, each with two trials. */
 async function writeRun(): Promise<{ out: string; id: string; run: string }> {
@@ -26,9 +26,11 @@ function expectError(name: string, out: string, error: object): void {
 test('finds the traces of a run by its id, its folder, and latest', async () => {
   const { out, id, run } = await writeRun();
   const ids = ['short-1', 'short-2', 'short-11'];
-  expect(findTraces(id, out)).toEqual(ids.map((name) => traceFile(run, name)));
-  expect(findTraces('latest', out)).toEqual(ids.map((name) => traceFile(join(out, 'latest'), name)));
-  expect(findTraces(run, 'elsewhere')).toEqual(ids.map((name) => traceFile(run, name)));
+  expect(resolveTracePaths(id, out)).toEqual(ids.map((name) => scenarioTracePath(run, name)));
+  expect(resolveTracePaths('latest', out)).toEqual(
+    ids.map((name) => scenarioTracePath(join(out, 'latest'), name)),
+  );
+  expect(resolveTracePaths(run, 'elsewhere')).toEqual(ids.map((name) => scenarioTracePath(run, name)));
   expect(openTraces(id, out).map(({ about, trials }) => [about.name, trials.length])).toEqual([
     ['test', 2],
     ['test', 2],
@@ -38,9 +40,9 @@ test('finds the traces of a run by its id, its folder, and latest', async () => 
 
 test('finds the unfinished trace of a run that was killed', async () => {
   const { out, id, run } = await writeRun();
-  const path = traceFile(run, 'short-2');
+  const path = scenarioTracePath(run, 'short-2');
   renameSync(path, `${path}.part`);
-  expect(findTraces(id, out)).toContain(path);
+  expect(resolveTracePaths(id, out)).toContain(path);
   expect(openTraces(id, out).map(({ unfinished }) => unfinished)).toEqual([false, true, false]);
 });
 
@@ -74,7 +76,7 @@ test('says what is wrong with anything that is not a trace', async () => {
     where: table,
     fix: expect.stringContaining('flatline trace import'),
   });
-  const damaged = traceFile(run, 'short-2');
+  const damaged = scenarioTracePath(run, 'short-2');
   writeFileSync(damaged, 'fltrace');
   expectError(id, out, { code: 'invalid-file', where: damaged });
 });

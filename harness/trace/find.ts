@@ -2,11 +2,11 @@
 import { existsSync, statSync } from 'node:fs';
 import { FlatlineError } from '../base/util/errors.ts';
 import { escapeToSingleLine } from '../base/util/escape.ts';
-import { PART } from './format.ts';
-import { RecordingParts, readParts } from './parts.ts';
+import { UNFINISHED_SUFFIX } from './format.ts';
+import { readTraceParts, TracePartsFolder } from './parts.ts';
 import { readTrace } from './read.ts';
-import { runPlaces } from './run-folder.ts';
-import { readScenarioTrace, tracesIn } from './run-traces.ts';
+import { listRunSearchPaths } from './run-folder.ts';
+import { listRunTraces, readScenarioTrace } from './run-traces.ts';
 import type { Trace } from './trace.ts';
 
 /**
@@ -16,27 +16,27 @@ import type { Trace } from './trace.ts';
  * @param out the output directory that contains the runs
  */
 export function openTraces(name: string, out: string): Trace[] {
-  return findTraces(name, out).map(openTrace);
+  return resolveTracePaths(name, out).map(openTrace);
 }
 
 /** Like `openTraces`, but returns only the paths, for callers that open one trace at a time. */
-export function findTraces(name: string, out: string): string[] {
-  const searchPaths = runPlaces(name, out);
+export function resolveTracePaths(name: string, out: string): string[] {
+  const searchPaths = listRunSearchPaths(name, out);
   for (const searchPath of searchPaths) {
     const stats = statSync(searchPath, { throwIfNoEntry: false });
     if (stats?.isFile()) return [searchPath];
     if (stats?.isDirectory()) {
-      const runTraces = tracesIn(searchPath);
+      const runTraces = listRunTraces(searchPath);
       if (runTraces.length > 0) return runTraces;
-      const { all: parts, problem } = new RecordingParts(searchPath);
+      const { all: parts, problem } = new TracePartsFolder(searchPath);
       if (parts.length > 0 || problem) return [searchPath];
     }
   }
   const [path] = searchPaths as [string];
-  if (existsSync(`${path}${PART}`)) {
+  if (existsSync(`${path}${UNFINISHED_SUFFIX}`)) {
     throw new FlatlineError('invalid-file', 'the trace is unfinished', {
       where: path,
-      fix: `use ${name}${PART} to read what was written`,
+      fix: `use ${name}${UNFINISHED_SUFFIX} to read what was written`,
     });
   }
   const fix = 'pass a trace file, a run or watch directory, a run id, or latest';
@@ -51,6 +51,6 @@ export function findTraces(name: string, out: string): string[] {
 /** Reads a trace file, a directory of consecutive trace files, or the unfinished trace of a killed run. */
 export function openTrace(path: string): Trace {
   const stats = statSync(path, { throwIfNoEntry: false });
-  if (stats?.isDirectory()) return readParts(path);
+  if (stats?.isDirectory()) return readTraceParts(path);
   return stats ? readTrace(path) : readScenarioTrace(path);
 }

@@ -4,19 +4,19 @@
  */
 import type { RecordedTrial } from './trace.ts';
 
-export interface FollowUp {
-  /** The URL of a module that exports `followUp`, a function of type `StartFollowUp`. */
+export interface TrialFollowUp {
+  /** The URL of a module that exports `followUp`, a function of type `TrialFollowUpFactory`. */
   readonly module: string;
   /** The argument of `followUp`. Like the results, it must be plain data, because both cross threads. */
   readonly plan: unknown;
 }
 
 /** Accumulates the results of a group of trials, so that they need not be returned one by one. */
-export interface GroupSum {
+export interface TrialGroupAccumulator {
   add(trial: RecordedTrial): void;
   /** The totals so far, as plain data. */
   readonly parts: unknown;
 }
 
 /** Takes the plan of a follow-up, and returns the function to call after each trial. */
-export type StartFollowUp<P, R> = (plan: P) => Promise<(trial: RecordedTrial) => R>;
+export type TrialFollowUpFactory<P, R> = (plan: P) => Promise<(trial: RecordedTrial) => R>;

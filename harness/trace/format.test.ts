@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { fc, prop } from '../dev/testing/scenarios.ts';
-import { pack, unpack } from './format.ts';
+import { decodeColumn, encodeColumn } from './format.ts';
 
 const LARGEST = 2 ** 51;
 const whole = fc.oneof(
@@ -13,10 +13,10 @@ const whole = fc.oneof(
 prop.prop([fc.array(whole, { maxLength: 80 }), fc.nat(9)])(
   'reads back a packed column at any offset',
   (values, lead) => {
-    const column = pack(Float64Array.from(values));
+    const column = encodeColumn(Float64Array.from(values));
     const bytes = Buffer.concat([Buffer.alloc(lead, 7), column, Buffer.alloc(3, 9)]);
     const into = new Float64Array(values.length);
-    expect(unpack(bytes, lead, into)).toBe(lead + column.length);
+    expect(decodeColumn(bytes, lead, into)).toBe(lead + column.length);
     expect([...into].map((value) => value + 0)).toEqual(values.map((value) => value + 0));
   },
 );
@@ -32,17 +32,19 @@ test.each([
   [2 ** 47, 7],
   [-LARGEST, 7],
 ])('packs %d into %d bytes', (value, bytes) => {
-  expect(pack(Float64Array.of(value)).length).toBe(2 + bytes);
+  expect(encodeColumn(Float64Array.of(value)).length).toBe(2 + bytes);
 });
 
 test('packs evenly spaced values into a byte each, however large they are', () => {
   const values = Float64Array.from({ length: 1000 }, (_, i) => 100 * i);
-  expect(pack(values).length).toBe(2 + 1000);
+  expect(encodeColumn(values).length).toBe(2 + 1000);
   const into = new Float64Array(1000);
-  unpack(pack(values), 0, into);
+  decodeColumn(encodeColumn(values), 0, into);
   expect(into).toEqual(values);
 });
 
 test.each([Number.NaN, Number.POSITIVE_INFINITY, 2 ** 53, -(2 ** 53)])('rejects %d', (value) => {
-  expect(() => pack(Float64Array.of(0, value))).toThrow(expect.objectContaining({ code: 'invalid-value' }));
+  expect(() => encodeColumn(Float64Array.of(0, value))).toThrow(
+    expect.objectContaining({ code: 'invalid-value' }),
+  );
 });

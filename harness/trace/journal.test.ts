@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../dev/testing/projects.ts';
 import { fc, prop } from '../dev/testing/scenarios.ts';
-import { JournalReader, JournalWriter, KIND, RECORD_BYTES } from './journal.ts';
+import { JournalReader, JournalWriter, RECORD_BYTES, RECORD_KIND } from './journal.ts';
 
 function readJournal(path: string) {
   const journal = new JournalReader(path);
@@ -20,7 +20,7 @@ function readJournal(path: string) {
 }
 
 const record = fc.record({
-  kind: fc.constantFrom(KIND.sent, KIND.heard, KIND.opinions, KIND.usage),
+  kind: fc.constantFrom(RECORD_KIND.sent, RECORD_KIND.heard, RECORD_KIND.opinions, RECORD_KIND.usage),
   flag: fc.integer({ min: 0, max: 255 }),
   peer: fc.integer({ min: 0, max: 65_535 }),
   seq: fc.integer({ min: 0, max: 4_294_967_295 }),
@@ -40,7 +40,7 @@ prop.prop([fc.array(record, { maxLength: 20 })])('reads back every field exactly
 test('reads on after records that were read before', () => {
   const path = join(temporaryFolder(), 'n1.journal');
   const writer = new JournalWriter(path);
-  for (let seq = 0; seq < 5; seq++) writer.write({ kind: KIND.heard, seq, at: seq });
+  for (let seq = 0; seq < 5; seq++) writer.write({ kind: RECORD_KIND.heard, seq, at: seq });
   const rest = new JournalReader(path, 3);
   expect(Array.from({ length: rest.length }, (_, i) => rest.seq(i))).toEqual([3, 4]);
   expect(new JournalReader(path, 5)).toHaveLength(0);
@@ -49,17 +49,17 @@ test('reads on after records that were read before', () => {
 test('finds records by kind and peer, in order', () => {
   const path = join(temporaryFolder(), 'n1.journal');
   const writer = new JournalWriter(path);
-  const kinds = [KIND.sent, KIND.heard, KIND.sent, KIND.heard, KIND.heard];
+  const kinds = [RECORD_KIND.sent, RECORD_KIND.heard, RECORD_KIND.sent, RECORD_KIND.heard, RECORD_KIND.heard];
   kinds.forEach((kind, i) => writer.write({ kind, peer: i % 2, at: i }));
   const journal = new JournalReader(path);
-  expect([...journal.indexesOf(KIND.heard)]).toEqual([1, 3, 4]);
-  expect([...journal.indexesOf(KIND.heard, 1)]).toEqual([1, 3]);
+  expect([...journal.indexesOf(RECORD_KIND.heard)]).toEqual([1, 3, 4]);
+  expect([...journal.indexesOf(RECORD_KIND.heard, 1)]).toEqual([1, 3]);
 });
 
 test('drops an incomplete record at the end and keeps all others', () => {
   const path = join(temporaryFolder(), 'n1.journal');
   const writer = new JournalWriter(path);
-  for (let seq = 0; seq < 5; seq++) writer.write({ kind: KIND.sent, seq, at: seq });
+  for (let seq = 0; seq < 5; seq++) writer.write({ kind: RECORD_KIND.sent, seq, at: seq });
   truncateSync(path, readFileSync(path).length - 7);
   expect(readJournal(path).map(({ seq }) => seq)).toEqual([0, 1, 2, 3]);
   appendFileSync(path, Buffer.alloc(3));
@@ -81,7 +81,7 @@ test('rejects other files and other format versions', () => {
   const invalid = expect.objectContaining({ code: 'invalid-file', where: path });
   expect(() => readJournal(path)).toThrow(invalid);
   const header = Buffer.alloc(RECORD_BYTES);
-  header.writeUInt8(KIND.header, 0);
+  header.writeUInt8(RECORD_KIND.header, 0);
   header.writeUInt32LE(9, 4);
   writeFileSync(path, header);
   expect(() => readJournal(path)).toThrow(invalid);

@@ -5,11 +5,11 @@ import { type Link, linkName, toPlannedTrials } from '../base/model.ts';
 import { temporaryFolder } from '../dev/testing/projects.ts';
 import { plan } from '../dev/testing/scenarios.ts';
 import { writeTrial } from '../dev/testing/trials.ts';
-import { JournalWriter, KIND } from './journal.ts';
-import { appendFaultChange, HARNESS_JOURNAL, readLiveTrial, readPlan } from './live-trial.ts';
-import { sentOn } from './sent.ts';
+import { JournalWriter, RECORD_KIND } from './journal.ts';
+import { appendFaultChange, HARNESS_JOURNAL_FILE, readLiveTrial, readTrialPlan } from './live-trial.ts';
+import { collectSentHeartbeats } from './sent.ts';
 import type { RecordedTrial } from './trace.ts';
-import { aboutRun, marksIn, truthIn } from './trial.ts';
+import { buildRunTraceMetadata, getGroundTruth, getTimelineMarks } from './trial.ts';
 
 const rough = plan({
   phases: [
@@ -91,7 +91,7 @@ test('records when crashes, stalls and partitions really happened', async () => 
     ReturnType<typeof faultEventOf>,
     ReturnType<typeof faultEventOf>,
   ];
-  expect(truthIn(trial)).toEqual([
+  expect(getGroundTruth(trial)).toEqual([
     {
       cause: 'partition',
       link: { from: 'n3', to: 'observer' },
@@ -124,11 +124,13 @@ test('counts neither time nor messages after the end of an interrupted trial', a
 test('ends a permanent crash with the trial', async () => {
   const lasting = plan({ phases: [{ name: 'a', for: '5s', faults: [{ fault: 'crash', node: 'n1' }] }] });
   const trial = readLiveTrial(await writeTrial(temporaryFolder(), { plan: lasting }));
-  expect(truthIn(trial).map(({ cause, until }) => [cause, until])).toEqual([['crash', lasting.end]]);
+  expect(getGroundTruth(trial).map(({ cause, until }) => [cause, until])).toEqual([['crash', lasting.end]]);
 });
 
 test('marks phases and faults in order', async () => {
-  const marks = marksIn(readLiveTrial(await writeTrial(temporaryFolder(), { plan: rough, network })));
+  const marks = getTimelineMarks(
+    readLiveTrial(await writeTrial(temporaryFolder(), { plan: rough, network })),
+  );
   expect(marks.map(({ text }) => text)).toEqual([
     'phase calm',
     'phase rough',
@@ -190,7 +192,7 @@ test('describes where the trace comes from', () => {
   const { scenario, links, phases, end: length } = rough;
   const engine = { name: 'a test', origin: 'none' };
   const run = { cluster: 'live', engine, scenario, candidates, links, phases, length } as const;
-  expect(aboutRun(run, toPlannedTrials([rough]))).toEqual({
+  expect(buildRunTraceMetadata(run, toPlannedTrials([rough]))).toEqual({
     name: 'test',
     interval: 100,
     sendTimes: 'stamped',
@@ -203,7 +205,7 @@ test('describes where the trace comes from', () => {
 test('reads a trial in which a process was killed in the middle of a record', async () => {
   const folder = await writeTrial(temporaryFolder(), { plan: rough, network });
   rmSync(join(folder, 'end.json'));
-  appendFileSync(join(folder, 'observer.0.journal'), Buffer.of(KIND.heard, 0, 0));
+  appendFileSync(join(folder, 'observer.0.journal'), Buffer.of(RECORD_KIND.heard, 0, 0));
   const trial = readLiveTrial(folder);
   expect(trial.end.how).toBe('interrupted');
   expect(watchFrom('n2', trial).heard.at.length).toBeGreaterThan(100);
@@ -253,7 +255,7 @@ test('splits the history of a node at crashes, and counts incarnations of heartb
   expect(trial.nodes.find(({ id }) => id === 'n2')!.stalls).toEqual([{ from: 4000, until: 4500 }]);
   const { heard } = trial.observations.find(({ link }) => link.from === 'n1')!;
   expect(new Set(heard.incarnation)).toEqual(new Set([0, 1]));
-  expect(sentOn(trial, { from: 'n1', to: 'observer' }).at.length).toBe(heard.at.length);
+  expect(collectSentHeartbeats(trial, { from: 'n1', to: 'observer' }).at.length).toBe(heard.at.length);
 });
 
 test('skips an incarnation that was killed before it started', async () => {
@@ -285,8 +287,8 @@ test('records how late each fault was, and when flatline itself was late', async
   late(0, 'began', crash!.from + 1, crash!.from + 5);
   late(0, 'ended', crash!.until + 2, crash!.until + 300);
   late(1, 'began', pause!.from, pause!.from + 1);
-  const journal = new JournalWriter(join(folder, HARNESS_JOURNAL));
-  journal.write({ kind: KIND.lag, at: 5000, other: 42 });
+  const journal = new JournalWriter(join(folder, HARNESS_JOURNAL_FILE));
+  journal.write({ kind: RECORD_KIND.lag, at: 5000, other: 42 });
   journal.close();
   const { faultRecords, harnessLags } = readLiveTrial(folder);
   const rounded = faultRecords.map(({ faultLateness: { began, ended } }) => [
@@ -322,7 +324,7 @@ test.each(['', '{"plan":', 'null', '{}', '{"faultEvents":{}}'])(
   (text) => {
     const folder = temporaryFolder();
     writeFileSync(join(folder, 'plan.json'), text);
-    expect(() => readPlan(folder)).toThrow(
+    expect(() => readTrialPlan(folder)).toThrow(
       expect.objectContaining({ code: 'invalid-file', exit: 64, where: join(folder, 'plan.json') }),
     );
   },

@@ -1,7 +1,7 @@
 /** Tracks when each protocol message was sent and whether it arrived, while a trial is recorded. */
 import type { Ms, NodeId } from '../base/model.ts';
 import { sumBy } from '../base/stats/arrays.ts';
-import { dropUnusedIncarnation, SharedColumns } from './rows.ts';
+import { dropUnusedIncarnationColumn, SharedColumnAllocator } from './rows.ts';
 import type { LinkMessages } from './trace.ts';
 
 /** The messages that one incarnation of a sender sent on a link, in send order. */
@@ -48,7 +48,7 @@ export class MessageLog {
     const heardRows = sumBy(allLives, ({ arrival }) => arrival.filter((at) => at >= 0).length);
     const rows = sumBy(allLives, ({ at }) => at.length);
     const restarts = allLives.some(({ incarnation }) => incarnation > 0);
-    const columns = new SharedColumns(heardRows, rows - heardRows, restarts);
+    const columns = new SharedColumnAllocator(heardRows, rows - heardRows, restarts);
     return [...this.#links].map(([pair, lives]): LinkMessages => {
       const arrivals = lives.flatMap(({ arrival }) => arrival);
       const heard = columns.heard(arrivals.filter((at) => at >= 0).length);
@@ -72,7 +72,7 @@ export class MessageLog {
       }
       const from = nodes[Math.floor(pair / this.#size)]!;
       const to = nodes[pair % this.#size]!;
-      return { link: { from, to }, heard: dropUnusedIncarnation(heard), lost };
+      return { link: { from, to }, heard: dropUnusedIncarnationColumn(heard), lost };
     });
   }
 }

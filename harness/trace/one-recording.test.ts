@@ -5,10 +5,10 @@ import { observationOf, steady, traceOf, writeTrace } from '../dev/testing/trace
 import { troubledWatch } from '../dev/testing/troubled-watch.ts';
 import { prepareReplay } from '../judge/tuning/replay-input.ts';
 import { silencesIn } from '../judge/tuning/silences.ts';
-import { infoOf } from './info/info.ts';
-import { gapsIn, oneRecording } from './one-recording.ts';
-import { readParts } from './parts.ts';
-import { withoutPauses } from './without-pauses.ts';
+import { computeTraceInfo } from './info/info.ts';
+import { findRecordingGaps, mergeWatchTrace } from './one-recording.ts';
+import { readTraceParts } from './parts.ts';
+import { removeWatchPauses } from './without-pauses.ts';
 
 const START = Date.UTC(2026, 11, 7);
 
@@ -28,7 +28,7 @@ function earlierFolder(...traces: readonly { at: number; numbers: readonly numbe
       traceOf([observationOf(beats, { until: beats.at(-1)!.at })], { about }),
     );
   }
-  return readParts(folder, 1000);
+  return readTraceParts(folder, 1000);
 }
 
 const numbers = (from: number, until: number) =>
@@ -42,12 +42,12 @@ test('a peer has one life across a gap, unless its numbers begin again', () => {
     { at: 60_000, numbers: numbers(600, 650) },
     { at: 120_000, numbers: numbers(0, 50) },
   );
-  const recording = oneRecording(trace);
-  expect(gapsIn(recording)).toEqual([
+  const recording = mergeWatchTrace(trace);
+  expect(findRecordingGaps(recording)).toEqual([
     { from: 4900, until: 60_000 },
     { from: 64_900, until: 120_000 },
   ]);
-  const [{ heard }] = withoutPauses(trace).trials[0]!.observations as [
+  const [{ heard }] = removeWatchPauses(trace).trials[0]!.observations as [
     (typeof recording.trials)[0]['observations'][0],
   ];
   expect([...heard.at]).toEqual(numbers(0, 150).map((row) => 100 * row));
@@ -57,14 +57,14 @@ test('a peer has one life across a gap, unless its numbers begin again', () => {
 
 test('no heartbeat is lost where the clock was set back', () => {
   const trace = earlierFolder({ at: 0, numbers: numbers(0, 100) }, { at: 7000, numbers: numbers(99, 200) });
-  const { trials, clock } = oneRecording(trace);
+  const { trials, clock } = mergeWatchTrace(trace);
   expect([...trials[0].observations[0]!.heard.seq]).toEqual(numbers(0, 200));
   expect(clock).toEqual([{ from: 9901, by: -2901 }]);
 });
 
 test('tune names a silence after a gap by the clock', () => {
   const later = [...numbers(600, 650), ...numbers(660, 700)];
-  const trace = withoutPauses(
+  const trace = removeWatchPauses(
     earlierFolder({ at: 0, numbers: numbers(0, 50) }, { at: 60_000, numbers: later }),
   );
   const input = prepareReplay(trace, 'watch', { warmup: 0 });
@@ -78,14 +78,14 @@ test('trace info has a row for each peer, names the gaps, and counts none of the
     detector: 'fixed:timeout=4s',
     troubles: ['stop', 'kill'],
   });
-  const info = infoOf(readParts(folder, 1000));
+  const info = computeTraceInfo(readTraceParts(folder, 1000));
   expect([info.trials, info.links.length]).toEqual([1, 3]);
   expect(info.notRecorded!.length).toBeGreaterThan(2);
   for (const { link, silentAtEnd } of info.links) {
     const { lastDate } = watch.peers.get(link.split('-')[0]!)!;
     expect(silentAtEnd).toBeCloseTo(watch.dateOf(watch.judgedUntil) - lastDate, 1);
   }
-  const quiet = infoOf(
+  const quiet = computeTraceInfo(
     earlierFolder({ at: 0, numbers: numbers(0, 50) }, { at: 60_000, numbers: numbers(600, 650) }),
   );
   expect(quiet.all).toMatchObject({ gaps: { count: 98, max: 100 }, observedTime: 9800, silentAtEnd: 0 });
@@ -93,6 +93,6 @@ test('trace info has a row for each peer, names the gaps, and counts none of the
 });
 
 test('a trace of an earlier version lasts at least until the last event', () => {
-  const { all, notes } = infoOf(earlierFolder({ at: 0, numbers: numbers(0, 50) }), START + 8900);
+  const { all, notes } = computeTraceInfo(earlierFolder({ at: 0, numbers: numbers(0, 50) }), START + 8900);
   expect([all.silentAtEnd, notes.length]).toEqual([4000, 1]);
 });

@@ -6,32 +6,41 @@
 import { linkName, type Ms } from '../base/model.ts';
 import { findLastStartedSpanIndex, lowerBound, sumBy } from '../base/stats/arrays.ts';
 import { DAY, roundToMicroseconds } from '../base/util/units.ts';
-import { emptyColumns, OneAtATime } from './store.ts';
-import { BLINK, difference, type Span, union } from './timeline.ts';
-import type { Gone, Heard, Lost, Observation, Shift, Trace, Trial, WatchLog } from './trace.ts';
+import { allocateHeartbeatColumns, SingleEntryCache } from './store.ts';
+import { mergeSpans, subtractSpans, TIME_EPSILON_MS, type TimeSpan } from './timeline.ts';
+import type {
+  ClockOffset,
+  ForgottenPeerEvent,
+  LostHeartbeats,
+  Observation,
+  ReceivedHeartbeats,
+  Trace,
+  Trial,
+  WatchActivityLog,
+} from './trace.ts';
 
 /**
  * The traces of a watch as a single trial. Time keeps running during gaps and never goes backwards. Each peer
  * has one observation, plus another each time that it returns after the watch has forgotten it.
  */
-export interface OneRecording extends Trace {
+export interface MergedWatchTrace extends Trace {
   readonly trials: readonly [Trial];
   /** The periods in which the watch recorded, in order. The time between two periods is a gap. */
-  readonly listened: readonly Span[];
+  readonly listened: readonly TimeSpan[];
   /** The periods in which the watch process was paused, excluding gaps. */
-  readonly pauses: readonly Span[];
-  /** The offsets from trace time to the machine's wall clock. Apply them with `clockTime`. */
-  readonly clock: readonly Shift[];
+  readonly pauses: readonly TimeSpan[];
+  /** The offsets from trace time to the machine's wall clock. Apply them with `toWallClockTime`. */
+  readonly clock: readonly ClockOffset[];
   readonly end: Ms;
 }
 
 /** Converts a trace time to the time that a clock with these offsets showed. */
-export function clockTime(shifts: readonly Shift[], at: Ms): Ms {
+export function toWallClockTime(shifts: readonly ClockOffset[], at: Ms): Ms {
   return at + (shifts[findLastStartedSpanIndex(shifts, at)]?.by ?? 0);
 }
 
 /** Returns the periods in which nothing was recorded, in order. */
-export function gapsIn({ listened }: Pick<OneRecording, 'listened'>): Span[] {
+export function findRecordingGaps({ listened }: Pick<MergedWatchTrace, 'listened'>): TimeSpan[] {
   return listened.slice(1).map(({ from }, i) => ({ from: listened[i]!.until, until: from }));
 }
 
@@ -39,7 +48,7 @@ export function gapsIn({ listened }: Pick<OneRecording, 'listened'>): Span[] {
  * Returns the watch log of a trial, or reconstructs it for a trace from an earlier version of flatline. Those
  * versions kept no log, and by default forgot a peer after a day.
  */
-export function watchLogOf({ watch, observations }: Trial, from: Ms = 0): WatchLog {
+export function getWatchLog({ watch, observations }: Trial, from: Ms = 0): WatchActivityLog {
   if (watch) return watch;
   const until = observations.reduce((last, observation) => Math.max(last, observation.until), from);
   return {
@@ -49,7 +58,7 @@ export function watchLogOf({ watch, observations }: Trial, from: Ms = 0): WatchL
   };
 }
 
-export function movedSpan({ from, until }: Span, offset: Ms): Span {
+export function shiftSpan({ from, until }: TimeSpan, offset: Ms): TimeSpan {
   return { from: roundToMicroseconds(from + offset), until: roundToMicroseconds(until + offset) };
 }
 
@@ -69,12 +78,12 @@ interface ShiftedObservation {
 }
 
 /** Merges the trials of a watch into one. Only one peer's heartbeats are unpacked in memory at a time. */
-export function oneRecording(trace: Trace): OneRecording {
+export function mergeWatchTrace(trace: Trace): MergedWatchTrace {
   const { about } = trace;
   const listened: { from: Ms; until: Ms }[] = [];
-  const clock: Shift[] = [];
+  const clock: ClockOffset[] = [];
   const placed = trace.trials.map((trial) => {
-    const log = watchLogOf(trial);
+    const log = getWatchLog(trial);
     const end = listened.at(-1)?.until;
     const dated = trial.startedAt === undefined ? undefined : trial.startedAt - about.startedAt!;
     let later = (dated ?? 0) - (clock.at(-1)?.by ?? 0);
@@ -82,7 +91,7 @@ export function oneRecording(trace: Trace): OneRecording {
       later = end + MIN_GAP_MS - log.listened[0]!.from;
       if (dated !== undefined) clock.push({ from: end + MIN_GAP_MS, by: dated - later });
     }
-    for (const span of log.listened.map((period) => movedSpan(period, later))) {
+    for (const span of log.listened.map((period) => shiftSpan(period, later))) {
       const last = listened.at(-1);
       if (last && span.from <= last.until + DATE_TOLERANCE_MS) last.until = Math.max(last.until, span.until);
       else listened.push(span);
@@ -93,13 +102,13 @@ export function oneRecording(trace: Trace): OneRecording {
       end === undefined ? Number.NEGATIVE_INFINITY : log.listened[0]!.from + later - DATE_TOLERANCE_MS;
     return { trial, log, later, from };
   });
-  const gaps = gapsIn({ listened });
+  const gaps = findRecordingGaps({ listened });
   const stalls = placed.flatMap(({ trial, log, later, from }) =>
-    union([...log.pauses, ...trial.observations.flatMap((observation) => observation.stalls)])
-      .map((stall) => movedSpan(stall, later))
+    mergeSpans([...log.pauses, ...trial.observations.flatMap((observation) => observation.stalls)])
+      .map((stall) => shiftSpan(stall, later))
       .filter(({ until }) => until > from + 2 * DATE_TOLERANCE_MS),
   );
-  const pauses = difference(union(stalls), gaps);
+  const pauses = subtractSpans(mergeSpans(stalls), gaps);
   const gone = placed
     .flatMap(({ log, later }) =>
       log.gone.map((departure) => ({ ...departure, at: roundToMicroseconds(departure.at + later) })),
@@ -113,7 +122,7 @@ export function oneRecording(trace: Trace): OneRecording {
     ({ observation }) => linkName(observation.link),
   );
   const end = listened.at(-1)?.until ?? 0;
-  const store = new OneAtATime();
+  const store = new SingleEntryCache();
   const observations = [...byPeer.values()].flatMap((pieces) => {
     const heard = store.lazy(() => joinHeartbeats(pieces, gaps));
     const { link } = pieces[0]!.observation;
@@ -143,10 +152,13 @@ export function oneRecording(trace: Trace): OneRecording {
 }
 
 /** Concatenates the heartbeats of one peer without repeats, and renumbers its incarnations from 0. */
-function joinHeartbeats(pieces: readonly ShiftedObservation[], gaps: readonly Span[]): Heard {
+function joinHeartbeats(
+  pieces: readonly ShiftedObservation[],
+  gaps: readonly TimeSpan[],
+): ReceivedHeartbeats {
   if (pieces.length === 1 && pieces[0]!.later === 0 && gaps.length === 0) return pieces[0]!.observation.heard;
   const size = sumBy(pieces, ({ observation }) => observation.rows?.heard ?? observation.heard.at.length);
-  const { at, seq, sentAt } = emptyColumns(size);
+  const { at, seq, sentAt } = allocateHeartbeatColumns(size);
   const lives = new Uint32Array(size);
   let count = 0;
   let life = 0;
@@ -193,7 +205,10 @@ function joinHeartbeats(pieces: readonly ShiftedObservation[], gaps: readonly Sp
   return sliceRows({ at, seq, sentAt, ...(life > 0 && { incarnation: lives }) }, [0, count]);
 }
 
-function sliceRows({ at, seq, sentAt, incarnation }: Heard, rows: readonly [number, number]): Heard {
+function sliceRows(
+  { at, seq, sentAt, incarnation }: ReceivedHeartbeats,
+  rows: readonly [number, number],
+): ReceivedHeartbeats {
   return {
     at: at.subarray(...rows),
     seq: seq.subarray(...rows),
@@ -206,10 +221,10 @@ function sliceRows({ at, seq, sentAt, incarnation }: Heard, rows: readonly [numb
  * Splits a peer's arrivals into periods. Each lasts from a first heartbeat until the watch forgot the peer,
  * or until `end`.
  */
-function splitIntoStays(at: Float64Array, gone: readonly Gone[], end: Ms) {
+function splitIntoStays(at: Float64Array, gone: readonly ForgottenPeerEvent[], end: Ms) {
   const ends = new Map<number, Ms>();
   for (const departure of gone) {
-    const rows = lowerBound(at, departure.at + BLINK);
+    const rows = lowerBound(at, departure.at + TIME_EPSILON_MS);
     const isGone = rows > 0 && ('peer' in departure || departure.at - at[rows - 1]! >= departure.silentFor);
     if (isGone) ends.set(rows, Math.min(departure.at, ends.get(rows) ?? end));
   }
@@ -225,7 +240,7 @@ function collectLost(
   pieces: readonly ShiftedObservation[],
   from: Ms,
   until = Number.POSITIVE_INFINITY,
-): Lost {
+): LostHeartbeats {
   const seq: number[] = [];
   const sentAt: Ms[] = [];
   for (const { observation, later } of pieces) {

@@ -4,11 +4,11 @@
  */
 import type { Ms } from '../base/model.ts';
 import { TcpStream } from './generate/tcp.ts';
-import { emptyColumns, type ObservedRows, OneAtATime } from './store.ts';
+import { allocateHeartbeatColumns, type HeardAndLostHeartbeats, SingleEntryCache } from './store.ts';
 import type { Observation, Trace } from './trace.ts';
 
-export function overTcp(trace: Trace): Trace {
-  const store = new OneAtATime();
+export function simulateTcpDelivery(trace: Trace): Trace {
+  const store = new SingleEntryCache();
   const withRetransmissions = (observation: Observation): Observation => {
     const { link, life, from, until, stalls, opinions, clock } = observation;
     return store.observation({ link, life, from, until, stalls, opinions, ...(clock && { clock }) }, () =>
@@ -26,7 +26,7 @@ export function overTcp(trace: Trace): Trace {
  * Recomputes the arrivals of one observation with retransmissions. If the sender restarted, the observation
  * is returned unchanged, because its lost heartbeats cannot be attributed to a connection.
  */
-function retransmitLost({ heard, lost, until }: Observation): ObservedRows {
+function retransmitLost({ heard, lost, until }: Observation): HeardAndLostHeartbeats {
   if (lost.seq.length === 0 || heard.incarnation) return { heard, lost };
   const { seq, sentAt, at } = mergeInSendOrder({ heard, lost });
   const network = new SampledNetwork(sentAt, at);
@@ -60,9 +60,9 @@ function retransmitLost({ heard, lost, until }: Observation): ObservedRows {
 }
 
 /** Merges received and lost heartbeats in send order. Lost heartbeats have NaN as their arrival time. */
-function mergeInSendOrder({ heard, lost }: ObservedRows) {
+function mergeInSendOrder({ heard, lost }: HeardAndLostHeartbeats) {
   const count = heard.seq.length + lost.seq.length;
-  const { seq, sentAt, at } = emptyColumns(count);
+  const { seq, sentAt, at } = allocateHeartbeatColumns(count);
   for (let i = 0, row = 0; i < count; i++) {
     const missing = i - row;
     const isLost =

@@ -5,9 +5,9 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { TraceFile } from './read.ts';
-import type { RecordedTrial, TracedRun } from './trace.ts';
-import { aboutRun, isRecorded } from './trial.ts';
+import { TraceFileReader } from './read.ts';
+import type { RecordedTrial, TracedScenarioRun } from './trace.ts';
+import { buildRunTraceMetadata, isRecordedTrial } from './trial.ts';
 import { TraceWriter } from './write.ts';
 
 const TRACE_FILE_NAME = 'trials.fltrace';
@@ -16,12 +16,12 @@ const TRACE_FILE_NAME = 'trials.fltrace';
  * Encodes trials as the bytes of a trace file.
  * @param run the scenario run that the trials belong to
  */
-export function packTrials(run: TracedRun, trials: readonly RecordedTrial[]): Buffer {
+export function packTrials(run: TracedScenarioRun, trials: readonly RecordedTrial[]): Buffer {
   return withTempFolder((folder) => {
     const path = join(folder, TRACE_FILE_NAME);
     const plans = trials.map(({ plan }) => plan);
     const planned = { trials: plans.map((_, i) => i), planOf: (i: number) => plans[i]! };
-    const writer = new TraceWriter(path, aboutRun(run, planned), run);
+    const writer = new TraceWriter(path, buildRunTraceMetadata(run, planned), run);
     for (const trial of trials) writer.addTrial(trial);
     writer.finish();
     return readFileSync(path);
@@ -32,9 +32,9 @@ export function unpackTrials(packed: Uint8Array): RecordedTrial[] {
   return withTempFolder((folder) => {
     const path = join(folder, TRACE_FILE_NAME);
     writeFileSync(path, packed);
-    const file = new TraceFile(path);
+    const file = new TraceFileReader(path);
     try {
-      return [...file.batches()].flat().filter(isRecorded);
+      return [...file.batches()].flat().filter(isRecordedTrial);
     } finally {
       file.close();
     }

@@ -5,7 +5,7 @@ import { temporaryFolder } from '../dev/testing/projects.ts';
 import { plain } from '../dev/testing/traces.ts';
 import { type WatchedTime, writeWatched } from '../dev/testing/watched.ts';
 import { openTraces } from './find.ts';
-import { RecordingParts, readParts } from './parts.ts';
+import { readTraceParts, TracePartsFolder } from './parts.ts';
 import type { Trace } from './trace.ts';
 
 const MINUTE = 60_000;
@@ -49,7 +49,7 @@ test('parts are the recording that one file would have, with each gap between th
 
 test('time in which nothing was recorded separates trials', () => {
   const later = { ...watched, startedAt: START + 60 * MINUTE };
-  const trace = readParts(folderOf(watched, later));
+  const trace = readTraceParts(folderOf(watched, later));
   const [first, second] = trace.trials.map(({ startedAt }) => startedAt!);
   expect(second! - first!).toBe(60 * MINUTE);
   expect(trace.trials.map(({ observations }) => observations[0]!.heard.at.length)).toEqual([1191, 1191]);
@@ -57,16 +57,16 @@ test('time in which nothing was recorded separates trials', () => {
 
 test('the newest parts are read if all are too large, or have another interval', () => {
   const folder = folderOf(watched);
-  expect(readParts(folder, { most: 1 }).parts).toEqual({ read: 1, of: 4 });
+  expect(readTraceParts(folder, { most: 1 }).parts).toEqual({ read: 1, of: 4 });
   writeWatched(folder, { ...watched, startedAt: START - 60 * MINUTE, interval: 2000 });
-  const { trials, parts } = readParts(folder);
+  const { trials, parts } = readTraceParts(folder);
   expect([trials.length, parts]).toEqual([1, { read: 4, of: 8 }]);
 });
 
 test('can read a part of the time', () => {
   const from = START + 6 * MINUTE;
   const until = START + 8 * MINUTE;
-  const { trials, parts } = readParts(folderOf(watched), { from, until });
+  const { trials, parts } = readTraceParts(folderOf(watched), { from, until });
   expect(parts).toEqual({ read: 1, of: 1 });
   const [{ startedAt, observations }] = trials as [Trace['trials'][number]];
   const arrivals = observations.flatMap(({ heard }) => [...heard.at]).map((at) => startedAt! + at);
@@ -81,7 +81,7 @@ test('includes the part that is being written', () => {
   // a full disk leaves less than a description
   for (const [hour, text] of ['', 'fltr', 'fltrace\x02\x01'].entries())
     writeFileSync(join(folder, `2026-12-08T0${hour}-00-00.fltrace.part`), text);
-  const trace = readParts(folder);
+  const trace = readTraceParts(folder);
   expect(trace).toMatchObject({ parts: { read: 4, of: 4 } });
   expect(trace.damaged).toBeUndefined();
 });
@@ -90,7 +90,7 @@ test('a part that is completed meanwhile is still read', () => {
   const folder = folderOf(watched);
   const last = join(folder, readdirSync(folder).sort().at(-1)!);
   renameSync(last, `${last}.part`);
-  const parts = new RecordingParts(folder);
+  const parts = new TracePartsFolder(folder);
   renameSync(`${last}.part`, last);
   expect(parts.read(`${last}.part`)!.trials).toHaveLength(1);
   expect(parts.damaged).toEqual([]);
@@ -100,7 +100,7 @@ test('damaged parts are named, and the others are read', () => {
   const folder = folderOf(watched);
   const heardIn = ({ trials }: Trace) =>
     trials.flatMap(({ observations }) => observations.map(({ heard }) => heard.at.length));
-  const all = readParts(folder);
+  const all = readTraceParts(folder);
   const files = readdirSync(folder).sort();
   const damage = (name: string, at: number, as = name) => {
     const bytes = readFileSync(join(folder, name));
@@ -110,7 +110,7 @@ test('damaged parts are named, and the others are read', () => {
   };
   // what a power failure leaves: its beginning is readable
   damage(files[3]!, -1, `${files[3]}.part`);
-  const whole = readParts(folder);
+  const whole = readTraceParts(folder);
   expect(heardIn(whole)).toEqual(heardIn(all));
   expect(whole.damaged).toMatchObject([
     { file: `${files[3]}.part`, problem: expect.stringContaining('wrong checksum') },
@@ -118,10 +118,10 @@ test('damaged parts are named, and the others are read', () => {
   damage(files[1]!, -1);
   // another version of the format
   damage(files[0]!, 7);
-  const rest = readParts(folder);
+  const rest = readTraceParts(folder);
   expect(rest.damaged!.map(({ file }) => file).sort()).toEqual([files[0], files[1], `${files[3]}.part`]);
   expect(rest.trials.map(({ startedAt }) => startedAt! - START >= 9 * MINUTE)).toEqual([true]);
   damage(files[2]!, 7);
   damage(`${files[3]}.part`, 7);
-  expect(() => readParts(folder)).toThrow(/format version/);
+  expect(() => readTraceParts(folder)).toThrow(/format version/);
 });

@@ -8,22 +8,30 @@ import { type Link, linkName, type Ms } from '../base/model.ts';
 import { sumBy } from '../base/stats/arrays.ts';
 import { FlatlineError } from '../base/util/errors.ts';
 import type { DamagedFile } from './damage.ts';
-import type { LastHeartbeats } from './decode.ts';
-import { movedSpan, watchLogOf } from './one-recording.ts';
-import { readTrace, TraceFile } from './read.ts';
-import { emptyColumns, OneAtATime } from './store.ts';
-import type { Span } from './timeline.ts';
-import type { About, Gone, Heard, Observation, Trace, Trial, WatchLog } from './trace.ts';
+import type { RecentHeartbeatsQuery } from './decode.ts';
+import { getWatchLog, shiftSpan } from './one-recording.ts';
+import { readTrace, TraceFileReader } from './read.ts';
+import { allocateHeartbeatColumns, SingleEntryCache } from './store.ts';
+import type { TimeSpan } from './timeline.ts';
+import type {
+  ForgottenPeerEvent,
+  Observation,
+  ReceivedHeartbeats,
+  Trace,
+  TraceMetadata,
+  Trial,
+  WatchActivityLog,
+} from './trace.ts';
 
 /**
  * Limits memory: only the newest parts are read, up to this many heartbeats in total. The limit equals eleven
  * days of a hundred peers that each send one heartbeat per second.
  */
-export const MOST_HEARTBEATS = 100_000_000;
+export const MAX_LOADED_HEARTBEATS = 100_000_000;
 
-export interface PartFile {
+export interface TracePartFile {
   readonly path: string;
-  readonly about: About & { readonly startedAt: number };
+  readonly about: TraceMetadata & { readonly startedAt: number };
   /**
    * When the file was created, in ms since 1970. Time 0 of the trace can be hours earlier, because a part
    * starts with the last heartbeat of each silent peer.
@@ -35,13 +43,13 @@ export interface PartFile {
  * Parses the date in the file name that `flatline watch` gives a trace. Returns ms since 1970, or undefined
  * if the name has no date.
  */
-export function dateInName(path: string): number | undefined {
+export function parseDateInFileName(path: string): number | undefined {
   const [, day, time] = /(\d{4}-\d\d-\d\d)T(\d\d-\d\d-\d\d)(?:-\d+)?\.fltrace(?:\.part)?$/.exec(path) ?? [];
   return time === undefined ? undefined : Date.parse(`${day}T${time.replaceAll('-', ':')}Z`);
 }
 
 /** Returns the date by which a part is sorted among the parts of its directory. */
-export function sortedAt({ about, began }: PartFile): number {
+export function getPartSortTime({ about, began }: TracePartFile): number {
   return about.sortedAt ?? began;
 }
 
@@ -49,32 +57,32 @@ export function sortedAt({ about, began }: PartFile): number {
  * The trace files of a directory. Damaged files are skipped and reported, because the other files are still
  * usable.
  */
-export class RecordingParts {
+export class TracePartsFolder {
   /** The parts in chronological order. Traces without a start date and traces of scenarios are excluded. */
-  readonly all: readonly PartFile[];
+  readonly all: readonly TracePartFile[];
   readonly #damaged = new Map<string, FlatlineError>();
 
   constructor(folder: string) {
     const names = readdirSync(folder).filter((name) => /\.fltrace(\.part)?$/.test(name));
     this.all = names
-      .flatMap((name): PartFile[] => {
+      .flatMap((name): TracePartFile[] => {
         const path = join(folder, name);
-        const file = this.#readOrRecordDamage(path, () => new TraceFile(resolveCurrentPath(path)));
+        const file = this.#readOrRecordDamage(path, () => new TraceFileReader(resolveCurrentPath(path)));
         if (!file) return [];
         file.close();
         const { startedAt } = file.about;
         if (file.run || startedAt === undefined) return [];
-        const dateFromName = file.about.watched ? dateInName(name) : undefined;
+        const dateFromName = file.about.watched ? parseDateInFileName(name) : undefined;
         return [{ path, about: { ...file.about, startedAt }, began: Math.max(startedAt, dateFromName || 0) }];
       })
-      .sort((a, b) => sortedAt(a) - sortedAt(b) || a.path.length - b.path.length);
+      .sort((a, b) => getPartSortTime(a) - getPartSortTime(b) || a.path.length - b.path.length);
   }
 
   /**
    * Reads one part, or returns undefined if it is damaged. Heartbeats are packed even in a small part,
    * because many parts may be in memory at once.
    */
-  read(path: string, last?: LastHeartbeats): Trace | undefined {
+  read(path: string, last?: RecentHeartbeatsQuery): Trace | undefined {
     const trace = this.#readOrRecordDamage(path, () =>
       readTrace(resolveCurrentPath(path), { last, isPacked: true }),
     );
@@ -87,7 +95,7 @@ export class RecordingParts {
   heardIn(path: string): number {
     return (
       this.#readOrRecordDamage(path, () => {
-        const file = new TraceFile(resolveCurrentPath(path));
+        const file = new TraceFileReader(resolveCurrentPath(path));
         try {
           return file.countHeard();
         } finally {
@@ -146,9 +154,9 @@ interface PartChoice {
  * Reads the parts of a directory as one trace. Parts recorded without interruption form one trial, in which a
  * gap that spans two parts counts once.
  */
-export function readParts(folder: string, choice: PartChoice = {}): Trace {
-  const { from = 0, until = Number.POSITIVE_INFINITY, most: maxHeartbeats = MOST_HEARTBEATS } = choice;
-  const files = new RecordingParts(folder);
+export function readTraceParts(folder: string, choice: PartChoice = {}): Trace {
+  const { from = 0, until = Number.POSITIVE_INFINITY, most: maxHeartbeats = MAX_LOADED_HEARTBEATS } = choice;
+  const files = new TracePartsFolder(folder);
   const partsInPeriod = files.all.filter(
     ({ about, began }, i, { [i + 1]: next }) =>
       about.startedAt < until && (!next || next.began > from || next.began < began),
@@ -161,7 +169,7 @@ export function readParts(folder: string, choice: PartChoice = {}): Trace {
     files,
     choice.last === undefined ? maxHeartbeats : Number.POSITIVE_INFINITY,
   );
-  const trace = joinParts(files, parts, choice);
+  const trace = joinTraceParts(files, parts, choice);
   if (trace.trials.length === 0 && files.problem) throw files.problem;
   const damage = (trace.damaged ?? []).map(({ file }) => `, with damage in ${file}`).join('');
   const newestOnly =
@@ -176,12 +184,12 @@ export function readParts(folder: string, choice: PartChoice = {}): Trace {
 }
 
 /**
- * Joins consecutive parts with the same heartbeat interval into one trace, as `readParts` does for a
+ * Joins consecutive parts with the same heartbeat interval into one trace, as `readTraceParts` does for a
  * directory.
  */
-export function joinParts(
-  files: RecordingParts,
-  parts: readonly PartFile[],
+export function joinTraceParts(
+  files: TracePartsFolder,
+  parts: readonly TracePartFile[],
   { until = Number.POSITIVE_INFINITY, last: each }: Pick<PartChoice, 'until' | 'last'> = {},
 ): Trace {
   const wanted = each === undefined ? undefined : { each, found: new Map() };
@@ -191,7 +199,7 @@ export function joinParts(
       .toReversed()
       .map(({ path }) => files.read(path, wanted))
       .reverse();
-  const store = new OneAtATime();
+  const store = new SingleEntryCache();
   const stretches: ContinuousParts[] = [];
   let unfinished = false;
   for (const [i, part] of parts.entries()) {
@@ -218,10 +226,10 @@ export function joinParts(
  * last part.
  */
 function selectNewestParts(
-  parts: readonly PartFile[],
-  files: RecordingParts,
+  parts: readonly TracePartFile[],
+  files: TracePartsFolder,
   maxHeartbeats: number,
-): PartFile[] {
+): TracePartFile[] {
   const { interval } = parts.at(-1)!.about;
   let heard = 0;
   const tooOld = parts.findLastIndex(({ path, about }, i) => {
@@ -238,11 +246,11 @@ class ContinuousParts {
   readonly #until: number;
   readonly #senders = new Map<string, JoinedObservation>();
   readonly #marks: Trial['marks'][number][] = [];
-  readonly #listened: Span[] = [];
-  readonly #pauses: Span[] = [];
-  readonly #gone: Gone[] = [];
+  readonly #listened: TimeSpan[] = [];
+  readonly #pauses: TimeSpan[] = [];
+  readonly #gone: ForgottenPeerEvent[] = [];
 
-  constructor(first: Trial, part: PartFile, until: number) {
+  constructor(first: Trial, part: TracePartFile, until: number) {
     const { startedAt } = part.about;
     this.#startedAt = startedAt;
     this.#until = until - startedAt;
@@ -264,11 +272,11 @@ class ContinuousParts {
    * Appends the trial of the next part.
    * @param isSeamless whether the previous part was finished, which is not the case if the disk was full
    */
-  add(trial: Trial, { about, began }: PartFile, isSeamless: boolean): void {
+  add(trial: Trial, { about, began }: TracePartFile, isSeamless: boolean): void {
     const { observations, marks } = trial;
     const later = about.startedAt - this.#startedAt;
     const from = isSeamless ? this.#listened.at(-1)!.until - later : began - about.startedAt;
-    this.#addWatchLog(watchLogOf(trial, from), later);
+    this.#addWatchLog(getWatchLog(trial, from), later);
     const seen = new Set<string>();
     for (const sender of this.#senders.values()) sender.rest();
     for (const observation of observations) {
@@ -284,14 +292,14 @@ class ContinuousParts {
     for (const { at, text } of marks) this.#marks.push({ at: at + later, text });
   }
 
-  #addWatchLog({ listened, pauses, gone }: WatchLog, later: Ms): void {
-    for (const { from, until } of listened.map((span) => movedSpan(span, later)))
+  #addWatchLog({ listened, pauses, gone }: WatchActivityLog, later: Ms): void {
+    for (const { from, until } of listened.map((span) => shiftSpan(span, later)))
       this.#listened.push({ from, until: Math.max(from, Math.min(until, this.#until)) });
-    for (const pause of pauses) this.#pauses.push(movedSpan(pause, later));
+    for (const pause of pauses) this.#pauses.push(shiftSpan(pause, later));
     for (const departure of gone) this.#gone.push({ ...departure, at: departure.at + later });
   }
 
-  trial(store: OneAtATime): Trial {
+  trial(store: SingleEntryCache): Trial {
     const observations = Array.from(this.#senders.values(), (sender) => sender.observation(store));
     const watch = { listened: this.#listened, pauses: this.#pauses, gone: this.#gone };
     return { observations, truth: [], marks: this.#marks, startedAt: this.#startedAt, watch };
@@ -322,7 +330,7 @@ class JoinedObservation {
   last = Number.NEGATIVE_INFINITY;
   readonly #heard: RowRange[] = [];
   readonly #lost: RowRange[] = [];
-  readonly #stalls: Span[] = [];
+  readonly #stalls: TimeSpan[] = [];
 
   constructor(link: Link, from: Ms) {
     this.#link = link;
@@ -352,7 +360,7 @@ class JoinedObservation {
     for (const stall of stalls) this.#stalls.push({ from: stall.from + later, until: stall.until + later });
   }
 
-  observation(store: OneAtATime): Observation {
+  observation(store: SingleEntryCache): Observation {
     const metadata = {
       link: this.#link,
       life: 0,
@@ -374,9 +382,9 @@ function countRows(pieces: readonly RowRange[]): number {
 
 function concatColumns(
   pieces: readonly RowRange[],
-  selectColumns: (observation: Observation) => Heard,
-): Heard {
-  const { at, seq, sentAt } = emptyColumns(countRows(pieces));
+  selectColumns: (observation: Observation) => ReceivedHeartbeats,
+): ReceivedHeartbeats {
+  const { at, seq, sentAt } = allocateHeartbeatColumns(countRows(pieces));
   let incarnation: Uint32Array | undefined;
   let next = 0;
   for (const { observation, from, to, later } of pieces) {

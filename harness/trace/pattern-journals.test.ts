@@ -3,10 +3,10 @@ import { expect, test } from 'vitest';
 import type { PatternConfiguration, TrialPlan } from '../base/model.ts';
 import { temporaryFolder } from '../dev/testing/projects.ts';
 import { plan } from '../dev/testing/scenarios.ts';
-import { JournalWriter, KIND, OPINIONS } from './journal.ts';
-import { appendFaultChange, readLiveTrial, writeEnd, writePlan } from './live-trial.ts';
+import { JOURNAL_OPINION_STATES, JournalWriter, RECORD_KIND } from './journal.ts';
+import { appendFaultChange, readLiveTrial, writeTrialEnd, writeTrialPlan } from './live-trial.ts';
 
-const [TRUST, SUSPECT, DEAD] = OPINIONS.keys();
+const [TRUST, SUSPECT, DEAD] = JOURNAL_OPINION_STATES.keys();
 const planned = (use: Partial<PatternConfiguration>): TrialPlan => ({
   ...plan({
     topology: { shape: 'all-to-all', nodes: 3 },
@@ -18,14 +18,14 @@ const planned = (use: Partial<PatternConfiguration>): TrialPlan => ({
 /** Three nodes watch one another, until the trial ends after 11 s. n3 crashes after 3 s and restarts after 6 s. */
 function recorded(trial: TrialPlan, write: (journals: Record<string, JournalWriter>) => void) {
   const folder = temporaryFolder();
-  writePlan(folder, trial);
+  writeTrialPlan(folder, trial);
   appendFaultChange(folder, { faultEvent: 0, change: 'began', before: 3000, after: 3000 });
   appendFaultChange(folder, { faultEvent: 0, change: 'ended', before: 5900, after: 6000 });
-  writeEnd(folder, { end: 11_000, how: 'complete', detectorFailures: [] });
+  writeTrialEnd(folder, { end: 11_000, how: 'complete', detectorFailures: [] });
   const start = (life: string, self: number, at: number): [string, JournalWriter] => {
     const journal = new JournalWriter(join(folder, `${life}.journal`));
-    journal.write({ kind: KIND.began, at });
-    for (const peer of [0, 1, 2]) if (peer !== self) journal.write({ kind: KIND.watches, peer, at });
+    journal.write({ kind: RECORD_KIND.began, at });
+    for (const peer of [0, 1, 2]) if (peer !== self) journal.write({ kind: RECORD_KIND.watches, peer, at });
     return [life, journal];
   };
   const journals = Object.fromEntries([
@@ -41,11 +41,11 @@ function recorded(trial: TrialPlan, write: (journals: Record<string, JournalWrit
 
 test('a pattern that decides has its opinions in observations, and quiet pairs are only counted', () => {
   const trial = recorded(planned({ counts: 'dead' }), (journals) => {
-    journals['n1.0']!.write({ kind: KIND.thinks, peer: 2, flag: SUSPECT!, at: 4000 });
-    journals['n1.0']!.write({ kind: KIND.thinks, peer: 2, flag: DEAD!, at: 5000 });
-    journals['n1.0']!.write({ kind: KIND.thinks, peer: 2, flag: TRUST!, at: 6500 });
+    journals['n1.0']!.write({ kind: RECORD_KIND.thinks, peer: 2, flag: SUSPECT!, at: 4000 });
+    journals['n1.0']!.write({ kind: RECORD_KIND.thinks, peer: 2, flag: DEAD!, at: 5000 });
+    journals['n1.0']!.write({ kind: RECORD_KIND.thinks, peer: 2, flag: TRUST!, at: 6500 });
     // nodes run a moment longer than the trial
-    journals['n1.0']!.write({ kind: KIND.thinks, peer: 2, flag: DEAD!, at: 11_001 });
+    journals['n1.0']!.write({ kind: RECORD_KIND.thinks, peer: 2, flag: DEAD!, at: 11_001 });
   });
   const opinions = trial.observations.map(({ link: { from, to }, life, opinions: [changes] }) => [
     `${to} of ${from}`,
@@ -66,9 +66,16 @@ test('a pattern that decides has its opinions in observations, and quiet pairs a
 
 test('without opinions, observations have what nodes heard, and when observers did not run', () => {
   const trial = recorded(planned({}), (journals) => {
-    journals['n1.0']!.write({ kind: KIND.heard, peer: 2, seq: 1, at: 1001, other: 1000 });
-    journals['n1.0']!.write({ kind: KIND.froze, at: 6900, other: 6500 });
-    journals['n1.0']!.write({ kind: KIND.heard, peer: 2, seq: 0, incarnation: 1, at: 7001, other: 7000 });
+    journals['n1.0']!.write({ kind: RECORD_KIND.heard, peer: 2, seq: 1, at: 1001, other: 1000 });
+    journals['n1.0']!.write({ kind: RECORD_KIND.froze, at: 6900, other: 6500 });
+    journals['n1.0']!.write({
+      kind: RECORD_KIND.heard,
+      peer: 2,
+      seq: 0,
+      incarnation: 1,
+      at: 7001,
+      other: 7000,
+    });
   });
   expect(trial.quietPairs).toBe(0);
   expect(trial.observations).toHaveLength(1);
@@ -86,12 +93,12 @@ test('counts messages and bytes by kind, whatever their names', () => {
   const long = 'a-message-with-a-long-näme';
   const trial = recorded(planned({}), (journals) => {
     journals['n1.0']!.name(0, 'ping', 100);
-    journals['n1.0']!.write({ kind: KIND.sent, flag: 0, peer: 1, size: 64, at: 100 });
+    journals['n1.0']!.write({ kind: RECORD_KIND.sent, flag: 0, peer: 1, size: 64, at: 100 });
     journals['n2.0']!.name(0, long, 100);
     journals['n2.0']!.name(1, 'ping', 100);
-    journals['n2.0']!.write({ kind: KIND.sent, flag: 1, peer: 2, size: 70, at: 200 });
-    journals['n2.0']!.write({ kind: KIND.sent, flag: 0, peer: 0, size: 80, at: 300 });
-    journals['n2.0']!.write({ kind: KIND.sent, flag: 0, peer: 0, size: 80, at: 11_001 });
+    journals['n2.0']!.write({ kind: RECORD_KIND.sent, flag: 1, peer: 2, size: 70, at: 200 });
+    journals['n2.0']!.write({ kind: RECORD_KIND.sent, flag: 0, peer: 0, size: 80, at: 300 });
+    journals['n2.0']!.write({ kind: RECORD_KIND.sent, flag: 0, peer: 0, size: 80, at: 11_001 });
   });
   expect(trial.traffic).toEqual({
     ping: { messages: 2, bytes: 134, wireBytes: 134 + 2 * 432 },

@@ -1,6 +1,6 @@
 /** Reads the journals of live nodes that run a protocol. */
 import type { Ms, TrialPlan } from '../base/model.ts';
-import { type JournalReader, KIND, OPINIONS } from './journal.ts';
+import { JOURNAL_OPINION_STATES, type JournalReader, RECORD_KIND } from './journal.ts';
 import { MessageLog } from './message-log.ts';
 import { PatternRecorder } from './pattern-recorder.ts';
 import type { RecordedTrial } from './trace.ts';
@@ -40,34 +40,34 @@ export function readPatternJournals(
       const peer = journal.peer(i);
       if (at > end) continue;
       switch (journal.kind(i)) {
-        case KIND.began:
+        case RECORD_KIND.began:
           isLogged ||= journal.flag(i) === 1;
           break;
-        case KIND.watches:
+        case RECORD_KIND.watches:
           watched.add(node * size + peer);
           break;
-        case KIND.thinks:
-          record.recordOpinion(at, node, peer, OPINIONS[journal.flag(i)]!);
+        case RECORD_KIND.thinks:
+          record.recordOpinion(at, node, peer, JOURNAL_OPINION_STATES[journal.flag(i)]!);
           break;
-        case KIND.heard:
+        case RECORD_KIND.heard:
           record.heard(node, peer, at, journal.other(i), journal.seq(i), journal.incarnation(i));
           break;
-        case KIND.sent:
+        case RECORD_KIND.sent:
           record.sent(at, names.get(journal.flag(i))!, journal.size(i));
           record.undeclaredBytes += journal.other(i);
           log.sent(node, peer, journal.incarnation(i), at);
           break;
-        case KIND.arrived: {
+        case RECORD_KIND.arrived: {
           const incarnation = journal.incarnation(i);
           const messageNumber = journal.seq(i);
           // Defer the arrival, because the sender's journal may not have been read yet.
           arrivals.push(() => log.arrived(peer, node, incarnation, messageNumber, at));
           break;
         }
-        case KIND.opened:
+        case RECORD_KIND.opened:
           record.connected({ from: nodes[node]!, to: nodes[peer]! }, at);
           break;
-        case KIND.froze:
+        case RECORD_KIND.froze:
           record.recordStall(node, { from: journal.other(i), until: at });
       }
     }

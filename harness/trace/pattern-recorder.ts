@@ -9,12 +9,12 @@ import {
 } from '../base/model.ts';
 import { computeWireCost } from '../base/wire.ts';
 import { MessageLog } from './message-log.ts';
-import type { Span } from './timeline.ts';
+import type { TimeSpan } from './timeline.ts';
 import type { RecordedTrial } from './trace.ts';
-import { checksItself } from './trial.ts';
+import { isSelfCheckedTrial } from './trial.ts';
 
 /** The evidence that one observer received that one peer is alive, in columns with one row per event. */
-export interface HeardOf {
+export interface PeerEvidence {
   readonly at: Ms[];
   readonly sentAt: Ms[];
   readonly seq: number[];
@@ -26,9 +26,9 @@ export class PatternRecorder {
   /** The opinion changes, in order. Each incarnation of a node starts by trusting all other nodes. */
   readonly opinions: { at: Ms; observer: number; peer: number; state: OpinionState }[] = [];
   /** The evidence that detectors are replayed on, keyed by `observer * size + peer`. */
-  readonly evidence = new Map<number, HeardOf>();
+  readonly evidence = new Map<number, PeerEvidence>();
   /** The stalls that nodes detected in their own process, keyed by observer. */
-  readonly stalls = new Map<number, Span[]>();
+  readonly stalls = new Map<number, TimeSpan[]>();
   readonly opened: Record<string, Ms[]> = {};
   /**
    * The most messages sent within a hundredth of the heartbeat interval. Valid only if the messages of all
@@ -54,7 +54,7 @@ export class PatternRecorder {
     this.#size = plan.nodes.length;
     this.#interval = plan.scenario.heartbeat.interval;
     this.#transport = plan.scenario.heartbeat.transport;
-    const isChecked = checksItself(plan, 'simulated') && plan.links.length > 0;
+    const isChecked = isSelfCheckedTrial(plan, 'simulated') && plan.links.length > 0;
     this.messages = isChecked ? new MessageLog(this.#size) : undefined;
   }
 
@@ -104,7 +104,7 @@ export class PatternRecorder {
   }
 
   /** Records a stall that a node detected in its own process. */
-  recordStall(observer: number, stall: Span): void {
+  recordStall(observer: number, stall: TimeSpan): void {
     const stalls = this.stalls.get(observer) ?? [];
     stalls.push(stall);
     this.stalls.set(observer, stalls);

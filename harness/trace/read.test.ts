@@ -4,9 +4,15 @@ import { expect, test } from 'vitest';
 import { FlatlineError } from '../base/util/errors.ts';
 import { temporaryFolder } from '../dev/testing/projects.ts';
 import { ABOUT, plain, steady } from '../dev/testing/traces.ts';
-import { HEAD_BYTES, PART, readHead, SECTION, SIGNATURE } from './format.ts';
+import {
+  decodeSectionHeader,
+  SECTION_HEADER_BYTES,
+  SECTION_KIND,
+  TRACE_FILE_SIGNATURE,
+  UNFINISHED_SUFFIX,
+} from './format.ts';
 import { readTrace } from './read.ts';
-import { observationsIn } from './trace.ts';
+import { listObservations } from './trace.ts';
 import { TraceWriter } from './write.ts';
 
 /** A finished trace of two observations, and its size after each of two flushes. */
@@ -22,7 +28,7 @@ function writeSmall(): { bytes: Buffer; flushed: number[] } {
       writer.lost(observation, 100 + part, 600);
     }
     writer.flush();
-    flushed.push(readFileSync(`${path}${PART}`).length);
+    flushed.push(readFileSync(`${path}${UNFINISHED_SUFFIX}`).length);
   }
   writer.events({ marks: [{ at: 3, text: 'three' }] });
   writer.finish();
@@ -46,13 +52,13 @@ function errorOf(bytes: Buffer, name = 'x.fltrace'): FlatlineError | undefined {
 /** Counts the heartbeats of each observation that are in complete sections. */
 function completeRows(bytes: Buffer): { heard: number; lost: number } {
   const rows = { heard: 0, lost: 0 };
-  for (let at = SIGNATURE.length; at + HEAD_BYTES <= bytes.length; ) {
-    const head = readHead(bytes.subarray(at));
-    at += HEAD_BYTES + head.bytes;
+  for (let at = TRACE_FILE_SIGNATURE.length; at + SECTION_HEADER_BYTES <= bytes.length; ) {
+    const head = decodeSectionHeader(bytes.subarray(at));
+    at += SECTION_HEADER_BYTES + head.bytes;
     if (at > bytes.length) break;
     // both observations have as many
-    if (head.kind === SECTION.heardRestarted) rows.heard += head.rows / 2;
-    if (head.kind === SECTION.lost) rows.lost += head.rows / 2;
+    if (head.kind === SECTION_KIND.heardRestarted) rows.heard += head.rows / 2;
+    if (head.kind === SECTION_KIND.lost) rows.lost += head.rows / 2;
   }
   return rows;
 }
@@ -72,13 +78,18 @@ test('reads all complete sections of an unfinished trace, which include everythi
   const folder = temporaryFolder();
   const whole = join(folder, 'x.fltrace');
   writeFileSync(whole, bytes);
-  const full = observationsIn(readTrace(whole)).map(plain);
-  expect(flushed[0]).toBeGreaterThan(SIGNATURE.length);
-  for (let length = SIGNATURE.length; length < bytes.length; length++) {
+  const full = listObservations(readTrace(whole)).map(plain);
+  expect(flushed[0]).toBeGreaterThan(TRACE_FILE_SIGNATURE.length);
+  for (let length = TRACE_FILE_SIGNATURE.length; length < bytes.length; length++) {
     const part = bytes.subarray(0, length);
-    const path = join(folder, `x.fltrace${PART}`);
+    const path = join(folder, `x.fltrace${UNFINISHED_SUFFIX}`);
     writeFileSync(path, part);
-    if (length < SIGNATURE.length + HEAD_BYTES + readHead(bytes.subarray(SIGNATURE.length)).bytes) {
+    if (
+      length <
+      TRACE_FILE_SIGNATURE.length +
+        SECTION_HEADER_BYTES +
+        decodeSectionHeader(bytes.subarray(TRACE_FILE_SIGNATURE.length)).bytes
+    ) {
       expect(() => readTrace(path)).toThrow(expect.objectContaining({ code: 'not-enough-data' }));
       continue;
     }
@@ -87,7 +98,7 @@ test('reads all complete sections of an unfinished trace, which include everythi
     expect(trace.about).toEqual(ABOUT);
     const rows = completeRows(part);
     expect(rows.heard).toBeGreaterThanOrEqual(5 * flushed.filter((size) => size <= length).length);
-    const observations = observationsIn(trace).map(plain);
+    const observations = listObservations(trace).map(plain);
     if (rows.heard > 0) expect(observations.length).toBe(2);
     observations.forEach(({ heard, lost }, i) => {
       expect(heard, `${length} bytes`).toEqual(full[i]!.heard.slice(0, rows.heard));
@@ -108,8 +119,8 @@ test('what is missing at the end of an unfinished trace is no silence', () => {
   writer.finish();
   const bytes = readFileSync(path);
   const untils = Array.from({ length: bytes.length - 200 }, (_, i) => {
-    writeFileSync(`${path}${PART}`, bytes.subarray(0, i + 200));
-    const [one] = observationsIn(readTrace(`${path}${PART}`));
+    writeFileSync(`${path}${UNFINISHED_SUFFIX}`, bytes.subarray(0, i + 200));
+    const [one] = listObservations(readTrace(`${path}${UNFINISHED_SUFFIX}`));
     return one && `${one.heard.at.length} ${one.until}`;
   });
   expect([...new Set(untils)]).toEqual([undefined, '0 0', '5 401', '10 60000']);
@@ -157,8 +168,8 @@ test('rejects a missing file and a folder', () => {
 test('unpacks one observation at a time, with the same heartbeats', () => {
   const path = join(temporaryFolder(), 'x.fltrace');
   writeFileSync(path, writeSmall().bytes);
-  const whole = observationsIn(readTrace(path));
-  const packed = observationsIn(readTrace(path, { isPacked: true }));
+  const whole = listObservations(readTrace(path));
+  const packed = listObservations(readTrace(path, { isPacked: true }));
   // in any order
   for (const i of [1, 0, 0, 1]) expect(plain(packed[i]!)).toEqual(plain(whole[i]!));
 });

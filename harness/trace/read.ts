@@ -4,18 +4,34 @@ import { basename } from 'node:path';
 import { zstdDecompressSync } from 'node:zlib';
 import type { EarlyStop, Link } from '../base/model.ts';
 import { FlatlineError } from '../base/util/errors.ts';
-import { observationsIn, type Reading, type Section } from './decode.ts';
-import { checksum, HEAD_BYTES, MAX_ROWS, PART, readHead, SECTION, SIGNATURE } from './format.ts';
-import type { Span } from './timeline.ts';
-import type { About, Gone, Mark, Trace, TracedRun, Trial, Truth } from './trace.ts';
-import { restoreTrial, restoreTruth, type TrialDescription } from './trial.ts';
+import { decodeObservations, type TraceReadOptions, type TraceSection } from './decode.ts';
+import {
+  computeSectionChecksum,
+  decodeSectionHeader,
+  MAX_SECTION_ROWS,
+  SECTION_HEADER_BYTES,
+  SECTION_KIND,
+  TRACE_FILE_SIGNATURE,
+  UNFINISHED_SUFFIX,
+} from './format.ts';
+import type { TimeSpan } from './timeline.ts';
+import type {
+  ForgottenPeerEvent,
+  GroundTruthEvent,
+  TimelineMark,
+  Trace,
+  TracedScenarioRun,
+  TraceMetadata,
+  Trial,
+} from './trace.ts';
+import { restoreGroundTruth, restoreTrial, type StoredTrialDescription } from './trial.ts';
 
 /**
  * Reads a whole trace file. Throws if the file is not a trace, is damaged or is truncated. For an unfinished
  * `.part` file, returns whatever is readable.
  */
-export function readTrace(path: string, options: Reading = {}): Trace {
-  const file = new TraceFile(path, options);
+export function readTrace(path: string, options: TraceReadOptions = {}): Trace {
+  const file = new TraceFileReader(path, options);
   try {
     const trials = [...file.batches()].flat();
     const { about, run, unfinished, damage } = file;
@@ -27,9 +43,9 @@ export function readTrace(path: string, options: Reading = {}): Trace {
 }
 
 /** Reads a trace file batch by batch, so that memory does not grow with the number of trials. */
-export class TraceFile {
-  readonly about: About;
-  readonly run: TracedRun | undefined;
+export class TraceFileReader {
+  readonly about: TraceMetadata;
+  readonly run: TracedScenarioRun | undefined;
   /**
    * Whether the file lacks its end section. Like `earlyStop`, this is valid only after all batches have been
    * read.
@@ -40,31 +56,31 @@ export class TraceFile {
   /** The error that stopped the reading of an unfinished trace. Undefined if no damage was found. */
   damage: string | undefined;
   readonly #path: string;
-  readonly #options: Reading;
+  readonly #options: TraceReadOptions;
   readonly #file: number;
   #offset = 0;
   readonly #links: Link[] = [];
-  readonly #truth: Truth[] = [];
-  readonly #marks: Mark[] = [];
+  readonly #truth: GroundTruthEvent[] = [];
+  readonly #marks: TimelineMark[] = [];
   /**
    * The observer's stalls in a trace that is still being recorded. A finished trace stores them per
    * observation instead.
    */
-  readonly #stalls: Span[] = [];
+  readonly #stalls: TimeSpan[] = [];
   /** The period in which `flatline watch` recorded. Undefined in other traces. */
-  #listened: Span | undefined;
-  readonly #gone: Gone[] = [];
+  #listened: TimeSpan | undefined;
+  readonly #gone: ForgottenPeerEvent[] = [];
 
-  constructor(path: string, options: Reading = {}) {
+  constructor(path: string, options: TraceReadOptions = {}) {
     this.#path = path;
     this.#options = options;
     this.#file = openFile(path);
     try {
       this.#checkSignature();
       const first = this.#readSection();
-      if (first?.kind !== SECTION.about)
-        throw path.endsWith(PART) ? this.#noDataYetError() : this.#truncatedError(0);
-      const { about, run } = parseJson<{ about: About; run?: TracedRun }>(first);
+      if (first?.kind !== SECTION_KIND.about)
+        throw path.endsWith(UNFINISHED_SUFFIX) ? this.#noDataYetError() : this.#truncatedError(0);
+      const { about, run } = parseJson<{ about: TraceMetadata; run?: TracedScenarioRun }>(first);
       this.about = about;
       this.run = run;
     } catch (error) {
@@ -75,41 +91,41 @@ export class TraceFile {
 
   /** Yields all complete trials, one batch at a time. Can be called only once. */
   *batches(): Generator<Trial[]> {
-    let sections: Section[] = [];
+    let sections: TraceSection[] = [];
     let heard = 0;
     for (let section = this.#readIntactSection(); section; section = this.#readIntactSection()) {
       switch (section.kind) {
-        case SECTION.links:
+        case SECTION_KIND.links:
           this.#links.push(...parseJson<Link[]>(section));
           break;
-        case SECTION.events: {
+        case SECTION_KIND.events: {
           const events = parseJson<EventsSection>(section);
           const { truth = [], marks = [], stalls = [], gone = [] } = events;
-          for (const event of restoreTruth(truth)) this.#truth.push(event);
+          for (const event of restoreGroundTruth(truth)) this.#truth.push(event);
           this.#marks.push(...marks);
           this.#stalls.push(...stalls);
           this.#gone.push(...gone);
           this.#listened = events.listened ?? this.#listened;
           break;
         }
-        case SECTION.trials:
-          yield this.#decodeTrials(sections, parseJson<TrialDescription[]>(section)).map((trial) =>
+        case SECTION_KIND.trials:
+          yield this.#decodeTrials(sections, parseJson<StoredTrialDescription[]>(section)).map((trial) =>
             this.#withWatchLog(trial),
           );
           sections = [];
           break;
-        case SECTION.end:
+        case SECTION_KIND.end:
           this.unfinished = false;
           this.earlyStop = parseJson<{ earlyStop?: EarlyStop }>(section).earlyStop;
           this.#rejectTrailingBytes();
           return;
         default:
-          if (section.kind === SECTION.heard || section.kind === SECTION.heardRestarted)
+          if (section.kind === SECTION_KIND.heard || section.kind === SECTION_KIND.heardRestarted)
             heard += section.rows;
           sections.push(section);
       }
     }
-    if (!this.#path.endsWith(PART)) throw this.#truncatedError(heard);
+    if (!this.#path.endsWith(UNFINISHED_SUFFIX)) throw this.#truncatedError(heard);
     // The file is unfinished. Scenarios write whole trials, so only a trace that is recorded heartbeat by
     // heartbeat has a partial trial to yield.
     if (this.run || (sections.length === 0 && !this.#listened)) return;
@@ -124,11 +140,12 @@ export class TraceFile {
   countHeard(): number {
     let heard = 0;
     for (;;) {
-      const header = this.#readBytes(HEAD_BYTES);
-      if (header.length < HEAD_BYTES) return heard;
-      const { kind, rows, bytes } = readHead(header);
+      const header = this.#readBytes(SECTION_HEADER_BYTES);
+      if (header.length < SECTION_HEADER_BYTES) return heard;
+      const { kind, rows, bytes } = decodeSectionHeader(header);
       // Cap the row count, because a damaged header can contain any number.
-      if (kind === SECTION.heard || kind === SECTION.heardRestarted) heard += Math.min(rows, MAX_ROWS);
+      if (kind === SECTION_KIND.heard || kind === SECTION_KIND.heardRestarted)
+        heard += Math.min(rows, MAX_SECTION_ROWS);
       this.#offset += bytes;
     }
   }
@@ -149,12 +166,12 @@ export class TraceFile {
   }
 
   #decodeTrials(
-    sections: readonly Section[],
-    descriptions: readonly TrialDescription[],
-    stalls: readonly Span[] = [],
+    sections: readonly TraceSection[],
+    descriptions: readonly StoredTrialDescription[],
+    stalls: readonly TimeSpan[] = [],
   ): Trial[] {
     const context = { links: this.#links, interval: this.about.interval, stalls, ...this.#options };
-    const decoded = observationsIn(sections, context, descriptions);
+    const decoded = decodeObservations(sections, context, descriptions);
     return descriptions.map((description, i) => {
       const { observations, others } = decoded[i] ?? { observations: [], others: [] };
       const trial = restoreTrial(description, this.run, observations, others);
@@ -171,27 +188,28 @@ export class TraceFile {
    * Reads the next section, but treats damage in an unfinished trace from outside a scenario as the end of
    * the file. After a power failure, the user has no other copy of that trace.
    */
-  #readIntactSection(): Section | undefined {
+  #readIntactSection(): TraceSection | undefined {
     try {
       return this.#readSection();
     } catch (error) {
-      if (this.run || !this.#path.endsWith(PART) || !(error instanceof FlatlineError)) throw error;
+      if (this.run || !this.#path.endsWith(UNFINISHED_SUFFIX) || !(error instanceof FlatlineError))
+        throw error;
       this.damage = error.message;
       return undefined;
     }
   }
 
   /** Reads the next complete section. Returns undefined at the end of the file. */
-  #readSection(): Section | undefined {
-    const header = this.#readBytes(HEAD_BYTES);
-    if (header.length < HEAD_BYTES) return undefined;
-    const { kind, rows, bytes, crc } = readHead(header);
+  #readSection(): TraceSection | undefined {
+    const header = this.#readBytes(SECTION_HEADER_BYTES);
+    if (header.length < SECTION_HEADER_BYTES) return undefined;
+    const { kind, rows, bytes, crc } = decodeSectionHeader(header);
     const start = this.#offset;
     const body = this.#readBytes(bytes);
     if (body.length < bytes) return undefined;
-    if (checksum(header, body) !== crc) {
-      const message = `the trace is damaged: wrong checksum for bytes ${start - HEAD_BYTES} to ${start + bytes}`;
-      const isFirst = start === SIGNATURE.length + HEAD_BYTES;
+    if (computeSectionChecksum(header, body) !== crc) {
+      const message = `the trace is damaged: wrong checksum for bytes ${start - SECTION_HEADER_BYTES} to ${start + bytes}`;
+      const isFirst = start === TRACE_FILE_SIGNATURE.length + SECTION_HEADER_BYTES;
       throw new FlatlineError('invalid-file', message, {
         where: this.#path,
         fix: isFirst || this.run ? COPY_AGAIN_FIX : COPY_OR_RENAME_FIX,
@@ -215,9 +233,12 @@ export class TraceFile {
   }
 
   #checkSignature(): void {
-    const start = this.#readBytes(SIGNATURE.length);
-    if (start.equals(SIGNATURE)) return;
-    if (this.#path.endsWith(PART) && start.equals(SIGNATURE.subarray(0, start.length)))
+    const start = this.#readBytes(TRACE_FILE_SIGNATURE.length);
+    if (start.equals(TRACE_FILE_SIGNATURE)) return;
+    if (
+      this.#path.endsWith(UNFINISHED_SUFFIX) &&
+      start.equals(TRACE_FILE_SIGNATURE.subarray(0, start.length))
+    )
       throw this.#noDataYetError();
     const [message, fix] = explainBadSignature(start);
     throw new FlatlineError('invalid-file', message, { where: this.#path, fix });
@@ -234,16 +255,16 @@ export class TraceFile {
 }
 
 const COPY_AGAIN_FIX = 'copy or download the file again';
-const COPY_OR_RENAME_FIX = `${COPY_AGAIN_FIX}, or add ${PART} to its name to read the intact part`;
+const COPY_OR_RENAME_FIX = `${COPY_AGAIN_FIX}, or add ${UNFINISHED_SUFFIX} to its name to read the intact part`;
 /** The maximum length of a section: 2 GB, the limit of a buffer on some systems. */
 const MAX_SECTION_BYTES = 2 ** 31 - 1;
 
 interface EventsSection {
-  readonly truth?: Truth[];
-  readonly marks?: Mark[];
-  readonly stalls?: Span[];
-  readonly listened?: Span;
-  readonly gone?: readonly Gone[];
+  readonly truth?: GroundTruthEvent[];
+  readonly marks?: TimelineMark[];
+  readonly stalls?: TimeSpan[];
+  readonly listened?: TimeSpan;
+  readonly gone?: readonly ForgottenPeerEvent[];
 }
 
 function openFile(path: string): number {
@@ -261,18 +282,18 @@ function openFile(path: string): number {
   }
 }
 
-function parseJson<T>({ body }: Section): T {
+function parseJson<T>({ body }: TraceSection): T {
   return JSON.parse(zstdDecompressSync(body).toString()) as T;
 }
 
 function explainBadSignature(start: Buffer): [message: string, fix: string] {
   if (start.length === 0) return ['the file is empty', COPY_AGAIN_FIX];
-  if (start.equals(SIGNATURE.subarray(0, start.length)))
+  if (start.equals(TRACE_FILE_SIGNATURE.subarray(0, start.length)))
     return ['the trace is truncated; nothing is readable', COPY_AGAIN_FIX];
-  const version = SIGNATURE.length - 1;
-  if (start.length > version && start.subarray(0, version).equals(SIGNATURE.subarray(0, version)))
+  const version = TRACE_FILE_SIGNATURE.length - 1;
+  if (start.length > version && start.subarray(0, version).equals(TRACE_FILE_SIGNATURE.subarray(0, version)))
     return [
-      `the trace has format version ${start[version]}; this version of flatline reads version ${SIGNATURE[version]}`,
+      `the trace has format version ${start[version]}; this version of flatline reads version ${TRACE_FILE_SIGNATURE[version]}`,
       'use the version of flatline that wrote it',
     ];
   return [

@@ -1,8 +1,8 @@
 /** Determines which acknowledged writes were missing when a client read them back. */
 import type { Ms } from '../base/model.ts';
-import { type JournalReader, KIND } from './journal.ts';
+import { type JournalReader, RECORD_KIND } from './journal.ts';
 
-export class Readings {
+export class WriteReadBacks {
   /** The start time of each completed read-back, in order. */
   readonly #times: Ms[] = [];
   readonly #stored = new Set<number>();
@@ -11,7 +11,7 @@ export class Readings {
   readonly #vanishedAt = new Map<number, Ms>();
 
   constructor(journal: JournalReader) {
-    for (const i of journal.indexesOf(KIND.readBack)) {
+    for (const i of journal.indexesOf(RECORD_KIND.readBack)) {
       const seq = journal.seq(i);
       if (seq === 0) this.#times.push(journal.at(i));
       else if (journal.flag(i) === 1) {

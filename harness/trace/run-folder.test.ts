@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, symlinkSync, utimesSync, writeFileSync } from '
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { temporaryFolder, write } from '../dev/testing/projects.ts';
-import { findUnscored, newRunFolder, readManifest, removeOldRuns } from './run-folder.ts';
+import { createRunFolder, findUnscoredRun, readManifest, removeOldRuns } from './run-folder.ts';
 
 /** A folder with this file in it. */
 function folderWith(name: string, text: string): { folder: string; error: unknown } {
@@ -20,7 +20,7 @@ test.each([
 ])('rejects a run.json with %j', (text, message) => {
   const { folder, error } = folderWith('run.json', text);
   mkdirSync(join(folder, 'traces'));
-  for (const read of [() => readManifest(folder), () => findUnscored(folder, '.')]) {
+  for (const read of [() => readManifest(folder), () => findUnscoredRun(folder, '.')]) {
     expect(read).toThrow(error as Error);
     expect(read).toThrow(message);
   }
@@ -101,9 +101,9 @@ describe('old runs', () => {
 
   test('cannot be replaced by a new one of the same name', () => {
     const out = temporaryFolder();
-    const { folder } = newRunFolder(out, new Date(0), 'mine');
+    const { folder } = createRunFolder(out, new Date(0), 'mine');
     expect(readdirSync(folder).sort()).toEqual(['running', 'traces']);
-    expect(() => newRunFolder(out, new Date(0), 'mine')).toThrow(
+    expect(() => createRunFolder(out, new Date(0), 'mine')).toThrow(
       expect.objectContaining({ code: 'file-exists', where: folder }),
     );
   });

@@ -50,7 +50,7 @@ export interface RunFolder {
  * Creates the directory of a new run.
  * @param name replaces the generated id; validate it with `checkRunName` first
  */
-export function newRunFolder(out: string, now: Date, name: string | undefined): RunFolder {
+export function createRunFolder(out: string, now: Date, name: string | undefined): RunFolder {
   const id = name ?? generateRunId(now);
   const folder = resolve(out, 'runs', id);
   try {
@@ -105,7 +105,7 @@ const RUNNING_MARKER_FILE = 'running';
  * Returns the id of the run that started last, even if it is still in progress. In contrast, `latest` is the
  * run that ended last.
  */
-export function newestRun(out: string): string | undefined {
+export function findNewestRunId(out: string): string | undefined {
   const runs = resolve(out, 'runs');
   if (!existsSync(runs)) return undefined;
   const started = readdirSync(runs).flatMap((id) => {
@@ -120,26 +120,26 @@ export function newestRun(out: string): string | undefined {
 }
 
 /** The subdirectory that holds the scores of finished scenarios until the run has a result. */
-export const SCORES = 'scores';
+export const SCORES_FOLDER = 'scores';
 
 /** Marks a run as complete: removes its temporary files and points `latest` to it. */
-export function finishRun(run: RunFolder): void {
-  rmSync(join(run.folder, SCORES), { recursive: true, force: true });
+export function markRunFinished(run: RunFolder): void {
+  rmSync(join(run.folder, SCORES_FOLDER), { recursive: true, force: true });
   rmSync(join(run.folder, RUNNING_MARKER_FILE), { force: true });
   markLatest(run);
 }
 
 /** The number of old runs to keep on disk. */
-export type Keep = number | 'all';
+export type RunRetention = number | 'all';
 
-export const DEFAULT_KEEP = 20;
+export const DEFAULT_RUNS_TO_KEEP = 20;
 
 /**
  * Deletes all but the most recent runs, and returns the deleted ids. Simulated and live runs are counted
  * separately, because a simulation takes seconds and a live run may have taken a night. Never deletes named
  * runs, runs that are in progress or were killed, or directories that contain other files.
  */
-export function removeOldRuns({ id, folder }: RunFolder, keep: Keep): string[] {
+export function removeOldRuns({ id, folder }: RunFolder, keep: RunRetention): string[] {
   if (keep === 'all') return [];
   const runs = resolve(folder, '..');
   const protectedIds = [id, readLatestRunId(resolve(runs, '..'))];
@@ -186,7 +186,7 @@ const FLATLINE_FILES =
 function readEndTime(folder: string): number | undefined {
   try {
     const files = readdirSync(folder, { recursive: true }).map((path) => String(path).replaceAll('\\', '/'));
-    if (!files.includes(MANIFEST)) return undefined;
+    if (!files.includes(MANIFEST_FILE)) return undefined;
     const others = files.filter((path) => !FLATLINE_FILES.test(path));
     const { reports = [] } = others.length > 0 ? readManifest(folder) : {};
     if (!others.every((path) => reports.includes(path))) return undefined;
@@ -198,15 +198,15 @@ function readEndTime(folder: string): number | undefined {
 }
 
 /** Returns whether a file name in a run directory is reserved, because later commands read that file. */
-export function isNeeded(name: string): boolean {
+export function isReservedRunFile(name: string): boolean {
   return /^(run\.json|result\.json|running|(traces|scores)(\/.*)?)$/.test(name);
 }
 
 /** Adds the files that custom reporters wrote to the manifest, so that they are deleted with their run. */
-export function rememberReports(folder: string, paths: readonly string[]): void {
+export function addReportsToManifest(folder: string, paths: readonly string[]): void {
   const names = paths.map((path) => relative(folder, path).replaceAll('\\', '/'));
   const unknown = names.filter((name) => !FLATLINE_FILES.test(name) && !name.startsWith('..'));
-  if (unknown.length === 0 || !existsSync(join(folder, MANIFEST))) return;
+  if (unknown.length === 0 || !existsSync(join(folder, MANIFEST_FILE))) return;
   const manifest = readManifest(folder);
   writeManifest(folder, { ...manifest, reports: [...new Set([...(manifest.reports ?? []), ...unknown])] });
 }
@@ -226,7 +226,7 @@ function tryRemove(folder: string): boolean {
  * Returns the command that renders a run's reports again. Its path is relative to the run's working
  * directory.
  */
-export function commandFor(folder: string): string {
+export function formatReportCommand(folder: string): string {
   return `${flatlineCommandPrefix()} report ${quoteShellArgument(relative('.', folder))}`;
 }
 
@@ -249,24 +249,31 @@ function markLatest({ id, folder }: RunFolder): void {
 /**
  * Resolves a path, run id or `latest` to the run's result.json. Returns undefined if there is no such file.
  */
-export function findResult(runName: string, out: string): string | undefined {
-  return resultPlaces(runName, out).find((path) => statSync(path, { throwIfNoEntry: false })?.isFile());
+export function findResultFile(runName: string, out: string): string | undefined {
+  return listResultSearchPaths(runName, out).find((path) =>
+    statSync(path, { throwIfNoEntry: false })?.isFile(),
+  );
 }
 
 /** Returns the paths at which to look for a run's result.json, in search order. */
-export function resultPlaces(runName: string, out: string): string[] {
-  return [resolve(runName), ...runPlaces(runName, out).map((folder) => join(folder, 'result.json'))];
+export function listResultSearchPaths(runName: string, out: string): string[] {
+  return [resolve(runName), ...listRunSearchPaths(runName, out).map((folder) => join(folder, 'result.json'))];
 }
 
 /** The directory that holds all runs, unless the user chooses another. */
-export const DEFAULT_OUT = '.flatline';
+export const DEFAULT_OUTPUT_FOLDER = '.flatline';
 
 /**
  * Returns the directories in which to look for a run, in search order. Besides `out`, the search covers
  * `.flatline` in the working directory, where runs without a config file are saved.
  */
-export function runPlaces(runName: string, out: string): string[] {
-  const outs = [...new Set([resolve(out), ...(basename(out) === DEFAULT_OUT ? [resolve(DEFAULT_OUT)] : [])])];
+export function listRunSearchPaths(runName: string, out: string): string[] {
+  const outs = [
+    ...new Set([
+      resolve(out),
+      ...(basename(out) === DEFAULT_OUTPUT_FOLDER ? [resolve(DEFAULT_OUTPUT_FOLDER)] : []),
+    ]),
+  ];
   // If both directories have a `latest` link, prefer the more recent link.
   if (runName === 'latest')
     outs.sort((a, b) => readModifiedTime(join(b, runName)) - readModifiedTime(join(a, runName)));
@@ -280,7 +287,7 @@ function readModifiedTime(path: string): number {
   return lstatSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
 }
 
-export const COPY_AGAIN = 'copy the run directory again, or repeat the run';
+export const DAMAGED_RUN_HINT = 'copy the run directory again, or repeat the run';
 
 /**
  * Describes a run, and is written before its first trial. The manifest and the traces are all that scoring
@@ -368,12 +375,12 @@ function buildScenarioManifest(planned: PlannedScenario): ScenarioManifest {
     trialCount: scenario.trials,
     trials,
     checks,
-    wrote: { scenario: hashJson(content), detectors: detectorsHash(candidates) },
+    wrote: { scenario: hashJson(content), detectors: hashCandidates(candidates) },
   };
 }
 
 /** Hashes the candidates' configurations together with the current content of their detector files. */
-export function detectorsHash(candidates: readonly Candidate[]): string {
+export function hashCandidates(candidates: readonly Candidate[]): string {
   return hashJson(
     candidates.map(({ file, ...rest }) => [rest, file && (isAbsolute(file) ? hashFile(file) : file)]),
   );
@@ -383,21 +390,21 @@ function hashFile(file: string): string {
   return createHash('sha256').update(readFileSync(file)).digest('hex');
 }
 
-export const MANIFEST = 'run.json';
+export const MANIFEST_FILE = 'run.json';
 
 export function writeManifest(folder: string, manifest: RunManifest): void {
-  writeFilesAtomically(folder, { [MANIFEST]: JSON.stringify(manifest) });
+  writeFilesAtomically(folder, { [MANIFEST_FILE]: JSON.stringify(manifest) });
 }
 
 export function readManifest(folder: string): RunManifest {
-  const file = join(folder, MANIFEST);
+  const file = join(folder, MANIFEST_FILE);
   let value: unknown;
   try {
     value = JSON.parse(readFileSync(file, 'utf8'));
   } catch (error) {
     throw new FlatlineError('invalid-file', `cannot read the run manifest: ${getErrorMessage(error)}`, {
       where: file,
-      fix: COPY_AGAIN,
+      fix: DAMAGED_RUN_HINT,
     });
   }
   const { error } = manifestSchema.safeParse(value);
@@ -410,7 +417,7 @@ export function readManifest(folder: string): RunManifest {
       : [formatKeyPath(issue.path), formatSchemaIssue(issue)].filter(Boolean).join(': ');
   throw new FlatlineError('invalid-file', `invalid run manifest: ${problem}`, {
     where: file,
-    fix: COPY_AGAIN,
+    fix: DAMAGED_RUN_HINT,
   });
 }
 
@@ -449,13 +456,13 @@ const manifestSchema = z.object({
 });
 
 /** Finds a run that was killed before it had a result. */
-export function findUnscored(
+export function findUnscoredRun(
   runName: string,
   out: string,
 ): { folder: string; manifest: RunManifest } | undefined {
-  for (const folder of runPlaces(runName, out)) {
+  for (const folder of listRunSearchPaths(runName, out)) {
     const has = (name: string): boolean => existsSync(join(folder, name));
-    if (has('result.json') || !has(MANIFEST) || !has('traces')) continue;
+    if (has('result.json') || !has(MANIFEST_FILE) || !has('traces')) continue;
     return { folder, manifest: readManifest(folder) };
   }
   return undefined;

@@ -9,12 +9,17 @@ import { plain } from '../dev/testing/traces.ts';
 import { writeTrial } from '../dev/testing/trials.ts';
 import { SIMULATOR_ENGINE_INFO } from '../run/cluster/simulated/trial.ts';
 import type { ScenarioInput } from '../run/scenario/schema.ts';
-import { MAX_ROWS, PART } from './format.ts';
-import { isLiveTrial, readLiveTrial, writeEnd, writePlan } from './live-trial.ts';
+import { MAX_SECTION_ROWS, UNFINISHED_SUFFIX } from './format.ts';
+import { isLiveTrialFolder, readLiveTrial, writeTrialEnd, writeTrialPlan } from './live-trial.ts';
 import { packTrials } from './packed-trials.ts';
-import { liveTrialFolder, ScenarioRecorder, ScenarioTrace, traceFile } from './run-traces.ts';
-import { heartbeatsIn, type RecordedTrial, type TracedRun } from './trace.ts';
-import { aboutRun } from './trial.ts';
+import {
+  liveTrialFolder,
+  ScenarioTraceReader,
+  ScenarioTraceWriter,
+  scenarioTracePath,
+} from './run-traces.ts';
+import { countHeartbeats, type RecordedTrial, type TracedScenarioRun } from './trace.ts';
+import { buildRunTraceMetadata } from './trial.ts';
 import { TraceWriter } from './write.ts';
 
 /** Nodes that restart, lost heartbeats, and heartbeats that nobody can hear. */
@@ -45,13 +50,13 @@ function newRun(): string {
 
 /** Returns the path of the trace. */
 function write(trials: readonly RecordedTrial[], scenario: PlannedScenario, run = newRun()): string {
-  const recorder = ScenarioRecorder.create(run, scenario, SIMULATOR_ENGINE_INFO);
+  const recorder = ScenarioTraceWriter.create(run, scenario, SIMULATOR_ENGINE_INFO);
   for (const trial of trials) recorder.add(trial);
   recorder.finish();
-  return traceFile(run, scenario.id);
+  return scenarioTracePath(run, scenario.id);
 }
 
-const read = (path: string): RecordedTrial[] => [...new ScenarioTrace(path).trials()];
+const read = (path: string): RecordedTrial[] => [...new ScenarioTraceReader(path).trials()];
 
 /** Everything in a trial as plain values, with times in whole microseconds. */
 function contentOf(trial: RecordedTrial): unknown {
@@ -100,7 +105,7 @@ test('knows the plans of its trials, also of later ones, which do not stay in me
     plans.map((own) => ({ ...one, plan: own })),
     scenarioOf(plans),
   );
-  const { trials, planOf } = new ScenarioTrace(path).planned();
+  const { trials, planOf } = new ScenarioTraceReader(path).planned();
   expect(trials).toEqual(plans.map(({ trialIndex }) => trialIndex));
   for (const index of [0, 1001]) expect(planOf(index)).toMatchObject({ trialIndex: index, seed: 42 });
 });
@@ -111,11 +116,11 @@ test.each([1, 40])('reads back %d simulated trials', async (count) => {
   const trials = await Promise.all(plans.map(simulated));
   const [first] = trials as [RecordedTrial];
   expect(first.unheard.length).toBeGreaterThan(0);
-  expect(heartbeatsIn({ trials }).lost).toBeGreaterThan(50 * count);
+  expect(countHeartbeats({ trials }).lost).toBeGreaterThan(50 * count);
   expect(first.observations.some(({ heard }) => heard.incarnation?.includes(1))).toBe(true);
   const path = write(trials, scenario);
   expect(read(path).map(contentOf)).toEqual(trials.map(contentOf));
-  const { run, about } = new ScenarioTrace(path);
+  const { run, about } = new ScenarioTraceReader(path);
   expect(run).toMatchObject({
     candidates,
     engine: SIMULATOR_ENGINE_INFO,
@@ -136,7 +141,7 @@ test('takes over the trials of another process, and the file is the same', async
   const { plans } = planned({ ...rough, trials: 5 });
   const trials = await Promise.all(plans.map(simulated));
   const { phases, links, end: length, scenario: body } = plans[0]!;
-  const run: TracedRun = {
+  const run: TracedScenarioRun = {
     cluster: 'simulated' as const,
     engine: SIMULATOR_ENGINE_INFO,
     scenario: body,
@@ -148,7 +153,11 @@ test('takes over the trials of another process, and the file is the same', async
   const groups = [trials.slice(0, 2), trials.slice(2, 4), trials.slice(4)];
   const bytes = (add: (writer: TraceWriter, group: readonly RecordedTrial[], i: number) => void): Buffer => {
     const path = join(temporaryFolder(), 'x.fltrace');
-    const writer = new TraceWriter(path, aboutRun(run, { trials: [0], planOf: () => plans[0]! }), run);
+    const writer = new TraceWriter(
+      path,
+      buildRunTraceMetadata(run, { trials: [0], planOf: () => plans[0]! }),
+      run,
+    );
     groups.forEach((group, i) => {
       add(writer, group, i);
       writer.endBatch();
@@ -189,9 +198,9 @@ test('reads back trials that are larger than a section, and small ones beside th
   ] as const;
   const { plans } = planned({ ...long, trials: 2, phases: [{ name: 'a', for: '10m', faults: [...faults] }] });
   const trials = await Promise.all(plans.map(simulated));
-  expect(heartbeatsIn({ trials: [trials[0]!] }).heard).toBeGreaterThan(MAX_ROWS);
+  expect(countHeartbeats({ trials: [trials[0]!] }).heard).toBeGreaterThan(MAX_SECTION_ROWS);
   const back = read(write(trials, scenarioOf(plans)));
-  expect(heartbeatsIn({ trials: back })).toEqual(heartbeatsIn({ trials }));
+  expect(countHeartbeats({ trials: back })).toEqual(countHeartbeats({ trials }));
   trials.forEach(({ observations }, i) => {
     observations.forEach(({ link, heard, lost }, k) => {
       const other = back[i]!.observations[k]!;
@@ -212,15 +221,15 @@ test('has all live trials after a kill, each once, and removes their folders at 
   const run = newRun();
   const { plans } = planned({ ...rough, trials: 3 });
   const scenario: PlannedScenario = { ...scenarioOf(plans, candidates), cluster: 'live' };
-  const recorder = ScenarioRecorder.create(run, scenario, SIMULATOR_ENGINE_INFO);
+  const recorder = ScenarioTraceWriter.create(run, scenario, SIMULATOR_ENGINE_INFO);
   const folders = plans.map(({ trialIndex }) => liveTrialFolder(run, 'test', trialIndex));
   for (const [i, plan] of plans.entries()) {
     await writeTrial(folders[i]!, { plan, candidates });
     if (i < 2) recorder.add(readLiveTrial(folders[i]!));
   }
-  const path = traceFile(run, 'test');
+  const path = scenarioTracePath(run, 'test');
   expect(existsSync(path)).toBe(false);
-  expect(existsSync(`${path}${PART}`)).toBe(true);
+  expect(existsSync(`${path}${UNFINISHED_SUFFIX}`)).toBe(true);
   expect(read(path).map(contentOf)).toEqual(folders.map((folder) => contentOf(readLiveTrial(folder))));
   recorder.add(readLiveTrial(folders[2]!));
   recorder.finish();
@@ -231,15 +240,15 @@ test('has all live trials after a kill, each once, and removes their folders at 
 test('a trial that failed before any node ran is read all the same', async () => {
   const { plans } = planned(rough);
   const folder = temporaryFolder();
-  writePlan(folder, plans[0]!);
-  expect(isLiveTrial(folder)).toBe(false);
-  writeEnd(folder, { end: 0, how: 'failed', failure: 'a node ended by itself', detectorFailures: [] });
-  expect(isLiveTrial(folder)).toBe(true);
+  writeTrialPlan(folder, plans[0]!);
+  expect(isLiveTrialFolder(folder)).toBe(false);
+  writeTrialEnd(folder, { end: 0, how: 'failed', failure: 'a node ended by itself', detectorFailures: [] });
+  expect(isLiveTrialFolder(folder)).toBe(true);
   expect(readLiveTrial(folder)).toMatchObject({ end: { how: 'failed', failure: 'a node ended by itself' } });
 });
 
 test('each long trial is complete on disk as soon as it is over', async () => {
-  const seconds = Math.ceil((MAX_ROWS / 100) * 0.1) + 1;
+  const seconds = Math.ceil((MAX_SECTION_ROWS / 100) * 0.1) + 1;
   const { plans } = planned({
     topology: { shape: 'star', senders: 100 },
     warmup: '1s',
@@ -247,8 +256,8 @@ test('each long trial is complete on disk as soon as it is over', async () => {
     phases: [{ name: 'a', for: `${seconds}s` }],
   });
   const run = newRun();
-  const recorder = ScenarioRecorder.create(run, scenarioOf(plans, candidates), SIMULATOR_ENGINE_INFO);
+  const recorder = ScenarioTraceWriter.create(run, scenarioOf(plans, candidates), SIMULATOR_ENGINE_INFO);
   for (const plan of plans.slice(0, 2)) recorder.add(await simulated(plan));
   recorder.abandon();
-  expect(read(traceFile(run, scenarioOf(plans, candidates).id))).toHaveLength(2);
+  expect(read(scenarioTracePath(run, scenarioOf(plans, candidates).id))).toHaveLength(2);
 });

@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import type { EarlyStop, PlannedScenario, PlannedTrials, TrialPlan } from '../base/model.ts';
 import { FlatlineError } from '../base/util/errors.ts';
 import { toPortableFileName } from '../base/util/files.ts';
-import { PART } from './format.ts';
-import { hasEnded, isLiveTrial, readLiveTrial, readPlan } from './live-trial.ts';
+import { UNFINISHED_SUFFIX } from './format.ts';
+import { hasTrialEnded, isLiveTrialFolder, readLiveTrial, readTrialPlan } from './live-trial.ts';
 import { unpackTrials } from './packed-trials.ts';
-import { TraceFile } from './read.ts';
-import type { About, RecordedTrial, Trace, TracedRun } from './trace.ts';
-import { aboutRun, isRecorded } from './trial.ts';
+import { TraceFileReader } from './read.ts';
+import type { RecordedTrial, Trace, TracedScenarioRun, TraceMetadata } from './trace.ts';
+import { buildRunTraceMetadata, isRecordedTrial } from './trial.ts';
 import { TraceWriter } from './write.ts';
 
 const TRACE_EXTENSION = '.fltrace';
@@ -19,16 +19,16 @@ const TRACE_EXTENSION = '.fltrace';
  * @param run the run directory
  * @param id the id of the scenario within the run
  */
-export function traceFile(run: string, id: string): string {
+export function scenarioTracePath(run: string, id: string): string {
   const toPath = (name: string): string => join(run, 'traces', `${name}${TRACE_EXTENSION}`);
   const name = toPortableFileName(id);
   // Versions up to 0.3 used the id as the file name without making it portable.
-  return name !== id && isTraced(toPath(id)) ? toPath(id) : toPath(name);
+  return name !== id && traceExists(toPath(id)) ? toPath(id) : toPath(name);
 }
 
 /** Returns the directory that holds a live trial's files until the trial is written to the trace. */
 export function liveTrialFolder(run: string, id: string, trialIndex: number): string {
-  return trialFolderPath(traceFile(run, id), trialIndex);
+  return trialFolderPath(scenarioTracePath(run, id), trialIndex);
 }
 
 function trialFolderPath(trace: string, trialIndex: number): string {
@@ -36,8 +36,8 @@ function trialFolderPath(trace: string, trialIndex: number): string {
 }
 
 /** Returns whether a trace exists at this path, finished or not. */
-export function isTraced(path: string): boolean {
-  return existsSync(path) || existsSync(`${path}${PART}`);
+export function traceExists(path: string): boolean {
+  return existsSync(path) || existsSync(`${path}${UNFINISHED_SUFFIX}`);
 }
 
 /**
@@ -50,13 +50,13 @@ const HEARTBEATS_PER_GROUP = 500_000;
  * Returns the number of trials per group, which depends only on the plan. Each group can be computed, written
  * and read independently.
  */
-export function groupSize({ links, end, scenario, pattern }: TrialPlan): number {
+export function countTrialsPerGroup({ links, end, scenario, pattern }: TrialPlan): number {
   if (pattern) return Number.POSITIVE_INFINITY;
   return Math.max(1, Math.round(HEARTBEATS_PER_GROUP / ((links.length * end) / scenario.heartbeat.interval)));
 }
 
 /** A group of trials that another process recorded, with the totals that it computed over them. */
-export interface RecordedGroup {
+export interface RecordedTrialGroup {
   /** The indexes of the trials in the group. */
   readonly trials: readonly number[];
   /** The trials, as encoded by `packTrials`. */
@@ -67,20 +67,26 @@ export interface RecordedGroup {
 /**
  * Writes the trials of a scenario to its trace in plan order, regardless of the order in which they finish.
  */
-export class ScenarioRecorder {
+export class ScenarioTraceWriter {
   readonly #path: string;
   readonly #isLive: boolean;
   readonly #writer: TraceWriter;
   /** The trial indexes, in the order in which they must be written. */
   readonly #order: readonly number[];
   #writtenCount = 0;
-  readonly #waiting = new Map<number, RecordedTrial | RecordedGroup>();
+  readonly #waiting = new Map<number, RecordedTrial | RecordedTrialGroup>();
   readonly #groupSize: number;
   /** The directories of failed trials, whose logs are kept because they may explain the failure. */
   readonly #failed = new Set<string>();
   #earlyStop: EarlyStop | undefined;
 
-  constructor(path: string, about: About, run: TracedRun, trials: readonly number[], groupSize: number) {
+  constructor(
+    path: string,
+    about: TraceMetadata,
+    run: TracedScenarioRun,
+    trials: readonly number[],
+    groupSize: number,
+  ) {
     this.#path = path;
     this.#groupSize = groupSize;
     this.#isLive = run.cluster !== 'simulated';
@@ -95,25 +101,31 @@ export class ScenarioRecorder {
   static create(
     run: string,
     { id, cluster, scenario, candidates, trials, planOf }: PlannedScenario,
-    engine: TracedRun['engine'],
-  ): ScenarioRecorder {
+    engine: TracedScenarioRun['engine'],
+  ): ScenarioTraceWriter {
     const plan = planOf(trials[0]!);
     const { links, phases, end: length } = plan;
-    const traced: TracedRun = { cluster, engine, scenario, candidates, links, phases, length };
-    const about = aboutRun(traced, { trials, planOf });
-    return new ScenarioRecorder(traceFile(run, id), about, traced, trials, groupSize(plan));
+    const traced: TracedScenarioRun = { cluster, engine, scenario, candidates, links, phases, length };
+    const about = buildRunTraceMetadata(traced, { trials, planOf });
+    return new ScenarioTraceWriter(
+      scenarioTracePath(run, id),
+      about,
+      traced,
+      trials,
+      countTrialsPerGroup(plan),
+    );
   }
 
   /**
    * Queues a finished trial or group. Returns the trials and groups that could be written as a result, in
    * order.
    */
-  add(trial: RecordedTrial | RecordedGroup): (RecordedTrial | RecordedGroup)[] {
+  add(trial: RecordedTrial | RecordedTrialGroup): (RecordedTrial | RecordedTrialGroup)[] {
     const trialIndex = 'packed' in trial ? trial.trials[0]! : trial.plan.trialIndex;
     this.#waiting.set(trialIndex, trial);
     if (!('packed' in trial) && trial.end.how === 'failed')
       this.#failed.add(trialFolderPath(this.#path, trialIndex));
-    const written: (RecordedTrial | RecordedGroup)[] = [];
+    const written: (RecordedTrial | RecordedTrialGroup)[] = [];
     for (let next = this.#next(); next; next = this.#next()) {
       this.#waiting.delete(this.#order[this.#writtenCount]!);
       this.#write(next);
@@ -124,7 +136,7 @@ export class ScenarioRecorder {
     return written;
   }
 
-  #write(next: RecordedTrial | RecordedGroup): void {
+  #write(next: RecordedTrial | RecordedTrialGroup): void {
     if (!('packed' in next)) this.#writer.addTrial(next);
     else if (!this.#writer.append(next.packed))
       for (const trial of unpackTrials(next.packed)) this.#writer.addTrial(trial);
@@ -139,7 +151,7 @@ export class ScenarioRecorder {
    * Completes the trace, even if trials are missing because the run was stopped or the scenario ended early.
    * @returns the trials that were still queued behind the missing trials
    */
-  finish(): (RecordedTrial | RecordedGroup)[] {
+  finish(): (RecordedTrial | RecordedTrialGroup)[] {
     const rest = [...this.#waiting].sort(([a], [b]) => a - b).map(([, trial]) => trial);
     for (const trial of rest) {
       this.#writer.endBatch();
@@ -157,7 +169,7 @@ export class ScenarioRecorder {
     this.#writer.abandon();
   }
 
-  #next(): RecordedTrial | RecordedGroup | undefined {
+  #next(): RecordedTrial | RecordedTrialGroup | undefined {
     const next = this.#order[this.#writtenCount];
     return next === undefined ? undefined : this.#waiting.get(next);
   }
@@ -166,7 +178,7 @@ export class ScenarioRecorder {
 const KEEP_LOGS_MARKER_FILE = 'keep-logs';
 
 /** Marks a live trial's directory so that its logs are kept after the trace is complete. */
-export function keepLogsOf(folder: string): void {
+export function keepTrialLogs(folder: string): void {
   writeFileSync(join(folder, KEEP_LOGS_MARKER_FILE), '');
 }
 
@@ -185,12 +197,12 @@ const MAX_CACHED_PLANS = 1000;
  * Reads the trace of one scenario trial by trial. After a kill, the trace contains every live trial that had
  * started, and the simulated trials up to the last complete batch.
  */
-export class ScenarioTrace {
-  readonly about: About;
-  readonly run: TracedRun;
+export class ScenarioTraceReader {
+  readonly about: TraceMetadata;
+  readonly run: TracedScenarioRun;
   readonly #path: string;
   readonly #running: boolean;
-  readonly #file: TraceFile;
+  readonly #file: TraceFileReader;
   /** The directories of live trials that are not in the trace file yet. */
   readonly #live: readonly string[];
 
@@ -203,7 +215,7 @@ export class ScenarioTrace {
     this.#running = running;
     const unfinished = !existsSync(path);
     // Heartbeats stay unpacked, because scoring needs all observations of a trial at once.
-    this.#file = new TraceFile(unfinished ? `${path}${PART}` : path, { isPacked: false });
+    this.#file = new TraceFileReader(unfinished ? `${path}${UNFINISHED_SUFFIX}` : path, { isPacked: false });
     const { about, run } = this.#file;
     if (!run) {
       this.#file.close();
@@ -211,7 +223,9 @@ export class ScenarioTrace {
     }
     this.about = about;
     this.run = run;
-    this.#live = unfinished ? listLiveTrialFolders(path).filter(running ? hasEnded : isLiveTrial) : [];
+    this.#live = unfinished
+      ? listLiveTrialFolders(path).filter(running ? hasTrialEnded : isLiveTrialFolder)
+      : [];
   }
 
   get earlyStop(): EarlyStop | undefined {
@@ -230,7 +244,7 @@ export class ScenarioTrace {
   }
 
   #readPlan(trialIndex: number): TrialPlan {
-    for (const { plan } of new ScenarioTrace(this.#path, this.#running).trials())
+    for (const { plan } of new ScenarioTraceReader(this.#path, this.#running).trials())
       if (plan.trialIndex === trialIndex) return plan;
     throw new RangeError(`${this.#path} has no trial ${trialIndex}`);
   }
@@ -241,7 +255,7 @@ export class ScenarioTrace {
     try {
       for (const batch of this.#file.batches()) {
         for (const trial of batch) {
-          if (!isRecorded(trial)) continue;
+          if (!isRecordedTrial(trial)) continue;
           written.add(trial.plan.trialIndex);
           yield trial;
         }
@@ -250,7 +264,7 @@ export class ScenarioTrace {
       this.#file.close();
     }
     for (const folder of this.#live)
-      if (!written.has(readPlan(folder).trialIndex)) yield readLiveTrial(folder);
+      if (!written.has(readTrialPlan(folder).trialIndex)) yield readLiveTrial(folder);
   }
 }
 
@@ -268,20 +282,20 @@ function listLiveTrialFolders(path: string): string[] {
  * Returns a string that changes whenever a run in progress has more trials to read. The call is cheap,
  * because it opens no file.
  */
-export function recordedSoFar(run: string): string {
-  const traces = tracesIn(run).map((path) => {
-    const file = statSync(path, { throwIfNoEntry: false }) ?? statSync(`${path}${PART}`);
-    return [file.size, ...listLiveTrialFolders(path).filter(hasEnded)].join();
+export function fingerprintRunProgress(run: string): string {
+  const traces = listRunTraces(run).map((path) => {
+    const file = statSync(path, { throwIfNoEntry: false }) ?? statSync(`${path}${UNFINISHED_SUFFIX}`);
+    return [file.size, ...listLiveTrialFolders(path).filter(hasTrialEnded)].join();
   });
   return traces.join();
 }
 
 /** Lists the paths of a run's traces, finished or not, sorted by name. */
-export function tracesIn(run: string): string[] {
+export function listRunTraces(run: string): string[] {
   const folder = join(run, 'traces');
   if (!existsSync(folder)) return [];
   const names = readdirSync(folder).flatMap((name) => {
-    const finishedName = name.endsWith(PART) ? name.slice(0, -PART.length) : name;
+    const finishedName = name.endsWith(UNFINISHED_SUFFIX) ? name.slice(0, -UNFINISHED_SUFFIX.length) : name;
     return finishedName.endsWith(TRACE_EXTENSION) ? [finishedName] : [];
   });
   return [...new Set(names)]
@@ -291,7 +305,7 @@ export function tracesIn(run: string): string[] {
 
 /** Reads all trials of a scenario into memory. */
 export function readScenarioTrace(path: string): Trace {
-  const scenario = new ScenarioTrace(path);
+  const scenario = new ScenarioTraceReader(path);
   const { about, run } = scenario;
   return { about, run, trials: [...scenario.trials()], unfinished: !existsSync(path) };
 }

@@ -1,8 +1,8 @@
 /** Reconstructs all heartbeats that were sent on a link, whether or not they arrived. */
 import { type Link, linkName, type Ms } from '../base/model.ts';
 import { sumBy } from '../base/stats/arrays.ts';
-import { lookups } from './lookups.ts';
-import type { Heard, Lost, NodeHistory, RecordedTrial } from './trace.ts';
+import { getTrialLookups } from './lookups.ts';
+import type { LostHeartbeats, NodeHistory, ReceivedHeartbeats, RecordedTrial } from './trace.ts';
 
 /** The heartbeats sent on a link, sorted by the sender's incarnation and then by sequence number. */
 export interface SentHeartbeats {
@@ -13,8 +13,8 @@ export interface SentHeartbeats {
   readonly arrival: Float64Array;
 }
 
-export function sentOn(trial: RecordedTrial, link: Link): SentHeartbeats {
-  const { observations, node } = lookups(trial);
+export function collectSentHeartbeats(trial: RecordedTrial, link: Link): SentHeartbeats {
+  const { observations, node } = getTrialLookups(trial);
   const name = linkName(link);
   const unheard = trial.unheard.filter((entry) => linkName(entry.link) === name);
   return mergeSent(
@@ -25,8 +25,8 @@ export function sentOn(trial: RecordedTrial, link: Link): SentHeartbeats {
 }
 
 /** Returns all protocol messages that were sent on a link, of any type, in the same form as heartbeats. */
-export function messagesOn(trial: RecordedTrial, link: Link): SentHeartbeats {
-  const { messages, node } = lookups(trial);
+export function collectSentMessages(trial: RecordedTrial, link: Link): SentHeartbeats {
+  const { messages, node } = getTrialLookups(trial);
   const linkMessages = messages(link);
   return mergeSent(
     node(link.from),
@@ -35,7 +35,11 @@ export function messagesOn(trial: RecordedTrial, link: Link): SentHeartbeats {
   );
 }
 
-function mergeSent(sender: NodeHistory, heard: readonly Heard[], lost: readonly Lost[]): SentHeartbeats {
+function mergeSent(
+  sender: NodeHistory,
+  heard: readonly ReceivedHeartbeats[],
+  lost: readonly LostHeartbeats[],
+): SentHeartbeats {
   // These counts are upper bounds, because duplicates are merged later.
   const lives = sender.lives.map(() => ({ rows: 0, most: 0 }));
   const lifeIndex = createLifeIndex(sender);

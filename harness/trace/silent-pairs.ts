@@ -4,7 +4,7 @@
  */
 import { getPartitionedLinks } from '../base/effects.ts';
 import type { Ms } from '../base/model.ts';
-import { difference, intersection, union } from './timeline.ts';
+import { intersectSpans, mergeSpans, subtractSpans } from './timeline.ts';
 import type { NodeHistory, RecordedTrial, SilentPair } from './trace.ts';
 
 /** Limits the work in a very large cluster, where only the first observers are checked. */
@@ -26,9 +26,9 @@ export function findSilentPairs(
     .filter(({ faultEvent }) => getPartitionedLinks(plan.faultEvents[faultEvent]!.effect).length > 0)
     .map(({ began, ended }) => ({ from: began[0], until: ended[1] }));
   const longestHealthy = (observer: NodeHistory, peer: NodeHistory): Ms =>
-    difference(
-      intersection(observer.lives, peer.lives),
-      union([...partitions, ...observer.stalls, ...peer.stalls]),
+    subtractSpans(
+      intersectSpans(observer.lives, peer.lives),
+      mergeSpans([...partitions, ...observer.stalls, ...peer.stalls]),
     )
       .map(({ from, until }) => until - from)
       .reduce((a, b) => Math.max(a, b), 0);

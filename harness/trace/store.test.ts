@@ -3,14 +3,21 @@ import { expect, test } from 'vitest';
 import { Rng } from '../base/stats/random.ts';
 import { temporaryFolder } from '../dev/testing/projects.ts';
 import { readTrace } from './read.ts';
-import { BLOCK, emptyColumns, OneAtATime, Packer, sharedColumns, unpacked } from './store.ts';
-import { observationsIn } from './trace.ts';
+import {
+  allocateHeartbeatColumns,
+  HEARTBEATS_PER_BLOCK,
+  HeartbeatPacker,
+  SingleEntryCache,
+  toSharedColumns,
+  unpackHeartbeats,
+} from './store.ts';
+import { listObservations } from './trace.ts';
 import { TraceWriter } from './write.ts';
 
 /** With jitter, losses and restarts, and late heartbeats of the life before. */
 function heartbeats(count: number) {
   const random = new Rng(count);
-  const heard = { ...emptyColumns(count), incarnation: new Uint32Array(count) };
+  const heard = { ...allocateHeartbeatColumns(count), incarnation: new Uint32Array(count) };
   for (let i = 0, slot = 0, life = 0; i < count; i++) {
     if (random.below(1000) === 0) {
       slot = 0;
@@ -26,30 +33,34 @@ function heartbeats(count: number) {
   return incarnation.some((life) => life > 0) ? heard : columns;
 }
 
-test.each([0, 1, BLOCK - 1, BLOCK, BLOCK + 1, 3 * BLOCK + 7])(
-  'keeps %i heartbeats that come in pieces',
-  (count) => {
-    const given = heartbeats(count);
-    const packer = new Packer(count);
-    for (let from = 0; from < count; from += 1000) {
-      const piece = Object.entries(given).map(([name, column]) => [name, column.subarray(from, from + 1000)]);
-      packer.add(Object.fromEntries(piece));
-    }
-    expect(unpacked(packer.finish())).toEqual(given);
-    expect(packer.isExact).toBe(true);
-  },
-);
+test.each([
+  0,
+  1,
+  HEARTBEATS_PER_BLOCK - 1,
+  HEARTBEATS_PER_BLOCK,
+  HEARTBEATS_PER_BLOCK + 1,
+  3 * HEARTBEATS_PER_BLOCK + 7,
+])('keeps %i heartbeats that come in pieces', (count) => {
+  const given = heartbeats(count);
+  const packer = new HeartbeatPacker(count);
+  for (let from = 0; from < count; from += 1000) {
+    const piece = Object.entries(given).map(([name, column]) => [name, column.subarray(from, from + 1000)]);
+    packer.add(Object.fromEntries(piece));
+  }
+  expect(unpackHeartbeats(packer.finish())).toEqual(given);
+  expect(packer.isExact).toBe(true);
+});
 
 test('columns of any length are shared with other threads, and do not overlap', () => {
   const given = [1, 3, 70_001, 5].map(heartbeats).map(({ at, seq, sentAt }) => ({ at, seq, sentAt }));
-  const stored = given.map(sharedColumns);
+  const stored = given.map(toSharedColumns);
   expect(stored).toEqual(given);
   for (const { at } of stored) expect(at.buffer).toBeInstanceOf(SharedArrayBuffer);
-  expect(sharedColumns(stored[0]!).at).toBe(stored[0]!.at);
+  expect(toSharedColumns(stored[0]!).at).toBe(stored[0]!.at);
 });
 
 test('computes when somebody reads, and keeps only what was read last', () => {
-  const store = new OneAtATime();
+  const store = new SingleEntryCache();
   const computed: string[] = [];
   const [a, b] = ['a', 'b', 'c'].map((name) => store.lazy(() => computed.push(name)));
   expect([a!(), a!(), b!(), a!()]).toEqual([1, 1, 2, 3]);
@@ -67,16 +78,16 @@ test('a packed file has the same heartbeats, however it was flushed, also while 
   });
   const random = new Rng(1);
   const peers = ['a', 'b', 'silent'].map((from) => writer.startObservation({ from, to: 'observer' }));
-  for (let slot = 0; slot < 3 * BLOCK; slot++) {
+  for (let slot = 0; slot < 3 * HEARTBEATS_PER_BLOCK; slot++) {
     for (const peer of peers.slice(0, 2)) {
-      const life = peer === 0 && slot > BLOCK ? 1 : 0;
+      const life = peer === 0 && slot > HEARTBEATS_PER_BLOCK ? 1 : 0;
       if (random.below(2) === 0) writer.lost(peer, slot, 100 * slot);
       else writer.heard(peer, slot, 100 * slot, 100 * slot + random.below(50), life);
     }
     if (random.below(700) === 0) writer.flush();
   }
   const read = (file: string, isPacked: boolean) =>
-    observationsIn(readTrace(file, { isPacked })).map(({ rows: _, ...observation }) => observation);
+    listObservations(readTrace(file, { isPacked })).map(({ rows: _, ...observation }) => observation);
   expect(read(`${path}.part`, true)).toEqual(read(`${path}.part`, false));
   writer.finish();
   expect(read(path, true)).toEqual(read(path, false));

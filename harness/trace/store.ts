@@ -5,18 +5,18 @@
  */
 
 import { sumBy } from '../base/stats/arrays.ts';
-import { pack, unpack } from './format.ts';
-import type { Heard, Observation } from './trace.ts';
+import { decodeColumn, encodeColumn } from './format.ts';
+import type { Observation, ReceivedHeartbeats } from './trace.ts';
 
-export type HeartbeatColumns = Pick<Heard, 'at' | 'seq' | 'sentAt'>;
+export type HeartbeatColumns = Pick<ReceivedHeartbeats, 'at' | 'seq' | 'sentAt'>;
 
 /** Traces with up to this many heartbeats (200 MB) stay in plain columns, which are faster. */
-export const MOST_UNPACKED = 10_000_000;
+export const MAX_UNPACKED_HEARTBEATS = 10_000_000;
 /** The number of heartbeats that are packed into one block. */
-export const BLOCK = 4096;
+export const HEARTBEATS_PER_BLOCK = 4096;
 
 /** Packed heartbeats, as plain data in memory that threads share. */
-export interface Packed {
+export interface PackedHeartbeats {
   readonly count: number;
   /** The blocks in order. All except the last are full. */
   readonly blocks: readonly Block[];
@@ -24,7 +24,7 @@ export interface Packed {
   readonly restarts: readonly { readonly row: number; readonly incarnation: number }[];
 }
 
-/** Up to `BLOCK` packed heartbeats. All times are in microseconds. */
+/** Up to `HEARTBEATS_PER_BLOCK` packed heartbeats. All times are in microseconds. */
 interface Block {
   /** The encoded columns, concatenated. */
   readonly bytes: Uint8Array;
@@ -36,30 +36,30 @@ interface Block {
   readonly interval: number;
 }
 
-export function emptyColumns(count: number): HeartbeatColumns {
+export function allocateHeartbeatColumns(count: number): HeartbeatColumns {
   return { at: new Float64Array(count), seq: new Uint32Array(count), sentAt: new Float64Array(count) };
 }
 
 /** Packs heartbeats into blocks incrementally. */
-export class Packer {
+export class HeartbeatPacker {
   /**
    * False if packing has rounded a time to whole microseconds. Times read from a trace file never need
    * rounding.
    */
   isExact = true;
   readonly #blocks: Block[] = [];
-  readonly #restarts: Packed['restarts'][number][] = [];
+  readonly #restarts: PackedHeartbeats['restarts'][number][] = [];
   /** The block that is being filled. */
   readonly #open: HeartbeatColumns;
   #count = 0;
 
   /** @param rows the total number of heartbeats that will be added */
   constructor(rows: number) {
-    this.#open = emptyColumns(Math.min(rows, BLOCK));
+    this.#open = allocateHeartbeatColumns(Math.min(rows, HEARTBEATS_PER_BLOCK));
   }
 
   /** Adds the first `rows` heartbeats of the given columns. */
-  add({ at, seq, sentAt, incarnation }: Heard, rows = at.length): this {
+  add({ at, seq, sentAt, incarnation }: ReceivedHeartbeats, rows = at.length): this {
     let life = this.#restarts.at(-1)?.incarnation ?? 0;
     const open = this.#open;
     for (let i = 0; i < rows; i++) {
@@ -67,18 +67,18 @@ export class Packer {
         life = incarnation?.[i] ?? 0;
         this.#restarts.push({ row: this.#count, incarnation: life });
       }
-      const row = this.#count++ % BLOCK;
+      const row = this.#count++ % HEARTBEATS_PER_BLOCK;
       open.at[row] = at[i]!;
       open.seq[row] = seq[i]!;
       open.sentAt[row] = sentAt[i]!;
-      if (row === BLOCK - 1) this.#packBlock(BLOCK);
+      if (row === HEARTBEATS_PER_BLOCK - 1) this.#packBlock(HEARTBEATS_PER_BLOCK);
     }
     return this;
   }
 
   /** Packs the last block and returns the result. Can be called only once. */
-  finish(): Packed {
-    if (this.#count % BLOCK > 0) this.#packBlock(this.#count % BLOCK);
+  finish(): PackedHeartbeats {
+    if (this.#count % HEARTBEATS_PER_BLOCK > 0) this.#packBlock(this.#count % HEARTBEATS_PER_BLOCK);
     return { count: this.#count, blocks: this.#blocks, restarts: this.#restarts };
   }
 
@@ -99,13 +99,17 @@ export class Packer {
       slot = seq[i]!;
       time = sent;
     }
-    const bytes = copyToSharedMemory(scratch.map((column) => pack(column.subarray(0, rows))));
+    const bytes = copyToSharedMemory(scratch.map((column) => encodeColumn(column.subarray(0, rows))));
     this.#blocks.push({ bytes, ...first, interval });
   }
 }
 
 /** Reusable buffers for the three encoded columns of one block. */
-const scratch = [new Float64Array(BLOCK), new Float64Array(BLOCK), new Float64Array(BLOCK)] as const;
+const scratch = [
+  new Float64Array(HEARTBEATS_PER_BLOCK),
+  new Float64Array(HEARTBEATS_PER_BLOCK),
+  new Float64Array(HEARTBEATS_PER_BLOCK),
+] as const;
 
 /** The size of the shared buffers from which successive allocations are carved. */
 const SLAB_BYTES = 2 ** 20;
@@ -131,7 +135,7 @@ function copyToSharedMemory(parts: readonly ArrayBufferView[]): Uint8Array {
 }
 
 /** Copies columns into shared memory without packing them, unless they are already shared. */
-export function sharedColumns({ at, seq, sentAt }: HeartbeatColumns): HeartbeatColumns {
+export function toSharedColumns({ at, seq, sentAt }: HeartbeatColumns): HeartbeatColumns {
   if ([at, seq, sentAt].every(({ buffer }) => buffer instanceof SharedArrayBuffer))
     return { at, seq, sentAt };
   const { buffer, byteOffset } = copyToSharedMemory([at, sentAt, seq]);
@@ -147,17 +151,17 @@ export function sharedColumns({ at, seq, sentAt }: HeartbeatColumns): HeartbeatC
  * Unpacks heartbeats into the columns, starting with block `firstBlock`. The columns must end at the end of a
  * block.
  */
-export function unpackInto(
+export function unpackBlocksInto(
   { at, seq, sentAt }: HeartbeatColumns,
-  { blocks }: Packed,
+  { blocks }: PackedHeartbeats,
   firstBlock: number,
 ): void {
-  for (let first = 0, block = firstBlock; first < at.length; first += BLOCK, block++) {
-    const rows = Math.min(BLOCK, at.length - first);
+  for (let first = 0, block = firstBlock; first < at.length; first += HEARTBEATS_PER_BLOCK, block++) {
+    const rows = Math.min(HEARTBEATS_PER_BLOCK, at.length - first);
     const { bytes, interval, ...start } = blocks[block]!;
     const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
     let offset = 0;
-    for (const column of scratch) offset = unpack(buffer, offset, column.subarray(0, rows));
+    for (const column of scratch) offset = decodeColumn(buffer, offset, column.subarray(0, rows));
     const [steps, deviations, delays] = scratch;
     let { seq: slot, sent: time } = start;
     for (let i = 0; i < rows; i++) {
@@ -170,24 +174,24 @@ export function unpackInto(
   }
 }
 
-export function unpacked(packed: Packed): Heard {
+export function unpackHeartbeats(packed: PackedHeartbeats): ReceivedHeartbeats {
   const { count, restarts } = packed;
-  const columns = emptyColumns(count);
-  unpackInto(columns, packed, 0);
+  const columns = allocateHeartbeatColumns(count);
+  unpackBlocksInto(columns, packed, 0);
   if (restarts.length === 0) return columns;
   const lives = new Uint32Array(count);
   restarts.forEach(({ row, incarnation }, i) => void lives.fill(incarnation, row, restarts[i + 1]?.row));
   return { ...columns, incarnation: lives };
 }
 
-export type ObservedRows = Pick<Observation, 'heard' | 'lost'>;
+export type HeardAndLostHeartbeats = Pick<Observation, 'heard' | 'lost'>;
 
 /**
  * A single-entry cache: computes heartbeats on access, and keeps only the most recent result. Each stage
  * between a file and a replay has its own cache. Callers should process one observation at a time and not
  * hold on to its columns.
  */
-export class OneAtATime {
+export class SingleEntryCache {
   #latest: { readonly compute: () => unknown; readonly value: unknown } | undefined;
 
   lazy<T>(compute: () => T): () => T {
@@ -201,7 +205,10 @@ export class OneAtATime {
     };
   }
 
-  observation(metadata: Omit<Observation, keyof ObservedRows>, compute: () => ObservedRows): Observation {
+  observation(
+    metadata: Omit<Observation, keyof HeardAndLostHeartbeats>,
+    compute: () => HeardAndLostHeartbeats,
+  ): Observation {
     const rows = this.lazy(compute);
     return {
       ...metadata,

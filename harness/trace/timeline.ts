@@ -2,7 +2,7 @@
 import type { Ms, Opinion } from '../base/model.ts';
 import { findLastStartedSpanIndex, sumBy, upperBound } from '../base/stats/arrays.ts';
 
-export interface Span {
+export interface TimeSpan {
   readonly from: Ms;
   readonly until: Ms;
 }
@@ -11,13 +11,13 @@ export interface Span {
  * Suspicions shorter than this are rounding errors and do not count. Times are whole microseconds, so a
  * deadline and an arrival that differ by less than half a microsecond are equal.
  */
-export const BLINK: Ms = 0.0005;
+export const TIME_EPSILON_MS: Ms = 0.0005;
 
 /**
  * An opinion (trust or suspect) over time, as a step function. Represents both the ground truth and a
  * detector's output.
  */
-export class Timeline {
+export class OpinionTimeline {
   readonly initial: Opinion;
   readonly #flips: Ms[] = [];
 
@@ -57,8 +57,8 @@ export class Timeline {
   }
 
   /** Returns the spans within [from, until) during which the given opinion is held. */
-  spans(opinion: Opinion, from: Ms, until: Ms): Span[] {
-    const spans: Span[] = [];
+  spans(opinion: Opinion, from: Ms, until: Ms): TimeSpan[] {
+    const spans: TimeSpan[] = [];
     let start = from;
     let next = this.flipsUntil(from);
     let now = this.opinionAfter(next);
@@ -84,12 +84,12 @@ function oppositeOpinion(opinion: Opinion): Opinion {
 }
 
 /** Returns the total duration of disjoint spans. */
-export function total(spans: readonly Span[]): Ms {
+export function totalSpanDuration(spans: readonly TimeSpan[]): Ms {
   return sumBy(spans, (span) => span.until - span.from);
 }
 
 /** Sorts spans and merges those that overlap or touch. */
-export function union(spans: readonly Span[]): Span[] {
+export function mergeSpans(spans: readonly TimeSpan[]): TimeSpan[] {
   if (spans.length < 2) return spans.filter(({ from, until }) => until > from);
   const merged: { from: Ms; until: Ms }[] = [];
   for (const span of [...spans].sort((a, b) => a.from - b.from)) {
@@ -101,8 +101,8 @@ export function union(spans: readonly Span[]): Span[] {
 }
 
 /** Returns the parts of `spans` that lie inside `within`. Both lists must be disjoint and sorted. */
-export function intersection(spans: readonly Span[], within: readonly Span[]): Span[] {
-  const parts: Span[] = [];
+export function intersectSpans(spans: readonly TimeSpan[], within: readonly TimeSpan[]): TimeSpan[] {
+  const parts: TimeSpan[] = [];
   for (const a of spans) {
     for (let i = Math.max(0, findLastStartedSpanIndex(within, a.from)); i < within.length; i++) {
       const b = within[i]!;
@@ -116,8 +116,8 @@ export function intersection(spans: readonly Span[], within: readonly Span[]): S
 }
 
 /** Returns the parts of `spans` that lie outside `holes`. The holes must be disjoint and sorted. */
-export function difference(spans: readonly Span[], holes: readonly Span[]): Span[] {
-  const parts: Span[] = [];
+export function subtractSpans(spans: readonly TimeSpan[], holes: readonly TimeSpan[]): TimeSpan[] {
+  const parts: TimeSpan[] = [];
   for (const span of spans) {
     let from = span.from;
     for (let i = Math.max(0, findLastStartedSpanIndex(holes, from)); i < holes.length; i++) {
@@ -133,6 +133,6 @@ export function difference(spans: readonly Span[], holes: readonly Span[]): Span
 }
 
 /** Returns whether any span overlaps the closed interval [from, until]. */
-export function touches(spans: readonly Span[], from: Ms, until: Ms): boolean {
+export function hasOverlappingSpan(spans: readonly TimeSpan[], from: Ms, until: Ms): boolean {
   return spans.some((span) => span.from <= until && span.until >= from);
 }

@@ -22,31 +22,31 @@ import {
   selectClusterForPattern,
   type TrialPlan,
 } from '../base/model.ts';
-import type { Span } from './timeline.ts';
+import type { TimeSpan } from './timeline.ts';
 import type {
-  About,
-  FaultChange,
-  FaultRecord,
-  Life,
+  ActualFaultTiming,
+  FaultStartOrEnd,
+  GroundTruthEvent,
   LinkMessages,
-  Mark,
   NodeHistory,
+  NodeIncarnation,
   Observation,
   RecordedTrial,
-  TracedRun,
+  TimelineMark,
+  TracedScenarioRun,
+  TraceMetadata,
   Trial,
-  Truth,
 } from './trace.ts';
 
 /**
  * Pairs the recorded starts and ends of faults. A fault without a recorded end lasts until the end of the
  * trial.
  */
-export function recordFaults(
-  changes: readonly FaultChange[],
+export function buildFaultRecords(
+  changes: readonly FaultStartOrEnd[],
   faultEvents: readonly FaultEvent[],
   end: Ms,
-): FaultRecord[] {
+): ActualFaultTiming[] {
   const ends = new Map(
     changes.filter(({ change }) => change === 'ended').map((change) => [change.faultEvent, change]),
   );
@@ -71,7 +71,7 @@ export function recordFaults(
 const SELF_CHECKED_TRIALS = 3;
 
 /** Returns whether flatline verifies its own fault injection and scoring in this trial. */
-export function checksItself(
+export function isSelfCheckedTrial(
   { trialIndex, repetition = trialIndex }: TrialPlan,
   cluster: ClusterKind,
 ): boolean {
@@ -86,9 +86,9 @@ interface CrashInstant {
 }
 
 /** Returns the crash times of each node, in order. A node's k-th crash ends its k-th incarnation. */
-export function crashInstants(
+export function findCrashTimes(
   { plan }: Pick<RecordedTrial, 'plan'>,
-  records: readonly FaultRecord[],
+  records: readonly ActualFaultTiming[],
 ): Map<NodeId, CrashInstant[]> {
   const crashes = new Map<NodeId, CrashInstant[]>();
   for (const { faultEvent, began } of records) {
@@ -108,11 +108,11 @@ export function crashInstants(
  * Returns the periods in which faults paused a node or blocked its event loop, including faults that were cut
  * short.
  */
-export function standstillsOf(
+export function findInjectedStalls(
   { plan }: Pick<RecordedTrial, 'plan'>,
-  records: readonly FaultRecord[],
+  records: readonly ActualFaultTiming[],
   node: NodeId,
-): Span[] {
+): TimeSpan[] {
   return records
     .filter(({ faultEvent }) => getStalledNode(plan.faultEvents[faultEvent]!.effect) === node)
     .map(({ began, ended }) => ({ from: began[0], until: ended[1] }));
@@ -122,12 +122,12 @@ export function standstillsOf(
  * Builds the histories of simulated nodes, which start at time 0, restart exactly when a crash ends, and
  * never lag.
  */
-export function simulatedNodes(
+export function buildSimulatedNodeHistories(
   header: Pick<RecordedTrial, 'plan'>,
-  records: readonly FaultRecord[],
+  records: readonly ActualFaultTiming[],
   end: Ms,
 ): NodeHistory[] {
-  const crashes = crashInstants(header, records);
+  const crashes = findCrashTimes(header, records);
   const restarts = new Map<string, Ms[]>();
   for (const { faultEvent, ended, faultLateness } of records) {
     const node = getCrashedNode(header.plan.faultEvents[faultEvent]!.effect);
@@ -142,11 +142,11 @@ export function simulatedNodes(
     ({ faultEvent }) => getStalledNode(header.plan.faultEvents[faultEvent]!.effect) !== undefined,
   );
   return header.plan.nodes.map(({ id }) => {
-    const lives = [0, ...(restarts.get(id) ?? [])].map((from, incarnation): Life => {
+    const lives = [0, ...(restarts.get(id) ?? [])].map((from, incarnation): NodeIncarnation => {
       const crash = crashes.get(id)?.[incarnation];
       return { incarnation, from, until: crash?.at ?? end, crashed: crash !== undefined, bracket: 0 };
     });
-    return { id, lives, stalls: standstillsOf(header, stallRecords, id), lags: [], usage: [] };
+    return { id, lives, stalls: findInjectedStalls(header, stallRecords, id), lags: [], usage: [] };
   });
 }
 
@@ -157,7 +157,10 @@ export function simulatedNodes(
 const MAX_SEARCHED_TRIALS = 1000;
 
 /** Builds the metadata for the trace of a scenario. */
-export function aboutRun({ cluster, scenario, engine }: TracedRun, { trials, planOf }: PlannedTrials): About {
+export function buildRunTraceMetadata(
+  { cluster, scenario, engine }: TracedScenarioRun,
+  { trials, planOf }: PlannedTrials,
+): TraceMetadata {
   const { seed } = planOf(trials[0]!);
   const description = `scenario ${scenario.name}, seed ${seed}`;
   const live = cluster !== 'simulated';
@@ -185,7 +188,7 @@ export function aboutRun({ cluster, scenario, engine }: TracedRun, { trials, pla
  * The stored form of a trial. It holds only what differs between trials, and omits nodes to which nothing
  * happened.
  */
-export interface TrialDescription {
+export interface StoredTrialDescription {
   readonly trial?: Pick<
     RecordedTrial,
     | 'end'
@@ -211,20 +214,20 @@ export interface TrialDescription {
    */
   readonly events?: Pick<Trial, 'truth' | 'marks'>;
   /** The observer's stalls, for each observation. Absent if there were none. */
-  readonly stalls?: readonly (readonly Span[])[];
+  readonly stalls?: readonly (readonly TimeSpan[])[];
 }
 
-export function describeTrial(trial: Trial): TrialDescription {
+export function toStoredTrialDescription(trial: Trial): StoredTrialDescription {
   const { observations, truth, marks } = trial;
   return {
-    ...(isRecorded(trial) ? { trial: describeRecorded(trial) } : { events: { truth, marks } }),
+    ...(isRecordedTrial(trial) ? { trial: describeRecorded(trial) } : { events: { truth, marks } }),
     ...(observations.some(({ stalls }) => stalls.length > 0) && {
       stalls: observations.map(({ stalls }) => stalls),
     }),
   };
 }
 
-function describeRecorded(trial: RecordedTrial): Required<TrialDescription>['trial'] {
+function describeRecorded(trial: RecordedTrial): Required<StoredTrialDescription>['trial'] {
   const { plan, end, faultRecords, nodes, harnessLags, traffic, opened, ...optionalFields } = trial;
   const { quietPairs, silentPairs, undeclaredBytes, peakMessages, product } = optionalFields;
   const { trialIndex, seed, nodes: schedule, faultEvents, pattern, repetition } = plan;
@@ -253,13 +256,13 @@ function describeRecorded(trial: RecordedTrial): Required<TrialDescription>['tri
 
 /** Rebuilds a trial from its stored description and its decoded heartbeats. */
 export function restoreTrial(
-  { trial, events }: TrialDescription,
-  run: TracedRun | undefined,
+  { trial, events }: StoredTrialDescription,
+  run: TracedScenarioRun | undefined,
   observations: readonly Observation[],
   others: readonly LinkMessages[],
 ): Trial | RecordedTrial {
   if (!trial || !run)
-    return { observations, truth: restoreTruth(events?.truth ?? []), marks: events?.marks ?? [] };
+    return { observations, truth: restoreGroundTruth(events?.truth ?? []), marks: events?.marks ?? [] };
   const { plan, nodes, end, ...rest } = trial;
   const storedNodes = new Map(nodes.map((node) => [node.id, node]));
   // A fault that lasts for the whole trial ends at Infinity, which JSON stores as null.
@@ -285,12 +288,12 @@ export function restoreTrial(
 }
 
 /** Restores open-ended events after parsing, because JSON stores an end time of Infinity as null. */
-export function restoreTruth(truth: readonly Truth[]): Truth[] {
+export function restoreGroundTruth(truth: readonly GroundTruthEvent[]): GroundTruthEvent[] {
   return truth.map((event) => ({ ...event, until: event.until ?? Number.POSITIVE_INFINITY }));
 }
 
 function createUneventfulHistory(id: NodeId, end: Ms): NodeHistory {
-  const life: Life = { incarnation: 0, from: 0, until: end, crashed: false, bracket: 0 };
+  const life: NodeIncarnation = { incarnation: 0, from: 0, until: end, crashed: false, bracket: 0 };
   return { id, lives: [life], stalls: [], lags: [], usage: [] };
 }
 
@@ -307,31 +310,31 @@ function isUneventful({ lives, stalls, lags, usage }: NodeHistory, end: Ms): boo
 
 // Ground truth and marks, in the same form for every kind of trial.
 
-export function isRecorded(trial: Trial): trial is RecordedTrial {
+export function isRecordedTrial(trial: Trial): trial is RecordedTrial {
   return 'plan' in trial;
 }
 
 /** Returns the crashes, stalls and partitions of a trial, sorted by start time. */
-export function truthIn(trial: Trial): readonly Truth[] {
-  if (!isRecorded(trial)) return trial.truth;
+export function getGroundTruth(trial: Trial): readonly GroundTruthEvent[] {
+  if (!isRecordedTrial(trial)) return trial.truth;
   const { plan, faultRecords, nodes, end } = trial;
   const nodeEvents = nodes.flatMap(({ id: node, lives, stalls }) => [
-    ...lives.flatMap(({ crashed, until }, i): Truth[] =>
+    ...lives.flatMap(({ crashed, until }, i): GroundTruthEvent[] =>
       crashed ? [{ cause: 'crash', node, from: until, until: lives[i + 1]?.from ?? end.end }] : [],
     ),
-    ...stalls.map((stall): Truth => ({ cause: 'stall', node, ...stall })),
+    ...stalls.map((stall): GroundTruthEvent => ({ cause: 'stall', node, ...stall })),
   ]);
   const partitions = faultRecords.flatMap(({ faultEvent, began, ended }) =>
     getPartitionedLinks(plan.faultEvents[faultEvent]!.effect).map(
-      (link): Truth => ({ cause: 'partition', link, from: began[0], until: ended[0] }),
+      (link): GroundTruthEvent => ({ cause: 'partition', link, from: began[0], until: ended[0] }),
     ),
   );
   return [...nodeEvents, ...partitions].sort((a, b) => a.from - b.from);
 }
 
 /** Returns the labels for a trial's time axis, such as phases and faults, sorted by time. */
-export function marksIn(trial: Trial): readonly Mark[] {
-  if (!isRecorded(trial)) return trial.marks;
+export function getTimelineMarks(trial: Trial): readonly TimelineMark[] {
+  if (!isRecordedTrial(trial)) return trial.marks;
   const { plan, faultRecords, end } = trial;
   const phases = plan.phases.map(({ name, from }) => ({ at: from, text: `phase ${name}` }));
   const faults = faultRecords.flatMap(({ faultEvent, began, ended, faultLateness }) => {

@@ -2,12 +2,12 @@ import { expect, test } from 'vitest';
 import { Rng } from '../base/stats/random.ts';
 import { roundToMicroseconds } from '../base/util/units.ts';
 import { observationOf, plain, type SentHeartbeat, traceOf } from '../dev/testing/traces.ts';
-import { clockTime } from './one-recording.ts';
-import type { Span } from './timeline.ts';
-import { withoutPauses } from './without-pauses.ts';
+import { toWallClockTime } from './one-recording.ts';
+import type { TimeSpan } from './timeline.ts';
+import { removeWatchPauses } from './without-pauses.ts';
 
 /** Heartbeats every 100 ms, up to 5 ms late. Those that arrive in a pause are read after it. */
-function heardWith(pauses: readonly Span[], interval = 100, restartsAt = Number.POSITIVE_INFINITY) {
+function heardWith(pauses: readonly TimeSpan[], interval = 100, restartsAt = Number.POSITIVE_INFINITY) {
   const random = new Rng(1, 'pauses');
   return Array.from({ length: 200 }, (_, slot): SentHeartbeat => {
     const sentAt = slot * interval;
@@ -23,9 +23,9 @@ function heardWith(pauses: readonly Span[], interval = 100, restartsAt = Number.
   });
 }
 
-function rowsWithout(stalls: readonly Span[], beats: readonly SentHeartbeat[]) {
+function rowsWithout(stalls: readonly TimeSpan[], beats: readonly SentHeartbeat[]) {
   const observation = observationOf(beats, { stalls });
-  const { trials } = withoutPauses(traceOf([observation], { about: { watched: true } }));
+  const { trials } = removeWatchPauses(traceOf([observation], { about: { watched: true } }));
   return plain(trials[0]!.observations[0]!);
 }
 
@@ -71,14 +71,16 @@ test('a silence outside of pauses stays as long as it was', () => {
 
 test('a recording made where the cluster decides stays as it is', () => {
   const trace = traceOf([observationOf(heardWith([]), { stalls: [{ from: 1030, until: 3070 }] })]);
-  expect(withoutPauses(trace)).toBe(trace);
+  expect(removeWatchPauses(trace)).toBe(trace);
 });
 
 test('each heartbeat keeps its time by the clock', () => {
   const stalls = [{ from: 1030, until: 3070 }];
   const beats = heardWith(stalls);
-  const { trials } = withoutPauses(traceOf([observationOf(beats, { stalls })], { about: { watched: true } }));
+  const { trials } = removeWatchPauses(
+    traceOf([observationOf(beats, { stalls })], { about: { watched: true } }),
+  );
   const { heard, clock } = trials[0]!.observations[0]!;
   const arrivals = new Set(beats.map(({ at }) => at!.toFixed(3)));
-  expect([...heard.at].filter((at) => !arrivals.has(clockTime(clock!, at).toFixed(3)))).toEqual([]);
+  expect([...heard.at].filter((at) => !arrivals.has(toWallClockTime(clock!, at).toFixed(3)))).toEqual([]);
 });

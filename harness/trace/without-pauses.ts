@@ -2,28 +2,39 @@
  * Removes the time in which `flatline watch` was not listening, so that it does not count as a peer's
  * silence. During a pause of the watch, time stands still. For a silence that spans a gap in the recording,
  * only the longer of its two observed parts counts. The live view applies this rule to each heartbeat, and
- * all code that scores a watch trace applies it through `withoutPauses`.
+ * all code that scores a watch trace applies it through `removeWatchPauses`.
  */
 import type { Ms } from '../base/model.ts';
 import { roundToMicroseconds } from '../base/util/units.ts';
-import { clockTime, gapsIn, type OneRecording, oneRecording } from './one-recording.ts';
-import { emptyColumns, OneAtATime } from './store.ts';
-import { BLINK, type Span } from './timeline.ts';
-import { FreshnessFilter, type Heard, type Observation, type Shift, type Trace } from './trace.ts';
+import {
+  findRecordingGaps,
+  type MergedWatchTrace,
+  mergeWatchTrace,
+  toWallClockTime,
+} from './one-recording.ts';
+import { allocateHeartbeatColumns, SingleEntryCache } from './store.ts';
+import { TIME_EPSILON_MS, type TimeSpan } from './timeline.ts';
+import {
+  type ClockOffset,
+  FreshnessFilter,
+  type Observation,
+  type ReceivedHeartbeats,
+  type Trace,
+} from './trace.ts';
 
 /**
  * A period in which the watch was not listening. After a pause, the watch reads the heartbeats that were
  * buffered. About a gap in the recording, nothing is known.
  */
-export interface Break extends Span {
+export interface ListeningBreak extends TimeSpan {
   /** The heartbeat interval of most senders. Set for a gap, and absent for a pause. */
   readonly interval?: Ms;
 }
 
 /** Returns the pauses and gaps of a watch trace, sorted by start time. */
-export function breaksIn(recording: OneRecording): Break[] {
+export function listPausesAndGaps(recording: MergedWatchTrace): ListeningBreak[] {
   const { interval } = recording.about;
-  const gaps = gapsIn(recording).map((gap) => ({ ...gap, interval }));
+  const gaps = findRecordingGaps(recording).map((gap) => ({ ...gap, interval }));
   return [...recording.pauses, ...gaps].sort((a, b) => a.from - b.from);
 }
 
@@ -39,7 +50,7 @@ const BUFFER_DRAIN_FRACTION = 0.1;
  * Maps one peer's heartbeats to a timeline that stands still while the observer is paused. Sequence numbers
  * are adjusted too, so that a pause leaves no hole in them.
  */
-export class UnpausedPeer {
+export class PauseCompensator {
   readonly #interval: Ms;
   readonly #fresh = new FreshnessFilter();
   /** The total time removed so far. `#pausedBeforeLatest` is the same total without the latest pause. */
@@ -68,7 +79,7 @@ export class UnpausedPeer {
   }
 
   /** Removes a pause or gap from the timeline. Call it before handling any later event. */
-  skip({ from, until, interval: usual }: Break): void {
+  skip({ from, until, interval: usual }: ListeningBreak): void {
     if (usual !== undefined && this.#seq >= 0) {
       this.#gap = { heardUntil: this.time(from), interval: usual };
       this.#pausedFor = until - this.#at;
@@ -178,8 +189,8 @@ export class UnpausedPeer {
  * Other traces are returned unchanged: they were recorded where the cluster detects failures, so their pauses
  * affect the cluster too.
  */
-export function withoutPauses(trace: Trace): Trace {
-  return trace.about.watched ? withoutBreaks(oneRecording(trace)) : trace;
+export function removeWatchPauses(trace: Trace): Trace {
+  return trace.about.watched ? removePausesAndGaps(mergeWatchTrace(trace)) : trace;
 }
 
 /**
@@ -187,14 +198,14 @@ export function withoutPauses(trace: Trace): Trace {
  * is unknown whether the peer was alive afterwards. Only one observation's heartbeats are in memory at a
  * time.
  */
-export function withoutBreaks(recording: OneRecording): Trace {
+export function removePausesAndGaps(recording: MergedWatchTrace): Trace {
   const { about, unfinished, parts, damaged, trials } = recording;
-  const breaks = breaksIn(recording);
-  const store = new OneAtATime();
+  const breaks = listPausesAndGaps(recording);
+  const store = new SingleEntryCache();
   const observations = trials[0].observations.map((observation): Observation => {
     const unpaused = store.lazy(() => adjustHeartbeats(breaks, observation, recording));
-    let span: Span | undefined;
-    const getSpan = (): Span =>
+    let span: TimeSpan | undefined;
+    const getSpan = (): TimeSpan =>
       (span ??= { from: unpaused().heard.at[0]!, until: unpaused().heard.at.at(-1)! });
     return {
       link: observation.link,
@@ -228,24 +239,24 @@ export function withoutBreaks(recording: OneRecording): Trace {
 }
 
 interface AdjustedHeartbeats {
-  readonly heard: Heard;
-  readonly clock: readonly Shift[];
+  readonly heard: ReceivedHeartbeats;
+  readonly clock: readonly ClockOffset[];
 }
 
 function adjustHeartbeats(
-  breaks: readonly Break[],
+  breaks: readonly ListeningBreak[],
   { heard }: Observation,
-  recording: OneRecording,
+  recording: MergedWatchTrace,
 ): AdjustedHeartbeats {
   if (breaks.length === 0) return { heard, clock: [] };
   const { incarnation } = heard;
-  const { at, seq, sentAt } = emptyColumns(heard.at.length);
+  const { at, seq, sentAt } = allocateHeartbeatColumns(heard.at.length);
   const lives = incarnation && new Uint32Array(heard.at.length);
-  const peer = new UnpausedPeer(recording.about.interval);
-  const clock: Shift[] = [];
+  const peer = new PauseCompensator(recording.about.interval);
+  const clock: ClockOffset[] = [];
   const setClock = (from: Ms, now: Ms): void => {
     while (clock.length > 0 && clock.at(-1)!.from >= from) clock.pop();
-    clock.push({ from, by: roundToMicroseconds(peer.behind + clockTime(recording.clock, now) - now) });
+    clock.push({ from, by: roundToMicroseconds(peer.behind + toWallClockTime(recording.clock, now) - now) });
   };
   let count = 0;
   let next = 0;
@@ -254,7 +265,7 @@ function adjustHeartbeats(
     for (; next < breaks.length && breaks[next]!.until <= time; next++) {
       const from = peer.time(breaks[next]!.from);
       peer.skip(breaks[next]!);
-      setClock(from + BLINK, breaks[next]!.until);
+      setClock(from + TIME_EPSILON_MS, breaks[next]!.until);
       isAfterBreak = true;
     }
   };

@@ -5,9 +5,9 @@ import { HOUR } from '../base/util/units.ts';
 import { temporaryFolder } from '../dev/testing/projects.ts';
 import { fc, prop } from '../dev/testing/scenarios.ts';
 import { ABOUT, observationOf, plain, steady, traceOf, writeTrace } from '../dev/testing/traces.ts';
-import { MAX_ROWS, PART } from './format.ts';
+import { MAX_SECTION_ROWS, UNFINISHED_SUFFIX } from './format.ts';
 import { readTrace } from './read.ts';
-import { heartbeatsIn, observationsIn, type Truth } from './trace.ts';
+import { countHeartbeats, type GroundTruthEvent, listObservations } from './trace.ts';
 import { TraceWriter } from './write.ts';
 
 /** Includes times that are not whole microseconds. */
@@ -65,7 +65,7 @@ prop.prop([fc.array(action, { maxLength: 60 }), fc.boolean(), fc.constantFrom(10
     const described = acts.some(({ act }) => act === 'describe');
     expect(trace.about).toEqual(described ? { ...about, sendTimes: 'unknown' } : about);
     expect(trace.unfinished).toBe(false);
-    expect(observationsIn(trace).map(plain)).toEqual(
+    expect(listObservations(trace).map(plain)).toEqual(
       observations.map(({ index, heard, lost }) => ({
         link: `n${index}-observer`,
         from: index,
@@ -80,16 +80,16 @@ prop.prop([fc.array(action, { maxLength: 60 }), fc.boolean(), fc.constantFrom(10
 
 test('reads back an observation with more rows than fit into a section, without incarnations if the sender never restarted', () => {
   const path = join(temporaryFolder(), 'long.fltrace');
-  const beats = steady(2 * MAX_ROWS + 3, 100, (seq) => (seq % 10 === 9 ? null : (seq % 7) / 1000));
+  const beats = steady(2 * MAX_SECTION_ROWS + 3, 100, (seq) => (seq % 10 === 9 ? null : (seq % 7) / 1000));
   const observation = observationOf(beats);
   const trace = traceOf([observation]);
   writeTrace(path, trace);
-  const [read] = observationsIn(readTrace(path));
+  const [read] = listObservations(readTrace(path));
   expect(read!.heard.incarnation).toBeUndefined();
   for (const column of ['at', 'seq', 'sentAt'] as const) {
     expect(read!.heard[column].every((value, i) => value === observation.heard[column][i])).toBe(true);
   }
-  expect(heartbeatsIn(traceOf([read!]))).toEqual(heartbeatsIn(trace));
+  expect(countHeartbeats(traceOf([read!]))).toEqual(countHeartbeats(trace));
   // a steady sender compresses to less than a quarter of a byte per heartbeat
   expect(statSync(path).size).toBeLessThan(beats.length / 4);
 });
@@ -98,7 +98,7 @@ test('has incarnations only of senders that restarted', () => {
   const path = join(temporaryFolder(), 'two.fltrace');
   const restarted = observationOf([...steady(3, 100), { seq: 0, sentAt: 400, at: 401, incarnation: 1 }]);
   writeTrace(path, traceOf([observationOf(steady(3, 100)), restarted]));
-  const lives = observationsIn(readTrace(path)).map(
+  const lives = listObservations(readTrace(path)).map(
     ({ heard }) => heard.incarnation && [...heard.incarnation],
   );
   expect(lives).toEqual([undefined, [0, 0, 0, 1]]);
@@ -110,15 +110,15 @@ test('shares columns between threads', () => {
     path,
     traceOf([observationOf([...steady(3, 100), { seq: 0, sentAt: 400, at: 401, incarnation: 1 }])]),
   );
-  const [{ heard, lost }] = observationsIn(readTrace(path)) as [ReturnType<typeof observationOf>];
+  const [{ heard, lost }] = listObservations(readTrace(path)) as [ReturnType<typeof observationOf>];
   for (const column of [heard.at, heard.seq, heard.sentAt, heard.incarnation!, lost.seq, lost.sentAt])
     expect(column.buffer).toBeInstanceOf(SharedArrayBuffer);
 });
 
 test('reads back events in the order they were written, including one without an end', () => {
   const path = join(temporaryFolder(), 'x.fltrace');
-  const crash: Truth = { cause: 'crash', node: 'n1', from: 5, until: Number.POSITIVE_INFINITY };
-  const cut: Truth = { cause: 'partition', link: { from: 'n1', to: 'n2' }, from: 1, until: 2 };
+  const crash: GroundTruthEvent = { cause: 'crash', node: 'n1', from: 5, until: Number.POSITIVE_INFINITY };
+  const cut: GroundTruthEvent = { cause: 'partition', link: { from: 'n1', to: 'n2' }, from: 1, until: 2 };
   const writer = new TraceWriter(path, ABOUT);
   writer.events({ truth: [crash], marks: [{ at: 1, text: 'one' }] });
   writer.events({ truth: [cut] });
@@ -145,9 +145,9 @@ test('leaves a .part file with all flushed data if it is never finished', () => 
   writer.flush();
   writer.heard(observation, 21, 2100, 2101);
   expect(existsSync(path)).toBe(false);
-  const trace = readTrace(`${path}${PART}`);
+  const trace = readTrace(`${path}${UNFINISHED_SUFFIX}`);
   expect(trace.unfinished).toBe(true);
-  expect(observationsIn(trace).map(plain)).toEqual([
+  expect(listObservations(trace).map(plain)).toEqual([
     plain(observationOf([...steady(20, 100), { seq: 20, sentAt: 2000 }], { from: 10, until: 1901 })),
   ]);
 });

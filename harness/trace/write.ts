@@ -5,41 +5,41 @@ import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import { type EarlyStop, type Link, linkName, type Ms } from '../base/model.ts';
 import { FlatlineError, writeFailedError } from '../base/util/errors.ts';
 import {
-  encodeHead,
-  HEAD_BYTES,
-  MAX_ROWS,
-  OPINION_COLUMNS,
-  PART,
-  PIECE_COLUMNS,
-  pack,
-  readHead,
-  SECTION,
-  SIGNATURE,
-  STATES,
+  decodeSectionHeader,
+  encodeColumn,
+  encodeSectionHeader,
+  MAX_SECTION_ROWS,
+  OPINION_COLUMN_COUNT,
+  PIECE_COLUMN_COUNT,
+  SECTION_HEADER_BYTES,
+  SECTION_KIND,
+  STORED_OPINION_STATES,
+  TRACE_FILE_SIGNATURE,
+  UNFINISHED_SUFFIX,
 } from './format.ts';
-import { HeartbeatRows } from './rows.ts';
-import type { Span } from './timeline.ts';
+import { GrowableHeartbeatRows } from './rows.ts';
+import type { TimeSpan } from './timeline.ts';
 import type {
-  About,
-  Gone,
-  Heard,
+  ForgottenPeerEvent,
+  GroundTruthEvent,
   LinkMessages,
-  Lost,
-  Mark,
+  LostHeartbeats,
   Observation,
   OpinionChange,
+  ReceivedHeartbeats,
   RecordedTrial,
-  TracedRun,
+  TimelineMark,
+  TracedScenarioRun,
+  TraceMetadata,
   Trial,
-  Truth,
 } from './trace.ts';
-import { describeTrial, isRecorded, type TrialDescription } from './trial.ts';
+import { isRecordedTrial, type StoredTrialDescription, toStoredTrialDescription } from './trial.ts';
 
 /**
  * A batch ends with the first trial that brings it to this many rows. Smaller batches compress worse, and
  * larger batches take more memory to read.
  */
-const FULL_BATCH_ROWS = MAX_ROWS / 2;
+const FULL_BATCH_ROWS = MAX_SECTION_ROWS / 2;
 /** The fastest zstd level. Times are mostly random, so a higher level takes longer and saves only 3%. */
 const ZSTD_OPTIONS = { params: { [constants.ZSTD_c_compressionLevel]: 1 } };
 const COPY_BUFFER_BYTES = 2 ** 20;
@@ -57,22 +57,22 @@ export class TraceWriter {
   readonly #links = new Map<string, number>();
   #newLinks: Link[] = [];
   #pieces: PieceBuffer;
-  #trials: TrialDescription[] = [];
+  #trials: StoredTrialDescription[] = [];
   /** The size of the current batch in rows, including an allowance for each observation. */
   #batchRows = 0;
   /** The observations that are being recorded heartbeat by heartbeat. */
   readonly #open: OpenObservation[] = [];
   #openRows = 0;
-  #pauses: Span[] = [];
+  #pauses: TimeSpan[] = [];
   #closed = false;
 
   /** Creates `<path>.part`, which `finish` renames to `path`. */
-  constructor(path: string, about: About, run?: TracedRun) {
+  constructor(path: string, about: TraceMetadata, run?: TracedScenarioRun) {
     this.#path = path;
     this.#interval = toMicros(about.interval);
     this.#writesTrials = run !== undefined;
     this.#pieces = new PieceBuffer(this.#interval);
-    this.#file = createPartFile(`${path}${PART}`, path);
+    this.#file = createPartFile(`${path}${UNFINISHED_SUFFIX}`, path);
     try {
       this.#writeMetadata(about, run);
     } catch (error) {
@@ -82,8 +82,8 @@ export class TraceWriter {
   }
 
   /** Replaces the trace's metadata. The file is copied and then renamed, so that it is valid at all times. */
-  describe(about: About): void {
-    const part = `${this.#path}${PART}`;
+  describe(about: TraceMetadata): void {
+    const part = `${this.#path}${UNFINISHED_SUFFIX}`;
     const old = this.#file;
     const start = this.#start;
     this.#file = createPartFile(`${part}.new`, this.#path);
@@ -101,10 +101,10 @@ export class TraceWriter {
     renameSync(`${part}.new`, part);
   }
 
-  #writeMetadata(about: About, run?: TracedRun): void {
-    const head = encodeSection(SECTION.about, 0, Buffer.from(JSON.stringify({ about, run })));
-    this.#start = SIGNATURE.length + head.length;
-    this.#writeBytes(Buffer.concat([SIGNATURE, head]));
+  #writeMetadata(about: TraceMetadata, run?: TracedScenarioRun): void {
+    const head = encodeSection(SECTION_KIND.about, 0, Buffer.from(JSON.stringify({ about, run })));
+    this.#start = TRACE_FILE_SIGNATURE.length + head.length;
+    this.#writeBytes(Buffer.concat([TRACE_FILE_SIGNATURE, head]));
   }
 
   // Writing whole trials, in order.
@@ -113,11 +113,11 @@ export class TraceWriter {
     this.#writesTrials = true;
     const index = this.#trials.length;
     const { observations } = trial;
-    const others = isRecorded(trial) ? collectUnobservedRows(trial) : [];
+    const others = isRecordedTrial(trial) ? collectUnobservedRows(trial) : [];
     observations.forEach((observation, number) => this.#addObservation(index, number, observation));
     for (const { link, heard, lost } of others)
       this.#addRows({ trial: index, observation: 0, link, life: -1, from: 0, until: 0 }, heard, lost);
-    this.#trials.push(describeTrial(trial));
+    this.#trials.push(toStoredTrialDescription(trial));
     for (const { heard, lost } of [...observations, ...others])
       this.#batchRows += heard.seq.length + lost.seq.length + ROWS_PER_PIECE;
     if (this.#batchRows >= FULL_BATCH_ROWS) this.#endBatch();
@@ -135,13 +135,14 @@ export class TraceWriter {
   append(trace: Buffer): boolean {
     const batches: Buffer[] = [];
     const links: string[] = [];
-    for (let at = SIGNATURE.length; at < trace.length; ) {
-      const { kind, bytes } = readHead(trace.subarray(at, at + HEAD_BYTES));
-      const end = at + HEAD_BYTES + bytes;
-      if (kind === SECTION.links) {
-        const text = zstdDecompressSync(trace.subarray(at + HEAD_BYTES, end)).toString();
+    for (let at = TRACE_FILE_SIGNATURE.length; at < trace.length; ) {
+      const { kind, bytes } = decodeSectionHeader(trace.subarray(at, at + SECTION_HEADER_BYTES));
+      const end = at + SECTION_HEADER_BYTES + bytes;
+      if (kind === SECTION_KIND.links) {
+        const text = zstdDecompressSync(trace.subarray(at + SECTION_HEADER_BYTES, end)).toString();
         links.push(...(JSON.parse(text) as Link[]).map(linkName));
-      } else if (kind !== SECTION.about && kind !== SECTION.end) batches.push(trace.subarray(at, end));
+      } else if (kind !== SECTION_KIND.about && kind !== SECTION_KIND.end)
+        batches.push(trace.subarray(at, end));
       at = end;
     }
     if (!isDeepStrictEqual(links, [...this.#links.keys()])) return false;
@@ -153,8 +154,10 @@ export class TraceWriter {
 
   /** Starts an observation. Returns the index that the other methods take. */
   startObservation(link: Link, from: Ms = 0): number {
-    const heard = new HeartbeatRows();
-    return this.#open.push({ link, from, heard, lost: new HeartbeatRows(), last: from, stalls: [] }) - 1;
+    const heard = new GrowableHeartbeatRows();
+    return (
+      this.#open.push({ link, from, heard, lost: new GrowableHeartbeatRows(), last: from, stalls: [] }) - 1
+    );
   }
 
   /** Records a received heartbeat. Call it in arrival order. */
@@ -164,13 +167,13 @@ export class TraceWriter {
     assertUint32(incarnation);
     open.heard.push(seq, sentAt, at, incarnation);
     if (at > open.last) open.last = at;
-    if (++this.#openRows === MAX_ROWS) this.#writeOpen();
+    if (++this.#openRows === MAX_SECTION_ROWS) this.#writeOpen();
   }
 
   lost(observation: number, seq: number, sentAt: Ms): void {
     assertUint32(seq);
     this.#open[observation]!.lost.push(seq, sentAt, 0, 0);
-    if (++this.#openRows === MAX_ROWS) this.#writeOpen();
+    if (++this.#openRows === MAX_SECTION_ROWS) this.#writeOpen();
   }
 
   /**
@@ -182,20 +185,23 @@ export class TraceWriter {
   }
 
   /** Writes ground-truth events and labels for the time axis. */
-  events(events: { readonly truth?: readonly Truth[]; readonly marks?: readonly Mark[] }): void {
-    this.#writeJson(SECTION.events, events);
+  events(events: {
+    readonly truth?: readonly GroundTruthEvent[];
+    readonly marks?: readonly TimelineMark[];
+  }): void {
+    this.#writeJson(SECTION_KIND.events, events);
   }
 
   /**
    * Records the period that the trace covers, replacing the period of the previous call. Call it after
    * `flush`, because it declares that all heartbeats of the period are written.
    */
-  listened(listened: Span, gone: readonly Gone[]): void {
-    this.#writeJson(SECTION.events, { listened, ...(gone.length > 0 && { gone }) });
+  listened(listened: TimeSpan, gone: readonly ForgottenPeerEvent[]): void {
+    this.#writeJson(SECTION_KIND.events, { listened, ...(gone.length > 0 && { gone }) });
   }
 
   /** Ends an observation. An observation that is never ended lasts until its last arrival. */
-  ended(observation: number, until: Ms, stalls: readonly Span[] = []): void {
+  ended(observation: number, until: Ms, stalls: readonly TimeSpan[] = []): void {
     const open = this.#open[observation]!;
     open.stalls = stalls;
     this.#addOpen(open, observation, until);
@@ -218,10 +224,10 @@ export class TraceWriter {
       this.#trials.push({ stalls: this.#open.map(({ stalls }) => stalls) });
     }
     if (this.#trials.length > 0) this.#endBatch();
-    this.#writeJson(SECTION.end, { earlyStop });
+    this.#writeJson(SECTION_KIND.end, { earlyStop });
     this.#close();
     try {
-      renameSync(`${this.#path}${PART}`, this.#path);
+      renameSync(`${this.#path}${UNFINISHED_SUFFIX}`, this.#path);
     } catch (error) {
       throw writeError(error, this.#path);
     }
@@ -230,7 +236,7 @@ export class TraceWriter {
   /** Deletes the unfinished file. */
   discard(): void {
     this.#close();
-    rmSync(`${this.#path}${PART}`, { force: true });
+    rmSync(`${this.#path}${UNFINISHED_SUFFIX}`, { force: true });
   }
 
   /** Closes the unfinished file and keeps it. */
@@ -250,7 +256,7 @@ export class TraceWriter {
       if (open.heard.count + open.lost.count > 0) this.#addOpen(open, observation, undefined);
     });
     this.#writePieces();
-    if (this.#pauses.length > 0) this.#writeJson(SECTION.events, { stalls: this.#pauses });
+    if (this.#pauses.length > 0) this.#writeJson(SECTION_KIND.events, { stalls: this.#pauses });
     this.#pauses = [];
   }
 
@@ -270,13 +276,18 @@ export class TraceWriter {
   }
 
   /** Adds the rows of an observation, split into several pieces if they do not fit into the buffer. */
-  #addRows(place: PieceOwner, heard: Heard, lost: Lost, opinions?: Observation['opinions']): void {
+  #addRows(
+    place: PieceOwner,
+    heard: ReceivedHeartbeats,
+    lost: LostHeartbeats,
+    opinions?: Observation['opinions'],
+  ): void {
     const link = this.#linkNumber(place.link);
     let nextHeard = 0;
     let nextLost = 0;
     do {
-      if (this.#pieces.rows === MAX_ROWS) this.#writePieces();
-      const room = MAX_ROWS - this.#pieces.rows;
+      if (this.#pieces.rows === MAX_SECTION_ROWS) this.#writePieces();
+      const room = MAX_SECTION_ROWS - this.#pieces.rows;
       const heardEnd = Math.min(heard.seq.length, nextHeard + room);
       const lostEnd = Math.min(lost.seq.length, nextLost + room - (heardEnd - nextHeard));
       const isLast = heardEnd === heard.seq.length && lostEnd === lost.seq.length;
@@ -302,15 +313,15 @@ export class TraceWriter {
   }
 
   #writePieces(): void {
-    if (this.#newLinks.length > 0) this.#writeJson(SECTION.links, this.#newLinks);
+    if (this.#newLinks.length > 0) this.#writeJson(SECTION_KIND.links, this.#newLinks);
     this.#newLinks = [];
     for (const { kind, rows, columns } of this.#pieces.take())
-      this.#writeSection(kind, rows, Buffer.concat(columns.map(pack)));
+      this.#writeSection(kind, rows, Buffer.concat(columns.map(encodeColumn)));
   }
 
   #endBatch(): void {
     this.#writePieces();
-    this.#writeJson(SECTION.trials, this.#trials);
+    this.#writeJson(SECTION_KIND.trials, this.#trials);
     this.#trials = [];
     this.#batchRows = 0;
   }
@@ -334,7 +345,7 @@ export class TraceWriter {
 
 function encodeSection(kind: number, rows: number, plain: Buffer): Buffer {
   const body = zstdCompressSync(plain, ZSTD_OPTIONS);
-  return Buffer.concat([encodeHead(kind, rows, body), body]);
+  return Buffer.concat([encodeSectionHeader(kind, rows, body), body]);
 }
 
 /**
@@ -352,11 +363,11 @@ function createPartFile(part: string, path: string): number {
 interface OpenObservation {
   readonly link: Link;
   readonly from: Ms;
-  readonly heard: HeartbeatRows;
-  readonly lost: HeartbeatRows;
+  readonly heard: GrowableHeartbeatRows;
+  readonly lost: GrowableHeartbeatRows;
   /** The time of the last arrival. */
   last: Ms;
-  stalls: readonly Span[];
+  stalls: readonly TimeSpan[];
   over?: true;
 }
 
@@ -370,7 +381,7 @@ function collectUnobservedRows({ messages = [], unheard }: RecordedTrial): LinkM
 
 const NO_ROWS: Column = new Float64Array(0);
 
-const NOTHING_HEARD: Heard = {
+const NOTHING_HEARD: ReceivedHeartbeats = {
   at: new Float64Array(0),
   seq: new Uint32Array(0),
   sentAt: new Float64Array(0),
@@ -432,14 +443,14 @@ class PieceBuffer {
   }
 
   get count(): number {
-    return this.#table.length / PIECE_COLUMNS;
+    return this.#table.length / PIECE_COLUMN_COUNT;
   }
 
   add(
     { trial, observation, life, from, until }: PieceOwner,
     link: number,
-    heard: RowRange<Heard>,
-    lost: RowRange<Lost>,
+    heard: RowRange<ReceivedHeartbeats>,
+    lost: RowRange<LostHeartbeats>,
     opinions: Observation['opinions'] = [],
   ): void {
     if (this.#seq === NO_ROWS) this.#open();
@@ -467,7 +478,7 @@ class PieceBuffer {
 
   /** Allocates the columns on first use, because many writers may be waiting for their first trial. */
   #open(): void {
-    const column = (): Column => columnPool.pop() ?? new Float64Array(MAX_ROWS);
+    const column = (): Column => columnPool.pop() ?? new Float64Array(MAX_SECTION_ROWS);
     this.#seq = column();
     this.#sent = column();
     this.#delay = column();
@@ -483,7 +494,7 @@ class PieceBuffer {
   }
 
   #addHeard(
-    { columns: { seq, sentAt, at, incarnation }, from, to }: RowRange<Heard>,
+    { columns: { seq, sentAt, at, incarnation }, from, to }: RowRange<ReceivedHeartbeats>,
     first: SentHeartbeat,
   ): void {
     let row = this.#heard;
@@ -509,7 +520,7 @@ class PieceBuffer {
     this.#heard = row;
   }
 
-  #addLost({ columns: { seq, sentAt }, from, to }: RowRange<Lost>, first: SentHeartbeat): void {
+  #addLost({ columns: { seq, sentAt }, from, to }: RowRange<LostHeartbeats>, first: SentHeartbeat): void {
     let { seq: lastSeq, sent: lastSent } = first;
     lastSeq--;
     lastSent -= this.#interval;
@@ -537,22 +548,26 @@ class PieceBuffer {
   take(): { kind: number; rows: number; columns: Float64Array[] }[] {
     const heard = this.#heard;
     const lost = this.#lost;
-    const opinions = this.#opinions.length / OPINION_COLUMNS;
+    const opinions = this.#opinions.length / OPINION_COLUMN_COUNT;
     const firstRows = (columns: readonly Float64Array[], rows: number): Float64Array[] =>
       columns.map((column) => column.subarray(0, rows));
     const heardColumns = [this.#seq, this.#sent, this.#delay, ...(this.#restarts ? [this.#incarnation] : [])];
     const sections = [
-      { kind: SECTION.pieces, rows: this.count, columns: transposeToColumns(this.#table, PIECE_COLUMNS) },
       {
-        kind: this.#restarts ? SECTION.heardRestarted : SECTION.heard,
+        kind: SECTION_KIND.pieces,
+        rows: this.count,
+        columns: transposeToColumns(this.#table, PIECE_COLUMN_COUNT),
+      },
+      {
+        kind: this.#restarts ? SECTION_KIND.heardRestarted : SECTION_KIND.heard,
         rows: heard,
         columns: firstRows(heardColumns, heard),
       },
-      { kind: SECTION.lost, rows: lost, columns: firstRows([this.#lostSeq, this.#lostSent], lost) },
+      { kind: SECTION_KIND.lost, rows: lost, columns: firstRows([this.#lostSeq, this.#lostSent], lost) },
       {
-        kind: SECTION.opinions,
+        kind: SECTION_KIND.opinions,
         rows: opinions,
-        columns: transposeToColumns(this.#opinions, OPINION_COLUMNS),
+        columns: transposeToColumns(this.#opinions, OPINION_COLUMN_COUNT),
       },
     ];
     this.#heard = 0;
@@ -570,7 +585,7 @@ interface SentHeartbeat {
   readonly sent: number;
 }
 
-function getFirstHeartbeat({ columns: { seq, sentAt }, from, to }: RowRange<Lost>): SentHeartbeat {
+function getFirstHeartbeat({ columns: { seq, sentAt }, from, to }: RowRange<LostHeartbeats>): SentHeartbeat {
   return from < to ? { seq: seq[from]!, sent: toMicros(sentAt[from]!) } : { seq: 0, sent: 0 };
 }
 
@@ -580,7 +595,7 @@ function getFirstHeartbeat({ columns: { seq, sentAt }, from, to }: RowRange<Lost
  */
 function encodeOpinion({ state, at, exact, late }: OpinionChange): number[] {
   const overdue = late > 0 && at === exact ? 1 : 0;
-  return [STATES.indexOf(state), overdue, toMicros(exact + late), toMicros(late)];
+  return [STORED_OPINION_STATES.indexOf(state), overdue, toMicros(exact + late), toMicros(late)];
 }
 
 function transposeToColumns(rows: readonly number[], width: number): Float64Array[] {
@@ -595,12 +610,16 @@ function toMicros(ms: Ms): number {
 }
 
 /** Creates a trace file. With `force`, an existing file stays intact until the new one is complete. */
-export function createTrace(path: string, about: About, force: boolean | undefined): TraceWriter {
-  refuseOverwrite(path, force);
+export function createTraceWriter(
+  path: string,
+  about: TraceMetadata,
+  force: boolean | undefined,
+): TraceWriter {
+  rejectOverwrite(path, force);
   return new TraceWriter(path, about);
 }
 
-export function refuseOverwrite(path: string, force: boolean | undefined): void {
+export function rejectOverwrite(path: string, force: boolean | undefined): void {
   if (force || !existsSync(path)) return;
   throw new FlatlineError('file-exists', 'the file already exists', {
     where: path,

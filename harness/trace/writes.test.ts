@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../dev/testing/projects.ts';
-import { JournalReader, JournalWriter, KIND } from './journal.ts';
-import { writesIn } from './writes.ts';
+import { JournalReader, JournalWriter, RECORD_KIND } from './journal.ts';
+import { summariseClientWrites } from './writes.ts';
 
 /** A write every 20 ms, numbered from 1. */
 function journalOf(isStored: (at: number) => boolean, readBack?: (seq: number) => boolean): JournalReader {
@@ -10,10 +10,10 @@ function journalOf(isStored: (at: number) => boolean, readBack?: (seq: number) =
   const journal = new JournalWriter(path);
   const numbers = Array.from({ length: 500 }, (_, i) => i + 1);
   for (const seq of numbers)
-    journal.write({ kind: KIND.wrote, seq, at: 20 * seq, flag: isStored(20 * seq) ? 1 : 0 });
+    journal.write({ kind: RECORD_KIND.wrote, seq, at: 20 * seq, flag: isStored(20 * seq) ? 1 : 0 });
   for (const seq of numbers)
-    if (readBack?.(seq) && isStored(20 * seq)) journal.write({ kind: KIND.readBack, seq, at: 10_100 });
-  if (readBack) journal.write({ kind: KIND.readBack, at: 10_100 });
+    if (readBack?.(seq) && isStored(20 * seq)) journal.write({ kind: RECORD_KIND.readBack, seq, at: 10_100 });
+  if (readBack) journal.write({ kind: RECORD_KIND.readBack, at: 10_100 });
   journal.close();
   return new JournalReader(path);
 }
@@ -23,7 +23,7 @@ test('writes failed from the last success to the next one', () => {
     (at) => at < 2000 || at > 5000,
     () => true,
   );
-  expect(writesIn(journal, 10_000)).toEqual({
+  expect(summariseClientWrites(journal, 10_000)).toEqual({
     failed: [{ from: 1980, until: 5020 }],
     forgotten: [],
     confirmed: 349,
@@ -36,7 +36,7 @@ test('writes that were confirmed and are gone at the end did not fail', () => {
     () => true,
     (seq) => seq < 100 || seq > 200,
   );
-  expect(writesIn(journal, 10_000)).toEqual({
+  expect(summariseClientWrites(journal, 10_000)).toEqual({
     failed: [],
     forgotten: [{ from: 1980, until: 4000 }],
     confirmed: 500,
@@ -46,7 +46,7 @@ test('writes that were confirmed and are gone at the end did not fail', () => {
 
 test('what was lost is unknown if nobody could read at the end', () => {
   expect(
-    writesIn(
+    summariseClientWrites(
       journalOf(() => true),
       10_000,
     ),
@@ -54,7 +54,7 @@ test('what was lost is unknown if nobody could read at the end', () => {
 });
 
 test('everything is lost if the answer at the end is empty', () => {
-  const { forgotten, lost } = writesIn(
+  const { forgotten, lost } = summariseClientWrites(
     journalOf(
       () => true,
       () => false,
@@ -69,16 +69,16 @@ test('what could be read once can be lost later', () => {
   const path = join(temporaryFolder(), 'client.journal');
   const journal = new JournalWriter(path);
   const numbers = Array.from({ length: 100 }, (_, i) => i + 1);
-  for (const seq of numbers) journal.write({ kind: KIND.wrote, seq, at: 100 * seq, flag: 1 });
+  for (const seq of numbers) journal.write({ kind: RECORD_KIND.wrote, seq, at: 100 * seq, flag: 1 });
   // written to a member that others had replaced
   const isDoomed = (seq: number): boolean => seq > 20 && seq <= 30;
   for (const seq of numbers.slice(0, 50))
-    if (!isDoomed(seq)) journal.write({ kind: KIND.readBack, seq, at: 5000 });
-  journal.write({ kind: KIND.readBack, at: 5000 });
-  for (const seq of [1, 2, 3]) journal.write({ kind: KIND.readBack, flag: 1, seq, at: 6000 });
-  journal.write({ kind: KIND.readBack, at: 6000 });
+    if (!isDoomed(seq)) journal.write({ kind: RECORD_KIND.readBack, seq, at: 5000 });
+  journal.write({ kind: RECORD_KIND.readBack, at: 5000 });
+  for (const seq of [1, 2, 3]) journal.write({ kind: RECORD_KIND.readBack, flag: 1, seq, at: 6000 });
+  journal.write({ kind: RECORD_KIND.readBack, at: 6000 });
   journal.close();
-  const { forgotten, lost } = writesIn(new JournalReader(path), 10_000);
+  const { forgotten, lost } = summariseClientWrites(new JournalReader(path), 10_000);
   expect(forgotten).toEqual([
     { from: 0, until: 300 },
     { from: 2000, until: 3000 },
@@ -91,9 +91,13 @@ test('what could be read once can be lost later', () => {
 test('writes after the last reading are unread, not known to be stored', () => {
   const path = join(temporaryFolder(), 'client.journal');
   const journal = new JournalWriter(path);
-  for (const seq of [1, 2, 3]) journal.write({ kind: KIND.wrote, seq, at: 100 * seq, flag: 1 });
-  journal.write({ kind: KIND.readBack, seq: 1, at: 100 });
-  journal.write({ kind: KIND.readBack, at: 100 });
+  for (const seq of [1, 2, 3]) journal.write({ kind: RECORD_KIND.wrote, seq, at: 100 * seq, flag: 1 });
+  journal.write({ kind: RECORD_KIND.readBack, seq: 1, at: 100 });
+  journal.write({ kind: RECORD_KIND.readBack, at: 100 });
   journal.close();
-  expect(writesIn(new JournalReader(path), 300)).toMatchObject({ confirmed: 3, lost: 0, unread: 2 });
+  expect(summariseClientWrites(new JournalReader(path), 300)).toMatchObject({
+    confirmed: 3,
+    lost: 0,
+    unread: 2,
+  });
 });

@@ -5,7 +5,7 @@ import { formatDurationInWords, formatDurationTwoUnits } from '../../harness/bas
 import { pluralize, wrapText } from '../../harness/base/util/text.ts';
 import type { Explanation } from '../../harness/judge/explain/explain.ts';
 import { isOnClock } from '../../harness/judge/explain/instant.ts';
-import { damageNotes } from '../../harness/trace/damage.ts';
+import { formatDamageNotes } from '../../harness/trace/damage.ts';
 import { clockFrom, type IncidentClock } from './clock.ts';
 import { basisWords, comparison } from './comparison.ts';
 import { gapLines } from './gap.ts';
@@ -278,7 +278,7 @@ function renderFalsePositiveCount({ incident, counts }: Explanation): string[] {
 }
 
 function renderDamageNotes({ damaged }: Explanation): string[] {
-  return damageNotes(damaged).flatMap((note) => ['', ...wrapText(note, WIDTH)]);
+  return formatDamageNotes(damaged).flatMap((note) => ['', ...wrapText(note, WIDTH)]);
 }
 
 const INCIDENT_PHRASES = {

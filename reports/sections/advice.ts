@@ -22,8 +22,8 @@ import {
 } from '../../harness/catalogue/systems/settings/notices.ts';
 import { applySettingChanges } from '../../harness/catalogue/systems/settings/write.ts';
 import type { AdviceResult, SystemOption } from '../../harness/judge/tuning/result.ts';
-import { damageNotes } from '../../harness/trace/damage.ts';
-import { MOST_HEARTBEATS } from '../../harness/trace/parts.ts';
+import { formatDamageNotes } from '../../harness/trace/damage.ts';
+import { MAX_LOADED_HEARTBEATS } from '../../harness/trace/parts.ts';
 import { adviceChart } from '../charts/advice.ts';
 import { PHONE } from '../charts/theme.ts';
 import { type Block, type Fact, figures, filesNamed, type Report, tableOf, text } from '../model.ts';
@@ -131,10 +131,10 @@ function buildBasisNote(result: AdviceResult, system: System): Block[] {
       : []),
     ...(parts && parts.read < parts.of
       ? [
-          `Only the newest ${parts.read} of ${parts.of} traces in the directory were used: flatline reads at most ${MOST_HEARTBEATS / 1e6} million heartbeats, all with the same interval.`,
+          `Only the newest ${parts.read} of ${parts.of} traces in the directory were used: flatline reads at most ${MAX_LOADED_HEARTBEATS / 1e6} million heartbeats, all with the same interval.`,
         ]
       : []),
-    ...damageNotes(result.damaged),
+    ...formatDamageNotes(result.damaged),
     ...(every > 1
       ? [
           `Only 1 in ${formatThreeDigits(every)} heartbeats of the trace was used, to match the heartbeat interval of ${title} (${formatDurationInWords(interval)}).`,

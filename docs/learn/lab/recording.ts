@@ -11,7 +11,7 @@ import {
   replaySuspicionSpans,
 } from '../../../harness/judge/candidates/fresh.ts';
 import { readTrace } from '../../../harness/trace/read.ts';
-import type { Span } from '../../../harness/trace/timeline.ts';
+import type { TimeSpan } from '../../../harness/trace/timeline.ts';
 import { hold } from './page-node.ts';
 
 /** The link with the longest gap in a reader's trace. `silence` is that gap. */
@@ -20,7 +20,7 @@ export interface OwnRecording {
   readonly interval: Ms;
   readonly fresh: FreshHeartbeats;
   readonly until: Ms;
-  readonly silence: Span;
+  readonly silence: TimeSpan;
   readonly senders: number;
 }
 
@@ -46,7 +46,7 @@ export function readRecording(name: string, bytes: Uint8Array<ArrayBuffer>): Own
 
 export interface OwnVerdict {
   /** The false positives: suspicions that a later heartbeat ended. */
-  readonly alarms: readonly Span[];
+  readonly alarms: readonly TimeSpan[];
   /** The mean detection time, averaged over all times at which a crash could happen. */
   readonly noticed: Ms;
 }

@@ -13,8 +13,8 @@ import { silencesIn } from '../../judge/tuning/silences.ts';
 import { EVENTS_FILE, readEvents } from '../../judge/watch/events.ts';
 import { readWeek } from '../../judge/watch/letter/week.ts';
 import type { WatchEvent } from '../../judge/watch/peer.ts';
-import { joinParts, RecordingParts, readParts } from '../../trace/parts.ts';
-import { withoutPauses } from '../../trace/without-pauses.ts';
+import { joinTraceParts, readTraceParts, TracePartsFolder } from '../../trace/parts.ts';
+import { removeWatchPauses } from '../../trace/without-pauses.ts';
 import { explainTrace } from './explain.ts';
 
 /** More find rarer faults: `FLATLINE_SEEDS=100 npx vitest run explain-watch`. */
@@ -82,7 +82,7 @@ describe.each([
       );
     if (detector.startsWith('fixed') && forget === DAY) {
       // what tune replays
-      const input = prepareReplay(withoutPauses(readParts(folder)), folder, { warmup: 0 });
+      const input = prepareReplay(removeWatchPauses(readTraceParts(folder)), folder, { warmup: 0 });
       expect(silencesIn(input).filter(({ length }) => length > 4000)).toHaveLength(wrong.length);
     }
     // from the heartbeats alone
@@ -105,14 +105,14 @@ test('a recording that is too large to be read at once has the same events', asy
     length: 900_000,
     calm: 100_000,
   });
-  const files = new RecordingParts(folder);
+  const files = new TracePartsFolder(folder);
   const setting = await explainedCandidate(await resolveCandidateByName(detector, 1000, 'test'), 1000);
   const sizes: number[] = [];
   const recording = {
     parts: files.all.map((part) => ({ ...part, run: undefined, heard: 15_000_000 })),
     read(parts: readonly { path: string }[]) {
       sizes.push(parts.length);
-      return joinParts(
+      return joinTraceParts(
         files,
         files.all.filter(({ path }) => parts.some((part) => part.path === path)),
         1000,

@@ -8,7 +8,7 @@ import { spawnFlatline } from '../../dev/testing/cli.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { readOutageMeasurement } from '../../judge/outage/read.ts';
 import { JournalReader } from '../../trace/journal.ts';
-import { TRIES_FILE, WRITES_JOURNAL } from '../../trace/outage/format.ts';
+import { TRIES_FILE, WRITES_JOURNAL_FILE } from '../../trace/outage/format.ts';
 import { measureOutages, type OutageOptions } from './outage.ts';
 
 /** How long the server is silent after it was asked to be. */
@@ -133,7 +133,7 @@ test('breaks nothing if no write succeeds, and says why', async () => {
     break: get(`${url}/break`),
     folder,
   });
-  await expect.poll(() => new JournalReader(join(folder, WRITES_JOURNAL)).length).toBe(1);
+  await expect.poll(() => new JournalReader(join(folder, WRITES_JOURNAL_FILE)).length).toBe(1);
   clock.mockReturnValue(start + 2_000_000_000n);
   await expect(measured).rejects.toMatchObject({
     code: 'invalid-run',
@@ -168,14 +168,14 @@ test('a running measurement keeps others out of its folder, and a killed one doe
     folder,
   ]);
   onTestFinished(() => void first.kill('SIGKILL'));
-  await expect.poll(() => existsSync(join(folder, WRITES_JOURNAL))).toBe(true);
+  await expect.poll(() => existsSync(join(folder, WRITES_JOURNAL_FILE))).toBe(true);
   await expect(measure({ write, folder })).rejects.toMatchObject({ code: 'file-exists' });
-  expect(existsSync(join(folder, WRITES_JOURNAL))).toBe(true);
+  expect(existsSync(join(folder, WRITES_JOURNAL_FILE))).toBe(true);
   first.kill('SIGKILL');
   await first;
   const { result } = await measure({ write, folder });
   expect(result.settings[0]!.tries).toHaveLength(1);
-  expect(readdirSync(folder).sort()).toEqual([TRIES_FILE, WRITES_JOURNAL]);
+  expect(readdirSync(folder).sort()).toEqual([TRIES_FILE, WRITES_JOURNAL_FILE]);
 });
 
 test('two measurements that start at the same time get folders of their own', async () => {

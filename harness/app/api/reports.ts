@@ -7,7 +7,7 @@ import { messageWithSourceLocation } from '../../base/util/error-place.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { writeFilesAtomically } from '../../base/util/files.ts';
 import { assertHeapAvailable } from '../../base/util/memory.ts';
-import { isNeeded, rememberReports } from '../../trace/run-folder.ts';
+import { addReportsToManifest, isReservedRunFile } from '../../trace/run-folder.ts';
 
 export interface SavedReports {
   readonly paths: readonly string[];
@@ -74,7 +74,7 @@ export async function saveReports(
             });
     }
   }
-  if (!unwritten) rememberReports(folder, paths);
+  if (!unwritten) addReportsToManifest(folder, paths);
   return { paths, printed, summaries, failure, unwritten };
 }
 
@@ -89,7 +89,7 @@ function findOutputProblem(returned: unknown): string | undefined {
   if (typeof returned !== 'object' || returned === null) return 'the reporter returned no files';
   for (const [name, text] of Object.entries(returned)) {
     if (typeof text !== 'string') return `the reporter returned no text for ${name}`;
-    if (isNeeded(name)) return `a reporter cannot write ${name}, because flatline uses that file`;
+    if (isReservedRunFile(name)) return `a reporter cannot write ${name}, because flatline uses that file`;
     if (isAbsolute(name) || name.split(/[\\/]/).includes('..'))
       return `a reporter cannot write outside the run directory: ${name}`;
   }

@@ -15,7 +15,7 @@ import { runPlanned } from '../../run/run.ts';
 import { describeLengthenedCrashes } from '../../run/scenario/at-interval.ts';
 import { collectSettingsWarnings } from '../../run/scenario/load.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
-import { checkRunName, finishRun } from '../../trace/run-folder.ts';
+import { checkRunName, markRunFinished } from '../../trace/run-folder.ts';
 import { inconclusivePolicySchema, runOptionDefinitions } from '../config/run-options.ts';
 import { planRun } from '../config/select.ts';
 import { anyValueSchema, parseApiOptions } from './options.ts';
@@ -193,7 +193,7 @@ export async function runScenarios(options: RunOptions): Promise<RunResult> {
         ? undefined
         : await saveReports(runReport(result, measured), loadedReporters, saved.folder);
     if (reports?.unwritten) throw reports.unwritten;
-    if (reports) finishRun(saved);
+    if (reports) markRunFinished(saved);
     stop.throwIfAborted();
     const problem = failure ?? reports?.failure;
     if (problem) throw problem;

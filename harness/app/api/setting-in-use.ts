@@ -18,7 +18,7 @@ import {
 } from '../../catalogue/systems/settings/current.ts';
 import type { AnswerResult } from '../../judge/tuning/result.ts';
 import { settingsAround, settingsOfSystem, type WatchedSettings } from '../../judge/watch/settings.ts';
-import type { About } from '../../trace/trace.ts';
+import type { TraceMetadata } from '../../trace/trace.ts';
 
 export interface CurrentConfigurationFlags extends UnreadInputOptions {
   /** The name or path of a system, in the same syntax as the `system` option of `tune()`. */
@@ -42,7 +42,7 @@ export interface ResolvedCurrentConfiguration {
   /** The settings file from which the system's values were read, if any. */
   readonly settingsFile?: AnswerResult['settingsFile'];
   /** The configuration in the form in which a trace stores it. */
-  readonly setting: NonNullable<About['setting']>;
+  readonly setting: NonNullable<TraceMetadata['setting']>;
 }
 
 const DEFAULT_INTERVAL_MS: Ms = 1000;
@@ -130,7 +130,7 @@ async function loadCurrentSystem(
  */
 export function withRecordedConfiguration<T extends CurrentConfigurationFlags>(
   flags: T,
-  { setting }: Pick<About, 'setting'>,
+  { setting }: Pick<TraceMetadata, 'setting'>,
 ): T {
   const isGiven = [flags.system, flags.settings, flags.detector].some((flag) => flag !== undefined);
   const { interval } = flags;

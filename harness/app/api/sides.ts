@@ -16,7 +16,7 @@ import { type ComparisonSide, resultToComparisonSide } from '../../judge/compare
 import { rejectNonRunOutput } from '../../judge/stored/other-output.ts';
 import { readStoredResult } from '../../judge/stored/result.ts';
 import { isScenarioPath } from '../../run/scenario/find.ts';
-import { findResult } from '../../trace/run-folder.ts';
+import { findResultFile } from '../../trace/run-folder.ts';
 
 /** A commit or the working tree, on which `flatline run` must run to produce a result. */
 export interface CodeVersion {
@@ -41,7 +41,7 @@ export async function findComparisonSide(name: string, out: string): Promise<Com
   if (name === '.') return { name, root: repository ?? realpathSync('.') };
   if (statSync(name, { throwIfNoEntry: false })?.isFile() && isBaselineFile(name))
     return baselineToComparisonSide(readBaseline(name), name);
-  if (findResult(name, out) !== undefined) {
+  if (findResultFile(name, out) !== undefined) {
     const { result } = readStoredResult(name, out);
     return resultToComparisonSide(result, name, `run ${result.id}`);
   }

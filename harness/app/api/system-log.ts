@@ -23,7 +23,7 @@ import {
 import { formatSettingValue } from '../../catalogue/systems/settings/value.ts';
 import { HISTORY_SCHEMA, type HistoryResult } from '../../judge/tuning/result.ts';
 import { historyOf } from '../../judge/tuning/system-log.ts';
-import { SIGNATURE } from '../../trace/format.ts';
+import { TRACE_FILE_SIGNATURE } from '../../trace/format.ts';
 import { logFile, openLog } from '../../trace/import/lines.ts';
 import { Rows, writeRows } from '../../trace/import/rows.ts';
 import { nominalInterval } from '../../trace/import/schedule.ts';
@@ -258,14 +258,14 @@ function buildHistory(log: ParsedSystemLog, logs: readonly string[], current: Cu
 export function isLogInput(path: string): boolean {
   const stats = statSync(path, { throwIfNoEntry: false });
   if (!stats?.isFile()) return stats?.isFIFO() ?? false;
-  const start = Buffer.alloc(SIGNATURE.length - 1);
+  const start = Buffer.alloc(TRACE_FILE_SIGNATURE.length - 1);
   const file = openSync(path, 'r');
   try {
     readSync(file, start, 0, start.length, 0);
   } finally {
     closeSync(file);
   }
-  return !SIGNATURE.subarray(0, start.length).equals(start);
+  return !TRACE_FILE_SIGNATURE.subarray(0, start.length).equals(start);
 }
 
 /**

@@ -17,7 +17,7 @@ import {
 } from '../../run/cluster/cluster.ts';
 import { planTrials } from '../../run/scenario/plan.ts';
 import { scenarioSchemaWithCustomFaults } from '../../run/scenario/schema.ts';
-import type { Truth } from '../../trace/trace.ts';
+import type { GroundTruthEvent } from '../../trace/trace.ts';
 
 export interface FaultFacts {
   /** An example entry for the `faults` list of a scenario, as one line of YAML. */
@@ -75,7 +75,7 @@ function canInject(cluster: ClusterCapabilities, effects: readonly FaultEffect[]
   );
 }
 
-function findCause(effects: readonly FaultEffect[]): Truth['cause'] | 'none' {
+function findCause(effects: readonly FaultEffect[]): GroundTruthEvent['cause'] | 'none' {
   if (effects.some((effect) => getCrashedNode(effect) !== undefined)) return 'crash';
   if (effects.some((effect) => getStalledNode(effect) !== undefined)) return 'stall';
   return effects.some((effect) => getPartitionedLinks(effect).length > 0) ? 'partition' : 'none';

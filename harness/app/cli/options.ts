@@ -6,7 +6,7 @@ import { type ReporterName, reporterProblem, reporters } from '../../../reports/
 import type { Shard } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { parseDuration } from '../../base/util/units.ts';
-import { DEFAULT_OUT, type Keep } from '../../trace/run-folder.ts';
+import { DEFAULT_OUTPUT_FOLDER, type RunRetention } from '../../trace/run-folder.ts';
 import type { LoadedConfig } from '../config/config.ts';
 import { runOptionDefinitions } from '../config/run-options.ts';
 import type { Terminal } from './terminal.ts';
@@ -44,7 +44,7 @@ export function runOptionNumberParser({ code }: { readonly code: z.ZodNumber }):
   return wholeNumberParser(code.minValue!);
 }
 
-export function parseKeepFlag(text: string): Keep {
+export function parseKeepFlag(text: string): RunRetention {
   if (text === 'all') return text;
   if (/^[1-9]\d{0,8}$/.test(text)) return Number(text);
   throw new InvalidArgumentError('Expected a whole number of at least 1, or "all".');
@@ -135,8 +135,8 @@ export async function loadConfigFromFlag(
  */
 export function resolveRunsFolder(config: LoadedConfig | undefined): string {
   return config === undefined
-    ? DEFAULT_OUT
-    : relative('.', resolve(config.folder, config.out ?? DEFAULT_OUT));
+    ? DEFAULT_OUTPUT_FOLDER
+    : relative('.', resolve(config.folder, config.out ?? DEFAULT_OUTPUT_FOLDER));
 }
 
 /**

@@ -7,7 +7,7 @@ import { flatline } from '../../dev/testing/cli.ts';
 import { outageOf, type RecordingOrder, recordOutage } from '../../dev/testing/outage-recording.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { RECORD_BYTES } from '../../trace/journal.ts';
-import { TRIES_FILE, WRITES_JOURNAL } from '../../trace/outage/format.ts';
+import { TRIES_FILE, WRITES_JOURNAL_FILE } from '../../trace/outage/format.ts';
 
 /** Two outages of 1 s, as flatline 0.3.0 stored them. */
 function released(): string {
@@ -32,11 +32,12 @@ describe.each([
     ['a text', (path) => writeFileSync(path, 'version https://git-lfs.github.com/spec/v1\n')],
     [
       'from a longer measurement',
-      (path) => cpSync(join(recordOutage({ tries: tries(3) }), WRITES_JOURNAL), path),
+      (path) => cpSync(join(recordOutage({ tries: tries(3) }), WRITES_JOURNAL_FILE), path),
     ],
     [
       'from a measurement with more failures',
-      (path) => cpSync(join(recordOutage({ tries: tries(3), isDown: outageOf(5000) }), WRITES_JOURNAL), path),
+      (path) =>
+        cpSync(join(recordOutage({ tries: tries(3), isDown: outageOf(5000) }), WRITES_JOURNAL_FILE), path),
     ],
   ])('is damaged if its journal is %s, and keeps its reports', async (_, damage) => {
     const folder = create();
@@ -44,7 +45,7 @@ describe.each([
     const reports = (): string[] =>
       ['md', 'html', 'json'].map((ending) => readFileSync(join(folder, `outage.${ending}`), 'utf8'));
     const before = reports();
-    damage(join(folder, WRITES_JOURNAL));
+    damage(join(folder, WRITES_JOURNAL_FILE));
     for (const args of [
       ['report', folder],
       ['explain', folder],
@@ -65,7 +66,7 @@ describe.each([
       path,
       JSON.stringify({ ...recording, tries: recording.tries.slice(0, 1), end: recording.tries[0].end }),
     );
-    const journal = join(folder, WRITES_JOURNAL);
+    const journal = join(folder, WRITES_JOURNAL_FILE);
     writeFileSync(journal, Buffer.alloc(RECORD_BYTES / 2), { flag: 'a' });
     expect(await report(folder)).toMatchObject({
       exitCode: 0,

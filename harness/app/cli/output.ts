@@ -23,7 +23,13 @@ import {
 } from '../../judge/compare/baseline.ts';
 import { type ComparisonSide, resultToComparisonSide } from '../../judge/compare/result.ts';
 import type { RunOutcome } from '../../run/request.ts';
-import { DEFAULT_KEEP, finishRun, type Keep, type RunFolder, removeOldRuns } from '../../trace/run-folder.ts';
+import {
+  DEFAULT_RUNS_TO_KEEP,
+  markRunFinished,
+  type RunFolder,
+  type RunRetention,
+  removeOldRuns,
+} from '../../trace/run-folder.ts';
 import { type SavedReports, saveReports } from '../api/reports.ts';
 import type { LoadedConfig } from '../config/config.ts';
 import { openInBrowser } from './browser.ts';
@@ -38,7 +44,7 @@ export interface SaveRunOptions {
   /** The baseline whose values the report shows next to the checks. */
   readonly baseline?: Baseline | undefined;
   readonly config?: LoadedConfig | undefined;
-  readonly keep?: Keep | undefined;
+  readonly keep?: RunRetention | undefined;
   /** Whether to open the HTML report in the browser. */
   readonly open?: true | undefined;
 }
@@ -69,13 +75,13 @@ export async function saveAndReportRun(
     warnIfReportUnwritten(reports, terminal);
     return;
   }
-  finishRun(run);
+  markRunFinished(run);
   if (baselineName !== undefined)
     saveBaseline(baselineName, resultToComparisonSide(result, result.id, 'run'), log);
   // Old runs are kept if they may be needed: shards wait to be merged, and projects may replay earlier
   // traces.
   const needsRuns = result.shard !== undefined || JSON.stringify(config?.projects ?? []).includes('runs/');
-  if (!needsRuns) pruneOldRuns(run, keep ?? config?.keep ?? DEFAULT_KEEP, log);
+  if (!needsRuns) pruneOldRuns(run, keep ?? config?.keep ?? DEFAULT_RUNS_TO_KEEP, log);
   const html = reports.paths.filter(isHtml);
   if (html.length > 0) printReportPaths(html, open, terminal, log);
   else log(`saved in ${shortenPath(run.folder)}`);
@@ -116,7 +122,7 @@ function shortenPath(path: string): string {
 
 const MAX_LISTED_RUN_IDS = 3;
 
-function pruneOldRuns(run: RunFolder, keep: Keep, log: (line: string) => void): void {
+function pruneOldRuns(run: RunFolder, keep: RunRetention, log: (line: string) => void): void {
   const removed = removeOldRuns(run, keep);
   if (removed.length === 0) return;
   const more = removed.length - MAX_LISTED_RUN_IDS;

@@ -22,7 +22,7 @@ import { sum } from '../../base/stats/arrays.ts';
 import { escapeToSingleLine } from '../../base/util/escape.ts';
 import { formatDuration, formatDurationInWords } from '../../base/util/format-time.ts';
 import { pluralize, wrapText } from '../../base/util/text.ts';
-import type { TracedRun } from '../../trace/trace.ts';
+import type { TracedScenarioRun } from '../../trace/trace.ts';
 import { createProgressEmitter } from '../api/progress.ts';
 import type { SelectedRunPlan } from '../config/select.ts';
 import { describeActiveFault, summarizeTrialFaults } from './fault-now.ts';
@@ -94,7 +94,7 @@ function describeLiveRepeats(repeated: readonly PlannedScenario[]): string {
   return `Now repeating the scenarios live (up to ${formatDurationInWords(length)}, plus up to 4 minutes to install Toxiproxy on first use). Ctrl-C stops here and keeps the results.`;
 }
 
-function formatEngine({ name, origin }: TracedRun['engine'], cluster: HeartbeatOrigin): string {
+function formatEngine({ name, origin }: TracedScenarioRun['engine'], cluster: HeartbeatOrigin): string {
   return `${cluster === 'real' ? 'system' : 'network'}: ${name} (${origin})`;
 }
 

@@ -10,8 +10,8 @@ import { isLoopbackHost, isProcessRunning } from '../../base/util/host.ts';
 import { readStoredOverhead } from '../../judge/stored/overhead.ts';
 import { readStoredResult } from '../../judge/stored/result.ts';
 import { recoverRun } from '../../run/recover.ts';
-import { findResult, readManifest } from '../../trace/run-folder.ts';
-import { recordedSoFar } from '../../trace/run-traces.ts';
+import { findResultFile, readManifest } from '../../trace/run-folder.ts';
+import { fingerprintRunProgress } from '../../trace/run-traces.ts';
 
 /**
  * The outer page, which polls for updates and shows the report in an iframe. The report cannot poll by
@@ -80,9 +80,9 @@ export async function serveReport(folder: string): Promise<{ url: string; close:
   };
   let renderedProgress: string | undefined;
   const update = async (): Promise<ReportState> => {
-    const ended = findResult(folder, '.') !== undefined;
+    const ended = findResultFile(folder, '.') !== undefined;
     const running = !ended && isProcessRunning(readManifest(folder).pid);
-    const progress = `${running} ${ended ? 'all' : recordedSoFar(folder)}`;
+    const progress = `${running} ${ended ? 'all' : fingerprintRunProgress(folder)}`;
     if (progress === renderedProgress) return state;
     const stored = ended ? readStoredResult(folder, '.') : await recoverRun(folder, '.', running);
     // The run has ended since the check above, so the next poll reads its result.

@@ -25,7 +25,7 @@ import {
 import { formatScenarioTitle } from '../../run/scenario/identity.ts';
 import type { ProjectContext, ScenarioOverrides } from '../../run/scenario/overrides.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
-import { findTraces } from '../../trace/find.ts';
+import { resolveTracePaths } from '../../trace/find.ts';
 import type { LoadedConfig, ProjectConfig } from './config.ts';
 
 /** A reference to a scenario to run or a trace to replay, before its file is loaded. */
@@ -337,7 +337,7 @@ function traceName(path: string): string {
 function tracePaths(text: string, folder: string, where: string): string[] {
   return expandGlob(text, folder, where).flatMap((path) => {
     try {
-      return findTraces(path, folder);
+      return resolveTracePaths(path, folder);
     } catch (error) {
       if (!(error instanceof FlatlineError)) throw error;
       const { code, message, fix } = error;

@@ -3,7 +3,7 @@ import { basename, extname } from 'node:path';
 import type { Ms, PatternConfiguration } from '../../base/model.ts';
 import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import { importUserModule } from '../../base/util/modules.ts';
-import { OPINIONS } from '../../trace/journal.ts';
+import { JOURNAL_OPINION_STATES } from '../../trace/journal.ts';
 import { type Handlers, isPattern, type NodeNumber, type Pattern } from './define.ts';
 import { patterns } from './index.ts';
 import { withNodeOverrides, withTrafficParams } from './savings.ts';
@@ -77,8 +77,8 @@ function withArgumentChecks(pattern: Pattern, file: string): Pattern {
             checkNode(peer, 'think');
             if (pattern.counts === undefined)
               throw new TypeError("think() has no effect without `counts: 'suspect'` or `'dead'`");
-            if (!OPINIONS.includes(state))
-              throw new TypeError(`think() takes ${OPINIONS.join(', ')}, not "${state}"`);
+            if (!JOURNAL_OPINION_STATES.includes(state))
+              throw new TypeError(`think() takes ${JOURNAL_OPINION_STATES.join(', ')}, not "${state}"`);
             node.think(peer, state);
           },
         }),

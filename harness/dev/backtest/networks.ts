@@ -6,7 +6,13 @@ import { Rng } from '../../base/stats/random.ts';
 import { HOUR } from '../../base/util/units.ts';
 import { generate } from '../../trace/generate/generate.ts';
 import type { TraceModel } from '../../trace/generate/models.ts';
-import { type About, type Heard, sharedFloats, sharedInts, type Trace } from '../../trace/trace.ts';
+import {
+  allocateSharedFloat64,
+  allocateSharedUint32,
+  type ReceivedHeartbeats,
+  type Trace,
+  type TraceMetadata,
+} from '../../trace/trace.ts';
 
 export interface RecordedNetwork {
   readonly kind: string;
@@ -91,7 +97,11 @@ export function generateNetwork(seed: number, days: number): RecordedNetwork {
     ...faults,
   };
   const count = Math.round((days * DAY_MS) / INTERVAL_MS);
-  const heard = { at: sharedFloats(count), seq: sharedInts(count), sentAt: sharedFloats(count) };
+  const heard = {
+    at: allocateSharedFloat64(count),
+    seq: allocateSharedUint32(count),
+    sentAt: allocateSharedFloat64(count),
+  };
   let rows = 0;
   // The delay follows a daily cycle, on top of a slow upward trend.
   const driftAt = (time: Ms): Ms =>
@@ -112,7 +122,7 @@ export function generateNetwork(seed: number, days: number): RecordedNetwork {
     seq: heard.seq.subarray(0, rows),
     sentAt: heard.sentAt.subarray(0, rows),
   };
-  const about: About = {
+  const about: TraceMetadata = {
     name: `${kind} ${seed}`,
     interval: INTERVAL_MS,
     sendTimes: 'stamped',
@@ -124,7 +134,12 @@ export function generateNetwork(seed: number, days: number): RecordedNetwork {
 }
 
 /** Splits the heartbeats of one link into two traces at the midpoint in time. */
-export function halvesOf(link: Link, { at, seq, sentAt }: Heard, until: Ms, about: About): [Trace, Trace] {
+export function halvesOf(
+  link: Link,
+  { at, seq, sentAt }: ReceivedHeartbeats,
+  until: Ms,
+  about: TraceMetadata,
+): [Trace, Trace] {
   const middle = lowerBound(at, until / 2);
   const half = (from: number, to: number, end: Ms): Trace => ({
     about,
@@ -141,7 +156,7 @@ export function halvesOf(link: Link, { at, seq, sentAt }: Heard, until: Ms, abou
               seq: seq.subarray(from, to),
               sentAt: sentAt.subarray(from, to),
             },
-            lost: { seq: sharedInts(0), sentAt: sharedFloats(0) },
+            lost: { seq: allocateSharedUint32(0), sentAt: allocateSharedFloat64(0) },
             stalls: [],
             opinions: [],
           },

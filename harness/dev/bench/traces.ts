@@ -15,7 +15,7 @@ import { dropStaleHeartbeats, splitByIncarnation } from '../../judge/candidates/
 import { createReplayTotals, type IncarnationHeartbeats, Replay } from '../../judge/candidates/replay.ts';
 import { TradeoffCurveAccumulator } from '../../judge/tuning/curve.ts';
 import { readTrace } from '../../trace/read.ts';
-import { type Observation, observationsIn } from '../../trace/trace.ts';
+import { listObservations, type Observation } from '../../trace/trace.ts';
 import { TraceWriter } from '../../trace/write.ts';
 import { print, printHead } from './print.ts';
 
@@ -174,7 +174,7 @@ printHead(`traces of ${LARGE_TRACE_HEARTBEATS} heartbeats, seed ${BENCHMARK_SEED
 try {
   writeSyntheticTrace(path, LARGE_TRACE_HEARTBEATS);
   const load = timeFastestAttempt(() => {
-    sink += observationsIn(readTrace(path)).length;
+    sink += listObservations(readTrace(path)).length;
   }, 3);
   printRow(
     'on disk',
@@ -182,7 +182,7 @@ try {
     `${formatThreeDigits((8 * statSync(path).size) / LARGE_TRACE_HEARTBEATS)} bits a heartbeat`,
   );
   printRow('loaded in', formatRoundedSeconds(load));
-  const [recorded] = observationsIn(readTrace(path)) as [Observation];
+  const [recorded] = listObservations(readTrace(path)) as [Observation];
   const [observation] = splitByIncarnation(recorded.link, dropStaleHeartbeats(recorded), recorded.until) as [
     IncarnationHeartbeats,
   ];

@@ -6,7 +6,7 @@ import type { Ms } from '../../base/model.ts';
 import { findMax, findMin } from '../../base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../base/util/format-time.ts';
 import { computeMedianOutage, summarizeFailoversByKind } from '../../judge/scoring/real-systems/failovers.ts';
-import { SHORTEST_OUTAGE } from '../../trace/writes.ts';
+import { MIN_WRITE_OUTAGE_MS } from '../../trace/writes.ts';
 import type { MeasuredFault } from './data.ts';
 
 /** Formats the write downtime and lost writes. Like every cell, it summarizes faults of a single kind. */
@@ -20,7 +20,9 @@ export function outageCell(faults: readonly MeasuredFault[]): string {
       ? `none (${faults.length})`
       : formatCell(failed, faults.length, `${isLonger ? 'over ' : ''}${formatMeasuredSeconds(time)}`);
   // A partitioned node may acknowledge writes that are later lost.
-  const lost = faults.map(({ outage }) => outage!.forgotten).filter((length) => length >= SHORTEST_OUTAGE);
+  const lost = faults
+    .map(({ outage }) => outage!.forgotten)
+    .filter((length) => length >= MIN_WRITE_OUTAGE_MS);
   if (lost.length === 0) return cell;
   const lostText = `${formatMeasuredSeconds(computeMedian(lost))} of writes lost`;
   return failed.length === 0 ? formatCell(lost, faults.length, lostText) : `${cell}, ${lostText}`;

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { median } from '../../base/stats/arrays.ts';
 import { packageRoot } from '../../base/util/host.ts';
 import { readTrace } from '../../trace/read.ts';
-import { observationsIn } from '../../trace/trace.ts';
+import { listObservations } from '../../trace/trace.ts';
 import { temporaryFolder } from '../testing/projects.ts';
 
 const folder = join(packageRoot(), 'docs/learn');
@@ -29,7 +29,7 @@ function project(): string {
 
 /** Whether the solved sender of chapter 1 kept its schedule, but the host delayed a heartbeat past the timeout. */
 function hasStall(file: string): boolean {
-  const { at } = observationsIn(readTrace(file))[0]!.heard;
+  const { at } = listObservations(readTrace(file))[0]!.heard;
   const gaps = Array.from(at.slice(1), (arrival, index) => arrival - at[index]!);
   expect(Math.round(median(gaps)! / 100)).toBe(5);
   return gaps.some((gap) => gap > 800);

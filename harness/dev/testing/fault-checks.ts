@@ -4,9 +4,9 @@
  */
 import { expect } from 'vitest';
 import type { Ms } from '../../base/model.ts';
-import { sentOn } from '../../trace/sent.ts';
-import { type Span, touches } from '../../trace/timeline.ts';
-import type { FaultRecord, Observation, RecordedTrial } from '../../trace/trace.ts';
+import { collectSentHeartbeats } from '../../trace/sent.ts';
+import { hasOverlappingSpan, type TimeSpan } from '../../trace/timeline.ts';
+import type { ActualFaultTiming, Observation, RecordedTrial } from '../../trace/trace.ts';
 
 /** The tolerance for rounding errors, because traces store whole microseconds. */
 const ROUNDING_TOLERANCE_MS: Ms = 0.002;
@@ -17,8 +17,8 @@ const MAX_CRASH_UNCERTAINTY_FRACTION = 0.05;
 const MAX_SYSTEM_CRASH_UNCERTAINTY_MS: Ms = 50;
 
 /** Returns the span in which the trial's first fault was certainly active. */
-export function faultWindow({ faultRecords, plan }: RecordedTrial): Span {
-  const [{ began, faultEvent }] = faultRecords as [FaultRecord];
+export function faultWindow({ faultRecords, plan }: RecordedTrial): TimeSpan {
+  const [{ began, faultEvent }] = faultRecords as [ActualFaultTiming];
   return { from: began[1], until: plan.faultEvents[faultEvent]!.until };
 }
 
@@ -45,7 +45,9 @@ export function droppedAt({ heard, lost }: Observation): Ms[] {
 export function isLateByHiccups({ observations, plan }: RecordedTrial): boolean {
   const limit = plan.scenario.lateness * plan.scenario.heartbeat.interval;
   return observations.every(({ opinions, stalls }) =>
-    opinions.flat().every(({ late, exact }) => late <= limit || touches(stalls, exact, exact + late)),
+    opinions
+      .flat()
+      .every(({ late, exact }) => late <= limit || hasOverlappingSpan(stalls, exact, exact + late)),
   );
 }
 
@@ -80,7 +82,7 @@ export function expectPartitionTimes(
   timeout: Ms,
   medians: { readonly unreachable: Ms; readonly retrust: Ms },
 ): void {
-  const [{ began, ended }] = trial.faultRecords as [FaultRecord];
+  const [{ began, ended }] = trial.faultRecords as [ActualFaultTiming];
   const deadlines = trial.observations.map(
     ({ heard }) => heard.at.findLast((at) => at < ended[0])! + timeout,
   );
@@ -133,7 +135,7 @@ export function expectSilenceAfterCrashes(trial: RecordedTrial): void {
   for (const { id, lives } of trial.nodes.filter(({ id: node }) => node !== 'observer')) {
     expect(lives[0]).toMatchObject({ incarnation: 0, crashed: true });
     expect(lives.length).toBeGreaterThan(1);
-    const { at, incarnation } = sentOn(trial, { from: id, to: 'observer' });
+    const { at, incarnation } = collectSentHeartbeats(trial, { from: id, to: 'observer' });
     at.forEach((time, i) => {
       const life = lives.find((candidate) => candidate.incarnation === incarnation[i])!;
       // The last incarnation keeps sending for a moment after the trial ends.

@@ -5,7 +5,13 @@
  * are scored.
  */
 import type { FaultEffect, FaultEvent, Link, Ms, NodeId, Scenario, TrialPlan } from '../../base/model.ts';
-import type { FaultRecord, Life, NodeHistory, Observation, RecordedTrial } from '../../trace/trace.ts';
+import type {
+  ActualFaultTiming,
+  NodeHistory,
+  NodeIncarnation,
+  Observation,
+  RecordedTrial,
+} from '../../trace/trace.ts';
 
 const END_MS: Ms = 3000;
 
@@ -91,14 +97,14 @@ export function partition(...links: readonly Link[]): Extract<FaultEffect, { kin
  */
 export function faultRecord(
   index: number,
-  began: FaultRecord['began'],
-  ended: FaultRecord['ended'],
+  began: ActualFaultTiming['began'],
+  ended: ActualFaultTiming['ended'],
   late: Ms = 0,
-): FaultRecord {
+): ActualFaultTiming {
   return { faultEvent: index, began, ended, faultLateness: { began: late, ended: 0 } };
 }
 
-export function life(from: Ms, until: Ms, overrides: Partial<Life> = {}): Life {
+export function life(from: Ms, until: Ms, overrides: Partial<NodeIncarnation> = {}): NodeIncarnation {
   return { incarnation: 0, from, until, crashed: false, bracket: 0, ...overrides };
 }
 

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
 import { readTrace } from '../../trace/read.ts';
-import { observationsIn } from '../../trace/trace.ts';
+import { listObservations } from '../../trace/trace.ts';
 import { spawnFlatline } from './cli.ts';
 import { temporaryFolder } from './projects.ts';
 
@@ -36,7 +36,7 @@ export async function recorder(...args: string[]) {
     tcp: tcp!,
     said: () => stderr,
     until: (what: RegExp) => expect.poll(() => stderr, { timeout: 30_000, interval: 20 }).toMatch(what),
-    observation: (peer: string) => observationsIn(readTrace(path)).find(({ link }) => link.from === peer)!,
+    observation: (peer: string) => listObservations(readTrace(path)).find(({ link }) => link.from === peer)!,
   };
 }
 
@@ -49,6 +49,6 @@ export function send(port: number, ...args: string[]) {
 /** Counts the heartbeats from a peer in a trace that is still being recorded. */
 export function heardSoFar(path: string, peer: string): number {
   if (!existsSync(`${path}.part`)) return 0;
-  const observation = observationsIn(readTrace(`${path}.part`)).find(({ link }) => link.from === peer);
+  const observation = listObservations(readTrace(`${path}.part`)).find(({ link }) => link.from === peer);
   return observation?.heard.at.length ?? 0;
 }

@@ -7,11 +7,11 @@ import { join } from 'node:path';
 import type { Ms, NodeId } from '../../base/model.ts';
 import type { Result } from '../../base/result.ts';
 import { buildOpinionTimeline } from '../../judge/candidates/opinions.ts';
-import { ScenarioTrace, traceFile } from '../../trace/run-traces.ts';
-import type { Span } from '../../trace/timeline.ts';
+import { ScenarioTraceReader, scenarioTracePath } from '../../trace/run-traces.ts';
+import type { TimeSpan } from '../../trace/timeline.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 
-interface RecordedSuspicion extends Span {
+interface RecordedSuspicion extends TimeSpan {
   readonly peer: NodeId;
   /** When the peer sent the last heartbeat that arrived before the suspicion. */
   readonly lastSentAt: Ms;
@@ -19,7 +19,7 @@ interface RecordedSuspicion extends Span {
 
 /** Reads the trials of one scenario from a run's directory. */
 function readTrials(folder: string, scenario: string): RecordedTrial[] {
-  return [...new ScenarioTrace(traceFile(folder, scenario)).trials()];
+  return [...new ScenarioTraceReader(scenarioTracePath(folder, scenario)).trials()];
 }
 
 /**
@@ -57,6 +57,6 @@ export function recordedSuspicions(trial: RecordedTrial, candidate = 0): Recorde
 }
 
 /** Returns the suspicions whose preceding silence overlaps the fault. */
-export function causedBy(fault: Span, suspicions: readonly RecordedSuspicion[]): RecordedSuspicion[] {
+export function causedBy(fault: TimeSpan, suspicions: readonly RecordedSuspicion[]): RecordedSuspicion[] {
   return suspicions.filter(({ from, lastSentAt }) => lastSentAt <= fault.until && from >= fault.from);
 }

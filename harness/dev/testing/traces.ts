@@ -5,14 +5,14 @@ import { linkName, type Ms } from '../../base/model.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { packageRoot } from '../../base/util/host.ts';
 import {
-  type About,
+  allocateSharedFloat64,
+  allocateSharedUint32,
   type Observation,
-  sharedFloats,
-  sharedInts,
   type Trace,
+  type TraceMetadata,
   type Trial,
 } from '../../trace/trace.ts';
-import { isRecorded } from '../../trace/trial.ts';
+import { isRecordedTrial } from '../../trace/trial.ts';
 import { TraceWriter } from '../../trace/write.ts';
 
 /** A heartbeat in a test trace. A heartbeat without an arrival time `at` was lost. */
@@ -23,7 +23,7 @@ export interface SentHeartbeat {
   readonly incarnation?: number;
 }
 
-export const ABOUT: About = {
+export const ABOUT: TraceMetadata = {
   name: 'a test',
   interval: 100,
   sendTimes: 'stamped',
@@ -67,7 +67,7 @@ export function traceOf(
     about,
     truth = [],
     marks = [],
-  }: Partial<Pick<Trial, 'truth' | 'marks'>> & { readonly about?: Partial<About> } = {},
+  }: Partial<Pick<Trial, 'truth' | 'marks'>> & { readonly about?: Partial<TraceMetadata> } = {},
 ): Trace {
   return {
     about: { ...ABOUT, ...about },
@@ -80,7 +80,7 @@ export function writeTrace(path: string, { about, run, trials }: Omit<Trace, 'un
   const writer = new TraceWriter(path, about, run);
   try {
     for (const trial of trials) {
-      if (isRecorded(trial)) writer.addTrial(trial);
+      if (isRecordedTrial(trial)) writer.addTrial(trial);
       else writeRows(writer, trial);
     }
     writer.finish();
@@ -133,19 +133,19 @@ export function plain({ link, from, until, heard, lost, stalls }: Observation) {
 }
 
 function floats(values: readonly number[]): Float64Array {
-  const column = sharedFloats(values.length);
+  const column = allocateSharedFloat64(values.length);
   column.set(values);
   return column;
 }
 
 function ints(values: readonly number[]): Uint32Array {
-  const column = sharedInts(values.length);
+  const column = allocateSharedUint32(values.length);
   column.set(values);
   return column;
 }
 
 /** Generates a trace with 2% loss, rare outages and up to 20 ms of jitter, in whole milliseconds. */
-export function smallTrace(count: number, seed = 7, about: Partial<About> = {}): Trace {
+export function smallTrace(count: number, seed = 7, about: Partial<TraceMetadata> = {}): Trace {
   const { interval } = { ...ABOUT, ...about };
   const random = new Rng(seed, 'small trace');
   const beats: SentHeartbeat[] = [];

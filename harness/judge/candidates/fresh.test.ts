@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { create, stalls } from '../../dev/testing/heartbeats.ts';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
 import { traceOf } from '../../dev/testing/traces.ts';
-import { total } from '../../trace/timeline.ts';
+import { totalSpanDuration } from '../../trace/timeline.ts';
 import type { Observation, Trial } from '../../trace/trace.ts';
 import { LifeWindow, type PlacedLife } from '../tuning/heartbeats.ts';
 import { prepareReplay, segmentsOf } from '../tuning/replay-input.ts';
@@ -105,7 +105,7 @@ prop.prop([beats, stalls, fc.constantFrom(undefined, '5ms')], { numRuns: 400 })(
       () => create('fixed', settings, 10),
       120,
     );
-    expect(suspected).toBe(total(suspicions));
+    expect(suspected).toBe(totalSpanDuration(suspicions));
   },
 );
 

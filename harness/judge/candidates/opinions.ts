@@ -5,9 +5,9 @@
 import type { Detector, DetectorDefinition } from '../../base/detector.ts';
 import { blocksEventLoop, getStalledNode } from '../../base/effects.ts';
 import type { Candidate, Link, Ms } from '../../base/model.ts';
-import { clockOf, onClocks } from '../../trace/clocks.ts';
-import { lifeIn, lookups } from '../../trace/lookups.ts';
-import { BLINK, type Span, Timeline } from '../../trace/timeline.ts';
+import { buildNodeClock, withNodeClocks } from '../../trace/clocks.ts';
+import { findIncarnation, getTrialLookups } from '../../trace/lookups.ts';
+import { OpinionTimeline, TIME_EPSILON_MS, type TimeSpan } from '../../trace/timeline.ts';
 import type { Observation, OpinionChange, RecordedTrial } from '../../trace/trace.ts';
 import { type FreshHeartbeats, replaySuspicionSpans } from './fresh.ts';
 import { isScoredByReplay } from './kinds.ts';
@@ -49,18 +49,18 @@ export function createOpinionSource(
   };
 }
 
-/** Builds the timeline of when a peer counts as suspected. Suspicions shorter than `BLINK` are dropped. */
+/** Builds the timeline of when a peer counts as suspected. Suspicions shorter than `TIME_EPSILON_MS` are dropped. */
 export function buildOpinionTimeline(
   changes: readonly OpinionChange[],
   end: Ms,
   counts: OpinionSource['counts'] = 'suspect',
-): Timeline {
-  const timeline = new Timeline('suspect');
+): OpinionTimeline {
+  const timeline = new OpinionTimeline('suspect');
   for (const { at, state } of changes) {
     const opinion = state === counts || state === 'dead' ? 'suspect' : 'trust';
     if (at > end || opinion === timeline.current) continue;
     const last = timeline.flips.at(-1);
-    const blinked = opinion === 'trust' && last !== undefined && last <= at && last > at - BLINK;
+    const blinked = opinion === 'trust' && last !== undefined && last <= at && last > at - TIME_EPSILON_MS;
     // Flipping back at the instant of the last flip cancels that flip.
     timeline.flip(blinked ? last : at);
   }
@@ -96,7 +96,7 @@ export function replayOpinions(
  * starts at that instant.
  */
 export function suspicionsToOpinionChanges(
-  suspicions: readonly Span[],
+  suspicions: readonly TimeSpan[],
   { at }: FreshHeartbeats,
   end: Ms,
 ): OpinionChange[] {
@@ -128,11 +128,11 @@ export function createLinkDetectorFactory(
       return derivePeriodicCheckPhase(plan, link);
     },
   };
-  const { clocks } = lookups(trial);
+  const { clocks } = getTrialLookups(trial);
   if (clocks.length === 0) return () => definition.create(params, context);
-  const observer = clockOf(clocks, link.to);
-  const sender = clockOf(clocks, link.from);
-  return () => onClocks(definition.create(params, context), observer, sender);
+  const observer = buildNodeClock(clocks, link.to);
+  const sender = buildNodeClock(clocks, link.from);
+  return () => withNodeClocks(definition.create(params, context), observer, sender);
 }
 
 /** A period in which a pause or stall fault kept an observer from running. */
@@ -161,7 +161,7 @@ function delayByStandstills(
   const standstills = findObserverStandstills(trial, link);
   if (standstills.length === 0) return changes;
   const hearsStalls = create().stalled !== undefined;
-  const observed = lifeIn(lookups(trial).node(link.to), life);
+  const observed = findIncarnation(getTrialLookups(trial).node(link.to), life);
   return changes.flatMap((change): OpinionChange[] => {
     const { state, exact } = change;
     const during = standstills.findIndex(({ from, until }) => from < exact && exact <= until);
@@ -203,7 +203,7 @@ function findDetectionAfterStandstill(
  */
 function findObserverStandstills(trial: RecordedTrial, link: Link): Standstill[] {
   const merged: { from: Ms; until: Ms; timersFirst: boolean }[] = [];
-  const spans = lookups(trial)
+  const spans = getTrialLookups(trial)
     .onNode(link.to)
     .flatMap(({ faultEvent, ended }) => {
       const { effect, from } = trial.plan.faultEvents[faultEvent]!;

@@ -5,7 +5,7 @@ import { create, stalls, VirtualClock } from '../../dev/testing/heartbeats.ts';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
 import { LiveDetectorRunner } from '../../run/cluster/observer.ts';
 import type { JournalRecord } from '../../trace/journal.ts';
-import { type Span, Timeline } from '../../trace/timeline.ts';
+import { OpinionTimeline, type TimeSpan } from '../../trace/timeline.ts';
 import { dropStaleHeartbeats, replaySuspicionSpans } from './fresh.ts';
 import { loadDetector } from './load.ts';
 import { buildOpinionTimeline, suspicionsToOpinionChanges } from './opinions.ts';
@@ -45,7 +45,11 @@ const heard = (list: readonly Beat[]) => ({
 const link = { from: 'n1', to: 'observer' };
 
 /** Returns a detector's opinions for these heartbeats. */
-function replay(list: readonly Beat[], detector: () => Detector, stalls: readonly Span[] = []): Timeline {
+function replay(
+  list: readonly Beat[],
+  detector: () => Detector,
+  stalls: readonly TimeSpan[] = [],
+): OpinionTimeline {
   const fresh = dropStaleHeartbeats({ heard: heard(list), stalls });
   return buildOpinionTimeline(
     suspicionsToOpinionChanges(replaySuspicionSpans(link, fresh, detector, END), fresh, END),
@@ -100,7 +104,7 @@ describe.each([
       const params = definition.params.parse(written) as Record<string, unknown>;
       const candidate = { label: name, detector: name, params };
       const clock = new VirtualClock();
-      const online = new Timeline('suspect');
+      const online = new OpinionTimeline('suspect');
       const journal = {
         write: ({ other }: JournalRecord) => online.flip(other!),
       };
@@ -141,7 +145,7 @@ test('suspects a peer without heartbeats all the time', () => {
 });
 
 /** Five thousand heartbeats, some of them late. */
-function lateNowAndThen(stalls: readonly Span[] = []): IncarnationHeartbeats {
+function lateNowAndThen(stalls: readonly TimeSpan[] = []): IncarnationHeartbeats {
   const random = new Rng(42, 'phi');
   const at = Float64Array.from({ length: 5000 }, (_, k) => 100 * k + 60 * random.float() ** 4);
   return { link, at, seq: Uint32Array.from(at.keys()), sentAt: at, until: at.at(-1)! + 200, stalls };

@@ -5,7 +5,7 @@
  */
 import { type Detector, FamilyDetector } from '../../base/detector.ts';
 import type { Link, Ms } from '../../base/model.ts';
-import { BLINK, type Span } from '../../trace/timeline.ts';
+import { TIME_EPSILON_MS, type TimeSpan } from '../../trace/timeline.ts';
 import {
   createReorderedHeartbeatFeed,
   type ReorderedHeartbeatFeed,
@@ -31,7 +31,7 @@ export interface IncarnationHeartbeats {
   /** The time at which the observation of this incarnation ends. */
   readonly until: Ms;
   /** The observer's pauses, in order. */
-  readonly stalls: readonly Span[];
+  readonly stalls: readonly TimeSpan[];
 }
 
 /**
@@ -157,7 +157,7 @@ export class Replay {
     const { at, seq, sentAt, until } = this.#life;
     const last = at.length - 1;
     const times = into?.times;
-    const blink = BLINK;
+    const blink = TIME_EPSILON_MS;
     // Virtual crashes are scored after every heartbeat, so then no heartbeat can be skipped.
     const skippable = times ? from : Math.min(to, last);
     let trusting = this.#trusting;

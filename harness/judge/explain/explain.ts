@@ -9,8 +9,8 @@ import { FlatlineError } from '../../base/util/errors.ts';
 import { flatlineVersion } from '../../base/util/host.ts';
 import { didYouMean } from '../../base/util/suggest.ts';
 import type { DamagedFile } from '../../trace/damage.ts';
-import type { Span } from '../../trace/timeline.ts';
-import type { About, TracedRun } from '../../trace/trace.ts';
+import type { TimeSpan } from '../../trace/timeline.ts';
+import type { TracedScenarioRun, TraceMetadata } from '../../trace/trace.ts';
 import { buildFalsePositiveIncident, buildIncident as incidentOf } from '../scoring/incident.ts';
 import type { ReplayablePeerHistory } from '../scoring/stories.ts';
 import type { WatchedSetting } from '../watch/settings.ts';
@@ -130,7 +130,7 @@ export interface Chapter {
   readonly startedAt?: number | undefined;
   readonly scenario?: string;
   /** The time span in which to look for events (default: all). The stories may extend beyond this span. */
-  readonly own?: Span;
+  readonly own?: TimeSpan;
   /** The recorded duration of the chapter (default: until its last story ends). */
   readonly length?: Ms;
   stories(): Iterable<ExplainedStory>;
@@ -139,8 +139,8 @@ export interface Chapter {
 /** One trace file, with the metadata from its header. */
 export interface TracePart {
   readonly path: string;
-  readonly about: About;
-  readonly run: TracedRun | undefined;
+  readonly about: TraceMetadata;
+  readonly run: TracedScenarioRun | undefined;
   /** When this file begins, in ms since the epoch. Only set if the trace consists of several files. */
   readonly began?: number;
   /** The number of heartbeats in this file. Only meaningful if the trace consists of several files. */

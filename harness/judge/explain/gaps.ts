@@ -3,8 +3,8 @@
  * them.
  */
 import type { Ms } from '../../base/model.ts';
-import { clockTime, gapsIn, type OneRecording } from '../../trace/one-recording.ts';
-import type { Span } from '../../trace/timeline.ts';
+import { findRecordingGaps, type MergedWatchTrace, toWallClockTime } from '../../trace/one-recording.ts';
+import type { TimeSpan } from '../../trace/timeline.ts';
 import type { WatchEvent } from '../watch/peer.ts';
 
 /**
@@ -36,11 +36,11 @@ export interface Gap {
  * Returns the unrecorded periods of a trace, in clock time.
  * @param next when recording resumes after the end of this trace; the time until then is unrecorded too
  */
-export function gapsByClock(recording: OneRecording, next?: Ms): Span[] {
+export function gapsByClock(recording: MergedWatchTrace, next?: Ms): TimeSpan[] {
   const { clock, end } = recording;
-  const gaps = gapsIn(recording).map(({ from, until }) => ({
-    from: clockTime(clock, from),
-    until: clockTime(clock, until),
+  const gaps = findRecordingGaps(recording).map(({ from, until }) => ({
+    from: toWallClockTime(clock, from),
+    until: toWallClockTime(clock, until),
   }));
   // If the clock was set back, the period ends before it starts. Keep both instants as empty spans.
   const forwardSpans = gaps.map(({ from, until }) =>
@@ -53,7 +53,7 @@ export function gapsByClock(recording: OneRecording, next?: Ms): Span[] {
   );
   return [
     ...forwardSpans.flat(),
-    ...(next === undefined ? [] : [{ from: clockTime(clock, end), until: next }]),
+    ...(next === undefined ? [] : [{ from: toWallClockTime(clock, end), until: next }]),
   ];
 }
 
@@ -65,7 +65,7 @@ export function endsSuspicion({ what }: WatchEvent): boolean {
 }
 
 /** Whether the silence that a logged event reports overlaps the given unrecorded period. */
-export function reachesInto({ at, silence }: WatchEvent, { from, until }: Span): boolean {
+export function reachesInto({ at, silence }: WatchEvent, { from, until }: TimeSpan): boolean {
   return at > from + SAME_TIME && at - silence <= until + SAME_TIME;
 }
 
@@ -89,9 +89,9 @@ function isUnrelatedNote({ what, text = '' }: WatchEvent): boolean {
 interface GapQuery {
   readonly peer: string | undefined;
   /** The time that the user asked about. */
-  readonly asked: Span | undefined;
+  readonly asked: TimeSpan | undefined;
   /** The silence that is being explained. */
-  readonly silence: Span | undefined;
+  readonly silence: TimeSpan | undefined;
   /** When recording resumes after the end of this trace. */
   readonly next: Ms;
 }
@@ -101,7 +101,7 @@ interface GapQuery {
  * Times in the query and in the result are relative to the start of this trace.
  */
 export function gapFor(
-  recording: OneRecording,
+  recording: MergedWatchTrace,
   loggedEvents: readonly WatchEvent[],
   { peer, asked, silence, next }: GapQuery,
 ): Gap | undefined {
@@ -109,9 +109,9 @@ export function gapFor(
   const peerEvents = events.filter(
     (event) => peer === undefined || event.peer === peer || event.what === 'note',
   );
-  const overlaps = (a: Span, b: Span | undefined): boolean =>
+  const overlaps = (a: TimeSpan, b: TimeSpan | undefined): boolean =>
     b !== undefined && a.from < b.until && b.from < a.until;
-  const includes = ({ from, until }: Span): boolean =>
+  const includes = ({ from, until }: TimeSpan): boolean =>
     asked !== undefined && from <= asked.from && asked.until <= until;
   const gaps = gapsByClock(recording, next);
   const inner = gaps.slice(0, -1).sort((a, b) => b.until - b.from - (a.until - a.from));
@@ -129,7 +129,7 @@ export function gapFor(
     gaps.find((span) => recoveries.some((event) => reachesInto(event, span)));
   if (!gap) {
     const pauses = recording.pauses.map(({ from, until }) => {
-      const clockOffset = clockTime(recording.clock, from) - from;
+      const clockOffset = toWallClockTime(recording.clock, from) - from;
       return { from: from + clockOffset, until: until + clockOffset };
     });
     const pause = pauses.find(includes);

@@ -10,7 +10,7 @@ import {
   utcToWallClock,
   wallClockToUtcTimes,
 } from '../../base/util/units.ts';
-import type { Span } from '../../trace/timeline.ts';
+import type { TimeSpan } from '../../trace/timeline.ts';
 
 const WHERE = 'flag --at';
 
@@ -25,7 +25,12 @@ export function isOnClock(text: string): boolean {
  * @param startedAt the start of the trace, in ms since the epoch, if known
  * @param end the end of the trace, relative to its start; a time of day means its last occurrence until then
  */
-export function readInstant(text: string, startedAt: number | undefined, end: Ms, timeZone = 'UTC'): Span {
+export function readInstant(
+  text: string,
+  startedAt: number | undefined,
+  end: Ms,
+  timeZone = 'UTC',
+): TimeSpan {
   const offset = parseDuration(text);
   if (offset !== undefined) return { from: offset, until: offset };
   const [, hours, minutes, seconds] = /^([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d))?$/.exec(text.trim()) ?? [];

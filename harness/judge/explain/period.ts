@@ -5,8 +5,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Ms } from '../../base/model.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
-import { type OneRecording, oneRecording } from '../../trace/one-recording.ts';
-import { type Span, total } from '../../trace/timeline.ts';
+import { type MergedWatchTrace, mergeWatchTrace } from '../../trace/one-recording.ts';
+import { type TimeSpan, totalSpanDuration } from '../../trace/timeline.ts';
 import type { Trace } from '../../trace/trace.ts';
 import type { WatchEvent } from '../watch/peer.ts';
 import type { Chapter, TracePart } from './explain.ts';
@@ -44,7 +44,7 @@ interface Range {
 interface LoadedRange {
   readonly trace: Trace | undefined;
   /** The trace as one continuous recording. Only set if a watch recorded it. */
-  readonly recording?: OneRecording;
+  readonly recording?: MergedWatchTrace;
 }
 
 /** Consecutive files of a trace that `explain` loads and searches together. */
@@ -52,7 +52,7 @@ export class Period {
   /** The newest file of the period. */
   readonly part: TracePart;
   /** The time from the start of this period to the start of the next, relative to the start of the trace. */
-  readonly span: Span;
+  readonly span: TimeSpan;
   readonly #source: RecordingSource;
   readonly #range: Range;
   readonly #read: (range: Range) => LoadedRange;
@@ -86,12 +86,12 @@ export class Period {
   }
 
   /** The heartbeats of the period and its margins. Undefined unless a watch recorded them. */
-  get recording(): OneRecording | undefined {
+  get recording(): MergedWatchTrace | undefined {
     return this.#read(this.#range).recording;
   }
 
   /** Returns the time between this period and a span, or 0 if they overlap. */
-  distance({ from, until }: Span): Ms {
+  distance({ from, until }: TimeSpan): Ms {
     return Math.max(0, this.span.from - until, from - this.span.until);
   }
 
@@ -104,7 +104,7 @@ export class Period {
     const { recording } = read();
     return {
       startedAt,
-      ...(recording && { own: ownSpan, length: total(recording.listened) }),
+      ...(recording && { own: ownSpan, length: totalSpanDuration(recording.listened) }),
       stories() {
         const { trace, recording } = read();
         if (!recording) return trace ? storiesIn(trace, part.path, interval) : [];
@@ -123,7 +123,7 @@ export function periodsOf(source: RecordingSource): Period[] {
     if (isDeepStrictEqual(latest?.range, range)) return latest!.read;
     latest = undefined;
     const trace = source.read(parts.slice(range.first, range.last + 1));
-    latest = { range, read: { trace, ...(trace?.about.watched && { recording: oneRecording(trace) }) } };
+    latest = { range, read: { trace, ...(trace?.about.watched && { recording: mergeWatchTrace(trace) }) } };
     return latest.read;
   };
   const totalHeartbeats = sumBy(parts, ({ heard }) => heard);

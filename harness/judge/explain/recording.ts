@@ -4,8 +4,8 @@ import { findMax, sum } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import { formatIsoInTimeZone } from '../../base/util/units.ts';
-import { clockTime, oneRecording } from '../../trace/one-recording.ts';
-import type { Span } from '../../trace/timeline.ts';
+import { mergeWatchTrace, toWallClockTime } from '../../trace/one-recording.ts';
+import type { TimeSpan } from '../../trace/timeline.ts';
 import {
   aboutSetting,
   BasisTally,
@@ -122,7 +122,7 @@ function findGapInPeriod(
   { told = [] }: Recording,
   { recording, offset, span: periodSpan }: Period,
   peer: string | undefined,
-  span: Span | undefined,
+  span: TimeSpan | undefined,
   event?: FoundEvent,
 ): Gap | undefined {
   if (!recording) return undefined;
@@ -138,7 +138,7 @@ function findGapInPeriod(
   });
 }
 
-function shiftSpan({ from, until }: Span, offsetMs: Ms): Span {
+function shiftSpan({ from, until }: TimeSpan, offsetMs: Ms): TimeSpan {
   return { from: from + offsetMs, until: until + offsetMs };
 }
 
@@ -160,7 +160,7 @@ function locateEvent({ period, event: { kind, story, from } }: PeriodEvent) {
 /**
  * Orders periods for the search: closest to the requested time first, or newest first if no time was given.
  */
-function orderForSearch(periods: readonly Period[], span: Span | undefined): readonly Period[] {
+function orderForSearch(periods: readonly Period[], span: TimeSpan | undefined): readonly Period[] {
   const newest = periods.toReversed();
   return span ? newest.sort((a, b) => a.distance(span) - b.distance(span)) : newest;
 }
@@ -172,14 +172,14 @@ function parseRequestedSpan(
   { parts, told, read }: Recording,
   periods: readonly Period[],
   selection: NamedEvent,
-): Span {
+): TimeSpan {
   const { startedAt } = parts[0]!.about;
   const lastTold = told?.at(-1) && told.at(-1)!.at - startedAt!;
   const newest = periods.at(-1)!;
   // Read only the newest file: loading a whole period is slow, and the time may be in another period.
   const trace = newest.offset > 0 && newest.part.about.watched ? read([newest.part]) : undefined;
   const last = trace
-    ? { recording: oneRecording(trace), trace, offset: trace.about.startedAt! - startedAt! }
+    ? { recording: mergeWatchTrace(trace), trace, offset: trace.about.startedAt! - startedAt! }
     : newest;
   const end = Math.max(findEndTime(last), lastTold ?? 0);
   // If the clock was set back, a later file can have an earlier start time.
@@ -199,7 +199,9 @@ function parseRequestedSpan(
 /** Returns the latest clock time in a period, relative to the start of the whole trace. */
 function findEndTime({ recording, trace, offset }: Pick<Period, 'recording' | 'trace' | 'offset'>): Ms {
   if (recording)
-    return offset + findMax([0, ...recording.listened.map(({ until }) => clockTime(recording.clock, until))]);
+    return (
+      offset + findMax([0, ...recording.listened.map(({ until }) => toWallClockTime(recording.clock, until))])
+    );
   const lengths = (trace?.trials ?? []).map(({ observations }) =>
     findMax([0, ...observations.map(({ until }) => until)]),
   );

@@ -1,8 +1,8 @@
 /** Explains an event in a flatline run, using the configurations that the run tested. */
 import type { Candidate, Ms } from '../../base/model.ts';
 import { sum } from '../../base/stats/arrays.ts';
-import { ScenarioTrace } from '../../trace/run-traces.ts';
-import type { TracedRun } from '../../trace/trace.ts';
+import { ScenarioTraceReader } from '../../trace/run-traces.ts';
+import type { TracedScenarioRun } from '../../trace/trace.ts';
 import { splitLabelIntoNameAndParams } from '../candidates/label.ts';
 import { loadDetector } from '../candidates/load.ts';
 import { resolveCandidatesByName } from '../candidates/resolve.ts';
@@ -108,16 +108,16 @@ function sumCounts(rows: readonly SearchedRow[]): RunCounts {
   };
 }
 
-function createScenarioChapter(path: string, run: TracedRun, subject: RunSubject): Chapter {
+function createScenarioChapter(path: string, run: TracedScenarioRun, subject: RunSubject): Chapter {
   return {
     scenario: run.scenario.name,
     *stories() {
-      for (const trial of new ScenarioTrace(path).trials()) yield* storiesInTrial(trial, subject);
+      for (const trial of new ScenarioTraceReader(path).trials()) yield* storiesInTrial(trial, subject);
     },
   };
 }
 
-async function loadSubject(candidate: Candidate, { candidates }: TracedRun): Promise<RunSubject> {
+async function loadSubject(candidate: Candidate, { candidates }: TracedScenarioRun): Promise<RunSubject> {
   const index = candidates.indexOf(candidate);
   return { candidate, definition: await loadDetector(candidate), index: index < 0 ? undefined : index };
 }
@@ -135,7 +135,7 @@ function selectTraces(detector: string | undefined, parts: readonly TracePart[])
  * detector.
  */
 async function selectCandidates(
-  { candidates }: TracedRun,
+  { candidates }: TracedScenarioRun,
   wanted: string | undefined,
   interval: Ms,
 ): Promise<readonly Candidate[]> {

@@ -5,7 +5,7 @@
 import type { Ms, NodeId } from '../../base/model.ts';
 import type { Incident, PersistentSuspicions } from '../../base/result.ts';
 import { lowerBound, median } from '../../base/stats/arrays.ts';
-import type { Span } from '../../trace/timeline.ts';
+import type { TimeSpan } from '../../trace/timeline.ts';
 import type { CountedFalsePositive } from '../scoring/counted-false-positives.ts';
 import {
   findHeartbeatIndexBeforeSuspicion,
@@ -25,9 +25,9 @@ export interface EventChoice {
    * Selects the event in this span, or else the closest event. Times are as `ReplayablePeerHistory.time` returns them.
    * The default is a peer that is still silent, or else the last false positive or slow detection.
    */
-  readonly at?: Span | undefined;
+  readonly at?: TimeSpan | undefined;
   /** Limits the search to this span. Events at other times belong to another chapter. */
-  readonly within?: Span | undefined;
+  readonly within?: TimeSpan | undefined;
 }
 
 export interface FoundEvent {
@@ -259,7 +259,7 @@ export class Search {
 interface LoggedAndReplayed {
   readonly told: NonNullable<ReplayablePeerHistory['told']>;
   /** The false positives that the replay of the trace found. */
-  readonly found: Span[];
+  readonly found: TimeSpan[];
 }
 
 /**
@@ -268,7 +268,8 @@ interface LoggedAndReplayed {
  */
 function findOnlyLogged({ told, found }: LoggedAndReplayed): LoggedAndReplayed['told'] {
   const unmatched = new Set(found);
-  const take = (isSame: (span: Span) => boolean): boolean => unmatched.delete([...unmatched].find(isSame)!);
+  const take = (isSame: (span: TimeSpan) => boolean): boolean =>
+    unmatched.delete([...unmatched].find(isSame)!);
   return told
     .filter(({ until }) => !take((span) => Math.abs(span.until - until) <= SAME_TIME))
     .filter(({ until }) => !take((span) => span.from < until && span.until > until));

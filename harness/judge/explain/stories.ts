@@ -5,7 +5,7 @@
 import type { Ms } from '../../base/model.ts';
 import type { HeartbeatObstacle } from '../../base/result.ts';
 import { findMax } from '../../base/stats/arrays.ts';
-import type { Observation, Trace, Trial, Truth } from '../../trace/trace.ts';
+import type { GroundTruthEvent, Observation, Trace, Trial } from '../../trace/trace.ts';
 import type { IncarnationHeartbeats } from '../candidates/replay.ts';
 import type { PeerIncarnationHistory } from '../scoring/incident.ts';
 import type { ReplayablePeerHistory } from '../scoring/stories.ts';
@@ -102,7 +102,7 @@ export function scoredIn(
 }
 
 function findFaultsOnLink(
-  truth: readonly Truth[],
+  truth: readonly GroundTruthEvent[],
   link: PeerIncarnationHistory['link'],
 ): HeartbeatObstacle[] {
   return truth.flatMap(({ cause, node, link: faultyLink, from, until }): HeartbeatObstacle[] => {

@@ -1,9 +1,9 @@
 /** Builds peer stories from the trace of a watch, consistent with the events that the watch logged. */
 import type { Ms } from '../../base/model.ts';
-import { clockTime, type OneRecording } from '../../trace/one-recording.ts';
-import type { Span } from '../../trace/timeline.ts';
-import { observationsIn, type Shift } from '../../trace/trace.ts';
-import { withoutBreaks } from '../../trace/without-pauses.ts';
+import { type MergedWatchTrace, toWallClockTime } from '../../trace/one-recording.ts';
+import type { TimeSpan } from '../../trace/timeline.ts';
+import { type ClockOffset, listObservations } from '../../trace/trace.ts';
+import { removePausesAndGaps } from '../../trace/without-pauses.ts';
 import type { IncarnationHeartbeats } from '../candidates/replay.ts';
 import type { ReplayablePeerHistory } from '../scoring/stories.ts';
 import type { WatchEvent } from '../watch/peer.ts';
@@ -18,7 +18,7 @@ interface WatchLog {
   /** Whether the loaded heartbeats are the newest in the trace. */
   readonly isNewest: boolean;
   /** The time span in which the watch used the configuration that is being explained. */
-  readonly watched: Span | undefined;
+  readonly watched: TimeSpan | undefined;
 }
 
 /**
@@ -27,7 +27,7 @@ interface WatchLog {
  */
 interface Stay {
   readonly lives: readonly IncarnationHeartbeats[];
-  readonly clock: readonly Shift[];
+  readonly clock: readonly ClockOffset[];
   readonly until: Ms;
   readonly isForgotten: boolean;
   /** When the watch heard the peer again after forgetting it. */
@@ -49,28 +49,28 @@ const NEVER = Number.POSITIVE_INFINITY;
  * for `storiesIn`.
  */
 export function* watchedStories(
-  recording: OneRecording,
+  recording: MergedWatchTrace,
   file: string,
   interval: Ms,
   told: WatchLog | undefined,
 ): Generator<ReplayablePeerHistory> {
-  const steady = withoutBreaks(recording);
+  const steady = removePausesAndGaps(recording);
   const every = everyIn(steady, file, interval);
-  const stays = observationsIn(recording);
+  const stays = listObservations(recording);
   const { events: dated = [], isNewest = false, watched } = told ?? {};
   const events = dated.map((event) => ({ ...event, at: event.at - recording.about.startedAt! }));
   const silent = suspectedAfter(events);
   const byPeer = Map.groupBy(events.filter(endsSuspicion), ({ peer }) => peer);
   const gaps = gapsByClock(recording, isNewest ? NEVER : undefined);
-  for (const [i, observation] of observationsIn(steady).entries()) {
+  for (const [i, observation] of listObservations(steady).entries()) {
     const { link, until } = stays[i]!;
     const next = stays[i + 1];
-    const again = next?.link === link ? clockTime(recording.clock, next.from) : undefined;
+    const again = next?.link === link ? toWallClockTime(recording.clock, next.from) : undefined;
     const returns = byPeer.get(link.from) ?? [];
     const stay: Stay = {
       lives: livesOf(steady, steady.trials[0]!, observation, every),
       clock: observation.clock!,
-      until: clockTime(recording.clock, until),
+      until: toWallClockTime(recording.clock, until),
       isForgotten: until < recording.end,
       again,
       suspected: isNewest && again === undefined ? (silent.get(link.from) ?? null) : undefined,
@@ -93,7 +93,7 @@ export function* watchedStories(
  */
 function buildStayStories(stay: Stay, interval: Ms): ReplayablePeerHistory[] {
   const { lives, clock, returns, told } = stay;
-  const time = (peerTime: Ms): Ms => clockTime(clock, peerTime);
+  const time = (peerTime: Ms): Ms => toWallClockTime(clock, peerTime);
   const isLogged = (at: Ms): boolean =>
     returns?.some((event) => event.at > at && event.at - event.silence - SAME_TIME <= at) ?? true;
   let heard = 0;
@@ -134,6 +134,7 @@ function describeEnding(
   }
   if (again !== undefined)
     return { ending: 'gone', after: { what: 'heard again', until: again }, forgotten: until };
-  const isGone = isForgotten || (suspected === undefined && until - clockTime(clock, last) > GONE * interval);
+  const isGone =
+    isForgotten || (suspected === undefined && until - toWallClockTime(clock, last) > GONE * interval);
   return isGone ? { ending: 'gone', after: { what: 'recording ended', until } } : {};
 }

@@ -6,8 +6,8 @@ import type { Ms, ThresholdCondition } from '../../base/model.ts';
 import { findMax } from '../../base/stats/arrays.ts';
 import { formatSeconds } from '../../base/util/format-time.ts';
 import { pluralize } from '../../base/util/text.ts';
-import type { RecordedTries } from '../../trace/outage/format.ts';
-import { REPLICATION_GRACE } from '../../trace/outage/format.ts';
+import type { RecordedOutageTries } from '../../trace/outage/format.ts';
+import { REPLICATION_GRACE_MS } from '../../trace/outage/format.ts';
 import type { ThresholdVerdict } from '../scoring/checks/verdict.ts';
 import { sumLostWrites } from './lost-writes.ts';
 import type { ProlongedOutage } from './prolonged.ts';
@@ -47,7 +47,7 @@ export function getLongestAcceptedOutage({ max = 0, threshold }: OutageLimits): 
 /** Checks the tries of one configuration against the limits. Returns no checks if the user set no limit. */
 export function checkOutageLimits(
   { name, tries }: OutageConfigurationResult,
-  recording: OutageLimits & Pick<RecordedTries, 'readFailure'>,
+  recording: OutageLimits & Pick<RecordedOutageTries, 'readFailure'>,
 ): OutageCheck[] {
   const { max, threshold, maxLost, readFailure } = recording;
   const hasTimeLimit = max !== undefined || threshold !== undefined;
@@ -203,7 +203,7 @@ function judgeLosses(
   if (maxLost !== undefined) return { verdict: 'pass', why: wereLost(lost.total) };
   const droppedUntil = findMax(tries.map((tryResult) => tryResult.droppedUntil ?? 0));
   const remark =
-    droppedUntil > REPLICATION_GRACE
+    droppedUntil > REPLICATION_GRACE_MS
       ? `but some up to ${formatSeconds(droppedUntil, 1)} after --break started`
       : 'as is usual with asynchronous replication';
   const why = `${wereLost(lost.total)}, none acknowledged over 1 s before the fault, ${remark} (set a limit with --max-lost)`;

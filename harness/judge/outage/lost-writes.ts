@@ -1,8 +1,8 @@
 /** Attributes lost acknowledged writes to the tries of `flatline outage`. */
 import type { Ms } from '../../base/model.ts';
-import { type JournalReader, KIND } from '../../trace/journal.ts';
-import { REPLICATION_GRACE, type RecordedTries } from '../../trace/outage/format.ts';
-import { Readings } from '../../trace/readings.ts';
+import { type JournalReader, RECORD_KIND } from '../../trace/journal.ts';
+import { REPLICATION_GRACE_MS, type RecordedOutageTries } from '../../trace/outage/format.ts';
+import { WriteReadBacks } from '../../trace/readings.ts';
 
 export interface LostWriteCounts {
   /** The number of acknowledged writes that were missing when read back. */
@@ -31,10 +31,10 @@ export interface OutageTryLosses {
  * @returns one entry per try, which is null if the writes were not read back after that try
  */
 export function attributeLostWritesToTries(
-  { tries, end }: RecordedTries,
+  { tries, end }: RecordedOutageTries,
   journal: JournalReader,
 ): (OutageTryLosses | null)[] {
-  const readings = new Readings(journal);
+  const readings = new WriteReadBacks(journal);
   const { last = Number.NEGATIVE_INFINITY } = readings;
   // Writes that are missing from a read-back before the first fault are only replication lag, not losses.
   if (tries.every(({ struck }) => last < struck)) return tries.map(() => null);
@@ -56,7 +56,7 @@ export function attributeLostWritesToTries(
     // try was read back.
     const during = tries.findIndex(
       (recordedTry) =>
-        acknowledgedAt >= recordedTry.struck - REPLICATION_GRACE && acknowledgedAt <= recordedTry.end,
+        acknowledgedAt >= recordedTry.struck - REPLICATION_GRACE_MS && acknowledgedAt <= recordedTry.end,
     );
     if (during >= 0) return during;
     // Until a read-back contains a later write, this write may still be on its way to a lagging replica.
@@ -75,7 +75,7 @@ export function attributeLostWritesToTries(
     const cause = findResponsibleTry(seq, acknowledgedAt, laterWriteFoundAt);
     const tryLosses = losses[cause]!;
     tryLosses.lost.total++;
-    if (acknowledgedAt < tries[cause]!.struck - REPLICATION_GRACE) tryLosses.lost.old++;
+    if (acknowledgedAt < tries[cause]!.struck - REPLICATION_GRACE_MS) tryLosses.lost.old++;
     if (foundAt === undefined && acknowledgedAt > tries[cause]!.struck)
       tryLosses.dropped.set(seq, acknowledgedAt);
     const previousAnswerAt = position === 0 ? journal.other(record) : journal.at(writes[position - 1]!);
@@ -91,8 +91,8 @@ export function attributeLostWritesToTries(
  * writing while flatline waits for the replica to catch up with the last try. After that point, missing
  * writes are replication lag and not losses.
  */
-function withoutLaggingTail(journal: JournalReader, readings: Readings, lastTryEnd: Ms): Uint32Array {
-  const writes = journal.indexesOf(KIND.wrote);
+function withoutLaggingTail(journal: JournalReader, readings: WriteReadBacks, lastTryEnd: Ms): Uint32Array {
+  const writes = journal.indexesOf(RECORD_KIND.wrote);
   const isAcknowledged = (record: number): boolean => journal.flag(record) === 1;
   const newestFound = writes.findLastIndex(
     (record) => isAcknowledged(record) && readings.firstFoundAt(journal.seq(record)) !== undefined,

@@ -5,8 +5,8 @@
  */
 import type { Ms } from '../../base/model.ts';
 import { findMax } from '../../base/stats/arrays.ts';
-import { REPLICATION_GRACE } from '../../trace/outage/format.ts';
-import { type Span, total } from '../../trace/timeline.ts';
+import { REPLICATION_GRACE_MS } from '../../trace/outage/format.ts';
+import { type TimeSpan, totalSpanDuration } from '../../trace/timeline.ts';
 
 export interface ProlongedOutage {
   /**
@@ -28,7 +28,7 @@ interface Acknowledgement {
   readonly isDropped: boolean;
 }
 
-interface Gap extends Span {
+interface Gap extends TimeSpan {
   readonly error: Ms;
 }
 
@@ -38,7 +38,7 @@ interface TryWriteHistory {
   /** The acknowledgements within `period`, in chronological order. */
   readonly acknowledgements: readonly Acknowledgement[];
   /** The time from the fault to the next fault, or to the end of the measurement. */
-  readonly period: Span;
+  readonly period: TimeSpan;
   /** The time from which a new outage is no longer attributed to the fault. */
   readonly faultUntil: Ms;
   /** The shortest gap that counts as an outage. */
@@ -58,7 +58,7 @@ export function findProlongedOutages(history: TryWriteHistory): ProlongedOutage[
   const gaps = history.gaps.map((gap) => ({ ...gap, from: Math.max(gap.from, period.from) }));
   const describe = (kind: ProlongedOutage['kind'], group: readonly Gap[], excused: Ms): ProlongedOutage => ({
     kind,
-    time: total(group) - excused,
+    time: totalSpanDuration(group) - excused,
     error: findMax(group.map(({ error }) => error)),
     isLater: group[0]!.from >= faultUntil,
   });
@@ -76,7 +76,7 @@ export function findProlongedOutages(history: TryWriteHistory): ProlongedOutage[
     const firstRefusal = gaps.find((gap) => gap.from >= from)?.from ?? until;
     // The fault can take effect well after `--break` starts, so the first lost writes may be mere replication
     // lag.
-    const excused = Math.min(REPLICATION_GRACE, firstRefusal - from, group[0]!.until - from);
+    const excused = Math.min(REPLICATION_GRACE_MS, firstRefusal - from, group[0]!.until - from);
     const hasDropped = acknowledgements.some(
       ({ at, isDropped }) => isDropped && at > from + excused && at <= until,
     );
@@ -87,7 +87,7 @@ export function findProlongedOutages(history: TryWriteHistory): ProlongedOutage[
 
 /** Returns the spans between two consecutive stored writes that contain dropped writes. */
 function findGapsWithDroppedWrites({ acknowledgements, period, shortest, pace }: TryWriteHistory): Gap[] {
-  const spans: Span[] = [];
+  const spans: TimeSpan[] = [];
   let lastStoredAt = period.from;
   let hasDropped = false;
   for (const { at, isDropped } of acknowledgements) {

@@ -2,7 +2,7 @@
  * Builds the result of `flatline outage`. The result can always be recomputed from the stored measurement.
  */
 
-import type { RecordedTries } from '../../trace/outage/format.ts';
+import type { RecordedOutageTries } from '../../trace/outage/format.ts';
 import { openWritesJournal } from '../../trace/outage/writes-journal.ts';
 import type { NoticingSetting } from '../tuning/noticing.ts';
 import { checkOutageLimits, type OutageCheck, type OutageLimits } from './checks.ts';
@@ -33,12 +33,12 @@ export interface OutageMeasurementPlan extends OutageLimits {
 }
 
 /** A stored outage measurement: what the user asked for, and the tries that were recorded. */
-export interface OutageMeasurement extends OutageMeasurementPlan, RecordedTries {}
+export interface OutageMeasurement extends OutageMeasurementPlan, RecordedOutageTries {}
 
 /** The result of `flatline outage`, as plain JSON. */
 export interface OutageResult
   extends Omit<OutageMeasurementPlan, 'names' | keyof OutageLimits>,
-    Pick<RecordedTries, 'pace' | 'patience' | 'reasons'>,
+    Pick<RecordedOutageTries, 'pace' | 'patience' | 'reasons'>,
     OutageMeasurementSummary {
   readonly schema: typeof OUTAGE_SCHEMA;
   readonly checks: readonly OutageCheck[];

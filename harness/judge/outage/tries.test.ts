@@ -5,8 +5,8 @@ import { VirtualClock } from '../../dev/testing/heartbeats.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { ReadBackRecorder } from '../../run/cluster/read-back.ts';
 import { WriteLoop } from '../../run/cluster/write-loop.ts';
-import { JournalReader, JournalWriter, KIND } from '../../trace/journal.ts';
-import type { RecordedTries, RecordedTry } from '../../trace/outage/format.ts';
+import { JournalReader, JournalWriter, RECORD_KIND } from '../../trace/journal.ts';
+import type { RecordedOutageTries, RecordedOutageTry } from '../../trace/outage/format.ts';
 import { judgeMaxDowntime, type OutageTryResult, summarizeOutageTries } from './tries.ts';
 
 const STRUCK = 10_000;
@@ -19,7 +19,12 @@ type Server = (at: Ms) => readonly [after: Ms, isStored: boolean];
 /** Breaks a server after 10 s, in virtual time. */
 async function tryWith(
   server: Server,
-  { patience = 5000, well = 0, milestones = [], ...about }: Partial<RecordedTry & RecordedTries> = {},
+  {
+    patience = 5000,
+    well = 0,
+    milestones = [],
+    ...about
+  }: Partial<RecordedOutageTry & RecordedOutageTries> = {},
 ) {
   const clock = new VirtualClock();
   const path = join(temporaryFolder(), 'writes.journal');
@@ -44,7 +49,7 @@ async function tryWith(
   }
   loop.stop();
   journal.close();
-  const one: RecordedTry = { setting: 0, struck: STRUCK, broken: STRUCK, end: END, ...about };
+  const one: RecordedOutageTry = { setting: 0, struck: STRUCK, broken: STRUCK, end: END, ...about };
   const recorded = { pace: PACE, patience, well, tries: [one], milestones, end: END, reasons: [] };
   const { settings, before } = summarizeOutageTries(recorded, new JournalReader(path), [undefined]);
   return { ...settings[0]!.tries[0]!, before };
@@ -158,7 +163,7 @@ test('each try has its own lost writes, and not those of later tries', () => {
   const journal = new JournalWriter(path);
   const isLost = (at: Ms): boolean => (at > 10_000 && at <= 11_000) || (at > 30_000 && at <= 33_000);
   const times = Array.from({ length: END / 100 }, (_, i) => 100 * (i + 1));
-  for (const at of times) journal.write({ kind: KIND.wrote, flag: 1, seq: at, at, other: at - 1 });
+  for (const at of times) journal.write({ kind: RECORD_KIND.wrote, flag: 1, seq: at, at, other: at - 1 });
   new ReadBackRecorder(journal).found(
     times.filter((at) => !isLost(at)),
     END,
@@ -187,7 +192,7 @@ test('if some writes fail, a moment in which flatline stood still is no outage',
     [0, 263, 417],
   ] as const;
   for (const [i, [flag, other, at]] of writes.entries())
-    journal.write({ kind: KIND.wrote, flag, seq: i + 1, at, other });
+    journal.write({ kind: RECORD_KIND.wrote, flag, seq: i + 1, at, other });
   journal.close();
   const tries = [{ setting: 0, struck: 50, broken: 50, end: 420 }];
   const recorded = { pace: PACE, patience: 5000, well: 0, tries, milestones: [], end: 420, reasons: [] };

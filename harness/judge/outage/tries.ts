@@ -5,16 +5,20 @@ import { findMax } from '../../base/stats/arrays.ts';
 import type { DetectionOutcome } from '../../base/stats/survival.ts';
 import { formatSeconds } from '../../base/util/format-time.ts';
 import { formatPercent } from '../../base/util/units.ts';
-import { type JournalReader, KIND } from '../../trace/journal.ts';
-import type { GaveUp } from '../../trace/outage/format.ts';
+import { type JournalReader, RECORD_KIND } from '../../trace/journal.ts';
+import type { FailedRecovery } from '../../trace/outage/format.ts';
 import {
-  type Milestone,
-  type RecordedTries,
-  type RecordedTry,
-  shortestOutage,
+  computeMinOutageDuration,
+  type FailoverLogMilestone,
+  type RecordedOutageTries,
+  type RecordedOutageTry,
 } from '../../trace/outage/format.ts';
-import { type Span, total } from '../../trace/timeline.ts';
-import { TOO_LONG, type Writes, writesIn } from '../../trace/writes.ts';
+import { type TimeSpan, totalSpanDuration } from '../../trace/timeline.ts';
+import {
+  type ClientWriteSummary,
+  STUCK_WRITE_THRESHOLD_MS,
+  summariseClientWrites,
+} from '../../trace/writes.ts';
 import { EventDetectionTally } from '../scoring/aggregation/events.ts';
 import { judgeThreshold, type ThresholdVerdict } from '../scoring/checks/verdict.ts';
 import { estimateQuantileForThreshold } from '../scoring/estimates.ts';
@@ -51,7 +55,7 @@ export interface OutageTryResult {
    */
   readonly error: Ms;
   /** The spans in which no write succeeded. One fault can cause several outages. */
-  readonly gaps: readonly Span[];
+  readonly gaps: readonly TimeSpan[];
   /**
    * The outages that lasted longer than their longest gap between acknowledged writes. Absent if there were
    * none.
@@ -73,7 +77,7 @@ export interface OutageTryResult {
    * Set if the cluster had not recovered by the time `after`. The state is `stopped` if writes were failing
    * when the try was interrupted, or if the measurement does not say why the try ended.
    */
-  readonly unrecovered?: { readonly state: GaveUp['state'] | 'stopped'; readonly after: Ms };
+  readonly unrecovered?: { readonly state: FailedRecovery['state'] | 'stopped'; readonly after: Ms };
   /** Set if the user stopped the measurement before this try was over. */
   readonly isInterrupted?: true;
   /** The time from the first to the last failed or slow write. Other writes may have succeeded in between. */
@@ -112,14 +116,14 @@ export interface OutageConfigurationResult {
 }
 
 /** The results of all tries of an outage measurement, by configuration. */
-export interface OutageMeasurementSummary extends Pick<Writes, 'confirmed' | 'lost'> {
+export interface OutageMeasurementSummary extends Pick<ClientWriteSummary, 'confirmed' | 'lost'> {
   /** The total write downtime before the first fault was injected. */
   readonly before: Ms;
   readonly settings: readonly OutageConfigurationResult[];
 }
 
 /** One attempted write, from its start to its answer. */
-interface WriteAttempt extends Span {
+interface WriteAttempt extends TimeSpan {
   readonly seq: number;
   /** The outcome: 0 for an error, 1 for an acknowledgement, 2 for a timeout. */
   readonly flag: number;
@@ -130,14 +134,14 @@ interface WriteAttempt extends Span {
  * @param names The names of the configurations.
  */
 export function summarizeOutageTries(
-  recorded: RecordedTries,
+  recorded: RecordedOutageTries,
   journal: JournalReader,
   names: readonly (string | undefined)[],
 ): OutageMeasurementSummary {
   const { tries, pace, end, well } = recorded;
-  const shortest = shortestOutage(pace);
+  const shortest = computeMinOutageDuration(pace);
   const attempts = Array.from(
-    journal.indexesOf(KIND.wrote),
+    journal.indexesOf(RECORD_KIND.wrote),
     (i): WriteAttempt => ({
       from: journal.other(i),
       until: journal.at(i),
@@ -145,7 +149,7 @@ export function summarizeOutageTries(
       seq: journal.seq(i),
     }),
   ).sort((a, b) => a.from - b.from);
-  const writes = writesIn(journal, end, journal, shortest);
+  const writes = summariseClientWrites(journal, end, journal, shortest);
   const failed = writes.failed.filter((gap) => isOutage(gap, attempts, pace));
   const losses = attributeLostWritesToTries(recorded, journal);
   const results = tries.map((recordedTry, i) => ({
@@ -160,7 +164,7 @@ export function summarizeOutageTries(
   }));
   return {
     // The time that the client needs to start is not an outage, so only gaps with a failed write count.
-    before: total(
+    before: totalSpanDuration(
       failed.filter(
         ({ from, until }) =>
           until <= well + shortest &&
@@ -181,16 +185,16 @@ export function summarizeOutageTries(
 }
 
 interface TryContext {
-  readonly recorded: RecordedTries;
+  readonly recorded: RecordedOutageTries;
   readonly tried: readonly WriteAttempt[];
-  readonly writes: Writes;
+  readonly writes: ClientWriteSummary;
   readonly shortest: Ms;
   readonly losses: OutageTryLosses | null;
 }
 
 function computeTryResult(
-  recordedTry: RecordedTry,
-  allTries: readonly RecordedTry[],
+  recordedTry: RecordedOutageTry,
+  allTries: readonly RecordedOutageTry[],
   { recorded, tried: attempts, writes, shortest, losses }: TryContext,
 ): OutageTryResult {
   const { struck, healed = Number.POSITIVE_INFINITY, end } = recordedTry;
@@ -207,7 +211,7 @@ function computeTryResult(
   const isLonger = outage!.end !== 'took over';
   const longest = findLongestWriteGap(gaps);
   const origin = gaps[0]?.from ?? struck;
-  const longestGap = (isIncluded: (gap: Span) => boolean): Ms =>
+  const longestGap = (isIncluded: (gap: TimeSpan) => boolean): Ms =>
     Math.max(0, ...writes.failed.filter(isIncluded).map(lengthOf));
   const healing = longestGap(({ from }) => from >= faultUntil && from < end - shortest);
   const unrecovered = findUnrecoveredState(recordedTry, writes.failed, shortest);
@@ -215,7 +219,7 @@ function computeTryResult(
   const failedOrSlow = attemptsDuringFault.filter(
     ({ from, until, flag }) => flag !== 1 || until - from > shortest,
   );
-  const findMilestone = (what: Milestone['what'], from: Ms): Ms | undefined =>
+  const findMilestone = (what: FailoverLogMilestone['what'], from: Ms): Ms | undefined =>
     recorded.milestones.find(
       (milestone) => milestone.what === what && milestone.at >= from && milestone.at < end,
     )?.at;
@@ -266,10 +270,10 @@ function computeTryResult(
  * later outage has not.
  */
 function findUnrecoveredState(
-  { gaveUp, healed, end }: RecordedTry,
-  gaps: readonly Span[],
+  { gaveUp, healed, end }: RecordedOutageTry,
+  gaps: readonly TimeSpan[],
   shortest: Ms,
-): { state: GaveUp['state'] | 'stopped'; at: Ms } | undefined {
+): { state: FailedRecovery['state'] | 'stopped'; at: Ms } | undefined {
   if (gaveUp) return gaveUp;
   const isDown = (time: Ms): boolean =>
     gaps.some(({ from, until }) => from < time - shortest && until >= time);
@@ -277,19 +281,20 @@ function findUnrecoveredState(
   return at === undefined ? undefined : { state: 'stopped', at };
 }
 
-const lengthOf = ({ from, until }: Span): Ms => until - from;
+const lengthOf = ({ from, until }: TimeSpan): Ms => until - from;
 
 /** Returns whether a gap between acknowledged writes is a real outage. A busy host causes gaps too. */
-function isOutage(gap: Span, attempts: readonly WriteAttempt[], pace: Ms): boolean {
+function isOutage(gap: TimeSpan, attempts: readonly WriteAttempt[], pace: Ms): boolean {
   // Only writes that started within the gap count, because a write left hanging by an earlier outage can end
   // at any time.
   const attemptsInGap = attempts.filter(({ from }) => from >= gap.from && from < gap.until);
-  if (attemptsInGap.every(({ from, flag }) => flag === 1 && gap.until - from < TOO_LONG)) return false;
+  if (attemptsInGap.every(({ from, flag }) => flag === 1 && gap.until - from < STUCK_WRITE_THRESHOLD_MS))
+    return false;
   // While flatline's own process was stalled, hardly any writes were attempted, so that time is subtracted.
   const longestStall =
     findMax(attemptsInGap.map(({ from }, i) => from - (attemptsInGap[i - 1]?.from ?? gap.from))) - pace;
   return (
-    lengthOf(gap) - longestStall >= shortestOutage(pace) &&
+    lengthOf(gap) - longestStall >= computeMinOutageDuration(pace) &&
     computeGapUncertainty(gap, attempts) < lengthOf(gap) / 2
   );
 }
@@ -304,7 +309,7 @@ const MAX_PROMPT_WRITE_MS: Ms = 100;
  * Returns the measurement uncertainty of a gap. The outage lasted at least from the first failed write to the
  * last, and at most from the last successful write to the next.
  */
-function computeGapUncertainty({ from, until }: Span, attempts: readonly WriteAttempt[]): Ms {
+function computeGapUncertainty({ from, until }: TimeSpan, attempts: readonly WriteAttempt[]): Ms {
   const failedOrSlow = attempts.filter(
     (write) =>
       write.from > from && write.from < until && (write.flag !== 1 || lengthOf(write) > MAX_PROMPT_WRITE_MS),

@@ -8,7 +8,7 @@ import { sum } from '../../base/stats/arrays.ts';
 import type { TimeBlockSeries } from '../../base/stats/blocks.ts';
 import { isProportionSignificantlyBelow } from '../../base/stats/intervals.ts';
 import { estimateRateFromBlocks } from '../../base/stats/rates.ts';
-import { intersection, type Timeline } from '../../trace/timeline.ts';
+import { intersectSpans, type OpinionTimeline } from '../../trace/timeline.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import { isExternalProgram } from '../candidates/kinds.ts';
 import { buildOpinionTimeline, type OpinionSource, replayOpinions } from '../candidates/opinions.ts';
@@ -95,7 +95,7 @@ export class CliffSearch {
     const scope = buildScoringScope(
       trial,
       sample,
-      intersection(getPlannedScoredSpans(trial), [{ from: 0, until }]),
+      intersectSpans(getPlannedScoredSpans(trial), [{ from: 0, until }]),
     );
     const untruncatedPairs = pairs.slice(0, sample.length);
     this.#replays.forEach((replay, i) => {
@@ -177,7 +177,7 @@ class ShiftedDeadlineReplay {
     trial: RecordedTrial,
     pairs: readonly ObserverPeerPair[],
     scope: TrialScoringScope,
-    opinions: readonly Timeline[],
+    opinions: readonly OpinionTimeline[],
   ): void {
     if (this.#failed) return;
     const replay = (definition: DetectorDefinition): readonly TimeBlockSeries[] => {
@@ -236,7 +236,7 @@ function withScaledTimeouts(definition: DetectorDefinition, factor: number): Det
 
 function scoreTimeBlocks(
   scope: TrialScoringScope,
-  opinions: readonly Timeline[],
+  opinions: readonly OpinionTimeline[],
 ): readonly TimeBlockSeries[] {
   const scores = scope.views.map((view, i) => scoreObservation(view, opinions[i]!));
   return sumPairScores(scope, scores).stretches;

@@ -3,7 +3,7 @@
  * need.
  */
 import type { Ms } from '../../base/model.ts';
-import type { Span } from '../../trace/timeline.ts';
+import type { TimeSpan } from '../../trace/timeline.ts';
 import type { FalsePositive, PairScore } from './observation.ts';
 
 /** A false positive that the truth policy does not excuse. */
@@ -12,7 +12,7 @@ export interface CountedFalsePositive extends Pick<FalsePositive, 'at' | 'until'
    * Set if the suspicion outlasted its allowance. The span starts when the suspected peer was up and
    * reachable, and lasts until that state ended.
    */
-  readonly persistence?: Span;
+  readonly persistence?: TimeSpan;
 }
 
 /**
@@ -36,7 +36,7 @@ export function listCountedFalsePositives(score: PairScore): CountedFalsePositiv
 export function findPersistentSuspicionSpan(
   { at, persisted }: FalsePositive,
   { persistent }: PairScore,
-): Span | undefined {
+): TimeSpan | undefined {
   const countsFrom = ({ since, overdue }: PairScore['persistent'][number]): Ms =>
     persisted ? overdue[0]!.from : since;
   const match = persistent.find((suspicion) => countsFrom(suspicion) === at);

@@ -3,17 +3,17 @@
  * applies to each trial that it finishes.
  */
 import type { PlannedScenario } from '../../base/model.ts';
-import type { FollowUp, GroupSum, StartFollowUp } from '../../trace/follow-up.ts';
+import type { TrialFollowUp, TrialFollowUpFactory, TrialGroupAccumulator } from '../../trace/follow-up.ts';
 import type { ScenarioScoringInput } from './aggregation/candidate-tally.ts';
 import { dropIndividualCrashes, ScenarioTally } from './aggregation/scenario-tally.ts';
 import { buildScoringPlan, type ScoringPlan, type TrialScore, TrialScorer } from './trial.ts';
 
 /** Returns the follow-up that makes worker threads score each trial of a scenario. */
-export function createScoringFollowUp(planned: PlannedScenario): FollowUp {
+export function createScoringFollowUp(planned: PlannedScenario): TrialFollowUp {
   return createFollowUpFromScoringPlan(buildScoringPlan(planned));
 }
 
-export function createFollowUpFromScoringPlan(plan: ScoringPlan): FollowUp {
+export function createFollowUpFromScoringPlan(plan: ScoringPlan): TrialFollowUp {
   return { module: import.meta.url, plan };
 }
 
@@ -21,7 +21,7 @@ export function createFollowUpFromScoringPlan(plan: ScoringPlan): FollowUp {
  * Creates the function that scores each finished trial. Worker threads import this export by the module URL
  * of this file.
  */
-export const followUp: StartFollowUp<ScoringPlan, TrialScore> = async (plan) => {
+export const followUp: TrialFollowUpFactory<ScoringPlan, TrialScore> = async (plan) => {
   const scorer = await TrialScorer.create(plan);
   return (trial) => scorer.score(trial);
 };
@@ -45,7 +45,7 @@ export function buildTrialAggregationPlan(planned: PlannedScenario): TrialAggreg
 export async function createTrialAggregatorFactory({
   judged,
   ...plan
-}: TrialAggregationPlan): Promise<(isEarly: boolean) => GroupSum> {
+}: TrialAggregationPlan): Promise<(isEarly: boolean) => TrialGroupAccumulator> {
   const scorer = await TrialScorer.create(plan);
   return (isEarly) => {
     const tally = new ScenarioTally(judged, plan.candidates, scorer.definitions, plan.phases);

@@ -8,7 +8,7 @@ import { finiteOrNull } from '../../base/result/values.ts';
 import type { HeartbeatObstacle, Incident, IncidentCause, IncidentHeartbeat } from '../../base/result.ts';
 import { lowerBound } from '../../base/stats/arrays.ts';
 import { roundToMicroseconds } from '../../base/util/units.ts';
-import type { Span } from '../../trace/timeline.ts';
+import type { TimeSpan } from '../../trace/timeline.ts';
 import { createReplayTotals, type IncarnationHeartbeats, Replay } from '../candidates/replay.ts';
 import type { CountedFalsePositive } from './counted-false-positives.ts';
 
@@ -43,7 +43,7 @@ export interface ReplayedDeadlinesAndSuspicions {
   /** The deadline that the detector returned after each heartbeat. */
   readonly deadlines: Float64Array;
   /** The suspicions in chronological order. Adjacent suspicions are merged. */
-  readonly suspicions: readonly Span[];
+  readonly suspicions: readonly TimeSpan[];
 }
 
 /**
@@ -166,7 +166,11 @@ const CAUSE_LOOKBACK_INTERVALS = 5;
  * Builds the incident for a suspicion by a protocol that makes its own decisions. The heartbeats that the
  * protocol received are unknown, so the incident lists none.
  */
-function buildProtocolIncident(life: PeerIncarnationHistory, { from, until }: Span, interval: Ms): Incident {
+function buildProtocolIncident(
+  life: PeerIncarnationHistory,
+  { from, until }: TimeSpan,
+  interval: Ms,
+): Incident {
   const since = from - CAUSE_LOOKBACK_INTERVALS * interval;
   const [longest] = findOverlappingDisruptions(life, since, from).sort(
     (a, b) => b.until - b.from - (a.until - a.from),

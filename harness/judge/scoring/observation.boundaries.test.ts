@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { life } from '../../dev/testing/literal-trials.ts';
-import { Timeline } from '../../trace/timeline.ts';
+import { OpinionTimeline } from '../../trace/timeline.ts';
 import {
   computeObservedTime,
   narrowScoreToPhase,
@@ -42,7 +42,7 @@ function view(
 }
 
 /** Trust from 5 ms on; the first of `flips` is a suspicion. */
-const opinion = (...flips: number[]) => new Timeline('suspect', [5, ...flips]);
+const opinion = (...flips: number[]) => new OpinionTimeline('suspect', [5, ...flips]);
 
 const crashed = life(0, 500, { crashed: true });
 const restarted = life(700, 1000, { incarnation: 1 });
@@ -166,7 +166,7 @@ describe('a crash at 500 ms', () => {
 
   test('of a peer that was never trusted is detected at once', () => {
     const pair = view({ lives: [crashed] }, { fresh: heard([500]) });
-    expect(scoreObservation(pair, new Timeline('suspect')).crashes).toEqual([
+    expect(scoreObservation(pair, new OpinionTimeline('suspect')).crashes).toEqual([
       { crash: 'n1.0', share: 0, kind: 'detected', time: 0, already: true, wavered: false },
     ]);
   });
@@ -296,8 +296,11 @@ describe('a partition from 200 to 300 ms', () => {
 });
 
 describe('a phase', () => {
-  const scoreIn = (scored: PairScoringContext['scored'], truth: Partial<PairGroundTruth>, flips: Timeline) =>
-    narrowScoreToPhase(view(truth, { scored }), flips, scoreObservation(view(truth), flips));
+  const scoreIn = (
+    scored: PairScoringContext['scored'],
+    truth: Partial<PairGroundTruth>,
+    flips: OpinionTimeline,
+  ) => narrowScoreToPhase(view(truth, { scored }), flips, scoreObservation(view(truth), flips));
 
   test('has only its own crashes, suspicions and partitions', () => {
     const lives = [

@@ -1,19 +1,19 @@
 import { describe, expect, test } from 'vitest';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
-import { Timeline, total } from '../../trace/timeline.ts';
-import type { Life } from '../../trace/trace.ts';
+import { OpinionTimeline, totalSpanDuration } from '../../trace/timeline.ts';
+import type { NodeIncarnation } from '../../trace/trace.ts';
 import { narrowScoreToPhase, type PairScoringContext, scoreObservation } from './observation.ts';
 import type { PairGroundTruth } from './truth.ts';
 
 const END = 1000;
-const whole: Life = { incarnation: 0, from: 0, until: END, crashed: false, bracket: 0 };
+const whole: NodeIncarnation = { incarnation: 0, from: 0, until: END, crashed: false, bracket: 0 };
 
 /** A pair without faults and a heartbeat every 10 ms, scored from 100 ms on. `flips` begin with a change to trust. */
 function view(
   flips: readonly number[],
   truth: Partial<PairGroundTruth> = {},
   more: Partial<PairScoringContext> = {},
-): [PairScoringContext, Timeline] {
+): [PairScoringContext, OpinionTimeline] {
   const beats = Array.from({ length: 100 }, (_, i) => i * 10);
   const pair: PairScoringContext = {
     truth: {
@@ -39,10 +39,10 @@ function view(
     end: END,
     ...more,
   };
-  return [pair, new Timeline('suspect', flips)];
+  return [pair, new OpinionTimeline('suspect', flips)];
 }
 
-const crashAt = (at: number, back?: number, bracket = 0): Life[] => [
+const crashAt = (at: number, back?: number, bracket = 0): NodeIncarnation[] => [
   { incarnation: 0, from: 0, until: at, crashed: true, bracket },
   ...(back === undefined ? [] : [{ incarnation: 1, from: back, until: END, crashed: false, bracket: 0 }]),
 ];
@@ -120,8 +120,8 @@ describe('a false positive', () => {
       [300, 340],
       [980, 1000],
     ]);
-    expect(total(observedTime)).toBe(900);
-    expect(total(suspected)).toBe(10 + 40 + 20);
+    expect(totalSpanDuration(observedTime)).toBe(900);
+    expect(totalSpanDuration(suspected)).toBe(10 + 40 + 20);
   });
 
   test('does not count after a restart until the warm-up is over', () => {
@@ -163,8 +163,8 @@ describe('a false positive', () => {
       ...view([5, 300, 340], { blocked: [{ from: 290, until: 340 }] }, { policy }),
     );
     // two intervals longer than the partition, until the next heartbeat arrives
-    expect(total(observedTime)).toBe(830);
-    expect(total(suspected)).toBe(0);
+    expect(totalSpanDuration(observedTime)).toBe(830);
+    expect(totalSpanDuration(suspected)).toBe(0);
   });
 });
 
@@ -225,8 +225,8 @@ prop.prop([
     .map((f) => [...f].sort((a, b) => a - b)),
 ])('query accuracy = 1 − false positive rate × mean duration', (flips) => {
   const score = scoreObservation(...view(flips));
-  const observedTime = total(score.observedTime);
-  const suspected = total(score.suspected);
+  const observedTime = totalSpanDuration(score.observedTime);
+  const suspected = totalSpanDuration(score.suspected);
   const count = score.falsePositives.length;
   if (count === 0) return;
   const rate = count / observedTime;

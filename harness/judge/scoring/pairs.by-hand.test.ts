@@ -9,7 +9,7 @@ import {
   nodeHistory,
   observation,
 } from '../../dev/testing/literal-trials.ts';
-import type { Life, Observation, RecordedTrial } from '../../trace/trace.ts';
+import type { NodeIncarnation, Observation, RecordedTrial } from '../../trace/trace.ts';
 import { buildObserverPeerPairs, buildPairScoringInput } from './pairs.ts';
 
 const PROTOCOL: PatternConfiguration = { label: 'swim', name: 'swim', params: {}, counts: 'suspect' };
@@ -24,7 +24,7 @@ const watching = (to: string, states: Record<number, string>, given: Partial<Obs
 
 /** @param lives of n1 */
 const pairsIn = (
-  lives: Life[],
+  lives: NodeIncarnation[],
   observations: Observation[],
   pattern = {},
   given: Partial<RecordedTrial> = {},
@@ -80,7 +80,7 @@ describe('a protocol that decides by itself', () => {
 });
 
 describe('where members judge only their leader', () => {
-  const heard = (first: Life, leaders?: object[]) => {
+  const heard = (first: NodeIncarnation, leaders?: object[]) => {
     const given = leaders && { product: { leaders } as never };
     return [
       ...pairsIn([first, life(2000, 3000)], [watching('n2', {})], { judgesLeader: true }, given)[0]!.fresh.at,

@@ -3,8 +3,8 @@
  * with the ground truth.
  */
 import type { Ms } from '../../base/model.ts';
-import { lookups } from '../../trace/lookups.ts';
-import { intersection, type Span, type Timeline } from '../../trace/timeline.ts';
+import { getTrialLookups } from '../../trace/lookups.ts';
+import { intersectSpans, type OpinionTimeline, type TimeSpan } from '../../trace/timeline.ts';
 import type { Observation, RecordedTrial } from '../../trace/trace.ts';
 import { dropStaleHeartbeats, type FreshHeartbeats } from '../candidates/fresh.ts';
 import { computeObservedTime, type PairScoringContext } from './observation.ts';
@@ -31,7 +31,7 @@ export interface TrialPairOpinions {
    * Replays a pair and returns the opinion timeline of the candidate at this index. Returns undefined if the
    * candidate uses a different pattern than the trial.
    */
-  opinionOf(candidate: number, pair: ObserverPeerPair): Timeline | undefined;
+  opinionOf(candidate: number, pair: ObserverPeerPair): OpinionTimeline | undefined;
 }
 
 export function buildObserverPeerPairs(trial: RecordedTrial): ObserverPeerPair[] {
@@ -64,7 +64,7 @@ function createPlaceholderHeartbeats(
 ): FreshHeartbeats {
   // A crash is scored only if the observer has a heartbeat from that incarnation, so omit crashes that this
   // observer need not detect.
-  const lives = lookups(trial)
+  const lives = getTrialLookups(trial)
     .node(link.from)
     .lives.filter((life) => !life.crashed || shouldObserverDetectCrash(trial, link, life));
   const before = CAUSE_LOOKBACK_INTERVALS * trial.plan.scenario.heartbeat.interval;
@@ -99,13 +99,13 @@ export const MAX_SYSTEM_CRASH_TIME_UNCERTAINTY_MS: Ms = 50;
 export function buildPairScoringInput(
   trial: RecordedTrial,
   { fresh, truth }: ObserverPeerPair,
-  scored: readonly Span[],
+  scored: readonly TimeSpan[],
 ): PairScoringContext {
   const { plan, end } = trial;
   const view = {
     truth,
     fresh,
-    scored: truth.watched ? intersection(scored, truth.watched) : scored,
+    scored: truth.watched ? intersectSpans(scored, truth.watched) : scored,
     policy: plan.scenario.truth,
     rewarm: getRewarmDuration(trial),
     interval: plan.scenario.heartbeat.interval,

@@ -1,6 +1,6 @@
 /** Measures how long an observer takes to suspect a partitioned peer, and to trust it again after the heal. */
 import type { Ms, Opinion } from '../../base/model.ts';
-import type { Span, Timeline } from '../../trace/timeline.ts';
+import type { OpinionTimeline, TimeSpan } from '../../trace/timeline.ts';
 import type { PairGroundTruth } from './truth.ts';
 
 /** How long an observer took to change its opinion after a partition began or healed. */
@@ -22,7 +22,7 @@ export interface PartitionWaits {
 
 interface PartitionedPair {
   readonly truth: PairGroundTruth;
-  readonly scored: readonly Span[];
+  readonly scored: readonly TimeSpan[];
   readonly end: Ms;
 }
 
@@ -34,8 +34,8 @@ const NO_WAITS: PartitionWaits = { unreachable: [], retrust: [] };
  */
 export function measurePartitionWaits(
   { truth, scored, end }: PartitionedPair,
-  opinion: Timeline,
-  up: readonly Span[],
+  opinion: OpinionTimeline,
+  up: readonly TimeSpan[],
 ): PartitionWaits {
   const { observed, blocked: partitions } = truth;
   if (partitions.length === 0) return NO_WAITS;
@@ -60,7 +60,12 @@ export function measurePartitionWaits(
   return { unreachable, retrust };
 }
 
-function waitFor(wanted: Opinion, opinion: Timeline, from: Ms, until: Ms): Omit<OpinionChangeDelay, 'cut'> {
+function waitFor(
+  wanted: Opinion,
+  opinion: OpinionTimeline,
+  from: Ms,
+  until: Ms,
+): Omit<OpinionChangeDelay, 'cut'> {
   const first = opinion.spans(wanted, from, until)[0];
   return first ? { time: first.from - from, seen: true } : { time: until - from, seen: false };
 }

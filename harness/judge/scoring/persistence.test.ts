@@ -8,7 +8,7 @@ import {
   literalTrial,
   partition,
 } from '../../dev/testing/literal-trials.ts';
-import { Timeline } from '../../trace/timeline.ts';
+import { OpinionTimeline } from '../../trace/timeline.ts';
 import { computeAllowanceEnd, defaultDetectorAllowance, resolveAllowance } from './allowance.ts';
 import { narrowScoreToPhase, type PairScoringContext, scoreObservation } from './observation.ts';
 import { buildPairGroundTruth, type PairGroundTruth } from './truth.ts';
@@ -56,7 +56,7 @@ function view(
 }
 
 /** Trust from the first heartbeat on; the first of `flips` is a suspicion. */
-const opinion = (...flips: number[]) => new Timeline('suspect', [1, ...flips]);
+const opinion = (...flips: number[]) => new OpinionTimeline('suspect', [1, ...flips]);
 const persisted = (at: number, until: number) => ({
   at,
   until,
@@ -68,7 +68,7 @@ const persisted = (at: number, until: number) => ({
 
 describe('after the warm-up', () => {
   test('a peer that is never trusted is one false positive, for all scored time', () => {
-    const score = scoreObservation(view(), new Timeline('suspect'));
+    const score = scoreObservation(view(), new OpinionTimeline('suspect'));
     expect(score.falsePositives).toEqual([persisted(100, 1000)]);
     expect(score.persistent).toEqual([{ since: 0, overdue: [span(100, 1000)], endless: true }]);
     expect(score.suspected).toEqual([span(100, 1000)]);
@@ -90,7 +90,7 @@ describe('after a heal', () => {
         fresh: heartbeats(span(0, 300), span(deliveredFrom, 1000)),
       },
     );
-  const counted = (pair: PairScoringContext, timeline: Timeline) =>
+  const counted = (pair: PairScoringContext, timeline: OpinionTimeline) =>
     scoreObservation(pair, timeline).falsePositives.filter(({ excused }) => !excused);
 
   test('trust at the very end of the allowance is no mistake', () => {

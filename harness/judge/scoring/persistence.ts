@@ -1,7 +1,13 @@
 /** Finds suspicions that outlast their allowance although the peer is up and reachable. */
 import type { Ms } from '../../base/model.ts';
 import { findLastStartedSpanIndex } from '../../base/stats/arrays.ts';
-import { difference, intersection, type Span, type Timeline, union } from '../../trace/timeline.ts';
+import {
+  intersectSpans,
+  mergeSpans,
+  type OpinionTimeline,
+  subtractSpans,
+  type TimeSpan,
+} from '../../trace/timeline.ts';
 import type { FreshHeartbeats } from '../candidates/fresh.ts';
 import { computeAllowanceEnd } from './allowance.ts';
 import type { PairGroundTruth } from './truth.ts';
@@ -9,18 +15,18 @@ import type { PairGroundTruth } from './truth.ts';
 interface PairScoringInput {
   readonly truth: PairGroundTruth;
   readonly fresh: FreshHeartbeats;
-  readonly scored: readonly Span[];
+  readonly scored: readonly TimeSpan[];
 }
 
 /** The time spans of an observer–peer pair that determine whether a suspicion counts against the subject. */
 export interface PairTimeSpans {
   /** The spans in which both the observer and the peer were up. */
-  readonly running: readonly Span[];
+  readonly running: readonly TimeSpan[];
   /** The parts of `running` without any fault that would justify a suspicion. */
-  readonly healthy: readonly Span[];
+  readonly healthy: readonly TimeSpan[];
   /** The spans in which the scenario's truth policy allows suspicions. */
-  readonly excused: readonly Span[];
-  readonly observedTime: readonly Span[];
+  readonly excused: readonly TimeSpan[];
+  readonly observedTime: readonly TimeSpan[];
 }
 
 /** A suspicion of a live, reachable peer that outlasted its allowance. */
@@ -28,7 +34,7 @@ export interface PersistentSuspicion {
   /** The time from which the peer was up, reachable and suspected. */
   readonly since: Ms;
   /** The scored spans in which the suspicion continued after the allowance had ended. Never empty. */
-  readonly overdue: readonly Span[];
+  readonly overdue: readonly TimeSpan[];
   /** Whether the suspicion lasted until either node crashed or the trial ended. */
   readonly endless: boolean;
 }
@@ -37,10 +43,10 @@ export interface PersistentSuspicion {
  * Returns the spans in which nothing prevents trust: both nodes are up and not stalled, the link works, and
  * the observer monitors the peer. Each span starts a new allowance.
  */
-export function findHealthySpans({ truth }: PairScoringInput, running: readonly Span[]): Span[] {
+export function findHealthySpans({ truth }: PairScoringInput, running: readonly TimeSpan[]): TimeSpan[] {
   const { blocked, senderStalls, observerStalls, lacking = [], reconnecting = [] } = truth;
-  const obstacles = union([...blocked, ...senderStalls, ...observerStalls, ...lacking, ...reconnecting]);
-  return difference(truth.watched ? intersection(running, truth.watched) : running, obstacles);
+  const obstacles = mergeSpans([...blocked, ...senderStalls, ...observerStalls, ...lacking, ...reconnecting]);
+  return subtractSpans(truth.watched ? intersectSpans(running, truth.watched) : running, obstacles);
 }
 
 /**
@@ -50,14 +56,14 @@ export function findHealthySpans({ truth }: PairScoringInput, running: readonly 
  */
 export function findPersistentSuspicions(
   view: PairScoringInput,
-  suspicions: readonly Span[],
+  suspicions: readonly TimeSpan[],
   { running, healthy, excused }: PairTimeSpans,
-): { readonly persistent: PersistentSuspicion[]; readonly pastAllowance: Span[] } {
+): { readonly persistent: PersistentSuspicion[]; readonly pastAllowance: TimeSpan[] } {
   const persistent: PersistentSuspicion[] = [];
-  const pastAllowance: Span[] = [];
+  const pastAllowance: TimeSpan[] = [];
   const { allowance } = view.truth;
   if (!allowance) return { persistent, pastAllowance };
-  for (const { from: since, until } of intersection(suspicions, healthy)) {
+  for (const { from: since, until } of intersectSpans(suspicions, healthy)) {
     const end = computeAllowanceEnd(allowance, view.fresh, since);
     if (end >= until) continue;
     pastAllowance.push({ from: end, until });
@@ -69,7 +75,7 @@ export function findPersistentSuspicions(
         ? computeAllowanceEnd({ ...allowance, afterRecovery: Number.POSITIVE_INFINITY }, view.fresh, since)
         : end;
     if (due >= until) continue;
-    const overdue = difference(intersection([{ from: due, until }], view.scored), excused);
+    const overdue = subtractSpans(intersectSpans([{ from: due, until }], view.scored), excused);
     if (overdue.length > 0) persistent.push({ since, overdue, endless });
   }
   return { persistent, pastAllowance };
@@ -81,19 +87,22 @@ export function findPersistentSuspicions(
  */
 export function findSuspectedTimeWithinAllowance(
   view: PairScoringInput,
-  suspicions: readonly Span[],
+  suspicions: readonly TimeSpan[],
   time: PairTimeSpans,
-  pastAllowance: readonly Span[],
-): Span[] {
+  pastAllowance: readonly TimeSpan[],
+): TimeSpan[] {
   if (!view.truth.allowance) return [];
-  const carriedOver = time.observedTime.flatMap(({ from, until }): Span[] => {
+  const carriedOver = time.observedTime.flatMap(({ from, until }): TimeSpan[] => {
     const suspicion = suspicions[findLastStartedSpanIndex(suspicions, from)];
     if (!suspicion || suspicion.until <= from || !spansRecovery(suspicion.from, from, view, time)) return [];
     return [{ from, until: Math.min(until, suspicion.until) }];
   });
   if (carriedOver.length === 0) return carriedOver;
   const { blocked, senderStalls, observerStalls } = view.truth;
-  return difference(carriedOver, union([...pastAllowance, ...blocked, ...senderStalls, ...observerStalls]));
+  return subtractSpans(
+    carriedOver,
+    mergeSpans([...pastAllowance, ...blocked, ...senderStalls, ...observerStalls]),
+  );
 }
 
 /**
@@ -137,7 +146,7 @@ export const ZERO_READMISSION_COUNTS: PeerReadmissionCounts = {
 
 export function countReadmissions(
   { scored }: PairScoringInput,
-  opinion: Timeline,
+  opinion: OpinionTimeline,
   { running, healthy }: PairTimeSpans,
 ): PeerReadmissionCounts {
   let counts = ZERO_READMISSION_COUNTS;

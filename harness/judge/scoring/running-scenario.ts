@@ -3,14 +3,14 @@ import type { EarlyStop, EarlyStopCheck, PlannedScenario } from '../../base/mode
 import { asFlatlineError, type FlatlineError } from '../../base/util/errors.ts';
 import { assertHeapAvailable } from '../../base/util/memory.ts';
 import {
-  keepLogsOf,
+  keepTrialLogs,
   liveTrialFolder,
-  type RecordedGroup,
-  ScenarioRecorder,
-  ScenarioTrace,
-  traceFile,
+  type RecordedTrialGroup,
+  ScenarioTraceReader,
+  ScenarioTraceWriter,
+  scenarioTracePath,
 } from '../../trace/run-traces.ts';
-import type { RecordedTrial, TracedRun } from '../../trace/trace.ts';
+import type { RecordedTrial, TracedScenarioRun } from '../../trace/trace.ts';
 import { isObjectDetector } from '../candidates/kinds.ts';
 import type { ScoredScenario } from './aggregation/pool.ts';
 import type { SerializedScenarioTally } from './aggregation/scenario-tally.ts';
@@ -34,11 +34,11 @@ export class RunningScenario {
   #scorer: ScenarioScorer | undefined;
   #scored: Promise<ScoredScenario | undefined> | undefined;
   readonly #checkEarlyStop: EarlyStopCheck | undefined;
-  #engine: TracedRun['engine'] | undefined;
-  #recorder: ScenarioRecorder | undefined;
+  #engine: TracedScenarioRun['engine'] | undefined;
+  #recorder: ScenarioTraceWriter | undefined;
   #earlyStop: EarlyStop | undefined;
   #failure: FlatlineError | undefined;
-  #unscored: (RecordedTrial | RecordedGroup)[] = [];
+  #unscored: (RecordedTrial | RecordedTrialGroup)[] = [];
   /** The scores that worker threads computed, by trial index. */
   readonly #scores = new Map<number, TrialScore>();
 
@@ -97,16 +97,16 @@ export class RunningScenario {
           plan: buildTrialAggregationPlan(this.#planned),
           needsTrials: (index: number) => countCliffReplayHeartbeats(this.#planned.planOf(index)) > 0,
           isEarly: () => !this.#scorer!.hasFirst,
-          record: (group: RecordedGroup) => void this.#record(group, undefined),
+          record: (group: RecordedTrialGroup) => void this.#record(group, undefined),
         },
       }),
       record: (trial: RecordedTrial, score?: unknown) => this.#record(trial, score as TrialScore),
     };
   }
 
-  begin(engine: TracedRun['engine']): void {
+  begin(engine: TracedScenarioRun['engine']): void {
     this.#engine = engine;
-    this.#recorder = ScenarioRecorder.create(this.#folder, this.#planned, engine);
+    this.#recorder = ScenarioTraceWriter.create(this.#folder, this.#planned, engine);
   }
 
   /** Finishes writing the trace. Returns the error if the trace cannot be completed. */
@@ -136,8 +136,10 @@ export class RunningScenario {
     const scorer = this.#scorer!;
     this.#scorer = undefined;
     if (scorer.trialCount === 0) return undefined;
-    const path = traceFile(this.#folder, this.#planned.id);
-    const scored = await scorer.score(this.#engine!, this.#earlyStop, () => new ScenarioTrace(path).trials());
+    const path = scenarioTracePath(this.#folder, this.#planned.id);
+    const scored = await scorer.score(this.#engine!, this.#earlyStop, () =>
+      new ScenarioTraceReader(path).trials(),
+    );
     // Keep the score on disk if possible: the scores of many long scenarios take more memory than the running
     // scenario.
     return saveScenarioScore(this.#folder, scored) ? undefined : scored;
@@ -151,12 +153,15 @@ export class RunningScenario {
    * Writes a trial or a group of trials to the trace, and returns the trials that were written and scored as
    * a result.
    */
-  #record(trial: RecordedTrial | RecordedGroup, score: TrialScore | undefined): readonly RecordedTrial[] {
+  #record(
+    trial: RecordedTrial | RecordedTrialGroup,
+    score: TrialScore | undefined,
+  ): readonly RecordedTrial[] {
     if (score && 'plan' in trial) this.#scores.set(trial.plan.trialIndex, score);
     if (this.#isSimulated) assertHeapAvailable();
     // Keep the logs if a failed node was never replaced, because the user will want to find out why.
     if ('plan' in trial && extractTrialFailovers(trial).some(hasFailedToFailOver))
-      keepLogsOf(liveTrialFolder(this.#folder, this.#planned.id, trial.plan.trialIndex));
+      keepTrialLogs(liveTrialFolder(this.#folder, this.#planned.id, trial.plan.trialIndex));
     try {
       const written = this.#recorder!.add(trial);
       if (this.#isSimulated || this.#checkEarlyStop) this.#unscored.push(...written);

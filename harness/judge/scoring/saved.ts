@@ -10,7 +10,7 @@ import { Rng } from '../../base/stats/random.ts';
 import { toPortableFileName, writeFilesAtomically } from '../../base/util/files.ts';
 import { flatlineVersion } from '../../base/util/host.ts';
 import { assertHeapAvailable } from '../../base/util/memory.ts';
-import { SCORES } from '../../trace/run-folder.ts';
+import { SCORES_FOLDER } from '../../trace/run-folder.ts';
 import type { Evidence } from './aggregation/evidence.ts';
 import type { ScoredScenario } from './aggregation/pool.ts';
 import { mergeLatenessTallies, type SerializedLatenessTally } from './overhead/lateness.ts';
@@ -48,7 +48,7 @@ export function saveScenarioScore(folder: string, { result, evidence }: ScoredSc
     ),
   };
   try {
-    writeFilesAtomically(join(folder, SCORES), { [toPortableFileName(result.id)]: serialize(saved) });
+    writeFilesAtomically(join(folder, SCORES_FOLDER), { [toPortableFileName(result.id)]: serialize(saved) });
     return true;
   } catch {
     // A failed write, as on a full disk, is not fatal: the score can be recomputed from the trace.
@@ -65,7 +65,7 @@ const MEMORY_PER_FILE_BYTE = 3;
  */
 export function loadSavedScenarioScore(folder: string, id: string): ScoredScenario | undefined {
   // Versions up to 0.3 used the unescaped ID as the file name.
-  const path = [toPortableFileName(id), id].map((name) => join(folder, SCORES, name)).find(existsSync);
+  const path = [toPortableFileName(id), id].map((name) => join(folder, SCORES_FOLDER, name)).find(existsSync);
   if (path === undefined) return undefined;
   assertHeapAvailable(MEMORY_PER_FILE_BYTE * (statSync(path, { throwIfNoEntry: false })?.size ?? 0));
   let saved: SavedScore;

@@ -8,7 +8,7 @@ import type { RunOutcome } from '../../run/request.ts';
 import { runPlanned } from '../../run/run.ts';
 import { loadScenario } from '../../run/scenario/load.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
-import { ScenarioTrace, traceFile } from '../../trace/run-traces.ts';
+import { ScenarioTraceReader, scenarioTracePath } from '../../trace/run-traces.ts';
 
 /** Two lost heartbeats in a row cause a false positive: about 300 per hour and pair. */
 function lossy(limit: string, more: Partial<ScenarioInput> = {}): ScenarioInput {
@@ -69,7 +69,7 @@ test('stops a scenario after few trials if a threshold clearly fails, whatever t
   const { planned, completed: count } = scenario!.trialCount;
   expect([planned, scenario!.cutShort!.trials]).toEqual([16, count]);
   expect([1, 2, 4]).toContain(count);
-  const trace = new ScenarioTrace(traceFile(first.run.folder, scenario!.id));
+  const trace = new ScenarioTraceReader(scenarioTracePath(first.run.folder, scenario!.id));
   expect([...trace.trials()]).toHaveLength(count);
   expect(trace.earlyStop).toEqual(scenario!.cutShort);
   expect(first.exit).toBe(1);

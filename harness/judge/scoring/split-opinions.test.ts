@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { Rng } from '../../base/stats/random.ts';
-import { Timeline, union } from '../../trace/timeline.ts';
+import { mergeSpans, OpinionTimeline } from '../../trace/timeline.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import type { ObserverPeerPair } from './pairs.ts';
 import { findObserverDisagreementSpans } from './split-opinions.ts';
@@ -16,7 +16,7 @@ function cluster(seed: number) {
       const from = time() % 5;
       const until = END - (time() % 10);
       const flips = Array.from({ length: time() % 5 }, time).sort((a, b) => a - b);
-      return { peer, observer, from, until, opinion: new Timeline('trust', flips) };
+      return { peer, observer, from, until, opinion: new OpinionTimeline('trust', flips) };
     }),
   );
 }
@@ -41,6 +41,6 @@ test.each([0, 1])('finds what a look at every instant finds, with %i quiet obser
     expect(
       findObserverDisagreementSpans(trial, pairs as unknown as ObserverPeerPair[], opinions),
       `seed ${seed}`,
-    ).toEqual(union(instants.filter(({ from }) => isSplit(from, 'a') || isSplit(from, 'b'))));
+    ).toEqual(mergeSpans(instants.filter(({ from }) => isSplit(from, 'a') || isSplit(from, 'b'))));
   }
 });

@@ -3,7 +3,7 @@
  * times in a trial, so the code sorts arrays of numbers rather than objects.
  */
 import type { Ms } from '../../base/model.ts';
-import { intersection, type Span, type Timeline } from '../../trace/timeline.ts';
+import { intersectSpans, type OpinionTimeline, type TimeSpan } from '../../trace/timeline.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import type { ObserverPeerPair } from './pairs.ts';
 
@@ -14,8 +14,8 @@ import type { ObserverPeerPair } from './pairs.ts';
 export function findObserverDisagreementSpans(
   { nodes, quietPairs }: RecordedTrial,
   pairs: readonly ObserverPeerPair[],
-  opinions: readonly Timeline[],
-): Span[] {
+  opinions: readonly OpinionTimeline[],
+): TimeSpan[] {
   const split = new SpanEndpoints();
   for (const pairIndices of Map.groupBy(pairs.keys(), (i) => pairs[i]!.observation.link.from).values()) {
     const observers = new Set(pairIndices.map((i) => pairs[i]!.observation.link.to));
@@ -27,7 +27,7 @@ export function findObserverDisagreementSpans(
     for (const i of pairIndices) {
       const { truth, observation } = pairs[i]!;
       const { observed, watched } = truth;
-      for (const { from, until } of watched ? intersection([observed], watched) : [observed]) {
+      for (const { from, until } of watched ? intersectSpans([observed], watched) : [observed]) {
         lives.add(from, until);
         for (const span of opinions[i]!.spans('suspect', Math.max(from, observation.from), until))
           suspicions.add(span.from, span.until);
@@ -35,7 +35,7 @@ export function findObserverDisagreementSpans(
     }
     sweepSpans(suspicions, lives, (suspect, up) => suspect > 0 && suspect < quiet + up, split.add);
   }
-  const spans: Span[] = [];
+  const spans: TimeSpan[] = [];
   sweepSpans(
     split,
     new SpanEndpoints(),

@@ -3,9 +3,9 @@ import type { Detector } from '../../base/detector.ts';
 import type { Ms } from '../../base/model.ts';
 import { getPatternIntervalOverride } from '../../base/pattern-interval.ts';
 import type { HeartbeatObstacle } from '../../base/result.ts';
-import { clockOf, onClocks } from '../../trace/clocks.ts';
-import { lookups } from '../../trace/lookups.ts';
-import type { Span } from '../../trace/timeline.ts';
+import { buildNodeClock, withNodeClocks } from '../../trace/clocks.ts';
+import { getTrialLookups } from '../../trace/lookups.ts';
+import type { TimeSpan } from '../../trace/timeline.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import { type FreshHeartbeats, splitByIncarnation } from '../candidates/fresh.ts';
 import { derivePeriodicCheckPhase } from '../candidates/monitor.ts';
@@ -42,7 +42,7 @@ export interface ReplayablePeerHistory extends PeerIncarnationHistory {
    * The gaps that `watch` reported as false positives but did not record completely, over all incarnations of
    * the peer. `byToday` says whether `watch` was using the current configuration at the time.
    */
-  readonly told?: readonly (Span & { readonly byToday: boolean })[];
+  readonly told?: readonly (TimeSpan & { readonly byToday: boolean })[];
   /**
    * Returns whether a suspicion that begins at this time would be a false positive. In a run, the scoring
    * rules decide which suspicions count.
@@ -65,7 +65,7 @@ export interface ReplayablePeerHistory extends PeerIncarnationHistory {
  */
 export function buildPeerHistories(trial: RecordedTrial, pair: ObserverPeerPair): ReplayablePeerHistory[] {
   const { plan, end } = trial;
-  const { clocks } = lookups(trial);
+  const { clocks } = getTrialLookups(trial);
   const { observation, fresh, truth } = pair;
   const { link } = observation;
   const view = buildPairScoringInput(trial, pair, getActualScoredSpans(trial));
@@ -96,7 +96,7 @@ export function buildPeerHistories(trial: RecordedTrial, pair: ObserverPeerPair)
         adapt: (detector) =>
           clocks.length === 0
             ? detector
-            : onClocks(detector, clockOf(clocks, link.to), clockOf(clocks, link.from)),
+            : withNodeClocks(detector, buildNodeClock(clocks, link.to), buildNodeClock(clocks, link.from)),
       };
     },
   );

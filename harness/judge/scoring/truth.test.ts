@@ -3,7 +3,7 @@ import { type TruthPolicy, toPlannedTrials } from '../../base/model.ts';
 import { planned } from '../../dev/testing/scenarios.ts';
 import { type Fault, scenarioOf, simulated } from '../../dev/testing/simulated.ts';
 import { sourceOf } from '../../dev/testing/trials.ts';
-import { truthIn } from '../../trace/trial.ts';
+import { getGroundTruth } from '../../trace/trial.ts';
 import { resolveCandidates } from '../candidates/resolve.ts';
 import { estimatePlannedSampleSize } from './checks/planned-sample.ts';
 import { scoreScenario } from './score.ts';
@@ -27,7 +27,7 @@ async function scored(fault: Fault, partitioned: TruthPolicy['partitioned']) {
   return {
     rows: result.rows,
     values,
-    truth: truthIn(trial),
+    truth: getGroundTruth(trial),
     sample: estimatePlannedSampleSize(toPlannedTrials(plans)),
   };
 }

@@ -3,7 +3,7 @@ import type { Detector } from '../../base/detector.ts';
 import type { Scenario } from '../../base/model.ts';
 import { formatDurationAbbreviated } from '../../base/util/format-time.ts';
 import { formatPercent } from '../../base/util/units.ts';
-import { difference, union } from '../../trace/timeline.ts';
+import { mergeSpans, subtractSpans } from '../../trace/timeline.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import { replaySuspicionSpans } from '../candidates/fresh.ts';
 import { buildOpinionTimeline, suspicionsToOpinionChanges } from '../candidates/opinions.ts';
@@ -66,7 +66,7 @@ function checkAlwaysSuspectsScore({
   observedTime,
   crashes,
 }: PairScore): string | undefined {
-  const trusted = difference(observedTime, union([...suspected, ...allowed]));
+  const trusted = subtractSpans(observedTime, mergeSpans([...suspected, ...allowed]));
   if (trusted.length > 0 || falsePositives.some(({ persisted }) => !persisted)) {
     return 'a detector that always suspects trusted a peer';
   }

@@ -6,7 +6,7 @@ import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { quoteShellArgument } from '../../base/util/escape.ts';
-import { SIGNATURE } from '../../trace/format.ts';
+import { TRACE_FILE_SIGNATURE } from '../../trace/format.ts';
 import { TRIES_FILE } from '../../trace/outage/format.ts';
 
 /** Matches the `schema` key with which every result file begins, and captures the kind of result. */
@@ -30,7 +30,7 @@ export function rejectNonRunOutput(path: string): void {
   const notARun = (what: string, fix: string): FlatlineError =>
     new FlatlineError('invalid-file', `this is ${what}, not a run`, { where: path, fix });
   // The signature's last byte is the format version, so it is left out to match traces of any version.
-  if (head.startsWith(SIGNATURE.subarray(0, -1).toString('latin1')))
+  if (head.startsWith(TRACE_FILE_SIGNATURE.subarray(0, -1).toString('latin1')))
     throw notARun('a trace', `evaluate detectors on it with: flatline tune ${quoteShellArgument(path)}`);
   if (schema === 'outage' || isFile(join(path, TRIES_FILE)))
     throw notARun(

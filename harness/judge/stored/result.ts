@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { RESULT_SCHEMA, type Result } from '../../base/result.ts';
 import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
-import { COPY_AGAIN, findResult, resultPlaces } from '../../trace/run-folder.ts';
+import { DAMAGED_RUN_HINT, findResultFile, listResultSearchPaths } from '../../trace/run-folder.ts';
 import { rejectNonRunOutput } from './other-output.ts';
 import { backfillDetectionP99 } from './p99.ts';
 import { recomputeOutdatedFigures } from './recounted.ts';
@@ -14,21 +14,21 @@ import { canUpgradeResultSchema, upgradeStoredResult } from './upgrades.ts';
  * @param run The id, directory or result file of the run, or `latest`.
  */
 export function readStoredResult(run: string, out: string): { result: Result; folder: string } {
-  const file = findResult(run, out);
+  const file = findResultFile(run, out);
   rejectNonRunOutput(file ?? run);
   if (file !== undefined) {
     const folder = resolve(file, '..');
     return { result: parseResult(readFileSync(file, 'utf8'), file), folder };
   }
   throw new FlatlineError('unknown-name', `unknown run "${run}"`, {
-    where: `searched ${resultPlaces(run, out).slice(1).join(', ')}`,
+    where: `searched ${listResultSearchPaths(run, out).slice(1).join(', ')}`,
     fix: 'pass a run id, a run directory, the path of a result.json, or latest',
   });
 }
 
 function parseResult(text: string, file: string): Result {
   const damagedResultError = (problem: string): FlatlineError =>
-    new FlatlineError('invalid-file', `invalid result: ${problem}`, { where: file, fix: COPY_AGAIN });
+    new FlatlineError('invalid-file', `invalid result: ${problem}`, { where: file, fix: DAMAGED_RUN_HINT });
   let stored: Partial<Result> | null;
   try {
     stored = JSON.parse(text) as typeof stored;

@@ -8,7 +8,7 @@ import { flatlineVersion, getMachineInfo } from '../../base/util/host.ts';
 import type { System } from '../../catalogue/systems/model/define.ts';
 import { listTunableSettings } from '../../catalogue/systems/model/suggested-values.ts';
 import type { SystemWithCurrentValues } from '../../catalogue/systems/settings/current.ts';
-import { heartbeatsIn } from '../../trace/trace.ts';
+import { countHeartbeats } from '../../trace/trace.ts';
 import { decide, type Option, RECORDING } from './decision.ts';
 import { refusedPatience } from './fitting.ts';
 import { type NamedTrace, recordingFor } from './in-use.ts';
@@ -56,7 +56,7 @@ export async function advise(request: AdviceRequest): Promise<AdviceResult> {
     about: trace.about,
     ...(trace.parts && { parts: trace.parts }),
     ...(trace.damaged && { damaged: trace.damaged }),
-    ...heartbeatsIn(trace),
+    ...countHeartbeats(trace),
     interval: input.interval,
     every: recording.downsamplingFactor(interval)!,
     length,

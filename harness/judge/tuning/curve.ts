@@ -5,7 +5,7 @@
  */
 import type { FamilyState } from '../../base/detector.ts';
 import type { Ms } from '../../base/model.ts';
-import { BLINK } from '../../trace/timeline.ts';
+import { TIME_EPSILON_MS } from '../../trace/timeline.ts';
 import type { ReorderedHeartbeatFeed } from '../candidates/overtaken.ts';
 import { type IncarnationHeartbeats, meanOfClampedUniform } from '../candidates/replay.ts';
 import { DetectionTimes, type Part } from './detection-times.ts';
@@ -89,7 +89,7 @@ export class TradeoffCurveAccumulator {
     for (let k = from; k < to; k++) {
       const arrival = next;
       next = k + 1 < at.length ? at[k + 1]! : until;
-      const due = next - BLINK;
+      const due = next - TIME_EPSILON_MS;
       if (overtaken && overtaken.next <= first + k) overtaken.upTo(first + k, arrival, sentAt[k]!);
       state.heartbeat(arrival, seq[k]!, sentAt[k]!);
       const { centre, spread } = state;

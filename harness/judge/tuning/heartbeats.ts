@@ -5,15 +5,15 @@
 import type { Ms } from '../../base/model.ts';
 import { lowerBound, partitionPoint } from '../../base/stats/arrays.ts';
 import {
-  BLOCK,
-  emptyColumns,
+  allocateHeartbeatColumns,
+  HEARTBEATS_PER_BLOCK,
   type HeartbeatColumns,
-  type Packed,
-  Packer,
-  sharedColumns,
-  unpackInto,
+  HeartbeatPacker,
+  type PackedHeartbeats,
+  toSharedColumns,
+  unpackBlocksInto,
 } from '../../trace/store.ts';
-import type { Shift } from '../../trace/trace.ts';
+import type { ClockOffset } from '../../trace/trace.ts';
 import type { ReorderedHeartbeats } from '../candidates/overtaken.ts';
 import type { IncarnationHeartbeats } from '../candidates/replay.ts';
 
@@ -23,7 +23,7 @@ import type { IncarnationHeartbeats } from '../candidates/replay.ts';
 interface Heartbeats {
   readonly count: number;
   readonly columns?: HeartbeatColumns;
-  readonly packed?: Packed;
+  readonly packed?: PackedHeartbeats;
 }
 
 /**
@@ -36,7 +36,7 @@ export interface PlacedLife extends Omit<IncarnationHeartbeats, keyof HeartbeatC
   /** How much later than `start` the trial really began, because of unrecorded time before it. */
   readonly skipped?: Ms;
   /** The shifts that map times back to clock time, if periods were removed from the time axis. */
-  readonly clock?: readonly Shift[];
+  readonly clock?: readonly ClockOffset[];
   readonly longer?: LongerSilences;
 }
 
@@ -62,15 +62,17 @@ export function placed(
 ): PlacedLife {
   const columns = { at, seq, sentAt };
   const packer =
-    shouldPack && at.length >= MIN_PACKED_HEARTBEATS ? new Packer(at.length).add(columns) : undefined;
+    shouldPack && at.length >= MIN_PACKED_HEARTBEATS
+      ? new HeartbeatPacker(at.length).add(columns)
+      : undefined;
   const packed = packer?.finish();
-  const rows = packed && packer!.isExact ? { packed } : { columns: sharedColumns(columns) };
+  const rows = packed && packer!.isExact ? { packed } : { columns: toSharedColumns(columns) };
   const heartbeats = { count: at.length, ...rows };
   return { ...life, start, heartbeats };
 }
 
 /** The number of heartbeats that are unpacked at once, since a replay reads them in order. */
-export const AHEAD = 16 * BLOCK;
+export const AHEAD = 16 * HEARTBEATS_PER_BLOCK;
 
 /**
  * A sliding window over the heartbeats of one incarnation, which detectors treat as a whole `IncarnationHeartbeats`. The
@@ -128,31 +130,31 @@ export class LifeWindow implements IncarnationHeartbeats {
       packed.blocks.length,
       (block) => packed.blocks[block]!.at / 1000 + (longer?.added[block] ?? 0) < time,
     );
-    const from = Math.max(0, blocksBefore - 1) * BLOCK;
-    const to = Math.min(count, from + BLOCK);
+    const from = Math.max(0, blocksBefore - 1) * HEARTBEATS_PER_BLOCK;
+    const to = Math.min(count, from + HEARTBEATS_PER_BLOCK);
     return from + lowerBound(this.moveTo(from, to).at.subarray(0, to - from), time);
   }
 
   #fetch(from: number, end: number): void {
     const { heartbeats, longer } = this.#life;
     const { columns, packed, count } = heartbeats;
-    const block = packed ? Math.floor(from / BLOCK) : 0;
-    this.#first = block * BLOCK;
-    const blocks = Math.ceil((Math.max(end, this.#first + AHEAD) - this.#first) / BLOCK);
-    const rows = columns ?? this.#reserve(Math.min(count - this.#first, blocks * BLOCK));
-    if (packed) unpackInto(rows, packed, block);
+    const block = packed ? Math.floor(from / HEARTBEATS_PER_BLOCK) : 0;
+    this.#first = block * HEARTBEATS_PER_BLOCK;
+    const blocks = Math.ceil((Math.max(end, this.#first + AHEAD) - this.#first) / HEARTBEATS_PER_BLOCK);
+    const rows = columns ?? this.#reserve(Math.min(count - this.#first, blocks * HEARTBEATS_PER_BLOCK));
+    if (packed) unpackBlocksInto(rows, packed, block);
     this.#rows = longer && columns ? this.#reserve(count) : rows;
     if (longer) lengthenGaps(rows, longer, longer.added[block]!, this.#rows);
   }
 
   #reserve(count: number): HeartbeatColumns {
-    if (this.#buffer.at.length < count) this.#buffer = emptyColumns(count);
+    if (this.#buffer.at.length < count) this.#buffer = allocateHeartbeatColumns(count);
     const { at, seq, sentAt } = this.#buffer;
     return { at: at.subarray(0, count), seq: seq.subarray(0, count), sentAt: sentAt.subarray(0, count) };
   }
 }
 
-const EMPTY_COLUMNS = emptyColumns(0);
+const EMPTY_COLUMNS = allocateHeartbeatColumns(0);
 
 /**
  * Yields the heartbeats of an incarnation in consecutive chunks. Each chunk also includes the row after it,
@@ -176,7 +178,7 @@ export function withLongerGaps(life: PlacedLife, factor: number, shortest: Ms): 
     for (let i = 0; i < count; i++) {
       const gap = (i + 1 < at.length ? at[i + 1]! : life.until) - at[i]!;
       if (gap >= shortest) added += (factor - 1) * gap;
-      if ((first + i + 1) % BLOCK === 0) byBlock.push(added);
+      if ((first + i + 1) % HEARTBEATS_PER_BLOCK === 0) byBlock.push(added);
     }
   }
   return { ...life, until: life.until + added, longer: { factor, shortest, added: byBlock } };

@@ -11,7 +11,7 @@ import {
   loadSystemWithCurrentValues,
   type SystemWithCurrentValues,
 } from '../../catalogue/systems/settings/current.ts';
-import { overTcp } from '../../trace/over-tcp.ts';
+import { simulateTcpDelivery } from '../../trace/over-tcp.ts';
 import type { Trace } from '../../trace/trace.ts';
 import { expandParameterGrid, SYSTEM_MODEL_PREFIX } from '../candidates/lineups.ts';
 import { parseDetectorFlag } from '../candidates/parse.ts';
@@ -87,7 +87,11 @@ export function recordingFor(
   options: Pick<ReplayOptions, 'warmup' | 'shares'>,
 ): SystemRecording {
   if (listTunableSettings(system).length === 0) throw nothingToCompareError(name, system);
-  return new SystemRecording(system.transport === 'stream' ? overTcp(trace) : trace, file, options);
+  return new SystemRecording(
+    system.transport === 'stream' ? simulateTcpDelivery(trace) : trace,
+    file,
+    options,
+  );
 }
 
 function nothingToCompareError(name: string, { title, redelivery }: System): FlatlineError {

@@ -1,5 +1,5 @@
 /** Finds the periods of a trace in which no heartbeat arrived although the sender was up. */
-import { clockTime } from '../../trace/one-recording.ts';
+import { toWallClockTime } from '../../trace/one-recording.ts';
 import { partsOf } from './heartbeats.ts';
 import type { ReplayInput } from './replay-input.ts';
 import type { Silence } from './result.ts';
@@ -12,7 +12,7 @@ export function silencesIn({ lives, window, interval }: ReplayInput): Silence[] 
       for (let i = Math.max(0, window.warmup - first); i < count; i++) {
         const length = (i + 1 < at.length ? at[i + 1]! : life.until) - at[i]!;
         if (length <= 2 * interval) continue;
-        const from = life.start + (life.skipped ?? 0) + clockTime(life.clock ?? [], at[i]!);
+        const from = life.start + (life.skipped ?? 0) + toWallClockTime(life.clock ?? [], at[i]!);
         silences.push({ at: from, length, node: life.link.from });
       }
     }

@@ -2,7 +2,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
-import { findResult } from '../../trace/run-folder.ts';
+import { findResultFile } from '../../trace/run-folder.ts';
 import { CURVE_SCHEMA, type CurveResult, TUNE_SCHEMA, type TuneResult } from './result.ts';
 
 const RESULT_FILE_NAME = 'tune.json';
@@ -17,7 +17,7 @@ const SCHEMA_PATTERN =
 export function readCurves(named: string, out: string): Pick<CurveResult, 'flatline' | 'traces'> | undefined {
   const paths = [resolve(named), resolve(named, RESULT_FILE_NAME)];
   // If a run has the same name, the run takes precedence.
-  if (findResult(named, out) === undefined) paths.push(join(resolve(out), named, RESULT_FILE_NAME));
+  if (findResultFile(named, out) === undefined) paths.push(join(resolve(out), named, RESULT_FILE_NAME));
   const file = paths.find((path) => statSync(path, { throwIfNoEntry: false })?.isFile());
   if (file === undefined) return undefined;
   const text = readFileSync(file, 'utf8');

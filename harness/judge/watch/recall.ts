@@ -6,11 +6,11 @@ import { existsSync } from 'node:fs';
 import type { Ms, NodeId } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { DAY } from '../../base/util/units.ts';
-import { clockTime, type OneRecording, oneRecording } from '../../trace/one-recording.ts';
-import { readParts } from '../../trace/parts.ts';
+import { type MergedWatchTrace, mergeWatchTrace, toWallClockTime } from '../../trace/one-recording.ts';
+import { readTraceParts } from '../../trace/parts.ts';
 import type { LastHeartbeat } from '../../trace/record/peer-log.ts';
-import { type Observation, observationsIn, type Trace } from '../../trace/trace.ts';
-import { breaksIn } from '../../trace/without-pauses.ts';
+import { listObservations, type Observation, type Trace } from '../../trace/trace.ts';
+import { listPausesAndGaps } from '../../trace/without-pauses.ts';
 import { readEvents } from './events.ts';
 import type { WatchEvent, What } from './peer.ts';
 import { replayPeer } from './replay.ts';
@@ -35,7 +35,7 @@ export interface EarlierWatch {
   /**
    * The last recorded heartbeats of each peer, on the previous watch's clock. Absent if there is no trace.
    */
-  readonly recording?: OneRecording;
+  readonly recording?: MergedWatchTrace;
   /** The time from which `recording` covers all peers, after their warm-up. */
   readonly since: Ms;
   /** The last recorded heartbeat of each peer that the previous watch had not forgotten. */
@@ -72,15 +72,15 @@ export function earlierWatch(folder: string, date: number, forget: Ms): EarlierW
     );
     return { startedAt, since: date - startedAt, known: new Map(), suspected, back: new Set() };
   }
-  const recording = oneRecording(trace);
+  const recording = mergeWatchTrace(trace);
   const { about, listened, clock, end } = recording;
-  const lastRecorded = new Map(observationsIn(trace).flatMap(toLastHeartbeatEntry));
+  const lastRecorded = new Map(listObservations(trace).flatMap(toLastHeartbeatEntry));
   const ends = new Map(events.filter(({ what }) => ENDS.includes(what)).map((event) => [event.peer, event]));
   const known = new Map<NodeId, LastHeartbeat>();
   const back = new Set<NodeId>();
   let since = listened[0]!.from;
-  for (const { link, heard, until } of observationsIn(recording)) {
-    const last = about.startedAt! + clockTime(clock, heard.at.at(-1)!);
+  for (const { link, heard, until } of listObservations(recording)) {
+    const last = about.startedAt! + toWallClockTime(clock, heard.at.at(-1)!);
     const endEvent = ends.get(link.from);
     const hasSuspicionEnded = endEvent !== undefined && !stillSuspected.has(link.from);
     const unrecorded =
@@ -102,11 +102,11 @@ function readLastHeartbeats(folder: string, from: number): { trace: Trace; each:
   if (!existsSync(folder)) return undefined;
   try {
     const { fewest, most, together } = REPLAY_LIMITS;
-    const trace = readParts(folder, { from, last: fewest });
-    const peers = new Set(observationsIn(trace).map(({ link }) => link.from)).size;
+    const trace = readTraceParts(folder, { from, last: fewest });
+    const peers = new Set(listObservations(trace).map(({ link }) => link.from)).size;
     const heartbeatsPerPeer = Math.min(most, Math.floor(together / peers));
     if (heartbeatsPerPeer <= fewest) return { trace, each: fewest };
-    return { trace: readParts(folder, { from, last: heartbeatsPerPeer }), each: heartbeatsPerPeer };
+    return { trace: readTraceParts(folder, { from, last: heartbeatsPerPeer }), each: heartbeatsPerPeer };
   } catch (error) {
     // The trace is too new to be read, or damaged. The watch then starts without it.
     if (error instanceof FlatlineError) return undefined;
@@ -128,8 +128,8 @@ export function recall(watch: Watch, earlier: EarlierWatch): Map<NodeId, LastHea
   watch.since = watch.dateOf(since);
   if (!recording) return known;
   const { end } = recording;
-  const breaks = breaksIn(recording);
-  for (const observation of observationsIn(recording)) {
+  const breaks = listPausesAndGaps(recording);
+  for (const observation of listObservations(recording)) {
     const { link, heard, until } = observation;
     const last = known.get(link.from);
     if (!last || until < end) continue;

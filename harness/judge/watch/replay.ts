@@ -1,7 +1,7 @@
 /** Replays the recorded heartbeats of one peer into a watch, as if they were arriving live. */
 import type { Ms } from '../../base/model.ts';
 import type { Observation } from '../../trace/trace.ts';
-import type { Break } from '../../trace/without-pauses.ts';
+import type { ListeningBreak } from '../../trace/without-pauses.ts';
 import type { Watch } from './watch.ts';
 
 /**
@@ -28,7 +28,7 @@ interface ReplayOptions {
 export function replayPeer(
   watch: Watch,
   { link, heard, until }: Observation,
-  breaks: readonly Break[],
+  breaks: readonly ListeningBreak[],
   { since, numbered = true, incarnation: targetIncarnation }: ReplayOptions,
 ): void {
   const peer = link.from;

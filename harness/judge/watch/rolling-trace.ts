@@ -8,11 +8,11 @@ import type { Link, Ms } from '../../base/model.ts';
 import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import { ensureFolder, hasFreeDiskSpace } from '../../base/util/files.ts';
 import { formatDateIso } from '../../base/util/format-time.ts';
-import { PART } from '../../trace/format.ts';
-import { dateInName, RecordingParts, sortedAt } from '../../trace/parts.ts';
-import type { RecorderOutput } from '../../trace/record/recorder.ts';
-import type { Span } from '../../trace/timeline.ts';
-import type { About, Gone } from '../../trace/trace.ts';
+import { UNFINISHED_SUFFIX } from '../../trace/format.ts';
+import { getPartSortTime, parseDateInFileName, TracePartsFolder } from '../../trace/parts.ts';
+import type { RecorderTraceWriter } from '../../trace/record/recorder.ts';
+import type { TimeSpan } from '../../trace/timeline.ts';
+import type { ForgottenPeerEvent, TraceMetadata } from '../../trace/trace.ts';
 import { TraceWriter } from '../../trace/write.ts';
 
 type Heartbeat = readonly [seq: number, sentAt: Ms, at: Ms, incarnation?: number];
@@ -29,7 +29,7 @@ interface OpenObservation {
 
 export interface Rolling {
   readonly folder: string;
-  readonly about: Omit<About, 'name' | 'startedAt'>;
+  readonly about: Omit<TraceMetadata, 'name' | 'startedAt'>;
   /** The origin of the recorder's clock, in ms since 1970. */
   readonly startedAt: number;
   /** The period that one trace file covers. */
@@ -58,12 +58,12 @@ const MAX_SILENT_INTERVALS = 10;
  */
 const MAX_FILE_FRACTION = 1 / 8;
 
-export class RollingTrace implements RecorderOutput {
+export class RollingTrace implements RecorderTraceWriter {
   readonly #options: Rolling;
   #startedAt: number;
   readonly #open = new Map<number, OpenObservation>();
   #opened = 0;
-  #stalls: Span[] = [];
+  #stalls: TimeSpan[] = [];
   #writer: TraceWriter | undefined;
   #path = '';
   #about: Rolling['about'];
@@ -81,7 +81,7 @@ export class RollingTrace implements RecorderOutput {
   /** The end of the listening period that was last written to the current trace file. */
   #savedUntil: Ms | undefined;
   /** The peers that were forgotten since the last save. */
-  #gone: Gone[] = [];
+  #gone: ForgottenPeerEvent[] = [];
   /**
    * The sort key of the newest trace file in the directory, and whether that key equals the file's start
    * date.
@@ -99,8 +99,8 @@ export class RollingTrace implements RecorderOutput {
     ensureFolder(options.folder);
     this.#deleteOldest();
     this.#completeSince = options.listens?.from;
-    const newest = new RecordingParts(options.folder).all.at(-1);
-    this.#sortKey = { sortedAt: newest && options.listens ? sortedAt(newest) : 0, isByDate: true };
+    const newest = new TracePartsFolder(options.folder).all.at(-1);
+    this.#sortKey = { sortedAt: newest && options.listens ? getPartSortTime(newest) : 0, isByDate: true };
   }
 
   /** Moves the start of the listening period to `now`, because opening the ports took until then. */
@@ -108,7 +108,7 @@ export class RollingTrace implements RecorderOutput {
     if (this.#completeSince !== undefined) this.#completeSince = now;
   }
 
-  forgot(gone: Gone): void {
+  forgot(gone: ForgottenPeerEvent): void {
     this.#gone.push(gone);
   }
 
@@ -197,7 +197,8 @@ export class RollingTrace implements RecorderOutput {
       this.#save(this.#latest());
       if (this.#problem) trouble?.(this.#latest(), undefined);
       this.#problem = undefined;
-      if (statSync(`${this.#path}${PART}`).size > most * MAX_FILE_FRACTION) this.#endTrace(this.#latest());
+      if (statSync(`${this.#path}${UNFINISHED_SUFFIX}`).size > most * MAX_FILE_FRACTION)
+        this.#endTrace(this.#latest());
     });
     if (!this.#hasRoom) this.#hasRoom = hasFreeDiskSpace(folder);
   }
@@ -260,7 +261,7 @@ export class RollingTrace implements RecorderOutput {
     this.#end = (Math.floor((this.#startedAt + at) / every) + 1) * every - this.#startedAt;
     this.#stalls = this.#stalls.filter(({ until }) => until > this.#start);
     this.#path = findUnusedPath(folder, this.#startedAt + at);
-    const began = Math.max(this.#startedAt + this.#start, dateInName(this.#path)!);
+    const began = Math.max(this.#startedAt + this.#start, parseDateInFileName(this.#path)!);
     const sortKey = Math.max(began, this.#sortKey.sortedAt + 1);
     this.#sortKey = { sortedAt: sortKey, isByDate: sortKey === began };
     this.#writer = new TraceWriter(this.#path, this.#buildHeader());
@@ -293,7 +294,7 @@ export class RollingTrace implements RecorderOutput {
     this.#writer?.ended(number, Math.max(0, until - this.#start), stalls);
   }
 
-  #buildHeader(): About {
+  #buildHeader(): TraceMetadata {
     const startedAt = this.#startedAt + this.#start;
     const { isByDate, sortedAt } = this.#sortKey;
     return { ...this.#about, name: formatTraceName(startedAt), startedAt, ...(!isByDate && { sortedAt }) };
@@ -305,14 +306,14 @@ export class RollingTrace implements RecorderOutput {
     let total = 0;
     for (const file of tracesOfDays(folder).reverse()) {
       total += statSync(file).size;
-      if (total > most || now - dateInName(file)! > keep + this.#options.every) rmSync(file);
+      if (total > most || now - parseDateInFileName(file)! > keep + this.#options.every) rmSync(file);
     }
   }
 }
 
 /** Returns the paths of the daily trace files in a directory, oldest first. */
 export function tracesOfDays(folder: string): string[] {
-  const names = readdirSync(folder).filter((name) => dateInName(name) !== undefined);
+  const names = readdirSync(folder).filter((name) => parseDateInFileName(name) !== undefined);
   // Compare names without their extension, so that a second file from the same second sorts after the first.
   const stem = (name: string): string => name.slice(0, name.indexOf('.'));
   return names.sort((a, b) => (stem(a) < stem(b) ? -1 : 1)).map((name) => join(folder, name));
@@ -330,7 +331,7 @@ function findUnusedPath(folder: string, date: number): string {
   const path = join(folder, formatTraceName(date));
   for (let copy = 1; ; copy++) {
     const candidate = `${path}${copy === 1 ? '' : `-${copy}`}.fltrace`;
-    if (!existsSync(candidate) && !existsSync(`${candidate}${PART}`)) return candidate;
+    if (!existsSync(candidate) && !existsSync(`${candidate}${UNFINISHED_SUFFIX}`)) return candidate;
   }
 }
 

@@ -7,12 +7,12 @@ import { formatDuration } from '../../base/util/format-time.ts';
 import { flatlineVersion } from '../../base/util/host.ts';
 import { DAY } from '../../base/util/units.ts';
 import type { AllowedPeers } from '../../trace/record/allowed-peers.ts';
-import { Gate } from '../../trace/record/gate.ts';
-import { Ignored } from '../../trace/record/ignored.ts';
-import type { LastHeartbeat, SenderClock } from '../../trace/record/peer-log.ts';
+import { PeerAdmissionGate } from '../../trace/record/gate.ts';
+import { IgnoredMessageCounter } from '../../trace/record/ignored.ts';
+import type { LastHeartbeat, SenderClockMode } from '../../trace/record/peer-log.ts';
 import type { HeartbeatFields } from '../../trace/record/receiver.ts';
-import { type RecordedHeartbeat, Recorder } from '../../trace/record/recorder.ts';
-import type { About } from '../../trace/trace.ts';
+import { HeartbeatRecorder, type RecordedHeartbeat } from '../../trace/record/recorder.ts';
+import type { TraceMetadata } from '../../trace/trace.ts';
 import { EventLog } from './event-log.ts';
 import { EVENTS_FILE } from './events.ts';
 import type { WatchEvent } from './peer.ts';
@@ -22,7 +22,7 @@ import { Watch, type WatchListener, type WatchSetup } from './watch.ts';
 
 interface SessionOptions extends Omit<WatchSetup, 'startedAt'> {
   /** Which clock the senders' timestamps use. */
-  readonly clock: SenderClock;
+  readonly clock: SenderClockMode;
   /** The start of the session on the host's monotonic clock, for senders that share that clock. */
   readonly origin: Ms;
   /** The peers that may send heartbeats to the session's ports (default: any). */
@@ -30,7 +30,7 @@ interface SessionOptions extends Omit<WatchSetup, 'startedAt'> {
   /** The directory for the traces and the event log. */
   readonly folder: string;
   /** The current configuration, which is stored in each trace's header. */
-  readonly setting?: About['setting'];
+  readonly setting?: TraceMetadata['setting'];
   /** How long trace files are kept. */
   readonly keep: Ms;
   /** The size limit of all trace files together, in bytes. */
@@ -55,8 +55,8 @@ const MIN_CLOCK_JUMP_MS: Ms = 1000;
 export class WatchSession {
   readonly watch: Watch;
   readonly folder: string;
-  readonly ignored = new Ignored((line, at) => this.watch.note(at, line));
-  readonly gate: Gate;
+  readonly ignored = new IgnoredMessageCounter((line, at) => this.watch.note(at, line));
+  readonly gate: PeerAdmissionGate;
   readonly events: EventLog;
   /** The most recent events, oldest first. */
   readonly recent: WatchEvent[] = [];
@@ -68,8 +68,8 @@ export class WatchSession {
   #isListening = false;
   /** The reason why heartbeats are not being recorded; undefined while recording works. */
   #traceProblem: string | undefined;
-  readonly #setting: About['setting'];
-  readonly #recorder: Recorder;
+  readonly #setting: TraceMetadata['setting'];
+  readonly #recorder: HeartbeatRecorder;
   readonly #trace: RollingTrace;
   /** The heartbeat interval of most senders. */
   #interval: Ms;
@@ -115,7 +115,7 @@ export class WatchSession {
     });
     this.#trace.forgot({ silentFor: options.forget ?? DAY, at: now });
     if (earlier.interval === undefined) this.#trace.hold();
-    this.#recorder = new Recorder({
+    this.#recorder = new HeartbeatRecorder({
       interval,
       clock,
       origin,
@@ -134,7 +134,7 @@ export class WatchSession {
       say: () => undefined,
     });
     const isPeer = (name: NodeId): boolean => this.#recorder.has(name) || this.watch.peers.has(name);
-    this.gate = new Gate({ interval, allowed: options.allowed, ignored: this.ignored, isPeer });
+    this.gate = new PeerAdmissionGate({ interval, allowed: options.allowed, ignored: this.ignored, isPeer });
   }
 
   /** The reason why heartbeats or events are not being saved; undefined while both are. */

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { plan } from '../../dev/testing/scenarios.ts';
 import { writeTrial } from '../../dev/testing/trials.ts';
-import { JournalWriter, KIND } from '../../trace/journal.ts';
+import { JournalWriter, RECORD_KIND } from '../../trace/journal.ts';
 import type { WatchEvent } from './peer.ts';
 import { settingsOfRun, TrialWatch } from './trial-watch.ts';
 
@@ -64,7 +64,7 @@ test('reads on where it stopped, also in the journal of the next process', async
   );
   const write = (journal: JournalWriter, from: number, until: number): void => {
     for (let seq = from; seq < until; seq++)
-      journal.write({ kind: KIND.heard, peer, seq, at: seq * interval, other: seq * interval });
+      journal.write({ kind: RECORD_KIND.heard, peer, seq, at: seq * interval, other: seq * interval });
   };
   watch.update(0);
   expect(heardOf()).toBeUndefined();

@@ -14,8 +14,8 @@ import {
   type NodeId,
   type TrialPlan,
 } from '../../base/model.ts';
-import { JournalReader, KIND } from '../../trace/journal.ts';
-import type { Span } from '../../trace/timeline.ts';
+import { JournalReader, RECORD_KIND } from '../../trace/journal.ts';
+import type { TimeSpan } from '../../trace/timeline.ts';
 import { isScoredByReplay } from '../candidates/kinds.ts';
 import { loadDetector } from '../candidates/load.ts';
 import type { WatchedSettings } from './settings.ts';
@@ -61,7 +61,7 @@ export class TrialWatch {
   readonly #folder: string;
   readonly #plan: TrialPlan;
   readonly #observers: Observer[];
-  readonly #excusedSpans = new Map<string, readonly Span[]>();
+  readonly #excusedSpans = new Map<string, readonly TimeSpan[]>();
 
   /** @param startedAt the start of the trial, in ms since 1970 */
   constructor(
@@ -103,7 +103,7 @@ export class TrialWatch {
   }
 
   /** Returns the periods in which the scenario's `truth` makes it correct to suspect a link's live peer. */
-  #findExcusedSpans({ from, to }: Link): readonly Span[] {
+  #findExcusedSpans({ from, to }: Link): readonly TimeSpan[] {
     const name = linkName({ from, to });
     let spans = this.#excusedSpans.get(name);
     if (spans) return spans;
@@ -122,7 +122,7 @@ export class TrialWatch {
     const journal = new JournalReader(path, observer.read);
     observer.read += journal.length;
     for (let i = 0; i < journal.length; i++) {
-      if (journal.kind(i) !== KIND.heard) continue;
+      if (journal.kind(i) !== RECORD_KIND.heard) continue;
       const peer = this.#plan.nodes[journal.peer(i)]!.id;
       const at = journal.at(i);
       const last = observer.watch.peers.get(peer)?.lastAt ?? at;

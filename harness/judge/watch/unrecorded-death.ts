@@ -6,8 +6,8 @@
  * rules differ near the edges of a gap, and if the trace lacks heartbeats outside a gap: see the tests.
  */
 import type { Ms } from '../../base/model.ts';
-import { clockTime, gapsIn, type OneRecording } from '../../trace/one-recording.ts';
-import type { Shift } from '../../trace/trace.ts';
+import { findRecordingGaps, type MergedWatchTrace, toWallClockTime } from '../../trace/one-recording.ts';
+import type { ClockOffset } from '../../trace/trace.ts';
 import type { WatchEvent } from './peer.ts';
 
 /**
@@ -16,22 +16,23 @@ import type { WatchEvent } from './peer.ts';
  * @param lastHeartbeatDate according to the event log, in ms since 1970
  */
 export function diedInRecordingGap(
-  recording: Pick<OneRecording, 'listened' | 'clock' | 'end'> & {
-    readonly about: Pick<OneRecording['about'], 'startedAt' | 'interval'>;
+  recording: Pick<MergedWatchTrace, 'listened' | 'clock' | 'end'> & {
+    readonly about: Pick<MergedWatchTrace['about'], 'startedAt' | 'interval'>;
   },
   lastHeartbeatDate: number,
 ): boolean {
   const { about, clock, end } = recording;
   const at = lastHeartbeatDate - about.startedAt!;
-  return [...gapsIn(recording), { from: end, until: Number.POSITIVE_INFINITY }].some(
-    ({ from, until }) => at > clockTime(clock, from) && at < clockTime(clock, until) - about.interval,
+  return [...findRecordingGaps(recording), { from: end, until: Number.POSITIVE_INFINITY }].some(
+    ({ from, until }) =>
+      at > toWallClockTime(clock, from) && at < toWallClockTime(clock, until) - about.interval,
   );
 }
 
 /** The end of one peer's heartbeats in a trace. */
 interface RecordedPeer {
   /** Converts the peer's time, which excludes pauses and breaks in the recording, to wall-clock time. */
-  readonly clock: readonly Shift[];
+  readonly clock: readonly ClockOffset[];
   /** The last recorded heartbeat, in the peer's time. */
   readonly lastHeartbeat: Ms;
   readonly interval: Ms;
@@ -46,10 +47,10 @@ export function diedAfterRecordedHeartbeats(
   { clock, lastHeartbeat, interval }: RecordedPeer,
   suspicion: Pick<WatchEvent, 'at' | 'silence'>,
 ): boolean {
-  const replayedSuspicion = clockTime(clock, lastHeartbeat + suspicion.silence);
+  const replayedSuspicion = toWallClockTime(clock, lastHeartbeat + suspicion.silence);
   const loggedHeartbeat = suspicion.at - suspicion.silence;
   return (
     Math.abs(suspicion.at - replayedSuspicion) > interval &&
-    loggedHeartbeat > clockTime(clock, lastHeartbeat) + interval
+    loggedHeartbeat > toWallClockTime(clock, lastHeartbeat) + interval
   );
 }

@@ -6,7 +6,7 @@ import type { Ms, NodeId } from '../../base/model.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import { DAY } from '../../base/util/units.ts';
 import type { RecordedHeartbeat } from '../../trace/record/recorder.ts';
-import { type Break, UnpausedPeer } from '../../trace/without-pauses.ts';
+import { type ListeningBreak, PauseCompensator } from '../../trace/without-pauses.ts';
 import { SenderPace } from './pace.ts';
 import { PeerWatch, type WatchEvent } from './peer.ts';
 import type { WatchedSettings } from './settings.ts';
@@ -40,7 +40,7 @@ export interface WatchSetup {
 interface Sender {
   readonly pace: SenderPace;
   incarnation: number;
-  readonly unpaused: UnpausedPeer;
+  readonly unpaused: PauseCompensator;
   /** The peer's previous tracker, whose counts carry over after the estimated interval changed. */
   before?: PeerWatch | undefined;
 }
@@ -61,7 +61,7 @@ export class Watch {
    * The most recent period in which flatline was not listening. A new peer's first heartbeats may have been
    * queued during it.
    */
-  #latestBreak: Break | undefined;
+  #latestBreak: ListeningBreak | undefined;
   #startedAt: number;
   /** The start of the period that the counts cover, in ms since 1970. */
   since: number;
@@ -125,13 +125,13 @@ export class Watch {
   }
 
   /** Excludes a period in which flatline was not listening from the silence of every peer. */
-  skip(time: Break): void {
+  skip(time: ListeningBreak): void {
     for (const name of this.#senders.keys()) this.skipFor(name, time);
     this.#latestBreak = time;
     this.judgedUntil = Math.max(this.judgedUntil, time.until);
   }
 
-  skipFor(name: NodeId, time: Break): void {
+  skipFor(name: NodeId, time: ListeningBreak): void {
     this.expirePeer(name, time.from);
     this.#getOrCreateSender(name).unpaused.skip(time);
   }
@@ -228,7 +228,7 @@ export class Watch {
     const existing = this.#senders.get(name);
     if (existing) return existing;
     const pace = new SenderPace(this.interval, this.#anyInterval ? undefined : this.interval);
-    const sender = { pace, incarnation: 0, unpaused: new UnpausedPeer(this.interval) };
+    const sender = { pace, incarnation: 0, unpaused: new PauseCompensator(this.interval) };
     if (this.#latestBreak) sender.unpaused.skip(this.#latestBreak);
     this.#senders.set(name, sender);
     return sender;

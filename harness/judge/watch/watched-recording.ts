@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import type { Ms, NodeId } from '../../base/model.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
 import { DAY } from '../../base/util/units.ts';
-import { TraceFile } from '../../trace/read.ts';
-import type { About } from '../../trace/trace.ts';
+import { TraceFileReader } from '../../trace/read.ts';
+import type { TraceMetadata } from '../../trace/trace.ts';
 import { EVENTS_FILE, readEvents } from './events.ts';
 import { FRESH, LOCK_FILE } from './lock.ts';
 import type { WatchEvent } from './peer.ts';
@@ -28,8 +28,8 @@ export function isRecording(path: string): boolean {
 }
 
 /** Reads the header of the newest trace in a directory, which must contain a trace. */
-export function aboutRecording(folder: string): About {
-  const file = new TraceFile(findNewestTrace(folder)!);
+export function aboutRecording(folder: string): TraceMetadata {
+  const file = new TraceFileReader(findNewestTrace(folder)!);
   file.close();
   return file.about;
 }

@@ -43,7 +43,7 @@ export interface Cluster {
    * @param law The probability distribution of the delay, in the syntax of `parseDistribution`.
    */
   slow(node: NodeId, law: string): Promise<UndoFault>;
-  /** Applies the clock fault that the trial plan specifies for a node. See `clockOf`. */
+  /** Applies the clock fault that the trial plan specifies for a node. See `buildNodeClock`. */
   clock(node: NodeId): Promise<UndoFault>;
   /** Returns the current leader, if one is known. Only real systems have leaders. */
   leader?(): NodeId | undefined;

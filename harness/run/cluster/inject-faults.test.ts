@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { VirtualClock } from '../../dev/testing/heartbeats.ts';
 import { plan } from '../../dev/testing/scenarios.ts';
-import type { FaultChange } from '../../trace/trace.ts';
+import type { FaultStartOrEnd } from '../../trace/trace.ts';
 import type { Cluster, UndoFault } from './cluster.ts';
 import { injectFaults } from './inject-faults.ts';
 
@@ -39,7 +39,7 @@ function inject(faults: Faults) {
   const cluster = new SlowCluster();
   const clock = new VirtualClock();
   const stop = new AbortController();
-  const changes: FaultChange[] = [];
+  const changes: FaultStartOrEnd[] = [];
   const planned = plan({ phases: [{ name: 'a', for: '10s', faults }] });
   const over = injectFaults(planned, cluster, clock, stop.signal, (change) => changes.push(change));
   const advance = async (to: number): Promise<void> => {

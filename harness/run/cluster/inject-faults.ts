@@ -1,6 +1,6 @@
 import { blocksEventLoop, moveEffectToNode } from '../../base/effects.ts';
 import type { Clock, FaultEvent, Ms, NodeId, TrialPlan } from '../../base/model.ts';
-import type { FaultChange } from '../../trace/trace.ts';
+import type { FaultStartOrEnd } from '../../trace/trace.ts';
 import type { Cluster, UndoFault } from './cluster.ts';
 
 /**
@@ -13,7 +13,7 @@ export function injectFaults(
   cluster: Cluster,
   clock: Clock,
   stop: AbortSignal,
-  onChange: (change: FaultChange) => void,
+  onChange: (change: FaultStartOrEnd) => void,
 ): Promise<void> {
   return new Promise((resolve, reject) => {
     const cancels: (() => void)[] = [];
@@ -32,7 +32,7 @@ export function injectFaults(
     const onAbort = (): void => finish();
     const apply = async (
       faultEvent: number,
-      change: FaultChange['change'],
+      change: FaultStartOrEnd['change'],
       act: () => Promise<void>,
       struck?: NodeId,
     ): Promise<void> => {

@@ -1,7 +1,7 @@
 import type { DetectorDefinition } from '../../base/detector.ts';
 import type { Candidate, Clock, Ms, NodeId } from '../../base/model.ts';
 import { PeerMonitor } from '../../judge/candidates/monitor.ts';
-import { type JournalWriter, KIND, VOICE } from '../../trace/journal.ts';
+import { type JournalWriter, OPINION_FLAG, RECORD_KIND } from '../../trace/journal.ts';
 import { FreshnessFilter } from '../../trace/trace.ts';
 import type { Heartbeat } from './push.ts';
 
@@ -102,9 +102,13 @@ class TimedMonitor {
       () => definition.create(candidate.params, { interval, phase }),
       (exact, opinion) => {
         const flag =
-          opinion === 'trust' ? VOICE.trust : this.#isHandlingTimer ? VOICE.suspect : VOICE.overdue;
+          opinion === 'trust'
+            ? OPINION_FLAG.trust
+            : this.#isHandlingTimer
+              ? OPINION_FLAG.suspect
+              : OPINION_FLAG.overdue;
         const at = this.#isHandlingTimer ? clock.now() : this.#arrival;
-        journal.write({ kind: KIND.opinions, flag, peer, seq: index, at, other: exact });
+        journal.write({ kind: RECORD_KIND.opinions, flag, peer, seq: index, at, other: exact });
       },
     );
   }

@@ -1,6 +1,6 @@
 /** Records in a journal which writes a client finds when it reads the data back. */
 import type { Ms } from '../../base/model.ts';
-import { type JournalWriter, KIND } from '../../trace/journal.ts';
+import { type JournalWriter, RECORD_KIND } from '../../trace/journal.ts';
 
 export class ReadBackRecorder {
   readonly #journal: Pick<JournalWriter, 'write'>;
@@ -23,14 +23,14 @@ export class ReadBackRecorder {
   found(numbers: readonly number[], at: Ms): void {
     const stored = new Set(numbers);
     for (const seq of stored) {
-      if (!this.#present.has(seq)) this.#journal.write({ kind: KIND.readBack, seq, at });
+      if (!this.#present.has(seq)) this.#journal.write({ kind: RECORD_KIND.readBack, seq, at });
       this.#present.add(seq);
     }
     for (const seq of this.#present) {
       if (stored.has(seq)) continue;
-      this.#journal.write({ kind: KIND.readBack, flag: 1, seq, at });
+      this.#journal.write({ kind: RECORD_KIND.readBack, flag: 1, seq, at });
       this.#present.delete(seq);
     }
-    this.#journal.write({ kind: KIND.readBack, at });
+    this.#journal.write({ kind: RECORD_KIND.readBack, at });
   }
 }

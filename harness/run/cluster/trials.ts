@@ -5,9 +5,9 @@
 import type { Candidate, EarlyStopCheck, PlannedTrials } from '../../base/model.ts';
 import type { Progress } from '../../base/progress.ts';
 import type { RemoteWorkers } from '../../base/workers/work.ts';
-import type { FollowUp } from '../../trace/follow-up.ts';
-import type { RecordedGroup } from '../../trace/run-traces.ts';
-import type { RecordedTrial, TracedRun } from '../../trace/trace.ts';
+import type { TrialFollowUp } from '../../trace/follow-up.ts';
+import type { RecordedTrialGroup } from '../../trace/run-traces.ts';
+import type { RecordedTrial, TracedScenarioRun } from '../../trace/trace.ts';
 
 export interface RunTrialsRequest {
   readonly scenarios: readonly (PlannedTrials & {
@@ -27,7 +27,7 @@ export interface RunTrialsRequest {
      * Extra work that the simulating thread can do on each finished trial, such as scoring. Only simulated
      * runs use it.
      */
-    readonly followUp?: FollowUp | undefined;
+    readonly followUp?: TrialFollowUp | undefined;
     /**
      * Receives each finished trial, in any order, with the result of its follow-up. Returns the trials whose
      * heartbeat buffers can be reused. The heartbeats of those trials must not be read afterwards.
@@ -44,7 +44,7 @@ export interface RunTrialsRequest {
       needsTrials(trialIndex: number): boolean;
       /** Returns whether this process still keeps individual trials in addition to their aggregates. */
       isEarly(): boolean;
-      record(group: RecordedGroup): void;
+      record(group: RecordedTrialGroup): void;
     };
   })[];
   /** Maximum number of concurrent trials. Defaults to as many as the machine can handle. */
@@ -54,7 +54,7 @@ export interface RunTrialsRequest {
   readonly stop: AbortSignal;
   readonly progress: Progress;
   /** Called before the first trial with the engine that carries the heartbeats, such as Toxiproxy. */
-  begin(engine: TracedRun['engine']): void;
+  begin(engine: TracedScenarioRun['engine']): void;
 }
 
 /**

@@ -7,8 +7,8 @@
  * blocking client is unable to write.
  */
 import type { Clock, Ms } from '../../base/model.ts';
-import { type JournalWriter, KIND } from '../../trace/journal.ts';
-import { SHORTEST_OUTAGE } from '../../trace/writes.ts';
+import { type JournalWriter, RECORD_KIND } from '../../trace/journal.ts';
+import { MIN_WRITE_OUTAGE_MS } from '../../trace/writes.ts';
 
 interface WriteLoopOptions {
   readonly clock: Clock;
@@ -84,7 +84,7 @@ export class WriteLoop {
   stop(): void {
     const { clock } = this.#options;
     for (const [seq, { began, giveUp, forget }] of this.#waiting) {
-      if (clock.now() - began > SHORTEST_OUTAGE) giveUp();
+      if (clock.now() - began > MIN_WRITE_OUTAGE_MS) giveUp();
       else forget();
       this.#waiting.delete(seq);
     }
@@ -113,7 +113,7 @@ export class WriteLoop {
       if (!this.#waiting.delete(seq)) return;
       cancel?.();
       const at = clock.now();
-      journal.write({ kind: KIND.wrote, flag, seq, at, other: began });
+      journal.write({ kind: RECORD_KIND.wrote, flag, seq, at, other: began });
       done?.({ seq, began, at, isStored: flag === 1 }, error);
       then?.();
     };

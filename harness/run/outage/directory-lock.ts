@@ -11,7 +11,7 @@ import type { Ms } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { writeFilesAtomically } from '../../base/util/files.ts';
 import { isProcessRunning } from '../../base/util/host.ts';
-import { WRITES_JOURNAL } from '../../trace/outage/format.ts';
+import { WRITES_JOURNAL_FILE } from '../../trace/outage/format.ts';
 
 interface LockOwner {
   readonly pid: number;
@@ -68,7 +68,7 @@ function collectLiveLocks(folder: string, now: number): { name: string; owner: L
   return names.sort().flatMap((name) => {
     const path = join(folder, name);
     const owner = readOwner(path);
-    const lastChange = Math.max(modifiedAt(path), modifiedAt(join(folder, WRITES_JOURNAL)));
+    const lastChange = Math.max(modifiedAt(path), modifiedAt(join(folder, WRITES_JOURNAL_FILE)));
     if (owner && isAlive(owner, now - lastChange)) return [{ name, owner }];
     rmSync(path, { force: true });
     return [];

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { FlatlineError, writeFailedError } from '../../base/util/errors.ts';
 import { quoteShellArgument } from '../../base/util/escape.ts';
 import { ensureFolder } from '../../base/util/files.ts';
-import { TRIES_FILE, WRITES_JOURNAL } from '../../trace/outage/format.ts';
+import { TRIES_FILE, WRITES_JOURNAL_FILE } from '../../trace/outage/format.ts';
 import { lockDirectory } from './directory-lock.ts';
 
 /**
@@ -45,6 +45,6 @@ export async function reserveOutageDirectory(folder: string, now: number): Promi
       fix: `choose another directory. To compare with the existing measurement, add --compare ${quoteShellArgument(folder)}`,
     });
   }
-  rmSync(join(folder, WRITES_JOURNAL), { force: true });
+  rmSync(join(folder, WRITES_JOURNAL_FILE), { force: true });
   return release;
 }

@@ -3,8 +3,8 @@
  */
 import type { Clock, Ms } from '../../base/model.ts';
 import { getErrorMessage } from '../../base/util/errors.ts';
-import { shortestOutage } from '../../trace/outage/format.ts';
-import { TOO_LONG } from '../../trace/writes.ts';
+import { computeMinOutageDuration } from '../../trace/outage/format.ts';
+import { STUCK_WRITE_THRESHOLD_MS } from '../../trace/writes.ts';
 import type { FinishedWrite, WriteLoop } from '../cluster/write-loop.ts';
 import { AcknowledgedWriteStreaks } from './streaks.ts';
 
@@ -31,7 +31,7 @@ export class ClusterHealthTracker {
   ) {
     this.#clock = clock;
     this.#loop = loop;
-    this.#minOutage = shortestOutage(pace);
+    this.#minOutage = computeMinOutageDuration(pace);
     this.#calm = calm;
   }
 
@@ -41,7 +41,8 @@ export class ClusterHealthTracker {
       // in which no write failed or none was attempted.
       const gap = at - this.#lastSuccessAt;
       const isOutage =
-        gap > this.#minOutage && (this.#hasFailed || Math.min(gap, this.#longestWait) >= TOO_LONG);
+        gap > this.#minOutage &&
+        (this.#hasFailed || Math.min(gap, this.#longestWait) >= STUCK_WRITE_THRESHOLD_MS);
       if (isOutage || !this.hasWritten) this.#recoveredAt = at;
       this.#streaks.add({ seq, began });
       this.#lastSuccessAt = at;

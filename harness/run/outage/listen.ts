@@ -6,10 +6,10 @@ import type { Clock, Ms } from '../../base/model.ts';
 import { unwrapLogMessage } from '../../catalogue/systems/logs/read.ts';
 import type { System } from '../../catalogue/systems/model/define.ts';
 import { LogClock } from '../../trace/import/log-clock.ts';
-import type { Milestone } from '../../trace/outage/format.ts';
+import type { FailoverLogMilestone } from '../../trace/outage/format.ts';
 import type { ShellCommandRunner } from './commands.ts';
 
-interface ObservedMilestone extends Omit<Milestone, 'at' | 'log'> {
+interface ObservedMilestone extends Omit<FailoverLogMilestone, 'at' | 'log'> {
   readonly arrived: Ms;
   /** The timestamp in the log line itself, if the line has a timestamp. */
   readonly written: Ms | undefined;
@@ -74,7 +74,7 @@ export class LogMilestoneListener {
     this.#isFormatKnown ||= written !== undefined;
     if (written !== undefined) this.#clockOffset = Math.min(this.#clockOffset, arrived - written);
     const message = unwrapLogMessage(line);
-    const add = (what: Milestone['what']): void =>
+    const add = (what: FailoverLogMilestone['what']): void =>
       void this.#observed.push({ what, arrived, written, line: line.slice(0, MAX_LINE_CHARS) });
     const { run, log } = this.#system;
     if (run?.blind?.to.test(message)) this.isBlind = false;
@@ -89,7 +89,7 @@ export class LogMilestoneListener {
    * The suspicions and failovers so far, on the local clock. A restarted log command repeats old lines, which
    * keep their original times.
    */
-  get milestones(): Milestone[] {
+  get milestones(): FailoverLogMilestone[] {
     const isExact = this.#logClock.precision <= MAX_TIMESTAMP_RESOLUTION_MS;
     return this.#observed.map(({ arrived, written, ...rest }) => {
       const loggedAt = written === undefined ? arrived : written + this.#clockOffset;

@@ -12,11 +12,11 @@ import { formatDuration } from '../../base/util/format-time.ts';
 import type { System } from '../../catalogue/systems/model/define.ts';
 import { type JournalRecord, JournalWriter } from '../../trace/journal.ts';
 import {
-  type GaveUp,
-  REPLICATION_GRACE,
-  type RecordedTries,
-  type RecordedTry,
-  WRITES_JOURNAL,
+  type FailedRecovery,
+  REPLICATION_GRACE_MS,
+  type RecordedOutageTries,
+  type RecordedOutageTry,
+  WRITES_JOURNAL_FILE,
 } from '../../trace/outage/format.ts';
 import { RunningChecksum } from '../../trace/outage/writes-journal.ts';
 import { LiveClock } from '../../trace/record/clock.ts';
@@ -71,7 +71,7 @@ export interface OutageTriesOptions extends OutageWriterOptions {
   readonly stop: AbortSignal;
   say(line: string): void;
   /** Called after each try. */
-  tried?(recorded: RecordedTries): void;
+  tried?(recorded: RecordedOutageTries): void;
 }
 
 interface Gate {
@@ -89,7 +89,7 @@ interface Gate {
  * cluster did not recover.
  */
 export interface OutageTriesOutcome {
-  readonly recorded: RecordedTries;
+  readonly recorded: RecordedOutageTries;
   readonly failure?: FlatlineError;
 }
 
@@ -143,7 +143,7 @@ class OutageTryRunner {
   readonly #loop: WriteLoop;
   readonly #logs: readonly LogMilestoneListener[];
   readonly #pace: Ms;
-  readonly #tries: RecordedTry[] = [];
+  readonly #tries: RecordedOutageTry[] = [];
   readonly #health: ClusterHealthTracker;
   readonly #checksum = new RunningChecksum();
   #firstHealthyAt: Ms = 0;
@@ -162,7 +162,7 @@ class OutageTryRunner {
     this.#tools = tools;
     const { writer } = tools;
     this.#pace = options.pace ?? writer.pace;
-    this.#journal = new JournalWriter(join(options.folder, WRITES_JOURNAL));
+    this.#journal = new JournalWriter(join(options.folder, WRITES_JOURNAL_FILE));
     const journal = {
       write: (record: JournalRecord): void => {
         this.#journal.write(record);
@@ -241,7 +241,7 @@ class OutageTryRunner {
     const struck = this.#clock.now();
     let broken = struck;
     let healed: Ms | undefined;
-    let afterFault: GaveUp | undefined;
+    let afterFault: FailedRecovery | undefined;
     try {
       this.#tools.changes.healWith(heal);
       await this.#change('break', this.#options.break);
@@ -328,7 +328,7 @@ class OutageTryRunner {
     if (gate) {
       // Some writes must be older than the replication grace period, so that a fault that loses all data is
       // not excused.
-      const oldEnoughAt = this.#firstHealthyAt + 2 * REPLICATION_GRACE;
+      const oldEnoughAt = this.#firstHealthyAt + 2 * REPLICATION_GRACE_MS;
       await sleep(Math.max(0, oldEnoughAt - this.#clock.now()), undefined, { signal: stop });
     }
     if (isFirst) await this.#verifyReadBack();
@@ -394,7 +394,7 @@ class OutageTryRunner {
    * Waits until the cluster has recovered, or until the recovery limit has passed.
    * @returns the state in which flatline gave up, or undefined after a recovery or an interruption
    */
-  async #awaitRecovery(): Promise<GaveUp | undefined> {
+  async #awaitRecovery(): Promise<FailedRecovery | undefined> {
     const { stop, calm, gate } = this.#options;
     const health = this.#health;
     const limit = this.#recoveryLimit;
@@ -421,7 +421,7 @@ class OutageTryRunner {
       this.#giveUpOnLastTry('relapsed');
   }
 
-  #giveUpOnLastTry(state: GaveUp['state']): void {
+  #giveUpOnLastTry(state: FailedRecovery['state']): void {
     const last = this.#tries.pop();
     if (last) this.#tries.push({ ...last, gaveUp: last.gaveUp ?? { state, at: this.#clock.now() } });
   }
@@ -525,7 +525,7 @@ class OutageTryRunner {
     return undefined;
   }
 
-  get #recorded(): RecordedTries {
+  get #recorded(): RecordedOutageTries {
     const reasons = [...this.#health.reasons].sort(([, a], [, b]) => b - a).slice(0, MAX_RECORDED_REASONS);
     const { patience } = this.#options;
     return {

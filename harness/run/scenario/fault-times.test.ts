@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import type { FaultEffect } from '../../base/model.ts';
 import { Rng } from '../../base/stats/random.ts';
-import type { Span } from '../../trace/timeline.ts';
+import type { TimeSpan } from '../../trace/timeline.ts';
 import {
   computeFaultOccurrences,
   computePossibleFaultPeriods,
@@ -16,7 +16,7 @@ import {
 } from './fault-times.ts';
 
 const level = (spec: FaultSchedule, margins = NO_FAULT_MARGINS) => ({ spec, margins });
-const written = (spans: readonly Span[]) => spans.map(({ from, until }) => `${from}–${until}`);
+const written = (spans: readonly TimeSpan[]) => spans.map(({ from, until }) => `${from}–${until}`);
 
 /** Its exponential draws are these multiples of the mean, and then the mean. */
 const multiples = (...factors: number[]) =>

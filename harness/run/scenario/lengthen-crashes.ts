@@ -2,7 +2,7 @@
 import { getCrashedNode } from '../../base/effects.ts';
 import type { FaultSpec, Ms, ScenarioBody } from '../../base/model.ts';
 import { sum } from '../../base/stats/arrays.ts';
-import type { Span } from '../../trace/timeline.ts';
+import type { TimeSpan } from '../../trace/timeline.ts';
 import type { ScheduledFault } from './fault-events.ts';
 import { computePossibleFaultPeriods, hasRandomTiming, NODE_RESTART_MS } from './fault-times.ts';
 
@@ -123,7 +123,7 @@ function lengthenWithin(
  * @returns a function that maps an original time to its shifted time
  */
 function insertTime(
-  crashes: readonly Span[],
+  crashes: readonly TimeSpan[],
   starts: readonly Ms[],
   { minLength, minGap }: CrashLimits,
 ): (original: Ms) => Ms {

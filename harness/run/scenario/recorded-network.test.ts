@@ -4,12 +4,12 @@ import { runScenarios } from '../../app/api/run.ts';
 import { targetsLinks } from '../../base/effects.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { observationOf, type SentHeartbeat, traceOf, writeTrace } from '../../dev/testing/traces.ts';
-import type { About } from '../../trace/trace.ts';
+import type { TraceMetadata } from '../../trace/trace.ts';
 import { SIMULATED_CAPABILITIES } from '../cluster/cluster.ts';
 import { loadScenario } from './load.ts';
 
 /** A heartbeat each second for an hour. Three are lost from 1000 s on, and a connection stands still for 4 s from 2000 s on. */
-function recording(about: Partial<About> = {}, restarted = false): string {
+function recording(about: Partial<TraceMetadata> = {}, restarted = false): string {
   const beats = Array.from({ length: 3600 }, (_, seq): SentHeartbeat => {
     const sentAt = 1000 * seq;
     const incarnation = restarted && seq > 3000 ? 1 : 0;

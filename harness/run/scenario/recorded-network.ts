@@ -7,9 +7,9 @@ import { median, sum } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import { openTraces } from '../../trace/find.ts';
-import { DEFAULT_OUT } from '../../trace/run-folder.ts';
-import { type Observation, observationsIn } from '../../trace/trace.ts';
-import { withoutPauses } from '../../trace/without-pauses.ts';
+import { DEFAULT_OUTPUT_FOLDER } from '../../trace/run-folder.ts';
+import { listObservations, type Observation } from '../../trace/trace.ts';
+import { removeWatchPauses } from '../../trace/without-pauses.ts';
 
 /** A recorded heartbeat. */
 interface SentHeartbeat {
@@ -51,13 +51,13 @@ export function withNetworkFromTrace(body: ScenarioBody, file: string): Scenario
 function findWorstLink(file: string, maxSilence: Ms) {
   let worstSoFar: { readonly sent: readonly SentHeartbeat[]; readonly worst: SentHeartbeat } | undefined;
   let shortest = Infinity;
-  for (const trace of openTraces(file, DEFAULT_OUT).map(withoutPauses)) {
+  for (const trace of openTraces(file, DEFAULT_OUTPUT_FOLDER).map(removeWatchPauses)) {
     if (trace.about.sendTimes === 'unknown')
       throw new FlatlineError('invalid-file', 'the trace has no send times', {
         where: file,
         fix: 'record the trace with flatline trace record, or import the output of ping',
       });
-    for (const observation of observationsIn(trace)) {
+    for (const observation of listObservations(trace)) {
       const sent = listSentHeartbeats(observation);
       for (const heartbeat of sent) {
         if (heartbeat.silence <= maxSilence && heartbeat.silence > (worstSoFar?.worst.silence ?? -1))

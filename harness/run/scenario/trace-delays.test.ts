@@ -6,8 +6,8 @@ import { parseDistribution } from '../../base/stats/distributions.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { writeScenario } from '../../dev/testing/simulated.ts';
 import { observationOf, steady, traceOf, writeTrace } from '../../dev/testing/traces.ts';
-import { traceFile } from '../../trace/run-traces.ts';
-import type { About, Trace } from '../../trace/trace.ts';
+import { scenarioTracePath } from '../../trace/run-traces.ts';
+import type { Trace, TraceMetadata } from '../../trace/trace.ts';
 import { LIVE_CAPABILITIES, SIMULATED_CAPABILITIES } from '../cluster/cluster.ts';
 import { loadScenario } from './load.ts';
 
@@ -30,7 +30,7 @@ function written(trace?: Trace, text = SCENARIO): string {
 }
 
 /** Delays of 10, 11, … 30 ms. The clock of the sender is `ahead`. */
-function measured(ahead = 0, about: Partial<About> = {}): Trace {
+function measured(ahead = 0, about: Partial<TraceMetadata> = {}): Trace {
   return traceOf([observationOf(steady(2100, 100, (seq) => 10 + (seq % 21) - ahead))], { about });
 }
 
@@ -60,7 +60,7 @@ test('accepts the trace of a run', async () => {
   const from = (path: string) =>
     loadScenario(written(undefined, SCENARIO.replaceAll('sub/wired.fltrace', path)), SIMULATED_CAPABILITIES);
   // the delay of the link and that of the fault, 20 ms each
-  const { scenario } = await from(traceFile(run, 'crash'));
+  const { scenario } = await from(scenarioTracePath(run, 'crash'));
   expect(parseDistribution(scenario.simulated.delay).mean).toBeCloseTo(40, 0);
   await expect(from(run)).rejects.toThrow(
     /mine\.yaml:5:21 simulated\.delay: cannot use the delays of \/.*: /,

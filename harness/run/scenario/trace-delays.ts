@@ -4,9 +4,9 @@ import { linkName, type Ms } from '../../base/model.ts';
 import { formatEmpiricalDistribution } from '../../base/stats/distributions.ts';
 import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import type { ValidationProblem } from '../../base/util/problems.ts';
-import { SeenSlots } from '../../trace/info/link.ts';
+import { SequenceNumberSet } from '../../trace/info/link.ts';
 import { readTrace } from '../../trace/read.ts';
-import { type Observation, observationsIn, type Trace } from '../../trace/trace.ts';
+import { listObservations, type Observation, type Trace } from '../../trace/trace.ts';
 
 const TRACE = /^\s*trace:(.*)$/s;
 /** The top-level keys of a scenario that can contain distributions. */
@@ -69,7 +69,7 @@ function describeError(error: unknown): string {
  * arrive before they are sent, the smallest delay of that link counts as zero.
  */
 function collectDelays(trace: Trace): Float64Array {
-  const links = [...Map.groupBy(observationsIn(trace), ({ link }) => linkName(link)).values()];
+  const links = [...Map.groupBy(listObservations(trace), ({ link }) => linkName(link)).values()];
   return Float64Array.from(
     links.flatMap((observations) => {
       const delays = observations.flatMap(firstArrivalDelays);
@@ -84,11 +84,11 @@ function collectDelays(trace: Trace): Float64Array {
  * delay.
  */
 function firstArrivalDelays({ heard: { at, seq, sentAt, incarnation } }: Observation): Ms[] {
-  const seen = new Map<number, SeenSlots>();
+  const seen = new Map<number, SequenceNumberSet>();
   const delays: Ms[] = [];
   for (let i = 0; i < at.length; i++) {
     const life = incarnation?.[i] ?? 0;
-    const slots = seen.get(life) ?? new SeenSlots();
+    const slots = seen.get(life) ?? new SequenceNumberSet();
     seen.set(life, slots);
     if (slots.add(seq[i]!)) delays.push(at[i]! - sentAt[i]!);
   }

@@ -6,11 +6,11 @@ import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { planned } from '../../dev/testing/scenarios.ts';
 import { writeScenario } from '../../dev/testing/simulated.ts';
 import { observationOf, steady, traceOf } from '../../dev/testing/traces.ts';
-import { HEAD_BYTES, readHead, SIGNATURE } from '../format.ts';
+import { decodeSectionHeader, SECTION_HEADER_BYTES, TRACE_FILE_SIGNATURE } from '../format.ts';
 import { readTrace } from '../read.ts';
-import { traceFile } from '../run-traces.ts';
-import { observationsIn, type Trace } from '../trace.ts';
-import { truthIn } from '../trial.ts';
+import { scenarioTracePath } from '../run-traces.ts';
+import { listObservations, type Trace } from '../trace.ts';
+import { getGroundTruth } from '../trial.ts';
 import { anonymous } from './anonymous.ts';
 import { type ExportName, exportFormats, exportTrace, onlyLink } from './index.ts';
 
@@ -41,11 +41,12 @@ const recording = traceOf(
 /** All bytes of an export, decompressed, with the names of its files. */
 function contentOf(path: string): string {
   const bytes = readFileSync(path);
-  if (!bytes.subarray(0, SIGNATURE.length).equals(SIGNATURE)) return bytes.toString('latin1');
+  if (!bytes.subarray(0, TRACE_FILE_SIGNATURE.length).equals(TRACE_FILE_SIGNATURE))
+    return bytes.toString('latin1');
   let text = '';
-  for (let at = SIGNATURE.length; at < bytes.length; ) {
-    const from = at + HEAD_BYTES;
-    at = from + readHead(bytes.subarray(at, from)).bytes;
+  for (let at = TRACE_FILE_SIGNATURE.length; at < bytes.length; ) {
+    const from = at + SECTION_HEADER_BYTES;
+    at = from + decodeSectionHeader(bytes.subarray(at, from)).bytes;
     text += zstdDecompressSync(bytes.subarray(from, at)).toString('latin1');
   }
   return text;
@@ -84,8 +85,8 @@ test('keeps heartbeats, pauses, crashes and the licence', async () => {
   });
   const [{ observations, truth, marks }] = trials as [Trace['trials'][number]];
   expect(observations).toEqual([
-    { ...observationsIn(recording)[0], link: { from: 'node-1', to: 'node-2' } },
-    { ...observationsIn(recording)[1], link: { from: 'node-3', to: 'node-2' } },
+    { ...listObservations(recording)[0], link: { from: 'node-1', to: 'node-2' } },
+    { ...listObservations(recording)[1], link: { from: 'node-3', to: 'node-2' } },
   ]);
   expect(truth).toEqual([
     { cause: 'crash', node: 'node-3', from: 250, until: Number.POSITIVE_INFINITY },
@@ -96,7 +97,7 @@ test('keeps heartbeats, pauses, crashes and the licence', async () => {
 
 test('a node has the same name in every part', () => {
   const part = anonymous(onlyLink(recording, `${DB2}-${WATCHER}`), recording);
-  expect(observationsIn(part).map(({ link }) => link)).toEqual([{ from: 'node-3', to: 'node-2' }]);
+  expect(listObservations(part).map(({ link }) => link)).toEqual([{ from: 'node-3', to: 'node-2' }]);
 });
 
 /** With a crash in each of its two trials. */
@@ -110,7 +111,7 @@ async function scenarioTrace(): Promise<Trace> {
   await writeScenario(run, 'test', plans, [
     { label: 'acme', detector: 'acme', file: '/home/acme/acme.ts', params: {} },
   ]);
-  return readTrace(traceFile(run, 'test'));
+  return readTrace(scenarioTracePath(run, 'test'));
 }
 
 test('fltrace is a full copy of a scenario', async () => {
@@ -130,7 +131,7 @@ test('an anonymous scenario has all trials with their crashes, and no names', as
     trials.map(({ observations }) => observations.map(({ heard, lost }) => ({ heard, lost })));
   expect(heartbeats(copy)).toEqual(heartbeats(trace));
   const crashes = ({ trials }: Trace) =>
-    trials.map((trial) => truthIn(trial).map(({ cause, from, until }) => ({ cause, from, until })));
+    trials.map((trial) => getGroundTruth(trial).map(({ cause, from, until }) => ({ cause, from, until })));
   expect(crashes(copy)).toEqual(crashes(trace));
   expect(copy.trials[1]!.truth[0]).toMatchObject({ cause: 'crash', node: 'node-1' });
 });

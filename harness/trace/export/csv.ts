@@ -3,7 +3,7 @@ import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { stringify } from 'csv-stringify/sync';
 import { escapeCsvFormula } from '../../base/util/escape.ts';
-import { observationsIn, type Trace } from '../trace.ts';
+import { listObservations, type Trace } from '../trace.ts';
 import { type ExportFormat, hasRestarts, rowsOf, trialNumber } from './define.ts';
 
 /** The CSV export format, which `flatline trace import` can read back. */
@@ -20,7 +20,7 @@ export default csv;
  * are millions of them.
  */
 function* generateCsvChunks(trace: Trace): Generator<string> {
-  const hasObservers = new Set(observationsIn(trace).map(({ link }) => link.to)).size > 1;
+  const hasObservers = new Set(listObservations(trace).map(({ link }) => link.to)).size > 1;
   const hasTrials = trace.trials.length > 1;
   const hasIncarnations = hasRestarts(trace);
   const formatNameCells = (peer: string, observer: string, trial: string): string =>

@@ -3,7 +3,7 @@
  */
 import type { Ms } from '../../base/model.ts';
 import type { Observation, Trace, Trial } from '../trace.ts';
-import { isRecorded } from '../trial.ts';
+import { isRecordedTrial } from '../trial.ts';
 
 export interface ExportFormat {
   /** A one-line description for lists of formats. */
@@ -98,5 +98,5 @@ export function hasRestarts({ trials }: Trace): boolean {
  * of a scenario's trials.
  */
 export function trialNumber(trial: Trial, index: number): number {
-  return isRecorded(trial) ? trial.plan.trialIndex + 1 : index + 1;
+  return isRecordedTrial(trial) ? trial.plan.trialIndex + 1 : index + 1;
 }

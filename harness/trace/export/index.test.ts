@@ -11,8 +11,8 @@ import { planned } from '../../dev/testing/scenarios.ts';
 import { writeScenario } from '../../dev/testing/simulated.ts';
 import { ABOUT, observationOf, steady, traceOf } from '../../dev/testing/traces.ts';
 import { readTrace } from '../read.ts';
-import { traceFile } from '../run-traces.ts';
-import { observationsIn, type Trace } from '../trace.ts';
+import { scenarioTracePath } from '../run-traces.ts';
+import { listObservations, type Trace } from '../trace.ts';
 import { type ExportName, exportFormats, exportTrace, onlyLink, onlyTrial } from './index.ts';
 import { npyHeader } from './npy.ts';
 
@@ -31,7 +31,7 @@ const simple = traceOf([
 ]);
 /** With two observers, and a sender that restarts. */
 const complex = traceOf([
-  ...observationsIn(simple),
+  ...listObservations(simple),
   observationOf(
     [
       { seq: 5, sentAt: 0, at: 1 },
@@ -269,7 +269,7 @@ test('onlyTrial keeps one trial, and rejects unknown numbers', async () => {
   const run = temporaryFolder();
   mkdirSync(join(run, 'traces'));
   await writeScenario(run, 'test', plans);
-  const trace = readTrace(traceFile(run, 'test'));
+  const trace = readTrace(scenarioTracePath(run, 'test'));
   expect(onlyTrial(trace, 2).trials).toEqual([trace.trials[1]]);
   expect(() => onlyTrial(trace, 4)).toThrow(
     expect.objectContaining({ code: 'unknown-name', fix: expect.stringContaining('from 1 to 3') }),
@@ -278,7 +278,7 @@ test('onlyTrial keeps one trial, and rejects unknown numbers', async () => {
 
 test('onlyLink keeps one link, and rejects unknown names', () => {
   const only = onlyLink(complex, 'n1-other');
-  expect(observationsIn(only).map(({ link }) => link.to)).toEqual(['other']);
+  expect(listObservations(only).map(({ link }) => link.to)).toEqual(['other']);
   expect(() => onlyLink(complex, 'n1-othr')).toThrow(
     expect.objectContaining({
       code: 'unknown-name',

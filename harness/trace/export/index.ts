@@ -6,8 +6,8 @@ import { type Link, linkName } from '../../base/model.ts';
 import { FlatlineError, writeFailedError } from '../../base/util/errors.ts';
 import { ensureFolder } from '../../base/util/files.ts';
 import { didYouMean } from '../../base/util/suggest.ts';
-import { observationsIn, type Trace } from '../trace.ts';
-import { isRecorded } from '../trial.ts';
+import { listObservations, type Trace } from '../trace.ts';
+import { isRecordedTrial } from '../trial.ts';
 import csv from './csv.ts';
 import { type ExportFormat, trialNumber } from './define.ts';
 import fltrace from './fltrace.ts';
@@ -56,13 +56,13 @@ export async function exportTrace(
 
 /** Returns a copy of the trace that contains only the named link. Throws if the trace has no such link. */
 export function onlyLink(trace: Trace, name: string): Trace {
-  const linkNames = [...new Set(observationsIn(trace).map(({ link }) => linkName(link)))];
+  const linkNames = [...new Set(listObservations(trace).map(({ link }) => linkName(link)))];
   const isSelectedLink = ({ link }: { readonly link: Link }): boolean => linkName(link) === name;
   if (linkNames.includes(name)) {
     const trials = trace.trials.map((trial) => ({
       ...trial,
       observations: trial.observations.filter(isSelectedLink),
-      ...(isRecorded(trial) && { unheard: trial.unheard.filter(isSelectedLink) }),
+      ...(isRecordedTrial(trial) && { unheard: trial.unheard.filter(isSelectedLink) }),
     }));
     return { ...trace, trials };
   }

@@ -2,8 +2,8 @@ import { closeSync, mkdirSync, openSync, writeFileSync, writeSync } from 'node:f
 import { join } from 'node:path';
 import { scheduler } from 'node:timers/promises';
 import { linkName } from '../../base/model.ts';
-import { type Observation, observationsIn, type Trace } from '../trace.ts';
-import { marksIn, truthIn } from '../trial.ts';
+import { listObservations, type Observation, type Trace } from '../trace.ts';
+import { getGroundTruth, getTimelineMarks } from '../trial.ts';
 import { countRows, type ExportFormat, hasRestarts, type RowBlock, rowsOf, trialNumber } from './define.ts';
 
 const MAGIC = '\x93NUMPY\x01\x00';
@@ -17,7 +17,7 @@ const npy: ExportFormat = {
   folder: true,
   async write(trace, path, stop) {
     mkdirSync(path);
-    const observations = observationsIn(trace);
+    const observations = listObservations(trace);
     const folders = assignFolderNames(observations);
     writeFileSync(join(path, 'about.json'), `${JSON.stringify(buildAboutJson(trace, folders), null, 2)}\n`);
     const hasIncarnations = hasRestarts(trace);
@@ -135,8 +135,8 @@ function buildAboutJson({ about, trials, unfinished }: Trace, folders: readonly 
         const { link, from, until, stalls } = observation;
         return { folder: folders[next++], link, from, until, stalls, rows: countRows(observation) };
       }),
-      truth: truthIn(trial),
-      marks: marksIn(trial),
+      truth: getGroundTruth(trial),
+      marks: getTimelineMarks(trial),
     })),
   };
 }

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { createDistribution, parseDistribution } from '../../base/stats/distributions.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
-import type { Truth } from '../trace.ts';
+import type { GroundTruthEvent } from '../trace.ts';
 import { type ModelFlags, readModel } from './flags.ts';
 import { generate } from './generate.ts';
 import type { TraceModel } from './models.ts';
@@ -18,7 +18,7 @@ interface Generated {
   readonly heard: readonly (Sent & { readonly at: number })[];
   readonly lost: readonly Sent[];
   readonly until: number;
-  readonly truth: readonly Truth[];
+  readonly truth: readonly GroundTruthEvent[];
 }
 
 function make(flags: ModelFlags, count = 1000, seed = 1, parts: Partial<TraceModel> = {}): Generated {
@@ -193,7 +193,7 @@ describe('an outage of 2 s every 20 s', () => {
 
   test('loses heartbeats, and is recorded as a partition of the link', () => {
     const { heard, lost, truth } = make({ outage, delay: '5ms' }, 200);
-    const [{ from, until, ...rest }] = truth as [Truth];
+    const [{ from, until, ...rest }] = truth as [GroundTruthEvent];
     expect(rest).toEqual({ cause: 'partition', link: LINK });
     expect(lost).toHaveLength(20);
     for (const { sentAt } of lost) expect(sentAt >= from && sentAt < until).toBe(true);

@@ -2,7 +2,7 @@
 import type { Link, Ms } from '../../base/model.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import type { Rng } from '../../base/stats/random.ts';
-import type { Truth } from '../trace.ts';
+import type { GroundTruthEvent } from '../trace.ts';
 import { type Bursts, meanInterval, type TraceModel } from './models.ts';
 import { Recurrence } from './recurrence.ts';
 import { TcpStream } from './tcp.ts';
@@ -15,7 +15,7 @@ interface HeartbeatSink {
 interface GenerationResult {
   readonly until: Ms;
   /** The stalls of the sender and the outages of the network. */
-  readonly truth: readonly Truth[];
+  readonly truth: readonly GroundTruthEvent[];
 }
 
 const HEARTBEATS_PER_YIELD = 1 << 16;

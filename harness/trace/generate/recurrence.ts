@@ -2,7 +2,7 @@
 import type { Ms } from '../../base/model.ts';
 import type { Distribution } from '../../base/stats/distributions.ts';
 import type { Rng } from '../../base/stats/random.ts';
-import type { Span } from '../timeline.ts';
+import type { TimeSpan } from '../timeline.ts';
 
 /** How often an outage or a pause recurs, and how long it lasts. */
 export interface Recurring {
@@ -13,7 +13,7 @@ export interface Recurring {
   readonly regular?: true;
 }
 
-const NEVER: Span = { from: Number.POSITIVE_INFINITY, until: Number.POSITIVE_INFINITY };
+const NEVER: TimeSpan = { from: Number.POSITIVE_INFINITY, until: Number.POSITIVE_INFINITY };
 
 /**
  * Draws the successive, non-overlapping periods of a recurring outage or pause. The same rule and random
@@ -21,7 +21,7 @@ const NEVER: Span = { from: Number.POSITIVE_INFINITY, until: Number.POSITIVE_INF
  */
 export class Recurrence {
   /** The periods that had started by the time passed to the last call of `activeUntil`. */
-  readonly started: Span[] = [];
+  readonly started: TimeSpan[] = [];
   readonly #rule: Recurring | undefined;
   /**
    * The heartbeat interval. Each period of a regular recurrence starts late by a random part of it. Without
@@ -57,14 +57,14 @@ export class Recurrence {
     return until !== undefined && time < until ? until : undefined;
   }
 
-  #spanAfter({ until }: Span): Span {
+  #spanAfter({ until }: TimeSpan): TimeSpan {
     const { every, for: length, regular } = this.#rule!;
     if (regular) return this.#spanFrom(Math.max(until, this.#due + every));
     // `every` is the mean time between starts, so subtract the mean length.
     return this.#spanFrom(until + this.#random.exponential(every - length.mean));
   }
 
-  #spanFrom(due: Ms): Span {
+  #spanFrom(due: Ms): TimeSpan {
     this.#due = due;
     const from = this.#rule!.regular ? due + this.#interval * this.#random.float() : due;
     return { from, until: from + this.#rule!.for.sample(this.#random) };

@@ -3,7 +3,7 @@
  * lost heartbeats.
  */
 import type { Ms } from '../../base/model.ts';
-import { PeerLog } from '../record/peer-log.ts';
+import { PeerHeartbeatTracker } from '../record/peer-log.ts';
 import type { ImportJob } from './define.ts';
 import type { Rows } from './rows.ts';
 import { Sample } from './sample.ts';
@@ -128,7 +128,7 @@ function numberBySenderSeq(rows: Rows, peer: number, interval: Ms): Numbering {
   const addFailed = (firstSeq: number): void => {
     for (const [i, at] of failedAt.entries()) rows.lost(peer, Math.max(0, firstSeq + i), at);
   };
-  const sink: ConstructorParameters<typeof PeerLog>[0] = {
+  const sink: ConstructorParameters<typeof PeerHeartbeatTracker>[0] = {
     heard(seq, sent, at, incarnation) {
       if (lastSeq === undefined) addFailed(seq - failedAt.length);
       lastSeq = seq;
@@ -137,7 +137,7 @@ function numberBySenderSeq(rows: Rows, peer: number, interval: Ms): Numbering {
     },
     lost: (seq, sent) => rows.lost(peer, seq, Math.round(1000 * sent)),
   };
-  const log = new PeerLog(sink, interval, 'own');
+  const log = new PeerHeartbeatTracker(sink, interval, 'own');
   return {
     add(at, seq, isLost) {
       if (isLost) failedAt.push(at);

@@ -7,7 +7,7 @@ import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
 import { observationOf, type SentHeartbeat, traceOf } from '../../dev/testing/traces.ts';
 import { exportFormats, exportTrace } from '../export/index.ts';
-import { type Observation, observationsIn, type Trace } from '../trace.ts';
+import { listObservations, type Observation, type Trace } from '../trace.ts';
 
 /** Heartbeats that are lost, duplicated or reordered, from a sender that may restart at 0. */
 const beats = fc
@@ -65,7 +65,7 @@ function columns(trace: Trace) {
     incarnation: [...(heard.incarnation ?? heard.seq.map(() => 0))],
     lost: [[...lost.seq], [...lost.sentAt]],
   });
-  return observationsIn(trace)
+  return listObservations(trace)
     .map(rows)
     .sort((a, b) => linkName(a.link).localeCompare(linkName(b.link)));
 }

@@ -1,6 +1,6 @@
 import type { Ms } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import type { Truth } from '../trace.ts';
+import type { GroundTruthEvent } from '../trace.ts';
 import type { ImportFormat, ImportJob } from './define.ts';
 import { eachLine, type Fields } from './lines.ts';
 import { DEFAULT_PEER } from './rows.ts';
@@ -249,9 +249,9 @@ class PausedSender {
   }
 }
 
-async function* iterateStalls(pauses: DiskList, node: string): AsyncGenerator<Truth[]> {
+async function* iterateStalls(pauses: DiskList, node: string): AsyncGenerator<GroundTruthEvent[]> {
   for await (const block of pauses.forwards()) {
-    const truth: Truth[] = [];
+    const truth: GroundTruthEvent[] = [];
     for (let i = 0; i < block.length; i += 2)
       truth.push({ cause: 'stall', node, from: block[i]! / 1000, until: block[i + 1]! / 1000 });
     if (truth.length > 0) yield truth;

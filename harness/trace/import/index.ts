@@ -6,7 +6,7 @@ import { linkName, type Ms } from '../../base/model.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
 import { FlatlineError, writeFailedError } from '../../base/util/errors.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
-import type { About } from '../trace.ts';
+import type { TraceMetadata } from '../trace.ts';
 import arrivals from './arrivals.ts';
 import csv from './csv.ts';
 import { explainSkippedHour } from './daylight-saving.ts';
@@ -76,7 +76,7 @@ export interface Imported {
   readonly silences: readonly SenderSilence[];
   /** The outages that include the start or the end of the log, so that their full length is unknown. */
   readonly openOutages: readonly OpenOutage[];
-  readonly about: About;
+  readonly about: TraceMetadata;
 }
 
 /** The import warns if the measured interval differs from the nominal interval by more than this fraction. */
@@ -118,7 +118,7 @@ export async function importLog(
     const { interval, sendTimes, clock, method, assumesInterval } = conversion;
     const origin = `${escapeToSingleLine(log.file)}, imported as ${name}: ${method}`;
     const { licence } = request;
-    const undated: About = {
+    const undated: TraceMetadata = {
       name: request.name,
       interval,
       sendTimes,

@@ -6,7 +6,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { createGunzip } from 'node:zlib';
 import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import { formatMilliseconds } from '../../base/util/format-time.ts';
-import { SIGNATURE } from '../format.ts';
+import { TRACE_FILE_SIGNATURE } from '../format.ts';
 import { NumberStyle } from './numbers.ts';
 import { plainText, utf16In } from './text.ts';
 
@@ -237,7 +237,7 @@ function requireText(head: Buffer, path: string, compressed: boolean): void {
     throw new FlatlineError('invalid-file', message, { where: path, fix });
   };
   if (head.length === 0) reject('the log is empty');
-  if (startsWith(SIGNATURE.subarray(0, -1)))
+  if (startsWith(TRACE_FILE_SIGNATURE.subarray(0, -1)))
     reject(
       'this file is already a flatline trace',
       compressed ? 'decompress it with gunzip' : 'use it directly',

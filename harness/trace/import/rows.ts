@@ -2,7 +2,7 @@
 import type { Link, Ms } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
-import type { About, Truth } from '../trace.ts';
+import type { GroundTruthEvent, TraceMetadata } from '../trace.ts';
 import { TraceWriter } from '../write.ts';
 import { Sample } from './sample.ts';
 import type { ScratchFile } from './scratch.ts';
@@ -173,7 +173,7 @@ function setSlot(slot: { seq: number; sent: number }, seq: number, sent: number)
 }
 
 /** The metadata that an import format returns after reading a log. */
-export interface Conversion extends Pick<About, 'interval' | 'sendTimes' | 'clock'> {
+export interface Conversion extends Pick<TraceMetadata, 'interval' | 'sendTimes' | 'clock'> {
   /** Set if the log does not contain the interval, so that a default applies unless the user set it. */
   readonly assumesInterval?: boolean;
   /**
@@ -198,7 +198,7 @@ export interface Conversion extends Pick<About, 'interval' | 'sendTimes' | 'cloc
   /**
    * Known faults, such as GC pauses, in blocks. Their times use the same clock as the rows, but are in ms.
    */
-  readonly truth?: AsyncIterable<readonly Truth[]>;
+  readonly truth?: AsyncIterable<readonly GroundTruthEvent[]>;
 }
 
 /** The `clock` description of a trace whose senders and observer had unrelated clocks. */
@@ -213,7 +213,7 @@ interface Source {
 
 interface WrittenTrace {
   /** The trace's metadata, including its start time if the log has dates. */
-  readonly about: About;
+  readonly about: TraceMetadata;
   readonly duration: Ms;
   /** The longest gaps between two heartbeats of a sender, longest first. */
   readonly silences: readonly SenderSilence[];
@@ -222,7 +222,7 @@ interface WrittenTrace {
 /** Aligns the clocks of the collected heartbeats, and writes them to a trace file. */
 export async function writeRows(
   path: string,
-  undated: About,
+  undated: TraceMetadata,
   source: Source,
   stop: AbortSignal,
 ): Promise<WrittenTrace> {
@@ -321,7 +321,7 @@ function alignClocks({ file, rows: { peers }, conversion }: Source): Alignment {
 const MIN_UNIX_TIME_MS = Date.UTC(2001);
 const MAX_UNIX_TIME_MS = Date.UTC(2100);
 
-function inferStartedAt(origin: number): Pick<About, 'startedAt'> {
+function inferStartedAt(origin: number): Pick<TraceMetadata, 'startedAt'> {
   const startedAt = Math.round(origin);
   return startedAt >= MIN_UNIX_TIME_MS && startedAt < MAX_UNIX_TIME_MS ? { startedAt } : {};
 }

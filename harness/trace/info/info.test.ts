@@ -3,11 +3,11 @@ import { Rng } from '../../base/stats/random.ts';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
 import { observationOf, type SentHeartbeat, steady, traceOf } from '../../dev/testing/traces.ts';
 import type { Trace } from '../trace.ts';
-import { COLUMNS, infoOf } from './info.ts';
+import { computeTraceInfo, HISTOGRAM_BIN_COUNT } from './info.ts';
 
 const INTERVAL = 100;
 const infoOfBeats = (beats: readonly SentHeartbeat[], given = {}) =>
-  infoOf(traceOf([observationOf(beats, given)]));
+  computeTraceInfo(traceOf([observationOf(beats, given)]));
 
 const sortByArrival = (beats: readonly SentHeartbeat[]): SentHeartbeat[] =>
   [...beats].sort((a, b) => (a.at ?? Number.POSITIVE_INFINITY) - (b.at ?? Number.POSITIVE_INFINITY));
@@ -100,7 +100,7 @@ describe('gaps and delays', () => {
   });
 
   test('have no delays without send times, and a note says so', () => {
-    const { all, notes } = infoOf(
+    const { all, notes } = computeTraceInfo(
       traceOf([observationOf(steady(10, 100))], { about: { sendTimes: 'unknown' } }),
     );
     expect(all.delays).toBeNull();
@@ -111,7 +111,7 @@ describe('gaps and delays', () => {
     const random = new Rng(3, 'histogram');
     const beats = sortByArrival(steady(3000, INTERVAL, () => random.exponential(300)));
     const { histogram, all } = infoOfBeats(beats);
-    expect(histogram.length).toBe(COLUMNS);
+    expect(histogram.length).toBe(HISTOGRAM_BIN_COUNT);
     expect(histogram.reduce((sum, { count }) => sum + count, 0)).toBe(all.gaps.count);
     expect(histogram.at(-1)!.count).toBeGreaterThan(0);
     histogram.slice(1).forEach(({ from }, i) => expect(from).toBe(histogram[i]!.until));
@@ -138,7 +138,7 @@ describe('over time', () => {
       steady(640, INTERVAL, (seq) => (seq % 4 === 0 ? 1 : null)).filter(({ seq }) => seq >= 160),
       { link: { from: 'n2', to: 'observer' }, from: 16_000, until: 64_000 },
     );
-    const { links, all } = infoOf(traceOf([early, late]));
+    const { links, all } = computeTraceInfo(traceOf([early, late]));
     expect([links[0]!.worst[30], links[0]!.worst[40]]).toEqual([100, null]);
     expect([links[1]!.worst[10], links[1]!.worst[30]]).toEqual([null, 400]);
     expect([all.worst[10], all.worst[30], all.worst[40]]).toEqual([100, 400, 400]);
@@ -176,7 +176,7 @@ describe('several observations', () => {
   );
 
   test('are combined by link, and all links are summed', () => {
-    const { links, all } = infoOf(busy);
+    const { links, all } = computeTraceInfo(busy);
     expect(links.map(({ link, observations, heartbeats }) => [link, observations, heartbeats.heard])).toEqual(
       [
         ['n1-observer', 2, 120],
@@ -190,7 +190,7 @@ describe('several observations', () => {
   });
 
   test('cover the time from the first start to the last end, and events are counted', () => {
-    expect(infoOf(busy)).toMatchObject({
+    expect(computeTraceInfo(busy)).toMatchObject({
       from: 0,
       until: 21_901,
       truth: { crash: 2, stall: 1, partition: 0 },
@@ -204,17 +204,17 @@ describe('several observations', () => {
     const links = Array.from({ length: 5 }, (_, i) =>
       observationOf(steady(300, i === 3 ? 103 : INTERVAL), { link: { from: `n${i}`, to: 'o' } }),
     );
-    const { notes, all } = infoOf(traceOf(links));
+    const { notes, all } = computeTraceInfo(traceOf(links));
     expect(all.interval).toBeCloseTo(100, 6);
     expect(notes.join()).toMatch(/^the measured interval is 103ms on n3-o, not 100ms/);
   });
 
   test('may be missing or empty, and an unfinished trace gets a note', () => {
-    const none = infoOf({ ...traceOf([]), unfinished: true });
+    const none = computeTraceInfo({ ...traceOf([]), unfinished: true });
     expect(none).toMatchObject({ from: 0, until: 0, links: [], histogram: [] });
     expect(none.all.loss).toBeNull();
     expect(none.notes).toEqual([expect.stringMatching(/^the trace is unfinished/)]);
-    const silent = infoOf(traceOf([observationOf([], { until: 1000 })]));
+    const silent = computeTraceInfo(traceOf([observationOf([], { until: 1000 })]));
     expect(silent.all.gaps).toMatchObject({ count: 0, mean: null, max: null });
     expect(silent.all.silentAtEnd).toBe(1000);
   });

@@ -3,15 +3,15 @@ import { linkName, type Ms } from '../../base/model.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
 import type { Histogram } from '../../base/stats/histogram.ts';
 import { formatDuration, formatDurationFiveDigits } from '../../base/util/format-time.ts';
-import { damageNotes } from '../damage.ts';
-import { clockTime, gapsIn, oneRecording } from '../one-recording.ts';
-import type { Span } from '../timeline.ts';
-import { type About, observationsIn, type Trace, type Truth } from '../trace.ts';
-import { marksIn, truthIn } from '../trial.ts';
-import { type LinkInfo, LinkTally, SilencesOverTime } from './link.ts';
+import { formatDamageNotes } from '../damage.ts';
+import { findRecordingGaps, mergeWatchTrace, toWallClockTime } from '../one-recording.ts';
+import type { TimeSpan } from '../timeline.ts';
+import { type GroundTruthEvent, listObservations, type Trace, type TraceMetadata } from '../trace.ts';
+import { getGroundTruth, getTimelineMarks } from '../trial.ts';
+import { type LinkInfo, LinkStatsAccumulator, LongestSilencePerSlice } from './link.ts';
 
 /** The number of bins in the gap histogram, and of time slices in `LinkInfo.worst`. */
-export const COLUMNS = 64;
+export const HISTOGRAM_BIN_COUNT = 64;
 /** A note is added if the measured interval differs from the nominal interval by more than this fraction. */
 const INTERVAL_TOLERANCE = 0.005;
 /** A typical window size, used to illustrate how a wrong interval affects detectors that average. */
@@ -23,7 +23,7 @@ const ENDED_EARLY_NOTE =
   'the watch logged events after its last trace ended, so durations run until the last event; peers may have been silent for longer';
 
 export interface TraceInfo {
-  readonly about: About;
+  readonly about: TraceMetadata;
   readonly unfinished: boolean;
   /** The number of trials. All trials share one time axis. */
   readonly trials: number;
@@ -33,8 +33,8 @@ export interface TraceInfo {
    * The periods in which `flatline watch` recorded nothing, in ms since 1970 on its machine's clock. Absent
    * for other traces.
    */
-  readonly notRecorded?: readonly Span[];
-  readonly truth: { readonly [cause in Truth['cause']]: number };
+  readonly notRecorded?: readonly TimeSpan[];
+  readonly truth: { readonly [cause in GroundTruthEvent['cause']]: number };
   readonly marks: number;
   /** The number of candidates with recorded opinions. */
   readonly opinions: number;
@@ -54,20 +54,20 @@ export interface TraceInfo {
  * Computes the statistics that `flatline trace info` shows.
  * @param lastEventAt when the watch that recorded the trace logged its last event, in ms since 1970
  */
-export function infoOf(stored: Trace, lastEventAt?: number): TraceInfo {
-  const recording = stored.about.watched ? oneRecording(stored) : undefined;
+export function computeTraceInfo(stored: Trace, lastEventAt?: number): TraceInfo {
+  const recording = stored.about.watched ? mergeWatchTrace(stored) : undefined;
   const trace = recording ?? stored;
   const { about, trials, unfinished } = trace;
-  const toDate = (at: Ms): number => about.startedAt! + clockTime(recording!.clock, at);
+  const toDate = (at: Ms): number => about.startedAt! + toWallClockTime(recording!.clock, at);
   // A trace from an earlier version ends at its last heartbeat, so the watch may have run for longer.
   const unloggedTime =
     recording && lastEventAt !== undefined ? Math.max(0, lastEventAt - toDate(recording.end)) : 0;
   const hasEndedEarly = unloggedTime > about.interval;
   const watched = recording && {
-    gaps: gapsIn(recording),
+    gaps: findRecordingGaps(recording),
     end: recording.end + (hasEndedEarly ? unloggedTime : 0),
   };
-  const observations = observationsIn(trace);
+  const observations = listObservations(trace);
   const from = observations.reduce(
     (earliest, observation) => Math.min(earliest, observation.from),
     Number.POSITIVE_INFINITY,
@@ -76,8 +76,13 @@ export function infoOf(stored: Trace, lastEventAt?: number): TraceInfo {
     (latest, observation) => Math.max(latest, observation.until),
     watched?.end ?? Number.NEGATIVE_INFINITY,
   );
-  const createTally = (name: string): LinkTally =>
-    new LinkTally(name, about, new SilencesOverTime(from, until, COLUMNS), watched);
+  const createTally = (name: string): LinkStatsAccumulator =>
+    new LinkStatsAccumulator(
+      name,
+      about,
+      new LongestSilencePerSlice(from, until, HISTOGRAM_BIN_COUNT),
+      watched,
+    );
   const combined = createTally('all links');
   const links = [...Map.groupBy(observations, ({ link }) => linkName(link))].map(
     ([name, linkObservations]) => {
@@ -90,8 +95,9 @@ export function infoOf(stored: Trace, lastEventAt?: number): TraceInfo {
   // Use the median, because senders may have different intervals and a mean would match none of them.
   const intervals = links.flatMap(({ interval }) => interval ?? []).sort((a, b) => a - b);
   const all = { ...combined.info(), interval: intervals[intervals.length >>> 1] ?? null };
-  const truth = trials.flatMap(truthIn);
-  const count = (cause: Truth['cause']): number => truth.filter((event) => event.cause === cause).length;
+  const truth = trials.flatMap(getGroundTruth);
+  const count = (cause: GroundTruthEvent['cause']): number =>
+    truth.filter((event) => event.cause === cause).length;
   return {
     about,
     unfinished,
@@ -103,13 +109,13 @@ export function infoOf(stored: Trace, lastEventAt?: number): TraceInfo {
         notRecorded: watched.gaps.map((gap) => ({ from: toDate(gap.from), until: toDate(gap.until) })),
       }),
     truth: { crash: count('crash'), stall: count('stall'), partition: count('partition') },
-    marks: sumBy(trials, (trial) => marksIn(trial).length),
+    marks: sumBy(trials, (trial) => getTimelineMarks(trial).length),
     opinions: new Set(observations.flatMap(({ opinions }) => [...opinions.keys()])).size,
     all,
     links,
     histogram: buildGapHistogram(combined.gaps, about.interval),
     notes: [
-      ...damageNotes(trace.damaged),
+      ...formatDamageNotes(trace.damaged),
       ...(hasEndedEarly ? [ENDED_EARLY_NOTE] : []),
       ...buildNotes(about, unfinished, links),
     ],
@@ -120,8 +126,8 @@ function buildGapHistogram(gaps: Histogram, interval: Ms): TraceInfo['histogram'
   if (gaps.count === 0) return [];
   const lowestEdge = Math.max(gaps.min, MIN_GAP_FRACTION * interval);
   // Keep the ratio above 1, so that the bins have a width even if all gaps are equal.
-  const ratio = Math.max(gaps.max / lowestEdge, 1.001) ** (1 / COLUMNS);
-  const edges = Array.from({ length: COLUMNS + 1 }, (_, i) => lowestEdge * ratio ** i);
+  const ratio = Math.max(gaps.max / lowestEdge, 1.001) ** (1 / HISTOGRAM_BIN_COUNT);
+  const edges = Array.from({ length: HISTOGRAM_BIN_COUNT + 1 }, (_, i) => lowestEdge * ratio ** i);
   // The outer bins are open-ended, so that rounding errors never drop the shortest or longest gap.
   const counts = gaps.countsBetween([
     Number.NEGATIVE_INFINITY,
@@ -132,7 +138,7 @@ function buildGapHistogram(gaps: Histogram, interval: Ms): TraceInfo['histogram'
 }
 
 function buildNotes(
-  { interval, sendTimes, clocksOff }: About,
+  { interval, sendTimes, clocksOff }: TraceMetadata,
   unfinished: boolean,
   links: readonly LinkInfo[],
 ): string[] {

@@ -2,9 +2,9 @@
 import { linkName, type Ms } from '../../base/model.ts';
 import { Histogram } from '../../base/stats/histogram.ts';
 import { wilsonInterval } from '../../base/stats/intervals.ts';
-import { difference, intersection, type Span, total } from '../timeline.ts';
-import { type About, FreshnessFilter, type Observation } from '../trace.ts';
-import { type Burst, BurstCounter, Rhythm } from './regularity.ts';
+import { intersectSpans, subtractSpans, type TimeSpan, totalSpanDuration } from '../timeline.ts';
+import { FreshnessFilter, type Observation, type TraceMetadata } from '../trace.ts';
+import { HeartbeatIntervalEstimator, type LossBurst, LossBurstCounter } from './regularity.ts';
 
 /** Gaps longer than each of these multiples of the heartbeat interval are counted. */
 const LONG_GAP_INTERVALS = [2, 5, 10, 100] as const;
@@ -22,7 +22,7 @@ const NO_COUNTS = {
 };
 
 /** Summary statistics of a set of durations. The nullable fields are null if the set is empty. */
-export interface Statistics {
+export interface DurationStatistics {
   readonly count: number;
   readonly mean: Ms | null;
   readonly sd: Ms | null;
@@ -55,16 +55,16 @@ export interface LinkInfo {
   readonly bursts: {
     readonly count: number;
     readonly mean: number | null;
-    readonly longest: readonly Burst[];
-    readonly lengths: Readonly<BurstCounter['lengths']>;
+    readonly longest: readonly LossBurst[];
+    readonly lengths: Readonly<LossBurstCounter['lengths']>;
   };
   /**
    * The gaps between arrivals. Reordered and duplicate heartbeats are excluded, because detectors ignore
    * them.
    */
-  readonly gaps: Statistics & {
+  readonly gaps: DurationStatistics & {
     readonly beyond: readonly { readonly intervals: number; readonly count: number }[];
-    /** The correlation of each gap with the previous gap; see `Rhythm`. */
+    /** The correlation of each gap with the previous gap; see `HeartbeatIntervalEstimator`. */
     readonly correlation: number | null;
   };
   /**
@@ -72,7 +72,7 @@ export interface LinkInfo {
    */
   readonly silentAtEnd: Ms | null;
   /** The one-way delays. Null if send times are unknown. */
-  readonly delays: Statistics | null;
+  readonly delays: DurationStatistics | null;
   /** The measured heartbeat interval. */
   readonly interval: Ms | null;
   /**
@@ -82,22 +82,22 @@ export interface LinkInfo {
 }
 
 /** The recording gaps and the end time of a trace from `flatline watch`. */
-export interface Watched {
-  readonly gaps: readonly Span[];
+export interface WatchCoverage {
+  readonly gaps: readonly TimeSpan[];
   readonly end: Ms;
 }
 
-export class LinkTally {
+export class LinkStatsAccumulator {
   readonly gaps = new Histogram();
   readonly #link: string;
   readonly #interval: Ms;
-  readonly #sendTimes: About['sendTimes'];
-  readonly #silences: SilencesOverTime;
-  readonly #watched: Watched | undefined;
+  readonly #sendTimes: TraceMetadata['sendTimes'];
+  readonly #silences: LongestSilencePerSlice;
+  readonly #watched: WatchCoverage | undefined;
   readonly #delays = new Histogram();
   readonly #beyond: number[] = LONG_GAP_INTERVALS.map(() => 0);
-  readonly #bursts = new BurstCounter();
-  readonly #rhythm: Rhythm;
+  readonly #bursts = new LossBurstCounter();
+  readonly #rhythm: HeartbeatIntervalEstimator;
   readonly #counts = { ...NO_COUNTS };
   /** The silence at the end of the observation that ended last. */
   #silentAtEnd: Ms | undefined;
@@ -105,23 +105,23 @@ export class LinkTally {
 
   constructor(
     link: string,
-    { interval, sendTimes }: Pick<About, 'interval' | 'sendTimes'>,
-    silences: SilencesOverTime,
-    watched?: Watched,
+    { interval, sendTimes }: Pick<TraceMetadata, 'interval' | 'sendTimes'>,
+    silences: LongestSilencePerSlice,
+    watched?: WatchCoverage,
   ) {
     this.#watched = watched;
     this.#link = link;
     this.#interval = interval;
     this.#sendTimes = sendTimes;
     this.#silences = silences;
-    this.#rhythm = new Rhythm(interval);
+    this.#rhythm = new HeartbeatIntervalEstimator(interval);
   }
 
   add({ link, from, until, heard, lost }: Observation): void {
     const counts = this.#counts;
     counts.observations++;
     const { gaps = [], end = until } = this.#watched ?? {};
-    counts.observedTime += until - from - total(intersection([{ from, until }], gaps));
+    counts.observedTime += until - from - totalSpanDuration(intersectSpans([{ from, until }], gaps));
     counts.heard += heard.at.length;
     counts.lost += lost.seq.length;
     this.#bursts.add(linkName(link), lost);
@@ -135,7 +135,7 @@ export class LinkTally {
 
   /** Adds a silence, without the parts that fall into gaps in the recording. */
   #addSilence(from: Ms, until: Ms): void {
-    const parts = this.#watched ? difference([{ from, until }], this.#watched.gaps) : [{ from, until }];
+    const parts = this.#watched ? subtractSpans([{ from, until }], this.#watched.gaps) : [{ from, until }];
     for (const part of parts) this.#silences.add(part.from, part.until);
   }
 
@@ -145,12 +145,12 @@ export class LinkTally {
    */
   #addArrivals({ at, seq, sentAt, incarnation }: Observation['heard']): Ms | undefined {
     const filter = new FreshnessFilter();
-    const seen = new Map<number, SeenSlots>();
-    const rhythm = new Rhythm(this.#interval);
+    const seen = new Map<number, SequenceNumberSet>();
+    const rhythm = new HeartbeatIntervalEstimator(this.#interval);
     const stamped = this.#sendTimes === 'stamped';
     const timed = this.#sendTimes !== 'unknown';
     let life = -1;
-    let slots = new SeenSlots();
+    let slots = new SequenceNumberSet();
     let last: Ms | undefined;
     const gaps = this.#watched?.gaps ?? [];
     let gap = 0;
@@ -161,7 +161,7 @@ export class LinkTally {
       const rowIncarnation = incarnation?.[i] ?? 0;
       if (rowIncarnation !== life) {
         life = rowIncarnation;
-        slots = seen.get(life) ?? new SeenSlots();
+        slots = seen.get(life) ?? new SequenceNumberSet();
         seen.set(life, slots);
       }
       const first = slots.add(slot);
@@ -202,7 +202,7 @@ export class LinkTally {
     this.#silences.add(from, until);
   }
 
-  merge(other: LinkTally): void {
+  merge(other: LinkStatsAccumulator): void {
     for (const name of Object.keys(NO_COUNTS) as (keyof typeof NO_COUNTS)[])
       this.#counts[name] += other.#counts[name];
     this.gaps.merge(other.gaps);
@@ -238,7 +238,7 @@ export class LinkTally {
   }
 }
 
-function summarise(values: Histogram): Statistics {
+function summarise(values: Histogram): DurationStatistics {
   const at = (fraction: number): number | null => roundToMicros(values.quantile(fraction));
   return {
     count: values.count,
@@ -263,7 +263,7 @@ function finiteOrNull(value: number): number | null {
 }
 
 /** Tracks the longest silence in each time slice. */
-export class SilencesOverTime {
+export class LongestSilencePerSlice {
   readonly #from: Ms;
   readonly #slice: Ms;
   readonly #worst: Float64Array;
@@ -285,7 +285,7 @@ export class SilencesOverTime {
     }
   }
 
-  merge(other: SilencesOverTime): void {
+  merge(other: LongestSilencePerSlice): void {
     other.#worst.forEach((worst, i) => {
       if (worst > this.#worst[i]! || Number.isNaN(this.#worst[i])) this.#worst[i] = worst;
     });
@@ -300,7 +300,7 @@ export class SilencesOverTime {
 const PAGE_BITS = 16;
 
 /** A set of sequence numbers. The bitmap is split into pages, because the numbers can be far apart. */
-export class SeenSlots {
+export class SequenceNumberSet {
   readonly #pages = new Map<number, Uint8Array>();
   #pageNumber = -1;
   #page: Uint8Array = new Uint8Array(0);

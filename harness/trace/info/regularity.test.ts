@@ -1,9 +1,10 @@
 import { expect, test } from 'vitest';
 import { Rng } from '../../base/stats/random.ts';
 import { observationOf, type SentHeartbeat, steady, traceOf } from '../../dev/testing/traces.ts';
-import { infoOf } from './info.ts';
+import { computeTraceInfo } from './info.ts';
 
-const burstsOf = (beats: readonly SentHeartbeat[]) => infoOf(traceOf([observationOf(beats)])).all.bursts;
+const burstsOf = (beats: readonly SentHeartbeat[]) =>
+  computeTraceInfo(traceOf([observationOf(beats)])).all.bursts;
 
 test('counts consecutive losses as one burst, and lists the longest bursts', () => {
   const lost = new Set([3, 10, 11, 12, 13, 14, 20, 21, 40, 41, 42, 60]);
@@ -37,7 +38,7 @@ test('finds bursts in unordered losses', () => {
 });
 
 const INTERVAL = 100;
-const infoOfBeats = (beats: readonly SentHeartbeat[]) => infoOf(traceOf([observationOf(beats)]));
+const infoOfBeats = (beats: readonly SentHeartbeat[]) => computeTraceInfo(traceOf([observationOf(beats)]));
 const random = new Rng(5, 'info test');
 const noise = (): number => 4 * (random.float() + random.float());
 
@@ -94,7 +95,7 @@ test.each([
 
 test('measures the interval from arrivals without timestamps', () => {
   const beats = steady(500, INTERVAL).map((beat) => ({ ...beat, at: 1.02 * beat.sentAt }));
-  const { all } = infoOf(traceOf([observationOf(beats)], { about: { sendTimes: 'scheduled' } }));
+  const { all } = computeTraceInfo(traceOf([observationOf(beats)], { about: { sendTimes: 'scheduled' } }));
   expect(all.interval).toBeCloseTo(102, 6);
 });
 

@@ -1,6 +1,6 @@
 /** Measures how regular the heartbeats of a link are, and whether losses come in bursts. */
 import type { Ms } from '../../base/model.ts';
-import type { Lost } from '../trace.ts';
+import type { LostHeartbeats } from '../trace.ts';
 
 /**
  * The range of gaps, in heartbeat intervals, that enter the correlation. Longer gaps are outages, and shorter
@@ -52,7 +52,7 @@ class LinearRegression {
 }
 
 /** Estimates the sender's heartbeat interval, and the correlation between consecutive gaps. */
-export class Rhythm {
+export class HeartbeatIntervalEstimator {
   readonly #interval: Ms;
   /** The regression of each gap on the previous gap. */
   readonly #neighbours = new LinearRegression();
@@ -99,7 +99,7 @@ export class Rhythm {
     last.at = at;
   }
 
-  merge(other: Rhythm): void {
+  merge(other: HeartbeatIntervalEstimator): void {
     this.#endLife();
     other.#endLife();
     this.#neighbours.merge(other.#neighbours);
@@ -132,7 +132,7 @@ export class Rhythm {
 }
 
 /** A run of consecutive lost heartbeats. */
-export interface Burst {
+export interface LossBurst {
   readonly link: string;
   /** The number of lost heartbeats. */
   readonly length: number;
@@ -143,15 +143,15 @@ export interface Burst {
 
 const MAX_LISTED_BURSTS = 5;
 
-export class BurstCounter {
+export class LossBurstCounter {
   count = 0;
   #heartbeats = 0;
   /** The longest bursts, in descending order of length. */
-  longest: readonly Burst[] = [];
+  longest: readonly LossBurst[] = [];
   /** The number of bursts by length. Index n counts lengths above 2^(n−1) and up to 2^n. */
   readonly #lengths: number[] = [];
 
-  add(link: string, lost: Lost): void {
+  add(link: string, lost: LostHeartbeats): void {
     const order = orderBySending(lost);
     let first = 0;
     for (let i = 1; i <= order.length; i++) {
@@ -163,7 +163,7 @@ export class BurstCounter {
     }
   }
 
-  merge(other: BurstCounter): void {
+  merge(other: LossBurstCounter): void {
     this.count += other.count;
     this.#heartbeats += other.#heartbeats;
     other.#lengths.forEach((count, power) => {
@@ -184,7 +184,7 @@ export class BurstCounter {
     );
   }
 
-  #add(burst: Burst): void {
+  #add(burst: LossBurst): void {
     this.count++;
     this.#heartbeats += burst.length;
     const power = Math.ceil(Math.log2(burst.length));
@@ -194,7 +194,7 @@ export class BurstCounter {
     if (burst.length > shortest) this.#list([burst]);
   }
 
-  #list(more: readonly Burst[]): void {
+  #list(more: readonly LossBurst[]): void {
     this.longest = [...this.longest, ...more]
       .sort((a, b) => b.length - a.length || a.sentAt - b.sentAt)
       .slice(0, MAX_LISTED_BURSTS);
@@ -202,7 +202,7 @@ export class BurstCounter {
 }
 
 /** Returns the row indexes sorted by send time. An imported trace may list lost heartbeats in any order. */
-function orderBySending({ sentAt }: Lost): Uint32Array {
+function orderBySending({ sentAt }: LostHeartbeats): Uint32Array {
   const rows = Uint32Array.from(sentAt, (_, i) => i);
   const sorted = sentAt.every((at, i) => i === 0 || at >= sentAt[i - 1]!);
   return sorted ? rows : rows.sort((a, b) => sentAt[a]! - sentAt[b]!);

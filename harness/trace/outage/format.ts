@@ -3,16 +3,16 @@
  * tries, and a journal of writes next to it.
  */
 import type { Ms } from '../../base/model.ts';
-import { SHORTEST_OUTAGE } from '../writes.ts';
+import { MIN_WRITE_OUTAGE_MS } from '../writes.ts';
 
-export const WRITES_JOURNAL = 'writes.journal';
+export const WRITES_JOURNAL_FILE = 'writes.journal';
 export const TRIES_FILE = 'tries.json';
 
 /**
  * Asynchronous replication can lose writes that were acknowledged within this time before a fault, but older
  * writes must survive. A judgement call: a longer grace period would hide real data loss.
  */
-export const REPLICATION_GRACE: Ms = 1000;
+export const REPLICATION_GRACE_MS: Ms = 1000;
 
 /** The SHA-256 checksum of the first `records` records of a journal. */
 export interface JournalChecksum {
@@ -21,15 +21,15 @@ export interface JournalChecksum {
 }
 
 /** The content of `tries.json`. All times use the clock of the writes journal. */
-export interface RecordedTries {
+export interface RecordedOutageTries {
   /** The time between two writes. */
   readonly pace: Ms;
   /** How long the client waits for a response. */
   readonly patience: Ms;
   /** When the cluster first became healthy. */
   readonly well: Ms;
-  readonly tries: readonly RecordedTry[];
-  readonly milestones: readonly Milestone[];
+  readonly tries: readonly RecordedOutageTry[];
+  readonly milestones: readonly FailoverLogMilestone[];
   readonly end: Ms;
   /** The most frequent reasons why writes failed, each with its count. */
   readonly reasons: readonly (readonly [why: string, count: number])[];
@@ -39,7 +39,7 @@ export interface RecordedTries {
   readonly journal?: JournalChecksum;
 }
 
-export interface RecordedTry {
+export interface RecordedOutageTry {
   /** The index of the `--before` command that ran before this try, or 0 if there is none. */
   readonly setting: number;
   /** When the `--break` command started. `broken` is when it finished. */
@@ -52,12 +52,12 @@ export interface RecordedTry {
    * Set if flatline gave up waiting for the cluster to recover. Never set in measurements from flatline
    * 0.3.0.
    */
-  readonly gaveUp?: GaveUp;
+  readonly gaveUp?: FailedRecovery;
   /** Set if the user stopped the measurement before this try was over. */
   readonly isInterrupted?: true;
 }
 
-export interface GaveUp {
+export interface FailedRecovery {
   /**
    * The state of the cluster when flatline gave up. `down`: outages continued. `partial`: some writes kept
    * failing. `discarding`: writes were acknowledged but not stored. `relapsed`: the cluster recovered, and
@@ -71,7 +71,7 @@ export interface GaveUp {
  * A line in a system's log that marks a step of the failover: the failure was detected, or another node took
  * over.
  */
-export interface Milestone {
+export interface FailoverLogMilestone {
   readonly what: 'noticed' | 'took over';
   readonly at: Ms;
   /** The zero-based index of the log that contains the line. */
@@ -83,6 +83,6 @@ export interface Milestone {
  * Returns the shortest time without a successful write that counts as an outage. If writes are infrequent, a
  * gap of less than three write intervals proves nothing.
  */
-export function shortestOutage(pace: Ms): Ms {
-  return Math.max(SHORTEST_OUTAGE, 3 * pace);
+export function computeMinOutageDuration(pace: Ms): Ms {
+  return Math.max(MIN_WRITE_OUTAGE_MS, 3 * pace);
 }

@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import type { Ms } from '../../base/model.ts';
 import { findMax, sum } from '../../base/stats/arrays.ts';
 import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
-import { JournalReader, type JournalRecord, KIND } from '../journal.ts';
-import { type JournalChecksum, type RecordedTries, WRITES_JOURNAL } from './format.ts';
+import { JournalReader, type JournalRecord, RECORD_KIND } from '../journal.ts';
+import { type JournalChecksum, type RecordedOutageTries, WRITES_JOURNAL_FILE } from './format.ts';
 
 /** Computes a journal's checksum incrementally, as records are added. */
 export class RunningChecksum {
@@ -29,8 +29,8 @@ export class RunningChecksum {
  * Opens the writes journal of an outage measurement, and verifies it.
  * @throws if the journal is missing, truncated or from another measurement
  */
-export function openWritesJournal(folder: string, recorded: RecordedTries): JournalReader {
-  const path = join(folder, WRITES_JOURNAL);
+export function openWritesJournal(folder: string, recorded: RecordedOutageTries): JournalReader {
+  const path = join(folder, WRITES_JOURNAL_FILE);
   const damagedError = (problem: string): FlatlineError =>
     new FlatlineError('invalid-file', `this outage measurement is damaged: ${problem}`, {
       where: path,
@@ -89,9 +89,9 @@ const MAX_UNJOURNALED_MS: Ms = 1000;
  */
 function findConsistencyProblem(
   journal: JournalReader,
-  { tries, pace, well, reasons }: RecordedTries,
+  { tries, pace, well, reasons }: RecordedOutageTries,
 ): string | undefined {
-  const writes = [...journal.indexesOf(KIND.wrote)];
+  const writes = [...journal.indexesOf(RECORD_KIND.wrote)];
   const lastWrite = findMax(writes.map((i) => journal.at(i)));
   if (lastWrite < (tries.at(-1)?.end ?? 0) - pace - MAX_UNJOURNALED_MS)
     return 'the journal ends before the last trial does';

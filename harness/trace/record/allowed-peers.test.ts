@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { allowedPeers } from './allowed-peers.ts';
+import { parseAllowedPeers } from './allowed-peers.ts';
 
 function fileWith(content: string | Buffer): string {
   const file = join(temporaryFolder(), 'peers.txt');
@@ -19,7 +19,7 @@ test.each([
   ['in Latin-1', Buffer.from(LIST, 'latin1')],
   ['in one line', '"db1", db-ü;web-*-eu\t10.1.0.0/16 fd00::/8'],
 ])('a file %s', (_, content) => {
-  const { hasName, hasAddress } = allowedPeers([fileWith(content)]);
+  const { hasName, hasAddress } = parseAllowedPeers([fileWith(content)]);
   const names = ['db1', 'db-ü', 'web-7-eu', 'db10', 'web-eu', 'web-7-eu2', 'databases'];
   expect(names.filter(hasName)).toEqual(['db1', 'db-ü', 'web-7-eu']);
   const addresses = ['10.1.9.9', '::ffff:10.1.0.1', 'fd12::1', '10.2.0.1', '::1', 'unknown'];
@@ -27,7 +27,7 @@ test.each([
 });
 
 test('networks alone allow any name, and names alone any address', () => {
-  const networks = allowedPeers(['10.0.0.0/8,192.168.0.7', '::1']);
+  const networks = parseAllowedPeers(['10.0.0.0/8,192.168.0.7', '::1']);
   expect(networks.hasName('whoever')).toBe(true);
   expect(['10.3.0.1', '192.168.0.7', '::1', '192.168.0.8'].map(networks.hasAddress)).toEqual([
     true,
@@ -35,7 +35,7 @@ test('networks alone allow any name, and names alone any address', () => {
     true,
     false,
   ]);
-  expect(allowedPeers([fileWith('db1')]).hasAddress('192.168.0.8')).toBe(true);
+  expect(parseAllowedPeers([fileWith('db1')]).hasAddress('192.168.0.8')).toBe(true);
 });
 
 test.each([
@@ -52,5 +52,5 @@ test.each([
   ['# nobody yet\n', 'invalid-file', ''],
 ])('%j is refused, with its line', (content, code, line) => {
   const file = fileWith(content);
-  expect(() => allowedPeers([file])).toThrow(expect.objectContaining({ code, where: `${file}${line}` }));
+  expect(() => parseAllowedPeers([file])).toThrow(expect.objectContaining({ code, where: `${file}${line}` }));
 });

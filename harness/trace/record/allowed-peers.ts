@@ -4,7 +4,7 @@ import { BlockList, isIP } from 'node:net';
 import type { NodeId } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { readTextFile } from '../../base/util/files.ts';
-import { isPeerName, PEER_FORM } from './receiver.ts';
+import { isPeerName, PEER_NAME_DESCRIPTION } from './receiver.ts';
 
 export interface AllowedPeers {
   hasName(name: NodeId): boolean;
@@ -30,7 +30,7 @@ const MAX_QUOTE_CHARS = 80;
  * allowed.
  * @param flagValues files that list names and networks, or comma-separated networks
  */
-export function allowedPeers(flagValues: readonly string[]): AllowedPeers {
+export function parseAllowedPeers(flagValues: readonly string[]): AllowedPeers {
   const names = new Set<NodeId>();
   const patterns: string[][] = [];
   const networks = new BlockList();
@@ -43,7 +43,7 @@ export function allowedPeers(flagValues: readonly string[]): AllowedPeers {
         `"${text.slice(0, MAX_QUOTE_CHARS)}" is not a valid peer name`,
         {
           where,
-          fix: `use ${PEER_FORM} (* is a wildcard), or a network such as 10.0.0.0/8`,
+          fix: `use ${PEER_NAME_DESCRIPTION} (* is a wildcard), or a network such as 10.0.0.0/8`,
         },
       );
     else if (text.includes('*')) patterns.push(text.split('*'));

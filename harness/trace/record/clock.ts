@@ -1,6 +1,6 @@
 /** The host's monotonic clock, and a probe that detects event-loop lag and stalls in this process. */
 import type { Clock, Ms } from '../../base/model.ts';
-import { type JournalWriter, KIND } from '../journal.ts';
+import { type JournalWriter, RECORD_KIND } from '../journal.ts';
 import { lagCheckPeriod, lagThreshold } from '../lag.ts';
 
 /** The longest delay that a Node timer accepts. */
@@ -96,21 +96,22 @@ export class LagProbe {
     const from = this.#lastSeen;
     this.#lastSeen = now;
     if (now - from <= this.#period + this.#threshold) return;
-    this.#journal.write({ kind: KIND.froze, at: now, other: from });
+    this.#journal.write({ kind: RECORD_KIND.froze, at: now, other: from });
     this.#onStall(from, now);
   }
 
   /** Records a lag if a timer is late. Call it when a timer that was due at `due` fires. */
   checkLag(due: Ms): void {
     const now = this.#clock.now();
-    if (now - due > this.#threshold) this.#journal.write({ kind: KIND.lag, at: now, other: now - due });
+    if (now - due > this.#threshold)
+      this.#journal.write({ kind: RECORD_KIND.lag, at: now, other: now - due });
   }
 
   /** Records CPU time and memory in the journal every second, for as long as the process runs. */
   recordUsage(): void {
     const { user, system } = process.cpuUsage();
     const size = Math.round(process.memoryUsage.rss() / 1024);
-    this.#journal.write({ kind: KIND.usage, at: this.#clock.now(), other: user + system, size });
+    this.#journal.write({ kind: RECORD_KIND.usage, at: this.#clock.now(), other: user + system, size });
     this.#clock.at(this.#clock.now() + USAGE_PERIOD_MS, () => this.recordUsage());
   }
 }

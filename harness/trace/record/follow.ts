@@ -4,7 +4,7 @@ import { basename } from 'node:path';
 import type { Ms } from '../../base/model.ts';
 import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import { STANDARD_INPUT } from '../import/lines.ts';
-import { Lines, type OnHeartbeat, type Receiver } from './receiver.ts';
+import { type HeartbeatReceiver, LineSplitter, type OnHeartbeat } from './receiver.ts';
 
 const POLL_INTERVAL_MS: Ms = 50;
 /**
@@ -19,7 +19,7 @@ interface OpenFile {
   readonly file: number;
   readonly inode: number;
   position: number;
-  lines: Lines;
+  lines: LineSplitter;
 }
 
 /**
@@ -83,7 +83,7 @@ export class GrowingFile {
       return false;
     }
     if (this.#files.length > 1) closeSync(this.#files.shift()!.file);
-    this.#files.push({ file, inode: fstatSync(file).ino, position: 0, lines: new Lines() });
+    this.#files.push({ file, inode: fstatSync(file).ino, position: 0, lines: new LineSplitter() });
     return true;
   }
 }
@@ -93,7 +93,7 @@ function readNewLines(open: OpenFile): Buffer[] {
   // The file was truncated, so read it from the start again.
   if (size < open.position) {
     open.position = 0;
-    open.lines = new Lines();
+    open.lines = new LineSplitter();
   }
   const lines: Buffer[] = [];
   while (open.position < size) {
@@ -113,13 +113,13 @@ interface FollowCallbacks {
   ended(at: Ms): void;
 }
 
-type Source = (now: () => Ms, heard: OnHeartbeat) => Promise<Receiver>;
+type Source = (now: () => Ms, heard: OnHeartbeat) => Promise<HeartbeatReceiver>;
 
 /**
  * Creates a heartbeat source that polls a file or pipe for new lines.
  * @param path the file or pipe, which need not exist yet
  */
-export function follow(path: string, callbacks: FollowCallbacks): Source {
+export function followFileOrPipe(path: string, callbacks: FollowCallbacks): Source {
   return async (now, heard) => {
     const isPipe = statSync(path, { throwIfNoEntry: false })?.isFIFO() ?? false;
     const file = openOrThrow(path, () => (isPipe ? new Pipe(path) : new GrowingFile(path)));
@@ -153,7 +153,7 @@ export function follow(path: string, callbacks: FollowCallbacks): Source {
 /** A named pipe, which writers may open and close at any time. */
 class Pipe {
   readonly #file: number;
-  readonly #lines = new Lines();
+  readonly #lines = new LineSplitter();
   isMissing = true;
 
   constructor(path: string) {
@@ -192,9 +192,12 @@ class Pipe {
 /**
  * Creates a heartbeat source that reads standard input. Unlike a named pipe, it cannot resume after it ends.
  */
-export function followInput(input: NodeJS.ReadableStream, callbacks: Pick<FollowCallbacks, 'ended'>): Source {
+export function followStandardInput(
+  input: NodeJS.ReadableStream,
+  callbacks: Pick<FollowCallbacks, 'ended'>,
+): Source {
   return async (now, heard) => {
-    const lines = new Lines();
+    const lines = new LineSplitter();
     const ended = new Promise<void>((resolve) => {
       const end = (): void => {
         callbacks.ended(now());

@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { Rng } from '../../base/stats/random.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { allowedPeers } from './allowed-peers.ts';
-import { Gate } from './gate.ts';
-import { Ignored } from './ignored.ts';
+import { parseAllowedPeers } from './allowed-peers.ts';
+import { PeerAdmissionGate } from './gate.ts';
+import { IgnoredMessageCounter } from './ignored.ts';
 
 const SECOND = 1000;
 const MINUTE = 60_000;
@@ -16,11 +16,11 @@ function gateFor(list?: string, interval = SECOND) {
   writeFileSync(file, list ?? '*');
   const said: string[] = [];
   const peers = new Map<string, number[]>();
-  const ignored = new Ignored((line) => void said.push(line));
-  const gate = new Gate({
+  const ignored = new IgnoredMessageCounter((line) => void said.push(line));
+  const gate = new PeerAdmissionGate({
     interval,
     ignored,
-    allowed: allowedPeers([file]),
+    allowed: parseAllowedPeers([file]),
     isPeer: (name) => peers.has(name),
   });
   const send = (text: string, at: number, from = '10.0.0.1:999') => {

@@ -5,8 +5,8 @@
 import type { Ms, NodeId } from '../../base/model.ts';
 import { MINUTE } from '../../base/util/units.ts';
 import type { AllowedPeers } from './allowed-peers.ts';
-import type { Ignored } from './ignored.ts';
-import { type HeartbeatFields, hostOf, parseHeartbeat } from './receiver.ts';
+import type { IgnoredMessageCounter } from './ignored.ts';
+import { type HeartbeatFields, parseAddressHost, parseHeartbeat } from './receiver.ts';
 
 /**
  * The number of heartbeats in sequence that admit a sender. More are required without sequence numbers,
@@ -40,7 +40,7 @@ interface GateOptions {
   readonly interval: Ms;
   /** The allowlist from `--peers`. By default, every sender is allowed. */
   readonly allowed?: AllowedPeers | undefined;
-  readonly ignored: Ignored;
+  readonly ignored: IgnoredMessageCounter;
   isPeer(name: NodeId): boolean;
 }
 
@@ -77,7 +77,7 @@ class Newcomer {
   }
 }
 
-export class Gate {
+export class PeerAdmissionGate {
   readonly #options: GateOptions;
   /** The senders awaiting admission, ordered from least to most recently heard. */
   readonly #newcomers = new Map<string, Newcomer>();
@@ -101,7 +101,7 @@ export class Gate {
     const { allowed, ignored, isPeer, interval } = this.#options;
     const arrival: Arrival = { heartbeat: parseHeartbeat(bytes), source, at };
     const name = arrival.heartbeat.peer ?? source;
-    const isAllowed = !allowed || (allowed.hasName(name) && allowed.hasAddress(hostOf(source)));
+    const isAllowed = !allowed || (allowed.hasName(name) && allowed.hasAddress(parseAddressHost(source)));
     if (isAllowed && isPeer(name)) return [arrival];
     if (arrival.heartbeat.malformed) arrival.quote = quoteSafely(bytes);
     // Names cannot contain spaces, so a refused sender never shares a key with a peer of the same name.
@@ -153,7 +153,7 @@ export class Gate {
 }
 
 function describeSender({ heartbeat: { peer }, source, quote }: Arrival): string {
-  if (peer !== undefined) return `${peer} at ${hostOf(source)}`;
+  if (peer !== undefined) return `${peer} at ${parseAddressHost(source)}`;
   return quote === undefined ? source : `${source}, which sent "${quote}"`;
 }
 

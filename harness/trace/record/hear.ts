@@ -2,7 +2,7 @@
 import type { Ms } from '../../base/model.ts';
 import { DAY } from '../../base/util/units.ts';
 import { LagProbe, type LiveClock } from './clock.ts';
-import type { OnHeartbeat, Receiver } from './receiver.ts';
+import type { HeartbeatReceiver, OnHeartbeat } from './receiver.ts';
 
 /** Caps the period of a task, because Node.js timers accept at most 24 days. */
 const MAX_PERIOD_MS: Ms = DAY;
@@ -10,7 +10,7 @@ const MAX_PERIOD_MS: Ms = DAY;
 interface ReceiveOptions {
   readonly clock: LiveClock;
   readonly interval: Ms;
-  readonly sources: readonly ((now: () => Ms, heard: OnHeartbeat) => Promise<Receiver>)[];
+  readonly sources: readonly ((now: () => Ms, heard: OnHeartbeat) => Promise<HeartbeatReceiver>)[];
   readonly stop: AbortSignal;
   /** How long to listen. With Infinity, listening continues until `stop` is aborted. */
   readonly for: Ms;
@@ -27,7 +27,7 @@ interface ReceiveOptions {
 }
 
 /** Receives heartbeats until `stop` is aborted, the given time has passed, or all sources have ended. */
-export async function hearHeartbeats(options: ReceiveOptions): Promise<void> {
+export async function receiveHeartbeats(options: ReceiveOptions): Promise<void> {
   const { clock, interval, stop } = options;
   const now = (): Ms => clock.now();
   const lag = new LagProbe(clock, { write: () => undefined }, interval, (from, until) =>
@@ -41,7 +41,7 @@ export async function hearHeartbeats(options: ReceiveOptions): Promise<void> {
       fail(error);
     }
   };
-  const receivers: Receiver[] = [];
+  const receivers: HeartbeatReceiver[] = [];
   const close = (): void => receivers.forEach((receiver) => receiver.close());
   try {
     for (const open of options.sources)

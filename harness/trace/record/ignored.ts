@@ -11,19 +11,19 @@ const REASONS = {
   'too many peers': { why: 'the peer limit has been reached', mostNamed: 10 },
 } as const;
 
-export type IgnoredFor = keyof typeof REASONS;
+export type IgnoreReason = keyof typeof REASONS;
 
-export class Ignored {
+export class IgnoredMessageCounter {
   /** The number of ignored messages, by reason. */
-  readonly counts: Record<IgnoredFor, number> = { stray: 0, 'not allowed': 0, 'too many peers': 0 };
+  readonly counts: Record<IgnoreReason, number> = { stray: 0, 'not allowed': 0, 'too many peers': 0 };
   readonly #say: (line: string, at: Ms) => void;
-  readonly #named = new Map<IgnoredFor, { readonly since: Ms; readonly senders: Set<string> }>();
+  readonly #named = new Map<IgnoreReason, { readonly since: Ms; readonly senders: Set<string> }>();
 
   constructor(say: (line: string, at: Ms) => void) {
     this.#say = say;
   }
 
-  add(reason: IgnoredFor, sender: string, at: Ms, messages = 1): void {
+  add(reason: IgnoreReason, sender: string, at: Ms, messages = 1): void {
     this.counts[reason] += messages;
     let named = this.#named.get(reason);
     if (!named || at - named.since >= HOUR) {

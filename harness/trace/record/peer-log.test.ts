@@ -1,18 +1,18 @@
 import { describe, expect, test } from 'vitest';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
-import { PeerLog, type SenderClock, WINDOW } from './peer-log.ts';
+import { PeerHeartbeatTracker, REORDER_WINDOW_HEARTBEATS, type SenderClockMode } from './peer-log.ts';
 
 type Row = readonly [seq: number, sentAt: number, at: number, incarnation: number];
 
 /** The log of a peer with an interval of 100 ms, and its rows. */
-function peer(clock: SenderClock = 'own') {
+function peer(clock: SenderClockMode = 'own') {
   const heard: Row[] = [];
   const lost: (readonly [seq: number, sentAt: number])[] = [];
   const rows = {
     heard: (...row: Row) => void heard.push(row),
     lost: (seq: number, sentAt: number) => void lost.push([seq, sentAt]),
   };
-  const log = new PeerLog(rows, 100, clock);
+  const log = new PeerHeartbeatTracker(rows, 100, clock);
   return {
     log,
     heard,
@@ -62,9 +62,9 @@ describe('heartbeats', () => {
   test('that are missing are lost after 1024 later numbers', () => {
     const { lost, receive } = peer();
     receive([0, 2]);
-    for (let seq = 3; seq <= WINDOW + 1; seq++) receive([seq]);
+    for (let seq = 3; seq <= REORDER_WINDOW_HEARTBEATS + 1; seq++) receive([seq]);
     expect(lost).toEqual([]);
-    receive([WINDOW + 2, WINDOW + 3]);
+    receive([REORDER_WINDOW_HEARTBEATS + 2, REORDER_WINDOW_HEARTBEATS + 3]);
     expect(lost.map(([seq]) => seq)).toEqual([1]);
   });
 

@@ -7,7 +7,7 @@ import type { HeartbeatFields } from './receiver.ts';
  * A missing heartbeat counts as lost once the newest sequence number is this far ahead of it. A judgement
  * call: a larger window tolerates more reordering, but takes more memory and delays the count of losses.
  */
-export const WINDOW = 1024;
+export const REORDER_WINDOW_HEARTBEATS = 1024;
 /** The sequence numbers assigned to unnumbered heartbeats wrap around at 2^32. */
 const SEQUENCE_MODULUS = 2 ** 32;
 /**
@@ -22,7 +22,7 @@ const MAX_FIRST_DELAY_MS: Ms = 10_000;
 const ROUNDING_ERROR_MS: Ms = 1;
 
 /** Which clock the sender's timestamps use: its own, or the recorder's. */
-export type SenderClock = 'own' | 'shared';
+export type SenderClockMode = 'own' | 'shared';
 
 interface RowSink {
   heard(seq: number, sentAt: Ms, at: Ms, incarnation: number): void;
@@ -52,10 +52,10 @@ interface NewestHeartbeat {
   readonly stamp: Ms | undefined;
 }
 
-export class PeerLog {
+export class PeerHeartbeatTracker {
   readonly #rows: RowSink;
   readonly #interval: Ms;
-  readonly #clock: SenderClock;
+  readonly #clock: SenderClockMode;
   #incarnation = 0;
   /** The heartbeat with the highest sequence number in the sender's current incarnation. */
   #newest: NewestHeartbeat | undefined;
@@ -71,7 +71,7 @@ export class PeerLog {
   #earlier: LastHeartbeat | undefined;
   readonly #counts = { heard: 0, lost: 0, duplicates: 0, restarts: 0, clockJumps: 0 };
 
-  constructor(rows: RowSink, interval: Ms, clock: SenderClock, earlier?: LastHeartbeat) {
+  constructor(rows: RowSink, interval: Ms, clock: SenderClockMode, earlier?: LastHeartbeat) {
     this.#rows = rows;
     this.#interval = interval;
     this.#clock = clock;
@@ -124,8 +124,8 @@ export class PeerLog {
     const back = newest.seq - seq;
     // A jump ahead by more than ten times the heartbeats that were due means that the sender restarted at
     // another number.
-    if (back <= 0) return -back > WINDOW + (10 * (at - newest.at)) / this.#interval;
-    if (back > WINDOW) return true;
+    if (back <= 0) return -back > REORDER_WINDOW_HEARTBEATS + (10 * (at - newest.at)) / this.#interval;
+    if (back > REORDER_WINDOW_HEARTBEATS) return true;
     // A later timestamp with a lower sequence number means a restart.
     if (stamp !== undefined && newest.stamp !== undefined && stamp > newest.stamp) return true;
     const repeated = newest.seq > MAX_RESTART_SEQ && !this.#missing.has(seq) && seq >= this.#first;
@@ -161,11 +161,11 @@ export class PeerLog {
 
   /** Marks the numbers between the newest heartbeat and `seq` as missing. */
   #skip(newest: NewestHeartbeat, seq: number, sentAt: Ms): void {
-    this.#loseMissingBelow(seq - WINDOW);
+    this.#loseMissingBelow(seq - REORDER_WINDOW_HEARTBEATS);
     const step = (sentAt - newest.sentAt) / (seq - newest.seq);
     for (let slot = newest.seq + 1; slot < seq; slot++) {
       const estimate = newest.sentAt + step * (slot - newest.seq);
-      if (slot < seq - WINDOW) this.#lose(slot, estimate);
+      if (slot < seq - REORDER_WINDOW_HEARTBEATS) this.#lose(slot, estimate);
       else this.#missing.set(slot, estimate);
     }
   }

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
-import { Lines, MAX_LINE_BYTES, parseHeartbeat } from './receiver.ts';
+import { LineSplitter, MAX_LINE_BYTES, parseHeartbeat } from './receiver.ts';
 
 const parse = (text: string) => parseHeartbeat(Buffer.from(text));
 
@@ -69,7 +69,7 @@ describe('lines', () => {
   ])('are complete, wherever the data is split', (texts, cuts) => {
     const expected = texts.map((text) => text.replaceAll('\n', ' '));
     let rest = Buffer.from(expected.map((text) => `${text}\n`).join(''));
-    const lines = new Lines();
+    const lines = new LineSplitter();
     const found: string[] = [];
     for (const cut of [...cuts, rest.length]) {
       for (const line of lines.push(rest.subarray(0, cut))) found.push(line.toString());
@@ -79,7 +79,7 @@ describe('lines', () => {
   });
 
   test('are truncated if too long, and the next line is complete', () => {
-    const lines = new Lines();
+    const lines = new LineSplitter();
     for (let i = 0; i < 300; i++) expect(lines.push(Buffer.alloc(4096, 'x'))).toEqual([]);
     const [long, next] = lines.push(Buffer.from('x\ndb1 5\n'));
     expect(long!.length).toBe(MAX_LINE_BYTES);
@@ -87,6 +87,6 @@ describe('lines', () => {
   });
 
   test('need a line feed', () => {
-    expect(new Lines().push(Buffer.from('db1 12')).length).toBe(0);
+    expect(new LineSplitter().push(Buffer.from('db1 12')).length).toBe(0);
   });
 });

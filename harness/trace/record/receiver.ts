@@ -19,7 +19,7 @@ export interface ListeningPorts {
   readonly tcp?: number | undefined;
 }
 
-export interface Receiver {
+export interface HeartbeatReceiver {
   /** The addresses that the receiver listens on, such as `udp 127.0.0.1:7700`. */
   readonly places: readonly string[];
   /**
@@ -32,12 +32,12 @@ export interface Receiver {
 /** A callback that receives a datagram or line, the sender's address, and the arrival time. */
 export type OnHeartbeat = (bytes: Uint8Array, source: string, at: Ms) => void;
 
-export async function listen(
+export async function listenForHeartbeats(
   ports: ListeningPorts,
   now: () => Ms,
   onHeartbeat: OnHeartbeat,
-): Promise<Receiver> {
-  const receivers: Receiver[] = [];
+): Promise<HeartbeatReceiver> {
+  const receivers: HeartbeatReceiver[] = [];
   const close = (): void => receivers.forEach((receiver) => receiver.close());
   try {
     if (ports.udp !== undefined) receivers.push(await listenUdp(ports.host, ports.udp, now, onHeartbeat));
@@ -49,7 +49,12 @@ export async function listen(
   return { places: receivers.flatMap(({ places }) => places), close };
 }
 
-function listenUdp(host: string, port: number, now: () => Ms, onHeartbeat: OnHeartbeat): Promise<Receiver> {
+function listenUdp(
+  host: string,
+  port: number,
+  now: () => Ms,
+  onHeartbeat: OnHeartbeat,
+): Promise<HeartbeatReceiver> {
   const socket = createSocket({ type: isIPv6(host) ? 'udp6' : 'udp4', recvBufferSize: RECEIVE_BUFFER_BYTES });
   socket.on('message', (bytes, { address, port: from }) => {
     // Read the clock first, so that other work does not delay the arrival time.
@@ -67,12 +72,17 @@ function listenUdp(host: string, port: number, now: () => Ms, onHeartbeat: OnHea
   });
 }
 
-function listenTcp(host: string, port: number, now: () => Ms, onHeartbeat: OnHeartbeat): Promise<Receiver> {
+function listenTcp(
+  host: string,
+  port: number,
+  now: () => Ms,
+  onHeartbeat: OnHeartbeat,
+): Promise<HeartbeatReceiver> {
   const sockets = new Set<Socket>();
   const server = createServer({ noDelay: true }, (socket) => {
     sockets.add(socket);
     const source = formatAddress(socket.remoteAddress ?? 'unknown', socket.remotePort ?? 0);
-    const lines = new Lines();
+    const lines = new LineSplitter();
     // An HTTP request counts as one message, because a header such as `Content-Length: 17` is not a
     // heartbeat.
     let isHttp: boolean | undefined;
@@ -107,7 +117,7 @@ export function formatAddress(host: string, port: number): string {
 }
 
 /** Extracts the host from an address that `formatAddress` produced. */
-export function hostOf(address: string): string {
+export function parseAddressHost(address: string): string {
   return address.slice(0, address.lastIndexOf(':')).replace(/^\[(.*)\]$/, '$1');
 }
 
@@ -160,7 +170,7 @@ const MAX_SEQ = 2 ** 32 - 1;
 const PEER_NAME_PATTERN =
   /^(?!.*\ufffd)[\p{L}\p{M}\p{N}\p{So}\p{Emoji_Modifier}\p{Join_Control}_.:@/[\]%-]{1,64}$/u;
 /** Describes a valid peer name, for error messages. */
-export const PEER_FORM = 'a name of at most 64 letters, digits and _ . : @ / [ ] % -';
+export const PEER_NAME_DESCRIPTION = 'a name of at most 64 letters, digits and _ . : @ / [ ] % -';
 const SEQ_PATTERN = /^\d{1,10}$/;
 const TIMESTAMP_PATTERN = /^\d{1,13}(?:\.\d{1,9})?$/;
 
@@ -188,7 +198,7 @@ export function parseHeartbeat(bytes: Uint8Array): HeartbeatFields {
 }
 
 /** Splits a byte stream into lines. Text after the last line feed is buffered until more data arrives. */
-export class Lines {
+export class LineSplitter {
   #rest: Buffer = Buffer.alloc(0);
 
   push(chunk: Buffer): Buffer[] {

@@ -1,15 +1,15 @@
 /** Records heartbeats from external senders into a trace. */
 import type { Ms } from '../../base/model.ts';
-import type { About } from '../trace.ts';
+import type { TraceMetadata } from '../trace.ts';
 import type { TraceWriter } from '../write.ts';
 import type { AllowedPeers } from './allowed-peers.ts';
 import { LiveClock } from './clock.ts';
-import { Gate } from './gate.ts';
-import { hearHeartbeats } from './hear.ts';
-import { Ignored } from './ignored.ts';
-import type { SenderClock } from './peer-log.ts';
-import { type ListeningPorts, listen } from './receiver.ts';
-import { Recorder, type RecordingSummary } from './recorder.ts';
+import { PeerAdmissionGate } from './gate.ts';
+import { receiveHeartbeats } from './hear.ts';
+import { IgnoredMessageCounter } from './ignored.ts';
+import type { SenderClockMode } from './peer-log.ts';
+import { type ListeningPorts, listenForHeartbeats } from './receiver.ts';
+import { HeartbeatRecorder, type RecordingSummary } from './recorder.ts';
 
 const SILENCE_CHECK_PERIOD_MS: Ms = 250;
 const STATUS_PERIOD_MS: Ms = 10_000;
@@ -18,7 +18,7 @@ interface RecordOptions {
   readonly ports: ListeningPorts;
   readonly allowed: AllowedPeers | undefined;
   readonly interval: Ms;
-  readonly clock: SenderClock;
+  readonly clock: SenderClockMode;
   /** How long to record. With Infinity, recording continues until `stop` is aborted. */
   readonly for: Ms;
   /** How often to write to disk. */
@@ -28,8 +28,8 @@ interface RecordOptions {
    * Builds the trace's metadata.
    * @param places the addresses that the recorder listens on
    */
-  about(sendTimes: 'stamped' | 'unknown', places: readonly string[]): About;
-  open(about: About): TraceWriter;
+  about(sendTimes: 'stamped' | 'unknown', places: readonly string[]): TraceMetadata;
+  open(about: TraceMetadata): TraceWriter;
   say(line: string): void;
 }
 
@@ -38,8 +38,8 @@ export async function recordHeartbeats(options: RecordOptions): Promise<Recordin
   const { ports, allowed, interval, flush, stop, say } = options;
   const clock = LiveClock.fromNow();
   let places: readonly string[] = [];
-  const ignored = new Ignored((line) => say(line));
-  const recorder = new Recorder({
+  const ignored = new IgnoredMessageCounter((line) => say(line));
+  const recorder = new HeartbeatRecorder({
     interval,
     clock: options.clock,
     origin: clock.origin,
@@ -48,13 +48,13 @@ export async function recordHeartbeats(options: RecordOptions): Promise<Recordin
     ignored,
     say,
   });
-  const gate = new Gate({ interval, allowed, ignored, isPeer: (name) => recorder.has(name) });
-  await hearHeartbeats({
+  const gate = new PeerAdmissionGate({ interval, allowed, ignored, isPeer: (name) => recorder.has(name) });
+  await receiveHeartbeats({
     clock,
     interval,
     stop,
     for: options.for,
-    sources: [(now, heard) => listen(ports, now, heard)],
+    sources: [(now, heard) => listenForHeartbeats(ports, now, heard)],
     started: (addresses) => {
       places = addresses;
       say(`listening on ${places.join(' and ')}`);

@@ -1,20 +1,20 @@
 import { describe, expect, test } from 'vitest';
 import { ABOUT } from '../../dev/testing/traces.ts';
-import type { Mark } from '../trace.ts';
-import { Ignored } from './ignored.ts';
-import type { SenderClock } from './peer-log.ts';
+import type { TimelineMark } from '../trace.ts';
+import { IgnoredMessageCounter } from './ignored.ts';
+import type { SenderClockMode } from './peer-log.ts';
 import { parseHeartbeat } from './receiver.ts';
-import { Recorder, type RecorderOutput } from './recorder.ts';
+import { HeartbeatRecorder, type RecorderTraceWriter } from './recorder.ts';
 
 /** A recorder that writes to memory. */
-function createRecorder(clock: SenderClock = 'own', origin = 0) {
+function createRecorder(clock: SenderClockMode = 'own', origin = 0) {
   const output: string[] = [];
   const rows: (readonly [peer: string, seq: number, sentAt: number, at: number])[] = [];
-  const marks: Mark[] = [];
+  const marks: TimelineMark[] = [];
   const observations: { peer: string; from: number; until?: number; stalls?: number }[] = [];
   const opened: string[] = [];
   let finished = false;
-  const trace: RecorderOutput = {
+  const trace: RecorderTraceWriter = {
     describe: ({ sendTimes }) => void opened.push(sendTimes),
     startObservation: ({ from: peer }, from = 0) => observations.push({ peer, from }) - 1,
     heard: (observation, seq, sentAt, at) =>
@@ -29,7 +29,7 @@ function createRecorder(clock: SenderClock = 'own', origin = 0) {
       finished = true;
     },
   };
-  const recorder = new Recorder({
+  const recorder = new HeartbeatRecorder({
     interval: 100,
     clock,
     origin,
@@ -38,7 +38,7 @@ function createRecorder(clock: SenderClock = 'own', origin = 0) {
       trace.describe(about);
       return trace;
     },
-    ignored: new Ignored((line) => void output.push(line)),
+    ignored: new IgnoredMessageCounter((line) => void output.push(line)),
     say: (line) => void output.push(line),
   });
   const receive = (text: string, at: number, source = '10.0.0.1:999'): void =>

@@ -1,16 +1,16 @@
 /** Turns received heartbeats into a trace. The caller supplies the times and owns the sockets. */
 import type { Ms, NodeId } from '../../base/model.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
-import type { Span } from '../timeline.ts';
-import type { About, Mark } from '../trace.ts';
+import type { TimeSpan } from '../timeline.ts';
+import type { TimelineMark, TraceMetadata } from '../trace.ts';
 import type { TraceWriter } from '../write.ts';
-import type { Ignored } from './ignored.ts';
-import { type LastHeartbeat, PeerLog, type SenderClock } from './peer-log.ts';
-import { type HeartbeatFields, PEER_FORM } from './receiver.ts';
+import type { IgnoredMessageCounter } from './ignored.ts';
+import { type LastHeartbeat, PeerHeartbeatTracker, type SenderClockMode } from './peer-log.ts';
+import { type HeartbeatFields, PEER_NAME_DESCRIPTION } from './receiver.ts';
 
 export interface RecordingSummary {
   readonly until: Ms;
-  readonly peers: readonly (PeerLog['counts'] & { readonly peer: NodeId; readonly from: Ms })[];
+  readonly peers: readonly (PeerHeartbeatTracker['counts'] & { readonly peer: NodeId; readonly from: Ms })[];
   /** The number of malformed heartbeats. Each is recorded under the address that it came from. */
   readonly foreign: number;
   /** The number of heartbeats that were ignored because the peer limit was reached. */
@@ -33,19 +33,19 @@ const MAX_LISTED_PEERS = 8;
  */
 const SILENT_INTERVALS = 10;
 
-export type RecorderOutput = Pick<
+export type RecorderTraceWriter = Pick<
   TraceWriter,
   'describe' | 'startObservation' | 'heard' | 'lost' | 'paused' | 'events' | 'ended' | 'flush' | 'finish'
 >;
 
 interface RecorderOptions {
   readonly interval: Ms;
-  readonly clock: SenderClock;
+  readonly clock: SenderClockMode;
   /** The start of the recording on the host's monotonic clock, which senders with a shared clock also use. */
   readonly origin: Ms;
-  about(sendTimes: 'stamped' | 'unknown'): About;
+  about(sendTimes: 'stamped' | 'unknown'): TraceMetadata;
   /** Opens the trace. Called when the first heartbeat arrives. */
-  open(about: About): RecorderOutput;
+  open(about: TraceMetadata): RecorderTraceWriter;
   /** Each peer's last heartbeat in an earlier trace, used to detect restarts since then. */
   readonly known?: ReadonlyMap<NodeId, LastHeartbeat>;
   /**
@@ -53,7 +53,7 @@ interface RecorderOptions {
    * accepted.
    */
   readonly hasRoom?: (peer: NodeId, others: number) => boolean;
-  readonly ignored: Ignored;
+  readonly ignored: IgnoredMessageCounter;
   /** Called with each heartbeat as it is recorded. */
   readonly heard?: (heartbeat: RecordedHeartbeat) => void;
   say(line: string): void;
@@ -73,7 +73,7 @@ interface Peer {
   readonly name: NodeId;
   readonly observation: number;
   readonly from: Ms;
-  readonly log: PeerLog;
+  readonly log: PeerHeartbeatTracker;
   /** Whether the peer's heartbeats include send times. */
   stamped: boolean;
   /** Whether the peer's newest heartbeat has a sequence number. */
@@ -84,15 +84,15 @@ interface Peer {
 }
 
 /** Writes the heartbeats of any number of peers to a trace. The class uses no sockets or timers. */
-export class Recorder {
+export class HeartbeatRecorder {
   readonly #options: RecorderOptions;
   readonly #peers = new Map<NodeId, Peer>();
   /** Marks to write with the next flush. */
-  readonly #marks: Mark[] = [];
+  readonly #marks: TimelineMark[] = [];
   /** The periods in which the recorder itself was paused. */
-  readonly #stalls: Span[] = [];
+  readonly #stalls: TimeSpan[] = [];
   #markCount = 0;
-  #writer: RecorderOutput | undefined;
+  #writer: RecorderTraceWriter | undefined;
   /** Whether any peer's heartbeats include send times. */
   #stamped = false;
   #malformed = 0;
@@ -115,7 +115,7 @@ export class Recorder {
     this.#writer ??= this.#options.open(this.#options.about(stamped ? 'stamped' : 'unknown'));
     if (stamped && !this.#stamped) this.#startStamping(at);
     if (malformed && this.#malformed++ === 0) {
-      const text = `${name} sends malformed heartbeats, which are recorded without a sequence number or send time; expected "peer seq sent_ms", with ${PEER_FORM}`;
+      const text = `${name} sends malformed heartbeats, which are recorded without a sequence number or send time; expected "peer seq sent_ms", with ${PEER_NAME_DESCRIPTION}`;
       this.#mark(at, text);
     }
     const peer = this.#peers.get(name) ?? this.#addPeer(name, stamped, at);
@@ -244,7 +244,7 @@ export class Recorder {
       },
       lost: writer.lost.bind(writer, observation),
     };
-    const log = new PeerLog(rows, interval, clock, lastHeartbeats?.get(name));
+    const log = new PeerHeartbeatTracker(rows, interval, clock, lastHeartbeats?.get(name));
     const peer: Peer = {
       name,
       observation,

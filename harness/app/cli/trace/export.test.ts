@@ -7,7 +7,7 @@ import { planned } from '../../../dev/testing/scenarios.ts';
 import { writeScenario } from '../../../dev/testing/simulated.ts';
 import { observationOf, steady, traceOf, writeTrace } from '../../../dev/testing/traces.ts';
 import { readTrace } from '../../../trace/read.ts';
-import { heartbeatsIn } from '../../../trace/trace.ts';
+import { countHeartbeats } from '../../../trace/trace.ts';
 
 const two = traceOf([
   observationOf(steady(5, 100, (seq) => (seq === 2 ? null : 1))),
@@ -58,13 +58,13 @@ test('copies a trace by default, and never replaces the original', async () => {
     cwd,
   });
   expect([exitCode, stdout]).toEqual([0, 'wrote two-copy.fltrace: 3 heartbeats received, 0 lost']);
-  expect(heartbeatsIn(readTrace(join(cwd, 'two-copy.fltrace')))).toEqual({ heard: 3, lost: 0 });
+  expect(countHeartbeats(readTrace(join(cwd, 'two-copy.fltrace')))).toEqual({ heard: 3, lost: 0 });
   const same = ['trace', 'export', 'two.fltrace', '-o', './two.fltrace', '--force'];
   expect(await flatline(same, { cwd })).toMatchObject({
     exitCode: 64,
     stderr: expect.stringContaining('at: flag --out'),
   });
-  expect(heartbeatsIn(readTrace(join(cwd, 'two.fltrace')))).toEqual({ heard: 7, lost: 1 });
+  expect(countHeartbeats(readTrace(join(cwd, 'two.fltrace')))).toEqual({ heard: 7, lost: 1 });
 });
 
 test('an anonymous copy does not have the name of the trace', async () => {

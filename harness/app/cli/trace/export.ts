@@ -2,7 +2,7 @@ import { basename, resolve } from 'node:path';
 import { Command, Option } from '@commander-js/extra-typings';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { escapeForTerminal, escapeToSingleLine } from '../../../base/util/escape.ts';
-import { damageNotes } from '../../../trace/damage.ts';
+import { formatDamageNotes } from '../../../trace/damage.ts';
 import { anonymous } from '../../../trace/export/anonymous.ts';
 import {
   type ExportName,
@@ -11,8 +11,8 @@ import {
   onlyLink,
   onlyTrial,
 } from '../../../trace/export/index.ts';
-import { findTraces, openTrace } from '../../../trace/find.ts';
-import { heartbeatsIn } from '../../../trace/trace.ts';
+import { openTrace, resolveTracePaths } from '../../../trace/find.ts';
+import { countHeartbeats } from '../../../trace/trace.ts';
 import {
   CONFIG_FLAG_HELP,
   loadConfigFromFlag,
@@ -52,7 +52,7 @@ export function exportCommand(terminal: Terminal) {
     .action(async (named, { to, out, link, trial, anonymous: isAnonymous, force = false, config, json }) => {
       const source = requireSingleTrace(
         named,
-        findTraces(named, resolveRunsFolder(await loadConfigFromFlag(config))),
+        resolveTracePaths(named, resolveRunsFolder(await loadConfigFromFlag(config))),
       );
       const whole = openTrace(source);
       const trialTrace = trial === undefined ? whole : onlyTrial(whole, trial);
@@ -68,13 +68,13 @@ export function exportCommand(terminal: Terminal) {
           fix: 'choose another path',
         });
       if (trace.unfinished) terminal.log('this trace is unfinished, so only the completed part is exported');
-      damageNotes(whole.damaged).forEach(terminal.log);
+      formatDamageNotes(whole.damaged).forEach(terminal.log);
       if (to !== 'fltrace' && trace.about.sendTimes === 'unknown')
         terminal.log('send times are unknown, so sent_ms contains the arrival time');
       await runInterruptibly(terminal, 'stopping; nothing is saved', (stop) =>
         exportTrace(trace, format, path, { force, stop }),
       );
-      const { heard, lost } = heartbeatsIn(trace);
+      const { heard, lost } = countHeartbeats(trace);
       const summary = json
         ? JSON.stringify({ path, format: to, heard, lost })
         : escapeForTerminal(`wrote ${escapeToSingleLine(path)}: ${heard} heartbeats received, ${lost} lost`);

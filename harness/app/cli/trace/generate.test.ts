@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { flatline, spawnFlatline } from '../../../dev/testing/cli.ts';
 import { temporaryFolder } from '../../../dev/testing/projects.ts';
 import { readTrace } from '../../../trace/read.ts';
-import { heartbeatsIn } from '../../../trace/trace.ts';
+import { countHeartbeats } from '../../../trace/trace.ts';
 
 const generate = (cwd: string, ...args: string[]) => flatline(['trace', 'generate', ...args], { cwd });
 
@@ -14,7 +14,7 @@ test('writes into the trace how to make the same one again', async () => {
   const { exitCode, stdout } = await generate(cwd, ...flags, '-o', 'a.fltrace', '--json');
   expect(exitCode).toBe(0);
   const trace = readTrace(join(cwd, 'a.fltrace'));
-  const { heard, lost } = heartbeatsIn(trace);
+  const { heard, lost } = countHeartbeats(trace);
   expect(JSON.parse(stdout)).toMatchObject({ file: 'a.fltrace', about: trace.about, heard, lost });
   expect(heard + lost).toBe(20_000);
   expect(trace.about).toMatchObject({ name: 'a', interval: 103.501, sendTimes: 'stamped', seed: 7 });

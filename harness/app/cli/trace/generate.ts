@@ -10,8 +10,8 @@ import { flagsText, readModel } from '../../../trace/generate/flags.ts';
 import { generate } from '../../../trace/generate/generate.ts';
 import { meanInterval, models, type TraceModel } from '../../../trace/generate/models.ts';
 import { MEDIANS, type Regions, readRegions } from '../../../trace/generate/regions/regions.ts';
-import type { About } from '../../../trace/trace.ts';
-import { createTrace, type TraceWriter } from '../../../trace/write.ts';
+import type { TraceMetadata } from '../../../trace/trace.ts';
+import { createTraceWriter, type TraceWriter } from '../../../trace/write.ts';
 import { wholeNumberParser } from '../options.ts';
 import { runInterruptibly, type Terminal, yieldToEventLoop } from '../terminal.ts';
 
@@ -99,7 +99,7 @@ export function generateCommand(terminal: Terminal) {
         ...flags,
         ...(flags.for === undefined && { count: String(count) }),
       });
-      const about: About = {
+      const about: TraceMetadata = {
         name: escapeToSingleLine(basename(out, extname(out))),
         interval: Number(meanInterval(model).toFixed(3)),
         sendTimes: 'stamped',
@@ -108,7 +108,7 @@ export function generateCommand(terminal: Terminal) {
         seed,
       };
       const counts = await runInterruptibly(terminal, 'stopping; nothing is saved', async (stop) => {
-        const writer = createTrace(out, about, force);
+        const writer = createTraceWriter(out, about, force);
         try {
           return await writeGeneratedTrace(writer, model, count, new Rng(seed), stop);
         } catch (error) {

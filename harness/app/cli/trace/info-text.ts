@@ -9,9 +9,9 @@ import {
 } from '../../../base/util/format-time.ts';
 import { pluralize } from '../../../base/util/text.ts';
 import { formatPercent, formatThreeDigits } from '../../../base/util/units.ts';
-import { COLUMNS, type TraceInfo } from '../../../trace/info/info.ts';
-import type { LinkInfo, Statistics } from '../../../trace/info/link.ts';
-import type { Span } from '../../../trace/timeline.ts';
+import { HISTOGRAM_BIN_COUNT, type TraceInfo } from '../../../trace/info/info.ts';
+import type { DurationStatistics, LinkInfo } from '../../../trace/info/link.ts';
+import type { TimeSpan } from '../../../trace/timeline.ts';
 
 const WIDTH = 80;
 const MAX_LISTED_LINKS = 12;
@@ -100,7 +100,7 @@ const MAX_LISTED_PERIODS = 5;
 /** Describes the longest periods in which nothing was recorded, in chronological order. */
 function describeUnrecordedPeriods({ notRecorded: periods = [] }: TraceInfo): string | undefined {
   if (periods.length === 0) return undefined;
-  const lengthOf = ({ from, until }: Span): number => Math.max(0, until - from);
+  const lengthOf = ({ from, until }: TimeSpan): number => Math.max(0, until - from);
   const longest = new Set(periods.toSorted((a, b) => lengthOf(b) - lengthOf(a)).slice(0, MAX_LISTED_PERIODS));
   const named = periods
     .filter((gap) => longest.has(gap))
@@ -148,7 +148,7 @@ const DELAY_COLUMNS: readonly Column[] = [
   ...quantileColumns(({ delays }) => delays!),
 ];
 
-function quantileColumns(getStatistics: (link: LinkInfo) => Statistics): Column[] {
+function quantileColumns(getStatistics: (link: LinkInfo) => DurationStatistics): Column[] {
   return [
     ['p50', (link) => formatMs(getStatistics(link).p50)],
     ['p90', (link) => formatMs(getStatistics(link).p90)],
@@ -246,12 +246,12 @@ function drawGapHistogram({ histogram }: TraceInfo): string[] {
   const last = histogram.at(-1)!.until;
   const ticks = chooseLogScaleTicks(scaleMin, last).map((value) => ({
     column: Math.min(
-      COLUMNS - 1,
-      Math.floor((COLUMNS * Math.log(value / scaleMin)) / Math.log(last / scaleMin)),
+      HISTOGRAM_BIN_COUNT - 1,
+      Math.floor((HISTOGRAM_BIN_COUNT * Math.log(value / scaleMin)) / Math.log(last / scaleMin)),
     ),
     label: formatThreeDigits(value),
   }));
-  const [rule, labels] = drawAxis(COLUMNS, ticks);
+  const [rule, labels] = drawAxis(HISTOGRAM_BIN_COUNT, ticks);
   const blank = ' '.repeat(LABEL_WIDTH);
   return [
     '  histogram of gap lengths (log-log scale)',
@@ -259,7 +259,7 @@ function drawGapHistogram({ histogram }: TraceInfo): string[] {
       (line, i) => `${abbreviatePowerOfTen(10 ** (lines.length - 1 - i)).padStart(LABEL_WIDTH - 2)} ┤${line}`,
     ),
     `${' '.repeat(LABEL_WIDTH - 1)}└${rule}`,
-    `${blank}${labels.padEnd(COLUMNS)} ms`,
+    `${blank}${labels.padEnd(HISTOGRAM_BIN_COUNT)} ms`,
     '',
   ];
 }
@@ -282,7 +282,7 @@ function drawGapTimeline({ about, from, until, all }: TraceInfo, shown: readonly
   });
   const start = formatDuration(from);
   const end = formatDuration(until);
-  const ends = `${start}${end.padStart(COLUMNS - start.length)}`;
+  const ends = `${start}${end.padStart(HISTOGRAM_BIN_COUNT - start.length)}`;
   return [
     `  longest gap over time: ▁ up to ${formatDuration(scaleMin)}, █ ${formatDuration(scaleMax)}`,
     ...strips.map((line) => `  ${line}`),

@@ -7,7 +7,7 @@ import { temporaryFolder } from '../../../dev/testing/projects.ts';
 import { fc, planned, prop } from '../../../dev/testing/scenarios.ts';
 import { writeScenario } from '../../../dev/testing/simulated.ts';
 import { observationOf, steady, traceOf, writeTrace } from '../../../dev/testing/traces.ts';
-import { infoOf, type TraceInfo } from '../../../trace/info/info.ts';
+import { computeTraceInfo, type TraceInfo } from '../../../trace/info/info.ts';
 import type { Trace } from '../../../trace/trace.ts';
 import { chooseLogScaleTicks, drawAxis, drawBarChart, drawSparkline, formatTraceInfo } from './info-text.ts';
 
@@ -25,7 +25,7 @@ function rough(): Trace {
 }
 
 test('shows one link in 80 columns, without control characters', () => {
-  const text = formatTraceInfo(infoOf(rough()));
+  const text = formatTraceInfo(computeTraceInfo(rough()));
   for (const line of text.split('\n')) expect(line.length).toBeLessThanOrEqual(80);
   // biome-ignore lint/suspicious/noControlCharactersInRegex: control characters are what must not be there
   expect(text).not.toMatch(/[\u0000-\u0009\u000b-\u001f]/);
@@ -79,14 +79,14 @@ test('shows all links together, and the worst ones', () => {
       { link: { from: `sender-with-a-long-name-${i}`, to: 'o' } },
     ),
   );
-  const text = formatTraceInfo(infoOf(traceOf(observations)));
+  const text = formatTraceInfo(computeTraceInfo(traceOf(observations)));
   for (const line of text.split('\n')) expect(line.length).toBeLessThanOrEqual(80);
   expect(text).toMatch(/^ {2}… and 28 more links with shorter gaps: see --json$/m);
   expect(text).toMatch(/^ {2}longest bursts: 39 lost at 2s on sender-with-a-long-name-39-o, 38 lost at 2s/m);
 });
 
 test('shows no picture of a trace without heartbeats', () => {
-  const text = formatTraceInfo(infoOf({ ...traceOf([]), unfinished: true }));
+  const text = formatTraceInfo(computeTraceInfo({ ...traceOf([]), unfinished: true }));
   expect(text).toContain('0 links, unfinished');
   expect(text).not.toContain('┤');
 });
@@ -98,7 +98,7 @@ test.each([
   [0.4, 'long gaps tend to follow'],
   [null, 'too few gaps'],
 ])('explains a correlation of %s', (correlation, words) => {
-  const info = infoOf(rough());
+  const info = computeTraceInfo(rough());
   const gaps = { ...info.all.gaps, correlation };
   expect(formatTraceInfo({ ...info, all: { ...info.all, gaps } })).toContain(words);
 });
@@ -107,8 +107,8 @@ test('shows when the trace began, if it is known', () => {
   const dated = traceOf(rough().trials[0]!.observations, {
     about: { startedAt: Date.UTC(2026, 11, 1, 8, 0, 59) },
   });
-  expect(formatTraceInfo(infoOf(dated))).toContain('\n  started   2026-12-01 08:00 UTC\n');
-  expect(formatTraceInfo(infoOf(rough()))).not.toContain('started');
+  expect(formatTraceInfo(computeTraceInfo(dated))).toContain('\n  started   2026-12-01 08:00 UTC\n');
+  expect(formatTraceInfo(computeTraceInfo(rough()))).not.toContain('started');
 });
 
 test('prints all figures as JSON', async () => {

@@ -8,7 +8,7 @@ import { spawnFlatline } from '../../../dev/testing/cli.ts';
 import { temporaryFolder } from '../../../dev/testing/projects.ts';
 import { heardSoFar, INTERVAL, recorder, send } from '../../../dev/testing/recorder.ts';
 import { readTrace } from '../../../trace/read.ts';
-import { type Observation, observationsIn, type Trial } from '../../../trace/trace.ts';
+import { listObservations, type Observation, type Trial } from '../../../trace/trace.ts';
 
 function inOrder({ heard, from, until }: Observation): boolean {
   return heard.at.every((at, i) => at >= (heard.at[i - 1] ?? from) && at <= until);
@@ -38,7 +38,7 @@ describe('two senders, one killed and started again', () => {
     expect(sent.exitCode).toBe(0);
     const sentAgain = Number.parseInt((await second).stdout, 10);
     const heardAgain = () =>
-      observationsIn(readTrace(`${path}.part`))
+      listObservations(readTrace(`${path}.part`))
         .find(({ link }) => link.from === 'db2')!
         .heard.incarnation?.filter((life) => life === 1).length;
     await expect.poll(heardAgain).toBe(sentAgain);

@@ -10,11 +10,11 @@ import { pluralize } from '../../../base/util/text.ts';
 import { getDefaultSettingValues } from '../../../catalogue/systems/model/define.ts';
 import { parseSystemSpec } from '../../../catalogue/systems/model/parse-spec.ts';
 import { chooseRecordingInterval as recordingInterval } from '../../../catalogue/systems/model/suggested-values.ts';
-import { PART } from '../../../trace/format.ts';
-import { allowedPeers } from '../../../trace/record/allowed-peers.ts';
+import { UNFINISHED_SUFFIX } from '../../../trace/format.ts';
+import { parseAllowedPeers } from '../../../trace/record/allowed-peers.ts';
 import { recordHeartbeats } from '../../../trace/record/record.ts';
 import type { RecordingSummary } from '../../../trace/record/recorder.ts';
-import { createTrace, refuseOverwrite } from '../../../trace/write.ts';
+import { createTraceWriter, rejectOverwrite } from '../../../trace/write.ts';
 import { parseDurationFlag } from '../options.ts';
 import { runInterruptibly, type Terminal } from '../terminal.ts';
 
@@ -94,7 +94,7 @@ export function recordCommand(terminal: Terminal) {
       }) => {
         const interval = await chooseRecordingInterval(system, given.interval);
         requireWritableTrace(out, force);
-        const allowed = peers && allowedPeers(peers);
+        const allowed = peers && parseAllowedPeers(peers);
         const usesDefaultPorts = udp === undefined && tcp === undefined;
         const ports = {
           host,
@@ -126,7 +126,7 @@ export function recordCommand(terminal: Terminal) {
               clock: CLOCK_NOTES[sendTimes === 'unknown' ? sendTimes : clock],
               origin: `recorded by flatline ${flatlineVersion()} on ${places.join(' and ')}`,
             }),
-            open: (about) => createTrace(out, about, force),
+            open: (about) => createTraceWriter(out, about, force),
           }),
         );
         if (!recorded) {
@@ -165,8 +165,8 @@ async function chooseRecordingInterval(systemSpec: string | undefined, given: Ms
 
 /** Throws if the trace cannot be saved at `out`, so that the command fails before it starts listening. */
 function requireWritableTrace(out: string, force: boolean | undefined): void {
-  refuseOverwrite(out, force);
-  const part = `${out}${PART}`;
+  rejectOverwrite(out, force);
+  const part = `${out}${UNFINISHED_SUFFIX}`;
   if (!force && existsSync(part)) {
     throw new FlatlineError(
       'file-exists',

@@ -17,11 +17,11 @@ import type { WatchListener } from '../../../judge/watch/watch.ts';
 import { WatchedFile } from '../../../judge/watch/watched-file.ts';
 import { isRecording } from '../../../judge/watch/watched-recording.ts';
 import { STANDARD_INPUT } from '../../../trace/import/lines.ts';
-import { allowedPeers } from '../../../trace/record/allowed-peers.ts';
+import { parseAllowedPeers } from '../../../trace/record/allowed-peers.ts';
 import { LiveClock } from '../../../trace/record/clock.ts';
-import { follow, followInput } from '../../../trace/record/follow.ts';
-import { hearHeartbeats } from '../../../trace/record/hear.ts';
-import { listen, type OnHeartbeat } from '../../../trace/record/receiver.ts';
+import { followFileOrPipe, followStandardInput } from '../../../trace/record/follow.ts';
+import { receiveHeartbeats } from '../../../trace/record/hear.ts';
+import { listenForHeartbeats, type OnHeartbeat } from '../../../trace/record/receiver.ts';
 import { resolveCurrentConfiguration } from '../../api/setting-in-use.ts';
 import {
   IGNORE_UNREAD_FLAG_HELP,
@@ -159,7 +159,7 @@ export function watchCommand(terminal: Terminal) {
       };
       const hasPorts = ports.udp !== undefined || ports.tcp !== undefined;
       if (!hasPorts) rejectConflictingFlags({ peers }, 'file input without --udp or --tcp');
-      const allowed = peers && allowedPeers(peers);
+      const allowed = peers && parseAllowedPeers(peers);
       const output = new DiskFullTolerantTerminal(terminal);
 
       // The screen, the event lines and the Prometheus metrics all receive events as listeners.
@@ -203,15 +203,19 @@ export function watchCommand(terminal: Terminal) {
       await runInterruptibly(surroundings, 'finishing the trace', async (stop) => {
         try {
           const metricsUrl = await metrics?.serve(session, now);
-          await hearHeartbeats({
+          await receiveHeartbeats({
             clock,
             interval,
             stop,
             for: Number.POSITIVE_INFINITY,
             sources: [
-              ...(hasPorts ? [(time: () => number, heard: OnHeartbeat) => listen(ports, time, heard)] : []),
+              ...(hasPorts
+                ? [(time: () => number, heard: OnHeartbeat) => listenForHeartbeats(ports, time, heard)]
+                : []),
               ...Array.from(watched, ([name, file]) =>
-                name === STANDARD_INPUT ? followInput(process.stdin, file) : follow(name, file),
+                name === STANDARD_INPUT
+                  ? followStandardInput(process.stdin, file)
+                  : followFileOrPipe(name, file),
               ),
             ],
             started: (places) => {

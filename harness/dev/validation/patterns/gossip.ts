@@ -8,7 +8,7 @@ import { dropStaleHeartbeats } from '../../../judge/candidates/fresh.ts';
 import { loadDetector } from '../../../judge/candidates/load.ts';
 import { buildOpinionTimeline, createOpinionSource } from '../../../judge/candidates/opinions.ts';
 import { resolveCandidates } from '../../../judge/candidates/resolve.ts';
-import type { Span } from '../../../trace/timeline.ts';
+import type { TimeSpan } from '../../../trace/timeline.ts';
 import type { Observation, RecordedTrial } from '../../../trace/trace.ts';
 import { meanOf } from '../agreement.ts';
 import { type Options, type PublishedFigure, trialsOf } from './measure.ts';
@@ -43,7 +43,7 @@ const WARMUP_MS: Ms = 30_000;
  */
 async function loadFixedTimeoutDetector(
   seconds: number,
-): Promise<(trial: RecordedTrial, observation: Observation) => readonly Span[]> {
+): Promise<(trial: RecordedTrial, observation: Observation) => readonly TimeSpan[]> {
   const use = { use: 'fixed', with: { timeout: `${seconds}s` }, grid: {} };
   const [candidate] = (await resolveCandidates([use], 1000, '.')).candidates;
   const source = createOpinionSource(candidate!, (await loadDetector(candidate!))!, 0);

@@ -6,7 +6,7 @@ import { getCrashedNode, targetsHost, targetsLinks } from '../../../base/effects
 import { linkName, type Ms, type TrialPlan } from '../../../base/model.ts';
 import type { TimeBlockSeries } from '../../../base/stats/blocks.ts';
 import { memoizeWeak } from '../../../base/stats/once.ts';
-import { type Span, union } from '../../../trace/timeline.ts';
+import { mergeSpans, type TimeSpan } from '../../../trace/timeline.ts';
 import type { PairScore, PairScoringContext } from '../observation.ts';
 import { findLongestRandomFaultDuration } from '../random-faults.ts';
 
@@ -20,7 +20,7 @@ export class TimeBlockGrid {
   readonly #observedTime: readonly number[];
 
   constructor(
-    { from, until }: Span,
+    { from, until }: TimeSpan,
     blockLength: Ms,
     views: readonly PairScoringContext[],
     quietPairs: number,
@@ -72,7 +72,7 @@ export class TimeBlockGrid {
     };
   }
 
-  #add(spans: readonly Span[], into: number[]): void {
+  #add(spans: readonly TimeSpan[], into: number[]): void {
     const edges = this.#edges;
     for (const span of spans) {
       if (span.until <= this.#from || span.from >= this.#until) continue;
@@ -111,7 +111,7 @@ export function computeBlockLength(plan: TrialPlan): Ms {
  * ignored too, because they cause no false positives.
  */
 export const findLongestFaultDuration = memoizeWeak((plan: TrialPlan): Ms => {
-  const parts = new Map<string, Span[]>();
+  const parts = new Map<string, TimeSpan[]>();
   for (const { fault, effect, from, until } of plan.faultEvents) {
     if (getCrashedNode(effect) !== undefined) continue;
     const target = targetsLinks(effect)
@@ -130,6 +130,6 @@ export const findLongestFaultDuration = memoizeWeak((plan: TrialPlan): Ms => {
     }
   }
   // The steps of a ramp are adjacent, so merging makes them count as a single fault.
-  const merged = [...parts.values()].flatMap(union);
+  const merged = [...parts.values()].flatMap(mergeSpans);
   return Math.max(0, ...merged.map(({ from, until }) => until - from));
 });

@@ -10,7 +10,7 @@ import { formatDurationAbbreviated, formatDurationExact } from '../../../base/ut
 import type { ValidationProblem } from '../../../base/util/problems.ts';
 import { positiveDuration } from '../../../base/util/units.ts';
 import { buildTopology, resolveNodeSelector } from '../../../catalogue/patterns/topology.ts';
-import { intersection, type Span, type Timeline } from '../../../trace/timeline.ts';
+import { intersectSpans, type OpinionTimeline, type TimeSpan } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import type { ObserverPeerPair } from '../pairs.ts';
 import { getPhaseSpans } from '../truth.ts';
@@ -109,7 +109,7 @@ export function judgeExpectation(
   expectation: Expectation,
   trial: RecordedTrial,
   pairs: readonly ObserverPeerPair[],
-  opinions: readonly Timeline[],
+  opinions: readonly OpinionTimeline[],
 ): ExpectationOutcome | undefined {
   if (trial.end.end < expectation.until) return undefined;
   return {
@@ -156,8 +156,8 @@ export class ExpectationTally extends CompositeTally<ReturnType<typeof emptyExpe
 
 /** One observer's opinion of a node, while the observer was up. */
 interface Watcher {
-  readonly opinion: Timeline;
-  readonly observed: Span;
+  readonly opinion: OpinionTimeline;
+  readonly observed: TimeSpan;
 }
 
 /**
@@ -167,13 +167,13 @@ function describeViolation(
   expectation: Expectation,
   trial: RecordedTrial,
   pairs: readonly ObserverPeerPair[],
-  opinions: readonly Timeline[],
+  opinions: readonly OpinionTimeline[],
 ): string | undefined {
   for (const node of expectation.nodes) {
     const ofNode = [...pairs.keys()].filter((i) => pairs[i]!.observation.link.from === node);
     const watching = ofNode.filter((i) => {
       const { watched } = pairs[i]!.truth;
-      return !watched || intersection(watched, getPhaseSpans(trial, expectation.phase)).length > 0;
+      return !watched || intersectSpans(watched, getPhaseSpans(trial, expectation.phase)).length > 0;
     });
     // If no observer monitors the node, all of its pairs are checked, so that the expectation does not pass
     // vacuously.

@@ -2,7 +2,13 @@
 import { getCrashedNode, getPartitionedLinks, getStalledNode, targetsHost } from '../../../base/effects.ts';
 import { linkName, type Ms, type NodeId, type PlannedTrials, type TrialPlan } from '../../../base/model.ts';
 import { findLastStartedSpanIndex, sumBy } from '../../../base/stats/arrays.ts';
-import { difference, intersection, type Span, total, union } from '../../../trace/timeline.ts';
+import {
+  intersectSpans,
+  mergeSpans,
+  subtractSpans,
+  type TimeSpan,
+  totalSpanDuration,
+} from '../../../trace/timeline.ts';
 import { computeBlockLength } from '../aggregation/blocks.ts';
 import type { PlannedSampleSizes } from '../metric.ts';
 import { countMonitoringPairs } from '../real-systems/watchers.ts';
@@ -42,8 +48,8 @@ export function sampleTrialPlans({ trials, planOf }: PlannedTrials): TrialPlan[]
   );
 }
 
-function findScoredSpans(plan: TrialPlan, phase: string | undefined): Span[] {
-  return union(
+function findScoredSpans(plan: TrialPlan, phase: string | undefined): TimeSpan[] {
+  return mergeSpans(
     plan.phases
       .filter(({ name, score }) => score && (phase === undefined || name === phase))
       .map(({ from, until }) => ({ from, until })),
@@ -57,7 +63,7 @@ function findScoredSpans(plan: TrialPlan, phase: string | undefined): Span[] {
 export function findScoredFaults(
   plan: TrialPlan,
   phase: string | undefined,
-): Record<'crashes' | 'partitions', Span[]> {
+): Record<'crashes' | 'partitions', TimeSpan[]> {
   const scored = findScoredSpans(plan, phase);
   const isScored = (at: Ms): boolean => scored.some(({ from, until }) => from <= at && at < until);
   const downs = findDownSpans(plan);
@@ -79,14 +85,17 @@ function measurePlannedTrial(plan: TrialPlan, phase: string | undefined): Planne
   const downs = findDownSpans(plan);
   const partitionsByLink = findPartitionSpans(plan);
   // Overlapping partitions of several links count as a single partition.
-  const partitions = union([...partitionsByLink.values()].flat());
+  const partitions = mergeSpans([...partitionsByLink.values()].flat());
   const stalls = plan.faultEvents.filter(
     ({ effect }) => targetsHost(effect) || getStalledNode(effect) !== undefined,
   );
   const length = computeBlockLength(plan);
   const observedOnLinks = sumBy(plan.links, (link) =>
-    total(
-      intersection(findObservedSpans(plan, link, downs, partitionsByLink.get(linkName(link)) ?? []), scored),
+    totalSpanDuration(
+      intersectSpans(
+        findObservedSpans(plan, link, downs, partitionsByLink.get(linkName(link)) ?? []),
+        scored,
+      ),
     ),
   );
   // The leader is not known before the run, so the time is scaled by the fraction of links that are
@@ -104,8 +113,8 @@ function measurePlannedTrial(plan: TrialPlan, phase: string | undefined): Planne
 }
 
 /** Returns the spans in which each node is down. */
-function findDownSpans({ faultEvents, end }: TrialPlan): Map<NodeId, Span[]> {
-  const downs = new Map<NodeId, Span[]>();
+function findDownSpans({ faultEvents, end }: TrialPlan): Map<NodeId, TimeSpan[]> {
+  const downs = new Map<NodeId, TimeSpan[]>();
   for (const { effect, from, until } of faultEvents) {
     const node = getCrashedNode(effect);
     if (node === undefined) continue;
@@ -115,8 +124,8 @@ function findDownSpans({ faultEvents, end }: TrialPlan): Map<NodeId, Span[]> {
 }
 
 /** Returns the spans in which each link is partitioned, by link name. */
-function findPartitionSpans({ faultEvents, end }: TrialPlan): Map<string, Span[]> {
-  const partitions = new Map<string, Span[]>();
+function findPartitionSpans({ faultEvents, end }: TrialPlan): Map<string, TimeSpan[]> {
+  const partitions = new Map<string, TimeSpan[]>();
   for (const { effect, from, until } of faultEvents) {
     for (const name of getPartitionedLinks(effect).map(linkName)) {
       const spans = partitions.get(name) ?? [];
@@ -124,7 +133,7 @@ function findPartitionSpans({ faultEvents, end }: TrialPlan): Map<string, Span[]
       spans.push({ from, until: Math.min(until, end) });
     }
   }
-  return new Map([...partitions].map(([name, spans]) => [name, union(spans)]));
+  return new Map([...partitions].map(([name, spans]) => [name, mergeSpans(spans)]));
 }
 
 /**
@@ -134,11 +143,11 @@ function findPartitionSpans({ faultEvents, end }: TrialPlan): Map<string, Span[]
 function findObservedSpans(
   { scenario, faultEvents, end }: TrialPlan,
   { from: sender, to: observer }: { readonly from: NodeId; readonly to: NodeId },
-  downs: ReadonlyMap<NodeId, readonly Span[]>,
-  partitions: readonly Span[],
-): Span[] {
+  downs: ReadonlyMap<NodeId, readonly TimeSpan[]>,
+  partitions: readonly TimeSpan[],
+): TimeSpan[] {
   const { heartbeat, truth, rewarm = 20 * heartbeat.interval } = scenario;
-  const extend = (spans: readonly Span[], by: Ms): Span[] =>
+  const extend = (spans: readonly TimeSpan[], by: Ms): TimeSpan[] =>
     spans.map(({ from, until }) => ({ from, until: until + by }));
   // On average, a restarted node sends its first heartbeat after half an interval.
   const senderDown = extend(downs.get(sender) ?? [], rewarm + heartbeat.interval / 2);
@@ -150,10 +159,10 @@ function findObservedSpans(
     ...(truth.partitioned === 'suspect' ? partitions : []),
     ...(truth.paused === 'suspect' ? stalls : []),
   ];
-  const excluded = union([
+  const excluded = mergeSpans([
     ...senderDown,
     ...observerDown,
     ...extend(excused, GRACE_INTERVALS * heartbeat.interval),
   ]);
-  return difference([{ from: 0, until: end }], excluded);
+  return subtractSpans([{ from: 0, until: end }], excluded);
 }

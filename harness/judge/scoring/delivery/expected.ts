@@ -8,8 +8,8 @@ import { findLastStartedSpanIndex, sumBy } from '../../../base/stats/arrays.ts';
 import { parseDistribution } from '../../../base/stats/distributions.ts';
 import { maxCpuWait } from '../../../catalogue/faults/busy.ts';
 import { combineImpairments } from '../../../catalogue/faults/define.ts';
-import { type Span, union } from '../../../trace/timeline.ts';
-import type { FaultRecord, RecordedTrial } from '../../../trace/trace.ts';
+import { mergeSpans, type TimeSpan } from '../../../trace/timeline.ts';
+import type { ActualFaultTiming, RecordedTrial } from '../../../trace/trace.ts';
 
 /**
  * A heartbeat that is sent within this time of a change may meet either the old or the new impairment, and is
@@ -30,13 +30,13 @@ const UNIMPAIRED: LinkImpairment = {};
 export class ImpairmentHistory {
   readonly stages: readonly ImpairmentPeriod[];
   /** The spans around changes, in which the impairment is uncertain. They are sorted and disjoint. */
-  readonly #uncertainSpans: readonly Span[];
+  readonly #uncertainSpans: readonly TimeSpan[];
 
   constructor(
-    faultEvents: readonly { readonly faultRecord: FaultRecord; readonly impairment: LinkImpairment }[],
+    faultEvents: readonly { readonly faultRecord: ActualFaultTiming; readonly impairment: LinkImpairment }[],
   ) {
     const changes = faultEvents.flatMap(({ faultRecord: { began, ended } }) => [began, ended]);
-    this.#uncertainSpans = union(
+    this.#uncertainSpans = mergeSpans(
       changes.map(([before, after]) => ({
         from: before - IMPAIRMENT_CHANGE_MARGIN_MS,
         until: after + IMPAIRMENT_CHANGE_MARGIN_MS,
@@ -49,7 +49,7 @@ export class ImpairmentHistory {
    * Returns the index of the stage at a given time, with the surrounding span in which that stage is certain.
    * Returns undefined if a heartbeat sent at that time may meet another stage.
    */
-  at(time: Ms): (Span & { readonly stage: number }) | undefined {
+  at(time: Ms): (TimeSpan & { readonly stage: number }) | undefined {
     const index = findLastStartedSpanIndex(this.#uncertainSpans, time);
     const zone = this.#uncertainSpans[index];
     const next = this.#uncertainSpans[index + 1];
@@ -65,7 +65,7 @@ export class ImpairmentHistory {
 }
 
 function buildStages(
-  faultEvents: readonly { readonly faultRecord: FaultRecord; readonly impairment: LinkImpairment }[],
+  faultEvents: readonly { readonly faultRecord: ActualFaultTiming; readonly impairment: LinkImpairment }[],
 ): readonly ImpairmentPeriod[] {
   const begin = Map.groupBy(faultEvents, ({ faultRecord }) => faultRecord.began[1]);
   const end = Map.groupBy(faultEvents, ({ faultRecord }) => faultRecord.ended[0]);
@@ -217,7 +217,7 @@ export function getSimulatedBaseDelay({ cluster, plan }: RecordedTrial): BaseLin
 }
 
 /** Returns the spans in which simulated nodes waited for the CPU because of a `busy` fault. */
-export function findBusyHostSpans({ cluster, plan, faultRecords }: RecordedTrial): Span[] {
+export function findBusyHostSpans({ cluster, plan, faultRecords }: RecordedTrial): TimeSpan[] {
   if (cluster !== 'simulated') return [];
   const wait = maxCpuWait(plan.faultEvents);
   return faultRecords

@@ -2,10 +2,10 @@
 import { getLossProbability, slowsNode, targetsLinks } from '../../../base/effects.ts';
 import type { Link, LinkImpairment, Ms, NodeId } from '../../../base/model.ts';
 import { findLastStartedSpanIndex } from '../../../base/stats/arrays.ts';
-import { lookups } from '../../../trace/lookups.ts';
-import { messagesOn, type SentHeartbeats, sentOn } from '../../../trace/sent.ts';
-import { type Span, touches, union } from '../../../trace/timeline.ts';
-import type { Life, RecordedTrial } from '../../../trace/trace.ts';
+import { getTrialLookups } from '../../../trace/lookups.ts';
+import { collectSentHeartbeats, collectSentMessages, type SentHeartbeats } from '../../../trace/sent.ts';
+import { hasOverlappingSpan, mergeSpans, type TimeSpan } from '../../../trace/timeline.ts';
+import type { NodeIncarnation, RecordedTrial } from '../../../trace/trace.ts';
 import {
   type BaseLinkDelay,
   createExpectedDelayLookup,
@@ -18,7 +18,7 @@ import {
 } from './expected.ts';
 
 /** A span in which a link treated all heartbeats alike. */
-interface Treatment extends Span {
+interface Treatment extends TimeSpan {
   readonly impairment: LinkImpairment;
   /** The probability that a heartbeat is lost. */
   readonly loss: number;
@@ -73,7 +73,7 @@ export function collectHeartbeatOutcomes(
   trial: RecordedTrial,
   link: Link,
   baseDelay: BaseLinkDelay | undefined,
-  busy: readonly Span[],
+  busy: readonly TimeSpan[],
 ): { readonly warmup: LinkHeartbeatOutcomes; readonly phases: LinkHeartbeatOutcomes[] } {
   const history = new LinkHistory(trial, link, baseDelay, busy);
   const warmup: LinkHeartbeatOutcomes = { runs: [], fates: [] };
@@ -109,14 +109,14 @@ class LinkHistory {
    * queue.
    */
   readonly #canQueue: boolean;
-  readonly #senderLives: readonly Life[];
-  readonly #observerLives: readonly Life[];
+  readonly #senderLives: readonly NodeIncarnation[];
+  readonly #observerLives: readonly NodeIncarnation[];
   /** The spans in which the observer was paused or stalled, in chronological order. */
-  readonly #observerStalls: readonly Span[];
+  readonly #observerStalls: readonly TimeSpan[];
   /** The spans in which the sender or the observer was paused or stalled. */
-  readonly #stalls: readonly Span[];
+  readonly #stalls: readonly TimeSpan[];
   /** The spans in which simulated nodes waited for the CPU. */
-  readonly #busy: readonly Span[];
+  readonly #busy: readonly TimeSpan[];
   /**
    * The time after which heartbeats are ignored, because the trial is over or the observer has been slowed
    * down.
@@ -127,19 +127,24 @@ class LinkHistory {
   readonly #isDelayKnown: boolean;
   // These fields cache the lookups for the previous heartbeat, which nearly always apply to the next
   // heartbeat too.
-  #life: Life | undefined;
+  #life: NodeIncarnation | undefined;
   #phase = 0;
   #treatment: (Treatment & { readonly stage: number; readonly heardBefore: Ms }) | undefined;
 
   /** @param baseDelay The link's delay without faults, if it is known. */
-  constructor(trial: RecordedTrial, link: Link, baseDelay: BaseLinkDelay | undefined, busy: readonly Span[]) {
+  constructor(
+    trial: RecordedTrial,
+    link: Link,
+    baseDelay: BaseLinkDelay | undefined,
+    busy: readonly TimeSpan[],
+  ) {
     const { plan, end } = trial;
-    const { node } = lookups(trial);
+    const { node } = getTrialLookups(trial);
     const { transport, interval, bytes } = plan.scenario.heartbeat;
     const sender = node(link.from);
     const observer = node(link.to);
     this.#trial = trial;
-    this.#sent = plan.pattern ? messagesOn(trial, link) : sentOn(trial, link);
+    this.#sent = plan.pattern ? collectSentMessages(trial, link) : collectSentHeartbeats(trial, link);
     this.#impairments = buildImpairmentHistory(trial, link);
     const { stages } = this.#impairments;
     this.#expectationsFor = createExpectedDelayLookup(stages);
@@ -152,7 +157,7 @@ class LinkHistory {
     );
     this.#senderLives = sender.lives;
     this.#observerLives = observer.lives;
-    this.#observerStalls = union(observer.stalls);
+    this.#observerStalls = mergeSpans(observer.stalls);
     this.#stalls = [...sender.stalls, ...this.#observerStalls];
     this.#busy = busy;
     this.#end = Math.min(end.end, findFirstSlowdown(trial, link.to));
@@ -197,7 +202,7 @@ class LinkHistory {
     return this.#isDelayKnown && expectedDelay === 0 && cut !== 'hold' && rate === undefined && !draws;
   }
 
-  #lifeOf(index: number): Life | undefined {
+  #lifeOf(index: number): NodeIncarnation | undefined {
     const incarnation = this.#sent.incarnation[index]!;
     if (this.#life?.incarnation !== incarnation)
       this.#life = this.#senderLives.find((life) => life.incarnation === incarnation);
@@ -223,7 +228,7 @@ class LinkHistory {
     const steady =
       arrival !== undefined &&
       !this.#hasHeadOfLineBlocking &&
-      (this.#stalls.length === 0 || !touches(this.#stalls, sentAt, arrival));
+      (this.#stalls.length === 0 || !hasOverlappingSpan(this.#stalls, sentAt, arrival));
     return {
       index,
       phase: this.#phaseAt(sentAt),
@@ -232,7 +237,8 @@ class LinkHistory {
       arrival,
       steady,
       undisturbed: steady && this.#hasMetOnly(treatment, sentAt, arrival),
-      waited: arrival !== undefined && this.#busy.length > 0 && touches(this.#busy, sentAt, arrival),
+      waited:
+        arrival !== undefined && this.#busy.length > 0 && hasOverlappingSpan(this.#busy, sentAt, arrival),
     };
   }
 
@@ -260,7 +266,7 @@ class LinkHistory {
    * Returns the time before which a heartbeat of this stage would certainly be received unless a fault
    * dropped it. This spares most heartbeats the slower test in `#wouldBeHeard`.
    */
-  #heardBefore({ stage, from }: Span & { readonly stage: number }): Ms {
+  #heardBefore({ stage, from }: TimeSpan & { readonly stage: number }): Ms {
     const [observer, ...others] = this.#observerLives;
     if (others.length > 0 || this.#observerStalls.length > 0 || !observer || observer.from > from)
       return Number.NEGATIVE_INFINITY;
@@ -327,7 +333,7 @@ class LinkHistory {
  * heartbeats only when it resumes.
  * @param stalls The observer's pauses and stalls, sorted and disjoint.
  */
-function findLatestReadTime(arrivedBy: Ms, sentAt: Ms, stalls: readonly Span[]): Ms {
+function findLatestReadTime(arrivedBy: Ms, sentAt: Ms, stalls: readonly TimeSpan[]): Ms {
   let by = arrivedBy;
   for (let next = Math.max(0, findLastStartedSpanIndex(stalls, sentAt)); next < stalls.length; next++) {
     const { from, until } = stalls[next]!;
@@ -343,7 +349,7 @@ function findLatestReadTime(arrivedBy: Ms, sentAt: Ms, stalls: readonly Span[]):
  */
 function findFirstSlowdown(trial: RecordedTrial, node: NodeId): Ms {
   const { faultEvents } = trial.plan;
-  const slow = lookups(trial)
+  const slow = getTrialLookups(trial)
     .onNode(node)
     .filter(({ faultEvent }) => slowsNode(faultEvents[faultEvent]!.effect));
   return Math.min(...slow.map(({ began }) => began[0]));
@@ -352,7 +358,7 @@ function findFirstSlowdown(trial: RecordedTrial, node: NodeId): Ms {
 function buildImpairmentHistory(trial: RecordedTrial, link: Link): ImpairmentHistory {
   const { faultEvents } = trial.plan;
   return new ImpairmentHistory(
-    lookups(trial)
+    getTrialLookups(trial)
       .impairment(link)
       .flatMap((faultRecord) => {
         const { effect } = faultEvents[faultRecord.faultEvent]!;

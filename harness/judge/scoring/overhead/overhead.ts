@@ -8,8 +8,14 @@ import { EMPTY_ESTIMATE } from '../../../base/result/values.ts';
 import type { MetricInfo } from '../../../base/result.ts';
 import type { Estimate } from '../../../base/stats/intervals.ts';
 import { CompositeTally } from '../../../base/stats/tally.ts';
-import { lookups } from '../../../trace/lookups.ts';
-import { difference, type Span, total, touches, union } from '../../../trace/timeline.ts';
+import { getTrialLookups } from '../../../trace/lookups.ts';
+import {
+  hasOverlappingSpan,
+  mergeSpans,
+  subtractSpans,
+  type TimeSpan,
+  totalSpanDuration,
+} from '../../../trace/timeline.ts';
 import type { NodeHistory, OpinionChange, RecordedTrial } from '../../../trace/trace.ts';
 import type { ObserverPeerPair } from '../pairs.ts';
 import { getActualScoredSpans, getPlannedScoredSpans } from '../truth.ts';
@@ -189,22 +195,24 @@ export class OverheadTally extends CompositeTally<ReturnType<typeof emptyOverhea
 
   add(trial: RecordedTrial): void {
     const { all } = this;
-    const { observers } = lookups(trial);
+    const { observers } = getTrialLookups(trial);
     all.traffic.add(trial);
     const scored = getActualScoredSpans(trial);
-    const microseconds = (spans: readonly Span[]): number => Math.round(1000 * total(spans));
+    const microseconds = (spans: readonly TimeSpan[]): number => Math.round(1000 * totalSpanDuration(spans));
     for (const node of trial.nodes) {
       const observes = observers.has(node.id);
       if (node.usage.length > 0)
         addUsage(trial, node, this.#usage[observes ? 'observers' : 'senders'], observes);
       if (!observes) continue;
       all.watched += microseconds(scored);
-      all.lagging += microseconds(findLagSpans(node).filter(({ from }) => touches(scored, from, from)));
+      all.lagging += microseconds(
+        findLagSpans(node).filter(({ from }) => hasOverlappingSpan(scored, from, from)),
+      );
     }
     const phases = getPlannedScoredSpans(trial);
     for (const { faultEvent, faultLateness } of trial.faultRecords) {
       const { effect, from } = trial.plan.faultEvents[faultEvent]!;
-      if (!touches(phases, from, from)) continue;
+      if (!hasOverlappingSpan(phases, from, from)) continue;
       all.faultLateness.add(faultLateness.began);
       if (getCrashedNode(effect) !== undefined) all.crashLateness.add(faultLateness.began);
     }
@@ -288,8 +296,8 @@ export function computeLaggingFraction({
 /** Returns the spans in which a node's event loop lagged although no fault stalled it. */
 function findLagSpans({ lags, stalls }: NodeHistory): { from: Ms; until: Ms }[] {
   if (lags.length === 0) return [];
-  const spans = union(lags.map(({ at, late }) => ({ from: at - late, until: at })));
-  return difference(spans, union(stalls.map(({ from, until }) => ({ from, until: until + 50 }))));
+  const spans = mergeSpans(lags.map(({ at, late }) => ({ from: at - late, until: at })));
+  return subtractSpans(spans, mergeSpans(stalls.map(({ from, until }) => ({ from, until: until + 50 }))));
 }
 
 /**
@@ -297,12 +305,12 @@ function findLagSpans({ lags, stalls }: NodeHistory): { from: Ms; until: Ms }[] 
  * stall are left out. Changes to trust are never late.
  */
 export function measureSuspicionLateness(
-  scored: readonly Span[],
+  scored: readonly TimeSpan[],
   { truth: { observerStalls } }: ObserverPeerPair,
   changes: readonly OpinionChange[],
 ): Ms[] {
   return changes
-    .filter(({ state, at }) => state !== 'trust' && touches(scored, at, at))
-    .filter(({ exact, late }) => !touches(observerStalls, exact, exact + late))
+    .filter(({ state, at }) => state !== 'trust' && hasOverlappingSpan(scored, at, at))
+    .filter(({ exact, late }) => !hasOverlappingSpan(observerStalls, exact, exact + late))
     .map(({ late }) => late);
 }

@@ -10,7 +10,7 @@ import type { Estimate } from '../../../base/stats/intervals.ts';
 import { CompositeTally } from '../../../base/stats/tally.ts';
 import { computeWireCost } from '../../../base/wire.ts';
 import { APPLICATION_MESSAGE_KIND } from '../../../catalogue/patterns/define.ts';
-import { total } from '../../../trace/timeline.ts';
+import { totalSpanDuration } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 
 export interface SentTraffic {
@@ -115,7 +115,7 @@ export class TrafficTally extends CompositeTally<ReturnType<typeof emptyTrafficT
     for (const { id, lives } of trial.nodes) {
       const links = linksBySender.get(id);
       if (!links) continue;
-      const upMicroseconds = Math.round(1000 * total(lives));
+      const upMicroseconds = Math.round(1000 * totalSpanDuration(lives));
       all.upMicroseconds += upMicroseconds;
       all.linkMicroseconds += links.length * upMicroseconds;
     }

@@ -16,8 +16,8 @@ import {
   type DetectionOutcome,
   tabulateDetectionTimes,
 } from '../../../base/stats/survival.ts';
-import type { Timeline } from '../../../trace/timeline.ts';
-import type { FaultRecord, RecordedTrial } from '../../../trace/trace.ts';
+import type { OpinionTimeline } from '../../../trace/timeline.ts';
+import type { ActualFaultTiming, RecordedTrial } from '../../../trace/trace.ts';
 import { findNodeRestartSpans } from '../truth.ts';
 import { computeOutagePerFault, type FaultTiming } from './write-downtime.ts';
 
@@ -75,7 +75,7 @@ export function extractTrialFailovers(trial: RecordedTrial): Failover[] {
 
 function groupSimultaneousFaults({ plan, faultRecords }: RecordedTrial): SimultaneousFaults[] {
   const { interval } = plan.scenario.heartbeat;
-  const groups: FaultRecord[][] = [];
+  const groups: ActualFaultTiming[][] = [];
   for (const record of faultRecords.toSorted((a, b) => a.began[0] - b.began[0])) {
     const last = groups.at(-1);
     if (last && record.began[0] < last[0]!.began[0] + interval) last.push(record);
@@ -122,7 +122,7 @@ function classifyFault(events: readonly FaultEvent[], nodeCount: number): Pick<F
  */
 export function findFirstDetectionTime(
   { at, healed = Number.POSITIVE_INFINITY }: Failover,
-  opinions: readonly Timeline[],
+  opinions: readonly OpinionTimeline[],
 ): Ms | undefined {
   const times = opinions.flatMap((opinion) =>
     // A suspicion that began before the fault is not a detection.

@@ -8,7 +8,7 @@ import {
   nodeHistory,
   observation,
 } from '../../../dev/testing/literal-trials.ts';
-import type { Life, OpinionChange, ProductRecord } from '../../../trace/trace.ts';
+import type { NodeIncarnation, OpinionChange, RealSystemRecord } from '../../../trace/trace.ts';
 import { buildOpinionTimeline } from '../../candidates/opinions.ts';
 import { evaluateThresholds } from '../checks/checks.ts';
 import { collectClusterEvidence } from '../cluster.ts';
@@ -27,9 +27,9 @@ const BOTH = { ...LEADER, ...ONE };
 
 interface Run {
   readonly judges?: Partial<PatternConfiguration>;
-  readonly product?: Partial<ProductRecord>;
+  readonly product?: Partial<RealSystemRecord>;
   /** This node crashes at 2 s, and stays down. */
-  readonly crash?: { readonly node: NodeId } & Partial<Life>;
+  readonly crash?: { readonly node: NodeId } & Partial<NodeIncarnation>;
   /** The trace has only pairs in which an opinion changed, as flatline 0.3.0 wrote it. */
   readonly isSparse?: true;
   /** `'n1 n2': [from, until]` if n1 suspects n2. */
@@ -208,7 +208,7 @@ describe('without `judges`', () => {
     expect(score({ ...detected, product: { server: 'n1', reported } }).crashes).toEqual(['detected']);
   });
 
-  test.each<Partial<ProductRecord>>([
+  test.each<Partial<RealSystemRecord>>([
     { reported },
     { server: 'n1', reported: [...reported, ...reports('n3', 'n4')] },
   ])(

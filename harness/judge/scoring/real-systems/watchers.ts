@@ -7,12 +7,12 @@
 import { type Link, linkName, type Ms, type NodeId, type TrialPlan } from '../../../base/model.ts';
 import { sum } from '../../../base/stats/arrays.ts';
 import { memoizeWeak } from '../../../base/stats/once.ts';
-import { lookups } from '../../../trace/lookups.ts';
-import { type Span, total, union } from '../../../trace/timeline.ts';
-import type { Life, Observation, RecordedTrial, RoleChange } from '../../../trace/trace.ts';
+import { getTrialLookups } from '../../../trace/lookups.ts';
+import { mergeSpans, type TimeSpan, totalSpanDuration } from '../../../trace/timeline.ts';
+import type { NodeIncarnation, Observation, RecordedTrial, RoleChange } from '../../../trace/trace.ts';
 
 /** A span in which one node held a role. */
-interface Term extends Span {
+interface Term extends TimeSpan {
   readonly node: NodeId;
 }
 
@@ -29,11 +29,11 @@ const INSTANT_MS: Ms = 0.001;
  * Returns the spans in which the observer monitored the peer. Returns undefined if all nodes always monitor
  * each other.
  */
-export function findMonitoredSpans(trial: RecordedTrial, observation: Observation): Span[] | undefined {
+export function findMonitoredSpans(trial: RecordedTrial, observation: Observation): TimeSpan[] | undefined {
   const roles = findRoles(trial);
   if (!roles) return undefined;
   const { link } = observation;
-  const { lives } = lookups(trial).node(link.from);
+  const { lives } = getTrialLookups(trial).node(link.from);
   const crashes = lives
     .filter((life) => life.crashed && shouldObserverDetectCrash(trial, link, life))
     .map(({ until: crash }) => ({ from: crash, until: crash + INSTANT_MS }));
@@ -43,7 +43,7 @@ export function findMonitoredSpans(trial: RecordedTrial, observation: Observatio
   const falsePositives = suspicionStarts(observation)
     .filter((at) => lives.some(({ from, until, leaving = 0 }) => from < at && at < until - leaving))
     .map((at) => ({ from: at - interval, until: at + interval }));
-  return union([...findRoleSpans(roles, link), ...crashes, ...falsePositives]);
+  return mergeSpans([...findRoleSpans(roles, link), ...crashes, ...falsePositives]);
 }
 
 /**
@@ -57,7 +57,7 @@ export function countMonitoringQuietPairs(trial: RecordedTrial): number {
   const observed = new Set(observations.map(({ link }) => linkName(link)));
   const links = nodes.flatMap(({ id: from }) => nodes.map(({ id: to }) => ({ from, to })));
   const quiet = links.filter((link) => link.from !== link.to && !observed.has(linkName(link)));
-  return sum(quiet.map((link) => total(findRoleSpans(roles, link)))) / end.end;
+  return sum(quiet.map((link) => totalSpanDuration(findRoleSpans(roles, link)))) / end.end;
 }
 
 /**
@@ -67,7 +67,7 @@ export function countMonitoringQuietPairs(trial: RecordedTrial): number {
 export function shouldObserverDetectCrash(
   trial: RecordedTrial,
   { from: peer, to: observer }: Link,
-  life: Life,
+  life: NodeIncarnation,
 ): boolean {
   const roles = findRoles(trial);
   if (!isWatchedCrash(trial, peer, life)) return false;
@@ -112,7 +112,7 @@ export function countMonitoringPairs({
   return roles === 0 ? undefined : roles * (nodes.length - 1);
 }
 
-function isWatchedCrash(trial: RecordedTrial, node: NodeId, life: Life): boolean {
+function isWatchedCrash(trial: RecordedTrial, node: NodeId, life: NodeIncarnation): boolean {
   const roles = findRoles(trial);
   if (roles?.controllers.length === 0)
     return holderAt(roles.leaders, life.until) === node && !wasHandedOver(trial, node, life);
@@ -127,7 +127,7 @@ function isWatchedCrash(trial: RecordedTrial, node: NodeId, life: Life): boolean
  * Returns whether a shutdown was a graceful handover: the node announced it, or the node was a leader and was
  * replaced before it restarted.
  */
-function wasHandedOver(trial: RecordedTrial, node: NodeId, life: Life): boolean {
+function wasHandedOver(trial: RecordedTrial, node: NodeId, life: NodeIncarnation): boolean {
   if (life.leaving === undefined) return false;
   if (trial.plan.pattern?.announcesShutdown) return true;
   const leaders = trial.product?.leaders ?? [];
@@ -138,7 +138,11 @@ function wasHandedOver(trial: RecordedTrial, node: NodeId, life: Life): boolean 
 }
 
 /** Finds the first observer whose suspicion of a crashed node lasted until the node restarted. */
-function findFirstDetectingNode(trial: RecordedTrial, node: NodeId, life: Life): NodeId | undefined {
+function findFirstDetectingNode(
+  trial: RecordedTrial,
+  node: NodeId,
+  life: NodeIncarnation,
+): NodeId | undefined {
   const restart = findRestartTime(trial, node, life);
   const detections = observationsAt(trial, node, life.until).flatMap(({ link, opinions }) => {
     const last = opinions[0]!.findLast(({ at }) => at < restart);
@@ -155,7 +159,7 @@ function findResponsibleController(
   trial: RecordedTrial,
   { controllers }: Roles,
   node: NodeId,
-  { until: crash }: Life,
+  { until: crash }: NodeIncarnation,
 ): NodeId | undefined {
   const controller = holderAt(controllers, crash);
   if (controller !== undefined && controller === trial.product?.server) return controller;
@@ -167,8 +171,8 @@ function observationsAt({ observations }: RecordedTrial, peer: NodeId, at: Ms): 
   return observations.filter(({ link, from, until }) => link.from === peer && from <= at && at < until);
 }
 
-function findRestartTime(trial: RecordedTrial, node: NodeId, { until: crash }: Life): Ms {
-  const { lives } = lookups(trial).node(node);
+function findRestartTime(trial: RecordedTrial, node: NodeId, { until: crash }: NodeIncarnation): Ms {
+  const { lives } = getTrialLookups(trial).node(node);
   return lives.find(({ from }) => from >= crash)?.from ?? trial.end.end;
 }
 
@@ -177,12 +181,12 @@ function suspicionStarts({ opinions: [changes = []] }: Observation): Ms[] {
 }
 
 /** Returns the spans in which the roles make a link's observer monitor its peer. */
-function findRoleSpans({ leaders, controllers }: Roles, link: Link): Span[] {
+function findRoleSpans({ leaders, controllers }: Roles, link: Link): TimeSpan[] {
   const terms = [
     ...leaders.filter(({ node }) => node === link.from),
     ...controllers.filter(({ node }) => node === link.to),
   ];
-  return union(terms.map(({ from, until }) => ({ from, until })));
+  return mergeSpans(terms.map(({ from, until }) => ({ from, until })));
 }
 
 function holderAt(terms: readonly Term[], at: Ms): NodeId | undefined {

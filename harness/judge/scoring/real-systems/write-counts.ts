@@ -1,8 +1,8 @@
 /** Sums the counts of acknowledged and lost writes, without hiding a loss or an incomplete read-back. */
 import { sum } from '../../../base/stats/arrays.ts';
-import type { Writes } from '../../../trace/writes.ts';
+import type { ClientWriteSummary } from '../../../trace/writes.ts';
 
-export type WriteCounts = Pick<Writes, 'confirmed' | 'lost' | 'unread'>;
+export type WriteCounts = Pick<ClientWriteSummary, 'confirmed' | 'lost' | 'unread'>;
 
 /**
  * Sums write counts. Known losses are always reported. If there are none, `lost` is 0 only if every write was

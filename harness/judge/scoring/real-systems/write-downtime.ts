@@ -5,8 +5,8 @@
 import type { Ms } from '../../../base/model.ts';
 import type { WriteOutage } from '../../../base/result.ts';
 import { findMax } from '../../../base/stats/arrays.ts';
-import { intersection, type Span, total } from '../../../trace/timeline.ts';
-import { SHORTEST_OUTAGE, type Writes } from '../../../trace/writes.ts';
+import { intersectSpans, type TimeSpan, totalSpanDuration } from '../../../trace/timeline.ts';
+import { type ClientWriteSummary, MIN_WRITE_OUTAGE_MS } from '../../../trace/writes.ts';
 
 /** The times at which a fault was injected into a cluster and repaired. */
 export interface FaultTiming {
@@ -23,9 +23,9 @@ export interface FaultTiming {
  */
 export function computeOutagePerFault(
   strikes: readonly FaultTiming[],
-  { failed, forgotten = [] }: Pick<Writes, 'failed' | 'forgotten'>,
+  { failed, forgotten = [] }: Pick<ClientWriteSummary, 'failed' | 'forgotten'>,
   end: Ms,
-  shortest: Ms = SHORTEST_OUTAGE,
+  shortest: Ms = MIN_WRITE_OUTAGE_MS,
 ): WriteOutage[] {
   return groupWriteGapsByFault(strikes, failed, shortest).map((gaps, i) => {
     const { at, healed } = strikes[i]!;
@@ -35,7 +35,7 @@ export function computeOutagePerFault(
     return {
       time: longest ? longest.until - longest.from : 0,
       end: longest ? classifyOutageEnd(longest, healed, end) : 'took over',
-      forgotten: total(intersection(forgotten, [{ from: at, until: next }])),
+      forgotten: totalSpanDuration(intersectSpans(forgotten, [{ from: at, until: next }])),
     };
   });
 }
@@ -43,12 +43,12 @@ export function computeOutagePerFault(
 /** Returns, for each fault, the spans in which writes failed because of that fault. */
 export function groupWriteGapsByFault(
   strikes: readonly FaultTiming[],
-  failed: readonly Span[],
-  shortest: Ms = SHORTEST_OUTAGE,
-): Span[][] {
+  failed: readonly TimeSpan[],
+  shortest: Ms = MIN_WRITE_OUTAGE_MS,
+): TimeSpan[][] {
   // A gap starts at the last successful write, which is shortly before its fault, or long before it on a busy
   // host.
-  const findCause = ({ from, until }: Span): FaultTiming | undefined => {
+  const findCause = ({ from, until }: TimeSpan): FaultTiming | undefined => {
     const before = strikes.findLast(({ at }) => at <= from);
     if (before !== undefined && from - before.at < shortest) return before;
     return strikes.find(({ at }) => from < at && at < until) ?? before;
@@ -61,12 +61,12 @@ export function groupWriteGapsByFault(
   );
 }
 
-export function findLongestWriteGap(gaps: readonly Span[]): Span | undefined {
+export function findLongestWriteGap(gaps: readonly TimeSpan[]): TimeSpan | undefined {
   const longest = findMax(gaps.map(({ from, until }) => until - from));
   return gaps.find(({ from, until }) => until - from === longest);
 }
 
-function classifyOutageEnd({ from, until }: Span, healed: Ms, end: Ms): WriteOutage['end'] {
+function classifyOutageEnd({ from, until }: TimeSpan, healed: Ms, end: Ms): WriteOutage['end'] {
   if (until >= end) return 'open';
   // A gap that began after the repair was not ended by the repair.
   return from < healed && healed <= until ? 'healed' : 'took over';

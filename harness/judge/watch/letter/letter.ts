@@ -9,9 +9,9 @@ import { FlatlineError } from '../../../base/util/errors.ts';
 import { flatlineVersion } from '../../../base/util/host.ts';
 import { WEEK } from '../../../base/util/units.ts';
 import type { SystemWithCurrentValues } from '../../../catalogue/systems/settings/current.ts';
-import { RecordingParts, readParts } from '../../../trace/parts.ts';
-import type { About } from '../../../trace/trace.ts';
-import { withoutPauses } from '../../../trace/without-pauses.ts';
+import { readTraceParts, TracePartsFolder } from '../../../trace/parts.ts';
+import type { TraceMetadata } from '../../../trace/trace.ts';
+import { removeWatchPauses } from '../../../trace/without-pauses.ts';
 import { advise } from '../../tuning/advice.ts';
 import type { AdviceResult } from '../../tuning/result.ts';
 import type { Target } from '../../tuning/targets.ts';
@@ -58,9 +58,9 @@ interface LetterRequest {
 export function latestAbout(
   folder: string,
   { system, detector }: { readonly system?: string | undefined; readonly detector?: string | undefined },
-): Partial<About> {
+): Partial<TraceMetadata> {
   const folderExists = existsSync(folder);
-  const parts = folderExists ? new RecordingParts(folder) : undefined;
+  const parts = folderExists ? new TracePartsFolder(folder) : undefined;
   const about = parts?.all.at(-1)?.about;
   if (about || (folderExists && (system ?? detector) !== undefined)) return about ?? {};
   if (parts?.problem) throw parts.problem;
@@ -97,7 +97,7 @@ async function computeRecommendation({
 }: LetterRequest): Promise<Pick<LetterResult, 'advice' | 'noAdvice'>> {
   if (!system) return {};
   try {
-    const trace = withoutPauses(readParts(folder, { until }));
+    const trace = removeWatchPauses(readTraceParts(folder, { until }));
     const threads = { jobs: availableParallelism(), cache: undefined, stop, progress: () => undefined };
     return { advice: await advise({ ...system, ...threads, trace, file: folder, targets }) };
   } catch (error) {

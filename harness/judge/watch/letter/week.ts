@@ -3,11 +3,11 @@ import { basename } from 'node:path';
 import type { Ms, NodeId } from '../../../base/model.ts';
 import { lowerBound } from '../../../base/stats/arrays.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
-import { clockTime, type OneRecording, oneRecording } from '../../../trace/one-recording.ts';
-import { readParts } from '../../../trace/parts.ts';
-import { intersection, type Span, union } from '../../../trace/timeline.ts';
-import { observationsIn, type Trace } from '../../../trace/trace.ts';
-import { breaksIn } from '../../../trace/without-pauses.ts';
+import { type MergedWatchTrace, mergeWatchTrace, toWallClockTime } from '../../../trace/one-recording.ts';
+import { readTraceParts } from '../../../trace/parts.ts';
+import { intersectSpans, mergeSpans, type TimeSpan } from '../../../trace/timeline.ts';
+import { listObservations, type Trace } from '../../../trace/trace.ts';
+import { listPausesAndGaps } from '../../../trace/without-pauses.ts';
 import { readEvents } from '../events.ts';
 import type { WatchEvent } from '../peer.ts';
 import { ENDS } from '../recall.ts';
@@ -16,11 +16,11 @@ import type { WatchedSettings } from '../settings.ts';
 import { Watch } from '../watch.ts';
 
 /** What a watch observed in one week. All times are in ms since 1970. */
-export interface Week extends Span {
+export interface Week extends TimeSpan {
   /** The periods in which the watch was recording. */
-  readonly recorded: readonly Span[];
+  readonly recorded: readonly TimeSpan[];
   /** The periods in which the watch process was paused. */
-  readonly paused: readonly Span[];
+  readonly paused: readonly TimeSpan[];
   readonly peers: readonly PeerWeek[];
   readonly damaged?: Trace['damaged'];
 }
@@ -65,7 +65,7 @@ export interface JudgedBy {
  * Summarises a period of a watch directory. Returns undefined if the directory has no data for it, and a
  * summary without peers if all of that data is damaged.
  */
-export function readWeek(folder: string, span: Span, setting: JudgedBy): Week | undefined {
+export function readWeek(folder: string, span: TimeSpan, setting: JudgedBy): Week | undefined {
   const events = readEvents(folder);
   // Events before the first logged one must be replayed from the traces. Subtract 1 ms, because the log has
   // whole milliseconds.
@@ -78,12 +78,12 @@ export function readWeek(folder: string, span: Span, setting: JudgedBy): Week | 
   };
   const { recording, damaged } = readRecording(folder, span);
   if (recording) replay(recording, span, setting, getTally, since);
-  const toDateSpans = (spans: readonly Span[] = []): Span[] => {
+  const toDateSpans = (spans: readonly TimeSpan[] = []): TimeSpan[] => {
     const byClock = spans.map(({ from, until }) => {
       const date = toDate(recording!, from);
       return { from: date, until: date + until - from };
     });
-    return intersection(union(byClock), [span]);
+    return intersectSpans(mergeSpans(byClock), [span]);
   };
   for (const event of events)
     if (event.at >= span.from && event.at < span.until && event.peer !== SELF_PEER_NAME)
@@ -111,10 +111,10 @@ const WARM_UP_MS: Ms = 600_000;
 
 function readRecording(
   folder: string,
-  { from, until }: Span,
-): Pick<Trace, 'damaged'> & { recording?: OneRecording } {
+  { from, until }: TimeSpan,
+): Pick<Trace, 'damaged'> & { recording?: MergedWatchTrace } {
   try {
-    const recording = oneRecording(readParts(folder, { from: from - WARM_UP_MS, until }));
+    const recording = mergeWatchTrace(readTraceParts(folder, { from: from - WARM_UP_MS, until }));
     return { recording, ...(recording.damaged && { damaged: recording.damaged }) };
   } catch (error) {
     if (!(error instanceof FlatlineError)) throw error;
@@ -127,8 +127,8 @@ function readRecording(
 }
 
 /** Converts a time in the trace to ms since 1970. */
-function toDate({ about, clock }: OneRecording, at: Ms): number {
-  return about.startedAt! + clockTime(clock, at);
+function toDate({ about, clock }: MergedWatchTrace, at: Ms): number {
+  return about.startedAt! + toWallClockTime(clock, at);
 }
 
 /**
@@ -137,16 +137,16 @@ function toDate({ about, clock }: OneRecording, at: Ms): number {
  * @param loggedSince replayed events from this time on are ignored, because the event log already has them
  */
 function replay(
-  recording: OneRecording,
-  span: Span,
+  recording: MergedWatchTrace,
+  span: TimeSpan,
   { interval, settings }: JudgedBy,
   getTally: (peer: NodeId) => PeerTally,
   loggedSince: number,
 ): void {
   const currentOnly = { ...settings, all: settings.all.filter(({ isToday }) => isToday) };
-  const breaks = breaksIn(recording);
+  const breaks = listPausesAndGaps(recording);
   const since = span.from - recording.about.startedAt!;
-  for (const observation of observationsIn(recording)) {
+  for (const observation of listObservations(recording)) {
     const { link, heard, lost } = observation;
     const { at, seq, incarnation } = heard;
     const first = lowerBound(at, since);

@@ -9,7 +9,7 @@ import { spawnFlatline } from '../../../dev/testing/cli.ts';
 import { leftovers, recorded, started } from '../../../dev/testing/live-runs.ts';
 import { commandOf, survivors } from '../../../dev/testing/processes.ts';
 import { temporaryFolder } from '../../../dev/testing/projects.ts';
-import { ScenarioTrace, traceFile } from '../../../trace/run-traces.ts';
+import { ScenarioTraceReader, scenarioTracePath } from '../../../trace/run-traces.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 
 const scenario = (pattern: string, length: string): string => `description: a live test
@@ -27,7 +27,9 @@ test('all nodes notice a crash, with a pattern that decides and one that does no
   const { exitCode, stderr } = await run;
   expect(exitCode, stderr).toBe(0);
   expect(result().scenarios[0]!.invalid).toEqual([]);
-  const [swim, ring] = new ScenarioTrace(traceFile(join(cwd, 'out', 'latest'), 'long')).trials();
+  const [swim, ring] = new ScenarioTraceReader(
+    scenarioTracePath(join(cwd, 'out', 'latest'), 'long'),
+  ).trials();
   const ofCrashed = ({ observations }: RecordedTrial) =>
     observations.filter(({ link }) => link.from === 'n1');
   const others = ['n2', 'n3', 'n4', 'n5'];

@@ -12,7 +12,7 @@ import type {
   PatternTimer,
 } from '../../../catalogue/patterns/define.ts';
 import { PeriodicTimerSchedule } from '../../../catalogue/patterns/schedule.ts';
-import { JournalWriter, KIND, OPINIONS } from '../../../trace/journal.ts';
+import { JOURNAL_OPINION_STATES, JournalWriter, RECORD_KIND } from '../../../trace/journal.ts';
 import { LagProbe, type LiveClock } from '../../../trace/record/clock.ts';
 import type { Heartbeat } from '../push.ts';
 import { UndeclaredBytesEstimator } from '../undeclared-bytes.ts';
@@ -62,7 +62,7 @@ export class LivePatternNode implements PatternNode {
     this.#lag = new LagProbe(clock, this.#journal, interval, () => undefined);
     for (const { to, port } of audience) {
       const peer = nodes.indexOf(to);
-      const opened = (): void => this.#journal.write({ kind: KIND.opened, peer, at: this.now() });
+      const opened = (): void => this.#journal.write({ kind: RECORD_KIND.opened, peer, at: this.now() });
       this.#senders.set(peer, createFrameSender(port, transport, opened));
     }
   }
@@ -71,10 +71,10 @@ export class LivePatternNode implements PatternNode {
     const { params } = this.#config.pattern;
     const since = this.now();
     this.#schedule = new PeriodicTimerSchedule(this.interval, this.#config.offset, since);
-    this.#journal.write({ kind: KIND.began, flag: 1, at: since });
+    this.#journal.write({ kind: RECORD_KIND.began, flag: 1, at: since });
     for (let peer = 0; peer < this.size; peer++)
       if (peer !== this.self && this.#pattern.watches(this.self, peer, this.size, params))
-        this.#journal.write({ kind: KIND.watches, peer, at: since });
+        this.#journal.write({ kind: RECORD_KIND.watches, peer, at: since });
     this.#lag.start();
     this.#lag.recordUsage();
     this.#handlers = this.#pattern.create(params, this);
@@ -84,7 +84,7 @@ export class LivePatternNode implements PatternNode {
     this.#lag.checkStall(at);
     const { kind, payload, number: seq } = deserialize(body) as FrameBody;
     const { incarnation } = message;
-    this.#journal.write({ kind: KIND.arrived, peer: from, seq, incarnation, at });
+    this.#journal.write({ kind: RECORD_KIND.arrived, peer: from, seq, incarnation, at });
     this.#currentMessage = { from, message, at };
     this.#handlers[kind]?.(from, payload as never);
   }
@@ -133,7 +133,7 @@ export class LivePatternNode implements PatternNode {
     const flag = this.#getKindId(kind);
     const other = this.#undeclared.of(kind, payload, bytes);
     this.#journal.write({
-      kind: KIND.sent,
+      kind: RECORD_KIND.sent,
       flag,
       peer: to,
       seq: number,
@@ -149,14 +149,19 @@ export class LivePatternNode implements PatternNode {
   heard(peer: NodeNumber, beat?: HeartbeatId): void {
     const { from, message, at } = this.#currentMessage;
     const { seq, incarnation } = beat ?? this.#beats.next(peer, from, message);
-    this.#journal.write({ kind: KIND.heard, peer, seq, incarnation, at, other: message.sentAt });
+    this.#journal.write({ kind: RECORD_KIND.heard, peer, seq, incarnation, at, other: message.sentAt });
   }
 
   think(peer: NodeNumber, state: OpinionState): void {
     if ((this.#distrusted.get(peer) ?? 'trust') === state) return;
     if (state === 'trust') this.#distrusted.delete(peer);
     else this.#distrusted.set(peer, state);
-    this.#journal.write({ kind: KIND.thinks, flag: OPINIONS.indexOf(state), peer, at: this.now() });
+    this.#journal.write({
+      kind: RECORD_KIND.thinks,
+      flag: JOURNAL_OPINION_STATES.indexOf(state),
+      peer,
+      at: this.now(),
+    });
   }
 
   #at(due: Ms, call: () => void): () => void {

@@ -4,7 +4,7 @@
  */
 import type { Candidate, Ms, NodeId } from '../../../base/model.ts';
 import { isScoredByReplay } from '../../../judge/candidates/kinds.ts';
-import { JournalWriter, KIND } from '../../../trace/journal.ts';
+import { JournalWriter, RECORD_KIND } from '../../../trace/journal.ts';
 import { LagProbe, type LiveClock } from '../../../trace/record/clock.ts';
 import { LiveDetectorRunner, type LoadedCandidate } from '../observer.ts';
 import { type Heartbeat, PushHeartbeatScheduler, type PushSchedulerContext } from '../push.ts';
@@ -50,7 +50,7 @@ export class LivePushNode {
     this.#indexByNode = new Map(config.nodes.map((id, i) => [id, i]));
     for (const { to, port } of config.audience) {
       const peer = this.#indexByNode.get(to)!;
-      const opened = (): void => this.#journal.write({ kind: KIND.opened, peer, at: clock.now() });
+      const opened = (): void => this.#journal.write({ kind: RECORD_KIND.opened, peer, at: clock.now() });
       this.#senders.set(to, createFrameSender(port, config.transport, opened));
     }
     const peers = config.hears.map(({ from: id, phase }) => ({
@@ -72,7 +72,7 @@ export class LivePushNode {
 
   start(): void {
     const now = this.#clock.now();
-    this.#journal.write({ kind: KIND.began, at: now });
+    this.#journal.write({ kind: RECORD_KIND.began, at: now });
     // An observer may be idle for long, so it needs a probe to detect its own stalls. Senders wake up for
     // each heartbeat anyway.
     if (this.#config.listen !== undefined) this.#lag.start();
@@ -108,7 +108,7 @@ export class LivePushNode {
     this.#lag.checkStall(at);
     const { seq, incarnation, sentAt } = message;
     const peer = this.#indexByNode.get(from)!;
-    this.#journal.write({ kind: KIND.heard, peer, seq, incarnation, at, other: sentAt });
+    this.#journal.write({ kind: RECORD_KIND.heard, peer, seq, incarnation, at, other: sentAt });
     this.#observer.heard(peer, message, at);
   }
 
@@ -118,7 +118,7 @@ export class LivePushNode {
     const message = { kind: 'heartbeat', seq, sentAt, incarnation } as const;
     const frame = encodeFrame({ from: this.#indexByNode.get(self)!, message }, frameBytes);
     const peer = this.#indexByNode.get(to)!;
-    this.#journal.write({ kind: KIND.sent, peer, seq, incarnation, size: frameBytes, at: sentAt });
+    this.#journal.write({ kind: RECORD_KIND.sent, peer, seq, incarnation, size: frameBytes, at: sentAt });
     this.#senders.get(to)!.send(frame);
   }
 }

@@ -4,7 +4,7 @@ import { targetsHost } from '../../../base/effects.ts';
 import type { TrialPlan } from '../../../base/model.ts';
 import { describeTrialForProgress } from '../../../base/progress.ts';
 import { asFlatlineError, EXIT_CODES, FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
-import { isLiveTrial, readLiveTrial } from '../../../trace/live-trial.ts';
+import { isLiveTrialFolder, readLiveTrial } from '../../../trace/live-trial.ts';
 import { liveTrialFolder } from '../../../trace/run-traces.ts';
 import { Semaphore } from '../slots.ts';
 import { type RunTrialsRequest, runTrialsInRounds } from '../trials.ts';
@@ -94,7 +94,7 @@ async function runAll(
           await runExclusively(async () => {
             for (const trialIndex of round) {
               const folder = liveTrialFolder(runFolder, id, trialIndex);
-              if (isLiveTrial(folder)) record(readLiveTrial(folder));
+              if (isLiveTrialFolder(folder)) record(readLiveTrial(folder));
             }
           });
         },

@@ -14,7 +14,12 @@ import type { SettingValues, System } from '../../../catalogue/systems/model/def
 import type { Member, NodeProcessSpec } from '../../../catalogue/systems/run/shared/define.ts';
 import { LogOpinionTracker } from '../../../catalogue/systems/run/shared/opinions.ts';
 import { buildNodeProcesses } from '../../../catalogue/systems/run/shared/processes.ts';
-import { type JournalRecord, JournalWriter, KIND, OPINIONS } from '../../../trace/journal.ts';
+import {
+  JOURNAL_OPINION_STATES,
+  type JournalRecord,
+  JournalWriter,
+  RECORD_KIND,
+} from '../../../trace/journal.ts';
 import type { NamespaceNetwork } from './network.ts';
 
 /** The timeout is long because Java can take minutes to start on a busy machine. */
@@ -107,7 +112,7 @@ export class SystemNodeManager {
     for (const { number } of this.all) this.#openJournal(number);
     if (this.#leader !== undefined) this.leads(this.#leader);
     if (this.#controller !== undefined) this.#recordController(this.#controller);
-    if (server !== undefined) this.#journal(server, { kind: KIND.serves, at: this.#now() });
+    if (server !== undefined) this.#journal(server, { kind: RECORD_KIND.serves, at: this.#now() });
   }
 
   /** The number of the current leader, or undefined if the leader is unknown or down. */
@@ -120,12 +125,12 @@ export class SystemNodeManager {
     // A node that is shutting down may still claim to be the leader.
     if (this.#clock && !this.#journals.has(observer)) return;
     this.#leader = nodeNumber;
-    this.#journal(observer, { kind: KIND.leads, peer: nodeNumber - 1, at: this.#now() });
+    this.#journal(observer, { kind: RECORD_KIND.leads, peer: nodeNumber - 1, at: this.#now() });
   }
 
   #recordController(nodeNumber: number, observer: number = nodeNumber): void {
     this.#controller = nodeNumber;
-    this.#journal(observer, { kind: KIND.controls, peer: nodeNumber - 1, at: this.#now() });
+    this.#journal(observer, { kind: RECORD_KIND.controls, peer: nodeNumber - 1, at: this.#now() });
   }
 
   signal(member: number, name: 'SIGSTOP' | 'SIGCONT'): void {
@@ -194,7 +199,7 @@ export class SystemNodeManager {
     });
     await Promise.race([Promise.all(ended), sleep(grace)]);
     this.#setup.network.signal(member, 'SIGKILL');
-    left.journal.write({ kind: KIND.ended, at: this.#now() });
+    left.journal.write({ kind: RECORD_KIND.ended, at: this.#now() });
     left.journal.close();
   }
 
@@ -333,7 +338,7 @@ export class SystemNodeManager {
     if (!journaledPeers) return;
     for (const about of this.#opinions.reportedBy(observer)) {
       if (!journaledPeers.has(about))
-        this.#journal(observer, { kind: KIND.reported, peer: about - 1, at: this.#now() });
+        this.#journal(observer, { kind: RECORD_KIND.reported, peer: about - 1, at: this.#now() });
       journaledPeers.add(about);
     }
   }
@@ -353,12 +358,13 @@ export class SystemNodeManager {
   #endBlindPeriod(member: number): void {
     const since = this.#blindSince.get(member);
     this.#blindSince.delete(member);
-    if (since !== undefined) this.#journal(member, { kind: KIND.blind, at: this.#now(), other: since });
+    if (since !== undefined)
+      this.#journal(member, { kind: RECORD_KIND.blind, at: this.#now(), other: since });
   }
 
   #recordOpinion(observer: number, about: number, state: OpinionState): void {
-    const flag = OPINIONS.indexOf(state);
-    this.#journal(observer, { kind: KIND.thinks, flag, peer: about - 1, at: this.#now() });
+    const flag = JOURNAL_OPINION_STATES.indexOf(state);
+    this.#journal(observer, { kind: RECORD_KIND.thinks, flag, peer: about - 1, at: this.#now() });
   }
 
   #journal(member: number, record: JournalRecord): void {
@@ -376,9 +382,9 @@ export class SystemNodeManager {
     const journal = new JournalWriter(join(this.#setup.folder, name));
     this.#journals.set(member, journal);
     const at = this.#now();
-    journal.write({ kind: KIND.began, at });
+    journal.write({ kind: RECORD_KIND.began, at });
     for (const { number } of this.all)
-      if (number !== member) journal.write({ kind: KIND.watches, peer: number - 1, at });
+      if (number !== member) journal.write({ kind: RECORD_KIND.watches, peer: number - 1, at });
     for (const [about, state] of this.#distrusted.get(member) ?? [])
       this.#recordOpinion(member, about, state);
     this.#reported.set(member, new Set());

@@ -3,7 +3,7 @@
  */
 import type { PatternConfiguration, PlannedScenario } from '../../../base/model.ts';
 import { loadSystem } from '../../../catalogue/systems/model/load.ts';
-import type { TracedRun } from '../../../trace/trace.ts';
+import type { TracedScenarioRun } from '../../../trace/trace.ts';
 import type { InstallLogger } from '../installing.ts';
 import { waitForPossibleInterrupt } from '../terminal-signals.ts';
 import { findOrInstallPrograms, type InstalledProgram, listRequiredPrograms } from './install.ts';
@@ -11,7 +11,7 @@ import { checkSandboxSupport } from './sandbox-problem.ts';
 
 export interface ProvisionedPrograms {
   /** Returns the names, versions and paths of the programs that these systems use. */
-  engineOf(patterns: readonly PatternConfiguration[]): TracedRun['engine'];
+  engineOf(patterns: readonly PatternConfiguration[]): TracedScenarioRun['engine'];
   /** Returns the directories that contain a system's executables. */
   foldersOf(pattern: PatternConfiguration): readonly string[];
 }

@@ -8,8 +8,8 @@ import { asFlatlineError, EXIT_CODES, FlatlineError, getErrorMessage } from '../
 import { ensureFolder } from '../../../base/util/files.ts';
 import { formatDurationMinutesSeconds } from '../../../base/util/format-time.ts';
 import { childProcessScriptPath } from '../../../base/util/host.ts';
-import { isLiveTrial, readLiveTrial, writePlan } from '../../../trace/live-trial.ts';
-import { keepLogsOf, liveTrialFolder } from '../../../trace/run-traces.ts';
+import { isLiveTrialFolder, readLiveTrial, writeTrialPlan } from '../../../trace/live-trial.ts';
+import { keepTrialLogs, liveTrialFolder } from '../../../trace/run-traces.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import { openChildLogFile } from '../live/processes.ts';
 import { startOrphanReaper } from '../live/reaper.ts';
@@ -83,8 +83,8 @@ export async function runRealSystemTrials(
               firstTrialStarted.resolve();
               await runOne(plan, folder);
             });
-            if (!isLiveTrial(folder)) return;
-            if (keepLogs) keepLogsOf(folder);
+            if (!isLiveTrialFolder(folder)) return;
+            if (keepLogs) keepTrialLogs(folder);
             record(readLiveTrial(folder));
           });
           await Promise.race([firstTrialStarted.promise, Promise.all(running)]);
@@ -139,7 +139,7 @@ async function runInLab(
   { started, say }: { started(): void; say(line: string): void },
 ): Promise<'complete' | 'interrupted'> {
   ensureFolder(folder);
-  writePlan(folder, plan);
+  writeTrialPlan(folder, plan);
   const log = openChildLogFile(join(folder, 'lab.log'));
   const lab = startInSandbox(childProcessScriptPath('lab', import.meta.url), log);
   // `async` turns the synchronous error that `sendMessage` throws after the lab has exited into a rejection.

@@ -4,7 +4,11 @@ import type { Ms } from '../../../base/model.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { childProcessScriptPath } from '../../../base/util/host.ts';
 import type { SystemClient } from '../../../catalogue/systems/run/shared/define.ts';
-import { CLIENT_JOURNAL, patientJournal, READER_JOURNAL } from '../../../trace/live-trial.ts';
+import {
+  CLIENT_JOURNAL_FILE,
+  journalNameForClientTimeout,
+  READ_BACK_JOURNAL_FILE,
+} from '../../../trace/live-trial.ts';
 import { createRequesterWithTimeout } from './ask.ts';
 import type { WriteClientConfig } from './client.ts';
 import type { SystemNodeManager } from './members.ts';
@@ -55,7 +59,7 @@ export function startSystemClients(
   const writers = timeouts.map((timeout, i) =>
     startProcess<WriteClientConfig>(network, 'client', {
       ...common,
-      journal: join(folder, i === 0 ? CLIENT_JOURNAL : patientJournal(timeout)),
+      journal: join(folder, i === 0 ? CLIENT_JOURNAL_FILE : journalNameForClientTimeout(timeout)),
       patience: timeout,
       first: i + 1,
       step: timeouts.length,
@@ -63,7 +67,7 @@ export function startSystemClients(
   );
   const reader = startProcess<ReadClientConfig>(network, 'reader', {
     ...common,
-    journal: join(folder, READER_JOURNAL),
+    journal: join(folder, READ_BACK_JOURNAL_FILE),
     quiet,
   });
   const children = [...writers, reader];

@@ -8,7 +8,7 @@ import { Rng } from '../../../base/stats/random.ts';
 import { asDiskFullError, getErrorMessage } from '../../../base/util/errors.ts';
 import { getDefaultSettingValues, type SettingValues } from '../../../catalogue/systems/model/define.ts';
 import { loadSystem } from '../../../catalogue/systems/model/load.ts';
-import { appendFaultChange, writeEnd } from '../../../trace/live-trial.ts';
+import { appendFaultChange, writeTrialEnd } from '../../../trace/live-trial.ts';
 import { LiveClock } from '../../../trace/record/clock.ts';
 import type { TrialEnd } from '../../../trace/trace.ts';
 import { injectFaults } from '../inject-faults.ts';
@@ -47,7 +47,7 @@ export async function runTrialInSandbox({
 }: SandboxTrialOptions): Promise<'complete' | 'interrupted'> {
   let clock: LiveClock | undefined;
   const finish = (how: TrialEnd['how'], failure?: unknown): void =>
-    writeEnd(folder, {
+    writeTrialEnd(folder, {
       end: Math.min(plan.end, Math.max(0, clock?.now() ?? 0)),
       how,
       ...(failure !== undefined && { failure: getErrorMessage(failure) }),

@@ -12,7 +12,7 @@ import { flatline } from '../../../dev/testing/cli.ts';
 import { temporaryFolder } from '../../../dev/testing/projects.ts';
 import { planned } from '../../../dev/testing/scenarios.ts';
 import { columnsOf, simulated } from '../../../dev/testing/simulated.ts';
-import { sentOn } from '../../../trace/sent.ts';
+import { collectSentHeartbeats } from '../../../trace/sent.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import type { FaultInput } from '../../scenario/schema.ts';
 
@@ -93,7 +93,7 @@ async function slotsOf(
     .map((observation) => observation.heard);
   const arrivals = new Map(heard.flatMap(({ at, sentAt }) => [...at].map((time, i) => [sentAt[i]!, time])));
   return new Map(
-    [...sentOn(trial, { from: 'n1', to: 'n2' }).at].map((sentAt) => [
+    [...collectSentHeartbeats(trial, { from: 'n1', to: 'n2' }).at].map((sentAt) => [
       Math.floor((sentAt - offset) / 50),
       [sentAt, arrivals.get(sentAt)],
     ]),

@@ -4,7 +4,7 @@ import { parseDistribution } from '../../../base/stats/distributions.ts';
 import { apart, completed, delaysIn, type Fault, heardIn, meanOf } from '../../../dev/testing/simulated.ts';
 import { deliveryIn } from '../../../dev/testing/trials.ts';
 import { dropStaleHeartbeats } from '../../../judge/candidates/fresh.ts';
-import { sentOn } from '../../../trace/sent.ts';
+import { collectSentHeartbeats } from '../../../trace/sent.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 
 describe('distributions of delay', () => {
@@ -132,7 +132,7 @@ test('duplicates arrive later, and do not count as sent, lost or new', async () 
   // some copies arrive after the next heartbeat
   expect([...seq].some((slot, i) => i > 0 && slot < seq[i - 1]!)).toBe(true);
   expect(dropStaleHeartbeats(trial.observations[0]!).at.length).toBe(times.size);
-  const sent = sentOn(trial, { from: 'n1', to: 'observer' });
+  const sent = collectSentHeartbeats(trial, { from: 'n1', to: 'observer' });
   expect([...sent.seq]).toEqual([...sent.seq.keys()]);
   expect(deliveryIn(trial).listed[0]).toMatchObject({ verdict: 'delivered' });
 });

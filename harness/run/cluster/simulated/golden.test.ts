@@ -6,7 +6,7 @@ import { scenarioOf, simulated } from '../../../dev/testing/simulated.ts';
 import { sourceOf } from '../../../dev/testing/trials.ts';
 import { resolveCandidates } from '../../../judge/candidates/resolve.ts';
 import { scoreScenario } from '../../../judge/scoring/score.ts';
-import { sentOn } from '../../../trace/sent.ts';
+import { collectSentHeartbeats } from '../../../trace/sent.ts';
 import type { ScenarioInput } from '../../scenario/schema.ts';
 
 /**
@@ -66,7 +66,7 @@ test('a seed gives the same heartbeats and metrics as before', async () => {
     for (const column of [heard.at, heard.seq, heard.sentAt, heard.incarnation ?? heard.seq.map(() => 0)])
       heartbeats.update(column);
   for (const link of trial.plan.links) {
-    const { at, seq } = sentOn(trial, link);
+    const { at, seq } = collectSentHeartbeats(trial, link);
     heartbeats.update(at).update(seq);
   }
   const { result } = (await scoreScenario(scenarioOf(plans, candidates), () => sourceOf([trial])))!;

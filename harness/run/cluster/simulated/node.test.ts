@@ -14,8 +14,8 @@ import { deliveryIn } from '../../../dev/testing/trials.ts';
 import { buildOpinionTimeline } from '../../../judge/candidates/opinions.ts';
 import { resolveCandidates } from '../../../judge/candidates/resolve.ts';
 import { prepareReplay } from '../../../judge/tuning/replay-input.ts';
-import { infoOf } from '../../../trace/info/info.ts';
-import { sentOn } from '../../../trace/sent.ts';
+import { computeTraceInfo } from '../../../trace/info/info.ts';
+import { collectSentHeartbeats } from '../../../trace/sent.ts';
 import type { OpinionChange, RecordedTrial } from '../../../trace/trace.ts';
 
 describe('a slow node', () => {
@@ -110,7 +110,7 @@ describe('a wrong clock', () => {
     const trial = await completed(faults);
     const [delivery] = deliveryIn(trial).listed;
     expect(delivery).toBeUndefined();
-    const sent = sentOn(trial, { from: 'n1', to: 'observer' });
+    const sent = collectSentHeartbeats(trial, { from: 'n1', to: 'observer' });
     expect(Math.max(...sent.seq)).toBeGreaterThan(1.7e9);
     expect(sent.at.length).toBeLessThan(1600);
     expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(50e6);
@@ -176,6 +176,6 @@ describe('a wrong clock', () => {
     } as const;
     const trace = { about, trials: [trial], unfinished: false };
     expect(() => prepareReplay(trace, 'a.fltrace', {})).toThrow('clock faults');
-    expect(infoOf(trace).notes).toEqual([expect.stringContaining('clock faults')]);
+    expect(computeTraceInfo(trace).notes).toEqual([expect.stringContaining('clock faults')]);
   });
 });

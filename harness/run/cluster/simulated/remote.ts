@@ -3,10 +3,10 @@ import type { Candidate, TrialPlan } from '../../../base/model.ts';
 import type { ErrorDetails } from '../../../base/util/errors.ts';
 import { collectFilesForWorkers, type UserSourceFiles } from '../../../base/workers/user-files.ts';
 import type { RemoteJobRunner, RemoteWorkers } from '../../../base/workers/work.ts';
-import type { FollowUp, GroupSum } from '../../../trace/follow-up.ts';
+import type { TrialFollowUp, TrialGroupAccumulator } from '../../../trace/follow-up.ts';
 import { packTrials, unpackTrials } from '../../../trace/packed-trials.ts';
-import type { RecordedGroup } from '../../../trace/run-traces.ts';
-import type { RecordedTrial, TracedRun } from '../../../trace/trace.ts';
+import type { RecordedTrialGroup } from '../../../trace/run-traces.ts';
+import type { RecordedTrial, TracedScenarioRun } from '../../../trace/trace.ts';
 import type { RunTrialsRequest } from '../trials.ts';
 import { runSimulationTask, type TrialResultOrFailure } from './task.ts';
 import { SIMULATOR_ENGINE_INFO } from './trial.ts';
@@ -63,7 +63,7 @@ export class RemoteSimulationClient {
 
   private constructor(
     workers: RemoteWorkers,
-    followUp: FollowUp | undefined,
+    followUp: TrialFollowUp | undefined,
     groups: RunTrialsRequest['scenarios'][number]['groups'],
     files: UserSourceFiles,
   ) {
@@ -74,12 +74,12 @@ export class RemoteSimulationClient {
 
   /**
    * Simulates trials on a worker.
-   * @param isGroup Whether the trials form one group, as defined by `groupSize`.
+   * @param isGroup Whether the trials form one group, as defined by `countTrialsPerGroup`.
    */
   async run(
     plans: readonly TrialPlan[],
     isGroup: boolean,
-  ): Promise<readonly TrialResultOrFailure[] | RecordedGroup> {
+  ): Promise<readonly TrialResultOrFailure[] | RecordedTrialGroup> {
     const shouldAggregate = isGroup && this.#groups?.needsTrials(plans[0]!.trialIndex) === false;
     const job = { plans, isGroup: shouldAggregate, isEarly: this.#groups?.isEarly() ?? true };
     const { packed, followedUp, sums, failure } = await (await this.#work).run(job);
@@ -95,8 +95,8 @@ export class RemoteSimulationClient {
 /** Runs one simulation job. This function runs on the worker. */
 export async function runSimulationJob(
   { plans, isGroup, isEarly }: SimulationJob,
-  followUp: FollowUp | undefined,
-  startSum: ((isEarly: boolean) => GroupSum) | undefined,
+  followUp: TrialFollowUp | undefined,
+  startSum: ((isEarly: boolean) => TrialGroupAccumulator) | undefined,
 ): Promise<SimulatedTrials> {
   const shared = {
     stop: new Int32Array(new SharedArrayBuffer(4)),
@@ -121,7 +121,7 @@ export async function runSimulationJob(
     sum?.add(trial);
   });
   const { scenario, links, phases, end: length } = plans[0]!;
-  const run: TracedRun = {
+  const run: TracedScenarioRun = {
     cluster: 'simulated',
     engine: SIMULATOR_ENGINE_INFO,
     scenario,

@@ -1,13 +1,13 @@
 /** A task is a batch of consecutive trials of one scenario, which one thread simulates. */
 import type { TrialPlan } from '../../../base/model.ts';
 import { asFlatlineError, type ErrorDetails } from '../../../base/util/errors.ts';
-import type { FollowUp, StartFollowUp } from '../../../trace/follow-up.ts';
+import type { TrialFollowUp, TrialFollowUpFactory } from '../../../trace/follow-up.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import { simulateTrial } from './simulate.ts';
 
 export interface SimulationTask {
   readonly plans: readonly TrialPlan[];
-  readonly followUp: FollowUp | undefined;
+  readonly followUp: TrialFollowUp | undefined;
   /** The index of the task's first trial in `SharedState.reached`. */
   readonly place: number;
   /** Reusable buffers from earlier trials that have been recorded and scored. */
@@ -69,7 +69,7 @@ export async function runSimulationTask({
   return outcomes;
 }
 
-async function startFollowUp({ module, plan }: FollowUp) {
-  const { followUp } = (await import(module)) as { followUp: StartFollowUp<unknown, unknown> };
+async function startFollowUp({ module, plan }: TrialFollowUp) {
+  const { followUp } = (await import(module)) as { followUp: TrialFollowUpFactory<unknown, unknown> };
   return followUp(plan);
 }

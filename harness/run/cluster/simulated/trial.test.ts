@@ -6,7 +6,7 @@ import { flatline } from '../../../dev/testing/cli.ts';
 import { temporaryFolder } from '../../../dev/testing/projects.ts';
 import { plan } from '../../../dev/testing/scenarios.ts';
 import { simulated } from '../../../dev/testing/simulated.ts';
-import { sentOn } from '../../../trace/sent.ts';
+import { collectSentHeartbeats } from '../../../trace/sent.ts';
 import { simulateTrial } from './simulate.ts';
 
 test('a stopped trial keeps its recording and is marked as interrupted', async () => {
@@ -43,7 +43,7 @@ test('records every heartbeat sent, even if nobody could hear it', async () => {
   );
   const { observations, nodes } = trial;
   for (const link of trial.plan.links) {
-    const { at, seq, incarnation } = sentOn(trial, link);
+    const { at, seq, incarnation } = collectSentHeartbeats(trial, link);
     const lives = nodes.find(({ id }) => id === link.from)!.lives;
     for (const life of lives) {
       const slots = [...seq].filter((_, i) => incarnation[i] === life.incarnation);
