@@ -3,7 +3,7 @@
  * lost packets.
  */
 import type { Ms } from '../base/model.ts';
-import { TcpStream } from './generate/tcp.ts';
+import { SimulatedTcpStream } from './generate/tcp.ts';
 import { allocateHeartbeatColumns, type HeardAndLostHeartbeats, SingleEntryCache } from './store.ts';
 import type { Observation, Trace } from './trace.ts';
 
@@ -30,7 +30,7 @@ function retransmitLost({ heard, lost, until }: Observation): HeardAndLostHeartb
   if (lost.seq.length === 0 || heard.incarnation) return { heard, lost };
   const { seq, sentAt, at } = mergeInSendOrder({ heard, lost });
   const network = new SampledNetwork(sentAt, at);
-  const stream = new TcpStream(0);
+  const stream = new SimulatedTcpStream(0);
   const arrivals = new Float64Array(at.length);
   let delay: Ms = 0;
   let newest: Ms = 0;

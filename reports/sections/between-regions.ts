@@ -7,7 +7,7 @@ import { formatRoundedMilliseconds } from '../../harness/base/util/format-time.t
 import type { System } from '../../harness/catalogue/systems/model/define.ts';
 import { parseModelParams } from '../../harness/catalogue/systems/model/modelled-detector.ts';
 import type { AnswerOption, AnswerResult } from '../../harness/judge/tuning/result.ts';
-import { MEDIANS } from '../../harness/trace/generate/regions/regions.ts';
+import { MEDIAN_ROUND_TRIP_CAVEAT } from '../../harness/trace/generate/regions/regions.ts';
 import { type Block, type ColumnOf, text, words } from '../model.ts';
 import { valueText } from './options.ts';
 
@@ -44,7 +44,7 @@ export function aboutRegions(result: AnswerResult, system: System): Block[] {
   ];
   return [
     text(sentences.join(' '), rule && (rule.kept ? 'pass' : 'fail')),
-    text(`${MEDIANS} Source: ${source}.`, 'aside'),
+    text(`${MEDIAN_ROUND_TRIP_CAVEAT} Source: ${source}.`, 'aside'),
     ...buildIntervalNote(result, network, system),
   ];
 }

@@ -24,9 +24,9 @@ import { formatSettingValue } from '../../catalogue/systems/settings/value.ts';
 import { HISTORY_SCHEMA, type HistoryResult } from '../../judge/tuning/result.ts';
 import { historyOf } from '../../judge/tuning/system-log.ts';
 import { TRACE_FILE_SIGNATURE } from '../../trace/format.ts';
-import { logFile, openLog } from '../../trace/import/lines.ts';
-import { Rows, writeRows } from '../../trace/import/rows.ts';
-import { nominalInterval } from '../../trace/import/schedule.ts';
+import { createLogReadStream, openTextLog } from '../../trace/import/lines.ts';
+import { HeartbeatRowCollector, writeImportedTrace } from '../../trace/import/rows.ts';
+import { inferNominalInterval } from '../../trace/import/schedule.ts';
 import { ScratchFile } from '../../trace/import/scratch.ts';
 
 export interface ReadSystemLogsOptions {
@@ -52,12 +52,12 @@ export async function analyzeSystemLogs({
 }: ReadSystemLogsOptions) {
   const current = await loadSystemWithCurrentValues(systemSpec, settings, { reading });
   const open = async function* () {
-    for (const path of logs) yield await openLog(logFile(path), path, signal);
+    for (const path of logs) yield await openTextLog(createLogReadStream(path), path, signal);
   };
   ensureFolder(dirname(out));
   const scratch = new ScratchFile(`${out}.scratch`);
   try {
-    const rows = new Rows(scratch);
+    const rows = new HeartbeatRowCollector(scratch);
     const heartbeats = new LogHeartbeatCollector(rows);
     const log = await readSystemLog(current.system, open(), {
       heartbeats,
@@ -66,11 +66,11 @@ export async function analyzeSystemLogs({
     const history = buildHistory(log, logs, current);
     if (!heartbeats.areComplete) return { history };
     const file = logs.map((path) => basename(path)).join(', ');
-    const interval = nominalInterval({ interval: undefined, rows, log: { file } });
+    const interval = inferNominalInterval({ interval: undefined, rows, log: { file } });
     const conversion = describeLogConversion(current.system, interval, log.epoch);
     const { sendTimes, clock, method } = conversion;
     const about = { name: file, interval, sendTimes, clock, origin: `${file}: ${method}` };
-    await writeRows(out, about, { file, rows, conversion }, signal);
+    await writeImportedTrace(out, about, { file, rows, conversion }, signal);
     const senders = new Set(rows.peers.map(({ link }) => link.from)).size;
     const system = appendLoggedSettings(systemSpec, current, history, interval);
     return { history, recording: { path: out, heard: heartbeats.count, senders, system } };
@@ -94,7 +94,7 @@ export async function inferSystemFromLogs(
   for (const path of logs) {
     // Skip pipes, which can be read only once.
     if (!statSync(path).isFile()) continue;
-    const log = await openLog(logFile(path), path, signal);
+    const log = await openTextLog(createLogReadStream(path), path, signal);
     for (const name of await detectSystemsInLog(log, possible)) matches.add(name);
   }
   const names = matches.size > 0 ? [...matches] : (possible ?? []);
@@ -275,7 +275,9 @@ export function isLogInput(path: string): boolean {
 export async function listSystemsMatchingLog(path: string): Promise<string[]> {
   if (!isLogInput(path)) return [];
   try {
-    return await detectSystemsInLog(await openLog(logFile(path), path, new AbortController().signal));
+    return await detectSystemsInLog(
+      await openTextLog(createLogReadStream(path), path, new AbortController().signal),
+    );
   } catch {
     // The file is unreadable as a log (an image, for example). The code that opens it later reports the
     // error.

@@ -4,7 +4,7 @@ import { lowerBound } from '../../base/stats/arrays.ts';
 import { createDistribution } from '../../base/stats/distributions.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { HOUR } from '../../base/util/units.ts';
-import { generate } from '../../trace/generate/generate.ts';
+import { generateHeartbeats } from '../../trace/generate/generate.ts';
 import type { TraceModel } from '../../trace/generate/models.ts';
 import {
   allocateSharedFloat64,
@@ -107,7 +107,7 @@ export function generateNetwork(seed: number, days: number): RecordedNetwork {
   const driftAt = (time: Ms): Ms =>
     drift * (1 + Math.sin((2 * Math.PI * time) / DAY_MS) + time / (days * DAY_MS));
   const link = { from: 'sender', to: 'observer' };
-  const generator = generate(model, count, link, new Rng(seed), {
+  const generator = generateHeartbeats(model, count, link, new Rng(seed), {
     heard(seq, sentAt, at) {
       heard.at[rows] = at + driftAt(at);
       heard.seq[rows] = seq;

@@ -17,8 +17,8 @@ import { HOUR, parseDuration } from '../../base/util/units.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 import { getDefaultSettingValues, type System } from '../../catalogue/systems/model/define.ts';
 import type { CurveResult, SettingResult } from '../../judge/tuning/result.ts';
-import { models } from '../../trace/generate/models.ts';
-import { networks } from '../../trace/generate/networks.ts';
+import { namedTraceModels } from '../../trace/generate/models.ts';
+import { typicalNetworkModels } from '../../trace/generate/networks.ts';
 import { codeHashes } from './code.ts';
 import {
   detectorOf,
@@ -69,7 +69,7 @@ export async function computeStandings(options: ComputeOptions): Promise<Standin
     ...Object.keys(listed).map((name) => SYSTEM + name),
   ];
   const current = previous.filter(
-    (result) => result.network in networks && candidates.includes(result.candidate),
+    (result) => result.network in typicalNetworkModels && candidates.includes(result.candidate),
   );
   const done = new Map(current.map((result) => [resultKey(result), result]));
   const hashCode = codeHashes();
@@ -91,8 +91,8 @@ export async function computeStandings(options: ComputeOptions): Promise<Standin
     for (const result of measured) done.set(resultKey(result), result);
     save(standings());
   };
-  for (const [network, { delay }] of Object.entries(networks)) {
-    const conditions = [models[network]!.at!(SECOND_MS), days, SEEDS, LIMITS];
+  for (const [network, { delay }] of Object.entries(typicalNetworkModels)) {
+    const conditions = [namedTraceModels[network]!.at!(SECOND_MS), days, SEEDS, LIMITS];
     const specs: Readonly<Record<string, readonly string[]>> = {
       ...settingsToTry(delay.mean / SECOND_MS),
       ...ALL_SHOWN,
@@ -109,7 +109,12 @@ export async function computeStandings(options: ComputeOptions): Promise<Standin
     const asked = listMainSystems().flatMap(([name, system]) => {
       const candidate = `${SYSTEM}${name}`;
       const model = system.model(getDefaultSettingValues(system));
-      const code = hashCode(model.use, [model, listed[name]!, models[network]!.at!(model.interval), SEEDS]);
+      const code = hashCode(model.use, [
+        model,
+        listed[name]!,
+        namedTraceModels[network]!.at!(model.interval),
+        SEEDS,
+      ]);
       return isMissing(network, candidate, code) ? [{ candidate, code, about: listed[name]! }] : [];
     });
     const groups = Map.groupBy(

@@ -4,16 +4,16 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { expect } from 'vitest';
 import type { Ms } from '../../base/model.ts';
-import type { FormatOptions } from '../../trace/import/define.ts';
-import { type Imported, importLog, type LogFormats } from '../../trace/import/index.ts';
-import { logFile } from '../../trace/import/lines.ts';
+import type { ImportFormatOptions } from '../../trace/import/define.ts';
+import { type ImportFormatsByName, type ImportSummary, importLog } from '../../trace/import/index.ts';
+import { createLogReadStream } from '../../trace/import/lines.ts';
 import { readTrace } from '../../trace/read.ts';
 import type { Observation, Trace, Trial } from '../../trace/trace.ts';
 import { temporaryFolder } from './projects.ts';
 
-interface ImportRequest extends FormatOptions {
+interface ImportRequest extends ImportFormatOptions {
   readonly from?: string;
-  readonly formats?: LogFormats;
+  readonly formats?: ImportFormatsByName;
   readonly interval?: Ms;
   readonly peer?: string;
   readonly ignoreUnread?: boolean;
@@ -23,7 +23,7 @@ export interface ImportedTrace {
   readonly trace: Trace;
   /** The only trial of the trace. */
   readonly trial: Trial;
-  readonly imported: Imported;
+  readonly imported: ImportSummary;
   /** The lines that the import logged. */
   readonly said: readonly string[];
 }
@@ -37,7 +37,7 @@ export async function importText(text: string | Buffer, request: ImportRequest =
 }
 
 export async function importFile(path: string, request: ImportRequest = {}): Promise<ImportedTrace> {
-  return await importFrom(logFile(path), path, request);
+  return await importFrom(createLogReadStream(path), path, request);
 }
 
 async function importFrom(

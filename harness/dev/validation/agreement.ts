@@ -5,7 +5,7 @@ import { sum } from '../../base/stats/arrays.ts';
 import { poissonBounds } from '../../base/stats/intervals.ts';
 import type { CandidateSpec } from '../../judge/candidates/lineups.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
-import type { ModelFlags } from '../../trace/generate/flags.ts';
+import type { TraceModelFlags } from '../../trace/generate/flags.ts';
 
 /** A group of detector configurations that are measured on the same heartbeats and compared with formulas. */
 export interface Experiment {
@@ -33,7 +33,7 @@ export type Method =
   /** Simulates a scenario and scores it, as `flatline run` does. */
   | { readonly kind: 'scored'; readonly scenario: ScenarioInput }
   /** Generates a trace for each sender, as `flatline trace generate` does, and replays it. */
-  | { readonly kind: 'replayed'; readonly model: ModelFlags; readonly senders: number };
+  | { readonly kind: 'replayed'; readonly model: TraceModelFlags; readonly senders: number };
 
 /** A detector configuration, and the values that a formula predicts for it. */
 export interface ValidationCase {

@@ -36,9 +36,9 @@ import { SIMULATOR_ENGINE_INFO } from '../../run/cluster/simulated/trial.ts';
 import { resolveTrialCount } from '../../run/scenario/adapt.ts';
 import { planTrials } from '../../run/scenario/plan.ts';
 import { type ScenarioInput, scenarioSchema } from '../../run/scenario/schema.ts';
-import { readModel } from '../../trace/generate/flags.ts';
-import { generate } from '../../trace/generate/generate.ts';
-import { meanInterval } from '../../trace/generate/models.ts';
+import { buildModelFromFlags } from '../../trace/generate/flags.ts';
+import { generateHeartbeats } from '../../trace/generate/generate.ts';
+import { meanHeartbeatInterval } from '../../trace/generate/models.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import {
   compareSamples,
@@ -114,10 +114,10 @@ async function generateAndReplay(
   { model: flags, senders }: Extract<Method, { kind: 'replayed' }>,
   options: Options,
 ): Promise<ExperimentResult> {
-  const { model, count } = readModel(flags);
+  const { model, count } = buildModelFromFlags(flags);
   // The tolerance is needed because a normal distribution truncated at zero has a slightly larger mean.
-  if (Math.abs(meanInterval(model) - experiment.interval) > 1e-6 * experiment.interval) {
-    throw new Error(`${experiment.id}: the mean interval is ${meanInterval(model)} ms`);
+  if (Math.abs(meanHeartbeatInterval(model) - experiment.interval) > 1e-6 * experiment.interval) {
+    throw new Error(`${experiment.id}: the mean interval is ${meanHeartbeatInterval(model)} ms`);
   }
   const passes = await planReplayPasses(experiment);
   const samples: SamplesById = new Map();
@@ -131,7 +131,7 @@ async function generateAndReplay(
       at[row] = arrival;
       seq[row++] = slot;
     };
-    for (const _ of generate(model, count, link, random, { heard, lost: () => undefined })) {
+    for (const _ of generateHeartbeats(model, count, link, random, { heard, lost: () => undefined })) {
       await throwIfStopped(options);
     }
     const life = { link, at, seq, sentAt: at, until: at[count - 1]!, stalls: [] };

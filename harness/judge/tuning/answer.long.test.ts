@@ -11,8 +11,8 @@ import {
   getModelDetectorDefinition,
   parseModelParams,
 } from '../../catalogue/systems/model/modelled-detector.ts';
-import { readModel } from '../../trace/generate/flags.ts';
-import { generate } from '../../trace/generate/generate.ts';
+import { buildModelFromFlags } from '../../trace/generate/flags.ts';
+import { generateHeartbeats } from '../../trace/generate/generate.ts';
 import { answerFor } from './answer.ts';
 
 const DAY: Ms = 86_400_000;
@@ -28,10 +28,10 @@ function replayed(system: System, values: SettingValues, network: string): numbe
   const tcp = system.transport === 'stream';
   // the answer leaves out that TCP can also lose what it sends again
   const flags = { model: network, interval: `${interval}ms`, tcp, ...(tcp && { loss: '0%' }) };
-  const { model: heartbeats } = readModel(flags);
+  const { model: heartbeats } = buildModelFromFlags(flags);
   let deadline = Number.POSITIVE_INFINITY;
   let count = 0;
-  const making = generate(heartbeats, (30 * DAY) / interval, { from: 'a', to: 'b' }, new Rng(5), {
+  const making = generateHeartbeats(heartbeats, (30 * DAY) / interval, { from: 'a', to: 'b' }, new Rng(5), {
     heard(seq, sentAt, at) {
       if (at > deadline) count++;
       deadline = detector.heartbeat(at, seq, sentAt);

@@ -17,8 +17,8 @@ import {
   medianOverRandomTiming,
   minOverRandomTiming,
 } from '../../catalogue/systems/model/tolerance.ts';
-import { type NetworkModel, networks } from '../../trace/generate/networks.ts';
-import { lastRepeatBefore } from '../../trace/generate/tcp.ts';
+import { type NetworkModel, typicalNetworkModels } from '../../trace/generate/networks.ts';
+import { lastRetransmissionBefore } from '../../trace/generate/tcp.ts';
 import { ANSWER_SCHEMA, type AnswerOption, type AnswerResult, type OfferedValues } from './result.ts';
 import { yardsticksFor } from './yardsticks.ts';
 
@@ -114,13 +114,13 @@ function buildOption(
 ): AnswerOption {
   const survives = computeTolerances(system, values, roundTrip);
   // The network models retransmit at fixed times.
-  const outlook = createFaultTolerancePredictor(system, values, lastRepeatBefore);
+  const outlook = createFaultTolerancePredictor(system, values, lastRetransmissionBefore);
   const { interval } = system.model(values);
   return {
     ...offered(system, today, values),
     ...(survives && { survives }),
     falsePositives: Object.fromEntries(
-      Object.entries(system.redelivery === undefined ? networks : {}).map(([name, network]) => [
+      Object.entries(system.redelivery === undefined ? typicalNetworkModels : {}).map(([name, network]) => [
         name,
         expectedMonthlyFalsePositives(network, outlook, interval),
       ]),

@@ -4,7 +4,7 @@
  */
 import type { Ms } from '../../base/model.ts';
 import type { RoundTripTimeoutRule, SettingValues, System } from '../../catalogue/systems/model/define.ts';
-import type { Regions } from '../../trace/generate/regions/regions.ts';
+import type { SelectedRegions } from '../../trace/generate/regions/regions.ts';
 import { answerFor } from './answer.ts';
 import type { AnswerResult } from './result.ts';
 
@@ -16,7 +16,7 @@ export function answerBetween(
   name: string,
   system: System,
   today: SettingValues,
-  regions: Regions,
+  regions: SelectedRegions,
 ): AnswerResult {
   const { roundTrip } = regions;
   const { roundTrips: rule } = system;

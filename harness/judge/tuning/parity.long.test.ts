@@ -4,8 +4,8 @@ import { Rng } from '../../base/stats/random.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 import { getDefaultSettingValues } from '../../catalogue/systems/model/define.ts';
 import { observationOf, traceOf } from '../../dev/testing/traces.ts';
-import { readModel } from '../../trace/generate/flags.ts';
-import { generate } from '../../trace/generate/generate.ts';
+import { buildModelFromFlags } from '../../trace/generate/flags.ts';
+import { generateHeartbeats } from '../../trace/generate/generate.ts';
 import type { Trace } from '../../trace/trace.ts';
 import { advise } from './advice.ts';
 import { typedDetectors } from './grid.ts';
@@ -25,11 +25,11 @@ const TARGETS = [
 const shared = { jobs: 1, cache: undefined, stop: new AbortController().signal, progress: () => undefined };
 
 /** As `trace generate` makes it. */
-function generated(flags: Parameters<typeof readModel>[0]): NamedTrace {
-  const { model, count } = readModel({ interval: '1s', ...flags });
+function generated(flags: Parameters<typeof buildModelFromFlags>[0]): NamedTrace {
+  const { model, count } = buildModelFromFlags({ interval: '1s', ...flags });
   const [at, seq, sentAt]: number[][] = [[], [], []];
   const link = { from: 'sender', to: 'observer' };
-  const making = generate(model, count, link, new Rng(1), {
+  const making = generateHeartbeats(model, count, link, new Rng(1), {
     heard(...beat) {
       for (const [i, column] of [seq!, sentAt!, at!].entries()) column.push(beat[i]!);
     },

@@ -1,6 +1,11 @@
 /** Extracts Kubernetes lease renewals from kubectl output: JSON or YAML, with or without `--watch`. */
 import type { NodeId } from '../../base/model.ts';
-import { endsObject, type KubernetesObject, leasesIn, startsObject } from '../../trace/import/leases.ts';
+import {
+  extractLeases,
+  isJsonObjectEndLine,
+  isJsonObjectStartLine,
+  type KubernetesObject,
+} from '../../trace/import/leases.ts';
 import type { HeartbeatFields } from '../../trace/record/receiver.ts';
 
 /** Receives lease renewals as heartbeats of the lease holder. */
@@ -41,7 +46,7 @@ export class LeaseLines {
 
   /** Consumes a line of output. Returns false if the line is not part of a Kubernetes object. */
   line(text: string): boolean {
-    if (this.#json !== '' || (startsObject(text) && !isJsonLogLine(text))) this.#addJson(text);
+    if (this.#json !== '' || (isJsonObjectStartLine(text) && !isJsonLogLine(text))) this.#addJson(text);
     else if (this.#yaml || /^(?:apiVersion: |---$)/.test(text)) this.#addYaml(text);
     else return false;
     return true;
@@ -49,8 +54,8 @@ export class LeaseLines {
 
   #addJson(text: string): void {
     // The start of a new object discards a previous object that was truncated.
-    this.#json = startsObject(text) ? text : this.#json + text;
-    if (!endsObject(text)) {
+    this.#json = isJsonObjectStartLine(text) ? text : this.#json + text;
+    if (!isJsonObjectEndLine(text)) {
       if (this.#json.length > MAX_OBJECT_CHARS) this.#json = '';
       return;
     }
@@ -62,7 +67,7 @@ export class LeaseLines {
     } catch {
       return;
     }
-    for (const { metadata, spec } of leasesIn(object)) {
+    for (const { metadata, spec } of extractLeases(object)) {
       const name = `${metadata?.namespace}/${metadata?.name}`;
       if (object.type === 'DELETED') this.#release(name);
       else if (spec) this.#handleRenewal(name, spec.holderIdentity ?? '', spec.renewTime ?? '');

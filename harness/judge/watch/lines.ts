@@ -7,9 +7,14 @@ import type { NodeId } from '../../base/model.ts';
 import type { SystemLogEvent } from '../../catalogue/systems/logs/events.ts';
 import { unwrapLogMessage } from '../../catalogue/systems/logs/read.ts';
 import type { System } from '../../catalogue/systems/model/define.ts';
-import { withoutDecoration } from '../../trace/import/lines.ts';
-import { isPingTalk, pingedIn, replyIn, unwrapped } from '../../trace/import/ping.ts';
-import { isWindowsHeading, isWindowsReply } from '../../trace/import/windows-ping.ts';
+import { stripTerminalFormatting } from '../../trace/import/lines.ts';
+import {
+  isPingStatusLine,
+  parsePingReplySequence,
+  parsePingTargetHost,
+  unwrapIcmpSequence,
+} from '../../trace/import/ping.ts';
+import { isWindowsPingHeading, isWindowsPingReply } from '../../trace/import/windows-ping.ts';
 import { type HeartbeatFields, parseHeartbeat } from '../../trace/record/receiver.ts';
 import { LeaseLines, type LeaseListener } from './lease-lines.ts';
 import type { What } from './peer.ts';
@@ -63,22 +68,22 @@ export class LineReader {
   /** Reads header lines, which do not count as heartbeats but can reveal the format and the pinged host. */
   head(lines: readonly string[]): void {
     this.#isKnownFormat ||= lines.some(isPingLine);
-    const host = lines.map(pingedIn).find((name) => name !== undefined);
+    const host = lines.map(parsePingTargetHost).find((name) => name !== undefined);
     if (host !== undefined) this.#defaultPeer = host;
   }
 
   line(bytes: Uint8Array): void {
-    const text = withoutDecoration(
+    const text = stripTerminalFormatting(
       Buffer.from(bytes)
         .toString('utf8')
         .replace(/^\ufeff/, ''),
     );
     if (text === '') return;
-    const reply = replyIn(text);
+    const reply = parsePingReplySequence(text);
     if (this.#leases.line(text)) this.#isKnownFormat = true;
     else if (reply !== undefined) this.#handleNumberedReply(reply);
-    else if (isWindowsReply(text)) this.#reportPingReply({});
-    else if (isPingTalk(text) || isWindowsHeading(text)) this.head([text]);
+    else if (isWindowsPingReply(text)) this.#reportPingReply({});
+    else if (isPingStatusLine(text) || isWindowsPingHeading(text)) this.head([text]);
     else if (!this.#isKnownFormat) this.#handleOtherLine(text, bytes);
   }
 
@@ -88,7 +93,7 @@ export class LineReader {
   }
 
   #handleNumberedReply(icmpSeq: number): void {
-    const seq = unwrapped(icmpSeq, this.#highestSeq ?? icmpSeq);
+    const seq = unwrapIcmpSequence(icmpSeq, this.#highestSeq ?? icmpSeq);
     this.#highestSeq = Math.max(this.#highestSeq ?? seq, seq);
     this.#reportPingReply({ seq: Math.max(0, seq) });
   }
@@ -117,5 +122,10 @@ export class LineReader {
 }
 
 function isPingLine(line: string): boolean {
-  return isPingTalk(line) || replyIn(line) !== undefined || isWindowsHeading(line) || isWindowsReply(line);
+  return (
+    isPingStatusLine(line) ||
+    parsePingReplySequence(line) !== undefined ||
+    isWindowsPingHeading(line) ||
+    isWindowsPingReply(line)
+  );
 }

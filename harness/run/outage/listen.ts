@@ -5,7 +5,7 @@
 import type { Clock, Ms } from '../../base/model.ts';
 import { unwrapLogMessage } from '../../catalogue/systems/logs/read.ts';
 import type { System } from '../../catalogue/systems/model/define.ts';
-import { LogClock } from '../../trace/import/log-clock.ts';
+import { LogTimestampParser } from '../../trace/import/log-clock.ts';
 import type { FailoverLogMilestone } from '../../trace/outage/format.ts';
 import type { ShellCommandRunner } from './commands.ts';
 
@@ -36,7 +36,7 @@ export class LogMilestoneListener {
   readonly #logIndex: number;
   readonly #system: System;
   readonly #clock: Clock;
-  readonly #logClock = new LogClock();
+  readonly #logClock = new LogTimestampParser();
   readonly #observed: ObservedMilestone[] = [];
   #isFormatKnown = false;
   /**

@@ -3,7 +3,7 @@ import type { Ms, Scenario, ScenarioBody } from '../../base/model.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
 import type { ResolvedRealSystems } from '../../judge/candidates/products.ts';
 import { MAX_TRIALS_PER_SCENARIO } from '../../judge/scoring/checks/sample-size.ts';
-import { namesRegions, readRegions } from '../../trace/generate/regions/regions.ts';
+import { isRegionListSpec, resolveRegionList } from '../../trace/generate/regions/regions.ts';
 import { adaptScenarioToInterval, type IntervalAdaptedScenario } from './at-interval.ts';
 import { placeNodesInRegions } from './between-regions.ts';
 import { fitScenarioToSystems } from './fit.ts';
@@ -37,7 +37,7 @@ export function adaptScenario(
   const atOwnInterval = applyNetwork(withProtocols, network);
 
   // A recorded network is trimmed to the length of a trial, so it is applied after that length is known.
-  const replaysNetwork = network !== undefined && !namesRegions(network);
+  const replaysNetwork = network !== undefined && !isRegionListSpec(network);
   const retimed =
     intervals &&
     adaptScenarioToInterval(withProtocols, currentInterval!, intervals, ownFaults, replaysNetwork);
@@ -56,8 +56,8 @@ export function adaptScenario(
 
 function applyNetwork(body: ScenarioBody, network: string | undefined): ScenarioBody {
   if (network === undefined) return body;
-  return namesRegions(network)
-    ? placeNodesInRegions(body, readRegions(network))
+  return isRegionListSpec(network)
+    ? placeNodesInRegions(body, resolveRegionList(network))
     : withNetworkFromTrace(body, network);
 }
 

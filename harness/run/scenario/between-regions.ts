@@ -6,7 +6,7 @@ import type { FaultSpec, NodeId, ScenarioBody } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import { buildTopology } from '../../catalogue/patterns/topology.ts';
-import { MEDIANS, type Regions } from '../../trace/generate/regions/regions.ts';
+import { MEDIAN_ROUND_TRIP_CAVEAT, type SelectedRegions } from '../../trace/generate/regions/regions.ts';
 
 /** Every link gets its own delay, and the number of links grows with the square of the number of nodes. */
 const MAX_NODES = 200;
@@ -15,7 +15,10 @@ const MAX_NODES = 200;
  * Assigns the nodes to regions round-robin, starting with the observer, and adds the delays as background
  * faults.
  */
-export function placeNodesInRegions(body: ScenarioBody, { source, regions, pairs }: Regions): ScenarioBody {
+export function placeNodesInRegions(
+  body: ScenarioBody,
+  { source, regions, pairs }: SelectedRegions,
+): ScenarioBody {
   const { nodes, links } = buildTopology(body).topology;
   if (links.length === 0 && nodes.length > MAX_NODES)
     throw new FlatlineError('too-large', `cannot place ${nodes.length} nodes in regions`, {
@@ -50,7 +53,7 @@ export function placeNodesInRegions(body: ScenarioBody, { source, regions, pairs
     pairs.find(({ between }) => between.every((region) => nodesByRegion.has(region)))?.roundTrip ?? 0;
   return {
     ...body,
-    description: `${body.description} Placement: ${placement}. The longest round-trip time between these regions is ${formatDuration(longest)} (${source}). ${MEDIANS}`,
+    description: `${body.description} Placement: ${placement}. The longest round-trip time between these regions is ${formatDuration(longest)} (${source}). ${MEDIAN_ROUND_TRIP_CAVEAT}`,
     background: [...body.background, ...delays],
   };
 }

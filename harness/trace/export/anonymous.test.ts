@@ -11,8 +11,8 @@ import { readTrace } from '../read.ts';
 import { scenarioTracePath } from '../run-traces.ts';
 import { listObservations, type Trace } from '../trace.ts';
 import { getGroundTruth } from '../trial.ts';
-import { anonymous } from './anonymous.ts';
-import { type ExportName, exportFormats, exportTrace, onlyLink } from './index.ts';
+import { anonymizeTrace } from './anonymous.ts';
+import { type ExportFormatName, exportFormats, exportTrace, filterTraceToLink } from './index.ts';
 
 /** Everything with "acme" in it may identify somebody. */
 const DB1 = 'db1.acme.example';
@@ -52,7 +52,7 @@ function contentOf(path: string): string {
   return text;
 }
 
-async function exported(trace: Trace, format: ExportName): Promise<{ path: string; content: string }> {
+async function exported(trace: Trace, format: ExportFormatName): Promise<{ path: string; content: string }> {
   const folder = temporaryFolder();
   const path = join(folder, 'x');
   await exportTrace(trace, exportFormats[format], path, { force: false, stop: new AbortController().signal });
@@ -64,16 +64,19 @@ async function exported(trace: Trace, format: ExportName): Promise<{ path: strin
   };
 }
 
-test.each(Object.keys(exportFormats) as ExportName[])('%s has no name of the recording', async (format) => {
-  // the check finds names if there are any
-  expect((await exported(recording, format)).content).toContain('acme');
-  const { content } = await exported(anonymous(recording), format);
-  expect(content).not.toContain('acme');
-  expect(content).toContain('node-1');
-});
+test.each(Object.keys(exportFormats) as ExportFormatName[])(
+  '%s has no name of the recording',
+  async (format) => {
+    // the check finds names if there are any
+    expect((await exported(recording, format)).content).toContain('acme');
+    const { content } = await exported(anonymizeTrace(recording), format);
+    expect(content).not.toContain('acme');
+    expect(content).toContain('node-1');
+  },
+);
 
 test('keeps heartbeats, pauses, crashes and the licence', async () => {
-  const { path } = await exported(anonymous(recording), 'fltrace');
+  const { path } = await exported(anonymizeTrace(recording), 'fltrace');
   const { about, trials } = readTrace(path);
   expect(about).toEqual({
     name: 'anonymous',
@@ -96,7 +99,7 @@ test('keeps heartbeats, pauses, crashes and the licence', async () => {
 });
 
 test('a node has the same name in every part', () => {
-  const part = anonymous(onlyLink(recording, `${DB2}-${WATCHER}`), recording);
+  const part = anonymizeTrace(filterTraceToLink(recording, `${DB2}-${WATCHER}`), recording);
   expect(listObservations(part).map(({ link }) => link)).toEqual([{ from: 'node-3', to: 'node-2' }]);
 });
 
@@ -123,7 +126,7 @@ test('fltrace is a full copy of a scenario', async () => {
 
 test('an anonymous scenario has all trials with their crashes, and no names', async () => {
   const trace = await scenarioTrace();
-  const { path, content } = await exported(anonymous(trace), 'fltrace');
+  const { path, content } = await exported(anonymizeTrace(trace), 'fltrace');
   expect(content).not.toMatch(/acme|"n\d"/);
   const copy = readTrace(path);
   expect(copy.run).toBeUndefined();

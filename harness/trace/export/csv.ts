@@ -4,7 +4,7 @@ import { pipeline } from 'node:stream/promises';
 import { stringify } from 'csv-stringify/sync';
 import { escapeCsvFormula } from '../../base/util/escape.ts';
 import { listObservations, type Trace } from '../trace.ts';
-import { type ExportFormat, hasRestarts, rowsOf, trialNumber } from './define.ts';
+import { type ExportFormat, getTrialNumber, hasSenderRestarts, iterateRowBlocks } from './define.ts';
 
 /** The CSV export format, which `flatline trace import` can read back. */
 const csv: ExportFormat = {
@@ -22,12 +22,12 @@ export default csv;
 function* generateCsvChunks(trace: Trace): Generator<string> {
   const hasObservers = new Set(listObservations(trace).map(({ link }) => link.to)).size > 1;
   const hasTrials = trace.trials.length > 1;
-  const hasIncarnations = hasRestarts(trace);
+  const hasIncarnations = hasSenderRestarts(trace);
   const formatNameCells = (peer: string, observer: string, trial: string): string =>
     stringify([[peer, ...(hasObservers ? [observer] : []), ...(hasTrials ? [trial] : [])]]);
   yield `seq,sent_ms,arrived_ms,${hasIncarnations ? 'incarnation,' : ''}${formatNameCells('peer', 'observer', 'trial')}`;
   const observations = trace.trials.flatMap((trial, i) =>
-    trial.observations.map((observation) => ({ trial: String(trialNumber(trial, i)), observation })),
+    trial.observations.map((observation) => ({ trial: String(getTrialNumber(trial, i)), observation })),
   );
   for (const { trial, observation } of observations) {
     const nameCells = formatNameCells(
@@ -35,7 +35,7 @@ function* generateCsvChunks(trace: Trace): Generator<string> {
       escapeCsvFormula(observation.link.to),
       trial,
     );
-    for (const { count, seq, sentAt, at, incarnation } of rowsOf(observation)) {
+    for (const { count, seq, sentAt, at, incarnation } of iterateRowBlocks(observation)) {
       let text = '';
       for (let i = 0; i < count; i++) {
         const arrived = Number.isNaN(at[i]!) ? '' : at[i]!;

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
 import { observationOf, type SentHeartbeat, steady } from '../../dev/testing/traces.ts';
-import { countRows, rowsOf } from './define.ts';
+import { countHeartbeatRows, iterateRowBlocks } from './define.ts';
 
 /** All blocks as a list of rows. */
 const allRows = (observation: ReturnType<typeof observationOf>) =>
-  [...rowsOf(observation)].flatMap(({ count, seq, sentAt, at, incarnation }) =>
+  [...iterateRowBlocks(observation)].flatMap(({ count, seq, sentAt, at, incarnation }) =>
     Array.from({ length: count }, (_, i) => ({
       seq: seq[i],
       sentAt: sentAt[i]!,
@@ -30,7 +30,7 @@ prop.prop([fc.array(beat, { maxLength: 40 })])(
       .sort((a, b) => (a.at ?? a.sentAt) - (b.at ?? b.sentAt));
     const observation = observationOf(beats);
     const rows = allRows(observation);
-    expect(rows.length).toBe(countRows(observation));
+    expect(rows.length).toBe(countHeartbeatRows(observation));
     const heard = rows.filter(({ at }) => !Number.isNaN(at));
     expect(heard.map(({ seq, sentAt, at }) => [seq, sentAt, at])).toEqual(
       beats.filter(({ at }) => at !== undefined).map(({ seq, sentAt, at }) => [seq, sentAt, at]),
@@ -51,7 +51,7 @@ test.each([1, 3, 65_536])(
       steady(200_001, 100, (seq) => (seq % every === 0 && every > 1 ? null : 1)),
     );
     let next = 0;
-    for (const { count, seq, at } of rowsOf(observation)) {
+    for (const { count, seq, at } of iterateRowBlocks(observation)) {
       expect(count).toBe(seq.length);
       for (let i = 0; i < count; i++, next++) {
         if (seq[i] !== next || Number.isNaN(at[i]!) !== (next % every === 0 && every > 1))

@@ -23,7 +23,7 @@ export interface ExportFormat {
 const BLOCK_ROWS = 65_536;
 
 /** A block of `count` heartbeats, stored as one array per column. */
-export interface RowBlock {
+export interface HeartbeatRowBlock {
   readonly count: number;
   readonly seq: Uint32Array;
   readonly sentAt: Float64Array;
@@ -37,7 +37,7 @@ export interface RowBlock {
  * keep their order. A lost heartbeat is placed before the first arrival that was sent after it. Its
  * incarnation is unknown, so it gets that of the preceding arrival.
  */
-export function* rowsOf({ heard, lost }: Observation): Generator<RowBlock> {
+export function* iterateRowBlocks({ heard, lost }: Observation): Generator<HeartbeatRowBlock> {
   const block = {
     seq: new Uint32Array(BLOCK_ROWS),
     sentAt: new Float64Array(BLOCK_ROWS),
@@ -70,7 +70,7 @@ export function* rowsOf({ heard, lost }: Observation): Generator<RowBlock> {
 }
 
 /** Copies the first `count` rows out of a block, because the block's arrays are reused. */
-function copyRows(block: Omit<RowBlock, 'count'>, count: number): RowBlock {
+function copyRows(block: Omit<HeartbeatRowBlock, 'count'>, count: number): HeartbeatRowBlock {
   return {
     count,
     seq: block.seq.slice(0, count),
@@ -81,12 +81,12 @@ function copyRows(block: Omit<RowBlock, 'count'>, count: number): RowBlock {
 }
 
 /** Returns the number of heartbeats in an observation, received or lost. */
-export function countRows({ heard, lost }: Observation): number {
+export function countHeartbeatRows({ heard, lost }: Observation): number {
   return heard.at.length + lost.seq.length;
 }
 
 /** Returns whether any sender restarted, in which case the export needs an incarnation column. */
-export function hasRestarts({ trials }: Trace): boolean {
+export function hasSenderRestarts({ trials }: Trace): boolean {
   return trials.some(({ observations }) =>
     observations.some(({ heard }) => heard.incarnation?.some((life) => life > 0)),
   );
@@ -97,6 +97,6 @@ export function hasRestarts({ trials }: Trace): boolean {
  * @param index The trial's position in the trace. It is only a fallback, because a trace may hold just some
  * of a scenario's trials.
  */
-export function trialNumber(trial: Trial, index: number): number {
+export function getTrialNumber(trial: Trial, index: number): number {
   return isRecordedTrial(trial) ? trial.plan.trialIndex + 1 : index + 1;
 }

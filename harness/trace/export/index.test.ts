@@ -13,12 +13,18 @@ import { ABOUT, observationOf, steady, traceOf } from '../../dev/testing/traces.
 import { readTrace } from '../read.ts';
 import { scenarioTracePath } from '../run-traces.ts';
 import { listObservations, type Trace } from '../trace.ts';
-import { type ExportName, exportFormats, exportTrace, onlyLink, onlyTrial } from './index.ts';
-import { npyHeader } from './npy.ts';
+import {
+  type ExportFormatName,
+  exportFormats,
+  exportTrace,
+  filterTraceToLink,
+  filterTraceToTrial,
+} from './index.ts';
+import { buildNpyHeader } from './npy.ts';
 
 const defaults = { force: false, stop: new AbortController().signal };
 
-const save = (trace: Trace, format: ExportName, path: string, options = defaults): Promise<void> =>
+const save = (trace: Trace, format: ExportFormatName, path: string, options = defaults): Promise<void> =>
   exportTrace(trace, exportFormats[format], path, options);
 
 const simple = traceOf([
@@ -150,7 +156,7 @@ const numpy = await execa('python3', ['-c', 'import numpy'], { reject: false });
 describe('npy', () => {
   test('the header describes the data and aligns them', () => {
     for (const count of [0, 3, 12_345_678_901]) {
-      const header = npyHeader('<f8', count);
+      const header = buildNpyHeader('<f8', count);
       expect(header.length % 64).toBe(0);
       expect(header.readUInt16LE(8)).toBe(header.length - 10);
       expect(header.toString('latin1', 0, 8)).toBe('\x93NUMPY\x01\x00');
@@ -223,7 +229,7 @@ for name in ('seq', 'sent_ms', 'arrived_ms', 'incarnation'):
   });
 });
 
-describe.each(Object.keys(exportFormats) as ExportName[])('%s', (format) => {
+describe.each(Object.keys(exportFormats) as ExportFormatName[])('%s', (format) => {
   test('replaces an existing export only with force', async () => {
     const folder = temporaryFolder();
     const path = join(folder, 'x');
@@ -270,16 +276,16 @@ test('onlyTrial keeps one trial, and rejects unknown numbers', async () => {
   mkdirSync(join(run, 'traces'));
   await writeScenario(run, 'test', plans);
   const trace = readTrace(scenarioTracePath(run, 'test'));
-  expect(onlyTrial(trace, 2).trials).toEqual([trace.trials[1]]);
-  expect(() => onlyTrial(trace, 4)).toThrow(
+  expect(filterTraceToTrial(trace, 2).trials).toEqual([trace.trials[1]]);
+  expect(() => filterTraceToTrial(trace, 4)).toThrow(
     expect.objectContaining({ code: 'unknown-name', fix: expect.stringContaining('from 1 to 3') }),
   );
 });
 
 test('onlyLink keeps one link, and rejects unknown names', () => {
-  const only = onlyLink(complex, 'n1-other');
+  const only = filterTraceToLink(complex, 'n1-other');
   expect(listObservations(only).map(({ link }) => link.to)).toEqual(['other']);
-  expect(() => onlyLink(complex, 'n1-othr')).toThrow(
+  expect(() => filterTraceToLink(complex, 'n1-othr')).toThrow(
     expect.objectContaining({
       code: 'unknown-name',
       message: expect.stringContaining('did you mean "n1-other"?'),

@@ -9,14 +9,14 @@ import { didYouMean } from '../../base/util/suggest.ts';
 import { listObservations, type Trace } from '../trace.ts';
 import { isRecordedTrial } from '../trial.ts';
 import csv from './csv.ts';
-import { type ExportFormat, trialNumber } from './define.ts';
+import { type ExportFormat, getTrialNumber } from './define.ts';
 import fltrace from './fltrace.ts';
 import npy from './npy.ts';
 import parquet from './parquet.ts';
 
 export const exportFormats = { fltrace, csv, parquet, npy } satisfies Record<string, ExportFormat>;
 
-export type ExportName = keyof typeof exportFormats;
+export type ExportFormatName = keyof typeof exportFormats;
 
 /**
  * The suffix of an export in progress. No trace uses it, so an existing file with this suffix was left by a
@@ -55,7 +55,7 @@ export async function exportTrace(
 }
 
 /** Returns a copy of the trace that contains only the named link. Throws if the trace has no such link. */
-export function onlyLink(trace: Trace, name: string): Trace {
+export function filterTraceToLink(trace: Trace, name: string): Trace {
   const linkNames = [...new Set(listObservations(trace).map(({ link }) => linkName(link)))];
   const isSelectedLink = ({ link }: { readonly link: Link }): boolean => linkName(link) === name;
   if (linkNames.includes(name)) {
@@ -73,10 +73,10 @@ export function onlyLink(trace: Trace, name: string): Trace {
 }
 
 /** Returns a copy of the trace that contains only the trial with this 1-based number. */
-export function onlyTrial(trace: Trace, number: number): Trace {
-  const trials = trace.trials.filter((trial, i) => trialNumber(trial, i) === number);
+export function filterTraceToTrial(trace: Trace, number: number): Trace {
+  const trials = trace.trials.filter((trial, i) => getTrialNumber(trial, i) === number);
   if (trials.length > 0) return { ...trace, trials };
-  const trialNumbers = trace.trials.map(trialNumber);
+  const trialNumbers = trace.trials.map(getTrialNumber);
   throw new FlatlineError('unknown-name', `the trace has no trial ${number}`, {
     where: 'flag --trial',
     fix: `use a number from ${trialNumbers[0]} to ${trialNumbers.at(-1)}`,

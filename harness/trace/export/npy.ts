@@ -4,7 +4,14 @@ import { scheduler } from 'node:timers/promises';
 import { linkName } from '../../base/model.ts';
 import { listObservations, type Observation, type Trace } from '../trace.ts';
 import { getGroundTruth, getTimelineMarks } from '../trial.ts';
-import { countRows, type ExportFormat, hasRestarts, type RowBlock, rowsOf, trialNumber } from './define.ts';
+import {
+  countHeartbeatRows,
+  type ExportFormat,
+  getTrialNumber,
+  type HeartbeatRowBlock,
+  hasSenderRestarts,
+  iterateRowBlocks,
+} from './define.ts';
 
 const MAGIC = '\x93NUMPY\x01\x00';
 const ALIGNMENT_BYTES = 64;
@@ -20,7 +27,7 @@ const npy: ExportFormat = {
     const observations = listObservations(trace);
     const folders = assignFolderNames(observations);
     writeFileSync(join(path, 'about.json'), `${JSON.stringify(buildAboutJson(trace, folders), null, 2)}\n`);
-    const hasIncarnations = hasRestarts(trace);
+    const hasIncarnations = hasSenderRestarts(trace);
     for (const [i, observation] of observations.entries()) {
       await writeObservation(observation, join(path, folders[i]!), hasIncarnations, stop);
     }
@@ -29,10 +36,10 @@ const npy: ExportFormat = {
 export default npy;
 
 const COLUMNS = {
-  seq: { type: '<u4', of: ({ seq }: RowBlock) => seq },
-  sent_ms: { type: '<f8', of: ({ sentAt }: RowBlock) => sentAt },
-  arrived_ms: { type: '<f8', of: ({ at }: RowBlock) => at },
-  incarnation: { type: '<u4', of: ({ incarnation }: RowBlock) => incarnation },
+  seq: { type: '<u4', of: ({ seq }: HeartbeatRowBlock) => seq },
+  sent_ms: { type: '<f8', of: ({ sentAt }: HeartbeatRowBlock) => sentAt },
+  arrived_ms: { type: '<f8', of: ({ at }: HeartbeatRowBlock) => at },
+  incarnation: { type: '<u4', of: ({ incarnation }: HeartbeatRowBlock) => incarnation },
 } as const;
 
 async function writeObservation(
@@ -46,11 +53,11 @@ async function writeObservation(
     .filter(([name]) => hasIncarnations || name !== 'incarnation')
     .map(([name, { type, of }]) => {
       const file = openSync(join(folder, `${name}.npy`), 'wx');
-      writeSync(file, npyHeader(type, countRows(observation)));
+      writeSync(file, buildNpyHeader(type, countHeartbeatRows(observation)));
       return { file, of };
     });
   try {
-    for (const rows of rowsOf(observation)) {
+    for (const rows of iterateRowBlocks(observation)) {
       await scheduler.yield();
       stop.throwIfAborted();
       for (const { file, of } of columns) writeAll(file, of(rows));
@@ -65,7 +72,7 @@ async function writeObservation(
  * which describes the array.
  * @param type The data type in NumPy's notation, such as `<f8`.
  */
-export function npyHeader(type: string, count: number): Buffer {
+export function buildNpyHeader(type: string, count: number): Buffer {
   const literal = `{'descr': '${type}', 'fortran_order': False, 'shape': (${count},), }`;
   const prefix = MAGIC.length + 2;
   // The format requires the data to start at a multiple of 64 bytes.
@@ -130,10 +137,10 @@ function buildAboutJson({ about, trials, unfinished }: Trace, folders: readonly 
     about,
     unfinished,
     trials: trials.map((trial, i) => ({
-      trial: trialNumber(trial, i),
+      trial: getTrialNumber(trial, i),
       observations: trial.observations.map((observation) => {
         const { link, from, until, stalls } = observation;
-        return { folder: folders[next++], link, from, until, stalls, rows: countRows(observation) };
+        return { folder: folders[next++], link, from, until, stalls, rows: countHeartbeatRows(observation) };
       }),
       truth: getGroundTruth(trial),
       marks: getTimelineMarks(trial),

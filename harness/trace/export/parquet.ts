@@ -2,7 +2,13 @@ import { scheduler } from 'node:timers/promises';
 import type { ColumnSource } from 'hyparquet-writer';
 import type { Link } from '../../base/model.ts';
 import type { Trace } from '../trace.ts';
-import { type ExportFormat, hasRestarts, type RowBlock, rowsOf, trialNumber } from './define.ts';
+import {
+  type ExportFormat,
+  getTrialNumber,
+  type HeartbeatRowBlock,
+  hasSenderRestarts,
+  iterateRowBlocks,
+} from './define.ts';
 
 /**
  * Exports a Parquet file with one row group per block of heartbeats. The file's key-value metadata describes
@@ -14,7 +20,7 @@ const parquet: ExportFormat = {
   async write(trace, path, stop) {
     const { fileWriter, ParquetWriter, schemaFromColumnData } = await import('hyparquet-writer');
     const { about, trials, unfinished } = trace;
-    const optional = { incarnations: hasRestarts(trace), trials: trials.length > 1 };
+    const optional = { incarnations: hasSenderRestarts(trace), trials: trials.length > 1 };
     const file = fileWriter(path);
     const writer = new ParquetWriter({
       writer: file,
@@ -35,7 +41,7 @@ const parquet: ExportFormat = {
 };
 export default parquet;
 
-const NO_ROWS: RowBlock = {
+const NO_ROWS: HeartbeatRowBlock = {
   count: 0,
   seq: new Uint32Array(),
   sentAt: new Float64Array(),
@@ -44,15 +50,17 @@ const NO_ROWS: RowBlock = {
 };
 const NO_LINK = { from: '', to: '' };
 
-function* iterateTraceBlocks({ trials }: Trace): Generator<{ link: Link; trial: number; rows: RowBlock }> {
+function* iterateTraceBlocks({
+  trials,
+}: Trace): Generator<{ link: Link; trial: number; rows: HeartbeatRowBlock }> {
   for (const [i, trial] of trials.entries())
     for (const observation of trial.observations)
-      for (const rows of rowsOf(observation))
-        yield { link: observation.link, trial: trialNumber(trial, i), rows };
+      for (const rows of iterateRowBlocks(observation))
+        yield { link: observation.link, trial: getTrialNumber(trial, i), rows };
 }
 
 function buildColumns(
-  { count, seq, sentAt, at, incarnation }: RowBlock,
+  { count, seq, sentAt, at, incarnation }: HeartbeatRowBlock,
   { from, to }: Link,
   trial: number,
   optional: { readonly incarnations: boolean; readonly trials: boolean },

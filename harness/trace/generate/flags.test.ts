@@ -1,16 +1,16 @@
 import { describe, expect, test } from 'vitest';
-import { flagsText, readModel } from './flags.ts';
-import { models } from './models.ts';
+import { buildModelFromFlags, formatModelFlags } from './flags.ts';
+import { namedTraceModels } from './models.ts';
 
 test('without flags, returns a network without loss, stalls or outages', () => {
-  const { model, count } = readModel({});
+  const { model, count } = buildModelFromFlags({});
   expect(count).toBe(100_000);
   expect(model).toMatchObject({ interval: 100, schedule: 'absolute', loss: 0, correlation: 0, fifo: false });
   expect(Object.keys(model)).not.toContain('bursts');
 });
 
 test('each flag sets its part of the model', () => {
-  const { model, count } = readModel({
+  const { model, count } = buildModelFromFlags({
     interval: '50ms',
     for: '10s',
     schedule: 'relative',
@@ -39,13 +39,13 @@ test('each flag sets its part of the model', () => {
 });
 
 test('converts mean and rate of bursts to the probabilities enter and leave', () => {
-  const { bursts } = readModel({ bursts: 'mean=4,rate=20%' }).model;
+  const { bursts } = buildModelFromFlags({ bursts: 'mean=4,rate=20%' }).model;
   expect(bursts).toEqual({ kind: 'gilbert', enter: 0.0625, leave: 0.25 });
-  expect(readModel({ bursts: 'enter=6.25%,leave=25%' }).model.bursts).toEqual(bursts);
+  expect(buildModelFromFlags({ bursts: 'enter=6.25%,leave=25%' }).model.bursts).toEqual(bursts);
 });
 
 test('outages and pauses of varying length', () => {
-  const { model } = readModel({
+  const { model } = buildModelFromFlags({
     stall: 'for=lognormal:median=700ms,sigma=0.8,skip,every=5m',
     outage: 'every=6h,for=exponential:mean=30s,hold',
   });
@@ -56,14 +56,14 @@ test('outages and pauses of varying length', () => {
 });
 
 describe('a named model', () => {
-  test.each(Object.entries(models))('%s is returned unchanged, with its source', (name, named) => {
-    const { model, count, source } = readModel({ model: name });
+  test.each(Object.entries(namedTraceModels))('%s is returned unchanged, with its source', (name, named) => {
+    const { model, count, source } = buildModelFromFlags({ model: name });
     expect(model).toEqual({ ...named.model });
     expect([count, source]).toEqual([named.count, named.source]);
   });
 
   test('flags replace parts of the model, and `none` removes them', () => {
-    const { model, count } = readModel({ model: 'wan', bursts: 'none', delay: '5ms', count: '10' });
+    const { model, count } = buildModelFromFlags({ model: 'wan', bursts: 'none', delay: '5ms', count: '10' });
     expect(model).not.toHaveProperty('bursts');
     expect(model).toMatchObject({ schedule: 'relative', delay: { name: 'constant', mean: 5 } });
     expect(count).toBe(10);
@@ -71,13 +71,13 @@ describe('a named model', () => {
 });
 
 test('flagsText writes flags for a command line', () => {
-  expect(flagsText({ model: 'wan', sendJitter: '1ms', fifo: true, count: '7' })).toBe(
+  expect(formatModelFlags({ model: 'wan', sendJitter: '1ms', fifo: true, count: '7' })).toBe(
     '--model wan --send-jitter 1ms --fifo --count 7',
   );
 });
 
 test('suggests a similar model', () => {
-  expect(() => readModel({ model: 'wna' })).toThrow('did you mean "wan"?');
+  expect(() => buildModelFromFlags({ model: 'wna' })).toThrow('did you mean "wan"?');
 });
 
 test.each([
@@ -107,5 +107,5 @@ test.each([
   [{ stall: 'every=1m,for=1s,skip=no' }, 'invalid-value', 'flag --stall'],
   [{ outage: 'every=1m,for=zero' }, 'invalid-value', 'flag --outage'],
 ])('rejects %j', (flags, code, where) => {
-  expect(() => readModel(flags)).toThrow(expect.objectContaining({ code, where }));
+  expect(() => buildModelFromFlags(flags)).toThrow(expect.objectContaining({ code, where }));
 });

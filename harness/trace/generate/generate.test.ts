@@ -3,8 +3,8 @@ import { createDistribution, parseDistribution } from '../../base/stats/distribu
 import { Rng } from '../../base/stats/random.ts';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
 import type { GroundTruthEvent } from '../trace.ts';
-import { type ModelFlags, readModel } from './flags.ts';
-import { generate } from './generate.ts';
+import { buildModelFromFlags, type TraceModelFlags } from './flags.ts';
+import { generateHeartbeats } from './generate.ts';
 import type { TraceModel } from './models.ts';
 
 const LINK = { from: 'p', to: 'q' };
@@ -21,13 +21,19 @@ interface Generated {
   readonly truth: readonly GroundTruthEvent[];
 }
 
-function make(flags: ModelFlags, count = 1000, seed = 1, parts: Partial<TraceModel> = {}): Generated {
+function make(flags: TraceModelFlags, count = 1000, seed = 1, parts: Partial<TraceModel> = {}): Generated {
   const heard: (Sent & { at: number })[] = [];
   const lost: Sent[] = [];
-  const generator = generate({ ...readModel(flags).model, ...parts }, count, LINK, new Rng(seed), {
-    heard: (seq, sentAt, at) => heard.push({ seq, sentAt, at }),
-    lost: (seq, sentAt) => lost.push({ seq, sentAt }),
-  });
+  const generator = generateHeartbeats(
+    { ...buildModelFromFlags(flags).model, ...parts },
+    count,
+    LINK,
+    new Rng(seed),
+    {
+      heard: (seq, sentAt, at) => heard.push({ seq, sentAt, at }),
+      lost: (seq, sentAt) => lost.push({ seq, sentAt }),
+    },
+  );
   for (let step = generator.next(); ; step = generator.next())
     if (step.done) return { heard, lost, ...step.value };
 }
@@ -88,7 +94,7 @@ describe('every random quantity has its own stream', () => {
     ['another jitter', { sendJitter: 'exponential:mean=9ms' }],
     ['stalls', { stall: 'every=10s,for=1s' }],
     ['outages', { outage: 'every=10s,for=1s' }],
-  ] as [string, ModelFlags][])('%s: delays stay the same', (_, more) => {
+  ] as [string, TraceModelFlags][])('%s: delays stay the same', (_, more) => {
     const plain = delays(make(flags));
     const other = delays(make({ ...flags, ...more }));
     const both = [...plain.keys()].filter((seq) => other.has(seq));
@@ -146,7 +152,7 @@ test('late timers make a relative schedule drift, but not an absolute one', () =
 });
 
 describe('a stall of 1 s every 10 s', () => {
-  const stalled = (flags: ModelFlags): Generated => make({ ...flags, delay: '1ms' }, 200);
+  const stalled = (flags: TraceModelFlags): Generated => make({ ...flags, delay: '1ms' }, 200);
   const inStall = ({ truth, heard }: Generated): Generated['heard'] =>
     heard.filter(({ sentAt }) => truth.some(({ from, until }) => sentAt >= from && sentAt < until));
   const atEnd = ({ truth, heard }: Generated): Generated['heard'] =>

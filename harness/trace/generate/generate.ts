@@ -3,9 +3,9 @@ import type { Link, Ms } from '../../base/model.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import type { Rng } from '../../base/stats/random.ts';
 import type { GroundTruthEvent } from '../trace.ts';
-import { type Bursts, meanInterval, type TraceModel } from './models.ts';
-import { Recurrence } from './recurrence.ts';
-import { TcpStream } from './tcp.ts';
+import { type BurstLossModel, meanHeartbeatInterval, type TraceModel } from './models.ts';
+import { RecurringFaultSchedule } from './recurrence.ts';
+import { SimulatedTcpStream } from './tcp.ts';
 
 interface HeartbeatSink {
   heard(seq: number, sentAt: Ms, at: Ms): void;
@@ -26,7 +26,7 @@ const HEARTBEATS_PER_YIELD = 1 << 16;
  * change the delays.
  * @param count The number of heartbeats on the sender's schedule.
  */
-export function* generate(
+export function* generateHeartbeats(
   model: TraceModel,
   count: number,
   link: Link,
@@ -38,7 +38,7 @@ export function* generate(
   const nextDelay = createDelaySampler(model, random.fork('delay'));
   const isLost = independentLosses(model.loss, random.fork('loss'));
   const isLostInBurst = burstLosses(model.bursts, count, random.fork('bursts'));
-  const stream = model.tcp && new TcpStream(2 * model.delay.ofNormal(0));
+  const stream = model.tcp && new SimulatedTcpStream(2 * model.delay.ofNormal(0));
   const isRetransmissionLost = stream && createRetransmissionLoss(model, count, random);
   const inFlight = new InFlightHeap();
   const deliver = (until: Ms): void => {
@@ -87,7 +87,7 @@ export function* generate(
     const { seq, sentAt } = inFlight.take();
     sink.lost(seq, sentAt);
   }
-  const clipSpans = ({ started }: Recurrence) =>
+  const clipSpans = ({ started }: RecurringFaultSchedule) =>
     started
       .filter(({ from }) => from < until)
       .map((span) => ({ ...span, until: Math.min(span.until, until) }));
@@ -102,10 +102,13 @@ export function* generate(
   return { until, truth: [...stalls, ...partitions] };
 }
 
-function createOutageSchedules({ outages = [], interval }: TraceModel, random: Rng): Recurrence[] {
+function createOutageSchedules(
+  { outages = [], interval }: TraceModel,
+  random: Rng,
+): RecurringFaultSchedule[] {
   return outages.map((rule, i) => {
     const outageRandom = i === 0 ? random.fork('outages') : random.fork('outages', i);
-    return new Recurrence(rule, interval, outageRandom);
+    return new RecurringFaultSchedule(rule, interval, outageRandom);
   });
 }
 
@@ -120,7 +123,7 @@ function createRetransmissionLoss(model: TraceModel, count: number, random: Rng)
   let heartbeats = 0;
   let inBurst = false;
   return (at) => {
-    for (; heartbeats <= at / meanInterval(model); heartbeats++) inBurst = isLostInBurst();
+    for (; heartbeats <= at / meanHeartbeatInterval(model); heartbeats++) inBurst = isLostInBurst();
     const isPartitioned = outages.some(
       (outage, i) => outage.activeUntil(at) !== undefined && !model.outages![i]!.hold,
     );
@@ -133,14 +136,14 @@ class Sender {
   /** The sequence number of the last heartbeat sent, or -1 before the first. */
   seq = -1;
   sentAt: Ms = 0;
-  readonly stalls: Recurrence;
+  readonly stalls: RecurringFaultSchedule;
   readonly #model: TraceModel;
   readonly #jitter: Rng;
 
   constructor(model: TraceModel, random: Rng) {
     this.#model = model;
     this.#jitter = random.fork('jitter');
-    this.stalls = new Recurrence(model.stalls, model.interval, random.fork('stalls'));
+    this.stalls = new RecurringFaultSchedule(model.stalls, model.interval, random.fork('stalls'));
   }
 
   /** Sends the next heartbeat. After a stall, the sender may skip sequence numbers. */
@@ -257,12 +260,12 @@ function independentLosses(probability: number, random: Rng): LossProcess {
  * Returns the loss process for a model's bursts.
  * @param count The number of heartbeats to generate.
  */
-function burstLosses(bursts: Bursts | undefined, count: number, random: Rng): LossProcess {
+function burstLosses(bursts: BurstLossModel | undefined, count: number, random: Rng): LossProcess {
   if (bursts === undefined) return () => false;
   return bursts.kind === 'gilbert' ? gilbertLosses(bursts, random) : listedLosses(bursts, count, random);
 }
 
-function gilbertLosses({ enter, leave }: Bursts & { kind: 'gilbert' }, random: Rng): LossProcess {
+function gilbertLosses({ enter, leave }: BurstLossModel & { kind: 'gilbert' }, random: Rng): LossProcess {
   // The channel starts in its stationary distribution.
   let bad = random.float() < enter / (enter + leave);
   return () => {
@@ -273,7 +276,7 @@ function gilbertLosses({ enter, leave }: Bursts & { kind: 'gilbert' }, random: R
 }
 
 function listedLosses(
-  { lengths: allLengths, per }: Bursts & { kind: 'listed' },
+  { lengths: allLengths, per }: BurstLossModel & { kind: 'listed' },
   count: number,
   random: Rng,
 ): LossProcess {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { Rng } from '../../base/stats/random.ts';
-import { generate } from './generate.ts';
-import { models } from './models.ts';
+import { generateHeartbeats } from './generate.ts';
+import { namedTraceModels } from './models.ts';
 
 class Moments {
   count = 0;
@@ -24,7 +24,7 @@ class Moments {
 }
 
 /** The figures that are published for traces. */
-function measure(name: string, count = models[name]!.count) {
+function measure(name: string, count = namedTraceModels[name]!.count) {
   const gaps = new Moments();
   const delays = new Moments();
   const sentAt = new Float64Array(count);
@@ -32,21 +32,27 @@ function measure(name: string, count = models[name]!.count) {
   let last = Number.NaN;
   let lastLost = -2;
   let least = Number.POSITIVE_INFINITY;
-  const generator = generate(models[name]!.model, count, { from: 'p', to: 'q' }, new Rng(1), {
-    heard(seq, sent, at) {
-      if (!Number.isNaN(last)) gaps.add(at - last);
-      last = at;
-      delays.add(at - sent);
-      least = Math.min(least, at - sent);
-      sentAt[seq] = sent;
+  const generator = generateHeartbeats(
+    namedTraceModels[name]!.model,
+    count,
+    { from: 'p', to: 'q' },
+    new Rng(1),
+    {
+      heard(seq, sent, at) {
+        if (!Number.isNaN(last)) gaps.add(at - last);
+        last = at;
+        delays.add(at - sent);
+        least = Math.min(least, at - sent);
+        sentAt[seq] = sent;
+      },
+      lost(seq, sent) {
+        if (seq === lastLost + 1) bursts.push(bursts.pop()! + 1);
+        else bursts.push(1);
+        lastLost = seq;
+        sentAt[seq] = sent;
+      },
     },
-    lost(seq, sent) {
-      if (seq === lastLost + 1) bursts.push(bursts.pop()! + 1);
-      else bursts.push(1);
-      lastLost = seq;
-      sentAt[seq] = sent;
-    },
-  });
+  );
   for (let step = generator.next(); !step.done; step = generator.next());
   const sends = new Moments();
   for (let i = 1; i < count; i++) sends.add(sentAt[i]! - sentAt[i - 1]!);
@@ -58,7 +64,7 @@ const lostIn = (bursts: readonly number[]): number => bursts.reduce((sum, length
 const squares = (bursts: readonly number[]): number => bursts.reduce((sum, length) => sum + length ** 2, 0);
 
 describe.each(['wan', 'wan-light'])('%s', (name) => {
-  const { model, count } = models[name]!;
+  const { model, count } = namedTraceModels[name]!;
   const { lengths } = model.bursts as { lengths: readonly number[] };
   // generating the whole week would take seconds
   const tenth = Math.round(count / 10);

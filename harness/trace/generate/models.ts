@@ -4,8 +4,8 @@ import { sum } from '../../base/stats/arrays.ts';
 import { createDistribution, type Distribution } from '../../base/stats/distributions.ts';
 import { deviationsOfPhi, phiOfDeviations } from '../../base/stats/normal.ts';
 import { DAY } from '../../base/util/units.ts';
-import { type NetworkModel, networks } from './networks.ts';
-import type { Recurring } from './recurrence.ts';
+import { type NetworkModel, typicalNetworkModels } from './networks.ts';
+import type { RecurrenceRule } from './recurrence.ts';
 
 /** A statistical model of a heartbeat sender and its network, from which a trace is generated. */
 export interface TraceModel {
@@ -23,14 +23,14 @@ export interface TraceModel {
   readonly correlation: number;
   /** The fraction of heartbeats that are lost independently of each other. */
   readonly loss: number;
-  readonly bursts?: Bursts;
-  readonly stalls?: Recurring & {
+  readonly bursts?: BurstLossModel;
+  readonly stalls?: RecurrenceRule & {
     /**
      * If set, the sender sends only the newest overdue heartbeat after a stall, instead of the whole backlog.
      */
     readonly skip?: true;
   };
-  readonly outages?: readonly (Recurring & {
+  readonly outages?: readonly (RecurrenceRule & {
     /** If set, heartbeats sent during the outage are delivered when it ends, instead of being lost. */
     readonly hold?: true;
   })[];
@@ -44,7 +44,7 @@ export interface TraceModel {
 }
 
 /** A model of losses that occur in bursts. */
-export type Bursts =
+export type BurstLossModel =
   /**
    * The Gilbert model: at each heartbeat, the channel turns bad with probability `enter` or recovers with
    * probability `leave`. A bad channel loses every heartbeat.
@@ -57,7 +57,7 @@ export type Bursts =
   | { readonly kind: 'listed'; readonly lengths: readonly number[]; readonly per: number };
 
 /** Returns the mean time between heartbeats, which is the interval that detectors should assume. */
-export function meanInterval({ interval, schedule, sendJitter }: TraceModel): Ms {
+export function meanHeartbeatInterval({ interval, schedule, sendJitter }: TraceModel): Ms {
   return schedule === 'relative' ? interval + (sendJitter?.mean ?? 0) : interval;
 }
 
@@ -247,16 +247,18 @@ function buildTraceModel(network: NetworkModel, interval: Ms): TraceModel {
 }
 
 /** A model for each typical network. The default is one heartbeat per second for four weeks. */
-const typicalModels = Object.entries(networks).map(([name, { description, source, ...network }]) => {
-  const at = (interval: Ms): ModelledTrace => ({
-    count: Math.round((28 * DAY) / interval),
-    model: buildTraceModel(network, interval),
-  });
-  return [name, { description, source, at, ...at(1000) }] as const;
-});
+const typicalModels = Object.entries(typicalNetworkModels).map(
+  ([name, { description, source, ...network }]) => {
+    const at = (interval: Ms): ModelledTrace => ({
+      count: Math.round((28 * DAY) / interval),
+      model: buildTraceModel(network, interval),
+    });
+    return [name, { description, source, at, ...at(1000) }] as const;
+  },
+);
 
 /** The models that `trace generate --model` accepts, by name. */
-export const models: Readonly<Record<string, NamedModel>> = {
+export const namedTraceModels: Readonly<Record<string, NamedModel>> = {
   wan,
   'wan-light': wanLight,
   lan,

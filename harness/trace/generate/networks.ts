@@ -6,7 +6,7 @@
 import type { Ms } from '../../base/model.ts';
 import { createDistribution, type Distribution } from '../../base/stats/distributions.ts';
 import { HOUR, MINUTE } from '../../base/util/units.ts';
-import type { Recurring } from './recurrence.ts';
+import type { RecurrenceRule } from './recurrence.ts';
 
 export interface NetworkModel {
   /** The distribution of one-way delays, in ms. */
@@ -16,9 +16,9 @@ export interface NetworkModel {
   /** The fraction of packets that are lost independently of each other. */
   readonly loss: number;
   /** Recurring periods in which the network loses every packet. */
-  readonly outages?: readonly Recurring[];
+  readonly outages?: readonly RecurrenceRule[];
   /** Recurring periods in which a machine is paused. */
-  readonly pauses?: Recurring;
+  readonly pauses?: RecurrenceRule;
 }
 
 interface NamedNetwork extends NetworkModel {
@@ -33,7 +33,7 @@ const exponential = (mean: Ms) => createDistribution('exponential', { mean });
 const quiet = { delay: lognormal(0.3, 0.5), loss: 0.0001 };
 const ASSUMED = 'Assumed.';
 
-export const networks = {
+export const typicalNetworkModels = {
   datacenter: {
     description: 'a quiet data center that loses one packet in 10,000',
     source: ASSUMED,

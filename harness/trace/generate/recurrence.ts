@@ -5,7 +5,7 @@ import type { Rng } from '../../base/stats/random.ts';
 import type { TimeSpan } from '../timeline.ts';
 
 /** How often an outage or a pause recurs, and how long it lasts. */
-export interface Recurring {
+export interface RecurrenceRule {
   /** The time from one start to the next: exact if `regular` is set, and otherwise the mean. */
   readonly every: Ms;
   readonly for: Distribution;
@@ -19,10 +19,10 @@ const NEVER: TimeSpan = { from: Number.POSITIVE_INFINITY, until: Number.POSITIVE
  * Draws the successive, non-overlapping periods of a recurring outage or pause. The same rule and random
  * stream always give the same periods.
  */
-export class Recurrence {
+export class RecurringFaultSchedule {
   /** The periods that had started by the time passed to the last call of `activeUntil`. */
   readonly started: TimeSpan[] = [];
-  readonly #rule: Recurring | undefined;
+  readonly #rule: RecurrenceRule | undefined;
   /**
    * The heartbeat interval. Each period of a regular recurrence starts late by a random part of it. Without
    * that, all periods would start at the same phase of the interval, because `every` is usually a multiple of
@@ -33,7 +33,7 @@ export class Recurrence {
   #due: Ms = 0;
   #next = NEVER;
 
-  constructor(rule: Recurring | undefined, interval: Ms, random: Rng) {
+  constructor(rule: RecurrenceRule | undefined, interval: Ms, random: Rng) {
     this.#rule = rule;
     this.#interval = interval;
     this.#random = random;

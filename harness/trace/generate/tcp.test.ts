@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { Rng } from '../../base/stats/random.ts';
-import { readModel } from './flags.ts';
-import { generate } from './generate.ts';
-import { lastRepeatBefore, surelyRepeatedBefore, TcpStream } from './tcp.ts';
+import { buildModelFromFlags } from './flags.ts';
+import { generateHeartbeats } from './generate.ts';
+import { lastRetransmissionBefore, maxOutageRecoveredBefore, SimulatedTcpStream } from './tcp.ts';
 
 /** Measured on Linux: for how long a cut silenced heartbeats. */
 test.each([
@@ -12,7 +12,7 @@ test.each([
   [6000, 6700],
   [7000, 13_300],
 ])('a cut of %d ms silences a connection for %d ms', (cut, silence) => {
-  const stream = new TcpStream(0);
+  const stream = new SimulatedTcpStream(0);
   const isLost = (at: number): boolean => at < cut;
   expect(stream.transmit(0, isLost) / silence).toBeCloseTo(1, 1);
   // what was sent meanwhile waits for it
@@ -21,9 +21,11 @@ test.each([
 });
 
 test('the last repeat before a deadline', () => {
-  expect([100, 300, 7000, 10_000].map((end) => lastRepeatBefore(end, 0))).toEqual([0, 208, 6656, 6656]);
+  expect([100, 300, 7000, 10_000].map((end) => lastRetransmissionBefore(end, 0))).toEqual([
+    0, 208, 6656, 6656,
+  ]);
   // from two minutes on, waits are equally long
-  expect(lastRepeatBefore(400_000, 0)).toBeCloseTo(332_992, 0);
+  expect(lastRetransmissionBefore(400_000, 0)).toBeCloseTo(332_992, 0);
 });
 
 /** Measured on Linux with a heartbeat every 100 ms: round trip, cut, and when the first lost heartbeat was sent for the last time. */
@@ -39,25 +41,34 @@ test.each([
 ])(
   'with a round trip of %d ms, a cut of %d ms is not promised to be over within %d ms',
   (roundTrip, cut, took) => {
-    expect(surelyRepeatedBefore(took, roundTrip)).toBeLessThan(cut);
+    expect(maxOutageRecoveredBefore(took, roundTrip)).toBeLessThan(cut);
   },
 );
 
 test('what is sure grows with the time, shrinks with the distance, and holds wherever the steps lie', () => {
-  expect([200, 900, 42_000, 400_000].map((end) => surelyRepeatedBefore(end, 0))).toEqual([
+  expect([200, 900, 42_000, 400_000].map((end) => maxOutageRecoveredBefore(end, 0))).toEqual([
     0, 346, 20_896, 280_000,
   ]);
-  expect([0, 87, 238].map((roundTrip) => surelyRepeatedBefore(900, roundTrip))).toEqual([346, 302.5, 227]);
+  expect([0, 87, 238].map((roundTrip) => maxOutageRecoveredBefore(900, roundTrip))).toEqual([
+    346, 302.5, 227,
+  ]);
   for (let end = 100; end < 1e6; end *= 1.07)
     for (const roundTrip of [0, 30, 87, 238])
-      expect(surelyRepeatedBefore(end, roundTrip)).toBeLessThanOrEqual(lastRepeatBefore(end, roundTrip));
+      expect(maxOutageRecoveredBefore(end, roundTrip)).toBeLessThanOrEqual(
+        lastRetransmissionBefore(end, roundTrip),
+      );
 });
 
 test('--tcp: nothing is lost, all arrives in order, and outages last nearly twice as long', () => {
   const longestGap = (tcp: boolean): number => {
     const arrivals: number[] = [];
-    const { model } = readModel({ interval: '100ms', loss: '1%', outage: 'every=2m,for=7s,regular', tcp });
-    const making = generate(model, 20_000, { from: 'a', to: 'b' }, new Rng(3), {
+    const { model } = buildModelFromFlags({
+      interval: '100ms',
+      loss: '1%',
+      outage: 'every=2m,for=7s,regular',
+      tcp,
+    });
+    const making = generateHeartbeats(model, 20_000, { from: 'a', to: 'b' }, new Rng(3), {
       heard: (_seq, _sentAt, at) => arrivals.push(at),
       lost: () => undefined,
     });

@@ -5,15 +5,15 @@ import { SECRET_NAME_PATTERN } from '../../base/secrets/find.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { didYouMean } from '../../base/util/suggest.ts';
-import { EMPTY, numberIn, statusWordIn } from './cell-values.ts';
-import { plainName, topicOf } from './column-names.ts';
+import { EMPTY_CELL_REGEX, parseCellNumber, parseStatusWord } from './cell-values.ts';
+import { classifyColumnName, normalizeColumnName } from './column-names.ts';
 import type { TimeUnit } from './lines.ts';
 
 /**
  * The roles of a table's columns. Columns are identified by their index, which is undefined if no column has
  * that role.
  */
-export interface ArrivalColumns {
+export interface ArrivalTableLayout {
   /** The column names. Empty if the table has no header. */
   readonly header: readonly string[];
   /** The index of the first row below the header. */
@@ -90,8 +90,8 @@ const NO_PEER_NAMES = /status|state|level|type|event|queue|message|error|version
 const SEQ_NAME =
   /^(?!tcp)(?:\p{L}+_)?(?:seq|sequence|sequenz)(?:_?(?:no|nr|num|number|nummer|id))?$|^(?:heartbeat|beat|hb|packet|message|msg|ping|probe)_(?:no|nr|num|number|seq)$/u;
 
-export function isSeqName(name: string): boolean {
-  return SEQ_NAME.test(plainName(name));
+export function isSequenceColumnName(name: string): boolean {
+  return SEQ_NAME.test(normalizeColumnName(name));
 }
 
 /** Matches the names of columns that hold numeric times with an arbitrary origin, such as `elapsed`. */
@@ -109,11 +109,11 @@ const UNIT_NAMES: Readonly<Record<TimeUnit, RegExp>> = {
  * Splits a column name into its stem and time unit: `time_s` and `Time (s)` both give `time` and seconds.
  * @param unitOverride The unit from `--unit`, which takes precedence over a unit in the name.
  */
-export function withoutUnit(
+export function splitUnitFromColumnName(
   name: string,
   unitOverride?: TimeUnit,
 ): { readonly stem: string; readonly unit?: TimeUnit } {
-  const plain = plainName(name);
+  const plain = normalizeColumnName(name);
   const [nameUnit, unitSuffix] = Object.entries(UNIT_NAMES).find(([, unit]) => unit.test(plain)) ?? [];
   const unit = unitOverride ?? (nameUnit as TimeUnit | undefined);
   return { stem: unitSuffix ? plain.replace(unitSuffix, '') : plain, ...(unit && { unit }) };
@@ -124,7 +124,7 @@ export function withoutUnit(
  * the unit is unknown.
  */
 function findClockUnit(name: string, unitOverride: TimeUnit | undefined): TimeUnit | undefined {
-  const { stem, unit } = withoutUnit(name, unitOverride);
+  const { stem, unit } = splitUnitFromColumnName(name, unitOverride);
   return CLOCK_NAME.test(stem) && !NO_CLOCK.test(stem) ? unit : undefined;
 }
 
@@ -133,12 +133,12 @@ function findClockUnit(name: string, unitOverride: TimeUnit | undefined): TimeUn
  * @param unitOverride The unit of numeric times, from `--unit`.
  * @param layout The role of each column, from `--columns`.
  */
-export function arrivalsIn(
+export function detectArrivalTableLayout(
   records: readonly (readonly string[])[],
   unitOverride?: TimeUnit,
   layout?: readonly string[],
-): ArrivalColumns | undefined {
-  const firstDatedRow = records.findIndex((cells) => cells.some(isTime));
+): ArrivalTableLayout | undefined {
+  const firstDatedRow = records.findIndex((cells) => cells.some(isTimestampCell));
   const clockHeaderRow =
     firstDatedRow < 0
       ? records.findIndex((cells) => cells.some((name) => findClockUnit(name, unitOverride)))
@@ -163,12 +163,12 @@ export function arrivalsIn(
   const width = Math.max(usualWidth, header.findLastIndex((name) => name !== '') + 1);
   if (layout) checkLayout(layout, width);
   const getFilledCells = (column: number): string[] =>
-    rows.map((cells) => cells[column]?.trim() ?? '').filter((cell) => !EMPTY.test(cell));
+    rows.map((cells) => cells[column]?.trim() ?? '').filter((cell) => !EMPTY_CELL_REGEX.test(cell));
   const columns = Array.from({ length: width }, (_, column) => ({ column, cells: getFilledCells(column) }));
   const times = columns.filter(({ cells, column }) =>
     firstDatedRow < 0
       ? cells.some((cell) => isClock(cell, column))
-      : cells.length > 0 && isTrueForMost(cells, isTime),
+      : cells.length > 0 && isTrueForMost(cells, isTimestampCell),
   );
   const timesByName = ARRIVAL_NAMES.map((name) =>
     times.filter(({ column }) => name.test(header[column] ?? '')),
@@ -185,25 +185,29 @@ export function arrivalsIn(
   const numbers = others.filter(({ cells }) => isTrueForMost(cells, isValue));
   const seq = layout
     ? columns[layout.indexOf('seq')]
-    : numbers.find(({ column }) => isSeqName(header[column] ?? ''));
+    : numbers.find(({ column }) => isSequenceColumnName(header[column] ?? ''));
   const isPeer = ({ column }: { column: number }): boolean => PEER_NAMES.test(header[column] ?? '');
   const names = others.filter((candidate) => {
     const name = header[candidate.column] ?? '';
-    const topic = topicOf(name);
-    if (candidate === seq || (topic !== undefined && !NUMBERED_PEER_NAMES.test(plainName(name))))
+    const topic = classifyColumnName(name);
+    if (candidate === seq || (topic !== undefined && !NUMBERED_PEER_NAMES.test(normalizeColumnName(name))))
       return false;
     if (numbers.includes(candidate))
-      return isPeer(candidate) && NUMBERED_PEER_NAMES.test(plainName(name)) && candidate.cells.every(isId);
+      return (
+        isPeer(candidate) &&
+        NUMBERED_PEER_NAMES.test(normalizeColumnName(name)) &&
+        candidate.cells.every(isId)
+      );
     if (isPeer(candidate)) return true;
     // Sender names are printed and stored, so a column of secrets must not be used. A bare `key` column is
     // allowed, because it identifies a series.
-    if (SECRET_NAME_PATTERN.test(name) && plainName(name) !== 'key') return false;
+    if (SECRET_NAME_PATTERN.test(name) && normalizeColumnName(name) !== 'key') return false;
     // A sender column is filled in most rows, unlike a column of remarks.
     return (
       candidate.cells.length > rows.length / 2 &&
       isTrueForMost(candidate.cells, (cell) => SENDER_NAME.test(cell)) &&
       !NO_PEER_NAMES.test(name) &&
-      !candidate.cells.some(statusWordIn)
+      !candidate.cells.some(parseStatusWord)
     );
   });
   const countDistinct = ({ cells }: { cells: readonly string[] }): number => new Set(cells).size;
@@ -219,12 +223,12 @@ export function arrivalsIn(
     guessedPeer !== undefined &&
     !isPeer(guessedPeer) &&
     countDistinct(guessedPeer) === 1 &&
-    numbers.filter(({ cells }) => cells.every((cell) => [0, 1].includes(numberIn(cell)))).length > 1;
+    numbers.filter(({ cells }) => cells.every((cell) => [0, 1].includes(parseCellNumber(cell)))).length > 1;
   const peer = layout ? columns[layout.indexOf('peer')] : isNote ? undefined : guessedPeer;
   const isNamed = peer !== undefined && isPeer(peer) && timesByName.some((matches) => matches.length > 0);
   const hasStatus =
     timesByName.some((matches) => matches.length > 0) &&
-    numbers.some(({ column }) => topicOf(header[column] ?? ''));
+    numbers.some(({ column }) => classifyColumnName(header[column] ?? ''));
   const hasOutcomes = others.some(({ column, cells }) => holdsOutcomes(header[column] ?? '', cells));
   const usedDate = isTrueForMost(time.cells, (cell) => STARTS_WITH_TIME_OF_DAY.test(cell)) ? date : undefined;
   const sent = times.find(
@@ -292,7 +296,7 @@ function isHeader(cells: readonly string[], firstRow: readonly string[]): boolea
   const names = cells.filter((cell) => /\p{L}/u.test(cell)).length;
   return (
     names > firstRow.length / 2 &&
-    firstRow.every((cell, column) => !isTime(cell) || /\p{L}/u.test(cells[column] ?? ''))
+    firstRow.every((cell, column) => !isTimestampCell(cell) || /\p{L}/u.test(cells[column] ?? ''))
   );
 }
 
@@ -303,7 +307,7 @@ function mostCommonLength(rows: readonly (readonly string[])[]): number {
 
 /** Returns whether a cell is a number in any notation, or a status word in place of a number. */
 function isValue(cell: string): boolean {
-  return !IPV4.test(cell) && (!Number.isNaN(numberIn(cell)) || statusWordIn(cell) !== undefined);
+  return !IPV4.test(cell) && (!Number.isNaN(parseCellNumber(cell)) || parseStatusWord(cell) !== undefined);
 }
 
 /**
@@ -311,16 +315,19 @@ function isValue(cell: string): boolean {
  * excludes a log's status column, which holds levels such as `info` or `error`.
  */
 function holdsOutcomes(name: string, cells: readonly string[]): boolean {
-  const topic = topicOf(name);
+  const topic = classifyColumnName(name);
   if (topic !== 'status' && topic !== 'success') return false;
   return (
-    cells.some((cell) => statusWordIn(cell) === 'up' || numberIn(cell) === 1) &&
-    isTrueForMost(cells, (cell) => statusWordIn(cell) !== undefined || [0, 1].includes(numberIn(cell)))
+    cells.some((cell) => parseStatusWord(cell) === 'up' || parseCellNumber(cell) === 1) &&
+    isTrueForMost(
+      cells,
+      (cell) => parseStatusWord(cell) !== undefined || [0, 1].includes(parseCellNumber(cell)),
+    )
   );
 }
 
 function isId(cell: string): boolean {
-  return /^\d[\d,.]*$/.test(cell) && Number.isInteger(numberIn(cell));
+  return /^\d[\d,.]*$/.test(cell) && Number.isInteger(parseCellNumber(cell));
 }
 
 /**
@@ -346,7 +353,7 @@ function isGlobalRowCounter(
 }
 
 /** Returns whether a cell holds a time of day with an optional date, or a Unix timestamp. */
-export function isTime(cell: string): boolean {
+export function isTimestampCell(cell: string): boolean {
   return cell.length < 60 && TIME.test(cell.trim());
 }
 

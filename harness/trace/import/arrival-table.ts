@@ -8,23 +8,24 @@ import { sumBy } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { unescapeCsvFormula } from '../../base/util/escape.ts';
 import { formatTruncatedList } from '../../base/util/text.ts';
-import { type ArrivalColumns, isTime } from './arrival-columns.ts';
-import { Attempts, NO_SEQ } from './attempts.ts';
-import { EMPTY, mentionsFailure } from './cell-values.ts';
-import { ClockChanges, isLocalTime } from './daylight-saving.ts';
+import { type ArrivalTableLayout, isTimestampCell } from './arrival-columns.ts';
+import { NO_SEQUENCE_NUMBER, ProbeAttemptCollector } from './attempts.ts';
+import { containsFailureWord, EMPTY_CELL_REGEX } from './cell-values.ts';
+import { DaylightSavingCorrector, isTimeWithoutZone } from './daylight-saving.ts';
 import type { ImportJob } from './define.ts';
-import type { Fields } from './lines.ts';
-import { LogClock } from './log-clock.ts';
+import type { LineFieldParser } from './lines.ts';
+import { LogTimestampParser } from './log-clock.ts';
 import { warnAboutAbsentSenders } from './outages.ts';
-import { type Conversion, DEFAULT_PEER } from './rows.ts';
-import { nominalInterval } from './schedule.ts';
-import { rowQuoter } from './secret-cells.ts';
-import { Spool } from './spool.ts';
-import { ColumnProfile, findStatusColumns, type StatusColumns } from './status-columns.ts';
-import type { SourceLine } from './unused.ts';
+import { DEFAULT_SENDER_NAME, type LogConversionMetadata } from './rows.ts';
+import { inferNominalInterval } from './schedule.ts';
+import { createRedactingRowFormatter } from './secret-cells.ts';
+import { DiskBackedRecordList } from './spool.ts';
+import { ColumnValueStatistics, type DetectedStatusColumns, findStatusColumns } from './status-columns.ts';
+import type { NumberedLogLine } from './unused.ts';
 
 /** Matches the label of a summary row that a spreadsheet adds below a table. */
-export const TOTAL = /^\s*(?:grand )?(?:total|sum|average|mean|summe|gesamt|somme|suma)\s*:?\s*$/i;
+export const TOTAL_ROW_LABEL_REGEX =
+  /^\s*(?:grand )?(?:total|sum|average|mean|summe|gesamt|somme|suma)\s*:?\s*$/i;
 
 /**
  * A table row with its parsed time in microseconds. A row with a send time but no arrival time is a lost
@@ -45,16 +46,16 @@ type TimedRow = readonly [
  */
 const MAX_SINGLE_SENDER_ROW_RATIO = 1.1;
 
-export class ArrivalReader {
+export class ArrivalTableReader {
   readonly #job: ImportJob;
-  readonly #table: ArrivalColumns;
+  readonly #table: ArrivalTableLayout;
   readonly #quote: (cells: readonly string[]) => string;
-  readonly #clock = new LogClock();
-  readonly #clockChanges = new ClockChanges();
-  readonly #spool: Spool<TimedRow>;
+  readonly #clock = new LogTimestampParser();
+  readonly #clockChanges = new DaylightSavingCorrector();
+  readonly #spool: DiskBackedRecordList<TimedRow>;
   /** Value statistics for each column that has no role such as time, sender or sequence number. */
-  readonly #profiles: ReadonlyMap<number, ColumnProfile>;
-  readonly #firstRows = new Map<string, SourceLine>();
+  readonly #profiles: ReadonlyMap<number, ColumnValueStatistics>;
+  readonly #firstRows = new Map<string, NumberedLogLine>();
   #hasLocalTimes: boolean;
   #hasUnknownStatus = false;
   #lastAt = Number.NEGATIVE_INFINITY;
@@ -62,7 +63,7 @@ export class ArrivalReader {
   /** @param firstRows The first data rows, from which the date format is detected. */
   constructor(
     job: ImportJob,
-    table: ArrivalColumns,
+    table: ArrivalTableLayout,
     firstRows: readonly (readonly string[])[],
     separator: string,
   ) {
@@ -77,20 +78,20 @@ export class ArrivalReader {
       );
     this.#job = job;
     this.#table = table;
-    this.#quote = rowQuoter(table.header, separator);
-    this.#spool = new Spool(job.scratch);
-    this.#profiles = new Map(table.others.map((column) => [column, new ColumnProfile()]));
+    this.#quote = createRedactingRowFormatter(table.header, separator);
+    this.#spool = new DiskBackedRecordList(job.scratch);
+    this.#profiles = new Map(table.others.map((column) => [column, new ColumnValueStatistics()]));
     this.#hasLocalTimes = table.unit === undefined;
     if (table.unit === undefined)
       this.#clock.recognize(firstRows.map((cells) => this.#getTimeText(cells, table.time)));
   }
 
-  add(cells: readonly string[], fields: Fields): void {
+  add(cells: readonly string[], fields: LineFieldParser): void {
     const { time, sent, peer, header, width } = this.#table;
     const { line } = fields;
-    const hasArrived = sent === undefined || !EMPTY.test(cells[time] ?? '');
+    const hasArrived = sent === undefined || !EMPTY_CELL_REGEX.test(cells[time] ?? '');
     const text = this.#getTimeText(cells, hasArrived ? time : sent);
-    const at = EMPTY.test(text) ? undefined : this.#parseTime(text, fields);
+    const at = EMPTY_CELL_REGEX.test(text) ? undefined : this.#parseTime(text, fields);
     if (at === undefined) {
       this.#job.unused.addLine(this.#toSourceLine(line, cells), this.#mayBeAttempt(cells));
       return;
@@ -101,18 +102,18 @@ export class ArrivalReader {
     if (sender === '') throw fields.error('expected the name of a sender', { field: header[peer!] });
     if (!this.#firstRows.has(sender)) this.#firstRows.set(sender, this.#toSourceLine(line, cells));
     for (const [column, profile] of this.#profiles) profile.add(cells[column] ?? '', sender);
-    this.#hasLocalTimes &&= isLocalTime(text);
+    this.#hasLocalTimes &&= isTimeWithoutZone(text);
     if (this.#hasLocalTimes) this.#clockChanges.observe(sender, at / 1000);
     this.#spool.push([line, at, this.#parseSeq(cells, fields), hasArrived, cells]);
   }
 
-  async end(): Promise<Conversion> {
+  async end(): Promise<LogConversionMetadata> {
     const job = this.#job;
     const table = this.#table;
     const statuses = findStatusColumns(table, this.#profiles, job.options);
     if (this.#hasLocalTimes)
       for (const warning of this.#clockChanges.resolve(this.#clock.epoch)) job.warn(warning);
-    const attempts = new Attempts(job);
+    const attempts = new ProbeAttemptCollector(job);
     const used = new Set(statuses.columns.map(({ column }) => column));
     const unused = table.statuses ? [] : table.others.filter((column) => !used.has(column));
     for await (const rows of this.#spool.blocks())
@@ -131,7 +132,7 @@ export class ArrivalReader {
       for (const source of this.#firstRows.values()) job.unused.addLine(source, true);
     }
     this.#requireRepeatedSenders();
-    const interval = nominalInterval(job);
+    const interval = inferNominalInterval(job);
     this.#checkGuessedSenders(interval);
     warnAboutAbsentSenders(job, interval, this.#lastAt);
     return {
@@ -147,9 +148,9 @@ export class ArrivalReader {
 
   #addRow(
     row: TimedRow,
-    { columns, isWide }: StatusColumns,
+    { columns, isWide }: DetectedStatusColumns,
     unused: readonly number[],
-    attempts: Attempts,
+    attempts: ProbeAttemptCollector,
   ): void {
     const [line, uncorrectedAt, seq, hasArrived, cells] = row;
     const table = this.#table;
@@ -212,36 +213,38 @@ export class ArrivalReader {
    */
   #mayBeAttempt(cells: readonly string[]): boolean {
     const { header, time } = this.#table;
-    if (cells[time] === header[time] || cells.some((cell) => TOTAL.test(cell))) return false;
+    if (cells[time] === header[time] || cells.some((cell) => TOTAL_ROW_LABEL_REGEX.test(cell))) return false;
     const filled = cells.filter((cell) => cell !== '');
     return (
-      filled.some(mentionsFailure) ||
+      filled.some(containsFailureWord) ||
       /\d.*[:/.-]\d|^\d+$/.test(cells[time] ?? '') ||
       (filled.length > 1 && filled.some((cell) => /\d/.test(cell)))
     );
   }
 
-  #toSourceLine(line: number, cells: readonly string[]): SourceLine {
+  #toSourceLine(line: number, cells: readonly string[]): NumberedLogLine {
     return { line, text: this.#quote(cells) };
   }
 
   #getSender(cells: readonly string[]): string {
     const { peer } = this.#table;
-    return peer === undefined ? (this.#job.peer ?? DEFAULT_PEER) : unescapeCsvFormula(cells[peer] ?? '');
+    return peer === undefined
+      ? (this.#job.peer ?? DEFAULT_SENDER_NAME)
+      : unescapeCsvFormula(cells[peer] ?? '');
   }
 
   /** Parses a time cell into microseconds. Returns undefined if the cell is not a time. */
-  #parseTime(text: string, fields: Fields): number | undefined {
+  #parseTime(text: string, fields: LineFieldParser): number | undefined {
     const { unit, header, time } = this.#table;
     if (unit !== undefined) return /\p{Nd}/u.test(text) ? fields.time(text, unit, header[time]) : undefined;
-    const at = isTime(text) ? this.#clock.read(text) : undefined;
+    const at = isTimestampCell(text) ? this.#clock.read(text) : undefined;
     return at === undefined || Number.isNaN(at) ? undefined : 1000 * at;
   }
 
-  #parseSeq(cells: readonly string[], fields: Fields): number {
+  #parseSeq(cells: readonly string[], fields: LineFieldParser): number {
     const { seq, header } = this.#table;
     const text = seq === undefined ? '' : (cells[seq] ?? '');
-    return EMPTY.test(text) ? NO_SEQ : fields.seq(text, header[seq!]);
+    return EMPTY_CELL_REGEX.test(text) ? NO_SEQUENCE_NUMBER : fields.seq(text, header[seq!]);
   }
 
   #getTimeText(cells: readonly string[], column: number): string {
@@ -250,15 +253,15 @@ export class ArrivalReader {
   }
 }
 
-function getColumnName({ header }: ArrivalColumns, column: number): string {
+function getColumnName({ header }: ArrivalTableLayout, column: number): string {
   return header[column] || `column ${column + 1}`;
 }
 
-function formatInColumn({ header }: ArrivalColumns, column: number): string {
+function formatInColumn({ header }: ArrivalTableLayout, column: number): string {
   return ` in the column ${header[column] ? `"${header[column]}"` : column + 1}`;
 }
 
-function describeMethod(table: ArrivalColumns, { columns, isWide }: StatusColumns): string {
+function describeMethod(table: ArrivalTableLayout, { columns, isWide }: DetectedStatusColumns): string {
   const parts = [`arrival times${formatInColumn(table, table.time)}`];
   if (table.peer !== undefined) parts.push(`senders${formatInColumn(table, table.peer)}`);
   const names = formatTruncatedList(columns.map(({ column }) => `"${getColumnName(table, column)}"`));
@@ -279,8 +282,8 @@ const MAX_LISTED_COLUMNS = 20;
  * `--columns` cannot explain the values of a column that is already read as a status.
  */
 function buildUnclearInputHint(
-  { width, time, peer, seq }: ArrivalColumns,
-  { columns }: StatusColumns,
+  { width, time, peer, seq }: ArrivalTableLayout,
+  { columns }: DetectedStatusColumns,
   hasUnknownStatus: boolean,
 ): string {
   const roles = Array.from({ length: width }, () => '-');

@@ -1,12 +1,23 @@
 import { FlatlineError } from '../../base/util/errors.ts';
-import { clockChangeAt, isLocalTime, USE_UTC } from './daylight-saving.ts';
+import { findPossibleDstChange, isTimeWithoutZone, USE_UTC_HINT } from './daylight-saving.ts';
 import type { ImportFormat, ImportJob } from './define.ts';
-import { eachLine, type Fields, type Log, type TimeUnit, UNITS } from './lines.ts';
-import { LogClock } from './log-clock.ts';
-import { DEFAULT_PEER } from './rows.ts';
-import { Sample } from './sample.ts';
-import { addLostBetween, nominalInterval, type Slot, unknownInterval } from './schedule.ts';
-import { DiskList } from './scratch.ts';
+import {
+  forEachLogLine,
+  type LineFieldParser,
+  type TextLogSource,
+  TIME_UNITS,
+  type TimeUnit,
+} from './lines.ts';
+import { LogTimestampParser } from './log-clock.ts';
+import { DEFAULT_SENDER_NAME } from './rows.ts';
+import { QuantileSampler } from './sample.ts';
+import {
+  addLostHeartbeatsBetween,
+  type HeartbeatSendSlot,
+  inferNominalInterval,
+  unknownIntervalError,
+} from './schedule.ts';
+import { DiskBackedNumberList } from './scratch.ts';
 
 /**
  * Matches a line of tcpdump output: a timestamp followed by the protocol. The timestamp is a time of day,
@@ -36,30 +47,30 @@ const arrivals: ImportFormat = {
       sendTimes: 'unknown',
       startAtZero: true,
       epoch: clock?.epoch || 0,
-      hasLocalTimes: clock !== undefined && isLocalTime(log.head[0]!),
+      hasLocalTimes: clock !== undefined && isTimeWithoutZone(log.head[0]!),
       clock: 'the observer’s clock; send times are unknown and set to the arrival times',
-      method: `arrival times ${clock ? 'from dates' : `in ${UNITS[unit][1]}`}, ${numbering.method}`,
+      method: `arrival times ${clock ? 'from dates' : `in ${TIME_UNITS[unit][1]}`}, ${numbering.method}`,
     };
   },
 };
 export default arrivals;
 
 /** Parses the arrival time of a line, in microseconds. */
-type TimeParser = (line: string, fields: Fields) => number;
+type TimeParser = (line: string, fields: LineFieldParser) => number;
 
 /**
  * Returns a clock for logs whose lines start with a date. Returns undefined if the first line starts with a
  * bare number or has no date.
  */
-function detectLogClock({ head }: Log): LogClock | undefined {
+function detectLogClock({ head }: TextLogSource): LogTimestampParser | undefined {
   const [first = ''] = head;
   if (/^\s*\d+(?:[.,]\d+)?(?:[\s,;]|$)/.test(first)) return undefined;
-  const clock = new LogClock();
+  const clock = new LogTimestampParser();
   clock.recognize(head);
   return clock.read(first) === undefined ? undefined : clock;
 }
 
-function createDateParser(clock: LogClock): TimeParser {
+function createDateParser(clock: LogTimestampParser): TimeParser {
   return (line, fields) => {
     const at = clock.read(line);
     if (at !== undefined) return 1000 * at;
@@ -87,10 +98,10 @@ interface Numbering {
 }
 
 async function assumeNoLoss(job: ImportJob, parseTime: TimeParser): Promise<Numbering> {
-  const peer = job.rows.peerIndex(job.peer ?? DEFAULT_PEER);
+  const peer = job.rows.peerIndex(job.peer ?? DEFAULT_SENDER_NAME);
   let count = 0;
   await eachArrival(job, parseTime, (at) => job.rows.heard(peer, count++, at, at));
-  return { interval: nominalInterval(job), method: 'numbered consecutively, assuming no loss' };
+  return { interval: inferNominalInterval(job), method: 'numbered consecutively, assuming no loss' };
 }
 
 /**
@@ -99,8 +110,8 @@ async function assumeNoLoss(job: ImportJob, parseTime: TimeParser): Promise<Numb
  * by a burst counts as a stall, and a gap without a burst counts as loss.
  */
 async function inferLosses(job: ImportJob, parseTime: TimeParser): Promise<Numbering> {
-  const times = new DiskList(job.scratch);
-  const gaps = new Sample();
+  const times = new DiskBackedNumberList(job.scratch);
+  const gaps = new QuantileSampler();
   let first = Number.NaN;
   let last = Number.NaN;
   await eachArrival(job, parseTime, (at) => {
@@ -110,22 +121,22 @@ async function inferLosses(job: ImportJob, parseTime: TimeParser): Promise<Numbe
     times.push(at);
   });
   const interval = job.interval ?? (await meanTypicalGap(times, gaps.quantile(0.5))) / 1000;
-  if (!(interval > 0)) throw unknownInterval(job.log);
+  if (!(interval > 0)) throw unknownIntervalError(job.log);
   const nearest = (at: number): number => Math.floor((at - first) / (1000 * interval) + 0.5);
   // Find the unshifted sequence number of the first arrival, which later arrivals can push below 0.
   let start = 0;
   let k = 0;
   for await (const block of times.forwards())
     for (const at of block) start = Math.min(start, nearest(at) - k++);
-  const peer = job.rows.peerIndex(job.peer ?? DEFAULT_PEER);
-  let after: Slot | undefined;
+  const peer = job.rows.peerIndex(job.peer ?? DEFAULT_SENDER_NAME);
+  let after: HeartbeatSendSlot | undefined;
   for await (const block of times.backwards()) {
     for (let i = block.length - 1; i >= 0; i--) {
       const sent = block[i]!;
       const seq = Math.min(nearest(sent) - start, after ? after.seq - 1 : Number.POSITIVE_INFINITY);
       const slot = { seq, sent };
       job.rows.heard(peer, seq, sent, sent);
-      if (after) addLostBetween(job, peer, slot, after);
+      if (after) addLostHeartbeatsBetween(job, peer, slot, after);
       after = slot;
     }
   }
@@ -137,7 +148,7 @@ async function inferLosses(job: ImportJob, parseTime: TimeParser): Promise<Numbe
  * Returns the mean of the gaps near the median, which excludes losses, stalls and bursts. The median itself
  * is too imprecise: an error of 0.1% adds up to a whole heartbeat after a thousand.
  */
-async function meanTypicalGap(times: DiskList, median: number): Promise<number> {
+async function meanTypicalGap(times: DiskBackedNumberList, median: number): Promise<number> {
   let sum = 0;
   let count = 0;
   let last = Number.NaN;
@@ -158,12 +169,12 @@ async function meanTypicalGap(times: DiskList, median: number): Promise<number> 
  */
 async function eachArrival(job: ImportJob, parseTime: TimeParser, each: (at: number) => void): Promise<void> {
   let last = Number.NEGATIVE_INFINITY;
-  await eachLine(job.log, (text, fields) => {
+  await forEachLogLine(job.log, (text, fields) => {
     const at = parseTime(text, fields);
     if (at < last) {
-      const isClockChange = isLocalTime(text) && clockChangeAt(at / 1000) === 'back';
+      const isClockChange = isTimeWithoutZone(text) && findPossibleDstChange(at / 1000) === 'back';
       const fix = isClockChange
-        ? `the end of daylight saving time is the likely cause; ${USE_UTC}`
+        ? `the end of daylight saving time is the likely cause; ${USE_UTC_HINT}`
         : 'sort the lines by time, for example with sort -g';
       throw fields.outOfOrder(last, at, fix);
     }
@@ -194,7 +205,7 @@ function firstField(line: string): string {
   return end < 0 ? text : text.slice(0, end);
 }
 
-function buildBadTimeHint({ line }: Fields, { log }: ImportJob): string {
+function buildBadTimeHint({ line }: LineFieldParser, { log }: ImportJob): string {
   return line === 1
     ? `if this is a header, skip it: tail -n +2 ${log.file} | flatline trace import - --from arrivals`
     : 'remove lines that do not start with a time';

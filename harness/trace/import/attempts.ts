@@ -5,12 +5,12 @@
 import type { Ms } from '../../base/model.ts';
 import { PeerHeartbeatTracker } from '../record/peer-log.ts';
 import type { ImportJob } from './define.ts';
-import type { Rows } from './rows.ts';
-import { Sample } from './sample.ts';
-import { RowSorter } from './sort.ts';
+import type { HeartbeatRowCollector } from './rows.ts';
+import { QuantileSampler } from './sample.ts';
+import { ExternalRowSorter } from './sort.ts';
 
 /** The placeholder for a row that has no sequence number. */
-export const NO_SEQ = -1;
+export const NO_SEQUENCE_NUMBER = -1;
 
 /**
  * In a list of status changes, more than this fraction of consecutive rows differ in status. A judgement
@@ -30,18 +30,18 @@ interface Numbering {
   end(): number;
 }
 
-export class Attempts {
+export class ProbeAttemptCollector {
   readonly #job: ImportJob;
-  readonly #sorter: RowSorter;
+  readonly #sorter: ExternalRowSorter;
   /** The time per sequence number between consecutive rows of a sender, in microseconds. */
-  readonly #gaps = new Sample();
+  readonly #gaps = new QuantileSampler();
   /** Statistics of the steps between consecutive attempts of a sender. A flip is a change of status. */
   readonly #steps = { count: 0, flips: 0, shortest: Number.POSITIVE_INFINITY, longest: 0 };
   readonly #previous = new Map<number, { readonly seq: number; readonly at: number }>();
 
   constructor(job: ImportJob) {
     this.#job = job;
-    this.#sorter = new RowSorter(job.scratch);
+    this.#sorter = new ExternalRowSorter(job.scratch);
   }
 
   /**
@@ -51,7 +51,7 @@ export class Attempts {
   add(sender: string, at: number, seq: number, isLost: boolean): void {
     const peer = this.#job.rows.peerIndex(sender);
     this.#sorter.push(peer, at, seq, Number(isLost));
-    if (seq === NO_SEQ) return;
+    if (seq === NO_SEQUENCE_NUMBER) return;
     const before = this.#previous.get(peer);
     if (before && before.seq !== seq) this.#gaps.push((at - before.at) / (seq - before.seq));
     this.#previous.set(peer, { seq, at });
@@ -64,7 +64,7 @@ export class Attempts {
    */
   async write(isOwnSeq: boolean): Promise<number> {
     const { rows, interval = this.#gaps.quantile(0.5) / 1000 } = this.#job;
-    let last = { peer: -1, at: 0, seq: NO_SEQ, isLost: false };
+    let last = { peer: -1, at: 0, seq: NO_SEQUENCE_NUMBER, isLost: false };
     let numbering: Numbering | undefined;
     let repeated = 0;
     for await (const block of this.#sorter.blocks()) {
@@ -110,7 +110,7 @@ export class Attempts {
   }
 }
 
-function numberConsecutively(rows: Rows, peer: number): Numbering {
+function numberConsecutively(rows: HeartbeatRowCollector, peer: number): Numbering {
   let count = 0;
   return {
     add: (at, _, isLost) => (isLost ? rows.lost(peer, count++, at) : rows.heard(peer, count++, at, at)),
@@ -122,7 +122,7 @@ function numberConsecutively(rows: Rows, peer: number): Numbering {
  * Numbers attempts by the sender's own sequence numbers. Between two received heartbeats, missing numbers are
  * the losses. Before the first and after the last, only failed attempts count as losses.
  */
-function numberBySenderSeq(rows: Rows, peer: number, interval: Ms): Numbering {
+function numberBySenderSeq(rows: HeartbeatRowCollector, peer: number, interval: Ms): Numbering {
   let lastSeq: number | undefined;
   let failedAt: number[] = [];
   const addFailed = (firstSeq: number): void => {
@@ -141,7 +141,7 @@ function numberBySenderSeq(rows: Rows, peer: number, interval: Ms): Numbering {
   return {
     add(at, seq, isLost) {
       if (isLost) failedAt.push(at);
-      else log.heard(seq === NO_SEQ ? {} : { seq }, at / 1000);
+      else log.heard(seq === NO_SEQUENCE_NUMBER ? {} : { seq }, at / 1000);
     },
     end() {
       log.end();

@@ -1,7 +1,7 @@
 /** Parses the cell values that report a probe's outcome: numbers in any notation, and status words. */
 
 /** Matches an empty cell, or a placeholder such as `null` or `n/a`. */
-export const EMPTY = /^(?:nan|null|none|n\/?a|#n\/a|nil|undefined|\\n|-|–)?$/i;
+export const EMPTY_CELL_REGEX = /^(?:nan|null|none|n\/?a|#n\/a|nil|undefined|\\n|-|–)?$/i;
 
 const QUANTITY = /^[<>~]?\s?([+-]?(?:\d[\d.,' ]*|[.,]\d+)(?:e[+-]?\d+)?)\s?(?:%|[nmuµμ]?s|secs?|min)?$/i;
 const UP_WORD =
@@ -17,7 +17,7 @@ const FAILURE =
  * Parses a cell such as `1`, `1,00`, `100 %` or `12.3 ms` as a number, ignoring the unit. Booleans become 1
  * and 0, and any other text becomes NaN.
  */
-export function numberIn(cell: string): number {
+export function parseCellNumber(cell: string): number {
   const digits = QUANTITY.exec(cell.normalize('NFKC'))?.[1]?.replaceAll(/[' ]/g, '');
   if (digits === undefined) return TRUE_WORD.test(cell) ? 1 : FALSE_WORD.test(cell) ? 0 : Number.NaN;
   // The last point or comma is the decimal separator, unless it occurs more than once.
@@ -26,11 +26,11 @@ export function numberIn(cell: string): number {
   return Number(parts.join(parts.length > 2 ? '' : '.'));
 }
 
-export function statusWordIn(cell: string): 'up' | 'down' | undefined {
+export function parseStatusWord(cell: string): 'up' | 'down' | undefined {
   if (UP_WORD.test(cell)) return 'up';
   return DOWN_WORD.test(cell) ? 'down' : undefined;
 }
 
-export function mentionsFailure(text: string): boolean {
+export function containsFailureWord(text: string): boolean {
   return FAILURE.test(text);
 }

@@ -1,7 +1,7 @@
 /** Infers the meaning of a table column from its name. */
 
 /** Normalizes a column name to snake case: `Sent (ms)`, `sentMs` and `SENT_MS` all become `sent_ms`. */
-export function plainName(name: string): string {
+export function normalizeColumnName(name: string): string {
   const words = name.normalize('NFKC').replaceAll(/(?<=[a-z])(?=[A-Z])/g, ' ');
   return words
     .toLowerCase()
@@ -19,13 +19,13 @@ export function plainName(name: string): string {
  * - `latency`: filled only if the probe got a reply.
  * - `value`: any metric.
  */
-export type ColumnTopic = 'success' | 'failure' | 'status' | 'loss' | 'latency' | 'value';
+export type ColumnValueKind = 'success' | 'failure' | 'status' | 'loss' | 'latency' | 'value';
 
 /**
  * The keywords of each topic. The first match wins, so `exit_status` is not classified as `status`, nor
  * `timeout_ms` as `failure`.
  */
-const TOPICS: readonly (readonly [ColumnTopic | undefined, string])[] = [
+const TOPICS: readonly (readonly [ColumnValueKind | undefined, string])[] = [
   [undefined, 'not|no|total|count|interval|limit|expected|max_\\w+|timeout_(?:ms|s|sec|seconds)|uptime'],
   ['loss', 'loss|packetloss'],
   [
@@ -48,9 +48,9 @@ const TOPIC_ONLY = new RegExp(
 const MEASUREMENT =
   /(?:^|_)(?:rtt|latency|ping|duration|delay|elapsed|time|jitter|avg|min|max|last|best|wrst|worst|st_?dev|[mun]?s|seconds|bytes|size|length|ttl|hops|cpu|mem|memory|load|temp|temperature)(?:_|$)/;
 
-export function topicOf(name: string): ColumnTopic | undefined {
+export function classifyColumnName(name: string): ColumnValueKind | undefined {
   // Ignore the labels of a Prometheus series, because they identify the sender.
-  const plain = plainName(name.split('{')[0]!);
+  const plain = normalizeColumnName(name.split('{')[0]!);
   if (/^(?:time|latency|duration)_total$|^total_(?:time|latency|duration)/.test(plain)) return 'latency';
   return TOPIC_PATTERNS.find(([, pattern]) => pattern.test(plain))?.[0];
 }
@@ -59,14 +59,14 @@ export function topicOf(name: string): ColumnTopic | undefined {
  * Returns whether a column name states a topic and nothing else. This holds for `is_up` and `Loss%`, but not
  * for `db1_up`, which also names a sender.
  */
-export function namesOnlyTopic(name: string): boolean {
-  return topicOf(name) !== undefined && TOPIC_ONLY.test(plainName(name));
+export function isGenericColumnName(name: string): boolean {
+  return classifyColumnName(name) !== undefined && TOPIC_ONLY.test(normalizeColumnName(name));
 }
 
 /**
  * Returns whether a column name indicates a measurement, such as `rtt` or `cpu`. Numbers in such a column are
  * not status codes, even if they take few distinct values.
  */
-export function namesMeasurement(name: string): boolean {
-  return MEASUREMENT.test(plainName(name));
+export function isMeasurementColumnName(name: string): boolean {
+  return MEASUREMENT.test(normalizeColumnName(name));
 }

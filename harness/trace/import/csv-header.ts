@@ -4,24 +4,28 @@
  */
 import { FlatlineError } from '../../base/util/errors.ts';
 import { didYouMean, findClosestName } from '../../base/util/suggest.ts';
-import { arrivalsIn, isSeqName, withoutUnit } from './arrival-columns.ts';
-import { plainName } from './column-names.ts';
+import {
+  detectArrivalTableLayout,
+  isSequenceColumnName,
+  splitUnitFromColumnName,
+} from './arrival-columns.ts';
+import { normalizeColumnName } from './column-names.ts';
 import type { ImportJob } from './define.ts';
-import type { Fields, TimeUnit } from './lines.ts';
+import type { LineFieldParser, TimeUnit } from './lines.ts';
 
-export const REQUIRED = ['seq', 'sent_ms', 'arrived_ms'] as const;
+export const REQUIRED_CSV_COLUMNS = ['seq', 'sent_ms', 'arrived_ms'] as const;
 const OPTIONAL_COLUMNS = ['peer', 'observer', 'incarnation'] as const;
-const KNOWN_COLUMNS = [...REQUIRED, ...OPTIONAL_COLUMNS];
-export const HEADER = `start the file with the header ${REQUIRED.join(',')} (optional: ${OPTIONAL_COLUMNS.join(',')}), or include a column of times such as 2026-12-01 08:00:00`;
+const KNOWN_COLUMNS = [...REQUIRED_CSV_COLUMNS, ...OPTIONAL_COLUMNS];
+export const CSV_HEADER_HINT = `start the file with the header ${REQUIRED_CSV_COLUMNS.join(',')} (optional: ${OPTIONAL_COLUMNS.join(',')}), or include a column of times such as 2026-12-01 08:00:00`;
 
 const MISSING_UNIT_HINT =
   'set the unit with --unit s, or put it in the column name, such as time_s or "time (ms)". Arrival times alone are enough. For a file of bare times without a header, use --from arrivals --unit s';
 
-export type CsvColumn = (typeof KNOWN_COLUMNS)[number];
+export type CsvColumnName = (typeof KNOWN_COLUMNS)[number];
 
 const SEPARATORS = [',', ';', '\t', '|'] as const;
 /** The number of leading lines that are searched for the header. Titles and notes above a table are short. */
-export const MOST_ABOVE = 20;
+export const MAX_HEADER_SEARCH_LINES = 20;
 
 /** The number of lines that are sampled to detect a table's separator. */
 const MAX_SAMPLED_LINES = 200;
@@ -36,11 +40,12 @@ const TIME_COLUMN_ALIASES = {
  * Returns the standard column that a header name refers to, in any common spelling.
  * @param unitOverride The unit of times, from `--unit`.
  */
-function resolveColumnName(name: string, unitOverride: TimeUnit | undefined): CsvColumn | undefined {
+function resolveColumnName(name: string, unitOverride: TimeUnit | undefined): CsvColumnName | undefined {
   const standardColumn =
-    KNOWN_COLUMNS.find((column) => column === plainName(name)) ?? (isSeqName(name) ? 'seq' : undefined);
+    KNOWN_COLUMNS.find((column) => column === normalizeColumnName(name)) ??
+    (isSequenceColumnName(name) ? 'seq' : undefined);
   if (standardColumn) return standardColumn;
-  const { stem, unit } = withoutUnit(name, unitOverride);
+  const { stem, unit } = splitUnitFromColumnName(name, unitOverride);
   return (
     unit && (['sent_ms', 'arrived_ms'] as const).find((column) => TIME_COLUMN_ALIASES[column].test(stem))
   );
@@ -49,23 +54,23 @@ function resolveColumnName(name: string, unitOverride: TimeUnit | undefined): Cs
 /** Counts the required columns that these cells name. */
 function countRequiredColumns(cells: readonly string[], unitOverride?: TimeUnit): number {
   const names = cells.map((name) => resolveColumnName(name, unitOverride));
-  return REQUIRED.filter((column) => names.includes(column)).length;
+  return REQUIRED_CSV_COLUMNS.filter((column) => names.includes(column)).length;
 }
 
 /** Returns whether a header has all the required columns of flatline's own CSV format. */
-export function isComplete(header: readonly string[], unitOverride?: TimeUnit): boolean {
-  return countRequiredColumns(header, unitOverride) === REQUIRED.length;
+export function hasRequiredCsvColumns(header: readonly string[], unitOverride?: TimeUnit): boolean {
+  return countRequiredColumns(header, unitOverride) === REQUIRED_CSV_COLUMNS.length;
 }
 
 /**
  * Detects the separator from a file's first lines. Returns undefined if they do not look like a table. One
- * correct column name is enough, because `readHeader` explains what is wrong with the others.
+ * correct column name is enough, because `parseCsvHeader` explains what is wrong with the others.
  */
-export function separatorIn(head: readonly string[]): string | undefined {
-  const candidates = head.slice(0, MOST_ABOVE).flatMap((line) =>
+export function detectCsvSeparator(head: readonly string[]): string | undefined {
+  const candidates = head.slice(0, MAX_HEADER_SEARCH_LINES).flatMap((line) =>
     SEPARATORS.flatMap((separator) => {
       const cells = line.split(separator);
-      const count = cells.length < REQUIRED.length ? 0 : countRequiredColumns(cells);
+      const count = cells.length < REQUIRED_CSV_COLUMNS.length ? 0 : countRequiredColumns(cells);
       return count > 0 ? [{ separator, count }] : [];
     }),
   );
@@ -79,7 +84,7 @@ export function separatorIn(head: readonly string[]): string | undefined {
 function detectArrivalTableSeparator(head: readonly string[]): string | undefined {
   const lines = head.slice(0, MAX_SAMPLED_LINES);
   const candidates = [...SEPARATORS.slice(1), SEPARATORS[0]].flatMap((separator) => {
-    const table = arrivalsIn(lines.map((line) => splitCells(line, separator)));
+    const table = detectArrivalTableLayout(lines.map((line) => splitCells(line, separator)));
     const isTable = table?.isPlain && (table.header.length > 0 || table.peer !== undefined);
     return isTable ? [{ separator, columns: table.header.length }] : [];
   });
@@ -98,7 +103,7 @@ function splitCells(line: string, separator: string): string[] {
 }
 
 /** Returns the index of the record that names the most required columns, or 0 if no record names any. */
-export function headerAt(records: readonly (readonly string[])[], unitOverride?: TimeUnit): number {
+export function findHeaderRowIndex(records: readonly (readonly string[])[], unitOverride?: TimeUnit): number {
   const counts = records.map((cells) => countRequiredColumns(cells, unitOverride));
   return Math.max(0, counts.indexOf(Math.max(1, ...counts)));
 }
@@ -107,28 +112,30 @@ export function headerAt(records: readonly (readonly string[])[], unitOverride?:
  * Returns the index of each standard column in a header. Throws if a column is missing, duplicated or
  * misspelled.
  */
-export function readHeader(record: readonly string[], fields: Fields, job: ImportJob) {
-  const columns: Partial<Record<CsvColumn, number>> = {};
+export function parseCsvHeader(record: readonly string[], fields: LineFieldParser, job: ImportJob) {
+  const columns: Partial<Record<CsvColumnName, number>> = {};
   const unknown: string[] = [];
   record.forEach((cell, index) => {
     const name = cell.trim();
     const standardColumn = resolveColumnName(name, job.options.unit);
-    const isExact = standardColumn === plainName(name);
+    const isExact = standardColumn === normalizeColumnName(name);
     // A column with the exact standard name wins. Failing that, the first alias does.
     const isRedundantAlias =
       !isExact &&
       (columns[standardColumn!] !== undefined ||
-        record.some((otherName) => plainName(otherName) === standardColumn));
+        record.some((otherName) => normalizeColumnName(otherName) === standardColumn));
     if (!standardColumn || isRedundantAlias) unknown.push(name);
     else if (columns[standardColumn] === undefined) columns[standardColumn] = index;
     else throw fields.error(`duplicate column "${name}"`);
   });
-  for (const column of REQUIRED) {
+  for (const column of REQUIRED_CSV_COLUMNS) {
     if (columns[column] === undefined) {
       const time = unknown.find((name) => /^(?:t$|time|timestamp|ts|date|zeit)/i.test(name));
       if (time === undefined || columns.sent_ms !== undefined || columns.arrived_ms !== undefined)
-        throw fields.error(`missing column "${column}"${didYouMean(column, unknown)}`, { fix: HEADER });
-      if (withoutUnit(time, job.options.unit).unit)
+        throw fields.error(`missing column "${column}"${didYouMean(column, unknown)}`, {
+          fix: CSV_HEADER_HINT,
+        });
+      if (splitUnitFromColumnName(time, job.options.unit).unit)
         throw new FlatlineError('not-enough-data', `the column "${time}" has no times`, {
           where: job.log.file,
         });
@@ -140,8 +147,8 @@ export function readHeader(record: readonly string[], fields: Fields, job: Impor
   // A misspelled optional column is an error; any other unknown column is ignored.
   for (const name of unknown) {
     const meant = findClosestName(name, OPTIONAL_COLUMNS);
-    if (meant !== undefined && columns[meant as CsvColumn] === undefined)
-      throw fields.error(`unknown column "${name}"; did you mean "${meant}"?`, { fix: HEADER });
+    if (meant !== undefined && columns[meant as CsvColumnName] === undefined)
+      throw fields.error(`unknown column "${name}"; did you mean "${meant}"?`, { fix: CSV_HEADER_HINT });
   }
   if (columns.peer !== undefined && job.peer !== undefined)
     throw new FlatlineError('unsupported', 'the log already names its senders in the column "peer"', {

@@ -4,27 +4,27 @@ import { CsvError, parse } from 'csv-parse';
 import type { Ms } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { unescapeCsvFormula } from '../../base/util/escape.ts';
-import { arrivalsIn, withoutUnit } from './arrival-columns.ts';
-import { ArrivalReader, TOTAL } from './arrival-table.ts';
-import { mentionsFailure } from './cell-values.ts';
+import { detectArrivalTableLayout, splitUnitFromColumnName } from './arrival-columns.ts';
+import { ArrivalTableReader, TOTAL_ROW_LABEL_REGEX } from './arrival-table.ts';
+import { containsFailureWord } from './cell-values.ts';
 import {
-  type CsvColumn,
-  HEADER,
-  headerAt,
-  isComplete,
-  MOST_ABOVE,
-  REQUIRED,
-  readHeader,
-  separatorIn,
+  CSV_HEADER_HINT,
+  type CsvColumnName,
+  detectCsvSeparator,
+  findHeaderRowIndex,
+  hasRequiredCsvColumns,
+  MAX_HEADER_SEARCH_LINES,
+  parseCsvHeader,
+  REQUIRED_CSV_COLUMNS,
 } from './csv-header.ts';
-import { isLocalTime } from './daylight-saving.ts';
+import { isTimeWithoutZone } from './daylight-saving.ts';
 import type { ImportFormat, ImportJob } from './define.ts';
-import { Fields, type TimeUnit } from './lines.ts';
-import { LogClock } from './log-clock.ts';
-import { DEFAULT_PEER, OBSERVER, SHIFTED_CLOCK } from './rows.ts';
-import { nominalInterval } from './schedule.ts';
-import { rowQuoter } from './secret-cells.ts';
-import { TimestampCheck } from './timestamps.ts';
+import { LineFieldParser, type TimeUnit } from './lines.ts';
+import { LogTimestampParser } from './log-clock.ts';
+import { DEFAULT_OBSERVER_NAME, DEFAULT_SENDER_NAME, SHIFTED_CLOCK_DESCRIPTION } from './rows.ts';
+import { inferNominalInterval } from './schedule.ts';
+import { createRedactingRowFormatter } from './secret-cells.ts';
+import { TimestampConsistencyChecker } from './timestamps.ts';
 
 const MAX_RECORD_SIZE = 65_536;
 /** The number of leading records that are buffered to detect the header and the number format. */
@@ -34,10 +34,10 @@ const csv: ImportFormat = {
   description:
     'one heartbeat per line, in any order: seq,sent_ms,arrived_ms and optionally peer. Leave arrived_ms empty for a lost heartbeat. Any other table also works if it has a column of dates or times. Give the unit of the times in the column name (time_s) or with --unit',
   options: ['clocks', 'unit', 'columns', 'up', 'down'],
-  recognize: (head) => !/^\s*\{/.test(head[0] ?? '') && separatorIn(head) !== undefined,
+  recognize: (head) => !/^\s*\{/.test(head[0] ?? '') && detectCsvSeparator(head) !== undefined,
   async read(job) {
     const unrelatedClocks = job.options.clocks === 'unrelated';
-    const separator = separatorIn(job.log.head) ?? ',';
+    const separator = detectCsvSeparator(job.log.head) ?? ',';
     const reader = new RecordReader(job, unrelatedClocks, separator);
     const parser = parse({
       bom: true,
@@ -63,12 +63,12 @@ const csv: ImportFormat = {
     if (reader.arrivals) return await reader.arrivals.end();
     reader.warnAboutGaps();
     return {
-      interval: nominalInterval(job),
+      interval: inferNominalInterval(job),
       sendTimes: 'stamped',
       unrelatedClocks,
       epoch: reader.epoch,
       hasLocalTimes: reader.hasLocalTimes,
-      clock: unrelatedClocks ? SHIFTED_CLOCK : 'shared by sender and observer',
+      clock: unrelatedClocks ? SHIFTED_CLOCK_DESCRIPTION : 'shared by sender and observer',
       method: 'send and arrival times as recorded',
     };
   },
@@ -94,19 +94,19 @@ function cleanCell(cell: string): string {
 
 class RecordReader {
   /** The reader that takes over if the table lacks flatline's standard columns. */
-  arrivals: ArrivalReader | undefined;
+  arrivals: ArrivalTableReader | undefined;
   hasLocalTimes = false;
   readonly #job: ImportJob;
-  readonly #fields: Fields;
-  readonly #timestamps: TimestampCheck;
+  readonly #fields: LineFieldParser;
+  readonly #timestamps: TimestampConsistencyChecker;
   /** The records that are buffered until the header is known. Undefined afterwards. */
   #buffered: NumberedRecord[] | undefined = [];
-  #columns: Partial<Record<CsvColumn, number>> = {};
+  #columns: Partial<Record<CsvColumnName, number>> = {};
   /** The unit of each time column. */
-  #units: Partial<Record<CsvColumn, TimeUnit>> = {};
+  #units: Partial<Record<CsvColumnName, TimeUnit>> = {};
   #width = 0;
   /** The date parser, if the time columns hold dates instead of numbers. */
-  #dates: LogClock | undefined;
+  #dates: LogTimestampParser | undefined;
   readonly #separator: string;
   #quote: (record: readonly string[]) => string;
   /** The index and name of each column that the import does not use. */
@@ -116,10 +116,10 @@ class RecordReader {
 
   constructor(job: ImportJob, unrelated: boolean, separator: string) {
     this.#separator = separator;
-    this.#quote = rowQuoter([], separator);
+    this.#quote = createRedactingRowFormatter([], separator);
     this.#job = job;
-    this.#fields = new Fields(job.log.file);
-    this.#timestamps = new TimestampCheck({ sent: 'sent_ms', arrived: 'arrived_ms', unrelated });
+    this.#fields = new LineFieldParser(job.log.file);
+    this.#timestamps = new TimestampConsistencyChecker({ sent: 'sent_ms', arrived: 'arrived_ms', unrelated });
   }
 
   /**
@@ -136,7 +136,7 @@ class RecordReader {
     if (this.#buffered?.length === 0)
       throw new FlatlineError('invalid-file', 'the file has no header', {
         where: this.#job.log.file,
-        fix: HEADER,
+        fix: CSV_HEADER_HINT,
       });
     if (this.#buffered) this.#processBuffered(this.#buffered);
   }
@@ -145,14 +145,16 @@ class RecordReader {
     this.#buffered = undefined;
     const rows = records.map(([record]) => record);
     const { unit, columns: layout } = this.#job.options;
-    const headerRow = headerAt(rows.slice(0, MOST_ABOVE), unit);
+    const headerRow = findHeaderRowIndex(rows.slice(0, MAX_HEADER_SEARCH_LINES), unit);
     const [header, line] = records[headerRow]!;
-    const table = isComplete(header, unit) ? undefined : arrivalsIn(rows, unit, layout);
+    const table = hasRequiredCsvColumns(header, unit)
+      ? undefined
+      : detectArrivalTableLayout(rows, unit, layout);
     if (table) {
       const times = rows.slice(table.start).map((cells) => cells[table.time] ?? '');
       if (table.unit === undefined) this.#warnIfDatesAmbiguous(times);
       else for (const text of times) this.#fields.numbers.learn(text);
-      this.arrivals = new ArrivalReader(this.#job, table, rows.slice(table.start), this.#separator);
+      this.arrivals = new ArrivalTableReader(this.#job, table, rows.slice(table.start), this.#separator);
       const headerIndex = rows.findIndex(
         (cells) => table.header.length > 0 && table.header.every((name, i) => name === cells[i]?.trim()),
       );
@@ -161,24 +163,25 @@ class RecordReader {
       return;
     }
     this.#fields.line = line;
-    this.#columns = readHeader(header, this.#fields, this.#job);
+    this.#columns = parseCsvHeader(header, this.#fields, this.#job);
     this.#rejectStatusOptions();
     this.#width = header.length;
-    this.#quote = rowQuoter(header, this.#separator);
+    this.#quote = createRedactingRowFormatter(header, this.#separator);
     const used = Object.values(this.#columns);
     this.#unusedColumns = [...header.map(cleanCell).entries()].filter(([column]) => !used.includes(column));
     this.#job.unused.resolutionHint = 'leave arrived_ms empty for each heartbeat that was lost';
     for (const column of ['sent_ms', 'arrived_ms'] as const)
-      this.#units[column] = withoutUnit(header[this.#columns[column]!]!, unit).unit ?? 'ms';
+      this.#units[column] = splitUnitFromColumnName(header[this.#columns[column]!]!, unit).unit ?? 'ms';
     const { numbers } = this.#fields;
     for (const [record] of records.slice(headerRow + 1))
-      for (const column of REQUIRED) numbers.learn(this.#text(record, column) ?? '', column === 'seq');
+      for (const column of REQUIRED_CSV_COLUMNS)
+        numbers.learn(this.#text(record, column) ?? '', column === 'seq');
     const sent = records.slice(headerRow + 1).flatMap(([record]) => this.#text(record, 'sent_ms') || []);
     if (sent.some((text) => TIME_OF_DAY.test(text))) {
-      this.#dates = new LogClock();
+      this.#dates = new LogTimestampParser();
       this.#dates.recognize(sent);
       this.#warnIfDatesAmbiguous(sent);
-      this.hasLocalTimes = sent.every(isLocalTime);
+      this.hasLocalTimes = sent.every(isTimeWithoutZone);
     }
     for (const [record, recordLine] of records.slice(headerRow + 1)) this.#read(record, recordLine);
   }
@@ -188,7 +191,7 @@ class RecordReader {
     if (given)
       throw new FlatlineError(
         'unsupported',
-        `--${given} does not apply to a table with ${REQUIRED.join(', ')}`,
+        `--${given} does not apply to a table with ${REQUIRED_CSV_COLUMNS.join(', ')}`,
         {
           where: `flag --${given}`,
           fix: 'remove the flag; an empty arrived_ms already marks a lost heartbeat',
@@ -205,7 +208,7 @@ class RecordReader {
   }
 
   /** Parses a time cell into microseconds. */
-  #parseTime(text: string, column: CsvColumn, fix?: string): number {
+  #parseTime(text: string, column: CsvColumnName, fix?: string): number {
     const at = this.#dates?.read(text);
     return at === undefined ? this.#fields.time(text, this.#units[column]!, column, fix) : 1000 * at;
   }
@@ -215,7 +218,7 @@ class RecordReader {
     return this.#dates?.epoch || 0;
   }
 
-  #text(record: readonly string[], column: CsvColumn): string | undefined {
+  #text(record: readonly string[], column: CsvColumnName): string | undefined {
     const at = this.#columns[column];
     return at === undefined || record[at] === undefined ? undefined : cleanCell(record[at]);
   }
@@ -227,28 +230,28 @@ class RecordReader {
       this.arrivals.add(record.map(cleanCell), fields);
       return;
     }
-    const text = (column: CsvColumn): string | undefined => this.#text(record, column);
+    const text = (column: CsvColumnName): string | undefined => this.#text(record, column);
     // A row without digits is not a heartbeat. It may be a row of units, a repeated header or the end of a
     // code block.
-    if (!REQUIRED.some((column) => /\d/.test(text(column) ?? ''))) {
+    if (!REQUIRED_CSV_COLUMNS.some((column) => /\d/.test(text(column) ?? ''))) {
       const isHeader = /seq/i.test(text('seq') ?? '');
       this.#job.unused.addLine(
         { line, text: this.#quote(record) },
-        !isHeader && record.some(mentionsFailure),
+        !isHeader && record.some(containsFailureWord),
       );
       return;
     }
     if (record.length < this.#width || record.slice(this.#width).some((cell) => cell.trim() !== ''))
       throw fields.error(`expected ${this.#width} fields, as in the header, not ${record.length}`);
-    if (TOTAL.test(record[0]!))
+    if (TOTAL_ROW_LABEL_REGEX.test(record[0]!))
       throw fields.error(`"${record[0]}" is not a heartbeat`, { fix: 'remove the line below the table' });
-    const { rows, peer: defaultPeer = DEFAULT_PEER } = this.#job;
+    const { rows, peer: defaultPeer = DEFAULT_SENDER_NAME } = this.#job;
     const seq = fields.seq(text('seq')!, 'seq');
     const sent = this.#parseTime(text('sent_ms')!, 'sent_ms');
     const arrived = text('arrived_ms')!.replace(MISSING_VALUE, '');
     const incarnation = fields.seq(text('incarnation') ?? '0', 'incarnation');
     const name = unescapeCsvFormula(text('peer') ?? defaultPeer);
-    const observer = unescapeCsvFormula(text('observer') ?? OBSERVER);
+    const observer = unescapeCsvFormula(text('observer') ?? DEFAULT_OBSERVER_NAME);
     if (name === '') throw fields.error('expected the name of a sender', { field: 'peer' });
     if (observer === '') throw fields.error('expected the name of an observer', { field: 'observer' });
     const peer = rows.peerIndex(name, observer);

@@ -8,7 +8,7 @@ const LANGUAGES =
   'en de es fr pt it ru pl cs tr zh ja ko uk nl sv da nb fi hu ro el bg hr sk sl sr lt lv et id ca gl eu he ar hi th is be az kk'.split(
     ' ',
   );
-export const ENGLISH = 'Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec'.split(' ');
+export const ENGLISH_MONTH_ABBREVIATIONS = 'Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec'.split(' ');
 /**
  * The limit on distinct unrecognized words. A log that exceeds it has something other than month names in
  * that position.
@@ -32,7 +32,7 @@ interface Language {
   readonly halves: readonly RegExp[];
 }
 
-export class DateWords {
+export class DateWordTranslator {
   /** Whether the log uses month names or AM/PM markers that are not English. */
   areForeign = false;
   #language: Language | undefined;
@@ -61,7 +61,7 @@ export class DateWords {
     const month = MONTH.exec(text)?.[0];
     if (month !== undefined && !this.#months.has(month)) this.#learn(month);
     const number = this.#months.get(month ?? '');
-    const dated = number === undefined ? text : text.replace(month!, ENGLISH[number]!);
+    const dated = number === undefined ? text : text.replace(month!, ENGLISH_MONTH_ABBREVIATIONS[number]!);
     const half = this.#dayPeriodLanguage?.halves.findIndex((pattern) => pattern.test(dated)) ?? -1;
     return half < 0
       ? dated
@@ -139,7 +139,7 @@ function loadLanguage(name: string): Language {
   const formatHour = createFormatter({ hour: 'numeric', hour12: true });
   return {
     // Some languages inflect a month name when it appears next to a day.
-    months: ENGLISH.map((_, month) =>
+    months: ENGLISH_MONTH_ABBREVIATIONS.map((_, month) =>
       styles.flatMap(([alone, beside]) => [
         normalizeWord(Array.from(alone!(month), ({ value }) => value).join('')),
         normalizeWord(beside!(month).find(({ type }) => type === 'month')!.value),

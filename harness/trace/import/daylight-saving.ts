@@ -32,9 +32,9 @@ const MAX_GAP_AROUND_CHANGE_MS: Ms = 15 * MINUTE;
 const MIN_DOUBLED_RATE_RATIO = 1.5;
 const ZONED = /\d ?(?:Z|UTC|GMT)\b|:\d\d(?:[.,]\d+)? ?[+-]\d\d|^\W*1\d{9}/i;
 
-export const USE_UTC = 'export the times in UTC, or with their offset';
+export const USE_UTC_HINT = 'export the times in UTC, or with their offset';
 
-export function isLocalTime(text: string): boolean {
+export function isTimeWithoutZone(text: string): boolean {
   return !ZONED.test(text);
 }
 
@@ -42,7 +42,7 @@ export function isLocalTime(text: string): boolean {
  * Returns the daylight saving change that could occur in the hour of this local time, if any. Only the hours
  * that start at 1, 2 or 3 o'clock qualify.
  */
-export function clockChangeAt(local: Ms): Change | undefined {
+export function findPossibleDstChange(local: Ms): Change | undefined {
   const hour = Math.floor((local % DAY) / HOUR);
   if (!(hour >= 1 && hour <= 3)) return undefined;
   const date = new Date(local);
@@ -57,11 +57,11 @@ export function clockChangeAt(local: Ms): Change | undefined {
  * Returns a warning if a silence covers an hour that daylight saving time skips, and undefined if it does
  * not.
  */
-export function explainSkippedHour(from: Ms, length: Ms): string | undefined {
+export function formatSkippedDstHourWarning(from: Ms, length: Ms): string | undefined {
   const firstHour = Math.ceil(from / HOUR) * HOUR;
   for (let hour = firstHour; hour + HOUR <= from + length && hour < firstHour + DAY; hour += HOUR) {
-    if (clockChangeAt(hour) === 'forward')
-      return `one hour of the gap at ${formatHour(hour)} is likely caused by daylight saving time; ${USE_UTC}`;
+    if (findPossibleDstChange(hour) === 'forward')
+      return `one hour of the gap at ${formatHour(hour)} is likely caused by daylight saving time; ${USE_UTC_HINT}`;
   }
   return undefined;
 }
@@ -88,7 +88,7 @@ interface SenderOrder {
  * Removes daylight saving changes from local times in two passes. Pass every time to `observe`, call
  * `resolve`, and then pass the same times to `correct` in the same order.
  */
-export class ClockChanges {
+export class DaylightSavingCorrector {
   readonly #hours = new Map<Ms, HourOfRows>();
   readonly #senders = new Map<string, SenderOrder>();
   readonly #changes: { readonly hour: Ms; readonly change: Change }[] = [];
@@ -123,13 +123,13 @@ export class ClockChanges {
       const after = this.#hours.get(next + HOUR);
       const isSkipped =
         !this.#hours.has(next) && after && after.first - hour.last <= HOUR + MAX_GAP_AROUND_CHANGE_MS;
-      if (isSkipped && clockChangeAt(next + epoch) === 'forward') {
+      if (isSkipped && findPossibleDstChange(next + epoch) === 'forward') {
         this.#changes.push({ hour: next, change: 'forward' });
         warnings.push(
-          `treated the missing hour from ${formatHour(next + epoch)} as the start of daylight saving time; if it was a real outage, ${USE_UTC}`,
+          `treated the missing hour from ${formatHour(next + epoch)} as the start of daylight saving time; if it was a real outage, ${USE_UTC_HINT}`,
         );
       }
-      if (clockChangeAt(start + epoch) !== 'back') continue;
+      if (findPossibleDstChange(start + epoch) !== 'back') continue;
       if (this.#isOrdered && hour.repeatedBy.size > 0) {
         this.#changes.push({ hour: start, change: 'back' });
         warnings.push(
@@ -137,7 +137,7 @@ export class ClockChanges {
         );
       } else if (this.#isDoubled(start, hour)) {
         warnings.push(
-          `the extra rows in the hour from ${formatHour(start + epoch)} are likely caused by the end of daylight saving time, and can hide a gap; ${USE_UTC}`,
+          `the extra rows in the hour from ${formatHour(start + epoch)} are likely caused by the end of daylight saving time, and can hide a gap; ${USE_UTC_HINT}`,
         );
       }
     }

@@ -1,26 +1,26 @@
 /** The interface that import formats implement, and the job that they receive. */
 import type { Ms } from '../../base/model.ts';
-import type { Log, TimeUnit } from './lines.ts';
-import type { Conversion, Rows } from './rows.ts';
+import type { TextLogSource, TimeUnit } from './lines.ts';
+import type { HeartbeatRowCollector, LogConversionMetadata } from './rows.ts';
 import type { ScratchFile } from './scratch.ts';
-import type { UnusedInput } from './unused.ts';
+import type { UnusedInputTracker } from './unused.ts';
 
 export interface ImportFormat {
   /** A one-line description for lists of formats. */
   readonly description: string;
   /** The options that apply to this format. */
-  readonly options: readonly (keyof FormatOptions)[];
+  readonly options: readonly (keyof ImportFormatOptions)[];
   /** Returns whether a log that starts with these lines is unmistakably in this format. */
   recognize(head: readonly string[]): boolean;
   /**
    * Adds every heartbeat of the log to `job.rows`, and reports any input that it did not use to `job.unused`.
    * Errors name the file and line.
    */
-  read(job: ImportJob): Promise<Conversion>;
+  read(job: ImportJob): Promise<LogConversionMetadata>;
 }
 
 /** Import options that apply to only some formats. */
-export interface FormatOptions {
+export interface ImportFormatOptions {
   readonly unit?: TimeUnit | undefined;
   readonly clocks?: 'shared' | 'unrelated' | undefined;
   readonly lost?: 'none' | 'infer' | undefined;
@@ -39,13 +39,13 @@ export interface FormatOptions {
  * output.
  */
 export interface ImportJob {
-  readonly log: Log;
+  readonly log: TextLogSource;
   /** Collects the heartbeats, which may be added in any order. */
-  readonly rows: Rows;
-  readonly unused: UnusedInput;
+  readonly rows: HeartbeatRowCollector;
+  readonly unused: UnusedInputTracker;
   /** Temporary disk storage for data that is needed after the whole log has been read. */
   readonly scratch: ScratchFile;
-  readonly options: FormatOptions;
+  readonly options: ImportFormatOptions;
   /** The nominal heartbeat interval, if the user set it. */
   readonly interval?: Ms | undefined;
   /** The sender's name, if the user set it. Formats that read names from the log reject it. */

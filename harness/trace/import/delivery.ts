@@ -1,7 +1,7 @@
 import { FlatlineError } from '../../base/util/errors.ts';
 import type { ImportFormat } from './define.ts';
-import { eachLine } from './lines.ts';
-import { DEFAULT_PEER } from './rows.ts';
+import { forEachLogLine } from './lines.ts';
+import { DEFAULT_SENDER_NAME } from './rows.ts';
 
 const DEFAULT_INTERVAL_MS = 100;
 
@@ -17,10 +17,10 @@ const delivery: ImportFormat = {
   async read(job) {
     const { log, rows } = job;
     const interval = job.interval ?? DEFAULT_INTERVAL_MS;
-    const peer = rows.peerIndex(job.peer ?? DEFAULT_PEER);
+    const peer = rows.peerIndex(job.peer ?? DEFAULT_SENDER_NAME);
     let slot = 0;
     let last = Number.NEGATIVE_INFINITY;
-    await eachLine(log, (text, fields) => {
+    await forEachLogLine(log, (text, fields) => {
       const at = fields.time(text.trim(), 'ms');
       if (at < last) throw fields.outOfOrder(last, at, 'sort the lines with sort -n');
       last = at;

@@ -1,12 +1,17 @@
 /** Imports the output of fping with -l, -c or -C. The line formats come from fping's src/fping.c. */
 import { FlatlineError } from '../../base/util/errors.ts';
-import { isLocalTime } from './daylight-saving.ts';
+import { isTimeWithoutZone } from './daylight-saving.ts';
 import type { ImportFormat, ImportJob } from './define.ts';
-import { eachLine, type Fields } from './lines.ts';
-import { LogClock } from './log-clock.ts';
-import type { Conversion } from './rows.ts';
-import { addLostBetween, GapFiller, nominalInterval, type Slot } from './schedule.ts';
-import { RowSorter } from './sort.ts';
+import { forEachLogLine, type LineFieldParser } from './lines.ts';
+import { LogTimestampParser } from './log-clock.ts';
+import type { LogConversionMetadata } from './rows.ts';
+import {
+  addLostHeartbeatsBetween,
+  type HeartbeatSendSlot,
+  inferNominalInterval,
+  LostHeartbeatFiller,
+} from './schedule.ts';
+import { ExternalRowSorter } from './sort.ts';
 
 /**
  * Matches the result of one probe: `[1790000000.01050] db1 : [0], 64 bytes, 0.50 ms (0.52 avg, 0% loss)` or
@@ -45,7 +50,11 @@ const fping: ImportFormat = {
       });
     const probes = new FpingLogReader(job);
     job.unused.resolutionHint = 'remove the lines that fping did not write';
-    await eachLine(job.log, (text, fields, ended) => probes.addLine(text, fields, ended), MAX_LINE_LENGTH);
+    await forEachLogLine(
+      job.log,
+      (text, fields, ended) => probes.addLine(text, fields, ended),
+      MAX_LINE_LENGTH,
+    );
     return await probes.convert();
   },
 };
@@ -61,27 +70,27 @@ interface Host {
   highest: number;
   hasProbeLines: boolean;
   hasRoundTrips: boolean;
-  first?: Slot;
-  last?: Slot;
+  first?: HeartbeatSendSlot;
+  last?: HeartbeatSendSlot;
 }
 
 class FpingLogReader {
   readonly #job: ImportJob;
   readonly #hosts = new Map<string, Host>();
   /** One row per reply: peer index, sequence number, round trip and timestamp. Times are in microseconds. */
-  readonly #replies: RowSorter;
-  readonly #clock = new LogClock();
+  readonly #replies: ExternalRowSorter;
+  readonly #clock = new LogTimestampParser();
   #replyCount = 0;
   #hasStamps: boolean | undefined;
   #hasLocalTimes = false;
 
   constructor(job: ImportJob) {
     this.#job = job;
-    this.#replies = new RowSorter(job.scratch);
+    this.#replies = new ExternalRowSorter(job.scratch);
     this.#clock.recognize(job.log.head.flatMap((line) => PROBE.exec(line)?.[1] ?? []));
   }
 
-  addLine(text: string, fields: Fields, ended: boolean): void {
+  addLine(text: string, fields: LineFieldParser, ended: boolean): void {
     const probe = PROBE.exec(text)?.groups;
     const roundTrips = probe ? undefined : ROUND_TRIPS.exec(text)?.groups;
     const totals = probe ? undefined : TOTALS.exec(text)?.groups;
@@ -105,7 +114,7 @@ class FpingLogReader {
 
   #addProbe(
     { stamp, host: name, seq: number, rtt }: Record<string, string | undefined>,
-    fields: Fields,
+    fields: LineFieldParser,
   ): void {
     const host = this.#host(name!);
     const seq = fields.seq(number!);
@@ -134,18 +143,21 @@ class FpingLogReader {
    * Parses a timestamp into microseconds. It is in Unix seconds, or a date if fping ran with
    * --timestamp-format.
    */
-  #parseStamp(stamp: string, fields: Fields): number {
+  #parseStamp(stamp: string, fields: LineFieldParser): number {
     if (/^[\d.]+$/.test(stamp)) return fields.time(stamp, 's');
     const at = this.#clock.read(stamp);
     if (at === undefined)
       throw fields.error(`expected a time, not "${stamp}"`, {
         fix: 'run fping with -D and without --timestamp-format',
       });
-    this.#hasLocalTimes = isLocalTime(stamp);
+    this.#hasLocalTimes = isTimeWithoutZone(stamp);
     return 1000 * at;
   }
 
-  #addRoundTrips({ host: name, list = '' }: Record<string, string | undefined>, fields: Fields): void {
+  #addRoundTrips(
+    { host: name, list = '' }: Record<string, string | undefined>,
+    fields: LineFieldParser,
+  ): void {
     const host = this.#host(name!);
     if (host.hasRoundTrips) throw secondRunError(fields);
     const roundTrips = list.trim().split(' ');
@@ -165,7 +177,7 @@ class FpingLogReader {
   #addTotals(
     { host: name, sent, received }: Record<string, string | undefined>,
     text: string,
-    fields: Fields,
+    fields: LineFieldParser,
   ): void {
     if (Number(received) > 0 && !this.#hosts.has(name!)) {
       this.#job.unused.addLine({ line: fields.line, text }, true);
@@ -176,7 +188,7 @@ class FpingLogReader {
     host.highest = Math.max(host.highest, Number(sent) - 1);
   }
 
-  async convert(): Promise<Conversion> {
+  async convert(): Promise<LogConversionMetadata> {
     const job = this.#job;
     if (this.#replyCount === 0)
       throw new FlatlineError(
@@ -189,7 +201,7 @@ class FpingLogReader {
       );
     const scheduled = job.interval ?? DEFAULT_INTERVAL_MS;
     const hosts = [...this.#hosts.values()];
-    const filler = new GapFiller(job);
+    const filler = new LostHeartbeatFiller(job);
     for await (const block of this.#replies.blocks()) {
       for (let i = 0; i < block.length; i += 4) {
         const host = hosts[block[i]!]!;
@@ -205,7 +217,7 @@ class FpingLogReader {
         host.first ??= host.last;
       }
     }
-    const interval = this.#hasStamps ? nominalInterval(job) : scheduled;
+    const interval = this.#hasStamps ? inferNominalInterval(job) : scheduled;
     // All hosts are probed in the same rounds, so any reply gives the schedule for a host that never replied.
     const anyReply = hosts.find(({ first }) => first)!.first!;
     for (const host of hosts) this.#addLostAtEnds(host, anyReply, 1000 * interval);
@@ -225,16 +237,20 @@ class FpingLogReader {
     };
   }
 
-  #addLostAtEnds({ peer, lowest, highest, first, last }: Host, anyReply: Slot, interval: number): void {
-    const slotAt = (seq: number, reference: Slot): Slot => ({
+  #addLostAtEnds(
+    { peer, lowest, highest, first, last }: Host,
+    anyReply: HeartbeatSendSlot,
+    interval: number,
+  ): void {
+    const slotAt = (seq: number, reference: HeartbeatSendSlot): HeartbeatSendSlot => ({
       seq,
       sent: reference.sent + (seq - reference.seq) * interval,
     });
     if (first && last) {
-      addLostBetween(this.#job, peer, slotAt(lowest - 1, first), first);
-      addLostBetween(this.#job, peer, last, slotAt(highest + 1, last));
+      addLostHeartbeatsBetween(this.#job, peer, slotAt(lowest - 1, first), first);
+      addLostHeartbeatsBetween(this.#job, peer, last, slotAt(highest + 1, last));
     } else {
-      addLostBetween(this.#job, peer, slotAt(lowest - 1, anyReply), slotAt(highest + 1, anyReply));
+      addLostHeartbeatsBetween(this.#job, peer, slotAt(lowest - 1, anyReply), slotAt(highest + 1, anyReply));
     }
   }
 
@@ -247,7 +263,7 @@ class FpingLogReader {
   }
 }
 
-function secondRunError(fields: Fields): FlatlineError {
+function secondRunError(fields: LineFieldParser): FlatlineError {
   return fields.error('a second run of fping starts here', {
     fix: 'import each run from its own file, or record one run with fping -D -l',
   });

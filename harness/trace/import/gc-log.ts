@@ -2,10 +2,10 @@ import type { Ms } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import type { GroundTruthEvent } from '../trace.ts';
 import type { ImportFormat, ImportJob } from './define.ts';
-import { eachLine, type Fields } from './lines.ts';
-import { DEFAULT_PEER } from './rows.ts';
-import { limitGenerated } from './schedule.ts';
-import { DiskList } from './scratch.ts';
+import { forEachLogLine, type LineFieldParser } from './lines.ts';
+import { DEFAULT_SENDER_NAME } from './rows.ts';
+import { assertWithinHeartbeatLimit } from './schedule.ts';
+import { DiskBackedNumberList } from './scratch.ts';
 
 const DEFAULT_INTERVAL_MS = 100;
 const DEFAULT_DELAY_MS = 1;
@@ -59,7 +59,7 @@ const gcLog: ImportFormat = {
     const delay = options.delay ?? DEFAULT_DELAY_MS;
     const skip = options.stalled === 'skip';
     const reader = new PauseReader();
-    const pauses = new DiskList(scratch);
+    const pauses = new DiskBackedNumberList(scratch);
     let sender: PausedSender | undefined;
     const add = (pause: Pause | undefined): void => {
       if (!pause) return;
@@ -68,9 +68,9 @@ const gcLog: ImportFormat = {
       pauses.push(pause.from);
       pauses.push(pause.until);
     };
-    await eachLine(log, (text, fields) => {
+    await forEachLogLine(log, (text, fields) => {
       add(reader.line(text, fields));
-      limitGenerated(fields, reader.end - reader.start, 1000 * interval);
+      assertWithinHeartbeatLimit(fields, reader.end - reader.start, 1000 * interval);
     });
     add(reader.last);
     if (reader.isCutOff) job.warn('ignored the last pause because its entry is truncated');
@@ -91,7 +91,7 @@ const gcLog: ImportFormat = {
       epoch: reader.epoch,
       clock: 'the JVM’s clock, shared by sender and observer',
       method: `a heartbeat is sent every ${interval} ms and takes ${delay} ms; ${pauses.length / 2} pauses stall the sender; ${afterPause}`,
-      truth: iterateStalls(pauses, job.peer ?? DEFAULT_PEER),
+      truth: iterateStalls(pauses, job.peer ?? DEFAULT_SENDER_NAME),
     };
   },
 };
@@ -128,14 +128,14 @@ class PauseReader {
   }
 
   /** Parses one line. Returns the previous pause once this line shows that it is complete. */
-  line(text: string, fields: Fields): Pause | undefined {
+  line(text: string, fields: LineFieldParser): Pause | undefined {
     const message = text.replace(CONTAINER_PREFIX, '');
     if (this.#entry !== '') return this.#parseClassic(message, fields);
     if (message.startsWith('[')) return this.#parseUnified(message, fields, parseDate(text));
     return this.#parseStopped(message, fields) ?? this.#parseClassic(message, fields);
   }
 
-  #parseStopped(text: string, fields: Fields): Pause | undefined {
+  #parseStopped(text: string, fields: LineFieldParser): Pause | undefined {
     const [, length] = STOPPED.exec(text) ?? [];
     const at = length === undefined ? undefined : parseStamp(text, fields);
     if (at === undefined) return undefined;
@@ -144,7 +144,7 @@ class PauseReader {
     return this.#add(until - fields.time(withDecimalPoint(length!), 's'), until);
   }
 
-  #parseUnified(text: string, fields: Fields, date: Ms | undefined): Pause | undefined {
+  #parseUnified(text: string, fields: LineFieldParser, date: Ms | undefined): Pause | undefined {
     const [, uptime, uptimeUnit] = UPTIME.exec(text) ?? [];
     if (uptime === undefined && date === undefined) return undefined;
     const stamp =
@@ -158,7 +158,7 @@ class PauseReader {
     return this.#add(until - fields.time(withDecimalPoint(length), unit as 's' | 'ms' | 'ns'), until);
   }
 
-  #parseClassic(text: string, fields: Fields): Pause | undefined {
+  #parseClassic(text: string, fields: LineFieldParser): Pause | undefined {
     if (this.#entry === '' && !CLASSIC.test(text)) return undefined;
     this.#entry += text;
     // HotSpot may write other messages and line breaks into an entry, but it closes every bracket.
@@ -183,7 +183,7 @@ class PauseReader {
     this.#returnedUntil = this.start;
   }
 
-  #requireInOrder(fields: Fields, stamp: number): number {
+  #requireInOrder(fields: LineFieldParser, stamp: number): number {
     const before = this.#lastStamp!;
     if (stamp < before)
       throw fields.outOfOrder(before, stamp, 'import each run of the JVM from its own file');
@@ -221,7 +221,7 @@ class PausedSender {
 
   constructor(job: ImportJob, start: number, interval: number, delay: number, skip: boolean) {
     this.#job = job;
-    this.#peer = job.rows.peerIndex(job.peer ?? DEFAULT_PEER);
+    this.#peer = job.rows.peerIndex(job.peer ?? DEFAULT_SENDER_NAME);
     this.#start = start;
     this.#interval = interval;
     this.#delay = delay;
@@ -249,7 +249,10 @@ class PausedSender {
   }
 }
 
-async function* iterateStalls(pauses: DiskList, node: string): AsyncGenerator<GroundTruthEvent[]> {
+async function* iterateStalls(
+  pauses: DiskBackedNumberList,
+  node: string,
+): AsyncGenerator<GroundTruthEvent[]> {
   for await (const block of pauses.forwards()) {
     const truth: GroundTruthEvent[] = [];
     for (let i = 0; i < block.length; i += 2)
@@ -268,7 +271,7 @@ function hasOpenBracket(text: string): boolean {
  * Parses a line's timestamp into microseconds since the JVM started, or since 1970 if the line has only a
  * date.
  */
-function parseStamp(text: string, fields: Fields): number | undefined {
+function parseStamp(text: string, fields: LineFieldParser): number | undefined {
   const [, uptime] = STAMP.exec(text) ?? [];
   const date = parseDate(text);
   return uptime !== undefined ? fields.time(withDecimalPoint(uptime), 's') : date && 1000 * date;

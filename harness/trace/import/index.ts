@@ -9,24 +9,24 @@ import { formatDuration } from '../../base/util/format-time.ts';
 import type { TraceMetadata } from '../trace.ts';
 import arrivals from './arrivals.ts';
 import csv from './csv.ts';
-import { explainSkippedHour } from './daylight-saving.ts';
-import type { FormatOptions, ImportFormat } from './define.ts';
+import { formatSkippedDstHourWarning } from './daylight-saving.ts';
+import type { ImportFormat, ImportFormatOptions } from './define.ts';
 import delivery from './delivery.ts';
 import fping from './fping.ts';
 import gcLog from './gc-log.ts';
 import leases from './leases.ts';
-import { type Log, openLog } from './lines.ts';
-import { type OpenOutage, openOutages } from './outages.ts';
+import { openTextLog, type TextLogSource } from './lines.ts';
+import { findOpenEndedOutages, type OpenEndedOutage } from './outages.ts';
 import ping from './ping.ts';
 import planetlab from './planetlab.ts';
 import prometheus from './prometheus.ts';
-import { Rows, writeRows } from './rows.ts';
+import { HeartbeatRowCollector, writeImportedTrace } from './rows.ts';
 import rtt from './rtt.ts';
 import { ScratchFile } from './scratch.ts';
 import type { SenderSilence } from './silences.ts';
-import { UnusedInput } from './unused.ts';
+import { UnusedInputTracker } from './unused.ts';
 
-export const formats = {
+export const builtInImportFormats = {
   csv,
   arrivals,
   ping,
@@ -43,25 +43,25 @@ export const formats = {
  * Import formats by name. This can include more than the built-in formats, because systems can describe their
  * own logs.
  */
-export type LogFormats = Readonly<Record<string, ImportFormat>>;
+export type ImportFormatsByName = Readonly<Record<string, ImportFormat>>;
 
 interface ImportRequest {
   /** The name of the format. By default, it is detected from the log's first lines. */
   readonly from?: string | undefined;
   /** The formats to choose from. Defaults to the built-in formats. */
-  readonly formats?: LogFormats | undefined;
+  readonly formats?: ImportFormatsByName | undefined;
   /** The path of the trace to write. An existing file is replaced. */
   readonly out: string;
   readonly name: string;
   readonly licence?: string | undefined;
   readonly interval?: Ms | undefined;
   readonly peer?: string | undefined;
-  readonly options: FormatOptions;
+  readonly options: ImportFormatOptions;
   /** Whether to import the log even if unused columns or lines may mark lost heartbeats. */
   readonly ignoreUnread?: boolean | undefined;
 }
 
-export interface Imported {
+export interface ImportSummary {
   readonly path: string;
   readonly heard: number;
   readonly lost: number;
@@ -75,7 +75,7 @@ export interface Imported {
   /** The longest gaps between two heartbeats of a sender, longest first. */
   readonly silences: readonly SenderSilence[];
   /** The outages that include the start or the end of the log, so that their full length is unknown. */
-  readonly openOutages: readonly OpenOutage[];
+  readonly openOutages: readonly OpenEndedOutage[];
   readonly about: TraceMetadata;
 }
 
@@ -97,21 +97,21 @@ export async function importLog(
   request: ImportRequest,
   report: (line: string) => void,
   stop: AbortSignal,
-): Promise<Imported> {
+): Promise<ImportSummary> {
   const { out, options } = request;
   // Without an error listener, a missing file would crash the process if a check below throws first.
   source.on('error', () => undefined);
   requireWritable(out);
-  const log = await openLog(source, path, stop);
-  const availableFormats: LogFormats = request.formats ?? formats;
+  const log = await openTextLog(source, path, stop);
+  const availableFormats: ImportFormatsByName = request.formats ?? builtInImportFormats;
   const name = request.from ?? recognizeFormat(log, path, availableFormats, report);
   const format = availableFormats[name]!;
   checkOptions(name, availableFormats, options);
   const scratch = new ScratchFile(`${out}.scratch`);
   try {
-    const rows = new Rows(scratch);
+    const rows = new HeartbeatRowCollector(scratch);
     const warn = (text: string): void => report(`warning: ${text}`);
-    const unused = new UnusedInput(log.file);
+    const unused = new UnusedInputTracker(log.file);
     const conversion = await format.read({ ...request, log, rows, scratch, unused, warn });
     const unusedWarning = unused.account(request.ignoreUnread ?? false);
     if (unusedWarning) warn(unusedWarning);
@@ -143,7 +143,7 @@ export async function importLog(
           : `the log has a heartbeat every ${mean} on average, not every ${usual}; check --interval`,
       );
     }
-    const { about, duration, silences } = await writeRows(
+    const { about, duration, silences } = await writeImportedTrace(
       out,
       undated,
       { file: log.file, rows, conversion },
@@ -152,7 +152,7 @@ export async function importLog(
     if (conversion.hasLocalTimes && about.startedAt !== undefined) {
       const { startedAt } = about;
       const causes = silences.flatMap(
-        ({ from, length }) => explainSkippedHour(startedAt + from, length) ?? [],
+        ({ from, length }) => formatSkippedDstHourWarning(startedAt + from, length) ?? [],
       );
       for (const cause of new Set(causes)) warn(cause);
     }
@@ -165,7 +165,7 @@ export async function importLog(
       measuredInterval: Number.isNaN(measured) ? null : measured,
       intervalFrom: request.interval !== undefined ? 'option' : assumesInterval ? 'default' : 'log',
       silences,
-      openOutages: openOutages(rows),
+      openOutages: findOpenEndedOutages(rows),
       about,
     };
   } catch (error) {
@@ -176,7 +176,7 @@ export async function importLog(
 }
 
 /** Lists the formats with their descriptions, one per line, for help texts. */
-export function formatList(availableFormats: LogFormats = formats): string {
+export function describeImportFormats(availableFormats: ImportFormatsByName = builtInImportFormats): string {
   const width = Math.max(...Object.keys(availableFormats).map((name) => name.length));
   return Object.entries(availableFormats)
     .map(([name, { description }]) => `  ${name.padEnd(width)}  ${description}`)
@@ -196,9 +196,9 @@ function requireWritable(out: string): void {
 }
 
 function recognizeFormat(
-  { head }: Log,
+  { head }: TextLogSource,
   path: string,
-  availableFormats: LogFormats,
+  availableFormats: ImportFormatsByName,
   report: (line: string) => void,
 ): string {
   const matches = Object.keys(availableFormats).filter((name) => availableFormats[name]!.recognize(head));
@@ -208,12 +208,16 @@ function recognizeFormat(
   }
   throw new FlatlineError('invalid-file', 'unknown log format', {
     where: path,
-    fix: `choose the format with --from:\n${formatList(availableFormats)}`,
+    fix: `choose the format with --from:\n${describeImportFormats(availableFormats)}`,
   });
 }
 
-function checkOptions(name: string, availableFormats: LogFormats, options: FormatOptions): void {
-  const given = Object.keys(options) as (keyof FormatOptions)[];
+function checkOptions(
+  name: string,
+  availableFormats: ImportFormatsByName,
+  options: ImportFormatOptions,
+): void {
+  const given = Object.keys(options) as (keyof ImportFormatOptions)[];
   const { options: supported } = availableFormats[name]!;
   const unused = given.find((option) => options[option] !== undefined && !supported.includes(option));
   if (unused === undefined) return;

@@ -1,14 +1,14 @@
 import { Readable } from 'node:stream';
 import { expect, test } from 'vitest';
-import { withRecords } from './json-records.ts';
-import { openLog } from './lines.ts';
+import { flattenJsonLogExport } from './json-records.ts';
+import { openTextLog } from './lines.ts';
 
 async function linesOf(text: string, size = text.length): Promise<string[]> {
   const blocks = Array.from({ length: Math.ceil(text.length / size) }, (_, i) =>
     Buffer.from(text.slice(i * size, (i + 1) * size)),
   );
   const { signal } = new AbortController();
-  const log = await withRecords(await openLog(Readable.from(blocks), 'export.json', signal));
+  const log = await flattenJsonLogExport(await openTextLog(Readable.from(blocks), 'export.json', signal));
   const found: Uint8Array[] = [];
   for await (const block of log.bytes) found.push(block);
   return Buffer.concat(found).toString().trimEnd().split('\n');

@@ -3,8 +3,8 @@
  * line, oldest first.
  */
 import type { Ms } from '../../base/model.ts';
-import type { Log } from './lines.ts';
-import { LogClock } from './log-clock.ts';
+import type { TextLogSource } from './lines.ts';
+import { LogTimestampParser } from './log-clock.ts';
 
 /** The largest export, in characters, that is sorted by time. Log stores export less than this at once. */
 const MAX_SORTED_CHARACTERS = 2 ** 25;
@@ -20,7 +20,7 @@ const TIME = /\d:\d\d:\d\d|"(?:@?timestamp|_?time|ts|__REALTIME_TIMESTAMP)"\s*:\
  * Returns a log with one JSON record per line if the input is a JSON export. Any other log is returned
  * unchanged.
  */
-export async function withRecords(log: Log): Promise<Log> {
+export async function flattenJsonLogExport(log: TextLogSource): Promise<TextLogSource> {
   const depth = findRecordDepth(log.head.join('\n'));
   if (depth === undefined) return log;
   const blocks = extractRecords(depth, log.bytes);
@@ -102,7 +102,7 @@ function findRecordDepth(head: string): number | undefined {
 }
 
 /** Yields, for each chunk of input, the records at `depth` that end in that chunk. */
-async function* extractRecords(depth: number, bytes: Log['bytes']): AsyncGenerator<string[]> {
+async function* extractRecords(depth: number, bytes: TextLogSource['bytes']): AsyncGenerator<string[]> {
   const decoder = new TextDecoder();
   const brackets = new BracketScanner();
   const openBrackets: string[] = [];
@@ -139,7 +139,7 @@ async function* extractRecords(depth: number, bytes: Log['bytes']): AsyncGenerat
 }
 
 function sortOldestFirst(records: readonly string[]): string[] {
-  const clock = new LogClock();
+  const clock = new LogTimestampParser();
   clock.recognize(records.slice(0, 200));
   const timed: { readonly at: Ms; text: string }[] = [];
   for (const record of records) {

@@ -1,7 +1,7 @@
 import { FlatlineError } from '../../base/util/errors.ts';
 import type { ImportFormat, ImportJob } from './define.ts';
-import { eachLine, Fields } from './lines.ts';
-import { nominalInterval } from './schedule.ts';
+import { forEachLogLine, LineFieldParser } from './lines.ts';
+import { inferNominalInterval } from './schedule.ts';
 
 const COMMAND = 'kubectl get lease -A -w -o json';
 const API = /"coordination\.k8s\.io\//;
@@ -25,7 +25,7 @@ const leases: ImportFormat = {
     await eachObject(job, (object, fields) => renewals.add(object, fields));
     renewals.end();
     return {
-      interval: nominalInterval(job),
+      interval: inferNominalInterval(job),
       sendTimes: 'unknown',
       startAtZero: true,
       clock: 'each holder’s clock; arrival times are unknown and set to the renewal times',
@@ -36,12 +36,12 @@ const leases: ImportFormat = {
 };
 export default leases;
 
-export function startsObject(line: string): boolean {
+export function isJsonObjectStartLine(line: string): boolean {
   return line.startsWith('{');
 }
 
-export function endsObject(line: string): boolean {
-  return startsObject(line) ? line.trimEnd() !== '{' : line.startsWith('}');
+export function isJsonObjectEndLine(line: string): boolean {
+  return isJsonObjectStartLine(line) ? line.trimEnd() !== '{' : line.startsWith('}');
 }
 
 /**
@@ -49,13 +49,16 @@ export function endsObject(line: string): boolean {
  * kubectl, with only its first and last lines unindented.
  * @param each Receives the object, and `fields` positioned at the object's first line.
  */
-async function eachObject(job: ImportJob, each: (object: unknown, fields: Fields) => void): Promise<void> {
-  const start = new Fields(job.log.file);
+async function eachObject(
+  job: ImportJob,
+  each: (object: unknown, fields: LineFieldParser) => void,
+): Promise<void> {
+  const start = new LineFieldParser(job.log.file);
   let text = '';
   const warnTruncated = (): void =>
     job.warn(`ignored the object in line ${start.line} because it is truncated`);
-  const handle = (line: string, fields: Fields, ended: boolean): void => {
-    const isFirst = startsObject(line);
+  const handle = (line: string, fields: LineFieldParser, ended: boolean): void => {
+    const isFirst = isJsonObjectStartLine(line);
     if (isFirst) {
       if (text !== '') warnTruncated();
       text = '';
@@ -65,7 +68,7 @@ async function eachObject(job: ImportJob, each: (object: unknown, fields: Fields
     }
     text += line;
     if (text.length > MAX_OBJECT_LENGTH) throw start.error('the object is too long to be a lease');
-    if (!endsObject(line)) return;
+    if (!isJsonObjectEndLine(line)) return;
     let object: unknown;
     try {
       object = JSON.parse(text);
@@ -77,7 +80,7 @@ async function eachObject(job: ImportJob, each: (object: unknown, fields: Fields
     text = '';
     each(object, start);
   };
-  await eachLine(job.log, handle, MAX_OBJECT_LENGTH);
+  await forEachLogLine(job.log, handle, MAX_OBJECT_LENGTH);
   if (text !== '') warnTruncated();
 }
 
@@ -91,10 +94,10 @@ export interface KubernetesObject {
 }
 
 /** Yields the leases in an object that kubectl printed: a single lease, a list, or a watch event. */
-export function* leasesIn({ object, ...topLevel }: KubernetesObject): Generator<KubernetesObject> {
+export function* extractLeases({ object, ...topLevel }: KubernetesObject): Generator<KubernetesObject> {
   const resource = object ?? topLevel;
   if (Array.isArray(resource.items))
-    for (const item of resource.items) yield* leasesIn({ kind: 'Lease', ...item });
+    for (const item of resource.items) yield* extractLeases({ kind: 'Lease', ...item });
   else yield resource;
 }
 
@@ -118,11 +121,11 @@ class Renewals {
     this.#job = job;
   }
 
-  add(object: unknown, fields: Fields): void {
-    for (const lease of leasesIn(object as KubernetesObject)) this.#add(lease, fields);
+  add(object: unknown, fields: LineFieldParser): void {
+    for (const lease of extractLeases(object as KubernetesObject)) this.#add(lease, fields);
   }
 
-  #add({ kind, metadata, spec }: KubernetesObject, fields: Fields): void {
+  #add({ kind, metadata, spec }: KubernetesObject, fields: LineFieldParser): void {
     if (kind !== 'Lease')
       throw fields.error(`expected a Lease, not ${kind ?? 'an object without a kind'}`, {
         fix: `use the output of ${COMMAND}`,
@@ -178,7 +181,7 @@ class Renewals {
  * Parses a timestamp into microseconds since 1970. The fraction is parsed separately, because `Date` has only
  * millisecond precision.
  */
-function parseMicros(time: string, lease: string, fields: Fields): number {
+function parseMicros(time: string, lease: string, fields: LineFieldParser): number {
   const [, seconds, decimals = '', zone] = TIME.exec(time) ?? [];
   const ms = Date.parse(`${seconds}${zone}`);
   if (Number.isNaN(ms))

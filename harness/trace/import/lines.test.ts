@@ -5,7 +5,7 @@ import { gzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { traceOf, writeTrace } from '../../dev/testing/traces.ts';
-import { eachLine, logFile, openLog, STANDARD_INPUT } from './lines.ts';
+import { createLogReadStream, forEachLogLine, openTextLog, STDIN_DISPLAY_NAME } from './lines.ts';
 
 const signal = new AbortController().signal;
 
@@ -18,8 +18,8 @@ function chunked(text: string | Buffer, size = 3): Readable {
 
 async function linesOf(source: Readable): Promise<[text: string, line: number, ended: boolean][]> {
   const lines: [string, number, boolean][] = [];
-  const log = await openLog(source, 'logs/x.log', signal);
-  await eachLine(log, (text, { line }, ended) => lines.push([text, line, ended]));
+  const log = await openTextLog(source, 'logs/x.log', signal);
+  await forEachLogLine(log, (text, { line }, ended) => lines.push([text, line, ended]));
   return lines;
 }
 
@@ -55,8 +55,8 @@ describe('eachLine', () => {
 });
 
 test('the head holds complete lines only, unless there is only one', async () => {
-  expect((await openLog(chunked('a\r\n\nb\nc'), 'x', signal)).head).toEqual(['a', 'b']);
-  expect((await openLog(chunked('a'), 'x', signal)).head).toEqual(['a']);
+  expect((await openTextLog(chunked('a\r\n\nb\nc'), 'x', signal)).head).toEqual(['a', 'b']);
+  expect((await openTextLog(chunked('a'), 'x', signal)).head).toEqual(['a']);
 });
 
 describe('openLog', () => {
@@ -83,7 +83,7 @@ describe('openLog', () => {
     ['binary data', () => Buffer.of(1, 0, 2), undefined],
     ['an empty file', () => '', undefined],
   ])('rejects %s', async (_, bytes, fix) => {
-    await expect(openLog(chunked(bytes()), 'logs/x.log', signal)).rejects.toMatchObject({
+    await expect(openTextLog(chunked(bytes()), 'logs/x.log', signal)).rejects.toMatchObject({
       code: 'invalid-file',
       where: 'logs/x.log',
       ...(fix && { fix: expect.stringContaining(fix) }),
@@ -91,7 +91,7 @@ describe('openLog', () => {
   });
 
   test('rejects a packet capture on standard input', async () => {
-    await expect(openLog(chunked(capture), STANDARD_INPUT, signal)).rejects.toMatchObject({
+    await expect(openTextLog(chunked(capture), STDIN_DISPLAY_NAME, signal)).rejects.toMatchObject({
       fix: expect.stringContaining('tcpdump -tt -n -r - udp port N |'),
       where: 'standard input',
     });
@@ -99,10 +99,10 @@ describe('openLog', () => {
 
   test('rejects a missing file and a folder', async () => {
     const folder = temporaryFolder();
-    await expect(openLog(logFile(join(folder, 'x')), 'x', signal)).rejects.toMatchObject({
+    await expect(openTextLog(createLogReadStream(join(folder, 'x')), 'x', signal)).rejects.toMatchObject({
       code: 'file-not-found',
     });
-    await expect(openLog(logFile(folder), folder, signal)).rejects.toMatchObject({
+    await expect(openTextLog(createLogReadStream(folder), folder, signal)).rejects.toMatchObject({
       code: 'invalid-file',
       where: folder,
     });
@@ -112,8 +112,8 @@ describe('openLog', () => {
     const path = join(temporaryFolder(), 'x.gz');
     const text = Array.from({ length: 50_000 }, (_, i) => `${i}\n`).join('');
     writeFileSync(path, gzipSync(text).subarray(0, -100));
-    const log = await openLog(logFile(path), path, signal);
-    await expect(eachLine(log, () => undefined)).rejects.toMatchObject({
+    const log = await openTextLog(createLogReadStream(path), path, signal);
+    await expect(forEachLogLine(log, () => undefined)).rejects.toMatchObject({
       code: 'invalid-file',
       where: path,
     });
@@ -123,7 +123,7 @@ describe('openLog', () => {
 test('an abort is not reported as a damaged log', async () => {
   const controller = new AbortController();
   const endless = new Readable({ read: () => undefined });
-  const opened = openLog(endless, 'standard input', controller.signal);
+  const opened = openTextLog(endless, 'standard input', controller.signal);
   controller.abort();
   await expect(opened).rejects.toMatchObject({ name: 'AbortError' });
 });

@@ -7,11 +7,11 @@ import { createGunzip } from 'node:zlib';
 import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import { formatMilliseconds } from '../../base/util/format-time.ts';
 import { TRACE_FILE_SIGNATURE } from '../format.ts';
-import { NumberStyle } from './numbers.ts';
-import { plainText, utf16In } from './text.ts';
+import { LocaleNumberParser } from './numbers.ts';
+import { convertToUtf8Text, detectUtf16Encoding } from './text.ts';
 
 /** A log that can be read once, from start to end. */
-export interface Log {
+export interface TextLogSource {
   /** The file name, for error messages and for the origin of the trace. */
   readonly file: string;
   /** The first complete lines, without line breaks. */
@@ -27,19 +27,19 @@ const MAX_LINE_LENGTH = 65_536;
  * @param each Receives the text, a parser positioned at that line, and `ended`, which is false for a last
  * line that has no line break and may be truncated.
  */
-export async function eachLine(
-  log: Log,
-  each: (text: string, fields: Fields, ended: boolean) => void,
+export async function forEachLogLine(
+  log: TextLogSource,
+  each: (text: string, fields: LineFieldParser, ended: boolean) => void,
   maxLength = MAX_LINE_LENGTH,
 ): Promise<void> {
   const decoder = new TextDecoder();
-  const fields = new Fields(log.file);
+  const fields = new LineFieldParser(log.file);
   let rest = '';
   const handle = (line: string, ended: boolean): void => {
     fields.line++;
     if (line.length > maxLength)
       throw fields.error(`the line has more than ${maxLength} characters; this is not a heartbeat log`);
-    const text = withoutDecoration(line);
+    const text = stripTerminalFormatting(line);
     if (text !== '') each(text, fields, ended);
   };
   for await (const chunk of log.bytes) {
@@ -59,19 +59,19 @@ export async function eachLine(
  * Removes trailing whitespace, and cleans up the ANSI codes and non-breaking spaces of text copied from a
  * terminal or a web page.
  */
-export function withoutDecoration(line: string): string {
+export function stripTerminalFormatting(line: string): string {
   const text = line.includes('\u001B') ? stripVTControlCharacters(line) : line;
   return (text.includes('\u00A0') ? text.replaceAll('\u00A0', ' ') : text).trimEnd();
 }
 
 /** For each time unit, its length in microseconds and its full name. */
-export const UNITS = {
+export const TIME_UNITS = {
   s: [1e6, 'seconds'],
   ms: [1000, 'milliseconds'],
   us: [1, 'microseconds'],
   ns: [0.001, 'nanoseconds'],
 } as const;
-export type TimeUnit = keyof typeof UNITS;
+export type TimeUnit = keyof typeof TIME_UNITS;
 
 const NUMBER = /^[+-]?(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?$/i;
 /** Matches the scientific notation to which spreadsheets round long numbers, as in 1.69719E+12. */
@@ -81,9 +81,9 @@ const NUMBER_FORMAT_HINT = 'write numbers with a decimal point and no thousands 
 const MAX_SEQ = 2 ** 32 - 1;
 
 /** Parses the fields of the current line. Errors name the file and line. */
-export class Fields {
+export class LineFieldParser {
   readonly #file: string;
-  readonly numbers = new NumberStyle();
+  readonly numbers = new LocaleNumberParser();
   line = 0;
 
   constructor(file: string) {
@@ -100,7 +100,7 @@ export class Fields {
    */
   time(text: string, unit: TimeUnit, field?: string, fix?: string): number {
     // Fast path: nearly all values are plain numbers.
-    if (this.numbers.isPlain(text)) return Math.round(Number(text) * UNITS[unit][0]);
+    if (this.numbers.isPlain(text)) return Math.round(Number(text) * TIME_UNITS[unit][0]);
     const [, number = text, textUnit] = WITH_UNIT.exec(text) ?? [];
     const plain = this.#normalizeNumber(number, field);
     const [, decimals = '', exponent = 0] = SHORTENED.exec(plain) ?? [];
@@ -109,10 +109,10 @@ export class Fields {
         field,
         fix: 'in the spreadsheet, format the column as a number, and save the file again',
       });
-    const size = UNITS[textUnit === undefined ? unit : (textUnit.replace(/^[µμ]/, 'u') as TimeUnit)][0];
+    const size = TIME_UNITS[textUnit === undefined ? unit : (textUnit.replace(/^[µμ]/, 'u') as TimeUnit)][0];
     const micros = NUMBER.test(plain) ? Math.round(Number(plain) * size) : Number.NaN;
     if (Number.isFinite(micros)) return micros;
-    throw this.error(`expected a number of ${UNITS[unit][1]}, not ${quote(text)}`, { field, fix });
+    throw this.error(`expected a number of ${TIME_UNITS[unit][1]}, not ${quote(text)}`, { field, fix });
   }
 
   #normalizeNumber(text: string, field: string | undefined, isWhole = false): string {
@@ -152,7 +152,7 @@ export function formatMicros(micros: number): string {
 }
 
 /** The path that messages show for standard input. */
-export const STANDARD_INPUT = 'standard input';
+export const STDIN_DISPLAY_NAME = 'standard input';
 /** The number of bytes that are read ahead to detect the format. */
 const HEAD_BYTES = 65_536;
 const GZIP_SIGNATURE = Buffer.from([0x1f, 0x8b]);
@@ -163,7 +163,7 @@ const PACKET_CAPTURE_SIGNATURES = ['d4c3b2a1', 'a1b2c3d4', '4d3cb2a1', 'a1b23c4d
 /** The file signatures of ZIP (current Excel and LibreOffice files) and of Excel up to 2003. */
 const SPREADSHEET_SIGNATURES = ['504b0304', 'd0cf11e0'].map((hex) => Buffer.from(hex, 'hex'));
 
-export function logFile(path: string): Readable {
+export function createLogReadStream(path: string): Readable {
   return createReadStream(path);
 }
 
@@ -171,7 +171,7 @@ export function logFile(path: string): Readable {
  * Opens a stream as a log. Decompresses it if necessary, and rejects files that are not text.
  * @param path The path to show in messages.
  */
-export async function openLog(source: Readable, path: string, stop: AbortSignal): Promise<Log> {
+export async function openTextLog(source: Readable, path: string, stop: AbortSignal): Promise<TextLogSource> {
   const file = basename(path);
   addAbortSignal(stop, source);
   let start = await peek(source, path);
@@ -183,7 +183,7 @@ export async function openLog(source: Readable, path: string, stop: AbortSignal)
     start = await peek(gunzip, path);
   }
   requireText(start.head, path, compressed);
-  const text = await peek(plainText(start.bytes, start.head), path);
+  const text = await peek(convertToUtf8Text(start.bytes, start.head), path);
   return { file, head: completeLines(text.head), bytes: text.bytes };
 }
 
@@ -231,7 +231,7 @@ function asReadError(error: unknown, path: string): unknown {
 }
 
 function requireText(head: Buffer, path: string, compressed: boolean): void {
-  const argument = path === STANDARD_INPUT ? '-' : path;
+  const argument = path === STDIN_DISPLAY_NAME ? '-' : path;
   const startsWith = (signature: Buffer): boolean => head.subarray(0, signature.length).equals(signature);
   const reject = (message: string, fix?: string): never => {
     throw new FlatlineError('invalid-file', message, { where: path, fix });
@@ -254,7 +254,7 @@ function requireText(head: Buffer, path: string, compressed: boolean): void {
       'this file is a spreadsheet or an archive, not text',
       'save the sheet as CSV, or extract the archive',
     );
-  if (head.includes(0) && utf16In(head) === undefined)
+  if (head.includes(0) && detectUtf16Encoding(head) === undefined)
     reject('this file contains NUL characters, so it is binary or damaged');
 }
 

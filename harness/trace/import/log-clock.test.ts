@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { LogClock } from './log-clock.ts';
+import { LogTimestampParser } from './log-clock.ts';
 
 /** Each pair of lines is two seconds apart. */
 test.each([
@@ -43,7 +43,7 @@ test.each([
   ['\u001B[33m2026-12-01 08:00:00\u001B[0m x', '\u001B[33m2026-12-01 08:00:02\u001B[0m x'],
   ['WARN  23:59:59.376UTC x', 'WARN  00:00:01.376UTC x'],
 ])('%s', (before, after) => {
-  const clock = new LogClock();
+  const clock = new LogTimestampParser();
   clock.recognize([before, before, '  at Some.java:12', after, 'since 2020-01-01 00:00:00']);
   const start = clock.read(before)!;
   expect(clock.read('no time')).toBeUndefined();
@@ -68,7 +68,7 @@ test.each([
   ],
 ])('months in %s', (_, [last, next, later]) => {
   for (const head of [[last!], [last!, next!]]) {
-    const clock = new LogClock();
+    const clock = new LogTimestampParser();
     clock.recognize(head);
     const start = clock.read(last!)!;
     const days = [next!, later!].map((line) => (clock.read(line)! - start) / DAY);
@@ -83,7 +83,7 @@ test.each([
   ['29/10/2026 11:54:38 a. m. b', '29/10/2026 1:04:38 p. m. b'],
   ['2026年10月29日 11:54:38 a', '2026年10月29日 13:04:38 a'],
 ])('halves of the day: %s', (before, after) => {
-  const clock = new LogClock();
+  const clock = new LogTimestampParser();
   clock.recognize([before]);
   expect(clock.read(after)! - clock.read(before)!).toBe(70 * 60_000);
 });
@@ -94,7 +94,7 @@ test.each([
   ['a log can begin with a date that is ambiguous', ['01/02/2026 08:00:00', '02/02/2026 08:00:00']],
   ['or for Americans', ['02/01/2026 08:00:00', '02/02/2026 08:00:00']],
 ])('%s', (_, [one, next]) => {
-  const clock = new LogClock();
+  const clock = new LogTimestampParser();
   clock.recognize([one!]);
   const start = clock.read(one!)!;
   expect(clock.read(one!)).toBe(start);
@@ -111,7 +111,7 @@ test.each([
   const lines = times.map((time, i) =>
     collect(`2026-12-${time} UTC [1]: no action since 2020-01-01 00:00:00`, i),
   );
-  const clock = new LogClock();
+  const clock = new LogTimestampParser();
   clock.recognize(lines);
   const [start, ...later] = lines.map((line) => clock.read(line)!);
   expect(later.map((at) => at - start!)).toEqual([10_000, 20_000, DAY]);
@@ -126,7 +126,7 @@ test('a time above a record with its own is that of the reader', () => {
     'Dec 1, 2026 @ 13:30:10.101',
     '  at c',
   ];
-  const clock = new LogClock();
+  const clock = new LogTimestampParser();
   clock.recognize(lines);
   const times = lines.map((line) => clock.read(line));
   const start = Date.UTC(2026, 11, 1, 8, 0, 0, 100);
@@ -140,21 +140,21 @@ test('a time above a record without one is that of the record', () => {
     'Dec 1, 2026 @ 13:30:10.100',
     'b',
   ];
-  const clock = new LogClock();
+  const clock = new LogTimestampParser();
   clock.recognize(lines);
   expect(clock.read(lines[2]!)! - clock.read(lines[0]!)!).toBe(10_000);
 });
 
 test('dates in messages are no times, however old they are', () => {
   const lines = [1, 2, 3, 4].map((i) => `2026-12-01 08:0${i}:00 restored 2026-11-0${i} 08:00:00 in 1 s`);
-  const clock = new LogClock();
+  const clock = new LogTimestampParser();
   clock.recognize(lines);
   expect(clock.read(lines[1]!)! - clock.read(lines[0]!)!).toBe(60_000);
 });
 
 test('says when a log has no dates, or no years', () => {
   const about = (...lines: string[]): unknown[] => {
-    const clock = new LogClock();
+    const clock = new LogTimestampParser();
     clock.recognize(lines);
     const at = clock.read(lines[0]!)! + clock.epoch;
     return [clock.hasDates, Number.isNaN(at) ? 'unknown' : new Date(at).toISOString()];
@@ -166,7 +166,7 @@ test('says when a log has no dates, or no years', () => {
 });
 
 test('an hour back in autumn is not the next day', () => {
-  const clock = new LogClock();
+  const clock = new LogTimestampParser();
   clock.recognize(['02:59:59.000 x']);
   expect(clock.read('02:59:59.000 x')! - clock.read('02:00:00.000 x')!).toBe(3_599_000);
 });

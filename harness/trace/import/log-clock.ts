@@ -3,15 +3,15 @@ import { stripVTControlCharacters } from 'node:util';
 import type { Ms } from '../../base/model.ts';
 import { findMax } from '../../base/stats/arrays.ts';
 import { DAY, HOUR, MINUTE } from '../../base/util/units.ts';
-import { DateWords, ENGLISH } from './date-words.ts';
+import { DateWordTranslator, ENGLISH_MONTH_ABBREVIATIONS } from './date-words.ts';
 
 /**
  * How far a log's time may go backwards. Lines can be slightly out of order, and clocks go back by an hour in
  * autumn.
  */
-export const SLACK: Ms = 1.5 * HOUR;
+export const MAX_LOG_TIME_REGRESSION_MS: Ms = 1.5 * HOUR;
 
-const MONTHS = ENGLISH.map((name) => name.toLowerCase());
+const MONTHS = ENGLISH_MONTH_ABBREVIATIONS.map((name) => name.toLowerCase());
 const MONTH = `(?<name>${MONTHS.join('|')})[a-z]*`;
 const TIME = String.raw`(?<hour>\d\d?):(?<minute>\d\d):(?<second>\d\d)(?:[.,:](?<fraction>\d+))?(?:\s?(?<half>[AP])(?:\.\s?)?M\b\.?)?(?:\s?(?<zone>Z\b|[+-]\d\d:?\d\d\b))?`;
 
@@ -117,7 +117,7 @@ type TimeFields = Readonly<Partial<Record<Field, string>>>;
  * Detects a log's timestamp format and parses its timestamps. Only differences between times are meaningful,
  * unless the log includes years: then `epoch` gives the absolute date.
  */
-export class LogClock {
+export class LogTimestampParser {
   /** The resolution of the most recently parsed timestamp: 1 ms or 1 s. */
   precision: Ms = 1;
   /** Whether the timestamps include a date. If they do not, whole days without a line go unnoticed. */
@@ -130,7 +130,7 @@ export class LogClock {
   #zone: Ms | undefined;
   #order: NumericDateParser | undefined;
   #leapDay: Ms = 0;
-  readonly #words = new DateWords();
+  readonly #words = new DateWordTranslator();
   /**
    * The format of the timestamp that a log collector put before each line's own timestamp, if there is one.
    */
@@ -168,8 +168,8 @@ export class LogClock {
    * timestamps do. Returns the text after it for each line, or undefined if there is no such prefix.
    */
   #stripCollectorTimes(lines: readonly string[]): string[] | undefined {
-    const collectorClock = new LogClock();
-    const writerClock = new LogClock();
+    const collectorClock = new LogTimestampParser();
+    const writerClock = new LogTimestampParser();
     collectorClock.#chooseFormat(lines.map(extractTimeText));
     const texts = lines.map((line) => textAfterFirstTime(line, collectorClock.#format));
     writerClock.#chooseFormat(texts);
@@ -261,7 +261,7 @@ export class LogClock {
     }
     if (!day) {
       // Without a date, a time of day that is well before the previous line's means that midnight has passed.
-      const daysPassed = Math.ceil((this.#last - SLACK - time) / DAY);
+      const daysPassed = Math.ceil((this.#last - MAX_LOG_TIME_REGRESSION_MS - time) / DAY);
       return time + Math.max(0, daysPassed) * DAY;
     }
     const at = (fullYear: number): Ms =>
@@ -278,7 +278,11 @@ export class LogClock {
     let inferredYear = new Date(this.#last).getUTCFullYear();
     // Around New Year, lines from the end of the old year can follow the first lines of the new year.
     if (at(inferredYear) - this.#last > 360 * DAY) inferredYear--;
-    while (at(inferredYear) < this.#last - SLACK && this.#last - at(inferredYear) > 180 * DAY) inferredYear++;
+    while (
+      at(inferredYear) < this.#last - MAX_LOG_TIME_REGRESSION_MS &&
+      this.#last - at(inferredYear) > 180 * DAY
+    )
+      inferredYear++;
     return at(inferredYear);
   }
 }

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { Fields } from './lines.ts';
+import { LineFieldParser } from './lines.ts';
 
 /** In milliseconds. @param before values from the start of the file */
 function read(text: string, before: readonly string[] = []): number {
-  const fields = new Fields('x.csv');
+  const fields = new LineFieldParser('x.csv');
   for (const earlier of before) fields.numbers.learn(earlier);
   return fields.time(text, 'ms') / 1000;
 }
@@ -39,6 +39,6 @@ test.each([
 });
 
 test('whole numbers have no decimals', () => {
-  const fields = new Fields('x.csv');
+  const fields = new LineFieldParser('x.csv');
   expect(['12', '1,234', '7.0'].map((text) => fields.seq(text))).toEqual([12, 1234, 7]);
 });

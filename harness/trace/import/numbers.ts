@@ -12,7 +12,7 @@ const NUMBER_WITH_SEPARATOR = /^[+-]?\d[\d.,]*[.,]\d*$/;
  * Infers a file's decimal separator. A file formats all its numbers alike, so one unambiguous number
  * determines how to read the rest.
  */
-export class NumberStyle {
+export class LocaleNumberParser {
   #decimal: DecimalMark | undefined;
   /**
    * Whether an ambiguous number was already read with a decimal point, which is the default because most

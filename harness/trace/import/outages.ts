@@ -3,10 +3,10 @@ import type { Ms, NodeId } from '../../base/model.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import { formatTruncatedList } from '../../base/util/text.ts';
 import type { ImportJob } from './define.ts';
-import type { Rows } from './rows.ts';
+import type { HeartbeatRowCollector } from './rows.ts';
 
 /** An outage that includes the start of the log, its end or both, so that its full length is unknown. */
-export interface OpenOutage {
+export interface OpenEndedOutage {
   readonly peer: NodeId;
   readonly when: 'start' | 'end' | 'always';
   /** The length of the part of the outage that the log covers. */
@@ -20,13 +20,13 @@ export interface OpenOutage {
 const MIN_ABSENT_INTERVALS = 3;
 
 /** Returns the outages at the start or end of the log, longest first. */
-export function openOutages({ peers }: Rows): OpenOutage[] {
+export function findOpenEndedOutages({ peers }: HeartbeatRowCollector): OpenEndedOutage[] {
   const outages = peers.flatMap(
-    ({ link, heard, firstLost, lastLost, firstHeardSent, lastHeardSent }): OpenOutage[] => {
+    ({ link, heard, firstLost, lastLost, firstHeardSent, lastHeardSent }): OpenEndedOutage[] => {
       const peer = link.from;
       if (heard === 0)
         return lastLost >= firstLost ? [{ peer, when: 'always', length: (lastLost - firstLost) / 1000 }] : [];
-      const ends: OpenOutage[] = [
+      const ends: OpenEndedOutage[] = [
         { peer, when: 'start', length: (firstHeardSent - firstLost) / 1000 },
         { peer, when: 'end', length: (lastLost - lastHeardSent) / 1000 },
       ];

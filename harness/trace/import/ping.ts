@@ -1,12 +1,17 @@
 import { FlatlineError } from '../../base/util/errors.ts';
-import { mentionsFailure } from './cell-values.ts';
+import { containsFailureWord } from './cell-values.ts';
 import type { ImportFormat, ImportJob } from './define.ts';
-import { eachLine, type Fields } from './lines.ts';
-import { DEFAULT_PEER } from './rows.ts';
-import { addLostBetween, GapFiller, nominalInterval, type Slot } from './schedule.ts';
-import { RowSorter } from './sort.ts';
-import type { SourceLine } from './unused.ts';
-import { isWindowsPing, readWindowsPing } from './windows-ping.ts';
+import { forEachLogLine, type LineFieldParser } from './lines.ts';
+import { DEFAULT_SENDER_NAME } from './rows.ts';
+import {
+  addLostHeartbeatsBetween,
+  type HeartbeatSendSlot,
+  inferNominalInterval,
+  LostHeartbeatFiller,
+} from './schedule.ts';
+import { ExternalRowSorter } from './sort.ts';
+import type { NumberedLogLine } from './unused.ts';
+import { importWindowsPingLog, isWindowsPingLog } from './windows-ping.ts';
 
 // Linux ping translates its output, so these patterns rely only on the few words that stay recognizable.
 const START = /^(?:PING|ПІНГ) (\S+)/;
@@ -36,12 +41,12 @@ const SEQ_MODULUS = 65_536;
 const MAX_REORDER_DISTANCE = 8192;
 
 /** Returns the target host from ping's opening `PING host` line, or undefined for any other line. */
-export function pingedIn(line: string): string | undefined {
+export function parsePingTargetHost(line: string): string | undefined {
   return START.exec(line)?.[1];
 }
 
 /** Returns the sequence number of a reply line, or undefined if the line is not a reply. */
-export function replyIn(line: string): number | undefined {
+export function parsePingReplySequence(line: string): number | undefined {
   const [, seq] = REPLY.exec(line) ?? (UNTIMED.test(line) ? SEQ.exec(line) : undefined) ?? [];
   return seq === undefined ? undefined : Number(seq);
 }
@@ -50,7 +55,7 @@ export function replyIn(line: string): number | undefined {
  * Returns whether a line is ping's header, its closing statistics or a message about a numbered request.
  * Replies match too, so test for them first.
  */
-export function isPingTalk(line: string): boolean {
+export function isPingStatusLine(line: string): boolean {
   return (
     START.test(line) || SEQ.test(line) || SUMMARY.test(line) || STATISTICS.test(line) || /^--- /.test(line)
   );
@@ -60,7 +65,7 @@ export function isPingTalk(line: string): boolean {
  * ICMP sequence numbers have 16 bits and wrap around. Returns the number without wrapping, so that 2 becomes
  * 65,538 if the highest so far is 65,535.
  */
-export function unwrapped(icmpSeq: number, highestSoFar: number): number {
+export function unwrapIcmpSequence(icmpSeq: number, highestSoFar: number): number {
   return (
     highestSoFar +
     ((((icmpSeq - highestSoFar + MAX_REORDER_DISTANCE) % SEQ_MODULUS) + SEQ_MODULUS) % SEQ_MODULUS) -
@@ -72,11 +77,11 @@ const ping: ImportFormat = {
   description: 'output of ping on any system and in any language, with or without -D',
   options: [],
   recognize: (head) =>
-    START.test(head[0] ?? '') || head.slice(0, 10).some((line) => REPLY.test(line)) || isWindowsPing(head),
+    START.test(head[0] ?? '') || head.slice(0, 10).some((line) => REPLY.test(line)) || isWindowsPingLog(head),
   async read(job) {
-    if (isWindowsPing(job.log.head)) return readWindowsPing(job);
+    if (isWindowsPingLog(job.log.head)) return importWindowsPingLog(job);
     const replies = new PingReplies(job);
-    await eachLine(job.log, (text, fields, ended) => replies.line(text, fields, ended));
+    await forEachLogLine(job.log, (text, fields, ended) => replies.line(text, fields, ended));
     // Only failures after the last numbered line are unaccounted for. Later sequence numbers or the summary
     // reveal all earlier failures.
     for (const source of replies.uncountedFailures) job.unused.addLine(source, true);
@@ -101,7 +106,7 @@ class PingReplies {
   /**
    * One row per reply: a constant 0, sequence number, round trip and timestamp. Times are in microseconds.
    */
-  readonly bySeq: RowSorter;
+  readonly bySeq: ExternalRowSorter;
   count = 0;
   /** The number of replies without a round-trip time. */
   untimed = 0;
@@ -112,7 +117,7 @@ class PingReplies {
   /** The mean interval according to ping's summary, in ms. */
   summary: { readonly interval: number; readonly source: string } | undefined;
   /** The failure messages since the last line with a sequence number, up to a limit. */
-  uncountedFailures: SourceLine[] = [];
+  uncountedFailures: NumberedLogLine[] = [];
   readonly #job: ImportJob;
   #newest: number | undefined;
   #lastStamp = Number.NEGATIVE_INFINITY;
@@ -122,10 +127,10 @@ class PingReplies {
 
   constructor(job: ImportJob) {
     this.#job = job;
-    this.bySeq = new RowSorter(job.scratch);
+    this.bySeq = new ExternalRowSorter(job.scratch);
   }
 
-  line(text: string, fields: Fields, ended: boolean): void {
+  line(text: string, fields: LineFieldParser, ended: boolean): void {
     const [, seq, time] = REPLY.exec(text) ?? [];
     const [, transmitted] = SUMMARY.exec(text) ?? [];
     if (seq !== undefined) this.#reply(this.#unwrap(fields, seq), time!, text, fields);
@@ -140,10 +145,10 @@ class PingReplies {
    * Handles a line without a round-trip time. After "no answer yet" or "Destination Host Unreachable", the
    * request counts as sent and lost.
    */
-  #unanswered(text: string, fields: Fields): void {
+  #unanswered(text: string, fields: LineFieldParser): void {
     const [, seq] = SEQ.exec(text) ?? [];
     if (seq === undefined) {
-      const isFailure = mentionsFailure(text) && !isPingTalk(text) && !this.#hasEnded;
+      const isFailure = containsFailureWord(text) && !isPingStatusLine(text) && !this.#hasEnded;
       if (isFailure && this.uncountedFailures.length < MAX_UNCOUNTED_FAILURES)
         this.uncountedFailures.push({ line: fields.line, text });
       return;
@@ -154,7 +159,7 @@ class PingReplies {
     if (this.#lastTime !== '') this.#reply(number, this.#lastTime, text, fields);
   }
 
-  #start(fields: Fields): void {
+  #start(fields: LineFieldParser): void {
     if (this.#hasStarted)
       throw fields.error('a second run of ping starts here', { fix: 'import each run from its own file' });
     this.#hasStarted = true;
@@ -162,7 +167,7 @@ class PingReplies {
     this.lowest = 1;
   }
 
-  #reply(seq: number, time: string, text: string, fields: Fields): void {
+  #reply(seq: number, time: string, text: string, fields: LineFieldParser): void {
     const [, stamp] = STAMP.exec(text) ?? [];
     if (this.count > 0 && this.hasStamps !== (stamp !== undefined))
       throw fields.error('some replies have a timestamp and others do not');
@@ -175,11 +180,11 @@ class PingReplies {
     this.bySeq.push(0, seq, fields.time(time.replace(',', '.'), 'ms'), at);
   }
 
-  #unwrap(fields: Fields, text: string): number {
+  #unwrap(fields: LineFieldParser, text: string): number {
     this.uncountedFailures = [];
     const icmpSeq = fields.seq(text, 'icmp_seq');
     const highestSoFar = this.#newest ?? icmpSeq;
-    const seq = unwrapped(icmpSeq, highestSoFar);
+    const seq = unwrapIcmpSequence(icmpSeq, highestSoFar);
     this.#newest = Math.max(highestSoFar, seq);
     this.lowest = Math.min(this.lowest, seq);
     this.highest = Math.max(this.highest, seq);
@@ -222,7 +227,7 @@ async function convertFromSchedule(job: ImportJob, replies: PingReplies) {
 async function convertFromTimestamps(job: ImportJob, replies: PingReplies) {
   // The timestamp of a ping line is the time of the reply, not of the request.
   const range = await addReplies(job, replies, (_, time, at) => [at - time, at]);
-  const interval = job.interval ?? replies.summary?.interval ?? nominalInterval(job);
+  const interval = job.interval ?? replies.summary?.interval ?? inferNominalInterval(job);
   addLostAtEnds(job, replies, range, 1000 * interval);
   return {
     interval,
@@ -235,8 +240,8 @@ async function convertFromTimestamps(job: ImportJob, replies: PingReplies) {
 
 interface Range {
   readonly peer: number;
-  readonly first: Slot;
-  readonly last: Slot;
+  readonly first: HeartbeatSendSlot;
+  readonly last: HeartbeatSendSlot;
 }
 
 /** Adds the replies and the losses between them. */
@@ -245,10 +250,10 @@ async function addReplies(
   { bySeq }: PingReplies,
   computeTimes: (seq: number, time: number, stamp: number) => readonly [sent: number, at: number],
 ): Promise<Range> {
-  const peer = job.rows.peerIndex(job.peer ?? DEFAULT_PEER);
-  const filler = new GapFiller(job);
-  let first: Slot | undefined;
-  let last: Slot = { seq: 0, sent: 0 };
+  const peer = job.rows.peerIndex(job.peer ?? DEFAULT_SENDER_NAME);
+  const filler = new LostHeartbeatFiller(job);
+  let first: HeartbeatSendSlot | undefined;
+  let last: HeartbeatSendSlot = { seq: 0, sent: 0 };
   for await (const block of bySeq.blocks()) {
     for (let i = 0; i < block.length; i += 4) {
       const seq = block[i + 1]!;
@@ -270,6 +275,11 @@ function addLostAtEnds(
 ): void {
   const before = lowest - 1;
   const after = highest + 1;
-  addLostBetween(job, peer, { seq: before, sent: first.sent - (first.seq - before) * interval }, first);
-  addLostBetween(job, peer, last, { seq: after, sent: last.sent + (after - last.seq) * interval });
+  addLostHeartbeatsBetween(
+    job,
+    peer,
+    { seq: before, sent: first.sent - (first.seq - before) * interval },
+    first,
+  );
+  addLostHeartbeatsBetween(job, peer, last, { seq: after, sent: last.sent + (after - last.seq) * interval });
 }

@@ -1,11 +1,11 @@
 import { FlatlineError } from '../../base/util/errors.ts';
 import { didYouMean } from '../../base/util/suggest.ts';
 import type { ImportFormat, ImportJob } from './define.ts';
-import { eachLine } from './lines.ts';
-import { DEFAULT_PEER, SHIFTED_CLOCK } from './rows.ts';
-import { GapFiller, nominalInterval } from './schedule.ts';
-import { RowSorter } from './sort.ts';
-import { TimestampCheck } from './timestamps.ts';
+import { forEachLogLine } from './lines.ts';
+import { DEFAULT_SENDER_NAME, SHIFTED_CLOCK_DESCRIPTION } from './rows.ts';
+import { inferNominalInterval, LostHeartbeatFiller } from './schedule.ts';
+import { ExternalRowSorter } from './sort.ts';
+import { TimestampConsistencyChecker } from './timestamps.ts';
 
 const COLUMNS = ['seq', 'sent', 'arrived', 'peer', '-'];
 /**
@@ -30,10 +30,14 @@ const planetlab: ImportFormat = {
     const sentAt = layout.indexOf('sent');
     const arrivedAt = layout.indexOf('arrived');
     const peerAt = layout.indexOf('peer');
-    const timestamps = new TimestampCheck({ sent: 'sent', arrived: 'arrived', unrelated: unrelatedClocks });
-    const bySeq = new RowSorter(scratch);
-    const defaultPeer = job.peer ?? DEFAULT_PEER;
-    await eachLine(log, (text, fields) => {
+    const timestamps = new TimestampConsistencyChecker({
+      sent: 'sent',
+      arrived: 'arrived',
+      unrelated: unrelatedClocks,
+    });
+    const bySeq = new ExternalRowSorter(scratch);
+    const defaultPeer = job.peer ?? DEFAULT_SENDER_NAME;
+    await forEachLogLine(log, (text, fields) => {
       const record = text.trim().split(/\s+/);
       if (record.length !== layout.length) {
         throw fields.error(`expected ${layout.length} columns (${layout.join(', ')}), not ${record.length}`, {
@@ -48,16 +52,16 @@ const planetlab: ImportFormat = {
       bySeq.push(peer, seq, sent, at);
     });
     // A heartbeat may arrive out of order, so losses are known only after the whole log is read.
-    const filler = new GapFiller(job);
+    const filler = new LostHeartbeatFiller(job);
     for await (const block of bySeq.blocks())
       for (let i = 0; i < block.length; i += 4)
         filler.heard(block[i]!, block[i + 1]!, block[i + 2]!, block[i + 3]!);
     return {
-      interval: nominalInterval(job),
+      interval: inferNominalInterval(job),
       sendTimes: 'stamped',
       startAtZero: true,
       unrelatedClocks,
-      clock: unrelatedClocks ? SHIFTED_CLOCK : 'shared by senders and observer',
+      clock: unrelatedClocks ? SHIFTED_CLOCK_DESCRIPTION : 'shared by senders and observer',
       method: `columns ${layout.join(' ')} in ${unit}; missing sequence numbers are lost heartbeats, evenly spaced`,
     };
   },

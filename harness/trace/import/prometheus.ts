@@ -4,10 +4,10 @@
 import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import type { ImportFormat, ImportJob } from './define.ts';
-import type { Log } from './lines.ts';
+import type { TextLogSource } from './lines.ts';
 import { warnAboutAbsentSenders } from './outages.ts';
-import { DEFAULT_PEER } from './rows.ts';
-import { addLostBetween, type Slot, unknownInterval } from './schedule.ts';
+import { DEFAULT_SENDER_NAME } from './rows.ts';
+import { addLostHeartbeatsBetween, type HeartbeatSendSlot, unknownIntervalError } from './schedule.ts';
 
 const MAX_RESPONSE_BYTES = 100 * 2 ** 20;
 const UP_METRIC = /(?:^|[_:])(?:up|probe_success)$/;
@@ -50,7 +50,7 @@ const prometheus: ImportFormat = {
         fix: 'remove --peer',
       });
     const step = estimateStep(allSeries) ?? 1000 * (job.interval ?? Number.NaN);
-    if (Number.isNaN(step)) throw unknownInterval(job.log);
+    if (Number.isNaN(step)) throw unknownIntervalError(job.log);
     const names = senderNames(allSeries);
     for (const [i, series] of allSeries.entries()) addSeries(job, job.peer ?? names[i]!, series, step);
     const interval = job.interval ?? step / 1000;
@@ -66,7 +66,7 @@ const prometheus: ImportFormat = {
 };
 export default prometheus;
 
-async function readResponse({ bytes, file }: Log): Promise<ApiResponse> {
+async function readResponse({ bytes, file }: TextLogSource): Promise<ApiResponse> {
   const chunks: Uint8Array[] = [];
   let size = 0;
   for await (const chunk of bytes) {
@@ -146,22 +146,22 @@ function estimateStep(allSeries: readonly Series[]): number | undefined {
 function senderNames(allSeries: readonly Series[]): string[] {
   const instances = allSeries.map(({ labels }) => labels.instance);
   if (new Set(instances).size === allSeries.length)
-    return instances.map((name) => String(name ?? DEFAULT_PEER));
+    return instances.map((name) => String(name ?? DEFAULT_SENDER_NAME));
   const keys = new Set(allSeries.flatMap(({ labels }) => Object.keys(labels)));
   const differing = [...keys].filter((key) =>
     allSeries.some(({ labels }) => labels[key] !== allSeries[0]!.labels[key]),
   );
   return allSeries.map(
-    ({ labels }) => differing.flatMap((key) => labels[key] ?? []).join('/') || DEFAULT_PEER,
+    ({ labels }) => differing.flatMap((key) => labels[key] ?? []).join('/') || DEFAULT_SENDER_NAME,
   );
 }
 
 function addSeries(job: ImportJob, name: string, { samples }: Series, step: number): void {
   const peer = job.rows.addPeer(name);
-  let last: Slot | undefined;
+  let last: HeartbeatSendSlot | undefined;
   for (const { at, isUp } of samples) {
     const slot = { seq: last ? last.seq + Math.max(1, Math.round((at - last.sent) / step)) : 0, sent: at };
-    if (last) addLostBetween(job, peer, last, slot);
+    if (last) addLostHeartbeatsBetween(job, peer, last, slot);
     if (isUp) job.rows.heard(peer, slot.seq, at, at);
     else job.rows.lost(peer, slot.seq, at);
     last = slot;

@@ -4,13 +4,13 @@ import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import type { GroundTruthEvent, TraceMetadata } from '../trace.ts';
 import { TraceWriter } from '../write.ts';
-import { Sample } from './sample.ts';
+import { QuantileSampler } from './sample.ts';
 import type { ScratchFile } from './scratch.ts';
-import { LongestSilences, type SenderSilence } from './silences.ts';
-import { RowSorter } from './sort.ts';
+import { LongestSilenceTracker, type SenderSilence } from './silences.ts';
+import { ExternalRowSorter } from './sort.ts';
 
-export const DEFAULT_PEER = 'sender';
-export const OBSERVER = 'observer';
+export const DEFAULT_SENDER_NAME = 'sender';
+export const DEFAULT_OBSERVER_NAME = 'observer';
 
 /** A log with more sender names than this probably has times or numbers in its sender column. */
 const MAX_PEERS = 65_535;
@@ -20,20 +20,20 @@ const INCARNATION_MULTIPLIER = 2 ** 32;
 const MIN_GAPS_PER_SENDER = 10;
 
 /** Collects the heartbeats of a log in any order, and sorts them on disk. Times are in microseconds. */
-export class Rows {
+export class HeartbeatRowCollector {
   /** The statistics of each pair of sender and observer, by peer index. */
   readonly peers: PeerStats[] = [];
   readonly #indexes = new Map<string, number>();
-  readonly #sorter: RowSorter;
-  readonly #gaps = new Sample();
+  readonly #sorter: ExternalRowSorter;
+  readonly #gaps = new QuantileSampler();
 
   constructor(scratch: ScratchFile) {
-    this.#sorter = new RowSorter(scratch);
+    this.#sorter = new ExternalRowSorter(scratch);
   }
 
   /** Returns the peer index for a pair of sender and observer, and adds the pair if it is new. */
-  peerIndex(name: string, observer = OBSERVER): number {
-    const key = observer === OBSERVER ? name : `${name}\n${observer}`;
+  peerIndex(name: string, observer = DEFAULT_OBSERVER_NAME): number {
+    const key = observer === DEFAULT_OBSERVER_NAME ? name : `${name}\n${observer}`;
     const existing = this.#indexes.get(key);
     if (existing !== undefined) return existing;
     this.#indexes.set(key, this.peers.length);
@@ -41,7 +41,7 @@ export class Rows {
   }
 
   /** Adds a sender, even if its name is already in use, and returns its peer index. */
-  addPeer(name: string, observer = OBSERVER): number {
+  addPeer(name: string, observer = DEFAULT_OBSERVER_NAME): number {
     if (this.peers.length === MAX_PEERS)
       throw new FlatlineError('too-large', `the log has more than ${MAX_PEERS} peers`);
     return this.peers.push(new PeerStats({ from: name, to: observer })) - 1;
@@ -173,7 +173,7 @@ function setSlot(slot: { seq: number; sent: number }, seq: number, sent: number)
 }
 
 /** The metadata that an import format returns after reading a log. */
-export interface Conversion extends Pick<TraceMetadata, 'interval' | 'sendTimes' | 'clock'> {
+export interface LogConversionMetadata extends Pick<TraceMetadata, 'interval' | 'sendTimes' | 'clock'> {
   /** Set if the log does not contain the interval, so that a default applies unless the user set it. */
   readonly assumesInterval?: boolean;
   /**
@@ -202,13 +202,13 @@ export interface Conversion extends Pick<TraceMetadata, 'interval' | 'sendTimes'
 }
 
 /** The `clock` description of a trace whose senders and observer had unrelated clocks. */
-export const SHIFTED_CLOCK =
+export const SHIFTED_CLOCK_DESCRIPTION =
   'the observer’s clock; each sender’s times are shifted so that its fastest heartbeat has zero delay; clock drift is not corrected';
 
 interface Source {
   readonly file: string;
-  readonly rows: Rows;
-  readonly conversion: Conversion;
+  readonly rows: HeartbeatRowCollector;
+  readonly conversion: LogConversionMetadata;
 }
 
 interface WrittenTrace {
@@ -220,7 +220,7 @@ interface WrittenTrace {
 }
 
 /** Aligns the clocks of the collected heartbeats, and writes them to a trace file. */
-export async function writeRows(
+export async function writeImportedTrace(
   path: string,
   undated: TraceMetadata,
   source: Source,
@@ -229,7 +229,7 @@ export async function writeRows(
   const { rows, conversion } = source;
   const { origin, shifts, duration } = alignClocks(source);
   const about = { ...undated, ...inferStartedAt(origin / 1000 + (conversion.epoch ?? 0)) };
-  const silences = new LongestSilences();
+  const silences = new LongestSilenceTracker();
   const writer = new TraceWriter(path, about);
   try {
     let observation = -1;

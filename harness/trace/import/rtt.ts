@@ -1,10 +1,10 @@
 import { FlatlineError } from '../../base/util/errors.ts';
 import type { ImportFormat, ImportJob } from './define.ts';
-import { eachLine, type Fields, formatMicros } from './lines.ts';
-import { DEFAULT_PEER } from './rows.ts';
-import { Sample } from './sample.ts';
-import { limitGenerated } from './schedule.ts';
-import { DiskList } from './scratch.ts';
+import { forEachLogLine, formatMicros, type LineFieldParser } from './lines.ts';
+import { DEFAULT_SENDER_NAME } from './rows.ts';
+import { QuantileSampler } from './sample.ts';
+import { assertWithinHeartbeatLimit } from './schedule.ts';
+import { DiskBackedNumberList } from './scratch.ts';
 
 const DEFAULT_INTERVAL_MS = 100;
 /**
@@ -41,17 +41,17 @@ export default rtt;
  * @param interval The heartbeat interval in microseconds.
  */
 async function convertTimeFaithful(job: ImportJob, interval: number): Promise<string> {
-  const times = new DiskList(job.scratch);
-  const sample = new Sample();
+  const times = new DiskBackedNumberList(job.scratch);
+  const sample = new QuantileSampler();
   let total = 0;
   await eachRoundTrip(job, (time, fields) => {
     times.push(time);
     sample.push(time);
     total += time;
-    limitGenerated(fields, total, interval);
+    assertWithinHeartbeatLimit(fields, total, interval);
   });
   const floor = sample.quantile(MIN_DELAY_QUANTILE);
-  const peer = job.rows.peerIndex(job.peer ?? DEFAULT_PEER);
+  const peer = job.rows.peerIndex(job.peer ?? DEFAULT_SENDER_NAME);
   let slot = 0;
   let answered = 0;
   for await (const block of times.forwards()) {
@@ -72,7 +72,7 @@ async function convertTimeFaithful(job: ImportJob, interval: number): Promise<st
  * @param interval The heartbeat interval in microseconds.
  */
 async function convertOnePerHeartbeat(job: ImportJob, interval: number): Promise<string> {
-  const peer = job.rows.peerIndex(job.peer ?? DEFAULT_PEER);
+  const peer = job.rows.peerIndex(job.peer ?? DEFAULT_SENDER_NAME);
   let slot = 0;
   await eachRoundTrip(job, (time) => {
     const sent = Math.round(slot * interval);
@@ -84,10 +84,10 @@ async function convertOnePerHeartbeat(job: ImportJob, interval: number): Promise
 /** Calls `each` with every round-trip time in the log, in microseconds. */
 async function eachRoundTrip(
   { log, options }: ImportJob,
-  each: (time: number, fields: Fields) => void,
+  each: (time: number, fields: LineFieldParser) => void,
 ): Promise<void> {
   let empty = true;
-  await eachLine(log, (text, fields) => {
+  await forEachLogLine(log, (text, fields) => {
     const time = fields.time(text.trim(), options.unit ?? 'ms');
     if (time < 0) throw fields.error(`a round trip cannot take ${formatMicros(time)}`);
     empty = false;

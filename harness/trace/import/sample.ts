@@ -4,7 +4,7 @@ const CAPACITY = 2 ** 20;
  * Estimates quantiles of a stream in bounded memory. It is exact up to about a million values, and then keeps
  * every second value, every fourth, and so on.
  */
-export class Sample {
+export class QuantileSampler {
   readonly #kept = new Float64Array(CAPACITY);
   #count = 0;
   #stride = 1;

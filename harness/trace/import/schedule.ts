@@ -2,7 +2,7 @@
 import type { Ms } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import type { ImportJob } from './define.ts';
-import { type Fields, formatMicros, type Log } from './lines.ts';
+import { formatMicros, type LineFieldParser, type TextLogSource } from './lines.ts';
 
 /**
  * The limit on generated heartbeats, almost four months at ten per second. Exceeding it means that the times
@@ -19,11 +19,11 @@ const MAX_LOST_HEARTBEATS = 10_000_000;
  * Returns the nominal heartbeat interval: the value that the user set, or else the median gap. The median is
  * rounded to three significant digits, because configured intervals are round numbers.
  */
-export function nominalInterval({
+export function inferNominalInterval({
   interval,
   rows,
   log,
-}: Pick<ImportJob, 'interval' | 'rows'> & { readonly log: Pick<Log, 'file'> }): Ms {
+}: Pick<ImportJob, 'interval' | 'rows'> & { readonly log: Pick<TextLogSource, 'file'> }): Ms {
   if (rows.peers.length === 0)
     throw new FlatlineError('not-enough-data', 'the log has no heartbeats', { where: log.file });
   if (rows.peers.every(({ heard, lost }) => heard === 0 && lost > 0) && interval === undefined)
@@ -34,10 +34,10 @@ export function nominalInterval({
   if (interval !== undefined) return interval;
   const { medianGap } = rows;
   if (medianGap > 0) return Number((medianGap / 1000).toPrecision(3));
-  throw unknownInterval(log);
+  throw unknownIntervalError(log);
 }
 
-export function unknownInterval({ file }: Pick<Log, 'file'>): FlatlineError {
+export function unknownIntervalError({ file }: Pick<TextLogSource, 'file'>): FlatlineError {
   return new FlatlineError('missing-value', 'cannot determine the heartbeat interval from this log', {
     where: file,
     fix: 'set it with --interval',
@@ -49,7 +49,7 @@ export function unknownInterval({ file }: Pick<Log, 'file'>): FlatlineError {
  * @param until The latest time so far, in microseconds.
  * @param interval The heartbeat interval in microseconds.
  */
-export function limitGenerated(fields: Fields, until: number, interval: number): void {
+export function assertWithinHeartbeatLimit(fields: LineFieldParser, until: number, interval: number): void {
   if (until <= MAX_GENERATED_HEARTBEATS * interval) return;
   throw new FlatlineError(
     'too-large',
@@ -58,7 +58,7 @@ export function limitGenerated(fields: Fields, until: number, interval: number):
   );
 }
 
-export interface Slot {
+export interface HeartbeatSendSlot {
   readonly seq: number;
   /** The send time in microseconds. */
   readonly sent: number;
@@ -68,9 +68,9 @@ export interface Slot {
  * Adds received heartbeats to the trace, and adds the sequence numbers missing between them as lost.
  * Heartbeats must be ordered by peer and sequence number.
  */
-export class GapFiller {
+export class LostHeartbeatFiller {
   readonly #job: ImportJob;
-  #previous: (Slot & { readonly peer: number }) | undefined;
+  #previous: (HeartbeatSendSlot & { readonly peer: number }) | undefined;
 
   constructor(job: ImportJob) {
     this.#job = job;
@@ -78,14 +78,19 @@ export class GapFiller {
 
   heard(peer: number, seq: number, sent: number, at: number): void {
     const previous = this.#previous?.peer === peer ? this.#previous : undefined;
-    if (previous) addLostBetween(this.#job, peer, previous, { seq, sent });
+    if (previous) addLostHeartbeatsBetween(this.#job, peer, previous, { seq, sent });
     this.#job.rows.heard(peer, seq, sent, at);
     this.#previous = { peer, seq, sent };
   }
 }
 
 /** Adds a lost heartbeat for each sequence number between two heartbeats, evenly spaced in time. */
-export function addLostBetween({ rows, log }: ImportJob, peer: number, before: Slot, after: Slot): void {
+export function addLostHeartbeatsBetween(
+  { rows, log }: ImportJob,
+  peer: number,
+  before: HeartbeatSendSlot,
+  after: HeartbeatSendSlot,
+): void {
   const slots = after.seq - before.seq;
   if (rows.peers[peer]!.lost + slots > MAX_LOST_HEARTBEATS) {
     throw new FlatlineError(

@@ -2,7 +2,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { DiskList, ScratchFile } from './scratch.ts';
+import { DiskBackedNumberList, ScratchFile } from './scratch.ts';
 
 function openScratch(folder = temporaryFolder()): ScratchFile {
   const scratch = new ScratchFile(join(folder, 'scratch'));
@@ -11,7 +11,7 @@ function openScratch(folder = temporaryFolder()): ScratchFile {
 }
 
 test('a list is read forwards, and backwards by block', async () => {
-  const list = new DiskList(openScratch());
+  const list = new DiskBackedNumberList(openScratch());
   const numbers = Array.from({ length: 150_000 }, (_, i) => i / 8);
   for (const value of numbers) list.push(value);
   expect(list.length).toBe(numbers.length);

@@ -52,7 +52,7 @@ function asBuffer({ buffer, byteOffset, byteLength }: Float64Array): Buffer {
 const NUMBERS_PER_BLOCK = 65_536;
 
 /** An append-only list of numbers that spills to disk. Only its last block is kept in memory. */
-export class DiskList {
+export class DiskBackedNumberList {
   readonly #scratch: ScratchFile;
   readonly #block = new Float64Array(NUMBERS_PER_BLOCK);
   readonly #positions: number[] = [];

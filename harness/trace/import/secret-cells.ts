@@ -2,7 +2,7 @@
 import { SECRET_NAME_PATTERN } from '../../base/secrets/find.ts';
 
 /** Returns a function that joins the cells of a row into one line, with secret cells masked. */
-export function rowQuoter(
+export function createRedactingRowFormatter(
   header: readonly string[],
   separator: string,
 ): (cells: readonly string[]) => string {

@@ -14,7 +14,7 @@ const MAX_LISTED_SILENCES = 5;
  * Tracks the longest gaps between heartbeats. A detector with a shorter timeout would mistake them for
  * crashes.
  */
-export class LongestSilences {
+export class LongestSilenceTracker {
   /** The longest silences so far, longest first. */
   readonly found: SenderSilence[] = [];
   #peer: NodeId = '';

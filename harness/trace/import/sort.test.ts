@@ -4,7 +4,7 @@ import { Rng } from '../../base/stats/random.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
 import { ScratchFile } from './scratch.ts';
-import { RowSorter } from './sort.ts';
+import { ExternalRowSorter } from './sort.ts';
 
 function openScratch(): ScratchFile {
   const scratch = new ScratchFile(join(temporaryFolder(), 'scratch'));
@@ -31,7 +31,7 @@ prop.prop([
   fc.array(fc.tuple(value, value, value, value), { maxLength: 60 }),
   fc.integer({ min: 1, max: 8 }),
 ])('sorts rows by all columns, with runs of any length', async (rows, runLength) => {
-  const sorter = new RowSorter(openScratch(), runLength);
+  const sorter = new ExternalRowSorter(openScratch(), runLength);
   for (const row of rows) sorter.push(...row);
   expect(await collect(sorter.blocks())).toEqual(inOrder(rows));
 });
@@ -42,7 +42,7 @@ test.each(['in order', 'backwards', 'shuffled', 'in order except one'])(
     const rows = Array.from({ length: 20_000 }, (_, i) => [Math.floor(i / 9000), i, -i, i % 7] as const);
     const pushed = { backwards: rows.toReversed(), shuffled: new Rng(1).shuffled(rows) }[how] ?? [...rows];
     if (how === 'in order except one') pushed.push(...pushed.splice(100, 1));
-    const sorter = new RowSorter(openScratch(), 3000);
+    const sorter = new ExternalRowSorter(openScratch(), 3000);
     for (const row of pushed) sorter.push(...row);
     expect(await collect(sorter.blocks())).toEqual(rows.flat());
   },

@@ -12,7 +12,7 @@ const ROWS_PER_READ = 1024;
  * A small reorder buffer is not enough: in a file sorted by sequence number, the burst after an outage is out of order by
  * the length of the outage.
  */
-export class RowSorter {
+export class ExternalRowSorter {
   readonly #scratch: ScratchFile;
   readonly #runLength: number;
   readonly #run: Float64Array;

@@ -5,7 +5,7 @@ const BLOCK_CHARACTERS = 2 ** 20;
 const BYTES_PER_NUMBER = Float64Array.BYTES_PER_ELEMENT;
 
 /** An append-only list of records that spills to disk. Records must be JSON-serializable. */
-export class Spool<T> {
+export class DiskBackedRecordList<T> {
   readonly #scratch: ScratchFile;
   readonly #blocks: { readonly position: number; readonly bytes: number }[] = [];
   #pending: string[] = [];

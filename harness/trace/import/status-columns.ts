@@ -4,10 +4,10 @@
  */
 
 import { FlatlineError } from '../../base/util/errors.ts';
-import type { ArrivalColumns } from './arrival-columns.ts';
-import { EMPTY, mentionsFailure, numberIn, statusWordIn } from './cell-values.ts';
-import { type ColumnTopic, namesOnlyTopic, topicOf } from './column-names.ts';
-import type { FormatOptions } from './define.ts';
+import type { ArrivalTableLayout } from './arrival-columns.ts';
+import { containsFailureWord, EMPTY_CELL_REGEX, parseCellNumber, parseStatusWord } from './cell-values.ts';
+import { type ColumnValueKind, classifyColumnName, isGenericColumnName } from './column-names.ts';
+import type { ImportFormatOptions } from './define.ts';
 
 /**
  * What a status cell says about an attempt. `absent` means that the row is not an attempt of this sender, and
@@ -21,7 +21,7 @@ interface StatusColumn {
   outcomeOf(cell: string, sender: string): AttemptOutcome;
 }
 
-export interface StatusColumns {
+export interface DetectedStatusColumns {
   readonly columns: readonly StatusColumn[];
   /** Whether each column holds the status of a different sender, as in Grafana exports. */
   readonly isWide: boolean;
@@ -36,7 +36,7 @@ const MIN_TIMEOUT_RATIO = 10;
 const MAX_KEPT_VALUES = 100;
 
 /** Counts the kinds of values in a column. */
-export class ColumnProfile {
+export class ColumnValueStatistics {
   /** The first distinct values in the column, up to `MAX_KEPT_VALUES`. */
   readonly values: Set<string> = new Set();
   empty = 0;
@@ -62,7 +62,7 @@ export class ColumnProfile {
   add(cell: string, sender: string): void {
     this.#first ??= cell;
     this.isConstant &&= cell === this.#first;
-    const isEmpty = EMPTY.test(cell);
+    const isEmpty = EMPTY_CELL_REGEX.test(cell);
     if (this.#wasEmpty && !isEmpty) this.#runs++;
     this.#wasEmpty = isEmpty;
     if (isEmpty) {
@@ -71,9 +71,9 @@ export class ColumnProfile {
     }
     if (this.values.size < MAX_KEPT_VALUES) this.values.add(cell);
     this.filled++;
-    const value = numberIn(cell);
+    const value = parseCellNumber(cell);
     if (Number.isNaN(value)) {
-      const word = statusWordIn(cell);
+      const word = parseStatusWord(cell);
       if (word) this.words++;
       if (word === 'up' || /^2\d\d /.test(cell)) this.ups++;
       return;
@@ -132,20 +132,20 @@ export class ColumnProfile {
 interface ProfiledColumn {
   readonly column: number;
   readonly name: string;
-  readonly topic: ColumnTopic | undefined;
-  readonly profile: ColumnProfile;
+  readonly topic: ColumnValueKind | undefined;
+  readonly profile: ColumnValueStatistics;
 }
 
 type OutcomeReader = StatusColumn['outcomeOf'];
 
 export function findStatusColumns(
-  table: ArrivalColumns,
-  profiles: ReadonlyMap<number, ColumnProfile>,
-  { up, down }: FormatOptions,
-): StatusColumns {
+  table: ArrivalTableLayout,
+  profiles: ReadonlyMap<number, ColumnValueStatistics>,
+  { up, down }: ImportFormatOptions,
+): DetectedStatusColumns {
   const candidates = [...profiles].map(([column, profile]): ProfiledColumn => {
     const name = table.header[column] ?? '';
-    return { column, name, topic: topicOf(name), profile };
+    return { column, name, topic: classifyColumnName(name), profile };
   });
   const { chosen, isSeries } = chooseColumns(table, candidates);
   const isWide = isSeries && chosen.length > 1;
@@ -168,17 +168,17 @@ export function findStatusColumns(
 }
 
 function chooseColumns(
-  { header, time, peer, statuses }: ArrivalColumns,
+  { header, time, peer, statuses }: ArrivalTableLayout,
   candidates: readonly ProfiledColumn[],
 ): { chosen: readonly ProfiledColumn[]; isSeries: boolean } {
   if (statuses) {
     const chosen = candidates.filter(({ column }) => statuses.includes(column));
-    return { chosen, isSeries: peer === undefined && !chosen.every(({ name }) => namesOnlyTopic(name)) };
+    return { chosen, isSeries: peer === undefined && !chosen.every(({ name }) => isGenericColumnName(name)) };
   }
   const isGrafana = header[time] === 'Time';
   const named = candidates.filter(({ name }) => name !== '');
   const filled = candidates.filter(({ profile }) => profile.filled > 0);
-  if (peer === undefined && !filled.some(({ name }) => namesOnlyTopic(name))) {
+  if (peer === undefined && !filled.some(({ name }) => isGenericColumnName(name))) {
     const binary = named.filter(({ profile }) => profile.isBinary && profile.isNumeric);
     const numeric = named.filter(({ profile }) => profile.isNumeric);
     const worded = named.filter(({ profile }) => profile.hasStatusWords);
@@ -225,10 +225,10 @@ function createListReader(
   const isUp = createValueMatcher(up ?? []);
   const isDown = createValueMatcher(down ?? []);
   if (!up && columns.every((column) => marksOnlyFailures(column, isDown)))
-    return (cell) => (isDown(cell) ? 'lost' : EMPTY.test(cell) ? 'heard' : 'unknown');
+    return (cell) => (isDown(cell) ? 'lost' : EMPTY_CELL_REGEX.test(cell) ? 'heard' : 'unknown');
   return (cell) => {
     if (isUp(cell)) return 'heard';
-    if (isDown(cell) || EMPTY.test(cell) || !down) return 'lost';
+    if (isDown(cell) || EMPTY_CELL_REGEX.test(cell) || !down) return 'lost';
     return up ? 'unknown' : 'heard';
   };
 }
@@ -241,27 +241,27 @@ function marksOnlyFailures({ topic, profile }: ProfiledColumn, isDown: (cell: st
 
 function createValueMatcher(values: readonly string[]): (cell: string) => boolean {
   const texts = new Set(values.map((value) => value.trim().toLowerCase()));
-  const numbers = new Set(values.map(numberIn).filter((value) => !Number.isNaN(value)));
-  return (cell) => texts.has(cell.toLowerCase()) || numbers.has(numberIn(cell));
+  const numbers = new Set(values.map(parseCellNumber).filter((value) => !Number.isNaN(value)));
+  return (cell) => texts.has(cell.toLowerCase()) || numbers.has(parseCellNumber(cell));
 }
 
 function createCellReader(candidate: ProfiledColumn, isWide: boolean): OutcomeReader {
   const { topic, profile } = candidate;
   const readNumber = createNumberReader(candidate, isWide);
   return (cell, sender) => {
-    if (EMPTY.test(cell)) {
+    if (EMPTY_CELL_REGEX.test(cell)) {
       if (isWide && profile.isSparse) return 'absent';
       if (topic === 'failure' && profile.filled > 0) return profile.zeros === 0 ? 'heard' : 'unknown';
       // An empty cell is unclear in a column that might only mark failures, because it could then mean
       // success.
       return profile.numbers === 0 && profile.ups === 0 && profile.filled > 0 ? 'unknown' : 'lost';
     }
-    const word = statusWordIn(cell);
+    const word = parseStatusWord(cell);
     if (word) return word === 'up' ? 'heard' : 'lost';
     // A status cell can have text after its HTTP code, as in "503 Service Unavailable".
-    const value = numberIn(topic === 'status' ? cell.replace(/^([1-5]\d\d) .*/, '$1') : cell);
+    const value = parseCellNumber(topic === 'status' ? cell.replace(/^([1-5]\d\d) .*/, '$1') : cell);
     if (!Number.isNaN(value)) return readNumber(value, sender, cell);
-    return profile.isConstant && !mentionsFailure(cell) ? 'heard' : 'unknown';
+    return profile.isConstant && !containsFailureWord(cell) ? 'heard' : 'unknown';
   };
 }
 
@@ -305,7 +305,7 @@ function createNumberReader(
   };
 }
 
-function createLossReader(name: string, profile: ColumnProfile): (value: number) => AttemptOutcome {
+function createLossReader(name: string, profile: ColumnValueStatistics): (value: number) => AttemptOutcome {
   const isPercent = profile.hasPercentSign || /%|pct|percent/i.test(name) || profile.max === 100;
   const total = isPercent ? 100 : profile.max <= 1 ? 1 : undefined;
   return (value) => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { plainText } from './text.ts';
+import { convertToUtf8Text } from './text.ts';
 
 const TEXT = 'peer,seq\nZürich,1\nMálaga,2\n';
 const bigEndian = (text: string): Buffer => Buffer.from(text, 'utf16le').swap16();
@@ -9,7 +9,7 @@ async function read(bytes: Buffer, size: number): Promise<string> {
     bytes.subarray(size * i, size * (i + 1)),
   );
   const parts: Uint8Array[] = [];
-  for await (const part of plainText(toStream(chunks), bytes)) parts.push(part);
+  for await (const part of convertToUtf8Text(toStream(chunks), bytes)) parts.push(part);
   return Buffer.concat(parts).toString().replace('\ufeff', '');
 }
 

@@ -16,7 +16,7 @@ const SAMPLE_BYTES = 1000;
  * Returns the byte order if the text is UTF-16, and undefined if it is not. Windows PowerShell and Notepad
  * write UTF-16, usually with a byte order mark.
  */
-export function utf16In(head: Buffer): 'utf-16le' | 'utf-16be' | undefined {
+export function detectUtf16Encoding(head: Buffer): 'utf-16le' | 'utf-16be' | undefined {
   if (head[0] === 0xff && head[1] === 0xfe) return 'utf-16le';
   if (head[0] === 0xfe && head[1] === 0xff) return 'utf-16be';
   const start = head.subarray(0, SAMPLE_BYTES);
@@ -33,8 +33,8 @@ export function utf16In(head: Buffer): 'utf-16le' | 'utf-16be' | undefined {
  * Converts a stream of text to UTF-8, and classic Mac line endings to line feeds.
  * @param head The start of the same stream, from which the encoding and line ending are detected.
  */
-export async function* plainText(bytes: Chunks, head: Buffer): Chunks {
-  const encoding = utf16In(head);
+export async function* convertToUtf8Text(bytes: Chunks, head: Buffer): Chunks {
+  const encoding = detectUtf16Encoding(head);
   const isMac = head.includes(CARRIAGE_RETURN) && !head.includes(LINE_FEED);
   const text = encoding
     ? transcodeToUtf8(bytes, encoding)

@@ -1,5 +1,5 @@
 /** Rejects send and arrival times that contradict each other. */
-import { type Fields, formatMicros } from './lines.ts';
+import { formatMicros, type LineFieldParser } from './lines.ts';
 
 interface Columns {
   /** The name of the send time column, for error messages. */
@@ -19,7 +19,7 @@ interface NewestArrival {
   line: number;
 }
 
-export class TimestampCheck {
+export class TimestampConsistencyChecker {
   readonly #columns: Columns;
   /** The arrival with the highest sequence number so far, by peer index. */
   readonly #newest: NewestArrival[] = [];
@@ -32,7 +32,7 @@ export class TimestampCheck {
    * Checks a received heartbeat, and throws if its times contradict each other or an earlier row. Times are
    * in microseconds.
    */
-  heard(fields: Fields, peer: number, seq: number, sent: number, at: number, incarnation = 0): void {
+  heard(fields: LineFieldParser, peer: number, seq: number, sent: number, at: number, incarnation = 0): void {
     if (at < sent && !this.#columns.unrelated) {
       throw fields.error(
         `heartbeat ${seq} arrived at ${formatMicros(at)}, before it was sent at ${formatMicros(sent)}`,
@@ -52,13 +52,13 @@ export class TimestampCheck {
    * Checks the send time of a lost heartbeat. A sequence number below the highest so far is not checked,
    * because the sender may have restarted.
    */
-  lost(fields: Fields, peer: number, seq: number, sent: number): void {
+  lost(fields: LineFieldParser, peer: number, seq: number, sent: number): void {
     const newest = this.#newest[peer];
     if (newest && seq > newest.seq && sent < newest.sent)
       throw this.#contradictionError(fields, seq, sent, newest);
   }
 
-  #contradictionError(fields: Fields, seq: number, sent: number, other: NewestArrival): Error {
+  #contradictionError(fields: LineFieldParser, seq: number, sent: number, other: NewestArrival): Error {
     return fields.error(
       `heartbeat ${seq} was sent at ${formatMicros(sent)}, but heartbeat ${other.seq} (line ${other.line}) was sent at ${formatMicros(other.sent)}`,
       {

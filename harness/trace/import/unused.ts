@@ -4,9 +4,9 @@
  */
 import { rejectOrWarnUnparsedLines, type UnparsedLine } from '../../base/unread.ts';
 import { formatTruncatedList } from '../../base/util/text.ts';
-import { EMPTY, mentionsFailure, numberIn } from './cell-values.ts';
-import { namesMeasurement } from './column-names.ts';
-import { ZeroRuns } from './zero-runs.ts';
+import { containsFailureWord, EMPTY_CELL_REGEX, parseCellNumber } from './cell-values.ts';
+import { isMeasurementColumnName } from './column-names.ts';
+import { ZeroRunOutageDetector } from './zero-runs.ts';
 
 /** A column with more distinct values than this is not treated as a possible status. */
 const MAX_STATUS_VALUES = 8;
@@ -14,12 +14,12 @@ const MAX_KEPT_LINES = 5;
 const MAX_SHAPES = 1000;
 const DATE = /^(?:\d{4}[-/.]\d\d?[-/.]\d\d?|\d\d?[-/.]\d\d?[-/.]\d{4})$/;
 
-export interface SourceLine {
+export interface NumberedLogLine {
   readonly line: number;
   readonly text: string;
 }
 
-export class UnusedInput {
+export class UnusedInputTracker {
   /** The hint that tells the user how to resolve the unused input in this format, for example with a flag. */
   resolutionHint: string | undefined;
   readonly #file: string;
@@ -38,7 +38,7 @@ export class UnusedInput {
    * Records a line that the format skipped or could not interpret.
    * @param isDecisive Whether the line may mark a lost heartbeat, and so could change the result.
    */
-  addLine({ line, text }: SourceLine, isDecisive: boolean, count = 1): void {
+  addLine({ line, text }: NumberedLogLine, isDecisive: boolean, count = 1): void {
     const kind = isDecisive ? 'decisive' : 'other';
     const kept = this.#lines.filter((leftover) => leftover.isDecisive === isDecisive);
     if (kept.some((leftover) => leftover.line === line)) return;
@@ -47,13 +47,13 @@ export class UnusedInput {
   }
 
   /** Records a row whose status column has a value that means neither success nor failure. */
-  addUnknownStatus(columnName: string, source: SourceLine): void {
+  addUnknownStatus(columnName: string, source: NumberedLogLine): void {
     this.#unclearColumns.add(columnName);
     this.addLine(source, true);
   }
 
   /** Records an unused cell of a row that counted as a heartbeat. */
-  addCell(column: number, name: string, cell: string, sender: string, source: SourceLine): void {
+  addCell(column: number, name: string, cell: string, sender: string, source: NumberedLogLine): void {
     const unusedColumn = this.#columns.get(column) ?? new UnusedColumn(name || `column ${column + 1}`);
     this.#columns.set(column, unusedColumn);
     // All dates are treated as one value. A date column has few distinct values, like a status, but none of
@@ -62,14 +62,14 @@ export class UnusedInput {
   }
 
   /** Records an unused word with digits, such as an HTTP status, from a line that counted as a heartbeat. */
-  addWord(position: number, word: string, source: SourceLine): void {
+  addWord(position: number, word: string, source: NumberedLogLine): void {
     this.#words[position] ??= new UnusedColumn('');
     this.#words[position].add(word, '', source);
   }
 
   /** Records the unused text of a line that counted as a heartbeat. */
-  addText(text: string, source: SourceLine): void {
-    if (mentionsFailure(text)) this.addLine(source, true);
+  addText(text: string, source: NumberedLogLine): void {
+    if (containsFailureWord(text)) this.addLine(source, true);
     else this.#shapes.add(toMessageShape(text), source);
   }
 
@@ -117,7 +117,7 @@ function toMessageShape(text: string): string {
 }
 
 interface Occurrences {
-  readonly first: SourceLine;
+  readonly first: NumberedLogLine;
   count: number;
 }
 
@@ -132,7 +132,7 @@ class Tally {
     this.#limit = limit;
   }
 
-  add(value: string, source: SourceLine): void {
+  add(value: string, source: NumberedLogLine): void {
     this.total++;
     const occurrences = this.values.get(value);
     if (occurrences) occurrences.count++;
@@ -167,7 +167,7 @@ class UnusedColumn {
    * Counts the cells by kind: a positive, negative or zero number, a single word, or the shape of a sentence.
    */
   readonly #kinds = new Tally(MAX_STATUS_VALUES);
-  readonly #zeroRuns = new ZeroRuns<SourceLine>();
+  readonly #zeroRuns = new ZeroRunOutageDetector<NumberedLogLine>();
   readonly #firstBySender = new Map<string, string>();
   /** Whether the column is constant for each sender, like a region label. */
   #isLabel = true;
@@ -178,11 +178,11 @@ class UnusedColumn {
 
   constructor(name: string) {
     this.name = name;
-    this.#isMeasurement = namesMeasurement(name);
+    this.#isMeasurement = isMeasurementColumnName(name);
   }
 
-  add(cell: string, sender: string, source: SourceLine): void {
-    if (EMPTY.test(cell)) {
+  add(cell: string, sender: string, source: NumberedLogLine): void {
+    if (EMPTY_CELL_REGEX.test(cell)) {
       this.#emptyCells ??= { first: source, count: 0 };
       this.#emptyCells.count++;
       return;
@@ -191,7 +191,7 @@ class UnusedColumn {
     if (!this.#firstBySender.has(sender)) this.#firstBySender.set(sender, cell);
     this.#isLabel &&= this.#firstBySender.get(sender) === cell;
     this.#values.add(cell, source);
-    const value = numberIn(cell);
+    const value = parseCellNumber(cell);
     if (!Number.isNaN(value)) {
       this.#zeroRuns.add(value, sender, source);
       this.#hasFractions ||= !Number.isInteger(value);
@@ -200,7 +200,7 @@ class UnusedColumn {
     }
     this.#hasOnlyNumbers = false;
     this.#kinds.add(cell.includes(' ') ? `text ${toMessageShape(cell)}` : 'word', source);
-    if (!mentionsFailure(cell)) return;
+    if (!containsFailureWord(cell)) return;
     this.#failures ??= { first: source, count: 0 };
     this.#failures.count++;
   }
@@ -214,7 +214,7 @@ class UnusedColumn {
         ? [...this.#values.values.values()]
         : [this.#emptyCells];
     const isFlag =
-      this.#hasOnlyNumbers && [...this.#values.values.keys()].every((cell) => numberIn(cell) <= 1);
+      this.#hasOnlyNumbers && [...this.#values.values.keys()].every((cell) => parseCellNumber(cell) <= 1);
     if (this.#isLabel && !(isFlag && !this.#isMeasurement)) return [];
     if (this.#hasOnlyNumbers && this.#isMeasurement) {
       const zeroRuns = this.#zeroRuns.suspects;

@@ -5,8 +5,8 @@
  */
 import { FlatlineError } from '../../base/util/errors.ts';
 import type { ImportJob } from './define.ts';
-import { eachLine, type Fields } from './lines.ts';
-import { type Conversion, DEFAULT_PEER } from './rows.ts';
+import { forEachLogLine, type LineFieldParser } from './lines.ts';
+import { DEFAULT_SENDER_NAME, type LogConversionMetadata } from './rows.ts';
 
 /**
  * Matches a reply such as `Reply from 10.0.0.1: bytes=32 time=11ms TTL=64`. IPv6 replies have no bytes or
@@ -29,7 +29,7 @@ const DEFAULT_INTERVAL_MS = 1000;
  */
 const TIMED_OUT_REQUEST_MS = 5000;
 
-export function isWindowsPing(head: readonly string[]): boolean {
+export function isWindowsPingLog(head: readonly string[]): boolean {
   return (
     head.some((line) => REPLY.test(line)) ||
     (HEADING.test(head[0] ?? '') && head.some((line) => REPLY_V6.test(line)))
@@ -37,19 +37,19 @@ export function isWindowsPing(head: readonly string[]): boolean {
 }
 
 /** Returns whether a line is an IPv4 reply of Windows ping. */
-export function isWindowsReply(line: string): boolean {
+export function isWindowsPingReply(line: string): boolean {
   return REPLY.test(line);
 }
 
 /** Returns whether a line is a heading of Windows ping. The word "ping" appears in it in every language. */
-export function isWindowsHeading(line: string): boolean {
+export function isWindowsPingHeading(line: string): boolean {
   return HEADING.test(line) && /ping/i.test(line);
 }
 
-export async function readWindowsPing(job: ImportJob): Promise<Conversion> {
+export async function importWindowsPingLog(job: ImportJob): Promise<LogConversionMetadata> {
   const { interval = DEFAULT_INTERVAL_MS } = job;
   const requests = new WindowsPingReader(job, interval);
-  await eachLine(job.log, (text, fields, ended) => requests.line(text, fields, ended));
+  await forEachLogLine(job.log, (text, fields, ended) => requests.line(text, fields, ended));
   if (requests.answered === 0)
     throw new FlatlineError('not-enough-data', 'the log has no replies with a round-trip time', {
       where: job.log.file,
@@ -76,10 +76,10 @@ class WindowsPingReader {
   constructor(job: ImportJob, interval: number) {
     this.#job = job;
     this.#interval = interval;
-    this.#peer = job.rows.peerIndex(job.peer ?? DEFAULT_PEER);
+    this.#peer = job.rows.peerIndex(job.peer ?? DEFAULT_SENDER_NAME);
   }
 
-  line(text: string, fields: Fields, ended: boolean): void {
+  line(text: string, fields: LineFieldParser, ended: boolean): void {
     const [, time] = REPLY.exec(text) ?? REPLY_V6.exec(text) ?? [];
     if (this.#part === 'statistics') {
       if (time !== undefined)

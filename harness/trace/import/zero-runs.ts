@@ -15,7 +15,7 @@ interface Run<Row> {
   count: number;
 }
 
-export class ZeroRuns<Row> {
+export class ZeroRunOutageDetector<Row> {
   #zeros = 0;
   #runs = 0;
   #positives = 0;

@@ -3,7 +3,7 @@ import { closeSync, constants, existsSync, fstatSync, openSync, readSync, statSy
 import { basename } from 'node:path';
 import type { Ms } from '../../base/model.ts';
 import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
-import { STANDARD_INPUT } from '../import/lines.ts';
+import { STDIN_DISPLAY_NAME } from '../import/lines.ts';
 import { type HeartbeatReceiver, LineSplitter, type OnHeartbeat } from './receiver.ts';
 
 const POLL_INTERVAL_MS: Ms = 50;
@@ -208,9 +208,9 @@ export function followStandardInput(
     });
     input.on('data', (chunk: Buffer) => {
       const at = now();
-      for (const line of lines.push(chunk)) heard(line, STANDARD_INPUT, at);
+      for (const line of lines.push(chunk)) heard(line, STDIN_DISPLAY_NAME, at);
     });
-    return { places: [STANDARD_INPUT], ended, close: () => void input.pause() };
+    return { places: [STDIN_DISPLAY_NAME], ended, close: () => void input.pause() };
   };
 }
 

@@ -3,13 +3,13 @@ import { Command, Option } from '@commander-js/extra-typings';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { escapeForTerminal, escapeToSingleLine } from '../../../base/util/escape.ts';
 import { formatDamageNotes } from '../../../trace/damage.ts';
-import { anonymous } from '../../../trace/export/anonymous.ts';
+import { anonymizeTrace } from '../../../trace/export/anonymous.ts';
 import {
-  type ExportName,
+  type ExportFormatName,
   exportFormats,
   exportTrace,
-  onlyLink,
-  onlyTrial,
+  filterTraceToLink,
+  filterTraceToTrial,
 } from '../../../trace/export/index.ts';
 import { openTrace, resolveTracePaths } from '../../../trace/find.ts';
 import { countHeartbeats } from '../../../trace/trace.ts';
@@ -22,7 +22,7 @@ import {
 } from '../options.ts';
 import { runInterruptibly, type Terminal } from '../terminal.ts';
 
-const FORMAT_NAMES = Object.keys(exportFormats) as ExportName[];
+const FORMAT_NAMES = Object.keys(exportFormats) as ExportFormatName[];
 
 const HELP = `
 Formats:
@@ -55,9 +55,9 @@ export function exportCommand(terminal: Terminal) {
         resolveTracePaths(named, resolveRunsFolder(await loadConfigFromFlag(config))),
       );
       const whole = openTrace(source);
-      const trialTrace = trial === undefined ? whole : onlyTrial(whole, trial);
-      const part = link === undefined ? trialTrace : onlyLink(trialTrace, link);
-      const trace = isAnonymous ? anonymous(part, whole) : part;
+      const trialTrace = trial === undefined ? whole : filterTraceToTrial(whole, trial);
+      const part = link === undefined ? trialTrace : filterTraceToLink(trialTrace, link);
+      const trace = isAnonymous ? anonymizeTrace(part, whole) : part;
       const format = exportFormats[to];
       const name = basename(source).replace(/\.fltrace(\.part)?$/, '');
       const path =

@@ -6,10 +6,14 @@ import { escapeForTerminal, escapeToSingleLine, quoteShellArgument } from '../..
 import { formatDuration } from '../../../base/util/format-time.ts';
 import { flatlineVersion } from '../../../base/util/host.ts';
 import { formatPercent } from '../../../base/util/units.ts';
-import { flagsText, readModel } from '../../../trace/generate/flags.ts';
-import { generate } from '../../../trace/generate/generate.ts';
-import { meanInterval, models, type TraceModel } from '../../../trace/generate/models.ts';
-import { MEDIANS, type Regions, readRegions } from '../../../trace/generate/regions/regions.ts';
+import { buildModelFromFlags, formatModelFlags } from '../../../trace/generate/flags.ts';
+import { generateHeartbeats } from '../../../trace/generate/generate.ts';
+import { meanHeartbeatInterval, namedTraceModels, type TraceModel } from '../../../trace/generate/models.ts';
+import {
+  MEDIAN_ROUND_TRIP_CAVEAT,
+  resolveRegionList,
+  type SelectedRegions,
+} from '../../../trace/generate/regions/regions.ts';
 import type { TraceMetadata } from '../../../trace/trace.ts';
 import { createTraceWriter, type TraceWriter } from '../../../trace/write.ts';
 import { wholeNumberParser } from '../options.ts';
@@ -18,7 +22,7 @@ import { runInterruptibly, type Terminal, yieldToEventLoop } from '../terminal.t
 const LINK = { from: 'sender', to: 'observer' };
 const HELP = `
 Models:
-${Object.entries(models)
+${Object.entries(namedTraceModels)
   .map(([name, { description }]) => `  ${name.padEnd(12)} ${description}`)
   .join('\n')}
 Flags such as --loss override that part of the model. To remove a part, pass \`none\`, as in --loss none.
@@ -44,7 +48,10 @@ function formatDistributionHelp([name, { why, params, quantiles }]: [string, Dis
 export function generateCommand(terminal: Terminal) {
   return new Command('generate')
     .description('Generate a trace from a model of a sender and a network')
-    .option('--model <name>', `built-in network model to start from: ${Object.keys(models).join(', ')}`)
+    .option(
+      '--model <name>',
+      `built-in network model to start from: ${Object.keys(namedTraceModels).join(', ')}`,
+    )
     .option('--interval <duration>', 'heartbeat interval (default: 100ms)')
     .option('--count <number>', 'number of heartbeats (default: 100000)')
     .option('--for <duration>', 'duration of the trace, such as 1h (instead of --count)')
@@ -89,19 +96,19 @@ export function generateCommand(terminal: Terminal) {
     .option('--json', 'print a summary as JSON')
     .addHelpText('after', HELP)
     .action(async ({ seed, out, force, json, network: named, ...flags }) => {
-      const network = named === undefined ? undefined : readRegions(named);
-      const { model, count, source } = readModel(flags, network?.roundTrip);
+      const network = named === undefined ? undefined : resolveRegionList(named);
+      const { model, count, source } = buildModelFromFlags(flags, network?.roundTrip);
       const regions = named === undefined ? '' : ` --network ${quoteShellArgument(named)}`;
       const sources = [source, network && describeRoundTrip(network)]
         .filter(Boolean)
         .map((text) => `; ${text}`);
-      const reproduceFlags = flagsText({
+      const reproduceFlags = formatModelFlags({
         ...flags,
         ...(flags.for === undefined && { count: String(count) }),
       });
       const about: TraceMetadata = {
         name: escapeToSingleLine(basename(out, extname(out))),
-        interval: Number(meanInterval(model).toFixed(3)),
+        interval: Number(meanHeartbeatInterval(model).toFixed(3)),
         sendTimes: 'stamped',
         clock: 'one simulated clock, shared by sender and observer',
         origin: `flatline ${flatlineVersion()} trace generate ${reproduceFlags}${regions} --seed ${seed}${sources.join('')}`,
@@ -124,13 +131,13 @@ export function generateCommand(terminal: Terminal) {
       if (network && !json)
         terminal.print(
           escapeForTerminal(
-            `${describeRoundTrip(network)}\n${MEDIANS} Add these with --model, --outage or --loss.`,
+            `${describeRoundTrip(network)}\n${MEDIAN_ROUND_TRIP_CAVEAT} Add these with --model, --outage or --loss.`,
           ),
         );
     });
 }
 
-function describeRoundTrip({ pairs: [farthest], roundTrip, source }: Regions): string {
+function describeRoundTrip({ pairs: [farthest], roundTrip, source }: SelectedRegions): string {
   return `The round-trip time between ${farthest!.between.join(' and ')} is ${formatDuration(roundTrip)} (${source}).`;
 }
 
@@ -144,7 +151,7 @@ async function writeGeneratedTrace(
   const observation = writer.startObservation(LINK);
   let heard = 0;
   let lost = 0;
-  const generator = generate(model, count, LINK, random, {
+  const generator = generateHeartbeats(model, count, LINK, random, {
     heard(seq, sentAt, at) {
       heard++;
       writer.heard(observation, seq, sentAt, at);

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { flatline, spawnFlatline } from '../../../dev/testing/cli.ts';
 import { temporaryFolder } from '../../../dev/testing/projects.ts';
-import type { Imported } from '../../../trace/import/index.ts';
+import type { ImportSummary } from '../../../trace/import/index.ts';
 import { readTrace } from '../../../trace/read.ts';
 
 const CSV = 'seq,sent_ms,arrived_ms\n0,0,10\n1,100,\n2,200,260\n';
@@ -76,7 +76,7 @@ source: office.csv, imported as csv: send and arrival times as recorded`);
     const run = spawnFlatline(['trace', 'import', '-', ...flags, ...naming], { cwd, input: line.repeat(2) });
     const { exitCode, stdout, stderr } = await run;
     expect(exitCode, stderr).toBe(0);
-    const imported = JSON.parse(stdout) as Imported;
+    const imported = JSON.parse(stdout) as ImportSummary;
     expect(imported).toMatchObject({
       path: 'mine.fltrace',
       heard: 2,

@@ -13,7 +13,7 @@ import { writeFilesAtomically } from '../../../base/util/files.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
 import { formatReadableJson } from '../../../base/util/readable-json.ts';
 import type { Decision, HistoryResult } from '../../../judge/tuning/result.ts';
-import type { Regions } from '../../../trace/generate/regions/regions.ts';
+import type { SelectedRegions } from '../../../trace/generate/regions/regions.ts';
 import type { TuneOptions } from '../../api/tune.ts';
 import type { Terminal } from '../terminal.ts';
 
@@ -55,7 +55,7 @@ export async function showSettingsRecommendation(
 export async function parseNetworkRegionsFlag(
   written: string | undefined,
   { recording, hasSystem }: { readonly recording: string | undefined; readonly hasSystem: boolean },
-): Promise<Regions | undefined> {
+): Promise<SelectedRegions | undefined> {
   if (written === undefined) return undefined;
   const where = 'flag --network';
   if (recording !== undefined)
@@ -72,7 +72,7 @@ export async function parseNetworkRegionsFlag(
       where,
       fix: 'add a system, such as --system etcd, or pass its settings file with --settings',
     });
-  return (await import('../../../trace/generate/regions/regions.ts')).readRegions(written);
+  return (await import('../../../trace/generate/regions/regions.ts')).resolveRegionList(written);
 }
 
 interface SettingsQuery {
@@ -88,7 +88,7 @@ interface SettingsQuery {
 export async function showSettingsAnalysis(
   { system: written, settings, reading }: SettingsQuery,
   output: TuneOutputOptions,
-  regions?: Regions,
+  regions?: SelectedRegions,
 ): Promise<void> {
   const { loadSystemWithCurrentValues } = await import('../../../catalogue/systems/settings/current.ts');
   const { answerBetween } = await import('../../../judge/tuning/between-regions.ts');

@@ -16,7 +16,7 @@ import { WatchSession } from '../../../judge/watch/session.ts';
 import type { WatchListener } from '../../../judge/watch/watch.ts';
 import { WatchedFile } from '../../../judge/watch/watched-file.ts';
 import { isRecording } from '../../../judge/watch/watched-recording.ts';
-import { STANDARD_INPUT } from '../../../trace/import/lines.ts';
+import { STDIN_DISPLAY_NAME } from '../../../trace/import/lines.ts';
 import { parseAllowedPeers } from '../../../trace/record/allowed-peers.ts';
 import { LiveClock } from '../../../trace/record/clock.ts';
 import { followFileOrPipe, followStandardInput } from '../../../trace/record/follow.ts';
@@ -193,7 +193,7 @@ export function watchCommand(terminal: Terminal) {
       const { watch } = session;
       const watched = new Map(
         files.map((path) => {
-          const name = path === '-' ? STANDARD_INPUT : path;
+          const name = path === '-' ? STDIN_DISPLAY_NAME : path;
           return [name, new WatchedFile(name, session, system?.system)] as const;
         }),
       );
@@ -213,7 +213,7 @@ export function watchCommand(terminal: Terminal) {
                 ? [(time: () => number, heard: OnHeartbeat) => listenForHeartbeats(ports, time, heard)]
                 : []),
               ...Array.from(watched, ([name, file]) =>
-                name === STANDARD_INPUT
+                name === STDIN_DISPLAY_NAME
                   ? followStandardInput(process.stdin, file)
                   : followFileOrPipe(name, file),
               ),

@@ -6,8 +6,8 @@ import { FlatlineError } from '../../../base/util/errors.ts';
 import { quoteShellArgument } from '../../../base/util/escape.ts';
 import { HOUR, MINUTE } from '../../../base/util/units.ts';
 import type { ImportFormat } from '../../../trace/import/define.ts';
-import type { Conversion, Rows } from '../../../trace/import/rows.ts';
-import { nominalInterval } from '../../../trace/import/schedule.ts';
+import type { HeartbeatRowCollector, LogConversionMetadata } from '../../../trace/import/rows.ts';
+import { inferNominalInterval } from '../../../trace/import/schedule.ts';
 import { systems } from '../index.ts';
 import type { System } from '../model/define.ts';
 import { readSystemLog } from './read.ts';
@@ -26,11 +26,11 @@ const MAX_HEARTBEAT_INTERVAL_MS: Ms = 2 * MINUTE;
 /** Collects the heartbeats of a log as trace rows, and numbers them consecutively for each process. */
 export class LogHeartbeatCollector {
   count = 0;
-  readonly #rows: Rows;
+  readonly #rows: HeartbeatRowCollector;
   readonly #senders = new Map<string, Sender>();
   #isNewProcess = false;
 
-  constructor(rows: Rows) {
+  constructor(rows: HeartbeatRowCollector) {
     this.#rows = rows;
   }
 
@@ -84,7 +84,11 @@ function daylightSavingOffset(last: Ms, at: Ms): Ms {
 }
 
 /** Returns the trace metadata that describes how the heartbeats were converted from a system's log. */
-export function describeLogConversion({ title, log }: System, interval: Ms, epoch: Ms): Conversion {
+export function describeLogConversion(
+  { title, log }: System,
+  interval: Ms,
+  epoch: Ms,
+): LogConversionMetadata {
   return {
     interval,
     sendTimes: 'unknown',
@@ -128,7 +132,7 @@ export const heartbeatLogImportFormats: Readonly<Record<string, ImportFormat>> =
                 where: job.log.file,
                 fix: `analyze its suspicions instead: flatline tune ${quoteShellArgument(job.log.file)} --system ${name}`,
               });
-            return describeLogConversion(system, nominalInterval(job), epoch);
+            return describeLogConversion(system, inferNominalInterval(job), epoch);
           },
         },
       ],

@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import { describe, expect, test } from 'vitest';
-import { openLog } from '../../../trace/import/lines.ts';
+import { openTextLog } from '../../../trace/import/lines.ts';
 import { systems } from '../index.ts';
 import type { System } from '../model/define.ts';
 import { readSystemLog, unwrapLogMessage } from './read.ts';
@@ -8,7 +8,7 @@ import { readSystemLog, unwrapLogMessage } from './read.ts';
 function read(system: System, ...texts: string[]) {
   const open = async function* () {
     const { signal } = new AbortController();
-    for (const text of texts) yield await openLog(Readable.from([Buffer.from(text)]), 'node.log', signal);
+    for (const text of texts) yield await openTextLog(Readable.from([Buffer.from(text)]), 'node.log', signal);
   };
   return readSystemLog(system, open());
 }

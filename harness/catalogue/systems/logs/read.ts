@@ -6,9 +6,9 @@ import { sum } from '../../../base/stats/arrays.ts';
 import { rejectOrWarnUnparsedLines } from '../../../base/unread.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { quoteShellArgument } from '../../../base/util/escape.ts';
-import { withRecords } from '../../../trace/import/json-records.ts';
-import { eachLine, type Fields, type Log } from '../../../trace/import/lines.ts';
-import { LogClock, SLACK } from '../../../trace/import/log-clock.ts';
+import { flattenJsonLogExport } from '../../../trace/import/json-records.ts';
+import { forEachLogLine, type LineFieldParser, type TextLogSource } from '../../../trace/import/lines.ts';
+import { LogTimestampParser, MAX_LOG_TIME_REGRESSION_MS } from '../../../trace/import/log-clock.ts';
 import { systems } from '../index.ts';
 import type { SettingValues, System } from '../model/define.ts';
 import { detectSystemsInText, stripVariantFromName } from '../settings/systems-in.ts';
@@ -91,12 +91,12 @@ const MAX_LINE_LENGTH = 16 * 1024 * 1024;
  */
 export async function readSystemLog(
   system: System,
-  logs: AsyncIterable<Log>,
+  logs: AsyncIterable<TextLogSource>,
   { heartbeats, ignoreUnread = false }: ReadOptions = {},
 ): Promise<ParsedSystemLog> {
   const parser = system.log;
   if (!parser) throw await unsupportedLogError(system, logs);
-  const clock = new LogClock();
+  const clock = new LogTimestampParser();
   const events: TimedPeerEvent[] = [];
   const slow: SlowNodeEvent[] = [];
   const inForce: Record<string, number> = {};
@@ -116,7 +116,7 @@ export async function readSystemLog(
     heads.push(...log.head);
     clock.recognize(log.head);
     let named: LoggedPeer = { peer: log.file };
-    const handleEvent = (event: SystemLogEvent, fields: Fields): void => {
+    const handleEvent = (event: SystemLogEvent, fields: LineFieldParser): void => {
       if (event.state === 'in force') {
         inForce[event.setting] = event.value;
         return;
@@ -145,11 +145,12 @@ export async function readSystemLog(
         // A recovery gets the latest time that its timestamp allows, which is conservative: a longer
         // suspicion is harder to avoid.
         const at = last - first + (event.state === 'trust' ? clock.precision - 1 : 0);
-        if (!heartbeats?.count && at < (events.at(-1)?.at ?? 0) - SLACK) throw outOfOrderError(fields.where);
+        if (!heartbeats?.count && at < (events.at(-1)?.at ?? 0) - MAX_LOG_TIME_REGRESSION_MS)
+          throw outOfOrderError(fields.where);
         events.push({ ...event, ...(event.peer === '' && named), at });
       }
     };
-    const handle = (line: string, fields: Fields): void => {
+    const handle = (line: string, fields: LineFieldParser): void => {
       // grep prints "--" between groups of lines that were not adjacent.
       if (line === '--') heartbeats?.interrupted();
       last = clock.read(line) ?? last;
@@ -169,7 +170,7 @@ export async function readSystemLog(
         leftovers.explain(last);
       }
     };
-    await eachLine(log, handle, MAX_LINE_LENGTH);
+    await forEachLogLine(log, handle, MAX_LINE_LENGTH);
   }
   const isEmpty = events.length === 0 && slow.length === 0 && failovers === 0 && !heartbeats?.count;
   const hasTimes = !Number.isNaN(last);
@@ -193,11 +194,11 @@ export async function readSystemLog(
  * Sorts log files by their first timestamp, because a glob such as `app.log*` lists the newest file first. If
  * the timestamps have no year, the order is unknown and is left as given.
  */
-async function sortLogsByStart(logs: AsyncIterable<Log>): Promise<Log[]> {
-  const datedLogs: { readonly log: Log; readonly start: Ms }[] = [];
+async function sortLogsByStart(logs: AsyncIterable<TextLogSource>): Promise<TextLogSource[]> {
+  const datedLogs: { readonly log: TextLogSource; readonly start: Ms }[] = [];
   for await (const given of logs) {
-    const log = await withRecords(given);
-    const clock = new LogClock();
+    const log = await flattenJsonLogExport(given);
+    const clock = new LogTimestampParser();
     clock.recognize(log.head);
     const times = log.head.map((line) => clock.read(line)).filter((at) => at !== undefined);
     const steps = times.map((at, i) => Math.sign(at - (times[i - 1] ?? at)));
@@ -208,7 +209,7 @@ async function sortLogsByStart(logs: AsyncIterable<Log>): Promise<Log[]> {
   return datedLogs.map(({ log }) => log);
 }
 
-function newestFirstError({ file }: Log): FlatlineError {
+function newestFirstError({ file }: TextLogSource): FlatlineError {
   return new FlatlineError('invalid-file', 'this log is in reverse order (newest first)', {
     where: file,
     fix: `reverse it: tac ${quoteShellArgument(file)} > in-order.log`,
@@ -252,7 +253,10 @@ function findRecordMessage(record: Readonly<Record<string, unknown>>): unknown {
   );
 }
 
-async function unsupportedLogError({ title }: System, logs: AsyncIterable<Log>): Promise<FlatlineError> {
+async function unsupportedLogError(
+  { title }: System,
+  logs: AsyncIterable<TextLogSource>,
+): Promise<FlatlineError> {
   const heads: string[] = [];
   for await (const { head } of logs) heads.push(...head);
   return new FlatlineError('unsupported', `flatline cannot read logs of ${title}`, {
@@ -273,7 +277,7 @@ const MAX_LINES_AFTER_FIRST_MATCH = 10_000;
  * @param among the names of the systems to consider (default: all)
  */
 export async function detectSystemsInLog(
-  log: Log,
+  log: TextLogSource,
   among: readonly string[] = Object.keys(systems),
 ): Promise<string[]> {
   const readers = new Map(
@@ -291,7 +295,7 @@ export async function detectSystemsInLog(
     const families = Map.groupBy(names.toReversed(), stripVariantFromName);
     for (const [first] of families.values()) matchedSystems.add(first!);
   };
-  await eachLine(await withRecords(log), handle, MAX_LINE_LENGTH);
+  await forEachLogLine(await flattenJsonLogExport(log), handle, MAX_LINE_LENGTH);
   return [...matchedSystems];
 }
 

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Ms } from '../../../base/model.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { parseDuration } from '../../../base/util/units.ts';
-import { lastRepeatBefore } from '../../../trace/generate/tcp.ts';
+import { lastRetransmissionBefore } from '../../../trace/generate/tcp.ts';
 import { systems } from '../index.ts';
 import { getDefaultSettingValues, type SettingValues } from './define.ts';
 import {
@@ -139,7 +139,11 @@ test('every system is in the table', () => {
 
 test.each(Object.entries(EXPECTED))('%s: pause, outage, takeover', (name, expected) => {
   const system = systems[name]!;
-  const outlook = createFaultTolerancePredictor(system, getDefaultSettingValues(system), lastRepeatBefore);
+  const outlook = createFaultTolerancePredictor(
+    system,
+    getDefaultSettingValues(system),
+    lastRetransmissionBefore,
+  );
   const found = [
     minOverRandomTiming((luck) => outlook.survives('pause', luck)),
     minOverRandomTiming((luck) => outlook.survives('outage', luck)),

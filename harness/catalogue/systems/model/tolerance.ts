@@ -5,7 +5,7 @@
  */
 import type { Ms } from '../../../base/model.ts';
 import { sumBy } from '../../../base/stats/arrays.ts';
-import { surelyRepeatedBefore } from '../../../trace/generate/tcp.ts';
+import { maxOutageRecoveredBefore } from '../../../trace/generate/tcp.ts';
 import type { ModelledDetectorSpec, SettingValues, System } from './define.ts';
 import {
   getDeadlineCheckPeriod,
@@ -53,7 +53,7 @@ export interface FaultTolerancePredictor {
 export function createFaultTolerancePredictor(
   system: System,
   values: SettingValues,
-  repeated: (end: Ms, roundTrip: Ms) => Ms = surelyRepeatedBefore,
+  repeated: (end: Ms, roundTrip: Ms) => Ms = maxOutageRecoveredBefore,
 ): FaultTolerancePredictor {
   const { holder, ...observer } = system.model(values);
   const observerTimeout = createTimeoutSampler(observer);

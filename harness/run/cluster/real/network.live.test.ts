@@ -8,7 +8,7 @@ import type { Ms } from '../../../base/model.ts';
 import { temporaryFolder } from '../../../dev/testing/projects.ts';
 import type { Arrivals } from '../../../dev/testing/real-network/messages.ts';
 import { type NetworkTrial, startNetworkTrial } from '../../../dev/testing/real-network/start.ts';
-import { surelyRepeatedBefore } from '../../../trace/generate/tcp.ts';
+import { maxOutageRecoveredBefore } from '../../../trace/generate/tcp.ts';
 import { checkSandboxSupport } from './sandbox-problem.ts';
 
 const problem = await checkSandboxSupport();
@@ -87,7 +87,7 @@ describe.skipIf(problem)(`a network of three members${problem ? `: ${problem.mes
     const { delay } = (await network.look()).arrived[0]!;
     expect(delay).toBeGreaterThan(100 * (lost - 1));
     // A busy machine may read the packet late.
-    expect(surelyRepeatedBefore(delay - 1000, 0)).toBeLessThan(cut);
+    expect(maxOutageRecoveredBefore(delay - 1000, 0)).toBeLessThan(cut);
   });
 
   test('a lossy link loses its share of datagrams', async () => {

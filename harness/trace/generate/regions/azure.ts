@@ -7,9 +7,9 @@
  * Licence: CC BY 4.0, https://creativecommons.org/licenses/by/4.0/. Changes: only the longer of the two
  * directions is listed. Qatar Central is omitted, because the source has 0 for all its pairs.
  */
-import { RoundTrips } from './round-trips.ts';
+import { RoundTripTable } from './round-trips.ts';
 
-export const AZURE_SOURCE = 'Microsoft, the 30 days until 2 July 2026, CC BY 4.0';
+export const AZURE_DATA_ATTRIBUTION = 'Microsoft, the 30 days until 2 July 2026, CC BY 4.0';
 
 /**
  * One line per region, with its round-trip times to the regions listed above it. A dash marks a pair without
@@ -67,11 +67,11 @@ West US 2: 171 170 167 176 180 64 72 219 45 146 79 74 153 154 161 159 175 186 16
 West US 3: 150 149 155 158 164 72 82 237 45 156 61 56 133 141 146 146 194 171 152 113 119 - 137 132 187 40 134 53 128 148 144 152 265 247 22 213 185 154 149 151 225 226 135 137 35 144 26 46
 `;
 
-export function azureRoundTrips(): RoundTrips {
+export function loadAzureRoundTripTable(): RoundTripTable {
   const lines = ROUND_TRIP_MATRIX.trim()
     .split('\n')
     .map((line) => line.split(':') as [name: string, times: string]);
-  const table = new RoundTrips();
+  const table = new RoundTripTable();
   for (const [name, times] of lines) {
     for (const [i, time] of times.trim().split(' ').entries())
       if (Number(time) > 0) table.add(lines[i]![0], name, Number(time));

@@ -2,12 +2,12 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../../dev/testing/projects.ts';
-import { azureRoundTrips } from './azure.ts';
-import { namesRegions, readRegions } from './regions.ts';
+import { loadAzureRoundTripTable } from './azure.ts';
+import { isRegionListSpec, resolveRegionList } from './regions.ts';
 
 function errorOf(written: string) {
   try {
-    return readRegions(written);
+    return resolveRegionList(written);
   } catch (error) {
     return error;
   }
@@ -32,12 +32,12 @@ test.each([
   ['South Africa North', 'Germany West Central', 165, 165],
   ['West US 3', 'Korea Central', 135, 137],
 ])('Azure between %s and %s: the longer of %d and %d ms', (region, other, there, back) => {
-  expect(readRegions(`azure:${region},${other}`).roundTrip).toBe(Math.max(there, back));
-  expect(readRegions(`azure:${other},${region}`).roundTrip).toBe(Math.max(there, back));
+  expect(resolveRegionList(`azure:${region},${other}`).roundTrip).toBe(Math.max(there, back));
+  expect(resolveRegionList(`azure:${other},${region}`).roundTrip).toBe(Math.max(there, back));
 });
 
 test('Azure lacks only pairs with Jio India West', () => {
-  const table = azureRoundTrips();
+  const table = loadAzureRoundTripTable();
   const ids = [...table.names.keys()];
   const missing = ids.flatMap((region) =>
     ids.filter((other) => region < other && !table.between(region, other)).map((other) => [region, other]),
@@ -48,7 +48,7 @@ test('Azure lacks only pairs with Jio India West', () => {
 });
 
 test('several regions in any spelling: the farthest pair comes first', () => {
-  expect(readRegions('Azure:eastus, west-europe,Japan East,EASTUS,')).toMatchObject({
+  expect(resolveRegionList('Azure:eastus, west-europe,Japan East,EASTUS,')).toMatchObject({
     regions: ['East US', 'West Europe', 'Japan East'],
     roundTrip: 238,
     pairs: [
@@ -77,7 +77,7 @@ test.each([
 test('tells regions from recordings', () => {
   const regions = ['azure:a,b', 'azure', 'aws:a,b', 'C:\\sites.csv', 'sites.csv:a,b'];
   const recordings = ['week.fltrace', 'latest', 'azure.fltrace', 'C:\\week.fltrace', saved('', 'at 12:30,b')];
-  expect([...regions, ...recordings].filter(namesRegions)).toEqual(regions);
+  expect([...regions, ...recordings].filter(isRegionListSpec)).toEqual(regions);
 });
 
 test.each(
@@ -101,14 +101,14 @@ test.each(
   }),
 )('reads a table: %s', (_, text) => {
   const file = saved(text);
-  expect(readRegions(`${file}:berlin,paris,köln`).pairs.map(({ roundTrip }) => roundTrip)).toEqual([
+  expect(resolveRegionList(`${file}:berlin,paris,köln`).pairs.map(({ roundTrip }) => roundTrip)).toEqual([
     21.5, 14, 9,
   ]);
-  expect(readRegions(file).regions).toHaveLength(3);
+  expect(resolveRegionList(file).regions).toHaveLength(3);
 });
 
 test('addresses that have the same digits stay apart', () => {
-  expect(readRegions(saved('from,to,ms\n10.0.1.11,10.0.11.1,3')).roundTrip).toBe(3);
+  expect(resolveRegionList(saved('from,to,ms\n10.0.1.11,10.0.11.1,3')).roundTrip).toBe(3);
 });
 
 test.each([

@@ -6,12 +6,12 @@ import { basename } from 'node:path';
 import type { Ms } from '../../../base/model.ts';
 import { type ErrorCode, FlatlineError } from '../../../base/util/errors.ts';
 import { didYouMean } from '../../../base/util/suggest.ts';
-import { AZURE_SOURCE, azureRoundTrips } from './azure.ts';
-import { type RoundTrips, regionId } from './round-trips.ts';
-import { readRoundTrips } from './table.ts';
+import { AZURE_DATA_ATTRIBUTION, loadAzureRoundTripTable } from './azure.ts';
+import { normalizeRegionName, type RoundTripTable } from './round-trips.ts';
+import { readRoundTripTable } from './table.ts';
 
 /** The regions that `--network` selects, with the round-trip times between them. */
-export interface Regions {
+export interface SelectedRegions {
   /** The origin of the round-trip times: who measured them and when, or the name of the user's file. */
   readonly source: string;
   /** The region names as the table spells them, in the order in which the user listed them. */
@@ -28,7 +28,7 @@ interface RegionPair {
 }
 
 /** The caveat that must accompany every result that is based on a table of round-trip times. */
-export const MEDIANS =
+export const MEDIAN_ROUND_TRIP_CAVEAT =
   'These round-trip times are medians, and do not include outages, packet loss or jitter.';
 
 const AZURE_SPEC = /^azure(?::(.*))?$/is;
@@ -39,7 +39,7 @@ const EXAMPLE = 'azure:eastus,westeurope';
 const MAX_REGIONS = 100;
 
 /** Returns whether a `--network` value selects regions, as opposed to naming a trace. */
-export function namesRegions(spec: string): boolean {
+export function isRegionListSpec(spec: string): boolean {
   return (
     TABLE_FILE_SPEC.test(spec) || (!existsSync(spec) && (AZURE_SPEC.test(spec) || OTHER_SPEC.test(spec)))
   );
@@ -49,14 +49,14 @@ export function namesRegions(spec: string): boolean {
  * Parses a `--network` value and looks up the round-trip times between its regions. A table file without a
  * list of names selects all of its regions.
  */
-export function readRegions(spec: string): Regions {
+export function resolveRegionList(spec: string): SelectedRegions {
   const { table, title, source, list, choose } = loadTable(spec);
   const named = list?.split(',').filter((name) => name.trim() !== '') ?? [...table.names.values()];
-  const ids = [...new Set(named.map(regionId))];
+  const ids = [...new Set(named.map(normalizeRegionName))];
   const regions = ids.map((id) => {
     const name = table.names.get(id);
     if (name !== undefined) return name;
-    const typed = named.find((requested) => regionId(requested) === id)!.trim();
+    const typed = named.find((requested) => normalizeRegionName(requested) === id)!.trim();
     const hint = didYouMean(id, table.names.keys());
     throw networkFlagError(
       'unknown-name',
@@ -92,7 +92,7 @@ export function readRegions(spec: string): Regions {
 }
 
 interface NamedTable {
-  readonly table: RoundTrips;
+  readonly table: RoundTripTable;
   readonly title: string;
   readonly source: string;
   /** The comma-separated region names after the colon. Undefined if a file is given without any. */
@@ -105,7 +105,13 @@ function loadTable(spec: string): NamedTable {
   const azure = AZURE_SPEC.exec(spec);
   if (azure) {
     const choose = `name two or more, such as ${EXAMPLE} (see: flatline list regions)`;
-    return { table: azureRoundTrips(), title: 'Azure', source: AZURE_SOURCE, list: azure[1] ?? '', choose };
+    return {
+      table: loadAzureRoundTripTable(),
+      title: 'Azure',
+      source: AZURE_DATA_ATTRIBUTION,
+      list: azure[1] ?? '',
+      choose,
+    };
   }
   const [, file, list] = TABLE_FILE_SPEC.exec(spec) ?? OTHER_SPEC.exec(spec) ?? [];
   const fix = `use ${EXAMPLE}, or a CSV file with the columns from,to,ms, as in my-sites.csv:berlin,paris`;
@@ -116,7 +122,7 @@ function loadTable(spec: string): NamedTable {
       `there is no built-in table of round-trip times for "${file}"${didYouMean(file, ['azure'])}`,
       fix,
     );
-  const table = readRoundTrips(file);
+  const table = readRoundTripTable(file);
   const names = [...table.names.values()];
   const choose = `name two or more of ${names.slice(0, 20).join(', ')}${names.length > 20 ? ', …' : ''}`;
   return { table, title: file, source: basename(file), list, choose };

@@ -5,7 +5,7 @@ import type { Ms } from '../../../base/model.ts';
  * Normalizes a region name, so that `West Europe`, `west-europe` and `westeurope` get the same id. A
  * separator between two digits is kept as a dash, because it matters in IP addresses.
  */
-export function regionId(name: string): string {
+export function normalizeRegionName(name: string): string {
   return name
     .normalize('NFKC')
     .toLowerCase()
@@ -13,7 +13,7 @@ export function regionId(name: string): string {
     .replace(/(?<!\d)-|-(?!\d)/g, '');
 }
 
-export class RoundTrips {
+export class RoundTripTable {
   /** The region names as the table spells them, by normalized id. */
   readonly names: Map<string, string> = new Map();
   readonly #times = new Map<string, Ms>();
@@ -22,7 +22,8 @@ export class RoundTrips {
    * Adds a round-trip time. If a pair is added several times, in either direction, the longest time is kept.
    */
   add(from: string, to: string, time: Ms): void {
-    for (const name of [from, to]) if (!this.names.has(regionId(name))) this.names.set(regionId(name), name);
+    for (const name of [from, to])
+      if (!this.names.has(normalizeRegionName(name))) this.names.set(normalizeRegionName(name), name);
     this.#times.set(pairKey(from, to), Math.max(time, this.between(from, to) ?? 0));
   }
 
@@ -32,5 +33,5 @@ export class RoundTrips {
 }
 
 function pairKey(from: string, to: string): string {
-  return [regionId(from), regionId(to)].sort().join(' ');
+  return [normalizeRegionName(from), normalizeRegionName(to)].sort().join(' ');
 }

@@ -7,7 +7,7 @@ import type { Ms } from '../../../base/model.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { fileSizeBytes, readTextFile } from '../../../base/util/files.ts';
 import { MINUTE, roundToMicroseconds } from '../../../base/util/units.ts';
-import { RoundTrips, regionId } from './round-trips.ts';
+import { normalizeRegionName, RoundTripTable } from './round-trips.ts';
 
 interface Line {
   readonly cells: readonly string[];
@@ -45,14 +45,17 @@ const TIME_COLUMNS = [
   /(?<![a-z])ms(?![a-z])|rtt|round.?trip|latency|ping/i,
 ];
 
-export function readRoundTrips(file: string): RoundTrips {
+export function readRoundTripTable(file: string): RoundTripTable {
   const lines = readTableLines(file);
   const entries = (parseHeadedRows(lines) ?? parsePlainRows(lines) ?? parseMatrix(lines)).filter(
     ({ from, to, cell }) =>
-      !MISSING_VALUE.test(cell) && !TOTAL.test(from) && !TOTAL.test(to) && regionId(from) !== regionId(to),
+      !MISSING_VALUE.test(cell) &&
+      !TOTAL.test(from) &&
+      !TOTAL.test(to) &&
+      normalizeRegionName(from) !== normalizeRegionName(to),
   );
   const hasDecimalCommas = entries.some(({ cell }) => /\d,(?!\d{3}(?!\d))\d|^0,/.test(cell));
-  const table = new RoundTrips();
+  const table = new RoundTripTable();
   for (const entry of entries) {
     if (entry.from === '' || entry.to === '')
       throw invalidTableError(`"${entry.cell}" is missing a region`, entry.where);
@@ -188,7 +191,7 @@ function parseMatrix(lines: readonly Line[]): Entry[] {
   return parts.flatMap(({ header, rows }) => {
     // A browser omits the empty corner cell when a table is copied.
     const lacksCorner = rows.some(
-      ({ cells }) => header[0] !== '' && regionId(cells[0]!) === regionId(header[0]!),
+      ({ cells }) => header[0] !== '' && normalizeRegionName(cells[0]!) === normalizeRegionName(header[0]!),
     );
     const [corner = '', ...columns] = lacksCorner ? ['', ...header] : header;
     return rows.flatMap((line) => {
