@@ -4,8 +4,17 @@ import type { Result, Row, ScenarioResult } from '../harness/base/result.ts';
 import type { ConfidenceBounds } from '../harness/base/stats/intervals.ts';
 import type { BenchResult, CallTimingStats } from '../harness/judge/candidates/bench/result.ts';
 import { getRowHeartbeatInterval } from '../harness/judge/scoring/row-pattern.ts';
-import { frontiersOf, QUANTILES, type Step, type TraceFrontiers } from '../harness/judge/tuning/frontier.ts';
-import type { CurveResult, DetectorCurve, SettingResult } from '../harness/judge/tuning/result.ts';
+import {
+  COMPARISON_QUANTILES,
+  computeTraceParetoFronts,
+  type ParetoFrontStep,
+  type TraceParetoFronts,
+} from '../harness/judge/tuning/frontier.ts';
+import type {
+  ConfigurationReplayResult,
+  CurveResult,
+  DetectorCurve,
+} from '../harness/judge/tuning/result.ts';
 import { defineReporter } from './define.ts';
 import { overheadLines } from './overhead-csv.ts';
 
@@ -27,7 +36,7 @@ function toCsv(lines: CsvRow[]): string {
 function buildRows(result: Result | CurveResult | BenchResult): CsvRow[] {
   if ('scenarios' in result) return buildRunRows(result);
   return 'traces' in result
-    ? result.traces.map(frontiersOf).flatMap(createCurveRowBuilder(result))
+    ? result.traces.map(computeTraceParetoFronts).flatMap(createCurveRowBuilder(result))
     : buildBenchRows(result);
 }
 
@@ -103,13 +112,17 @@ function findMetricsWithBounds({ scenarios }: Result): ReadonlySet<string> {
  * Returns a function that builds a trace's CSV rows: one per configuration, with the current configurations
  * first.
  */
-function createCurveRowBuilder({ traces }: CurveResult): (shown: TraceFrontiers) => CsvRow[] {
+function createCurveRowBuilder({ traces }: CurveResult): (shown: TraceParetoFronts) => CsvRow[] {
   const quantiles = collectQuantiles(traces);
   return (shown) => {
     const { trace } = shown;
     const frontiers = createFrontierCellBuilder(shown);
     const titles = new Map(trace.curves.map(({ detector, title }) => [detector, title]));
-    const buildRow = (point: SettingResult, curve: Partial<DetectorCurve>, today: boolean): CsvRow => ({
+    const buildRow = (
+      point: ConfigurationReplayResult,
+      curve: Partial<DetectorCurve>,
+      today: boolean,
+    ): CsvRow => ({
       trace: trace.about.name,
       file: trace.file,
       interval_ms: trace.interval,
@@ -143,7 +156,7 @@ function collectQuantiles(traces: CurveResult['traces']): Quantiles {
   return [...names].filter((name): name is `p${number}` => /^p[\d.]+$/.test(name));
 }
 
-function buildMetricCells(point: SettingResult, quantiles: Quantiles): CsvRow {
+function buildMetricCells(point: ConfigurationReplayResult, quantiles: Quantiles): CsvRow {
   const { detection, rate, bounds } = point;
   const times = (['mean', ...quantiles] as const).map((name) =>
     buildBoundedCells(`detection_${name}_ms`, detection[name], detection.intervals?.[name]),
@@ -184,10 +197,10 @@ function buildBoundedCells(
 function createFrontierCellBuilder({
   detectors,
   frontier,
-}: TraceFrontiers): (point: SettingResult) => CsvRow {
-  const specs = (steps: readonly Step[]): string[] =>
+}: TraceParetoFronts): (point: ConfigurationReplayResult) => CsvRow {
+  const specs = (steps: readonly ParetoFrontStep[]): string[] =>
     steps.flatMap(({ point, ties }) => [point, ...ties].map(({ spec }) => spec));
-  const frontiers = QUANTILES.map((by) => ({
+  const frontiers = COMPARISON_QUANTILES.map((by) => ({
     by,
     all: new Set(specs(frontier[by])),
     detector: new Set(detectors.flatMap((curve) => specs(curve.frontier[by]))),

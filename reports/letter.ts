@@ -11,7 +11,7 @@ import { flatlineCommandPrefix } from '../harness/base/util/host.ts';
 import { formatList, pluralize } from '../harness/base/util/text.ts';
 import { DAY } from '../harness/base/util/units.ts';
 import type { System } from '../harness/catalogue/systems/model/define.ts';
-import type { AdviceResult } from '../harness/judge/tuning/result.ts';
+import type { SystemRecommendationResult } from '../harness/judge/tuning/result.ts';
 import type { LetterResult } from '../harness/judge/watch/letter/letter.ts';
 import type { CloseCall, PeerWeek, Week } from '../harness/judge/watch/letter/week.ts';
 import type { TimeSpan } from '../harness/trace/timeline.ts';
@@ -74,7 +74,7 @@ function describeRecommendation(
   return [`${describeDecision(advice, system)}.`];
 }
 
-function describeDecision(advice: AdviceResult, system: System): string {
+function describeDecision(advice: SystemRecommendationResult, system: System): string {
   const { decision, today, changes, options, targets, length } = advice;
   const show = (name: string, value: number): string => valueText(system, name, value);
   switch (decision) {

@@ -4,9 +4,9 @@ import type { ScenarioResult } from '../base/result.ts';
 import { completed, selectedIn, temporaryFolder, write, writeConfig } from '../dev/testing/projects.ts';
 import { observationOf, steady, traceOf, writeTrace } from '../dev/testing/traces.ts';
 import { groupScenarios } from '../judge/scoring/summary.ts';
-import { typedDetectors } from '../judge/tuning/grid.ts';
-import { settingsInUse } from '../judge/tuning/in-use.ts';
-import { recommend } from '../judge/tuning/recommend.ts';
+import { parseDetectorArguments } from '../judge/tuning/grid.ts';
+import { resolveCurrentConfigurations } from '../judge/tuning/in-use.ts';
+import { recommendConfigurationForTargets } from '../judge/tuning/recommend.ts';
 import { parseTargets } from '../judge/tuning/targets.ts';
 
 const INDEX = new URL('../index.ts', import.meta.url).href;
@@ -72,15 +72,15 @@ test('a recorded row with 1 % accuracy is not ranked, although none of its suspi
 async function tune(
   detectors: readonly string[],
   today: readonly string[] = [],
-): ReturnType<typeof recommend> {
+): ReturnType<typeof recommendConfigurationForTargets> {
   const folder = temporaryFolder();
   write(folder, { 'distrust.ts': DISTRUST });
-  return recommend({
+  return recommendConfigurationForTargets({
     file: 'office.fltrace',
     trace,
     targets: parseTargets(['false_positive_rate < 1000/h']),
-    detectors: typedDetectors(detectors, folder),
-    ...(await settingsInUse(today, folder)),
+    detectors: parseDetectorArguments(detectors, folder),
+    ...(await resolveCurrentConfigurations(today, folder)),
     interval: undefined,
     warmup: undefined,
     thresholds: 2,

@@ -18,7 +18,7 @@ import {
 } from '../dev/testing/projects.ts';
 import { observationOf, smallTrace, steady, traceOf, writeTrace } from '../dev/testing/traces.ts';
 import { parseDetectorFlag } from '../judge/candidates/parse.ts';
-import { computeCurves } from '../judge/tuning/curves.ts';
+import { computeTradeoffCurves } from '../judge/tuning/curves.ts';
 import { decideExitCode } from './exit-code.ts';
 import { mergeRuns } from './merge.ts';
 import type { RunOutcome } from './request.ts';
@@ -100,7 +100,7 @@ describe('a project of traces', () => {
 
   test('has the same figures as a curve, and no others', async () => {
     const { office } = await completedOnce();
-    const curves = await computeCurves({
+    const curves = await computeTradeoffCurves({
       detectors: [],
       from: [FAST, SLOW].map(asTyped),
       traces: [{ file: 'x', trace: smallTrace(3000) }],

@@ -3,8 +3,8 @@ import { expect, test } from 'vitest';
 import { temporaryFolder } from '../dev/testing/projects.ts';
 import { observationOf, steady, traceOf, writeTrace } from '../dev/testing/traces.ts';
 import { troubledWatch } from '../dev/testing/troubled-watch.ts';
-import { prepareReplay } from '../judge/tuning/replay-input.ts';
-import { silencesIn } from '../judge/tuning/silences.ts';
+import { buildReplayInput } from '../judge/tuning/replay-input.ts';
+import { listSilencesLongestFirst } from '../judge/tuning/silences.ts';
 import { computeTraceInfo } from './info/info.ts';
 import { findRecordingGaps, mergeWatchTrace } from './one-recording.ts';
 import { readTraceParts } from './parts.ts';
@@ -67,8 +67,8 @@ test('tune names a silence after a gap by the clock', () => {
   const trace = removeWatchPauses(
     earlierFolder({ at: 0, numbers: numbers(0, 50) }, { at: 60_000, numbers: later }),
   );
-  const input = prepareReplay(trace, 'watch', { warmup: 0 });
-  expect(silencesIn(input)).toMatchObject([{ at: 64_900, length: 1100 }]);
+  const input = buildReplayInput(trace, 'watch', { warmup: 0 });
+  expect(listSilencesLongestFirst(input)).toMatchObject([{ at: 64_900, length: 1100 }]);
 });
 
 test('trace info has a row for each peer, names the gaps, and counts none of them as a silence', async () => {

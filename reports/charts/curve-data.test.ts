@@ -1,15 +1,23 @@
 import { expect, test } from 'vitest';
 import { curveOf, pointOf, traceCurvesOf } from '../../harness/dev/testing/curves.ts';
 import { fc, prop } from '../../harness/dev/testing/scenarios.ts';
-import { frontier, frontiersOf, timeOf } from '../../harness/judge/tuning/frontier.ts';
-import type { SettingResult } from '../../harness/judge/tuning/result.ts';
+import {
+  computeReplayParetoFront,
+  computeTraceParetoFronts,
+  getRoundedDetectionTime,
+} from '../../harness/judge/tuning/frontier.ts';
+import type { ConfigurationReplayResult } from '../../harness/judge/tuning/result.ts';
 import { type Corner, curveData } from './curve-data.ts';
 
-function dataOf(points: readonly SettingResult[], today: readonly SettingResult[] = [], interval = 100) {
+function dataOf(
+  points: readonly ConfigurationReplayResult[],
+  today: readonly ConfigurationReplayResult[] = [],
+  interval = 100,
+) {
   const curves = [...Map.groupBy(points, ({ detector }) => detector)].map(([name, own]) =>
     curveOf(name, own),
   );
-  return curveData(frontiersOf(traceCurvesOf(curves, { today, interval })), 'p50');
+  return curveData(computeTraceParetoFronts(traceCurvesOf(curves, { today, interval })), 'p50');
 }
 
 /** The rate of a step curve at a detection time. */
@@ -35,8 +43,8 @@ prop.prop([
     const { curves, band } = dataOf(points)!;
     for (const [detector, own] of Map.groupBy(points, (point) => point.detector)) {
       const corners = curves.filter((corner) => corner.detector === detector);
-      for (const { point } of frontier(own, 'p50')) {
-        expect(rateAt(corners, timeOf(point, 'p50'))).toBe(point.falsePositives);
+      for (const { point } of computeReplayParetoFront(own, 'p50')) {
+        expect(rateAt(corners, getRoundedDetectionTime(point, 'p50'))).toBe(point.falsePositives);
       }
       for (const { time, rate } of corners) expect(rateAt(band, time)).toBeLessThanOrEqual(rate);
     }

@@ -5,12 +5,12 @@
 import { findMax, findMin } from '../../harness/base/stats/arrays.ts';
 import { HOUR } from '../../harness/base/util/units.ts';
 import {
-  type Quantile,
-  type Step,
-  type TraceFrontiers,
-  timeOf,
+  type ComparisonQuantile,
+  getRoundedDetectionTime,
+  type ParetoFrontStep,
+  type TraceParetoFronts,
 } from '../../harness/judge/tuning/frontier.ts';
-import type { SettingResult } from '../../harness/judge/tuning/result.ts';
+import type { ConfigurationReplayResult } from '../../harness/judge/tuning/result.ts';
 
 export interface CurveData {
   readonly curves: readonly Corner[];
@@ -48,7 +48,7 @@ interface CurrentConfiguration extends Omit<Corner, 'detector'> {
  * Computes the chart's curves and axis ranges. Returns undefined if no configuration has both a detection
  * time and a false-positive rate.
  */
-export function curveData(frontiers: TraceFrontiers, by: Quantile): CurveData | undefined {
+export function curveData(frontiers: TraceParetoFronts, by: ComparisonQuantile): CurveData | undefined {
   const { detectors, trace } = frontiers;
   const today = trace.today
     .filter((point) => isPlottable(point, by))
@@ -78,8 +78,8 @@ export const FEWEST_HEARTBEATS = 20;
 
 /** Returns axis ranges that cover the Pareto front and the current configurations, but nothing slower. */
 function computeAxisRanges(
-  { frontier, trace }: TraceFrontiers,
-  by: Quantile,
+  { frontier, trace }: TraceParetoFronts,
+  by: ComparisonQuantile,
   today: readonly CurrentConfiguration[],
 ): Pick<CurveData, 'times' | 'rates'> | undefined {
   const steps = frontier[by].map(({ point }) => point).filter((point) => isPlottable(point, by));
@@ -87,7 +87,7 @@ function computeAxisRanges(
   const drawn = useful.length > 0 ? useful : steps;
   if (drawn.length === 0) return undefined;
   const times = [
-    ...drawn.map((point) => timeOf(point, by)),
+    ...drawn.map((point) => getRoundedDetectionTime(point, by)),
     ...today.flatMap(({ timeLow, timeHigh }) => [timeLow, timeHigh]),
   ];
   const rates = [
@@ -101,13 +101,16 @@ function computeAxisRanges(
   };
 }
 
-function isPlottable(point: SettingResult, by: Quantile): boolean {
-  const time = timeOf(point, by);
+function isPlottable(point: ConfigurationReplayResult, by: ComparisonQuantile): boolean {
+  const time = getRoundedDetectionTime(point, by);
   return time > 0 && Number.isFinite(time) && point.rate.value !== null;
 }
 
-function toCurrentConfiguration(point: SettingResult, by: Quantile): CurrentConfiguration {
-  const time = timeOf(point, by);
+function toCurrentConfiguration(
+  point: ConfigurationReplayResult,
+  by: ComparisonQuantile,
+): CurrentConfiguration {
+  const time = getRoundedDetectionTime(point, by);
   const rate = point.rate.value!;
   const bounds = point.detection.intervals?.[by];
   const { low, high } = point.rate;
@@ -127,12 +130,12 @@ function toCurrentConfiguration(point: SettingResult, by: Quantile): CurrentConf
  * tell apart.
  */
 function buildStepCurve(
-  steps: readonly Step[],
-  by: Quantile,
+  steps: readonly ParetoFrontStep[],
+  by: ComparisonQuantile,
   { times, rates }: Pick<CurveData, 'times' | 'rates'>,
 ): Omit<Corner, 'detector'>[] {
   const corners = steps.flatMap(({ point }, i) => {
-    const time = timeOf(point, by);
+    const time = getRoundedDetectionTime(point, by);
     const rate = point.rate.value ?? 0;
     const before = steps[i - 1]?.point.rate.value;
     return typeof before === 'number'

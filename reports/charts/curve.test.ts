@@ -1,21 +1,21 @@
 import { expect, test } from 'vitest';
 import { curveOf, pointOf, traceCurvesOf } from '../../harness/dev/testing/curves.ts';
-import { frontiersOf } from '../../harness/judge/tuning/frontier.ts';
-import type { SettingResult } from '../../harness/judge/tuning/result.ts';
+import { computeTraceParetoFronts } from '../../harness/judge/tuning/frontier.ts';
+import type { ConfigurationReplayResult } from '../../harness/judge/tuning/result.ts';
 import { curvesOf } from '../sections/trace.ts';
 import { compileChart } from './compile.ts';
 
 const points = [pointOf('a:x=1', 100, 900), pointOf('a:x=2', 300, 20), pointOf('a:x=3', 900, 0)];
 
-function chart(today: readonly SettingResult[]) {
-  const frontiers = frontiersOf(
+function chart(today: readonly ConfigurationReplayResult[]) {
+  const frontiers = computeTraceParetoFronts(
     traceCurvesOf([curveOf('a', points), curveOf('b', [pointOf('b:x=1', 400, 7)])], { today }),
   );
   return curvesOf(frontiers, 'p50', ['a', 'b'])!;
 }
 
 /** Returns the chart's labels with their positions. */
-function names(today: readonly SettingResult[]) {
+function names(today: readonly ConfigurationReplayResult[]) {
   const { concat } = chart(today) as unknown as {
     concat: { layer: { mark: Record<string, unknown>; encoding: { y: { value: number } } }[] }[];
   };

@@ -8,7 +8,7 @@ import { SYSTEM_MODEL_PREFIX } from '../../harness/judge/candidates/lineups.ts';
 import { findWinningConfigurations } from '../../harness/judge/scoring/answer.ts';
 import { buildTraceReplayRow } from '../../harness/judge/scoring/row.ts';
 import { groupScenarios, type ScenarioGroup } from '../../harness/judge/scoring/summary.ts';
-import { frontiersOf, thinned } from '../../harness/judge/tuning/frontier.ts';
+import { computeTraceParetoFronts, downsampleParetoFront } from '../../harness/judge/tuning/frontier.ts';
 import type { TraceCurves } from '../../harness/judge/tuning/result.ts';
 import { withFew } from '../text.ts';
 import { type Measure, type MeasuredRow, measureNamed, slowest } from './measures.ts';
@@ -99,8 +99,8 @@ export function recordingPlots(
 ): Plot[] {
   return traces.map((trace) => {
     const { about, observedTime, today } = trace;
-    const best = frontiersOf(trace).detectors.flatMap((detectorFront) =>
-      thinned(detectorFront.frontier.p99, 'p99', maxPerDetector).map(({ point }) => ({
+    const best = computeTraceParetoFronts(trace).detectors.flatMap((detectorFront) =>
+      downsampleParetoFront(detectorFront.frontier.p99, 'p99', maxPerDetector).map(({ point }) => ({
         title: withFew(detectorFront.name, detectorFront),
         point,
       })),

@@ -8,7 +8,7 @@ import type { PersistentSuspicions } from '../../harness/base/result.ts';
 import { formatDurationInWords, formatDurationTwoUnits } from '../../harness/base/util/format-time.ts';
 import { pluralize, wrapText } from '../../harness/base/util/text.ts';
 import type { Explanation } from '../../harness/judge/explain/explain.ts';
-import type { SettingOutcome } from '../../harness/judge/explain/remedies.ts';
+import type { ConfigurationOutcome } from '../../harness/judge/explain/remedies.ts';
 
 const WIDTH = 80;
 
@@ -90,7 +90,7 @@ const OUTCOME_LABELS = {
   'just avoided': 'tolerated*',
   avoided: 'tolerated',
   noticed: '',
-} as const satisfies Readonly<Record<SettingOutcome['outcome'], string>>;
+} as const satisfies Readonly<Record<ConfigurationOutcome['outcome'], string>>;
 
 /** Explanations of the parameters that do something other than lengthen or shorten the timeout. */
 const PARAMETER_EFFECTS: Readonly<Record<string, string>> = {

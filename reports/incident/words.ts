@@ -4,7 +4,7 @@ import type { Incident } from '../../harness/base/result.ts';
 import { formatDurationInWords, formatDurationTwoUnits } from '../../harness/base/util/format-time.ts';
 import { pluralize, wrapText } from '../../harness/base/util/text.ts';
 import type { Explanation } from '../../harness/judge/explain/explain.ts';
-import { isOnClock } from '../../harness/judge/explain/instant.ts';
+import { isLocalTimeText } from '../../harness/judge/explain/instant.ts';
 import { formatDamageNotes } from '../../harness/trace/damage.ts';
 import { clockFrom, type IncidentClock } from './clock.ts';
 import { basisWords, comparison } from './comparison.ts';
@@ -290,7 +290,7 @@ const INCIDENT_PHRASES = {
 
 /** Returns the `--at` time as the user typed it, with the time zone added to a wall-clock time. */
 function formatRequestedTime({ nothing, timeZone = 'UTC' }: Explanation): string {
-  return isOnClock(nothing!.at) ? `${nothing!.at} ${timeZone}` : nothing!.at;
+  return isLocalTimeText(nothing!.at) ? `${nothing!.at} ${timeZone}` : nothing!.at;
 }
 
 /**

@@ -5,7 +5,10 @@ import { formatList, pluralize } from '../../harness/base/util/text.ts';
 import type { System } from '../../harness/catalogue/systems/model/define.ts';
 import { getDeadlineCheckPeriod } from '../../harness/catalogue/systems/model/modelled-detector.ts';
 import { groupExcludedValuesByReason } from '../../harness/catalogue/systems/model/suggested-values.ts';
-import type { AdviceResult, SystemOption } from '../../harness/judge/tuning/result.ts';
+import type {
+  EvaluatedSystemConfiguration,
+  SystemRecommendationResult,
+} from '../../harness/judge/tuning/result.ts';
 import { costText, speedText } from './difference.ts';
 import { changesText, isSame, isToday, markOf, valueText, variedIn } from './options.ts';
 import { perhapsText, proofText, undecided } from './recording-length.ts';
@@ -16,7 +19,7 @@ const NOTABLE_FALSE_POSITIVE_FACTOR = 2;
 
 /** Formats the decision as one sentence, as in "Change heartbeat-interval from 100 to 200." */
 export function answerOf(
-  { decision, changes, calmer, today, length, needed, options, targets }: AdviceResult,
+  { decision, changes, calmer, today, length, needed, options, targets }: SystemRecommendationResult,
   system: System,
 ): string {
   const formatValue = (name: string, value: number): string => valueText(system, name, value);
@@ -26,7 +29,7 @@ export function answerOf(
         const current = options.find(isToday)!;
         const alternative = options.find((option) => isSame(option.changes, calmer))!;
         const names = variedIn(options).filter((name) => current.values[name] !== alternative.values[name]);
-        const formatValues = ({ values }: SystemOption): string =>
+        const formatValues = ({ values }: EvaluatedSystemConfiguration): string =>
           formatList(
             names.map((name) => `${names.length > 1 ? `${name} ` : ''}${formatValue(name, values[name]!)}`),
           );
@@ -62,7 +65,7 @@ export function answerOf(
 }
 
 /** Returns sentences that compare the current settings with the alternatives that matter for the decision. */
-export function comparisons(result: AdviceResult, system: System): string[] {
+export function comparisons(result: SystemRecommendationResult, system: System): string[] {
   const { options, decision } = result;
   const current = options.find(isToday)!;
   switch (decision) {
@@ -93,12 +96,12 @@ export function comparisons(result: AdviceResult, system: System): string[] {
 function describeTargetRange(
   target: string,
   index: number,
-  { options }: AdviceResult,
+  { options }: SystemRecommendationResult,
   system: System,
 ): string {
   const [main] = variedIn(options);
   const meeting = options.filter(({ verdicts }) => verdicts[index]!.verdict !== 'fail');
-  const formatMainValue = (option: SystemOption | undefined) =>
+  const formatMainValue = (option: EvaluatedSystemConfiguration | undefined) =>
     option && main !== undefined && valueText(system, main, option.values[main]!);
   const first = formatMainValue(meeting[0]);
   const last = formatMainValue(meeting.at(-1));
@@ -109,7 +112,10 @@ function describeTargetRange(
 }
 
 /** Describes the values that would tolerate the longest gap, and why the system does not accept them. */
-function describeRefusedValues({ refused: refusal, silences }: AdviceResult, system: System): string[] {
+function describeRefusedValues(
+  { refused: refusal, silences }: SystemRecommendationResult,
+  system: System,
+): string[] {
   const [longest] = silences;
   if (!refusal || !longest) return [];
   const values = Object.entries(refusal.changes).map(
@@ -120,22 +126,25 @@ function describeRefusedValues({ refused: refusal, silences }: AdviceResult, sys
   ];
 }
 
-function describeClosestOption({ options, closest, targets }: AdviceResult, system: System): string[] {
+function describeClosestOption(
+  { options, closest, targets }: SystemRecommendationResult,
+  system: System,
+): string[] {
   const nearest = options.find(({ changes }) => isSame(changes, closest));
   if (!nearest || targets.length > 1) return [];
   const name = changesText(nearest.changes, system) || 'The current configuration';
   return [`${name} comes closest.`];
 }
 
-function listMissedTargets({ verdicts }: SystemOption): string[] {
+function listMissedTargets({ verdicts }: EvaluatedSystemConfiguration): string[] {
   return verdicts.filter(({ verdict }) => verdict === 'fail').map(({ target }) => target);
 }
 
-function getMedianDetectionTime({ figures: { detection } }: SystemOption): Ms {
+function getMedianDetectionTime({ figures: { detection } }: EvaluatedSystemConfiguration): Ms {
   return detection.p50 ?? Number.POSITIVE_INFINITY;
 }
 
-function countFalsePositives({ figures }: SystemOption): number {
+function countFalsePositives({ figures }: EvaluatedSystemConfiguration): number {
   return Math.round(figures.falsePositives);
 }
 
@@ -143,7 +152,7 @@ function countFalsePositives({ figures }: SystemOption): number {
  * Describes the effect of the next faster value, and of the next slower value that avoids most false
  * positives.
  */
-function describeNeighbouringValues(result: AdviceResult, system: System): string[] {
+function describeNeighbouringValues(result: SystemRecommendationResult, system: System): string[] {
   const { options, tolerated, needed, targets } = result;
   const index = options.findIndex(isToday);
   const current = options[index]!;
@@ -178,7 +187,7 @@ function describeNeighbouringValues(result: AdviceResult, system: System): strin
  * Finds the next slower value that avoids at least half of the current false positives, or failing that any
  * of them. Returns how many it avoids and how much later it detects crashes, or undefined if no value helps.
  */
-export function calmerThanToday({ options }: AdviceResult, system: System) {
+export function calmerThanToday({ options }: SystemRecommendationResult, system: System) {
   const index = options.findIndex(isToday);
   const current = options[index]!;
   const before = countFalsePositives(current);
@@ -200,7 +209,7 @@ export function aboutSilences({
   unavoidable,
   about,
   observedTime,
-}: AdviceResult): string[] {
+}: SystemRecommendationResult): string[] {
   const current = options.find(isToday)!;
   const total = countFalsePositives(current);
   const [longest] = silences;
@@ -236,7 +245,7 @@ function formatTraceTime(at: Ms, startedAt: number | undefined): string {
  * Lists the values that were not evaluated, with the reason. They might meet the targets if another setting
  * changed first.
  */
-export function refused({ today }: AdviceResult, system: System): string[] {
+export function refused({ today }: SystemRecommendationResult, system: System): string[] {
   return Array.from(groupExcludedValuesByReason(system, today), ([why, values]) => {
     const shown = values.map(([name, value]) => valueText(system, name, value));
     return `Not evaluated: ${values[0]![0]} ${formatList(shown)}, because ${why}.`;
@@ -247,7 +256,7 @@ export function refused({ today }: AdviceResult, system: System): string[] {
  * Explains an unusually high p99 detection time. With regular heartbeats, detection takes at most the timeout
  * plus the wait for the next check, so anything longer comes from heartbeats that arrived late.
  */
-export function aboutQueues({ options, interval }: AdviceResult, system: System): string[] {
+export function aboutQueues({ options, interval }: SystemRecommendationResult, system: System): string[] {
   const { values, figures: currentFigures } = options.find(isToday)!;
   const { p50, p99 } = currentFigures.detection;
   const checkPeriod = getDeadlineCheckPeriod(system.model(values));

@@ -21,7 +21,10 @@ import {
   prependNoticeToHeadline,
 } from '../../harness/catalogue/systems/settings/notices.ts';
 import { applySettingChanges } from '../../harness/catalogue/systems/settings/write.ts';
-import type { AdviceResult, SystemOption } from '../../harness/judge/tuning/result.ts';
+import type {
+  EvaluatedSystemConfiguration,
+  SystemRecommendationResult,
+} from '../../harness/judge/tuning/result.ts';
 import { formatDamageNotes } from '../../harness/trace/damage.ts';
 import { MAX_LOADED_HEARTBEATS } from '../../harness/trace/parts.ts';
 import { adviceChart } from '../charts/advice.ts';
@@ -35,7 +38,10 @@ import { countText, isNone } from './settings.ts';
 import { besidesText, settingsBasis } from './settings-file.ts';
 import { aboutLog } from './system-log.ts';
 
-export function adviceReport(result: AdviceResult, system: System): Report<AdviceResult> {
+export function adviceReport(
+  result: SystemRecommendationResult,
+  system: System,
+): Report<SystemRecommendationResult> {
   const { about, decision, flatline, settingsFile } = result;
   return {
     title: prependNoticeToHeadline(formatUsingDefaultsNotice(settingsFile), answerOf(result, system)),
@@ -90,7 +96,7 @@ export function adviceReport(result: AdviceResult, system: System): Report<Advic
   };
 }
 
-function buildSettingsFact({ settingsFile }: AdviceResult): Fact[] {
+function buildSettingsFact({ settingsFile }: SystemRecommendationResult): Fact[] {
   if (!settingsFile) return [];
   const { path, set } = settingsFile;
   return [
@@ -98,7 +104,7 @@ function buildSettingsFact({ settingsFile }: AdviceResult): Fact[] {
   ];
 }
 
-function describeMethod({ targets }: AdviceResult): string[] {
+function describeMethod({ targets }: SystemRecommendationResult): string[] {
   const hasTargets = targets.length > 0;
   const better = hasTargets ? 'meets the targets' : 'is better';
   const longer = hasTargets ? '10% longer' : 'twice as long';
@@ -115,7 +121,7 @@ function buildList(lines: readonly string[]): Block[] {
 }
 
 /** Builds the note that says which data and settings the recommendation is based on. */
-function buildBasisNote(result: AdviceResult, system: System): Block[] {
+function buildBasisNote(result: SystemRecommendationResult, system: System): Block[] {
   const { decision, length, observedTime, interval, every, about, parts, settingsFile, today, title } =
     result;
   const peers =
@@ -163,7 +169,7 @@ function formatIntervalAfterEvery(interval: Ms): string {
  * Builds the chart of the evaluated values. The chart is omitted if it would only show that a short trace has
  * no false positives.
  */
-function buildOptionChart(result: AdviceResult, system: System): Block[] {
+function buildOptionChart(result: SystemRecommendationResult, system: System): Block[] {
   const { options, decision, length } = result;
   const [main] = variedIn(options);
   const choices = options.map((option) => ({
@@ -192,8 +198,8 @@ function buildOptionChart(result: AdviceResult, system: System): Block[] {
 
 const MEETS_TARGETS_LABELS = { pass: 'yes', fail: 'no', inconclusive: 'unknown' } as const;
 
-function buildOptionTable(result: AdviceResult, system: System): Block {
-  return tableOf<SystemOption>(
+function buildOptionTable(result: SystemRecommendationResult, system: System): Block {
+  return tableOf<EvaluatedSystemConfiguration>(
     result.options,
     [
       ...settingColumns(result.options, system),
@@ -227,8 +233,11 @@ function buildOptionTable(result: AdviceResult, system: System): Block {
 }
 
 /** Returns the footnotes that explain the terms in the option table. */
-function buildTableNotes({ options, observedTime, length, targets }: AdviceResult, system: System): string[] {
-  const noteIfAny = (matches: (option: SystemOption) => boolean, note: string): string[] =>
+function buildTableNotes(
+  { options, observedTime, length, targets }: SystemRecommendationResult,
+  system: System,
+): string[] {
+  const noteIfAny = (matches: (option: EvaluatedSystemConfiguration) => boolean, note: string): string[] =>
     options.some(matches) ? [note] : [];
   return [
     ...noteIfAny(
@@ -253,7 +262,10 @@ function buildTableNotes({ options, observedTime, length, targets }: AdviceResul
   ];
 }
 
-function buildChangeInstructions({ settingsFile, changes }: AdviceResult, system: System): Block[] {
+function buildChangeInstructions(
+  { settingsFile, changes }: SystemRecommendationResult,
+  system: System,
+): Block[] {
   const note = system.file?.note ? [text(system.file.note, 'aside')] : [];
   if (!settingsFile) {
     if (!system.file) return [];
@@ -296,7 +308,7 @@ function buildChangeInstructions({ settingsFile, changes }: AdviceResult, system
  * blocks if flatline cannot start the system, or if the trace has no send times.
  */
 function buildVerificationCommand(
-  { about, changes, file, system: name, today }: AdviceResult,
+  { about, changes, file, system: name, today }: SystemRecommendationResult,
   system: System,
 ): Block[] {
   if (!system.run || about.sendTimes === 'unknown') return [];
@@ -311,7 +323,7 @@ function buildVerificationCommand(
 }
 
 /** Lists the verdict on each target, for the current and for the recommended settings. */
-function buildTargetVerdicts(result: AdviceResult): Block[] {
+function buildTargetVerdicts(result: SystemRecommendationResult): Block[] {
   if (result.targets.length === 0) return [];
   const heads = { current: 'Current settings:', winner: 'Recommended settings:' };
   return result.options.flatMap((option): Block[] => {

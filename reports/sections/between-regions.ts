@@ -6,18 +6,21 @@ import type { Ms } from '../../harness/base/model.ts';
 import { formatRoundedMilliseconds } from '../../harness/base/util/format-time.ts';
 import type { System } from '../../harness/catalogue/systems/model/define.ts';
 import { parseModelParams } from '../../harness/catalogue/systems/model/modelled-detector.ts';
-import type { AnswerOption, AnswerResult } from '../../harness/judge/tuning/result.ts';
+import type { SettingsAnalysisOption, SettingsAnalysisResult } from '../../harness/judge/tuning/result.ts';
 import { MEDIAN_ROUND_TRIP_CAVEAT } from '../../harness/trace/generate/regions/regions.ts';
 import { type Block, type ColumnOf, text, words } from '../model.ts';
 import { valueText } from './options.ts';
 
-type Network = NonNullable<AnswerResult['network']>;
+type Network = NonNullable<SettingsAnalysisResult['network']>;
 
 /**
  * Returns the opening sentence of the report, which says whether the settings suit the round-trip time
  * between the regions. Returns undefined if the system has no applicable rule.
  */
-export function verdictOnRegions({ network, today }: AnswerResult, system: System): string | undefined {
+export function verdictOnRegions(
+  { network, today }: SettingsAnalysisResult,
+  system: System,
+): string | undefined {
   if (!network) return undefined;
   const { rule, roundTrip } = network;
   const limit = parseModelParams(system.model(today))['answerTimeout'] as Ms | undefined;
@@ -32,7 +35,7 @@ export function verdictOnRegions({ network, today }: AnswerResult, system: Syste
 }
 
 /** Describes the longest round trip between the regions, and what it requires of the system's settings. */
-export function aboutRegions(result: AnswerResult, system: System): Block[] {
+export function aboutRegions(result: SettingsAnalysisResult, system: System): Block[] {
   const { network } = result;
   if (!network) return [];
   const { pairs, roundTrip, source, rule } = network;
@@ -50,7 +53,7 @@ export function aboutRegions(result: AnswerResult, system: System): Block[] {
 }
 
 function describeRoundTripRule(
-  { options, today }: AnswerResult,
+  { options, today }: SettingsAnalysisResult,
   { rule }: Network,
   system: System,
 ): string[] {
@@ -72,7 +75,11 @@ function describeRoundTripRule(
  * Warns if the heartbeat interval is shorter than the system recommends for the round-trip time. A longer
  * interval is harmless as long as the system accepts it.
  */
-function buildIntervalNote({ today }: AnswerResult, { roundTrip }: Network, system: System): Block[] {
+function buildIntervalNote(
+  { today }: SettingsAnalysisResult,
+  { roundTrip }: Network,
+  system: System,
+): Block[] {
   const { interval } = system.roundTrips ?? {};
   if (!interval || today[interval.name]! >= interval.from * roundTrip) return [];
   const { name } = interval;
@@ -90,11 +97,11 @@ function buildIntervalNote({ today }: AnswerResult, { roundTrip }: Network, syst
  * Builds a table column that marks values below the system's minimum number of round trips. The column is
  * present only if the current value breaks that rule, because no other listed value does.
  */
-export function ruleColumn(network: Network | undefined, system: System): ColumnOf<AnswerOption>[] {
+export function ruleColumn(network: Network | undefined, system: System): ColumnOf<SettingsAnalysisOption>[] {
   const { rule } = network ?? {};
   if (!rule || rule.kept) return [];
   return [
-    words<AnswerOption>(`${system.roundTrips!.atLeast} round trips`, ({ values }) =>
+    words<SettingsAnalysisOption>(`${system.roundTrips!.atLeast} round trips`, ({ values }) =>
       values[rule.setting]! < rule.least ? { text: 'too short', verdict: 'fail' } : 'enough',
     ),
   ];

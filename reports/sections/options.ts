@@ -6,10 +6,13 @@
 import { formatList } from '../../harness/base/util/text.ts';
 import { getDefaultSettingValues, type System } from '../../harness/catalogue/systems/model/define.ts';
 import { formatSettingValue } from '../../harness/catalogue/systems/settings/value.ts';
-import type { AdviceResult, SystemOption } from '../../harness/judge/tuning/result.ts';
+import type {
+  EvaluatedSystemConfiguration,
+  SystemRecommendationResult,
+} from '../../harness/judge/tuning/result.ts';
 import { type ColumnOf, type RowMark, words } from '../model.ts';
 
-export function isToday({ changes }: Pick<SystemOption, 'changes'>): boolean {
+export function isToday({ changes }: Pick<EvaluatedSystemConfiguration, 'changes'>): boolean {
   return Object.keys(changes).length === 0;
 }
 
@@ -17,14 +20,17 @@ export function isToday({ changes }: Pick<SystemOption, 'changes'>): boolean {
  * Returns how to highlight an option's table row: as the current settings, as the recommendation, or not at
  * all.
  */
-export function markOf(option: SystemOption, { decision, changes }: AdviceResult): RowMark | undefined {
+export function markOf(
+  option: EvaluatedSystemConfiguration,
+  { decision, changes }: SystemRecommendationResult,
+): RowMark | undefined {
   if (isToday(option)) return 'current';
   return decision === 'change' && isSame(option.changes, changes) ? 'winner' : undefined;
 }
 
 export function isSame(
-  changes: SystemOption['changes'],
-  other: SystemOption['changes'] | undefined,
+  changes: EvaluatedSystemConfiguration['changes'],
+  other: EvaluatedSystemConfiguration['changes'] | undefined,
 ): boolean {
   return JSON.stringify(changes) === JSON.stringify(other);
 }
@@ -33,7 +39,7 @@ export function isSame(
  * Builds a column for each setting that differs between the options. The first column labels the rows of the
  * current values and of the defaults.
  */
-export function settingColumns<T extends Pick<SystemOption, 'values' | 'changes'>>(
+export function settingColumns<T extends Pick<EvaluatedSystemConfiguration, 'values' | 'changes'>>(
   options: readonly T[],
   system: System,
 ): ColumnOf<T>[] {
@@ -63,7 +69,7 @@ export function valueText(system: System, name: string, value: number): string {
 }
 
 /** Formats changed settings: `3s` for a single change, or `ttl = 20 and retry_timeout = 3` for several. */
-export function changesText(changes: SystemOption['changes'], system: System): string {
+export function changesText(changes: EvaluatedSystemConfiguration['changes'], system: System): string {
   const entries = Object.entries(changes);
   const isSingleChange = entries.length === 1;
   return formatList(
@@ -72,7 +78,9 @@ export function changesText(changes: SystemOption['changes'], system: System): s
 }
 
 /** Returns the names of the settings that differ between the options. */
-export function variedIn(options: readonly Pick<SystemOption, 'values' | 'changes'>[]): string[] {
+export function variedIn(
+  options: readonly Pick<EvaluatedSystemConfiguration, 'values' | 'changes'>[],
+): string[] {
   return Object.keys(options[0]!.values).filter((name) => options.some(({ changes }) => name in changes));
 }
 
@@ -80,7 +88,11 @@ export function variedIn(options: readonly Pick<SystemOption, 'values' | 'change
  * Labels an option with the value of its main setting. The other varied settings are added if that value is
  * ambiguous.
  */
-export function nameOf(option: SystemOption, options: readonly SystemOption[], system: System): string {
+export function nameOf(
+  option: EvaluatedSystemConfiguration,
+  options: readonly EvaluatedSystemConfiguration[],
+  system: System,
+): string {
   const names = variedIn(options);
   const main = names[0]!;
   const isUnique = options.filter(({ values }) => values[main] === option.values[main]).length === 1;

@@ -16,9 +16,9 @@ import {
   prependNoticeToHeadline,
 } from '../../harness/catalogue/systems/settings/notices.ts';
 import type {
-  Between,
+  GuaranteedBounds,
   HistogramSummary,
-  PrometheusOption,
+  PrometheusEvaluatedConfiguration,
   PrometheusResult,
 } from '../../harness/judge/tuning/prometheus/result.ts';
 import { type Block, type Fact, figures, filesNamed, type Report, tableOf, text, words } from '../model.ts';
@@ -72,14 +72,14 @@ const formatPeriod = ({ period }: PrometheusResult): string =>
   period ? `in ${formatDurationInWords(period.length)}` : 'since the last start';
 
 /** Formats the bounds on a count, as in "at least 12 and at most 40 responses". */
-function formatBounds({ least, most }: Between, plural: string): string {
+function formatBounds({ least, most }: GuaranteedBounds, plural: string): string {
   const noun = most === 1 ? plural.replace(/s$/, '') : plural;
   if (most === 0) return `no ${plural}`;
   if (least === most) return `${formatCount(most)} ${noun}`;
   return `${least > 0 ? `at least ${formatCount(least)} and ` : ''}at most ${formatCount(most)} ${noun}`;
 }
 
-function formatCountRange({ least, most }: Between): string {
+function formatCountRange({ least, most }: GuaranteedBounds): string {
   return least === most ? formatCount(most) : `${formatCount(least)} to ${formatCount(most)}`;
 }
 
@@ -169,13 +169,13 @@ function buildOptionTable(
   system: System,
 ): Block {
   const { timeout } = system.metrics!;
-  return tableOf<PrometheusOption>(
+  return tableOf<PrometheusEvaluatedConfiguration>(
     options,
     [
       ...settingColumns(options, system),
       atTheLatest(system),
       ...histograms.map(({ name, what }) =>
-        figures<PrometheusOption>(
+        figures<PrometheusEvaluatedConfiguration>(
           `slower ${wordingOf(what)}`,
           ({ longer }) => formatCountRange(longer[name]!),
           `Number of ${wordingOf(what)} that took longer than ${timeout}.`,

@@ -1,8 +1,8 @@
 import { formatDuration, formatDurationInWords } from '../../harness/base/util/format-time.ts';
 import { formatList, pluralize } from '../../harness/base/util/text.ts';
 import { SYSTEM_MODEL_PREFIX } from '../../harness/judge/candidates/lineups.ts';
-import { frontiersOf, prominence } from '../../harness/judge/tuning/frontier.ts';
-import type { TunedRow, TuneResult } from '../../harness/judge/tuning/result.ts';
+import { computeTraceParetoFronts, orderDetectorsByProminence } from '../../harness/judge/tuning/frontier.ts';
+import type { TuneResult, TuneResultRow } from '../../harness/judge/tuning/result.ts';
 import { type Block, figures, filesNamed, type Report, tableOf, text, words } from '../model.ts';
 import { showMachine } from '../text.ts';
 import { howToRecord, proofText, undecided } from './recording-length.ts';
@@ -13,11 +13,11 @@ import { heartbeatsText, traceDetails, tradeoffCurves } from './trace.ts';
 export function recommendationReport(result: TuneResult): Report<TuneResult> {
   const { chosenOn, reportedOn, targets, rows, recommended, sensitivity, decision, needed } = result;
   const { recording: testTrace } = reportedOn;
-  const frontiers = frontiersOf(chosenOn);
-  const order = prominence([frontiers]);
+  const frontiers = computeTraceParetoFronts(chosenOn);
+  const order = orderDetectorsByProminence([frontiers]);
   const selectionTime = formatDuration(chosenOn.observedTime);
   const testTime = formatDuration(reportedOn.observedTime);
-  const formatRowName = ({ point: { spec }, today }: TunedRow, i: number): string => {
+  const formatRowName = ({ point: { spec }, today }: TuneResultRow, i: number): string => {
     if (today) return `${TODAY} ${spec}  (current)`;
     return i === recommended ? `→ ${spec}` : spec;
   };
@@ -46,7 +46,7 @@ export function recommendationReport(result: TuneResult): Report<TuneResult> {
             : []),
           ...(decision === 'keep' && needed !== undefined ? [text(proofText(needed))] : []),
           ...collectScalingWarnings(result).map((line) => text(line, 'warning')),
-          tableOf<TunedRow>(rows, [
+          tableOf<TuneResultRow>(rows, [
             words('configuration', formatRowName),
             ...MAIN_FIGURES,
             figures(

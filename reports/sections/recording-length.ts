@@ -9,7 +9,7 @@ import { formatDurationExact, formatDurationInWords } from '../../harness/base/u
 import { flatlineCommandPrefix, OPEN_PORT_WARNING } from '../../harness/base/util/host.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
 import { DAY } from '../../harness/base/util/units.ts';
-import type { AnswerResult } from '../../harness/judge/tuning/result.ts';
+import type { SettingsAnalysisResult } from '../../harness/judge/tuning/result.ts';
 import { type Block, type Fact, text } from '../model.ts';
 
 function roundUpToDays(time: Ms): number {
@@ -84,7 +84,7 @@ export function howToRecord(
   ];
 }
 
-type RecordedSystem = Pick<AnswerResult, 'interval' | 'system' | 'settingsFile'>;
+type RecordedSystem = Pick<SettingsAnalysisResult, 'interval' | 'system' | 'settingsFile'>;
 
 /** Builds the commands that record heartbeats for a system and then evaluate its settings on the trace. */
 export function stepsToRecord(

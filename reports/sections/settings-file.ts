@@ -9,14 +9,14 @@ import {
   type System,
 } from '../../harness/catalogue/systems/model/define.ts';
 import { formatSettingValue } from '../../harness/catalogue/systems/settings/value.ts';
-import type { AnswerResult } from '../../harness/judge/tuning/result.ts';
+import type { SettingsAnalysisResult } from '../../harness/judge/tuning/result.ts';
 
 /**
  * Describes the values read from a settings file, as in "From application.conf: threshold 8 (line 2).
  * Defaults for 5 other settings." Returns an empty string if the file sets none.
  */
 export function settingsRead(
-  { path, choice, lines = {}, given = [] }: NonNullable<AnswerResult['settingsFile']>,
+  { path, choice, lines = {}, given = [] }: NonNullable<SettingsAnalysisResult['settingsFile']>,
   today: SettingValues,
   system: System,
 ): string {
@@ -59,7 +59,7 @@ function describeOutdatedDefaults({ earlier = '', settings }: System, today: Set
 
 /** Describes where the current values come from: the settings file, the command line or the defaults. */
 export function settingsBasis(
-  { settingsFile, today }: Pick<AnswerResult, 'settingsFile' | 'today'>,
+  { settingsFile, today }: Pick<SettingsAnalysisResult, 'settingsFile' | 'today'>,
   system: System,
 ): string {
   if (settingsFile?.set.length) return settingsRead(settingsFile, today, system);

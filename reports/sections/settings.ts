@@ -7,7 +7,7 @@ import { systems } from '../../harness/catalogue/systems/index.ts';
 import { getDefaultSettingValues, resolveSettingName } from '../../harness/catalogue/systems/model/define.ts';
 import { SYSTEM_MODEL_PREFIX } from '../../harness/judge/candidates/lineups.ts';
 import { parseDetectorFlag } from '../../harness/judge/candidates/parse.ts';
-import type { SettingResult } from '../../harness/judge/tuning/result.ts';
+import type { ConfigurationReplayResult } from '../../harness/judge/tuning/result.ts';
 import { type ColumnOf, figures } from '../model.ts';
 import { estimateCell } from '../text.ts';
 
@@ -30,13 +30,13 @@ export function scalingNotes(specs: readonly string[], interval: Ms): string[] {
 }
 
 /** A table column that shows one metric of a configuration. */
-export type Figure = ColumnOf<{ readonly point: SettingResult }>;
+export type Figure = ColumnOf<{ readonly point: ConfigurationReplayResult }>;
 
 function buildEstimateColumn(
   head: string,
   unit: MetricUnit,
   definition: string,
-  getEstimate: (point: SettingResult) => Estimate,
+  getEstimate: (point: ConfigurationReplayResult) => Estimate,
 ): Figure {
   return figures(head, ({ point }) => estimateCell(getEstimate(point), unit), definition);
 }

@@ -13,7 +13,11 @@ import {
   prependNoticeToHeadline,
 } from '../../harness/catalogue/systems/settings/notices.ts';
 import { formatSettingValue } from '../../harness/catalogue/systems/settings/value.ts';
-import type { HistoryResult, OfferedValues, SlowNode } from '../../harness/judge/tuning/result.ts';
+import type {
+  LogAnalysisResult,
+  SettingValuesWithFailoverTime,
+  SlowOperationSummary,
+} from '../../harness/judge/tuning/result.ts';
 import { type Block, figures, filesNamed, type Report, tableOf, text } from '../model.ts';
 import { sentence } from '../text.ts';
 import { isToday, settingColumns } from './options.ts';
@@ -22,7 +26,7 @@ import { settingsBasis, settingsRead } from './settings-file.ts';
 import { atTheLatest, takeoverText, worstCaseNote } from './takeover.ts';
 import { wordingOf } from './wording.ts';
 
-export function historyReport(result: HistoryResult, system: System): Report<HistoryResult> {
+export function historyReport(result: LogAnalysisResult, system: System): Report<LogAnalysisResult> {
   const { settingsFile, stated = [] } = result;
   const given = [...(settingsFile?.given ?? []), ...stated];
   return {
@@ -63,7 +67,7 @@ export function historyReport(result: HistoryResult, system: System): Report<His
   };
 }
 
-function countClearedSuspicions({ suspicions }: HistoryResult): number {
+function countClearedSuspicions({ suspicions }: LogAnalysisResult): number {
   return suspicions.filter(({ lasted }) => lasted !== null).length;
 }
 
@@ -71,7 +75,7 @@ function countClearedSuspicions({ suspicions }: HistoryResult): number {
  * Formats the headline. Slowness of the logging node itself comes first, because a different timeout rarely
  * fixes it.
  */
-function formatHeadline(result: HistoryResult, system: System): string {
+function formatHeadline(result: LogAnalysisResult, system: System): string {
   const [worst] = rankSlowness(result);
   if (!worst) return describeSuspicions(result, system);
   const remedy = system.log?.cures?.[worst.what] ?? 'Changing the timeout will not fix this.';
@@ -84,7 +88,7 @@ function formatHeadline(result: HistoryResult, system: System): string {
  * Returns true if the logging node was slow, and at least half of the suspicions coincided with that
  * slowness.
  */
-function isSlownessMainCause(result: HistoryResult): boolean {
+function isSlownessMainCause(result: LogAnalysisResult): boolean {
   const [worst] = rankSlowness(result);
   const { suspicions } = result;
   return worst !== undefined && (suspicions.length === 0 || 2 * worst.near >= suspicions.length);
@@ -94,26 +98,26 @@ function isSlownessMainCause(result: HistoryResult): boolean {
  * Returns true if the log has no suspicions, but shows slowness with a known remedy. Recording heartbeats
  * would add nothing in that case.
  */
-function hasKnownRemedy(result: HistoryResult, system: System): boolean {
+function hasKnownRemedy(result: LogAnalysisResult, system: System): boolean {
   return result.suspicions.length === 0 && rankSlowness(result).some(({ what }) => system.log?.cures?.[what]);
 }
 
-function rankSlowness({ slow = [] }: HistoryResult): SlowNode[] {
+function rankSlowness({ slow = [] }: LogAnalysisResult): SlowOperationSummary[] {
   return slow.toSorted((a, b) => b.near - a.near || (b.longest ?? 0) - (a.longest ?? 0));
 }
 
-function buildSlownessBlocks(result: HistoryResult): Block[] {
+function buildSlownessBlocks(result: LogAnalysisResult): Block[] {
   return rankSlowness(result).map((slowness) => text(describeSlowness(slowness)));
 }
 
-function describeSlowness({ what, count, longest, near }: SlowNode): string {
+function describeSlowness({ what, count, longest, near }: SlowOperationSummary): string {
   const time = longest === undefined ? '' : ` (up to ${formatDurationInWords(longest)})`;
   const alarmsSentence =
     near === 0 ? '' : ` ${pluralize(near, 'alarm')} occurred at such a time or shortly afterwards.`;
   return `The node that wrote this log ${wordingOf(what)} ${formatOccurrences(count)}${time}.${alarmsSentence}`;
 }
 
-function describeSuspicions(result: HistoryResult, { log, title }: System): string {
+function describeSuspicions(result: LogAnalysisResult, { log, title }: System): string {
   const { suspicions, length, undated, failovers, unread } = result;
   const [singular, plural] = log?.means ?? [`${title} suspected a peer`, `${title} suspected peers`];
   const time = length < 1000 ? '' : ` in ${undated ? 'at least ' : ''}${formatDurationInWords(length)}`;
@@ -126,7 +130,7 @@ function describeSuspicions(result: HistoryResult, { log, title }: System): stri
 }
 
 /** Describes how long the suspicions lasted before they cleared. */
-function describeRecovery({ suspicions, undated }: HistoryResult): string {
+function describeRecovery({ suspicions, undated }: LogAnalysisResult): string {
   const durations = suspicions.flatMap((suspicion) => (suspicion.lasted === null ? [] : [suspicion.lasted]));
   const isSingle = suspicions.length === 1;
   if (durations.length === 0) {
@@ -146,7 +150,7 @@ function formatOccurrences(count: number): string {
   return count === 1 ? 'once' : `${count.toLocaleString('en')} times`;
 }
 
-function buildSuspicionBlocks(result: HistoryResult, system: System): Block[] {
+function buildSuspicionBlocks(result: LogAnalysisResult, system: System): Block[] {
   const { suspicions, late, undated, failovers } = result;
   const clearedCount = countClearedSuspicions(result);
   const silentlyClearedCount = suspicions.filter(({ cameBack }) => cameBack).length;
@@ -208,16 +212,16 @@ function describeFailovers(failovers: number, suspicionCount: number): string {
  * Describes what a log shows apart from heartbeats: slowness of the node, suspicions, and lines that could
  * not be read.
  */
-export function aboutLog(result: HistoryResult, system: System): Block[] {
+export function aboutLog(result: LogAnalysisResult, system: System): Block[] {
   const suspicions = result.suspicions.length > 0 ? [text(describeSuspicions(result, system))] : [];
   return [...buildSlownessBlocks(result), ...suspicions, ...buildUnreadLinesWarning(result)];
 }
 
-function buildUnreadLinesWarning({ unread }: HistoryResult): Block[] {
+function buildUnreadLinesWarning({ unread }: LogAnalysisResult): Block[] {
   return unread === undefined ? [] : [text(`${unread[0]!.toUpperCase()}${unread.slice(1)}`, 'warning')];
 }
 
-function buildEffectiveSettingsNote(result: HistoryResult, system: System): Block[] {
+function buildEffectiveSettingsNote(result: LogAnalysisResult, system: System): Block[] {
   const { settingsFile, stated = [], today } = result;
   if (stated.length === 0) return [text(settingsBasis(result, system), 'aside')];
   const values = stated.map((name) => `${name} ${formatSettingValue(system.settings[name]!, today[name]!)}`);
@@ -236,12 +240,12 @@ function buildEffectiveSettingsNote(result: HistoryResult, system: System): Bloc
  * Builds a table of alternative values, with the worst-case time of each and the number of suspicions that it
  * would have avoided.
  */
-function buildOptionBlocks(result: HistoryResult, system: System): Block[] {
+function buildOptionBlocks(result: LogAnalysisResult, system: System): Block[] {
   const { options, shorter, suspicions, clientDefaults = {} } = result;
   const [current] = options;
   if (!current || suspicions.length === 0) return [];
   const clearedCount = countClearedSuspicions(result);
-  const formatAvoidedCount = (option: OfferedValues): string => {
+  const formatAvoidedCount = (option: SettingValuesWithFailoverTime): string => {
     const longer = options.find((longerOption) => longerOption === option);
     if (!longer) return UNKNOWN;
     return isToday(option) ? '' : `${longer.avoided} of ${clearedCount}`;
@@ -249,7 +253,7 @@ function buildOptionBlocks(result: HistoryResult, system: System): Block[] {
   const allOptions = [...shorter, ...options];
   return [
     text(sentence(takeoverText(current, system))),
-    tableOf<OfferedValues>(
+    tableOf<SettingValuesWithFailoverTime>(
       allOptions,
       [
         ...settingColumns(
@@ -285,7 +289,7 @@ function buildOptionBlocks(result: HistoryResult, system: System): Block[] {
 
 const UNKNOWN = 'unknown';
 
-function buildNextStep(result: HistoryResult, system: System): Block[] {
+function buildNextStep(result: LogAnalysisResult, system: System): Block[] {
   if (hasKnownRemedy(result, system))
     return [text(`A log is not enough to recommend a timeout ${EXITS_INCONCLUSIVE}.`)];
   const interval = chooseRecordingInterval(system, result.today);

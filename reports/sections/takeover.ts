@@ -3,7 +3,7 @@
  */
 import { formatDurationCoarse } from '../../harness/base/util/format-time.ts';
 import type { System } from '../../harness/catalogue/systems/model/define.ts';
-import type { OfferedValues } from '../../harness/judge/tuning/result.ts';
+import type { SettingValuesWithFailoverTime } from '../../harness/judge/tuning/result.ts';
 import { type ColumnOf, figures } from '../model.ts';
 
 /** Describes what the system does after a crash, as in "a replica takes over". */
@@ -25,7 +25,7 @@ function describeMeasure(system: System): string {
 }
 
 /** Describes the typical and the worst-case time, as in "failover takes about 17 s (worst case 24 s)." */
-export function takeoverText({ takeover }: OfferedValues, system: System): string {
+export function takeoverText({ takeover }: SettingValuesWithFailoverTime, system: System): string {
   const typical = formatDurationCoarse(takeover.typical);
   const longest = formatDurationCoarse(takeover.longest, Math.ceil);
   const time = typical === longest ? typical : `about ${typical} (worst case ${longest})`;
@@ -36,7 +36,7 @@ export function takeoverText({ takeover }: OfferedValues, system: System): strin
  * Builds the column for the worst-case failover or detection time. The value is rounded up, as in
  * `takeoverText`.
  */
-export function atTheLatest(system: System): ColumnOf<OfferedValues> {
+export function atTheLatest(system: System): ColumnOf<SettingValuesWithFailoverTime> {
   return figures(
     `worst-case ${getMeasureName(system)}`,
     ({ takeover: { longest } }) => formatDurationCoarse(longest, Math.ceil),

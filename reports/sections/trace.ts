@@ -3,7 +3,11 @@ import type { TopLevelSpec } from 'vega-lite';
 import { formatDurationFiveDigits } from '../../harness/base/util/format-time.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
 import { formatThreeDigits } from '../../harness/base/util/units.ts';
-import type { DetectorFrontier, Quantile, TraceFrontiers } from '../../harness/judge/tuning/frontier.ts';
+import type {
+  ComparisonQuantile,
+  DetectorParetoFront,
+  TraceParetoFronts,
+} from '../../harness/judge/tuning/frontier.ts';
 import type { TraceCurves } from '../../harness/judge/tuning/result.ts';
 import { curveChart } from '../charts/curve.ts';
 import { curveData, FEWEST_HEARTBEATS } from '../charts/curve-data.ts';
@@ -43,8 +47,8 @@ const SEND_TIMES: Readonly<Record<TraceCurves['about']['sendTimes'], string>> = 
  * @param index The position of the trace in the report. Pass it to also save the chart as a file.
  */
 export function tradeoffCurves(
-  frontiers: TraceFrontiers,
-  by: Quantile,
+  frontiers: TraceParetoFronts,
+  by: ComparisonQuantile,
   order: readonly string[],
   index?: number,
 ): Block {
@@ -57,7 +61,7 @@ export function tradeoffCurves(
   };
 }
 
-const QUANTILE_NAMES: Readonly<Record<Quantile, string>> = { p50: 'median', p99: 'p99' };
+const QUANTILE_NAMES: Readonly<Record<ComparisonQuantile, string>> = { p50: 'median', p99: 'p99' };
 
 /** Limits the number of dark curves in a chart, because more would be hard to tell apart. */
 const MAX_HIGHLIGHTED_CURVES = 5;
@@ -68,13 +72,13 @@ const MAX_HIGHLIGHTED_CURVES = 5;
  * @param order Detector names in order of priority. The first few are highlighted.
  */
 export function curvesOf(
-  frontiers: TraceFrontiers,
-  by: Quantile,
+  frontiers: TraceParetoFronts,
+  by: ComparisonQuantile,
   order: readonly string[],
 ): TopLevelSpec | undefined {
   const data = curveData(frontiers, by);
   if (!data) return undefined;
-  const rank = ({ detector }: DetectorFrontier): number => order.indexOf(detector);
+  const rank = ({ detector }: DetectorParetoFront): number => order.indexOf(detector);
   const highlighted = frontiers.detectors
     .toSorted((a, b) => rank(a) - rank(b))
     .slice(0, MAX_HIGHLIGHTED_CURVES);
@@ -83,7 +87,7 @@ export function curvesOf(
 }
 
 /** Formats the caption that explains how to read the chart. */
-function formatCaption({ trace }: TraceFrontiers): string {
+function formatCaption({ trace }: TraceParetoFronts): string {
   return [
     'Crash times are uniformly distributed within the heartbeat interval.',
     'Each curve shows the Pareto-optimal configurations of one detector, and the grey band shows the Pareto front across all detectors.',

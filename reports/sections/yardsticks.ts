@@ -3,13 +3,16 @@
 import { formatDurationCoarse } from '../../harness/base/util/format-time.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
 import { HOUR } from '../../harness/base/util/units.ts';
-import type { AnswerResult } from '../../harness/judge/tuning/result.ts';
-import type { Yardstick } from '../../harness/judge/tuning/yardsticks.ts';
+import type { SettingsAnalysisResult } from '../../harness/judge/tuning/result.ts';
+import type { PublishedSilenceStatistics } from '../../harness/judge/tuning/yardsticks.ts';
 import { type Block, figures, tableOf, words } from '../model.ts';
 import { wordingOf } from './wording.ts';
 
-export function yardstickTable({ silence, places }: NonNullable<AnswerResult['yardsticks']>): Block {
-  return tableOf<Yardstick>(
+export function yardstickTable({
+  silence,
+  places,
+}: NonNullable<SettingsAnalysisResult['yardsticks']>): Block {
+  return tableOf<PublishedSilenceStatistics>(
     places,
     [
       words('environment', ({ where }) => wordingOf(where)),
@@ -32,7 +35,7 @@ export function yardstickTable({ silence, places }: NonNullable<AnswerResult['ya
   );
 }
 
-function describeLongerGaps({ atLeast, atMost, longest, stated }: Yardstick): string {
+function describeLongerGaps({ atLeast, atMost, longest, stated }: PublishedSilenceStatistics): string {
   if (longest === undefined) return 'unknown: no freely licensed data';
   if (stated !== undefined) return `${atMost === 0 ? 'none' : 'possible'}: ${stated}`;
   if (atMost === 0) return `none (max ${formatDurationCoarse(longest)})`;

@@ -6,10 +6,10 @@ import { DAY } from '../../base/util/units.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { MIDNIGHT, troubledWatch } from '../../dev/testing/troubled-watch.ts';
 import { resolveCandidateByName } from '../../judge/candidates/resolve.ts';
-import { explainPeriods } from '../../judge/explain/recording.ts';
-import { explainedCandidate } from '../../judge/explain/settings.ts';
-import { prepareReplay } from '../../judge/tuning/replay-input.ts';
-import { silencesIn } from '../../judge/tuning/silences.ts';
+import { explainTraceEvent } from '../../judge/explain/recording.ts';
+import { describeCandidateToExplain } from '../../judge/explain/settings.ts';
+import { buildReplayInput } from '../../judge/tuning/replay-input.ts';
+import { listSilencesLongestFirst } from '../../judge/tuning/silences.ts';
 import { EVENTS_FILE, readEvents } from '../../judge/watch/events.ts';
 import { readWeek } from '../../judge/watch/letter/week.ts';
 import type { WatchEvent } from '../../judge/watch/peer.ts';
@@ -82,8 +82,10 @@ describe.each([
       );
     if (detector.startsWith('fixed') && forget === DAY) {
       // what tune replays
-      const input = prepareReplay(removeWatchPauses(readTraceParts(folder)), folder, { warmup: 0 });
-      expect(silencesIn(input).filter(({ length }) => length > 4000)).toHaveLength(wrong.length);
+      const input = buildReplayInput(removeWatchPauses(readTraceParts(folder)), folder, { warmup: 0 });
+      expect(listSilencesLongestFirst(input).filter(({ length }) => length > 4000)).toHaveLength(
+        wrong.length,
+      );
     }
     // from the heartbeats alone
     rmSync(join(folder, EVENTS_FILE));
@@ -106,7 +108,10 @@ test('a recording that is too large to be read at once has the same events', asy
     calm: 100_000,
   });
   const files = new TracePartsFolder(folder);
-  const setting = await explainedCandidate(await resolveCandidateByName(detector, 1000, 'test'), 1000);
+  const setting = await describeCandidateToExplain(
+    await resolveCandidateByName(detector, 1000, 'test'),
+    1000,
+  );
   const sizes: number[] = [];
   const recording = {
     parts: files.all.map((part) => ({ ...part, run: undefined, heard: 15_000_000 })),
@@ -123,7 +128,7 @@ test('a recording that is too large to be read at once has the same events', asy
     inUse: async () => ({ setting, interval: 1000 }),
   };
   for (const { peer, at } of told.filter(({ what }) => what === 'suspected').filter((_, i) => i % 4 === 0)) {
-    const { incident, startedAt, suspectedAt } = await explainPeriods(recording, {
+    const { incident, startedAt, suspectedAt } = await explainTraceEvent(recording, {
       peer,
       at: new Date(at).toISOString(),
     });

@@ -16,7 +16,7 @@ import {
   loadSystemWithCurrentValues,
   type SystemWithCurrentValues,
 } from '../../catalogue/systems/settings/current.ts';
-import type { AnswerResult } from '../../judge/tuning/result.ts';
+import type { SettingsAnalysisResult } from '../../judge/tuning/result.ts';
 import { settingsAround, settingsOfSystem, type WatchedSettings } from '../../judge/watch/settings.ts';
 import type { TraceMetadata } from '../../trace/trace.ts';
 
@@ -40,7 +40,7 @@ export interface ResolvedCurrentConfiguration {
   readonly settings: WatchedSettings;
   readonly system?: SystemWithCurrentValues;
   /** The settings file from which the system's values were read, if any. */
-  readonly settingsFile?: AnswerResult['settingsFile'];
+  readonly settingsFile?: SettingsAnalysisResult['settingsFile'];
   /** The configuration in the form in which a trace stores it. */
   readonly setting: NonNullable<TraceMetadata['setting']>;
 }

@@ -21,8 +21,8 @@ import {
   loadSystemWithCurrentValues,
 } from '../../catalogue/systems/settings/current.ts';
 import { formatSettingValue } from '../../catalogue/systems/settings/value.ts';
-import { HISTORY_SCHEMA, type HistoryResult } from '../../judge/tuning/result.ts';
-import { historyOf } from '../../judge/tuning/system-log.ts';
+import { LOG_ANALYSIS_SCHEMA, type LogAnalysisResult } from '../../judge/tuning/result.ts';
+import { analyseLoggedSuspicions } from '../../judge/tuning/system-log.ts';
 import { TRACE_FILE_SIGNATURE } from '../../trace/format.ts';
 import { createLogReadStream, openTextLog } from '../../trace/import/lines.ts';
 import { HeartbeatRowCollector, writeImportedTrace } from '../../trace/import/rows.ts';
@@ -114,7 +114,7 @@ type CurrentSystem = Awaited<ReturnType<typeof loadSystemWithCurrentValues>>;
 function appendLoggedSettings(
   systemSpec: string,
   current: CurrentSystem,
-  { stated = [], today }: HistoryResult,
+  { stated = [], today }: LogAnalysisResult,
   interval: Ms,
 ): string {
   const { system, values, settingsFile } = current;
@@ -211,7 +211,11 @@ function inferTimeouts(
   return inferred;
 }
 
-function buildHistory(log: ParsedSystemLog, logs: readonly string[], current: CurrentSystem): HistoryResult {
+function buildHistory(
+  log: ParsedSystemLog,
+  logs: readonly string[],
+  current: CurrentSystem,
+): LogAnalysisResult {
   const { name, system, values, settingsFile } = current;
   const clientDefaults = findLibraryDefaults(log, current);
   const configured = { ...current.today, ...(clientDefaults && { ...clientDefaults, ...values }) };
@@ -222,12 +226,12 @@ function buildHistory(log: ParsedSystemLog, logs: readonly string[], current: Cu
   const today = { ...configured, ...Object.fromEntries(stated.map((key) => [key, effective[key]!])) };
   const contradicted = (settingsFile?.set ?? []).filter((key) => today[key] !== configured[key]);
   return {
-    schema: HISTORY_SCHEMA,
+    schema: LOG_ANALYSIS_SCHEMA,
     flatline: flatlineVersion(),
     system: name,
     title: system.title,
     logs,
-    ...historyOf(system, today, log),
+    ...analyseLoggedSuspicions(system, today, log),
     ...(clientDefaults && { clientDefaults }),
     ...(stated.length > 0 && { stated }),
     ...(log.unread !== undefined && { unread: log.unread }),

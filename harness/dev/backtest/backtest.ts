@@ -15,19 +15,32 @@ import {
   areValuesRecommendable,
   listTunableSettings,
 } from '../../catalogue/systems/model/suggested-values.ts';
-import { decide, type Option, RECORDING } from '../../judge/tuning/decision.ts';
-import { judgeAll, judgeValues, limitsOf, meets } from '../../judge/tuning/judge.ts';
-import { loopsFor } from '../../judge/tuning/loops.ts';
-import type { Decision, SettingResult, SystemOption } from '../../judge/tuning/result.ts';
-import { replayValues, SystemRecording } from '../../judge/tuning/system-replay.ts';
-import { parseTargets, type Target } from '../../judge/tuning/targets.ts';
-import { trySettings } from '../../judge/tuning/task.ts';
+import {
+  type DecisionOption,
+  decideKeepOrChange,
+  MIN_TRACE_DURATIONS_FOR_CHANGE,
+} from '../../judge/tuning/decision.ts';
+import {
+  buildSystemOptions,
+  classifyTargets,
+  meetsTargets,
+  searchSystemValues,
+} from '../../judge/tuning/judge.ts';
+import { loadReplayLoops } from '../../judge/tuning/loops.ts';
+import type {
+  ConfigurationReplayResult,
+  EvaluatedSystemConfiguration,
+  KeepOrChangeDecision,
+} from '../../judge/tuning/result.ts';
+import { DownsampledSystemTrace, replaySystemConfigurations } from '../../judge/tuning/system-replay.ts';
+import { parseTargets, type TuneTarget } from '../../judge/tuning/targets.ts';
+import { runReplayTask } from '../../judge/tuning/task.ts';
 import type { RecordedNetwork } from './networks.ts';
 
 export const SYSTEMS = ['akka', 'cassandra', 'redis-sentinel', 'consul', 'kubernetes'] as const;
 
 /** The goals that a user might tune for. Each maps the results of the current configuration to targets. */
-export const WANTS: Readonly<Record<string, (current: SettingResult) => string[]>> = {
+export const WANTS: Readonly<Record<string, (current: ConfigurationReplayResult) => string[]>> = {
   'faster detection': ({ detection }) => [
     `detection_time p(99) < ${formatDurationExact(Math.round(0.7 * detection.p99!))}`,
     'false_positive_rate < 1/h',
@@ -50,7 +63,7 @@ export interface AdviceOutcome {
   readonly system: string;
   /** The tuning goal: a key of `WANTS`. */
   readonly want: string;
-  readonly decision: Decision;
+  readonly decision: KeepOrChangeDecision;
   /**
    * Whether the recommended configuration, new or kept, meets the targets on the second half. Absent if there
    * are no targets or no recommendation.
@@ -76,9 +89,9 @@ export interface AdviceOutcome {
 /** Evaluates the recommendation for every system and goal on one network. */
 export async function backtest({ kind, halves }: RecordedNetwork): Promise<AdviceOutcome[]> {
   const outcomes: AdviceOutcome[] = [];
-  const [first, second] = halves.map((trace) => new SystemRecording(trace, '')) as [
-    SystemRecording,
-    SystemRecording,
+  const [first, second] = halves.map((trace) => new DownsampledSystemTrace(trace, '')) as [
+    DownsampledSystemTrace,
+    DownsampledSystemTrace,
   ];
   for (const name of SYSTEMS) {
     const system = systems[name]!;
@@ -90,20 +103,20 @@ export async function backtest({ kind, halves }: RecordedNetwork): Promise<Advic
     const { window } = first.input(system.model(current).interval);
     for (const [want, targetsFor] of Object.entries(WANTS)) {
       const targets = parseTargets(targetsFor(currentResult!));
-      const options = await judgeAll(system, current, [first], targets, replayFirstHalf);
+      const options = await searchSystemValues(system, current, [first], targets, replayFirstHalf);
       const [inUse, ...changes] = options;
-      const { decision, chosen } = decide({
+      const { decision, chosen } = decideKeepOrChange({
         today: [inUse],
         changes,
-        ...limitsOf(targets),
-        enough: RECORDING,
+        ...classifyTargets(targets),
+        enough: MIN_TRACE_DURATIONS_FOR_CHANGE,
         length: window.until - window.from,
       });
       const after = await replaySecondHalf(
         options.map(({ setting }) => setting.values),
         1,
       );
-      const later = judgeValues(
+      const later = buildSystemOptions(
         options.map(({ setting }) => setting.values),
         after,
         after,
@@ -116,11 +129,13 @@ export async function backtest({ kind, halves }: RecordedNetwork): Promise<Advic
         want,
         decision,
         ...(targets.length > 0 &&
-          (decision === 'keep' || decision === 'change') && { met: meets(targets, taken.setting.figures) }),
+          (decision === 'keep' || decision === 'change') && {
+            met: meetsTargets(targets, taken.setting.figures),
+          }),
         worse: decision === 'change' && isWorse(taken, later[0], targets),
         more: decision === 'change' && taken.falsePositives >= later[0].falsePositives + 1,
         ...(decision === 'change' &&
-          !limitsOf(targets).limitsMistakes && {
+          !classifyTargets(targets).limitsMistakes && {
             best:
               chosen!.falsePositives <=
               addNoiseMargin(await findFewestFalsePositives(system, current, targets, replayFirstHalf)),
@@ -135,7 +150,7 @@ export async function backtest({ kind, halves }: RecordedNetwork): Promise<Advic
   return outcomes;
 }
 
-type Replay = Parameters<typeof judgeAll>[4];
+type Replay = Parameters<typeof searchSystemValues>[4];
 
 /** Returns the highest count that is within random variation of `falsePositives`. */
 function addNoiseMargin(falsePositives: number): number {
@@ -151,7 +166,7 @@ const BISECTION_STEPS = 8;
 async function findFewestFalsePositives(
   system: System,
   current: SettingValues,
-  targets: readonly Target[],
+  targets: readonly TuneTarget[],
   replay: Replay,
 ): Promise<number> {
   const [main, second] = listTunableSettings(system) as [string, ...string[]];
@@ -170,7 +185,7 @@ async function findFewestFalsePositives(
       const middle = Math.sqrt(fast * slow);
       const values = applySettingChange(system, base, main, middle);
       const [figures] = areValuesRecommendable(system, values) ? await replay([values], 1) : [];
-      if (figures && meets(targets, figures)) {
+      if (figures && meetsTargets(targets, figures)) {
         fewest = Math.min(fewest, figures.falsePositives);
         fast = middle;
       } else slow = middle;
@@ -180,17 +195,23 @@ async function findFewestFalsePositives(
 }
 
 /** Returns a function that replays a system's setting values on a trace, and caches each result. */
-export function replaying(system: System, recording: SystemRecording): Replay {
-  const cache = new Map<string, SettingResult>();
+export function replaying(system: System, recording: DownsampledSystemTrace): Replay {
+  const cache = new Map<string, ConfigurationReplayResult>();
   return async (valueSets, silences) => {
     const cacheKey = (values: SettingValues): string => JSON.stringify([values, silences]);
     const missing = valueSets.filter((values) => !cache.has(cacheKey(values)));
-    const replayed = await replayValues(system, missing, recording, silences, async (tasks, input) => {
-      const results = new Map<(typeof tasks)[number], SettingResult[]>();
-      for (const task of tasks)
-        results.set(task, await trySettings(task, input, await loopsFor(task.detector)));
-      return results;
-    });
+    const replayed = await replaySystemConfigurations(
+      system,
+      missing,
+      recording,
+      silences,
+      async (tasks, input) => {
+        const results = new Map<(typeof tasks)[number], ConfigurationReplayResult[]>();
+        for (const task of tasks)
+          results.set(task, await runReplayTask(task, input, await loadReplayLoops(task.detector)));
+        return results;
+      },
+    );
     missing.forEach((values, i) => void cache.set(cacheKey(values), replayed[i]!));
     return valueSets.map((values) => cache.get(cacheKey(values))!);
   };
@@ -203,7 +224,7 @@ const SIGNIFICANCE_LEVEL = 0.01;
  * Returns whether `result` has significantly more false positives than `other`. Counts are divided by the
  * clustering factor, so that the false positives of one outage count once.
  */
-function hasMoreFalsePositives(result: SettingResult, other: SettingResult): boolean {
+function hasMoreFalsePositives(result: ConfigurationReplayResult, other: ConfigurationReplayResult): boolean {
   const clustering = Math.max(1, result.clustering ?? 1, other.clustering ?? 1);
   const [a, b] = [result, other].map(({ falsePositives }) => Math.round(falsePositives / clustering)) as [
     number,
@@ -223,7 +244,7 @@ function binomialTail(minHeads: number, throws: number): number {
   return tail;
 }
 
-function isSlower(result: SettingResult, other: SettingResult): boolean {
+function isSlower(result: ConfigurationReplayResult, other: ConfigurationReplayResult): boolean {
   return (result.detection.p99 ?? Infinity) > 1.05 * (other.detection.p99 ?? Infinity);
 }
 
@@ -232,9 +253,9 @@ function isSlower(result: SettingResult, other: SettingResult): boolean {
  * targets, such a trade-off only counts if it newly violates a target.
  */
 function isWorse(
-  taken: Option<SystemOption>,
-  current: Option<SystemOption>,
-  targets: readonly Target[],
+  taken: DecisionOption<EvaluatedSystemConfiguration>,
+  current: DecisionOption<EvaluatedSystemConfiguration>,
+  targets: readonly TuneTarget[],
 ): boolean {
   const more = hasMoreFalsePositives(taken.setting.figures, current.setting.figures);
   const slower = isSlower(taken.setting.figures, current.setting.figures);
@@ -245,12 +266,12 @@ function isWorse(
 }
 
 function isImprovement(
-  taken: Option<SystemOption>,
-  current: Option<SystemOption>,
-  targets: readonly Target[],
+  taken: DecisionOption<EvaluatedSystemConfiguration>,
+  current: DecisionOption<EvaluatedSystemConfiguration>,
+  targets: readonly TuneTarget[],
 ): boolean {
   if (targets.length > 0)
-    return meets(targets, taken.setting.figures) && !meets(targets, current.setting.figures);
+    return meetsTargets(targets, taken.setting.figures) && !meetsTargets(targets, current.setting.figures);
   return (
     isSlower(current.setting.figures, taken.setting.figures) &&
     !hasMoreFalsePositives(taken.setting.figures, current.setting.figures)
@@ -263,11 +284,11 @@ function isImprovement(
  * positive, and a still faster option must have none either.
  */
 function isClearlyBetter(
-  option: Option<SystemOption>,
-  later: Option<SystemOption>,
-  options: readonly Option<SystemOption>[],
-  laterOptions: readonly Option<SystemOption>[],
-  targets: readonly Target[],
+  option: DecisionOption<EvaluatedSystemConfiguration>,
+  later: DecisionOption<EvaluatedSystemConfiguration>,
+  options: readonly DecisionOption<EvaluatedSystemConfiguration>[],
+  laterOptions: readonly DecisionOption<EvaluatedSystemConfiguration>[],
+  targets: readonly TuneTarget[],
 ): boolean {
   const current = options[0]!;
   const laterCurrent = laterOptions[0]!;

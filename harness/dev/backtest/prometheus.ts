@@ -5,13 +5,13 @@
 
 import { systems } from '../../catalogue/systems/index.ts';
 import { getDefaultSettingValues, type SettingValues } from '../../catalogue/systems/model/define.ts';
-import { decide, RECORDING } from '../../judge/tuning/decision.ts';
-import { judgeAll, limitsOf, meets } from '../../judge/tuning/judge.ts';
-import { adviseFromSeries } from '../../judge/tuning/prometheus/advice.ts';
-import type { Decision } from '../../judge/tuning/result.ts';
-import { SystemRecording } from '../../judge/tuning/system-replay.ts';
+import { decideKeepOrChange, MIN_TRACE_DURATIONS_FOR_CHANGE } from '../../judge/tuning/decision.ts';
+import { classifyTargets, meetsTargets, searchSystemValues } from '../../judge/tuning/judge.ts';
+import { recommendFromPrometheusSeries } from '../../judge/tuning/prometheus/advice.ts';
+import type { KeepOrChangeDecision } from '../../judge/tuning/result.ts';
+import { DownsampledSystemTrace } from '../../judge/tuning/system-replay.ts';
 import { parseTargets } from '../../judge/tuning/targets.ts';
-import { isSent, slotFor } from '../../judge/tuning/thinning.ts';
+import { isKeptAfterDownsampling, toDownsampledSequenceNumber } from '../../judge/tuning/thinning.ts';
 import type { Trace } from '../../trace/trace.ts';
 import { kubeletSeries } from '../testing/metrics.ts';
 import { replaying, WANTS } from './backtest.ts';
@@ -31,8 +31,8 @@ const GOALS: typeof WANTS = { 'under one a day': () => ['false_positive_rate < 1
 /** The decisions that tune reached for one goal, from the trace and from Prometheus metrics. */
 export interface BothAnswers {
   readonly want: string;
-  readonly recording: Decision;
-  readonly prometheus: Decision;
+  readonly recording: KeepOrChangeDecision;
+  readonly prometheus: KeepOrChangeDecision;
   /**
    * Whether the Prometheus decision differs from a conclusive trace decision, or recommends values that miss
    * the targets on the trace. False if the Prometheus data was insufficient.
@@ -49,7 +49,7 @@ export interface BothAnswers {
  * goal.
  */
 export async function askBoth(trace: Trace): Promise<BothAnswers[]> {
-  const recording = new SystemRecording(trace, '');
+  const recording = new DownsampledSystemTrace(trace, '');
   const replay = replaying(system, recording);
   const comparisons: BothAnswers[] = [];
   for (const values of STARTING_CONFIGURATIONS) {
@@ -61,16 +61,16 @@ export async function askBoth(trace: Trace): Promise<BothAnswers[]> {
     const [currentResult] = await replay([current], 1);
     for (const [want, targetsFor] of Object.entries(GOALS)) {
       const targets = parseTargets(targetsFor(currentResult!));
-      const [inUse, ...changes] = await judgeAll(system, current, [recording], targets, replay);
+      const [inUse, ...changes] = await searchSystemValues(system, current, [recording], targets, replay);
       const length = window.until - window.from;
-      const { decision } = decide({
+      const { decision } = decideKeepOrChange({
         today: [inUse],
         changes,
-        ...limitsOf(targets),
-        enough: RECORDING,
+        ...classifyTargets(targets),
+        enough: MIN_TRACE_DURATIONS_FOR_CHANGE,
         length,
       });
-      const recommendation = adviseFromSeries({
+      const recommendation = recommendFromPrometheusSeries({
         name,
         system,
         today: current,
@@ -90,7 +90,8 @@ export async function askBoth(trace: Trace): Promise<BothAnswers[]> {
         prometheus: recommendation.decision,
         contradicts:
           recommendation.decision !== 'too little data' &&
-          (![recommendation.decision, 'too little data'].includes(decision) || !meets(targets, advised!)),
+          (![recommendation.decision, 'too little data'].includes(decision) ||
+            !meetsTargets(targets, advised!)),
         isWithinBounds: recommendation.options.every(
           (option, i) => truths[i]!.falsePositives <= option.mostFalsePositives!,
         ),
@@ -106,9 +107,10 @@ export async function askBoth(trace: Trace): Promise<BothAnswers[]> {
  */
 function computeResponseTimes({ about, trials }: Trace, every: number): Float64Array {
   const { at, seq } = trials[0]!.observations[0]!.heard;
-  const answers = new Float64Array(slotFor(seq.at(-1)!, every)).fill(Infinity);
+  const answers = new Float64Array(toDownsampledSequenceNumber(seq.at(-1)!, every)).fill(Infinity);
   for (const [i, number] of seq.entries()) {
-    if (isSent(number, every)) answers[slotFor(number, every)] = at[i]! - number * about.interval;
+    if (isKeptAfterDownsampling(number, every))
+      answers[toDownsampledSequenceNumber(number, every)] = at[i]! - number * about.interval;
   }
   return answers;
 }
@@ -119,7 +121,7 @@ export function tableOfBoth(comparisons: readonly BothAnswers[]): string {
     ([want, group]) => {
       const count = (predicate: (comparison: BothAnswers) => boolean): number =>
         group.filter(predicate).length;
-      const formatCounts = (decision: Decision): string =>
+      const formatCounts = (decision: KeepOrChangeDecision): string =>
         `${count((comparison) => comparison.prometheus === decision)} of ${count((comparison) => comparison.recording === decision)}`;
       const undecided = count(({ prometheus }) => prometheus === 'too little data');
       return `| ${[want, group.length, formatCounts('keep'), formatCounts('change'), undecided, count((comparison) => comparison.contradicts)].join(' | ')} |`;

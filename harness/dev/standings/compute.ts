@@ -16,7 +16,7 @@ import { formatDurationExact } from '../../base/util/format-time.ts';
 import { HOUR, parseDuration } from '../../base/util/units.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 import { getDefaultSettingValues, type System } from '../../catalogue/systems/model/define.ts';
-import type { CurveResult, SettingResult } from '../../judge/tuning/result.ts';
+import type { ConfigurationReplayResult, CurveResult } from '../../judge/tuning/result.ts';
 import { namedTraceModels } from '../../trace/generate/models.ts';
 import { typicalNetworkModels } from '../../trace/generate/networks.ts';
 import { codeHashes } from './code.ts';
@@ -205,9 +205,10 @@ function chooseBestSpecs(curves: Curves): string[] {
   ];
 }
 
-const getP99DetectionTime = ({ detection: { p99 } }: SettingResult): Ms => p99 ?? Number.POSITIVE_INFINITY;
+const getP99DetectionTime = ({ detection: { p99 } }: ConfigurationReplayResult): Ms =>
+  p99 ?? Number.POSITIVE_INFINITY;
 
-function byReliability(a: SettingResult, b: SettingResult): number {
+function byReliability(a: ConfigurationReplayResult, b: ConfigurationReplayResult): number {
   return a.falsePositives - b.falsePositives || getP99DetectionTime(a) - getP99DetectionTime(b);
 }
 
@@ -215,8 +216,8 @@ function byReliability(a: SettingResult, b: SettingResult): number {
  * Returns the Pareto front, fastest first. A slower configuration is kept only if it has over 1.5% fewer
  * false positives than the previous point.
  */
-function keepParetoOptimal(points: readonly SettingResult[]): SettingResult[] {
-  const kept: SettingResult[] = [];
+function keepParetoOptimal(points: readonly ConfigurationReplayResult[]): ConfigurationReplayResult[] {
+  const kept: ConfigurationReplayResult[] = [];
   const sorted = points.toSorted(
     (a, b) => getP99DetectionTime(a) - getP99DetectionTime(b) || a.falsePositives - b.falsePositives,
   );
@@ -240,7 +241,7 @@ async function measureSystems(
   const curves = await replayOnGeneratedTrace(recording, specs, options);
   const rivals = curves.at(-1)!.points.toSorted((a, b) => getP99DetectionTime(a) - getP99DetectionTime(b));
   return group.map(({ candidate, code }, i) => {
-    const [point] = curves[i]!.points as [SettingResult];
+    const [point] = curves[i]!.points as [ConfigurationReplayResult];
     const equal = rivals.find(({ falsePositives }) => falsePositives <= point.falsePositives + 0.5);
     const faster =
       equal && getP99DetectionTime(equal) < getP99DetectionTime(point)
@@ -291,7 +292,13 @@ async function replayOnGeneratedTrace(
   }
 }
 
-function toMeasuredPoint({ detector, spec, detection, falsePositives, rate }: SettingResult): MeasuredPoint {
+function toMeasuredPoint({
+  detector,
+  spec,
+  detection,
+  falsePositives,
+  rate,
+}: ConfigurationReplayResult): MeasuredPoint {
   const { value, low, high } = rate;
   const perDay = (hourly: number): number => Number((hourly * 24).toPrecision(3));
   const whole = (time: Ms | null): number | null => (time === null ? null : Math.round(time));

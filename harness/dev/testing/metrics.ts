@@ -3,7 +3,7 @@
  * carry them.
  */
 import type { Ms } from '../../base/model.ts';
-import type { Series } from '../../judge/tuning/prometheus/counters.ts';
+import type { PrometheusSeries } from '../../judge/tuning/prometheus/counters.ts';
 
 /** The upper bounds in seconds of Prometheus's default histogram buckets, which the kubelet uses. */
 const BUCKET_BOUNDS_SECONDS = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, Infinity];
@@ -24,7 +24,7 @@ interface ProbeHistory {
  * Builds the probe counters and the duration histogram. As in the kubelet, a series exists only once it has
  * counted something.
  */
-export function kubeletSeries(history: ProbeHistory): Series[] {
+export function kubeletSeries(history: ProbeHistory): PrometheusSeries[] {
   const {
     answers,
     interval = 10_000,
@@ -35,10 +35,10 @@ export function kubeletSeries(history: ProbeHistory): Series[] {
   } = history;
   const counter = (
     name: string,
-    extraLabels: Series['labels'],
+    extraLabels: PrometheusSeries['labels'],
     counts: (answer: Ms) => boolean,
     exists = counts,
-  ): Series => {
+  ): PrometheusSeries => {
     const samples: [number, number][] = [];
     let count: number | undefined;
     for (let i = 0; i < answers.length; i++) {
@@ -69,7 +69,7 @@ export function kubeletSeries(history: ProbeHistory): Series[] {
 }
 
 /** Formats series as the JSON response of a Prometheus range query. */
-export function apiAnswer(series: readonly Series[]): string {
+export function apiAnswer(series: readonly PrometheusSeries[]): string {
   const result = series.map(({ name, labels, samples }) => ({
     metric: { ...(name && { __name__: name }), ...labels },
     values: samples.map(([at, value]) => [at / 1000, String(value)]),

@@ -1,7 +1,7 @@
 /** Checks that the experiments with crashes can reject a wrong formula. */
 import { expect, test } from 'vitest';
 import { Rng } from '../../base/stats/random.ts';
-import { qualityOf } from '../../judge/tuning/chen-quality.ts';
+import { computeNfdQuality } from '../../judge/tuning/chen-quality.ts';
 import { type Experiment, meanOf, meanOfSpread, type ValidationCase } from './agreement.ts';
 import { experiments } from './experiments.ts';
 import { runExperiment } from './measure.ts';
@@ -36,7 +36,7 @@ test('a formula that forgets lost heartbeats does not agree with crashes', async
   const forgetful: ValidationCase = {
     ...setting,
     expected: () => ({
-      detection: qualityOf({ interval: 1000, delta: 500 }, { loss: 0, delays }).detectionMean,
+      detection: computeNfdQuality({ interval: 1000, delta: 500 }, { loss: 0, delays }).detectionMean,
     }),
   };
   const scenario = { ...method.scenario, phases };

@@ -6,7 +6,7 @@ import type { Ms } from '../../base/model.ts';
 import { parseDistribution } from '../../base/stats/distributions.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
 import { formatPercent } from '../../base/util/units.ts';
-import { qualityOf } from '../../judge/tuning/chen-quality.ts';
+import { computeNfdQuality } from '../../judge/tuning/chen-quality.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
 import type { Experiment, Quantity, ValidationCase } from './agreement.ts';
 import { falsePositiveChance, meanDetection, qualityOfTimeout, recurrenceOfEstimated } from './formulas.ts';
@@ -90,7 +90,10 @@ function buildNfdSCase(
     expected: () => {
       const { interval, loss, delay } = link;
       const network = { loss, delays: parseDistribution(delay) };
-      const { recurrence, duration, accuracy, detectionMean } = qualityOf({ interval, delta }, network);
+      const { recurrence, duration, accuracy, detectionMean } = computeNfdQuality(
+        { interval, delta },
+        network,
+      );
       const predicted = { recurrence, duration, accuracy, detection: detectionMean };
       return Object.fromEntries(
         quantities.map((quantity) => [quantity, predicted[quantity as keyof typeof predicted]]),

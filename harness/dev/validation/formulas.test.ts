@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { parseDistribution } from '../../base/stats/distributions.ts';
-import { qualityOf } from '../../judge/tuning/chen-quality.ts';
+import { computeNfdQuality } from '../../judge/tuning/chen-quality.ts';
 import { falsePositiveChance, meanDetection, qualityOfTimeout, recurrenceOfEstimated } from './formulas.ts';
 
 /** Compares with a number as printed, to its last digit. */
@@ -31,7 +31,7 @@ describe('qualityOf: NFD-S', () => {
     'η = %s s, δ = %s s, %s lost, %s',
     (eta, delta, loss, delays, recurrence, duration, accuracy, detection) => {
       const schedule = { interval: 1000 * Number(eta), delta: 1000 * Number(delta) };
-      const quality = qualityOf(schedule, { loss: Number(loss), delays: parseDistribution(delays) });
+      const quality = computeNfdQuality(schedule, { loss: Number(loss), delays: parseDistribution(delays) });
       expectPrinted(quality.recurrence / 1000, recurrence);
       expectPrinted(quality.duration / 1000, duration);
       expectPrinted(quality.accuracy, accuracy);

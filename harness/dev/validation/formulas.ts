@@ -2,7 +2,7 @@
 import jstat from 'jstat';
 import type { Ms } from '../../base/model.ts';
 import { deviationsOfPhi, logNormalUpperTail } from '../../base/stats/normal.ts';
-import { type Delays, qualityOf } from '../../judge/tuning/chen-quality.ts';
+import { computeNfdQuality, type DelayDistribution } from '../../judge/tuning/chen-quality.ts';
 
 // Chen's NFD-E with exponential delays is NFD-S with δ = margin + the mean of the last `window` delays. That
 // mean has a gamma distribution, and is independent of the delays that decide whether the next freshness
@@ -11,7 +11,7 @@ import { type Delays, qualityOf } from '../../judge/tuning/chen-quality.ts';
 interface NfdEModel {
   readonly interval: Ms;
   readonly loss: number;
-  readonly delays: Delays;
+  readonly delays: DelayDistribution;
   readonly alpha: Ms;
   readonly window: number;
 }
@@ -25,7 +25,7 @@ const MAX_STANDARD_DEVIATIONS = 25;
 export function recurrenceOfEstimated({ interval, loss, delays, alpha, window }: NfdEModel): Ms {
   const density = gammaDensity(window, delays.mean / window);
   const rate = (mean: Ms): number =>
-    density(mean) / qualityOf({ interval, delta: alpha + mean }, { loss, delays }).recurrence;
+    density(mean) / computeNfdQuality({ interval, delta: alpha + mean }, { loss, delays }).recurrence;
   const spread = delays.mean / Math.sqrt(window);
   const low = Math.max(0, delays.mean - MAX_STANDARD_DEVIATIONS * spread);
   const high = delays.mean + MAX_STANDARD_DEVIATIONS * spread;

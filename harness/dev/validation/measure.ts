@@ -27,9 +27,9 @@ import { scoreScenario } from '../../judge/scoring/score.ts';
 import { buildScoringPlan, type ScoringPlan, TrialScorer } from '../../judge/scoring/trial.ts';
 import { getPlannedScoredSpans } from '../../judge/scoring/truth.ts';
 import { TradeoffCurveAccumulator } from '../../judge/tuning/curve.ts';
-import { placed } from '../../judge/tuning/heartbeats.ts';
-import { observedTimeIn, type ReplayTask } from '../../judge/tuning/replay-input.ts';
-import { trySettings } from '../../judge/tuning/task.ts';
+import { toReplayableLife } from '../../judge/tuning/heartbeats.ts';
+import { type ReplayTask, sumReplayObservedTime } from '../../judge/tuning/replay-input.ts';
+import { runReplayTask } from '../../judge/tuning/task.ts';
 import { SIMULATED_CAPABILITIES } from '../../run/cluster/cluster.ts';
 import { runSimulatedTrials } from '../../run/cluster/simulated/run-trials.ts';
 import { SIMULATOR_ENGINE_INFO } from '../../run/cluster/simulated/trial.ts';
@@ -332,16 +332,16 @@ async function replayAll(
   for (const life of lives) {
     const window = { warmup, from: life.at[0]!, until: life.until, blocks: 1 };
     const input = {
-      lives: [placed(life, 0)],
+      lives: [toReplayableLife(life, 0)],
       interval,
       longestSilence: 0,
       window,
       shares: [0.5],
       seed: 0,
     };
-    const observedTime = observedTimeIn(input);
+    const observedTime = sumReplayObservedTime(input);
     for (const { task, cases } of passes) {
-      const points = await trySettings(task, input, { TradeoffCurveAccumulator, Replay });
+      const points = await runReplayTask(task, input, { TradeoffCurveAccumulator, Replay });
       for (const [i, { falsePositives, accuracy, detection }] of points.entries()) {
         const { id } = cases[i]!;
         const sample = {

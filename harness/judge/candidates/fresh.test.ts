@@ -4,8 +4,8 @@ import { fc, prop } from '../../dev/testing/scenarios.ts';
 import { traceOf } from '../../dev/testing/traces.ts';
 import { totalSpanDuration } from '../../trace/timeline.ts';
 import type { Observation, Trial } from '../../trace/trace.ts';
-import { LifeWindow, type PlacedLife } from '../tuning/heartbeats.ts';
-import { prepareReplay, segmentsOf } from '../tuning/replay-input.ts';
+import { HeartbeatSlidingWindow, type ReplayableSenderLife } from '../tuning/heartbeats.ts';
+import { buildReplayInput, splitLifeIntoSegments } from '../tuning/replay-input.ts';
 import { dropStaleHeartbeats, replaySuspicionSpans, splitByIncarnation } from './fresh.ts';
 import { createReplayTotals, Replay } from './replay.ts';
 
@@ -34,11 +34,17 @@ function observationOf(beats: readonly Beat[], until: number, link = { from: 'a'
 }
 
 /** The lives that `tune` replays. */
-function livesOf(observations: readonly Observation[], truth: Trial['truth'] = []): readonly PlacedLife[] {
-  return prepareReplay(traceOf(observations, { about: { interval: 10 }, truth }), 'x', { warmup: 0 }).lives;
+function livesOf(
+  observations: readonly Observation[],
+  truth: Trial['truth'] = [],
+): readonly ReplayableSenderLife[] {
+  return buildReplayInput(traceOf(observations, { about: { interval: 10 }, truth }), 'x', { warmup: 0 })
+    .lives;
 }
 
-const rows = (life: PlacedLife): number[] => [...new LifeWindow(life).moveTo(0, life.heartbeats.count).at];
+const rows = (life: ReplayableSenderLife): number[] => [
+  ...new HeartbeatSlidingWindow(life).moveTo(0, life.heartbeats.count).at,
+];
 
 describe('lives', () => {
   test('end with the last heartbeat before a restart, and contain no stale heartbeats', () => {
@@ -113,7 +119,7 @@ test('scores every heartbeat once, with any number of blocks', () => {
   const list = Array.from({ length: 50 }, (_, seq) => ({ at: 10 * seq + 3, seq, incarnation: 0 }));
   const [life] = livesOf([observationOf(list, 500)]);
   for (const blocks of [1, 3, 7, 96]) {
-    const segments = segmentsOf(life!, { warmup: 5, from: 0, until: 500, blocks });
+    const segments = splitLifeIntoSegments(life!, { warmup: 5, from: 0, until: 500, blocks });
     expect(segments[0]).toMatchObject({ from: 0, to: 5, block: undefined });
     const scored = segments.slice(1);
     expect(scored.reduce((sum, segment) => sum + segment.to - segment.from, 0)).toBe(45);

@@ -14,11 +14,11 @@ import type { TracedScenarioRun, TraceMetadata } from '../../trace/trace.ts';
 import { buildFalsePositiveIncident, buildIncident as incidentOf } from '../scoring/incident.ts';
 import type { ReplayablePeerHistory } from '../scoring/stories.ts';
 import type { WatchedSetting } from '../watch/settings.ts';
-import { type Gap, SAME_TIME } from './gaps.ts';
-import { outcomeOf, remedyAmong, type SettingOutcome } from './remedies.ts';
-import type { ExplainedStory } from './run-stories.ts';
-import { type EventChoice, type FoundEvent, Search } from './search.ts';
-import type { ExplainedSetting } from './settings.ts';
+import { EVENT_TIME_TOLERANCE_MS, type UnrecordedPeriod } from './gaps.ts';
+import { type ConfigurationOutcome, chooseRemedy, replayEventWithConfiguration } from './remedies.ts';
+import type { ScorablePeerStory } from './run-stories.ts';
+import { type EventCriteria, EventSearch, type EventToExplain } from './search.ts';
+import type { ExplainedConfiguration } from './settings.ts';
 
 const EXPLANATION_SCHEMA = 'flatline-explanation/1';
 
@@ -36,7 +36,7 @@ export interface Explanation {
    * The run's counts for this configuration in that scenario, or summed over all scenarios if nothing went
    * wrong. Only set when a run is explained.
    */
-  readonly counts?: RunCounts;
+  readonly counts?: RunErrorCounts;
   /** The rows of a run whose replayed counts differ from the stored counts. Absent if there are none. */
   readonly mismatches?: readonly ReplayMismatch[];
   /** The zero-based index of the trial. Only set when a run is explained. */
@@ -46,7 +46,7 @@ export interface Explanation {
   /** The time zone for `--at` and for the times in the report, if the user specified it. */
   readonly timeZone?: string;
   readonly setting: {
-    readonly kind: ExplainedSetting['kind'];
+    readonly kind: ExplainedConfiguration['kind'];
     readonly title: string;
     readonly param: string;
     readonly today: string;
@@ -73,7 +73,7 @@ export interface Explanation {
   /** Set if the detector was still warming up, so that the suspicion does not count as a false positive. */
   readonly isEarly?: true;
   /** The period in which the watch was not recording, if it affects the requested time or the incident. */
-  readonly gap?: Gap;
+  readonly gap?: UnrecordedPeriod;
   /** What happened after the crash in the trace of a watch. Times have the same origin as in `incident`. */
   readonly after?:
     | {
@@ -85,8 +85,8 @@ export interface Explanation {
   /** How many of the peers were silent at the moment of the event. Only set if most of them were. */
   readonly together?: { readonly silent: number; readonly of: number };
   /** How each configuration would have handled the event, ordered from fast to slow. */
-  readonly outcomes: readonly SettingOutcome[];
-  readonly remedy?: SettingOutcome;
+  readonly outcomes: readonly ConfigurationOutcome[];
+  readonly remedy?: ConfigurationOutcome;
   /** The command that decides, from the whole trace, whether to change the configuration. */
   readonly decide?: string;
   /** The amount of data on which the configurations were evaluated. */
@@ -95,7 +95,7 @@ export interface Explanation {
   readonly damaged?: readonly DamagedFile[];
 }
 
-export interface RunCounts {
+export interface RunErrorCounts {
   readonly falsePositives: number;
   /** The number of missed crashes. A crash counts once for each observer that missed it. */
   readonly missedCrashes: number;
@@ -109,8 +109,8 @@ export interface ReplayMismatch {
   readonly file?: string;
   /** The flatline version that stored the result. */
   readonly flatline: string;
-  readonly stored: RunCounts;
-  readonly replayed: RunCounts;
+  readonly stored: RunErrorCounts;
+  readonly replayed: RunErrorCounts;
 }
 
 interface Basis {
@@ -126,18 +126,18 @@ interface Basis {
  * The data that `explain` searches in one pass: a whole trace, one period of a long trace, or one scenario of
  * a run.
  */
-export interface Chapter {
+export interface TraceChapter {
   readonly startedAt?: number | undefined;
   readonly scenario?: string;
   /** The time span in which to look for events (default: all). The stories may extend beyond this span. */
   readonly own?: TimeSpan;
   /** The recorded duration of the chapter (default: until its last story ends). */
   readonly length?: Ms;
-  stories(): Iterable<ExplainedStory>;
+  stories(): Iterable<ScorablePeerStory>;
 }
 
 /** One trace file, with the metadata from its header. */
-export interface TracePart {
+export interface TraceFileInfo {
   readonly path: string;
   readonly about: TraceMetadata;
   readonly run: TracedScenarioRun | undefined;
@@ -148,7 +148,7 @@ export interface TracePart {
 }
 
 /** The user's unparsed options that select the event to explain. */
-export interface NamedEvent {
+export interface EventSelectionOptions {
   readonly peer?: string | undefined;
   /** The time of the event: an offset into the trace (`3h12m`), a time of day (`03:12`) or an ISO time. */
   readonly at?: string | undefined;
@@ -159,7 +159,7 @@ export interface NamedEvent {
 /**
  * Counts the peers, heartbeats and recorded time that an explanation is based on, as the stories are read.
  */
-export class BasisTally {
+export class DataVolumeCounter {
   readonly #peers = new Set<NodeId>();
   #heartbeats = 0;
   #length: Ms = 0;
@@ -171,7 +171,7 @@ export class BasisTally {
     this.#chapterLength = Math.max(this.#chapterLength, story.time(story.until));
   }
 
-  endChapter({ length = this.#chapterLength }: Chapter): void {
+  endChapter({ length = this.#chapterLength }: TraceChapter): void {
     this.#length += length;
     this.#chapterLength = 0;
   }
@@ -189,17 +189,20 @@ export class BasisTally {
  * Searches a chapter for the requested event and for the closest call, using the current configuration.
  * @param tally accumulates the amount of data that was read
  */
-export function findIn(
-  chapter: Chapter,
-  { settings }: Pick<ExplainedSetting, 'settings'>,
-  wanted: EventChoice,
-  tally: BasisTally,
+export function findEventInChapter(
+  chapter: TraceChapter,
+  { settings }: Pick<ExplainedConfiguration, 'settings'>,
+  wanted: EventCriteria,
+  tally: DataVolumeCounter,
 ): {
-  readonly found?: FoundEvent | undefined;
-  readonly closest?: Search['closest'];
-  readonly counts: RunCounts;
+  readonly found?: EventToExplain | undefined;
+  readonly closest?: EventSearch['closest'];
+  readonly counts: RunErrorCounts;
 } {
-  const search = new Search(settings.all.find(({ isToday }) => isToday)!, { ...wanted, within: chapter.own });
+  const search = new EventSearch(settings.all.find(({ isToday }) => isToday)!, {
+    ...wanted,
+    within: chapter.own,
+  });
   for (const story of chapter.stories()) {
     tally.add(story);
     search.add(story);
@@ -214,9 +217,9 @@ export function findIn(
  * @param chapters the data on which the alternatives are evaluated, starting with the event's chapter
  */
 export function explainEvent(
-  { event, chapter }: { readonly event: FoundEvent; readonly chapter: Chapter },
-  chapters: Iterable<Chapter>,
-  setting: ExplainedSetting,
+  { event, chapter }: { readonly event: EventToExplain; readonly chapter: TraceChapter },
+  chapters: Iterable<TraceChapter>,
+  setting: ExplainedConfiguration,
   interval: Ms,
 ): Omit<Explanation, 'recording'> {
   const incident = toClockTime(buildIncident(event, interval, setting.memory), event.story);
@@ -225,8 +228,8 @@ export function explainEvent(
     event.story.isImplied || event.kind === 'close call'
       ? []
       : [...selectAlternatives(event, settings), ...setting.against(incident.cause)];
-  const searches = alternatives.map((alternative) => new Search(alternative, undefined, interval));
-  const tally = new BasisTally();
+  const searches = alternatives.map((alternative) => new EventSearch(alternative, undefined, interval));
+  const tally = new DataVolumeCounter();
   const silence = new SharedSilence(event, interval);
   let isFirst = true;
   if (searches.length > 0)
@@ -239,10 +242,12 @@ export function explainEvent(
       isFirst = false;
       tally.endChapter(evaluatedChapter);
     }
-  const outcomes = alternatives.map((alternative, i) => outcomeOf(event, alternative, searches[i]!.tried));
-  const remedy = outcomes.length > 0 ? remedyAmong(event.kind, outcomes) : undefined;
+  const outcomes = alternatives.map((alternative, i) =>
+    replayEventWithConfiguration(event, alternative, searches[i]!.tried),
+  );
+  const remedy = outcomes.length > 0 ? chooseRemedy(event.kind, outcomes) : undefined;
   return {
-    ...aboutSetting(setting),
+    ...buildExplanationHeader(setting),
     ...(chapter.scenario !== undefined && { scenario: chapter.scenario }),
     ...(event.story.trial !== undefined && { trial: event.story.trial }),
     ...(chapter.startedAt !== undefined && { startedAt: chapter.startedAt }),
@@ -256,17 +261,20 @@ export function explainEvent(
   };
 }
 
-function describeSuspicion({ kind, story, from }: FoundEvent, { at, allowed }: Incident) {
+function describeSuspicion({ kind, story, from }: EventToExplain, { at, allowed }: Incident) {
   if (kind === 'close call' || story.trial !== undefined) return {};
   const suspectedAt = story.time(from);
   return {
-    ...(Math.abs(suspectedAt - at - (allowed ?? 0)) > SAME_TIME && { suspectedAt }),
+    ...(Math.abs(suspectedAt - at - (allowed ?? 0)) > EVENT_TIME_TOLERANCE_MS && { suspectedAt }),
     ...(kind === 'false positive' && !story.isScored(from) && { isEarly: true as const }),
   };
 }
 
 /** Returns what became of a crashed peer afterwards, which the incident itself does not show. */
-function describeCrashAftermath({ kind, story: { ending, after } }: FoundEvent): Pick<Explanation, 'after'> {
+function describeCrashAftermath({
+  kind,
+  story: { ending, after },
+}: EventToExplain): Pick<Explanation, 'after'> {
   if (!kind.endsWith('detection') || ending !== 'gone' || !after || after.what === 'recording ended')
     return {};
   return {
@@ -282,12 +290,12 @@ function describeCrashAftermath({ kind, story: { ending, after } }: FoundEvent):
  * they share.
  */
 class SharedSilence {
-  readonly #event: FoundEvent;
+  readonly #event: EventToExplain;
   readonly #interval: Ms;
   readonly #silent = new Set<NodeId>();
   readonly #presentPeers = new Set<NodeId>();
 
-  constructor(event: FoundEvent, interval: Ms) {
+  constructor(event: EventToExplain, interval: Ms) {
     this.#event = event;
     this.#interval = interval;
   }
@@ -323,21 +331,24 @@ const NEIGHBOURS_PER_SIDE = 2;
  * Returns the current configuration and its neighbours. If none of them avoids a false positive, adds the
  * first slower configuration that does.
  */
-function selectAlternatives(event: FoundEvent, { all }: ExplainedSetting['settings']): WatchedSetting[] {
+function selectAlternatives(
+  event: EventToExplain,
+  { all }: ExplainedConfiguration['settings'],
+): WatchedSetting[] {
   const currentIndex = all.findIndex(({ isToday }) => isToday);
   const neighbours = all.slice(
     Math.max(0, currentIndex - NEIGHBOURS_PER_SIDE),
     currentIndex + NEIGHBOURS_PER_SIDE + 1,
   );
   const tolerates = (setting: WatchedSetting): boolean =>
-    outcomeOf(event, setting, { falsePositives: 0, allowed: 0 }).outcome === 'avoided';
+    replayEventWithConfiguration(event, setting, { falsePositives: 0, allowed: 0 }).outcome === 'avoided';
   if (event.kind !== 'false positive' || neighbours.some(tolerates)) return neighbours;
   const longer = all.slice(currentIndex + NEIGHBOURS_PER_SIDE + 1).find(tolerates);
   return longer ? [...neighbours, longer] : neighbours;
 }
 
 /** Returns the fields that every explanation starts with: schema, version and the explained configuration. */
-export function aboutSetting({ kind, title, settings, repeats, isPast }: ExplainedSetting) {
+export function buildExplanationHeader({ kind, title, settings, repeats, isPast }: ExplainedConfiguration) {
   const today = settings.all.find(({ isToday }) => isToday)!.name;
   return {
     schema: EXPLANATION_SCHEMA,
@@ -353,7 +364,7 @@ export function aboutSetting({ kind, title, settings, repeats, isPast }: Explain
   } as const;
 }
 
-function buildIncident(event: FoundEvent, interval: Ms, memory: number | undefined): Incident {
+function buildIncident(event: EventToExplain, interval: Ms, memory: number | undefined): Incident {
   const { kind, row, from, story, judged, counted } = event;
   if (counted) return buildFalsePositiveIncident(story, judged, counted, interval);
   return incidentOf(
@@ -388,7 +399,7 @@ function spanCauseToClockTime(cause: IncidentCause, { time }: ReplayablePeerHist
 }
 
 /** Throws if the user named a peer that does not appear in the trace. */
-export function requirePeer(peer: string | undefined, { peers }: BasisTally): void {
+export function requireKnownPeer(peer: string | undefined, { peers }: DataVolumeCounter): void {
   if (peer === undefined || peers.has(peer)) return;
   throw new FlatlineError('unknown-name', `the trace has no peer ${peer}${didYouMean(peer, [...peers])}`, {
     where: 'flag --peer',

@@ -10,12 +10,12 @@ import type { WatchEvent } from '../watch/peer.ts';
 /**
  * Two times within this tolerance count as equal, because logged events are rounded to whole milliseconds.
  */
-export const SAME_TIME: Ms = 2;
+export const EVENT_TIME_TOLERANCE_MS: Ms = 2;
 /** The maximum number of logged events that are shown for one unrecorded period. */
 const MAX_SHOWN_EVENTS = 6;
 
 /** A period that is missing from the trace of a watch. */
-export interface Gap {
+export interface UnrecordedPeriod {
   /**
    * Why the period is missing. `not recorded` means that the watch ran for at least part of it but did not
    * record, for example because the disk was full.
@@ -36,7 +36,7 @@ export interface Gap {
  * Returns the unrecorded periods of a trace, in clock time.
  * @param next when recording resumes after the end of this trace; the time until then is unrecorded too
  */
-export function gapsByClock(recording: MergedWatchTrace, next?: Ms): TimeSpan[] {
+export function listUnrecordedSpans(recording: MergedWatchTrace, next?: Ms): TimeSpan[] {
   const { clock, end } = recording;
   const gaps = findRecordingGaps(recording).map(({ from, until }) => ({
     from: toWallClockTime(clock, from),
@@ -60,13 +60,13 @@ export function gapsByClock(recording: MergedWatchTrace, next?: Ms): TimeSpan[] 
 /**
  * Whether the event ends a suspicion with a heartbeat that, as far as is known, came from the same process.
  */
-export function endsSuspicion({ what }: WatchEvent): boolean {
+export function isSuspicionEndEvent({ what }: WatchEvent): boolean {
   return what === 'false positive' || what === 'came back';
 }
 
 /** Whether the silence that a logged event reports overlaps the given unrecorded period. */
-export function reachesInto({ at, silence }: WatchEvent, { from, until }: TimeSpan): boolean {
-  return at > from + SAME_TIME && at - silence <= until + SAME_TIME;
+export function isSilenceOverlappingSpan({ at, silence }: WatchEvent, { from, until }: TimeSpan): boolean {
+  return at > from + EVENT_TIME_TOLERANCE_MS && at - silence <= until + EVENT_TIME_TOLERANCE_MS;
 }
 
 /**
@@ -100,11 +100,11 @@ interface GapQuery {
  * Returns the unrecorded period that affects the requested time or the explained silence, if there is any.
  * Times in the query and in the result are relative to the start of this trace.
  */
-export function gapFor(
+export function findRelevantUnrecordedPeriod(
   recording: MergedWatchTrace,
   loggedEvents: readonly WatchEvent[],
   { peer, asked, silence, next }: GapQuery,
-): Gap | undefined {
+): UnrecordedPeriod | undefined {
   const events = loggedEvents.map((event) => ({ ...event, at: event.at - recording.about.startedAt! }));
   const peerEvents = events.filter(
     (event) => peer === undefined || event.peer === peer || event.what === 'note',
@@ -113,20 +113,21 @@ export function gapFor(
     b !== undefined && a.from < b.until && b.from < a.until;
   const includes = ({ from, until }: TimeSpan): boolean =>
     asked !== undefined && from <= asked.from && asked.until <= until;
-  const gaps = gapsByClock(recording, next);
+  const gaps = listUnrecordedSpans(recording, next);
   const inner = gaps.slice(0, -1).sort((a, b) => b.until - b.from - (a.until - a.from));
   // If the trace has no silence to explain, a logged silence may have begun in an unrecorded period.
   const recoveries = silence
     ? []
     : peerEvents.filter(
         (event) =>
-          endsSuspicion(event) && overlaps({ from: event.at - event.silence, until: event.at + 1 }, asked),
+          isSuspicionEndEvent(event) &&
+          overlaps({ from: event.at - event.silence, until: event.at + 1 }, asked),
       );
   const gap =
     gaps.find(includes) ??
     inner.find((span) => overlaps(span, asked)) ??
     inner.find((span) => overlaps(span, silence)) ??
-    gaps.find((span) => recoveries.some((event) => reachesInto(event, span)));
+    gaps.find((span) => recoveries.some((event) => isSilenceOverlappingSpan(event, span)));
   if (!gap) {
     const pauses = recording.pauses.map(({ from, until }) => {
       const clockOffset = toWallClockTime(recording.clock, from) - from;
@@ -137,8 +138,8 @@ export function gapFor(
   }
   const isWithin = ({ at, what }: WatchEvent): boolean =>
     what === 'note'
-      ? at >= gap.from - SAME_TIME && at <= gap.until + SAME_TIME
-      : at > gap.from + SAME_TIME && at < gap.until - SAME_TIME;
+      ? at >= gap.from - EVENT_TIME_TOLERANCE_MS && at <= gap.until + EVENT_TIME_TOLERANCE_MS
+      : at > gap.from + EVENT_TIME_TOLERANCE_MS && at < gap.until - EVENT_TIME_TOLERANCE_MS;
   const distance = ({ at }: WatchEvent): Ms =>
     Math.max(0, (asked ?? gap).from - at, at - (asked ?? gap).until);
   return {

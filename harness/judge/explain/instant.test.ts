@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { DAY, HOUR } from '../../base/util/units.ts';
-import { readInstant } from './instant.ts';
+import { parseAtFlag } from './instant.ts';
 
 /** Parses `--at` for a three-day trace that ends at the given time. */
 function read(text: string, timeZone: string | undefined, end: string) {
   const startedAt = Date.parse(end) - 3 * DAY;
-  const { from, until } = readInstant(text, startedAt, 3 * DAY, timeZone);
+  const { from, until } = parseAtFlag(text, startedAt, 3 * DAY, timeZone);
   return [new Date(startedAt + from).toISOString().slice(0, 16), until - from];
 }
 

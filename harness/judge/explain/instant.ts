@@ -15,7 +15,7 @@ import type { TimeSpan } from '../../trace/timeline.ts';
 const WHERE = 'flag --at';
 
 /** Whether the text is a local time, whose meaning depends on the time zone. */
-export function isOnClock(text: string): boolean {
+export function isLocalTimeText(text: string): boolean {
   return parseDuration(text) === undefined && !/(?:Z|[+-]\d\d:?\d\d)$/.test(text);
 }
 
@@ -25,7 +25,7 @@ export function isOnClock(text: string): boolean {
  * @param startedAt the start of the trace, in ms since the epoch, if known
  * @param end the end of the trace, relative to its start; a time of day means its last occurrence until then
  */
-export function readInstant(
+export function parseAtFlag(
   text: string,
   startedAt: number | undefined,
   end: Ms,
@@ -38,7 +38,7 @@ export function readInstant(
   const isDate = /^\d{4}-\d\d-\d\d/.test(text);
   const hasTime = /\d:\d/.test(text);
   const date = isDate
-    ? Date.parse(isOnClock(text) && hasTime ? `${text.replace(' ', 'T')}Z` : text)
+    ? Date.parse(isLocalTimeText(text) && hasTime ? `${text.replace(' ', 'T')}Z` : text)
     : Number.NaN;
   if (hours === undefined && Number.isNaN(date))
     throw new FlatlineError('invalid-value', `"${text}" is not a valid time`, {
@@ -51,7 +51,7 @@ export function readInstant(
       fix: 'use an offset from the start of the trace, such as 3h12m',
     });
   if (hours === undefined) {
-    const zone = isOnClock(text) ? timeZone : 'UTC';
+    const zone = isLocalTimeText(text) ? timeZone : 'UTC';
     if (!hasTime)
       return { from: startOfDay(zone, date) - startedAt, until: startOfDay(zone, date + DAY) - startedAt };
     const from = requireUnambiguousDate(text, zone, date) - startedAt;

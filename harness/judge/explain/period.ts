@@ -9,14 +9,14 @@ import { type MergedWatchTrace, mergeWatchTrace } from '../../trace/one-recordin
 import { type TimeSpan, totalSpanDuration } from '../../trace/timeline.ts';
 import type { Trace } from '../../trace/trace.ts';
 import type { WatchEvent } from '../watch/peer.ts';
-import type { Chapter, TracePart } from './explain.ts';
-import { storiesIn } from './stories.ts';
-import { watchedStories } from './watched-stories.ts';
+import type { TraceChapter, TraceFileInfo } from './explain.ts';
+import { buildTraceStories } from './stories.ts';
+import { buildWatchStories } from './watched-stories.ts';
 
 /**
  * The maximum number of heartbeats that are loaded at once: about a week of 100 senders at one per second.
  */
-export const MOST_HEARTBEATS = 60_000_000;
+export const MAX_HEARTBEATS_PER_PERIOD = 60_000_000;
 /**
  * The number of heartbeats to load on each side of a period. The earlier heartbeats warm up the detectors,
  * and the later heartbeats show how the last silences ended.
@@ -24,13 +24,13 @@ export const MOST_HEARTBEATS = 60_000_000;
 const MARGIN_HEARTBEATS = 10_000_000;
 
 /** A trace that may consist of several files, which are loaded on demand. */
-export interface RecordingSource {
+export interface MultiFileTraceSource {
   /** The files of the trace, in recording order. */
-  readonly parts: readonly TracePart[];
+  readonly parts: readonly TraceFileInfo[];
   /** The events that the watch has logged so far. The corresponding heartbeats may not all be saved yet. */
   readonly told?: readonly WatchEvent[] | undefined;
   /** Reads consecutive files as one trace. Returns undefined if they are damaged but other files exist. */
-  read(parts: readonly TracePart[]): Trace | undefined;
+  read(parts: readonly TraceFileInfo[]): Trace | undefined;
   /** Whether each file is explained with the configuration that the watch used while recording it. */
   readonly isAsWatched: boolean;
 }
@@ -48,18 +48,18 @@ interface LoadedRange {
 }
 
 /** Consecutive files of a trace that `explain` loads and searches together. */
-export class Period {
+export class TracePeriod {
   /** The newest file of the period. */
-  readonly part: TracePart;
+  readonly part: TraceFileInfo;
   /** The time from the start of this period to the start of the next, relative to the start of the trace. */
   readonly span: TimeSpan;
-  readonly #source: RecordingSource;
+  readonly #source: MultiFileTraceSource;
   readonly #range: Range;
   readonly #read: (range: Range) => LoadedRange;
 
-  constructor(source: RecordingSource, range: Range, read: (range: Range) => LoadedRange) {
+  constructor(source: MultiFileTraceSource, range: Range, read: (range: Range) => LoadedRange) {
     const { parts } = source;
-    const since = (part: TracePart): Ms => (part.began ?? 0) - (parts[0]!.about.startedAt ?? 0);
+    const since = (part: TraceFileInfo): Ms => (part.began ?? 0) - (parts[0]!.about.startedAt ?? 0);
     const next = parts[range.last + 1];
     this.part = parts[range.last]!;
     this.span = {
@@ -95,7 +95,7 @@ export class Period {
     return Math.max(0, this.span.from - until, from - this.span.until);
   }
 
-  chapter(interval: Ms): Chapter {
+  chapter(interval: Ms): TraceChapter {
     const { startedAt, offset, span, part } = this;
     const { parts, told, isAsWatched } = this.#source;
     const ownSpan = { from: span.from - offset, until: span.until - offset };
@@ -107,16 +107,16 @@ export class Period {
       ...(recording && { own: ownSpan, length: totalSpanDuration(recording.listened) }),
       stories() {
         const { trace, recording } = read();
-        if (!recording) return trace ? storiesIn(trace, part.path, interval) : [];
+        if (!recording) return trace ? buildTraceStories(trace, part.path, interval) : [];
         const watched = isAsWatched ? ownSpan : undefined;
-        return watchedStories(recording, part.path, interval, told && { events: told, isNewest, watched });
+        return buildWatchStories(recording, part.path, interval, told && { events: told, isNewest, watched });
       },
     };
   }
 }
 
 /** Splits a trace into periods, oldest first. Only one period's heartbeats are kept in memory at a time. */
-export function periodsOf(source: RecordingSource): Period[] {
+export function splitIntoPeriods(source: MultiFileTraceSource): TracePeriod[] {
   const { parts, isAsWatched } = source;
   let latest: { readonly range: Range; readonly read: LoadedRange } | undefined;
   const read = (range: Range): LoadedRange => {
@@ -128,8 +128,10 @@ export function periodsOf(source: RecordingSource): Period[] {
   };
   const totalHeartbeats = sumBy(parts, ({ heard }) => heard);
   const maxHeartbeats =
-    totalHeartbeats > MOST_HEARTBEATS ? MOST_HEARTBEATS - 2 * MARGIN_HEARTBEATS : totalHeartbeats;
-  const periods: Period[] = [];
+    totalHeartbeats > MAX_HEARTBEATS_PER_PERIOD
+      ? MAX_HEARTBEATS_PER_PERIOD - 2 * MARGIN_HEARTBEATS
+      : totalHeartbeats;
+  const periods: TracePeriod[] = [];
   for (let last = parts.length - 1; last >= 0; ) {
     let first = last;
     let heard = parts[last]!.heard;
@@ -138,7 +140,7 @@ export function periodsOf(source: RecordingSource): Period[] {
       const isSame = isDeepStrictEqual(parts[first - 1]!.about.setting, parts[last]!.about.setting);
       if (heard > maxHeartbeats || (isAsWatched && !isSame)) break;
     }
-    periods.push(new Period(source, { first, last }, read));
+    periods.push(new TracePeriod(source, { first, last }, read));
     last = first - 1;
   }
   return periods.reverse();
@@ -147,7 +149,7 @@ export function periodsOf(source: RecordingSource): Period[] {
 /**
  * Whether the file at this index continues the previous file: both come from a watch, at the same interval.
  */
-function continuesPreviousPart(parts: readonly TracePart[], index: number): boolean {
+function continuesPreviousPart(parts: readonly TraceFileInfo[], index: number): boolean {
   const before = parts[index - 1]?.about;
   const after = parts[index]?.about;
   return before?.watched === true && after?.watched === true && before.interval === after.interval;
@@ -157,7 +159,7 @@ function continuesPreviousPart(parts: readonly TracePart[], index: number): bool
  * Extends a range of files by a margin after it, and then by as many files as fit in memory, earlier files
  * first.
  */
-function withMargins(parts: readonly TracePart[], range: Range): Range {
+function withMargins(parts: readonly TraceFileInfo[], range: Range): Range {
   let { first, last } = range;
   let heard = sumBy(parts.slice(first, last + 1), (part) => part.heard);
   const fits = (index: number, maxHeartbeats: number): boolean =>
@@ -167,8 +169,8 @@ function withMargins(parts: readonly TracePart[], range: Range): Range {
       heard += parts[++last]!.heard;
   };
   extendForward(heard + MARGIN_HEARTBEATS);
-  while (continuesPreviousPart(parts, first) && fits(first - 1, MOST_HEARTBEATS))
+  while (continuesPreviousPart(parts, first) && fits(first - 1, MAX_HEARTBEATS_PER_PERIOD))
     heard += parts[--first]!.heard;
-  extendForward(MOST_HEARTBEATS);
+  extendForward(MAX_HEARTBEATS_PER_PERIOD);
   return { first, last };
 }

@@ -12,7 +12,7 @@ import type { PairScore } from '../scoring/observation.ts';
 import type { ReplayablePeerHistory } from '../scoring/stories.ts';
 
 /** Returns the persistent suspicions that scoring found for one observer and peer in a run. */
-export function persistentInPair({ persistent }: PairScore): PersistentSuspicions[] {
+export function listScoredPersistentSuspicions({ persistent }: PairScore): PersistentSuspicions[] {
   return persistent.map(({ since, overdue, endless }) =>
     summarizeSuspicion(overdue.at(-1)!.until - since, endless),
   );
@@ -22,7 +22,7 @@ export function persistentInPair({ persistent }: PairScore): PersistentSuspicion
  * Finds persistent suspicions in a trace that does not come from a run. Without ground truth, a peer counts
  * as up and reachable while its heartbeats arrive.
  */
-export function persistentInLife(
+export function findPersistentSuspicionsInLife(
   story: ReplayablePeerHistory,
   judged: ReplayedDeadlinesAndSuspicions,
   interval: Ms,
@@ -38,7 +38,9 @@ export function persistentInLife(
 }
 
 /** Combines several summaries of persistent suspicions. Returns undefined for an empty list. */
-export function totalPersistent(parts: readonly PersistentSuspicions[]): PersistentSuspicions | undefined {
+export function mergePersistentSuspicions(
+  parts: readonly PersistentSuspicions[],
+): PersistentSuspicions | undefined {
   if (parts.length === 0) return undefined;
   return {
     count: sum(parts.map(({ count }) => count)),

@@ -7,21 +7,26 @@ import { formatIsoInTimeZone } from '../../base/util/units.ts';
 import { mergeWatchTrace, toWallClockTime } from '../../trace/one-recording.ts';
 import type { TimeSpan } from '../../trace/timeline.ts';
 import {
-  aboutSetting,
-  BasisTally,
-  type Chapter,
+  buildExplanationHeader,
+  DataVolumeCounter,
+  type EventSelectionOptions,
   type Explanation,
   explainEvent,
-  findIn,
-  type NamedEvent,
-  requirePeer,
-  type TracePart,
+  findEventInChapter,
+  requireKnownPeer,
+  type TraceChapter,
+  type TraceFileInfo,
 } from './explain.ts';
-import { type Gap, gapFor } from './gaps.ts';
-import { isOnClock, readInstant } from './instant.ts';
-import { MOST_HEARTBEATS, type Period, periodsOf, type RecordingSource } from './period.ts';
-import type { FoundEvent, Search } from './search.ts';
-import type { ExplainedSetting } from './settings.ts';
+import { findRelevantUnrecordedPeriod, type UnrecordedPeriod } from './gaps.ts';
+import { isLocalTimeText, parseAtFlag } from './instant.ts';
+import {
+  MAX_HEARTBEATS_PER_PERIOD,
+  type MultiFileTraceSource,
+  splitIntoPeriods,
+  type TracePeriod,
+} from './period.ts';
+import type { EventSearch, EventToExplain } from './search.ts';
+import type { ExplainedConfiguration } from './settings.ts';
 
 /** An event within this distance of the requested time is taken to be the event that the user means. */
 const MAX_EVENT_DISTANCE_MS: Ms = 60_000;
@@ -32,32 +37,35 @@ const MAX_EVENT_DISTANCE_MS: Ms = 60_000;
 const NEAR_MISS_FRACTION = 0.5;
 
 interface InUse {
-  readonly setting: ExplainedSetting;
+  readonly setting: ExplainedConfiguration;
   readonly interval: Ms;
 }
 
-interface PeriodEvent<Event extends FoundEvent = FoundEvent> extends InUse {
-  readonly period: Period;
+interface PeriodEvent<Event extends EventToExplain = EventToExplain> extends InUse {
+  readonly period: TracePeriod;
   readonly event: Event;
 }
 
-interface Recording extends RecordingSource {
+interface Recording extends MultiFileTraceSource {
   /** Returns the configuration to explain for this file of the trace. */
-  inUse(part: TracePart): Promise<InUse>;
+  inUse(part: TraceFileInfo): Promise<InUse>;
 }
 
 type Answer = Omit<Explanation, 'recording'>;
 
 /** Searches the periods of a trace for the requested event, and explains it. */
-export async function explainPeriods(recording: Recording, selection: NamedEvent): Promise<Answer> {
+export async function explainTraceEvent(
+  recording: Recording,
+  selection: EventSelectionOptions,
+): Promise<Answer> {
   const { parts, inUse } = recording;
   const { peer, at } = selection;
-  const tally = new BasisTally();
-  const periods = periodsOf(recording);
+  const tally = new DataVolumeCounter();
+  const periods = splitIntoPeriods(recording);
   const span = at === undefined ? undefined : parseRequestedSpan(recording, periods, selection);
   const ordered = orderForSearch(periods, span);
   const asked = span && findGapInPeriod(recording, ordered[0]!, peer, span);
-  const explainFound = (found: PeriodEvent, evaluatedPeriods: readonly Period[]): Answer => {
+  const explainFound = (found: PeriodEvent, evaluatedPeriods: readonly TracePeriod[]): Answer => {
     const { period, event, setting, interval } = found;
     const chapter = period.chapter(interval);
     const answer = explainEvent(
@@ -69,7 +77,7 @@ export async function explainPeriods(recording: Recording, selection: NamedEvent
     const gap = findGapInPeriod(recording, period, peer, span, event);
     return { ...answer, ...(gap && { gap }) };
   };
-  let best: PeriodEvent<NonNullable<Search['closest']>> | undefined;
+  let best: PeriodEvent<NonNullable<EventSearch['closest']>> | undefined;
   let nearest: PeriodEvent | undefined;
   const seen = new Set<number | undefined>();
   for (const period of ordered) {
@@ -77,15 +85,20 @@ export async function explainPeriods(recording: Recording, selection: NamedEvent
     const current = await inUse(period.part);
     const wanted = { peer, at: span && shiftSpan(span, -period.offset) };
     // The periods of a short trace load the same heartbeats, which must be counted only once.
-    const periodTally = seen.has(period.startedAt) ? new BasisTally() : tally;
+    const periodTally = seen.has(period.startedAt) ? new DataVolumeCounter() : tally;
     seen.add(period.startedAt);
-    const { found, closest } = findIn(period.chapter(current.interval), current.setting, wanted, periodTally);
+    const { found, closest } = findEventInChapter(
+      period.chapter(current.interval),
+      current.setting,
+      wanted,
+      periodTally,
+    );
     if (found?.away === 0) return explainFound({ ...current, period, event: found }, periods);
     if (closest && closest.used > (best?.event.used ?? 0)) best = { ...current, period, event: closest };
     if (found && found.away < (nearest?.event.away ?? Number.POSITIVE_INFINITY))
       nearest = { ...current, period, event: found };
   }
-  requirePeer(peer, tally);
+  requireKnownPeer(peer, tally);
   const { basis } = tally;
   const { startedAt } = parts[0]!.about;
   const gap = asked && shiftGap(asked, ordered[0]!.offset);
@@ -103,7 +116,7 @@ export async function explainPeriods(recording: Recording, selection: NamedEvent
   if (!isUnknown && nearest && nearest.event.away <= MAX_EVENT_DISTANCE_MS)
     return explainFound(nearest, periods);
   return {
-    ...aboutSetting((nearest ?? (await inUse(parts.at(-1)!))).setting),
+    ...buildExplanationHeader((nearest ?? (await inUse(parts.at(-1)!))).setting),
     ...(startedAt !== undefined && { startedAt }),
     ...(gap && { gap }),
     outcomes: [],
@@ -120,17 +133,17 @@ export async function explainPeriods(recording: Recording, selection: NamedEvent
  */
 function findGapInPeriod(
   { told = [] }: Recording,
-  { recording, offset, span: periodSpan }: Period,
+  { recording, offset, span: periodSpan }: TracePeriod,
   peer: string | undefined,
   span: TimeSpan | undefined,
-  event?: FoundEvent,
-): Gap | undefined {
+  event?: EventToExplain,
+): UnrecordedPeriod | undefined {
   if (!recording) return undefined;
   const silence = event && {
     from: event.story.time(event.story.at[event.row]!),
     until: event.story.time(event.story.at[event.row + 1] ?? event.from),
   };
-  return gapFor(recording, told, {
+  return findRelevantUnrecordedPeriod(recording, told, {
     peer: event?.story.link.from ?? peer,
     asked: span && shiftSpan(span, -offset),
     silence,
@@ -142,7 +155,7 @@ function shiftSpan({ from, until }: TimeSpan, offsetMs: Ms): TimeSpan {
   return { from: from + offsetMs, until: until + offsetMs };
 }
 
-function shiftGap(gap: Gap, offsetMs: Ms): Gap {
+function shiftGap(gap: UnrecordedPeriod, offsetMs: Ms): UnrecordedPeriod {
   const told = gap.told.map((event) => ({ ...event, at: event.at + offsetMs }));
   return { ...gap, from: gap.from + offsetMs, until: gap.until === null ? null : gap.until + offsetMs, told };
 }
@@ -160,7 +173,7 @@ function locateEvent({ period, event: { kind, story, from } }: PeriodEvent) {
 /**
  * Orders periods for the search: closest to the requested time first, or newest first if no time was given.
  */
-function orderForSearch(periods: readonly Period[], span: TimeSpan | undefined): readonly Period[] {
+function orderForSearch(periods: readonly TracePeriod[], span: TimeSpan | undefined): readonly TracePeriod[] {
   const newest = periods.toReversed();
   return span ? newest.sort((a, b) => a.distance(span) - b.distance(span)) : newest;
 }
@@ -170,8 +183,8 @@ function orderForSearch(periods: readonly Period[], span: TimeSpan | undefined):
  */
 function parseRequestedSpan(
   { parts, told, read }: Recording,
-  periods: readonly Period[],
-  selection: NamedEvent,
+  periods: readonly TracePeriod[],
+  selection: EventSelectionOptions,
 ): TimeSpan {
   const { startedAt } = parts[0]!.about;
   const lastTold = told?.at(-1) && told.at(-1)!.at - startedAt!;
@@ -187,7 +200,7 @@ function parseRequestedSpan(
     (least, { began }) => Math.min(least, (began ?? 0) - (began ? startedAt! : 0)),
     0,
   );
-  const span = readInstant(selection.at!, startedAt, end + MAX_EVENT_DISTANCE_MS, selection.timeZone);
+  const span = parseAtFlag(selection.at!, startedAt, end + MAX_EVENT_DISTANCE_MS, selection.timeZone);
   const period = periods.findLast(({ span: periodSpan }) => periodSpan.from <= span.until)!;
   // The unrecorded periods of a watch are reported separately, so only the end of the whole trace matters.
   const ownEnd = period.part.about.watched ? end : findEndTime(period);
@@ -197,7 +210,7 @@ function parseRequestedSpan(
 }
 
 /** Returns the latest clock time in a period, relative to the start of the whole trace. */
-function findEndTime({ recording, trace, offset }: Pick<Period, 'recording' | 'trace' | 'offset'>): Ms {
+function findEndTime({ recording, trace, offset }: Pick<TracePeriod, 'recording' | 'trace' | 'offset'>): Ms {
   if (recording)
     return (
       offset + findMax([0, ...recording.listened.map(({ until }) => toWallClockTime(recording.clock, until))])
@@ -208,10 +221,10 @@ function findEndTime({ recording, trace, offset }: Pick<Period, 'recording' | 't
   return sum([offset, ...lengths]);
 }
 
-function notRecordedError({ at, timeZone = 'UTC' }: NamedEvent, why: string): FlatlineError {
+function notRecordedError({ at, timeZone = 'UTC' }: EventSelectionOptions, why: string): FlatlineError {
   return new FlatlineError(
     'invalid-value',
-    `nothing was recorded at ${at}${isOnClock(at!) ? ` ${timeZone}` : ''}`,
+    `nothing was recorded at ${at}${isLocalTimeText(at!) ? ` ${timeZone}` : ''}`,
     {
       where: 'flag --at',
       fix: `${why}; omit --at to see the last event`,
@@ -219,7 +232,11 @@ function notRecordedError({ at, timeZone = 'UTC' }: NamedEvent, why: string): Fl
   );
 }
 
-function formatTraceTime(time: Ms, startedAt: number | undefined, { timeZone }: NamedEvent): string {
+function formatTraceTime(
+  time: Ms,
+  startedAt: number | undefined,
+  { timeZone }: EventSelectionOptions,
+): string {
   if (startedAt === undefined) return formatDuration(Math.floor(time));
   return `${formatIsoInTimeZone(timeZone ?? 'UTC', startedAt + time).slice(0, 19)}${timeZone === undefined ? 'Z' : ''}`;
 }
@@ -229,7 +246,11 @@ function formatTraceTime(time: Ms, startedAt: number | undefined, { timeZone }: 
  * period with its margins. For other traces, the earlier and then the later periods follow, up to the
  * heartbeat limit.
  */
-function* chaptersAround(period: Period, periods: readonly Period[], interval: Ms): Generator<Chapter> {
+function* chaptersAround(
+  period: TracePeriod,
+  periods: readonly TracePeriod[],
+  interval: Ms,
+): Generator<TraceChapter> {
   const index = periods.indexOf(period);
   if (index < 0) return;
   const others = period.part.about.watched
@@ -237,7 +258,7 @@ function* chaptersAround(period: Period, periods: readonly Period[], interval: M
     : [...periods.slice(0, index).reverse(), ...periods.slice(index + 1)];
   let heartbeats = 0;
   for (const evaluated of [period, ...others]) {
-    if (heartbeats > MOST_HEARTBEATS) return;
+    if (heartbeats > MAX_HEARTBEATS_PER_PERIOD) return;
     yield evaluated.chapter(interval);
     heartbeats += evaluated.part.heard;
   }

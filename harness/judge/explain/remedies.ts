@@ -7,10 +7,10 @@ import type { HeartbeatObstacle } from '../../base/result.ts';
 import { type ReplayedDeadlinesAndSuspicions, replayPeerIncarnation } from '../scoring/incident.ts';
 import { SILENCE_MARGIN } from '../tuning/silence-margin.ts';
 import type { WatchedSetting } from '../watch/settings.ts';
-import { type FoundEvent, SLOW, type Tried } from './search.ts';
+import { type ConfigurationReplayTotals, type EventToExplain, SLOW_DETECTION_FACTOR } from './search.ts';
 
 /** How one configuration would have handled the explained event. */
-export interface SettingOutcome extends Tried {
+export interface ConfigurationOutcome extends ConfigurationReplayTotals {
   /** A short name for tables, as in `5s` or `pauseGuard 1s`. */
   readonly name: string;
   readonly isToday: boolean;
@@ -24,7 +24,11 @@ export interface SettingOutcome extends Tried {
 }
 
 /** Replays the silence of an event with one configuration. */
-export function outcomeOf(event: FoundEvent, setting: WatchedSetting, totals: Tried): SettingOutcome {
+export function replayEventWithConfiguration(
+  event: EventToExplain,
+  setting: WatchedSetting,
+  totals: ConfigurationReplayTotals,
+): ConfigurationOutcome {
   const { kind, story, row } = event;
   const { name, isToday } = setting;
   const judge = (factor: number): ReplayedDeadlinesAndSuspicions =>
@@ -45,7 +49,7 @@ export function outcomeOf(event: FoundEvent, setting: WatchedSetting, totals: Tr
 }
 
 /** Returns the peer's heartbeats up to the end of the silence, with the silence stretched by `factor`. */
-function stretchSilence({ story, row }: FoundEvent, factor: number) {
+function stretchSilence({ story, row }: EventToExplain, factor: number) {
   const { at, seq, sentAt, stalls, until, link } = story;
   const from = at[row]!;
   const stretch = (time: Ms): Ms => (time > from ? from + factor * (time - from) : time);
@@ -68,16 +72,16 @@ function stretchSilence({ story, row }: FoundEvent, factor: number) {
  * the current configuration. Returns undefined if there is none, or if there is nothing to prevent. A
  * persistent suspicion has no remedy, because a longer timeout only makes it rarer.
  */
-export function remedyAmong(
-  kind: FoundEvent['kind'],
-  outcomes: readonly SettingOutcome[],
-): SettingOutcome | undefined {
+export function chooseRemedy(
+  kind: EventToExplain['kind'],
+  outcomes: readonly ConfigurationOutcome[],
+): ConfigurationOutcome | undefined {
   const current = outcomes.find(({ isToday }) => isToday)!;
   if (current.persistent) return undefined;
-  const helps = ({ outcome, wait }: SettingOutcome): boolean =>
+  const helps = ({ outcome, wait }: ConfigurationOutcome): boolean =>
     kind === 'false positive'
       ? outcome === 'avoided'
-      : kind === 'slow detection' && wait < current.wait / SLOW;
+      : kind === 'slow detection' && wait < current.wait / SLOW_DETECTION_FACTOR;
   return outcomes
     .filter(
       (alternative) =>

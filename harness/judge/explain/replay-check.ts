@@ -11,13 +11,13 @@ import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import { isObjectDetector } from '../candidates/kinds.ts';
 import { loadDetector } from '../candidates/load.ts';
 import { readStoredResult } from '../stored/result.ts';
-import type { ReplayMismatch, RunCounts } from './explain.ts';
+import type { ReplayMismatch, RunErrorCounts } from './explain.ts';
 
 /**
  * Reads the result of the run that a trace belongs to. Returns undefined if there is no readable result,
  * because a trace can also be explained on its own.
  */
-export function resultBeside(trace: string): Result | undefined {
+export function readRunResultForTrace(trace: string): Result | undefined {
   const folder = dirname(dirname(trace));
   const file = join(folder, 'result.json');
   if (!existsSync(file)) return undefined;
@@ -33,11 +33,11 @@ export function resultBeside(trace: string): Result | undefined {
  * Compares replayed counts with the stored result. Returns undefined if they agree or the result has no such
  * row.
  */
-export function findMismatch(
+export function findReplayMismatch(
   result: Result | undefined,
   trace: string,
   { label, file }: Candidate,
-  replayed: RunCounts,
+  replayed: RunErrorCounts,
 ): ReplayMismatch | undefined {
   const scenario = result?.scenarios.find(({ id }) => id === basename(trace, extname(trace)));
   const row = scenario?.rows.find((candidate) => candidate.label === label);
@@ -59,7 +59,10 @@ export function findMismatch(
 }
 
 /** Runs `replay`, and reports anything that a custom detector throws as a failure of that detector. */
-export async function blamingDetector<T>(candidate: Candidate, replay: () => T | Promise<T>): Promise<T> {
+export async function withDetectorErrorContext<T>(
+  candidate: Candidate,
+  replay: () => T | Promise<T>,
+): Promise<T> {
   try {
     return await replay();
   } catch (error) {

@@ -7,23 +7,23 @@ import { splitLabelIntoNameAndParams } from '../candidates/label.ts';
 import { loadDetector } from '../candidates/load.ts';
 import { resolveCandidatesByName } from '../candidates/resolve.ts';
 import {
-  aboutSetting,
-  BasisTally,
-  type Chapter,
+  buildExplanationHeader,
+  DataVolumeCounter,
+  type EventSelectionOptions,
   type Explanation,
   explainEvent,
-  findIn,
-  type NamedEvent,
+  findEventInChapter,
   type ReplayMismatch,
-  type RunCounts,
-  requirePeer,
-  type TracePart,
+  type RunErrorCounts,
+  requireKnownPeer,
+  type TraceChapter,
+  type TraceFileInfo,
 } from './explain.ts';
-import { readInstant } from './instant.ts';
-import { blamingDetector, findMismatch, resultBeside } from './replay-check.ts';
-import { type RunSubject, storiesInTrial } from './run-stories.ts';
-import type { FoundEvent, Search } from './search.ts';
-import { type ExplainedSetting, explainedCandidate } from './settings.ts';
+import { parseAtFlag } from './instant.ts';
+import { findReplayMismatch, readRunResultForTrace, withDetectorErrorContext } from './replay-check.ts';
+import { buildTrialStories, type ExplainedRunSubject } from './run-stories.ts';
+import type { EventSearch, EventToExplain } from './search.ts';
+import { describeCandidateToExplain, type ExplainedConfiguration } from './settings.ts';
 
 /**
  * An event within this many heartbeat intervals of the requested time is taken to be the event that the user
@@ -34,43 +34,48 @@ const MAX_EVENT_DISTANCE_INTERVALS = 60;
 /** One configuration in one scenario, with the counts from its replay. */
 interface SearchedRow {
   readonly candidate: Candidate;
-  readonly chapter: Chapter;
-  readonly setting: ExplainedSetting;
+  readonly chapter: TraceChapter;
+  readonly setting: ExplainedConfiguration;
   readonly interval: Ms;
-  readonly counts: RunCounts;
+  readonly counts: RunErrorCounts;
 }
 
 type Answer = Omit<Explanation, 'recording'>;
 
-type RunOptions = NamedEvent & { readonly detector?: string | undefined };
+type RunOptions = EventSelectionOptions & { readonly detector?: string | undefined };
 
-export async function explainRun(parts: readonly TracePart[], options: RunOptions): Promise<Answer> {
+export async function explainRunEvent(parts: readonly TraceFileInfo[], options: RunOptions): Promise<Answer> {
   const mismatches: ReplayMismatch[] = [];
   const answer = await searchRun(parts, options, (mismatch) => mismatches.push(mismatch));
   return mismatches.length > 0 ? { ...answer, mismatches } : answer;
 }
 
 async function searchRun(
-  parts: readonly TracePart[],
+  parts: readonly TraceFileInfo[],
   options: RunOptions,
   onMismatch: (mismatch: ReplayMismatch) => void,
 ): Promise<Answer> {
-  const result = resultBeside(parts[0]!.path);
-  const tally = new BasisTally();
-  const at = options.at === undefined ? undefined : readInstant(options.at, undefined, 0);
+  const result = readRunResultForTrace(parts[0]!.path);
+  const tally = new DataVolumeCounter();
+  const at = options.at === undefined ? undefined : parseAtFlag(options.at, undefined, 0);
   const wanted = { peer: options.peer, at };
   const searched: SearchedRow[] = [];
-  let nearest: { readonly event: FoundEvent; readonly row: SearchedRow } | undefined;
-  let closeCall: { readonly event: NonNullable<Search['closest']>; readonly row: SearchedRow } | undefined;
+  let nearest: { readonly event: EventToExplain; readonly row: SearchedRow } | undefined;
+  let closeCall:
+    | { readonly event: NonNullable<EventSearch['closest']>; readonly row: SearchedRow }
+    | undefined;
   for (const { path, run, about } of selectTraces(options.detector, parts).toReversed()) {
     const { interval } = about;
     for (const [i, candidate] of (await selectCandidates(run!, options.detector, interval)).entries()) {
-      const setting = await blamingDetector(candidate, () => explainedCandidate(candidate, interval));
-      const chapter = createScenarioChapter(path, run!, await loadSubject(candidate, run!));
-      const { found, closest, counts } = await blamingDetector(candidate, () =>
-        findIn(chapter, setting, wanted, i === 0 ? tally : new BasisTally()),
+      const setting = await withDetectorErrorContext(candidate, () =>
+        describeCandidateToExplain(candidate, interval),
       );
-      const mismatch = run!.candidates.includes(candidate) && findMismatch(result, path, candidate, counts);
+      const chapter = createScenarioChapter(path, run!, await loadSubject(candidate, run!));
+      const { found, closest, counts } = await withDetectorErrorContext(candidate, () =>
+        findEventInChapter(chapter, setting, wanted, i === 0 ? tally : new DataVolumeCounter()),
+      );
+      const mismatch =
+        run!.candidates.includes(candidate) && findReplayMismatch(result, path, candidate, counts);
       if (mismatch) onMismatch(mismatch);
       const row = { candidate, chapter, setting, interval, counts };
       if (found?.away === 0) return explainRowEvent(row, found);
@@ -79,51 +84,66 @@ async function searchRun(
       if (closest && (!closeCall || closest.used > closeCall.event.used)) closeCall = { event: closest, row };
     }
   }
-  requirePeer(options.peer, tally);
+  requireKnownPeer(options.peer, tally);
   const { basis } = tally;
   if (options.at !== undefined && nearest) {
     const { event, row } = nearest;
     if (event.away <= MAX_EVENT_DISTANCE_INTERVALS * row.interval) return explainRowEvent(row, event);
     const place = { kind: event.kind, peer: event.story.link.from, at: event.story.time(event.from) };
-    return { ...aboutSetting(row.setting), outcomes: [], basis, nothing: { at: options.at, nearest: place } };
+    return {
+      ...buildExplanationHeader(row.setting),
+      outcomes: [],
+      basis,
+      nothing: { at: options.at, nearest: place },
+    };
   }
   const counts = sumCounts(searched);
-  if (!closeCall) return { ...aboutSetting(searched.at(-1)!.setting), outcomes: [], basis, counts };
+  if (!closeCall) return { ...buildExplanationHeader(searched.at(-1)!.setting), outcomes: [], basis, counts };
   const { chapter, setting, interval } = closeCall.row;
   return { ...explainEvent({ event: closeCall.event, chapter }, [], setting, interval), basis, counts };
 }
 
-function explainRowEvent(row: SearchedRow, event: FoundEvent): Promise<Answer> {
+function explainRowEvent(row: SearchedRow, event: EventToExplain): Promise<Answer> {
   const { candidate, chapter, setting, interval, counts } = row;
-  return blamingDetector(candidate, () => ({
+  return withDetectorErrorContext(candidate, () => ({
     ...explainEvent({ event, chapter }, [chapter], setting, interval),
     counts,
   }));
 }
 
-function sumCounts(rows: readonly SearchedRow[]): RunCounts {
+function sumCounts(rows: readonly SearchedRow[]): RunErrorCounts {
   return {
     falsePositives: sum(rows.map(({ counts }) => counts.falsePositives)),
     missedCrashes: sum(rows.map(({ counts }) => counts.missedCrashes)),
   };
 }
 
-function createScenarioChapter(path: string, run: TracedScenarioRun, subject: RunSubject): Chapter {
+function createScenarioChapter(
+  path: string,
+  run: TracedScenarioRun,
+  subject: ExplainedRunSubject,
+): TraceChapter {
   return {
     scenario: run.scenario.name,
     *stories() {
-      for (const trial of new ScenarioTraceReader(path).trials()) yield* storiesInTrial(trial, subject);
+      for (const trial of new ScenarioTraceReader(path).trials()) yield* buildTrialStories(trial, subject);
     },
   };
 }
 
-async function loadSubject(candidate: Candidate, { candidates }: TracedScenarioRun): Promise<RunSubject> {
+async function loadSubject(
+  candidate: Candidate,
+  { candidates }: TracedScenarioRun,
+): Promise<ExplainedRunSubject> {
   const index = candidates.indexOf(candidate);
   return { candidate, definition: await loadDetector(candidate), index: index < 0 ? undefined : index };
 }
 
 /** Returns the traces of the scenarios that ran this detector, or all traces if no scenario did. */
-function selectTraces(detector: string | undefined, parts: readonly TracePart[]): readonly TracePart[] {
+function selectTraces(
+  detector: string | undefined,
+  parts: readonly TraceFileInfo[],
+): readonly TraceFileInfo[] {
   const matching = parts.filter(({ run }) =>
     run!.candidates.some((candidate) => isNamed(candidate, detector)),
   );

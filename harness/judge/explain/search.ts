@@ -14,12 +14,12 @@ import {
 } from '../scoring/incident.ts';
 import type { ReplayablePeerHistory } from '../scoring/stories.ts';
 import type { WatchedSetting } from '../watch/settings.ts';
-import { SAME_TIME } from './gaps.ts';
-import { persistentInLife, totalPersistent } from './persistent.ts';
-import type { ExplainedStory } from './run-stories.ts';
+import { EVENT_TIME_TOLERANCE_MS } from './gaps.ts';
+import { findPersistentSuspicionsInLife, mergePersistentSuspicions } from './persistent.ts';
+import type { ScorablePeerStory } from './run-stories.ts';
 
 /** The criteria that select the event to explain. */
-export interface EventChoice {
+export interface EventCriteria {
   readonly peer?: NodeId | undefined;
   /**
    * Selects the event in this span, or else the closest event. Times are as `ReplayablePeerHistory.time` returns them.
@@ -30,7 +30,7 @@ export interface EventChoice {
   readonly within?: TimeSpan | undefined;
 }
 
-export interface FoundEvent {
+export interface EventToExplain {
   readonly kind: Incident['kind'];
   readonly story: ReplayablePeerHistory;
   readonly judged: ReplayedDeadlinesAndSuspicions;
@@ -45,7 +45,7 @@ export interface FoundEvent {
 }
 
 /** The results of replaying one configuration, summed over all peers. */
-export interface Tried {
+export interface ConfigurationReplayTotals {
   readonly falsePositives: number;
   /**
    * How many of the false positives are known only from the watch's event log, because their heartbeats were
@@ -59,7 +59,7 @@ export interface Tried {
 }
 
 /** A detection is slow if it takes more than this multiple of the median timeout. */
-export const SLOW = 1.5;
+export const SLOW_DETECTION_FACTOR = 1.5;
 /** Roughly how many heartbeats per incarnation are sampled to estimate the median timeout. */
 const TIMEOUT_SAMPLES_PER_LIFE = 200;
 /** A timeout above this fraction of the median timeout counts as equal to the median. */
@@ -69,39 +69,39 @@ const EQUAL_TIMEOUT_RATIO = 0.99;
  * Replays one configuration on one peer story at a time, sums up its results, and keeps the event that best
  * matches the request.
  */
-export class Search {
+export class EventSearch {
   readonly #setting: WatchedSetting;
-  readonly #wanted: EventChoice | undefined;
+  readonly #wanted: EventCriteria | undefined;
   readonly #interval: Ms | undefined;
   readonly #timeouts: Ms[] = [];
   readonly #persistent: PersistentSuspicions[] = [];
   #falsePositives = 0;
   /** The logged and the replayed false positives of each peer whose log covers more than the trace does. */
   readonly #loggedByPeer = new Map<NodeId, LoggedAndReplayed>();
-  found: FoundEvent | undefined;
+  found: EventToExplain | undefined;
   /** The number of missed crashes. Stays 0 unless the stories come from a run. */
   missedCrashes = 0;
   /** The closest call: the gap that used the largest fraction (`used`) of its timeout. */
-  closest: (FoundEvent & { readonly used: number }) | undefined;
+  closest: (EventToExplain & { readonly used: number }) | undefined;
 
   /**
    * @param wanted the event to look for; if omitted, the search only counts
    * @param interval the heartbeat interval; if omitted, persistent suspicions are only found in a run
    */
-  constructor(setting: WatchedSetting, wanted?: EventChoice, interval?: Ms) {
+  constructor(setting: WatchedSetting, wanted?: EventCriteria, interval?: Ms) {
     this.#interval = interval;
     this.#setting = setting;
     this.#wanted = wanted;
   }
 
-  get tried(): Tried {
+  get tried(): ConfigurationReplayTotals {
     const allowed = median(this.#timeouts) ?? 0;
     const unrecorded = [...this.#loggedByPeer.values()]
       .flatMap(findOnlyLogged)
       .filter(
         ({ from, until, byToday }) => (byToday && this.#setting.isToday) || until - from > allowed,
       ).length;
-    const persistent = totalPersistent(this.#persistent);
+    const persistent = mergePersistentSuspicions(this.#persistent);
     return {
       falsePositives: this.#falsePositives + unrecorded,
       ...(unrecorded > 0 && { unrecorded }),
@@ -110,7 +110,7 @@ export class Search {
     };
   }
 
-  add(story: ExplainedStory): void {
+  add(story: ScorablePeerStory): void {
     const { at, isImplied } = story;
     const judged = isImplied
       ? { deadlines: at.map(() => Number.POSITIVE_INFINITY), suspicions: [] }
@@ -135,7 +135,7 @@ export class Search {
     this.missedCrashes += score?.missedCrashes ?? 0;
     const persistent =
       score?.persistent ??
-      (this.#interval === undefined ? [] : persistentInLife(story, judged, this.#interval));
+      (this.#interval === undefined ? [] : findPersistentSuspicionsInLife(story, judged, this.#interval));
     for (const suspicion of persistent) this.#persistent.push(suspicion);
     if (story.told) {
       const peerEntry = this.#loggedByPeer.get(story.link.from) ?? { told: story.told, found: [] };
@@ -178,7 +178,7 @@ export class Search {
     const from = judged.deadlines[last]!;
     const { what, until = Number.POSITIVE_INFINITY } = story.after ?? {};
     if (story.ending && Number.isFinite(from) && story.time(from) < (story.forgotten ?? until)) {
-      const isSlow = from - at[last]! > SLOW * medianTimeout;
+      const isSlow = from - at[last]! > SLOW_DETECTION_FACTOR * medianTimeout;
       // A normal detection is not a problem, but the user may still ask about it.
       if (isSlow || isNamed || what === 'silent now')
         this.#keepIfBetter({ kind: isSlow ? 'slow detection' : 'detection', story, judged, row: last, from });
@@ -186,7 +186,7 @@ export class Search {
     if (!this.found || time) this.#trackClosestCall(story, judged);
   }
 
-  #keepIfBetter(event: Omit<FoundEvent, 'away'>): void {
+  #keepIfBetter(event: Omit<EventToExplain, 'away'>): void {
     if (!this.#isWithin(event.story, event.from)) return;
     const found = { ...event, away: this.#distanceTo(event) };
     const bestRank = this.found && this.#rank(this.found);
@@ -203,12 +203,12 @@ export class Search {
   }
 
   /** Returns the sort key of an event. Keys are compared lexicographically, and the higher key wins. */
-  #rank({ kind, story, from, away }: FoundEvent): readonly number[] {
+  #rank({ kind, story, from, away }: EventToExplain): readonly number[] {
     const time = story.time(from);
     if (!this.#wanted?.at) return [story.after?.what === 'silent now' ? 1 : 0, time];
     // The next silence can begin within the second that an alert names, so prefer a suspicion that began
     // then.
-    const isThen = time >= this.#wanted.at.from - SAME_TIME && time < this.#wanted.at.until;
+    const isThen = time >= this.#wanted.at.from - EVENT_TIME_TOLERANCE_MS && time < this.#wanted.at.until;
     return [-away, kind === 'detection' ? 0 : 1, isThen ? 1 : 0, time];
   }
 
@@ -216,7 +216,7 @@ export class Search {
    * Returns the distance from an event to the requested time. A false positive of a run matches at any
    * instant of the suspicion, even if heartbeats arrive during it.
    */
-  #distanceTo({ story, row, from, counted }: Omit<FoundEvent, 'away'>): Ms {
+  #distanceTo({ story, row, from, counted }: Omit<EventToExplain, 'away'>): Ms {
     const { at: wanted } = this.#wanted!;
     if (!counted || !wanted) return this.#distanceToSilence(story, row, from);
     const start = story.isImplied ? from : Math.min(from, story.at[row]!);
@@ -271,6 +271,6 @@ function findOnlyLogged({ told, found }: LoggedAndReplayed): LoggedAndReplayed['
   const take = (isSame: (span: TimeSpan) => boolean): boolean =>
     unmatched.delete([...unmatched].find(isSame)!);
   return told
-    .filter(({ until }) => !take((span) => Math.abs(span.until - until) <= SAME_TIME))
+    .filter(({ until }) => !take((span) => Math.abs(span.until - until) <= EVENT_TIME_TOLERANCE_MS))
     .filter(({ until }) => !take((span) => span.from < until && span.until > until));
 }

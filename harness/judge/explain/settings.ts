@@ -20,7 +20,7 @@ import {
   type WatchedSettings,
 } from '../watch/settings.ts';
 
-export interface ExplainedSetting {
+export interface ExplainedConfiguration {
   readonly kind: 'system' | 'detector';
   /** The display name of the system or detector, as in `Akka` or `phi`. */
   readonly title: string;
@@ -39,10 +39,10 @@ export interface ExplainedSetting {
   against(cause: IncidentCause): WatchedSetting[];
 }
 
-export async function explainedSystem(
+export async function describeSystemToExplain(
   system: System,
   currentValues: SettingValues,
-): Promise<ExplainedSetting> {
+): Promise<ExplainedConfiguration> {
   const { settings } = await settingsOfSystem(system, currentValues, Number.POSITIVE_INFINITY);
   return {
     kind: 'system',
@@ -54,7 +54,10 @@ export async function explainedSystem(
 }
 
 /** Describes a detector or a row of a run for `explain`, together with its alternatives. */
-export async function explainedCandidate(candidate: Candidate, interval: Ms): Promise<ExplainedSetting> {
+export async function describeCandidateToExplain(
+  candidate: Candidate,
+  interval: Ms,
+): Promise<ExplainedConfiguration> {
   const decides = candidate.pattern?.counts !== undefined;
   if (candidate.label.startsWith(SYSTEM_MODEL_PREFIX) && !decides)
     return describeSystemRow(candidate, interval);
@@ -102,7 +105,7 @@ function listGenericRemedies(
 /**
  * Describes the model of a system in a run, whose times may be scaled to the scenario's heartbeat interval.
  */
-async function describeSystemRow(candidate: Candidate, interval: Ms): Promise<ExplainedSetting> {
+async function describeSystemRow(candidate: Candidate, interval: Ms): Promise<ExplainedConfiguration> {
   const [, name = '', params = ''] =
     /^system:(\S+?)(?: ×\S+)?((?: [^\s=]+=\S+)*)$/.exec(candidate.label) ?? [];
   const { system } = await loadSystem(name, process.cwd());
@@ -122,6 +125,6 @@ async function describeSystemRow(candidate: Candidate, interval: Ms): Promise<Ex
     },
   };
   const factor = Number((interval / system.model(currentValues).interval).toPrecision(3));
-  const explained = await explainedSystem(scaled, currentValues);
+  const explained = await describeSystemToExplain(scaled, currentValues);
   return factor === 1 ? explained : { ...explained, title: `${system.title} (all times × ${factor})` };
 }

@@ -9,9 +9,9 @@ import type { GroundTruthEvent, Observation, Trace, Trial } from '../../trace/tr
 import type { IncarnationHeartbeats } from '../candidates/replay.ts';
 import type { PeerIncarnationHistory } from '../scoring/incident.ts';
 import type { ReplayablePeerHistory } from '../scoring/stories.ts';
-import { LifeWindow } from '../tuning/heartbeats.ts';
-import { placedLives } from '../tuning/lives.ts';
-import { SystemRecording } from '../tuning/system-replay.ts';
+import { HeartbeatSlidingWindow } from '../tuning/heartbeats.ts';
+import { extractSenderLives } from '../tuning/lives.ts';
+import { DownsampledSystemTrace } from '../tuning/system-replay.ts';
 
 /**
  * The number of heartbeats at the start in which detectors are still learning, and suspicions are not scored.
@@ -21,15 +21,19 @@ const LEARNING_HEARTBEATS = 10;
  * A peer counts as gone if it has been silent for more than this many heartbeat intervals when the trace
  * ends.
  */
-export const GONE = 2;
+export const MISSED_INTERVALS_UNTIL_GONE = 2;
 
 /**
  * Yields one story for each incarnation of each peer in a trace.
  * @param file the path of the trace, for error messages
  * @param interval the system's heartbeat interval; throws if it is shorter than the trace's interval
  */
-export function* storiesIn(trace: Trace, file: string, interval: Ms): Generator<ReplayablePeerHistory> {
-  const every = everyIn(trace, file, interval);
+export function* buildTraceStories(
+  trace: Trace,
+  file: string,
+  interval: Ms,
+): Generator<ReplayablePeerHistory> {
+  const every = requireDownsamplingFactor(trace, file, interval);
   let next = 0;
   for (const trial of trace.trials) {
     // Trials are laid end to end on one time axis.
@@ -38,7 +42,7 @@ export function* storiesIn(trace: Trace, file: string, interval: Ms): Generator<
     next += end;
     const time = (trialTime: Ms): Ms => start + trialTime;
     for (const observation of trial.observations) {
-      const lives = livesOf(trace, trial, observation, every);
+      const lives = unpackSenderLives(trace, trial, observation, every);
       for (const [i, life] of lives.entries()) {
         const { link, at, stalls } = life;
         const restart = lives[i + 1]?.at[0];
@@ -48,12 +52,12 @@ export function* storiesIn(trace: Trace, file: string, interval: Ms): Generator<
           met: [...paused, ...findFaultsOnLink(trial.truth, link)].sort((a, b) => a.from - b.from),
           ...(restart !== undefined
             ? { ending: 'restarted', after: { what: 'heard again', until: time(restart) } }
-            : end - at.at(-1)! > GONE * interval && {
+            : end - at.at(-1)! > MISSED_INTERVALS_UNTIL_GONE * interval && {
                 ending: 'gone',
                 after: { what: 'recording ended', until: time(end) },
               }),
           time,
-          ...scoredIn(at),
+          ...createWarmupPredicates(at),
           adapt: (detector) => detector,
         };
       }
@@ -65,21 +69,21 @@ export function* storiesIn(trace: Trace, file: string, interval: Ms): Generator<
  * Returns the number of recorded heartbeats per heartbeat of the system: 5 for a trace at 1 s and a system at
  * 5 s. Throws if the system sends heartbeats more often than the trace has them.
  */
-export function everyIn(trace: Trace, file: string, systemInterval: Ms): number {
-  return new SystemRecording(trace, file).requireDownsamplingFactor(systemInterval);
+export function requireDownsamplingFactor(trace: Trace, file: string, systemInterval: Ms): number {
+  return new DownsampledSystemTrace(trace, file).requireDownsamplingFactor(systemInterval);
 }
 
 /** Unpacks the incarnations of a single observation, so that only its heartbeats are in memory. */
-export function livesOf(
+export function unpackSenderLives(
   trace: Trace,
   trial: Trial,
   observation: Observation,
   every: number,
 ): IncarnationHeartbeats[] {
-  return placedLives({ ...trace, trials: [{ ...trial, observations: [observation] }] }, every).map(
+  return extractSenderLives({ ...trace, trials: [{ ...trial, observations: [observation] }] }, every).map(
     (placed) => {
       const { link, until, stalls, heartbeats } = placed;
-      const { at, seq, sentAt } = new LifeWindow(placed).moveTo(0, heartbeats.count);
+      const { at, seq, sentAt } = new HeartbeatSlidingWindow(placed).moveTo(0, heartbeats.count);
       return { link, at, seq, sentAt, until, stalls };
     },
   );
@@ -89,7 +93,7 @@ export function livesOf(
  * Returns predicates that tell whether a suspicion is scored, or began while the detector was still learning.
  * @param before the number of heartbeats of earlier incarnations, which count towards the learning phase
  */
-export function scoredIn(
+export function createWarmupPredicates(
   at: Float64Array,
   before = 0,
 ): Required<Pick<ReplayablePeerHistory, 'isScored' | 'isEarly'>> {

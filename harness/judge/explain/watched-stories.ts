@@ -9,8 +9,18 @@ import type { ReplayablePeerHistory } from '../scoring/stories.ts';
 import type { WatchEvent } from '../watch/peer.ts';
 import { suspectedAfter } from '../watch/recall.ts';
 import { diedAfterRecordedHeartbeats } from '../watch/unrecorded-death.ts';
-import { endsSuspicion, gapsByClock, reachesInto, SAME_TIME } from './gaps.ts';
-import { everyIn, GONE, livesOf, scoredIn } from './stories.ts';
+import {
+  EVENT_TIME_TOLERANCE_MS,
+  isSilenceOverlappingSpan,
+  isSuspicionEndEvent,
+  listUnrecordedSpans,
+} from './gaps.ts';
+import {
+  createWarmupPredicates,
+  MISSED_INTERVALS_UNTIL_GONE,
+  requireDownsamplingFactor,
+  unpackSenderLives,
+} from './stories.ts';
 
 /** The event log of a watch, and how it relates to the loaded part of the trace. */
 interface WatchLog {
@@ -46,29 +56,29 @@ const NEVER = Number.POSITIVE_INFINITY;
 
 /**
  * Yields one story for each incarnation of each peer in the trace of a watch. `file` and `interval` are as
- * for `storiesIn`.
+ * for `buildTraceStories`.
  */
-export function* watchedStories(
+export function* buildWatchStories(
   recording: MergedWatchTrace,
   file: string,
   interval: Ms,
   told: WatchLog | undefined,
 ): Generator<ReplayablePeerHistory> {
   const steady = removePausesAndGaps(recording);
-  const every = everyIn(steady, file, interval);
+  const every = requireDownsamplingFactor(steady, file, interval);
   const stays = listObservations(recording);
   const { events: dated = [], isNewest = false, watched } = told ?? {};
   const events = dated.map((event) => ({ ...event, at: event.at - recording.about.startedAt! }));
   const silent = suspectedAfter(events);
-  const byPeer = Map.groupBy(events.filter(endsSuspicion), ({ peer }) => peer);
-  const gaps = gapsByClock(recording, isNewest ? NEVER : undefined);
+  const byPeer = Map.groupBy(events.filter(isSuspicionEndEvent), ({ peer }) => peer);
+  const gaps = listUnrecordedSpans(recording, isNewest ? NEVER : undefined);
   for (const [i, observation] of listObservations(steady).entries()) {
     const { link, until } = stays[i]!;
     const next = stays[i + 1];
     const again = next?.link === link ? toWallClockTime(recording.clock, next.from) : undefined;
     const returns = byPeer.get(link.from) ?? [];
     const stay: Stay = {
-      lives: livesOf(steady, steady.trials[0]!, observation, every),
+      lives: unpackSenderLives(steady, steady.trials[0]!, observation, every),
       clock: observation.clock!,
       until: toWallClockTime(recording.clock, until),
       isForgotten: until < recording.end,
@@ -76,7 +86,10 @@ export function* watchedStories(
       suspected: isNewest && again === undefined ? (silent.get(link.from) ?? null) : undefined,
       returns: told && returns,
       told: returns
-        .filter((event) => event.what === 'false positive' && gaps.some((gap) => reachesInto(event, gap)))
+        .filter(
+          (event) =>
+            event.what === 'false positive' && gaps.some((gap) => isSilenceOverlappingSpan(event, gap)),
+        )
         .map(({ at, silence }) => ({
           from: at - silence,
           until: at,
@@ -95,12 +108,13 @@ function buildStayStories(stay: Stay, interval: Ms): ReplayablePeerHistory[] {
   const { lives, clock, returns, told } = stay;
   const time = (peerTime: Ms): Ms => toWallClockTime(clock, peerTime);
   const isLogged = (at: Ms): boolean =>
-    returns?.some((event) => event.at > at && event.at - event.silence - SAME_TIME <= at) ?? true;
+    returns?.some((event) => event.at > at && event.at - event.silence - EVENT_TIME_TOLERANCE_MS <= at) ??
+    true;
   let heard = 0;
   return lives.map((life, i) => {
     const next = lives[i + 1];
     // A watch does not restart the learning phase when a peer restarts.
-    const { isScored, isEarly } = scoredIn(life.at, heard);
+    const { isScored, isEarly } = createWarmupPredicates(life.at, heard);
     heard += life.at.length;
     return {
       ...life,
@@ -135,6 +149,8 @@ function describeEnding(
   if (again !== undefined)
     return { ending: 'gone', after: { what: 'heard again', until: again }, forgotten: until };
   const isGone =
-    isForgotten || (suspected === undefined && until - toWallClockTime(clock, last) > GONE * interval);
+    isForgotten ||
+    (suspected === undefined &&
+      until - toWallClockTime(clock, last) > MISSED_INTERVALS_UNTIL_GONE * interval);
   return isGone ? { ending: 'gone', after: { what: 'recording ended', until } } : {};
 }

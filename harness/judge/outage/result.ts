@@ -4,7 +4,7 @@
 
 import type { RecordedOutageTries } from '../../trace/outage/format.ts';
 import { openWritesJournal } from '../../trace/outage/writes-journal.ts';
-import type { NoticingSetting } from '../tuning/noticing.ts';
+import type { DetectionTimeSetting } from '../tuning/noticing.ts';
 import { checkOutageLimits, type OutageCheck, type OutageLimits } from './checks.ts';
 import { compareOutageMeasurements, type OutageComparison } from './comparison.ts';
 import { type OutageMeasurementSummary, summarizeOutageTries } from './tries.ts';
@@ -24,7 +24,7 @@ export interface OutageMeasurementPlan extends OutageLimits {
   readonly system?: {
     readonly name: string;
     readonly title: string;
-    readonly setting?: NoticingSetting;
+    readonly setting?: DetectionTimeSetting;
     /** The command-line flags that select this system and its values in `flatline tune`. */
     readonly flags?: string;
     /** A notice for the user, set if no value could be read from the system's settings file. */

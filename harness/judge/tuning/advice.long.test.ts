@@ -4,7 +4,7 @@ import { systems } from '../../catalogue/systems/index.ts';
 import { getDefaultSettingValues, type SettingValues } from '../../catalogue/systems/model/define.ts';
 import { observationOf, type SentHeartbeat, steady, traceOf } from '../../dev/testing/traces.ts';
 import type { Trace } from '../../trace/trace.ts';
-import { advise } from './advice.ts';
+import { recommendSystemSettings } from './advice.ts';
 import { parseTargets } from './targets.ts';
 
 const DAY = 24 * HOUR;
@@ -25,7 +25,7 @@ async function advice(
   values: SettingValues = {},
 ) {
   const system = systems[name]!;
-  return advise({
+  return recommendSystemSettings({
     trace,
     file: 'a.fltrace',
     name,

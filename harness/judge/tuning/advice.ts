@@ -9,45 +9,52 @@ import type { System } from '../../catalogue/systems/model/define.ts';
 import { listTunableSettings } from '../../catalogue/systems/model/suggested-values.ts';
 import type { SystemWithCurrentValues } from '../../catalogue/systems/settings/current.ts';
 import { countHeartbeats } from '../../trace/trace.ts';
-import { decide, type Option, RECORDING } from './decision.ts';
-import { refusedPatience } from './fitting.ts';
-import { type NamedTrace, recordingFor } from './in-use.ts';
-import { closestTo, judgeSystem, limitsOf } from './judge.ts';
-import type { PoolOptions } from './pool.ts';
-import { observedTimeIn } from './replay-input.ts';
-import { ADVICE_SCHEMA, type AdviceResult, type Silence, type SystemOption } from './result.ts';
-import { silencesIn } from './silences.ts';
-import { sharesOf, type Target } from './targets.ts';
+import { type DecisionOption, decideKeepOrChange, MIN_TRACE_DURATIONS_FOR_CHANGE } from './decision.ts';
+import { explainRejectedLongTimeout } from './fitting.ts';
+import { prepareTraceForSystem, type TraceWithPath } from './in-use.ts';
+import { classifyTargets, evaluateSystemOnTrace, findOptionClosestToTargets } from './judge.ts';
+import type { ReplayPoolOptions } from './pool.ts';
+import { sumReplayObservedTime } from './replay-input.ts';
+import {
+  type EvaluatedSystemConfiguration,
+  type Silence,
+  SYSTEM_RECOMMENDATION_SCHEMA,
+  type SystemRecommendationResult,
+} from './result.ts';
+import { listSilencesLongestFirst } from './silences.ts';
+import { listTargetQuantiles, type TuneTarget } from './targets.ts';
 
-export interface AdviceRequest extends SystemWithCurrentValues, NamedTrace, PoolOptions {
+export interface SystemTuneRequest extends SystemWithCurrentValues, TraceWithPath, ReplayPoolOptions {
   /**
    * The targets to meet. Without targets, a change must be faster with no more false positives, or have fewer
    * false positives at the same speed.
    */
-  readonly targets: readonly Target[];
+  readonly targets: readonly TuneTarget[];
   readonly warmup?: number | undefined;
 }
 
-export async function advise(request: AdviceRequest): Promise<AdviceResult> {
+export async function recommendSystemSettings(
+  request: SystemTuneRequest,
+): Promise<SystemRecommendationResult> {
   const { trace, file, name, system, targets, today, warmup } = request;
-  const recording = recordingFor(request, request, { warmup, shares: sharesOf(targets) });
-  const options = await judgeSystem(request, recording, request);
+  const recording = prepareTraceForSystem(request, request, { warmup, shares: listTargetQuantiles(targets) });
+  const options = await evaluateSystemOnTrace(request, recording, request);
   const [inUse, ...others] = options;
   const { interval } = system.model(today);
   const input = recording.input(interval);
   const length = input.window.until - input.window.from;
-  const { decision, chosen, calmer, needed } = decide({
+  const { decision, chosen, calmer, needed } = decideKeepOrChange({
     today: [inUse],
     changes: others,
-    ...limitsOf(targets),
+    ...classifyTargets(targets),
     length,
-    enough: RECORDING,
+    enough: MIN_TRACE_DURATIONS_FOR_CHANGE,
   });
-  const silences = silencesIn(input);
-  const closest = decision === 'no setting' ? closestTo(targets, options) : undefined;
-  const refused = closest && refusedPatience(system, today, recording);
+  const silences = listSilencesLongestFirst(input);
+  const closest = decision === 'no setting' ? findOptionClosestToTargets(targets, options) : undefined;
+  const refused = closest && explainRejectedLongTimeout(system, today, recording);
   return {
-    schema: ADVICE_SCHEMA,
+    schema: SYSTEM_RECOMMENDATION_SCHEMA,
     flatline: flatlineVersion(),
     machine: getMachineInfo(),
     system: name,
@@ -60,7 +67,7 @@ export async function advise(request: AdviceRequest): Promise<AdviceResult> {
     interval: input.interval,
     every: recording.downsamplingFactor(interval)!,
     length,
-    observedTime: observedTimeIn(input),
+    observedTime: sumReplayObservedTime(input),
     targets: targets.map(({ text }) => text),
     today,
     decision,
@@ -80,9 +87,9 @@ export async function advise(request: AdviceRequest): Promise<AdviceResult> {
  */
 function summarizeSilences(
   silences: readonly Silence[],
-  options: readonly Option<SystemOption>[],
-): Pick<AdviceResult, 'silences' | 'unavoidable' | 'tolerated'> {
-  const medianDetectionTime = ({ setting: { figures } }: Option<SystemOption>): Ms =>
+  options: readonly DecisionOption<EvaluatedSystemConfiguration>[],
+): Pick<SystemRecommendationResult, 'silences' | 'unavoidable' | 'tolerated'> {
+  const medianDetectionTime = ({ setting: { figures } }: DecisionOption<EvaluatedSystemConfiguration>): Ms =>
     figures.detection.p50 ?? 0;
   const slowest = options.reduce((slowestSoFar, option) =>
     medianDetectionTime(option) > medianDetectionTime(slowestSoFar) ? option : slowestSoFar,
@@ -104,18 +111,20 @@ const MAX_REPORTED_SILENCES = 20;
  * setting, plus the current configuration and every option that the recommendation mentions.
  */
 function selectReportedOptions(
-  options: readonly Option<SystemOption>[],
+  options: readonly DecisionOption<EvaluatedSystemConfiguration>[],
   system: System,
-  mentioned: readonly (Option<SystemOption> | undefined)[],
-): Option<SystemOption>[] {
+  mentioned: readonly (DecisionOption<EvaluatedSystemConfiguration> | undefined)[],
+): DecisionOption<EvaluatedSystemConfiguration>[] {
   const [today] = options;
   const main = listTunableSettings(system)[0]!;
   const commonValues = system.settings[main]!.values;
   const byMainValue = Map.groupBy(options, ({ setting }) => setting.values[main]!);
   const shown = Array.from(byMainValue.values(), (group) => {
     const kept = group.filter((option) => option === today || mentioned.includes(option));
-    const byMerit = (a: Option<SystemOption>, b: Option<SystemOption>): number =>
-      a.falsePositives - b.falsePositives || a.distance - b.distance;
+    const byMerit = (
+      a: DecisionOption<EvaluatedSystemConfiguration>,
+      b: DecisionOption<EvaluatedSystemConfiguration>,
+    ): number => a.falsePositives - b.falsePositives || a.distance - b.distance;
     return kept.length > 0
       ? kept
       : commonValues.includes(group[0]!.setting.values[main]!)

@@ -3,7 +3,7 @@ import type { CheckResult, CheckVerdict, Row, ScenarioResult } from '../../base/
 import { poissonInterval } from '../../base/stats/intervals.ts';
 import { checked, result, withCrashes } from '../../dev/testing/results.ts';
 import { groupScenarios } from '../scoring/summary.ts';
-import { decideAfterRun } from './after-run.ts';
+import { decideKeepOrChangeAfterRun } from './after-run.ts';
 
 interface Seen {
   /** The detection time, measured over 20 crashes. */
@@ -34,7 +34,7 @@ function decided(settings: readonly Seen[], hours = 100) {
     verdict ? [{ ...checked.scenarios[0]!.checks[0]!, verdict, row: rows[i]!.label }] : [],
   );
   const [group] = groupScenarios([{ ...scenario, invalid: [], rows, checks }]);
-  const { decision, chosen, perhaps, calmer } = decideAfterRun(group!.configurations[0]!, group!);
+  const { decision, chosen, perhaps, calmer } = decideKeepOrChangeAfterRun(group!.configurations[0]!, group!);
   const other = perhaps ?? calmer;
   return [decision, chosen?.setting.name, ...(other ? [other.setting.name] : [])];
 }

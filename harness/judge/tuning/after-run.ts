@@ -5,29 +5,34 @@
 import type { Ms } from '../../base/model.ts';
 import { findHeadlineAnswer } from '../scoring/answer.ts';
 import { type ConfigurationSummary, passesChecks, type ScenarioGroup } from '../scoring/summary.ts';
-import { type Advice, decide, type Option, RUN } from './decision.ts';
+import {
+  type DecisionOption,
+  decideKeepOrChange,
+  type KeepOrChangeRecommendation,
+  MIN_RUN_DURATIONS_FOR_CHANGE,
+} from './decision.ts';
 
 /**
  * Decides whether to keep or change the current configuration. Only the configurations that the run's
  * headline names are considered as alternatives.
  */
-export function decideAfterRun(
+export function decideKeepOrChangeAfterRun(
   current: ConfigurationSummary,
   group: ScenarioGroup,
-): Advice<Option<ConfigurationSummary>> {
+): KeepOrChangeRecommendation<DecisionOption<ConfigurationSummary>> {
   const answer = findHeadlineAnswer(group);
   const named = answer && 'typical' in answer ? answer.candidates : [];
   const isNamed = named.includes(current.label);
   const isJudged = current.flaw !== undefined || passesChecks(current) !== undefined;
-  const toOption = (setting: ConfigurationSummary): Option<ConfigurationSummary> =>
+  const toOption = (setting: ConfigurationSummary): DecisionOption<ConfigurationSummary> =>
     toDecisionOption(setting, current, isJudged);
-  return decide({
+  return decideKeepOrChange({
     today: [toOption(current)],
     changes: isNamed ? [] : group.configurations.filter(({ label }) => named.includes(label)).map(toOption),
     limitsTime: false,
     limitsMistakes: true,
     length: current.observedTime,
-    enough: RUN,
+    enough: MIN_RUN_DURATIONS_FOR_CHANGE,
   });
 }
 
@@ -35,7 +40,7 @@ function toDecisionOption(
   setting: ConfigurationSummary,
   current: ConfigurationSummary,
   isJudged: boolean,
-): Option<ConfigurationSummary> {
+): DecisionOption<ConfigurationSummary> {
   const { flaw, detector, falsePositives, unnoticed, rows } = setting;
   const verdict = flaw ? 'fail' : passesChecks(setting) === false ? 'inconclusive' : 'pass';
   const errorCounts = rows.map(({ row: { figures } }) => figures.falsePositives + figures.unnoticed);

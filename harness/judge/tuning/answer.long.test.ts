@@ -13,7 +13,7 @@ import {
 } from '../../catalogue/systems/model/modelled-detector.ts';
 import { buildModelFromFlags } from '../../trace/generate/flags.ts';
 import { generateHeartbeats } from '../../trace/generate/generate.ts';
-import { answerFor } from './answer.ts';
+import { evaluateSettingsWithoutTrace } from './answer.ts';
 
 const DAY: Ms = 86_400_000;
 
@@ -52,7 +52,7 @@ test.each([
 ])('%s on %s: as many false positives as in generated heartbeats', (name, network) => {
   const system = systems[name]!;
   const today = getDefaultSettingValues(system);
-  const { options } = answerFor(name, system, today);
+  const { options } = evaluateSettingsWithoutTrace(name, system, today);
   const expected = options.find(({ changes }) => Object.keys(changes).length === 0)!.falsePositives[network]!;
   const found = replayed(system, today, network);
   // counts of rare events vary by their root
@@ -65,7 +65,7 @@ test.each(Object.entries(systems))(
   '%s: calmer values are slower, and a recording can judge them',
   (name, system) => {
     const today = getDefaultSettingValues(system);
-    const { options, interval } = answerFor(name, system, today);
+    const { options, interval } = evaluateSettingsWithoutTrace(name, system, today);
     expect(options.filter(({ changes }) => Object.keys(changes).length === 0)).toHaveLength(1);
     const counts = options.map(({ falsePositives }) => falsePositives['outages']!);
     const times = options.map(({ takeover }) => takeover.longest);

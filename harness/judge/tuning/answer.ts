@@ -19,33 +19,42 @@ import {
 } from '../../catalogue/systems/model/tolerance.ts';
 import { type NetworkModel, typicalNetworkModels } from '../../trace/generate/networks.ts';
 import { lastRetransmissionBefore } from '../../trace/generate/tcp.ts';
-import { ANSWER_SCHEMA, type AnswerOption, type AnswerResult, type OfferedValues } from './result.ts';
-import { yardsticksFor } from './yardsticks.ts';
+import {
+  SETTINGS_ANALYSIS_SCHEMA,
+  type SettingsAnalysisOption,
+  type SettingsAnalysisResult,
+  type SettingValuesWithFailoverTime,
+} from './result.ts';
+import { countPublishedSilencesLongerThan } from './yardsticks.ts';
 
 /**
  * Computes the failover times of the current and alternative settings, and the pauses and outages they
  * tolerate.
  * @param roundTrip the round-trip time between the two most distant nodes
  */
-export function answerFor(
+export function evaluateSettingsWithoutTrace(
   name: string,
   system: System,
   today: SettingValues,
   roundTrip: Ms = 0,
-): AnswerResult {
+): SettingsAnalysisResult {
   const survives = computeTolerances(system, today, roundTrip);
   // The holder of a lease gives up before another node takes the lease, so use the shorter time.
   const silence = survives && Math.min(survives.pause, survives.refusal ?? survives.pause);
   return {
-    schema: ANSWER_SCHEMA,
+    schema: SETTINGS_ANALYSIS_SCHEMA,
     flatline: flatlineVersion(),
     system: name,
     title: system.title,
     today,
     ...(survives && { survives }),
-    ...(silence !== undefined && { yardsticks: { silence, places: yardsticksFor(silence) } }),
+    ...(silence !== undefined && {
+      yardsticks: { silence, places: countPublishedSilencesLongerThan(silence) },
+    }),
     interval: chooseRecordingInterval(system, today),
-    options: valuesBeside(system, today).map((values) => buildOption(system, today, values, roundTrip)),
+    options: listCurrentAndAlternativeValues(system, today).map((values) =>
+      buildOption(system, today, values, roundTrip),
+    ),
   };
 }
 
@@ -57,7 +66,7 @@ function computeTolerances(
   system: System,
   values: SettingValues,
   roundTrip: Ms = 0,
-): AnswerResult['survives'] {
+): SettingsAnalysisResult['survives'] {
   if (system.redelivery !== undefined) return undefined;
   const outlook = createFaultTolerancePredictor(system, values);
   // The worst case is a fault that begins just before the next heartbeat.
@@ -74,7 +83,7 @@ function computeTolerances(
  * Returns the current values and one alternative for each value of the main setting, with as few other
  * changes as possible. For a lease, prefers the alternative whose holder waits longest before giving up.
  */
-export function valuesBeside(system: System, today: SettingValues): SettingValues[] {
+export function listCurrentAndAlternativeValues(system: System, today: SettingValues): SettingValues[] {
   const [main, second] = listTunableSettings(system);
   if (main === undefined) return [today];
   const countChanges = (values: SettingValues): number =>
@@ -96,7 +105,11 @@ export function valuesBeside(system: System, today: SettingValues): SettingValue
 }
 
 /** Describes a set of values by its differences from the current values and by its failover time. */
-export function offered(system: System, today: SettingValues, values: SettingValues): OfferedValues {
+export function describeChangesAndFailover(
+  system: System,
+  today: SettingValues,
+  values: SettingValues,
+): SettingValuesWithFailoverTime {
   const { takeover } = createFaultTolerancePredictor(system, values);
   const changes = Object.entries(values).filter(([name, value]) => value !== today[name]);
   return {
@@ -111,13 +124,13 @@ function buildOption(
   today: SettingValues,
   values: SettingValues,
   roundTrip: Ms,
-): AnswerOption {
+): SettingsAnalysisOption {
   const survives = computeTolerances(system, values, roundTrip);
   // The network models retransmit at fixed times.
   const outlook = createFaultTolerancePredictor(system, values, lastRetransmissionBefore);
   const { interval } = system.model(values);
   return {
-    ...offered(system, today, values),
+    ...describeChangesAndFailover(system, today, values),
     ...(survives && { survives }),
     falsePositives: Object.fromEntries(
       Object.entries(system.redelivery === undefined ? typicalNetworkModels : {}).map(([name, network]) => [

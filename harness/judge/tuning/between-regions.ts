@@ -5,25 +5,30 @@
 import type { Ms } from '../../base/model.ts';
 import type { RoundTripTimeoutRule, SettingValues, System } from '../../catalogue/systems/model/define.ts';
 import type { SelectedRegions } from '../../trace/generate/regions/regions.ts';
-import { answerFor } from './answer.ts';
-import type { AnswerResult } from './result.ts';
+import { evaluateSettingsWithoutTrace } from './answer.ts';
+import type { SettingsAnalysisResult } from './result.ts';
 
 /**
  * Evaluates settings for a cluster that spans regions. Values that break the vendor's round-trip rule are
  * left out of the options, except for the current value.
  */
-export function answerBetween(
+export function evaluateSettingsAcrossRegions(
   name: string,
   system: System,
   today: SettingValues,
   regions: SelectedRegions,
-): AnswerResult {
+): SettingsAnalysisResult {
   const { roundTrip } = regions;
   const { roundTrips: rule } = system;
-  if (!rule) return { ...answerFor(name, system, today, roundTrip), network: regions };
+  if (!rule) return { ...evaluateSettingsWithoutTrace(name, system, today, roundTrip), network: regions };
   const minTimeout = Math.ceil(rule.atLeast * roundTrip - 1e-9);
   const isRuleMet = today[rule.timeout]! >= minTimeout;
-  const answer = answerFor(name, restrictToRule(system, rule, minTimeout, isRuleMet), today, roundTrip);
+  const answer = evaluateSettingsWithoutTrace(
+    name,
+    restrictToRule(system, rule, minTimeout, isRuleMet),
+    today,
+    roundTrip,
+  );
   return {
     ...answer,
     network: { ...regions, rule: { setting: rule.timeout, least: minTimeout, kept: isRuleMet } },

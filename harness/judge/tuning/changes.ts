@@ -2,14 +2,14 @@
 import type { DetectorDefinition } from '../../base/detector.ts';
 import type { Ms } from '../../base/model.ts';
 import { loadDetector } from '../candidates/load.ts';
-import { isWhole, short, writtenParams } from './grid.ts';
-import type { DetectorSetting, ReplayTask } from './replay-input.ts';
+import { formatDetectorParamValues, isIntegerParameter, roundToThreeDigits } from './grid.ts';
+import type { DetectorConfigurationToReplay, ReplayTask } from './replay-input.ts';
 
 /**
  * Returns a task with every configuration that differs from the current one in a single value of the
  * detector's grid. `texts` maps the spec of each configuration to a description of the change.
  */
-export async function changesOf(
+export async function listSingleParameterChanges(
   task: ReplayTask,
   interval: Ms,
 ): Promise<{ task: ReplayTask; texts: Map<string, string> }> {
@@ -17,8 +17,8 @@ export async function changesOf(
   const variants = task.settings.flatMap((setting) =>
     Object.entries(definition.grid({ interval })).flatMap(([param, values]) =>
       (values as readonly unknown[])
-        .map(short)
-        .filter((value) => value !== short(setting.params[param]))
+        .map(roundToThreeDigits)
+        .filter((value) => value !== roundToThreeDigits(setting.params[param]))
         .map((value) => buildVariant(task, definition, setting, param, value)),
     ),
   );
@@ -45,7 +45,7 @@ interface Variant {
  * Returns the variants for a sensitivity analysis: each parameter in turn, slightly lower and slightly
  * higher.
  */
-export async function around(task: ReplayTask, interval: Ms): Promise<Variant[]> {
+export async function listSensitivityVariants(task: ReplayTask, interval: Ms): Promise<Variant[]> {
   const definition = await loadDetector(task);
   const [setting] = task.settings;
   return Object.entries(definition.grid({ interval })).flatMap(([param, grid]) =>
@@ -63,11 +63,11 @@ function findNeighbourValues(
 ): unknown[] {
   if (typeof value !== 'number') return grid.filter((other) => other !== value);
   const numbers = grid
-    .map(short)
-    .filter((other) => typeof other === 'number' && other !== short(value)) as number[];
+    .map(roundToThreeDigits)
+    .filter((other) => typeof other === 'number' && other !== roundToThreeDigits(value)) as number[];
   if (param === definition.family?.param && value > 0) {
     const moved = SENSITIVITY_FACTORS.map((factor) =>
-      isWhole(definition, param)
+      isIntegerParameter(definition, param)
         ? Math.max(1, Math.round(factor * value))
         : Number((factor * value).toPrecision(3)),
     );
@@ -81,22 +81,22 @@ function findNeighbourValues(
 function buildVariant(
   { halves: _, ...task }: ReplayTask,
   definition: DetectorDefinition,
-  { detector, spec, params }: DetectorSetting,
+  { detector, spec, params }: DetectorConfigurationToReplay,
   param: string,
   value: unknown,
 ): Variant {
   const changed = { ...params, [param]: value };
-  const text = (paramValues: DetectorSetting['params']): string =>
-    String(writtenParams(definition, paramValues)[param]);
-  const settings = [{ detector, spec: specWith(spec, param, text(changed)), params: changed }];
+  const text = (paramValues: DetectorConfigurationToReplay['params']): string =>
+    String(formatDetectorParamValues(definition, paramValues)[param]);
+  const settings = [{ detector, spec: setSpecParameter(spec, param, text(changed)), params: changed }];
   return {
-    change: `${param} ${text({ ...params, [param]: short(params[param]) })} → ${text(changed)}`,
+    change: `${param} ${text({ ...params, [param]: roundToThreeDigits(params[param]) })} → ${text(changed)}`,
     task: { ...task, intervals: false, settings },
   };
 }
 
 /** Sets one parameter in a detector spec such as `phi:threshold=8`, replacing any existing value. */
-export function specWith(spec: string, param: string, value: string): string {
+export function setSpecParameter(spec: string, param: string, value: string): string {
   const assignment = new RegExp(`([:,]${param}=)[^,]*`);
   if (assignment.test(spec)) return spec.replace(assignment, (_, name: string) => `${name}${value}`);
   return `${spec}${/=[^=]*$/.test(spec) ? ',' : ':'}${param}=${value}`;

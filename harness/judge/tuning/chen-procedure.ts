@@ -4,15 +4,15 @@
  */
 import type { Ms } from '../../base/model.ts';
 import {
-  cantelli,
-  type Moments,
-  missingBy,
-  type Network,
+  cantelliTailBound,
+  createNonArrivalProbability,
+  type LossAndDelayModel,
+  type LossAndDelayMoments,
   type NfdSettings,
-  noneThere,
+  probabilityNoHeartbeatArrived,
 } from './chen-quality.ts';
 
-export interface Requirements {
+export interface QosRequirements {
   /** The upper bound on detection time, T_D^U. */
   readonly detection: Ms;
   /** The lower bound on the mean time between two false positives, T_MR^L. */
@@ -21,7 +21,7 @@ export interface Requirements {
   readonly duration: Ms;
 }
 
-export interface Configuration extends NfdSettings {
+export interface ChenParameters extends NfdSettings {
   /**
    * The margin after the expected arrival, for unsynchronized clocks (NFD-E). Null if `delta` is less than
    * the mean delay.
@@ -36,12 +36,12 @@ const MAX_HEARTBEATS_PER_DETECTION = 1000;
  * Finds the longest interval, as a multiple of `step`, that satisfies the requirements for a known delay
  * distribution. Returns the reason as a string if there is no such interval.
  */
-export function configure(
-  required: Requirements,
-  { loss, delays }: Network,
+export function configureForKnownDelays(
+  required: QosRequirements,
+  { loss, delays }: LossAndDelayModel,
   step: Ms,
-): Configuration | string {
-  const missing = missingBy((x) => delays.tail(x), loss);
+): ChenParameters | string {
+  const missing = createNonArrivalProbability((x) => delays.tail(x), loss);
   const inTime = 1 - missing(required.detection);
   return findLongestInterval(
     { required, missing, inTime, mostInTime: inTime, longest: required.detection },
@@ -54,16 +54,20 @@ export function configure(
  * Finds settings that satisfy the requirements for every delay distribution with the given mean and variance,
  * using Cantelli's inequality.
  */
-export function configureBlind(required: Requirements, moments: Moments, step: Ms): Configuration | string {
+export function configureFromMeanAndVariance(
+  required: QosRequirements,
+  moments: LossAndDelayMoments,
+  step: Ms,
+): ChenParameters | string {
   const { mean } = moments;
-  const missing = missingBy(cantelli(moments), moments.loss);
+  const missing = createNonArrivalProbability(cantelliTailBound(moments), moments.loss);
   const inTime = 1 - missing(required.detection);
   const longest = required.detection - mean;
   return findLongestInterval({ required, missing, inTime, mostInTime: 1, longest }, mean, step);
 }
 
 interface IntervalSearch {
-  readonly required: Requirements;
+  readonly required: QosRequirements;
   /**
    * Returns an upper bound on the probability that a heartbeat has not arrived `after` ms after it was sent.
    */
@@ -75,7 +79,7 @@ interface IntervalSearch {
   readonly longest: Ms;
 }
 
-function findLongestInterval(problem: IntervalSearch, mean: Ms, step: Ms): Configuration | string {
+function findLongestInterval(problem: IntervalSearch, mean: Ms, step: Ms): ChenParameters | string {
   const { required, missing, inTime, mostInTime, longest } = problem;
   const { detection, recurrence, duration } = required;
   if (!(inTime > 0) || longest <= 0) return 'no heartbeat is guaranteed to arrive within the detection time';
@@ -83,7 +87,7 @@ function findLongestInterval(problem: IntervalSearch, mean: Ms, step: Ms): Confi
   const maxSteps = Math.floor(Math.min(inTime * duration, longest, detection - step) / step + 1e-9);
   const minSteps = Math.ceil(detection / MAX_HEARTBEATS_PER_DETECTION / step);
   const recurrenceBound = (interval: Ms, spaced: Ms): Ms =>
-    interval / (mostInTime * noneThere(spaced, detection, missing));
+    interval / (mostInTime * probabilityNoHeartbeatArrived(spaced, detection, missing));
   const steps = findLargest(
     minSteps,
     maxSteps,

@@ -5,7 +5,7 @@
 import type { Ms } from '../../base/model.ts';
 
 /** Distribution of network delays. */
-export interface Delays {
+export interface DelayDistribution {
   readonly mean: Ms;
   /** The variance of the delay, in ms². */
   readonly variance: number;
@@ -13,14 +13,14 @@ export interface Delays {
   tail(x: Ms): number;
 }
 
-export interface Network {
+export interface LossAndDelayModel {
   /** The probability that a heartbeat is lost, independently of other heartbeats. */
   readonly loss: number;
-  readonly delays: Delays;
+  readonly delays: DelayDistribution;
 }
 
 /** A network for which only the loss probability and the mean and variance of the delay are known. */
-export interface Moments extends Pick<Delays, 'mean' | 'variance'> {
+export interface LossAndDelayMoments extends Pick<DelayDistribution, 'mean' | 'variance'> {
   readonly loss: number;
 }
 
@@ -54,7 +54,10 @@ export interface NfdQuality {
 /** The error tolerance when integrating the suspected time, relative to the heartbeat interval. */
 const INTEGRATION_TOLERANCE = 1e-11;
 
-export function qualityOf({ interval, delta }: NfdSettings, { loss, delays }: Network): NfdQuality {
+export function computeNfdQuality(
+  { interval, delta }: NfdSettings,
+  { loss, delays }: LossAndDelayModel,
+): NfdQuality {
   const missing = (silence: Ms): number => loss + (1 - loss) * (silence < 0 ? 1 : delays.tail(silence));
   const last = Math.ceil(delta / interval);
   /** The probability that the peer is suspected x ms after a freshness point. It never increases with x. */
@@ -125,13 +128,13 @@ const MAX_BISECTION_DEPTH = 50;
 // If the delay distribution is unknown, only bounds can be computed.
 
 /** Returns worst-case bounds for NFD-S over all delay distributions with the given mean and variance. */
-export function worstQuality(
+export function computeWorstCaseNfdQuality(
   { interval, delta }: NfdSettings,
-  moments: Moments,
+  moments: LossAndDelayMoments,
 ): Pick<NfdQuality, 'recurrence' | 'duration' | 'accuracy'> {
   const detection = interval + delta;
-  const missing = missingBy(cantelli(moments), moments.loss);
-  const recurrence = interval / noneThere(interval, detection, missing);
+  const missing = createNonArrivalProbability(cantelliTailBound(moments), moments.loss);
+  const recurrence = interval / probabilityNoHeartbeatArrived(interval, detection, missing);
   const duration = interval / (1 - missing(detection));
   return { recurrence, duration, accuracy: Math.max(0, 1 - duration / recurrence) };
 }
@@ -140,7 +143,11 @@ export function worstQuality(
  * Returns the probability that no relevant heartbeat has arrived by a freshness point. It never decreases as
  * the interval grows, because fewer heartbeats are relevant and each has had less time to arrive.
  */
-export function noneThere(interval: Ms, detection: Ms, missing: (after: Ms) => number): number {
+export function probabilityNoHeartbeatArrived(
+  interval: Ms,
+  detection: Ms,
+  missing: (after: Ms) => number,
+): number {
   let probability = 1;
   for (
     let after = detection - interval, j = 1;
@@ -155,11 +162,11 @@ export function noneThere(interval: Ms, detection: Ms, missing: (after: Ms) => n
 /**
  * Returns a function that gives the probability that a heartbeat is lost or still in transit after some time.
  */
-export function missingBy(tail: (x: Ms) => number, loss: number): (after: Ms) => number {
+export function createNonArrivalProbability(tail: (x: Ms) => number, loss: number): (after: Ms) => number {
   return (after) => loss + (1 - loss) * tail(after);
 }
 
 /** Returns Cantelli's upper bound on Pr(D > x), as a function of x. */
-export function cantelli({ mean, variance }: Moments): (x: Ms) => number {
+export function cantelliTailBound({ mean, variance }: LossAndDelayMoments): (x: Ms) => number {
   return (x) => (x <= mean ? 1 : variance / (variance + (x - mean) ** 2));
 }

@@ -2,16 +2,29 @@ import { describe, expect, test } from 'vitest';
 import { expectNearReference, referenceVectors } from '../../../detectors/testdata/vectors.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
-import { configure, configureBlind, type Requirements } from './chen-procedure.ts';
-import { type Delays, type Network, qualityOf, worstQuality } from './chen-quality.ts';
+import {
+  configureForKnownDelays,
+  configureFromMeanAndVariance,
+  type QosRequirements,
+} from './chen-procedure.ts';
+import {
+  computeNfdQuality,
+  computeWorstCaseNfdQuality,
+  type DelayDistribution,
+  type LossAndDelayModel,
+} from './chen-quality.ts';
 
-const exponential = (mean: number): Delays => ({
+const exponential = (mean: number): DelayDistribution => ({
   mean,
   variance: mean ** 2,
   tail: (x) => (x <= 0 ? 1 : Math.exp(-x / mean)),
 });
-const constant = (value: number): Delays => ({ mean: value, variance: 0, tail: (x) => (x < value ? 1 : 0) });
-const uniform = (most: number): Delays => ({
+const constant = (value: number): DelayDistribution => ({
+  mean: value,
+  variance: 0,
+  tail: (x) => (x < value ? 1 : 0),
+});
+const uniform = (most: number): DelayDistribution => ({
   mean: most / 2,
   variance: most ** 2 / 12,
   tail: (x) => Math.min(1, Math.max(0, 1 - x / most)),
@@ -23,7 +36,7 @@ describe('qualityOf', () => {
     // the expected mean duration has five digits
     ['eta1_delta1.5_pL.01_expD.02', 1500, 5],
   ])('%s', (key, delta, digits) => {
-    const quality = qualityOf({ interval: 1000, delta }, { loss: 0.01, delays: exponential(20) });
+    const quality = computeNfdQuality({ interval: 1000, delta }, { loss: 0.01, delays: exponential(20) });
     const { E_TMR, E_TM, PA, TD_bound } = referenceVectors.chen_qos[key];
     expectNearReference('E(T_MR)', quality.recurrence / 1000, E_TMR, digits);
     expectNearReference('E(T_M)', quality.duration / 1000, E_TM, digits);
@@ -48,7 +61,7 @@ describe('qualityOf', () => {
     'η = %f s, δ = %f s, %f lost, delays of %f s',
     (eta, delta, loss, mean, recurrence, duration, accuracy, detection) => {
       const schedule = { interval: 1000 * eta, delta: 1000 * delta };
-      const quality = qualityOf(schedule, { loss, delays: exponential(1000 * mean) });
+      const quality = computeNfdQuality(schedule, { loss, delays: exponential(1000 * mean) });
       expect(quality.recurrence / 1000 / recurrence).toBeCloseTo(1, 4);
       expect(quality.duration / 1000).toBeCloseTo(duration, 5);
       expect(quality.accuracy).toBeCloseTo(accuracy, 6);
@@ -57,7 +70,7 @@ describe('qualityOf', () => {
   );
 
   test('integrates the steps that constant delays cause', () => {
-    const quality = qualityOf({ interval: 1000, delta: 500 }, { loss: 0.01, delays: constant(20) });
+    const quality = computeNfdQuality({ interval: 1000, delta: 500 }, { loss: 0.01, delays: constant(20) });
     expect(quality.recurrence).toBeCloseTo(101_010.101, 2);
     expect(quality.duration).toBeCloseTo(530.101, 3);
     expect(quality.accuracy).toBeCloseTo(0.994752, 6);
@@ -65,13 +78,13 @@ describe('qualityOf', () => {
 
   test('has no false positives without loss, and never trusts if all heartbeats are lost', () => {
     const schedule = { interval: 1000, delta: 500 };
-    expect(qualityOf(schedule, { loss: 0, delays: constant(20) })).toMatchObject({
+    expect(computeNfdQuality(schedule, { loss: 0, delays: constant(20) })).toMatchObject({
       recurrence: Number.POSITIVE_INFINITY,
       duration: 0,
       accuracy: 1,
       detectionMean: 1000,
     });
-    expect(qualityOf(schedule, { loss: 1, delays: constant(20) })).toMatchObject({
+    expect(computeNfdQuality(schedule, { loss: 1, delays: constant(20) })).toMatchObject({
       accuracy: 0,
       detectionMean: 0,
     });
@@ -95,7 +108,7 @@ describe('qualityOf', () => {
       if (there > due && arrivals[i - 1]! < due) falsePositives++;
     }
     const time = (sent - 200) * interval;
-    const quality = qualityOf({ interval, delta }, { loss, delays: exponential(mean) });
+    const quality = computeNfdQuality({ interval, delta }, { loss, delays: exponential(mean) });
     expect(Math.abs(time / falsePositives / quality.recurrence - 1)).toBeLessThan(
       3 / Math.sqrt(falsePositives),
     );
@@ -105,19 +118,19 @@ describe('qualityOf', () => {
 });
 
 const DAY = 86_400_000;
-const paper: Requirements = { detection: 30_000, recurrence: 30 * DAY, duration: 60_000 };
+const paper: QosRequirements = { detection: 30_000, recurrence: 30 * DAY, duration: 60_000 };
 
 describe('configure', () => {
   test('solves the paper’s example with a known distribution', () => {
     const { eta, delta, f } = referenceVectors.chen_config_known_exp_dist;
     const network = { loss: 0.01, delays: exponential(20) };
-    const found = configure(paper, network, 0.1);
+    const found = configureForKnownDelays(paper, network, 0.1);
     expect(found).toEqual({ interval: 9976.4, delta: 20_023.6, alpha: 20_003.6 });
     expectNearReference('η', 9976.4 / 1000, eta, 4);
     expectNearReference('δ', 20_023.6 / 1000, delta, 4);
     expectNearReference(
       'E(T_MR)',
-      qualityOf({ interval: 9976.4, delta: 20_023.6 }, network).recurrence / 1000,
+      computeNfdQuality({ interval: 9976.4, delta: 20_023.6 }, network).recurrence / 1000,
       f,
       0,
     );
@@ -128,7 +141,7 @@ describe('configure', () => {
     ['VD_0_0004', 400, 9954.5],
   ])('solves the paper’s example with known mean and variance: %s', (key, variance, interval) => {
     const { eta, delta } = referenceVectors.chen_config_unknown_dist[key];
-    const found = configureBlind(paper, { loss: 0.01, mean: 20, variance }, 0.1);
+    const found = configureFromMeanAndVariance(paper, { loss: 0.01, mean: 20, variance }, 0.1);
     expect(found).toMatchObject({ interval });
     expectNearReference('η', interval / 1000, eta, 4);
     expectNearReference('δ', 30 - interval / 1000, delta, 4);
@@ -137,20 +150,24 @@ describe('configure', () => {
   test('fails if heartbeats take longer than the detection time', () => {
     const early = { ...paper, detection: 10 };
     const why = 'no heartbeat is guaranteed to arrive within the detection time';
-    expect(configure(early, { loss: 0.01, delays: constant(20) }, 0.1)).toBe(why);
-    expect(configure(paper, { loss: 1, delays: constant(20) }, 0.1)).toBe(why);
-    expect(configureBlind(early, { loss: 0.01, mean: 20, variance: 1 }, 0.1)).toBe(why);
+    expect(configureForKnownDelays(early, { loss: 0.01, delays: constant(20) }, 0.1)).toBe(why);
+    expect(configureForKnownDelays(paper, { loss: 1, delays: constant(20) }, 0.1)).toBe(why);
+    expect(configureFromMeanAndVariance(early, { loss: 0.01, mean: 20, variance: 1 }, 0.1)).toBe(why);
   });
 
   test('fails if it needs too many heartbeats', () => {
     const why = 'this needs more than 1000 heartbeats per detection time';
-    expect(configure({ ...paper, duration: 10 }, { loss: 0.01, delays: exponential(20) }, 0.1)).toBe(why);
-    expect(configure({ ...paper, recurrence: 1e300 }, { loss: 0.9, delays: exponential(20) }, 0.1)).toBe(why);
+    expect(
+      configureForKnownDelays({ ...paper, duration: 10 }, { loss: 0.01, delays: exponential(20) }, 0.1),
+    ).toBe(why);
+    expect(
+      configureForKnownDelays({ ...paper, recurrence: 1e300 }, { loss: 0.9, delays: exponential(20) }, 0.1),
+    ).toBe(why);
   });
 
   test('needs synchronized clocks if the detection time is as short as the delays', () => {
     const network = { loss: 0, delays: uniform(1000) };
-    const found = configure({ detection: 1000, recurrence: 900, duration: 60_000 }, network, 1);
+    const found = configureForKnownDelays({ detection: 1000, recurrence: 900, duration: 60_000 }, network, 1);
     expect(found).toMatchObject({ alpha: null });
   });
 });
@@ -161,7 +178,7 @@ const law = fc.oneof(
   fc.integer({ min: 0, max: 40 }).map((tens) => constant(10 * tens)),
   // two paths, one of them slow
   fc.integer({ min: 1, max: 40 }).map(
-    (tens): Delays => ({
+    (tens): DelayDistribution => ({
       mean: 20 * tens,
       variance: (10 * tens) ** 2,
       tail: (x) => (x < 10 * tens ? 1 : x < 30 * tens ? 0.5 : 0),
@@ -178,8 +195,8 @@ const STEP = 10;
 
 /** Tries every interval, the longest first. */
 function longestInterval(
-  { detection, recurrence, duration }: Requirements,
-  { loss, delays }: Network,
+  { detection, recurrence, duration }: QosRequirements,
+  { loss, delays }: LossAndDelayModel,
 ): number | undefined {
   const inTime = (1 - loss) * (1 - delays.tail(detection));
   for (let interval = detection - STEP; interval >= Math.max(STEP, detection / 1000); interval -= STEP) {
@@ -193,14 +210,14 @@ function longestInterval(
 }
 
 prop.prop([requirements, network])('finds the longest interval', (required, given) => {
-  const found = configure(required, given, STEP);
+  const found = configureForKnownDelays(required, given, STEP);
   expect(typeof found === 'string' ? undefined : found.interval).toBe(longestInterval(required, given));
 });
 
 prop.prop([requirements, network])('satisfies the requirements', (required, given) => {
-  const found = configure(required, given, STEP);
+  const found = configureForKnownDelays(required, given, STEP);
   if (typeof found === 'string') return;
-  const quality = qualityOf(found, given);
+  const quality = computeNfdQuality(found, given);
   expect(quality.detectionBound).toBeCloseTo(required.detection, 6);
   expect(quality.recurrence).toBeGreaterThanOrEqual(required.recurrence * (1 - 1e-9));
   expect(quality.duration).toBeLessThanOrEqual(required.duration * (1 + 1e-6));
@@ -210,14 +227,18 @@ prop.prop([requirements, network])(
   'never needs fewer heartbeats without a known distribution',
   (required, given) => {
     const { loss, delays } = given;
-    const blind = configureBlind(required, { loss, mean: delays.mean, variance: delays.variance }, STEP);
+    const blind = configureFromMeanAndVariance(
+      required,
+      { loss, mean: delays.mean, variance: delays.variance },
+      STEP,
+    );
     if (typeof blind === 'string') return;
-    const found = configure(required, given, STEP);
+    const found = configureForKnownDelays(required, given, STEP);
     expect(found).toMatchObject({ interval: expect.any(Number) });
     expect((found as { interval: number }).interval).toBeGreaterThanOrEqual(blind.interval);
-    const worst = worstQuality(blind, { loss, mean: delays.mean, variance: delays.variance });
+    const worst = computeWorstCaseNfdQuality(blind, { loss, mean: delays.mean, variance: delays.variance });
     expect(worst.recurrence).toBeGreaterThanOrEqual(required.recurrence);
     expect(worst.duration).toBeLessThanOrEqual(required.duration * (1 + 1e-9));
-    expect(qualityOf(blind, given).accuracy).toBeGreaterThanOrEqual(worst.accuracy - 1e-9);
+    expect(computeNfdQuality(blind, given).accuracy).toBeGreaterThanOrEqual(worst.accuracy - 1e-9);
   },
 );

@@ -6,21 +6,34 @@
 import type { Ms } from '../../base/model.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
 import { HOUR } from '../../base/util/units.ts';
-import { type Configuration, configure, configureBlind, type Requirements } from './chen-procedure.ts';
-import { type Delays, type Moments, type NfdQuality, qualityOf, worstQuality } from './chen-quality.ts';
+import {
+  type ChenParameters,
+  configureForKnownDelays,
+  configureFromMeanAndVariance,
+  type QosRequirements,
+} from './chen-procedure.ts';
+import {
+  computeNfdQuality,
+  computeWorstCaseNfdQuality,
+  type DelayDistribution,
+  type LossAndDelayMoments,
+  type NfdQuality,
+} from './chen-quality.ts';
 
-export interface NamedDelays extends Delays {
+export interface NamedDelayDistribution extends DelayDistribution {
   /** The delay distribution as the user typed it. */
   readonly text: string;
 }
 
 /** A loss probability, with either the full delay distribution or only its mean and variance. */
-export type DelayModel = { readonly loss: number; readonly delays: NamedDelays } | Moments;
+export type AnalyticNetworkModel =
+  | { readonly loss: number; readonly delays: NamedDelayDistribution }
+  | LossAndDelayMoments;
 
 /** The result of `flatline tune --analytic`. */
-export interface Analysis {
+export interface AnalyticTuneResult {
   readonly schema: 'flatline-tune-analytic/1';
-  readonly required: Requirements;
+  readonly required: QosRequirements;
   readonly network: {
     readonly loss: number;
     readonly mean: Ms;
@@ -29,10 +42,10 @@ export interface Analysis {
   };
   /** Why no configuration satisfies the requirements. If this is set, `found` is absent. */
   readonly impossible?: string;
-  readonly found?: ChenSettings;
+  readonly found?: ChenRecommendation;
 }
 
-export interface ChenSettings extends Configuration {
+export interface ChenRecommendation extends ChenParameters {
   readonly messagesPerHour: number;
   /**
    * The configuration as specs for `--detector`. `unsynchronized` is null if the requirements can only be met
@@ -55,19 +68,23 @@ interface QualityRow extends Pick<NfdQuality, 'recurrence' | 'duration' | 'accur
   readonly detectionMean?: Ms;
 }
 
-export function analyse(required: Requirements, model: DelayModel): Analysis {
+export function tuneAnalytically(required: QosRequirements, model: AnalyticNetworkModel): AnalyticTuneResult {
   const { loss } = model;
   const { mean, variance } = 'delays' in model ? model.delays : model;
   const network = { loss, mean, variance, ...('delays' in model && { law: model.delays.text }) };
   const step = 10 ** (Math.floor(Math.log10(required.detection)) - 4);
   const solution =
-    'delays' in model ? configure(required, model, step) : configureBlind(required, model, step);
+    'delays' in model
+      ? configureForKnownDelays(required, model, step)
+      : configureFromMeanAndVariance(required, model, step);
   const header = { schema: 'flatline-tune-analytic/1', required, network } as const;
   if (typeof solution === 'string') return { ...header, impossible: solution };
   const { interval, delta, alpha } = solution;
   const quality = listNetworkVariants(model).map(([given, variant]): QualityRow => {
     const { recurrence, duration, accuracy, detectionMean }: Omit<QualityRow, 'given' | 'kept'> =
-      'delays' in variant ? qualityOf(solution, variant) : worstQuality(solution, variant);
+      'delays' in variant
+        ? computeNfdQuality(solution, variant)
+        : computeWorstCaseNfdQuality(solution, variant);
     const kept = accuracy > 0 && recurrence >= required.recurrence && duration <= required.duration;
     const mean = detectionMean === undefined ? {} : { detectionMean };
     return { given, kept, recurrence, duration, accuracy, ...mean };
@@ -83,17 +100,17 @@ export function analyse(required: Requirements, model: DelayModel): Analysis {
 }
 
 /** Returns the assumed network and worse variants of it, each with a label. */
-function listNetworkVariants(model: DelayModel): [given: string, model: DelayModel][] {
+function listNetworkVariants(model: AnalyticNetworkModel): [given: string, model: AnalyticNetworkModel][] {
   return [
     ['as assumed', model],
     ...(2 * model.loss <= 1
-      ? [['twice the loss', { ...model, loss: 2 * model.loss }] as [string, DelayModel]]
+      ? [['twice the loss', { ...model, loss: 2 * model.loss }] as [string, AnalyticNetworkModel]]
       : []),
     ['twice the delays', withDoubledDelays(model)],
   ];
 }
 
-function withDoubledDelays(model: DelayModel): DelayModel {
+function withDoubledDelays(model: AnalyticNetworkModel): AnalyticNetworkModel {
   if (!('delays' in model)) return { ...model, mean: 2 * model.mean, variance: 4 * model.variance };
   const { delays } = model;
   const { text, mean, variance } = delays;

@@ -4,9 +4,14 @@ import type { Detector } from '../../base/detector.ts';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
 import { createReplayTotals, type IncarnationHeartbeats, Replay } from '../candidates/replay.ts';
 import { TradeoffCurveAccumulator } from './curve.ts';
-import { DetectionTimes, type Part, quantilesOf, weightWithin } from './detection-times.ts';
-import { placed } from './heartbeats.ts';
-import { segmentsOf } from './replay-input.ts';
+import {
+  computeDetectionQuantiles,
+  DetectionTimeDistribution,
+  type MixturePart,
+  sumWeightDetectedWithin,
+} from './detection-times.ts';
+import { toReplayableLife } from './heartbeats.ts';
+import { splitLifeIntoSegments } from './replay-input.ts';
 
 const INTERVAL = 8;
 const BLOCKS = 4;
@@ -36,11 +41,16 @@ const observations = fc
   });
 
 const segments = (observation: IncarnationHeartbeats, warmup: number) =>
-  segmentsOf(placed(observation, 0), { warmup, from: 0, until: observation.until, blocks: BLOCKS });
+  splitLifeIntoSegments(toReplayableLife(observation, 0), {
+    warmup,
+    from: 0,
+    until: observation.until,
+    blocks: BLOCKS,
+  });
 
 function scored(observation: IncarnationHeartbeats, warmup: number, detector: Detector) {
   const score = new Replay(detector, observation);
-  const times = new DetectionTimes();
+  const times = new DetectionTimeDistribution();
   const all = createReplayTotals(times);
   const falsePositives = new Array<number>(BLOCKS).fill(0);
   for (const { from, to, block, observedTime } of segments(observation, warmup)) {
@@ -67,8 +77,8 @@ function suspectedAt(
   return now >= deadline;
 }
 
-const quantileOf = (mixture: readonly Part[], share: number): number =>
-  quantilesOf(mixture, [share], INTERVAL)[0]!;
+const quantileOf = (mixture: readonly MixturePart[], share: number): number =>
+  computeDetectionQuantiles(mixture, [share], INTERVAL)[0]!;
 
 const GRID = 1;
 const fixed = (timeout: number) => (): Detector => ({ heartbeat: (at) => at + timeout });
@@ -157,7 +167,8 @@ describe.each(families.map((definition) => [definition.name, definition] as cons
         expect(curve.detection(margin)).toBeCloseTo(alone.detection / alone.crashTime, 6);
         expect(curve.worst(margin)).toBeCloseTo(alone.bounds / alone.sendings, 6);
         // compares shares, because any value between two detection times is a valid quantile
-        const shareBy = (time: number): number => weightWithin(alone.mixture[0]!, time) / alone.crashTime;
+        const shareBy = (time: number): number =>
+          sumWeightDetectedWithin(alone.mixture[0]!, time) / alone.crashTime;
         for (const share of [0.5, 0.9]) {
           const quantile = quantileOf(mixtures[margin]!, share);
           expect(shareBy(1.02 * quantile + 0.02 * INTERVAL)).toBeGreaterThanOrEqual(share - 1e-6);

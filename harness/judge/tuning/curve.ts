@@ -8,7 +8,7 @@ import type { Ms } from '../../base/model.ts';
 import { TIME_EPSILON_MS } from '../../trace/timeline.ts';
 import type { ReorderedHeartbeatFeed } from '../candidates/overtaken.ts';
 import { type IncarnationHeartbeats, meanOfClampedUniform } from '../candidates/replay.ts';
-import { DetectionTimes, type Part } from './detection-times.ts';
+import { DetectionTimeDistribution, type MixturePart } from './detection-times.ts';
 
 /** Accumulates false positives and detection times for all margins of a curve at once. */
 export class TradeoffCurveAccumulator {
@@ -25,11 +25,11 @@ export class TradeoffCurveAccumulator {
   readonly #gaps: Float64Array;
   readonly #spreads: Float64Array;
   /** The detection times, indexed by the lowest margin that trusted the peer after its last heartbeat. */
-  readonly #times: DetectionTimes[] = [new DetectionTimes()];
+  readonly #times: DetectionTimeDistribution[] = [new DetectionTimeDistribution()];
   /**
    * For each margin, the detection times of crashes whose last heartbeat arrived too late to restore trust.
    */
-  readonly #late: DetectionTimes[] = [];
+  readonly #late: DetectionTimeDistribution[] = [];
   /**
    * The sum of detection times over all crashes is `#constant + margin * #slope`, plus a correction for each
    * margin.
@@ -197,10 +197,10 @@ export class TradeoffCurveAccumulator {
       const detectedAfter = margin >= this.#trustedFrom ? arrived : this.#suspectedSince[margin]! - sent;
       const line = end + this.margins[margin]! * spread - length / 2;
       this.#corrections[margin]! += (meanOfClampedUniform(detectedAfter, length) - line) * length;
-      this.#late[margin] ??= new DetectionTimes();
+      this.#late[margin] ??= new DetectionTimeDistribution();
       this.#late[margin]!.add(detectedAfter, 0, length);
     }
-    this.#times[restored] ??= new DetectionTimes();
+    this.#times[restored] ??= new DetectionTimeDistribution();
     this.#times[restored]!.add(end, spread, length);
   }
 
@@ -220,7 +220,7 @@ export class TradeoffCurveAccumulator {
   }
 
   /** Returns the distribution of detection times for each margin. */
-  mixtures(): Part[][] {
+  mixtures(): MixturePart[][] {
     const restored = this.#times.map((times) => times.components());
     return Array.from(this.margins, (margin, number) => [
       ...restored.filter((_, from) => from <= number).map((components) => ({ components, margin })),

@@ -6,10 +6,10 @@ import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { smallTrace } from '../../dev/testing/traces.ts';
 import type { Trace } from '../../trace/trace.ts';
 import { parseDetectorFlag } from '../candidates/parse.ts';
-import { computeCurves } from './curves.ts';
-import { typedDetectors } from './grid.ts';
-import { settingsInUse } from './in-use.ts';
-import { halves, prepareReplay } from './replay-input.ts';
+import { computeTradeoffCurves } from './curves.ts';
+import { parseDetectorArguments } from './grid.ts';
+import { resolveCurrentConfigurations } from './in-use.ts';
+import { buildReplayInput, splitIntoHalves } from './replay-input.ts';
 
 const trace = smallTrace(3000);
 /** Detector files in a temporary folder cannot import the package `flatline`. */
@@ -28,10 +28,10 @@ interface Settings {
 
 async function curvesOf({ traces = [trace], from = [], folder = '.', ...settings }: Settings) {
   const progress: { step: string; done: number; all: number; cached: number }[] = [];
-  const result = await computeCurves({
+  const result = await computeTradeoffCurves({
     traces: traces.map((recorded, i) => ({ file: `${i}.fltrace`, trace: recorded })),
-    detectors: typedDetectors(settings.detectors, folder),
-    ...(await settingsInUse(from, folder)),
+    detectors: parseDetectorArguments(settings.detectors, folder),
+    ...(await resolveCurrentConfigurations(from, folder)),
     interval: undefined,
     warmup: settings.warmup,
     thresholds: 20,
@@ -213,8 +213,8 @@ test('writes settings that `--detector` accepts', async () => {
 });
 
 test('halves of the scored time are adjacent', () => {
-  const input = prepareReplay(trace, 'x', {});
-  const [first, second] = halves(input, 'x');
+  const input = buildReplayInput(trace, 'x', {});
+  const [first, second] = splitIntoHalves(input, 'x');
   expect(first.window.until).toBe(second.window.from);
   expect(second.window.until).toBe(input.window.until);
 });

@@ -38,7 +38,7 @@ const INITIAL_SLOTS = 256;
 const floats = new Float64Array(3);
 const words = new Uint32Array(floats.buffer);
 
-export class DetectionTimes {
+export class DetectionTimeDistribution {
   #slots = INITIAL_SLOTS;
   #used = 0;
   #cells = new Float64Array(CELL_SIZE * INITIAL_SLOTS);
@@ -136,7 +136,10 @@ interface Components {
 const CHECK_WAIT_SAMPLES = 16;
 
 /** Adds the wait for the next periodic check to every detection time. `check` is the period of the checks. */
-export function atNextCheck({ ends, spreads, lengths, weights }: Components, check: Ms): Components {
+export function addPeriodicCheckDelay(
+  { ends, spreads, lengths, weights }: Components,
+  check: Ms,
+): Components {
   const expand = (column: Float64Array, change: (value: number, wait: Ms) => number): Float64Array => {
     const repeated = new Float64Array(CHECK_WAIT_SAMPLES * column.length);
     for (let i = 0; i < repeated.length; i++) {
@@ -157,7 +160,7 @@ export function atNextCheck({ ends, spreads, lengths, weights }: Components, che
 }
 
 /** Uniform components, evaluated at one margin. A mixture is a list of such parts. */
-export interface Part {
+export interface MixturePart {
   readonly components: Components;
   readonly margin: number;
 }
@@ -185,7 +188,7 @@ class Distribution {
   readonly #slopes = new Float64Array(STEPS + 1);
   readonly within = new Float64Array(STEPS + 1);
 
-  constructor(mixture: readonly Part[], range: Ms) {
+  constructor(mixture: readonly MixturePart[], range: Ms) {
     this.#step = range / STEPS;
     for (const part of mixture) this.#add(part);
     let now = 0;
@@ -197,7 +200,7 @@ class Distribution {
     }
   }
 
-  #add({ components: { ends, spreads, lengths, weights }, margin }: Part): void {
+  #add({ components: { ends, spreads, lengths, weights }, margin }: MixturePart): void {
     const step = this.#step;
     for (let i = 0; i < ends.length; i++) {
       const end = ends[i]! + margin * spreads[i]!;
@@ -241,15 +244,15 @@ class Distribution {
   }
 }
 
-function sumWeights(mixture: readonly Part[]): number {
+function sumWeights(mixture: readonly MixturePart[]): number {
   let totalWeight = 0;
   for (const { components } of mixture) for (const weight of components.weights) totalWeight += weight;
   return totalWeight;
 }
 
 /** Returns the total weight of the crashes that are detected within `time`. */
-export function weightWithin(
-  { components: { ends, spreads, lengths, weights }, margin }: Part,
+export function sumWeightDetectedWithin(
+  { components: { ends, spreads, lengths, weights }, margin }: MixturePart,
   time: Ms,
 ): number {
   let within = 0;
@@ -266,7 +269,11 @@ export function weightWithin(
  * @param probabilities the quantiles to compute, in ascending order
  * @param guess an estimate of the last quantile, which affects only the speed
  */
-export function quantilesOf(mixture: readonly Part[], probabilities: readonly number[], guess: Ms): Ms[] {
+export function computeDetectionQuantiles(
+  mixture: readonly MixturePart[],
+  probabilities: readonly number[],
+  guess: Ms,
+): Ms[] {
   const totalWeight = sumWeights(mixture);
   const last = probabilities.at(-1)!;
   if (!(totalWeight > 0)) return probabilities.map(() => Number.NaN);
@@ -285,10 +292,13 @@ export function quantilesOf(mixture: readonly Part[], probabilities: readonly nu
     }
     return probabilities.map((probability) => {
       const time = distribution.timeOf(targetWeight(probability))!;
-      return isTooCoarse(time) ? quantilesOf(mixture, [probability], time)[0]! : time;
+      return isTooCoarse(time) ? computeDetectionQuantiles(mixture, [probability], time)[0]! : time;
     });
   }
   // The last quantile is infinite, but the lower quantiles may still be finite.
   const rest = probabilities.slice(0, -1);
-  return [...(rest.length > 0 ? quantilesOf(mixture, rest, guess) : []), Number.POSITIVE_INFINITY];
+  return [
+    ...(rest.length > 0 ? computeDetectionQuantiles(mixture, rest, guess) : []),
+    Number.POSITIVE_INFINITY,
+  ];
 }

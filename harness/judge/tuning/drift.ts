@@ -18,7 +18,7 @@ const MIN_SAMPLE_HEARTBEATS = 100;
  * the incarnation. Returns the input unchanged if the drift is negligible, implausible or cannot be
  * estimated.
  */
-export function withoutDrift(life: IncarnationHeartbeats): IncarnationHeartbeats {
+export function removeClockDrift(life: IncarnationHeartbeats): IncarnationHeartbeats {
   const { at, sentAt } = life;
   const sampleSize = Math.floor(SAMPLE_FRACTION * at.length);
   if (sampleSize < MIN_SAMPLE_HEARTBEATS) return life;

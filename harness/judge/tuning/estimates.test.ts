@@ -6,18 +6,22 @@ import type { Trace } from '../../trace/trace.ts';
 import { parseDetectorFlag } from '../candidates/parse.ts';
 import { Replay } from '../candidates/replay.ts';
 import { TradeoffCurveAccumulator } from './curve.ts';
-import { settingsFor } from './grid.ts';
-import { prepareReplay } from './replay-input.ts';
-import type { SettingResult } from './result.ts';
-import { trySettings } from './task.ts';
+import { buildExactReplayTasks } from './grid.ts';
+import { buildReplayInput } from './replay-input.ts';
+import type { ConfigurationReplayResult } from './result.ts';
+import { runReplayTask } from './task.ts';
 
 const TRIALS = 60;
 const SHORT = 6000;
 const LONG = 400_000;
 
-async function measured(written: string, trace: Trace): Promise<SettingResult> {
-  const [task] = await settingsFor([{ written, use: parseDetectorFlag(written) }], { folder: '.' }, 100);
-  const [point] = await trySettings(task!, prepareReplay(trace, 'x', {}), {
+async function measured(written: string, trace: Trace): Promise<ConfigurationReplayResult> {
+  const [task] = await buildExactReplayTasks(
+    [{ written, use: parseDetectorFlag(written) }],
+    { folder: '.' },
+    100,
+  );
+  const [point] = await runReplayTask(task!, buildReplayInput(trace, 'x', {}), {
     TradeoffCurveAccumulator,
     Replay,
   });
@@ -26,7 +30,7 @@ async function measured(written: string, trace: Trace): Promise<SettingResult> {
 
 const FIGURES: readonly [
   string,
-  (point: SettingResult) => { value: number | null; bounds: ConfidenceBounds | undefined },
+  (point: ConfigurationReplayResult) => { value: number | null; bounds: ConfidenceBounds | undefined },
 ][] = [
   ['mean', ({ detection }) => ({ value: detection.mean, bounds: detection.intervals?.['mean'] })],
   ['p50', ({ detection }) => ({ value: detection.p50, bounds: detection.intervals?.['p50'] })],
@@ -45,7 +49,7 @@ const FIGURES: readonly [
 describe.each(['phi:threshold=8,window=100', 'fixed:timeout=250ms'])('%s', (written) => {
   test('at least 86 % of the 95 % intervals contain the true value', async () => {
     const truth = await measured(written, smallTrace(LONG, 1));
-    const trials: SettingResult[] = [];
+    const trials: ConfigurationReplayResult[] = [];
     for (let seed = 100; seed < 100 + TRIALS; seed++)
       trials.push(await measured(written, smallTrace(SHORT, seed)));
     const checked: string[] = [];

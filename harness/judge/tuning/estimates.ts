@@ -18,20 +18,30 @@ import type { ReplayTotals } from '../candidates/replay.ts';
 import { toHourlyRateEstimate } from '../scoring/estimates.ts';
 import { formatAggregateId, type ReplayedDetectionTimes } from '../scoring/metric.ts';
 import type { TradeoffCurveAccumulator } from './curve.ts';
-import { atNextCheck, type DetectionTimes, type Part, quantilesOf, weightWithin } from './detection-times.ts';
-import { chancesIn, type DetectorSetting, type ReplayInput } from './replay-input.ts';
-import type { SettingResult } from './result.ts';
+import {
+  addPeriodicCheckDelay,
+  computeDetectionQuantiles,
+  type DetectionTimeDistribution,
+  type MixturePart,
+  sumWeightDetectedWithin,
+} from './detection-times.ts';
+import {
+  countSilenceOpportunitiesPerBlock,
+  type DetectorConfigurationToReplay,
+  type ReplayInput,
+} from './replay-input.ts';
+import type { ConfigurationReplayResult } from './result.ts';
 
 /**
  * Computes the results of each configuration on a replayed curve.
  * @param observedTime the observed time in each block
  */
-export function curvePoints(
-  settings: readonly DetectorSetting[],
+export function computeCurvePointResults(
+  settings: readonly DetectorConfigurationToReplay[],
   curve: TradeoffCurveAccumulator,
   observedTime: readonly Ms[],
   { interval, shares }: Pick<ReplayInput, 'interval' | 'shares'>,
-): SettingResult[] {
+): ConfigurationReplayResult[] {
   // Each margin detects slightly later than the previous margin, whose last quantile is thus a good guess.
   let guess = interval;
   const mixtures = curve.mixtures();
@@ -43,7 +53,7 @@ export function curvePoints(
       observedTime,
       suspected: selectMargin(curve.suspected),
     };
-    const quantiles = quantilesOf(mixtures[margin]!, shares, guess);
+    const quantiles = computeDetectionQuantiles(mixtures[margin]!, shares, guess);
     const last = quantiles.at(-1)!;
     guess = last > 0 && Number.isFinite(last) ? last : interval;
     return {
@@ -59,29 +69,29 @@ export function curvePoints(
  * @param intervals whether to compute confidence intervals for detection times and durations, which requires
  * a separate mixture for each block
  */
-export function replayedPoint(
-  setting: DetectorSetting,
+export function computeSingleReplayResult(
+  setting: DetectorConfigurationToReplay,
   tallies: readonly ReplayTotals[],
   input: Omit<ReplayInput, 'lives'>,
   intervals: boolean,
-): SettingResult {
+): ConfigurationReplayResult {
   const { interval, shares } = input;
   const blocks = {
     count: tallies.map(({ falsePositives }) => falsePositives),
     observedTime: tallies.map(({ observedTime }) => observedTime),
     suspected: tallies.map(({ suspected }) => suspected),
   };
-  const times = [...new Set(tallies.map((tally) => tally.times as DetectionTimes))];
+  const times = [...new Set(tallies.map((tally) => tally.times as DetectionTimeDistribution))];
   const { check = 0 } = setting.params as { readonly check?: Ms };
   const mixture = times.map((distribution) => {
     const components = distribution.components();
-    return { components: check > 0 ? atNextCheck(components, check) : components, margin: 0 };
+    return { components: check > 0 ? addPeriodicCheckDelay(components, check) : components, margin: 0 };
   });
   const sumTallies = (value: (tally: ReplayTotals) => number): number => sum(tallies.map(value));
   const detection = buildDetectionMetrics(
     sumTallies((tally) => tally.detection) / sumTallies(({ crashTime }) => crashTime) + check / 2,
     shares,
-    quantilesOf(mixture, shares, interval),
+    computeDetectionQuantiles(mixture, shares, interval),
     sumTallies(({ bounds }) => bounds) / sumTallies(({ sendings }) => sendings) + check / 2,
   );
   const point = { ...computeAccuracyMetrics(setting, blocks), detection };
@@ -93,15 +103,15 @@ export function replayedPoint(
   const bounds = {
     accuracy: { low: high === null ? null : 1 - high, high: low === null ? null : 1 - low },
     falsePositiveDuration: falsePositiveDurationBounds([blocks]),
-    chances: countObservedBlocks([blocks]) * chancesIn(input),
+    chances: countObservedBlocks([blocks]) * countSilenceOpportunitiesPerBlock(input),
   };
   return { ...point, bounds, detection: { ...detection, intervals: confidenceIntervals } };
 }
 
 function computeAccuracyMetrics(
-  setting: DetectorSetting,
+  setting: DetectorConfigurationToReplay,
   blocks: TimeBlockSeries,
-): Omit<SettingResult, 'detection'> {
+): Omit<ConfigurationReplayResult, 'detection'> {
   const observedTime = sum(blocks.observedTime);
   const suspected = sum(blocks.suspected);
   const rate = estimateRateFromBlocks([blocks]);
@@ -150,7 +160,7 @@ const MIN_BLOCKS = 8;
  */
 function detectionIntervals(
   tallies: readonly ReplayTotals[],
-  mixture: readonly Part[],
+  mixture: readonly MixturePart[],
   { interval, shares }: Pick<ReplayInput, 'interval' | 'shares'>,
   wait: Ms,
 ): NonNullable<ReplayedDetectionTimes['intervals']> | undefined {
@@ -161,7 +171,7 @@ function detectionIntervals(
   ]);
   if (!error) return undefined;
   const half = error.half / time;
-  const quantiles = quantilesOf(mixture, shares, interval);
+  const quantiles = computeDetectionQuantiles(mixture, shares, interval);
   // A quantile inherits the lower bound of the previous quantile, even if it has too few crashes for its own.
   let lowerBound: Ms | null = null;
   const bounds = shares.map((share, i) => {
@@ -184,11 +194,13 @@ function quantileBounds(
   share: number,
   quantile: Ms,
   tallies: readonly ReplayTotals[],
-  mixture: readonly Part[],
+  mixture: readonly MixturePart[],
   time: Ms,
 ): ConfidenceBounds {
   if (!Number.isFinite(quantile)) return UNBOUNDED_INTERVAL;
-  const longer = tallies.map(({ crashTime }, i) => crashTime - weightWithin(mixture[i]!, quantile));
+  const longer = tallies.map(
+    ({ crashTime }, i) => crashTime - sumWeightDetectedWithin(mixture[i]!, quantile),
+  );
   if (kishEffectiveSampleSize(longer) < MIN_BLOCKS) return UNBOUNDED_INTERVAL;
   const tailFraction = 1 - share;
   const { half } = estimateClusterRobustError([
@@ -198,7 +210,7 @@ function quantileBounds(
   ])!;
   const factor = Math.exp(half / time / tailFraction);
   const reached = [1 - tailFraction * factor, 1 - tailFraction / factor];
-  const [low, high] = quantilesOf(
+  const [low, high] = computeDetectionQuantiles(
     mixture,
     reached.map((probability) => Math.max(0, probability)),
     quantile || 1,

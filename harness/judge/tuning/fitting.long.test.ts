@@ -7,8 +7,8 @@ import {
   listTunableSettings,
 } from '../../catalogue/systems/model/suggested-values.ts';
 import { observationOf, steady, traceOf } from '../../dev/testing/traces.ts';
-import { patientValues, refusedPatience } from './fitting.ts';
-import { SystemRecording } from './system-replay.ts';
+import { explainRejectedLongTimeout, fitValuesToLongestSilences } from './fitting.ts';
+import { DownsampledSystemTrace } from './system-replay.ts';
 
 const adjustable = Object.entries(systems).filter(([, system]) => listTunableSettings(system).length > 0);
 const SPARE = 1.1;
@@ -23,8 +23,8 @@ test.each(adjustable)('%s outlasts a long silence, or refuses what that takes', 
   const from = 500 * perHeartbeat;
   const count = 1000 * perHeartbeat + lost;
   const beats = steady(count, interval, (seq) => (seq > from && seq <= from + lost ? null : 1));
-  const recording = new SystemRecording(traceOf([observationOf(beats)], { about: { interval } }), 'a');
-  const found = patientValues(system, today, recording, SPARE);
+  const recording = new DownsampledSystemTrace(traceOf([observationOf(beats)], { about: { interval } }), 'a');
+  const found = fitValuesToLongestSilences(system, today, recording, SPARE);
   for (const values of found) {
     expect(areValuesRecommendable(system, values)).toBe(true);
     const model = system.model(values);
@@ -34,5 +34,5 @@ test.each(adjustable)('%s outlasts a long silence, or refuses what that takes', 
   }
   // the heartbeat that RabbitMQ offers limits that of Celery
   if (name === 'celery') return;
-  expect(found.length > 0 || refusedPatience(system, today, recording) !== undefined).toBe(true);
+  expect(found.length > 0 || explainRejectedLongTimeout(system, today, recording) !== undefined).toBe(true);
 });

@@ -15,10 +15,10 @@ import {
   listTunableSettings,
 } from '../../catalogue/systems/model/suggested-values.ts';
 import type { TraceReplayMeasurements } from '../scoring/metric.ts';
-import type { AdviceResult } from './result.ts';
-import { silencesIn } from './silences.ts';
-import type { SystemRecording } from './system-replay.ts';
-import { figureOf, isOnTime, type Target } from './targets.ts';
+import type { SystemRecommendationResult } from './result.ts';
+import { listSilencesLongestFirst } from './silences.ts';
+import type { DownsampledSystemTrace } from './system-replay.ts';
+import { getTargetMetricEstimate, isDetectionTimeTarget, type TuneTarget } from './targets.ts';
 
 /**
  * The ranks of the silences to fit values to, where 0 is the longest. Shorter silences are included because a
@@ -30,13 +30,15 @@ const SILENCE_RANKS = [0, 1, 2, 4, 8, 16, 32, 64, 128, 256];
  * Returns values that just tolerate each of several of the longest silences in the trace.
  * @param margin the factor by which each silence is stretched first
  */
-export function patientValues(
+export function fitValuesToLongestSilences(
   system: System,
   today: SettingValues,
-  recording: SystemRecording,
+  recording: DownsampledSystemTrace,
   margin: number,
 ): SettingValues[] {
-  const silences = silencesIn(recording.input(getDecidingDetector(system, today, recording).interval));
+  const silences = listSilencesLongestFirst(
+    recording.input(getDecidingDetector(system, today, recording).interval),
+  );
   return SILENCE_RANKS.flatMap((rank): SettingValues[] => {
     const silence = silences[rank];
     const fitted = silence ? fitToSilence(system, today, recording, margin * silence.length) : [];
@@ -48,12 +50,14 @@ export function patientValues(
  * Returns the changes needed to tolerate the longest silence and why the system rejects them. Returns
  * undefined if the system accepts such values.
  */
-export function refusedPatience(
+export function explainRejectedLongTimeout(
   system: System,
   today: SettingValues,
-  recording: SystemRecording,
-): AdviceResult['refused'] {
-  const [longest] = silencesIn(recording.input(getDecidingDetector(system, today, recording).interval));
+  recording: DownsampledSystemTrace,
+): SystemRecommendationResult['refused'] {
+  const [longest] = listSilencesLongestFirst(
+    recording.input(getDecidingDetector(system, today, recording).interval),
+  );
   const fitted = longest ? fitToSilence(system, today, recording, longest.length) : [];
   if (fitted.some((values) => areValuesRecommendable(system, values))) return undefined;
   const [first] = fitted;
@@ -67,7 +71,7 @@ export function refusedPatience(
  * Returns the modelled detector whose suspicions count as false positives: the lease holder's, if there is
  * any.
  */
-function getDecidingDetector(system: System, values: SettingValues, recording: SystemRecording) {
+function getDecidingDetector(system: System, values: SettingValues, recording: DownsampledSystemTrace) {
   const model = system.model(values);
   return recording.getLeaseHolderModel(model) ?? model;
 }
@@ -83,7 +87,7 @@ const BISECTION_STEPS = 20;
 function fitToSilence(
   system: System,
   today: SettingValues,
-  recording: SystemRecording,
+  recording: DownsampledSystemTrace,
   silence: Ms,
 ): SettingValues[] {
   const names = listTunableSettings(system);
@@ -148,12 +152,12 @@ const LIMIT_FRACTIONS = [0.995, 0.95];
  * Returns the slowest values that still meet the limits on detection time, because they have the fewest false
  * positives. Interpolates between the replayed values, separately for each value of the second setting.
  */
-export function slowestInTime(
+export function fitValuesToDetectionLimit(
   system: System,
-  targets: readonly Target[],
+  targets: readonly TuneTarget[],
   tried: readonly { readonly values: SettingValues; readonly figures: TraceReplayMeasurements }[],
 ): SettingValues[] {
-  const limits = targets.filter(isOnTime);
+  const limits = targets.filter(isDetectionTimeTarget);
   const [main, second] = listTunableSettings(system);
   if (limits.length === 0 || main === undefined) return [];
   const groups = Map.groupBy(tried, ({ values }) => (second === undefined ? 0 : values[second]!));
@@ -177,12 +181,12 @@ export function slowestInTime(
  * no replay has a detection time.
  */
 function interpolateValueAtLimit(
-  target: Target,
+  target: TuneTarget,
   main: string,
   sorted: readonly { readonly values: SettingValues; readonly figures: TraceReplayMeasurements }[],
 ): number {
   const points = sorted.flatMap(({ values, figures }) => {
-    const time = figureOf(target, figures).value;
+    const time = getTargetMetricEstimate(target, figures).value;
     return time === null ? [] : [{ value: values[main]!, time }];
   });
   const next = points.findIndex(({ time }) => time > target.value);

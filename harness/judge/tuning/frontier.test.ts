@@ -2,18 +2,18 @@ import { describe, expect, test } from 'vitest';
 import { curveOf, pointOf, traceCurvesOf } from '../../dev/testing/curves.ts';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
 import {
-  beats,
-  bestWithin,
-  comparable,
-  frontier,
-  frontiersOf,
-  levels,
-  matched,
-  prominence,
-  thinned,
-  timeOf,
+  computeReplayParetoFront,
+  computeTraceParetoFronts,
+  dominatesAtQuantile,
+  downsampleParetoFront,
+  findAlternativesAtEqualSpeed,
+  findBestWithinDetectionTime,
+  getRoundedDetectionTime,
+  isEligibleForParetoFront,
+  orderDetectorsByProminence,
+  pickRoundDetectionTimes,
 } from './frontier.ts';
-import type { SettingResult } from './result.ts';
+import type { ConfigurationReplayResult } from './result.ts';
 
 /** On a coarse grid, so that settings tie. Some detect nothing, and some suspect most of the time. */
 const settings = fc
@@ -37,11 +37,11 @@ describe('frontier', () => {
   prop.prop([settings, quantile])(
     'contains exactly the comparable settings that no other setting beats',
     (points, by) => {
-      const on = new Set(frontier(points, by).flatMap(({ point, ties }) => [point, ...ties]));
+      const on = new Set(computeReplayParetoFront(points, by).flatMap(({ point, ties }) => [point, ...ties]));
       for (const point of points) {
-        const rivals = points.filter((other) => comparable(other, by));
-        const beaten = rivals.some((other) => beats(other, point, by));
-        expect(on.has(point)).toBe(comparable(point, by) && !beaten);
+        const rivals = points.filter((other) => isEligibleForParetoFront(other, by));
+        const beaten = rivals.some((other) => dominatesAtQuantile(other, point, by));
+        expect(on.has(point)).toBe(isEligibleForParetoFront(point, by) && !beaten);
       }
     },
   );
@@ -49,13 +49,17 @@ describe('frontier', () => {
   prop.prop([settings, quantile])(
     'orders steps by detection time, with fewer false positives at each',
     (points, by) => {
-      const steps = frontier(points, by);
+      const steps = computeReplayParetoFront(points, by);
       for (const [i, { point, ties }] of steps.entries()) {
         const before = steps[i - 1]?.point;
-        if (before) expect(timeOf(point, by)).toBeGreaterThan(timeOf(before, by));
+        if (before)
+          expect(getRoundedDetectionTime(point, by)).toBeGreaterThan(getRoundedDetectionTime(before, by));
         if (before) expect(point.falsePositives).toBeLessThan(before.falsePositives);
         for (const tie of ties) {
-          expect([timeOf(tie, by), tie.falsePositives]).toEqual([timeOf(point, by), point.falsePositives]);
+          expect([getRoundedDetectionTime(tie, by), tie.falsePositives]).toEqual([
+            getRoundedDetectionTime(point, by),
+            point.falsePositives,
+          ]);
         }
       }
     },
@@ -64,21 +68,27 @@ describe('frontier', () => {
   prop.prop([settings, quantile, fc.integer({ min: 0, max: 2000 })])(
     'contains the best setting for any detection time',
     (points, by, limit) => {
-      const fast = points.filter((point) => comparable(point, by) && timeOf(point, by) <= limit);
-      const [best] = fast.toSorted(
-        (a, b) => a.falsePositives - b.falsePositives || timeOf(a, by) - timeOf(b, by),
+      const fast = points.filter(
+        (point) => isEligibleForParetoFront(point, by) && getRoundedDetectionTime(point, by) <= limit,
       );
-      const found = bestWithin(frontier(points, by), by, limit)?.point;
+      const [best] = fast.toSorted(
+        (a, b) =>
+          a.falsePositives - b.falsePositives ||
+          getRoundedDetectionTime(a, by) - getRoundedDetectionTime(b, by),
+      );
+      const found = findBestWithinDetectionTime(computeReplayParetoFront(points, by), by, limit)?.point;
       expect(found?.falsePositives).toBe(best?.falsePositives);
-      expect(found && timeOf(found, by)).toBe(best && timeOf(best, by));
+      expect(found && getRoundedDetectionTime(found, by)).toBe(best && getRoundedDetectionTime(best, by));
     },
   );
 
   test('treats times that agree in four digits as equal, and lists a repeated setting once', () => {
     const first = pointOf('a:x=1', 474.1617, 3);
     const second = pointOf('b:x=1', 474.1618, 3);
-    expect(frontier([first, second, { ...first }], 'p50')).toEqual([{ point: first, ties: [second] }]);
-    expect(beats(pointOf('a', 474.1, 3), first, 'p50')).toBe(true);
+    expect(computeReplayParetoFront([first, second, { ...first }], 'p50')).toEqual([
+      { point: first, ties: [second] },
+    ]);
+    expect(dominatesAtQuantile(pointOf('a', 474.1, 3), first, 'p50')).toBe(true);
   });
 });
 
@@ -86,8 +96,8 @@ describe('thinned', () => {
   prop.prop([settings, fc.integer({ min: 2, max: 8 })])(
     'keeps at most the requested number of steps, and both ends',
     (points, most) => {
-      const all = frontier(points, 'p50');
-      const some = thinned(all, 'p50', most);
+      const all = computeReplayParetoFront(points, 'p50');
+      const some = downsampleParetoFront(all, 'p50', most);
       expect(some.length).toBeLessThanOrEqual(most);
       expect([some[0], some.at(-1)]).toEqual([all[0], all.at(-1)]);
       expect(all.filter((step) => some.includes(step))).toEqual(some);
@@ -95,28 +105,35 @@ describe('thinned', () => {
   );
 
   test('keeps exactly the requested number of many even steps', () => {
-    const steps = frontier(
+    const steps = computeReplayParetoFront(
       Array.from({ length: 400 }, (_, i) => pointOf(`a:x=${i}`, 10 * 1.01 ** i, 1000 - i)),
       'p50',
     );
-    expect(thinned(steps, 'p50', 12)).toHaveLength(12);
+    expect(downsampleParetoFront(steps, 'p50', 12)).toHaveLength(12);
   });
 });
 
 test('levels are round, and all settings are fast enough for the last one', () => {
   const between = (low: number, high: number): number[] =>
-    levels(frontier([pointOf('a:x=1', low, 9), pointOf('a:x=2', high, 1)], 'p50'), 'p50', 5);
+    pickRoundDetectionTimes(
+      computeReplayParetoFront([pointOf('a:x=1', low, 9), pointOf('a:x=2', high, 1)], 'p50'),
+      'p50',
+      5,
+    );
   expect(between(44, 3700)).toEqual([50, 200, 500, 2000, 5000]);
   expect(between(499, 3499)).toEqual([500, 1000, 2000, 5000]);
   expect(between(74, 92)).toEqual([75, 80, 85, 87.5, 92.5]);
-  expect(levels([], 'p50', 5)).toEqual([]);
+  expect(pickRoundDetectionTimes([], 'p50', 5)).toEqual([]);
 });
 
-function frontiersWith(points: readonly SettingResult[], today: readonly SettingResult[]) {
+function frontiersWith(
+  points: readonly ConfigurationReplayResult[],
+  today: readonly ConfigurationReplayResult[],
+) {
   const curves = [...Map.groupBy(points, ({ detector }) => detector)].map(([name, own]) =>
     curveOf(name, own),
   );
-  return frontiersOf(traceCurvesOf(curves, { today }));
+  return computeTraceParetoFronts(traceCurvesOf(curves, { today }));
 }
 
 describe('matched', () => {
@@ -125,12 +142,16 @@ describe('matched', () => {
     (points, by, time, falsePositives) => {
       const today = pointOf('a:x=today', 100 * time, falsePositives);
       const frontiers = frontiersWith(points, [today]);
-      const { better, others, slower } = matched(frontiers, today, by)!;
+      const { better, others, slower } = findAlternativesAtEqualSpeed(frontiers, today, by)!;
       expect(better.length + others.length + slower.length).toBe(frontiers.detectors.length);
-      for (const { point } of better) expect(beats(point, today, by)).toBe(true);
+      for (const { point } of better) expect(dominatesAtQuantile(point, today, by)).toBe(true);
       for (const { detector: settings, point } of [...better, ...others]) {
         const own = [...points, today].filter(({ detector }) => detector === settings.detector);
-        const rivals = own.filter((rival) => comparable(rival, by) && timeOf(rival, by) <= timeOf(today, by));
+        const rivals = own.filter(
+          (rival) =>
+            isEligibleForParetoFront(rival, by) &&
+            getRoundedDetectionTime(rival, by) <= getRoundedDetectionTime(today, by),
+        );
         expect(Math.min(...rivals.map((rival) => rival.falsePositives))).toBe(point.falsePositives);
       }
     },
@@ -138,7 +159,9 @@ describe('matched', () => {
 
   test('is undefined for a setting that never detects crashes', () => {
     const today = pointOf('a:x=today', null, 3);
-    expect(matched(frontiersWith([pointOf('b:x=1', 100, 3)], [today]), today, 'p99')).toBeUndefined();
+    expect(
+      findAlternativesAtEqualSpeed(frontiersWith([pointOf('b:x=1', 100, 3)], [today]), today, 'p99'),
+    ).toBeUndefined();
   });
 });
 
@@ -150,10 +173,7 @@ test('prominence lists today’s detectors first, then those with the largest sh
     pointOf('long:x=2', 1000, 3),
   ];
   const today = [pointOf('mine:x=1', 950, 800)];
-  expect(prominence([frontiersWith([...points, pointOf('mine:x=2', 960, 700)], today)])).toEqual([
-    'mine',
-    'long',
-    'short',
-    'never',
-  ]);
+  expect(
+    orderDetectorsByProminence([frontiersWith([...points, pointOf('mine:x=2', 960, 700)], today)]),
+  ).toEqual(['mine', 'long', 'short', 'never']);
 });

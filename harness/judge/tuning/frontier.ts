@@ -4,34 +4,37 @@
  */
 
 import { sumBy } from '../../base/stats/arrays.ts';
-import type { SettingResult, TraceCurves } from './result.ts';
+import type { ConfigurationReplayResult, TraceCurves } from './result.ts';
 
 /** Which quantile of detection time to compare. */
-export type Quantile = 'p50' | 'p99';
-export const QUANTILES: readonly Quantile[] = ['p50', 'p99'];
+export type ComparisonQuantile = 'p50' | 'p99';
+export const COMPARISON_QUANTILES: readonly ComparisonQuantile[] = ['p50', 'p99'];
 
 /**
  * Configurations that suspect live peers more than half of the time are left out of comparisons, because they
  * would appear to detect crashes before they happen.
  */
-export const LEAST_ACCURACY = 0.5;
+export const MIN_QUERY_ACCURACY = 0.5;
 
 /** Detection times that agree in this many significant digits are a tie. */
-export const DIGITS = 4;
+export const DETECTION_TIME_SIGNIFICANT_DIGITS = 4;
 
 /** A configuration on the Pareto front, with the configurations that tie with it. */
-export interface Step {
-  readonly point: SettingResult;
-  readonly ties: readonly SettingResult[];
+export interface ParetoFrontStep {
+  readonly point: ConfigurationReplayResult;
+  readonly ties: readonly ConfigurationReplayResult[];
 }
 
 /** Returns the Pareto front, fastest first. Each step has fewer false positives than the step before it. */
-export function frontier(points: readonly SettingResult[], by: Quantile): Step[] {
+export function computeReplayParetoFront(
+  points: readonly ConfigurationReplayResult[],
+  by: ComparisonQuantile,
+): ParetoFrontStep[] {
   const placed = points
-    .filter((point) => comparable(point, by))
-    .map((point) => ({ point, time: timeOf(point, by) }))
+    .filter((point) => isEligibleForParetoFront(point, by))
+    .map((point) => ({ point, time: getRoundedDetectionTime(point, by) }))
     .sort((a, b) => a.time - b.time || a.point.falsePositives - b.point.falsePositives);
-  const steps: { point: SettingResult; time: number; ties: SettingResult[] }[] = [];
+  const steps: { point: ConfigurationReplayResult; time: number; ties: ConfigurationReplayResult[] }[] = [];
   for (const { point, time } of placed) {
     const last = steps.at(-1);
     if (!last || point.falsePositives < last.point.falsePositives) steps.push({ point, time, ties: [] });
@@ -49,8 +52,12 @@ export function frontier(points: readonly SettingResult[], by: Quantile): Step[]
 /**
  * Whether `a` dominates `b`: it is no worse in detection time or false positives, and better in at least one.
  */
-export function beats(a: SettingResult, b: SettingResult, by: Quantile): boolean {
-  const faster = timeOf(b, by) - timeOf(a, by);
+export function dominatesAtQuantile(
+  a: ConfigurationReplayResult,
+  b: ConfigurationReplayResult,
+  by: ComparisonQuantile,
+): boolean {
+  const faster = getRoundedDetectionTime(b, by) - getRoundedDetectionTime(a, by);
   const fewer = b.falsePositives - a.falsePositives;
   return faster >= 0 && fewer >= 0 && faster + fewer > 0;
 }
@@ -59,55 +66,62 @@ export function beats(a: SettingResult, b: SettingResult, by: Quantile): boolean
  * Whether a configuration can be ranked. It cannot if it detects too few crashes or suspects most of the
  * time.
  */
-export function comparable(point: SettingResult, by: Quantile): boolean {
-  const time = timeOf(point, by);
-  return time > 0 && time < Number.POSITIVE_INFINITY && point.accuracy >= LEAST_ACCURACY;
+export function isEligibleForParetoFront(point: ConfigurationReplayResult, by: ComparisonQuantile): boolean {
+  const time = getRoundedDetectionTime(point, by);
+  return time > 0 && time < Number.POSITIVE_INFINITY && point.accuracy >= MIN_QUERY_ACCURACY;
 }
 
 /**
  * Returns a quantile of detection time in ms, rounded for comparison. Infinity if crashes are not detected.
  */
-export function timeOf({ detection }: SettingResult, by: Quantile): number {
+export function getRoundedDetectionTime(
+  { detection }: ConfigurationReplayResult,
+  by: ComparisonQuantile,
+): number {
   return roundForComparison(detection[by] ?? Number.POSITIVE_INFINITY);
 }
 
 function roundForComparison(ms: number): number {
-  return Number(ms.toPrecision(DIGITS));
+  return Number(ms.toPrecision(DETECTION_TIME_SIGNIFICANT_DIGITS));
 }
 
 /** Returns the step with the fewest false positives among those that detect crashes within `limit` ms. */
-export function bestWithin(steps: readonly Step[], by: Quantile, limit: number): Step | undefined {
-  return steps.findLast(({ point }) => timeOf(point, by) <= roundForComparison(limit));
+export function findBestWithinDetectionTime(
+  steps: readonly ParetoFrontStep[],
+  by: ComparisonQuantile,
+  limit: number,
+): ParetoFrontStep | undefined {
+  return steps.findLast(({ point }) => getRoundedDetectionTime(point, by) <= roundForComparison(limit));
 }
 
 // The Pareto fronts that reports show for a trace.
 
-export interface TraceFrontiers {
+export interface TraceParetoFronts {
   readonly trace: TraceCurves;
   /** The Pareto front of each detector, in the order in which the user named the detectors. */
-  readonly detectors: readonly DetectorFrontier[];
+  readonly detectors: readonly DetectorParetoFront[];
   /** The Pareto front over all configurations, including the current configurations. */
-  readonly frontier: Readonly<Record<Quantile, readonly Step[]>>;
+  readonly frontier: Readonly<Record<ComparisonQuantile, readonly ParetoFrontStep[]>>;
   /**
    * The number of configurations that were left out because they detect too few crashes or suspect too much.
    */
   readonly leftOut: number;
 }
 
-export interface DetectorFrontier {
+export interface DetectorParetoFront {
   readonly detector: string;
   /** A display name that is unique among the detectors. */
   readonly name: string;
   /** The number of configurations of this detector that were replayed. */
   readonly tried: number;
-  readonly frontier: Readonly<Record<Quantile, readonly Step[]>>;
+  readonly frontier: Readonly<Record<ComparisonQuantile, readonly ParetoFrontStep[]>>;
 }
 
-export function frontiersOf(trace: TraceCurves): TraceFrontiers {
+export function computeTraceParetoFronts(trace: TraceCurves): TraceParetoFronts {
   const tried = trace.curves.flatMap(({ points }) => points);
   const allPoints = [...trace.today, ...tried];
   const detectors = [...Map.groupBy(trace.curves, ({ detector }) => detector)].map(
-    ([detector, curves]): DetectorFrontier => ({
+    ([detector, curves]): DetectorParetoFront => ({
       detector,
       name: getDisplayName(curves[0]!, trace),
       tried: sumBy(curves, ({ points }) => points.length),
@@ -118,12 +132,16 @@ export function frontiersOf(trace: TraceCurves): TraceFrontiers {
     trace,
     detectors,
     frontier: computeFronts(allPoints),
-    leftOut: tried.filter((point) => !comparable(point, 'p50') || !comparable(point, 'p99')).length,
+    leftOut: tried.filter(
+      (point) => !isEligibleForParetoFront(point, 'p50') || !isEligibleForParetoFront(point, 'p99'),
+    ).length,
   };
 }
 
-function computeFronts(points: readonly SettingResult[]): Record<Quantile, readonly Step[]> {
-  return { p50: frontier(points, 'p50'), p99: frontier(points, 'p99') };
+function computeFronts(
+  points: readonly ConfigurationReplayResult[],
+): Record<ComparisonQuantile, readonly ParetoFrontStep[]> {
+  return { p50: computeReplayParetoFront(points, 'p50'), p99: computeReplayParetoFront(points, 'p99') };
 }
 
 /**
@@ -138,12 +156,12 @@ function getDisplayName({ detector, title }: TraceCurves['curves'][number], { cu
  * Orders detectors by how much charts emphasise them: those in use first, then by the fraction of the Pareto
  * fronts that each detector holds.
  */
-export function prominence(traces: readonly TraceFrontiers[]): string[] {
+export function orderDetectorsByProminence(traces: readonly TraceParetoFronts[]): string[] {
   const listed = traces.flatMap(({ detectors }) => detectors.map(({ detector }) => detector));
   const today = traces.flatMap(({ trace }) => trace.today.map(({ detector }) => detector));
   const fractionByDetector = new Map<string, number>();
   for (const frontiers of traces) {
-    for (const by of QUANTILES) {
+    for (const by of COMPARISON_QUANTILES) {
       const steps = frontiers.frontier[by];
       const along = positionAlongFront(steps, by);
       steps.forEach(({ point: { detector } }, i) => {
@@ -160,9 +178,9 @@ export function prominence(traces: readonly TraceFrontiers[]): string[] {
 // Detectors are compared at equal detection time, because their parameters are not comparable.
 
 /** The best alternative of each detector that is at least as fast as the current configuration. */
-export interface Matched {
-  readonly today: SettingResult;
-  readonly by: Quantile;
+export interface AlternativesAtEqualSpeed {
+  readonly today: ConfigurationReplayResult;
+  readonly by: ComparisonQuantile;
   /**
    * The best configuration of each detector that dominates the current configuration, sorted by false
    * positives and then by detection time.
@@ -170,33 +188,35 @@ export interface Matched {
   readonly better: readonly DetectorBest[];
   readonly others: readonly DetectorBest[];
   /** The detectors that have no configuration as fast as the current configuration. */
-  readonly slower: readonly DetectorFrontier[];
+  readonly slower: readonly DetectorParetoFront[];
 }
 
-interface DetectorBest extends Step {
-  readonly detector: DetectorFrontier;
+interface DetectorBest extends ParetoFrontStep {
+  readonly detector: DetectorParetoFront;
 }
 
 /**
  * Compares all detectors at the detection time of the current configuration. Returns undefined if that
  * configuration cannot be ranked.
  */
-export function matched(
-  { detectors }: TraceFrontiers,
-  today: SettingResult,
-  by: Quantile,
-): Matched | undefined {
-  if (!comparable(today, by)) return undefined;
-  const limit = timeOf(today, by);
+export function findAlternativesAtEqualSpeed(
+  { detectors }: TraceParetoFronts,
+  today: ConfigurationReplayResult,
+  by: ComparisonQuantile,
+): AlternativesAtEqualSpeed | undefined {
+  if (!isEligibleForParetoFront(today, by)) return undefined;
+  const limit = getRoundedDetectionTime(today, by);
   const best = detectors
     .flatMap((detector): DetectorBest[] => {
-      const step = bestWithin(detector.frontier[by], by, limit);
+      const step = findBestWithinDetectionTime(detector.frontier[by], by, limit);
       return step ? [{ detector, ...step }] : [];
     })
     .sort(
-      (a, b) => a.point.falsePositives - b.point.falsePositives || timeOf(a.point, by) - timeOf(b.point, by),
+      (a, b) =>
+        a.point.falsePositives - b.point.falsePositives ||
+        getRoundedDetectionTime(a.point, by) - getRoundedDetectionTime(b.point, by),
     );
-  const isBetter = ({ point }: DetectorBest): boolean => beats(point, today, by);
+  const isBetter = ({ point }: DetectorBest): boolean => dominatesAtQuantile(point, today, by);
   return {
     today,
     by,
@@ -209,7 +229,11 @@ export function matched(
 // The functions below select a few steps or detection times for display.
 
 /** Selects at most `maxCount` steps, evenly spaced along the Pareto front and including both ends. */
-export function thinned(steps: readonly Step[], by: Quantile, maxCount: number): readonly Step[] {
+export function downsampleParetoFront(
+  steps: readonly ParetoFrontStep[],
+  by: ComparisonQuantile,
+  maxCount: number,
+): readonly ParetoFrontStep[] {
   if (steps.length <= maxCount) return steps;
   const along = positionAlongFront(steps, by);
   let tooSmallGap = 0;
@@ -242,9 +266,9 @@ function selectSpacedIndexes(positionAlongFront: readonly number[], gap: number)
 const ZERO_POSITION = 0.5;
 
 /** Returns the position of each step along the Pareto front, from 0 to 1, as drawn on logarithmic axes. */
-function positionAlongFront(steps: readonly Step[], by: Quantile): number[] {
+function positionAlongFront(steps: readonly ParetoFrontStep[], by: ComparisonQuantile): number[] {
   const at = steps.map(({ point }) => [
-    Math.log(timeOf(point, by)),
+    Math.log(getRoundedDetectionTime(point, by)),
     Math.log(point.falsePositives || ZERO_POSITION),
   ]);
   const first = at[0]!;
@@ -273,10 +297,14 @@ const MIN_LEVELS = 4;
  * Returns at most `maxCount` round detection times in ms, evenly spaced on a log scale. The last time is long
  * enough for every step.
  */
-export function levels(steps: readonly Step[], by: Quantile, maxCount: number): number[] {
+export function pickRoundDetectionTimes(
+  steps: readonly ParetoFrontStep[],
+  by: ComparisonQuantile,
+  maxCount: number,
+): number[] {
   if (steps.length === 0) return [];
-  const fastest = timeOf(steps[0]!.point, by);
-  const slowest = timeOf(steps.at(-1)!.point, by);
+  const fastest = getRoundedDetectionTime(steps[0]!.point, by);
+  const slowest = getRoundedDetectionTime(steps.at(-1)!.point, by);
   const scales = ROUND_NUMBER_SERIES.map((factors) => listRoundTimes(fastest, slowest, factors));
   const times = scales.find(({ length }) => length >= MIN_LEVELS) ?? scales.at(-1)!;
   const kept = Math.min(maxCount, times.length);

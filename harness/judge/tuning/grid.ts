@@ -18,25 +18,25 @@ import {
   rejectUnloadableDetectorFiles,
   resolveCandidates,
 } from '../candidates/resolve.ts';
-import type { PoolOptions } from './pool.ts';
-import type { DetectorSetting, ReplayOptions, ReplayTask } from './replay-input.ts';
-import type { DetectorCurve, SettingResult } from './result.ts';
+import type { ReplayPoolOptions } from './pool.ts';
+import type { DetectorConfigurationToReplay, ReplayOptions, ReplayTask } from './replay-input.ts';
+import type { ConfigurationReplayResult, DetectorCurve } from './result.ts';
 
 /** A detector argument from the command line, both parsed and as the user wrote it. */
-export interface TypedDetector {
+export interface DetectorArgument {
   readonly use: CandidateSpec;
   readonly written: string;
 }
 
-export function typedDetectors(given: readonly DetectorInput[], folder: string): TypedDetector[] {
+export function parseDetectorArguments(given: readonly DetectorInput[], folder: string): DetectorArgument[] {
   const { uses, written } = parseDetectorInputs(given, folder);
   return uses.map((use, i) => ({ use, written: written[i]! }));
 }
 
-export interface ReplayRequest extends ReplayOptions, PoolOptions {
-  readonly detectors: readonly TypedDetector[];
+export interface DetectorReplayRequest extends ReplayOptions, ReplayPoolOptions {
+  readonly detectors: readonly DetectorArgument[];
   /** The detectors that are currently in use (`--from`). */
-  readonly from: readonly TypedDetector[];
+  readonly from: readonly DetectorArgument[];
   /** The real systems that are currently in use. */
   readonly systems: readonly SystemWithCurrentValues[];
   /** The minimum number of points per curve. */
@@ -54,9 +54,9 @@ interface SettingGrid {
 }
 
 /** Expands each detector into all configurations to replay. Throws a single error that lists all problems. */
-export async function gridsFor(
-  named: readonly TypedDetector[],
-  { folder, thresholds }: Pick<ReplayRequest, 'folder' | 'thresholds'>,
+export async function buildConfigurationGrids(
+  named: readonly DetectorArgument[],
+  { folder, thresholds }: Pick<DetectorReplayRequest, 'folder' | 'thresholds'>,
   interval: Ms,
 ): Promise<SettingGrid[]> {
   return collectOrThrow(
@@ -73,9 +73,9 @@ export async function gridsFor(
  * Creates replay tasks, with confidence intervals, for exactly the configurations that the user specified.
  * Throws a single error that lists all problems.
  */
-export async function settingsFor(
-  named: readonly TypedDetector[],
-  { folder }: Pick<ReplayRequest, 'folder'>,
+export async function buildExactReplayTasks(
+  named: readonly DetectorArgument[],
+  { folder }: Pick<DetectorReplayRequest, 'folder'>,
   interval: Ms,
 ): Promise<ReplayTask[]> {
   return collectOrThrow(
@@ -148,7 +148,7 @@ async function expandDetector(
   const others = [...axes].filter(([param]) => param !== varied);
   const chosen = [...Object.keys(use.with), ...others.map(([param]) => param)];
   const formatParams = (params: Params, names: readonly string[], separator: string): string => {
-    const texts = writtenParams(definition, params);
+    const texts = formatDetectorParamValues(definition, params);
     return names
       .filter((name) => name in texts)
       .map((name) => `${name}=${texts[name]}`)
@@ -156,12 +156,12 @@ async function expandDetector(
   };
   const formatSpec = (params: Params, names: readonly string[]): string =>
     [use.use, formatParams(params, names, ',')].filter(Boolean).join(':');
-  const setting = (params: Params, names: readonly string[]): DetectorSetting => ({
+  const setting = (params: Params, names: readonly string[]): DetectorConfigurationToReplay => ({
     detector: first.detector,
     spec: formatSpec(params, names),
     params,
   });
-  const task = (together: boolean, settings: readonly DetectorSetting[]): ReplayTask => ({
+  const task = (together: boolean, settings: readonly DetectorConfigurationToReplay[]): ReplayTask => ({
     detector: first.detector,
     ...(first.file && { file: first.file }),
     together,
@@ -181,8 +181,9 @@ async function expandDetector(
   const values =
     varied in use.grid
       ? axes.get(varied)!
-      : densify(axes.get(varied)! as number[], minPoints, isWhole(definition, varied));
-  const marginOf = ({ params }: DetectorSetting): number => family!.margin({ ...params }, { interval });
+      : densify(axes.get(varied)! as number[], minPoints, isIntegerParameter(definition, varied));
+  const marginOf = ({ params }: DetectorConfigurationToReplay): number =>
+    family!.margin({ ...params }, { interval });
   const results = combinations.map((params) => {
     const settings = values
       .map((value) => setting({ ...params, [varied]: value }, [varied, ...chosen]))
@@ -205,7 +206,7 @@ function listAxes(
   const axes = new Map<string, readonly unknown[]>();
   if (use.use.startsWith(SYSTEM_MODEL_PREFIX)) return axes;
   for (const [param, values] of Object.entries(definition.grid({ interval }))) {
-    if (!(param in use.with) && values) axes.set(param, values.map(short));
+    if (!(param in use.with) && values) axes.set(param, values.map(roundToThreeDigits));
   }
   for (const param of Object.keys(use.grid)) {
     axes.set(param, [...new Set(candidates.map(({ params }) => params[param]))]);
@@ -235,7 +236,7 @@ function densifyFirstAxis(
   const more = densify(
     values as number[],
     Math.max(2, Math.ceil(count / others)),
-    isWhole(definition, param),
+    isIntegerParameter(definition, param),
   );
   const valid = more.filter((value) => values!.includes(value) || isValidValue(definition, param, value));
   return new Map(axes).set(param, valid);
@@ -264,7 +265,10 @@ function densify(grid: readonly number[], count: number, whole: boolean): number
   if (!(low < high)) return [...grid];
   const more = Array.from({ length: count }, (_, i) => low * (high / low) ** (i / (count - 1)));
   return [
-    ...new Set([...grid, ...more.map((value) => (whole ? Math.round(value) : (short(value) as number)))]),
+    ...new Set([
+      ...grid,
+      ...more.map((value) => (whole ? Math.round(value) : (roundToThreeDigits(value) as number))),
+    ]),
   ].sort((a, b) => a - b);
 }
 
@@ -272,7 +276,7 @@ function densify(grid: readonly number[], count: number, whole: boolean): number
  * Rounds a number to three significant digits, which keeps configurations readable. Other values are
  * unchanged.
  */
-export function short(value: unknown): unknown {
+export function roundToThreeDigits(value: unknown): unknown {
   return typeof value === 'number' ? Number(value.toPrecision(3)) : value;
 }
 
@@ -283,9 +287,9 @@ function chunks<T>(items: readonly T[], size: number): T[][] {
 }
 
 /** Groups replay results into one trade-off curve per grid. */
-export function curvesOf(
+export function groupResultsIntoCurves(
   grids: readonly SettingGrid[],
-  resultsByTask: ReadonlyMap<ReplayTask, readonly SettingResult[]>,
+  resultsByTask: ReadonlyMap<ReplayTask, readonly ConfigurationReplayResult[]>,
 ): DetectorCurve[] {
   return grids.map(({ title, setting, param, tasks }) => ({
     detector: tasks[0]!.detector,
@@ -300,7 +304,7 @@ export function curvesOf(
 
 type ParamText = string | number | boolean;
 
-export function writtenParams(
+export function formatDetectorParamValues(
   { params: schema }: Pick<DetectorDefinition, 'params'>,
   params: Readonly<Record<string, unknown>>,
 ): Record<string, ParamText> {
@@ -311,7 +315,10 @@ export function writtenParams(
   );
 }
 
-export function isWhole({ params: schema }: Pick<DetectorDefinition, 'params'>, param: string): boolean {
+export function isIntegerParameter(
+  { params: schema }: Pick<DetectorDefinition, 'params'>,
+  param: string,
+): boolean {
   return getParamSchemas(schema).get(param)?.type === 'integer';
 }
 

@@ -2,7 +2,13 @@ import { expect, test } from 'vitest';
 import { lowerBound } from '../../base/stats/arrays.ts';
 import { Rng } from '../../base/stats/random.ts';
 import type { IncarnationHeartbeats } from '../candidates/replay.ts';
-import { LifeWindow, type PlacedLife, partsOf, placed, withLongerGaps } from './heartbeats.ts';
+import {
+  HeartbeatSlidingWindow,
+  iterateHeartbeatChunks,
+  type ReplayableSenderLife,
+  stretchLongGaps,
+  toReplayableLife,
+} from './heartbeats.ts';
 
 const COUNT = 100_000;
 
@@ -24,31 +30,32 @@ function life(
   return { link: { from: 'a', to: 'b' }, at, seq, sentAt, until: at[count - 1]! + 20, stalls: [] };
 }
 
-const whole = (placedLife: PlacedLife) => new LifeWindow(placedLife).moveTo(0, placedLife.heartbeats.count);
+const whole = (placedLife: ReplayableSenderLife) =>
+  new HeartbeatSlidingWindow(placedLife).moveTo(0, placedLife.heartbeats.count);
 
 test.each([
   ['packed', life(COUNT)],
   ['few', life(10)],
   ['with fractions of microseconds', life(20_000, (ms) => ms)],
 ])('keeps every digit: %s', (_, given) => {
-  const packed = placed(given, 0, true);
+  const packed = toReplayableLife(given, 0, true);
   for (const name of ['at', 'seq', 'sentAt'] as const) expect(whole(packed)[name]).toEqual(given[name]);
   const parts: number[] = [];
-  for (const { count, at } of partsOf(packed)) parts.push(...at.subarray(0, count));
+  for (const { count, at } of iterateHeartbeatChunks(packed)) parts.push(...at.subarray(0, count));
   expect(parts).toEqual([...given.at]);
 });
 
 test('takes a quarter of the memory', () => {
-  const { blocks } = placed(life(COUNT), 0, true).heartbeats.packed!;
+  const { blocks } = toReplayableLife(life(COUNT), 0, true).heartbeats.packed!;
   expect(blocks.reduce((sum, { bytes }) => sum + bytes.length, 0)).toBeLessThan((20 * COUNT) / 3);
 });
 
 test('finds heartbeats by time, and shows each part with the row after it', () => {
   const given = life(COUNT);
   for (const longer of [1, 3]) {
-    const placedLife = withLongerGaps(placed(given, 0, true), longer, 150);
+    const placedLife = stretchLongGaps(toReplayableLife(given, 0, true), longer, 150);
     const { at } = whole(placedLife);
-    const window = new LifeWindow(placedLife);
+    const window = new HeartbeatSlidingWindow(placedLife);
     for (const row of [0, 1, 4095, 4096, 4097, 65_535, 65_536, COUNT - 1]) {
       expect(window.indexAtOrAfter(at[row]!)).toBe(lowerBound(at, at[row]!));
       expect(window.arrival(row)).toBe(at[row]);
@@ -61,7 +68,7 @@ test('finds heartbeats by time, and shows each part with the row after it', () =
 test('every silence lasts longer, and everything after it comes later', () => {
   const given = life(COUNT);
   const { at, sentAt, until } = given;
-  const longer = withLongerGaps(placed(given, 0, true), 3, 150);
+  const longer = stretchLongGaps(toReplayableLife(given, 0, true), 3, 150);
   const expected = [];
   let added = 0;
   for (let i = 0; i < COUNT; i++) {

@@ -29,7 +29,7 @@ interface Heartbeats {
 /**
  * One incarnation of a sender as one observer saw it, with its position on the time axis of the whole trace.
  */
-export interface PlacedLife extends Omit<IncarnationHeartbeats, keyof HeartbeatColumns | 'first'> {
+export interface ReplayableSenderLife extends Omit<IncarnationHeartbeats, keyof HeartbeatColumns | 'first'> {
   readonly heartbeats: Heartbeats;
   /** When the trial began, on a time axis where all trials are laid end to end. */
   readonly start: Ms;
@@ -55,11 +55,11 @@ const MIN_PACKED_HEARTBEATS = 1000;
  * Stores the heartbeats of an incarnation in shared memory, together with the start time of its trial.
  * @param shouldPack whether to pack the heartbeats, which saves memory but slows down each replay
  */
-export function placed(
+export function toReplayableLife(
   { at, seq, sentAt, ...life }: IncarnationHeartbeats,
   start: Ms,
   shouldPack = false,
-): PlacedLife {
+): ReplayableSenderLife {
   const columns = { at, seq, sentAt };
   const packer =
     shouldPack && at.length >= MIN_PACKED_HEARTBEATS
@@ -72,13 +72,13 @@ export function placed(
 }
 
 /** The number of heartbeats that are unpacked at once, since a replay reads them in order. */
-export const AHEAD = 16 * HEARTBEATS_PER_BLOCK;
+export const UNPACK_CHUNK_ROWS = 16 * HEARTBEATS_PER_BLOCK;
 
 /**
  * A sliding window over the heartbeats of one incarnation, which detectors treat as a whole `IncarnationHeartbeats`. The
  * columns are only valid until the window moves.
  */
-export class LifeWindow implements IncarnationHeartbeats {
+export class HeartbeatSlidingWindow implements IncarnationHeartbeats {
   readonly link: IncarnationHeartbeats['link'];
   readonly until: Ms;
   readonly stalls: IncarnationHeartbeats['stalls'];
@@ -87,14 +87,14 @@ export class LifeWindow implements IncarnationHeartbeats {
   at: Float64Array = EMPTY_COLUMNS.at;
   seq: Uint32Array = EMPTY_COLUMNS.seq;
   sentAt: Float64Array = EMPTY_COLUMNS.sentAt;
-  readonly #life: PlacedLife;
+  readonly #life: ReplayableSenderLife;
   /** The rows that are currently loaded. `#first` is the index of the first of them. */
   #rows: HeartbeatColumns = EMPTY_COLUMNS;
   #first = 0;
   /** A reusable buffer for unpacked rows. */
   #buffer: HeartbeatColumns = EMPTY_COLUMNS;
 
-  constructor(life: PlacedLife) {
+  constructor(life: ReplayableSenderLife) {
     this.#life = life;
     ({ link: this.link, until: this.until, stalls: this.stalls } = life);
     if (life.overtaken) this.overtaken = life.overtaken;
@@ -140,7 +140,9 @@ export class LifeWindow implements IncarnationHeartbeats {
     const { columns, packed, count } = heartbeats;
     const block = packed ? Math.floor(from / HEARTBEATS_PER_BLOCK) : 0;
     this.#first = block * HEARTBEATS_PER_BLOCK;
-    const blocks = Math.ceil((Math.max(end, this.#first + AHEAD) - this.#first) / HEARTBEATS_PER_BLOCK);
+    const blocks = Math.ceil(
+      (Math.max(end, this.#first + UNPACK_CHUNK_ROWS) - this.#first) / HEARTBEATS_PER_BLOCK,
+    );
     const rows = columns ?? this.#reserve(Math.min(count - this.#first, blocks * HEARTBEATS_PER_BLOCK));
     if (packed) unpackBlocksInto(rows, packed, block);
     this.#rows = longer && columns ? this.#reserve(count) : rows;
@@ -160,21 +162,27 @@ const EMPTY_COLUMNS = allocateHeartbeatColumns(0);
  * Yields the heartbeats of an incarnation in consecutive chunks. Each chunk also includes the row after it,
  * if there is any, and is only valid until the next chunk is requested.
  */
-export function* partsOf(life: PlacedLife): Generator<HeartbeatColumns & { first: number; count: number }> {
-  const window = new LifeWindow(life);
+export function* iterateHeartbeatChunks(
+  life: ReplayableSenderLife,
+): Generator<HeartbeatColumns & { first: number; count: number }> {
+  const window = new HeartbeatSlidingWindow(life);
   const { count } = life.heartbeats;
-  for (let first = 0; first < count; first += AHEAD) {
-    const end = Math.min(count, first + AHEAD);
+  for (let first = 0; first < count; first += UNPACK_CHUNK_ROWS) {
+    const end = Math.min(count, first + UNPACK_CHUNK_ROWS);
     const { at, seq, sentAt } = window.moveTo(first, end);
     yield { first, count: end - first, at, seq, sentAt };
   }
 }
 
 /** Returns the incarnation with every gap of at least `shortest` ms stretched by `factor`. */
-export function withLongerGaps(life: PlacedLife, factor: number, shortest: Ms): PlacedLife {
+export function stretchLongGaps(
+  life: ReplayableSenderLife,
+  factor: number,
+  shortest: Ms,
+): ReplayableSenderLife {
   const byBlock: Ms[] = [0];
   let added = 0;
-  for (const { first, count, at } of partsOf(life)) {
+  for (const { first, count, at } of iterateHeartbeatChunks(life)) {
     for (let i = 0; i < count; i++) {
       const gap = (i + 1 < at.length ? at[i + 1]! : life.until) - at[i]!;
       if (gap >= shortest) added += (factor - 1) * gap;

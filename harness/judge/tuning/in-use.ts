@@ -16,12 +16,12 @@ import type { Trace } from '../../trace/trace.ts';
 import { expandParameterGrid, SYSTEM_MODEL_PREFIX } from '../candidates/lineups.ts';
 import { parseDetectorFlag } from '../candidates/parse.ts';
 import type { DetectorInput } from '../candidates/resolve.ts';
-import { type ReplayRequest, typedDetectors } from './grid.ts';
-import { prepareReplay, type ReplayInput, type ReplayOptions } from './replay-input.ts';
-import { SystemRecording } from './system-replay.ts';
-import { thinningFor } from './thinning.ts';
+import { type DetectorReplayRequest, parseDetectorArguments } from './grid.ts';
+import { buildReplayInput, type ReplayInput, type ReplayOptions } from './replay-input.ts';
+import { DownsampledSystemTrace } from './system-replay.ts';
+import { computeDownsamplingFactor } from './thinning.ts';
 
-export interface NamedTrace {
+export interface TraceWithPath {
   /** The path of the trace, as the user typed it. */
   readonly file: string;
   readonly trace: Trace;
@@ -32,14 +32,16 @@ export interface NamedTrace {
  * @param from the user's arguments: detectors, or systems in the syntax of `--system`
  * @param recorded the heartbeat interval of each trace
  */
-export async function settingsInUse(
+export async function resolveCurrentConfigurations(
   from: readonly DetectorInput[],
   folder: string,
   recorded: readonly Ms[] = [],
-): Promise<Pick<ReplayRequest, 'from' | 'systems'>> {
+): Promise<Pick<DetectorReplayRequest, 'from' | 'systems'>> {
   const canEvaluate = ({ system, today }: SystemWithCurrentValues): boolean =>
     listTunableSettings(system).length > 0 &&
-    recorded.every((interval) => thinningFor(system.model(today).interval, interval) !== undefined);
+    recorded.every(
+      (interval) => computeDownsamplingFactor(system.model(today).interval, interval) !== undefined,
+    );
   const detectors: DetectorInput[] = [];
   const systems: SystemWithCurrentValues[] = [];
   for (const argument of from) {
@@ -53,7 +55,7 @@ export async function settingsInUse(
     if (resolved.length > 0 && resolved.every(canEvaluate)) systems.push(...resolved);
     else detectors.push(argument);
   }
-  return { from: typedDetectors(detectors, folder), systems };
+  return { from: parseDetectorArguments(detectors, folder), systems };
 }
 
 /**
@@ -81,13 +83,13 @@ async function expandSystemArgument(given: DetectorInput, folder: string): Promi
  * Returns the trace as the system would have received it. Throws if no trace can evaluate the system's
  * settings.
  */
-export function recordingFor(
+export function prepareTraceForSystem(
   { name, system }: SystemWithCurrentValues,
-  { trace, file }: NamedTrace,
+  { trace, file }: TraceWithPath,
   options: Pick<ReplayOptions, 'warmup' | 'shares'>,
-): SystemRecording {
+): DownsampledSystemTrace {
   if (listTunableSettings(system).length === 0) throw nothingToCompareError(name, system);
-  return new SystemRecording(
+  return new DownsampledSystemTrace(
     system.transport === 'stream' ? simulateTcpDelivery(trace) : trace,
     file,
     options,
@@ -105,29 +107,29 @@ function nothingToCompareError(name: string, { title, redelivery }: System): Fla
   });
 }
 
-export interface Heartbeats {
+export interface PreparedReplayInputs {
   /** The heartbeats on which detectors are replayed. */
   readonly input: ReplayInput;
   /** The downsampling factor: `input` contains one in this many heartbeats of the trace. */
   readonly every: number;
   /** The trace as each system in use would have received it. */
-  readonly recordings: readonly SystemRecording[];
+  readonly recordings: readonly DownsampledSystemTrace[];
 }
 
 /**
  * Prepares a trace for replay. If the only subject in use is a single system, detectors get the heartbeats
  * that this system would have received. In all other cases they get every heartbeat.
  */
-export function heartbeatsFor(
-  { systems, from, interval, warmup, shares }: ReplayRequest,
-  { trace, file }: NamedTrace,
-): Heartbeats {
+export function prepareReplayInputs(
+  { systems, from, interval, warmup, shares }: DetectorReplayRequest,
+  { trace, file }: TraceWithPath,
+): PreparedReplayInputs {
   const about = { ...trace.about, interval: interval ?? trace.about.interval };
   const source = { file, trace: { ...trace, about } };
-  const recordings = systems.map((system) => recordingFor(system, source, { warmup, shares }));
+  const recordings = systems.map((system) => prepareTraceForSystem(system, source, { warmup, shares }));
   const [onlySystem] = systems.length === 1 && from.length === 0 ? systems : [];
   if (!onlySystem)
-    return { input: prepareReplay(source.trace, file, { warmup, shares }), every: 1, recordings };
+    return { input: buildReplayInput(source.trace, file, { warmup, shares }), every: 1, recordings };
   const systemInterval = onlySystem.system.model(onlySystem.today).interval;
   return {
     input: recordings[0]!.input(systemInterval),

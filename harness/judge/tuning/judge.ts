@@ -14,24 +14,34 @@ import {
 } from '../../catalogue/systems/model/suggested-values.ts';
 import type { SystemWithCurrentValues } from '../../catalogue/systems/settings/current.ts';
 import type { TraceReplayMeasurements } from '../scoring/metric.ts';
-import { isProven, type Option, type Question } from './decision.ts';
-import { patientValues, slowestInTime } from './fitting.ts';
-import { measuredThere } from './other-recording.ts';
-import { type PoolOptions, tryAll } from './pool.ts';
-import type { SettingResult, SystemOption, TargetVerdict } from './result.ts';
+import { type DecisionOption, type KeepOrChangeInput, passesTargetsWithMargin } from './decision.ts';
+import { fitValuesToDetectionLimit, fitValuesToLongestSilences } from './fitting.ts';
+import { combineSelectionAndTestResults } from './other-recording.ts';
+import { type ReplayPoolOptions, runReplayTasks } from './pool.ts';
+import type { ConfigurationReplayResult, EvaluatedSystemConfiguration, TargetVerdict } from './result.ts';
 import { SILENCE_MARGIN } from './silence-margin.ts';
-import { replayValues, type SystemRecording, shownBy } from './system-replay.ts';
-import { byMerit, isOnTime, rankOf, type Target, targetVerdicts } from './targets.ts';
+import {
+  type DownsampledSystemTrace,
+  filterReplayableValues,
+  replaySystemConfigurations,
+} from './system-replay.ts';
+import {
+  compareRankKeys,
+  computeRankKey,
+  computeTargetVerdicts,
+  isDetectionTimeTarget,
+  type TuneTarget,
+} from './targets.ts';
 
 /** Without targets no change is needed, so a faster configuration must tolerate much longer silences. */
 const SILENCE_MARGIN_WITHOUT_TARGETS = 2;
 
 /** Returns the factor by which silences are stretched to test whether a change is safe. */
-export function spareFactor(targets: readonly Target[]): number {
+export function getSilenceMargin(targets: readonly TuneTarget[]): number {
   return targets.length > 0 ? SILENCE_MARGIN : SILENCE_MARGIN_WITHOUT_TARGETS;
 }
 
-type Judged = Omit<Option, 'setting' | 'changed' | 'distance'> & {
+type Judged = Omit<DecisionOption, 'setting' | 'changed' | 'distance'> & {
   readonly verdicts: readonly TargetVerdict[];
 };
 
@@ -41,19 +51,19 @@ type Judged = Omit<Option, 'setting' | 'changed' | 'distance'> & {
  * @param wasChosen whether the first half of the trace selected the configuration, in which case only the
  * second half counts as evidence
  */
-export function judge(
-  targets: readonly Target[],
-  figures: SettingResult,
-  stretched: SettingResult,
+export function evaluateAgainstTargets(
+  targets: readonly TuneTarget[],
+  figures: ConfigurationReplayResult,
+  stretched: ConfigurationReplayResult,
   wasChosen = false,
 ): Judged {
   const { detection, falsePositives, rate } = figures;
   const [before, after] = figures.halves!;
-  const isMet = meets(targets, figures);
-  const isMetWithMargin = [stretched, ...stretched.halves!].every((part) => meets(targets, part));
+  const isMet = meetsTargets(targets, figures);
+  const isMetWithMargin = [stretched, ...stretched.halves!].every((part) => meetsTargets(targets, part));
   const { verdict, verdicts } = wasChosen
-    ? targetVerdicts(targets, after, before)
-    : targetVerdicts(targets, figures, figures);
+    ? computeTargetVerdicts(targets, after, before)
+    : computeTargetVerdicts(targets, figures, figures);
   return {
     ...(targets.length > 0 && { verdict }),
     verdicts,
@@ -69,8 +79,8 @@ export function judge(
   };
 }
 
-export function meets(targets: readonly Target[], figures: TraceReplayMeasurements): boolean {
-  return rankOf(targets, figures)[0] === 1;
+export function meetsTargets(targets: readonly TuneTarget[], figures: TraceReplayMeasurements): boolean {
+  return computeRankKey(targets, figures)[0] === 1;
 }
 
 /** Whether there are too few events to compute any confidence bound. */
@@ -88,60 +98,75 @@ function estimateDataFactor(target: TargetVerdict): number {
 }
 
 /** Returns whether the targets limit detection time, and whether they limit false positives. */
-export function limitsOf(
-  targets: readonly Target[],
-): Pick<Question<Option>, 'limitsTime' | 'limitsMistakes'> {
-  return { limitsTime: targets.some(isOnTime), limitsMistakes: !targets.every(isOnTime) };
+export function classifyTargets(
+  targets: readonly TuneTarget[],
+): Pick<KeepOrChangeInput<DecisionOption>, 'limitsTime' | 'limitsMistakes'> {
+  return {
+    limitsTime: targets.some(isDetectionTimeTarget),
+    limitsMistakes: !targets.every(isDetectionTimeTarget),
+  };
 }
 
-type JudgedSystem = [today: Option<SystemOption>, ...others: Option<SystemOption>[]];
+type JudgedSystem = [
+  today: DecisionOption<EvaluatedSystemConfiguration>,
+  ...others: DecisionOption<EvaluatedSystemConfiguration>[],
+];
 
 /**
  * Evaluates a system's current values and every alternative that `tune` may recommend. Throws if there is no
  * alternative.
  * @param test a second trace, on which the values are measured
  */
-export async function judgeSystem(
+export async function evaluateSystemOnTrace(
   { system, today }: SystemWithCurrentValues,
-  recording: SystemRecording,
-  { targets, ...pool }: PoolOptions & { readonly targets: readonly Target[] },
-  test?: SystemRecording,
+  recording: DownsampledSystemTrace,
+  { targets, ...pool }: ReplayPoolOptions & { readonly targets: readonly TuneTarget[] },
+  test?: DownsampledSystemTrace,
 ): Promise<JudgedSystem> {
   const recordings: Recordings = test ? [recording, test] : [recording];
-  const judged = await judgeAll(system, today, recordings, targets, async (valueSets, silenceFactor) => {
-    const step = silenceFactor === 1 ? 'configurations' : 'longer gaps';
-    const replayOn = (source: SystemRecording): Promise<SettingResult[]> =>
-      replayValues(system, valueSets, source, silenceFactor, (tasks, input) =>
-        tryAll(step, tasks, input, pool),
-      );
-    const selectionResults = await replayOn(recording);
-    const testResults = test && (await replayOn(test));
-    return testResults
-      ? selectionResults.map((figures, i) => measuredThere(figures, testResults[i]!))
-      : selectionResults;
-  });
+  const judged = await searchSystemValues(
+    system,
+    today,
+    recordings,
+    targets,
+    async (valueSets, silenceFactor) => {
+      const step = silenceFactor === 1 ? 'configurations' : 'longer gaps';
+      const replayOn = (source: DownsampledSystemTrace): Promise<ConfigurationReplayResult[]> =>
+        replaySystemConfigurations(system, valueSets, source, silenceFactor, (tasks, input) =>
+          runReplayTasks(step, tasks, input, pool),
+        );
+      const selectionResults = await replayOn(recording);
+      const testResults = test && (await replayOn(test));
+      return testResults
+        ? selectionResults.map((figures, i) => combineSelectionAndTestResults(figures, testResults[i]!))
+        : selectionResults;
+    },
+  );
   // The current values are always in the list: a trace that cannot evaluate them has already been rejected.
   if (judged.length === 1) throw noAlternativesError(system, today, recording.file);
   return judged;
 }
 
 /** The trace that selects the values, followed by any trace that tests them. */
-type Recordings = readonly [SystemRecording, ...SystemRecording[]];
+type Recordings = readonly [DownsampledSystemTrace, ...DownsampledSystemTrace[]];
 
 /**
  * Evaluates a system's current values, its commonly used values and, if needed, values fitted to the trace.
  * @param replay returns the results of each set of values, with every silence stretched by the given factor
  */
-export async function judgeAll(
+export async function searchSystemValues(
   system: System,
   today: SettingValues,
   recordings: Recordings,
-  targets: readonly Target[],
-  replay: (valueSets: readonly SettingValues[], silenceFactor: number) => Promise<readonly SettingResult[]>,
+  targets: readonly TuneTarget[],
+  replay: (
+    valueSets: readonly SettingValues[],
+    silenceFactor: number,
+  ) => Promise<readonly ConfigurationReplayResult[]>,
 ): Promise<JudgedSystem> {
-  const margin = spareFactor(targets);
+  const margin = getSilenceMargin(targets);
   const filterReplayable = (valueSets: readonly SettingValues[]): SettingValues[] =>
-    shownBy(
+    filterReplayableValues(
       recordings,
       system,
       valueSets.filter((values) => areValuesRecommendable(system, values)),
@@ -149,13 +174,17 @@ export async function judgeAll(
   const tried = [today, ...filterReplayable(listAlternativeValues(system, today))];
   const figures = [...(await replay(tried, 1))];
   const longer = [...(await replay(tried, margin))];
-  const judgeTried = () => judgeValues(tried, figures, longer, targets);
+  const judgeTried = () => buildSystemOptions(tried, figures, longer, targets);
   const judged = judgeTried();
   // Users know the common values, so fitted values are only tried if they could improve the recommendation.
-  if (targets.length === 0 || (limitsOf(targets).limitsMistakes && judged.some(isProven))) return judged;
+  if (
+    targets.length === 0 ||
+    (classifyTargets(targets).limitsMistakes && judged.some(passesTargetsWithMargin))
+  )
+    return judged;
   const fitting = filterReplayable([
-    ...patientValues(system, today, recordings[0], margin),
-    ...slowestInTime(
+    ...fitValuesToLongestSilences(system, today, recordings[0], margin),
+    ...fitValuesToDetectionLimit(
       system,
       targets,
       tried.map((values, i) => ({ values, figures: figures[i]! })),
@@ -195,16 +224,16 @@ function noAlternativesError(system: System, today: SettingValues, file: string)
  * Combines sets of values with their replay results into options for the decision.
  * @param valueSets the current values, followed by the alternatives
  */
-export function judgeValues(
+export function buildSystemOptions(
   valueSets: readonly SettingValues[],
-  figures: readonly SettingResult[],
-  stretched: readonly SettingResult[],
-  targets: readonly Target[],
+  figures: readonly ConfigurationReplayResult[],
+  stretched: readonly ConfigurationReplayResult[],
+  targets: readonly TuneTarget[],
 ): JudgedSystem {
   const [today] = valueSets;
-  const judged = valueSets.map((values, i): Option<SystemOption> => {
+  const judged = valueSets.map((values, i): DecisionOption<EvaluatedSystemConfiguration> => {
     const changes = Object.entries(values).filter(([name, value]) => value !== today![name]);
-    const { verdicts, ...option } = judge(targets, figures[i]!, stretched[i]!);
+    const { verdicts, ...option } = evaluateAgainstTargets(targets, figures[i]!, stretched[i]!);
     const { verdict, barely } = option;
     return {
       ...option,
@@ -217,7 +246,7 @@ export function judgeValues(
         ...(barely && { barely }),
       },
       changed: changes.length,
-      distance: distanceOf(values, today!),
+      distance: computeLogRatioDistance(values, today!),
     };
   });
   return judged as JudgedSystem;
@@ -226,17 +255,17 @@ export function judgeValues(
 /**
  * Returns the distance between two sets of values, as the sum of the absolute log ratios of their entries.
  */
-export function distanceOf(values: SettingValues, today: SettingValues): number {
+export function computeLogRatioDistance(values: SettingValues, today: SettingValues): number {
   return sum(
     Object.entries(values).map(([name, value]) => Math.abs(Math.log((value || 1) / (today[name] || 1)))),
   );
 }
 
 /** Returns the option that misses the targets by the smallest amount. */
-export function closestTo(
-  targets: readonly Target[],
-  options: readonly Option<SystemOption>[],
-): Option<SystemOption> {
-  const ranks = new Map(options.map((option) => [option, rankOf(targets, option.setting.figures)]));
-  return options.toSorted((a, b) => byMerit(ranks.get(a)!, ranks.get(b)!))[0]!;
+export function findOptionClosestToTargets(
+  targets: readonly TuneTarget[],
+  options: readonly DecisionOption<EvaluatedSystemConfiguration>[],
+): DecisionOption<EvaluatedSystemConfiguration> {
+  const ranks = new Map(options.map((option) => [option, computeRankKey(targets, option.setting.figures)]));
+  return options.toSorted((a, b) => compareRankKeys(ranks.get(a)!, ranks.get(b)!))[0]!;
 }

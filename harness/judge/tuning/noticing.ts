@@ -12,7 +12,7 @@ import {
 } from '../../catalogue/systems/model/tolerance.ts';
 
 /** The setting that determines a system's detection time, with its current value. */
-export interface NoticingSetting {
+export interface DetectionTimeSetting {
   readonly name: string;
   readonly value: number;
   /** The typical detection time with the current values, according to the system's model. */
@@ -25,7 +25,10 @@ export interface NoticingSetting {
  * Returns the first tunable setting that can shorten detection time, or else the main setting. Returns
  * undefined if the system has no tunable setting.
  */
-export function noticingSetting(system: System, today: SettingValues): NoticingSetting | undefined {
+export function findDetectionTimeSetting(
+  system: System,
+  today: SettingValues,
+): DetectionTimeSetting | undefined {
   const { crash: _, ...withoutCrashRule } = system;
   const typicalDetectionTime = (values: SettingValues): Ms => {
     const outlook = createFaultTolerancePredictor(withoutCrashRule, values);

@@ -4,10 +4,10 @@
  */
 import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
-import type { ReplayRequest } from './grid.ts';
-import { type Heartbeats, heartbeatsFor, type NamedTrace } from './in-use.ts';
-import { fingerprint, type ReplayInput } from './replay-input.ts';
-import type { SettingResult } from './result.ts';
+import type { DetectorReplayRequest } from './grid.ts';
+import { type PreparedReplayInputs, prepareReplayInputs, type TraceWithPath } from './in-use.ts';
+import { hashReplayInput, type ReplayInput } from './replay-input.ts';
+import type { ConfigurationReplayResult } from './result.ts';
 
 /**
  * The relative difference allowed between the heartbeat intervals of both traces, since recorders keep their
@@ -19,8 +19,12 @@ const INTERVAL_TOLERANCE = 0.05;
  * Prepares the test trace for replay. Throws if its heartbeat interval differs from that of the first trace,
  * or if both traces are the same.
  */
-export function otherRecording(request: ReplayRequest, first: ReplayInput, named: NamedTrace): Heartbeats {
-  const other = heartbeatsFor(request, named);
+export function prepareTestTrace(
+  request: DetectorReplayRequest,
+  first: ReplayInput,
+  named: TraceWithPath,
+): PreparedReplayInputs {
+  const other = prepareReplayInputs(request, named);
   const firstInterval = first.interval;
   const testInterval = other.input.interval;
   if (Math.abs(testInterval / firstInterval - 1) > INTERVAL_TOLERANCE)
@@ -29,7 +33,7 @@ export function otherRecording(request: ReplayRequest, first: ReplayInput, named
       `the first trace has a heartbeat interval of ${formatDurationExact(firstInterval)}, but the test trace has ${formatDurationExact(testInterval)}`,
       { where: named.file, fix: 'use traces with the same heartbeat interval' },
     );
-  if (fingerprint(first) === fingerprint(other.input))
+  if (hashReplayInput(first) === hashReplayInput(other.input))
     throw new FlatlineError('conflicting-options', 'the test trace is the same as the first trace', {
       where: named.file,
       fix: 'pass a different test trace, or omit it to select on one half of the trace and test on the other',
@@ -41,7 +45,10 @@ export function otherRecording(request: ReplayRequest, first: ReplayInput, named
  * Returns a configuration's results on the test trace, with `halves` set to its results on the first trace
  * and on the test trace.
  */
-export function measuredThere(chosen: SettingResult, tested: SettingResult): SettingResult {
+export function combineSelectionAndTestResults(
+  chosen: ConfigurationReplayResult,
+  tested: ConfigurationReplayResult,
+): ConfigurationReplayResult {
   const { halves: _chosenHalves, ...before } = chosen;
   const { halves: _testedHalves, ...after } = tested;
   return { ...tested, halves: [before, after] };

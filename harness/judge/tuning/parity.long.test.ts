@@ -7,10 +7,10 @@ import { observationOf, traceOf } from '../../dev/testing/traces.ts';
 import { buildModelFromFlags } from '../../trace/generate/flags.ts';
 import { generateHeartbeats } from '../../trace/generate/generate.ts';
 import type { Trace } from '../../trace/trace.ts';
-import { advise } from './advice.ts';
-import { typedDetectors } from './grid.ts';
-import { type NamedTrace, settingsInUse } from './in-use.ts';
-import { recommend } from './recommend.ts';
+import { recommendSystemSettings } from './advice.ts';
+import { parseDetectorArguments } from './grid.ts';
+import { resolveCurrentConfigurations, type TraceWithPath } from './in-use.ts';
+import { recommendConfigurationForTargets } from './recommend.ts';
 import { parseTargets } from './targets.ts';
 
 const TARGETS = [
@@ -25,7 +25,7 @@ const TARGETS = [
 const shared = { jobs: 1, cache: undefined, stop: new AbortController().signal, progress: () => undefined };
 
 /** As `trace generate` makes it. */
-function generated(flags: Parameters<typeof buildModelFromFlags>[0]): NamedTrace {
+function generated(flags: Parameters<typeof buildModelFromFlags>[0]): TraceWithPath {
   const { model, count } = buildModelFromFlags({ interval: '1s', ...flags });
   const [at, seq, sentAt]: number[][] = [[], [], []];
   const link = { from: 'sender', to: 'observer' };
@@ -55,7 +55,7 @@ test.each([
   const system = systems['akka']!;
   for (const target of TARGETS) {
     const targets = parseTargets([target]);
-    const advice = await advise({
+    const advice = await recommendSystemSettings({
       ...shared,
       ...source,
       targets,
@@ -63,14 +63,14 @@ test.each([
       system,
       today: getDefaultSettingValues(system),
     });
-    const { decision, rows, recommended } = await recommend({
+    const { decision, rows, recommended } = await recommendConfigurationForTargets({
       ...shared,
       ...source,
       targets,
       thresholds: 2,
       folder: '.',
-      detectors: typedDetectors(['akka', 'fixed'], '.'),
-      ...(await settingsInUse(['system:akka'], '.')),
+      detectors: parseDetectorArguments(['akka', 'fixed'], '.'),
+      ...(await resolveCurrentConfigurations(['system:akka'], '.')),
     });
     expect([target, decision]).toEqual([target, advice.decision]);
     const pause = advice.changes['acceptable-heartbeat-pause'];

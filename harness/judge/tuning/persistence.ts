@@ -7,7 +7,7 @@ import type { PersistentSuspicions } from '../../base/result.ts';
 import { findMax } from '../../base/stats/arrays.ts';
 import { roundToMicroseconds } from '../../base/util/units.ts';
 import { computeAllowanceEnd, defaultDetectorAllowance } from '../scoring/allowance.ts';
-import { LifeWindow, type PlacedLife } from './heartbeats.ts';
+import { HeartbeatSlidingWindow, type ReplayableSenderLife } from './heartbeats.ts';
 
 /**
  * The maximum number of heartbeats to search for the end of an allowance. This bounds the memory used for a
@@ -15,7 +15,7 @@ import { LifeWindow, type PlacedLife } from './heartbeats.ts';
  */
 const MAX_BACKLOG_HEARTBEATS = 100_000;
 
-export interface ReplayedSuspicion {
+export interface ReplayedPersistentSuspicion {
   /** The first block of scored time that the suspicion covers. */
   readonly firstBlock: number;
   readonly lastBlock: number;
@@ -41,17 +41,17 @@ interface OpenSuspicion {
  * Collects the persistent suspicions in one incarnation of a sender. A replay only reports suspicions to it,
  * so it costs nothing while the detector trusts the sender.
  */
-export class PersistenceFinder {
-  readonly #life: PlacedLife;
+export class PersistentSuspicionFinder {
+  readonly #life: ReplayableSenderLife;
   readonly #interval: Ms;
-  readonly #rows: LifeWindow;
-  readonly #found: ReplayedSuspicion[] = [];
+  readonly #rows: HeartbeatSlidingWindow;
+  readonly #found: ReplayedPersistentSuspicion[] = [];
   #open: OpenSuspicion | undefined;
 
-  constructor(life: PlacedLife, interval: Ms) {
+  constructor(life: ReplayableSenderLife, interval: Ms) {
     this.#life = life;
     this.#interval = interval;
-    this.#rows = new LifeWindow(life);
+    this.#rows = new HeartbeatSlidingWindow(life);
   }
 
   /**
@@ -73,7 +73,7 @@ export class PersistenceFinder {
     open.blocks.last = block;
   }
 
-  finish(): readonly ReplayedSuspicion[] {
+  finish(): readonly ReplayedPersistentSuspicion[] {
     this.#close();
     return this.#found;
   }
@@ -105,8 +105,8 @@ export class PersistenceFinder {
  * Summarizes the persistent suspicions that overlap blocks `from` to `to` (exclusive). Returns undefined if
  * there are none.
  */
-export function summarizePersistent(
-  persistent: readonly ReplayedSuspicion[],
+export function summarizePersistentSuspicions(
+  persistent: readonly ReplayedPersistentSuspicion[],
   from: number,
   to: number,
 ): PersistentSuspicions | undefined {

@@ -13,11 +13,11 @@ import type { RemoteWorkers } from '../../base/workers/work.ts';
 import { isObjectDetector } from '../candidates/kinds.ts';
 import { Replay } from '../candidates/replay.ts';
 import { TradeoffCurveAccumulator } from './curve.ts';
-import { fingerprint, type ReplayInput, type ReplayTask } from './replay-input.ts';
-import type { SettingResult } from './result.ts';
-import { trySettings } from './task.ts';
+import { hashReplayInput, type ReplayInput, type ReplayTask } from './replay-input.ts';
+import type { ConfigurationReplayResult } from './result.ts';
+import { runReplayTask } from './task.ts';
 
-export interface PoolOptions {
+export interface ReplayPoolOptions {
   readonly jobs: number;
   /** Remote workers, which run replay tasks in place of local threads. */
   readonly workers?: RemoteWorkers | undefined;
@@ -27,7 +27,7 @@ export interface PoolOptions {
   /** Called after each task. `cached` is the number of tasks whose results came from the cache. */
   readonly progress: (step: string, done: number, all: number, cached: number) => void;
   /**
-   * Called if a detector throws, in which case its task has no result. If omitted, `tryAll` rejects instead.
+   * Called if a detector throws, in which case its task has no result. If omitted, `runReplayTasks` rejects instead.
    */
   readonly threw?: (task: ReplayTask, error: unknown) => void;
 }
@@ -36,14 +36,14 @@ export interface PoolOptions {
  * Runs replay tasks and returns the results of each. Rejects with an AbortError when stopped.
  * @param step the name of this step in progress reports
  */
-export async function tryAll(
+export async function runReplayTasks(
   step: string,
   tasks: readonly ReplayTask[],
   input: ReplayInput,
-  { jobs, workers, cache: folder, stop, progress, threw }: PoolOptions,
-): Promise<Map<ReplayTask, SettingResult[]>> {
-  const cache = folder === undefined ? undefined : openCache(folder, fingerprint(input));
-  const cached = tasks.flatMap((task): [ReplayTask, SettingResult[]][] => {
+  { jobs, workers, cache: folder, stop, progress, threw }: ReplayPoolOptions,
+): Promise<Map<ReplayTask, ConfigurationReplayResult[]>> {
+  const cache = folder === undefined ? undefined : openCache(folder, hashReplayInput(input));
+  const cached = tasks.flatMap((task): [ReplayTask, ConfigurationReplayResult[]][] => {
     const points = cache?.get(task);
     return points ? [[task, points]] : [];
   });
@@ -51,7 +51,7 @@ export async function tryAll(
   if (cached.length > 0) progress(step, cached.length, tasks.length, cached.length);
   const missing = tasks.filter((task) => !results.has(task));
   if (missing.length === 0) return results;
-  const complete = (task: ReplayTask, points: SettingResult[]): void => {
+  const complete = (task: ReplayTask, points: ConfigurationReplayResult[]): void => {
     cache?.put(task, points);
     results.set(task, points);
     progress(step, results.size, tasks.length, cached.length);
@@ -66,7 +66,7 @@ export async function tryAll(
       await turn();
       stop.throwIfAborted();
       try {
-        complete(task, await trySettings(task, input, { TradeoffCurveAccumulator, Replay }));
+        complete(task, await runReplayTask(task, input, { TradeoffCurveAccumulator, Replay }));
       } catch (error) {
         fail(task, error);
       }
@@ -85,7 +85,11 @@ export async function tryAll(
       elsewhere.flatMap(({ file }) => file ?? []),
     );
     const remote = shippedFiles ? elsewhere : elsewhere.filter(({ file }) => file === undefined);
-    const work = await workers.begin<ReplayInput, ReplayTask, SettingResult[]>('replay', input, shippedFiles);
+    const work = await workers.begin<ReplayInput, ReplayTask, ConfigurationReplayResult[]>(
+      'replay',
+      input,
+      shippedFiles,
+    );
     const offloaded = remote.map(async (task) => {
       const points = await work.run(task).catch((error: unknown) => fail(task, error));
       if (points) complete(task, points);
@@ -95,7 +99,7 @@ export async function tryAll(
     return results;
   }
   const threads = Math.max(1, Math.min(jobs, elsewhere.length));
-  const pool = new Piscina<ReplayTask, SettingResult[]>({
+  const pool = new Piscina<ReplayTask, ConfigurationReplayResult[]>({
     filename: new URL(`./thread${extname(import.meta.url)}`, import.meta.url).href,
     workerData: { input },
     minThreads: threads,
@@ -148,16 +152,18 @@ function openCache(folder: string, input: string) {
   const isCustom = ({ file }: ReplayTask): boolean => file !== undefined;
   let failed = false;
   return {
-    get(task: ReplayTask): SettingResult[] | undefined {
+    get(task: ReplayTask): ConfigurationReplayResult[] | undefined {
       if (isCustom(task)) return undefined;
       try {
-        const points = JSON.parse(readFileSync(join(folder, getFileName(task)), 'utf8')) as SettingResult[];
+        const points = JSON.parse(
+          readFileSync(join(folder, getFileName(task)), 'utf8'),
+        ) as ConfigurationReplayResult[];
         return points.length === task.settings.length ? points : undefined;
       } catch {
         return undefined;
       }
     },
-    put(task: ReplayTask, points: readonly SettingResult[]): void {
+    put(task: ReplayTask, points: readonly ConfigurationReplayResult[]): void {
       if (isCustom(task) || failed) return;
       try {
         writeFilesAtomically(folder, { [getFileName(task)]: JSON.stringify(points) });

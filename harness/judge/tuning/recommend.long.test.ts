@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { smallTrace } from '../../dev/testing/traces.ts';
 import type { Trace } from '../../trace/trace.ts';
-import { specWith } from './changes.ts';
-import { typedDetectors } from './grid.ts';
-import { settingsInUse } from './in-use.ts';
-import { recommend } from './recommend.ts';
+import { setSpecParameter } from './changes.ts';
+import { parseDetectorArguments } from './grid.ts';
+import { resolveCurrentConfigurations } from './in-use.ts';
+import { recommendConfigurationForTargets } from './recommend.ts';
 import { parseTargets } from './targets.ts';
 
 const trace = smallTrace(20_000);
@@ -18,13 +18,13 @@ async function tuned(
   recorded = trace,
   test?: Trace,
 ) {
-  return recommend({
+  return recommendConfigurationForTargets({
     file: 'small.fltrace',
     trace: recorded,
     ...(test && { test: { file: 'other.fltrace', trace: test } }),
     targets: parseTargets(targets),
-    detectors: typedDetectors(detectors, '.'),
-    ...(await settingsInUse(from, '.')),
+    detectors: parseDetectorArguments(detectors, '.'),
+    ...(await resolveCurrentConfigurations(from, '.')),
     interval: undefined,
     warmup: undefined,
     thresholds: 30,
@@ -181,5 +181,5 @@ test.each([
   ['system:akka', 'system:akka:window=10'],
   ['./mine.ts', './mine.ts:window=10'],
 ])('specWith replaces the window of %s: %s', (spec, expected) => {
-  expect(specWith(spec, 'window', '10')).toBe(expected);
+  expect(setSpecParameter(spec, 'window', '10')).toBe(expected);
 });

@@ -4,65 +4,90 @@
  * another trace, because the best of thousands of configurations always looks better than it is.
  */
 import { flatlineVersion, getMachineInfo } from '../../base/util/host.ts';
-import { around, changesOf } from './changes.ts';
-import { describeTrace } from './curves.ts';
-import { decide, type Option, RECORDING } from './decision.ts';
-import { curvesOf, gridsFor, type ReplayRequest, settingsFor } from './grid.ts';
-import { type Heartbeats, heartbeatsFor, type NamedTrace } from './in-use.ts';
-import { closestTo, judge, judgeSystem, limitsOf, meets, spareFactor } from './judge.ts';
-import { measuredThere, otherRecording } from './other-recording.ts';
-import { tryAll } from './pool.ts';
+import { listSensitivityVariants, listSingleParameterChanges } from './changes.ts';
+import { summarizeReplayedTrace } from './curves.ts';
+import { type DecisionOption, decideKeepOrChange, MIN_TRACE_DURATIONS_FOR_CHANGE } from './decision.ts';
 import {
-  halves,
-  observedTimeIn,
+  buildConfigurationGrids,
+  buildExactReplayTasks,
+  type DetectorReplayRequest,
+  groupResultsIntoCurves,
+} from './grid.ts';
+import { type PreparedReplayInputs, prepareReplayInputs, type TraceWithPath } from './in-use.ts';
+import {
+  classifyTargets,
+  evaluateAgainstTargets,
+  evaluateSystemOnTrace,
+  findOptionClosestToTargets,
+  getSilenceMargin,
+  meetsTargets,
+} from './judge.ts';
+import { combineSelectionAndTestResults, prepareTestTrace } from './other-recording.ts';
+import { runReplayTasks } from './pool.ts';
+import {
   type ReplayInput,
   type ReplayTask,
-  withLongerSilences,
+  splitIntoHalves,
+  stretchSilences,
+  sumReplayObservedTime,
 } from './replay-input.ts';
 import {
+  type ConfigurationReplayResult,
   type DetectorCurve,
-  type SettingResult,
-  TUNE_SCHEMA,
-  type TunedRow,
+  TUNE_RESULT_SCHEMA,
   type TuneResult,
+  type TuneResultRow,
 } from './result.ts';
-import { rowOf, SystemRows } from './rows.ts';
-import { best, byMerit, rankOf, sharesOf, type Target } from './targets.ts';
+import { buildTuneRowResults, SystemTuneTable } from './rows.ts';
+import {
+  compareRankKeys,
+  computeRankKey,
+  listTargetQuantiles,
+  selectBestForTargets,
+  type TuneTarget,
+} from './targets.ts';
 
-export interface RecommendRequest extends ReplayRequest, NamedTrace {
-  readonly targets: readonly Target[];
+export interface TargetTuneRequest extends DetectorReplayRequest, TraceWithPath {
+  readonly targets: readonly TuneTarget[];
   /**
    * The trace on which the selected configurations are tested (default: the second half of the main trace).
    */
-  readonly test?: NamedTrace | undefined;
+  readonly test?: TraceWithPath | undefined;
 }
 
-type Replay = (step: string, tasks: readonly ReplayTask[], input: ReplayInput) => ReturnType<typeof tryAll>;
+type Replay = (
+  step: string,
+  tasks: readonly ReplayTask[],
+  input: ReplayInput,
+) => ReturnType<typeof runReplayTasks>;
 
-export async function recommend(request: RecommendRequest): Promise<TuneResult> {
+export async function recommendConfigurationForTargets(request: TargetTuneRequest): Promise<TuneResult> {
   const { file, targets, test } = request;
-  const replay: Replay = (step, tasks, input) => tryAll(step, tasks, input, request);
-  const measuring = { ...request, shares: sharesOf(targets) };
-  const main = heartbeatsFor(measuring, request);
-  const other = test && otherRecording(measuring, main.input, test);
-  const [first, second] = other ? [main.input, other.input] : halves(main.input, file);
-  const systems: { readonly table: SystemRows; readonly closest: Option<TunedRow> }[] = [];
+  const replay: Replay = (step, tasks, input) => runReplayTasks(step, tasks, input, request);
+  const measuring = { ...request, shares: listTargetQuantiles(targets) };
+  const main = prepareReplayInputs(measuring, request);
+  const other = test && prepareTestTrace(measuring, main.input, test);
+  const [first, second] = other ? [main.input, other.input] : splitIntoHalves(main.input, file);
+  const systems: { readonly table: SystemTuneTable; readonly closest: DecisionOption<TuneResultRow> }[] = [];
   for (const [i, inUse] of request.systems.entries()) {
-    const options = await judgeSystem(inUse, main.recordings[i]!, request, other?.recordings[i]);
-    const table = new SystemRows(inUse, options);
-    systems.push({ table, closest: table.rows[options.indexOf(closestTo(targets, options))]! });
+    const options = await evaluateSystemOnTrace(inUse, main.recordings[i]!, request, other?.recordings[i]);
+    const table = new SystemTuneTable(inUse, options);
+    systems.push({
+      table,
+      closest: table.rows[options.indexOf(findOptionClosestToTargets(targets, options))]!,
+    });
   }
   const detectors = await evaluateDetectors(request, main, other, first, replay);
   const { window } = (other ?? main).input;
   const length = window.until - window.from;
-  const { decision, chosen, needed } = decide({
+  const { decision, chosen, needed } = decideKeepOrChange({
     today: [...systems.map(({ table }) => table.rows[0]!), ...detectors.today],
     changes: [...systems.flatMap(({ table }) => table.rows.slice(1)), ...detectors.changes],
     // A system cannot switch to a different detector, so do not offer any if only systems are in use.
     others: systems.length > 0 && request.from.length === 0 ? [] : detectors.others,
-    ...limitsOf(targets),
+    ...classifyTargets(targets),
     length,
-    enough: RECORDING,
+    enough: MIN_TRACE_DURATIONS_FOR_CHANGE,
   });
   const systemRows = systems.flatMap(({ table, closest }) => {
     const named = decision === 'no setting' ? closest : chosen;
@@ -71,25 +96,25 @@ export async function recommend(request: RecommendRequest): Promise<TuneResult> 
   const rows = [...systemRows, ...detectors.today, ...detectors.changes, ...detectors.others].map(
     ({ setting }) => setting,
   );
-  const computeSensitivity = async (row: TunedRow): Promise<TuneResult['sensitivity']> =>
+  const computeSensitivity = async (row: TuneResultRow): Promise<TuneResult['sensitivity']> =>
     systems
       .find(({ table }) => table.rows.some(({ setting }) => setting === row))
       ?.table.listSensitivity(row) ?? analyseSensitivity(detectors.taskOf(row), second, replay);
   return {
-    schema: TUNE_SCHEMA,
+    schema: TUNE_RESULT_SCHEMA,
     flatline: flatlineVersion(),
     machine: getMachineInfo(),
     targets: targets.map(({ text }) => text),
     chosenOn: {
-      ...describeTrace(request, first, main.every),
+      ...summarizeReplayedTrace(request, first, main.every),
       curves: [...systems.map(({ table }) => buildSystemCurve(table.rows)), ...detectors.curves],
       today: rows.filter((row) => row.today || row === chosen?.setting).map(({ before }) => before),
     },
     reportedOn: {
       from: second.window.from,
       until: second.window.until,
-      observedTime: observedTimeIn(second),
-      ...(other && { recording: describeTrace(test, second, other.every) }),
+      observedTime: sumReplayObservedTime(second),
+      ...(other && { recording: summarizeReplayedTrace(test, second, other.every) }),
     },
     length,
     rows,
@@ -101,15 +126,15 @@ export async function recommend(request: RecommendRequest): Promise<TuneResult> 
 }
 
 /** Builds a curve from all value sets of a system, with their results on the data used for selection. */
-function buildSystemCurve(rows: readonly Option<TunedRow>[]): DetectorCurve {
+function buildSystemCurve(rows: readonly DecisionOption<TuneResultRow>[]): DetectorCurve {
   const { title, point } = rows[0]!.setting;
   return { detector: point.detector, title, setting: '', points: rows.map(({ setting }) => setting.before) };
 }
 
 async function evaluateDetectors(
-  request: RecommendRequest,
-  main: Heartbeats,
-  other: Heartbeats | undefined,
+  request: TargetTuneRequest,
+  main: PreparedReplayInputs,
+  other: PreparedReplayInputs | undefined,
   first: ReplayInput,
   replay: Replay,
 ) {
@@ -123,14 +148,14 @@ async function evaluateDetectors(
       return [use, holder.use];
     }),
   );
-  const grids = (await gridsFor(request.detectors, request, interval)).filter(
+  const grids = (await buildConfigurationGrids(request.detectors, request, interval)).filter(
     (grid) => !systemDetectors.has(grid.tasks[0]!.detector),
   );
   const tasks = grids.flatMap((grid) => grid.tasks);
-  const today = (await settingsFor(from, request, interval)).map(
+  const today = (await buildExactReplayTasks(from, request, interval)).map(
     (task): Finalist => ({ task: { ...task, ...REPLAYED_ALONE } }),
   );
-  const variants = await Promise.all(today.map(({ task }) => changesOf(task, interval)));
+  const variants = await Promise.all(today.map(({ task }) => listSingleParameterChanges(task, interval)));
   const tried = await replay(
     other ? 'all configurations' : 'first half',
     [...tasks, ...variants.map(({ task }) => task)],
@@ -139,39 +164,39 @@ async function evaluateDetectors(
   // Single-value changes are considered separately, because they are easier to understand and to undo.
   const changes = variants.flatMap(({ task, texts }) =>
     selectFinalists(targets, [task], tried)
-      .filter(({ point }) => meets(targets, point))
+      .filter(({ point }) => meetsTargets(targets, point))
       .map((finalist): Finalist => ({ ...finalist, change: texts.get(finalist.point.spec)! })),
   );
   const others = selectFinalists(targets, tasks, tried).sort((a, b) =>
-    byMerit(rankOf(targets, a.point), rankOf(targets, b.point)),
+    compareRankKeys(computeRankKey(targets, a.point), computeRankKey(targets, b.point)),
   );
   const finalTasks = [...today, ...changes, ...others].map(({ task }) => task);
   const replayFinalists = async (step: string, change = (input: ReplayInput) => input) => {
     const selectionResults = await replay(step, finalTasks, change(main.input));
     const testResults = other && (await replay(step, finalTasks, change(other.input)));
-    return (task: ReplayTask): SettingResult => {
+    return (task: ReplayTask): ConfigurationReplayResult => {
       const [figures] = selectionResults.get(task)!;
-      return testResults ? measuredThere(figures!, testResults.get(task)![0]!) : figures!;
+      return testResults ? combineSelectionAndTestResults(figures!, testResults.get(task)![0]!) : figures!;
     };
   };
   const getResult = await replayFinalists('best configurations');
   const getStretchedResult = await replayFinalists('longer gaps', (input) =>
-    withLongerSilences(input, spareFactor(targets)),
+    stretchSilences(input, getSilenceMargin(targets)),
   );
-  const curves = curvesOf(grids, tried);
-  const taskByRow = new Map<TunedRow, ReplayTask>();
+  const curves = groupResultsIntoCurves(grids, tried);
+  const taskByRow = new Map<TuneResultRow, ReplayTask>();
   // `changed` is 0 for a current configuration, 1 for a single-value change, and 2 for any other.
-  const toOption = ({ task, change }: Finalist, changed: number): Option<TunedRow> => {
+  const toOption = ({ task, change }: Finalist, changed: number): DecisionOption<TuneResultRow> => {
     const wasChosen = changed > 0;
     const found = getResult(task);
-    const judged = judge(targets, found, getStretchedResult(task), wasChosen);
+    const judged = evaluateAgainstTargets(targets, found, getStretchedResult(task), wasChosen);
     const { detector, file } = task;
     const setting = {
       today: !wasChosen,
       title: curves.find((curve) => curve.detector === detector)?.title ?? detector,
       ...(file && { file }),
       ...(change && { change }),
-      ...rowOf(found, judged, wasChosen),
+      ...buildTuneRowResults(found, judged, wasChosen),
     };
     taskByRow.set(setting, task);
     return { ...judged, changed, distance: 0, setting };
@@ -190,7 +215,7 @@ async function evaluateDetectors(
     others: others.filter(isOffered).map((finalist) => toOption(finalist, 2)),
     /** The results of all configurations on the data used for selection. */
     curves,
-    taskOf: (row: TunedRow): ReplayTask => taskByRow.get(row)!,
+    taskOf: (row: TuneResultRow): ReplayTask => taskByRow.get(row)!,
   };
 }
 
@@ -199,7 +224,7 @@ async function analyseSensitivity(
   input: ReplayInput,
   replay: Replay,
 ): Promise<TuneResult['sensitivity']> {
-  const variants = await around(task, input.interval);
+  const variants = await listSensitivityVariants(task, input.interval);
   const tasks = variants.map((variant) => variant.task);
   const varied = await replay('sensitivity', tasks, input);
   return variants.map(({ change, task: variantTask }) => ({ change, point: varied.get(variantTask)![0]! }));
@@ -216,13 +241,13 @@ interface Finalist {
 
 /** Selects the best configuration of each detector. */
 function selectFinalists(
-  targets: readonly Target[],
+  targets: readonly TuneTarget[],
   tasks: readonly ReplayTask[],
-  tried: ReadonlyMap<ReplayTask, readonly SettingResult[]>,
-): (Finalist & { readonly point: SettingResult })[] {
+  tried: ReadonlyMap<ReplayTask, readonly ConfigurationReplayResult[]>,
+): (Finalist & { readonly point: ConfigurationReplayResult })[] {
   const tasksByDetector = Map.groupBy(tasks, ({ file, detector }) => file ?? detector);
   return [...tasksByDetector.values()].flatMap((detectorTasks) => {
-    const point = best(
+    const point = selectBestForTargets(
       targets,
       detectorTasks.flatMap((task) => tried.get(task)!),
     );

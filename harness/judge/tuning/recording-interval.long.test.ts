@@ -8,8 +8,8 @@ import {
   listTunableSettings,
 } from '../../catalogue/systems/model/suggested-values.ts';
 import { observationOf, steady, traceOf } from '../../dev/testing/traces.ts';
-import { advise } from './advice.ts';
-import { SystemRecording, shownBy } from './system-replay.ts';
+import { recommendSystemSettings } from './advice.ts';
+import { DownsampledSystemTrace, filterReplayableValues } from './system-replay.ts';
 
 const adjustable = Object.entries(systems).filter(([, system]) => listTunableSettings(system).length > 0);
 
@@ -20,11 +20,11 @@ test.each(adjustable)('a recording as `explain %s` asks for gets an answer', asy
   // some systems send a heartbeat every two hours
   const count = Math.max(300, Math.ceil((20 * system.model(today).interval) / interval));
   const trace = traceOf([observationOf(steady(count, interval))], { about: { interval } });
-  const recording = new SystemRecording(trace, 'a.fltrace');
-  expect(shownBy([recording], system, listAlternativeValues(system, today))).toEqual(
+  const recording = new DownsampledSystemTrace(trace, 'a.fltrace');
+  expect(filterReplayableValues([recording], system, listAlternativeValues(system, today))).toEqual(
     listAlternativeValues(system, today),
   );
-  const answer = await advise({
+  const answer = await recommendSystemSettings({
     trace,
     file: 'a.fltrace',
     name,

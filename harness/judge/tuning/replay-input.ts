@@ -7,13 +7,19 @@ import type { Ms } from '../../base/model.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import type { Trace } from '../../trace/trace.ts';
-import { AHEAD, LifeWindow, type PlacedLife, partsOf, withLongerGaps } from './heartbeats.ts';
-import { longestSilence, placedLives } from './lives.ts';
-import type { SettingResult } from './result.ts';
+import {
+  HeartbeatSlidingWindow,
+  iterateHeartbeatChunks,
+  type ReplayableSenderLife,
+  stretchLongGaps,
+  UNPACK_CHUNK_ROWS,
+} from './heartbeats.ts';
+import { extractSenderLives, findLongestSilence } from './lives.ts';
+import type { ConfigurationReplayResult } from './result.ts';
 
 /** The input that all replay tasks have in common. The heartbeat columns are in shared memory. */
 export interface ReplayInput {
-  readonly lives: readonly PlacedLife[];
+  readonly lives: readonly ReplayableSenderLife[];
   readonly interval: Ms;
   /** The longest time without a heartbeat while the sender was up. */
   readonly longestSilence: Ms;
@@ -36,7 +42,7 @@ interface Window {
   readonly blocks: number;
 }
 
-export type DetectorSetting = Pick<SettingResult, 'detector' | 'spec' | 'params'>;
+export type DetectorConfigurationToReplay = Pick<ConfigurationReplayResult, 'detector' | 'spec' | 'params'>;
 
 /** A batch of configurations of one detector, which a thread or worker replays as one job. */
 export interface ReplayTask {
@@ -51,7 +57,7 @@ export interface ReplayTask {
   readonly intervals: boolean;
   /** Whether to also compute separate results for each half of the trace. */
   readonly halves?: true;
-  readonly settings: readonly DetectorSetting[];
+  readonly settings: readonly DetectorConfigurationToReplay[];
 }
 
 /**
@@ -83,7 +89,7 @@ export interface ReplayOptions {
 }
 
 /** Converts a trace into the input of a replay. Throws if no heartbeat is left to score after the warm-up. */
-export function prepareReplay(
+export function buildReplayInput(
   trace: Trace,
   file: string,
   { interval, warmup, every = 1, shares = [] }: ReplayOptions,
@@ -98,15 +104,15 @@ export function prepareReplay(
       },
     );
   }
-  const lives = placedLives(trace, every);
+  const lives = extractSenderLives(trace, every);
   const longest = lives.reduce((maxCount, { heartbeats }) => Math.max(maxCount, heartbeats.count), 0);
   const from = lives.reduce(
-    (first, life) => Math.min(first, life.start + new LifeWindow(life).arrival(0)),
+    (first, life) => Math.min(first, life.start + new HeartbeatSlidingWindow(life).arrival(0)),
     Number.POSITIVE_INFINITY,
   );
   const until = lives.reduce((last, { start, until: end }) => Math.max(last, start + end), 0);
   const assumed = interval ?? every * trace.about.interval;
-  const silence = longestSilence(lives);
+  const silence = findLongestSilence(lives);
   const input = {
     lives,
     interval: assumed,
@@ -120,7 +126,7 @@ export function prepareReplay(
     shares: [...new Set([...DEFAULT_QUANTILES, ...shares])].sort((a, b) => a - b),
     seed: trace.about.seed ?? 0,
   };
-  if (observedTimeIn(input) > 0) return input;
+  if (sumReplayObservedTime(input) > 0) return input;
   const { warmup: skipped } = input.window;
   throw new FlatlineError(
     'not-enough-data',
@@ -136,9 +142,9 @@ const MIN_SILENCE_INTERVALS = 1.5;
  * Returns the input with every silence stretched by `factor`. If the network is so quiet that no gap counts
  * as a silence, the longest gap is stretched.
  */
-export function withLongerSilences(input: ReplayInput, factor: number): ReplayInput {
+export function stretchSilences(input: ReplayInput, factor: number): ReplayInput {
   const shortest = Math.min(MIN_SILENCE_INTERVALS * input.interval, input.longestSilence);
-  const lives = input.lives.map((life) => withLongerGaps(life, factor, shortest));
+  const lives = input.lives.map((life) => stretchLongGaps(life, factor, shortest));
   const until = lives.reduce((last, life) => Math.max(last, life.start + life.until), 0);
   return {
     ...input,
@@ -159,19 +165,23 @@ function chooseBlockCount(time: Ms, silence: Ms, interval: Ms): number {
  * another such silence. A minimum length applies, because a single lost heartbeat is too short to serve as
  * the unit.
  */
-export function chancesIn({ window, interval, longestSilence: longest }: Omit<ReplayInput, 'lives'>): number {
+export function countSilenceOpportunitiesPerBlock({
+  window,
+  interval,
+  longestSilence: longest,
+}: Omit<ReplayInput, 'lives'>): number {
   return (window.until - window.from) / window.blocks / Math.max(MIN_BLOCK_HEARTBEATS * interval, longest);
 }
 
 /** Returns the scored time, summed over all incarnations of all senders. */
-export function observedTimeIn(input: ReplayInput): Ms {
+export function sumReplayObservedTime(input: ReplayInput): Ms {
   return sum(observedByBlock(input));
 }
 
 function observedByBlock({ lives, window }: ReplayInput): Ms[] {
   const blocks = new Array<Ms>(window.blocks).fill(0);
   for (const life of lives)
-    for (const { block, observedTime } of segmentsOf(life, window))
+    for (const { block, observedTime } of splitLifeIntoSegments(life, window))
       if (block !== undefined) blocks[block]! += observedTime;
   return blocks;
 }
@@ -179,7 +189,7 @@ function observedByBlock({ lives, window }: ReplayInput): Ms[] {
 /**
  * Returns the index of the block that starts the second half. Both halves have about the same observed time.
  */
-export function middleOf(observedTime: readonly Ms[]): number {
+export function findMiddleBlock(observedTime: readonly Ms[]): number {
   const half = sum(observedTime) / 2;
   let block = 0;
   let before = 0;
@@ -191,16 +201,16 @@ export function middleOf(observedTime: readonly Ms[]): number {
  * Splits the scored time into two halves: the first for selecting configurations, the second for testing
  * them.
  */
-export function halves(input: ReplayInput, file: string): [ReplayInput, ReplayInput] {
+export function splitIntoHalves(input: ReplayInput, file: string): [ReplayInput, ReplayInput] {
   const { window } = input;
   const { from, until, blocks } = window;
-  const middle = middleOf(observedByBlock(input));
+  const middle = findMiddleBlock(observedByBlock(input));
   const at = from + middle * ((until - from) / blocks);
   const both: [ReplayInput, ReplayInput] = [
     { ...input, window: { ...window, until: at, blocks: middle } },
     { ...input, window: { ...window, from: at, blocks: blocks - middle } },
   ];
-  if (blocks > 1 && both.every((half) => observedTimeIn(half) > 0)) return both;
+  if (blocks > 1 && both.every((half) => sumReplayObservedTime(half) > 0)) return both;
   throw new FlatlineError(
     'not-enough-data',
     'this trace is too short to select configurations on one half and test them on the other',
@@ -211,13 +221,13 @@ export function halves(input: ReplayInput, file: string): [ReplayInput, ReplayIn
 /**
  * Hashes the heartbeats and the way they are scored. Stored results contain this hash, so it must not change.
  */
-export function fingerprint({ lives, longestSilence: _, ...rest }: ReplayInput): string {
+export function hashReplayInput({ lives, longestSilence: _, ...rest }: ReplayInput): string {
   const hash = createHash('sha256').update(JSON.stringify(rest));
   for (const life of lives) {
     const { link, start, until, stalls } = life;
     hash.update(JSON.stringify({ link, start, until, stalls }));
     for (const name of ['at', 'seq', 'sentAt'] as const)
-      for (const { count, [name]: column } of partsOf(life))
+      for (const { count, [name]: column } of iterateHeartbeatChunks(life))
         hash.update(new Uint8Array(column.buffer, column.byteOffset, count * column.BYTES_PER_ELEMENT));
   }
   return hash.digest('hex');
@@ -234,7 +244,7 @@ interface Segment {
   readonly observedTime: Ms;
 }
 
-export function segmentsOf(life: PlacedLife, window: Window): Segment[] {
+export function splitLifeIntoSegments(life: ReplayableSenderLife, window: Window): Segment[] {
   const cached = segmentCache.get(life);
   if (cached?.window === window) return cached.segments;
   const segments = findSegments(life, window);
@@ -243,18 +253,23 @@ export function segmentsOf(life: PlacedLife, window: Window): Segment[] {
 }
 
 /** Caches the segments of each incarnation, which are the same for every configuration. */
-const segmentCache = new WeakMap<PlacedLife, { window: Window; segments: Segment[] }>();
+const segmentCache = new WeakMap<ReplayableSenderLife, { window: Window; segments: Segment[] }>();
 
-function findSegments(life: PlacedLife, { warmup, from, until, blocks }: Window): Segment[] {
+function findSegments(life: ReplayableSenderLife, { warmup, from, until, blocks }: Window): Segment[] {
   const { start, heartbeats } = life;
   const { count } = heartbeats;
-  const rows = new LifeWindow(life);
+  const rows = new HeartbeatSlidingWindow(life);
   const rowAt = (time: Ms): number => rows.indexAtOrAfter(time - start);
   const first = Math.max(Math.min(warmup, count), rowAt(from));
   const last = Math.max(first, rowAt(until));
   const segments: Segment[] = [];
-  for (let row = 0; row < first; row += AHEAD)
-    segments.push({ from: row, to: Math.min(first, row + AHEAD), block: undefined, observedTime: 0 });
+  for (let row = 0; row < first; row += UNPACK_CHUNK_ROWS)
+    segments.push({
+      from: row,
+      to: Math.min(first, row + UNPACK_CHUNK_ROWS),
+      block: undefined,
+      observedTime: 0,
+    });
   if (first === last) return segments;
   const length = (until - from) / blocks;
   // a short trial lies in one or two of many blocks

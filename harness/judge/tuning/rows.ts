@@ -4,19 +4,24 @@ import type { SystemWithCurrentValues } from '../../catalogue/systems/settings/c
 import { formatSettingValue } from '../../catalogue/systems/settings/value.ts';
 import { SYSTEM_MODEL_PREFIX } from '../candidates/lineups.ts';
 import type { TraceReplayMeasurements } from '../scoring/metric.ts';
-import { specWith } from './changes.ts';
-import type { Option } from './decision.ts';
-import type { SettingResult, SystemOption, TunedRow, TuneResult } from './result.ts';
+import { setSpecParameter } from './changes.ts';
+import type { DecisionOption } from './decision.ts';
+import type {
+  ConfigurationReplayResult,
+  EvaluatedSystemConfiguration,
+  TuneResult,
+  TuneResultRow,
+} from './result.ts';
 
 /**
  * Builds the results and verdicts of one table row.
  * @param wasChosen whether the first half selected the configuration, so that the row shows the second half
  */
-export function rowOf(
-  { halves: parts, ...figures }: SettingResult,
-  { verdict, verdicts, barely }: Pick<SystemOption, 'verdict' | 'verdicts' | 'barely'>,
+export function buildTuneRowResults(
+  { halves: parts, ...figures }: ConfigurationReplayResult,
+  { verdict, verdicts, barely }: Pick<EvaluatedSystemConfiguration, 'verdict' | 'verdicts' | 'barely'>,
   wasChosen: boolean,
-): Pick<TunedRow, 'point' | 'before' | 'verdict' | 'verdicts' | 'barely'> {
+): Pick<TuneResultRow, 'point' | 'before' | 'verdict' | 'verdicts' | 'barely'> {
   const [before, after] = parts!.map((part: TraceReplayMeasurements) => ({ ...figures, ...part }));
   const point = wasChosen ? after! : figures;
   return { point, before: before!, verdict: verdict!, verdicts, ...(barely && { barely }) };
@@ -25,13 +30,16 @@ export function rowOf(
 /**
  * Presents the configurations of a system as table rows, so that `--from` can show them next to detectors.
  */
-export class SystemRows {
+export class SystemTuneTable {
   readonly #inUse: SystemWithCurrentValues;
   /** The evaluated configurations, starting with the configuration in use. */
-  readonly #options: readonly Option<SystemOption>[];
-  readonly rows: readonly Option<TunedRow>[];
+  readonly #options: readonly DecisionOption<EvaluatedSystemConfiguration>[];
+  readonly rows: readonly DecisionOption<TuneResultRow>[];
 
-  constructor(inUse: SystemWithCurrentValues, options: readonly Option<SystemOption>[]) {
+  constructor(
+    inUse: SystemWithCurrentValues,
+    options: readonly DecisionOption<EvaluatedSystemConfiguration>[],
+  ) {
     this.#inUse = inUse;
     this.#options = options;
     const { system, today } = inUse;
@@ -43,14 +51,14 @@ export class SystemRows {
         title: system.title,
         ...(change && { change }),
         // A system has few configurations, so results on the whole trace are not inflated by selection.
-        ...rowOf(this.#withSpec(setting), setting, false),
+        ...buildTuneRowResults(this.#withSpec(setting), setting, false),
       };
       return { ...option, setting: row };
     });
   }
 
   /** Returns the results for the next lower and the next higher value of each setting. */
-  listSensitivity(row: TunedRow): TuneResult['sensitivity'] {
+  listSensitivity(row: TuneResultRow): TuneResult['sensitivity'] {
     const { values } = this.#options[this.rows.findIndex(({ setting }) => setting === row)]!.setting;
     return Object.keys(values).flatMap((name) => {
       const alike = this.#options
@@ -79,11 +87,11 @@ export class SystemRows {
       .join(', ');
   }
 
-  #withSpec({ changes, figures }: SystemOption): SettingResult {
+  #withSpec({ changes, figures }: EvaluatedSystemConfiguration): ConfigurationReplayResult {
     return {
       ...figures,
       spec: Object.entries(changes).reduce(
-        (spec, [key, value]) => specWith(spec, key, this.#formatValue(key, value)),
+        (spec, [key, value]) => setSpecParameter(spec, key, this.#formatValue(key, value)),
         `${SYSTEM_MODEL_PREFIX}${this.#inUse.name}`,
       ),
     };

@@ -3,7 +3,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import { findResultFile } from '../../trace/run-folder.ts';
-import { CURVE_SCHEMA, type CurveResult, TUNE_SCHEMA, type TuneResult } from './result.ts';
+import { CURVE_RESULT_SCHEMA, type CurveResult, TUNE_RESULT_SCHEMA, type TuneResult } from './result.ts';
 
 const RESULT_FILE_NAME = 'tune.json';
 /** Matches the schema of a tune result, which is always the first key in the file. */
@@ -14,7 +14,10 @@ const SCHEMA_PATTERN =
  * Reads the trade-off curves from a stored result of `tune`. Returns undefined if there is no such result.
  * @param named the path of the result's file or directory, or the name of a directory in `out`
  */
-export function readCurves(named: string, out: string): Pick<CurveResult, 'flatline' | 'traces'> | undefined {
+export function readStoredCurves(
+  named: string,
+  out: string,
+): Pick<CurveResult, 'flatline' | 'traces'> | undefined {
   const paths = [resolve(named), resolve(named, RESULT_FILE_NAME)];
   // If a run has the same name, the run takes precedence.
   if (findResultFile(named, out) === undefined) paths.push(join(resolve(out), named, RESULT_FILE_NAME));
@@ -23,7 +26,7 @@ export function readCurves(named: string, out: string): Pick<CurveResult, 'flatl
   const text = readFileSync(file, 'utf8');
   const [, schema] = SCHEMA_PATTERN.exec(text) ?? [];
   if (schema === undefined) return undefined;
-  if (schema !== CURVE_SCHEMA && schema !== TUNE_SCHEMA)
+  if (schema !== CURVE_RESULT_SCHEMA && schema !== TUNE_RESULT_SCHEMA)
     throw new FlatlineError('unsupported', 'this tune result has no detector configurations', {
       where: file,
       fix: 'compare detectors on a trace, without --system: flatline tune week.fltrace',

@@ -2,9 +2,9 @@ import { expect, test } from 'vitest';
 import { systems } from '../../catalogue/systems/index.ts';
 import type { TimedPeerEvent } from '../../catalogue/systems/logs/read.ts';
 import { getDefaultSettingValues } from '../../catalogue/systems/model/define.ts';
-import { answerFor } from './answer.ts';
-import type { OfferedValues } from './result.ts';
-import { historyOf } from './system-log.ts';
+import { evaluateSettingsWithoutTrace } from './answer.ts';
+import type { SettingValuesWithFailoverTime } from './result.ts';
+import { analyseLoggedSuspicions } from './system-log.ts';
 
 const sentinel = systems['redis-sentinel']!;
 
@@ -17,7 +17,7 @@ function suspicion(peer: string, at: number, lasted: number): TimedPeerEvent[] {
 
 function historyWith(after: number, events: readonly TimedPeerEvent[]) {
   const today = { ...getDefaultSettingValues(sentinel), 'down-after-milliseconds': after };
-  return historyOf(sentinel, today, {
+  return analyseLoggedSuspicions(sentinel, today, {
     events,
     length: 1e9,
     slow: [],
@@ -48,8 +48,9 @@ test('a longer timeout avoids suspicions that lasted less than the difference', 
 test('each value has the takeover times that it has without a log, also shorter ones', () => {
   const { options, shorter } = historyWith(10_000, suspicion('a', 0, 5));
   const today = { ...getDefaultSettingValues(sentinel), 'down-after-milliseconds': 10_000 };
-  const answer = answerFor('redis-sentinel', sentinel, today);
-  const timesOf = (all: readonly OfferedValues[]) => all.map(({ values, takeover }) => [values, takeover]);
+  const answer = evaluateSettingsWithoutTrace('redis-sentinel', sentinel, today);
+  const timesOf = (all: readonly SettingValuesWithFailoverTime[]) =>
+    all.map(({ values, takeover }) => [values, takeover]);
   expect(shorter.map(({ values }) => values['down-after-milliseconds'])).toEqual([1000, 2000, 3000, 5000]);
   expect(timesOf([...shorter, ...options])).toEqual(timesOf(answer.options));
 });

@@ -8,13 +8,13 @@ import {
   getDeadlineCheckPeriod,
 } from '../../catalogue/systems/model/modelled-detector.ts';
 import { listTunableSettings } from '../../catalogue/systems/model/suggested-values.ts';
-import { offered, valuesBeside } from './answer.ts';
-import type { HistoryResult, SlowNode, Suspicion } from './result.ts';
+import { describeChangesAndFailover, listCurrentAndAlternativeValues } from './answer.ts';
+import type { LogAnalysisResult, LoggedSuspicion, SlowOperationSummary } from './result.ts';
 
 type Writable<T> = { -readonly [K in keyof T]: T[K] };
 
 type History = Pick<
-  HistoryResult,
+  LogAnalysisResult,
   | 'length'
   | 'today'
   | 'interval'
@@ -27,7 +27,7 @@ type History = Pick<
   | 'shorter'
 >;
 
-export function historyOf(system: System, today: SettingValues, log: ParsedSystemLog): History {
+export function analyseLoggedSuspicions(system: System, today: SettingValues, log: ParsedSystemLog): History {
   const { events, length, hasDates } = log;
   const loggingSystem = withLoggingModel(system);
   const suspicions = reconstructSuspicions(events, shortestTimeout(loggingSystem, today));
@@ -66,8 +66,8 @@ function summarizeSlowOperations(
   loggingSystem: System,
   today: SettingValues,
   times: readonly SlowNodeEvent[],
-  suspicions: readonly Suspicion[],
-): SlowNode[] {
+  suspicions: readonly LoggedSuspicion[],
+): SlowOperationSummary[] {
   const soon = 2 * computeSystemToleratedSilence(loggingSystem, today);
   const { interval } = loggingSystem.model(today);
   const relevant = times.filter(({ took = interval }) => took >= interval);
@@ -76,7 +76,7 @@ function summarizeSlowOperations(
     ([what, group]) => {
       const longest = findMax(group.map(({ took = 0 }) => took));
       // The line is logged after the operation ends, and may not state its duration.
-      const isNear = (suspicion: Suspicion): boolean =>
+      const isNear = (suspicion: LoggedSuspicion): boolean =>
         group.some(({ at, took = soon }) => suspicion.at > at - took - 1000 && suspicion.at < at + soon);
       const near = suspicions.filter(isNear).length;
       return { what, count: group.length, ...(longest > 0 && { longest }), near };
@@ -86,7 +86,7 @@ function summarizeSlowOperations(
 
 interface OpenSuspicion {
   name: string;
-  readonly suspicion: Writable<Suspicion>;
+  readonly suspicion: Writable<LoggedSuspicion>;
   readonly isBelated: boolean;
   lastLine: Ms;
 }
@@ -96,8 +96,8 @@ interface OpenSuspicion {
  * record that a peer was trusted again.
  * @param minTimeout the minimum time between two separate suspicions of one peer
  */
-function reconstructSuspicions(events: readonly TimedPeerEvent[], minTimeout: Ms): Suspicion[] {
-  const suspicions: Writable<Suspicion>[] = [];
+function reconstructSuspicions(events: readonly TimedPeerEvent[], minTimeout: Ms): LoggedSuspicion[] {
+  const suspicions: Writable<LoggedSuspicion>[] = [];
   const byInstance = new Map<string, OpenSuspicion>();
   const byPeer = new Map<string, OpenSuspicion[]>();
   const recovered = new Set<string>();
@@ -160,18 +160,18 @@ function listOptions(
   system: System,
   loggingSystem: System,
   today: SettingValues,
-  suspicions: readonly Suspicion[],
-): Pick<HistoryResult, 'options' | 'shorter'> {
+  suspicions: readonly LoggedSuspicion[],
+): Pick<LogAnalysisResult, 'options' | 'shorter'> {
   const [setting] = listTunableSettings(system);
   if (setting === undefined) return { options: [], shorter: [] };
   const currentTimeout = shortestTimeout(loggingSystem, today);
-  const others = valuesBeside(system, today)
+  const others = listCurrentAndAlternativeValues(system, today)
     .filter((values) => values !== today)
     .map((values) => ({ values, more: shortestTimeout(loggingSystem, values) - currentTimeout }));
   const longer = others.filter(({ more: extraTimeout }) => extraTimeout > 0);
   return {
     options: [{ values: today, more: 0 }, ...longer].map(({ values, more: extraTimeout }) => {
-      const option = offered(system, today, values);
+      const option = describeChangesAndFailover(system, today, values);
       const { [setting]: _, ...together } = option.changes;
       return {
         ...option,
@@ -186,7 +186,7 @@ function listOptions(
     }),
     shorter: others
       .filter(({ more: extraTimeout }) => extraTimeout < 0)
-      .map(({ values }) => offered(system, today, values)),
+      .map(({ values }) => describeChangesAndFailover(system, today, values)),
   };
 }
 

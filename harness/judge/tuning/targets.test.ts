@@ -4,10 +4,16 @@ import { FlatlineError } from '../../base/util/errors.ts';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
 import { formatAggregate } from '../scoring/checks/limit-expression.ts';
 import { tuneTargetMetrics } from '../scoring/metrics.ts';
-import type { SettingResult } from './result.ts';
-import { best, parseTarget, parseTargets, rankOf } from './targets.ts';
+import type { ConfigurationReplayResult } from './result.ts';
+import { computeRankKey, parseTarget, parseTargets, selectBestForTargets } from './targets.ts';
 
-function point(spec: string, p99: number, rate: number, high: number, accuracy = 0.999): SettingResult {
+function point(
+  spec: string,
+  p99: number,
+  rate: number,
+  high: number,
+  accuracy = 0.999,
+): ConfigurationReplayResult {
   return {
     detector: 'fixed',
     spec,
@@ -44,39 +50,39 @@ describe('best', () => {
     ],
     [['false_positive_duration < 1s'], 'nervous', 'fastest if all keep the target'],
   ])('%j: %s (%s)', (targets, expected) => {
-    expect(best(parseTargets(targets), [patient, nervous, middling])?.spec).toBe(expected);
+    expect(selectBestForTargets(parseTargets(targets), [patient, nervous, middling])?.spec).toBe(expected);
   });
 
   test('takes the setting that breaks targets least if none keeps them', () => {
     const targets = parseTargets(['detection_time p(99) < 100ms', 'false_positive_rate < 1/h']);
-    expect(best(targets, [patient, nervous, middling])?.spec).toBe('middling');
-    expect(rankOf(targets, middling)[0]).toBe(0);
-    expect(rankOf(targets, middling)[1]).toBeLessThan(0);
+    expect(selectBestForTargets(targets, [patient, nervous, middling])?.spec).toBe('middling');
+    expect(computeRankKey(targets, middling)[0]).toBe(0);
+    expect(computeRankKey(targets, middling)[1]).toBeLessThan(0);
   });
 
   test('compares rates by their upper bound', () => {
     const lucky = point('lucky', 400, 0, 40);
     const sure = point('sure', 500, 1, 2);
     const targets = parseTargets(['detection_time p(99) < 1s', 'false_positive_rate < 5/h']);
-    expect(best(targets, [lucky, sure])?.spec).toBe('sure');
+    expect(selectBestForTargets(targets, [lucky, sure])?.spec).toBe('sure');
   });
 
   test('never takes a setting that always suspects', () => {
     const always = point('always', 0, 0, 0, 0);
     const targets = parseTargets(['detection_time p(99) < 1s', 'false_positive_rate < 5/h']);
-    expect(best(targets, [always, patient])?.spec).toBe('patient');
-    expect(best(targets, [always])).toBeUndefined();
+    expect(selectBestForTargets(targets, [always, patient])?.spec).toBe('patient');
+    expect(selectBestForTargets(targets, [always])).toBeUndefined();
   });
 
   test('prefers a target that may be broken to one that is', () => {
     const late = point('late', 1100, 1, 1.5);
     const unsure = point('unsure', 950, 2, 40);
     const targets = parseTargets(['detection_time p(99) < 1s', 'false_positive_rate < 5/h']);
-    expect(best(targets, [late, unsure])?.spec).toBe('unsure');
+    expect(selectBestForTargets(targets, [late, unsure])?.spec).toBe('unsure');
   });
 
   test('is undefined without settings', () => {
-    expect(best(parseTargets(['false_positive_rate < 1/h']), [])).toBeUndefined();
+    expect(selectBestForTargets(parseTargets(['false_positive_rate < 1/h']), [])).toBeUndefined();
   });
 });
 

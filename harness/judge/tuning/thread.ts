@@ -1,12 +1,12 @@
 /** The entry point of a worker thread in the replay pool. */
 import { workerData } from 'node:worker_threads';
-import { loopsFor } from './loops.ts';
+import { loadReplayLoops } from './loops.ts';
 import type { ReplayInput, ReplayTask } from './replay-input.ts';
-import type { SettingResult } from './result.ts';
-import { trySettings } from './task.ts';
+import type { ConfigurationReplayResult } from './result.ts';
+import { runReplayTask } from './task.ts';
 
 const { input } = workerData as { input: ReplayInput };
 
-export default async function work(task: ReplayTask): Promise<SettingResult[]> {
-  return trySettings(task, input, await loopsFor(task.file ?? task.detector));
+export default async function work(task: ReplayTask): Promise<ConfigurationReplayResult[]> {
+  return runReplayTask(task, input, await loadReplayLoops(task.file ?? task.detector));
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { LENGTHS, yardsticksFor } from './yardsticks.ts';
+import { countPublishedSilencesLongerThan, SILENCE_LENGTH_THRESHOLDS_MS } from './yardsticks.ts';
 
 test.each([
   // at a counted length, both bounds are the count
@@ -10,11 +10,17 @@ test.each([
   [4691, { atLeast: 1, atMost: 2 }],
   [4692, { atLeast: 0, atMost: 0 }],
 ])('silences of over %d ms on 4G', (time, bounds) => {
-  expect(yardsticksFor(time)[0]).toMatchObject({ where: 'one phone on 4G', observed: 87_840_000, ...bounds });
+  expect(countPublishedSilencesLongerThan(time)[0]).toMatchObject({
+    where: 'one phone on 4G',
+    observed: 87_840_000,
+    ...bounds,
+  });
 });
 
 test.each([0, 1])('the counts of recording %d are exact at every length, and never rise', (place) => {
-  const yardsticks = LENGTHS.map((time) => yardsticksFor(time)[place]!);
+  const yardsticks = SILENCE_LENGTH_THRESHOLDS_MS.map(
+    (time) => countPublishedSilencesLongerThan(time)[place]!,
+  );
   const counts = yardsticks.map(({ atLeast }) => atLeast!);
   expect(yardsticks.map(({ atMost }) => atMost)).toEqual(counts);
   expect(counts).toEqual(counts.toSorted((a, b) => b - a));
@@ -26,14 +32,14 @@ test.each([
   [600_000, { atLeast: 1, atMost: 1 }],
   [700_000, { atLeast: 0, atMost: 0 }],
 ])('silences of over %d ms on Wi-Fi', (time, bounds) => {
-  const { atLeast, atMost } = yardsticksFor(time)[1]!;
+  const { atLeast, atMost } = countPublishedSilencesLongerThan(time)[1]!;
   expect({ atLeast, atMost }).toEqual(bounds);
 });
 
 test('where nobody has counted, there is no count, and whatever is known has a source', () => {
-  const [, , azure, dataCenters] = yardsticksFor(7000);
+  const [, , azure, dataCenters] = countPublishedSilencesLongerThan(7000);
   expect([azure!.atLeast, azure!.atMost]).toEqual([undefined, undefined]);
   expect(dataCenters).toEqual({ where: 'data centers' });
-  for (const { longest, source } of yardsticksFor(7000))
+  for (const { longest, source } of countPublishedSilencesLongerThan(7000))
     expect(source === undefined).toBe(longest === undefined);
 });

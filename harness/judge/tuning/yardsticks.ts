@@ -6,7 +6,7 @@ import type { Ms } from '../../base/model.ts';
 import { HOUR } from '../../base/util/units.ts';
 
 /** How often silences exceeded a given length in one environment, according to a published source. */
-export interface Yardstick {
+export interface PublishedSilenceStatistics {
   readonly where: string;
   /** The duration of the measurement. Absent if the source is not a measurement. */
   readonly observed?: Ms;
@@ -22,12 +22,12 @@ export interface Yardstick {
   readonly source?: { readonly name: string; readonly date: string; readonly licence: string };
 }
 
-interface Environment extends Omit<Yardstick, 'atLeast' | 'atMost'> {
-  /** The number of silences longer than each entry of `LENGTHS`. Trailing zeros are omitted. */
+interface Environment extends Omit<PublishedSilenceStatistics, 'atLeast' | 'atMost'> {
+  /** The number of silences longer than each entry of `SILENCE_LENGTH_THRESHOLDS_MS`. Trailing zeros are omitted. */
   readonly counts?: readonly number[];
 }
 
-export const LENGTHS: readonly Ms[] = [
+export const SILENCE_LENGTH_THRESHOLDS_MS: readonly Ms[] = [
   200, 300, 400, 500, 700, 900, 1000, 1500, 2000, 3000, 4000, 5000, 6000, 7000, 8000, 10_000, 12_000, 15_000,
   20_000, 25_000, 30_000, 40_000, 50_000, 60_000, 90_000,
 ];
@@ -73,14 +73,14 @@ const ENVIRONMENTS: readonly Environment[] = [
 ];
 
 /** Returns, for each environment, bounds on the number of silences that lasted longer than `time`. */
-export function yardsticksFor(time: Ms): Yardstick[] {
+export function countPublishedSilencesLongerThan(time: Ms): PublishedSilenceStatistics[] {
   return ENVIRONMENTS.map(({ counts, ...environment }) => {
     if (time >= (environment.longest ?? Number.POSITIVE_INFINITY))
       return { ...environment, atLeast: 0, atMost: 0 };
     if (!counts) return environment;
-    const atMost = counts[LENGTHS.findLastIndex((length) => length <= time)];
+    const atMost = counts[SILENCE_LENGTH_THRESHOLDS_MS.findLastIndex((length) => length <= time)];
     // Beyond the counts, at least the longest silence exceeded `time`.
-    const atLeast = counts[LENGTHS.findIndex((length) => length >= time)] ?? 1;
+    const atLeast = counts[SILENCE_LENGTH_THRESHOLDS_MS.findIndex((length) => length >= time)] ?? 1;
     return { ...environment, atLeast, ...(atMost !== undefined && { atMost }) };
   });
 }

@@ -3,7 +3,11 @@
  * the watched system.
  */
 import type { Ms } from '../../base/model.ts';
-import { isSent, slotFor, thinningFor } from '../tuning/thinning.ts';
+import {
+  computeDownsamplingFactor,
+  isKeptAfterDownsampling,
+  toDownsampledSequenceNumber,
+} from '../tuning/thinning.ts';
 
 /** The number of heartbeats needed for a first estimate of the interval. */
 const MIN_SAMPLES = 6;
@@ -47,7 +51,8 @@ export class SenderPace {
   /** Whether the sender sends less often than the watched system would. */
   get isTooSlow(): boolean {
     return (
-      this.#systemInterval !== undefined && thinningFor(this.#systemInterval, this.interval) === undefined
+      this.#systemInterval !== undefined &&
+      computeDownsamplingFactor(this.#systemInterval, this.interval) === undefined
     );
   }
 
@@ -56,7 +61,9 @@ export class SenderPace {
    * that heartbeat.
    */
   slotOf(seq: number): number | undefined {
-    return isSent(seq, this.#downsamplingFactor) ? slotFor(seq, this.#downsamplingFactor) : undefined;
+    return isKeptAfterDownsampling(seq, this.#downsamplingFactor)
+      ? toDownsampledSequenceNumber(seq, this.#downsamplingFactor)
+      : undefined;
   }
 
   /** Restarts the estimate, because a new sender process may use a different interval. */
@@ -86,7 +93,8 @@ export class SenderPace {
     this.#isSettled = true;
     this.#samples = [];
     if (isSame || mayBeLate) return false;
-    const factor = this.#systemInterval === undefined ? 1 : thinningFor(this.#systemInterval, median);
+    const factor =
+      this.#systemInterval === undefined ? 1 : computeDownsamplingFactor(this.#systemInterval, median);
     this.interval =
       this.#systemInterval !== undefined && Number.isInteger(factor)
         ? this.#systemInterval / factor!

@@ -11,7 +11,7 @@ import { listTunableSettings } from '../../catalogue/systems/model/suggested-val
 import { formatSettingValue } from '../../catalogue/systems/settings/value.ts';
 import { loadDetector } from '../candidates/load.ts';
 import { resolveCandidateByName } from '../candidates/resolve.ts';
-import { valuesBeside } from '../tuning/answer.ts';
+import { listCurrentAndAlternativeValues } from '../tuning/answer.ts';
 
 export interface WatchedSetting {
   /** A short name for tables and labels: the value of the varied parameter, such as `5s` or `8`. */
@@ -46,7 +46,7 @@ export async function settingsOfSystem(
   currentValues: SettingValues,
   eachSide = DEFAULT_NEIGHBOURS_PER_SIDE,
 ): Promise<{ interval: Ms; settings: WatchedSettings }> {
-  const options = valuesBeside(system, currentValues);
+  const options = listCurrentAndAlternativeValues(system, currentValues);
   const currentIndex = options.indexOf(currentValues);
   const neighbours = options.slice(Math.max(0, currentIndex - eachSide), currentIndex + eachSide + 1);
   const [main = Object.keys(system.settings)[0]!] = listTunableSettings(system);

@@ -12,10 +12,13 @@ import {
   detectSystemsInFile,
   loadSystemWithCurrentValues,
 } from '../../../catalogue/systems/settings/current.ts';
-import { adviseFromSeries, seriesNames } from '../../../judge/tuning/prometheus/advice.ts';
-import type { Series } from '../../../judge/tuning/prometheus/counters.ts';
+import {
+  listRequiredSeriesNames,
+  recommendFromPrometheusSeries,
+} from '../../../judge/tuning/prometheus/advice.ts';
+import type { PrometheusSeries } from '../../../judge/tuning/prometheus/counters.ts';
 import type { PrometheusResult } from '../../../judge/tuning/prometheus/result.ts';
-import { checkTargets } from '../../../judge/tuning/prometheus/verdict.ts';
+import { rejectUnsupportedPrometheusTargets } from '../../../judge/tuning/prometheus/verdict.ts';
 import { parseTargets } from '../../../judge/tuning/targets.ts';
 import {
   buildSamplesQuery,
@@ -62,7 +65,7 @@ export async function recommendFromPrometheus(request: PrometheusTuneRequest) {
       fix: `the supported systems are ${listSystemsWithMetrics().join(' and ')}. For other systems, pass a log or a trace`,
     });
   const targets = parseTargets(request.targets ?? []);
-  checkTargets(targets);
+  rejectUnsupportedPrometheusTargets(targets);
   const selection = {
     metrics,
     matchers: parseLabelMatchers(request.labels ?? ''),
@@ -70,7 +73,7 @@ export async function recommendFromPrometheus(request: PrometheusTuneRequest) {
   };
   const { source, series } = await loadSeries(request, selection);
   const result: PrometheusResult = {
-    ...adviseFromSeries({
+    ...recommendFromPrometheusSeries({
       name: Object.keys(values).length > 0 ? systemSpec : name,
       system,
       today,
@@ -110,7 +113,7 @@ interface SeriesSelection {
 async function loadSeries(
   request: PrometheusTuneRequest,
   selection: SeriesSelection,
-): Promise<{ source: string; series: Series[] }> {
+): Promise<{ source: string; series: PrometheusSeries[] }> {
   const { prometheus: location, last } = request;
   const isFile = existsSync(location) || !/:\/\/|@|^[\w.-]+:\d+(\/|$)/.test(location);
   const server = isFile
@@ -127,7 +130,7 @@ async function loadSeries(
         fix: 'remove --last',
       },
     );
-  const queries = seriesNames(selection.metrics).map((name) => buildQuery(name, selection));
+  const queries = listRequiredSeriesNames(selection.metrics).map((name) => buildQuery(name, selection));
   const fix = `save the responses like this:${formatCurlCommands(queries)}`;
   if (!server && fileSizeBytes(location) > MAX_PROMETHEUS_RESPONSE_BYTES)
     throw responseTooLargeError(location);
@@ -141,10 +144,13 @@ function buildQuery(name: string, { metrics, matchers, last }: SeriesSelection):
   return buildSamplesQuery(name, [...systemLabelMatchers(metrics), ...matchers], last);
 }
 
-async function querySeries(server: PrometheusClient, selection: SeriesSelection): Promise<Series[]> {
+async function querySeries(
+  server: PrometheusClient,
+  selection: SeriesSelection,
+): Promise<PrometheusSeries[]> {
   const { metrics, matchers, last } = selection;
   const systemMatchers = systemLabelMatchers(metrics);
-  const groups = (names: readonly string[], labels: readonly LabelMatcher[]): Promise<Series[]> =>
+  const groups = (names: readonly string[], labels: readonly LabelMatcher[]): Promise<PrometheusSeries[]> =>
     queryEachMetric(
       server,
       names,
@@ -152,26 +158,26 @@ async function querySeries(server: PrometheusClient, selection: SeriesSelection)
     );
   // Check for ambiguity with a cheap count first, because querying every container of a cluster keeps
   // Prometheus busy.
-  const current = await groups(seriesNames(metrics), [...systemMatchers, ...matchers]);
+  const current = await groups(listRequiredSeriesNames(metrics), [...systemMatchers, ...matchers]);
   rejectSeveralGroups(current, metrics, server.address);
   // Evaluate every query at one timestamp from the server, so that all metrics cover the same period.
   const time = current[0]?.samples[0]?.[0];
   const answers = await queryEachMetric(
     server,
-    seriesNames(metrics),
+    listRequiredSeriesNames(metrics),
     (name) => buildQuery(name, selection),
     time,
   );
   const series = answers.filter(({ samples }) => samples.length > 0);
   if (series.length > 0)
     return selectSeries(series, { ...selection, matchers: [] }, server.address, SCRAPE_FIX);
-  const others = matchers.length > 0 ? await groups(seriesNames(metrics), systemMatchers) : [];
+  const others = matchers.length > 0 ? await groups(listRequiredSeriesNames(metrics), systemMatchers) : [];
   if (others.length > 0) throw noMatchingSeriesError(others, metrics, server.address);
   if ((await groups(Object.keys(metrics.histograms), systemMatchers)).length > 0)
     throw nativeHistogramsError(server.address);
   throw new FlatlineError(
     'not-enough-data',
-    `Prometheus has no samples from the last ${formatDuration(last)} for ${seriesNames(metrics).join(', ')}`,
+    `Prometheus has no samples from the last ${formatDuration(last)} for ${listRequiredSeriesNames(metrics).join(', ')}`,
     { where: server.address, fix: SCRAPE_FIX },
   );
 }
@@ -182,8 +188,8 @@ async function queryEachMetric(
   names: readonly string[],
   queryFor: (name: string) => string,
   time?: Ms,
-): Promise<Series[]> {
-  const answers: Series[][] = [];
+): Promise<PrometheusSeries[]> {
+  const answers: PrometheusSeries[][] = [];
   for (const name of names) answers.push(await server.query(queryFor(name), time));
   return answers.flat();
 }
@@ -193,12 +199,12 @@ const SCRAPE_FIX =
 
 /** Selects the system's series. Throws unless they are raw counters from a single cluster or container. */
 function selectSeries(
-  allSeries: readonly Series[],
+  allSeries: readonly PrometheusSeries[],
   { metrics, matchers }: SeriesSelection,
   where: string,
   fix: string,
-): Series[] {
-  const names = seriesNames(metrics);
+): PrometheusSeries[] {
+  const names = listRequiredSeriesNames(metrics);
   const systemSeries = filterSeries(
     allSeries.filter(({ name, samples }) => names.includes(name) && samples.length > 0),
     systemLabelMatchers(metrics),
@@ -223,13 +229,16 @@ function selectSeries(
 const DERIVED_VALUES_MESSAGE =
   'these values are derived, as by rate() or sum(), but flatline needs the raw counters';
 
-function filterSeries(allSeries: readonly Series[], matchers: readonly LabelMatcher[]): Series[] {
+function filterSeries(
+  allSeries: readonly PrometheusSeries[],
+  matchers: readonly LabelMatcher[],
+): PrometheusSeries[] {
   const tests = matchers.map(createSeriesFilter);
   return allSeries.filter((series) => tests.every((test) => test(series)));
 }
 
 function rejectSeveralGroups(
-  series: readonly Series[],
+  series: readonly PrometheusSeries[],
   metrics: SystemPrometheusMetrics,
   where: string,
 ): void {
@@ -246,7 +255,7 @@ function rejectSeveralGroups(
 }
 
 function noMatchingSeriesError(
-  others: readonly Series[],
+  others: readonly PrometheusSeries[],
   metrics: SystemPrometheusMetrics,
   where: string,
 ): FlatlineError {

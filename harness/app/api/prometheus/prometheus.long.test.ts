@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { systems } from '../../../catalogue/systems/index.ts';
 import { temporaryFolder, write } from '../../../dev/testing/projects.ts';
 import { findPrometheus, startPrometheus } from '../../../dev/testing/prometheus.ts';
-import { seriesNames } from '../../../judge/tuning/prometheus/advice.ts';
+import { listRequiredSeriesNames } from '../../../judge/tuning/prometheus/advice.ts';
 import { recommendFromPrometheus } from './index.ts';
 import { buildSamplesQuery } from './query.ts';
 
@@ -46,7 +46,7 @@ test('Prometheus scrapes a member that restarts: each slow write counts once, al
   expect((await ask()).restarts).toBe(1);
 
   let answers = '';
-  for (const name of seriesNames(systems['etcd']!.metrics!)) {
+  for (const name of listRequiredSeriesNames(systems['etcd']!.metrics!)) {
     const body = new URLSearchParams({ query: buildSamplesQuery(name, [], last) });
     answers += await (await fetch(`${address}/api/v1/query`, { method: 'POST', body })).text();
   }

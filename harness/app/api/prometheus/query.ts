@@ -3,7 +3,7 @@ import type { Ms } from '../../../base/model.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { quoteShellArgument } from '../../../base/util/escape.ts';
 import type { SystemPrometheusMetrics } from '../../../catalogue/systems/model/define.ts';
-import type { Series } from '../../../judge/tuning/prometheus/counters.ts';
+import type { PrometheusSeries } from '../../../judge/tuning/prometheus/counters.ts';
 
 export interface LabelMatcher {
   readonly label: string;
@@ -41,7 +41,11 @@ function invalidLabelsError(what: string): FlatlineError {
  * Returns a predicate that applies a label matcher as Prometheus would. Used for series that were read from a
  * file.
  */
-export function createSeriesFilter({ label, operator, value }: LabelMatcher): (series: Series) => boolean {
+export function createSeriesFilter({
+  label,
+  operator,
+  value,
+}: LabelMatcher): (series: PrometheusSeries) => boolean {
   const pattern = operator.endsWith('~') ? compileAnchored(value) : undefined;
   return ({ labels: { [label]: actual = '' } }) =>
     (pattern?.test(actual) ?? actual === value) !== operator.startsWith('!');
@@ -116,7 +120,10 @@ export function listGroupingLabels({ apart = [] }: SystemPrometheusMetrics): str
 const MAX_LISTED_CHOICES = 10;
 
 /** Returns one `--labels` value for each group of series that could have its own settings. */
-export function listLabelChoices(series: readonly Series[], metrics: SystemPrometheusMetrics): string[] {
+export function listLabelChoices(
+  series: readonly PrometheusSeries[],
+  metrics: SystemPrometheusMetrics,
+): string[] {
   const differing = listGroupingLabels(metrics).filter(
     (label) => new Set(series.map(({ labels }) => labels[label])).size > 1,
   );

@@ -1,6 +1,6 @@
 /** Parses series from a Prometheus API response, or from the text that a process exposes at /metrics. */
 import { FlatlineError } from '../../../base/util/errors.ts';
-import type { Series } from '../../../judge/tuning/prometheus/counters.ts';
+import type { PrometheusSeries } from '../../../judge/tuning/prometheus/counters.ts';
 import { splitJsonDocuments } from './documents.ts';
 
 /** The size limit for a response or a saved file, which is read into memory in one piece. */
@@ -21,7 +21,7 @@ export function responseTooLargeError(where: string): FlatlineError {
  * Parses an API response or /metrics output. The result includes series without samples, such as native
  * histograms.
  */
-export function parsePrometheusSeries(input: string, where: string, fix: string): Series[] {
+export function parsePrometheusSeries(input: string, where: string, fix: string): PrometheusSeries[] {
   const text = input.trim();
   const invalid = (what: string): FlatlineError => new FlatlineError('invalid-file', what, { where, fix });
   if (text === '') throw invalid('expected a Prometheus response, but the input is empty');
@@ -54,8 +54,11 @@ export function extractQueryError(text: string): string | undefined {
 }
 
 /** Parses a text that holds either one API response, or one response per metric name. */
-function parseApiResponses(text: string, invalid: (what: string) => FlatlineError): Series[] | undefined {
-  const seriesByResponse: Series[][] = [];
+function parseApiResponses(
+  text: string,
+  invalid: (what: string) => FlatlineError,
+): PrometheusSeries[] | undefined {
+  const seriesByResponse: PrometheusSeries[][] = [];
   const seen = new Set<string>();
   for (const document of splitJsonDocuments(text)) {
     const series = parseApiResponse(document, invalid);
@@ -69,7 +72,10 @@ function parseApiResponses(text: string, invalid: (what: string) => FlatlineErro
   return seriesByResponse.flat();
 }
 
-function parseApiResponse(text: string, invalid: (what: string) => FlatlineError): Series[] | undefined {
+function parseApiResponse(
+  text: string,
+  invalid: (what: string) => FlatlineError,
+): PrometheusSeries[] | undefined {
   const response = tryParseJson(text);
   if (!response) throw invalid('this JSON is malformed or truncated');
   if (response.status === 'error') throw invalid(`Prometheus rejected the query: ${String(response.error)}`);
@@ -105,9 +111,9 @@ const LABEL = /\b(\w+)="((?:[^"\\]|\\.)*)"/g;
 /** Longer lines are skipped, because no histogram series is that long. */
 const MAX_LINE_LENGTH = 10_000;
 
-function parseMetricsText(text: string): Series[] | undefined {
+function parseMetricsText(text: string): PrometheusSeries[] | undefined {
   const seen = new Map<string, number>();
-  const series = text.split(/\r\n?|\n/).flatMap((line): Series[] => {
+  const series = text.split(/\r\n?|\n/).flatMap((line): PrometheusSeries[] => {
     const [, name, labelText = '', value] = (line.length < MAX_LINE_LENGTH && LINE.exec(line)) || [];
     if (name === undefined) return [];
     // The file may concatenate the output of several processes, so a repeated series belongs to the next

@@ -11,7 +11,7 @@ import { createSecretRedactor } from '../../../base/secrets/hide.ts';
 import { FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
 import { MINUTE } from '../../../base/util/units.ts';
-import type { Series } from '../../../judge/tuning/prometheus/counters.ts';
+import type { PrometheusSeries } from '../../../judge/tuning/prometheus/counters.ts';
 import {
   extractQueryError,
   MAX_PROMETHEUS_RESPONSE_BYTES,
@@ -32,7 +32,7 @@ export interface PrometheusClient {
    * Runs a PromQL query.
    * @param time the evaluation time, in ms since the Unix epoch (default: now)
    */
-  query(query: string, time?: Ms): Promise<Series[]>;
+  query(query: string, time?: Ms): Promise<PrometheusSeries[]>;
 }
 
 export interface PrometheusClientOptions {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { detectors } from '../../../../detectors/index.ts';
 import { parseDetectorFlag } from '../../../judge/candidates/parse.ts';
-import type { Analysis } from '../../../judge/tuning/chen.ts';
+import type { AnalyticTuneResult } from '../../../judge/tuning/chen.ts';
 import { type AnalyticTuneOptions, printAnalyticConfiguration } from './analytic.ts';
 
 const law = {
@@ -47,7 +47,7 @@ test('mean and deviation alone: the same, at the worst of all laws', async () =>
 test('--json has the same, exactly, and detectors that can be run as they are', async () => {
   const { exit, text } = await calculate({ ...asked, law, json: true });
   expect(exit).toBe(0);
-  const { required, network, found } = JSON.parse(text) as Analysis;
+  const { required, network, found } = JSON.parse(text) as AnalyticTuneResult;
   expect({ ...required, loss: network.loss }).toEqual(asked);
   expect(network).toMatchObject({ law: law.text, mean: 20, variance: 400 });
   expect(found).toMatchObject({ interval: 9976, delta: 20_024, alpha: 20_004 });

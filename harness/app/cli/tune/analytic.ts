@@ -19,11 +19,11 @@ import {
   parsePercent,
 } from '../../../base/util/units.ts';
 import {
-  type Analysis,
-  analyse,
-  type ChenSettings,
-  type DelayModel,
-  type NamedDelays,
+  type AnalyticNetworkModel,
+  type AnalyticTuneResult,
+  type ChenRecommendation,
+  type NamedDelayDistribution,
+  tuneAnalytically,
 } from '../../../judge/tuning/chen.ts';
 
 export function parseLossFlag(text: string): number {
@@ -68,7 +68,7 @@ export interface AnalyticTuneOptions {
   /** The fraction of heartbeats that are lost, from 0 to 1. */
   readonly loss: number;
   /** The distribution of network delays. The alternative is to set both `delayMean` and `delaySd`. */
-  readonly law?: NamedDelays | undefined;
+  readonly law?: NamedDelayDistribution | undefined;
   readonly delayMean?: Ms | undefined;
   readonly delaySd?: Ms | undefined;
   readonly json?: boolean | undefined;
@@ -83,17 +83,17 @@ export interface AnalyticTuneOptions {
 export async function printAnalyticConfiguration(
   options: AnalyticTuneOptions,
   print: (text: string) => void,
-  save?: (analysis: Analysis) => void,
+  save?: (analysis: AnalyticTuneResult) => void,
 ): Promise<ExitCode> {
   const { detection, recurrence, duration, json } = options;
-  const analysis = analyse({ detection, recurrence, duration }, buildDelayModel(options));
+  const analysis = tuneAnalytically({ detection, recurrence, duration }, buildDelayModel(options));
   const text = json ? JSON.stringify(analysis) : formatAnalysis(analysis).join('\n');
   print(json ? text : escapeForTerminal(text));
   save?.(analysis);
   return analysis.found ? EXIT_CODES.ok : EXIT_CODES.failed;
 }
 
-function buildDelayModel({ loss, law, delayMean, delaySd }: AnalyticTuneOptions): DelayModel {
+function buildDelayModel({ loss, law, delayMean, delaySd }: AnalyticTuneOptions): AnalyticNetworkModel {
   if (law && delayMean === undefined && delaySd === undefined) return { loss, delays: law };
   if (!law && delayMean !== undefined && delaySd !== undefined) {
     return { loss, mean: delayMean, variance: delaySd ** 2 };
@@ -110,7 +110,7 @@ function buildDelayModel({ loss, law, delayMean, delaySd }: AnalyticTuneOptions)
   );
 }
 
-function formatAnalysis({ required, network, found, impossible }: Analysis): string[] {
+function formatAnalysis({ required, network, found, impossible }: AnalyticTuneResult): string[] {
   const { law, mean, variance, loss } = network;
   const delays =
     law ?? `mean ${formatDurationExact(mean)}, standard deviation ${formatDuration(Math.sqrt(variance))}`;
@@ -126,7 +126,7 @@ function formatAnalysis({ required, network, found, impossible }: Analysis): str
 }
 
 function formatChenConfiguration(
-  { interval, delta, alpha, messagesPerHour, detectors, quality }: ChenSettings,
+  { interval, delta, alpha, messagesPerHour, detectors, quality }: ChenRecommendation,
   isDistributionUnknown: boolean,
 ): string[] {
   const { synchronized, unsynchronized } = detectors;

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { flatline } from '../../../dev/testing/cli.ts';
 import { temporaryFolder, write } from '../../../dev/testing/projects.ts';
-import type { AnswerResult } from '../../../judge/tuning/result.ts';
+import type { SettingsAnalysisResult } from '../../../judge/tuning/result.ts';
 
 const DEPLOYMENT = `kind: Deployment
 spec:
@@ -69,7 +69,7 @@ test('neither a recording nor settings: the defaults, also as JSON', async () =>
     },
   );
   expect(exitCode).toBe(2);
-  const result = JSON.parse(stdout) as AnswerResult;
+  const result = JSON.parse(stdout) as SettingsAnalysisResult;
   expect(result).toMatchObject({
     schema: 'flatline-answer/1',
     today: { 'session.timeout.ms': 10_000, 'heartbeat.interval.ms': 3000 },

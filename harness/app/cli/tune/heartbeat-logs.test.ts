@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { flatline } from '../../../dev/testing/cli.ts';
 import { patroniLog } from '../../../dev/testing/patroni-log.ts';
 import { temporaryFolder } from '../../../dev/testing/projects.ts';
-import type { AdviceResult } from '../../../judge/tuning/result.ts';
+import type { SystemRecommendationResult } from '../../../judge/tuning/result.ts';
 
 const HOUR = 3_600_000;
 
@@ -30,7 +30,7 @@ test('a log with a line for each heartbeat is enough for advice', async () => {
     { cwd },
   );
   expect(exitCode, stderr).toBe(0);
-  const { decision, options, log } = JSON.parse(stdout) as AdviceResult;
+  const { decision, options, log } = JSON.parse(stdout) as SystemRecommendationResult;
   expect(decision).toBe('keep');
   const falsePositives = options.map(({ values, figures }) => [
     values['retry_timeout']! / 1000,

@@ -12,7 +12,7 @@ import { EXIT_CODES, type ExitCode, FlatlineError } from '../../../base/util/err
 import { writeFilesAtomically } from '../../../base/util/files.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
 import { formatReadableJson } from '../../../base/util/readable-json.ts';
-import type { Decision, HistoryResult } from '../../../judge/tuning/result.ts';
+import type { KeepOrChangeDecision, LogAnalysisResult } from '../../../judge/tuning/result.ts';
 import type { SelectedRegions } from '../../../trace/generate/regions/regions.ts';
 import type { TuneOptions } from '../../api/tune.ts';
 import type { Terminal } from '../terminal.ts';
@@ -37,7 +37,7 @@ export async function showTradeoffCurves(options: TuneOptions, output: TuneOutpu
 export async function showSettingsRecommendation(
   options: TuneOptions & { readonly system: string; readonly targets: readonly string[] },
   output: TuneOutputOptions,
-  log?: HistoryResult,
+  log?: LogAnalysisResult,
 ): Promise<void> {
   const { tuneFromTraces } = await import('../../api/tune.ts');
   const { adviceReport } = await import('../../../../reports/sections/advice.ts');
@@ -91,8 +91,8 @@ export async function showSettingsAnalysis(
   regions?: SelectedRegions,
 ): Promise<void> {
   const { loadSystemWithCurrentValues } = await import('../../../catalogue/systems/settings/current.ts');
-  const { answerBetween } = await import('../../../judge/tuning/between-regions.ts');
-  const { answerFor } = await import('../../../judge/tuning/answer.ts');
+  const { evaluateSettingsAcrossRegions } = await import('../../../judge/tuning/between-regions.ts');
+  const { evaluateSettingsWithoutTrace } = await import('../../../judge/tuning/answer.ts');
   const { answerReport } = await import('../../../../reports/sections/first-answer.ts');
   const { name, system, values, today, settingsFile } = await loadSystemWithCurrentValues(written, settings, {
     reading,
@@ -107,8 +107,8 @@ export async function showSettingsAnalysis(
   );
   const systemSpec = assignments.length > 0 ? `${name}:${assignments.join(',')}` : name;
   const answer = regions
-    ? answerBetween(systemSpec, system, today, regions)
-    : answerFor(systemSpec, system, today);
+    ? evaluateSettingsAcrossRegions(systemSpec, system, today, regions)
+    : evaluateSettingsWithoutTrace(systemSpec, system, today);
   await publishTuneReport(
     answerReport({ ...answer, ...(settingsFile && { settingsFile }) }, system),
     ['json', 'html'],
@@ -119,7 +119,7 @@ export async function showSettingsAnalysis(
 
 /** Reports the suspicions in a system's log that has no heartbeats. */
 export async function showLoggedSuspicions(
-  result: HistoryResult,
+  result: LogAnalysisResult,
   written: string,
   output: TuneOutputOptions,
 ): Promise<void> {
@@ -146,7 +146,10 @@ export async function showDetectorRecommendation(
 /**
  * Maps a decision to an exit code. "change" is a failure only if there is a current configuration to change.
  */
-export function decisionToExitCode(decision: Decision, hasCurrentConfiguration: boolean): ExitCode {
+export function decisionToExitCode(
+  decision: KeepOrChangeDecision,
+  hasCurrentConfiguration: boolean,
+): ExitCode {
   const codes = {
     keep: EXIT_CODES.ok,
     change: hasCurrentConfiguration ? EXIT_CODES.failed : EXIT_CODES.ok,

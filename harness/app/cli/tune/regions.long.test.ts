@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { flatline } from '../../../dev/testing/cli.ts';
 import { temporaryFolder, write } from '../../../dev/testing/projects.ts';
-import type { AnswerResult } from '../../../judge/tuning/result.ts';
+import type { SettingsAnalysisResult } from '../../../judge/tuning/result.ts';
 
 const FAR = 'azure:eastus,westeurope,japaneast';
 
@@ -14,7 +14,7 @@ function tune(...args: string[]) {
   return flatline(['tune', ...args], { cwd });
 }
 
-async function answer(...args: string[]): Promise<AnswerResult> {
+async function answer(...args: string[]): Promise<SettingsAnalysisResult> {
   return JSON.parse((await tune(...args, '--json')).stdout);
 }
 

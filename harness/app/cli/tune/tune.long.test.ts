@@ -5,7 +5,7 @@ import { flatline } from '../../../dev/testing/cli.ts';
 import { temporaryFolder, write } from '../../../dev/testing/projects.ts';
 import { smallTrace, writeTrace } from '../../../dev/testing/traces.ts';
 import { writeWatched } from '../../../dev/testing/watched.ts';
-import type { AdviceResult, TuneResult } from '../../../judge/tuning/result.ts';
+import type { SystemRecommendationResult, TuneResult } from '../../../judge/tuning/result.ts';
 
 function traceIn(folder: string, interval = 100): string {
   const path = join(folder, 'small.fltrace');
@@ -131,7 +131,7 @@ describe('flatline tune --system', () => {
       cwd,
     });
     expect(exitCode, stderr).toBe(0);
-    const { decision, length, heard, about, silences } = JSON.parse(stdout) as AdviceResult;
+    const { decision, length, heard, about, silences } = JSON.parse(stdout) as SystemRecommendationResult;
     expect({ decision, heard }).toEqual({ decision: 'keep', heard: 201_590 });
     expect(length / HOUR).toBeCloseTo(28, 2);
     expect(silences.length).toBe(1);

@@ -7,12 +7,12 @@ import { formatDurationCoarse } from '../../../base/util/format-time.ts';
 import { HOUR } from '../../../base/util/units.ts';
 import { systems } from '../../../catalogue/systems/index.ts';
 import { getDefaultSettingValues, type System } from '../../../catalogue/systems/model/define.ts';
-import { answerFor } from '../../../judge/tuning/answer.ts';
-import type { AnswerResult } from '../../../judge/tuning/result.ts';
+import { evaluateSettingsWithoutTrace } from '../../../judge/tuning/answer.ts';
+import type { SettingsAnalysisResult } from '../../../judge/tuning/result.ts';
 
 export interface SystemWait {
   readonly system: System;
-  readonly answer: AnswerResult;
+  readonly answer: SettingsAnalysisResult;
   /** The typical time from a crash until another node has taken over. `longest` is the worst case. */
   readonly typical: Ms;
   readonly longest: Ms;
@@ -24,7 +24,7 @@ export interface SystemWait {
 export function systemWaits(): SystemWait[] {
   return Object.entries(systems)
     .map(([name, system]): SystemWait => {
-      const answer = answerFor(name, system, getDefaultSettingValues(system));
+      const answer = evaluateSettingsWithoutTrace(name, system, getDefaultSettingValues(system));
       const { takeover } = answer.options.find(({ changes }) => Object.keys(changes).length === 0)!;
       return { system, answer, ...takeover, file: `${name.replaceAll(':', '-')}.html` };
     })

@@ -4,14 +4,14 @@ import { systems } from '../../../catalogue/systems/index.ts';
 import { getDefaultSettingValues, type SettingValues } from '../../../catalogue/systems/model/define.ts';
 import { kubeletSeries } from '../../../dev/testing/metrics.ts';
 import { parseTargets } from '../targets.ts';
-import { adviseFromSeries } from './advice.ts';
-import type { Series } from './counters.ts';
+import { recommendFromPrometheusSeries } from './advice.ts';
+import type { PrometheusSeries } from './counters.ts';
 
-function ask(name: string, series: Series[], targets: string[] = [], values: SettingValues = {}) {
+function ask(name: string, series: PrometheusSeries[], targets: string[] = [], values: SettingValues = {}) {
   const system = systems[name]!;
   const today = { ...getDefaultSettingValues(system), ...values };
   const request = { name, system, today, metrics: system.metrics!, source: '', series };
-  const result = adviseFromSeries({ ...request, targets: parseTargets(targets) });
+  const result = recommendFromPrometheusSeries({ ...request, targets: parseTargets(targets) });
   return { ...result, now: result.options.find(({ changes }) => Object.keys(changes).length === 0)! };
 }
 
@@ -19,12 +19,16 @@ const DISK = 'etcd_disk_wal_fsync_duration_seconds';
 const LEADERS = 'etcd_server_leader_changes_seen_total';
 
 /** A sample each minute, unless it is null. */
-const series = (name: string, labels: Series['labels'], values: (number | null)[]): Series => ({
+const series = (
+  name: string,
+  labels: PrometheusSeries['labels'],
+  values: (number | null)[],
+): PrometheusSeries => ({
   name,
   labels,
   samples: values.flatMap((value, i) => (value === null ? [] : [[i * 60_000, value] as const])),
 });
-const disk = (buckets: Record<string, (number | null)[]>, instance = 'a'): Series[] =>
+const disk = (buckets: Record<string, (number | null)[]>, instance = 'a'): PrometheusSeries[] =>
   Object.entries(buckets).map(([le, values]) => series(`${DISK}_bucket`, { le, instance }, values));
 
 describe('etcd', () => {

@@ -10,22 +10,28 @@ import {
   listTunableSettings,
 } from '../../../catalogue/systems/model/suggested-values.ts';
 import type { SystemWithCurrentValues } from '../../../catalogue/systems/settings/current.ts';
-import { offered } from '../answer.ts';
+import { describeChangesAndFailover } from '../answer.ts';
 import { decideWithinBounds } from '../decision.ts';
-import type { Target } from '../targets.ts';
-import { countersOf, type Growth, growthOf, type Series, samplingOf } from './counters.ts';
-import { bucketsOf, slowStretches, summaryOf } from './histogram.ts';
-import { changesNear, countOf, leaderChangesOf } from './leaders.ts';
-import { judgeWithin } from './options.ts';
-import { probesOf } from './probes.ts';
-import { PROMETHEUS_SCHEMA, type PrometheusResult } from './result.ts';
+import type { TuneTarget } from '../targets.ts';
+import {
+  type CounterIncreases,
+  computeCounterIncreases,
+  computeSampleTimeRange,
+  groupCountersByLabel,
+  type PrometheusSeries,
+} from './counters.ts';
+import { findSlowScrapeIntervals, parseHistogramBuckets, summarizeHistogramBuckets } from './histogram.ts';
+import { countLeaderChanges, filterChangesNearSlowIntervals, findLeaderChanges } from './leaders.ts';
+import { evaluateValuesAgainstCounts } from './options.ts';
+import { summarizeProbeCounters } from './probes.ts';
+import { PROMETHEUS_RESULT_SCHEMA, type PrometheusResult } from './result.ts';
 
-export interface SeriesRequest extends SystemWithCurrentValues {
+export interface PrometheusSeriesAnalysisRequest extends SystemWithCurrentValues {
   readonly metrics: SystemPrometheusMetrics;
   readonly source: string;
   /** The time series to analyse. There is at least one series, and each has at least one sample. */
-  readonly series: readonly Series[];
-  readonly targets: readonly Target[];
+  readonly series: readonly PrometheusSeries[];
+  readonly targets: readonly TuneTarget[];
 }
 
 /**
@@ -34,40 +40,45 @@ export interface SeriesRequest extends SystemWithCurrentValues {
  */
 const MAX_PROBE_INTERVAL_RATIO = 1.2;
 
-export function adviseFromSeries(request: SeriesRequest): PrometheusResult {
+export function recommendFromPrometheusSeries(request: PrometheusSeriesAnalysisRequest): PrometheusResult {
   const { name, system, today, metrics, series, targets } = request;
-  const sampling = samplingOf(series);
+  const sampling = computeSampleTimeRange(series);
   const seriesByName = Map.groupBy(series, (entry) => entry.name);
-  const counters = (counter = ''): Growth<string>[] =>
-    countersOf(seriesByName.get(counter) ?? [], 'result', String).map((group) => growthOf(group, sampling));
+  const counters = (counter = ''): CounterIncreases<string>[] =>
+    groupCountersByLabel(seriesByName.get(counter) ?? [], 'result', String).map((group) =>
+      computeCounterIncreases(group, sampling),
+    );
   const histograms = new Map(
     Object.keys(metrics.histograms)
       .filter((histogram) => seriesByName.has(`${histogram}_bucket`))
-      .map((histogram) => [histogram, bucketsOf(seriesByName.get(`${histogram}_bucket`)!, sampling)]),
+      .map((histogram) => [
+        histogram,
+        parseHistogramBuckets(seriesByName.get(`${histogram}_bucket`)!, sampling),
+      ]),
   );
   const nodes = counters(metrics.leaders);
   const containers = counters(metrics.probes?.counter);
-  const changes = leaderChangesOf(nodes);
+  const changes = findLeaderChanges(nodes);
   const { interval } = system.model(today);
-  const probes = containers.length > 0 ? probesOf(containers, interval) : undefined;
+  const probes = containers.length > 0 ? summarizeProbeCounters(containers, interval) : undefined;
   const isOtherInterval =
     probes !== undefined &&
     Number.isFinite(probes.interval) &&
     sampling.length > 10 * interval &&
     Math.max(probes.interval / interval, interval / probes.interval) > MAX_PROBE_INTERVAL_RATIO;
   const [inUse, ...others] = [today, ...listAlternativeValues(system, today)].map((values) =>
-    judgeWithin({ ...request, histograms, probes }, values),
+    evaluateValuesAgainstCounts({ ...request, histograms, probes }, values),
   );
   const isUsable = probes !== undefined && Number.isFinite(probes.interval) && !isOtherInterval;
   const length = isUsable ? Math.min(sampling.length, probes.observedTime) : 0;
   const { decision, chosen } = decideWithinBounds(inUse!, others, length);
   // Every process exports every metric, so any one metric is enough to find restarts and missing samples.
-  const processes: readonly Growth<unknown>[] = [containers, nodes, ...histograms.values()].find(
+  const processes: readonly CounterIncreases<unknown>[] = [containers, nodes, ...histograms.values()].find(
     (growths) => growths.length > 0,
   )!;
   const stretches = processes.flatMap((growth) => growth.stretches);
   return {
-    schema: PROMETHEUS_SCHEMA,
+    schema: PROMETHEUS_RESULT_SCHEMA,
     flatline: flatlineVersion(),
     system: name,
     title: system.title,
@@ -76,18 +87,18 @@ export function adviseFromSeries(request: SeriesRequest): PrometheusResult {
     ...(sampling.length > 0 && { period: sampling }),
     restarts: stretches.filter(({ isRestart }) => isRestart).length,
     longestGap: findMax([0, ...stretches.map(({ from, until, isGap }) => (isGap ? until - from : 0))]),
-    missing: seriesNames(metrics).filter((seriesName) => !seriesByName.has(seriesName)),
+    missing: listRequiredSeriesNames(metrics).filter((seriesName) => !seriesByName.has(seriesName)),
     histograms: Array.from(histograms, ([histogram, buckets]) => {
-      const { over, stretches: slow } = slowStretches(buckets, today[metrics.timeout]!);
-      const near = { count: countOf(changesNear(changes, slow)), over };
+      const { over, stretches: slow } = findSlowScrapeIntervals(buckets, today[metrics.timeout]!);
+      const near = { count: countLeaderChanges(filterChangesNearSlowIntervals(changes, slow)), over };
       return {
         name: histogram,
         what: metrics.histograms[histogram]!,
-        ...summaryOf(buckets),
+        ...summarizeHistogramBuckets(buckets),
         ...(changes.length > 0 && sampling.length > 0 && { nearLeaderChanges: near }),
       };
     }),
-    ...(nodes.length > 0 && { leaderChanges: countOf(changes) }),
+    ...(nodes.length > 0 && { leaderChanges: countLeaderChanges(changes) }),
     ...(probes && {
       probes: {
         failed: probes.failed,
@@ -97,10 +108,13 @@ export function adviseFromSeries(request: SeriesRequest): PrometheusResult {
     }),
     targets: targets.map(({ text }) => text),
     decision,
-    changes: chosen ? offered(system, today, chosen.values).changes : {},
+    changes: chosen ? describeChangesAndFailover(system, today, chosen.values).changes : {},
     interval: chooseRecordingInterval(system, today),
     options: [inUse!, ...others.filter((option) => option.changed === 1 || option === chosen)]
-      .map(({ values, changed, distance, ...bounds }) => ({ ...offered(system, today, values), ...bounds }))
+      .map(({ values, changed, distance, ...bounds }) => ({
+        ...describeChangesAndFailover(system, today, values),
+        ...bounds,
+      }))
       .sort((a, b) =>
         listTunableSettings(system).reduce(
           (order, setting) => order || a.values[setting]! - b.values[setting]!,
@@ -111,7 +125,7 @@ export function adviseFromSeries(request: SeriesRequest): PrometheusResult {
 }
 
 /** Returns the names of all Prometheus series that are read for a system. */
-export function seriesNames({ histograms, leaders, probes }: SystemPrometheusMetrics): string[] {
+export function listRequiredSeriesNames({ histograms, leaders, probes }: SystemPrometheusMetrics): string[] {
   const counters = [leaders, probes?.counter].filter((counter) => counter !== undefined);
   return [...Object.keys(histograms).map((histogram) => `${histogram}_bucket`), ...counters];
 }

@@ -4,9 +4,9 @@
  */
 import type { Ms } from '../../../base/model.ts';
 import { findMax, findMin, median, sum } from '../../../base/stats/arrays.ts';
-import type { Between } from './result.ts';
+import type { GuaranteedBounds } from './result.ts';
 
-export interface Series {
+export interface PrometheusSeries {
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
   /** The samples of the series, with times in ms since the epoch. */
@@ -23,7 +23,7 @@ export interface CounterGroup<Key> {
 }
 
 /** The interval between two consecutive samples. */
-export interface SampleStretch {
+export interface ScrapeInterval {
   readonly from: number;
   readonly until: number;
   readonly isRestart: boolean;
@@ -35,18 +35,18 @@ export interface SampleStretch {
 }
 
 /** The increase of a group of counters in each interval between samples. */
-export interface Growth<Key> {
-  readonly stretches: readonly SampleStretch[];
+export interface CounterIncreases<Key> {
+  readonly stretches: readonly ScrapeInterval[];
   /** For each counter, the bounds on its increase in each entry of `stretches`. */
-  readonly counts: ReadonlyMap<Key, readonly Between[]>;
+  readonly counts: ReadonlyMap<Key, readonly GuaranteedBounds[]>;
 }
 
 /**
  * Groups series that differ only in the given label. If two series have the same key, as with `le="1"` and
  * `le="1.0"`, the higher value is used, since it is the more recent.
  */
-export function countersOf<Key>(
-  series: readonly Series[],
+export function groupCountersByLabel<Key>(
+  series: readonly PrometheusSeries[],
   label: string,
   keyOf: (value: string) => Key,
 ): CounterGroup<Key>[] {
@@ -74,7 +74,7 @@ export function countersOf<Key>(
 }
 
 /** The time range and spacing of the samples. */
-export interface Sampling {
+export interface SampleTimeRange {
   readonly from: number;
   /** The time from the first sample to the last. 0 if there is only one sample. */
   readonly length: Ms;
@@ -82,7 +82,7 @@ export interface Sampling {
   readonly step: Ms;
 }
 
-export function samplingOf(series: readonly Series[]): Sampling {
+export function computeSampleTimeRange(series: readonly PrometheusSeries[]): SampleTimeRange {
   const steps = series.flatMap(
     ({ samples }) => median(samples.slice(1).map(([at], i) => at - samples[i]![0])) ?? [],
   );
@@ -98,9 +98,12 @@ const MAX_STEPS_BETWEEN_SAMPLES = 2.5;
  * Computes bounds on the increase of each counter between samples. The first interval has zero length and
  * holds the count from before the first sample, if that count may belong to the analysed period.
  */
-export function growthOf<Key>({ times, columns }: CounterGroup<Key>, sampling: Sampling): Growth<Key> {
+export function computeCounterIncreases<Key>(
+  { times, columns }: CounterGroup<Key>,
+  sampling: SampleTimeRange,
+): CounterIncreases<Key> {
   const allColumns = [...columns.values()];
-  const stretches = times.map((until, row): SampleStretch => {
+  const stretches = times.map((until, row): ScrapeInterval => {
     const from = times[row - 1] ?? until;
     const isRestart = allColumns.some((column) => (column[row] ?? 0) < (column[row - 1] ?? 0));
     return { from, until, isRestart, isGap: until - from > MAX_STEPS_BETWEEN_SAMPLES * sampling.step };
@@ -109,11 +112,11 @@ export function growthOf<Key>({ times, columns }: CounterGroup<Key>, sampling: S
   // A series that starts late is either a new process or an old process that Prometheus had not yet
   // discovered.
   const isNew = times[0]! > sampling.from + MAX_STEPS_BETWEEN_SAMPLES * sampling.step;
-  const computeIncreases = (column: Column): Between[] => {
+  const computeIncreases = (column: Column): GuaranteedBounds[] => {
     let last = column[0] ?? 0;
     return stretches.map(({ isRestart }, row) => {
       const value = column[row];
-      if (value === undefined) return NONE;
+      if (value === undefined) return ZERO_COUNT_BOUNDS;
       if (row === 0) return { least: isSinceStart ? value : 0, most: isSinceStart || isNew ? value : 0 };
       const grown = value < last ? value : value - last;
       last = value;
@@ -126,8 +129,8 @@ export function growthOf<Key>({ times, columns }: CounterGroup<Key>, sampling: S
   };
 }
 
-export const NONE: Between = { least: 0, most: 0 };
+export const ZERO_COUNT_BOUNDS: GuaranteedBounds = { least: 0, most: 0 };
 
-export function totalOf(counts: readonly Between[]): Between {
+export function sumCountBounds(counts: readonly GuaranteedBounds[]): GuaranteedBounds {
   return { least: sum(counts.map((bounds) => bounds.least)), most: sum(counts.map((bounds) => bounds.most)) };
 }

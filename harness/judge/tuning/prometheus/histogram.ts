@@ -8,23 +8,26 @@ import { FlatlineError } from '../../../base/util/errors.ts';
 import { roundToMicroseconds } from '../../../base/util/units.ts';
 import {
   type CounterGroup,
-  countersOf,
-  type Growth,
-  growthOf,
-  type SampleStretch,
-  type Sampling,
-  type Series,
-  totalOf,
+  type CounterIncreases,
+  computeCounterIncreases,
+  groupCountersByLabel,
+  type PrometheusSeries,
+  type SampleTimeRange,
+  type ScrapeInterval,
+  sumCountBounds,
 } from './counters.ts';
-import type { Between, HistogramSummary } from './result.ts';
+import type { GuaranteedBounds, HistogramSummary } from './result.ts';
 
 /**
  * For each process and bucket boundary, the number of observations above that boundary. Boundary 0 counts
  * them all.
  */
-export type Buckets = readonly Growth<Ms>[];
+export type HistogramBucketCounts = readonly CounterIncreases<Ms>[];
 
-export function bucketsOf(series: readonly Series[], sampling: Sampling): Buckets {
+export function parseHistogramBuckets(
+  series: readonly PrometheusSeries[],
+  sampling: SampleTimeRange,
+): HistogramBucketCounts {
   const parseEdge = (le: string): Ms => {
     if (/^\+?inf(inity)?$/i.test(le)) return Infinity;
     if (Number(le) > 0) return roundToMicroseconds(1000 * Number(le));
@@ -33,14 +36,14 @@ export function bucketsOf(series: readonly Series[], sampling: Sampling): Bucket
       le === '' ? 'a bucket has no le label' : `a bucket has the invalid bound "${le}"`,
     );
   };
-  return countersOf(series, 'le', parseEdge).map((counters) => {
+  return groupCountersByLabel(series, 'le', parseEdge).map((counters) => {
     if (!counters.columns.has(Infinity))
       throw incompleteHistogramError(series, 'the bucket le="+Inf" is missing');
-    return growthOf(toCountsAboveEdges(counters), sampling);
+    return computeCounterIncreases(toCountsAboveEdges(counters), sampling);
   });
 }
 
-function incompleteHistogramError([first]: readonly Series[], why: string): FlatlineError {
+function incompleteHistogramError([first]: readonly PrometheusSeries[], why: string): FlatlineError {
   return new FlatlineError('invalid-file', `${first!.name} is not a complete histogram: ${why}`, {
     where: 'flag --prometheus',
     fix: 'keep all buckets, both in the query and in the relabeling rules',
@@ -64,15 +67,15 @@ function toCountsAboveEdges({ times, columns }: CounterGroup<Ms>): CounterGroup<
   };
 }
 
-function listEdges({ counts }: Growth<Ms>): Ms[] {
+function listEdges({ counts }: CounterIncreases<Ms>): Ms[] {
   return [...counts.keys()];
 }
 
-function countAbove({ counts }: Growth<Ms>, edge: Ms | undefined): Between {
-  return totalOf(edge === undefined ? [] : counts.get(edge)!);
+function countAbove({ counts }: CounterIncreases<Ms>, edge: Ms | undefined): GuaranteedBounds {
+  return sumCountBounds(edge === undefined ? [] : counts.get(edge)!);
 }
 
-function findEdgeAtOrBelow(growth: Growth<Ms>, limit: Ms): Ms {
+function findEdgeAtOrBelow(growth: CounterIncreases<Ms>, limit: Ms): Ms {
   return listEdges(growth).findLast((edge) => edge <= limit)!;
 }
 
@@ -80,8 +83,8 @@ function findEdgeAtOrBelow(growth: Growth<Ms>, limit: Ms): Ms {
  * Returns bounds on the number of observations longer than `limit`, from the bucket boundaries on either
  * side.
  */
-export function longerThan(buckets: Buckets, limit: Ms): Between {
-  return totalOf(
+export function countObservationsLongerThan(buckets: HistogramBucketCounts, limit: Ms): GuaranteedBounds {
+  return sumCountBounds(
     buckets.map((growth) => {
       const next = listEdges(growth).find((edge) => edge >= limit);
       return {
@@ -93,7 +96,7 @@ export function longerThan(buckets: Buckets, limit: Ms): Between {
 }
 
 /** Returns bounds on the duration that the given fraction of observations exceeds, in the slowest process. */
-function boundTailQuantile(buckets: Buckets, fraction: number): HistogramSummary['longest'] {
+function boundTailQuantile(buckets: HistogramBucketCounts, fraction: number): HistogramSummary['longest'] {
   const perProcess = buckets.map((growth) => {
     const total = countAbove(growth, 0);
     return {
@@ -107,9 +110,11 @@ function boundTailQuantile(buckets: Buckets, fraction: number): HistogramSummary
   return { least: findMax(perProcess.map((bounds) => bounds.least)), most: most < Infinity ? most : null };
 }
 
-export function summaryOf(buckets: Buckets): Pick<HistogramSummary, 'count' | 'typical' | 'longest'> {
+export function summarizeHistogramBuckets(
+  buckets: HistogramBucketCounts,
+): Pick<HistogramSummary, 'count' | 'typical' | 'longest'> {
   return {
-    count: longerThan(buckets, 0),
+    count: countObservationsLongerThan(buckets, 0),
     typical: boundTailQuantile(buckets, 0.5),
     longest: boundTailQuantile(buckets, 0),
   };
@@ -119,7 +124,10 @@ export function summaryOf(buckets: Buckets): Pick<HistogramSummary, 'count' | 't
  * Returns the scrape intervals with an observation above the highest bucket boundary that is at most `limit`.
  * `over` is that boundary.
  */
-export function slowStretches(buckets: Buckets, limit: Ms): { over: Ms; stretches: SampleStretch[] } {
+export function findSlowScrapeIntervals(
+  buckets: HistogramBucketCounts,
+  limit: Ms,
+): { over: Ms; stretches: ScrapeInterval[] } {
   const over = findMin(buckets.map((growth) => findEdgeAtOrBelow(growth, limit)));
   const stretches = buckets.flatMap((growth) => {
     const counts = growth.counts.get(findEdgeAtOrBelow(growth, limit))!;

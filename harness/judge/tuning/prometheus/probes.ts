@@ -4,11 +4,11 @@
  */
 import type { Ms } from '../../../base/model.ts';
 import { sum } from '../../../base/stats/arrays.ts';
-import { type Growth, NONE, totalOf } from './counters.ts';
-import type { Between } from './result.ts';
+import { type CounterIncreases, sumCountBounds, ZERO_COUNT_BOUNDS } from './counters.ts';
+import type { GuaranteedBounds } from './result.ts';
 
-export interface CountedProbes {
-  readonly failed: Between;
+export interface ProbeCountSummary {
+  readonly failed: GuaranteedBounds;
   /** For each episode of failures, the maximum number of probes that can have failed in a row. */
   readonly runs: readonly { readonly failures: number; readonly isAtStart: boolean }[];
   readonly observedTime: Ms;
@@ -23,8 +23,11 @@ export interface CountedProbes {
  * @param containers the probe counts of each container, by result
  * @param interval the configured time between probes
  */
-export function probesOf(containers: readonly Growth<string>[], interval: Ms): CountedProbes {
-  const failed: Between[] = [];
+export function summarizeProbeCounters(
+  containers: readonly CounterIncreases<string>[],
+  interval: Ms,
+): ProbeCountSummary {
+  const failed: GuaranteedBounds[] = [];
   const runs: { failures: number; isAtStart: boolean }[] = [];
   let observedTime = 0;
   let seenTime = 0;
@@ -32,8 +35,8 @@ export function probesOf(containers: readonly Growth<string>[], interval: Ms): C
   for (const { stretches, counts } of containers) {
     let run = { failures: 0, isAtStart: true };
     for (const [i, { from, until, isRestart, isGap }] of stretches.entries()) {
-      const failures = counts.get('failed')?.[i] ?? NONE;
-      const successes = counts.get('successful')?.[i] ?? NONE;
+      const failures = counts.get('failed')?.[i] ?? ZERO_COUNT_BOUNDS;
+      const successes = counts.get('successful')?.[i] ?? ZERO_COUNT_BOUNDS;
       const isBlind = isRestart || isGap;
       // Any probe that was not counted may have failed.
       const unseen = isBlind
@@ -53,7 +56,7 @@ export function probesOf(containers: readonly Growth<string>[], interval: Ms): C
     if (run.failures > 0) runs.push(run);
   }
   return {
-    failed: totalOf(failed),
+    failed: sumCountBounds(failed),
     runs,
     observedTime,
     due: observedTime / interval,
@@ -65,7 +68,7 @@ export function probesOf(containers: readonly Growth<string>[], interval: Ms): C
  * Returns the maximum number of times that `inRow` probes can have failed in a row. A run at the start of the
  * data may continue up to `inRow - 1` earlier failures.
  */
-export function mostRuns({ runs }: CountedProbes, inRow: number): number {
+export function countMaxFailureRuns({ runs }: ProbeCountSummary, inRow: number): number {
   return sum(
     runs.map(({ failures, isAtStart }) => Math.floor((failures + (isAtStart ? inRow - 1 : 0)) / inRow)),
   );

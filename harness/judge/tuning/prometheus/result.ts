@@ -1,19 +1,27 @@
 /** The result of `flatline tune --prometheus`. docs/json.md documents the format. */
 import type { Ms } from '../../../base/model.ts';
 import type { SettingValues } from '../../../catalogue/systems/model/define.ts';
-import type { AnswerResult, Decision, OfferedValues, TunedRow } from '../result.ts';
+import type {
+  KeepOrChangeDecision,
+  SettingsAnalysisResult,
+  SettingValuesWithFailoverTime,
+  TuneResultRow,
+} from '../result.ts';
 
-export const PROMETHEUS_SCHEMA = 'flatline-prometheus/1';
+export const PROMETHEUS_RESULT_SCHEMA = 'flatline-prometheus/1';
 
 /** Guaranteed lower and upper bounds on a value, as opposed to a confidence interval. */
-export interface Between<Most = number> {
+export interface GuaranteedBounds<Most = number> {
   readonly least: number;
   readonly most: Most;
 }
 
 export interface PrometheusResult
-  extends Pick<AnswerResult, 'flatline' | 'system' | 'title' | 'today' | 'interval' | 'settingsFile'> {
-  readonly schema: typeof PROMETHEUS_SCHEMA;
+  extends Pick<
+    SettingsAnalysisResult,
+    'flatline' | 'system' | 'title' | 'today' | 'interval' | 'settingsFile'
+  > {
+  readonly schema: typeof PROMETHEUS_RESULT_SCHEMA;
   /** The Prometheus URL without credentials, or the path of the file that was read. */
   readonly source: string;
   /**
@@ -34,7 +42,7 @@ export interface PrometheusResult
    */
   readonly leaderChanges?: number;
   readonly probes?: {
-    readonly failed: Between;
+    readonly failed: GuaranteedBounds;
     /** The observed time, summed over all containers. */
     readonly observedTime: Ms;
     /**
@@ -44,32 +52,32 @@ export interface PrometheusResult
     readonly otherInterval?: Ms;
   };
   readonly targets: readonly string[];
-  readonly decision: Decision;
+  readonly decision: KeepOrChangeDecision;
   /** The settings to change, with their new values. Empty unless the decision is `change`. */
   readonly changes: SettingValues;
   /** The evaluated options. The option without changes is the current configuration. */
-  readonly options: readonly PrometheusOption[];
+  readonly options: readonly PrometheusEvaluatedConfiguration[];
 }
 
 export interface HistogramSummary {
   readonly name: string;
   /** What the histogram measures, as in "disk writes". */
   readonly what: string;
-  readonly count: Between;
+  readonly count: GuaranteedBounds;
   /**
    * Bounds on the median of the slowest series. `most` is null if the median may lie beyond the last bucket.
    */
-  readonly typical: Between<Ms | null>;
-  readonly longest: Between<Ms | null>;
+  readonly typical: GuaranteedBounds<Ms | null>;
+  readonly longest: GuaranteedBounds<Ms | null>;
   /** The number of leader changes within one sampling step of an observation that took longer than `over`. */
   readonly nearLeaderChanges?: { readonly count: number; readonly over: Ms };
 }
 
-export interface PrometheusOption extends OfferedValues {
+export interface PrometheusEvaluatedConfiguration extends SettingValuesWithFailoverTime {
   /** For each histogram, by name, the number of observations that took longer than this option's timeout. */
-  readonly longer: Readonly<Record<string, Between>>;
+  readonly longer: Readonly<Record<string, GuaranteedBounds>>;
   /** An upper bound on the number of false positives. Absent if the metrics do not give a bound. */
   readonly mostFalsePositives?: number;
   /** The combined verdict on all targets. Absent if there are no targets. */
-  readonly verdict?: TunedRow['verdict'];
+  readonly verdict?: TuneResultRow['verdict'];
 }

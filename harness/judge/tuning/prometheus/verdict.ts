@@ -7,20 +7,22 @@ import { poissonBounds } from '../../../base/stats/intervals.ts';
 import { computeHourlyRate } from '../../../base/stats/mistakes.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import type { SystemDetectorModel } from '../../../catalogue/systems/model/define.ts';
-import type { TunedRow } from '../result.ts';
-import { isOnTime, type Target } from '../targets.ts';
-import type { CountedProbes } from './probes.ts';
+import type { TuneResultRow } from '../result.ts';
+import { isDetectionTimeTarget, type TuneTarget } from '../targets.ts';
+import type { ProbeCountSummary } from './probes.ts';
 
 interface ProbeEvidence {
   readonly model: SystemDetectorModel;
   readonly isToday: boolean;
   /** An upper bound on the number of false positives. For a change, it includes the safety margin. */
   readonly most: number;
-  readonly probes: CountedProbes;
+  readonly probes: ProbeCountSummary;
 }
 
-export function checkTargets(targets: readonly Target[]): void {
-  const unsupported = targets.find((target) => !isOnTime(target) && target.metric !== 'false_positive_rate');
+export function rejectUnsupportedPrometheusTargets(targets: readonly TuneTarget[]): void {
+  const unsupported = targets.find(
+    (target) => !isDetectionTimeTarget(target) && target.metric !== 'false_positive_rate',
+  );
   if (unsupported)
     throw new FlatlineError(
       'unsupported',
@@ -32,15 +34,20 @@ export function checkTargets(targets: readonly Target[]): void {
     );
 }
 
-export function verdictWithin(targets: readonly Target[], evidence: ProbeEvidence): TunedRow['verdict'] {
+export function computeVerdictFromProbeCounts(
+  targets: readonly TuneTarget[],
+  evidence: ProbeEvidence,
+): TuneResultRow['verdict'] {
   const { most, isToday } = evidence;
   const verdicts = targets.map((target) =>
-    isOnTime(target) ? checkDetectionTime(target, evidence) : checkFalsePositiveRate(target, evidence),
+    isDetectionTimeTarget(target)
+      ? checkDetectionTime(target, evidence)
+      : checkFalsePositiveRate(target, evidence),
   );
   if (verdicts.includes('fail')) return 'fail';
   // With only detection-time targets, a trace would select the fast enough option with the fewest false
   // positives. The counts cannot identify that option unless it has none.
-  const mayCost = !isToday && targets.every(isOnTime) && most > 0;
+  const mayCost = !isToday && targets.every(isDetectionTimeTarget) && most > 0;
   return mayCost || verdicts.includes('inconclusive') ? 'inconclusive' : 'pass';
 }
 
@@ -49,9 +56,9 @@ export function verdictWithin(targets: readonly Target[], evidence: ProbeEvidenc
  * if the preceding probe had already failed.
  */
 function checkDetectionTime(
-  { aggregate, value }: Target,
+  { aggregate, value }: TuneTarget,
   { model, probes }: ProbeEvidence,
-): TunedRow['verdict'] {
+): TuneResultRow['verdict'] {
   const timeout = Number(model.with['timeout']);
   const answer = Number(model.with['answerTimeout']);
   if (timeout + answer < value) return 'pass';
@@ -70,9 +77,9 @@ const SCORED_TIME_FRACTION = 0.9;
  * far. A change must meet it with confidence, even if all false positives fall into one half of the time.
  */
 function checkFalsePositiveRate(
-  { value, confidence }: Target,
+  { value, confidence }: TuneTarget,
   { most, isToday, probes }: ProbeEvidence,
-): TunedRow['verdict'] {
+): TuneResultRow['verdict'] {
   const count = isToday ? most : Math.max(2 * most, poissonBounds(most, confidence).high);
   return computeHourlyRate(count, SCORED_TIME_FRACTION * probes.observedTime) < value
     ? 'pass'

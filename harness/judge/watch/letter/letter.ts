@@ -12,9 +12,9 @@ import type { SystemWithCurrentValues } from '../../../catalogue/systems/setting
 import { readTraceParts, TracePartsFolder } from '../../../trace/parts.ts';
 import type { TraceMetadata } from '../../../trace/trace.ts';
 import { removeWatchPauses } from '../../../trace/without-pauses.ts';
-import { advise } from '../../tuning/advice.ts';
-import type { AdviceResult } from '../../tuning/result.ts';
-import type { Target } from '../../tuning/targets.ts';
+import { recommendSystemSettings } from '../../tuning/advice.ts';
+import type { SystemRecommendationResult } from '../../tuning/result.ts';
+import type { TuneTarget } from '../../tuning/targets.ts';
 import { type JudgedBy, readWeek, type Week } from './week.ts';
 
 export const LETTER_SCHEMA = 'flatline-letter/1';
@@ -35,7 +35,7 @@ export interface LetterResult {
    * The recommendation of `flatline tune`, based on all recorded traces. Absent without a system, or if there
    * is nothing to compare.
    */
-  readonly advice?: AdviceResult;
+  readonly advice?: SystemRecommendationResult;
   /** The reason why no recommendation could be computed. */
   readonly noAdvice?: string;
 }
@@ -47,7 +47,7 @@ interface LetterRequest {
   readonly setting: JudgedBy;
   /** The system to recommend settings for. Without a system, the letter has no recommendation. */
   readonly system?: SystemWithCurrentValues | undefined;
-  readonly targets: readonly Target[];
+  readonly targets: readonly TuneTarget[];
   readonly stop: AbortSignal;
 }
 
@@ -99,7 +99,7 @@ async function computeRecommendation({
   try {
     const trace = removeWatchPauses(readTraceParts(folder, { until }));
     const threads = { jobs: availableParallelism(), cache: undefined, stop, progress: () => undefined };
-    return { advice: await advise({ ...system, ...threads, trace, file: folder, targets }) };
+    return { advice: await recommendSystemSettings({ ...system, ...threads, trace, file: folder, targets }) };
   } catch (error) {
     // The rest of the letter is still valid without a recommendation.
     const isExpected =

@@ -13,7 +13,7 @@ import {
 import { deliveryIn } from '../../../dev/testing/trials.ts';
 import { buildOpinionTimeline } from '../../../judge/candidates/opinions.ts';
 import { resolveCandidates } from '../../../judge/candidates/resolve.ts';
-import { prepareReplay } from '../../../judge/tuning/replay-input.ts';
+import { buildReplayInput } from '../../../judge/tuning/replay-input.ts';
 import { computeTraceInfo } from '../../../trace/info/info.ts';
 import { collectSentHeartbeats } from '../../../trace/sent.ts';
 import type { OpinionChange, RecordedTrial } from '../../../trace/trace.ts';
@@ -175,7 +175,7 @@ describe('a wrong clock', () => {
       clocksOff: true,
     } as const;
     const trace = { about, trials: [trial], unfinished: false };
-    expect(() => prepareReplay(trace, 'a.fltrace', {})).toThrow('clock faults');
+    expect(() => buildReplayInput(trace, 'a.fltrace', {})).toThrow('clock faults');
     expect(computeTraceInfo(trace).notes).toEqual([expect.stringContaining('clock faults')]);
   });
 });
