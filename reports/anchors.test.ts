@@ -5,7 +5,7 @@ import { rendered } from '../harness/dev/testing/reports.ts';
 import { checked, result } from '../harness/dev/testing/results.ts';
 import { deriveFindings } from '../harness/judge/scoring/findings.ts';
 import { anchorsIn } from './anchors.ts';
-import { runReport } from './sections/run.ts';
+import { buildRunReport } from './sections/run.ts';
 
 const [first] = checked.scenarios as [ScenarioResult];
 const scenarios = NAMES.map((name) => ({
@@ -44,7 +44,7 @@ test('plain names keep the addresses that people have stored', () => {
 
 test('every link of the page leads to one element', async () => {
   const given: Result = { ...result, scenarios };
-  const report = runReport({ ...given, findings: deriveFindings(given) });
+  const report = buildRunReport({ ...given, findings: deriveFindings(given) });
   const page = (await rendered(report, ['html']))['report.html']!;
   const ids = [...page.matchAll(/ id="([^"]*)"/g)].map(([, id]) => id);
   const links = [...page.matchAll(/ href="#([^"]*)"/g)].map(([, id]) => id);

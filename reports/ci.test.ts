@@ -8,12 +8,12 @@ import { rendered } from '../harness/dev/testing/reports.ts';
 import { checked, EVIL, result } from '../harness/dev/testing/results.ts';
 import { checksOf, evidenceOf } from './checks.ts';
 import { eventSchema } from './jsonl.ts';
-import { runReport } from './sections/run.ts';
+import { buildRunReport } from './sections/run.ts';
 
 const schema = readFileSync(new URL('../harness/dev/testing/junit.xsd', import.meta.url), 'utf8');
 
 async function junitOf(given: Result): Promise<string> {
-  const { 'junit.xml': contents = '' } = await rendered(runReport(given), ['junit']);
+  const { 'junit.xml': contents = '' } = await rendered(buildRunReport(given), ['junit']);
   const { errors } = await validateXML({ xml: { fileName: 'junit.xml', contents }, schema });
   expect(errors.map(({ message }) => message)).toEqual([]);
   return contents;
@@ -86,7 +86,7 @@ describe('junit', () => {
 
 describe('github', () => {
   const linesOf = async (given: Result): Promise<string[]> =>
-    (await rendered(runReport(given), ['github']))['stdout']!.split('\n');
+    (await rendered(buildRunReport(given), ['github']))['stdout']!.split('\n');
 
   test('annotates the line that defines each check', async () => {
     const lines = await linesOf(checked);
@@ -111,7 +111,7 @@ describe('github', () => {
   });
 
   test('converts paths of a project in a subfolder of the repository', async () => {
-    const { stdout } = await rendered(runReport(checked), ['github'], {
+    const { stdout } = await rendered(buildRunReport(checked), ['github'], {
       pathOf: (file) => `packages/a/${file}`,
     });
     expect(stdout).toContain('::error file=packages/a/crash.yaml,title=INVALID');
@@ -164,13 +164,13 @@ describe('github', () => {
   test('prints nothing for a valid run without checks', async () => {
     const { scenarios } = result;
     const sound = { ...result, scenarios: [{ ...scenarios[0]!, invalid: [] }] };
-    expect(await rendered(runReport(sound), ['github'])).toMatchObject({ stdout: '' });
+    expect(await rendered(buildRunReport(sound), ['github'])).toMatchObject({ stdout: '' });
   });
 });
 
 describe('job summary', () => {
   test('has a table of checks with bars, which hostile names cannot break', async () => {
-    const { summary } = await rendered(runReport(checked), ['github']);
+    const { summary } = await rendered(buildRunReport(checked), ['github']);
     const table = summary!
       .split('\n\n')
       .find((part) => part.startsWith('| check |'))!
@@ -186,7 +186,7 @@ describe('job summary', () => {
 
   test('leaves room for what other commands of the step wrote', async () => {
     const of = async (summaryRoom: number) =>
-      (await rendered(runReport(checked), ['github'], { summaryRoom }))['summary'];
+      (await rendered(buildRunReport(checked), ['github'], { summaryRoom }))['summary'];
     expect(Buffer.byteLength((await of(6000))!)).toBeLessThanOrEqual(6000);
     expect(await of(100)).toBeUndefined();
   });
@@ -198,7 +198,7 @@ describe('job summary', () => {
       scenarios: Array.from({ length: 1500 }, () => ({ ...scenario!, checks: [] })),
     };
     const long = { ...many, scenarios: [...checked.scenarios, ...many.scenarios] };
-    const { summary } = await rendered(runReport(long), ['github']);
+    const { summary } = await rendered(buildRunReport(long), ['github']);
     expect(Buffer.byteLength(summary!)).toBeLessThan(1_000_000);
     expect(summary).toContain('Checks: 2 failed');
     expect(summary).toContain('See summary.md');
@@ -206,7 +206,7 @@ describe('job summary', () => {
 });
 
 test('jsonl: every line matches the schema', async () => {
-  const { stdout } = await rendered(runReport({ ...checked, failure: 'no Toxiproxy' }), ['jsonl']);
+  const { stdout } = await rendered(buildRunReport({ ...checked, failure: 'no Toxiproxy' }), ['jsonl']);
   const lines = stdout!.split('\n').map((line) => eventSchema.parse(JSON.parse(line)));
   expect(lines.map(({ event }) => event)).toEqual([
     ...Array.from({ length: 3 }, () => 'scenario'),

@@ -6,10 +6,10 @@ import { rendered } from '../harness/dev/testing/reports.ts';
 import { checked, EVIL, mistake, result, withCrashes } from '../harness/dev/testing/results.ts';
 import { deriveFindings } from '../harness/judge/scoring/findings.ts';
 import { filesNamed, type Report, text } from './model.ts';
-import { runReport } from './sections/run.ts';
+import { buildRunReport } from './sections/run.ts';
 
 async function htmlOf(given: Result): Promise<string> {
-  return (await rendered(runReport(given), ['html']))['report.html']!;
+  return (await rendered(buildRunReport(given), ['html']))['report.html']!;
 }
 
 const [scenario] = result.scenarios as [ScenarioResult];

@@ -15,8 +15,12 @@ import type { SystemRecommendationResult } from '../harness/judge/tuning/result.
 import type { LetterResult } from '../harness/judge/watch/letter/letter.ts';
 import type { CloseCall, PeerWeek, Week } from '../harness/judge/watch/letter/week.ts';
 import type { TimeSpan } from '../harness/trace/timeline.ts';
-import { answerOf, calmerThanToday, comparisons } from './sections/advice-text.ts';
-import { valueText, variedIn } from './sections/options.ts';
+import {
+  describeAlternativeSettings,
+  findValueWithFewerFalsePositives,
+  formatRecommendationHeadline,
+} from './sections/advice-text.ts';
+import { formatSystemSettingValue, listVariedSettings } from './sections/options.ts';
 import { sentence } from './text.ts';
 
 export interface LetterStyle {
@@ -76,10 +80,10 @@ function describeRecommendation(
 
 function describeDecision(advice: SystemRecommendationResult, system: System): string {
   const { decision, today, changes, options, targets, length } = advice;
-  const show = (name: string, value: number): string => valueText(system, name, value);
+  const show = (name: string, value: number): string => formatSystemSettingValue(system, name, value);
   switch (decision) {
     case 'keep':
-      return `keep ${formatList(variedIn(options).map((name) => `${inlineCode(name)} at ${show(name, today[name]!)}`))}`;
+      return `keep ${formatList(listVariedSettings(options).map((name) => `${inlineCode(name)} at ${show(name, today[name]!)}`))}`;
     case 'change': {
       const parts = Object.entries(changes).map(
         ([name, value]) => `${inlineCode(name)} from ${show(name, today[name]!)} to ${show(name, value)}`,
@@ -96,10 +100,11 @@ function describeDecision(advice: SystemRecommendationResult, system: System): s
 /** Returns at most one sentence that supports the recommendation. */
 function describeReason({ advice, week }: LetterResult, { system }: LetterStyle): string[] {
   if (!advice || !system) return [];
-  if (advice.decision === 'change') return comparisons(advice, system).slice(0, 1);
+  if (advice.decision === 'change') return describeAlternativeSettings(advice, system).slice(0, 1);
   if (advice.decision !== 'keep') return [];
-  if (advice.calmer) return [answerOf(advice, system)];
-  const calmer = sumCount(week!, 'falsePositives') > 0 ? calmerThanToday(advice, system) : undefined;
+  if (advice.calmer) return [formatRecommendationHeadline(advice, system)];
+  const calmer =
+    sumCount(week!, 'falsePositives') > 0 ? findValueWithFewerFalsePositives(advice, system) : undefined;
   if (!calmer) return [];
   // Avoid exact numbers: the recommendation is based on all traces, so its counts differ from the week's.
   const which = calmer.avoided === calmer.of ? 'the' : calmer.avoided > calmer.of / 2 ? 'most' : 'some';

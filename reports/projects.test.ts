@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Result } from '../harness/base/result.ts';
 import { rendered } from '../harness/dev/testing/reports.ts';
 import { result } from '../harness/dev/testing/results.ts';
-import { runReport } from './sections/run.ts';
+import { buildRunReport } from './sections/run.ts';
 
 test('every report distinguishes the same scenario in two projects or with two seeds', async () => {
   const [one] = result.scenarios as [Result['scenarios'][number]];
@@ -30,7 +30,9 @@ test('every report distinguishes the same scenario in two projects or with two s
     parts: [part],
     pooled,
   };
-  const files = await rendered(runReport(both), ['terminal', 'markdown', 'csv', 'html'], { verbose: true });
+  const files = await rendered(buildRunReport(both), ['terminal', 'markdown', 'csv', 'html'], {
+    verbose: true,
+  });
   expect(files['stdout']).toMatch(/^v › crash, seed 7$/m);
   expect(files['stdout']).toMatch(/network +toxiproxy[\s\S]*network +simulated/);
   expect(files['stdout']).toMatch(/merged from 1 run\n[\s\S]*Test CPU[\s\S]*Other CPU/);

@@ -2,7 +2,7 @@ import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { reporters } from '../../reports/index.ts';
-import { runReport } from '../../reports/sections/run.ts';
+import { buildRunReport } from '../../reports/sections/run.ts';
 import { formatRunListText } from '../app/cli/run-list.ts';
 import { silentProgress } from '../base/progress.ts';
 import { pickReproducibleFields } from '../base/result/reproducible.ts';
@@ -141,7 +141,7 @@ describe('a project of traces', () => {
     const { result } = (await completedOnce()).outcome;
     const outputs = await Promise.all(
       Object.values(reporters).map(async (reporter) =>
-        reporter.render(runReport(result), { color: false, width: 200, verbose: true }),
+        reporter.render(buildRunReport(result), { color: false, width: 200, verbose: true }),
       ),
     );
     const texts = outputs.flatMap((files) => Object.values(files));

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { curveOf, pointOf, traceCurvesOf } from '../../harness/dev/testing/curves.ts';
 import { computeTraceParetoFronts } from '../../harness/judge/tuning/frontier.ts';
 import type { ConfigurationReplayResult } from '../../harness/judge/tuning/result.ts';
-import { curvesOf } from '../sections/trace.ts';
+import { buildTraceCurvesSpec } from '../sections/trace.ts';
 import { compileChart } from './compile.ts';
 
 const points = [pointOf('a:x=1', 100, 900), pointOf('a:x=2', 300, 20), pointOf('a:x=3', 900, 0)];
@@ -11,7 +11,7 @@ function chart(today: readonly ConfigurationReplayResult[]) {
   const frontiers = computeTraceParetoFronts(
     traceCurvesOf([curveOf('a', points), curveOf('b', [pointOf('b:x=1', 400, 7)])], { today }),
   );
-  return curvesOf(frontiers, 'p50', ['a', 'b'])!;
+  return buildTraceCurvesSpec(frontiers, 'p50', ['a', 'b'])!;
 }
 
 /** Returns the chart's labels with their positions. */

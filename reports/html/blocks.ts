@@ -4,27 +4,27 @@ import type { Block, Cell, Fact, Report, Section, Table, Text } from '../model.t
 import { Html, html } from './markup.ts';
 
 /** Renders the body of a generic report page: the title, navigation links, the sections and a footer. */
-export async function sectionsPage({ title, facts, sections }: Report): Promise<Html> {
+export async function renderSectionsPage({ title, facts, sections }: Report): Promise<Html> {
   const links = sections.flatMap(({ id, heading }) =>
     id === undefined ? [] : [renderLink(id, heading ?? '')],
   );
   return html`<header><b>flatline</b></header>
 <main class="sections">
-<h1${title.length > LONG && html` class="long"`}>${unbrokenNames(title)}</h1>
+<h1${title.length > MAX_LARGE_HEADLINE_CHARS && html` class="long"`}>${renderWithUnbrokenNames(title)}</h1>
 ${links.length > 1 && html`<nav aria-label="Sections">${links}</nav>`}
 ${await Promise.all(sections.map(renderSection))}
-${facts.length > 0 && html`<footer><h2>About this report</h2>${factList(facts)}</footer>`}
+${facts.length > 0 && html`<footer><h2>About this report</h2>${renderFactList(facts)}</footer>`}
 </main>`;
 }
 
 /** Headlines with more characters than this are set in a smaller font. */
-export const LONG = 80;
+export const MAX_LARGE_HEADLINE_CHARS = 80;
 
 /**
  * Wraps hyphenated names such as `lease-duration` and `--jobs` in spans, so that browsers do not break lines
  * inside them.
  */
-export function unbrokenNames(text: string): Html[] {
+export function renderWithUnbrokenNames(text: string): Html[] {
   return text
     .split(/(\S*\w-\w\S*|--\w\S*)/)
     .map((part, i) => (i % 2 === 1 ? html`<span class="word">${part}</span>` : html`${part}`));
@@ -33,10 +33,10 @@ export function unbrokenNames(text: string): Html[] {
 async function renderSection({ heading, id, more, blocks }: Section): Promise<Html> {
   if (more)
     return html`<section${idAttribute(id)} class="more"><details><summary><h2>${heading}</h2></summary>
-${await blocksHtml(blocks)}</details></section>
+${await renderHtmlBlocks(blocks)}</details></section>
 `;
   return html`<section${idAttribute(id)}>${heading !== undefined && html`<h2>${heading}</h2>`}
-${await blocksHtml(blocks)}</section>
+${await renderHtmlBlocks(blocks)}</section>
 `;
 }
 
@@ -44,7 +44,7 @@ ${await blocksHtml(blocks)}</section>
  * Renders a list of report blocks.
  * @param level The heading level for the titles of tables and charts.
  */
-export async function blocksHtml(blocks: readonly Block[], level: 3 | 4 = 3): Promise<Html> {
+export async function renderHtmlBlocks(blocks: readonly Block[], level: 3 | 4 = 3): Promise<Html> {
   return html`${await Promise.all(blocks.map((block) => renderBlock(block, level)))}`;
 }
 
@@ -55,9 +55,9 @@ async function renderBlock(block: Block, level: 3 | 4): Promise<Html> {
     case 'list':
       return html`<ul>${block.items.map(({ text, tone }) => html`<li${tone && html` class="${tone}"`}>${text}</li>`)}</ul>`;
     case 'facts':
-      return factList(block.facts);
+      return renderFactList(block.facts);
     case 'table':
-      return tableHtml(block, level);
+      return renderHtmlTable(block, level);
     case 'code':
       return html`<pre class="scroll" tabindex="0">${block.lines.map(
         ({ text, change }) => html`<span${change && html` class="${change}"`}>${text}
@@ -74,7 +74,7 @@ ${await renderChart(spec, title)}${narrow && html`<div class="narrow">${await re
     case 'details': {
       const { summary, verdict, open } = block;
       return html`<details${toneAttribute(verdict)}${open && html` open`}><summary>${verdict && html`<strong class="${verdict}">${verdict}</strong> `}${summary}</summary>
-${await blocksHtml(block.blocks, level)}</details>`;
+${await renderHtmlBlocks(block.blocks, level)}</details>`;
     }
   }
 }
@@ -83,7 +83,7 @@ async function renderChart(spec: object, title: string): Promise<Html> {
   return html`<div class="scroll" tabindex="0" role="group" aria-label="${title}"><div class="chart" role="img" aria-label="${title}"><div aria-hidden="true">${new Html(await drawChart(spec))}</div></div></div>`;
 }
 
-export function factList(facts: readonly Fact[]): Html {
+export function renderFactList(facts: readonly Fact[]): Html {
   const entries = facts.map(
     ([name, value]) =>
       html`<div><dt>${name}</dt><dd>${typeof value === 'string' ? value : renderCell(value)}</dd></div>`,
@@ -95,7 +95,7 @@ export function factList(facts: readonly Fact[]): Html {
  * Renders a table with its title and notes. With `labelsCells`, each cell gets its column header in a
  * `data-head` attribute, which run/stacked.ts displays on phones.
  */
-export function tableHtml(
+export function renderHtmlTable(
   { title, columns, rows, notes = [] }: Table,
   level: 3 | 4,
   { labelsCells = false } = {},

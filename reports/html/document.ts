@@ -1,10 +1,10 @@
 /** Wraps a page body in a self-contained HTML document that needs no network access. */
 import { createHash } from 'node:crypto';
 import { type Html, html } from './markup.ts';
-import { script as commonScript } from './script.ts';
-import { css } from './style.ts';
+import { sharedPageScript as commonScript } from './script.ts';
+import { sharedPageCss } from './style.ts';
 
-export function htmlDocument(title: string, body: Html, pageCss = '', pageScript = ''): string {
+export function renderHtmlDocument(title: string, body: Html, pageCss = '', pageScript = ''): string {
   const script = commonScript + pageScript;
   const hash = createHash('sha256').update(script).digest('base64');
   const policy = `default-src 'none'; script-src 'sha256-${hash}'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'`;
@@ -15,7 +15,7 @@ export function htmlDocument(title: string, body: Html, pageCss = '', pageScript
 <meta name="viewport" content="width=device-width,initial-scale=1">
 <meta http-equiv="Content-Security-Policy" content="${policy}">
 ${html`<title>${title}</title>`.text}
-<style>${css}${pageCss}</style>
+<style>${sharedPageCss}${pageCss}</style>
 </head>
 <body>
 ${body.text}

@@ -1,18 +1,23 @@
 import { RESULT_SCHEMA, type Result } from '../../harness/base/result.ts';
 import { defineReporter } from '../define.ts';
 import type { Report } from '../model.ts';
-import { sectionsPage } from './blocks.ts';
-import { htmlDocument } from './document.ts';
-import { runPage, titleOf } from './run/index.ts';
-import { nodesScript } from './run/overhead/nodes.ts';
-import { runCss } from './run/style.ts';
+import { renderSectionsPage } from './blocks.ts';
+import { renderHtmlDocument } from './document.ts';
+import { formatRunPageTitle, renderRunPage } from './run/index.ts';
+import { clusterSizeInputScript } from './run/overhead/nodes.ts';
+import { runPageCss } from './run/style.ts';
 
 export default defineReporter<unknown>({
   description: 'report.html: tables and charts in one self-contained file',
   async render(report) {
     const page = isRunReport(report)
-      ? htmlDocument(titleOf(report.result), await runPage(report), runCss, nodesScript)
-      : htmlDocument(report.title, await sectionsPage(report));
+      ? renderHtmlDocument(
+          formatRunPageTitle(report.result),
+          await renderRunPage(report),
+          runPageCss,
+          clusterSizeInputScript,
+        )
+      : renderHtmlDocument(report.title, await renderSectionsPage(report));
     return { [report.files.html]: page };
   },
 });

@@ -3,7 +3,7 @@
  * that the reader selects, expands the collapsed target of a link, and adds tooltips to table cells. Pages
  * also work without JavaScript.
  */
-export const script = `(() => {
+export const sharedPageScript = `(() => {
   const select = document.querySelector('#today select');
   const answer = document.querySelector('#today [role=status]');
 

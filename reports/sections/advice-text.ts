@@ -9,37 +9,50 @@ import type {
   EvaluatedSystemConfiguration,
   SystemRecommendationResult,
 } from '../../harness/judge/tuning/result.ts';
-import { costText, speedText } from './difference.ts';
-import { changesText, isSame, isToday, markOf, valueText, variedIn } from './options.ts';
-import { perhapsText, proofText, undecided } from './recording-length.ts';
-import { countText } from './settings.ts';
+import { describeDetectionTimeChange, describeFalsePositiveChange } from './difference.ts';
+import {
+  areChangesEqual,
+  formatSettingChanges,
+  formatSystemSettingValue,
+  getOptionRowHighlight,
+  isCurrentOption,
+  listVariedSettings,
+} from './options.ts';
+import {
+  describeTraceLengthToConfirm,
+  describeTraceLengthToImprove,
+  formatInconclusiveHeadline,
+} from './recording-length.ts';
+import { formatFalsePositiveCount } from './settings.ts';
 
 /** If a recommended change multiplies the false positives by more than this factor, the headline says so. */
 const NOTABLE_FALSE_POSITIVE_FACTOR = 2;
 
 /** Formats the decision as one sentence, as in "Change heartbeat-interval from 100 to 200." */
-export function answerOf(
+export function formatRecommendationHeadline(
   { decision, changes, calmer, today, length, needed, options, targets }: SystemRecommendationResult,
   system: System,
 ): string {
-  const formatValue = (name: string, value: number): string => valueText(system, name, value);
+  const formatValue = (name: string, value: number): string => formatSystemSettingValue(system, name, value);
   switch (decision) {
     case 'keep': {
       if (calmer) {
-        const current = options.find(isToday)!;
-        const alternative = options.find((option) => isSame(option.changes, calmer))!;
-        const names = variedIn(options).filter((name) => current.values[name] !== alternative.values[name]);
+        const current = options.find(isCurrentOption)!;
+        const alternative = options.find((option) => areChangesEqual(option.changes, calmer))!;
+        const names = listVariedSettings(options).filter(
+          (name) => current.values[name] !== alternative.values[name],
+        );
         const formatValues = ({ values }: EvaluatedSystemConfiguration): string =>
           formatList(
             names.map((name) => `${names.length > 1 ? `${name} ` : ''}${formatValue(name, values[name]!)}`),
           );
-        const currentCount = countText(current.figures.falsePositives);
-        const alternativeCount = countText(alternative.figures.falsePositives);
+        const currentCount = formatFalsePositiveCount(current.figures.falsePositives);
+        const alternativeCount = formatFalsePositiveCount(alternative.figures.falsePositives);
         return `Set a target to decide: ${formatValues(current)} causes ${currentCount} false positives, while ${formatValues(alternative)} causes only ${alternativeCount}.`;
       }
-      const kept = variedIn(options).map((name) => `${name} at ${formatValue(name, today[name]!)}`);
+      const kept = listVariedSettings(options).map((name) => `${name} at ${formatValue(name, today[name]!)}`);
       const targetsClause = `${kept.length > 1 ? 'they meet' : 'it meets'} the targets${needed === undefined ? '' : ' so far'}, with `;
-      const count = countText(options.find(isToday)!.figures.falsePositives);
+      const count = formatFalsePositiveCount(options.find(isCurrentOption)!.figures.falsePositives);
       const falsePositivesClause = `${pluralize(count === '0' ? 'no' : count, 'false positive')} in ${formatDurationInWords(length)}`;
       return `Keep ${formatList(kept)}: ${targets.length > 0 ? targetsClause : ''}${falsePositivesClause}.`;
     }
@@ -47,8 +60,8 @@ export function answerOf(
       const parts = Object.entries(changes).map(
         ([name, value]) => `${name} from ${formatValue(name, today[name]!)} to ${formatValue(name, value)}`,
       );
-      const before = countFalsePositives(options.find(isToday)!);
-      const after = countFalsePositives(options.find((option) => isSame(option.changes, changes))!);
+      const before = countFalsePositives(options.find(isCurrentOption)!);
+      const after = countFalsePositives(options.find((option) => areChangesEqual(option.changes, changes))!);
       const costClause =
         after > Math.max(NOTABLE_FALSE_POSITIVE_FACTOR * before, before + 1)
           ? `, if you can accept ${after} false positives in ${formatDurationInWords(length)} instead of ${before}`
@@ -56,7 +69,7 @@ export function answerOf(
       return `Change ${formatList(parts)}${costClause}.`;
     }
     case 'too little data':
-      return undecided(length, needed);
+      return formatInconclusiveHeadline(length, needed);
     case 'no setting': {
       const marginClause = options.some(({ barely }) => barely) ? ' with a safety margin' : '';
       return `No configuration of ${system.title} meets ${formatList(targets)}${marginClause}.`;
@@ -65,18 +78,18 @@ export function answerOf(
 }
 
 /** Returns sentences that compare the current settings with the alternatives that matter for the decision. */
-export function comparisons(result: SystemRecommendationResult, system: System): string[] {
+export function describeAlternativeSettings(result: SystemRecommendationResult, system: System): string[] {
   const { options, decision } = result;
-  const current = options.find(isToday)!;
+  const current = options.find(isCurrentOption)!;
   switch (decision) {
     case 'keep':
       return describeNeighbouringValues(result, system);
     case 'change': {
-      const recommended = options.find((option) => markOf(option, result) === 'winner')!;
+      const recommended = options.find((option) => getOptionRowHighlight(option, result) === 'winner')!;
       const missed = listMissedTargets(current);
       const why = missed.length > 0 ? `The current settings do not meet ${formatList(missed)}. ` : '';
       return [
-        `${why}With this change, crashes are detected ${speedText(getMedianDetectionTime(recommended), getMedianDetectionTime(current))}, ${costText(countFalsePositives(recommended), countFalsePositives(current))}.`,
+        `${why}With this change, crashes are detected ${describeDetectionTimeChange(getMedianDetectionTime(recommended), getMedianDetectionTime(current))}, ${describeFalsePositiveChange(countFalsePositives(recommended), countFalsePositives(current))}.`,
       ];
     }
     case 'no setting':
@@ -99,10 +112,10 @@ function describeTargetRange(
   { options }: SystemRecommendationResult,
   system: System,
 ): string {
-  const [main] = variedIn(options);
+  const [main] = listVariedSettings(options);
   const meeting = options.filter(({ verdicts }) => verdicts[index]!.verdict !== 'fail');
   const formatMainValue = (option: EvaluatedSystemConfiguration | undefined) =>
-    option && main !== undefined && valueText(system, main, option.values[main]!);
+    option && main !== undefined && formatSystemSettingValue(system, main, option.values[main]!);
   const first = formatMainValue(meeting[0]);
   const last = formatMainValue(meeting.at(-1));
   if (!first || !last) return `No value meets ${target}.`;
@@ -119,7 +132,7 @@ function describeRefusedValues(
   const [longest] = silences;
   if (!refusal || !longest) return [];
   const values = Object.entries(refusal.changes).map(
-    ([name, value]) => `${name} ${valueText(system, name, value)}`,
+    ([name, value]) => `${name} ${formatSystemSettingValue(system, name, value)}`,
   );
   return [
     `Tolerating the longest gap (${formatDurationInWords(longest.length)}) would require ${formatList(values)}, but ${refusal.why}.`,
@@ -130,9 +143,9 @@ function describeClosestOption(
   { options, closest, targets }: SystemRecommendationResult,
   system: System,
 ): string[] {
-  const nearest = options.find(({ changes }) => isSame(changes, closest));
+  const nearest = options.find(({ changes }) => areChangesEqual(changes, closest));
   if (!nearest || targets.length > 1) return [];
-  const name = changesText(nearest.changes, system) || 'The current configuration';
+  const name = formatSettingChanges(nearest.changes, system) || 'The current configuration';
   return [`${name} comes closest.`];
 }
 
@@ -154,7 +167,7 @@ function countFalsePositives({ figures }: EvaluatedSystemConfiguration): number 
  */
 function describeNeighbouringValues(result: SystemRecommendationResult, system: System): string[] {
   const { options, tolerated, needed, targets } = result;
-  const index = options.findIndex(isToday);
+  const index = options.findIndex(isCurrentOption);
   const current = options[index]!;
   const before = countFalsePositives(current);
   const faster = options[index - 1];
@@ -168,9 +181,11 @@ function describeNeighbouringValues(result: SystemRecommendationResult, system: 
           ? ''
           : `, but leave less margin: gaps between heartbeats reached ${formatDurationInWords(tolerated)}`;
     const sooner = formatDurationInWords(getMedianDetectionTime(current) - getMedianDetectionTime(faster));
-    lines.push(`${changesText(faster.changes, system)} would detect crashes ${sooner} sooner${costClause}.`);
+    lines.push(
+      `${formatSettingChanges(faster.changes, system)} would detect crashes ${sooner} sooner${costClause}.`,
+    );
   }
-  const calmer = calmerThanToday(result, system);
+  const calmer = findValueWithFewerFalsePositives(result, system);
   if (calmer) {
     const { value, avoided, of, later } = calmer;
     const everyFalsePositive = of === 1 ? 'the false positive' : `all ${of} false positives`;
@@ -179,7 +194,10 @@ function describeNeighbouringValues(result: SystemRecommendationResult, system: 
   }
   if (targets.length === 0 && before > 0)
     lines.push('To set a false-positive budget, add --target "false_positive_rate < 1/d"');
-  if (needed !== undefined) lines.push(targets.length > 0 ? proofText(needed) : perhapsText(needed));
+  if (needed !== undefined)
+    lines.push(
+      targets.length > 0 ? describeTraceLengthToConfirm(needed) : describeTraceLengthToImprove(needed),
+    );
   return lines;
 }
 
@@ -187,15 +205,15 @@ function describeNeighbouringValues(result: SystemRecommendationResult, system: 
  * Finds the next slower value that avoids at least half of the current false positives, or failing that any
  * of them. Returns how many it avoids and how much later it detects crashes, or undefined if no value helps.
  */
-export function calmerThanToday({ options }: SystemRecommendationResult, system: System) {
-  const index = options.findIndex(isToday);
+export function findValueWithFewerFalsePositives({ options }: SystemRecommendationResult, system: System) {
+  const index = options.findIndex(isCurrentOption);
   const current = options[index]!;
   const before = countFalsePositives(current);
   const slower = options.slice(index + 1).filter((option) => countFalsePositives(option) < before);
   const calmer = slower.find((option) => countFalsePositives(option) <= before / 2) ?? slower[0];
   if (!calmer) return undefined;
   return {
-    value: changesText(calmer.changes, system),
+    value: formatSettingChanges(calmer.changes, system),
     avoided: before - countFalsePositives(calmer),
     of: before,
     later: formatDurationInWords(getMedianDetectionTime(calmer) - getMedianDetectionTime(current)),
@@ -203,14 +221,14 @@ export function calmerThanToday({ options }: SystemRecommendationResult, system:
 }
 
 /** Describes the gaps that no configuration can tolerate. Such gaps point to a problem in the network. */
-export function aboutSilences({
+export function describeIntolerableGaps({
   options,
   silences,
   unavoidable,
   about,
   observedTime,
 }: SystemRecommendationResult): string[] {
-  const current = options.find(isToday)!;
+  const current = options.find(isCurrentOption)!;
   const total = countFalsePositives(current);
   const [longest] = silences;
   const suspectedTime = (1 - current.figures.accuracy) * observedTime;
@@ -245,9 +263,9 @@ function formatTraceTime(at: Ms, startedAt: number | undefined): string {
  * Lists the values that were not evaluated, with the reason. They might meet the targets if another setting
  * changed first.
  */
-export function refused({ today }: SystemRecommendationResult, system: System): string[] {
+export function describeUnevaluatedValues({ today }: SystemRecommendationResult, system: System): string[] {
   return Array.from(groupExcludedValuesByReason(system, today), ([why, values]) => {
-    const shown = values.map(([name, value]) => valueText(system, name, value));
+    const shown = values.map(([name, value]) => formatSystemSettingValue(system, name, value));
     return `Not evaluated: ${values[0]![0]} ${formatList(shown)}, because ${why}.`;
   });
 }
@@ -256,8 +274,11 @@ export function refused({ today }: SystemRecommendationResult, system: System): 
  * Explains an unusually high p99 detection time. With regular heartbeats, detection takes at most the timeout
  * plus the wait for the next check, so anything longer comes from heartbeats that arrived late.
  */
-export function aboutQueues({ options, interval }: SystemRecommendationResult, system: System): string[] {
-  const { values, figures: currentFigures } = options.find(isToday)!;
+export function explainHighP99DetectionTime(
+  { options, interval }: SystemRecommendationResult,
+  system: System,
+): string[] {
+  const { values, figures: currentFigures } = options.find(isCurrentOption)!;
   const { p50, p99 } = currentFigures.detection;
   const checkPeriod = getDeadlineCheckPeriod(system.model(values));
   if (p50 === null || p99 === null || p99 <= 1.1 * (p50 + (interval + checkPeriod) / 2)) return [];

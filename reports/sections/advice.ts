@@ -31,20 +31,35 @@ import { adviceChart } from '../charts/advice.ts';
 import { PHONE } from '../charts/theme.ts';
 import { type Block, type Fact, figures, filesNamed, type Report, tableOf, text } from '../model.ts';
 import { showMachine } from '../text.ts';
-import { aboutQueues, aboutSilences, answerOf, comparisons, refused } from './advice-text.ts';
-import { isToday, markOf, nameOf, settingColumns, variedIn } from './options.ts';
-import { howToRecord } from './recording-length.ts';
-import { countText, isNone } from './settings.ts';
-import { besidesText, settingsBasis } from './settings-file.ts';
-import { aboutLog } from './system-log.ts';
+import {
+  describeAlternativeSettings,
+  describeIntolerableGaps,
+  describeUnevaluatedValues,
+  explainHighP99DetectionTime,
+  formatRecommendationHeadline,
+} from './advice-text.ts';
+import {
+  buildSettingColumns,
+  formatOptionLabel,
+  getOptionRowHighlight,
+  isCurrentOption,
+  listVariedSettings,
+} from './options.ts';
+import { buildLongerTraceInstructions } from './recording-length.ts';
+import { formatFalsePositiveCount, isNegligibleCount } from './settings.ts';
+import { describeOtherFactors, describeSettingsSource } from './settings-file.ts';
+import { buildLogFindingBlocks } from './system-log.ts';
 
-export function adviceReport(
+export function buildSystemRecommendationReport(
   result: SystemRecommendationResult,
   system: System,
 ): Report<SystemRecommendationResult> {
   const { about, decision, flatline, settingsFile } = result;
   return {
-    title: prependNoticeToHeadline(formatUsingDefaultsNotice(settingsFile), answerOf(result, system)),
+    title: prependNoticeToHeadline(
+      formatUsingDefaultsNotice(settingsFile),
+      formatRecommendationHeadline(result, system),
+    ),
     files: filesNamed('tune'),
     facts: [
       ['system', `${system.title}, defaults of ${system.version}`],
@@ -56,10 +71,10 @@ export function adviceReport(
     sections: [
       {
         blocks: [
-          ...(result.log ? aboutLog(result.log, system) : []),
+          ...(result.log ? buildLogFindingBlocks(result.log, system) : []),
           ...buildBasisNote(result, system),
           ...(decision === 'too little data'
-            ? howToRecord(
+            ? buildLongerTraceInstructions(
                 result.needed,
                 chooseRecordingInterval(system, result.today),
                 result.log?.logs,
@@ -69,12 +84,12 @@ export function adviceReport(
           ...buildOptionChart(result, system),
           buildOptionTable(result, system),
           ...buildList([
-            ...comparisons(result, system),
+            ...describeAlternativeSettings(result, system),
             ...(system.falsePositive ? [`A false positive means that ${system.falsePositive}.`] : []),
-            ...besidesText(system, result.today),
-            ...aboutSilences(result),
-            ...aboutQueues(result, system),
-            ...(decision === 'no setting' ? refused(result, system) : []),
+            ...describeOtherFactors(system, result.today),
+            ...describeIntolerableGaps(result),
+            ...explainHighP99DetectionTime(result, system),
+            ...(decision === 'no setting' ? describeUnevaluatedValues(result, system) : []),
           ]),
           ...(decision === 'change'
             ? [...buildChangeInstructions(result, system), ...buildVerificationCommand(result, system)]
@@ -155,7 +170,7 @@ function buildBasisNote(result: SystemRecommendationResult, system: System): Blo
         ]
       : []),
     ...(!settingsFile && isDefault ? ['No settings file was given, so this assumes the defaults.'] : []),
-    ...(settingsFile ? [settingsBasis(result, system)] : []),
+    ...(settingsFile ? [describeSettingsSource(result, system)] : []),
   ];
   return lines.length > 0 ? [text(lines.join(' '), 'aside')] : [];
 }
@@ -171,12 +186,12 @@ function formatIntervalAfterEvery(interval: Ms): string {
  */
 function buildOptionChart(result: SystemRecommendationResult, system: System): Block[] {
   const { options, decision, length } = result;
-  const [main] = variedIn(options);
+  const [main] = listVariedSettings(options);
   const choices = options.map((option) => ({
-    name: nameOf(option, options, system),
-    mark: markOf(option, result),
+    name: formatOptionLabel(option, options, system),
+    mark: getOptionRowHighlight(option, result),
     time: option.figures.detection.p50,
-    falsePositives: isNone(option.figures.falsePositives) ? 0 : option.figures.falsePositives,
+    falsePositives: isNegligibleCount(option.figures.falsePositives) ? 0 : option.figures.falsePositives,
     missesTargets: option.verdict !== undefined && option.verdict !== 'pass',
   }));
   const hasNoFalsePositives = choices.every(({ falsePositives }) => falsePositives === 0);
@@ -202,7 +217,7 @@ function buildOptionTable(result: SystemRecommendationResult, system: System): B
   return tableOf<EvaluatedSystemConfiguration>(
     result.options,
     [
-      ...settingColumns(result.options, system),
+      ...buildSettingColumns(result.options, system),
       figures(
         'detection p50',
         ({ figures: { detection } }) => formatMeasuredSeconds(detection.p50),
@@ -215,7 +230,7 @@ function buildOptionTable(result: SystemRecommendationResult, system: System): B
       ),
       figures(
         'false positives',
-        ({ figures: { falsePositives } }) => countText(falsePositives),
+        ({ figures: { falsePositives } }) => formatFalsePositiveCount(falsePositives),
         'How often a live peer was suspected.',
       ),
       figures('meets targets', (option) => {
@@ -224,11 +239,11 @@ function buildOptionTable(result: SystemRecommendationResult, system: System): B
         if (verdict === 'pass' && barely) return 'barely';
         // Only the current settings are highlighted as failing, because an unused value that misses a target
         // is not a problem.
-        const isMarked = verdict === 'pass' || isToday(option);
+        const isMarked = verdict === 'pass' || isCurrentOption(option);
         return { text: MEETS_TARGETS_LABELS[verdict], ...(isMarked && { verdict }) };
       }),
     ],
-    { markOf: (option) => markOf(option, result), notes: buildTableNotes(result, system) },
+    { markOf: (option) => getOptionRowHighlight(option, result), notes: buildTableNotes(result, system) },
   );
 }
 
@@ -249,7 +264,7 @@ function buildTableNotes(
       'barely: misses a target on one half of the trace, or if gaps were 10% longer',
     ),
     ...noteIfAny(
-      ({ figures: { falsePositives: count } }) => !isNone(count) && count < 0.5,
+      ({ figures: { falsePositives: count } }) => !isNegligibleCount(count) && count < 0.5,
       '0–1: a false positive is possible, depending on when the system checks its peers',
     ),
     // This table shows only detection time, whereas the reports without a trace include the failover.
@@ -327,7 +342,7 @@ function buildTargetVerdicts(result: SystemRecommendationResult): Block[] {
   if (result.targets.length === 0) return [];
   const heads = { current: 'Current settings:', winner: 'Recommended settings:' };
   return result.options.flatMap((option): Block[] => {
-    const mark = markOf(option, result);
+    const mark = getOptionRowHighlight(option, result);
     if (!mark) return [];
     const items = option.verdicts.map(({ target, verdict, why }) => ({
       text: `${target}: ${verdict}, ${why}`,

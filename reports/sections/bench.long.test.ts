@@ -9,10 +9,10 @@ import {
   type CallTimingStats,
   type DetectorBenchMetrics,
 } from '../../harness/judge/candidates/bench/result.ts';
-import { benchReport } from './bench.ts';
+import { buildBenchReport } from './bench.ts';
 
 async function benchFiles(given: BenchResult): Promise<Record<string, string>> {
-  return rendered(benchReport(given), ['terminal', 'json', 'csv', 'html']);
+  return rendered(buildBenchReport(given), ['terminal', 'json', 'csv', 'html']);
 }
 
 const timing = (p50: number): CallTimingStats => ({

@@ -5,7 +5,7 @@ import { type ColumnOf, figures, filesNamed, type Report, tableOf, text, words }
 import { showMachine } from '../text.ts';
 
 /** Builds the report of `flatline bench`: the time per heartbeat and the memory per peer of each detector. */
-export function benchReport(result: BenchResult): Report<BenchResult> {
+export function buildBenchReport(result: BenchResult): Report<BenchResult> {
   const loop = { ...result.baseline, label: 'bare loop', params: {}, ratio: 1 };
   const { machine, seed, beats, time, batch, flatline } = result;
   return {

@@ -9,7 +9,7 @@ import { parseModelParams } from '../../harness/catalogue/systems/model/modelled
 import type { SettingsAnalysisOption, SettingsAnalysisResult } from '../../harness/judge/tuning/result.ts';
 import { MEDIAN_ROUND_TRIP_CAVEAT } from '../../harness/trace/generate/regions/regions.ts';
 import { type Block, type ColumnOf, text, words } from '../model.ts';
-import { valueText } from './options.ts';
+import { formatSystemSettingValue } from './options.ts';
 
 type Network = NonNullable<SettingsAnalysisResult['network']>;
 
@@ -17,7 +17,7 @@ type Network = NonNullable<SettingsAnalysisResult['network']>;
  * Returns the opening sentence of the report, which says whether the settings suit the round-trip time
  * between the regions. Returns undefined if the system has no applicable rule.
  */
-export function verdictOnRegions(
+export function formatRegionVerdict(
   { network, today }: SettingsAnalysisResult,
   system: System,
 ): string | undefined {
@@ -27,15 +27,15 @@ export function verdictOnRegions(
   if (limit !== undefined && limit <= roundTrip)
     return `These regions are too far apart: the response timeout is ${formatRoundedMilliseconds(limit)}, but a round trip takes ${formatRoundedMilliseconds(roundTrip)}.`;
   if (!rule) return undefined;
-  const current = valueText(system, rule.setting, today[rule.setting]!);
-  const minimum = valueText(system, rule.setting, rule.least);
+  const current = formatSystemSettingValue(system, rule.setting, today[rule.setting]!);
+  const minimum = formatSystemSettingValue(system, rule.setting, rule.least);
   return rule.kept
     ? `${rule.setting} ${current} is long enough for these regions (minimum: ${minimum}).`
     : `${rule.setting} ${current} is too short for these regions (minimum: ${minimum}).`;
 }
 
 /** Describes the longest round trip between the regions, and what it requires of the system's settings. */
-export function aboutRegions(result: SettingsAnalysisResult, system: System): Block[] {
+export function buildRegionLatencyBlocks(result: SettingsAnalysisResult, system: System): Block[] {
   const { network } = result;
   if (!network) return [];
   const { pairs, roundTrip, source, rule } = network;
@@ -64,7 +64,10 @@ function describeRoundTripRule(
   if (kept) return [requirement];
   const sufficient = options.find(({ values }) => values[setting]! >= least);
   if (sufficient)
-    return [requirement, `Use ${valueText(system, setting, sufficient.values[setting]!)} or more.`];
+    return [
+      requirement,
+      `Use ${formatSystemSettingValue(system, setting, sufficient.values[setting]!)} or more.`,
+    ];
   const problem =
     system.problem?.({ ...today, [setting]: least }) ??
     'no value that long is compatible with your other settings';
@@ -85,7 +88,7 @@ function buildIntervalNote(
   const { name } = interval;
   const from = Math.ceil(interval.from * roundTrip);
   const to = Math.floor(interval.to * roundTrip);
-  const formatValue = (ms: Ms): string => valueText(system, name, ms);
+  const formatValue = (ms: Ms): string => formatSystemSettingValue(system, name, ms);
   return [
     text(
       `${name} should be close to the round-trip time: ${formatValue(from)} to ${formatValue(to)}. The current value, ${formatValue(today[name]!)}, sends more heartbeats than needed.`,
@@ -97,7 +100,10 @@ function buildIntervalNote(
  * Builds a table column that marks values below the system's minimum number of round trips. The column is
  * present only if the current value breaks that rule, because no other listed value does.
  */
-export function ruleColumn(network: Network | undefined, system: System): ColumnOf<SettingsAnalysisOption>[] {
+export function buildRoundTripRuleColumn(
+  network: Network | undefined,
+  system: System,
+): ColumnOf<SettingsAnalysisOption>[] {
   const { rule } = network ?? {};
   if (!rule || rule.kept) return [];
   return [

@@ -9,11 +9,11 @@ import {
   type MetricComparison,
 } from '../../harness/judge/compare/result.ts';
 import { type ColumnOf, figures, type Table, tableOf, type Verdict, words } from '../model.ts';
-import { showTraffic } from './comparison-traffic.ts';
-import { change } from './ratio.ts';
+import { formatTrafficMetric } from './comparison-traffic.ts';
+import { formatRatioAsChange } from './ratio.ts';
 
 /** One line of a comparison table: one metric of one configuration, on the old and the new side. */
-export interface ComparisonLine {
+export interface ComparisonTableLine {
   readonly row: string;
   readonly comparison: MetricComparison;
 }
@@ -21,19 +21,22 @@ export interface ComparisonLine {
 const VERDICT_ORDER: readonly ComparisonVerdict[] = ['worse', 'better', 'inconclusive', 'no difference'];
 
 /** Returns all metric comparisons of a scenario as table lines, worst verdict first. */
-export function linesOf({ rows, matched, traffic }: ComparedScenario): ComparisonLine[] {
+export function listComparisonLines({ rows, matched, traffic }: ComparedScenario): ComparisonTableLine[] {
   const lines = [
     ...(traffic ?? []).map((comparison) => ({ row: 'heartbeats', comparison })),
     ...rows.flatMap((row) =>
       row.comparisons
         .filter(({ metric }) => !traffic || !isTrafficMetric(metric))
-        .map((comparison) => ({ row: nameOf(row), comparison: toDisplayedComparison(comparison) })),
+        .map((comparison) => ({
+          row: formatComparedRowName(row),
+          comparison: toDisplayedComparison(comparison),
+        })),
     ),
     ...matched.flatMap(({ detector, comparison }) =>
       comparison ? [{ row: `${detector}, as a curve`, comparison }] : [],
     ),
   ];
-  const rank = ({ comparison }: ComparisonLine): number => VERDICT_ORDER.indexOf(comparison.verdict);
+  const rank = ({ comparison }: ComparisonTableLine): number => VERDICT_ORDER.indexOf(comparison.verdict);
   return lines.sort((x, y) => rank(x) - rank(y));
 }
 
@@ -48,29 +51,29 @@ function toDisplayedComparison(comparison: MetricComparison): MetricComparison {
   return { ...comparison, label: 'time falsely suspected', a: complement(a), b: complement(b) };
 }
 
-export function nameOf({ label, labelB }: ComparedRow): string {
+export function formatComparedRowName({ label, labelB }: ComparedRow): string {
   return labelB === undefined ? label : `${label} → ${labelB}`;
 }
 
 /** Builds a table of changed metrics for each configuration, in the order of `lines`. */
-export function changeTables(
-  lines: readonly ComparisonLine[],
+export function buildChangedMetricTables(
+  lines: readonly ComparisonTableLine[],
   { rows }: ComparedScenario,
   confidence: number,
 ): Table[] {
   return [...Map.groupBy(lines, ({ row }) => row)].map(([name, rowLines]) => {
-    const isTrade = rows.some((row) => row.trade && nameOf(row) === name);
+    const isTrade = rows.some((row) => row.trade && formatComparedRowName(row) === name);
     return tableOf(rowLines, buildColumns(confidence), {
       title: isTrade ? `${name}: ${describeTradeoff(rowLines)}` : name,
     });
   });
 }
 
-export function identicalTable(lines: readonly ComparisonLine[], confidence: number): Table {
+export function buildIdenticalMetricsTable(lines: readonly ComparisonTableLine[], confidence: number): Table {
   return tableOf(lines, [words('configuration', ({ row }) => row), ...buildColumns(confidence)]);
 }
 
-function describeTradeoff(lines: readonly ComparisonLine[]): string {
+function describeTradeoff(lines: readonly ComparisonTableLine[]): string {
   const hasVerdict = (metrics: RegExp, verdict: ComparisonVerdict): boolean =>
     lines.some(({ comparison }) => metrics.test(comparison.metric) && comparison.verdict === verdict);
   const isFaster = hasVerdict(/^detection/, 'better') && hasVerdict(/^(false_positive|query)/, 'worse');
@@ -84,15 +87,27 @@ const DISPLAY_VERDICTS: Readonly<Record<ComparisonVerdict, Verdict | undefined>>
   'no difference': undefined,
 };
 
-function buildColumns(confidence: number): ColumnOf<ComparisonLine>[] {
+function buildColumns(confidence: number): ColumnOf<ComparisonTableLine>[] {
   return [
     words('metric', ({ comparison }) => comparison.label),
-    figures('old', ({ comparison }) => showCompared(comparison, comparison.a), 'The value on the old side.'),
-    figures('new', ({ comparison }) => showCompared(comparison, comparison.b), 'The value on the new side.'),
-    figures('change', ({ comparison }) => change(comparison.ratio), 'The new value relative to the old.'),
+    figures(
+      'old',
+      ({ comparison }) => formatComparedValue(comparison, comparison.a),
+      'The value on the old side.',
+    ),
+    figures(
+      'new',
+      ({ comparison }) => formatComparedValue(comparison, comparison.b),
+      'The value on the new side.',
+    ),
+    figures(
+      'change',
+      ({ comparison }) => formatRatioAsChange(comparison.ratio),
+      'The new value relative to the old.',
+    ),
     words(
       `${formatPercent(confidence)} CI`,
-      ({ comparison }) => between(comparison),
+      ({ comparison }) => formatChangeConfidenceInterval(comparison),
       'Confidence interval of the change, not corrected for multiple comparisons.',
     ),
     figures(
@@ -115,11 +130,12 @@ function formatVerdict({ verdict, corrected, unjudged }: MetricComparison): stri
   return verdict === 'no difference' ? 'unchanged' : verdict;
 }
 
-export function showCompared(
+export function formatComparedValue(
   { metric, unit }: Pick<MetricComparison, 'metric' | 'unit'>,
   value: number | null,
 ): string {
-  if (isTrafficMetric(metric)) return value === null ? 'not measured' : showTraffic({ metric }, value);
+  if (isTrafficMetric(metric))
+    return value === null ? 'not measured' : formatTrafficMetric({ metric }, value);
   if (value === null) return '–';
   if (unit === 'ms') return formatDurationInSentence(value);
   if (unit === '1/h') return `${formatThreeDigits(value)}/h`;
@@ -128,10 +144,12 @@ export function showCompared(
 }
 
 /** Formats the confidence interval of a change, as in "+5% … +12%". */
-export function between(comparison: MetricComparison): string {
+export function formatChangeConfidenceInterval(comparison: MetricComparison): string {
   const { identical, low, high } = comparison;
   if (identical) return 'identical';
   if (low === null && high === null) return comparison.chance === null ? '' : 'unbounded';
-  if (high === null) return `${change(low)} or more`;
-  return low === null ? `${change(high)} or less` : `${change(low)} … ${change(high)}`;
+  if (high === null) return `${formatRatioAsChange(low)} or more`;
+  return low === null
+    ? `${formatRatioAsChange(high)} or less`
+    : `${formatRatioAsChange(low)} … ${formatRatioAsChange(high)}`;
 }

@@ -19,7 +19,7 @@ import {
   showMessageRate,
   showNumber,
 } from '../quantities.ts';
-import { change } from './ratio.ts';
+import { formatRatioAsChange } from './ratio.ts';
 
 /**
  * The traffic comparisons of a scenario or of one protocol, with the metric comparisons of the configurations
@@ -35,7 +35,7 @@ interface TrafficGroup {
  * times the traffic (5.0 kB/s → 50 kB/s per node on the wire), same detection time, no false positives on
  * either side". Returns undefined if no traffic got better or worse.
  */
-export function trafficSummary({ scenarios }: CompareResult): string | undefined {
+export function summarizeTrafficChange({ scenarios }: CompareResult): string | undefined {
   const groups = scenarios.flatMap(groupByTraffic);
   for (const verdict of ['worse', 'better'] as const) {
     const changed = groups.flatMap((rows) => {
@@ -80,14 +80,14 @@ function findLargestChange(comparisons: readonly MetricComparison[]): MetricComp
 
 function describeTraffic(leading: MetricComparison, traffic: readonly MetricComparison[]): string {
   const { metric, ratio, a, b } = leading;
-  const values = `${showTraffic(leading, a!)} → ${showTraffic(leading, b!)} per node`;
+  const values = `${formatTrafficMetric(leading, a!)} → ${formatTrafficMetric(leading, b!)} per node`;
   if (metric === 'messages_sent') return `${formatRatioPhrase(ratio)} messages (${values})`;
   if (metric === 'bytes_sent') return `${formatRatioPhrase(ratio)} payload (${values})`;
   // Packet headers dilute a change in heartbeat size, so the change in payload is shown as well.
   const payload = traffic.find((comparison) => comparison.metric === 'bytes_sent');
   const differs =
     payload?.verdict === leading.verdict && formatRatioPhrase(payload.ratio) !== formatRatioPhrase(ratio);
-  return `${formatRatioPhrase(ratio)} traffic (${values} on the wire${differs ? `; payload ${change(payload.ratio)}` : ''})`;
+  return `${formatRatioPhrase(ratio)} traffic (${values} on the wire${differs ? `; payload ${formatRatioAsChange(payload.ratio)}` : ''})`;
 }
 
 /** Formats a ratio to precede a noun, as in "10 times the", "35% more" or "10% of the". */
@@ -103,7 +103,7 @@ function describeDetection(comparisons: readonly MetricComparison[]): string {
   if (times.length === 0) return 'detection time not compared';
   const formatLargest = (subset: readonly MetricComparison[]): string => {
     const { metric, ratio } = findLargestChange(subset);
-    return `(${metric.replace('detection_time_', '')} ${change(ratio)})`;
+    return `(${metric.replace('detection_time_', '')} ${formatRatioAsChange(ratio)})`;
   };
   const slower = times.filter(({ verdict }) => verdict === 'worse');
   const faster = times.filter(({ verdict }) => verdict === 'better');
@@ -129,7 +129,7 @@ function describeFalsePositives(comparisons: readonly MetricComparison[]): strin
   return verdicts.has('inconclusive') ? 'false positives inconclusive' : 'same false-positive rate';
 }
 
-export function showTraffic({ metric }: Pick<MetricComparison, 'metric'>, perSecond: number): string {
+export function formatTrafficMetric({ metric }: Pick<MetricComparison, 'metric'>, perSecond: number): string {
   return metric === 'messages_sent' ? showMessageRate(perSecond) : showByteRate(perSecond);
 }
 
@@ -137,7 +137,7 @@ export function showTraffic({ metric }: Pick<MetricComparison, 'metric'>, perSec
  * Describes the heartbeat parameters that the user changed, and the durations that changed as a result, such
  * as the warm-up.
  */
-export function describeChanges(changes: HeartbeatChanges): string {
+export function describeHeartbeatChanges(changes: HeartbeatChanges): string {
   const formatChange = <T>(
     name: string,
     values: { a: T; b: T } | undefined,
@@ -167,7 +167,7 @@ export function describeChanges(changes: HeartbeatChanges): string {
 const SIDES = { a: 'the old side', b: 'the new side' } as const;
 
 /** Returns a sentence for each side of the comparison (old, new or both) that lacks traffic metrics. */
-export function describeUnmeasured({ unmeasured = [] }: ComparedScenario): string[] {
+export function describeUnmeasuredTraffic({ unmeasured = [] }: ComparedScenario): string[] {
   const bySides = Map.groupBy(unmeasured, ({ sides }) =>
     sides.length > 1 ? 'either side' : SIDES[sides[0]!],
   );
@@ -177,7 +177,7 @@ export function describeUnmeasured({ unmeasured = [] }: ComparedScenario): strin
 }
 
 /** Returns true if a traffic metric has no verdict because at least one side did not measure it. */
-export function lacksTrafficVerdict({ scenarios }: CompareResult): boolean {
+export function hasUnmeasuredTraffic({ scenarios }: CompareResult): boolean {
   return scenarios
     .flatMap(({ traffic, rows }) => traffic ?? rows.flatMap((row) => row.comparisons))
     .some(({ metric, a, b }) => isTrafficMetric(metric) && (a === null || b === null));

@@ -5,17 +5,17 @@ import { EVIL } from '../../harness/dev/testing/results.ts';
 import { compareSides } from '../../harness/judge/compare/compare.ts';
 import type { CompareResult } from '../../harness/judge/compare/result.ts';
 import { compileChart } from '../charts/compile.ts';
-import { comparisonReport, headline } from './comparison.ts';
-import { between } from './comparison-tables.ts';
-import { change } from './ratio.ts';
+import { buildComparisonReport, formatComparisonHeadline } from './comparison.ts';
+import { formatChangeConfidenceInterval } from './comparison-tables.ts';
+import { formatRatioAsChange } from './ratio.ts';
 
 async function compareText(given: CompareResult): Promise<string> {
-  return (await rendered(comparisonReport(given), ['terminal']))['stdout']!;
+  return (await rendered(buildComparisonReport(given), ['terminal']))['stdout']!;
 }
 
 /** The chart of the first scenario. */
 function chartOf(given: CompareResult) {
-  const chart = comparisonReport(given).sections[0]!.blocks.find(({ kind }) => kind === 'chart');
+  const chart = buildComparisonReport(given).sections[0]!.blocks.find(({ kind }) => kind === 'chart');
   return chart?.kind === 'chart' ? chart.spec() : undefined;
 }
 
@@ -30,7 +30,9 @@ const rows = (time: number, falsePositives: number) => ({
 const found = compareSides(sideWith(rows(300, 4)), sideWith(rows(200, 12), {}, 'b'), usual);
 
 test('the headline counts worse, better and undecided comparisons', () => {
-  expect(headline(found)).toMatch(/^a → b: 1 worse, \d better, \d inconclusive(, \d unchanged)?$/);
+  expect(formatComparisonHeadline(found)).toMatch(
+    /^a → b: 1 worse, \d better, \d inconclusive(, \d unchanged)?$/,
+  );
 });
 
 test('the headline leaves no figure out that a version computes differently', async () => {
@@ -41,7 +43,9 @@ test('the headline leaves no figure out that a version computes differently', as
     return sideWith({ swim: { ...times, observed } }, { ...given, flatline }, flatline);
   };
   const corrected = compareSides(side('0.1.0', 300), side('0.2.0', 600), usual);
-  expect(headline(corrected)).toMatch(/^0\.1\.0 → 0\.2\.0: 0 worse, \d unchanged, \d computed differently$/);
+  expect(formatComparisonHeadline(corrected)).toMatch(
+    /^0\.1\.0 → 0\.2\.0: 0 worse, \d unchanged, \d computed differently$/,
+  );
   const text = await compareText(corrected);
   expect(text).toMatch(/^Computed differently since flatline 0\.2\.0, because/m);
   expect(text).not.toContain('A longer run');
@@ -96,7 +100,7 @@ test('shows which side is live and which is simulated', async () => {
 });
 
 test('escapes names in Markdown and in the web page', async () => {
-  const files = await rendered(comparisonReport(found), ['markdown', 'html']);
+  const files = await rendered(buildComparisonReport(found), ['markdown', 'html']);
   expect(files['compare.md']).not.toMatch(/(?<!\\)<img/);
   const page = files['compare.html']!;
   expect(page.slice(0, page.indexOf('<script'))).not.toMatch(/<img/);
@@ -119,11 +123,11 @@ test.each([
   [0.25, '×0.25'],
   [null, '–'],
 ])('shows a ratio of %j as %s', (ratio, text) => {
-  expect(change(ratio)).toBe(text);
+  expect(formatRatioAsChange(ratio)).toBe(text);
 });
 
 test('shows intervals with missing bounds', () => {
   const comparison = found.scenarios[0]!.rows[0]!.comparisons[0]!;
-  expect(between({ ...comparison, low: 1.5, high: null })).toBe('+50% or more');
-  expect(between({ ...comparison, low: null, high: null })).toBe('unbounded');
+  expect(formatChangeConfidenceInterval({ ...comparison, low: 1.5, high: null })).toBe('+50% or more');
+  expect(formatChangeConfidenceInterval({ ...comparison, low: null, high: null })).toBe('unbounded');
 });

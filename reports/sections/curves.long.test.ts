@@ -8,10 +8,10 @@ import { EVIL } from '../../harness/dev/testing/results.ts';
 import { ABOUT } from '../../harness/dev/testing/traces.ts';
 import type { CurveResult } from '../../harness/judge/tuning/result.ts';
 import svg from '../svg.ts';
-import { curveReport } from './curves.ts';
+import { buildTradeoffCurveReport } from './curves.ts';
 
 async function curveFiles(given: CurveResult): Promise<Record<string, string>> {
-  return rendered(curveReport(given), ['terminal', 'json', 'csv', svg, 'html']);
+  return rendered(buildTradeoffCurveReport(given), ['terminal', 'json', 'csv', svg, 'html']);
 }
 
 const bounds = { low: 280, high: 320 };

@@ -10,7 +10,7 @@ const ALL_LINKS = 'all links';
  * Builds the tables that compare the requested loss, delay and bandwidth of a scenario's faults with what was
  * delivered, for all links together and for each link.
  */
-export function deliveryBlocks({ delivery, deliveriesLeftOut }: ScenarioResult): Block[] {
+export function buildFaultDeliveryBlocks({ delivery, deliveriesLeftOut }: ScenarioResult): Block[] {
   if (delivery.length === 0) return [];
   const combined = delivery.filter(({ link }) => link === ALL_LINKS);
   const perLink = delivery.filter(({ link }) => link !== ALL_LINKS);

@@ -4,7 +4,7 @@ import type { CheckResult, Result } from '../../harness/base/result.ts';
 import { rendered } from '../../harness/dev/testing/reports.ts';
 import { checked } from '../../harness/dev/testing/results.ts';
 import { deriveFindings } from '../../harness/judge/scoring/findings.ts';
-import { runReport } from './run.ts';
+import { buildRunReport } from './run.ts';
 
 const FAILING = 'patient timeout=3s';
 const PASSING = 'fixed timeout=300ms';
@@ -31,7 +31,7 @@ function runWith(...failed: readonly CheckResult[]): Result {
 }
 
 async function printed(result: Result): Promise<string> {
-  return (await rendered(runReport(result), ['terminal']))['stdout']!;
+  return (await rendered(buildRunReport(result), ['terminal']))['stdout']!;
 }
 
 test('the terminal aligns the evidence below the title', async () => {
@@ -55,7 +55,7 @@ test.each([
   ['github', 'stdout'],
   ['junit', 'junit.xml'],
 ] as const)('%s explains the configuration that failed, never the one that passed', async (name, file) => {
-  const text = (await rendered(runReport(runWith(rate)), [name]))[file]!.replaceAll('&#39;', "'");
+  const text = (await rendered(buildRunReport(runWith(rate)), [name]))[file]!.replaceAll('&#39;', "'");
   const explained = [...text.matchAll(/flatline explain \S+ -d '(.*?)'/g)].map(([, label]) => label);
   expect(new Set(explained)).toEqual(new Set([FAILING]));
 });

@@ -12,7 +12,7 @@ import { type Block, type Fact, text } from '../model.ts';
  * @param isFirstInTitle Whether the report's title already states the first check, which then needs no
  * heading.
  */
-export function failedCheckBlocks(
+export function buildFailedCheckBlocks(
   result: Result,
   checks: readonly FailedCheck[],
   isFirstInTitle: boolean,

@@ -26,7 +26,10 @@ import { fewOf } from '../text.ts';
 
 type Best = NonNullable<IntervalSweepStep['best']>;
 
-export function frontierTable(finding: FrontierFinding, groups: readonly ScenarioGroup[]): Table {
+export function buildIntervalFrontierTable(
+  finding: FrontierFinding,
+  groups: readonly ScenarioGroup[],
+): Table {
   const { steps, statistic, group, byThresholds } = finding;
   const formatBest = (format: (best: Best) => string) => (step: IntervalSweepStep) =>
     step.best ? format(step.best) : '–';

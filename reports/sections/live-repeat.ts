@@ -16,12 +16,12 @@ import {
 export const LIVE_REPEAT_HEADING = 'Live vs simulated';
 
 /** Builds the "Live vs simulated" section, or no section if nothing was repeated live. */
-export function liveRepeatSections(result: Result): Section[] {
-  const blocks = liveRepeatTables(result);
+export function buildLiveRepeatSections(result: Result): Section[] {
+  const blocks = buildLiveRepeatTables(result);
   return blocks.length === 0 ? [] : [{ heading: LIVE_REPEAT_HEADING, more: true, blocks }];
 }
 
-export function liveRepeatTables(result: Result): Table[] {
+export function buildLiveRepeatTables(result: Result): Table[] {
   return result.findings.flatMap((finding) =>
     finding.kind === 'repeated live' && finding.settings.length > 0
       ? [buildRepeatTable(finding, result)]

@@ -21,7 +21,7 @@ const PRIMARY_METRICS = [
 /**
  * Builds a table with a row per configuration and a column per metric. Metrics without any value are omitted.
  */
-export function metricTable(
+export function buildMetricTable(
   metrics: readonly MetricInfo[],
   rows: readonly Row[],
   rowOptions: { idOf?: (row: Row) => string; markOf?: (row: Row) => RowMark | undefined } = {},

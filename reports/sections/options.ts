@@ -12,7 +12,7 @@ import type {
 } from '../../harness/judge/tuning/result.ts';
 import { type ColumnOf, type RowMark, words } from '../model.ts';
 
-export function isToday({ changes }: Pick<EvaluatedSystemConfiguration, 'changes'>): boolean {
+export function isCurrentOption({ changes }: Pick<EvaluatedSystemConfiguration, 'changes'>): boolean {
   return Object.keys(changes).length === 0;
 }
 
@@ -20,15 +20,15 @@ export function isToday({ changes }: Pick<EvaluatedSystemConfiguration, 'changes
  * Returns how to highlight an option's table row: as the current settings, as the recommendation, or not at
  * all.
  */
-export function markOf(
+export function getOptionRowHighlight(
   option: EvaluatedSystemConfiguration,
   { decision, changes }: SystemRecommendationResult,
 ): RowMark | undefined {
-  if (isToday(option)) return 'current';
-  return decision === 'change' && isSame(option.changes, changes) ? 'winner' : undefined;
+  if (isCurrentOption(option)) return 'current';
+  return decision === 'change' && areChangesEqual(option.changes, changes) ? 'winner' : undefined;
 }
 
-export function isSame(
+export function areChangesEqual(
   changes: EvaluatedSystemConfiguration['changes'],
   other: EvaluatedSystemConfiguration['changes'] | undefined,
 ): boolean {
@@ -39,15 +39,15 @@ export function isSame(
  * Builds a column for each setting that differs between the options. The first column labels the rows of the
  * current values and of the defaults.
  */
-export function settingColumns<T extends Pick<EvaluatedSystemConfiguration, 'values' | 'changes'>>(
+export function buildSettingColumns<T extends Pick<EvaluatedSystemConfiguration, 'values' | 'changes'>>(
   options: readonly T[],
   system: System,
 ): ColumnOf<T>[] {
   const defaults = getDefaultSettingValues(system);
-  const varied = variedIn(options);
+  const varied = listVariedSettings(options);
   const names = varied.length > 0 ? varied : Object.keys(system.settings).slice(0, 1);
   const formatRoleSuffix = (option: T): string => {
-    if (isToday(option)) return ' (current)';
+    if (isCurrentOption(option)) return ' (current)';
     return names.every((name) => option.values[name] === defaults[name]) ? ' (default)' : '';
   };
   if (names.length === 0) return [words<T>('', () => 'current')];
@@ -55,7 +55,7 @@ export function settingColumns<T extends Pick<EvaluatedSystemConfiguration, 'val
     words<T>(
       name,
       (option) =>
-        `${valueText(system, name, option.values[name]!)}${i === 0 ? formatRoleSuffix(option) : ''}`,
+        `${formatSystemSettingValue(system, name, option.values[name]!)}${i === 0 ? formatRoleSuffix(option) : ''}`,
     ),
   );
 }
@@ -64,21 +64,27 @@ export function settingColumns<T extends Pick<EvaluatedSystemConfiguration, 'val
  * Formats a value as it is written in the settings file: `3s`, or `5000` if the setting is a number of
  * milliseconds.
  */
-export function valueText(system: System, name: string, value: number): string {
+export function formatSystemSettingValue(system: System, name: string, value: number): string {
   return formatSettingValue(system.settings[name]!, value);
 }
 
 /** Formats changed settings: `3s` for a single change, or `ttl = 20 and retry_timeout = 3` for several. */
-export function changesText(changes: EvaluatedSystemConfiguration['changes'], system: System): string {
+export function formatSettingChanges(
+  changes: EvaluatedSystemConfiguration['changes'],
+  system: System,
+): string {
   const entries = Object.entries(changes);
   const isSingleChange = entries.length === 1;
   return formatList(
-    entries.map(([name, value]) => `${isSingleChange ? '' : `${name} = `}${valueText(system, name, value)}`),
+    entries.map(
+      ([name, value]) =>
+        `${isSingleChange ? '' : `${name} = `}${formatSystemSettingValue(system, name, value)}`,
+    ),
   );
 }
 
 /** Returns the names of the settings that differ between the options. */
-export function variedIn(
+export function listVariedSettings(
   options: readonly Pick<EvaluatedSystemConfiguration, 'values' | 'changes'>[],
 ): string[] {
   return Object.keys(options[0]!.values).filter((name) => options.some(({ changes }) => name in changes));
@@ -88,14 +94,16 @@ export function variedIn(
  * Labels an option with the value of its main setting. The other varied settings are added if that value is
  * ambiguous.
  */
-export function nameOf(
+export function formatOptionLabel(
   option: EvaluatedSystemConfiguration,
   options: readonly EvaluatedSystemConfiguration[],
   system: System,
 ): string {
-  const names = variedIn(options);
+  const names = listVariedSettings(options);
   const main = names[0]!;
   const isUnique = options.filter(({ values }) => values[main] === option.values[main]).length === 1;
-  const shown = (isUnique ? [main] : names).map((name) => valueText(system, name, option.values[name]!));
-  return `${shown.join(', ')}${isToday(option) ? ' (current)' : ''}`;
+  const shown = (isUnique ? [main] : names).map((name) =>
+    formatSystemSettingValue(system, name, option.values[name]!),
+  );
+  return `${shown.join(', ')}${isCurrentOption(option) ? ' (current)' : ''}`;
 }

@@ -19,7 +19,7 @@ import {
   showMessageRate,
 } from '../quantities.ts';
 
-export function overheadBlocks(facts: readonly Fact[]): Block[] {
+export function buildOverheadBlocks(facts: readonly Fact[]): Block[] {
   return facts.length > 0 ? [{ kind: 'facts', facts }] : [];
 }
 
@@ -27,7 +27,7 @@ export function overheadBlocks(facts: readonly Fact[]): Block[] {
  * Lists the traffic per link and per node. Protocols are not covered here: their traffic differs between
  * configurations, so the configurations table shows it.
  */
-export function trafficFacts(group: ScenarioGroup): Fact[] {
+export function buildTrafficFacts(group: ScenarioGroup): Fact[] {
   const setting = group.configurations.find(({ traffic }) => traffic?.per === 'link');
   return setting ? [...buildLinkFacts(setting.traffic!, group), ...buildNodeFacts(setting)] : [];
 }
@@ -68,7 +68,7 @@ function buildNodeFacts({ rows }: ConfigurationSummary): Fact[] {
  * Lists the CPU time and memory of each detector. All configurations of a detector cost about the same, so
  * the first in `shown` represents them.
  */
-export function detectorFacts(
+export function buildDetectorOverheadFacts(
   shown: readonly ConfigurationSummary[],
   measured: MeasuredOverhead | undefined,
 ): Fact[] {

@@ -23,13 +23,18 @@ import type {
 } from '../../harness/judge/tuning/prometheus/result.ts';
 import { type Block, type Fact, figures, filesNamed, type Report, tableOf, text, words } from '../model.ts';
 import { sentence } from '../text.ts';
-import { isSame, isToday, settingColumns, valueText } from './options.ts';
-import { EXITS_INCONCLUSIVE, stepsToRecord } from './recording-length.ts';
-import { settingsBasis } from './settings-file.ts';
-import { atTheLatest, worstCaseNote } from './takeover.ts';
-import { wordingOf } from './wording.ts';
+import {
+  areChangesEqual,
+  buildSettingColumns,
+  formatSystemSettingValue,
+  isCurrentOption,
+} from './options.ts';
+import { buildRecordAndTuneInstructions, INCONCLUSIVE_EXIT_CODE_NOTE } from './recording-length.ts';
+import { describeSettingsSource } from './settings-file.ts';
+import { buildWorstCaseFailoverColumn, formatWorstCaseFootnote } from './takeover.ts';
+import { toDisplayText } from './wording.ts';
 
-export function prometheusReport(result: PrometheusResult, system: System): Report<PrometheusResult> {
+export function buildPrometheusReport(result: PrometheusResult, system: System): Report<PrometheusResult> {
   const { period, settingsFile } = result;
   const [title, ...otherSentences] = [
     ...describeRecommendation(result, system),
@@ -51,7 +56,7 @@ export function prometheusReport(result: PrometheusResult, system: System): Repo
       {
         blocks: [
           ...(otherSentences.length > 0 ? [text(otherSentences.join(' '))] : []),
-          text(settingsBasis(result, system), 'aside'),
+          text(describeSettingsSource(result, system), 'aside'),
           ...(result.histograms.length > 0 ? [buildHistogramTable(result)] : []),
           buildOptionTable(result, system),
           ...[
@@ -92,8 +97,9 @@ function formatTimeRange({ least, most }: HistogramSummary['longest']): string {
 
 function describeRecommendation(result: PrometheusResult, system: System): string[] {
   const { decision, changes, today, options } = result;
-  const formatValue = (name: string, value: number): string => valueText(system, name, value);
-  const maxFalsePositives = options.find((option) => isSame(option.changes, changes))!.mostFalsePositives!;
+  const formatValue = (name: string, value: number): string => formatSystemSettingValue(system, name, value);
+  const maxFalsePositives = options.find((option) => areChangesEqual(option.changes, changes))!
+    .mostFalsePositives!;
   const formatCost = (): string =>
     `${formatBounds({ least: 0, most: maxFalsePositives }, 'false positives')} ${formatPeriod(result)}`;
   if (decision === 'keep') {
@@ -111,14 +117,14 @@ function describeRecommendation(result: PrometheusResult, system: System): strin
 /** Describes what the metrics show, most important finding first. */
 function describeFindings(result: PrometheusResult, system: System): string[] {
   const { leaderChanges, probes, histograms, options, today } = result;
-  const { longer, mostFalsePositives = 0 } = options.find(isToday)!;
+  const { longer, mostFalsePositives = 0 } = options.find(isCurrentOption)!;
   const when = formatPeriod(result);
   if (probes) {
     const restarts = formatBounds({ least: 0, most: mostFalsePositives }, 'restarts');
     return [`${sentence(formatBounds(probes.failed, 'probes'))} failed ${when}, which caused ${restarts}.`];
   }
   const limit = formatDurationSpaced(today[system.metrics!.timeout]!);
-  const slow = histograms.map(({ name, what }) => formatBounds(longer[name]!, wordingOf(what)));
+  const slow = histograms.map(({ name, what }) => formatBounds(longer[name]!, toDisplayText(what)));
   const times = leaderChanges === 1 ? 'once' : `${formatCount(leaderChanges ?? 0)} times`;
   const leader = leaderChanges
     ? `${system.title} lost or changed its leader at least ${times} ${when}.`
@@ -138,7 +144,7 @@ function describeCoincidences({ histograms, period }: PrometheusResult): string[
   return histograms.flatMap(({ what, nearLeaderChanges: near }) =>
     near?.count && near.over > 0
       ? [
-          `${pluralize(near.count, 'leader change')} occurred within ${formatDurationInWords(2 * period!.step)} of ${wordingOf(what)} that took over ${formatDurationSpaced(near.over)}.`,
+          `${pluralize(near.count, 'leader change')} occurred within ${formatDurationInWords(2 * period!.step)} of ${toDisplayText(what)} that took over ${formatDurationSpaced(near.over)}.`,
         ]
       : [],
   );
@@ -148,7 +154,7 @@ function buildHistogramTable({ histograms }: PrometheusResult): Block {
   const unlessEmpty = (cell: (histogram: HistogramSummary) => string) => (histogram: HistogramSummary) =>
     histogram.count.most > 0 ? cell(histogram) : '–';
   return tableOf(histograms, [
-    words('', ({ what }) => wordingOf(what)),
+    words('', ({ what }) => toDisplayText(what)),
     figures('count', ({ count }) => formatCountRange(count)),
     figures(
       'p50',
@@ -172,13 +178,13 @@ function buildOptionTable(
   return tableOf<PrometheusEvaluatedConfiguration>(
     options,
     [
-      ...settingColumns(options, system),
-      atTheLatest(system),
+      ...buildSettingColumns(options, system),
+      buildWorstCaseFailoverColumn(system),
       ...histograms.map(({ name, what }) =>
         figures<PrometheusEvaluatedConfiguration>(
-          `slower ${wordingOf(what)}`,
+          `slower ${toDisplayText(what)}`,
           ({ longer }) => formatCountRange(longer[name]!),
-          `Number of ${wordingOf(what)} that took longer than ${timeout}.`,
+          `Number of ${toDisplayText(what)} that took longer than ${timeout}.`,
         ),
       ),
       figures(
@@ -189,10 +195,10 @@ function buildOptionTable(
       words('targets', ({ verdict }) => (verdict && probes ? TARGET_LABELS[verdict] : '')),
     ],
     {
-      notes: [worstCaseNote(system)],
+      notes: [formatWorstCaseFootnote(system)],
       markOf: (option) => {
-        if (isToday(option)) return 'current';
-        return decision === 'change' && isSame(option.changes, changes) ? 'winner' : undefined;
+        if (isCurrentOption(option)) return 'current';
+        return decision === 'change' && areChangesEqual(option.changes, changes) ? 'winner' : undefined;
       },
     },
   );
@@ -206,7 +212,7 @@ function describeRoundTripViolation({ histograms, today }: PrometheusResult, sys
   const rule = system.roundTrips;
   const least = histograms.find(({ name }) => name === system.metrics!.roundTrips)?.typical.least ?? 0;
   if (!rule || rule.atLeast * least < today[rule.timeout]!) return [];
-  const needed = valueText(system, rule.timeout, Math.floor(rule.atLeast * least));
+  const needed = formatSystemSettingValue(system, rule.timeout, Math.floor(rule.atLeast * least));
   return [
     `${rule.timeout} is too short: the median round-trip time between two nodes is over ${formatDurationSpaced(least)}. According to ${rule.source}, it must be at least ${rule.atLeast} round trips, which is more than ${needed}.`,
   ];
@@ -233,20 +239,20 @@ function buildNextStep(result: PrometheusResult, system: System): Block[] {
   if (decision !== 'too little data') return [];
   if (probes && targets.length === 0)
     return [
-      text(`No recommendation without a target ${EXITS_INCONCLUSIVE}. For example, add:`),
+      text(`No recommendation without a target ${INCONCLUSIVE_EXIT_CODE_NOTE}. For example, add:`),
       { kind: 'code', lines: [{ text: '--target "false_positive_rate < 1/d"' }] },
     ];
-  const isShort = probes && options.find(isToday)!.verdict === 'pass';
+  const isShort = probes && options.find(isCurrentOption)!.verdict === 'pass';
   if (isShort)
     return [
       text(
-        `The targets are met so far, but a recommendation needs a day of probes that match these settings ${EXITS_INCONCLUSIVE}.`,
+        `The targets are met so far, but a recommendation needs a day of probes that match these settings ${INCONCLUSIVE_EXIT_CODE_NOTE}.`,
       ),
     ];
   return [
     text(
-      `These metrics are not enough for a recommendation ${EXITS_INCONCLUSIVE}. ${system.metrics!.hidden} Record heartbeats instead:`,
+      `These metrics are not enough for a recommendation ${INCONCLUSIVE_EXIT_CODE_NOTE}. ${system.metrics!.hidden} Record heartbeats instead:`,
     ),
-    ...stepsToRecord(result),
+    ...buildRecordAndTuneInstructions(result),
   ];
 }

@@ -2,7 +2,7 @@
 import { formatPercent, formatThreeDigits } from '../../harness/base/util/units.ts';
 
 /** Formats a ratio as a relative change: `+12%`, or `×3.4` if the change is large. */
-export function change(ratio: number | null): string {
+export function formatRatioAsChange(ratio: number | null): string {
   if (ratio === null) return '–';
   if (ratio >= 2 || ratio < 0.5) return `×${formatThreeDigits(ratio)}`;
   const fraction = ratio - 1;

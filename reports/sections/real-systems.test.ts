@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isCoveredByBlock, systemBlocks } from './real-systems.ts';
+import { buildRealSystemBlocks, isRedundantWithSystemBlock } from './real-systems.ts';
 
 const writes = { candidate: 'etcd', typical: 2000, failed: [2000], unended: [], faults: 1, lost: 0 };
 const scenarioWith = (title: string, typical: number) => ({
@@ -20,20 +20,20 @@ test('a block has the detection time of its own scenario', () => {
     })),
     scenarios: [scenarioWith('crash', 1500), scenarioWith('shutdown', 50)],
   } as never;
-  const blocks = systemBlocks(result, { kind: 'writes failed', text: '', about: 'shutdown' });
+  const blocks = buildRealSystemBlocks(result, { kind: 'writes failed', text: '', about: 'shutdown' });
   const facts = [
     ['Write downtime', '2.00 s (1 of 1 fault interrupted writes)'],
     ['Lost writes', '0 acknowledged writes'],
     ['Detection time', 'p50 0.05 s, max 0.05 s (1 of 1 crash detected)'],
   ];
   expect(blocks).toMatchObject([{ summary: 'etcd', open: true, blocks: [{ facts }] }]);
-  expect(systemBlocks(result, best)).toEqual([]);
-  expect(isCoveredByBlock(result, best)).toBe(false);
+  expect(buildRealSystemBlocks(result, best)).toEqual([]);
+  expect(isRedundantWithSystemBlock(result, best)).toBe(false);
 });
 
 test('the block of a single system replaces the statement about the best configuration', () => {
   const scenarios = [scenarioWith('crash', 1500)];
   const findings = [{ kind: 'writes failed', systems: [writes] }];
-  expect(isCoveredByBlock({ findings, scenarios } as never, best)).toBe(true);
-  expect(isCoveredByBlock({ findings: [], scenarios } as never, best)).toBe(false);
+  expect(isRedundantWithSystemBlock({ findings, scenarios } as never, best)).toBe(true);
+  expect(isRedundantWithSystemBlock({ findings: [], scenarios } as never, best)).toBe(false);
 });

@@ -6,7 +6,7 @@ import { type Block, text } from '../model.ts';
 import { detectionFacts, type SystemFact, sampleSizeNote, writeFacts } from '../system-facts.ts';
 
 /** Builds the evidence for a statement about real systems. Returns no blocks for any other statement. */
-export function systemBlocks({ findings, scenarios }: Result, { kind, about }: Statement): Block[] {
+export function buildRealSystemBlocks({ findings, scenarios }: Result, { kind, about }: Statement): Block[] {
   const scenario = scenarios.find(({ title }) => about === undefined || title === about);
   const findRow = (label: string): Row | undefined => scenario?.rows.find((row) => row.label === label);
   return findings.flatMap((finding): Block[] => {
@@ -37,7 +37,7 @@ export function systemBlocks({ findings, scenarios }: Result, { kind, about }: S
  * Returns true if the statement about the best configuration is redundant. With one system in one scenario,
  * the system's block already has the same information.
  */
-export function isCoveredByBlock({ findings, scenarios }: Result, { kind }: Statement): boolean {
+export function isRedundantWithSystemBlock({ findings, scenarios }: Result, { kind }: Statement): boolean {
   if (kind !== 'fastest without false positives' || scenarios.length > 1) return false;
   const hasBlock = findings.some(
     (finding) => finding.kind === 'writes failed' || finding.kind === 'known to all',

@@ -5,12 +5,21 @@ import { computeTraceParetoFronts, orderDetectorsByProminence } from '../../harn
 import type { TuneResult, TuneResultRow } from '../../harness/judge/tuning/result.ts';
 import { type Block, figures, filesNamed, type Report, tableOf, text, words } from '../model.ts';
 import { showMachine } from '../text.ts';
-import { howToRecord, proofText, undecided } from './recording-length.ts';
-import { FEW_FIGURES, MAIN_FIGURES, scalingNotes, TODAY } from './settings.ts';
-import { heartbeatsText, traceDetails, tradeoffCurves } from './trace.ts';
+import {
+  buildLongerTraceInstructions,
+  describeTraceLengthToConfirm,
+  formatInconclusiveHeadline,
+} from './recording-length.ts';
+import {
+  BASIC_METRIC_COLUMNS,
+  CURRENT_CONFIGURATION_MARKER,
+  describeModelTimeScaling,
+  MAIN_METRIC_COLUMNS,
+} from './settings.ts';
+import { buildTraceDetailsBlock, buildTradeoffCurvesBlock, describeTraceHeartbeats } from './trace.ts';
 
 /** Builds the report of `flatline tune` with targets, which recommends a detector configuration. */
-export function recommendationReport(result: TuneResult): Report<TuneResult> {
+export function buildDetectorRecommendationReport(result: TuneResult): Report<TuneResult> {
   const { chosenOn, reportedOn, targets, rows, recommended, sensitivity, decision, needed } = result;
   const { recording: testTrace } = reportedOn;
   const frontiers = computeTraceParetoFronts(chosenOn);
@@ -18,7 +27,7 @@ export function recommendationReport(result: TuneResult): Report<TuneResult> {
   const selectionTime = formatDuration(chosenOn.observedTime);
   const testTime = formatDuration(reportedOn.observedTime);
   const formatRowName = ({ point: { spec }, today }: TuneResultRow, i: number): string => {
-    if (today) return `${TODAY} ${spec}  (current)`;
+    if (today) return `${CURRENT_CONFIGURATION_MARKER} ${spec}  (current)`;
     return i === recommended ? `→ ${spec}` : spec;
   };
   const explained = rows.filter(({ today }, i) => today || i === recommended);
@@ -27,8 +36,10 @@ export function recommendationReport(result: TuneResult): Report<TuneResult> {
     files: filesNamed('tune'),
     facts: [
       ['trace', chosenOn.about.name],
-      ['heartbeats', heartbeatsText(chosenOn)],
-      ...(testTrace ? [['tested on', `${testTrace.about.name}: ${heartbeatsText(testTrace)}`] as const] : []),
+      ['heartbeats', describeTraceHeartbeats(chosenOn)],
+      ...(testTrace
+        ? [['tested on', `${testTrace.about.name}: ${describeTraceHeartbeats(testTrace)}`] as const]
+        : []),
       ['targets', targets.join(' and ')],
       [
         'method',
@@ -42,13 +53,15 @@ export function recommendationReport(result: TuneResult): Report<TuneResult> {
         heading: 'Current configurations and the best of each detector',
         blocks: [
           ...(decision === 'too little data'
-            ? howToRecord(needed, chosenOn.about.interval, undefined, chosenOn.about.watched)
+            ? buildLongerTraceInstructions(needed, chosenOn.about.interval, undefined, chosenOn.about.watched)
             : []),
-          ...(decision === 'keep' && needed !== undefined ? [text(proofText(needed))] : []),
+          ...(decision === 'keep' && needed !== undefined
+            ? [text(describeTraceLengthToConfirm(needed))]
+            : []),
           ...collectScalingWarnings(result).map((line) => text(line, 'warning')),
           tableOf<TuneResultRow>(rows, [
             words('configuration', formatRowName),
-            ...MAIN_FIGURES,
+            ...MAIN_METRIC_COLUMNS,
             figures(
               'observed',
               ({ point }) => formatDurationInWords(point.observedTime),
@@ -84,7 +97,7 @@ export function recommendationReport(result: TuneResult): Report<TuneResult> {
               blocks: [
                 tableOf<(typeof sensitivity)[number]>(sensitivity, [
                   words('change', ({ change }) => change),
-                  ...FEW_FIGURES,
+                  ...BASIC_METRIC_COLUMNS,
                 ]),
               ],
             },
@@ -93,10 +106,10 @@ export function recommendationReport(result: TuneResult): Report<TuneResult> {
       {
         heading: `All configurations, on the first ${testTrace ? 'trace' : 'half'}`,
         blocks: [
-          tradeoffCurves(frontiers, 'p99', order, 0),
-          tradeoffCurves(frontiers, 'p50', order),
-          traceDetails(chosenOn),
-          ...(testTrace ? [traceDetails(testTrace, 'About the test trace')] : []),
+          buildTradeoffCurvesBlock(frontiers, 'p99', order, 0),
+          buildTradeoffCurvesBlock(frontiers, 'p50', order),
+          buildTraceDetailsBlock(chosenOn),
+          ...(testTrace ? [buildTraceDetailsBlock(testTrace, 'About the test trace')] : []),
         ],
       },
       {
@@ -124,7 +137,7 @@ function formatHeadline(result: TuneResult): string {
     case 'change':
       return change === undefined ? `Change to ${point!.spec}.` : `Change ${change}.`;
     case 'too little data':
-      return undecided(length, needed, reportedOn.recording?.file);
+      return formatInconclusiveHeadline(length, needed, reportedOn.recording?.file);
     case 'no setting': {
       const marginClause = rows.some(({ barely }) => barely) ? ' with a safety margin' : '';
       const inUse = rows.filter(({ today }) => today);
@@ -144,7 +157,7 @@ function formatHeadline(result: TuneResult): string {
  */
 function collectScalingWarnings({ rows, chosenOn }: TuneResult): string[] {
   const inUse = rows.filter(({ today }) => today);
-  return scalingNotes(
+  return describeModelTimeScaling(
     inUse.map(({ point }) => point.spec),
     chosenOn.interval,
   );

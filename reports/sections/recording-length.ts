@@ -21,16 +21,20 @@ function formatDays(time: Ms): string {
 }
 
 /** Appended to inconclusive answers, to explain why the command printed a result but did not exit with 0. */
-export const EXITS_INCONCLUSIVE = `(exit code ${EXIT_CODES.inconclusive})`;
+export const INCONCLUSIVE_EXIT_CODE_NOTE = `(exit code ${EXIT_CODES.inconclusive})`;
 
 /**
  * Formats the headline for a trace that allows no decision.
  * @param needed The required trace length, or undefined if a longer trace would not help.
  */
-export function undecided(length: Ms, needed: Ms | undefined, traceName = 'the trace'): string {
+export function formatInconclusiveHeadline(
+  length: Ms,
+  needed: Ms | undefined,
+  traceName = 'the trace',
+): string {
   return needed === undefined
-    ? `Inconclusive ${EXITS_INCONCLUSIVE}: the measured values are too close to the targets.`
-    : `Too little data ${EXITS_INCONCLUSIVE}: ${traceName} covers ${formatDurationInWords(length)}, and a recommendation needs ${formatDays(needed)}.`;
+    ? `Inconclusive ${INCONCLUSIVE_EXIT_CODE_NOTE}: the measured values are too close to the targets.`
+    : `Too little data ${INCONCLUSIVE_EXIT_CODE_NOTE}: ${traceName} covers ${formatDurationInWords(length)}, and a recommendation needs ${formatDays(needed)}.`;
 }
 
 /** Labels that say where to run the two commands that record a trace, as in "on one host". */
@@ -60,7 +64,7 @@ function buildRecordingSteps(interval: Ms, days: number, file: string, hosts: Ho
  * @param logs The log files that the heartbeats were read from, if any.
  * @param isWatched Whether `flatline watch` is recording the heartbeats.
  */
-export function howToRecord(
+export function buildLongerTraceInstructions(
   needed: Ms | undefined,
   interval: Ms,
   logs?: readonly string[] | undefined,
@@ -87,7 +91,7 @@ export function howToRecord(
 type RecordedSystem = Pick<SettingsAnalysisResult, 'interval' | 'system' | 'settingsFile'>;
 
 /** Builds the commands that record heartbeats for a system and then evaluate its settings on the trace. */
-export function stepsToRecord(
+export function buildRecordAndTuneInstructions(
   { interval, system, settingsFile }: RecordedSystem,
   hosts: HostLabels = DEFAULT_HOST_LABELS,
   length: 'day' | 'week' = 'week',
@@ -110,7 +114,7 @@ export function stepsToRecord(
 const MAX_SUGGESTED_DAYS = 90;
 
 /** Says how long a trace must be to confirm a configuration that meets the targets so far. */
-export function proofText(needed: Ms): string {
+export function describeTraceLengthToConfirm(needed: Ms): string {
   return roundUpToDays(needed) > MAX_SUGGESTED_DAYS
     ? `Confirming this would take a trace of ${formatDays(needed)}.`
     : `To confirm this, record ${formatDays(needed)}.`;
@@ -119,6 +123,6 @@ export function proofText(needed: Ms): string {
 /**
  * Says how long a trace must be to find out whether a faster value is safe. Used when there are no targets.
  */
-export function perhapsText(needed: Ms): string {
+export function describeTraceLengthToImprove(needed: Ms): string {
   return `Another value may detect crashes faster without adding false positives. To find out, record ${formatDays(needed)}.`;
 }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { resolveCurrentConfiguration } from '../../harness/app/api/setting-in-use.ts';
 import { temporaryFolder, write } from '../../harness/dev/testing/projects.ts';
-import { settingsBasis } from './settings-file.ts';
+import { describeSettingsSource } from './settings-file.ts';
 
 test('says where the values of today come from, also if the file has none', async () => {
   const folder = temporaryFolder();
@@ -9,7 +9,10 @@ test('says where the values of today come from, also if the file has none', asyn
   const basisOf = async (file: string | undefined) => {
     const settings = file && `${folder}/${file}`;
     const { system, settingsFile } = await resolveCurrentConfiguration({ system: 'akka', settings });
-    return settingsBasis({ today: system!.today, ...(settingsFile && { settingsFile }) }, system!.system);
+    return describeSettingsSource(
+      { today: system!.today, ...(settingsFile && { settingsFile }) },
+      system!.system,
+    );
   };
   expect(await basisOf('a.conf')).toMatch(
     /a\.conf: threshold 12 \(line 1\)\. Defaults for 6 other settings\.$/,
@@ -28,7 +31,10 @@ test('says that a file sets nothing, also if its defaults are others than those 
       system: name,
       settings: `${folder}/a.yml`,
     });
-    return settingsBasis({ today: system!.today, ...(settingsFile && { settingsFile }) }, system!.system);
+    return describeSettingsSource(
+      { today: system!.today, ...(settingsFile && { settingsFile }) },
+      system!.system,
+    );
   };
   expect(await basisOf('zookeeper')).toMatch(
     /No value was read from \S+a\.yml, so this assumes the defaults: syncLimit 5, tickTime 3000\. A Helm chart.* different defaults\.$/,

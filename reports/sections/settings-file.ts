@@ -15,7 +15,7 @@ import type { SettingsAnalysisResult } from '../../harness/judge/tuning/result.t
  * Describes the values read from a settings file, as in "From application.conf: threshold 8 (line 2).
  * Defaults for 5 other settings." Returns an empty string if the file sets none.
  */
-export function settingsRead(
+export function describeSettingsFromFile(
   { path, choice, lines = {}, given = [] }: NonNullable<SettingsAnalysisResult['settingsFile']>,
   today: SettingValues,
   system: System,
@@ -58,11 +58,11 @@ function describeOutdatedDefaults({ earlier = '', settings }: System, today: Set
 }
 
 /** Describes where the current values come from: the settings file, the command line or the defaults. */
-export function settingsBasis(
+export function describeSettingsSource(
   { settingsFile, today }: Pick<SettingsAnalysisResult, 'settingsFile' | 'today'>,
   system: System,
 ): string {
-  if (settingsFile?.set.length) return settingsRead(settingsFile, today, system);
+  if (settingsFile?.set.length) return describeSettingsFromFile(settingsFile, today, system);
   const defaults = getDefaultSettingValues(system);
   // A file that omits a setting can imply a different default than having no file, so with a file, a
   // non-default value need not come from the command line.
@@ -111,7 +111,7 @@ function affectsDetection(system: System, today: SettingValues, name: string): b
  * Returns the system's note on what else matters apart from the evaluated settings. If the note names a
  * duration setting, its current value is inserted.
  */
-export function besidesText({ besides, settings }: System, today: SettingValues): string[] {
+export function describeOtherFactors({ besides, settings }: System, today: SettingValues): string[] {
   if (besides === undefined) return [];
   const names = Object.keys(settings).filter((name) => settings[name]!.unit !== 'number');
   const named = names.find((name) => besides.split(/[\s,]+/).includes(name));

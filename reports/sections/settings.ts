@@ -15,7 +15,7 @@ import { estimateCell } from '../text.ts';
  * Warns about each system model whose times were scaled to the trace's heartbeat interval. Scaling keeps the
  * number of heartbeats in a timeout the same, so the timeout itself changes.
  */
-export function scalingNotes(specs: readonly string[], interval: Ms): string[] {
+export function describeModelTimeScaling(specs: readonly string[], interval: Ms): string[] {
   return specs.flatMap((spec) => {
     const { use, with: given } = parseDetectorFlag(spec);
     const system = systems[use.slice(SYSTEM_MODEL_PREFIX.length)];
@@ -30,29 +30,29 @@ export function scalingNotes(specs: readonly string[], interval: Ms): string[] {
 }
 
 /** A table column that shows one metric of a configuration. */
-export type Figure = ColumnOf<{ readonly point: ConfigurationReplayResult }>;
+export type TuneMetricColumn = ColumnOf<{ readonly point: ConfigurationReplayResult }>;
 
 function buildEstimateColumn(
   head: string,
   unit: MetricUnit,
   definition: string,
   getEstimate: (point: ConfigurationReplayResult) => Estimate,
-): Figure {
+): TuneMetricColumn {
   return figures(head, ({ point }) => estimateCell(getEstimate(point), unit), definition);
 }
 
-function buildDetectionTimeColumn(name: 'p50' | 'p99' | 'mean', definition: string): Figure {
+function buildDetectionTimeColumn(name: 'p50' | 'p99' | 'mean', definition: string): TuneMetricColumn {
   return buildEstimateColumn(`${name} ms`, 'ms', definition, ({ detection }) => ({
     value: detection[name],
     ...detection.intervals?.[name],
   }));
 }
 
-export const p50 = buildDetectionTimeColumn(
+export const detectionP50Column = buildDetectionTimeColumn(
   'p50',
   'Median detection time: half of the crashes are detected within this time.',
 );
-export const p99 = buildDetectionTimeColumn(
+export const detectionP99Column = buildDetectionTimeColumn(
   'p99',
   'Detection time, 99th percentile: 99 of 100 crashes are detected within this time.',
 );
@@ -63,12 +63,12 @@ const worstPhaseColumn = buildEstimateColumn(
   'Mean detection time of crashes right after a heartbeat was sent, as papers plot it.',
   ({ detection }) => ({ value: detection.worst }),
 );
-const falsePositiveCountColumn: Figure = figures(
+const falsePositiveCountColumn: TuneMetricColumn = figures(
   'false positives',
-  ({ point }) => countText(point.falsePositives),
+  ({ point }) => formatFalsePositiveCount(point.falsePositives),
   'How often a live peer was suspected.',
 );
-export const rate: Figure = {
+export const falsePositiveRateColumn: TuneMetricColumn = {
   ...buildEstimateColumn(
     'per hour',
     '1/h',
@@ -83,7 +83,7 @@ const accuracyColumn = buildEstimateColumn(
   'Share of the observed time in which the peer was trusted.',
   (point) => ({ value: point.accuracy, ...point.bounds?.accuracy }),
 );
-export const lasts = buildEstimateColumn(
+export const falsePositiveDurationColumn = buildEstimateColumn(
   'duration ms',
   'ms',
   'Mean duration of a false positive.',
@@ -93,32 +93,37 @@ export const lasts = buildEstimateColumn(
   }),
 );
 
-export const FEW_FIGURES: readonly Figure[] = [p50, p99, falsePositiveCountColumn, rate];
-export const MAIN_FIGURES: readonly Figure[] = [...FEW_FIGURES, accuracyColumn];
-export const ALL_FIGURES: readonly Figure[] = [
-  p50,
-  p99,
+export const BASIC_METRIC_COLUMNS: readonly TuneMetricColumn[] = [
+  detectionP50Column,
+  detectionP99Column,
+  falsePositiveCountColumn,
+  falsePositiveRateColumn,
+];
+export const MAIN_METRIC_COLUMNS: readonly TuneMetricColumn[] = [...BASIC_METRIC_COLUMNS, accuracyColumn];
+export const ALL_METRIC_COLUMNS: readonly TuneMetricColumn[] = [
+  detectionP50Column,
+  detectionP99Column,
   meanDetectionColumn,
   worstPhaseColumn,
   falsePositiveCountColumn,
-  rate,
+  falsePositiveRateColumn,
   accuracyColumn,
-  lasts,
+  falsePositiveDurationColumn,
 ];
 
 /**
  * Returns true if a false-positive count is small enough to show as 0. Counts can be fractional, because they
  * are averaged over all timings of a system's periodic checks relative to the heartbeats.
  */
-export function isNone(count: number): boolean {
+export function isNegligibleCount(count: number): boolean {
   return count < 0.05;
 }
 
 /** Formats a false-positive count, which may be fractional: "0", "0–1", or a rounded number. */
-export function countText(count: number): string {
-  if (isNone(count)) return '0';
+export function formatFalsePositiveCount(count: number): string {
+  if (isNegligibleCount(count)) return '0';
   return count < 0.5 ? '0–1' : Math.round(count).toLocaleString('en');
 }
 
 /** The symbol that marks the user's current configurations in tables. */
-export const TODAY = '▸';
+export const CURRENT_CONFIGURATION_MARKER = '▸';

@@ -8,7 +8,7 @@ import { withUnit } from '../text.ts';
  * Summarizes how a scenario ran, as in "simulated · 4 senders → 1 observer · push every 100 ms · oneshot · 27
  * s · seed 1".
  */
-export function setupOf(scenario: ScenarioResult): string {
+export function formatScenarioSetup(scenario: ScenarioResult): string {
   const { cluster, topology, transport, length, trialCount, cutShort, seed } = scenario;
   const duration = formatRoundedSeconds(length);
   const times = trialCount.planned === 1 ? '' : ` × ${trialCount.completed} of ${trialCount.planned}`;
@@ -35,7 +35,10 @@ const CPU_PER_HEARTBEAT_METRICS = ['sender_cpu', 'observer_cpu'];
  * Formats the nonzero scenario-level metrics, such as traffic and CPU use, on one line. Returns an empty
  * string if there are none.
  */
-export function costOf({ metrics }: Pick<Result, 'metrics'>, scenario: ScenarioResult): string {
+export function formatScenarioOverhead(
+  { metrics }: Pick<Result, 'metrics'>,
+  scenario: ScenarioResult,
+): string {
   // CPU use as a fraction of a core is preferred, but results from earlier versions do not have it.
   const isReplaced = (id: string): boolean =>
     CPU_PER_HEARTBEAT_METRICS.includes(id) && `${id}_share` in scenario.metrics;

@@ -20,13 +20,13 @@ import type {
 } from '../../harness/judge/tuning/result.ts';
 import { type Block, figures, filesNamed, type Report, tableOf, text } from '../model.ts';
 import { sentence } from '../text.ts';
-import { isToday, settingColumns } from './options.ts';
-import { EXITS_INCONCLUSIVE, stepsToRecord } from './recording-length.ts';
-import { settingsBasis, settingsRead } from './settings-file.ts';
-import { atTheLatest, takeoverText, worstCaseNote } from './takeover.ts';
-import { wordingOf } from './wording.ts';
+import { buildSettingColumns, isCurrentOption } from './options.ts';
+import { buildRecordAndTuneInstructions, INCONCLUSIVE_EXIT_CODE_NOTE } from './recording-length.ts';
+import { describeSettingsFromFile, describeSettingsSource } from './settings-file.ts';
+import { buildWorstCaseFailoverColumn, describeFailoverTime, formatWorstCaseFootnote } from './takeover.ts';
+import { toDisplayText } from './wording.ts';
 
-export function historyReport(result: LogAnalysisResult, system: System): Report<LogAnalysisResult> {
+export function buildSystemLogReport(result: LogAnalysisResult, system: System): Report<LogAnalysisResult> {
   const { settingsFile, stated = [] } = result;
   const given = [...(settingsFile?.given ?? []), ...stated];
   return {
@@ -80,7 +80,7 @@ function formatHeadline(result: LogAnalysisResult, system: System): string {
   if (!worst) return describeSuspicions(result, system);
   const remedy = system.log?.cures?.[worst.what] ?? 'Changing the timeout will not fix this.';
   return isSlownessMainCause(result)
-    ? `Likely cause: this node ${wordingOf(worst.what)}. ${remedy}`
+    ? `Likely cause: this node ${toDisplayText(worst.what)}. ${remedy}`
     : `${describeSlowness(worst)} ${remedy} ${describeSuspicions(result, system)}`;
 }
 
@@ -114,7 +114,7 @@ function describeSlowness({ what, count, longest, near }: SlowOperationSummary):
   const time = longest === undefined ? '' : ` (up to ${formatDurationInWords(longest)})`;
   const alarmsSentence =
     near === 0 ? '' : ` ${pluralize(near, 'alarm')} occurred at such a time or shortly afterwards.`;
-  return `The node that wrote this log ${wordingOf(what)} ${formatOccurrences(count)}${time}.${alarmsSentence}`;
+  return `The node that wrote this log ${toDisplayText(what)} ${formatOccurrences(count)}${time}.${alarmsSentence}`;
 }
 
 function describeSuspicions(result: LogAnalysisResult, { log, title }: System): string {
@@ -212,7 +212,7 @@ function describeFailovers(failovers: number, suspicionCount: number): string {
  * Describes what a log shows apart from heartbeats: slowness of the node, suspicions, and lines that could
  * not be read.
  */
-export function aboutLog(result: LogAnalysisResult, system: System): Block[] {
+export function buildLogFindingBlocks(result: LogAnalysisResult, system: System): Block[] {
   const suspicions = result.suspicions.length > 0 ? [text(describeSuspicions(result, system))] : [];
   return [...buildSlownessBlocks(result), ...suspicions, ...buildUnreadLinesWarning(result)];
 }
@@ -223,7 +223,7 @@ function buildUnreadLinesWarning({ unread }: LogAnalysisResult): Block[] {
 
 function buildEffectiveSettingsNote(result: LogAnalysisResult, system: System): Block[] {
   const { settingsFile, stated = [], today } = result;
-  if (stated.length === 0) return [text(settingsBasis(result, system), 'aside')];
+  if (stated.length === 0) return [text(describeSettingsSource(result, system), 'aside')];
   const values = stated.map((name) => `${name} ${formatSettingValue(system.settings[name]!, today[name]!)}`);
   const omitStated = <T>(byName: Readonly<Record<string, T>>): Record<string, T> =>
     Object.fromEntries(Object.entries(byName).filter(([name]) => !stated.includes(name)));
@@ -231,7 +231,7 @@ function buildEffectiveSettingsNote(result: LogAnalysisResult, system: System): 
   const file = settingsFile && { ...settingsFile, lines: omitStated(settingsFile.lines ?? {}) };
   const lines = [
     `Effective settings, from the log: ${values.join(', ')}.`,
-    ...(file ? [settingsRead(file, today, rest)] : []),
+    ...(file ? [describeSettingsFromFile(file, today, rest)] : []),
   ].filter((line) => line !== '');
   return [text(lines.join(' '), 'aside')];
 }
@@ -248,19 +248,19 @@ function buildOptionBlocks(result: LogAnalysisResult, system: System): Block[] {
   const formatAvoidedCount = (option: SettingValuesWithFailoverTime): string => {
     const longer = options.find((longerOption) => longerOption === option);
     if (!longer) return UNKNOWN;
-    return isToday(option) ? '' : `${longer.avoided} of ${clearedCount}`;
+    return isCurrentOption(option) ? '' : `${longer.avoided} of ${clearedCount}`;
   };
   const allOptions = [...shorter, ...options];
   return [
-    text(sentence(takeoverText(current, system))),
+    text(sentence(describeFailoverTime(current, system))),
     tableOf<SettingValuesWithFailoverTime>(
       allOptions,
       [
-        ...settingColumns(
+        ...buildSettingColumns(
           allOptions,
           deriveSystemWithDefaults(system, { title: system.title }, clientDefaults),
         ),
-        atTheLatest(system),
+        buildWorstCaseFailoverColumn(system),
         ...(clearedCount > 0
           ? [
               figures(
@@ -273,7 +273,7 @@ function buildOptionBlocks(result: LogAnalysisResult, system: System): Block[] {
       ],
       {
         notes: [
-          worstCaseNote(system),
+          formatWorstCaseFootnote(system),
           ...(clearedCount > 0
             ? ['alarms avoided: the value would have prevented at least this many alarms']
             : []),
@@ -281,7 +281,7 @@ function buildOptionBlocks(result: LogAnalysisResult, system: System): Block[] {
             ? [`${UNKNOWN}: a log cannot show how many alarms a shorter value would add`]
             : []),
         ],
-        markOf: (option) => (isToday(option) ? 'current' : undefined),
+        markOf: (option) => (isCurrentOption(option) ? 'current' : undefined),
       },
     ),
   ];
@@ -291,12 +291,12 @@ const UNKNOWN = 'unknown';
 
 function buildNextStep(result: LogAnalysisResult, system: System): Block[] {
   if (hasKnownRemedy(result, system))
-    return [text(`A log is not enough to recommend a timeout ${EXITS_INCONCLUSIVE}.`)];
+    return [text(`A log is not enough to recommend a timeout ${INCONCLUSIVE_EXIT_CODE_NOTE}.`)];
   const interval = chooseRecordingInterval(system, result.today);
   return [
     text(
-      `A log is not enough for a recommendation ${EXITS_INCONCLUSIVE}. Record heartbeats to evaluate every value, including shorter ones:`,
+      `A log is not enough for a recommendation ${INCONCLUSIVE_EXIT_CODE_NOTE}. Record heartbeats to evaluate every value, including shorter ones:`,
     ),
-    ...stepsToRecord({ ...result, interval }, undefined, 'day'),
+    ...buildRecordAndTuneInstructions({ ...result, interval }, undefined, 'day'),
   ];
 }

@@ -7,7 +7,7 @@ import type { SettingValuesWithFailoverTime } from '../../harness/judge/tuning/r
 import { type ColumnOf, figures } from '../model.ts';
 
 /** Describes what the system does after a crash, as in "a replica takes over". */
-export function nextOf({ crash }: System): string {
+export function describeCrashReaction({ crash }: System): string {
   return crash?.next ?? 'its peers detect the crash';
 }
 
@@ -21,11 +21,11 @@ function getMeasureName({ crash }: System): 'failover' | 'detection' {
 
 function describeMeasure(system: System): string {
   const { after = 'a crash', who = 'a node' } = system.crash ?? {};
-  return `from ${after} of ${who} until ${nextOf(system)}`;
+  return `from ${after} of ${who} until ${describeCrashReaction(system)}`;
 }
 
 /** Describes the typical and the worst-case time, as in "failover takes about 17 s (worst case 24 s)." */
-export function takeoverText({ takeover }: SettingValuesWithFailoverTime, system: System): string {
+export function describeFailoverTime({ takeover }: SettingValuesWithFailoverTime, system: System): string {
   const typical = formatDurationCoarse(takeover.typical);
   const longest = formatDurationCoarse(takeover.longest, Math.ceil);
   const time = typical === longest ? typical : `about ${typical} (worst case ${longest})`;
@@ -34,9 +34,9 @@ export function takeoverText({ takeover }: SettingValuesWithFailoverTime, system
 
 /**
  * Builds the column for the worst-case failover or detection time. The value is rounded up, as in
- * `takeoverText`.
+ * `describeFailoverTime`.
  */
-export function atTheLatest(system: System): ColumnOf<SettingValuesWithFailoverTime> {
+export function buildWorstCaseFailoverColumn(system: System): ColumnOf<SettingValuesWithFailoverTime> {
   return figures(
     `worst-case ${getMeasureName(system)}`,
     ({ takeover: { longest } }) => formatDurationCoarse(longest, Math.ceil),
@@ -44,7 +44,7 @@ export function atTheLatest(system: System): ColumnOf<SettingValuesWithFailoverT
   );
 }
 
-/** Returns the footnote that defines the time in the column from `atTheLatest`. */
-export function worstCaseNote(system: System): string {
+/** Returns the footnote that defines the time in the column from `buildWorstCaseFailoverColumn`. */
+export function formatWorstCaseFootnote(system: System): string {
   return `${getMeasureName(system)}: ${describeMeasure(system)}`;
 }

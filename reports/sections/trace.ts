@@ -16,7 +16,7 @@ import { showValue } from '../text.ts';
 
 type TraceSummary = Omit<TraceCurves, 'curves' | 'today'>;
 
-export function heartbeatsText({ interval, every = 1, heard, lost, senders }: TraceSummary): string {
+export function describeTraceHeartbeats({ interval, every = 1, heard, lost, senders }: TraceSummary): string {
   const lostPercentage = lost > 0 ? ` (${showValue(lost / (heard + lost), 'share')})` : '';
   const downsamplingNote =
     every > 1
@@ -25,7 +25,7 @@ export function heartbeatsText({ interval, every = 1, heard, lost, senders }: Tr
   return `${pluralize(senders, 'sender')}, heartbeats every ${formatDurationFiveDigits(interval / every)}: ${heard} received, ${lost} lost${lostPercentage}${downsamplingNote}`;
 }
 
-export function traceDetails({ file, about }: TraceSummary, summary = 'About the trace'): Block {
+export function buildTraceDetailsBlock({ file, about }: TraceSummary, summary = 'About the trace'): Block {
   const facts: Fact[] = [
     ['file', file],
     ['origin', about.origin],
@@ -46,7 +46,7 @@ const SEND_TIMES: Readonly<Record<TraceCurves['about']['sendTimes'], string>> = 
  * Builds the report block that shows the trade-off curves of a trace.
  * @param index The position of the trace in the report. Pass it to also save the chart as a file.
  */
-export function tradeoffCurves(
+export function buildTradeoffCurvesBlock(
   frontiers: TraceParetoFronts,
   by: ComparisonQuantile,
   order: readonly string[],
@@ -56,7 +56,7 @@ export function tradeoffCurves(
     kind: 'chart',
     title: `Detection time, ${QUANTILE_NAMES[by]}`,
     caption: formatCaption(frontiers),
-    spec: () => curvesOf(frontiers, by, order),
+    spec: () => buildTraceCurvesSpec(frontiers, by, order),
     ...(index !== undefined && { file: index === 0 ? 'tune' : `tune-${index + 1}` }),
   };
 }
@@ -71,7 +71,7 @@ const MAX_HIGHLIGHTED_CURVES = 5;
  * draw.
  * @param order Detector names in order of priority. The first few are highlighted.
  */
-export function curvesOf(
+export function buildTraceCurvesSpec(
   frontiers: TraceParetoFronts,
   by: ComparisonQuantile,
   order: readonly string[],

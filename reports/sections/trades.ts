@@ -33,10 +33,10 @@ const KNOWN_TO_ALL_NOTE = '“Known to all nodes” is the p50 time until every 
  * only in cluster size, a second table shows how the values scale.
  * @param place Where readers can find the configurations that the table omits, as in "in the report".
  */
-export function tradesTables(group: ScenarioGroup, place = 'in the report'): Table[] {
+export function buildConfigurationTables(group: ScenarioGroup, place = 'in the report'): Table[] {
   const { title, scenarios } = group;
   const winners = findWinningConfigurations(group);
-  const shown = tradesOf(group);
+  const shown = selectConfigurationsForTable(group);
   // An interrupted run may have ended before a configuration could detect any crash.
   const formatTime = (time: Ms | null, { crashes }: ConfigurationSummary): string =>
     time === null && crashes === 0 ? '–' : formatMeasuredSeconds(time);
@@ -117,7 +117,7 @@ export function tradesTables(group: ScenarioGroup, place = 'in the report'): Tab
  * own.
  */
 function describeTableContext(group: ScenarioGroup, place: string): string[] {
-  const omittedCount = group.configurations.length - tradesOf(group).length;
+  const omittedCount = group.configurations.length - selectConfigurationsForTable(group).length;
   const others =
     omittedCount === 1 ? 'One more configuration is' : `${pluralize(omittedCount, 'more configuration')} are`;
   return [
@@ -188,7 +188,7 @@ const MAX_TABLE_ROWS = 8;
  * Selects the configurations for the table, sorted by fewest false positives. If there are too many, the
  * winners and their contenders have priority, then the Pareto front, then a sample of the rest.
  */
-export function tradesOf(group: ScenarioGroup): readonly ConfigurationSummary[] {
+export function selectConfigurationsForTable(group: ScenarioGroup): readonly ConfigurationSummary[] {
   const { configurations } = group;
   if (configurations.length <= MAX_TABLE_ROWS)
     return placeModelsAfterSystems(configurations.toSorted(compareByFalsePositives));

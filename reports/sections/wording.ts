@@ -20,6 +20,6 @@ const DISPLAY_TEXTS: ReadonlyMap<string, string> = new Map([
  * Returns the display text for a value from the JSON output. Unknown values, such as those of a custom
  * system, are returned unchanged.
  */
-export function wordingOf(value: string): string {
+export function toDisplayText(value: string): string {
   return DISPLAY_TEXTS.get(value) ?? value;
 }

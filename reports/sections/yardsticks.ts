@@ -6,16 +6,16 @@ import { HOUR } from '../../harness/base/util/units.ts';
 import type { SettingsAnalysisResult } from '../../harness/judge/tuning/result.ts';
 import type { PublishedSilenceStatistics } from '../../harness/judge/tuning/yardsticks.ts';
 import { type Block, figures, tableOf, words } from '../model.ts';
-import { wordingOf } from './wording.ts';
+import { toDisplayText } from './wording.ts';
 
-export function yardstickTable({
+export function buildPublishedGapsTable({
   silence,
   places,
 }: NonNullable<SettingsAnalysisResult['yardsticks']>): Block {
   return tableOf<PublishedSilenceStatistics>(
     places,
     [
-      words('environment', ({ where }) => wordingOf(where)),
+      words('environment', ({ where }) => toDisplayText(where)),
       figures('observed', ({ observed }) =>
         observed ? pluralize(Math.round(observed / HOUR), 'hour') : '–',
       ),

@@ -3,7 +3,7 @@ import * as z from 'zod';
 import type { Reporter } from '../../../reports/define.ts';
 import { findReporters, type ReporterName } from '../../../reports/index.ts';
 import type { RunEvent } from '../../../reports/jsonl.ts';
-import { runReport } from '../../../reports/sections/run.ts';
+import { buildRunReport } from '../../../reports/sections/run.ts';
 import type { Ms } from '../../base/model.ts';
 import type { InconclusivePolicy, Result } from '../../base/result.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
@@ -191,7 +191,7 @@ export async function runScenarios(options: RunOptions): Promise<RunResult> {
     const reports =
       out === undefined
         ? undefined
-        : await saveReports(runReport(result, measured), loadedReporters, saved.folder);
+        : await saveReports(buildRunReport(result, measured), loadedReporters, saved.folder);
     if (reports?.unwritten) throw reports.unwritten;
     if (reports) markRunFinished(saved);
     stop.throwIfAborted();

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { historyReport } from '../../../reports/sections/system-log.ts';
+import { buildSystemLogReport } from '../../../reports/sections/system-log.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { analyzeSystemLogs } from './system-log.ts';
@@ -21,7 +21,7 @@ async function read(system: string, lines: readonly string[], { ignoreUnread = f
     signal: new AbortController().signal,
     out: join(folder, 'node.fltrace'),
   });
-  const { title, sections } = historyReport(history, systems[history.system]!);
+  const { title, sections } = buildSystemLogReport(history, systems[history.system]!);
   return { ...history, headline: title, sections };
 }
 

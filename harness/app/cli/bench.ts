@@ -46,7 +46,7 @@ export function benchCommand(terminal: Terminal) {
         '../../judge/candidates/bench/bench.ts'
       );
       const { parseDetectorFlag } = await import('../../judge/candidates/parse.ts');
-      const { benchReport } = await import('../../../reports/sections/bench.ts');
+      const { buildBenchReport } = await import('../../../reports/sections/bench.ts');
       const { warnIfReportUnwritten, writeReports } = await import('./output.ts');
       const log = quiet ? () => undefined : terminal.log;
       const candidates = await resolveBenchmarkCandidates(
@@ -56,7 +56,7 @@ export function benchCommand(terminal: Terminal) {
       );
       const result = await runBenchmark(candidates, { seed, time, peers }, (name) => log(`▸ ${name}`));
       const formats = ['json', 'csv', 'html', 'terminal'] as const;
-      const saved = await writeReports(benchReport(result), formats, out, terminal, json);
+      const saved = await writeReports(buildBenchReport(result), formats, out, terminal, json);
       if (json) terminal.print(JSON.stringify(result));
       saved.paths.forEach(log);
       warnIfReportUnwritten(saved, terminal);

@@ -6,7 +6,7 @@ import { relative, resolve } from 'node:path';
 import type { RenderOptions, Reporter } from '../../../reports/define.ts';
 import { findReporters, type ReporterName } from '../../../reports/index.ts';
 import type { Report } from '../../../reports/model.ts';
-import { runReport } from '../../../reports/sections/run.ts';
+import { buildRunReport } from '../../../reports/sections/run.ts';
 import type { Shard } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { escapeToSingleLine } from '../../base/util/escape.ts';
@@ -68,7 +68,13 @@ export async function saveAndReportRun(
     (name) => name !== 'terminal' || !failure || result.scenarios.some(({ invalid }) => invalid.length === 0),
   );
   const allReporters = [...new Set(['json' as const, ...names])];
-  const reports = await writeReports(runReport(result, measured), allReporters, run.folder, terminal, json);
+  const reports = await writeReports(
+    buildRunReport(result, measured),
+    allReporters,
+    run.folder,
+    terminal,
+    json,
+  );
   if (json) terminal.print(JSON.stringify(result));
   if (reports.unwritten) {
     // A run without a result file counts as killed, so `flatline report` can write the result later.

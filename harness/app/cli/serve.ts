@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { constants, setPriority } from 'node:os';
 import { extname } from 'node:path';
 import { findReporters } from '../../../reports/index.ts';
-import { runReport } from '../../../reports/sections/run.ts';
+import { buildRunReport } from '../../../reports/sections/run.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { isLoopbackHost, isProcessRunning } from '../../base/util/host.ts';
 import { readStoredOverhead } from '../../judge/stored/overhead.ts';
@@ -90,7 +90,7 @@ export async function serveReport(folder: string): Promise<{ url: string; close:
     // The HTML report links to the CSV and JSON files, so all three are rendered.
     const reporters = await findReporters(['html', 'csv', 'json']);
     const options = { color: false, width: Number.POSITIVE_INFINITY };
-    const report = runReport(stored.result, readStoredOverhead(stored.result, folder));
+    const report = buildRunReport(stored.result, readStoredOverhead(stored.result, folder));
     const rendered = await Promise.all(reporters.map(async (reporter) => reporter.render(report, options)));
     files = Object.assign({}, ...rendered) as typeof files;
     renderedProgress = progress;

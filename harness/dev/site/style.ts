@@ -1,5 +1,5 @@
 /** The site's style sheet: the CSS of the HTML report, plus the rules that only the site needs. */
-import { css } from '../../../reports/html/style.ts';
+import { sharedPageCss } from '../../../reports/html/style.ts';
 import { exerciseCss } from './exercise-style.ts';
 import { filmsCss } from './films-style.ts';
 import { frameCss } from './frame-style.ts';
@@ -87,7 +87,7 @@ img{max-width:100%;height:auto}
 `;
 
 export const siteCss: string = [
-  css,
+  sharedPageCss,
   baseCss,
   articleCss,
   interactivePageCss,

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { statementsOf } from '../../../reports/findings.ts';
-import { liveRepeatTables } from '../../../reports/sections/live-repeat.ts';
+import { buildLiveRepeatTables } from '../../../reports/sections/live-repeat.ts';
 import type { Finding, Result, Row, ScenarioResult } from '../../base/result.ts';
 import { poissonInterval } from '../../base/stats/intervals.ts';
 import { HOUR } from '../../base/util/units.ts';
@@ -44,7 +44,7 @@ function said(given: Result): string {
 }
 
 function cellsOf(given: Result): string[][] {
-  return liveRepeatTables(given)[0]!.rows.map(({ cells }) => cells.slice(0, 4).map(({ text }) => text));
+  return buildLiveRepeatTables(given)[0]!.rows.map(({ cells }) => cells.slice(0, 4).map(({ text }) => text));
 }
 
 describe('two rates', () => {

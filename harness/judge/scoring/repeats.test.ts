@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { runReport } from '../../../reports/sections/run.ts';
+import { buildRunReport } from '../../../reports/sections/run.ts';
 import type { ScenarioResult } from '../../base/result.ts';
 import { rendered } from '../../dev/testing/reports.ts';
 import { result } from '../../dev/testing/results.ts';
@@ -36,7 +36,7 @@ test('on a busy machine, the answer stands, and says what does not count', () =>
 });
 
 test('CI servers see no error in what nobody needs', async () => {
-  const given = runReport({ ...result, scenarios: [simulated, busy], findings: [] });
+  const given = buildRunReport({ ...result, scenarios: [simulated, busy], findings: [] });
   const files = await rendered(given, ['junit', 'github']);
   expect(files['junit.xml']).toMatch(/errors="0" skipped="1"/);
   expect(files['stdout'] ?? '').not.toContain('::error');

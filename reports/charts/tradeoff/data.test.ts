@@ -5,7 +5,7 @@ import { result, withCrashes } from '../../../harness/dev/testing/results.ts';
 import { deriveFindings } from '../../../harness/judge/scoring/findings.ts';
 import { groupScenarios } from '../../../harness/judge/scoring/summary.ts';
 import { headlineOf } from '../../findings.ts';
-import { budgetStatement } from '../../html/run/budget-selector.ts';
+import { renderBudgetStatement } from '../../html/run/budget-selector.ts';
 import { tradeoffData } from './data.ts';
 
 const HOURS = 8;
@@ -33,7 +33,7 @@ function shown(falsePositivesOfFaster: number) {
   return {
     headline: headlineOf({ ...run, findings: deriveFindings(run) }),
     view: tradeoffData(group, [1]).views[0]!,
-    statement: budgetStatement(group).text,
+    statement: renderBudgetStatement(group).text,
   };
 }
 

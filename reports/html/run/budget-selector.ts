@@ -14,33 +14,39 @@ import {
 import { detectionTimeOf, hasDetectionTimes, statisticOf } from '../../charts/tradeoff/data.ts';
 import { showFalsePositiveRate, showNumber } from '../../quantities.ts';
 import { type Html, html } from '../markup.ts';
-import { BUDGET_FACTORS, budgetId, budgetsAround, forEachBudget, OWN_BUDGET_INDEX } from './budget.ts';
+import {
+  budgetRadioId,
+  DEFAULT_BUDGET_INDEX,
+  listSelectableBudgets,
+  renderForEachBudget,
+  SELECTABLE_BUDGET_FACTORS,
+} from './budget.ts';
 
 /**
  * Renders the radio buttons. If there is only one scenario group, its best configuration is named beside
  * them.
  */
-export function budgetSelector(groups: readonly ScenarioGroup[]): Html {
+export function renderBudgetSelector(groups: readonly ScenarioGroup[]): Html {
   const groupBudgets = [...new Set(groups.map(resolveFalsePositiveBudget))];
   const isShared = groupBudgets.length === 1;
   const labels = isShared
-    ? budgetsAround(groupBudgets[0]!).map(showNumber)
-    : BUDGET_FACTORS.map((factor) => `×${factor}`);
+    ? listSelectableBudgets(groupBudgets[0]!).map(showNumber)
+    : SELECTABLE_BUDGET_FACTORS.map((factor) => `×${factor}`);
   const buttons = labels.map((label, index) => {
-    const state = index === OWN_BUDGET_INDEX ? html`checked` : html`class="other"`;
-    return html`<label><input type="radio" name="budget" id="${budgetId(index)}" ${state}>${label}</label>`;
+    const state = index === DEFAULT_BUDGET_INDEX ? html`checked` : html`class="other"`;
+    return html`<label><input type="radio" name="budget" id="${budgetRadioId(index)}" ${state}>${label}</label>`;
   });
   const unit = isShared ? 'false positives per link-hour' : 'of each chart’s own budget';
   return html`<div class="budget"><div role="radiogroup" aria-label="Budget, ${unit}"><b>Budget</b><span class="buttons">${buttons}</span><span class="unit">${unit}</span></div>
-${groups.length === 1 && budgetStatement(groups[0]!)}</div>`;
+${groups.length === 1 && renderBudgetStatement(groups[0]!)}</div>`;
 }
 
 /**
  * Renders the sentence that names the fastest configuration within budget, once for each selectable budget.
  */
-export function budgetStatement(group: ScenarioGroup): Html {
+export function renderBudgetStatement(group: ScenarioGroup): Html {
   if (!hasDetectionTimes(group)) return html``;
-  const versions = forEachBudget('span', resolveFalsePositiveBudget(group), (budget) =>
+  const versions = renderForEachBudget('span', resolveFalsePositiveBudget(group), (budget) =>
     renderBudgetChoice(group, budget),
   );
   return html`<p class="budget-choice" aria-live="polite">${versions}</p>`;

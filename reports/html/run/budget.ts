@@ -8,55 +8,55 @@ import { type Html, html } from '../markup.ts';
  * The selectable budgets, as multiples of the run's budget. The radio buttons select a factor instead of a
  * rate, because projects may have different budgets.
  */
-export const BUDGET_FACTORS = [100, 10, 1, 0.1] as const;
-/** The position of the run's own budget (factor 1) in `BUDGET_FACTORS`. */
-export const OWN_BUDGET_INDEX: number = BUDGET_FACTORS.indexOf(1);
+export const SELECTABLE_BUDGET_FACTORS = [100, 10, 1, 0.1] as const;
+/** The position of the run's own budget (factor 1) in `SELECTABLE_BUDGET_FACTORS`. */
+export const DEFAULT_BUDGET_INDEX: number = SELECTABLE_BUDGET_FACTORS.indexOf(1);
 
 /** Returns the selectable budgets in false positives per link-hour, in the order of the radio buttons. */
-export function budgetsAround(runBudget: number): number[] {
-  return BUDGET_FACTORS.map((factor) =>
+export function listSelectableBudgets(runBudget: number): number[] {
+  return SELECTABLE_BUDGET_FACTORS.map((factor) =>
     factor === 1 ? runBudget : Number((factor * runBudget).toPrecision(12)),
   );
 }
 
 /** Returns the CSS classes that make an element visible only while one of the given budgets is selected. */
-export function budgetClass(...indexes: readonly number[]): string {
+export function budgetVisibilityClasses(...indexes: readonly number[]): string {
   return ['per-budget', ...indexes.map((index) => `b${index}`)].join(' ');
 }
 
 /** Renders one element per selectable budget. Budgets with identical content share an element. */
-export function forEachBudget(
+export function renderForEachBudget(
   tag: 'span' | 'div' | 'p' | 'tbody',
   runBudget: number,
   render: (budget: number, index: number) => Html,
 ): Html {
-  const versions = budgetsAround(runBudget).map((budget, index) => ({
+  const versions = listSelectableBudgets(runBudget).map((budget, index) => ({
     index,
     content: render(budget, index),
   }));
   const distinct = [...Map.groupBy(versions, ({ content }) => content.text).values()];
   return html`${distinct.map((duplicates) => {
-    const classes = budgetClass(...duplicates.map(({ index }) => index));
+    const classes = budgetVisibilityClasses(...duplicates.map(({ index }) => index));
     return html`<${tag} class="${classes}">${duplicates[0]!.content}</${tag}>`;
   })}`;
 }
 
-export function budgetId(index: number): string {
+export function budgetRadioId(index: number): string {
   return `budget:${index}`;
 }
 
-const otherIndexes = [...BUDGET_FACTORS.keys()].filter((index) => index !== OWN_BUDGET_INDEX);
+const otherIndexes = [...SELECTABLE_BUDGET_FACTORS.keys()].filter((index) => index !== DEFAULT_BUDGET_INDEX);
 
 function checkedBudgetSelector(index: number): string {
-  return `main:has([id="${budgetId(index)}"]:checked)`;
+  return `main:has([id="${budgetRadioId(index)}"]:checked)`;
 }
 
 /**
  * Hides the content of unselected budgets. Pages without the radio buttons, and browsers without `:has()`,
  * show the run's own budget.
  */
-export const budgetCss: string = `
+export const budgetVisibilityCss: string = `
 ${otherIndexes.map((index) => `${checkedBudgetSelector(index)} .per-budget:not(.b${index})`).join()}{display:none!important}
-main:not(:has(.budget .other:checked)) .per-budget:not(.b${OWN_BUDGET_INDEX}){display:none!important}
-@supports not selector(:has(a)){.per-budget:not(.b${OWN_BUDGET_INDEX}),.budget{display:none!important}}
+main:not(:has(.budget .other:checked)) .per-budget:not(.b${DEFAULT_BUDGET_INDEX}){display:none!important}
+@supports not selector(:has(a)){.per-budget:not(.b${DEFAULT_BUDGET_INDEX}),.budget{display:none!important}}
 `;

@@ -26,9 +26,9 @@ import { scatterOf } from '../../charts/tradeoff/scatter.ts';
 import { showHeartbeatInterval } from '../../quantities.ts';
 import { fewOf } from '../../text.ts';
 import { type Html, html } from '../markup.ts';
-import { budgetsAround, forEachBudget } from './budget.ts';
-import { grouped } from './page.ts';
-import { innerSize, type PlotMargins, plotSvg } from './plot.ts';
+import { listSelectableBudgets, renderForEachBudget } from './budget.ts';
+import { formatWithThousandsSeparators } from './page.ts';
+import { computePlotAreaSize, type PlotMargins, renderPlotSvg } from './plot.ts';
 
 /**
  * Chart widths in pixels. Each chart is drawn at several widths and CSS picks the best fit, because scaling a
@@ -48,13 +48,13 @@ const MAX_CURVES_AT_DEFAULT_HEIGHT = 8;
 const RATE_MARGINS: PlotMargins = { left: 38, right: 10, top: 6, bottom: 22 };
 const TRAFFIC_MARGINS: PlotMargins = { ...RATE_MARGINS, left: 58 };
 
-export function chartHeight({ points }: TradeoffData): number {
+export function chooseChartHeight({ points }: TradeoffData): number {
   if (points.length === 1) return SHORT_HEIGHT;
   return curveNamesOf(points).length > MAX_CURVES_AT_DEFAULT_HEIGHT ? TALL_HEIGHT : DEFAULT_HEIGHT;
 }
 
 /** Where a chart appears on the page. */
-export interface Placing {
+export interface ChartPlacement {
   /**
    * The heading level of the chart's title: 2 for a top-level chart, 3 for a chart nested under another
    * heading.
@@ -64,10 +64,10 @@ export interface Placing {
   readonly isAlone: boolean;
 }
 
-export async function tradeoffFigure(
+export async function renderTradeoffChartFigure(
   group: ScenarioGroup,
   data: TradeoffData,
-  placement: Placing,
+  placement: ChartPlacement,
 ): Promise<Html> {
   const isTimed = hasDetectionTimes(group);
   const formats: AxisFormats = { x: isTimed ? 'seconds' : 'none', y: 'number' };
@@ -91,7 +91,11 @@ export async function tradeoffFigure(
   });
 }
 
-export async function trafficFigure(group: ScenarioGroup, data: TradeoffData, level: 2 | 3): Promise<Html> {
+export async function renderTrafficChartFigure(
+  group: ScenarioGroup,
+  data: TradeoffData,
+  level: 2 | 3,
+): Promise<Html> {
   const { title } = trafficAxisOf(group.configurations);
   const formats: AxisFormats = { x: 'seconds', y: 'bytes per second' };
   return renderFigure({
@@ -110,10 +114,14 @@ export async function trafficFigure(group: ScenarioGroup, data: TradeoffData, le
  * Renders detection times with one horizontal lane per detector. When there are no false positives, all
  * points of the trade-off chart fall on one line, and the lanes separate them.
  */
-export async function lanesFigure(group: ScenarioGroup, data: TradeoffData, level: 2 | 3): Promise<Html> {
+export async function renderDetectorLanesFigure(
+  group: ScenarioGroup,
+  data: TradeoffData,
+  level: 2 | 3,
+): Promise<Html> {
   const options = { curveOrder: curveNamesOf(data.points), isSmall: false };
   const margins = { ...RATE_MARGINS, left: 14 };
-  const drawings = await drawVariants(['side', 'phone'], chartHeight(data), margins, (size) =>
+  const drawings = await drawVariants(['side', 'phone'], chooseChartHeight(data), margins, (size) =>
     laneLayers(data, frameOf([data], size, { x: 'seconds', y: 'none' }), options),
   );
   return renderFigure({
@@ -132,17 +140,17 @@ export async function lanesFigure(group: ScenarioGroup, data: TradeoffData, leve
  * Renders traffic against detection time for the fastest configuration within budget at each heartbeat
  * interval.
  */
-export async function frontierFigure(
+export async function renderIntervalFrontierFigure(
   sweep: HeartbeatIntervalSweep,
   height: number,
   level: 2 | 3,
 ): Promise<Html> {
   const runBudget = resolveFalsePositiveBudget(sweep.main);
-  const views = budgetsAround(runBudget).map((budget) => intervalPoints(sweep, budget));
+  const views = listSelectableBudgets(runBudget).map((budget) => intervalPoints(sweep, budget));
   const drawings = await drawVariants(['side', 'phone'], height, TRAFFIC_MARGINS, (size) => {
     return frontierPlot(views, size).layers;
   });
-  const overBudgetNote = forEachBudget('span', runBudget, (budget) => {
+  const overBudgetNote = renderForEachBudget('span', runBudget, (budget) => {
     const intervals = computeIntervalFrontier(sweep, budget)
       .filter(({ verdict }) => verdict === 'over budget' || verdict === 'none eligible')
       .map(({ interval }) => showHeartbeatInterval(interval));
@@ -185,7 +193,10 @@ function describeConditions({ scenarios, cluster, configurations }: ScenarioGrou
 
 function formatTimeAxisTitle(group: ScenarioGroup): string {
   const crashes = findMax(group.configurations.map((setting) => setting.crashes));
-  const sample = crashes > 0 ? ` of ${grouped(crashes)} ${nounForCount(crashes, 'crash', 'crashes')}` : '';
+  const sample =
+    crashes > 0
+      ? ` of ${formatWithThousandsSeparators(crashes)} ${nounForCount(crashes, 'crash', 'crashes')}`
+      : '';
   return `detection time, ${statisticOf(group)}${sample} →`;
 }
 
@@ -203,7 +214,7 @@ function drawScatterVariants(
   const curveOrder = curveNamesOf(data.points);
   // Tooltips need a mouse, so the phone variant omits them.
   const withoutTooltips = { ...data, points: data.points.map(({ description: _, ...point }) => point) };
-  return drawVariants(variants, chartHeight(data), margins, (size, variant) => {
+  return drawVariants(variants, chooseChartHeight(data), margins, (size, variant) => {
     const frame = frameOf([data], size, formats);
     return scatterOf(variant === 'phone' ? withoutTooltips : data, frame, { curveOrder, isSmall: false })
       .layers;
@@ -218,8 +229,8 @@ function drawVariants(
 ): Promise<Html[]> {
   return Promise.all(
     variants.map(async (variant) => {
-      const size = innerSize({ width: VARIANT_WIDTHS[variant], height }, margins);
-      return html`<div class="${variant}">${await plotSvg(buildLayers(size, variant), size, margins)}</div>`;
+      const size = computePlotAreaSize({ width: VARIANT_WIDTHS[variant], height }, margins);
+      return html`<div class="${variant}">${await renderPlotSvg(buildLayers(size, variant), size, margins)}</div>`;
     }),
   );
 }

@@ -11,11 +11,17 @@ import { isNoneSeen } from '../../charts/tradeoff/frame.ts';
 import type { TradeoffData } from '../../charts/tradeoff/model.ts';
 import { showHeartbeatInterval } from '../../quantities.ts';
 import { type Html, html } from '../markup.ts';
-import { budgetsAround } from './budget.ts';
-import { budgetSelector, budgetStatement } from './budget-selector.ts';
-import { chartHeight, frontierFigure, lanesFigure, tradeoffFigure, trafficFigure } from './chart-figures.ts';
-import type { RunPage, ShownGroup } from './page.ts';
-import { scenarioPanels } from './scenario-panels.ts';
+import { listSelectableBudgets } from './budget.ts';
+import { renderBudgetSelector, renderBudgetStatement } from './budget-selector.ts';
+import {
+  chooseChartHeight,
+  renderDetectorLanesFigure,
+  renderIntervalFrontierFigure,
+  renderTradeoffChartFigure,
+  renderTrafficChartFigure,
+} from './chart-figures.ts';
+import type { DisplayedScenarioGroup, RunPageContext } from './page.ts';
+import { renderScenarioPanels } from './scenario-panels.ts';
 
 /** The charts of scenario groups beyond this number are collapsed. */
 const MAX_OPEN_GROUPS = 2;
@@ -25,7 +31,7 @@ const MAX_OPEN_GROUPS = 2;
  */
 const MAX_CHARTED_GROUPS = 12;
 
-export async function chartsSection(page: RunPage): Promise<Html> {
+export async function renderChartsSection(page: RunPageContext): Promise<Html> {
   // A single configuration without crashes needs no chart, because the headline states its only number.
   const groups = page.mainGroups.filter(
     (group) => hasDetectionTimes(group) || group.configurations.length > 1,
@@ -40,28 +46,28 @@ export async function chartsSection(page: RunPage): Promise<Html> {
       const charts = await renderGroupCharts(group, sweep, index === 0, page);
       if (groups.length === 1) return charts;
       const title = sweep?.title ?? group.title;
-      const statement = budgetStatement(group);
+      const statement = renderBudgetStatement(group);
       return index < MAX_OPEN_GROUPS
         ? html`<h2 class="group">${title}</h2>${statement}${charts}`
         : html`<details><summary><b>${title}</b></summary>${statement}${charts}</details>`;
     }),
   );
   const omitted = groups.length - chartedGroups.length;
-  return html`<section class="charts" aria-label="Trade-off">${budgetSelector(chartedGroups)}
+  return html`<section class="charts" aria-label="Trade-off">${renderBudgetSelector(chartedGroups)}
 ${parts}${omitted > 0 && html`<p class="aside">Charts are omitted for ${omitted} more. The tables below have their values.</p>`}</section>`;
 }
 
 async function renderGroupCharts(
-  group: ShownGroup,
+  group: DisplayedScenarioGroup,
   sweep: HeartbeatIntervalSweep | undefined,
   isFirst: boolean,
-  page: RunPage,
+  page: RunPageContext,
 ): Promise<Html> {
   const level = page.mainGroups.length === 1 ? 2 : 3;
-  const data = tradeoffData(group, budgetsAround(resolveFalsePositiveBudget(group)));
+  const data = tradeoffData(group, listSelectableBudgets(resolveFalsePositiveBudget(group)));
   const sideFigure = await renderSideFigure(group, sweep, data, level);
-  const main = await tradeoffFigure(group, data, { level, isAlone: sideFigure === undefined });
-  const panels = await scenarioPanels(group, data, page);
+  const main = await renderTradeoffChartFigure(group, data, { level, isAlone: sideFigure === undefined });
+  const panels = await renderScenarioPanels(group, data, page);
   const shownPanels =
     isFirst || panels.text === ''
       ? panels
@@ -74,27 +80,27 @@ ${shownPanels}${sweep && (await renderOtherIntervals(sweep))}`;
 const MIN_POINTS_FOR_LANES = 6;
 
 function renderSideFigure(
-  group: ShownGroup,
+  group: DisplayedScenarioGroup,
   sweep: HeartbeatIntervalSweep | undefined,
   data: TradeoffData,
   level: 2 | 3,
 ): Promise<Html> | undefined {
   if (!hasDetectionTimes(group)) return undefined;
   if (sweep && group.configurations.some(({ traffic }) => traffic))
-    return frontierFigure(sweep, chartHeight(data), level);
+    return renderIntervalFrontierFigure(sweep, chooseChartHeight(data), level);
   const traffic = trafficData(group, data);
-  if (traffic) return trafficFigure(group, traffic, level);
+  if (traffic) return renderTrafficChartFigure(group, traffic, level);
   const needsLanes = data.points.length >= MIN_POINTS_FOR_LANES && data.points.every(isNoneSeen);
-  return needsLanes ? lanesFigure(group, data, level) : undefined;
+  return needsLanes ? renderDetectorLanesFigure(group, data, level) : undefined;
 }
 
 async function renderOtherIntervals({ groups, main }: HeartbeatIntervalSweep): Promise<Html> {
   const others = groups.filter((group) => group !== main).slice(0, MAX_CHARTED_GROUPS);
   const details = others.map(async (group) => {
-    const data = tradeoffData(group, budgetsAround(resolveFalsePositiveBudget(group)));
-    const figure = await tradeoffFigure(group, data, { level: 3, isAlone: false });
+    const data = tradeoffData(group, listSelectableBudgets(resolveFalsePositiveBudget(group)));
+    const figure = await renderTradeoffChartFigure(group, data, { level: 3, isAlone: false });
     const interval = showHeartbeatInterval(group.scenarios[0]!.interval);
-    return html`<details><summary>The trade-off with a heartbeat every ${interval}</summary>${budgetStatement(group)}<div class="chart-row">${figure}</div></details>`;
+    return html`<details><summary>The trade-off with a heartbeat every ${interval}</summary>${renderBudgetStatement(group)}<div class="chart-row">${figure}</div></details>`;
   });
   return html`${await Promise.all(details)}`;
 }

@@ -1,16 +1,16 @@
 /** The section of the run page that lists the checks that did not pass, directly below the headline. */
 import { checksOf, showTally } from '../../checks.ts';
-import { openChecks } from '../../sections/checks.ts';
-import { blocksHtml } from '../blocks.ts';
+import { buildUnpassedCheckBlocks } from '../../sections/checks.ts';
+import { renderHtmlBlocks } from '../blocks.ts';
 import { type Html, html } from '../markup.ts';
-import type { RunPage } from './page.ts';
+import type { RunPageContext } from './page.ts';
 
-export async function checksSection({ result }: RunPage): Promise<Html> {
+export async function renderChecksSection({ result }: RunPageContext): Promise<Html> {
   const checks = checksOf(result);
-  const notPassed = openChecks(checks);
+  const notPassed = buildUnpassedCheckBlocks(checks);
   if (checks.length === 0) return html``;
   if (notPassed.length === 0) return html`<p class="passed">All ${checks.length} checks passed.</p>`;
   return html`<section class="checks" aria-labelledby="checks:"><h2 id="checks:">Checks that did not pass</h2>
 <p class="say">${showTally(checks.map(({ check }) => check))}.</p>
-${await blocksHtml(notPassed)}</section>`;
+${await renderHtmlBlocks(notPassed)}</section>`;
 }

@@ -3,7 +3,7 @@
  * with 16 digits. Layers that are named after budgets also get the CSS classes that control their visibility.
  */
 import { DESCRIPTION_SEPARATOR } from '../../charts/tradeoff/marks.ts';
-import { budgetClass } from './budget.ts';
+import { budgetVisibilityClasses } from './budget.ts';
 
 /**
  * Matches the `<g>` element of one Vega mark. A regular expression is safe here, because Vega escapes `<`,
@@ -55,7 +55,7 @@ function compactGroup(classes: string, elements: readonly SvgElement[]): string 
   const [first] = elements;
   if (!first) return '';
   const budgets = [...classes.matchAll(/(?<=[ _]b)\d(?=_)/g)].map(Number);
-  const visibility = budgets.length > 0 ? ` class="${budgetClass(...budgets)}"` : '';
+  const visibility = budgets.length > 0 ? ` class="${budgetVisibilityClasses(...budgets)}"` : '';
   // The page defines all CSS variables, so the fallback colours can be removed.
   const style = [...first.attributes]
     .filter(([name]) => STYLE_ATTRIBUTE.test(name))

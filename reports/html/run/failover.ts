@@ -8,10 +8,10 @@ import { findMax } from '../../../harness/base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../../harness/base/util/format-time.ts';
 import { failoversIn, storyText, struckText } from '../../failovers.ts';
 import { type Html, html } from '../markup.ts';
-import type { RunPage } from './page.ts';
+import type { RunPageContext } from './page.ts';
 
 /** Renders the failover timeline. Returns undefined if no fault interrupted writes or changed the leader. */
-export function failoverSection({ result }: RunPage): Html | undefined {
+export function renderFailoverSection({ result }: RunPageContext): Html | undefined {
   const failovers = failoversIn(result);
   const shown = findMedianFailover(failovers);
   if (!shown) return undefined;

@@ -3,7 +3,7 @@ import type { Result, Row, ScenarioResult } from '../../../harness/base/result.t
 import { rendered } from '../../../harness/dev/testing/reports.ts';
 import { mistake, result } from '../../../harness/dev/testing/results.ts';
 import { deriveFindings } from '../../../harness/judge/scoring/findings.ts';
-import { runReport } from '../../sections/run.ts';
+import { buildRunReport } from '../../sections/run.ts';
 
 async function pageWith(settings: number, scenarios: number): Promise<string> {
   const [scenario] = result.scenarios as [ScenarioResult];
@@ -17,7 +17,7 @@ async function pageWith(settings: number, scenarios: number): Promise<string> {
     return { ...scenario, id: name, title: name, name, invalid: [], rows };
   });
   const given: Result = { ...result, report: 'npx flatline report x', scenarios: all };
-  const report = runReport({ ...given, findings: deriveFindings(given) });
+  const report = buildRunReport({ ...given, findings: deriveFindings(given) });
   return (await rendered(report, ['html']))['report.html']!;
 }
 

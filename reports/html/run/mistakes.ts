@@ -12,7 +12,7 @@ import { explainCommand } from '../../incident/command.ts';
 import { barsOf, type IncidentBar, lostIn, scaleOf } from '../../incident/picture.ts';
 import { incidentWords, pictureTitle } from '../../incident/words.ts';
 import { type Html, html } from '../markup.ts';
-import type { RunPage } from './page.ts';
+import type { RunPageContext } from './page.ts';
 
 /** Limits the page size: each false positive adds about 3 kB. */
 const MAX_SHOWN_EVENTS = 12;
@@ -24,7 +24,7 @@ interface FalsePositive {
   readonly longest: NonNullable<Row['longest']>;
 }
 
-export function mistakesSection(page: RunPage): Html {
+export function renderFalsePositivesSection(page: RunPageContext): Html {
   const settings = page.groups.flatMap((group) =>
     // The winner comes first, followed by the Pareto-optimal configurations.
     group.configurations.toSorted((a, b) => getPriority(b, group.winner) - getPriority(a, group.winner)),
@@ -61,7 +61,10 @@ function selectRoundRobin(eventsByConfiguration: readonly (readonly FalsePositiv
   return eventsByConfiguration.flat().filter((event) => chosen.has(event));
 }
 
-function renderFalsePositive({ setting, scenario, longest }: FalsePositive, { result }: RunPage): Html {
+function renderFalsePositive(
+  { setting, scenario, longest }: FalsePositive,
+  { result }: RunPageContext,
+): Html {
   const { trial, lasted, incident } = longest;
   const clock = clockFrom(undefined, incident.interval, trial);
   const explanation = incidentWords(incident, { title: setting.name, param: '', today: '' }, clock).join(' ');

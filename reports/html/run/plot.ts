@@ -13,7 +13,7 @@ export interface PlotMargins {
 }
 
 /** Returns the size of the plot area: the size of the image minus its margins. */
-export function innerSize(outer: PlotSize, { left, right, top, bottom }: PlotMargins): PlotSize {
+export function computePlotAreaSize(outer: PlotSize, { left, right, top, bottom }: PlotMargins): PlotSize {
   return { width: outer.width - left - right, height: outer.height - top - bottom };
 }
 
@@ -21,7 +21,7 @@ export function innerSize(outer: PlotSize, { left, right, top, bottom }: PlotMar
  * Renders Vega-Lite layers as compact SVG.
  * @param size The size of the plot area, without margins.
  */
-export async function plotSvg(
+export async function renderPlotSvg(
   layers: readonly object[],
   size: PlotSize,
   margins: PlotMargins,

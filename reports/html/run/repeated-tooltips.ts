@@ -9,14 +9,11 @@ import type { Block, Table } from '../../model.ts';
  * @param seenTooltips The latest tooltip for each header text. Pass the same map for all blocks, in page
  * order.
  */
-export function withoutRepeatedTooltips(
-  blocks: readonly Block[],
-  seenTooltips: Map<string, string>,
-): Block[] {
+export function removeRepeatedTooltips(blocks: readonly Block[], seenTooltips: Map<string, string>): Block[] {
   return blocks.map((block) => {
     if (block.kind === 'table') return removeTableTooltips(block, seenTooltips);
     return block.kind === 'details'
-      ? { ...block, blocks: withoutRepeatedTooltips(block.blocks, seenTooltips) }
+      ? { ...block, blocks: removeRepeatedTooltips(block.blocks, seenTooltips) }
       : block;
   });
 }

@@ -3,14 +3,14 @@ import { findMax, findMin } from '../../../harness/base/stats/arrays.ts';
 import { ticksBetween } from '../../charts/scale.ts';
 
 /** A logarithmic axis of detection times. */
-export interface TimeScale {
+export interface LogTimeScale {
   /** Returns the position of a time on the axis, from 0 to 1. */
   at(time: Ms): number;
   /** Returns round times for the axis ticks, at most `maxCount` of them. */
   ticks(maxCount: number): Ms[];
 }
 
-export function timeScale(times: readonly Ms[]): TimeScale {
+export function createLogTimeScale(times: readonly Ms[]): LogTimeScale {
   const positiveTimes = times.filter((time) => time > 0);
   const high = 1.15 * (positiveTimes.length > 0 ? findMax(positiveTimes) : 1000);
   // The axis spans at least a factor of 10, so that small differences look small, and at most a factor of
@@ -24,6 +24,6 @@ export function timeScale(times: readonly Ms[]): TimeScale {
 }
 
 /** Formats a tick label in seconds, with two significant digits and no unit. */
-export function tickText(time: Ms): string {
+export function formatTickSeconds(time: Ms): string {
   return String(Number((time / 1000).toPrecision(2)));
 }

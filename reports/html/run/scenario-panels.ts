@@ -21,8 +21,8 @@ import type { TradeoffData } from '../../charts/tradeoff/model.ts';
 import { scatterOf } from '../../charts/tradeoff/scatter.ts';
 import { showExposure, showNumber } from '../../quantities.ts';
 import { type Html, html } from '../markup.ts';
-import { grouped, type RunPage, type ShownGroup } from './page.ts';
-import { innerSize, type PlotMargins, plotSvg } from './plot.ts';
+import { type DisplayedScenarioGroup, formatWithThousandsSeparators, type RunPageContext } from './page.ts';
+import { computePlotAreaSize, type PlotMargins, renderPlotSvg } from './plot.ts';
 
 /**
  * Panel widths in pixels. Up to three panels are wide and share one row. More panels are narrow, five to a
@@ -48,7 +48,11 @@ interface Panel {
   readonly data: TradeoffData;
 }
 
-export async function scenarioPanels(group: ShownGroup, overall: TradeoffData, page: RunPage): Promise<Html> {
+export async function renderScenarioPanels(
+  group: DisplayedScenarioGroup,
+  overall: TradeoffData,
+  page: RunPageContext,
+): Promise<Html> {
   if (group.scenarios.length < 2) return html``;
   const panels = group.ranked.slice(0, MAX_PANELS).map((scenario) => ({
     scenario,
@@ -58,7 +62,10 @@ export async function scenarioPanels(group: ShownGroup, overall: TradeoffData, p
   const isWide = panels.length <= MAX_WIDE_PANELS;
   const curveOrder = curveNamesOf(overall.points);
   const height = Math.min(MAX_HEIGHT, Math.max(MIN_HEIGHT, HEIGHT_PER_CURVE * curveOrder.length));
-  const size = innerSize({ width: isWide ? WIDE_PANEL_WIDTH : NARROW_PANEL_WIDTH, height }, MARGINS);
+  const size = computePlotAreaSize(
+    { width: isWide ? WIDE_PANEL_WIDTH : NARROW_PANEL_WIDTH, height },
+    MARGINS,
+  );
   const charts = panels.map(({ data }) => data);
   const x = hasDetectionTimes(group) ? 'seconds' : 'none';
 
@@ -74,7 +81,7 @@ export async function scenarioPanels(group: ShownGroup, overall: TradeoffData, p
       const flaws = flawsIn(data);
       const hasValues = data.points.length > 0 && (!hasNoFalsePositives || hasDetectionTimes(alone));
       const drawing = hasValues
-        ? html`<div class="chart" role="img" aria-label="${scenario.title}: ${rates}; ${times}">${await plotSvg(layers, size, MARGINS)}</div><p class="chart-key"><span class="x-title">${times} →</span>${flaws !== '' && html`<span><b class="bad">✕</b> ${flaws}</span>`}</p>`
+        ? html`<div class="chart" role="img" aria-label="${scenario.title}: ${rates}; ${times}">${await renderPlotSvg(layers, size, MARGINS)}</div><p class="chart-key"><span class="x-title">${times} →</span>${flaws !== '' && html`<span><b class="bad">✕</b> ${flaws}</span>`}</p>`
         : html`<p class="nothing">no crashes and no false positives</p>`;
       return html`<figure><figcaption><h3><a href="#${page.anchorOf(scenario)}">${formatPanelTitle(scenario)}</a></h3> <p>${rates}</p></figcaption>${drawing}</figure>
 `;
@@ -115,6 +122,9 @@ function formatCaptions(
       times: hasDetectionTimes(group) ? `no crashes; pooled ${statisticOf(group)}` : 'no crashes',
     };
   const crashes = findMax(alone.configurations.map((setting) => setting.crashes));
-  const sample = crashes > 0 ? ` of ${grouped(crashes)} ${nounForCount(crashes, 'crash', 'crashes')}` : '';
+  const sample =
+    crashes > 0
+      ? ` of ${formatWithThousandsSeparators(crashes)} ${nounForCount(crashes, 'crash', 'crashes')}`
+      : '';
   return { rates, times: `${scenarioStatistic(alone, group)}${sample}` };
 }

@@ -3,20 +3,20 @@
  * every column stays visible.
  */
 import type { Table } from '../../model.ts';
-import { tableHtml } from '../blocks.ts';
+import { renderHtmlTable } from '../blocks.ts';
 import type { Html } from '../markup.ts';
 
 const MAX_COLUMNS_ON_PHONE = 4;
 
-export function stackedTable(table: Table): Html {
-  return tableHtml(table, 3, { labelsCells: table.columns.length > MAX_COLUMNS_ON_PHONE });
+export function renderResponsiveTable(table: Table): Html {
+  return renderHtmlTable(table, 3, { labelsCells: table.columns.length > MAX_COLUMNS_ON_PHONE });
 }
 
 /**
  * Styles for responsive tables. The ID selector `#main\:` raises the specificity above the rules of the
  * enclosing sections.
  */
-export const stackedCss = `
+export const responsiveTableCss = `
 @media (max-width:680px){.stacked,.stacked tbody{display:block}.stacked thead{display:none}
 .stacked tr{display:grid;grid-template-columns:repeat(auto-fill,minmax(80px,1fr));gap:8px 6px;padding:10px 4px;border-top:1px solid var(--line);font-size:14px}
 #main\\: .stacked tr>*{border:0;padding:0;min-width:0;text-align:left;white-space:normal;overflow-wrap:anywhere}

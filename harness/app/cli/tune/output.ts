@@ -29,8 +29,12 @@ export interface TuneOutputOptions {
 
 export async function showTradeoffCurves(options: TuneOptions, output: TuneOutputOptions): Promise<void> {
   const { tuneFromTraces } = await import('../../api/tune.ts');
-  const { curveReport } = await import('../../../../reports/sections/curves.ts');
-  await publishTuneReport(curveReport(await tuneFromTraces(options)), ['json', 'csv', 'html'], output);
+  const { buildTradeoffCurveReport } = await import('../../../../reports/sections/curves.ts');
+  await publishTuneReport(
+    buildTradeoffCurveReport(await tuneFromTraces(options)),
+    ['json', 'csv', 'html'],
+    output,
+  );
 }
 
 /** Evaluates a system's settings on a trace, and reports whether to keep or change them. */
@@ -40,11 +44,11 @@ export async function showSettingsRecommendation(
   log?: LogAnalysisResult,
 ): Promise<void> {
   const { tuneFromTraces } = await import('../../api/tune.ts');
-  const { adviceReport } = await import('../../../../reports/sections/advice.ts');
+  const { buildSystemRecommendationReport } = await import('../../../../reports/sections/advice.ts');
   const { parseSystemSpec } = await import('../../../catalogue/systems/model/parse-spec.ts');
   const { system } = await parseSystemSpec(options.system, process.cwd());
   const result = { ...(await tuneFromTraces(options)), ...(log && { log }) };
-  await publishTuneReport(adviceReport(result, system), ['json', 'html'], output);
+  await publishTuneReport(buildSystemRecommendationReport(result, system), ['json', 'html'], output);
   output.terminal.exitCode = decisionToExitCode(result.decision, true);
 }
 
@@ -93,7 +97,7 @@ export async function showSettingsAnalysis(
   const { loadSystemWithCurrentValues } = await import('../../../catalogue/systems/settings/current.ts');
   const { evaluateSettingsAcrossRegions } = await import('../../../judge/tuning/between-regions.ts');
   const { evaluateSettingsWithoutTrace } = await import('../../../judge/tuning/answer.ts');
-  const { answerReport } = await import('../../../../reports/sections/first-answer.ts');
+  const { buildSettingsToleranceReport } = await import('../../../../reports/sections/first-answer.ts');
   const { name, system, values, today, settingsFile } = await loadSystemWithCurrentValues(written, settings, {
     reading,
   });
@@ -110,7 +114,7 @@ export async function showSettingsAnalysis(
     ? evaluateSettingsAcrossRegions(systemSpec, system, today, regions)
     : evaluateSettingsWithoutTrace(systemSpec, system, today);
   await publishTuneReport(
-    answerReport({ ...answer, ...(settingsFile && { settingsFile }) }, system),
+    buildSettingsToleranceReport({ ...answer, ...(settingsFile && { settingsFile }) }, system),
     ['json', 'html'],
     output,
   );
@@ -123,10 +127,10 @@ export async function showLoggedSuspicions(
   written: string,
   output: TuneOutputOptions,
 ): Promise<void> {
-  const { historyReport } = await import('../../../../reports/sections/system-log.ts');
+  const { buildSystemLogReport } = await import('../../../../reports/sections/system-log.ts');
   const { parseSystemSpec } = await import('../../../catalogue/systems/model/parse-spec.ts');
   const { system } = await parseSystemSpec(written, process.cwd());
-  await publishTuneReport(historyReport(result, system), ['json', 'html'], output);
+  await publishTuneReport(buildSystemLogReport(result, system), ['json', 'html'], output);
   output.terminal.exitCode = EXIT_CODES.inconclusive;
 }
 
@@ -136,9 +140,11 @@ export async function showDetectorRecommendation(
   output: TuneOutputOptions,
 ): Promise<void> {
   const { tuneFromTraces } = await import('../../api/tune.ts');
-  const { recommendationReport } = await import('../../../../reports/sections/recommendation.ts');
+  const { buildDetectorRecommendationReport } = await import(
+    '../../../../reports/sections/recommendation.ts'
+  );
   const result = await tuneFromTraces(options);
-  await publishTuneReport(recommendationReport(result), ['json', 'html'], output);
+  await publishTuneReport(buildDetectorRecommendationReport(result), ['json', 'html'], output);
   const hasCurrentConfiguration = result.rows.some(({ today }) => today);
   output.terminal.exitCode = decisionToExitCode(result.decision, hasCurrentConfiguration);
 }

@@ -14,13 +14,13 @@ export async function showPrometheusRecommendation(
     });
   const { recommendFromPrometheus } = await import('../../api/prometheus/index.ts');
   const { PROMETHEUS_TOKEN_VARIABLE } = await import('../../api/prometheus/server.ts');
-  const { prometheusReport } = await import('../../../../reports/sections/prometheus.ts');
+  const { buildPrometheusReport } = await import('../../../../reports/sections/prometheus.ts');
   const { terminal } = output;
   const { result, system } = await recommendFromPrometheus({
     ...request,
     settings: files[0],
     token: terminal.env[PROMETHEUS_TOKEN_VARIABLE],
   });
-  await publishTuneReport(prometheusReport(result, system), ['json', 'html'], output);
+  await publishTuneReport(buildPrometheusReport(result, system), ['json', 'html'], output);
   terminal.exitCode = decisionToExitCode(result.decision, true);
 }

@@ -4,7 +4,7 @@
  */
 
 import { Command, Option } from '@commander-js/extra-typings';
-import { settingsBasis } from '../../../../reports/sections/settings-file.ts';
+import { describeSettingsSource } from '../../../../reports/sections/settings-file.ts';
 import { eventLine, stillSuspected } from '../../../../reports/watch/words.ts';
 import { escapeToSingleLine } from '../../../base/util/escape.ts';
 import { DAY } from '../../../base/util/units.ts';
@@ -146,7 +146,10 @@ export function watchCommand(terminal: Terminal) {
       for (const line of listSettingsFileNotices(settingsFile)) terminal.log(line);
       if (system)
         terminal.log(
-          settingsBasis({ today: system.today, ...(settingsFile && { settingsFile }) }, system.system),
+          describeSettingsSource(
+            { today: system.today, ...(settingsFile && { settingsFile }) },
+            system.system,
+          ),
         );
       const metrics = await createMetricsEndpoint(flags, interval);
       const screen =

@@ -3,8 +3,8 @@
  * as in `flatline tune` and docs/failovers.md.
  */
 import { toMarkdown } from '../../../../reports/markdown.ts';
-import { answerReport } from '../../../../reports/sections/first-answer.ts';
-import { valueText } from '../../../../reports/sections/options.ts';
+import { buildSettingsToleranceReport } from '../../../../reports/sections/first-answer.ts';
+import { formatSystemSettingValue } from '../../../../reports/sections/options.ts';
 import { escapeMarkdown, quoteShellArgument } from '../../../base/util/escape.ts';
 import { formatDurationCoarse } from '../../../base/util/format-time.ts';
 import { listTunableSettings } from '../../../catalogue/systems/model/suggested-values.ts';
@@ -64,7 +64,7 @@ function renderOverview(wellKnown: readonly SystemWait[], waits: readonly System
 
 function renderSystemPage(wait: SystemWait, compared: readonly SystemWait[]): string {
   const { system, answer } = wait;
-  const report = answerReport(answer, system);
+  const report = buildSettingsToleranceReport(answer, system);
   const { blocks } = report.sections[0]!;
   // Keep the report up to its table of values. The next step that follows only applies in a terminal.
   const keptBlocks = blocks.slice(1, blocks.findIndex(({ kind }) => kind === 'table') + 1 || -1);
@@ -101,7 +101,7 @@ function renderSystemPage(wait: SystemWait, compared: readonly SystemWait[]): st
 function renderSettingsTable({ system, answer }: SystemWait): string {
   const rows = Object.entries(system.settings).map(
     ([name, { description }]) =>
-      `| ${name} | ${valueText(system, name, answer.today[name]!)} | ${escapeMarkdown(description)} |`,
+      `| ${name} | ${formatSystemSettingValue(system, name, answer.today[name]!)} | ${escapeMarkdown(description)} |`,
   );
   return rows.length === 0
     ? 'This system’s timing is not configurable.'

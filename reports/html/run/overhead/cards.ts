@@ -12,8 +12,8 @@ import { heartbeatIntervalText } from '../../../heartbeat-setup.ts';
 import { showBytes, showCpuTime, showNumber } from '../../../quantities.ts';
 import { fewOf } from '../../../text.ts';
 import { type Html, html } from '../../markup.ts';
-import type { RunPage } from '../page.ts';
-import { nodeCount, timesLinks } from './nodes.ts';
+import type { RunPageContext } from '../page.ts';
+import { renderClusterTotal, renderSelectedNodeCount } from './nodes.ts';
 
 type CardCell = Html | string | number;
 
@@ -42,7 +42,7 @@ const TRANSPORT_NAMES: readonly (readonly [WireTransport, string])[] = [
  * Renders the packets and bytes that one heartbeat takes on each transport. Scenarios with a protocol are
  * ignored, because protocol messages have their own sizes.
  */
-export function wireCard({ groups }: RunPage): Html | undefined {
+export function renderHeartbeatWireCostCard({ groups }: RunPageContext): Html | undefined {
   const heartbeatFormats = groups.flatMap(({ scenarios }) =>
     scenarios.flatMap((scenario) => {
       const payload = getHeartbeatPayloadBytes(scenario);
@@ -79,8 +79,8 @@ function getHeartbeatPayloadBytes({ rows }: ScenarioResult): number | undefined 
 }
 
 /** Renders the CPU time and memory of each detector, with one row for all of its configurations. */
-export function detectorCard(
-  { groups }: RunPage,
+export function renderDetectorOverheadCard(
+  { groups }: RunPageContext,
   measured: MeasuredOverhead | undefined,
   shouldExtrapolate: boolean,
 ): Html {
@@ -98,7 +98,7 @@ export function detectorCard(
     const memory = overheads.flatMap(({ memoryPerPeer }) => memoryPerPeer ?? []);
     if (cpu.length + memory.length === 0) return [];
     const bytes = memory.flatMap(({ value }) => value ?? []);
-    const observerMemory = bytes.length > 0 ? timesLinks('star', findMax(bytes), 'B') : '–';
+    const observerMemory = bytes.length > 0 ? renderClusterTotal('star', findMax(bytes), 'B') : '–';
     return [
       [
         name,
@@ -113,7 +113,7 @@ export function detectorCard(
     'Measured in Node.js on this run’s host, excluding network I/O and parsing. A range covers all configurations of a detector.';
   return renderCard(
     title,
-    shouldExtrapolate ? [...heads, html`observer of ${nodeCount()} nodes`] : heads,
+    shouldExtrapolate ? [...heads, html`observer of ${renderSelectedNodeCount()} nodes`] : heads,
     rows,
     [
       ...(rows.length > 0 ? [method] : []),
@@ -161,7 +161,7 @@ function formatRange(values: readonly number[], format: (value: number) => strin
  * Renders the CPU and memory use of live observer and sender processes. Live repeats of simulated scenarios
  * are included.
  */
-export function processCard({ result }: RunPage): Html | undefined {
+export function renderProcessOverheadCard({ result }: RunPageContext): Html | undefined {
   const live = result.scenarios.filter(({ cluster, invalid }) => cluster === 'live' && invalid.length === 0);
   const byInterval = Map.groupBy(live, (scenario) => heartbeatIntervalText({ scenarios: [scenario] }));
   const rows = [...byInterval].flatMap(([interval, scenarios]) =>

@@ -1,22 +1,26 @@
 /** The "Overhead" section of the run page: traffic, CPU time and memory. */
 import type { MeasuredOverhead } from '../../../../harness/base/measured.ts';
 import { type Html, html } from '../../markup.ts';
-import type { RunPage } from '../page.ts';
-import { detectorCard, processCard, wireCard } from './cards.ts';
-import { linkTrafficHtml } from './links.ts';
-import { nodesField } from './nodes.ts';
-import { patternTrafficHtml } from './patterns.ts';
+import type { RunPageContext } from '../page.ts';
+import {
+  renderDetectorOverheadCard,
+  renderHeartbeatWireCostCard,
+  renderProcessOverheadCard,
+} from './cards.ts';
+import { renderLinkTrafficTable } from './links.ts';
+import { renderClusterSizeInput } from './nodes.ts';
+import { renderPatternTrafficTable } from './patterns.ts';
 
 /**
  * Renders the overhead section. The result is empty if the run counted no traffic, as with real systems and
  * replayed traces.
  */
-export function overheadSection(page: RunPage, measured: MeasuredOverhead | undefined): Html {
-  const links = linkTrafficHtml(page);
-  const patterns = patternTrafficHtml(page);
+export function renderOverheadSection(page: RunPageContext, measured: MeasuredOverhead | undefined): Html {
+  const links = renderLinkTrafficTable(page);
+  const patterns = renderPatternTrafficTable(page);
   if (!links && !patterns) return html``;
   const shouldExtrapolate = links !== undefined;
-  return html`<section class="overhead" aria-labelledby="overhead:"><div class="top"><h2 id="overhead:">Overhead</h2>${shouldExtrapolate && nodesField()}</div>
+  return html`<section class="overhead" aria-labelledby="overhead:"><div class="top"><h2 id="overhead:">Overhead</h2>${shouldExtrapolate && renderClusterSizeInput()}</div>
 ${links}${patterns}
-<div class="cards">${wireCard(page)}${detectorCard(page, measured, shouldExtrapolate)}${processCard(page)}</div></section>`;
+<div class="cards">${renderHeartbeatWireCostCard(page)}${renderDetectorOverheadCard(page, measured, shouldExtrapolate)}${renderProcessOverheadCard(page)}</div></section>`;
 }

@@ -24,20 +24,20 @@ import {
   showRateInterval,
 } from '../../../quantities.ts';
 import { fewOf, typicalSeconds } from '../../../text.ts';
-import { unbrokenNames } from '../../blocks.ts';
+import { renderWithUnbrokenNames } from '../../blocks.ts';
 import { type Html, html } from '../../markup.ts';
-import { forEachBudget } from '../budget.ts';
-import type { RunPage } from '../page.ts';
-import { nodeCount, timesLinks } from './nodes.ts';
+import { renderForEachBudget } from '../budget.ts';
+import type { RunPageContext } from '../page.ts';
+import { renderClusterTotal, renderSelectedNodeCount } from './nodes.ts';
 
 /** Renders the per-link traffic table. Returns undefined if no scenario counted traffic per link. */
-export function linkTrafficHtml({ result, groups }: RunPage): Html | undefined {
+export function renderLinkTrafficTable({ result, groups }: RunPageContext): Html | undefined {
   const sweeps = listSweepsWithTraffic(findIntervalSweeps(result.scenarios), groups);
   if (sweeps.length === 0) return undefined;
   const shown = sweeps.flatMap((sweep) => sweep.groups);
   const columns = buildColumns(shown);
   const bodies = sweeps.map((sweep) =>
-    forEachBudget('tbody', resolveFalsePositiveBudget(sweep.main), (budget) =>
+    renderForEachBudget('tbody', resolveFalsePositiveBudget(sweep.main), (budget) =>
       renderSweepRows(sweep, budget, columns),
     ),
   );
@@ -121,7 +121,7 @@ function buildColumns(groups: readonly ScenarioGroup[]): Column[] {
     detail: 'exceeds the budget in',
     label: 'next faster\nfails in',
     isText: true,
-    cell: (point) => html`${unbrokenNames(fewOf(point.limitedBy) || '–')}`,
+    cell: (point) => html`${renderWithUnbrokenNames(fewOf(point.limitedBy) || '–')}`,
   };
   return [
     {
@@ -168,12 +168,12 @@ function renderLinkCell(group: ScenarioGroup): Html {
 
 function buildClusterColumn(topology: ClusterTopology, name: string): Column {
   return {
-    head: html`${name}, ${nodeCount()} nodes`,
+    head: html`${name}, ${renderSelectedNodeCount()} nodes`,
     detail: 'in total, extrapolated',
     label: `${topology}\nextrapolated`,
     cell({ group }) {
       const { wireBytes, messages } = getLinkTraffic(group)!;
-      return html`${timesLinks(topology, wireBytes, 'B/s')}<small>${timesLinks(topology, messages, 'msg/s')}</small>`;
+      return html`${renderClusterTotal(topology, wireBytes, 'B/s')}<small>${renderClusterTotal(topology, messages, 'msg/s')}</small>`;
     },
   };
 }
@@ -228,10 +228,10 @@ function renderConfiguration({
 function renderClusterBudget(sweeps: readonly HeartbeatIntervalSweep[]): Html {
   const [runBudget, ...others] = new Set(sweeps.map(({ main }) => resolveFalsePositiveBudget(main)));
   if (others.length > 0) return html`False positives also grow with the number of links.`;
-  return forEachBudget(
+  return renderForEachBudget(
     'span',
     runBudget!,
     (budget) =>
-      html`With ${nodeCount()} nodes, the budget of ${showBudget(budget)} allows ${timesLinks('star', budget)} per hour in a star and ${timesLinks('all-to-all', budget)} all-to-all.`,
+      html`With ${renderSelectedNodeCount()} nodes, the budget of ${showBudget(budget)} allows ${renderClusterTotal('star', budget)} per hour in a star and ${renderClusterTotal('all-to-all', budget)} all-to-all.`,
   );
 }

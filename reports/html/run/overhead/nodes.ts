@@ -12,19 +12,19 @@ import { type Html, html } from '../../markup.ts';
 
 const MAX_NODES = 1_000_000;
 
-/** The formatter for each unit. `nodesScript` reads the same unit names from the `data-scale` attribute. */
+/** The formatter for each unit. `clusterSizeInputScript` reads the same unit names from the `data-scale` attribute. */
 const FORMATS = { B: showBytes, 'B/s': showByteRate, 'msg/s': showMessageRate, '': showNumber } as const;
 
 /**
  * Renders the input field for the cluster size. The field is hidden until the page script runs, because it
  * needs JavaScript.
  */
-export function nodesField(): Html {
+export function renderClusterSizeInput(): Html {
   return html`<label id="nodes:" hidden>Nodes <input type="number" min="2" max="${MAX_NODES}" value="${EXTRAPOLATED_CLUSTER_SIZE}" required></label>`;
 }
 
 /** Renders the cluster size as a `<span>` that follows the input field. */
-export function nodeCount(): Html {
+export function renderSelectedNodeCount(): Html {
   return html`<span data-scale="nodes 1">${EXTRAPOLATED_CLUSTER_SIZE}</span>`;
 }
 
@@ -32,7 +32,7 @@ export function nodeCount(): Html {
  * Renders a per-link value multiplied by the number of links in the cluster. The browser updates the total
  * when the reader changes the cluster size.
  */
-export function timesLinks(
+export function renderClusterTotal(
   topology: ClusterTopology,
   perLink: number,
   unit: keyof typeof FORMATS = '',
@@ -46,7 +46,7 @@ export function timesLinks(
  * The browser script that updates the totals when the cluster size changes. The script duplicates `countClusterLinks()`
  * and the formatters of quantities.ts, and a test checks that they agree.
  */
-export const nodesScript = `(() => {
+export const clusterSizeInputScript = `(() => {
   const field = document.getElementById('nodes:');
   if (!field) return;
   const showNumber = (value) =>

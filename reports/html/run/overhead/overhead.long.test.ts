@@ -11,7 +11,7 @@ import { flatline, resultIn } from '../../../../harness/dev/testing/cli.ts';
 import { rendered } from '../../../../harness/dev/testing/reports.ts';
 import { countClusterLinks } from '../../../../harness/judge/scoring/overhead/cluster-traffic.ts';
 import { showByteRate, showMessageRate, showNumber } from '../../../quantities.ts';
-import { runReport } from '../../../sections/run.ts';
+import { buildRunReport } from '../../../sections/run.ts';
 
 const LOSSY = `topology: { shape: star, senders: 4 }
 phases:
@@ -152,7 +152,7 @@ inChromium((openPage) => {
         { label: long!, notMeasured: 'the run was interrupted' },
       ],
     };
-    const files = await rendered({ ...runReport(sweep.result), measured }, ['html']);
+    const files = await rendered({ ...buildRunReport(sweep.result), measured }, ['html']);
     const { page } = await openPage(files['report.html']!);
     expect(await rowsOf(page, '.cards > :nth-child(2)')).toEqual([
       ['fixed', '2–28 ns', '141 B–11 kB', '1.1 MB'],
@@ -166,7 +166,7 @@ inChromium((openPage) => {
     const scenario = single.result.scenarios[0]!;
     const metrics = { observer_cpu_share: { value: 0.026 }, observer_memory: { value: 84.2 } };
     const live: Result = { ...single.result, scenarios: [{ ...scenario, cluster: 'live', metrics }] };
-    const { page } = await openPage((await rendered(runReport(live), ['html']))['report.html']!);
+    const { page } = await openPage((await rendered(buildRunReport(live), ['html']))['report.html']!);
     expect(await rowsOf(page, '.cards > :last-child')).toEqual([['observer every 100 ms', '2.6%', '84 MB']]);
     expect(await page.locator('.cards > :nth-child(2)').innerText()).toContain('Not measured');
   });

@@ -14,7 +14,7 @@ import type { RowInScenario, ScenarioGroup } from '../../../../harness/judge/sco
 import { describeTopologyChange } from '../../../heartbeat-setup.ts';
 import { showByteRate, showHeartbeatInterval, showMessageRate, showNumber } from '../../../quantities.ts';
 import { type Html, html } from '../../markup.ts';
-import type { RunPage } from '../page.ts';
+import type { RunPageContext } from '../page.ts';
 
 /** The traffic of one protocol at one cluster size, with one result row per scenario. */
 interface PatternTraffic {
@@ -28,7 +28,7 @@ interface PatternTraffic {
 }
 
 /** Renders the protocol traffic table. Returns undefined if no protocol counted its traffic. */
-export function patternTrafficHtml({ groups }: RunPage): Html | undefined {
+export function renderPatternTrafficTable({ groups }: RunPageContext): Html | undefined {
   const patterns = groups.flatMap(collectPatternTraffic);
   if (patterns.length === 0) return undefined;
   const isMean = patterns.some(({ rows }) => rows.length > 1);
