@@ -134,7 +134,7 @@ interface Chart {
   /** An explanation of how to read the chart. */
   readonly caption?: string;
   /**
-   * Returns a Vega-Lite `TopLevelSpec` for `drawChart()`, or undefined if there is nothing to draw. It is
+   * Returns a Vega-Lite `TopLevelSpec` for `renderChartToSvg()`, or undefined if there is nothing to draw. It is
    * typed as `object` because this type is published, and users do not have Vega-Lite installed.
    */
   spec(): object | undefined;

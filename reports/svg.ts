@@ -1,5 +1,5 @@
 import { defineReporter } from './define.ts';
-import { toSvg } from './figures/formats.ts';
+import { renderSvgFigure } from './figures/formats.ts';
 
 /**
  * Writes the charts of `flatline tune` as SVG files. Charts of runs are exported with `flatline report
@@ -10,7 +10,7 @@ export default defineReporter({
     const files: Record<string, string> = {};
     for (const block of sections.flatMap(({ blocks }) => blocks)) {
       const spec = block.kind === 'chart' && block.file !== undefined && block.spec();
-      if (spec) files[`${block.file}.svg`] = await toSvg(spec, 'web');
+      if (spec) files[`${block.file}.svg`] = await renderSvgFigure(spec, 'web');
     }
     return files;
   },

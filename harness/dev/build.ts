@@ -15,7 +15,7 @@ import {
 import { dirname, join, resolve } from 'node:path';
 import { execa } from 'execa';
 import subsetFont from 'subset-font';
-import { readWholeFont, weights } from '../../reports/figures/font.ts';
+import { FONT_WEIGHTS, readFullInterFont } from '../../reports/figures/font.ts';
 import { buildCatalogue } from '../app/cli/catalogue.ts';
 import { packageRoot } from '../base/util/host.ts';
 import { formatLicences, readInstalledLibrary, readLibrary } from './libraries.ts';
@@ -81,10 +81,10 @@ if (process.argv[2] === 'docs') {
   );
   copyFileSync(join(font.directory, 'LICENSE_FONT'), join(dist, 'reports', 'figures', 'LICENSE'));
   logProgress('copying fonts, scenarios and templates');
-  for (const weight of weights)
+  for (const weight of FONT_WEIGHTS)
     writeFileSync(
       join(dist, 'reports', 'figures', `${weight}.ttf`),
-      await subsetFont(await readWholeFont(weight), FONT_CHARACTERS, { targetFormat: 'truetype' }),
+      await subsetFont(await readFullInterFont(weight), FONT_CHARACTERS, { targetFormat: 'truetype' }),
     );
   for (const file of readdirSync(join(root, 'scenarios'))) {
     if (file.endsWith('.yaml')) copyFileSync(join(root, 'scenarios', file), join(dist, 'scenarios', file));

@@ -9,9 +9,9 @@ import type { AdviceOutcome } from './backtest/backtest.ts';
 import type { GeneratedNetwork } from './backtest/networks.ts';
 import { spawnFlatline } from './testing/cli.ts';
 import { findRedis, PASSWORD, printed, withRedis } from './testing/redis.ts';
-import type { Experiment, Method } from './validation/agreement.ts';
-import { experiments } from './validation/experiments.ts';
-import { runExperiment } from './validation/measure.ts';
+import type { DetectorExperiment, MeasurementMethod } from './validation/agreement.ts';
+import { detectorExperiments } from './validation/experiments.ts';
+import { runDetectorExperiment } from './validation/measure.ts';
 
 const program = await findRedis();
 
@@ -46,13 +46,13 @@ test.skipIf(program === undefined)('give the same results as alone', async () =>
     const here = await begin(undefined, undefined);
     expect(await work.run(network)).toEqual(await here(network));
 
-    const scored = experiments.find(({ id }) => id === 'nfd-s-scored')!;
-    const { scenario } = scored.method as Extract<Method, { readonly kind: 'scored' }>;
+    const scored = detectorExperiments.find(({ id }) => id === 'nfd-s-scored')!;
+    const { scenario } = scored.method as Extract<MeasurementMethod, { readonly kind: 'scored' }>;
     const short = { ...scenario, phases: [{ name: 'all', for: '5m' }] };
-    const experiment: Experiment = { ...scored, method: { kind: 'scored', scenario: short } };
+    const experiment: DetectorExperiment = { ...scored, method: { kind: 'scored', scenario: short } };
     const options = { seed: 42, jobs: 1, stop };
-    expect(await runExperiment(experiment, { ...options, workers })).toEqual(
-      await runExperiment(experiment, options),
+    expect(await runDetectorExperiment(experiment, { ...options, workers })).toEqual(
+      await runDetectorExperiment(experiment, options),
     );
   });
 });

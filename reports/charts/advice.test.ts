@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
-import { adviceChart, type Choice } from './advice.ts';
-import { drawChart } from './draw.ts';
+import { buildRecommendationChart, type SettingValuePoint } from './advice.ts';
+import { renderChartToSvg } from './draw.ts';
 
 function choice(
   name: string,
   time: number | null,
   falsePositives: number,
-  given: Partial<Choice> = {},
-): Choice {
+  given: Partial<SettingValuePoint> = {},
+): SettingValuePoint {
   return { name, time, falsePositives, missesTargets: false, ...given };
 }
 
@@ -22,16 +22,18 @@ interface Layer {
   readonly mark: Record<string, unknown>;
 }
 
-function layersOf(some: readonly Choice[], width?: number): Layer[] {
-  const { concat } = adviceChart(some, '24 hours', width) as unknown as { concat: { layer: Layer[] }[] };
+function layersOf(some: readonly SettingValuePoint[], width?: number): Layer[] {
+  const { concat } = buildRecommendationChart(some, '24 hours', width) as unknown as {
+    concat: { layer: Layer[] }[];
+  };
   return concat[0]!.layer;
 }
 
-function dotsOf(some: readonly Choice[]): Record<string, unknown>[] {
+function dotsOf(some: readonly SettingValuePoint[]): Record<string, unknown>[] {
   return layersOf(some).flatMap(({ mark, data }) => (mark['type'] === 'point' ? data.values : []));
 }
 
-function namesOf(some: readonly Choice[], width?: number): unknown[] {
+function namesOf(some: readonly SettingValuePoint[], width?: number): unknown[] {
   return layersOf(some, width).flatMap(({ mark }) => (mark['type'] === 'text' ? [mark['text']] : []));
 }
 
@@ -59,8 +61,8 @@ test('names every value if there is room, and else today’s and the advised one
 
 test('leaves out values that never notice a crash, and draws all others', async () => {
   expect(dotsOf([...choices, choice('9s', null, 0)])).toHaveLength(3);
-  expect(adviceChart([choice('9s', null, 0)], '24 hours')).toBeUndefined();
+  expect(buildRecommendationChart([choice('9s', null, 0)], '24 hours')).toBeUndefined();
   const quiet = choices.map((choice) => ({ ...choice, falsePositives: 0 }));
   for (const some of [choices, quiet, quiet.slice(0, 1)])
-    expect(await drawChart(adviceChart(some, '24 hours', 358)!)).toMatch(/^<svg/);
+    expect(await renderChartToSvg(buildRecommendationChart(some, '24 hours', 358)!)).toMatch(/^<svg/);
 });

@@ -5,12 +5,18 @@ import type { TopLevelSpec } from 'vega-lite';
 import type { Ms } from '../../harness/base/model.ts';
 import { findMax, findMin } from '../../harness/base/stats/arrays.ts';
 import type { RowMark } from '../model.ts';
-import { alongLines, nameAt, type Point, placeLabels } from './labels.ts';
-import { along, countAxis, logScale, stripLayer } from './scale.ts';
-import { colour, config, panelSizes, smallTitle, WIDTH } from './theme.ts';
+import { buildLabelLayers, type Point2D, placeLabels, samplePolyline } from './labels.ts';
+import { buildFalsePositiveAxis, buildShadedStripLayer, createLogScale, encodeLogField } from './scale.ts';
+import {
+  buildSmallPanelTitle,
+  computePanelLayout,
+  DEFAULT_CHART_WIDTH_PX,
+  themeColour,
+  VEGA_THEME_CONFIG,
+} from './theme.ts';
 
 /** One value of a system's setting, with the results that it would give. */
-export interface Choice {
+export interface SettingValuePoint {
   /** The value as an operator would write it, such as `3s`. */
   readonly name: string;
   readonly mark?: RowMark | undefined;
@@ -39,20 +45,20 @@ const CHAR_WIDTH_PX = 7.6;
  * @param choices The values of the setting, from fastest to slowest detection.
  * @param period The period in which false positives were counted, such as "24 hours".
  */
-export function adviceChart(
-  choices: readonly Choice[],
+export function buildRecommendationChart(
+  choices: readonly SettingValuePoint[],
   period: string,
-  width: number = WIDTH,
+  width: number = DEFAULT_CHART_WIDTH_PX,
 ): TopLevelSpec | undefined {
   const timed = choices.filter(({ time }) => time !== null && time > 0);
   if (timed.length === 0) return undefined;
-  const { width: length, height: defaultHeight, layout } = panelSizes(1, width, 0.3);
+  const { width: length, height: defaultHeight, layout } = computePanelLayout(1, width, 0.3);
   const counts = timed.flatMap(({ falsePositives }) =>
     falsePositives > 0 ? [Math.max(MIN_PLOTTED_COUNT, falsePositives)] : [],
   );
   const height = counts.length === 0 ? STRIP_HEIGHT_PX + LABEL_ROW_HEIGHT_PX : Math.max(defaultHeight, 220);
-  const x = logScale(computeTimeRange(timed.map(({ time }) => time! / 1000)), length, 0, 'low');
-  const y = logScale(
+  const x = createLogScale(computeTimeRange(timed.map(({ time }) => time! / 1000)), length, 0, 'low');
+  const y = createLogScale(
     [MIN_PLOTTED_COUNT / 1.25, Math.max(12, 1.4 * findMax([1, ...counts]))],
     height,
     STRIP_HEIGHT_PX,
@@ -62,11 +68,11 @@ export function adviceChart(
     ...choice,
     time: choice.time! / 1000,
     count: choice.falsePositives > 0 ? Math.max(MIN_PLOTTED_COUNT, choice.falsePositives) : y.beyond,
-    colour: colour(
+    colour: themeColour(
       choice.mark === 'winner' ? 'best' : choice.missesTargets && !choice.mark ? 'muted' : 'ink',
     ),
   }));
-  const pixel = ({ time, count }: (typeof dots)[number]): Point => ({
+  const pixel = ({ time, count }: (typeof dots)[number]): Point2D => ({
     x: x.at(time),
     y: height - y.at(count),
   });
@@ -79,17 +85,27 @@ export function adviceChart(
     }),
   );
   const inside = { left: 0, right: length, top: 0, bottom: height };
-  const labels = placeLabels(labelRequests, alongLines(dots.map(pixel)), dots.length, inside, CHAR_WIDTH_PX);
+  const labels = placeLabels(
+    labelRequests,
+    samplePolyline(dots.map(pixel)),
+    dots.length,
+    inside,
+    CHAR_WIDTH_PX,
+  );
   const integerTicks = y.ticks.filter((tick) => tick >= 1);
   const at = {
-    x: along('time', x, {
+    x: encodeLogField('time', x, {
       title: 'Detection time p50, seconds',
       values: x.ticks,
       format: '~r',
     }),
-    y: along('count', y, countAxis({ ...y, ticks: counts.length === 0 ? [] : integerTicks })),
+    y: encodeLogField(
+      'count',
+      y,
+      buildFalsePositiveAxis({ ...y, ticks: counts.length === 0 ? [] : integerTicks }),
+    ),
   };
-  const ring = { filled: false, fill: colour('paper'), size: 90, strokeWidth: 2.4 };
+  const ring = { filled: false, fill: themeColour('paper'), size: 90, strokeWidth: 2.4 };
   return {
     $schema: 'https://vega.github.io/schema/vega-lite/v6.json',
     description: 'Detection time against false positives, for each value of a setting; lower left is better.',
@@ -98,12 +114,12 @@ export function adviceChart(
       {
         width: length,
         height,
-        title: smallTitle(`False positives in ${period}`),
+        title: buildSmallPanelTitle(`False positives in ${period}`),
         layer: [
-          stripLayer({ x: 0, x2: length, y: height - y.strip[1], y2: height }),
+          buildShadedStripLayer({ x: 0, x2: length, y: height - y.strip[1], y2: height }),
           {
             data: { values: dots },
-            mark: { type: 'line', color: colour('muted'), strokeWidth: 1.2 },
+            mark: { type: 'line', color: themeColour('muted'), strokeWidth: 1.2 },
             encoding: { ...at, order: { field: 'time', type: 'quantitative' } },
           },
           ...[
@@ -120,13 +136,13 @@ export function adviceChart(
           })),
           ...[...labels].flatMap(([{ name, dot }, label]) =>
             dot.mark
-              ? nameAt(name, label, dot.colour, false, 600)
-              : nameAt(name, label, colour('soft'), false),
+              ? buildLabelLayers(name, label, dot.colour, false, 600)
+              : buildLabelLayers(name, label, themeColour('soft'), false),
           ),
         ],
       },
     ],
-    config,
+    config: VEGA_THEME_CONFIG,
   } as TopLevelSpec;
 }
 

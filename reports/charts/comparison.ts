@@ -2,7 +2,7 @@ import type { TopLevelSpec } from 'vega-lite';
 import type { ComparisonVerdict } from '../../harness/base/result.ts';
 import { findMax, findMin } from '../../harness/base/stats/arrays.ts';
 import type { ComparisonMargins, MetricComparison } from '../../harness/judge/compare/result.ts';
-import { type Colour, colour, config, WIDTH } from './theme.ts';
+import { DEFAULT_CHART_WIDTH_PX, type ThemeColourName, themeColour, VEGA_THEME_CONFIG } from './theme.ts';
 
 interface ComparisonRow {
   readonly name: string;
@@ -16,12 +16,12 @@ interface ComparisonRow {
  * Builds a chart of the ratio b / a for each metric, with its confidence interval and the margin. Returns
  * undefined if no metric differs by a known ratio.
  */
-export function comparisonChart(
+export function buildComparisonChart(
   rows: readonly ComparisonRow[],
   margins: ComparisonMargins,
-  width: number = WIDTH,
+  width: number = DEFAULT_CHART_WIDTH_PX,
 ): TopLevelSpec | undefined {
-  const isNarrow = width < WIDTH;
+  const isNarrow = width < DEFAULT_CHART_WIDTH_PX;
   const lines = rows.filter(({ comparison }) => !comparison.identical && comparison.ratio !== null);
   if (lines.length === 0) return undefined;
   // An exactly counted ratio, such as 100 times the traffic, has no interval to clip, so the axis extends to
@@ -77,7 +77,7 @@ export function comparisonChart(
       ? { title: null, labelLimit: 150, labelExpr: "split(datum.label, ' · ')" }
       : { title: null, labelLimit: 430 },
   };
-  const scale = { domain: verdicts, range: verdicts.map((verdict) => colour(COLOURS[verdict])) };
+  const scale = { domain: verdicts, range: verdicts.map((verdict) => themeColour(COLOURS[verdict])) };
   const color = { field: 'verdict', type: 'nominal' as const, scale };
   return {
     $schema: 'https://vega.github.io/schema/vega-lite/v6.json',
@@ -90,12 +90,12 @@ export function comparisonChart(
     data: { values },
     layer: [
       {
-        mark: { type: 'bar', height: { band: 0.96 }, color: colour('strip'), tooltip: null },
+        mark: { type: 'bar', height: { band: 0.96 }, color: themeColour('strip'), tooltip: null },
         encoding: { y, x: { ...x, field: 'from' }, x2: { field: 'until' } },
       },
       {
         data: { values: [{ ratio: 1 }] },
-        mark: { type: 'rule', color: colour('muted'), tooltip: null },
+        mark: { type: 'rule', color: themeColour('muted'), tooltip: null },
         encoding: { x },
       },
       {
@@ -123,13 +123,13 @@ export function comparisonChart(
         },
       },
     ],
-    config,
+    config: VEGA_THEME_CONFIG,
   };
 }
 
 /** The height that the legend and the axis need. */
 const LEGEND_AND_AXIS_HEIGHT_PX = 80;
-const COLOURS: Readonly<Record<ComparisonVerdict, Colour>> = {
+const COLOURS: Readonly<Record<ComparisonVerdict, ThemeColourName>> = {
   worse: 'bad',
   better: 'best',
   inconclusive: 'muted',

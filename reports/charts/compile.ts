@@ -5,7 +5,7 @@ import { compile, type TopLevelSpec } from 'vega-lite';
  * Compiles a Vega-Lite chart to Vega. Throws on any compiler warning, because a warning means that the chart
  * would be empty or wrong.
  */
-export function compileChart(spec: object): Spec {
+export function compileVegaLite(spec: object): Spec {
   const problems: string[] = [];
   const report = (...parts: readonly unknown[]) => {
     problems.push(parts.join(' '));

@@ -4,17 +4,17 @@ import type { MetricInfo, ScenarioResult } from '../../harness/base/result.ts';
 import { findMax } from '../../harness/base/stats/arrays.ts';
 import type { BenchResult, BenchRow } from '../../harness/judge/candidates/bench/result.ts';
 import { withUnit } from '../text.ts';
-import { namesIn } from './names.ts';
-import { colour, config, logTicks, WIDTH } from './theme.ts';
+import { createShortNameLookup } from './names.ts';
+import { DEFAULT_CHART_WIDTH_PX, listLogAxisTicks, themeColour, VEGA_THEME_CONFIG } from './theme.ts';
 
 /**
  * Builds bar charts of a scenario's CPU time, memory per peer and traffic. Returns undefined if neither CPU
  * time nor memory was measured.
  */
-export function costChart(
+export function buildOverheadChart(
   scenario: ScenarioResult,
   metrics: readonly MetricInfo[],
-  width: number = WIDTH,
+  width: number = DEFAULT_CHART_WIDTH_PX,
 ): TopLevelSpec | undefined {
   // Results saved by earlier versions have CPU time only per heartbeat, not as a fraction of a core.
   const hasCpuFraction = metrics.some(({ id }) => id === 'observer_cpu_share');
@@ -23,7 +23,7 @@ export function costChart(
       ? buildBar(role, scenario.metrics[`${role}_cpu_share`]?.value, 'share')
       : buildBar(role, scenario.metrics[`${role}_cpu`]?.value, 'us'),
   );
-  const getShortName = namesIn(scenario);
+  const getShortName = createShortNameLookup(scenario);
   const state = scenario.rows.flatMap((row) =>
     buildBar(getShortName(row.label), row.metrics['state_bytes']?.value, 'B'),
   );
@@ -37,7 +37,7 @@ export function costChart(
     height: 18 * values.length,
     layer: [
       {
-        mark: { type: 'bar' as const, height: { band: 0.7 }, color: colour('muted') },
+        mark: { type: 'bar' as const, height: { band: 0.7 }, color: themeColour('muted') },
         encoding: {
           x: {
             field: 'value',
@@ -53,7 +53,13 @@ export function costChart(
         },
       },
       {
-        mark: { type: 'text' as const, align: 'left' as const, dx: 5, fontSize: 11, color: colour('soft') },
+        mark: {
+          type: 'text' as const,
+          align: 'left' as const,
+          dx: 5,
+          fontSize: 11,
+          color: themeColour('soft'),
+        },
         encoding: {
           x: { field: 'value', type: 'quantitative' as const },
           y: { field: 'name', type: 'nominal' as const, sort: null },
@@ -74,7 +80,7 @@ export function costChart(
       ...(traffic.length > 0 ? [buildPanel(traffic, 'Traffic per node, B/s')] : []),
     ],
     resolve: { scale: { x: 'independent', y: 'independent' } },
-    config,
+    config: VEGA_THEME_CONFIG,
   };
 }
 
@@ -102,7 +108,7 @@ function buildTrafficBars(scenario: ScenarioResult): Bar[] {
       ...buildBar('on the wire', first.metrics['wire_bytes_sent']?.value, 'B/s'),
     ];
   }
-  const getShortName = namesIn(scenario);
+  const getShortName = createShortNameLookup(scenario);
   return rows.flatMap(({ label, metrics }) =>
     buildBar(`${getShortName(label)}, on the wire`, metrics['wire_bytes_sent']?.value, 'B/s'),
   );
@@ -126,7 +132,7 @@ interface Point {
 }
 
 /** Builds the chart of each detector's CPU time per heartbeat, from the results of `flatline bench`. */
-export function heartbeatCostChart({ rows, baseline }: BenchResult): TopLevelSpec {
+export function buildTimePerHeartbeatChart({ rows, baseline }: BenchResult): TopLevelSpec {
   const points = rows.map((row): Point => {
     const { p50, p99, mean, moe, samples } = row.heartbeat;
     const text = `${p50.toFixed(1)} ns median, ${mean.toFixed(1)} ± ${moe.toFixed(1)} mean, ${p99.toFixed(1)} p99; ${samples} samples`;
@@ -142,7 +148,7 @@ export function heartbeatCostChart({ rows, baseline }: BenchResult): TopLevelSpe
 }
 
 /** Builds the chart of each detector's memory per peer, from the results of `flatline bench`. */
-export function stateCostChart({ rows }: BenchResult): TopLevelSpec {
+export function buildMemoryPerPeerChart({ rows }: BenchResult): TopLevelSpec {
   const points = rows.map((row): Point => {
     const { bytesPerPeer, peers } = row.state;
     const text = `${bytesPerPeer} bytes, over ${peers} peers`;
@@ -163,7 +169,7 @@ function orderWindows(points: readonly Point[]): string[] {
 }
 
 /** The colours of the window sizes: the larger the window, the darker the shade. */
-const SHADES = (['muted', 'soft', 'ink'] as const).map(colour);
+const SHADES = (['muted', 'soft', 'ink'] as const).map(themeColour);
 
 /** Builds a dot plot with one row per detector, the cheapest at the top, and one shade per window size. */
 function buildBenchChart(points: readonly Point[], title: string, baseline?: number): TopLevelSpec {
@@ -184,12 +190,12 @@ function buildBenchChart(points: readonly Point[], title: string, baseline?: num
     },
     description: { field: 'text', type: 'nominal' as const },
   };
-  const rule = { type: 'rule' as const, color: colour('muted'), strokeDash: [4, 4], strokeWidth: 1.5 };
+  const rule = { type: 'rule' as const, color: themeColour('muted'), strokeDash: [4, 4], strokeWidth: 1.5 };
   return {
     $schema: 'https://vega.github.io/schema/vega-lite/v6.json',
     description: `${title}, for each detector and window; further left is cheaper.`,
     padding: { left: 8, right: 18, top: 8, bottom: 8 },
-    width: WIDTH,
+    width: DEFAULT_CHART_WIDTH_PX,
     height: 24 * order.length + LEGEND_AND_AXIS_HEIGHT_PX,
     autosize: { type: 'fit', contains: 'padding' },
     data: { values: points as Point[] },
@@ -209,11 +215,11 @@ function buildBenchChart(points: readonly Point[], title: string, baseline?: num
           x: {
             ...x,
             field: 'value',
-            axis: { title, grid: true, values: logTicks(domain[0]!, domain[1]!), format: '~s' },
+            axis: { title, grid: true, values: listLogAxisTicks(domain[0]!, domain[1]!), format: '~s' },
           },
         },
       },
     ],
-    config,
+    config: VEGA_THEME_CONFIG,
   };
 }

@@ -7,7 +7,7 @@ import {
   getRoundedDetectionTime,
 } from '../../harness/judge/tuning/frontier.ts';
 import type { ConfigurationReplayResult } from '../../harness/judge/tuning/result.ts';
-import { type Corner, curveData } from './curve-data.ts';
+import { computeTuneChartData, type StepCurveVertex } from './curve-data.ts';
 
 function dataOf(
   points: readonly ConfigurationReplayResult[],
@@ -17,11 +17,11 @@ function dataOf(
   const curves = [...Map.groupBy(points, ({ detector }) => detector)].map(([name, own]) =>
     curveOf(name, own),
   );
-  return curveData(computeTraceParetoFronts(traceCurvesOf(curves, { today, interval })), 'p50');
+  return computeTuneChartData(computeTraceParetoFronts(traceCurvesOf(curves, { today, interval })), 'p50');
 }
 
 /** The rate of a step curve at a detection time. */
-function rateAt(corners: readonly Omit<Corner, 'detector'>[], time: number): number {
+function rateAt(corners: readonly Omit<StepCurveVertex, 'detector'>[], time: number): number {
   return Math.min(...corners.filter((corner) => corner.time <= time).map(({ rate }) => rate));
 }
 

@@ -12,10 +12,10 @@ import {
 } from '../../harness/judge/tuning/frontier.ts';
 import type { ConfigurationReplayResult } from '../../harness/judge/tuning/result.ts';
 
-export interface CurveData {
-  readonly curves: readonly Corner[];
+export interface TuneChartData {
+  readonly curves: readonly StepCurveVertex[];
   /** The Pareto front over all detectors, which is drawn as a wide band. */
-  readonly band: readonly Omit<Corner, 'detector'>[];
+  readonly band: readonly Omit<StepCurveVertex, 'detector'>[];
   /** The configurations that are currently in use. */
   readonly today: readonly CurrentConfiguration[];
   /** The range of the time axis, in ms. */
@@ -25,7 +25,7 @@ export interface CurveData {
 }
 
 /** A vertex of a detector's step curve of detection time against false-positive rate. */
-export interface Corner {
+export interface StepCurveVertex {
   readonly detector: string;
   readonly time: number;
   /** False positives per hour. */
@@ -36,7 +36,7 @@ export interface Corner {
  * A configuration that is currently in use, with its confidence intervals. The rate has no interval if there
  * were no false positives.
  */
-interface CurrentConfiguration extends Omit<Corner, 'detector'> {
+interface CurrentConfiguration extends Omit<StepCurveVertex, 'detector'> {
   readonly setting: string;
   readonly timeLow: number;
   readonly timeHigh: number;
@@ -48,7 +48,10 @@ interface CurrentConfiguration extends Omit<Corner, 'detector'> {
  * Computes the chart's curves and axis ranges. Returns undefined if no configuration has both a detection
  * time and a false-positive rate.
  */
-export function curveData(frontiers: TraceParetoFronts, by: ComparisonQuantile): CurveData | undefined {
+export function computeTuneChartData(
+  frontiers: TraceParetoFronts,
+  by: ComparisonQuantile,
+): TuneChartData | undefined {
   const { detectors, trace } = frontiers;
   const today = trace.today
     .filter((point) => isPlottable(point, by))
@@ -74,16 +77,18 @@ const MAX_ERROR_BAR_RATIO = 30;
  * The axes leave out configurations with more than one false positive per this many heartbeats. Such
  * configurations are useless, and would fill half of the chart.
  */
-export const FEWEST_HEARTBEATS = 20;
+export const MIN_HEARTBEATS_PER_FALSE_POSITIVE = 20;
 
 /** Returns axis ranges that cover the Pareto front and the current configurations, but nothing slower. */
 function computeAxisRanges(
   { frontier, trace }: TraceParetoFronts,
   by: ComparisonQuantile,
   today: readonly CurrentConfiguration[],
-): Pick<CurveData, 'times' | 'rates'> | undefined {
+): Pick<TuneChartData, 'times' | 'rates'> | undefined {
   const steps = frontier[by].map(({ point }) => point).filter((point) => isPlottable(point, by));
-  const useful = steps.filter(({ rate }) => rate.value! <= HOUR / (FEWEST_HEARTBEATS * trace.interval));
+  const useful = steps.filter(
+    ({ rate }) => rate.value! <= HOUR / (MIN_HEARTBEATS_PER_FALSE_POSITIVE * trace.interval),
+  );
   const drawn = useful.length > 0 ? useful : steps;
   if (drawn.length === 0) return undefined;
   const times = [
@@ -132,8 +137,8 @@ function toCurrentConfiguration(
 function buildStepCurve(
   steps: readonly ParetoFrontStep[],
   by: ComparisonQuantile,
-  { times, rates }: Pick<CurveData, 'times' | 'rates'>,
-): Omit<Corner, 'detector'>[] {
+  { times, rates }: Pick<TuneChartData, 'times' | 'rates'>,
+): Omit<StepCurveVertex, 'detector'>[] {
   const corners = steps.flatMap(({ point }, i) => {
     const time = getRoundedDetectionTime(point, by);
     const rate = point.rate.value ?? 0;

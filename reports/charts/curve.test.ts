@@ -3,7 +3,7 @@ import { curveOf, pointOf, traceCurvesOf } from '../../harness/dev/testing/curve
 import { computeTraceParetoFronts } from '../../harness/judge/tuning/frontier.ts';
 import type { ConfigurationReplayResult } from '../../harness/judge/tuning/result.ts';
 import { buildTraceCurvesSpec } from '../sections/trace.ts';
-import { compileChart } from './compile.ts';
+import { compileVegaLite } from './compile.ts';
 
 const points = [pointOf('a:x=1', 100, 900), pointOf('a:x=2', 300, 20), pointOf('a:x=3', 900, 0)];
 
@@ -25,7 +25,7 @@ function names(today: readonly ConfigurationReplayResult[]) {
 
 test('compiles with and without settings of today', () => {
   for (const today of [[], [pointOf('a:x=4', 500, 12)], [pointOf('c:x=1', 500, 0)]]) {
-    expect(compileChart(chart(today)).marks?.length).toBeGreaterThan(0);
+    expect(compileVegaLite(chart(today)).marks?.length).toBeGreaterThan(0);
   }
 });
 

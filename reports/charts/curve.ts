@@ -3,10 +3,16 @@
  * current configurations.
  */
 import type { TopLevelSpec } from 'vega-lite';
-import type { CurveData } from './curve-data.ts';
-import { alongLines, nameAt, type Point, placeLabels, type Wanted } from './labels.ts';
-import { along, logScale, stripLayer } from './scale.ts';
-import { colour, config, panelSizes, smallTitle, WIDTH } from './theme.ts';
+import type { TuneChartData } from './curve-data.ts';
+import { buildLabelLayers, type LabelRequest, type Point2D, placeLabels, samplePolyline } from './labels.ts';
+import { buildShadedStripLayer, createLogScale, encodeLogField } from './scale.ts';
+import {
+  buildSmallPanelTitle,
+  computePanelLayout,
+  DEFAULT_CHART_WIDTH_PX,
+  themeColour,
+  VEGA_THEME_CONFIG,
+} from './theme.ts';
 
 /** The height of the strip at the bottom of the chart, which holds configurations without false positives. */
 const STRIP_HEIGHT_PX = 24;
@@ -17,16 +23,20 @@ const MAX_LABELS = 8;
  * @param highlighted The detectors whose curves are dark and labelled, the most important first. All other
  * curves are grey.
  */
-export function curveChart(data: CurveData, highlighted: readonly string[], timeTitle: string): TopLevelSpec {
-  const { width: length, height, layout } = panelSizes(1, WIDTH);
-  const x = logScale([data.times[0] / 1000, data.times[1] / 1000], length, 0, 'low');
-  const y = logScale(data.rates, height, STRIP_HEIGHT_PX, 'low');
+export function buildTuneCurveChart(
+  data: TuneChartData,
+  highlighted: readonly string[],
+  timeTitle: string,
+): TopLevelSpec {
+  const { width: length, height, layout } = computePanelLayout(1, DEFAULT_CHART_WIDTH_PX);
+  const x = createLogScale([data.times[0] / 1000, data.times[1] / 1000], length, 0, 'low');
+  const y = createLogScale(data.rates, height, STRIP_HEIGHT_PX, 'low');
   const place = <T extends { readonly time: number; readonly rate: number }>(corner: T) => ({
     ...corner,
     time: corner.time / 1000,
     rate: corner.rate === 0 ? y.beyond : corner.rate,
   });
-  const pixel = ({ time, rate }: { readonly time: number; readonly rate: number }): Point => ({
+  const pixel = ({ time, rate }: { readonly time: number; readonly rate: number }): Point2D => ({
     x: x.at(time),
     y: height - y.at(rate),
   });
@@ -38,10 +48,12 @@ export function curveChart(data: CurveData, highlighted: readonly string[], time
     timeLow: setting.timeLow / 1000,
     timeHigh: setting.timeHigh / 1000,
   }));
-  const isInside = ({ x: across, y: down }: Point): boolean =>
+  const isInside = ({ x: across, y: down }: Point2D): boolean =>
     across >= 0 && across <= length && down >= 0 && down <= height;
-  const currentLabels = today.map((current): Wanted => ({ name: current.setting, at: [pixel(current)] }));
-  const curveLabels = highlighted.map((name): Wanted => {
+  const currentLabels = today.map(
+    (current): LabelRequest => ({ name: current.setting, at: [pixel(current)] }),
+  );
+  const curveLabels = highlighted.map((name): LabelRequest => {
     const corners = curves
       .filter(({ detector }) => detector === name)
       .map(pixel)
@@ -49,14 +61,14 @@ export function curveChart(data: CurveData, highlighted: readonly string[], time
     return { name, at: pickLabelAnchors(corners) };
   });
   const lines = highlighted.flatMap((name) =>
-    alongLines(curves.filter(({ detector }) => detector === name).map(pixel)),
+    samplePolyline(curves.filter(({ detector }) => detector === name).map(pixel)),
   );
   const points = [...lines, ...today.map(pixel)];
   const area = { left: 0, right: length, top: 0, bottom: height };
   const labels = placeLabels([...currentLabels, ...curveLabels], points, MAX_LABELS, area);
   const at = {
-    x: along('time', x, { title: timeTitle, values: x.ticks, format: '~r' }),
-    y: along('rate', y, {
+    x: encodeLogField('time', x, { title: timeTitle, values: x.ticks, format: '~r' }),
+    y: encodeLogField('rate', y, {
       title: null,
       values: [y.beyond, ...y.ticks],
       labelExpr: `datum.value == ${y.beyond} ? 'none' : format(datum.value, ',~r')`,
@@ -67,7 +79,7 @@ export function curveChart(data: CurveData, highlighted: readonly string[], time
   const ring = {
     type: 'point',
     filled: false,
-    fill: colour('paper'),
+    fill: themeColour('paper'),
     size: 90,
     strokeWidth: 2.4,
     opacity: 1,
@@ -80,20 +92,20 @@ export function curveChart(data: CurveData, highlighted: readonly string[], time
       {
         width: length,
         height,
-        title: smallTitle('False positives per link-hour'),
+        title: buildSmallPanelTitle('False positives per link-hour'),
         layer: [
-          stripLayer({ x: 0, x2: length, y: height - y.strip[1], y2: height }),
+          buildShadedStripLayer({ x: 0, x2: length, y: height - y.strip[1], y2: height }),
           {
             data: { values: data.band.map(place) },
-            mark: { ...line, strokeWidth: 9, strokeCap: 'round', opacity: 0.25, color: colour('muted') },
+            mark: { ...line, strokeWidth: 9, strokeCap: 'round', opacity: 0.25, color: themeColour('muted') },
             encoding: { ...at, order },
           },
           ...[
             {
               values: curves.filter((corner) => !isHighlighted(corner)),
-              style: { strokeWidth: 0.8, color: colour('muted') },
+              style: { strokeWidth: 0.8, color: themeColour('muted') },
             },
-            { values: curves.filter(isHighlighted), style: { strokeWidth: 1.6, color: colour('ink') } },
+            { values: curves.filter(isHighlighted), style: { strokeWidth: 1.6, color: themeColour('ink') } },
           ].map(({ values, style }) => ({
             data: { values },
             mark: { ...line, ...style },
@@ -101,33 +113,33 @@ export function curveChart(data: CurveData, highlighted: readonly string[], time
           })),
           {
             data: { values: today },
-            mark: { type: 'rule', strokeWidth: 2, color: colour('best') },
+            mark: { type: 'rule', strokeWidth: 2, color: themeColour('best') },
             encoding: { x: { ...at.x, field: 'timeLow' }, x2: { field: 'timeHigh' }, y: at.y },
           },
           {
             data: { values: today.filter(({ rateHigh }) => rateHigh > 0) },
-            mark: { type: 'rule', strokeWidth: 2, color: colour('best') },
+            mark: { type: 'rule', strokeWidth: 2, color: themeColour('best') },
             encoding: { x: at.x, y: { ...at.y, field: 'rateLow' }, y2: { field: 'rateHigh' } },
           },
           {
             data: { values: today },
-            mark: { ...ring, color: colour('best') },
+            mark: { ...ring, color: themeColour('best') },
             encoding: { ...at, description: { field: 'setting' } },
           },
           ...[...labels].flatMap(([request, label]) =>
             currentLabels.includes(request)
-              ? nameAt(request.name, label, colour('best'), false)
-              : nameAt(request.name, label, colour('ink'), true),
+              ? buildLabelLayers(request.name, label, themeColour('best'), false)
+              : buildLabelLayers(request.name, label, themeColour('ink'), true),
           ),
         ],
       },
     ],
-    config,
+    config: VEGA_THEME_CONFIG,
   } as TopLevelSpec;
 }
 
 /** Picks a few corners of a curve as possible label positions, ordered from the curve's middle outwards. */
-function pickLabelAnchors(corners: readonly Point[]): Point[] {
+function pickLabelAnchors(corners: readonly Point2D[]): Point2D[] {
   const fractions = [0.5, 0.35, 0.65, 0.2, 0.8, 0.1, 0.9, 0, 1];
   return [
     ...new Set(fractions.flatMap((fraction) => corners[Math.round(fraction * (corners.length - 1))] ?? [])),

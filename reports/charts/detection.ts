@@ -1,10 +1,16 @@
 import type { TopLevelSpec } from 'vega-lite';
 import type { Row, ScenarioResult } from '../../harness/base/result.ts';
 import { findMax, findMin } from '../../harness/base/stats/arrays.ts';
-import { alongLines, nameAt, type Point, placeLabels } from './labels.ts';
-import { settingsOf } from './names.ts';
-import { along, logScale } from './scale.ts';
-import { colour, config, panelSizes, smallTitle, WIDTH } from './theme.ts';
+import { buildLabelLayers, type Point2D, placeLabels, samplePolyline } from './labels.ts';
+import { listScenarioConfigurations } from './names.ts';
+import { createLogScale, encodeLogField } from './scale.ts';
+import {
+  buildSmallPanelTitle,
+  computePanelLayout,
+  DEFAULT_CHART_WIDTH_PX,
+  themeColour,
+  VEGA_THEME_CONFIG,
+} from './theme.ts';
 
 const MAX_LABELS = 5;
 
@@ -13,19 +19,22 @@ const MAX_LABELS = 5;
  * that ends below 100% missed some crashes. Up to five curves, Pareto-optimal first, are dark and labelled if
  * there is room; all others are grey. Returns undefined if there are no detection times.
  */
-export function detectionChart(scenario: ScenarioResult, width: number = WIDTH): TopLevelSpec | undefined {
+export function buildDetectionCdfChart(
+  scenario: ScenarioResult,
+  width: number = DEFAULT_CHART_WIDTH_PX,
+): TopLevelSpec | undefined {
   const rows = scenario.rows.filter(({ detection }) => detection.some(({ time }) => time > 0));
   if (rows.length === 0) return undefined;
-  const { width: length, height, layout } = panelSizes(1, width);
+  const { width: length, height, layout } = computePanelLayout(1, width);
   const times = rows.flatMap(({ detection }) =>
     detection.flatMap(({ time }) => (time > 0 ? [time / 1000] : [])),
   );
   const low = findMin(times) / 1.1;
   const high = findMax(times) * 1.1;
-  const x = logScale([Math.max(low, high / 1000), high], length, 0, 'low');
+  const x = createLogScale([Math.max(low, high / 1000), high], length, 0, 'low');
   const curves = rows.map((row) => ({ name: row.label, points: buildCurvePoints(row, x.domain) }));
-  const pixel = ({ time, detected }: Step): Point => ({ x: x.at(time), y: height * (1 - detected) });
-  const leadingCurves = settingsOf(scenario)
+  const pixel = ({ time, detected }: Step): Point2D => ({ x: x.at(time), y: height * (1 - detected) });
+  const leadingCurves = listScenarioConfigurations(scenario)
     .slice(0, MAX_LABELS)
     .flatMap(({ label, name }) => {
       const curve = curves.find((other) => other.name === label);
@@ -38,7 +47,7 @@ export function detectionChart(scenario: ScenarioResult, width: number = WIDTH):
       pixel,
     ),
   }));
-  const lines = leadingCurves.flatMap(({ line }) => alongLines(line));
+  const lines = leadingCurves.flatMap(({ line }) => samplePolyline(line));
   const area = { left: 0, right: length, top: 0, bottom: height };
   const labels = placeLabels(labelRequests, lines, MAX_LABELS, area);
   const named = new Set([...labels.keys()].map(({ label }) => label));
@@ -53,11 +62,11 @@ export function detectionChart(scenario: ScenarioResult, width: number = WIDTH):
       interpolate: 'step-after',
       clip: true,
       ...(isLabelled
-        ? { strokeWidth: 1.8, color: colour('ink') }
-        : { strokeWidth: 1, color: colour('muted') }),
+        ? { strokeWidth: 1.8, color: themeColour('ink') }
+        : { strokeWidth: 1, color: themeColour('muted') }),
     },
     encoding: {
-      x: along('time', x, { title: 'Seconds since the crash', values: x.ticks, format: '~r' }),
+      x: encodeLogField('time', x, { title: 'Seconds since the crash', values: x.ticks, format: '~r' }),
       y: {
         field: 'detected',
         type: 'quantitative',
@@ -75,15 +84,17 @@ export function detectionChart(scenario: ScenarioResult, width: number = WIDTH):
       {
         width: length,
         height,
-        title: smallTitle('Crashes detected'),
+        title: buildSmallPanelTitle('Crashes detected'),
         layer: [
           buildCurveLayer({ isLabelled: false }),
           buildCurveLayer({ isLabelled: true }),
-          ...[...labels].flatMap(([{ name }, label]) => nameAt(name, label, colour('ink'), true)),
+          ...[...labels].flatMap(([{ name }, label]) =>
+            buildLabelLayers(name, label, themeColour('ink'), true),
+          ),
         ],
       },
     ],
-    config,
+    config: VEGA_THEME_CONFIG,
   } as TopLevelSpec;
 }
 
@@ -91,7 +102,7 @@ export function detectionChart(scenario: ScenarioResult, width: number = WIDTH):
 const LABEL_HEIGHTS = [0.5, 0.65, 0.35, 0.8, 0.2, 0.9, 0.1];
 
 /** Adds the corners of a step curve, which goes right and then up from each point to the next. */
-function addStepCorners(points: readonly Point[]): Point[] {
+function addStepCorners(points: readonly Point2D[]): Point2D[] {
   return points.flatMap((point, i) => (i === 0 ? [point] : [{ x: point.x, y: points[i - 1]!.y }, point]));
 }
 

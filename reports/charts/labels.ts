@@ -1,18 +1,18 @@
 /** Places labels beside points and lines, so that no label covers another label or a point. */
 import stringWidth from 'string-width';
-import { colour } from './theme.ts';
+import { themeColour } from './theme.ts';
 
-export interface Point {
+export interface Point2D {
   readonly x: number;
   readonly y: number;
 }
 
 /** The position of a placed label, in pixels. `y` is the baseline of the text. */
-export interface Label extends Point {
+export interface LabelPosition extends Point2D {
   readonly anchor: 'start' | 'middle' | 'end';
 }
 
-export interface Area {
+export interface BoundingBox {
   readonly left: number;
   readonly right: number;
   readonly top: number;
@@ -20,10 +20,10 @@ export interface Area {
 }
 
 /** A label to be placed, with the points that it may be attached to. */
-export interface Wanted {
+export interface LabelRequest {
   readonly name: string;
   /** The points beside which the label may be placed, in order of preference. */
-  readonly at: readonly Point[];
+  readonly at: readonly Point2D[];
   /**
    * Whether to try centring the label above its point before trying the sides. This suits a row of points.
    */
@@ -39,16 +39,16 @@ const CHAR_WIDTH_PX = 6.7;
  * @param points The points that labels must not cover.
  * @param charWidth The width of one character in pixels. Bold text needs more than the default.
  */
-export function placeLabels<T extends Wanted>(
+export function placeLabels<T extends LabelRequest>(
   requests: readonly T[],
-  points: readonly Point[],
+  points: readonly Point2D[],
   maxLabels: number,
-  area: Area,
+  area: BoundingBox,
   charWidth = CHAR_WIDTH_PX,
-): Map<T, Label> {
-  const taken: Area[] = [];
-  const labels = new Map<T, Label>();
-  const isFree = (label: Label, width: number, anchorPoint: Point): boolean => {
+): Map<T, LabelPosition> {
+  const taken: BoundingBox[] = [];
+  const labels = new Map<T, LabelPosition>();
+  const isFree = (label: LabelPosition, width: number, anchorPoint: Point2D): boolean => {
     const box = getLabelBox(label, width);
     return (
       box.left >= area.left &&
@@ -75,7 +75,7 @@ export function placeLabels<T extends Wanted>(
   return labels;
 }
 
-function listPositionsBeside({ x, y }: Point, prefersAbove = false): readonly Label[] {
+function listPositionsBeside({ x, y }: Point2D, prefersAbove = false): readonly LabelPosition[] {
   return [
     ...(prefersAbove ? [{ x, y: y - 9, anchor: 'middle' } as const] : []),
     { x: x - 8, y: y + 4, anchor: 'end' },
@@ -88,21 +88,21 @@ function listPositionsBeside({ x, y }: Point, prefersAbove = false): readonly La
   ];
 }
 
-function getLabelBox({ x, y, anchor }: Label, width: number): Area {
+function getLabelBox({ x, y, anchor }: LabelPosition, width: number): BoundingBox {
   const left = anchor === 'start' ? x : anchor === 'end' ? x - width : x - width / 2;
   return { left: left - 1, right: left + width + 1, top: y - 10, bottom: y + 3 };
 }
 
-function getPointBox({ x, y }: Point): Area {
+function getPointBox({ x, y }: Point2D): BoundingBox {
   return { left: x - 4, right: x + 4, top: y - 4, bottom: y + 4 };
 }
 
-function overlaps(a: Area, b: Area): boolean {
+function overlaps(a: BoundingBox, b: BoundingBox): boolean {
   return a.left < b.right && a.right > b.left && a.top < b.bottom && a.bottom > b.top;
 }
 
 /** Samples points along a polyline, so that label placement can treat the line as an obstacle. */
-export function alongLines(corners: readonly Point[]): Point[] {
+export function samplePolyline(corners: readonly Point2D[]): Point2D[] {
   return corners.flatMap((to, i) => {
     const from = corners[i - 1] ?? to;
     const steps = Math.ceil(Math.hypot(to.x - from.x, to.y - from.y) / LINE_STEP_PX);
@@ -120,16 +120,21 @@ const LINE_STEP_PX = 6;
  * Builds the Vega-Lite layers that draw a label.
  * @param halo Whether to outline the text in the background colour, which hides the lines behind it.
  */
-export function nameAt(
+export function buildLabelLayers(
   text: string,
-  { x, y, anchor }: Label,
+  { x, y, anchor }: LabelPosition,
   color: string,
   halo: boolean,
   fontWeight: 400 | 600 = 400,
 ) {
   const align = { start: 'left', middle: 'center', end: 'right' }[anchor];
   const mark = { type: 'text', text, align, baseline: 'alphabetic', fontWeight };
-  const haloStyle = { color: colour('paper'), stroke: colour('paper'), strokeWidth: 3, strokeJoin: 'round' };
+  const haloStyle = {
+    color: themeColour('paper'),
+    stroke: themeColour('paper'),
+    strokeWidth: 3,
+    strokeJoin: 'round',
+  };
   return [...(halo ? [haloStyle] : []), { color }].map((style) => ({
     data: { values: [{}] },
     mark: { ...mark, ...style },

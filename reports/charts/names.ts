@@ -5,13 +5,13 @@ import { type ConfigurationSummary, groupScenarios } from '../../harness/judge/s
  * Returns the configurations of a scenario with their short names, the Pareto-optimal ones first. Works for
  * an invalid scenario too.
  */
-export function settingsOf(scenario: ScenarioResult): ConfigurationSummary[] {
+export function listScenarioConfigurations(scenario: ScenarioResult): ConfigurationSummary[] {
   const settings = groupScenarios([{ ...scenario, invalid: [] }]).flatMap((group) => group.configurations);
   return settings.sort((a, b) => Number(b.isBest) - Number(a.isBest));
 }
 
 /** Returns a function that maps the label of a scenario's row to its short name. */
-export function namesIn(scenario: ScenarioResult): (label: string) => string {
-  const names = new Map(settingsOf(scenario).map(({ label, name }) => [label, name]));
+export function createShortNameLookup(scenario: ScenarioResult): (label: string) => string {
+  const names = new Map(listScenarioConfigurations(scenario).map(({ label, name }) => [label, name]));
   return (label) => names.get(label) ?? label;
 }

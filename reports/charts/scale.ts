@@ -3,9 +3,9 @@
  * as "none".
  */
 
-import { colour } from './theme.ts';
+import { themeColour } from './theme.ts';
 
-export interface Scale {
+export interface LogScale {
   /** The domain of the whole axis, including the strip. */
   readonly domain: readonly [number, number];
   /** The lowest and the highest value on the axis, excluding the strip. */
@@ -30,12 +30,12 @@ const STRIP_GAP_PX = 8;
  * @param strip The width of the strip in pixels, or 0 for no strip.
  * @param side The end of the axis that has the strip.
  */
-export function logScale(
+export function createLogScale(
   [low, high]: readonly [number, number],
   length: number,
   strip: number,
   side: 'low' | 'high',
-): Scale {
+): LogScale {
   const room = strip === 0 ? 0 : strip + STRIP_GAP_PX;
   const perPixel = Math.log(high / low) / (length - room);
   const domain: [number, number] =
@@ -47,35 +47,38 @@ export function logScale(
     beyond: domain[0] * Math.exp((from + strip / 2) * perPixel),
     strip: [from, from + strip],
     at: (value) => Math.log(value / domain[0]) / perPixel,
-    ticks: ticksBetween(low, high, (length - room) / TICK_LABEL_WIDTH_PX),
+    ticks: chooseLogTicks(low, high, (length - room) / TICK_LABEL_WIDTH_PX),
   };
 }
 
 /** Returns the Vega-Lite encoding that plots a field on a logarithmic scale. */
-export function along(field: string, { domain }: Scale, axis: object) {
+export function encodeLogField(field: string, { domain }: LogScale, axis: object) {
   return { field, type: 'quantitative', scale: { type: 'log', domain, nice: false }, axis };
 }
 
 /** Returns a Vega-Lite axis for false positives, whose strip is labelled "none". */
-export function countAxis({ ticks, beyond }: Scale) {
+export function buildFalsePositiveAxis({ ticks, beyond }: LogScale) {
   return {
     title: null,
     values: [beyond, ...ticks],
     labelExpr: `datum.value == ${beyond} ? 'none' : format(datum.value, ',~r')`,
-    gridColor: gridColour(beyond),
+    gridColor: buildGridLineColour(beyond),
   };
 }
 
 /** Returns a Vega-Lite grid colour that hides the grid line inside the strip. */
-export function gridColour(beyond: number) {
-  return { condition: { test: `datum.value == ${beyond}`, value: 'transparent' }, value: colour('line') };
+export function buildGridLineColour(beyond: number) {
+  return {
+    condition: { test: `datum.value == ${beyond}`, value: 'transparent' },
+    value: themeColour('line'),
+  };
 }
 
 /** Builds the Vega-Lite layer that shades the strip. The sides are given in pixels. */
-export function stripLayer(sides: Readonly<Record<'x' | 'x2' | 'y' | 'y2', number>>) {
+export function buildShadedStripLayer(sides: Readonly<Record<'x' | 'x2' | 'y' | 'y2', number>>) {
   return {
     data: { values: [{}] },
-    mark: { type: 'rect', color: colour('strip'), cornerRadius: 3 },
+    mark: { type: 'rect', color: themeColour('strip'), cornerRadius: 3 },
     encoding: Object.fromEntries(Object.entries(sides).map(([side, value]) => [side, { value }])),
   };
 }
@@ -87,7 +90,7 @@ const TICK_LABEL_WIDTH_PX = 34;
  * Returns round ticks for a logarithmic axis: 1, 2, 5, 10 and so on. If that exceeds `maxCount`, returns 1,
  * 3, 10 and so on, or only the powers of ten.
  */
-export function ticksBetween(low: number, high: number, maxCount: number): number[] {
+export function chooseLogTicks(low: number, high: number, maxCount: number): number[] {
   const choices = [[1, 2, 5], [1, 3], [1]].map((steps) => {
     const ticks: number[] = [];
     for (let power = Math.floor(Math.log10(low)); 10 ** power <= high; power++)

@@ -5,7 +5,7 @@ import type { Config } from 'vega-lite';
  * The light palette: shades of grey, and two colours with one meaning each. `best` marks the winner, and
  * `bad` marks a problem.
  */
-export const light = {
+export const LIGHT_PALETTE = {
   ink: '#14181d',
   soft: '#56606b',
   muted: '#8b949e',
@@ -16,9 +16,9 @@ export const light = {
   bad: '#b54100',
 } as const;
 
-export type Colour = keyof typeof light;
+export type ThemeColourName = keyof typeof LIGHT_PALETTE;
 
-export const dark: Readonly<Record<Colour, string>> = {
+export const DARK_PALETTE: Readonly<Record<ThemeColourName, string>> = {
   ink: '#e9edf1',
   soft: '#a3adb8',
   muted: '#6f7a86',
@@ -33,20 +33,20 @@ export const dark: Readonly<Record<Colour, string>> = {
  * Returns a theme colour as a CSS variable, so that browsers can switch between light and dark. Other
  * programs use the variable's fallback, which is the light colour.
  */
-export function colour(name: Colour): string {
-  return `var(--${name}, ${light[name]})`;
+export function themeColour(name: ThemeColourName): string {
+  return `var(--${name}, ${LIGHT_PALETTE[name]})`;
 }
 
 const font = 'system-ui, -apple-system, "Segoe UI", Roboto, "Helvetica Neue", Arial, sans-serif';
 
-export const config: Config = {
+export const VEGA_THEME_CONFIG: Config = {
   font,
   background: 'transparent',
   view: { stroke: null },
   axis: {
-    labelColor: colour('soft'),
-    titleColor: colour('soft'),
-    gridColor: colour('line'),
+    labelColor: themeColour('soft'),
+    titleColor: themeColour('soft'),
+    gridColor: themeColour('line'),
     domain: false,
     ticks: false,
     labelFontSize: 11,
@@ -58,10 +58,10 @@ export const config: Config = {
   title: {
     anchor: 'start',
     frame: 'group',
-    color: colour('ink'),
+    color: themeColour('ink'),
     fontSize: 13,
     fontWeight: 600,
-    subtitleColor: colour('soft'),
+    subtitleColor: themeColour('soft'),
     subtitleFontSize: 11,
     subtitlePadding: 6,
     offset: 10,
@@ -70,26 +70,26 @@ export const config: Config = {
     title: null,
     orient: 'top',
     direction: 'horizontal',
-    labelColor: colour('soft'),
+    labelColor: themeColour('soft'),
     labelFontSize: 11,
     labelLimit: 400,
     symbolOpacity: 1,
     columnPadding: 16,
     offset: 10,
   },
-  text: { color: colour('ink'), fontSize: 12 },
+  text: { color: themeColour('ink'), fontSize: 12 },
 };
 
 /**
  * The default width of a chart in a report, in pixels. With its margins, the chart fits a page of 1120 px.
  */
-export const WIDTH = 1040;
+export const DEFAULT_CHART_WIDTH_PX = 1040;
 /** The width of a chart on a phone screen, in pixels. */
-export const PHONE = 358;
+export const PHONE_CHART_WIDTH_PX = 358;
 
 /** Returns a small Vega-Lite title that only names the vertical axis, for a panel that needs no heading. */
-export function smallTitle(text: string) {
-  return { text, fontSize: 11, fontWeight: 'normal', color: colour('soft') };
+export function buildSmallPanelTitle(text: string) {
+  return { text, fontSize: 11, fontWeight: 'normal', color: themeColour('soft') };
 }
 
 /** The margins around each panel, which hold its title and axes. */
@@ -102,7 +102,7 @@ const CHART_PADDING_PX = 4;
  * Arranges `count` panels in a chart of the given width. Returns the size of each panel's plot area, and the
  * layout properties of a Vega-Lite `concat`.
  */
-export function panelSizes(count: number, width: number, ratio = 0.62) {
+export function computePanelLayout(count: number, width: number, ratio = 0.62) {
   const columns = Math.min(count, Math.max(1, Math.round(width / TARGET_PANEL_WIDTH_PX)));
   const { left, right, top, bottom } = PANEL_MARGINS_PX;
   const panelWidth = Math.floor((width - 2 * CHART_PADDING_PX) / columns - left - right);
@@ -119,7 +119,7 @@ export function panelSizes(count: number, width: number, ratio = 0.62) {
  * Returns the powers of ten between `low` and `high`. If the range is short, also returns their multiples by
  * 2 and 5.
  */
-export function logTicks(low: number, high: number): number[] {
+export function listLogAxisTicks(low: number, high: number): number[] {
   const first = Math.floor(Math.log10(low));
   const last = Math.ceil(Math.log10(high));
   const steps = last - first <= 3 ? [1, 2, 5] : [1];

@@ -2,8 +2,8 @@ import type { TopLevelSpec } from 'vega-lite';
 import type { PositionFieldDef } from 'vega-lite/types_unstable/channeldef.d.ts';
 import type { LinkTimeline, ScenarioResult, TruthSpan } from '../../harness/base/result.ts';
 import { findLastStartedSpanIndex, findMax } from '../../harness/base/stats/arrays.ts';
-import { namesIn } from './names.ts';
-import { colour, config, WIDTH } from './theme.ts';
+import { createShortNameLookup } from './names.ts';
+import { DEFAULT_CHART_WIDTH_PX, themeColour, VEGA_THEME_CONFIG } from './theme.ts';
 
 const ROW_HEIGHT_PX = 15;
 /**
@@ -39,12 +39,12 @@ const LEGEND_ENTRY_WIDTH_PX = 170;
  * Builds the timeline of one link: the peer's true state, the faults, and the correct and false suspicions of
  * each configuration.
  */
-export function timelineChart(
+export function buildTimelineChart(
   scenario: ScenarioResult,
   link: LinkTimeline,
-  width: number = WIDTH,
+  width: number = DEFAULT_CHART_WIDTH_PX,
 ): TopLevelSpec {
-  const getShortName = namesIn(scenario);
+  const getShortName = createShortNameLookup(scenario);
   const observerFailed = link.observer.some(({ state }) => state !== 'up');
   const labels = link.suspected.map(({ label }) => getShortName(label));
   const rows = ['truth', ...(observerFailed ? ['observer'] : []), 'faults', ...labels];
@@ -107,12 +107,12 @@ export function timelineChart(
       {
         // This layer shades the warm-up.
         data: { values: [{ from: 0, until: scenario.warmup / 1000 }] },
-        mark: { type: 'rect', color: colour('strip') },
+        mark: { type: 'rect', color: themeColour('strip') },
         encoding: { x, x2: { field: 'until' } },
       },
       {
         transform: [{ filter: "datum.kind === 'fault'" }],
-        mark: { type: 'rect', color: colour('muted'), opacity: 0.14 },
+        mark: { type: 'rect', color: themeColour('muted'), opacity: 0.14 },
         encoding: { x, x2: { field: 'until' } },
       },
       {
@@ -124,7 +124,7 @@ export function timelineChart(
           color: {
             field: 'kind',
             type: 'nominal',
-            scale: { domain: kinds, range: kinds.map((kind) => colour(colourByKind[kind])) },
+            scale: { domain: kinds, range: kinds.map((kind) => themeColour(colourByKind[kind])) },
             legend: {
               values: Object.keys(SUSPICION_COLOURS).filter((opinion) =>
                 bars.some(({ kind }) => kind === opinion),
@@ -137,11 +137,11 @@ export function timelineChart(
       },
       {
         data: { values: labelledBars },
-        mark: { type: 'text', align: 'left', dx: 3, fontSize: 11, color: colour('paper') },
+        mark: { type: 'text', align: 'left', dx: 3, fontSize: 11, color: themeColour('paper') },
         encoding: { x, y, text: { field: 'what' } },
       },
     ],
-    config,
+    config: VEGA_THEME_CONFIG,
   };
 }
 

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { partsFromLeft } from './direction.ts';
+import { splitIntoBidiRuns } from './direction.ts';
 
 /** Returns a line's characters in visual order, from the left. */
 function seen(line: string): string {
-  return partsFromLeft(line)
+  return splitIntoBidiRuns(line)
     .map(({ text, leftwards }) => (leftwards ? [...text].reverse().join('') : text))
     .join('');
 }

@@ -27,7 +27,7 @@ const NUMBER = /(\p{N}+(?:[.,:/]\p{N}+)*)/u;
  * Splits a line into runs of one direction, in visual order from the left. Follows Unicode’s bidirectional
  * rules for a left-to-right paragraph.
  */
-export function partsFromLeft(line: string): DirectionalRun[] {
+export function splitIntoBidiRuns(line: string): DirectionalRun[] {
   const parts = line.split(RTL_RUN).flatMap((text, i): DirectionalRun[] => {
     if (i % 2 === 0) return [{ text, leftwards: false }];
     return text

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { EVIL, result as withInvalid } from '../../harness/dev/testing/results.ts';
-import { drawFigures } from './index.ts';
+import { drawRunFigures } from './index.ts';
 import { escapeLatex } from './latex.ts';
-import { type FigureName, figures } from './list.ts';
+import { FIGURE_DESCRIPTIONS, type FigureName } from './list.ts';
 
 const result = {
   ...withInvalid,
@@ -10,13 +10,13 @@ const result = {
 };
 const request = { figure: 'tradeoff', format: 'svg', size: 'column' } as const;
 
-async function textOf(given: Partial<Parameters<typeof drawFigures>[1]>): Promise<string> {
-  const [file] = Object.values(await drawFigures(result, { ...request, ...given }));
+async function textOf(given: Partial<Parameters<typeof drawRunFigures>[1]>): Promise<string> {
+  const [file] = Object.values(await drawRunFigures(result, { ...request, ...given }));
   return typeof file === 'string' ? file : Buffer.from(file!).toString('latin1');
 }
 
 // the frontier needs a run with several intervals: see frontier.long.test.ts
-test.each(Object.keys(figures).filter((name) => name !== 'frontier') as FigureName[])(
+test.each(Object.keys(FIGURE_DESCRIPTIONS).filter((name) => name !== 'frontier') as FigureName[])(
   '%s needs no font, has the width of a column, and no text below 7 pt',
   async (figure) => {
     const svg = await textOf({ figure });
@@ -42,16 +42,16 @@ test('a PDF has embedded fonts, and is as wide as a page', async () => {
 });
 
 test('a PNG has 600 dots per inch', async () => {
-  const [png] = Object.values(await drawFigures(result, { ...request, format: 'png' }));
+  const [png] = Object.values(await drawRunFigures(result, { ...request, format: 'png' }));
   expect(Buffer.from(png as Uint8Array).readUInt32BE(16)).toBe(Math.round((85 / 25.4) * 600));
 });
 
 test('names files by scenario if there are several', async () => {
   const [scenario] = result.scenarios;
   const several = { ...result, scenarios: [scenario!, { ...scenario!, id: 'again', title: 'again' }] };
-  const files = await drawFigures(several, { ...request, figure: 'detection' });
+  const files = await drawRunFigures(several, { ...request, figure: 'detection' });
   expect(Object.keys(files)).toEqual([`detection-${scenario!.id}.svg`, 'detection-again.svg']);
-  const chosen = await drawFigures(several, { ...request, figure: 'detection', scenarios: ['again'] });
+  const chosen = await drawRunFigures(several, { ...request, figure: 'detection', scenarios: ['again'] });
   expect(Object.keys(chosen)).toEqual(['detection.svg']);
 });
 
@@ -59,7 +59,7 @@ test('a scenario may have commas in its name', async () => {
   const [scenario] = result.scenarios;
   const named = ['a, b', 'c'].map((id) => ({ ...scenario!, id, title: id, name: id }));
   const given = { ...request, figure: 'detection', scenarios: ['c', 'a', 'b'] } as const;
-  expect(Object.keys(await drawFigures({ ...result, scenarios: named }, given))).toEqual([
+  expect(Object.keys(await drawRunFigures({ ...result, scenarios: named }, given))).toEqual([
     'detection-c.svg',
     'detection-a, b.svg',
   ]);
@@ -69,7 +69,7 @@ test('all scenarios can be chosen without their names', async () => {
   const [scenario] = result.scenarios;
   const several = { ...result, scenarios: [scenario!, { ...scenario!, id: 'again', title: 'again' }] };
   const given = { ...request, figure: 'detection', scenarios: ['all'] } as const;
-  expect(Object.keys(await drawFigures(several, given))).toHaveLength(2);
+  expect(Object.keys(await drawRunFigures(several, given))).toHaveLength(2);
 });
 
 test('rejects unknown names, runs without figures, and tables of charts', async () => {
@@ -77,7 +77,7 @@ test('rejects unknown names, runs without figures, and tables of charts', async 
   await expect(textOf({ figure: 'cost', format: 'tex' })).rejects.toMatchObject({ code: 'unsupported' });
   await expect(textOf({ highlight: ['fixd'] })).rejects.toMatchObject({ code: 'unknown-name' });
   await expect(textOf({ metrics: ['accuracy'] })).rejects.toMatchObject({ code: 'unknown-name' });
-  await expect(drawFigures(withInvalid, request)).rejects.toMatchObject({ code: 'not-enough-data' });
+  await expect(drawRunFigures(withInvalid, request)).rejects.toMatchObject({ code: 'not-enough-data' });
 });
 
 test('escapes everything that LaTeX reads as a command', () => {

@@ -7,11 +7,11 @@ import { basename, join } from 'node:path';
 import type { Font } from 'fontkit';
 import { homeFolder } from '../../harness/base/util/host.ts';
 
-export const weights = ['regular', 'bold'] as const;
+export const FONT_WEIGHTS = ['regular', 'bold'] as const;
 
-export type Weight = (typeof weights)[number];
+export type FontWeight = (typeof FONT_WEIGHTS)[number];
 
-const SOURCES: Readonly<Record<Weight, string>> = {
+const SOURCES: Readonly<Record<FontWeight, string>> = {
   regular: '400Regular/Inter_400Regular.ttf',
   bold: '600SemiBold/Inter_600SemiBold.ttf',
 };
@@ -20,16 +20,16 @@ const SOURCES: Readonly<Record<Weight, string>> = {
  * Reads the subset of Inter that ships in the npm package. Falls back to the full font if the subset is
  * absent, as in a source checkout.
  */
-export async function readFont(weight: Weight): Promise<Buffer> {
-  return readFile(new URL(`./${weight}.ttf`, import.meta.url)).catch(() => readWholeFont(weight));
+export async function readBundledFont(weight: FontWeight): Promise<Buffer> {
+  return readFile(new URL(`./${weight}.ttf`, import.meta.url)).catch(() => readFullInterFont(weight));
 }
 
-export async function readWholeFont(weight: Weight): Promise<Buffer> {
+export async function readFullInterFont(weight: FontWeight): Promise<Buffer> {
   return readFile(new URL(import.meta.resolve(`@expo-google-fonts/inter/${SOURCES[weight]}`)));
 }
 
 /** A loaded font. `has` is the subset of the requested characters that the font can draw. */
-export interface Face {
+export interface LoadedFontFace {
   readonly name: string;
   readonly font: Font;
   readonly has: ReadonlySet<string>;
@@ -53,19 +53,19 @@ const SYSTEM_FONT_FOLDERS: readonly string[] = [
  * characters.
  * @param mainFont The file content of the main font, Inter.
  */
-export async function facesFor(
+export async function loadFontsForCharacters(
   letters: ReadonlySet<string>,
-  weight: Weight,
+  weight: FontWeight,
   mainFont: Buffer,
   folders = SYSTEM_FONT_FOLDERS,
-): Promise<readonly [Face, ...Face[]]> {
+): Promise<readonly [LoadedFontFace, ...LoadedFontFace[]]> {
   const { create } = await import('fontkit');
-  const open = (content: Buffer, name: string): Face => {
+  const open = (content: Buffer, name: string): LoadedFontFace => {
     const opened = create(content);
     const font = 'fonts' in opened ? opened.fonts[0]! : opened;
     return { name, font, has: new Set([...letters].filter((letter) => canDraw(font, letter))) };
   };
-  const faces: [Face, ...Face[]] = [open(mainFont, weight)];
+  const faces: [LoadedFontFace, ...LoadedFontFace[]] = [open(mainFont, weight)];
   const missing = new Set([...letters].filter((letter) => !faces[0].has.has(letter)));
   for (const path of missing.size > 0 ? listFontFiles(folders, weight) : []) {
     try {
@@ -97,7 +97,7 @@ const UNLIKE_INTER = /italic|oblique|condensed|narrow|mono|serif|light|thin|blac
 /**
  * Lists the font files in the directories, starting with those whose names suggest a style most like Inter.
  */
-function listFontFiles(folders: readonly string[], weight: Weight): string[] {
+function listFontFiles(folders: readonly string[], weight: FontWeight): string[] {
   const scoreDissimilarity = (path: string): number => {
     const name = basename(path);
     const signs = [

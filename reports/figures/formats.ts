@@ -1,11 +1,11 @@
 /** Renders figures as SVG, PDF and PNG files that look the same on every machine. */
 import { readFile } from 'node:fs/promises';
 import { FlatlineError } from '../../harness/base/util/errors.ts';
-import { drawChart } from '../charts/draw.ts';
-import { type Colour, dark, light } from '../charts/theme.ts';
-import { readFont } from './font.ts';
-import { type Size, sizes } from './list.ts';
-import { outlineText } from './outline.ts';
+import { renderChartToSvg } from '../charts/draw.ts';
+import { DARK_PALETTE, LIGHT_PALETTE, type ThemeColourName } from '../charts/theme.ts';
+import { readBundledFont } from './font.ts';
+import { FIGURE_SIZES, type FigureSize } from './list.ts';
+import { convertSvgTextToOutlines } from './outline.ts';
 
 /** The scale of printed figures, at which 11 px text becomes 7.2 pt. */
 const POINTS_PER_PIXEL = 0.655;
@@ -13,16 +13,16 @@ const POINTS_PER_MILLIMETRE = 72 / 25.4;
 const WEB_WIDTH_PX = 860;
 
 /** Returns the width in pixels at which a chart must be drawn for a figure size. */
-export function widthOf(size: Size): number {
-  const { millimetres } = sizes[size];
+export function getFigureWidthPx(size: FigureSize): number {
+  const { millimetres } = FIGURE_SIZES[size];
   return millimetres === undefined
     ? WEB_WIDTH_PX
     : Math.floor((millimetres * POINTS_PER_MILLIMETRE) / POINTS_PER_PIXEL);
 }
 
 /** The palette of printed figures: black on white, for monochrome printers. */
-const PRINT_PALETTE: Readonly<Record<Colour, string>> = {
-  ...light,
+const PRINT_PALETTE: Readonly<Record<ThemeColourName, string>> = {
+  ...LIGHT_PALETTE,
   ink: '#000000',
   soft: '#333333',
   best: '#000000',
@@ -31,12 +31,14 @@ const PRINT_PALETTE: Readonly<Record<Colour, string>> = {
 /**
  * A callback that receives the characters that a figure shows as boxes, because no installed font has them.
  */
-export type OnMissing = (letters: string) => void;
+export type MissingGlyphsCallback = (letters: string) => void;
 
 /** Renders a chart as SVG. Text is converted to outlines, unless no installed font has its characters. */
-export async function toSvg(spec: object, size: Size): Promise<string> {
-  const drawn = await drawChart(spec);
-  const outlined = await outlineText(size === 'web' ? drawn : applyPalette(drawn, PRINT_PALETTE));
+export async function renderSvgFigure(spec: object, size: FigureSize): Promise<string> {
+  const drawn = await renderChartToSvg(spec);
+  const outlined = await convertSvgTextToOutlines(
+    size === 'web' ? drawn : applyPalette(drawn, PRINT_PALETTE),
+  );
   if (size === 'web') return outlined.replace(/^<svg[^>]*>/, (start) => start + buildDarkModeStyle());
   return setSizeInPoints(outlined, computeSizeInPoints(outlined, size));
 }
@@ -45,20 +47,20 @@ export async function toSvg(spec: object, size: Size): Promise<string> {
  * Renders a chart as PDF. Text stays selectable, in an embedded font. Only text with characters that this
  * font lacks is converted to outlines.
  */
-export async function toPdf(
+export async function renderPdfFigure(
   spec: object,
-  size: Size,
+  size: FigureSize,
   title: string,
-  onMissing: OnMissing,
+  onMissing: MissingGlyphsCallback,
 ): Promise<Uint8Array> {
   const [{ default: Document }, { default: addSvg }] = await Promise.all([
     import('pdfkit'),
     import('svg-to-pdfkit'),
   ]);
-  const drawn = applyPalette(await drawChart(spec), size === 'web' ? light : PRINT_PALETTE);
-  const svg = await outlineText(drawn, { foreignOnly: true, onMissing });
+  const drawn = applyPalette(await renderChartToSvg(spec), size === 'web' ? LIGHT_PALETTE : PRINT_PALETTE);
+  const svg = await convertSvgTextToOutlines(drawn, { foreignOnly: true, onMissing });
   const { width, height } = computeSizeInPoints(svg, size);
-  const [regular, bold] = await Promise.all([readFont('regular'), readFont('bold')]);
+  const [regular, bold] = await Promise.all([readBundledFont('regular'), readBundledFont('bold')]);
   // An empty font name stops PDFKit from loading its default font.
   const document = new Document({ size: [width, height], margin: 0, font: '', info: { Title: title } });
   document.registerFont('regular', regular);
@@ -80,7 +82,11 @@ export async function toPdf(
 
 const DOTS_PER_INCH = 600;
 
-export async function toPng(spec: object, size: Size, onMissing: OnMissing): Promise<Uint8Array> {
+export async function renderPngFigure(
+  spec: object,
+  size: FigureSize,
+  onMissing: MissingGlyphsCallback,
+): Promise<Uint8Array> {
   const { Resvg, initWasm } = await import('@resvg/resvg-wasm').catch((cause: unknown) => {
     throw new FlatlineError('missing-value', 'PNG output needs @resvg/resvg-wasm, which is not installed', {
       where: 'flag --format png',
@@ -92,11 +98,11 @@ export async function toPng(spec: object, size: Size, onMissing: OnMissing): Pro
     initWasm,
   );
   await wasmInitialization;
-  const { millimetres } = sizes[size];
+  const { millimetres } = FIGURE_SIZES[size];
   const value =
     millimetres === undefined ? 2 * WEB_WIDTH_PX : Math.round((millimetres / 25.4) * DOTS_PER_INCH);
-  const drawn = applyPalette(await drawChart(spec), size === 'web' ? light : PRINT_PALETTE);
-  const svg = await outlineText(drawn, { onMissing });
+  const drawn = applyPalette(await renderChartToSvg(spec), size === 'web' ? LIGHT_PALETTE : PRINT_PALETTE);
+  const svg = await convertSvgTextToOutlines(drawn, { onMissing });
   const image = new Resvg(svg, { background: '#ffffff', fitTo: { mode: 'width', value } });
   return image.render().asPng();
 }
@@ -105,9 +111,9 @@ export async function toPng(spec: object, size: Size, onMissing: OnMissing): Pro
 let wasmInitialization: Promise<void> | undefined;
 
 /** Returns the width and height of the finished figure, in points. */
-function computeSizeInPoints(svg: string, size: Size): { width: number; height: number } {
+function computeSizeInPoints(svg: string, size: FigureSize): { width: number; height: number } {
   const [, width, height] = /viewBox="0 0 (\S+) (\S+)"/.exec(svg)!.map(Number) as [number, number, number];
-  const { millimetres } = sizes[size];
+  const { millimetres } = FIGURE_SIZES[size];
   const scale = millimetres === undefined ? 0.75 : (millimetres * POINTS_PER_MILLIMETRE) / width;
   return { width: round(width * scale), height: round(height * scale) };
 }
@@ -119,12 +125,12 @@ function setSizeInPoints(
   return svg.replace(/ width="[^"]*" height="[^"]*"/, ` width="${width}pt" height="${height}pt"`);
 }
 
-function applyPalette(svg: string, colours: Readonly<Record<Colour, string>>): string {
-  return svg.replace(/var\(--(\w+), #\w+\)/g, (_, name: Colour) => colours[name]);
+function applyPalette(svg: string, colours: Readonly<Record<ThemeColourName, string>>): string {
+  return svg.replace(/var\(--(\w+), #\w+\)/g, (_, name: ThemeColourName) => colours[name]);
 }
 
 function buildDarkModeStyle(): string {
-  const variables = Object.entries(dark).map(([name, value]) => `--${name}:${value}`);
+  const variables = Object.entries(DARK_PALETTE).map(([name, value]) => `--${name}:${value}`);
   return `<style>svg{color-scheme:light dark}@media(prefers-color-scheme:dark){svg{${variables.join(';')}}}</style>`;
 }
 

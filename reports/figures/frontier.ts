@@ -4,14 +4,14 @@ import { resolveFalsePositiveBudget } from '../../harness/judge/scoring/budget.t
 import { findIntervalSweeps } from '../../harness/judge/scoring/frontier.ts';
 import { groupScenarios } from '../../harness/judge/scoring/summary.ts';
 import {
+  buildHeartbeatIntervalPoints,
+  buildTradeoffData,
+  buildTrafficTradeoffData,
+  chooseSharedDetectionStatistic,
+  describeTrafficAxis,
   hasDetectionTimes,
-  intervalPoints,
-  statisticOf,
-  tradeoffData,
-  trafficAxisOf,
-  trafficData,
 } from '../charts/tradeoff/data.ts';
-import { frontierSheet, tradeoffSheet } from '../charts/tradeoff/sheet.ts';
+import { buildStandaloneFrontierChart, buildStandaloneTradeoffChart } from '../charts/tradeoff/sheet.ts';
 import { sentence } from '../text.ts';
 
 /**
@@ -19,24 +19,30 @@ import { sentence } from '../text.ts';
  * the run swept intervals, and otherwise all configurations. Returns undefined if all configurations cause
  * the same traffic.
  */
-export function frontierFigure(scenarios: readonly ScenarioResult[], width: number): object | undefined {
+export function buildTrafficFrontierFigure(
+  scenarios: readonly ScenarioResult[],
+  width: number,
+): object | undefined {
   const frontiers = findIntervalSweeps(scenarios).map((sweep) => ({
     title: sweep.title ?? '',
-    xTitle: `Detection time, ${statisticOf(...sweep.groups)}`,
-    yTitle: sentence(trafficAxisOf(sweep.main.configurations).title),
-    data: intervalPoints(sweep, resolveFalsePositiveBudget(sweep.main)),
+    xTitle: `Detection time, ${chooseSharedDetectionStatistic(...sweep.groups)}`,
+    yTitle: sentence(describeTrafficAxis(sweep.main.configurations).title),
+    data: buildHeartbeatIntervalPoints(sweep, resolveFalsePositiveBudget(sweep.main)),
   }));
-  if (frontiers.length > 0) return frontierSheet(frontiers, width);
+  if (frontiers.length > 0) return buildStandaloneFrontierChart(frontiers, width);
 
   const panels = groupScenarios(scenarios)
     .filter(hasDetectionTimes)
     .flatMap((group) => {
-      const data = trafficData(group, tradeoffData(group, [resolveFalsePositiveBudget(group)]));
-      const xTitle = `Detection time, ${statisticOf(group)}`;
-      const yTitle = sentence(trafficAxisOf(group.configurations).title);
+      const data = buildTrafficTradeoffData(
+        group,
+        buildTradeoffData(group, [resolveFalsePositiveBudget(group)]),
+      );
+      const xTitle = `Detection time, ${chooseSharedDetectionStatistic(group)}`;
+      const yTitle = sentence(describeTrafficAxis(group.configurations).title);
       return data ? [{ title: group.title ?? '', xTitle, yTitle, data }] : [];
     });
   return panels.length > 0
-    ? tradeoffSheet(panels, width, { x: 'seconds', y: 'bytes per second' })
+    ? buildStandaloneTradeoffChart(panels, width, { x: 'seconds', y: 'bytes per second' })
     : undefined;
 }

@@ -35,6 +35,6 @@ export function escapeLatex(text: string): string {
 const NON_LATIN_CHARACTER = /[^\0-\u024f\u2000-\u206f]/u;
 
 /** Returns the first character that pdfLaTeX cannot typeset, or undefined if there is none. */
-export function foreignLetter(escaped: string): string | undefined {
+export function findNonLatinCharacter(escaped: string): string | undefined {
   return NON_LATIN_CHARACTER.exec(escaped)?.[0];
 }

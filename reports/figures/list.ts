@@ -3,7 +3,7 @@
  * text.
  */
 
-export const figures = {
+export const FIGURE_DESCRIPTIONS = {
   tradeoff: 'detection time against false positives',
   frontier: 'detection time against traffic',
   detection: 'share of crashes detected over time',
@@ -11,16 +11,16 @@ export const figures = {
   cost: 'CPU time, memory and traffic of a live run',
 } as const;
 
-export type FigureName = keyof typeof figures;
+export type FigureName = keyof typeof FIGURE_DESCRIPTIONS;
 
-export const formats = ['svg', 'pdf', 'png', 'tex', 'bib'] as const;
+export const FIGURE_FORMATS = ['svg', 'pdf', 'png', 'tex', 'bib'] as const;
 
-export type Format = (typeof formats)[number];
+export type FigureFormat = (typeof FIGURE_FORMATS)[number];
 
-export const sizes = {
+export const FIGURE_SIZES = {
   column: { millimetres: 85, description: '85 mm, for one column of a paper' },
   page: { millimetres: 170, description: '170 mm, for the full page width' },
   web: { millimetres: undefined, description: '860 px, follows the reader’s light or dark theme' },
 } as const;
 
-export type Size = keyof typeof sizes;
+export type FigureSize = keyof typeof FIGURE_SIZES;

@@ -12,7 +12,7 @@ import type { PerCandidateMetric } from '../../harness/judge/scoring/metric.ts';
 import { perCandidateMetrics } from '../../harness/judge/scoring/metrics.ts';
 import { sentence } from '../text.ts';
 
-export interface Measure {
+export interface FigureMetric {
   /**
    * The id of the metric. Absent for a value that is not a listed metric, such as the maximum detection time.
    */
@@ -30,16 +30,16 @@ export interface Measure {
    * Returns the row's estimate, or undefined if the value is known only per scenario and the row pools
    * several.
    */
-  of(row: MeasuredRow): Estimate | undefined;
+  of(row: RowWithMetrics): Estimate | undefined;
 }
 
 /**
  * The results of one configuration. A row that spans several scenarios has `metrics` only if they were
  * pooled.
  */
-export type MeasuredRow = Pick<Row, 'figures'> & Partial<Pick<Row, 'metrics'>>;
+export type RowWithMetrics = Pick<Row, 'figures'> & Partial<Pick<Row, 'metrics'>>;
 
-export function measureNamed(id: string): Measure {
+export function requireFigureMetric(id: string): FigureMetric {
   const definition = perCandidateMetrics.find((metric) => metric.id === id);
   if (definition)
     return {
@@ -73,7 +73,7 @@ function formatMetricTitle({ metric, aggregate }: PerCandidateMetric): string {
 }
 
 /** The maximum detection time. It is not a listed metric, because it grows with the number of crashes. */
-export const slowest: Measure = {
+export const MAX_DETECTION_TIME_METRIC: FigureMetric = {
   title: 'Max detection time',
   unit: 'ms',
   better: 'lower',
@@ -81,10 +81,10 @@ export const slowest: Measure = {
   of: ({ figures }) => ({ value: figures.unnoticed > 0 ? null : figures.slowest }),
 };
 
-export const falsePositives: Measure = measureNamed('false_positive_rate');
+export const FALSE_POSITIVE_RATE_METRIC: FigureMetric = requireFigureMetric('false_positive_rate');
 
 /** The number of crashes that were never detected, or not before the node restarted. */
-export const missed: Measure = {
+export const MISSED_CRASHES_METRIC: FigureMetric = {
   title: 'Missed crashes',
   unit: 'count',
   better: 'lower',

@@ -1,11 +1,17 @@
 /** Replaces the text of an SVG chart with glyph outlines, because no font is installed on every machine. */
 import { escapeControlCharacters } from '../../harness/base/util/escape.ts';
-import { partsFromLeft } from './direction.ts';
-import { type Face, facesFor, readFont, type Weight, weights } from './font.ts';
+import { splitIntoBidiRuns } from './direction.ts';
+import {
+  FONT_WEIGHTS,
+  type FontWeight,
+  type LoadedFontFace,
+  loadFontsForCharacters,
+  readBundledFont,
+} from './font.ts';
 
-type Faces = readonly [Face, ...Face[]];
+type Faces = readonly [LoadedFontFace, ...LoadedFontFace[]];
 
-export interface OutlineOptions {
+export interface TextOutlineOptions {
   /** Whether to convert only the text that Inter cannot draw. */
   readonly foreignOnly?: boolean;
   /**
@@ -21,22 +27,22 @@ export interface OutlineOptions {
 const TEXT_ELEMENT = /<text([^>]*)>([^<]*)<\/text>/g;
 const BOX = '□';
 
-export async function outlineText(
+export async function convertSvgTextToOutlines(
   drawn: string,
-  { foreignOnly = false, onMissing, folders }: OutlineOptions = {},
+  { foreignOnly = false, onMissing, folders }: TextOutlineOptions = {},
 ): Promise<string> {
   const svg = escapeControlCharacters(drawn);
   const texts = [...svg.matchAll(TEXT_ELEMENT)].map(([, attributes = '', escaped = '']) => ({
     weight: readFontWeight(attributes),
     text: unescapeXml(escaped),
   }));
-  const faces = {} as Record<Weight, Faces>;
-  for (const weight of weights) {
+  const faces = {} as Record<FontWeight, Faces>;
+  for (const weight of FONT_WEIGHTS) {
     const textsOfWeight = texts.filter((text) => text.weight === weight);
     const letters = new Set([BOX, ...textsOfWeight.flatMap(({ text }) => listVisibleCharacters(text))]);
-    faces[weight] = await facesFor(letters, weight, await readFont(weight), folders);
+    faces[weight] = await loadFontsForCharacters(letters, weight, await readBundledFont(weight), folders);
   }
-  const isMissing = (letter: string, weight: Weight): boolean =>
+  const isMissing = (letter: string, weight: FontWeight): boolean =>
     faces[weight].every(({ has }) => !has.has(letter));
   const missing = texts.flatMap(({ text, weight }) =>
     listVisibleCharacters(text).filter((letter) => isMissing(letter, weight)),
@@ -66,7 +72,7 @@ function readAttribute(attributes: string, name: string): string {
   return new RegExp(` ${name}="([^"]*)"`).exec(attributes)?.[1] ?? '';
 }
 
-function readFontWeight(attributes: string): Weight {
+function readFontWeight(attributes: string): FontWeight {
   return Number(readAttribute(attributes, 'font-weight')) >= 600 ? 'bold' : 'regular';
 }
 
@@ -85,7 +91,7 @@ function convertTextElement(
   const [{ font: inter }] = faces;
   const scale = Number.parseFloat(readAttribute(attributes, 'font-size')) / inter.unitsPerEm;
   let width = 0;
-  const glyphs = partsFromLeft(text).flatMap(({ text: part, leftwards }) => {
+  const glyphs = splitIntoBidiRuns(text).flatMap(({ text: part, leftwards }) => {
     const runs = splitByFont(part, faces);
     return (leftwards ? runs.reverse() : runs).flatMap(({ face: { name, font }, text: run }) => {
       const size = inter.unitsPerEm / font.unitsPerEm;
@@ -122,14 +128,14 @@ function convertTextElement(
  * Splits a text into runs that each use one font. A word keeps a single font if possible, because the letters
  * of some scripts join.
  */
-function splitByFont(text: string, faces: Faces): { readonly face: Face; text: string }[] {
-  const runs: { readonly face: Face; text: string }[] = [];
-  const add = (part: string, face: Face): void => {
+function splitByFont(text: string, faces: Faces): { readonly face: LoadedFontFace; text: string }[] {
+  const runs: { readonly face: LoadedFontFace; text: string }[] = [];
+  const add = (part: string, face: LoadedFontFace): void => {
     const last = runs.at(-1);
     if (last?.face === face) last.text += part;
     else runs.push({ face, text: part });
   };
-  const findFace = (part: string): Face | undefined =>
+  const findFace = (part: string): LoadedFontFace | undefined =>
     faces.find(({ has }) => listVisibleCharacters(part).every((letter) => has.has(letter)));
   for (const word of text.split(/(?<=\s)/)) {
     const face = findFace(word);

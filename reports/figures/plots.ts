@@ -11,22 +11,27 @@ import { groupScenarios, type ScenarioGroup } from '../../harness/judge/scoring/
 import { computeTraceParetoFronts, downsampleParetoFront } from '../../harness/judge/tuning/frontier.ts';
 import type { TraceCurves } from '../../harness/judge/tuning/result.ts';
 import { withFew } from '../text.ts';
-import { type Measure, type MeasuredRow, measureNamed, slowest } from './measures.ts';
+import {
+  type FigureMetric,
+  MAX_DETECTION_TIME_METRIC,
+  type RowWithMetrics,
+  requireFigureMetric,
+} from './measures.ts';
 
 /** The data of one panel of a figure, or of one group of columns in a table. */
-export interface Plot {
+export interface FigurePanelData {
   /** The title of the scenario or trace. Empty if this plot covers the whole result. */
   readonly title: string;
   /** The number of crashes. Absent for a trace, whose replay assumes a crash at every instant. */
   readonly crashes?: number;
   /** The total time for which live peers were observed, in ms. */
   readonly observedTime: number;
-  readonly settings: readonly PlottedSetting[];
+  readonly settings: readonly PlottedConfiguration[];
   /** The group of scenarios that the plot shows. Absent for the traces of `flatline tune`. */
   readonly group?: ScenarioGroup;
 }
 
-export interface PlottedSetting extends MeasuredRow {
+export interface PlottedConfiguration extends RowWithMetrics {
   /**
    * The subject as the label names it: `phi`, or `push+phi` with a protocol, or `system:akka` for a system.
    */
@@ -43,18 +48,25 @@ export interface PlottedSetting extends MeasuredRow {
 }
 
 /** Builds one plot for each group of scenarios whose results can be pooled. */
-export function overallPlots(scenarios: readonly ScenarioResult[], pooled: readonly PooledResult[]): Plot[] {
+export function buildPooledPlots(
+  scenarios: readonly ScenarioResult[],
+  pooled: readonly PooledResult[],
+): FigurePanelData[] {
   return groupScenarios(scenarios).flatMap((group) => buildGroupPlot(group.title ?? '', group, pooled));
 }
 
 /** Builds a separate plot for each scenario. */
-export function scenarioPlots(scenarios: readonly ScenarioResult[]): Plot[] {
+export function buildPerScenarioPlots(scenarios: readonly ScenarioResult[]): FigurePanelData[] {
   return scenarios.flatMap((scenario) =>
     groupScenarios([scenario]).flatMap((group) => buildGroupPlot(scenario.title, group, [])),
   );
 }
 
-function buildGroupPlot(title: string, group: ScenarioGroup, pooled: readonly PooledResult[]): Plot[] {
+function buildGroupPlot(
+  title: string,
+  group: ScenarioGroup,
+  pooled: readonly PooledResult[],
+): FigurePanelData[] {
   // A configuration that saw no crash has no detection time to compare, so it is left out.
   const settings = group.configurations.filter(
     (configuration) => configuration.slowest !== null || configuration.unnoticed > 0,
@@ -93,10 +105,10 @@ function buildGroupPlot(title: string, group: ScenarioGroup, pooled: readonly Po
  * configurations.
  * @param maxPerDetector The most configurations to keep for each detector (default: all).
  */
-export function recordingPlots(
+export function buildPerTracePlots(
   traces: readonly TraceCurves[],
   maxPerDetector = Number.POSITIVE_INFINITY,
-): Plot[] {
+): FigurePanelData[] {
   return traces.map((trace) => {
     const { about, observedTime, today } = trace;
     const best = computeTraceParetoFronts(trace).detectors.flatMap((detectorFront) =>
@@ -131,7 +143,7 @@ export function recordingPlots(
 
 function getDisplayNames(
   row: Pick<Row, 'label' | 'detector' | 'title'>,
-): Pick<PlottedSetting, 'detector' | 'plain' | 'title'> {
+): Pick<PlottedConfiguration, 'detector' | 'plain' | 'title'> {
   const { name } = splitLabelIntoNameAndParams(row);
   return { detector: name, plain: row.detector, title: name === row.detector ? row.title : name };
 }
@@ -150,7 +162,7 @@ function specToLabel({ spec, detector }: TraceCurves['today'][number]): string {
 }
 
 /** Formats all parameters in a configuration's label, so that readers can reproduce the configuration. */
-export function parametersOf(setting: PlottedSetting): string {
+export function formatConfigurationParameters(setting: PlottedConfiguration): string {
   return splitLabelIntoNameAndParams(setting).params.join(', ');
 }
 
@@ -158,7 +170,7 @@ export function parametersOf(setting: PlottedSetting): string {
  * Returns the metric for slow detections: the maximum, or p99 if any plot is of a trace. A trace has no
  * slowest detection, because its replay assumes a crash at every instant.
  */
-export function slowestIn(plots: readonly Plot[]): Measure {
+export function chooseTailDetectionMetric(plots: readonly FigurePanelData[]): FigureMetric {
   const isRecorded = plots.some(({ crashes }) => crashes === undefined);
-  return isRecorded ? measureNamed('detection_time_p99') : slowest;
+  return isRecorded ? requireFigureMetric('detection_time_p99') : MAX_DETECTION_TIME_METRIC;
 }

@@ -3,16 +3,16 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { detectors } from '../../detectors/index.ts';
 import { packageRoot } from '../../harness/base/util/host.ts';
-import { bibliography } from './references.ts';
+import { renderBibtex } from './references.ts';
 
 const published = Object.values(detectors).filter(({ cite }) => /\b(19|20)\d\d\b/.test(cite));
 
 test.each(published.map(({ name }) => name))('the paper of %s can be cited', (name) => {
-  expect(bibliography('1.2.3', [name]).match(/^@/gm)!.length).toBeGreaterThan(1);
+  expect(renderBibtex('1.2.3', [name]).match(/^@/gm)!.length).toBeGreaterThan(1);
 });
 
 test('has an entry for flatline and for each paper once, in the letters of LaTeX', () => {
-  const text = bibliography('1.2.3', ['chen', 'nfd-s', 'phi', 'my-detector']);
+  const text = renderBibtex('1.2.3', ['chen', 'nfd-s', 'phi', 'my-detector']);
   expect([...text.matchAll(/^@(\w+)\{(\w+),$/gm)].map(([, kind, key]) => [kind, key])).toEqual([
     ['misc', 'flatline'],
     ['article', 'chen2002'],
@@ -24,7 +24,7 @@ test('has an entry for flatline and for each paper once, in the letters of LaTeX
 });
 
 test('CITATION.cff and LICENSE say the same of flatline', () => {
-  const text = bibliography('1.2.3', []);
+  const text = renderBibtex('1.2.3', []);
   const [, author] = /author = \{\{(.*)\}\}/.exec(text)!;
   const [, title] = /title = \{\{(.*)\}\}/.exec(text)!;
   const read = (file: string): string => readFileSync(join(packageRoot(), file), 'utf8');

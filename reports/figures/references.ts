@@ -148,7 +148,7 @@ const references: readonly Reference[] = [
  * Returns the BibTeX entries for flatline and for the papers of the named detectors.
  * @param version The version of flatline that produced the results.
  */
-export function bibliography(version: string, names: readonly string[]): string {
+export function renderBibtex(version: string, names: readonly string[]): string {
   const cites = names.flatMap((name) => (Object.hasOwn(detectors, name) ? [detectors[name]!.cite] : []));
   const used = references.filter(({ title }) => cites.some((cite) => cite.includes(title)));
   const flatlineEntry = formatEntry('misc', 'flatline', {

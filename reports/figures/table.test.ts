@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import type { Figures } from '../../harness/base/result.ts';
-import { measureNamed } from './measures.ts';
-import type { Plot } from './plots.ts';
-import { latexTable } from './table.ts';
+import { requireFigureMetric } from './measures.ts';
+import type { FigurePanelData } from './plots.ts';
+import { renderLatexTable } from './table.ts';
 
-const settings: Plot['settings'] = [1, 8].map((threshold) => ({
+const settings: FigurePanelData['settings'] = [1, 8].map((threshold) => ({
   label: `phi minStd=10ms threshold=${threshold}`,
   detector: 'phi',
   plain: 'phi',
@@ -20,7 +20,7 @@ const settings: Plot['settings'] = [1, 8].map((threshold) => ({
     query_accuracy: { value: 0.9, low: 0.8, high: 0.95 },
   },
 }));
-const plot: Plot = { title: '', crashes: 1234, observedTime: 7_200_000, settings };
+const plot: FigurePanelData = { title: '', crashes: 1234, observedTime: 7_200_000, settings };
 
 /** Returns the cells of each table line, without font commands. */
 function linesOf(text: string): string[][] {
@@ -37,7 +37,7 @@ function linesOf(text: string): string[][] {
 }
 
 test('each setting has its figures, and their intervals below', () => {
-  const text = latexTable([plot], [], [], 'column');
+  const text = renderLatexTable([plot], [], [], 'column');
   expect(linesOf(text).slice(-4)).toEqual([
     ['minStd=10ms,', '100', '900', '7'],
     ['threshold=1', '$\\ge$\\,90', '', '0--9'],
@@ -52,14 +52,14 @@ test('each setting has its figures, and their intervals below', () => {
 test('missed crashes have a column, and metrics can be chosen', () => {
   const [configuration] = settings;
   const missing = { ...configuration!, figures: { ...configuration!.figures, unnoticed: 2 } };
-  expect(linesOf(latexTable([{ ...plot, settings: [missing] }], [], [], 'column')).at(-2)).toEqual([
+  expect(linesOf(renderLatexTable([{ ...plot, settings: [missing] }], [], [], 'column')).at(-2)).toEqual([
     'φ accrual (normal),'.replace('φ', '$\\varphi$'),
     '100',
     '–'.replace('–', '--'),
     '7',
     '2',
   ]);
-  const chosen = latexTable([plot], [measureNamed('query_accuracy')], [], 'column');
+  const chosen = renderLatexTable([plot], [requireFigureMetric('query_accuracy')], [], 'column');
   expect(linesOf(chosen).slice(-2)).toEqual([
     ['minStd=10ms,', '90'],
     ['threshold=8', '80--95'],
@@ -69,8 +69,8 @@ test('missed crashes have a column, and metrics can be chosen', () => {
 test('networks are side by side as far as the size allows', () => {
   const several = ['lossy_link', 'b', 'c'].map((title) => ({ ...plot, title }));
   const columnsIn = (text: string): number => /\{@\{\}l(r+)@/.exec(text)![1]!.length;
-  const narrow = latexTable(several, [], [], 'column');
-  const wide = latexTable(several, [], [], 'page');
+  const narrow = renderLatexTable(several, [], [], 'column');
+  const wide = renderLatexTable(several, [], [], 'page');
   expect([columnsIn(narrow), columnsIn(wide)]).toEqual([3, 9]);
   expect(wide).toContain('lossy\\_link');
   expect(narrow.match(/threshold=8/g)).toHaveLength(3);
@@ -78,7 +78,7 @@ test('networks are side by side as far as the size allows', () => {
 
 test('whoever is in front comes first, in bold', () => {
   const mine = { ...settings[0]!, label: 'mine', detector: 'mine', title: 'mine' };
-  const text = latexTable([{ ...plot, settings: [...settings, mine] }], [], ['mine'], 'column');
+  const text = renderLatexTable([{ ...plot, settings: [...settings, mine] }], [], ['mine'], 'column');
   expect(text.indexOf('\\textbf{mine}')).toBeGreaterThan(0);
   expect(text.indexOf('\\textbf{mine}')).toBeLessThan(text.indexOf('threshold=1'));
 });
@@ -90,9 +90,9 @@ test('names of users are no commands, and letters that LaTeX lacks are named', (
     detector: 'детектор 检测',
     title: 'детектор \u001b检测',
   }));
-  const text = latexTable([{ ...plot, settings: named }], [], [], 'column');
+  const text = renderLatexTable([{ ...plot, settings: named }], [], [], 'column');
   expect(text).toContain('детектор \\textbackslash{}u001b检测}');
   expect(text).toMatch(/^% .* characters such as д: use LuaLaTeX/m);
   expect(text).toContain('\n{[}x]=0\\% &');
-  expect(latexTable([plot], [], [], 'column')).not.toContain('LuaLaTeX');
+  expect(renderLatexTable([plot], [], [], 'column')).not.toContain('LuaLaTeX');
 });

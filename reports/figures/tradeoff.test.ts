@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import type { Figures } from '../../harness/base/result.ts';
-import { measureNamed } from './measures.ts';
-import type { Plot } from './plots.ts';
-import { highlighted, tradeoffFigure } from './tradeoff.ts';
+import { requireFigureMetric } from './measures.ts';
+import type { FigurePanelData } from './plots.ts';
+import { buildTradeoffFigure, resolveHighlightedDetectors } from './tradeoff.ts';
 
-const settings: Plot['settings'] = ['chen', 'my-detector', 'phi'].map((detector, i) => ({
+const settings: FigurePanelData['settings'] = ['chen', 'my-detector', 'phi'].map((detector, i) => ({
   detector,
   plain: detector,
   title: `the ${detector}`,
@@ -17,12 +17,12 @@ const settings: Plot['settings'] = ['chen', 'my-detector', 'phi'].map((detector,
     query_accuracy: { value: 0.75, low: 0.5, high: 0.875 },
   },
 }));
-const plots: Plot[] = [{ title: '', crashes: 10, observedTime: 3_600_000, settings }];
+const plots: FigurePanelData[] = [{ title: '', crashes: 10, observedTime: 3_600_000, settings }];
 
 type Row = Record<string, number | string>;
 
 function rowsIn(metrics: readonly string[], role: string): Row[] {
-  const spec = tradeoffFigure(plots, metrics.map(measureNamed), [], 367) as {
+  const spec = buildTradeoffFigure(plots, metrics.map(requireFigureMetric), [], 367) as {
     vconcat: { concat: [{ layer: { description?: string; data: { values: Row[] } }[] }] }[];
   };
   const { layer } = spec.vconcat.at(-1)!.concat[0];
@@ -30,16 +30,18 @@ function rowsIn(metrics: readonly string[], role: string): Row[] {
 }
 
 test('a detector is named as for a run, by its name or file', () => {
-  expect(highlighted(['./my-detector.ts', 'chen'], plots)).toEqual(['my-detector', 'chen']);
-  expect(highlighted(undefined, plots)).toEqual(['phi']);
-  expect(() => highlighted(['chn'], plots)).toThrow(expect.objectContaining({ code: 'unknown-name' }));
+  expect(resolveHighlightedDetectors(['./my-detector.ts', 'chen'], plots)).toEqual(['my-detector', 'chen']);
+  expect(resolveHighlightedDetectors(undefined, plots)).toEqual(['phi']);
+  expect(() => resolveHighlightedDetectors(['chn'], plots)).toThrow(
+    expect.objectContaining({ code: 'unknown-name' }),
+  );
 });
 
 test('a detector in several heartbeat patterns is several, and its name means all of them', () => {
   const patterns = ['push+phi', 'ring+phi'].map((detector) => ({ ...settings[2]!, detector }));
   const mixed = [{ ...plots[0]!, settings: [settings[0]!, ...patterns] }];
-  expect(highlighted(['phi'], mixed)).toEqual(['push+phi', 'ring+phi']);
-  expect(highlighted(['ring+phi'], mixed)).toEqual(['ring+phi']);
+  expect(resolveHighlightedDetectors(['phi'], mixed)).toEqual(['push+phi', 'ring+phi']);
+  expect(resolveHighlightedDetectors(['ring+phi'], mixed)).toEqual(['ring+phi']);
 });
 
 test('shows p99 unless another time is chosen', () => {

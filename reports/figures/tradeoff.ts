@@ -4,45 +4,45 @@ import type { Estimate } from '../../harness/base/stats/intervals.ts';
 import { FlatlineError } from '../../harness/base/util/errors.ts';
 import { didYouMean } from '../../harness/base/util/suggest.ts';
 import { resolveFalsePositiveBudget } from '../../harness/judge/scoring/budget.ts';
-import { statisticOf, tradeoffData } from '../charts/tradeoff/data.ts';
-import { RATE_TITLE } from '../charts/tradeoff/index.ts';
+import { buildTradeoffData, chooseSharedDetectionStatistic } from '../charts/tradeoff/data.ts';
+import { FALSE_POSITIVE_AXIS_TITLE } from '../charts/tradeoff/index.ts';
 import type { TradeoffData, TradeoffPoint } from '../charts/tradeoff/model.ts';
-import { tradeoffSheet } from '../charts/tradeoff/sheet.ts';
+import { buildStandaloneTradeoffChart } from '../charts/tradeoff/sheet.ts';
 import { headWithUnit } from '../text.ts';
-import type { Measure } from './measures.ts';
-import type { Plot, PlottedSetting } from './plots.ts';
+import type { FigureMetric } from './measures.ts';
+import type { FigurePanelData, PlottedConfiguration } from './plots.ts';
 
 /**
  * The metrics that `--metric` puts on the axes. An undefined axis keeps the default of the HTML report's
  * chart.
  */
 interface Axes {
-  readonly x: Measure | undefined;
-  readonly y: Measure | undefined;
+  readonly x: FigureMetric | undefined;
+  readonly y: FigureMetric | undefined;
 }
 
 /**
  * Builds the trade-off figure with one panel per plot. Returns undefined if no configuration has a value on
  * both axes.
  */
-export function tradeoffFigure(
-  plots: readonly Plot[],
-  measures: readonly Measure[],
+export function buildTradeoffFigure(
+  plots: readonly FigurePanelData[],
+  measures: readonly FigureMetric[],
   highlightedDetectors: readonly string[],
   width: number,
 ): object | undefined {
   const { x, y } = assignAxes(measures);
   const panels = plots.map((plot) => ({
     title: plot.title,
-    xTitle: x?.title ?? `Detection time, ${plot.group ? statisticOf(plot.group) : 'p99'}`,
-    yTitle: y ? formatAxisTitle(y) : RATE_TITLE,
+    xTitle: x?.title ?? `Detection time, ${plot.group ? chooseSharedDetectionStatistic(plot.group) : 'p99'}`,
+    yTitle: y ? formatAxisTitle(y) : FALSE_POSITIVE_AXIS_TITLE,
     data: buildPanelData(plot, { x, y }, highlightedDetectors),
   }));
   if (panels.every(({ data }) => data.points.every((point) => point.x.value === null))) return undefined;
-  return tradeoffSheet(panels, width);
+  return buildStandaloneTradeoffChart(panels, width);
 }
 
-function assignAxes(measures: readonly Measure[]): Axes {
+function assignAxes(measures: readonly FigureMetric[]): Axes {
   const [x, secondTime] = measures.filter(({ isTime }) => isTime);
   const [y, secondAmount] = measures.filter(({ isTime }) => !isTime);
   const second = secondTime ?? secondAmount;
@@ -59,11 +59,13 @@ function assignAxes(measures: readonly Measure[]): Axes {
 }
 
 function buildPanelData(
-  { group, settings }: Plot,
+  { group, settings }: FigurePanelData,
   axes: Axes,
   highlightedDetectors: readonly string[],
 ): TradeoffData {
-  const chart = group ? tradeoffData(group, [resolveFalsePositiveBudget(group)]) : buildTraceData(settings);
+  const chart = group
+    ? buildTradeoffData(group, [resolveFalsePositiveBudget(group)])
+    : buildTraceData(settings);
   const configurationByLabel = new Map(settings.map((setting) => [setting.label, setting]));
   const points = chart.points.flatMap((point) => {
     const setting = configurationByLabel.get(point.id);
@@ -86,7 +88,7 @@ function buildPanelData(
  * Builds the chart data for a trace. `flatline tune` has targets instead of a budget, so there is no budget
  * line, and rings mark the current configurations.
  */
-function buildTraceData(settings: readonly PlottedSetting[]): TradeoffData {
+function buildTraceData(settings: readonly PlottedConfiguration[]): TradeoffData {
   const points = settings.map((setting): TradeoffPoint => {
     const p99 = setting.metrics?.['detection_time_p99']?.value ?? null;
     return {
@@ -107,7 +109,7 @@ function buildTraceData(settings: readonly PlottedSetting[]): TradeoffData {
  * Moves a point onto the chosen axes. Returns an empty array if the configuration lacks one of the two
  * metrics.
  */
-function projectOntoAxes(point: TradeoffPoint, setting: PlottedSetting, axes: Axes): TradeoffPoint[] {
+function projectOntoAxes(point: TradeoffPoint, setting: PlottedConfiguration, axes: Axes): TradeoffPoint[] {
   const x = axes.x ? getAxisValue(axes.x, setting) : point.x;
   const y = axes.y ? getAxisValue(axes.y, setting) : point.y;
   if (!x || !y) return [];
@@ -120,7 +122,7 @@ function projectOntoAxes(point: TradeoffPoint, setting: PlottedSetting, axes: Ax
  * Returns a configuration's estimate in the units of the axis. Times are in seconds. A fraction that should
  * be high is plotted as its complement, because 99.9% and 99.99% would otherwise look alike.
  */
-function getAxisValue(measure: Measure, setting: PlottedSetting): Estimate | undefined {
+function getAxisValue(measure: FigureMetric, setting: PlottedConfiguration): Estimate | undefined {
   const estimate = measure.of(setting);
   if (!estimate) return undefined;
   const { value, low, high } = estimate;
@@ -137,7 +139,7 @@ function getAxisValue(measure: Measure, setting: PlottedSetting): Estimate | und
   return { value: toAxisUnit(value), low: toAxisUnit(from), high: toAxisUnit(until) };
 }
 
-function formatAxisTitle({ title, unit, better }: Measure): string {
+function formatAxisTitle({ title, unit, better }: FigureMetric): string {
   if (unit === 'ms') return `${title}, seconds`;
   if (unit === '1/h') return `${title} per link-hour`;
   if (unit === 'share' && better === 'higher') return `1 − ${title.toLowerCase()}`;
@@ -148,9 +150,12 @@ function formatAxisTitle({ title, unit, better }: Measure): string {
  * Resolves the names given to `--highlight`, which are written as for `-d`, to detectors of the plots.
  * @param names The names to resolve. If undefined, returns the detectors that the run recommends.
  */
-export function highlighted(names: readonly string[] | undefined, plots: readonly Plot[]): string[] {
+export function resolveHighlightedDetectors(
+  names: readonly string[] | undefined,
+  plots: readonly FigurePanelData[],
+): string[] {
   const settings = plots.flatMap((plot) => plot.settings);
-  const listDetectors = (configurations: readonly PlottedSetting[]): string[] => [
+  const listDetectors = (configurations: readonly PlottedConfiguration[]): string[] => [
     ...new Set(configurations.map(({ detector }) => detector)),
   ];
   if (!names) return listDetectors(settings.filter(({ isChosen }) => isChosen));

@@ -1,5 +1,5 @@
 /** Renders the sections and blocks of any report as HTML. */
-import { drawChart } from '../charts/draw.ts';
+import { renderChartToSvg } from '../charts/draw.ts';
 import type { Block, Cell, Fact, Report, Section, Table, Text } from '../model.ts';
 import { Html, html } from './markup.ts';
 
@@ -80,7 +80,7 @@ ${await renderHtmlBlocks(block.blocks, level)}</details>`;
 }
 
 async function renderChart(spec: object, title: string): Promise<Html> {
-  return html`<div class="scroll" tabindex="0" role="group" aria-label="${title}"><div class="chart" role="img" aria-label="${title}"><div aria-hidden="true">${new Html(await drawChart(spec))}</div></div></div>`;
+  return html`<div class="scroll" tabindex="0" role="group" aria-label="${title}"><div class="chart" role="img" aria-label="${title}"><div aria-hidden="true">${new Html(await renderChartToSvg(spec))}</div></div></div>`;
 }
 
 export function renderFactList(facts: readonly Fact[]): Html {

@@ -2,7 +2,12 @@ import type { TopLevelSpec } from 'vega-lite';
 import type { PositionFieldDef } from 'vega-lite/types_unstable/channeldef.d.ts';
 import { findMax } from '../../harness/base/stats/arrays.ts';
 import type { OutageConfigurationResult, OutageTryResult } from '../../harness/judge/outage/tries.ts';
-import { colour, config, PHONE, WIDTH } from '../charts/theme.ts';
+import {
+  DEFAULT_CHART_WIDTH_PX,
+  PHONE_CHART_WIDTH_PX,
+  themeColour,
+  VEGA_THEME_CONFIG,
+} from '../charts/theme.ts';
 
 const ROW_HEIGHT = 22;
 const LABEL_MARGIN = 70;
@@ -38,7 +43,7 @@ export function triesChart(
     setting.tries.flatMap((tryResult) => buildBars(tryResult, '').map(({ until }) => until)),
   );
   const end = Math.max(1, 1.04 * findMax(ends));
-  const length = (isNarrow ? PHONE : WIDTH) - LABEL_MARGIN;
+  const length = (isNarrow ? PHONE_CHART_WIDTH_PX : DEFAULT_CHART_WIDTH_PX) - LABEL_MARGIN;
   const kinds = Object.keys(PHASE_COLOURS) as PhaseName[];
   const x = {
     field: 'from',
@@ -61,7 +66,7 @@ export function triesChart(
       color: {
         field: 'what',
         type: 'nominal',
-        scale: { domain: kinds, range: kinds.map((kind) => colour(PHASE_COLOURS[kind])) },
+        scale: { domain: kinds, range: kinds.map((kind) => themeColour(PHASE_COLOURS[kind])) },
         legend: {
           values: kinds.filter((kind) => bars.some(({ what }) => what === kind)),
           symbolType: 'square',
@@ -69,7 +74,7 @@ export function triesChart(
         },
       },
     },
-    config,
+    config: VEGA_THEME_CONFIG,
   };
 }
 

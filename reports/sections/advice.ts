@@ -27,8 +27,8 @@ import type {
 } from '../../harness/judge/tuning/result.ts';
 import { formatDamageNotes } from '../../harness/trace/damage.ts';
 import { MAX_LOADED_HEARTBEATS } from '../../harness/trace/parts.ts';
-import { adviceChart } from '../charts/advice.ts';
-import { PHONE } from '../charts/theme.ts';
+import { buildRecommendationChart } from '../charts/advice.ts';
+import { PHONE_CHART_WIDTH_PX } from '../charts/theme.ts';
 import { type Block, type Fact, figures, filesNamed, type Report, tableOf, text } from '../model.ts';
 import { showMachine } from '../text.ts';
 import {
@@ -205,8 +205,8 @@ function buildOptionChart(result: SystemRecommendationResult, system: System): B
       title: `Detection time and false positives by ${main}`,
       caption: `${start}${hasBoth ? ' Grey points do not meet the targets.' : ''}`,
       file: 'tune',
-      spec: () => adviceChart(choices, formatDurationInWords(length)),
-      narrow: () => adviceChart(choices, formatDurationInWords(length), PHONE),
+      spec: () => buildRecommendationChart(choices, formatDurationInWords(length)),
+      narrow: () => buildRecommendationChart(choices, formatDurationInWords(length), PHONE_CHART_WIDTH_PX),
     },
   ];
 }

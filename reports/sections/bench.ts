@@ -1,6 +1,6 @@
 import { formatRoundedMilliseconds } from '../../harness/base/util/format-time.ts';
 import type { BenchResult, BenchRow } from '../../harness/judge/candidates/bench/result.ts';
-import { heartbeatCostChart, stateCostChart } from '../charts/cost.ts';
+import { buildMemoryPerPeerChart, buildTimePerHeartbeatChart } from '../charts/cost.ts';
 import { type ColumnOf, figures, filesNamed, type Report, tableOf, text, words } from '../model.ts';
 import { showMachine } from '../text.ts';
 
@@ -28,9 +28,9 @@ export function buildBenchReport(result: BenchResult): Report<BenchResult> {
             title: 'Time per heartbeat',
             caption:
               'Points are medians. Bars extend to the 95% CI of the mean. Other activity on the machine raises the mean, which shifts the bars to the right. The dashed line is a bare loop that only stores the last arrival.',
-            spec: () => heartbeatCostChart(result),
+            spec: () => buildTimePerHeartbeatChart(result),
           },
-          { kind: 'chart', title: 'Memory per peer', spec: () => stateCostChart(result) },
+          { kind: 'chart', title: 'Memory per peer', spec: () => buildMemoryPerPeerChart(result) },
           tableOf([loop, ...result.rows], COLUMNS),
           text(describeMemorySample(result), 'aside'),
           text(

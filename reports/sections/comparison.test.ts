@@ -4,7 +4,7 @@ import { rendered } from '../../harness/dev/testing/reports.ts';
 import { EVIL } from '../../harness/dev/testing/results.ts';
 import { compareSides } from '../../harness/judge/compare/compare.ts';
 import type { CompareResult } from '../../harness/judge/compare/result.ts';
-import { compileChart } from '../charts/compile.ts';
+import { compileVegaLite } from '../charts/compile.ts';
 import { buildComparisonReport, formatComparisonHeadline } from './comparison.ts';
 import { formatChangeConfidenceInterval } from './comparison-tables.ts';
 import { formatRatioAsChange } from './ratio.ts';
@@ -108,7 +108,7 @@ test('escapes names in Markdown and in the web page', async () => {
 });
 
 test('the chart compiles even without bounds, and is left out if all figures are identical', async () => {
-  expect(compileChart(chartOf(found)!).marks?.length).toBeGreaterThan(0);
+  expect(compileVegaLite(chartOf(found)!).marks?.length).toBeGreaterThan(0);
   const simulated = { cluster: 'simulated' } as const;
   const same = compareSides(sideWith(rows(1, 1), simulated), sideWith(rows(1, 1), simulated), usual);
   expect(chartOf(same)).toBe(undefined);

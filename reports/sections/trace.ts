@@ -9,8 +9,8 @@ import type {
   TraceParetoFronts,
 } from '../../harness/judge/tuning/frontier.ts';
 import type { TraceCurves } from '../../harness/judge/tuning/result.ts';
-import { curveChart } from '../charts/curve.ts';
-import { curveData, FEWEST_HEARTBEATS } from '../charts/curve-data.ts';
+import { buildTuneCurveChart } from '../charts/curve.ts';
+import { computeTuneChartData, MIN_HEARTBEATS_PER_FALSE_POSITIVE } from '../charts/curve-data.ts';
 import type { Block, Fact } from '../model.ts';
 import { showValue } from '../text.ts';
 
@@ -76,14 +76,14 @@ export function buildTraceCurvesSpec(
   by: ComparisonQuantile,
   order: readonly string[],
 ): TopLevelSpec | undefined {
-  const data = curveData(frontiers, by);
+  const data = computeTuneChartData(frontiers, by);
   if (!data) return undefined;
   const rank = ({ detector }: DetectorParetoFront): number => order.indexOf(detector);
   const highlighted = frontiers.detectors
     .toSorted((a, b) => rank(a) - rank(b))
     .slice(0, MAX_HIGHLIGHTED_CURVES);
   const names = highlighted.map(({ name }) => name);
-  return curveChart(data, names, `Detection time, ${QUANTILE_NAMES[by]}, seconds`);
+  return buildTuneCurveChart(data, names, `Detection time, ${QUANTILE_NAMES[by]}, seconds`);
 }
 
 /** Formats the caption that explains how to read the chart. */
@@ -91,7 +91,7 @@ function formatCaption({ trace }: TraceParetoFronts): string {
   return [
     'Crash times are uniformly distributed within the heartbeat interval.',
     'Each curve shows the Pareto-optimal configurations of one detector, and the grey band shows the Pareto front across all detectors.',
-    `The chart omits configurations with at least one false positive per ${FEWEST_HEARTBEATS} heartbeats.`,
+    `The chart omits configurations with at least one false positive per ${MIN_HEARTBEATS_PER_FALSE_POSITIVE} heartbeats.`,
     ...(trace.today.length > 0 ? ['Rings mark current configurations, with 95% CIs.'] : []),
   ].join(' ');
 }

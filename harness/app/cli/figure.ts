@@ -1,8 +1,13 @@
 /** `flatline report --figure`: writes a figure for a paper or slides. */
 import { existsSync } from 'node:fs';
 import { basename, dirname, extname } from 'node:path';
-import { drawFigures, drawRecordings } from '../../../reports/figures/index.ts';
-import { type FigureName, type Format, formats, type Size } from '../../../reports/figures/list.ts';
+import { drawRunFigures, drawTuneResultFigures } from '../../../reports/figures/index.ts';
+import {
+  FIGURE_FORMATS,
+  type FigureFormat,
+  type FigureName,
+  type FigureSize,
+} from '../../../reports/figures/list.ts';
 import type { Result } from '../../base/result.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { writeFilesAtomically } from '../../base/util/files.ts';
@@ -16,8 +21,8 @@ export type DrawableResult = Result | Pick<CurveResult, 'traces' | 'flatline'>;
 
 export interface FigureFlags {
   readonly figure: FigureName;
-  readonly format?: Format | undefined;
-  readonly size?: Size | undefined;
+  readonly format?: FigureFormat | undefined;
+  readonly size?: FigureSize | undefined;
   readonly scenario?: readonly string[] | undefined;
   readonly highlight?: readonly string[] | undefined;
   readonly metric?: readonly string[] | undefined;
@@ -36,11 +41,11 @@ export async function saveFigures(
   warn: (warning: { readonly message: string; readonly where: string }) => void = () => undefined,
 ): Promise<string[]> {
   const extension = extname(out).slice(1).toLowerCase();
-  const extensionFormat = formats.find((knownFormat) => extension === knownFormat);
+  const extensionFormat = FIGURE_FORMATS.find((knownFormat) => extension === knownFormat);
   if (!extensionFormat && /^[a-z]{3,4}$/.test(extension) && !existsSync(out))
     throw new FlatlineError('invalid-value', `flatline cannot write ${extension} files`, {
       where: 'flag --out',
-      fix: `use ${formats.map((knownFormat) => `.${knownFormat}`).join(', ')}, or an existing directory`,
+      fix: `use ${FIGURE_FORMATS.map((knownFormat) => `.${knownFormat}`).join(', ')}, or an existing directory`,
     });
   if (extensionFormat && format && extensionFormat !== format)
     throw new FlatlineError(
@@ -56,7 +61,9 @@ export async function saveFigures(
   const chosen = extensionFormat ?? format ?? 'svg';
   const { scenario: scenarios, highlight, metric: metrics } = options;
   const request = { figure, format: chosen, size, scenarios, highlight, metrics, onMissing };
-  const files = await ('traces' in result ? drawRecordings(result, request) : drawFigures(result, request));
+  const files = await ('traces' in result
+    ? drawTuneResultFigures(result, request)
+    : drawRunFigures(result, request));
   if (missingGlyphs.size > 0)
     warn({
       message: `no installed font has glyphs for ${[...missingGlyphs].join('')}, so the figure shows empty boxes. Install a font such as Noto Sans, or write an SVG, which uses the reader’s fonts`,

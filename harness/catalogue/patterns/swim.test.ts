@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { changesTo } from '../../dev/pattern-trials.ts';
-import { trialsOf } from '../../dev/validation/patterns/measure.ts';
+import { simulateProtocolTrials } from '../../dev/validation/patterns/measure.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import { computeSuspicionTimeout } from './swim.ts';
@@ -10,7 +10,7 @@ type Faults = NonNullable<ScenarioInput['faults']>;
 async function run(nodes: number, pattern: string, length: string, faults: Faults): Promise<RecordedTrial> {
   const scenario = { warmup: '5s', phases: [{ name: 'all', for: length, faults }] };
   const setup = { name: 'test', nodes, pattern, trials: 1, scenario };
-  for await (const trial of trialsOf(setup, { seed: 42, share: 1 })) return trial;
+  for await (const trial of simulateProtocolTrials(setup, { seed: 42, share: 1 })) return trial;
   throw new Error('no trial');
 }
 

@@ -14,7 +14,7 @@ import {
 } from '../../judge/candidates/bench/measure.ts';
 import { dropStaleHeartbeats, replaySuspicionSpans } from '../../judge/candidates/fresh.ts';
 import { buildStandardDetectorPreset } from '../../judge/candidates/lineups.ts';
-import { print, printHead } from './print.ts';
+import { printBenchmarkHeader, printLine } from './print.ts';
 
 const HEARTBEAT_COUNT = 100_000;
 
@@ -54,7 +54,7 @@ for (const { name, create } of listBenchCandidates()) {
 }
 await bench.run();
 
-printHead(`${heard.at.length} heartbeats a pass, seed ${BENCHMARK_SEED}`);
+printBenchmarkHeader(`${heard.at.length} heartbeats a pass, seed ${BENCHMARK_SEED}`);
 const baseline = medianMs(bench.tasks[0]!);
 for (const task of bench.tasks) {
   const ms = medianMs(task);
@@ -66,9 +66,9 @@ for (const task of bench.tasks) {
     `${formatThreeDigits(cost)} ns each`,
     `${formatThreeDigits(ms / baseline)} × the loop`,
   ];
-  print(line.join('   '));
+  printLine(line.join('   '));
 }
-if (sink < 0) print('never');
+if (sink < 0) printLine('never');
 
 function medianMs({ result }: (typeof bench.tasks)[number]): number {
   if (result.state !== 'completed') throw new Error(`a benchmark did not complete: ${result.state}`);

@@ -9,11 +9,11 @@ import phi from '../../../detectors/phi.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { BENCHMARK_HEARTBEAT_INTERVAL_MS, BENCHMARK_SEED } from '../../judge/candidates/bench/measure.ts';
 import { createReplayTotals, type IncarnationHeartbeats, Replay } from '../../judge/candidates/replay.ts';
-import { JAVA } from './peers/java.ts';
-import { built } from './peers/program.ts';
-import { RUST } from './peers/rust.ts';
-import { bestOf, compareInTurns } from './peers/turns.ts';
-import { printHead } from './print.ts';
+import { PEKKO_BENCHMARK_PROGRAM } from './peers/java.ts';
+import { buildBenchmarkProgram } from './peers/program.ts';
+import { RUST_BENCHMARK_PROGRAM } from './peers/rust.ts';
+import { compareThroughputInTurns, measureBestThroughput } from './peers/turns.ts';
+import { printBenchmarkHeader } from './print.ts';
 
 const HEARTBEAT_COUNT = 1_000_000;
 
@@ -50,15 +50,15 @@ function measureReplayRate(): number {
   return (1000 * HEARTBEAT_COUNT) / (performance.now() - startedAt);
 }
 
-printHead(`φ over ${HEARTBEAT_COUNT} heartbeats on one core, seed ${BENCHMARK_SEED}`);
+printBenchmarkHeader(`φ over ${HEARTBEAT_COUNT} heartbeats on one core, seed ${BENCHMARK_SEED}`);
 const folder = mkdtempSync(join(tmpdir(), 'flatline-bench-'));
 try {
   const file = join(folder, 'gaps');
   writeFileSync(file, gaps);
-  const rust = await built(RUST);
-  const java = await built(JAVA);
-  await compareInTurns('heartbeats', [
-    { name: 'flatline, replay phi', rate: async () => bestOf(measureReplayRate) },
+  const rust = await buildBenchmarkProgram(RUST_BENCHMARK_PROGRAM);
+  const java = await buildBenchmarkProgram(PEKKO_BENCHMARK_PROGRAM);
+  await compareThroughputInTurns('heartbeats', [
+    { name: 'flatline, replay phi', rate: async () => measureBestThroughput(measureReplayRate) },
     { name: 'phi-detector 0.4.0 (Rust)', rate: rust, args: ['phi', file] },
     { name: 'Pekko 1.1.3 (JVM)', rate: java, args: [file] },
   ]);

@@ -6,7 +6,7 @@ import type { LinkImpairment, Ms } from '../../base/model.ts';
 import { formatPercent, formatThreeDigits } from '../../base/util/units.ts';
 import { checkSandboxSupport } from '../../run/cluster/real/sandbox-problem.ts';
 import { startNetworkTrial } from '../testing/real-network/start.ts';
-import { print, printHead } from './print.ts';
+import { printBenchmarkHeader, printLine } from './print.ts';
 
 const ROUNDS = 3;
 /** A negligible loss rate, which routes packets through the relay without affecting them. */
@@ -16,10 +16,10 @@ const IMPAIRMENT_BY_PATH: Readonly<Record<string, LinkImpairment | undefined>> =
   relay: NEGLIGIBLE_IMPAIRMENT,
 };
 
-printHead();
+printBenchmarkHeader();
 
 const problem = await checkSandboxSupport();
-if (problem) print(problem.explained().message);
+if (problem) printLine(problem.explained().message);
 else await measureRelay();
 
 async function measureRelay(): Promise<void> {
@@ -44,12 +44,12 @@ async function measureRelay(): Promise<void> {
       }
     }
     for (const path of Object.keys(IMPAIRMENT_BY_PATH))
-      print(
+      printLine(
         `${path.padEnd(8)} ${formatMedianAndP99(delays.get(path)!)} one way   ${formatThreeDigits(Math.max(...rates.get(path)!))} packets/s of 100 bytes`,
       );
     for (const delay of [5, 50]) {
       const arrived = await sendProbes({ delay }, 1000, 2);
-      print(
+      printLine(
         `a delay of ${delay} ms is off by ${formatMedianAndP99(arrived.map((probe) => probe.delay - delay))}`,
       );
     }
@@ -57,7 +57,7 @@ async function measureRelay(): Promise<void> {
       const count = 20_000;
       const arrived = await sendProbes({ loss }, count, 0.2);
       const error = 2 * Math.sqrt((loss * (1 - loss)) / count);
-      print(
+      printLine(
         `a loss of ${formatPercent(loss)} was ${formatPercent(1 - arrived.length / count)} of ${count} packets (chance alone: ± ${formatPercent(error)})`,
       );
     }

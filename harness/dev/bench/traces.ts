@@ -17,7 +17,7 @@ import { TradeoffCurveAccumulator } from '../../judge/tuning/curve.ts';
 import { readTrace } from '../../trace/read.ts';
 import { listObservations, type Observation } from '../../trace/trace.ts';
 import { TraceWriter } from '../../trace/write.ts';
-import { print, printHead } from './print.ts';
+import { printBenchmarkHeader, printLine } from './print.ts';
 
 const LARGE_TRACE_HEARTBEATS = 10_000_000;
 /** The number of heartbeats in one day at 10 Hz. */
@@ -34,7 +34,7 @@ const DELAY = { least: 20, mean: 0.5, deviation: 0.6 };
 /** The scale (σ) of the half-normal distribution from which the sender's timer delays are drawn. */
 const TIMER_JITTER_MS: Ms = 0.2;
 
-const printRow = (...cells: readonly string[]): void => print(cells.join('   '));
+const printRow = (...cells: readonly string[]): void => printLine(cells.join('   '));
 
 /**
  * Writes a synthetic trace of `count` heartbeats with timer and network delays, but no loss or reordering.
@@ -170,7 +170,7 @@ function preparePolling({ at, seq, sentAt, until }: IncarnationHeartbeats, detec
 }
 
 const path = join(tmpdir(), `flatline-bench-${process.pid}.fltrace`);
-printHead(`traces of ${LARGE_TRACE_HEARTBEATS} heartbeats, seed ${BENCHMARK_SEED}`);
+printBenchmarkHeader(`traces of ${LARGE_TRACE_HEARTBEATS} heartbeats, seed ${BENCHMARK_SEED}`);
 try {
   writeSyntheticTrace(path, LARGE_TRACE_HEARTBEATS);
   const load = timeFastestAttempt(() => {

@@ -3,13 +3,13 @@ import { readFile } from 'node:fs/promises';
 import { initWasm, Resvg } from '@resvg/resvg-wasm';
 import { WATCH, watch } from '../../../docs/learn/lab/2-failure-detection.ts';
 import { heartLine } from '../../../docs/learn/lab/game.ts';
-import { light } from '../../../reports/charts/theme.ts';
-import { readWholeFont, weights } from '../../../reports/figures/font.ts';
+import { LIGHT_PALETTE } from '../../../reports/charts/theme.ts';
+import { FONT_WEIGHTS, readFullInterFont } from '../../../reports/figures/font.ts';
 import type { Page } from './pages.ts';
 import { siteCss } from './style.ts';
 import { attribute, PREVIEW, partPages, previewOf } from './template.ts';
 
-export const icon: string = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 32 32"><rect width="32" height="32" rx="7" fill="${light.ink}"/><path d="M3 19h3l3.5-12 4 18 2.5-6h13" fill="none" stroke="${light.paper}" stroke-width="2.6" stroke-linecap="round" stroke-linejoin="round"/></svg>`;
+export const icon: string = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 32 32"><rect width="32" height="32" rx="7" fill="${LIGHT_PALETTE.ink}"/><path d="M3 19h3l3.5-12 4 18 2.5-6h13" fill="none" stroke="${LIGHT_PALETTE.paper}" stroke-width="2.6" stroke-linecap="round" stroke-linejoin="round"/></svg>`;
 
 /**
  * Renders the PNG files, keyed by site path: the icon, a preview for each page that has a picture, and a
@@ -17,7 +17,10 @@ export const icon: string = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 
  */
 export async function previews(pages: readonly Page[]): Promise<Map<string, Uint8Array>> {
   await initWasm(readFile(new URL(import.meta.resolve('@resvg/resvg-wasm/index_bg.wasm'))));
-  const font = { fontBuffers: await Promise.all(weights.map(readWholeFont)), defaultFontFamily: 'Inter' };
+  const font = {
+    fontBuffers: await Promise.all(FONT_WEIGHTS.map(readFullInterFont)),
+    defaultFontFamily: 'Inter',
+  };
   const png = (svg: string, value: number): Uint8Array =>
     new Resvg(svg, { font, fitTo: { mode: 'width', value } }).render().asPng();
   const flat = await drawFlatLine();
@@ -67,7 +70,7 @@ function previewSvg(heading: string, picture: string, style: string): string {
     (start) =>
       `${start.replace(/ (width|height|style)="[^"]*"/g, '').slice(0, -1)} x="64" y="190" width="${width - 128}" height="350" overflow="visible">`,
   );
-  return `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" font-family="Inter" font-size="12"><style>${style}</style><rect width="${width}" height="${height}" fill="${light.paper}"/>
-${line(title, subtitle ? 104 : 140, `font-size:${size}px;font-weight:600`)}${line(subtitle ?? '', 154, `font-size:34px;fill:${light.soft}`)}
-${placed}${line('flatline · failure detectors, measured', height - 40, `font-size:26px;fill:${light.soft}`)}</svg>`;
+  return `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" font-family="Inter" font-size="12"><style>${style}</style><rect width="${width}" height="${height}" fill="${LIGHT_PALETTE.paper}"/>
+${line(title, subtitle ? 104 : 140, `font-size:${size}px;font-weight:600`)}${line(subtitle ?? '', 154, `font-size:34px;fill:${LIGHT_PALETTE.soft}`)}
+${placed}${line('flatline · failure detectors, measured', height - 40, `font-size:26px;fill:${LIGHT_PALETTE.soft}`)}</svg>`;
 }

@@ -8,12 +8,12 @@ import type { ScenarioInput } from '../../run/scenario/schema.ts';
 import type { TraceModelFlags } from '../../trace/generate/flags.ts';
 
 /** A group of detector configurations that are measured on the same heartbeats and compared with formulas. */
-export interface Experiment {
+export interface DetectorExperiment {
   /** The experiment's id. The id is part of the random seed, so changing it changes the results. */
   readonly id: string;
   readonly title: string;
   readonly description: string;
-  readonly method: Method;
+  readonly method: MeasurementMethod;
   /** The heartbeat interval given to detectors. */
   readonly interval: Ms;
   /**
@@ -21,13 +21,13 @@ export interface Experiment {
    * The `scored` method uses the scenario's warm-up instead.
    */
   readonly warmup?: number;
-  readonly cases: readonly ValidationCase[];
+  readonly cases: readonly FormulaValidationCase[];
   /** Set if the measured values are known to deviate from the formula. `description` gives the reason. */
   readonly deviates?: true;
 }
 
 /** How an experiment produces its heartbeats and measures the detectors on them. */
-export type Method =
+export type MeasurementMethod =
   /** Simulates a scenario and replays its traces, as `flatline tune` does. */
   | { readonly kind: 'simulated'; readonly scenario: ScenarioInput }
   /** Simulates a scenario and scores it, as `flatline run` does. */
@@ -36,7 +36,7 @@ export type Method =
   | { readonly kind: 'replayed'; readonly model: TraceModelFlags; readonly senders: number };
 
 /** A detector configuration, and the values that a formula predicts for it. */
-export interface ValidationCase {
+export interface FormulaValidationCase {
   /** The name of the case, which must be unique across all experiments. */
   readonly id: string;
   readonly use: Pick<CandidateSpec, 'use' | 'with'>;
@@ -59,13 +59,13 @@ interface Expected {
   readonly chance?: number;
 }
 
-export type Quantity = keyof Expected;
+export type ValidatedMetricName = keyof Expected;
 
 /** The comparison of one measured metric with its predicted value. */
-export interface ValidatedQuantity {
+export interface FormulaComparison {
   /** The id of the validation case that this comparison belongs to. */
   readonly setting: string;
-  readonly quantity: Quantity;
+  readonly quantity: ValidatedMetricName;
   /** The predicted value: in ms for times, and a fraction for probabilities. */
   readonly expected: number;
   readonly measured: number;
@@ -80,7 +80,7 @@ export interface ValidatedQuantity {
 }
 
 /** The measurements of one sender in one trial. Samples are independent of each other. */
-export interface TrialSample {
+export interface SenderTrialMeasurements {
   readonly falsePositives: number;
   readonly suspected: Ms;
   readonly observedTime: Ms;
@@ -102,7 +102,10 @@ const MIN_EVENTS_FOR_DURATION = 30;
 
 /** Each metric is a ratio of two sums over all samples. These functions return one sample's two terms. */
 const ratioTerms: Readonly<
-  Record<Quantity, (sample: TrialSample, interval: Ms) => readonly [numerator: number, denominator: number]>
+  Record<
+    ValidatedMetricName,
+    (sample: SenderTrialMeasurements, interval: Ms) => readonly [numerator: number, denominator: number]
+  >
 > = {
   recurrence: ({ observedTime, falsePositives }) => [observedTime, falsePositives],
   duration: ({ suspected, falsePositives }) => [suspected, falsePositives],
@@ -115,17 +118,17 @@ const ratioTerms: Readonly<
  * Compares the metrics of replayed samples with the predicted values. The standard error comes from the
  * variation between samples, so it is valid even if a sender's false positives are clustered.
  */
-export function compareSamples(
-  validation: ValidationCase,
-  samples: readonly TrialSample[],
+export function compareSamplesWithFormula(
+  validation: FormulaValidationCase,
+  samples: readonly SenderTrialMeasurements[],
   interval: Ms,
-): ValidatedQuantity[] {
+): FormulaComparison[] {
   const events = sum(samples.map(({ falsePositives }) => falsePositives));
-  const measurable = quantitiesOf(validation.expected()).filter(
+  const measurable = listExpectedValues(validation.expected()).filter(
     ([quantity]) =>
       quantity === 'recurrence' || quantity === 'detection' || events >= MIN_EVENTS_FOR_DURATION,
   );
-  return measurable.map(([quantity, expected]): ValidatedQuantity => {
+  return measurable.map(([quantity, expected]): FormulaComparison => {
     const pairs = samples.map((sample) => ratioTerms[quantity](sample, interval));
     const numerator = sum(pairs.map(([value]) => value));
     const denominator = sum(pairs.map(([, value]) => value));
@@ -136,7 +139,7 @@ export function compareSamples(
     const squares = sum(pairs.map(([value, base]) => (value - measured * base) ** 2));
     const error = Math.sqrt((squares * samples.length) / (samples.length - 1)) / denominator;
     const counted = quantity === 'detection' ? null : events;
-    return compareValue(validation, { quantity, expected, measured, error, events: counted });
+    return compareValueWithFormula(validation, { quantity, expected, measured, error, events: counted });
   });
 }
 
@@ -144,16 +147,16 @@ export function compareSamples(
  * Compares one measured value with its prediction, and passes it if the two are within three standard errors.
  * The `error` argument is one standard error of the measured value.
  */
-export function compareValue(
-  { id, precision = 0 }: ValidationCase,
+export function compareValueWithFormula(
+  { id, precision = 0 }: FormulaValidationCase,
   {
     quantity,
     expected,
     measured,
     error,
     events,
-  }: Pick<ValidatedQuantity, 'quantity' | 'expected' | 'measured' | 'events'> & { readonly error: number },
-): ValidatedQuantity {
+  }: Pick<FormulaComparison, 'quantity' | 'expected' | 'measured' | 'events'> & { readonly error: number },
+): FormulaComparison {
   const difference = measured - expected;
   const deviation = Math.sign(difference) * Math.max(0, Math.abs(difference) - precision * expected);
   const z = error > 0 ? deviation / error : deviation === 0 ? 0 : Number.POSITIVE_INFINITY;
@@ -166,11 +169,11 @@ export function compareValue(
  * count.
  */
 function comparePoissonCount(
-  { id }: ValidationCase,
+  { id }: FormulaValidationCase,
   expected: Ms,
   count: number,
   observedTime: Ms,
-): ValidatedQuantity {
+): FormulaComparison {
   const { low, high } = poissonBounds(count, (1 + CONFIDENCE) / 2);
   const error = { low: observedTime / high, high: low > 0 ? observedTime / low : Number.POSITIVE_INFINITY };
   const expectedCount = observedTime / expected;
@@ -187,8 +190,8 @@ function comparePoissonCount(
   };
 }
 
-export function quantitiesOf(expected: Expected): [Quantity, number][] {
-  return Object.entries(expected) as [Quantity, number][];
+export function listExpectedValues(expected: Expected): [ValidatedMetricName, number][] {
+  return Object.entries(expected) as [ValidatedMetricName, number][];
 }
 
 interface MeanEstimate {
@@ -197,7 +200,7 @@ interface MeanEstimate {
   readonly error: number;
 }
 
-export function meanOf(values: readonly number[]): MeanEstimate {
+export function estimateMeanWithError(values: readonly number[]): MeanEstimate {
   const mean = sum(values) / values.length;
   const squares = sum(values.map((value) => (value - mean) ** 2));
   return { measured: mean, error: Math.sqrt(squares / (values.length - 1) / values.length) };
@@ -216,7 +219,7 @@ interface PositionedValue {
  * Returns the mean and standard error of values sampled at evenly spaced positions. The positions are not
  * random, so the variance is estimated from the differences between neighbours (von Neumann’s estimator).
  */
-export function meanOfSpread(samples: readonly PositionedValue[]): MeanEstimate {
+export function estimateSystematicSampleMean(samples: readonly PositionedValue[]): MeanEstimate {
   const values = samples.toSorted((a, b) => a.place - b.place).map(({ value }) => value);
   const squares = sum(values.slice(1).map((value, i) => (value - values[i]!) ** 2));
   const variance = squares / 2 / (values.length - 1);

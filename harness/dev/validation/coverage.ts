@@ -70,7 +70,7 @@ const SHORT_RUN_COUNT = 200;
 const LONG_RUN_DURATION = '10h';
 
 /** How often the confidence interval of one metric contained the true value, in one scenario. */
-export interface Coverage {
+export interface IntervalCoverage {
   readonly setting: string;
   /** The id of the metric. */
   readonly figure: string;
@@ -85,8 +85,11 @@ export interface Coverage {
   readonly covered: number;
 }
 
-export async function measureCoverage(seed: number, signal?: AbortSignal): Promise<Coverage[]> {
-  const coverages: Coverage[] = [];
+export async function measureIntervalCoverage(
+  seed: number,
+  signal?: AbortSignal,
+): Promise<IntervalCoverage[]> {
+  const coverages: IntervalCoverage[] = [];
   for (const { title, scenario, detector } of coverageCases) {
     const simulateMetrics = async (runSeed: number, simulate: true | string): Promise<Row['metrics']> => {
       const result = await runScenarios({
@@ -143,7 +146,7 @@ function scaleCountToRun(id: string, truth: Row['metrics'], shortRun: Row['metri
 }
 
 /** Renders the section of docs/evidence/validation.md on the coverage of confidence intervals. */
-export function coverageSection(coverages: readonly Coverage[]): string {
+export function renderCoverageSection(coverages: readonly IntervalCoverage[]): string {
   const titles = coverageCases.map(({ title }) => title);
   const coveredFractions = coverages.map(({ covered, bounded }) => covered / bounded);
   const formatCell = (figure: string, setting: string): string => {

@@ -3,18 +3,18 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { packageRoot } from '../../base/util/host.ts';
 import {
-  compareSamples,
-  type Experiment,
-  type Method,
-  type TrialSample,
-  type ValidatedQuantity,
+  compareSamplesWithFormula,
+  type DetectorExperiment,
+  type FormulaComparison,
+  type MeasurementMethod,
+  type SenderTrialMeasurements,
 } from './agreement.ts';
-import { experiments } from './experiments.ts';
-import { runExperiment } from './measure.ts';
-import { sectionOf } from './page.ts';
+import { detectorExperiments } from './experiments.ts';
+import { runDetectorExperiment } from './measure.ts';
+import { renderExperimentSection } from './page.ts';
 
 /** Returns a version of an experiment's method with fewer senders and heartbeats. */
-function shorten(method: Method, length: string): Method {
+function shorten(method: MeasurementMethod, length: string): MeasurementMethod {
   if (method.kind === 'replayed') {
     return { ...method, model: { ...method.model, count: '3001' }, senders: 20 };
   }
@@ -24,16 +24,17 @@ function shorten(method: Method, length: string): Method {
   return { ...method, scenario: { ...scenario, topology, phases, trials: 1 } };
 }
 
-function runShort(experiment: Experiment, length = '30m'): ReturnType<typeof runExperiment> {
+function runShort(experiment: DetectorExperiment, length = '30m'): ReturnType<typeof runDetectorExperiment> {
   const options = {
     seed: 42,
     jobs: 1,
     stop: new AbortController().signal,
   };
-  return runExperiment({ ...experiment, method: shorten(experiment.method, length) }, options);
+  return runDetectorExperiment({ ...experiment, method: shorten(experiment.method, length) }, options);
 }
 
-const experimentWith = (id: string): Experiment => experiments.find((experiment) => experiment.id === id)!;
+const experimentWith = (id: string): DetectorExperiment =>
+  detectorExperiments.find((experiment) => experiment.id === id)!;
 
 describe('runExperiment', () => {
   test.each([
@@ -69,20 +70,23 @@ describe('runExperiment', () => {
 });
 
 describe('compareSamples', () => {
-  const sample = (falsePositives: number): TrialSample => ({
+  const sample = (falsePositives: number): SenderTrialMeasurements => ({
     falsePositives,
     suspected: 10 * falsePositives,
     observedTime: 1000,
     detection: 0,
     crashTime: 1000,
   });
-  const compareRecurrence = (expected: number, samples: readonly TrialSample[]): ValidatedQuantity => {
+  const compareRecurrence = (
+    expected: number,
+    samples: readonly SenderTrialMeasurements[],
+  ): FormulaComparison => {
     const validation = {
       id: 'a',
       use: { use: 'fixed', with: {} },
       expected: () => ({ recurrence: expected }),
     };
-    return compareSamples(validation, samples, 100)[0]!;
+    return compareSamplesWithFormula(validation, samples, 100)[0]!;
   };
 
   test('accepts three standard errors, estimated from the variation between samples', () => {
@@ -125,8 +129,8 @@ describe('docs/evidence/validation.md', () => {
 
   test('lists all settings in order (npm run validation)', () => {
     const ordered = [
-      ...experiments.filter(({ deviates }) => deviates),
-      ...experiments.filter(({ deviates }) => !deviates),
+      ...detectorExperiments.filter(({ deviates }) => deviates),
+      ...detectorExperiments.filter(({ deviates }) => !deviates),
     ];
     const ids = ordered.flatMap(({ cases }) => cases.map(({ id }) => id));
     const rows = page.matchAll(/^\| ([^|]+) \| (?:E\(T_\w+\), s|P_A|Pr\(false positive\)) \| [\d.]+ \|/gm);
@@ -135,7 +139,7 @@ describe('docs/evidence/validation.md', () => {
   });
 
   test('describes all experiments', () => {
-    for (const { title, description } of experiments) {
+    for (const { title, description } of detectorExperiments) {
       expect(page).toMatch(new RegExp(`^##+ ${RegExp.escape(title)}$`, 'm'));
       expect(page).toContain(description);
     }
@@ -146,8 +150,8 @@ describe('docs/evidence/validation.md', () => {
     const options = { seed: Number(seed), jobs: 1, stop: new AbortController().signal };
     for (const id of ['timeout-scored', 'phi-detection', 'reordered']) {
       const experiment = experimentWith(id);
-      const result = await runExperiment(experiment, options);
-      expect(page).toContain(sectionOf({ experiment, result }).join('\n'));
+      const result = await runDetectorExperiment(experiment, options);
+      expect(page).toContain(renderExperimentSection({ experiment, result }).join('\n'));
     }
   });
 });

@@ -8,8 +8,13 @@ import { formatDurationExact } from '../../base/util/format-time.ts';
 import { formatPercent } from '../../base/util/units.ts';
 import { computeNfdQuality } from '../../judge/tuning/chen-quality.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
-import type { Experiment, Quantity, ValidationCase } from './agreement.ts';
-import { falsePositiveChance, meanDetection, qualityOfTimeout, recurrenceOfEstimated } from './formulas.ts';
+import type { DetectorExperiment, FormulaValidationCase, ValidatedMetricName } from './agreement.ts';
+import {
+  predictNfdEFalsePositiveRecurrence,
+  predictPhiFalsePositiveProbability,
+  predictPhiMeanDetectionTime,
+  predictTimeoutFalsePositives,
+} from './formulas.ts';
 
 /** The network that Chen, Toueg and Aguilera simulate in their paper. */
 const PAPER_NETWORK = { interval: 1000, loss: 0.01, delay: 'exponential:mean=20ms' } as const;
@@ -82,8 +87,8 @@ function buildNfdSCase(
   id: string,
   link: NetworkModel,
   delta: Ms,
-  quantities: readonly Quantity[],
-): ValidationCase {
+  quantities: readonly ValidatedMetricName[],
+): FormulaValidationCase {
   return {
     id,
     use: { use: 'nfd-s', with: { delta: formatDurationExact(delta) } },
@@ -102,19 +107,19 @@ function buildNfdSCase(
   };
 }
 
-const FALSE_POSITIVE_METRICS: readonly Quantity[] = ['recurrence', 'duration', 'accuracy'];
+const FALSE_POSITIVE_METRICS: readonly ValidatedMetricName[] = ['recurrence', 'duration', 'accuracy'];
 /**
  * Returns the metrics that a replay measures exactly on this network. Detection time is excluded if
  * heartbeats can be reordered: see `deviations`.
  */
-function listReplayableMetrics(link: NetworkModel): readonly Quantity[] {
+function listReplayableMetrics(link: NetworkModel): readonly ValidatedMetricName[] {
   const canReorder = parseDistribution(link.delay).tail(link.interval) > 1e-9;
   return canReorder ? FALSE_POSITIVE_METRICS : [...FALSE_POSITIVE_METRICS, 'detection'];
 }
 
 const formatBound = (bound: Ms): string => `T_D^U=${(bound / 1000).toFixed(2)}`;
 
-const steps: readonly Experiment[] = STEPS.map(({ step, trials }) => ({
+const steps: readonly DetectorExperiment[] = STEPS.map(({ step, trials }) => ({
   id: `nfd-s-stairs-${step / 1000}`,
   title: `NFD-S in the paper’s network: T_D^U from ${step / 1000} s`,
   description:
@@ -132,7 +137,7 @@ const steps: readonly Experiment[] = STEPS.map(({ step, trials }) => ({
   ),
 }));
 
-const scored: Experiment = {
+const scored: DetectorExperiment = {
   id: 'nfd-s-scored',
   title: 'NFD-S in the paper’s network: scored runs',
   description: 'The same network, simulated and scored as in `flatline run`.',
@@ -149,7 +154,7 @@ const scored: Experiment = {
 const CRASHES_DESCRIPTION =
   'The `crash` fault repeatedly crashes and restarts every sender, and the trials are scored as in `flatline run`. flatline spreads crashes evenly over the heartbeat period, and `error` takes that into account.';
 
-const crashes: Experiment = {
+const crashes: DetectorExperiment = {
   id: 'nfd-s-crashes',
   title: 'NFD-S in the paper’s network: crashes',
   description: CRASHES_DESCRIPTION,
@@ -162,7 +167,7 @@ const crashes: Experiment = {
   ),
 };
 
-const otherNetworks = OTHER_NETWORKS.flatMap((link): Experiment[] => {
+const otherNetworks = OTHER_NETWORKS.flatMap((link): DetectorExperiment[] => {
   const { interval, delta, loss, delay } = link;
   const name = `η=${formatDurationExact(interval)} δ=${formatDurationExact(delta)} p_L=${formatPercent(loss)} D=${delay}`;
   const id = `nfd-s-${interval}-${delta}-${delay.split(':')[0]}`;
@@ -194,7 +199,7 @@ const REORDERED_TEXT = 'A heartbeat every η = 100 ms, 1% loss, and exponential 
 /** A window so long that the heartbeats still in flight hardly affect its mean delay. */
 const LONG_WINDOW = 10_000;
 
-const reordered: readonly Experiment[] = [
+const reordered: readonly DetectorExperiment[] = [
   {
     id: 'reordered',
     title: 'Reordered heartbeats',
@@ -223,7 +228,7 @@ const reordered: readonly Experiment[] = [
   },
 ];
 
-const deviations: readonly Experiment[] = [
+const deviations: readonly DetectorExperiment[] = [
   {
     id: 'reordered-replay',
     title: '`tune` underestimates detection times when heartbeats are reordered',
@@ -263,12 +268,12 @@ function buildNfdECase(
   id: string,
   link: NetworkModel,
   { alpha, window }: { readonly alpha: Ms; readonly window: number },
-): ValidationCase {
+): FormulaValidationCase {
   return {
     id,
     use: { use: 'chen', with: { alpha: formatDurationExact(alpha), window } },
     expected: () => ({
-      recurrence: recurrenceOfEstimated({
+      recurrence: predictNfdEFalsePositiveRecurrence({
         ...link,
         delays: parseDistribution(link.delay),
         alpha,
@@ -278,7 +283,7 @@ function buildNfdECase(
   };
 }
 
-const timeouts: Experiment = {
+const timeouts: DetectorExperiment = {
   id: 'timeout',
   title: 'Plain timeout with a cutoff',
   description:
@@ -295,13 +300,14 @@ const timeouts: Experiment = {
           use: 'fixed',
           with: { timeout: formatDurationExact(timeout), cutoff: formatDurationExact(cutoff) },
         },
-        expected: () => qualityOfTimeout({ ...PAPER_NETWORK, mean: paperDelays.mean, timeout, cutoff }),
+        expected: () =>
+          predictTimeoutFalsePositives({ ...PAPER_NETWORK, mean: paperDelays.mean, timeout, cutoff }),
       };
     }),
   ),
 };
 
-const estimated: Experiment = {
+const estimated: DetectorExperiment = {
   id: 'nfd-e',
   title: 'NFD-E: estimated arrivals',
   description:
@@ -321,7 +327,7 @@ const phi = (threshold: number, window: number) => ({
   with: { threshold, window, minStd: '0ms' },
 });
 
-const phiChances: Experiment = {
+const phiChances: DetectorExperiment = {
   id: 'phi-gaps',
   title: 'φ with independent normal gaps: false positives',
   description:
@@ -333,12 +339,12 @@ const phiChances: Experiment = {
     [1, 2, 3, 4].map((threshold) => ({
       id: `φ W=${window} Φ=${threshold}`,
       use: phi(threshold, window),
-      expected: () => ({ chance: falsePositiveChance(threshold, window) }),
+      expected: () => ({ chance: predictPhiFalsePositiveProbability(threshold, window) }),
     })),
   ),
 };
 
-const phiDetection: Experiment = {
+const phiDetection: DetectorExperiment = {
   id: 'phi-detection',
   title: 'φ with independent normal gaps: detection times',
   description:
@@ -349,7 +355,7 @@ const phiDetection: Experiment = {
   cases: [1, 3, 8].map((threshold) => ({
     id: `φ detection Φ=${threshold}`,
     use: phi(threshold, 1000),
-    expected: () => ({ detection: meanDetection(GAPS, threshold, 1000) }),
+    expected: () => ({ detection: predictPhiMeanDetectionTime(GAPS, threshold, 1000) }),
   })),
 };
 
@@ -363,7 +369,7 @@ const SIMULATED_CHANCES = [
   { threshold: 3, chance: 0.00258, half: 0.000005 },
 ];
 
-const phiScheduled: Experiment = {
+const phiScheduled: DetectorExperiment = {
   id: 'phi-schedule',
   title: 'φ with normal delays on a fixed schedule',
   description:
@@ -384,12 +390,12 @@ const phiScheduled: Experiment = {
     ...[1, 2, 3].map((threshold) => ({
       id: `φ schedule W=1000 Φ=${threshold}`,
       use: phi(threshold, 1000),
-      expected: () => ({ chance: falsePositiveChance(threshold, 1000) }),
+      expected: () => ({ chance: predictPhiFalsePositiveProbability(threshold, 1000) }),
     })),
   ],
 };
 
-const timeoutScored: Experiment = {
+const timeoutScored: DetectorExperiment = {
   id: 'timeout-scored',
   title: 'Plain timeout and NFD-E: scored runs',
   description: 'Some of the configurations above, simulated and scored as in `flatline run`.',
@@ -405,7 +411,7 @@ const timeoutScored: Experiment = {
   ],
 };
 
-export const experiments: readonly Experiment[] = [
+export const detectorExperiments: readonly DetectorExperiment[] = [
   ...steps,
   scored,
   crashes,

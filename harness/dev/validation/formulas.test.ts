@@ -1,7 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import { parseDistribution } from '../../base/stats/distributions.ts';
 import { computeNfdQuality } from '../../judge/tuning/chen-quality.ts';
-import { falsePositiveChance, meanDetection, qualityOfTimeout, recurrenceOfEstimated } from './formulas.ts';
+import {
+  predictNfdEFalsePositiveRecurrence,
+  predictPhiFalsePositiveProbability,
+  predictPhiMeanDetectionTime,
+  predictTimeoutFalsePositives,
+} from './formulas.ts';
 
 /** Compares with a number as printed, to its last digit. */
 function expectPrinted(value: number, text: string): void {
@@ -54,7 +59,7 @@ describe('qualityOfTimeout', () => {
       [160, recurrence160, duration160],
       [80, recurrence80, duration80],
     ] as const) {
-      const quality = qualityOfTimeout({
+      const quality = predictTimeoutFalsePositives({
         interval: 1000,
         loss: 0.01,
         mean: 20,
@@ -71,7 +76,7 @@ describe('qualityOfTimeout', () => {
 describe('recurrenceOfEstimated: NFD-E', () => {
   const delays = parseDistribution('exponential:mean=20ms');
   const recurrence = (alpha: number, window: number): number =>
-    recurrenceOfEstimated({ interval: 1000, loss: 0.01, delays, alpha, window }) / 1000;
+    predictNfdEFalsePositiveRecurrence({ interval: 1000, loss: 0.01, delays, alpha, window }) / 1000;
 
   // expected values are simulated, with an error of half a percent
   test.each([
@@ -88,7 +93,8 @@ describe('recurrenceOfEstimated: NFD-E', () => {
   test('equals a plain timeout of interval + margin for a window of one heartbeat', () => {
     for (const alpha of [0, 50, 980, 1000]) {
       const plain = { interval: 1000, loss: 0.01, mean: 20, timeout: 1000 + alpha };
-      const exact = qualityOfTimeout({ ...plain, cutoff: Number.POSITIVE_INFINITY }).recurrence / 1000;
+      const exact =
+        predictTimeoutFalsePositives({ ...plain, cutoff: Number.POSITIVE_INFINITY }).recurrence / 1000;
       expect(recurrence(alpha, 1) / exact).toBeCloseTo(1, 5);
     }
   });
@@ -101,7 +107,8 @@ describe('φ', () => {
     [100, '.10374', '.011680', '.0014264', '.0001885'],
     [1000, '.10037', '.010162', '.0010383', '.0001071'],
   ])('falsePositiveChance with a window of %i gaps', (window, ...chances) => {
-    for (const [i, chance] of chances.entries()) expectPrinted(falsePositiveChance(i + 1, window), chance);
+    for (const [i, chance] of chances.entries())
+      expectPrinted(predictPhiFalsePositiveProbability(i + 1, window), chance);
   });
 
   test.each([
@@ -109,7 +116,7 @@ describe('φ', () => {
     [3, 0.804, 0.804],
     [8, 1.0562, 1.0561],
   ])('meanDetection at Φ = %i', (threshold, formula, simulated) => {
-    const known = meanDetection({ mean: 1, sd: 0.1 }, threshold, Number.POSITIVE_INFINITY);
+    const known = predictPhiMeanDetectionTime({ mean: 1, sd: 0.1 }, threshold, Number.POSITIVE_INFINITY);
     // the simpler formula includes detection times below 0, so it is slightly lower for small Φ
     expect(known).toBeGreaterThan(formula - 0.00006);
     expect(Math.abs(known - simulated)).toBeLessThan(0.0005);

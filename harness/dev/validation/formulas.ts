@@ -22,7 +22,7 @@ const INTEGRATION_STEPS = 1000;
 const MAX_STANDARD_DEVIATIONS = 25;
 
 /** Returns E(T_MR), the mean time between false positives, of Chen's NFD-E detector. */
-export function recurrenceOfEstimated({ interval, loss, delays, alpha, window }: NfdEModel): Ms {
+export function predictNfdEFalsePositiveRecurrence({ interval, loss, delays, alpha, window }: NfdEModel): Ms {
   const density = gammaDensity(window, delays.mean / window);
   const rate = (mean: Ms): number =>
     density(mean) / computeNfdQuality({ interval, delta: alpha + mean }, { loss, delays }).recurrence;
@@ -68,7 +68,7 @@ function integrate(f: (x: number) => number, from: number, to: number): number {
  * standard deviation (÷ W) from the previous W gaps, so this is a prediction interval with Student's
  * t-distribution. The probability approaches 10^−Φ for large windows.
  */
-export function falsePositiveChance(threshold: number, window: number): number {
+export function predictPhiFalsePositiveProbability(threshold: number, window: number): number {
   const deviations = deviationsOfPhi(threshold) * Math.sqrt((window - 1) / (window + 1));
   return 1 - jstat.jStat.studentt.cdf(deviations, window - 1);
 }
@@ -79,7 +79,7 @@ export function falsePositiveChance(threshold: number, window: number): number {
  * gaps, so on average a crash comes (μ² + σ²) / 2μ after the last heartbeat.
  * @param window The window size, or Infinity if the mean and the standard deviation are known exactly.
  */
-export function meanDetection(
+export function predictPhiMeanDetectionTime(
   { mean, sd }: Readonly<Record<'mean' | 'sd', Ms>>,
   threshold: number,
   window: number,
@@ -136,7 +136,7 @@ const NEGLIGIBLE_PROBABILITY = 1e-18;
  * timeout. Sums over the number of consecutive missing heartbeats, and over the difference between the delays
  * of the heartbeats before and after them.
  */
-export function qualityOfTimeout({ interval, loss, mean, timeout, cutoff }: PlainTimeout): {
+export function predictTimeoutFalsePositives({ interval, loss, mean, timeout, cutoff }: PlainTimeout): {
   recurrence: Ms;
   duration: Ms;
 } {

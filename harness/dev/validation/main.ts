@@ -7,10 +7,15 @@ import { parseArgs } from 'node:util';
 import { EXIT_CODES } from '../../base/util/errors.ts';
 import { flatlineVersion } from '../../base/util/host.ts';
 import { log, measured, publish } from '../scripts.ts';
-import { coverageSection, measureCoverage } from './coverage.ts';
-import { experiments } from './experiments.ts';
-import { runExperiment } from './measure.ts';
-import { type CompletedExperiment, type CompletedRun, pageOf, wrongIn } from './page.ts';
+import { measureIntervalCoverage, renderCoverageSection } from './coverage.ts';
+import { detectorExperiments } from './experiments.ts';
+import { runDetectorExperiment } from './measure.ts';
+import {
+  type CompletedExperiment,
+  type CompletedValidationRun,
+  findConsistentDisagreements,
+  renderDetectorValidationPage,
+} from './page.ts';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -29,24 +34,26 @@ if (invalidIndex >= 0) {
   process.exit(EXIT_CODES.input);
 }
 const { runs, coverage } = await measured(values.workers, async (workers, stop) => {
-  const completedRuns: CompletedRun[] = [];
+  const completedRuns: CompletedValidationRun[] = [];
   for (const seed of seeds) {
     const completed: CompletedExperiment[] = [];
-    for (const [i, experiment] of experiments.entries()) {
-      log(`seed ${seed}  ${i + 1} of ${experiments.length}  ${experiment.title}`);
-      const result = await runExperiment(experiment, { seed, jobs: undefined, workers, stop });
+    for (const [i, experiment] of detectorExperiments.entries()) {
+      log(`seed ${seed}  ${i + 1} of ${detectorExperiments.length}  ${experiment.title}`);
+      const result = await runDetectorExperiment(experiment, { seed, jobs: undefined, workers, stop });
       completed.push({ experiment, result });
     }
     completedRuns.push({ seed, completed });
   }
   log('coverage of 95% confidence intervals');
   return {
-    runs: completedRuns as [CompletedRun, ...CompletedRun[]],
-    coverage: await measureCoverage(seeds[0]!, stop),
+    runs: completedRuns as [CompletedValidationRun, ...CompletedValidationRun[]],
+    coverage: await measureIntervalCoverage(seeds[0]!, stop),
   };
 });
-const page = [pageOf(runs, flatlineVersion()), coverageSection(coverage)].join('\n');
+const page = [renderDetectorValidationPage(runs, flatlineVersion()), renderCoverageSection(coverage)].join(
+  '\n',
+);
 publish(page, positionals.length === 0 ? 'evidence/validation.md' : undefined);
-const disagreements = wrongIn(runs);
+const disagreements = findConsistentDisagreements(runs);
 for (const value of disagreements) log(`does not agree with most seeds: ${value}`);
 process.exitCode = disagreements.length > 0 ? EXIT_CODES.failed : EXIT_CODES.ok;

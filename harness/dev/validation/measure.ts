@@ -41,20 +41,20 @@ import { generateHeartbeats } from '../../trace/generate/generate.ts';
 import { meanHeartbeatInterval } from '../../trace/generate/models.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import {
-  compareSamples,
-  compareValue,
-  type Experiment,
-  type Method,
-  meanOf,
-  meanOfSpread,
-  quantitiesOf,
-  type TrialSample,
-  type ValidatedQuantity,
-  type ValidationCase,
+  compareSamplesWithFormula,
+  compareValueWithFormula,
+  type DetectorExperiment,
+  estimateMeanWithError,
+  estimateSystematicSampleMean,
+  type FormulaComparison,
+  type FormulaValidationCase,
+  listExpectedValues,
+  type MeasurementMethod,
+  type SenderTrialMeasurements,
 } from './agreement.ts';
 
-export interface ExperimentResult {
-  readonly comparisons: readonly ValidatedQuantity[];
+export interface DetectorExperimentResult {
+  readonly comparisons: readonly FormulaComparison[];
   readonly heartbeats: number;
 }
 
@@ -70,7 +70,10 @@ interface Options {
 /**
  * Runs an experiment with its measurement method. Rejects with an AbortError if `options.stop` is aborted.
  */
-export async function runExperiment(experiment: Experiment, options: Options): Promise<ExperimentResult> {
+export async function runDetectorExperiment(
+  experiment: DetectorExperiment,
+  options: Options,
+): Promise<DetectorExperimentResult> {
   const { method } = experiment;
   switch (method.kind) {
     case 'simulated':
@@ -86,10 +89,10 @@ export async function runExperiment(experiment: Experiment, options: Options): P
 const TRIALS_PER_BATCH = 4;
 
 async function simulateAndReplay(
-  experiment: Experiment,
+  experiment: DetectorExperiment,
   input: ScenarioInput,
   options: Options,
-): Promise<ExperimentResult> {
+): Promise<DetectorExperimentResult> {
   const passes = await planReplayPasses(experiment);
   const samples: SamplesById = new Map();
   let heartbeats = 0;
@@ -110,10 +113,10 @@ async function simulateAndReplay(
 
 /** Generates and replays heartbeats sender by sender, so that only one sender's heartbeats are in memory. */
 async function generateAndReplay(
-  experiment: Experiment,
-  { model: flags, senders }: Extract<Method, { kind: 'replayed' }>,
+  experiment: DetectorExperiment,
+  { model: flags, senders }: Extract<MeasurementMethod, { kind: 'replayed' }>,
   options: Options,
-): Promise<ExperimentResult> {
+): Promise<DetectorExperimentResult> {
   const { model, count } = buildModelFromFlags(flags);
   // The tolerance is needed because a normal distribution truncated at zero has a slightly larger mean.
   if (Math.abs(meanHeartbeatInterval(model) - experiment.interval) > 1e-6 * experiment.interval) {
@@ -141,10 +144,10 @@ async function generateAndReplay(
 }
 
 async function simulateAndScore(
-  experiment: Experiment,
+  experiment: DetectorExperiment,
   input: ScenarioInput,
   options: Options,
-): Promise<ExperimentResult> {
+): Promise<DetectorExperimentResult> {
   const { scenario, plans } = planScenario(experiment.id, input, options.seed);
   const specs = experiment.cases.map(({ use }) => ({ ...use, grid: {} }));
   const { candidates, problems } = await resolveCandidates(specs, experiment.interval, '.');
@@ -197,22 +200,28 @@ async function collectFalsePositiveDurations(
  * are independent, and that crashes are spread evenly over the heartbeat period.
  */
 function compareEvidence(
-  validation: ValidationCase,
+  validation: FormulaValidationCase,
   { observedTime, suspected, firstCrashes }: Evidence,
   durations: readonly Ms[],
-): ValidatedQuantity[] {
+): FormulaComparison[] {
   const count = durations.length;
   const { times, events, shares } = firstCrashes;
   const detections = Array.from(times, (value, i) => ({ place: shares[events[i]!]!, value }));
   const recurrence = observedTime / count;
   const measured = {
     recurrence: { measured: recurrence, error: recurrence / Math.sqrt(count), events: count },
-    duration: { ...meanOf(durations), measured: suspected / count, events: count },
-    detection: { ...meanOfSpread(detections), events: detections.length },
+    duration: { ...estimateMeanWithError(durations), measured: suspected / count, events: count },
+    detection: { ...estimateSystematicSampleMean(detections), events: detections.length },
   };
-  return quantitiesOf(validation.expected()).flatMap(([quantity, expected]) =>
+  return listExpectedValues(validation.expected()).flatMap(([quantity, expected]) =>
     quantity in measured
-      ? [compareValue(validation, { quantity, expected, ...measured[quantity as keyof typeof measured] })]
+      ? [
+          compareValueWithFormula(validation, {
+            quantity,
+            expected,
+            ...measured[quantity as keyof typeof measured],
+          }),
+        ]
       : [],
   );
 }
@@ -276,13 +285,13 @@ async function throwIfStopped({ stop }: Options): Promise<void> {
 // The functions below replay heartbeats with the same loops that `flatline tune` uses.
 
 /** The samples of each validation case, keyed by the id of the case. */
-type SamplesById = Map<string, TrialSample[]>;
+type SamplesById = Map<string, SenderTrialMeasurements[]>;
 
 /** The configurations that a single replay of the heartbeats measures together. */
 interface ReplayPass {
   readonly task: ReplayTask;
   /** The validation cases, in the same order as `task.settings`. */
-  readonly cases: readonly ValidationCase[];
+  readonly cases: readonly FormulaValidationCase[];
 }
 
 /**
@@ -292,7 +301,7 @@ interface ReplayPass {
 async function planReplayPasses({
   cases,
   interval,
-}: Pick<Experiment, 'cases' | 'interval'>): Promise<ReplayPass[]> {
+}: Pick<DetectorExperiment, 'cases' | 'interval'>): Promise<ReplayPass[]> {
   const configurations = await Promise.all(
     cases.map(async (validation) => {
       const specs = [{ ...validation.use, grid: {} }];
@@ -326,7 +335,7 @@ async function planReplayPasses({
 async function replayAll(
   passes: readonly ReplayPass[],
   lives: readonly IncarnationHeartbeats[],
-  { interval, warmup = 0 }: Pick<Experiment, 'interval' | 'warmup'>,
+  { interval, warmup = 0 }: Pick<DetectorExperiment, 'interval' | 'warmup'>,
   samples: SamplesById,
 ): Promise<void> {
   for (const life of lives) {
@@ -358,6 +367,8 @@ async function replayAll(
   }
 }
 
-function compareAll({ cases, interval }: Experiment, samples: SamplesById): ValidatedQuantity[] {
-  return cases.flatMap((validation) => compareSamples(validation, samples.get(validation.id)!, interval));
+function compareAll({ cases, interval }: DetectorExperiment, samples: SamplesById): FormulaComparison[] {
+  return cases.flatMap((validation) =>
+    compareSamplesWithFormula(validation, samples.get(validation.id)!, interval),
+  );
 }

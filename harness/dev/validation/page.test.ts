@@ -1,8 +1,12 @@
 import { expect, test } from 'vitest';
-import type { Experiment, ValidatedQuantity } from './agreement.ts';
-import { type CompletedRun, pageOf, wrongIn } from './page.ts';
+import type { DetectorExperiment, FormulaComparison } from './agreement.ts';
+import {
+  type CompletedValidationRun,
+  findConsistentDisagreements,
+  renderDetectorValidationPage,
+} from './page.ts';
 
-const experiment: Experiment = {
+const experiment: DetectorExperiment = {
   id: 'a',
   title: 'An experiment',
   description: 'On a network.',
@@ -11,7 +15,7 @@ const experiment: Experiment = {
   method: { kind: 'scored', scenario: { description: '', phases: [] } },
 };
 
-const compared = (measured: number): ValidatedQuantity => {
+const compared = (measured: number): FormulaComparison => {
   const z = (measured - 1000) / 10;
   const verdict = Math.abs(z) <= 3 ? 'pass' : 'fail';
   return {
@@ -26,7 +30,7 @@ const compared = (measured: number): ValidatedQuantity => {
   };
 };
 
-const runOf = (seed: number, measured: number): CompletedRun => ({
+const runOf = (seed: number, measured: number): CompletedValidationRun => ({
   seed,
   completed: [
     { experiment, result: { comparisons: [compared(measured)], heartbeats: 1e6 } },
@@ -38,7 +42,7 @@ const runOf = (seed: number, measured: number): CompletedRun => ({
 });
 
 test('the first line counts the values that agree, and has the size of known deviations', () => {
-  const text = pageOf([runOf(1, 1001), runOf(2, 1100)], '0');
+  const text = renderDetectorValidationPage([runOf(1, 1001), runOf(2, 1100)], '0');
   expect(text).toContain('**1 of 2 simulated values agree');
   expect(text).toContain('excludes 1 known deviation of up to 8%');
   expect(text).toContain('| 1 | 1 of 1 | 0 | 0 |\n| 2 | 0 of 1 | 1 | 1 |\n');
@@ -51,7 +55,7 @@ test('the first line counts the values that agree, and has the size of known dev
 test('a value is wrong if it does not agree with most seeds', () => {
   const good = runOf(1, 1001);
   const bad = runOf(2, 1100);
-  expect(wrongIn([good, good, bad])).toEqual([]);
-  expect(wrongIn([good, bad, bad])).toEqual(['s: recurrence']);
-  expect(wrongIn([bad])).toEqual(['s: recurrence']);
+  expect(findConsistentDisagreements([good, good, bad])).toEqual([]);
+  expect(findConsistentDisagreements([good, bad, bad])).toEqual(['s: recurrence']);
+  expect(findConsistentDisagreements([bad])).toEqual(['s: recurrence']);
 });

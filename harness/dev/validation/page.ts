@@ -1,16 +1,16 @@
 /** Renders docs/evidence/validation.md. The same seeds give the same bytes on every machine. */
 import { findMax } from '../../base/stats/arrays.ts';
 import { pluralize } from '../../base/util/text.ts';
-import type { Experiment, Quantity, ValidatedQuantity } from './agreement.ts';
-import type { ExperimentResult } from './measure.ts';
+import type { DetectorExperiment, FormulaComparison, ValidatedMetricName } from './agreement.ts';
+import type { DetectorExperimentResult } from './measure.ts';
 
 export interface CompletedExperiment {
-  readonly experiment: Experiment;
-  readonly result: ExperimentResult;
+  readonly experiment: DetectorExperiment;
+  readonly result: DetectorExperimentResult;
 }
 
 /** The results of all experiments for one seed. */
-export interface CompletedRun {
+export interface CompletedValidationRun {
   readonly seed: number;
   readonly completed: readonly CompletedExperiment[];
 }
@@ -18,7 +18,10 @@ export interface CompletedRun {
 /**
  * Renders the validation page as Markdown. The summary covers all runs, and the tables show the first run.
  */
-export function pageOf(runs: readonly [CompletedRun, ...CompletedRun[]], version: string): string {
+export function renderDetectorValidationPage(
+  runs: readonly [CompletedValidationRun, ...CompletedValidationRun[]],
+  version: string,
+): string {
   const compared = runs.map(({ seed, completed }) => ({ seed, values: listComparisons(completed, false) }));
   const allValues = compared.flatMap(({ values }) => values);
   const agreeing = allValues.filter(agrees).length;
@@ -62,26 +65,28 @@ export function pageOf(runs: readonly [CompletedRun, ...CompletedRun[]], version
     '',
     ...(deviating.length === 0
       ? []
-      : ['## Known deviations', '', ...deviating.flatMap((entry) => sectionOf(entry, '###'))]),
+      : ['## Known deviations', '', ...deviating.flatMap((entry) => renderExperimentSection(entry, '###'))]),
     ...GUIDE,
-    ...completed.filter(({ experiment }) => !experiment.deviates).flatMap((entry) => sectionOf(entry)),
+    ...completed
+      .filter(({ experiment }) => !experiment.deviates)
+      .flatMap((entry) => renderExperimentSection(entry)),
   ].join('\n');
 }
 
 /** Returns the comparisons of either the experiments that are known to deviate, or all other experiments. */
-function listComparisons(completed: readonly CompletedExperiment[], deviates: boolean): ValidatedQuantity[] {
+function listComparisons(completed: readonly CompletedExperiment[], deviates: boolean): FormulaComparison[] {
   return completed
     .filter(({ experiment }) => (experiment.deviates ?? false) === deviates)
     .flatMap(({ result }) => result.comparisons);
 }
 
-const agrees = ({ verdict }: ValidatedQuantity): boolean => verdict === 'pass';
+const agrees = ({ verdict }: FormulaComparison): boolean => verdict === 'pass';
 
 /**
  * Returns the names of the values that disagree with their formula for most seeds, which chance cannot
  * explain.
  */
-export function wrongIn(runs: readonly CompletedRun[]): string[] {
+export function findConsistentDisagreements(runs: readonly CompletedValidationRun[]): string[] {
   const failing = runs.flatMap(({ completed }) =>
     listComparisons(completed, false).filter((value) => !agrees(value)),
   );
@@ -131,7 +136,10 @@ const GUIDE = [
   '',
 ];
 
-export function sectionOf({ experiment, result }: CompletedExperiment, heading = '##'): string[] {
+export function renderExperimentSection(
+  { experiment, result }: CompletedExperiment,
+  heading = '##',
+): string[] {
   return [
     `${heading} ${experiment.title}`,
     '',
@@ -144,7 +152,7 @@ export function sectionOf({ experiment, result }: CompletedExperiment, heading =
   ];
 }
 
-const METRICS: Readonly<Record<Quantity, { readonly name: string; readonly unit: number }>> = {
+const METRICS: Readonly<Record<ValidatedMetricName, { readonly name: string; readonly unit: number }>> = {
   recurrence: { name: 'E(T_MR), s', unit: 1000 },
   duration: { name: 'E(T_M), s', unit: 1000 },
   accuracy: { name: 'P_A', unit: 1 },
@@ -153,8 +161,8 @@ const METRICS: Readonly<Record<Quantity, { readonly name: string; readonly unit:
 };
 
 function renderRow(
-  { setting, quantity, expected, measured, error, z, events, verdict }: ValidatedQuantity,
-  { deviates }: Experiment,
+  { setting, quantity, expected, measured, error, z, events, verdict }: FormulaComparison,
+  { deviates }: DetectorExperiment,
 ): string {
   const { name, unit } = METRICS[quantity];
   const isInterval = typeof error === 'object';

@@ -7,10 +7,10 @@ import { join } from 'node:path';
 import { packageRoot } from '../../base/util/host.ts';
 import { withPart } from '../generated-part.ts';
 import { DEFAULT_SEED, publish } from '../scripts.ts';
-import { measurePooledCoverage, pooledCoverageTable } from './pooled-coverage.ts';
+import { measurePooledCoverage, renderPooledCoverageTable } from './pooled-coverage.ts';
 
 const PAGE = 'evidence/pooled-rates.md';
 
-const table = pooledCoverageTable(await measurePooledCoverage(DEFAULT_SEED));
+const table = renderPooledCoverageTable(await measurePooledCoverage(DEFAULT_SEED));
 const page = readFileSync(join(packageRoot(), 'docs', PAGE), 'utf8');
 publish(withPart(page, 'npm run pooled-coverage', table), PAGE);

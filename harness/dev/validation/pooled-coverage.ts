@@ -101,7 +101,7 @@ const METHODS = {
 export type PoolingMethod = keyof typeof METHODS;
 
 /** The coverage that each pooling method achieved on one set of scenarios. */
-export interface PooledCoverage {
+export interface PooledIntervalCoverage {
   readonly pool: string;
   readonly runs: number;
   /** The number of false positives per run that the formula predicts. */
@@ -120,7 +120,7 @@ interface MethodCoverage {
   readonly upperBound: number;
 }
 
-export async function measurePooledCoverage(seed: number): Promise<PooledCoverage[]> {
+export async function measurePooledCoverage(seed: number): Promise<PooledIntervalCoverage[]> {
   const detectors = [{ use: 'fixed', with: { timeout: TIMEOUT }, grid: {} }];
   const { candidates } = await resolveCandidates(detectors, INTERVAL_MS, '.');
   // Each network is simulated only once, and its runs are shared by all pools that contain it.
@@ -182,7 +182,7 @@ function computeCoverage(estimates: readonly Estimate[], trueRate: number): Meth
 }
 
 /** Renders the summary and the table of docs/evidence/pooled-rates.md. */
-export function pooledCoverageTable(coverages: readonly PooledCoverage[]): string {
+export function renderPooledCoverageTable(coverages: readonly PooledIntervalCoverage[]): string {
   const methods = Object.keys(METHODS) as PoolingMethod[];
   const percent = ({ covered, bounded }: MethodCoverage): number =>
     Math.floor((1000 * covered) / bounded) / 10;

@@ -4,7 +4,10 @@
  * only prints.
  */
 import { DEFAULT_SEED, log, publish } from '../scripts.ts';
-import { raftPage } from './raft.ts';
+import { generateRaftElectionsPage } from './raft.ts';
 
 const seed = Number(process.argv[2] ?? DEFAULT_SEED);
-publish(await raftPage(seed, 1000, log), seed === DEFAULT_SEED ? 'evidence/raft.md' : undefined);
+publish(
+  await generateRaftElectionsPage(seed, 1000, log),
+  seed === DEFAULT_SEED ? 'evidence/raft.md' : undefined,
+);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { median } from '../../base/stats/arrays.ts';
-import { timesToReplace } from './raft.ts';
+import { measureRaftFailoverTimes } from './raft.ts';
 
 test('random and short election timeouts replace a leader sooner, as in the Raft paper', async () => {
   const medians: number[] = [];
@@ -14,7 +14,7 @@ test('random and short election timeouts replace a leader sooner, as in the Raft
     [25, 50],
     [12, 24],
   ] as const) {
-    medians.push(median(await timesToReplace({ from, to }, { trials: 40, seed: 42, delay: 2.5 }))!);
+    medians.push(median(await measureRaftFailoverTimes({ from, to }, { trials: 40, seed: 42, delay: 2.5 }))!);
   }
   expect(medians).toEqual(medians.toSorted((a, b) => b - a));
   expect(medians[0]).toBe(Number.POSITIVE_INFINITY);

@@ -43,7 +43,7 @@ interface Options {
  * Returns each trial's time from the leader's crash until another node leads, or Infinity if that takes more
  * than ten seconds.
  */
-export async function timesToReplace(
+export async function measureRaftFailoverTimes(
   { from, to }: TimeoutRange,
   { trials, seed, delay }: Options,
 ): Promise<Ms[]> {
@@ -83,10 +83,16 @@ const ALTERNATIVE_DELAYS_MS: readonly Ms[] = [1, 4];
 /**
  * Runs the experiment and renders docs/evidence/raft.md. The same seed gives the same bytes on every machine.
  */
-export async function raftPage(seed: number, trials: number, log: (line: string) => void): Promise<string> {
+export async function generateRaftElectionsPage(
+  seed: number,
+  trials: number,
+  log: (line: string) => void,
+): Promise<string> {
   const measure = async (line: TimeoutRange, delay: Ms) => {
     log(`${formatTimeoutRange(line)}, messages of ${delay} ms`);
-    return summarizeTimes(await timesToReplace(line, { trials: line.trials ?? trials, seed, delay }));
+    return summarizeTimes(
+      await measureRaftFailoverTimes(line, { trials: line.trials ?? trials, seed, delay }),
+    );
   };
   const rows: { line: TimeoutRange; summary: ReturnType<typeof summarizeTimes> }[] = [];
   for (const line of timeoutRanges) rows.push({ line, summary: await measure(line, CALIBRATED_DELAY_MS) });

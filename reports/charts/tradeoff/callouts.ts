@@ -4,19 +4,19 @@
  */
 import stringWidth from 'string-width';
 import { sumBy } from '../../../harness/base/stats/arrays.ts';
-import { type Area, alongLines, type Point } from '../labels.ts';
-import { colour } from '../theme.ts';
-import { type Align, type ChartMark, type TextStyle, textMark } from './marks.ts';
+import { type BoundingBox, type Point2D, samplePolyline } from '../labels.ts';
+import { themeColour } from '../theme.ts';
+import { type ChartMark, type ChartTextStyle, createTextMark, type TextAlign } from './marks.ts';
 
-export interface TextLine extends TextStyle {
+export interface StyledTextLine extends ChartTextStyle {
   readonly text: string;
 }
 
 /** A label to be placed beside one of several points. */
-export interface Callout {
-  readonly lines: readonly TextLine[];
+export interface CalloutRequest {
+  readonly lines: readonly StyledTextLine[];
   /** The points beside which the label may be placed, in order of preference. */
-  readonly anchors: readonly Point[];
+  readonly anchors: readonly Point2D[];
   /** The distance between the anchor and the text, in pixels. */
   readonly gap: number;
   /**
@@ -30,15 +30,15 @@ export interface Callout {
  * Estimates the width of text in pixels. The estimate is generous, because the page uses the reader's system
  * font, and DejaVu Sans is the widest common font.
  */
-export function textWidth({ text, size, isBold }: Omit<TextLine, 'ink'>): number {
+export function estimateTextWidth({ text, size, isBold }: Omit<StyledTextLine, 'ink'>): number {
   const count = (letters: RegExp): number => text.match(letters)?.length ?? 0;
   const ems = 0.62 * stringWidth(text) - 0.27 * count(/[ijlft.,:;/ ]/g) + 0.33 * count(/[mwMW%]/g);
   return (ems + 0.2 * count(/[A-Z=+×<]/g)) * size * (isBold ? 1.16 : 1.02);
 }
 
 /** Wraps a label at spaces into at most three lines, and truncates any line that is still too wide. */
-export function wrapped(text: string, style: TextStyle, maxWidth: number): TextLine[] {
-  const fits = (candidate: string): boolean => textWidth({ ...style, text: candidate }) <= maxWidth;
+export function wrapLabelText(text: string, style: ChartTextStyle, maxWidth: number): StyledTextLine[] {
+  const fits = (candidate: string): boolean => estimateTextWidth({ ...style, text: candidate }) <= maxWidth;
   const lines: string[] = [];
   for (const word of text.split(' ')) {
     const joined = `${lines.at(-1)} ${word}`;
@@ -60,7 +60,7 @@ const LINE_SPACING = 1.2;
  * The directions from an anchor to its label, in order of preference. Curves fall towards the right, so the
  * lower left and the upper right are usually free.
  */
-const SIDES: readonly Point[] = [
+const SIDES: readonly Point2D[] = [
   { x: -0.8, y: 0.6 },
   { x: 0.8, y: -0.6 },
   { x: 1, y: 0 },
@@ -75,7 +75,7 @@ const PREFERRED_SIDES = { above: { x: 0, y: -1 }, right: { x: 1, y: 0 } } as con
  * The directions of leader lines. Vertical leaders are excluded, because they would look like confidence
  * intervals.
  */
-const LEADER_SIDES: readonly Point[] = [
+const LEADER_SIDES: readonly Point2D[] = [
   ...SIDES.filter(({ x }) => x !== 0),
   ...[-0.94, 0.94].flatMap((y) => [0.34, -0.34].map((x) => ({ x, y }))),
 ];
@@ -86,10 +86,10 @@ const CROSSING_COST = 60;
 const LATER_ANCHOR_COST = 3;
 
 interface Placement {
-  readonly box: Area;
-  readonly align: Align;
-  readonly anchor: Point;
-  readonly leader: readonly Point[] | undefined;
+  readonly box: BoundingBox;
+  readonly align: TextAlign;
+  readonly anchor: Point2D;
+  readonly leader: readonly Point2D[] | undefined;
   readonly cost: number;
 }
 
@@ -98,29 +98,32 @@ interface Placement {
  * most important labels first.
  */
 export class CalloutPlacer {
-  readonly #area: Area;
-  readonly #symbols: (Point & { readonly radius: number })[] = [];
-  readonly #linePoints: Point[] = [];
-  readonly #leaderPoints: Point[] = [];
-  readonly #labels: Area[] = [];
+  readonly #area: BoundingBox;
+  readonly #symbols: (Point2D & { readonly radius: number })[] = [];
+  readonly #linePoints: Point2D[] = [];
+  readonly #leaderPoints: Point2D[] = [];
+  readonly #labels: BoundingBox[] = [];
 
-  constructor(area: Area) {
+  constructor(area: BoundingBox) {
     this.#area = area;
   }
 
-  avoidSymbol({ x, y }: Point, radius: number): void {
+  avoidSymbol({ x, y }: Point2D, radius: number): void {
     this.#symbols.push({ x, y, radius });
   }
 
-  avoidLine(corners: readonly Point[]): void {
-    this.#linePoints.push(...alongLines(corners));
+  avoidLine(corners: readonly Point2D[]): void {
+    this.#linePoints.push(...samplePolyline(corners));
   }
 
   /**
    * Places a caption at the first free position, preferring one that crosses no line. Returns no marks if
    * every position is taken.
    */
-  placeCaption(line: TextLine, places: readonly (Point & { readonly align: Align })[]): ChartMark[] {
+  placeCaption(
+    line: StyledTextLine,
+    places: readonly (Point2D & { readonly align: TextAlign })[],
+  ): ChartMark[] {
     const size = measureLines([line]);
     const free = places
       .map((place) => ({ align: place.align, box: getTextBox(place, place.align, -1, size) }))
@@ -135,7 +138,7 @@ export class CalloutPlacer {
    * Places a label at its cheapest free position, and returns its marks. Returns no marks if there is no
    * room.
    */
-  place(callout: Callout): ChartMark[] {
+  place(callout: CalloutRequest): ChartMark[] {
     let best: Placement | undefined;
     for (const candidate of listPlacements(callout, this.#area)) {
       if (best && candidate.cost >= best.cost) break;
@@ -149,12 +152,12 @@ export class CalloutPlacer {
     this.#labels.push(best.box);
     const marks = buildTextMarks(callout.lines, best.box, best.align);
     if (!best.leader) return marks;
-    this.#leaderPoints.push(...alongLines(best.leader));
-    const style = { type: 'rule', color: colour('muted'), strokeWidth: 0.75 };
+    this.#leaderPoints.push(...samplePolyline(best.leader));
+    const style = { type: 'rule', color: themeColour('muted'), strokeWidth: 0.75 };
     return [...marks, { role: 'leader', style, at: best.leader }];
   }
 
-  #isFree(box: Area): boolean {
+  #isFree(box: BoundingBox): boolean {
     const { left, right, top, bottom } = this.#area;
     const isInside = Math.max(left - box.left, box.right - right, top - box.top, box.bottom - bottom) < 0.5;
     return (
@@ -165,7 +168,7 @@ export class CalloutPlacer {
     );
   }
 
-  #crossesLine(box: Area): boolean {
+  #crossesLine(box: BoundingBox): boolean {
     return this.#linePoints.some((point) => distanceTo(box, point) < 2);
   }
 
@@ -179,7 +182,7 @@ export class CalloutPlacer {
       const ownDistance = distanceTo(box, anchor);
       return others.every((symbol) => distanceTo(box, symbol) > ownDistance + 4);
     }
-    const path = alongLines(leader).slice(1);
+    const path = samplePolyline(leader).slice(1);
     return path.every(
       (point) =>
         this.#labels.every((label) => distanceTo(label, point) > 2) &&
@@ -193,17 +196,17 @@ interface Extent {
   readonly height: number;
 }
 
-function measureLines(lines: readonly TextLine[]): Extent {
+function measureLines(lines: readonly StyledTextLine[]): Extent {
   return {
-    width: Math.max(...lines.map(textWidth)),
+    width: Math.max(...lines.map(estimateTextWidth)),
     height: sumBy(lines, ({ size }) => LINE_SPACING * size),
   };
 }
 
 /** Lists all possible placements of a label, the cheapest first. */
 function listPlacements(
-  { lines, anchors, gap, isEssential, preferredSide }: Callout,
-  area: Area,
+  { lines, anchors, gap, isEssential, preferredSide }: CalloutRequest,
+  area: BoundingBox,
 ): Placement[] {
   const leaderLengths = isEssential
     ? LEADER_LENGTHS_PX.filter((length) => length <= (area.bottom - area.top) / 3)
@@ -213,7 +216,7 @@ function listPlacements(
   const placements = anchors.flatMap((anchor, anchorIndex) =>
     [0, ...leaderLengths].flatMap((length) =>
       (length === 0 ? nearSides : LEADER_SIDES).map((side, sideIndex): Placement => {
-        const at = (distance: number): Point => ({
+        const at = (distance: number): Point2D => ({
           x: anchor.x + side.x * distance,
           y: anchor.y + side.y * distance,
         });
@@ -236,7 +239,12 @@ function listPlacements(
  * Returns the bounding box of text that is attached to a point.
  * @param vertical -1 puts the box above the point, 1 below it, and 0 beside it.
  */
-function getTextBox({ x, y }: Point, align: Align, vertical: number, { width, height }: Extent): Area {
+function getTextBox(
+  { x, y }: Point2D,
+  align: TextAlign,
+  vertical: number,
+  { width, height }: Extent,
+): BoundingBox {
   const left = x - width * { left: 0, center: 0.5, right: 1 }[align];
   const top = y + (height * (vertical - 1)) / 2;
   return { left, right: left + width, top, bottom: top + height };
@@ -246,28 +254,28 @@ function getTextBox({ x, y }: Point, align: Align, vertical: number, { width, he
  * Moves a label that overflows the chart back inside. A label beside its point moves vertically, and a label
  * above or below its point moves horizontally.
  */
-function slideIntoArea(area: Area, box: Area, side: Point): Area {
+function slideIntoArea(area: BoundingBox, box: BoundingBox, side: Point2D): BoundingBox {
   const dx = side.y === 0 ? 0 : Math.max(0, area.left - box.left) + Math.min(0, area.right - box.right);
   const dy = side.x === 0 ? 0 : Math.max(0, area.top - box.top) + Math.min(0, area.bottom - box.bottom);
   return { left: box.left + dx, right: box.right + dx, top: box.top + dy, bottom: box.bottom + dy };
 }
 
-function buildTextMarks(lines: readonly TextLine[], box: Area, align: Align): ChartMark[] {
+function buildTextMarks(lines: readonly StyledTextLine[], box: BoundingBox, align: TextAlign): ChartMark[] {
   const x = { left: box.left, center: (box.left + box.right) / 2, right: box.right }[align];
   let top = box.top;
   return lines.map((line) => {
     const baseline = top + 0.94 * line.size;
     top += LINE_SPACING * line.size;
-    return textMark(line.text, { x, y: baseline }, align, line);
+    return createTextMark(line.text, { x, y: baseline }, align, line);
   });
 }
 
 /** Returns whether two labels overlap or are so close that they would read as a single label. */
-function areAdjacent(a: Area, b: Area): boolean {
+function areAdjacent(a: BoundingBox, b: BoundingBox): boolean {
   return a.left < b.right + 6 && a.right > b.left - 6 && a.top < b.bottom + 1 && a.bottom > b.top - 1;
 }
 
-function distanceTo(box: Area, { x, y }: Point): number {
+function distanceTo(box: BoundingBox, { x, y }: Point2D): number {
   const dx = Math.max(box.left - x, 0, x - box.right);
   const dy = Math.max(box.top - y, 0, y - box.bottom);
   return Math.sqrt(dx * dx + dy * dy);

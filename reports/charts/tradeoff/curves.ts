@@ -1,13 +1,13 @@
 /** Groups the points of a chart into one curve per detector, and gives each curve its symbol. */
-import type { Point } from '../labels.ts';
-import { type Colour, colour } from '../theme.ts';
-import { isNoneSeen, type PlotFrame, pixelX, pixelY, plottedAmount } from './frame.ts';
+import type { Point2D } from '../labels.ts';
+import { type ThemeColourName, themeColour } from '../theme.ts';
+import { getPlottedYValue, hasZeroYValue, type PlotFrame, toPixelX, toPixelY } from './frame.ts';
 import type { ChartMark } from './marks.ts';
 import type { TradeoffPoint } from './model.ts';
 
 /** A point of a trade-off chart, with its position in pixels. */
-export interface PlacedPoint extends TradeoffPoint {
-  readonly at: Point;
+export interface PositionedTradeoffPoint extends TradeoffPoint {
+  readonly at: Point2D;
 }
 
 export interface ChartCurve {
@@ -15,9 +15,9 @@ export interface ChartCurve {
   /** The curve's position among all curves of the report, which determines its symbol. */
   readonly rank: number;
   /** All points of the curve, ordered from fastest to slowest detection. */
-  readonly points: readonly PlacedPoint[];
+  readonly points: readonly PositionedTradeoffPoint[];
   /** The subset of the points that the curve's line connects. */
-  readonly joined: readonly PlacedPoint[];
+  readonly joined: readonly PositionedTradeoffPoint[];
 }
 
 /**
@@ -26,7 +26,7 @@ export interface ChartCurve {
  */
 const FLAT_TOLERANCE = 1.2;
 
-export function curveNamesOf(points: readonly Pick<TradeoffPoint, 'curve'>[]): string[] {
+export function listCurveNames(points: readonly Pick<TradeoffPoint, 'curve'>[]): string[] {
   return [...new Set(points.map(({ curve }) => curve))];
 }
 
@@ -34,7 +34,7 @@ export function curveNamesOf(points: readonly Pick<TradeoffPoint, 'curve'>[]): s
  * Positions the points in a frame and groups them into curves.
  * @param order The names of all curves of the report, which determine each curve's rank.
  */
-export function curvesOf(
+export function groupPointsIntoCurves(
   points: readonly TradeoffPoint[],
   frame: PlotFrame,
   order: readonly string[],
@@ -42,7 +42,7 @@ export function curvesOf(
   const placed = points
     .map((point) => ({
       ...point,
-      at: { x: pixelX(frame, point.x.value), y: pixelY(frame, plottedAmount(point)) },
+      at: { x: toPixelX(frame, point.x.value), y: toPixelY(frame, getPlottedYValue(point)) },
     }))
     .sort((a, b) => a.at.x - b.at.x || a.at.y - b.at.y);
   return [...Map.groupBy(placed, ({ curve }) => curve)]
@@ -59,14 +59,14 @@ export function curvesOf(
  * Selects the points that the line connects: the detector's Pareto front, up to its first point without false
  * positives. Beyond that point, the run cannot tell rates apart.
  */
-function selectJoinedPoints(fastestFirst: readonly PlacedPoint[]): PlacedPoint[] {
-  const joined: PlacedPoint[] = [];
+function selectJoinedPoints(fastestFirst: readonly PositionedTradeoffPoint[]): PositionedTradeoffPoint[] {
+  const joined: PositionedTradeoffPoint[] = [];
   let lowest = Number.POSITIVE_INFINITY;
   for (const point of fastestFirst) {
     const amount = point.y.value ?? 0;
     if (point.isOffCurve || point.x.value === null || amount > FLAT_TOLERANCE * lowest) continue;
     joined.push(point);
-    if (isNoneSeen(point)) break;
+    if (hasZeroYValue(point)) break;
     lowest = Math.min(lowest, amount);
   }
   return joined;
@@ -76,12 +76,12 @@ function selectJoinedPoints(fastestFirst: readonly PlacedPoint[]): PlacedPoint[]
 const MIN_VISIBLE_DISTANCE_PX = 2.5;
 
 /** Returns whether two curves would be drawn on top of each other. */
-export function coincide(a: ChartCurve, b: ChartCurve): boolean {
-  const first = pathOf(a);
-  const second = pathOf(b);
+export function areCurvesCoincident(a: ChartCurve, b: ChartCurve): boolean {
+  const first = getCurveLabelAnchors(a);
+  const second = getCurveLabelAnchors(b);
   return (
     first.length === second.length &&
-    first.every(({ at }, index) => distanceBetween(at, second[index]!.at) < MIN_VISIBLE_DISTANCE_PX)
+    first.every(({ at }, index) => distanceBetweenPoints(at, second[index]!.at) < MIN_VISIBLE_DISTANCE_PX)
   );
 }
 
@@ -89,24 +89,27 @@ export function coincide(a: ChartCurve, b: ChartCurve): boolean {
  * Returns the points beside which a curve's label may be placed: those on its line, or all points if the line
  * is empty.
  */
-export function pathOf({ joined, points }: ChartCurve): readonly PlacedPoint[] {
+export function getCurveLabelAnchors({ joined, points }: ChartCurve): readonly PositionedTradeoffPoint[] {
   return joined.length > 0 ? joined : points;
 }
 
 /** Removes the curve's name from the start of a point's name, so that `fixed 650ms` becomes `650ms`. */
-export function nameWithoutCurve({ name, curve }: TradeoffPoint): string {
+export function stripCurveNamePrefix({ name, curve }: TradeoffPoint): string {
   return name.startsWith(`${curve} `) ? name.slice(curve.length + 1) : name;
 }
 
-export function distanceBetween(a: Point, b: Point): number {
+export function distanceBetweenPoints(a: Point2D, b: Point2D): number {
   return Math.hypot(a.x - b.x, a.y - b.y);
 }
 
 /** Drops every point that is closer than `distance` pixels to an earlier point that was kept. */
-export function spacedOut(points: readonly PlacedPoint[], distance: number): PlacedPoint[] {
-  const kept: PlacedPoint[] = [];
+export function dropCrowdedPoints(
+  points: readonly PositionedTradeoffPoint[],
+  distance: number,
+): PositionedTradeoffPoint[] {
+  const kept: PositionedTradeoffPoint[] = [];
   for (const point of points) {
-    if (kept.every(({ at }) => distanceBetween(at, point.at) >= distance)) kept.push(point);
+    if (kept.every(({ at }) => distanceBetweenPoints(at, point.at) >= distance)) kept.push(point);
   }
   return kept;
 }
@@ -128,10 +131,10 @@ const SHAPES = [
 const CROSS_SVG_PATH = 'M-1,-1L1,1M-1,1L1,-1';
 
 /** Returns the colour of a curve: blue if it is highlighted, and otherwise one of two alternating greys. */
-export function inkOf(
+export function chooseCurveColour(
   { name, rank }: Pick<ChartCurve, 'name' | 'rank'>,
   highlighted: readonly string[],
-): Colour {
+): ThemeColourName {
   if (highlighted.includes(name)) return 'best';
   return rank % 2 === 0 ? 'soft' : 'muted';
 }
@@ -140,7 +143,7 @@ export function inkOf(
  * Returns the colour of a curve's label. Grey curves get dark labels, because the lighter grey has too little
  * contrast for text.
  */
-export function textInkOf(ink: Colour): Colour {
+export function chooseCurveLabelColour(ink: ThemeColourName): ThemeColourName {
   return ink === 'best' ? 'best' : 'ink';
 }
 
@@ -148,28 +151,40 @@ export function textInkOf(ink: Colour): Colour {
  * Returns the Vega-Lite style of a curve's symbol.
  * @param size The area of a circle's bounding box, in square pixels.
  */
-export function symbolStyle(rank: number, ink: Colour, size: number, isHollow = false): ChartMark['style'] {
+export function buildCurveSymbolStyle(
+  rank: number,
+  ink: ThemeColourName,
+  size: number,
+  isHollow = false,
+): ChartMark['style'] {
   const { shape, area } = SHAPES[rank % SHAPES.length]!;
   const paint = isHollow
-    ? { fill: colour('paper'), stroke: colour(ink), strokeWidth: 1.25 }
-    : { filled: true, color: colour(ink) };
+    ? { fill: themeColour('paper'), stroke: themeColour(ink), strokeWidth: 1.25 }
+    : { filled: true, color: themeColour(ink) };
   return { type: 'point', opacity: 1, shape, size: Math.round(size * area), ...paint };
 }
 
 /** Returns the style of the hollow ▽ that marks a configuration without false positives. */
-export function noneSeenStyle(ink: Colour, size: number): ChartMark['style'] {
+export function buildNoFalsePositivesSymbolStyle(ink: ThemeColourName, size: number): ChartMark['style'] {
   return {
     type: 'point',
     opacity: 1,
     shape: 'triangle-down',
     size: Math.round(2.4 * size),
-    fill: colour('paper'),
-    stroke: colour(ink),
+    fill: themeColour('paper'),
+    stroke: themeColour(ink),
     strokeWidth: 1.5,
   };
 }
 
 /** Returns the style of the ✕ that marks a configuration that is ruled out. */
-export function flawedStyle(size: number): ChartMark['style'] {
-  return { type: 'point', opacity: 1, shape: CROSS_SVG_PATH, size, stroke: colour('bad'), strokeWidth: 1.75 };
+export function buildRuledOutSymbolStyle(size: number): ChartMark['style'] {
+  return {
+    type: 'point',
+    opacity: 1,
+    shape: CROSS_SVG_PATH,
+    size,
+    stroke: themeColour('bad'),
+    strokeWidth: 1.75,
+  };
 }

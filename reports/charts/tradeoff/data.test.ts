@@ -6,7 +6,7 @@ import { deriveFindings } from '../../../harness/judge/scoring/findings.ts';
 import { groupScenarios } from '../../../harness/judge/scoring/summary.ts';
 import { headlineOf } from '../../findings.ts';
 import { renderBudgetStatement } from '../../html/run/budget-selector.ts';
-import { tradeoffData } from './data.ts';
+import { buildTradeoffData } from './data.ts';
 
 const HOURS = 8;
 const [scenario] = result.scenarios as [Result['scenarios'][0]];
@@ -32,7 +32,7 @@ function shown(falsePositivesOfFaster: number) {
   const group = groupScenarios(run.scenarios)[0]!;
   return {
     headline: headlineOf({ ...run, findings: deriveFindings(run) }),
-    view: tradeoffData(group, [1]).views[0]!,
+    view: buildTradeoffData(group, [1]).views[0]!,
     statement: renderBudgetStatement(group).text,
   };
 }

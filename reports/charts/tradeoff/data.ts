@@ -35,20 +35,20 @@ import {
   showHeartbeatInterval,
   showRateInterval,
 } from '../../quantities.ts';
-import type { IntervalPoint } from './frontier.ts';
-import type { BudgetView, TradeoffData, TradeoffPoint } from './model.ts';
+import type { HeartbeatIntervalPoint } from './frontier.ts';
+import type { FalsePositiveBudgetView, TradeoffData, TradeoffPoint } from './model.ts';
 
 /**
  * Chooses the detection-time statistic that all groups of a chart share: p99 if every group uses it, and
  * otherwise p50. Results saved by earlier versions may lack p99.
  */
-export function statisticOf(...groups: readonly ScenarioGroup[]): DetectionStatistic {
+export function chooseSharedDetectionStatistic(...groups: readonly ScenarioGroup[]): DetectionStatistic {
   const hasP99 = (group: ScenarioGroup): boolean =>
     chooseDetectionStatistic(group) === 'p99' && group.configurations.every(({ p99 }) => p99 !== undefined);
   return groups.every(hasP99) ? 'p99' : 'p50';
 }
 
-export function detectionTimeOf(figures: Figures, statistic: DetectionStatistic): Ms | null {
+export function getDetectionTimeStatistic(figures: Figures, statistic: DetectionStatistic): Ms | null {
   return statistic === 'p99' ? (figures.p99 ?? null) : figures.typical;
 }
 
@@ -64,8 +64,8 @@ export function hasDetectionTimes({ configurations }: Pick<ScenarioGroup, 'confi
  * Builds the points of a group's trade-off chart, and one view per false-positive budget. Without crashes
  * there is no time axis, and the configurations are placed side by side.
  */
-export function tradeoffData(group: ScenarioGroup, budgets: readonly number[]): TradeoffData {
-  const statistic = statisticOf(group);
+export function buildTradeoffData(group: ScenarioGroup, budgets: readonly number[]): TradeoffData {
+  const statistic = chooseSharedDetectionStatistic(group);
   const isTimed = hasDetectionTimes(group);
   const { highlighted } = buildBudgetView(group, resolveFalsePositiveBudget(group));
   const points = group.configurations.map((setting, index) => {
@@ -84,13 +84,13 @@ export function tradeoffData(group: ScenarioGroup, budgets: readonly number[]): 
  * Builds the chart data of one scenario of a group, marking the choice that was made over all scenarios. A
  * scenario without crashes borrows the group's detection times.
  */
-export function scenarioData(
+export function buildScenarioTradeoffData(
   scenario: ScenarioResult,
   group: ScenarioGroup,
   overall: TradeoffData,
 ): TradeoffData {
   const [scenarioGroup] = groupScenarios([scenario]) as [ScenarioGroup];
-  const statistic = scenarioStatistic(scenarioGroup, group);
+  const statistic = chooseScenarioDetectionStatistic(scenarioGroup, group);
   const points = scenarioGroup.configurations.flatMap((setting): TradeoffPoint[] => {
     const pooled = overall.points[group.configurations.findIndex(({ label }) => label === setting.label)];
     if (!pooled) return [];
@@ -107,11 +107,14 @@ const MIN_CRASHES_FOR_P99 = 100;
  * Chooses the detection-time statistic of a scenario's panel. Panels break down the main chart, so they keep
  * its statistic if they have enough crashes: p50 would hide the scenario that causes a long tail.
  */
-export function scenarioStatistic(scenarioGroup: ScenarioGroup, group: ScenarioGroup): DetectionStatistic {
+export function chooseScenarioDetectionStatistic(
+  scenarioGroup: ScenarioGroup,
+  group: ScenarioGroup,
+): DetectionStatistic {
   const hasEnough =
     scenarioGroup.cluster === 'recorded' ||
     scenarioGroup.configurations.every(({ crashes }) => crashes >= MIN_CRASHES_FOR_P99);
-  return hasEnough ? statisticOf(group) : 'p50';
+  return hasEnough ? chooseSharedDetectionStatistic(group) : 'p50';
 }
 
 function buildPoint(
@@ -119,7 +122,7 @@ function buildPoint(
   curve: string,
   statistic: DetectionStatistic,
 ): TradeoffPoint {
-  const time = detectionTimeOf(setting, statistic);
+  const time = getDetectionTimeStatistic(setting, statistic);
   const flaw = describeFlaw(setting);
   const isOffCurve = !setting.isComparable || setting.unnoticed > 0 || hasPersistentSuspicion(setting);
   const interval = showRateInterval(setting.perHour);
@@ -165,7 +168,7 @@ function getCurveName(setting: ConfigurationSummary, { configurations }: Scenari
  * Lists the distinct reasons why points are ruled out, as in "missed crashes, on a cliff". Returns an empty
  * string if no point has a flaw.
  */
-export function flawsIn({ points }: TradeoffData): string {
+export function summarizePointFlaws({ points }: TradeoffData): string {
   const flaws = points.flatMap(({ flaw }) => flaw?.replace(/^missed .*/, 'missed crashes') ?? []);
   return [...new Set(flaws)].join(', ');
 }
@@ -184,7 +187,7 @@ function describeFlaw(setting: ConfigurationSummary): string | undefined {
 /** The most configurations that get a ring. More rings would hide the points. */
 const MAX_RINGS = 3;
 
-function buildBudgetView(group: ScenarioGroup, budget: number): BudgetView {
+function buildBudgetView(group: ScenarioGroup, budget: number): FalsePositiveBudgetView {
   const fastest = findFastestWithinBudget(group, budget);
   const { verdict, setting } = fastest;
   // With the run's own budget, the chart must show the same winners as the headline.
@@ -192,9 +195,9 @@ function buildBudgetView(group: ScenarioGroup, budget: number): BudgetView {
   const isCandidate = setting !== undefined && verdict !== 'over budget';
   const chosen = winners.length > 0 ? winners.slice(0, MAX_RINGS) : isCandidate ? [setting] : [];
   const isUndecided = isRunTooShortToChoose(fastest);
-  const statistic = statisticOf(group);
+  const statistic = chooseSharedDetectionStatistic(group);
   const choices = chosen.map((choice, index) => {
-    const time = `${statistic} ${formatMeasuredSeconds(detectionTimeOf(choice, statistic))}`;
+    const time = `${statistic} ${formatMeasuredSeconds(getDetectionTimeStatistic(choice, statistic))}`;
     const note = describeFlaw(choice) ?? (isUndecided ? `${time}, undecided` : time);
     return { id: choice.label, ...(index === 0 && { note }) };
   });
@@ -219,7 +222,7 @@ export interface TrafficAxis {
  * Returns the title and the value accessor of the traffic axis. Results saved by earlier versions have only
  * the payload bytes of protocols, not wire bytes.
  */
-export function trafficAxisOf(configurations: readonly ConfigurationSummary[]): TrafficAxis {
+export function describeTrafficAxis(configurations: readonly ConfigurationSummary[]): TrafficAxis {
   const per = configurations.find(({ traffic }) => traffic)?.traffic?.per;
   if (per === undefined)
     return {
@@ -242,8 +245,11 @@ const SAME_TRAFFIC_RATIO = 1.05;
  * Builds the data for a chart of traffic against detection time. Returns undefined if all configurations
  * cause the same traffic.
  */
-export function trafficData(group: ScenarioGroup, tradeoff: TradeoffData): TradeoffData | undefined {
-  const { bytesPerSecond } = trafficAxisOf(group.configurations);
+export function buildTrafficTradeoffData(
+  group: ScenarioGroup,
+  tradeoff: TradeoffData,
+): TradeoffData | undefined {
+  const { bytesPerSecond } = describeTrafficAxis(group.configurations);
   const points = group.configurations.flatMap((setting, index) => {
     const value = bytesPerSecond(setting);
     if (value === undefined) return [];
@@ -270,16 +276,21 @@ export function trafficData(group: ScenarioGroup, tradeoff: TradeoffData): Trade
  * Returns one chart point per heartbeat interval of a sweep. Omits the intervals at which no configuration
  * can be within the budget.
  */
-export function intervalPoints(sweep: HeartbeatIntervalSweep, budget: number): IntervalPoint[] {
-  const statistic = statisticOf(...sweep.groups);
-  const { bytesPerSecond } = trafficAxisOf(sweep.groups.flatMap(({ configurations }) => configurations));
+export function buildHeartbeatIntervalPoints(
+  sweep: HeartbeatIntervalSweep,
+  budget: number,
+): HeartbeatIntervalPoint[] {
+  const statistic = chooseSharedDetectionStatistic(...sweep.groups);
+  const { bytesPerSecond } = describeTrafficAxis(
+    sweep.groups.flatMap(({ configurations }) => configurations),
+  );
   const frontier = computeIntervalFrontier(sweep, budget);
   const hasTrafficLimit = frontier.some(({ exceededLimits }) => exceededLimits !== undefined);
   const chosen = hasTrafficLimit ? findRecommendedFrontierPoint(frontier)?.group : sweep.main;
-  return frontier.flatMap((point): IntervalPoint[] => {
+  return frontier.flatMap((point): HeartbeatIntervalPoint[] => {
     const { setting, verdict, interval, group } = point;
     if (!setting || verdict === 'over budget') return [];
-    const time = detectionTimeOf(setting, statistic);
+    const time = getDetectionTimeStatistic(setting, statistic);
     const traffic = bytesPerSecond(setting);
     if (time === null || traffic === undefined) return [];
     const caveat = describeCaveat(point);

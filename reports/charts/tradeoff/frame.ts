@@ -1,13 +1,13 @@
 /** The two logarithmic axes of a trade-off chart. */
 import { findMax, findMin } from '../../../harness/base/stats/arrays.ts';
-import type { Point } from '../labels.ts';
-import { along, gridColour, logScale, type Scale } from '../scale.ts';
+import type { Point2D } from '../labels.ts';
+import { buildGridLineColour, createLogScale, encodeLogField, type LogScale } from '../scale.ts';
 import type { PlotSize, TradeoffData, TradeoffPoint } from './model.ts';
 
 /** The size and the two scales of a chart's plot area. */
 export interface PlotFrame extends PlotSize {
-  readonly x: Scale;
-  readonly y: Scale;
+  readonly x: LogScale;
+  readonly y: LogScale;
   /** The Vega-Lite encodings of the fields `x` and `y`. */
   readonly encoding: Readonly<Record<'x' | 'y', object>>;
 }
@@ -15,7 +15,7 @@ export interface PlotFrame extends PlotSize {
 /** The format of an axis's tick labels. `none` hides the axis. */
 type TickFormat = 'seconds' | 'number' | 'bytes per second' | 'none';
 
-export interface AxisFormats {
+export interface AxisTickFormats {
   readonly x: TickFormat;
   readonly y: TickFormat;
 }
@@ -41,11 +41,11 @@ const MAX_TIME_RATIO = 10_000;
  * Returns the value at which a point is plotted on the vertical axis. A value of 0 ("none seen") is plotted
  * at its upper bound. Returns undefined if there is no such bound.
  */
-export function plottedAmount({ y }: Pick<TradeoffPoint, 'y'>): number | undefined {
+export function getPlottedYValue({ y }: Pick<TradeoffPoint, 'y'>): number | undefined {
   return y.value || y.high || undefined;
 }
 
-export function isNoneSeen({ y }: Pick<TradeoffPoint, 'y'>): boolean {
+export function hasZeroYValue({ y }: Pick<TradeoffPoint, 'y'>): boolean {
   return y.value === 0;
 }
 
@@ -55,10 +55,10 @@ export function isNoneSeen({ y }: Pick<TradeoffPoint, 'y'>): boolean {
  * @param drawn The charts that are drawn in this frame. The strip for missed crashes is shown only if one of
  * these charts needs it.
  */
-export function frameOf(
+export function buildPlotFrame(
   charts: readonly TradeoffData[],
   size: PlotSize,
-  formats: AxisFormats,
+  formats: AxisTickFormats,
   drawn = charts,
 ): PlotFrame {
   const { width, height } = size;
@@ -67,7 +67,7 @@ export function frameOf(
   const missedStrip = points.some(({ x }) => x.value === null)
     ? Math.min(MISSED_STRIP_WIDTH_PX, width / 6)
     : 0;
-  const noneStrip = points.some((point) => plottedAmount(point) === undefined) ? NONE_STRIP_HEIGHT_PX : 0;
+  const noneStrip = points.some((point) => getPlottedYValue(point) === undefined) ? NONE_STRIP_HEIGHT_PX : 0;
 
   const times = points.flatMap(({ x }) => x.value || []);
   const plottedTimes = times.filter((time) => time >= findMax(times) / MAX_TIME_RATIO);
@@ -76,7 +76,7 @@ export function frameOf(
 
   // The margins above and below make room for the labels of the highest curve and of the chosen
   // configuration.
-  const amounts = points.flatMap((point) => plottedAmount(point) ?? []);
+  const amounts = points.flatMap((point) => getPlottedYValue(point) ?? []);
   const below = Math.min(38, 0.16 * height);
   const above = Math.min(26, 0.14 * height);
   const budgetSpan = budgets.flatMap((budget) => [budget / BUDGET_MARGIN, budget * BUDGET_MARGIN]);
@@ -88,10 +88,10 @@ export function frameOf(
     budgetSpan,
   );
 
-  const sharedX = logScale(timeRange, width, missedStrip, 'high');
+  const sharedX = createLogScale(timeRange, width, missedStrip, 'high');
   const hasMissed = drawn.some((chart) => chart.points.some((point) => point.x.value === null));
-  const x: Scale = hasMissed ? sharedX : { ...sharedX, strip: [width, width] };
-  const y = logScale(amountRange, height, noneStrip, 'low');
+  const x: LogScale = hasMissed ? sharedX : { ...sharedX, strip: [width, width] };
+  const y = createLogScale(amountRange, height, noneStrip, 'low');
   const lastTick = valueAt(x, width, hasMissed ? x.strip[0] - 28 : width - 6);
   const xTicks = chooseTicks(timeRange[0], lastTick, x, 40);
   const yTicks = chooseTicks(...amountRange, y, Math.min(22, height / 5));
@@ -101,8 +101,8 @@ export function frameOf(
     x,
     y,
     encoding: {
-      x: along('x', x, buildAxis(x, xTicks, formats.x, 'missed')),
-      y: along('y', y, buildAxis(y, yTicks, formats.y, 'none')),
+      x: encodeLogField('x', x, buildAxis(x, xTicks, formats.x, 'missed')),
+      y: encodeLogField('y', y, buildAxis(y, yTicks, formats.y, 'none')),
     },
   };
 }
@@ -148,7 +148,7 @@ const MIN_PREFERRED_TICKS = 4;
  * Chooses the sparsest tick pattern that still gives enough ticks, with ticks at least `spacing` pixels
  * apart.
  */
-function chooseTicks(low: number, high: number, scale: Scale, spacing: number): number[] {
+function chooseTicks(low: number, high: number, scale: LogScale, spacing: number): number[] {
   const choices = TICK_STEPS.map(({ digits, powers }) => {
     const ticks: number[] = [];
     for (let power = Math.floor(Math.log10(low)); 10 ** power <= high; power++) {
@@ -175,7 +175,7 @@ const TICK_TEXT: Readonly<Record<Exclude<TickFormat, 'none'>, string>> = {
  * Builds a Vega-Lite axis.
  * @param stripWord The tick label of the strip, if the scale has a strip.
  */
-function buildAxis(scale: Scale, ticks: readonly number[], format: TickFormat, stripWord: string): object {
+function buildAxis(scale: LogScale, ticks: readonly number[], format: TickFormat, stripWord: string): object {
   const plain = { title: null, aria: false, labelFlush: false, labelOverlap: false };
   if (format === 'none') return { ...plain, labels: false, grid: false };
   if (scale.strip[0] === scale.strip[1]) return { ...plain, values: ticks, labelExpr: TICK_TEXT[format] };
@@ -183,34 +183,34 @@ function buildAxis(scale: Scale, ticks: readonly number[], format: TickFormat, s
     ...plain,
     values: [...ticks, scale.beyond],
     labelExpr: `datum.value == ${scale.beyond} ? '${stripWord}' : ${TICK_TEXT[format]}`,
-    gridColor: gridColour(scale.beyond),
+    gridColor: buildGridLineColour(scale.beyond),
   };
 }
 
-function clampToScale({ values: [low, high] }: Scale, value: number): number {
+function clampToScale({ values: [low, high] }: LogScale, value: number): number {
   return Math.min(high, Math.max(low, value));
 }
 
 /** Converts a detection time to pixels from the left edge. Null is placed in the strip for missed crashes. */
-export function pixelX({ x }: PlotFrame, seconds: number | null): number {
+export function toPixelX({ x }: PlotFrame, seconds: number | null): number {
   return x.at(seconds === null ? x.beyond : clampToScale(x, seconds));
 }
 
 /**
  * Converts a value on the vertical axis to pixels from the top edge. Undefined is placed in the bottom strip.
  */
-export function pixelY({ y, height }: PlotFrame, amount: number | undefined): number {
+export function toPixelY({ y, height }: PlotFrame, amount: number | undefined): number {
   return height - y.at(amount === undefined ? y.beyond : clampToScale(y, amount));
 }
 
 /** Converts a position in pixels to the values on both axes. */
-export function valuesAt(frame: PlotFrame, pixel: Point): Point {
+export function pixelToAxisValues(frame: PlotFrame, pixel: Point2D): Point2D {
   return {
     x: Number(valueAt(frame.x, frame.width, pixel.x).toPrecision(6)),
     y: Number(valueAt(frame.y, frame.height, frame.height - pixel.y).toPrecision(6)),
   };
 }
 
-function valueAt({ domain: [low, high] }: Scale, length: number, pixel: number): number {
+function valueAt({ domain: [low, high] }: LogScale, length: number, pixel: number): number {
   return low * (high / low) ** (pixel / length);
 }

@@ -2,15 +2,15 @@
  * The chart of a sweep of heartbeat intervals. For each interval, it plots the detection time of the fastest
  * configuration within the budget against that configuration's traffic.
  */
-import type { Colour } from '../theme.ts';
-import { colour } from '../theme.ts';
-import { CalloutPlacer, type TextLine, wrapped } from './callouts.ts';
-import { symbolStyle } from './curves.ts';
-import { frameOf, type PlotFrame, pixelX, pixelY } from './frame.ts';
-import { type ChartMark, layersOf, ringMark, textMark } from './marks.ts';
+import type { ThemeColourName } from '../theme.ts';
+import { themeColour } from '../theme.ts';
+import { CalloutPlacer, type StyledTextLine, wrapLabelText } from './callouts.ts';
+import { buildCurveSymbolStyle } from './curves.ts';
+import { buildPlotFrame, type PlotFrame, toPixelX, toPixelY } from './frame.ts';
+import { type ChartMark, createHighlightRingMark, createTextMark, marksToVegaLayers } from './marks.ts';
 import type { PlotSize } from './model.ts';
 
-export interface IntervalPoint {
+export interface HeartbeatIntervalPoint {
   /** The first line of the point's label, such as "every 100 ms". */
   readonly title: string;
   /** Further lines of the point's label, the most important first. */
@@ -32,8 +32,8 @@ const RING_RADIUS_PX = 11;
  * Builds the axes and the Vega-Lite layers of the chart.
  * @param views The points for each false-positive budget, ordered from the shortest interval.
  */
-export function frontierPlot(
-  views: readonly (readonly IntervalPoint[])[],
+export function buildIntervalFrontierPlot(
+  views: readonly (readonly HeartbeatIntervalPoint[])[],
   size: PlotSize,
 ): { frame: PlotFrame; layers: object[] } {
   const points = views.flat().map(({ title, seconds, bytesPerSecond }) => ({
@@ -43,21 +43,23 @@ export function frontierPlot(
     x: { value: seconds },
     y: { value: bytesPerSecond },
   }));
-  const frame = frameOf([{ points, views: [] }], size, { x: 'seconds', y: 'bytes per second' });
+  const frame = buildPlotFrame([{ points, views: [] }], size, { x: 'seconds', y: 'bytes per second' });
   const scenes = views.map((view) => buildMarks(view, frame));
-  return { frame, layers: layersOf(scenes, frame) };
+  return { frame, layers: marksToVegaLayers(scenes, frame) };
 }
 
-function buildMarks(view: readonly IntervalPoint[], frame: PlotFrame): ChartMark[] {
+function buildMarks(view: readonly HeartbeatIntervalPoint[], frame: PlotFrame): ChartMark[] {
   const { width, height } = frame;
   if (view.length === 0) {
     const centre = { x: width / 2, y: height / 2 };
-    return [textMark('no configuration is within this budget', centre, 'center', { ink: 'soft', size: 12 })];
+    return [
+      createTextMark('no configuration is within this budget', centre, 'center', { ink: 'soft', size: 12 }),
+    ];
   }
   const placer = new CalloutPlacer({ left: 2, right: width + 4, top: -4, bottom: height - 1 });
   const points = view.map((point) => ({
     ...point,
-    at: { x: pixelX(frame, point.seconds), y: pixelY(frame, point.bytesPerSecond) },
+    at: { x: toPixelX(frame, point.seconds), y: toPixelY(frame, point.bytesPerSecond) },
   }));
   const marks: ChartMark[] = [];
   const joined = points.filter(({ caveat }) => caveat === undefined).map(({ at }) => at);
@@ -65,14 +67,14 @@ function buildMarks(view: readonly IntervalPoint[], frame: PlotFrame): ChartMark
     placer.avoidLine(joined);
     marks.push({
       role: 'curve',
-      style: { type: 'line', color: colour('muted'), strokeWidth: 1.5 },
+      style: { type: 'line', color: themeColour('muted'), strokeWidth: 1.5 },
       at: joined,
     });
   }
   for (const { at, isChosen, caveat } of points) {
-    const style = symbolStyle(0, isChosen ? 'best' : 'ink', 64, caveat !== undefined);
+    const style = buildCurveSymbolStyle(0, isChosen ? 'best' : 'ink', 64, caveat !== undefined);
     marks.push({ role: 'point', style, at: [at] });
-    if (isChosen) marks.push(ringMark(at, RING_RADIUS_PX, false));
+    if (isChosen) marks.push(createHighlightRingMark(at, RING_RADIUS_PX, false));
     placer.avoidSymbol(at, isChosen ? RING_RADIUS_PX + 1 : 5);
   }
   for (const point of points) {
@@ -94,12 +96,12 @@ function buildMarks(view: readonly IntervalPoint[], frame: PlotFrame): ChartMark
 
 /** Returns the versions of a point's label: the full text first, then shorter versions for crowded charts. */
 function listLabelVersions(
-  { title, details, caveat, isChosen }: IntervalPoint,
+  { title, details, caveat, isChosen }: HeartbeatIntervalPoint,
   maxWidth: number,
-): TextLine[][] {
-  const detailInk: Colour = isChosen ? 'best' : 'soft';
-  const heading: TextLine = { text: title, ink: isChosen ? 'best' : 'ink', size: 13, isBold: true };
-  const warning = caveat === undefined ? [] : wrapped(caveat, { ink: 'bad', size: 11 }, maxWidth);
-  const lines = details.map((text) => wrapped(text, { ink: detailInk, size: 11 }, maxWidth));
+): StyledTextLine[][] {
+  const detailInk: ThemeColourName = isChosen ? 'best' : 'soft';
+  const heading: StyledTextLine = { text: title, ink: isChosen ? 'best' : 'ink', size: 13, isBold: true };
+  const warning = caveat === undefined ? [] : wrapLabelText(caveat, { ink: 'bad', size: 11 }, maxWidth);
+  const lines = details.map((text) => wrapLabelText(text, { ink: detailInk, size: 11 }, maxWidth));
   return [lines.length, 1, 0].map((count) => [heading, ...lines.slice(0, count).flat(), ...warning]);
 }

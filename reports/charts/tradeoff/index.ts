@@ -4,19 +4,19 @@
  */
 import { resolveFalsePositiveBudget } from '../../../harness/judge/scoring/budget.ts';
 import type { ScenarioGroup } from '../../../harness/judge/scoring/summary.ts';
-import { WIDTH } from '../theme.ts';
-import { hasDetectionTimes, statisticOf, tradeoffData } from './data.ts';
-import { tradeoffSheet } from './sheet.ts';
+import { DEFAULT_CHART_WIDTH_PX } from '../theme.ts';
+import { buildTradeoffData, chooseSharedDetectionStatistic, hasDetectionTimes } from './data.ts';
+import { buildStandaloneTradeoffChart } from './sheet.ts';
 
-export const RATE_TITLE = 'False positives per link-hour';
+export const FALSE_POSITIVE_AXIS_TITLE = 'False positives per link-hour';
 
 /** Builds a trade-off chart with one panel per group. Returns undefined if no group has detection times. */
-export function tradeoffChart(groups: readonly ScenarioGroup[]): object | undefined {
+export function buildTradeoffChart(groups: readonly ScenarioGroup[]): object | undefined {
   const panels = groups.filter(hasDetectionTimes).map((group) => ({
     title: group.title ?? '',
-    xTitle: `Detection time, ${statisticOf(group)}`,
-    yTitle: RATE_TITLE,
-    data: tradeoffData(group, [resolveFalsePositiveBudget(group)]),
+    xTitle: `Detection time, ${chooseSharedDetectionStatistic(group)}`,
+    yTitle: FALSE_POSITIVE_AXIS_TITLE,
+    data: buildTradeoffData(group, [resolveFalsePositiveBudget(group)]),
   }));
-  return panels.length > 0 ? tradeoffSheet(panels, WIDTH) : undefined;
+  return panels.length > 0 ? buildStandaloneTradeoffChart(panels, DEFAULT_CHART_WIDTH_PX) : undefined;
 }

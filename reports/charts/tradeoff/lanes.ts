@@ -2,22 +2,22 @@
  * The trade-off chart for runs without any false positives. Only detection times differ, so each detector
  * gets its own horizontal lane.
  */
-import { colour } from '../theme.ts';
-import { CalloutPlacer, wrapped } from './callouts.ts';
+import { themeColour } from '../theme.ts';
+import { CalloutPlacer, wrapLabelText } from './callouts.ts';
 import {
+  buildCurveSymbolStyle,
+  buildRuledOutSymbolStyle,
   type ChartCurve,
-  curvesOf,
-  flawedStyle,
-  inkOf,
-  nameWithoutCurve,
-  spacedOut,
-  symbolStyle,
-  textInkOf,
+  chooseCurveColour,
+  chooseCurveLabelColour,
+  dropCrowdedPoints,
+  groupPointsIntoCurves,
+  stripCurveNamePrefix,
 } from './curves.ts';
 import type { PlotFrame } from './frame.ts';
-import { type ChartMark, layersOf, ringMark, zoneMark } from './marks.ts';
-import type { BudgetView, TradeoffData } from './model.ts';
-import type { ScatterOptions } from './scene.ts';
+import { type ChartMark, createHighlightRingMark, createShadedRectMark, marksToVegaLayers } from './marks.ts';
+import type { FalsePositiveBudgetView, TradeoffData } from './model.ts';
+import type { ScatterPlotOptions } from './scene.ts';
 
 const RING_RADIUS_PX = 7;
 /** The room above the first lane, which holds that lane's label. */
@@ -30,7 +30,7 @@ const MIN_ROOMY_LANE_PX = 25;
 
 interface LaneScene {
   readonly frame: PlotFrame;
-  readonly view: BudgetView;
+  readonly view: FalsePositiveBudgetView;
   readonly placer: CalloutPlacer;
   readonly isSmall: boolean;
   readonly isRoomy: boolean;
@@ -40,19 +40,20 @@ interface LaneScene {
  * Builds the Vega-Lite layers of a chart with one lane per detector.
  * @param frame A frame whose vertical axis is hidden.
  */
-export function laneLayers(
+export function buildDetectorLaneLayers(
   data: TradeoffData,
   frame: PlotFrame,
-  { curveOrder, isSmall }: ScatterOptions,
+  { curveOrder, isSmall }: ScatterPlotOptions,
 ): object[] {
   const { width, height, x } = frame;
-  const curves = curvesOf(data.points, frame, curveOrder);
+  const curves = groupPointsIntoCurves(data.points, frame, curveOrder);
   const laneHeight = (height - TOP_MARGIN_PX) / curves.length;
   const lanes = curves.map((curve, index) => {
     const y = TOP_MARGIN_PX + laneHeight * (index + 0.5);
     return { ...curve, points: curve.points.map((point) => ({ ...point, at: { x: point.at.x, y } })) };
   });
-  const missedZone = x.strip[0] < width ? [zoneMark({ x: x.strip[0], y: 0 }, { x: width, y: height })] : [];
+  const missedZone =
+    x.strip[0] < width ? [createShadedRectMark({ x: x.strip[0], y: 0 }, { x: width, y: height })] : [];
   const scenes = data.views.map((view) => {
     const placer = new CalloutPlacer({ left: -8, right: width + 4, top: -4, bottom: height });
     const scene = { frame, view, placer, isSmall, isRoomy: laneHeight >= MIN_ROOMY_LANE_PX };
@@ -65,11 +66,11 @@ export function laneLayers(
       ...ordered.flatMap((lane) => labelValues(lane, scene)),
     ];
   });
-  return layersOf(scenes, frame);
+  return marksToVegaLayers(scenes, frame);
 }
 
 function buildLaneMarks(lane: ChartCurve, { view, placer, isSmall }: LaneScene): ChartMark[] {
-  const ink = inkOf(lane, view.highlighted);
+  const ink = chooseCurveColour(lane, view.highlighted);
   const size = isSmall ? 20 : 36;
   const sound = lane.points.filter(({ flaw }) => flaw === undefined);
   const flawed = lane.points.filter(({ flaw }) => flaw !== undefined);
@@ -77,24 +78,31 @@ function buildLaneMarks(lane: ChartCurve, { view, placer, isSmall }: LaneScene):
   if (sound.length > 1) {
     const at = [sound[0]!.at, sound.at(-1)!.at];
     placer.avoidLine(at);
-    marks.push({ role: 'curve', style: { type: 'rule', color: colour(ink), strokeWidth: 1.25 }, at });
+    marks.push({ role: 'curve', style: { type: 'rule', color: themeColour(ink), strokeWidth: 1.25 }, at });
   }
-  for (const { at, flaw } of [...spacedOut(sound, 4), ...spacedOut(flawed, 4)]) {
+  for (const { at, flaw } of [...dropCrowdedPoints(sound, 4), ...dropCrowdedPoints(flawed, 4)]) {
     placer.avoidSymbol(at, 3);
-    const style = flaw === undefined ? symbolStyle(lane.rank, ink, size) : flawedStyle(1.25 * size);
+    const style =
+      flaw === undefined
+        ? buildCurveSymbolStyle(lane.rank, ink, size)
+        : buildRuledOutSymbolStyle(1.25 * size);
     marks.push({ role: 'point', style, at: [at] });
   }
   for (const { at } of lane.points.filter((point) => view.choices.some(({ id }) => id === point.id))) {
     placer.avoidSymbol(at, RING_RADIUS_PX);
-    marks.push(ringMark(at, RING_RADIUS_PX, view.isUndecided === true));
+    marks.push(createHighlightRingMark(at, RING_RADIUS_PX, view.isUndecided === true));
   }
   return marks;
 }
 
 function labelLane(lane: ChartCurve, { frame, view, placer, isSmall, isRoomy }: LaneScene): ChartMark[] {
-  const style = { ink: textInkOf(inkOf(lane, view.highlighted)), size: isSmall ? 11 : 12, isBold: isRoomy };
+  const style = {
+    ink: chooseCurveLabelColour(chooseCurveColour(lane, view.highlighted)),
+    size: isSmall ? 11 : 12,
+    isBold: isRoomy,
+  };
   // Non-breaking spaces keep the label on one line, so a long name is truncated instead of wrapped.
-  const [line] = wrapped(lane.name.replaceAll(' ', '\u00a0'), style, 0.8 * frame.width);
+  const [line] = wrapLabelText(lane.name.replaceAll(' ', '\u00a0'), style, 0.8 * frame.width);
   const first = lane.points[0]!.at;
   const last = lane.points.at(-1)!.at;
   const beside = [
@@ -114,6 +122,6 @@ function labelValues({ points }: ChartCurve, { placer, isSmall, isRoomy }: LaneS
   if (isSmall || !isRoomy || points.length < 2) return [];
   return points.flatMap((point) => {
     const below = { x: point.at.x, y: point.at.y + 21, align: 'center' as const };
-    return placer.placeCaption({ text: nameWithoutCurve(point), ink: 'soft', size: 11 }, [below]);
+    return placer.placeCaption({ text: stripCurveNamePrefix(point), ink: 'soft', size: 11 }, [below]);
   });
 }

@@ -1,7 +1,7 @@
 /** The marks of a trade-off chart, placed in pixels, and their conversion to the layers of a Vega-Lite chart. */
-import type { Point } from '../labels.ts';
-import { type Colour, colour } from '../theme.ts';
-import { type PlotFrame, valuesAt } from './frame.ts';
+import type { Point2D } from '../labels.ts';
+import { type ThemeColourName, themeColour } from '../theme.ts';
+import { type PlotFrame, pixelToAxisValues } from './frame.ts';
 
 /** The roles of marks in drawing order, from back to front. */
 const ROLES = ['zone', 'budget', 'leader', 'curve', 'interval', 'point', 'front', 'ring', 'label'] as const;
@@ -16,7 +16,7 @@ export interface ChartMark {
    * The mark's position in pixels: one point for a symbol or text, two corners for a rule or rectangle, and
    * any number of points for a line.
    */
-  readonly at: readonly Point[];
+  readonly at: readonly Point2D[];
   readonly text?: string;
   /** The label of the configuration that a symbol represents. Absent for other marks. */
   readonly id?: string;
@@ -24,38 +24,43 @@ export interface ChartMark {
   readonly description?: string | undefined;
 }
 
-export interface TextStyle {
-  readonly ink: Colour;
+export interface ChartTextStyle {
+  readonly ink: ThemeColourName;
   readonly size: number;
   readonly isBold?: boolean;
 }
 
-export type Align = 'left' | 'center' | 'right';
+export type TextAlign = 'left' | 'center' | 'right';
 
 /** Creates a text mark. `at.y` is the baseline of the text. */
-export function textMark(text: string, at: Point, align: Align, { ink, size, isBold }: TextStyle): ChartMark {
+export function createTextMark(
+  text: string,
+  at: Point2D,
+  align: TextAlign,
+  { ink, size, isBold }: ChartTextStyle,
+): ChartMark {
   const style = {
     type: 'text',
     align,
     baseline: 'alphabetic',
-    color: colour(ink),
+    color: themeColour(ink),
     fontSize: size,
     ...(isBold && { fontWeight: 700 }),
   };
   return { role: 'label', style, at: [at], text };
 }
 
-export function zoneMark(topLeft: Point, bottomRight: Point): ChartMark {
-  return { role: 'zone', style: { type: 'rect', color: colour('strip') }, at: [topLeft, bottomRight] };
+export function createShadedRectMark(topLeft: Point2D, bottomRight: Point2D): ChartMark {
+  return { role: 'zone', style: { type: 'rect', color: themeColour('strip') }, at: [topLeft, bottomRight] };
 }
 
 /** Creates the ring around a chosen configuration. The ring is grey and dashed if the choice is undecided. */
-export function ringMark(at: Point, radius: number, isUndecided: boolean): ChartMark {
+export function createHighlightRingMark(at: Point2D, radius: number, isUndecided: boolean): ChartMark {
   const style = {
     type: 'point',
     opacity: 1,
     size: 4 * radius ** 2,
-    stroke: colour(isUndecided ? 'soft' : 'best'),
+    stroke: themeColour(isUndecided ? 'soft' : 'best'),
     strokeWidth: 1.5,
     ...(isUndecided && { strokeDash: [3, 3] }),
   };
@@ -63,14 +68,14 @@ export function ringMark(at: Point, radius: number, isUndecided: boolean): Chart
 }
 
 /** Separates the id of a symbol from its description in the `description` channel. */
-export const DESCRIPTION_SEPARATOR = ' \u2063 ';
+export const ID_DESCRIPTION_SEPARATOR = ' \u2063 ';
 
 /**
  * Converts marks to Vega-Lite layers, drawing a mark that several scenes share only once. Unless a layer
  * belongs to all scenes, its name lists its scenes: `b0_b2_7` is layer 7, shown in scenes 0 and 2.
  * @param scenes The marks of the whole chart, once for each false-positive budget.
  */
-export function layersOf(scenes: readonly (readonly ChartMark[])[], frame: PlotFrame): object[] {
+export function marksToVegaLayers(scenes: readonly (readonly ChartMark[])[], frame: PlotFrame): object[] {
   const distinct = new Map<string, { mark: ChartMark; scenes: Set<number> }>();
   for (const [index, scene] of scenes.entries()) {
     for (const mark of scene) {
@@ -122,7 +127,7 @@ function toDataRows(
   index: number,
   frame: PlotFrame,
 ): object[] {
-  const corners = at.map((pixel) => valuesAt(frame, pixel));
+  const corners = at.map((pixel) => pixelToAxisValues(frame, pixel));
   if (style.type === 'line') return corners.map((corner, order) => ({ ...corner, line: index, order }));
   const [first, second] = corners;
   return [
@@ -130,7 +135,7 @@ function toDataRows(
       ...first,
       ...(second && { x2: second.x, y2: second.y }),
       ...(text !== undefined && { text }),
-      ...(id !== undefined && { id, description: `${id}${DESCRIPTION_SEPARATOR}${description}` }),
+      ...(id !== undefined && { id, description: `${id}${ID_DESCRIPTION_SEPARATOR}${description}` }),
     },
   ];
 }

@@ -24,7 +24,7 @@ export interface TradeoffPoint {
 }
 
 /** The parts of a chart that depend on the false-positive budget. */
-export interface BudgetView {
+export interface FalsePositiveBudgetView {
   /** The rate at which the budget line is drawn. Absent if the vertical axis is not a false-positive rate. */
   readonly budget?: number;
   /**
@@ -48,7 +48,7 @@ export interface TradeoffData {
    * One view per false-positive budget. The page shows one view at a time, and finds a view's layers by their
    * names, such as `b0_b2_7`.
    */
-  readonly views: readonly BudgetView[];
+  readonly views: readonly FalsePositiveBudgetView[];
   /**
    * The caption of the shaded zone below the lowest upper bound, where rates are too low for the run to
    * measure.

@@ -2,21 +2,21 @@
  * Chooses and places the labels of a trade-off chart. In order of importance, they show the chosen
  * configuration, the names of curves, flaws, and parameter values.
  */
-import { alongLines, type Point } from '../labels.ts';
-import { type TextLine, wrapped } from './callouts.ts';
+import { type Point2D, samplePolyline } from '../labels.ts';
+import { type StyledTextLine, wrapLabelText } from './callouts.ts';
 import {
+  areCurvesCoincident,
   type ChartCurve,
-  coincide,
-  distanceBetween,
-  inkOf,
-  nameWithoutCurve,
-  type PlacedPoint,
-  pathOf,
-  spacedOut,
-  textInkOf,
+  chooseCurveColour,
+  chooseCurveLabelColour,
+  distanceBetweenPoints,
+  dropCrowdedPoints,
+  getCurveLabelAnchors,
+  type PositionedTradeoffPoint,
+  stripCurveNamePrefix,
 } from './curves.ts';
-import type { ChartMark, TextStyle } from './marks.ts';
-import type { Scene } from './scene.ts';
+import type { ChartMark, ChartTextStyle } from './marks.ts';
+import type { ScatterDrawingContext } from './scene.ts';
 
 /**
  * With more curves than this, curve names are not bold, and most curves get no parameter values beside their
@@ -31,15 +31,19 @@ const MAX_UNCROWDED_POINTS = 40;
 const AREA_PER_LABEL = 4500;
 const MAX_FLAW_LABELS = 4;
 
-function wrapForScene(text: string, style: TextStyle, { frame, isSmall }: Scene): TextLine[] {
-  return wrapped(text, style, isSmall ? 0.7 * frame.width : Math.min(230, 0.62 * frame.width));
+function wrapForScene(
+  text: string,
+  style: ChartTextStyle,
+  { frame, isSmall }: ScatterDrawingContext,
+): StyledTextLine[] {
+  return wrapLabelText(text, style, isSmall ? 0.7 * frame.width : Math.min(230, 0.62 * frame.width));
 }
 
-function computeMaxLabels({ frame }: Scene): number {
+function computeMaxLabels({ frame }: ScatterDrawingContext): number {
   return Math.ceil((frame.width * frame.height) / AREA_PER_LABEL);
 }
 
-export function labelChoices(scene: Scene): ChartMark[] {
+export function placeChosenConfigurationLabels(scene: ScatterDrawingContext): ChartMark[] {
   const { chosen, view, placer, ringRadius, isSmall } = scene;
   if (isSmall) return [];
   const ink = view.isUndecided ? 'ink' : 'best';
@@ -58,7 +62,7 @@ export function labelChoices(scene: Scene): ChartMark[] {
  * single point is labelled with that configuration's name. Curves that coincide share a label, as in `fixed =
  * chen`.
  */
-export function labelCurves(scene: Scene): { marks: ChartMark[]; unlabelled: string[] } {
+export function placeCurveLabels(scene: ScatterDrawingContext): { marks: ChartMark[]; unlabelled: string[] } {
   const { curves, view, chosen, placer, isSmall, ringRadius } = scene;
   const isLabelledAsChoice = (curve: ChartCurve): boolean =>
     !isSmall && chosen.includes(findLonePoint(curve)!);
@@ -71,10 +75,10 @@ export function labelCurves(scene: Scene): { marks: ChartMark[]; unlabelled: str
   const unlabelled: string[] = [];
   for (const [index, coincident] of groupCoincidentCurves(ordered).entries()) {
     const [curve] = coincident as [ChartCurve];
-    const path = pathOf(curve);
+    const path = getCurveLabelAnchors(curve);
     const isProminent = !isSmall && curves.length <= MAX_PROMINENT_CURVES;
     const style = {
-      ink: textInkOf(inkOf(curve, view.highlighted)),
+      ink: chooseCurveLabelColour(chooseCurveColour(curve, view.highlighted)),
       size: isProminent ? 13 : 11,
       isBold: curves.length <= MAX_PROMINENT_CURVES,
     };
@@ -88,7 +92,7 @@ export function labelCurves(scene: Scene): { marks: ChartMark[]; unlabelled: str
         path,
         curves.filter((other) => !coincident.includes(other)),
       ),
-      gap: chosen.some((point) => distanceBetween(point.at, path[0]!.at) < 3)
+      gap: chosen.some((point) => distanceBetweenPoints(point.at, path[0]!.at) < 3)
         ? ringRadius + 3
         : isSmall
           ? 6
@@ -107,19 +111,22 @@ export function labelCurves(scene: Scene): { marks: ChartMark[]; unlabelled: str
  * Returns the possible anchors of a curve's label, in order along the curve. Anchors that lie on another
  * curve come last.
  */
-function listLabelAnchors(path: readonly PlacedPoint[], others: readonly ChartCurve[]): Point[] {
-  const foreign = others.flatMap((other) => alongLines(pathOf(other).map(({ at }) => at)));
-  const isShared = (anchor: Point): number =>
-    Number(foreign.some((point) => distanceBetween(point, anchor) < 4));
+function listLabelAnchors(
+  path: readonly PositionedTradeoffPoint[],
+  others: readonly ChartCurve[],
+): Point2D[] {
+  const foreign = others.flatMap((other) => samplePolyline(getCurveLabelAnchors(other).map(({ at }) => at)));
+  const isShared = (anchor: Point2D): number =>
+    Number(foreign.some((point) => distanceBetweenPoints(point, anchor) < 4));
   const sound = path.filter(({ flaw }) => flaw === undefined);
-  return spacedOut(sound.length > 0 ? sound : path, 20)
+  return dropCrowdedPoints(sound.length > 0 ? sound : path, 20)
     .map(({ at }) => at)
     .sort((a, b) => isShared(a) - isShared(b));
 }
 
 /** Returns the single point that represents a curve without a line, or undefined if the curve has several. */
-function findLonePoint(curve: ChartCurve): PlacedPoint | undefined {
-  const path = pathOf(curve);
+function findLonePoint(curve: ChartCurve): PositionedTradeoffPoint | undefined {
+  const path = getCurveLabelAnchors(curve);
   return path.length === 1 ? path[0] : undefined;
 }
 
@@ -127,8 +134,9 @@ function getLonePointFlaw(curve: ChartCurve): string | undefined {
   return findLonePoint(curve)?.flaw;
 }
 
-function isParetoOptimal({ at, flaw }: PlacedPoint, curves: readonly ChartCurve[]): boolean {
-  const dominates = (other: PlacedPoint): boolean => !other.flaw && other.at.x < at.x && other.at.y >= at.y;
+function isParetoOptimal({ at, flaw }: PositionedTradeoffPoint, curves: readonly ChartCurve[]): boolean {
+  const dominates = (other: PositionedTradeoffPoint): boolean =>
+    !other.flaw && other.at.x < at.x && other.at.y >= at.y;
   return flaw === undefined && !curves.some(({ points }) => points.some(dominates));
 }
 
@@ -136,7 +144,7 @@ function groupCoincidentCurves(curves: readonly ChartCurve[]): ChartCurve[][] {
   const groups: ChartCurve[][] = [];
   for (const curve of curves) {
     const group = groups.find(
-      ([first]) => coincide(first!, curve) && getLonePointFlaw(first!) === getLonePointFlaw(curve),
+      ([first]) => areCurvesCoincident(first!, curve) && getLonePointFlaw(first!) === getLonePointFlaw(curve),
     );
     if (group) group.push(curve);
     else groups.push([curve]);
@@ -150,7 +158,7 @@ function formatSharedName(curves: readonly ChartCurve[], isSmall: boolean): stri
 }
 
 /** Labels individual points with their flaws and their parameter values. */
-export function labelPoints(scene: Scene): ChartMark[] {
+export function placePointLabels(scene: ScatterDrawingContext): ChartMark[] {
   const { curves, chosen, view, placer, isSmall } = scene;
   if (isSmall) return [];
   const pointCount = curves.flatMap(({ points }) => points).length;
@@ -163,7 +171,7 @@ export function labelPoints(scene: Scene): ChartMark[] {
   const flawed = sweeps.flatMap(({ points }) => points.filter(({ flaw }) => flaw !== undefined));
   // The flawed points that look best (lowest on the chart) are labelled first, because they most need
   // explaining.
-  const explained = spacedOut(
+  const explained = dropCrowdedPoints(
     flawed.filter((point) => !labelled.includes(point)).sort((a, b) => b.at.y - a.at.y),
     isFew ? 0 : 40,
   ).slice(0, isFew ? MAX_FULLY_LABELLED_POINTS : MAX_FLAW_LABELS);
@@ -181,13 +189,13 @@ export function labelPoints(scene: Scene): ChartMark[] {
       const candidates = new Set([...joined, ...curve.points]);
       const points = isFew
         ? [...candidates]
-        : spacedOut(isCrowded ? joined : [...candidates], isCrowded ? 70 : 24);
+        : dropCrowdedPoints(isCrowded ? joined : [...candidates], isCrowded ? 70 : 24);
       const foreign = curves.flatMap((other) => (other === curve ? [] : other.points));
       // A bare parameter value is unambiguous only for a point on a line and away from other curves.
-      const isClear = (point: PlacedPoint): boolean =>
+      const isClear = (point: PositionedTradeoffPoint): boolean =>
         joined.length > 1 &&
         joined.includes(point) &&
-        foreign.every(({ at }) => distanceBetween(at, point.at) > 32);
+        foreign.every(({ at }) => distanceBetweenPoints(at, point.at) > 32);
       return points.map((point) => ({
         point,
         text: isClear(point) ? formatParameterLabel(point) : point.name,
@@ -206,7 +214,7 @@ export function labelPoints(scene: Scene): ChartMark[] {
  * Shortens a point's name to its parameter value, so that `fixed 650ms` becomes `650ms`. A bare number keeps
  * its detector's name, as in `phi 8`, because it would otherwise look like an axis value.
  */
-function formatParameterLabel(point: PlacedPoint): string {
-  const rest = nameWithoutCurve(point);
+function formatParameterLabel(point: PositionedTradeoffPoint): string {
+  const rest = stripCurveNamePrefix(point);
   return /^[\d.]+$/.test(rest) ? point.name : rest;
 }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { frameOf } from './frame.ts';
-import type { BudgetView, TradeoffPoint } from './model.ts';
-import { scatterOf } from './scatter.ts';
+import { buildPlotFrame } from './frame.ts';
+import type { FalsePositiveBudgetView, TradeoffPoint } from './model.ts';
+import { buildScatterPlot } from './scatter.ts';
 
 interface Layer {
   readonly name?: string;
@@ -16,13 +16,16 @@ function point(name: string, seconds: number | null, rate: number, more = {}): T
 }
 
 const FIXED = [point('fixed 200ms', 0.2, 400), point('fixed 400ms', 0.4, 20), point('fixed 800ms', 0.8, 0)];
-const VIEW: BudgetView = { budget: 1, choices: [{ id: 'fixed 800ms' }], highlighted: ['fixed'] };
+const VIEW: FalsePositiveBudgetView = { budget: 1, choices: [{ id: 'fixed 800ms' }], highlighted: ['fixed'] };
 
-function layersOf(points: readonly TradeoffPoint[], views: readonly BudgetView[] = [VIEW]): Layer[] {
+function layersOf(
+  points: readonly TradeoffPoint[],
+  views: readonly FalsePositiveBudgetView[] = [VIEW],
+): Layer[] {
   const data = { points, views };
-  const frame = frameOf([data], { width: 630, height: 270 }, { x: 'seconds', y: 'number' });
+  const frame = buildPlotFrame([data], { width: 630, height: 270 }, { x: 'seconds', y: 'number' });
   const curveOrder = [...new Set(points.map(({ curve }) => curve))];
-  return scatterOf(data, frame, { curveOrder, isSmall: false }).layers as Layer[];
+  return buildScatterPlot(data, frame, { curveOrder, isSmall: false }).layers as Layer[];
 }
 
 function rowsOf(layers: readonly Layer[], role: string): Record<string, unknown>[] {

@@ -3,25 +3,25 @@
  * detector.
  */
 import { findMin } from '../../../harness/base/stats/arrays.ts';
-import { type Colour, colour } from '../theme.ts';
+import { type ThemeColourName, themeColour } from '../theme.ts';
 import { CalloutPlacer } from './callouts.ts';
 import {
+  buildCurveSymbolStyle,
+  buildNoFalsePositivesSymbolStyle,
+  buildRuledOutSymbolStyle,
   type ChartCurve,
-  curvesOf,
-  flawedStyle,
-  inkOf,
-  noneSeenStyle,
-  type PlacedPoint,
-  spacedOut,
-  symbolStyle,
+  chooseCurveColour,
+  dropCrowdedPoints,
+  groupPointsIntoCurves,
+  type PositionedTradeoffPoint,
 } from './curves.ts';
-import { isNoneSeen, type PlotFrame, pixelX, pixelY } from './frame.ts';
-import { type ChartMark, layersOf, ringMark, zoneMark } from './marks.ts';
+import { hasZeroYValue, type PlotFrame, toPixelX, toPixelY } from './frame.ts';
+import { type ChartMark, createHighlightRingMark, createShadedRectMark, marksToVegaLayers } from './marks.ts';
 import type { TradeoffData } from './model.ts';
-import { labelChoices, labelCurves, labelPoints } from './scatter-labels.ts';
-import type { ScatterOptions, Scene } from './scene.ts';
+import { placeChosenConfigurationLabels, placeCurveLabels, placePointLabels } from './scatter-labels.ts';
+import type { ScatterDrawingContext, ScatterPlotOptions } from './scene.ts';
 
-export interface Scatter {
+export interface ScatterPlotLayers {
   readonly layers: readonly object[];
   /** The names of the curves whose labels did not fit in the chart. */
   readonly unlabelled: readonly string[];
@@ -34,21 +34,25 @@ const PANEL_SYMBOL_SIZE = 20;
 const MAX_FULL_SIZE_POINTS = 40;
 const MAX_FULL_SIZE_POINTS_IN_PANEL = 12;
 
-export function scatterOf(data: TradeoffData, frame: PlotFrame, options: ScatterOptions): Scatter {
-  const curves = curvesOf(data.points, frame, options.curveOrder);
+export function buildScatterPlot(
+  data: TradeoffData,
+  frame: PlotFrame,
+  options: ScatterPlotOptions,
+): ScatterPlotLayers {
+  const curves = groupPointsIntoCurves(data.points, frame, options.curveOrder);
   const points = curves.flatMap((curve) => curve.points);
   const ringRadius = options.isSmall ? 7 : 11;
   const unlabelled = new Set<string>();
   const scenes = data.views.map((view) => {
     const choices = view.choices.flatMap(({ id }) => points.find((point) => point.id === id) ?? []);
-    const scene: Scene = {
+    const scene: ScatterDrawingContext = {
       ...options,
       frame,
       curves,
       view,
       placer: new CalloutPlacer({ left: 2, right: frame.width + 4, top: -4, bottom: frame.height - 1 }),
       // If the rings of tied configurations would overlap and hide their points, only the first gets a ring.
-      chosen: spacedOut(choices, 2 * ringRadius),
+      chosen: dropCrowdedPoints(choices, 2 * ringRadius),
       ringRadius,
     };
     // All shapes are drawn first, so that the placer knows every obstacle before it places a label.
@@ -58,41 +62,41 @@ export function scatterOf(data: TradeoffData, frame: PlotFrame, options: Scatter
       ...curves.flatMap((curve) => drawCurve(curve, points.length, scene)),
       ...drawChoiceRings(scene),
     ];
-    const choiceLabels = labelChoices(scene);
+    const choiceLabels = placeChosenConfigurationLabels(scene);
     const captions = [...placeBudgetCaption(scene), ...placeZoneCaption(data, points, scene)];
-    const names = labelCurves(scene);
+    const names = placeCurveLabels(scene);
     for (const name of names.unlabelled) unlabelled.add(name);
-    return [...drawing, ...choiceLabels, ...captions, ...names.marks, ...labelPoints(scene)];
+    return [...drawing, ...choiceLabels, ...captions, ...names.marks, ...placePointLabels(scene)];
   });
-  return { layers: layersOf(scenes, frame), unlabelled: [...unlabelled] };
+  return { layers: marksToVegaLayers(scenes, frame), unlabelled: [...unlabelled] };
 }
 
 /**
  * Returns the lowest rate that the run could have measured: the lowest upper bound among the points without
  * false positives.
  */
-function findLowestUpperBound(points: readonly PlacedPoint[]): number | undefined {
-  const bounds = points.filter(isNoneSeen).flatMap(({ y }) => y.high || []);
+function findLowestUpperBound(points: readonly PositionedTradeoffPoint[]): number | undefined {
+  const bounds = points.filter(hasZeroYValue).flatMap(({ y }) => y.high || []);
   return bounds.length > 0 ? findMin(bounds) : undefined;
 }
 
-function drawShadedZones(points: readonly PlacedPoint[], frame: PlotFrame): ChartMark[] {
+function drawShadedZones(points: readonly PositionedTradeoffPoint[], frame: PlotFrame): ChartMark[] {
   const { width, height, x, y } = frame;
   const bound = findLowestUpperBound(points);
-  const top = bound === undefined ? height - y.strip[1] : pixelY(frame, bound);
+  const top = bound === undefined ? height - y.strip[1] : toPixelY(frame, bound);
   const corners = [
     { x: 0, y: top },
     { x: x.strip[0], y: 0 },
   ];
   return corners
     .filter((corner) => corner.x < width && corner.y < height)
-    .map((corner) => zoneMark(corner, { x: width, y: height }));
+    .map((corner) => createShadedRectMark(corner, { x: width, y: height }));
 }
 
 function placeZoneCaption(
   { unobservable }: TradeoffData,
-  points: readonly PlacedPoint[],
-  scene: Scene,
+  points: readonly PositionedTradeoffPoint[],
+  scene: ScatterDrawingContext,
 ): ChartMark[] {
   const { frame, placer, isSmall } = scene;
   if (isSmall || unobservable === undefined || findLowestUpperBound(points) === undefined) return [];
@@ -103,18 +107,23 @@ function placeZoneCaption(
   ]);
 }
 
-function drawBudgetLine({ view, frame, placer, isSmall }: Scene): ChartMark[] {
+function drawBudgetLine({ view, frame, placer, isSmall }: ScatterDrawingContext): ChartMark[] {
   if (view.budget === undefined) return [];
-  const y = pixelY(frame, view.budget);
+  const y = toPixelY(frame, view.budget);
   const at = [0, frame.width].map((x) => ({ x, y }));
   placer.avoidLine(at);
-  const style = { type: 'rule', color: colour('bad'), strokeWidth: isSmall ? 1 : 1.25, strokeDash: [5, 3] };
+  const style = {
+    type: 'rule',
+    color: themeColour('bad'),
+    strokeWidth: isSmall ? 1 : 1.25,
+    strokeDash: [5, 3],
+  };
   return [{ role: 'budget', style, at }];
 }
 
-function placeBudgetCaption({ view, frame, placer, isSmall }: Scene): ChartMark[] {
+function placeBudgetCaption({ view, frame, placer, isSmall }: ScatterDrawingContext): ChartMark[] {
   if (view.budget === undefined || isSmall) return [];
-  const line = pixelY(frame, view.budget);
+  const line = toPixelY(frame, view.budget);
   const places = [line - 3, line + 18].flatMap((y) => [
     { x: 4, y, align: 'left' as const },
     { x: frame.width - 4, y, align: 'right' as const },
@@ -126,7 +135,7 @@ function placeBudgetCaption({ view, frame, placer, isSmall }: Scene): ChartMark[
  * Draws a ring around each chosen configuration. The symbol is redrawn too, because in its curve it may be
  * grey, small or omitted.
  */
-function drawChoiceRings(scene: Scene): ChartMark[] {
+function drawChoiceRings(scene: ScatterDrawingContext): ChartMark[] {
   const { chosen, curves, placer, ringRadius, view, isSmall } = scene;
   const isUndecided = view.isUndecided === true;
   return chosen.flatMap((point): ChartMark[] => {
@@ -134,25 +143,25 @@ function drawChoiceRings(scene: Scene): ChartMark[] {
     const curve = curves.find(({ name }) => name === point.curve)!;
     const size = isSmall ? PANEL_SYMBOL_SIZE : SYMBOL_SIZE;
     const { style, at } = drawSymbol(point, curve, isUndecided ? 'soft' : 'best', size, scene);
-    return [{ role: 'ring', style, at }, ringMark(point.at, ringRadius, isUndecided)];
+    return [{ role: 'ring', style, at }, createHighlightRingMark(point.at, ringRadius, isUndecided)];
   });
 }
 
-function drawCurve(curve: ChartCurve, pointCount: number, scene: Scene): ChartMark[] {
+function drawCurve(curve: ChartCurve, pointCount: number, scene: ScatterDrawingContext): ChartMark[] {
   const { view, isSmall } = scene;
-  const ink = inkOf(curve, view.highlighted);
+  const ink = chooseCurveColour(curve, view.highlighted);
   const isCrowded = pointCount > (isSmall ? MAX_FULL_SIZE_POINTS_IN_PANEL : MAX_FULL_SIZE_POINTS);
   const sound = curve.points.filter(({ flaw }) => flaw === undefined);
   const flawed = curve.points.filter(({ flaw }) => flaw !== undefined);
   // The points are thinned from the slow end, so that the first point without false positives keeps its
   // symbol.
   const joined = curve.joined.filter((point) => sound.includes(point)).toReversed();
-  const prominent = isCrowded ? spacedOut(joined, isSmall ? 12 : 14) : joined;
+  const prominent = isCrowded ? dropCrowdedPoints(joined, isSmall ? 12 : 14) : joined;
   const others = sound.filter((point) => !joined.includes(point));
-  const minor = isCrowded ? spacedOut(others, isSmall ? 12 : 7) : others;
-  const crosses = isCrowded ? spacedOut(flawed, isSmall ? 6 : 4) : flawed;
+  const minor = isCrowded ? dropCrowdedPoints(others, isSmall ? 12 : 7) : others;
+  const crosses = isCrowded ? dropCrowdedPoints(flawed, isSmall ? 6 : 4) : flawed;
   const size = isSmall ? PANEL_SYMBOL_SIZE : SYMBOL_SIZE;
-  const grey = inkOf(curve, []);
+  const grey = chooseCurveColour(curve, []);
   return [
     ...drawCurveLines(curve, ink, scene),
     ...prominent.flatMap((point) => drawErrorBars(point, ink, scene)),
@@ -166,19 +175,28 @@ function drawCurve(curve: ChartCurve, pointCount: number, scene: Scene): ChartMa
 /**
  * Draws an ✕ for a flawed point. If the point is plotted at an upper bound, a faint ▽ is drawn behind the ✕.
  */
-function drawFlawedPoint(point: PlacedPoint, curve: ChartCurve, size: number, scene: Scene): ChartMark[] {
+function drawFlawedPoint(
+  point: PositionedTradeoffPoint,
+  curve: ChartCurve,
+  size: number,
+  scene: ScatterDrawingContext,
+): ChartMark[] {
   const cross = drawSymbol(point, curve, 'bad', size, scene);
-  if (!isNoneSeen(point) || scene.isSmall) return [cross];
+  if (!hasZeroYValue(point) || scene.isSmall) return [cross];
   scene.placer.avoidSymbol(point.at, 9);
-  const style = { ...noneSeenStyle('muted', 2.6 * size), strokeWidth: 1 };
+  const style = { ...buildNoFalsePositivesSymbolStyle('muted', 2.6 * size), strokeWidth: 1 };
   return [{ role: 'point', style, at: [point.at] }, cross];
 }
 
-function drawCurveLines({ joined }: ChartCurve, ink: Colour, { placer, isSmall }: Scene): ChartMark[] {
-  const seen = joined.filter((point) => !isNoneSeen(point)).map(({ at }) => at);
-  const noneSeen = joined.find(isNoneSeen);
+function drawCurveLines(
+  { joined }: ChartCurve,
+  ink: ThemeColourName,
+  { placer, isSmall }: ScatterDrawingContext,
+): ChartMark[] {
+  const seen = joined.filter((point) => !hasZeroYValue(point)).map(({ at }) => at);
+  const noneSeen = joined.find(hasZeroYValue);
   const strokeWidth = (ink === 'best' ? 2.25 : 1.5) * (isSmall ? 0.75 : 1);
-  const solid = { type: 'line', color: colour(ink), strokeWidth, strokeJoin: 'round' };
+  const solid = { type: 'line', color: themeColour(ink), strokeWidth, strokeJoin: 'round' };
   const dotted = { ...solid, strokeWidth: 1.25, strokeDash: [2, 3] };
   const marks: ChartMark[] = [];
   if (seen.length > 1) marks.push({ role: 'curve', style: solid, at: seen });
@@ -189,17 +207,21 @@ function drawCurveLines({ joined }: ChartCurve, ink: Colour, { placer, isSmall }
 }
 
 /** Draws a point's 95% confidence intervals, except those so short that the symbol would hide them. */
-function drawErrorBars(point: PlacedPoint, ink: Colour, { frame, placer, isSmall }: Scene): ChartMark[] {
+function drawErrorBars(
+  point: PositionedTradeoffPoint,
+  ink: ThemeColourName,
+  { frame, placer, isSmall }: ScatterDrawingContext,
+): ChartMark[] {
   const { x, y, at } = point;
   const horizontal = [x.low, x.high].map((end) => ({
-    x: x.value !== null && typeof end === 'number' ? pixelX(frame, end) : at.x,
+    x: x.value !== null && typeof end === 'number' ? toPixelX(frame, end) : at.x,
     y: at.y,
   }));
   const vertical = [y.low, y.high].map((end) => ({
     x: at.x,
-    y: !isNoneSeen(point) && typeof end === 'number' ? pixelY(frame, end) : at.y,
+    y: !hasZeroYValue(point) && typeof end === 'number' ? toPixelY(frame, end) : at.y,
   }));
-  const style = { type: 'rule', color: colour(ink), strokeWidth: 1 };
+  const style = { type: 'rule', color: themeColour(ink), strokeWidth: 1 };
   return [horizontal, vertical]
     .filter(([from, to]) => Math.hypot(to!.x - from!.x, to!.y - from!.y) > (isSmall ? 4 : 6))
     .map((ends) => {
@@ -209,16 +231,18 @@ function drawErrorBars(point: PlacedPoint, ink: Colour, { frame, placer, isSmall
 }
 
 function drawSymbol(
-  point: PlacedPoint,
+  point: PositionedTradeoffPoint,
   { rank }: ChartCurve,
-  ink: Colour,
+  ink: ThemeColourName,
   size: number,
-  scene: Scene,
+  scene: ScatterDrawingContext,
 ): ChartMark {
   const { id, at, flaw, description } = point;
   const isHollow = scene.view.hollow?.includes(id);
-  const sound = isNoneSeen(point) ? noneSeenStyle(ink, size) : symbolStyle(rank, ink, size, isHollow);
-  const style = flaw === undefined ? sound : flawedStyle(Math.round(size));
+  const sound = hasZeroYValue(point)
+    ? buildNoFalsePositivesSymbolStyle(ink, size)
+    : buildCurveSymbolStyle(rank, ink, size, isHollow);
+  const style = flaw === undefined ? sound : buildRuledOutSymbolStyle(Math.round(size));
   scene.placer.avoidSymbol(at, Math.sqrt(style['size'] as number) / 2 + 1);
   const isInFront = ink === 'best' || flaw !== undefined;
   return { role: isInFront ? 'front' : 'point', style, at: [at], ...(!scene.isSmall && { id, description }) };

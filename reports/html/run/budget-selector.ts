@@ -11,7 +11,11 @@ import {
   findFastestWithinBudget,
   isRunTooShortToChoose,
 } from '../../../harness/judge/scoring/within-budget.ts';
-import { detectionTimeOf, hasDetectionTimes, statisticOf } from '../../charts/tradeoff/data.ts';
+import {
+  chooseSharedDetectionStatistic,
+  getDetectionTimeStatistic,
+  hasDetectionTimes,
+} from '../../charts/tradeoff/data.ts';
 import { showFalsePositiveRate, showNumber } from '../../quantities.ts';
 import { type Html, html } from '../markup.ts';
 import {
@@ -72,8 +76,8 @@ function renderBudgetChoice(group: ScenarioGroup, budget: number): Html {
       : 'may be within budget';
     return html`<b>This run is too short to decide:</b> ${name} ${reason}.`;
   }
-  const statistic = statisticOf(group);
-  const time = `${statistic} ${formatMeasuredSeconds(detectionTimeOf(setting, statistic))}`;
+  const statistic = chooseSharedDetectionStatistic(group);
+  const time = `${statistic} ${formatMeasuredSeconds(getDetectionTimeStatistic(setting, statistic))}`;
   const names = rivals.length === 1 ? rivals[0]!.name : `${rivals.length} others`;
   const limit =
     budget === resolveFalsePositiveBudget(group) && reliesOnThresholds(setting) ? 'the thresholds' : 'budget';
@@ -91,9 +95,9 @@ function renderBudgetChoice(group: ScenarioGroup, budget: number): Html {
  * Returns an empty string if there is nothing to explain.
  */
 function explainFasterRival(group: ScenarioGroup, chosen: ConfigurationSummary, budget: number): string {
-  const statistic = statisticOf(group);
+  const statistic = chooseSharedDetectionStatistic(group);
   const getTime = (setting: ConfigurationSummary): number =>
-    detectionTimeOf(setting, statistic) ?? Number.POSITIVE_INFINITY;
+    getDetectionTimeStatistic(setting, statistic) ?? Number.POSITIVE_INFINITY;
   const [fastestRival] = group.configurations
     .filter(
       ({ flaw, unnoticed, isComparable, modelOf }) => !flaw && unnoticed === 0 && isComparable && !modelOf,

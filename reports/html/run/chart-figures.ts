@@ -10,19 +10,19 @@ import {
   type HeartbeatIntervalSweep,
 } from '../../../harness/judge/scoring/frontier.ts';
 import type { ScenarioGroup } from '../../../harness/judge/scoring/summary.ts';
-import { curveNamesOf } from '../../charts/tradeoff/curves.ts';
+import { listCurveNames } from '../../charts/tradeoff/curves.ts';
 import {
-  flawsIn,
+  buildHeartbeatIntervalPoints,
+  chooseSharedDetectionStatistic,
+  describeTrafficAxis,
   hasDetectionTimes,
-  intervalPoints,
-  statisticOf,
-  trafficAxisOf,
+  summarizePointFlaws,
 } from '../../charts/tradeoff/data.ts';
-import { type AxisFormats, frameOf, isNoneSeen } from '../../charts/tradeoff/frame.ts';
-import { frontierPlot } from '../../charts/tradeoff/frontier.ts';
-import { laneLayers } from '../../charts/tradeoff/lanes.ts';
+import { type AxisTickFormats, buildPlotFrame, hasZeroYValue } from '../../charts/tradeoff/frame.ts';
+import { buildIntervalFrontierPlot } from '../../charts/tradeoff/frontier.ts';
+import { buildDetectorLaneLayers } from '../../charts/tradeoff/lanes.ts';
 import type { PlotSize, TradeoffData } from '../../charts/tradeoff/model.ts';
-import { scatterOf } from '../../charts/tradeoff/scatter.ts';
+import { buildScatterPlot } from '../../charts/tradeoff/scatter.ts';
 import { showHeartbeatInterval } from '../../quantities.ts';
 import { fewOf } from '../../text.ts';
 import { type Html, html } from '../markup.ts';
@@ -50,7 +50,7 @@ const TRAFFIC_MARGINS: PlotMargins = { ...RATE_MARGINS, left: 58 };
 
 export function chooseChartHeight({ points }: TradeoffData): number {
   if (points.length === 1) return SHORT_HEIGHT;
-  return curveNamesOf(points).length > MAX_CURVES_AT_DEFAULT_HEIGHT ? TALL_HEIGHT : DEFAULT_HEIGHT;
+  return listCurveNames(points).length > MAX_CURVES_AT_DEFAULT_HEIGHT ? TALL_HEIGHT : DEFAULT_HEIGHT;
 }
 
 /** Where a chart appears on the page. */
@@ -70,14 +70,15 @@ export async function renderTradeoffChartFigure(
   placement: ChartPlacement,
 ): Promise<Html> {
   const isTimed = hasDetectionTimes(group);
-  const formats: AxisFormats = { x: isTimed ? 'seconds' : 'none', y: 'number' };
+  const formats: AxisTickFormats = { x: isTimed ? 'seconds' : 'none', y: 'number' };
   const variants: Variant[] = placement.isAlone ? ['full', 'main', 'phone'] : ['main', 'phone'];
   const drawings = await drawScatterVariants(data, variants, formats, RATE_MARGINS);
   const flawed = data.points.filter(({ flaw }) => flaw !== undefined);
   const key = [
-    data.points.some(isNoneSeen) && html`<span>▽ none seen (drawn at the 95% upper bound)</span>`,
-    !data.points.every(isNoneSeen) && html`<span>│ 95% CI</span>`,
-    flawed.length > 0 && html`<span><b class="bad">✕</b> ${flawed.length} ruled out: ${flawsIn(data)}</span>`,
+    data.points.some(hasZeroYValue) && html`<span>▽ none seen (drawn at the 95% upper bound)</span>`,
+    !data.points.every(hasZeroYValue) && html`<span>│ 95% CI</span>`,
+    flawed.length > 0 &&
+      html`<span><b class="bad">✕</b> ${flawed.length} ruled out: ${summarizePointFlaws(data)}</span>`,
   ];
   return renderFigure({
     level: placement.level,
@@ -96,14 +97,14 @@ export async function renderTrafficChartFigure(
   data: TradeoffData,
   level: 2 | 3,
 ): Promise<Html> {
-  const { title } = trafficAxisOf(group.configurations);
-  const formats: AxisFormats = { x: 'seconds', y: 'bytes per second' };
+  const { title } = describeTrafficAxis(group.configurations);
+  const formats: AxisTickFormats = { x: 'seconds', y: 'bytes per second' };
   return renderFigure({
     level,
     heading: 'Detection time against traffic',
     caption: html`The same configurations. Lower left is better.`,
     yTitle: `↑ ${title}`,
-    xTitle: `detection time, ${statisticOf(group)} →`,
+    xTitle: `detection time, ${chooseSharedDetectionStatistic(group)} →`,
     alternative: formatAltText('Traffic', data),
     drawings: await drawScatterVariants(data, ['side', 'phone'], formats, TRAFFIC_MARGINS),
     key: html`${data.views.some(({ hollow = [] }) => hollow.length > 0) && html`<span>○ over budget</span>`}`,
@@ -119,17 +120,17 @@ export async function renderDetectorLanesFigure(
   data: TradeoffData,
   level: 2 | 3,
 ): Promise<Html> {
-  const options = { curveOrder: curveNamesOf(data.points), isSmall: false };
+  const options = { curveOrder: listCurveNames(data.points), isSmall: false };
   const margins = { ...RATE_MARGINS, left: 14 };
   const drawings = await drawVariants(['side', 'phone'], chooseChartHeight(data), margins, (size) =>
-    laneLayers(data, frameOf([data], size, { x: 'seconds', y: 'none' }), options),
+    buildDetectorLaneLayers(data, buildPlotFrame([data], size, { x: 'seconds', y: 'none' }), options),
   );
   return renderFigure({
     level,
     heading: 'Detection time by detector',
     caption: html`No false positives were seen. Further left is faster.`,
     yTitle: 'one lane per detector',
-    xTitle: `detection time, ${statisticOf(group)} →`,
+    xTitle: `detection time, ${chooseSharedDetectionStatistic(group)} →`,
     alternative: `Detection times of ${pluralize(data.points.length, 'configuration')}. The tables below have the values.`,
     drawings,
     key: html``,
@@ -146,9 +147,9 @@ export async function renderIntervalFrontierFigure(
   level: 2 | 3,
 ): Promise<Html> {
   const runBudget = resolveFalsePositiveBudget(sweep.main);
-  const views = listSelectableBudgets(runBudget).map((budget) => intervalPoints(sweep, budget));
+  const views = listSelectableBudgets(runBudget).map((budget) => buildHeartbeatIntervalPoints(sweep, budget));
   const drawings = await drawVariants(['side', 'phone'], height, TRAFFIC_MARGINS, (size) => {
-    return frontierPlot(views, size).layers;
+    return buildIntervalFrontierPlot(views, size).layers;
   });
   const overBudgetNote = renderForEachBudget('span', runBudget, (budget) => {
     const intervals = computeIntervalFrontier(sweep, budget)
@@ -156,15 +157,15 @@ export async function renderIntervalFrontierFigure(
       .map(({ interval }) => showHeartbeatInterval(interval));
     return html`${intervals.length > 0 && html`<b class="bad">none within budget at ${fewOf(intervals)}</b>`}`;
   });
-  const pointDescriptions = intervalPoints(sweep, runBudget).map(({ title, details, caveat }) =>
+  const pointDescriptions = buildHeartbeatIntervalPoints(sweep, runBudget).map(({ title, details, caveat }) =>
     [title, ...details, ...(caveat === undefined ? [] : [caveat])].join(', '),
   );
   return renderFigure({
     level,
     heading: 'Detection time against traffic',
     caption: html`The fastest configuration within budget at each interval.`,
-    yTitle: `↑ ${trafficAxisOf(sweep.main.configurations).title}`,
-    xTitle: `detection time, ${statisticOf(...sweep.groups)} →`,
+    yTitle: `↑ ${describeTrafficAxis(sweep.main.configurations).title}`,
+    xTitle: `detection time, ${chooseSharedDetectionStatistic(...sweep.groups)} →`,
     alternative: `Traffic against detection time, under the run’s budget. ${pointDescriptions.join('; ') || 'No interval has a configuration within budget'}.`,
     drawings,
     key: overBudgetNote,
@@ -197,27 +198,29 @@ function formatTimeAxisTitle(group: ScenarioGroup): string {
     crashes > 0
       ? ` of ${formatWithThousandsSeparators(crashes)} ${nounForCount(crashes, 'crash', 'crashes')}`
       : '';
-  return `detection time, ${statisticOf(group)}${sample} →`;
+  return `detection time, ${chooseSharedDetectionStatistic(group)}${sample} →`;
 }
 
 function formatAltText(quantity: string, { points }: TradeoffData): string {
-  const curves = fewOf(curveNamesOf(points));
+  const curves = fewOf(listCurveNames(points));
   return `${quantity} against detection time for ${pluralize(points.length, 'configuration')} of ${curves}. The tables below have the values.`;
 }
 
 function drawScatterVariants(
   data: TradeoffData,
   variants: readonly Variant[],
-  formats: AxisFormats,
+  formats: AxisTickFormats,
   margins: PlotMargins,
 ): Promise<Html[]> {
-  const curveOrder = curveNamesOf(data.points);
+  const curveOrder = listCurveNames(data.points);
   // Tooltips need a mouse, so the phone variant omits them.
   const withoutTooltips = { ...data, points: data.points.map(({ description: _, ...point }) => point) };
   return drawVariants(variants, chooseChartHeight(data), margins, (size, variant) => {
-    const frame = frameOf([data], size, formats);
-    return scatterOf(variant === 'phone' ? withoutTooltips : data, frame, { curveOrder, isSmall: false })
-      .layers;
+    const frame = buildPlotFrame([data], size, formats);
+    return buildScatterPlot(variant === 'phone' ? withoutTooltips : data, frame, {
+      curveOrder,
+      isSmall: false,
+    }).layers;
   });
 }
 

@@ -6,8 +6,12 @@
 import { pluralize } from '../../../harness/base/util/text.ts';
 import { resolveFalsePositiveBudget } from '../../../harness/judge/scoring/budget.ts';
 import { findIntervalSweeps, type HeartbeatIntervalSweep } from '../../../harness/judge/scoring/frontier.ts';
-import { hasDetectionTimes, tradeoffData, trafficData } from '../../charts/tradeoff/data.ts';
-import { isNoneSeen } from '../../charts/tradeoff/frame.ts';
+import {
+  buildTradeoffData,
+  buildTrafficTradeoffData,
+  hasDetectionTimes,
+} from '../../charts/tradeoff/data.ts';
+import { hasZeroYValue } from '../../charts/tradeoff/frame.ts';
 import type { TradeoffData } from '../../charts/tradeoff/model.ts';
 import { showHeartbeatInterval } from '../../quantities.ts';
 import { type Html, html } from '../markup.ts';
@@ -64,7 +68,7 @@ async function renderGroupCharts(
   page: RunPageContext,
 ): Promise<Html> {
   const level = page.mainGroups.length === 1 ? 2 : 3;
-  const data = tradeoffData(group, listSelectableBudgets(resolveFalsePositiveBudget(group)));
+  const data = buildTradeoffData(group, listSelectableBudgets(resolveFalsePositiveBudget(group)));
   const sideFigure = await renderSideFigure(group, sweep, data, level);
   const main = await renderTradeoffChartFigure(group, data, { level, isAlone: sideFigure === undefined });
   const panels = await renderScenarioPanels(group, data, page);
@@ -88,16 +92,16 @@ function renderSideFigure(
   if (!hasDetectionTimes(group)) return undefined;
   if (sweep && group.configurations.some(({ traffic }) => traffic))
     return renderIntervalFrontierFigure(sweep, chooseChartHeight(data), level);
-  const traffic = trafficData(group, data);
+  const traffic = buildTrafficTradeoffData(group, data);
   if (traffic) return renderTrafficChartFigure(group, traffic, level);
-  const needsLanes = data.points.length >= MIN_POINTS_FOR_LANES && data.points.every(isNoneSeen);
+  const needsLanes = data.points.length >= MIN_POINTS_FOR_LANES && data.points.every(hasZeroYValue);
   return needsLanes ? renderDetectorLanesFigure(group, data, level) : undefined;
 }
 
 async function renderOtherIntervals({ groups, main }: HeartbeatIntervalSweep): Promise<Html> {
   const others = groups.filter((group) => group !== main).slice(0, MAX_CHARTED_GROUPS);
   const details = others.map(async (group) => {
-    const data = tradeoffData(group, listSelectableBudgets(resolveFalsePositiveBudget(group)));
+    const data = buildTradeoffData(group, listSelectableBudgets(resolveFalsePositiveBudget(group)));
     const figure = await renderTradeoffChartFigure(group, data, { level: 3, isAlone: false });
     const interval = showHeartbeatInterval(group.scenarios[0]!.interval);
     return html`<details><summary>The trade-off with a heartbeat every ${interval}</summary>${renderBudgetStatement(group)}<div class="chart-row">${figure}</div></details>`;

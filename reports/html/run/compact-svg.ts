@@ -2,7 +2,7 @@
  * Shrinks the SVG of a layered Vega chart. Vega repeats every style on every element, and writes coordinates
  * with 16 digits. Layers that are named after budgets also get the CSS classes that control their visibility.
  */
-import { DESCRIPTION_SEPARATOR } from '../../charts/tradeoff/marks.ts';
+import { ID_DESCRIPTION_SEPARATOR } from '../../charts/tradeoff/marks.ts';
 import { budgetVisibilityClasses } from './budget.ts';
 
 /**
@@ -73,7 +73,7 @@ function serializeText({ x, y, text }: SvgElement): string {
 
 /** Serializes a data point. The page script uses `data-setting` to find the point of a configuration. */
 function serializeSymbol(element: SvgElement): string {
-  const [id, description] = element.attributes.get('aria-label')!.split(DESCRIPTION_SEPARATOR);
+  const [id, description] = element.attributes.get('aria-label')!.split(ID_DESCRIPTION_SEPARATOR);
   const start = `<path d="${toPathData(element)}" data-setting="${id}"`;
   return description ? `${start}><title>${description}</title></path>` : `${start}/>`;
 }

@@ -1,6 +1,6 @@
 /** Renders the layers of a trade-off chart as inline SVG. */
-import { drawChart } from '../../charts/draw.ts';
-import { config } from '../../charts/theme.ts';
+import { renderChartToSvg } from '../../charts/draw.ts';
+import { VEGA_THEME_CONFIG } from '../../charts/theme.ts';
 import type { PlotSize } from '../../charts/tradeoff/model.ts';
 import { Html } from '../markup.ts';
 import { compactSvg } from './compact-svg.ts';
@@ -27,6 +27,13 @@ export async function renderPlotSvg(
   margins: PlotMargins,
 ): Promise<Html> {
   const { width, height } = size;
-  const spec = { width, height, padding: margins, autosize: 'none', config, layer: layers };
-  return new Html(compactSvg(await drawChart(spec)));
+  const spec = {
+    width,
+    height,
+    padding: margins,
+    autosize: 'none',
+    config: VEGA_THEME_CONFIG,
+    layer: layers,
+  };
+  return new Html(compactSvg(await renderChartToSvg(spec)));
 }

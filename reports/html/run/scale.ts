@@ -1,6 +1,6 @@
 import type { Ms } from '../../../harness/base/model.ts';
 import { findMax, findMin } from '../../../harness/base/stats/arrays.ts';
-import { ticksBetween } from '../../charts/scale.ts';
+import { chooseLogTicks } from '../../charts/scale.ts';
 
 /** A logarithmic axis of detection times. */
 export interface LogTimeScale {
@@ -19,7 +19,7 @@ export function createLogTimeScale(times: readonly Ms[]): LogTimeScale {
   const at = (time: Ms): number => Math.log(Math.min(high, Math.max(low, time)) / low) / Math.log(high / low);
   return {
     at,
-    ticks: (maxCount) => ticksBetween(low, high, maxCount).slice(-maxCount),
+    ticks: (maxCount) => chooseLogTicks(low, high, maxCount).slice(-maxCount),
   };
 }
 

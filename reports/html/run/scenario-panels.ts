@@ -7,18 +7,18 @@ import {
   groupScenarios,
   type ScenarioGroup,
 } from '../../../harness/judge/scoring/summary.ts';
-import { curveNamesOf } from '../../charts/tradeoff/curves.ts';
+import { listCurveNames } from '../../charts/tradeoff/curves.ts';
 import {
-  flawsIn,
+  buildScenarioTradeoffData,
+  chooseScenarioDetectionStatistic,
+  chooseSharedDetectionStatistic,
   hasDetectionTimes,
-  scenarioData,
-  scenarioStatistic,
-  statisticOf,
+  summarizePointFlaws,
 } from '../../charts/tradeoff/data.ts';
-import { frameOf, isNoneSeen } from '../../charts/tradeoff/frame.ts';
-import { laneLayers } from '../../charts/tradeoff/lanes.ts';
+import { buildPlotFrame, hasZeroYValue } from '../../charts/tradeoff/frame.ts';
+import { buildDetectorLaneLayers } from '../../charts/tradeoff/lanes.ts';
 import type { TradeoffData } from '../../charts/tradeoff/model.ts';
-import { scatterOf } from '../../charts/tradeoff/scatter.ts';
+import { buildScatterPlot } from '../../charts/tradeoff/scatter.ts';
 import { showExposure, showNumber } from '../../quantities.ts';
 import { type Html, html } from '../markup.ts';
 import { type DisplayedScenarioGroup, formatWithThousandsSeparators, type RunPageContext } from './page.ts';
@@ -57,10 +57,10 @@ export async function renderScenarioPanels(
   const panels = group.ranked.slice(0, MAX_PANELS).map((scenario) => ({
     scenario,
     alone: groupScenarios([scenario])[0]!,
-    data: scenarioData(scenario, group, overall),
+    data: buildScenarioTradeoffData(scenario, group, overall),
   }));
   const isWide = panels.length <= MAX_WIDE_PANELS;
-  const curveOrder = curveNamesOf(overall.points);
+  const curveOrder = listCurveNames(overall.points);
   const height = Math.min(MAX_HEIGHT, Math.max(MIN_HEIGHT, HEIGHT_PER_CURVE * curveOrder.length));
   const size = computePlotAreaSize(
     { width: isWide ? WIDE_PANEL_WIDTH : NARROW_PANEL_WIDTH, height },
@@ -72,13 +72,13 @@ export async function renderScenarioPanels(
   const figures = await Promise.all(
     panels.map(async (panel) => {
       const { scenario, alone, data } = panel;
-      const hasNoFalsePositives = data.points.every(isNoneSeen);
-      const frame = frameOf(charts, size, { x, y: hasNoFalsePositives ? 'none' : 'number' }, [data]);
+      const hasNoFalsePositives = data.points.every(hasZeroYValue);
+      const frame = buildPlotFrame(charts, size, { x, y: hasNoFalsePositives ? 'none' : 'number' }, [data]);
       const layers = hasNoFalsePositives
-        ? laneLayers(data, frame, { curveOrder, isSmall: true })
-        : scatterOf(data, frame, { curveOrder, isSmall: true }).layers;
+        ? buildDetectorLaneLayers(data, frame, { curveOrder, isSmall: true })
+        : buildScatterPlot(data, frame, { curveOrder, isSmall: true }).layers;
       const { rates, times } = formatCaptions(panel, hasNoFalsePositives, group);
-      const flaws = flawsIn(data);
+      const flaws = summarizePointFlaws(data);
       const hasValues = data.points.length > 0 && (!hasNoFalsePositives || hasDetectionTimes(alone));
       const drawing = hasValues
         ? html`<div class="chart" role="img" aria-label="${scenario.title}: ${rates}; ${times}">${await renderPlotSvg(layers, size, MARGINS)}</div><p class="chart-key"><span class="x-title">${times} →</span>${flaws !== '' && html`<span><b class="bad">✕</b> ${flaws}</span>`}</p>`
@@ -119,12 +119,14 @@ function formatCaptions(
   if (!hasDetectionTimes(alone))
     return {
       rates,
-      times: hasDetectionTimes(group) ? `no crashes; pooled ${statisticOf(group)}` : 'no crashes',
+      times: hasDetectionTimes(group)
+        ? `no crashes; pooled ${chooseSharedDetectionStatistic(group)}`
+        : 'no crashes',
     };
   const crashes = findMax(alone.configurations.map((setting) => setting.crashes));
   const sample =
     crashes > 0
       ? ` of ${formatWithThousandsSeparators(crashes)} ${nounForCount(crashes, 'crash', 'crashes')}`
       : '';
-  return { rates, times: `${scenarioStatistic(alone, group)}${sample}` };
+  return { rates, times: `${chooseScenarioDetectionStatistic(alone, group)}${sample}` };
 }

@@ -5,7 +5,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-export interface Job {
+export interface GrowthJob {
   readonly name: string;
   /** The quantity that is scaled, such as "simulated hours" or "heartbeats". */
   readonly of: string;
@@ -43,7 +43,7 @@ const generateStrings = (count: number, generate: (i: number) => string): string
 const CRASHES = { fault: 'crash', node: 'senders', every: '10s', for: '3s' };
 const FIXED_DETECTORS = ['fixed:timeout=300ms', 'fixed:timeout=1s'];
 
-export const JOBS: readonly Job[] = [
+export const GROWTH_JOBS: readonly GrowthJob[] = [
   {
     name: 'run',
     of: 'simulated hours',

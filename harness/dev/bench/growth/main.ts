@@ -9,8 +9,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execaNode } from 'execa';
 import { formatThreeDigits } from '../../../base/util/units.ts';
-import { print, printHead } from '../print.ts';
-import { JOBS, type Job } from './jobs.ts';
+import { printBenchmarkHeader, printLine } from '../print.ts';
+import { GROWTH_JOBS, type GrowthJob } from './jobs.ts';
 
 /**
  * A job whose time grows by more than this factor is flagged. Linear growth is 10, and the CPU time of
@@ -44,7 +44,12 @@ async function measureCommand(args: readonly string[], cwd: string): Promise<Usa
 }
 
 /** Returns the lowest CPU time and memory of several attempts, because interference only adds to both. */
-async function measureLowestUsage(job: Job, size: number, folder: string, attempts: number): Promise<Usage> {
+async function measureLowestUsage(
+  job: GrowthJob,
+  size: number,
+  folder: string,
+  attempts: number,
+): Promise<Usage> {
   const usages: Usage[] = [];
   const { makes } = job;
   const args = [...job.command(size, folder), ...(makes ? ['--name', makes] : [])];
@@ -58,7 +63,7 @@ async function measureLowestUsage(job: Job, size: number, folder: string, attemp
   };
 }
 
-async function measureGrowth(job: Job): Promise<string[]> {
+async function measureGrowth(job: GrowthJob): Promise<string[]> {
   const { name, of, sizes } = job;
   const [minimalSize, baseSize, tenfoldSize] = sizes;
   const startupUsage = await measureLowestUsage(job, minimalSize, folders.minimal, SMALL_SIZE_ATTEMPTS);
@@ -79,12 +84,12 @@ async function measureGrowth(job: Job): Promise<string[]> {
   ];
 }
 
-printHead('CPU time and memory of each job');
+printBenchmarkHeader('CPU time and memory of each job');
 const folder = mkdtempSync(join(tmpdir(), 'flatline-bench-'));
 const folders = { minimal: join(folder, 'start'), base: join(folder, 'one'), tenfold: join(folder, 'ten') };
 for (const sizeFolder of Object.values(folders)) mkdirSync(sizeFolder);
 try {
-  for (const job of JOBS) print((await measureGrowth(job)).join('   ').trimEnd());
+  for (const job of GROWTH_JOBS) printLine((await measureGrowth(job)).join('   ').trimEnd());
 } finally {
   rmSync(folder, { recursive: true });
 }

@@ -1,6 +1,6 @@
 /** A Java program that benchmarks Pekko’s φ detector, for comparison with flatline's. */
-import type { Program } from './program.ts';
-import { PASSES } from './turns.ts';
+import type { BenchmarkProgram } from './program.ts';
+import { PASSES_PER_TURN } from './turns.ts';
 
 const JAVA_SOURCE = `import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -36,7 +36,7 @@ class Phi {
     var gaps = new double[bytes.capacity() / 8];
     bytes.asDoubleBuffer().get(gaps);
     double best = 0;
-    for (int pass = 0; pass < ${PASSES}; pass++) {
+    for (int pass = 0; pass < ${PASSES_PER_TURN}; pass++) {
       var clock = new Clock();
       var detector = new PhiAccrualFailureDetector(8, 1000, ms(1), ms(0), ms(100), clock);
       double now = 0;
@@ -54,7 +54,7 @@ class Phi {
 }
 `;
 
-export const JAVA: Program = {
+export const PEKKO_BENCHMARK_PROGRAM: BenchmarkProgram = {
   name: 'java',
   files: {
     'pom.xml': `<project xmlns="http://maven.apache.org/POM/4.0.0">

@@ -8,7 +8,7 @@ import { dirname, join } from 'node:path';
 import { ExecaError, execa } from 'execa';
 import { userCacheFolder } from '../../../base/util/host.ts';
 
-export interface Program {
+export interface BenchmarkProgram {
   readonly name: string;
   /** The contents of the program's source files, keyed by relative path. */
   readonly files: Readonly<Record<string, string>>;
@@ -21,15 +21,17 @@ export interface Program {
 }
 
 /** The reason why a third-party benchmark cannot run on this machine, such as a missing compiler. */
-export interface Skipped {
+export interface SkippedBenchmark {
   readonly skipped: string;
 }
 
 /**
  * Builds the program unless it is cached. Returns a function that runs the program and resolves to the
- * throughput that it prints, or `Skipped` if the build failed.
+ * throughput that it prints, or `SkippedBenchmark` if the build failed.
  */
-export async function built(program: Program): Promise<((...args: string[]) => Promise<number>) | Skipped> {
+export async function buildBenchmarkProgram(
+  program: BenchmarkProgram,
+): Promise<((...args: string[]) => Promise<number>) | SkippedBenchmark> {
   const { name, files, build, run } = program;
   const folder = userCacheFolder(`peer-${name}-${hash('sha256', JSON.stringify(program)).slice(0, 12)}`);
   const builtMarker = join(folder, 'built');

@@ -1,6 +1,6 @@
 /** A Rust program that benchmarks two crates: `phi-detector`, and `simulacra` with a ring of tasks. */
-import type { Program } from './program.ts';
-import { PASSES } from './turns.ts';
+import type { BenchmarkProgram } from './program.ts';
+import { PASSES_PER_TURN } from './turns.ts';
 
 const RUST_SOURCE = `use std::time::{Duration, Instant};
 
@@ -21,7 +21,7 @@ fn main() {
 }
 
 fn best_of(rate: impl Fn() -> f64) -> f64 {
-    (0..${PASSES}).map(|_| rate()).fold(0.0, f64::max)
+    (0..${PASSES_PER_TURN}).map(|_| rate()).fold(0.0, f64::max)
 }
 
 /// The file has the gaps between heartbeats, in milliseconds.
@@ -69,7 +69,7 @@ fn ring(nodes: u32, messages: u32, visits: u32) -> f64 {
 }
 `;
 
-export const RUST: Program = {
+export const RUST_BENCHMARK_PROGRAM: BenchmarkProgram = {
   name: 'rust',
   files: {
     'Cargo.toml': `[package]

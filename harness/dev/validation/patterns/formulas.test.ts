@@ -1,5 +1,9 @@
 import { expect, test } from 'vitest';
-import { falseDeclaration, firstPing, ownPing } from './formulas.ts';
+import {
+  predictSwimFalsePositiveProbability,
+  predictSwimTimeToFirstPing,
+  predictSwimTimeToPingByGivenNode,
+} from './formulas.ts';
 
 test.each([
   { nodes: 5, simulated: 0.816 },
@@ -7,12 +11,12 @@ test.each([
   { nodes: 50, simulated: 0.977 },
   { nodes: 200, simulated: 0.993 },
 ])('the first ping of $nodes nodes agrees with an independent simulation', ({ nodes, simulated }) => {
-  expect(Math.abs(firstPing(nodes) - simulated)).toBeLessThan(0.004);
+  expect(Math.abs(predictSwimTimeToFirstPing(nodes) - simulated)).toBeLessThan(0.004);
 });
 
 test('with one other node, its next ping follows after half an interval', () => {
-  expect(firstPing(2)).toBeCloseTo(0.5);
-  expect(ownPing(2)).toBeCloseTo(0.5);
+  expect(predictSwimTimeToFirstPing(2)).toBeCloseTo(0.5);
+  expect(predictSwimTimeToPingByGivenNode(2)).toBeCloseTo(0.5);
 });
 
 test.each([
@@ -21,5 +25,5 @@ test.each([
   { nodes: 100, q: 0.9, helpers: 3, published: 0.0076982 },
   { nodes: 56, q: 0.85, helpers: 0, published: 0.24286 },
 ])('false declarations: $nodes nodes, $helpers helpers', ({ nodes, q, helpers, published }) => {
-  expect(falseDeclaration(nodes, q, helpers) / published).toBeCloseTo(1, 3);
+  expect(predictSwimFalsePositiveProbability(nodes, q, helpers) / published).toBeCloseTo(1, 3);
 });

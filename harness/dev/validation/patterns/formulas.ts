@@ -4,7 +4,7 @@
  * Returns SWIM's mean time from a crash until any node first pings the crashed node. The nodes' intervals are
  * not synchronized, and each node pings all others once per round, in random order.
  */
-export function firstPing(nodes: number): number {
+export function predictSwimTimeToFirstPing(nodes: number): number {
   const others = nodes - 1;
   let mean = 0;
   let later = 1;
@@ -25,7 +25,7 @@ export function firstPing(nodes: number): number {
 }
 
 /** Returns SWIM's mean time from a crash until one particular node pings the crashed node. */
-export function ownPing(nodes: number): number {
+export function predictSwimTimeToPingByGivenNode(nodes: number): number {
   const others = nodes - 1;
   return (7 * others ** 2 - 1) / (12 * others);
 }
@@ -34,7 +34,7 @@ export function ownPing(nodes: number): number {
  * Returns the probability that, in one SWIM interval, at least one node declares a given live node dead. Each
  * message arrives with probability `q`, and `helpers` is the number of indirect pings.
  */
-export function falseDeclaration(nodes: number, q: number, helpers: number): number {
+export function predictSwimFalsePositiveProbability(nodes: number, q: number, helpers: number): number {
   const perProbe = (1 - q ** 2) * (1 - q ** 4) ** helpers;
   return 1 - (1 - perProbe / (nodes - 1)) ** (nodes - 1);
 }

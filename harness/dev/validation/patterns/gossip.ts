@@ -10,8 +10,12 @@ import { buildOpinionTimeline, createOpinionSource } from '../../../judge/candid
 import { resolveCandidates } from '../../../judge/candidates/resolve.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';
 import type { Observation, RecordedTrial } from '../../../trace/trace.ts';
-import { meanOf } from '../agreement.ts';
-import { type Options, type PublishedFigure, trialsOf } from './measure.ts';
+import { estimateMeanWithError } from '../agreement.ts';
+import {
+  type ExpectedValueComparison,
+  type ProtocolExperimentOptions,
+  simulateProtocolTrials,
+} from './measure.ts';
 
 /**
  * The results of the independent simulation. `rates` gives false positives per second and pair of nodes,
@@ -57,8 +61,10 @@ async function loadFixedTimeoutDetector(
   };
 }
 
-export async function gossipFalsePositives(options: Options): Promise<PublishedFigure[]> {
-  const rows: PublishedFigure[] = [];
+export async function measureGossipFalsePositives(
+  options: ProtocolExperimentOptions,
+): Promise<ExpectedValueComparison[]> {
+  const rows: ExpectedValueComparison[] = [];
   const seconds = 200;
   for (const { nodes, trials, rates, accuracy } of EXPECTED_FALSE_POSITIVES) {
     const detectors = await Promise.all(
@@ -70,7 +76,7 @@ export async function gossipFalsePositives(options: Options): Promise<PublishedF
     const observed = nodes * (nodes - 1) * seconds;
     const scenario = { warmup: `${WARMUP_MS}ms`, phases: [{ name: 'all', for: `${seconds}s` }] };
     const setup = { name: `gossip-${nodes}`, nodes, pattern: 'gossip', trials, scenario };
-    for await (const trial of trialsOf(setup, options)) {
+    for await (const trial of simulateProtocolTrials(setup, options)) {
       for (const { suspicions, counted, trusted } of detectors) {
         const spans = trial.observations.flatMap((observation) => suspicions(trial, observation));
         const suspected = spans.reduce((sum, { from, until }) => sum + until - from, 0) / 1000;
@@ -85,7 +91,7 @@ export async function gossipFalsePositives(options: Options): Promise<PublishedF
         setting,
         metric,
         published: correctToPerPair(rate, nodes),
-        ...meanOf(counted),
+        ...estimateMeanWithError(counted),
         precision: 0.01,
       });
     }
@@ -94,16 +100,18 @@ export async function gossipFalsePositives(options: Options): Promise<PublishedF
       setting,
       metric: 'query accuracy P_A',
       published: accuracy,
-      ...meanOf(detectors.at(-1)!.trusted),
+      ...estimateMeanWithError(detectors.at(-1)!.trusted),
     });
   }
   return rows;
 }
 
-export async function gossipDetections(options: Options): Promise<PublishedFigure[]> {
+export async function measureGossipDetectionTimes(
+  options: ProtocolExperimentOptions,
+): Promise<ExpectedValueComparison[]> {
   const timeout = 12;
   const suspicions = await loadFixedTimeoutDetector(timeout);
-  const rows: PublishedFigure[] = [];
+  const rows: ExpectedValueComparison[] = [];
   for (const { nodes, trials, beyond } of EXPECTED_DETECTION_TIMES) {
     const times: number[] = [];
     const scenario = {
@@ -111,7 +119,10 @@ export async function gossipDetections(options: Options): Promise<PublishedFigur
       phases: [{ name: 'all', for: '40s', faults: [{ fault: 'crash' as const, node: 'n1', at: '0s' }] }],
     };
     const name = `gossip-crash-${nodes}`;
-    for await (const trial of trialsOf({ name, nodes, pattern: 'gossip', trials, scenario }, options)) {
+    for await (const trial of simulateProtocolTrials(
+      { name, nodes, pattern: 'gossip', trials, scenario },
+      options,
+    )) {
       const observationsOfCrashed = trial.observations.filter(({ link }) => link.from === 'n1');
       const crash = trial.faultRecords[0]!.began[0];
       const detectionTimes = observationsOfCrashed.map(
@@ -123,7 +134,7 @@ export async function gossipDetections(options: Options): Promise<PublishedFigur
       setting: `${nodes} nodes`,
       metric: 'E(T_D) − T_fail, s',
       published: beyond,
-      ...meanOf(times),
+      ...estimateMeanWithError(times),
       precision: 0.005,
     });
   }

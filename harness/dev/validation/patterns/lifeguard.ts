@@ -4,10 +4,10 @@
  */
 import type { FaultInput } from '../../../run/scenario/schema.ts';
 import { changesTo } from '../../pattern-trials.ts';
-import { type Options, trialsOf } from './measure.ts';
+import { type ProtocolExperimentOptions, simulateProtocolTrials } from './measure.ts';
 
 /** The totals that one SWIM variant produced in the Lifeguard experiment. */
-export interface Share {
+export interface LifeguardVariantResult {
   readonly name: string;
   /** The number of times that any node declared a healthy node dead. */
   readonly falsePositives: number;
@@ -39,7 +39,11 @@ const VARIANTS = [
  * The experiment's parameter grid: how many nodes block, for how many seconds, and how many seconds they run
  * between two blocks.
  */
-export const BLOCKED = { nodes: [8, 32], for: [16.384, 32.768], between: [0.064, 4.096] } as const;
+export const BLOCKED_NODE_PARAMETERS = {
+  nodes: [8, 32],
+  for: [16.384, 32.768],
+  between: [0.064, 4.096],
+} as const;
 
 /**
  * Builds the faults that imitate the paper's blocking, in which a node blocks when it sends or receives a
@@ -54,15 +58,17 @@ function buildBlockingFaults(length: number, between: number): FaultInput[] {
   ];
 }
 
-export async function lifeguard(options: Options): Promise<Share[]> {
-  const results: Share[] = [];
+export async function runLifeguardExperiment(
+  options: ProtocolExperimentOptions,
+): Promise<LifeguardVariantResult[]> {
+  const results: LifeguardVariantResult[] = [];
   for (const { name, uses, published } of VARIANTS) {
     const parts = ['probeByHealth', 'suspicionByHealth', 'buddy'] as const;
     const params = parts.map((part) => `${part}=${(uses as readonly string[]).includes(part)}`);
     const totals = { falsePositives: 0, atHealthyNodes: 0, messages: 0 };
-    for (const count of BLOCKED.nodes)
-      for (const length of BLOCKED.for)
-        for (const between of BLOCKED.between) {
+    for (const count of BLOCKED_NODE_PARAMETERS.nodes)
+      for (const length of BLOCKED_NODE_PARAMETERS.for)
+        for (const between of BLOCKED_NODE_PARAMETERS.between) {
           const blocked = Array.from({ length: count }, (_, i) => `n${i + 1}`);
           const setup = {
             name: `blocked-${count}-${length}-${between}`,
@@ -76,7 +82,7 @@ export async function lifeguard(options: Options): Promise<Share[]> {
               phases: [{ name: 'all', for: '2m', faults: buildBlockingFaults(length, between) }],
             },
           };
-          for await (const trial of trialsOf(setup, options)) {
+          for await (const trial of simulateProtocolTrials(setup, options)) {
             const falsePositives = changesTo('dead', trial).filter(({ peer }) => !blocked.includes(peer));
             totals.falsePositives += falsePositives.length;
             totals.atHealthyNodes += falsePositives.filter(

@@ -5,19 +5,19 @@
  */
 import { EXIT_CODES } from '../../../base/util/errors.ts';
 import { DEFAULT_SEED, log, publish } from '../../scripts.ts';
-import { experiments } from './experiments.ts';
-import { lifeguard } from './lifeguard.ts';
-import { agrees, type PublishedFigure } from './measure.ts';
-import { pageOf } from './page.ts';
+import { protocolExperiments } from './experiments.ts';
+import { runLifeguardExperiment } from './lifeguard.ts';
+import { agreesWithExpectedValue, type ExpectedValueComparison } from './measure.ts';
+import { renderProtocolValidationPage } from './page.ts';
 
 const seed = Number(process.argv[2] ?? DEFAULT_SEED);
 const options = { seed, share: 1 };
-const results: PublishedFigure[][] = [];
-for (const { title, run } of experiments) {
+const results: ExpectedValueComparison[][] = [];
+for (const { title, run } of protocolExperiments) {
   log(title);
   results.push(await run(options));
 }
 log('Lifeguard');
-const page = pageOf(results, await lifeguard(options), seed);
+const page = renderProtocolValidationPage(results, await runLifeguardExperiment(options), seed);
 publish(page, seed === DEFAULT_SEED ? 'evidence/patterns.md' : undefined);
-process.exitCode = results.flat().every(agrees) ? EXIT_CODES.ok : EXIT_CODES.failed;
+process.exitCode = results.flat().every(agreesWithExpectedValue) ? EXIT_CODES.ok : EXIT_CODES.failed;

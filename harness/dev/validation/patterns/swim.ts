@@ -2,9 +2,17 @@
 
 import { sum } from '../../../base/stats/arrays.ts';
 import { changesTo } from '../../pattern-trials.ts';
-import { meanOf } from '../agreement.ts';
-import { falseDeclaration, firstPing, ownPing } from './formulas.ts';
-import { type Options, type PublishedFigure, trialsOf } from './measure.ts';
+import { estimateMeanWithError } from '../agreement.ts';
+import {
+  predictSwimFalsePositiveProbability,
+  predictSwimTimeToFirstPing,
+  predictSwimTimeToPingByGivenNode,
+} from './formulas.ts';
+import {
+  type ExpectedValueComparison,
+  type ProtocolExperimentOptions,
+  simulateProtocolTrials,
+} from './measure.ts';
 
 const WITHOUT_LIFEGUARD = 'probeByHealth=false,suspicionByHealth=false,buddy=false';
 /**
@@ -18,8 +26,10 @@ const buildCrashScenario = (at: string, length: string) => ({
   phases: [{ name: 'all', for: length, faults: [{ fault: 'crash' as const, node: 'n1', at }] }],
 });
 
-export async function firstDetections(options: Options): Promise<PublishedFigure[]> {
-  const rows: PublishedFigure[] = [];
+export async function measureSwimTimeToFirstSuspicion(
+  options: ProtocolExperimentOptions,
+): Promise<ExpectedValueComparison[]> {
+  const rows: ExpectedValueComparison[] = [];
   for (const { nodes, trials } of [
     { nodes: 10, trials: 1000 },
     { nodes: 50, trials: 600 },
@@ -33,10 +43,15 @@ export async function firstDetections(options: Options): Promise<PublishedFigure
       trials,
       scenario: buildCrashScenario('0s', '12s'),
     };
-    for await (const trial of trialsOf(setup, options))
+    for await (const trial of simulateProtocolTrials(setup, options))
       times.push(changesTo('suspect', trial)[0]!.after / 1000);
     const metric = 'crash to first suspicion, intervals';
-    rows.push({ setting: `${nodes} nodes`, metric, published: firstPing(nodes) + 1, ...meanOf(times) });
+    rows.push({
+      setting: `${nodes} nodes`,
+      metric,
+      published: predictSwimTimeToFirstPing(nodes) + 1,
+      ...estimateMeanWithError(times),
+    });
   }
   return rows;
 }
@@ -45,7 +60,9 @@ export async function firstDetections(options: Options): Promise<PublishedFigure
  * Measures how long each node takes to ping a crashed node. The crash is repeated at every point of a round,
  * because all nodes begin their rounds at the start of the trial.
  */
-export async function ownDetections(options: Options): Promise<PublishedFigure[]> {
+export async function measureSwimDetectionWithoutDissemination(
+  options: ProtocolExperimentOptions,
+): Promise<ExpectedValueComparison[]> {
   const nodes = 10;
   const means: number[] = [];
   let longest = 0;
@@ -56,7 +73,7 @@ export async function ownDetections(options: Options): Promise<PublishedFigure[]
       pattern: `swim:${WITHOUT_DISSEMINATION},helpers=0`,
       trials: 50,
     };
-    for await (const trial of trialsOf(
+    for await (const trial of simulateProtocolTrials(
       { ...setup, scenario: buildCrashScenario(`${10 + second}s`, '50s') },
       options,
     )) {
@@ -70,8 +87,8 @@ export async function ownDetections(options: Options): Promise<PublishedFigure[]
     {
       setting,
       metric: 'crash to ping by a given node, intervals',
-      published: ownPing(nodes),
-      ...meanOf(means),
+      published: predictSwimTimeToPingByGivenNode(nodes),
+      ...estimateMeanWithError(means),
     },
     {
       setting,
@@ -84,8 +101,10 @@ export async function ownDetections(options: Options): Promise<PublishedFigure[]
   ];
 }
 
-export async function falseDeclarations(options: Options): Promise<PublishedFigure[]> {
-  const rows: PublishedFigure[] = [];
+export async function measureSwimFalsePositives(
+  options: ProtocolExperimentOptions,
+): Promise<ExpectedValueComparison[]> {
+  const rows: ExpectedValueComparison[] = [];
   for (const { nodes, loss, helpers, seconds, trials } of [
     { nodes: 50, loss: 5, helpers: 1, seconds: 60, trials: 50 },
     { nodes: 50, loss: 5, helpers: 3, seconds: 300, trials: 40 },
@@ -104,15 +123,20 @@ export async function falseDeclarations(options: Options): Promise<PublishedFigu
       },
     };
     const rates: number[] = [];
-    for await (const trial of trialsOf(setup, options)) {
+    for await (const trial of simulateProtocolTrials(setup, options)) {
       const scored = changesTo('dead', trial).filter(({ at }) => at >= 2000);
       // Several nodes may declare the same peer dead in one interval, which counts as one false positive.
       const hit = new Set(scored.map(({ at, peer }) => `${peer} ${Math.floor(at / 1000)}`));
       rates.push(hit.size / (nodes * seconds));
     }
     const setting = `${nodes} nodes, ${loss}% loss, ${helpers} helpers`;
-    const published = falseDeclaration(nodes, 1 - loss / 100, helpers);
-    rows.push({ setting, metric: 'false positives per node per interval', published, ...meanOf(rates) });
+    const published = predictSwimFalsePositiveProbability(nodes, 1 - loss / 100, helpers);
+    rows.push({
+      setting,
+      metric: 'false positives per node per interval',
+      published,
+      ...estimateMeanWithError(rates),
+    });
   }
   return rows;
 }
@@ -128,8 +152,10 @@ const MEMBERLIST_TIMEOUTS = [
   { nodes: 1000, settings: 'suspicion=4', alone: 72, shared: 12 },
 ];
 
-export async function suspicionTimeouts(options: Options): Promise<PublishedFigure[]> {
-  const rows: PublishedFigure[] = [];
+export async function measureSwimSuspicionTimeouts(
+  options: ProtocolExperimentOptions,
+): Promise<ExpectedValueComparison[]> {
+  const rows: ExpectedValueComparison[] = [];
   for (const { nodes, settings, alone, shared } of MEMBERLIST_TIMEOUTS) {
     for (const { extra, metric, published } of [
       { extra: 'repeats=0', metric: 'unconfirmed suspicion, s', published: alone },
@@ -138,7 +164,10 @@ export async function suspicionTimeouts(options: Options): Promise<PublishedFigu
       const pattern = `swim:${settings},${extra}`;
       const name = `timeout-${nodes}-${extra}`;
       const scenario = buildCrashScenario('0s', `${Math.ceil(published) + 10}s`);
-      for await (const trial of trialsOf({ name, nodes, pattern, trials: 1, scenario }, options)) {
+      for await (const trial of simulateProtocolTrials(
+        { name, nodes, pattern, trials: 1, scenario },
+        options,
+      )) {
         const [first] = changesTo('suspect', trial);
         const death = changesTo('dead', trial).find(({ observer }) => observer === first!.observer)!;
         const measured = (death.at - first!.at) / 1000;
