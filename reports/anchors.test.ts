@@ -4,7 +4,7 @@ import { NAMES } from '../harness/dev/testing/names.ts';
 import { rendered } from '../harness/dev/testing/reports.ts';
 import { checked, result } from '../harness/dev/testing/results.ts';
 import { deriveFindings } from '../harness/judge/scoring/findings.ts';
-import { anchorsIn } from './anchors.ts';
+import { getAnchorLookup } from './anchors.ts';
 import { buildRunReport } from './sections/run.ts';
 
 const [first] = checked.scenarios as [ScenarioResult];
@@ -18,7 +18,7 @@ const scenarios = NAMES.map((name) => ({
 }));
 
 test('no two names share an address, and letters of all scripts stay', () => {
-  const anchorOf = anchorsIn(scenarios);
+  const anchorOf = getAnchorLookup(scenarios);
   const anchors = scenarios.flatMap((scenario) => [
     anchorOf(scenario),
     ...NAMES.map((name) => anchorOf(scenario, name)),
@@ -34,7 +34,7 @@ test('no two names share an address, and letters of all scripts stay', () => {
 test('plain names keep the addresses that people have stored', () => {
   const rows = ['phi threshold=8', 'ring+fixed successors=2'].map((label) => ({ ...first.rows[0]!, label }));
   const scenario = { ...first, id: 'nightly.lossy-link', rows };
-  const anchorOf = anchorsIn([scenario]);
+  const anchorOf = getAnchorLookup([scenario]);
   expect([anchorOf(scenario), ...rows.map(({ label }) => anchorOf(scenario, label))]).toEqual([
     'nightly.lossy-link',
     'nightly.lossy-link/phi-threshold=8',

@@ -6,33 +6,38 @@ import { resolveFalsePositiveBudget } from '../harness/judge/scoring/budget.ts';
 import { meetsBudget, reliesOnThresholds } from '../harness/judge/scoring/choice.ts';
 import { chooseDetectionStatistic } from '../harness/judge/scoring/detection-statistic.ts';
 import { passesChecks, type ScenarioGroup } from '../harness/judge/scoring/summary.ts';
-import { showBudget, showExposure, showHeartbeatInterval, showNumber } from './quantities.ts';
-import { fewOf } from './text.ts';
+import {
+  formatFalsePositiveBudget,
+  formatHeartbeatInterval,
+  formatObservedLinkTime,
+  formatRoundedNumber,
+} from './quantities.ts';
+import { formatAbbreviatedList } from './text.ts';
 
-export type BestFinding = Extract<
+export type WinnerFinding = Extract<
   Finding,
   { readonly kind: 'fastest without false positives' | 'fastest with few false positives' }
 >;
 
 /** The parts of a scenario group that are needed to describe a finding about it. */
-export type BestGroup = Pick<ScenarioGroup, 'cluster' | 'scenarios' | 'configurations'>;
+export type FindingGroup = Pick<ScenarioGroup, 'cluster' | 'scenarios' | 'configurations'>;
 
 /**
  * Formats the headline that names the best configuration.
  * @param names the display names of the finding's candidates
  * @param whyOthersLost the reason, if the winner won only because all other configurations were ruled out
  */
-export function bestHeadline(
-  finding: BestFinding,
-  group: BestGroup,
+export function formatWinnerHeadline(
+  finding: WinnerFinding,
+  group: FindingGroup,
   names: readonly string[],
   whyOthersLost?: string,
 ): string {
   const { settings, blind, observedTime } = finding;
-  const who = fewOf(names);
+  const who = formatAbbreviatedList(names);
   const where = finding.group === undefined ? '' : ` in ${finding.group}`;
-  const conditions = conditionsOf(finding, group);
-  const none = `no false positives in ${showExposure(observedTime)}`;
+  const conditions = formatRunConditions(finding, group);
+  const none = `no false positives in ${formatObservedLinkTime(observedTime)}`;
   if (settings === 1)
     return blind > 0
       ? `Only ${who} detected crashes${where}. It had ${none}${conditions}.`
@@ -47,17 +52,17 @@ export function bestHeadline(
 /**
  * The phrase that replaces the false-positive budget in headlines when scenarios set their own thresholds.
  */
-export const OWN_THRESHOLDS = 'the thresholds on false positives';
+export const FALSE_POSITIVE_THRESHOLDS_PHRASE = 'the thresholds on false positives';
 
 /** Says by which criterion the winner is the best, without claiming more than the run has shown. */
-function describeCriterion({ candidate, passedChecks }: BestFinding, group: BestGroup): string {
+function describeCriterion({ candidate, passedChecks }: WinnerFinding, group: FindingGroup): string {
   const best = group.configurations.find(({ label }) => label === candidate);
-  const budget = showBudget(resolveFalsePositiveBudget(group));
+  const budget = formatFalsePositiveBudget(resolveFalsePositiveBudget(group));
   const fasterOnePassed = group.configurations.some(
     (other) => best && other.mean !== null && other.mean < best.mean! && passesChecks(other),
   );
   if (passedChecks && !fasterOnePassed) return 'the fastest that passed all checks';
-  if (best && reliesOnThresholds(best)) return `the fastest that meets ${OWN_THRESHOLDS}`;
+  if (best && reliesOnThresholds(best)) return `the fastest that meets ${FALSE_POSITIVE_THRESHOLDS_PHRASE}`;
   const isWithin = !best || meetsBudget(best);
   if (isWithin === false) return `though it has more than ${budget}`;
   return isWithin
@@ -69,7 +74,7 @@ function describeCriterion({ candidate, passedChecks }: BestFinding, group: Best
  * Whether the winner is the only configuration without false positives, in a run that is too short to show
  * that it meets the budget.
  */
-function isOnlyQuietSoFar({ isOnlyQuiet, atMost = 0 }: BestFinding, group: BestGroup): boolean {
+function isOnlyQuietSoFar({ isOnlyQuiet, atMost = 0 }: WinnerFinding, group: FindingGroup): boolean {
   return isOnlyQuiet === true && atMost > resolveFalsePositiveBudget(group);
 }
 
@@ -77,15 +82,15 @@ function isOnlyQuietSoFar({ isOnlyQuiet, atMost = 0 }: BestFinding, group: BestG
  * Formats the conditions of a run, as in ` (simulated, heartbeat every 100 ms)`. Omits the interval for
  * protocols and real systems, which set their own.
  */
-export function conditionsOf(
-  { group: title = '' }: Pick<BestFinding, 'group'>,
-  { cluster, scenarios: [first] }: BestGroup,
+export function formatRunConditions(
+  { group: title = '' }: Pick<WinnerFinding, 'group'>,
+  { cluster, scenarios: [first] }: FindingGroup,
 ): string {
   if (!first || cluster === 'real') return '';
   const hasOwnInterval = first.nodes !== undefined || title.includes('every ');
   const parts = [
     ...(title.includes(cluster) ? [] : [cluster]),
-    ...(hasOwnInterval ? [] : [`heartbeat every ${showHeartbeatInterval(first.interval)}`]),
+    ...(hasOwnInterval ? [] : [`heartbeat every ${formatHeartbeatInterval(first.interval)}`]),
   ];
   return parts.length > 0 ? ` (${parts.join(', ')})` : '';
 }
@@ -94,7 +99,7 @@ export function conditionsOf(
  * Formats the winner's measurements, as in `detected all 1,251 crashes (p50 0.55 s, p99 0.60 s), with 2 false
  * positives in 8 link-hours`.
  */
-export function bestEvidence(finding: BestFinding, group: BestGroup): string {
+export function formatWinnerEvidence(finding: WinnerFinding, group: FindingGroup): string {
   const { candidate, typical, slowest, crashes, falsePositives, observedTime, settings } = finding;
   const { p99 } = group.configurations.find(({ label }) => label === candidate) ?? {};
   const tail =
@@ -103,25 +108,27 @@ export function bestEvidence(finding: BestFinding, group: BestGroup): string {
       : `max ${formatMeasuredSeconds(slowest)}`;
   const times = `(p50 ${formatMeasuredSeconds(typical)}, ${tail})`;
   const detection =
-    crashes > 0 ? `detected ${allCrashes(crashes)} ${times}` : `would detect every crash ${times}`;
+    crashes > 0
+      ? `detected ${formatAllCrashesPhrase(crashes)} ${times}`
+      : `would detect every crash ${times}`;
   const isInHeadline = settings === 1 || isOnlyQuietSoFar(finding, group);
   if (isInHeadline) return detection;
   const count = falsePositives > 0 ? pluralize(falsePositives, 'false positive') : 'no false positives';
-  return `${detection}, with ${count} in ${showExposure(observedTime)}`;
+  return `${detection}, with ${count} in ${formatObservedLinkTime(observedTime)}`;
 }
 
 /**
  * States the upper confidence bound of the winner's false-positive rate if it exceeds the budget. Returns an
  * empty string if it does not.
  */
-export function upperBoundText({ atMost = 0 }: BestFinding, group: BestGroup): string {
+export function describeRateUpperBound({ atMost = 0 }: WinnerFinding, group: FindingGroup): string {
   return atMost > resolveFalsePositiveBudget(group)
-    ? ` The true false-positive rate may be up to ${showNumber(atMost)} per link-hour (95% confidence).`
+    ? ` The true false-positive rate may be up to ${formatRoundedNumber(atMost)} per link-hour (95% confidence).`
     : '';
 }
 
 /** Returns `the crash`, `both crashes` or `all 12 crashes`. */
-export function allCrashes(count: number): string {
+export function formatAllCrashesPhrase(count: number): string {
   if (count === 1) return 'the crash';
   return count === 2 ? 'both crashes' : `all ${count.toLocaleString('en')} crashes`;
 }

@@ -6,8 +6,8 @@ import { decideCheckOutcome } from '../harness/base/result/outcome.ts';
 import type { CheckResult, InconclusivePolicy, Result } from '../harness/base/result.ts';
 import { rendered } from '../harness/dev/testing/reports.ts';
 import { checked, EVIL, result } from '../harness/dev/testing/results.ts';
-import { checksOf, evidenceOf } from './checks.ts';
-import { eventSchema } from './jsonl.ts';
+import { listCheckEvidence, listReportedChecks } from './checks.ts';
+import { runEventSchema } from './jsonl.ts';
 import { buildRunReport } from './sections/run.ts';
 
 const schema = readFileSync(new URL('../harness/dev/testing/junit.xsd', import.meta.url), 'utf8');
@@ -49,7 +49,7 @@ describe('junit', () => {
     expect(suites[0]).toContain(
       '<testcase classname="live.crash" name="fixed timeout=300ms: detection_time{detector:fixed} p(99) &#60; 250ms">',
     );
-    const evidence = evidenceOf(checksOf(checked)[0]!);
+    const evidence = listCheckEvidence(listReportedChecks(checked)[0]!);
     expect(evidence.map(([name]) => name)).toEqual(['measured', 'baseline', 'likely cause', 'reproduce']);
     for (const [, text] of evidence) expect(suites[0]).toContain(text.replaceAll('<', '&#60;'));
     expect(suites[0]).toContain('(scenarios/crash.yaml:12:5)');
@@ -207,7 +207,7 @@ describe('job summary', () => {
 
 test('jsonl: every line matches the schema', async () => {
   const { stdout } = await rendered(buildRunReport({ ...checked, failure: 'no Toxiproxy' }), ['jsonl']);
-  const lines = stdout!.split('\n').map((line) => eventSchema.parse(JSON.parse(line)));
+  const lines = stdout!.split('\n').map((line) => runEventSchema.parse(JSON.parse(line)));
   expect(lines.map(({ event }) => event)).toEqual([
     ...Array.from({ length: 3 }, () => 'scenario'),
     ...Array.from({ length: 6 }, () => 'check'),

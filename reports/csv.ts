@@ -16,7 +16,7 @@ import type {
   DetectorCurve,
 } from '../harness/judge/tuning/result.ts';
 import { defineReporter } from './define.ts';
-import { overheadLines } from './overhead-csv.ts';
+import { buildOverheadCsvRows } from './overhead-csv.ts';
 
 /** Writes every metric with its confidence bounds as CSV, for spreadsheets and scripts. */
 export default defineReporter<Result | CurveResult | BenchResult>({
@@ -24,7 +24,8 @@ export default defineReporter<Result | CurveResult | BenchResult>({
     'metrics.csv: one row per scenario, configuration and phase; overhead.csv: traffic, CPU time and memory',
   render: ({ result, files, measured }) => ({
     [files.csv]: toCsv(buildRows(result)),
-    ...(measured && 'scenarios' in result && { [OVERHEAD_CSV_FILE]: toCsv(overheadLines(result, measured)) }),
+    ...(measured &&
+      'scenarios' in result && { [OVERHEAD_CSV_FILE]: toCsv(buildOverheadCsvRows(result, measured)) }),
   }),
 });
 

@@ -1,13 +1,13 @@
 /** Lays out a check that did not pass like a failed test: a title line, followed by labelled evidence. */
 import type { CheckResult, Finding, Result } from '../harness/base/result.ts';
-import type { Verdict } from './model.ts';
-import { showHeartbeatInterval } from './quantities.ts';
-import { fewOf, MOST_NAMES, sentence } from './text.ts';
+import type { DisplayedVerdict } from './model.ts';
+import { formatHeartbeatInterval } from './quantities.ts';
+import { capitalizeFirstLetter, formatAbbreviatedList, MAX_LISTED_NAMES } from './text.ts';
 
 export type CheckFinding = Extract<Finding, { readonly condition: string }>;
 
 export interface FailedCheck {
-  readonly verdict: Verdict;
+  readonly verdict: DisplayedVerdict;
   /** The title line without the verdict. */
   readonly summary: string;
   readonly evidence: readonly (readonly [label: string, text: string])[];
@@ -18,7 +18,7 @@ export interface FailedCheck {
 }
 
 /** Formats a check's title line, as in `lossy › phi: false_positive_rate < 5/h  (lossy.yaml:8:24)`. */
-export function checkSummary(
+export function formatCheckTitle(
   scenario: string,
   configurations: string,
   { condition, where }: Pick<CheckResult, 'condition' | 'where'>,
@@ -31,7 +31,7 @@ export function checkSummary(
  * @param findings the findings of one or more scenarios for the same condition
  * @param toDecide the instruction for deciding an inconclusive check
  */
-export function failedCheckOf(
+export function buildFailedCheck(
   findings: readonly CheckFinding[],
   scenarios: Result['scenarios'],
   nameOf: (label: string) => string,
@@ -54,22 +54,28 @@ export function failedCheckOf(
   ];
   return {
     verdict: kind === 'failed check' ? 'fail' : 'inconclusive',
-    summary: checkSummary(formatScenarioList(titles, scenarios), namesOrCount(names, checked), example),
+    summary: formatCheckTitle(
+      formatScenarioList(titles, scenarios),
+      formatNamesOrCount(names, checked),
+      example,
+    ),
     evidence: evidence.filter((line): line is [string, string] => line[1] !== undefined),
     example,
-    passed: passed && `${fewOf(passed.map(nameOf))} passed all checks.`,
+    passed: passed && `${formatAbbreviatedList(passed.map(nameOf))} passed all checks.`,
   };
 }
 
 /** Formats a failed check's evidence as a paragraph, for formats that have no room for a list. */
-export function evidenceProse({ evidence, passed }: FailedCheck): string {
-  const sentences = evidence.map(([label, text]) => `${sentence(label)}: ${text}.`);
+export function formatEvidenceParagraph({ evidence, passed }: FailedCheck): string {
+  const sentences = evidence.map(([label, text]) => `${capitalizeFirstLetter(label)}: ${text}.`);
   return [...sentences, ...(passed ? [passed] : [])].join(' ');
 }
 
 /** Lists a few configurations by name (`chen and phi`), and counts many (`18 of 21 configurations`). */
-export function namesOrCount(names: readonly string[], total: number): string {
-  return names.length > MOST_NAMES ? `${names.length} of ${total} configurations` : fewOf(names);
+export function formatNamesOrCount(names: readonly string[], total: number): string {
+  return names.length > MAX_LISTED_NAMES
+    ? `${names.length} of ${total} configurations`
+    : formatAbbreviatedList(names);
 }
 
 /**
@@ -77,12 +83,12 @@ export function namesOrCount(names: readonly string[], total: number): string {
  */
 function formatScenarioList(titles: readonly string[], scenarios: Result['scenarios']): string {
   const formatNames = (names: readonly string[]): string =>
-    names.length > MOST_NAMES ? `${names.length} scenarios` : fewOf(names);
+    names.length > MAX_LISTED_NAMES ? `${names.length} scenarios` : formatAbbreviatedList(names);
   const swept = scenarios.filter(
     ({ title, sweep, project }) => sweep && project === undefined && titles.includes(title),
   );
   if (titles.length === 1 || swept.length < titles.length) return formatNames(titles);
   const intervals = [...new Set(swept.map(({ interval }) => interval))].sort((a, b) => a - b);
   const names = [...new Set(swept.map(({ name }) => name))];
-  return `${formatNames(names)} at ${fewOf(intervals.map(showHeartbeatInterval))}`;
+  return `${formatNames(names)} at ${formatAbbreviatedList(intervals.map(formatHeartbeatInterval))}`;
 }

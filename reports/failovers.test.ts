@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { failoverTables, slowerClients } from './failovers.ts';
+import { buildFailoverTables, findClientsWithLongerDowntime } from './failovers.ts';
 
 const outage = (time, forgotten = 0) => ({ time, end: 'took over', forgotten });
 const resultWith = (failovers) =>
   ({ scenarios: [{ invalid: [], rows: [{ label: 'redis-sentinel', failovers }] }] }) as never;
 
 test('each kind of fault has a row of its own', () => {
-  const [table] = failoverTables(
+  const [table] = buildFailoverTables(
     resultWith([
       { kind: 'killed', outage: outage(3300), noticed: 2100, leader: { node: 'n2', after: 3200 } },
       { kind: 'killed', outage: outage(3100), noticed: 2000, leader: { node: 'n2', after: 3000 } },
@@ -22,12 +22,12 @@ test('each kind of fault has a row of its own', () => {
 });
 
 test('a single kind needs no table', () => {
-  expect(failoverTables(resultWith([{ kind: 'killed', outage: outage(3300) }]))).toEqual([]);
+  expect(buildFailoverTables(resultWith([{ kind: 'killed', outage: outage(3300) }]))).toEqual([]);
 });
 
 test('a client with a longer request timeout is named only if its downtime was clearly longer', () => {
   const after = (typical) =>
-    slowerClients({
+    findClientsWithLongerDowntime({
       kind: 'silent',
       faults: 1,
       noticed: null,

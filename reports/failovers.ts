@@ -8,8 +8,14 @@ import {
   summarizeFailoversByKind,
 } from '../harness/judge/scoring/real-systems/failovers.ts';
 import { groupScenarios } from '../harness/judge/scoring/summary.ts';
-import { type Cell, figures, type Table, tableOf, words } from './model.ts';
-import { outageSeconds } from './text.ts';
+import {
+  buildTable,
+  defineNumberColumn,
+  defineTextColumn,
+  type TableBlock,
+  type TableCell,
+} from './model.ts';
+import { formatMedianDowntime } from './text.ts';
 
 interface FaultPhrases {
   /** The fault as a noun phrase that follows "after", such as `a crash`. */
@@ -28,17 +34,17 @@ const PHRASES_BY_KIND: Readonly<Record<Failover['kind'], FaultPhrases>> = {
   other: { event: 'other faults', what: 'was hit by a fault' },
 };
 
-export function eventText({ kind }: Pick<Failover, 'kind'>): string {
+export function describeFaultKind({ kind }: Pick<Failover, 'kind'>): string {
   return PHRASES_BY_KIND[kind].event;
 }
 
 /** Says which fault hit which node, as in `n1 crashed`. */
-export function struckText({ node, kind, fault }: Failover): string {
+export function describeInjectedFault({ node, kind, fault }: Failover): string {
   return node === undefined ? `The ${fault} fault was injected` : `${node} ${PHRASES_BY_KIND[kind].what}`;
 }
 
 /** Formats a range of times, as in `2.53–2.57 s`. */
-export function secondsRange(shortest: Ms, longest: Ms): string {
+export function formatSecondsRange(shortest: Ms, longest: Ms): string {
   return `${formatMeasuredSeconds(shortest).replace(' s', '')}–${formatMeasuredSeconds(longest)}`;
 }
 
@@ -49,7 +55,10 @@ export function secondsRange(shortest: Ms, longest: Ms): string {
 const PROLONGED_DOWNTIME_RATIO = 1.1;
 
 /** Returns the clients whose longer request timeout clearly prolonged their write downtime. */
-export function slowerClients({ writes, patient }: MedianFailover): MedianFailover['patient'] {
+export function findClientsWithLongerDowntime({
+  writes,
+  patient,
+}: MedianFailover): MedianFailover['patient'] {
   const downtime = (writes && computeMedianOutage(writes).typical) ?? 0;
   return patient.filter(({ typical }) => typical !== null && typical > PROLONGED_DOWNTIME_RATIO * downtime);
 }
@@ -59,7 +68,7 @@ interface FailoverRow extends MedianFailover {
 }
 
 /** Returns the failovers of all valid scenarios. */
-export function failoversIn({ scenarios }: Pick<Result, 'scenarios'>): readonly Failover[] {
+export function collectValidFailovers({ scenarios }: Pick<Result, 'scenarios'>): readonly Failover[] {
   return scenarios.flatMap(({ rows, invalid }) =>
     invalid.length > 0 ? [] : rows.flatMap(({ failovers = [] }) => failovers),
   );
@@ -69,7 +78,7 @@ export function failoversIn({ scenarios }: Pick<Result, 'scenarios'>): readonly 
  * Builds a table of failover times with one row per configuration and kind of fault. Returns no table unless
  * real systems ran with at least two kinds of faults.
  */
-export function failoverTables({ scenarios }: Pick<Result, 'scenarios'>): Table[] {
+export function buildFailoverTables({ scenarios }: Pick<Result, 'scenarios'>): TableBlock[] {
   const valid = scenarios.filter(({ invalid }) => invalid.length === 0);
   const labels = [...new Set(valid.flatMap(({ rows }) => rows.map(({ label }) => label)))];
   const rows = labels.flatMap((label): FailoverRow[] => {
@@ -86,40 +95,40 @@ export function failoverTables({ scenarios }: Pick<Result, 'scenarios'>): Table[
       .find((configuration) => configuration.label === label)?.name ?? label;
   const patiences = [...new Set(rows.flatMap(({ patient }) => patient.map(({ patience }) => patience)))];
   return [
-    tableOf<FailoverRow>(
+    buildTable<FailoverRow>(
       rows,
       [
-        words('after', (row) => eventText(row)),
+        defineTextColumn('after', (row) => describeFaultKind(row)),
         ...(new Set(rows.map(({ label }) => label)).size > 1
-          ? [words<FailoverRow>('system', ({ label }) => nameOf(label))]
+          ? [defineTextColumn<FailoverRow>('system', ({ label }) => nameOf(label))]
           : []),
-        figures('faults', ({ faults }) => String(faults)),
-        figures(
+        defineNumberColumn('faults', ({ faults }) => String(faults)),
+        defineNumberColumn(
           'first suspicion p50',
           ({ noticed }) => (noticed === null ? '–' : formatMeasuredSeconds(noticed)),
           'Median time from the fault until another node first suspected the targeted node.',
         ),
-        figures(
+        defineNumberColumn(
           'new leader p50',
           ({ led }) => (led === null ? '–' : formatMeasuredSeconds(led)),
           'Median time until a new leader was elected, for faults that targeted the leader.',
         ),
-        figures(
+        defineNumberColumn(
           'write downtime p50',
           ({ writes }) => buildDowntimeCell(writes),
           'Median and range of the time during which writes failed, over the faults that interrupted writes.',
         ),
-        figures(
+        defineNumberColumn(
           'write loss window p50',
           ({ forgotten }) => (forgotten === 0 ? '–' : formatMeasuredSeconds(Math.max(10, forgotten))),
           'Median length of the period in which every acknowledged write was later lost.',
         ),
         ...patiences.map((patience) =>
-          figures<FailoverRow>(
+          defineNumberColumn<FailoverRow>(
             `with ${formatDurationSpaced(patience)} timeout`,
             ({ patient }) => {
               const client = patient.find((entry) => entry.patience === patience);
-              return !client ? '–' : client.typical === null ? 'none' : outageSeconds(client);
+              return !client ? '–' : client.typical === null ? 'none' : formatMedianDowntime(client);
             },
             'Median write downtime of a client with this request timeout.',
           ),
@@ -130,19 +139,19 @@ export function failoverTables({ scenarios }: Pick<Result, 'scenarios'>): Table[
   ];
 }
 
-function buildDowntimeCell(writes: MedianFailover['writes']): string | Cell {
+function buildDowntimeCell(writes: MedianFailover['writes']): string | TableCell {
   if (!writes) return '–';
   const { failed } = writes;
   if (failed.length === 0) return 'none';
   const [from, to] = [findMin(failed), findMax(failed)].map((time) => (time / 1000).toFixed(2));
   return {
-    text: outageSeconds(computeMedianOutage(writes)),
+    text: formatMedianDowntime(computeMedianOutage(writes)),
     ...(failed.length > 1 && { small: `${from}–${to}` }),
   };
 }
 
 /** Describes one failover step by step, with the time of each step since the fault. */
-export function storyText(failover: Failover): string {
+export function describeFailoverTimeline(failover: Failover): string {
   const { noticed, leader, outage } = failover;
   const steps = [
     ...(noticed === undefined ? [] : [`first suspected after ${formatMeasuredSeconds(noticed)}`]),
@@ -157,5 +166,5 @@ export function storyText(failover: Failover): string {
               : `writes recovered after ${formatMeasuredSeconds(outage.time)}`,
         ]),
   ];
-  return `${struckText(failover)}${steps.length > 0 ? `: ${steps.join(', ')}` : ''}.`;
+  return `${describeInjectedFault(failover)}${steps.length > 0 ? `: ${steps.join(', ')}` : ''}.`;
 }

@@ -8,37 +8,37 @@ import {
 } from '../harness/base/util/format-time.ts';
 import { formatList, pluralize } from '../harness/base/util/text.ts';
 import { groupScenarios, type ScenarioGroup } from '../harness/judge/scoring/summary.ts';
-import { allCrashes, OWN_THRESHOLDS } from './best.ts';
-import { longerRun, timeToSimulate } from './next-run.ts';
+import { FALSE_POSITIVE_THRESHOLDS_PHRASE, formatAllCrashesPhrase } from './best.ts';
+import { buildLongerRunCommand, estimateSimulationTime } from './next-run.ts';
 import {
-  showBudget,
-  showByteRate,
-  showExposure,
-  showFalsePositiveRate,
-  showHeartbeatInterval,
-  showRateInterval,
+  formatByteRate,
+  formatFalsePositiveBudget,
+  formatFalsePositiveRate,
+  formatHeartbeatInterval,
+  formatObservedLinkTime,
+  formatRateConfidenceInterval,
 } from './quantities.ts';
-import { fewOf } from './text.ts';
+import { formatAbbreviatedList } from './text.ts';
 
-export type FrontierFinding = Extract<Finding, { readonly kind: 'interval frontier' }>;
+export type IntervalSweepFinding = Extract<Finding, { readonly kind: 'interval frontier' }>;
 
 type Run = Pick<Result, 'scenarios' | 'tookMs' | 'simulationSpeed' | 'shard'>;
 
 interface Context {
-  readonly finding: FrontierFinding;
+  readonly finding: IntervalSweepFinding;
   /** The scenario group of each of the finding's steps, in the same order. */
   readonly groups: readonly ScenarioGroup[];
 }
 
-export function frontierText(
-  finding: FrontierFinding,
+export function describeIntervalSweep(
+  finding: IntervalSweepFinding,
   run: Run,
 ): { readonly text: string; readonly more: string; readonly command?: string } {
   const { steps } = finding;
   const allGroups = groupScenarios(run.scenarios);
   const groups = steps.map((step) => allGroups.find(({ title }) => title === step.group)!);
   const context = { finding, groups };
-  const featured = featuredStep(finding);
+  const featured = findHeadlineStep(finding);
   const next = suggestLongerRun(context, run);
   const sentences = [
     describeEvidence(featured, context),
@@ -57,14 +57,14 @@ export function frontierText(
  * Removes the per-interval findings that a sweep's own finding already summarises. Other findings that every
  * interval repeats are kept only for the interval in the headline.
  */
-export function withoutSweptFindings({
+export function omitPerIntervalFindings({
   findings,
   scenarios,
 }: Pick<Result, 'findings' | 'scenarios'>): readonly Finding[] {
   const frontiers = findings.filter((finding) => finding.kind === 'interval frontier');
   if (frontiers.length === 0) return findings;
   const swept = frontiers.flatMap(({ steps }) => steps.map(({ group }) => group));
-  const featured = frontiers.map((frontier) => featuredStep(frontier).group);
+  const featured = frontiers.map((frontier) => findHeadlineStep(frontier).group);
   const atOtherIntervals = groupScenarios(scenarios)
     .filter(({ title }) => swept.includes(title!) && !featured.includes(title!))
     .flatMap((group) => group.scenarios.map(({ title }) => title));
@@ -76,7 +76,7 @@ export function withoutSweptFindings({
 }
 
 /** Returns the step of a sweep whose interval the headline describes. */
-export function featuredStep({ steps, mainInterval }: FrontierFinding): IntervalSweepStep {
+export function findHeadlineStep({ steps, mainInterval }: IntervalSweepFinding): IntervalSweepStep {
   return steps.find(({ interval }) => interval === mainInterval)!;
 }
 
@@ -84,7 +84,10 @@ export function featuredStep({ steps, mainInterval }: FrontierFinding): Interval
  * Returns the short name of the best configuration at one step of a sweep. Short names depend on which other
  * configurations ran at that interval.
  */
-export function bestNameAt({ best, group }: IntervalSweepStep, groups: readonly ScenarioGroup[]): string {
+export function findStepWinnerName(
+  { best, group }: IntervalSweepStep,
+  groups: readonly ScenarioGroup[],
+): string {
   const { configurations = [] } = groups.find(({ title }) => title === group) ?? {};
   return configurations.find(({ label }) => label === best?.candidate)?.name ?? best?.candidate ?? '–';
 }
@@ -92,18 +95,20 @@ export function bestNameAt({ best, group }: IntervalSweepStep, groups: readonly 
 /**
  * Names the false-positive limit that a sweep's configurations had to meet: `the thresholds` or `the budget`.
  */
-export function limitName({ byThresholds }: FrontierFinding): string {
+export function describeFalsePositiveLimit({ byThresholds }: IntervalSweepFinding): string {
   return byThresholds ? 'the thresholds' : 'the budget';
 }
 
 function formatHeadline(step: IntervalSweepStep, { finding, groups }: Context): string {
   const { group, budget, recommendedInterval } = finding;
   const where = group === undefined ? '' : ` in ${group}`;
-  const heartbeat = `with a heartbeat every ${showHeartbeatInterval(step.interval)}`;
+  const heartbeat = `with a heartbeat every ${formatHeartbeatInterval(step.interval)}`;
   const byThresholds = finding.byThresholds && step.verdict !== 'over budget';
-  const criterion = byThresholds ? `that meets ${OWN_THRESHOLDS}` : `with at most ${showBudget(budget)}`;
+  const criterion = byThresholds
+    ? `that meets ${FALSE_POSITIVE_THRESHOLDS_PHRASE}`
+    : `with at most ${formatFalsePositiveBudget(budget)}`;
   const origin = groups[0]!.cluster;
-  const name = bestNameAt(step, groups);
+  const name = findStepWinnerName(step, groups);
   const best = step.observe === undefined ? 'Best' : 'Best so far';
   if (recommendedInterval !== undefined)
     return `${best}${where}: ${name} ${heartbeat}, the fastest under the traffic limit ${criterion} (${origin}).`;
@@ -112,10 +117,10 @@ function formatHeadline(step: IntervalSweepStep, { finding, groups }: Context): 
       return `${best}${where} ${heartbeat}: ${name}, the fastest ${criterion} (${origin}).`;
     case 'undecided':
       if (step.missing)
-        return `No configuration can be chosen${where} ${heartbeat}: there are no valid results for ${fewOf(step.missing)}.`;
-      return `This run is too short to find a configuration ${criterion}${hasInconclusiveCheck(step, groups) ? ', and that passes its checks' : ''}${where} (heartbeat every ${showHeartbeatInterval(step.interval)}).`;
+        return `No configuration can be chosen${where} ${heartbeat}: there are no valid results for ${formatAbbreviatedList(step.missing)}.`;
+      return `This run is too short to find a configuration ${criterion}${hasInconclusiveCheck(step, groups) ? ', and that passes its checks' : ''}${where} (heartbeat every ${formatHeartbeatInterval(step.interval)}).`;
     case 'over budget':
-      return `No configuration meets the budget of ${showBudget(budget)}${where} ${heartbeat} (${origin}).`;
+      return `No configuration meets the budget of ${formatFalsePositiveBudget(budget)}${where} ${heartbeat} (${origin}).`;
     case 'none eligible':
       return `No configuration can be chosen${where} ${heartbeat}: each one missed crashes or was ruled out.`;
   }
@@ -138,15 +143,17 @@ export function hasInconclusiveCheck(
 function describeEvidence(step: IntervalSweepStep, { finding, groups }: Context): string {
   const { best, verdict } = step;
   if (!best) return '';
-  const name = bestNameAt(step, groups);
-  const exposure = showExposure(best.observedTime);
+  const name = findStepWinnerName(step, groups);
+  const exposure = formatObservedLinkTime(best.observedTime);
   if (verdict === 'over budget')
-    return `The closest is ${name}, with ${showFalsePositiveRate(best.perHour)} false positives per link-hour (95% CI ${showRateInterval(best.perHour) || 'unknown'}).`;
+    return `The closest is ${name}, with ${formatFalsePositiveRate(best.perHour)} false positives per link-hour (95% CI ${formatRateConfidenceInterval(best.perHour) || 'unknown'}).`;
   if (verdict === 'undecided')
     return `The fastest so far is ${name}, with ${best.falsePositives === 0 ? 'no false positives' : pluralize(best.falsePositives, 'false positive')} in ${exposure}.`;
   const tail = finding.statistic === 'p99' ? `, p99 ${formatMeasuredSeconds(best.p99)}` : '';
-  const cost = best.traffic ? `, using ${showByteRate(best.traffic.wireBytes)} per ${best.traffic.per}` : '';
-  return `It detected ${allCrashes(best.crashes)} (p50 ${formatMeasuredSeconds(best.p50)}${tail})${cost}.`;
+  const cost = best.traffic
+    ? `, using ${formatByteRate(best.traffic.wireBytes)} per ${best.traffic.per}`
+    : '';
+  return `It detected ${formatAllCrashesPhrase(best.crashes)} (p50 ${formatMeasuredSeconds(best.p50)}${tail})${cost}.`;
 }
 
 /**
@@ -158,8 +165,8 @@ function describeOtherIntervals(featured: IntervalSweepStep, { finding }: Contex
   const ends = [...new Set([usable[0], usable.at(-1)])].filter((step) => step && step !== featured);
   const clauses = ends.map((step) => {
     const { [statistic]: time, traffic } = step!.best!;
-    const cost = traffic ? ` and uses ${showByteRate(traffic.wireBytes)}` : '';
-    return `a ${showHeartbeatInterval(step!.interval)} interval gives a ${statistic} of ${formatMeasuredSeconds(time)}${cost}`;
+    const cost = traffic ? ` and uses ${formatByteRate(traffic.wireBytes)}` : '';
+    return `a ${formatHeartbeatInterval(step!.interval)} interval gives a ${statistic} of ${formatMeasuredSeconds(time)}${cost}`;
   });
   const limit = finding.byThresholds ? 'thresholds' : 'false-positive budget';
   const sentences = clauses.length > 0 ? [`With the same ${limit}, ${clauses.join(', while ')}.`] : [];
@@ -169,11 +176,11 @@ function describeOtherIntervals(featured: IntervalSweepStep, { finding }: Contex
   return sentences.join(' ');
 }
 
-function describeTrafficLimit({ steps, recommendedInterval }: FrontierFinding): string {
+function describeTrafficLimit({ steps, recommendedInterval }: IntervalSweepFinding): string {
   const limited = steps.filter(({ best }) => (best?.exceededLimits?.length ?? 0) > 0);
   if (limited.length === 0) return '';
   const conditions = formatList([...new Set(limited.flatMap(({ best }) => best!.exceededLimits!))]);
-  const intervals = formatList(limited.map(({ interval }) => showHeartbeatInterval(interval)));
+  const intervals = formatList(limited.map(({ interval }) => formatHeartbeatInterval(interval)));
   const excluded = `${conditions} per node excludes ${intervals}.`;
   const isOpen = steps.some((step) => step.verdict === 'undecided' && !limited.includes(step));
   return recommendedInterval === undefined && !isOpen
@@ -188,13 +195,13 @@ function suggestLongerRun(
   const open = finding.steps.filter(({ observe }) => observe !== undefined);
   if (open.length === 0) return undefined;
   const observe = findMax(open.map((step) => step.observe!));
-  const intervals = fewOf(open.map(({ interval }) => showHeartbeatInterval(interval)));
+  const intervals = formatAbbreviatedList(open.map(({ interval }) => formatHeartbeatInterval(interval)));
   const problem = `There is no winner yet with a heartbeat every ${intervals}.`;
   if (run.shard) return { text: `${problem} Merge all shards first with flatline merge.` };
   const scenarios = groups.flatMap((group) => group.scenarios);
   const everyLabel = scenarios[0]!.rows.map(({ label }) => label);
-  const took = timeToSimulate(run, scenarios, observe);
-  const command = took === undefined ? undefined : longerRun(scenarios, everyLabel, observe);
+  const took = estimateSimulationTime(run, scenarios, observe);
+  const command = took === undefined ? undefined : buildLongerRunCommand(scenarios, everyLabel, observe);
   if (command === undefined)
     return { text: `${problem} To decide, rerun with --simulate ${formatDurationRoundedUp(observe)}.` };
   return {

@@ -1,16 +1,22 @@
 import { decideCheckOutcome } from '../harness/base/result/outcome.ts';
 import type { Result, ScenarioResult } from '../harness/base/result.ts';
 import { isOptionalLiveRepeat } from '../harness/judge/scoring/summary.ts';
-import { checksOf, evidenceText, type ReportedCheck, showTally, showVerdict } from './checks.ts';
+import {
+  formatCheckDetails,
+  formatCheckTally,
+  formatVerdictLabel,
+  listReportedChecks,
+  type ReportedCheck,
+} from './checks.ts';
 import { defineReporter } from './define.ts';
-import { headlineOf } from './findings.ts';
-import { toMarkdown } from './markdown.ts';
+import { formatRunHeadline } from './findings.ts';
+import { renderMarkdownReport } from './markdown.ts';
 
 /** Reports to GitHub Actions: annotations on the lines that define failed checks, and a job summary. */
 export default defineReporter<Result>({
   description: 'GitHub Actions annotations on standard output, and a job summary',
   render(report, { pathOf, summaryRoom = MAX_SUMMARY_BYTES }) {
-    const summary = toMarkdown(report, Math.min(summaryRoom, MAX_SUMMARY_BYTES));
+    const summary = renderMarkdownReport(report, Math.min(summaryRoom, MAX_SUMMARY_BYTES));
     return {
       stdout: buildWorkflowCommands(report.result, pathOf).join('\n'),
       // GitHub drops an oversized summary entirely, including what other programs wrote to it.
@@ -43,12 +49,12 @@ function buildWorkflowCommands(result: Result, pathOf = (file: string) => file):
       .filter((scenario) => !isOptionalLiveRepeat(scenario, result.scenarios))
       .flatMap(annotateInvalidScenario),
     // Skip invalid checks, which would only repeat that their scenario is invalid.
-    ...checksOf(result).flatMap((reported) =>
+    ...listReportedChecks(result).flatMap((reported) =>
       reported.check.verdict === 'invalid' ? [] : annotateCheck(reported, result),
     ),
   ];
-  const tally = showTally(checksOf(result).map(({ check }) => check));
-  const message = `${headlineOf(result)}\n${tally}`;
+  const tally = formatCheckTally(listReportedChecks(result).map(({ check }) => check));
+  const message = `${formatRunHeadline(result)}\n${tally}`;
   const notice: Annotation[] = tally ? [{ kind: 'notice', title: 'flatline', message }] : [];
   return [
     ...limitAnnotations(annotations, 'error'),
@@ -69,8 +75,8 @@ function annotateCheck(reported: ReportedCheck, result: Result): Annotation[] {
   return [
     {
       kind: outcome === 'failed' ? 'error' : 'warning',
-      title: `${showVerdict(check)} ${scenario.title} › ${check.row}: ${check.condition}`,
-      message: evidenceText(reported),
+      title: `${formatVerdictLabel(check)} ${scenario.title} › ${check.row}: ${check.condition}`,
+      message: formatCheckDetails(reported),
       at: parseLocation(check.where),
     },
   ];

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { ScenarioResult } from '../harness/base/result.ts';
 import { result } from '../harness/dev/testing/results.ts';
-import { describeHeartbeats, heartbeatIntervalText, summarizeHeartbeats } from './heartbeat-setup.ts';
+import { describeHeartbeatSetup, formatIntervalsInUse, summarizeHeartbeatSetup } from './heartbeat-setup.ts';
 
 const plain = result.scenarios[0]!;
 
@@ -18,21 +18,21 @@ function withPatterns(...uses: readonly (readonly [label: string, interval: numb
   return withRows(labels, { patterns });
 }
 
-const sentences = (...scenarios: ScenarioResult[]): string[] => describeHeartbeats({ scenarios });
+const sentences = (...scenarios: ScenarioResult[]): string[] => describeHeartbeatSetup({ scenarios });
 
 test('without a pattern, every link has the interval of the scenario', () => {
   expect(sentences(plain)).toEqual(['Each link carries a heartbeat every 100 ms (2 senders → 1 observer).']);
   const mesh = { ...plain, topology: '4 nodes, all to all' };
   expect(sentences(plain, mesh)).toEqual(['Each link carries a heartbeat every 100 ms.']);
-  expect(summarizeHeartbeats(plain)).toBe('push every 100 ms');
-  expect(summarizeHeartbeats({ ...plain, cluster: 'recorded' })).toBe('a heartbeat every 100 ms');
+  expect(summarizeHeartbeatSetup(plain)).toBe('push every 100 ms');
+  expect(summarizeHeartbeatSetup({ ...plain, cluster: 'recorded' })).toBe('a heartbeat every 100 ms');
 });
 
 test('a real system has no interval that flatline knows', () => {
   const real = withRows(['etcd'], { cluster: 'real' });
   expect(sentences(real)).toEqual([]);
-  expect(heartbeatIntervalText({ scenarios: [real] })).toBeUndefined();
-  expect(summarizeHeartbeats(real)).not.toContain('100 ms');
+  expect(formatIntervalsInUse({ scenarios: [real] })).toBeUndefined();
+  expect(summarizeHeartbeatSetup(real)).not.toContain('100 ms');
 });
 
 describe('patterns', () => {
@@ -50,7 +50,7 @@ describe('patterns', () => {
   });
 
   test('give each configuration one interval', () => {
-    const intervals = mixed.rows.map((row) => heartbeatIntervalText({ rows: [{ row, scenario: mixed }] }));
+    const intervals = mixed.rows.map((row) => formatIntervalsInUse({ rows: [{ row, scenario: mixed }] }));
     expect(intervals).toEqual(['100 ms', '100 ms', '1 s', '50 ms']);
   });
 
@@ -77,6 +77,6 @@ describe('patterns', () => {
     ],
     ['swim, ring:successors=2', ['swim', 'ring successors=2'], 'swim or ring with an interval of 100 ms'],
   ])('of an earlier version are read from the labels: %s', (pattern, labels, expected) => {
-    expect(summarizeHeartbeats(withRows(labels, { pattern }))).toBe(expected);
+    expect(summarizeHeartbeatSetup(withRows(labels, { pattern }))).toBe(expected);
   });
 });

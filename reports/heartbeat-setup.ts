@@ -8,7 +8,7 @@ import { formatDurationSpaced } from '../harness/base/util/format-time.ts';
 import { formatList } from '../harness/base/util/text.ts';
 import { getRowHeartbeatInterval, getRowPatternName } from '../harness/judge/scoring/row-pattern.ts';
 import type { RowInScenario } from '../harness/judge/scoring/summary.ts';
-import { fewOf } from './text.ts';
+import { formatAbbreviatedList } from './text.ts';
 
 /** The results to describe: the rows of one configuration, or a group of scenarios. */
 type Scope = { readonly rows: readonly RowInScenario[] } | { readonly scenarios: readonly ScenarioResult[] };
@@ -17,7 +17,7 @@ type Scope = { readonly rows: readonly RowInScenario[] } | { readonly scenarios:
  * Lists the heartbeat intervals in use, as in `100 ms` or `50 ms or 250 ms`. Returns undefined for real
  * systems, whose interval flatline does not set.
  */
-export function heartbeatIntervalText(scope: Scope): string | undefined {
+export function formatIntervalsInUse(scope: Scope): string | undefined {
   const intervals = listRows(scope).flatMap(
     ({ scenario, row }) => getRowHeartbeatInterval(scenario, row) ?? [],
   );
@@ -28,7 +28,7 @@ export function heartbeatIntervalText(scope: Scope): string | undefined {
  * Returns sentences about the heartbeat interval and topology, for the notes below a table or chart. Real
  * systems get none.
  */
-export function describeHeartbeats(scope: Scope): string[] {
+export function describeHeartbeatSetup(scope: Scope): string[] {
   const rows = listRows(scope).filter(({ scenario }) => scenario.cluster !== 'real');
   const plain = rows.filter(({ scenario }) => scenario.nodes === undefined);
   const withPattern = rows.filter(({ scenario }) => scenario.nodes !== undefined);
@@ -40,7 +40,7 @@ export function describeHeartbeats(scope: Scope): string[] {
 }
 
 /** Summarises a scenario's heartbeats for its one-line setup, as in `push every 100 ms`. */
-export function summarizeHeartbeats(scenario: ScenarioResult): string {
+export function summarizeHeartbeatSetup(scenario: ScenarioResult): string {
   const { cluster, nodes, interval } = scenario;
   if (cluster === 'real') return 'the system’s own heartbeats';
   if (cluster === 'recorded') return `a heartbeat every ${formatIntervals([interval])}`;
@@ -52,7 +52,7 @@ function describeLinks(rows: readonly RowInScenario[], isBesidePatterns: boolean
   const topologies = unique(rows.map(({ scenario }) => scenario.topology));
   const topology = topologies.length === 1 ? ` (${topologies[0]})` : '';
   const subject = isBesidePatterns ? 'Without a protocol, each link' : 'Each link';
-  return `${subject} carries a heartbeat every ${heartbeatIntervalText({ rows })}${topology}.`;
+  return `${subject} carries a heartbeat every ${formatIntervalsInUse({ rows })}${topology}.`;
 }
 
 function describePatterns(rows: readonly RowInScenario[]): string {
@@ -62,7 +62,7 @@ function describePatterns(rows: readonly RowInScenario[]): string {
 /** Lists protocols grouped by their intervals, as in `swim or ring with an interval of 100 ms`. */
 function formatPatterns(rows: readonly RowInScenario[]): string {
   const byName = Map.groupBy(rows, ({ scenario, row }) => getRowPatternName(scenario, row));
-  const byIntervals = Map.groupBy(byName, ([, patternRows]) => heartbeatIntervalText({ rows: patternRows }));
+  const byIntervals = Map.groupBy(byName, ([, patternRows]) => formatIntervalsInUse({ rows: patternRows }));
   const parts = [...byIntervals].map(([intervals, patterns]) => {
     const names = patterns.map(([name]) => name);
     return `${formatAlternatives(names)} with an interval of ${intervals}`;
@@ -74,7 +74,7 @@ function formatPatterns(rows: readonly RowInScenario[]): string {
 export function describeTopologyChange(scenarios: readonly ScenarioResult[]): string[] {
   const changed = scenarios.filter(({ writtenTopology }) => writtenTopology === 'star');
   if (changed.length === 0) return [];
-  const names = fewOf(unique(changed.map(({ name }) => name)));
+  const names = formatAbbreviatedList(unique(changed.map(({ name }) => name)));
   return [
     `The topology of ${names} changed from a star to all-to-all (${formatClusterSizes(changed)}), because a protocol needs a link between every pair of nodes.`,
   ];

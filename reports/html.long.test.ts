@@ -5,7 +5,7 @@ import { inChromium } from '../harness/dev/testing/browser.ts';
 import { rendered } from '../harness/dev/testing/reports.ts';
 import { checked, EVIL, mistake, result, withCrashes } from '../harness/dev/testing/results.ts';
 import { deriveFindings } from '../harness/judge/scoring/findings.ts';
-import { filesNamed, type Report, text } from './model.ts';
+import { buildReportFileNames, createTextBlock, type Report } from './model.ts';
 import { buildRunReport } from './sections/run.ts';
 
 async function htmlOf(given: Result): Promise<string> {
@@ -201,10 +201,13 @@ inChromium((openPage) => {
     const report: Report = {
       title: 'Something else',
       facts: [['machine', EVIL]],
-      files: filesNamed('other'),
+      files: buildReportFileNames('other'),
       result: {},
       sections: [
-        { heading: 'Costs', blocks: [text(EVIL), { kind: 'chart', title: 'Time', spec: () => spec }] },
+        {
+          heading: 'Costs',
+          blocks: [createTextBlock(EVIL), { kind: 'chart', title: 'Time', spec: () => spec }],
+        },
       ],
     };
     const html = (await rendered(report, ['html']))['other.html']!;
@@ -223,7 +226,7 @@ inChromium((openPage) => {
     const report: Report = {
       title: 'Change acceptable-heartbeat-pause from 2s to 1s.',
       facts: [],
-      files: filesNamed('other'),
+      files: buildReportFileNames('other'),
       result: {},
       sections: [
         {
@@ -232,7 +235,7 @@ inChromium((openPage) => {
             { kind: 'code', lines },
           ],
         },
-        { heading: 'How this was decided', more: true, blocks: [text('By replay.')] },
+        { heading: 'How this was decided', more: true, blocks: [createTextBlock('By replay.')] },
       ],
     };
     const { page } = await openPage((await rendered(report, ['html']))['other.html']!);

@@ -8,7 +8,7 @@ import { importDefaultExport } from '../harness/base/util/modules.ts';
 import { didYouMean } from '../harness/base/util/suggest.ts';
 import type { Reporter } from './define.ts';
 
-export const reporters = {
+export const builtInReporters = {
   terminal: lazy(() => import('./terminal.ts')),
   json: lazy(() => import('./json.ts')),
   html: lazy(() => import('./html/index.ts')),
@@ -23,27 +23,27 @@ export const reporters = {
  * The reporter that writes a report's charts as SVG files. Only `tune` uses it, and users cannot select it by
  * name.
  */
-export const svg = lazy(() => import('./svg.ts'));
+export const svgReporter = lazy(() => import('./svg.ts'));
 
 /** The name of a reporter, or the path of a file such as `./my-reporter.ts`. */
-export type ReporterName = keyof typeof reporters | (string & {});
+export type ReporterName = keyof typeof builtInReporters | (string & {});
 
 /**
  * Returns an error message for an unknown reporter name, or undefined if the name is built in or a path. Does
  * not read files.
  */
-export function reporterProblem(name: string): string | undefined {
-  const builtInNames = Object.keys(reporters);
-  if (namesReporterFile(name) || builtInNames.includes(name)) return undefined;
+export function validateReporterName(name: string): string | undefined {
+  const builtInNames = Object.keys(builtInReporters);
+  if (isReporterPath(name) || builtInNames.includes(name)) return undefined;
   return `unknown reporter "${name}"${didYouMean(name, builtInNames)} (built in: ${builtInNames.join(', ')}; for a custom reporter, pass its path: ./${name}.ts)`;
 }
 
 /** Whether a reporter name is the path of a file rather than the name of a built-in reporter. */
-export function namesReporterFile(name: string): boolean {
+export function isReporterPath(name: string): boolean {
   return /[./\\]/.test(name);
 }
 
-export interface UsableReporter extends Pick<Reporter, 'render'> {
+export interface LoadedReporter extends Pick<Reporter, 'render'> {
   /** The origin of a custom reporter, usually its file, for error messages. Absent for built-in reporters. */
   readonly own?: string;
 }
@@ -52,24 +52,24 @@ export interface UsableReporter extends Pick<Reporter, 'render'> {
  * Resolves reporter names, paths and objects. Custom reporters are loaded at once, so that their errors
  * appear before a run starts.
  */
-export async function findReporters(
+export async function loadReporters(
   requested: readonly (ReporterName | Reporter)[],
-): Promise<readonly UsableReporter[]> {
+): Promise<readonly LoadedReporter[]> {
   return Promise.all(
     requested.map(async (reporter) => {
       if (typeof reporter !== 'string') return { render: bindRender(reporter), own: 'defineReporter()' };
-      return namesReporterFile(reporter) ? importReporter(reporter) : requireBuiltIn(reporter);
+      return isReporterPath(reporter) ? importReporter(reporter) : requireBuiltIn(reporter);
     }),
   );
 }
 
-function requireBuiltIn(name: string): UsableReporter {
-  const problem = reporterProblem(name);
+function requireBuiltIn(name: string): LoadedReporter {
+  const problem = validateReporterName(name);
   if (problem) throw new FlatlineError('unknown-name', problem);
-  return reporters[name as keyof typeof reporters];
+  return builtInReporters[name as keyof typeof builtInReporters];
 }
 
-async function importReporter(path: string): Promise<UsableReporter> {
+async function importReporter(path: string): Promise<LoadedReporter> {
   const shown = relative('.', path);
   const file = shown.startsWith('..') ? path : shown;
   const exported = (await importDefaultExport(

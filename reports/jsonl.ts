@@ -1,9 +1,9 @@
 import * as z from 'zod';
 import { decideCheckOutcome } from '../harness/base/result/outcome.ts';
 import type { Result } from '../harness/base/result.ts';
-import { checksOf, type ReportedCheck, verdictOf } from './checks.ts';
+import { listReportedChecks, type ReportedCheck, toDisplayedVerdict } from './checks.ts';
 import { defineReporter } from './define.ts';
-import type { Verdict } from './model.ts';
+import type { DisplayedVerdict } from './model.ts';
 
 /**
  * Prints a result as JSON Lines events for other programs. During a run, the CLI also prints the progress
@@ -35,7 +35,7 @@ function defineEvent<E extends string, S extends z.ZodRawShape>(name: E, descrip
     .describe(description);
 }
 
-export const eventSchema = z.discriminatedUnion('event', [
+export const runEventSchema = z.discriminatedUnion('event', [
   defineEvent('run-started', 'The run starts.', {
     schema: z.literal(EVENTS_SCHEMA),
     folder: z.string().describe('The run directory.'),
@@ -83,11 +83,11 @@ export const eventSchema = z.discriminatedUnion('event', [
   }),
 ]);
 
-export type RunEvent = z.output<typeof eventSchema>;
+export type RunEvent = z.output<typeof runEventSchema>;
 
 /** Lists each kind of event with its description and fields, for the reference documentation. */
-export function eventKinds(): { name: string; what: string; fields: readonly string[] }[] {
-  return eventSchema.options.map((option) => ({
+export function listRunEventKinds(): { name: string; what: string; fields: readonly string[] }[] {
+  return runEventSchema.options.map((option) => ({
     name: option.shape.event.value,
     what: option.description ?? '',
     fields: Object.keys(option.shape).filter((field) => field !== 'event'),
@@ -96,9 +96,9 @@ export function eventKinds(): { name: string; what: string; fields: readonly str
 
 function buildEvents(result: Result): RunEvent[] {
   const { id: run, state, failure, scenarios } = result;
-  const checks = checksOf(result);
-  const count = (verdict: Verdict): number =>
-    checks.filter(({ check }) => verdictOf(check) === verdict).length;
+  const checks = listReportedChecks(result);
+  const count = (verdict: DisplayedVerdict): number =>
+    checks.filter(({ check }) => toDisplayedVerdict(check) === verdict).length;
   return [
     ...scenarios.map(
       ({ title, state: how, invalid: reasons, again: command }): RunEvent => ({

@@ -2,9 +2,9 @@ import { decideCheckOutcome } from '../harness/base/result/outcome.ts';
 import type { Result, ScenarioResult } from '../harness/base/result.ts';
 import { escapeXml } from '../harness/base/util/escape.ts';
 import { isOptionalLiveRepeat } from '../harness/judge/scoring/summary.ts';
-import { checksOf, evidenceText, type ReportedCheck, showVerdict } from './checks.ts';
+import { formatCheckDetails, formatVerdictLabel, listReportedChecks, type ReportedCheck } from './checks.ts';
 import { defineReporter } from './define.ts';
-import { headlineOf } from './findings.ts';
+import { formatRunHeadline } from './findings.ts';
 
 /**
  * Writes JUnit XML with one suite per scenario. The first test case is the scenario's execution, and the
@@ -32,7 +32,7 @@ interface OutcomeElement {
 }
 
 function renderDocument(result: Result): string {
-  const checks = Map.groupBy(checksOf(result), ({ scenario }) => scenario);
+  const checks = Map.groupBy(listReportedChecks(result), ({ scenario }) => scenario);
   const suites = result.scenarios.map((scenario) =>
     renderSuite(result, scenario, checks.get(scenario) ?? []),
   );
@@ -41,7 +41,7 @@ function renderDocument(result: Result): string {
 
 function renderSuite(result: Result, scenario: ScenarioResult, checks: readonly ReportedCheck[]): string {
   const { id, title, cluster, project, length, trialCount } = scenario;
-  const ran = buildCompletionCase(scenario, headlineOf(result));
+  const ran = buildCompletionCase(scenario, formatRunHeadline(result));
   const isSkipped = ran.outcome?.tag === 'error' && isOptionalLiveRepeat(scenario, result.scenarios);
   const cases = [
     isSkipped ? { ...ran, outcome: { ...ran.outcome!, tag: 'skipped' as const } } : ran,
@@ -92,9 +92,9 @@ function buildCheckCase(reported: ReportedCheck, result: Result): TestCase {
   const { check } = reported;
   const warning = check.level === 'warn' ? ' (warning)' : '';
   const name = `${check.row}: ${check.condition}${warning}`;
-  const message = `${showVerdict(check)}: ${check.why}`;
+  const message = `${formatVerdictLabel(check)}: ${check.why}`;
   // The text repeats the verdict, because some CI servers show nothing else.
-  const text = evidenceText(reported);
+  const text = formatCheckDetails(reported);
   const outcome = decideCheckOutcome(check, result);
   if (outcome === 'invalid') return { name, outcome: { tag: 'error', message, text } };
   if (outcome === 'failed') return { name, outcome: { tag: 'failure', message, text } };

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
-import { LETTER_SCHEMA, type LetterResult } from '../harness/judge/watch/letter/letter.ts';
-import type { PeerWeek, Week } from '../harness/judge/watch/letter/week.ts';
-import { letterText } from './letter.ts';
+import { LETTER_SCHEMA, type WeeklyLetterResult } from '../harness/judge/watch/letter/letter.ts';
+import type { PeerWeekSummary, WeekSummary } from '../harness/judge/watch/letter/week.ts';
+import { renderWeeklyLetter } from './letter.ts';
 
 const DAY = 86_400_000;
 const UNTIL = Date.UTC(2026, 11, 21);
 const FROM = UNTIL - 7 * DAY;
 
-function peer(name: string, given: Partial<PeerWeek> = {}): PeerWeek {
+function peer(name: string, given: Partial<PeerWeekSummary> = {}): PeerWeekSummary {
   return {
     peer: name,
     first: FROM,
@@ -21,13 +21,13 @@ function peer(name: string, given: Partial<PeerWeek> = {}): PeerWeek {
   };
 }
 
-function week(peers: readonly PeerWeek[], from = FROM): Week {
+function week(peers: readonly PeerWeekSummary[], from = FROM): WeekSummary {
   const span = { from, until: from + 7 * DAY };
   return { ...span, recorded: [span], paused: [], peers };
 }
 
-function textOf(now: Week | null, before: Week | null = null): string {
-  const result: LetterResult = {
+function textOf(now: WeekSummary | null, before: WeekSummary | null = null): string {
+  const result: WeeklyLetterResult = {
     schema: LETTER_SCHEMA,
     flatline: '1.0.0',
     folder: 'watch',
@@ -36,7 +36,7 @@ function textOf(now: Week | null, before: Week | null = null): string {
     week: now,
     before,
   };
-  return letterText(result, { timeZone: 'UTC', flags: [] });
+  return renderWeeklyLetter(result, { timeZone: 'UTC', flags: [] });
 }
 
 test('names call nobody, and stay text', () => {

@@ -12,8 +12,8 @@ import { formatList, pluralize } from '../harness/base/util/text.ts';
 import { DAY } from '../harness/base/util/units.ts';
 import type { System } from '../harness/catalogue/systems/model/define.ts';
 import type { SystemRecommendationResult } from '../harness/judge/tuning/result.ts';
-import type { LetterResult } from '../harness/judge/watch/letter/letter.ts';
-import type { CloseCall, PeerWeek, Week } from '../harness/judge/watch/letter/week.ts';
+import type { WeeklyLetterResult } from '../harness/judge/watch/letter/letter.ts';
+import type { CloseCall, PeerWeekSummary, WeekSummary } from '../harness/judge/watch/letter/week.ts';
 import type { TimeSpan } from '../harness/trace/timeline.ts';
 import {
   describeAlternativeSettings,
@@ -21,9 +21,9 @@ import {
   formatRecommendationHeadline,
 } from './sections/advice-text.ts';
 import { formatSystemSettingValue, listVariedSettings } from './sections/options.ts';
-import { sentence } from './text.ts';
+import { capitalizeFirstLetter } from './text.ts';
 
-export interface LetterStyle {
+export interface LetterRenderOptions {
   /** The watched system, which is needed to word the recommendation. */
   readonly system?: System | undefined;
   /** The IANA time zone for dates and times, such as `Europe/Berlin`. */
@@ -32,7 +32,7 @@ export interface LetterStyle {
   readonly flags: readonly string[];
 }
 
-export function letterText(result: LetterResult, style: LetterStyle): string {
+export function renderWeeklyLetter(result: WeeklyLetterResult, style: LetterRenderOptions): string {
   const { week, before, from, until, folder } = result;
   const date = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'long', timeZone: style.timeZone });
   // `formatRange` inserts thin spaces, which some fonts lack.
@@ -43,7 +43,7 @@ export function letterText(result: LetterResult, style: LetterStyle): string {
     COUNTS.every(([, count]) => sumCount(week, count) === 0) && findSuspectedPeers(week).length === 0;
   const answer = [...describeRecommendation(result, style), ...describeReason(result, style)];
   const calm = isCalm ? describeCalmWeek(week, before) : '';
-  const first = [title, ...answer, answer.length > 0 ? sentence(calm) : calm];
+  const first = [title, ...answer, answer.length > 0 ? capitalizeFirstLetter(calm) : calm];
   const parts = [
     [first.join(' ').trim()],
     [...(isCalm ? [] : formatCountLines(week, before)), ...formatStatusLines(week, before, style)].map(
@@ -71,8 +71,8 @@ function inlineCode(text: string): string {
  * detector has no targets to meet.
  */
 function describeRecommendation(
-  { advice, noAdvice }: Pick<LetterResult, 'advice' | 'noAdvice'>,
-  { system }: LetterStyle,
+  { advice, noAdvice }: Pick<WeeklyLetterResult, 'advice' | 'noAdvice'>,
+  { system }: LetterRenderOptions,
 ): string[] {
   if (!advice || !system) return noAdvice === undefined ? [] : [`no recommendation, because ${noAdvice}.`];
   return [`${describeDecision(advice, system)}.`];
@@ -98,7 +98,7 @@ function describeDecision(advice: SystemRecommendationResult, system: System): s
 }
 
 /** Returns at most one sentence that supports the recommendation. */
-function describeReason({ advice, week }: LetterResult, { system }: LetterStyle): string[] {
+function describeReason({ advice, week }: WeeklyLetterResult, { system }: LetterRenderOptions): string[] {
   if (!advice || !system) return [];
   if (advice.decision === 'change') return describeAlternativeSettings(advice, system).slice(0, 1);
   if (advice.decision !== 'keep') return [];
@@ -111,7 +111,7 @@ function describeReason({ advice, week }: LetterResult, { system }: LetterStyle)
   return [`${calmer.value} would avoid ${which} false positives, but detect crashes ${calmer.later} later.`];
 }
 
-function describeCalmWeek(week: Week, before: Week | null): string {
+function describeCalmWeek(week: WeekSummary, before: WeekSummary | null): string {
   const closest = findClosestPeer(week)?.closest;
   if (!closest) return 'no incidents.';
   const earlier = findClosestPeer(before)?.closest;
@@ -130,11 +130,11 @@ const COUNTS: readonly (readonly [name: string, count: Count])[] = [
   ['Restarts', 'restarts'],
 ];
 
-function sumCount({ peers }: Week, count: Count): number {
+function sumCount({ peers }: WeekSummary, count: Count): number {
   return sumBy(peers, (peer) => peer[count]);
 }
 
-function formatCountLines(week: Week, before: Week | null): string[] {
+function formatCountLines(week: WeekSummary, before: WeekSummary | null): string[] {
   const lines = COUNTS.flatMap(([name, count]) => {
     const now = sumCount(week, count);
     const earlier = before ? sumCount(before, count) : 0;
@@ -161,18 +161,20 @@ function formatCountLines(week: Week, before: Week | null): string[] {
 }
 
 /** Returns the label `previous week`, with the recorded time added if half a day or more is missing. */
-function formatPreviousWeekLabel({ recorded, from, until }: Week): string {
+function formatPreviousWeekLabel({ recorded, from, until }: WeekSummary): string {
   const time = recorded.reduce((sum, span) => sum + span.until - span.from, 0);
   const isWhole = recorded.length === 0 || time > until - from - DAY / 2;
   return `previous week${isWhole ? '' : `, ${formatDurationInWords(time)} recorded`}`;
 }
 
 /** Returns the peer with the week's closest call. */
-function findClosestPeer(week: Week | null): PeerWeek | undefined {
+function findClosestPeer(week: WeekSummary | null): PeerWeekSummary | undefined {
   return sortByClosestCall(week?.peers ?? [])[0];
 }
 
-function sortByClosestCall(peers: readonly PeerWeek[]): (PeerWeek & { readonly closest: CloseCall })[] {
+function sortByClosestCall(
+  peers: readonly PeerWeekSummary[],
+): (PeerWeekSummary & { readonly closest: CloseCall })[] {
   return peers
     .flatMap(({ closest, ...peer }) => (closest ? [{ ...peer, closest }] : []))
     .sort((a, b) => a.closest.left - b.closest.left);
@@ -189,7 +191,7 @@ function formatTimeLeftBriefly(call: CloseCall): string {
 
 const MAX_LISTED_ITEMS = 3;
 
-function formatPeerNames(peers: readonly PeerWeek[]): string {
+function formatPeerNames(peers: readonly PeerWeekSummary[]): string {
   return formatNames(peers.map(({ peer }) => peer));
 }
 
@@ -204,12 +206,12 @@ const SUSPECTED_AFTER_MS: Ms = 600_000;
 /** A peer that has been silent for this long counts as gone, as it does by default in the watch. */
 const GONE_AFTER_MS: Ms = DAY;
 
-function findSilentPeers(length: Ms, { recorded, peers, until }: Week): PeerWeek[] {
+function findSilentPeers(length: Ms, { recorded, peers, until }: WeekSummary): PeerWeekSummary[] {
   const end = recorded.at(-1)?.until ?? until;
   return peers.filter(({ last }) => last < end - length);
 }
 
-function findSuspectedPeers(week: Week): PeerWeek[] {
+function findSuspectedPeers(week: WeekSummary): PeerWeekSummary[] {
   const silent = findSilentPeers(SUSPECTED_AFTER_MS, week);
   return week.peers.filter((peer) => peer.isSuspected || silent.includes(peer));
 }
@@ -219,9 +221,13 @@ const MIN_REPORTED_PAUSE_MS: Ms = 1000;
 /** Shorter breaks in the recording are normal, and are not reported. */
 const MIN_REPORTED_BREAK_MS: Ms = 120_000;
 
-function formatStatusLines(week: Week, before: Week | null, { timeZone }: LetterStyle): string[] {
+function formatStatusLines(
+  week: WeekSummary,
+  before: WeekSummary | null,
+  { timeZone }: LetterRenderOptions,
+): string[] {
   const { paused, peers, damaged = [] } = week;
-  const containsPeer = (list: readonly PeerWeek[], wanted: PeerWeek): boolean =>
+  const containsPeer = (list: readonly PeerWeekSummary[], wanted: PeerWeekSummary): boolean =>
     list.some(({ peer }) => peer === wanted.peer);
   const fresh = before ? peers.filter((peer) => !containsPeer(before.peers, peer)) : [];
   const lost = [
@@ -263,7 +269,7 @@ function formatStatusLines(week: Week, before: Week | null, { timeZone }: Letter
   ];
 }
 
-function findBreaks({ recorded, from, until }: Week): TimeSpan[] {
+function findBreaks({ recorded, from, until }: WeekSummary): TimeSpan[] {
   if (recorded.length === 0) return [];
   const edges = [from, ...recorded.flatMap((span) => [span.from, span.until]), until];
   return Array.from({ length: edges.length / 2 }, (_, i) => ({
@@ -291,9 +297,9 @@ const SAME_INCIDENT_WINDOW_MS: Ms = 10_000;
 
 /** Lists the week's closest calls, each with the `flatline explain` command for it. */
 function formatCloseCallLines(
-  { folder }: LetterResult,
-  { peers }: Week,
-  { timeZone, flags }: LetterStyle,
+  { folder }: WeeklyLetterResult,
+  { peers }: WeekSummary,
+  { timeZone, flags }: LetterRenderOptions,
 ): string[] {
   let rest = sortByClosestCall(peers).filter(
     ({ nearMisses, falsePositives }) => nearMisses + falsePositives > 0,

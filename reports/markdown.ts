@@ -1,27 +1,27 @@
 import { escapeControlCharacters, escapeMarkdown, escapeMarkdownHtml } from '../harness/base/util/escape.ts';
 import { defineReporter } from './define.ts';
 import {
-  type Block,
-  type Cell,
-  compact,
-  type Fact,
+  compactTable,
+  type DisplayedVerdict,
+  type LabelledValue,
   type Report,
-  type Table,
+  type ReportBlock,
+  type TableBlock,
+  type TableCell,
   type TableRow,
-  type Verdict,
 } from './model.ts';
 
 /** Writes a report as Markdown without charts, for a pull request, a job summary or notes. */
 export default defineReporter({
   description: 'summary.md: tables for a pull request or a job summary',
-  render: (report) => ({ [report.files.markdown]: toMarkdown(report) }),
+  render: (report) => ({ [report.files.markdown]: renderMarkdownReport(report) }),
 });
 
 /**
  * Renders a report as Markdown.
  * @param maxBytes the size limit; the last sections are left out if the text would exceed it
  */
-export function toMarkdown(
+export function renderMarkdownReport(
   { title, facts, sections, files }: Report,
   maxBytes = Number.POSITIVE_INFINITY,
 ): string {
@@ -42,7 +42,7 @@ export function toMarkdown(
   return text + footer;
 }
 
-const VERDICT_ICONS: Readonly<Record<Verdict, string>> = {
+const VERDICT_ICONS: Readonly<Record<DisplayedVerdict, string>> = {
   pass: '✅',
   fail: '❌',
   warning: '⚠️',
@@ -50,7 +50,7 @@ const VERDICT_ICONS: Readonly<Record<Verdict, string>> = {
   invalid: '⛔',
 };
 
-function renderBlock(block: Block): string {
+function renderBlock(block: ReportBlock): string {
   switch (block.kind) {
     case 'text':
       return `${withIcon(block.text, block.tone)}\n`;
@@ -77,7 +77,7 @@ function renderBlock(block: Block): string {
   }
 }
 
-function withIcon(text: string, tone?: Verdict | 'aside'): string {
+function withIcon(text: string, tone?: DisplayedVerdict | 'aside'): string {
   return `${tone === undefined || tone === 'aside' ? '' : `${VERDICT_ICONS[tone]} `}${escapeMarkdown(text)}`;
 }
 
@@ -85,7 +85,7 @@ function renderCollapsible(summary: string, text: string, open = false): string 
   return `<details${open ? ' open' : ''}><summary>${escapeMarkdownHtml(summary)}</summary>\n\n${text}\n</details>\n`;
 }
 
-function renderFacts(facts: readonly Fact[]): string {
+function renderFacts(facts: readonly LabelledValue[]): string {
   const items: string[] = [];
   for (const [name, value] of facts) {
     const shown = typeof value === 'string' ? escapeMarkdown(value) : renderCell(value);
@@ -96,7 +96,7 @@ function renderFacts(facts: readonly Fact[]): string {
   return items.map((item) => `- ${item}\n`).join('');
 }
 
-function renderCell({ text, small, mark = '', verdict, best, code }: Cell): string {
+function renderCell({ text, small, mark = '', verdict, best, code }: TableCell): string {
   // Replace backticks and line breaks, which could end the code span.
   if (code) return `\`${escapeControlCharacters(text).replaceAll('`', 'ˋ').replaceAll('\n', ' ')}\``;
   const shown = withIcon(`${text} ${mark}`.trim(), verdict) + (small ? ` (${escapeMarkdown(small)})` : '');
@@ -107,8 +107,8 @@ const MAX_COLUMNS = 14;
 /** Table rows beyond this number go into a collapsed section. */
 const MAX_ROWS = 25;
 
-function renderTable(fullTable: Table): string {
-  const table = compact(fullTable, ({ columns }) => columns.length <= MAX_COLUMNS);
+function renderTable(fullTable: TableBlock): string {
+  const table = compactTable(fullTable, ({ columns }) => columns.length <= MAX_COLUMNS);
   const { title, columns, rows, notes = [] } = table;
   if (rows.length === 0) return title === undefined ? '' : `${escapeMarkdown(title)}\n`;
   const head = [

@@ -9,9 +9,9 @@ export interface Report<R = unknown> {
   /** The headline. */
   readonly title: string;
   /** Details about how the results were produced, shown at the end. */
-  readonly facts: readonly Fact[];
+  readonly facts: readonly LabelledValue[];
   /** The body of the report. */
-  readonly sections: readonly Section[];
+  readonly sections: readonly ReportSection[];
   /** The file names that the built-in reporters use for this report. */
   readonly files: FileNames;
   /** The complete result, for machine-readable formats. */
@@ -24,57 +24,57 @@ export interface Report<R = unknown> {
 type FileNames = Readonly<Record<'html' | 'markdown' | 'json' | 'csv', string>>;
 
 /** Returns a report's file name in each format, given the name without an extension. */
-export function filesNamed(name: string): FileNames {
+export function buildReportFileNames(name: string): FileNames {
   return { html: `${name}.html`, markdown: `${name}.md`, json: `${name}.json`, csv: `${name}.csv` };
 }
 
-export interface Section {
+export interface ReportSection {
   /** The section's heading. Absent in the first section, which follows the report's title. */
   readonly heading?: string;
   /** The anchor for links to this section. */
   readonly id?: string;
   /** Marks a detail section, which the terminal shows only with `--verbose` and Markdown collapses. */
   readonly more?: true;
-  readonly blocks: readonly Block[];
+  readonly blocks: readonly ReportBlock[];
 }
 
-export type Block = Text | List | Facts | Table | Code | Chart | Details;
+export type ReportBlock = TextBlock | List | Facts | TableBlock | Code | Chart | Details;
 
-export type Verdict = 'pass' | 'fail' | 'warning' | 'inconclusive' | 'invalid';
+export type DisplayedVerdict = 'pass' | 'fail' | 'warning' | 'inconclusive' | 'invalid';
 
-export interface Text {
+export interface TextBlock {
   readonly kind: 'text';
   readonly text: string;
   /** How to style the text: as a verdict, or as an `aside` that is less important than the text around it. */
-  readonly tone?: Verdict | 'aside';
+  readonly tone?: DisplayedVerdict | 'aside';
 }
 
-export function text(content: string, tone?: Text['tone']): Text {
+export function createTextBlock(content: string, tone?: TextBlock['tone']): TextBlock {
   return { kind: 'text', text: content, ...(tone && { tone }) };
 }
 
 interface List {
   readonly kind: 'list';
-  readonly items: readonly Omit<Text, 'kind'>[];
+  readonly items: readonly Omit<TextBlock, 'kind'>[];
 }
 
 interface Facts {
   readonly kind: 'facts';
-  readonly facts: readonly Fact[];
+  readonly facts: readonly LabelledValue[];
   /** Set if the facts are the evidence for a verdict in the line above them. */
-  readonly verdict?: Verdict;
+  readonly verdict?: DisplayedVerdict;
 }
 
-export type Fact = readonly [name: string, value: string | Cell];
+export type LabelledValue = readonly [name: string, value: string | TableCell];
 
-export interface Cell {
+export interface TableCell {
   readonly text: string;
   /** Secondary text in small print, such as the value's confidence interval. */
   readonly small?: string;
   /** A footnote mark that refers to a note below the table. */
   readonly mark?: string;
   readonly tooltip?: string;
-  readonly verdict?: Verdict | undefined;
+  readonly verdict?: DisplayedVerdict | undefined;
   /** Whether the cell has the best value in its column. */
   readonly best?: boolean;
   /** The id of the section or table row that the cell links to. */
@@ -83,23 +83,23 @@ export interface Cell {
   readonly code?: true;
 }
 
-export interface Table {
+export interface TableBlock {
   readonly kind: 'table';
   readonly title?: string;
   /** The table's columns. The first column names the rows. */
-  readonly columns: readonly Column[];
+  readonly columns: readonly TableColumn[];
   /** The table's rows, the most important first. */
   readonly rows: readonly TableRow[];
   /** Footnotes that explain the marks in the table. */
   readonly notes?: readonly string[];
 }
 
-export interface Column {
+export interface TableColumn {
   readonly head: string;
   readonly definition?: string;
   /** Whether the column holds left-aligned text rather than right-aligned numbers. */
   readonly words?: boolean;
-  /** Whether `compact` may drop the column: if it does not tell rows apart, or if the table is too wide. */
+  /** Whether `compactTable` may drop the column: if it does not tell rows apart, or if the table is too wide. */
   readonly minor?: boolean;
   /**
    * The heading of an extra column for the cells' `small` texts, in formats without small print. Without a
@@ -116,8 +116,8 @@ export interface TableRow {
    */
   readonly setting?: string;
   /** Marks the row as the current configuration or as the winner. */
-  readonly mark?: RowMark | undefined;
-  readonly cells: readonly Cell[];
+  readonly mark?: RowHighlight | undefined;
+  readonly cells: readonly TableCell[];
 }
 
 /** A block of commands to type, or of lines to compare with a file. */
@@ -150,45 +150,53 @@ interface Chart {
 interface Details {
   readonly kind: 'details';
   readonly summary: string;
-  readonly verdict?: Verdict;
+  readonly verdict?: DisplayedVerdict;
   readonly open?: boolean;
-  readonly blocks: readonly Block[];
+  readonly blocks: readonly ReportBlock[];
 }
 
-export type RowMark = 'current' | 'winner';
+export type RowHighlight = 'current' | 'winner';
 
 /** A table column together with the function that computes its cell for an item. */
-export interface ColumnOf<T> extends Column {
-  cell(item: T, index: number): string | Cell;
+export interface ColumnDefinition<T> extends TableColumn {
+  cell(item: T, index: number): string | TableCell;
 }
 
-type CellRenderer<T> = ColumnOf<T>['cell'];
+type CellRenderer<T> = ColumnDefinition<T>['cell'];
 
 /** Defines a left-aligned column of text. */
-export function words<T>(head: string, cell: CellRenderer<T>, definition?: string): ColumnOf<T> {
-  return { ...figures(head, cell, definition), words: true };
+export function defineTextColumn<T>(
+  head: string,
+  cell: CellRenderer<T>,
+  definition?: string,
+): ColumnDefinition<T> {
+  return { ...defineNumberColumn(head, cell, definition), words: true };
 }
 
 /** Defines a right-aligned column of numbers. */
-export function figures<T>(head: string, cell: CellRenderer<T>, definition?: string): ColumnOf<T> {
+export function defineNumberColumn<T>(
+  head: string,
+  cell: CellRenderer<T>,
+  definition?: string,
+): ColumnDefinition<T> {
   return { head, cell, ...(definition !== undefined && { definition }) };
 }
 
 /** Builds a table with one row per item. Columns without any value are left out. */
-export function tableOf<T>(
+export function buildTable<T>(
   items: readonly T[],
-  columns: readonly ColumnOf<T>[],
+  columns: readonly ColumnDefinition<T>[],
   {
     idOf,
     markOf,
     settingOf,
     ...about
-  }: Pick<Table, 'title' | 'notes'> & {
+  }: Pick<TableBlock, 'title' | 'notes'> & {
     idOf?: ((item: T) => string) | undefined;
-    markOf?: ((item: T) => RowMark | undefined) | undefined;
+    markOf?: ((item: T) => RowHighlight | undefined) | undefined;
     settingOf?: (item: T) => string;
   } = {},
-): Table {
+): TableBlock {
   const computed = columns.map((column, i) => {
     const cells = items.map((item, row) => column.cell(item, row));
     return { column, cells: cells.map((cell) => (typeof cell === 'string' ? { text: cell } : cell)), i };
@@ -223,10 +231,10 @@ const UNEVENTFUL_VALUE = /^(0|0%|100%|–)$/;
  * constant value moves to a note unless it means that nothing happened. Then minor columns are dropped from
  * the right, and named in a note, until the table fits.
  */
-export function compact(table: Table, fits: (table: Table) => boolean): Table {
+export function compactTable(table: TableBlock, fits: (table: TableBlock) => boolean): TableBlock {
   const candidates = table.columns.flatMap((column, i) => {
     const cells = table.rows.map((row) => row.cells[i]!);
-    const small = cells.map((cell): Cell => ({ text: cell.small ?? '' }));
+    const small = cells.map((cell): TableCell => ({ text: cell.small ?? '' }));
     const hasSmall = column.small !== undefined && small.some(({ text }) => text !== '');
     const name = column.head;
     const smallColumn = { head: column.small!, minor: true };
@@ -240,7 +248,7 @@ export function compact(table: Table, fits: (table: Table) => boolean): Table {
   const constantValues: string[] = [];
   const droppedNames: string[] = [];
   let kept = candidates.filter(({ name, column, cells, isSmall }, i) => {
-    const equals = (other: readonly Cell[]): boolean =>
+    const equals = (other: readonly TableCell[]): boolean =>
       other.every(({ text }, row) => text === cells[row]!.text);
     const constant = cells.every(({ text }) => text === cells[0]!.text);
     const repeats = candidates.slice(0, i).some((before) => equals(before.cells));
@@ -248,7 +256,7 @@ export function compact(table: Table, fits: (table: Table) => boolean): Table {
     if (constant && !UNEVENTFUL_VALUE.test(cells[0]!.text)) constantValues.push(`${name}: ${cells[0]!.text}`);
     return false;
   });
-  const current = (): Table => ({
+  const current = (): TableBlock => ({
     ...table,
     columns: kept.map(({ column }) => column),
     rows: table.rows.map((row, i) => ({ ...row, cells: kept.map(({ cells }) => cells[i]!) })),

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Row, ScenarioResult } from '../harness/base/result.ts';
 import { result } from '../harness/dev/testing/results.ts';
-import { longerRun, timeToSimulate } from './next-run.ts';
+import { buildLongerRunCommand, estimateSimulationTime } from './next-run.ts';
 
 const [scenario] = result.scenarios as [ScenarioResult];
 const HOUR = 3_600_000;
@@ -10,7 +10,7 @@ const HOUR = 3_600_000;
 function commandFor(again: string | readonly string[], labels: readonly string[], left: readonly string[]) {
   const rows = labels.map((label): Row => ({ ...scenario.rows[0]!, label, detector: label.split(' ')[0]! }));
   const scenarios = [again].flat().map((command) => ({ ...scenario, again: command, rows }));
-  return longerRun(scenarios, left, 2 * HOUR);
+  return buildLongerRunCommand(scenarios, left, 2 * HOUR);
 }
 
 const two = ['fixed timeout=1s', 'phi minStd=10ms threshold=3'];
@@ -66,7 +66,7 @@ test('the time comes from this run, or from what a live run measured', () => {
   const singleScenario = { ...scenario, phases, length: 40_000, trialCount: { planned: 3, completed: 3 } };
   const simulated = { ...singleScenario, cluster: 'simulated' as const };
   const time = (given: Partial<typeof result>, of: ScenarioResult): number | undefined =>
-    timeToSimulate({ ...result, tookMs: 1000, scenarios: [of], ...given }, [of], 30 * 60_000);
+    estimateSimulationTime({ ...result, tookMs: 1000, scenarios: [of], ...given }, [of], 30 * 60_000);
   expect(time({}, simulated)).toBe(20_000);
   expect(time({ simulationSpeed: 100 }, singleScenario)).toBe(24_000);
   expect(time({}, singleScenario)).toBeUndefined();

@@ -27,7 +27,7 @@ const INTERVAL_FILTER = /^--grep$/;
  * Builds the command that simulates the scenarios for longer, with only the remaining configurations. Returns
  * undefined if the scenarios were passed in code and have no command.
  */
-export function longerRun(
+export function buildLongerRunCommand(
   scenarios: readonly ScenarioResult[],
   remaining: readonly string[],
   observe: Ms,
@@ -90,7 +90,7 @@ function buildSubjectArguments(rows: readonly Row[], flags: string): string[] | 
  * Estimates an upper bound on the real time that this machine needs to simulate each scenario for `observe`.
  * Returns undefined if the run gives no measure of the simulation speed.
  */
-export function timeToSimulate(
+export function estimateSimulationTime(
   {
     tookMs,
     simulationSpeed,

@@ -4,9 +4,9 @@ import { formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import { nounForCount, pluralize } from '../harness/base/util/text.ts';
 import { resolveFalsePositiveBudget } from '../harness/judge/scoring/budget.ts';
 import { exceedsBudget } from '../harness/judge/scoring/choice.ts';
-import { type BestGroup, conditionsOf } from './best.ts';
-import { showBudget, showExposure } from './quantities.ts';
-import { fewOf } from './text.ts';
+import { type FindingGroup, formatRunConditions } from './best.ts';
+import { formatFalsePositiveBudget, formatObservedLinkTime } from './quantities.ts';
+import { formatAbbreviatedList } from './text.ts';
 
 export type NoWinnerFinding = Extract<Finding, { readonly kind: 'nobody without false positives' }>;
 
@@ -14,19 +14,19 @@ export type NoWinnerFinding = Extract<Finding, { readonly kind: 'nobody without 
  * Formats the headline for a run without a winner.
  * @param names the display names of the configurations with the fewest false positives
  */
-export function noWinnerHeadline(
+export function formatNoWinnerHeadline(
   finding: NoWinnerFinding,
-  group: BestGroup,
+  group: FindingGroup,
   names: readonly string[],
 ): string {
   const { settings, falsePositives, unnoticed, observedTime, leastWrong = 1 } = finding;
-  const who = fewOf(names);
+  const who = formatAbbreviatedList(names);
   const where = finding.group === undefined ? '' : ` in ${finding.group}`;
   const count = falsePositives.toLocaleString('en');
   if (settings === 1) {
     const missed = unnoticed > 0 ? `${describeMissedCrashes(finding)}, and ` : '';
-    const had = `had ${count} ${nounForCount(falsePositives, 'false positive')} in ${showExposure(observedTime)}`;
-    return `${who}${where} ${missed}${had}${conditionsOf(finding, group)}.`;
+    const had = `had ${count} ${nounForCount(falsePositives, 'false positive')} in ${formatObservedLinkTime(observedTime)}`;
+    return `${who}${where} ${missed}${had}${formatRunConditions(finding, group)}.`;
   }
   if (falsePositives === 0)
     return `Every configuration without false positives missed crashes${where}; ${who} ${describeMissedCrashes(finding)}.`;
@@ -37,7 +37,7 @@ export function noWinnerHeadline(
   return `${explainNoWinner(group)}${where}; ${closest}.`;
 }
 
-function explainNoWinner(group: BestGroup): string {
+function explainNoWinner(group: FindingGroup): string {
   const eligible = group.configurations.filter(({ modelOf }) => modelOf === undefined);
   const complete = eligible.filter(({ unnoticed, slowest }) => unnoticed === 0 && slowest !== null);
   if (eligible.length > 0 && complete.length === 0) return 'No configuration detected every crash';
@@ -45,14 +45,14 @@ function explainNoWinner(group: BestGroup): string {
   const hasOtherFlaws = complete.some(
     (setting) => (setting.flaw !== undefined || !setting.isComparable) && !exceedsBudget(setting),
   );
-  return `Every configuration${which} ${hasOtherFlaws ? 'was ruled out or ' : ''}exceeds ${showBudget(resolveFalsePositiveBudget(group))}`;
+  return `Every configuration${which} ${hasOtherFlaws ? 'was ruled out or ' : ''}exceeds ${formatFalsePositiveBudget(resolveFalsePositiveBudget(group))}`;
 }
 
 /**
  * Describes the measurements of the configuration that came closest to winning.
  * @param name the display name of that configuration
  */
-export function noWinnerEvidence(finding: NoWinnerFinding, name: string): string {
+export function formatNoWinnerEvidence(finding: NoWinnerFinding, name: string): string {
   const { candidates, settings, falsePositives, suspectedWhileCut = 0, unnoticed } = finding;
   const subject = candidates.length === 1 ? 'It' : name;
   const isMissedInHeadline = settings === 1 || falsePositives === 0;

@@ -16,7 +16,7 @@ type Cells = Readonly<Record<string, string | number | null>>;
  * Builds one row per configuration. Scenarios are pooled if they have the same project, cluster, interval and
  * transport and, for a protocol, the same number of nodes.
  */
-export function overheadLines(result: Result, measured: MeasuredOverhead): Cells[] {
+export function buildOverheadCsvRows(result: Result, measured: MeasuredOverhead): Cells[] {
   const costs = new Map(measured.detectors.map((detector) => [detector.label, detector]));
   const entries = result.scenarios.flatMap((scenario) =>
     scenario.rows.map((row) => ({

@@ -9,7 +9,7 @@ import { HOUR, MINUTE } from '../harness/base/util/units.ts';
  * Formats a number with two significant digits, or as a whole number from 100 up: `0.25`, `9.9`, `62`,
  * `1,980`.
  */
-export function showNumber(value: number): string {
+export function formatRoundedNumber(value: number): string {
   const rounded = value >= 100 ? Math.round(value) : Number(value.toPrecision(2));
   return rounded.toLocaleString('en', { maximumFractionDigits: 20 });
 }
@@ -23,68 +23,68 @@ function formatWithScaledUnit(value: number, units: readonly string[]): string {
   while (power < units.length - 1 && Math.round(value / 1000 ** power) >= 1000) power++;
   const amount = value / 1000 ** power;
   const needsDecimal = power > 0 && amount < 9.95;
-  return `${needsDecimal ? amount.toFixed(1) : showNumber(amount)} ${units[power]!}`;
+  return `${needsDecimal ? amount.toFixed(1) : formatRoundedNumber(amount)} ${units[power]!}`;
 }
 
 /** Formats a size in decimal units: `141 B`, `5.0 kB`, `49 MB`. */
-export function showBytes(bytes: number): string {
+export function formatByteSize(bytes: number): string {
   return formatWithScaledUnit(bytes, ['B', 'kB', 'MB', 'GB', 'TB']);
 }
 
 /** Formats a data rate: `496 B/s`, `5.0 kB/s`. */
-export function showByteRate(bytesPerSecond: number): string {
-  return `${showBytes(bytesPerSecond)}/s`;
+export function formatByteRate(bytesPerSecond: number): string {
+  return `${formatByteSize(bytesPerSecond)}/s`;
 }
 
 /** Formats a message rate: `10 msg/s`, `99,000 msg/s`. */
-export function showMessageRate(messagesPerSecond: number): string {
+export function formatMessageRate(messagesPerSecond: number): string {
   const rounded = messagesPerSecond < 1000 ? messagesPerSecond : Number(messagesPerSecond.toPrecision(3));
-  return `${showNumber(rounded)} msg/s`;
+  return `${formatRoundedNumber(rounded)} msg/s`;
 }
 
 /** Formats a CPU time: `24 ns`, `1.3 ms`. */
-export function showCpuTime(nanoseconds: number): string {
+export function formatCpuTime(nanoseconds: number): string {
   return formatWithScaledUnit(nanoseconds, ['ns', 'µs', 'ms', 's']);
 }
 
 /** Formats a heartbeat interval without rounding: `250 ms`, `1 s`. */
-export function showHeartbeatInterval(interval: Ms): string {
+export function formatHeartbeatInterval(interval: Ms): string {
   return spaceBeforeUnit(formatDurationExact(interval));
 }
 
 /** Formats the observed time, summed over links: `12 link-hours`, `7.4 link-minutes`. */
-export function showExposure(observedTime: Ms): string {
+export function formatObservedLinkTime(observedTime: Ms): string {
   const [size, unit] = observedTime >= HOUR ? [HOUR, 'link-hour'] : [MINUTE, 'link-minute'];
-  const amount = showNumber(observedTime / size);
+  const amount = formatRoundedNumber(observedTime / size);
   return pluralize(amount, unit);
 }
 
 /** Formats a false-positive budget, as in `1 false positive per link-hour`. */
-export function showBudget(perHour: number): string {
-  return `${showNumber(perHour)} ${nounForCount(perHour, 'false positive')} per link-hour`;
+export function formatFalsePositiveBudget(perHour: number): string {
+  return `${formatRoundedNumber(perHour)} ${nounForCount(perHour, 'false positive')} per link-hour`;
 }
 
 /**
  * Formats false positives per link-hour, as in `62`. If none occurred, shows the upper confidence bound
  * instead: `< 0.25`.
  */
-export function showFalsePositiveRate({ value, high }: Estimate): string {
+export function formatFalsePositiveRate({ value, high }: Estimate): string {
   if (value === null) return '–';
-  if (value > 0) return showNumber(value);
-  return typeof high === 'number' ? `< ${showNumber(high)}` : 'none seen';
+  if (value > 0) return formatRoundedNumber(value);
+  return typeof high === 'number' ? `< ${formatRoundedNumber(high)}` : 'none seen';
 }
 
 /** Formats a false-positive rate with its 95% CI, as in `62 (57–67)`, or as `< 0.25` if none occurred. */
-export function showRateWithInterval(rate: Estimate): string {
-  const interval = showRateInterval(rate);
-  return `${showFalsePositiveRate(rate)}${interval && ` (${interval})`}`;
+export function formatRateWithConfidenceInterval(rate: Estimate): string {
+  const interval = formatRateConfidenceInterval(rate);
+  return `${formatFalsePositiveRate(rate)}${interval && ` (${interval})`}`;
 }
 
 /**
  * Formats the 95% CI of a rate, as in `57–67`. Returns an empty string if the rate is zero, or if the run is
  * too short for an interval.
  */
-export function showRateInterval({ value, low, high }: Estimate): string {
+export function formatRateConfidenceInterval({ value, low, high }: Estimate): string {
   if (!value || typeof low !== 'number' || typeof high !== 'number') return '';
-  return `${showNumber(low)}–${showNumber(high)}`;
+  return `${formatRoundedNumber(low)}–${formatRoundedNumber(high)}`;
 }

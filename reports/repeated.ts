@@ -5,19 +5,25 @@ import { findMax } from '../harness/base/stats/arrays.ts';
 import type { Estimate } from '../harness/base/stats/intervals.ts';
 import { formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import { pluralize } from '../harness/base/util/text.ts';
-import { showExposure, showFalsePositiveRate, showNumber, showRateInterval } from './quantities.ts';
-import { fewOf } from './text.ts';
+import {
+  formatFalsePositiveRate,
+  formatObservedLinkTime,
+  formatRateConfidenceInterval,
+  formatRoundedNumber,
+} from './quantities.ts';
+import { formatAbbreviatedList } from './text.ts';
 
-export type RepeatedLive = Extract<Finding, { readonly kind: 'repeated live' }>;
-export type RepeatedSetting = RepeatedLive['settings'][number];
+export type LiveRepeatFinding = Extract<Finding, { readonly kind: 'repeated live' }>;
+export type LiveRepeatConfiguration = LiveRepeatFinding['settings'][number];
 type NameLookup = (label: string) => string;
 
-export function repeatedText(
-  finding: RepeatedLive,
+export function describeLiveRepeat(
+  finding: LiveRepeatFinding,
   nameOf: NameLookup,
 ): { readonly text: string; readonly more: string } {
   const { group, settings } = finding;
-  const where = group === undefined ? '' : ` (${shortTitle(group).replace(/^every /, 'heartbeat every ')})`;
+  const where =
+    group === undefined ? '' : ` (${stripSimulatedPrefix(group).replace(/^every /, 'heartbeat every ')})`;
   const invalid = describeInvalidRepeats(finding);
   const [best] = settings;
   if (!best)
@@ -38,21 +44,21 @@ export function repeatedText(
 }
 
 /** Removes the `simulated, ` prefix from a group's title, because the comparison also covers the live run. */
-export function shortTitle(group: string): string {
+export function stripSimulatedPrefix(group: string): string {
   return group.replace(/^simulated, /, '');
 }
 
 function filterByAgreement(
-  { settings }: RepeatedLive,
+  { settings }: LiveRepeatFinding,
   ...wanted: readonly LiveAgreement[]
-): RepeatedSetting[] {
+): LiveRepeatConfiguration[] {
   return settings.filter(({ agreement }) => agreement !== undefined && wanted.includes(agreement));
 }
 
-function describeAgreement(finding: RepeatedLive, nameOf: NameLookup): string {
+function describeAgreement(finding: LiveRepeatFinding, nameOf: NameLookup): string {
   const disagreeing = filterByAgreement(finding, 'higher live', 'lower live');
   if (disagreeing.length > 0) {
-    const names = fewOf(disagreeing.map(({ candidate }) => nameOf(candidate)));
+    const names = formatAbbreviatedList(disagreeing.map(({ candidate }) => nameOf(candidate)));
     const isHigher = filterByAgreement(finding, 'higher live').length > 0;
     const cause = finding.busy && isHigher ? ', on a busy host' : '';
     return `Live and simulated false-positive rates disagree for ${names}${cause}`;
@@ -67,22 +73,24 @@ function describeAgreement(finding: RepeatedLive, nameOf: NameLookup): string {
   return `${agree} for ${count - open.length} of ${count} configurations`;
 }
 
-function describeUncompared(finding: RepeatedLive, nameOf: NameLookup): string[] {
+function describeUncompared(finding: LiveRepeatFinding, nameOf: NameLookup): string[] {
   const names = filterByAgreement(finding, 'no interval').map(({ candidate }) => nameOf(candidate));
   return names.length === 0
     ? []
-    : [`There is too little data to compare the live and simulated rates for ${fewOf(names)}.`];
+    : [
+        `There is too little data to compare the live and simulated rates for ${formatAbbreviatedList(names)}.`,
+      ];
 }
 
 /**
  * Compares the live and simulated rates of the best configuration, and of one configuration whose rates
  * disagree. The table shows the rest.
  */
-function describeRates(finding: RepeatedLive, nameOf: NameLookup): string {
+function describeRates(finding: LiveRepeatFinding, nameOf: NameLookup): string {
   const best = finding.settings[0]!;
   const disagreeing = filterByAgreement(finding, 'higher live', 'lower live');
   const other = disagreeing.find((configuration) => configuration !== best);
-  const rates = ({ candidate, live, simulated }: RepeatedSetting): string =>
+  const rates = ({ candidate, live, simulated }: LiveRepeatConfiguration): string =>
     `Per link-hour, ${nameOf(candidate)} had ${formatLabelledRate(live.perHour!, 'false positives live')} and ${formatLabelledRate(simulated.perHour!, 'simulated')}.`;
   const median = ({ typical }: LiveRepeatFigures): string =>
     typical === null ? 'unknown (missed crashes)' : formatMeasuredSeconds(typical);
@@ -92,7 +100,7 @@ function describeRates(finding: RepeatedLive, nameOf: NameLookup): string {
     hasCrashes &&
       `Its p50 detection time was ${median(best.live)} live and ${median(best.simulated)} simulated.`,
     other && rates(other),
-    `The live run covered ${exposureOf(finding, 'live')}, and the simulation covered ${exposureOf(finding, 'simulated')}.`,
+    `The live run covered ${formatRepeatLinkTime(finding, 'live')}, and the simulation covered ${formatRepeatLinkTime(finding, 'simulated')}.`,
   ];
   return sentences.filter(Boolean).join(' ');
 }
@@ -101,11 +109,11 @@ function describeRates(finding: RepeatedLive, nameOf: NameLookup): string {
  * Formats the link time that the live or simulated run observed. Takes the maximum over the configurations,
  * which differ only where a persistent suspicion shortened the time.
  */
-export function exposureOf({ settings }: RepeatedLive, side: 'live' | 'simulated'): string {
-  return showExposure(findMax(settings.map((setting) => setting[side].observedTime ?? 0)));
+export function formatRepeatLinkTime({ settings }: LiveRepeatFinding, side: 'live' | 'simulated'): string {
+  return formatObservedLinkTime(findMax(settings.map((setting) => setting[side].observedTime ?? 0)));
 }
 
-export function detectionText({ typical, crashes }: LiveRepeatFigures): string {
+export function formatRepeatDetectionTime({ typical, crashes }: LiveRepeatFigures): string {
   if (typical !== null) return formatMeasuredSeconds(typical);
   return crashes === 0 ? '–' : 'missed';
 }
@@ -116,21 +124,23 @@ export function detectionText({ typical, crashes }: LiveRepeatFigures): string {
  */
 function formatLabelledRate(rate: Estimate, label: string): string {
   if (rate.value === 0) {
-    const bound = typeof rate.high === 'number' ? ` (95% upper bound ${showNumber(rate.high)})` : '';
+    const bound = typeof rate.high === 'number' ? ` (95% upper bound ${formatRoundedNumber(rate.high)})` : '';
     return `0 ${label}${bound}`;
   }
-  const interval = showRateInterval(rate);
-  return `${showFalsePositiveRate(rate)} ${label}${interval && ` (95% CI ${interval})`}`;
+  const interval = formatRateConfidenceInterval(rate);
+  return `${formatFalsePositiveRate(rate)} ${label}${interval && ` (95% CI ${interval})`}`;
 }
 
-function describeTooShort(finding: RepeatedLive, nameOf: NameLookup): string[] {
+function describeTooShort(finding: LiveRepeatFinding, nameOf: NameLookup): string[] {
   const names = filterByAgreement(finding, 'too short').map(({ candidate }) => nameOf(candidate));
   if (names.length === 0) return [];
   const verb = names.length === 1 ? 'meets' : 'meet';
-  return [`The live run is too short to confirm that ${fewOf(names)} ${verb} the false-positive budget.`];
+  return [
+    `The live run is too short to confirm that ${formatAbbreviatedList(names)} ${verb} the false-positive budget.`,
+  ];
 }
 
-function describeInvalidRepeats({ scenarios, planned, reason = '' }: RepeatedLive): string[] {
+function describeInvalidRepeats({ scenarios, planned, reason = '' }: LiveRepeatFinding): string[] {
   const missing = planned - scenarios;
   if (missing === 0) return [];
   const cause = reason.startsWith('late timers') ? 'the host was too busy' : reason.split(': ')[0];
@@ -145,7 +155,11 @@ function describeInvalidRepeats({ scenarios, planned, reason = '' }: RepeatedLiv
  * Lists raw false-positive counts for results of flatline 0.3.0 and earlier. Those results lack the observed
  * time, so their rates cannot be compared.
  */
-function describeLegacyCounts({ trials }: RepeatedLive, best: RepeatedSetting, nameOf: NameLookup): string {
+function describeLegacyCounts(
+  { trials }: LiveRepeatFinding,
+  best: LiveRepeatConfiguration,
+  nameOf: NameLookup,
+): string {
   const live = `${best.live.falsePositives} in ${pluralize(trials.live, 'live trial')}`;
   const simulated = `${best.simulated.falsePositives} in ${pluralize(trials.simulated, 'simulated trial')}`;
   return `False positives of ${nameOf(best.candidate)}: ${live} of each scenario, and ${simulated}.`;

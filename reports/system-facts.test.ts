@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { detectionFacts, sampleSizeNote, writeFacts } from './system-facts.ts';
+import { buildDetectionFacts, buildWriteDowntimeFacts, explainSampleSizeDifference } from './system-facts.ts';
 
 const failed = [2070, 2310, 2500, 3290];
 const crashes = {
@@ -25,7 +25,7 @@ const writesWith = (changes = {}) =>
   }) as never;
 
 test('every time of a failover has a label and a statistic', () => {
-  expect(writeFacts(writesWith())).toEqual([
+  expect(buildWriteDowntimeFacts(writesWith())).toEqual([
     ['Write downtime', 'p50 2.31 s (range 2.07–3.29 s; 4 of 4 faults interrupted writes)'],
     ['Client downtime', 'p50 over 5.03 s with a 5 s request timeout'],
     ['First suspicion', 'p50 2.20 s'],
@@ -39,7 +39,7 @@ test('a missing failover, a split brain and an outage without an end are named',
     { ...crashes, unreplaced: 1, patient: [] },
     { ...crashes, kind: 'isolated', forgotten: 16_300, patient: [] },
   ];
-  expect(writeFacts(writesWith({ after, unended: [2500, 3290], lost: 872 })).slice(1)).toEqual([
+  expect(buildWriteDowntimeFacts(writesWith({ after, unended: [2500, 3290], lost: 872 })).slice(1)).toEqual([
     ['No failover', '1 of 4 times after a crash (down until the node returned)'],
     ['Split brain', 'p50 16.3 s of acknowledged writes lost per partition'],
     ['No recovery', '1 outage lasted until the trial ended'],
@@ -57,7 +57,7 @@ test('zero false positives come with their upper bound', () => {
     observedTime: 174_000,
     perHour: { value: 0, high: 62 },
   };
-  expect(detectionFacts(figures as never)).toEqual([
+  expect(buildDetectionFacts(figures as never)).toEqual([
     ['Detection time', 'p50 2.20 s, max 3.15 s (3 of 3 crashes detected)'],
     ['False positives', '0 in 2.9 link-minutes (95% upper bound: 62 per link-hour)'],
   ]);
@@ -71,11 +71,13 @@ test.each([
   ['hit a node that left gracefully or that no other node monitors', {}, [{ kind: 'stopped', faults: 4 }]],
 ])('4 faults but 3 crashes: one %s', (reason, metrics, after) => {
   const row = { metrics, figures: { crashes: 3 } } as never;
-  expect(sampleSizeNote(writesWith({ after }), row)).toBe(
+  expect(explainSampleSizeDifference(writesWith({ after }), row)).toBe(
     `Detection time covers 3 of the 4 faults: 1 fault ${reason}.`,
   );
 });
 
 test('equal sample sizes need no note', () => {
-  expect(sampleSizeNote(writesWith(), { metrics: {}, figures: { crashes: 4 } } as never)).toBeUndefined();
+  expect(
+    explainSampleSizeDifference(writesWith(), { metrics: {}, figures: { crashes: 4 } } as never),
+  ).toBeUndefined();
 });

@@ -6,16 +6,16 @@ import type { Figures, Finding, MedianFailover, Row } from '../harness/base/resu
 import { findMax, findMin, sum } from '../harness/base/stats/arrays.ts';
 import { formatDurationSpaced, formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import { pluralize } from '../harness/base/util/text.ts';
-import { eventText, secondsRange, slowerClients } from './failovers.ts';
-import { showExposure, showNumber } from './quantities.ts';
-import { outageSeconds } from './text.ts';
+import { describeFaultKind, findClientsWithLongerDowntime, formatSecondsRange } from './failovers.ts';
+import { formatObservedLinkTime, formatRoundedNumber } from './quantities.ts';
+import { formatMedianDowntime } from './text.ts';
 
-export type SystemWrites = Extract<Finding, { readonly kind: 'writes failed' }>['systems'][number];
-export type SystemFact = readonly [label: string, value: string];
+export type SystemWriteResults = Extract<Finding, { readonly kind: 'writes failed' }>['systems'][number];
+export type LabelledSystemValue = readonly [label: string, value: string];
 
-export function writeFacts(writes: SystemWrites): SystemFact[] {
+export function buildWriteDowntimeFacts(writes: SystemWriteResults): LabelledSystemValue[] {
   const { after = [], unended, lost } = writes;
-  const facts: SystemFact[] = [['Write downtime', formatDowntime(writes)]];
+  const facts: LabelledSystemValue[] = [['Write downtime', formatDowntime(writes)]];
   for (const failover of after) facts.push(...buildFailoverFacts(failover, after.length === 1));
   const unrecovered = unended.length - sum(after.map(({ unreplaced }) => unreplaced));
   if (unrecovered > 0)
@@ -27,12 +27,12 @@ export function writeFacts(writes: SystemWrites): SystemFact[] {
   return facts;
 }
 
-function formatDowntime(writes: SystemWrites): string {
+function formatDowntime(writes: SystemWriteResults): string {
   const { failed, faults } = writes;
   const proportion = `${failed.length} of ${pluralize(faults, 'fault')} interrupted writes`;
   if (writes.typical === null) return `none (${proportion})`;
-  if (failed.length === 1) return `${outageSeconds(writes)} (${proportion})`;
-  return `p50 ${outageSeconds(writes)} (range ${secondsRange(findMin(failed), findMax(failed))}; ${proportion})`;
+  if (failed.length === 1) return `${formatMedianDowntime(writes)} (${proportion})`;
+  return `p50 ${formatMedianDowntime(writes)} (range ${formatSecondsRange(findMin(failed), findMax(failed))}; ${proportion})`;
 }
 
 /**
@@ -40,12 +40,15 @@ function formatDowntime(writes: SystemWrites): string {
  * @param isOnlyKind false if there were several kinds of faults, in which case a separate table shows the
  * times
  */
-function buildFailoverFacts(failover: MedianFailover, isOnlyKind: boolean): SystemFact[] {
+function buildFailoverFacts(failover: MedianFailover, isOnlyKind: boolean): LabelledSystemValue[] {
   const { kind, faults, noticed, led, unreplaced, forgotten } = failover;
-  const event = isOnlyKind ? '' : ` after ${eventText(failover)}`;
-  const facts = slowerClients(failover).map((client): SystemFact => {
+  const event = isOnlyKind ? '' : ` after ${describeFaultKind(failover)}`;
+  const facts = findClientsWithLongerDowntime(failover).map((client): LabelledSystemValue => {
     const timeout = formatDurationSpaced(client.patience);
-    return ['Client downtime', `p50 ${outageSeconds(client)} with a ${timeout} request timeout${event}`];
+    return [
+      'Client downtime',
+      `p50 ${formatMedianDowntime(client)} with a ${timeout} request timeout${event}`,
+    ];
   });
   if (isOnlyKind && noticed !== null)
     facts.push(['First suspicion', `p50 ${formatMeasuredSeconds(noticed)}`]);
@@ -62,8 +65,8 @@ function buildFailoverFacts(failover: MedianFailover, isOnlyKind: boolean): Syst
   return facts;
 }
 
-export function detectionFacts(figures: Figures): SystemFact[] {
-  const facts: SystemFact[] = [];
+export function buildDetectionFacts(figures: Figures): LabelledSystemValue[] {
+  const facts: LabelledSystemValue[] = [];
   if (figures.crashes > 0) facts.push(['Detection time', formatDetectionTime(figures)]);
   if (figures.observedTime > 0) facts.push(['False positives', formatFalsePositives(figures)]);
   return facts;
@@ -77,9 +80,9 @@ function formatDetectionTime({ crashes, unnoticed, typical, slowest }: Figures):
 }
 
 function formatFalsePositives({ falsePositives, observedTime, perHour }: Figures): string {
-  const count = `${falsePositives} in ${showExposure(observedTime)}`;
+  const count = `${falsePositives} in ${formatObservedLinkTime(observedTime)}`;
   if (falsePositives > 0 || typeof perHour.high !== 'number') return count;
-  return `${count} (95% upper bound: ${showNumber(perHour.high)} per link-hour)`;
+  return `${count} (95% upper bound: ${formatRoundedNumber(perHour.high)} per link-hour)`;
 }
 
 const CRASH_KINDS: readonly MedianFailover['kind'][] = ['killed', 'silent', 'stopped'];
@@ -88,7 +91,10 @@ const CRASH_KINDS: readonly MedianFailover['kind'][] = ['killed', 'silent', 'sto
  * Explains why write downtime and detection time have different sample sizes. Returns undefined if the sizes
  * are equal.
  */
-export function sampleSizeNote({ faults, after = [] }: SystemWrites, row: Row): string | undefined {
+export function explainSampleSizeDifference(
+  { faults, after = [] }: SystemWriteResults,
+  row: Row,
+): string | undefined {
   const { crashes } = row.figures;
   if (crashes === faults) return undefined;
   if (crashes > faults)

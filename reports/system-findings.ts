@@ -7,20 +7,20 @@ import { formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import { flatlineCommandPrefix } from '../harness/base/util/host.ts';
 import { pluralize } from '../harness/base/util/text.ts';
 import type { ConfigurationSummary } from '../harness/judge/scoring/summary.ts';
-import { writeFacts } from './system-facts.ts';
-import { fewOf, outageSeconds, sentence } from './text.ts';
+import { buildWriteDowntimeFacts } from './system-facts.ts';
+import { capitalizeFirstLetter, formatAbbreviatedList, formatMedianDowntime } from './text.ts';
 
 type WritesFinding = Extract<Finding, { readonly kind: 'writes failed' }>;
 type NameLookup = (label: string) => string;
 
-export function outageText(
+export function describeWriteDowntime(
   finding: WritesFinding,
   nameOf: NameLookup,
 ): { readonly text: string; readonly more: string } {
   const { systems } = finding;
   const details = systems.flatMap((writes) => [
     ...(systems.length > 1 ? [`With ${nameOf(writes.candidate)} –`] : []),
-    ...writeFacts(writes).map(([label, value]) => `${label}: ${value}.`),
+    ...buildWriteDowntimeFacts(writes).map(([label, value]) => `${label}: ${value}.`),
   ]);
   return { text: formatDowntimeHeadline(finding, nameOf), more: details.join(' ') };
 }
@@ -40,13 +40,13 @@ function formatDowntimeHeadline({ scenario, systems }: WritesFinding, nameOf: Na
     return `No write downtime${where}${loss && `, but ${loss}`}.`;
   const times = systems.map((writes) => {
     const statistic = writes.failed.length > 1 ? 'p50 ' : '';
-    const time = writes.typical === null ? 'none' : `${statistic}${outageSeconds(writes)}`;
+    const time = writes.typical === null ? 'none' : `${statistic}${formatMedianDowntime(writes)}`;
     return `${time}${whose(writes.candidate)}`;
   });
-  return `Write downtime${where}: ${fewOf(times)}.${loss && ` ${sentence(loss)}.`}`;
+  return `Write downtime${where}: ${formatAbbreviatedList(times)}.${loss && ` ${capitalizeFirstLetter(loss)}.`}`;
 }
 
-export function knownToAllText(
+export function describeClusterWideDetection(
   { scenario, systems }: Extract<Finding, { readonly kind: 'known to all' }>,
   nameOf: NameLookup,
 ): { readonly text: string; readonly more: string } {
@@ -59,7 +59,7 @@ export function knownToAllText(
   );
   const where = scenario === undefined ? '' : ` in ${scenario}`;
   return {
-    text: `Time until all nodes detected a crash${where}: ${fewOf(times)}.`,
+    text: `Time until all nodes detected a crash${where}: ${formatAbbreviatedList(times)}.`,
     more: `Measured over ${samples.join(', and ')}.`,
   };
 }
@@ -68,7 +68,7 @@ export function knownToAllText(
  * Builds the `flatline tune` command that recommends values for the user's settings file, which needs no
  * trace. Omits `--system` unless exactly one system ran; `tune` then uses every system in the file.
  */
-export function adviceCommand(settings: readonly ConfigurationSummary[]): string {
+export function buildTuneSettingsCommand(settings: readonly ConfigurationSummary[]): string {
   // Take the `--system` values as the user typed them, because a system can be given as a file path.
   const typed = settings.flatMap(({ rows }) =>
     rows.flatMap(({ scenario }) => [...scenario.again.matchAll(/--system (\S+)/g)].map(([, spec]) => spec!)),

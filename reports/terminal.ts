@@ -5,14 +5,14 @@ import { escapeForTerminal } from '../harness/base/util/escape.ts';
 import { wrapText } from '../harness/base/util/text.ts';
 import { defineReporter } from './define.ts';
 import {
-  type Block,
-  type Cell,
-  type Column,
-  compact,
-  type Fact,
-  type Table,
+  compactTable,
+  type LabelledValue,
+  type ReportBlock,
+  type TableBlock,
+  type TableCell,
+  type TableColumn,
   type TableRow,
-  type Text,
+  type TextBlock,
 } from './model.ts';
 
 /** Prints a report as plain text, without charts and without the blocks that other formats show collapsed. */
@@ -68,7 +68,7 @@ type Style = (tone: keyof typeof TONE_STYLES | undefined, text: string) => strin
 /** Prose wraps at this width even on a wide terminal, because longer lines are hard to read. */
 const MAX_TEXT_WIDTH = 100;
 
-function renderBlock(block: Block, style: Style, width: number): string[] {
+function renderBlock(block: ReportBlock, style: Style, width: number): string[] {
   switch (block.kind) {
     case 'text':
       return renderText(block, style, width);
@@ -103,7 +103,7 @@ function renderBlock(block: Block, style: Style, width: number): string[] {
   }
 }
 
-function renderText({ text, tone }: Omit<Text, 'kind'>, style: Style, width: number): string[] {
+function renderText({ text, tone }: Omit<TextBlock, 'kind'>, style: Style, width: number): string[] {
   return wrapText(escapeForTerminal(text), Math.min(width, MAX_TEXT_WIDTH)).map((line) => style(tone, line));
 }
 
@@ -111,10 +111,10 @@ function renderText({ text, tone }: Omit<Text, 'kind'>, style: Style, width: num
  * Renders facts as aligned name and value columns.
  * @param width the width at which to wrap prose. Commands are never wrapped, because users copy them.
  */
-function renderFacts(facts: readonly Fact[], width?: number): string[] {
+function renderFacts(facts: readonly LabelledValue[], width?: number): string[] {
   const longest = Math.max(...facts.map(([name]) => name.length));
   return facts.flatMap(([name, value]) => {
-    const { text, small, code }: Cell = typeof value === 'string' ? { text: value } : value;
+    const { text, small, code }: TableCell = typeof value === 'string' ? { text: value } : value;
     const fullText = `${escapeForTerminal(text)}${small ? ` (${escapeForTerminal(small)})` : ''}`;
     const isWrapped = width !== undefined && !code;
     const lines = isWrapped
@@ -130,10 +130,10 @@ function indent(lines: readonly string[]): string[] {
 
 const MAX_COLUMNS = 14;
 
-function renderTable(fullTable: Table, style: Style, width: number): string[] {
+function renderTable(fullTable: TableBlock, style: Style, width: number): string[] {
   if (fullTable.rows.length === 0)
     return fullTable.title === undefined ? [] : [escapeForTerminal(fullTable.title), ''];
-  const table = compact(fullTable, (candidate) => {
+  const table = compactTable(fullTable, (candidate) => {
     const columns = candidate.columns.map((column, i) => layOutColumn(column, i, candidate.rows));
     const total = sumBy(columns, (column) => column.width + 2) - 2;
     return columns.length <= MAX_COLUMNS && total <= width;
@@ -176,7 +176,7 @@ interface ColumnLayout {
 
 /** Lays out one column. Its heading wraps onto as many lines as it needs to be no wider than the cells. */
 function layOutColumn(
-  { head, words = false }: Column,
+  { head, words = false }: TableColumn,
   index: number,
   rows: readonly TableRow[],
 ): ColumnLayout {

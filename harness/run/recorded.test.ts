@@ -1,7 +1,7 @@
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { reporters } from '../../reports/index.ts';
+import { builtInReporters } from '../../reports/index.ts';
 import { buildRunReport } from '../../reports/sections/run.ts';
 import { formatRunListText } from '../app/cli/run-list.ts';
 import { silentProgress } from '../base/progress.ts';
@@ -140,7 +140,7 @@ describe('a project of traces', () => {
   test('is shown by every reporter, without sections for trials', async () => {
     const { result } = (await completedOnce()).outcome;
     const outputs = await Promise.all(
-      Object.values(reporters).map(async (reporter) =>
+      Object.values(builtInReporters).map(async (reporter) =>
         reporter.render(buildRunReport(result), { color: false, width: 200, verbose: true }),
       ),
     );

@@ -4,7 +4,7 @@
 import type { TopLevelSpec } from 'vega-lite';
 import type { Ms } from '../../harness/base/model.ts';
 import { findMax, findMin } from '../../harness/base/stats/arrays.ts';
-import type { RowMark } from '../model.ts';
+import type { RowHighlight } from '../model.ts';
 import { buildLabelLayers, type Point2D, placeLabels, samplePolyline } from './labels.ts';
 import { buildFalsePositiveAxis, buildShadedStripLayer, createLogScale, encodeLogField } from './scale.ts';
 import {
@@ -19,7 +19,7 @@ import {
 export interface SettingValuePoint {
   /** The value as an operator would write it, such as `3s`. */
   readonly name: string;
-  readonly mark?: RowMark | undefined;
+  readonly mark?: RowHighlight | undefined;
   /** The median detection time, or null if most crashes are never detected. */
   readonly time: Ms | null;
   readonly falsePositives: number;

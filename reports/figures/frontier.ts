@@ -12,7 +12,7 @@ import {
   hasDetectionTimes,
 } from '../charts/tradeoff/data.ts';
 import { buildStandaloneFrontierChart, buildStandaloneTradeoffChart } from '../charts/tradeoff/sheet.ts';
-import { sentence } from '../text.ts';
+import { capitalizeFirstLetter } from '../text.ts';
 
 /**
  * Builds the figure of detection time against traffic. Shows the best configuration per heartbeat interval if
@@ -26,7 +26,7 @@ export function buildTrafficFrontierFigure(
   const frontiers = findIntervalSweeps(scenarios).map((sweep) => ({
     title: sweep.title ?? '',
     xTitle: `Detection time, ${chooseSharedDetectionStatistic(...sweep.groups)}`,
-    yTitle: sentence(describeTrafficAxis(sweep.main.configurations).title),
+    yTitle: capitalizeFirstLetter(describeTrafficAxis(sweep.main.configurations).title),
     data: buildHeartbeatIntervalPoints(sweep, resolveFalsePositiveBudget(sweep.main)),
   }));
   if (frontiers.length > 0) return buildStandaloneFrontierChart(frontiers, width);
@@ -39,7 +39,7 @@ export function buildTrafficFrontierFigure(
         buildTradeoffData(group, [resolveFalsePositiveBudget(group)]),
       );
       const xTitle = `Detection time, ${chooseSharedDetectionStatistic(group)}`;
-      const yTitle = sentence(describeTrafficAxis(group.configurations).title);
+      const yTitle = capitalizeFirstLetter(describeTrafficAxis(group.configurations).title);
       return data ? [{ title: group.title ?? '', xTitle, yTitle, data }] : [];
     });
   return panels.length > 0

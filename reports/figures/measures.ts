@@ -10,7 +10,7 @@ import { FlatlineError } from '../../harness/base/util/errors.ts';
 import { didYouMean } from '../../harness/base/util/suggest.ts';
 import type { PerCandidateMetric } from '../../harness/judge/scoring/metric.ts';
 import { perCandidateMetrics } from '../../harness/judge/scoring/metrics.ts';
-import { sentence } from '../text.ts';
+import { capitalizeFirstLetter } from '../text.ts';
 
 export interface FigureMetric {
   /**
@@ -66,10 +66,10 @@ function formatMetricTitle({ metric, aggregate }: PerCandidateMetric): string {
   // The title omits the word "rate", because the unit already says so.
   if (metric.id === 'false_positive_rate') return 'False positives';
   const name = metric.id.replaceAll('_', ' ');
-  if (aggregate === undefined) return sentence(name);
+  if (aggregate === undefined) return capitalizeFirstLetter(name);
   if (aggregate === 'avg') return `Mean ${name}`;
   const percent = Number((100 * aggregate.quantile).toPrecision(12));
-  return percent === 50 ? `Median ${name}` : `${sentence(name)}, ${percent}th percentile`;
+  return percent === 50 ? `Median ${name}` : `${capitalizeFirstLetter(name)}, ${percent}th percentile`;
 }
 
 /** The maximum detection time. It is not a listed metric, because it grows with the number of crashes. */

@@ -10,7 +10,7 @@ import { buildTraceReplayRow } from '../../harness/judge/scoring/row.ts';
 import { groupScenarios, type ScenarioGroup } from '../../harness/judge/scoring/summary.ts';
 import { computeTraceParetoFronts, downsampleParetoFront } from '../../harness/judge/tuning/frontier.ts';
 import type { TraceCurves } from '../../harness/judge/tuning/result.ts';
-import { withFew } from '../text.ts';
+import { appendConfigurationCount } from '../text.ts';
 import {
   type FigureMetric,
   MAX_DETECTION_TIME_METRIC,
@@ -113,7 +113,7 @@ export function buildPerTracePlots(
     const { about, observedTime, today } = trace;
     const best = computeTraceParetoFronts(trace).detectors.flatMap((detectorFront) =>
       downsampleParetoFront(detectorFront.frontier.p99, 'p99', maxPerDetector).map(({ point }) => ({
-        title: withFew(detectorFront.name, detectorFront),
+        title: appendConfigurationCount(detectorFront.name, detectorFront),
         point,
       })),
     );

@@ -7,7 +7,7 @@ import { sumBy } from '../../harness/base/stats/arrays.ts';
 import type { Estimate } from '../../harness/base/stats/intervals.ts';
 import { nounForCount, wrapText } from '../../harness/base/util/text.ts';
 import { formatThreeDigits, HOUR } from '../../harness/base/util/units.ts';
-import { headWithUnit, showValue } from '../text.ts';
+import { formatHeadingWithUnit, formatValueWithoutUnit } from '../text.ts';
 import { escapeLatex, findNonLatinCharacter } from './latex.ts';
 import type { FigureSize } from './list.ts';
 import {
@@ -143,7 +143,10 @@ function buildColumn(
     return formatCell((setting && measure.of(setting)) ?? { value: null }, measure);
   });
   const { title, unit } = measure;
-  const head = wrapText(unit === 'share' ? `${title}, %` : headWithUnit(title, unit), MAX_HEADING_CHARS);
+  const head = wrapText(
+    unit === 'share' ? `${title}, %` : formatHeadingWithUnit(title, unit),
+    MAX_HEADING_CHARS,
+  );
   const widths = [
     ...head.map((part) => estimateWidth(part, SMALL_FONT_PT)),
     ...cells.flatMap(({ value, interval }) => [
@@ -162,7 +165,8 @@ function estimateWidth(text: string, size: number): number {
 
 /** Formats an estimate as a cell. The unit is omitted, because the column heading has it. */
 function formatCell({ value, low, high }: Estimate, { unit }: FigureMetric): Cell {
-  const show = (amount: number | null | undefined): string => showValue(amount, unit).replace('%', '');
+  const show = (amount: number | null | undefined): string =>
+    formatValueWithoutUnit(amount, unit).replace('%', '');
   const hasLow = typeof low === 'number' && value !== 0;
   const hasHigh = typeof high === 'number';
   const interval =

@@ -8,7 +8,7 @@ import { buildTradeoffData, chooseSharedDetectionStatistic } from '../charts/tra
 import { FALSE_POSITIVE_AXIS_TITLE } from '../charts/tradeoff/index.ts';
 import type { TradeoffData, TradeoffPoint } from '../charts/tradeoff/model.ts';
 import { buildStandaloneTradeoffChart } from '../charts/tradeoff/sheet.ts';
-import { headWithUnit } from '../text.ts';
+import { formatHeadingWithUnit } from '../text.ts';
 import type { FigureMetric } from './measures.ts';
 import type { FigurePanelData, PlottedConfiguration } from './plots.ts';
 
@@ -143,7 +143,7 @@ function formatAxisTitle({ title, unit, better }: FigureMetric): string {
   if (unit === 'ms') return `${title}, seconds`;
   if (unit === '1/h') return `${title} per link-hour`;
   if (unit === 'share' && better === 'higher') return `1 − ${title.toLowerCase()}`;
-  return headWithUnit(title, unit);
+  return formatHeadingWithUnit(title, unit);
 }
 
 /**

@@ -2,37 +2,38 @@
 
 import type { Finding } from '../../harness/base/result.ts';
 import { findMax } from '../../harness/base/stats/arrays.ts';
-import { type CheckFinding, evidenceProse, failedCheckOf } from '../failed-check.ts';
-import { eachText, longer, timeText } from './longer-run.ts';
-import type { Said, Statement } from './statement.ts';
+import { buildFailedCheck, type CheckFinding, formatEvidenceParagraph } from '../failed-check.ts';
+import { describeLongerRun, formatSimulationTimeHint, formatSingleTraceHint } from './longer-run.ts';
+import type { FindingStatement, ResultWithFindings } from './statement.ts';
 
-export function isCheck(finding: Finding): finding is CheckFinding {
+export function isCheckFinding(finding: Finding): finding is CheckFinding {
   return 'condition' in finding;
 }
 
 /** Returns a key that is equal for findings about the same check and outcome in different scenarios. */
-export function keyOf({ kind, condition, undecidable, endless }: CheckFinding): string {
+export function checkGroupingKey({ kind, condition, undecidable, endless }: CheckFinding): string {
   return `${kind} ${condition} ${undecidable} ${endless}`;
 }
 
 /** Builds one statement from the findings that several scenarios produced for the same check. */
-export function checkStatement(
+export function buildCheckStatement(
   findings: readonly CheckFinding[],
-  result: Said,
+  result: ResultWithFindings,
   nameOf: (label: string) => string,
-): Statement {
+): FindingStatement {
   const { kind, next, observe: needed } = findings[0]!;
   const scenarios = result.scenarios.filter(({ title }) =>
     findings.some(({ scenario }) => scenario === title),
   );
   const observe = findMax(findings.map((finding) => finding.observe ?? 0));
-  const time = timeText(next, observe, scenarios, result) + eachText(next, scenarios);
-  const toDecide = needed === undefined ? undefined : longer(next, observe, time);
-  const check = failedCheckOf(findings, result.scenarios, nameOf, toDecide);
+  const time =
+    formatSimulationTimeHint(next, observe, scenarios, result) + formatSingleTraceHint(next, scenarios);
+  const toDecide = needed === undefined ? undefined : describeLongerRun(next, observe, time);
+  const check = buildFailedCheck(findings, result.scenarios, nameOf, toDecide);
   return {
     kind,
     text: `${check.verdict.toUpperCase()}  ${check.summary}`,
-    more: evidenceProse(check),
+    more: formatEvidenceParagraph(check),
     check,
   };
 }

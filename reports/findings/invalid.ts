@@ -1,14 +1,14 @@
 /** Describes invalid scenarios. */
 
 import type { Result } from '../../harness/base/result.ts';
-import { fewOf, MOST_NAMES } from '../text.ts';
-import type { Statement } from './statement.ts';
+import { formatAbbreviatedList, MAX_LISTED_NAMES } from '../text.ts';
+import type { FindingStatement } from './statement.ts';
 
 /**
  * Returns the part of a reason before the colon, for a headline: `late timers` from `late timers: a quarter
  * came 125ms late`.
  */
-export function causeOf(reason: string): string {
+export function extractInvalidCause(reason: string): string {
   return reason.split(': ')[0]!;
 }
 
@@ -16,7 +16,7 @@ export function causeOf(reason: string): string {
  * Formats the part of a reason after the colon as a sentence. Returns an empty string if there is no such
  * part.
  */
-export function detailOf(reason: string): string {
+export function formatInvalidDetails(reason: string): string {
   const detail = reason.split(': ').slice(1).join(': ');
   return detail === '' ? '' : `Details: ${detail}. `;
 }
@@ -25,18 +25,18 @@ export function detailOf(reason: string): string {
  * Describes several invalid scenarios in one statement, because a busy host invalidates most scenarios for
  * the same reason.
  */
-export function severalInvalid(scenarios: Result['scenarios'], total: number): Statement {
+export function describeInvalidScenarios(scenarios: Result['scenarios'], total: number): FindingStatement {
   const reasons = scenarios.map(({ invalid: [reason = ''] }) => reason);
-  const kinds = new Set(reasons.map(causeOf));
+  const kinds = new Set(reasons.map(extractInvalidCause));
   const who =
-    scenarios.length > MOST_NAMES
+    scenarios.length > MAX_LISTED_NAMES
       ? `${scenarios.length} of ${total} scenarios`
-      : `Scenarios ${fewOf(scenarios.map(({ title }) => title))}`;
+      : `Scenarios ${formatAbbreviatedList(scenarios.map(({ title }) => title))}`;
   const why = kinds.size === 1 ? `: ${[...kinds][0]}` : '';
   return {
     kind: 'invalid',
     text: `${who} are invalid${why}.`,
-    more: `${kinds.size === 1 ? detailOf(reasons[0]!) : `First reason: ${reasons[0]}. `}Their results cannot be used. Rerun them:`,
+    more: `${kinds.size === 1 ? formatInvalidDetails(reasons[0]!) : `First reason: ${reasons[0]}. `}Their results cannot be used. Rerun them:`,
     command: mergeRerunCommands(scenarios),
   };
 }

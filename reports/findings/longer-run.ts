@@ -3,20 +3,20 @@
 import type { Ms } from '../../harness/base/model.ts';
 import type { LongerRunAction, Result } from '../../harness/base/result.ts';
 import { formatDurationInWords, formatDurationRoundedUp } from '../../harness/base/util/format-time.ts';
-import { timeToSimulate } from '../next-run.ts';
-import type { Said } from './statement.ts';
+import { estimateSimulationTime } from '../next-run.ts';
+import type { ResultWithFindings } from './statement.ts';
 
 /**
  * Formats how long the suggested simulation would take, as in ` (up to 20 seconds on this machine)`. Returns
  * an empty string if the time is unknown or the next run is not a simulation.
  */
-export function timeText(
+export function formatSimulationTimeHint(
   next: LongerRunAction = 'simulate',
   observe: Ms = 0,
   scenarios: Result['scenarios'],
-  result: Said,
+  result: ResultWithFindings,
 ): string {
-  const took = next === 'simulate' ? timeToSimulate(result, scenarios, observe) : undefined;
+  const took = next === 'simulate' ? estimateSimulationTime(result, scenarios, observe) : undefined;
   return took === undefined ? '' : ` (up to ${formatDurationInWords(took)} on this machine)`;
 }
 
@@ -24,12 +24,15 @@ export function timeText(
  * Returns ` in one trace` if several traces were replayed. Each trace is scored separately, so several short
  * traces cannot replace a long one.
  */
-export function eachText(next: LongerRunAction | undefined, scenarios: Result['scenarios']): string {
+export function formatSingleTraceHint(
+  next: LongerRunAction | undefined,
+  scenarios: Result['scenarios'],
+): string {
   return next === 'record' && scenarios.length > 1 ? ' in one trace' : '';
 }
 
 /** Tells the user how to get more data when a run is too short, as in `rerun with --simulate 2h`. */
-export function longer(next: LongerRunAction = 'simulate', observe: Ms, time: string): string {
+export function describeLongerRun(next: LongerRunAction = 'simulate', observe: Ms, time: string): string {
   return {
     simulate: `rerun with --simulate ${formatDurationRoundedUp(observe)}${time}`,
     observe: `rerun with --observe ${formatDurationRoundedUp(observe)}`,

@@ -3,18 +3,18 @@
 import type { Finding } from '../../harness/base/result.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
-import type { BestGroup } from '../best.ts';
-import { fewOf, MOST_NAMES } from '../text.ts';
-import { incompleteIn, nameIn, wrongText } from './ruled-out.ts';
-import type { Statement } from './statement.ts';
+import type { FindingGroup } from '../best.ts';
+import { formatAbbreviatedList, MAX_LISTED_NAMES } from '../text.ts';
+import { describeRuledOut, findConfigurationName, findIncompleteConfigurations } from './ruled-out.ts';
+import type { FindingStatement } from './statement.ts';
 
-export type NothingToCompare = Extract<Finding, { readonly kind: 'nothing to compare' }>;
+export type NothingToCompareFinding = Extract<Finding, { readonly kind: 'nothing to compare' }>;
 
-export function nothingToCompare(
-  finding: NothingToCompare,
-  compared: BestGroup,
+export function describeNothingToCompare(
+  finding: NothingToCompareFinding,
+  compared: FindingGroup,
   nameOf: (label: string) => string,
-): Omit<Statement, 'kind'> {
+): Omit<FindingStatement, 'kind'> {
   const { group, reason, crashes, settings, clean, candidates = [], within = 0, unwatched = [] } = finding;
   const where = group === undefined ? '' : ` in ${group}`;
   const more =
@@ -46,12 +46,12 @@ export function nothingToCompare(
     case 'restarted first':
     case 'ended first': {
       const who =
-        candidates.length > MOST_NAMES
+        candidates.length > MAX_LISTED_NAMES
           ? `any of the ${candidates.length} configurations`
-          : fewOf(candidates.map(nameOf), 'or');
+          : formatAbbreviatedList(candidates.map(nameOf), 'or');
       const also =
         unwatched.length > 0 &&
-        `With ${fewOf(unwatched.map(nameOf))}, the observers of these nodes had crashed too.`;
+        `With ${formatAbbreviatedList(unwatched.map(nameOf))}, the observers of these nodes had crashed too.`;
       const [event, todo] =
         reason === 'restarted first'
           ? [
@@ -73,7 +73,7 @@ export function nothingToCompare(
         more: 'Crash fewer nodes at a time.',
       };
     case 'live peers suspected':
-      if (incompleteIn(compared).length > 0) return describeIncomparable(compared, where);
+      if (findIncompleteConfigurations(compared).length > 0) return describeIncomparable(compared, where);
       return {
         text: `Every configuration suspected live peers most of the time${where}.`,
         more: `Detection times are therefore meaningless.${clean === settings ? ' The table shows no false positives, because these suspicions began during the warm-up or a fault and were still within the time allowed for trusting a peer again.' : ''}`,
@@ -86,12 +86,12 @@ export function nothingToCompare(
   }
 }
 
-function describeIncomparable(group: BestGroup, where: string): Omit<Statement, 'kind'> {
+function describeIncomparable(group: FindingGroup, where: string): Omit<FindingStatement, 'kind'> {
   const candidates = group.configurations
     .filter(({ modelOf }) => modelOf === undefined)
     .map(({ label }) => label);
-  const nameOf = (label: string): string => nameIn(group, label);
-  const reasons = wrongText([{ why: 'live peers suspected', candidates }], [], group, nameOf);
+  const nameOf = (label: string): string => findConfigurationName(group, label);
+  const reasons = describeRuledOut([{ why: 'live peers suspected', candidates }], [], group, nameOf);
   return {
     text: `The configurations cannot be compared${where}: ${reasons}.`,
     more: 'A configuration needs results in every scenario to be the best.',

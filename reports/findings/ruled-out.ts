@@ -2,8 +2,8 @@
 
 import type { RuledOutConfigurations } from '../../harness/base/result.ts';
 import { sumBy } from '../../harness/base/stats/arrays.ts';
-import type { BestGroup } from '../best.ts';
-import { namesOrCount } from '../failed-check.ts';
+import type { FindingGroup } from '../best.ts';
+import { formatNamesOrCount } from '../failed-check.ts';
 
 interface Reason {
   readonly why: RuledOutConfigurations['why'] | 'incomplete';
@@ -26,7 +26,7 @@ const REASON_PHRASES: Readonly<Record<Reason['why'], string>> = {
  * Returns the labels of the configurations that have no results for a scenario in which others ran, because
  * they skipped it or threw an error.
  */
-export function incompleteIn({ configurations }: BestGroup): string[] {
+export function findIncompleteConfigurations({ configurations }: FindingGroup): string[] {
   const ran = new Set(configurations.flatMap(({ byScenario }) => [...byScenario.keys()]));
   return configurations.filter(({ byScenario }) => byScenario.size < ran.size).map(({ label }) => label);
 }
@@ -34,9 +34,9 @@ export function incompleteIn({ configurations }: BestGroup): string[] {
 /**
  * Splits the stored reason `live peers suspected`, which also covers configurations with incomplete results.
  */
-function splitReasons({ why, candidates }: RuledOutConfigurations, group: BestGroup): Reason[] {
+function splitReasons({ why, candidates }: RuledOutConfigurations, group: FindingGroup): Reason[] {
   if (why !== 'live peers suspected') return [{ why, candidates }];
-  const incomplete = incompleteIn(group);
+  const incomplete = findIncompleteConfigurations(group);
   const byReason = Map.groupBy(candidates, (label): Reason['why'] =>
     incomplete.includes(label) ? 'incomplete' : why,
   );
@@ -48,17 +48,17 @@ function splitReasons({ why, candidates }: RuledOutConfigurations, group: BestGr
  * missed crashes`.
  * @param remaining the configurations that were not ruled out
  */
-export function wrongText(
+export function describeRuledOut(
   ruledOut: readonly RuledOutConfigurations[],
   remaining: readonly unknown[],
-  group: BestGroup,
+  group: FindingGroup,
   nameOf: (label: string) => string,
 ): string {
   const count = remaining.length + sumBy(ruledOut, ({ candidates }) => candidates.length);
   return ruledOut
     .flatMap((entry) => splitReasons(entry, group))
     .map(({ why, candidates }) => {
-      const who = namesOrCount(candidates.map(nameOf), count);
+      const who = formatNamesOrCount(candidates.map(nameOf), count);
       return `${who} ${REASON_PHRASES[why]}`;
     })
     .join('; ');
@@ -68,6 +68,6 @@ export function wrongText(
  * Returns a configuration's short display name within its group, or its label if the group does not contain
  * it.
  */
-export function nameIn({ configurations }: BestGroup, label: string): string {
+export function findConfigurationName({ configurations }: FindingGroup, label: string): string {
   return configurations.find((setting) => setting.label === label)?.name ?? label;
 }

@@ -3,7 +3,7 @@
 import type { Finding, Result } from '../../harness/base/result.ts';
 import type { FailedCheck } from '../failed-check.ts';
 
-export interface Statement {
+export interface FindingStatement {
   /** The finding in one sentence. */
   readonly text: string;
   /** The evidence for the finding, in further sentences. */
@@ -21,4 +21,7 @@ export interface Statement {
 }
 
 /** The parts of a run's result that are needed to describe its findings. */
-export type Said = Pick<Result, 'findings' | 'scenarios' | 'tookMs' | 'simulationSpeed' | 'shard'>;
+export type ResultWithFindings = Pick<
+  Result,
+  'findings' | 'scenarios' | 'tookMs' | 'simulationSpeed' | 'shard'
+>;

@@ -4,57 +4,57 @@ import type { Finding } from '../../harness/base/result.ts';
 import { formatDurationInWords, formatDurationRoundedUp } from '../../harness/base/util/format-time.ts';
 import { resolveFalsePositiveBudget } from '../../harness/judge/scoring/budget.ts';
 import { groupScenarios } from '../../harness/judge/scoring/summary.ts';
-import { longerRun } from '../next-run.ts';
-import { showBudget } from '../quantities.ts';
-import { adviceCommand } from '../system-findings.ts';
-import { fewOf, MOST_NAMES } from '../text.ts';
-import { eachText, timeText } from './longer-run.ts';
-import { wrongText } from './ruled-out.ts';
-import type { Said, Statement } from './statement.ts';
+import { buildLongerRunCommand } from '../next-run.ts';
+import { formatFalsePositiveBudget } from '../quantities.ts';
+import { buildTuneSettingsCommand } from '../system-findings.ts';
+import { formatAbbreviatedList, MAX_LISTED_NAMES } from '../text.ts';
+import { formatSimulationTimeHint, formatSingleTraceHint } from './longer-run.ts';
+import { describeRuledOut } from './ruled-out.ts';
+import type { FindingStatement, ResultWithFindings } from './statement.ts';
 
-export type Undecided = Extract<Finding, { readonly kind: 'too short to choose' }>;
+export type UndecidedFinding = Extract<Finding, { readonly kind: 'too short to choose' }>;
 
 /**
  * Describes what a run that is too short has shown so far, and the longer run that would decide the winner.
  */
-export function undecided(
-  finding: Undecided,
-  result: Said,
+export function describeUndecidedRun(
+  finding: UndecidedFinding,
+  result: ResultWithFindings,
   nameOf: (label: string) => string,
-): Omit<Statement, 'kind'> {
+): Omit<FindingStatement, 'kind'> {
   const { group: title, open, settings: count, candidates = [], ruledOut = [] } = finding;
   const { observe, next = 'simulate' } = finding;
   const group = groupScenarios(result.scenarios).find((other) => other.title === title)!;
   const { scenarios, configurations } = group;
   const remaining = configurations.filter(({ label }) => candidates.includes(label));
   const where = title === undefined ? '' : ` in ${title}`;
-  const isMany = ruledOut.length === 0 && remaining.length > MOST_NAMES;
+  const isMany = ruledOut.length === 0 && remaining.length > MAX_LISTED_NAMES;
   const names = candidates.map(nameOf);
-  const who = isMany ? `all ${remaining.length} configurations` : fewOf(names);
+  const who = isMany ? `all ${remaining.length} configurations` : formatAbbreviatedList(names);
   const state =
     remaining.length === 0
       ? `${open} of ${count} configurations could be the best`
       : ruledOut.length > 0
-        ? `${who} could still be the best; ${wrongText(ruledOut, remaining, group, nameOf)}`
+        ? `${who} could still be the best; ${describeRuledOut(ruledOut, remaining, group, nameOf)}`
         : remaining.some(({ falsePositives }) => falsePositives > 0)
-          ? `${isMany ? `any of ${remaining.length} configurations` : fewOf(names, 'or')} could be the best`
+          ? `${isMany ? `any of ${remaining.length} configurations` : formatAbbreviatedList(names, 'or')} could be the best`
           : `${who} ${remaining[0]!.crashes > 0 ? 'detected every crash, with no' : 'had no'} false positives`;
   const text = `No winner yet${where}: ${state}.`;
   if (group.cluster === 'real')
     return {
       text,
       more: 'This run shows how fast each configuration is. Its false-positive rate depends on your network, so evaluate it with:',
-      command: adviceCommand(remaining),
+      command: buildTuneSettingsCommand(remaining),
     };
-  const tooShort = `The run is too short to tell which configuration detects crashes fastest with at most ${showBudget(resolveFalsePositiveBudget(group))}.`;
-  const time = timeText(next, observe, scenarios, result);
+  const tooShort = `The run is too short to tell which configuration detects crashes fastest with at most ${formatFalsePositiveBudget(resolveFalsePositiveBudget(group))}.`;
+  const time = formatSimulationTimeHint(next, observe, scenarios, result);
   // Suggest a command only together with a time estimate, because the run may take hours.
-  const command = time === '' ? undefined : longerRun(scenarios, candidates, observe);
+  const command = time === '' ? undefined : buildLongerRunCommand(scenarios, candidates, observe);
   if (command !== undefined) return { text, more: `${tooShort} Run longer to decide${time}:`, command };
   const what = {
     simulate: `${formatDurationRoundedUp(observe)} of simulation`,
     observe: `${formatDurationRoundedUp(observe)} of real time`,
-    record: `${formatDurationInWords(observe)} of heartbeats${eachText(next, scenarios)}`,
+    record: `${formatDurationInWords(observe)} of heartbeats${formatSingleTraceHint(next, scenarios)}`,
     merge: 'Merging all shards with flatline merge',
   };
   return { text, more: `${tooShort} ${what[next]} would decide it.` };

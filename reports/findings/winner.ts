@@ -1,42 +1,56 @@
 /** Describes the best configuration, or the closest one if none is within the false-positive budget. */
 
 import type { Finding } from '../../harness/base/result.ts';
-import { type BestFinding, type BestGroup, bestEvidence, bestHeadline, upperBoundText } from '../best.ts';
-import { type NoWinnerFinding, noWinnerEvidence, noWinnerHeadline } from '../no-winner.ts';
-import { fewOf } from '../text.ts';
-import { nameIn, wrongText } from './ruled-out.ts';
-import type { Statement } from './statement.ts';
+import {
+  describeRateUpperBound,
+  type FindingGroup,
+  formatWinnerEvidence,
+  formatWinnerHeadline,
+  type WinnerFinding,
+} from '../best.ts';
+import { formatNoWinnerEvidence, formatNoWinnerHeadline, type NoWinnerFinding } from '../no-winner.ts';
+import { formatAbbreviatedList } from '../text.ts';
+import { describeRuledOut, findConfigurationName } from './ruled-out.ts';
+import type { FindingStatement } from './statement.ts';
 
-export function isBest(finding: Finding): finding is BestFinding {
+export function isWinnerFinding(finding: Finding): finding is WinnerFinding {
   return (
     finding.kind === 'fastest without false positives' || finding.kind === 'fastest with few false positives'
   );
 }
 
-export function bestText(finding: BestFinding, group: BestGroup): Omit<Statement, 'kind'> {
+export function describeWinner(finding: WinnerFinding, group: FindingGroup): Omit<FindingStatement, 'kind'> {
   const { candidates, settings, ruledOut, typical, crashes } = finding;
-  const nameOf = (label: string): string => nameIn(group, label);
+  const nameOf = (label: string): string => findConfigurationName(group, label);
   const names = candidates.map(nameOf);
   if (settings === 1 && typical === 0 && crashes > 0) {
     const where = finding.group === undefined ? '' : ` in ${finding.group}`;
     return {
-      text: `${fewOf(names)} already suspected ${crashes === 1 ? 'the node' : 'most nodes'} that crashed${where}.`,
+      text: `${formatAbbreviatedList(names)} already suspected ${crashes === 1 ? 'the node' : 'most nodes'} that crashed${where}.`,
       more: 'This run therefore does not measure detection time. Leave more time between the last fault and the crash.',
     };
   }
   const subject = names.length === 1 ? 'It' : names[0]!;
-  const evidence = `${subject} ${bestEvidence(finding, group)}${describePartitionedCount(finding)}.`;
+  const evidence = `${subject} ${formatWinnerEvidence(finding, group)}${describePartitionedCount(finding)}.`;
   return {
-    text: bestHeadline(finding, group, names, ruledOut && wrongText(ruledOut, candidates, group, nameOf)),
-    more: evidence + upperBoundText(finding, group) + describeTruthEffect(finding, nameOf),
+    text: formatWinnerHeadline(
+      finding,
+      group,
+      names,
+      ruledOut && describeRuledOut(ruledOut, candidates, group, nameOf),
+    ),
+    more: evidence + describeRateUpperBound(finding, group) + describeTruthEffect(finding, nameOf),
   };
 }
 
-export function noWinnerText(finding: NoWinnerFinding, group: BestGroup): Omit<Statement, 'kind'> {
-  const nameOf = (label: string): string => nameIn(group, label);
+export function describeNoWinner(
+  finding: NoWinnerFinding,
+  group: FindingGroup,
+): Omit<FindingStatement, 'kind'> {
+  const nameOf = (label: string): string => findConfigurationName(group, label);
   return {
-    text: noWinnerHeadline(finding, group, finding.candidates.map(nameOf)),
-    more: noWinnerEvidence(finding, nameOf(finding.candidate)) + describeTruthEffect(finding, nameOf),
+    text: formatNoWinnerHeadline(finding, group, finding.candidates.map(nameOf)),
+    more: formatNoWinnerEvidence(finding, nameOf(finding.candidate)) + describeTruthEffect(finding, nameOf),
   };
 }
 
@@ -51,8 +65,8 @@ function describeTruthEffect(
   if (!ifCounted) return '';
   const { allowed, candidates } = ifCounted;
   const truth = allowed.map((state) => `${state}: suspect`).join(', ');
-  const winners = fewOf(candidates.map(nameOf));
-  return ` Suspecting a ${fewOf(allowed, 'or')} node is correct here (truth: ${truth}). If that counted as a false positive, ${winners} would win.`;
+  const winners = formatAbbreviatedList(candidates.map(nameOf));
+  return ` Suspecting a ${formatAbbreviatedList(allowed, 'or')} node is correct here (truth: ${truth}). If that counted as a false positive, ${winners} would win.`;
 }
 
 /**

@@ -1,6 +1,14 @@
 /** Renders the sections and blocks of any report as HTML. */
 import { renderChartToSvg } from '../charts/draw.ts';
-import type { Block, Cell, Fact, Report, Section, Table, Text } from '../model.ts';
+import type {
+  LabelledValue,
+  Report,
+  ReportBlock,
+  ReportSection,
+  TableBlock,
+  TableCell,
+  TextBlock,
+} from '../model.ts';
 import { Html, html } from './markup.ts';
 
 /** Renders the body of a generic report page: the title, navigation links, the sections and a footer. */
@@ -30,7 +38,7 @@ export function renderWithUnbrokenNames(text: string): Html[] {
     .map((part, i) => (i % 2 === 1 ? html`<span class="word">${part}</span>` : html`${part}`));
 }
 
-async function renderSection({ heading, id, more, blocks }: Section): Promise<Html> {
+async function renderSection({ heading, id, more, blocks }: ReportSection): Promise<Html> {
   if (more)
     return html`<section${idAttribute(id)} class="more"><details><summary><h2>${heading}</h2></summary>
 ${await renderHtmlBlocks(blocks)}</details></section>
@@ -44,11 +52,11 @@ ${await renderHtmlBlocks(blocks)}</section>
  * Renders a list of report blocks.
  * @param level The heading level for the titles of tables and charts.
  */
-export async function renderHtmlBlocks(blocks: readonly Block[], level: 3 | 4 = 3): Promise<Html> {
+export async function renderHtmlBlocks(blocks: readonly ReportBlock[], level: 3 | 4 = 3): Promise<Html> {
   return html`${await Promise.all(blocks.map((block) => renderBlock(block, level)))}`;
 }
 
-async function renderBlock(block: Block, level: 3 | 4): Promise<Html> {
+async function renderBlock(block: ReportBlock, level: 3 | 4): Promise<Html> {
   switch (block.kind) {
     case 'text':
       return html`<p${toneAttribute(block.tone)}>${block.text}</p>`;
@@ -83,7 +91,7 @@ async function renderChart(spec: object, title: string): Promise<Html> {
   return html`<div class="scroll" tabindex="0" role="group" aria-label="${title}"><div class="chart" role="img" aria-label="${title}"><div aria-hidden="true">${new Html(await renderChartToSvg(spec))}</div></div></div>`;
 }
 
-export function renderFactList(facts: readonly Fact[]): Html {
+export function renderFactList(facts: readonly LabelledValue[]): Html {
   const entries = facts.map(
     ([name, value]) =>
       html`<div><dt>${name}</dt><dd>${typeof value === 'string' ? value : renderCell(value)}</dd></div>`,
@@ -96,7 +104,7 @@ export function renderFactList(facts: readonly Fact[]): Html {
  * `data-head` attribute, which run/stacked.ts displays on phones.
  */
 export function renderHtmlTable(
-  { title, columns, rows, notes = [] }: Table,
+  { title, columns, rows, notes = [] }: TableBlock,
   level: 3 | 4,
   { labelsCells = false } = {},
 ): Html {
@@ -123,12 +131,12 @@ function renderHeading(title: string, level: 3 | 4): Html {
   return level === 3 ? html`<h3>${title}</h3>` : html`<h4>${title}</h4>`;
 }
 
-function renderCell(cell: Cell): Html {
+function renderCell(cell: TableCell): Html {
   const { small, mark } = cell;
   return html`${renderCellText(cell)}${mark !== undefined && ` ${mark}`}${small && html` <small>${small}</small>`}`;
 }
 
-function renderCellText({ text, verdict, best, link: targetId, code }: Cell): Html {
+function renderCellText({ text, verdict, best, link: targetId, code }: TableCell): Html {
   if (targetId !== undefined) return renderLink(targetId, text);
   if (code) return html`<code>${text}</code>`;
   if (verdict) return html`<strong class="${verdict}">${text}</strong>`;
@@ -139,7 +147,7 @@ function renderLink(id: string, text: string): Html {
   return html`<a href="#${id}">${text}</a>`;
 }
 
-function toneAttribute(tone: Text['tone']): Html | undefined {
+function toneAttribute(tone: TextBlock['tone']): Html | undefined {
   if (tone === undefined) return undefined;
   return tone === 'aside' ? html` class="aside"` : html` class="note ${tone}"`;
 }

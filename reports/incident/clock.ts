@@ -4,7 +4,7 @@ import { formatSeconds } from '../../harness/base/util/format-time.ts';
 import { formatIsoInTimeZone } from '../../harness/base/util/units.ts';
 
 /** Formats an incident's times as wall-clock times, or as offsets from the start of the trace or trial. */
-export interface IncidentClock {
+export interface IncidentTimeFormatter {
   /** Formats a time for use in a sentence, as in `on 24 December at 03:12:05 UTC`. */
   on(at: Ms): string;
   /** Formats a time without its date, for a table column. */
@@ -17,12 +17,12 @@ export interface IncidentClock {
  * Creates the time formatter for an incident.
  * @param startedAt the start of the trace in ms since 1970; if undefined, times are shown as offsets
  */
-export function clockFrom(
+export function createIncidentTimeFormatter(
   startedAt: number | undefined,
   interval: Ms,
   trial?: number,
   timeZone = 'UTC',
-): IncidentClock {
+): IncidentTimeFormatter {
   const digits = interval < 1000 ? 2 : 0;
   if (startedAt === undefined) {
     const since = (at: Ms): string => formatSeconds(at, Math.max(1, digits));

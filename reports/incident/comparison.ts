@@ -13,16 +13,16 @@ import type { ConfigurationOutcome } from '../../harness/judge/explain/remedies.
 const WIDTH = 80;
 
 /** Describes the data behind an explanation, as in `2 hours of heartbeats from 3 peers`. */
-export function basisWords({ length, peers }: Explanation['basis']): string {
+export function describeReplayedData({ length, peers }: Explanation['basis']): string {
   return `${formatDurationInWords(length)} of heartbeats from ${pluralize(peers, 'peer')}`;
 }
 
 /** Renders a table of each configuration's outcome, followed by a recommendation. */
-export function comparison(explanation: Explanation): string[] {
+export function renderAlternativesComparison(explanation: Explanation): string[] {
   const { basis, outcomes, decide, setting } = explanation;
   const isClose = outcomes.some(({ outcome }) => outcome === 'just avoided');
   return [
-    ...wrapText(`Alternatives, replayed on ${basisWords(basis)}:`, WIDTH),
+    ...wrapText(`Alternatives, replayed on ${describeReplayedData(basis)}:`, WIDTH),
     '',
     ...renderTable(explanation),
     '',

@@ -2,8 +2,8 @@
 import { wrapText } from '../../harness/base/util/text.ts';
 import { DAY } from '../../harness/base/util/units.ts';
 import type { Explanation } from '../../harness/judge/explain/explain.ts';
-import { sentence } from '../watch/words.ts';
-import type { IncidentClock } from './clock.ts';
+import { describeWatchEvent } from '../watch/words.ts';
+import type { IncidentTimeFormatter } from './clock.ts';
 
 const WIDTH = 80;
 
@@ -17,7 +17,10 @@ const GAP_REASONS = {
  * Describes the break in the recording, and the events reported during it. Returns no lines if there was no
  * break.
  */
-export function gapLines({ gap, incident, suspectedAt }: Explanation, clock: IncidentClock): string[] {
+export function renderRecordingGapNotice(
+  { gap, incident, suspectedAt }: Explanation,
+  clock: IncidentTimeFormatter,
+): string[] {
   if (!gap) return [];
   const { why, from, until, told: reportedEvents } = gap;
   const end =
@@ -41,7 +44,7 @@ export function gapLines({ gap, incident, suspectedAt }: Explanation, clock: Inc
       WIDTH,
     ),
     ...reportedEvents.flatMap((event) =>
-      wrapText(`${clock.short(event.at)} ${event.peer} ${sentence(event)}`, WIDTH - 2).map(
+      wrapText(`${clock.short(event.at)} ${event.peer} ${describeWatchEvent(event)}`, WIDTH - 2).map(
         (line) => `  ${line}`,
       ),
     ),

@@ -6,7 +6,7 @@ const WIDTH = 80;
 
 type Mismatch = NonNullable<Explanation['mismatches']>[number];
 
-export function mismatchLines({ mismatches = [], flatline }: Explanation): string[] {
+export function renderReplayMismatchWarning({ mismatches = [], flatline }: Explanation): string[] {
   if (mismatches.length === 0) return [];
   const causes = new Set(mismatches.map((mismatch) => describeLikelyCause(mismatch, flatline)));
   const sentences = [

@@ -21,7 +21,7 @@ const LONG_TICK_STEPS_MS: readonly Ms[] = [60, 120, 300, 600, 1200, 3600, 7200, 
  * from each heartbeat's arrival. The incident's own silence sets the scale, and much longer times are cut
  * off.
  */
-export function scaleOf({ heartbeats, silence, allowed }: Incident) {
+export function computeTimelineScale({ heartbeats, silence, allowed }: Incident) {
   const last = findMax([silence ?? 0, Math.min(allowed ?? 0, 5 * (silence ?? allowed ?? 0))]);
   const others = findMax(heartbeats.map(({ next }) => next ?? 0));
   const deadlines = findMax(
@@ -36,17 +36,20 @@ export function scaleOf({ heartbeats, silence, allowed }: Incident) {
 }
 
 /** A segment of one timeline row. Its times count from the heartbeat's arrival. */
-export interface IncidentBar {
+export interface TimelineSegment {
   readonly what: 'waiting' | 'suspected' | 'observer paused' | 'peer paused' | 'link cut';
   readonly from: Ms;
   readonly until: Ms;
 }
 
 /** Returns the segments of a heartbeat's timeline row, in drawing order. */
-export function barsOf({ next, deadline, met = [] }: IncidentHeartbeat, longest: Ms): IncidentBar[] {
+export function buildTimelineSegments(
+  { next, deadline, met = [] }: IncidentHeartbeat,
+  longest: Ms,
+): TimelineSegment[] {
   const end = Math.min(next ?? longest, longest);
   const waited = Math.min(deadline ?? end, end);
-  const bars: IncidentBar[] = [
+  const bars: TimelineSegment[] = [
     { what: 'waiting', from: 0, until: waited },
     { what: 'suspected', from: waited, until: end },
     ...met.map((span) => ({ ...span, from: Math.max(0, span.from), until: Math.min(end, span.until) })),
@@ -58,7 +61,11 @@ export function barsOf({ next, deadline, met = [] }: IncidentHeartbeat, longest:
  * Returns the times at which lost heartbeats were due, except those that a pause or partition already
  * explains.
  */
-export function lostIn({ lost, next, met = [] }: IncidentHeartbeat, interval: Ms, longest: Ms): Ms[] {
+export function findLostHeartbeatTimes(
+  { lost, next, met = [] }: IncidentHeartbeat,
+  interval: Ms,
+  longest: Ms,
+): Ms[] {
   const end = Math.min(next ?? longest, longest);
   const due = Array.from({ length: Math.min(lost, 100) }, (_, i) => (i + 1) * interval);
   return due.filter((time) => time < end && !met.some(({ from, until }) => from <= time && time < until));
@@ -76,9 +83,9 @@ const SEGMENT_SYMBOLS = {
  * Renders the timeline with its axis and legend.
  * @param formatTime formats a heartbeat's arrival time in at most 11 characters
  */
-export function picture(incident: Incident, formatTime: (at: Ms) => string): string[] {
+export function renderAsciiTimeline(incident: Incident, formatTime: (at: Ms) => string): string[] {
   const { heartbeats, interval } = incident;
-  const { longest, ticks } = scaleOf(incident);
+  const { longest, ticks } = computeTimelineScale(incident);
   const toColumn = (time: Ms): number =>
     Math.max(0, Math.min(TIMELINE_COLUMNS - 1, Math.round((time / longest) * (TIMELINE_COLUMNS - 1))));
   const digits = interval < 1000 ? 2 : 1;
@@ -91,10 +98,10 @@ export function picture(incident: Incident, formatTime: (at: Ms) => string): str
     const put = (column: number, sign: string): void => {
       cells[column] = sign;
     };
-    for (const { what, from, until } of barsOf(heartbeat, longest))
+    for (const { what, from, until } of buildTimelineSegments(heartbeat, longest))
       cells.fill(SEGMENT_SYMBOLS[what][0], toColumn(from), toColumn(until) + 1);
     if (toColumn(interval) > 2)
-      for (const time of lostIn(heartbeat, interval, longest)) put(toColumn(time), 'x');
+      for (const time of findLostHeartbeatTimes(heartbeat, interval, longest)) put(toColumn(time), 'x');
     if (deadline !== null && deadline <= longest)
       put(toColumn(deadline), next === null || next > deadline ? '!' : '|');
     if (next !== null)

@@ -5,11 +5,13 @@ import { FlatlineError } from '../../harness/base/util/errors.ts';
 import { writeIncident } from '../../harness/dev/testing/incidents.ts';
 import { temporaryFolder } from '../../harness/dev/testing/projects.ts';
 import { observationOf, type SentHeartbeat, traceOf, writeTrace } from '../../harness/dev/testing/traces.ts';
-import { explanationLines } from './words.ts';
+import { renderExplanationLines } from './words.ts';
 
 async function textOf(name: Parameters<typeof writeIncident>[1], detector: string): Promise<string> {
   const path = writeIncident(temporaryFolder(), name);
-  return explanationLines(await explainTrace([path], { recording: `${name}.fltrace`, detector })).join('\n');
+  return renderExplanationLines(await explainTrace([path], { recording: `${name}.fltrace`, detector })).join(
+    '\n',
+  );
 }
 
 test('an outage that was learned', async () => {
@@ -222,7 +224,7 @@ test('any recording gets an explanation, or a clear answer that nothing happened
     const path = `${folder}/${i}.fltrace`;
     writeTrace(path, anyRecording(random));
     const given = { recording: path, detector: detectors[i % detectors.length]! };
-    const lines = await explainTrace([path], given).then(explanationLines, (error: unknown) => {
+    const lines = await explainTrace([path], given).then(renderExplanationLines, (error: unknown) => {
       if (error instanceof FlatlineError && error.code === 'not-enough-data') return [error.message];
       throw error;
     });

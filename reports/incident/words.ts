@@ -6,11 +6,11 @@ import { pluralize, wrapText } from '../../harness/base/util/text.ts';
 import type { Explanation } from '../../harness/judge/explain/explain.ts';
 import { isLocalTimeText } from '../../harness/judge/explain/instant.ts';
 import { formatDamageNotes } from '../../harness/trace/damage.ts';
-import { clockFrom, type IncidentClock } from './clock.ts';
-import { basisWords, comparison } from './comparison.ts';
-import { gapLines } from './gap.ts';
-import { mismatchLines } from './mismatch.ts';
-import { picture } from './picture.ts';
+import { createIncidentTimeFormatter, type IncidentTimeFormatter } from './clock.ts';
+import { describeReplayedData, renderAlternativesComparison } from './comparison.ts';
+import { renderRecordingGapNotice } from './gap.ts';
+import { renderReplayMismatchWarning } from './mismatch.ts';
+import { renderAsciiTimeline } from './picture.ts';
 
 const WIDTH = 80;
 
@@ -22,10 +22,10 @@ type ExplainedConfiguration = Pick<Explanation['setting'], 'title' | 'param' | '
  * Returns a headline that says what happened, followed by sentences that say why.
  * @param suspectedAt the start of the suspicion, if it differs from the end of the timeout
  */
-export function incidentWords(
+export function describeIncident(
   incident: Incident,
   setting: ExplainedConfiguration,
-  clock: IncidentClock,
+  clock: IncidentTimeFormatter,
   suspectedAt?: Ms,
 ): string[] {
   const { kind, peer, at, allowed, silence, cause } = incident;
@@ -84,7 +84,7 @@ function formatSlowDetectionHeadline(
 function describeNotTrustedAgain(
   incident: Incident,
   setting: ExplainedConfiguration,
-  clock: IncidentClock,
+  clock: IncidentTimeFormatter,
 ): string[] {
   const { peer, observer, persistence } = incident;
   const { from, until, heartbeats } = persistence!;
@@ -111,7 +111,10 @@ function describePersistence({ persistence }: Incident): string[] {
  * Formats the start of a suspicion. If the timeout expired while the observer was paused, the suspicion
  * starts when the observer resumes.
  */
-function formatSuspicionTime({ at, allowed, cause, observer }: Incident, clock: IncidentClock): string {
+function formatSuspicionTime(
+  { at, allowed, cause, observer }: Incident,
+  clock: IncidentTimeFormatter,
+): string {
   const from = at + (allowed ?? 0);
   const isPaused = cause.what === 'observer paused' && from >= cause.from && from < cause.until;
   return isPaused ? `${clock.on(cause.until)}, when ${observer} resumed` : clock.on(from);
@@ -127,14 +130,14 @@ function formatConfiguration({ title, param, today, isPast }: ExplainedConfigura
  * Suggests what to check on a node's host. Returns an empty string for a run, where flatline injected the
  * fault.
  */
-function suggestHostCheck(node: string, { isRun }: IncidentClock): string {
+function suggestHostCheck(node: string, { isRun }: IncidentTimeFormatter): string {
   return isRun ? '' : ` Check the host of ${node} for GC pauses, CPU throttling or a suspended VM.`;
 }
 
 function explainFalsePositive(
   incident: Incident,
   setting: ExplainedConfiguration,
-  clock: IncidentClock,
+  clock: IncidentTimeFormatter,
 ): string {
   const { peer, observer, cause, silence, allowed, interval } = incident;
   const length = formatDurationTwoUnits(silence ?? 0);
@@ -179,7 +182,7 @@ function describeRetransmission({ peer }: Incident, { repeats, title }: Explaine
     : '';
 }
 
-function describeConcurrentFault({ cause, peer, observer }: Incident, clock: IncidentClock): string {
+function describeConcurrentFault({ cause, peer, observer }: Incident, clock: IncidentTimeFormatter): string {
   if (!('until' in cause)) return 'No pause or partition is known at that time.';
   const since = `for ${formatDurationTwoUnits(cause.until - cause.from)}, starting at ${clock.short(cause.from)}`;
   if (cause.what === 'link cut') return `The link from ${peer} to ${observer} was partitioned ${since}.`;
@@ -195,7 +198,7 @@ function describeLossTolerance(allowed: Ms, interval: Ms): string {
     : `That timeout tolerates at most ${survived} lost heartbeats in a row.`;
 }
 
-function explainSlowDetection({ cause, interval }: Incident, clock: IncidentClock): string {
+function explainSlowDetection({ cause, interval }: Incident, clock: IncidentTimeFormatter): string {
   if (cause.what !== 'learned') return 'Detection is usually faster with this configuration.';
   const { length, at, memory } = cause;
   const forgets =
@@ -212,8 +215,8 @@ function formatLostCount(count: number): string {
 }
 
 /** Renders the complete output of `flatline explain`, wrapped at 80 characters. */
-export function explanationLines(explanation: Explanation): string[] {
-  return [...mismatchLines(explanation), ...renderExplanationBody(explanation)];
+export function renderExplanationLines(explanation: Explanation): string[] {
+  return [...renderReplayMismatchWarning(explanation), ...renderExplanationBody(explanation)];
 }
 
 function renderExplanationBody(explanation: Explanation): string[] {
@@ -225,10 +228,10 @@ function renderExplanationBody(explanation: Explanation): string[] {
     const text = basis.heartbeats === 0 ? 'The trace has no heartbeats.' : `${calm} ${few}`;
     return [...wrapText(text, WIDTH), ...renderDamageNotes(explanation)];
   }
-  const clock = clockFrom(startedAt, incident.interval, trial, timeZone);
+  const clock = createIncidentTimeFormatter(startedAt, incident.interval, trial, timeZone);
   const [headline = '', ...reasons] =
     describeWatchedCrash(explanation, clock) ??
-    incidentWords(incident, setting, clock, explanation.suspectedAt);
+    describeIncident(incident, setting, clock, explanation.suspectedAt);
   const where = scenario === undefined ? [] : [`Scenario: ${scenario}`];
   const preface = nothing ? `No peer was suspected at ${formatRequestedTime(explanation)}.` : calm;
   const details = [
@@ -237,16 +240,23 @@ function renderExplanationBody(explanation: Explanation): string[] {
     ...describeSimultaneousSilence(explanation),
   ];
   return [
-    ...gapLines(explanation, clock),
+    ...renderRecordingGapNotice(explanation, clock),
     ...(incident.kind === 'close call' ? renderParagraph(preface) : []),
     ...wrapText(headline, WIDTH),
     ...where,
     '',
     ...(details.length > 0 ? renderParagraph(details.join(' ')) : []),
     ...(incident.heartbeats.length > 0
-      ? [...wrapText(pictureTitle(incident), WIDTH), '', ...picture(incident, clock.short), '']
+      ? [
+          ...wrapText(formatTimelineTitle(incident), WIDTH),
+          '',
+          ...renderAsciiTimeline(incident, clock.short),
+          '',
+        ]
       : []),
-    ...(outcomes.length > 0 ? comparison(explanation) : renderFalsePositiveCount(explanation)),
+    ...(outcomes.length > 0
+      ? renderAlternativesComparison(explanation)
+      : renderFalsePositiveCount(explanation)),
     ...renderDamageNotes(explanation),
   ]
     .join('\n')
@@ -263,7 +273,7 @@ function renderParagraph(text: string): string[] {
  * missed crashes, which leave no suspicion to explain.
  */
 function describeNoIncident({ basis, counts }: Explanation): string {
-  const about = basisWords(basis);
+  const about = describeReplayedData(basis);
   if (counts?.falsePositives)
     return `This peer was never falsely suspected. The other peers had ${pluralize(counts.falsePositives, 'false positive')}.`;
   if (counts?.missedCrashes)
@@ -299,14 +309,14 @@ function formatRequestedTime({ nothing, timeZone = 'UTC' }: Explanation): string
 function renderNothingFound(explanation: Explanation): string[] {
   const { nothing, startedAt, timeZone, gap } = explanation;
   const { peer, nearest, command } = nothing!;
-  const clock = clockFrom(startedAt, 1000, undefined, timeZone);
+  const clock = createIncidentTimeFormatter(startedAt, 1000, undefined, timeZone);
   const what = `${peer === undefined ? '' : `to ${peer} `}at ${formatRequestedTime(explanation)}`;
   const text = !gap
     ? `Nothing happened ${what}.`
     : gap.isAsked
       ? `The trace therefore cannot show what happened ${what}.`
       : `In the part that was recorded, nothing happened ${what}.`;
-  const before = gapLines(explanation, clock);
+  const before = renderRecordingGapNotice(explanation, clock);
   if (!nearest) return [...before, ...wrapText(`${text} The trace has no other events either.`, WIDTH)];
   const words = `${text} The nearest event is that ${nearest.peer} ${INCIDENT_PHRASES[nearest.kind]} ${clock.on(nearest.at)}. To explain it, run:`;
   // The command is not wrapped, because users copy it.
@@ -314,7 +324,7 @@ function renderNothingFound(explanation: Explanation): string[] {
 }
 
 /** Describes a crash using what the watch saw afterwards. Returns undefined if that is not known. */
-function describeWatchedCrash(explanation: Explanation, clock: IncidentClock): string[] | undefined {
+function describeWatchedCrash(explanation: Explanation, clock: IncidentTimeFormatter): string[] | undefined {
   const { incident, after, setting, gap, suspectedAt } = explanation;
   const { kind, peer, at, allowed } = incident!;
   if (!after) return undefined;
@@ -342,7 +352,7 @@ function describeWatchedCrash(explanation: Explanation, clock: IncidentClock): s
 /** A detector that has received at most this many heartbeats is still warming up. */
 const WARM_UP_HEARTBEATS = 10;
 
-function describeWarmUp({ incident, isEarly }: Explanation, { isRun }: IncidentClock): string[] {
+function describeWarmUp({ incident, isEarly }: Explanation, { isRun }: IncidentTimeFormatter): string[] {
   const { kind, heartbeats } = incident!;
   const { length } = heartbeats;
   if (isRun || kind !== 'false positive' || length === 0 || length > WARM_UP_HEARTBEATS) return [];
@@ -360,7 +370,7 @@ function describeSimultaneousSilence({ incident, together, trial }: Explanation)
   ];
 }
 
-export function pictureTitle({ heartbeats, peer }: Incident): string {
+export function formatTimelineTitle({ heartbeats, peer }: Incident): string {
   const before = heartbeats.length === 1 ? 'Last heartbeat' : `Last ${heartbeats.length} heartbeats`;
   return `${before} from ${peer}, with the gap and timeout after each:`;
 }

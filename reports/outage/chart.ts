@@ -32,7 +32,7 @@ interface Bar {
  * Builds a bar chart of when writes failed in each try, coloured by the phase of the failover.
  * @param allConfigurations all configurations of the measurement, whose charts share one time axis
  */
-export function triesChart(
+export function buildWriteDowntimeChart(
   { tries }: OutageConfigurationResult,
   allConfigurations: readonly OutageConfigurationResult[],
   isNarrow = false,

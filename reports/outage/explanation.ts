@@ -3,15 +3,17 @@ import type { Ms } from '../../harness/base/model.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
 import type { OutageMeasurement, OutageResult } from '../../harness/judge/outage/result.ts';
-import { verdictSentence } from './report.ts';
+import { formatOutageCheckVerdict } from './report.ts';
 
 const MILESTONE_LABELS: Readonly<Record<OutageMeasurement['milestones'][number]['what'], string>> = {
   noticed: 'detected',
   'took over': 'new leader',
 };
 
-export function outageStory(recording: OutageMeasurement, result: OutageResult): string {
-  const failedChecks = result.checks.filter(({ verdict }) => verdict === 'fail').map(verdictSentence);
+export function renderOutageExplanation(recording: OutageMeasurement, result: OutageResult): string {
+  const failedChecks = result.checks
+    .filter(({ verdict }) => verdict === 'fail')
+    .map(formatOutageCheckVerdict);
   const paragraphs = [
     failedChecks.join('\n'),
     describeLostWrites(result).join('\n'),

@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
 import type { OutageResult } from '../../harness/judge/outage/result.ts';
 import type { OutageTryResult } from '../../harness/judge/outage/tries.ts';
-import { outageReport, verdictSentence } from './report.ts';
+import { buildOutageReport, formatOutageCheckVerdict } from './report.ts';
 
 /** Somebody could always write. */
 function titleWith(trouble: Partial<OutageTryResult>): string {
   const one = { failed: 0, error: 0, gaps: [], forgotten: 0, stuck: 0, began: 0, later: 0 };
   const tries = [{ ...one, refused: 0, unanswered: 0, ...trouble }];
   const result = { settings: [{ tries }], commands: {}, reasons: [], checks: [], comparisons: [], pace: 20 };
-  return outageReport(result as unknown as OutageResult).title;
+  return buildOutageReport(result as unknown as OutageResult).title;
 }
 
 test('writes that were only late have not failed', () => {
@@ -46,7 +46,7 @@ const system = {
 
 function reportOn(settings: object[]) {
   const result = { settings, system, commands: {}, reasons: [], checks: [], comparisons: [], pace: 20 };
-  const [first, ...others] = outageReport(result as unknown as OutageResult).sections;
+  const [first, ...others] = buildOutageReport(result as unknown as OutageResult).sections;
   return { said: JSON.stringify(first), charts: others.map(({ blocks }) => blocks[0]) };
 }
 
@@ -91,11 +91,13 @@ test.each<[Partial<OutageTryResult>, string]>([
 ])('the headline names what lasted longer than the failover: %j', (more, addition) => {
   const settings = [{ tries: [{ ...failover, ...more }], typical: { typical: 3200 } }];
   const result = { settings, commands: {}, reasons: [], checks: [], comparisons: [], pace: 20 };
-  expect(outageReport(result as unknown as OutageResult).title).toBe(`Write downtime: 3.20 s.${addition}`);
+  expect(buildOutageReport(result as unknown as OutageResult).title).toBe(
+    `Write downtime: 3.20 s.${addition}`,
+  );
 });
 
 test('a check on --max is shown as a limit per trial', () => {
-  const sentence = verdictSentence({
+  const sentence = formatOutageCheckVerdict({
     text: 'the limit of 10 s for each try',
     verdict: 'fail',
     why: 'too long',

@@ -19,26 +19,26 @@ import {
   type OutageTryResult,
 } from '../../harness/judge/outage/tries.ts';
 import {
-  type Block,
-  type ColumnOf,
-  type Fact,
-  figures,
-  filesNamed,
+  buildReportFileNames,
+  buildTable,
+  type ColumnDefinition,
+  createTextBlock,
+  defineNumberColumn,
+  defineTextColumn,
+  type LabelledValue,
   type Report,
-  type Section,
-  type Text,
-  tableOf,
-  text,
-  words,
+  type ReportBlock,
+  type ReportSection,
+  type TextBlock,
 } from '../model.ts';
-import { outageSeconds, sentence } from '../text.ts';
-import { triesChart } from './chart.ts';
+import { capitalizeFirstLetter, formatMedianDowntime } from '../text.ts';
+import { buildWriteDowntimeChart } from './chart.ts';
 
-export function outageReport(result: OutageResult): Report<OutageResult> {
+export function buildOutageReport(result: OutageResult): Report<OutageResult> {
   const { settings, commands, flatline, date, reasons } = result;
   return {
     title: prependNoticeToHeadline(result.system?.defaultsNotice, formatTitle(result)),
-    files: filesNamed('outage'),
+    files: buildReportFileNames('outage'),
     facts: [
       ...Object.entries(commands).flatMap(([flag, flagCommands]) =>
         flagCommands.map((command): [string, { text: string; code: true }] => [
@@ -53,7 +53,7 @@ export function outageReport(result: OutageResult): Report<OutageResult> {
       {
         blocks: [
           ...result.checks.filter(isFailed).map(buildCheckBlock),
-          ...result.comparisons.map((comparison) => text(triesComparisonText(comparison))),
+          ...result.comparisons.map((comparison) => createTextBlock(describeOutageComparison(comparison))),
           ...settings.flatMap((setting) => [
             ...describePhases(setting, result),
             ...describeLossWindow(setting),
@@ -69,13 +69,13 @@ export function outageReport(result: OutageResult): Report<OutageResult> {
   };
 }
 
-export function outageComparisonReport(comparison: OutageComparison): Report<OutageComparison> {
+export function buildOutageComparisonReport(comparison: OutageComparison): Report<OutageComparison> {
   return {
     title:
       comparison.regressions.length > 0 ? 'Outages: the new side regressed' : 'Outages: no regression found',
-    files: filesNamed('compare'),
+    files: buildReportFileNames('compare'),
     facts: [],
-    sections: [{ blocks: [text(triesComparisonText(comparison))] }],
+    sections: [{ blocks: [createTextBlock(describeOutageComparison(comparison))] }],
     result: comparison,
   };
 }
@@ -169,9 +169,9 @@ function describeOutcome({ tries, typical, name }: OutageConfigurationResult): s
     : '';
   const proportion = `${interrupted.length} of ${among} interrupted writes`;
   if (interrupted.length === 1)
-    return `Write downtime${whose}: ${outageSeconds(typical)}${tries.length > 1 ? ` (${proportion})` : ''}`;
+    return `Write downtime${whose}: ${formatMedianDowntime(typical)}${tries.length > 1 ? ` (${proportion})` : ''}`;
   const range = `min ${formatMeasuredSeconds(findMin(times))}, max ${over}${formatMeasuredSeconds(findMax(times))}`;
-  return `Write downtime${whose}: p50 ${outageSeconds(typical)} (${range}; ${proportion})`;
+  return `Write downtime${whose}: p50 ${formatMedianDowntime(typical)} (${range}; ${proportion})`;
 }
 
 /**
@@ -188,7 +188,7 @@ const getRecoveryTime = ({ gaps }: OutageTryResult): Ms => gaps.at(-1)?.until ??
 function describePhases(
   { tries, name }: OutageConfigurationResult,
   { system, patience }: OutageResult,
-): Block[] {
+): ReportBlock[] {
   const medianTry = findMedianTry(tries);
   if (!medianTry) return [];
   const { noticed: detectedAfter, stuck, trouble, gaps } = medianTry;
@@ -208,24 +208,24 @@ function describePhases(
         ]
       : []),
     ...(system && detectedAfter === undefined
-      ? [text(`${which}The ${system.title} logs show no suspicion during the outage.`, 'aside')]
+      ? [createTextBlock(`${which}The ${system.title} logs show no suspicion during the outage.`, 'aside')]
       : []),
     ...(gaps.length > 1
       ? [
-          text(
+          createTextBlock(
             `${which}The median trial had ${gaps.length} separate outages within ${formatMeasuredSeconds(back)}, lasting ${formatMeasuredSeconds(sum(gaps.map(({ from, until }) => until - from)))} in total.`,
           ),
         ]
       : []),
     ...(stuck > back + MIN_REPORTED_DELAY_MS
       ? [
-          text(
+          createTextBlock(
             `An in-flight write hung for ${formatMeasuredSeconds(stuck)}, although new writes succeeded after ${formatMeasuredSeconds(back)}. The client’s request timeout determines how long a write hangs${stuck >= patience ? ` (here --patience ${formatDuration(patience)})` : ''}.`,
           ),
         ]
       : trouble > back + MIN_REPORTED_DELAY_MS
         ? [
-            text(
+            createTextBlock(
               `${which}In trial ${tries.indexOf(medianTry) + 1}, individual writes kept failing or were slow for ${formatMeasuredSeconds(trouble)}.`,
             ),
           ]
@@ -243,12 +243,12 @@ const isLogLate = (tryResult: OutageTryResult): boolean =>
   tryResult.failed > 0 && (tryResult.tookOver ?? 0) > getRecoveryTime(tryResult) + MIN_PHASE_MS;
 
 /** Builds the timeline of one outage, whose phases add up to its length. */
-function buildTimelineBlock(summary: string, tryResult: OutageTryResult, detectedAfter: Ms): Block {
+function buildTimelineBlock(summary: string, tryResult: OutageTryResult, detectedAfter: Ms): ReportBlock {
   const back = getRecoveryTime(tryResult);
   const { tookOver } = tryResult;
   const led = tookOver === undefined || isLogLate(tryResult) ? undefined : Math.min(tookOver, back);
   const rest = back - (led ?? detectedAfter);
-  const facts: Fact[] = [['Fault detected', `after ${formatMeasuredSeconds(detectedAfter)}`]];
+  const facts: LabelledValue[] = [['Fault detected', `after ${formatMeasuredSeconds(detectedAfter)}`]];
   if (led !== undefined) facts.push(['New leader', `${formatMeasuredSeconds(led - detectedAfter)} later`]);
   const resumed = rest < MIN_PHASE_MS ? 'immediately' : `${formatMeasuredSeconds(rest)} later`;
   facts.push([
@@ -262,18 +262,18 @@ function buildTimeoutAdvice(
   { name, setting, flags = `--system ${name}` }: NonNullable<OutageResult['system']>,
   detectedAfter: Ms,
   { failed }: OutageTryResult,
-): Block[] {
+): ReportBlock[] {
   if (!setting) return [];
   const value = formatDurationSpaced(setting.value);
   if (detectedAfter < setting.noticed / 2)
     return [
-      text(
+      createTextBlock(
         `${setting.name} (${value}) had no effect: the fault was detected immediately, as happens when a crashed process closes its sockets. A host failure would be detected after about ${formatMeasuredSeconds(setting.noticed)}.`,
       ),
     ];
   if (detectedAfter / failed < 0.3)
     return [
-      text(
+      createTextBlock(
         `Detection is not the bottleneck: ${formatMeasuredSeconds(failed - detectedAfter)} of the ${formatMeasuredSeconds(failed)} downtime came after detection, and ${setting.name} does not affect that part.`,
       ),
     ];
@@ -282,12 +282,12 @@ function buildTimeoutAdvice(
     ? ` With ${formatDurationSpaced(shorter.value)}, the downtime would be about ${formatMeasuredSeconds(Math.max(0, failed - shorter.saves))}.`
     : '';
   return [
-    text(
+    createTextBlock(
       `${setting.name} (${value}) accounts for ${formatMeasuredSeconds(Math.min(detectedAfter, failed))} of the ${formatMeasuredSeconds(failed)} downtime. A lower value can save at most that much.${gain}`,
     ),
     ...(shorter
       ? [
-          text(
+          createTextBlock(
             `To see how many false positives a lower value would cause, run: flatline tune ${flags}`,
             'aside',
           ),
@@ -299,12 +299,12 @@ function buildTimeoutAdvice(
 /**
  * Warns about a period in which all acknowledged writes were lost, which clients cannot see for themselves.
  */
-function describeLossWindow({ tries, name }: OutageConfigurationResult): Block[] {
+function describeLossWindow({ tries, name }: OutageConfigurationResult): ReportBlock[] {
   const longest = findMax(tries.map(({ forgotten }) => forgotten ?? 0));
   if (longest < MIN_NOTABLE_DURATION_MS) return [];
   const which = name === undefined ? '' : `With ${name}: `;
   return [
-    text(
+    createTextBlock(
       `${which}For up to ${formatMeasuredSeconds(longest)}, every write that the cluster acknowledged was later lost.`,
       'warning',
     ),
@@ -312,11 +312,11 @@ function describeLossWindow({ tries, name }: OutageConfigurationResult): Block[]
 }
 
 /** Warns about downtime that occurred after a try had ended. */
-function describeLateDowntime({ tries }: OutageConfigurationResult): Block[] {
+function describeLateDowntime({ tries }: OutageConfigurationResult): ReportBlock[] {
   const later = findMax(tries.map((tryResult) => tryResult.later));
   if (later < MIN_REPORTED_DELAY_MS) return [];
   return [
-    text(
+    createTextBlock(
       `Writes failed for another ${formatMeasuredSeconds(later)} after a trial had ended. This downtime is not counted in any trial. Increase --calm to include it.`,
       'warning',
     ),
@@ -325,17 +325,17 @@ function describeLateDowntime({ tries }: OutageConfigurationResult): Block[] {
 
 const VERDICT_LABELS = { pass: 'Passed', fail: 'Failed', inconclusive: 'Inconclusive' } as const;
 
-function buildCheckBlock(check: OutageCheck): Text {
-  return text(verdictSentence(check), check.verdict);
+function buildCheckBlock(check: OutageCheck): TextBlock {
+  return createTextBlock(formatOutageCheckVerdict(check), check.verdict);
 }
 
-export function verdictSentence({ text: limit, verdict, why, setting }: OutageCheck): string {
+export function formatOutageCheckVerdict({ text: limit, verdict, why, setting }: OutageCheck): string {
   const which = setting === undefined ? '' : ` with ${setting}`;
   const name = limit.replace(/ for each try$/, ' per trial');
-  return `${VERDICT_LABELS[verdict]}: ${name}${which}. ${sentence(why)}.`;
+  return `${VERDICT_LABELS[verdict]}: ${name}${which}. ${capitalizeFirstLetter(why)}.`;
 }
 
-function buildTriesSection(setting: OutageConfigurationResult, result: OutageResult): Section {
+function buildTriesSection(setting: OutageConfigurationResult, result: OutageResult): ReportSection {
   const { name, tries } = setting;
   return {
     heading: name ?? pluralize(tries.length, 'trial'),
@@ -344,35 +344,39 @@ function buildTriesSection(setting: OutageConfigurationResult, result: OutageRes
         kind: 'chart',
         title: 'Write downtime per trial',
         spec: () =>
-          tries.some(({ gaps }) => gaps.length > 0) ? triesChart(setting, result.settings) : undefined,
-        narrow: () => triesChart(setting, result.settings, true),
+          tries.some(({ gaps }) => gaps.length > 0)
+            ? buildWriteDowntimeChart(setting, result.settings)
+            : undefined,
+        narrow: () => buildWriteDowntimeChart(setting, result.settings, true),
       },
-      tableOf(tries, COLUMNS, { notes: buildTableNotes(setting, result) }),
+      buildTable(tries, COLUMNS, { notes: buildTableNotes(setting, result) }),
     ],
   };
 }
 
 /** Defines a numeric column that formats with little room may drop. */
-function defineMinorColumn(...args: Parameters<typeof figures<OutageTryResult>>): ColumnOf<OutageTryResult> {
-  return { ...figures(...args), minor: true };
+function defineMinorColumn(
+  ...args: Parameters<typeof defineNumberColumn<OutageTryResult>>
+): ColumnDefinition<OutageTryResult> {
+  return { ...defineNumberColumn(...args), minor: true };
 }
 
 const formatOptionalSeconds = (time: Ms | undefined): string =>
   time === undefined ? '–' : formatMeasuredSeconds(time);
 
-const COLUMNS: readonly ColumnOf<OutageTryResult>[] = [
-  words('', (_, i) => `trial ${i + 1}`),
-  figures(
+const COLUMNS: readonly ColumnDefinition<OutageTryResult>[] = [
+  defineTextColumn('', (_, i) => `trial ${i + 1}`),
+  defineNumberColumn(
     'write downtime',
     ({ failed, isLonger }) => `${isLonger ? 'over ' : ''}${formatMeasuredSeconds(failed)}`,
     'Time between the last acknowledged write before the outage and the first one after it.',
   ),
-  figures(
+  defineNumberColumn(
     'detected',
     ({ noticed: detectedAfter }) => formatOptionalSeconds(detectedAfter),
     'Time from the last successful write to the first suspicion in a log.',
   ),
-  figures(
+  defineNumberColumn(
     'new leader',
     ({ tookOver }) => formatOptionalSeconds(tookOver),
     'Time from the last successful write until a log first named a new leader.',
@@ -427,21 +431,21 @@ function buildTableNotes({ tries }: OutageConfigurationResult, { pace }: OutageR
   ];
 }
 
-function buildWriteErrorsSection({ reasons }: OutageResult): Section {
+function buildWriteErrorsSection({ reasons }: OutageResult): ReportSection {
   const total = sum(reasons.map(([, count]) => count));
   return {
     heading: 'Write errors',
     more: true,
     blocks: [
-      tableOf(reasons, [
-        words('error', ([why]) => why),
-        figures('writes', ([, count]) => `${count} (${formatPercent(count / total)})`),
+      buildTable(reasons, [
+        defineTextColumn('error', ([why]) => why),
+        defineNumberColumn('writes', ([, count]) => `${count} (${formatPercent(count / total)})`),
       ]),
     ],
   };
 }
 
-export function triesComparisonText(comparison: OutageComparison): string {
+export function describeOutageComparison(comparison: OutageComparison): string {
   const { a, b, regressions } = comparison;
   const sentences = [compareDowntime(comparison)];
   if (regressions.includes('recovery'))
@@ -476,5 +480,5 @@ function formatDowntime(side: OutageComparisonSide): string {
   const { name, tries, outages } = side;
   const among = pluralize(tries, 'trial');
   if (outages === 0) return `none in ${among} (${name})`;
-  return `p50 ${outageSeconds(side)} in ${outages} of ${among} (${name})`;
+  return `p50 ${formatMedianDowntime(side)} in ${outages} of ${among} (${name})`;
 }

@@ -29,8 +29,16 @@ import { formatDamageNotes } from '../../harness/trace/damage.ts';
 import { MAX_LOADED_HEARTBEATS } from '../../harness/trace/parts.ts';
 import { buildRecommendationChart } from '../charts/advice.ts';
 import { PHONE_CHART_WIDTH_PX } from '../charts/theme.ts';
-import { type Block, type Fact, figures, filesNamed, type Report, tableOf, text } from '../model.ts';
-import { showMachine } from '../text.ts';
+import {
+  buildReportFileNames,
+  buildTable,
+  createTextBlock,
+  defineNumberColumn,
+  type LabelledValue,
+  type Report,
+  type ReportBlock,
+} from '../model.ts';
+import { formatMachineSpecs } from '../text.ts';
 import {
   describeAlternativeSettings,
   describeIntolerableGaps,
@@ -60,12 +68,12 @@ export function buildSystemRecommendationReport(
       formatUsingDefaultsNotice(settingsFile),
       formatRecommendationHeadline(result, system),
     ),
-    files: filesNamed('tune'),
+    files: buildReportFileNames('tune'),
     facts: [
       ['system', `${system.title}, defaults of ${system.version}`],
       ...buildSettingsFact(result),
       ['trace', `${about.name}; ${about.origin}`],
-      ['machine', showMachine(result.machine)],
+      ['machine', formatMachineSpecs(result.machine)],
       ['flatline', flatline],
     ],
     sections: [
@@ -94,7 +102,7 @@ export function buildSystemRecommendationReport(
           ...(decision === 'change'
             ? [...buildChangeInstructions(result, system), ...buildVerificationCommand(result, system)]
             : []),
-          ...(settingsFile?.notes ?? []).map((note) => text(note, 'warning')),
+          ...(settingsFile?.notes ?? []).map((note) => createTextBlock(note, 'warning')),
         ],
       },
       {
@@ -102,8 +110,8 @@ export function buildSystemRecommendationReport(
         more: true,
         blocks: [
           ...buildTargetVerdicts(result),
-          ...describeMethod(result).map((line) => text(line)),
-          ...(system.note ? [text(`${system.title}: ${system.note}`)] : []),
+          ...describeMethod(result).map((line) => createTextBlock(line)),
+          ...(system.note ? [createTextBlock(`${system.title}: ${system.note}`)] : []),
         ],
       },
     ],
@@ -111,7 +119,7 @@ export function buildSystemRecommendationReport(
   };
 }
 
-function buildSettingsFact({ settingsFile }: SystemRecommendationResult): Fact[] {
+function buildSettingsFact({ settingsFile }: SystemRecommendationResult): LabelledValue[] {
   if (!settingsFile) return [];
   const { path, set } = settingsFile;
   return [
@@ -130,13 +138,13 @@ function describeMethod({ targets }: SystemRecommendationResult): string[] {
   ];
 }
 
-function buildList(lines: readonly string[]): Block[] {
-  if (lines.length < 2) return lines.map((line) => text(line));
+function buildList(lines: readonly string[]): ReportBlock[] {
+  if (lines.length < 2) return lines.map((line) => createTextBlock(line));
   return [{ kind: 'list', items: lines.map((line) => ({ text: line })) }];
 }
 
 /** Builds the note that says which data and settings the recommendation is based on. */
-function buildBasisNote(result: SystemRecommendationResult, system: System): Block[] {
+function buildBasisNote(result: SystemRecommendationResult, system: System): ReportBlock[] {
   const { decision, length, observedTime, interval, every, about, parts, settingsFile, today, title } =
     result;
   const peers =
@@ -172,7 +180,7 @@ function buildBasisNote(result: SystemRecommendationResult, system: System): Blo
     ...(!settingsFile && isDefault ? ['No settings file was given, so this assumes the defaults.'] : []),
     ...(settingsFile ? [describeSettingsSource(result, system)] : []),
   ];
-  return lines.length > 0 ? [text(lines.join(' '), 'aside')] : [];
+  return lines.length > 0 ? [createTextBlock(lines.join(' '), 'aside')] : [];
 }
 
 /** Formats an interval to follow the word "every", as in "second", "2 seconds" or "100ms". */
@@ -184,7 +192,7 @@ function formatIntervalAfterEvery(interval: Ms): string {
  * Builds the chart of the evaluated values. The chart is omitted if it would only show that a short trace has
  * no false positives.
  */
-function buildOptionChart(result: SystemRecommendationResult, system: System): Block[] {
+function buildOptionChart(result: SystemRecommendationResult, system: System): ReportBlock[] {
   const { options, decision, length } = result;
   const [main] = listVariedSettings(options);
   const choices = options.map((option) => ({
@@ -213,27 +221,27 @@ function buildOptionChart(result: SystemRecommendationResult, system: System): B
 
 const MEETS_TARGETS_LABELS = { pass: 'yes', fail: 'no', inconclusive: 'unknown' } as const;
 
-function buildOptionTable(result: SystemRecommendationResult, system: System): Block {
-  return tableOf<EvaluatedSystemConfiguration>(
+function buildOptionTable(result: SystemRecommendationResult, system: System): ReportBlock {
+  return buildTable<EvaluatedSystemConfiguration>(
     result.options,
     [
       ...buildSettingColumns(result.options, system),
-      figures(
+      defineNumberColumn(
         'detection p50',
         ({ figures: { detection } }) => formatMeasuredSeconds(detection.p50),
         'Median detection time: half of the crashes are detected within this time.',
       ),
-      figures(
+      defineNumberColumn(
         'detection p99',
         ({ figures: { detection } }) => formatMeasuredSeconds(detection.p99),
         'Detection time, 99th percentile: 99 of 100 crashes are detected within this time.',
       ),
-      figures(
+      defineNumberColumn(
         'false positives',
         ({ figures: { falsePositives } }) => formatFalsePositiveCount(falsePositives),
         'How often a live peer was suspected.',
       ),
-      figures('meets targets', (option) => {
+      defineNumberColumn('meets targets', (option) => {
         const { verdict, barely } = option;
         if (!verdict) return '';
         if (verdict === 'pass' && barely) return 'barely';
@@ -280,13 +288,13 @@ function buildTableNotes(
 function buildChangeInstructions(
   { settingsFile, changes }: SystemRecommendationResult,
   system: System,
-): Block[] {
-  const note = system.file?.note ? [text(system.file.note, 'aside')] : [];
+): ReportBlock[] {
+  const note = system.file?.note ? [createTextBlock(system.file.note, 'aside')] : [];
   if (!settingsFile) {
     if (!system.file) return [];
     const { text: lines } = applySettingChanges(system, '', changes);
     return [
-      text(`Set this in ${system.file.name}:`),
+      createTextBlock(`Set this in ${system.file.name}:`),
       { kind: 'code', lines: lines.split('\n').map((line) => ({ text: line })) },
       ...note,
     ];
@@ -297,7 +305,7 @@ function buildChangeInstructions(
   return [
     ...(replaced.length > 0
       ? [
-          text(`${written ? 'Changed' : 'Change'} ${where}:`),
+          createTextBlock(`${written ? 'Changed' : 'Change'} ${where}:`),
           {
             kind: 'code',
             lines: replaced.flatMap(({ before, after }) => [
@@ -307,12 +315,14 @@ function buildChangeInstructions(
           } as const,
         ]
       : []),
-    ...missing.flatMap(({ below, text: line, within }): Block[] => [
-      text(`${written ? 'Added' : 'Add'} this ${within ? 'to' : 'below'} line ${below} of ${path}:`),
+    ...missing.flatMap(({ below, text: line, within }): ReportBlock[] => [
+      createTextBlock(
+        `${written ? 'Added' : 'Add'} this ${within ? 'to' : 'below'} line ${below} of ${path}:`,
+      ),
       { kind: 'code', lines: line.split('\n').map((addedLine) => ({ text: addedLine, change: 'added' })) },
     ]),
     ...(complete && !written
-      ? [text('To apply this change, run the same command with --write.', 'aside')]
+      ? [createTextBlock('To apply this change, run the same command with --write.', 'aside')]
       : []),
     ...note,
   ];
@@ -325,29 +335,31 @@ function buildChangeInstructions(
 function buildVerificationCommand(
   { about, changes, file, system: name, today }: SystemRecommendationResult,
   system: System,
-): Block[] {
+): ReportBlock[] {
   if (!system.run || about.sendTimes === 'unknown') return [];
   const systemSpecs = [today, { ...today, ...changes }].map((values) =>
     quoteShellArgument(formatSystemSpec(name, system, values)),
   );
   const command = `${flatlineCommandPrefix()} run steady --system ${systemSpecs.join(' ')} --network ${quoteShellArgument(file)}`;
   return [
-    text(`To test both configurations on the real ${system.title}, replay the worst part of this trace:`),
+    createTextBlock(
+      `To test both configurations on the real ${system.title}, replay the worst part of this trace:`,
+    ),
     { kind: 'code', lines: [{ text: command }] },
   ];
 }
 
 /** Lists the verdict on each target, for the current and for the recommended settings. */
-function buildTargetVerdicts(result: SystemRecommendationResult): Block[] {
+function buildTargetVerdicts(result: SystemRecommendationResult): ReportBlock[] {
   if (result.targets.length === 0) return [];
   const heads = { current: 'Current settings:', winner: 'Recommended settings:' };
-  return result.options.flatMap((option): Block[] => {
+  return result.options.flatMap((option): ReportBlock[] => {
     const mark = getOptionRowHighlight(option, result);
     if (!mark) return [];
     const items = option.verdicts.map(({ target, verdict, why }) => ({
       text: `${target}: ${verdict}, ${why}`,
       tone: verdict,
     }));
-    return [text(heads[mark]), { kind: 'list', items }];
+    return [createTextBlock(heads[mark]), { kind: 'list', items }];
   });
 }

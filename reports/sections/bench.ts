@@ -1,8 +1,16 @@
 import { formatRoundedMilliseconds } from '../../harness/base/util/format-time.ts';
 import type { BenchResult, BenchRow } from '../../harness/judge/candidates/bench/result.ts';
 import { buildMemoryPerPeerChart, buildTimePerHeartbeatChart } from '../charts/cost.ts';
-import { type ColumnOf, figures, filesNamed, type Report, tableOf, text, words } from '../model.ts';
-import { showMachine } from '../text.ts';
+import {
+  buildReportFileNames,
+  buildTable,
+  type ColumnDefinition,
+  createTextBlock,
+  defineNumberColumn,
+  defineTextColumn,
+  type Report,
+} from '../model.ts';
+import { formatMachineSpecs } from '../text.ts';
 
 /** Builds the report of `flatline bench`: the time per heartbeat and the memory per peer of each detector. */
 export function buildBenchReport(result: BenchResult): Report<BenchResult> {
@@ -10,9 +18,9 @@ export function buildBenchReport(result: BenchResult): Report<BenchResult> {
   const { machine, seed, beats, time, batch, flatline } = result;
   return {
     title: 'Failure detector overhead',
-    files: filesNamed('bench'),
+    files: buildReportFileNames('bench'),
     facts: [
-      ['machine', showMachine(machine)],
+      ['machine', formatMachineSpecs(machine)],
       [
         'method',
         `${beats}; seed ${seed}; ${formatRoundedMilliseconds(time)} per measurement, batches of ${batch}; each detector runs alone in a worker thread, with its state in the CPU cache`,
@@ -31,9 +39,9 @@ export function buildBenchReport(result: BenchResult): Report<BenchResult> {
             spec: () => buildTimePerHeartbeatChart(result),
           },
           { kind: 'chart', title: 'Memory per peer', spec: () => buildMemoryPerPeerChart(result) },
-          tableOf([loop, ...result.rows], COLUMNS),
-          text(describeMemorySample(result), 'aside'),
-          text(
+          buildTable([loop, ...result.rows], COLUMNS),
+          createTextBlock(describeMemorySample(result), 'aside'),
+          createTextBlock(
             'Absolute times depend on the machine and its load: compare ratios within one run.',
             'warning',
           ),
@@ -46,31 +54,35 @@ export function buildBenchReport(result: BenchResult): Report<BenchResult> {
 
 type BenchLine = Pick<BenchRow, 'label' | 'params' | 'heartbeat' | 'ratio' | 'suspicion' | 'state'>;
 
-const COLUMNS: readonly ColumnOf<BenchLine>[] = [
-  words('detector', ({ label, params }) => ({ text: label, tooltip: JSON.stringify(params) })),
-  figures(
+const COLUMNS: readonly ColumnDefinition<BenchLine>[] = [
+  defineTextColumn('detector', ({ label, params }) => ({ text: label, tooltip: JSON.stringify(params) })),
+  defineNumberColumn(
     'heartbeat, ns, p50',
     ({ heartbeat }) => formatOneDecimal(heartbeat.p50),
     'Median time per heartbeat. Each sample is the mean of a batch.',
   ),
-  figures(
+  defineNumberColumn(
     '× loop',
     ({ ratio }) => formatOneDecimal(ratio),
     'Median time per heartbeat, relative to the bare loop in the same run.',
   ),
-  figures('p99', ({ heartbeat }) => formatOneDecimal(heartbeat.p99), '99th percentile of the batches.'),
-  figures('mean', ({ heartbeat }) => formatOneDecimal(heartbeat.mean), 'Mean of the batches.'),
-  figures(
+  defineNumberColumn(
+    'p99',
+    ({ heartbeat }) => formatOneDecimal(heartbeat.p99),
+    '99th percentile of the batches.',
+  ),
+  defineNumberColumn('mean', ({ heartbeat }) => formatOneDecimal(heartbeat.mean), 'Mean of the batches.'),
+  defineNumberColumn(
     '±',
     ({ heartbeat }) => `${formatOneDecimal(heartbeat.rme)}%`,
     'Margin of error of the mean, at 95% confidence.',
   ),
-  figures(
+  defineNumberColumn(
     'suspicion, ns, p50',
     ({ suspicion }) => (suspicion ? formatOneDecimal(suspicion.p50) : '–'),
     'Median time to compute the suspicion level, within two intervals after the last heartbeat.',
   ),
-  figures(
+  defineNumberColumn(
     'memory, bytes',
     ({ state }) => String(state.bytesPerPeer),
     'Heap and array buffers per monitored peer.',

@@ -8,7 +8,7 @@ import type { System } from '../../harness/catalogue/systems/model/define.ts';
 import { parseModelParams } from '../../harness/catalogue/systems/model/modelled-detector.ts';
 import type { SettingsAnalysisOption, SettingsAnalysisResult } from '../../harness/judge/tuning/result.ts';
 import { MEDIAN_ROUND_TRIP_CAVEAT } from '../../harness/trace/generate/regions/regions.ts';
-import { type Block, type ColumnOf, text, words } from '../model.ts';
+import { type ColumnDefinition, createTextBlock, defineTextColumn, type ReportBlock } from '../model.ts';
 import { formatSystemSettingValue } from './options.ts';
 
 type Network = NonNullable<SettingsAnalysisResult['network']>;
@@ -35,7 +35,7 @@ export function formatRegionVerdict(
 }
 
 /** Describes the longest round trip between the regions, and what it requires of the system's settings. */
-export function buildRegionLatencyBlocks(result: SettingsAnalysisResult, system: System): Block[] {
+export function buildRegionLatencyBlocks(result: SettingsAnalysisResult, system: System): ReportBlock[] {
   const { network } = result;
   if (!network) return [];
   const { pairs, roundTrip, source, rule } = network;
@@ -46,8 +46,8 @@ export function buildRegionLatencyBlocks(result: SettingsAnalysisResult, system:
     ...describeRoundTripRule(result, network, system),
   ];
   return [
-    text(sentences.join(' '), rule && (rule.kept ? 'pass' : 'fail')),
-    text(`${MEDIAN_ROUND_TRIP_CAVEAT} Source: ${source}.`, 'aside'),
+    createTextBlock(sentences.join(' '), rule && (rule.kept ? 'pass' : 'fail')),
+    createTextBlock(`${MEDIAN_ROUND_TRIP_CAVEAT} Source: ${source}.`, 'aside'),
     ...buildIntervalNote(result, network, system),
   ];
 }
@@ -82,7 +82,7 @@ function buildIntervalNote(
   { today }: SettingsAnalysisResult,
   { roundTrip }: Network,
   system: System,
-): Block[] {
+): ReportBlock[] {
   const { interval } = system.roundTrips ?? {};
   if (!interval || today[interval.name]! >= interval.from * roundTrip) return [];
   const { name } = interval;
@@ -90,7 +90,7 @@ function buildIntervalNote(
   const to = Math.floor(interval.to * roundTrip);
   const formatValue = (ms: Ms): string => formatSystemSettingValue(system, name, ms);
   return [
-    text(
+    createTextBlock(
       `${name} should be close to the round-trip time: ${formatValue(from)} to ${formatValue(to)}. The current value, ${formatValue(today[name]!)}, sends more heartbeats than needed.`,
     ),
   ];
@@ -103,11 +103,11 @@ function buildIntervalNote(
 export function buildRoundTripRuleColumn(
   network: Network | undefined,
   system: System,
-): ColumnOf<SettingsAnalysisOption>[] {
+): ColumnDefinition<SettingsAnalysisOption>[] {
   const { rule } = network ?? {};
   if (!rule || rule.kept) return [];
   return [
-    words<SettingsAnalysisOption>(`${system.roundTrips!.atLeast} round trips`, ({ values }) =>
+    defineTextColumn<SettingsAnalysisOption>(`${system.roundTrips!.atLeast} round trips`, ({ values }) =>
       values[rule.setting]! < rule.least ? { text: 'too short', verdict: 'fail' } : 'enough',
     ),
   ];

@@ -8,7 +8,14 @@ import {
   isTrafficMetric,
   type MetricComparison,
 } from '../../harness/judge/compare/result.ts';
-import { type ColumnOf, figures, type Table, tableOf, type Verdict, words } from '../model.ts';
+import {
+  buildTable,
+  type ColumnDefinition,
+  type DisplayedVerdict,
+  defineNumberColumn,
+  defineTextColumn,
+  type TableBlock,
+} from '../model.ts';
 import { formatTrafficMetric } from './comparison-traffic.ts';
 import { formatRatioAsChange } from './ratio.ts';
 
@@ -60,17 +67,23 @@ export function buildChangedMetricTables(
   lines: readonly ComparisonTableLine[],
   { rows }: ComparedScenario,
   confidence: number,
-): Table[] {
+): TableBlock[] {
   return [...Map.groupBy(lines, ({ row }) => row)].map(([name, rowLines]) => {
     const isTrade = rows.some((row) => row.trade && formatComparedRowName(row) === name);
-    return tableOf(rowLines, buildColumns(confidence), {
+    return buildTable(rowLines, buildColumns(confidence), {
       title: isTrade ? `${name}: ${describeTradeoff(rowLines)}` : name,
     });
   });
 }
 
-export function buildIdenticalMetricsTable(lines: readonly ComparisonTableLine[], confidence: number): Table {
-  return tableOf(lines, [words('configuration', ({ row }) => row), ...buildColumns(confidence)]);
+export function buildIdenticalMetricsTable(
+  lines: readonly ComparisonTableLine[],
+  confidence: number,
+): TableBlock {
+  return buildTable(lines, [
+    defineTextColumn('configuration', ({ row }) => row),
+    ...buildColumns(confidence),
+  ]);
 }
 
 function describeTradeoff(lines: readonly ComparisonTableLine[]): string {
@@ -80,47 +93,47 @@ function describeTradeoff(lines: readonly ComparisonTableLine[]): string {
   return isFaster ? 'faster detection, more false positives' : 'slower detection, fewer false positives';
 }
 
-const DISPLAY_VERDICTS: Readonly<Record<ComparisonVerdict, Verdict | undefined>> = {
+const DISPLAY_VERDICTS: Readonly<Record<ComparisonVerdict, DisplayedVerdict | undefined>> = {
   worse: 'fail',
   better: 'pass',
   inconclusive: 'inconclusive',
   'no difference': undefined,
 };
 
-function buildColumns(confidence: number): ColumnOf<ComparisonTableLine>[] {
+function buildColumns(confidence: number): ColumnDefinition<ComparisonTableLine>[] {
   return [
-    words('metric', ({ comparison }) => comparison.label),
-    figures(
+    defineTextColumn('metric', ({ comparison }) => comparison.label),
+    defineNumberColumn(
       'old',
       ({ comparison }) => formatComparedValue(comparison, comparison.a),
       'The value on the old side.',
     ),
-    figures(
+    defineNumberColumn(
       'new',
       ({ comparison }) => formatComparedValue(comparison, comparison.b),
       'The value on the new side.',
     ),
-    figures(
+    defineNumberColumn(
       'change',
       ({ comparison }) => formatRatioAsChange(comparison.ratio),
       'The new value relative to the old.',
     ),
-    words(
+    defineTextColumn(
       `${formatPercent(confidence)} CI`,
       ({ comparison }) => formatChangeConfidenceInterval(comparison),
       'Confidence interval of the change, not corrected for multiple comparisons.',
     ),
-    figures(
+    defineNumberColumn(
       'p-value',
       ({ comparison: { chance } }) =>
         chance === null ? '' : chance < 0.001 ? '<0.001' : formatThreeDigits(chance),
       'Probability of a difference this large if the true change is within the margin. Holm-corrected across all comparisons.',
     ),
-    words('verdict', ({ comparison }) => ({
+    defineTextColumn('verdict', ({ comparison }) => ({
       text: formatVerdict(comparison),
       verdict: DISPLAY_VERDICTS[comparison.verdict],
     })),
-    words('based on', ({ comparison }) => comparison.evidence, 'The sample size.'),
+    defineTextColumn('based on', ({ comparison }) => comparison.evidence, 'The sample size.'),
   ];
 }
 

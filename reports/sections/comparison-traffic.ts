@@ -13,11 +13,11 @@ import {
   TRAFFIC_METRICS,
 } from '../../harness/judge/compare/result.ts';
 import {
-  showByteRate,
-  showBytes,
-  showHeartbeatInterval,
-  showMessageRate,
-  showNumber,
+  formatByteRate,
+  formatByteSize,
+  formatHeartbeatInterval,
+  formatMessageRate,
+  formatRoundedNumber,
 } from '../quantities.ts';
 import { formatRatioAsChange } from './ratio.ts';
 
@@ -93,9 +93,9 @@ function describeTraffic(leading: MetricComparison, traffic: readonly MetricComp
 /** Formats a ratio to precede a noun, as in "10 times the", "35% more" or "10% of the". */
 function formatRatioPhrase(ratio: number | null): string {
   if (ratio === null) return 'more';
-  if (ratio >= 1.95) return `${showNumber(ratio)} times the`;
-  if (ratio > 1) return `${showNumber(100 * (ratio - 1))}% more`;
-  return `${showNumber(100 * ratio)}% of the`;
+  if (ratio >= 1.95) return `${formatRoundedNumber(ratio)} times the`;
+  if (ratio > 1) return `${formatRoundedNumber(100 * (ratio - 1))}% more`;
+  return `${formatRoundedNumber(100 * ratio)}% of the`;
 }
 
 function describeDetection(comparisons: readonly MetricComparison[]): string {
@@ -130,7 +130,7 @@ function describeFalsePositives(comparisons: readonly MetricComparison[]): strin
 }
 
 export function formatTrafficMetric({ metric }: Pick<MetricComparison, 'metric'>, perSecond: number): string {
-  return metric === 'messages_sent' ? showMessageRate(perSecond) : showByteRate(perSecond);
+  return metric === 'messages_sent' ? formatMessageRate(perSecond) : formatByteRate(perSecond);
 }
 
 /**
@@ -146,9 +146,9 @@ export function describeHeartbeatChanges(changes: HeartbeatChanges): string {
   const { interval, bytes, transport, pattern, warmup, rewarm, scoredTime } = changes;
   const isSizeKnown = bytes?.a !== null && bytes?.b !== null;
   const tuned = [
-    ...formatChange('heartbeat interval', interval, showHeartbeatInterval),
+    ...formatChange('heartbeat interval', interval, formatHeartbeatInterval),
     ...(isSizeKnown
-      ? formatChange('heartbeat size', bytes, (size) => showBytes(size!))
+      ? formatChange('heartbeat size', bytes, (size) => formatByteSize(size!))
       : ['heartbeat settings']),
     ...formatChange('transport', transport, String),
     ...formatChange('protocol', pattern, String),

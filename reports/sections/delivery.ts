@@ -1,8 +1,15 @@
 import type { MeasuredFaultEffect, ScenarioResult } from '../../harness/base/result.ts';
 import { findMax, findMin } from '../../harness/base/stats/arrays.ts';
 import { formatThreeDigits } from '../../harness/base/util/units.ts';
-import { type Block, type ColumnOf, figures, tableOf, text, words } from '../model.ts';
-import { estimateCell, showValue } from '../text.ts';
+import {
+  buildTable,
+  type ColumnDefinition,
+  createTextBlock,
+  defineNumberColumn,
+  defineTextColumn,
+  type ReportBlock,
+} from '../model.ts';
+import { buildEstimateCell, formatValueWithoutUnit } from '../text.ts';
 
 const ALL_LINKS = 'all links';
 
@@ -10,7 +17,7 @@ const ALL_LINKS = 'all links';
  * Builds the tables that compare the requested loss, delay and bandwidth of a scenario's faults with what was
  * delivered, for all links together and for each link.
  */
-export function buildFaultDeliveryBlocks({ delivery, deliveriesLeftOut }: ScenarioResult): Block[] {
+export function buildFaultDeliveryBlocks({ delivery, deliveriesLeftOut }: ScenarioResult): ReportBlock[] {
   if (delivery.length === 0) return [];
   const combined = delivery.filter(({ link }) => link === ALL_LINKS);
   const perLink = delivery.filter(({ link }) => link !== ALL_LINKS);
@@ -24,51 +31,63 @@ export function buildFaultDeliveryBlocks({ delivery, deliveriesLeftOut }: Scenar
       .map(({ rate }) => rate)
       .filter((rate) => rate !== null);
   };
-  const columns: readonly ColumnOf<MeasuredFaultEffect>[] = [
-    words('phase', ({ phase }) => phase),
+  const columns: readonly ColumnDefinition<MeasuredFaultEffect>[] = [
+    defineTextColumn('phase', ({ phase }) => phase),
     {
-      ...figures('trial', ({ trialIndex }) => (hasSeveralTrials ? String(trialIndex + 1) : '')),
+      ...defineNumberColumn('trial', ({ trialIndex }) => (hasSeveralTrials ? String(trialIndex + 1) : '')),
       minor: true,
     },
-    { ...words('link', ({ link }) => (link === ALL_LINKS ? '' : link)), minor: true },
-    { ...figures('heartbeats sent', ({ sent }) => String(sent)), minor: true },
-    figures('loss requested', (entry) => (isLossy(entry) ? showValue(entry.requestedLoss, 'share') : '–')),
+    { ...defineTextColumn('link', ({ link }) => (link === ALL_LINKS ? '' : link)), minor: true },
+    { ...defineNumberColumn('heartbeats sent', ({ sent }) => String(sent)), minor: true },
+    defineNumberColumn('loss requested', (entry) =>
+      isLossy(entry) ? formatValueWithoutUnit(entry.requestedLoss, 'share') : '–',
+    ),
     {
-      ...figures('loss delivered', (entry) => (isLossy(entry) ? estimateCell(entry.loss, 'share') : '–')),
+      ...defineNumberColumn('loss delivered', (entry) =>
+        isLossy(entry) ? buildEstimateCell(entry.loss, 'share') : '–',
+      ),
       small: '95% CI',
     },
-    figures('delay requested, ms', ({ requestedDelay }) => showValue(requestedDelay, 'ms')),
-    figures('p50 delay delivered, ms', ({ requestedDelay, delay }) =>
-      requestedDelay === null ? '–' : estimateCell(delay, 'ms'),
+    defineNumberColumn('delay requested, ms', ({ requestedDelay }) =>
+      formatValueWithoutUnit(requestedDelay, 'ms'),
     ),
-    figures('rate requested, kB/s', (entry) => String(getRates(entry)[0]?.requested ?? '–')),
-    figures('rate delivered, kB/s', (entry) => {
+    defineNumberColumn('p50 delay delivered, ms', ({ requestedDelay, delay }) =>
+      requestedDelay === null ? '–' : buildEstimateCell(delay, 'ms'),
+    ),
+    defineNumberColumn('rate requested, kB/s', (entry) => String(getRates(entry)[0]?.requested ?? '–')),
+    defineNumberColumn('rate delivered, kB/s', (entry) => {
       const rates = getRates(entry).map(({ delivered }) => delivered);
       return rates.length === 0
         ? '–'
         : [...new Set([findMin(rates), findMax(rates)].map(formatThreeDigits))].join(' – ');
     }),
-    figures(
+    defineNumberColumn(
       'held, then delivered',
       ({ held }) => (held ? `${held.delivered} of ${held.sent}` : '–'),
       'Heartbeats that were queued during a partition and delivered when it healed.',
     ),
-    figures(
+    defineNumberColumn(
       'last arrival, ms',
-      ({ held }) => showValue(held?.burst, 'ms'),
+      ({ held }) => formatValueWithoutUnit(held?.burst, 'ms'),
       'Time from the end of the partition until the last queued heartbeat arrived.',
     ),
-    words('verdict', ({ missed }) =>
+    defineTextColumn('verdict', ({ missed }) =>
       missed.length > 0 ? { text: missed.join('; '), verdict: 'invalid' } : 'as requested',
     ),
   ];
   return [
-    tableOf(combined.length > 0 ? combined : perLink, columns, { title: 'Fault delivery' }),
+    buildTable(combined.length > 0 ? combined : perLink, columns, { title: 'Fault delivery' }),
     ...(deliveriesLeftOut > 0
-      ? [text(`Not shown: ${deliveriesLeftOut} more in later trials, all delivered as requested.`)]
+      ? [createTextBlock(`Not shown: ${deliveriesLeftOut} more in later trials, all delivered as requested.`)]
       : []),
     ...(combined.length > 0
-      ? [{ kind: 'details' as const, summary: 'Fault delivery by link', blocks: [tableOf(perLink, columns)] }]
+      ? [
+          {
+            kind: 'details' as const,
+            summary: 'Fault delivery by link',
+            blocks: [buildTable(perLink, columns)],
+          },
+        ]
       : []),
   ];
 }

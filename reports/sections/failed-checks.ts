@@ -4,8 +4,8 @@
  */
 import type { Result } from '../../harness/base/result.ts';
 import type { FailedCheck } from '../failed-check.ts';
-import { explainCheckCommand } from '../incident/command.ts';
-import { type Block, type Fact, text } from '../model.ts';
+import { buildCheckExplainCommandLine } from '../incident/command.ts';
+import { createTextBlock, type LabelledValue, type ReportBlock } from '../model.ts';
 
 /**
  * Builds a block for each failed check. A command that several checks share is shown once.
@@ -16,24 +16,27 @@ export function buildFailedCheckBlocks(
   result: Result,
   checks: readonly FailedCheck[],
   isFirstInTitle: boolean,
-): Block[] {
+): ReportBlock[] {
   const shownCommands = new Set<string>();
-  const blocks = checks.map((check, i): Block => {
+  const blocks = checks.map((check, i): ReportBlock => {
     const { verdict, summary, evidence } = check;
     const commands = listCommands(result, check).filter(([, command]) => !shownCommands.has(command));
     for (const [, command] of commands) shownCommands.add(command);
-    const facts: Block = {
+    const facts: ReportBlock = {
       kind: 'facts',
       verdict,
       facts: [
         ...evidence,
-        ...commands.map(([label, command]): Fact => [label, { text: command, code: true }]),
+        ...commands.map(([label, command]): LabelledValue => [label, { text: command, code: true }]),
       ],
     };
     if (i === 0 && isFirstInTitle) return facts;
     return { kind: 'details', verdict, summary, open: true, blocks: [facts] };
   });
-  return [...blocks, ...checks.flatMap(({ passed }) => (passed === undefined ? [] : [text(passed)]))];
+  return [
+    ...blocks,
+    ...checks.flatMap(({ passed }) => (passed === undefined ? [] : [createTextBlock(passed)])),
+  ];
 }
 
 function listCommands(result: Result, { example }: FailedCheck): [label: string, command: string][] {
@@ -42,7 +45,7 @@ function listCommands(result: Result, { example }: FailedCheck): [label: string,
   const check = scenario.checks.find(
     ({ row, condition }) => row === example.candidates[0] && condition === example.condition,
   );
-  const explain = check && explainCheckCommand(result, scenario, check);
+  const explain = check && buildCheckExplainCommandLine(result, scenario, check);
   const reproduce: [string, string] = ['reproduce', scenario.again];
   return explain === undefined ? [reproduce] : [reproduce, ['explain', explain]];
 }

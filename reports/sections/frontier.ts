@@ -8,64 +8,64 @@ import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { formatList } from '../../harness/base/util/text.ts';
 import type { ScenarioGroup } from '../../harness/judge/scoring/summary.ts';
 import {
-  bestNameAt,
-  type FrontierFinding,
-  featuredStep,
+  describeFalsePositiveLimit,
+  findHeadlineStep,
+  findStepWinnerName,
   hasInconclusiveCheck,
-  limitName,
+  type IntervalSweepFinding,
 } from '../frontier.ts';
-import { figures, type Table, tableOf, words } from '../model.ts';
+import { buildTable, defineNumberColumn, defineTextColumn, type TableBlock } from '../model.ts';
 import {
-  showByteRate,
-  showExposure,
-  showHeartbeatInterval,
-  showNumber,
-  showRateWithInterval,
+  formatByteRate,
+  formatHeartbeatInterval,
+  formatObservedLinkTime,
+  formatRateWithConfidenceInterval,
+  formatRoundedNumber,
 } from '../quantities.ts';
-import { fewOf } from '../text.ts';
+import { formatAbbreviatedList } from '../text.ts';
 
 type Best = NonNullable<IntervalSweepStep['best']>;
 
 export function buildIntervalFrontierTable(
-  finding: FrontierFinding,
+  finding: IntervalSweepFinding,
   groups: readonly ScenarioGroup[],
-): Table {
+): TableBlock {
   const { steps, statistic, group, byThresholds } = finding;
   const formatBest = (format: (best: Best) => string) => (step: IntervalSweepStep) =>
     step.best ? format(step.best) : '–';
-  return tableOf<IntervalSweepStep>(
+  return buildTable<IntervalSweepStep>(
     steps,
     [
-      words('heartbeat interval', ({ interval }) => showHeartbeatInterval(interval)),
-      words(`fastest within ${byThresholds ? 'thresholds' : 'budget'}`, (step) => ({
-        text: bestNameAt(step, groups),
+      defineTextColumn('heartbeat interval', ({ interval }) => formatHeartbeatInterval(interval)),
+      defineTextColumn(`fastest within ${byThresholds ? 'thresholds' : 'budget'}`, (step) => ({
+        text: findStepWinnerName(step, groups),
         ...(step.verdict !== 'within budget' && { mark: '!' }),
       })),
-      figures(
+      defineNumberColumn(
         'detection p50',
         formatBest(({ p50 }) => formatMeasuredSeconds(p50)),
       ),
-      figures(
+      defineNumberColumn(
         'p99',
         formatBest(({ p99 }) => (statistic === 'p99' ? formatMeasuredSeconds(p99) : '–')),
       ),
-      figures(
+      defineNumberColumn(
         'false positives /link-hour',
-        formatBest(({ perHour }) => showRateWithInterval(perHour)),
+        formatBest(({ perHour }) => formatRateWithConfidenceInterval(perHour)),
       ),
-      figures(
+      defineNumberColumn(
         'msg/s',
-        formatBest(({ traffic }) => (traffic ? showNumber(traffic.messages) : '–')),
+        formatBest(({ traffic }) => (traffic ? formatRoundedNumber(traffic.messages) : '–')),
       ),
-      figures(
+      defineNumberColumn(
         'on the wire',
-        formatBest(({ traffic }) => (traffic ? showByteRate(traffic.wireBytes) : '–')),
+        formatBest(({ traffic }) => (traffic ? formatByteRate(traffic.wireBytes) : '–')),
       ),
     ],
     {
       title: `Detection time against overhead${group === undefined ? '' : ` in ${group}`}`,
       markOf: (step) =>
-        step === featuredStep(finding) && step.verdict === 'within budget' ? 'winner' : undefined,
+        step === findHeadlineStep(finding) && step.verdict === 'within budget' ? 'winner' : undefined,
       notes: [
         ...buildVerdictNotes(finding, groups),
         [
@@ -80,16 +80,16 @@ export function buildIntervalFrontierTable(
   );
 }
 
-function buildVerdictNotes(finding: FrontierFinding, groups: readonly ScenarioGroup[]): string[] {
+function buildVerdictNotes(finding: IntervalSweepFinding, groups: readonly ScenarioGroup[]): string[] {
   const hasInconclusiveChecks = finding.steps.some((step) => hasInconclusiveCheck(step, groups));
   const meanings = {
-    undecided: `the run is too short to show that this configuration is within ${limitName(finding)}${hasInconclusiveChecks ? ' and passes its checks' : ''}`,
+    undecided: `the run is too short to show that this configuration is within ${describeFalsePositiveLimit(finding)}${hasInconclusiveChecks ? ' and passes its checks' : ''}`,
     'over budget': 'no configuration is within the budget, and this one is the closest',
     'none eligible': 'every configuration missed crashes or was ruled out',
   };
   const explainVerdict = ({ verdict, missing }: IntervalSweepStep): string | undefined => {
     if (missing)
-      return `there are no valid results for ${fewOf(missing)}, so this interval cannot be compared`;
+      return `there are no valid results for ${formatAbbreviatedList(missing)}, so this interval cannot be compared`;
     return verdict === 'within budget' ? undefined : meanings[verdict];
   };
   return [...Map.groupBy(finding.steps, explainVerdict)].flatMap(([meaning, affected]) =>
@@ -110,8 +110,8 @@ function describeObservedTime(steps: readonly IntervalSweepStep[]): string {
   const longest = findMax(times);
   const exposure =
     longest <= MAX_SIMILAR_TIME_RATIO * shortest
-      ? `about ${showExposure(observedTime)}`
-      : `between ${showExposure(shortest)} and ${showExposure(longest)}`;
+      ? `about ${formatObservedLinkTime(observedTime)}`
+      : `between ${formatObservedLinkTime(shortest)} and ${formatObservedLinkTime(longest)}`;
   return `Traffic is per ${traffic?.per ?? 'link'}. Each row covers ${exposure}.`;
 }
 
@@ -135,5 +135,5 @@ function describeDominatedIntervals(steps: readonly IntervalSweepStep[]): string
 }
 
 function formatIntervals(steps: readonly IntervalSweepStep[]): string {
-  return formatList(steps.map(({ interval }) => showHeartbeatInterval(interval)));
+  return formatList(steps.map(({ interval }) => formatHeartbeatInterval(interval)));
 }

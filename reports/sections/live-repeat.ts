@@ -3,25 +3,36 @@ import type { LiveAgreement, LiveRepeatFigures, Result } from '../../harness/bas
 import { pluralize } from '../../harness/base/util/text.ts';
 import { findWinningConfigurations } from '../../harness/judge/scoring/answer.ts';
 import { groupScenarios } from '../../harness/judge/scoring/summary.ts';
-import { type Cell, figures, type Section, type Table, tableOf, words } from '../model.ts';
-import { showBudget, showFalsePositiveRate, showRateInterval } from '../quantities.ts';
 import {
-  detectionText,
-  exposureOf,
-  type RepeatedLive,
-  type RepeatedSetting,
-  shortTitle,
+  buildTable,
+  defineNumberColumn,
+  defineTextColumn,
+  type ReportSection,
+  type TableBlock,
+  type TableCell,
+} from '../model.ts';
+import {
+  formatFalsePositiveBudget,
+  formatFalsePositiveRate,
+  formatRateConfidenceInterval,
+} from '../quantities.ts';
+import {
+  formatRepeatDetectionTime,
+  formatRepeatLinkTime,
+  type LiveRepeatConfiguration,
+  type LiveRepeatFinding,
+  stripSimulatedPrefix,
 } from '../repeated.ts';
 
 export const LIVE_REPEAT_HEADING = 'Live vs simulated';
 
 /** Builds the "Live vs simulated" section, or no section if nothing was repeated live. */
-export function buildLiveRepeatSections(result: Result): Section[] {
+export function buildLiveRepeatSections(result: Result): ReportSection[] {
   const blocks = buildLiveRepeatTables(result);
   return blocks.length === 0 ? [] : [{ heading: LIVE_REPEAT_HEADING, more: true, blocks }];
 }
 
-export function buildLiveRepeatTables(result: Result): Table[] {
+export function buildLiveRepeatTables(result: Result): TableBlock[] {
   return result.findings.flatMap((finding) =>
     finding.kind === 'repeated live' && finding.settings.length > 0
       ? [buildRepeatTable(finding, result)]
@@ -29,24 +40,29 @@ export function buildLiveRepeatTables(result: Result): Table[] {
   );
 }
 
-function buildRepeatTable(finding: RepeatedLive, { scenarios }: Result): Table {
+function buildRepeatTable(finding: LiveRepeatFinding, { scenarios }: Result): TableBlock {
   const group = groupScenarios(scenarios).find(({ title }) => title === finding.group);
   const winners = (group ? findWinningConfigurations(group) : []).map(({ label }) => label);
   const findName = (label: string): string =>
     group?.configurations.find((setting) => setting.label === label)?.name ?? label;
   const quantity = finding.budget === undefined ? 'false positives' : 'false positives per link-hour';
-  return tableOf<RepeatedSetting>(
+  return buildTable<LiveRepeatConfiguration>(
     finding.settings,
     [
-      words('configuration', ({ candidate }) => findName(candidate)),
-      { ...figures(`live ${quantity}`, ({ live }) => buildRateCell(live)), small: '95% CI' },
-      { ...figures(`simulated ${quantity}`, ({ simulated }) => buildRateCell(simulated)), small: '95% CI' },
-      words('rates', ({ agreement }) => (agreement === undefined ? '' : AGREEMENT_CELLS[agreement])),
-      figures('live detection p50', ({ live }) => detectionText(live)),
-      figures('simulated detection p50', ({ simulated }) => detectionText(simulated)),
+      defineTextColumn('configuration', ({ candidate }) => findName(candidate)),
+      { ...defineNumberColumn(`live ${quantity}`, ({ live }) => buildRateCell(live)), small: '95% CI' },
+      {
+        ...defineNumberColumn(`simulated ${quantity}`, ({ simulated }) => buildRateCell(simulated)),
+        small: '95% CI',
+      },
+      defineTextColumn('rates', ({ agreement }) =>
+        agreement === undefined ? '' : AGREEMENT_CELLS[agreement],
+      ),
+      defineNumberColumn('live detection p50', ({ live }) => formatRepeatDetectionTime(live)),
+      defineNumberColumn('simulated detection p50', ({ simulated }) => formatRepeatDetectionTime(simulated)),
     ],
     {
-      ...(finding.group !== undefined && { title: shortTitle(finding.group) }),
+      ...(finding.group !== undefined && { title: stripSimulatedPrefix(finding.group) }),
       markOf: ({ candidate }) => (winners.includes(candidate) ? 'winner' : undefined),
       settingOf: ({ candidate }) => candidate,
       notes: buildTableNotes(finding),
@@ -54,7 +70,7 @@ function buildRepeatTable(finding: RepeatedLive, { scenarios }: Result): Table {
   );
 }
 
-const AGREEMENT_CELLS: Readonly<Record<LiveAgreement, Cell>> = {
+const AGREEMENT_CELLS: Readonly<Record<LiveAgreement, TableCell>> = {
   compatible: { text: 'agree' },
   'too short': { text: 'live run too short' },
   'higher live': { text: 'disagree: higher live', verdict: 'warning' },
@@ -62,22 +78,22 @@ const AGREEMENT_CELLS: Readonly<Record<LiveAgreement, Cell>> = {
   'no interval': { text: 'too little data' },
 };
 
-function buildRateCell({ perHour, falsePositives }: LiveRepeatFigures): Cell {
+function buildRateCell({ perHour, falsePositives }: LiveRepeatFigures): TableCell {
   if (!perHour) return { text: falsePositives.toLocaleString('en') };
   return {
-    text: showFalsePositiveRate(perHour),
-    small: perHour.value === 0 ? 'none seen' : showRateInterval(perHour) || 'no CI',
+    text: formatFalsePositiveRate(perHour),
+    small: perHour.value === 0 ? 'none seen' : formatRateConfidenceInterval(perHour) || 'no CI',
     tooltip: pluralize(falsePositives, 'false positive'),
   };
 }
 
-function buildTableNotes(finding: RepeatedLive): string[] {
+function buildTableNotes(finding: LiveRepeatFinding): string[] {
   const { trials, budget, scenarios, settings } = finding;
   const describeSample = (side: 'live' | 'simulated'): string => {
     const runs = `${pluralize(trials[side], 'trial')} of ${pluralize(scenarios, 'scenario')}`;
     const { crashes } = settings[0]![side];
     if (crashes === undefined) return runs;
-    return `${runs}, ${exposureOf(finding, side)}, ${pluralize(crashes, 'crash', 'crashes')}`;
+    return `${runs}, ${formatRepeatLinkTime(finding, side)}, ${pluralize(crashes, 'crash', 'crashes')}`;
   };
   const samples = `Live: ${describeSample('live')}. Simulated: ${describeSample('simulated')}.`;
   if (budget === undefined) return [samples];
@@ -87,7 +103,7 @@ function buildTableNotes(finding: RepeatedLive): string[] {
     'Rates agree if their 95% CIs overlap. “<” marks the 95% upper bound of a rate with no false positives.',
     ...(isTooShort
       ? [
-          `“Live run too short” means that the live rate may still exceed the budget of ${showBudget(budget)}.`,
+          `“Live run too short” means that the live rate may still exceed the budget of ${formatFalsePositiveBudget(budget)}.`,
         ]
       : []),
   ];

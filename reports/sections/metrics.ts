@@ -4,8 +4,16 @@
 
 import type { MetricInfo, Row } from '../../harness/base/result.ts';
 import type { Estimate } from '../../harness/base/stats/intervals.ts';
-import { type Cell, type ColumnOf, figures, type RowMark, type Table, tableOf, words } from '../model.ts';
-import { estimateCell, headWithUnit, showValue } from '../text.ts';
+import {
+  buildTable,
+  type ColumnDefinition,
+  defineNumberColumn,
+  defineTextColumn,
+  type RowHighlight,
+  type TableBlock,
+  type TableCell,
+} from '../model.ts';
+import { buildEstimateCell, formatHeadingWithUnit, formatValueWithoutUnit } from '../text.ts';
 
 /**
  * The metrics that come first in every output format. The other metrics follow in the order of the result.
@@ -24,13 +32,13 @@ const PRIMARY_METRICS = [
 export function buildMetricTable(
   metrics: readonly MetricInfo[],
   rows: readonly Row[],
-  rowOptions: { idOf?: (row: Row) => string; markOf?: (row: Row) => RowMark | undefined } = {},
-): Table {
+  rowOptions: { idOf?: (row: Row) => string; markOf?: (row: Row) => RowHighlight | undefined } = {},
+): TableBlock {
   const rank = ({ id }: MetricInfo): number =>
     PRIMARY_METRICS.includes(id) ? PRIMARY_METRICS.indexOf(id) : PRIMARY_METRICS.length;
   const shown = metrics.filter(({ scope }) => scope === 'detector').sort((a, b) => rank(a) - rank(b));
   const notes: string[] = [];
-  const columns = shown.map((metric): ColumnOf<Row> => {
+  const columns = shown.map((metric): ColumnDefinition<Row> => {
     const { id, label, unit, definition } = metric;
     const column = buildAnnotatedCells(
       rows.map((row) => row.metrics[id]),
@@ -38,7 +46,7 @@ export function buildMetricTable(
     );
     notes.push(...column.notes);
     return {
-      head: headWithUnit(label, unit),
+      head: formatHeadingWithUnit(label, unit),
       definition,
       minor: !PRIMARY_METRICS.includes(id),
       // A rate may be based on only a few events, so its confidence interval is shown beside it.
@@ -46,23 +54,27 @@ export function buildMetricTable(
       cell: (_, i) => column.cells[i]!,
     };
   });
-  const name = words<Row>('configuration', ({ label, params }) => ({
+  const name = defineTextColumn<Row>('configuration', ({ label, params }) => ({
     text: label,
     tooltip: JSON.stringify(params),
   }));
-  const slowest: ColumnOf<Row> = {
-    ...figures(
+  const slowest: ColumnDefinition<Row> = {
+    ...defineNumberColumn(
       'detection time, max, ms',
-      ({ figures: { slowest: time } }) => showValue(time, 'ms'),
+      ({ figures: { slowest: time } }) => formatValueWithoutUnit(time, 'ms'),
       'Longest time from a crash to its detection.',
     ),
     minor: true,
   };
-  const crashes: ColumnOf<Row> = {
-    ...figures('crashes', formatCrashCount, 'Crashes measured / observations of them (one per observer).'),
+  const crashes: ColumnDefinition<Row> = {
+    ...defineNumberColumn(
+      'crashes',
+      formatCrashCount,
+      'Crashes measured / observations of them (one per observer).',
+    ),
     minor: true,
   };
-  return tableOf(rows, [name, ...columns.toSpliced(2, 0, slowest), crashes], {
+  return buildTable(rows, [name, ...columns.toSpliced(2, 0, slowest), crashes], {
     notes,
     ...rowOptions,
     settingOf: ({ label }) => label,
@@ -84,7 +96,7 @@ const FOOTNOTE_MARKS = ['*', '†', '‡', '§'];
 function buildAnnotatedCells(
   estimates: readonly (Estimate | undefined)[],
   { label, unit }: MetricInfo,
-): { cells: Cell[]; notes: string[] } {
+): { cells: TableCell[]; notes: string[] } {
   // Text in parentheses holds values of a single cell, so it is removed to let cells share a note.
   const getNote = (estimate: Estimate | undefined): string =>
     estimate?.value === null ? '' : (estimate?.note?.replace(/ \([^)]*\)/g, '') ?? '');
@@ -94,7 +106,7 @@ function buildAnnotatedCells(
   return {
     cells: estimates.map((estimate) => {
       const note = getNote(estimate);
-      const { text, small = '' } = estimateCell(estimate, unit);
+      const { text, small = '' } = buildEstimateCell(estimate, unit);
       return { text, small, ...(note !== '' && !appliesToAll && { mark: getMark(note) }) };
     }),
     notes: notes.map((note) => `${label}: ${appliesToAll ? '' : `${getMark(note)} `}${note}`),

@@ -10,7 +10,7 @@ import type {
   EvaluatedSystemConfiguration,
   SystemRecommendationResult,
 } from '../../harness/judge/tuning/result.ts';
-import { type ColumnOf, type RowMark, words } from '../model.ts';
+import { type ColumnDefinition, defineTextColumn, type RowHighlight } from '../model.ts';
 
 export function isCurrentOption({ changes }: Pick<EvaluatedSystemConfiguration, 'changes'>): boolean {
   return Object.keys(changes).length === 0;
@@ -23,7 +23,7 @@ export function isCurrentOption({ changes }: Pick<EvaluatedSystemConfiguration, 
 export function getOptionRowHighlight(
   option: EvaluatedSystemConfiguration,
   { decision, changes }: SystemRecommendationResult,
-): RowMark | undefined {
+): RowHighlight | undefined {
   if (isCurrentOption(option)) return 'current';
   return decision === 'change' && areChangesEqual(option.changes, changes) ? 'winner' : undefined;
 }
@@ -42,7 +42,7 @@ export function areChangesEqual(
 export function buildSettingColumns<T extends Pick<EvaluatedSystemConfiguration, 'values' | 'changes'>>(
   options: readonly T[],
   system: System,
-): ColumnOf<T>[] {
+): ColumnDefinition<T>[] {
   const defaults = getDefaultSettingValues(system);
   const varied = listVariedSettings(options);
   const names = varied.length > 0 ? varied : Object.keys(system.settings).slice(0, 1);
@@ -50,9 +50,9 @@ export function buildSettingColumns<T extends Pick<EvaluatedSystemConfiguration,
     if (isCurrentOption(option)) return ' (current)';
     return names.every((name) => option.values[name] === defaults[name]) ? ' (default)' : '';
   };
-  if (names.length === 0) return [words<T>('', () => 'current')];
+  if (names.length === 0) return [defineTextColumn<T>('', () => 'current')];
   return names.map((name, i) =>
-    words<T>(
+    defineTextColumn<T>(
       name,
       (option) =>
         `${formatSystemSettingValue(system, name, option.values[name]!)}${i === 0 ? formatRoleSuffix(option) : ''}`,

@@ -10,16 +10,16 @@ import {
   EXTRAPOLATED_CLUSTER_SIZE,
 } from '../../harness/judge/scoring/overhead/cluster-traffic.ts';
 import type { ConfigurationSummary, ScenarioGroup } from '../../harness/judge/scoring/summary.ts';
-import type { Block, Fact } from '../model.ts';
+import type { LabelledValue, ReportBlock } from '../model.ts';
 import {
-  showByteRate,
-  showBytes,
-  showCpuTime,
-  showHeartbeatInterval,
-  showMessageRate,
+  formatByteRate,
+  formatByteSize,
+  formatCpuTime,
+  formatHeartbeatInterval,
+  formatMessageRate,
 } from '../quantities.ts';
 
-export function buildOverheadBlocks(facts: readonly Fact[]): Block[] {
+export function buildOverheadBlocks(facts: readonly LabelledValue[]): ReportBlock[] {
   return facts.length > 0 ? [{ kind: 'facts', facts }] : [];
 }
 
@@ -27,22 +27,22 @@ export function buildOverheadBlocks(facts: readonly Fact[]): Block[] {
  * Lists the traffic per link and per node. Protocols are not covered here: their traffic differs between
  * configurations, so the configurations table shows it.
  */
-export function buildTrafficFacts(group: ScenarioGroup): Fact[] {
+export function buildTrafficFacts(group: ScenarioGroup): LabelledValue[] {
   const setting = group.configurations.find(({ traffic }) => traffic?.per === 'link');
   return setting ? [...buildLinkFacts(setting.traffic!, group), ...buildNodeFacts(setting)] : [];
 }
 
-function buildLinkFacts({ messages, wireBytes }: Traffic, { scenarios }: ScenarioGroup): Fact[] {
+function buildLinkFacts({ messages, wireBytes }: Traffic, { scenarios }: ScenarioGroup): LabelledValue[] {
   const usedTransports = [...new Set(scenarios.map(({ transport }) => transport))];
   const transports =
     usedTransports.length > 1 ? `mean of ${formatList(usedTransports)}` : usedTransports.join();
-  const interval = showHeartbeatInterval(scenarios[0]!.interval);
-  const star = showByteRate(wireBytes * countClusterLinks('star', EXTRAPOLATED_CLUSTER_SIZE));
-  const allToAll = showByteRate(wireBytes * countClusterLinks('all-to-all', EXTRAPOLATED_CLUSTER_SIZE));
+  const interval = formatHeartbeatInterval(scenarios[0]!.interval);
+  const star = formatByteRate(wireBytes * countClusterLinks('star', EXTRAPOLATED_CLUSTER_SIZE));
+  const allToAll = formatByteRate(wireBytes * countClusterLinks('all-to-all', EXTRAPOLATED_CLUSTER_SIZE));
   return [
     [
       'overhead per link',
-      `${showMessageRate(messages)}, ${showByteRate(wireBytes)} on the wire (${interval} interval, ${transports})`,
+      `${formatMessageRate(messages)}, ${formatByteRate(wireBytes)} on the wire (${interval} interval, ${transports})`,
     ],
     [`for ${EXTRAPOLATED_CLUSTER_SIZE} nodes`, `${star} as a star, ${allToAll} all-to-all (extrapolated)`],
   ];
@@ -52,7 +52,7 @@ function buildLinkFacts({ messages, wireBytes }: Traffic, { scenarios }: Scenari
  * Reports the traffic per node if it exceeds that of one link, as it does when several observers monitor the
  * node. Traffic thresholds apply to the per-node value.
  */
-function buildNodeFacts({ rows }: ConfigurationSummary): Fact[] {
+function buildNodeFacts({ rows }: ConfigurationSummary): LabelledValue[] {
   const perNode = rows.flatMap(({ row: { metrics, figures }, scenario }) => {
     const wireBytes = metrics['wire_bytes_sent']?.value ?? 0;
     const hasSeveralLinks = figures.traffic && Math.round(wireBytes / figures.traffic.wireBytes) > 1;
@@ -60,7 +60,7 @@ function buildNodeFacts({ rows }: ConfigurationSummary): Fact[] {
   });
   const [busiest] = perNode.toSorted((a, b) => b.wireBytes - a.wireBytes);
   return busiest
-    ? [['sent per node', `${showByteRate(busiest.wireBytes)} on the wire (${busiest.topology})`]]
+    ? [['sent per node', `${formatByteRate(busiest.wireBytes)} on the wire (${busiest.topology})`]]
     : [];
 }
 
@@ -71,17 +71,17 @@ function buildNodeFacts({ rows }: ConfigurationSummary): Fact[] {
 export function buildDetectorOverheadFacts(
   shown: readonly ConfigurationSummary[],
   measured: MeasuredOverhead | undefined,
-): Fact[] {
+): LabelledValue[] {
   const { detectors = [] } = measured ?? {};
   const byDetector = Map.groupBy(shown, ({ detector }) => detector);
-  return [...byDetector.values()].flatMap(([setting]): Fact[] => {
+  return [...byDetector.values()].flatMap(([setting]): LabelledValue[] => {
     const { cpuPerHeartbeat, memoryPerPeer } = detectors.find(({ label }) => label === setting!.label) ?? {};
     const costs = [
       ...(typeof cpuPerHeartbeat?.value === 'number'
-        ? [`${showCpuTime(cpuPerHeartbeat.value)} CPU per heartbeat`]
+        ? [`${formatCpuTime(cpuPerHeartbeat.value)} CPU per heartbeat`]
         : []),
       ...(typeof memoryPerPeer?.value === 'number'
-        ? [`${showBytes(memoryPerPeer.value)} of memory per peer`]
+        ? [`${formatByteSize(memoryPerPeer.value)} of memory per peer`]
         : []),
     ];
     return costs.length > 0

@@ -21,8 +21,17 @@ import type {
   PrometheusEvaluatedConfiguration,
   PrometheusResult,
 } from '../../harness/judge/tuning/prometheus/result.ts';
-import { type Block, type Fact, figures, filesNamed, type Report, tableOf, text, words } from '../model.ts';
-import { sentence } from '../text.ts';
+import {
+  buildReportFileNames,
+  buildTable,
+  createTextBlock,
+  defineNumberColumn,
+  defineTextColumn,
+  type LabelledValue,
+  type Report,
+  type ReportBlock,
+} from '../model.ts';
+import { capitalizeFirstLetter } from '../text.ts';
 import {
   areChangesEqual,
   buildSettingColumns,
@@ -40,12 +49,12 @@ export function buildPrometheusReport(result: PrometheusResult, system: System):
     ...describeRecommendation(result, system),
     ...describeFindings(result, system),
   ];
-  const periodFacts: Fact[] = period
+  const periodFacts: LabelledValue[] = period
     ? [['period', `${formatDate(period.from)} to ${formatDate(period.from + period.length)}`]]
     : [];
   return {
     title: prependNoticeToHeadline(formatUsingDefaultsNotice(settingsFile), title!),
-    files: filesNamed('tune'),
+    files: buildReportFileNames('tune'),
     facts: [
       ['system', `${system.title}, defaults of ${system.version}`],
       ['Prometheus', result.source],
@@ -55,15 +64,15 @@ export function buildPrometheusReport(result: PrometheusResult, system: System):
     sections: [
       {
         blocks: [
-          ...(otherSentences.length > 0 ? [text(otherSentences.join(' '))] : []),
-          text(describeSettingsSource(result, system), 'aside'),
+          ...(otherSentences.length > 0 ? [createTextBlock(otherSentences.join(' '))] : []),
+          createTextBlock(describeSettingsSource(result, system), 'aside'),
           ...(result.histograms.length > 0 ? [buildHistogramTable(result)] : []),
           buildOptionTable(result, system),
           ...[
             ...describeRoundTripViolation(result, system),
             ...describeDataProblems(result, system),
             ...(settingsFile?.notes ?? []),
-          ].map((warning) => text(warning, 'warning')),
+          ].map((warning) => createTextBlock(warning, 'warning')),
           ...buildNextStep(result, system),
         ],
       },
@@ -121,7 +130,9 @@ function describeFindings(result: PrometheusResult, system: System): string[] {
   const when = formatPeriod(result);
   if (probes) {
     const restarts = formatBounds({ least: 0, most: mostFalsePositives }, 'restarts');
-    return [`${sentence(formatBounds(probes.failed, 'probes'))} failed ${when}, which caused ${restarts}.`];
+    return [
+      `${capitalizeFirstLetter(formatBounds(probes.failed, 'probes'))} failed ${when}, which caused ${restarts}.`,
+    ];
   }
   const limit = formatDurationSpaced(today[system.metrics!.timeout]!);
   const slow = histograms.map(({ name, what }) => formatBounds(longer[name]!, toDisplayText(what)));
@@ -133,7 +144,7 @@ function describeFindings(result: PrometheusResult, system: System): string[] {
     ...(leaderChanges === undefined ? [] : [leader]),
     ...(slow.length > 0
       ? [
-          `${sentence(formatList(slow))} took longer than ${limit}${leaderChanges === undefined ? ` ${when}` : ''}.`,
+          `${capitalizeFirstLetter(formatList(slow))} took longer than ${limit}${leaderChanges === undefined ? ` ${when}` : ''}.`,
         ]
       : []),
     ...describeCoincidences(result),
@@ -150,18 +161,18 @@ function describeCoincidences({ histograms, period }: PrometheusResult): string[
   );
 }
 
-function buildHistogramTable({ histograms }: PrometheusResult): Block {
+function buildHistogramTable({ histograms }: PrometheusResult): ReportBlock {
   const unlessEmpty = (cell: (histogram: HistogramSummary) => string) => (histogram: HistogramSummary) =>
     histogram.count.most > 0 ? cell(histogram) : '–';
-  return tableOf(histograms, [
-    words('', ({ what }) => toDisplayText(what)),
-    figures('count', ({ count }) => formatCountRange(count)),
-    figures(
+  return buildTable(histograms, [
+    defineTextColumn('', ({ what }) => toDisplayText(what)),
+    defineNumberColumn('count', ({ count }) => formatCountRange(count)),
+    defineNumberColumn(
       'p50',
       unlessEmpty(({ typical }) => formatTimeRange(typical)),
       'The median in the slowest Prometheus time series.',
     ),
-    figures(
+    defineNumberColumn(
       'max',
       unlessEmpty(({ longest }) => formatTimeRange(longest)),
     ),
@@ -173,26 +184,26 @@ const TARGET_LABELS = { pass: 'met', fail: 'missed', inconclusive: 'unknown' } a
 function buildOptionTable(
   { options, histograms, decision, changes, probes }: PrometheusResult,
   system: System,
-): Block {
+): ReportBlock {
   const { timeout } = system.metrics!;
-  return tableOf<PrometheusEvaluatedConfiguration>(
+  return buildTable<PrometheusEvaluatedConfiguration>(
     options,
     [
       ...buildSettingColumns(options, system),
       buildWorstCaseFailoverColumn(system),
       ...histograms.map(({ name, what }) =>
-        figures<PrometheusEvaluatedConfiguration>(
+        defineNumberColumn<PrometheusEvaluatedConfiguration>(
           `slower ${toDisplayText(what)}`,
           ({ longer }) => formatCountRange(longer[name]!),
           `Number of ${toDisplayText(what)} that took longer than ${timeout}.`,
         ),
       ),
-      figures(
+      defineNumberColumn(
         'worst-case restarts',
         ({ mostFalsePositives: most }) => (most === undefined ? '–' : formatCount(most)),
         'Assumes that probes failed in the worst possible order while the container was alive.',
       ),
-      words('targets', ({ verdict }) => (verdict && probes ? TARGET_LABELS[verdict] : '')),
+      defineTextColumn('targets', ({ verdict }) => (verdict && probes ? TARGET_LABELS[verdict] : '')),
     ],
     {
       notes: [formatWorstCaseFootnote(system)],
@@ -234,23 +245,23 @@ function describeDataProblems(
   return warnings.filter((warning) => warning !== false);
 }
 
-function buildNextStep(result: PrometheusResult, system: System): Block[] {
+function buildNextStep(result: PrometheusResult, system: System): ReportBlock[] {
   const { decision, probes, targets, options } = result;
   if (decision !== 'too little data') return [];
   if (probes && targets.length === 0)
     return [
-      text(`No recommendation without a target ${INCONCLUSIVE_EXIT_CODE_NOTE}. For example, add:`),
+      createTextBlock(`No recommendation without a target ${INCONCLUSIVE_EXIT_CODE_NOTE}. For example, add:`),
       { kind: 'code', lines: [{ text: '--target "false_positive_rate < 1/d"' }] },
     ];
   const isShort = probes && options.find(isCurrentOption)!.verdict === 'pass';
   if (isShort)
     return [
-      text(
+      createTextBlock(
         `The targets are met so far, but a recommendation needs a day of probes that match these settings ${INCONCLUSIVE_EXIT_CODE_NOTE}.`,
       ),
     ];
   return [
-    text(
+    createTextBlock(
       `These metrics are not enough for a recommendation ${INCONCLUSIVE_EXIT_CODE_NOTE}. ${system.metrics!.hidden} Record heartbeats instead:`,
     ),
     ...buildRecordAndTuneInstructions(result),

@@ -1,24 +1,32 @@
 /** Builds a labelled block of results for each real system in a scenario. */
 import type { Result, Row } from '../../harness/base/result.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
-import type { Statement } from '../findings/statement.ts';
-import { type Block, text } from '../model.ts';
-import { detectionFacts, type SystemFact, sampleSizeNote, writeFacts } from '../system-facts.ts';
+import type { FindingStatement } from '../findings/statement.ts';
+import { createTextBlock, type ReportBlock } from '../model.ts';
+import {
+  buildDetectionFacts,
+  buildWriteDowntimeFacts,
+  explainSampleSizeDifference,
+  type LabelledSystemValue,
+} from '../system-facts.ts';
 
 /** Builds the evidence for a statement about real systems. Returns no blocks for any other statement. */
-export function buildRealSystemBlocks({ findings, scenarios }: Result, { kind, about }: Statement): Block[] {
+export function buildRealSystemBlocks(
+  { findings, scenarios }: Result,
+  { kind, about }: FindingStatement,
+): ReportBlock[] {
   const scenario = scenarios.find(({ title }) => about === undefined || title === about);
   const findRow = (label: string): Row | undefined => scenario?.rows.find((row) => row.label === label);
-  return findings.flatMap((finding): Block[] => {
+  return findings.flatMap((finding): ReportBlock[] => {
     if (finding.kind !== kind) return [];
     if (finding.kind === 'writes failed' && finding.scenario === about)
       return finding.systems.map((writes) => {
         const row = findRow(writes.candidate);
         return buildSystemBlock(
           writes.candidate,
-          writeFacts(writes),
+          buildWriteDowntimeFacts(writes),
           row,
-          row && sampleSizeNote(writes, row),
+          row && explainSampleSizeDifference(writes, row),
         );
       });
     if (finding.kind === 'known to all' && finding.scenario === about)
@@ -37,7 +45,10 @@ export function buildRealSystemBlocks({ findings, scenarios }: Result, { kind, a
  * Returns true if the statement about the best configuration is redundant. With one system in one scenario,
  * the system's block already has the same information.
  */
-export function isRedundantWithSystemBlock({ findings, scenarios }: Result, { kind }: Statement): boolean {
+export function isRedundantWithSystemBlock(
+  { findings, scenarios }: Result,
+  { kind }: FindingStatement,
+): boolean {
   if (kind !== 'fastest without false positives' || scenarios.length > 1) return false;
   const hasBlock = findings.some(
     (finding) => finding.kind === 'writes failed' || finding.kind === 'known to all',
@@ -48,15 +59,15 @@ export function isRedundantWithSystemBlock({ findings, scenarios }: Result, { ki
 
 function buildSystemBlock(
   label: string,
-  systemFacts: readonly SystemFact[],
+  systemFacts: readonly LabelledSystemValue[],
   row: Row | undefined,
   note?: string,
-): Block {
-  const facts = [...systemFacts, ...(row ? detectionFacts(row.figures) : [])];
+): ReportBlock {
+  const facts = [...systemFacts, ...(row ? buildDetectionFacts(row.figures) : [])];
   return {
     kind: 'details',
     summary: label,
     open: true,
-    blocks: [{ kind: 'facts', facts }, ...(note === undefined ? [] : [text(note)])],
+    blocks: [{ kind: 'facts', facts }, ...(note === undefined ? [] : [createTextBlock(note)])],
   };
 }

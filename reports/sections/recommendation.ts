@@ -3,8 +3,16 @@ import { formatList, pluralize } from '../../harness/base/util/text.ts';
 import { SYSTEM_MODEL_PREFIX } from '../../harness/judge/candidates/lineups.ts';
 import { computeTraceParetoFronts, orderDetectorsByProminence } from '../../harness/judge/tuning/frontier.ts';
 import type { TuneResult, TuneResultRow } from '../../harness/judge/tuning/result.ts';
-import { type Block, figures, filesNamed, type Report, tableOf, text, words } from '../model.ts';
-import { showMachine } from '../text.ts';
+import {
+  buildReportFileNames,
+  buildTable,
+  createTextBlock,
+  defineNumberColumn,
+  defineTextColumn,
+  type Report,
+  type ReportBlock,
+} from '../model.ts';
+import { formatMachineSpecs } from '../text.ts';
 import {
   buildLongerTraceInstructions,
   describeTraceLengthToConfirm,
@@ -33,7 +41,7 @@ export function buildDetectorRecommendationReport(result: TuneResult): Report<Tu
   const explained = rows.filter(({ today }, i) => today || i === recommended);
   return {
     title: formatHeadline(result),
-    files: filesNamed('tune'),
+    files: buildReportFileNames('tune'),
     facts: [
       ['trace', chosenOn.about.name],
       ['heartbeats', describeTraceHeartbeats(chosenOn)],
@@ -45,7 +53,7 @@ export function buildDetectorRecommendationReport(result: TuneResult): Report<Tu
         'method',
         `selected on the first ${testTrace ? 'trace' : 'half'} (${selectionTime} of observed time after ${pluralize(chosenOn.warmup, 'heartbeat')} of warm-up), tested on the ${testTrace ? 'other' : 'second'} (${testTime})`,
       ],
-      ['machine', showMachine(result.machine)],
+      ['machine', formatMachineSpecs(result.machine)],
       ['flatline', result.flatline],
     ],
     sections: [
@@ -56,24 +64,24 @@ export function buildDetectorRecommendationReport(result: TuneResult): Report<Tu
             ? buildLongerTraceInstructions(needed, chosenOn.about.interval, undefined, chosenOn.about.watched)
             : []),
           ...(decision === 'keep' && needed !== undefined
-            ? [text(describeTraceLengthToConfirm(needed))]
+            ? [createTextBlock(describeTraceLengthToConfirm(needed))]
             : []),
-          ...collectScalingWarnings(result).map((line) => text(line, 'warning')),
-          tableOf<TuneResultRow>(rows, [
-            words('configuration', formatRowName),
+          ...collectScalingWarnings(result).map((line) => createTextBlock(line, 'warning')),
+          buildTable<TuneResultRow>(rows, [
+            defineTextColumn('configuration', formatRowName),
             ...MAIN_METRIC_COLUMNS,
-            figures(
+            defineNumberColumn(
               'observed',
               ({ point }) => formatDurationInWords(point.observedTime),
               'How long live peers were observed.',
             ),
-            words('verdict', ({ verdict, barely }) => ({
+            defineTextColumn('verdict', ({ verdict, barely }) => ({
               text: verdict === 'pass' && barely ? 'barely' : verdict,
               verdict,
             })),
           ]),
           ...explained.map(
-            (row): Block => ({
+            (row): ReportBlock => ({
               kind: 'details',
               summary: formatRowName(row, rows.indexOf(row)),
               open: true,
@@ -95,8 +103,8 @@ export function buildDetectorRecommendationReport(result: TuneResult): Report<Tu
             {
               heading: 'Sensitivity to small parameter changes',
               blocks: [
-                tableOf<(typeof sensitivity)[number]>(sensitivity, [
-                  words('change', ({ change }) => change),
+                buildTable<(typeof sensitivity)[number]>(sensitivity, [
+                  defineTextColumn('change', ({ change }) => change),
                   ...BASIC_METRIC_COLUMNS,
                 ]),
               ],
@@ -115,7 +123,7 @@ export function buildDetectorRecommendationReport(result: TuneResult): Report<Tu
       {
         heading: 'Limitations',
         blocks: [
-          text(
+          createTextBlock(
             testTrace
               ? 'The best configuration of each detector was selected on the first trace and measured on the test trace. The results apply only to the network and period of the test trace. A change to a system’s settings must meet the targets on both traces. Confidence levels apply to each row separately.'
               : 'The results apply only to the network and period of this trace. Configurations selected on the first half are evaluated on the second half. Current configurations and system models are evaluated on the whole trace. Confidence levels apply to each row separately.',

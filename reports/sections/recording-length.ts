@@ -10,7 +10,7 @@ import { flatlineCommandPrefix, OPEN_PORT_WARNING } from '../../harness/base/uti
 import { pluralize } from '../../harness/base/util/text.ts';
 import { DAY } from '../../harness/base/util/units.ts';
 import type { SettingsAnalysisResult } from '../../harness/judge/tuning/result.ts';
-import { type Block, type Fact, text } from '../model.ts';
+import { createTextBlock, type LabelledValue, type ReportBlock } from '../model.ts';
 
 function roundUpToDays(time: Ms): number {
   return Math.ceil(time / DAY - 0.05);
@@ -45,11 +45,11 @@ interface HostLabels {
 
 const DEFAULT_HOST_LABELS: HostLabels = { observer: 'on one host', sender: 'on another' };
 
-function buildStep(label: string, command: string): Fact {
+function buildStep(label: string, command: string): LabelledValue {
   return [label, { text: `${flatlineCommandPrefix()} ${command}`, code: true }];
 }
 
-function buildRecordingSteps(interval: Ms, days: number, file: string, hosts: HostLabels): Fact[] {
+function buildRecordingSteps(interval: Ms, days: number, file: string, hosts: HostLabels): LabelledValue[] {
   const every = formatDurationExact(interval);
   return [
     buildStep(hosts.observer, `trace record --host 0.0.0.0 --interval ${every} --for ${days}d -o ${file}`),
@@ -69,22 +69,22 @@ export function buildLongerTraceInstructions(
   interval: Ms,
   logs?: readonly string[] | undefined,
   isWatched = false,
-): Block[] {
-  if (needed === undefined) return [text('A longer trace would not help.')];
-  if (logs) return [text(`If you still have older logs, pass them too, as in ${logs[0]}*.`)];
+): ReportBlock[] {
+  if (needed === undefined) return [createTextBlock('A longer trace would not help.')];
+  if (logs) return [createTextBlock(`If you still have older logs, pass them too, as in ${logs[0]}*.`)];
   if (isWatched)
     return [
-      text(
+      createTextBlock(
         `Let flatline watch run until it has recorded ${formatDays(needed)}, then run flatline tune again.`,
       ),
     ];
   return [
-    text('Record a longer trace, then run flatline tune again on heartbeats.fltrace:'),
+    createTextBlock('Record a longer trace, then run flatline tune again on heartbeats.fltrace:'),
     {
       kind: 'facts',
       facts: buildRecordingSteps(interval, roundUpToDays(needed), 'heartbeats.fltrace', DEFAULT_HOST_LABELS),
     },
-    text(OPEN_PORT_WARNING),
+    createTextBlock(OPEN_PORT_WARNING),
   ];
 }
 
@@ -95,7 +95,7 @@ export function buildRecordAndTuneInstructions(
   { interval, system, settingsFile }: RecordedSystem,
   hosts: HostLabels = DEFAULT_HOST_LABELS,
   length: 'day' | 'week' = 'week',
-): Block[] {
+): ReportBlock[] {
   const { path, choice } = settingsFile ?? {};
   const file = [path, choice].filter((part) => part !== undefined).join(':');
   const settings = file ? ` --settings ${quoteShellArgument(file)}` : '';
@@ -104,7 +104,7 @@ export function buildRecordAndTuneInstructions(
     ...buildRecordingSteps(interval, length === 'week' ? 7 : 1, trace, hosts),
     buildStep('then', `tune ${trace} --system ${quoteShellArgument(system)}${settings}`),
   ];
-  return [{ kind: 'facts', facts }, text(OPEN_PORT_WARNING)];
+  return [{ kind: 'facts', facts }, createTextBlock(OPEN_PORT_WARNING)];
 }
 
 /**

@@ -8,8 +8,8 @@ import { getDefaultSettingValues, resolveSettingName } from '../../harness/catal
 import { SYSTEM_MODEL_PREFIX } from '../../harness/judge/candidates/lineups.ts';
 import { parseDetectorFlag } from '../../harness/judge/candidates/parse.ts';
 import type { ConfigurationReplayResult } from '../../harness/judge/tuning/result.ts';
-import { type ColumnOf, figures } from '../model.ts';
-import { estimateCell } from '../text.ts';
+import { type ColumnDefinition, defineNumberColumn } from '../model.ts';
+import { buildEstimateCell } from '../text.ts';
 
 /**
  * Warns about each system model whose times were scaled to the trace's heartbeat interval. Scaling keeps the
@@ -30,7 +30,7 @@ export function describeModelTimeScaling(specs: readonly string[], interval: Ms)
 }
 
 /** A table column that shows one metric of a configuration. */
-export type TuneMetricColumn = ColumnOf<{ readonly point: ConfigurationReplayResult }>;
+export type TuneMetricColumn = ColumnDefinition<{ readonly point: ConfigurationReplayResult }>;
 
 function buildEstimateColumn(
   head: string,
@@ -38,7 +38,7 @@ function buildEstimateColumn(
   definition: string,
   getEstimate: (point: ConfigurationReplayResult) => Estimate,
 ): TuneMetricColumn {
-  return figures(head, ({ point }) => estimateCell(getEstimate(point), unit), definition);
+  return defineNumberColumn(head, ({ point }) => buildEstimateCell(getEstimate(point), unit), definition);
 }
 
 function buildDetectionTimeColumn(name: 'p50' | 'p99' | 'mean', definition: string): TuneMetricColumn {
@@ -63,7 +63,7 @@ const worstPhaseColumn = buildEstimateColumn(
   'Mean detection time of crashes right after a heartbeat was sent, as papers plot it.',
   ({ detection }) => ({ value: detection.worst }),
 );
-const falsePositiveCountColumn: TuneMetricColumn = figures(
+const falsePositiveCountColumn: TuneMetricColumn = defineNumberColumn(
   'false positives',
   ({ point }) => formatFalsePositiveCount(point.falsePositives),
   'How often a live peer was suspected.',

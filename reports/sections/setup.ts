@@ -1,8 +1,8 @@
 /** One-line summaries of a scenario's setup and overhead, shared by all report formats. */
 import type { Result, ScenarioResult } from '../../harness/base/result.ts';
 import { formatRoundedSeconds } from '../../harness/base/util/format-time.ts';
-import { summarizeHeartbeats } from '../heartbeat-setup.ts';
-import { withUnit } from '../text.ts';
+import { summarizeHeartbeatSetup } from '../heartbeat-setup.ts';
+import { formatValueWithUnit } from '../text.ts';
 
 /**
  * Summarizes how a scenario ran, as in "simulated · 4 senders → 1 observer · push every 100 ms · oneshot · 27
@@ -18,7 +18,7 @@ export function formatScenarioSetup(scenario: ScenarioResult): string {
   return [
     cluster,
     scenario.writtenTopology ? `${topology}, all-to-all instead of a star` : topology,
-    summarizeHeartbeats(scenario),
+    summarizeHeartbeatSetup(scenario),
     ...(hasTransport ? [transport] : []),
     ...trials,
     ...(cutShort ? [`stopped early because ${cutShort.row} failed ${cutShort.condition}`] : []),
@@ -48,9 +48,9 @@ export function formatScenarioOverhead(
     .flatMap(({ id, label, unit, scope }) => {
       const value = scope === 'scenario' ? scenario.metrics[id]?.value : undefined;
       if (!value || isReplaced(id)) return [];
-      const text = `${label} ${withUnit(value, unit)}`;
+      const text = `${label} ${formatValueWithUnit(value, unit)}`;
       return id === 'bytes_per_node' && wireBytes
-        ? [text, `on the wire ${withUnit(wireBytes, unit)}`]
+        ? [text, `on the wire ${formatValueWithUnit(wireBytes, unit)}`]
         : [text];
     })
     .join(' · ');

@@ -18,8 +18,15 @@ import type {
   SettingValuesWithFailoverTime,
   SlowOperationSummary,
 } from '../../harness/judge/tuning/result.ts';
-import { type Block, figures, filesNamed, type Report, tableOf, text } from '../model.ts';
-import { sentence } from '../text.ts';
+import {
+  buildReportFileNames,
+  buildTable,
+  createTextBlock,
+  defineNumberColumn,
+  type Report,
+  type ReportBlock,
+} from '../model.ts';
+import { capitalizeFirstLetter } from '../text.ts';
 import { buildSettingColumns, isCurrentOption } from './options.ts';
 import { buildRecordAndTuneInstructions, INCONCLUSIVE_EXIT_CODE_NOTE } from './recording-length.ts';
 import { describeSettingsFromFile, describeSettingsSource } from './settings-file.ts';
@@ -34,7 +41,7 @@ export function buildSystemLogReport(result: LogAnalysisResult, system: System):
       formatUsingDefaultsNotice(settingsFile && { ...settingsFile, given }),
       formatHeadline(result, system),
     ),
-    files: filesNamed('tune'),
+    files: buildReportFileNames('tune'),
     facts: [
       ['system', `${system.title}, defaults of ${system.version}`],
       ['log', result.logs.join(', ')],
@@ -49,17 +56,17 @@ export function buildSystemLogReport(result: LogAnalysisResult, system: System):
           ...buildOptionBlocks(result, system),
           ...buildNextStep(result, system),
           ...buildUnreadLinesWarning(result),
-          ...(settingsFile?.notes ?? []).map((note) => text(note, 'warning')),
+          ...(settingsFile?.notes ?? []).map((note) => createTextBlock(note, 'warning')),
         ],
       },
       {
         heading: 'Method',
         more: true,
         blocks: [
-          text(
+          createTextBlock(
             'An alarm is one logged suspicion of a peer. A longer timeout counts as avoiding an alarm if the increase exceeds the duration of the alarm, because the peer was back by then.',
           ),
-          ...(system.note ? [text(`${system.title}: ${system.note}`)] : []),
+          ...(system.note ? [createTextBlock(`${system.title}: ${system.note}`)] : []),
         ],
       },
     ],
@@ -106,8 +113,8 @@ function rankSlowness({ slow = [] }: LogAnalysisResult): SlowOperationSummary[] 
   return slow.toSorted((a, b) => b.near - a.near || (b.longest ?? 0) - (a.longest ?? 0));
 }
 
-function buildSlownessBlocks(result: LogAnalysisResult): Block[] {
-  return rankSlowness(result).map((slowness) => text(describeSlowness(slowness)));
+function buildSlownessBlocks(result: LogAnalysisResult): ReportBlock[] {
+  return rankSlowness(result).map((slowness) => createTextBlock(describeSlowness(slowness)));
 }
 
 function describeSlowness({ what, count, longest, near }: SlowOperationSummary): string {
@@ -150,7 +157,7 @@ function formatOccurrences(count: number): string {
   return count === 1 ? 'once' : `${count.toLocaleString('en')} times`;
 }
 
-function buildSuspicionBlocks(result: LogAnalysisResult, system: System): Block[] {
+function buildSuspicionBlocks(result: LogAnalysisResult, system: System): ReportBlock[] {
   const { suspicions, late, undated, failovers } = result;
   const clearedCount = countClearedSuspicions(result);
   const silentlyClearedCount = suspicions.filter(({ cameBack }) => cameBack).length;
@@ -185,10 +192,10 @@ function buildSuspicionBlocks(result: LogAnalysisResult, system: System): Block[
       : []),
   ];
   return [
-    ...(lines.length > 0 ? [text(lines.join(' '), 'aside')] : []),
+    ...(lines.length > 0 ? [createTextBlock(lines.join(' '), 'aside')] : []),
     ...(undated
       ? [
-          text(
+          createTextBlock(
             'The timestamps have no date, so the number of days between lines is unknown. Use a log with dates, for example from docker logs -t or kubectl logs --timestamps.',
             'warning',
           ),
@@ -212,18 +219,21 @@ function describeFailovers(failovers: number, suspicionCount: number): string {
  * Describes what a log shows apart from heartbeats: slowness of the node, suspicions, and lines that could
  * not be read.
  */
-export function buildLogFindingBlocks(result: LogAnalysisResult, system: System): Block[] {
-  const suspicions = result.suspicions.length > 0 ? [text(describeSuspicions(result, system))] : [];
+export function buildLogFindingBlocks(result: LogAnalysisResult, system: System): ReportBlock[] {
+  const suspicions =
+    result.suspicions.length > 0 ? [createTextBlock(describeSuspicions(result, system))] : [];
   return [...buildSlownessBlocks(result), ...suspicions, ...buildUnreadLinesWarning(result)];
 }
 
-function buildUnreadLinesWarning({ unread }: LogAnalysisResult): Block[] {
-  return unread === undefined ? [] : [text(`${unread[0]!.toUpperCase()}${unread.slice(1)}`, 'warning')];
+function buildUnreadLinesWarning({ unread }: LogAnalysisResult): ReportBlock[] {
+  return unread === undefined
+    ? []
+    : [createTextBlock(`${unread[0]!.toUpperCase()}${unread.slice(1)}`, 'warning')];
 }
 
-function buildEffectiveSettingsNote(result: LogAnalysisResult, system: System): Block[] {
+function buildEffectiveSettingsNote(result: LogAnalysisResult, system: System): ReportBlock[] {
   const { settingsFile, stated = [], today } = result;
-  if (stated.length === 0) return [text(describeSettingsSource(result, system), 'aside')];
+  if (stated.length === 0) return [createTextBlock(describeSettingsSource(result, system), 'aside')];
   const values = stated.map((name) => `${name} ${formatSettingValue(system.settings[name]!, today[name]!)}`);
   const omitStated = <T>(byName: Readonly<Record<string, T>>): Record<string, T> =>
     Object.fromEntries(Object.entries(byName).filter(([name]) => !stated.includes(name)));
@@ -233,14 +243,14 @@ function buildEffectiveSettingsNote(result: LogAnalysisResult, system: System): 
     `Effective settings, from the log: ${values.join(', ')}.`,
     ...(file ? [describeSettingsFromFile(file, today, rest)] : []),
   ].filter((line) => line !== '');
-  return [text(lines.join(' '), 'aside')];
+  return [createTextBlock(lines.join(' '), 'aside')];
 }
 
 /**
  * Builds a table of alternative values, with the worst-case time of each and the number of suspicions that it
  * would have avoided.
  */
-function buildOptionBlocks(result: LogAnalysisResult, system: System): Block[] {
+function buildOptionBlocks(result: LogAnalysisResult, system: System): ReportBlock[] {
   const { options, shorter, suspicions, clientDefaults = {} } = result;
   const [current] = options;
   if (!current || suspicions.length === 0) return [];
@@ -252,8 +262,8 @@ function buildOptionBlocks(result: LogAnalysisResult, system: System): Block[] {
   };
   const allOptions = [...shorter, ...options];
   return [
-    text(sentence(describeFailoverTime(current, system))),
-    tableOf<SettingValuesWithFailoverTime>(
+    createTextBlock(capitalizeFirstLetter(describeFailoverTime(current, system))),
+    buildTable<SettingValuesWithFailoverTime>(
       allOptions,
       [
         ...buildSettingColumns(
@@ -263,7 +273,7 @@ function buildOptionBlocks(result: LogAnalysisResult, system: System): Block[] {
         buildWorstCaseFailoverColumn(system),
         ...(clearedCount > 0
           ? [
-              figures(
+              defineNumberColumn(
                 'alarms avoided',
                 formatAvoidedCount,
                 'Of the alarms that cleared, the value would have prevented at least this many.',
@@ -289,12 +299,12 @@ function buildOptionBlocks(result: LogAnalysisResult, system: System): Block[] {
 
 const UNKNOWN = 'unknown';
 
-function buildNextStep(result: LogAnalysisResult, system: System): Block[] {
+function buildNextStep(result: LogAnalysisResult, system: System): ReportBlock[] {
   if (hasKnownRemedy(result, system))
-    return [text(`A log is not enough to recommend a timeout ${INCONCLUSIVE_EXIT_CODE_NOTE}.`)];
+    return [createTextBlock(`A log is not enough to recommend a timeout ${INCONCLUSIVE_EXIT_CODE_NOTE}.`)];
   const interval = chooseRecordingInterval(system, result.today);
   return [
-    text(
+    createTextBlock(
       `A log is not enough for a recommendation ${INCONCLUSIVE_EXIT_CODE_NOTE}. Record heartbeats to evaluate every value, including shorter ones:`,
     ),
     ...buildRecordAndTuneInstructions({ ...result, interval }, undefined, 'day'),

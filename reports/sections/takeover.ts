@@ -4,7 +4,7 @@
 import { formatDurationCoarse } from '../../harness/base/util/format-time.ts';
 import type { System } from '../../harness/catalogue/systems/model/define.ts';
 import type { SettingValuesWithFailoverTime } from '../../harness/judge/tuning/result.ts';
-import { type ColumnOf, figures } from '../model.ts';
+import { type ColumnDefinition, defineNumberColumn } from '../model.ts';
 
 /** Describes what the system does after a crash, as in "a replica takes over". */
 export function describeCrashReaction({ crash }: System): string {
@@ -36,8 +36,10 @@ export function describeFailoverTime({ takeover }: SettingValuesWithFailoverTime
  * Builds the column for the worst-case failover or detection time. The value is rounded up, as in
  * `describeFailoverTime`.
  */
-export function buildWorstCaseFailoverColumn(system: System): ColumnOf<SettingValuesWithFailoverTime> {
-  return figures(
+export function buildWorstCaseFailoverColumn(
+  system: System,
+): ColumnDefinition<SettingValuesWithFailoverTime> {
+  return defineNumberColumn(
     `worst-case ${getMeasureName(system)}`,
     ({ takeover: { longest } }) => formatDurationCoarse(longest, Math.ceil),
     `The longest time ${describeMeasure(system)}.`,

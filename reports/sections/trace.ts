@@ -11,13 +11,13 @@ import type {
 import type { TraceCurves } from '../../harness/judge/tuning/result.ts';
 import { buildTuneCurveChart } from '../charts/curve.ts';
 import { computeTuneChartData, MIN_HEARTBEATS_PER_FALSE_POSITIVE } from '../charts/curve-data.ts';
-import type { Block, Fact } from '../model.ts';
-import { showValue } from '../text.ts';
+import type { LabelledValue, ReportBlock } from '../model.ts';
+import { formatValueWithoutUnit } from '../text.ts';
 
 type TraceSummary = Omit<TraceCurves, 'curves' | 'today'>;
 
 export function describeTraceHeartbeats({ interval, every = 1, heard, lost, senders }: TraceSummary): string {
-  const lostPercentage = lost > 0 ? ` (${showValue(lost / (heard + lost), 'share')})` : '';
+  const lostPercentage = lost > 0 ? ` (${formatValueWithoutUnit(lost / (heard + lost), 'share')})` : '';
   const downsamplingNote =
     every > 1
       ? `; 1 in ${formatThreeDigits(every)} was used, to match the system's longer heartbeat interval`
@@ -25,8 +25,11 @@ export function describeTraceHeartbeats({ interval, every = 1, heard, lost, send
   return `${pluralize(senders, 'sender')}, heartbeats every ${formatDurationFiveDigits(interval / every)}: ${heard} received, ${lost} lost${lostPercentage}${downsamplingNote}`;
 }
 
-export function buildTraceDetailsBlock({ file, about }: TraceSummary, summary = 'About the trace'): Block {
-  const facts: Fact[] = [
+export function buildTraceDetailsBlock(
+  { file, about }: TraceSummary,
+  summary = 'About the trace',
+): ReportBlock {
+  const facts: LabelledValue[] = [
     ['file', file],
     ['origin', about.origin],
     ...(about.licence ? [['licence', about.licence] as const] : []),
@@ -51,7 +54,7 @@ export function buildTradeoffCurvesBlock(
   by: ComparisonQuantile,
   order: readonly string[],
   index?: number,
-): Block {
+): ReportBlock {
   return {
     kind: 'chart',
     title: `Detection time, ${QUANTILE_NAMES[by]}`,

@@ -19,11 +19,23 @@ import {
   listClusterSizes,
   type ScenarioGroup,
 } from '../../harness/judge/scoring/summary.ts';
-import { verdictOf } from '../checks.ts';
-import { describeHeartbeats } from '../heartbeat-setup.ts';
-import { type Cell, figures, type Table, tableOf, type Verdict, words } from '../model.ts';
-import { showByteRate, showExposure, showNumber, showRateWithInterval } from '../quantities.ts';
-import { outageSeconds, typicalSeconds } from '../text.ts';
+import { toDisplayedVerdict } from '../checks.ts';
+import { describeHeartbeatSetup } from '../heartbeat-setup.ts';
+import {
+  buildTable,
+  type DisplayedVerdict,
+  defineNumberColumn,
+  defineTextColumn,
+  type TableBlock,
+  type TableCell,
+} from '../model.ts';
+import {
+  formatByteRate,
+  formatObservedLinkTime,
+  formatRateWithConfidenceInterval,
+  formatRoundedNumber,
+} from '../quantities.ts';
+import { formatMedianDetectionTime, formatMedianDowntime } from '../text.ts';
 
 const ALL_OPTIMAL_NOTE = 'Every row is Pareto-optimal: no other configuration is better in every respect.';
 const KNOWN_TO_ALL_NOTE = '“Known to all nodes” is the p50 time until every node has detected a crash.';
@@ -33,7 +45,7 @@ const KNOWN_TO_ALL_NOTE = '“Known to all nodes” is the p50 time until every 
  * only in cluster size, a second table shows how the values scale.
  * @param place Where readers can find the configurations that the table omits, as in "in the report".
  */
-export function buildConfigurationTables(group: ScenarioGroup, place = 'in the report'): Table[] {
+export function buildConfigurationTables(group: ScenarioGroup, place = 'in the report'): TableBlock[] {
   const { title, scenarios } = group;
   const winners = findWinningConfigurations(group);
   const shown = selectConfigurationsForTable(group);
@@ -43,56 +55,62 @@ export function buildConfigurationTables(group: ScenarioGroup, place = 'in the r
   if (shown.length === 0) return [];
   const areAllOptimal = shown.length > 1 && shown.every(({ isBest }) => isBest);
   const hasP99 = chooseDetectionStatistic(group) === 'p99';
-  const table = tableOf<ConfigurationSummary>(
+  const table = buildTable<ConfigurationSummary>(
     shown,
     [
-      words('configuration', ({ name }) => name),
-      figures(
+      defineTextColumn('configuration', ({ name }) => name),
+      defineNumberColumn(
         'write downtime',
-        ({ writes }) => (writes ? outageSeconds(computeMedianOutage(writes)) : '–'),
+        ({ writes }) => (writes ? formatMedianDowntime(computeMedianOutage(writes)) : '–'),
         'Median write downtime of the faults that interrupted writes.',
       ),
-      figures(
+      defineNumberColumn(
         'detection p50',
         (setting) =>
-          setting.slowest === null ? formatTime(setting.typical, setting) : typicalSeconds(setting),
+          setting.slowest === null
+            ? formatTime(setting.typical, setting)
+            : formatMedianDetectionTime(setting),
         'Median time from a crash to its detection.',
       ),
       hasP99
-        ? figures('p99', formatP99, '99% of crashes were detected within this time.')
-        : figures('max', (setting) => formatTime(setting.slowest, setting), 'Longest detection time.'),
-      figures(
+        ? defineNumberColumn('p99', formatP99, '99% of crashes were detected within this time.')
+        : defineNumberColumn(
+            'max',
+            (setting) => formatTime(setting.slowest, setting),
+            'Longest detection time.',
+          ),
+      defineNumberColumn(
         'false positives',
         ({ falsePositives }) => falsePositives.toLocaleString('en'),
         'How often a live peer was suspected.',
       ),
-      figures(
+      defineNumberColumn(
         'per link-hour (95%\u00a0CI)',
-        ({ perHour }) => showRateWithInterval(perHour),
+        ({ perHour }) => formatRateWithConfidenceInterval(perHour),
         'False positives per hour of one node monitoring another. If there were none, this is the 95% upper bound.',
       ),
-      figures(
+      defineNumberColumn(
         'known to all nodes',
         (setting) => (setting.cluster ? formatTime(setting.cluster.knownToAll, setting) : '–'),
         'Median time from a crash until all nodes have detected it.',
       ),
-      figures('missed crashes', ({ unnoticed }) => (unnoticed === 0 ? '–' : String(unnoticed))),
-      figures(
+      defineNumberColumn('missed crashes', ({ unnoticed }) => (unnoticed === 0 ? '–' : String(unnoticed))),
+      defineNumberColumn(
         shown.some(({ traffic }) => traffic) ? 'wire traffic per node' : 'payload per node',
         formatNodeTraffic,
         'Bytes per second. On the wire, they include TCP and IP headers, handshakes and ACKs.',
       ),
-      figures('msg/s per node', ({ traffic }) =>
-        traffic?.per === 'node' ? showNumber(traffic.messages) : '–',
+      defineNumberColumn('msg/s per node', ({ traffic }) =>
+        traffic?.per === 'node' ? formatRoundedNumber(traffic.messages) : '–',
       ),
       {
-        ...words<ConfigurationSummary>('mostly in', (setting) =>
+        ...defineTextColumn<ConfigurationSummary>('mostly in', (setting) =>
           scenarios.length > 1 ? buildWorstScenarioCell(setting, scenarios) : '',
         ),
         minor: shown.length > 1,
       },
-      words('checks', buildChecksCell, 'A configuration that fails a check is never the best.'),
-      words(
+      defineTextColumn('checks', buildChecksCell, 'A configuration that fails a check is never the best.'),
+      defineTextColumn(
         'ruled out by',
         describeDisqualification,
         'Such a configuration is never the best, however good its metrics are.',
@@ -122,8 +140,8 @@ function describeTableContext(group: ScenarioGroup, place: string): string[] {
     omittedCount === 1 ? 'One more configuration is' : `${pluralize(omittedCount, 'more configuration')} are`;
   return [
     ...(omittedCount > 0 ? [`${others} ${place}.`] : []),
-    ...describeHeartbeats(group),
-    ...(group.observedTime > 0 ? [`Observed: ${showExposure(group.observedTime)}.`] : []),
+    ...describeHeartbeatSetup(group),
+    ...(group.observedTime > 0 ? [`Observed: ${formatObservedLinkTime(group.observedTime)}.`] : []),
   ];
 }
 
@@ -142,14 +160,17 @@ function formatP99({ p99 = null, crashes }: ConfigurationSummary): string {
  */
 function formatNodeTraffic({ traffic, cluster }: Pick<Figures, 'traffic' | 'cluster'>): string {
   const bytes = traffic?.per === 'node' ? traffic.wireBytes : cluster?.traffic;
-  return typeof bytes === 'number' ? showByteRate(bytes) : '–';
+  return typeof bytes === 'number' ? formatByteRate(bytes) : '–';
 }
 
 /**
  * Builds the cell that names the scenario with the most false positives, with its percentage if other
  * scenarios had some too.
  */
-function buildWorstScenarioCell(setting: ConfigurationSummary, scenarios: readonly ScenarioResult[]): Cell {
+function buildWorstScenarioCell(
+  setting: ConfigurationSummary,
+  scenarios: readonly ScenarioResult[],
+): TableCell {
   const [worst, next] = rankScenariosByFalsePositives(setting, scenarios);
   if (!worst) return { text: '–' };
   return {
@@ -162,11 +183,14 @@ function buildWorstScenarioCell(setting: ConfigurationSummary, scenarios: readon
  * Builds a table of how protocols scale with the cluster size. Returns no table unless the scenarios differ
  * only in size.
  */
-function buildScalingTable(configurations: readonly ConfigurationSummary[], group: ScenarioGroup): Table[] {
+function buildScalingTable(
+  configurations: readonly ConfigurationSummary[],
+  group: ScenarioGroup,
+): TableBlock[] {
   const sizes = listClusterSizes(group);
   if (sizes.length === 0) return [];
   const columns = sizes.map(({ nodes, id }) =>
-    figures(`${nodes.toLocaleString('en')} nodes`, ({ byScenario }: ConfigurationSummary) => {
+    defineNumberColumn(`${nodes.toLocaleString('en')} nodes`, ({ byScenario }: ConfigurationSummary) => {
       const atSize = byScenario.get(id);
       return atSize?.cluster
         ? `${formatMeasuredSeconds(atSize.cluster.knownToAll)}, ${formatNodeTraffic(atSize)}`
@@ -174,7 +198,7 @@ function buildScalingTable(configurations: readonly ConfigurationSummary[], grou
     }),
   );
   return [
-    tableOf(configurations, [words('configuration', ({ name }) => name), ...columns], {
+    buildTable(configurations, [defineTextColumn('configuration', ({ name }) => name), ...columns], {
       notes: ['By cluster size: time until all nodes detect a crash, and traffic per node.'],
       settingOf: ({ label }) => label,
     }),
@@ -237,13 +261,19 @@ function compareByFalsePositives(a: ConfigurationSummary, b: ConfigurationSummar
 /**
  * Builds the cell with the worst check verdict of a configuration. The cell is empty if there are no checks.
  */
-function buildChecksCell(setting: ConfigurationSummary): Cell {
-  const verdicts = setting.rows.flatMap(getRowChecks).map(verdictOf);
+function buildChecksCell(setting: ConfigurationSummary): TableCell {
+  const verdicts = setting.rows.flatMap(getRowChecks).map(toDisplayedVerdict);
   const verdict = VERDICTS_WORST_FIRST.find((severity) => verdicts.includes(severity));
   return { text: verdict === 'fail' ? 'FAIL' : (verdict ?? ''), verdict };
 }
 
-const VERDICTS_WORST_FIRST: readonly Verdict[] = ['fail', 'invalid', 'warning', 'inconclusive', 'pass'];
+const VERDICTS_WORST_FIRST: readonly DisplayedVerdict[] = [
+  'fail',
+  'invalid',
+  'warning',
+  'inconclusive',
+  'pass',
+];
 
 /**
  * Describes why a configuration cannot win, apart from a failed check. Returns an empty string if there is no

@@ -5,21 +5,21 @@ import { pluralize } from '../../harness/base/util/text.ts';
 import { HOUR } from '../../harness/base/util/units.ts';
 import type { SettingsAnalysisResult } from '../../harness/judge/tuning/result.ts';
 import type { PublishedSilenceStatistics } from '../../harness/judge/tuning/yardsticks.ts';
-import { type Block, figures, tableOf, words } from '../model.ts';
+import { buildTable, defineNumberColumn, defineTextColumn, type ReportBlock } from '../model.ts';
 import { toDisplayText } from './wording.ts';
 
 export function buildPublishedGapsTable({
   silence,
   places,
-}: NonNullable<SettingsAnalysisResult['yardsticks']>): Block {
-  return tableOf<PublishedSilenceStatistics>(
+}: NonNullable<SettingsAnalysisResult['yardsticks']>): ReportBlock {
+  return buildTable<PublishedSilenceStatistics>(
     places,
     [
-      words('environment', ({ where }) => toDisplayText(where)),
-      figures('observed', ({ observed }) =>
+      defineTextColumn('environment', ({ where }) => toDisplayText(where)),
+      defineNumberColumn('observed', ({ observed }) =>
         observed ? pluralize(Math.round(observed / HOUR), 'hour') : '–',
       ),
-      words('longer gaps', describeLongerGaps),
+      defineTextColumn('longer gaps', describeLongerGaps),
     ],
     {
       title: `Gaps longer than ${formatDurationCoarse(silence, Math.floor)}:`,

@@ -13,12 +13,12 @@ export function escapeForScreen(text: string): string {
 }
 
 /** Left-aligns text in exactly `width` columns. Longer text is truncated with an ellipsis. */
-export function left(text: string, width: number): string {
+export function alignLeft(text: string, width: number): string {
   const shown = stringWidth(text) > width ? `${takeColumns(text, width - 1)}…` : text;
   return shown + ' '.repeat(Math.max(0, width - stringWidth(shown)));
 }
 
-export function right(text: string, width: number): string {
+export function alignRight(text: string, width: number): string {
   return ' '.repeat(Math.max(0, width - stringWidth(text))) + text;
 }
 
@@ -26,13 +26,13 @@ export function right(text: string, width: number): string {
  * Fits a name into exactly `width` columns. A long name is shortened in the middle, because the names in one
  * cluster often share a prefix or a suffix.
  */
-export function name(text: string, width: number): string {
-  if (stringWidth(text) <= width) return left(text, width);
+export function fitNameToWidth(text: string, width: number): string {
+  if (stringWidth(text) <= width) return alignLeft(text, width);
   const end = reverseGraphemes(takeColumns(reverseGraphemes(text), (width - 1) >> 1));
-  return left(`${takeColumns(text, width - 1 - stringWidth(end))}…${end}`, width);
+  return alignLeft(`${takeColumns(text, width - 1 - stringWidth(end))}…${end}`, width);
 }
 
-export function widthOf(text: string): number {
+export function measureTerminalWidth(text: string): number {
   return stringWidth(text);
 }
 

@@ -3,11 +3,11 @@
  * that results from it.
  */
 import { compareNames } from './peer-name.ts';
-import type { PeerState } from './snapshot.ts';
+import type { PeerSnapshot } from './snapshot.ts';
 
-export interface Choices {
+export interface WatchViewState {
   readonly page: 'peers' | 'peer' | 'help';
-  /** The selected peer, as returned by `keyOf`. */
+  /** The selected peer, as returned by `getPeerKey`. */
   readonly selected?: string | undefined;
   /** The index of the first visible line on a text page. */
   readonly scroll: number;
@@ -15,22 +15,22 @@ export interface Choices {
   readonly filter: string;
   /** Whether the user is typing the filter. */
   readonly typing: boolean;
-  readonly order: (typeof ORDERS)[number];
+  readonly order: (typeof PEER_SORT_ORDERS)[number];
   readonly paused: boolean;
 }
 
 /** The view state, together with the other input that the screen needs about the user's session. */
-export interface Reader {
-  readonly choices: Choices;
+export interface WatchViewContext {
+  readonly choices: WatchViewState;
   /** Whether keyboard input is available. */
   readonly hasKeys: boolean;
   /** The explanation of the selected peer's last incident, once it has been computed. */
   readonly explanation?: string | undefined;
 }
 
-export const ORDERS = ['trouble', 'name', 'time left'] as const;
+export const PEER_SORT_ORDERS = ['trouble', 'name', 'time left'] as const;
 
-export const START: Choices = {
+export const INITIAL_VIEW_STATE: WatchViewState = {
   page: 'peers',
   scroll: 0,
   filter: '',
@@ -40,19 +40,22 @@ export const START: Choices = {
 };
 
 /** Returns a key that identifies a peer on the screen, even if several observers monitor it. */
-export function keyOf({ where, name }: Pick<PeerState, 'where' | 'name'>): string {
+export function getPeerKey({ where, name }: Pick<PeerSnapshot, 'where' | 'name'>): string {
   return `${name} ${where}`;
 }
 
 /** Returns the peers that match the filter, in the selected sort order. */
-export function chosen(peers: readonly PeerState[], { filter, order }: Choices): PeerState[] {
+export function filterAndSortPeers(
+  peers: readonly PeerSnapshot[],
+  { filter, order }: WatchViewState,
+): PeerSnapshot[] {
   const wanted = filter.toLowerCase();
-  return peers.filter((peer) => keyOf(peer).toLowerCase().includes(wanted)).sort(COMPARATORS[order]);
+  return peers.filter((peer) => getPeerKey(peer).toLowerCase().includes(wanted)).sort(COMPARATORS[order]);
 }
 
-const byName = (a: PeerState, b: PeerState): number => compareNames(keyOf(a), keyOf(b));
+const byName = (a: PeerSnapshot, b: PeerSnapshot): number => compareNames(getPeerKey(a), getPeerKey(b));
 
-const COMPARATORS: Readonly<Record<Choices['order'], (a: PeerState, b: PeerState) => number>> = {
+const COMPARATORS: Readonly<Record<WatchViewState['order'], (a: PeerSnapshot, b: PeerSnapshot) => number>> = {
   // Sort by state, then by closest call, then by name, so that rows rarely move.
   trouble: (a, b) =>
     URGENCY[b.state] - URGENCY[a.state] ||
@@ -69,10 +72,10 @@ function difference(a: number, b: number): number {
   return a === b ? 0 : a - b;
 }
 
-export function hadCloseCall({ nearMisses, falsePositives }: PeerState): boolean {
+export function hadCloseCall({ nearMisses, falsePositives }: PeerSnapshot): boolean {
   return nearMisses + falsePositives > 0;
 }
 
-function getClosestMargin(peer: PeerState): number {
+function getClosestMargin(peer: PeerSnapshot): number {
   return hadCloseCall(peer) ? (peer.closest?.left ?? 0) : Number.POSITIVE_INFINITY;
 }

@@ -1,7 +1,7 @@
 /** The help page of the watch screen, which explains its keys, symbols and column headings. */
 import { wrapText } from '../../harness/base/util/text.ts';
-import { left } from './cells.ts';
-import type { Line } from './line.ts';
+import { alignLeft } from './cells.ts';
+import type { ScreenLine } from './line.ts';
 
 const GLOSSARY: readonly (readonly [word: string, meaning: string])[] = [
   ['!', 'suspected: the peer has exceeded the current timeout'],
@@ -38,7 +38,7 @@ const KEYS: readonly (readonly [key: string, what: string])[] = [
   ['space', 'pause the display (monitoring continues)'],
 ];
 
-export function helpPage(quitAction: string, columns: number): Line[] {
+export function renderHelpPage(quitAction: string, columns: number): ScreenLine[] {
   const keys = [...KEYS, ['q', `${quitAction}, leaving the last screen in the terminal`]] as const;
   return [
     { text: '' },
@@ -49,6 +49,8 @@ export function helpPage(quitAction: string, columns: number): Line[] {
 }
 
 function createEntryRenderer(columns: number) {
-  return ([word, meaning]: readonly [string, string]): Line[] =>
-    wrapText(meaning, columns - 14).map((line, i) => ({ text: `  ${left(i === 0 ? word : '', 10)}${line}` }));
+  return ([word, meaning]: readonly [string, string]): ScreenLine[] =>
+    wrapText(meaning, columns - 14).map((line, i) => ({
+      text: `  ${alignLeft(i === 0 ? word : '', 10)}${line}`,
+    }));
 }

@@ -4,7 +4,7 @@ import { sumBy } from '../../harness/base/stats/arrays.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
 import { HOUR } from '../../harness/base/util/units.ts';
 import type { WatchEvent } from '../../harness/judge/watch/peer.ts';
-import { type ShownEvent, shownEvent } from './snapshot.ts';
+import { type DisplayedEvent, toDisplayedEvent } from './snapshot.ts';
 
 /** The singular and plural label of each counted kind of event, in display order. */
 const COUNT_LABELS: Readonly<Record<string, readonly [singular: string, plural: string]>> = {
@@ -16,9 +16,9 @@ const COUNT_LABELS: Readonly<Record<string, readonly [singular: string, plural: 
 
 const MAX_RECENT_EVENTS = 500;
 
-export class EventHistory {
+export class WatchEventHistory {
   /** The most recent events, oldest first. */
-  readonly shown: ShownEvent[] = [];
+  readonly shown: DisplayedEvent[] = [];
   readonly #period: Ms;
   /** The number of events of each kind, keyed by hours since 1970. */
   readonly #hours = new Map<number, Record<string, number>>();
@@ -28,7 +28,7 @@ export class EventHistory {
   }
 
   add(event: WatchEvent, where = ''): void {
-    this.show(shownEvent(event, where));
+    this.show(toDisplayedEvent(event, where));
     const { what, at } = event;
     if (!Object.hasOwn(COUNT_LABELS, what)) return;
     const hour = Math.floor(at / HOUR);
@@ -38,7 +38,7 @@ export class EventHistory {
   }
 
   /** Adds an event to the list without counting it, such as an injected fault. */
-  show(event: ShownEvent): void {
+  show(event: DisplayedEvent): void {
     if (this.shown.push(event) > MAX_RECENT_EVENTS) this.shown.shift();
   }
 

@@ -1,7 +1,7 @@
 import type { NodeId } from '../../harness/base/model.ts';
 import { escapeForScreen } from './cells.ts';
 
-export function peerName({ name, where }: { readonly name: NodeId; readonly where: string }): string {
+export function formatPeerName({ name, where }: { readonly name: NodeId; readonly where: string }): string {
   return escapeForScreen(where === '' ? name : `${name} ${where}`);
 }
 

@@ -1,11 +1,11 @@
 /** The peer table of the watch screen: one row per peer, with as many columns as fit. */
 import type { Ms } from '../../harness/base/model.ts';
 import { formatDuration } from '../../harness/base/util/format-time.ts';
-import { left, name, right, widthOf } from './cells.ts';
-import { hadCloseCall, keyOf } from './choices.ts';
-import type { Line } from './line.ts';
-import { peerName } from './peer-name.ts';
-import type { PeerState } from './snapshot.ts';
+import { alignLeft, alignRight, fitNameToWidth, measureTerminalWidth } from './cells.ts';
+import { getPeerKey, hadCloseCall } from './choices.ts';
+import type { ScreenLine } from './line.ts';
+import { formatPeerName } from './peer-name.ts';
+import type { PeerSnapshot } from './snapshot.ts';
 
 const STATE_MARKS = { suspected: '!', late: '~', fine: ' ' } as const;
 
@@ -14,7 +14,7 @@ interface Column {
   readonly width: number;
   /** The column's priority on a narrow terminal, where lower ranks are kept first. */
   readonly rank: number;
-  cell(peer: PeerState, seconds: (ms: Ms) => string): string;
+  cell(peer: PeerSnapshot, seconds: (ms: Ms) => string): string;
 }
 
 const COLUMNS: readonly Column[] = [
@@ -50,43 +50,43 @@ const MIN_HISTORY_MINUTES = 8;
  * @param peers the peers that match the filter, in display order
  * @param total the number of peers before filtering
  */
-export function peerTable(
-  peers: readonly PeerState[],
+export function renderPeerTable(
+  peers: readonly PeerSnapshot[],
   { columns, rows }: { readonly columns: number; readonly rows: number },
   interval: Ms,
   selected: string | undefined,
   total: number,
-): Line[] {
+): ScreenLine[] {
   // A page holds as many peers as fit below the heading, less one row for the "more" line if there are
   // several pages.
   const pageSize = Math.max(1, peers.length <= rows - 1 ? rows - 1 : rows - 2);
   const index = Math.max(
     0,
-    peers.findIndex((peer) => keyOf(peer) === selected),
+    peers.findIndex((peer) => getPeerKey(peer) === selected),
   );
   const first = index - (index % pageSize);
   const shown = peers.slice(first, first + pageSize);
 
   const width = Math.min(
-    Math.max(4, ...peers.map((peer) => widthOf(peerName(peer)))),
+    Math.max(4, ...peers.map((peer) => measureTerminalWidth(formatPeerName(peer)))),
     Math.max(8, Math.floor(columns / 4)),
   );
   const { cells, minutes } = chooseLayout(columns - width - 3);
   const digits = interval < 1000 ? 2 : 1;
   const seconds = (ms: Ms): string => formatCompactSeconds(ms, digits);
-  const history = (text: string): string => (minutes === 0 ? '' : `  ${right(text, minutes)}`);
-  const head = cells.map((cell) => right(cell.head, cell.width)).join('');
+  const history = (text: string): string => (minutes === 0 ? '' : `  ${alignRight(text, minutes)}`);
+  const head = cells.map((cell) => alignRight(cell.head, cell.width)).join('');
   const title = `last ${minutes} minutes`;
-  const lines: Line[] = [
+  const lines: ScreenLine[] = [
     {
-      text: `  ${left('peer', width)} ${head}${history(widthOf(title) > minutes ? 'minutes' : title)}`,
+      text: `  ${alignLeft('peer', width)} ${head}${history(measureTerminalWidth(title) > minutes ? 'minutes' : title)}`,
       tone: 'weak',
     },
-    ...shown.map((peer): Line => {
-      const isSelected = keyOf(peer) === selected;
-      const values = cells.map(({ cell, width: room }) => right(cell(peer, seconds), room)).join('');
+    ...shown.map((peer): ScreenLine => {
+      const isSelected = getPeerKey(peer) === selected;
+      const values = cells.map(({ cell, width: room }) => alignRight(cell(peer, seconds), room)).join('');
       return {
-        text: `${STATE_MARKS[peer.state]}${isSelected ? '>' : ' '}${name(peerName(peer), width)} ${values}${history(minutes === 0 ? '' : strip(peer, minutes))}`,
+        text: `${STATE_MARKS[peer.state]}${isSelected ? '>' : ' '}${fitNameToWidth(formatPeerName(peer), width)} ${values}${history(minutes === 0 ? '' : renderMinuteHistory(peer, minutes))}`,
         tone: peer.state === 'fine' ? (isSelected ? 'strong' : undefined) : peer.state,
       };
     }),
@@ -97,7 +97,7 @@ export function peerTable(
   return more === '' || rows < 3 ? lines : [...lines, { text: more, tone: 'weak' }];
 }
 
-function formatMoreLine(peers: readonly PeerState[], first: number, shown: number): string {
+function formatMoreLine(peers: readonly PeerSnapshot[], first: number, shown: number): string {
   const hidden = peers.length - shown;
   if (hidden === 0) return '';
   if (first > 0) return `  ${first + 1} to ${first + shown} of ${peers.length}`;
@@ -123,7 +123,7 @@ function chooseLayout(room: number): { readonly cells: readonly Column[]; readon
 }
 
 /** Renders a peer's history with one character per minute, the newest on the right. */
-export function strip(peer: PeerState, length: number): string {
+export function renderMinuteHistory(peer: PeerSnapshot, length: number): string {
   return peer
     .past()
     .minutes.slice(-length)

@@ -1,9 +1,9 @@
 import stringWidth from 'string-width';
 import { expect, test } from 'vitest';
 import { type Fate, type Fleet, watched } from '../../harness/dev/testing/fleet.ts';
-import { type Choices, START } from './choices.ts';
-import { frame } from './screen.ts';
-import type { Snapshot } from './snapshot.ts';
+import { INITIAL_VIEW_STATE, type WatchViewState } from './choices.ts';
+import { renderWatchScreen } from './screen.ts';
+import type { WatchSnapshot } from './snapshot.ts';
 
 const always = (): Fate => 'comes';
 const lostIn =
@@ -23,9 +23,14 @@ const fleet: Fleet = {
   db6: lostIn([MINUTES - 3, MINUTES]),
 };
 
-function shown(snapshot: Snapshot, columns: number, rows: number, choices: Partial<Choices> = {}): string {
-  const reader = { choices: { ...START, ...choices }, hasKeys: true };
-  return frame(snapshot, reader, { columns, rows })
+function shown(
+  snapshot: WatchSnapshot,
+  columns: number,
+  rows: number,
+  choices: Partial<WatchViewState> = {},
+): string {
+  const reader = { choices: { ...INITIAL_VIEW_STATE, ...choices }, hasKeys: true };
+  return renderWatchScreen(snapshot, reader, { columns, rows })
     .lines.map(({ text }) => text)
     .join('\n');
 }

@@ -4,10 +4,10 @@
  */
 
 import { formatDurationTwoUnits } from '../../harness/base/util/format-time.ts';
-import { escapeForScreen, left, right, widthOf } from './cells.ts';
-import type { Line } from './line.ts';
-import type { SettingState, Snapshot } from './snapshot.ts';
-import { clock } from './words.ts';
+import { alignLeft, alignRight, escapeForScreen, measureTerminalWidth } from './cells.ts';
+import type { ScreenLine } from './line.ts';
+import type { ConfigurationSnapshot, WatchSnapshot } from './snapshot.ts';
+import { formatEventTime } from './words.ts';
 
 const COLUMN_GAP = 3;
 const MIN_SUSPECTS_WIDTH = 8;
@@ -16,20 +16,24 @@ const MIN_SUSPECTS_WIDTH = 8;
  * Renders the configurations around the current one.
  * @param rows the number of rows including the heading; at least 2
  */
-export function settingTable(snapshot: Snapshot, columns: number, rows: number): Line[] {
+export function renderConfigurationTable(
+  snapshot: WatchSnapshot,
+  columns: number,
+  rows: number,
+): ScreenLine[] {
   const { param, settings, since, now, inUse } = snapshot;
-  const first = `${param}, since ${clock(since, now)}`;
+  const first = `${param}, since ${formatEventTime(since, now)}`;
   const heads = columns >= 76 ? ['false positives', 'detection time'] : ['false', 'detection'];
-  const widths = heads.map((head) => widthOf(head) + COLUMN_GAP);
+  const widths = heads.map((head) => measureTerminalWidth(head) + COLUMN_GAP);
   const names = settings.map(({ name, isToday }) => `${escapeForScreen(name)}${isToday ? ` ${inUse}` : ''}`);
   const room = columns - 2 - widths[0]! - widths[1]!;
-  const width = Math.min(room, Math.max(...[first, ...names].map(widthOf)));
+  const width = Math.min(room, Math.max(...[first, ...names].map(measureTerminalWidth)));
   const hasNames = room - width >= MIN_SUSPECTS_WIDTH + COLUMN_GAP;
   const line = (name: string, cells: readonly string[], suspects: string): string =>
-    `${left(name, width)}${cells.map((cell, i) => right(cell, widths[i]!)).join('')}${hasNames ? `${' '.repeat(COLUMN_GAP)}${suspects}` : ''}`;
+    `${alignLeft(name, width)}${cells.map((cell, i) => alignRight(cell, widths[i]!)).join('')}${hasNames ? `${' '.repeat(COLUMN_GAP)}${suspects}` : ''}`;
   return [
     { text: `  ${line(first, heads, 'suspects')}`, tone: 'weak' },
-    ...selectAroundCurrent(settings, rows - 1).map((setting): Line => {
+    ...selectAroundCurrent(settings, rows - 1).map((setting): ScreenLine => {
       const { isToday, falsePositives, wait, suspects } = setting;
       const cells = [String(falsePositives), wait === undefined ? '-' : formatDurationTwoUnits(wait)];
       const text = line(names[settings.indexOf(setting)]!, cells, suspects.join(', '));
@@ -38,7 +42,10 @@ export function settingTable(snapshot: Snapshot, columns: number, rows: number):
   ];
 }
 
-function selectAroundCurrent(settings: readonly SettingState[], maxCount: number): readonly SettingState[] {
+function selectAroundCurrent(
+  settings: readonly ConfigurationSnapshot[],
+  maxCount: number,
+): readonly ConfigurationSnapshot[] {
   const currentIndex = Math.max(
     0,
     settings.findIndex(({ isToday }) => isToday),

@@ -4,12 +4,12 @@
  */
 import type { Ms, NodeId } from '../../harness/base/model.ts';
 import { sumBy } from '../../harness/base/stats/arrays.ts';
-import type { Minute, PeerWatch, WatchEvent } from '../../harness/judge/watch/peer.ts';
-import type { Watch } from '../../harness/judge/watch/watch.ts';
-import { compareNames, peerName } from './peer-name.ts';
-import { sentence } from './words.ts';
+import type { MinuteMargin, WatchEvent, WatchedPeer } from '../../harness/judge/watch/peer.ts';
+import type { HeartbeatWatcher } from '../../harness/judge/watch/watch.ts';
+import { compareNames, formatPeerName } from './peer-name.ts';
+import { describeWatchEvent } from './words.ts';
 
-export interface Snapshot {
+export interface WatchSnapshot {
   /** The title of the screen, such as `flatline watch`. */
   readonly title: string;
   /** Extra text for the title bar, such as the directory being recorded to. */
@@ -19,14 +19,14 @@ export interface Snapshot {
   /** The start of the period that the counts of peers and configurations cover. */
   readonly since: number;
   readonly interval: Ms;
-  readonly peers: readonly PeerState[];
+  readonly peers: readonly PeerSnapshot[];
   /** The name of the parameter in which the configurations differ, such as `timeout`. */
   readonly param: string;
-  readonly settings: readonly SettingState[];
+  readonly settings: readonly ConfigurationSnapshot[];
   /** The word that marks the configuration whose deadlines the peer table shows. */
   readonly inUse: 'current' | 'shown';
   /** The recent events, oldest first. */
-  readonly events: readonly ShownEvent[];
+  readonly events: readonly DisplayedEvent[];
   /** A line with the event counts, such as `last 7 days: 2 near misses`. */
   readonly totals: string;
   /** The advice to show until the first heartbeat arrives. */
@@ -39,7 +39,7 @@ export interface Snapshot {
   readonly status?: string;
 }
 
-export interface PeerState {
+export interface PeerSnapshot {
   /**
    * A suffix that distinguishes peers with the same name, such as `→ n2` for the observer or `(trial 2)`. May
    * be empty.
@@ -74,7 +74,7 @@ interface PeerHistory {
   readonly minutes: readonly (number | undefined)[];
 }
 
-export interface SettingState {
+export interface ConfigurationSnapshot {
   readonly name: string;
   readonly isToday: boolean;
   readonly falsePositives: number;
@@ -87,7 +87,7 @@ export interface SettingState {
   readonly suspects: readonly string[];
 }
 
-export interface ShownEvent {
+export interface DisplayedEvent {
   readonly time: number;
   /** The peer that the event is about, or `flatline` for the watch itself. */
   readonly name: NodeId;
@@ -96,9 +96,9 @@ export interface ShownEvent {
 }
 
 /** One observer's watch. A snapshot can combine several observers. */
-export interface Listening {
+export interface ObserverWatchSource {
   readonly where: string;
-  readonly watch: Watch;
+  readonly watch: HeartbeatWatcher;
   /** The current time, on the clock of this observer's heartbeats. */
   readonly now: Ms;
   /**
@@ -108,15 +108,15 @@ export interface Listening {
   readonly suspected?: { readonly last: ReadonlyMap<NodeId, number>; readonly date: number };
 }
 
-export function shownEvent(event: WatchEvent, where = ''): ShownEvent {
-  return { time: event.at, name: event.peer, where, words: sentence(event) };
+export function toDisplayedEvent(event: WatchEvent, where = ''): DisplayedEvent {
+  return { time: event.at, name: event.peer, where, words: describeWatchEvent(event) };
 }
 
 /** Captures the state of one or more watches, which must all have the same configurations. */
-export function snapshotOf(
-  sources: readonly Listening[],
-  others: Omit<Snapshot, 'interval' | 'peers' | 'param' | 'settings'>,
-): Snapshot {
+export function takeWatchSnapshot(
+  sources: readonly ObserverWatchSource[],
+  others: Omit<WatchSnapshot, 'interval' | 'peers' | 'param' | 'settings'>,
+): WatchSnapshot {
   const { interval, settings } = sources[0]!.watch;
   return {
     ...others,
@@ -127,13 +127,13 @@ export function snapshotOf(
   };
 }
 
-function capturePeers(sources: readonly Listening[]): PeerState[] {
+function capturePeers(sources: readonly ObserverWatchSource[]): PeerSnapshot[] {
   return sources.flatMap((listening) =>
     [...listening.watch.peers.values()].map((peer) => capturePeer(peer, listening)),
   );
 }
 
-function capturePeer(peer: PeerWatch, { where, watch, now, suspected }: Listening): PeerState {
+function capturePeer(peer: WatchedPeer, { where, watch, now, suspected }: ObserverWatchSource): PeerSnapshot {
   const time = watch.timeOf(peer, now);
   const last = suspected?.last.get(peer.name);
   // Clamp the silence at zero, because the clocks of two processes can differ slightly.
@@ -166,19 +166,19 @@ function isLate(silence: Ms, left: Ms, interval: Ms): boolean {
 
 const HISTORY_MINUTES = 60;
 
-function buildMinuteHistory(minutes: readonly Minute[], time: Ms): (number | undefined)[] {
+function buildMinuteHistory(minutes: readonly MinuteMargin[], time: Ms): (number | undefined)[] {
   const current = Math.floor(time / 60_000);
   const used = new Map(minutes.map(({ start, used }) => [current - start / 60_000, used]));
   return Array.from({ length: HISTORY_MINUTES }, (_, i) => used.get(HISTORY_MINUTES - 1 - i));
 }
 
 /** Summarises how each configuration has handled the same heartbeats. */
-function captureConfigurations(sources: readonly Listening[]): SettingState[] {
+function captureConfigurations(sources: readonly ObserverWatchSource[]): ConfigurationSnapshot[] {
   const peers = sources.flatMap(({ where, watch, now }) =>
     [...watch.peers.values()].map((peer) => {
       const { name, allowed, falsePositives } = peer;
       const silence = watch.silenceOf(peer, now);
-      return { name: peerName({ name, where }), allowed, falsePositives, silence };
+      return { name: formatPeerName({ name, where }), allowed, falsePositives, silence };
     }),
   );
   return sources[0]!.watch.settings.all.map(({ name, isToday }, i) => {

@@ -3,19 +3,22 @@
  */
 import type { Ms } from '../../harness/base/model.ts';
 import { formatDurationTwoUnits } from '../../harness/base/util/format-time.ts';
-import { widthOf } from './cells.ts';
-import type { Line } from './line.ts';
-import { peerName } from './peer-name.ts';
-import type { PeerState, Snapshot } from './snapshot.ts';
-import { clock } from './words.ts';
+import { measureTerminalWidth } from './cells.ts';
+import type { ScreenLine } from './line.ts';
+import { formatPeerName } from './peer-name.ts';
+import type { PeerSnapshot, WatchSnapshot } from './snapshot.ts';
+import { formatEventTime } from './words.ts';
 
 /** Renders the status as exactly two lines, so that the content below never moves. */
-export function verdict(snapshot: Snapshot, columns: number): readonly [Line, Line] {
+export function renderStatusLines(
+  snapshot: WatchSnapshot,
+  columns: number,
+): readonly [ScreenLine, ScreenLine] {
   const { peers, hint, status = '', warning, interval } = snapshot;
   if (peers.length === 0) return [{ text: 'No heartbeats yet.' }, { text: hint }];
   const suspected = peers.filter(({ state }) => state === 'suspected').sort((a, b) => a.silence - b.silence);
   const late = peers.filter(({ state }) => state === 'late').sort((a, b) => a.left - b.left);
-  const lines: Line[] = warning === undefined ? [] : [{ text: warning, tone: 'late' }];
+  const lines: ScreenLine[] = warning === undefined ? [] : [{ text: warning, tone: 'late' }];
   if (suspected.length > 0)
     lines.push({ text: describeSuspectedPeers(suspected, peers, interval, columns), tone: 'suspected' });
   if (late.length > 0) {
@@ -33,8 +36,8 @@ export function verdict(snapshot: Snapshot, columns: number): readonly [Line, Li
 }
 
 function describeSuspectedPeers(
-  suspected: readonly PeerState[],
-  { length: count }: readonly PeerState[],
+  suspected: readonly PeerSnapshot[],
+  { length: count }: readonly PeerSnapshot[],
   interval: Ms,
   columns: number,
 ): string {
@@ -53,31 +56,31 @@ function describeSuspectedPeers(
 /** Lists as many peers as fit on the line, followed by the number of the rest. */
 function formatPeerList(
   prefix: string,
-  peers: readonly PeerState[],
+  peers: readonly PeerSnapshot[],
   columns: number,
-  formatDetails: (peer: PeerState) => string,
+  formatDetails: (peer: PeerSnapshot) => string,
 ): string {
   const items = peers.map((peer) =>
-    columns < 60 ? peerName(peer) : `${peerName(peer)}, ${formatDetails(peer)}`,
+    columns < 60 ? formatPeerName(peer) : `${formatPeerName(peer)}, ${formatDetails(peer)}`,
   );
   const formatLine = (count: number): string => {
     const more = items.length - count;
     return `${prefix}${items.slice(0, count).join('; ')}${more > 0 ? `; and ${more} more` : ''}`;
   };
   let count = items.length;
-  while (count > 1 && widthOf(formatLine(count)) > columns) count--;
+  while (count > 1 && measureTerminalWidth(formatLine(count)) > columns) count--;
   return formatLine(count);
 }
 
-function describeAllOnTime({ peers, now }: Snapshot): string {
+function describeAllOnTime({ peers, now }: WatchSnapshot): string {
   const closest = peers
     .flatMap((peer) => (peer.closest ? { peer, ...peer.closest } : []))
     .sort((a, b) => a.left - b.left)[0];
   if (!closest) return 'All peers are on time.';
-  const who = peerName(closest.peer);
+  const who = formatPeerName(closest.peer);
   const what =
     closest.left > 0
       ? `Closest call: ${who}, ${formatDurationTwoUnits(closest.left)} left`
       : `Worst: ${who} missed the timeout by ${formatDurationTwoUnits(-closest.left)}`;
-  return `All peers are on time. ${what}, at ${clock(closest.at, now)}.`;
+  return `All peers are on time. ${what}, at ${formatEventTime(closest.at, now)}.`;
 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { formatDurationTwoUnits } from '../../harness/base/util/format-time.ts';
-import { stillSuspected } from './words.ts';
+import { formatStillSuspectedLine } from './words.ts';
 
 test.each([
   [3140, '3.1 s'],
@@ -19,7 +19,7 @@ test.each([
 });
 
 test('a peer that was dead before a restart still is, in one line', () => {
-  expect(stillSuspected('bill\ning', Date.UTC(2026, 11, 24, 5))).toMatch(
+  expect(formatStillSuspectedLine('bill\ning', Date.UTC(2026, 11, 24, 5))).toMatch(
     /^bill.+ing still SUSPECTED, silent since 2026-12-24T05:00:00\.000Z$/,
   );
 });

@@ -20,10 +20,10 @@ import { readScenarioChecks } from '../../../harness/judge/scoring/checks/checks
 import { deriveFindings } from '../../../harness/judge/scoring/findings.ts';
 import { ScenarioScorer } from '../../../harness/judge/scoring/score.ts';
 import { SIMULATOR_ENGINE_INFO } from '../../../harness/run/cluster/simulated/trial.ts';
-import type { Statement } from '../../../reports/findings/statement.ts';
-import { statementsOf } from '../../../reports/findings.ts';
-import { withUnit } from '../../../reports/text.ts';
-import { trustNotes } from '../../../reports/trust.ts';
+import type { FindingStatement } from '../../../reports/findings/statement.ts';
+import { describeFindings } from '../../../reports/findings.ts';
+import { formatValueWithUnit } from '../../../reports/text.ts';
+import { buildReliabilityNotes } from '../../../reports/trust.ts';
 import { type Answer, type Feedback, mishap, type Question, type Reply } from './exercise/messages.ts';
 import { hold, prepareContract } from './worker-node.ts';
 
@@ -101,7 +101,7 @@ async function scoreTrials(candidate: Candidate, trials: NonNullable<Question['t
   const { result: scored } = await scorer.score(SIMULATOR_ENGINE_INFO, undefined, () => trials);
   const judged = { scenarios: [scored], state: 'complete' as const, inconclusive: 'warn' as const };
   const result = { ...judged, findings: deriveFindings(judged), tookMs: 0 };
-  const statements = statementsOf(result);
+  const statements = describeFindings(result);
   const [first, ...others] = statements;
   return {
     isSolved: statements.some(({ kind }) => kind === 'passed all checks'),
@@ -111,14 +111,16 @@ async function scoreTrials(candidate: Candidate, trials: NonNullable<Question['t
       state: verdict === 'pass' || verdict === 'fail' ? verdict : 'open',
       text: condition,
       more: [
-        ...(measured?.value == null ? [] : [`measured: ${withUnit(measured.value, measured.unit)}`]),
+        ...(measured?.value == null
+          ? []
+          : [`measured: ${formatValueWithUnit(measured.value, measured.unit)}`]),
         ...(verdict === 'inconclusive' ? ['inconclusive: too close to the threshold to be sure'] : []),
       ],
     })),
     sentences: [
       ...(first!.more && !first!.check ? [first!.more] : []),
       ...others.flatMap(statementToSentences),
-      ...trustNotes(result).map((note) => `Warning: ${note}`),
+      ...buildReliabilityNotes(result).map((note) => `Warning: ${note}`),
     ],
   };
 }
@@ -126,11 +128,11 @@ async function scoreTrials(candidate: Candidate, trials: NonNullable<Question['t
 /**
  * Returns a statement's text without the threshold's file position, which does not help a reader in the page.
  */
-function stripFilePosition({ text, check }: Statement): string {
+function stripFilePosition({ text, check }: FindingStatement): string {
   return check ? text.replace(`(${check.example.where})`, '').trimEnd() : text;
 }
 
-function statementToSentences(statement: Statement): string[] {
+function statementToSentences(statement: FindingStatement): string[] {
   const { text, more, check } = statement;
   if (check) return [stripFilePosition(statement), ...check.evidence.map((line) => line.join(' '))];
   return [[text, more].filter(Boolean).join(' ')];

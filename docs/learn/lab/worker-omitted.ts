@@ -8,11 +8,11 @@ import type { Result } from '../../../harness/base/result.ts';
 import type { RecordedTrial } from '../../../harness/trace/trace.ts';
 
 export const buildIntervalFrontierFindings = (): never[] => [];
-export const frontierText = (): object => ({});
+export const describeIntervalSweep = (): object => ({});
 export const sortMainSweepGroupsFirst = <Group>(groups: Group[]): Group[] => groups;
-export const withoutSweptFindings = ({ findings }: Result): Result['findings'] => findings;
-export const longerRun = (): undefined => undefined;
-export const timeToSimulate = (): undefined => undefined;
+export const omitPerIntervalFindings = ({ findings }: Result): Result['findings'] => findings;
+export const buildLongerRunCommand = (): undefined => undefined;
+export const estimateSimulationTime = (): undefined => undefined;
 export const shouldObserverDetectCrash = (): boolean => true;
 export const findMonitoredSpans = (): undefined => undefined;
 export const countMonitoringPairs = (): undefined => undefined;

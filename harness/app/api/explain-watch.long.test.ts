@@ -10,8 +10,8 @@ import { explainTraceEvent } from '../../judge/explain/recording.ts';
 import { describeCandidateToExplain } from '../../judge/explain/settings.ts';
 import { buildReplayInput } from '../../judge/tuning/replay-input.ts';
 import { listSilencesLongestFirst } from '../../judge/tuning/silences.ts';
-import { EVENTS_FILE, readEvents } from '../../judge/watch/events.ts';
-import { readWeek } from '../../judge/watch/letter/week.ts';
+import { EVENTS_FILE, readWatchEvents } from '../../judge/watch/events.ts';
+import { readWeekSummary } from '../../judge/watch/letter/week.ts';
 import type { WatchEvent } from '../../judge/watch/peer.ts';
 import { joinTraceParts, readTraceParts, TracePartsFolder } from '../../trace/parts.ts';
 import { removeWatchPauses } from '../../trace/without-pauses.ts';
@@ -47,7 +47,7 @@ describe.each([
     const folder = join(temporaryFolder(), 'watch');
     const forget = seed % 3 === 2 ? 45_000 : DAY;
     const { told, watch, settings } = await troubledWatch(folder, { seed, detector, troubles, forget });
-    const events = readEvents(folder);
+    const events = readWatchEvents(folder);
     expect(events.map(({ what }) => what)).toEqual(told.map(({ what }) => what));
     const wrong = events.filter(({ what }) => what === 'false positive');
     expect(wrong.length).toBeGreaterThan(0);
@@ -60,7 +60,9 @@ describe.each([
     const { outcomes } = await explain(folder);
     expect(outcomes.find(({ isToday }) => isToday)!.falsePositives).toBe(wrong.length);
     const setting = { interval: 1000, settings };
-    expect(sum(readWeek(folder, WEEK, setting)!.peers, (row) => row.falsePositives)).toBe(wrong.length);
+    expect(sum(readWeekSummary(folder, WEEK, setting)!.peers, (row) => row.falsePositives)).toBe(
+      wrong.length,
+    );
     if (!isWhole) return;
 
     for (const event of [wrong[0]!, wrong[wrong.length >> 1]!, wrong.at(-1)!]) {
@@ -89,7 +91,7 @@ describe.each([
     }
     // from the heartbeats alone
     rmSync(join(folder, EVENTS_FILE));
-    const { peers } = readWeek(folder, WEEK, setting)!;
+    const { peers } = readWeekSummary(folder, WEEK, setting)!;
     expect(sum(peers, (row) => row.falsePositives)).toBe(wrong.length);
     expect(sum(peers, (row) => row.nearMisses)).toBe(count(events, 'near miss'));
     // of a peer that it has only just met, a watch decides by the clock

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { explanationLines } from '../../../reports/incident/words.ts';
+import { renderExplanationLines } from '../../../reports/incident/words.ts';
 import type { Result } from '../../base/result.ts';
 import { flatline } from '../../dev/testing/cli.ts';
 import { writeIncident } from '../../dev/testing/incidents.ts';
@@ -9,7 +9,7 @@ import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { observationOf, steady, traceOf, writeTrace } from '../../dev/testing/traces.ts';
 import { watchSession } from '../../dev/testing/watch-session.ts';
 import type { Explanation } from '../../judge/explain/explain.ts';
-import { appendEvents } from '../../judge/watch/events.ts';
+import { appendWatchEvents } from '../../judge/watch/events.ts';
 import { explainTrace, findTracePaths } from './explain.ts';
 
 type Options = Omit<Parameters<typeof explainTrace>[1], 'recording'>;
@@ -90,7 +90,7 @@ test('texts and pictures fit into 80 columns', async () => {
   for (const name of ['learnt-outage', 'two-losses', 'observer-pause'] as const)
     for (const detector of ['phi', 'fixed:timeout=900ms', 'fixed:timeout=20s', 'chen']) {
       const { decide: _, ...explanation } = await explain(write(name), { detector });
-      expect(explanationLines(explanation).filter((line) => line.length > 80)).toEqual([]);
+      expect(renderExplanationLines(explanation).filter((line) => line.length > 80)).toEqual([]);
     }
 });
 
@@ -194,7 +194,7 @@ test('who is silent now is explained first', async () => {
   const folder = writeWatch([{ timeout: '300ms', beats: interrupted }]);
   expect((await explainWatch(folder)).incident!.kind).toBe('false positive');
   const suspected = { what: 'suspected', peer: 'db1', silence: 300, left: 0, missing: 0 } as const;
-  appendEvents(folder, [{ ...suspected, at: START + 10_201 }]);
+  appendWatchEvents(folder, [{ ...suspected, at: START + 10_201 }]);
   for (const peer of [undefined, 'db1']) {
     const { incident, after } = await explainWatch(folder, { peer });
     expect(incident).toMatchObject({ kind: 'detection', at: 9901, allowed: 300 });
@@ -205,17 +205,17 @@ test('who is silent now is explained first', async () => {
 test('a peer that is silent now may have sent heartbeats that were not recorded', async () => {
   const folder = writeWatch([{ timeout: '300ms', beats: interrupted }]);
   const suspected = { what: 'suspected', peer: 'db1', silence: 300, left: 0, missing: 0 } as const;
-  appendEvents(folder, [{ ...suspected, at: START + 20_300 }]);
+  appendWatchEvents(folder, [{ ...suspected, at: START + 20_300 }]);
   const explanation = await explainWatch(folder);
   expect(explanation.incident).toMatchObject({ kind: 'detection', at: 9901 });
   expect(explanation.after).toEqual({ what: 'silent now', unrecorded: 20_000 });
-  expect(explanationLines(explanation)[0]).toBe(
+  expect(renderExplanationLines(explanation)[0]).toBe(
     'db1 went silent on 24 December at 05:00:20.00 UTC. It was suspected after',
   );
 });
 
 /** For 30 s, a watch hears db1 and db2. From 100 s on, the next one hears only db1. @param told in between */
-async function diedInGap(told: Parameters<typeof appendEvents>[1] = []) {
+async function diedInGap(told: Parameters<typeof appendWatchEvents>[1] = []) {
   const folder = temporaryFolder();
   for (const from of [0, 100]) {
     const session = await watchSession(folder, START + 1000 * from, []);
@@ -227,7 +227,7 @@ async function diedInGap(told: Parameters<typeof appendEvents>[1] = []) {
     // its last words are about this stray
     session.received(Buffer.from('hello'), 'a:1', time(from + 29));
     session.end(time(from + 30));
-    if (from === 0) appendEvents(folder, told);
+    if (from === 0) appendWatchEvents(folder, told);
   }
   return explainWatch(folder, { peer: 'db2', detector: 'fixed:timeout=4s' });
 }
@@ -242,7 +242,7 @@ test('so may one that died in the middle of a gap, after which others were recor
 test('of a peer that died while the watch was off, it tells when the alarm came, whatever the last words of the watch', async () => {
   const explanation = await diedInGap();
   expect(explanation).toMatchObject({ gap: { why: 'off', told: [] }, suspectedAt: 104_000 });
-  expect(explanationLines(explanation).join(' ')).toMatch(/between 05:00:29 and 05:01:40.* 05:01:44 /);
+  expect(renderExplanationLines(explanation).join(' ')).toMatch(/between 05:00:29 and 05:01:40.* 05:01:44 /);
 });
 
 test('a watch remembers which setting was in use', async () => {
@@ -270,7 +270,7 @@ test('a damaged day is named, and the others are explained', async () => {
   const explanation = await explainWatch(folder);
   expect(explanation.incident).toMatchObject({ kind: 'false positive', at: 4901 });
   expect(explanation.startedAt).toBe(START);
-  expect(explanationLines(explanation).join(' ')).toContain(
+  expect(renderExplanationLines(explanation).join(' ')).toContain(
     '2026-12-24T05-01-00.fltrace (the trace is damaged',
   );
   await expect(explainWatch(folder, { at: '2026-12-24T05:08' })).rejects.toThrow(
@@ -322,7 +322,7 @@ test('says when the watch was off, and takes that for no crash', async () => {
     { kind: 'false positive', peer: 'db1', at: 65_201 },
   ]);
   expect(basis.length).toBeLessThan(21_000);
-  expect(explanationLines(explanation)[0]).toMatch(
+  expect(renderExplanationLines(explanation)[0]).toMatch(
     /^The watch was off from 24 December at 05:00:\d\d UTC until 05:01:00/,
   );
 });
@@ -330,7 +330,7 @@ test('says when the watch was off, and takes that for no crash', async () => {
 test('what a watch has told while it could not record is counted and shown', async () => {
   const folder = restartedWatch();
   const event = { peer: 'db1', left: -700, missing: 9, silence: 1000 } as const;
-  appendEvents(folder, [{ ...event, what: 'false positive', at: START + 30_500 }]);
+  appendWatchEvents(folder, [{ ...event, what: 'false positive', at: START + 30_500 }]);
   const { outcomes } = await explainWatch(folder);
   expect(outcomes.find(({ isToday }) => isToday)).toMatchObject({ falsePositives: 2, unrecorded: 1 });
   const { gap } = await explainWatch(folder, { at: '05:00:30', peer: 'db1' });
@@ -347,7 +347,7 @@ test.each([
 ])('with the note “%s”, a gap counts as %s', async (text, why) => {
   const folder = restartedWatch();
   const note = { what: 'note', peer: 'flatline', left: 0, missing: 0, silence: 0 } as const;
-  appendEvents(folder, [{ ...note, text, at: START + 30_500 }]);
+  appendWatchEvents(folder, [{ ...note, text, at: START + 30_500 }]);
   const { gap } = await explainWatch(folder, { at: '05:00:30', peer: 'db1' });
   expect(gap).toMatchObject({ why, told: why === 'off' ? [] : [{ text }] });
 });

@@ -1,6 +1,6 @@
 import { isAbsolute } from 'node:path';
 import type { RenderOptions } from '../../../reports/define.ts';
-import type { UsableReporter } from '../../../reports/index.ts';
+import type { LoadedReporter } from '../../../reports/index.ts';
 import type { Report } from '../../../reports/model.ts';
 import { OVERHEAD_CSV_FILE, OVERHEAD_JSON_FILE } from '../../base/measured.ts';
 import { messageWithSourceLocation } from '../../base/util/error-place.ts';
@@ -29,7 +29,7 @@ export interface SavedReports {
 /** Renders the report with every reporter, and writes their files to a directory. */
 export async function saveReports(
   report: Report,
-  reporters: readonly UsableReporter[],
+  reporters: readonly LoadedReporter[],
   folder: string,
   options: RenderOptions = { color: false, width: Number.POSITIVE_INFINITY },
 ): Promise<SavedReports> {

@@ -1,7 +1,7 @@
 /** Implements `run()` of the public API. */
 import * as z from 'zod';
 import type { Reporter } from '../../../reports/define.ts';
-import { findReporters, type ReporterName } from '../../../reports/index.ts';
+import { loadReporters, type ReporterName } from '../../../reports/index.ts';
 import type { RunEvent } from '../../../reports/jsonl.ts';
 import { buildRunReport } from '../../../reports/sections/run.ts';
 import type { Ms } from '../../base/model.ts';
@@ -141,7 +141,7 @@ export async function runScenarios(options: RunOptions): Promise<RunResult> {
     });
   signal?.throwIfAborted();
   if (out !== undefined && name !== undefined) checkRunName(name, out);
-  const loadedReporters = await findReporters(['json', ...(out === undefined ? [] : reporters)]);
+  const loadedReporters = await loadReporters(['json', ...(out === undefined ? [] : reporters)]);
   const detectors =
     parsed.detectors && parseDetectorInputs(parsed.detectors, process.cwd(), 'run(), detectors');
   const source = createModuleSource('run()', options, 'invalid-value');

@@ -17,7 +17,11 @@ import {
   type SystemWithCurrentValues,
 } from '../../catalogue/systems/settings/current.ts';
 import type { SettingsAnalysisResult } from '../../judge/tuning/result.ts';
-import { settingsAround, settingsOfSystem, type WatchedSettings } from '../../judge/watch/settings.ts';
+import {
+  loadDetectorSpecNeighbours,
+  loadSystemNeighbours,
+  type WatchedConfigurations,
+} from '../../judge/watch/settings.ts';
 import type { TraceMetadata } from '../../trace/trace.ts';
 
 export interface CurrentConfigurationFlags extends UnreadInputOptions {
@@ -37,7 +41,7 @@ export interface ResolvedCurrentConfiguration {
   readonly interval: Ms;
   /** True if the user gave no heartbeat interval, so the configuration applies to any interval. */
   readonly anyInterval?: boolean;
-  readonly settings: WatchedSettings;
+  readonly settings: WatchedConfigurations;
   readonly system?: SystemWithCurrentValues;
   /** The settings file from which the system's values were read, if any. */
   readonly settingsFile?: SettingsAnalysisResult['settingsFile'];
@@ -73,7 +77,7 @@ export async function resolveCurrentConfiguration({
     return {
       interval: effectiveInterval,
       anyInterval: interval === undefined,
-      settings: await settingsAround(detector!, effectiveInterval),
+      settings: await loadDetectorSpecNeighbours(detector!, effectiveInterval),
       setting: { detector: detector!, ...(interval !== undefined && { interval }) },
     };
   }
@@ -91,7 +95,7 @@ export async function resolveCurrentConfiguration({
     useDefaults,
   });
   return {
-    ...(await settingsOfSystem(withoutAnswerTimeout(current.system), current.today)),
+    ...(await loadSystemNeighbours(withoutAnswerTimeout(current.system), current.today)),
     system: current,
     setting: { system: current.name, values: current.today },
     ...(settingsFile && { settingsFile }),

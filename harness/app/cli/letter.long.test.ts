@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { flatline } from '../../dev/testing/cli.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { type WatchedTime, writeWatched } from '../../dev/testing/watched.ts';
-import type { LetterResult } from '../../judge/watch/letter/letter.ts';
+import type { WeeklyLetterResult } from '../../judge/watch/letter/letter.ts';
 
 const SECOND = 1000;
 const HOUR = 3_600_000;
@@ -39,7 +39,7 @@ function watchedIn(time: Partial<WatchedTime> = {}): string {
   return cwd;
 }
 
-function countsIn({ week, before }: LetterResult) {
+function countsIn({ week, before }: WeeklyLetterResult) {
   return [before, week].map((period) =>
     period?.peers.map(({ peer, nearMisses, falsePositives, restarts }) => [
       peer,
@@ -56,7 +56,7 @@ test('--detector system:<name> says the same as --system', async () => {
   const letters = [
     await flatline([...args, '--system', 'kubernetes:node'], { cwd }),
     await flatline([...args, '--detector', 'system:kubernetes:node'], { cwd }),
-  ].map(({ stdout }) => JSON.parse(stdout) as LetterResult);
+  ].map(({ stdout }) => JSON.parse(stdout) as WeeklyLetterResult);
   expect(letters[0]!.advice!.decision).toBe('keep');
   expect(letters[1]).toEqual(letters[0]);
 });
@@ -74,8 +74,8 @@ test('compares two weeks, and explains the closest calls', async () => {
 
 test('knows the same from traces and from events, and believes what the watch said', async () => {
   const cwd = watchedIn();
-  const parsed = async (): Promise<LetterResult> =>
-    JSON.parse((await letterFor(cwd, '--until', '2026-12-21', '--json')).stdout) as LetterResult;
+  const parsed = async (): Promise<WeeklyLetterResult> =>
+    JSON.parse((await letterFor(cwd, '--until', '2026-12-21', '--json')).stdout) as WeeklyLetterResult;
   expect(countsIn(await parsed())).toEqual([
     [
       ['a', 1, 0, 0],
@@ -108,7 +108,7 @@ test('a silence between two weeks belongs to the later one', async () => {
   const outages = [{ peer: 'c', at: 7 * DAY - 20 * SECOND, length: 55 * SECOND }];
   const cwd = watchedIn({ outages, restarts: [], pauses: [] });
   const { stdout } = await letterFor(cwd, '--until', '2026-12-21', '--json');
-  const [before, week] = countsIn(JSON.parse(stdout) as LetterResult);
+  const [before, week] = countsIn(JSON.parse(stdout) as WeeklyLetterResult);
   expect([before!.at(-1), week!.at(-1)]).toEqual([
     ['c', 0, 0, 0],
     ['c', 0, 1, 0],

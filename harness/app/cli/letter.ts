@@ -75,14 +75,16 @@ export function letterCommand(terminal: Terminal) {
         '../api/setting-in-use.ts'
       );
       const { SYSTEM_MODEL_PREFIX } = await import('../../judge/candidates/lineups.ts');
-      const { latestAbout, letterOf } = await import('../../judge/watch/letter/letter.ts');
-      const { letterText } = await import('../../../reports/letter.ts');
+      const { requireLatestTraceHeader, computeWeeklyLetter } = await import(
+        '../../judge/watch/letter/letter.ts'
+      );
+      const { renderWeeklyLetter } = await import('../../../reports/letter.ts');
       const { parseTargets } = await import('../../judge/tuning/targets.ts');
       const { decisionToExitCode } = await import('./tune/output.ts');
       const { system, settings, detector, ignoreUnread, useDefaults } = setting;
       const effectiveFlags = withRecordedConfiguration<CurrentConfigurationFlags>(
         setting,
-        latestAbout(folder, setting),
+        requireLatestTraceHeader(folder, setting),
       );
       // `-d system:x` is another way to write `--system x`. A system has its own heartbeat interval, so any
       // other interval is dropped.
@@ -101,11 +103,11 @@ export function letterCommand(terminal: Terminal) {
       const request = { folder, until, setting: inUse, system: inUse.system };
       const targets = parseTargets(target);
       await runInterruptibly(terminal, 'stopping', async (stop) => {
-        const letter = await letterOf({ ...request, targets, stop });
+        const letter = await computeWeeklyLetter({ ...request, targets, stop });
         const flags = Object.entries({ system, settings, detector }).flatMap(([name, value]) =>
           value === undefined ? [] : [`--${name}`, value],
         );
-        const text = letterText(letter, {
+        const text = renderWeeklyLetter(letter, {
           system: inUse.system?.system,
           timeZone: zone ?? localTimeZone(),
           flags: [...flags, ...formatUnreadInputFlags(setting)],

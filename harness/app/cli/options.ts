@@ -2,7 +2,7 @@
 import { relative, resolve } from 'node:path';
 import { InvalidArgumentError } from '@commander-js/extra-typings';
 import type * as z from 'zod';
-import { type ReporterName, reporterProblem, reporters } from '../../../reports/index.ts';
+import { builtInReporters, type ReporterName, validateReporterName } from '../../../reports/index.ts';
 import type { Shard } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { parseDuration } from '../../base/util/units.ts';
@@ -21,7 +21,7 @@ export const NAME_FLAG_HELP =
 export const KEEP_FLAG_HELP =
   'number of runs to keep, or "all"; older unnamed runs are deleted (default: 20 live runs and 20 simulated runs)';
 export const VERBOSE_FLAG_HELP = 'also print the metrics for each scenario';
-export const REPORTER_FLAG_HELP = `comma-separated reporters: ${Object.keys(reporters).join(', ')}, or a file such as ./my-reporter.ts (default: terminal, html, csv and markdown, plus junit and github in CI)`;
+export const REPORTER_FLAG_HELP = `comma-separated reporters: ${Object.keys(builtInReporters).join(', ')}, or a file such as ./my-reporter.ts (default: terminal, html, csv and markdown, plus junit and github in CI)`;
 export const [, WORKERS_FLAG_HELP] = runOptionDefinitions.workers.flag;
 export const OPEN_FLAG_HELP = 'open the HTML report in the browser';
 export const [, IGNORE_UNREAD_FLAG_HELP] = runOptionDefinitions.ignoreUnread.flag;
@@ -92,7 +92,7 @@ export function parseNameListFlag(text: string): string[] {
 
 export function parseReporterFlag(text: string): ReporterName[] {
   return parseNameListFlag(text).map((name) => {
-    const problem = reporterProblem(name);
+    const problem = validateReporterName(name);
     if (problem === undefined) return name;
     throw new InvalidArgumentError(`${problem[0]!.toUpperCase()}${problem.slice(1)}.`);
   });

@@ -241,14 +241,14 @@ async function publishOutageResult(
   { comparison, open, json }: OutageOutputOptions,
   terminal: Terminal,
 ): Promise<void> {
-  const { outageReport } = await import('../../../reports/outage/report.ts');
-  const { toMarkdown } = await import('../../../reports/markdown.ts');
+  const { buildOutageReport } = await import('../../../reports/outage/report.ts');
+  const { renderMarkdownReport } = await import('../../../reports/markdown.ts');
   const { printReportPaths, writeReports } = await import('./output.ts');
   const resultWithComparison = comparison
     ? { ...result, comparisons: [comparison, ...result.comparisons] }
     : result;
   // This reporter writes the job summary of GitHub Actions.
-  const summary: Reporter = { render: (report) => ({ summary: toMarkdown(report) }) };
+  const summary: Reporter = { render: (report) => ({ summary: renderMarkdownReport(report) }) };
   const formats = [
     'json',
     'html',
@@ -256,7 +256,13 @@ async function publishOutageResult(
     'terminal',
     ...(terminal.env['GITHUB_ACTIONS'] ? [summary] : []),
   ];
-  const { paths } = await writeReports(outageReport(resultWithComparison), formats, folder, terminal, json);
+  const { paths } = await writeReports(
+    buildOutageReport(resultWithComparison),
+    formats,
+    folder,
+    terminal,
+    json,
+  );
   if (json) terminal.print(JSON.stringify(resultWithComparison));
   printReportPaths(
     paths.filter((path) => path.endsWith('.html')),

@@ -4,7 +4,7 @@
 import { existsSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import type { RenderOptions, Reporter } from '../../../reports/define.ts';
-import { findReporters, type ReporterName } from '../../../reports/index.ts';
+import { loadReporters, type ReporterName } from '../../../reports/index.ts';
 import type { Report } from '../../../reports/model.ts';
 import { buildRunReport } from '../../../reports/sections/run.ts';
 import type { Shard } from '../../base/model.ts';
@@ -148,7 +148,7 @@ export async function writeReports(
   quiet = false,
 ): Promise<SavedReports> {
   const { GITHUB_STEP_SUMMARY } = terminal.env;
-  const saved = await saveReports(report, await findReporters(names), folder, renderOptions(terminal));
+  const saved = await saveReports(report, await loadReporters(names), folder, renderOptions(terminal));
   if (!quiet) saved.printed.forEach(terminal.print);
   if (GITHUB_STEP_SUMMARY && saved.summaries.length > 0) {
     try {

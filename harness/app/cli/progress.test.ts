@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { eventSchema } from '../../../reports/jsonl.ts';
+import { runEventSchema } from '../../../reports/jsonl.ts';
 import { flatline } from '../../dev/testing/cli.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { formatTrialOutcome, withJsonEventLines } from './progress.ts';
@@ -28,7 +28,7 @@ test('prints a line of JSON for each event, and keeps the usual display', () => 
   progress.judging();
   expect(shown).toEqual(['recording', 'begun', 'ended', 'recording', 'scoring']);
   const name = { run: '2026-x', scenario: 'crash', trial: 2, trials: 3 };
-  expect(lines.map((line) => eventSchema.parse(JSON.parse(line)))).toEqual([
+  expect(lines.map((line) => runEventSchema.parse(JSON.parse(line)))).toEqual([
     { event: 'run-started', run: '2026-x', schema: 'flatline-events/1', folder: 'out/runs/2026-x' },
     { event: 'trial-started', ...name },
     { event: 'trial-ended', ...name, how: 'failed', why: 'no port', again: 'run crash' },

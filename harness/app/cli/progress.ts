@@ -3,7 +3,7 @@
  * elsewhere.
  */
 import { Listr, ListrLogger, type ListrTask, ProcessOutput } from 'listr2';
-import { statementsOf } from '../../../reports/findings.ts';
+import { describeFindings } from '../../../reports/findings.ts';
 import {
   type EarlyStop,
   type HeartbeatOrigin,
@@ -72,7 +72,7 @@ export function createProgressDisplay(
     cutShort: (scenario, stop, reproduceCommand) => current.cutShort?.(scenario, stop, reproduceCommand),
     advancing: (reached) => current.advancing?.(reached),
     answered: (result) => {
-      const [answer] = statementsOf(result);
+      const [answer] = describeFindings(result);
       const paragraphs = [[answer?.text, answer?.more], [describeLiveRepeats(scenariosOn('live'))]];
       for (const texts of paragraphs)
         current.log(['', ...texts.flatMap((text) => wrapText(text ?? '', WIDTH))].join('\n'));

@@ -3,7 +3,7 @@ import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { constants, setPriority } from 'node:os';
 import { extname } from 'node:path';
-import { findReporters } from '../../../reports/index.ts';
+import { loadReporters } from '../../../reports/index.ts';
 import { buildRunReport } from '../../../reports/sections/run.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { isLoopbackHost, isProcessRunning } from '../../base/util/host.ts';
@@ -88,7 +88,7 @@ export async function serveReport(folder: string): Promise<{ url: string; close:
     // The run has ended since the check above, so the next poll reads its result.
     if (!stored) return state;
     // The HTML report links to the CSV and JSON files, so all three are rendered.
-    const reporters = await findReporters(['html', 'csv', 'json']);
+    const reporters = await loadReporters(['html', 'csv', 'json']);
     const options = { color: false, width: Number.POSITIVE_INFINITY };
     const report = buildRunReport(stored.result, readStoredOverhead(stored.result, folder));
     const rendered = await Promise.all(reporters.map(async (reporter) => reporter.render(report, options)));

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { headlineOf } from '../../../reports/findings.ts';
+import { formatRunHeadline } from '../../../reports/findings.ts';
 import { flatline } from '../../dev/testing/cli.ts';
 import { apiAnswer, kubeletSeries } from '../../dev/testing/metrics.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
@@ -103,7 +103,7 @@ test('the headline of a run says that a real system used the defaults', async ()
   const stored = describeScenarioPatterns({ heartbeat: { pattern: [] } }, candidates);
   const { json } = await runScenarios({ scenario: 'crash', detectors: ['fixed'], simulate: true, trials: 1 });
   const scenarios = json.scenarios.map((scenario) => ({ ...scenario, ...stored }));
-  expect(headlineOf({ ...json, scenarios })).toBe(
-    `No settings read: using the defaults. ${headlineOf(json)}`,
+  expect(formatRunHeadline({ ...json, scenarios })).toBe(
+    `No settings read: using the defaults. ${formatRunHeadline(json)}`,
   );
 });

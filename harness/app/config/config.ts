@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import * as z from 'zod';
-import { namesReporterFile, reporterProblem } from '../../../reports/index.ts';
+import { isReporterPath, validateReporterName } from '../../../reports/index.ts';
 import type { HeartbeatOrigin } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { escapeToSingleLine } from '../../base/util/escape.ts';
@@ -145,7 +145,7 @@ export async function findAndLoadConfig(
   return {
     ...rest,
     ...(reporters && {
-      reporters: reporters.map((name) => (namesReporterFile(name) ? resolve(folder, name) : name)),
+      reporters: reporters.map((name) => (isReporterPath(name) ? resolve(folder, name) : name)),
     }),
     ...(projects && {
       projects: projects.map((project) => ({ ...project, cluster: projectOrigin(project) })),
@@ -205,7 +205,7 @@ async function findConfigProblems({
         : []),
     ]),
     ...reporters.flatMap((written, i): ValidationProblem[] => {
-      const message = reporterProblem(written);
+      const message = validateReporterName(written);
       return message === undefined ? [] : [{ path: ['reporters', i], message }];
     }),
   ];

@@ -1,5 +1,5 @@
 /** Generates docs/reference/reporters.md. */
-import { eventKinds } from '../../../reports/jsonl.ts';
+import { listRunEventKinds } from '../../../reports/jsonl.ts';
 import { itemsOf } from './items.ts';
 import { code, descriptionTable, page, table } from './markdown.ts';
 
@@ -12,7 +12,7 @@ export function reportersPage(): string {
     '`--reporter jsonl` prints one JSON object per line. Every object has the name of its `event` and the ID of the `run`. Later versions may add events, so ignore names that you do not recognize.',
     table(
       ['event', 'description', 'fields'],
-      eventKinds().map(({ name, what, fields }) => [code(name), what, fields.map(code).join(', ')]),
+      listRunEventKinds().map(({ name, what, fields }) => [code(name), what, fields.map(code).join(', ')]),
     ),
   ]);
 }

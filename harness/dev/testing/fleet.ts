@@ -1,9 +1,9 @@
-/** Simulates a fleet of peers that send one heartbeat per second to a `Watch` in virtual time. */
-import { EventHistory } from '../../../reports/watch/history.ts';
-import { type Snapshot, snapshotOf } from '../../../reports/watch/snapshot.ts';
+/** Simulates a fleet of peers that send one heartbeat per second to a `HeartbeatWatcher` in virtual time. */
+import { WatchEventHistory } from '../../../reports/watch/history.ts';
+import { takeWatchSnapshot, type WatchSnapshot } from '../../../reports/watch/snapshot.ts';
 import { HOUR } from '../../base/util/units.ts';
-import { settingsAround } from '../../judge/watch/settings.ts';
-import { Watch } from '../../judge/watch/watch.ts';
+import { loadDetectorSpecNeighbours } from '../../judge/watch/settings.ts';
+import { HeartbeatWatcher } from '../../judge/watch/watch.ts';
 
 /**
  * What happens to a peer's heartbeat in a given second. `is new` means that the peer restarted, so its
@@ -23,13 +23,13 @@ export async function watched(
   seconds: number,
   setting = 'fixed:timeout=4s',
   observers: readonly string[] = [''],
-): Promise<Snapshot> {
-  const settings = await settingsAround(setting, INTERVAL_MS);
-  const history = new EventHistory(24 * HOUR);
+): Promise<WatchSnapshot> {
+  const settings = await loadDetectorSpecNeighbours(setting, INTERVAL_MS);
+  const history = new WatchEventHistory(24 * HOUR);
   const now = seconds * INTERVAL_MS;
   const listening = observers.map((observer) => {
     const where = observer === '' ? '' : `→ ${observer}`;
-    const watch = new Watch({ settings, interval: INTERVAL_MS, startedAt: STARTED_AT }, [
+    const watch = new HeartbeatWatcher({ settings, interval: INTERVAL_MS, startedAt: STARTED_AT }, [
       {
         event: (event) => history.add(event, where),
       },
@@ -38,7 +38,7 @@ export async function watched(
     watch.expire(now);
     return { where, watch, now };
   });
-  return snapshotOf(listening, {
+  return takeWatchSnapshot(listening, {
     title: 'flatline watch',
     note: 'recording to .flatline/watch',
     now: STARTED_AT + now,
@@ -51,7 +51,7 @@ export async function watched(
   });
 }
 
-function feedHeartbeats(watch: Watch, fleet: Fleet, seconds: number): void {
+function feedHeartbeats(watch: HeartbeatWatcher, fleet: Fleet, seconds: number): void {
   const names = Object.keys(fleet);
   const lives = names.map(() => ({ seq: 0, incarnation: 0 }));
   for (let second = 0; second < seconds; second++) {

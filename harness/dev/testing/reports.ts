@@ -1,5 +1,5 @@
 import type { RenderOptions, Reporter } from '../../../reports/define.ts';
-import { findReporters, type ReporterName } from '../../../reports/index.ts';
+import { loadReporters, type ReporterName } from '../../../reports/index.ts';
 import type { Report } from '../../../reports/model.ts';
 
 /** Renders a report with the given reporters, and returns the text of each output file by name. */
@@ -9,7 +9,7 @@ export async function rendered(
   options: Partial<RenderOptions> = {},
 ): Promise<Record<string, string>> {
   const files: Record<string, string> = {};
-  for (const reporter of await findReporters(names)) {
+  for (const reporter of await loadReporters(names)) {
     const reporterFiles = await reporter.render(report, {
       color: false,
       width: Number.POSITIVE_INFINITY,

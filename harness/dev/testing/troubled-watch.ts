@@ -7,9 +7,9 @@ import type { Ms } from '../../base/model.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { DAY, roundToMicroseconds } from '../../base/util/units.ts';
 import type { WatchEvent } from '../../judge/watch/peer.ts';
-import { earlierWatch } from '../../judge/watch/recall.ts';
+import { loadPreviousWatch } from '../../judge/watch/recall.ts';
 import { WatchSession } from '../../judge/watch/session.ts';
-import { settingsAround } from '../../judge/watch/settings.ts';
+import { loadDetectorSpecNeighbours } from '../../judge/watch/settings.ts';
 
 type WatchFault = 'stop' | 'kill' | 'pause' | 'clock' | 'no disk';
 
@@ -72,7 +72,7 @@ export async function troubledWatch(folder: string, options: TroubledWatchOption
     forget = DAY,
   } = options;
   const random = new Rng(seed, 'troubled watch');
-  const settings = await settingsAround(detector, SECOND_MS);
+  const settings = await loadDetectorSpecNeighbours(detector, SECOND_MS);
   const pending = generateArrivals(random, peers, length);
   const events: WatchEvent[] = [];
   /** The wall-clock time that corresponds to time 0. */
@@ -80,7 +80,7 @@ export async function troubledWatch(folder: string, options: TroubledWatchOption
   let now = 0;
   let next = 0;
   const start = () => {
-    const earlier = earlierWatch(folder, date + now, forget);
+    const earlier = loadPreviousWatch(folder, date + now, forget);
     const ahead = date - earlier.startedAt;
     const time = (at: Ms): Ms => roundToMicroseconds(at + ahead);
     const limits = { keep: 30 * DAY, most: 1e9, forget };

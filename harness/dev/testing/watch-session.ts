@@ -2,9 +2,9 @@
  * Creates a watch session without a real clock or sockets, with a 4 s timeout and a 1 s heartbeat interval.
  */
 import { DAY } from '../../base/util/units.ts';
-import { earlierWatch } from '../../judge/watch/recall.ts';
+import { loadPreviousWatch } from '../../judge/watch/recall.ts';
 import { WatchSession } from '../../judge/watch/session.ts';
-import { settingsAround } from '../../judge/watch/settings.ts';
+import { loadDetectorSpecNeighbours } from '../../judge/watch/settings.ts';
 import type { WatchListener } from '../../judge/watch/watch.ts';
 
 /**
@@ -16,8 +16,8 @@ export async function watchSession(
   date: number,
   listeners: readonly WatchListener[],
 ): Promise<WatchSession> {
-  const settings = await settingsAround('fixed:timeout=4s', 1000);
-  const earlier = earlierWatch(folder, date, DAY);
+  const settings = await loadDetectorSpecNeighbours('fixed:timeout=4s', 1000);
+  const earlier = loadPreviousWatch(folder, date, DAY);
   return new WatchSession(
     { settings, interval: 1000, clock: 'own', origin: 0, folder, keep: DAY, most: 1e9, earlier, listeners },
     date - earlier.startedAt,

@@ -1,7 +1,7 @@
 /** Writes the directory that `flatline watch` would leave behind after a simulated period. */
 import type { Ms, NodeId } from '../../base/model.ts';
 import { Rng } from '../../base/stats/random.ts';
-import { RollingTrace } from '../../judge/watch/rolling-trace.ts';
+import { RollingTraceWriter } from '../../judge/watch/rolling-trace.ts';
 
 const DAY_MS: Ms = 86_400_000;
 
@@ -40,7 +40,7 @@ export function writeWatched(
     clock: 'one clock',
     origin: 'simulated',
   } as const;
-  const trace = new RollingTrace({ folder, about, startedAt, every, most: Number.POSITIVE_INFINITY });
+  const trace = new RollingTraceWriter({ folder, about, startedAt, every, most: Number.POSITIVE_INFINITY });
   const random = new Rng(1, 'watched time');
   const senders = peers.map((peer, i) => ({
     peer,

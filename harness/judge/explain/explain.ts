@@ -13,7 +13,7 @@ import type { TimeSpan } from '../../trace/timeline.ts';
 import type { TracedScenarioRun, TraceMetadata } from '../../trace/trace.ts';
 import { buildFalsePositiveIncident, buildIncident as incidentOf } from '../scoring/incident.ts';
 import type { ReplayablePeerHistory } from '../scoring/stories.ts';
-import type { WatchedSetting } from '../watch/settings.ts';
+import type { WatchedConfiguration } from '../watch/settings.ts';
 import { EVENT_TIME_TOLERANCE_MS, type UnrecordedPeriod } from './gaps.ts';
 import { type ConfigurationOutcome, chooseRemedy, replayEventWithConfiguration } from './remedies.ts';
 import type { ScorablePeerStory } from './run-stories.ts';
@@ -334,13 +334,13 @@ const NEIGHBOURS_PER_SIDE = 2;
 function selectAlternatives(
   event: EventToExplain,
   { all }: ExplainedConfiguration['settings'],
-): WatchedSetting[] {
+): WatchedConfiguration[] {
   const currentIndex = all.findIndex(({ isToday }) => isToday);
   const neighbours = all.slice(
     Math.max(0, currentIndex - NEIGHBOURS_PER_SIDE),
     currentIndex + NEIGHBOURS_PER_SIDE + 1,
   );
-  const tolerates = (setting: WatchedSetting): boolean =>
+  const tolerates = (setting: WatchedConfiguration): boolean =>
     replayEventWithConfiguration(event, setting, { falsePositives: 0, allowed: 0 }).outcome === 'avoided';
   if (event.kind !== 'false positive' || neighbours.some(tolerates)) return neighbours;
   const longer = all.slice(currentIndex + NEIGHBOURS_PER_SIDE + 1).find(tolerates);

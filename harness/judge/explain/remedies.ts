@@ -6,7 +6,7 @@ import type { Ms } from '../../base/model.ts';
 import type { HeartbeatObstacle } from '../../base/result.ts';
 import { type ReplayedDeadlinesAndSuspicions, replayPeerIncarnation } from '../scoring/incident.ts';
 import { SILENCE_MARGIN } from '../tuning/silence-margin.ts';
-import type { WatchedSetting } from '../watch/settings.ts';
+import type { WatchedConfiguration } from '../watch/settings.ts';
 import { type ConfigurationReplayTotals, type EventToExplain, SLOW_DETECTION_FACTOR } from './search.ts';
 
 /** How one configuration would have handled the explained event. */
@@ -26,7 +26,7 @@ export interface ConfigurationOutcome extends ConfigurationReplayTotals {
 /** Replays the silence of an event with one configuration. */
 export function replayEventWithConfiguration(
   event: EventToExplain,
-  setting: WatchedSetting,
+  setting: WatchedConfiguration,
   totals: ConfigurationReplayTotals,
 ): ConfigurationOutcome {
   const { kind, story, row } = event;

@@ -13,7 +13,7 @@ import {
   replayPeerIncarnation,
 } from '../scoring/incident.ts';
 import type { ReplayablePeerHistory } from '../scoring/stories.ts';
-import type { WatchedSetting } from '../watch/settings.ts';
+import type { WatchedConfiguration } from '../watch/settings.ts';
 import { EVENT_TIME_TOLERANCE_MS } from './gaps.ts';
 import { findPersistentSuspicionsInLife, mergePersistentSuspicions } from './persistent.ts';
 import type { ScorablePeerStory } from './run-stories.ts';
@@ -70,7 +70,7 @@ const EQUAL_TIMEOUT_RATIO = 0.99;
  * matches the request.
  */
 export class EventSearch {
-  readonly #setting: WatchedSetting;
+  readonly #setting: WatchedConfiguration;
   readonly #wanted: EventCriteria | undefined;
   readonly #interval: Ms | undefined;
   readonly #timeouts: Ms[] = [];
@@ -88,7 +88,7 @@ export class EventSearch {
    * @param wanted the event to look for; if omitted, the search only counts
    * @param interval the heartbeat interval; if omitted, persistent suspicions are only found in a run
    */
-  constructor(setting: WatchedSetting, wanted?: EventCriteria, interval?: Ms) {
+  constructor(setting: WatchedConfiguration, wanted?: EventCriteria, interval?: Ms) {
     this.#interval = interval;
     this.#setting = setting;
     this.#wanted = wanted;

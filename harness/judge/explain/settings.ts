@@ -14,10 +14,10 @@ import { SYSTEM_MODEL_PREFIX } from '../candidates/lineups.ts';
 import { loadDetector } from '../candidates/load.ts';
 import { parseSystemSettingValues } from '../candidates/systems.ts';
 import {
-  settingsBeside,
-  settingsOfSystem,
-  type WatchedSetting,
-  type WatchedSettings,
+  loadCandidateNeighbours,
+  loadSystemNeighbours,
+  type WatchedConfiguration,
+  type WatchedConfigurations,
 } from '../watch/settings.ts';
 
 export interface ExplainedConfiguration {
@@ -25,7 +25,7 @@ export interface ExplainedConfiguration {
   /** The display name of the system or detector, as in `Akka` or `phi`. */
   readonly title: string;
   /** The configuration in use, with the faster and slower alternatives that are worth trying. */
-  readonly settings: WatchedSettings;
+  readonly settings: WatchedConfigurations;
   /** Whether the system uses TCP, which retransmits lost heartbeats. */
   readonly repeats?: boolean;
   /** Whether this configuration has since been replaced by another. */
@@ -36,14 +36,14 @@ export interface ExplainedConfiguration {
    * Returns configurations that address a cause by setting an additional parameter, such as `pauseGuard`.
    * Empty for a system, which only has its own settings.
    */
-  against(cause: IncidentCause): WatchedSetting[];
+  against(cause: IncidentCause): WatchedConfiguration[];
 }
 
 export async function describeSystemToExplain(
   system: System,
   currentValues: SettingValues,
 ): Promise<ExplainedConfiguration> {
-  const { settings } = await settingsOfSystem(system, currentValues, Number.POSITIVE_INFINITY);
+  const { settings } = await loadSystemNeighbours(system, currentValues, Number.POSITIVE_INFINITY);
   return {
     kind: 'system',
     title: system.title,
@@ -66,7 +66,7 @@ export async function describeCandidateToExplain(
   return {
     kind: 'detector',
     title: splitLabelIntoNameAndParams(candidate).name,
-    settings: await settingsBeside(candidate, interval, Number.POSITIVE_INFINITY),
+    settings: await loadCandidateNeighbours(candidate, interval, Number.POSITIVE_INFINITY),
     ...(memory !== undefined && Number.isFinite(memory) && { memory }),
     against: (cause) => listGenericRemedies(definition, candidate, cause, interval),
   };
@@ -78,8 +78,8 @@ function listGenericRemedies(
   { params }: Candidate,
   cause: IncidentCause,
   interval: Ms,
-): WatchedSetting[] {
-  const withParam = (name: string, value: string, shown = value): WatchedSetting[] => {
+): WatchedConfiguration[] {
+  const withParam = (name: string, value: string, shown = value): WatchedConfiguration[] => {
     const rawParams = { ...toScenarioParamSyntax(definition.params, params), [name]: value };
     const parsed = definition.params.safeParse(rawParams);
     if (params[name] !== undefined || !parsed.success) return [];

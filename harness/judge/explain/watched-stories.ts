@@ -7,7 +7,7 @@ import { removePausesAndGaps } from '../../trace/without-pauses.ts';
 import type { IncarnationHeartbeats } from '../candidates/replay.ts';
 import type { ReplayablePeerHistory } from '../scoring/stories.ts';
 import type { WatchEvent } from '../watch/peer.ts';
-import { suspectedAfter } from '../watch/recall.ts';
+import { findOpenSuspicions } from '../watch/recall.ts';
 import { diedAfterRecordedHeartbeats } from '../watch/unrecorded-death.ts';
 import {
   EVENT_TIME_TOLERANCE_MS,
@@ -69,7 +69,7 @@ export function* buildWatchStories(
   const stays = listObservations(recording);
   const { events: dated = [], isNewest = false, watched } = told ?? {};
   const events = dated.map((event) => ({ ...event, at: event.at - recording.about.startedAt! }));
-  const silent = suspectedAfter(events);
+  const silent = findOpenSuspicions(events);
   const byPeer = Map.groupBy(events.filter(isSuspicionEndEvent), ({ peer }) => peer);
   const gaps = listUnrecordedSpans(recording, isNewest ? NEVER : undefined);
   for (const [i, observation] of listObservations(steady).entries()) {

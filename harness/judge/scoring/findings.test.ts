@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { statementsOf } from '../../../reports/findings.ts';
+import { describeFindings } from '../../../reports/findings.ts';
 import type { CheckResult, Result, ResultWarning, Row } from '../../base/result.ts';
 import { poissonInterval } from '../../base/stats/intervals.ts';
 import { checked, result, withCrashes } from '../../dev/testing/results.ts';
@@ -53,7 +53,7 @@ function rateOf(count: number, hours: number) {
 }
 
 function said(given: Result): string[] {
-  return statementsOf(given).map(({ text, more, command }) =>
+  return describeFindings(given).map(({ text, more, command }) =>
     [text, more, command].filter(Boolean).join(' '),
   );
 }
@@ -301,7 +301,7 @@ test('another run of a real system would not tell which timeout suits a network'
   const again = 'npx flatline run crash --system ./mine.ts:timeout=1s --system ./mine.ts:timeout=2s';
   const scenarios = short.scenarios.map((scenario) => ({ ...scenario, cluster: 'real' as const, again }));
   const real = { ...short, scenarios };
-  const [answer] = statementsOf({ ...real, findings: deriveFindings(real) });
+  const [answer] = describeFindings({ ...real, findings: deriveFindings(real) });
   expect(answer!.command).toBe('npx flatline tune --system ./mine.ts --settings <your file>');
 });
 
@@ -341,7 +341,7 @@ test.each([
   const [scenario] = given.scenarios as [Result['scenarios'][0]];
   const rows = scenario.rows.map((row) => ({ ...row, metrics: { ...row.metrics, [metric]: { value: 1 } } }));
   const changed = { ...given, scenarios: [{ ...scenario, rows }] };
-  expect(statementsOf({ ...changed, findings: deriveFindings(changed) })[0]!.text).toBe(text);
+  expect(describeFindings({ ...changed, findings: deriveFindings(changed) })[0]!.text).toBe(text);
 });
 
 test('a run with real systems begins with how long nobody could write, or until all members agreed', () => {
@@ -403,7 +403,7 @@ test.each([
       figures: { ...figures, writes: { failed: [], unended: [], faults: 1, lost } },
     })),
   );
-  expect(statementsOf(given)[0]!.text).toBe(headline);
+  expect(describeFindings(given)[0]!.text).toBe(headline);
 });
 
 /** Two scenarios, each with only the configurations at these indexes. */
@@ -420,14 +420,14 @@ function inTwoScenarios(given: Result, ...kept: readonly [number[], number[]]): 
 test('a configuration that skipped a scenario is not said to have suspected live peers', () => {
   const short = { times: [100], hours: 0.1 };
   const given = run(short, short, short, { ...short, accuracy: 0.1 });
-  expect(statementsOf(inTwoScenarios(given, [0, 1, 2, 3], [0, 1, 3]))[0]!.text).toBe(
+  expect(describeFindings(inTwoScenarios(given, [0, 1, 2, 3], [0, 1, 3]))[0]!.text).toBe(
     'No winner yet: fixed 1s and fixed 2s could still be the best; fixed 3s had no results in some scenarios; fixed 4s suspected live peers most of the time.',
   );
 });
 
 test('configurations that share no scenario are not said to have suspected live peers', () => {
   const given = run({ times: [100] }, { times: [200] });
-  expect(statementsOf(inTwoScenarios(given, [0], [1]))[0]!.text).toBe(
+  expect(describeFindings(inTwoScenarios(given, [0], [1]))[0]!.text).toBe(
     'The configurations cannot be compared: fixed 1s and fixed 2s had no results in some scenarios.',
   );
 });

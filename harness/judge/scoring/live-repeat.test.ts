@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { statementsOf } from '../../../reports/findings.ts';
+import { describeFindings } from '../../../reports/findings.ts';
 import { buildLiveRepeatTables } from '../../../reports/sections/live-repeat.ts';
 import type { Finding, Result, Row, ScenarioResult } from '../../base/result.ts';
 import { poissonInterval } from '../../base/stats/intervals.ts';
@@ -39,7 +39,7 @@ function repeated(simulatedCounts: readonly number[], liveCounts: readonly numbe
 }
 
 function said(given: Result): string {
-  const { text, more } = statementsOf(given).find(({ kind }) => kind === 'repeated live')!;
+  const { text, more } = describeFindings(given).find(({ kind }) => kind === 'repeated live')!;
   return `${text} ${more}`;
 }
 

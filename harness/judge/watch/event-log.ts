@@ -1,11 +1,11 @@
 /** Appends the events of `flatline watch` to disk as they happen, and buffers them while the disk is full. */
 import { hasFreeDiskSpace } from '../../base/util/files.ts';
-import { appendEvents } from './events.ts';
+import { appendWatchEvents } from './events.ts';
 import type { WatchEvent } from './peer.ts';
 
 const MAX_BUFFERED_EVENTS = 10_000;
 
-export class EventLog {
+export class WatchEventLog {
   readonly #folder: string;
   #waiting: WatchEvent[] = [];
 
@@ -34,7 +34,7 @@ export class EventLog {
 
   save(): void {
     try {
-      appendEvents(this.#folder, this.#waiting);
+      appendWatchEvents(this.#folder, this.#waiting);
       this.#waiting = [];
     } catch {
       // The events stay in the buffer, and `waiting` reports the backlog.

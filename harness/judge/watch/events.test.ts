@@ -2,7 +2,7 @@ import { appendFileSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { appendEvents, deleteOldEvents, eventAsJson, readEvents } from './events.ts';
+import { appendWatchEvents, deleteOldEvents, readWatchEvents, serializeWatchEvent } from './events.ts';
 import type { WatchEvent } from './peer.ts';
 
 const DAY = 86_400_000;
@@ -29,19 +29,19 @@ test('events are read back as they were, from a time on', () => {
     text: 'recording again',
   };
   const all = [nearMiss(NOON), nearMiss(NOON + 1), note];
-  expect(readEvents(folder)).toEqual([]);
-  appendEvents(folder, all);
-  expect(readEvents(folder)).toEqual(all);
-  expect(readEvents(folder, NOON + 1)).toEqual(all.slice(1));
+  expect(readWatchEvents(folder)).toEqual([]);
+  appendWatchEvents(folder, all);
+  expect(readWatchEvents(folder)).toEqual(all);
+  expect(readWatchEvents(folder, NOON + 1)).toEqual(all.slice(1));
 });
 
 test('a line that a kill or a full disk has cut off is left out, and no other', () => {
   const folder = temporaryFolder();
-  appendEvents(folder, [nearMiss(NOON)]);
+  appendWatchEvents(folder, [nearMiss(NOON)]);
   appendFileSync(join(folder, 'events.jsonl'), '{"time":"2026-12-01T12:00:00.001Z","pe');
-  expect(readEvents(folder)).toEqual([nearMiss(NOON)]);
-  appendEvents(folder, [nearMiss(NOON + 1)]);
-  expect(readEvents(folder)).toEqual([nearMiss(NOON), nearMiss(NOON + 1)]);
+  expect(readWatchEvents(folder)).toEqual([nearMiss(NOON)]);
+  appendWatchEvents(folder, [nearMiss(NOON + 1)]);
+  expect(readWatchEvents(folder)).toEqual([nearMiss(NOON), nearMiss(NOON + 1)]);
   const lines = readFileSync(join(folder, 'events.jsonl'), 'utf8').trimEnd().split('\n');
   expect(lines.map((line) => JSON.parse(line).peer)).toEqual(['db1', 'db1']);
 });
@@ -50,28 +50,28 @@ test('a last line without its line feed stays, and so does a line that follows a
   const folder = temporaryFolder();
   appendFileSync(
     join(folder, 'events.jsonl'),
-    `{"time":"2026-12-01T12:00:00.000Z","pe${eventAsJson(nearMiss(NOON))}`,
+    `{"time":"2026-12-01T12:00:00.000Z","pe${serializeWatchEvent(nearMiss(NOON))}`,
   );
-  appendEvents(folder, [nearMiss(NOON + 1)]);
-  expect(readEvents(folder)).toEqual([nearMiss(NOON), nearMiss(NOON + 1)]);
+  appendWatchEvents(folder, [nearMiss(NOON + 1)]);
+  expect(readWatchEvents(folder)).toEqual([nearMiss(NOON), nearMiss(NOON + 1)]);
 });
 
 test('the file stays small, also if a watch never ends', () => {
   const folder = temporaryFolder();
   const text = 'x'.repeat(10_000);
   const events = Array.from({ length: 3000 }, (_, i) => ({ ...nearMiss(NOON + i), text }));
-  for (let i = 0; i < 2; i++) appendEvents(folder, events);
+  for (let i = 0; i < 2; i++) appendWatchEvents(folder, events);
   expect(statSync(join(folder, 'events.jsonl')).size).toBeLessThan(50_000_000);
-  expect(readEvents(folder).at(-1)!.at).toBe(events.at(-1)!.at);
+  expect(readWatchEvents(folder).at(-1)!.at).toBe(events.at(-1)!.at);
 });
 
 test('events are kept for a year', () => {
   const folder = temporaryFolder();
-  appendEvents(
+  appendWatchEvents(
     folder,
     [0, 300, 400].map((day) => nearMiss(NOON + day * DAY)),
   );
   deleteOldEvents(folder, NOON + 400 * DAY);
-  expect(readEvents(folder).map(({ at }) => (at - NOON) / DAY)).toEqual([300, 400]);
+  expect(readWatchEvents(folder).map(({ at }) => (at - NOON) / DAY)).toEqual([300, 400]);
   expect(readFileSync(join(folder, 'events.jsonl'), 'utf8').split('\n')).toHaveLength(3);
 });

@@ -17,7 +17,7 @@ import type { Ms } from '../../base/model.ts';
 import type { FlatlineError } from '../../base/util/errors.ts';
 import { fileSizeBytes, writeFilesAtomically } from '../../base/util/files.ts';
 import { DAY } from '../../base/util/units.ts';
-import type { WatchEvent, What } from './peer.ts';
+import type { WatchEvent, WatchEventKind } from './peer.ts';
 
 export const EVENTS_FILE = 'events.jsonl';
 /** Events older than this are deleted. */
@@ -28,14 +28,14 @@ const MAX_LOG_BYTES = 50_000_000;
 interface EventLine {
   readonly time: string;
   readonly peer: string;
-  readonly event: What;
+  readonly event: WatchEventKind;
   readonly silence_s?: number;
   readonly left_s?: number;
   readonly lost?: number;
   readonly text?: string;
 }
 
-export function eventAsJson({ at, peer, what, silence, left, missing, text }: WatchEvent): string {
+export function serializeWatchEvent({ at, peer, what, silence, left, missing, text }: WatchEvent): string {
   const seconds = (ms: Ms): number => Number((ms / 1000).toFixed(3));
   const line: EventLine = {
     time: new Date(at).toISOString(),
@@ -52,14 +52,14 @@ export function eventAsJson({ at, peer, what, silence, left, missing, text }: Wa
  * Appends all of the events or none, so that the log contains only complete lines. Assumes a single writer:
  * the watch that owns the directory.
  */
-export function appendEvents(folder: string, events: readonly WatchEvent[]): void {
+export function appendWatchEvents(folder: string, events: readonly WatchEvent[]): void {
   if (events.length === 0) return;
   const path = join(folder, EVENTS_FILE);
   const file = openSync(path, 'a+');
   try {
     const size = repairLastLine(file);
     try {
-      appendFileSync(file, events.map((event) => `${eventAsJson(event)}\n`).join(''));
+      appendFileSync(file, events.map((event) => `${serializeWatchEvent(event)}\n`).join(''));
     } catch (error) {
       ftruncateSync(file, size);
       throw error;
@@ -85,7 +85,7 @@ function repairLastLine(file: number): number {
  * Reads the event log in order. The watch may still be running.
  * @param since the earliest event time to return, in ms since 1970
  */
-export function readEvents(folder: string, since = 0): WatchEvent[] {
+export function readWatchEvents(folder: string, since = 0): WatchEvent[] {
   return readLinesSince(folder, since).flatMap((line) => {
     try {
       // In logs written by version 0.2, a line truncated by a full disk runs straight into the next line.

@@ -9,7 +9,7 @@ import {
 import type { HeartbeatFields } from '../../trace/record/receiver.ts';
 
 /** Receives lease renewals as heartbeats of the lease holder. */
-export interface LeaseListener {
+export interface LeaseRenewalListener {
   heard(heartbeat: HeartbeatFields & { readonly peer: NodeId }): void;
   /**
    * Reports a heartbeat that the peer sent before the watch first saw it.
@@ -34,13 +34,13 @@ const YAML_FIELD = /^ +(name|holderIdentity|renewTime): "?([^"]*)"?$/;
 /** A JSON object longer than this cannot be a list of leases, and is discarded. */
 const MAX_OBJECT_CHARS = 2 ** 24;
 
-export class LeaseLines {
-  readonly #listener: LeaseListener;
+export class LeaseRenewalParser {
+  readonly #listener: LeaseRenewalListener;
   readonly #leases = new Map<string, HeldLease>();
   #json = '';
   #yaml: Record<string, string> | undefined;
 
-  constructor(listener: LeaseListener) {
+  constructor(listener: LeaseRenewalListener) {
     this.#listener = listener;
   }
 

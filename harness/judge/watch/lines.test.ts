@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { systems } from '../../catalogue/systems/index.ts';
-import { LineReader } from './lines.ts';
+import { HeartbeatLineParser } from './lines.ts';
 
 /** What a reader finds in these lines: each heartbeat as `peer seq`, and everything else in words. */
 function found(lines: readonly string[], { file = 'logs/db1.log', system = '', head = [] as string[] } = {}) {
   const all: string[] = [];
-  const reader = new LineReader(file, systems[system], {
+  const reader = new HeartbeatLineParser(file, systems[system], {
     heard: ({ peer, seq }) => void all.push(seq === undefined ? peer : `${peer} ${seq}`),
     lastHeard: (peer, date) => void all.push(`${peer} since ${new Date(date).toISOString().slice(11, 19)}`),
     gone: (peer) => void all.push(`${peer} gone`),

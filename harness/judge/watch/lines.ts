@@ -16,15 +16,15 @@ import {
 } from '../../trace/import/ping.ts';
 import { isWindowsPingHeading, isWindowsPingReply } from '../../trace/import/windows-ping.ts';
 import { type HeartbeatFields, parseHeartbeat } from '../../trace/record/receiver.ts';
-import { LeaseLines, type LeaseListener } from './lease-lines.ts';
-import type { What } from './peer.ts';
+import { type LeaseRenewalListener, LeaseRenewalParser } from './lease-lines.ts';
+import type { WatchEventKind } from './peer.ts';
 
-export interface LineListener extends LeaseListener {
+export interface HeartbeatLineListener extends LeaseRenewalListener {
   /**
    * Reports that the system's own log suspected a peer, trusted it again or found it late.
    * @param silence the time without a heartbeat in ms, if the log states it
    */
-  decided(peer: NodeId, what: What, silence?: number): void;
+  decided(peer: NodeId, what: WatchEventKind, silence?: number): void;
 }
 
 /** Matches flatline's own heartbeat format, `peer seq [sent_ms]`. */
@@ -33,17 +33,17 @@ const NUMBERED_HEARTBEAT = /^\S+[ \t]+\d{1,10}(?:[ \t]+[\d.]+)?$/;
 const TIME_OR_NUMBER = /^[\d.,:TZ+-]+$/;
 const IPV4_ADDRESS = /^\d+\.\d+\.\d+\.\d+$/;
 
-const EVENT_KIND_BY_LOG_STATE: Partial<Record<SystemLogEvent['state'], What>> = {
+const EVENT_KIND_BY_LOG_STATE: Partial<Record<SystemLogEvent['state'], WatchEventKind>> = {
   suspect: 'suspected by the system',
   trust: 'trusted by the system',
   late: 'late for the system',
 };
 
 /** Parses the lines of one file or pipe, and reports the heartbeats in them to a listener. */
-export class LineReader {
-  readonly #listener: LineListener;
+export class HeartbeatLineParser {
+  readonly #listener: HeartbeatLineListener;
   readonly #log: System['log'];
-  readonly #leases: LeaseLines;
+  readonly #leases: LeaseRenewalParser;
   /** The peer name for lines that contain none: the pinged host, or else the name of the file. */
   #defaultPeer: NodeId;
   /** The highest ping sequence number seen so far, with wrap-around removed. */
@@ -57,12 +57,12 @@ export class LineReader {
   #isKnownFormat = false;
 
   /** @param system the system whose log format to recognise, if any */
-  constructor(file: string, system: System | undefined, listener: LineListener) {
+  constructor(file: string, system: System | undefined, listener: HeartbeatLineListener) {
     this.#defaultPeer = basename(file).replace(/\.\w+$/, '') || file;
     this.#lastNamedPeer = this.#defaultPeer;
     this.#log = system?.log;
     this.#listener = listener;
-    this.#leases = new LeaseLines(listener);
+    this.#leases = new LeaseRenewalParser(listener);
   }
 
   /** Reads header lines, which do not count as heartbeats but can reveal the format and the pinged host. */

@@ -3,7 +3,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { FolderLock, RENEW_EVERY } from './lock.ts';
+import { LOCK_RENEWAL_INTERVAL_MS, WatchFolderLock } from './lock.ts';
 
 const NOW = Date.UTC(2026, 11, 1);
 
@@ -21,8 +21,11 @@ function ownedAs(text: string, at: number): string {
 }
 
 test('a folder has one watch, here and on other machines', () => {
-  for (const folder of [owned(process.ppid, hostname(), NOW), owned(1, 'elsewhere', NOW - 2 * RENEW_EVERY)])
-    expect(() => new FolderLock(folder, NOW)).toThrow(expect.objectContaining({ code: 'file-exists' }));
+  for (const folder of [
+    owned(process.ppid, hostname(), NOW),
+    owned(1, 'elsewhere', NOW - 2 * LOCK_RENEWAL_INTERVAL_MS),
+  ])
+    expect(() => new WatchFolderLock(folder, NOW)).toThrow(expect.objectContaining({ code: 'file-exists' }));
 });
 
 test.each([
@@ -31,25 +34,25 @@ test.each([
     'was killed in a container, where the next one has the same number',
     () => owned(process.pid, hostname(), NOW),
   ],
-  ['was killed elsewhere', () => owned(1, 'elsewhere', NOW - 4 * RENEW_EVERY)],
+  ['was killed elsewhere', () => owned(1, 'elsewhere', NOW - 4 * LOCK_RENEWAL_INTERVAL_MS)],
   [
     'was killed, and its number is in use again',
-    () => owned(process.ppid, hostname(), NOW - 4 * RENEW_EVERY),
+    () => owned(process.ppid, hostname(), NOW - 4 * LOCK_RENEWAL_INTERVAL_MS),
   ],
   ['was ended by a power failure', () => ownedAs('\0\0\0\0', NOW)],
 ])('one that %s leaves the folder to others', (_, folderOf) => {
   const folder = folderOf();
-  const lock = new FolderLock(folder, NOW);
+  const lock = new WatchFolderLock(folder, NOW);
   expect(JSON.parse(readFileSync(join(folder, 'watch.lock'), 'utf8'))).toMatchObject({
     process: process.pid,
   });
   lock.release();
-  expect(() => new FolderLock(folder, NOW)).not.toThrow();
+  expect(() => new WatchFolderLock(folder, NOW)).not.toThrow();
 });
 
 test('a lock that a full disk has left empty gets its owner when it is renewed', () => {
   const folder = temporaryFolder();
-  const lock = new FolderLock(folder, NOW);
+  const lock = new WatchFolderLock(folder, NOW);
   writeFileSync(join(folder, 'watch.lock'), '');
   lock.renew(NOW);
   expect(JSON.parse(readFileSync(join(folder, 'watch.lock'), 'utf8')).process).toBe(process.pid);
@@ -58,7 +61,7 @@ test('a lock that a full disk has left empty gets its owner when it is renewed',
 test('a folder that cannot be written to is an error before anything starts', () => {
   const file = join(temporaryFolder(), 'file');
   writeFileSync(file, '');
-  expect(() => new FolderLock(join(file, 'watch'), NOW)).toThrow(
+  expect(() => new WatchFolderLock(join(file, 'watch'), NOW)).toThrow(
     expect.objectContaining({ code: 'write-failed' }),
   );
 });

@@ -7,13 +7,13 @@ import { asDiskFullError, FlatlineError, getErrorMessage } from '../../base/util
 import { ensureFolder, fileSizeBytes } from '../../base/util/files.ts';
 import { isProcessRunning } from '../../base/util/host.ts';
 
-export const LOCK_FILE = 'watch.lock';
+export const WATCH_LOCK_FILE = 'watch.lock';
 /** A running watch touches its lock file at least this often. */
-export const RENEW_EVERY: Ms = 10_000;
+export const LOCK_RENEWAL_INTERVAL_MS: Ms = 10_000;
 /** A lock file that has not been touched for this long belongs to a watch that has exited or hangs. */
-export const FRESH: Ms = 3 * RENEW_EVERY;
+export const LOCK_EXPIRY_MS: Ms = 3 * LOCK_RENEWAL_INTERVAL_MS;
 
-export class FolderLock {
+export class WatchFolderLock {
   readonly #path: string;
 
   /**
@@ -23,7 +23,7 @@ export class FolderLock {
    */
   constructor(folder: string, now: number) {
     runWrite(folder, () => ensureFolder(folder));
-    this.#path = join(folder, LOCK_FILE);
+    this.#path = join(folder, WATCH_LOCK_FILE);
     const owner = describeLiveOwner(this.#path, now);
     if (owner !== undefined)
       throw new FlatlineError(
@@ -78,7 +78,7 @@ function runWrite(folder: string, work: () => void): void {
  */
 function describeLiveOwner(path: string, now: number): string | undefined {
   const age = now - (statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? Number.NEGATIVE_INFINITY);
-  if (Math.abs(age) > FRESH) return undefined;
+  if (Math.abs(age) > LOCK_EXPIRY_MS) return undefined;
   const owner = readOwner(path);
   if (!owner) return undefined;
   const { process: pid, host } = owner;

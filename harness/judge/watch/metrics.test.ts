@@ -2,18 +2,18 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { packageRoot } from '../../base/util/host.ts';
-import { Metrics } from './metrics.ts';
-import { settingsAround } from './settings.ts';
-import { Watch } from './watch.ts';
+import { WatchMetrics } from './metrics.ts';
+import { loadDetectorSpecNeighbours } from './settings.ts';
+import { HeartbeatWatcher } from './watch.ts';
 
 const SECOND = 1000;
 const STARTED = Date.UTC(2026, 11, 24, 3);
 
 /** A watch with a timeout of 4 s, whose peers send a heartbeat a second. */
 async function watching() {
-  const metrics = new Metrics(SECOND);
-  const settings = await settingsAround('fixed:timeout=4s', SECOND);
-  const watch = new Watch({ settings, interval: SECOND, startedAt: STARTED }, [metrics]);
+  const metrics = new WatchMetrics(SECOND);
+  const settings = await loadDetectorSpecNeighbours('fixed:timeout=4s', SECOND);
+  const watch = new HeartbeatWatcher({ settings, interval: SECOND, startedAt: STARTED }, [metrics]);
   const beat = (peer: string, second: number, numbered = true): void => {
     const at = second * SECOND;
     watch.expire(at);
@@ -149,7 +149,7 @@ const file = (path: string): string => readFileSync(join(root, path), 'utf8');
 test.each(['grafana.json', 'flatline.rules.yml', 'flatline.rules.test.yml'])(
   'docker/watch/%s names only metrics that exist',
   (name) => {
-    const known = new Metrics(SECOND).registry.getMetricsAsArray().map((metric) => metric.name);
+    const known = new WatchMetrics(SECOND).registry.getMetricsAsArray().map((metric) => metric.name);
     const used = [...new Set([...file(`docker/watch/${name}`).matchAll(/\bflatline_[a-z_]+/g)].flat())];
     expect(used.length).toBeGreaterThan(3);
     expect(used.filter((series) => !known.includes(series.replace(/_(bucket|count|sum)$/, '')))).toEqual([]);
@@ -157,7 +157,7 @@ test.each(['grafana.json', 'flatline.rules.yml', 'flatline.rules.test.yml'])(
 );
 
 test('docs/reference/watch.md has all metrics as the code describes them', () => {
-  const rows = new Metrics(SECOND).registry
+  const rows = new WatchMetrics(SECOND).registry
     .getMetricsAsArray()
     .filter(({ name }) => name.startsWith('flatline_'))
     .map((metric) => {

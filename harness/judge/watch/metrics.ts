@@ -6,9 +6,9 @@ import { resolve } from 'node:path';
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
 import type { Ms } from '../../base/model.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
-import type { PeerWatch, WatchEvent } from './peer.ts';
+import type { WatchEvent, WatchedPeer } from './peer.ts';
 import type { WatchSession } from './session.ts';
-import type { Watch, WatchListener } from './watch.ts';
+import type { HeartbeatWatcher, WatchListener } from './watch.ts';
 
 /**
  * The window of `flatline_margin_seconds`. It is longer than a scrape interval, so that no close call falls
@@ -53,7 +53,7 @@ interface PeerGauge {
   readonly name: string;
   readonly help: string;
   /** Returns the gauge's value for a peer. NaN or an infinite value means unknown, and omits the series. */
-  readonly value: (peer: PeerWatch, now: Ms) => number;
+  readonly value: (peer: WatchedPeer, now: Ms) => number;
 }
 
 const GAUGES: readonly PeerGauge[] = [
@@ -81,7 +81,7 @@ const GAUGES: readonly PeerGauge[] = [
   },
 ];
 
-export class Metrics implements WatchListener {
+export class WatchMetrics implements WatchListener {
   readonly registry = new Registry();
   readonly #gaps: Histogram<'peer'>;
   readonly #counters: Readonly<Record<CountedEvent, Counter<'peer'>>>;
@@ -173,7 +173,7 @@ export class Metrics implements WatchListener {
     this.#pauses.inc(length / 1000);
   }
 
-  forgot({ name: peer, falsePositives }: PeerWatch): void {
+  forgot({ name: peer, falsePositives }: WatchedPeer): void {
     this.#falsePositiveOffsets = falsePositives.map(
       (count, i) => count + (this.#falsePositiveOffsets[i] ?? 0),
     );
@@ -185,7 +185,7 @@ export class Metrics implements WatchListener {
    * Starts the false-positive counters at zero. The counts restored from an earlier watch were exported by
    * that watch.
    */
-  start(watch: Watch): void {
+  start(watch: HeartbeatWatcher): void {
     this.#falsePositiveOffsets = sumFalsePositives(watch).map((count) => -count);
   }
 
@@ -201,7 +201,7 @@ export class Metrics implements WatchListener {
   }
 
   /** Renders all metrics in the Prometheus text format. */
-  text(watch: Watch, now: Ms): Promise<string> {
+  text(watch: HeartbeatWatcher, now: Ms): Promise<string> {
     for (const [gauge, value] of this.#gauges) {
       gauge.reset();
       for (const peer of watch.peers.values()) {
@@ -222,7 +222,7 @@ export class Metrics implements WatchListener {
 }
 
 /** Returns each configuration's false positives, summed over all peers. */
-function sumFalsePositives({ settings, peers }: Watch): number[] {
+function sumFalsePositives({ settings, peers }: HeartbeatWatcher): number[] {
   const peerWatches = [...peers.values()];
   return settings.all.map((_, i) => sumBy(peerWatches, ({ falsePositives }) => falsePositives[i]!));
 }

@@ -3,14 +3,14 @@ import { Rng } from '../../base/stats/random.ts';
 import { flatline } from '../../dev/testing/cli.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { watchSession } from '../../dev/testing/watch-session.ts';
-import { SenderPace } from './pace.ts';
+import { SenderIntervalEstimator } from './pace.ts';
 
 /** Three of four gaps are 110 ms long, although the sender keeps its schedule of 100 ms. */
 const LATENESS = [0, 10, 20, 30, 0, 10, 20, 30, 0, 10, 20, 30, 0, 10, 20];
 
 /** The pace of a sender that is assumed to send every 100 ms, after heartbeats with this lateness. */
 function paceOf(interval: number, lateness: readonly number[]) {
-  const pace = new SenderPace(100, 100);
+  const pace = new SenderIntervalEstimator(100, 100);
   lateness.forEach((late, seq) => pace.learn(seq, seq * interval + late));
   return pace;
 }

@@ -21,7 +21,7 @@ const MAX_SAMPLES = 1 + 1 / INTERVAL_TOLERANCE;
 /** A sender whose gaps differ by at most this fraction of the interval counts as free of jitter. */
 const JITTER_THRESHOLD = 0.02;
 
-export class SenderPace {
+export class SenderIntervalEstimator {
   /**
    * The sender's heartbeat interval, rounded to a value that a user would configure. An assumption until
    * `isKnown` is true.

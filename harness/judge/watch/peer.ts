@@ -6,7 +6,7 @@ import type { Ms, NodeId } from '../../base/model.ts';
 import { MINUTE } from '../../base/util/units.ts';
 import { FreshnessFilter } from '../../trace/trace.ts';
 import { PeerMonitor } from '../candidates/monitor.ts';
-import type { WatchedSetting } from './settings.ts';
+import type { WatchedConfiguration } from './settings.ts';
 
 /**
  * Detectors are still warming up during a peer's first heartbeats. In that period, a suspicion is reported
@@ -19,7 +19,7 @@ const MIN_WARM_UP_SILENT_INTERVALS = 3;
 const GAP_WINDOW_SIZE = 1000;
 const HISTORY_MINUTES = 60;
 
-export type What =
+export type WatchEventKind =
   | 'near miss'
   | 'suspected'
   | 'false positive'
@@ -43,7 +43,7 @@ export type What =
   | 'note';
 
 export interface WatchEvent {
-  readonly what: What;
+  readonly what: WatchEventKind;
   readonly peer: NodeId;
   /** The time of the event, in ms since 1970. */
   readonly at: number;
@@ -66,7 +66,7 @@ interface PeerListener {
 }
 
 /** How close a peer came to being suspected during one minute. */
-export interface Minute {
+export interface MinuteMargin {
   readonly start: Ms;
   /** The largest fraction of the timeout that a silence used up. At 1 or more, the peer was suspected. */
   used: number;
@@ -77,7 +77,7 @@ export interface Minute {
 /**
  * Tracks one peer: runs a detector per configuration on its heartbeats, keeps statistics and emits events.
  */
-export class PeerWatch {
+export class WatchedPeer {
   readonly name: NodeId;
   /** The number of heartbeats received. */
   heard = 0;
@@ -95,7 +95,7 @@ export class PeerWatch {
   closest: { readonly left: Ms; readonly at: number } | undefined;
   /** Whether the sender's heartbeats carry sequence numbers. */
   numbered = false;
-  readonly minutes: Minute[] = [];
+  readonly minutes: MinuteMargin[] = [];
   /** The peer's heartbeat interval. */
   readonly interval: Ms;
   readonly #monitors: readonly PeerMonitor[];
@@ -112,7 +112,7 @@ export class PeerWatch {
    */
   #arriving: { readonly restarted: boolean; readonly left: Ms; readonly missing: number } | undefined;
 
-  constructor(name: NodeId, settings: readonly WatchedSetting[], interval: Ms, listener: PeerListener) {
+  constructor(name: NodeId, settings: readonly WatchedConfiguration[], interval: Ms, listener: PeerListener) {
     this.name = name;
     this.interval = interval;
     this.#listener = listener;
@@ -136,7 +136,7 @@ export class PeerWatch {
   }
 
   /** Carries over the counts from the same peer's previous tracker, after its detectors were replaced. */
-  addCountsOf({ falsePositives, nearMisses, missing, closest }: PeerWatch): void {
+  addCountsOf({ falsePositives, nearMisses, missing, closest }: WatchedPeer): void {
     falsePositives.forEach((count, i) => {
       this.falsePositives[i]! += count;
     });
@@ -274,7 +274,7 @@ export class PeerWatch {
     this.#emit(what, at, { silence: at - this.lastAt, left: Math.min(0, left), missing });
   }
 
-  #emit(what: What, time: Ms, details: Pick<WatchEvent, 'silence' | 'left' | 'missing'>): void {
+  #emit(what: WatchEventKind, time: Ms, details: Pick<WatchEvent, 'silence' | 'left' | 'missing'>): void {
     this.#listener.tell({ what, peer: this.name, at: this.#listener.dateOf(time), ...details });
   }
 }

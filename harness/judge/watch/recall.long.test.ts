@@ -2,11 +2,11 @@ import { expect, test } from 'vitest';
 import { Rng } from '../../base/stats/random.ts';
 import { DAY } from '../../base/util/units.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { appendEvents } from './events.ts';
+import { appendWatchEvents } from './events.ts';
 import type { WatchEvent } from './peer.ts';
-import { earlierWatch } from './recall.ts';
+import { loadPreviousWatch } from './recall.ts';
 import { WatchSession } from './session.ts';
-import { settingsAround } from './settings.ts';
+import { loadDetectorSpecNeighbours } from './settings.ts';
 
 const START = Date.UTC(2026, 11, 1, 12);
 
@@ -17,8 +17,8 @@ async function watched(
   [from, until]: readonly [number, number],
   peersAt: (second: number) => readonly string[] = () => [],
 ) {
-  const settings = await settingsAround(detector, 1000);
-  const earlier = earlierWatch(folder, START + 1000 * from, DAY);
+  const settings = await loadDetectorSpecNeighbours(detector, 1000);
+  const earlier = loadPreviousWatch(folder, START + 1000 * from, DAY);
   const time = (second: number): number => START + 1000 * second - earlier.startedAt;
   const events: WatchEvent[] = [];
   const listeners = [{ event: (event: WatchEvent) => void events.push(event) }];
@@ -69,7 +69,7 @@ test('a peer that died while the disk was full is silent since the time that the
   const peersAt = (second: number) => (second < 30 ? ['db1', 'db2', 'db3'] : ['db1']);
   await watched(folder, 'fixed:timeout=4s', [0, 30], peersAt);
   const told = { what: 'suspected', silence: 4000, left: 0, missing: 0 } as const;
-  appendEvents(folder, [{ ...told, peer: 'db2', at: START + 64_000 }]);
+  appendWatchEvents(folder, [{ ...told, peer: 'db2', at: START + 64_000 }]);
   await watched(folder, 'fixed:timeout=4s', [100, 130], peersAt);
   const { watch } = await watched(folder, 'fixed:timeout=4s', [140, 141], peersAt);
   const since = (peer: string) => Math.floor((watch.peers.get(peer)!.lastDate - START) / 1000);

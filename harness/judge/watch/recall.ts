@@ -11,11 +11,11 @@ import { readTraceParts } from '../../trace/parts.ts';
 import type { LastHeartbeat } from '../../trace/record/peer-log.ts';
 import { listObservations, type Observation, type Trace } from '../../trace/trace.ts';
 import { listPausesAndGaps } from '../../trace/without-pauses.ts';
-import { readEvents } from './events.ts';
-import type { WatchEvent, What } from './peer.ts';
-import { replayPeer } from './replay.ts';
+import { readWatchEvents } from './events.ts';
+import type { WatchEvent, WatchEventKind } from './peer.ts';
+import { replayPeerHeartbeats } from './replay.ts';
 import { diedInRecordingGap } from './unrecorded-death.ts';
-import type { Watch } from './watch.ts';
+import type { HeartbeatWatcher } from './watch.ts';
 
 /**
  * Limits on the number of heartbeats to replay: `fewest` and `most` per peer, `together` over all peers.
@@ -27,7 +27,7 @@ const REPLAY_LIMITS = { fewest: 1100, most: 20_000, together: 200_000 };
 const WARM_UP_HEARTBEATS = 100;
 
 /** The state that the previous watch left in its directory. */
-export interface EarlierWatch {
+export interface PreviousWatchState {
   /** The origin of the watch's clock, in ms since 1970. */
   readonly startedAt: number;
   /** The heartbeat interval of the recorded senders. Absent if there is no trace. */
@@ -57,10 +57,10 @@ export interface EarlierWatch {
  * @param date the current time, in ms since 1970
  * @param forget peers that have been silent for longer than this are left out
  */
-export function earlierWatch(folder: string, date: number, forget: Ms): EarlierWatch {
+export function loadPreviousWatch(folder: string, date: number, forget: Ms): PreviousWatchState {
   // Read an extra day: if the clock was set back, the end of a suspicion is dated before its start.
-  const events = readEvents(folder, date - forget - DAY);
-  const stillSuspected = suspectedAfter(events);
+  const events = readWatchEvents(folder, date - forget - DAY);
+  const stillSuspected = findOpenSuspicions(events);
   const suspected = new Map(
     [...toLastHeartbeatDates(stillSuspected)].filter(([, last]) => last >= date - forget),
   );
@@ -75,7 +75,9 @@ export function earlierWatch(folder: string, date: number, forget: Ms): EarlierW
   const recording = mergeWatchTrace(trace);
   const { about, listened, clock, end } = recording;
   const lastRecorded = new Map(listObservations(trace).flatMap(toLastHeartbeatEntry));
-  const ends = new Map(events.filter(({ what }) => ENDS.includes(what)).map((event) => [event.peer, event]));
+  const ends = new Map(
+    events.filter(({ what }) => SUSPICION_END_EVENTS.includes(what)).map((event) => [event.peer, event]),
+  );
   const known = new Map<NodeId, LastHeartbeat>();
   const back = new Set<NodeId>();
   let since = listened[0]!.from;
@@ -122,7 +124,10 @@ function toLastHeartbeatEntry({ link, heard: { seq, incarnation } }: Observation
  * Replays the heartbeats that earlier watches recorded into a new watch.
  * @returns the last heartbeat of each peer, so that restarts since then can be detected
  */
-export function recall(watch: Watch, earlier: EarlierWatch): Map<NodeId, LastHeartbeat> {
+export function restoreWatchState(
+  watch: HeartbeatWatcher,
+  earlier: PreviousWatchState,
+): Map<NodeId, LastHeartbeat> {
   const { recording, since, suspected, back } = earlier;
   const known = new Map(earlier.known);
   watch.since = watch.dateOf(since);
@@ -134,7 +139,7 @@ export function recall(watch: Watch, earlier: EarlierWatch): Map<NodeId, LastHea
     const last = known.get(link.from);
     if (!last || until < end) continue;
     // Replay with the incarnation number that the recorder will give to the peer's next heartbeat.
-    replayPeer(watch, observation, breaks, { since, incarnation: last.incarnation });
+    replayPeerHeartbeats(watch, observation, breaks, { since, incarnation: last.incarnation });
     const peer = watch.peers.get(link.from);
     const lastDate = suspected.get(link.from);
     if (lastDate !== undefined) {
@@ -156,8 +161,8 @@ export function recall(watch: Watch, earlier: EarlierWatch): Map<NodeId, LastHea
  * Returns the peers that a directory's event log leaves suspected, with the time of their last heartbeat.
  * @param since ignore events before this time, in ms since 1970
  */
-export function suspectedIn(folder: string, since: number): Map<NodeId, number> {
-  return toLastHeartbeatDates(suspectedAfter(readEvents(folder, since)));
+export function readSuspectedPeers(folder: string, since: number): Map<NodeId, number> {
+  return toLastHeartbeatDates(findOpenSuspicions(readWatchEvents(folder, since)));
 }
 
 function toLastHeartbeatDates(suspected: ReadonlyMap<NodeId, WatchEvent>): Map<NodeId, number> {
@@ -165,16 +170,21 @@ function toLastHeartbeatDates(suspected: ReadonlyMap<NodeId, WatchEvent>): Map<N
 }
 
 /** The kinds of events that end a suspicion. */
-export const ENDS: readonly What[] = ['false positive', 'came back', 'restarted', 'gone'];
+export const SUSPICION_END_EVENTS: readonly WatchEventKind[] = [
+  'false positive',
+  'came back',
+  'restarted',
+  'gone',
+];
 
 /**
  * Returns the peers that are still suspected after the events, each with the event that began its suspicion.
  */
-export function suspectedAfter(events: readonly WatchEvent[]): Map<NodeId, WatchEvent> {
+export function findOpenSuspicions(events: readonly WatchEvent[]): Map<NodeId, WatchEvent> {
   const suspected = new Map<NodeId, WatchEvent>();
   for (const event of events) {
     if (event.what === 'suspected') suspected.set(event.peer, event);
-    else if (ENDS.includes(event.what)) suspected.delete(event.peer);
+    else if (SUSPICION_END_EVENTS.includes(event.what)) suspected.delete(event.peer);
   }
   return suspected;
 }

@@ -2,7 +2,7 @@
 import type { Ms } from '../../base/model.ts';
 import type { Observation } from '../../trace/trace.ts';
 import type { ListeningBreak } from '../../trace/without-pauses.ts';
-import type { Watch } from './watch.ts';
+import type { HeartbeatWatcher } from './watch.ts';
 
 /**
  * Deadlines are checked this often during a silence, so that a crashed peer's history has an entry for every
@@ -25,8 +25,8 @@ interface ReplayOptions {
  * Replays one peer's observation.
  * @param breaks the periods of the same trace in which the watch was not listening
  */
-export function replayPeer(
-  watch: Watch,
+export function replayPeerHeartbeats(
+  watch: HeartbeatWatcher,
   { link, heard, until }: Observation,
   breaks: readonly ListeningBreak[],
   { since, numbered = true, incarnation: targetIncarnation }: ReplayOptions,

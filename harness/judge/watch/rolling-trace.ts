@@ -27,7 +27,7 @@ interface OpenObservation {
   last: Heartbeat | undefined;
 }
 
-export interface Rolling {
+export interface RollingTraceOptions {
   readonly folder: string;
   readonly about: Omit<TraceMetadata, 'name' | 'startedAt'>;
   /** The origin of the recorder's clock, in ms since 1970. */
@@ -58,15 +58,15 @@ const MAX_SILENT_INTERVALS = 10;
  */
 const MAX_FILE_FRACTION = 1 / 8;
 
-export class RollingTrace implements RecorderTraceWriter {
-  readonly #options: Rolling;
+export class RollingTraceWriter implements RecorderTraceWriter {
+  readonly #options: RollingTraceOptions;
   #startedAt: number;
   readonly #open = new Map<number, OpenObservation>();
   #opened = 0;
   #stalls: TimeSpan[] = [];
   #writer: TraceWriter | undefined;
   #path = '';
-  #about: Rolling['about'];
+  #about: RollingTraceOptions['about'];
   /** Heartbeats that are buffered until the senders' interval is known. Undefined when not buffering. */
   #held: (readonly [observation: number, heartbeat: Heartbeat])[] | undefined;
   /** The start of the current trace file, on the recorder's clock. */
@@ -92,7 +92,7 @@ export class RollingTrace implements RecorderTraceWriter {
   /** Whether to attempt writes. False after an error, until the disk has room again. */
   #hasRoom = true;
 
-  constructor(options: Rolling) {
+  constructor(options: RollingTraceOptions) {
     this.#options = options;
     this.#startedAt = options.startedAt;
     this.#about = options.about;
@@ -123,7 +123,7 @@ export class RollingTrace implements RecorderTraceWriter {
     for (const [observation, heartbeat] of held) this.heard(observation, ...heartbeat);
   }
 
-  describe(about: Rolling['about']): void {
+  describe(about: RollingTraceOptions['about']): void {
     // A trace file has a single heartbeat interval, so a change starts a new file.
     if (about.interval !== this.#about.interval) this.#endTrace(this.#latest());
     this.#about = about;
@@ -304,7 +304,7 @@ export class RollingTrace implements RecorderTraceWriter {
     const { folder, most, keep = Number.POSITIVE_INFINITY } = this.#options;
     const now = this.#startedAt + this.#now;
     let total = 0;
-    for (const file of tracesOfDays(folder).reverse()) {
+    for (const file of listDailyTraces(folder).reverse()) {
       total += statSync(file).size;
       if (total > most || now - parseDateInFileName(file)! > keep + this.#options.every) rmSync(file);
     }
@@ -312,7 +312,7 @@ export class RollingTrace implements RecorderTraceWriter {
 }
 
 /** Returns the paths of the daily trace files in a directory, oldest first. */
-export function tracesOfDays(folder: string): string[] {
+export function listDailyTraces(folder: string): string[] {
   const names = readdirSync(folder).filter((name) => parseDateInFileName(name) !== undefined);
   // Compare names without their extension, so that a second file from the same second sorts after the first.
   const stem = (name: string): string => name.slice(0, name.indexOf('.'));

@@ -5,16 +5,16 @@ import type { Ms } from '../../base/model.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { readTrace } from '../../trace/read.ts';
 import type { WatchEvent } from './peer.ts';
-import { earlierWatch } from './recall.ts';
-import { tracesOfDays } from './rolling-trace.ts';
+import { loadPreviousWatch } from './recall.ts';
+import { listDailyTraces } from './rolling-trace.ts';
 import { WatchSession } from './session.ts';
-import { settingsAround } from './settings.ts';
+import { loadDetectorSpecNeighbours } from './settings.ts';
 
 const SECOND: Ms = 1000;
 const DAY: Ms = 86_400_000;
 /** Noon. */
 const START = Date.UTC(2026, 11, 1, 12);
-const settings = await settingsAround('fixed:timeout=4s', SECOND);
+const settings = await loadDetectorSpecNeighbours('fixed:timeout=4s', SECOND);
 
 /** A watch with a clock of its own: its peers send a heartbeat a second, unless `isSilent`. */
 class Simulation {
@@ -25,7 +25,7 @@ class Simulation {
 
   constructor(folder: string, date = START, limits: { keep?: Ms; most?: number; forget?: Ms } = {}) {
     const { keep = 30 * DAY, most = 1e9, forget = DAY } = limits;
-    const earlier = earlierWatch(folder, date, forget);
+    const earlier = loadPreviousWatch(folder, date, forget);
     this.#startedAt = earlier.startedAt;
     this.now = date - earlier.startedAt;
     this.session = new WatchSession(
@@ -117,7 +117,7 @@ describe('a peer', () => {
     session.end(240_000);
     expect(events).toEqual([]);
     expect(session.watch.peers.get('db1')!.gaps()[0]).toBe(1000);
-    expect(tracesOfDays(folder).map((path) => readTrace(path).about.interval)).toEqual([1000, 200]);
+    expect(listDailyTraces(folder).map((path) => readTrace(path).about.interval)).toEqual([1000, 200]);
   });
 
   test('beyond the thousandth is ignored, until there is room', () => {
@@ -168,7 +168,7 @@ describe('after a restart of the watch', () => {
     }
     expect(events.map(({ what, peer }) => `${peer} ${what}`)).toEqual(['db3 suspected']);
     session.end(start + 30_000);
-    const { observations } = readTrace(tracesOfDays(folder).at(-1)!).trials[0]!;
+    const { observations } = readTrace(listDailyTraces(folder).at(-1)!).trials[0]!;
     expect(observations.map(({ heard }) => heard.incarnation?.[0] ?? 0)).toEqual([1, 0]);
   });
 
@@ -244,7 +244,7 @@ describe('after a restart of the watch', () => {
   test('a peer that was suspected long before the last heartbeats of others is known by its events', () => {
     const folder = temporaryFolder();
     new Simulation(folder).run(100 * SECOND, ['db1', 'db2'], (peer, second) => peer === 'db2' && second > 50);
-    for (const path of tracesOfDays(folder)) rmSync(path);
+    for (const path of listDailyTraces(folder)) rmSync(path);
     const second = new Simulation(folder, START + 400 * SECOND);
     expect(suspectedIn(second)).toEqual(['db2']);
     second.run(20 * SECOND, ['db2']);
@@ -257,7 +257,7 @@ describe('the recording', () => {
     const folder = temporaryFolder();
     const watch = new Simulation(folder, START + DAY / 2 - 60 * SECOND);
     watch.run(120 * SECOND, ['db1'], (_, second) => second >= 59 && second < 62).session.end(watch.now);
-    const days = tracesOfDays(folder).map((path) => readTrace(path));
+    const days = listDailyTraces(folder).map((path) => readTrace(path));
     expect(days.map(({ about }) => new Date(about.startedAt!).toISOString())).toEqual([
       '2026-12-01T23:59:00.000Z',
       '2026-12-01T23:59:58.000Z',
@@ -272,7 +272,7 @@ describe('the recording', () => {
     const watch = new Simulation(folder).run(20 * SECOND, ['db1']);
     watch.session.checkSystemClock(watch.now, START);
     watch.run(20 * SECOND, ['db1']).session.end(watch.now);
-    expect(tracesOfDays(folder).map((path) => basename(path))).toEqual([
+    expect(listDailyTraces(folder).map((path) => basename(path))).toEqual([
       '2026-12-01T12-00-00.fltrace',
       '2026-12-01T12-00-00-2.fltrace',
     ]);
@@ -285,7 +285,7 @@ describe('the recording', () => {
       watch.run(30 * SECOND, ['db1']);
       watch.now += DAY - 30 * SECOND;
     }
-    const days = tracesOfDays(folder).map((path) => basename(path).slice(0, 10));
+    const days = listDailyTraces(folder).map((path) => basename(path).slice(0, 10));
     expect(days).toEqual(['2026-12-03', '2026-12-04', '2026-12-05', '2026-12-06']);
   });
 
@@ -294,7 +294,7 @@ describe('the recording', () => {
     const peers = Array.from({ length: 50 }, (_, i) => `db${i}`);
     const watch = new Simulation(folder, START, { most: 20_000 }).run(600 * SECOND, peers);
     watch.session.end(watch.now);
-    const sizes = tracesOfDays(folder).map((path) => statSync(path).size);
+    const sizes = listDailyTraces(folder).map((path) => statSync(path).size);
     expect(sizes.length).toBeGreaterThan(3);
     expect(sizes.reduce((sum, size) => sum + size)).toBeLessThanOrEqual(20_000);
   });
@@ -319,7 +319,8 @@ describe('the recording', () => {
   test('has what was heard before an event soon after it', () => {
     const folder = temporaryFolder();
     const { session } = new Simulation(folder);
-    const saved = () => readTrace(tracesOfDays(folder).at(-1)!).trials[0]!.observations[0]!.heard.at.length;
+    const saved = () =>
+      readTrace(listDailyTraces(folder).at(-1)!).trials[0]!.observations[0]!.heard.at.length;
     for (let second = 0; second < 20; second++)
       session.heard({ peer: 'db1', seq: second }, '', 1000 * second);
     session.save();

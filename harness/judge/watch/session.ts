@@ -13,14 +13,14 @@ import type { LastHeartbeat, SenderClockMode } from '../../trace/record/peer-log
 import type { HeartbeatFields } from '../../trace/record/receiver.ts';
 import { HeartbeatRecorder, type RecordedHeartbeat } from '../../trace/record/recorder.ts';
 import type { TraceMetadata } from '../../trace/trace.ts';
-import { EventLog } from './event-log.ts';
+import { WatchEventLog } from './event-log.ts';
 import { EVENTS_FILE } from './events.ts';
 import type { WatchEvent } from './peer.ts';
-import { type EarlierWatch, recall } from './recall.ts';
-import { type Rolling, RollingTrace } from './rolling-trace.ts';
-import { Watch, type WatchListener, type WatchSetup } from './watch.ts';
+import { type PreviousWatchState, restoreWatchState } from './recall.ts';
+import { type RollingTraceOptions, RollingTraceWriter } from './rolling-trace.ts';
+import { HeartbeatWatcher, type WatchListener, type WatchOptions } from './watch.ts';
 
-interface SessionOptions extends Omit<WatchSetup, 'startedAt'> {
+interface SessionOptions extends Omit<WatchOptions, 'startedAt'> {
   /** Which clock the senders' timestamps use. */
   readonly clock: SenderClockMode;
   /** The start of the session on the host's monotonic clock, for senders that share that clock. */
@@ -36,7 +36,7 @@ interface SessionOptions extends Omit<WatchSetup, 'startedAt'> {
   /** The size limit of all trace files together, in bytes. */
   readonly most: number;
   /** The state of the previous watch. The new session continues its clock. */
-  readonly earlier: EarlierWatch;
+  readonly earlier: PreviousWatchState;
   readonly listeners: readonly WatchListener[];
 }
 
@@ -53,11 +53,11 @@ const INTERVAL_CHECK_PERIOD_MS: Ms = 60_000;
 const MIN_CLOCK_JUMP_MS: Ms = 1000;
 
 export class WatchSession {
-  readonly watch: Watch;
+  readonly watch: HeartbeatWatcher;
   readonly folder: string;
   readonly ignored = new IgnoredMessageCounter((line, at) => this.watch.note(at, line));
   readonly gate: PeerAdmissionGate;
-  readonly events: EventLog;
+  readonly events: WatchEventLog;
   /** The most recent events, oldest first. */
   readonly recent: WatchEvent[] = [];
   /**
@@ -70,7 +70,7 @@ export class WatchSession {
   #traceProblem: string | undefined;
   readonly #setting: TraceMetadata['setting'];
   readonly #recorder: HeartbeatRecorder;
-  readonly #trace: RollingTrace;
+  readonly #trace: RollingTraceWriter;
   /** The heartbeat interval of most senders. */
   #interval: Ms;
   /**
@@ -84,7 +84,7 @@ export class WatchSession {
     const { interval, folder, keep, most, earlier, clock, origin } = options;
     const { startedAt } = earlier;
     this.folder = folder;
-    this.events = new EventLog(folder);
+    this.events = new WatchEventLog(folder);
     this.#begin = now;
     this.#setting = options.setting;
     this.#interval = earlier.interval ?? interval;
@@ -96,8 +96,8 @@ export class WatchSession {
         this.#trace.forgot({ peer: name, at: this.watch.judgedUntil });
       },
     };
-    this.watch = new Watch({ ...options, startedAt }, [sessionListener, ...options.listeners]);
-    this.#trace = new RollingTrace({
+    this.watch = new HeartbeatWatcher({ ...options, startedAt }, [sessionListener, ...options.listeners]);
+    this.#trace = new RollingTraceWriter({
       folder,
       about: this.#buildHeader('unknown'),
       startedAt,
@@ -240,7 +240,7 @@ export class WatchSession {
     this.#trace.release();
   }
 
-  #buildHeader(sendTimes: 'stamped' | 'unknown'): Rolling['about'] {
+  #buildHeader(sendTimes: 'stamped' | 'unknown'): RollingTraceOptions['about'] {
     return {
       interval: this.#interval,
       sendTimes,
@@ -258,11 +258,11 @@ export class WatchSession {
   }
 
   /** Restores the previous watch's state, and returns the last heartbeat of each peer. */
-  #restore(earlier: EarlierWatch, now: Ms): Map<NodeId, LastHeartbeat> {
+  #restore(earlier: PreviousWatchState, now: Ms): Map<NodeId, LastHeartbeat> {
     const { watch } = this;
     const { recording, suspected } = earlier;
     return watch.runSilently(() => {
-      const lastHeartbeats = recall(watch, earlier);
+      const lastHeartbeats = restoreWatchState(watch, earlier);
       watch.skip({ from: recording?.end ?? now, until: now, interval: this.#interval });
       for (const [peer, date] of suspected) watch.lastHeard(peer, date);
       watch.expire(now);

@@ -13,7 +13,7 @@ import { loadDetector } from '../candidates/load.ts';
 import { resolveCandidateByName } from '../candidates/resolve.ts';
 import { listCurrentAndAlternativeValues } from '../tuning/answer.ts';
 
-export interface WatchedSetting {
+export interface WatchedConfiguration {
   /** A short name for tables and labels: the value of the varied parameter, such as `5s` or `8`. */
   readonly name: string;
   /** Whether this is the current configuration. */
@@ -26,11 +26,11 @@ export interface WatchedSetting {
   create(interval?: Ms, phase?: number): Detector;
 }
 
-export interface WatchedSettings {
+export interface WatchedConfigurations {
   /** The name of the parameter in which the configurations differ, such as `timeout`. */
   readonly param: string;
   /** The configurations, from the fastest to the slowest. */
-  readonly all: readonly WatchedSetting[];
+  readonly all: readonly WatchedConfiguration[];
 }
 
 const DETECTOR_FLAG = 'flag --detector';
@@ -41,11 +41,11 @@ const DEFAULT_NEIGHBOURS_PER_SIDE = 2;
  * that the system accepts.
  * @param eachSide the number of neighbours in each direction
  */
-export async function settingsOfSystem(
+export async function loadSystemNeighbours(
   system: System,
   currentValues: SettingValues,
   eachSide = DEFAULT_NEIGHBOURS_PER_SIDE,
-): Promise<{ interval: Ms; settings: WatchedSettings }> {
+): Promise<{ interval: Ms; settings: WatchedConfigurations }> {
   const options = listCurrentAndAlternativeValues(system, currentValues);
   const currentIndex = options.indexOf(currentValues);
   const neighbours = options.slice(Math.max(0, currentIndex - eachSide), currentIndex + eachSide + 1);
@@ -74,16 +74,16 @@ export async function settingsOfSystem(
  * Builds a detector's current configuration and its neighbours.
  * @param spec the value of `--detector`, such as `fixed:timeout=5s` or `phi`
  */
-export async function settingsAround(spec: string, interval: Ms): Promise<WatchedSettings> {
-  return settingsBeside(await resolveCandidateByName(spec, interval, DETECTOR_FLAG), interval);
+export async function loadDetectorSpecNeighbours(spec: string, interval: Ms): Promise<WatchedConfigurations> {
+  return loadCandidateNeighbours(await resolveCandidateByName(spec, interval, DETECTOR_FLAG), interval);
 }
 
 /** Builds a candidate's configuration and its neighbours in the detector's parameter grid. */
-export async function settingsBeside(
+export async function loadCandidateNeighbours(
   candidate: Candidate,
   interval: Ms,
   eachSide = DEFAULT_NEIGHBOURS_PER_SIDE,
-): Promise<WatchedSettings> {
+): Promise<WatchedConfigurations> {
   const definition = await loadDetector(candidate);
   const grid = definition.grid({ interval }) as Readonly<Record<string, readonly unknown[]>>;
   const numeric = Object.keys(grid).find((name) => typeof candidate.params[name] === 'number');

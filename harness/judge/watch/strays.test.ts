@@ -1,15 +1,15 @@
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { watchSession } from '../../dev/testing/watch-session.ts';
-import { readEvents } from './events.ts';
-import { Metrics } from './metrics.ts';
+import { readWatchEvents } from './events.ts';
+import { WatchMetrics } from './metrics.ts';
 
 const SECOND = 1000;
 const NOON = Date.UTC(2026, 11, 1, 12);
 
 test('strays are never suspected and take no place; a node that comes after them is watched', async () => {
   const folder = temporaryFolder();
-  const metrics = new Metrics(SECOND);
+  const metrics = new WatchMetrics(SECOND);
   const session = await watchSession(folder, NOON, [metrics]);
   const scrape = async (now: number) => {
     metrics.updateSessionMetrics(session);
@@ -23,7 +23,7 @@ test('strays are never suspected and take no place; a node that comes after them
     session.gate.forgetSilent(second * SECOND);
     if (second === 100) expect(await scrape(second * SECOND)).toContain('flatline_newcomers 2000');
   }
-  expect(readEvents(folder).map(({ peer, what }) => `${peer} ${what}`)).toEqual([
+  expect(readWatchEvents(folder).map(({ peer, what }) => `${peer} ${what}`)).toEqual([
     'flatline note',
     'db1 suspected',
   ]);
@@ -75,7 +75,7 @@ test('after a restart, new senders do not take the places of peers that are late
 });
 
 test('a machine that was suspended counts as paused', async () => {
-  const metrics = new Metrics(SECOND);
+  const metrics = new WatchMetrics(SECOND);
   const session = await watchSession(temporaryFolder(), NOON, [metrics]);
   session.checkSystemClock(SECOND, NOON + 301 * SECOND);
   expect(await metrics.text(session.watch, SECOND)).toContain('flatline_observer_pause_seconds_total 300\n');

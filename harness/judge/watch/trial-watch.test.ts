@@ -5,7 +5,7 @@ import { plan } from '../../dev/testing/scenarios.ts';
 import { writeTrial } from '../../dev/testing/trials.ts';
 import { JournalWriter, RECORD_KIND } from '../../trace/journal.ts';
 import type { WatchEvent } from './peer.ts';
-import { settingsOfRun, TrialWatch } from './trial-watch.ts';
+import { LiveTrialWatcher, loadRunConfigurations } from './trial-watch.ts';
 
 const trial = plan({
   truth: { partitioned: 'suspect' },
@@ -29,8 +29,8 @@ const candidates = [
 
 async function watchIn(folder: string) {
   const events: WatchEvent[] = [];
-  const settings = (await settingsOfRun(candidates, interval))!;
-  const watch = new TrialWatch(folder, trial, settings, 0, () => ({
+  const settings = (await loadRunConfigurations(candidates, interval))!;
+  const watch = new LiveTrialWatcher(folder, trial, settings, 0, () => ({
     event: (event) => void events.push(event),
   }));
   return { events, watch };

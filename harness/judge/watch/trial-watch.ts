@@ -18,17 +18,17 @@ import { JournalReader, RECORD_KIND } from '../../trace/journal.ts';
 import type { TimeSpan } from '../../trace/timeline.ts';
 import { isScoredByReplay } from '../candidates/kinds.ts';
 import { loadDetector } from '../candidates/load.ts';
-import type { WatchedSettings } from './settings.ts';
-import { Watch, type WatchListener } from './watch.ts';
+import type { WatchedConfigurations } from './settings.ts';
+import { HeartbeatWatcher, type WatchListener } from './watch.ts';
 
 /**
  * Converts a run's candidates into configurations to watch, with the first one marked as current. Returns
  * undefined if no detector runs in the observers.
  */
-export async function settingsOfRun(
+export async function loadRunConfigurations(
   candidates: readonly Candidate[],
   interval: Ms,
-): Promise<WatchedSettings | undefined> {
+): Promise<WatchedConfigurations | undefined> {
   const running = candidates.filter((candidate) => !isScoredByReplay(candidate));
   const all = running.map(async (candidate, i) => {
     const definition = await loadDetector(candidate);
@@ -56,8 +56,8 @@ function createGuardedDetector(create: () => Detector): Detector {
   };
 }
 
-/** Follows the journals of a live trial, with one `Watch` per observer. */
-export class TrialWatch {
+/** Follows the journals of a live trial, with one `HeartbeatWatcher` per observer. */
+export class LiveTrialWatcher {
   readonly #folder: string;
   readonly #plan: TrialPlan;
   readonly #observers: Observer[];
@@ -67,7 +67,7 @@ export class TrialWatch {
   constructor(
     folder: string,
     plan: TrialPlan,
-    settings: WatchedSettings,
+    settings: WatchedConfigurations,
     startedAt: number,
     listenerOf: (observer: NodeId) => WatchListener,
   ) {
@@ -76,7 +76,7 @@ export class TrialWatch {
     const { interval } = plan.scenario.heartbeat;
     this.#observers = [...new Set(plan.links.map(({ to }) => to))].map((name) => ({
       name,
-      watch: new Watch({ settings, interval, startedAt }, [listenerOf(name)]),
+      watch: new HeartbeatWatcher({ settings, interval, startedAt }, [listenerOf(name)]),
       incarnation: 0,
       read: 0,
     }));
@@ -143,7 +143,7 @@ export class TrialWatch {
 
 interface Observer {
   readonly name: NodeId;
-  readonly watch: Watch;
+  readonly watch: HeartbeatWatcher;
   incarnation: number;
   /** The number of records already read from the current incarnation's journal. */
   read: number;

@@ -7,9 +7,9 @@ import { formatDuration } from '../../base/util/format-time.ts';
 import { DAY } from '../../base/util/units.ts';
 import type { RecordedHeartbeat } from '../../trace/record/recorder.ts';
 import { type ListeningBreak, PauseCompensator } from '../../trace/without-pauses.ts';
-import { SenderPace } from './pace.ts';
-import { PeerWatch, type WatchEvent } from './peer.ts';
-import type { WatchedSettings } from './settings.ts';
+import { SenderIntervalEstimator } from './pace.ts';
+import { type WatchEvent, WatchedPeer } from './peer.ts';
+import type { WatchedConfigurations } from './settings.ts';
 
 /**
  * Receives a watch's events. The screen, piped output, Prometheus metrics and the event log all listen
@@ -20,11 +20,11 @@ export interface WatchListener {
   gap?(peer: NodeId, gap: Ms): void;
   paused?(from: Ms, length: Ms): void;
   /** Called when the watch stops tracking a peer. */
-  forgot?(peer: PeerWatch): void;
+  forgot?(peer: WatchedPeer): void;
 }
 
-export interface WatchSetup {
-  readonly settings: WatchedSettings;
+export interface WatchOptions {
+  readonly settings: WatchedConfigurations;
   readonly interval: Ms;
   /** Whether senders may use any heartbeat interval, instead of being downsampled to `interval`. */
   readonly anyInterval?: boolean | undefined;
@@ -38,20 +38,20 @@ export interface WatchSetup {
 }
 
 interface Sender {
-  readonly pace: SenderPace;
+  readonly pace: SenderIntervalEstimator;
   incarnation: number;
   readonly unpaused: PauseCompensator;
   /** The peer's previous tracker, whose counts carry over after the estimated interval changed. */
-  before?: PeerWatch | undefined;
+  before?: WatchedPeer | undefined;
 }
 
 /**
  * Tracks a set of peers from their heartbeats, and reports suspicions, false positives and near misses to its
  * listeners.
  */
-export class Watch {
-  readonly peers = new Map<NodeId, PeerWatch>();
-  readonly settings: WatchedSettings;
+export class HeartbeatWatcher {
+  readonly peers = new Map<NodeId, WatchedPeer>();
+  readonly settings: WatchedConfigurations;
   readonly interval: Ms;
   readonly #anyInterval: boolean;
   readonly #forgetAfter: Ms;
@@ -70,7 +70,7 @@ export class Watch {
   /** Whether an earlier watch's heartbeats are being replayed, in which case listeners are not notified. */
   #isRestoring = false;
 
-  constructor(setup: WatchSetup, listeners: readonly WatchListener[]) {
+  constructor(setup: WatchOptions, listeners: readonly WatchListener[]) {
     const { settings, interval, anyInterval = false, startedAt, forget = DAY } = setup;
     this.settings = settings;
     this.interval = interval;
@@ -212,7 +212,7 @@ export class Watch {
   }
 
   /** Converts a time on the watch's clock to the peer's clock, which excludes pauses of flatline. */
-  timeOf({ name }: PeerWatch, now: Ms): Ms {
+  timeOf({ name }: WatchedPeer, now: Ms): Ms {
     return this.#senders.get(name)!.unpaused.time(now);
   }
 
@@ -220,23 +220,23 @@ export class Watch {
    * Returns how long a peer has been silent. For a suspected peer this includes pauses of flatline, because a
    * crashed peer stays down during them.
    */
-  silenceOf(peer: PeerWatch, now: Ms): Ms {
+  silenceOf(peer: WatchedPeer, now: Ms): Ms {
     return peer.isSuspected ? this.dateOf(now) - peer.lastDate : this.timeOf(peer, now) - peer.lastAt;
   }
 
   #getOrCreateSender(name: NodeId): Sender {
     const existing = this.#senders.get(name);
     if (existing) return existing;
-    const pace = new SenderPace(this.interval, this.#anyInterval ? undefined : this.interval);
+    const pace = new SenderIntervalEstimator(this.interval, this.#anyInterval ? undefined : this.interval);
     const sender = { pace, incarnation: 0, unpaused: new PauseCompensator(this.interval) };
     if (this.#latestBreak) sender.unpaused.skip(this.#latestBreak);
     this.#senders.set(name, sender);
     return sender;
   }
 
-  #addPeer(name: NodeId, { pace, before, unpaused }: Sender): PeerWatch {
+  #addPeer(name: NodeId, { pace, before, unpaused }: Sender): WatchedPeer {
     const peerInterval = this.#anyInterval || pace.isTooSlow ? pace.interval : undefined;
-    const peer = new PeerWatch(name, this.settings.all, peerInterval ?? this.interval, {
+    const peer = new WatchedPeer(name, this.settings.all, peerInterval ?? this.interval, {
       dateOf: (time) => this.dateOf(time + unpaused.behind),
       tell: (event) => this.emit(event),
       gap: (gap) => {

@@ -5,14 +5,14 @@
 import type { Ms, NodeId } from '../../base/model.ts';
 import type { System } from '../../catalogue/systems/model/define.ts';
 import type { HeartbeatFields } from '../../trace/record/receiver.ts';
-import { type LineListener, LineReader } from './lines.ts';
-import type { What } from './peer.ts';
+import { type HeartbeatLineListener, HeartbeatLineParser } from './lines.ts';
+import type { WatchEventKind } from './peer.ts';
 import type { WatchSession } from './session.ts';
 
-export class WatchedFile implements LineListener {
+export class HeartbeatFileInput implements HeartbeatLineListener {
   readonly #name: string;
   readonly #session: WatchSession;
-  readonly #reader: LineReader;
+  readonly #reader: HeartbeatLineParser;
   readonly #peers = new Set<NodeId>();
   /** The arrival time of the line being parsed. */
   #at: Ms = 0;
@@ -21,7 +21,7 @@ export class WatchedFile implements LineListener {
   constructor(name: string, session: WatchSession, system: System | undefined) {
     this.#name = name;
     this.#session = session;
-    this.#reader = new LineReader(name, system, this);
+    this.#reader = new HeartbeatLineParser(name, system, this);
   }
 
   head(lines: readonly string[]): void {
@@ -60,7 +60,7 @@ export class WatchedFile implements LineListener {
     this.#session.watch.forget(peer, this.#at);
   }
 
-  decided(peer: NodeId, what: What, silence = 0): void {
+  decided(peer: NodeId, what: WatchEventKind, silence = 0): void {
     const { watch } = this.#session;
     watch.emit({ what, peer, at: watch.dateOf(this.#at), silence, left: 0, missing: 0 });
   }

@@ -3,21 +3,21 @@ import { expect, test } from 'vitest';
 import type { Ms } from '../../base/model.ts';
 import { temporaryFolder } from '../../dev/testing/projects.ts';
 import { writeWatched } from '../../dev/testing/watched.ts';
-import { FolderLock } from './lock.ts';
-import { earlierWatch } from './recall.ts';
+import { WatchFolderLock } from './lock.ts';
+import { loadPreviousWatch } from './recall.ts';
 import { WatchSession } from './session.ts';
-import { settingsAround } from './settings.ts';
-import { aboutRecording, isRecording, WatchedRecording } from './watched-recording.ts';
+import { loadDetectorSpecNeighbours } from './settings.ts';
+import { isWatchFolder, readNewestTraceHeader, WatchFolderFollower } from './watched-recording.ts';
 
 const SECOND: Ms = 1000;
 const START = Date.UTC(2026, 11, 1, 12);
 
 test('another watch sees whom the first one suspects, before the next heartbeats are saved', async () => {
   const folder = temporaryFolder();
-  expect(isRecording(folder)).toBe(false);
-  const setup = { settings: await settingsAround('fixed:timeout=4s', SECOND), interval: SECOND };
+  expect(isWatchFolder(folder)).toBe(false);
+  const setup = { settings: await loadDetectorSpecNeighbours('fixed:timeout=4s', SECOND), interval: SECOND };
   const setting = { detector: 'fixed:timeout=4s' };
-  const earlier = earlierWatch(folder, START, 1e9);
+  const earlier = loadPreviousWatch(folder, START, 1e9);
   const session = new WatchSession(
     {
       ...setup,
@@ -40,10 +40,10 @@ test('another watch sees whom the first one suspects, before the next heartbeats
   };
   hear(['db1', 'db2'], 0, 30);
   session.save();
-  expect(isRecording(folder)).toBe(true);
-  expect(aboutRecording(folder).setting).toEqual(setting);
+  expect(isWatchFolder(folder)).toBe(true);
+  expect(readNewestTraceHeader(folder).setting).toEqual(setting);
 
-  const recording = new WatchedRecording(folder, setup, START);
+  const recording = new WatchFolderFollower(folder, setup, START);
   expect(recording.update(START + 30 * SECOND)).toEqual([]);
   expect([...recording.watch!.peers.keys()]).toEqual(['db1', 'db2']);
   expect(recording.heardUntil).toBe(29.5 * SECOND);
@@ -63,15 +63,15 @@ test('another watch sees whom the first one suspects, before the next heartbeats
 
 test('a recording that has ended says nothing about its peers', async () => {
   const folder = temporaryFolder();
-  const setup = { settings: await settingsAround('fixed:timeout=4s', SECOND), interval: SECOND };
+  const setup = { settings: await loadDetectorSpecNeighbours('fixed:timeout=4s', SECOND), interval: SECOND };
   const saved = Date.now();
   writeWatched(folder, { startedAt: saved - 60 * SECOND, length: 60 * SECOND, peers: ['db1'] });
-  const recording = new WatchedRecording(folder, setup, saved);
+  const recording = new WatchFolderFollower(folder, setup, saved);
   const textsAt = (date: number) => recording.update(date).map(({ text }) => text);
   expect(textsAt(saved)).toEqual([]);
   expect(textsAt(saved + 40 * SECOND)).toEqual([expect.stringMatching(/^stopped recording/)]);
   expect(recording.isOver).toBe(true);
-  const lock = new FolderLock(folder, saved + 50 * SECOND);
+  const lock = new WatchFolderLock(folder, saved + 50 * SECOND);
   expect(textsAt(saved + 60 * SECOND)).toEqual(['resumed recording']);
   lock.release();
   rmSync(folder, { recursive: true });

@@ -9,12 +9,12 @@ import { sumBy } from '../../base/stats/arrays.ts';
 import { DAY } from '../../base/util/units.ts';
 import { TraceFileReader } from '../../trace/read.ts';
 import type { TraceMetadata } from '../../trace/trace.ts';
-import { EVENTS_FILE, readEvents } from './events.ts';
-import { FRESH, LOCK_FILE } from './lock.ts';
+import { EVENTS_FILE, readWatchEvents } from './events.ts';
+import { LOCK_EXPIRY_MS, WATCH_LOCK_FILE } from './lock.ts';
 import type { WatchEvent } from './peer.ts';
-import { earlierWatch, recall, suspectedIn } from './recall.ts';
-import { tracesOfDays } from './rolling-trace.ts';
-import { Watch, type WatchSetup } from './watch.ts';
+import { loadPreviousWatch, readSuspectedPeers, restoreWatchState } from './recall.ts';
+import { listDailyTraces } from './rolling-trace.ts';
+import { HeartbeatWatcher, type WatchOptions } from './watch.ts';
 
 /**
  * Throttles rereading: the next read waits 1 ms for every this many heartbeats. Reading them takes about a
@@ -23,21 +23,23 @@ import { Watch, type WatchSetup } from './watch.ts';
 const HEARTBEATS_PER_WAIT_MS = 40;
 
 /** Whether a path is a directory that contains the daily traces of a watch. */
-export function isRecording(path: string): boolean {
-  return statSync(path, { throwIfNoEntry: false })?.isDirectory() === true && tracesOfDays(path).length > 0;
+export function isWatchFolder(path: string): boolean {
+  return (
+    statSync(path, { throwIfNoEntry: false })?.isDirectory() === true && listDailyTraces(path).length > 0
+  );
 }
 
 /** Reads the header of the newest trace in a directory, which must contain a trace. */
-export function aboutRecording(folder: string): TraceMetadata {
+export function readNewestTraceHeader(folder: string): TraceMetadata {
   const file = new TraceFileReader(findNewestTrace(folder)!);
   file.close();
   return file.about;
 }
 
-export class WatchedRecording {
+export class WatchFolderFollower {
   readonly folder: string;
-  readonly #setup: Omit<WatchSetup, 'startedAt'>;
-  #watch: Watch | undefined;
+  readonly #setup: Omit<WatchOptions, 'startedAt'>;
+  #watch: HeartbeatWatcher | undefined;
   /** The end of the saved heartbeats, on the followed watch's clock. Nothing is known about later times. */
   heardUntil: Ms = 0;
   /**
@@ -57,14 +59,14 @@ export class WatchedRecording {
   #reportedUntil: number;
 
   /** @param since only events after this time are reported, in ms since 1970 */
-  constructor(folder: string, setup: Omit<WatchSetup, 'startedAt'>, since: number) {
+  constructor(folder: string, setup: Omit<WatchOptions, 'startedAt'>, since: number) {
     this.folder = folder;
     this.#setup = setup;
     this.#reportedUntil = since;
   }
 
   /** The state that was rebuilt from the saved heartbeats. Undefined before the first update. */
-  get watch(): Watch | undefined {
+  get watch(): HeartbeatWatcher | undefined {
     return this.#watch;
   }
 
@@ -87,9 +89,11 @@ export class WatchedRecording {
       this.savedAt = savedAt;
       this.#size = size;
       this.#hasUnreadData = true;
-      newEvents = readEvents(this.folder, this.#reportedUntil).filter(({ at }) => at > this.#reportedUntil);
+      newEvents = readWatchEvents(this.folder, this.#reportedUntil).filter(
+        ({ at }) => at > this.#reportedUntil,
+      );
       this.#reportedUntil = newEvents.at(-1)?.at ?? this.#reportedUntil;
-      this.suspected = suspectedIn(this.folder, date - DAY);
+      this.suspected = readSuspectedPeers(this.folder, date - DAY);
     }
     if (this.#hasUnreadData && date >= this.#nextReadDate) this.#read(date);
     return [...newEvents, ...change];
@@ -97,10 +101,10 @@ export class WatchedRecording {
 
   /** Rebuilds the watch from the heartbeats that have been saved so far. */
   #read(date: number): void {
-    const earlier = earlierWatch(this.folder, date, DAY);
+    const earlier = loadPreviousWatch(this.folder, date, DAY);
     const { startedAt, recording, suspected } = earlier;
-    const watch = new Watch({ ...this.#setup, startedAt }, []);
-    recall(watch, earlier);
+    const watch = new HeartbeatWatcher({ ...this.#setup, startedAt }, []);
+    restoreWatchState(watch, earlier);
     this.heardUntil = recording?.end ?? 0;
     for (const [peer, last] of suspected) watch.lastHeard(peer, last);
     watch.expire(this.heardUntil);
@@ -112,8 +116,8 @@ export class WatchedRecording {
 
   /** Returns a note if the followed watch has stopped or resumed since the last call. */
   #checkLiveness(date: number, savedAt: number): WatchEvent[] {
-    const renewed = statSync(join(this.folder, LOCK_FILE), { throwIfNoEntry: false })?.mtimeMs ?? 0;
-    const isOver = date - Math.max(savedAt, renewed) > FRESH;
+    const renewed = statSync(join(this.folder, WATCH_LOCK_FILE), { throwIfNoEntry: false })?.mtimeMs ?? 0;
+    const isOver = date - Math.max(savedAt, renewed) > LOCK_EXPIRY_MS;
     if (isOver === this.isOver) return [];
     this.isOver = isOver;
     const text = isOver ? 'stopped recording: the state of its peers is unknown' : 'resumed recording';
@@ -122,5 +126,5 @@ export class WatchedRecording {
 }
 
 function findNewestTrace(folder: string): string | undefined {
-  return existsSync(folder) ? tracesOfDays(folder).at(-1) : undefined;
+  return existsSync(folder) ? listDailyTraces(folder).at(-1) : undefined;
 }

@@ -4,7 +4,7 @@ import { poissonInterval } from '../../../harness/base/stats/intervals.ts';
 import { result, withCrashes } from '../../../harness/dev/testing/results.ts';
 import { deriveFindings } from '../../../harness/judge/scoring/findings.ts';
 import { groupScenarios } from '../../../harness/judge/scoring/summary.ts';
-import { headlineOf } from '../../findings.ts';
+import { formatRunHeadline } from '../../findings.ts';
 import { renderBudgetStatement } from '../../html/run/budget-selector.ts';
 import { buildTradeoffData } from './data.ts';
 
@@ -31,7 +31,7 @@ function shown(falsePositivesOfFaster: number) {
   const run = { ...result, scenarios: [{ ...scenario, invalid: [], rows }] };
   const group = groupScenarios(run.scenarios)[0]!;
   return {
-    headline: headlineOf({ ...run, findings: deriveFindings(run) }),
+    headline: formatRunHeadline({ ...run, findings: deriveFindings(run) }),
     view: buildTradeoffData(group, [1]).views[0]!,
     statement: renderBudgetStatement(group).text,
   };

@@ -29,11 +29,11 @@ import {
   isRunTooShortToChoose,
 } from '../../../harness/judge/scoring/within-budget.ts';
 import {
-  showByteRate,
-  showExposure,
-  showFalsePositiveRate,
-  showHeartbeatInterval,
-  showRateInterval,
+  formatByteRate,
+  formatFalsePositiveRate,
+  formatHeartbeatInterval,
+  formatObservedLinkTime,
+  formatRateConfidenceInterval,
 } from '../../quantities.ts';
 import type { HeartbeatIntervalPoint } from './frontier.ts';
 import type { FalsePositiveBudgetView, TradeoffData, TradeoffPoint } from './model.ts';
@@ -76,7 +76,7 @@ export function buildTradeoffData(group: ScenarioGroup, budgets: readonly number
     points,
     // The highlighted curve stays that of the run's own choice for every budget. Only the ring moves.
     views: budgets.map((budget) => ({ ...buildBudgetView(group, budget), highlighted })),
-    unobservable: `too rare to rule out in ${showExposure(group.observedTime)}`,
+    unobservable: `too rare to rule out in ${formatObservedLinkTime(group.observedTime)}`,
   };
 }
 
@@ -125,12 +125,12 @@ function buildPoint(
   const time = getDetectionTimeStatistic(setting, statistic);
   const flaw = describeFlaw(setting);
   const isOffCurve = !setting.isComparable || setting.unnoticed > 0 || hasPersistentSuspicion(setting);
-  const interval = showRateInterval(setting.perHour);
+  const interval = formatRateConfidenceInterval(setting.perHour);
   const values = [
     ...(hasDetectionTimes({ configurations: [setting] })
       ? [`${statistic} ${time === null ? 'unknown' : formatMeasuredSeconds(time)}`]
       : []),
-    `${showFalsePositiveRate(setting.perHour)}/link-hour${interval && ` (${interval})`}`,
+    `${formatFalsePositiveRate(setting.perHour)}/link-hour${interval && ` (${interval})`}`,
     ...(flaw === undefined ? [] : [flaw]),
   ];
   return {
@@ -254,7 +254,7 @@ export function buildTrafficTradeoffData(
     const value = bytesPerSecond(setting);
     if (value === undefined) return [];
     return [
-      { ...tradeoff.points[index]!, y: { value }, description: `${setting.name}: ${showByteRate(value)}` },
+      { ...tradeoff.points[index]!, y: { value }, description: `${setting.name}: ${formatByteRate(value)}` },
     ];
   });
   const amounts = points.map(({ y }) => y.value);
@@ -263,7 +263,7 @@ export function buildTrafficTradeoffData(
     ...view,
     choices: choices.map(({ id }) => {
       const value = points.find((point) => point.id === id)?.y.value;
-      return { id, ...(value !== undefined && { note: showByteRate(value) }) };
+      return { id, ...(value !== undefined && { note: formatByteRate(value) }) };
     }),
     hollow: group.configurations
       .filter(({ perHour }) => (perHour.low ?? 0) > budget!)
@@ -296,8 +296,8 @@ export function buildHeartbeatIntervalPoints(
     const caveat = describeCaveat(point);
     return [
       {
-        title: `every ${showHeartbeatInterval(interval)}`,
-        details: [`${formatMeasuredSeconds(time)} for ${showByteRate(traffic)}`, setting.name],
+        title: `every ${formatHeartbeatInterval(interval)}`,
+        details: [`${formatMeasuredSeconds(time)} for ${formatByteRate(traffic)}`, setting.name],
         seconds: time / 1000,
         bytesPerSecond: traffic,
         ...(caveat !== undefined && { caveat }),

@@ -16,7 +16,7 @@ import {
   getDetectionTimeStatistic,
   hasDetectionTimes,
 } from '../../charts/tradeoff/data.ts';
-import { showFalsePositiveRate, showNumber } from '../../quantities.ts';
+import { formatFalsePositiveRate, formatRoundedNumber } from '../../quantities.ts';
 import { type Html, html } from '../markup.ts';
 import {
   budgetRadioId,
@@ -34,7 +34,7 @@ export function renderBudgetSelector(groups: readonly ScenarioGroup[]): Html {
   const groupBudgets = [...new Set(groups.map(resolveFalsePositiveBudget))];
   const isShared = groupBudgets.length === 1;
   const labels = isShared
-    ? listSelectableBudgets(groupBudgets[0]!).map(showNumber)
+    ? listSelectableBudgets(groupBudgets[0]!).map(formatRoundedNumber)
     : SELECTABLE_BUDGET_FACTORS.map((factor) => `×${factor}`);
   const buttons = labels.map((label, index) => {
     const state = index === DEFAULT_BUDGET_INDEX ? html`checked` : html`class="other"`;
@@ -64,7 +64,7 @@ function renderBudgetChoice(group: ScenarioGroup, budget: number): Html {
   if (verdict === 'over budget') {
     const worst = describeWorstScenario(setting, budget);
     const rate =
-      (perHour.low ?? 0) > budget || !worst ? `${showFalsePositiveRate(perHour)} per link-hour` : worst;
+      (perHour.low ?? 0) > budget || !worst ? `${formatFalsePositiveRate(perHour)} per link-hour` : worst;
     return group.configurations.length === 1
       ? html`<b class="bad">Over budget:</b> ${name} has ${rate}.`
       : html`<b class="bad">None is within budget.</b> The closest eligible configuration, ${name}, has ${rate}.`;
@@ -72,7 +72,7 @@ function renderBudgetChoice(group: ScenarioGroup, budget: number): Html {
   if (verdict === 'undecided') {
     const isBoundOverBudget = typeof perHour.high === 'number' && perHour.high > budget;
     const reason = isBoundOverBudget
-      ? `may have up to ${showNumber(perHour.high!)} per link-hour`
+      ? `may have up to ${formatRoundedNumber(perHour.high!)} per link-hour`
       : 'may be within budget';
     return html`<b>This run is too short to decide:</b> ${name} ${reason}.`;
   }
@@ -125,6 +125,6 @@ function describeWorstScenario({ rows }: ConfigurationSummary, budget: number): 
     .filter(({ row }) => (row.figures.perHour.low ?? 0) > budget)
     .sort((a, b) => b.row.figures.perHour.value! - a.row.figures.perHour.value!);
   return (
-    worst && `${showFalsePositiveRate(worst.row.figures.perHour)} per link-hour in ${worst.scenario.name}`
+    worst && `${formatFalsePositiveRate(worst.row.figures.perHour)} per link-hour in ${worst.scenario.name}`
   );
 }

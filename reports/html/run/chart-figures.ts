@@ -23,8 +23,8 @@ import { buildIntervalFrontierPlot } from '../../charts/tradeoff/frontier.ts';
 import { buildDetectorLaneLayers } from '../../charts/tradeoff/lanes.ts';
 import type { PlotSize, TradeoffData } from '../../charts/tradeoff/model.ts';
 import { buildScatterPlot } from '../../charts/tradeoff/scatter.ts';
-import { showHeartbeatInterval } from '../../quantities.ts';
-import { fewOf } from '../../text.ts';
+import { formatHeartbeatInterval } from '../../quantities.ts';
+import { formatAbbreviatedList } from '../../text.ts';
 import { type Html, html } from '../markup.ts';
 import { listSelectableBudgets, renderForEachBudget } from './budget.ts';
 import { formatWithThousandsSeparators } from './page.ts';
@@ -154,8 +154,8 @@ export async function renderIntervalFrontierFigure(
   const overBudgetNote = renderForEachBudget('span', runBudget, (budget) => {
     const intervals = computeIntervalFrontier(sweep, budget)
       .filter(({ verdict }) => verdict === 'over budget' || verdict === 'none eligible')
-      .map(({ interval }) => showHeartbeatInterval(interval));
-    return html`${intervals.length > 0 && html`<b class="bad">none within budget at ${fewOf(intervals)}</b>`}`;
+      .map(({ interval }) => formatHeartbeatInterval(interval));
+    return html`${intervals.length > 0 && html`<b class="bad">none within budget at ${formatAbbreviatedList(intervals)}</b>`}`;
   });
   const pointDescriptions = buildHeartbeatIntervalPoints(sweep, runBudget).map(({ title, details, caveat }) =>
     [title, ...details, ...(caveat === undefined ? [] : [caveat])].join(', '),
@@ -187,7 +187,7 @@ function describeConditions({ scenarios, cluster, configurations }: ScenarioGrou
     cluster === 'real' ? 'live' : cluster,
     ...(hasOwnIntervals
       ? []
-      : [`a heartbeat every ${showHeartbeatInterval(interval).replace(' ', '\u00a0')}`]),
+      : [`a heartbeat every ${formatHeartbeatInterval(interval).replace(' ', '\u00a0')}`]),
   ];
   return `${conditions.join(', ')}.`;
 }
@@ -202,7 +202,7 @@ function formatTimeAxisTitle(group: ScenarioGroup): string {
 }
 
 function formatAltText(quantity: string, { points }: TradeoffData): string {
-  const curves = fewOf(listCurveNames(points));
+  const curves = formatAbbreviatedList(listCurveNames(points));
   return `${quantity} against detection time for ${pluralize(points.length, 'configuration')} of ${curves}. The tables below have the values.`;
 }
 

@@ -13,7 +13,7 @@ import {
 } from '../../charts/tradeoff/data.ts';
 import { hasZeroYValue } from '../../charts/tradeoff/frame.ts';
 import type { TradeoffData } from '../../charts/tradeoff/model.ts';
-import { showHeartbeatInterval } from '../../quantities.ts';
+import { formatHeartbeatInterval } from '../../quantities.ts';
 import { type Html, html } from '../markup.ts';
 import { listSelectableBudgets } from './budget.ts';
 import { renderBudgetSelector, renderBudgetStatement } from './budget-selector.ts';
@@ -103,7 +103,7 @@ async function renderOtherIntervals({ groups, main }: HeartbeatIntervalSweep): P
   const details = others.map(async (group) => {
     const data = buildTradeoffData(group, listSelectableBudgets(resolveFalsePositiveBudget(group)));
     const figure = await renderTradeoffChartFigure(group, data, { level: 3, isAlone: false });
-    const interval = showHeartbeatInterval(group.scenarios[0]!.interval);
+    const interval = formatHeartbeatInterval(group.scenarios[0]!.interval);
     return html`<details><summary>The trade-off with a heartbeat every ${interval}</summary>${renderBudgetStatement(group)}<div class="chart-row">${figure}</div></details>`;
   });
   return html`${await Promise.all(details)}`;

@@ -1,16 +1,16 @@
 /** The section of the run page that lists the checks that did not pass, directly below the headline. */
-import { checksOf, showTally } from '../../checks.ts';
+import { formatCheckTally, listReportedChecks } from '../../checks.ts';
 import { buildUnpassedCheckBlocks } from '../../sections/checks.ts';
 import { renderHtmlBlocks } from '../blocks.ts';
 import { type Html, html } from '../markup.ts';
 import type { RunPageContext } from './page.ts';
 
 export async function renderChecksSection({ result }: RunPageContext): Promise<Html> {
-  const checks = checksOf(result);
+  const checks = listReportedChecks(result);
   const notPassed = buildUnpassedCheckBlocks(checks);
   if (checks.length === 0) return html``;
   if (notPassed.length === 0) return html`<p class="passed">All ${checks.length} checks passed.</p>`;
   return html`<section class="checks" aria-labelledby="checks:"><h2 id="checks:">Checks that did not pass</h2>
-<p class="say">${showTally(checks.map(({ check }) => check))}.</p>
+<p class="say">${formatCheckTally(checks.map(({ check }) => check))}.</p>
 ${await renderHtmlBlocks(notPassed)}</section>`;
 }

@@ -6,22 +6,22 @@ import type { Ms } from '../../../harness/base/model.ts';
 import type { Failover } from '../../../harness/base/result.ts';
 import { findMax } from '../../../harness/base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../../harness/base/util/format-time.ts';
-import { failoversIn, storyText, struckText } from '../../failovers.ts';
+import { collectValidFailovers, describeFailoverTimeline, describeInjectedFault } from '../../failovers.ts';
 import { type Html, html } from '../markup.ts';
 import type { RunPageContext } from './page.ts';
 
 /** Renders the failover timeline. Returns undefined if no fault interrupted writes or changed the leader. */
 export function renderFailoverSection({ result }: RunPageContext): Html | undefined {
-  const failovers = failoversIn(result);
+  const failovers = collectValidFailovers(result);
   const shown = findMedianFailover(failovers);
   if (!shown) return undefined;
   const others = failovers.filter((failover) => failover !== shown);
   const recoveryTime = getWriteRecoveryTime(shown);
   const recoverySentence =
     recoveryTime === undefined ? '' : ` Writes recovered after ${formatMeasuredSeconds(recoveryTime)}.`;
-  return html`<section aria-labelledby="failover:"><h2 id="failover:">${struckText(shown)}.${recoverySentence}</h2>
+  return html`<section aria-labelledby="failover:"><h2 id="failover:">${describeInjectedFault(shown)}.${recoverySentence}</h2>
 ${renderTimeline(shown)}
-${others.length > 0 && html`<details><summary>${others.length} more</summary><ul class="also">${others.map((failover) => html`<li>${storyText(failover)}</li>`)}</ul></details>`}</section>`;
+${others.length > 0 && html`<details><summary>${others.length} more</summary><ul class="also">${others.map((failover) => html`<li>${describeFailoverTimeline(failover)}</li>`)}</ul></details>`}</section>`;
 }
 
 /**
@@ -55,7 +55,7 @@ function renderTimeline(failover: Failover): Html {
   const lanes = [
     renderLane(node, [
       renderBar('up', from, 0, 'up'),
-      renderBar('down', 0, until, struckText(failover).slice(node.length + 1)),
+      renderBar('down', 0, until, describeInjectedFault(failover).slice(node.length + 1)),
     ]),
     ...(noticed === undefined
       ? []
@@ -96,7 +96,7 @@ function renderTimeline(failover: Failover): Html {
         ]
       : []),
   ];
-  return html`<figure class="moment"><div role="img" aria-label="${storyText(failover)}" style="--zero:${toPercent(0)}%">
+  return html`<figure class="moment"><div role="img" aria-label="${describeFailoverTimeline(failover)}" style="--zero:${toPercent(0)}%">
 ${lanes}<div class="axis"><b></b><span>${computeTicks(until).map((tick) => html`<i style="left:${toPercent(tick)}%">${tick === 0 ? 'fault' : `+${tick / 1000} s`}</i>`)}</span><em></em></div></div></figure>`;
 }
 

@@ -7,10 +7,15 @@ import type { Incident, Row, ScenarioResult } from '../../../harness/base/result
 import { formatMeasuredSeconds } from '../../../harness/base/util/format-time.ts';
 import { pluralize } from '../../../harness/base/util/text.ts';
 import type { ConfigurationSummary } from '../../../harness/judge/scoring/summary.ts';
-import { clockFrom } from '../../incident/clock.ts';
-import { explainCommand } from '../../incident/command.ts';
-import { barsOf, type IncidentBar, lostIn, scaleOf } from '../../incident/picture.ts';
-import { incidentWords, pictureTitle } from '../../incident/words.ts';
+import { createIncidentTimeFormatter } from '../../incident/clock.ts';
+import { buildExplainCommandLine } from '../../incident/command.ts';
+import {
+  buildTimelineSegments,
+  computeTimelineScale,
+  findLostHeartbeatTimes,
+  type TimelineSegment,
+} from '../../incident/picture.ts';
+import { describeIncident, formatTimelineTitle } from '../../incident/words.ts';
 import { type Html, html } from '../markup.ts';
 import type { RunPageContext } from './page.ts';
 
@@ -33,7 +38,7 @@ export function renderFalsePositivesSection(page: RunPageContext): Html {
   const shown = selectRoundRobin(eventsByConfiguration);
   if (shown.length === 0) return html``;
   const omittedCount = eventsByConfiguration.length - new Set(shown.map(({ setting }) => setting)).size;
-  const command = explainCommand(page.result, eventsByConfiguration[0]![0]!.setting.label);
+  const command = buildExplainCommandLine(page.result, eventsByConfiguration[0]![0]!.setting.label);
   return html`<section class="mistakes" aria-labelledby="mistakes:"><h2 id="mistakes:">Longest false positives</h2>
 <p class="say">Shown for ${omittedCount > 0 ? pluralize(eventsByConfiguration.length - omittedCount, 'configuration') : 'each configuration'}.${command && html` To explain another false positive, run this command with a different <code>-d</code>, <code>--peer</code> or <code>--at</code>: <code>${command}</code>`}</p>
 ${shown.map((falsePositive) => renderFalsePositive(falsePositive, page))}</section>`;
@@ -66,10 +71,12 @@ function renderFalsePositive(
   { result }: RunPageContext,
 ): Html {
   const { trial, lasted, incident } = longest;
-  const clock = clockFrom(undefined, incident.interval, trial);
-  const explanation = incidentWords(incident, { title: setting.name, param: '', today: '' }, clock).join(' ');
+  const clock = createIncidentTimeFormatter(undefined, incident.interval, trial);
+  const explanation = describeIncident(incident, { title: setting.name, param: '', today: '' }, clock).join(
+    ' ',
+  );
   const where = result.scenarios.length > 1 ? ` in ${scenario.title}` : '';
-  const command = explainCommand(result, setting.label, { scenario, longest });
+  const command = buildExplainCommandLine(result, setting.label, { scenario, longest });
   return html`<details><summary>${setting.name}: ${formatMeasuredSeconds(lasted)}${where} <span>${incident.peer}, trial ${trial + 1}</span></summary>
 <p>${explanation}</p>${incident.heartbeats.length > 0 && renderHeartbeatDiagram(incident)}${command && html`<p class="fine">Find a fix: <code>${command}</code></p>`}</details>
 `;
@@ -89,31 +96,31 @@ const BAR_STYLES = {
   'observer paused': ['met', 'observer paused'],
   'peer paused': ['met', 'peer paused'],
   'link cut': ['met', 'partition'],
-} as const satisfies Readonly<Record<IncidentBar['what'], readonly [string, string]>>;
+} as const satisfies Readonly<Record<TimelineSegment['what'], readonly [string, string]>>;
 
 function renderHeartbeatDiagram(incident: Incident): Html {
   const { heartbeats } = incident;
-  const { longest, ticks } = scaleOf(incident);
+  const { longest, ticks } = computeTimelineScale(incident);
   const x = (time: Ms): number =>
     Math.round(LEFT_MARGIN + (Math.min(time, longest) / longest) * (WIDTH - LEFT_MARGIN - 8));
   const y = (row: number): number => TOP_MARGIN + ROW_HEIGHT * row + 6;
   const bottom = y(heartbeats.length);
-  const paths = new Map<IncidentBar['what'], string>();
+  const paths = new Map<TimelineSegment['what'], string>();
   const limits: string[] = [];
   const arrivals: string[] = [];
   const lost: string[] = [];
   heartbeats.forEach((heartbeat, row) => {
-    for (const { what, from, until } of barsOf(heartbeat, longest))
+    for (const { what, from, until } of buildTimelineSegments(heartbeat, longest))
       paths.set(what, `${paths.get(what) ?? ''}M${x(from)} ${y(row)}H${x(until)}`);
     const { deadline, next } = heartbeat;
     if (deadline !== null && deadline <= longest) limits.push(`M${x(deadline)} ${y(row) - 4}v8`);
     if (next !== null && next <= longest) arrivals.push(`M${x(next)} ${y(row)}h0`);
-    for (const time of lostIn(heartbeat, incident.interval, longest))
+    for (const time of findLostHeartbeatTimes(heartbeat, incident.interval, longest))
       lost.push(`M${x(time) - 2} ${y(row) - 2}l4 4m0-4l-4 4`);
   });
   const labels = [0, heartbeats.length - 1].filter((row, i, rows) => rows.indexOf(row) === i);
   const key = [...paths.keys()].map((what) => BAR_STYLES[what]);
-  return html`<figure><figcaption class="fine">${pictureTitle(incident)}</figcaption><svg viewBox="0 0 ${WIDTH} ${bottom}" role="img" aria-label="Heartbeats of ${incident.peer}">
+  return html`<figure><figcaption class="fine">${formatTimelineTitle(incident)}</figcaption><svg viewBox="0 0 ${WIDTH} ${bottom}" role="img" aria-label="Heartbeats of ${incident.peer}">
 ${ticks.map((tick) => html`<path class="grid" d="M${x(tick)} ${TOP_MARGIN}V${bottom}"/><text class="tick" x="${x(tick)}" y="11" text-anchor="middle">${tick / 1000} s</text>`)}
 ${labels.map((row) => html`<text class="tick" x="${LEFT_MARGIN - 6}" y="${y(row) + 4}" text-anchor="end">${(heartbeats[row]!.at / 1000).toFixed(1)}</text>`)}
 ${[...paths].map(([what, path]) => html`<path class="${BAR_STYLES[what][0]}" d="${path}"/>`)}

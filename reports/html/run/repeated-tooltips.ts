@@ -2,14 +2,17 @@
  * The tables of all scenarios repeat the same column headers and configurations. To keep the page small, each
  * tooltip is written once, and the page script copies it on hover.
  */
-import type { Block, Table } from '../../model.ts';
+import type { ReportBlock, TableBlock } from '../../model.ts';
 
 /**
  * Returns the blocks without the tooltips that an earlier table already has.
  * @param seenTooltips The latest tooltip for each header text. Pass the same map for all blocks, in page
  * order.
  */
-export function removeRepeatedTooltips(blocks: readonly Block[], seenTooltips: Map<string, string>): Block[] {
+export function removeRepeatedTooltips(
+  blocks: readonly ReportBlock[],
+  seenTooltips: Map<string, string>,
+): ReportBlock[] {
   return blocks.map((block) => {
     if (block.kind === 'table') return removeTableTooltips(block, seenTooltips);
     return block.kind === 'details'
@@ -18,7 +21,7 @@ export function removeRepeatedTooltips(blocks: readonly Block[], seenTooltips: M
   });
 }
 
-function removeTableTooltips(table: Table, seenTooltips: Map<string, string>): Table {
+function removeTableTooltips(table: TableBlock, seenTooltips: Map<string, string>): TableBlock {
   const isNew = (text: string, tooltip: string | undefined): tooltip is string => {
     if (tooltip === undefined || seenTooltips.get(text) === tooltip) return false;
     seenTooltips.set(text, tooltip);

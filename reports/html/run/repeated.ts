@@ -1,12 +1,12 @@
 /** The section of the run page that compares live repeats with the simulation. */
-import { statementsOf } from '../../findings.ts';
+import { describeFindings } from '../../findings.ts';
 import { buildLiveRepeatTables, LIVE_REPEAT_HEADING } from '../../sections/live-repeat.ts';
 import { type Html, html } from '../markup.ts';
 import type { RunPageContext } from './page.ts';
 import { renderResponsiveTable } from './stacked.ts';
 
 export function renderLiveRepeatSection({ result }: RunPageContext): Html {
-  const statements = statementsOf(result).filter(({ kind }) => kind === 'repeated live');
+  const statements = describeFindings(result).filter(({ kind }) => kind === 'repeated live');
   if (statements.length === 0) return html``;
   return html`<section class="repeated" aria-labelledby="repeated:"><h2 id="repeated:">${LIVE_REPEAT_HEADING}</h2>
 ${statements.map(({ text, more }) => html`<p class="say"><b>${text}</b> ${more}</p>`)}

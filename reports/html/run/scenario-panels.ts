@@ -19,7 +19,7 @@ import { buildPlotFrame, hasZeroYValue } from '../../charts/tradeoff/frame.ts';
 import { buildDetectorLaneLayers } from '../../charts/tradeoff/lanes.ts';
 import type { TradeoffData } from '../../charts/tradeoff/model.ts';
 import { buildScatterPlot } from '../../charts/tradeoff/scatter.ts';
-import { showExposure, showNumber } from '../../quantities.ts';
+import { formatObservedLinkTime, formatRoundedNumber } from '../../quantities.ts';
 import { type Html, html } from '../markup.ts';
 import { type DisplayedScenarioGroup, formatWithThousandsSeparators, type RunPageContext } from './page.ts';
 import { computePlotAreaSize, type PlotMargins, renderPlotSvg } from './plot.ts';
@@ -114,8 +114,8 @@ function formatCaptions(
   const bound = findMax(data.points.map(({ y }) => y.high ?? 0));
   const rates =
     hasNoFalsePositives && bound > 0
-      ? `none seen: < ${showNumber(bound)}/link-hour`
-      : showExposure(getScenarioObservedTime(scenario));
+      ? `none seen: < ${formatRoundedNumber(bound)}/link-hour`
+      : formatObservedLinkTime(getScenarioObservedTime(scenario));
   if (!hasDetectionTimes(alone))
     return {
       rates,

@@ -172,9 +172,9 @@ export async function publishTuneReport(
   { folder, json, open, terminal, log }: TuneOutputOptions,
 ): Promise<void> {
   const { printReportPaths, warnIfReportUnwritten, writeReports } = await import('../output.ts');
-  const { svg } = await import('../../../../reports/index.ts');
+  const { svgReporter } = await import('../../../../reports/index.ts');
   removeReports(folder);
-  const saved = await writeReports(report, [...formats, svg, 'terminal'], folder, terminal, json);
+  const saved = await writeReports(report, [...formats, svgReporter, 'terminal'], folder, terminal, json);
   if (json) terminal.print(JSON.stringify(report.result));
   printReportPaths(saved.paths, open, terminal, log);
   warnIfReportUnwritten(saved, terminal);

@@ -5,17 +5,17 @@
 
 import { Command, Option } from '@commander-js/extra-typings';
 import { describeSettingsSource } from '../../../../reports/sections/settings-file.ts';
-import { eventLine, stillSuspected } from '../../../../reports/watch/words.ts';
+import { formatEventLine, formatStillSuspectedLine } from '../../../../reports/watch/words.ts';
 import { escapeToSingleLine } from '../../../base/util/escape.ts';
 import { DAY } from '../../../base/util/units.ts';
 import { listSettingsFileNotices } from '../../../catalogue/systems/settings/notices.ts';
-import { deleteOldEvents, eventAsJson } from '../../../judge/watch/events.ts';
-import { FolderLock, RENEW_EVERY } from '../../../judge/watch/lock.ts';
-import { earlierWatch } from '../../../judge/watch/recall.ts';
+import { deleteOldEvents, serializeWatchEvent } from '../../../judge/watch/events.ts';
+import { LOCK_RENEWAL_INTERVAL_MS, WatchFolderLock } from '../../../judge/watch/lock.ts';
+import { loadPreviousWatch } from '../../../judge/watch/recall.ts';
 import { WatchSession } from '../../../judge/watch/session.ts';
 import type { WatchListener } from '../../../judge/watch/watch.ts';
-import { WatchedFile } from '../../../judge/watch/watched-file.ts';
-import { isRecording } from '../../../judge/watch/watched-recording.ts';
+import { HeartbeatFileInput } from '../../../judge/watch/watched-file.ts';
+import { isWatchFolder } from '../../../judge/watch/watched-recording.ts';
 import { STDIN_DISPLAY_NAME } from '../../../trace/import/lines.ts';
 import { parseAllowedPeers } from '../../../trace/record/allowed-peers.ts';
 import { LiveClock } from '../../../trace/record/clock.ts';
@@ -123,7 +123,7 @@ export function watchCommand(terminal: Terminal) {
     .addHelpText('after', HELP)
     .action(async (files, { udp, tcp, host, clock: senderClock, out, flush, json, peers, ...flags }) => {
       const { keep = 30 * DAY, most = 1e9, forget = DAY } = flags;
-      if (files.length > 0 && files.every(isRecording)) {
+      if (files.length > 0 && files.every(isWatchFolder)) {
         const { metrics, metricsHost, keep, most, forget } = flags;
         const recorderFlags = {
           udp,
@@ -167,14 +167,16 @@ export function watchCommand(terminal: Terminal) {
 
       // The screen, the event lines and the Prometheus metrics all receive events as listeners.
       const listeners: WatchListener[] = [
-        screen ?? { event: (event) => output.print(json ? eventAsJson(event) : eventLine(event)) },
+        screen ?? {
+          event: (event) => output.print(json ? serializeWatchEvent(event) : formatEventLine(event)),
+        },
         ...(metrics ? [metrics.listener] : []),
       ];
 
       const date = Date.now();
-      const lock = new FolderLock(out, date);
+      const lock = new WatchFolderLock(out, date);
       deleteOldEvents(out, date);
-      const earlier = earlierWatch(out, date, forget);
+      const earlier = loadPreviousWatch(out, date, forget);
       // `Date.now()` is read again, because restoring the state of the earlier watch can take seconds.
       const clock = LiveClock.fromNow(Date.now() - earlier.startedAt);
       const now = (): number => clock.now();
@@ -197,7 +199,7 @@ export function watchCommand(terminal: Terminal) {
       const watched = new Map(
         files.map((path) => {
           const name = path === '-' ? STDIN_DISPLAY_NAME : path;
-          return [name, new WatchedFile(name, session, system?.system)] as const;
+          return [name, new HeartbeatFileInput(name, session, system?.system)] as const;
         }),
       );
       const log = (line: string): void => (screen ?? output).log(line);
@@ -231,7 +233,7 @@ export function watchCommand(terminal: Terminal) {
               else {
                 output.log(escapeToSingleLine(`watching ${places.join(' and ')}, recording to ${out}`));
                 for (const { name, isSuspected, lastDate } of watch.peers.values())
-                  if (isSuspected) output.log(stillSuspected(name, lastDate));
+                  if (isSuspected) output.log(formatStillSuspectedLine(name, lastDate));
               }
               if (metricsUrl && !screen) output.log(`metrics on ${metricsUrl}`);
             },
@@ -253,7 +255,7 @@ export function watchCommand(terminal: Terminal) {
                   output.flush();
                 },
               },
-              { every: RENEW_EVERY, work: () => lock.renew(Date.now()) },
+              { every: LOCK_RENEWAL_INTERVAL_MS, work: () => lock.renew(Date.now()) },
             ],
           });
         } finally {

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { chosen, START } from '../../../../reports/watch/choices.ts';
-import type { PeerState } from '../../../../reports/watch/snapshot.ts';
+import { filterAndSortPeers, INITIAL_VIEW_STATE } from '../../../../reports/watch/choices.ts';
+import type { PeerSnapshot } from '../../../../reports/watch/snapshot.ts';
 import { applyKeyPress, type KeyPress } from './keys.ts';
 
 const peers = ['db1', 'db2', 'db10', 'web1'].map(
-  (name): PeerState => ({
+  (name): PeerSnapshot => ({
     where: '',
     name,
     state: 'fine',
@@ -23,8 +23,8 @@ function after(...keys: readonly string[]) {
   return keys.reduce<ReturnType<typeof applyKeyPress>>((choices, text) => {
     if (typeof choices === 'string') throw new Error(`the view has ended with ${choices}`);
     const key: KeyPress = text.length > 1 ? { name: text, sequence: '' } : { name: text, sequence: text };
-    return applyKeyPress(choices, key, { peers: chosen(peers, choices), furthest: 5 });
-  }, START);
+    return applyKeyPress(choices, key, { peers: filterAndSortPeers(peers, choices), furthest: 5 });
+  }, INITIAL_VIEW_STATE);
 }
 
 test('arrows choose a peer, and stay within the list', () => {
@@ -32,22 +32,22 @@ test('arrows choose a peer, and stay within the list', () => {
   expect(after('down', 'down', 'down')).toMatchObject({ selected: 'db10 ' });
   expect(after('end', 'down')).toMatchObject({ selected: 'web1 ' });
   expect(after('pagedown', 'up')).toMatchObject({ selected: 'db10 ' });
-  expect(after('down', 'escape')).toEqual(START);
+  expect(after('down', 'escape')).toEqual(INITIAL_VIEW_STATE);
 });
 
 test('a filter takes letters that are keys elsewhere', () => {
   expect(after('/', 'q', 's', '?')).toMatchObject({ filter: 'qs?', typing: true });
   expect(after('/', 'w', 'return', 'down')).toMatchObject({ filter: 'w', typing: false, selected: 'web1 ' });
-  expect(after('/', 'w', 'backspace', 'return')).toEqual(START);
-  expect(after('/', 'w', 'escape')).toEqual(START);
+  expect(after('/', 'w', 'backspace', 'return')).toEqual(INITIAL_VIEW_STATE);
+  expect(after('/', 'w', 'escape')).toEqual(INITIAL_VIEW_STATE);
 });
 
 test('pages with text scroll, and no further than their end', () => {
   expect(after('?', 'down', 'down')).toMatchObject({ page: 'help', scroll: 2 });
   expect(after('?', 'pagedown')).toMatchObject({ scroll: 5 });
   expect(after('?', 'end', 'up')).toMatchObject({ scroll: 4 });
-  expect(after('?', 'down', 'escape')).toEqual(START);
-  expect(after('?', '?')).toEqual(START);
+  expect(after('?', 'down', 'escape')).toEqual(INITIAL_VIEW_STATE);
+  expect(after('?', '?')).toEqual(INITIAL_VIEW_STATE);
 });
 
 test('Enter explains the chosen peer, or the first', () => {
@@ -59,10 +59,10 @@ test('what the terminal would do with a key happens on every page', () => {
   const screen = { peers, furthest: 0 };
   for (const page of ['peers', 'peer', 'help'] as const) {
     for (const typing of [false, true]) {
-      const choices = { ...START, page, typing };
+      const choices = { ...INITIAL_VIEW_STATE, page, typing };
       expect(applyKeyPress(choices, { name: 'c', ctrl: true, sequence: '\x03' }, screen)).toBe('SIGINT');
       expect(applyKeyPress(choices, { name: 'z', ctrl: true, sequence: '\x1a' }, screen)).toBe('SIGTSTP');
     }
   }
-  expect(applyKeyPress(START, { name: 'q', sequence: 'q' }, screen)).toBe('end');
+  expect(applyKeyPress(INITIAL_VIEW_STATE, { name: 'q', sequence: 'q' }, screen)).toBe('end');
 });

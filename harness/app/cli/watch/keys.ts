@@ -1,6 +1,11 @@
 /** Maps key presses to changes in the interactive view of `flatline watch`. */
-import { type Choices, keyOf, ORDERS, START } from '../../../../reports/watch/choices.ts';
-import type { PeerState } from '../../../../reports/watch/snapshot.ts';
+import {
+  getPeerKey,
+  INITIAL_VIEW_STATE,
+  PEER_SORT_ORDERS,
+  type WatchViewState,
+} from '../../../../reports/watch/choices.ts';
+import type { PeerSnapshot } from '../../../../reports/watch/snapshot.ts';
 
 /** A key press, as the `keypress` event of Node's readline reports it. */
 export interface KeyPress {
@@ -19,7 +24,7 @@ type Signal = (typeof SIGNALS_BY_CTRL_KEY)[keyof typeof SIGNALS_BY_CTRL_KEY];
 /** The limits within which keys can move the selection and scroll. */
 export interface NavigationBounds {
   /** The peers that can be selected, in display order. */
-  readonly peers: readonly PeerState[];
+  readonly peers: readonly PeerSnapshot[];
   /** The largest scroll offset of the current page, in lines. */
   readonly furthest: number;
 }
@@ -32,10 +37,10 @@ const MAX_FILTER_LENGTH = 64;
  * quits.
  */
 export function applyKeyPress(
-  choices: Choices,
+  choices: WatchViewState,
   key: KeyPress,
   screen: NavigationBounds,
-): Choices | Signal | 'end' {
+): WatchViewState | Signal | 'end' {
   const { name = '', ctrl, sequence = '' } = key;
   if (ctrl && Object.hasOwn(SIGNALS_BY_CTRL_KEY, name))
     return SIGNALS_BY_CTRL_KEY[name as keyof typeof SIGNALS_BY_CTRL_KEY];
@@ -59,9 +64,12 @@ export function applyKeyPress(
   }
   if (sequence === '/') return { ...choices, typing: true };
   if (sequence === 's')
-    return { ...choices, order: ORDERS[(ORDERS.indexOf(choices.order) + 1) % ORDERS.length]! };
+    return {
+      ...choices,
+      order: PEER_SORT_ORDERS[(PEER_SORT_ORDERS.indexOf(choices.order) + 1) % PEER_SORT_ORDERS.length]!,
+    };
   // Escape resets the view to its initial state, but does not resume a paused view.
-  if (name === 'escape') return { ...START, paused: choices.paused };
+  if (name === 'escape') return { ...INITIAL_VIEW_STATE, paused: choices.paused };
   return choices;
 }
 
@@ -80,14 +88,17 @@ function stepsForKey(name: string, { peers, furthest }: NavigationBounds): numbe
 function moveSelection(
   selected: string | undefined,
   steps: number,
-  peers: readonly PeerState[],
+  peers: readonly PeerSnapshot[],
 ): string | undefined {
-  const from = peers.findIndex((peer) => keyOf(peer) === selected);
+  const from = peers.findIndex((peer) => getPeerKey(peer) === selected);
   const to = peers[Math.max(0, Math.min(peers.length - 1, from + steps))];
-  return to && keyOf(to);
+  return to && getPeerKey(to);
 }
 
-function editFilter(choices: Choices, { name = '', sequence = '', ctrl, meta }: KeyPress): Choices {
+function editFilter(
+  choices: WatchViewState,
+  { name = '', sequence = '', ctrl, meta }: KeyPress,
+): WatchViewState {
   const { filter } = choices;
   if (name === 'return' || name === 'enter') return { ...choices, typing: false };
   if (name === 'escape') return { ...choices, typing: false, filter: '' };

@@ -4,18 +4,22 @@
  */
 
 import { resolve, sep } from 'node:path';
-import { EventHistory } from '../../../../reports/watch/history.ts';
-import { peerName } from '../../../../reports/watch/peer-name.ts';
-import { type PeerState, type Snapshot, snapshotOf } from '../../../../reports/watch/snapshot.ts';
-import { clock, eventLine } from '../../../../reports/watch/words.ts';
+import { WatchEventHistory } from '../../../../reports/watch/history.ts';
+import { formatPeerName } from '../../../../reports/watch/peer-name.ts';
+import {
+  type PeerSnapshot,
+  takeWatchSnapshot,
+  type WatchSnapshot,
+} from '../../../../reports/watch/snapshot.ts';
+import { formatEventLine, formatEventTime } from '../../../../reports/watch/words.ts';
 import { escapeToSingleLine } from '../../../base/util/escape.ts';
 import { formatDurationTwoUnits } from '../../../base/util/format-time.ts';
 import { pluralize } from '../../../base/util/text.ts';
 import { WEEK } from '../../../base/util/units.ts';
 import { listSettingsFileNotices } from '../../../catalogue/systems/settings/notices.ts';
-import { eventAsJson, readEvents } from '../../../judge/watch/events.ts';
+import { readWatchEvents, serializeWatchEvent } from '../../../judge/watch/events.ts';
 import type { WatchEvent } from '../../../judge/watch/peer.ts';
-import { aboutRecording, WatchedRecording } from '../../../judge/watch/watched-recording.ts';
+import { readNewestTraceHeader, WatchFolderFollower } from '../../../judge/watch/watched-recording.ts';
 import {
   type CurrentConfigurationFlags,
   resolveCurrentConfiguration,
@@ -33,7 +37,7 @@ export async function followWatchFolders(
   terminal: Terminal,
 ): Promise<void> {
   const setup = await resolveCurrentConfiguration(
-    withRecordedConfiguration(flags, aboutRecording(folders[0]!)),
+    withRecordedConfiguration(flags, readNewestTraceHeader(folders[0]!)),
   );
   for (const line of listSettingsFileNotices(setup.settingsFile)) terminal.log(line);
   const started = Date.now();
@@ -41,7 +45,7 @@ export async function followWatchFolders(
   const recordings = folders.map((folder, i) => ({
     name: names[i]!,
     where: names[i] === '' ? '' : `→ ${names[i]}`,
-    recording: new WatchedRecording(folder, setup, started),
+    recording: new WatchFolderFollower(folder, setup, started),
   }));
   const pollEvents = (): { where: string; event: WatchEvent }[] =>
     recordings.flatMap(({ where, recording }) =>
@@ -55,8 +59,8 @@ export async function followWatchFolders(
     terminal.log(escapeToSingleLine(`watching the traces in ${folders.join(' and ')}`));
     const printEvents = (events: typeof first): void => {
       for (const { where, event } of events) {
-        const named = { ...event, peer: peerName({ name: event.peer, where }) };
-        terminal.print(json ? eventAsJson(named) : eventLine(named));
+        const named = { ...event, peer: formatPeerName({ name: event.peer, where }) };
+        terminal.print(json ? serializeWatchEvent(named) : formatEventLine(named));
       }
     };
     printEvents(first);
@@ -66,13 +70,13 @@ export async function followWatchFolders(
     return;
   }
 
-  const history = new EventHistory(WEEK);
+  const history = new WatchEventHistory(WEEK);
   const earlier = recordings.flatMap(({ where, recording }) =>
-    readEvents(recording.folder, started - WEEK).map((event) => ({ where, event })),
+    readWatchEvents(recording.folder, started - WEEK).map((event) => ({ where, event })),
   );
   for (const { where, event } of [...earlier.sort((a, b) => a.event.at - b.event.at), ...first])
     history.add(event, where);
-  const snapshot = (): Snapshot => {
+  const snapshot = (): WatchSnapshot => {
     for (const { where, event } of pollEvents()) history.add(event, where);
     const date = Date.now();
     const listening = recordings.map(({ where, recording }) => {
@@ -81,7 +85,7 @@ export async function followWatchFolders(
     });
     const stoppedRecordings = recordings.filter(({ recording }) => recording.isOver);
     const oldest = earliestSaveTime(recordings);
-    return snapshotOf(listening, {
+    return takeWatchSnapshot(listening, {
       title: 'flatline watch',
       ...(stoppedRecordings.length > 0 && { warning: describeStoppedObservers(stoppedRecordings, date) }),
       note: `${pluralize(folders.length, 'observer')}, saved ${formatDurationTwoUnits(1000 * Math.round((date - oldest) / 1000))} ago`,
@@ -94,7 +98,7 @@ export async function followWatchFolders(
       leaving: 'closes this view',
     });
   };
-  const explain = ({ where, name }: PeerState): Promise<string> =>
+  const explain = ({ where, name }: PeerSnapshot): Promise<string> =>
     explainPeerInSubprocess(recordings.find((entry) => entry.where === where)!.recording.folder, name);
   const leave = (): void => void process.kill(process.pid, 'SIGINT');
   const view = new InteractiveWatchView({ snapshot, explain, leave }, terminal);
@@ -105,7 +109,7 @@ export async function followWatchFolders(
 interface ObserverRecording {
   /** The observer's name, derived from its directory. Empty if there is only one directory. */
   readonly name: string;
-  readonly recording: WatchedRecording;
+  readonly recording: WatchFolderFollower;
 }
 
 /** Returns the earliest of the times at which the traces were last saved, in ms since the Unix epoch. */
@@ -115,7 +119,7 @@ function earliestSaveTime(recordings: readonly ObserverRecording[]): number {
 
 function describeStoppedObservers(stoppedRecordings: readonly ObserverRecording[], now: number): string {
   const names = stoppedRecordings.map(({ name }) => name).join(', ');
-  return `Nothing recorded${names && ` by ${names}`} since ${clock(earliestSaveTime(stoppedRecordings), now)}: the state of the peers is unknown`;
+  return `Nothing recorded${names && ` by ${names}`} since ${formatEventTime(earliestSaveTime(stoppedRecordings), now)}: the state of the peers is unknown`;
 }
 
 /**

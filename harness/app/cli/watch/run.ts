@@ -2,7 +2,7 @@
  * `flatline run --watch`: shows live trials in the interactive view of `flatline watch`. The run's progress
  * output is held back until the view closes.
  */
-import type { PeerState } from '../../../../reports/watch/snapshot.ts';
+import type { PeerSnapshot } from '../../../../reports/watch/snapshot.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { quoteShellArgument } from '../../../base/util/escape.ts';
 import type { SelectedRunPlan } from '../../config/select.ts';
@@ -38,7 +38,7 @@ export async function createWatchProgressDisplay(
     view = undefined;
     terminal.stderr.write(heldOutput.splice(0).join(''));
   };
-  const explain = async ({ name }: PeerState): Promise<string> =>
+  const explain = async ({ name }: PeerSnapshot): Promise<string> =>
     `After the run, explain this peer's last incident with:\n  flatline explain latest --peer ${quoteShellArgument(name)}`;
   let isWanted = true;
   const leave = (): void => {

@@ -25,8 +25,8 @@ export async function createMetricsEndpoint(
       fix,
     });
   }
-  const { Metrics } = await import('../../../judge/watch/metrics.ts');
-  const metrics = new Metrics(interval);
+  const { WatchMetrics } = await import('../../../judge/watch/metrics.ts');
+  const metrics = new WatchMetrics(interval);
   const host = metricsHost ?? '127.0.0.1';
   let server: Server | undefined;
   return {

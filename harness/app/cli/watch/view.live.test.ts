@@ -9,7 +9,7 @@ import { scenario } from '../../../dev/testing/live-runs.ts';
 import { descendants, survivors } from '../../../dev/testing/processes.ts';
 import { temporaryFolder } from '../../../dev/testing/projects.ts';
 import { recordedSuspicions, trialIn } from '../../../dev/testing/suspicions.ts';
-import { readEvents } from '../../../judge/watch/events.ts';
+import { readWatchEvents } from '../../../judge/watch/events.ts';
 
 const inTerminal = test.skipIf(process.platform !== 'linux' || !existsSync('/usr/bin/script'));
 
@@ -48,7 +48,7 @@ inTerminal('ends when its terminal is closed, says so, and frees its folder', as
   run.kill('SIGKILL');
   expect(await survivors(children)).toEqual([]);
   expect(readdirSync(join(cwd, 'rec'))).toEqual(['events.jsonl']);
-  expect(readEvents(join(cwd, 'rec')).at(-1)!.text).toContain('terminal');
+  expect(readWatchEvents(join(cwd, 'rec')).at(-1)!.text).toContain('terminal');
 });
 
 inTerminal('shows who is suspected, answers keys, and leaves its last view', async () => {
@@ -69,7 +69,7 @@ inTerminal('shows who is suspected, answers keys, and leaves its last view', asy
   expect(exitCode).toBe(0);
   const last = text().slice(text().lastIndexOf(LEAVE));
   expect(last).toMatch(/flatline watch: 1 peer[\s\S]*SUSPECTED: db1[\s\S]*!>db1/);
-  expect(readEvents(join(cwd, 'rec')).map(({ what }) => what)).toContain('suspected');
+  expect(readWatchEvents(join(cwd, 'rec')).map(({ what }) => what)).toContain('suspected');
   expect(readdirSync(join(cwd, 'rec')).filter((name) => name.endsWith('.part'))).toEqual([]);
 });
 
@@ -103,7 +103,7 @@ inTerminal('run --watch shows a live trial, and reaches the same result', async 
 inTerminal('a terminal that hangs stops neither the recording nor its end', async () => {
   const cwd = temporaryFolder();
   const { run, text, press } = onScreen('watch -d fixed:timeout=300ms --udp 0 -o rec', cwd);
-  const events = () => readEvents(join(cwd, 'rec')).map(({ what }) => what);
+  const events = () => readWatchEvents(join(cwd, 'rec')).map(({ what }) => what);
   await expect.poll(text).toMatch(/udp 127\.0\.0\.1:\d+\D/);
   const [, port] = /udp 127\.0\.0\.1:(\d+)/.exec(text())!;
   run.stdout.pause();

@@ -5,10 +5,10 @@
 import { emitKeypressEvents } from 'node:readline';
 import type { ReadStream } from 'node:tty';
 import { styleText } from 'node:util';
-import { chosen, keyOf, START } from '../../../../reports/watch/choices.ts';
-import type { Line } from '../../../../reports/watch/line.ts';
-import { type DrawnScreen, frame } from '../../../../reports/watch/screen.ts';
-import type { PeerState, Snapshot } from '../../../../reports/watch/snapshot.ts';
+import { filterAndSortPeers, getPeerKey, INITIAL_VIEW_STATE } from '../../../../reports/watch/choices.ts';
+import type { ScreenLine } from '../../../../reports/watch/line.ts';
+import { type RenderedScreen, renderWatchScreen } from '../../../../reports/watch/screen.ts';
+import type { PeerSnapshot, WatchSnapshot } from '../../../../reports/watch/snapshot.ts';
 import { getErrorMessage } from '../../../base/util/errors.ts';
 import type { Terminal } from '../terminal.ts';
 import { applyKeyPress, type KeyPress } from './keys.ts';
@@ -17,9 +17,9 @@ import { AlternateScreen, openKeyboard } from './screen.ts';
 /** Supplies the view with data, and handles the user's requests. */
 export interface WatchViewSource {
   /** Returns the current state to draw. Called for each frame. */
-  snapshot(): Snapshot;
+  snapshot(): WatchSnapshot;
   /** Returns an explanation of the peer's last suspicion or near miss. */
-  explain?(peer: PeerState): Promise<string>;
+  explain?(peer: PeerSnapshot): Promise<string>;
   /** Called when the user presses `q`. */
   leave(): void;
 }
@@ -45,9 +45,9 @@ export class InteractiveWatchView {
   readonly #screen: AlternateScreen;
   readonly #keyboard: ReadStream | undefined;
   readonly #timer: NodeJS.Timeout;
-  #choices = START;
-  #snapshot: Snapshot;
-  #frame: DrawnScreen = { lines: [], furthest: 0 };
+  #choices = INITIAL_VIEW_STATE;
+  #snapshot: WatchSnapshot;
+  #frame: RenderedScreen = { lines: [], furthest: 0 };
   #explanation: string | undefined;
   readonly #linesAfterClose: string[] = [];
   #isOpen = true;
@@ -81,7 +81,7 @@ export class InteractiveWatchView {
       hasKeys: this.#keyboard !== undefined,
       explanation: this.#explanation,
     };
-    this.#frame = frame(this.#snapshot, reader, this.#screen.size);
+    this.#frame = renderWatchScreen(this.#snapshot, reader, this.#screen.size);
     this.#screen.show(this.#frame.lines.map((line) => this.#colourLine(line)));
   }
 
@@ -94,7 +94,7 @@ export class InteractiveWatchView {
   close(): void {
     if (!this.#isOpen) return;
     const reader = { choices: { ...this.#choices, page: 'peers', typing: false }, hasKeys: false } as const;
-    const { lines } = frame(this.#source.snapshot(), reader, this.#screen.size);
+    const { lines } = renderWatchScreen(this.#source.snapshot(), reader, this.#screen.size);
     this.#leave();
     this.#isOpen = false;
     clearInterval(this.#timer);
@@ -127,7 +127,10 @@ export class InteractiveWatchView {
   readonly #onKeyPress = (_: string | undefined, key: KeyPress): void => {
     const { peers } = this.#snapshot;
     const { furthest } = this.#frame;
-    const next = applyKeyPress(this.#choices, key, { peers: chosen(peers, this.#choices), furthest });
+    const next = applyKeyPress(this.#choices, key, {
+      peers: filterAndSortPeers(peers, this.#choices),
+      furthest,
+    });
     if (next === 'end') {
       this.#source.leave();
     } else if (typeof next === 'string') {
@@ -150,7 +153,7 @@ export class InteractiveWatchView {
 
   async #explain(): Promise<void> {
     const { selected } = this.#choices;
-    const [peer] = this.#snapshot.peers.filter((candidate) => keyOf(candidate) === selected);
+    const [peer] = this.#snapshot.peers.filter((candidate) => getPeerKey(candidate) === selected);
     this.#explanation = undefined;
     if (!peer || !this.#source.explain) return;
     this.#explanation = 'Reading the trace …';
@@ -160,12 +163,12 @@ export class InteractiveWatchView {
     this.draw();
   }
 
-  #colourLine({ text, tone }: Line): string {
+  #colourLine({ text, tone }: ScreenLine): string {
     return tone && this.#isColoured ? styleText(COLOURS[tone], text, { validateStream: false }) : text;
   }
 }
 
-const COLOURS: Readonly<Record<NonNullable<Line['tone']>, Parameters<typeof styleText>[0]>> = {
+const COLOURS: Readonly<Record<NonNullable<ScreenLine['tone']>, Parameters<typeof styleText>[0]>> = {
   suspected: ['bold', 'red'],
   late: 'yellow',
   strong: 'bold',

@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { spawnFlatline } from '../../../dev/testing/cli.ts';
 import { temporaryFolder } from '../../../dev/testing/projects.ts';
 import { writeWatched } from '../../../dev/testing/watched.ts';
-import { readEvents } from '../../../judge/watch/events.ts';
+import { readWatchEvents } from '../../../judge/watch/events.ts';
 
 const WATCH = ['watch', '-d', 'fixed:timeout=1s', '--flush', '100ms', '--udp', '0', '-o', 'rec'];
 
@@ -23,7 +23,7 @@ async function watching(cwd: string, ...flags: string[]) {
 test('a dead peer stays suspected when the watch was killed, and whoever is alive is not', async () => {
   const cwd = temporaryFolder();
   const eventsOf = (peer: string) =>
-    readEvents(join(cwd, 'rec')).flatMap((event) => (event.peer === peer ? event.what : []));
+    readWatchEvents(join(cwd, 'rec')).flatMap((event) => (event.peer === peer ? event.what : []));
   const first = await watching(cwd);
   const send = (address: string, ...flags: string[]) =>
     spawnFlatline(['trace', 'send', address, '--interval', '50ms', ...flags], { cwd });
@@ -63,7 +63,7 @@ test('the time that it takes to recall a recording does not put the clock of a w
   onTestFinished(() => void socket.close());
   const sentAt = Date.now();
   for (const seq of [0, 1, 2]) socket.send(`new ${seq}`, Number(address.split(':')[1]), '127.0.0.1');
-  const notes = () => readEvents(join(cwd, 'rec')).filter(({ text }) => text?.startsWith('ignores'));
+  const notes = () => readWatchEvents(join(cwd, 'rec')).filter(({ text }) => text?.startsWith('ignores'));
   await expect.poll(notes).toHaveLength(1);
   // dates have whole milliseconds
   expect(notes()[0]!.at).toBeGreaterThanOrEqual(sentAt - 5);

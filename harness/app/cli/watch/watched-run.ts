@@ -1,11 +1,15 @@
 /** Tracks the state that `flatline run --watch` shows: all running trials, or the last finished trial. */
-import { EventHistory } from '../../../../reports/watch/history.ts';
-import { type Listening, type Snapshot, snapshotOf } from '../../../../reports/watch/snapshot.ts';
+import { WatchEventHistory } from '../../../../reports/watch/history.ts';
+import {
+  type ObserverWatchSource,
+  takeWatchSnapshot,
+  type WatchSnapshot,
+} from '../../../../reports/watch/snapshot.ts';
 import type { Ms, NodeId, PlannedScenario, TrialPlan } from '../../../base/model.ts';
 import type { TrialProgressInfo } from '../../../base/progress.ts';
 import { HOUR } from '../../../base/util/units.ts';
-import type { WatchedSettings } from '../../../judge/watch/settings.ts';
-import { settingsOfRun, TrialWatch } from '../../../judge/watch/trial-watch.ts';
+import type { WatchedConfigurations } from '../../../judge/watch/settings.ts';
+import { LiveTrialWatcher, loadRunConfigurations } from '../../../judge/watch/trial-watch.ts';
 import { LiveClock } from '../../../trace/record/clock.ts';
 import { liveTrialFolder } from '../../../trace/run-traces.ts';
 import { describeActiveFault } from '../fault-now.ts';
@@ -13,7 +17,7 @@ import { describeActiveFault } from '../fault-now.ts';
 interface WatchedTrial {
   readonly name: TrialProgressInfo;
   readonly plan: TrialPlan;
-  readonly watch: TrialWatch;
+  readonly watch: LiveTrialWatcher;
   /** The start of the trial, on the run's clock. */
   readonly start: Ms;
   /** The duration of the trial. Absent while the trial is running. */
@@ -32,13 +36,13 @@ const HISTORY_WINDOW_MS = 100_000 * HOUR;
 export class LiveRunViewModel {
   readonly #startedAt = Date.now();
   readonly #clock = LiveClock.fromNow();
-  readonly #settings: ReadonlyMap<PlannedScenario, WatchedSettings>;
-  readonly #history = new EventHistory(HISTORY_WINDOW_MS);
+  readonly #settings: ReadonlyMap<PlannedScenario, WatchedConfigurations>;
+  readonly #history = new WatchEventHistory(HISTORY_WINDOW_MS);
   /** The running trials, or the last finished trial if none is running. */
   #trials: WatchedTrial[] = [];
   #folder = '';
 
-  private constructor(settings: ReadonlyMap<PlannedScenario, WatchedSettings>) {
+  private constructor(settings: ReadonlyMap<PlannedScenario, WatchedConfigurations>) {
     this.#settings = settings;
   }
 
@@ -47,9 +51,12 @@ export class LiveRunViewModel {
    * cannot be watched.
    */
   static async of(scenarios: readonly PlannedScenario[]): Promise<LiveRunViewModel> {
-    const settings = new Map<PlannedScenario, WatchedSettings>();
+    const settings = new Map<PlannedScenario, WatchedConfigurations>();
     for (const planned of scenarios.filter(({ cluster }) => cluster === 'live')) {
-      const watchedSettings = await settingsOfRun(planned.candidates, planned.scenario.heartbeat.interval);
+      const watchedSettings = await loadRunConfigurations(
+        planned.candidates,
+        planned.scenario.heartbeat.interval,
+      );
       if (watchedSettings) settings.set(planned, watchedSettings);
     }
     return new LiveRunViewModel(settings);
@@ -71,7 +78,7 @@ export class LiveRunViewModel {
     const trial: WatchedTrial = {
       name,
       plan: planned.planOf(name.trialIndex),
-      watch: new TrialWatch(
+      watch: new LiveTrialWatcher(
         liveTrialFolder(this.#folder, planned.id, name.trialIndex),
         planned.planOf(name.trialIndex),
         settings,
@@ -100,14 +107,14 @@ export class LiveRunViewModel {
     this.#trials = running.length > 0 ? running : [trial];
   }
 
-  snapshot(): Snapshot {
+  snapshot(): WatchSnapshot {
     for (const trial of this.#trials) this.#update(trial);
     // Only the trials of one scenario are shown, because scenarios can have different configurations.
     const shown = this.#trials.filter(({ name }) => name.scenario === this.#trials[0]!.name.scenario);
     const { name, start } = shown[0]!;
     const listening = shown.flatMap((trial) =>
       trial.watch.observers.map(
-        ({ name: observer, watch }): Listening => ({
+        ({ name: observer, watch }): ObserverWatchSource => ({
           where: formatObserverLabel(trial, observer),
           watch,
           now: this.#elapsedTime(trial),
@@ -121,7 +128,7 @@ export class LiveRunViewModel {
         : name.trialCount > 1
           ? ` (trial ${name.trialIndex + 1} of ${name.trialCount})`
           : '';
-    return snapshotOf(listening, {
+    return takeWatchSnapshot(listening, {
       title: 'flatline run',
       note: `${name.scenario}${trials}, ${Math.ceil(left / 1000)} s left`,
       now: this.#startedAt + this.#clock.now(),

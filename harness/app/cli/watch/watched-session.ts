@@ -1,9 +1,9 @@
 /** Connects a `flatline watch` session to the interactive terminal view. */
-import { EventHistory } from '../../../../reports/watch/history.ts';
-import { type PeerState, snapshotOf } from '../../../../reports/watch/snapshot.ts';
+import { WatchEventHistory } from '../../../../reports/watch/history.ts';
+import { type PeerSnapshot, takeWatchSnapshot } from '../../../../reports/watch/snapshot.ts';
 import type { Ms } from '../../../base/model.ts';
 import { WEEK } from '../../../base/util/units.ts';
-import { readEvents } from '../../../judge/watch/events.ts';
+import { readWatchEvents } from '../../../judge/watch/events.ts';
 import type { WatchEvent } from '../../../judge/watch/peer.ts';
 import type { WatchSession } from '../../../judge/watch/session.ts';
 import type { WatchListener } from '../../../judge/watch/watch.ts';
@@ -14,7 +14,7 @@ import { InteractiveWatchView } from './view.ts';
 export class WatchSessionView implements WatchListener {
   readonly #terminal: Terminal;
   readonly #folder: string;
-  readonly #history = new EventHistory(WEEK);
+  readonly #history = new WatchEventHistory(WEEK);
   #view: InteractiveWatchView | undefined;
 
   /**
@@ -25,7 +25,7 @@ export class WatchSessionView implements WatchListener {
   constructor(terminal: Terminal, folder: string, date: number) {
     this.#terminal = terminal;
     this.#folder = folder;
-    for (const event of readEvents(folder, date - WEEK)) this.event(event);
+    for (const event of readWatchEvents(folder, date - WEEK)) this.event(event);
   }
 
   event(event: WatchEvent): void {
@@ -40,7 +40,7 @@ export class WatchSessionView implements WatchListener {
     const { watch } = session;
     const snapshot = () => {
       const time = now();
-      return snapshotOf([{ where: '', watch, now: time }], {
+      return takeWatchSnapshot([{ where: '', watch, now: time }], {
         title: 'flatline watch',
         note: `recording to ${this.#folder}`,
         now: watch.dateOf(time),
@@ -55,7 +55,7 @@ export class WatchSessionView implements WatchListener {
     };
     // Pressing `q` acts like Ctrl-C, which finishes the trace properly.
     const leave = (): void => void process.kill(process.pid, 'SIGINT');
-    const explain = ({ name }: PeerState): Promise<string> => {
+    const explain = ({ name }: PeerSnapshot): Promise<string> => {
       session.save();
       return explainPeerInSubprocess(this.#folder, name);
     };

@@ -2,7 +2,7 @@
  * Generates the Markdown for an overview of all systems and for a page per system. The numbers are the same
  * as in `flatline tune` and docs/failovers.md.
  */
-import { toMarkdown } from '../../../../reports/markdown.ts';
+import { renderMarkdownReport } from '../../../../reports/markdown.ts';
 import { buildSettingsToleranceReport } from '../../../../reports/sections/first-answer.ts';
 import { formatSystemSettingValue } from '../../../../reports/sections/options.ts';
 import { escapeMarkdown, quoteShellArgument } from '../../../base/util/escape.ts';
@@ -68,7 +68,7 @@ function renderSystemPage(wait: SystemWait, compared: readonly SystemWait[]): st
   const { blocks } = report.sections[0]!;
   // Keep the report up to its table of values. The next step that follows only applies in a terminal.
   const keptBlocks = blocks.slice(1, blocks.findIndex(({ kind }) => kind === 'table') + 1 || -1);
-  const markdown = toMarkdown({ ...report, facts: [], sections: [{ blocks: keptBlocks }] }).replace(
+  const markdown = renderMarkdownReport({ ...report, facts: [], sections: [{ blocks: keptBlocks }] }).replace(
     /^# .*\n/,
     '',
   );

@@ -15,11 +15,11 @@ import { removeWatchPauses } from '../../../trace/without-pauses.ts';
 import { recommendSystemSettings } from '../../tuning/advice.ts';
 import type { SystemRecommendationResult } from '../../tuning/result.ts';
 import type { TuneTarget } from '../../tuning/targets.ts';
-import { type JudgedBy, readWeek, type Week } from './week.ts';
+import { readWeekSummary, type WeekReplayConfiguration, type WeekSummary } from './week.ts';
 
 export const LETTER_SCHEMA = 'flatline-letter/1';
 
-export interface LetterResult {
+export interface WeeklyLetterResult {
   readonly schema: typeof LETTER_SCHEMA;
   readonly flatline: string;
   /** The directory that the watch records to. */
@@ -28,9 +28,9 @@ export interface LetterResult {
   readonly from: number;
   readonly until: number;
   /** The week's statistics, or null if nothing was recorded. */
-  readonly week: Week | null;
+  readonly week: WeekSummary | null;
   /** The previous week's statistics, or null if there are none. */
-  readonly before: Week | null;
+  readonly before: WeekSummary | null;
   /**
    * The recommendation of `flatline tune`, based on all recorded traces. Absent without a system, or if there
    * is nothing to compare.
@@ -44,7 +44,7 @@ interface LetterRequest {
   readonly folder: string;
   /** The end of the week, in ms since 1970. */
   readonly until: number;
-  readonly setting: JudgedBy;
+  readonly setting: WeekReplayConfiguration;
   /** The system to recommend settings for. Without a system, the letter has no recommendation. */
   readonly system?: SystemWithCurrentValues | undefined;
   readonly targets: readonly TuneTarget[];
@@ -55,7 +55,7 @@ interface LetterRequest {
  * Reads the header of the newest trace in a watch directory.
  * @throws if there is no trace, unless the directory exists and the user named a system or detector
  */
-export function latestAbout(
+export function requireLatestTraceHeader(
   folder: string,
   { system, detector }: { readonly system?: string | undefined; readonly detector?: string | undefined },
 ): Partial<TraceMetadata> {
@@ -74,12 +74,12 @@ export function latestAbout(
   );
 }
 
-export async function letterOf(request: LetterRequest): Promise<LetterResult> {
+export async function computeWeeklyLetter(request: LetterRequest): Promise<WeeklyLetterResult> {
   const { folder, until, setting } = request;
   const from = until - WEEK;
-  const earlier = readWeek(folder, { from: from - WEEK, until: from }, setting);
+  const earlier = readWeekSummary(folder, { from: from - WEEK, until: from }, setting);
   const before = earlier && earlier.peers.length > 0 ? earlier : null;
-  const week = readWeek(folder, { from, until }, setting) ?? null;
+  const week = readWeekSummary(folder, { from, until }, setting) ?? null;
   if (week?.peers.length === 0) {
     const { file, problem } = week.damaged![0]!;
     throw new FlatlineError('invalid-file', problem, { where: join(folder, file) });
@@ -94,7 +94,7 @@ async function computeRecommendation({
   system,
   targets,
   stop,
-}: LetterRequest): Promise<Pick<LetterResult, 'advice' | 'noAdvice'>> {
+}: LetterRequest): Promise<Pick<WeeklyLetterResult, 'advice' | 'noAdvice'>> {
   if (!system) return {};
   try {
     const trace = removeWatchPauses(readTraceParts(folder, { until }));

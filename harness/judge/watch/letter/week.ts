@@ -8,24 +8,24 @@ import { readTraceParts } from '../../../trace/parts.ts';
 import { intersectSpans, mergeSpans, type TimeSpan } from '../../../trace/timeline.ts';
 import { listObservations, type Trace } from '../../../trace/trace.ts';
 import { listPausesAndGaps } from '../../../trace/without-pauses.ts';
-import { readEvents } from '../events.ts';
+import { readWatchEvents } from '../events.ts';
 import type { WatchEvent } from '../peer.ts';
-import { ENDS } from '../recall.ts';
-import { replayPeer } from '../replay.ts';
-import type { WatchedSettings } from '../settings.ts';
-import { Watch } from '../watch.ts';
+import { SUSPICION_END_EVENTS } from '../recall.ts';
+import { replayPeerHeartbeats } from '../replay.ts';
+import type { WatchedConfigurations } from '../settings.ts';
+import { HeartbeatWatcher } from '../watch.ts';
 
 /** What a watch observed in one week. All times are in ms since 1970. */
-export interface Week extends TimeSpan {
+export interface WeekSummary extends TimeSpan {
   /** The periods in which the watch was recording. */
   readonly recorded: readonly TimeSpan[];
   /** The periods in which the watch process was paused. */
   readonly paused: readonly TimeSpan[];
-  readonly peers: readonly PeerWeek[];
+  readonly peers: readonly PeerWeekSummary[];
   readonly damaged?: Trace['damaged'];
 }
 
-export interface PeerWeek {
+export interface PeerWeekSummary {
   readonly peer: NodeId;
   /** The time of the peer's first heartbeat or event in the week. */
   readonly first: number;
@@ -56,17 +56,21 @@ export interface CloseCall {
 }
 
 /** The configuration and heartbeat interval with which a week's heartbeats are replayed. */
-export interface JudgedBy {
+export interface WeekReplayConfiguration {
   readonly interval: Ms;
-  readonly settings: WatchedSettings;
+  readonly settings: WatchedConfigurations;
 }
 
 /**
  * Summarises a period of a watch directory. Returns undefined if the directory has no data for it, and a
  * summary without peers if all of that data is damaged.
  */
-export function readWeek(folder: string, span: TimeSpan, setting: JudgedBy): Week | undefined {
-  const events = readEvents(folder);
+export function readWeekSummary(
+  folder: string,
+  span: TimeSpan,
+  setting: WeekReplayConfiguration,
+): WeekSummary | undefined {
+  const events = readWatchEvents(folder);
   // Events before the first logged one must be replayed from the traces. Subtract 1 ms, because the log has
   // whole milliseconds.
   const since = events.reduce((first, { at }) => Math.min(first, at), Number.POSITIVE_INFINITY) - 1;
@@ -139,7 +143,7 @@ function toDate({ about, clock }: MergedWatchTrace, at: Ms): number {
 function replay(
   recording: MergedWatchTrace,
   span: TimeSpan,
-  { interval, settings }: JudgedBy,
+  { interval, settings }: WeekReplayConfiguration,
   getTally: (peer: NodeId) => PeerTally,
   loggedSince: number,
 ): void {
@@ -156,11 +160,13 @@ function replay(
       const date = toDate(recording, event.at);
       if (date >= span.from && date < Math.min(span.until, loggedSince)) tally.add({ ...event, at: date });
     };
-    const watch = new Watch({ settings: currentOnly, interval, startedAt: 0 }, [{ event: countEvent }]);
+    const watch = new HeartbeatWatcher({ settings: currentOnly, interval, startedAt: 0 }, [
+      { event: countEvent },
+    ]);
     // Numbers that flatline assigned on arrival are consecutive, so a hole or a restart shows that the sender
     // numbers its heartbeats.
     const numbered = lost.seq.length > 0 || incarnation !== undefined || seq.at(-1)! - seq[0]! >= at.length;
-    replayPeer(watch, observation, breaks, { since, numbered });
+    replayPeerHeartbeats(watch, observation, breaks, { since, numbered });
     for (const row of [first, at.length - 1]) tally.heard(toDate(recording, at[row]!));
     const closest = watch.peers.get(link.from)?.closest;
     if (closest) tally.compare({ ...closest, at: toDate(recording, closest.at) });
@@ -190,7 +196,7 @@ class PeerTally {
 
   add(event: WatchEvent): void {
     if (event.what === 'suspected') this.#isSuspected = true;
-    if (ENDS.includes(event.what)) this.#isSuspected = false;
+    if (SUSPICION_END_EVENTS.includes(event.what)) this.#isSuspected = false;
     const counted = COUNTER_BY_EVENT[event.what as keyof typeof COUNTER_BY_EVENT];
     if (!counted) return;
     this.#counts[counted]++;
@@ -199,7 +205,7 @@ class PeerTally {
   }
 
   /** Returns the peer's summary, or undefined if the peer had no heartbeat or counted event in the week. */
-  result(): PeerWeek | undefined {
+  result(): PeerWeekSummary | undefined {
     if (this.#last === Number.NEGATIVE_INFINITY) return undefined;
     return {
       peer: this.#peer,

@@ -8,9 +8,9 @@ import { findMax, findMin } from '../../../../harness/base/stats/arrays.ts';
 import type { Estimate } from '../../../../harness/base/stats/intervals.ts';
 import { formatList } from '../../../../harness/base/util/text.ts';
 import { computeWireCost, type WireTransport } from '../../../../harness/base/wire.ts';
-import { heartbeatIntervalText } from '../../../heartbeat-setup.ts';
-import { showBytes, showCpuTime, showNumber } from '../../../quantities.ts';
-import { fewOf } from '../../../text.ts';
+import { formatIntervalsInUse } from '../../../heartbeat-setup.ts';
+import { formatByteSize, formatCpuTime, formatRoundedNumber } from '../../../quantities.ts';
+import { formatAbbreviatedList } from '../../../text.ts';
 import { type Html, html } from '../../markup.ts';
 import type { RunPageContext } from '../page.ts';
 import { renderClusterTotal, renderSelectedNodeCount } from './nodes.ts';
@@ -57,14 +57,14 @@ export function renderHeartbeatWireCostCard({ groups }: RunPageContext): Html | 
     return [
       html`${transport}<small>${description}</small>`,
       packets,
-      showNumber(bytes),
-      showNumber(bytes / payload),
+      formatRoundedNumber(bytes),
+      formatRoundedNumber(bytes / payload),
     ];
   });
   const transports = formatList([...new Set(heartbeatFormats.map(({ transport }) => transport))]);
   const otherSizes = byPayload.length > 1 ? ' Some scenarios use a different heartbeat size.' : '';
   return renderCard(
-    `One ${showNumber(payload)}-byte heartbeat on the wire`,
+    `One ${formatRoundedNumber(payload)}-byte heartbeat on the wire`,
     ['transport', 'packets', 'bytes', '×\u00a0payload'],
     rows,
     [
@@ -102,8 +102,8 @@ export function renderDetectorOverheadCard(
     return [
       [
         name,
-        renderEstimates(cpu, showCpuTime),
-        renderEstimates(memory, showBytes),
+        renderEstimates(cpu, formatCpuTime),
+        renderEstimates(memory, formatByteSize),
         ...(shouldExtrapolate ? [observerMemory] : []),
       ],
     ];
@@ -134,7 +134,7 @@ function describeMissingMeasurements(overheads: readonly DetectorOverhead[]): st
   });
   return [...Map.groupBy(omissions, ({ reason }) => reason)].map(
     ([reason, affected]) =>
-      `${affected[0]!.what} for ${fewOf(affected.map(({ label }) => label))}: ${reason}.`,
+      `${affected[0]!.what} for ${formatAbbreviatedList(affected.map(({ label }) => label))}: ${reason}.`,
   );
 }
 
@@ -163,7 +163,7 @@ function formatRange(values: readonly number[], format: (value: number) => strin
  */
 export function renderProcessOverheadCard({ result }: RunPageContext): Html | undefined {
   const live = result.scenarios.filter(({ cluster, invalid }) => cluster === 'live' && invalid.length === 0);
-  const byInterval = Map.groupBy(live, (scenario) => heartbeatIntervalText({ scenarios: [scenario] }));
+  const byInterval = Map.groupBy(live, (scenario) => formatIntervalsInUse({ scenarios: [scenario] }));
   const rows = [...byInterval].flatMap(([interval, scenarios]) =>
     ['observer', 'sender'].flatMap((role) => {
       const collectValues = (id: string): number[] =>
@@ -171,8 +171,8 @@ export function renderProcessOverheadCard({ result }: RunPageContext): Html | un
       const cpuFractions = collectValues(`${role}_cpu_share`);
       const megabytes = collectValues(`${role}_memory`);
       if (cpuFractions.length + megabytes.length === 0) return [];
-      const cpu = formatRange(cpuFractions, (fraction) => `${showNumber(100 * fraction)}%`);
-      const memory = formatRange(megabytes, (size) => `${showNumber(size)} MB`);
+      const cpu = formatRange(cpuFractions, (fraction) => `${formatRoundedNumber(100 * fraction)}%`);
+      const memory = formatRange(megabytes, (size) => `${formatRoundedNumber(size)} MB`);
       return [[html`${role}<small>every ${interval}</small>`, cpu, memory]];
     }),
   );

@@ -16,14 +16,14 @@ import {
 import type { ClusterTopology } from '../../../../harness/judge/scoring/overhead/cluster-traffic.ts';
 import type { ConfigurationSummary, ScenarioGroup } from '../../../../harness/judge/scoring/summary.ts';
 import {
-  showBudget,
-  showByteRate,
-  showFalsePositiveRate,
-  showHeartbeatInterval,
-  showMessageRate,
-  showRateInterval,
+  formatByteRate,
+  formatFalsePositiveBudget,
+  formatFalsePositiveRate,
+  formatHeartbeatInterval,
+  formatMessageRate,
+  formatRateConfidenceInterval,
 } from '../../../quantities.ts';
-import { fewOf, typicalSeconds } from '../../../text.ts';
+import { formatAbbreviatedList, formatMedianDetectionTime } from '../../../text.ts';
 import { renderWithUnbrokenNames } from '../../blocks.ts';
 import { type Html, html } from '../../markup.ts';
 import { renderForEachBudget } from '../budget.ts';
@@ -121,7 +121,7 @@ function buildColumns(groups: readonly ScenarioGroup[]): Column[] {
     detail: 'exceeds the budget in',
     label: 'next faster\nfails in',
     isText: true,
-    cell: (point) => html`${renderWithUnbrokenNames(fewOf(point.limitedBy) || '–')}`,
+    cell: (point) => html`${renderWithUnbrokenNames(formatAbbreviatedList(point.limitedBy) || '–')}`,
   };
   return [
     {
@@ -151,19 +151,19 @@ function buildColumns(groups: readonly ScenarioGroup[]): Column[] {
 function renderDetectionCell(setting: ConfigurationSummary, hasP99: boolean): Html {
   const { p99 = null, slowest } = setting;
   if (hasP99) {
-    return html`<b>${p99 === null ? 'missed' : formatMeasuredSeconds(p99)}</b><small>p50 ${typicalSeconds(setting)}</small>`;
+    return html`<b>${p99 === null ? 'missed' : formatMeasuredSeconds(p99)}</b><small>p50 ${formatMedianDetectionTime(setting)}</small>`;
   }
-  return html`<b>${typicalSeconds(setting)}</b><small>max ${formatMeasuredSeconds(slowest)}</small>`;
+  return html`<b>${formatMedianDetectionTime(setting)}</b><small>max ${formatMeasuredSeconds(slowest)}</small>`;
 }
 
 function renderRateCell({ perHour }: ConfigurationSummary): Html {
-  const detail = perHour.value === 0 ? 'none seen' : showRateInterval(perHour);
-  return html`${showFalsePositiveRate(perHour)}<small>${detail}</small>`;
+  const detail = perHour.value === 0 ? 'none seen' : formatRateConfidenceInterval(perHour);
+  return html`${formatFalsePositiveRate(perHour)}<small>${detail}</small>`;
 }
 
 function renderLinkCell(group: ScenarioGroup): Html {
   const { wireBytes, messages } = getLinkTraffic(group)!;
-  return html`${showByteRate(wireBytes)}<small>${showMessageRate(messages)}</small>`;
+  return html`${formatByteRate(wireBytes)}<small>${formatMessageRate(messages)}</small>`;
 }
 
 function buildClusterColumn(topology: ClusterTopology, name: string): Column {
@@ -182,7 +182,7 @@ function renderSweepRows(sweep: HeartbeatIntervalSweep, budget: number, columns:
   const points = computeIntervalFrontier(sweep, budget);
   const chosen = findHighlightedPoint(sweep, points);
   const rows = points.map((point) => {
-    const interval = `every ${showHeartbeatInterval(point.interval)}`;
+    const interval = `every ${formatHeartbeatInterval(point.interval)}`;
     const title = sweep.title === undefined ? interval : `${sweep.title}, ${interval}`;
     const cells = columns.map(
       ({ label, isText, cell }) =>
@@ -232,6 +232,6 @@ function renderClusterBudget(sweeps: readonly HeartbeatIntervalSweep[]): Html {
     'span',
     runBudget!,
     (budget) =>
-      html`With ${renderSelectedNodeCount()} nodes, the budget of ${showBudget(budget)} allows ${renderClusterTotal('star', budget)} per hour in a star and ${renderClusterTotal('all-to-all', budget)} all-to-all.`,
+      html`With ${renderSelectedNodeCount()} nodes, the budget of ${formatFalsePositiveBudget(budget)} allows ${renderClusterTotal('star', budget)} per hour in a star and ${renderClusterTotal('all-to-all', budget)} all-to-all.`,
   );
 }

@@ -7,13 +7,23 @@ import {
   countClusterLinks,
   EXTRAPOLATED_CLUSTER_SIZE,
 } from '../../../../harness/judge/scoring/overhead/cluster-traffic.ts';
-import { showByteRate, showBytes, showMessageRate, showNumber } from '../../../quantities.ts';
+import {
+  formatByteRate,
+  formatByteSize,
+  formatMessageRate,
+  formatRoundedNumber,
+} from '../../../quantities.ts';
 import { type Html, html } from '../../markup.ts';
 
 const MAX_NODES = 1_000_000;
 
 /** The formatter for each unit. `clusterSizeInputScript` reads the same unit names from the `data-scale` attribute. */
-const FORMATS = { B: showBytes, 'B/s': showByteRate, 'msg/s': showMessageRate, '': showNumber } as const;
+const FORMATS = {
+  B: formatByteSize,
+  'B/s': formatByteRate,
+  'msg/s': formatMessageRate,
+  '': formatRoundedNumber,
+} as const;
 
 /**
  * Renders the input field for the cluster size. The field is hidden until the page script runs, because it

@@ -10,7 +10,7 @@ import { inChromium } from '../../../../harness/dev/testing/browser.ts';
 import { flatline, resultIn } from '../../../../harness/dev/testing/cli.ts';
 import { rendered } from '../../../../harness/dev/testing/reports.ts';
 import { countClusterLinks } from '../../../../harness/judge/scoring/overhead/cluster-traffic.ts';
-import { showByteRate, showMessageRate, showNumber } from '../../../quantities.ts';
+import { formatByteRate, formatMessageRate, formatRoundedNumber } from '../../../quantities.ts';
 import { buildRunReport } from '../../../sections/run.ts';
 
 const LOSSY = `topology: { shape: star, senders: 4 }
@@ -118,10 +118,12 @@ inChromium((openPage) => {
       const cells = await clusterCells();
       const links = [countClusterLinks('star', nodes), countClusterLinks('all-to-all', nodes)];
       expect(cells.map((cell) => `${cell.split('/s')[0]}/s`)).toEqual(
-        links.map((count) => showByteRate(count * wireBytes)),
+        links.map((count) => formatByteRate(count * wireBytes)),
       );
-      expect(cells[0]).toContain(showMessageRate(links[0]! * messages));
-      expect(await page.locator('.links thead').innerText()).toContain(`Star, ${showNumber(nodes)} nodes`);
+      expect(cells[0]).toContain(formatMessageRate(links[0]! * messages));
+      expect(await page.locator('.links thead').innerText()).toContain(
+        `Star, ${formatRoundedNumber(nodes)} nodes`,
+      );
     }
     const before = await clusterCells();
     for (const impossible of ['', '1', '-5', '2.5', '1e99']) {

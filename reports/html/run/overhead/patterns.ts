@@ -12,7 +12,12 @@ import {
 } from '../../../../harness/judge/scoring/row-pattern.ts';
 import type { RowInScenario, ScenarioGroup } from '../../../../harness/judge/scoring/summary.ts';
 import { describeTopologyChange } from '../../../heartbeat-setup.ts';
-import { showByteRate, showHeartbeatInterval, showMessageRate, showNumber } from '../../../quantities.ts';
+import {
+  formatByteRate,
+  formatHeartbeatInterval,
+  formatMessageRate,
+  formatRoundedNumber,
+} from '../../../quantities.ts';
 import { type Html, html } from '../../markup.ts';
 import type { RunPageContext } from '../page.ts';
 
@@ -56,16 +61,16 @@ function collectPatternTraffic({ scenarios }: ScenarioGroup): PatternTraffic[] {
 
 function renderPatternRow({ name, rows, traffic }: PatternTraffic): Html {
   const { scenario, row } = rows[0]!;
-  const interval = showHeartbeatInterval(getRowHeartbeatInterval(scenario, row)!);
+  const interval = formatHeartbeatInterval(getRowHeartbeatInterval(scenario, row)!);
   const transports = [...new Set(rows.map((scoredRow) => scoredRow.scenario.transport))].join(' and ');
   const kinds = computeTrafficByKind(rows);
-  const wireBytes = traffic ? showByteRate(traffic.wireBytes) : 'not measured';
-  const messages = showMessageRate(sum(kinds.map((kindTraffic) => kindTraffic.messages)));
-  const payload = showByteRate(sum(kinds.map(({ bytes }) => bytes)));
+  const wireBytes = traffic ? formatByteRate(traffic.wireBytes) : 'not measured';
+  const messages = formatMessageRate(sum(kinds.map((kindTraffic) => kindTraffic.messages)));
+  const payload = formatByteRate(sum(kinds.map(({ bytes }) => bytes)));
   const byKind = kinds
-    .map((kindTraffic) => `${kindTraffic.kind}:\u00a0${showNumber(kindTraffic.messages)}`)
+    .map((kindTraffic) => `${kindTraffic.kind}:\u00a0${formatRoundedNumber(kindTraffic.messages)}`)
     .join(', ');
-  return html`<tr><th scope="row">${name}<small>${showNumber(scenario.nodes!)} nodes, interval ${interval}, ${transports}</small></th><td data-head="sent per node\non the wire"><b>${wireBytes}</b><small>${messages}</small></td><td data-head="payload\nper node">${payload}</td><td data-head="msg/s\nby kind" class="words">${byKind}</td></tr>
+  return html`<tr><th scope="row">${name}<small>${formatRoundedNumber(scenario.nodes!)} nodes, interval ${interval}, ${transports}</small></th><td data-head="sent per node\non the wire"><b>${wireBytes}</b><small>${messages}</small></td><td data-head="payload\nper node">${payload}</td><td data-head="msg/s\nby kind" class="words">${byKind}</td></tr>
 `;
 }
 
