@@ -2,76 +2,86 @@
 
 import { formatSecondsOrMinutesInWords } from '../../../harness/base/util/format-time.ts';
 import {
-  average,
-  DRIFT,
-  drawDrift,
-  drawNights,
-  drawRequests,
-  intervalPicture,
-  NIGHTS,
-  nights,
-  recordInterval,
-  SOON,
-  sentInAnHour,
-  WANTED,
+  buildIntervalTimelineData,
+  DRIFT_EXPERIMENT_WINDOW,
+  drawDriftingMetronomes,
+  drawNightlyDetectionPlot,
+  drawRequestTimeline,
+  heartbeatsSentPerHour,
+  meanDetectionWait,
+  SIMULATED_NIGHT_COUNT,
+  sampleNightlyDetectionTimes,
+  simulateIntervalExperiment,
+  TARGET_DETECTION_TIME_MS,
+  TARGET_MEAN_DETECTION_MS,
 } from './1-heartbeats.ts';
-import { projectorOf } from './projector.ts';
+import { createAnimationPlayer } from './projector.ts';
 import {
   $,
+  createLatestOnlyTask,
+  createResponsivePainter,
+  drawHeartbeatTimeline,
   formatMeasuredSecondsNoBreak,
-  guess,
-  latest,
-  near,
-  pictureIn,
-  reveal,
-  timeline,
+  initExperimentWhenVisible,
+  revealExperimentAnswer,
+  setUpQuizQuestion,
 } from './shared.ts';
-import { beep } from './sound.ts';
+import { playBeep } from './sound.ts';
 
-near('requests', async () => {
+initExperimentWhenVisible('requests', async () => {
   const input = $<HTMLInputElement>('#requests input');
   const result = $('#requests .result');
-  const paint = pictureIn($('#requests .stage'));
-  const projector = projectorOf('requests');
+  const paint = createResponsivePainter($('#requests .stage'));
+  const projector = createAnimationPlayer('requests');
   const initialRate = Number(input.value);
   const draw = (count: number): void => {
     const perHour = Number(input.value);
     $('#requests output').textContent = String(perHour);
-    paint((width) => drawRequests(perHour, width) + drawNights(perHour, Math.floor(count), width));
+    paint(
+      (width) =>
+        drawRequestTimeline(perHour, width) + drawNightlyDetectionPlot(perHour, Math.floor(count), width),
+    );
   };
-  guess('requests', (isRight) => {
+  setUpQuizQuestion('requests', (isRight) => {
     input.value = String(initialRate);
     result.textContent = 'One night proves nothing. Here come a hundred typical ones.';
     const done = (): void => {
       if (Number(input.value) !== initialRate) return;
-      result.textContent = `${isRight ? 'Right' : 'No'}: ${formatSecondsOrMinutesInWords(average(nights(initialRate)))} on average. How many requests does it take for ten seconds? Move the slider.`;
+      result.textContent = `${isRight ? 'Right' : 'No'}: ${formatSecondsOrMinutesInWords(meanDetectionWait(sampleNightlyDetectionTimes(initialRate)))} on average. How many requests does it take for ten seconds? Move the slider.`;
     };
-    projector.play({ from: 1, until: NIGHTS, speed: NIGHTS / 4000, draw, done });
+    projector.play({
+      from: 1,
+      until: SIMULATED_NIGHT_COUNT,
+      speed: SIMULATED_NIGHT_COUNT / 4000,
+      draw,
+      done,
+    });
   });
   input.addEventListener('input', () => {
-    projector.seek(NIGHTS);
+    projector.seek(SIMULATED_NIGHT_COUNT);
     const perHour = Number(input.value);
-    const waits = nights(perHour);
+    const waits = sampleNightlyDetectionTimes(perHour);
     const verdict =
-      average(waits) > SOON
+      meanDetectionWait(waits) > TARGET_MEAN_DETECTION_MS
         ? 'That is more than ten seconds.'
-        : average(nights(perHour - Number(input.step))) > SOON
-          ? `That is it: a customer every ten seconds, all night. And ${waits.filter((wait) => wait > SOON).length} of the ${NIGHTS} nights still take longer.`
+        : meanDetectionWait(sampleNightlyDetectionTimes(perHour - Number(input.step))) >
+            TARGET_MEAN_DETECTION_MS
+          ? `That is it: a customer every ten seconds, all night. And ${waits.filter((wait) => wait > TARGET_MEAN_DETECTION_MS).length} of the ${SIMULATED_NIGHT_COUNT} nights still take longer.`
           : 'That is enough. Would fewer requests do?';
-    result.textContent = `${perHour} requests an hour: ${formatSecondsOrMinutesInWords(average(waits))} on average. ${verdict}`;
+    result.textContent = `${perHour} requests an hour: ${formatSecondsOrMinutesInWords(meanDetectionWait(waits))} on average. ${verdict}`;
   });
-  paint((width) => drawRequests(initialRate, width, false));
+  paint((width) => drawRequestTimeline(initialRate, width, false));
 });
 
-near('interval', async () => {
+initExperimentWhenVisible('interval', async () => {
   const stage = $('#interval .stage');
   const input = $<HTMLInputElement>('#interval input');
   const longestInterval = Number($('#interval').dataset['answer']);
-  const paint = pictureIn(stage);
+  const paint = createResponsivePainter(stage);
   let touched = false;
-  const draw = latest(async (isOld) => {
+  const draw = createLatestOnlyTask(async (isOld) => {
     const interval = Number(input.value);
-    const timelineData = intervalPicture(await recordInterval(interval), interval);
+    const timelineData = buildIntervalTimelineData(await simulateIntervalExperiment(interval), interval);
     if (isOld()) return;
     const crash = timelineData.down[0]!.from;
     const detectionTime =
@@ -79,7 +89,7 @@ near('interval', async () => {
     $('#interval output').textContent = formatMeasuredSecondsNoBreak(interval);
     const messages = Math.round(3_600_000 / interval).toLocaleString('en');
     const verdict =
-      detectionTime > WANTED
+      detectionTime > TARGET_DETECTION_TIME_MS
         ? 'Too late.'
         : interval < longestInterval
           ? 'Can you send less often?'
@@ -88,13 +98,13 @@ near('interval', async () => {
       `Detected after ${Number.isFinite(detectionTime) ? formatMeasuredSecondsNoBreak(detectionTime) : 'more than 15 s'}, with ${messages} messages an hour. ${verdict}`;
     input.setAttribute('aria-valuetext', `${interval / 1000} seconds`);
     paint((width) =>
-      timeline({
+      drawHeartbeatTimeline({
         ...timelineData,
         width,
         label: `A heartbeat every ${interval / 1000} s, and a crash`,
       }),
     );
-    if (touched && interval === longestInterval) reveal('interval');
+    if (touched && interval === longestInterval) revealExperimentAnswer('interval');
   });
   input.addEventListener('input', () => {
     touched = true;
@@ -103,26 +113,27 @@ near('interval', async () => {
   draw();
 });
 
-near('drift', async () => {
+initExperimentWhenVisible('drift', async () => {
   const input = $<HTMLInputElement>('#drift [type=range]');
   const sound = $<HTMLInputElement>('#drift [type=checkbox]');
-  const paint = pictureIn($('#drift .stage'));
-  const projector = projectorOf('drift');
+  const paint = createResponsivePainter($('#drift .stage'));
+  const projector = createAnimationPlayer('drift');
   const play = (): void => {
     const work = Number(input.value);
-    $('#drift output').textContent = `${work} ms: ${sentInAnHour(work).toLocaleString('en')} an hour`;
+    $('#drift output').textContent =
+      `${work} ms: ${heartbeatsSentPerHour(work).toLocaleString('en')} an hour`;
     const draw = (at: number, before: number): void => {
       const hasBeaten = (interval: number): boolean =>
         Math.floor(at / interval) > Math.floor(before / interval);
-      if (sound.checked && hasBeaten(1000)) beep();
-      if (sound.checked && hasBeaten(1000 + work)) beep(587);
-      paint((width) => drawDrift(work, at, width));
+      if (sound.checked && hasBeaten(1000)) playBeep();
+      if (sound.checked && hasBeaten(1000 + work)) playBeep(587);
+      paint((width) => drawDriftingMetronomes(work, at, width));
     };
-    projector.play({ ...DRIFT, speed: 1, draw });
+    projector.play({ ...DRIFT_EXPERIMENT_WINDOW, speed: 1, draw });
   };
-  guess('drift', (isRight) => {
+  setUpQuizQuestion('drift', (isRight) => {
     $('#drift .result').textContent =
-      `${isRight ? 'Right' : 'No'}: ${sentInAnHour(40).toLocaleString('en')}. Both metronomes start together. Watch them drift apart, then give the sender more work.`;
+      `${isRight ? 'Right' : 'No'}: ${heartbeatsSentPerHour(40).toLocaleString('en')}. Both metronomes start together. Watch them drift apart, then give the sender more work.`;
     play();
   });
   input.addEventListener('input', play);

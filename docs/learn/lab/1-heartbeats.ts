@@ -16,18 +16,27 @@ import {
   type TrialPlan,
   truncateToFirstPhase,
 } from '../../../harness/run/lab.ts';
-import { pictureOf } from './detectors.ts';
+import { buildScoredTimelineData } from './detectors.ts';
 import {
-  momentAxis,
-  type Row,
-  rows,
-  type Span,
-  type Stills,
-  ticksOf,
-  timeline,
-  type Values,
+  computeTimeAxisTicks,
+  createTimelineScale,
+  drawHeartbeatTimeline,
+  drawTimelineRows,
+  type LabelledTimelineRow,
+  type StaticPictureRenderers,
+  type TextPlaceholderValues,
+  type TimelineSpan,
 } from './draw.ts';
-import { between, circle, line, moved, type Place, path, picture, text } from './svg.ts';
+import {
+  interpolatePoints,
+  type SvgPoint,
+  svgCircle,
+  svgLine,
+  svgPath,
+  svgRootElement,
+  svgText,
+  svgTranslatedGroup,
+} from './svg.ts';
 
 const MINUTE_MS = 60_000;
 
@@ -35,14 +44,17 @@ const MINUTE_MS = 60_000;
 
 /** The request rate of a quiet night, with which the experiment starts. */
 const QUIET_REQUESTS_PER_HOUR = 6;
-const HOUR_WINDOW: Span = { from: 0, until: 60 * MINUTE_MS };
+const HOUR_WINDOW: TimelineSpan = { from: 0, until: 60 * MINUTE_MS };
 const CRASH_AT_MS = 20 * MINUTE_MS;
 
 /**
  * Simulates an hour of requests to a server that crashes. Returns the rows to draw, and the time in ms until
  * the first failed request. Customers are independent, so the gaps between requests are exponential.
  */
-export function requestRows(perHour: number): { readonly rows: Row[]; readonly unnoticed: number } {
+export function simulateRequestRows(perHour: number): {
+  readonly rows: LabelledTimelineRow[];
+  readonly unnoticed: number;
+} {
   const random = new Rng(42, 'requests');
   const requests: number[] = [];
   for (let at = 0; at < 3 * HOUR_WINDOW.until; at += random.exponential(HOUR_WINDOW.until / perHour))
@@ -82,77 +94,80 @@ export function requestRows(perHour: number): { readonly rows: Row[]; readonly u
  * Draws a crash and the first request after it as SVG.
  * @param isRevealed false hides the outcome while the reader guesses
  */
-export const drawRequests = (perHour: number, width: number, isRevealed = true): string =>
-  rows(isRevealed ? requestRows(perHour).rows : requestRows(perHour).rows.slice(0, 2), {
-    ...HOUR_WINDOW,
-    ...(!isRevealed && { now: CRASH_AT_MS + MINUTE_MS }),
-    width,
-    label: 'A crash, and the next request after it',
-  });
+export const drawRequestTimeline = (perHour: number, width: number, isRevealed = true): string =>
+  drawTimelineRows(
+    isRevealed ? simulateRequestRows(perHour).rows : simulateRequestRows(perHour).rows.slice(0, 2),
+    {
+      ...HOUR_WINDOW,
+      ...(!isRevealed && { now: CRASH_AT_MS + MINUTE_MS }),
+      width,
+      label: 'A crash, and the next request after it',
+    },
+  );
 
-export const NIGHTS = 100;
+export const SIMULATED_NIGHT_COUNT = 100;
 /** The reader's goal: find the request rate that gives this mean detection time. */
-export const SOON = 10_000;
+export const TARGET_MEAN_DETECTION_MS = 10_000;
 
 /**
  * Returns the detection time in ms for each of 100 typical nights. The times are a stratified sample of the
  * exponential distribution (one per percentile), in shuffled order.
  */
-export const nights = (perHour: number): number[] =>
-  Array.from({ length: NIGHTS }, (_, i) => {
-    const quantile = (((37 * i + 32) % NIGHTS) + 0.5) / NIGHTS;
+export const sampleNightlyDetectionTimes = (perHour: number): number[] =>
+  Array.from({ length: SIMULATED_NIGHT_COUNT }, (_, i) => {
+    const quantile = (((37 * i + 32) % SIMULATED_NIGHT_COUNT) + 0.5) / SIMULATED_NIGHT_COUNT;
     return (-Math.log(1 - quantile) * HOUR_WINDOW.until) / perHour;
   });
 
-export const average = (waits: readonly number[]): number => sum(waits) / waits.length;
+export const meanDetectionWait = (waits: readonly number[]): number => sum(waits) / waits.length;
 
 /** Tick labels and their times in ms. The axis is logarithmic, so that both seconds and an hour fit. */
 const WAIT_TICKS = {
   '1 s': 1000,
-  '10 s': SOON,
+  '10 s': TARGET_MEAN_DETECTION_MS,
   '1 min': MINUTE_MS,
   '10 min': 10 * MINUTE_MS,
   '1 hour': 60 * MINUTE_MS,
 };
 
 /** Draws a dot plot of the detection times of the first `count` nights, and marks their mean. */
-export function drawNights(perHour: number, count: number, width: number): string {
+export function drawNightlyDetectionPlot(perHour: number, count: number, width: number): string {
   const floor = 168;
   const axisMin = 250;
   const axisMax = 100 * MINUTE_MS;
   const x = (ms: number): number =>
     5 + ((width - 10) * Math.log(Math.max(ms, axisMin) / axisMin)) / Math.log(axisMax / axisMin);
-  const waits = nights(perHour).slice(0, Math.max(1, count));
+  const waits = sampleNightlyDetectionTimes(perHour).slice(0, Math.max(1, count));
   const size = width > 500 ? 15 : 9;
   const piles = new Map<number, number>();
   const dots = waits.map((wait) => {
     const pile = Math.round(x(wait) / size);
     piles.set(pile, (piles.get(pile) ?? 0) + 1);
-    return circle('dot', [pile * size, floor + size / 2 - size * piles.get(pile)!], 0.4 * size);
+    return svgCircle('dot', [pile * size, floor + size / 2 - size * piles.get(pile)!], 0.4 * size);
   });
-  const mean = average(waits);
+  const mean = meanDetectionWait(waits);
   const name = `average: ${formatSecondsOrMinutesInWords(mean)}`;
-  return picture(width, floor + 20, `${waits.length} nights, ${name}`, [
-    text('tick', [0, 12], `Time until detection, one dot per night (${waits.length})`),
+  return svgRootElement(width, floor + 20, `${waits.length} nights, ${name}`, [
+    svgText('tick', [0, 12], `Time until detection, one dot per night (${waits.length})`),
     ...Object.entries(WAIT_TICKS).flatMap(([mark, ms]) => [
-      line('grid', [x(ms), 44], [x(ms), floor]),
-      text('tick', [x(ms), floor + 16], mark, 'middle'),
+      svgLine('grid', [x(ms), 44], [x(ms), floor]),
+      svgText('tick', [x(ms), floor + 16], mark, 'middle'),
     ]),
-    line('thin', [0, floor], [width, floor]),
+    svgLine('thin', [0, floor], [width, floor]),
     ...dots,
-    line('mark', [x(mean), 42], [x(mean), floor]),
-    text('strong mine', [Math.min(x(mean), width - 76), 36], name, 'middle'),
+    svgLine('mark', [x(mean), 42], [x(mean), floor]),
+    svgText('strong mine', [Math.min(x(mean), width - 76), 36], name, 'middle'),
   ]);
 }
 
 // Experiment 2: the heartbeat interval determines the detection time.
 
-export const INTERVALS: Span = { from: 20_000, until: 50_000 };
+export const INTERVAL_EXPERIMENT_WINDOW: TimelineSpan = { from: 20_000, until: 50_000 };
 /** The observer's timeout, as a multiple of the heartbeat interval. */
 const TIMEOUT_IN_INTERVALS = 2.5;
 
 /** Simulates a crash right after a heartbeat, which is the worst case for the detection time. */
-export function recordInterval(interval: number): Promise<SimulatedLabTrial> {
+export function simulateIntervalExperiment(interval: number): Promise<SimulatedLabTrial> {
   const planCrashAt = (crash: number): TrialPlan => {
     const input = {
       topology: { shape: 'star', senders: 1 },
@@ -172,49 +187,55 @@ export function recordInterval(interval: number): Promise<SimulatedLabTrial> {
   // The send schedule has a random offset, so plan the trial once to learn when heartbeats are sent.
   const { offset } = planCrashAt(15_000).nodes.find(({ id }) => id === 'n1')!;
   const beat = offset + Math.ceil((35_000 - offset) / interval) * interval;
-  return simulateLabTrial(planCrashAt(Math.round(beat + 10 - INTERVALS.from)));
+  return simulateLabTrial(planCrashAt(Math.round(beat + 10 - INTERVAL_EXPERIMENT_WINDOW.from)));
 }
 
-export const intervalPicture = (
+export const buildIntervalTimelineData = (
   recording: SimulatedLabTrial,
   interval: number,
-): ReturnType<typeof pictureOf> =>
-  pictureOf(recording, { detector: 'fixed', value: TIMEOUT_IN_INTERVALS * interval }, INTERVALS);
+): ReturnType<typeof buildScoredTimelineData> =>
+  buildScoredTimelineData(
+    recording,
+    { detector: 'fixed', value: TIMEOUT_IN_INTERVALS * interval },
+    INTERVAL_EXPERIMENT_WINDOW,
+  );
 
 /**
  * Returns the worst-case detection time in ms for a heartbeat interval, or Infinity if the crash is missed.
  */
-export async function noticedAfter(interval: number): Promise<number> {
-  const { suspected, down } = intervalPicture(await recordInterval(interval), interval);
+export async function detectionTimeAtInterval(interval: number): Promise<number> {
+  const { suspected, down } = buildIntervalTimelineData(await simulateIntervalExperiment(interval), interval);
   const crash = down[0]!.from;
   return (suspected.find(({ until }) => until > crash)?.from ?? Number.POSITIVE_INFINITY) - crash;
 }
 
 /** The reader's goal: find the longest interval that detects the crash within this time. */
-export const WANTED = 3000;
-/** Finds the longest interval on the reader's slider that still detects the crash within `WANTED`. */
+export const TARGET_DETECTION_TIME_MS = 3000;
+/** Finds the longest interval on the reader's slider that still detects the crash within `TARGET_DETECTION_TIME_MS`. */
 async function findLongestInterval(): Promise<number> {
-  for (let interval = 5000; ; interval -= 50) if ((await noticedAfter(interval)) <= WANTED) return interval;
+  for (let interval = 5000; ; interval -= 50)
+    if ((await detectionTimeAtInterval(interval)) <= TARGET_DETECTION_TIME_MS) return interval;
 }
 
 // Experiment 3: a loop that works, sends and then sleeps drifts behind its schedule.
 
-export const DRIFT: Span = { from: 0, until: 30_000 };
-export const sentInAnHour = (work: number): number => Math.floor((60 * MINUTE_MS) / (1000 + work));
+export const DRIFT_EXPERIMENT_WINDOW: TimelineSpan = { from: 0, until: 30_000 };
+export const heartbeatsSentPerHour = (work: number): number => Math.floor((60 * MINUTE_MS) / (1000 + work));
 
 /** Returns how many ms the latest heartbeat is behind schedule, if each iteration adds `work` ms. */
-export const lateAt = (work: number, at: number): number => Math.floor(at / (1000 + work)) * work;
+export const computeScheduleDrift = (work: number, at: number): number =>
+  Math.floor(at / (1000 + work)) * work;
 
 /** Draws a metronome at time `at`. The metronome beats each time its arm reaches either end of the swing. */
-function drawMetronome(kind: string, name: string, foot: Place, interval: number, at: number): string {
+function drawMetronome(kind: string, name: string, foot: SvgPoint, interval: number, at: number): string {
   const angle = 0.55 * Math.cos((Math.PI * at) / interval);
-  const pivot: Place = [0, -14];
-  const tip: Place = [96 * Math.sin(angle), -14 - 96 * Math.cos(angle)];
-  return moved(foot, [
-    path('state', 'M-38 0l26-104h24l26 104z'),
-    line(`arm ${kind}`, pivot, tip),
-    circle(`server ${kind}`, between(pivot, tip, 0.75), at % interval < 150 ? 11 : 7),
-    text('strong', [0, 18], `${name}: ${Math.floor(at / interval)} beats`, 'middle'),
+  const pivot: SvgPoint = [0, -14];
+  const tip: SvgPoint = [96 * Math.sin(angle), -14 - 96 * Math.cos(angle)];
+  return svgTranslatedGroup(foot, [
+    svgPath('state', 'M-38 0l26-104h24l26 104z'),
+    svgLine(`arm ${kind}`, pivot, tip),
+    svgCircle(`server ${kind}`, interpolatePoints(pivot, tip, 0.75), at % interval < 150 ? 11 : 7),
+    svgText('strong', [0, 18], `${name}: ${Math.floor(at / interval)} beats`, 'middle'),
   ]);
 }
 
@@ -222,59 +243,68 @@ function drawMetronome(kind: string, name: string, foot: Place, interval: number
  * Draws a punctual and a drifting metronome, with their beats on a timeline below. A line joins each late
  * heartbeat to the time at which it was due.
  */
-export function drawDrift(work: number, at: number, width: number): string {
+export function drawDriftingMetronomes(work: number, at: number, width: number): string {
   const interval = 1000 + work;
-  const { x } = momentAxis(width, DRIFT, 0);
+  const { x } = createTimelineScale(width, DRIFT_EXPERIMENT_WINDOW, 0);
   const dueY = 164;
   const sentY = 204;
   const apart = Math.min(170, width / 2 - 62);
-  const late = `${(lateAt(work, at) / 1000).toFixed(2)} s`;
+  const late = `${(computeScheduleDrift(work, at) / 1000).toFixed(2)} s`;
   const parts = [
     drawMetronome('side-0', 'should', [width / 2 - apart, 116], 1000, at),
     drawMetronome('side-1', 'does', [width / 2 + apart, 116], interval, at),
-    text('soft', [width / 2, 58], 'late by', 'middle'),
-    text(work > 0 ? 'large bad' : 'large', [width / 2, 80], late, 'middle'),
-    line('grid', [0, dueY], [width, dueY]),
-    line('grid', [0, sentY], [width, sentY]),
-    ...ticksOf(DRIFT).map((tick) => text('tick', [x(tick.at), sentY + 24], tick.text, tick.anchor)),
+    svgText('soft', [width / 2, 58], 'late by', 'middle'),
+    svgText(work > 0 ? 'large bad' : 'large', [width / 2, 80], late, 'middle'),
+    svgLine('grid', [0, dueY], [width, dueY]),
+    svgLine('grid', [0, sentY], [width, sentY]),
+    ...computeTimeAxisTicks(DRIFT_EXPERIMENT_WINDOW).map((tick) =>
+      svgText('tick', [x(tick.at), sentY + 24], tick.text, tick.anchor),
+    ),
   ];
   const radius = width > 500 ? 4 : 2.5;
   for (let beat = 1; beat * 1000 <= at; beat++) {
-    const due: Place = [x(beat * 1000), dueY];
-    const sent: Place = [x(beat * interval), sentY];
-    if (beat * interval <= at) parts.push(line('thin', due, sent), circle('server side-1', sent, radius));
-    parts.push(circle('server side-0', due, radius));
+    const due: SvgPoint = [x(beat * 1000), dueY];
+    const sent: SvgPoint = [x(beat * interval), sentY];
+    if (beat * interval <= at)
+      parts.push(svgLine('thin', due, sent), svgCircle('server side-1', sent, radius));
+    parts.push(svgCircle('server side-0', due, radius));
   }
-  return picture(width, sentY + 30, `A sender that is ${late} behind schedule`, parts);
+  return svgRootElement(width, sentY + 30, `A sender that is ${late} behind schedule`, parts);
 }
 
 // Static pictures and computed values that the site build inserts into the chapter's text.
 
-export const stills: Stills = {
+export const stills: StaticPictureRenderers = {
   async requests(width) {
-    return drawNights(QUIET_REQUESTS_PER_HOUR, NIGHTS, width);
+    return drawNightlyDetectionPlot(QUIET_REQUESTS_PER_HOUR, SIMULATED_NIGHT_COUNT, width);
   },
   async interval(width) {
-    const timelineData = intervalPicture(await recordInterval(1000), 1000);
-    return timeline({ ...timelineData, width, label: 'A heartbeat every second, and a crash' });
+    const timelineData = buildIntervalTimelineData(await simulateIntervalExperiment(1000), 1000);
+    return drawHeartbeatTimeline({ ...timelineData, width, label: 'A heartbeat every second, and a crash' });
   },
   async drift(width) {
-    return drawDrift(40, DRIFT.until, width);
+    return drawDriftingMetronomes(40, DRIFT_EXPERIMENT_WINDOW.until, width);
   },
 };
 
 const formatCount = (value: number): string => value.toLocaleString('en');
 
-export const values: Values = {
+export const values: TextPlaceholderValues = {
   rate: async () => String(QUIET_REQUESTS_PER_HOUR),
   'first-request': async () =>
-    `${Math.round(requestRows(QUIET_REQUESTS_PER_HOUR).unnoticed / MINUTE_MS)} minutes`,
-  'soon-rate': async () => String(HOUR_WINDOW.until / SOON),
-  'soon-longer': async () => String(nights(HOUR_WINDOW.until / SOON).filter((wait) => wait > SOON).length),
+    `${Math.round(simulateRequestRows(QUIET_REQUESTS_PER_HOUR).unnoticed / MINUTE_MS)} minutes`,
+  'soon-rate': async () => String(HOUR_WINDOW.until / TARGET_MEAN_DETECTION_MS),
+  'soon-longer': async () =>
+    String(
+      sampleNightlyDetectionTimes(HOUR_WINDOW.until / TARGET_MEAN_DETECTION_MS).filter(
+        (wait) => wait > TARGET_MEAN_DETECTION_MS,
+      ).length,
+    ),
   'longest-ms': async () => String(await findLongestInterval()),
   longest: async () => formatMeasuredSecondsNoBreak(await findLongestInterval()),
-  'longest-took': async () => formatMeasuredSecondsNoBreak(await noticedAfter(await findLongestInterval())),
+  'longest-took': async () =>
+    formatMeasuredSecondsNoBreak(await detectionTimeAtInterval(await findLongestInterval())),
   'longest-count': async () => formatCount(Math.round((60 * MINUTE_MS) / (await findLongestInterval()))),
-  sent: async () => formatCount(sentInAnHour(40)),
+  sent: async () => formatCount(heartbeatsSentPerHour(40)),
   behind: async () => String(1000 / 40),
 };

@@ -2,63 +2,63 @@
 
 import { pluralize } from '../../../harness/base/util/text.ts';
 import {
-  ALARMS,
-  costCurve,
-  costOf,
-  LUCK,
-  LUCK_TIMEOUT,
-  recordAlarms,
-  recordCost,
-  recordLuck,
-  THREE,
-  threeRows,
-  threeSilences,
-  WATCH,
-  type Watched,
-  watch,
-  watchRows,
+  buildObserverGameRows,
+  buildSilentServerRows,
+  CRASH_TIMING_EXPERIMENT_WINDOW,
+  CRASH_TIMING_TIMEOUT_MS,
+  computeTimeoutTradeOffCurve,
+  computeTimeoutTradeOffPoint,
+  FALSE_POSITIVE_EXPERIMENT_WINDOW,
+  OBSERVER_GAME_WINDOW,
+  type ObserverGameRound,
+  simulateCrashTimingExperiment,
+  simulateFalsePositiveExperiment,
+  simulateObserverGameRound,
+  simulateThreeSilentServers,
+  simulateTradeOffExperiment,
+  THREE_SILENCES_WINDOW,
 } from './2-failure-detection.ts';
 import {
   $,
-  type Curve,
+  buildScoredTimelineData,
+  createDetectionTimeScale,
+  createLatestOnlyTask,
+  createTimelineScale,
+  drawHeartbeatTimeline,
+  drawTimelineRows,
+  drawTutorialTradeOffChart,
   findParameterForDeadline,
   formatMeasuredSecondsNoBreak,
-  isCalm,
-  LANES,
-  later,
-  latest,
-  momentAxis,
-  near,
-  onDrag,
-  onWidth,
-  paramsOf,
-  pictureOf,
-  play,
-  reveal,
-  rows,
+  initExperimentWhenVisible,
+  onElementWidthChange,
+  onPointerDrag,
+  playAnimation,
+  prefersReducedMotion,
+  revealExperimentAnswer,
   type SimulatedLabTrial,
-  timeAxis,
-  timeline,
-  tradeOff,
+  TIMELINE_LANE_Y,
+  type TradeOffChartCurve,
+  toDetectorParams,
+  yieldToBrowser,
 } from './shared.ts';
-import { beep } from './sound.ts';
+import { playBeep } from './sound.ts';
 
-near('you', async () => {
+initExperimentWhenVisible('you', async () => {
   const stage = $('#you .stage');
   const go = $<HTMLButtonElement>('#you .go');
   const press = $<HTMLButtonElement>('#you .press');
   const sound = $<HTMLInputElement>('#you [type=checkbox]');
   let attempt = 0;
-  let round: Watched = await watch(attempt);
+  let round: ObserverGameRound = await simulateObserverGameRound(attempt);
   let presses: number[] = [];
-  let now = WATCH.from;
+  let now = OBSERVER_GAME_WINDOW.from;
   let state: 'before' | 'running' | 'over' = 'before';
   let stop: (() => void) | undefined;
   let width = 0;
   const draw = (): void => {
     if (!width) return;
     const over = state === 'over';
-    const allRows = watchRows(round, presses);
+    const allRows = buildObserverGameRows(round, presses);
     // Until the round ends, hide the server's true state and whether the reader's calls were right.
     const shown = over
       ? allRows
@@ -74,8 +74,8 @@ near('you', async () => {
             strong: true,
           },
         ];
-    stage.innerHTML = rows(shown, {
-      ...WATCH,
+    stage.innerHTML = drawTimelineRows(shown, {
+      ...OBSERVER_GAME_WINDOW,
       width,
       ...(!over && { now }),
       label: over ? 'What happened, and who detected the crash when' : 'Heartbeats that have arrived so far',
@@ -88,15 +88,15 @@ near('you', async () => {
     go.classList.add('main');
     press.classList.remove('main');
     go.textContent = 'Another server';
-    const [, , you] = watchRows(round, presses);
+    const [, , you] = buildObserverGameRows(round, presses);
     $('#you .result').textContent =
       `You: ${you!.note!.replace(' false', you!.note!.endsWith(' 1 false') ? ' false positive' : ' false positives')}.`;
     draw();
-    reveal('you');
+    revealExperimentAnswer('you');
   };
   const start = async (): Promise<void> => {
     stop?.();
-    if (state !== 'before') round = await watch(++attempt);
+    if (state !== 'before') round = await simulateObserverGameRound(++attempt);
     presses = [];
     state = 'running';
     press.disabled = false;
@@ -106,15 +106,15 @@ near('you', async () => {
     go.textContent = 'Start again';
     $('#you .result').textContent = 'Listen …';
     let lastDrawnAt = Number.NEGATIVE_INFINITY;
-    stop = play(
-      WATCH.until - WATCH.from,
-      (WATCH.until - WATCH.from) / 2,
+    stop = playAnimation(
+      OBSERVER_GAME_WINDOW.until - OBSERVER_GAME_WINDOW.from,
+      (OBSERVER_GAME_WINDOW.until - OBSERVER_GAME_WINDOW.from) / 2,
       (at) => {
         const before = now;
-        now = WATCH.from + at;
-        if (sound.checked && round.heard.some((arrival) => before < arrival && arrival <= now)) beep();
+        now = OBSERVER_GAME_WINDOW.from + at;
+        if (sound.checked && round.heard.some((arrival) => before < arrival && arrival <= now)) playBeep();
         // With reduced motion, redraw rarely, so that heartbeats appear but the cursor does not glide.
-        if (isCalm() && now - lastDrawnAt < 500) return;
+        if (prefersReducedMotion() && now - lastDrawnAt < 500) return;
         lastDrawnAt = now;
         draw();
       },
@@ -128,24 +128,24 @@ near('you', async () => {
     if (now > round.crash) end();
     else $('#you .result').textContent = 'Noted. If a heartbeat arrives now, you were wrong.';
   });
-  onWidth(stage, (newWidth) => {
+  onElementWidthChange(stage, (newWidth) => {
     width = newWidth;
     draw();
   });
 });
 
-near('three', async () => {
+initExperimentWhenVisible('three', async () => {
   const stage = $('#three .stage');
   const time = $<HTMLInputElement>('#three input');
-  const silences = await threeSilences();
+  const silences = await simulateThreeSilentServers();
   let isRevealed = false;
   let width = 0;
   const draw = (): void => {
     const now = Number(time.value);
-    $('#three output').textContent = `${((now - THREE.from) / 1000).toFixed(1)} s`;
+    $('#three output').textContent = `${((now - THREE_SILENCES_WINDOW.from) / 1000).toFixed(1)} s`;
     if (width)
-      stage.innerHTML = rows(threeRows(silences, isRevealed), {
-        ...THREE,
+      stage.innerHTML = drawTimelineRows(buildSilentServerRows(silences, isRevealed), {
+        ...THREE_SILENCES_WINDOW,
         width,
         now,
         label: 'Heartbeats of three servers',
@@ -165,12 +165,12 @@ near('three', async () => {
         time.value = String(from + at);
         draw();
       };
-      if (isCalm()) show(THREE.until - from);
-      else play(THREE.until - from, 2500, show, () => undefined);
-      reveal('three');
+      if (prefersReducedMotion()) show(THREE_SILENCES_WINDOW.until - from);
+      else playAnimation(THREE_SILENCES_WINDOW.until - from, 2500, show, () => undefined);
+      revealExperimentAnswer('three');
     });
   time.addEventListener('input', draw);
-  onWidth(stage, (newWidth) => {
+  onElementWidthChange(stage, (newWidth) => {
     width = newWidth;
     draw();
   });
@@ -187,13 +187,17 @@ function setUpTimeoutTimeline(
   let width = 0;
   const draw = (): void => {
     const value = Number(input.value);
-    const timelineData = pictureOf(recording, { detector: 'fixed', value }, ALARMS);
+    const timelineData = buildScoredTimelineData(
+      recording,
+      { detector: 'fixed', value },
+      FALSE_POSITIVE_EXPERIMENT_WINDOW,
+    );
     const { alarms } = timelineData;
     const detectionTime = timelineData.verdict.crashes[0];
     $(`#${id} output`).textContent = `${value / 1000} s`;
     input.setAttribute('aria-valuetext', `${value / 1000} seconds, ${alarms} false positives`);
     if (width)
-      stage.innerHTML = timeline({
+      stage.innerHTML = drawHeartbeatTimeline({
         ...timelineData,
         width,
         handle: timelineData.last?.deadline,
@@ -206,19 +210,23 @@ function setUpTimeoutTimeline(
     );
   };
   input.addEventListener('input', draw);
-  onDrag(stage, (x, y) => {
-    if (y < LANES.observer) return undefined;
+  onPointerDrag(stage, (x, y) => {
+    if (y < TIMELINE_LANE_Y.observer) return undefined;
     const set = (to: number): void => {
       const value = Number(input.value);
-      const { last } = pictureOf(recording, { detector: 'fixed', value }, ALARMS);
+      const { last } = buildScoredTimelineData(
+        recording,
+        { detector: 'fixed', value },
+        FALSE_POSITIVE_EXPERIMENT_WINDOW,
+      );
       const timeout =
         last &&
         findParameterForDeadline(
           recording,
           'fixed',
-          paramsOf({ detector: 'fixed', value }),
+          toDetectorParams({ detector: 'fixed', value }),
           last.row,
-          momentAxis(width, ALARMS).at(to),
+          createTimelineScale(width, FALSE_POSITIVE_EXPERIMENT_WINDOW).at(to),
         );
       if (timeout === undefined) return;
       input.value = String(timeout);
@@ -227,18 +235,18 @@ function setUpTimeoutTimeline(
     set(x);
     return set;
   });
-  onWidth(stage, (newWidth) => {
+  onElementWidthChange(stage, (newWidth) => {
     width = newWidth;
     draw();
   });
 }
 
-near('alarms', async () => {
+initExperimentWhenVisible('alarms', async () => {
   let touched = false;
   $('#alarms').addEventListener('input', () => (touched = true));
   $('#alarms .stage').addEventListener('pointerdown', () => (touched = true));
   let best = Number.POSITIVE_INFINITY;
-  setUpTimeoutTimeline('alarms', await recordAlarms(), (value, alarms, detectionTime) => {
+  setUpTimeoutTimeline('alarms', await simulateFalsePositiveExperiment(), (value, alarms, detectionTime) => {
     if (alarms === 0) best = Math.min(best, value);
     const shortestTimeout = Number($('#alarms').dataset['answer']);
     const crash =
@@ -247,71 +255,76 @@ near('alarms', async () => {
         : `the crash goes undetected for ${formatMeasuredSecondsNoBreak(detectionTime)}`;
     $('#alarms .result').textContent =
       `${alarms === 0 ? 'No false positive' : pluralize(alarms, 'false positive')}, ${crash}. ${alarms > 0 ? '' : value > shortestTimeout ? 'Can you go lower?' : 'Right: that is the shortest.'}`;
-    if (touched && best <= shortestTimeout) reveal('alarms');
+    if (touched && best <= shortestTimeout) revealExperimentAnswer('alarms');
   });
 });
 
-near('luck', async () => {
+initExperimentWhenVisible('luck', async () => {
   const stage = $('#luck .stage');
   const input = $<HTMLInputElement>('#luck input');
   let width = 0;
   let minDetectionTime = Number.POSITIVE_INFINITY;
   let maxDetectionTime = 0;
-  let timelineData: ReturnType<typeof pictureOf> | undefined;
+  let timelineData: ReturnType<typeof buildScoredTimelineData> | undefined;
   const draw = (): void => {
     if (timelineData && width)
-      stage.innerHTML = timeline({
+      stage.innerHTML = drawHeartbeatTimeline({
         ...timelineData,
         width,
         hide: [],
         label: 'A crash between two heartbeats',
       });
   };
-  const measure = latest(async (isOld) => {
+  const measure = createLatestOnlyTask(async (isOld) => {
     const crash = Number(input.value);
-    const recording = await recordLuck(crash);
+    const recording = await simulateCrashTimingExperiment(crash);
     if (isOld()) return;
-    timelineData = pictureOf(recording, { detector: 'fixed', value: LUCK_TIMEOUT }, LUCK);
+    timelineData = buildScoredTimelineData(
+      recording,
+      { detector: 'fixed', value: CRASH_TIMING_TIMEOUT_MS },
+      CRASH_TIMING_EXPERIMENT_WINDOW,
+    );
     const detectionTime = timelineData.verdict.crashes[0]!;
     minDetectionTime = Math.min(minDetectionTime, detectionTime);
     maxDetectionTime = Math.max(maxDetectionTime, detectionTime);
-    $('#luck output').textContent = `at ${((crash - LUCK.from) / 1000).toFixed(2)} s`;
+    $('#luck output').textContent =
+      `at ${((crash - CRASH_TIMING_EXPERIMENT_WINDOW.from) / 1000).toFixed(2)} s`;
     $('#luck .result').textContent =
       `Detected after ${formatMeasuredSecondsNoBreak(detectionTime)}.${maxDetectionTime - minDetectionTime > 10 ? ` So far between ${formatMeasuredSecondsNoBreak(minDetectionTime)} and ${formatMeasuredSecondsNoBreak(maxDetectionTime)}.` : ''}`;
     draw();
-    if (minDetectionTime < 2300 && maxDetectionTime > 3100) reveal('luck');
+    if (minDetectionTime < 2300 && maxDetectionTime > 3100) revealExperimentAnswer('luck');
   });
   input.addEventListener('input', measure);
-  onDrag(stage, (x) => {
+  onPointerDrag(stage, (x) => {
     const set = (to: number): void => {
-      input.value = String(momentAxis(width, LUCK).at(to));
+      input.value = String(createTimelineScale(width, CRASH_TIMING_EXPERIMENT_WINDOW).at(to));
       measure();
     };
     set(x);
     return set;
   });
   measure();
-  onWidth(stage, (newWidth) => {
+  onElementWidthChange(stage, (newWidth) => {
     width = newWidth;
     draw();
   });
 });
 
-near('cost', async () => {
+initExperimentWhenVisible('cost', async () => {
   const stage = $('#cost .stage');
   const input = $<HTMLInputElement>('#cost input');
-  const recording = await recordCost();
-  await later();
-  const before = { ...costOf(recording, 1500), name: '1.5 s' };
-  let curve: Curve | undefined;
+  const recording = await simulateTradeOffExperiment();
+  await yieldToBrowser();
+  const before = { ...computeTimeoutTradeOffPoint(recording, 1500), name: '1.5 s' };
+  let curve: TradeOffChartCurve | undefined;
   let width = 0;
   const draw = (): void => {
     const value = Number(input.value);
     const isOpen = !input.disabled;
-    const here = costOf(recording, value);
+    const here = computeTimeoutTradeOffPoint(recording, value);
     $('#cost output').textContent = isOpen ? `${value / 1000} s` : '';
     if (width)
-      stage.innerHTML = tradeOff({
+      stage.innerHTML = drawTutorialTradeOffChart({
         width,
         height: 300,
         own: 'fixed',
@@ -328,26 +341,26 @@ near('cost', async () => {
     button.addEventListener('click', () => {
       for (const other of document.querySelectorAll('#cost button'))
         other.setAttribute('aria-pressed', String(other === button));
-      curve ??= costCurve(recording);
+      curve ??= computeTimeoutTradeOffCurve(recording);
       input.disabled = false;
       input.value = '2500';
-      const { y } = costOf(recording, 2500);
+      const { y } = computeTimeoutTradeOffPoint(recording, 2500);
       $('#cost .result').textContent =
         `${button.dataset['right'] === undefined ? 'Fewer than that' : 'Right'}: ${Math.round(y)}. Drag along the line. Where does waiting longer gain nothing?`;
       draw();
-      reveal('cost');
+      revealExperimentAnswer('cost');
     });
   input.addEventListener('input', draw);
-  onDrag(stage, () => {
+  onPointerDrag(stage, () => {
     if (!curve) return undefined;
     return (to) => {
-      const time = timeAxis(width).time(to);
+      const time = createDetectionTimeScale(width).time(to);
       const nearest = curve!.points.reduce((a, b) => (Math.abs(a.x - time) < Math.abs(b.x - time) ? a : b));
       input.value = String(nearest.value);
       draw();
     };
   });
-  onWidth(stage, (newWidth) => {
+  onElementWidthChange(stage, (newWidth) => {
     width = newWidth;
     draw();
   });

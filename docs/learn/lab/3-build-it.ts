@@ -12,23 +12,30 @@ import {
   simulateLabTrial,
   truncateToFirstPhase,
 } from '../../../harness/run/lab.ts';
-import { opinionBlocks, type Row, rows, type Span, type Stills, type Values } from './draw.ts';
+import {
+  classifySuspicionBlocks,
+  drawTimelineRows,
+  type LabelledTimelineRow,
+  type StaticPictureRenderers,
+  type TextPlaceholderValues,
+  type TimelineSpan,
+} from './draw.ts';
 
-export const WINDOW: Span = { from: 20_000, until: 60_000 };
-const PHASE_LENGTH_MS = WINDOW.until - WINDOW.from;
+export const NAIVE_DETECTOR_WINDOW: TimelineSpan = { from: 20_000, until: 60_000 };
+const PHASE_LENGTH_MS = NAIVE_DETECTOR_WINDOW.until - NAIVE_DETECTOR_WINDOW.from;
 
 interface FaultCase {
   readonly name: string;
   readonly faults: readonly object[];
   /**
-   * The index of the line in `FIRST_TRY` that this fault breaks, or undefined if the naive detector copes.
+   * The index of the line in `NAIVE_DETECTOR_SOURCE_LINES` that this fault breaks, or undefined if the naive detector copes.
    */
   readonly line: number | undefined;
   readonly why: string;
 }
 
 /** The source of the naive detector, split into lines for the page to display. */
-export const FIRST_TRY = `let highest = 0;
+export const NAIVE_DETECTOR_SOURCE_LINES = `let highest = 0;
 let last = Date.now();
 let usual = 1000;
 
@@ -43,10 +50,11 @@ setInterval(() => {
   if (Date.now() - last > 3 * usual) suspect();
 }, 100);`.split('\n');
 
-const findSourceLine = (part: string): number => FIRST_TRY.findIndex((line) => line.includes(part));
+const findSourceLine = (part: string): number =>
+  NAIVE_DETECTOR_SOURCE_LINES.findIndex((line) => line.includes(part));
 
 /** The faults that the reader can inject into the naive detector, each with an explanation of the result. */
-export const TROUBLES = {
+export const NAIVE_DETECTOR_FAULT_CASES = {
   twice: {
     name: 'Heartbeats come twice',
     faults: [{ fault: 'duplicate', rate: '40%', after: '300ms', at: '5s', for: '25s' }],
@@ -82,24 +90,26 @@ export const TROUBLES = {
   },
 } as const satisfies Readonly<Record<string, FaultCase>>;
 
-export type TroubleName = keyof typeof TROUBLES;
+export type FaultCaseName = keyof typeof NAIVE_DETECTOR_FAULT_CASES;
 
 /** How the naive and the repaired detector behaved under one fault. */
-export interface Tried {
+export interface FaultCaseOutcome {
   readonly recording: SimulatedLabTrial;
   /** The periods in which the naive detector suspected the server. */
-  readonly first: readonly Span[];
+  readonly first: readonly TimelineSpan[];
   /** The periods in which the repaired detector, a fixed timeout of 3 s, suspected the server. */
-  readonly repaired: readonly Span[];
+  readonly repaired: readonly TimelineSpan[];
 }
 
-export async function tryOut(name: TroubleName): Promise<Tried> {
+export async function simulateFaultCase(name: FaultCaseName): Promise<FaultCaseOutcome> {
   const input = {
     topology: { shape: 'star', senders: 1 },
     heartbeat: { interval: '1s' },
     warmup: '20s',
     background: [{ fault: 'latency', delay: '100ms', jitter: '50ms' }],
-    phases: [{ name: 'trouble', for: `${PHASE_LENGTH_MS}ms`, faults: TROUBLES[name].faults }],
+    phases: [
+      { name: 'trouble', for: `${PHASE_LENGTH_MS}ms`, faults: NAIVE_DETECTOR_FAULT_CASES[name].faults },
+    ],
   } as unknown as ScenarioInput;
   const recording = await simulateLabTrial(truncateToFirstPhase(planLabTrial('trouble', input)));
   // The repaired detector uses a monotonic clock, so simulate its trial without the clock jump.
@@ -120,10 +130,10 @@ export async function tryOut(name: TroubleName): Promise<Tried> {
 }
 
 /**
- * Replays the heartbeats through the logic of `FIRST_TRY` on the observer's wall clock, and returns the
+ * Replays the heartbeats through the logic of `NAIVE_DETECTOR_SOURCE_LINES` on the observer's wall clock, and returns the
  * periods of suspicion.
  */
-function replayNaiveDetector({ trial, pairs }: SimulatedLabTrial): Span[] {
+function replayNaiveDetector({ trial, pairs }: SimulatedLabTrial): TimelineSpan[] {
   const { heard, stalls } = pairs[0]!.observation;
   const jumps = trial.plan.faultEvents.flatMap(({ effect, from, until }) =>
     effect.kind === 'clock' ? [{ from, until, ahead: effect.ahead }] : [],
@@ -137,7 +147,7 @@ function replayNaiveDetector({ trial, pairs }: SimulatedLabTrial): Span[] {
   let next = 0;
   const spans: { from: number; until: number }[] = [];
   let since: number | undefined;
-  for (let now = 0; now <= WINDOW.until; now += 100) {
+  for (let now = 0; now <= NAIVE_DETECTOR_WINDOW.until; now += 100) {
     if (stalls.some(({ from, until }) => from <= now && now < until)) continue;
     // The timer fires before the queued heartbeats are read, as it does after a stall.
     const suspects = wallClock(now) - last > 3 * usual;
@@ -156,22 +166,30 @@ function replayNaiveDetector({ trial, pairs }: SimulatedLabTrial): Span[] {
       last = wallClock(heard.at[next]!);
     }
   }
-  if (since !== undefined) spans.push({ from: since, until: WINDOW.until });
+  if (since !== undefined) spans.push({ from: since, until: NAIVE_DETECTOR_WINDOW.until });
   return spans;
 }
 
-export function triedRows(name: TroubleName, { recording, first, repaired }: Tried): Row[] {
+export function buildFaultCaseRows(
+  name: FaultCaseName,
+  { recording, first, repaired }: FaultCaseOutcome,
+): LabelledTimelineRow[] {
   const { truth, observation } = recording.pairs[0]!;
-  const crash = truth.lives.find(({ crashed, until }) => crashed && until < WINDOW.until);
-  const restartAt = truth.lives.find(({ from }) => crash && from > crash.until)?.from ?? WINDOW.until;
+  const crash = truth.lives.find(({ crashed, until }) => crashed && until < NAIVE_DETECTOR_WINDOW.until);
+  const restartAt =
+    truth.lives.find(({ from }) => crash && from > crash.until)?.from ?? NAIVE_DETECTOR_WINDOW.until;
   const down = crash ? [{ from: crash.until, until: restartAt }] : [];
-  const opinion = (title: string, suspected: readonly Span[], strong = false): Row => ({
+  const opinion = (
+    title: string,
+    suspected: readonly TimelineSpan[],
+    strong = false,
+  ): LabelledTimelineRow => ({
     name: title,
     strong,
-    blocks: opinionBlocks(
-      suspected.filter(({ until }) => until > WINDOW.from),
+    blocks: classifySuspicionBlocks(
+      suspected.filter(({ until }) => until > NAIVE_DETECTOR_WINDOW.from),
       down,
-      WINDOW.until,
+      NAIVE_DETECTOR_WINDOW.until,
     ),
   });
   const clock = name === 'clock' ? [{ from: 32_000, until: 46_000, text: 'clock 20 s ahead' }] : [];
@@ -193,22 +211,22 @@ export function triedRows(name: TroubleName, { recording, first, repaired }: Tri
   ];
 }
 
-export const drawTried = (name: TroubleName, outcome: Tried, width: number): string =>
-  rows(triedRows(name, outcome), {
-    ...WINDOW,
+export const drawFaultCaseOutcome = (name: FaultCaseName, outcome: FaultCaseOutcome, width: number): string =>
+  drawTimelineRows(buildFaultCaseRows(name, outcome), {
+    ...NAIVE_DETECTOR_WINDOW,
     width,
-    label: `${TROUBLES[name].name}: what two detectors think`,
+    label: `${NAIVE_DETECTOR_FAULT_CASES[name].name}: what two detectors think`,
   });
 
 // Experiment 2: how many gaps should an adaptive detector remember?
 
-export const MEMORY: Span = { from: 60_000, until: 130_000 };
+export const WINDOW_SIZE_EXPERIMENT_SPAN: TimelineSpan = { from: 60_000, until: 130_000 };
 /** The window sizes, in gaps, that the quiz offers as answers. The picture has a row for each. */
 const WINDOW_SIZES = [5, 30, 300];
 const OUTAGE = { at: 20_000, for: 10_000 };
 
 /** Simulates an outage followed by a crash, and then four hours without faults to count false positives. */
-export function recordMemory(): Promise<SimulatedLabTrial> {
+export function simulateWindowSizeExperiment(): Promise<SimulatedLabTrial> {
   return simulateLabTrial(
     planLabTrial('memory', {
       topology: { shape: 'star', senders: 1 },
@@ -234,10 +252,10 @@ export function recordMemory(): Promise<SimulatedLabTrial> {
  * Scores φ accrual with a window of `window` gaps. Returns the detection time in ms (`took`), the false
  * positives per hour (`alarms`) and the periods of suspicion.
  */
-export function remembers(
+export function scorePhiWithWindowSize(
   recording: SimulatedLabTrial,
   window: number,
-): { readonly took: number; readonly alarms: number; readonly suspected: readonly Span[] } {
+): { readonly took: number; readonly alarms: number; readonly suspected: readonly TimelineSpan[] } {
   const { crashes, falsePositives, suspected } = scoreLabDetector(recording, 'phi', { threshold: 3, window });
   return {
     took: crashes[0]!,
@@ -246,7 +264,7 @@ export function remembers(
   };
 }
 
-export function memoryRows(recording: SimulatedLabTrial, window: number): Row[] {
+export function buildWindowSizeRows(recording: SimulatedLabTrial, window: number): LabelledTimelineRow[] {
   const { truth, fresh } = recording.pairs[0]!;
   const down = [{ from: 105_000, until: 125_000 }];
   return [
@@ -261,43 +279,48 @@ export function memoryRows(recording: SimulatedLabTrial, window: number): Row[] 
     ...[...new Set([...WINDOW_SIZES, window])].map((gaps) => ({
       name: `${gaps} gaps`,
       strong: gaps === window,
-      blocks: opinionBlocks(
-        remembers(recording, gaps).suspected.filter(
-          ({ from, until }) => until > MEMORY.from && from < MEMORY.until,
+      blocks: classifySuspicionBlocks(
+        scorePhiWithWindowSize(recording, gaps).suspected.filter(
+          ({ from, until }) =>
+            until > WINDOW_SIZE_EXPERIMENT_SPAN.from && from < WINDOW_SIZE_EXPERIMENT_SPAN.until,
         ),
         down,
-        MEMORY.until,
+        WINDOW_SIZE_EXPERIMENT_SPAN.until,
       ),
     })),
   ];
 }
 
-export const drawMemory = (recording: SimulatedLabTrial, window: number, width: number): string =>
-  rows(memoryRows(recording, window), {
-    ...MEMORY,
+export const drawWindowSizeComparison = (
+  recording: SimulatedLabTrial,
+  window: number,
+  width: number,
+): string =>
+  drawTimelineRows(buildWindowSizeRows(recording, window), {
+    ...WINDOW_SIZE_EXPERIMENT_SPAN,
     width,
     label: 'An outage, then a crash: the opinions of detectors with different windows',
   });
 
 // Static pictures and computed values that the site build inserts into the chapter's text.
 
-export const stills: Stills = {
+export const stills: StaticPictureRenderers = {
   async troubles(width) {
-    return drawTried('restart', await tryOut('restart'), width);
+    return drawFaultCaseOutcome('restart', await simulateFaultCase('restart'), width);
   },
   async memory(width) {
-    return drawMemory(await recordMemory(), 30, width);
+    return drawWindowSizeComparison(await simulateWindowSizeExperiment(), 30, width);
   },
 };
 
 const formatDetectionTime = async (window: number): Promise<string> => {
-  const { took: ms } = remembers(await recordMemory(), window);
+  const { took: ms } = scorePhiWithWindowSize(await simulateWindowSizeExperiment(), window);
   return Number.isFinite(ms) ? formatMeasuredSecondsNoBreak(ms) : 'more than 20\u00a0s';
 };
 const formatFalsePositiveRate = async (window: number): Promise<string> =>
-  String(Math.round(remembers(await recordMemory(), window).alarms));
+  String(Math.round(scorePhiWithWindowSize(await simulateWindowSizeExperiment(), window).alarms));
 
-export const values: Values = {
+export const values: TextPlaceholderValues = {
   'took-5': () => formatDetectionTime(5),
   'took-30': () => formatDetectionTime(30),
   'took-300': () => formatDetectionTime(300),

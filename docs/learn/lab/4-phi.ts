@@ -36,12 +36,12 @@ function timeoutAtThreshold(recording: SimulatedLabTrial, threshold: number): Ms
 }
 
 /** Formats the timeout that φ accrual with a threshold of 3 has learned on a network. */
-export const phiPatience = async (network: Network): Promise<string> =>
+export const formatLearnedPhiTimeout = async (network: Network): Promise<string> =>
   formatMeasuredSecondsNoBreak(timeoutAtThreshold(await simulateHour(network), 3));
 
 const FRAME = { until: 2400, step: 40, lane: 124, bars: 64 } as const;
 
-export async function drawPhi(width: number): Promise<string> {
+export async function drawPhiGapHistograms(width: number): Promise<string> {
   const x = (ms: Ms): number => Math.round((10 * width * ms) / FRAME.until) / 10;
   const parts: string[] = [];
   for (const [lane, network] of (['calm', 'rough'] as const).entries()) {

@@ -2,44 +2,44 @@
 
 import { pluralize } from '../../../harness/base/util/text.ts';
 import {
-  dayOfGaps,
-  drawChange,
-  drawGaps,
-  drawTries,
-  longerThan,
-  recordChange,
-  timeoutAt,
-  tries,
+  countGapsLongerThan,
+  drawDailyGapHistogram,
+  drawProbeRetryTimeline,
+  drawTimeoutsOverTime,
+  histogramPositionToTimeout,
+  simulateChangingNetwork,
+  simulateDayOfGaps,
+  simulateProbeRetries,
 } from './4-timeouts.ts';
 import {
   $,
-  choice,
+  createLatestOnlyTask,
+  createResponsivePainter,
   formatMeasuredSecondsNoBreak,
-  guess,
-  type Losses,
-  latest,
-  near,
-  onDrag,
-  pictureIn,
-  reveal,
+  initExperimentWhenVisible,
+  onPointerDrag,
+  type PacketLossMode,
+  revealExperimentAnswer,
+  setUpQuizQuestion,
+  setUpRadioButtons,
 } from './shared.ts';
 
-near('gaps', async () => {
+initExperimentWhenVisible('gaps', async () => {
   const stage = $('#gaps .stage');
   const input = $<HTMLInputElement>('#gaps input');
   const shortestTimeout = Number($('#gaps').dataset['answer']);
-  const gaps = await dayOfGaps();
-  const paint = pictureIn(stage);
+  const gaps = await simulateDayOfGaps();
+  const paint = createResponsivePainter(stage);
   let touched = false;
   const draw = (): void => {
     const timeout = Number(input.value);
-    const falsePositives = longerThan(gaps, timeout);
+    const falsePositives = countGapsLongerThan(gaps, timeout);
     $('#gaps output').textContent = formatMeasuredSecondsNoBreak(timeout);
     input.setAttribute('aria-valuetext', `${timeout / 1000} seconds, ${falsePositives} false positives`);
     $('#gaps .result').textContent =
       `${pluralize(falsePositives, 'false positive')} a day.${falsePositives > 1 ? '' : timeout > shortestTimeout ? ' Can you go lower?' : ' Right: that is the shortest.'}`;
-    paint((width) => drawGaps(gaps, timeout, width));
-    if (touched && timeout === shortestTimeout) reveal('gaps');
+    paint((width) => drawDailyGapHistogram(gaps, timeout, width));
+    if (touched && timeout === shortestTimeout) revealExperimentAnswer('gaps');
   };
   const set = (value: number): void => {
     touched = true;
@@ -47,60 +47,60 @@ near('gaps', async () => {
     draw();
   };
   input.addEventListener('input', () => set(Number(input.value)));
-  onDrag(stage, (x) => {
-    set(timeoutAt(stage.clientWidth, x));
-    return (to) => set(timeoutAt(stage.clientWidth, to));
+  onPointerDrag(stage, (x) => {
+    set(histogramPositionToTimeout(stage.clientWidth, x));
+    return (to) => set(histogramPositionToTimeout(stage.clientWidth, to));
   });
   draw();
 });
 
-near('tries', async () => {
+initExperimentWhenVisible('tries', async () => {
   const stage = $('#tries .stage');
-  let losses: Losses = 'alone';
-  const paint = pictureIn(stage);
+  let losses: PacketLossMode = 'alone';
+  const paint = createResponsivePainter(stage);
   let isOpen = false;
   const draw = (): void => {
     if (!isOpen) return;
-    const { one: singleProbeFailures, three: tripleProbeFailures } = tries(losses);
+    const { one: singleProbeFailures, three: tripleProbeFailures } = simulateProbeRetries(losses);
     const formatPerThousand = (value: number): string =>
       value < 9.5 ? value.toFixed(1) : String(Math.round(value));
     $('#tries .result').textContent =
       `Out of a thousand checks of a live server, A gets ${formatPerThousand(singleProbeFailures)} wrong, and B ${formatPerThousand(tripleProbeFailures)}.`;
-    paint((width) => drawTries(losses, width));
+    paint((width) => drawProbeRetryTimeline(losses, width));
   };
-  guess('tries', (isRight) => {
+  setUpQuizQuestion('tries', (isRight) => {
     isOpen = true;
     draw();
     $('#tries .result').prepend(
       `${isRight ? 'Right' : 'No'}: over a hundred, if messages get lost one at a time. `,
     );
   });
-  choice<Losses>('tries', 'losses', losses, (value) => {
+  setUpRadioButtons<PacketLossMode>('tries', 'losses', losses, (value) => {
     losses = value;
     draw();
   });
   draw();
 });
 
-near('change', async () => {
+initExperimentWhenVisible('change', async () => {
   const stage = $('#change .stage');
   const input = $<HTMLInputElement>('#change input');
-  let recording = await recordChange(Number(input.value));
-  const paint = pictureIn(stage);
+  let recording = await simulateChangingNetwork(Number(input.value));
+  const paint = createResponsivePainter(stage);
   let isOpen = false;
   const draw = (): void => {
     input.disabled = !isOpen;
     $('#change output').textContent = isOpen ? `${2 * Number(input.value)} ms` : '';
-    if (isOpen) paint((width) => drawChange(recording, width));
+    if (isOpen) paint((width) => drawTimeoutsOverTime(recording, width));
   };
-  guess('change', (isRight) => {
+  setUpQuizQuestion('change', (isRight) => {
     isOpen = true;
     $('#change .result').textContent =
       `${isRight ? 'Right' : 'No'}: φ accrual. Now delay the heartbeats before the outage. Which timeouts grow?`;
     draw();
   });
-  const measure = latest(async (isOld) => {
-    const newRecording = await recordChange(Number(input.value));
+  const measure = createLatestOnlyTask(async (isOld) => {
+    const newRecording = await simulateChangingNetwork(Number(input.value));
     if (isOld()) return;
     recording = newRecording;
     draw();

@@ -13,8 +13,16 @@ import {
   type SimulatedLabTrial,
   simulateLabTrial,
 } from '../../../harness/run/lab.ts';
-import { drawPhi, phiPatience } from './4-phi.ts';
-import { type Losses, type Row, rows, type Span, type Stills, ticksOf, type Values } from './draw.ts';
+import { drawPhiGapHistograms, formatLearnedPhiTimeout } from './4-phi.ts';
+import {
+  computeTimeAxisTicks,
+  drawTimelineRows,
+  type LabelledTimelineRow,
+  type PacketLossMode,
+  type StaticPictureRenderers,
+  type TextPlaceholderValues,
+  type TimelineSpan,
+} from './draw.ts';
 
 const coord = (value: number): string => value.toFixed(1);
 
@@ -23,7 +31,7 @@ const coord = (value: number): string => value.toFixed(1);
 /**
  * Simulates a day with latency, packet loss and occasional pauses, and returns its gaps in ascending order.
  */
-export async function dayOfGaps(): Promise<Float64Array> {
+export async function simulateDayOfGaps(): Promise<Float64Array> {
   const { pairs } = await simulateLabTrial(
     planLabTrial('gaps', {
       topology: { shape: 'star', senders: 1 },
@@ -46,12 +54,12 @@ export async function dayOfGaps(): Promise<Float64Array> {
   return Float64Array.from({ length: at.length - 1 }, (_, i) => at[i + 1]! - at[i]!).sort();
 }
 
-export function longerThan(gaps: Float64Array, timeout: Ms): number {
+export function countGapsLongerThan(gaps: Float64Array, timeout: Ms): number {
   return gaps.length - upperBound(gaps, timeout);
 }
 
 /** Returns the shortest timeout, in steps of 50 ms, that at most one of the sorted `gaps` exceeds. */
-export function shortestFor(gaps: Float64Array): Ms {
+export function shortestTimeoutForGaps(gaps: Float64Array): Ms {
   return Math.ceil(gaps.at(-2)! / 50) * 50;
 }
 
@@ -64,13 +72,13 @@ const gapAxis = (width: number) => ({
   at: (x: number): Ms => GAP_CHART.from + (x / width) * (GAP_CHART.until - GAP_CHART.from),
 });
 /** Converts a horizontal position in the gap histogram into a timeout. */
-export const timeoutAt = (width: number, x: number): Ms => gapAxis(width).at(x);
+export const histogramPositionToTimeout = (width: number, x: number): Ms => gapAxis(width).at(x);
 
 /**
  * Draws a histogram of the gaps, with a handle at `timeout`. The counts are on a logarithmic scale, so that a
  * single long gap is visible next to ten thousand normal ones.
  */
-export function drawGaps(gaps: Float64Array, timeout: Ms, width: number): string {
+export function drawDailyGapHistogram(gaps: Float64Array, timeout: Ms, width: number): string {
   const { x } = gapAxis(width);
   const bottom = GAP_CHART.height - 24;
   const parts: string[] = [];
@@ -91,7 +99,7 @@ export function drawGaps(gaps: Float64Array, timeout: Ms, width: number): string
     );
   }
   for (let ms = GAP_CHART.from; ms < GAP_CHART.until; ms += GAP_CHART.step) {
-    const count = longerThan(gaps, ms) - longerThan(gaps, ms + GAP_CHART.step);
+    const count = countGapsLongerThan(gaps, ms) - countGapsLongerThan(gaps, ms + GAP_CHART.step);
     if (count === 0) continue;
     const height = barHeight(count);
     const kind = ms >= timeout ? 'wrong' : 'state';
@@ -104,7 +112,7 @@ export function drawGaps(gaps: Float64Array, timeout: Ms, width: number): string
     `<g class="handle"><line x1="${coord(at)}" x2="${coord(at)}" y1="20" y2="${bottom}"/><circle cx="${coord(at)}" cy="28" r="8"/></g>`,
     `<text class="tick" x="0" y="11">↑ how often a gap of this length came</text>`,
   );
-  return `<svg viewBox="0 0 ${width} ${GAP_CHART.height}" width="${width}" height="${GAP_CHART.height}" role="img" aria-label="Gaps between heartbeats of a day. ${longerThan(gaps, timeout)} are longer than the timeout.">${parts.join('')}</svg>`;
+  return `<svg viewBox="0 0 ${width} ${GAP_CHART.height}" width="${width}" height="${GAP_CHART.height}" role="img" aria-label="Gaps between heartbeats of a day. ${countGapsLongerThan(gaps, timeout)} are longer than the timeout.">${parts.join('')}</svg>`;
 }
 
 // Experiment 2: one probe with a long timeout, compared with three probes with short timeouts.
@@ -112,11 +120,11 @@ export function drawGaps(gaps: Float64Array, timeout: Ms, width: number): string
 const LOSS_RATE = 0.1;
 /** The mean length of a loss burst. */
 const MEAN_BURST_SECONDS = 5;
-export const TRIES: Span = { from: 0, until: 60_000 };
+export const PROBE_RETRY_EXPERIMENT_WINDOW: TimelineSpan = { from: 0, until: 60_000 };
 const CHECKS = 30_000;
 
 /** Returns, for each second, whether the network loses a probe that is sent in that second. */
-function simulateLosses(losses: Losses): boolean[] {
+function simulateLosses(losses: PacketLossMode): boolean[] {
   const random = new Rng(42, 'tries', losses);
   let isBad = false;
   return Array.from({ length: 3 * CHECKS }, () => {
@@ -128,7 +136,7 @@ function simulateLosses(losses: Losses): boolean[] {
   });
 }
 
-export interface Tries {
+export interface ProbeRetryResult {
   /** False positives per 1,000 health checks when the observer sends a single probe. */
   readonly one: number;
   /** False positives per 1,000 health checks when the observer sends up to three probes. */
@@ -141,7 +149,7 @@ export interface Tries {
  * Compares two observers that check a live server every 3 s. The first sends one probe and waits 3 s. The
  * second sends up to three probes and waits 1 s for each.
  */
-export function tries(losses: Losses): Tries {
+export function simulateProbeRetries(losses: PacketLossMode): ProbeRetryResult {
   const lost = simulateLosses(losses);
   let singleProbeFailures = 0;
   let tripleProbeFailures = 0;
@@ -152,7 +160,7 @@ export function tries(losses: Losses): Tries {
   return { one: (1000 * singleProbeFailures) / CHECKS, three: (1000 * tripleProbeFailures) / CHECKS, lost };
 }
 
-function buildProbeRetryRows({ lost }: Tries): Row[] {
+function buildProbeRetryRows({ lost }: ProbeRetryResult): LabelledTimelineRow[] {
   const checkStarts = Array.from({ length: 20 }, (_, i) => 3 * i);
   const falsePositiveBlocks = (failed: (i: number) => boolean) =>
     checkStarts
@@ -183,17 +191,17 @@ function buildProbeRetryRows({ lost }: Tries): Row[] {
   ];
 }
 
-export const drawTries = (losses: Losses, width: number): string =>
-  rows(buildProbeRetryRows(tries(losses)), {
-    ...TRIES,
+export const drawProbeRetryTimeline = (losses: PacketLossMode, width: number): string =>
+  drawTimelineRows(buildProbeRetryRows(simulateProbeRetries(losses)), {
+    ...PROBE_RETRY_EXPERIMENT_WINDOW,
     width,
     label: 'A minute of two observers that ask whether a server is alive',
   });
 
 // Experiment 3: how adaptive timeouts follow a changing network.
 
-export const CHANGE: Span = { from: 60_000, until: 240_000 };
-export const LEARNERS = {
+export const CHANGING_NETWORK_WINDOW: TimelineSpan = { from: 60_000, until: 240_000 };
+export const CHANGING_NETWORK_DETECTORS = {
   fixed: { title: 'fixed timeout', detector: 'fixed', params: { timeout: '2s' } },
   chen: { title: 'Chen', detector: 'chen', params: { alpha: '1s', window: 30 } },
   phi: { title: 'φ accrual', detector: 'phi', params: { threshold: 5, window: 30 } },
@@ -203,7 +211,7 @@ export const LEARNERS = {
  * Simulates a network that is calm at first, then has `extraDelay` ms more latency and jitter for a minute,
  * and then has an outage.
  */
-export function recordChange(extraDelay: Ms): Promise<SimulatedLabTrial> {
+export function simulateChangingNetwork(extraDelay: Ms): Promise<SimulatedLabTrial> {
   return simulateLabTrial(
     planLabTrial('change', {
       topology: { shape: 'star', senders: 1 },
@@ -243,14 +251,16 @@ const CURVE_STYLES = {
 } as const;
 
 /** Draws each detector's timeout after every heartbeat as a line chart. */
-export function drawChange(recording: SimulatedLabTrial, width: number): string {
+export function drawTimeoutsOverTime(recording: SimulatedLabTrial, width: number): string {
   const bottom = TIMEOUT_CHART.height - 24;
   const gutter = width > 700 ? 84 : 0;
   const x = (at: Ms): number =>
-    gutter + ((at - CHANGE.from) / (CHANGE.until - CHANGE.from)) * (width - gutter);
+    gutter +
+    ((at - CHANGING_NETWORK_WINDOW.from) / (CHANGING_NETWORK_WINDOW.until - CHANGING_NETWORK_WINDOW.from)) *
+      (width - gutter);
   const y = (ms: Ms): number =>
     bottom - (Math.min(ms, TIMEOUT_CHART.most) / TIMEOUT_CHART.most) * (bottom - TIMEOUT_CHART.top);
-  const parts = ticksOf(CHANGE).map(
+  const parts = computeTimeAxisTicks(CHANGING_NETWORK_WINDOW).map(
     ({ at, text, anchor }) =>
       `<line class="grid" x1="${coord(x(at))}" x2="${coord(x(at))}" y1="${TIMEOUT_CHART.top}" y2="${bottom}"/><text class="tick" x="${coord(x(at))}" y="${bottom + 16}" text-anchor="${anchor}">${text}</text>`,
   );
@@ -262,9 +272,10 @@ export function drawChange(recording: SimulatedLabTrial, width: number): string 
     parts.push(
       `<rect class="strip" x="${coord(x(from))}" y="${TIMEOUT_CHART.top}" width="${coord(x(until) - x(from))}" height="${bottom - TIMEOUT_CHART.top}"/><text class="tick" x="${coord(x(from) - 4)}" y="${bottom - 6}" text-anchor="end">outage</text>`,
     );
-  for (const { title, detector, params } of Object.values(LEARNERS)) {
+  for (const { title, detector, params } of Object.values(CHANGING_NETWORK_DETECTORS)) {
     const visibleBeats = listHeartbeatDeadlines(recording, detector, params).filter(
-      ({ at }) => at !== undefined && at >= CHANGE.from && at < CHANGE.until,
+      ({ at }) =>
+        at !== undefined && at >= CHANGING_NETWORK_WINDOW.from && at < CHANGING_NETWORK_WINDOW.until,
     );
     const line = visibleBeats
       .map(({ at, deadline }) => `${coord(x(at!))} ${coord(y(deadline! - at!))}`)
@@ -282,8 +293,11 @@ export function drawChange(recording: SimulatedLabTrial, width: number): string 
 }
 
 /** Returns a detector's longest timeout in the 15 s after the outage ends. */
-export function patienceAfter(recording: SimulatedLabTrial, name: keyof typeof LEARNERS): Ms {
-  const { detector, params } = LEARNERS[name];
+export function longestTimeoutAfterOutage(
+  recording: SimulatedLabTrial,
+  name: keyof typeof CHANGING_NETWORK_DETECTORS,
+): Ms {
+  const { detector, params } = CHANGING_NETWORK_DETECTORS[name];
   const healed = recording.pairs[0]!.truth.blocked.at(-1)!.until;
   const after = listHeartbeatDeadlines(recording, detector, params).filter(
     ({ at }) => at !== undefined && at > healed && at < healed + 15_000,
@@ -293,33 +307,36 @@ export function patienceAfter(recording: SimulatedLabTrial, name: keyof typeof L
 
 // Static pictures and computed values that the site build inserts into the chapter's text.
 
-export const stills: Stills = {
-  phi: drawPhi,
+export const stills: StaticPictureRenderers = {
+  phi: drawPhiGapHistograms,
   async gaps(width) {
-    const gaps = await dayOfGaps();
-    return drawGaps(gaps, shortestFor(gaps), width);
+    const gaps = await simulateDayOfGaps();
+    return drawDailyGapHistogram(gaps, shortestTimeoutForGaps(gaps), width);
   },
   async tries(width) {
-    return drawTries('groups', width);
+    return drawProbeRetryTimeline('groups', width);
   },
   async change(width) {
-    return drawChange(await recordChange(300), width);
+    return drawTimeoutsOverTime(await simulateChangingNetwork(300), width);
   },
 };
 
 const perMille = (value: number): string => (value < 9.5 ? value.toFixed(1) : String(Math.round(value)));
 
-export const values: Values = {
-  shortest: async () => formatMeasuredSecondsNoBreak(shortestFor(await dayOfGaps())),
-  'shortest-ms': async () => String(shortestFor(await dayOfGaps())),
-  longest: async () => formatMeasuredSecondsNoBreak((await dayOfGaps()).at(-1)!),
-  'alone-one': async () => perMille(tries('alone').one),
-  'alone-three': async () => perMille(tries('alone').three),
-  'groups-one': async () => perMille(tries('groups').one),
-  'groups-three': async () => perMille(tries('groups').three),
-  'phi-calm': () => phiPatience('calm'),
-  'phi-rough': () => phiPatience('rough'),
-  'after-fixed': async () => formatMeasuredSecondsNoBreak(patienceAfter(await recordChange(300), 'fixed')),
-  'after-chen': async () => formatMeasuredSecondsNoBreak(patienceAfter(await recordChange(300), 'chen')),
-  'after-phi': async () => formatMeasuredSecondsNoBreak(patienceAfter(await recordChange(300), 'phi')),
+export const values: TextPlaceholderValues = {
+  shortest: async () => formatMeasuredSecondsNoBreak(shortestTimeoutForGaps(await simulateDayOfGaps())),
+  'shortest-ms': async () => String(shortestTimeoutForGaps(await simulateDayOfGaps())),
+  longest: async () => formatMeasuredSecondsNoBreak((await simulateDayOfGaps()).at(-1)!),
+  'alone-one': async () => perMille(simulateProbeRetries('alone').one),
+  'alone-three': async () => perMille(simulateProbeRetries('alone').three),
+  'groups-one': async () => perMille(simulateProbeRetries('groups').one),
+  'groups-three': async () => perMille(simulateProbeRetries('groups').three),
+  'phi-calm': () => formatLearnedPhiTimeout('calm'),
+  'phi-rough': () => formatLearnedPhiTimeout('rough'),
+  'after-fixed': async () =>
+    formatMeasuredSecondsNoBreak(longestTimeoutAfterOutage(await simulateChangingNetwork(300), 'fixed')),
+  'after-chen': async () =>
+    formatMeasuredSecondsNoBreak(longestTimeoutAfterOutage(await simulateChangingNetwork(300), 'chen')),
+  'after-phi': async () =>
+    formatMeasuredSecondsNoBreak(longestTimeoutAfterOutage(await simulateChangingNetwork(300), 'phi')),
 };

@@ -11,19 +11,41 @@ import {
   scoreLabDetector,
   simulateLabTrial,
 } from '../../../harness/run/lab.ts';
-import { type Losses, opinionBlocks, type Row, rows, type Span, type Stills, type Values } from './draw.ts';
-import { between, box, circle, line, moved, type Place, path, picture, point, text } from './svg.ts';
+import {
+  classifySuspicionBlocks,
+  drawTimelineRows,
+  type LabelledTimelineRow,
+  type PacketLossMode,
+  type StaticPictureRenderers,
+  type TextPlaceholderValues,
+  type TimelineSpan,
+} from './draw.ts';
+import {
+  formatSvgPoint,
+  interpolatePoints,
+  type SvgPoint,
+  svgCircle,
+  svgLine,
+  svgPath,
+  svgRect,
+  svgRootElement,
+  svgText,
+  svgTranslatedGroup,
+} from './svg.ts';
 
 const coord = (value: number): string => value.toFixed(1);
 
 // Experiment 1: vary the heartbeat interval while the timeout stays the same.
 
-const VISIBLE_WINDOW: Span = { from: 20_000, until: 50_000 };
+const VISIBLE_WINDOW: TimelineSpan = { from: 20_000, until: 50_000 };
 /** Detects a crash within 3 s at any interval, because the network adds at most 150 ms. */
 const TIMEOUT_MS = 2850;
 const SIMULATED_HOURS = 10;
 
-export function recordSpeed(interval: Ms, losses: Losses): Promise<SimulatedLabTrial> {
+export function simulateLossyLinkAtInterval(
+  interval: Ms,
+  losses: PacketLossMode,
+): Promise<SimulatedLabTrial> {
   return simulateLabTrial(
     planLabTrial('speed', {
       topology: { shape: 'star', senders: 1 },
@@ -41,25 +63,25 @@ export function recordSpeed(interval: Ms, losses: Losses): Promise<SimulatedLabT
 }
 
 /** Returns the false positives per hour of the experiment's fixed timeout. */
-export const alarmsAnHour = (recording: SimulatedLabTrial): number =>
+export const scoreHourlyFalsePositives = (recording: SimulatedLabTrial): number =>
   scoreLabDetector(recording, 'fixed', { timeout: `${TIMEOUT_MS}ms` }).falsePositives.length /
   SIMULATED_HOURS;
 
-export function drawSpeed(recording: SimulatedLabTrial, width: number): string {
+export function drawLostHeartbeatTimeline(recording: SimulatedLabTrial, width: number): string {
   const { fresh, observation } = recording.pairs[0]!;
   const { suspected } = scoreLabDetector(recording, 'fixed', { timeout: `${TIMEOUT_MS}ms` });
-  const inPicture = (span: Span): boolean =>
+  const inPicture = (span: TimelineSpan): boolean =>
     span.until > VISIBLE_WINDOW.from && span.from < VISIBLE_WINDOW.until;
-  const shown: Row[] = [
+  const shown: LabelledTimelineRow[] = [
     { name: 'lost', dots: Array.from(observation.lost.sentAt) },
     { name: 'arrived', dots: Array.from(fresh.at) },
     {
       name: 'observer',
       strong: true,
-      blocks: opinionBlocks(suspected.filter(inPicture), [], VISIBLE_WINDOW.until),
+      blocks: classifySuspicionBlocks(suspected.filter(inPicture), [], VISIBLE_WINDOW.until),
     },
   ];
-  return rows(shown, {
+  return drawTimelineRows(shown, {
     ...VISIBLE_WINDOW,
     width,
     label: 'Heartbeats that were lost and that arrived, and false positives',
@@ -67,14 +89,14 @@ export function drawSpeed(recording: SimulatedLabTrial, width: number): string {
 }
 
 /** The reader's goal: find an interval with fewer false positives per hour than this. */
-export const GOAL = 3;
-export const few = (alarms: number): string =>
+export const FALSE_POSITIVES_PER_HOUR_GOAL = 3;
+export const formatHourlyFalsePositives = (alarms: number): string =>
   alarms >= 9.5 ? String(Math.round(alarms)) : alarms.toFixed(1);
 
 /** An interval that the reader has tried, and its result. */
-export interface Try {
+export interface IntervalAttempt {
   readonly interval: Ms;
-  readonly losses: Losses;
+  readonly losses: PacketLossMode;
   /** False positives per hour. */
   readonly alarms: number;
 }
@@ -83,51 +105,66 @@ export interface Try {
  * Plots false positives against the interval, with a dot per attempt and the goal as a shaded area. The last
  * attempt is highlighted.
  */
-export function drawTries(attempts: readonly Try[], width: number): string {
+export function drawIntervalAttemptChart(attempts: readonly IntervalAttempt[], width: number): string {
   const floor = 150;
   const x = (interval: Ms): number => 44 + ((width - 56) * (interval - 300)) / 2200;
   const y = (alarms: number): number => floor - 6 - 20 * Math.log1p(alarms);
-  const drawCurve = (losses: Losses): string[] => {
+  const drawCurve = (losses: PacketLossMode): string[] => {
     const matching = attempts
       .filter((attempt) => attempt.losses === losses)
       .sort((a, b) => a.interval - b.interval);
-    const places = matching.map(({ interval, alarms }): Place => [x(interval), y(alarms)]);
+    const places = matching.map(({ interval, alarms }): SvgPoint => [x(interval), y(alarms)]);
     return [
-      path('curve', places.map((place, i) => `${i ? 'L' : 'M'}${point(place)}`).join('')),
-      ...places.map((place) => circle(losses === 'alone' ? 'dot' : 'server', place, 3.5)),
+      svgPath('curve', places.map((place, i) => `${i ? 'L' : 'M'}${formatSvgPoint(place)}`).join('')),
+      ...places.map((place) => svgCircle(losses === 'alone' ? 'dot' : 'server', place, 3.5)),
     ];
   };
   const { interval, alarms } = attempts.at(-1)!;
-  const isMet = alarms < GOAL;
-  return picture(
+  const isMet = alarms < FALSE_POSITIVES_PER_HOUR_GOAL;
+  return svgRootElement(
     width,
     floor + 22,
-    `${few(alarms)} false positives an hour: the goal is ${isMet ? 'met' : 'missed'}`,
+    `${formatHourlyFalsePositives(alarms)} false positives an hour: the goal is ${isMet ? 'met' : 'missed'}`,
     [
-      text('tick', [0, 12], '↑ false positives an hour: ● one at a time, ○ in bursts'),
-      box('goal', [32, y(GOAL)], width - 32, floor - y(GOAL), 0),
-      text('mine', [width - 8, floor - 12], `the goal: fewer than ${GOAL}`, 'end'),
-      ...[0, GOAL, 30, 300].map((count) => text('tick', [26, y(count) + 4], String(count), 'end')),
-      ...[500, 1000, 1500, 2000].map((ms) => text('tick', [x(ms), floor + 16], `${ms / 1000} s`, 'middle')),
+      svgText('tick', [0, 12], '↑ false positives an hour: ● one at a time, ○ in bursts'),
+      svgRect(
+        'goal',
+        [32, y(FALSE_POSITIVES_PER_HOUR_GOAL)],
+        width - 32,
+        floor - y(FALSE_POSITIVES_PER_HOUR_GOAL),
+        0,
+      ),
+      svgText(
+        'mine',
+        [width - 8, floor - 12],
+        `the goal: fewer than ${FALSE_POSITIVES_PER_HOUR_GOAL}`,
+        'end',
+      ),
+      ...[0, FALSE_POSITIVES_PER_HOUR_GOAL, 30, 300].map((count) =>
+        svgText('tick', [26, y(count) + 4], String(count), 'end'),
+      ),
+      ...[500, 1000, 1500, 2000].map((ms) =>
+        svgText('tick', [x(ms), floor + 16], `${ms / 1000} s`, 'middle'),
+      ),
       ...drawCurve('alone'),
       ...drawCurve('groups'),
-      circle(`server side-${isMet ? 0 : 1}`, [x(interval), y(alarms)], 6),
-      text('halo', [x(interval), y(alarms) - 11], few(alarms), 'middle'),
+      svgCircle(`server side-${isMet ? 0 : 1}`, [x(interval), y(alarms)], 6),
+      svgText('halo', [x(interval), y(alarms) - 11], formatHourlyFalsePositives(alarms), 'middle'),
     ],
   );
 }
 
 // Experiment 2: the topology determines the number of heartbeats.
 
-export const SHAPES = {
+export const HEARTBEAT_TOPOLOGIES = {
   all: { title: 'all-to-all', links: (nodes: number) => nodes * (nodes - 1) },
   star: { title: 'in a star', links: (nodes: number) => nodes - 1 },
   ring: { title: 'in a ring', links: (nodes: number) => nodes },
 } as const;
-export type Shape = keyof typeof SHAPES;
+export type HeartbeatTopologyName = keyof typeof HEARTBEAT_TOPOLOGIES;
 
 /** Draws the nodes in a circle, with a line between each pair that exchanges heartbeats. */
-export function drawShape(shape: Shape, nodes: number, width: number): string {
+export function drawHeartbeatTopology(shape: HeartbeatTopologyName, nodes: number, width: number): string {
   const height = 300;
   const cx = width / 2;
   const cy = height / 2;
@@ -150,7 +187,7 @@ export function drawShape(shape: Shape, nodes: number, width: number): string {
     const [x, y] = place(i);
     return `<circle class="dot" cx="${coord(x)}" cy="${coord(y)}" r="${nodes > 40 ? 3 : 5}"/>`;
   });
-  return `<svg viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="img" aria-label="${nodes} servers, ${SHAPES[shape].title}: ${SHAPES[shape].links(nodes)} heartbeats in each interval"><path class="beat" style="fill:none;stroke-opacity:${nodes > 20 ? 0.35 : 0.7}" d="${lines.join('')}"/>${dots.join('')}</svg>`;
+  return `<svg viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="img" aria-label="${nodes} servers, ${HEARTBEAT_TOPOLOGIES[shape].title}: ${HEARTBEAT_TOPOLOGIES[shape].links(nodes)} heartbeats in each interval"><path class="beat" style="fill:none;stroke-opacity:${nodes > 20 ? 0.35 : 0.7}" d="${lines.join('')}"/>${dots.join('')}</svg>`;
 }
 
 // Experiment 3: a hundred servers that start together overflow the observer's queue.
@@ -164,7 +201,7 @@ const READ_TIME_MS = 4;
 /** How long the animation shows a heartbeat in flight. */
 const FLIGHT_MS = 60;
 
-export interface Arrival {
+export interface QueuedHeartbeat {
   readonly server: number;
   /** The arrival time, in ms from the start of the second. */
   readonly at: Ms;
@@ -176,7 +213,7 @@ export interface Arrival {
  * Simulates one second of the observer's queue, and returns the heartbeats in order of arrival.
  * @param jitter the fraction of the interval over which the send times are spread at random
  */
-export function arrivals(jitter: number): Arrival[] {
+export function simulateObserverQueue(jitter: number): QueuedHeartbeat[] {
   const random = new Rng(42, 'together');
   const readTimes: Ms[] = [];
   // The servers started together, so all heartbeats are due at once. The network adds a few milliseconds.
@@ -193,34 +230,35 @@ export function arrivals(jitter: number): Arrival[] {
 }
 
 /** Counts the arrivals in each 20 ms bin of the second. */
-const countPerBin = (heartbeats: readonly Arrival[]): number[] =>
+const countPerBin = (heartbeats: readonly QueuedHeartbeat[]): number[] =>
   Array.from(
     { length: HISTOGRAM_BINS },
     (_, slot) => heartbeats.filter(({ at }) => Math.floor((at * HISTOGRAM_BINS) / 1000) === slot).length,
   );
 
-export const peak = (jitter: number): number => Math.max(...countPerBin(arrivals(jitter)));
-export const lost = (jitter: number): number =>
-  arrivals(jitter).filter(({ read }) => read === undefined).length;
+export const peakArrivalsPerBin = (jitter: number): number =>
+  Math.max(...countPerBin(simulateObserverQueue(jitter)));
+export const countQueueDrops = (jitter: number): number =>
+  simulateObserverQueue(jitter).filter(({ read }) => read === undefined).length;
 
 /** Returns the time span of the queue animation, from the first departure until the last dot stops moving. */
-export const rushOf = (heartbeats: readonly Arrival[]): Span => ({
+export const queueAnimationSpan = (heartbeats: readonly QueuedHeartbeat[]): TimelineSpan => ({
   from: -FLIGHT_MS,
   until: Math.max(...heartbeats.map(({ at, read }) => read ?? at)) + FLIGHT_MS,
 });
 
 /** Draws one frame of heartbeats flowing through the observer's queue, with a histogram of arrivals below. */
-export function drawQueue(heartbeats: readonly Arrival[], now: Ms, width: number): string {
+export function drawObserverQueue(heartbeats: readonly QueuedHeartbeat[], now: Ms, width: number): string {
   const gap = width > 500 ? 13 : 8;
   const top = 24;
   const side = 10 * gap;
   const left = width / 2 - (QUEUE_CAPACITY * gap) / 2;
-  const inGrid = (i: number, x: number): Place => [
+  const inGrid = (i: number, x: number): SvgPoint => [
     x + gap * ((i % 10) + 0.5),
     top + gap * (Math.floor(i / 10) + 0.5),
   ];
-  const inQueue = (ahead: number): Place => [left + gap * (QUEUE_CAPACITY - ahead - 0.5), top + gap];
-  const onFloor = (i: number): Place => [
+  const inQueue = (ahead: number): SvgPoint => [left + gap * (QUEUE_CAPACITY - ahead - 0.5), top + gap];
+  const onFloor = (i: number): SvgPoint => [
     left + gap * ((i % QUEUE_CAPACITY) + 0.5),
     top + side - gap * (Math.floor(i / QUEUE_CAPACITY) + 0.5),
   ];
@@ -229,13 +267,17 @@ export function drawQueue(heartbeats: readonly Arrival[], now: Ms, width: number
   const progressSince = (moment: Ms): number => Math.max(0, Math.min(1, (now - moment) / FLIGHT_MS));
   const dots = heartbeats.map((arrival) => {
     const { server, at, read } = arrival;
-    const dot = (kind: string, place: Place): string => circle(kind, place, 0.36 * gap);
+    const dot = (kind: string, place: SvgPoint): string => svgCircle(kind, place, 0.36 * gap);
     const door = inQueue(QUEUE_CAPACITY);
-    if (now < at) return dot('dot', between(inGrid(server, 0), door, progressSince(at - FLIGHT_MS)));
+    if (now < at)
+      return dot('dot', interpolatePoints(inGrid(server, 0), door, progressSince(at - FLIGHT_MS)));
     if (read === undefined)
-      return dot('wrong', between(door, onFloor(dropped.indexOf(arrival)), progressSince(at)));
+      return dot('wrong', interpolatePoints(door, onFloor(dropped.indexOf(arrival)), progressSince(at)));
     if (now < read) return dot('dot', inQueue(Math.min(QUEUE_CAPACITY - 1, (read - now) / READ_TIME_MS)));
-    return dot('kept', between(inQueue(0), inGrid(kept.indexOf(arrival), width - side), progressSince(read)));
+    return dot(
+      'kept',
+      interpolatePoints(inQueue(0), inGrid(kept.indexOf(arrival), width - side), progressSince(read)),
+    );
   });
   const arrived = heartbeats.filter(({ at }) => at <= now);
   const droppedCount = arrived.filter(({ read }) => read === undefined).length;
@@ -244,7 +286,7 @@ export function drawQueue(heartbeats: readonly Arrival[], now: Ms, width: number
   const bars = counts.map((count, slot) =>
     count === 0
       ? ''
-      : box(
+      : svgRect(
           'right',
           [(slot * width) / HISTOGRAM_BINS, -0.7 * count],
           width / HISTOGRAM_BINS - 1,
@@ -253,32 +295,32 @@ export function drawQueue(heartbeats: readonly Arrival[], now: Ms, width: number
         ),
   );
   const clock = (width * Math.max(0, Math.min(now, 1000))) / 1000;
-  return picture(
+  return svgRootElement(
     width,
     floor + 20,
     `Of a hundred heartbeats, ${Math.max(...counts)} arrive at once, and ${droppedCount} get lost`,
     [
-      text('strong', [0, 14], '100 servers'),
-      text('strong', [width / 2, 14], `a queue for ${QUEUE_CAPACITY}`, 'middle'),
-      text('strong mine', [width, 14], `${kept.filter(({ read }) => read! <= now).length} read`, 'end'),
-      box('state', [left, top + 0.2 * gap], QUEUE_CAPACITY * gap, 1.6 * gap, 4),
-      text(
+      svgText('strong', [0, 14], '100 servers'),
+      svgText('strong', [width / 2, 14], `a queue for ${QUEUE_CAPACITY}`, 'middle'),
+      svgText('strong mine', [width, 14], `${kept.filter(({ read }) => read! <= now).length} read`, 'end'),
+      svgRect('state', [left, top + 0.2 * gap], QUEUE_CAPACITY * gap, 1.6 * gap, 4),
+      svgText(
         droppedCount > 0 ? 'strong bad' : 'soft',
         [width / 2, top + side + 16],
         `${droppedCount} lost`,
         'middle',
       ),
       ...dots,
-      moved(
+      svgTranslatedGroup(
         [0, floor],
         [
-          text('tick', [width, -66], `heartbeats per 20 ms: up to ${Math.max(...counts)}`, 'end'),
+          svgText('tick', [width, -66], `heartbeats per 20 ms: up to ${Math.max(...counts)}`, 'end'),
           ...bars,
-          line('thin', [0, 0], [width, 0]),
-          line('now', [clock, -56], [clock, 0]),
-          text('tick', [0, 16], '0 s'),
-          text('tick', [width / 2, 16], '0.5', 'middle'),
-          text('tick', [width, 16], '1 s', 'end'),
+          svgLine('thin', [0, 0], [width, 0]),
+          svgLine('now', [clock, -56], [clock, 0]),
+          svgText('tick', [0, 16], '0 s'),
+          svgText('tick', [width / 2, 16], '0.5', 'middle'),
+          svgText('tick', [width, 16], '1 s', 'end'),
         ],
       ),
     ],
@@ -287,55 +329,62 @@ export function drawQueue(heartbeats: readonly Arrival[], now: Ms, width: number
 
 // Static pictures and computed values that the site build inserts into the chapter's text.
 
-const attemptCache = new Map<string, Promise<Try>>();
+const attemptCache = new Map<string, Promise<IntervalAttempt>>();
 /**
  * Simulates and scores an interval. Results are cached, because each takes ten simulated hours and both the
  * text and the picture need it.
  */
-function attemptInterval(interval: Ms, losses: Losses): Promise<Try> {
+function attemptInterval(interval: Ms, losses: PacketLossMode): Promise<IntervalAttempt> {
   const key = `${losses}-${interval}`;
   if (!attemptCache.has(key))
     attemptCache.set(
       key,
-      recordSpeed(interval, losses).then((recording) => ({
+      simulateLossyLinkAtInterval(interval, losses).then((recording) => ({
         interval,
         losses,
-        alarms: alarmsAnHour(recording),
+        alarms: scoreHourlyFalsePositives(recording),
       })),
     );
   return attemptCache.get(key)!;
 }
 
-/** Finds the longest interval that meets `GOAL` when losses are independent. */
-export async function enough(): Promise<Try> {
+/** Finds the longest interval that meets `FALSE_POSITIVES_PER_HOUR_GOAL` when losses are independent. */
+export async function findLongestIntervalMeetingGoal(): Promise<IntervalAttempt> {
   for (let interval = 900; ; interval -= 100) {
     const attempt = await attemptInterval(interval, 'alone');
-    if (attempt.alarms < GOAL) return attempt;
+    if (attempt.alarms < FALSE_POSITIVES_PER_HOUR_GOAL) return attempt;
   }
 }
 
-export const stills: Stills = {
+export const stills: StaticPictureRenderers = {
   async speed(width) {
     const table = [1400, 900, 500].flatMap((interval) => [
       attemptInterval(interval, 'alone'),
       attemptInterval(interval, 'groups'),
     ]);
-    return drawTries([...(await Promise.all(table)), await enough()], width);
+    return drawIntervalAttemptChart(
+      [...(await Promise.all(table)), await findLongestIntervalMeetingGoal()],
+      width,
+    );
   },
   async shape(width) {
-    return drawShape('all', 12, width);
+    return drawHeartbeatTopology('all', 12, width);
   },
   async together(width) {
-    return drawQueue(arrivals(0), rushOf(arrivals(0)).until, width);
+    return drawObserverQueue(
+      simulateObserverQueue(0),
+      queueAnimationSpan(simulateObserverQueue(0)).until,
+      width,
+    );
   },
 };
 
-const formatAttemptResult = async (interval: Ms, losses: Losses): Promise<string> =>
-  few((await attemptInterval(interval, losses)).alarms);
+const formatAttemptResult = async (interval: Ms, losses: PacketLossMode): Promise<string> =>
+  formatHourlyFalsePositives((await attemptInterval(interval, losses)).alarms);
 
-const formatLinkCount = (nodes: number): string => SHAPES.all.links(nodes).toLocaleString('en');
+const formatLinkCount = (nodes: number): string => HEARTBEAT_TOPOLOGIES.all.links(nodes).toLocaleString('en');
 
-export const values: Values = {
+export const values: TextPlaceholderValues = {
   'links-8': async () => formatLinkCount(8),
   'links-50': async () => formatLinkCount(50),
   'links-100': async () => formatLinkCount(100),
@@ -345,9 +394,9 @@ export const values: Values = {
   'groups-1400': () => formatAttemptResult(1400, 'groups'),
   'groups-900': () => formatAttemptResult(900, 'groups'),
   'groups-500': () => formatAttemptResult(500, 'groups'),
-  enough: async () => `${(await enough()).interval / 1000}\u00a0s`,
-  lost: async () => String(lost(0)),
-  'lost-half': async () => String(lost(0.5) || 'none'),
-  peak: async () => String(peak(0)),
-  'peak-half': async () => String(peak(0.5)),
+  enough: async () => `${(await findLongestIntervalMeetingGoal()).interval / 1000}\u00a0s`,
+  lost: async () => String(countQueueDrops(0)),
+  'lost-half': async () => String(countQueueDrops(0.5) || 'none'),
+  peak: async () => String(peakArrivalsPerBin(0)),
+  'peak-half': async () => String(peakArrivalsPerBin(0.5)),
 };

@@ -2,40 +2,42 @@
 
 import { pluralize } from '../../../harness/base/util/text.ts';
 import {
-  ALARM,
-  ALARMS,
-  accused,
-  calls,
-  drawAlarm,
-  drawWeek,
-  heardIn,
-  recordAlarm,
-  week,
+  ALARM_QUIZ_CASES,
+  ALARM_QUIZ_WINDOW,
+  buildObservedServerHistories,
+  countOnCallPages,
+  drawAlarmQuizTimeline,
+  drawWeekOfAlarms,
+  serverNamesWithAlarms,
+  simulateAlarmQuizCase,
+  simulateWeekOfAlarms,
 } from './7-debugging.ts';
-import { projectorOf } from './projector.ts';
-import { $, near, pictureIn, reveal } from './shared.ts';
-import { beep } from './sound.ts';
+import { createAnimationPlayer } from './projector.ts';
+import { $, createResponsivePainter, initExperimentWhenVisible, revealExperimentAnswer } from './shared.ts';
+import { playBeep } from './sound.ts';
 
 const PLAYBACK_SPEED = 4;
 /** The period of the bell's swing, in simulated time. */
 const BELL_PERIOD_MS = 2000;
 
-near('alarm', async () => {
+initExperimentWhenVisible('alarm', async () => {
   const next = $<HTMLButtonElement>('#alarm .onto');
   const buttons = [...document.querySelectorAll<HTMLButtonElement>('#alarm [data-cause]')];
   const bell = $('#alarm .bell');
   const result = $('#alarm .result');
   const sound = $<HTMLInputElement>('#alarm [type=checkbox]');
-  const paint = pictureIn($('#alarm .stage'));
-  const projector = projectorOf('alarm');
-  const nights = await Promise.all(ALARMS.map(async (_, i) => heardIn(await recordAlarm(i))));
+  const paint = createResponsivePainter($('#alarm .stage'));
+  const projector = createAnimationPlayer('alarm');
+  const nights = await Promise.all(
+    ALARM_QUIZ_CASES.map(async (_, i) => buildObservedServerHistories(await simulateAlarmQuizCase(i))),
+  );
   let index = 0;
   let correctCount = 0;
   let isDecided = false;
 
   /** Updates the alarm bell, which rings from the first alarm until the reader picks a cause. */
   const ring = (at: number, before: number): void => {
-    const names = accused(nights[index]!, at);
+    const names = serverNamesWithAlarms(nights[index]!, at);
     const rings = names.length > 0 && !isDecided;
     const words =
       names.length === 0
@@ -45,17 +47,17 @@ near('alarm', async () => {
     bell.classList.toggle('rings', rings);
     $('svg', bell).style.rotate = rings ? `${22 * Math.sin((2 * Math.PI * at) / BELL_PERIOD_MS)}deg` : '';
     if (rings && sound.checked && Math.floor(at / BELL_PERIOD_MS) > Math.floor(before / BELL_PERIOD_MS))
-      beep(1175);
+      playBeep(1175);
   };
   const draw = (at: number, before: number): void => {
     ring(at, before);
-    paint((width) => drawAlarm(nights[index]!, at, width));
+    paint((width) => drawAlarmQuizTimeline(nights[index]!, at, width));
   };
-  const night = { ...ALARM, speed: PLAYBACK_SPEED, draw };
+  const night = { ...ALARM_QUIZ_WINDOW, speed: PLAYBACK_SPEED, draw };
   const keepRinging = (): void =>
     projector.play({
-      from: ALARM.until,
-      until: ALARM.until + BELL_PERIOD_MS,
+      from: ALARM_QUIZ_WINDOW.until,
+      until: ALARM_QUIZ_WINDOW.until + BELL_PERIOD_MS,
       speed: PLAYBACK_SPEED,
       loops: true,
       draw: ring,
@@ -67,7 +69,7 @@ near('alarm', async () => {
       button.className = '';
     }
     next.disabled = true;
-    $('#alarm .count').textContent = `Alarm ${index + 1} of ${ALARMS.length}`;
+    $('#alarm .count').textContent = `Alarm ${index + 1} of ${ALARM_QUIZ_CASES.length}`;
     result.textContent = '';
     projector.play({ ...night, done: keepRinging });
   };
@@ -76,7 +78,7 @@ near('alarm', async () => {
     button.addEventListener('click', () => {
       if (isDecided) return;
       isDecided = true;
-      const { name, clue } = ALARMS[index]!;
+      const { name, clue } = ALARM_QUIZ_CASES[index]!;
       const isRight = button.textContent === name;
       if (isRight) correctCount++;
       // Use aria-disabled, because a disabled button would lose its colour and the keyboard focus.
@@ -85,32 +87,32 @@ near('alarm', async () => {
         other.className = other.textContent === name ? 'main correct' : other === button ? 'mistaken' : '';
       }
       projector.play(night);
-      projector.seek(ALARM.until);
+      projector.seek(ALARM_QUIZ_WINDOW.until);
       result.textContent = `${isRight ? 'Yes.' : `No: ${name}.`} ${clue}`;
-      const isLast = index === ALARMS.length - 1;
+      const isLast = index === ALARM_QUIZ_CASES.length - 1;
       next.disabled = false;
       next.textContent = isLast ? 'Start again' : 'Next alarm';
       if (!isLast) return;
-      result.textContent += ` You found ${correctCount} of ${ALARMS.length} causes.`;
-      reveal('alarm');
+      result.textContent += ` You found ${correctCount} of ${ALARM_QUIZ_CASES.length} causes.`;
+      revealExperimentAnswer('alarm');
     });
   next.addEventListener('click', () => {
-    if (index === ALARMS.length - 1) correctCount = 0;
-    index = (index + 1) % ALARMS.length;
+    if (index === ALARM_QUIZ_CASES.length - 1) correctCount = 0;
+    index = (index + 1) % ALARM_QUIZ_CASES.length;
     buttons[0]!.focus({ preventScroll: true });
     show();
   });
   show();
 });
 
-near('week', async () => {
+initExperimentWhenVisible('week', async () => {
   const stage = $('#week .stage');
   const input = $<HTMLInputElement>('#week input');
-  const weekOfAlarms = await week();
-  const paint = pictureIn(stage);
+  const weekOfAlarms = await simulateWeekOfAlarms();
+  const paint = createResponsivePainter(stage);
   const draw = (): void => {
     const threshold = Number(input.value);
-    const { called, found } = calls(weekOfAlarms, threshold);
+    const { called, found } = countOnCallPages(weekOfAlarms, threshold);
     $('#week output').textContent = pluralize(threshold, 'alarm');
     const verdict =
       found < 2
@@ -120,8 +122,8 @@ near('week', async () => {
           : 'That works: each page has a reason.';
     $('#week .result').textContent =
       `You are paged ${pluralize(called, 'time')} this week, and catch ${found} of the 2 real incidents. ${verdict}`;
-    paint((width) => drawWeek(weekOfAlarms, threshold, width));
-    if (called === 2 && found === 2) reveal('week');
+    paint((width) => drawWeekOfAlarms(weekOfAlarms, threshold, width));
+    if (called === 2 && found === 2) revealExperimentAnswer('week');
   };
   input.addEventListener('input', draw);
   draw();

@@ -10,15 +10,21 @@ import {
   scoreLabDetector,
   simulateLabTrial,
 } from '../../../harness/run/lab.ts';
-import { momentAxis, type Span, type Stills, ticksOf, type Values } from './draw.ts';
-import { box, circle, line, picture, text } from './svg.ts';
+import {
+  computeTimeAxisTicks,
+  createTimelineScale,
+  type StaticPictureRenderers,
+  type TextPlaceholderValues,
+  type TimelineSpan,
+} from './draw.ts';
+import { svgCircle, svgLine, svgRect, svgRootElement, svgText } from './svg.ts';
 
 const NETWORK = [{ fault: 'latency', delay: '100ms', jitter: '80ms' }] as const;
 
 // Experiment 1: the reader diagnoses the causes of five alarms.
 
-export const ALARM: Span = { from: 10_000, until: 40_000 };
-export const TIMEOUT = 2500;
+export const ALARM_QUIZ_WINDOW: TimelineSpan = { from: 10_000, until: 40_000 };
+export const ALARM_QUIZ_TIMEOUT_MS = 2500;
 
 interface QuizCase {
   /** The true cause of the alarm, worded as on the answer button. */
@@ -28,7 +34,7 @@ interface QuizCase {
 }
 
 /** The cases of the quiz, in the order in which the reader sees them. */
-export const ALARMS: readonly QuizCase[] = [
+export const ALARM_QUIZ_CASES: readonly QuizCase[] = [
   {
     name: 'the server paused',
     faults: [{ fault: 'pause', node: 'n2', at: '12s', for: '5s' }],
@@ -56,20 +62,20 @@ export const ALARMS: readonly QuizCase[] = [
   },
 ];
 
-export function recordAlarm(index: number): Promise<SimulatedLabTrial> {
+export function simulateAlarmQuizCase(index: number): Promise<SimulatedLabTrial> {
   return simulateLabTrial(
     planLabTrial(`alarm-${index}`, {
       topology: { shape: 'star', senders: 3 },
       heartbeat: { interval: '1s' },
       warmup: '10s',
       background: [...NETWORK],
-      phases: [{ name: 'alarm', for: '30s', faults: ALARMS[index]!.faults }],
+      phases: [{ name: 'alarm', for: '30s', faults: ALARM_QUIZ_CASES[index]!.faults }],
     } as unknown as ScenarioInput),
   );
 }
 
 /** What the observer saw of one server: its heartbeats, the missing sequence numbers and the alarms. */
-export interface Heard {
+export interface ObservedServerHistory {
   readonly name: string;
   readonly beats: readonly { readonly at: number; readonly number: number }[];
   /**
@@ -77,13 +83,13 @@ export interface Heard {
    * heartbeat revealed the loss (`known`).
    */
   readonly missing: readonly { readonly at: number; readonly known: number }[];
-  readonly alarms: readonly Span[];
+  readonly alarms: readonly TimelineSpan[];
 }
 
-export function heardIn({ pairs, trial }: SimulatedLabTrial): Heard[] {
-  return pairs.map(({ fresh, observation }, i): Heard => {
+export function buildObservedServerHistories({ pairs, trial }: SimulatedLabTrial): ObservedServerHistory[] {
+  return pairs.map(({ fresh, observation }, i): ObservedServerHistory => {
     const singleLink: SimulatedLabTrial = { trial, pairs: [pairs[i]!], scope: UNSCORED };
-    const { suspected } = scoreLabDetector(singleLink, 'fixed', { timeout: `${TIMEOUT}ms` });
+    const { suspected } = scoreLabDetector(singleLink, 'fixed', { timeout: `${ALARM_QUIZ_TIMEOUT_MS}ms` });
     // These servers number the heartbeats that they send, as in chapter 1. `seq` does not fit here, because
     // it counts slots of the schedule, and a pause skips slots.
     const sent = [...fresh.sentAt, ...observation.lost.sentAt].sort((a, b) => a - b);
@@ -97,7 +103,7 @@ export function heardIn({ pairs, trial }: SimulatedLabTrial): Heard[] {
       }));
     });
     const alarms = suspected
-      .filter(({ until }) => until > ALARM.from)
+      .filter(({ until }) => until > ALARM_QUIZ_WINDOW.from)
       // Stretch very short alarms to 500 ms: they were raised too, and the reader must see them.
       .map(({ from, until }) => ({ from, until: Math.max(until, from + 500) }));
     return { name: 'ABC'[i]!, beats, missing, alarms };
@@ -105,7 +111,7 @@ export function heardIn({ pairs, trial }: SimulatedLabTrial): Heard[] {
 }
 
 /** Returns the names of the servers for which an alarm has been raised by time `now`. */
-export const accused = (servers: readonly Heard[], now: number): string[] =>
+export const serverNamesWithAlarms = (servers: readonly ObservedServerHistory[], now: number): string[] =>
   servers.filter(({ alarms }) => alarms.some(({ from }) => from <= now)).map(({ name }) => name);
 
 const UNSCORED: SimulatedLabTrial['scope'] = {
@@ -126,49 +132,59 @@ const ROW_HEIGHT_PX = 66;
  * Draws each server's heartbeats and alarms up to time `now`. Heartbeats that arrive together are stacked,
  * and a long gap is labelled with the sequence numbers on both sides.
  */
-export function drawAlarm(servers: readonly Heard[], now: number, width: number): string {
-  const { x } = momentAxis(width - 6, ALARM, 22);
+export function drawAlarmQuizTimeline(
+  servers: readonly ObservedServerHistory[],
+  now: number,
+  width: number,
+): string {
+  const { x } = createTimelineScale(width - 6, ALARM_QUIZ_WINDOW, 22);
   const floor = ROW_HEIGHT_PX * servers.length;
   const radius = width > 500 ? 4.5 : 3.5;
-  const parts = ticksOf(ALARM).flatMap(({ at, text: mark, anchor }) => [
-    line('grid', [x(at), 8], [x(at), floor]),
-    text('tick', [x(at), floor + 16], mark, anchor),
+  const parts = computeTimeAxisTicks(ALARM_QUIZ_WINDOW).flatMap(({ at, text: mark, anchor }) => [
+    svgLine('grid', [x(at), 8], [x(at), floor]),
+    svgText('tick', [x(at), floor + 16], mark, anchor),
   ]);
   servers.forEach(({ name, beats, missing, alarms }, i) => {
     const y = ROW_HEIGHT_PX * i + 40;
-    parts.push(text('strong', [0, y + 4], name), line('thin', [x(ALARM.from), y], [x(now), y]));
+    parts.push(
+      svgText('strong', [0, y + 4], name),
+      svgLine('thin', [x(ALARM_QUIZ_WINDOW.from), y], [x(now), y]),
+    );
     for (const { from, until } of alarms.filter((alarm) => alarm.from <= now)) {
       const barWidth = Math.max(2, x(Math.min(until, now)) - x(from));
-      parts.push(box('wrong', [x(from), y + 8], barWidth, 14));
-      if (barWidth > 44) parts.push(text('on-wrong', [x(from) + barWidth / 2, y + 19], 'alarm', 'middle'));
+      parts.push(svgRect('wrong', [x(from), y + 8], barWidth, 14));
+      if (barWidth > 44) parts.push(svgText('on-wrong', [x(from) + barWidth / 2, y + 19], 'alarm', 'middle'));
     }
-    const arrived = beats.filter(({ at }) => ALARM.from <= at && at <= now);
+    const arrived = beats.filter(({ at }) => ALARM_QUIZ_WINDOW.from <= at && at <= now);
     let pile = 0;
     arrived.forEach(({ at, number }, row) => {
       const before = arrived[row - 1];
       pile = before && at - before.at < 100 ? pile + 1 : 0;
-      parts.push(circle('dot', [x(at), y - 7 * pile], radius));
-      if (before && at - before.at > TIMEOUT && x(at) - x(before.at) > 50)
+      parts.push(svgCircle('dot', [x(at), y - 7 * pile], radius));
+      if (before && at - before.at > ALARM_QUIZ_TIMEOUT_MS && x(at) - x(before.at) > 50)
         parts.push(
-          text('tick', [x(before.at) + 2, y - 9], `#${before.number}`),
-          text('tick', [x(at) - 6, y - 9], `#${number}`, 'end'),
+          svgText('tick', [x(before.at) + 2, y - 9], `#${before.number}`),
+          svgText('tick', [x(at) - 6, y - 9], `#${number}`, 'end'),
         );
     });
     for (const { at, known } of missing)
-      if (at >= ALARM.from && known <= now) parts.push(circle('server missing', [x(at), y], radius));
+      if (at >= ALARM_QUIZ_WINDOW.from && known <= now)
+        parts.push(svgCircle('server missing', [x(at), y], radius));
   });
-  if (now < ALARM.until) parts.push(line('now', [x(now), 8], [x(now), floor]));
+  if (now < ALARM_QUIZ_WINDOW.until) parts.push(svgLine('now', [x(now), 8], [x(now), floor]));
   const summaries = servers.map(({ name, missing, alarms }) => {
-    const missingCount = missing.filter(({ at, known }) => at >= ALARM.from && known <= now).length;
+    const missingCount = missing.filter(
+      ({ at, known }) => at >= ALARM_QUIZ_WINDOW.from && known <= now,
+    ).length;
     const raised = alarms.filter(({ from }) => from <= now);
     return `${name}: alarms ${raised.length}, missing numbers ${missingCount}${raised.some(({ until }) => until >= now) ? ', still silent' : ''}`;
   });
-  return picture(width, floor + 22, `Heartbeats of three servers. ${summaries.join('. ')}`, parts);
+  return svgRootElement(width, floor + 22, `Heartbeats of three servers. ${summaries.join('. ')}`, parts);
 }
 
 // Experiment 2: choose how many alarms per hour should page the on-call engineer.
 
-export const DAYS = 7;
+export const SIMULATED_DAY_COUNT = 7;
 const HOURS_PER_TRIAL = 23;
 /** The real incidents of the week, as zero-based day and hour. */
 const INCIDENTS = [
@@ -176,7 +192,7 @@ const INCIDENTS = [
   { day: 5, hour: 17 },
 ] as const;
 
-export interface Week {
+export interface WeekOfAlarms {
   /** The number of alarms in each simulated hour, starting on Monday. */
   readonly hours: readonly number[];
   /** The indices in `hours` at which a real incident happened. */
@@ -184,9 +200,9 @@ export interface Week {
 }
 
 /** Simulates seven days of light packet loss, with two incidents of heavy loss from a broken switch. */
-export async function week(): Promise<Week> {
+export async function simulateWeekOfAlarms(): Promise<WeekOfAlarms> {
   const hours: number[] = [];
-  for (let day = 0; day < DAYS; day++) {
+  for (let day = 0; day < SIMULATED_DAY_COUNT; day++) {
     const incident = INCIDENTS.find((planned) => planned.day === day);
     const recording = await simulateLabTrial(
       planLabTrial(
@@ -220,8 +236,8 @@ export async function week(): Promise<Week> {
  * Counts the hours whose alarms reach the paging `threshold` (`called`), and the real incidents among them
  * (`found`).
  */
-export function calls(
-  { hours, incidents }: Week,
+export function countOnCallPages(
+  { hours, incidents }: WeekOfAlarms,
   threshold: number,
 ): { readonly called: number; readonly found: number } {
   const called = hours.filter((count) => count >= threshold).length;
@@ -229,15 +245,19 @@ export function calls(
 }
 
 /** Finds the lowest paging threshold that causes no more pages than there are real incidents. */
-export function bestLimit(alarmWeek: Week): number {
+export function findBestPagingThreshold(alarmWeek: WeekOfAlarms): number {
   for (let threshold = 1; ; threshold++)
-    if (calls(alarmWeek, threshold).called <= alarmWeek.incidents.length) return threshold;
+    if (countOnCallPages(alarmWeek, threshold).called <= alarmWeek.incidents.length) return threshold;
 }
 
 const HEIGHT = 220;
 const coord = (value: number): string => value.toFixed(1);
 
-export function drawWeek({ hours, incidents }: Week, threshold: number, width: number): string {
+export function drawWeekOfAlarms(
+  { hours, incidents }: WeekOfAlarms,
+  threshold: number,
+  width: number,
+): string {
   const bottom = HEIGHT - 24;
   const maxCount = Math.max(...hours, 10);
   const barWidth = width / hours.length;
@@ -262,17 +282,21 @@ export function drawWeek({ hours, incidents }: Week, threshold: number, width: n
 
 // Static pictures and computed values that the site build inserts into the chapter's text.
 
-export const stills: Stills = {
+export const stills: StaticPictureRenderers = {
   async alarm(width) {
-    return drawAlarm(heardIn(await recordAlarm(1)), ALARM.until, width);
+    return drawAlarmQuizTimeline(
+      buildObservedServerHistories(await simulateAlarmQuizCase(1)),
+      ALARM_QUIZ_WINDOW.until,
+      width,
+    );
   },
   async week(width) {
-    return drawWeek(await week(), 4, width);
+    return drawWeekOfAlarms(await simulateWeekOfAlarms(), 4, width);
   },
 };
 
-export const values: Values = {
-  total: async () => String(sum((await week()).hours)),
-  limit: async () => String(bestLimit(await week())),
-  'called-1': async () => String(calls(await week(), 1).called),
+export const values: TextPlaceholderValues = {
+  total: async () => String(sum((await simulateWeekOfAlarms()).hours)),
+  limit: async () => String(findBestPagingThreshold(await simulateWeekOfAlarms())),
+  'called-1': async () => String(countOnCallPages(await simulateWeekOfAlarms(), 1).called),
 };

@@ -24,23 +24,31 @@ import type { FindingStatement } from '../../../reports/findings/statement.ts';
 import { describeFindings } from '../../../reports/findings.ts';
 import { formatValueWithUnit } from '../../../reports/text.ts';
 import { buildReliabilityNotes } from '../../../reports/trust.ts';
-import { type Answer, type Feedback, mishap, type Question, type Reply } from './exercise/messages.ts';
-import { hold, prepareContract } from './worker-node.ts';
+import {
+  buildErrorFeedback,
+  type ExerciseAnswer,
+  type ExerciseCheckRequest,
+  type ExerciseFeedback,
+  type ExerciseWorkerReply,
+} from './exercise/messages.ts';
+import { installContractPolyfills, registerReaderDetector } from './worker-node.ts';
 
 /**
  * The reader's detector file, which exercise/script.ts wraps in a function at the top of the worker's script.
  */
 declare const readerFile: (flatline: object, exported: { default?: DetectorDefinition }) => void;
 
-const reply = (message: Reply): void => postMessage(message);
+const reply = (message: ExerciseWorkerReply): void => postMessage(message);
 
-addEventListener('message', ({ data }: MessageEvent<Question>) => {
+addEventListener('message', ({ data }: MessageEvent<ExerciseCheckRequest>) => {
   void checkAnswer(data)
-    .catch((error: unknown) => mishap('Your answer has an error.', messageWithSourceLocation(error)))
+    .catch((error: unknown) =>
+      buildErrorFeedback('Your answer has an error.', messageWithSourceLocation(error)),
+    )
     .then(reply);
 });
 
-async function checkAnswer({ answer, trials }: Question): Promise<Feedback> {
+async function checkAnswer({ answer, trials }: ExerciseCheckRequest): Promise<ExerciseFeedback> {
   reply('working');
   const interval = trials?.[0]?.plan.scenario.heartbeat.interval ?? 1000;
   const candidate = await buildCandidate(answer, interval);
@@ -48,8 +56,8 @@ async function checkAnswer({ answer, trials }: Question): Promise<Feedback> {
   return trials ? scoreTrials(candidate, trials) : checkContract(candidate, interval);
 }
 
-async function buildCandidate(answer: Answer, interval: number): Promise<Candidate> {
-  if ('file' in answer) hold(answer.file, () => evaluateReaderFile(answer.file));
+async function buildCandidate(answer: ExerciseAnswer, interval: number): Promise<Candidate> {
+  if ('file' in answer) registerReaderDetector(answer.file, () => evaluateReaderFile(answer.file));
   const definition = await loadDetector({ detector: 'fixed' });
   const [label, params] =
     'file' in answer
@@ -71,7 +79,10 @@ function evaluateReaderFile(file: string): DetectorDefinition {
   return { ...definition, name: definition.name || file.replace(/\.\w+$/, '') };
 }
 
-async function scoreTrials(candidate: Candidate, trials: NonNullable<Question['trials']>): Promise<Feedback> {
+async function scoreTrials(
+  candidate: Candidate,
+  trials: NonNullable<ExerciseCheckRequest['trials']>,
+): Promise<ExerciseFeedback> {
   const { scenario, seed } = trials[0]!.plan;
   const { name } = scenario;
   const source: ParsedSourceFile = {
@@ -138,8 +149,8 @@ function statementToSentences(statement: FindingStatement): string[] {
   return [[text, more].filter(Boolean).join(' ')];
 }
 
-async function checkContract(candidate: Candidate, interval: number): Promise<Feedback> {
-  prepareContract();
+async function checkContract(candidate: Candidate, interval: number): Promise<ExerciseFeedback> {
+  installContractPolyfills();
   const definition = dropFamilyIfWrapped(await loadDetector(candidate), candidate.params, detectorWrappers);
   const verdicts = buildContractChecks(definition, candidate.params, interval, 1_000_000).map((clause) => {
     reply('working');

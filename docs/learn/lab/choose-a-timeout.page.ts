@@ -1,5 +1,5 @@
 /** Connects the timeout calculator on the page “Choose a timeout” to its input fields. */
-import { adviceFor, drawSilence } from './choose-a-timeout.ts';
+import { drawTimeoutBreakdown, renderTimeoutRecommendation } from './choose-a-timeout.ts';
 import { $ } from './ui.ts';
 
 const field = (name: string): HTMLInputElement => $(`#calculator [name=${name}]`);
@@ -23,10 +23,10 @@ function calculate(): void {
     spread: spread.valueAsNumber,
     losses: losses.valueAsNumber,
   };
-  $('#calculator .advice').innerHTML = adviceFor(inputs);
+  $('#calculator .advice').innerHTML = renderTimeoutRecommendation(inputs);
   // Redraw both the wide and the narrow picture, because printing uses the wide one even on a narrow screen.
   for (const picture of document.querySelectorAll('#calculator svg'))
-    picture.outerHTML = drawSilence(inputs, Number(picture.getAttribute('width')));
+    picture.outerHTML = drawTimeoutBreakdown(inputs, Number(picture.getAttribute('width')));
 }
 
 for (const input of fields) {

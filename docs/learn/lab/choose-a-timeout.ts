@@ -1,9 +1,9 @@
 /** The timeout calculator, which applies the rule of thumb of chapter 2. This file uses no DOM. */
 
 import { formatDurationExactNoBreak } from '../../../harness/base/util/format-time.ts';
-import type { Stills, Values } from './draw.ts';
+import type { StaticPictureRenderers, TextPlaceholderValues } from './draw.ts';
 
-export interface Heartbeats {
+export interface TimeoutCalculatorInput {
   /** The heartbeat interval, in ms. */
   readonly interval: number;
   /** The latency of the slowest heartbeat minus that of the fastest, in ms. */
@@ -12,7 +12,7 @@ export interface Heartbeats {
   readonly losses: number;
 }
 
-const EXAMPLE: Heartbeats = { interval: 1000, spread: 400, losses: 2 };
+const EXAMPLE: TimeoutCalculatorInput = { interval: 1000, spread: 400, losses: 2 };
 
 const safetyMargin = (interval: number): number => Math.ceil(interval / 10);
 
@@ -20,21 +20,21 @@ const safetyMargin = (interval: number): number => Math.ceil(interval / 10);
  * Returns the timeout in ms: the longest gap of a live server plus a margin. That gap runs from a fast
  * heartbeat, across the lost ones, to a slow heartbeat.
  */
-export const timeoutFor = ({ interval, spread, losses }: Heartbeats): number =>
+export const calculateRuleOfThumbTimeout = ({ interval, spread, losses }: TimeoutCalculatorInput): number =>
   (losses + 1) * interval + spread + safetyMargin(interval);
 
-export function adviceFor(input: Heartbeats): string {
+export function renderTimeoutRecommendation(input: TimeoutCalculatorInput): string {
   const { interval, spread, losses } = input;
-  const timeout = formatDurationExactNoBreak(timeoutFor(input));
+  const timeout = formatDurationExactNoBreak(calculateRuleOfThumbTimeout(input));
   const survived = ['Late heartbeats cause', 'One lost heartbeat causes'][losses];
   return `<strong>Wait ${timeout}</strong> <b>= ${losses + 1} × ${formatDurationExactNoBreak(interval)} + ${formatDurationExactNoBreak(spread)} + ${formatDurationExactNoBreak(safetyMargin(interval))}</b><br>${survived ?? `${losses} lost heartbeats in a row cause`} no false positive. The worst-case detection time is ${timeout} plus the network delay.`;
 }
 
 /** Draws the longest gap of a live server, with a bar below it that breaks the timeout into its parts. */
-export function drawSilence(input: Heartbeats, width: number): string {
+export function drawTimeoutBreakdown(input: TimeoutCalculatorInput, width: number): string {
   const { interval, spread, losses } = input;
   const due = (losses + 1) * interval;
-  const timeout = timeoutFor(input);
+  const timeout = calculateRuleOfThumbTimeout(input);
   const x = (ms: number): number => Math.round(6 + (ms / timeout) * (width - 12));
   const bar = (from: number, until: number, kind: string, texts: readonly string[]): string => {
     const barWidth = x(until) - x(from);
@@ -58,8 +58,10 @@ export function drawSilence(input: Heartbeats, width: number): string {
   return `<svg viewBox="0 0 ${width} 88" width="${width}" height="88" role="img" aria-label="The timeout reaches from a fast heartbeat, over ${losses} lost ones, to just after a slow one">${parts.join('')}</svg>`;
 }
 
-export const stills: Stills = { silence: async (width) => drawSilence(EXAMPLE, width) };
-export const values: Values = {
+export const stills: StaticPictureRenderers = {
+  silence: async (width) => drawTimeoutBreakdown(EXAMPLE, width),
+};
+export const values: TextPlaceholderValues = {
   ...Object.fromEntries(Object.entries(EXAMPLE).map(([name, value]) => [name, async () => String(value)])),
-  advice: async () => adviceFor(EXAMPLE),
+  advice: async () => renderTimeoutRecommendation(EXAMPLE),
 };

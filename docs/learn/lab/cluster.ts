@@ -1,8 +1,8 @@
 /** Shared drawing code for pictures of a cluster whose nodes monitor each other. */
-import type { Film, Message, PatternName } from './patterns.ts';
-import { between, circle, type Place, path, point } from './svg.ts';
+import type { SimulatedClusterHistory, SimulatedClusterMessage, TutorialProtocolName } from './patterns.ts';
+import { formatSvgPoint, interpolatePoints, type SvgPoint, svgCircle, svgPath } from './svg.ts';
 
-export const PATTERNS: Readonly<Record<PatternName, string>> = {
+export const PROTOCOL_DISPLAY_NAMES: Readonly<Record<TutorialProtocolName, string>> = {
   push: 'all-to-all',
   star: 'star',
   ring: 'ring',
@@ -11,18 +11,23 @@ export const PATTERNS: Readonly<Record<PatternName, string>> = {
 };
 
 /** Playback options that loop over the last five seconds before the fault, while the cluster is healthy. */
-export const QUIET = { from: -5000, until: 0, speed: 0.6, loops: true } as const;
+export const HEALTHY_CLUSTER_PLAYBACK = { from: -5000, until: 0, speed: 0.6, loops: true } as const;
 
 /**
  * Returns a node's position on a circle, with node 0 at the top. An index such as 2.5 lies between two nodes.
  */
-export function placeOf(node: number, nodes: number, [x, y]: Place, radius: number): Place {
+export function nodePositionOnCircle(
+  node: number,
+  nodes: number,
+  [x, y]: SvgPoint,
+  radius: number,
+): SvgPoint {
   const angle = (2 * Math.PI * node) / nodes - Math.PI / 2;
   return [x + radius * Math.cos(angle), y + radius * Math.sin(angle)];
 }
 
-export const places = (nodes: number, centre: Place, radius: number): Place[] =>
-  Array.from({ length: nodes }, (_, node) => placeOf(node, nodes, centre, radius));
+export const layOutNodesOnCircle = (nodes: number, centre: SvgPoint, radius: number): SvgPoint[] =>
+  Array.from({ length: nodes }, (_, node) => nodePositionOnCircle(node, nodes, centre, radius));
 
 /** How long a message is drawn in flight. Its real latency of about 100 ms would be too fast to follow. */
 const FLIGHT_MS = 600;
@@ -33,11 +38,11 @@ const TRAIL_MS = 1000;
  * Draws the messages that are in flight at time `at`, and their trails.
  * @param reach returns the fraction of its path that a lost message travels
  */
-export function drawTraffic(
-  { messages }: Film,
+export function drawMessagesInFlight(
+  { messages }: SimulatedClusterHistory,
   at: number,
-  positions: readonly Place[],
-  reach: (message: Message) => number = () => 1,
+  positions: readonly SvgPoint[],
+  reach: (message: SimulatedClusterMessage) => number = () => 1,
 ): string {
   const trails = new Set<string>();
   const dots = { flying: '', lost: '' };
@@ -47,20 +52,22 @@ export function drawTraffic(
     const from = positions[message.from]!;
     const to = positions[message.to]!;
     const isLost = message.at === undefined;
-    if (!isLost) trails.add(`M${[point(from), point(to)].sort().join('L')}`);
+    if (!isLost) trails.add(`M${[formatSvgPoint(from), formatSvgPoint(to)].sort().join('L')}`);
     if (age < FLIGHT_MS)
       dots[isLost ? 'lost' : 'flying'] +=
-        `M${point(between(from, to, Math.min(age / FLIGHT_MS, isLost ? reach(message) : 1)))}h0`;
+        `M${formatSvgPoint(interpolatePoints(from, to, Math.min(age / FLIGHT_MS, isLost ? reach(message) : 1)))}h0`;
   }
-  return path('way', [...trails].join('')) + path('flying', dots.flying) + path('flying lost', dots.lost);
+  return (
+    svgPath('way', [...trails].join('')) + svgPath('flying', dots.flying) + svgPath('flying lost', dots.lost)
+  );
 }
 
 /**
  * Draws a server as a circle.
  * @param kind a CSS class; `dead` also adds a cross
  */
-export function drawServer(kind: string, [x, y]: Place, radius: number): string {
+export function drawServerCircle(kind: string, [x, y]: SvgPoint, radius: number): string {
   const arm = Math.round(radius * 4.5) / 10;
-  const cross = `M${point([x - arm, y - arm])}l${2 * arm} ${2 * arm}m0 ${-2 * arm}l${-2 * arm} ${2 * arm}`;
-  return circle(`server ${kind}`, [x, y], radius) + (kind === 'dead' ? path('cross', cross) : '');
+  const cross = `M${formatSvgPoint([x - arm, y - arm])}l${2 * arm} ${2 * arm}m0 ${-2 * arm}l${-2 * arm} ${2 * arm}`;
+  return svgCircle(`server ${kind}`, [x, y], radius) + (kind === 'dead' ? svgPath('cross', cross) : '');
 }

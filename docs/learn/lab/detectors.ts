@@ -7,13 +7,18 @@ import {
   type SimulatedLabTrial,
   scoreLabDetector,
 } from '../../../harness/run/lab.ts';
-import { type Curve, opinionBlocks, type Span, type Story } from './draw.ts';
+import {
+  classifySuspicionBlocks,
+  type HeartbeatTimelineOptions,
+  type TimelineSpan,
+  type TradeOffChartCurve,
+} from './draw.ts';
 
-export type DetectorName = 'fixed' | 'phi' | 'chen';
+export type TutorialDetectorName = 'fixed' | 'phi' | 'chen';
 
 /** A detector with the value of its main parameter: the timeout or margin in ms, or the φ threshold. */
-export interface Setting {
-  readonly detector: DetectorName;
+export interface TutorialDetectorConfiguration {
+  readonly detector: TutorialDetectorName;
   readonly value: number;
 }
 
@@ -47,7 +52,7 @@ const formatTwoDigits = (value: number): string =>
     ...(value >= 1e6 && { notation: 'compact', compactDisplay: 'long' }),
   }).format(value);
 
-export const KINDS: Readonly<Record<DetectorName, DetectorControl>> = {
+export const DETECTOR_SLIDER_SPECS: Readonly<Record<TutorialDetectorName, DetectorControl>> = {
   fixed: {
     title: 'Fixed timeout',
     param: 'timeout',
@@ -91,9 +96,12 @@ export const KINDS: Readonly<Record<DetectorName, DetectorControl>> = {
   },
 };
 
-export const paramsOf = ({ detector, value }: Setting): Record<string, unknown> => ({
-  [KINDS[detector].param]:
-    KINDS[detector].written(value) === String(value)
+export const toDetectorParams = ({
+  detector,
+  value,
+}: TutorialDetectorConfiguration): Record<string, unknown> => ({
+  [DETECTOR_SLIDER_SPECS[detector].param]:
+    DETECTOR_SLIDER_SPECS[detector].written(value) === String(value)
       ? value
       : detector === 'phi'
         ? Number(value.toFixed(1))
@@ -101,7 +109,7 @@ export const paramsOf = ({ detector, value }: Setting): Record<string, unknown> 
 });
 
 /** The data that a timeline draws for one detector, with that detector's results. */
-export interface Picture extends Omit<Story, 'width' | 'label'> {
+export interface ScoredTimelineData extends Omit<HeartbeatTimelineOptions, 'width' | 'label'> {
   readonly verdict: LabDetectorScore;
   /** The number of false positives visible in the timeline, including any that began before its start. */
   readonly alarms: number;
@@ -113,8 +121,12 @@ export interface Picture extends Omit<Story, 'width' | 'label'> {
 }
 
 /** Replays a detector on a trace, and returns what a timeline of `window` needs. */
-export function pictureOf(recording: SimulatedLabTrial, configuration: Setting, window: Span): Picture {
-  const params = paramsOf(configuration);
+export function buildScoredTimelineData(
+  recording: SimulatedLabTrial,
+  configuration: TutorialDetectorConfiguration,
+  window: TimelineSpan,
+): ScoredTimelineData {
+  const params = toDetectorParams(configuration);
   const verdict = scoreLabDetector(recording, configuration.detector, params);
   const heartbeats = listHeartbeatDeadlines(recording, configuration.detector, params);
   const { truth, fresh } = recording.pairs[0]!;
@@ -132,7 +144,7 @@ export function pictureOf(recording: SimulatedLabTrial, configuration: Setting, 
     cut: truth.blocked,
     down,
     suspected: verdict.suspected,
-    alarms: opinionBlocks(verdict.suspected, down, window.until).filter(
+    alarms: classifySuspicionBlocks(verdict.suspected, down, window.until).filter(
       ({ kind, from, until }) => kind === 'wrong' && until > window.from && from < window.until,
     ).length,
     verdict,
@@ -143,14 +155,14 @@ export function pictureOf(recording: SimulatedLabTrial, configuration: Setting, 
 /**
  * Computes the median detection time and the number of false positives for each parameter value in `grid`.
  */
-export function curveOf(
+export function computeDetectorTradeOffCurve(
   recording: SimulatedLabTrial,
-  detector: DetectorName,
-  grid = KINDS[detector].grid,
-): Curve {
+  detector: TutorialDetectorName,
+  grid = DETECTOR_SLIDER_SPECS[detector].grid,
+): TradeOffChartCurve {
   const points = grid.flatMap((value) => {
-    const verdict = scoreLabDetector(recording, detector, paramsOf({ detector, value }));
+    const verdict = scoreLabDetector(recording, detector, toDetectorParams({ detector, value }));
     return verdict.typical === null ? [] : [{ value, x: verdict.typical, y: verdict.falsePositives.length }];
   });
-  return { name: detector, title: KINDS[detector].title, points };
+  return { name: detector, title: DETECTOR_SLIDER_SPECS[detector].title, points };
 }

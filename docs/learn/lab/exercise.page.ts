@@ -3,16 +3,21 @@
  * class="exercise">`. Those move below the editor, under "Run it in a terminal", and follow the reader's
  * answer.
  */
-import { ask } from './exercise/ask.ts';
-import { type Answer, type Feedback, mishap, type Tick } from './exercise/messages.ts';
+import { checkAnswerInWorker } from './exercise/ask.ts';
+import {
+  buildErrorFeedback,
+  type ExerciseAnswer,
+  type ExerciseChecklistItem,
+  type ExerciseFeedback,
+} from './exercise/messages.ts';
 import {
   $,
-  later,
-  loadScript,
+  loadSiteScript,
   planLabTrial,
   type ScenarioInput,
   type SimulatedLabTrial,
   simulateLabTrial,
+  yieldToBrowser,
 } from './shared.ts';
 
 const MARKS = { pass: ['✓', 'passed'], fail: ['✗', 'failed'], open: ['○', 'inconclusive'] } as const;
@@ -63,12 +68,14 @@ function setUpExercise(exercise: HTMLElement, storageKey: string): void {
 
   let trials: Promise<SimulatedLabTrial['trial'][]> | undefined;
   let running: AbortController | undefined;
-  const check = async (stop: AbortSignal): Promise<Feedback> => {
+  const check = async (stop: AbortSignal): Promise<ExerciseFeedback> => {
     const typed = field.value;
-    const checker = String(await loadScript('checker.js', 'flatlineChecker'));
+    const checker = String(await loadSiteScript('checker.js', 'flatlineChecker'));
     trials ??= scenario && simulateTrials(scenario.name, scenario.input);
     const question = { answer: answerOf(typed), ...(trials && { trials: await trials }) };
-    return stop.aborted ? mishap('Stopped.') : ask(checker, isCode ? typed : '', question, stop);
+    return stop.aborted
+      ? buildErrorFeedback('Stopped.')
+      : checkAnswerInWorker(checker, isCode ? typed : '', question, stop);
   };
   const runOrStop = async (): Promise<void> => {
     if (running) return running.abort();
@@ -84,7 +91,10 @@ function setUpExercise(exercise: HTMLElement, storageKey: string): void {
       ticks,
       sentences,
     } = await check(running.signal).catch(() =>
-      mishap('The check could not be loaded.', 'Press Run again, or do the exercise in a terminal.'),
+      buildErrorFeedback(
+        'The check could not be loaded.',
+        'Press Run again, or do the exercise in a terminal.',
+      ),
     );
     running = undefined;
     run.textContent = 'Run';
@@ -113,7 +123,7 @@ interface ExerciseTask {
   readonly isCode: boolean;
   readonly label: string;
   readonly start: string;
-  readonly answerOf: (typed: string) => Answer;
+  readonly answerOf: (typed: string) => ExerciseAnswer;
   /** Writes the reader's answer into the file or command that is shown for use in a terminal. */
   readonly takeHome: (typed: string) => void;
 }
@@ -164,15 +174,15 @@ function parseTask(exercise: HTMLElement): ExerciseTask {
 async function simulateTrials(name: string, input: ScenarioInput): Promise<SimulatedLabTrial['trial'][]> {
   const trials: SimulatedLabTrial['trial'][] = [];
   do {
-    await later();
+    await yieldToBrowser();
     trials.push((await simulateLabTrial(planLabTrial(name, input, input.seed, trials.length))).trial);
   } while (trials.length < trials[0]!.plan.scenario.trials);
   return trials;
 }
 
 /** Renders the list of checks. In a long list, failed checks come first and passed checks are collapsed. */
-function renderChecks(ticks: readonly Tick[]): HTMLElement[] {
-  const renderList = (items: readonly Tick[]): HTMLElement[] =>
+function renderChecks(ticks: readonly ExerciseChecklistItem[]): HTMLElement[] {
+  const renderList = (items: readonly ExerciseChecklistItem[]): HTMLElement[] =>
     items.length === 0 ? [] : [createElement('ul', 'ticks', ...items.map(renderCheck))];
   if (ticks.length <= 5) return renderList(ticks);
   const passed = ticks.filter(({ state }) => state === 'pass');
@@ -187,7 +197,7 @@ function renderChecks(ticks: readonly Tick[]): HTMLElement[] {
   ];
 }
 
-function renderCheck({ state, text, more }: Tick): HTMLElement {
+function renderCheck({ state, text, more }: ExerciseChecklistItem): HTMLElement {
   const [sign, word] = MARKS[state];
   const mark = createElement('span', 'tick-mark', sign);
   mark.setAttribute('role', 'img');

@@ -1,11 +1,22 @@
 /** Runs the game “Is it dead?” on the front page, in which the reader acts as the failure detector. */
-import { suspicionsFrom, WATCH, watch } from './2-failure-detection.ts';
+import {
+  OBSERVER_GAME_WINDOW,
+  pressesToSuspicions,
+  simulateObserverGameRound,
+} from './2-failure-detection.ts';
 import { copyOnClick } from './copy.ts';
-import { deedOf, isDecided, monitor, programsDid, scoresOf, story } from './game.ts';
-import { $, isCalm, pictureIn, play } from './shared.ts';
+import {
+  describeReaderScore,
+  describeTimeoutScores,
+  drawLiveHeartMonitor,
+  isGameRoundOver,
+  renderGameRoundSummary,
+  scoreGameRound,
+} from './game.ts';
+import { $, createResponsivePainter, playAnimation, prefersReducedMotion } from './shared.ts';
 
 const PLAYBACK_SPEED = 2;
-const START_MS = WATCH.from + 1000;
+const START_MS = OBSERVER_GAME_WINDOW.from + 1000;
 /**
  * Presses this soon after the end of a round are ignored, so that a double click does not clear the result.
  */
@@ -18,11 +29,11 @@ async function startGame(): Promise<void> {
   const words = $('#game .words');
   const rules = words.innerHTML;
   const stage = $('#game .stage');
-  const paint = pictureIn(stage);
+  const paint = createResponsivePainter(stage);
   // The style sheet chooses a height that leaves room for the button even in a short window.
   const height = Math.floor(Number.parseFloat(getComputedStyle(stage).minHeight));
   let attempt = 0;
-  let round = await watch(attempt);
+  let round = await simulateObserverGameRound(attempt);
   let presses: number[] = [];
   let now = START_MS;
   let state: 'before' | 'running' | 'paused' | 'over' = 'before';
@@ -38,11 +49,13 @@ async function startGame(): Promise<void> {
   };
   const draw = (): void =>
     paint((width) =>
-      state === 'over' ? story(round, presses, width) : monitor(round, presses, now, width, height),
+      state === 'over'
+        ? renderGameRoundSummary(round, presses, width)
+        : drawLiveHeartMonitor(round, presses, now, width, height),
     );
 
   function updateMessage(): void {
-    const last = suspicionsFrom(presses, round).at(-1);
+    const last = pressesToSuspicions(presses, round).at(-1);
     if (last && last.until > now)
       showMessage('<b>You say that it is dead.</b> If it beats again, you were wrong …');
     else if (last) showMessage('<b class="bad">It was alive.</b> That was a false positive. Keep watching.');
@@ -57,15 +70,20 @@ async function startGame(): Promise<void> {
     let drawn = from;
     const frame = (at: number): void => {
       now = from + at;
-      if (isDecided(round, presses, now)) end();
+      if (isGameRoundOver(round, presses, now)) end();
       // With reduced motion, redraw twice a second instead of scrolling the line.
-      else if (!isCalm() || now - drawn >= 500 * PLAYBACK_SPEED) {
+      else if (!prefersReducedMotion() || now - drawn >= 500 * PLAYBACK_SPEED) {
         drawn = now;
         updateMessage();
         draw();
       }
     };
-    stop = play(WATCH.until - from, (WATCH.until - from) / PLAYBACK_SPEED, frame, end);
+    stop = playAnimation(
+      OBSERVER_GAME_WINDOW.until - from,
+      (OBSERVER_GAME_WINDOW.until - from) / PLAYBACK_SPEED,
+      frame,
+      end,
+    );
   }
 
   function enter(next: typeof state): void {
@@ -78,8 +96,8 @@ async function startGame(): Promise<void> {
   }
 
   function end(): void {
-    const { you, programs } = scoresOf(round, presses);
-    showMessage(`<b>You ${deedOf(you)}.</b> ${programsDid(programs)}`);
+    const { you, programs } = scoreGameRound(round, presses);
+    showMessage(`<b>You ${describeReaderScore(you)}.</b> ${describeTimeoutScores(programs)}`);
     endedAt = performance.now();
     enter('over');
   }
@@ -87,13 +105,13 @@ async function startGame(): Promise<void> {
   async function press(): Promise<void> {
     if (state === 'running') {
       presses = [...presses, now];
-      if (isDecided(round, presses, now)) end();
+      if (isGameRoundOver(round, presses, now)) end();
       else updateMessage();
       return;
     }
     if (state === 'over') {
       if (performance.now() - endedAt < RESTART_GRACE_MS) return;
-      round = await watch(++attempt);
+      round = await simulateObserverGameRound(++attempt);
       presses = [];
       now = START_MS;
       showMessage(rules);
@@ -119,12 +137,13 @@ async function startGame(): Promise<void> {
   ).observe(stage);
   copyOnClick(
     $<HTMLButtonElement>('#game .share'),
-    () => `Is it dead? I ${deedOf(scoresOf(round, presses).you)}. You? ${location.href.split('#')[0]}`,
+    () =>
+      `Is it dead? I ${describeReaderScore(scoreGameRound(round, presses).you)}. You? ${location.href.split('#')[0]}`,
   );
   // Fix the height of the text, so that a shorter message does not move the button under the reader's finger.
   words.style.minHeight = `${words.offsetHeight}px`;
   button.disabled = false;
-  enter(isCalm() ? 'before' : 'running');
+  enter(prefersReducedMotion() ? 'before' : 'running');
 }
 
 void startGame();

@@ -2,8 +2,21 @@
  * Drawing and scoring for the game “Is it dead?”, which compares the reader with three fixed timeouts. The
  * simulated server comes from chapter 2. This file uses no DOM.
  */
-import { suspicionsFrom, WATCH, type Watched, watch, watchRows } from './2-failure-detection.ts';
-import { momentAxis, type Row, rows, type Span, type Stills, type Values } from './draw.ts';
+import {
+  buildObserverGameRows,
+  OBSERVER_GAME_WINDOW,
+  type ObserverGameRound,
+  pressesToSuspicions,
+  simulateObserverGameRound,
+} from './2-failure-detection.ts';
+import {
+  createTimelineScale,
+  drawTimelineRows,
+  type LabelledTimelineRow,
+  type StaticPictureRenderers,
+  type TextPlaceholderValues,
+  type TimelineSpan,
+} from './draw.ts';
 
 /** The shape of one ECG spike, as pairs of ms since the heartbeat's arrival and relative height. */
 const SPIKE_SHAPE = [
@@ -22,9 +35,9 @@ const SPIKE_SHAPE = [
  * @param base the y coordinate of the flat line
  * @param spikeHeight the height of a spike, in pixels
  */
-export function heartLine(
+export function drawEcgLine(
   arrivals: readonly number[],
-  { from, until }: Span,
+  { from, until }: TimelineSpan,
   x: (at: number) => number,
   base: number,
   spikeHeight: number,
@@ -48,8 +61,8 @@ const formatTenths = (ms: number): string => (ms / 1000).toFixed(1);
  * Draws the live view of the game: the last few seconds of heartbeats and the reader's calls, without the
  * server's true state.
  */
-export function monitor(
-  round: Watched,
+export function drawLiveHeartMonitor(
+  round: ObserverGameRound,
   presses: readonly number[],
   now: number,
   width: number,
@@ -59,7 +72,7 @@ export function monitor(
   const tip = 0.88 * width;
   const base = 0.7 * height;
   const x = (at: number): number => tip * (1 - (now - at) / visibleMs);
-  const claims = suspicionsFrom(presses, round)
+  const claims = pressesToSuspicions(presses, round)
     .filter(({ from }) => from > now - visibleMs)
     .map(({ from, until }, i, visible) => {
       const [kind, words] = until <= now ? ['mistake', 'it was alive'] : ['claim', 'dead?'];
@@ -72,7 +85,7 @@ export function monitor(
     silence > 1400
       ? `<text class="silence" x="${width}" y="${height - 4}" text-anchor="end">silent for ${formatTenths(silence)} s</text>`
       : '';
-  const line = heartLine(round.heard, { from: now - visibleMs, until: now }, x, base, 0.54 * height);
+  const line = drawEcgLine(round.heard, { from: now - visibleMs, until: now }, x, base, 0.54 * height);
   return `<svg viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="img" aria-label="A line that beats when a heartbeat arrives">${claims.join('')}${line}<circle class="tip" cx="${tip}" cy="${base}" r="6"/>${silent}</svg>`;
 }
 
@@ -80,10 +93,10 @@ export function monitor(
  * Returns whether the reader has made the final call, which ends the round. A call just before the crash
  * becomes final 2 s after the crash.
  */
-export function isDecided(round: Watched, presses: readonly number[], now: number): boolean {
-  const last = suspicionsFrom(presses, round).at(-1);
+export function isGameRoundOver(round: ObserverGameRound, presses: readonly number[], now: number): boolean {
+  const last = pressesToSuspicions(presses, round).at(-1);
   if (!last) return false;
-  return last.from > round.crash || (last.until === WATCH.until && now > round.crash + 2000);
+  return last.from > round.crash || (last.until === OBSERVER_GAME_WINDOW.until && now > round.crash + 2000);
 }
 
 export interface GameScore {
@@ -93,9 +106,9 @@ export interface GameScore {
   readonly alarms: number;
 }
 
-function scoreRow({ blocks = [] }: Row, crash: number): GameScore {
+function scoreRow({ blocks = [] }: LabelledTimelineRow, crash: number): GameScore {
   const detection = blocks.findLast(
-    ({ kind, from, until }) => kind === 'right' && (from > crash || until >= WATCH.until),
+    ({ kind, from, until }) => kind === 'right' && (from > crash || until >= OBSERVER_GAME_WINDOW.until),
   );
   return {
     took: detection && detection.from - crash,
@@ -103,10 +116,15 @@ function scoreRow({ blocks = [] }: Row, crash: number): GameScore {
   };
 }
 
-function buildPlayerRows(round: Watched, presses: readonly number[]): { you: Row; programs: Row[] } {
+function buildPlayerRows(
+  round: ObserverGameRound,
+  presses: readonly number[],
+): { you: LabelledTimelineRow; programs: LabelledTimelineRow[] } {
   // As in a real run, a false positive that began during the warm-up does not count.
-  const scoredRows = watchRows(round, presses).flatMap((row) =>
-    row.blocks ? [{ ...row, blocks: row.blocks.filter(({ from }) => from >= WATCH.from) }] : [],
+  const scoredRows = buildObserverGameRows(round, presses).flatMap((row) =>
+    row.blocks
+      ? [{ ...row, blocks: row.blocks.filter(({ from }) => from >= OBSERVER_GAME_WINDOW.from) }]
+      : [],
   );
   return {
     you: scoredRows.find(({ strong }) => strong)!,
@@ -115,8 +133,8 @@ function buildPlayerRows(round: Watched, presses: readonly number[]): { you: Row
 }
 
 /** Scores a round for the reader (`you`) and for the fixed timeouts (`programs`, shortest timeout first). */
-export function scoresOf(
-  round: Watched,
+export function scoreGameRound(
+  round: ObserverGameRound,
   presses: readonly number[],
 ): { readonly you: GameScore; readonly programs: readonly GameScore[] } {
   const { you, programs } = buildPlayerRows(round, presses);
@@ -129,7 +147,7 @@ const formatTimesWrong = (alarms: number): string =>
   alarms === 0 ? 'never wrong' : `wrong ${formatTimes(alarms)}`;
 
 /** Describes the reader's score as a phrase that follows "You" or "I", as in "missed the crash". */
-export function deedOf({ took, alarms }: GameScore): string {
+export function describeReaderScore({ took, alarms }: GameScore): string {
   const falsePositivesText =
     alarms === 0 ? 'never declared a live server dead' : `declared a live server dead ${formatTimes(alarms)}`;
   if (took === undefined)
@@ -138,7 +156,7 @@ export function deedOf({ took, alarms }: GameScore): string {
   return `detected the crash after ${formatTenths(took)}\u00a0s and ${falsePositivesText}`;
 }
 
-export function programsDid(programs: readonly GameScore[]): string {
+export function describeTimeoutScores(programs: readonly GameScore[]): string {
   const describe = ({ took = 0, alarms }: GameScore): string =>
     `took ${formatTenths(took)}\u00a0s and was ${formatTimesWrong(alarms)}`;
   const shortest = describe(programs[0]!);
@@ -153,19 +171,23 @@ const notesWidth = (width: number): number => (width > 700 ? 132 : 0);
  * Renders the summary of a round as HTML: what happened, what the reader pressed, and what the timeouts
  * decided. Without `presses`, the reader's part is left out.
  */
-export function story(round: Watched, presses: readonly number[] | undefined, width: number): string {
+export function renderGameRoundSummary(
+  round: ObserverGameRound,
+  presses: readonly number[] | undefined,
+  width: number,
+): string {
   const { you, programs } = buildPlayerRows(round, presses ?? []);
-  const scored = (row: Row): Row => {
+  const scored = (row: LabelledTimelineRow): LabelledTimelineRow => {
     const { took, alarms } = scoreRow(row, round.crash);
     const note = `${took === undefined ? 'missed' : `${formatTenths(took)} s`}, ${formatTimesWrong(alarms)}`;
     return { ...row, name: row.name.replace(/(.*) timeout/, 'waits $1'), note };
   };
-  const part = (title: string, shown: readonly Row[], above = ''): string =>
-    `<div><h2>${title}</h2>${above}${rows(shown, { ...WATCH, width, label: shown.map(({ name, note }) => `${name}: ${note}`).join('. ') })}</div>`;
+  const part = (title: string, shown: readonly LabelledTimelineRow[], above = ''): string =>
+    `<div><h2>${title}</h2>${above}${drawTimelineRows(shown, { ...OBSERVER_GAME_WINDOW, width, label: shown.map(({ name, note }) => `${name}: ${note}`).join('. ') })}</div>`;
   const height = width > 700 ? 84 : 52;
-  const { x } = momentAxis(width - notesWidth(width), WATCH, width > 700 ? 84 : 0);
-  const line = `<svg class="whole" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" aria-hidden="true">${heartLine(round.heard, WATCH, x, 0.75 * height, 0.7 * height)}</svg>`;
-  const note = `crashed at ${formatTenths(round.crash - WATCH.from)} s`;
+  const { x } = createTimelineScale(width - notesWidth(width), OBSERVER_GAME_WINDOW, width > 700 ? 84 : 0);
+  const line = `<svg class="whole" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" aria-hidden="true">${drawEcgLine(round.heard, OBSERVER_GAME_WINDOW, x, 0.75 * height, 0.7 * height)}</svg>`;
+  const note = `crashed at ${formatTenths(round.crash - OBSERVER_GAME_WINDOW.from)} s`;
   return `<div class="story">${[
     part('What happened', [{ name: 'server', states: round.states, note }], line),
     presses ? part('What you pressed', [scored(you)]) : '',
@@ -175,5 +197,10 @@ export function story(round: Watched, presses: readonly number[] | undefined, wi
   )}<p class="key"><span><i class="k wrong"></i>false positive</span><span><i class="k unnoticed"></i>not yet detected</span><span><i class="k right"></i>detected</span></p></div>`;
 }
 
-export const stills: Stills = { game: async (width) => story(await watch(0), undefined, width) };
-export const values: Values = { programs: async () => programsDid(scoresOf(await watch(0), []).programs) };
+export const stills: StaticPictureRenderers = {
+  game: async (width) => renderGameRoundSummary(await simulateObserverGameRound(0), undefined, width),
+};
+export const values: TextPlaceholderValues = {
+  programs: async () =>
+    describeTimeoutScores(scoreGameRound(await simulateObserverGameRound(0), []).programs),
+};

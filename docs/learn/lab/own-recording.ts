@@ -4,26 +4,38 @@ import {
   formatMeasuredSecondsNoBreak,
   formatMinutesOrHoursInWords,
 } from '../../../harness/base/util/format-time.ts';
-import { type DetectorName, KINDS, type Setting } from './detectors.ts';
-import { opinionBlocks, type Row, rows, type Span } from './draw.ts';
-import type { OwnRecording } from './recording.ts';
-import { $, loadScript, pictureIn } from './ui.ts';
+import {
+  DETECTOR_SLIDER_SPECS,
+  type TutorialDetectorConfiguration,
+  type TutorialDetectorName,
+} from './detectors.ts';
+import {
+  classifySuspicionBlocks,
+  drawTimelineRows,
+  type LabelledTimelineRow,
+  type TimelineSpan,
+} from './draw.ts';
+import type { ReaderTraceLink } from './recording.ts';
+import { $, createResponsivePainter, loadSiteScript } from './ui.ts';
 
 type Reader = typeof import('./recording.ts');
 
 const section = $('#own');
-const paint = pictureIn($('.stage', section));
+const paint = createResponsivePainter($('.stage', section));
 const result = $('.result', section);
 let openTrace:
-  | { readonly reader: Reader; readonly recording: OwnRecording; readonly name: string }
+  | { readonly reader: Reader; readonly recording: ReaderTraceLink; readonly name: string }
   | undefined;
 
 /**
  * Returns the detector's parameters for a trace. The playground assumes an interval of 1 s, so durations are
  * scaled to the trace's interval.
  */
-function scaleParams({ detector, value }: Setting, interval: number): Record<string, unknown> {
-  const { param } = KINDS[detector];
+function scaleParams(
+  { detector, value }: TutorialDetectorConfiguration,
+  interval: number,
+): Record<string, unknown> {
+  const { param } = DETECTOR_SLIDER_SPECS[detector];
   return { [param]: detector === 'phi' ? value : `${(value * interval) / 1000}ms` };
 }
 
@@ -31,38 +43,38 @@ function scaleParams({ detector, value }: Setting, interval: number): Record<str
  * Draws the open trace, if any. The selected detector uses the playground's value, and the other two use
  * their defaults.
  */
-export function showOwn(selected: Setting): void {
+export function showReaderTrace(selected: TutorialDetectorConfiguration): void {
   if (!openTrace) return;
   const { reader, recording, name } = openTrace;
   const { fresh, silence, interval, link, senders } = recording;
-  const configurations = (Object.keys(KINDS) as DetectorName[]).map(
-    (detector): Setting =>
-      detector === selected.detector ? selected : { detector, value: KINDS[detector].usual },
+  const configurations = (Object.keys(DETECTOR_SLIDER_SPECS) as TutorialDetectorName[]).map(
+    (detector): TutorialDetectorConfiguration =>
+      detector === selected.detector ? selected : { detector, value: DETECTOR_SLIDER_SPECS[detector].usual },
   );
   const judged = configurations.map((configuration) => ({
     one: configuration,
-    ...reader.judgeRecording(recording, configuration.detector, scaleParams(configuration, interval)),
+    ...reader.scoreReaderTrace(recording, configuration.detector, scaleParams(configuration, interval)),
   }));
-  const shown: Span = { from: silence.from - 15 * interval, until: silence.until + 15 * interval };
-  const inPicture = ({ from, until }: Span): boolean => until > shown.from && from < shown.until;
+  const shown: TimelineSpan = { from: silence.from - 15 * interval, until: silence.until + 15 * interval };
+  const inPicture = ({ from, until }: TimelineSpan): boolean => until > shown.from && from < shown.until;
   const length = fresh.at.at(-1)! - fresh.at[0]!;
   const senderText =
     senders > 1 ? `${link.from}, which had the longest gap of ${senders} senders` : link.from;
   result.textContent = `${name}: ${fresh.at.length.toLocaleString('en')} heartbeats in ${formatMinutesOrHoursInWords(length)} from ${senderText}. The picture shows the longest gap, ${formatMeasuredSecondsNoBreak(silence.until - silence.from)}.`;
-  const lines: Row[] = [
+  const lines: LabelledTimelineRow[] = [
     {
       name: link.from.slice(0, 12),
       dots: Array.from(fresh.at).filter((at) => at >= shown.from && at <= shown.until),
     },
     ...judged.map(({ one: configuration, alarms, noticed }) => ({
-      name: KINDS[configuration.detector].title,
+      name: DETECTOR_SLIDER_SPECS[configuration.detector].title,
       strong: configuration.detector === selected.detector,
-      blocks: opinionBlocks(alarms.filter(inPicture), [], shown.until),
+      blocks: classifySuspicionBlocks(alarms.filter(inPicture), [], shown.until),
       note: `${alarms.length.toLocaleString('en')} false, ${formatMeasuredSecondsNoBreak(noticed)}`,
     })),
   ];
   paint((width) =>
-    rows(lines, {
+    drawTimelineRows(lines, {
       ...shown,
       width,
       label: 'The longest gap in the trace, and which detectors suspected the sender',
@@ -71,14 +83,14 @@ export function showOwn(selected: Setting): void {
 }
 
 /** Opens a trace file when the reader drops it on the page or selects it in the file input. */
-export function openRecordings(current: () => Setting): void {
+export function enableTraceFileOpening(current: () => TutorialDetectorConfiguration): void {
   const read = async (file: File): Promise<void> => {
     result.textContent = `Reading ${file.name} …`;
     try {
-      const reader = (await loadScript('recording.js', 'flatlineRecording')) as Reader;
-      const recording = reader.readRecording(file.name, new Uint8Array(await file.arrayBuffer()));
+      const reader = (await loadSiteScript('recording.js', 'flatlineRecording')) as Reader;
+      const recording = reader.parseReaderTrace(file.name, new Uint8Array(await file.arrayBuffer()));
       openTrace = { reader, recording, name: file.name };
-      showOwn(current());
+      showReaderTrace(current());
       section.scrollIntoView({ block: 'nearest' });
     } catch (error) {
       result.textContent = `${file.name} cannot be opened: ${error instanceof Error ? error.message : String(error)}`;

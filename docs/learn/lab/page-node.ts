@@ -29,7 +29,7 @@ export const PageBuffer = {
 let file = new Uint8Array();
 
 /** Sets the contents that `readSync` returns, whichever path the caller opened. */
-export function hold(bytes: Uint8Array<ArrayBuffer>): void {
+export function setInMemoryFile(bytes: Uint8Array<ArrayBuffer>): void {
   file = bytes;
 }
 

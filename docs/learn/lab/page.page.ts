@@ -1,6 +1,6 @@
 /** The script that every page loads: search, scroll tracking, copy buttons, saved progress and printing. */
 import { copyOnClick } from './copy.ts';
-import { keepPlace, keepTicks, offerPlaces } from './progress.ts';
+import { persistChecklistProgress, saveReadingPosition, showResumeReadingLinks } from './progress.ts';
 
 const page = document.documentElement;
 /** The relative path from this page to the root of the site. */
@@ -20,7 +20,7 @@ const spy = new IntersectionObserver(
   (entries) => {
     for (const { target } of entries.filter(({ isIntersecting }) => isIntersecting)) {
       for (const [id, link] of links) link.ariaCurrent = id === target.firstElementChild?.id ? 'true' : null;
-      keepPlace(target);
+      saveReadingPosition(target);
     }
   },
   { rootMargin: '-10% 0px -80% 0px' },
@@ -35,10 +35,10 @@ for (const slider of document.querySelectorAll('label.slider'))
 for (const button of document.querySelectorAll<HTMLButtonElement>('.copy'))
   copyOnClick(button, () => button.previousElementSibling?.textContent?.replace(/ {2,}# .*$/gm, '') ?? '');
 
-keepTicks();
-offerPlaces();
+persistChecklistProgress();
+showResumeReadingLinks();
 // The back button restores a cached page without running this script again, so refresh the resume links.
-addEventListener('pageshow', ({ persisted }) => persisted && offerPlaces());
+addEventListener('pageshow', ({ persisted }) => persisted && showResumeReadingLinks());
 
 // Expand all answers while the page is printed.
 addEventListener('beforeprint', () => {

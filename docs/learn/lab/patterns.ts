@@ -13,9 +13,9 @@ import { simulatePatternTrial } from '../../../harness/run/cluster/simulated/pat
 import { planTrials } from '../../../harness/run/scenario/plan.ts';
 import { type ScenarioInput, scenarioSchema } from '../../../harness/run/scenario/schema.ts';
 
-export type PatternName = 'push' | 'star' | 'ring' | 'gossip' | 'swim';
+export type TutorialProtocolName = 'push' | 'star' | 'ring' | 'gossip' | 'swim';
 
-export interface Message {
+export interface SimulatedClusterMessage {
   readonly from: number;
   readonly to: number;
   /** The message type, such as `heartbeat` or `ping`. */
@@ -26,9 +26,9 @@ export interface Message {
 }
 
 /** The messages and suspicions of a simulated cluster. Times are in ms relative to the fault. */
-export interface Film {
+export interface SimulatedClusterHistory {
   readonly nodes: number;
-  readonly messages: readonly Message[];
+  readonly messages: readonly SimulatedClusterMessage[];
   /** The periods in which node `by` suspects node `of`. */
   readonly suspicions: readonly {
     readonly by: number;
@@ -49,18 +49,18 @@ const LEAD_IN_MS = 6000;
 /**
  * Timeouts that differ from the default. Gossip needs longer, because a heartbeat spreads over several hops.
  */
-const TIMEOUT_OVERRIDES: Readonly<Partial<Record<PatternName, Ms>>> = { gossip: 12_000 };
+const TIMEOUT_OVERRIDES: Readonly<Partial<Record<TutorialProtocolName, Ms>>> = { gossip: 12_000 };
 const DEFAULT_TIMEOUT_MS = 5000;
 
 /**
  * Simulates a cluster that runs a protocol and suffers one fault.
  * @param fault either the zero-based index of the node that crashes, or the nodes that a partition isolates
  */
-export async function film(
-  name: PatternName,
+export async function simulateClusterHistory(
+  name: TutorialProtocolName,
   nodes: number,
   fault: { readonly crashed: number } | { readonly apart: readonly number[] },
-): Promise<Film> {
+): Promise<SimulatedClusterHistory> {
   const ids = Array.from({ length: nodes }, (_, i) => `n${i + 1}`);
   const faults =
     'crashed' in fault
@@ -95,7 +95,7 @@ export async function film(
   if (problems.length > 0) throw new Error(problems.map(({ message }) => message).join('\n'));
   const plan = planOf(0);
   const faultAt = HEALTHY_MS + 1000;
-  const messages: Message[] = [];
+  const messages: SimulatedClusterMessage[] = [];
   const trial = await simulatePatternTrial(plan, pattern, use.params, {
     stopped: () => false,
     reached: () => undefined,

@@ -11,10 +11,14 @@ import {
   simulateLabTrial,
   truncateToFirstPhase,
 } from '../../../harness/run/lab.ts';
-import { KINDS, pictureOf, type Setting } from './detectors.ts';
-import { type Span, type Stills, timeline } from './draw.ts';
+import {
+  buildScoredTimelineData,
+  DETECTOR_SLIDER_SPECS,
+  type TutorialDetectorConfiguration,
+} from './detectors.ts';
+import { drawHeartbeatTimeline, type StaticPictureRenderers, type TimelineSpan } from './draw.ts';
 
-export interface Settings extends Setting {
+export interface PlaygroundControls extends TutorialDetectorConfiguration {
   /** The largest deviation of a heartbeat's latency from the mean, in ms. */
   readonly jitter: number;
   /** The percentage of heartbeats that are lost. */
@@ -27,12 +31,15 @@ export interface Settings extends Setting {
   readonly crash: number;
 }
 
-export const INTERVAL = 1000;
-export const WARMUP = 30_000;
-export const LENGTH = 30_000;
-export const WINDOW: Span = { from: WARMUP, until: WARMUP + LENGTH };
+export const PLAYGROUND_HEARTBEAT_INTERVAL_MS = 1000;
+export const PLAYGROUND_WARMUP_MS = 30_000;
+export const PLAYGROUND_TIMELINE_LENGTH_MS = 30_000;
+export const PLAYGROUND_TIMELINE_WINDOW: TimelineSpan = {
+  from: PLAYGROUND_WARMUP_MS,
+  until: PLAYGROUND_WARMUP_MS + PLAYGROUND_TIMELINE_LENGTH_MS,
+};
 
-export const START: Settings = {
+export const DEFAULT_PLAYGROUND_CONTROLS: PlaygroundControls = {
   detector: 'fixed',
   value: 2500,
   jitter: 200,
@@ -46,13 +53,19 @@ const PAUSE_AT_MS = 5000;
 const PARTITION_AT_MS = 12_000;
 
 /** Builds the scenario for the playground's controls, in the form that `flatline run` accepts. */
-export function scenarioOf({ jitter, loss, pause, cut, crash }: Settings): ScenarioInput {
+export function buildPlaygroundScenario({
+  jitter,
+  loss,
+  pause,
+  cut,
+  crash,
+}: PlaygroundControls): ScenarioInput {
   const node = 'n1';
   const crashAt = Number.isNaN(crash) ? Number.POSITIVE_INFINITY : crash;
   return {
     topology: { shape: 'star', senders: 1 },
-    heartbeat: { interval: formatDurationExact(INTERVAL) },
-    warmup: formatDurationExact(WARMUP),
+    heartbeat: { interval: formatDurationExact(PLAYGROUND_HEARTBEAT_INTERVAL_MS) },
+    warmup: formatDurationExact(PLAYGROUND_WARMUP_MS),
     background: [
       {
         fault: 'latency',
@@ -64,7 +77,7 @@ export function scenarioOf({ jitter, loss, pause, cut, crash }: Settings): Scena
     phases: [
       {
         name: 'picture',
-        for: formatDurationExact(LENGTH),
+        for: formatDurationExact(PLAYGROUND_TIMELINE_LENGTH_MS),
         faults: [
           ...(pause > 0 && PAUSE_AT_MS + pause < crashAt
             ? [
@@ -120,7 +133,7 @@ export function scenarioOf({ jitter, loss, pause, cut, crash }: Settings): Scena
 }
 
 /** Serializes a scenario as a YAML file that the reader can copy. */
-export function yamlOf(scenario: ScenarioInput): string {
+export function playgroundScenarioToYaml(scenario: ScenarioInput): string {
   const toFlowStyle = (value: unknown): string => {
     if (Array.isArray(value)) return `[${value.map(toFlowStyle).join(', ')}]`;
     if (typeof value === 'object' && value !== null)
@@ -146,23 +159,29 @@ export function yamlOf(scenario: ScenarioInput): string {
     .join('\n')}\n`;
 }
 
-export const commandOf = ({ detector, value }: Settings): string =>
-  `npx flatline run ./playground.yaml --simulate -d ${detector}:${KINDS[detector].param}=${KINDS[detector].written(value)}`;
+export const buildPlaygroundCommand = ({ detector, value }: PlaygroundControls): string =>
+  `npx flatline run ./playground.yaml --simulate -d ${detector}:${DETECTOR_SLIDER_SPECS[detector].param}=${DETECTOR_SLIDER_SPECS[detector].written(value)}`;
 
-export const NAME = 'playground';
+export const PLAYGROUND_SCENARIO_NAME = 'playground';
 
 /** Simulates only the first phase, which the timeline shows. That takes about a millisecond. */
-export const recordPicture = (settings: Settings): Promise<SimulatedLabTrial> =>
-  simulateLabTrial(truncateToFirstPhase(planLabTrial(NAME, scenarioOf(settings))));
+export const simulatePlaygroundTimeline = (settings: PlaygroundControls): Promise<SimulatedLabTrial> =>
+  simulateLabTrial(
+    truncateToFirstPhase(planLabTrial(PLAYGROUND_SCENARIO_NAME, buildPlaygroundScenario(settings))),
+  );
 /** Simulates all phases, including the repeated crashes and the hour that counts false positives. */
-export const recordAll = (settings: Settings): Promise<SimulatedLabTrial> =>
-  simulateLabTrial(planLabTrial(NAME, scenarioOf(settings)));
+export const simulateFullPlaygroundScenario = (settings: PlaygroundControls): Promise<SimulatedLabTrial> =>
+  simulateLabTrial(planLabTrial(PLAYGROUND_SCENARIO_NAME, buildPlaygroundScenario(settings)));
 
 /** The playground's static picture. The site build looks this export up by name. */
-export const playgroundStills: Stills = {
+export const playgroundStills: StaticPictureRenderers = {
   async playground(width) {
-    const timelineData = pictureOf(await recordPicture(START), START, WINDOW);
-    return timeline({
+    const timelineData = buildScoredTimelineData(
+      await simulatePlaygroundTimeline(DEFAULT_PLAYGROUND_CONTROLS),
+      DEFAULT_PLAYGROUND_CONTROLS,
+      PLAYGROUND_TIMELINE_WINDOW,
+    );
+    return drawHeartbeatTimeline({
       ...timelineData,
       width,
       label: 'Heartbeats, a pause, a crash, and what the observer thinks',

@@ -3,7 +3,7 @@
  * unavailable, pages work but forget the progress.
  */
 
-import { currentWording } from './reworded-ticks.ts';
+import { migrateChecklistSentence } from './reworded-ticks.ts';
 
 const DONE_KEY = 'flatline.done';
 const POSITION_KEY_PREFIX = 'flatline.place.';
@@ -28,7 +28,7 @@ const queryAll = <E extends HTMLElement>(selector: string): E[] => [
   ...document.querySelectorAll<E>(selector),
 ];
 const readTickedSentences = (): Set<string> =>
-  new Set(readStorage(DONE_KEY).split('\n').filter(Boolean).map(currentWording));
+  new Set(readStorage(DONE_KEY).split('\n').filter(Boolean).map(migrateChecklistSentence));
 
 /**
  * Updates the progress shown on chapter cards and steps, whose `data-ticks` lists the chapter's checklist.
@@ -46,7 +46,7 @@ function showProgress(): void {
 }
 
 /** Restores the checklist's checkboxes from storage, and saves every change. */
-export function keepTicks(): void {
+export function persistChecklistProgress(): void {
   for (const box of queryAll<HTMLInputElement>('.task input')) {
     // A checkbox is identified by its sentence, so a chapter and the overall checklist share its state.
     const sentence = box.closest('label')?.textContent?.trim() ?? '';
@@ -65,7 +65,7 @@ export function keepTicks(): void {
 }
 
 /** Shows a "Continue at …" link for each chapter in which the reader has a saved position. */
-export function offerPlaces(): void {
+export function showResumeReadingLinks(): void {
   for (const link of queryAll<HTMLAnchorElement>('a[data-resume]')) {
     const [id, title] = readStorage(POSITION_KEY_PREFIX + link.dataset['resume']).split('\n');
     if (!id || !title) continue;
@@ -79,7 +79,7 @@ export function offerPlaces(): void {
  * Saves `section` as the reader's position in this chapter. The first section is never saved, because the
  * reader also passes it on the way back to the saved position.
  */
-export function keepPlace(section: Element): void {
+export function saveReadingPosition(section: Element): void {
   const chapter = document.querySelector<HTMLElement>('.chapters [data-resume]')?.dataset['resume'];
   const heading = section.firstElementChild;
   if (chapter && heading && section.previousElementSibling?.matches('section'))

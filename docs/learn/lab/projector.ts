@@ -2,11 +2,11 @@
  * Plays the animations of an experiment. Playback waits while the experiment is off screen, and readers who
  * prefer reduced motion see only the final frame.
  */
-import type { Span } from './draw.ts';
-import { $, isCalm } from './ui.ts';
+import type { TimelineSpan } from './draw.ts';
+import { $, prefersReducedMotion } from './ui.ts';
 
 /** An animation over a span of simulated time. */
-export interface Reel extends Span {
+export interface AnimationClip extends TimelineSpan {
   /** The playback speed: 2 is twice as fast as real time. */
   readonly speed: number;
   /** Whether the animation restarts at its end. A looping animation does not finish by itself. */
@@ -18,9 +18,9 @@ export interface Reel extends Span {
   done?(): void;
 }
 
-export interface Projector {
+export interface AnimationPlayer {
   /** Starts an animation, replacing the current one. */
-  play(reel: Reel): void;
+  play(reel: AnimationClip): void;
   /** Jumps to time `at` and pauses there. */
   seek(at: number): void;
 }
@@ -32,9 +32,9 @@ const MAX_FRAME_STEP_MS = 250;
  * Creates the player for the experiment with this element ID. The experiment must contain a `.pause` button,
  * which also replays a finished animation.
  */
-export function projectorOf(id: string): Projector {
+export function createAnimationPlayer(id: string): AnimationPlayer {
   const button = $<HTMLButtonElement>(`#${id} .pause`);
-  let reel: Reel | undefined;
+  let reel: AnimationClip | undefined;
   let at = 0;
   let isPaused = false;
   let isVisible = false;
@@ -79,7 +79,7 @@ export function projectorOf(id: string): Projector {
   return {
     play(next) {
       reel = next;
-      isPaused = isCalm();
+      isPaused = prefersReducedMotion();
       show(isPaused && !next.loops ? next.until : next.from);
       run();
     },

@@ -12,10 +12,10 @@ import {
 } from '../../../harness/judge/candidates/fresh.ts';
 import { readTrace } from '../../../harness/trace/read.ts';
 import type { TimeSpan } from '../../../harness/trace/timeline.ts';
-import { hold } from './page-node.ts';
+import { setInMemoryFile } from './page-node.ts';
 
 /** The link with the longest gap in a reader's trace. `silence` is that gap. */
-export interface OwnRecording {
+export interface ReaderTraceLink {
   readonly link: Link;
   readonly interval: Ms;
   readonly fresh: FreshHeartbeats;
@@ -25,8 +25,8 @@ export interface OwnRecording {
 }
 
 /** Parses a trace file and returns the link with the longest gap. Throws if no link has three heartbeats. */
-export function readRecording(name: string, bytes: Uint8Array<ArrayBuffer>): OwnRecording {
-  hold(bytes);
+export function parseReaderTrace(name: string, bytes: Uint8Array<ArrayBuffer>): ReaderTraceLink {
+  setInMemoryFile(bytes);
   const { about, trials } = readTrace(name);
   const usable = trials
     .flatMap(({ observations }) => observations)
@@ -44,18 +44,18 @@ export function readRecording(name: string, bytes: Uint8Array<ArrayBuffer>): Own
   return { ...worst, interval: about.interval, senders: links.length };
 }
 
-export interface OwnVerdict {
+export interface ReaderTraceScore {
   /** The false positives: suspicions that a later heartbeat ended. */
   readonly alarms: readonly TimeSpan[];
   /** The mean detection time, averaged over all times at which a crash could happen. */
   readonly noticed: Ms;
 }
 
-export function judgeRecording(
-  { link, interval, fresh, until }: OwnRecording,
+export function scoreReaderTrace(
+  { link, interval, fresh, until }: ReaderTraceLink,
   detector: string,
   params: Record<string, unknown>,
-): OwnVerdict {
+): ReaderTraceScore {
   const definition = (detectors as Record<string, DetectorDefinition>)[detector]!;
   const parsed = definition.params.parse(params) as Record<string, unknown>;
   const create = () => definition.create(parsed, { interval });

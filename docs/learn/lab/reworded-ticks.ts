@@ -11,6 +11,6 @@ const REWORDED: readonly (readonly [before: string, after: string])[] = [
   ['notice', 'detect'],
 ];
 
-export function currentWording(tick: string): string {
+export function migrateChecklistSentence(tick: string): string {
   return REWORDED.reduce((sentence, [before, after]) => sentence.replace(before, after), tick);
 }

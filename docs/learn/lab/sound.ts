@@ -6,7 +6,7 @@ let audio: AudioContext | undefined;
  * Plays the short beep of one heartbeat.
  * @param pitch the frequency in Hz
  */
-export function beep(pitch = 880): void {
+export function playBeep(pitch = 880): void {
   audio ??= new AudioContext();
   const tone = audio.createOscillator();
   const volume = audio.createGain();

@@ -11,14 +11,20 @@ import {
   systemNamed,
 } from '../../../harness/dev/standings/data.ts';
 import { copyOnClick } from './copy.ts';
-import { chart, chartHeight, stairs } from './standings/chart.ts';
-import { networks, titles } from './standings/names.ts';
-import { Board, type Shown } from './standings/ranks.ts';
-import { excess, matrix, panels, stats, systemsTable } from './standings/tables.ts';
-import { amount } from './standings/words.ts';
-import { $, onWidth } from './ui.ts';
+import { drawFixedTimeoutStepChart, drawStandingsChart, standingsChartHeight } from './standings/chart.ts';
+import { STANDINGS_DETECTOR_TITLES, STANDINGS_NETWORK_LABELS } from './standings/names.ts';
+import { type MeasuredConfigurationPoint, StandingsLeaderboard } from './standings/ranks.ts';
+import {
+  renderDetectorNetworkMatrix,
+  renderPerNetworkPanels,
+  renderStandingsHeadlineStats,
+  renderSystemStandingsTable,
+  slowdownVersusFixedTimeout,
+} from './standings/tables.ts';
+import { formatStandingsRate } from './standings/words.ts';
+import { $, onElementWidthChange } from './ui.ts';
 
-const board = new Board(JSON.parse($('#data').textContent!) as Standings);
+const board = new StandingsLeaderboard(JSON.parse($('#data').textContent!) as Standings);
 const { limits, days } = board.data;
 
 interface State {
@@ -50,7 +56,7 @@ if (state.system) shown = 'system';
 
 interface SelectionDetails {
   readonly title: string;
-  readonly point: Shown;
+  readonly point: MeasuredConfigurationPoint;
   readonly days: number;
   readonly more: string;
   readonly commands: readonly string[];
@@ -63,7 +69,7 @@ function describeSelection(): SelectionDetails | undefined {
     const result = board.result(network, system);
     if (!point || !result) return undefined;
     const about = systemNamed(board.data, system)!;
-    const isSlow = excess(board, network, system) >= 1.15;
+    const isSlow = slowdownVersusFixedTimeout(board, network, system) >= 1.15;
     return {
       title: `${about.title} with its defaults, a heartbeat every ${about.interval.replace(/(\d)([a-z])/, '$1 $2')}`,
       point,
@@ -79,7 +85,7 @@ function describeSelection(): SelectionDetails | undefined {
   if (!result || !point) return undefined;
   const paramsText = point.settings.replaceAll(',', ', ').replaceAll('=', ' = ');
   return {
-    title: `${titles[own] ?? own}: ${paramsText}`,
+    title: `${STANDINGS_DETECTOR_TITLES[own] ?? own}: ${paramsText}`,
     point,
     days,
     more: '',
@@ -90,8 +96,8 @@ function describeSelection(): SelectionDetails | undefined {
 function formatMeasurement({ point, days: length, more }: SelectionDetails): string {
   const { count, perDay, low, high, p50, p99 } = point;
   const alarms = `${count.toLocaleString('en')} ${nounForCount(count, 'false positive')} in ${pluralize(length, 'day')}`;
-  const range = `95% CI ${amount(low)} to ${Number.isFinite(high) ? amount(high) : '∞'}`;
-  return `${alarms}: ${amount(perDay)} per day (${range}). Detection time: p50 ${formatDurationCoarseNoBreak(p50)}, p99 ${formatDurationCoarseNoBreak(p99)}. ${more}`;
+  const range = `95% CI ${formatStandingsRate(low)} to ${Number.isFinite(high) ? formatStandingsRate(high) : '∞'}`;
+  return `${alarms}: ${formatStandingsRate(perDay)} per day (${range}). Detection time: p50 ${formatDurationCoarseNoBreak(p50)}, p99 ${formatDurationCoarseNoBreak(p99)}. ${more}`;
 }
 
 /** Replaces an element's HTML, and moves the keyboard focus to the new copy of the focused button. */
@@ -105,11 +111,13 @@ function replaceKeepingFocus(selector: string, html: string): void {
 }
 
 function drawChart(): void {
-  if (width > 0) $('#chart').innerHTML = chart(board, width, { ...state, seconds: limits[state.limit]! });
+  if (width > 0)
+    $('#chart').innerHTML = drawStandingsChart(board, width, { ...state, seconds: limits[state.limit]! });
 }
 
 function drawStairs(): void {
-  if (stairsWidth > 0) $('#stairs').innerHTML = stairs(board, Math.min(stairsWidth, 772), state.network);
+  if (stairsWidth > 0)
+    $('#stairs').innerHTML = drawFixedTimeoutStepChart(board, Math.min(stairsWidth, 772), state.network);
 }
 
 function show(): void {
@@ -117,18 +125,18 @@ function show(): void {
   const seconds = limits[limit]!;
   for (const button of document.querySelectorAll<HTMLElement>('[data-network]'))
     button.setAttribute('aria-pressed', String(button.dataset['network'] === network));
-  $('#about').textContent = networks[network]!.text;
+  $('#about').textContent = STANDINGS_NETWORK_LABELS[network]!.text;
   const slider = $<HTMLInputElement>('#limit');
   slider.value = String(limit);
   slider.setAttribute('aria-valuetext', `within ${seconds} s`);
   $('#limit-out').textContent = `within ${seconds} s`;
   for (const text of document.querySelectorAll('.within-text')) text.textContent = `${seconds} s`;
-  $('#stats').innerHTML = stats(board, network, limit);
+  $('#stats').innerHTML = renderStandingsHeadlineStats(board, network, limit);
   drawChart();
   drawStairs();
-  replaceKeepingFocus('#matrix', matrix(board, seconds, network, own));
-  replaceKeepingFocus('#systems', systemsTable(board, network, system));
-  $('#panels').innerHTML = panels(board, own);
+  replaceKeepingFocus('#matrix', renderDetectorNetworkMatrix(board, seconds, network, own));
+  replaceKeepingFocus('#systems', renderSystemStandingsTable(board, network, system));
+  $('#panels').innerHTML = renderPerNetworkPanels(board, own);
   for (const select of document.querySelectorAll<HTMLSelectElement>('select.own')) select.value = own;
   $<HTMLSelectElement>('#system').value = system ?? '';
   const details = describeSelection();
@@ -174,12 +182,12 @@ systemSelect.addEventListener('change', () =>
   choose({ system: systemSelect.value || undefined }, systemSelect.value ? 'system' : 'own'),
 );
 copyOnClick($<HTMLButtonElement>('#copy'), () => $('#command').textContent!);
-onWidth($('#chart'), (newWidth) => {
+onElementWidthChange($('#chart'), (newWidth) => {
   width = newWidth;
-  $('#chart').style.minHeight = `${chartHeight(newWidth)}px`;
+  $('#chart').style.minHeight = `${standingsChartHeight(newWidth)}px`;
   drawChart();
 });
-onWidth($('#stairs'), (newWidth) => {
+onElementWidthChange($('#stairs'), (newWidth) => {
   stairsWidth = newWidth;
   drawStairs();
 });

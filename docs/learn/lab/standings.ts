@@ -12,21 +12,27 @@ import {
   suiteCommand,
   systemNamed,
 } from '../../../harness/dev/standings/data.ts';
-import { chart, stairs } from './standings/chart.ts';
-import { findings } from './standings/findings.ts';
-import { networks, titles } from './standings/names.ts';
-import { Board } from './standings/ranks.ts';
-import { suiteTable } from './standings/suite.ts';
-import { matrix, panels, prices, stats, systemsTable } from './standings/tables.ts';
-import { escaped } from './standings/words.ts';
+import { drawFixedTimeoutStepChart, drawStandingsChart } from './standings/chart.ts';
+import { computeStandingsFindings } from './standings/findings.ts';
+import { STANDINGS_DETECTOR_TITLES, STANDINGS_NETWORK_LABELS } from './standings/names.ts';
+import { StandingsLeaderboard } from './standings/ranks.ts';
+import { renderStandardSuiteTable } from './standings/suite.ts';
+import {
+  renderBestRatesTable,
+  renderDetectorNetworkMatrix,
+  renderPerNetworkPanels,
+  renderStandingsHeadlineStats,
+  renderSystemStandingsTable,
+} from './standings/tables.ts';
+import { escapeStandingsHtml } from './standings/words.ts';
 
-export const standings = JSON.parse(
+export const publishedStandings = JSON.parse(
   readFileSync(new URL('../standings.json', import.meta.url), 'utf8'),
 ) as Standings;
-const board = new Board(standings);
+const board = new StandingsLeaderboard(publishedStandings);
 
 /** The source of the example detector that the page shows as a starting point for the reader's own. */
-export const EXAMPLE = `import { defineDetector } from 'flatline';
+export const EXAMPLE_DETECTOR_SOURCE = `import { defineDetector } from 'flatline';
 
 /** Waits longer than the longest of the last gaps. */
 export default defineDetector({
@@ -47,22 +53,23 @@ export default defineDetector({
 
 /** The page's initial selection. */
 const start = { network: 'bursts', limit: 3, own: PUBLISHED };
-const firstOfSuite = standings.suite.settings[0]!.spec;
-const choice = { ...start, seconds: standings.limits[start.limit]! };
+const firstOfSuite = publishedStandings.suite.settings[0]!.spec;
+const choice = { ...start, seconds: publishedStandings.limits[start.limit]! };
 
 export const stills = {
-  chart: async (width: number): Promise<string> => chart(board, Math.min(width, 772), choice),
-  stairs: async (width: number): Promise<string> => stairs(board, Math.min(width, 772), start.network),
+  chart: async (width: number): Promise<string> => drawStandingsChart(board, Math.min(width, 772), choice),
+  stairs: async (width: number): Promise<string> =>
+    drawFixedTimeoutStepChart(board, Math.min(width, 772), start.network),
 };
 
 const renderOptions = (names: readonly string[], title: (name: string) => string, chosen?: string): string =>
   names
     .map(
       (name) =>
-        `<option value="${name}"${name === chosen ? ' selected' : ''}>${escaped(title(name))}</option>`,
+        `<option value="${name}"${name === chosen ? ' selected' : ''}>${escapeStandingsHtml(title(name))}</option>`,
     )
     .join('');
-const day = new Date(standings.date).toLocaleDateString('en-GB', {
+const day = new Date(publishedStandings.date).toLocaleDateString('en-GB', {
   day: 'numeric',
   month: 'long',
   year: 'numeric',
@@ -70,53 +77,57 @@ const day = new Date(standings.date).toLocaleDateString('en-GB', {
 });
 
 const placeholders: Readonly<Record<string, () => string>> = {
-  version: () => standings.flatline,
+  version: () => publishedStandings.flatline,
   date: () => day,
-  days: () => String(standings.days),
+  days: () => String(publishedStandings.days),
   within: () => String(choice.seconds),
   detectors: () => String(board.detectors.length - 1),
   systemCount: () => String(board.systems.length),
-  points: () => sumBy(standings.results, ({ points }) => points.length).toLocaleString('en'),
+  points: () => sumBy(publishedStandings.results, ({ points }) => points.length).toLocaleString('en'),
   buttons: () =>
     board.networks
       .map(
         (name) =>
-          `<button data-network="${name}" aria-pressed="${name === start.network}">${networks[name]!.title}</button>`,
+          `<button data-network="${name}" aria-pressed="${name === start.network}">${STANDINGS_NETWORK_LABELS[name]!.title}</button>`,
       )
       .join(''),
-  network: () => networks[start.network]!.title,
-  about: () => networks[start.network]!.text,
-  last: () => String(standings.limits.length - 1),
-  stats: () => stats(board, start.network, start.limit),
-  detectorOptions: () => renderOptions(board.detectors, (name) => titles[name] ?? name, start.own),
-  systemOptions: () => renderOptions(board.systems, (name) => systemNamed(standings, name)!.title),
-  own: () => titles[start.own]!,
+  network: () => STANDINGS_NETWORK_LABELS[start.network]!.title,
+  about: () => STANDINGS_NETWORK_LABELS[start.network]!.text,
+  last: () => String(publishedStandings.limits.length - 1),
+  stats: () => renderStandingsHeadlineStats(board, start.network, start.limit),
+  detectorOptions: () =>
+    renderOptions(board.detectors, (name) => STANDINGS_DETECTOR_TITLES[name] ?? name, start.own),
+  systemOptions: () => renderOptions(board.systems, (name) => systemNamed(publishedStandings, name)!.title),
+  own: () => STANDINGS_DETECTOR_TITLES[start.own]!,
   findings: () =>
-    findings(board)
-      .map(({ title, text: body }) => `<li><b>${escaped(title)}</b><p>${escaped(body)}</p></li>`)
+    computeStandingsFindings(board)
+      .map(
+        ({ title, text: body }) =>
+          `<li><b>${escapeStandingsHtml(title)}</b><p>${escapeStandingsHtml(body)}</p></li>`,
+      )
       .join('\n'),
-  matrix: () => matrix(board, choice.seconds, start.network, start.own),
-  prices: () => prices(board),
-  systems: () => systemsTable(board, start.network, undefined),
-  panels: () => panels(board, start.own),
-  suite: () => suiteTable(standings.suite, firstOfSuite),
-  suiteCommand: () => escaped(suiteCommand(firstOfSuite)),
+  matrix: () => renderDetectorNetworkMatrix(board, choice.seconds, start.network, start.own),
+  prices: () => renderBestRatesTable(board),
+  systems: () => renderSystemStandingsTable(board, start.network, undefined),
+  panels: () => renderPerNetworkPanels(board, start.own),
+  suite: () => renderStandardSuiteTable(publishedStandings.suite, firstOfSuite),
+  suiteCommand: () => escapeStandingsHtml(suiteCommand(firstOfSuite)),
   commands: () =>
     board.networks
       .map(
         (name) =>
-          `<tr><th scope="row">${networks[name]!.title}</th><td><code>npx flatline trace generate ${generateFlags(recordingOf(standings, name, 'fixed')).join(' ')} -o ${name}.fltrace</code></td></tr>`,
+          `<tr><th scope="row">${STANDINGS_NETWORK_LABELS[name]!.title}</th><td><code>npx flatline trace generate ${generateFlags(recordingOf(publishedStandings, name, 'fixed')).join(' ')} -o ${name}.fltrace</code></td></tr>`,
       )
       .join(''),
-  example: () => escaped(EXAMPLE),
+  example: () => escapeStandingsHtml(EXAMPLE_DETECTOR_SOURCE),
   exampleCommands: () =>
-    escaped(
-      `npx flatline trace generate ${generateFlags(recordingOf(standings, 'wifi', 'fixed')).join(' ')} -o wifi.fltrace\nnpx flatline tune wifi.fltrace -d ./patient.ts 'fixed:timeout=2.5s|4.5s'`,
+    escapeStandingsHtml(
+      `npx flatline trace generate ${generateFlags(recordingOf(publishedStandings, 'wifi', 'fixed')).join(' ')} -o wifi.fltrace\nnpx flatline tune wifi.fltrace -d ./patient.ts 'fixed:timeout=2.5s|4.5s'`,
     ),
   // The rule of three: if no event was observed, the 95% confidence interval ends at three events.
-  surely: () => (standings.days / 3).toFixed(standings.days < 11 ? 1 : 0),
+  surely: () => (publishedStandings.days / 3).toFixed(publishedStandings.days < 11 ? 1 : 0),
   start: () => JSON.stringify(start),
-  data: () => JSON.stringify(toEmbeddedData(standings)).replaceAll('<', '\\u003c'),
+  data: () => JSON.stringify(toEmbeddedData(publishedStandings)).replaceAll('<', '\\u003c'),
 };
 
 export const values: Readonly<Record<string, () => Promise<string>>> = Object.fromEntries(

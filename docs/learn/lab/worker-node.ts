@@ -11,7 +11,7 @@ import { Replay } from '../../../harness/judge/candidates/replay.ts';
 let readerDetector: { readonly file: string; definition?: DetectorDefinition } | undefined;
 
 /** Loads the reader's detector, which `loadDetector` then returns instead of the fixed timeout. */
-export function hold(file: string, load: () => DetectorDefinition): void {
+export function registerReaderDetector(file: string, load: () => DetectorDefinition): void {
   readerDetector = { file };
   readerDetector.definition = load();
 }
@@ -68,7 +68,7 @@ export const workerProcess = {
  * Installs what the detector contract check needs in a browser: a `setImmediate` that it can replace, and an
  * `Atomics.wait` that works without shared memory.
  */
-export function prepareContract(): void {
+export function installContractPolyfills(): void {
   Object.assign(globalThis, { setImmediate: (run: () => void) => setTimeout(run) });
   Object.assign(Atomics, {
     wait(_array: unknown, _index: number, _value: number, ms: number): void {

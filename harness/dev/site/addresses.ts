@@ -4,7 +4,7 @@ import { join, posix } from 'node:path';
 import { packageRoot } from '../../base/util/host.ts';
 
 /** Lists the names of the Markdown files in a subdirectory of docs/. */
-export function markdownIn(folder: string): string[] {
+export function listDocsMarkdownFiles(folder: string): string[] {
   return readdirSync(join(packageRoot(), 'docs', folder)).filter((name) => name.endsWith('.md'));
 }
 
@@ -15,18 +15,22 @@ const listOtherPublishedFiles = (): string[] => [
   'ARCHITECTURE.md',
   'CONTRIBUTING.md',
   'docker/README.md',
-  ...markdownIn('reference').map((name) => `docs/reference/${name}`),
-  ...markdownIn('evidence').map((name) => `docs/evidence/${name}`),
-  ...markdownIn('decisions').map((name) => `docs/decisions/${name}`),
+  ...listDocsMarkdownFiles('reference').map((name) => `docs/reference/${name}`),
+  ...listDocsMarkdownFiles('evidence').map((name) => `docs/evidence/${name}`),
+  ...listDocsMarkdownFiles('decisions').map((name) => `docs/decisions/${name}`),
 ];
 
 /** Lists every Markdown file that the site publishes, apart from the tutorial. */
-export function manualFiles(): string[] {
-  return ['README.md', ...markdownIn('.').map((name) => `docs/${name}`), ...listOtherPublishedFiles()];
+export function listManualMarkdownFiles(): string[] {
+  return [
+    'README.md',
+    ...listDocsMarkdownFiles('.').map((name) => `docs/${name}`),
+    ...listOtherPublishedFiles(),
+  ];
 }
 
 /** Returns the site path of a repository file, or undefined if the file is not published as a page. */
-export function siteAddress(file: string): string | undefined {
+export function repoPathToSitePath(file: string): string | undefined {
   if (file === 'README.md') return 'guides/overview.html';
   if (file === 'docs/README.md') return 'guides/index.html';
   if (file === 'docs/learn/README.md') return 'learn/index.html';
@@ -47,10 +51,10 @@ export function siteAddress(file: string): string | undefined {
  * Rewrites a Markdown link in the file `from` for the site. Returns undefined if the target is not published,
  * in which case the link is rendered as plain text.
  */
-export function siteLink(from: string, target: string): string | undefined {
+export function rewriteLinkForSite(from: string, target: string): string | undefined {
   if (/^[a-z]+:|^#/.test(target)) return target;
   const [path, anchor] = target.split('#', 2);
-  const address = siteAddress(posix.join(posix.dirname(from), path!));
+  const address = repoPathToSitePath(posix.join(posix.dirname(from), path!));
   if (address === undefined) return undefined;
-  return `${posix.relative(posix.dirname(siteAddress(from)!), address)}${anchor === undefined ? '' : `#${anchor}`}`;
+  return `${posix.relative(posix.dirname(repoPathToSitePath(from)!), address)}${anchor === undefined ? '' : `#${anchor}`}`;
 }

@@ -10,7 +10,7 @@ import { packageRoot } from '../../base/util/host.ts';
  * Builds the site in a temporary directory and returns its path. Set `SITE=site` to reuse the output of `npm
  * run site` instead.
  */
-export async function builtSite(): Promise<string> {
+export async function buildSiteForTests(): Promise<string> {
   if (process.env['SITE']) return resolve(process.env['SITE']);
   const site = mkdtempSync(join(tmpdir(), 'flatline-site-'));
   afterAll(() => rmSync(site, { recursive: true, force: true }));

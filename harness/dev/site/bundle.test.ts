@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 import jstat from 'jstat';
 import { expect, test } from 'vitest';
 import { bundleSite } from './bundle.ts';
-import { smallJstat } from './small-jstat.ts';
+import { stripUnusedJstatCode } from './small-jstat.ts';
 
 const [shared, ...pages] = await bundleSite();
 const script = (wanted: string) => pages.find(({ name }) => name === wanted)!;
@@ -24,19 +24,21 @@ test.each(['checker.js', 'patterns.js'])('%s takes the simulator and zod from sh
 });
 
 test('patterns.js plays the film of the sources with the simulator of shared.js', async () => {
-  const { film } = await import('../../../docs/learn/lab/patterns.ts');
+  const { simulateClusterHistory } = await import('../../../docs/learn/lab/patterns.ts');
   const page = new Function(
     'matchMedia',
     `${shared!.code}${script('patterns.js').code}return flatlinePatterns;`,
   )(() => ({ matches: false })) as typeof import('../../../docs/learn/lab/patterns.ts');
   for (const name of ['push', 'swim'] as const)
-    expect(await page.film(name, 4, { apart: [0] })).toEqual(await film(name, 4, { apart: [0] }));
+    expect(await page.simulateClusterHistory(name, 4, { apart: [0] })).toEqual(
+      await simulateClusterHistory(name, 4, { apart: [0] }),
+    );
 });
 
 test('the jstat of pages gives the figures of the whole one', () => {
   const module = { exports: {} as typeof jstat };
   const code = readFileSync(createRequire(import.meta.url).resolve('jstat'), 'utf8');
-  new Function('module', 'exports', smallJstat(code))(module, module.exports);
+  new Function('module', 'exports', stripUnusedJstatCode(code))(module, module.exports);
   const figuresOf = ({ jStat: { gammapinv, beta, studentt } }: typeof jstat): number[] =>
     [0.025, 0.5, 0.975].flatMap((p) =>
       [0.5, 1, 7, 3000].flatMap((n) => [

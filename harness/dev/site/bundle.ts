@@ -6,12 +6,12 @@ import { basename, join, resolve } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { type InputOptions, type OutputChunk, type OutputOptions, type Plugin, rolldown } from 'rolldown';
 import { packageRoot } from '../../base/util/host.ts';
-import { type Joined, joinerOf } from './chunks.ts';
-import { COPY, withCopies } from './copies.ts';
-import { withSmallJstat } from './small-jstat.ts';
-import { replacementOf, WORKER_NODE } from './worker-bundle.ts';
+import { createChunkJoiner, type JoinedChunkScript } from './chunks.ts';
+import { createModuleCopyPlugin, MODULE_COPY_SUFFIX } from './copies.ts';
+import { stripJstatPlugin } from './small-jstat.ts';
+import { findWorkerStandIn, WORKER_NODE_SHIM_PATH } from './worker-bundle.ts';
 
-export interface Script {
+export interface BundledSiteScript {
   readonly name: string;
   readonly code: string;
   /** The size of the script after gzip. */
@@ -22,27 +22,27 @@ export interface Script {
 
 /** The global variable through which shared.js exposes its exports. */
 const SHARED_GLOBAL = 'flatline';
-export const LAB: string = join(packageRoot(), 'docs/learn/lab');
+export const TUTORIAL_LAB_FOLDER: string = join(packageRoot(), 'docs/learn/lab');
 /** The modules that page scripts take from shared.js instead of bundling their own copy. */
 const SHARED_MODULES = ['shared', 'detectors', 'draw', 'playground', 'ui']
-  .map((name) => join(LAB, `${name}.ts`))
+  .map((name) => join(TUTORIAL_LAB_FOLDER, `${name}.ts`))
   .concat(join(packageRoot(), 'harness/run/lab.ts'));
 
 /**
  * Bundles shared.js, the scripts that load on demand, and a script for each `.page.ts` file in
  * docs/learn/lab/.
  */
-export async function bundleSite(): Promise<Script[]> {
-  const pages = readdirSync(LAB).filter((name) => name.endsWith('.page.ts'));
+export async function bundleSite(): Promise<BundledSiteScript[]> {
+  const pages = readdirSync(TUTORIAL_LAB_FOLDER).filter((name) => name.endsWith('.page.ts'));
   return [
     ...(await bundleEngine()),
     // The trace reader is large, so it is a separate script that pages load on demand.
-    await bundleScript(join(LAB, 'recording.ts'), {}, { name: 'flatlineRecording' }),
-    ...(await Promise.all(pages.map((name) => bundlePage(join(LAB, name))))),
+    await bundleScript(join(TUTORIAL_LAB_FOLDER, 'recording.ts'), {}, { name: 'flatlineRecording' }),
+    ...(await Promise.all(pages.map((name) => bundlePage(join(TUTORIAL_LAB_FOLDER, name))))),
   ];
 }
 
-const PAGE_NODE = join(LAB, 'page-node.ts');
+const PAGE_NODE = join(TUTORIAL_LAB_FOLDER, 'page-node.ts');
 /**
  * Replaces Node's fs, path and zlib with browser stand-ins. Other Node modules are marked external: only code
  * that no page uses imports them, so tree shaking removes them.
@@ -58,10 +58,15 @@ const withoutNode: Plugin = {
 };
 
 /** Page scripts that do not need the simulator, and therefore work without shared.js. */
-export const ALONE: readonly string[] = ['page.js', 'standings.js', 'systems.js', 'choose-a-timeout.js'];
+export const STANDALONE_PAGE_SCRIPTS: readonly string[] = [
+  'page.js',
+  'standings.js',
+  'systems.js',
+  'choose-a-timeout.js',
+];
 
-function bundlePage(entry: string): Promise<Script> {
-  if (ALONE.includes(scriptName(entry))) return bundleScript(entry, {}, {});
+function bundlePage(entry: string): Promise<BundledSiteScript> {
+  if (STANDALONE_PAGE_SCRIPTS.includes(scriptName(entry))) return bundleScript(entry, {}, {});
   return bundleScript(
     entry,
     { external: (id, importer) => SHARED_MODULES.includes(importer ? resolve(importer, '..', id) : id) },
@@ -70,22 +75,22 @@ function bundlePage(entry: string): Promise<Script> {
 }
 
 /** Bundles shared.js together with patterns.js and checker.js, which reuse its modules and load on demand. */
-async function bundleEngine(): Promise<Script[]> {
-  const entry = join(LAB, 'shared.ts');
+async function bundleEngine(): Promise<BundledSiteScript[]> {
+  const entry = join(TUTORIAL_LAB_FOLDER, 'shared.ts');
   const { modules } = await bundleScript(entry, {}, { name: SHARED_GLOBAL });
   // shared.js uses little of the scoring code. Sharing those modules would pull all the statistics into it.
   const reused = modules.filter((path) => !path.startsWith(join(packageRoot(), 'harness/judge/scoring')));
   const input = {
     shared: entry,
-    patterns: join(LAB, 'patterns.ts') + COPY,
-    checker: join(LAB, 'checker.ts') + COPY,
+    patterns: join(TUTORIAL_LAB_FOLDER, 'patterns.ts') + MODULE_COPY_SUFFIX,
+    checker: join(TUTORIAL_LAB_FOLDER, 'checker.ts') + MODULE_COPY_SUFFIX,
   };
   const chunks = await buildChunks(
-    { input, plugins: [withCopies(reused, replacementOf), withSmallJstat, withoutNode] },
+    { input, plugins: [createModuleCopyPlugin(reused, findWorkerStandIn), stripJstatPlugin, withoutNode] },
     { format: 'cjs' },
-    { process: [WORKER_NODE, 'workerProcess'] },
+    { process: [WORKER_NODE_SHIM_PATH, 'workerProcess'] },
   );
-  const joiner = joinerOf(chunks);
+  const joiner = createChunkJoiner(chunks);
   return [
     describeScript('shared.js', joiner.shared('shared.js', SHARED_GLOBAL)),
     describeScript('patterns.js', joiner.forPage('patterns.js', 'flatlinePatterns')),
@@ -95,7 +100,11 @@ async function bundleEngine(): Promise<Script[]> {
 
 const scriptName = (input: string): string => `${basename(input).replace(/(\.page)?\.ts$/, '')}.js`;
 
-async function bundleScript(input: string, options: InputOptions, output: OutputOptions): Promise<Script> {
+async function bundleScript(
+  input: string,
+  options: InputOptions,
+  output: OutputOptions,
+): Promise<BundledSiteScript> {
   const chunks = await buildChunks({ input, ...options }, { format: 'iife', ...output });
   return describeScript(scriptName(input), { code: chunks[0]!.code, chunks });
 }
@@ -127,7 +136,7 @@ async function buildChunks(
   return files.filter((file) => file.type === 'chunk');
 }
 
-function describeScript(name: string, { code, chunks }: Joined): Script {
+function describeScript(name: string, { code, chunks }: JoinedChunkScript): BundledSiteScript {
   const modules = chunks.flatMap((chunk) => Object.entries(chunk.modules));
   return {
     name,
@@ -135,6 +144,6 @@ function describeScript(name: string, { code, chunks }: Joined): Script {
     bytes: gzipSync(code, { level: 9 }).length,
     modules: modules
       .filter(([, { renderedLength }]) => renderedLength > 0)
-      .map(([path]) => path.replace(COPY, '')),
+      .map(([path]) => path.replace(MODULE_COPY_SUFFIX, '')),
   };
 }

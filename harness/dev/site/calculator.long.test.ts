@@ -1,5 +1,8 @@
 import { expect, test } from 'vitest';
-import { type Heartbeats, timeoutFor } from '../../../docs/learn/lab/choose-a-timeout.ts';
+import {
+  calculateRuleOfThumbTimeout,
+  type TimeoutCalculatorInput,
+} from '../../../docs/learn/lab/choose-a-timeout.ts';
 import { planLabTrial, type ScenarioInput, scoreLabDetector, simulateLabTrial } from '../../run/lab.ts';
 
 const FASTEST = 20;
@@ -7,7 +10,7 @@ const FASTEST = 20;
 /**
  * The network loses 30% of the heartbeats, and its latency is uniform between the fastest and the slowest.
  */
-const simulate = ({ interval, spread }: Heartbeats) =>
+const simulate = ({ interval, spread }: TimeoutCalculatorInput) =>
   simulateLabTrial(
     planLabTrial('calculator', {
       topology: { shape: 'star', senders: 1 },
@@ -60,7 +63,7 @@ test.each([
       ({ from }) => gaps.find((gap) => gap.from < from && from <= gap.until)?.lost ?? [],
     );
 
-  const timeout = timeoutFor(given);
+  const timeout = calculateRuleOfThumbTimeout(given);
   expect(gaps.filter(({ lost }) => lost === losses).length).toBeGreaterThan(100);
   // The timeout tolerates the requested number of losses, and no more.
   expect(Math.min(...lostAtAlarms(timeout))).toBe(losses + 1);

@@ -1,9 +1,9 @@
 /** Plays the experiments of chapters 2 to 4. */
 import { expect, test } from 'vitest';
 import { inChromium } from '../testing/browser.ts';
-import { builtSite } from './built.ts';
+import { buildSiteForTests } from './built.ts';
 
-const site = await builtSite();
+const site = await buildSiteForTests();
 
 inChromium((_, visit) => {
   test.each([

@@ -6,7 +6,7 @@
 import type { OutputChunk } from 'rolldown';
 
 /** A script's code and the chunks that it contains. */
-export interface Joined {
+export interface JoinedChunkScript {
   readonly code: string;
   readonly chunks: readonly OutputChunk[];
 }
@@ -36,9 +36,9 @@ function collectDependencies(entry: OutputChunk, allChunks: readonly OutputChunk
  * Returns builders for the three kinds of script: shared.js, a page script and a worker script. Each script
  * assigns its result to the given global variable.
  */
-export function joinerOf(
+export function createChunkJoiner(
   allChunks: readonly OutputChunk[],
-): Record<'shared' | 'forPage' | 'forWorker', (name: string, variable: string) => Joined> {
+): Record<'shared' | 'forPage' | 'forWorker', (name: string, variable: string) => JoinedChunkScript> {
   const findEntry = (name: string): OutputChunk => allChunks.find(({ fileName }) => fileName === name)!;
   const shared = collectDependencies(findEntry('shared.js'), allChunks);
   const addedBy = (name: string): OutputChunk[] =>

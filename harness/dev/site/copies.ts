@@ -11,27 +11,29 @@ import type { Plugin } from 'rolldown';
  * The suffix that marks a module ID as a private copy. The imports of a copy are copied too, except for
  * reused modules and packages.
  */
-export const COPY = '?copy';
+export const MODULE_COPY_SUFFIX = '?copy';
 
 /**
  * Creates the plugin that resolves and loads private copies of modules.
  * @param findReplacement returns the stand-in for a module that a copy imports, if there is one
  */
-export const withCopies = (
+export const createModuleCopyPlugin = (
   reused: readonly string[],
   findReplacement: (id: string, importer: string) => string | undefined,
 ): Plugin => ({
   name: 'with-copies',
   resolveId(id, copy) {
-    if (id.endsWith(COPY)) return id;
-    if (!copy?.endsWith(COPY)) return undefined;
-    const importer = copy.replace(COPY, '');
+    if (id.endsWith(MODULE_COPY_SUFFIX)) return id;
+    if (!copy?.endsWith(MODULE_COPY_SUFFIX)) return undefined;
+    const importer = copy.replace(MODULE_COPY_SUFFIX, '');
     const replacement = findReplacement(id, importer);
-    if (replacement) return replacement + COPY;
+    if (replacement) return replacement + MODULE_COPY_SUFFIX;
     if (!id.startsWith('.') && !isAbsolute(id)) return undefined;
     const path = resolve(importer, '..', id);
-    return reused.includes(path) || !path.endsWith('.ts') ? path : path + COPY;
+    return reused.includes(path) || !path.endsWith('.ts') ? path : path + MODULE_COPY_SUFFIX;
   },
   load: (id) =>
-    id.endsWith(COPY) ? { code: readFileSync(id.replace(COPY, ''), 'utf8'), moduleType: 'ts' } : undefined,
+    id.endsWith(MODULE_COPY_SUFFIX)
+      ? { code: readFileSync(id.replace(MODULE_COPY_SUFFIX, ''), 'utf8'), moduleType: 'ts' }
+      : undefined,
 });

@@ -1,21 +1,28 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { currentWording } from '../../../docs/learn/lab/reworded-ticks.ts';
+import { migrateChecklistSentence } from '../../../docs/learn/lab/reworded-ticks.ts';
 import { packageRoot } from '../../base/util/host.ts';
-import { markdownIn } from './addresses.ts';
-import { chapterOf, withExperiments } from './course.ts';
+import { listDocsMarkdownFiles } from './addresses.ts';
+import { embedChapterExperiments, parseCourseChapter } from './course.ts';
 
 const figure = (id: string) =>
   `<figure class="lab asks" id="${id}"><figcaption><b>Experiment 2 · guess</b>${id}?</figcaption></figure>`;
 const answer = '<details class="found" open><a href="#more">more</a></details>';
 const chapters = [
-  chapterOf('1-one', '# 1. One: first', `<p>before</p>${figure('a')}\n${answer}<p>after</p>${figure('b')}`),
-  chapterOf('2-two', '# 2. Two', figure('c')),
+  parseCourseChapter(
+    '1-one',
+    '# 1. One: first',
+    `<p>before</p>${figure('a')}\n${answer}<p>after</p>${figure('b')}`,
+  ),
+  parseCourseChapter('2-two', '# 2. Two', figure('c')),
 ];
 
 test('a page borrows an experiment with its answer and its script, and nothing around it', () => {
-  const { html, scripts } = withExperiments('<!--experiment:a--><!--experiment:c on request-->', chapters);
+  const { html, scripts } = embedChapterExperiments(
+    '<!--experiment:a--><!--experiment:c on request-->',
+    chapters,
+  );
   expect(html.match(/ id="\w+"/g)).toEqual([' id="a"', ' id="c"']);
   expect(html).toContain('href="1-one.html#more"');
   expect(html).not.toMatch(/before|after/);
@@ -24,16 +31,16 @@ test('a page borrows an experiment with its answer and its script, and nothing a
 });
 
 test('an experiment that no chapter has stops the build', () => {
-  expect(() => withExperiments('<!--experiment:gone-->', chapters)).toThrow(/gone/);
+  expect(() => embedChapterExperiments('<!--experiment:gone-->', chapters)).toThrow(/gone/);
 });
 
 test('the ticks of a chapter are those below “Done?”', () => {
   const text = '# 7. Last: one\n\n### Done?\n\n- [ ] I ran `it`.\n\n## The whole path\n\n- [ ] Other.\n';
-  expect(chapterOf('7-last', text, '')).toMatchObject({ title: 'Last', ticks: ['I ran it.'] });
+  expect(parseCourseChapter('7-last', text, '')).toMatchObject({ title: 'Last', ticks: ['I ran it.'] });
 });
 
-const ticks = markdownIn('learn').flatMap(
-  (name) => chapterOf(name, readFileSync(join(packageRoot(), 'docs/learn', name), 'utf8'), '').ticks,
+const ticks = listDocsMarkdownFiles('learn').flatMap(
+  (name) => parseCourseChapter(name, readFileSync(join(packageRoot(), 'docs/learn', name), 'utf8'), '').ticks,
 );
 
 test.each([
@@ -46,9 +53,9 @@ test.each([
   'My pattern stays within the budget and notices crashes in time.',
   'My sender keeps its timetable, and flatline finds no false positive.',
 ])('a tick that was stored as “%s” still counts', (stored) => {
-  expect(ticks).toContain(currentWording(stored));
+  expect(ticks).toContain(migrateChecklistSentence(stored));
 });
 
 test('current ticks are read as they were stored', () => {
-  expect(ticks.map(currentWording)).toEqual(ticks);
+  expect(ticks.map(migrateChecklistSentence)).toEqual(ticks);
 });

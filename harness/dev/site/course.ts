@@ -2,7 +2,7 @@
  * Turns the tutorial's chapters into a course: navigation around each chapter, cards for the index, and
  * experiments embedded in other pages.
  */
-import { attribute } from './template.ts';
+import { escapeHtmlAttribute } from './template.ts';
 
 export interface CourseChapter {
   /** The file name without its extension, such as `3-build-it`. */
@@ -15,19 +15,23 @@ export interface CourseChapter {
   readonly html: string;
 }
 
-export function chapterOf(name: string, markdown: string, html: string): CourseChapter {
+export function parseCourseChapter(name: string, markdown: string, html: string): CourseChapter {
   const [, title = name] = /^# \d+\. ([^:\n]*)/m.exec(markdown) ?? [];
   const [, done = ''] = /^### Done\?\n([^#]*)/m.exec(markdown) ?? [];
   const ticks = [...done.matchAll(/^- \[ \] (.*)$/gm)].map(([, sentence]) => sentence!.replaceAll('`', ''));
   return { name, title, ticks, html };
 }
 
-const checklistAttribute = ({ ticks }: CourseChapter): string => `data-ticks="${attribute(ticks.join('|'))}"`;
+const checklistAttribute = ({ ticks }: CourseChapter): string =>
+  `data-ticks="${escapeHtmlAttribute(ticks.join('|'))}"`;
 const renderResumeLink = ({ name }: CourseChapter): string =>
   `<a href="${name}.html" class="resume" data-resume="${name}" hidden></a>`;
 
 /** Renders a chapter with the list of all chapters above it and the previous and next links below it. */
-export function inCourse(chapter: CourseChapter, chapters: readonly CourseChapter[]): string {
+export function renderChapterWithNavigation(
+  chapter: CourseChapter,
+  chapters: readonly CourseChapter[],
+): string {
   const index = chapters.indexOf(chapter);
   const steps = chapters.map(
     (listed, i) =>
@@ -49,7 +53,7 @@ ${chapter.html.replace(/<em>Chapter \d+ of \d+ · a/, '<em>A')}
 const THUMBNAIL_EXPERIMENT_IDS = ['interval', 'cost', 'troubles', 'gaps', 'shape', 'split', 'week'];
 
 /** Extracts the static SVG that serves as a chapter's thumbnail. */
-export function emblemOf({ html }: CourseChapter, size: 'wide' | 'narrow'): string {
+export function extractChapterThumbnail({ html }: CourseChapter, size: 'wide' | 'narrow'): string {
   const start = Math.max(...THUMBNAIL_EXPERIMENT_IDS.map((id) => html.search(experimentPattern(id))), 0);
   return new RegExp(`class="${size}-only">.*?(<svg.*?</svg>)`, 's').exec(html.slice(start))![1]!;
 }
@@ -57,11 +61,11 @@ export function emblemOf({ html }: CourseChapter, size: 'wide' | 'narrow'): stri
 const experimentPattern = (id: string): RegExp => new RegExp(`<figure class="lab[^>]* id="${id}"`);
 
 /** Replaces the table of chapters in `html` with cards that reuse the text of its rows. */
-export function withCards(html: string, chapters: readonly CourseChapter[]): string {
+export function replaceChapterTableWithCards(html: string, chapters: readonly CourseChapter[]): string {
   const cards = chapters.map((chapter, i) => {
     const row = new RegExp(`href="${chapter.name}.html">.*?<td>(.*?)</td><td>(.*?)</td>`).exec(html);
     if (!row) throw new Error(`the table of chapters has no row for ${chapter.name}`);
-    return `<li ${checklistAttribute(chapter)}><div class="emblem" aria-hidden="true">${emblemOf(chapter, 'narrow')}</div><div><h3><a href="${chapter.name}.html">${i + 1}. ${chapter.title}</a></h3><p>At the end, you can ${row[2]}.</p><p class="progress">${row[1]}<span class="needs-js">${'<i></i>'.repeat(chapter.ticks.length)}<span class="ticked"></span></span></p>${renderResumeLink(chapter)}</div></li>`;
+    return `<li ${checklistAttribute(chapter)}><div class="emblem" aria-hidden="true">${extractChapterThumbnail(chapter, 'narrow')}</div><div><h3><a href="${chapter.name}.html">${i + 1}. ${chapter.title}</a></h3><p>At the end, you can ${row[2]}.</p><p class="progress">${row[1]}<span class="needs-js">${'<i></i>'.repeat(chapter.ticks.length)}<span class="ticked"></span></span></p>${renderResumeLink(chapter)}</div></li>`;
   });
   return html.replace(
     /<div class="scroll".*?<\/table><\/div>/s,
@@ -73,7 +77,7 @@ export function withCards(html: string, chapters: readonly CourseChapter[]): str
  * Replaces each `<!--experiment:id-->` with that experiment and its answer from a chapter. With `on request`
  * after the ID, the experiment's large scripts load only when the reader starts it.
  */
-export function withExperiments(
+export function embedChapterExperiments(
   text: string,
   chapters: readonly CourseChapter[],
 ): { readonly html: string; readonly scripts: readonly string[] } {

@@ -8,9 +8,9 @@ import { expect, test } from 'vitest';
 import { packageRoot } from '../../base/util/host.ts';
 import { inChromium } from '../testing/browser.ts';
 import { temporaryFolder } from '../testing/projects.ts';
-import { builtSite } from './built.ts';
+import { buildSiteForTests } from './built.ts';
 
-const site = await builtSite();
+const site = await buildSiteForTests();
 const bin = join(packageRoot(), 'harness/app/cli/bin.ts');
 const inOneLine = (text: string): string => text.replace(/\s+/g, ' ');
 const fieldOf = (exercise: Locator): Locator => exercise.locator('textarea, input');

@@ -37,4 +37,4 @@ const otherAnimationsCss = `
 .causes{display:grid;grid-template-columns:repeat(auto-fill,minmax(min(220px,45%),1fr));align-items:stretch}.causes button{padding:4px 8px;line-height:1.2}
 `;
 
-export const filmsCss: string = commonCss + clusterCss + otherAnimationsCss;
+export const chapterAnimationCss: string = commonCss + clusterCss + otherAnimationsCss;

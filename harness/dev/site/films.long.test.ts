@@ -4,19 +4,27 @@
  */
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
-import { alarmsAnHour, enough, GOAL, recordSpeed } from '../../../docs/learn/lab/5-frequency.ts';
+import {
+  FALSE_POSITIVES_PER_HOUR_GOAL,
+  findLongestIntervalMeetingGoal,
+  scoreHourlyFalsePositives,
+  simulateLossyLinkAtInterval,
+} from '../../../docs/learn/lab/5-frequency.ts';
 import { inChromium } from '../testing/browser.ts';
-import { builtSite } from './built.ts';
+import { buildSiteForTests } from './built.ts';
 
-const site = await builtSite();
+const site = await buildSiteForTests();
 const PATIENT = { timeout: 30_000 };
 
 test('no longer interval than the one that chapter 5 names meets its goal', {
   timeout: 120_000,
 }, async () => {
-  expect((await enough()).interval).toBe(700);
+  expect((await findLongestIntervalMeetingGoal()).interval).toBe(700);
   for (let interval = 800; interval <= 2500; interval += 100)
-    expect(alarmsAnHour(await recordSpeed(interval, 'alone')), `${interval} ms`).toBeGreaterThanOrEqual(GOAL);
+    expect(
+      scoreHourlyFalsePositives(await simulateLossyLinkAtInterval(interval, 'alone')),
+      `${interval} ms`,
+    ).toBeGreaterThanOrEqual(FALSE_POSITIVES_PER_HOUR_GOAL);
 });
 
 /** Scrolls, and waits until the page has reacted to the new position. */

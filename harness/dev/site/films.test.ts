@@ -1,36 +1,57 @@
 /** Tests the data behind the animations of chapters 1, 5 and 7. */
 import { expect, test } from 'vitest';
-import { average, lateAt, nights, SOON } from '../../../docs/learn/lab/1-heartbeats.ts';
-import { arrivals, drawQueue, lost, peak, rushOf } from '../../../docs/learn/lab/5-frequency.ts';
 import {
-  ALARM,
-  ALARMS,
-  accused,
-  drawAlarm,
-  heardIn,
-  recordAlarm,
+  computeScheduleDrift,
+  meanDetectionWait,
+  sampleNightlyDetectionTimes,
+  TARGET_MEAN_DETECTION_MS,
+} from '../../../docs/learn/lab/1-heartbeats.ts';
+import {
+  countQueueDrops,
+  drawObserverQueue,
+  peakArrivalsPerBin,
+  queueAnimationSpan,
+  simulateObserverQueue,
+} from '../../../docs/learn/lab/5-frequency.ts';
+import {
+  ALARM_QUIZ_CASES,
+  ALARM_QUIZ_WINDOW,
+  buildObservedServerHistories,
+  drawAlarmQuizTimeline,
+  serverNamesWithAlarms,
+  simulateAlarmQuizCase,
 } from '../../../docs/learn/lab/7-debugging.ts';
 
 test('a hundred nights average ten minutes, and ten seconds take 360 requests an hour', () => {
-  expect(new Set(nights(6)).size).toBe(100);
-  expect(average(nights(6)) / 60_000).toBeCloseTo(10, 1);
-  expect([354, 360].map((perHour) => average(nights(perHour)) <= SOON)).toEqual([false, true]);
+  expect(new Set(sampleNightlyDetectionTimes(6)).size).toBe(100);
+  expect(meanDetectionWait(sampleNightlyDetectionTimes(6)) / 60_000).toBeCloseTo(10, 1);
+  expect(
+    [354, 360].map(
+      (perHour) => meanDetectionWait(sampleNightlyDetectionTimes(perHour)) <= TARGET_MEAN_DETECTION_MS,
+    ),
+  ).toEqual([false, true]);
 });
 
 test('a sender that works for 40 ms is a whole interval behind after 25 heartbeats', () => {
-  expect([lateAt(40, 25_999), lateAt(40, 26_000), lateAt(0, 26_000)]).toEqual([960, 1000, 0]);
+  expect([
+    computeScheduleDrift(40, 25_999),
+    computeScheduleDrift(40, 26_000),
+    computeScheduleDrift(0, 26_000),
+  ]).toEqual([960, 1000, 0]);
 });
 
 test('a burst overflows the queue, and the same heartbeats with jitter do not', () => {
-  expect([peak(0), lost(0)]).toEqual([99, 75]);
-  expect([peak(0.5), lost(0.5), lost(1)]).toEqual([11, 0, 0]);
-  const all = arrivals(0);
-  const fallen = (at: number) => drawQueue(all, at, 700).split('<circle class="wrong"').length - 1;
-  expect([fallen(rushOf(all).from), fallen(rushOf(all).until)]).toEqual([0, 75]);
+  expect([peakArrivalsPerBin(0), countQueueDrops(0)]).toEqual([99, 75]);
+  expect([peakArrivalsPerBin(0.5), countQueueDrops(0.5), countQueueDrops(1)]).toEqual([11, 0, 0]);
+  const all = simulateObserverQueue(0);
+  const fallen = (at: number) => drawObserverQueue(all, at, 700).split('<circle class="wrong"').length - 1;
+  expect([fallen(queueAnimationSpan(all).from), fallen(queueAnimationSpan(all).until)]).toEqual([0, 75]);
 });
 
 const night = async (cause: string) =>
-  heardIn(await recordAlarm(ALARMS.findIndex(({ name }) => name === cause)));
+  buildObservedServerHistories(
+    await simulateAlarmQuizCase(ALARM_QUIZ_CASES.findIndex(({ name }) => name === cause)),
+  );
 
 test.each([
   ['the server paused', 'B', ''],
@@ -40,12 +61,12 @@ test.each([
   ['the server crashed', 'B', ''],
 ])('%s: alarms for %s, and missing numbers of “%s”', async (cause, alarms, missing) => {
   const heard = await night(cause);
-  expect(accused(heard, ALARM.until).join('')).toBe(alarms);
+  expect(serverNamesWithAlarms(heard, ALARM_QUIZ_WINDOW.until).join('')).toBe(alarms);
   expect(heard.flatMap((server) => (server.missing.length > 0 ? server.name : [])).join('')).toBe(missing);
 });
 
 test('a number is missing only once the next one has arrived', async () => {
   const heard = await night('the network was down');
-  const hollow = (at: number) => drawAlarm(heard, at, 700).split('server missing').length - 1;
-  expect([hollow(27_900), hollow(ALARM.until)]).toEqual([0, 12]);
+  const hollow = (at: number) => drawAlarmQuizTimeline(heard, at, 700).split('server missing').length - 1;
+  expect([hollow(27_900), hollow(ALARM_QUIZ_WINDOW.until)]).toEqual([0, 12]);
 });

@@ -49,4 +49,4 @@ h2,h3,summary,figcaption{break-after:avoid}tr,pre,.file,.cards li{break-inside:a
 }
 `;
 
-export const frameCss: string = gameCss + courseCss + printCss;
+export const gameCourseAndPrintCss: string = gameCss + courseCss + printCss;

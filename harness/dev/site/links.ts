@@ -1,12 +1,12 @@
 /** Checks the links between the site's pages. */
 import { posix } from 'node:path';
-import type { Page } from './pages.ts';
+import type { BuiltSitePage } from './pages.ts';
 
 /**
  * Returns each internal link whose page or anchor does not exist, as "page: href".
  * @param downloads the site's files that are not pages, which are valid targets too
  */
-export function brokenLinks(pages: readonly Page[], downloads: readonly string[]): string[] {
+export function findBrokenSiteLinks(pages: readonly BuiltSitePage[], downloads: readonly string[]): string[] {
   const ids = new Map(
     pages.map(({ path, html }) => [path, new Set([...html.matchAll(/\bid="([^"]+)"/g)].map(([, id]) => id))]),
   );

@@ -4,14 +4,14 @@
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { standings } from '../../../docs/learn/lab/standings.ts';
+import { publishedStandings } from '../../../docs/learn/lab/standings.ts';
 import { packageRoot } from '../../base/util/host.ts';
 import { csvOf, jsonOf } from '../standings/text.ts';
 import { bundleSite } from './bundle.ts';
-import { brokenLinks } from './links.ts';
-import { type Page, sitePages } from './pages.ts';
-import { icon, previews } from './previews.ts';
-import { searchIndex } from './search.ts';
+import { findBrokenSiteLinks } from './links.ts';
+import { type BuiltSitePage, buildSitePages } from './pages.ts';
+import { renderLinkPreviewImages, siteIconSvg } from './previews.ts';
+import { buildSearchIndexScript } from './search.ts';
 import { siteCss } from './style.ts';
 
 const out = process.argv[2] ?? join(packageRoot(), 'site');
@@ -19,13 +19,13 @@ const out = process.argv[2] ?? join(packageRoot(), 'site');
 const docs = join(packageRoot(), 'docs');
 const dataFiles = readdirSync(docs).filter((name) => name.endsWith('.svg') || name === 'failovers.json');
 
-const pages: Page[] = await sitePages();
+const pages: BuiltSitePage[] = await buildSitePages();
 const downloads: Record<string, string> = {
-  'standings.json': jsonOf(standings),
-  'standings.csv': csvOf(standings),
+  'standings.json': jsonOf(publishedStandings),
+  'standings.csv': csvOf(publishedStandings),
   ...Object.fromEntries(dataFiles.map((name) => [`guides/${name}`, readFileSync(join(docs, name), 'utf8')])),
 };
-const broken = brokenLinks(pages, Object.keys(downloads));
+const broken = findBrokenSiteLinks(pages, Object.keys(downloads));
 if (broken.length > 0) throw new Error(`links that lead nowhere:\n${broken.join('\n')}`);
 
 rmSync(out, { recursive: true, force: true });
@@ -35,10 +35,10 @@ const write = (path: string, content: string | Uint8Array): void => {
 };
 for (const { path, html } of pages) write(path, html);
 for (const [path, text] of Object.entries(downloads)) write(path, text);
-for (const [path, png] of await previews(pages)) write(path, png);
-write('icon.svg', icon);
+for (const [path, png] of await renderLinkPreviewImages(pages)) write(path, png);
+write('icon.svg', siteIconSvg);
 write('site.css', siteCss);
-write('search.js', searchIndex(pages));
+write('search.js', buildSearchIndexScript(pages));
 for (const { name, code, bytes } of await bundleSite()) {
   write(name, code);
   console.log(`${name}: ${Math.round(bytes / 1000)} kB gzipped`);

@@ -2,15 +2,15 @@
 import { Marked, type Tokens } from 'marked';
 import { parse } from 'yaml';
 
-export interface PageText {
+export interface RenderedMarkdownPage {
   readonly title: string;
   /** The first paragraph, as plain text. */
   readonly lead: string;
   readonly html: string;
-  readonly sections: readonly PageSection[];
+  readonly sections: readonly SitePageSection[];
 }
 
-export interface PageSection {
+export interface SitePageSection {
   readonly id: string;
   readonly title: string;
   /** The section's plain text, for the search index. */
@@ -44,7 +44,10 @@ const htmlToPlainText = (html: string): string =>
  * Renders a Markdown document, and extracts its title, lead and sections.
  * @param link maps a link target to its address on the site, or to undefined to render the link as plain text
  */
-export function textOf(markdown: string, link: (target: string) => string | undefined): PageText {
+export function renderMarkdownPage(
+  markdown: string,
+  link: (target: string) => string | undefined,
+): RenderedMarkdownPage {
   const ids = new Map<string, number>();
   const marked = new Marked({
     renderer: {
@@ -91,7 +94,7 @@ export function textOf(markdown: string, link: (target: string) => string | unde
   });
   const html = marked.parse(markdown, { async: false });
   const [intro = '', ...parts] = html.split(/(?=<h2 id=)/);
-  const sections = parts.map((part): PageSection => {
+  const sections = parts.map((part): SitePageSection => {
     const [, id = '', title = ''] = /^<h2 id="([^"]*)">([\s\S]*?)<\/h2>/.exec(part) ?? [];
     return {
       id,

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { headerEntries, readManual, sectionsIn } from './navigation.ts';
+import { buildSiteHeaderLinks, parseManualSections, readManualSections } from './navigation.ts';
 
-const entries = headerEntries(readManual());
+const entries = buildSiteHeaderLinks(readManualSections());
 
 test('the header follows the order of the manual', () => {
   expect(entries.map(({ title, path }) => `${title}: ${path}`)).toEqual([
@@ -31,9 +31,11 @@ test.each([
 
 test('a section has the pages in the first column of its table', () => {
   const index = '# Manual\n\n## First\n\n| page | content |\n| [Run](run.md) | Not [CI](ci.md) |\n';
-  expect(sectionsIn(index)).toEqual([{ title: 'First', pages: [{ title: 'Run', path: 'guides/run.html' }] }]);
+  expect(parseManualSections(index)).toEqual([
+    { title: 'First', pages: [{ title: 'Run', path: 'guides/run.html' }] },
+  ]);
 });
 
 test('a file that is not published stops the build', () => {
-  expect(() => sectionsIn('## First\n| [Licence](../LICENSE) | |\n')).toThrow(/LICENSE/);
+  expect(() => parseManualSections('## First\n| [Licence](../LICENSE) | |\n')).toThrow(/LICENSE/);
 });

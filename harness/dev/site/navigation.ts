@@ -4,7 +4,7 @@
 import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { packageRoot } from '../../base/util/host.ts';
-import { siteAddress } from './addresses.ts';
+import { repoPathToSitePath } from './addresses.ts';
 
 export interface SiteLink {
   readonly title: string;
@@ -17,7 +17,7 @@ export interface ManualSection {
   readonly pages: readonly SiteLink[];
 }
 
-export interface HeaderEntry extends SiteLink {
+export interface SiteHeaderLink extends SiteLink {
   /** Returns whether this entry is highlighted as current on the page at `path`. */
   covers(path: string): boolean;
 }
@@ -31,12 +31,12 @@ const SITE_ONLY: readonly SiteLink[] = [
   { title: 'Standings', path: 'standings.html' },
 ];
 
-export function readManual(): ManualSection[] {
-  return sectionsIn(readFileSync(join(packageRoot(), INDEX), 'utf8'));
+export function readManualSections(): ManualSection[] {
+  return parseManualSections(readFileSync(join(packageRoot(), INDEX), 'utf8'));
 }
 
 /** Parses docs/README.md into one section per heading, with the pages from the first column of its table. */
-export function sectionsIn(index: string): ManualSection[] {
+export function parseManualSections(index: string): ManualSection[] {
   const [, ...sections] = index.split(/^## /m);
   return sections.map((section) => {
     const rows = [...section.matchAll(/^\| \[([^\]]+)\]\(([^)#]+)/gm)];
@@ -48,7 +48,7 @@ export function sectionsIn(index: string): ManualSection[] {
 }
 
 function requireSiteAddress(target: string): string {
-  const address = siteAddress(posix.join(posix.dirname(INDEX), target));
+  const address = repoPathToSitePath(posix.join(posix.dirname(INDEX), target));
   if (address === undefined) throw new Error(`${INDEX} lists ${target}, which is not a page of the site`);
   return address;
 }
@@ -57,17 +57,17 @@ function requireSiteAddress(target: string): string {
  * Returns the links of the site's header: the manual in its own order, then the site-only pages. Sections
  * with a common prefix, such as "Guides: tune timeouts", share one entry.
  */
-export function headerEntries(manual: readonly ManualSection[]): HeaderEntry[] {
+export function buildSiteHeaderLinks(manual: readonly ManualSection[]): SiteHeaderLink[] {
   const groups = Map.groupBy(manual, ({ title }) => title.split(':')[0]!);
   const entries = [...groups].flatMap(([title, sections]) => buildGroupEntries(title, sections));
   return [...entries, ...SITE_ONLY.map(entryForPage)];
 }
 
-function buildGroupEntries(title: string, sections: readonly ManualSection[]): HeaderEntry[] {
+function buildGroupEntries(title: string, sections: readonly ManualSection[]): SiteHeaderLink[] {
   const pages = sections.flatMap((section) => section.pages);
   const isListed = (path: string): boolean => pages.some((page) => page.path === path);
   if (sections.length > 1) {
-    const index = siteAddress(INDEX)!;
+    const index = repoPathToSitePath(INDEX)!;
     return [{ title, path: index, covers: (path) => path === index || isListed(path) }];
   }
   const ownIndex = pages.find((page) => page.title === title);
@@ -81,7 +81,7 @@ function buildGroupEntries(title: string, sections: readonly ManualSection[]): H
  * Builds the header entry for one page. The entry of an index.html is current for every page in its
  * directory.
  */
-function entryForPage(page: SiteLink): HeaderEntry {
+function entryForPage(page: SiteLink): SiteHeaderLink {
   const start = page.path.replace(/index\.html$/, '');
   return { ...page, covers: (path) => path.startsWith(start) };
 }

@@ -1,21 +1,31 @@
 /** Renders the site's icon, and the Open Graph images that chat apps show next to a link. */
 import { readFile } from 'node:fs/promises';
 import { initWasm, Resvg } from '@resvg/resvg-wasm';
-import { WATCH, watch } from '../../../docs/learn/lab/2-failure-detection.ts';
-import { heartLine } from '../../../docs/learn/lab/game.ts';
+import {
+  OBSERVER_GAME_WINDOW,
+  simulateObserverGameRound,
+} from '../../../docs/learn/lab/2-failure-detection.ts';
+import { drawEcgLine } from '../../../docs/learn/lab/game.ts';
 import { LIGHT_PALETTE } from '../../../reports/charts/theme.ts';
 import { FONT_WEIGHTS, readFullInterFont } from '../../../reports/figures/font.ts';
-import type { Page } from './pages.ts';
+import type { BuiltSitePage } from './pages.ts';
 import { siteCss } from './style.ts';
-import { attribute, PREVIEW, partPages, previewOf } from './template.ts';
+import {
+  escapeHtmlAttribute,
+  LINK_PREVIEW_IMAGE_SIZE,
+  linkPreviewImagePath,
+  SITE_LANDING_PAGE_PATHS,
+} from './template.ts';
 
-export const icon: string = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 32 32"><rect width="32" height="32" rx="7" fill="${LIGHT_PALETTE.ink}"/><path d="M3 19h3l3.5-12 4 18 2.5-6h13" fill="none" stroke="${LIGHT_PALETTE.paper}" stroke-width="2.6" stroke-linecap="round" stroke-linejoin="round"/></svg>`;
+export const siteIconSvg: string = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 32 32"><rect width="32" height="32" rx="7" fill="${LIGHT_PALETTE.ink}"/><path d="M3 19h3l3.5-12 4 18 2.5-6h13" fill="none" stroke="${LIGHT_PALETTE.paper}" stroke-width="2.6" stroke-linecap="round" stroke-linejoin="round"/></svg>`;
 
 /**
  * Renders the PNG files, keyed by site path: the icon, a preview for each page that has a picture, and a
  * preview for each part of the site, which the remaining pages share.
  */
-export async function previews(pages: readonly Page[]): Promise<Map<string, Uint8Array>> {
+export async function renderLinkPreviewImages(
+  pages: readonly BuiltSitePage[],
+): Promise<Map<string, Uint8Array>> {
   await initWasm(readFile(new URL(import.meta.resolve('@resvg/resvg-wasm/index_bg.wasm'))));
   const font = {
     fontBuffers: await Promise.all(FONT_WEIGHTS.map(readFullInterFont)),
@@ -26,20 +36,20 @@ export async function previews(pages: readonly Page[]): Promise<Map<string, Uint
   const flat = await drawFlatLine();
   const style = stillCss();
   const files = pages
-    .filter(({ path, picture }) => picture !== undefined || partPages.includes(path))
+    .filter(({ path, picture }) => picture !== undefined || SITE_LANDING_PAGE_PATHS.includes(path))
     .map(({ path, title, picture = flat }): [string, Uint8Array] => [
-      previewOf(path),
-      png(previewSvg(title, picture, style), PREVIEW.width),
+      linkPreviewImagePath(path),
+      png(previewSvg(title, picture, style), LINK_PREVIEW_IMAGE_SIZE.width),
     ]);
-  return new Map([...files, ['icon.png', png(icon, 180)]]);
+  return new Map([...files, ['icon.png', png(siteIconSvg, 180)]]);
 }
 
 /** Draws the default preview picture: the heartbeat line of the front page's game going flat. */
 async function drawFlatLine(): Promise<string> {
-  const { heard, crash } = await watch(0);
-  const shown = { from: crash - 6000, until: Math.min(WATCH.until, crash + 5000) };
+  const { heard, crash } = await simulateObserverGameRound(0);
+  const shown = { from: crash - 6000, until: Math.min(OBSERVER_GAME_WINDOW.until, crash + 5000) };
   const x = (at: number): number => (700 * (at - shown.from)) / (shown.until - shown.from);
-  return `<svg viewBox="0 0 708 220">${heartLine(heard, shown, x, 160, 150)}<circle class="tip" cx="700" cy="160" r="6"/></svg>`;
+  return `<svg viewBox="0 0 708 220">${drawEcgLine(heard, shown, x, 160, 150)}<circle class="tip" cx="700" cy="160" r="6"/></svg>`;
 }
 
 /**
@@ -59,12 +69,12 @@ function stillCss(): string {
 }
 
 function previewSvg(heading: string, picture: string, style: string): string {
-  const { width, height } = PREVIEW;
+  const { width, height } = LINK_PREVIEW_IMAGE_SIZE;
   const [title = '', subtitle] = heading.split(': ', 2);
   // Shrink the title to fit. A character in Inter is about 0.56 times as wide as the font size.
   const size = Math.min(subtitle ? 64 : 104, Math.floor((width - 128) / (0.56 * title.length)));
   const line = (text: string, y: number, css: string): string =>
-    `<text x="64" y="${y}" style="${css}">${attribute(text)}</text>`;
+    `<text x="64" y="${y}" style="${css}">${escapeHtmlAttribute(text)}</text>`;
   const placed = picture.replace(
     /^<svg[^>]*>/,
     (start) =>

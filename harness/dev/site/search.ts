@@ -1,9 +1,9 @@
 /**
  * Builds the search index. The index is a script that loads on demand, so search also works from file: URLs.
  */
-import type { Page } from './pages.ts';
+import type { BuiltSitePage } from './pages.ts';
 
-export function searchIndex(pages: readonly Page[]): string {
+export function buildSearchIndexScript(pages: readonly BuiltSitePage[]): string {
   const entries = pages.flatMap(({ path, title, lead, sections }) => [
     { path, title, words: lead },
     ...sections.map(({ id, title: section, words }) => ({

@@ -5,13 +5,21 @@ import { gzipSync } from 'node:zlib';
 import axe from 'axe-core';
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
-import { WATCH, watch } from '../../../docs/learn/lab/2-failure-detection.ts';
-import { pictureOf } from '../../../docs/learn/lab/detectors.ts';
-import { commandOf, recordAll, START, WINDOW } from '../../../docs/learn/lab/playground.ts';
+import {
+  OBSERVER_GAME_WINDOW,
+  simulateObserverGameRound,
+} from '../../../docs/learn/lab/2-failure-detection.ts';
+import { buildScoredTimelineData } from '../../../docs/learn/lab/detectors.ts';
+import {
+  buildPlaygroundCommand,
+  DEFAULT_PLAYGROUND_CONTROLS,
+  PLAYGROUND_TIMELINE_WINDOW,
+  simulateFullPlaygroundScenario,
+} from '../../../docs/learn/lab/playground.ts';
 import { inChromium } from '../testing/browser.ts';
-import { builtSite } from './built.ts';
+import { buildSiteForTests } from './built.ts';
 
-const site = await builtSite();
+const site = await buildSiteForTests();
 
 const everyPage = readdirSync(site, { recursive: true, encoding: 'utf8' }).filter((name) =>
   name.endsWith('.html'),
@@ -114,12 +122,14 @@ inChromium((_, visit) => {
     expect(await page.locator('#game .stage .story > div').count()).toBe(3);
     await page.evaluate('navigator.clipboard.writeText = async (text) => { window.copied = text }');
     await page.locator('#game .share').click();
-    const { crash } = await watch(0);
+    const { crash } = await simulateObserverGameRound(0);
     const [, took] = /after ([\d.]+)\ss .* once\. You\? file:.*index\.html$/.exec(
       await page.evaluate('copied'),
     )!;
     // The game starts one second into the trace, and plays at double speed.
-    expect(Math.abs(1000 * Number(took) - (WATCH.from + 1000 + 2 * 15_800 - crash))).toBeLessThan(500);
+    expect(
+      Math.abs(1000 * Number(took) - (OBSERVER_GAME_WINDOW.from + 1000 + 2 * 15_800 - crash)),
+    ).toBeLessThan(500);
     await page.clock.resume();
     await page.evaluate(axe.source);
     expect([...(await obstacles(page)), ...problems]).toEqual([]);
@@ -133,12 +143,16 @@ inChromium((_, visit) => {
     await page.goto('about:blank');
     await page.goto(address);
     await page.locator('html[data-ready=all]').waitFor();
-    const settings = { ...START, value: 1500, loss: 20 };
-    const { verdict } = pictureOf(await recordAll(settings), settings, WINDOW);
+    const settings = { ...DEFAULT_PLAYGROUND_CONTROLS, value: 1500, loss: 20 };
+    const { verdict } = buildScoredTimelineData(
+      await simulateFullPlaygroundScenario(settings),
+      settings,
+      PLAYGROUND_TIMELINE_WINDOW,
+    );
     expect(await page.locator('#hour').textContent()).toBe(
       verdict.falsePositives.length.toLocaleString('en'),
     );
-    expect(await page.locator('#command').textContent()).toBe(commandOf(settings));
+    expect(await page.locator('#command').textContent()).toBe(buildPlaygroundCommand(settings));
     expect((await page.locator('#playground').boundingBox())!.y).toBeLessThan(50);
     expect(problems).toEqual([]);
     await page.close();

@@ -1,10 +1,10 @@
 /** The site's style sheet: the CSS of the HTML report, plus the rules that only the site needs. */
 import { sharedPageCss } from '../../../reports/html/style.ts';
 import { exerciseCss } from './exercise-style.ts';
-import { filmsCss } from './films-style.ts';
-import { frameCss } from './frame-style.ts';
+import { chapterAnimationCss } from './films-style.ts';
+import { gameCourseAndPrintCss } from './frame-style.ts';
 import { standingsCss } from './standings-style.ts';
-import { systemsCss } from './systems/style.ts';
+import { systemPagesCss } from './systems/style.ts';
 
 const baseCss = `
 header a{color:inherit;text-decoration:none}header a:hover{text-decoration:underline}header nav{margin:0 0 0 auto;gap:4px 16px}header nav [aria-current]{color:var(--text);font-weight:600}
@@ -92,9 +92,9 @@ export const siteCss: string = [
   articleCss,
   interactivePageCss,
   standingsCss,
-  systemsCss,
-  filmsCss,
+  systemPagesCss,
+  chapterAnimationCss,
   exerciseCss,
   layoutCss,
-  frameCss,
+  gameCourseAndPrintCss,
 ].join('');

@@ -1,8 +1,8 @@
 /** The HTML template that surrounds the content of every page on the site. */
-import type { PageSection } from './markdown.ts';
-import { headerEntries, type ManualSection, readManual, type SiteLink } from './navigation.ts';
+import type { SitePageSection } from './markdown.ts';
+import { buildSiteHeaderLinks, type ManualSection, readManualSections, type SiteLink } from './navigation.ts';
 
-export interface PageFrame {
+export interface SitePageTemplateInput {
   readonly title: string;
   readonly description: string;
   /** The part of the site to which the page belongs. */
@@ -13,7 +13,7 @@ export interface PageFrame {
   /** The paths of the page's scripts, relative to the root of the site. */
   readonly scripts?: readonly string[];
   /** The sections to list in the table of contents beside the text. */
-  readonly sections?: readonly PageSection[];
+  readonly sections?: readonly SitePageSection[];
   /** The layout: `text` for an article, or `desk` for a full-width interactive page. */
   readonly kind: 'desk' | 'text';
   /**
@@ -32,20 +32,20 @@ const parts = {
   guides: 'guides/index.html',
 } as const;
 
-export const partPages: readonly string[] = Object.values(parts);
+export const SITE_LANDING_PAGE_PATHS: readonly string[] = Object.values(parts);
 
-const manual: readonly ManualSection[] = readManual();
+const manual: readonly ManualSection[] = readManualSections();
 
-export const PREVIEW = { width: 1200, height: 630 } as const;
-export const previewOf = (page: string): string => page.replace(/\.html$/, '.png');
+export const LINK_PREVIEW_IMAGE_SIZE = { width: 1200, height: 630 } as const;
+export const linkPreviewImagePath = (page: string): string => page.replace(/\.html$/, '.png');
 
 /** The public URL of the site, if known. Chat apps only show a preview image that has an absolute URL. */
 const siteUrl = process.env['SITE_URL']?.replace(/([^/])$/, '$1/');
 
-export const attribute = (text: string): string =>
+export const escapeHtmlAttribute = (text: string): string =>
   text.replaceAll('&', '&amp;').replaceAll('"', '&quot;').replaceAll('<', '&lt;');
 
-export function pageOf({
+export function renderSitePageHtml({
   title,
   description,
   part,
@@ -54,26 +54,28 @@ export function pageOf({
   scripts = [],
   sections = [],
   kind,
-  preview = previewOf(parts[part]),
-}: PageFrame): string {
+  preview = linkPreviewImagePath(parts[part]),
+}: SitePageTemplateInput): string {
   const root = '../'.repeat(path.split('/').length - 1);
-  const links = headerEntries(manual).map((entry) => linkTo(entry, root, entry.covers(path)));
+  const links = buildSiteHeaderLinks(manual).map((entry) => linkTo(entry, root, entry.covers(path)));
   const isManual = part === 'guides';
-  const contents = sections.map(({ id, title: name }) => `<li><a href="#${id}">${attribute(name)}</a></li>`);
+  const contents = sections.map(
+    ({ id, title: name }) => `<li><a href="#${id}">${escapeHtmlAttribute(name)}</a></li>`,
+  );
   return `<!doctype html>
 <html lang="en">
 <head>
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width,initial-scale=1">
-<title>${attribute(title)} – flatline</title>
-<meta name="description" content="${attribute(description)}">
+<title>${escapeHtmlAttribute(title)} – flatline</title>
+<meta name="description" content="${escapeHtmlAttribute(description)}">
 <meta property="og:type" content="website">
 <meta property="og:site_name" content="flatline">
-<meta property="og:title" content="${attribute(title)}">
-<meta property="og:description" content="${attribute(description)}">
-<meta property="og:image" content="${attribute((siteUrl || root) + preview)}">
-<meta property="og:image:width" content="${PREVIEW.width}">
-<meta property="og:image:height" content="${PREVIEW.height}">
+<meta property="og:title" content="${escapeHtmlAttribute(title)}">
+<meta property="og:description" content="${escapeHtmlAttribute(description)}">
+<meta property="og:image" content="${escapeHtmlAttribute((siteUrl || root) + preview)}">
+<meta property="og:image:width" content="${LINK_PREVIEW_IMAGE_SIZE.width}">
+<meta property="og:image:height" content="${LINK_PREVIEW_IMAGE_SIZE.height}">
 <meta name="twitter:card" content="summary_large_image">
 <link rel="icon" href="${root}icon.svg" type="image/svg+xml">
 <link rel="apple-touch-icon" href="${root}icon.png">
@@ -97,14 +99,14 @@ ${['page.js', ...scripts].map((script) => `<script src="${root}${script}" defer>
 }
 
 function linkTo({ title, path }: SiteLink, root: string, isCurrent: boolean): string {
-  return `<a href="${root}${path}"${isCurrent ? ' aria-current="page"' : ''}>${attribute(title)}</a>`;
+  return `<a href="${root}${path}"${isCurrent ? ' aria-current="page"' : ''}>${escapeHtmlAttribute(title)}</a>`;
 }
 
 /** Renders the sidebar with all pages of the manual, in the order of docs/README.md. */
 function renderSidebar(current: string, root: string): string {
   const sections = manual.map(({ title, pages }) => {
     const items = pages.map((page) => `<li>${linkTo(page, root, page.path === current)}</li>`);
-    return `<b>${attribute(title)}</b><ol>${items.join('')}</ol>`;
+    return `<b>${escapeHtmlAttribute(title)}</b><ol>${items.join('')}</ol>`;
   });
   return `<nav class="manual" aria-label="Manual">${sections.join('')}</nav>`;
 }

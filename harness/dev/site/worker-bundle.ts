@@ -2,7 +2,7 @@
 import { join, resolve } from 'node:path';
 import { packageRoot } from '../../base/util/host.ts';
 
-export const WORKER_NODE: string = join(packageRoot(), 'docs/learn/lab/worker-node.ts');
+export const WORKER_NODE_SHIM_PATH: string = join(packageRoot(), 'docs/learn/lab/worker-node.ts');
 
 const inPackage = (...paths: string[]): string[] => paths.map((path) => join(packageRoot(), path));
 const loaders = inPackage(
@@ -40,7 +40,7 @@ function isReplaced(id: string, importer: string): boolean {
  * Returns the path of the stand-in for an imported module, if it has one. A worker has no file system, so it
  * cannot use the originals that load files.
  */
-export function replacementOf(id: string, importer: string): string | undefined {
+export function findWorkerStandIn(id: string, importer: string): string | undefined {
   if (omitted.includes(resolve(importer, '..', id))) return WORKER_OMITTED;
-  return isReplaced(id, importer) ? WORKER_NODE : undefined;
+  return isReplaced(id, importer) ? WORKER_NODE_SHIM_PATH : undefined;
 }

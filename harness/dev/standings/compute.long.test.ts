@@ -2,9 +2,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { detectors } from '../../../detectors/index.ts';
-import { findings } from '../../../docs/learn/lab/standings/findings.ts';
-import { titles } from '../../../docs/learn/lab/standings/names.ts';
-import { Board } from '../../../docs/learn/lab/standings/ranks.ts';
+import { computeStandingsFindings } from '../../../docs/learn/lab/standings/findings.ts';
+import { STANDINGS_DETECTOR_TITLES } from '../../../docs/learn/lab/standings/names.ts';
+import { StandingsLeaderboard } from '../../../docs/learn/lab/standings/ranks.ts';
 import { packageRoot } from '../../base/util/host.ts';
 import { computeStandings } from './compute.ts';
 import {
@@ -22,7 +22,7 @@ import { csvOf, jsonOf } from './text.ts';
 
 const text = readFileSync(join(packageRoot(), 'docs/learn/standings.json'), 'utf8');
 const data = JSON.parse(text) as Standings;
-const board = new Board(data);
+const board = new StandingsLeaderboard(data);
 
 test('the file has every network, sorted, with intervals that contain their values', () => {
   expect(data.schema).toBe(SCHEMA);
@@ -30,7 +30,7 @@ test('the file has every network, sorted, with intervals that contain their valu
   expect(board.networks).toHaveLength(6);
   const candidates = [...board.detectors, STEPS, ...board.systems];
   expect(data.results).toHaveLength(6 * candidates.length);
-  expect(Object.keys(titles).filter((name) => !candidates.includes(name))).toEqual([]);
+  expect(Object.keys(STANDINGS_DETECTOR_TITLES).filter((name) => !candidates.includes(name))).toEqual([]);
   for (const { points } of data.results)
     for (const [, p50, p99, , perDay, low, high] of points) {
       expect(p50 ?? 0).toBeLessThanOrEqual(p99 ?? Number.POSITIVE_INFINITY);
@@ -51,8 +51,9 @@ test.each(['system:nats', 'system:rabbitmq', 'system:grpc'])(
 );
 
 test('a finding appears only as long as it holds', () => {
-  expect(findings(board).length).toBeGreaterThanOrEqual(5);
-  const named = (board_: Board): string[] => findings(board_).map(({ title }) => title);
+  expect(computeStandingsFindings(board).length).toBeGreaterThanOrEqual(5);
+  const named = (board_: StandingsLeaderboard): string[] =>
+    computeStandingsFindings(board_).map(({ title }) => title);
   const [first] = named(board);
   expect(first).toMatch(/^A fixed timeout is as good as the best/);
   // a plain timeout with ten times as many false alarms
@@ -68,7 +69,7 @@ test('a finding appears only as long as it holds', () => {
           }
         : result,
   );
-  expect(named(new Board({ ...data, results: worse }))).not.toContain(first);
+  expect(named(new StandingsLeaderboard({ ...data, results: worse }))).not.toContain(first);
 });
 
 test('computes again only what has changed', async () => {
@@ -113,5 +114,5 @@ test('the standard suite has each detector at both speeds, and measures again on
 });
 
 test('every built-in detector has a name on the page', () => {
-  expect(Object.keys(detectors).filter((name) => !(name in titles))).toEqual([]);
+  expect(Object.keys(detectors).filter((name) => !(name in STANDINGS_DETECTOR_TITLES))).toEqual([]);
 });

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { standings } from '../../../docs/learn/lab/standings.ts';
+import { publishedStandings } from '../../../docs/learn/lab/standings.ts';
 import { Rng } from '../../base/stats/random.ts';
-import { brokenLinks } from '../site/links.ts';
-import { sitePages } from '../site/pages.ts';
+import { findBrokenSiteLinks } from '../site/links.ts';
+import { buildSitePages } from '../site/pages.ts';
 import { SYSTEM } from './data.ts';
 import { expectSame, expectSameRow } from './repeat.ts';
 
@@ -12,21 +12,21 @@ const pick = (count: number): number => Math.floor(random.float() * count);
 test('twenty points, with the commands that the page offers for them', { timeout: 900_000 }, async () => {
   for (let i = 0; i < 20; i++) {
     const isSystem = i % 3 === 2;
-    const all = standings.results.filter(
+    const all = publishedStandings.results.filter(
       ({ candidate, points }) => candidate.startsWith(SYSTEM) === isSystem && points.length > 0,
     );
     const measured = all[pick(all.length)]!;
-    await expectSame(standings, measured, pick(measured.points.length));
+    await expectSame(publishedStandings, measured, pick(measured.points.length));
   }
 });
 
 test('a row of the standard suite, with its command', { timeout: 300_000 }, async () => {
-  const { settings } = standings.suite;
+  const { settings } = publishedStandings.suite;
   await expectSameRow(settings[pick(settings.length)]!);
 });
 
 test('no link of the site leads nowhere', async () => {
   expect(
-    brokenLinks(await sitePages(), ['standings.csv', 'standings.json', 'guides/failovers.json']),
+    findBrokenSiteLinks(await buildSitePages(), ['standings.csv', 'standings.json', 'guides/failovers.json']),
   ).toEqual([]);
 });

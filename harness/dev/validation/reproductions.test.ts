@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { packageRoot } from '../../base/util/host.ts';
-import { textOf } from '../site/markdown.ts';
+import { renderMarkdownPage } from '../site/markdown.ts';
 
 const read = (name: string): string => readFileSync(join(packageRoot(), 'docs', name), 'utf8');
 const cellsOf = (line: string): string[] =>
@@ -24,7 +24,7 @@ function linesOf(page: string, anchor: string | undefined): string[] {
   if (anchor === undefined) return text.split('\n');
   return text
     .split(/^(?=## )/m)
-    .find((part) => textOf(`# Page\n\n${part}`, (link) => link).sections[0]?.id === anchor)!
+    .find((part) => renderMarkdownPage(`# Page\n\n${part}`, (link) => link).sections[0]?.id === anchor)!
     .split('\n');
 }
 

@@ -2,8 +2,13 @@
  * Checks an exercise answer in a separate web worker, so that the reader's code cannot freeze or break the
  * page.
  */
-import { type Feedback, mishap, type Question, type Reply } from './messages.ts';
-import { linesIn, scriptOf } from './script.ts';
+import {
+  buildErrorFeedback,
+  type ExerciseCheckRequest,
+  type ExerciseFeedback,
+  type ExerciseWorkerReply,
+} from './messages.ts';
+import { countSourceLines, wrapReaderFileForWorker } from './script.ts';
 
 /**
  * The time limit for one step, such as one rule of the detector contract. A slow phone needs a few seconds.
@@ -18,28 +23,33 @@ const STUCK_HINT =
  * from text
  * @param code the reader's detector file, or an empty string if the answer is a parameter value
  */
-export function ask(checker: string, code: string, question: Question, stop: AbortSignal): Promise<Feedback> {
-  const script = new Blob([scriptOf(code), checker], { type: 'text/javascript' });
+export function checkAnswerInWorker(
+  checker: string,
+  code: string,
+  question: ExerciseCheckRequest,
+  stop: AbortSignal,
+): Promise<ExerciseFeedback> {
+  const script = new Blob([wrapReaderFileForWorker(code), checker], { type: 'text/javascript' });
   const address = URL.createObjectURL(script);
   const worker = new Worker(address);
   let timer: ReturnType<typeof setTimeout> | undefined;
-  return new Promise<Feedback>((resolve) => {
+  return new Promise<ExerciseFeedback>((resolve) => {
     const restartTimeout = (): void => {
       clearTimeout(timer);
-      const timeoutFeedback = mishap(
+      const timeoutFeedback = buildErrorFeedback(
         `Your code did not respond for ${STEP_TIMEOUT_MS / 1000} seconds, so it was stopped.`,
         STUCK_HINT,
       );
       timer = setTimeout(resolve, STEP_TIMEOUT_MS, timeoutFeedback);
     };
-    worker.addEventListener('message', ({ data }: MessageEvent<Reply>) =>
+    worker.addEventListener('message', ({ data }: MessageEvent<ExerciseWorkerReply>) =>
       data === 'working' ? restartTimeout() : resolve(data),
     );
     worker.addEventListener('error', (event) => {
       event.preventDefault();
-      resolve(describeWorkerError(event, linesIn(code)));
+      resolve(describeWorkerError(event, countSourceLines(code)));
     });
-    stop.addEventListener('abort', () => resolve(mishap('Stopped.', STUCK_HINT)));
+    stop.addEventListener('abort', () => resolve(buildErrorFeedback('Stopped.', STUCK_HINT)));
     restartTimeout();
     worker.postMessage(question);
   }).finally(() => {
@@ -49,12 +59,16 @@ export function ask(checker: string, code: string, question: Question, stop: Abo
   });
 }
 
-function describeWorkerError({ message = '', lineno }: ErrorEvent, lines: number): Feedback {
+function describeWorkerError({ message = '', lineno }: ErrorEvent, lines: number): ExerciseFeedback {
   const reason = message.replace(/^Uncaught /, '');
-  if (!reason.startsWith('SyntaxError')) return mishap('The check could not run in this browser.', reason);
+  if (!reason.startsWith('SyntaxError'))
+    return buildErrorFeedback('The check could not run in this browser.', reason);
   if (lineno > lines)
-    return mishap('The code has unbalanced brackets.', 'Check that every (, [ and { is closed exactly once.');
-  return mishap(
+    return buildErrorFeedback(
+      'The code has unbalanced brackets.',
+      'Check that every (, [ and { is closed exactly once.',
+    );
+  return buildErrorFeedback(
     `Line ${lineno} has a syntax error: ${reason.replace('SyntaxError: ', '')}.`,
     'Look at this line, and at the end of the one before. The page runs JavaScript: leave out types, and import only defineDetector.',
   );

@@ -2,10 +2,10 @@
 import type { SimulatedLabTrial } from '../../../../harness/run/lab.ts';
 
 /** The reader's answer: either a detector file, or a value for a parameter of the fixed timeout. */
-export type Answer = { readonly file: string } | { readonly param: string; readonly value: string };
+export type ExerciseAnswer = { readonly file: string } | { readonly param: string; readonly value: string };
 
-export interface Question {
-  readonly answer: Answer;
+export interface ExerciseCheckRequest {
+  readonly answer: ExerciseAnswer;
   /**
    * The trials to score, as `flatline run --simulate` does. If absent, the worker checks the detector
    * contract, as `flatline detectors check` does.
@@ -14,18 +14,18 @@ export interface Question {
 }
 
 /** One line in the checklist of the feedback: a threshold or a contract rule, with its verdict. */
-export interface Tick {
+export interface ExerciseChecklistItem {
   readonly state: 'pass' | 'fail' | 'open';
   readonly text: string;
   readonly more: readonly string[];
 }
 
-export interface Feedback {
+export interface ExerciseFeedback {
   readonly isSolved: boolean;
   readonly headline: string;
   /** The evidence for a check that did not pass, as the terminal lists it below the headline. */
   readonly evidence?: readonly (readonly [label: string, text: string])[];
-  readonly ticks: readonly Tick[];
+  readonly ticks: readonly ExerciseChecklistItem[];
   readonly sentences: readonly string[];
 }
 
@@ -33,10 +33,10 @@ export interface Feedback {
  * A message from the worker. `working` signals progress, so the page knows that the reader's code is not
  * stuck.
  */
-export type Reply = 'working' | Feedback;
+export type ExerciseWorkerReply = 'working' | ExerciseFeedback;
 
 /** Builds the feedback for an answer that could not be checked, for example because of a syntax error. */
-export const mishap = (headline: string, ...sentences: string[]): Feedback => ({
+export const buildErrorFeedback = (headline: string, ...sentences: string[]): ExerciseFeedback => ({
   isSolved: false,
   headline,
   ticks: [],

@@ -2,9 +2,14 @@
 
 import { formatDurationCoarseNoBreak } from '../../../../harness/base/util/format-time.ts';
 import { STEPS, systemNamed } from '../../../../harness/dev/standings/data.ts';
-import { networks, titles } from './names.ts';
-import { type Board, givesUp, type Shown, SLACK } from './ranks.ts';
-import { amount, escaped } from './words.ts';
+import { STANDINGS_DETECTOR_TITLES, STANDINGS_NETWORK_LABELS } from './names.ts';
+import {
+  DETECTION_LIMIT_TOLERANCE_MS,
+  isPermanentlySuspecting,
+  type MeasuredConfigurationPoint,
+  type StandingsLeaderboard,
+} from './ranks.ts';
+import { escapeStandingsHtml, formatStandingsRate } from './words.ts';
 
 const round = (value: number): number => Math.round(value * 10) / 10;
 
@@ -80,7 +85,7 @@ function drawGrid(
 }
 
 /** Shades the region beyond the Pareto front, which no detector reaches. */
-function drawUnreachableRegion(axes: Axes, steps: readonly Shown[]): string {
+function drawUnreachableRegion(axes: Axes, steps: readonly MeasuredConfigurationPoint[]): string {
   if (steps.length === 0) return '';
   const path = steps.map(({ perDay }, i) => {
     const next = steps[i + 1];
@@ -89,23 +94,28 @@ function drawUnreachableRegion(axes: Axes, steps: readonly Shown[]): string {
   return `<path class="never" d="M${axes.left} ${axes.zero + 10}V${axes.top}H${round(axes.x(steps[0]!.p99))}${path.join('')}V${axes.zero + 10}z"/>`;
 }
 
-const toPosition = (axes: Axes, { p99, perDay }: Shown): [number, number] => [
+const toPosition = (axes: Axes, { p99, perDay }: MeasuredConfigurationPoint): [number, number] => [
   round(axes.x(p99)),
   round(axes.y(perDay)),
 ];
 
-const drawCurve = (axes: Axes, points: readonly Shown[]): string =>
+const drawCurve = (axes: Axes, points: readonly MeasuredConfigurationPoint[]): string =>
   points.length === 0
     ? ''
     : `<path class="curve mine" d="M${points.map((point) => toPosition(axes, point).join(' ')).join('L')}"/>`;
 
-const drawDots = (axes: Axes, points: readonly Shown[], kind: string, radius: number): string =>
+const drawDots = (
+  axes: Axes,
+  points: readonly MeasuredConfigurationPoint[],
+  kind: string,
+  radius: number,
+): string =>
   points
     .map((point) => toPosition(axes, point))
     .map(([x, y]) => `<circle class="${kind}" cx="${x}" cy="${y}" r="${radius}"/>`)
     .join('');
 
-export interface Choice {
+export interface StandingsSelection {
   readonly network: string;
   /** The limit on the p99 detection time. */
   readonly seconds: number;
@@ -115,18 +125,22 @@ export interface Choice {
   readonly system?: string | undefined;
 }
 
-export const chartHeight = (width: number): number => (width < 500 ? 380 : 440);
+export const standingsChartHeight = (width: number): number => (width < 500 ? 380 : 440);
 
 /** Draws false positives against detection time for every configuration of every detector on one network. */
-export function chart(board: Board, w: number, { network, seconds, own, system }: Choice): string {
-  const axes = createAxes(w, chartHeight(w));
-  const isInRange = ({ p99 }: Shown): boolean => p99 <= axes.until * 1000;
+export function drawStandingsChart(
+  board: StandingsLeaderboard,
+  w: number,
+  { network, seconds, own, system }: StandingsSelection,
+): string {
+  const axes = createAxes(w, standingsChartHeight(w));
+  const isInRange = ({ p99 }: MeasuredConfigurationPoint): boolean => p99 <= axes.until * 1000;
   const { best } = board.ranking(network, seconds);
   const highlighted = board.points(network, own).filter(isInRange);
   const others = board.detectors
     .filter((name) => name !== own)
     .flatMap((name) => board.points(network, name));
-  const limit = round(axes.x(seconds * 1000 + SLACK));
+  const limit = round(axes.x(seconds * 1000 + DETECTION_LIMIT_TOLERANCE_MS));
   const labels = new LabelPlacer(axes);
   const out = [
     drawUnreachableRegion(axes, board.frontier(network)),
@@ -149,14 +163,14 @@ export function chart(board: Board, w: number, { network, seconds, own, system }
       labels.write(
         x,
         y,
-        `${w > 500 ? 'best: ' : ''}${amount(best.perDay)} a day`,
+        `${w > 500 ? 'best: ' : ''}${formatStandingsRate(best.perDay)} a day`,
         'here-name',
         OFFSETS_BELOW,
       ),
     );
   }
   const [marked] = system === undefined ? [] : board.points(network, system);
-  if (system !== undefined && marked && !givesUp(marked)) {
+  if (system !== undefined && marked && !isPermanentlySuspecting(marked)) {
     const [x, y] = toPosition(axes, marked);
     const title = systemNamed(board.data, system)!.title;
     labels.keepFree(x, y);
@@ -172,18 +186,18 @@ export function chart(board: Board, w: number, { network, seconds, own, system }
     );
   }
   // Curves slope downwards, so there is room for the label above and to the right of a point.
-  const name = titles[own] ?? own;
+  const name = STANDINGS_DETECTOR_TITLES[own] ?? own;
   const named =
     highlighted.findLast((point) => axes.x(point.p99) + 10 + estimateTextWidth(name) <= w) ?? highlighted[0];
   if (named) out.push(labels.write(...toPosition(axes, named), name, 'own-name', OFFSETS_ABOVE));
   out.push(`<text class="tick" x="${axes.left + 8}" y="${axes.zero - 18}">no detector gets here</text>`);
-  const title = networks[network]!.title;
-  const about = `False positives per day against detection time, ${title}. Within ${seconds} s, the best configuration has ${best ? amount(best.perDay) : 'no value'} a day.`;
-  return `<svg class="tradeoff" viewBox="0 0 ${w} ${axes.h}" width="${w}" height="${axes.h}" role="img" aria-label="${escaped(about)}">${out.join('')}</svg>`;
+  const title = STANDINGS_NETWORK_LABELS[network]!.title;
+  const about = `False positives per day against detection time, ${title}. Within ${seconds} s, the best configuration has ${best ? formatStandingsRate(best.perDay) : 'no value'} a day.`;
+  return `<svg class="tradeoff" viewBox="0 0 ${w} ${axes.h}" width="${w}" height="${axes.h}" role="img" aria-label="${escapeStandingsHtml(about)}">${out.join('')}</svg>`;
 }
 
 /** Draws the 95% confidence interval of a point's false-positive rate, unless it is too narrow to see. */
-function drawWhisker(axes: Axes, { p99, low, high, count }: Shown): string {
+function drawWhisker(axes: Axes, { p99, low, high, count }: MeasuredConfigurationPoint): string {
   if (count === 0 || high <= low * 1.3) return '';
   const x = round(axes.x(p99));
   return `<line class="whisker" x1="${x}" x2="${x}" y1="${round(axes.y(high))}" y2="${round(axes.y(Math.max(low, 0.05)))}"/>`;
@@ -231,20 +245,22 @@ class LabelPlacer {
       );
     const spot = spots.find(isFree) ?? spots[0]!;
     this.#taken.push(spot);
-    return `<text class="halo ${kind}" x="${round(Math.max(this.#axes.left, spot.left))}" y="${round(spot.y)}">${escaped(text)}</text>`;
+    return `<text class="halo ${kind}" x="${round(Math.max(this.#axes.left, spot.left))}" y="${round(spot.y)}">${escapeStandingsHtml(text)}</text>`;
   }
 }
 
 /** Draws a small trade-off chart for one detector on one network. */
-export function panel(board: Board, network: string, own: string): string {
+export function drawSmallTradeOffPanel(board: StandingsLeaderboard, network: string, own: string): string {
   const axes = createAxes(352, 190, { left: 30, right: 6, top: 8, bottom: 30, until: 60 });
-  const points = board.points(network, own).filter(({ p99 }) => p99 <= axes.until * 1000 + SLACK);
-  const about = `${titles[own] ?? own}, ${networks[network]!.title}`;
-  return `<svg viewBox="0 0 ${axes.w} ${axes.h}" role="img" aria-label="${escaped(about)}">${drawUnreachableRegion(axes, board.frontier(network))}${drawGrid(axes, [1, 2, 5, 10, 30, 60], [0, 1, 100, 10_000], false)}${drawCurve(axes, points)}${drawDots(axes, points, 'setting', 2.5)}</svg>`;
+  const points = board
+    .points(network, own)
+    .filter(({ p99 }) => p99 <= axes.until * 1000 + DETECTION_LIMIT_TOLERANCE_MS);
+  const about = `${STANDINGS_DETECTOR_TITLES[own] ?? own}, ${STANDINGS_NETWORK_LABELS[network]!.title}`;
+  return `<svg viewBox="0 0 ${axes.w} ${axes.h}" role="img" aria-label="${escapeStandingsHtml(about)}">${drawUnreachableRegion(axes, board.frontier(network))}${drawGrid(axes, [1, 2, 5, 10, 30, 60], [0, 1, 100, 10_000], false)}${drawCurve(axes, points)}${drawDots(axes, points, 'setting', 2.5)}</svg>`;
 }
 
 /** Draws the false positives per day of a fixed timeout against its length. The curves fall in steps. */
-export function stairs(board: Board, w: number, network: string): string {
+export function drawFixedTimeoutStepChart(board: StandingsLeaderboard, w: number, network: string): string {
   const left = 40;
   const top = 26;
   const bottom = 40;
@@ -269,24 +285,26 @@ export function stairs(board: Board, w: number, network: string): string {
     .flatMap((name) => {
       const seen = board.points(name, STEPS).filter(({ perDay }) => perDay >= 0.1);
       if (seen.length === 0) return [];
-      const line = seen.map(({ settings, perDay }) => `${x(timeoutOf(settings))} ${y(perDay)}`).join('L');
+      const line = seen
+        .map(({ settings, perDay }) => `${x(parseTimeoutParamMs(settings))} ${y(perDay)}`)
+        .join('L');
       out.push(`<path class="curve${name === network ? ' mine' : ''}" d="M${line}"/>`);
       const last = seen.at(-1)!;
-      return [{ name, x: x(timeoutOf(last.settings)), y: y(last.perDay) }];
+      return [{ name, x: x(parseTimeoutParamMs(last.settings)), y: y(last.perDay) }];
     });
   let free = 0;
   for (const end of ends.sort((a, b) => a.y - b.y)) {
     const at = Math.max(end.y + 4, free);
     free = at + 15;
     out.push(
-      `<text class="halo ${end.name === network ? 'own-name' : 'soft'}" x="${end.x + 8}" y="${round(at)}">${escaped(networks[end.name]!.title)}</text>`,
+      `<text class="halo ${end.name === network ? 'own-name' : 'soft'}" x="${end.x + 8}" y="${round(at)}">${escapeStandingsHtml(STANDINGS_NETWORK_LABELS[end.name]!.title)}</text>`,
     );
   }
   return `<svg class="tradeoff" viewBox="0 0 ${w} ${h}" width="${w}" height="${h}" role="img" aria-label="False positives per day of a fixed timeout from one to six seconds. They fall in steps, at whole seconds.">${out.join('')}</svg>`;
 }
 
 /** Parses the timeout from parameters such as "timeout=2.5s", and returns it in ms. */
-export function timeoutOf(settings: string): number {
+export function parseTimeoutParamMs(settings: string): number {
   const [, value, unit] = /^timeout=([\d.]+)(ms|s)/.exec(settings)!;
   return Number(value) * (unit === 's' ? 1000 : 1);
 }

@@ -5,17 +5,21 @@
 
 import { formatDurationCoarseNoBreak } from '../../../../harness/base/util/format-time.ts';
 import { PUBLISHED, STEPS, systemNamed } from '../../../../harness/dev/standings/data.ts';
-import { timeoutOf } from './chart.ts';
-import { type Board, givesUp, type Shown } from './ranks.ts';
-import { excess } from './tables.ts';
-import { amount } from './words.ts';
+import { parseTimeoutParamMs } from './chart.ts';
+import {
+  isPermanentlySuspecting,
+  type MeasuredConfigurationPoint,
+  type StandingsLeaderboard,
+} from './ranks.ts';
+import { slowdownVersusFixedTimeout } from './tables.ts';
+import { formatStandingsRate } from './words.ts';
 
-export interface SiteFinding {
+export interface StandingsFinding {
   readonly title: string;
   readonly text: string;
 }
 
-export function findings(board: Board): SiteFinding[] {
+export function computeStandingsFindings(board: StandingsLeaderboard): StandingsFinding[] {
   return [
     findFixedTimeoutAsGood,
     findTimeoutStep,
@@ -28,7 +32,7 @@ export function findings(board: Board): SiteFinding[] {
 
 const formatCount = (value: number): string => Math.round(value).toLocaleString('en');
 
-function findFixedTimeoutAsGood(board: Board): SiteFinding | undefined {
+function findFixedTimeoutAsGood(board: StandingsLeaderboard): StandingsFinding | undefined {
   const comparisons = board.networks.flatMap((network) =>
     board.data.limits.flatMap((seconds) => {
       const plain = board.within(network, 'fixed', seconds);
@@ -45,9 +49,9 @@ function findFixedTimeoutAsGood(board: Board): SiteFinding | undefined {
 }
 
 /** Reports the drop in false positives between timeouts just below and just above two heartbeat intervals. */
-function findTimeoutStep(board: Board): SiteFinding | undefined {
-  const at = (ms: number): Shown | undefined =>
-    board.points('wifi', STEPS).find(({ settings }) => timeoutOf(settings) === ms);
+function findTimeoutStep(board: StandingsLeaderboard): StandingsFinding | undefined {
+  const at = (ms: number): MeasuredConfigurationPoint | undefined =>
+    board.points('wifi', STEPS).find(({ settings }) => parseTimeoutParamMs(settings) === ms);
   const below = at(1900);
   const above = at(2100);
   const later = at(2800);
@@ -60,9 +64,10 @@ function findTimeoutStep(board: Board): SiteFinding | undefined {
   };
 }
 
-const parseThreshold = ({ settings }: Shown): number => Number(/threshold=([\d.]+)/.exec(settings)![1]);
+const parseThreshold = ({ settings }: MeasuredConfigurationPoint): number =>
+  Number(/threshold=([\d.]+)/.exec(settings)![1]);
 
-function findPhiSuspectsEveryLoss(board: Board): SiteFinding | undefined {
+function findPhiSuspectsEveryLoss(board: StandingsLeaderboard): StandingsFinding | undefined {
   // A timeout below two intervals has one false positive per lost heartbeat, so it counts the losses.
   const lost = board.within('datacenter', 'fixed', 1.5)?.count;
   const same = board.points('datacenter', PUBLISHED).filter(({ count }) => count === lost);
@@ -74,7 +79,7 @@ function findPhiSuspectsEveryLoss(board: Board): SiteFinding | undefined {
   };
 }
 
-function findPhiSlowAfterOutage(board: Board): SiteFinding | undefined {
+function findPhiSlowAfterOutage(board: StandingsLeaderboard): StandingsFinding | undefined {
   const eight = board.points('outages', PUBLISHED).find((point) => parseThreshold(point) === 8);
   if (!eight || eight.p99 < 5 * eight.p50) return undefined;
   return {
@@ -83,7 +88,7 @@ function findPhiSlowAfterOutage(board: Board): SiteFinding | undefined {
   };
 }
 
-function findTunedPhiAsGood(board: Board): SiteFinding | undefined {
+function findTunedPhiAsGood(board: StandingsLeaderboard): StandingsFinding | undefined {
   const phi = board.within('outages', 'phi', 4.5);
   const plain = board.within('outages', 'fixed', 4.5);
   if (!phi || !plain || phi.low > plain.high || plain.low > phi.high) return undefined;
@@ -93,17 +98,19 @@ function findTunedPhiAsGood(board: Board): SiteFinding | undefined {
   };
 }
 
-function findSystemTradeOffs(board: Board): SiteFinding | undefined {
+function findSystemTradeOffs(board: StandingsLeaderboard): StandingsFinding | undefined {
   const systems = board.systems.flatMap((system) => {
     const [point] = board.points('bursts', system);
-    return point && !givesUp(point) ? [{ system, point, times: excess(board, 'bursts', system) }] : [];
+    return point && !isPermanentlySuspecting(point)
+      ? [{ system, point, times: slowdownVersusFixedTimeout(board, 'bursts', system) }]
+      : [];
   });
   const efficient = systems.filter(({ times }) => times < 1.15).sort((a, b) => a.point.p99 - b.point.p99);
   const fast = efficient[0];
   const slow = efficient.findLast(({ point }) => point.p99 < 600_000);
   if (!fast || !slow || efficient.length < systems.length / 3) return undefined;
   const describe = ({ system, point }: typeof fast): string =>
-    `${systemNamed(board.data, system)!.title}, with ${formatDurationCoarseNoBreak(point.p99)} and ${amount(point.perDay)} false positives per day`;
+    `${systemNamed(board.data, system)!.title}, with ${formatDurationCoarseNoBreak(point.p99)} and ${formatStandingsRate(point.perDay)} false positives per day`;
   return {
     title: 'Many systems differ in their trade-off, not in the quality of their detector.',
     text: `For ${efficient.length} of ${systems.length} systems on the WAN, no equally reliable fixed timeout is 15% faster than the defaults. These systems range from ${describe(fast)}, to ${describe(slow)}.`,

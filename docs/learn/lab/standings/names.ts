@@ -3,7 +3,9 @@
 /**
  * The title and description of each network, keyed by the model name of `flatline trace generate --model`.
  */
-export const networks: Readonly<Record<string, { readonly title: string; readonly text: string }>> = {
+export const STANDINGS_NETWORK_LABELS: Readonly<
+  Record<string, { readonly title: string; readonly text: string }>
+> = {
   datacenter: {
     title: 'Data center',
     text: 'A quiet data center: one heartbeat in 10,000 is lost, and nothing else happens.',
@@ -31,7 +33,7 @@ export const networks: Readonly<Record<string, { readonly title: string; readonl
 };
 
 /** The display names of the detectors, grouped by how the detectors work. */
-export const kinds: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+export const DETECTOR_TITLES_BY_APPROACH: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'wait a fixed time': {
     fixed: 'fixed timeout',
     missed: 'missed heartbeats',
@@ -64,4 +66,7 @@ export const kinds: Readonly<Record<string, Readonly<Record<string, string>>>> =
   },
 };
 
-export const titles: Readonly<Record<string, string>> = Object.assign({}, ...Object.values(kinds));
+export const STANDINGS_DETECTOR_TITLES: Readonly<Record<string, string>> = Object.assign(
+  {},
+  ...Object.values(DETECTOR_TITLES_BY_APPROACH),
+);

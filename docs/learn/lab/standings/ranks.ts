@@ -6,10 +6,10 @@ import {
   type Standings,
   SYSTEM,
 } from '../../../../harness/dev/standings/data.ts';
-import { networks, titles } from './names.ts';
+import { STANDINGS_DETECTOR_TITLES, STANDINGS_NETWORK_LABELS } from './names.ts';
 
 /** The results of one detector configuration on one network. `p50` and `p99` are detection times in ms. */
-export interface Shown {
+export interface MeasuredConfigurationPoint {
   readonly candidate: string;
   /** The parameter values, as in "timeout=2.5s". */
   readonly settings: string;
@@ -25,28 +25,28 @@ export interface Shown {
 
 interface Ranked {
   readonly candidate: string;
-  readonly best: Shown;
+  readonly best: MeasuredConfigurationPoint;
   /** Whether this detector's confidence interval overlaps that of the best detector. */
   readonly isEqual: boolean;
 }
 
-export interface Ranking {
+export interface DetectorRanking {
   /** The detectors that meet the detection-time limit, ordered from fewest to most false positives. */
   readonly fast: readonly Ranked[];
   /**
    * The configuration with the fewest false positives. φ accrual as published does not compete: all of its
    * configurations are shown.
    */
-  readonly best: Shown | undefined;
+  readonly best: MeasuredConfigurationPoint | undefined;
   /** The number of detectors whose confidence interval overlaps that of the best. */
   readonly equal: number;
 }
 
 /** A detection time that exceeds a limit by at most this much still counts as within the limit. */
-export const SLACK = 50;
+export const DETECTION_LIMIT_TOLERANCE_MS = 50;
 
 /** Indexes the standings data, and answers the ranking queries of the page. */
-export class Board {
+export class StandingsLeaderboard {
   readonly data: Standings;
   readonly networks: readonly string[];
   /** The names of the detectors that have results, in display order. */
@@ -54,15 +54,15 @@ export class Board {
   /** The names of the system models that have results, as in `system:akka`. */
   readonly systems: readonly string[];
   readonly #results: ReadonlyMap<string, MeasuredCandidate>;
-  readonly #pointCache = new Map<string, readonly Shown[]>();
+  readonly #pointCache = new Map<string, readonly MeasuredConfigurationPoint[]>();
 
   constructor(data: Standings) {
     this.data = data;
     this.#results = new Map(data.results.map((result) => [`${result.network} ${result.candidate}`, result]));
     const measuredNetworks = new Set(data.results.map(({ network }) => network));
-    this.networks = Object.keys(networks).filter((name) => measuredNetworks.has(name));
+    this.networks = Object.keys(STANDINGS_NETWORK_LABELS).filter((name) => measuredNetworks.has(name));
     const candidates = [...new Set(data.results.map(({ candidate }) => candidate))];
-    const titled = Object.keys(titles).filter((name) => candidates.includes(name));
+    const titled = Object.keys(STANDINGS_DETECTOR_TITLES).filter((name) => candidates.includes(name));
     const others = candidates.filter(
       (name) => !titled.includes(name) && name !== STEPS && !name.startsWith(SYSTEM),
     );
@@ -75,7 +75,7 @@ export class Board {
   }
 
   /** Returns a candidate's measured configurations on a network, from fastest to slowest. */
-  points(network: string, candidate: string): readonly Shown[] {
+  points(network: string, candidate: string): readonly MeasuredConfigurationPoint[] {
     const name = `${network} ${candidate}`;
     const points = this.#pointCache.get(name) ?? unpackPoints(this.#results.get(name));
     this.#pointCache.set(name, points);
@@ -85,14 +85,18 @@ export class Board {
   /**
    * Returns the configuration with the fewest false positives whose p99 detection time is within `seconds`.
    */
-  within(network: string, candidate: string, seconds: number): Shown | undefined {
-    let best: Shown | undefined;
+  within(network: string, candidate: string, seconds: number): MeasuredConfigurationPoint | undefined {
+    let best: MeasuredConfigurationPoint | undefined;
     for (const point of this.points(network, candidate))
-      if (point.p99 <= seconds * 1000 + SLACK && !(best && best.perDay <= point.perDay)) best = point;
+      if (
+        point.p99 <= seconds * 1000 + DETECTION_LIMIT_TOLERANCE_MS &&
+        !(best && best.perDay <= point.perDay)
+      )
+        best = point;
     return best;
   }
 
-  ranking(network: string, seconds: number): Ranking {
+  ranking(network: string, seconds: number): DetectorRanking {
     const rows = this.detectors.flatMap((candidate) => {
       const best = this.within(network, candidate, seconds);
       return best ? [{ candidate, best }] : [];
@@ -106,18 +110,18 @@ export class Board {
   /**
    * Returns the Pareto front of all detectors on a network, fastest first. Improvements under 2% are skipped.
    */
-  frontier(network: string): Shown[] {
+  frontier(network: string): MeasuredConfigurationPoint[] {
     const points = this.detectors
       .filter((name) => name !== PUBLISHED)
       .flatMap((name) => this.points(network, name));
-    const steps: Shown[] = [];
+    const steps: MeasuredConfigurationPoint[] = [];
     for (const point of points.sort((a, b) => a.p99 - b.p99 || a.perDay - b.perDay))
       if (steps.length === 0 || point.perDay < steps.at(-1)!.perDay * 0.98) steps.push(point);
     return steps;
   }
 }
 
-function unpackPoints(result: MeasuredCandidate | undefined): Shown[] {
+function unpackPoints(result: MeasuredCandidate | undefined): MeasuredConfigurationPoint[] {
   if (!result) return [];
   const { candidate, points } = result;
   return points.map(([settings, p50, p99, count, perDay, low, high]) => ({
@@ -136,4 +140,4 @@ function unpackPoints(result: MeasuredCandidate | undefined): Shown[] {
  * Returns whether a configuration suspects its peers permanently, which shows as a median detection time of
  * 0.
  */
-export const givesUp = ({ p50 }: Shown): boolean => p50 === 0;
+export const isPermanentlySuspecting = ({ p50 }: MeasuredConfigurationPoint): boolean => p50 === 0;

@@ -7,27 +7,28 @@ import {
   type SuiteCell,
   type SuiteSetting,
 } from '../../../../harness/dev/standings/data.ts';
-import { titles } from './names.ts';
-import { amount, escaped } from './words.ts';
+import { STANDINGS_DETECTOR_TITLES } from './names.ts';
+import { escapeStandingsHtml, formatStandingsRate } from './words.ts';
 
 /**
  * Renders false positives per hour for each configuration and scenario. Configurations that are equally fast
  * on a quiet network form a group, which starts with a fixed timeout.
  */
-export function suiteTable({ scenarios, settings }: Suite, chosen: string): string {
+export function renderStandardSuiteTable({ scenarios, settings }: Suite, chosen: string): string {
   const groups = Map.groupBy(settings, ({ within }) => within);
   const bodies = Array.from(groups, ([within, group]) => {
     const columns = scenarios.map((_, i) => renderColumn(group.map(({ cells }) => cells[i]!)));
     const rows = group.map(
       ({ spec }, row) =>
-        `<tr><th scope="row"><button data-suite="${escaped(spec)}" aria-pressed="${spec === chosen}">${escaped(detectorTitle(spec))}</button></th>${columns.map((column) => column[row]).join('')}</tr>`,
+        `<tr><th scope="row"><button data-suite="${escapeStandingsHtml(spec)}" aria-pressed="${spec === chosen}">${escapeStandingsHtml(detectorTitle(spec))}</button></th>${columns.map((column) => column[row]).join('')}</tr>`,
     );
     return `<tbody><tr class="kind"><th scope="rowgroup">within ${within / 1000} s</th><td colspan="${scenarios.length}"></td></tr>${rows.join('')}</tbody>`;
   });
   return `<table class="grid-of suite"><caption class="hidden">False positives an hour in the standard suite</caption><thead><tr><th scope="col">detector</th>${scenarios.map((name) => `<th scope="col">${name}</th>`).join('')}</tr></thead>${bodies.join('')}</table>`;
 }
 
-const detectorTitle = (spec: SuiteSetting['spec']): string => titles[detectorOf(spec)] ?? detectorOf(spec);
+const detectorTitle = (spec: SuiteSetting['spec']): string =>
+  STANDINGS_DETECTOR_TITLES[detectorOf(spec)] ?? detectorOf(spec);
 
 /**
  * Renders one scenario's cells for a group. Only detectors at most 20% slower than the fixed timeout compete.
@@ -39,7 +40,7 @@ function renderColumn(cells: readonly SuiteCell[]): string[] {
   return cells.map((cell) => {
     const [perHour, low, , p99] = cell;
     if (p99 === null) return '<td class="late">misses</td>';
-    const number = `<span>${amount(perHour)}</span>`;
+    const number = `<span>${formatStandingsRate(perHour)}</span>`;
     if (!isFast(cell) || !best)
       return `<td class="late">${number}<small>${formatDurationCoarseNoBreak(p99)}</small></td>`;
     const [bestRate, , high] = best;

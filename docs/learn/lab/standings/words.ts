@@ -1,10 +1,10 @@
 /** Text helpers for the standings page: number formatting and HTML escaping. */
 
-export const escaped = (text: string): string =>
+export const escapeStandingsHtml = (text: string): string =>
   text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;').replaceAll('"', '&quot;');
 
 /** Formats a rate with at most three significant digits, as in "0.04", "5.1", "143" or "2,670". */
-export function amount(value: number): string {
+export function formatStandingsRate(value: number): string {
   if (value === 0) return '0';
   if (value < 0.01) return '<0.01';
   if (value < 0.1) return value.toFixed(2);

@@ -1,5 +1,5 @@
 /** CSS that only the pages about systems use. */
-export const systemsCss = `
+export const systemPagesCss = `
 .waits-of{margin-top:28px;font-size:15px;--now:100%}.waits-of output{font-variant-numeric:tabular-nums;font-weight:600}.waits-of [hidden]{display:none}
 article .waits-of ol{list-style:none;padding:0;margin:0}
 .waits-of li,.waits-of .marks{display:grid;grid-template-columns:230px minmax(0,1fr) 92px;gap:0 14px;align-items:center}

@@ -5,9 +5,9 @@ import { DATA, tablesOf } from '../../failovers/page.ts';
 import { flatline } from '../../testing/cli.ts';
 import { argumentsOf } from '../../testing/guides.ts';
 import { temporaryFolder, write } from '../../testing/projects.ts';
-import { systemTexts } from './texts.ts';
+import { generateSystemPagesMarkdown } from './texts.ts';
 
-const texts = systemTexts();
+const texts = generateSystemPagesMarkdown();
 const pageOf = (name: string) => texts[`${name.replaceAll(':', '-')}.html`]!;
 
 test('each system has a page of its own, to which the overview leads', () => {

@@ -10,7 +10,7 @@ import { formatDurationCoarse } from '../../../base/util/format-time.ts';
 import { listTunableSettings } from '../../../catalogue/systems/model/suggested-values.ts';
 import { readProducts } from '../../failovers/data.ts';
 import { DATA, tableOfOne } from '../../failovers/page.ts';
-import { type SystemWait, systemWaits, waitsFigure } from './wait.ts';
+import { computeDefaultFailoverTimes, type DefaultFailoverTime, renderFailoverTimeChart } from './wait.ts';
 
 /** The widely known systems that the overview's chart shows. */
 const WELL_KNOWN_SYSTEMS = [
@@ -29,9 +29,9 @@ const WELL_KNOWN_SYSTEMS = [
 const COMPARISON_SYSTEMS = ['etcd', 'kafka', 'hadoop'];
 
 /** Returns the Markdown of every systems page, keyed by file name. Its links are already site addresses. */
-export function systemTexts(): Record<string, string> {
-  const waits = systemWaits();
-  const among = (names: readonly string[]): SystemWait[] =>
+export function generateSystemPagesMarkdown(): Record<string, string> {
+  const waits = computeDefaultFailoverTimes();
+  const among = (names: readonly string[]): DefaultFailoverTime[] =>
     waits.filter(({ answer }) => names.includes(answer.system));
   return Object.fromEntries([
     ['index.html', renderOverview(among(WELL_KNOWN_SYSTEMS), waits)],
@@ -42,14 +42,17 @@ export function systemTexts(): Record<string, string> {
   ]) as Record<string, string>;
 }
 
-function renderOverview(wellKnown: readonly SystemWait[], waits: readonly SystemWait[]): string {
+function renderOverview(
+  wellKnown: readonly DefaultFailoverTime[],
+  waits: readonly DefaultFailoverTime[],
+): string {
   const quickest = wellKnown[0]!;
   const slowest = wellKnown.at(-1)!;
   const byName = waits.toSorted((a, b) => a.system.title.localeCompare(b.system.title, 'en'));
   return [
     '# Default failover times',
     `How long does your system wait after a server crashes? With default settings, failover takes about ${formatDurationCoarse(quickest.typical)} for ${quickest.system.title}, and about ${formatDurationCoarse(slowest.typical)} for ${slowest.system.title}. Choose a system to see which pauses and outages it tolerates in return.`,
-    waitsFigure(wellKnown),
+    renderFailoverTimeChart(wellKnown),
     `## All ${waits.length} systems`,
     [
       '| system | main setting | typical failover | worst case |\n|---|---|--:|--:|',
@@ -62,7 +65,7 @@ function renderOverview(wellKnown: readonly SystemWait[], waits: readonly System
   ].join('\n\n');
 }
 
-function renderSystemPage(wait: SystemWait, compared: readonly SystemWait[]): string {
+function renderSystemPage(wait: DefaultFailoverTime, compared: readonly DefaultFailoverTime[]): string {
   const { system, answer } = wait;
   const report = buildSettingsToleranceReport(answer, system);
   const { blocks } = report.sections[0]!;
@@ -77,7 +80,7 @@ function renderSystemPage(wait: SystemWait, compared: readonly SystemWait[]): st
   return [
     `# ${escapeMarkdown(system.title)}: default timeouts`,
     escapeMarkdown(lead).replace(/(\d) (?=m?s\b|minutes|hours)/g, '$1\u00a0'),
-    waitsFigure(compared, wait),
+    renderFailoverTimeChart(compared, wait),
     answer.survives ? '## Pause and outage tolerance' : '## Long-running tasks',
     ...(system.falsePositive
       ? [
@@ -98,7 +101,7 @@ function renderSystemPage(wait: SystemWait, compared: readonly SystemWait[]): st
   ].join('\n\n');
 }
 
-function renderSettingsTable({ system, answer }: SystemWait): string {
+function renderSettingsTable({ system, answer }: DefaultFailoverTime): string {
   const rows = Object.entries(system.settings).map(
     ([name, { description }]) =>
       `| ${name} | ${formatSystemSettingValue(system, name, answer.today[name]!)} | ${escapeMarkdown(description)} |`,

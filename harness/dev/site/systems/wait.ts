@@ -10,7 +10,7 @@ import { getDefaultSettingValues, type System } from '../../../catalogue/systems
 import { evaluateSettingsWithoutTrace } from '../../../judge/tuning/answer.ts';
 import type { SettingsAnalysisResult } from '../../../judge/tuning/result.ts';
 
-export interface SystemWait {
+export interface DefaultFailoverTime {
   readonly system: System;
   readonly answer: SettingsAnalysisResult;
   /** The typical time from a crash until another node has taken over. `longest` is the worst case. */
@@ -21,9 +21,9 @@ export interface SystemWait {
 }
 
 /** Returns the default failover time of every built-in system, fastest first. */
-export function systemWaits(): SystemWait[] {
+export function computeDefaultFailoverTimes(): DefaultFailoverTime[] {
   return Object.entries(systems)
-    .map(([name, system]): SystemWait => {
+    .map(([name, system]): DefaultFailoverTime => {
       const answer = evaluateSettingsWithoutTrace(name, system, getDefaultSettingValues(system));
       const { takeover } = answer.options.find(({ changes }) => Object.keys(changes).length === 0)!;
       return { system, answer, ...takeover, file: `${name.replaceAll(':', '-')}.html` };
@@ -46,7 +46,10 @@ const escapeText = (text: string): string =>
  * Renders the failover chart as HTML: a button that kills a server, a clock, and a bar per system.
  * `systems.page.ts` animates it.
  */
-export function waitsFigure(waits: readonly SystemWait[], current?: SystemWait): string {
+export function renderFailoverTimeChart(
+  waits: readonly DefaultFailoverTime[],
+  current?: DefaultFailoverTime,
+): string {
   const marks = TICKS_MS.map(
     (time) =>
       `<i style="left:${axisPosition(time)}">${time < 60_000 ? formatDurationCoarse(time) : time < HOUR ? `${time / 60_000} min` : '1 h'}</i>`,
