@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { create } from '../harness/dev/testing/heartbeats.ts';
+import { createTestDetector } from '../harness/dev/testing/heartbeats.ts';
 import { closeToEach, timeoutsAfterGaps } from './testdata/timeouts.ts';
 
 /** With λ = 0.4, √(λ/(2−λ)) is 0.5. For the first gap on the chart, the timeout reduces to μ0 + l·σ0. */
 const chart = (params: Record<string, unknown>) =>
-  create('control-chart', { lambda: 0.4, l: 2, learn: 4, ...params });
+  createTestDetector('control-chart', { lambda: 0.4, l: 2, learn: 4, ...params });
 
 /** Mean 120, deviation 20. */
 const FIRST_GAPS = [100, 140, 140, 100];

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { create } from '../harness/dev/testing/heartbeats.ts';
+import { createTestDetector } from '../harness/dev/testing/heartbeats.ts';
 import { closeToEach, timeoutsAfterGaps } from './testdata/timeouts.ts';
 
 /** φ(y) at y = 1, so the margin is one deviation. */
@@ -8,13 +8,13 @@ const params = { threshold, window: 2, minStd: '10ms', pause: '50ms', firstEstim
 
 test('suspects after mean + pause + deviation, and learns the gap of an outage', () => {
   // the window holds 75 and 125, then 125 and 125, then 125 and 325
-  expect(timeoutsAfterGaps(create('hazelcast', params), [125, 325])).toEqual(
+  expect(timeoutsAfterGaps(createTestDetector('hazelcast', params), [125, 325])).toEqual(
     closeToEach([100 + 50 + 25, 125 + 50 + 10, 225 + 50 + 100]),
   );
 });
 
 test('the level is log10 2 after mean + pause, and the threshold one deviation later', () => {
-  const hazelcast = create('hazelcast', params);
+  const hazelcast = createTestDetector('hazelcast', params);
   hazelcast.heartbeat(1000, 0, 1000);
   expect([1150, 1175].map((now) => hazelcast.suspicion!(now))).toEqual(
     closeToEach([Math.log10(2), threshold]),

@@ -1,6 +1,6 @@
 /** With certain parameters, two different detectors must give the same deadlines. */
 import { expect, test } from 'vitest';
-import { create } from '../harness/dev/testing/heartbeats.ts';
+import { createTestDetector } from '../harness/dev/testing/heartbeats.ts';
 import { fc, prop } from '../harness/dev/testing/scenarios.ts';
 import { WeibullDistribution } from './shared/weibull.ts';
 
@@ -17,7 +17,7 @@ function deadlines(
   gaps: readonly (readonly [number, number])[],
   phase = 0,
 ): number[] {
-  const detector = create(name, params, 100, phase);
+  const detector = createTestDetector(name, params, 100, phase);
   let at = 0;
   let seq = 0;
   return gaps.map(([gap, skip]) => {

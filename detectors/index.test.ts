@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import * as z from 'zod';
-import { create } from '../harness/dev/testing/heartbeats.ts';
+import { createTestDetector } from '../harness/dev/testing/heartbeats.ts';
 import { fc, prop } from '../harness/dev/testing/scenarios.ts';
 import { buildStandardDetectorPreset } from '../harness/judge/candidates/lineups.ts';
 import { detectors } from './index.ts';
@@ -12,7 +12,7 @@ const history = fc.array(fc.tuple(fc.integer({ min: 1, max: 400 }), fc.integer({
 });
 
 function feed(name: string, gaps: readonly (readonly [number, number])[], shift = 0) {
-  const detector = create(name);
+  const detector = createTestDetector(name);
   let at = shift;
   let seq = 0;
   let deadline = Number.NaN;
@@ -53,8 +53,8 @@ describe.each(Object.entries(detectors))('%s', (name, definition) => {
 
   prop.prop([history])('shares no state between instances', (gaps) => {
     const alone = feed(name, gaps).deadline;
-    const other = create(name);
-    const detector = create(name);
+    const other = createTestDetector(name);
+    const detector = createTestDetector(name);
     let at = 0;
     let seq = 0;
     let deadline = Number.NaN;

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { create } from '../harness/dev/testing/heartbeats.ts';
+import { createTestDetector } from '../harness/dev/testing/heartbeats.ts';
 
 /** After one heartbeat at 1000, the next ones are expected at 1100, 1200, … */
 function afterOneHeartbeat(params: Record<string, unknown>) {
-  const kappa = create('kappa', params);
+  const kappa = createTestDetector('kappa', params);
   const deadline = kappa.heartbeat(1000, 0, 1000);
   return { latenessAtDeadline: deadline - 1100, levelAt: (late: number) => kappa.suspicion!(1100 + late) };
 }

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { create } from '../harness/dev/testing/heartbeats.ts';
+import { createTestDetector } from '../harness/dev/testing/heartbeats.ts';
 
 function deadlines(params: Record<string, unknown>, arrivals: number[], phase = 0) {
-  const missed = create('missed', params, 100, phase);
+  const missed = createTestDetector('missed', params, 100, phase);
   return arrivals.map((at, seq) => missed.heartbeat(at, seq, at));
 }
 
@@ -11,7 +11,7 @@ test('a timer suspects grace + misses·period after the last heartbeat', () => {
 });
 
 test('the level is the number of periods missed since the grace ended', () => {
-  const missed = create('missed', { period: '50ms', grace: '20ms' });
+  const missed = createTestDetector('missed', { period: '50ms', grace: '20ms' });
   missed.heartbeat(1000, 0, 1000);
   expect([1020, 1145].map((now) => missed.suspicion!(now))).toEqual([0, 2.5]);
 });

@@ -1,16 +1,21 @@
 import { expect, test } from 'vitest';
-import { CLEAN, create, LOSSY, lastDeadline } from '../harness/dev/testing/heartbeats.ts';
+import {
+  CLEAN_HEARTBEATS,
+  createTestDetector,
+  feedAndGetLastDeadline,
+  LOSSY_HEARTBEATS,
+} from '../harness/dev/testing/heartbeats.ts';
 import { closeToEach, timeoutsAfterGaps } from './testdata/timeouts.ts';
 
 test.each([
-  [1, CLEAN, 1899 + 103.222261],
-  [3, CLEAN, 1899 + 107.92672],
-  [8, CLEAN, 2013.485953],
-  [1, LOSSY, 2003 + 214.979707],
-  [3, LOSSY, 2003 + 316.16295],
-  [8, LOSSY, 2003 + 457.238572],
+  [1, CLEAN_HEARTBEATS, 1899 + 103.222261],
+  [3, CLEAN_HEARTBEATS, 1899 + 107.92672],
+  [8, CLEAN_HEARTBEATS, 2013.485953],
+  [1, LOSSY_HEARTBEATS, 2003 + 214.979707],
+  [3, LOSSY_HEARTBEATS, 2003 + 316.16295],
+  [8, LOSSY_HEARTBEATS, 2003 + 457.238572],
 ] as const)('reaches threshold %d when the normal distribution says', (threshold, beats, tau) => {
-  expect(lastDeadline(create('phi', { threshold }), beats)).toBeCloseTo(tau, 5);
+  expect(feedAndGetLastDeadline(createTestDetector('phi', { threshold }), beats)).toBeCloseTo(tau, 5);
 });
 
 test.each([
@@ -19,15 +24,15 @@ test.each([
   [110, 4.295189],
   [120, 14.276042],
 ])('after %d ms of silence the level is %d', (silence, level) => {
-  const phi = create('phi');
-  lastDeadline(phi, CLEAN);
+  const phi = createTestDetector('phi');
+  feedAndGetLastDeadline(phi, CLEAN_HEARTBEATS);
   expect(phi.suspicion!(1899 + silence)).toBeCloseTo(level, 5);
 });
 
 test('reaches levels for which the plain formula lacks precision', () => {
-  const beats = CLEAN;
-  const at40 = lastDeadline(create('phi', { threshold: 40 }), beats);
-  const at100 = lastDeadline(create('phi', { threshold: 100 }), beats);
+  const beats = CLEAN_HEARTBEATS;
+  const at40 = feedAndGetLastDeadline(createTestDetector('phi', { threshold: 40 }), beats);
+  const at100 = feedAndGetLastDeadline(createTestDetector('phi', { threshold: 100 }), beats);
   // 21.273453561 deviations of 2.601044 after a mean gap of 99.888889
   expect(at100).toBeCloseTo(1899 + 99.888889 + 21.273453561 * 2.601044, 3);
   expect(at40).toBeLessThan(at100);
@@ -35,23 +40,30 @@ test('reaches levels for which the plain formula lacks precision', () => {
 
 test('keeps a margin without jitter if minStd is set', () => {
   const even = Array.from({ length: 20 }, (_, seq) => [seq, seq * 100] as const);
-  expect(lastDeadline(create('phi', { minStd: '10ms' }), even)).toBeCloseTo(1900 + 100 + 56.12, 2);
-  expect(lastDeadline(create('phi', {}), even)).toBeCloseTo(2000, 9);
+  expect(feedAndGetLastDeadline(createTestDetector('phi', { minStd: '10ms' }), even)).toBeCloseTo(
+    1900 + 100 + 56.12,
+    2,
+  );
+  expect(feedAndGetLastDeadline(createTestDetector('phi', {}), even)).toBeCloseTo(2000, 9);
 });
 
 test('learns the gap of an outage, which delays the detection of the next crash', () => {
   const heartbeats = Array.from({ length: 50 }, (_, seq) => [seq, seq * 100] as const);
   const after = Array.from({ length: 5 }, (_, i) => [150 + i, 15_000 + i * 100] as const);
-  const phi = create('phi', { minStd: '10ms' });
-  const before = lastDeadline(phi, heartbeats) - 4900;
-  const afterwards = lastDeadline(phi, after) - 15_400;
+  const phi = createTestDetector('phi', { minStd: '10ms' });
+  const before = feedAndGetLastDeadline(phi, heartbeats) - 4900;
+  const afterwards = feedAndGetLastDeadline(phi, after) - 15_400;
   expect(before).toBeLessThan(160);
   expect(afterwards).toBeGreaterThan(5000);
 });
 
 test('uses the interval and a quarter of it until there are two gaps, then the gaps in the window', () => {
   // P(Z > 1) = 0.158655…, so the margin is one deviation
-  const phi = create('phi', { threshold: -Math.log10(0.158_655_253_931_457), window: 2, minStd: '5ms' });
+  const phi = createTestDetector('phi', {
+    threshold: -Math.log10(0.158_655_253_931_457),
+    window: 2,
+    minStd: '5ms',
+  });
   expect(timeoutsAfterGaps(phi, [80, 140, 140])).toEqual(
     closeToEach([100 + 25, 100 + 25, 110 + 30, 140 + 5]),
   );

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { create } from '../harness/dev/testing/heartbeats.ts';
+import { createTestDetector } from '../harness/dev/testing/heartbeats.ts';
 import { timeoutsAfterGaps } from './testdata/timeouts.ts';
 
 test('the timeout is extra + (1 + margin) times the quantile of the window', () => {
-  const quantile = create('quantile', { p: 0.5, margin: 1, extra: '7ms', window: 3 });
+  const quantile = createTestDetector('quantile', { p: 0.5, margin: 1, extra: '7ms', window: 3 });
   // the interval, then the medians 80, 110, 140 and 200
   expect(timeoutsAfterGaps(quantile, [80, 140, 200, 300])).toEqual([207, 167, 227, 287, 407]);
 });
@@ -16,6 +16,6 @@ test.each([
   // the gap of rank ⌈n/2⌉ of all gaps
   ['p2', [70, 70, 80, 80, 90]],
 ])('mode %s estimates the median as %j', (mode, medians) => {
-  const quantile = create('quantile', { mode, p: 0.5, margin: 0, window: 2 });
+  const quantile = createTestDetector('quantile', { mode, p: 0.5, margin: 0, window: 2 });
   expect(timeoutsAfterGaps(quantile, [70, 80, 90, 100, 110]).slice(1)).toEqual(medians);
 });

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { create } from '../harness/dev/testing/heartbeats.ts';
+import { createTestDetector } from '../harness/dev/testing/heartbeats.ts';
 import { timeoutsAfterGaps } from './testdata/timeouts.ts';
 
 /** The margin after each heartbeat. It starts at 50 ms, and moves by 10 ms after every two gaps. */
 function marginsAfter(targets: Record<string, unknown>, gaps: number[]) {
   const noTargets = { detectWithin: '1h', falsePositivesPerHour: 1_000_000, accuracy: '0%' };
-  const sfd = create('sfd', {
+  const sfd = createTestDetector('sfd', {
     window: 1,
     slot: 2,
     margin: '50ms',

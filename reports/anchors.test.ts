@@ -1,19 +1,19 @@
 import { expect, test } from 'vitest';
 import type { Result, ScenarioResult } from '../harness/base/result.ts';
-import { NAMES } from '../harness/dev/testing/names.ts';
-import { rendered } from '../harness/dev/testing/reports.ts';
-import { checked, result } from '../harness/dev/testing/results.ts';
+import { AWKWARD_TEST_NAMES } from '../harness/dev/testing/names.ts';
+import { renderReportFiles } from '../harness/dev/testing/reports.ts';
+import { SAMPLE_RESULT_WITH_CHECKS, SAMPLE_RUN_RESULT } from '../harness/dev/testing/results.ts';
 import { deriveFindings } from '../harness/judge/scoring/findings.ts';
 import { getAnchorLookup } from './anchors.ts';
 import { buildRunReport } from './sections/run.ts';
 
-const [first] = checked.scenarios as [ScenarioResult];
-const scenarios = NAMES.map((name) => ({
+const [first] = SAMPLE_RESULT_WITH_CHECKS.scenarios as [ScenarioResult];
+const scenarios = AWKWARD_TEST_NAMES.map((name) => ({
   ...first,
   id: name,
   title: name,
   name,
-  rows: NAMES.map((label) => ({ ...first.rows[0]!, label })),
+  rows: AWKWARD_TEST_NAMES.map((label) => ({ ...first.rows[0]!, label })),
   checks: first.checks.map((check) => ({ ...check, row: name })),
 }));
 
@@ -21,9 +21,9 @@ test('no two names share an address, and letters of all scripts stay', () => {
   const anchorOf = getAnchorLookup(scenarios);
   const anchors = scenarios.flatMap((scenario) => [
     anchorOf(scenario),
-    ...NAMES.map((name) => anchorOf(scenario, name)),
+    ...AWKWARD_TEST_NAMES.map((name) => anchorOf(scenario, name)),
   ]);
-  expect(new Set(anchors).size).toBe(NAMES.length * (NAMES.length + 1));
+  expect(new Set(anchors).size).toBe(AWKWARD_TEST_NAMES.length * (AWKWARD_TEST_NAMES.length + 1));
   expect(anchors.join('')).not.toMatch(/[\s<>"&%#]/);
   const own = scenarios.map((scenario) => anchorOf(scenario));
   expect(own).toEqual(
@@ -43,12 +43,12 @@ test('plain names keep the addresses that people have stored', () => {
 });
 
 test('every link of the page leads to one element', async () => {
-  const given: Result = { ...result, scenarios };
+  const given: Result = { ...SAMPLE_RUN_RESULT, scenarios };
   const report = buildRunReport({ ...given, findings: deriveFindings(given) });
-  const page = (await rendered(report, ['html']))['report.html']!;
+  const page = (await renderReportFiles(report, ['html']))['report.html']!;
   const ids = [...page.matchAll(/ id="([^"]*)"/g)].map(([, id]) => id);
   const links = [...page.matchAll(/ href="#([^"]*)"/g)].map(([, id]) => id);
   expect(new Set(ids).size).toBe(ids.length);
-  expect(links.length).toBeGreaterThan(NAMES.length);
+  expect(links.length).toBeGreaterThan(AWKWARD_TEST_NAMES.length);
   for (const link of links) expect(ids).toContain(link);
 });

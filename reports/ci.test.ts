@@ -4,8 +4,12 @@ import { describe, expect, test } from 'vitest';
 import { validateXML } from 'xmllint-wasm';
 import { decideCheckOutcome } from '../harness/base/result/outcome.ts';
 import type { CheckResult, InconclusivePolicy, Result } from '../harness/base/result.ts';
-import { rendered } from '../harness/dev/testing/reports.ts';
-import { checked, EVIL, result } from '../harness/dev/testing/results.ts';
+import { renderReportFiles } from '../harness/dev/testing/reports.ts';
+import {
+  MARKUP_INJECTION_STRING,
+  SAMPLE_RESULT_WITH_CHECKS,
+  SAMPLE_RUN_RESULT,
+} from '../harness/dev/testing/results.ts';
 import { listCheckEvidence, listReportedChecks } from './checks.ts';
 import { runEventSchema } from './jsonl.ts';
 import { buildRunReport } from './sections/run.ts';
@@ -13,7 +17,7 @@ import { buildRunReport } from './sections/run.ts';
 const schema = readFileSync(new URL('../harness/dev/testing/junit.xsd', import.meta.url), 'utf8');
 
 async function junitOf(given: Result): Promise<string> {
-  const { 'junit.xml': contents = '' } = await rendered(buildRunReport(given), ['junit']);
+  const { 'junit.xml': contents = '' } = await renderReportFiles(buildRunReport(given), ['junit']);
   const { errors } = await validateXML({ xml: { fileName: 'junit.xml', contents }, schema });
   expect(errors.map(({ message }) => message)).toEqual([]);
   return contents;
@@ -25,13 +29,13 @@ const outcomes = (xml: string): string[] =>
 
 describe('junit', () => {
   test('matches the schema even with hostile names', async () => {
-    const xml = await junitOf(checked);
-    expect(xml).not.toContain(EVIL);
+    const xml = await junitOf(SAMPLE_RESULT_WITH_CHECKS);
+    expect(xml).not.toContain(MARKUP_INJECTION_STRING);
     expect(outcomes(xml).length).toBe(6 + 2 + 1);
   });
 
   test('reports invalid checks as errors, failures with all their evidence, and no empty suite', async () => {
-    const xml = await junitOf(checked);
+    const xml = await junitOf(SAMPLE_RESULT_WITH_CHECKS);
     const suites = xml.split('<testsuite ').slice(1);
     expect(outcomes(suites[0]!)).toEqual([
       'system-out',
@@ -49,7 +53,7 @@ describe('junit', () => {
     expect(suites[0]).toContain(
       '<testcase classname="live.crash" name="fixed timeout=300ms: detection_time{detector:fixed} p(99) &#60; 250ms">',
     );
-    const evidence = listCheckEvidence(listReportedChecks(checked)[0]!);
+    const evidence = listCheckEvidence(listReportedChecks(SAMPLE_RESULT_WITH_CHECKS)[0]!);
     expect(evidence.map(([name]) => name)).toEqual(['measured', 'baseline', 'likely cause', 'reproduce']);
     for (const [, text] of evidence) expect(suites[0]).toContain(text.replaceAll('<', '&#60;'));
     expect(suites[0]).toContain('(scenarios/crash.yaml:12:5)');
@@ -58,7 +62,7 @@ describe('junit', () => {
 
   test('reports inconclusive checks by the policy, and never fails because of a warning', async () => {
     const of = async (inconclusive: InconclusivePolicy): Promise<string | undefined> =>
-      outcomes(await junitOf({ ...checked, inconclusive }))[4];
+      outcomes(await junitOf({ ...SAMPLE_RESULT_WITH_CHECKS, inconclusive }))[4];
     expect([await of('fail'), await of('warn'), await of('pass')]).toEqual([
       'failure',
       'skipped',
@@ -74,9 +78,9 @@ describe('junit', () => {
   });
 
   test('reports failed and interrupted scenarios, and detectors that threw', async () => {
-    const [scenario] = checked.scenarios;
+    const [scenario] = SAMPLE_RESULT_WITH_CHECKS.scenarios;
     const of = async (given: Partial<Result['scenarios'][number]>): Promise<string> =>
-      junitOf({ ...checked, scenarios: [{ ...scenario!, checks: [], ...given }] });
+      junitOf({ ...SAMPLE_RESULT_WITH_CHECKS, scenarios: [{ ...scenario!, checks: [], ...given }] });
     expect(outcomes(await of({ state: 'interrupted' }))).toEqual(['skipped']);
     expect(outcomes(await of({ state: 'failed' }))).toEqual(['error']);
     const broken = await of({ rows: [{ ...scenario!.rows[0]!, error: 'no' }] });
@@ -86,10 +90,10 @@ describe('junit', () => {
 
 describe('github', () => {
   const linesOf = async (given: Result): Promise<string[]> =>
-    (await rendered(buildRunReport(given), ['github']))['stdout']!.split('\n');
+    (await renderReportFiles(buildRunReport(given), ['github']))['stdout']!.split('\n');
 
   test('annotates the line that defines each check', async () => {
-    const lines = await linesOf(checked);
+    const lines = await linesOf(SAMPLE_RESULT_WITH_CHECKS);
     expect(lines.map((line) => /^::(\w+) /.exec(line)?.[1])).toEqual([
       'error',
       'error',
@@ -111,7 +115,7 @@ describe('github', () => {
   });
 
   test('converts paths of a project in a subfolder of the repository', async () => {
-    const { stdout } = await rendered(buildRunReport(checked), ['github'], {
+    const { stdout } = await renderReportFiles(buildRunReport(SAMPLE_RESULT_WITH_CHECKS), ['github'], {
       pathOf: (file) => `packages/a/${file}`,
     });
     expect(stdout).toContain('::error file=packages/a/crash.yaml,title=INVALID');
@@ -119,7 +123,7 @@ describe('github', () => {
   });
 
   test('escapes names that contain commands or properties', async () => {
-    const lines = await linesOf(checked);
+    const lines = await linesOf(SAMPLE_RESULT_WITH_CHECKS);
     const evil = lines.find((line) => line.includes('n1 suspected'))!;
     expect(evil).toMatch(/^::error file=C%3A\\mine%2C yours\\crash.yaml,line=14,col=5,title=/);
     const [, properties, message] = /^::error (.*?)::(.*)$/.exec(evil)!;
@@ -134,12 +138,12 @@ describe('github', () => {
   });
 
   test('lists the annotations above GitHub’s limit in the last one', async () => {
-    const [scenario] = checked.scenarios;
+    const [scenario] = SAMPLE_RESULT_WITH_CHECKS.scenarios;
     const checks = Array.from(
       { length: 25 },
       (_, i): CheckResult => ({ ...scenario!.checks[0]!, condition: `limit ${i}` }),
     );
-    const lines = await linesOf({ ...checked, scenarios: [{ ...scenario!, checks }] });
+    const lines = await linesOf({ ...SAMPLE_RESULT_WITH_CHECKS, scenarios: [{ ...scenario!, checks }] });
     const errors = lines.filter((line) => line.startsWith('::error'));
     expect(errors.length).toBe(10);
     expect(errors[9]).toMatch(
@@ -148,12 +152,12 @@ describe('github', () => {
   });
 
   test('says how much it leaves out of a message that GitHub would cut', async () => {
-    const [scenario] = checked.scenarios;
+    const [scenario] = SAMPLE_RESULT_WITH_CHECKS.scenarios;
     const checks = Array.from(
       { length: 300 },
       (_, i): CheckResult => ({ ...scenario!.checks[0]!, condition: `limit ${i}` }),
     );
-    const lines = await linesOf({ ...checked, scenarios: [{ ...scenario!, checks }] });
+    const lines = await linesOf({ ...SAMPLE_RESULT_WITH_CHECKS, scenarios: [{ ...scenario!, checks }] });
     const last = lines.findLast((line) => line.startsWith('::error'))!;
     const message = last.split('::')[2]!.replaceAll('%0A', '\n');
     expect(message.length).toBeLessThanOrEqual(4096);
@@ -162,15 +166,15 @@ describe('github', () => {
   });
 
   test('prints nothing for a valid run without checks', async () => {
-    const { scenarios } = result;
-    const sound = { ...result, scenarios: [{ ...scenarios[0]!, invalid: [] }] };
-    expect(await rendered(buildRunReport(sound), ['github'])).toMatchObject({ stdout: '' });
+    const { scenarios } = SAMPLE_RUN_RESULT;
+    const sound = { ...SAMPLE_RUN_RESULT, scenarios: [{ ...scenarios[0]!, invalid: [] }] };
+    expect(await renderReportFiles(buildRunReport(sound), ['github'])).toMatchObject({ stdout: '' });
   });
 });
 
 describe('job summary', () => {
   test('has a table of checks with bars, which hostile names cannot break', async () => {
-    const { summary } = await rendered(buildRunReport(checked), ['github']);
+    const { summary } = await renderReportFiles(buildRunReport(SAMPLE_RESULT_WITH_CHECKS), ['github']);
     const table = summary!
       .split('\n\n')
       .find((part) => part.startsWith('| check |'))!
@@ -180,25 +184,27 @@ describe('job summary', () => {
       '| detection\\_time\\{detector:fixed\\} p(99) \\< 250ms in crash | ❌ fail | fixed timeout=300ms | 290 ms | 280 – ? | ████████┃█─── 250 ms | 12 crashes, 1 link-minute |',
     );
     expect(summary).toContain('Checks: 2 failed, 1 invalid, 1 inconclusive, 1 warned, 1 passed');
-    expect(summary).not.toContain(EVIL);
+    expect(summary).not.toContain(MARKUP_INJECTION_STRING);
     expect(summary).toContain('likely cause: the deadline was 300ms after a heartbeat');
   });
 
   test('leaves room for what other commands of the step wrote', async () => {
     const of = async (summaryRoom: number) =>
-      (await rendered(buildRunReport(checked), ['github'], { summaryRoom }))['summary'];
+      (await renderReportFiles(buildRunReport(SAMPLE_RESULT_WITH_CHECKS), ['github'], { summaryRoom }))[
+        'summary'
+      ];
     expect(Buffer.byteLength((await of(6000))!)).toBeLessThanOrEqual(6000);
     expect(await of(100)).toBeUndefined();
   });
 
   test('keeps only the checks if it would exceed GitHub’s limit', async () => {
-    const [scenario] = checked.scenarios;
+    const [scenario] = SAMPLE_RESULT_WITH_CHECKS.scenarios;
     const many = {
-      ...checked,
+      ...SAMPLE_RESULT_WITH_CHECKS,
       scenarios: Array.from({ length: 1500 }, () => ({ ...scenario!, checks: [] })),
     };
-    const long = { ...many, scenarios: [...checked.scenarios, ...many.scenarios] };
-    const { summary } = await rendered(buildRunReport(long), ['github']);
+    const long = { ...many, scenarios: [...SAMPLE_RESULT_WITH_CHECKS.scenarios, ...many.scenarios] };
+    const { summary } = await renderReportFiles(buildRunReport(long), ['github']);
     expect(Buffer.byteLength(summary!)).toBeLessThan(1_000_000);
     expect(summary).toContain('Checks: 2 failed');
     expect(summary).toContain('See summary.md');
@@ -206,7 +212,10 @@ describe('job summary', () => {
 });
 
 test('jsonl: every line matches the schema', async () => {
-  const { stdout } = await rendered(buildRunReport({ ...checked, failure: 'no Toxiproxy' }), ['jsonl']);
+  const { stdout } = await renderReportFiles(
+    buildRunReport({ ...SAMPLE_RESULT_WITH_CHECKS, failure: 'no Toxiproxy' }),
+    ['jsonl'],
+  );
   const lines = stdout!.split('\n').map((line) => runEventSchema.parse(JSON.parse(line)));
   expect(lines.map(({ event }) => event)).toEqual([
     ...Array.from({ length: 3 }, () => 'scenario'),

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Finding } from '../harness/base/result.ts';
-import { checked } from '../harness/dev/testing/results.ts';
+import { SAMPLE_RESULT_WITH_CHECKS } from '../harness/dev/testing/results.ts';
 import { describeFindings } from './findings.ts';
 
 const failed = (scenario: string, candidates: readonly string[]): Finding => ({
@@ -15,7 +15,10 @@ const failed = (scenario: string, candidates: readonly string[]): Finding => ({
 
 test('the same check of many scenarios takes one paragraph', () => {
   const findings = Array.from({ length: 100 }, (_, i) => failed(`s${i}`, ['a', 'b']));
-  const [statement, ...others] = describeFindings({ scenarios: checked.scenarios, findings });
+  const [statement, ...others] = describeFindings({
+    scenarios: SAMPLE_RESULT_WITH_CHECKS.scenarios,
+    findings,
+  });
   expect(others).toEqual([]);
   expect(statement).toMatchObject({
     text: 'FAIL  100 scenarios › a and b: detection_time < 1s  (flatline.config.ts)',
@@ -25,7 +28,7 @@ test('the same check of many scenarios takes one paragraph', () => {
 
 test('a setting that failed only in some of them is not said to have failed in all', () => {
   const findings = [failed('x', ['a']), failed('y', ['a', 'b'])];
-  expect(describeFindings({ scenarios: checked.scenarios, findings })[0]).toMatchObject({
+  expect(describeFindings({ scenarios: SAMPLE_RESULT_WITH_CHECKS.scenarios, findings })[0]).toMatchObject({
     text: 'FAIL  x and y › a and b: detection_time < 1s  (flatline.config.ts)',
     more: 'Measured: a in x: 2 s in x. Note: not every configuration is affected in every scenario.',
   });

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import type { ScenarioResult } from '../harness/base/result.ts';
-import { result } from '../harness/dev/testing/results.ts';
+import { SAMPLE_RUN_RESULT } from '../harness/dev/testing/results.ts';
 import { describeHeartbeatSetup, formatIntervalsInUse, summarizeHeartbeatSetup } from './heartbeat-setup.ts';
 
-const plain = result.scenarios[0]!;
+const plain = SAMPLE_RUN_RESULT.scenarios[0]!;
 
 function withRows(labels: readonly string[], changes: Partial<ScenarioResult>): ScenarioResult {
   const rows = labels.map((label) => ({ ...plain.rows[0]!, label }));

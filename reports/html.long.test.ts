@@ -1,18 +1,24 @@
 import { expect, test } from 'vitest';
 import type { Result, Row, ScenarioResult } from '../harness/base/result.ts';
 import { poissonInterval } from '../harness/base/stats/intervals.ts';
-import { inChromium } from '../harness/dev/testing/browser.ts';
-import { rendered } from '../harness/dev/testing/reports.ts';
-import { checked, EVIL, mistake, result, withCrashes } from '../harness/dev/testing/results.ts';
+import { describeInChromium } from '../harness/dev/testing/browser.ts';
+import { renderReportFiles } from '../harness/dev/testing/reports.ts';
+import {
+  MARKUP_INJECTION_STRING,
+  replaceRowCrashes,
+  SAMPLE_LONGEST_FALSE_POSITIVE,
+  SAMPLE_RESULT_WITH_CHECKS,
+  SAMPLE_RUN_RESULT,
+} from '../harness/dev/testing/results.ts';
 import { deriveFindings } from '../harness/judge/scoring/findings.ts';
 import { buildReportFileNames, createTextBlock, type Report } from './model.ts';
 import { buildRunReport } from './sections/run.ts';
 
 async function htmlOf(given: Result): Promise<string> {
-  return (await rendered(buildRunReport(given), ['html']))['report.html']!;
+  return (await renderReportFiles(buildRunReport(given), ['html']))['report.html']!;
 }
 
-const [scenario] = result.scenarios as [ScenarioResult];
+const [scenario] = SAMPLE_RUN_RESULT.scenarios as [ScenarioResult];
 const [fixed, patient] = scenario.rows as [Row, Row];
 
 /** Ten crashes for each time, in five hours. */
@@ -26,7 +32,7 @@ function rowWith(row: Row, times: readonly number[], falsePositives: number): Ro
     false_positive_rate: { value: falsePositives / 5, low: low / 5, high: high / 5 },
   };
   const crashes = Array.from({ length: 10 }, () => times.map((time) => [time]));
-  return withCrashes({ ...row, metrics }, crashes.flat());
+  return replaceRowCrashes({ ...row, metrics }, crashes.flat());
 }
 
 function withFindings(given: Result): Result {
@@ -35,7 +41,7 @@ function withFindings(given: Result): Result {
 
 /** `patient` is slower than `fixed`, but never wrong. */
 const valid = withFindings({
-  ...result,
+  ...SAMPLE_RUN_RESULT,
   scenarios: [
     { ...scenario, invalid: [], rows: [rowWith(fixed, [210, 290], 70), rowWith(patient, [2900, 3000], 0)] },
   ],
@@ -71,9 +77,9 @@ test('gives no advice on a setting of today if the run is too short to choose on
 });
 
 test('loads nothing from the network and escapes names', async () => {
-  const html = await htmlOf(checked);
+  const html = await htmlOf(SAMPLE_RESULT_WITH_CHECKS);
   expect(html).toContain("default-src 'none'");
-  expect(html).not.toContain(EVIL);
+  expect(html).not.toContain(MARKUP_INJECTION_STRING);
   expect(html.match(/<(img|link|iframe)/)).toBeNull();
   expect(html.match(/<script/g)).toHaveLength(1);
 });
@@ -82,7 +88,7 @@ test('stays small with many settings and scenarios', async () => {
   expect((await htmlOf(withSettings(21, 6))).length).toBeLessThan(250_000);
 });
 
-inChromium((openPage) => {
+describeInChromium((openPage) => {
   const open = async (given: Result, colorScheme: 'light' | 'dark' = 'light') =>
     openPage(await htmlOf(given), colorScheme);
 
@@ -103,7 +109,7 @@ inChromium((openPage) => {
   });
 
   test('names no winner if the run is invalid', async () => {
-    const { page, problems } = await open(result);
+    const { page, problems } = await open(SAMPLE_RUN_RESULT);
     expect(await page.locator('h1').innerText()).toBe(
       'Scenario crash is invalid: a fault was not delivered.',
     );
@@ -112,7 +118,7 @@ inChromium((openPage) => {
   });
 
   test('shows failed checks with their cause, place and command right after the answer', async () => {
-    const { page, problems } = await open(withFindings(checked));
+    const { page, problems } = await open(withFindings(SAMPLE_RESULT_WITH_CHECKS));
     expect(await page.locator('h2').first().innerText()).toBe('Checks that did not pass');
     const failed = page.locator('.checks details.fail').first();
     expect(await failed.innerText()).toMatch(
@@ -154,8 +160,16 @@ inChromium((openPage) => {
 
   test('fits a phone without horizontal scrolling', async () => {
     const [first, ...rows] = scenario.rows as [Row, ...Row[]];
-    const wrong = { ...scenario, invalid: [], rows: [{ ...first, longest: mistake }, ...rows] };
-    const explained = withFindings({ ...result, scenarios: [wrong], report: 'npx flatline report x' });
+    const wrong = {
+      ...scenario,
+      invalid: [],
+      rows: [{ ...first, longest: SAMPLE_LONGEST_FALSE_POSITIVE }, ...rows],
+    };
+    const explained = withFindings({
+      ...SAMPLE_RUN_RESULT,
+      scenarios: [wrong],
+      report: 'npx flatline report x',
+    });
     const writes = { failed: [7300], unended: [7300], faults: 4, lost: 0 };
     const written = { ...first, label: 'redis-sentinel', figures: { ...first.figures, writes } };
     const model = { ...first, label: 'system:redis-sentinel', modelOf: 'redis-sentinel' };
@@ -163,7 +177,14 @@ inChromium((openPage) => {
       ...valid,
       scenarios: [{ ...scenario, cluster: 'real', invalid: [], rows: [written, model] }],
     });
-    for (const given of [valid, result, withFindings(checked), withSettings(30, 9), explained, real]) {
+    for (const given of [
+      valid,
+      SAMPLE_RUN_RESULT,
+      withFindings(SAMPLE_RESULT_WITH_CHECKS),
+      withSettings(30, 9),
+      explained,
+      real,
+    ]) {
       const { page } = await open(given);
       if (given === real)
         expect(await page.locator('.trades tbody th').allInnerTexts()).toContain('model of redis-sentinel');
@@ -184,9 +205,12 @@ inChromium((openPage) => {
 
   test('works without crashes and false positives', async () => {
     const metrics = { false_positives: { value: 0 } };
-    const rows = scenario.rows.map((row) => withCrashes({ ...row, metrics }, []));
+    const rows = scenario.rows.map((row) => replaceRowCrashes({ ...row, metrics }, []));
     const { page, problems } = await open(
-      withFindings({ ...result, scenarios: [{ ...scenario, invalid: [], rows, links: [], delivery: [] }] }),
+      withFindings({
+        ...SAMPLE_RUN_RESULT,
+        scenarios: [{ ...scenario, invalid: [], rows, links: [], delivery: [] }],
+      }),
     );
     expect(await page.locator('h1').count()).toBe(1);
     expect(problems).toEqual([]);
@@ -200,19 +224,22 @@ inChromium((openPage) => {
     };
     const report: Report = {
       title: 'Something else',
-      facts: [['machine', EVIL]],
+      facts: [['machine', MARKUP_INJECTION_STRING]],
       files: buildReportFileNames('other'),
       result: {},
       sections: [
         {
           heading: 'Costs',
-          blocks: [createTextBlock(EVIL), { kind: 'chart', title: 'Time', spec: () => spec }],
+          blocks: [
+            createTextBlock(MARKUP_INJECTION_STRING),
+            { kind: 'chart', title: 'Time', spec: () => spec },
+          ],
         },
       ],
     };
-    const html = (await rendered(report, ['html']))['other.html']!;
+    const html = (await renderReportFiles(report, ['html']))['other.html']!;
     const { page, problems } = await openPage(html);
-    expect(await page.locator('section p').innerText()).toBe(EVIL);
+    expect(await page.locator('section p').innerText()).toBe(MARKUP_INJECTION_STRING);
     expect(await page.getByRole('img', { name: 'Time' }).locator('svg').isVisible()).toBe(true);
     expect(problems).toEqual([]);
   });
@@ -238,7 +265,7 @@ inChromium((openPage) => {
         { heading: 'How this was decided', more: true, blocks: [createTextBlock('By replay.')] },
       ],
     };
-    const { page } = await openPage((await rendered(report, ['html']))['other.html']!);
+    const { page } = await openPage((await renderReportFiles(report, ['html']))['other.html']!);
     const widthOf = async () => (await page.locator('figure svg:visible').boundingBox())!.width;
     expect(await widthOf()).toBeGreaterThan(1000);
     await page.setViewportSize({ width: 390, height: 800 });

@@ -35,7 +35,7 @@ export interface LetterRenderOptions {
 export function renderWeeklyLetter(result: WeeklyLetterResult, style: LetterRenderOptions): string {
   const { week, before, from, until, folder } = result;
   const date = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'long', timeZone: style.timeZone });
-  // `formatRange` inserts thin spaces, which some fonts lack.
+  // `formatStrykerRange` inserts thin spaces, which some fonts lack.
   const title = `Heartbeats, ${date.formatRange(from, until).replace(/\s/g, ' ')}:`;
   if (!week)
     return `${title} nothing was recorded. Check that flatline watch is running and recording to ${inlineCode(folder)}.\n`;

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import type { Row, ScenarioResult } from '../harness/base/result.ts';
-import { result } from '../harness/dev/testing/results.ts';
+import { SAMPLE_RUN_RESULT } from '../harness/dev/testing/results.ts';
 import { buildLongerRunCommand, estimateSimulationTime } from './next-run.ts';
 
-const [scenario] = result.scenarios as [ScenarioResult];
+const [scenario] = SAMPLE_RUN_RESULT.scenarios as [ScenarioResult];
 const HOUR = 3_600_000;
 
 /** @param labels of all settings, and those that are left */
@@ -65,8 +65,12 @@ test('the time comes from this run, or from what a live run measured', () => {
   const phases = [{ name: 'all', from: 10_000, until: 40_000, score: true }];
   const singleScenario = { ...scenario, phases, length: 40_000, trialCount: { planned: 3, completed: 3 } };
   const simulated = { ...singleScenario, cluster: 'simulated' as const };
-  const time = (given: Partial<typeof result>, of: ScenarioResult): number | undefined =>
-    estimateSimulationTime({ ...result, tookMs: 1000, scenarios: [of], ...given }, [of], 30 * 60_000);
+  const time = (given: Partial<typeof SAMPLE_RUN_RESULT>, of: ScenarioResult): number | undefined =>
+    estimateSimulationTime(
+      { ...SAMPLE_RUN_RESULT, tookMs: 1000, scenarios: [of], ...given },
+      [of],
+      30 * 60_000,
+    );
   expect(time({}, simulated)).toBe(20_000);
   expect(time({ simulationSpeed: 100 }, singleScenario)).toBe(24_000);
   expect(time({}, singleScenario)).toBeUndefined();

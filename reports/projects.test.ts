@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import type { Result } from '../harness/base/result.ts';
-import { rendered } from '../harness/dev/testing/reports.ts';
-import { result } from '../harness/dev/testing/results.ts';
+import { renderReportFiles } from '../harness/dev/testing/reports.ts';
+import { SAMPLE_RUN_RESULT } from '../harness/dev/testing/results.ts';
 import { buildRunReport } from './sections/run.ts';
 
 test('every report distinguishes the same scenario in two projects or with two seeds', async () => {
-  const [one] = result.scenarios as [Result['scenarios'][number]];
+  const [one] = SAMPLE_RUN_RESULT.scenarios as [Result['scenarios'][number]];
   const simulated = {
     id: 'v.crash.s7',
     title: 'v › crash, seed 7',
@@ -16,21 +16,21 @@ test('every report distinguishes the same scenario in two projects or with two s
   const engine = { name: 'models of links', origin: 'virtual time' };
   const part = {
     id: 'x',
-    startedAt: result.startedAt,
+    startedAt: SAMPLE_RUN_RESULT.startedAt,
     tookMs: 1,
-    machine: { ...result.machine, cpu: 'Other CPU' },
+    machine: { ...SAMPLE_RUN_RESULT.machine, cpu: 'Other CPU' },
   };
-  const pooled = result.pooled.flatMap((all) => [
+  const pooled = SAMPLE_RUN_RESULT.pooled.flatMap((all) => [
     all,
     { ...all, project: 'v', cluster: 'simulated' as const },
   ]);
   const both: Result = {
-    ...result,
+    ...SAMPLE_RUN_RESULT,
     scenarios: [one, { ...one, ...simulated, engine }],
     parts: [part],
     pooled,
   };
-  const files = await rendered(buildRunReport(both), ['terminal', 'markdown', 'csv', 'html'], {
+  const files = await renderReportFiles(buildRunReport(both), ['terminal', 'markdown', 'csv', 'html'], {
     verbose: true,
   });
   expect(files['stdout']).toMatch(/^v › crash, seed 7$/m);

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { WrapperParams } from '../../harness/base/detector.ts';
-import { create } from '../../harness/dev/testing/heartbeats.ts';
+import { createTestDetector } from '../../harness/dev/testing/heartbeats.ts';
 import { fc, prop } from '../../harness/dev/testing/scenarios.ts';
 import { detectors } from '../index.ts';
 import { detectorWrappers } from './index.ts';
@@ -39,8 +39,8 @@ describe('check', () => {
     'suspects from the first check after the deadline until the next heartbeat',
     (list, tenth, [name, params]) => {
       const period = 70;
-      const bare = create(name as string, params as Record<string, unknown>);
-      const checked = create(
+      const bare = createTestDetector(name as string, params as Record<string, unknown>);
+      const checked = createTestDetector(
         name as string,
         { ...(params as Record<string, unknown>), check: `${period}ms` },
         100,
@@ -72,7 +72,7 @@ describe('check', () => {
 
   test('delays suspicion by up to one period, depending on the phase', () => {
     const silence = (phase: number): number =>
-      create('fixed', { timeout: '500ms', check: '1s' }, 100, phase).heartbeat(0, 0, 0);
+      createTestDetector('fixed', { timeout: '500ms', check: '1s' }, 100, phase).heartbeat(0, 0, 0);
     expect([0, 0.25, 0.5, 0.75].map(silence)).toEqual([1000, 750, 500, 1250]);
   });
 });
@@ -82,7 +82,7 @@ describe('samples', () => {
     Array.from({ length: count }, (_, i) => [i, from + i * 100]);
 
   const silenceAfterOutage = (name: string, samples: string): number => {
-    const detector = create(name, { samples });
+    const detector = createTestDetector(name, { samples });
     let deadline = 0;
     for (const [seq, at] of [...regular(50), ...regular(20, 25_000)])
       deadline = detector.heartbeat(at, seq + (at >= 25_000 ? 250 : 0), at) - at;
@@ -93,8 +93,8 @@ describe('samples', () => {
     'hides a suspected gap from %s',
     (name) => {
       const params = name === 'hazelcast' ? { pause: '1s', minStd: '10ms', firstEstimate: '100ms' } : {};
-      const guarded = create(name, { ...params, samples: 'skip-if-suspected' });
-      const spared = create(name, params);
+      const guarded = createTestDetector(name, { ...params, samples: 'skip-if-suspected' });
+      const spared = createTestDetector(name, params);
       for (const [seq, at] of regular(50)) {
         guarded.heartbeat(at, seq, at);
         spared.heartbeat(at, seq, at);
@@ -124,7 +124,7 @@ describe('samples', () => {
     ),
   )('a burst after an outage does not change the expected arrivals of %s (%s)', (name, samples) => {
     const params = name === 'kappa' ? {} : { alpha: '100ms' };
-    const detector = create(name, { ...params, samples });
+    const detector = createTestDetector(name, { ...params, samples });
     let silence = 0;
     for (let seq = 0; seq < 300; seq++) {
       // forty heartbeats are delayed and arrive at the same time
@@ -138,7 +138,7 @@ describe('samples', () => {
   test.each(['150ms', '250ms', '300ms', '1050ms'])(
     'clamping gaps to %s keeps the expected arrivals',
     (limit) => {
-      const chen = create('chen', { alpha: '100ms', samples: `clamp:${limit}` });
+      const chen = createTestDetector('chen', { alpha: '100ms', samples: `clamp:${limit}` });
       for (let seq = 0; seq < 2000; seq++) {
         if (seq % 100 >= 88) continue;
         const at = seq * 100;
@@ -148,7 +148,7 @@ describe('samples', () => {
   );
 
   test('shifts expected arrivals by the removed gap', () => {
-    const chen = create('chen', { alpha: '50ms', samples: 'drop-above:500ms' });
+    const chen = createTestDetector('chen', { alpha: '50ms', samples: 'drop-above:500ms' });
     for (const [seq, at] of regular(20)) chen.heartbeat(at, seq, at);
     // the sender pauses for a second and continues late
     expect(chen.heartbeat(2950, 29, 2950)).toBeCloseTo(2950 + 150, 6);
@@ -158,7 +158,7 @@ describe('samples', () => {
 
 describe('health', () => {
   test('missed heartbeats and false positives lengthen the timeout, heartbeats in time shorten it', () => {
-    const detector = create('fixed', { timeout: '150ms', health: 3 });
+    const detector = createTestDetector('fixed', { timeout: '150ms', health: 3 });
     const silences = [0, 100, 400, 500, 600, 700, 2000].map(
       (at) => detector.heartbeat(at, at / 100, at) - at,
     );
@@ -168,14 +168,14 @@ describe('health', () => {
 });
 
 test('health: a pause of the observer lengthens the timeout', () => {
-  const detector = create('fixed', { timeout: '150ms', health: 3 });
+  const detector = createTestDetector('fixed', { timeout: '150ms', health: 3 });
   detector.heartbeat(0, 0, 0);
   expect(detector.stalled!(20, 120)).toBe(300);
 });
 
 describe('bounds', () => {
   prop.prop([gaps])('keeps every timeout between minTimeout and maxTimeout', (list) => {
-    const detector = create('phi', { minTimeout: '120ms', maxTimeout: '300ms' });
+    const detector = createTestDetector('phi', { minTimeout: '120ms', maxTimeout: '300ms' });
     let at = 0;
     for (const [seq, gap] of list.entries()) {
       at += gap;
@@ -188,7 +188,7 @@ describe('bounds', () => {
 
 describe('pauseGuard', () => {
   test('suspects no further peers for the length of the guard after a longer pause', () => {
-    const detector = create('fixed', { timeout: '150ms', pauseGuard: '200ms' });
+    const detector = createTestDetector('fixed', { timeout: '150ms', pauseGuard: '200ms' });
     expect(detector.heartbeat(0, 0, 0)).toBe(150);
     expect(detector.stalled!(100, 600)).toBe(800);
     expect(detector.heartbeat(610, 6, 600)).toBe(800);
@@ -196,7 +196,7 @@ describe('pauseGuard', () => {
   });
 
   test('ignores a pause shorter than the guard', () => {
-    const detector = create('fixed', { timeout: '150ms', pauseGuard: '200ms' });
+    const detector = createTestDetector('fixed', { timeout: '150ms', pauseGuard: '200ms' });
     detector.heartbeat(0, 0, 0);
     expect(detector.stalled!(100, 300)).toBe(150);
   });
@@ -206,8 +206,8 @@ describe('cutoff', () => {
   prop.prop([fc.array(fc.integer({ min: 0, max: 4 }), { minLength: 1, maxLength: 30 })])(
     'ignores heartbeats with a longer delay',
     (late) => {
-      const cut = create('chen', { alpha: '30ms', window: 3, cutoff: '20ms' });
-      const spared = create('chen', { alpha: '30ms', window: 3 });
+      const cut = createTestDetector('chen', { alpha: '30ms', window: 3, cutoff: '20ms' });
+      const spared = createTestDetector('chen', { alpha: '30ms', window: 3 });
       let deadline: number | undefined;
       for (const [seq, tens] of late.entries()) {
         const sentAt = 100 * seq;
@@ -219,14 +219,14 @@ describe('cutoff', () => {
   );
 
   test('keeps the deadline after a pause when it ignores a heartbeat', () => {
-    const detector = create('fixed', { timeout: '150ms', pauseGuard: '200ms', cutoff: '20ms' });
+    const detector = createTestDetector('fixed', { timeout: '150ms', pauseGuard: '200ms', cutoff: '20ms' });
     expect(detector.heartbeat(0, 0, 0)).toBe(150);
     expect(detector.stalled!(100, 600)).toBe(800);
     expect(detector.heartbeat(610, 1, 100)).toBe(800);
   });
 
   test('keeps suspecting after a pause if it has accepted no heartbeat', () => {
-    const detector = create('fixed', { timeout: '150ms', pauseGuard: '200ms', cutoff: '20ms' });
+    const detector = createTestDetector('fixed', { timeout: '150ms', pauseGuard: '200ms', cutoff: '20ms' });
     expect(detector.heartbeat(50, 0, 0)).toBe(50);
     expect(detector.stalled!(100, 600)).toBe(600);
     expect(detector.heartbeat(650, 1, 100)).toBe(650);
@@ -234,7 +234,7 @@ describe('cutoff', () => {
 });
 
 describe('answerTimeout', () => {
-  const limited = () => create('fixed', { timeout: '250ms', answerTimeout: '50ms' });
+  const limited = () => createTestDetector('fixed', { timeout: '250ms', answerTimeout: '50ms' });
 
   test('an answer that takes longer is none', () => {
     const detector = limited();

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import * as z from 'zod';
 import { detectorWrappers } from '../../detectors/wrappers/index.ts';
-import { CLEAN, create, LOSSY } from '../dev/testing/heartbeats.ts';
+import { CLEAN_HEARTBEATS, createTestDetector, LOSSY_HEARTBEATS } from '../dev/testing/heartbeats.ts';
 import { defineDetector, withWrapperParams } from './detector.ts';
 
 const description = { title: 'test', cite: 'nowhere', rule: 'none', grid: () => ({}) };
 
 test('finds the deadline of a detector that only knows its suspicion level', () => {
-  const exact = create('phi', { threshold: 8 });
+  const exact = createTestDetector('phi', { threshold: 8 });
   const byLevel = defineDetector({
     ...description,
     name: 'by-level',
@@ -15,7 +15,7 @@ test('finds the deadline of a detector that only knows its suspicion level', () 
     level: {
       threshold: ({ threshold }) => threshold,
       create: () => {
-        const inner = create('phi', { threshold: 8 });
+        const inner = createTestDetector('phi', { threshold: 8 });
         return {
           heartbeat: (at, seq, sentAt) => void inner.heartbeat(at, seq, sentAt),
           suspicion: (now) => inner.suspicion!(now),
@@ -23,7 +23,10 @@ test('finds the deadline of a detector that only knows its suspicion level', () 
       },
     },
   }).create({ threshold: 8 }, { interval: 100 });
-  for (const [seq, at] of [...CLEAN, ...LOSSY.map(([s, t]) => [s + 10, t + 1000] as const)]) {
+  for (const [seq, at] of [
+    ...CLEAN_HEARTBEATS,
+    ...LOSSY_HEARTBEATS.map(([s, t]) => [s + 10, t + 1000] as const),
+  ]) {
     expect(Math.abs(byLevel.heartbeat(at, seq, 0) - exact.heartbeat(at, seq, 0))).toBeLessThan(0.002);
   }
 });

@@ -18,9 +18,9 @@ import subsetFont from 'subset-font';
 import { FONT_WEIGHTS, readFullInterFont } from '../../reports/figures/font.ts';
 import { buildCatalogue } from '../app/cli/catalogue.ts';
 import { packageRoot } from '../base/util/host.ts';
-import { formatLicences, readInstalledLibrary, readLibrary } from './libraries.ts';
-import { bundlePackages } from './packages.ts';
-import { referenceFiles } from './reference/index.ts';
+import { formatLicences, readInstalledLibrary, readLibraryManifest } from './libraries.ts';
+import { bundleLibraries } from './packages.ts';
+import { generateReferenceFiles } from './reference/index.ts';
 import { formatSbom } from './sbom.ts';
 
 const root = packageRoot();
@@ -44,7 +44,7 @@ const FONT_CHARACTERS = [
   .join('');
 
 if (process.argv[2] === 'docs') {
-  for (const [path, text] of Object.entries(await referenceFiles())) {
+  for (const [path, text] of Object.entries(await generateReferenceFiles())) {
     mkdirSync(dirname(join(root, path)), { recursive: true });
     writeFileSync(join(root, path), text);
   }
@@ -64,11 +64,11 @@ if (process.argv[2] === 'docs') {
     peerDependencies: Record<string, string>;
   };
   logProgress('bundling the packages that it uses');
-  const bundled = await bundlePackages(dist, Object.keys({ ...dependencies, ...peerDependencies }));
+  const bundled = await bundleLibraries(dist, Object.keys({ ...dependencies, ...peerDependencies }));
   writeFileSync(join(dist, 'packages', 'LICENSES'), formatLicences(bundled));
   const font = readInstalledLibrary('@expo-google-fonts/inter');
   const sbom = formatSbom({
-    flatline: readLibrary(root),
+    flatline: readLibraryManifest(root),
     bundled: [...bundled, font],
     installed: Object.keys(dependencies).map(readInstalledLibrary),
     bundler: readInstalledLibrary('rolldown'),

@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageRoot } from '../base/util/host.ts';
-import { withPart } from './generated-part.ts';
+import { replaceGeneratedSection } from './generated-part.ts';
 
 /** The source page (and section) of each claim, in the order of the table. */
 const CLAIMS: readonly (readonly [about: string, page: string, heading?: string])[] = [
@@ -20,14 +20,14 @@ const CLAIMS: readonly (readonly [about: string, page: string, heading?: string]
 const readDocsPage = (path: string): string => readFileSync(join(packageRoot(), 'docs', path), 'utf8');
 
 /** Returns the text of docs/evidence.md with an up-to-date table of claims. */
-export function evidencePage(): string {
+export function renderEvidencePage(): string {
   const rows = CLAIMS.map(([about, page, heading]) => {
     const text = readDocsPage(`evidence/${page}`);
     const [, claim] = /\*\*([^*]+)\*\*/.exec(heading ? text.slice(text.indexOf(`\n## ${heading}\n`)) : text)!;
     const anchor = heading ? `#${heading.toLowerCase()}` : '';
     return `| ${about} | ${claim!.replaceAll('\n', ' ')} | [tables](evidence/${page}${anchor}) |`;
   });
-  return withPart(
+  return replaceGeneratedSection(
     readDocsPage('evidence.md'),
     'npm run docs',
     ['| subject | result | |', '|---|---|---|', ...rows].join('\n'),

@@ -2,7 +2,7 @@
  * Replaces the generated section of a Markdown page, between the `<!-- written by COMMAND -->` and `<!--
  * until here -->` markers. The rest of the page is maintained by hand.
  */
-export function withPart(page: string, command: string, part: string): string {
+export function replaceGeneratedSection(page: string, command: string, part: string): string {
   const begin = `<!-- written by ${command} -->`;
   const end = '<!-- until here -->';
   const beginIndex = page.indexOf(begin);

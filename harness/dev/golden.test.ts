@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { Result } from '../base/result.ts';
 import type { CurveResult } from '../judge/tuning/result.ts';
 import { flatline } from './testing/cli.ts';
-import { temporaryFolder } from './testing/projects.ts';
+import { createTestFolder } from './testing/projects.ts';
 
 const DETECTORS = ['-d', 'fixed:timeout=300ms', 'chen:alpha=200ms', 'phi:threshold=8'];
 
@@ -12,7 +12,7 @@ test('simulated runs', async () => {
   const { stdout } = await flatline(
     ['run', ...scenarios, '--simulate', '--seed', '42', ...DETECTORS, '--json'],
     {
-      cwd: temporaryFolder(),
+      cwd: createTestFolder(),
     },
   );
   const { scenarios: results } = JSON.parse(stdout) as Result;
@@ -45,7 +45,7 @@ test('simulated runs', async () => {
 });
 
 test('a trade-off curve', async () => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const network = ['--delay', 'lognormal:median=20ms,sigma=0.5', '--loss', '1%', '--count', '50000'];
   await flatline(['trace', 'generate', ...network, '--seed', '3', '-o', 'a.fltrace'], { cwd });
   const { stdout } = await flatline(

@@ -8,7 +8,7 @@ import { dirname, join, posix } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
 import { packageRoot } from '../base/util/host.ts';
-import { temporaryFolder } from './testing/projects.ts';
+import { createTestFolder } from './testing/projects.ts';
 import { listImports, readSourceFiles } from './testing/source-files.ts';
 
 /** From top to bottom. A layer imports only the layers below it. */
@@ -74,7 +74,7 @@ const importers = firstOfEach(paths, (path) => `${findLayer(path)} ${path.split(
 
 /** Lints a temporary project with our biome.json and these files. Returns `path:line` of each violation. */
 async function lint(rule, files) {
-  const project = temporaryFolder();
+  const project = createTestFolder();
   const config = JSON.parse(readFileSync(join(packageRoot(), 'biome.json'), 'utf8'));
   const withConfig = { ...files, 'biome.json': JSON.stringify({ ...config, vcs: { enabled: false } }) };
   for (const [path, text] of Object.entries(withConfig)) {

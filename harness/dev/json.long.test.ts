@@ -1,9 +1,9 @@
 /** docs/json.md names every field that tune and explain print. */
 import { expect, test } from 'vitest';
 import { flatline } from './testing/cli.ts';
-import { argumentsOf, guideFolder, guideText } from './testing/guides.ts';
+import { createGuideProject, readGuideText, splitShellArguments } from './testing/guides.ts';
 
-const [common, ...sections] = guideText('docs/json.md').split(/^## /m);
+const [common, ...sections] = readGuideText('docs/json.md').split(/^## /m);
 const figures = sections.find((section) => section.startsWith('Metrics of'));
 /** The fields of these are documented too. */
 const NESTED = [
@@ -50,9 +50,9 @@ test.each([
   ['explanation', 'explain day.fltrace -d fixed:timeout=2s'],
   ...['etcd', 'phi', 'partition', 'swim', 'detection_time'].map((name) => ['about', `explain ${name}`]),
 ])('flatline-%s/1: %s', async (name, command) => {
-  const cwd = guideFolder('docs/timeout.md');
-  if (command!.includes('day.fltrace')) await flatline(argumentsOf(GENERATE), { cwd });
-  const answer = JSON.parse((await flatline([...argumentsOf(command!), '--json'], { cwd })).stdout);
+  const cwd = createGuideProject('docs/timeout.md');
+  if (command!.includes('day.fltrace')) await flatline(splitShellArguments(GENERATE), { cwd });
+  const answer = JSON.parse((await flatline([...splitShellArguments(command!), '--json'], { cwd })).stdout);
   expect(answer.schema).toBe(`flatline-${name}/1`);
   const documented = `${common}${figures}${sections.find((section) => section.startsWith(answer.schema))}`;
   expect([...new Set(fieldsOf(answer))].filter((field) => !documented.includes(`\`${field}\``))).toEqual([]);

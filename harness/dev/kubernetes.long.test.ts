@@ -6,7 +6,7 @@ import { execa } from 'execa';
 import { afterAll, expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { packageRoot } from '../base/util/host.ts';
-import { temporaryFolder } from './testing/projects.ts';
+import { createTestFolder } from './testing/projects.ts';
 
 const folder = join(packageRoot(), 'docker', 'kubernetes');
 const python = mkdtempSync(join(tmpdir(), 'flatline-python-'));
@@ -29,11 +29,11 @@ test.skipIf(exitCode !== 0).each(readdirSync(folder))('%s', async (name) => {
 });
 
 test('shards make one run, also if a pod was started again', async () => {
-  const bin = temporaryFolder();
+  const bin = createTestFolder();
   const source = join(packageRoot(), 'harness', 'app', 'cli', 'bin.ts');
   const script = `#!/bin/sh\nexec '${process.execPath}' --conditions=flatline-source '${source}' "$@"\n`;
   writeFileSync(join(bin, 'flatline'), script, { mode: 0o755 });
-  const runs = temporaryFolder();
+  const runs = createTestFolder();
   const start = async (name: string, index?: string) => {
     const jobs = parseAllDocuments(readFileSync(join(folder, name), 'utf8')).map((document) =>
       document.toJS(),

@@ -3,7 +3,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { packageRoot } from '../base/util/host.ts';
-import { guideText, markdownFiles } from './testing/guides.ts';
+import { ALL_MARKDOWN_PATHS, readGuideText } from './testing/guides.ts';
 
 /** Each paraphrase, with the term to use instead. */
 const PARAPHRASES = [
@@ -43,7 +43,7 @@ test('a paraphrase is found in a message, but not in a comment', () => {
 
 test('the manual and the messages use the standard terms', () => {
   // the tutorial introduces each term in everyday words first
-  const manual = markdownFiles.filter((path) => !path.startsWith('docs/learn/'));
+  const manual = ALL_MARKDOWN_PATHS.filter((path) => !path.startsWith('docs/learn/'));
   const sources = ['harness', 'reports', 'detectors', 'scenarios'].flatMap(sourcesIn);
-  expect([...manual, ...sources].flatMap((path) => findParaphrases(path, guideText(path)))).toEqual([]);
+  expect([...manual, ...sources].flatMap((path) => findParaphrases(path, readGuideText(path)))).toEqual([]);
 });

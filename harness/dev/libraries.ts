@@ -7,7 +7,7 @@ import { packageRoot } from '../base/util/host.ts';
  * Matches the path of a file under node_modules. The whole match is the library's directory, and group 1 is
  * its name.
  */
-export const LIBRARY_PATH: RegExp = /^.*[\\/]node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/]+)/;
+export const NODE_MODULES_PATH_PATTERN: RegExp = /^.*[\\/]node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/]+)/;
 
 /**
  * Libraries whose published code embeds copies of other libraries, which a bundler cannot see. The embedded
@@ -35,7 +35,7 @@ interface LibraryManifest {
   readonly licenses?: readonly { readonly type: string }[];
 }
 
-export function readLibrary(directory: string): NpmPackage {
+export function readLibraryManifest(directory: string): NpmPackage {
   const manifest = JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8')) as LibraryManifest;
   const { name, version } = manifest;
   const licence = manifest.license ?? manifest.licenses?.map(({ type }) => type).join(' OR ');
@@ -44,16 +44,16 @@ export function readLibrary(directory: string): NpmPackage {
 }
 
 export function readInstalledLibrary(name: string): NpmPackage {
-  return readLibrary(join(packageRoot(), 'node_modules', name));
+  return readLibraryManifest(join(packageRoot(), 'node_modules', name));
 }
 
 /**
  * Returns the libraries whose code is in `files`, sorted by name. A library used in two versions appears
  * twice.
  */
-export function findLibraries(files: readonly string[]): NpmPackage[] {
-  const directories = new Set(files.flatMap((file) => LIBRARY_PATH.exec(file)?.[0] ?? []));
-  const imported = [...directories].map(readLibrary);
+export function findLibrariesOfFiles(files: readonly string[]): NpmPackage[] {
+  const directories = new Set(files.flatMap((file) => NODE_MODULES_PATH_PATTERN.exec(file)?.[0] ?? []));
+  const imported = [...directories].map(readLibraryManifest);
   const inlined = imported.flatMap(({ name }) => INLINED_LIBRARIES[name] ?? []).map(readInstalledLibrary);
   const libraries = [...imported, ...inlined];
   const byRelease = new Map(libraries.map((library) => [formatRelease(library), library]));

@@ -9,7 +9,7 @@ import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { rolldown } from 'rolldown';
 import { minifySync } from 'rolldown/utils';
-import { findLibraries, LIBRARY_PATH, type NpmPackage } from './libraries.ts';
+import { findLibrariesOfFiles, NODE_MODULES_PATH_PATTERN, type NpmPackage } from './libraries.ts';
 
 /**
  * Bundles and minifies the libraries that the compiled files import, in chunks that load on first use.
@@ -17,7 +17,7 @@ import { findLibraries, LIBRARY_PATH, type NpmPackage } from './libraries.ts';
  * templates by relative path.
  * @returns the libraries whose code was bundled
  */
-export async function bundlePackages(dist: string, installed: readonly string[]): Promise<NpmPackage[]> {
+export async function bundleLibraries(dist: string, installed: readonly string[]): Promise<NpmPackage[]> {
   const compiled = readdirSync(dist, { recursive: true })
     .map(String)
     .filter((path) => path.endsWith('.js'));
@@ -29,7 +29,7 @@ export async function bundlePackages(dist: string, installed: readonly string[])
       {
         name: 'keep-files-apart',
         resolveId: (id, importer) =>
-          importer && !LIBRARY_PATH.test(importer) && id.startsWith('.')
+          importer && !NODE_MODULES_PATH_PATTERN.test(importer) && id.startsWith('.')
             ? { id, external: 'relative' }
             : undefined,
       },
@@ -38,14 +38,14 @@ export async function bundlePackages(dist: string, installed: readonly string[])
   const { output } = await bundle.write({
     dir: dist,
     comments: false,
-    codeSplitting: { groups: [{ name: 'package', test: LIBRARY_PATH, entriesAware: true }] },
+    codeSplitting: { groups: [{ name: 'package', test: NODE_MODULES_PATH_PATTERN, entriesAware: true }] },
     // Name each chunk after its last module's package, which imports the other packages in the chunk.
     chunkFileNames: ({ name, moduleIds }) =>
-      `packages/${LIBRARY_PATH.exec(moduleIds.at(-1) ?? '')?.[1] ?? name}.js`,
+      `packages/${NODE_MODULES_PATH_PATTERN.exec(moduleIds.at(-1) ?? '')?.[1] ?? name}.js`,
   });
   await bundle.close();
   const chunks = output.filter((file) => file.type === 'chunk');
   for (const { fileName, code } of chunks.filter(({ isEntry }) => !isEntry))
     writeFileSync(join(dist, fileName), minifySync(fileName, code, { module: true }).code);
-  return findLibraries(chunks.flatMap(({ moduleIds }) => moduleIds));
+  return findLibrariesOfFiles(chunks.flatMap(({ moduleIds }) => moduleIds));
 }

@@ -17,7 +17,7 @@ interface PatternTrialOptions {
  * Yields simulated trials one at a time, because the trials of a large cluster use a lot of memory.
  * @param pattern a protocol spec as in a scenario, such as `ring:successors=2`
  */
-export async function* eachTrial(
+export async function* streamPatternTrials(
   pattern: string,
   input: ScenarioInput,
   { trials, seed = 42, name = pattern }: PatternTrialOptions,
@@ -33,18 +33,18 @@ export async function* eachTrial(
     yield await simulateTrial(planned.planOf(index), { stopped: () => false, reached: () => undefined });
 }
 
-export async function patternTrials(
+export async function simulatePatternTrials(
   pattern: string,
   input: ScenarioInput,
   setup: PatternTrialOptions,
 ): Promise<RecordedTrial[]> {
   const recorded: RecordedTrial[] = [];
-  for await (const trial of eachTrial(pattern, input, setup)) recorded.push(trial);
+  for await (const trial of streamPatternTrials(pattern, input, setup)) recorded.push(trial);
   return recorded;
 }
 
 /** The moment at which an observer changed its opinion of a peer. */
-export interface Change {
+export interface PatternOpinionChange {
   readonly at: Ms;
   /** Time since the first fault of the trial began. */
   readonly after: Ms;
@@ -54,7 +54,7 @@ export interface Change {
 }
 
 /** Returns all opinion changes in a trial, sorted by time. */
-export function changesIn({ observations, faultRecords }: RecordedTrial): Change[] {
+export function listOpinionChanges({ observations, faultRecords }: RecordedTrial): PatternOpinionChange[] {
   const firstFaultAt = faultRecords[0]?.began[0] ?? 0;
   return observations
     .flatMap(({ link, opinions }) =>
@@ -71,6 +71,6 @@ export function changesIn({ observations, faultRecords }: RecordedTrial): Change
 }
 
 /** Returns the opinion changes in a trial whose new state is `state`. */
-export function changesTo(state: 'suspect' | 'dead', trial: RecordedTrial): Change[] {
-  return changesIn(trial).filter((change) => change.state === state);
+export function listChangesToState(state: 'suspect' | 'dead', trial: RecordedTrial): PatternOpinionChange[] {
+  return listOpinionChanges(trial).filter((change) => change.state === state);
 }

@@ -10,7 +10,7 @@ import type { Result, ScenarioResult } from '../base/result.ts';
 import { packageRoot } from '../base/util/host.ts';
 import type { CompareResult } from '../judge/compare/result.ts';
 import { flatline } from './testing/cli.ts';
-import { temporaryFolder } from './testing/projects.ts';
+import { createTestFolder } from './testing/projects.ts';
 
 const RELEASED = join(packageRoot(), 'harness/dev/testdata/released');
 
@@ -19,7 +19,7 @@ describe.each(readdirSync(RELEASED))('flatline %s', (version) => {
   const json = (path: string): unknown => JSON.parse(read(path));
 
   function project(): string {
-    const cwd = temporaryFolder();
+    const cwd = createTestFolder();
     cpSync(join(RELEASED, version), cwd, { recursive: true });
     mkdirSync(join(cwd, 'node_modules'));
     symlinkSync(packageRoot(), join(cwd, 'node_modules', 'flatline'), 'junction');

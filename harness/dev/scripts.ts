@@ -7,15 +7,15 @@ import { packageRoot } from '../base/util/host.ts';
 import type { RemoteWorkers } from '../base/workers/work.ts';
 
 /** The seed behind the measurements published in docs/. */
-export const DEFAULT_SEED = 42;
+export const PUBLISHED_RESULTS_SEED = 42;
 
-export const log = (line: string): void => void process.stderr.write(`${line}\n`);
+export const logToStderr = (line: string): void => void process.stderr.write(`${line}\n`);
 
 /**
  * Prints a generated page to stdout, and optionally saves it.
  * @param file the path in docs/ to overwrite, or undefined to only print the page
  */
-export function publish(page: string, file: string | undefined): void {
+export function printAndSavePage(page: string, file: string | undefined): void {
   process.stdout.write(page);
   if (file !== undefined) writeFileSync(join(packageRoot(), 'docs', file), page);
 }
@@ -25,12 +25,12 @@ export function publish(page: string, file: string | undefined): void {
  * or an interrupt.
  * @param address the URL of the queue that `npm run worker` listens on, or undefined to run locally
  */
-export function measured<T>(
+export function runMeasurementScript<T>(
   address: string | undefined,
   measure: (workers: RemoteWorkers | undefined, stop: AbortSignal) => Promise<T>,
 ): Promise<T> {
-  return runInterruptibly({ env: process.env, log }, 'stopping', (stop) =>
-    withRemoteWorkers({ address, where: 'flag --workers', stop, say: log }, (workers) =>
+  return runInterruptibly({ env: process.env, log: logToStderr }, 'stopping', (stop) =>
+    withRemoteWorkers({ address, where: 'flag --workers', stop, say: logToStderr }, (workers) =>
       measure(workers, stop),
     ),
   ).catch((error: unknown) => process.exit(createProcessTerminal().fail(error)));

@@ -6,9 +6,9 @@ import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { packageRoot } from '../base/util/host.ts';
 import { checkSandboxSupport } from '../run/cluster/real/sandbox-problem.ts';
-import { abridged } from './testing/guides.ts';
-import { write } from './testing/projects.ts';
-import { type CommandStep, type PageStep, readSteps } from './testing/walkthrough.ts';
+import { elideOutputLikeGuide } from './testing/guides.ts';
+import { writeTestFiles } from './testing/projects.ts';
+import { type CommandStep, readWalkthroughSteps, type WalkthroughStep } from './testing/walkthrough.ts';
 
 const root = packageRoot();
 const work = mkdtempSync(join(tmpdir(), 'flatline-walkthrough-'));
@@ -16,13 +16,13 @@ const clone = join(work, 'flatline');
 const installed = join(work, 'installed');
 afterAll(() => rmSync(work, { recursive: true, force: true }));
 
-const isCommand = (step: PageStep, start: string) =>
+const isCommand = (step: WalkthroughStep, start: string) =>
   step.kind === 'command' && step.command.startsWith(start);
-const startsRealSystem = (step: PageStep) => isCommand(step, 'npx flatline run crash --system');
+const startsRealSystem = (step: WalkthroughStep) => isCommand(step, 'npx flatline run crash --system');
 
 /** A page's steps before, of and after the installation into the user's project. */
 function splitAtInstallation(page: string) {
-  const steps = readSteps(page);
+  const steps = readWalkthroughSteps(page);
   const start = steps.findIndex((step) => isCommand(step, 'npm init'));
   const end = steps.findIndex((step) => isCommand(step, 'npm install')) + 1;
   return { inClone: steps.slice(0, start), install: steps.slice(start, end), inProject: steps.slice(end) };
@@ -64,21 +64,21 @@ async function runCommand({ command, exitCode, output }: CommandStep, cwd: strin
     expect(labels(output)).not.toEqual([]);
     expect(labels(ran.stdout)).toEqual(expect.arrayContaining(labels(output)));
   } else {
-    expect(abridged(ran.stdout, output)).toBe(output);
+    expect(elideOutputLikeGuide(ran.stdout, output)).toBe(output);
   }
 }
 
 function replaceInFile(cwd: string, path: string, before: string, after: string) {
   const text = readFileSync(join(cwd, path), 'utf8');
   expect(text).toContain(before);
-  write(cwd, { [path]: text.replace(before, after) });
+  writeTestFiles(cwd, { [path]: text.replace(before, after) });
 }
 
-async function follow(steps: readonly PageStep[], cwd: string) {
+async function follow(steps: readonly WalkthroughStep[], cwd: string) {
   expect(steps).not.toEqual([]);
   for (const step of steps) {
     if (step.kind === 'command') await runCommand(step, cwd);
-    else if (step.kind === 'file') write(cwd, { [step.path]: step.content });
+    else if (step.kind === 'file') writeTestFiles(cwd, { [step.path]: step.content });
     else replaceInFile(cwd, step.path, step.before, step.after);
   }
 }

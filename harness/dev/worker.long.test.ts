@@ -5,31 +5,36 @@ import { expect, test } from 'vitest';
 import { withRemoteWorkers } from '../app/api/workers.ts';
 import type { RemoteWorkers } from '../base/workers/work.ts';
 import { begin } from './backtest/advise.ts';
-import type { AdviceOutcome } from './backtest/backtest.ts';
-import type { GeneratedNetwork } from './backtest/networks.ts';
+import type { RecommendationOutcome } from './backtest/backtest.ts';
+import type { GeneratedNetworkSpec } from './backtest/networks.ts';
 import { spawnFlatline } from './testing/cli.ts';
-import { findRedis, PASSWORD, printed, withRedis } from './testing/redis.ts';
+import {
+  findRedisBinary,
+  TEST_REDIS_PASSWORD,
+  waitForStreamOutput,
+  withRedisServer,
+} from './testing/redis.ts';
 import type { DetectorExperiment, MeasurementMethod } from './validation/agreement.ts';
 import { detectorExperiments } from './validation/experiments.ts';
 import { runDetectorExperiment } from './validation/measure.ts';
 
-const program = await findRedis();
+const program = await findRedisBinary();
 
-const env = { FLATLINE_REDIS_PASSWORD: PASSWORD };
-const network: GeneratedNetwork = { seed: 1, days: 1 };
+const env = { FLATLINE_REDIS_PASSWORD: TEST_REDIS_PASSWORD };
+const network: GeneratedNetworkSpec = { seed: 1, days: 1 };
 const { signal: stop } = new AbortController();
 
 /** @param use gets one worker, which has one thread */
 async function withWorker(isOurs: boolean, use: (workers: RemoteWorkers) => Promise<void>): Promise<void> {
-  await withRedis(program!, async ({ address }) => {
+  await withRedisServer(program!, async ({ address }) => {
     const args = [address, '-j', '1'];
     const path = fileURLToPath(new URL('./worker.ts', import.meta.url));
     const worker = isOurs
       ? execaNode(path, args, { env, reject: false, nodeOptions: ['--conditions=flatline-source'] })
       : spawnFlatline(['worker', ...args], { env });
     try {
-      await printed(worker.stderr!, 'is waiting for jobs');
-      const queue = `redis://:${encodeURIComponent(PASSWORD)}@${new URL(address).host}`;
+      await waitForStreamOutput(worker.stderr!, 'is waiting for jobs');
+      const queue = `redis://:${encodeURIComponent(TEST_REDIS_PASSWORD)}@${new URL(address).host}`;
       await withRemoteWorkers({ address: queue, where: 'test', stop, say: () => undefined }, (workers) =>
         use(workers!),
       );
@@ -42,7 +47,10 @@ async function withWorker(isOurs: boolean, use: (workers: RemoteWorkers) => Prom
 
 test.skipIf(program === undefined)('give the same results as alone', async () => {
   await withWorker(true, async (workers) => {
-    const work = await workers.begin<undefined, GeneratedNetwork, AdviceOutcome[]>('advise', undefined);
+    const work = await workers.begin<undefined, GeneratedNetworkSpec, RecommendationOutcome[]>(
+      'advise',
+      undefined,
+    );
     const here = await begin(undefined, undefined);
     expect(await work.run(network)).toEqual(await here(network));
 
@@ -59,7 +67,10 @@ test.skipIf(program === undefined)('give the same results as alone', async () =>
 
 test.skipIf(program === undefined)('a published worker names the one that can do it', async () => {
   await withWorker(false, async (workers) => {
-    const work = await workers.begin<undefined, GeneratedNetwork, AdviceOutcome[]>('advise', undefined);
+    const work = await workers.begin<undefined, GeneratedNetworkSpec, RecommendationOutcome[]>(
+      'advise',
+      undefined,
+    );
     await expect(work.run(network)).rejects.toMatchObject({ fix: expect.stringContaining('npm run worker') });
   });
 });

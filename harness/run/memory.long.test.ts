@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { execaNode } from 'execa';
 import { expect, test } from 'vitest';
 import type { Result } from '../base/result.ts';
-import { temporaryFolder } from '../dev/testing/projects.ts';
+import { createTestFolder } from '../dev/testing/projects.ts';
 
 const BIN = fileURLToPath(new URL('../app/cli/bin.ts', import.meta.url));
 /** Far below the heartbeat interval: every pair has a false positive after every heartbeat. */
@@ -14,7 +14,7 @@ const SETTINGS = [100, 200, 300, 400, 500].map((ms) => `fixed:timeout=${ms}ms`);
 test.each(['crash-of-100', 'crash-of-10000'])(
   '%s scores a million false positives within a heap of 200 MB',
   async (scenario) => {
-    const cwd = temporaryFolder();
+    const cwd = createTestFolder();
     const options = ['--simulate', '--jobs', '1', '--seed', '1', '--name', 'it', '--reporter', 'json'];
     await execaNode(BIN, ['run', scenario, ...options, '-d', ...SETTINGS], {
       cwd,

@@ -4,7 +4,14 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { NON_REPRODUCIBLE_KEYS, pickReproducibleFields } from '../base/result/reproducible.ts';
 import { packageRoot } from '../base/util/host.ts';
-import { completed, prepared, small, temporaryFolder, write, writeConfig } from '../dev/testing/projects.ts';
+import {
+  createTestFolder,
+  planProjectScenarios,
+  SMALL_TEST_SCENARIO,
+  simulateAndWriteResult,
+  writeTestConfigFile,
+  writeTestFiles,
+} from '../dev/testing/projects.ts';
 import type { RunManifest } from '../trace/run-folder.ts';
 import { ScenarioTraceReader, scenarioTracePath } from '../trace/run-traces.ts';
 import { TraceWriter } from '../trace/write.ts';
@@ -21,10 +28,10 @@ export default defineDetector({
 const including = (text: string) => expect.stringContaining(text);
 
 function folderWithProjects(): string {
-  const folder = temporaryFolder();
-  write(folder, { 'a.yaml': small, 'b.yaml': { ...small, trials: 2 } });
+  const folder = createTestFolder();
+  writeTestFiles(folder, { 'a.yaml': SMALL_TEST_SCENARIO, 'b.yaml': { ...SMALL_TEST_SCENARIO, trials: 2 } });
   const project = { cluster: 'simulated' as const, scenarios: ['*.yaml'] };
-  writeConfig(folder, {
+  writeTestConfigFile(folder, {
     projects: [
       { ...project, name: 'one', observe: '20s', thresholds: { false_positive_rate: '< 9999/h' } },
       { ...project, name: 'other', detectors: ['fixed:timeout=200ms|400ms'], seed: 7 },
@@ -60,14 +67,14 @@ function mergeAll(out: string, ...folders: string[]) {
 
 test('gives exactly the result of an unsharded run, for any number of shards', async () => {
   const folder = folderWithProjects();
-  const scenarios = await prepared(folder);
-  const whole = await completed(scenarios, join(folder, 'whole'));
+  const scenarios = await planProjectScenarios(folder);
+  const whole = await simulateAndWriteResult(scenarios, join(folder, 'whole'));
   expect(whole.result.scenarios.length).toBe(4);
   expect(whole.result.pooled.map(({ project }) => project)).toEqual(['one', 'other']);
   for (const count of [1, 2, 3]) {
     const out = join(folder, `by-${count}`);
     for (let index = 1; index <= count; index++)
-      await completed(scenarios, join(out, `artifact-${index}`), { index, count });
+      await simulateAndWriteResult(scenarios, join(out, `artifact-${index}`), { index, count });
     const { result, exit, run } = await mergeAll(join(folder, 'merged'), out);
     expect(JSON.stringify(pickReproducibleFields(result))).toBe(
       JSON.stringify(pickReproducibleFields(whole.result)),
@@ -79,18 +86,18 @@ test('gives exactly the result of an unsharded run, for any number of shards', a
 });
 
 test('is exact for heartbeat patterns, too', async () => {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const heartbeat = { interval: '1s', pattern: ['swim', 'gossip', 'ring', 'push'] };
   const faults = [
     { fault: 'crash', node: 'n1', at: '10s' },
     { fault: 'latency', law: 'exponential:mean=50ms', from: 'n2' },
   ] as const;
-  write(folder, { 'a.yaml': { heartbeat, duration: '40s', trials: 4, faults: [...faults] } });
-  writeConfig(folder, { projects: [{ name: 'one', cluster: 'simulated', scenarios: ['*.yaml'] }] });
-  const scenarios = await prepared(folder);
-  const whole = await completed(scenarios, join(folder, 'whole'));
+  writeTestFiles(folder, { 'a.yaml': { heartbeat, duration: '40s', trials: 4, faults: [...faults] } });
+  writeTestConfigFile(folder, { projects: [{ name: 'one', cluster: 'simulated', scenarios: ['*.yaml'] }] });
+  const scenarios = await planProjectScenarios(folder);
+  const whole = await simulateAndWriteResult(scenarios, join(folder, 'whole'));
   for (const index of [1, 2, 3])
-    await completed(scenarios, join(folder, 'shards', `${index}`), { index, count: 3 });
+    await simulateAndWriteResult(scenarios, join(folder, 'shards', `${index}`), { index, count: 3 });
   const { result, run } = await mergeAll(join(folder, 'merged'), join(folder, 'shards'));
   expect(JSON.stringify(pickReproducibleFields(result))).toBe(
     JSON.stringify(pickReproducibleFields(whole.result)),
@@ -101,9 +108,9 @@ test('is exact for heartbeat patterns, too', async () => {
 
 test('two runs of the same scenarios differ only in their circumstances', async () => {
   const folder = folderWithProjects();
-  const scenarios = await prepared(folder, { wanted: { projects: ['other'], named: ['a'] } });
-  const first = await completed(scenarios, folder);
-  const other = await completed(scenarios, folder);
+  const scenarios = await planProjectScenarios(folder, { wanted: { projects: ['other'], named: ['a'] } });
+  const first = await simulateAndWriteResult(scenarios, folder);
+  const other = await simulateAndWriteResult(scenarios, folder);
   const differing = Object.keys(first.result).filter(
     (key) =>
       JSON.stringify(Reflect.get(first.result, key)) !== JSON.stringify(Reflect.get(other.result, key)),
@@ -113,17 +120,18 @@ test('two runs of the same scenarios differ only in their circumstances', async 
 });
 
 test('ends a scenario early where an unsharded run would, although no shard does', async () => {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const thresholds = { false_positive_rate: { limit: '< 1/h', abortOnFail: true } };
-  const loss = { ...small.phases![0]!, faults: [{ fault: 'loss' as const, rate: '40%' }] };
-  write(folder, { 'a.yaml': { ...small, phases: [loss], trials: 12, thresholds } });
-  writeConfig(folder, { projects: [{ name: 'p', cluster: 'simulated', scenarios: ['a.yaml'] }] });
-  const scenarios = await prepared(folder);
-  const whole = await completed(scenarios, folder);
+  const loss = { ...SMALL_TEST_SCENARIO.phases![0]!, faults: [{ fault: 'loss' as const, rate: '40%' }] };
+  writeTestFiles(folder, { 'a.yaml': { ...SMALL_TEST_SCENARIO, phases: [loss], trials: 12, thresholds } });
+  writeTestConfigFile(folder, { projects: [{ name: 'p', cluster: 'simulated', scenarios: ['a.yaml'] }] });
+  const scenarios = await planProjectScenarios(folder);
+  const whole = await simulateAndWriteResult(scenarios, folder);
   const { completed: trials } = whole.result.scenarios[0]!.trialCount;
   expect(trials).toBeLessThan(12);
   const parts: RunOutcome[] = [];
-  for (const index of [1, 2]) parts.push(await completed(scenarios, folder, { index, count: 2 }));
+  for (const index of [1, 2])
+    parts.push(await simulateAndWriteResult(scenarios, folder, { index, count: 2 }));
   expect(parts.map(({ result }) => result.scenarios[0]!.trialCount.completed)).toEqual([6, 6]);
   const { result, run } = await mergeAll(join(folder, 'merged'), ...parts.map((part) => part.run.folder));
   expect(JSON.stringify(pickReproducibleFields(result))).toBe(
@@ -136,9 +144,10 @@ test('ends a scenario early where an unsharded run would, although no shard does
 
 test('accepts a shard without trials', async () => {
   const folder = folderWithProjects();
-  const scenarios = await prepared(folder, { wanted: { projects: ['other'], named: ['a'] } });
+  const scenarios = await planProjectScenarios(folder, { wanted: { projects: ['other'], named: ['a'] } });
   const parts: RunOutcome[] = [];
-  for (const index of [1, 2]) parts.push(await completed(scenarios, folder, { index, count: 2 }));
+  for (const index of [1, 2])
+    parts.push(await simulateAndWriteResult(scenarios, folder, { index, count: 2 }));
   expect(parts.map(({ result }) => [result.scenarios.length, result.shard?.index])).toEqual([
     [1, 1],
     [0, 2],
@@ -151,12 +160,12 @@ test('accepts a shard without trials', async () => {
 
 test('merges runs of different scenarios, and adds the cluster to the names of those that ran in both', async () => {
   const folder = folderWithProjects();
-  const first = await completed(
-    await prepared(folder, { wanted: { projects: ['one'], named: ['a'] } }),
+  const first = await simulateAndWriteResult(
+    await planProjectScenarios(folder, { wanted: { projects: ['one'], named: ['a'] } }),
     folder,
   );
-  const other = await completed(
-    await prepared(folder, { wanted: { projects: ['other'], named: ['b'] } }),
+  const other = await simulateAndWriteResult(
+    await planProjectScenarios(folder, { wanted: { projects: ['other'], named: ['b'] } }),
     folder,
   );
   const { result } = await mergeAll(join(folder, 'merged'), first.run.folder, other.run.folder);
@@ -177,9 +186,10 @@ test('merges runs of different scenarios, and adds the cluster to the names of t
 
 test('scores the recorded trials of a killed shard, and marks the merged run as failed', async () => {
   const folder = folderWithProjects();
-  const scenarios = await prepared(folder, { wanted: { projects: ['one'], named: ['a'] } });
+  const scenarios = await planProjectScenarios(folder, { wanted: { projects: ['one'], named: ['a'] } });
   const runs = [];
-  for (const index of [1, 2]) runs.push((await completed(scenarios, folder, { index, count: 2 })).run.folder);
+  for (const index of [1, 2])
+    runs.push((await simulateAndWriteResult(scenarios, folder, { index, count: 2 })).run.folder);
   rmSync(join(runs[1]!, 'result.json'));
   loseFirstTrial(scenarioTracePath(runs[1]!, 'one.a'));
   const { result, exit } = await mergeAll(join(folder, 'merged'), ...runs);
@@ -193,14 +203,14 @@ test('scores the recorded trials of a killed shard, and marks the merged run as 
 
 test('finds detector files on this machine, and rejects changed ones', async () => {
   const folder = folderWithProjects();
-  write(folder, { 'own.ts': detector });
-  writeConfig(folder, {
+  writeTestFiles(folder, { 'own.ts': detector });
+  writeTestConfigFile(folder, {
     projects: [{ name: 'p', cluster: 'simulated', scenarios: ['a.yaml'], detectors: ['./own.ts'] }],
   });
-  const run = await completed(await prepared(folder), folder);
+  const run = await simulateAndWriteResult(await planProjectScenarios(folder), folder);
   const { result } = await mergeAll(join(folder, 'merged'), run.run.folder);
   expect(pickReproducibleFields(result)).toEqual(pickReproducibleFields(run.result));
-  write(folder, { 'own.ts': `${detector}\n// edited` });
+  writeTestFiles(folder, { 'own.ts': `${detector}\n// edited` });
   await expect(mergeAll(join(folder, 'merged'), run.run.folder)).rejects.toThrow(
     expect.objectContaining({ code: 'not-comparable', where: join(folder, 'own.ts') }),
   );
@@ -214,13 +224,15 @@ function rewrite(run: string, change: (manifest: RunManifest) => unknown): void 
 describe('rejects, and leaves no files behind,', () => {
   async function shards(count = 2) {
     const folder = folderWithProjects();
-    const scenarios = await prepared(folder, {
+    const scenarios = await planProjectScenarios(folder, {
       wanted: { projects: ['one'], named: ['b'] },
       flags: { trials: 2 },
     });
     const runs: string[] = [];
     for (let index = 1; index <= count; index++)
-      runs.push((await completed(scenarios, join(folder, `${index}`), { index, count })).run.folder);
+      runs.push(
+        (await simulateAndWriteResult(scenarios, join(folder, `${index}`), { index, count })).run.folder,
+      );
     return { folder, runs: runs as [string, string, string] };
   }
 

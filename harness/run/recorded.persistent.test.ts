@@ -1,8 +1,19 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { ScenarioResult } from '../base/result.ts';
-import { completed, selectedIn, temporaryFolder, write, writeConfig } from '../dev/testing/projects.ts';
-import { observationOf, steady, traceOf, writeTrace } from '../dev/testing/traces.ts';
+import {
+  createTestFolder,
+  selectProjectScenariosAndTraces,
+  simulateAndWriteResult,
+  writeTestConfigFile,
+  writeTestFiles,
+} from '../dev/testing/projects.ts';
+import {
+  buildSteadyHeartbeats,
+  buildTestObservation,
+  buildTestTrace,
+  writeTestTrace,
+} from '../dev/testing/traces.ts';
 import { groupScenarios } from '../judge/scoring/summary.ts';
 import { parseDetectorArguments } from '../judge/tuning/grid.ts';
 import { resolveCurrentConfigurations } from '../judge/tuning/in-use.ts';
@@ -19,17 +30,22 @@ export default defineDetector({
 });`;
 
 /** 1000 heartbeats, one every 100 ms. The first 100 are the warm-up. */
-const trace = traceOf([observationOf(steady(1000, 100))]);
+const trace = buildTestTrace([buildTestObservation(buildSteadyHeartbeats(1000, 100))]);
 
 async function replay(detectors: readonly string[]): Promise<{ scenario: ScenarioResult; exit: number }> {
-  const folder = temporaryFolder();
-  write(folder, { 'distrust.ts': DISTRUST });
-  writeTrace(join(folder, 'office.fltrace'), trace);
+  const folder = createTestFolder();
+  writeTestFiles(folder, { 'distrust.ts': DISTRUST });
+  writeTestTrace(join(folder, 'office.fltrace'), trace);
   const thresholds = { false_positives: '<= 1', detection_time: 'p(50) < 1s' };
-  writeConfig(folder, {
+  writeTestConfigFile(folder, {
     projects: [{ name: 'wan', traces: ['*.fltrace'], detectors: [...detectors], thresholds }],
   });
-  const { result, exit } = await completed([], folder, undefined, (await selectedIn(folder)).traces);
+  const { result, exit } = await simulateAndWriteResult(
+    [],
+    folder,
+    undefined,
+    (await selectProjectScenariosAndTraces(folder)).traces,
+  );
   return { scenario: result.scenarios[0]!, exit };
 }
 
@@ -73,8 +89,8 @@ async function tune(
   detectors: readonly string[],
   today: readonly string[] = [],
 ): ReturnType<typeof recommendConfigurationForTargets> {
-  const folder = temporaryFolder();
-  write(folder, { 'distrust.ts': DISTRUST });
+  const folder = createTestFolder();
+  writeTestFiles(folder, { 'distrust.ts': DISTRUST });
   return recommendConfigurationForTargets({
     file: 'office.fltrace',
     trace,

@@ -9,14 +9,20 @@ import { pickReproducibleFields } from '../base/result/reproducible.ts';
 import type { ScenarioResult } from '../base/result.ts';
 import { flatline } from '../dev/testing/cli.ts';
 import {
-  completed,
-  selectedIn,
-  small,
-  temporaryFolder,
-  write,
-  writeConfig,
+  createTestFolder,
+  SMALL_TEST_SCENARIO,
+  selectProjectScenariosAndTraces,
+  simulateAndWriteResult,
+  writeTestConfigFile,
+  writeTestFiles,
 } from '../dev/testing/projects.ts';
-import { observationOf, smallTrace, steady, traceOf, writeTrace } from '../dev/testing/traces.ts';
+import {
+  buildSteadyHeartbeats,
+  buildTestObservation,
+  buildTestTrace,
+  generateSmallLossyTrace,
+  writeTestTrace,
+} from '../dev/testing/traces.ts';
 import { parseDetectorFlag } from '../judge/candidates/parse.ts';
 import { computeTradeoffCurves } from '../judge/tuning/curves.ts';
 import { decideExitCode } from './exit-code.ts';
@@ -31,9 +37,9 @@ const quiet = { stop: new AbortController().signal, progress: () => undefined };
 
 /** A folder with a trace and a configuration. */
 function folderWith(project: object, more: object = {}): string {
-  const folder = temporaryFolder();
-  writeTrace(join(folder, 'office.fltrace'), smallTrace(3000));
-  writeConfig(folder, { projects: [{ ...wan, ...project }], ...more });
+  const folder = createTestFolder();
+  writeTestTrace(join(folder, 'office.fltrace'), generateSmallLossyTrace(3000));
+  writeTestConfigFile(folder, { projects: [{ ...wan, ...project }], ...more });
   return folder;
 }
 
@@ -56,7 +62,12 @@ describe('a project of traces', () => {
         false_positives: '<= 1000',
       },
     });
-    return completed([], folder, undefined, (await selectedIn(folder)).traces);
+    return simulateAndWriteResult(
+      [],
+      folder,
+      undefined,
+      (await selectProjectScenariosAndTraces(folder)).traces,
+    );
   }
 
   test('checks thresholds like a scenario', async () => {
@@ -103,7 +114,7 @@ describe('a project of traces', () => {
     const curves = await computeTradeoffCurves({
       detectors: [],
       from: [FAST, SLOW].map(asTyped),
-      traces: [{ file: 'x', trace: smallTrace(3000) }],
+      traces: [{ file: 'x', trace: generateSmallLossyTrace(3000) }],
       systems: [],
       thresholds: 2,
       folder: '.',
@@ -169,10 +180,15 @@ test.each([
       thresholds: { query_accuracy: [threshold] },
     });
     // 72 hours with a single pause of a minute
-    const beats = steady(25_920, 10_000, (seq) => (seq > 9000 && seq < 9006 ? null : 20));
-    const calm = traceOf([observationOf(beats)], { about: { interval: 10_000 } });
-    writeTrace(join(folder, 'office.fltrace'), calm);
-    const { result } = await completed([], folder, undefined, (await selectedIn(folder)).traces);
+    const beats = buildSteadyHeartbeats(25_920, 10_000, (seq) => (seq > 9000 && seq < 9006 ? null : 20));
+    const calm = buildTestTrace([buildTestObservation(beats)], { about: { interval: 10_000 } });
+    writeTestTrace(join(folder, 'office.fltrace'), calm);
+    const { result } = await simulateAndWriteResult(
+      [],
+      folder,
+      undefined,
+      (await selectProjectScenariosAndTraces(folder)).traces,
+    );
     const [office] = result.scenarios;
     expect(office!.rows.map(({ metrics }) => metrics['false_positives']!.value)).toEqual([1, 0]);
     expect(office!.checks.map((check) => check.verdict)).toEqual(verdicts);
@@ -182,17 +198,18 @@ test.each([
 test('shards run each trace once, and merge to the whole run', async () => {
   const folder = folderWith({ detectors: ['fixed'] });
   copyFileSync(join(folder, 'office.fltrace'), join(folder, 'home.fltrace'));
-  write(folder, { 'a.yaml': { ...small, trials: 2 } });
-  writeConfig(folder, {
+  writeTestFiles(folder, { 'a.yaml': { ...SMALL_TEST_SCENARIO, trials: 2 } });
+  writeTestConfigFile(folder, {
     projects: [
       { ...wan, detectors: ['fixed'] },
       { name: 'virtual', cluster: 'simulated', scenarios: ['a.yaml'] },
     ],
   });
-  const { scenarios, traces } = await selectedIn(folder);
-  const whole = await completed(scenarios, folder, undefined, traces);
+  const { scenarios, traces } = await selectProjectScenariosAndTraces(folder);
+  const whole = await simulateAndWriteResult(scenarios, folder, undefined, traces);
   const parts: RunOutcome[] = [];
-  for (const index of [1, 2]) parts.push(await completed(scenarios, folder, { index, count: 2 }, traces));
+  for (const index of [1, 2])
+    parts.push(await simulateAndWriteResult(scenarios, folder, { index, count: 2 }, traces));
   const counts = parts.map(
     ({ result }) => result.scenarios.filter(({ cluster }) => cluster === 'recorded').length,
   );
@@ -210,7 +227,7 @@ test('shards run each trace once, and merge to the whole run', async () => {
     'wan › office',
   ]);
   const others = traces.map((trace) => ({ ...trace, wrote: 'other' }));
-  const odd = await completed(scenarios, folder, { index: 2, count: 2 }, others);
+  const odd = await simulateAndWriteResult(scenarios, folder, { index: 2, count: 2 }, others);
   await expect(
     mergeRuns({
       folders: [parts[0]!, odd].map(({ run }) => run.folder),
@@ -221,7 +238,7 @@ test('shards run each trace once, and merge to the whole run', async () => {
   ).rejects.toThrow(/differ in the heartbeats, detectors or checks of wan › home/);
   // recorded scenarios are traces too
   const other = folderWith({ traces: [whole.run.folder] });
-  expect((await selectedIn(other)).traces.map(titled)).toEqual(['wan › virtual.a']);
+  expect((await selectProjectScenariosAndTraces(other)).traces.map(titled)).toEqual(['wan › virtual.a']);
 }, 30_000);
 
 function titled({ title }: { readonly title: string }): string {
@@ -231,14 +248,14 @@ function titled({ title }: { readonly title: string }): string {
 test('a detector that throws fails its checks without affecting others', async () => {
   const folder = folderWith({ detectors: ['./odd.ts', 'fixed'], thresholds: { false_positives: '<= 1000' } });
   const index = new URL('../index.ts', import.meta.url).href;
-  write(folder, {
+  writeTestFiles(folder, {
     'odd.ts': `import { defineDetector, z } from '${index}';
 export default defineDetector({ name: 'odd', title: 'odd', cite: 'a test', rule: 'throws', params: {},
   create: () => ({ heartbeat(at, seq) { if (seq > 500) throw new Error('oops'); return at + 500; } }), grid: () => ({}) });`,
   });
-  writeTrace(join(folder, 'office.fltrace'), smallTrace(3000, 7, { sendTimes: 'unknown' }));
-  const { traces } = await selectedIn(folder);
-  const { result, exit } = await completed([], folder, undefined, traces);
+  writeTestTrace(join(folder, 'office.fltrace'), generateSmallLossyTrace(3000, 7, { sendTimes: 'unknown' }));
+  const { traces } = await selectProjectScenariosAndTraces(folder);
+  const { result, exit } = await simulateAndWriteResult([], folder, undefined, traces);
   expect(result.scenarios[0]!.warnings.map(({ id }) => id)).toEqual(['send-times']);
   expect(result.scenarios[0]!.rows.map(({ error }) => error)).toEqual(['oops', undefined]);
   expect(result.scenarios[0]!.checks.map(({ verdict }) => verdict)).toEqual(['fail', 'pass']);
@@ -248,7 +265,7 @@ export default defineDetector({ name: 'odd', title: 'odd', cite: 'a test', rule:
 test('a stopped run omits traces without results', async () => {
   const folder = folderWith({});
   const { result, exit } = await runPlanned({
-    ...(await selectedIn(folder)),
+    ...(await selectProjectScenariosAndTraces(folder)),
     inconclusive: 'warn',
     out: folder,
     stop: AbortSignal.abort(),
@@ -259,7 +276,7 @@ test('a stopped run omits traces without results', async () => {
 
 test('flatline run lists traces, reports progress and sets the exit code', async () => {
   const cwd = folderWith({ thresholds: { detection_time: 'p(50) < 1s' } });
-  expect(formatRunListText(await selectedIn(cwd))).toMatchInlineSnapshot(`
+  expect(formatRunListText(await selectProjectScenariosAndTraces(cwd))).toMatchInlineSnapshot(`
     "wan › office  5m recorded, 2890 heartbeats, 2 configurations
 
     recorded: 1 trace, 2890 heartbeats"

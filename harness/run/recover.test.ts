@@ -2,17 +2,28 @@ import { existsSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { pickReproducibleFields } from '../base/result/reproducible.ts';
-import { completed, prepared, small, temporaryFolder, write, writeConfig } from '../dev/testing/projects.ts';
+import {
+  createTestFolder,
+  planProjectScenarios,
+  SMALL_TEST_SCENARIO,
+  simulateAndWriteResult,
+  writeTestConfigFile,
+  writeTestFiles,
+} from '../dev/testing/projects.ts';
 import { markRunFinished, type RunFolder, SCORES_FOLDER } from '../trace/run-folder.ts';
 import { scenarioTracePath } from '../trace/run-traces.ts';
 import { recoverRun } from './recover.ts';
 
 /** A run of three scenarios that was killed before it wrote its result. */
 async function killed() {
-  const folder = temporaryFolder();
-  write(folder, { 'a.yaml': small, 'b.yaml': { ...small, trials: 2 }, 'c.yaml': { ...small, seed: 5 } });
-  writeConfig(folder, { projects: [{ name: 'p', cluster: 'simulated', scenarios: ['*.yaml'] }] });
-  const { result, run } = await completed(await prepared(folder), folder);
+  const folder = createTestFolder();
+  writeTestFiles(folder, {
+    'a.yaml': SMALL_TEST_SCENARIO,
+    'b.yaml': { ...SMALL_TEST_SCENARIO, trials: 2 },
+    'c.yaml': { ...SMALL_TEST_SCENARIO, seed: 5 },
+  });
+  writeTestConfigFile(folder, { projects: [{ name: 'p', cluster: 'simulated', scenarios: ['*.yaml'] }] });
+  const { result, run } = await simulateAndWriteResult(await planProjectScenarios(folder), folder);
   rmSync(join(run.folder, 'result.json'));
   return { result, run };
 }

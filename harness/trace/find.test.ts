@@ -1,20 +1,25 @@
 import { mkdirSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../dev/testing/projects.ts';
-import { planned } from '../dev/testing/scenarios.ts';
-import { writeScenario } from '../dev/testing/simulated.ts';
-import { observationOf, steady, traceOf, writeTrace } from '../dev/testing/traces.ts';
+import { createTestFolder } from '../dev/testing/projects.ts';
+import { planTestTrials } from '../dev/testing/scenarios.ts';
+import { writeSimulatedScenarioTrace } from '../dev/testing/simulated.ts';
+import {
+  buildSteadyHeartbeats,
+  buildTestObservation,
+  buildTestTrace,
+  writeTestTrace,
+} from '../dev/testing/traces.ts';
 import { openTraces, resolveTracePaths } from './find.ts';
 import { scenarioTracePath } from './run-traces.ts';
 
 /** A folder of runs with one run, which has scenarios 1, 2 and 11, each with two trials. */
 async function writeRun(): Promise<{ out: string; id: string; run: string }> {
-  const out = temporaryFolder();
+  const out = createTestFolder();
   const run = join(out, 'runs', 'a-run');
   mkdirSync(join(run, 'traces'), { recursive: true });
-  const { plans } = planned({ trials: 2, phases: [{ name: 'a', for: '1s' }] });
-  for (const id of ['short-1', 'short-2', 'short-11']) await writeScenario(run, id, plans);
+  const { plans } = planTestTrials({ trials: 2, phases: [{ name: 'a', for: '1s' }] });
+  for (const id of ['short-1', 'short-2', 'short-11']) await writeSimulatedScenarioTrace(run, id, plans);
   symlinkSync(join('runs', 'a-run'), join(out, 'latest'), 'junction');
   return { out, id: 'a-run', run };
 }
@@ -47,9 +52,9 @@ test('finds the unfinished trace of a run that was killed', async () => {
 });
 
 test('opens a trace file, and an unfinished one by its .part name', () => {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const path = join(folder, 'x.fltrace');
-  writeTrace(path, traceOf([observationOf(steady(3, 100))]));
+  writeTestTrace(path, buildTestTrace([buildTestObservation(buildSteadyHeartbeats(3, 100))]));
   expect(openTraces(path, folder)[0]!.trials[0]!.observations[0]!.heard.at.length).toBe(3);
   renameSync(path, `${path}.part`);
   expect(openTraces(`${path}.part`, folder).length).toBe(1);

@@ -1,7 +1,7 @@
 import { appendFileSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../dev/testing/projects.ts';
+import { createTestFolder } from '../dev/testing/projects.ts';
 import { fc, prop } from '../dev/testing/scenarios.ts';
 import { JournalReader, JournalWriter, RECORD_BYTES, RECORD_KIND } from './journal.ts';
 
@@ -31,14 +31,14 @@ const record = fc.record({
 });
 
 prop.prop([fc.array(record, { maxLength: 20 })])('reads back every field exactly', (records) => {
-  const path = join(temporaryFolder(), 'n1.journal');
+  const path = join(createTestFolder(), 'n1.journal');
   const writer = new JournalWriter(path);
   for (const record of records) writer.write(record);
   expect(readJournal(path)).toEqual(records);
 });
 
 test('reads on after records that were read before', () => {
-  const path = join(temporaryFolder(), 'n1.journal');
+  const path = join(createTestFolder(), 'n1.journal');
   const writer = new JournalWriter(path);
   for (let seq = 0; seq < 5; seq++) writer.write({ kind: RECORD_KIND.heard, seq, at: seq });
   const rest = new JournalReader(path, 3);
@@ -47,7 +47,7 @@ test('reads on after records that were read before', () => {
 });
 
 test('finds records by kind and peer, in order', () => {
-  const path = join(temporaryFolder(), 'n1.journal');
+  const path = join(createTestFolder(), 'n1.journal');
   const writer = new JournalWriter(path);
   const kinds = [RECORD_KIND.sent, RECORD_KIND.heard, RECORD_KIND.sent, RECORD_KIND.heard, RECORD_KIND.heard];
   kinds.forEach((kind, i) => writer.write({ kind, peer: i % 2, at: i }));
@@ -57,7 +57,7 @@ test('finds records by kind and peer, in order', () => {
 });
 
 test('drops an incomplete record at the end and keeps all others', () => {
-  const path = join(temporaryFolder(), 'n1.journal');
+  const path = join(createTestFolder(), 'n1.journal');
   const writer = new JournalWriter(path);
   for (let seq = 0; seq < 5; seq++) writer.write({ kind: RECORD_KIND.sent, seq, at: seq });
   truncateSync(path, readFileSync(path).length - 7);
@@ -67,7 +67,7 @@ test('drops an incomplete record at the end and keeps all others', () => {
 });
 
 test('reads a journal with an incomplete header as empty', () => {
-  const path = join(temporaryFolder(), 'n1.journal');
+  const path = join(createTestFolder(), 'n1.journal');
   new JournalWriter(path);
   for (const length of [RECORD_BYTES - 1, 1, 0]) {
     truncateSync(path, length);
@@ -76,7 +76,7 @@ test('reads a journal with an incomplete header as empty', () => {
 });
 
 test('rejects other files and other format versions', () => {
-  const path = join(temporaryFolder(), 'n1.journal');
+  const path = join(createTestFolder(), 'n1.journal');
   writeFileSync(path, 'some other file that is long enough to contain a record');
   const invalid = expect.objectContaining({ code: 'invalid-file', where: path });
   expect(() => readJournal(path)).toThrow(invalid);
@@ -88,7 +88,7 @@ test('rejects other files and other format versions', () => {
 });
 
 test('never overwrites a journal', () => {
-  const path = join(temporaryFolder(), 'n1.journal');
+  const path = join(createTestFolder(), 'n1.journal');
   new JournalWriter(path);
   expect(() => new JournalWriter(path)).toThrow('EEXIST');
 });

@@ -2,16 +2,16 @@ import { appendFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { type Link, linkName, toPlannedTrials } from '../base/model.ts';
-import { temporaryFolder } from '../dev/testing/projects.ts';
-import { plan } from '../dev/testing/scenarios.ts';
-import { writeTrial } from '../dev/testing/trials.ts';
+import { createTestFolder } from '../dev/testing/projects.ts';
+import { planFirstTestTrial } from '../dev/testing/scenarios.ts';
+import { writeScriptedTrial } from '../dev/testing/trials.ts';
 import { JournalWriter, RECORD_KIND } from './journal.ts';
 import { appendFaultChange, HARNESS_JOURNAL_FILE, readLiveTrial, readTrialPlan } from './live-trial.ts';
 import { collectSentHeartbeats } from './sent.ts';
 import type { RecordedTrial } from './trace.ts';
 import { buildRunTraceMetadata, getGroundTruth, getTimelineMarks } from './trial.ts';
 
-const rough = plan({
+const rough = planFirstTestTrial({
   phases: [
     { name: 'calm', for: '4s' },
     {
@@ -41,7 +41,7 @@ const watchFrom = (sender: string, { observations }: RecordedTrial) =>
   observations.find(({ link }) => link.from === sender)!;
 
 test('gives each link an observation that covers all lives of the sender', async () => {
-  const trial = readLiveTrial(await writeTrial(temporaryFolder(), { plan: rough, network }));
+  const trial = readLiveTrial(await writeScriptedTrial(createTestFolder(), { plan: rough, network }));
   expect(trial.observations.map(({ link }) => linkName(link)).sort()).toEqual([
     'n1-observer',
     'n2-observer',
@@ -59,7 +59,7 @@ test('gives each link an observation that covers all lives of the sender', async
 });
 
 test('counts heartbeats as lost if they were sent and never arrived', async () => {
-  const trial = readLiveTrial(await writeTrial(temporaryFolder(), { plan: rough, network }));
+  const trial = readLiveTrial(await writeScriptedTrial(createTestFolder(), { plan: rough, network }));
   const { heard, lost } = watchFrom('n2', trial);
   expect([...lost.seq].slice(0, 3)).toEqual([3, 13, 23]);
   expect([...lost.seq].every((seq) => seq % 10 === 3)).toBe(true);
@@ -73,7 +73,7 @@ test('counts heartbeats as lost if they were sent and never arrived', async () =
 
 test('does not count heartbeats as lost that may arrive after the trial', async () => {
   const slow = (_: Link, sentAt: number): number => sentAt + 350;
-  const trial = readLiveTrial(await writeTrial(temporaryFolder(), { plan: rough, network: slow }));
+  const trial = readLiveTrial(await writeScriptedTrial(createTestFolder(), { plan: rough, network: slow }));
   expect(trial.observations.map(({ lost }) => lost.seq.length)).toEqual([0, 0, 0]);
   // they were sent all the same
   expect(trial.unheard.map(({ link, seq }) => [link.from, seq.length])).toEqual([
@@ -85,7 +85,7 @@ test('does not count heartbeats as lost that may arrive after the trial', async 
 
 test('records when crashes, stalls and partitions really happened', async () => {
   const began = ({ from }: { from: number }) => [from + 1, from + 4] as const;
-  const trial = readLiveTrial(await writeTrial(temporaryFolder(), { plan: rough, network, began }));
+  const trial = readLiveTrial(await writeScriptedTrial(createTestFolder(), { plan: rough, network, began }));
   const [crash, pause, cut] = ['crash', 'pause', 'partition'].map(faultEventOf) as [
     ReturnType<typeof faultEventOf>,
     ReturnType<typeof faultEventOf>,
@@ -104,12 +104,12 @@ test('records when crashes, stalls and partitions really happened', async () => 
 });
 
 test('counts neither time nor messages after the end of an interrupted trial', async () => {
-  const restarts = plan({
+  const restarts = planFirstTestTrial({
     phases: [{ name: 'a', for: '9s', faults: [{ fault: 'crash', node: 'n1', at: '1s', for: '5s' }] }],
   });
   const { from: crash } = restarts.faultEvents[0]!;
   const end = { end: crash + 100, how: 'interrupted' } as const;
-  const trial = readLiveTrial(await writeTrial(temporaryFolder(), { plan: restarts, end }));
+  const trial = readLiveTrial(await writeScriptedTrial(createTestFolder(), { plan: restarts, end }));
   const [n1] = trial.nodes.filter(({ id }) => id === 'n1');
   expect(n1!.lives.map(({ from, until }) => [from, until])).toEqual([
     [0, crash],
@@ -122,14 +122,16 @@ test('counts neither time nor messages after the end of an interrupted trial', a
 });
 
 test('ends a permanent crash with the trial', async () => {
-  const lasting = plan({ phases: [{ name: 'a', for: '5s', faults: [{ fault: 'crash', node: 'n1' }] }] });
-  const trial = readLiveTrial(await writeTrial(temporaryFolder(), { plan: lasting }));
+  const lasting = planFirstTestTrial({
+    phases: [{ name: 'a', for: '5s', faults: [{ fault: 'crash', node: 'n1' }] }],
+  });
+  const trial = readLiveTrial(await writeScriptedTrial(createTestFolder(), { plan: lasting }));
   expect(getGroundTruth(trial).map(({ cause, until }) => [cause, until])).toEqual([['crash', lasting.end]]);
 });
 
 test('marks phases and faults in order', async () => {
   const marks = getTimelineMarks(
-    readLiveTrial(await writeTrial(temporaryFolder(), { plan: rough, network })),
+    readLiveTrial(await writeScriptedTrial(createTestFolder(), { plan: rough, network })),
   );
   expect(marks.map(({ text }) => text)).toEqual([
     'phase calm',
@@ -146,7 +148,7 @@ test('marks phases and faults in order', async () => {
 });
 
 test('keeps the opinions of each candidate in each observation, and how late they were', async () => {
-  const folder = await writeTrial(temporaryFolder(), { plan: rough, network, candidates, late: 2 });
+  const folder = await writeScriptedTrial(createTestFolder(), { plan: rough, network, candidates, late: 2 });
   const { observations } = readLiveTrial(folder);
   expect(observations.map(({ opinions }) => opinions.length)).toEqual([1, 1, 1]);
   const [changes] = observations.find(({ link }) => link.from === 'n3')!.opinions;
@@ -164,7 +166,7 @@ test('keeps the opinions of each candidate in each observation, and how late the
 
 test('gives no opinion to candidates that only run in the replay', async () => {
   const program = { label: 'a program, replayed', detector: 'fixed', file: 'mine.py', params: {} };
-  const folder = await writeTrial(temporaryFolder(), {
+  const folder = await writeScriptedTrial(createTestFolder(), {
     plan: rough,
     network,
     candidates: [program, ...candidates],
@@ -174,12 +176,12 @@ test('gives no opinion to candidates that only run in the replay', async () => {
 });
 
 test('gives each life of an observer an observation', async () => {
-  const both = plan({
+  const both = planFirstTestTrial({
     topology: { shape: 'all-to-all', nodes: 2 },
     phases: [{ name: 'a', for: '10s', faults: [{ fault: 'crash', node: 'n1', at: '4s', for: '1s' }] }],
   });
   const { from: down, until: up } = both.faultEvents[0]!;
-  const { observations } = readLiveTrial(await writeTrial(temporaryFolder(), { plan: both }));
+  const { observations } = readLiveTrial(await writeScriptedTrial(createTestFolder(), { plan: both }));
   const own = observations.filter(({ link }) => link.to === 'n1');
   expect(own.map(({ life, from, until }) => [life, from, until])).toEqual([
     [0, 0, down],
@@ -203,7 +205,7 @@ test('describes where the trace comes from', () => {
 });
 
 test('reads a trial in which a process was killed in the middle of a record', async () => {
-  const folder = await writeTrial(temporaryFolder(), { plan: rough, network });
+  const folder = await writeScriptedTrial(createTestFolder(), { plan: rough, network });
   rmSync(join(folder, 'end.json'));
   appendFileSync(join(folder, 'observer.0.journal'), Buffer.of(RECORD_KIND.heard, 0, 0));
   const trial = readLiveTrial(folder);
@@ -212,7 +214,7 @@ test('reads a trial in which a process was killed in the middle of a record', as
 });
 
 test('ignores heartbeats that arrive after the end of the trial', async () => {
-  const folder = await writeTrial(temporaryFolder(), { plan: rough, network, end: { end: 9000 } });
+  const folder = await writeScriptedTrial(createTestFolder(), { plan: rough, network, end: { end: 9000 } });
   const { observations } = readLiveTrial(folder);
   for (const { heard, lost, until } of observations) {
     expect(until).toBe(9000);
@@ -222,7 +224,7 @@ test('ignores heartbeats that arrive after the end of the trial', async () => {
   }
 });
 
-const crashing = plan({
+const crashing = planFirstTestTrial({
   phases: [
     {
       name: 'a',
@@ -237,7 +239,7 @@ const crashing = plan({
 
 test('ends a life when the kill was surely sent, and keeps the uncertainty', async () => {
   const began = ({ from }: { from: number }) => [from + 1, from + 4] as const;
-  const trial = readLiveTrial(await writeTrial(temporaryFolder(), { plan: crashing, began }));
+  const trial = readLiveTrial(await writeScriptedTrial(createTestFolder(), { plan: crashing, began }));
   const crash = crashing.faultEvents.find(({ fault }) => fault === 'crash')!;
   const [life] = trial.nodes.find(({ id }) => id === 'n1')!.lives;
   expect(life!.until).toBeCloseTo(crash.from + 4, 9);
@@ -245,7 +247,7 @@ test('ends a life when the kill was surely sent, and keeps the uncertainty', asy
 });
 
 test('splits the history of a node at crashes, and counts incarnations of heartbeats', async () => {
-  const trial = readLiveTrial(await writeTrial(temporaryFolder(), { plan: crashing }));
+  const trial = readLiveTrial(await writeScriptedTrial(createTestFolder(), { plan: crashing }));
   const crash = crashing.faultEvents.find(({ fault }) => fault === 'crash')!;
   const n1 = trial.nodes.find(({ id }) => id === 'n1')!;
   expect(n1.lives).toEqual([
@@ -259,27 +261,27 @@ test('splits the history of a node at crashes, and counts incarnations of heartb
 });
 
 test('skips an incarnation that was killed before it started', async () => {
-  const twice = plan({
+  const twice = planFirstTestTrial({
     phases: [
       { name: 'a', for: '20s', faults: [{ fault: 'crash', node: 'n1', every: '4s', for: '2s', times: 3 }] },
     ],
   });
-  const folder = await writeTrial(temporaryFolder(), { plan: twice });
+  const folder = await writeScriptedTrial(createTestFolder(), { plan: twice });
   rmSync(join(folder, 'n1.1.journal'));
   const n1 = readLiveTrial(folder).nodes.find(({ id }) => id === 'n1')!;
   expect(n1.lives.map(({ incarnation }) => incarnation)).toEqual([0, 2, 3]);
 });
 
 test('records a stall that lasts until the end of the trial', async () => {
-  const stalled = plan({
+  const stalled = planFirstTestTrial({
     phases: [{ name: 'a', for: '10s', faults: [{ fault: 'stall', node: 'n1', at: '2s' }] }],
   });
-  const { nodes } = readLiveTrial(await writeTrial(temporaryFolder(), { plan: stalled }));
+  const { nodes } = readLiveTrial(await writeScriptedTrial(createTestFolder(), { plan: stalled }));
   expect(nodes.find(({ id }) => id === 'n1')!.stalls).toEqual([{ from: 3000, until: 11_000 }]);
 });
 
 test('records how late each fault was, and when flatline itself was late', async () => {
-  const folder = await writeTrial(temporaryFolder(), { plan: crashing });
+  const folder = await writeScriptedTrial(createTestFolder(), { plan: crashing });
   const [crash, pause] = [0, 1].map((faultEvent) => crashing.faultEvents[faultEvent]!);
   writeFileSync(join(folder, 'faults.jsonl'), '');
   const late = (faultEvent: number, change: 'began' | 'ended', before: number, after: number): void =>
@@ -303,7 +305,7 @@ test('records how late each fault was, and when flatline itself was late', async
 });
 
 test('reads a trial up to the point where flatline was killed', async () => {
-  const folder = await writeTrial(temporaryFolder(), { plan: crashing });
+  const folder = await writeScriptedTrial(createTestFolder(), { plan: crashing });
   rmSync(join(folder, 'end.json'));
   appendFileSync(join(folder, 'faults.jsonl'), '{"faultEvent":0,"cha');
   const trial = readLiveTrial(folder);
@@ -313,8 +315,10 @@ test('reads a trial up to the point where flatline was killed', async () => {
 });
 
 test('reads back a fault without an end', async () => {
-  const lasting = plan({ phases: [{ name: 'a', for: '5s', faults: [{ fault: 'crash', node: 'n1' }] }] });
-  const trial = readLiveTrial(await writeTrial(temporaryFolder(), { plan: lasting }));
+  const lasting = planFirstTestTrial({
+    phases: [{ name: 'a', for: '5s', faults: [{ fault: 'crash', node: 'n1' }] }],
+  });
+  const trial = readLiveTrial(await writeScriptedTrial(createTestFolder(), { plan: lasting }));
   expect(trial.plan).toEqual(lasting);
   expect(trial.nodes.find(({ id }) => id === 'n1')!.lives.length).toBe(1);
 });
@@ -322,7 +326,7 @@ test('reads back a fault without an end', async () => {
 test.each(['', '{"plan":', 'null', '{}', '{"faultEvents":{}}'])(
   'rejects a trial with the plan %j',
   (text) => {
-    const folder = temporaryFolder();
+    const folder = createTestFolder();
     writeFileSync(join(folder, 'plan.json'), text);
     expect(() => readTrialPlan(folder)).toThrow(
       expect.objectContaining({ code: 'invalid-file', exit: 64, where: join(folder, 'plan.json') }),

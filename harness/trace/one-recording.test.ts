@@ -1,8 +1,13 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../dev/testing/projects.ts';
-import { observationOf, steady, traceOf, writeTrace } from '../dev/testing/traces.ts';
-import { troubledWatch } from '../dev/testing/troubled-watch.ts';
+import { createTestFolder } from '../dev/testing/projects.ts';
+import {
+  buildSteadyHeartbeats,
+  buildTestObservation,
+  buildTestTrace,
+  writeTestTrace,
+} from '../dev/testing/traces.ts';
+import { runWatchWithRandomFaults } from '../dev/testing/troubled-watch.ts';
 import { buildReplayInput } from '../judge/tuning/replay-input.ts';
 import { listSilencesLongestFirst } from '../judge/tuning/silences.ts';
 import { computeTraceInfo } from './info/info.ts';
@@ -14,7 +19,7 @@ const START = Date.UTC(2026, 11, 7);
 
 /** As released versions wrote it, without a log. Each trace has the heartbeats with these numbers, one every 100 ms. */
 function earlierFolder(...traces: readonly { at: number; numbers: readonly number[] }[]) {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   for (const { at, numbers } of traces) {
     const beats = numbers.map((seq) => ({
       seq,
@@ -23,16 +28,16 @@ function earlierFolder(...traces: readonly { at: number; numbers: readonly numbe
     }));
     const about = { watched: true, startedAt: START + at } as const;
     const name = new Date(START + at).toISOString().slice(0, 19).replaceAll(':', '-');
-    writeTrace(
+    writeTestTrace(
       join(folder, `${name}.fltrace`),
-      traceOf([observationOf(beats, { until: beats.at(-1)!.at })], { about }),
+      buildTestTrace([buildTestObservation(beats, { until: beats.at(-1)!.at })], { about }),
     );
   }
   return readTraceParts(folder, 1000);
 }
 
 const numbers = (from: number, until: number) =>
-  steady(until, 100)
+  buildSteadyHeartbeats(until, 100)
     .map(({ seq }) => seq)
     .slice(from);
 
@@ -72,8 +77,8 @@ test('tune names a silence after a gap by the clock', () => {
 });
 
 test('trace info has a row for each peer, names the gaps, and counts none of them as a silence', async () => {
-  const folder = temporaryFolder();
-  const { watch } = await troubledWatch(folder, {
+  const folder = createTestFolder();
+  const { watch } = await runWatchWithRandomFaults(folder, {
     seed: 4,
     detector: 'fixed:timeout=4s',
     troubles: ['stop', 'kill'],

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { observationOf, traceOf } from '../dev/testing/traces.ts';
+import { buildTestObservation, buildTestTrace } from '../dev/testing/traces.ts';
 import { simulateTcpDelivery } from './over-tcp.ts';
 import type { Observation } from './trace.ts';
 
@@ -10,8 +10,8 @@ function recorded(...lost: readonly (readonly [from: number, until: number])[]) 
     const isLost = lost.some(([from, until]) => sentAt >= from && sentAt < until);
     return { seq, sentAt, ...(!isLost && { at: sentAt + 5 }) };
   });
-  const [observation] = simulateTcpDelivery(traceOf([observationOf(beats, { until: 60_000 })])).trials[0]!
-    .observations;
+  const [observation] = simulateTcpDelivery(buildTestTrace([buildTestObservation(beats, { until: 60_000 })]))
+    .trials[0]!.observations;
   return observation!;
 }
 
@@ -35,13 +35,14 @@ test('all times stay whole microseconds, which take less memory', () => {
     const sentAt = 1000 * seq + 0.123;
     return { seq, sentAt, ...(seq % 10 !== 5 && { at: Math.round(1000 * (sentAt + seq / 7)) / 1000 }) };
   });
-  const { heard } = simulateTcpDelivery(traceOf([observationOf(beats)])).trials[0]!.observations[0]!;
+  const { heard } = simulateTcpDelivery(buildTestTrace([buildTestObservation(beats)])).trials[0]!
+    .observations[0]!;
   for (const at of heard.at) expect(Math.round(1000 * at) / 1000).toBe(at);
   expect(heard.at[4]).toBe(beats[4]!.at);
 });
 
 test('without losses, everything stays as it is', () => {
-  const trace = traceOf([observationOf([{ seq: 0, sentAt: 0, at: 5 }])]);
+  const trace = buildTestTrace([buildTestObservation([{ seq: 0, sentAt: 0, at: 5 }])]);
   expect(simulateTcpDelivery(trace).trials[0]!.observations[0]!.heard).toBe(
     trace.trials[0]!.observations[0]!.heard,
   );
@@ -50,14 +51,14 @@ test('without losses, everything stays as it is', () => {
 test('reads the heartbeats of an observation only when somebody asks for them', () => {
   const read: number[] = [];
   const observations = [0, 1].map((i) => {
-    const { heard, ...others } = observationOf([{ seq: 0, sentAt: 0, at: 5 }]);
+    const { heard, ...others } = buildTestObservation([{ seq: 0, sentAt: 0, at: 5 }]);
     const get = () => {
       read.push(i);
       return heard;
     };
     return Object.defineProperty(others, 'heard', { get }) as Observation;
   });
-  const [, second] = simulateTcpDelivery(traceOf(observations)).trials[0]!.observations;
+  const [, second] = simulateTcpDelivery(buildTestTrace(observations)).trials[0]!.observations;
   expect(read).toEqual([]);
   expect([...second!.heard.at]).toEqual([5]);
   expect(read).toEqual([1]);

@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../dev/testing/projects.ts';
-import { plain } from '../dev/testing/traces.ts';
-import { type WatchedTime, writeWatched } from '../dev/testing/watched.ts';
+import { createTestFolder } from '../dev/testing/projects.ts';
+import { observationToPlainObject } from '../dev/testing/traces.ts';
+import { type SimulatedWatchOptions, writeSimulatedWatchFolder } from '../dev/testing/watched.ts';
 import { openTraces } from './find.ts';
 import { readTraceParts, TracePartsFolder } from './parts.ts';
 import type { Trace } from './trace.ts';
@@ -12,7 +12,7 @@ const MINUTE = 60_000;
 const START = Date.UTC(2026, 11, 7);
 
 /** 20 minutes in parts of 5. `a` is silent at the end of the first part, `b` is replaced in the third, and `c` is gone in the last one. */
-const watched: WatchedTime = {
+const watched: SimulatedWatchOptions = {
   startedAt: START,
   length: 20 * MINUTE,
   every: 5 * MINUTE,
@@ -24,14 +24,14 @@ const watched: WatchedTime = {
   ],
 };
 
-function folderOf(...times: readonly WatchedTime[]): string {
-  const folder = temporaryFolder();
-  for (const time of times) writeWatched(folder, time);
+function folderOf(...times: readonly SimulatedWatchOptions[]): string {
+  const folder = createTestFolder();
+  for (const time of times) writeSimulatedWatchFolder(folder, time);
   return folder;
 }
 
 function observationsOf({ trials }: Trace) {
-  return trials.map(({ observations }) => observations.map(plain));
+  return trials.map(({ observations }) => observations.map(observationToPlainObject));
 }
 
 test('parts are the recording that one file would have, with each gap between them once', () => {
@@ -39,7 +39,9 @@ test('parts are the recording that one file would have, with each gap between th
   const [whole] = openTraces(folderOf({ ...watched, every: 60 * MINUTE }), '.');
   expect(parts!.parts).toEqual({ read: 4, of: 4 });
   expect(parts!.about).toEqual({ ...whole!.about, name: parts!.about.name });
-  const [[a, b, c]] = observationsOf(parts!) as [[ReturnType<typeof plain>, never, ReturnType<typeof plain>]];
+  const [[a, b, c]] = observationsOf(parts!) as [
+    [ReturnType<typeof observationToPlainObject>, never, ReturnType<typeof observationToPlainObject>],
+  ];
   const [[wholeA, wholeB, wholeC]] = observationsOf(whole!) as [[typeof a, typeof b, typeof c]];
   expect([a, b]).toEqual([wholeA, wholeB]);
   expect(c.heard).toEqual(wholeC.heard);
@@ -58,7 +60,7 @@ test('time in which nothing was recorded separates trials', () => {
 test('the newest parts are read if all are too large, or have another interval', () => {
   const folder = folderOf(watched);
   expect(readTraceParts(folder, { most: 1 }).parts).toEqual({ read: 1, of: 4 });
-  writeWatched(folder, { ...watched, startedAt: START - 60 * MINUTE, interval: 2000 });
+  writeSimulatedWatchFolder(folder, { ...watched, startedAt: START - 60 * MINUTE, interval: 2000 });
   const { trials, parts } = readTraceParts(folder);
   expect([trials.length, parts]).toEqual([1, { read: 4, of: 8 }]);
 });

@@ -1,14 +1,14 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { PatternConfiguration, TrialPlan } from '../base/model.ts';
-import { temporaryFolder } from '../dev/testing/projects.ts';
-import { plan } from '../dev/testing/scenarios.ts';
+import { createTestFolder } from '../dev/testing/projects.ts';
+import { planFirstTestTrial } from '../dev/testing/scenarios.ts';
 import { JOURNAL_OPINION_STATES, JournalWriter, RECORD_KIND } from './journal.ts';
 import { appendFaultChange, readLiveTrial, writeTrialEnd, writeTrialPlan } from './live-trial.ts';
 
 const [TRUST, SUSPECT, DEAD] = JOURNAL_OPINION_STATES.keys();
 const planned = (use: Partial<PatternConfiguration>): TrialPlan => ({
-  ...plan({
+  ...planFirstTestTrial({
     topology: { shape: 'all-to-all', nodes: 3 },
     phases: [{ name: 'only', for: '10s', faults: [{ fault: 'crash', node: 'n3', at: '2s', for: '3s' }] }],
   }),
@@ -17,7 +17,7 @@ const planned = (use: Partial<PatternConfiguration>): TrialPlan => ({
 
 /** Three nodes watch one another, until the trial ends after 11 s. n3 crashes after 3 s and restarts after 6 s. */
 function recorded(trial: TrialPlan, write: (journals: Record<string, JournalWriter>) => void) {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   writeTrialPlan(folder, trial);
   appendFaultChange(folder, { faultEvent: 0, change: 'began', before: 3000, after: 3000 });
   appendFaultChange(folder, { faultEvent: 0, change: 'ended', before: 5900, after: 6000 });

@@ -2,8 +2,12 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { FlatlineError } from '../base/util/errors.ts';
-import { temporaryFolder } from '../dev/testing/projects.ts';
-import { ABOUT, plain, steady } from '../dev/testing/traces.ts';
+import { createTestFolder } from '../dev/testing/projects.ts';
+import {
+  buildSteadyHeartbeats,
+  observationToPlainObject,
+  TEST_TRACE_METADATA,
+} from '../dev/testing/traces.ts';
 import {
   decodeSectionHeader,
   SECTION_HEADER_BYTES,
@@ -17,13 +21,13 @@ import { TraceWriter } from './write.ts';
 
 /** A finished trace of two observations, and its size after each of two flushes. */
 function writeSmall(): { bytes: Buffer; flushed: number[] } {
-  const path = join(temporaryFolder(), 'small.fltrace');
-  const writer = new TraceWriter(path, ABOUT);
+  const path = join(createTestFolder(), 'small.fltrace');
+  const writer = new TraceWriter(path, TEST_TRACE_METADATA);
   const observations = ['n1', 'n2'].map((from) => writer.startObservation({ from, to: 'observer' }));
   const flushed: number[] = [];
   for (const part of [0, 1]) {
     for (const observation of observations) {
-      for (const { seq, sentAt, at } of steady(5, 100, (seq) => 3 * seq))
+      for (const { seq, sentAt, at } of buildSteadyHeartbeats(5, 100, (seq) => 3 * seq))
         writer.heard(observation, 5 * part + seq, 500 * part + sentAt, 500 * part + at!, observation);
       writer.lost(observation, 100 + part, 600);
     }
@@ -37,7 +41,7 @@ function writeSmall(): { bytes: Buffer; flushed: number[] } {
 
 /** The error from reading these bytes, if any. */
 function errorOf(bytes: Buffer, name = 'x.fltrace'): FlatlineError | undefined {
-  const path = join(temporaryFolder(), name);
+  const path = join(createTestFolder(), name);
   writeFileSync(path, bytes);
   try {
     readTrace(path);
@@ -75,10 +79,10 @@ test('rejects a truncated trace, wherever it ends, and counts the readable heart
 
 test('reads all complete sections of an unfinished trace, which include everything flushed', () => {
   const { bytes, flushed } = writeSmall();
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const whole = join(folder, 'x.fltrace');
   writeFileSync(whole, bytes);
-  const full = listObservations(readTrace(whole)).map(plain);
+  const full = listObservations(readTrace(whole)).map(observationToPlainObject);
   expect(flushed[0]).toBeGreaterThan(TRACE_FILE_SIGNATURE.length);
   for (let length = TRACE_FILE_SIGNATURE.length; length < bytes.length; length++) {
     const part = bytes.subarray(0, length);
@@ -95,10 +99,10 @@ test('reads all complete sections of an unfinished trace, which include everythi
     }
     const trace = readTrace(path);
     expect(trace.unfinished).toBe(true);
-    expect(trace.about).toEqual(ABOUT);
+    expect(trace.about).toEqual(TEST_TRACE_METADATA);
     const rows = completeRows(part);
     expect(rows.heard).toBeGreaterThanOrEqual(5 * flushed.filter((size) => size <= length).length);
-    const observations = listObservations(trace).map(plain);
+    const observations = listObservations(trace).map(observationToPlainObject);
     if (rows.heard > 0) expect(observations.length).toBe(2);
     observations.forEach(({ heard, lost }, i) => {
       expect(heard, `${length} bytes`).toEqual(full[i]!.heard.slice(0, rows.heard));
@@ -108,10 +112,10 @@ test('reads all complete sections of an unfinished trace, which include everythi
 });
 
 test('what is missing at the end of an unfinished trace is no silence', () => {
-  const path = join(temporaryFolder(), 'ended.fltrace');
-  const writer = new TraceWriter(path, ABOUT);
+  const path = join(createTestFolder(), 'ended.fltrace');
+  const writer = new TraceWriter(path, TEST_TRACE_METADATA);
   const observation = writer.startObservation({ from: 'n1', to: 'observer' });
-  for (const { seq, sentAt, at } of steady(10, 100)) {
+  for (const { seq, sentAt, at } of buildSteadyHeartbeats(10, 100)) {
     writer.heard(observation, seq, sentAt, at!);
     if (seq === 4) writer.flush();
   }
@@ -157,7 +161,7 @@ test('rejects bytes after the end', () => {
 });
 
 test('rejects a missing file and a folder', () => {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const missing = join(folder, 'none.fltrace');
   expect(() => readTrace(missing)).toThrow(
     expect.objectContaining({ code: 'file-not-found', where: missing }),
@@ -166,10 +170,11 @@ test('rejects a missing file and a folder', () => {
 });
 
 test('unpacks one observation at a time, with the same heartbeats', () => {
-  const path = join(temporaryFolder(), 'x.fltrace');
+  const path = join(createTestFolder(), 'x.fltrace');
   writeFileSync(path, writeSmall().bytes);
   const whole = listObservations(readTrace(path));
   const packed = listObservations(readTrace(path, { isPacked: true }));
   // in any order
-  for (const i of [1, 0, 0, 1]) expect(plain(packed[i]!)).toEqual(plain(whole[i]!));
+  for (const i of [1, 0, 0, 1])
+    expect(observationToPlainObject(packed[i]!)).toEqual(observationToPlainObject(whole[i]!));
 });

@@ -1,12 +1,12 @@
 import { mkdirSync, readdirSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { temporaryFolder, write } from '../dev/testing/projects.ts';
+import { createTestFolder, writeTestFiles } from '../dev/testing/projects.ts';
 import { createRunFolder, findUnscoredRun, readManifest, removeOldRuns } from './run-folder.ts';
 
 /** A folder with this file in it. */
 function folderWith(name: string, text: string): { folder: string; error: unknown } {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   writeFileSync(join(folder, name), text);
   return { folder, error: expect.objectContaining({ code: 'invalid-file', where: join(folder, name) }) };
 }
@@ -30,11 +30,11 @@ describe('old runs', () => {
   const idOf = (run: number): string => `2026-01-01-00000${run}-abcd`;
   /** Runs 0 to 5, which ended in this order. The last one is new. */
   const folderWithRuns = (more: Record<number, string> = {}) => {
-    const out = temporaryFolder();
+    const out = createTestFolder();
     for (let run = 0; run <= 5; run++) {
       const folder = join(out, 'runs', idOf(run));
       const files = ['run.json', 'result.json', 'report.html', 'traces/a.fltrace', more[run] ?? 'summary.md'];
-      write(folder, Object.fromEntries(files.map((name) => [name, ''])));
+      writeTestFiles(folder, Object.fromEntries(files.map((name) => [name, ''])));
       utimesSync(join(folder, 'result.json'), run + 1, run + 1);
     }
     const created = { id: idOf(5), folder: join(out, 'runs', idOf(5)) };
@@ -94,13 +94,15 @@ describe('old runs', () => {
       ],
     });
     for (const run of [1, 2, 3, 4, 5])
-      write(join(out, 'runs', idOf(run)), { 'run.json': manifest(run === 1 ? 'live' : 'simulated') });
+      writeTestFiles(join(out, 'runs', idOf(run)), {
+        'run.json': manifest(run === 1 ? 'live' : 'simulated'),
+      });
     removeOldRuns(created, 1);
     expect(left()).toEqual([1, 5]);
   });
 
   test('cannot be replaced by a new one of the same name', () => {
-    const out = temporaryFolder();
+    const out = createTestFolder();
     const { folder } = createRunFolder(out, new Date(0), 'mine');
     expect(readdirSync(folder).sort()).toEqual(['running', 'traces']);
     expect(() => createRunFolder(out, new Date(0), 'mine')).toThrow(

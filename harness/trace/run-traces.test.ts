@@ -2,11 +2,11 @@ import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { linkName, type PlannedScenario, type TrialPlan } from '../base/model.ts';
-import { temporaryFolder } from '../dev/testing/projects.ts';
-import { planned } from '../dev/testing/scenarios.ts';
-import { scenarioOf, simulated } from '../dev/testing/simulated.ts';
-import { plain } from '../dev/testing/traces.ts';
-import { writeTrial } from '../dev/testing/trials.ts';
+import { createTestFolder } from '../dev/testing/projects.ts';
+import { planTestTrials } from '../dev/testing/scenarios.ts';
+import { buildTestPlannedScenario, simulateTestTrial } from '../dev/testing/simulated.ts';
+import { observationToPlainObject } from '../dev/testing/traces.ts';
+import { writeScriptedTrial } from '../dev/testing/trials.ts';
 import { SIMULATOR_ENGINE_INFO } from '../run/cluster/simulated/trial.ts';
 import type { ScenarioInput } from '../run/scenario/schema.ts';
 import { MAX_SECTION_ROWS, UNFINISHED_SUFFIX } from './format.ts';
@@ -43,7 +43,7 @@ const rough: Partial<ScenarioInput> = {
 const candidates = [{ label: 'fixed timeout=150ms', detector: 'fixed', params: { timeout: 150 } }];
 
 function newRun(): string {
-  const run = temporaryFolder();
+  const run = createTestFolder();
   mkdirSync(join(run, 'traces'));
   return run;
 }
@@ -64,7 +64,7 @@ function contentOf(trial: RecordedTrial): unknown {
   const content = {
     ...rest,
     observations: observations.map((observation) => ({
-      ...plain(observation),
+      ...observationToPlainObject(observation),
       life: observation.life,
       opinions: observation.opinions,
     })),
@@ -76,9 +76,9 @@ function contentOf(trial: RecordedTrial): unknown {
 }
 
 test('writes trials in the order of the plan, in whatever order they end', async () => {
-  const { plans } = planned({ ...rough, trials: 5 });
-  const scenario = scenarioOf(plans);
-  const trials = await Promise.all(plans.map(simulated));
+  const { plans } = planTestTrials({ ...rough, trials: 5 });
+  const scenario = buildTestPlannedScenario(plans);
+  const trials = await Promise.all(plans.map(simulateTestTrial));
   const inOrder = write(trials, scenario);
   expect(read(inOrder).map(({ plan }) => plan.trialIndex)).toEqual([0, 1, 2, 3, 4]);
   for (const order of [
@@ -97,13 +97,16 @@ test('writes trials in the order of the plan, in whatever order they end', async
 });
 
 test('knows the plans of its trials, also of later ones, which do not stay in memory', async () => {
-  const given = planned({ topology: { shape: 'star', senders: 1 }, phases: [{ name: 'a', for: '500ms' }] });
+  const given = planTestTrials({
+    topology: { shape: 'star', senders: 1 },
+    phases: [{ name: 'a', for: '500ms' }],
+  });
   const [plan] = given.plans as [TrialPlan];
   const plans = Array.from({ length: 1002 }, (_, trialIndex) => ({ ...plan, trialIndex }));
-  const one = await simulated(plan);
+  const one = await simulateTestTrial(plan);
   const path = write(
     plans.map((own) => ({ ...one, plan: own })),
-    scenarioOf(plans),
+    buildTestPlannedScenario(plans),
   );
   const { trials, planOf } = new ScenarioTraceReader(path).planned();
   expect(trials).toEqual(plans.map(({ trialIndex }) => trialIndex));
@@ -111,9 +114,9 @@ test('knows the plans of its trials, also of later ones, which do not stay in me
 });
 
 test.each([1, 40])('reads back %d simulated trials', async (count) => {
-  const { plans } = planned({ ...rough, trials: count });
-  const scenario = scenarioOf(plans, candidates);
-  const trials = await Promise.all(plans.map(simulated));
+  const { plans } = planTestTrials({ ...rough, trials: count });
+  const scenario = buildTestPlannedScenario(plans, candidates);
+  const trials = await Promise.all(plans.map(simulateTestTrial));
   const [first] = trials as [RecordedTrial];
   expect(first.unheard.length).toBeGreaterThan(0);
   expect(countHeartbeats({ trials }).lost).toBeGreaterThan(50 * count);
@@ -131,15 +134,17 @@ test.each([1, 40])('reads back %d simulated trials', async (count) => {
 });
 
 test('the same plans give the same bytes', async () => {
-  const { plans } = planned({ ...rough, trials: 3 });
+  const { plans } = planTestTrials({ ...rough, trials: 3 });
   const bytes = async () =>
-    readFileSync(write(await Promise.all(plans.map(simulated)), scenarioOf(plans, candidates)));
+    readFileSync(
+      write(await Promise.all(plans.map(simulateTestTrial)), buildTestPlannedScenario(plans, candidates)),
+    );
   expect((await bytes()).equals(await bytes())).toBe(true);
 });
 
 test('takes over the trials of another process, and the file is the same', async () => {
-  const { plans } = planned({ ...rough, trials: 5 });
-  const trials = await Promise.all(plans.map(simulated));
+  const { plans } = planTestTrials({ ...rough, trials: 5 });
+  const trials = await Promise.all(plans.map(simulateTestTrial));
   const { phases, links, end: length, scenario: body } = plans[0]!;
   const run: TracedScenarioRun = {
     cluster: 'simulated' as const,
@@ -152,7 +157,7 @@ test('takes over the trials of another process, and the file is the same', async
   };
   const groups = [trials.slice(0, 2), trials.slice(2, 4), trials.slice(4)];
   const bytes = (add: (writer: TraceWriter, group: readonly RecordedTrial[], i: number) => void): Buffer => {
-    const path = join(temporaryFolder(), 'x.fltrace');
+    const path = join(createTestFolder(), 'x.fltrace');
     const writer = new TraceWriter(
       path,
       buildRunTraceMetadata(run, { trials: [0], planOf: () => plans[0]! }),
@@ -180,13 +185,18 @@ test('takes over the trials of another process, and the file is the same', async
 });
 
 test('reads back a live trial with its opinions', async () => {
-  const { plans } = planned(rough);
+  const { plans } = planTestTrials(rough);
   const network = (_: unknown, sentAt: number, seq: number) => (seq % 9 < 2 ? undefined : sentAt + 1);
-  const folder = await writeTrial(temporaryFolder(), { plan: plans[0]!, candidates, network, late: 3 });
+  const folder = await writeScriptedTrial(createTestFolder(), {
+    plan: plans[0]!,
+    candidates,
+    network,
+    late: 3,
+  });
   const trial = readLiveTrial(folder);
   const opinions = trial.observations.flatMap((observation) => observation.opinions[0]!);
   expect(opinions.filter(({ state, late }) => state === 'suspect' && late > 2).length).toBeGreaterThan(50);
-  const path = write([trial], { ...scenarioOf(plans, candidates), cluster: 'live' });
+  const path = write([trial], { ...buildTestPlannedScenario(plans, candidates), cluster: 'live' });
   expect(read(path).map(contentOf)).toEqual([contentOf(trial)]);
 });
 
@@ -196,10 +206,14 @@ test('reads back trials that are larger than a section, and small ones beside th
     { fault: 'loss', rate: '10%' },
     { fault: 'crash', node: 'n2', at: '5m', for: '1s' },
   ] as const;
-  const { plans } = planned({ ...long, trials: 2, phases: [{ name: 'a', for: '10m', faults: [...faults] }] });
-  const trials = await Promise.all(plans.map(simulated));
+  const { plans } = planTestTrials({
+    ...long,
+    trials: 2,
+    phases: [{ name: 'a', for: '10m', faults: [...faults] }],
+  });
+  const trials = await Promise.all(plans.map(simulateTestTrial));
   expect(countHeartbeats({ trials: [trials[0]!] }).heard).toBeGreaterThan(MAX_SECTION_ROWS);
-  const back = read(write(trials, scenarioOf(plans)));
+  const back = read(write(trials, buildTestPlannedScenario(plans)));
   expect(countHeartbeats({ trials: back })).toEqual(countHeartbeats({ trials }));
   trials.forEach(({ observations }, i) => {
     observations.forEach(({ link, heard, lost }, k) => {
@@ -219,12 +233,12 @@ test('reads back trials that are larger than a section, and small ones beside th
 
 test('has all live trials after a kill, each once, and removes their folders at the end', async () => {
   const run = newRun();
-  const { plans } = planned({ ...rough, trials: 3 });
-  const scenario: PlannedScenario = { ...scenarioOf(plans, candidates), cluster: 'live' };
+  const { plans } = planTestTrials({ ...rough, trials: 3 });
+  const scenario: PlannedScenario = { ...buildTestPlannedScenario(plans, candidates), cluster: 'live' };
   const recorder = ScenarioTraceWriter.create(run, scenario, SIMULATOR_ENGINE_INFO);
   const folders = plans.map(({ trialIndex }) => liveTrialFolder(run, 'test', trialIndex));
   for (const [i, plan] of plans.entries()) {
-    await writeTrial(folders[i]!, { plan, candidates });
+    await writeScriptedTrial(folders[i]!, { plan, candidates });
     if (i < 2) recorder.add(readLiveTrial(folders[i]!));
   }
   const path = scenarioTracePath(run, 'test');
@@ -238,8 +252,8 @@ test('has all live trials after a kill, each once, and removes their folders at 
 });
 
 test('a trial that failed before any node ran is read all the same', async () => {
-  const { plans } = planned(rough);
-  const folder = temporaryFolder();
+  const { plans } = planTestTrials(rough);
+  const folder = createTestFolder();
   writeTrialPlan(folder, plans[0]!);
   expect(isLiveTrialFolder(folder)).toBe(false);
   writeTrialEnd(folder, { end: 0, how: 'failed', failure: 'a node ended by itself', detectorFailures: [] });
@@ -249,15 +263,19 @@ test('a trial that failed before any node ran is read all the same', async () =>
 
 test('each long trial is complete on disk as soon as it is over', async () => {
   const seconds = Math.ceil((MAX_SECTION_ROWS / 100) * 0.1) + 1;
-  const { plans } = planned({
+  const { plans } = planTestTrials({
     topology: { shape: 'star', senders: 100 },
     warmup: '1s',
     trials: 3,
     phases: [{ name: 'a', for: `${seconds}s` }],
   });
   const run = newRun();
-  const recorder = ScenarioTraceWriter.create(run, scenarioOf(plans, candidates), SIMULATOR_ENGINE_INFO);
-  for (const plan of plans.slice(0, 2)) recorder.add(await simulated(plan));
+  const recorder = ScenarioTraceWriter.create(
+    run,
+    buildTestPlannedScenario(plans, candidates),
+    SIMULATOR_ENGINE_INFO,
+  );
+  for (const plan of plans.slice(0, 2)) recorder.add(await simulateTestTrial(plan));
   recorder.abandon();
-  expect(read(scenarioTracePath(run, scenarioOf(plans, candidates).id))).toHaveLength(2);
+  expect(read(scenarioTracePath(run, buildTestPlannedScenario(plans, candidates).id))).toHaveLength(2);
 });

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { Rng } from '../base/stats/random.ts';
-import { temporaryFolder } from '../dev/testing/projects.ts';
+import { createTestFolder } from '../dev/testing/projects.ts';
 import { readTrace } from './read.ts';
 import {
   allocateHeartbeatColumns,
@@ -68,7 +68,7 @@ test('computes when somebody reads, and keeps only what was read last', () => {
 });
 
 test('a packed file has the same heartbeats, however it was flushed, also while it is written', () => {
-  const path = join(temporaryFolder(), 'x.fltrace');
+  const path = join(createTestFolder(), 'x.fltrace');
   const writer = new TraceWriter(path, {
     name: 'x',
     interval: 100,

@@ -1,7 +1,12 @@
 import { expect, test } from 'vitest';
 import { Rng } from '../base/stats/random.ts';
 import { roundToMicroseconds } from '../base/util/units.ts';
-import { observationOf, plain, type SentHeartbeat, traceOf } from '../dev/testing/traces.ts';
+import {
+  buildTestObservation,
+  buildTestTrace,
+  observationToPlainObject,
+  type TestHeartbeat,
+} from '../dev/testing/traces.ts';
 import { toWallClockTime } from './one-recording.ts';
 import type { TimeSpan } from './timeline.ts';
 import { removeWatchPauses } from './without-pauses.ts';
@@ -9,7 +14,7 @@ import { removeWatchPauses } from './without-pauses.ts';
 /** Heartbeats every 100 ms, up to 5 ms late. Those that arrive in a pause are read after it. */
 function heardWith(pauses: readonly TimeSpan[], interval = 100, restartsAt = Number.POSITIVE_INFINITY) {
   const random = new Rng(1, 'pauses');
-  return Array.from({ length: 200 }, (_, slot): SentHeartbeat => {
+  return Array.from({ length: 200 }, (_, slot): TestHeartbeat => {
     const sentAt = slot * interval;
     const at = sentAt + Math.round(5000 * random.float()) / 1000;
     const pause = pauses.find(({ from, until }) => at >= from && at < until);
@@ -23,10 +28,10 @@ function heardWith(pauses: readonly TimeSpan[], interval = 100, restartsAt = Num
   });
 }
 
-function rowsWithout(stalls: readonly TimeSpan[], beats: readonly SentHeartbeat[]) {
-  const observation = observationOf(beats, { stalls });
-  const { trials } = removeWatchPauses(traceOf([observation], { about: { watched: true } }));
-  return plain(trials[0]!.observations[0]!);
+function rowsWithout(stalls: readonly TimeSpan[], beats: readonly TestHeartbeat[]) {
+  const observation = buildTestObservation(beats, { stalls });
+  const { trials } = removeWatchPauses(buildTestTrace([observation], { about: { watched: true } }));
+  return observationToPlainObject(trials[0]!.observations[0]!);
 }
 
 test('a pause of flatline watch leaves neither a silence nor a gap in numbers', () => {
@@ -70,7 +75,9 @@ test('a silence outside of pauses stays as long as it was', () => {
 });
 
 test('a recording made where the cluster decides stays as it is', () => {
-  const trace = traceOf([observationOf(heardWith([]), { stalls: [{ from: 1030, until: 3070 }] })]);
+  const trace = buildTestTrace([
+    buildTestObservation(heardWith([]), { stalls: [{ from: 1030, until: 3070 }] }),
+  ]);
   expect(removeWatchPauses(trace)).toBe(trace);
 });
 
@@ -78,7 +85,7 @@ test('each heartbeat keeps its time by the clock', () => {
   const stalls = [{ from: 1030, until: 3070 }];
   const beats = heardWith(stalls);
   const { trials } = removeWatchPauses(
-    traceOf([observationOf(beats, { stalls })], { about: { watched: true } }),
+    buildTestTrace([buildTestObservation(beats, { stalls })], { about: { watched: true } }),
   );
   const { heard, clock } = trials[0]!.observations[0]!;
   const arrivals = new Set(beats.map(({ at }) => at!.toFixed(3)));

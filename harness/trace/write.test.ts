@@ -2,9 +2,16 @@ import { existsSync, mkdirSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { HOUR } from '../base/util/units.ts';
-import { temporaryFolder } from '../dev/testing/projects.ts';
+import { createTestFolder } from '../dev/testing/projects.ts';
 import { fc, prop } from '../dev/testing/scenarios.ts';
-import { ABOUT, observationOf, plain, steady, traceOf, writeTrace } from '../dev/testing/traces.ts';
+import {
+  buildSteadyHeartbeats,
+  buildTestObservation,
+  buildTestTrace,
+  observationToPlainObject,
+  TEST_TRACE_METADATA,
+  writeTestTrace,
+} from '../dev/testing/traces.ts';
 import { MAX_SECTION_ROWS, UNFINISHED_SUFFIX } from './format.ts';
 import { readTrace } from './read.ts';
 import { countHeartbeats, type GroundTruthEvent, listObservations } from './trace.ts';
@@ -36,8 +43,8 @@ const micro = (ms: number): number => Math.round(1000 * ms) / 1000;
 prop.prop([fc.array(action, { maxLength: 60 }), fc.boolean(), fc.constantFrom(100, 0.3333, 1000)])(
   'reads back everything with microsecond precision, in any order',
   (acts, restarts, interval) => {
-    const path = join(temporaryFolder(), 'x.fltrace');
-    const about = { ...ABOUT, interval, seed: 7, licence: 'none' };
+    const path = join(createTestFolder(), 'x.fltrace');
+    const about = { ...TEST_TRACE_METADATA, interval, seed: 7, licence: 'none' };
     const writer = new TraceWriter(path, about);
     const observations = [0, 1, 2].map((i) => ({
       index: writer.startObservation({ from: `n${i}`, to: 'observer' }, i),
@@ -65,7 +72,7 @@ prop.prop([fc.array(action, { maxLength: 60 }), fc.boolean(), fc.constantFrom(10
     const described = acts.some(({ act }) => act === 'describe');
     expect(trace.about).toEqual(described ? { ...about, sendTimes: 'unknown' } : about);
     expect(trace.unfinished).toBe(false);
-    expect(listObservations(trace).map(plain)).toEqual(
+    expect(listObservations(trace).map(observationToPlainObject)).toEqual(
       observations.map(({ index, heard, lost }) => ({
         link: `n${index}-observer`,
         from: index,
@@ -79,25 +86,30 @@ prop.prop([fc.array(action, { maxLength: 60 }), fc.boolean(), fc.constantFrom(10
 );
 
 test('reads back an observation with more rows than fit into a section, without incarnations if the sender never restarted', () => {
-  const path = join(temporaryFolder(), 'long.fltrace');
-  const beats = steady(2 * MAX_SECTION_ROWS + 3, 100, (seq) => (seq % 10 === 9 ? null : (seq % 7) / 1000));
-  const observation = observationOf(beats);
-  const trace = traceOf([observation]);
-  writeTrace(path, trace);
+  const path = join(createTestFolder(), 'long.fltrace');
+  const beats = buildSteadyHeartbeats(2 * MAX_SECTION_ROWS + 3, 100, (seq) =>
+    seq % 10 === 9 ? null : (seq % 7) / 1000,
+  );
+  const observation = buildTestObservation(beats);
+  const trace = buildTestTrace([observation]);
+  writeTestTrace(path, trace);
   const [read] = listObservations(readTrace(path));
   expect(read!.heard.incarnation).toBeUndefined();
   for (const column of ['at', 'seq', 'sentAt'] as const) {
     expect(read!.heard[column].every((value, i) => value === observation.heard[column][i])).toBe(true);
   }
-  expect(countHeartbeats(traceOf([read!]))).toEqual(countHeartbeats(trace));
+  expect(countHeartbeats(buildTestTrace([read!]))).toEqual(countHeartbeats(trace));
   // a steady sender compresses to less than a quarter of a byte per heartbeat
   expect(statSync(path).size).toBeLessThan(beats.length / 4);
 });
 
 test('has incarnations only of senders that restarted', () => {
-  const path = join(temporaryFolder(), 'two.fltrace');
-  const restarted = observationOf([...steady(3, 100), { seq: 0, sentAt: 400, at: 401, incarnation: 1 }]);
-  writeTrace(path, traceOf([observationOf(steady(3, 100)), restarted]));
+  const path = join(createTestFolder(), 'two.fltrace');
+  const restarted = buildTestObservation([
+    ...buildSteadyHeartbeats(3, 100),
+    { seq: 0, sentAt: 400, at: 401, incarnation: 1 },
+  ]);
+  writeTestTrace(path, buildTestTrace([buildTestObservation(buildSteadyHeartbeats(3, 100)), restarted]));
   const lives = listObservations(readTrace(path)).map(
     ({ heard }) => heard.incarnation && [...heard.incarnation],
   );
@@ -105,21 +117,26 @@ test('has incarnations only of senders that restarted', () => {
 });
 
 test('shares columns between threads', () => {
-  const path = join(temporaryFolder(), 'x.fltrace');
-  writeTrace(
+  const path = join(createTestFolder(), 'x.fltrace');
+  writeTestTrace(
     path,
-    traceOf([observationOf([...steady(3, 100), { seq: 0, sentAt: 400, at: 401, incarnation: 1 }])]),
+    buildTestTrace([
+      buildTestObservation([
+        ...buildSteadyHeartbeats(3, 100),
+        { seq: 0, sentAt: 400, at: 401, incarnation: 1 },
+      ]),
+    ]),
   );
-  const [{ heard, lost }] = listObservations(readTrace(path)) as [ReturnType<typeof observationOf>];
+  const [{ heard, lost }] = listObservations(readTrace(path)) as [ReturnType<typeof buildTestObservation>];
   for (const column of [heard.at, heard.seq, heard.sentAt, heard.incarnation!, lost.seq, lost.sentAt])
     expect(column.buffer).toBeInstanceOf(SharedArrayBuffer);
 });
 
 test('reads back events in the order they were written, including one without an end', () => {
-  const path = join(temporaryFolder(), 'x.fltrace');
+  const path = join(createTestFolder(), 'x.fltrace');
   const crash: GroundTruthEvent = { cause: 'crash', node: 'n1', from: 5, until: Number.POSITIVE_INFINITY };
   const cut: GroundTruthEvent = { cause: 'partition', link: { from: 'n1', to: 'n2' }, from: 1, until: 2 };
-  const writer = new TraceWriter(path, ABOUT);
+  const writer = new TraceWriter(path, TEST_TRACE_METADATA);
   writer.events({ truth: [crash], marks: [{ at: 1, text: 'one' }] });
   writer.events({ truth: [cut] });
   writer.events({ marks: [{ at: 2, text: 'two' }] });
@@ -137,24 +154,30 @@ test('reads back events in the order they were written, including one without an
 });
 
 test('leaves a .part file with all flushed data if it is never finished', () => {
-  const path = join(temporaryFolder(), 'x.fltrace');
-  const writer = new TraceWriter(path, ABOUT);
+  const path = join(createTestFolder(), 'x.fltrace');
+  const writer = new TraceWriter(path, TEST_TRACE_METADATA);
   const observation = writer.startObservation({ from: 'n1', to: 'observer' }, 10);
-  for (const { seq, sentAt, at } of steady(20, 100)) writer.heard(observation, seq, sentAt, at!);
+  for (const { seq, sentAt, at } of buildSteadyHeartbeats(20, 100))
+    writer.heard(observation, seq, sentAt, at!);
   writer.lost(observation, 20, 2000);
   writer.flush();
   writer.heard(observation, 21, 2100, 2101);
   expect(existsSync(path)).toBe(false);
   const trace = readTrace(`${path}${UNFINISHED_SUFFIX}`);
   expect(trace.unfinished).toBe(true);
-  expect(listObservations(trace).map(plain)).toEqual([
-    plain(observationOf([...steady(20, 100), { seq: 20, sentAt: 2000 }], { from: 10, until: 1901 })),
+  expect(listObservations(trace).map(observationToPlainObject)).toEqual([
+    observationToPlainObject(
+      buildTestObservation([...buildSteadyHeartbeats(20, 100), { seq: 20, sentAt: 2000 }], {
+        from: 10,
+        until: 1901,
+      }),
+    ),
   ]);
 });
 
 test('deletes the file when discarded', () => {
-  const folder = temporaryFolder();
-  const writer = new TraceWriter(join(folder, 'x.fltrace'), ABOUT);
+  const folder = createTestFolder();
+  const writer = new TraceWriter(join(folder, 'x.fltrace'), TEST_TRACE_METADATA);
   writer.discard();
   expect(readdirSync(folder)).toEqual([]);
 });
@@ -166,8 +189,8 @@ test.each([
   ['a time that is not a number', { seq: 0, sentAt: Number.NaN, at: 1 }],
   ['an infinite time', { seq: 0, sentAt: 0, at: Number.POSITIVE_INFINITY }],
 ])('rejects %s', (_, { seq, sentAt, at }) => {
-  const folder = temporaryFolder();
-  const writer = new TraceWriter(join(folder, 'x.fltrace'), ABOUT);
+  const folder = createTestFolder();
+  const writer = new TraceWriter(join(folder, 'x.fltrace'), TEST_TRACE_METADATA);
   const observation = writer.startObservation({ from: 'n1', to: 'observer' });
   expect(() => {
     writer.heard(observation, seq, sentAt, at);
@@ -178,10 +201,10 @@ test.each([
 });
 
 test('reports a missing folder, and a name that belongs to a folder', () => {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   mkdirSync(join(folder, 'taken.fltrace', 'by'), { recursive: true });
   for (const path of [join(folder, 'nowhere', 'x.fltrace'), join(folder, 'taken.fltrace')])
-    expect(() => writeTrace(path, traceOf([]))).toThrow(
+    expect(() => writeTestTrace(path, buildTestTrace([]))).toThrow(
       expect.objectContaining({ code: 'write-failed', where: path }),
     );
   expect(readdirSync(folder)).toEqual(['taken.fltrace']);

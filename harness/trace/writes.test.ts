@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../dev/testing/projects.ts';
+import { createTestFolder } from '../dev/testing/projects.ts';
 import { JournalReader, JournalWriter, RECORD_KIND } from './journal.ts';
 import { summariseClientWrites } from './writes.ts';
 
 /** A write every 20 ms, numbered from 1. */
 function journalOf(isStored: (at: number) => boolean, readBack?: (seq: number) => boolean): JournalReader {
-  const path = join(temporaryFolder(), 'client.journal');
+  const path = join(createTestFolder(), 'client.journal');
   const journal = new JournalWriter(path);
   const numbers = Array.from({ length: 500 }, (_, i) => i + 1);
   for (const seq of numbers)
@@ -66,7 +66,7 @@ test('everything is lost if the answer at the end is empty', () => {
 });
 
 test('what could be read once can be lost later', () => {
-  const path = join(temporaryFolder(), 'client.journal');
+  const path = join(createTestFolder(), 'client.journal');
   const journal = new JournalWriter(path);
   const numbers = Array.from({ length: 100 }, (_, i) => i + 1);
   for (const seq of numbers) journal.write({ kind: RECORD_KIND.wrote, seq, at: 100 * seq, flag: 1 });
@@ -89,7 +89,7 @@ test('what could be read once can be lost later', () => {
 });
 
 test('writes after the last reading are unread, not known to be stored', () => {
-  const path = join(temporaryFolder(), 'client.journal');
+  const path = join(createTestFolder(), 'client.journal');
   const journal = new JournalWriter(path);
   for (const seq of [1, 2, 3]) journal.write({ kind: RECORD_KIND.wrote, seq, at: 100 * seq, flag: 1 });
   journal.write({ kind: RECORD_KIND.readBack, seq: 1, at: 100 });

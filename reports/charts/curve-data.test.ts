@@ -1,5 +1,9 @@
 import { expect, test } from 'vitest';
-import { curveOf, pointOf, traceCurvesOf } from '../../harness/dev/testing/curves.ts';
+import {
+  buildTestCurvePoint,
+  buildTestDetectorCurve,
+  buildTestTraceCurves,
+} from '../../harness/dev/testing/curves.ts';
 import { fc, prop } from '../../harness/dev/testing/scenarios.ts';
 import {
   computeReplayParetoFront,
@@ -15,9 +19,12 @@ function dataOf(
   interval = 100,
 ) {
   const curves = [...Map.groupBy(points, ({ detector }) => detector)].map(([name, own]) =>
-    curveOf(name, own),
+    buildTestDetectorCurve(name, own),
   );
-  return computeTuneChartData(computeTraceParetoFronts(traceCurvesOf(curves, { today, interval })), 'p50');
+  return computeTuneChartData(
+    computeTraceParetoFronts(buildTestTraceCurves(curves, { today, interval })),
+    'p50',
+  );
 }
 
 /** The rate of a step curve at a detection time. */
@@ -38,7 +45,7 @@ prop.prop([
   'curves are steps through the frontier of each detector, and the band is below all of them',
   (settings) => {
     const points = settings.map(({ detector, time, falsePositives }, i) =>
-      pointOf(`${detector}:x=${i}`, 100 * time, falsePositives),
+      buildTestCurvePoint(`${detector}:x=${i}`, 100 * time, falsePositives),
     );
     const { curves, band } = dataOf(points)!;
     for (const [detector, own] of Map.groupBy(points, (point) => point.detector)) {
@@ -52,7 +59,10 @@ prop.prop([
 );
 
 test('a curve ends at 0 if a setting had no false positives, and the axis covers only the others', () => {
-  const { curves, rates } = dataOf([pointOf('a:x=1', 100, 8), pointOf('a:x=2', 200, 0)])!;
+  const { curves, rates } = dataOf([
+    buildTestCurvePoint('a:x=1', 100, 8),
+    buildTestCurvePoint('a:x=2', 200, 0),
+  ])!;
   expect(curves.map(({ time, rate }) => [time, rate])).toEqual([
     [100, 8],
     [200, 8],
@@ -64,15 +74,15 @@ test('a curve ends at 0 if a setting had no false positives, and the axis covers
 test('the axes cover the useful part of the frontier and the settings of today', () => {
   // one false positive per 20 heartbeats is 1800 per hour
   const points = [
-    pointOf('a:x=1', 50, 1900),
-    pointOf('a:x=2', 100, 1700),
-    pointOf('a:x=3', 500, 5),
-    pointOf('b:x=1', 600, 400),
-    pointOf('b:x=2', 60_000, 6),
+    buildTestCurvePoint('a:x=1', 50, 1900),
+    buildTestCurvePoint('a:x=2', 100, 1700),
+    buildTestCurvePoint('a:x=3', 500, 5),
+    buildTestCurvePoint('b:x=1', 600, 400),
+    buildTestCurvePoint('b:x=2', 60_000, 6),
   ];
   const [low, high] = dataOf(points)!.times;
   expect([low > 50, low < 100, high > 500, high < 60_000]).toEqual([true, true, true, true]);
-  const today = dataOf(points, [pointOf('b:x=3', 4000, 2500)])!;
+  const today = dataOf(points, [buildTestCurvePoint('b:x=3', 4000, 2500)])!;
   expect(today.times[1]).toBeGreaterThan(4000);
   expect(today.rates[1]).toBeGreaterThan(2500);
   // if no setting is useful, all of them are drawn
@@ -80,7 +90,7 @@ test('the axes cover the useful part of the frontier and the settings of today',
 });
 
 test('settings of today have the bounds of their intervals, if there are any', () => {
-  const bare = pointOf('a:x=1', 300, 40);
+  const bare = buildTestCurvePoint('a:x=1', 300, 40);
   const known = { ...bare, detection: { ...bare.detection, intervals: { p50: { low: 250, high: null } } } };
   const [first, second] = dataOf([bare], [bare, known])!.today;
   expect(first).toMatchObject({ timeLow: 300, timeHigh: 300, rateLow: 20, rateHigh: 80 });

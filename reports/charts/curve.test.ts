@@ -1,15 +1,29 @@
 import { expect, test } from 'vitest';
-import { curveOf, pointOf, traceCurvesOf } from '../../harness/dev/testing/curves.ts';
+import {
+  buildTestCurvePoint,
+  buildTestDetectorCurve,
+  buildTestTraceCurves,
+} from '../../harness/dev/testing/curves.ts';
 import { computeTraceParetoFronts } from '../../harness/judge/tuning/frontier.ts';
 import type { ConfigurationReplayResult } from '../../harness/judge/tuning/result.ts';
 import { buildTraceCurvesSpec } from '../sections/trace.ts';
 import { compileVegaLite } from './compile.ts';
 
-const points = [pointOf('a:x=1', 100, 900), pointOf('a:x=2', 300, 20), pointOf('a:x=3', 900, 0)];
+const points = [
+  buildTestCurvePoint('a:x=1', 100, 900),
+  buildTestCurvePoint('a:x=2', 300, 20),
+  buildTestCurvePoint('a:x=3', 900, 0),
+];
 
 function chart(today: readonly ConfigurationReplayResult[]) {
   const frontiers = computeTraceParetoFronts(
-    traceCurvesOf([curveOf('a', points), curveOf('b', [pointOf('b:x=1', 400, 7)])], { today }),
+    buildTestTraceCurves(
+      [
+        buildTestDetectorCurve('a', points),
+        buildTestDetectorCurve('b', [buildTestCurvePoint('b:x=1', 400, 7)]),
+      ],
+      { today },
+    ),
   );
   return buildTraceCurvesSpec(frontiers, 'p50', ['a', 'b'])!;
 }
@@ -24,14 +38,14 @@ function names(today: readonly ConfigurationReplayResult[]) {
 }
 
 test('compiles with and without settings of today', () => {
-  for (const today of [[], [pointOf('a:x=4', 500, 12)], [pointOf('c:x=1', 500, 0)]]) {
+  for (const today of [[], [buildTestCurvePoint('a:x=4', 500, 12)], [buildTestCurvePoint('c:x=1', 500, 0)]]) {
     expect(compileVegaLite(chart(today)).marks?.length).toBeGreaterThan(0);
   }
 });
 
 test('names curves and settings of today, apart from each other, and leaves out those without room', () => {
   expect(names([]).map(({ text }) => text)).toEqual(['a', 'b']);
-  const crowd = Array.from({ length: 30 }, (_, i) => pointOf(`a:name=${i}`, 300, 20));
+  const crowd = Array.from({ length: 30 }, (_, i) => buildTestCurvePoint(`a:name=${i}`, 300, 20));
   const placed = names(crowd);
   expect(placed.length).toBeLessThan(crowd.length);
   expect(placed.some(({ text }) => text === 'a:name=0')).toBe(true);

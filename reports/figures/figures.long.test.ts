@@ -1,5 +1,8 @@
 import { expect, test } from 'vitest';
-import { EVIL, result as withInvalid } from '../../harness/dev/testing/results.ts';
+import {
+  MARKUP_INJECTION_STRING,
+  SAMPLE_RUN_RESULT as withInvalid,
+} from '../../harness/dev/testing/results.ts';
 import { drawRunFigures } from './index.ts';
 import { escapeLatex } from './latex.ts';
 import { FIGURE_DESCRIPTIONS, type FigureName } from './list.ts';
@@ -84,5 +87,5 @@ test('escapes everything that LaTeX reads as a command', () => {
   expect(escapeLatex('50% of $1_000 {a}#b\\input~^')).toBe(
     '50\\% of \\$1\\_000 \\{a\\}\\#b\\textbackslash{}input\\textasciitilde{}\\textasciicircum{}',
   );
-  expect(escapeLatex(EVIL)).not.toMatch(/[<>"]/);
+  expect(escapeLatex(MARKUP_INJECTION_STRING)).not.toMatch(/[<>"]/);
 });

@@ -1,7 +1,7 @@
 import subsetFont from 'subset-font';
 import { expect, test } from 'vitest';
 import { writeFilesAtomically } from '../../harness/base/util/files.ts';
-import { temporaryFolder } from '../../harness/dev/testing/projects.ts';
+import { createTestFolder } from '../../harness/dev/testing/projects.ts';
 import { loadFontsForCharacters, readBundledFont } from './font.ts';
 import { convertSvgTextToOutlines } from './outline.ts';
 
@@ -10,7 +10,7 @@ const svg = (text: string): string =>
 
 test('letters that the font of figures lacks come from a font of this machine', async () => {
   const inter = await readBundledFont('regular');
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   writeFilesAtomically(folder, { 'Damaged Sans.ttf': 'no font', 'deep/Whole Sans.ttf': inter });
   const own = await subsetFont(inter, 'abc', { targetFormat: 'truetype' });
   const faces = await loadFontsForCharacters(new Set('aбв测'), 'regular', own, [folder, `${folder}/missing`]);

@@ -2,13 +2,18 @@ import { expect, test } from 'vitest';
 import { explainTrace } from '../../harness/app/api/explain.ts';
 import { Rng } from '../../harness/base/stats/random.ts';
 import { FlatlineError } from '../../harness/base/util/errors.ts';
-import { writeIncident } from '../../harness/dev/testing/incidents.ts';
-import { temporaryFolder } from '../../harness/dev/testing/projects.ts';
-import { observationOf, type SentHeartbeat, traceOf, writeTrace } from '../../harness/dev/testing/traces.ts';
+import { writeIncidentTrace } from '../../harness/dev/testing/incidents.ts';
+import { createTestFolder } from '../../harness/dev/testing/projects.ts';
+import {
+  buildTestObservation,
+  buildTestTrace,
+  type TestHeartbeat,
+  writeTestTrace,
+} from '../../harness/dev/testing/traces.ts';
 import { renderExplanationLines } from './words.ts';
 
-async function textOf(name: Parameters<typeof writeIncident>[1], detector: string): Promise<string> {
-  const path = writeIncident(temporaryFolder(), name);
+async function textOf(name: Parameters<typeof writeIncidentTrace>[1], detector: string): Promise<string> {
+  const path = writeIncidentTrace(createTestFolder(), name);
   return renderExplanationLines(await explainTrace([path], { recording: `${name}.fltrace`, detector })).join(
     '\n',
   );
@@ -188,7 +193,7 @@ function anyRecording(random: Rng) {
     let incarnation = 0;
     let first = 0;
     let latest = 0;
-    const beats = Array.from({ length: count }, (_, slot): SentHeartbeat => {
+    const beats = Array.from({ length: count }, (_, slot): TestHeartbeat => {
       if (restarts && random.float() < 0.05) {
         incarnation = incarnation + 1;
         first = slot;
@@ -204,14 +209,14 @@ function anyRecording(random: Rng) {
     });
     const until = count * interval * (1 + random.float());
     const pause = { from: until / 3, until: until / 2 };
-    return observationOf(beats, {
+    return buildTestObservation(beats, {
       link: { from, to: 'observer' },
       until,
       stalls: random.float() < 0.3 ? [pause] : [],
     });
   });
   const startedAt = random.float() < 0.5 ? Date.parse('2026-12-22') : undefined;
-  return traceOf(observations, {
+  return buildTestTrace(observations, {
     about: { interval, ...(startedAt && { startedAt }), ...(random.float() < 0.5 && { watched: true }) },
   });
 }
@@ -219,10 +224,10 @@ function anyRecording(random: Rng) {
 test('any recording gets an explanation, or a clear answer that nothing happened', async () => {
   const random = new Rng(3, 'any recording');
   const detectors = ['fixed:timeout=250ms', 'phi', 'chen', 'fixed:timeout=9s'];
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   for (let i = 0; i < 60; i++) {
     const path = `${folder}/${i}.fltrace`;
-    writeTrace(path, anyRecording(random));
+    writeTestTrace(path, anyRecording(random));
     const given = { recording: path, detector: detectors[i % detectors.length]! };
     const lines = await explainTrace([path], given).then(renderExplanationLines, (error: unknown) => {
       if (error instanceof FlatlineError && error.code === 'not-enough-data') return [error.message];

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { inChromium } from '../../harness/dev/testing/browser.ts';
-import { rendered } from '../../harness/dev/testing/reports.ts';
-import { EVIL } from '../../harness/dev/testing/results.ts';
+import { describeInChromium } from '../../harness/dev/testing/browser.ts';
+import { renderReportFiles } from '../../harness/dev/testing/reports.ts';
+import { MARKUP_INJECTION_STRING } from '../../harness/dev/testing/results.ts';
 import {
   BENCH_RESULT_SCHEMA_ID,
   type BenchResult,
@@ -12,7 +12,7 @@ import {
 import { buildBenchReport } from './bench.ts';
 
 async function benchFiles(given: BenchResult): Promise<Record<string, string>> {
-  return rendered(buildBenchReport(given), ['terminal', 'json', 'csv', 'html']);
+  return renderReportFiles(buildBenchReport(given), ['terminal', 'json', 'csv', 'html']);
 }
 
 const timing = (p50: number): CallTimingStats => ({
@@ -49,7 +49,7 @@ const result: BenchResult = {
     row('fixed', null, figures(1.3, 202)),
     { ...row('phi', 100, figures(27, 1645)), suspicion: timing(377) },
     row('phi', 1000, figures(27.4, 8843, 512)),
-    row(EVIL, null, figures(40, 0)),
+    row(MARKUP_INJECTION_STRING, null, figures(40, 0)),
   ],
 };
 
@@ -79,12 +79,12 @@ test('writes the result as JSON, and one CSV line per row without formulas', asy
   expect((await benchFiles(formula))['bench.csv']).toContain(",'=1+1,");
 });
 
-inChromium((open) => {
+describeInChromium((open) => {
   test('draws both charts and the table without console messages or requests', async () => {
     const { page, problems } = await open((await benchFiles(result))['bench.html']!);
     expect(await page.locator('.chart svg').count()).toBe(2);
     expect(await page.locator('tbody tr').count()).toBe(5);
-    expect(await page.locator('tbody th', { hasText: EVIL }).count()).toBe(1);
+    expect(await page.locator('tbody th', { hasText: MARKUP_INJECTION_STRING }).count()).toBe(1);
     expect(await page.locator('.chart svg path[aria-label*="27.0 ns median"]').count()).toBe(1);
     expect(problems).toEqual([]);
   });

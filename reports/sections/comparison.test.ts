@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { sideWith, usual } from '../../harness/dev/testing/comparisons.ts';
-import { rendered } from '../../harness/dev/testing/reports.ts';
-import { EVIL } from '../../harness/dev/testing/results.ts';
+import { buildComparisonSide, DEFAULT_TEST_COMPARE_OPTIONS } from '../../harness/dev/testing/comparisons.ts';
+import { renderReportFiles } from '../../harness/dev/testing/reports.ts';
+import { MARKUP_INJECTION_STRING } from '../../harness/dev/testing/results.ts';
 import { compareSides } from '../../harness/judge/compare/compare.ts';
 import type { CompareResult } from '../../harness/judge/compare/result.ts';
 import { compileVegaLite } from '../charts/compile.ts';
@@ -10,7 +10,7 @@ import { formatChangeConfidenceInterval } from './comparison-tables.ts';
 import { formatRatioAsChange } from './ratio.ts';
 
 async function compareText(given: CompareResult): Promise<string> {
-  return (await rendered(buildComparisonReport(given), ['terminal']))['stdout']!;
+  return (await renderReportFiles(buildComparisonReport(given), ['terminal']))['stdout']!;
 }
 
 /** The chart of the first scenario. */
@@ -25,9 +25,13 @@ const rows = (time: number, falsePositives: number) => ({
     detection: trials.map((i) => [time + (i % 7)]),
     falsePositives: trials.map((i) => [falsePositives * (i % 3)]),
   },
-  [`evil ${EVIL}`]: {},
+  [`evil ${MARKUP_INJECTION_STRING}`]: {},
 });
-const found = compareSides(sideWith(rows(300, 4)), sideWith(rows(200, 12), {}, 'b'), usual);
+const found = compareSides(
+  buildComparisonSide(rows(300, 4)),
+  buildComparisonSide(rows(200, 12), {}, 'b'),
+  DEFAULT_TEST_COMPARE_OPTIONS,
+);
 
 test('the headline counts worse, better and undecided comparisons', () => {
   expect(formatComparisonHeadline(found)).toMatch(
@@ -39,10 +43,10 @@ test('the headline leaves no figure out that a version computes differently', as
   const given = { pattern: 'swim', cluster: 'simulated' } as const;
   const side = (flatline: string, time: number) => {
     const times = { detection: trials.map((i) => [time + (i % 7)]) };
-    const observed = sideWith({ swim: times }).scenarios[0]!.trials;
-    return sideWith({ swim: { ...times, observed } }, { ...given, flatline }, flatline);
+    const observed = buildComparisonSide({ swim: times }).scenarios[0]!.trials;
+    return buildComparisonSide({ swim: { ...times, observed } }, { ...given, flatline }, flatline);
   };
-  const corrected = compareSides(side('0.1.0', 300), side('0.2.0', 600), usual);
+  const corrected = compareSides(side('0.1.0', 300), side('0.2.0', 600), DEFAULT_TEST_COMPARE_OPTIONS);
   expect(formatComparisonHeadline(corrected)).toMatch(
     /^0\.1\.0 → 0\.2\.0: 0 worse, \d unchanged, \d computed differently$/,
   );
@@ -53,11 +57,14 @@ test('the headline leaves no figure out that a version computes differently', as
 
 test('names the metrics that were redefined since a baseline, and says to save it again', async () => {
   const before = {
-    ...sideWith(rows(300, 4), { flatline: '0.3.0' }),
+    ...buildComparisonSide(rows(300, 4), { flatline: '0.3.0' }),
     what: 'baseline flatline-baseline.json',
   };
-  const now = sideWith(rows(300, 12), { flatline: '0.4.0' }, 'b');
-  const text = (await compareText(compareSides(before, now, usual))).replace(/\s+/g, ' ');
+  const now = buildComparisonSide(rows(300, 12), { flatline: '0.4.0' }, 'b');
+  const text = (await compareText(compareSides(before, now, DEFAULT_TEST_COMPARE_OPTIONS))).replace(
+    /\s+/g,
+    ' ',
+  );
   expect(text).toMatch(/^a → b: 1 worse/);
   expect(text).toContain('Definition changed in flatline 0.4.0: false_positives, false_positive_rate (');
   expect(text).toContain('false_positive_duration, query_accuracy, observed_time (');
@@ -94,13 +101,17 @@ test('shows query accuracy as the time falsely suspected, which is what its chan
 
 test('shows which side is live and which is simulated', async () => {
   const simulated = { cluster: 'simulated', engine: 'simulated' } as const;
-  const mixed = compareSides(sideWith(rows(300, 4)), sideWith(rows(299, 4), simulated, 'b'), usual);
+  const mixed = compareSides(
+    buildComparisonSide(rows(300, 4)),
+    buildComparisonSide(rows(299, 4), simulated, 'b'),
+    DEFAULT_TEST_COMPARE_OPTIONS,
+  );
   expect(await compareText(mixed)).toMatch(/^test\n {2}live → simulated · 30 trials/m);
   expect(await compareText(found)).toMatch(/^test\n {2}live · 30 trials/m);
 });
 
 test('escapes names in Markdown and in the web page', async () => {
-  const files = await rendered(buildComparisonReport(found), ['markdown', 'html']);
+  const files = await renderReportFiles(buildComparisonReport(found), ['markdown', 'html']);
   expect(files['compare.md']).not.toMatch(/(?<!\\)<img/);
   const page = files['compare.html']!;
   expect(page.slice(0, page.indexOf('<script'))).not.toMatch(/<img/);
@@ -110,7 +121,11 @@ test('escapes names in Markdown and in the web page', async () => {
 test('the chart compiles even without bounds, and is left out if all figures are identical', async () => {
   expect(compileVegaLite(chartOf(found)!).marks?.length).toBeGreaterThan(0);
   const simulated = { cluster: 'simulated' } as const;
-  const same = compareSides(sideWith(rows(1, 1), simulated), sideWith(rows(1, 1), simulated), usual);
+  const same = compareSides(
+    buildComparisonSide(rows(1, 1), simulated),
+    buildComparisonSide(rows(1, 1), simulated),
+    DEFAULT_TEST_COMPARE_OPTIONS,
+  );
   expect(chartOf(same)).toBe(undefined);
   expect(await compareText(same)).toMatch(/^a → a: 0 worse, \d+ unchanged\n/);
 });

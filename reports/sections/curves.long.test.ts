@@ -1,21 +1,26 @@
 /** Output of `flatline tune` without targets. */
 import { parse } from 'csv-parse/sync';
 import { expect, test } from 'vitest';
-import { inChromium } from '../../harness/dev/testing/browser.ts';
-import { curveOf, curveResultOf, pointOf, traceCurvesOf } from '../../harness/dev/testing/curves.ts';
-import { rendered } from '../../harness/dev/testing/reports.ts';
-import { EVIL } from '../../harness/dev/testing/results.ts';
-import { ABOUT } from '../../harness/dev/testing/traces.ts';
+import { describeInChromium } from '../../harness/dev/testing/browser.ts';
+import {
+  buildTestCurvePoint,
+  buildTestCurveResult,
+  buildTestDetectorCurve,
+  buildTestTraceCurves,
+} from '../../harness/dev/testing/curves.ts';
+import { renderReportFiles } from '../../harness/dev/testing/reports.ts';
+import { MARKUP_INJECTION_STRING } from '../../harness/dev/testing/results.ts';
+import { TEST_TRACE_METADATA } from '../../harness/dev/testing/traces.ts';
 import type { CurveResult } from '../../harness/judge/tuning/result.ts';
 import svg from '../svg.ts';
 import { buildTradeoffCurveReport } from './curves.ts';
 
 async function curveFiles(given: CurveResult): Promise<Record<string, string>> {
-  return rendered(buildTradeoffCurveReport(given), ['terminal', 'json', 'csv', svg, 'html']);
+  return renderReportFiles(buildTradeoffCurveReport(given), ['terminal', 'json', 'csv', svg, 'html']);
 }
 
 const bounds = { low: 280, high: 320 };
-const plain = pointOf('fixed:timeout=300ms', 300, 40);
+const plain = buildTestCurvePoint('fixed:timeout=300ms', 300, 40);
 const today = {
   ...plain,
   detection: { ...plain.detection, intervals: { p50: bounds, p99: { low: 440, high: null } } },
@@ -28,32 +33,40 @@ const today = {
 
 /** More detectors than the chart highlights. */
 const others = Array.from({ length: 9 }, (_, i) =>
-  curveOf(`other ${i}`, [
-    pointOf(`other${i}:x=1`, 320 + i, 900 - i),
-    pointOf(`other${i}:x=2`, 900 + i, 30 - i),
+  buildTestDetectorCurve(`other ${i}`, [
+    buildTestCurvePoint(`other${i}:x=1`, 320 + i, 900 - i),
+    buildTestCurvePoint(`other${i}:x=2`, 900 + i, 30 - i),
   ]),
 );
-const first = traceCurvesOf(
+const first = buildTestTraceCurves(
   [
-    curveOf('fixed timeout', [
-      pointOf('fixed:timeout=150ms', 150, 900),
-      pointOf('fixed:timeout=300ms', 300, 40),
-      pointOf('fixed:timeout=1s', 1000, 2),
+    buildTestDetectorCurve('fixed timeout', [
+      buildTestCurvePoint('fixed:timeout=150ms', 150, 900),
+      buildTestCurvePoint('fixed:timeout=300ms', 300, 40),
+      buildTestCurvePoint('fixed:timeout=1s', 1000, 2),
     ]),
-    curveOf('φ accrual', [
-      pointOf('phi:threshold=1', 160, 800),
-      pointOf('phi:threshold=2', 300, 10),
-      pointOf('phi:threshold=8', 700, 0),
-      pointOf('phi:threshold=0.1', 20, 1, { accuracy: 0.2 }),
+    buildTestDetectorCurve('φ accrual', [
+      buildTestCurvePoint('phi:threshold=1', 160, 800),
+      buildTestCurvePoint('phi:threshold=2', 300, 10),
+      buildTestCurvePoint('phi:threshold=8', 700, 0),
+      buildTestCurvePoint('phi:threshold=0.1', 20, 1, { accuracy: 0.2 }),
     ]),
-    curveOf(EVIL, [pointOf(`=1+1:x=${EVIL}`, 300, 10)]),
-    curveOf('slow', [pointOf('slow:x=1', 9000, 1)]),
+    buildTestDetectorCurve(MARKUP_INJECTION_STRING, [
+      buildTestCurvePoint(`=1+1:x=${MARKUP_INJECTION_STRING}`, 300, 10),
+    ]),
+    buildTestDetectorCurve('slow', [buildTestCurvePoint('slow:x=1', 9000, 1)]),
     ...others,
   ],
-  { today: [today], longestSilence: 130_000, about: { ...ABOUT, sendTimes: 'unknown', licence: 'CC0-1.0' } },
+  {
+    today: [today],
+    longestSilence: 130_000,
+    about: { ...TEST_TRACE_METADATA, sendTimes: 'unknown', licence: 'CC0-1.0' },
+  },
 );
-const second = traceCurvesOf([first.curves[0]!, first.curves[1]!], { about: { ...ABOUT, name: 'another' } });
-const result = curveResultOf(first);
+const second = buildTestTraceCurves([first.curves[0]!, first.curves[1]!], {
+  about: { ...TEST_TRACE_METADATA, name: 'another' },
+});
+const result = buildTestCurveResult(first);
 
 async function printed(given: CurveResult): Promise<string> {
   return (await curveFiles(given))['stdout']!;
@@ -61,9 +74,9 @@ async function printed(given: CurveResult): Promise<string> {
 
 test('people read round numbers, also if counts are means', async () => {
   const count = 242.31234462599363;
-  const point = pointOf('fixed:timeout=300ms,check=1s', 300, count);
-  const given = traceCurvesOf([curveOf('fixed timeout', [point])], { today: [point] });
-  const files = await curveFiles(curveResultOf(given));
+  const point = buildTestCurvePoint('fixed:timeout=300ms,check=1s', 300, count);
+  const given = buildTestTraceCurves([buildTestDetectorCurve('fixed timeout', [point])], { today: [point] });
+  const files = await curveFiles(buildTestCurveResult(given));
   const read = `${files['stdout']}${files['tune.html']}`;
   expect(new Set(read.match(/\b242[.\d]*\b/g))).toEqual(new Set(['242', '242.3']));
 });
@@ -107,17 +120,22 @@ test('compares each setting of today with the best of each detector at the same 
 });
 
 test('the frontier shows ties, settings of today, and upper bounds', async () => {
-  const alone = traceCurvesOf(
-    [curveOf('fixed', [pointOf('fixed:timeout=300ms', 300, 40), pointOf('fixed:timeout=1s', 1000, 0)])],
-    { today: [pointOf('mine:x=1', 300, 40)] },
+  const alone = buildTestTraceCurves(
+    [
+      buildTestDetectorCurve('fixed', [
+        buildTestCurvePoint('fixed:timeout=300ms', 300, 40),
+        buildTestCurvePoint('fixed:timeout=1s', 1000, 0),
+      ]),
+    ],
+    { today: [buildTestCurvePoint('mine:x=1', 300, 40)] },
   );
-  const [, table] = (await printed(curveResultOf(alone))).split('Pareto-optimal configurations');
+  const [, table] = (await printed(buildTestCurveResult(alone))).split('Pareto-optimal configurations');
   expect(table).toMatch(/▸ mine:x=1 \(\+1 equal\) +300 +450 +40 +40 +20 – 80 +99\.600%\n/);
   expect(table).toMatch(/fixed:timeout=1s +1000 +1500 +0 +<3 +100%\n/);
 });
 
 test('compares detectors at round detection times if no setting is in use today', async () => {
-  const text = await printed(curveResultOf(second));
+  const text = await printed(buildTestCurveResult(second));
   const [, table] = text.split('by limit on detection p50\n');
   expect(table!.split('\n').slice(0, 3)).toEqual([
     '  detector                  150ms  200ms  300ms  500ms  700ms',
@@ -128,7 +146,7 @@ test('compares detectors at round detection times if no setting is in use today'
 });
 
 test('the CSV has a line for each setting, with its bounds and without formulas', async () => {
-  const files = await curveFiles(curveResultOf(first, second));
+  const files = await curveFiles(buildTestCurveResult(first, second));
   const lines = parse(files['tune.csv']!, { columns: true }) as Record<string, string>[];
   const settings = [first, second].flatMap(({ curves }) => curves.flatMap(({ points }) => points));
   expect(lines).toHaveLength(1 + settings.length);
@@ -150,11 +168,11 @@ test('the CSV has a line for each setting, with its bounds and without formulas'
   expect(find('phi:threshold=2')).toMatchObject({ parameter: 'timeout', frontier_p50: 'all', today: '' });
   expect(find('fixed:timeout=1s')).toMatchObject({ frontier_p50: 'detector', detection_p50_ms_low: '' });
   expect(lines.some((line) => line['spec']!.startsWith("'=1+1"))).toBe(true);
-  expect(JSON.parse(files['tune.json']!)).toEqual(curveResultOf(first, second));
+  expect(JSON.parse(files['tune.json']!)).toEqual(buildTestCurveResult(first, second));
 });
 
 test('writes a chart for each trace that follows the colour scheme of the reader', async () => {
-  const files = await curveFiles(curveResultOf(first, second));
+  const files = await curveFiles(buildTestCurveResult(first, second));
   expect(Object.keys(files)).toContain('tune-2.svg');
   const picture = files['tune.svg']!;
   expect(picture).toContain('prefers-color-scheme:dark');
@@ -163,21 +181,24 @@ test('writes a chart for each trace that follows the colour scheme of the reader
 });
 
 test('writes no chart if no setting can be compared', async () => {
-  const blind = traceCurvesOf([curveOf('blind', [pointOf('blind:x=1', null, 3)])], {
-    today: [pointOf('blind:x=1', null, 3)],
-  });
-  const files = await curveFiles(curveResultOf(blind));
+  const blind = buildTestTraceCurves(
+    [buildTestDetectorCurve('blind', [buildTestCurvePoint('blind:x=1', null, 3)])],
+    {
+      today: [buildTestCurvePoint('blind:x=1', null, 3)],
+    },
+  );
+  const files = await curveFiles(buildTestCurveResult(blind));
   expect(Object.keys(files)).toEqual(['stdout', 'tune.json', 'tune.csv', 'tune.html']);
   expect(files['stdout']).toContain('No configuration can be compared.');
   expect(files['tune.html']).toContain('No configuration can be compared.');
 });
 
-inChromium((open) => {
+describeInChromium((open) => {
   const page = async (given: CurveResult, scheme: 'light' | 'dark' = 'light') =>
     open((await curveFiles(given))['tune.html']!, scheme);
 
   test('draws both charts of each trace without console messages or requests', async () => {
-    const { page: shown, problems } = await page(curveResultOf(first, second), 'dark');
+    const { page: shown, problems } = await page(buildTestCurveResult(first, second), 'dark');
     expect(await shown.locator('.chart svg').count()).toBe(4);
     expect(await shown.locator('h2').allInnerTexts()).toEqual([
       'a test',
@@ -187,7 +208,9 @@ inChromium((open) => {
     ]);
     expect(await shown.locator('.note.warning').count()).toBe(4);
     expect(await shown.locator('dd', { hasText: 'CC0-1.0' }).count()).toBe(1);
-    expect(await shown.locator('tbody th, td', { hasText: EVIL }).count()).toBeGreaterThan(0);
+    expect(await shown.locator('tbody th, td', { hasText: MARKUP_INJECTION_STRING }).count()).toBeGreaterThan(
+      0,
+    );
     expect(problems).toEqual([]);
   });
 });

@@ -1,8 +1,8 @@
 /** A failed check reads like a failed test, in every format. */
 import { expect, test } from 'vitest';
 import type { CheckResult, Result } from '../../harness/base/result.ts';
-import { rendered } from '../../harness/dev/testing/reports.ts';
-import { checked } from '../../harness/dev/testing/results.ts';
+import { renderReportFiles } from '../../harness/dev/testing/reports.ts';
+import { SAMPLE_RESULT_WITH_CHECKS } from '../../harness/dev/testing/results.ts';
 import { deriveFindings } from '../../harness/judge/scoring/findings.ts';
 import { buildRunReport } from './run.ts';
 
@@ -23,15 +23,19 @@ const rate: CheckResult = {
 
 /** Both configurations have false positives, and the one that passes comes first. */
 function runWith(...failed: readonly CheckResult[]): Result {
-  const scenario = checked.scenarios[0]!;
+  const scenario = SAMPLE_RESULT_WITH_CHECKS.scenarios[0]!;
   const rows = scenario.rows.map((row) => ({ ...row, figures: { ...row.figures, falsePositives: 7 } }));
   const checks = [{ ...rate, row: PASSING, verdict: 'pass' as const }, ...failed];
-  const run = { ...checked, report: 'flatline report runs/a', scenarios: [{ ...scenario, rows, checks }] };
+  const run = {
+    ...SAMPLE_RESULT_WITH_CHECKS,
+    report: 'flatline report runs/a',
+    scenarios: [{ ...scenario, rows, checks }],
+  };
   return { ...run, findings: deriveFindings(run) };
 }
 
 async function printed(result: Result): Promise<string> {
-  return (await rendered(buildRunReport(result), ['terminal']))['stdout']!;
+  return (await renderReportFiles(buildRunReport(result), ['terminal']))['stdout']!;
 }
 
 test('the terminal aligns the evidence below the title', async () => {
@@ -55,7 +59,10 @@ test.each([
   ['github', 'stdout'],
   ['junit', 'junit.xml'],
 ] as const)('%s explains the configuration that failed, never the one that passed', async (name, file) => {
-  const text = (await rendered(buildRunReport(runWith(rate)), [name]))[file]!.replaceAll('&#39;', "'");
+  const text = (await renderReportFiles(buildRunReport(runWith(rate)), [name]))[file]!.replaceAll(
+    '&#39;',
+    "'",
+  );
   const explained = [...text.matchAll(/flatline explain \S+ -d '(.*?)'/g)].map(([, label]) => label);
   expect(new Set(explained)).toEqual(new Set([FAILING]));
 });

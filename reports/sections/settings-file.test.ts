@@ -1,11 +1,14 @@
 import { expect, test } from 'vitest';
 import { resolveCurrentConfiguration } from '../../harness/app/api/setting-in-use.ts';
-import { temporaryFolder, write } from '../../harness/dev/testing/projects.ts';
+import { createTestFolder, writeTestFiles } from '../../harness/dev/testing/projects.ts';
 import { describeSettingsSource } from './settings-file.ts';
 
 test('says where the values of today come from, also if the file has none', async () => {
-  const folder = temporaryFolder();
-  write(folder, { 'a.conf': 'akka.cluster.failure-detector.threshold = 12', 'b.conf': 'name = shop' });
+  const folder = createTestFolder();
+  writeTestFiles(folder, {
+    'a.conf': 'akka.cluster.failure-detector.threshold = 12',
+    'b.conf': 'name = shop',
+  });
   const basisOf = async (file: string | undefined) => {
     const settings = file && `${folder}/${file}`;
     const { system, settingsFile } = await resolveCurrentConfiguration({ system: 'akka', settings });
@@ -24,8 +27,8 @@ test('says where the values of today come from, also if the file has none', asyn
 });
 
 test('says that a file sets nothing, also if its defaults are others than those without a file', async () => {
-  const folder = temporaryFolder();
-  write(folder, { 'a.yml': 'registry:\n  zookeeper:\n    session-timeout: 60s\n' });
+  const folder = createTestFolder();
+  writeTestFiles(folder, { 'a.yml': 'registry:\n  zookeeper:\n    session-timeout: 60s\n' });
   const basisOf = async (name: string) => {
     const { system, settingsFile } = await resolveCurrentConfiguration({
       system: name,

@@ -1,20 +1,24 @@
 import stringWidth from 'string-width';
 import { expect, test } from 'vitest';
-import { type Fate, type Fleet, watched } from '../../harness/dev/testing/fleet.ts';
+import {
+  type ScriptedHeartbeatOutcome,
+  type ScriptedPeerFleet,
+  simulateWatchSnapshot,
+} from '../../harness/dev/testing/fleet.ts';
 import { INITIAL_VIEW_STATE, type WatchViewState } from './choices.ts';
 import { renderWatchScreen } from './screen.ts';
 import type { WatchSnapshot } from './snapshot.ts';
 
-const always = (): Fate => 'comes';
+const always = (): ScriptedHeartbeatOutcome => 'comes';
 const lostIn =
   (...spans: readonly (readonly [from: number, until: number])[]) =>
-  (second: number): Fate =>
+  (second: number): ScriptedHeartbeatOutcome =>
     spans.some(([from, until]) => second >= from && second < until) ? 'is lost' : 'comes';
 
 const MINUTES = 20 * 60;
 
 /** db3 loses two heartbeats now and then, db4 was suspected wrongly and has died, db5 restarted, and db6 is late. */
-const fleet: Fleet = {
+const fleet: ScriptedPeerFleet = {
   db1: always,
   db2: always,
   db3: lostIn([40, 42], [640, 642], [1190, 1192]),
@@ -37,7 +41,7 @@ function shown(
 
 test('a hundred peers in 80 columns and 24 rows', async () => {
   const others = Object.fromEntries(Array.from({ length: 94 }, (_, i) => [`db${i + 7}`, always]));
-  expect(shown(await watched({ ...fleet, ...others }, MINUTES), 80, 24)).toMatchInlineSnapshot(`
+  expect(shown(await simulateWatchSnapshot({ ...fleet, ...others }, MINUTES), 80, 24)).toMatchInlineSnapshot(`
     "flatline watch: 100 peers, timeout 4s, recording to .flatline/watch 03:10:00 UTC
     SUSPECTED: db4, silent for 10 s
     LATE: db6, silent for 4 s, suspected in 50 ms
@@ -66,7 +70,7 @@ test('a hundred peers in 80 columns and 24 rows', async () => {
 });
 
 test('six peers in 120 columns and 40 rows', async () => {
-  expect(shown(await watched(fleet, MINUTES), 120, 40)).toMatchInlineSnapshot(`
+  expect(shown(await simulateWatchSnapshot(fleet, MINUTES), 120, 40)).toMatchInlineSnapshot(`
     "flatline watch: 6 peers, timeout 4s, recording to .flatline/watch                                           03:10:00 UTC
     SUSPECTED: db4, silent for 9.5 s
     LATE: db6, silent for 3.2 s, suspected in 830 ms
@@ -111,7 +115,7 @@ test('six peers in 120 columns and 40 rows', async () => {
 });
 
 test('the smallest screen still says who is suspected', async () => {
-  expect(shown(await watched(fleet, MINUTES), 40, 10)).toMatchInlineSnapshot(`
+  expect(shown(await simulateWatchSnapshot(fleet, MINUTES), 40, 10)).toMatchInlineSnapshot(`
     "flatline watch: 6 peers, t… 03:10:00 UTC
     SUSPECTED: db4
       peer  silent   left closest near false
@@ -135,7 +139,7 @@ test('fills every size exactly, with any name', async () => {
     'نود',
   ];
   const strange = Object.fromEntries(names.map((name, i) => [name, Object.values(fleet)[i]!]));
-  const snapshot = await watched(strange, 90);
+  const snapshot = await simulateWatchSnapshot(strange, 90);
   for (let columns = 40; columns <= 200; columns += 7) {
     for (let rows = 10; rows <= 60; rows += 5) {
       for (const page of ['peers', 'peer', 'help'] as const) {
@@ -150,8 +154,8 @@ test('fills every size exactly, with any name', async () => {
 });
 
 test('the answer: on time, late, suspected, and a network that is gone', async () => {
-  const answer = async (own: Fleet, seconds: number) =>
-    shown(await watched(own, seconds), 80, 24)
+  const answer = async (own: ScriptedPeerFleet, seconds: number) =>
+    shown(await simulateWatchSnapshot(own, seconds), 80, 24)
       .split('\n')
       .slice(1, 3);
   const dies = (at: number) => lostIn([at, 100]);
@@ -176,7 +180,7 @@ test('the answer: on time, late, suspected, and a network that is gone', async (
 
 test('rows move only when something happens', async () => {
   const order = async (seconds: number): Promise<string[]> =>
-    shown(await watched(fleet, seconds), 80, 24)
+    shown(await simulateWatchSnapshot(fleet, seconds), 80, 24)
       .split('\n')
       .flatMap((line) => /^.{2}(db\d) /.exec(line)?.[1] ?? []);
   const calm = ['db3', 'db1', 'db2', 'db4', 'db5', 'db6'];
@@ -185,19 +189,23 @@ test('rows move only when something happens', async () => {
 
 test('a chosen peer is always in sight', async () => {
   const many = Object.fromEntries(Array.from({ length: 50 }, (_, i) => [`db${i + 1}`, always]));
-  const text = shown(await watched(many, 30), 80, 24, { selected: 'db30 ' });
+  const text = shown(await simulateWatchSnapshot(many, 30), 80, 24, { selected: 'db30 ' });
   expect(text).toMatch(/^ >db30 /m);
   expect(text).toMatch(/^ {2}\d+ to \d+ of 50$/m);
 });
 
 test('several observers say who hears whom', async () => {
-  const text = shown(await watched({ a: always, b: lostIn([20, 40]) }, 40, undefined, ['n1', 'n2']), 80, 24);
+  const text = shown(
+    await simulateWatchSnapshot({ a: always, b: lostIn([20, 40]) }, 40, undefined, ['n1', 'n2']),
+    80,
+    24,
+  );
   expect(text).toMatch(/^SUSPECTED: b → n1, silent for 21 s; b → n2, silent for 21 s$/m);
   expect(text).toMatch(/^! b → n1 /m);
 });
 
 test('help explains every word of the table', async () => {
-  const snapshot = await watched(fleet, 30);
+  const snapshot = await simulateWatchSnapshot(fleet, 30);
   const help = shown(snapshot, 200, 60, { page: 'help' });
   const head = shown(snapshot, 200, 60)
     .split('\n')

@@ -5,10 +5,10 @@
 import { formatDurationCoarseNoBreak } from '../../../harness/base/util/format-time.ts';
 import { nounForCount, pluralize } from '../../../harness/base/util/text.ts';
 import {
-  commandsFor,
+  findStandingsSystem,
+  formatReproductionCommands,
+  formatSuiteRunCommand,
   type Standings,
-  suiteCommand,
-  systemNamed,
 } from '../../../harness/dev/standings/data.ts';
 import { copyOnClick } from './copy.ts';
 import { drawFixedTimeoutStepChart, drawStandingsChart, standingsChartHeight } from './standings/chart.ts';
@@ -68,7 +68,7 @@ function describeSelection(): SelectionDetails | undefined {
     const [point] = board.points(network, system);
     const result = board.result(network, system);
     if (!point || !result) return undefined;
-    const about = systemNamed(board.data, system)!;
+    const about = findStandingsSystem(board.data, system)!;
     const isSlow = slowdownVersusFixedTimeout(board, network, system) >= 1.15;
     return {
       title: `${about.title} with its defaults, a heartbeat every ${about.interval.replace(/(\d)([a-z])/, '$1 $2')}`,
@@ -77,7 +77,7 @@ function describeSelection(): SelectionDetails | undefined {
       more: isSlow
         ? `On the same heartbeats, a fixed timeout was as reliable, with a p99 detection time of ${formatDurationCoarseNoBreak(result.plain!)}.`
         : 'On the same heartbeats, a fixed timeout is no better.',
-      commands: commandsFor(board.data, result, result.points[0]!),
+      commands: formatReproductionCommands(board.data, result, result.points[0]!),
     };
   }
   const result = board.result(network, own);
@@ -89,7 +89,11 @@ function describeSelection(): SelectionDetails | undefined {
     point,
     days,
     more: '',
-    commands: commandsFor(board.data, result, result.points[board.points(network, own).indexOf(point)]!),
+    commands: formatReproductionCommands(
+      board.data,
+      result,
+      result.points[board.points(network, own).indexOf(point)]!,
+    ),
   };
 }
 
@@ -169,7 +173,7 @@ document.addEventListener('click', ({ target }) => {
   else if (suite) {
     for (const suiteButton of document.querySelectorAll('[data-suite]'))
       suiteButton.setAttribute('aria-pressed', String(suiteButton === button));
-    $('#suite-command').textContent = suiteCommand(suite);
+    $('#suite-command').textContent = formatSuiteRunCommand(suite);
   }
 });
 $('#limit').addEventListener('input', ({ target }) =>

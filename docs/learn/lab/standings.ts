@@ -5,12 +5,12 @@
 import { readFileSync } from 'node:fs';
 import { sumBy } from '../../../harness/base/stats/arrays.ts';
 import {
-  generateFlags,
-  PUBLISHED,
-  recordingOf,
+  buildTraceGenerateFlags,
+  findStandingsSystem,
+  formatSuiteRunCommand,
+  getCandidateTraceSpec,
+  PHI_AS_PUBLISHED_LABEL,
   type Standings,
-  suiteCommand,
-  systemNamed,
 } from '../../../harness/dev/standings/data.ts';
 import { drawFixedTimeoutStepChart, drawStandingsChart } from './standings/chart.ts';
 import { computeStandingsFindings } from './standings/findings.ts';
@@ -52,7 +52,7 @@ export default defineDetector({
 });`;
 
 /** The page's initial selection. */
-const start = { network: 'bursts', limit: 3, own: PUBLISHED };
+const start = { network: 'bursts', limit: 3, own: PHI_AS_PUBLISHED_LABEL };
 const firstOfSuite = publishedStandings.suite.settings[0]!.spec;
 const choice = { ...start, seconds: publishedStandings.limits[start.limit]! };
 
@@ -97,7 +97,8 @@ const placeholders: Readonly<Record<string, () => string>> = {
   stats: () => renderStandingsHeadlineStats(board, start.network, start.limit),
   detectorOptions: () =>
     renderOptions(board.detectors, (name) => STANDINGS_DETECTOR_TITLES[name] ?? name, start.own),
-  systemOptions: () => renderOptions(board.systems, (name) => systemNamed(publishedStandings, name)!.title),
+  systemOptions: () =>
+    renderOptions(board.systems, (name) => findStandingsSystem(publishedStandings, name)!.title),
   own: () => STANDINGS_DETECTOR_TITLES[start.own]!,
   findings: () =>
     computeStandingsFindings(board)
@@ -111,18 +112,18 @@ const placeholders: Readonly<Record<string, () => string>> = {
   systems: () => renderSystemStandingsTable(board, start.network, undefined),
   panels: () => renderPerNetworkPanels(board, start.own),
   suite: () => renderStandardSuiteTable(publishedStandings.suite, firstOfSuite),
-  suiteCommand: () => escapeStandingsHtml(suiteCommand(firstOfSuite)),
+  suiteCommand: () => escapeStandingsHtml(formatSuiteRunCommand(firstOfSuite)),
   commands: () =>
     board.networks
       .map(
         (name) =>
-          `<tr><th scope="row">${STANDINGS_NETWORK_LABELS[name]!.title}</th><td><code>npx flatline trace generate ${generateFlags(recordingOf(publishedStandings, name, 'fixed')).join(' ')} -o ${name}.fltrace</code></td></tr>`,
+          `<tr><th scope="row">${STANDINGS_NETWORK_LABELS[name]!.title}</th><td><code>npx flatline trace generate ${buildTraceGenerateFlags(getCandidateTraceSpec(publishedStandings, name, 'fixed')).join(' ')} -o ${name}.fltrace</code></td></tr>`,
       )
       .join(''),
   example: () => escapeStandingsHtml(EXAMPLE_DETECTOR_SOURCE),
   exampleCommands: () =>
     escapeStandingsHtml(
-      `npx flatline trace generate ${generateFlags(recordingOf(publishedStandings, 'wifi', 'fixed')).join(' ')} -o wifi.fltrace\nnpx flatline tune wifi.fltrace -d ./patient.ts 'fixed:timeout=2.5s|4.5s'`,
+      `npx flatline trace generate ${buildTraceGenerateFlags(getCandidateTraceSpec(publishedStandings, 'wifi', 'fixed')).join(' ')} -o wifi.fltrace\nnpx flatline tune wifi.fltrace -d ./patient.ts 'fixed:timeout=2.5s|4.5s'`,
     ),
   // The rule of three: if no event was observed, the 95% confidence interval ends at three events.
   surely: () => (publishedStandings.days / 3).toFixed(publishedStandings.days < 11 ? 1 : 0),

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import type { Result } from '../../base/result.ts';
 import { patterns } from '../../catalogue/patterns/index.ts';
 import { flatline } from '../../dev/testing/cli.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 import type { Explanation } from '../../judge/explain/explain.ts';
 
 const DEFINE = new URL('../../index.ts', import.meta.url).href;
@@ -63,7 +63,7 @@ faults:
 };
 
 function project(): string {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   for (const [name, text] of Object.entries(FILES)) writeFileSync(join(cwd, name), text);
   return cwd;
 }

@@ -3,8 +3,8 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { DAY } from '../../base/util/units.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { MIDNIGHT, troubledWatch } from '../../dev/testing/troubled-watch.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
+import { runWatchWithRandomFaults, TEST_MIDNIGHT_EPOCH_MS } from '../../dev/testing/troubled-watch.ts';
 import { resolveCandidateByName } from '../../judge/candidates/resolve.ts';
 import { explainTraceEvent } from '../../judge/explain/recording.ts';
 import { describeCandidateToExplain } from '../../judge/explain/settings.ts';
@@ -19,7 +19,7 @@ import { explainTrace } from './explain.ts';
 
 /** More find rarer faults: `FLATLINE_SEEDS=100 npx vitest run explain-watch`. */
 const SEEDS = Number(process.env.FLATLINE_SEEDS ?? 3);
-const WEEK = { from: MIDNIGHT - DAY, until: MIDNIGHT + DAY };
+const WEEK = { from: TEST_MIDNIGHT_EPOCH_MS - DAY, until: TEST_MIDNIGHT_EPOCH_MS + DAY };
 
 const LETTERS: Record<string, string> = {
   suspected: 's',
@@ -44,9 +44,14 @@ describe.each([
 ] as const)('with %s after %j', (detector, troubles) => {
   const isWhole = !troubles.some((trouble) => trouble === 'kill');
   test.each(Array.from({ length: SEEDS }, (_, seed) => seed))('seed %i', async (seed) => {
-    const folder = join(temporaryFolder(), 'watch');
+    const folder = join(createTestFolder(), 'watch');
     const forget = seed % 3 === 2 ? 45_000 : DAY;
-    const { told, watch, settings } = await troubledWatch(folder, { seed, detector, troubles, forget });
+    const { told, watch, settings } = await runWatchWithRandomFaults(folder, {
+      seed,
+      detector,
+      troubles,
+      forget,
+    });
     const events = readWatchEvents(folder);
     expect(events.map(({ what }) => what)).toEqual(told.map(({ what }) => what));
     const wrong = events.filter(({ what }) => what === 'false positive');
@@ -100,9 +105,9 @@ describe.each([
 });
 
 test('a recording that is too large to be read at once has the same events', async () => {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const detector = 'fixed:timeout=4s';
-  const { told } = await troubledWatch(folder, {
+  const { told } = await runWatchWithRandomFaults(folder, {
     seed: 1,
     detector,
     troubles: ['stop'],

@@ -4,10 +4,15 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { renderExplanationLines } from '../../../reports/incident/words.ts';
 import type { Result } from '../../base/result.ts';
 import { flatline } from '../../dev/testing/cli.ts';
-import { writeIncident } from '../../dev/testing/incidents.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { observationOf, steady, traceOf, writeTrace } from '../../dev/testing/traces.ts';
-import { watchSession } from '../../dev/testing/watch-session.ts';
+import { writeIncidentTrace } from '../../dev/testing/incidents.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
+import {
+  buildSteadyHeartbeats,
+  buildTestObservation,
+  buildTestTrace,
+  writeTestTrace,
+} from '../../dev/testing/traces.ts';
+import { createTestWatchSession } from '../../dev/testing/watch-session.ts';
 import type { Explanation } from '../../judge/explain/explain.ts';
 import { appendWatchEvents } from '../../judge/watch/events.ts';
 import { explainTrace, findTracePaths } from './explain.ts';
@@ -15,8 +20,8 @@ import { explainTrace, findTracePaths } from './explain.ts';
 type Options = Omit<Parameters<typeof explainTrace>[1], 'recording'>;
 
 const explain = (path: string, options: Options) => explainTrace([path], { ...options, recording: path });
-const write = (name: Parameters<typeof writeIncident>[1], watched = false) =>
-  writeIncident(temporaryFolder(), name, watched);
+const write = (name: Parameters<typeof writeIncidentTrace>[1], watched = false) =>
+  writeIncidentTrace(createTestFolder(), name, watched);
 
 test('an outage that phi has learned makes the next crash slow to notice', async () => {
   const path = write('learnt-outage');
@@ -95,7 +100,7 @@ test('texts and pictures fit into 80 columns', async () => {
 });
 
 test('a scenario file is refused with the command that runs it', async () => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   writeFileSync(join(cwd, 'mine.yaml'), 'duration: 10s\n');
   const { exitCode, stderr } = await flatline(['explain', './mine.yaml'], { cwd });
   expect(stderr).toMatch(/not a YAML file \[invalid-file\][\s\S]*flatline run \.\/mine\.yaml/);
@@ -107,18 +112,18 @@ test('a recording that does not exist is no detector', async () => {
     ['week.fltrace', 'unknown trace or run'],
     ['./mine.ts:threshold=3', 'detector file ./mine.ts not found'],
   ] as const)
-    expect((await flatline(['explain', name], { cwd: temporaryFolder() })).stderr).toContain(message);
+    expect((await flatline(['explain', name], { cwd: createTestFolder() })).stderr).toContain(message);
 });
 
 test('what is no recording is left to others', () => {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   expect(findTracePaths('phi', join(folder, '.flatline'))).toBeUndefined();
-  writeIncident(folder, 'observer-pause');
+  writeIncidentTrace(folder, 'observer-pause');
   expect(findTracePaths(folder, '.flatline')).toEqual([folder]);
 });
 
 test('a run brings its own settings, and its report names the command for each false positive', async () => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const detectors = ['-d', 'fixed:timeout=300ms', 'phi', 'system:akka'];
   const { stdout } = await flatline(
     ['run', 'gc-pause', 'crash', '--simulate', '--seed', '1', ...detectors, '--json'],
@@ -146,7 +151,7 @@ test('a run brings its own settings, and its report names the command for each f
 });
 
 test('a protocol that decides by itself has opinions and no deadlines', async () => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const swim = ['-p', 'swim:suspicion=1', '--seed', '1'];
   await flatline(['run', 'gc-pause', '--simulate', ...swim, '--quiet'], { cwd });
   const { stdout, stderr } = await flatline(['explain', 'latest'], { cwd });
@@ -157,10 +162,12 @@ test('a protocol that decides by itself has opinions and no deadlines', async ()
 test('names what is shared if most peers are silent at once', async () => {
   const cut = (seq: number): number | null => (seq >= 50 && seq < 60 ? null : 1);
   const observations = ['a', 'b', 'c', 'd'].map((from, i) =>
-    observationOf(steady(100, 100, i === 3 ? undefined : cut), { link: { from, to: 'observer' } }),
+    buildTestObservation(buildSteadyHeartbeats(100, 100, i === 3 ? undefined : cut), {
+      link: { from, to: 'observer' },
+    }),
   );
-  const path = join(temporaryFolder(), 'cut.fltrace');
-  writeTrace(path, traceOf(observations));
+  const path = join(createTestFolder(), 'cut.fltrace');
+  writeTestTrace(path, buildTestTrace(observations));
   const { together } = await explain(path, { detector: 'fixed:timeout=300ms' });
   expect(together).toEqual({ silent: 3, of: 4 });
 });
@@ -169,17 +176,19 @@ const START = Date.parse('2026-12-24T05:00:00Z');
 
 /** Returns the folder. Each part has a heartbeat every 100 ms, and begins a minute after the one before. */
 function writeWatch(
-  parts: readonly { timeout: string; beats: Parameters<typeof observationOf>[0] }[],
+  parts: readonly { timeout: string; beats: Parameters<typeof buildTestObservation>[0] }[],
 ): string {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   for (const [i, { timeout, beats }] of parts.entries()) {
     const about = {
       watched: true,
       startedAt: START + 60_000 * i,
       setting: { detector: `fixed:timeout=${timeout}` },
     } as const;
-    const trace = traceOf([observationOf(beats, { link: { from: 'db1', to: 'observer' } })], { about });
-    writeTrace(join(folder, `2026-12-24T05-0${i}-00.fltrace`), trace);
+    const trace = buildTestTrace([buildTestObservation(beats, { link: { from: 'db1', to: 'observer' } })], {
+      about,
+    });
+    writeTestTrace(join(folder, `2026-12-24T05-0${i}-00.fltrace`), trace);
   }
   return folder;
 }
@@ -188,7 +197,7 @@ const explainWatch = (folder: string, options: Options = {}) =>
   explainTrace(findTracePaths(folder, '.flatline')!, { ...options, recording: folder });
 
 /** Numbers 50 to 59 are missing. */
-const interrupted = steady(100, 100, (seq) => (seq >= 50 && seq < 60 ? null : 1));
+const interrupted = buildSteadyHeartbeats(100, 100, (seq) => (seq >= 50 && seq < 60 ? null : 1));
 
 test('who is silent now is explained first', async () => {
   const folder = writeWatch([{ timeout: '300ms', beats: interrupted }]);
@@ -216,9 +225,9 @@ test('a peer that is silent now may have sent heartbeats that were not recorded'
 
 /** For 30 s, a watch hears db1 and db2. From 100 s on, the next one hears only db1. @param told in between */
 async function diedInGap(told: Parameters<typeof appendWatchEvents>[1] = []) {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   for (const from of [0, 100]) {
-    const session = await watchSession(folder, START + 1000 * from, []);
+    const session = await createTestWatchSession(folder, START + 1000 * from, []);
     const time = (second: number) => START + 1000 * second - session.watch.dateOf(0);
     for (let seq = from; seq < from + 30; seq++) {
       for (const peer of from === 0 ? ['db1', 'db2'] : ['db1']) session.heard({ peer, seq }, peer, time(seq));
@@ -248,7 +257,7 @@ test('of a peer that died while the watch was off, it tells when the alarm came,
 test('a watch remembers which setting was in use', async () => {
   const folder = writeWatch([
     { timeout: '300ms', beats: interrupted },
-    { timeout: '2s', beats: steady(100, 100) },
+    { timeout: '2s', beats: buildSteadyHeartbeats(100, 100) },
   ]);
   const { setting, decide } = await explainWatch(folder, { at: '05:00:05' });
   expect(setting).toMatchObject({ today: '300ms', isPast: true });
@@ -291,7 +300,7 @@ test('a sender that stood still lost nothing', async () => {
 });
 
 test('an alarm after few heartbeats is explained if people ask about it', async () => {
-  const beats = steady(100, 100, (seq) => (seq >= 3 && seq < 20 ? null : 1));
+  const beats = buildSteadyHeartbeats(100, 100, (seq) => (seq >= 3 && seq < 20 ? null : 1));
   const folder = writeWatch([{ timeout: '300ms', beats }]);
   expect((await explainWatch(folder)).incident!.kind).toBe('close call');
   const { incident } = await explainWatch(folder, { peer: 'db1' });
@@ -308,7 +317,7 @@ test('a near miss at the time that was asked about is explained', async () => {
 /** A process that keeps running while the watch receives none of its heartbeats for 50 seconds. */
 const restartedWatch = () =>
   writeWatch([
-    { timeout: '300ms', beats: steady(100, 100) },
+    { timeout: '300ms', beats: buildSteadyHeartbeats(100, 100) },
     { timeout: '300ms', beats: interrupted.map((beat) => ({ ...beat, seq: beat.seq + 600 })) },
   ]);
 

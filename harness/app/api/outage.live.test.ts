@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { isProcessRunning } from '../../base/util/host.ts';
 import { spawnFlatline } from '../../dev/testing/cli.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 import { readOutageMeasurement } from '../../judge/outage/read.ts';
 import { JournalReader } from '../../trace/journal.ts';
 import { TRIES_FILE, WRITES_JOURNAL_FILE } from '../../trace/outage/format.ts';
@@ -53,7 +53,7 @@ const measure = async (own: Partial<OutageOptions>) =>
     spread: 1,
     seed: 1,
     env: {},
-    folder: temporaryFolder(),
+    folder: createTestFolder(),
     date: new Date(0),
     stop: new AbortController().signal,
     say: () => undefined,
@@ -62,7 +62,7 @@ const measure = async (own: Partial<OutageOptions>) =>
 
 test('a server that is silent for 1.5 s', async () => {
   const url = await address();
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const { result } = await measure({
     write: `${url}/write`,
     folder,
@@ -79,7 +79,7 @@ test('a server that is silent for 1.5 s', async () => {
 test('heals the cluster when it is stopped, and leaves no process', async () => {
   const url = await address();
   const stop = new AbortController();
-  const file = join(temporaryFolder(), 'pid');
+  const file = join(createTestFolder(), 'pid');
   const client = `"${process.execPath}" -e "fs.writeFileSync('${file}', String(process.pid)); process.stdin.pipe(process.stdout)"`;
   const measured = measure({
     client,
@@ -104,7 +104,7 @@ test('heals the cluster when flatline is killed, after the command that breaks i
   const slow = `"${process.execPath}" -e "fetch('${url}/break').then(() => setTimeout(() => fetch('${url}/broken'), 1000))"`;
   const run = spawnFlatline(
     ['outage', '--write', `${url}/write`, '--break', slow, '--heal', get(`${url}/heal`), '--calm', '300ms'],
-    { cwd: temporaryFolder() },
+    { cwd: createTestFolder() },
   );
   await expect.poll(() => asked, { timeout: 60_000 }).toContain('/break');
   run.kill('SIGKILL');
@@ -121,7 +121,7 @@ test('heals the cluster if the command that breaks it fails halfway, and keeps w
 
 test('breaks nothing if no write succeeds, and says why', async () => {
   const url = await address();
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   // the clock stands still until the shell has answered
   const start = process.hrtime.bigint();
   const clock = vi.spyOn(process.hrtime, 'bigint').mockReturnValue(start);
@@ -144,7 +144,7 @@ test('breaks nothing if no write succeeds, and says why', async () => {
 
 test('a folder can be used again until it has a measurement', async () => {
   const url = await address();
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const unwell = measure({ write: 'exit 3', ok: /./, limit: 100, folder });
   await expect(unwell).rejects.toMatchObject({ code: 'invalid-run' });
   const { result } = await measure({ write: `${url}/write`, folder });
@@ -154,7 +154,7 @@ test('a folder can be used again until it has a measurement', async () => {
 
 test('a running measurement keeps others out of its folder, and a killed one does not', async () => {
   const url = await address();
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const write = `${url}/write`;
   const first = spawnFlatline([
     'outage',
@@ -180,7 +180,7 @@ test('a running measurement keeps others out of its folder, and a killed one doe
 
 test('two measurements that start at the same time get folders of their own', async () => {
   const url = await address();
-  const options = { write: `${url}/write`, folder: join(temporaryFolder(), 'now'), uniqueFolder: true };
+  const options = { write: `${url}/write`, folder: join(createTestFolder(), 'now'), uniqueFolder: true };
   const both = await Promise.all([measure(options), measure(options)]);
   expect(both.map(({ folder }) => folder)).toEqual([options.folder, `${options.folder}-2`]);
   for (const { folder, result } of both) expect(readOutageMeasurement(folder)!.result).toEqual(result);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { defineDetector } from '../../base/detector.ts';
-import { descendants, survivors } from '../../dev/testing/processes.ts';
+import { findSurvivingProcesses, listDescendantProcesses } from '../../dev/testing/processes.ts';
 import { defineScenario, run } from '../../index.ts';
 
 const patient = defineDetector({
@@ -18,7 +18,7 @@ test('scores a detector that is an object on the heartbeats of real processes', 
 });
 
 test('leaves no process when it is aborted', async () => {
-  const before = (await descendants(process.pid)).map(({ pid }) => pid);
+  const before = (await listDescendantProcesses(process.pid)).map(({ pid }) => pid);
   const controller = new AbortController();
   const { promise: begun, resolve: begin } = Promise.withResolvers<void>();
   const running = run({
@@ -28,9 +28,9 @@ test('leaves no process when it is aborted', async () => {
     onProgress: ({ event }) => event === 'trial-started' && begin(),
   });
   await begun;
-  const started = (await descendants(process.pid)).filter(({ pid }) => !before.includes(pid));
+  const started = (await listDescendantProcesses(process.pid)).filter(({ pid }) => !before.includes(pid));
   controller.abort();
   await expect(running).rejects.toThrow('aborted');
   expect(started.length).toBeGreaterThan(4);
-  expect(await survivors(started)).toEqual([]);
+  expect(await findSurvivingProcesses(started)).toEqual([]);
 });

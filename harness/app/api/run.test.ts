@@ -6,7 +6,7 @@ import { defineDetector } from '../../base/detector.ts';
 import type { Result } from '../../base/result.ts';
 import { packageRoot } from '../../base/util/host.ts';
 import { flatline } from '../../dev/testing/cli.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 import { compare, defineFault, defineReporter, defineScenario, faults, run, tune } from '../../index.ts';
 import { groupScenarios } from '../../judge/scoring/summary.ts';
 
@@ -96,14 +96,14 @@ test('finds the same as the command line', async () => {
   const detectors = ['phi:threshold=3', 'chen'];
   const { stdout } = await flatline(
     ['run', 'crash', '--simulate', '2m', '--seed', '42', '--json', '-d', ...detectors],
-    { cwd: temporaryFolder() },
+    { cwd: createTestFolder() },
   );
   const { json } = await run({ ...crash, detectors });
   expect(json.scenarios[0]!.rows).toEqual((JSON.parse(stdout) as Result).scenarios[0]!.rows);
 });
 
 test('writes nothing without `out`', async () => {
-  const temporary = temporaryFolder();
+  const temporary = createTestFolder();
   vi.stubEnv('TMPDIR', temporary);
   onTestFinished(() => void vi.unstubAllEnvs());
   const here = readdirSync('.');
@@ -117,7 +117,7 @@ test('writes nothing without `out`', async () => {
 });
 
 test('writes reports into `out`, also those of your own reporter', async () => {
-  const out = temporaryFolder();
+  const out = createTestFolder();
   const count = defineReporter({
     render: ({ result }) => ({ 'count.txt': String(result.scenarios.length) }),
   });
@@ -190,7 +190,7 @@ test('reports progress, and stops when the signal is aborted', async () => {
 });
 
 test('finds a detector as it was passed, whatever its label is', async () => {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const file = join(folder, 'phi.ts');
   const contract = join(packageRoot(), 'harness/base/detector.ts');
   writeFileSync(
@@ -281,7 +281,7 @@ test('rejects what it cannot use, with a code and advice', async () => {
 });
 
 test('compares two results, and tunes a detector on the heartbeats of a run', async () => {
-  const out = temporaryFolder();
+  const out = createTestFolder();
   const before = await run({ ...crash, simulate: '20m', detectors: [maxGap] });
   const after = await run({ ...crash, simulate: '20m', detectors: [strict], out });
   const { verdicts } = await compare(before, after, { pairs: [['max-gap', 'max-gap factor=2']] });

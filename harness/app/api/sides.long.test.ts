@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
 import { spawnFlatline } from '../../dev/testing/cli.ts';
-import { temporaryFolder, write } from '../../dev/testing/projects.ts';
+import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
 import type { CompareResult } from '../../judge/compare/result.ts';
 
 const api = fileURLToPath(new URL('../../index.ts', import.meta.url));
@@ -32,20 +32,20 @@ phases:
 
 /** A repository with a project in a subfolder. Its detector waits 300 ms in the first commit, 400 ms in the second. */
 async function repository() {
-  const root = realpathSync(temporaryFolder());
+  const root = realpathSync(createTestFolder());
   const cwd = join(root, 'project');
-  const temporary = temporaryFolder();
+  const temporary = createTestFolder();
   const git = async (...args: string[]): Promise<string> => {
     const identity = ['-c', 'user.name=test', '-c', 'user.email=test@localhost'];
     return (await execa('git', [...identity, ...args], { cwd: root })).stdout;
   };
   const commit = async (files: Record<string, string>): Promise<void> => {
-    write(cwd, files);
+    writeTestFiles(cwd, files);
     await git('add', '.');
     await git('commit', '-qm', 'a test');
   };
   await git('init', '-q');
-  write(root, {
+  writeTestFiles(root, {
     '.gitignore': '.flatline\nnode_modules\n',
     'node_modules/installed/package.json': { name: 'installed', type: 'module', exports: './index.js' },
     'node_modules/installed/index.js': "export const title = 'mine';\n",
@@ -83,7 +83,7 @@ test('runs each commit with its own detector, and the working tree with uncommit
   expect(second! - first!).toBe(100);
   expect(fixed).toEqual([first, first]);
 
-  write(cwd, { 'mine.ts': detector(350) });
+  writeTestFiles(cwd, { 'mine.ts': detector(350) });
   const changes = await compare('HEAD', '.', ...args);
   expect(changes.exitCode, changes.stderr).toBe(0);
   expect(detectionTimes(changes.stdout)).toEqual([[second, second! - 50], fixed]);
@@ -138,7 +138,7 @@ const answer = (line) => line.includes('"flatline"') ? { name: 'slow', params: {
 require('readline').createInterface({ input: process.stdin }).on('line', (line) => console.log(JSON.stringify(answer(line))));
 setInterval(() => undefined, 1000);
 `;
-  write(cwd, { 'slow.sh': program });
+  writeTestFiles(cwd, { 'slow.sh': program });
   chmodSync(join(cwd, 'slow.sh'), 0o755);
   const path = join(cwd, 'slow.sh');
   const left = async (): Promise<string[]> =>

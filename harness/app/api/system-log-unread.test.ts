@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { buildSystemLogReport } from '../../../reports/sections/system-log.ts';
 import { systems } from '../../catalogue/systems/index.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 import { analyzeSystemLogs } from './system-log.ts';
 
 async function read(system: string, lines: readonly string[], { ignoreUnread = false, settings = '' } = {}) {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const path = join(folder, 'node.log');
   const settingsPath = join(folder, 'consumer.properties');
   writeFileSync(path, `${lines.join('\n')}\n`);

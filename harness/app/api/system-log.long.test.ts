@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 import { analyzeSystemLogs } from './system-log.ts';
 
 /** Extracts of logs as people post them, which stay outside. */
@@ -93,7 +93,7 @@ const read = (path: string, system: string) =>
     logs: [path],
     system,
     signal: new AbortController().signal,
-    out: join(temporaryFolder(), 'log.fltrace'),
+    out: join(createTestFolder(), 'log.fltrace'),
   });
 
 test.skipIf(!existsSync(FOLDER)).each(Object.entries(LOGS))('%s', async (file, expected) => {

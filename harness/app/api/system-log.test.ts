@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 import { readTrace } from '../../trace/read.ts';
 import { analyzeSystemLogs } from './system-log.ts';
 
@@ -11,7 +11,7 @@ const DAY = 86_400_000;
 const REST_OF_SECOND = 999;
 
 function read(system: string, text: string) {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const path = join(folder, 'node.log');
   writeFileSync(path, text);
   return analyzeSystemLogs({

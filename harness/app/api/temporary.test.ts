@@ -1,7 +1,7 @@
 import { chmodSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { temporaryFolder as testFolder } from '../../dev/testing/projects.ts';
+import { createTestFolder as testFolder } from '../../dev/testing/projects.ts';
 import { createTemporaryFolder, removeTemporaryFolder } from './temporary.ts';
 
 /** Some number that no process has. */

@@ -1,10 +1,10 @@
 /** No flag drops a part of `name=value,…` silently. */
 import { expect, test } from 'vitest';
 import { flatline } from '../../dev/testing/cli.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 import { parseDetectorFlag } from '../../judge/candidates/parse.ts';
 
-const run = (line: string) => flatline(line.split(' '), { cwd: temporaryFolder() });
+const run = (line: string) => flatline(line.split(' '), { cwd: createTestFolder() });
 
 test.each([
   ['run crash --simulate 1m -d fixed:timeout=1s=2s', '1s=2s'],
@@ -34,7 +34,7 @@ test('a parameter of your own detector may contain =', () => {
 
 test('a second --system replaces the first with a warning', async () => {
   const flags = ['--system', 'kafka:heartbeat.interval.ms=5s', '--system', 'kafka:session.timeout.ms=20s'];
-  const { stderr, stdout } = await flatline(['tune', ...flags, '--json'], { cwd: temporaryFolder() });
+  const { stderr, stdout } = await flatline(['tune', ...flags, '--json'], { cwd: createTestFolder() });
   expect(stderr).toContain('--system is given more than once');
   expect(JSON.parse(stdout).today).toMatchObject({
     'session.timeout.ms': 20_000,

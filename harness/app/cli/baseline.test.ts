@@ -2,13 +2,13 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { flatline } from '../../dev/testing/cli.ts';
-import { small, temporaryFolder, write } from '../../dev/testing/projects.ts';
+import { createTestFolder, SMALL_TEST_SCENARIO, writeTestFiles } from '../../dev/testing/projects.ts';
 
 const RUN = ['run', './a.yaml', '--simulate', '--trials', '2', '--reporter', 'json'];
 
 function folderWithScenario(): string {
-  const folder = temporaryFolder();
-  write(folder, { 'a.yaml': small });
+  const folder = createTestFolder();
+  writeTestFiles(folder, { 'a.yaml': SMALL_TEST_SCENARIO });
   return folder;
 }
 

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { flatline } from '../../dev/testing/cli.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 import type { BenchResult } from '../../judge/candidates/bench/result.ts';
 
 const MINE = `import { defineDetector, z } from '${new URL('../../index.ts', import.meta.url).href}';
@@ -18,7 +18,7 @@ const brief = ['--window', '10', '--time', '2ms', '--peers', '50'];
 
 describe('flatline bench', () => {
   test('measures built-in detectors, a system and a detector file, and saves the result', async () => {
-    const cwd = temporaryFolder();
+    const cwd = createTestFolder();
     writeFileSync(join(cwd, 'mine.ts'), MINE);
     const specs = ['phi:threshold=3', './mine.ts', 'system:redis-sentinel'];
     const { exitCode, stdout, stderr } = await flatline(
@@ -49,7 +49,7 @@ describe('flatline bench', () => {
   });
 
   test('--quiet prints the table only', async () => {
-    const cwd = temporaryFolder();
+    const cwd = createTestFolder();
     const { stdout, stderr } = await flatline(['bench', '-d', 'fixed', ...brief, '--quiet'], { cwd });
     expect(stdout).toMatch(
       /\n +bare loop [\s\S]*\n +fixed [\s\S]*compare ratios within one run[\s\S]*seed 42/,
@@ -59,7 +59,7 @@ describe('flatline bench', () => {
   });
 
   test('names the file of a detector that throws', async () => {
-    const cwd = temporaryFolder();
+    const cwd = createTestFolder();
     writeFileSync(join(cwd, 'mine.ts'), MINE);
     const { exitCode, stderr } = await flatline(['bench', '-d', './mine.ts:breaks=true', ...brief], { cwd });
     expect(stderr).toMatch(/gone wrong \[detector-failed\]\n +at: .*mine\.ts/);
@@ -73,7 +73,7 @@ describe('flatline bench', () => {
     [['--peers', '0'], /at least 1/],
     [['-d', 'fxed'], /unknown detector "fxed"; did you mean "fixed"\?/],
   ])('rejects flatline bench %j', async (args, says) => {
-    const { exitCode, stderr } = await flatline(['bench', ...args], { cwd: temporaryFolder() });
+    const { exitCode, stderr } = await flatline(['bench', ...args], { cwd: createTestFolder() });
     expect(stderr).toMatch(says);
     expect(exitCode).toBe(64);
   });

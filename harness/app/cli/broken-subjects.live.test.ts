@@ -1,9 +1,13 @@
 /** In a new project, broken subjects fail with real processes too, and their healthy twins pass. */
 import { describe, type TestContext, test } from 'vitest';
 import type { Result } from '../../base/result.ts';
-import { resultIn, spawnFlatline } from '../../dev/testing/cli.ts';
-import { write } from '../../dev/testing/projects.ts';
-import { failedMetrics, initProject, subject } from '../../dev/testing/subjects/project.ts';
+import { readLatestResult, spawnFlatline } from '../../dev/testing/cli.ts';
+import { writeTestFiles } from '../../dev/testing/projects.ts';
+import {
+  buildBuggySubjectSpec,
+  initTestProject,
+  listFailedCheckMetrics,
+} from '../../dev/testing/subjects/project.ts';
 import { checkSandboxSupport } from '../../run/cluster/real/sandbox-problem.ts';
 
 const SYSTEMS = new URL('../../dev/testing/subjects/systems.ts', import.meta.url).href;
@@ -21,7 +25,7 @@ interface LiveRun {
 async function runLive(cwd: string, flags: readonly string[]): Promise<LiveRun> {
   const args = ['run', '--project', 'live', '--jobs', '8', '-o', 'out', '--reporter', 'terminal', ...flags];
   const { exitCode, stdout, stderr } = await spawnFlatline(args, { cwd });
-  return { exitCode, output: `${stdout}\n${stderr}`, result: resultIn(cwd) };
+  return { exitCode, output: `${stdout}\n${stderr}`, result: readLatestResult(cwd) };
 }
 
 function expectPass({ expect }: TestContext, { exitCode, output, result }: LiveRun): void {
@@ -37,13 +41,13 @@ function expectFailures(
 ): void {
   expect(exitCode, output).toBe(1);
   for (const [bug, metric] of Object.entries(reasons))
-    expect.soft(failedMetrics(result, bug), bug).toContain(metric);
+    expect.soft(listFailedCheckMetrics(result, bug), bug).toContain(metric);
 }
 
 // One run at a time: the start of another one delays the warm-up, against which added latency is verified.
 describe('live', () => {
   test('the new project passes as it is', async (context) => {
-    expectPass(context, await runLive(await initProject(context), []));
+    expectPass(context, await runLive(await initTestProject(context), []));
   });
 
   test('broken detectors fail, and their healthy twin fails nothing', async (context) => {
@@ -53,17 +57,19 @@ describe('live', () => {
       'grudge-after-partition': 'false_positive_rate',
       'too-eager': 'false_positive_rate',
     };
-    const detectors = subject('detector', ['none', ...Object.keys(reasons)].join('|'));
-    const run = await runLive(await initProject(context), ['-d', detectors]);
+    const detectors = buildBuggySubjectSpec('detector', ['none', ...Object.keys(reasons)].join('|'));
+    const run = await runLive(await initTestProject(context), ['-d', detectors]);
     expectFailures(context, run, reasons);
-    context.expect(failedMetrics(run.result, 'none')).toEqual([]);
+    context.expect(listFailedCheckMetrics(run.result, 'none')).toEqual([]);
   });
 
   test('a pattern with a grudge fails, and its healthy twin fails nothing', async (context) => {
-    const patterns = ['none', 'grudge-after-restart'].map((bug) => subject('deciding-pattern', bug));
-    const run = await runLive(await initProject(context), ['-p', ...patterns]);
+    const patterns = ['none', 'grudge-after-restart'].map((bug) =>
+      buildBuggySubjectSpec('deciding-pattern', bug),
+    );
+    const run = await runLive(await initTestProject(context), ['-p', ...patterns]);
     expectFailures(context, run, { 'grudge-after-restart': 'false_positive_rate' });
-    context.expect(failedMetrics(run.result, 'none')).toEqual([]);
+    context.expect(listFailedCheckMetrics(run.result, 'none')).toEqual([]);
   });
 
   describe.skipIf(problem).concurrent(`own systems${problem ? `: ${problem.message}` : ''}`, () => {
@@ -72,9 +78,9 @@ describe('live', () => {
       make: 'serverWith' | 'storeWith',
       bugs: readonly string[],
     ): Promise<LiveRun> {
-      const cwd = await initProject(context);
+      const cwd = await initTestProject(context);
       for (const bug of bugs)
-        write(cwd, {
+        writeTestFiles(cwd, {
           [`${bug}.ts`]: `import { ${make} } from '${SYSTEMS}';\nexport default ${make}('${bug}');\n`,
         });
       return runLive(cwd, ['--system', ...bugs.map((bug) => `./${bug}.ts`)]);

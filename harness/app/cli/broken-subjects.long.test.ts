@@ -2,8 +2,13 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { flatline, NO_REPORTS, resultIn } from '../../dev/testing/cli.ts';
-import { failedMetrics, initProject, type SubjectKind, subject } from '../../dev/testing/subjects/project.ts';
+import { flatline, JSON_REPORTER_ONLY_FLAGS, readLatestResult } from '../../dev/testing/cli.ts';
+import {
+  buildBuggySubjectSpec,
+  initTestProject,
+  listFailedCheckMetrics,
+  type PlantedBugSubjectKind,
+} from '../../dev/testing/subjects/project.ts';
 import { run } from '../../index.ts';
 import config from './templates/config.ts';
 
@@ -16,7 +21,7 @@ const SILENT_PAIRS = NEVER_TRUSTING;
 
 type BrokenSubject = readonly [bug: string, scenario: 'first' | 'soak', failed: readonly string[]];
 
-const BROKEN: Readonly<Record<SubjectKind, readonly BrokenSubject[]>> = {
+const BROKEN: Readonly<Record<PlantedBugSubjectKind, readonly BrokenSubject[]>> = {
   // a detector sends nothing, stores nothing, and is replaced when its peer restarts
   detector: [
     ['never-suspects', 'first', UNDETECTED],
@@ -67,17 +72,17 @@ const BROKEN: Readonly<Record<SubjectKind, readonly BrokenSubject[]>> = {
 
 const SIMULATED = ['--project', 'simulated', '-o', 'out'];
 
-describe.each(Object.keys(BROKEN) as SubjectKind[])('a %s', (kind) => {
+describe.each(Object.keys(BROKEN) as PlantedBugSubjectKind[])('a %s', (kind) => {
   const flag = kind === 'detector' ? '-d' : '-p';
 
   test('without a bug passes every check', async (context) => {
-    const cwd = await initProject(context);
+    const cwd = await initTestProject(context);
     const { exitCode, stderr } = await flatline(
-      ['run', ...SIMULATED, ...NO_REPORTS, flag, subject(kind, 'none')],
+      ['run', ...SIMULATED, ...JSON_REPORTER_ONLY_FLAGS, flag, buildBuggySubjectSpec(kind, 'none')],
       { cwd },
     );
     expect(exitCode, stderr).toBe(0);
-    const { scenarios } = resultIn(cwd);
+    const { scenarios } = readLatestResult(cwd);
     expect(
       scenarios.map(({ title, checks }) => [title, [...new Set(checks.map(({ verdict }) => verdict))]]),
     ).toEqual([
@@ -87,29 +92,29 @@ describe.each(Object.keys(BROKEN) as SubjectKind[])('a %s', (kind) => {
   });
 
   test.for(BROKEN[kind])('with the bug %s fails in %s', async ([bug, scenario, failed], context) => {
-    const cwd = await initProject(context);
+    const cwd = await initTestProject(context);
     const { exitCode, stderr } = await flatline(
-      ['run', scenario, ...SIMULATED, ...NO_REPORTS, flag, subject(kind, bug)],
+      ['run', scenario, ...SIMULATED, ...JSON_REPORTER_ONLY_FLAGS, flag, buildBuggySubjectSpec(kind, bug)],
       { cwd },
     );
     expect.soft(exitCode, stderr).toBe(1);
-    expect(failedMetrics(resultIn(cwd))).toEqual(failed.toSorted());
+    expect(listFailedCheckMetrics(readLatestResult(cwd))).toEqual(failed.toSorted());
   });
 });
 
 test('run() fails a broken detector and passes its healthy twin', async (context) => {
-  const cwd = await initProject(context);
+  const cwd = await initTestProject(context);
   const { thresholds, observe } = config.projects![0]!;
   const runWith = (bug: string): ReturnType<typeof run> =>
     run({
       scenario: join(cwd, 'scenarios/first.yaml'),
-      detectors: [subject('detector', bug)],
+      detectors: [buildBuggySubjectSpec('detector', bug)],
       simulate: observe,
       thresholds,
     });
   const broken = await runWith('grudge-after-partition');
   expect(broken.passed).toBe(false);
-  expect(failedMetrics(broken.json)).toEqual(DISTRUSTFUL);
+  expect(listFailedCheckMetrics(broken.json)).toEqual(DISTRUSTFUL);
   expect(broken.failures).toEqual([
     expect.stringMatching(/false_positive_rate < 60\/h.*never ended/s),
     expect.stringContaining('query_accuracy > 99%'),
@@ -119,10 +124,10 @@ test('run() fails a broken detector and passes its healthy twin', async (context
 });
 
 test('JUnit, annotations and the job summary blame the broken detectors, and not their healthy twin', async (context) => {
-  const cwd = await initProject(context);
+  const cwd = await initTestProject(context);
   const summaryFile = join(cwd, 'summary.md');
   const env = { CI: 'true', GITHUB_ACTIONS: 'true', GITHUB_STEP_SUMMARY: summaryFile };
-  const detectors = subject('detector', 'none|never-suspects|grudge-after-partition');
+  const detectors = buildBuggySubjectSpec('detector', 'none|never-suspects|grudge-after-partition');
   const { exitCode, stdout } = await flatline(['run', 'first', ...SIMULATED, '-d', detectors], { cwd, env });
   expect(exitCode).toBe(1);
   const expected = [

@@ -2,16 +2,16 @@ import { chmodSync, existsSync, readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { flatline } from '../../dev/testing/cli.ts';
-import { temporaryFolder, write } from '../../dev/testing/projects.ts';
+import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
 
 const RUN = ['run', 'crash', '--simulate', '1m', '-d', 'fixed', '--reporter', 'terminal'];
 
 /** A folder with a program in place of the browser. It writes down what it was given. */
 function folderWithBrowser(): { cwd: string; PATH: string; opened: string } {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const opened = join(cwd, 'opened');
   for (const name of ['xdg-open', 'open']) {
-    write(cwd, { [name]: `#!/bin/sh\necho "$1" > "${opened}"\n` });
+    writeTestFiles(cwd, { [name]: `#!/bin/sh\necho "$1" > "${opened}"\n` });
     chmodSync(join(cwd, name), 0o755);
   }
   return { cwd, PATH: `${cwd}${delimiter}${process.env['PATH']}`, opened };
@@ -28,7 +28,7 @@ test.skipIf(process.platform === 'win32')('--open shows the HTML report, but not
 });
 
 test('a machine without a browser is no error', async () => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const { exitCode, stderr } = await flatline([...RUN, '--open'], { cwd, env: { PATH: cwd } });
   expect(exitCode).toBe(0);
   expect(stderr).toMatch(/^report: .*report\.html$/m);

@@ -3,8 +3,8 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { spawnFlatline } from '../../dev/testing/cli.ts';
-import { writeIncident } from '../../dev/testing/incidents.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { writeIncidentTrace } from '../../dev/testing/incidents.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 import type { Explanation } from '../../judge/explain/explain.ts';
 
 const DEFINE = new URL('../../index.ts', import.meta.url).href;
@@ -35,7 +35,7 @@ async function flatline(cwd: string, ...args: string[]) {
 }
 
 async function projectAfterRun(hasGrudge: boolean, ...flags: string[]): Promise<string> {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   writeFileSync(join(cwd, 'lossy.yaml'), 'duration: 60s\nfaults: [{ fault: loss, rate: 20% }]');
   writeDetector(cwd, { hasGrudge });
   expect((await flatline(cwd, ...RUN, ...flags)).exitCode).toBe(0);
@@ -82,9 +82,9 @@ describe('explain', () => {
   });
 
   test('does the same for a recording that is not from a run', async () => {
-    const cwd = temporaryFolder();
+    const cwd = createTestFolder();
     writeDetector(cwd, { hasGrudge: true });
-    const { text } = await flatline(cwd, 'explain', writeIncident(cwd, 'two-losses'), '-d', './mine.ts');
+    const { text } = await flatline(cwd, 'explain', writeIncidentTrace(cwd, 'two-losses'), '-d', './mine.ts');
     expect(text).toContain('(1 persistent suspicion, 1 never ended). No alternative is recommended');
     expect(text).not.toMatch(/would have prevented| -\d/);
   });

@@ -4,8 +4,8 @@ import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { flatline } from '../../dev/testing/cli.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { result } from '../../dev/testing/results.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
+import { SAMPLE_RUN_RESULT } from '../../dev/testing/results.ts';
 
 describe('rejects invalid input with exit code 64, before anything starts', () => {
   test.each([
@@ -47,7 +47,7 @@ describe('rejects invalid input with exit code 64, before anything starts', () =
     ],
     [['validate', './nowhere.yaml'], /nowhere\.yaml/],
   ])('flatline %j', async (args, says) => {
-    const cwd = temporaryFolder();
+    const cwd = createTestFolder();
     const { exitCode, stderr } = await flatline(args, { cwd });
     expect(stderr).toMatch(says);
     expect(stderr).not.toMatch(/^ {4}at /m);
@@ -56,7 +56,7 @@ describe('rejects invalid input with exit code 64, before anything starts', () =
   });
 
   test('says how to load a detector that needs a missing package', async () => {
-    const cwd = temporaryFolder();
+    const cwd = createTestFolder();
     writeFileSync(join(cwd, 'mine.ts'), "import 'not-installed';\n");
     const { exitCode, stderr } = await flatline(['detectors', 'check', './mine.ts'], { cwd });
     expect(exitCode).toBe(64);
@@ -83,14 +83,14 @@ describe('rejects invalid input with exit code 64, before anything starts', () =
       "write '2s'",
     ],
   ])('points to the error in -d %s', async (detector, text, says) => {
-    const cwd = temporaryFolder();
+    const cwd = createTestFolder();
     writeFileSync(join(cwd, 'mine.ts'), text);
     const { exitCode, stderr } = await flatline(['run', 'crash', '--simulate', '-d', detector], { cwd });
     expect([exitCode, stderr]).toEqual([64, expect.stringContaining(says)]);
   });
 
   test('shows the line of a scenario that is wrong', async () => {
-    const cwd = temporaryFolder();
+    const cwd = createTestFolder();
     writeFileSync(
       join(cwd, 'mine.yaml'),
       'description: x\ntopology: { shape: star, senders: 2 }\nheartbeat: { interval: 100 }\nwarmup: 1s\nphases: [{ name: a, for: 1s }]\n',
@@ -112,7 +112,7 @@ describe('exits with 69 if something is missing on this machine', () => {
     [{ TOXIPROXY_BIN: '/nowhere/toxiproxy-server' }, /\[toxiproxy-unavailable\][\s\S]*at: TOXIPROXY_BIN/],
     [{ TOXIPROXY_BIN: process.execPath }, /\[toxiproxy-unavailable\][\s\S]*at: TOXIPROXY_BIN/],
   ])('with %j', async (env, says) => {
-    const cwd = temporaryFolder();
+    const cwd = createTestFolder();
     const { exitCode, stderr } = await flatline(['run', 'crash'], { cwd, env });
     expect(stderr).toMatch(says);
     expect(exitCode).toBe(69);
@@ -141,8 +141,8 @@ describe('exits with 69 if something is missing on this machine', () => {
   });
 
   test('with a file in place of the report folder', async () => {
-    const cwd = temporaryFolder();
-    writeFileSync(join(cwd, 'result.json'), JSON.stringify(result));
+    const cwd = createTestFolder();
+    writeFileSync(join(cwd, 'result.json'), JSON.stringify(SAMPLE_RUN_RESULT));
     for (const to of ['result.json', 'result.json/below']) {
       const { exitCode, stderr } = await flatline(['report', 'result.json', '--out', to], { cwd });
       expect(stderr).toMatch(/report\.html.*\[write-failed\]\n {2}at: result\.json.*report\.html\n {2}fix: /);
@@ -204,10 +204,10 @@ describe('without heartbeats', () => {
   });
 
   test('writes reports again from a result alone', async () => {
-    const cwd = temporaryFolder();
+    const cwd = createTestFolder();
     const folder = join(cwd, '.flatline', 'runs', 'r1');
     mkdirSync(folder, { recursive: true });
-    writeFileSync(join(folder, 'result.json'), JSON.stringify(result));
+    writeFileSync(join(folder, 'result.json'), JSON.stringify(SAMPLE_RUN_RESULT));
     const { exitCode, stdout, stderr } = await flatline(['report', 'r1'], { cwd });
     expect(stderr.split('\n').map((path) => path.split('/').at(-1))).toEqual([
       'metrics.csv',
@@ -216,11 +216,13 @@ describe('without heartbeats', () => {
     ]);
     expect(stdout).toMatch(/^Scenario crash is invalid: /);
     expect(exitCode).toBe(0);
-    expect(JSON.parse((await flatline(['report', folder, '--json'], { cwd })).stdout)).toEqual(result);
+    expect(JSON.parse((await flatline(['report', folder, '--json'], { cwd })).stdout)).toEqual(
+      SAMPLE_RUN_RESULT,
+    );
   });
 
   test('takes the latest run, also if it was killed', async () => {
-    const cwd = temporaryFolder();
+    const cwd = createTestFolder();
     await flatline(['run', 'crash', '--simulate', '1s', '-d', 'fixed', '--name', 'first'], { cwd });
     const [first, killed] = ['first', 'killed'].map((name) => join(cwd, '.flatline', 'runs', name));
     cpSync(first!, killed!, { recursive: true });
@@ -235,7 +237,7 @@ describe('without heartbeats', () => {
   });
 
   test.each([['{'], ['{}'], ['{"schema":"flatline-result/99"}']])('rejects a result of %s', async (text) => {
-    const file = join(temporaryFolder(), 'result.json');
+    const file = join(createTestFolder(), 'result.json');
     writeFileSync(file, text);
     const { exitCode, stderr } = await flatline(['report', file]);
     expect(stderr).toContain('[invalid-file]');

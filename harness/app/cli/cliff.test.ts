@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { flatline } from '../../dev/testing/cli.ts';
-import { argumentsOf, guideOutputs } from '../../dev/testing/guides.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { listDocumentedCommandOutputs, splitShellArguments } from '../../dev/testing/guides.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 
 test('the help shows the default durations with their units', async () => {
   const { stdout } = await flatline(['cliff', '--help']);
@@ -10,7 +10,9 @@ test('the help shows the default durations with their units', async () => {
 });
 
 test('the example in the run guide prints what the guide shows', async () => {
-  const [, command, output] = guideOutputs(/^cliff /).find(([guide]) => guide === 'docs/run.md')!;
-  const { stdout } = await flatline(argumentsOf(command), { cwd: temporaryFolder() });
+  const [, command, output] = listDocumentedCommandOutputs(/^cliff /).find(
+    ([guide]) => guide === 'docs/run.md',
+  )!;
+  const { stdout } = await flatline(splitShellArguments(command), { cwd: createTestFolder() });
   expect(stdout.trimEnd()).toBe(output);
 });

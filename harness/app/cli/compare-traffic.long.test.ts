@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { packageRoot } from '../../base/util/host.ts';
 import { flatline, spawnFlatline } from '../../dev/testing/cli.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 import type { CompareResult } from '../../judge/compare/result.ts';
 
 const CRASH = '{ fault: crash, node: senders, every: 10s, for: 4s }';
@@ -24,7 +24,7 @@ export default definePattern({
 }
 
 function project() {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const write = (file: string, text: string): void => writeFileSync(join(cwd, file), text);
   const scenario = (fields = '', fault = CRASH): void =>
     write('mine.yaml', `duration: 30s\nfaults: [${fault}]\n${fields}\n`);
@@ -81,7 +81,7 @@ test('the example of the guide prints the headline that the guide shows', async 
   const [, commands, shown] = /### Compare heartbeat intervals.*?```sh\n(.*?)\n```\s+```text\n(.*?) …/s.exec(
     guide,
   )!;
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const ended = [];
   for (const command of commands!.split('\n'))
     ended.push(await flatline(command.split(' ').slice(2), { cwd }));

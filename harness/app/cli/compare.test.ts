@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
-import { flatline, latestRun } from '../../dev/testing/cli.ts';
+import { flatline, readLatestRunId } from '../../dev/testing/cli.ts';
 
 let cwd = '';
 const runs = ['300ms', '400ms'];
@@ -15,7 +15,7 @@ beforeAll(async () => {
     const kept = timeout === runs[0] ? ['--update-baseline'] : [];
     const { exitCode, stderr } = await flatline([...args, '--reporter', 'json', ...kept], { cwd });
     expect(exitCode, stderr).toBe(0);
-    folders.push(latestRun(cwd));
+    folders.push(readLatestRunId(cwd));
   }
   return () => rmSync(cwd, { recursive: true, force: true });
 });

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { packageRoot } from '../../base/util/host.ts';
 import { faults } from '../../catalogue/faults/index.ts';
 import { flatline } from '../../dev/testing/cli.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 
 const broken = join(packageRoot(), 'harness', 'dev', 'testing', 'broken');
 
@@ -47,7 +47,7 @@ describe('detectors check', () => {
 
 describe('detectors new', () => {
   test('creates a detector and its test, and never overwrites them', async () => {
-    const cwd = temporaryFolder();
+    const cwd = createTestFolder();
     const made = await flatline(['detectors', 'new', 'three-gaps'], { cwd });
     expect(made.exitCode).toBe(0);
     expect(readdirSync(cwd)).toEqual(['three-gaps.test.ts', 'three-gaps.ts']);
@@ -57,13 +57,13 @@ describe('detectors new', () => {
   });
 
   test.each(['Phi', 'a b', '../up', 'phi'])('rejects the name "%s"', async (name) => {
-    expect((await flatline(['detectors', 'new', name], { cwd: temporaryFolder() })).exitCode).toBe(64);
+    expect((await flatline(['detectors', 'new', name], { cwd: createTestFolder() })).exitCode).toBe(64);
   });
 });
 
 describe('explain', () => {
   test('every built-in fault, with a valid entry for a scenario', async () => {
-    const cwd = temporaryFolder();
+    const cwd = createTestFolder();
     const entries: string[] = [];
     for (const name of Object.keys(faults)) {
       const { stdout } = await flatline(['explain', name, '--json'], { cwd });

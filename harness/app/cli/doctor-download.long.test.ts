@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { flatline } from '../../dev/testing/cli.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 
 /** Routes every download to a local server that answers 503. Returns the paths that it was asked for. */
 async function failDownloads() {
@@ -37,7 +37,7 @@ function doctorIn(folder: string) {
 
 test('exits with 69 without any Toxiproxy, listing every way to get it and why each failed', async () => {
   const downloads = await failDownloads();
-  const { exitCode, stderr, stdout } = await doctorIn(temporaryFolder());
+  const { exitCode, stderr, stdout } = await doctorIn(createTestFolder());
   expect(exitCode).toBe(69);
   expect(downloads).toEqual([expect.stringMatching(/\/download\/v2\.12\.0\/toxiproxy-server-\w+-\w+$/)]);
   expect(stderr).toMatch(/PATH: [\s\S]*cache: [\s\S]*download: https:\S+: HTTP 503[\s\S]*go install: /);
@@ -49,7 +49,7 @@ test('exits with 69 without any Toxiproxy, listing every way to get it and why e
 
 test('skips a toxiproxy-server on the PATH that does not run, and tries the download', async () => {
   const downloads = await failDownloads();
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const broken = join(folder, 'toxiproxy-server');
   writeFileSync(broken, '#!/bin/sh\nexit 1\n', { mode: 0o755 });
   const { exitCode, stderr } = await doctorIn(folder);

@@ -2,10 +2,10 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { flatline } from '../../dev/testing/cli.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 
 const doctor = (...args: string[]) => {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const env = { PATH: folder, XDG_CACHE_HOME: folder };
   const run = (): ReturnType<typeof flatline> => flatline(['doctor', ...args], { cwd: folder, env });
   return { folder, run };

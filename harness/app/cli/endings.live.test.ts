@@ -4,32 +4,38 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { execa } from 'execa';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { NO_REPORTS, resultIn, spawnFlatline } from '../../dev/testing/cli.ts';
-import { leftovers, recorded, runningTrial, scenario, started } from '../../dev/testing/live-runs.ts';
-import { processLog } from '../../dev/testing/process-log.ts';
-import { commandOf, survivors } from '../../dev/testing/processes.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { JSON_REPORTER_ONLY_FLAGS, readLatestResult, spawnFlatline } from '../../dev/testing/cli.ts';
+import {
+  buildLiveScenarioYaml,
+  listLeftoverTempFiles,
+  readRunningTrial,
+  startLiveRun,
+  waitForRecordedTime,
+} from '../../dev/testing/live-runs.ts';
+import { createProcessStartLog } from '../../dev/testing/process-log.ts';
+import { countMatchingProcesses, findSurvivingProcesses } from '../../dev/testing/processes.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 
 async function completeRun() {
-  const cwd = temporaryFolder();
-  writeFileSync(join(cwd, 'long.yaml'), scenario('2s'));
-  const { env, processes } = await processLog();
+  const cwd = createTestFolder();
+  writeFileSync(join(cwd, 'long.yaml'), buildLiveScenarioYaml('2s'));
+  const { env, processes } = await createProcessStartLog();
   const ended = await spawnFlatline(['run', 'long.yaml', '-o', 'out'], { cwd, env });
   return { cwd, ended, children: processes() };
 }
 
 test('two runs at the same time do not affect each other, and end with all their processes', async () => {
   for (const { cwd, ended, children } of await Promise.all([completeRun(), completeRun()])) {
-    expect(commandOf(children, 'toxiproxy-server')).toBe(1);
-    expect(commandOf(children, 'reaper-process')).toBe(1);
-    expect(commandOf(children, '/node.')).toBe(3);
+    expect(countMatchingProcesses(children, 'toxiproxy-server')).toBe(1);
+    expect(countMatchingProcesses(children, 'reaper-process')).toBe(1);
+    expect(countMatchingProcesses(children, '/node.')).toBe(3);
     const { exitCode, stdout, stderr } = ended;
     expect(exitCode).toBe(0);
     expect(stdout).toMatch(/^No node crashed/);
     expect(stderr).toMatch(/network: toxiproxy 2\.12\.0 \([\s\S]*✓ long: complete/);
-    expect(await survivors(children)).toEqual([]);
-    expect(leftovers(cwd)).toEqual([]);
-    expect(resultIn(cwd)).toMatchObject({ state: 'complete', scenarios: [{ invalid: [] }] });
+    expect(await findSurvivingProcesses(children)).toEqual([]);
+    expect(listLeftoverTempFiles(cwd)).toEqual([]);
+    expect(readLatestResult(cwd)).toMatchObject({ state: 'complete', scenarios: [{ invalid: [] }] });
     expect(readdirSync(join(cwd, 'out', 'latest')).sort()).toEqual([
       'metrics.csv',
       'overhead.csv',
@@ -44,9 +50,12 @@ test('two runs at the same time do not affect each other, and end with all their
 });
 
 test('Ctrl-C saves the results so far, and exits with 130', async () => {
-  const { run, children, cwd, result } = await started(scenario('10m'), NO_REPORTS);
-  const heard = () => runningTrial(cwd).observations.flatMap(({ heard }) => [...heard.at]).length;
-  await recorded(cwd, 2000);
+  const { run, children, cwd, result } = await startLiveRun(
+    buildLiveScenarioYaml('10m'),
+    JSON_REPORTER_ONLY_FLAGS,
+  );
+  const heard = () => readRunningTrial(cwd).observations.flatMap(({ heard }) => [...heard.at]).length;
+  await waitForRecordedTime(cwd, 2000);
   await expect.poll(heard).toBeGreaterThan(20);
   run.kill('SIGINT');
   const { exitCode, stderr } = await run;
@@ -56,16 +65,16 @@ test('Ctrl-C saves the results so far, and exits with 130', async () => {
   expect(state).toBe('interrupted');
   expect(scenarios[0]).toMatchObject({ name: 'long', state: 'interrupted' });
   expect(scenarios[0]!.heartbeats.heard).toBeGreaterThan(20);
-  expect(await survivors(children)).toEqual([]);
-  expect(leftovers(cwd)).toEqual([]);
+  expect(await findSurvivingProcesses(children)).toEqual([]);
+  expect(listLeftoverTempFiles(cwd)).toEqual([]);
 });
 
 test('a second Ctrl-C stops at once, and leaves nothing running', async () => {
-  const { run, children } = await started(scenario('10m'));
+  const { run, children } = await startLiveRun(buildLiveScenarioYaml('10m'));
   run.kill('SIGINT');
   run.kill('SIGTERM');
   expect((await run).exitCode).toBe(130);
-  expect(await survivors(children)).toEqual([]);
+  expect(await findSurvivingProcesses(children)).toEqual([]);
 });
 
 test('Ctrl-C before anything runs says that there is no result', async () => {
@@ -75,7 +84,7 @@ test('Ctrl-C before anything runs says that there is no result', async () => {
   const input = new Readable({
     read: () => (parts-- > 0 ? input.push(`#${'-'.repeat(65_536)}\n`) : resolve()),
   });
-  const run = spawnFlatline(['run', '-', '--simulate'], { cwd: temporaryFolder(), input });
+  const run = spawnFlatline(['run', '-', '--simulate'], { cwd: createTestFolder(), input });
   await isRead;
   run.kill('SIGINT');
   const { exitCode, stderr } = await run;
@@ -84,15 +93,18 @@ test('Ctrl-C before anything runs says that there is no result', async () => {
 });
 
 test('only the scenario of a node that died is invalid', async () => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   // the first one lasts until its node is killed
-  writeFileSync(join(cwd, 'one.yaml'), scenario('10m'));
-  writeFileSync(join(cwd, 'two.yaml'), scenario('4s'));
-  const { env, processes } = await processLog();
-  const run = spawnFlatline(['run', 'one.yaml', 'two.yaml', '-j', '2', '-o', 'out', ...NO_REPORTS], {
-    cwd,
-    env,
-  });
+  writeFileSync(join(cwd, 'one.yaml'), buildLiveScenarioYaml('10m'));
+  writeFileSync(join(cwd, 'two.yaml'), buildLiveScenarioYaml('4s'));
+  const { env, processes } = await createProcessStartLog();
+  const run = spawnFlatline(
+    ['run', 'one.yaml', 'two.yaml', '-j', '2', '-o', 'out', ...JSON_REPORTER_ONLY_FLAGS],
+    {
+      cwd,
+      env,
+    },
+  );
   let seen = '';
   run.stderr!.on('data', (chunk: Buffer) => {
     seen += String(chunk);
@@ -106,14 +118,14 @@ test('only the scenario of a node that died is invalid', async () => {
     /✗ one: failed: node n1 exited unexpectedly \(signal SIGKILL\); reproduce: .* run one\.yaml --seed 42$/m,
   );
   expect(exitCode).toBe(3);
-  const verdicts = resultIn(cwd).scenarios.map(({ invalid: reasons }) => reasons.length);
+  const verdicts = readLatestResult(cwd).scenarios.map(({ invalid: reasons }) => reasons.length);
   expect(verdicts).toEqual([1, 0]);
-  expect(await survivors(processes())).toEqual([]);
+  expect(await findSurvivingProcesses(processes())).toEqual([]);
 });
 
 describe('a full disk', () => {
   test('stops the run with exit code 69', async ({ skip }) => {
-    const cwd = temporaryFolder();
+    const cwd = createTestFolder();
     const small = join(cwd, 'out');
     mkdirSync(small);
     const mounted = await execa('mount', ['-t', 'tmpfs', '-o', 'size=48k', 'tmpfs', small], {
@@ -124,7 +136,10 @@ describe('a full disk', () => {
       await execa('umount', ['-l', small], { reject: false });
       rmSync(small, { recursive: true, force: true });
     });
-    writeFileSync(join(cwd, 'long.yaml'), scenario('40s').replace('interval: 100ms', 'interval: 10ms'));
+    writeFileSync(
+      join(cwd, 'long.yaml'),
+      buildLiveScenarioYaml('40s').replace('interval: 100ms', 'interval: 10ms'),
+    );
     const run = spawnFlatline(['run', 'long.yaml', '-o', 'out'], { cwd });
     const { exitCode, stderr } = await run;
     expect(stderr).toMatch(/error: the disk is full/);

@@ -3,17 +3,17 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { packageRoot } from '../../base/util/host.ts';
 import { flatline } from '../../dev/testing/cli.ts';
-import { temporaryFolder, write } from '../../dev/testing/projects.ts';
-import { result } from '../../dev/testing/results.ts';
+import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
+import { SAMPLE_RUN_RESULT } from '../../dev/testing/results.ts';
 
-const scenarios = result.scenarios.map((scenario) => ({ ...scenario, invalid: [] }));
+const scenarios = SAMPLE_RUN_RESULT.scenarios.map((scenario) => ({ ...scenario, invalid: [] }));
 
 function runIn(cwd: string): void {
-  write(cwd, { 'result.json': JSON.stringify({ ...result, scenarios }) });
+  writeTestFiles(cwd, { 'result.json': JSON.stringify({ ...SAMPLE_RUN_RESULT, scenarios }) });
 }
 
 test('writes a figure to the current folder, or a file whose name says the format', async () => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   runIn(cwd);
   const plain = await flatline(['report', 'result.json', '--figure', 'tradeoff'], { cwd });
   expect(plain.exitCode, plain.stderr).toBe(0);
@@ -25,9 +25,9 @@ test('writes a figure to the current folder, or a file whose name says the forma
 });
 
 test('draws what flatline tune has stored, also an earlier version', async () => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const stored = join(packageRoot(), 'harness/dev/testdata/released/0.1.0/stored/outputs/tune.json');
-  write(cwd, { '.flatline/tune/tune.json': readFileSync(stored, 'utf8') });
+  writeTestFiles(cwd, { '.flatline/tune/tune.json': readFileSync(stored, 'utf8') });
   const draw = (...args: string[]) => flatline(['report', 'tune', ...args], { cwd });
   const drawn = await draw('--figure', 'tradeoff', '--highlight', 'fixed', '-o', 'recording.tex');
   expect(drawn.exitCode, drawn.stderr).toBe(0);
@@ -41,7 +41,7 @@ test.each([
   [['--size', 'page'], 'missing-value'],
   [['--figure', 'trade'], 'invalid-value'],
 ])('rejects %j', async (args, code) => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   runIn(cwd);
   const { stderr, exitCode } = await flatline(['report', 'result.json', ...args], { cwd });
   expect(stderr).toContain(`[${code}]`);

@@ -3,40 +3,50 @@ import { readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { toPortableFileName } from '../../base/util/files.ts';
-import { flatline, latestRun, resultIn } from '../../dev/testing/cli.ts';
-import { small, temporaryFolder, write } from '../../dev/testing/projects.ts';
+import { flatline, readLatestResult, readLatestRunId } from '../../dev/testing/cli.ts';
+import { createTestFolder, SMALL_TEST_SCENARIO, writeTestFiles } from '../../dev/testing/projects.ts';
 
 const SIMULATE = ['--simulate', '--reporter', 'json', '--out', 'out'];
 
 async function runIn(files: Record<string, unknown>, named: string) {
-  const cwd = temporaryFolder();
-  write(cwd, files);
+  const cwd = createTestFolder();
+  writeTestFiles(cwd, files);
   const { exitCode, stderr } = await flatline(['run', named, ...SIMULATE], { cwd });
   expect(exitCode, stderr).toBe(0);
   return cwd;
 }
 
 test('a glob in quotes names its files, unless a file has that name', async () => {
-  const files = { 's/b.yaml': small, 's/a.yaml': small, 's/[a].yaml': small, 's/c.json': small };
-  const names = async (glob: string) => resultIn(await runIn(files, glob)).scenarios.map(({ name }) => name);
+  const files = {
+    's/b.yaml': SMALL_TEST_SCENARIO,
+    's/a.yaml': SMALL_TEST_SCENARIO,
+    's/[a].yaml': SMALL_TEST_SCENARIO,
+    's/c.json': SMALL_TEST_SCENARIO,
+  };
+  const names = async (glob: string) =>
+    readLatestResult(await runIn(files, glob)).scenarios.map(({ name }) => name);
   expect(await names('./s/?.yaml')).toEqual(['a', 'b']);
   expect(await names('./s/[a].yaml')).toEqual(['[a]']);
-  const { exitCode, stderr } = await flatline(['run', './*.yaml'], { cwd: temporaryFolder() });
+  const { exitCode, stderr } = await flatline(['run', './*.yaml'], { cwd: createTestFolder() });
   expect([exitCode, stderr]).toEqual([64, expect.stringContaining('[file-not-found]')]);
 });
 
 test.each(['Netz-Ausfälle', 'crash (1)', '=1+1', '..', 'two\nlines'])(
   '`name: %j` means what a file of that name means',
   async (name) => {
-    const [byFile] = resultIn(await runIn({ [`${name}.yaml`]: small }, `./${name}.yaml`)).scenarios;
-    const [byKey] = resultIn(await runIn({ 'a.yaml': { ...small, name } }, './a.yaml')).scenarios;
+    const [byFile] = readLatestResult(
+      await runIn({ [`${name}.yaml`]: SMALL_TEST_SCENARIO }, `./${name}.yaml`),
+    ).scenarios;
+    const [byKey] = readLatestResult(
+      await runIn({ 'a.yaml': { ...SMALL_TEST_SCENARIO, name } }, './a.yaml'),
+    ).scenarios;
     expect([byKey!.id, byKey!.rows]).toEqual([byFile!.id, byFile!.rows]);
   },
 );
 
 test('a name is no path', async () => {
-  const cwd = temporaryFolder();
-  write(cwd, { 'a.yaml': { ...small, name: '../a' } });
+  const cwd = createTestFolder();
+  writeTestFiles(cwd, { 'a.yaml': { ...SMALL_TEST_SCENARIO, name: '../a' } });
   expect((await flatline(['validate', './a.yaml'], { cwd })).stderr).toContain('[invalid-scenario]');
 });
 
@@ -51,11 +61,11 @@ test('only names that some system cannot save are changed, and they stay apart',
 
 test('Windows can save a run, and a run with the plain names of earlier versions opens', async () => {
   const name = 'a:b*c?';
-  const cwd = await runIn({ [`${name}.yaml`]: small }, `./${name}.yaml`);
-  const run = join(cwd, 'out', 'runs', latestRun(cwd, 'out'));
+  const cwd = await runIn({ [`${name}.yaml`]: SMALL_TEST_SCENARIO }, `./${name}.yaml`);
+  const run = join(cwd, 'out', 'runs', readLatestRunId(cwd, 'out'));
   expect(readdirSync(run, { recursive: true }).join()).not.toMatch(/[:*?]/);
 
-  const { rows } = resultIn(cwd).scenarios[0]!;
+  const { rows } = readLatestResult(cwd).scenarios[0]!;
   const traces = join(run, 'traces');
   renameSync(join(traces, readdirSync(traces)[0]!), join(traces, `${name}.fltrace`));
   // as after a kill, so the trace is scored again
@@ -66,9 +76,9 @@ test('Windows can save a run, and a run with the plain names of earlier versions
 });
 
 test('the name of a file neither begins a line nor controls the terminal', async () => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const name = 'x\u001b[31m\nsecond';
-  write(cwd, { [`${name}.json`]: { duration: 'soon' } });
+  writeTestFiles(cwd, { [`${name}.json`]: { duration: 'soon' } });
   for (const args of [
     ['trace', 'generate', '--count', '200', '--stall', 'every=5s,for=1s,regular', '-o', `${name}.fltrace`],
     ['trace', 'export', `${name}.fltrace`, '--to', 'csv', '-o', `${name}.csv`],

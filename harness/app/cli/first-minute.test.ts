@@ -1,16 +1,16 @@
 import { expect, test } from 'vitest';
-import { flatline, resultIn } from '../../dev/testing/cli.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { flatline, readLatestResult } from '../../dev/testing/cli.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 
 test('the answer of virtual time stands if real processes cannot run', async () => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const { exitCode, stderr } = await flatline(
     ['run', '--suite', 'first-minute', '--trials', '2', '--no-config', '-o', 'out'],
     { cwd, env: { TOXIPROXY_BIN: '/nowhere/toxiproxy-server' } },
   );
   expect(exitCode).toBe(0);
   expect(stderr.match(/^could not repeat the scenarios live: .*$/gm)).toHaveLength(1);
-  const { state, scenarios } = resultIn(cwd);
+  const { state, scenarios } = readLatestResult(cwd);
   expect(state).toBe('complete');
   expect(new Set(scenarios.map(({ cluster }) => cluster))).toEqual(new Set(['simulated']));
 });

@@ -5,8 +5,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { flatline, resultIn } from '../../dev/testing/cli.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { flatline, readLatestResult } from '../../dev/testing/cli.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 import { resolveFalsePositiveBudget } from '../../judge/scoring/budget.ts';
 import { groupScenarios } from '../../judge/scoring/summary.ts';
 import { findFastestWithinBudget } from '../../judge/scoring/within-budget.ts';
@@ -39,11 +39,11 @@ async function sweep({
   trials = 30,
   flags = ['--budget', '10/h'],
 }: Sweep = {}) {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   writeFileSync(join(cwd, 'pauses.yaml'), `${PAUSES}thresholds: { ${thresholds} }\n`);
   const args = ['./pauses.yaml', '--interval', intervals, '-d', detectors, '--trials', `${trials}`, ...flags];
   const { exitCode, stdout } = await flatline(['run', ...args, '--simulate', '-o', 'out'], { cwd });
-  const result = resultIn(cwd);
+  const result = readLatestResult(cwd);
   const frontier = result.findings.find((finding) => finding.kind === 'interval frontier');
   return { cwd, exitCode, result, frontier, stdout, prose: stdout.replaceAll('\n', ' ') };
 }
@@ -124,7 +124,7 @@ describe('the frontier', () => {
       const [, command] = /^ +.*flatline (run .*)$/m.exec(short.stdout)!;
       const args = command.split(' ').map((word) => word.replaceAll("'", ''));
       await flatline([...args, '-o', 'out'], { cwd: short.cwd });
-      const [{ steps }] = resultIn(short.cwd).findings;
+      const [{ steps }] = readLatestResult(short.cwd).findings;
       expect(steps.map(({ verdict }) => verdict)).toEqual([
         'within budget',
         'within budget',
@@ -223,13 +223,13 @@ phases: [{ name: calm, for: 60s }, { name: crashes, for: 4s, faults: [{ fault: c
 `;
 
   async function withCalm(...flags: string[]) {
-    const cwd = temporaryFolder();
+    const cwd = createTestFolder();
     writeFileSync(join(cwd, 'pauses.yaml'), PAUSES);
     writeFileSync(join(cwd, 'calm.yaml'), CALM);
     const args = ['./pauses.yaml', './calm.yaml', '--interval', '100ms|250ms', '-d', TIMEOUTS, ...flags];
     const run = ['run', ...args, '--budget', '10/h', '--trials', '30', '--simulate', '-o', 'out'];
     const { stdout } = await flatline(run, { cwd });
-    return { steps: resultIn(cwd).findings[0].steps, prose: stdout.replaceAll('\n', ' ') };
+    return { steps: readLatestResult(cwd).findings[0].steps, prose: stdout.replaceAll('\n', ' ') };
   }
 
   test('are all needed before an interval is within the budget', async () => {
@@ -260,12 +260,12 @@ thresholds: { messages_sent: < 35/s }
 `;
 
   async function patternsAt(intervals: string) {
-    const cwd = temporaryFolder();
+    const cwd = createTestFolder();
     writeFileSync(join(cwd, 'cluster.yaml'), CLUSTER);
     const subjects = ['-p', 'push', 'swim', '-d', 'fixed:timeout=160ms'];
     const flags = ['--interval', intervals, '--trials', '10', '--budget', '100/h', '--simulate', '-o', 'out'];
     await flatline(['run', './cluster.yaml', ...subjects, ...flags], { cwd });
-    return resultIn(cwd);
+    return readLatestResult(cwd);
   }
 
   test('are recommended if they pass it, although a faster one at their interval does not', async () => {
@@ -288,7 +288,7 @@ test('the suggested explanation is at the interval of the headline', async () =>
 });
 
 test('the page opens at the recommended interval, and a node’s traffic stands beside the limit on it', async () => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const mesh = PAUSES.replace('shape: star, senders: 1', 'shape: all-to-all, nodes: 4').replaceAll(
     'node: senders',
     'node: n1',

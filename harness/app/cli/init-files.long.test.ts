@@ -7,7 +7,7 @@ import type { Result } from '../../base/result.ts';
 import { packageRoot } from '../../base/util/host.ts';
 import { flatline } from '../../dev/testing/cli.ts';
 import type { WorkflowJob } from '../../dev/testing/github.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 
 interface Workflow {
   readonly jobs: Readonly<Record<string, WorkflowJob>>;
@@ -15,7 +15,7 @@ interface Workflow {
 
 /** A project as `npm init` leaves it, with flatline in it. */
 function project(): string {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   mkdirSync(join(cwd, 'node_modules'));
   symlinkSync(packageRoot(), join(cwd, 'node_modules', 'flatline'));
   writeFileSync(join(cwd, 'package.json'), '{ "type": "commonjs" }\n');
@@ -99,7 +99,7 @@ test('adds what it needs to a project that has grown', async () => {
 });
 
 test('puts the workflow of a package below the root of a repository where GitHub finds it', async () => {
-  const root = temporaryFolder();
+  const root = createTestFolder();
   mkdirSync(join(root, '.git'));
   const cwd = join(root, 'packages/detectors');
   mkdirSync(cwd, { recursive: true });

@@ -5,17 +5,17 @@ import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { packageRoot } from '../../base/util/host.ts';
-import { runJob, type WorkflowJob } from '../../dev/testing/github.ts';
-import { temporaryFolder, write } from '../../dev/testing/projects.ts';
+import { runWorkflowJob, type WorkflowJob } from '../../dev/testing/github.ts';
+import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
 
 const git = (cwd: string, ...args: readonly string[]) =>
   execa('git', ['-c', 'user.name=flatline', '-c', 'user.email=flatline@example.org', ...args], { cwd });
 
 test('the workflow passes in a clean clone, right after init', async () => {
-  const repository = temporaryFolder();
+  const repository = createTestFolder();
   await git(repository, 'init', '-q', '-b', 'main');
   // as many projects have it: archives are ignored
-  write(repository, { '.gitignore': '*.tgz\nnode_modules\n' });
+  writeTestFiles(repository, { '.gitignore': '*.tgz\nnode_modules\n' });
   const bin = join(packageRoot(), 'harness/app/cli/bin.ts');
   await execa(process.execPath, ['--conditions=flatline-source', bin, 'init', '-o', repository]);
   await git(repository, 'add', '.');
@@ -23,12 +23,12 @@ test('the workflow passes in a clean clone, right after init', async () => {
 
   const workflow = readFileSync(join(repository, '.github/workflows/flatline.yml'), 'utf8');
   const { jobs } = parse(workflow) as { jobs: Record<string, WorkflowJob> };
-  const artifacts = temporaryFolder();
-  const summary = join(temporaryFolder(), 'summary.md');
-  const env = { npm_config_cache: temporaryFolder(), GITHUB_STEP_SUMMARY: summary };
+  const artifacts = createTestFolder();
+  const summary = join(createTestFolder(), 'summary.md');
+  const env = { npm_config_cache: createTestFolder(), GITHUB_STEP_SUMMARY: summary };
   const machine = (shard: string) => ({
     repository,
-    workspace: temporaryFolder(),
+    workspace: createTestFolder(),
     artifacts,
     env,
     values: { 'matrix.shard': shard },
@@ -38,17 +38,17 @@ test('the workflow passes in a clean clone, right after init', async () => {
     ['run', '2'],
     ['report', ''],
   ] as const)
-    for (const { step, exitCode, output } of await runJob(jobs[job]!, machine(shard)))
+    for (const { step, exitCode, output } of await runWorkflowJob(jobs[job]!, machine(shard)))
       expect(exitCode, `${step}\n${output}`).toBe(0);
   expect(readFileSync(summary, 'utf8')).toContain('my-detector');
   // npm with an empty cache, and real processes on two machines
 }, 400_000);
 
 test('the action runs scenarios and files of a project that does not have flatline', async () => {
-  const workspace = temporaryFolder();
-  const artifacts = temporaryFolder();
-  const summary = join(temporaryFolder(), 'summary.md');
-  write(workspace, {
+  const workspace = createTestFolder();
+  const artifacts = createTestFolder();
+  const summary = join(createTestFolder(), 'summary.md');
+  writeTestFiles(workspace, {
     'own.ts': `import { defineDetector } from 'flatline';
 export default defineDetector({ create: (_, { interval }) => ({ heartbeat: (at) => at + 3 * interval }) });\n`,
   });
@@ -56,7 +56,7 @@ export default defineDetector({ create: (_, { interval }) => ({ heartbeat: (at) 
   // its first step would install what this clone already has
   const steps = runs.steps.filter(({ run }) => run !== 'npm ci');
   expect(steps).toHaveLength(runs.steps.length - 1);
-  const ran = await runJob(
+  const ran = await runWorkflowJob(
     { steps },
     {
       repository: workspace,

@@ -4,9 +4,19 @@ import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { pickReproducibleFields } from '../../base/result/reproducible.ts';
 import type { Result } from '../../base/result.ts';
-import { flatline, latestRun, resultIn, spawnFlatline } from '../../dev/testing/cli.ts';
-import { small, temporaryFolder, write, writeConfig } from '../../dev/testing/projects.ts';
-import { findRedis, PASSWORD, printed, withRedis } from '../../dev/testing/redis.ts';
+import { flatline, readLatestResult, readLatestRunId, spawnFlatline } from '../../dev/testing/cli.ts';
+import {
+  createTestFolder,
+  SMALL_TEST_SCENARIO,
+  writeTestConfigFile,
+  writeTestFiles,
+} from '../../dev/testing/projects.ts';
+import {
+  findRedisBinary,
+  TEST_REDIS_PASSWORD,
+  waitForStreamOutput,
+  withRedisServer,
+} from '../../dev/testing/redis.ts';
 import { runScenarios } from '../api/run.ts';
 import { planRun } from '../config/select.ts';
 
@@ -26,13 +36,13 @@ const SWEEP = [
   '1/d',
 ];
 
-async function ran(args: readonly string[], cwd = temporaryFolder(), expectedExit = 0) {
+async function ran(args: readonly string[], cwd = createTestFolder(), expectedExit = 0) {
   const { exitCode, stderr } = await flatline([...args, ...OUT], { cwd });
   expect(exitCode, stderr).toBe(expectedExit);
-  return { cwd, stderr, result: resultIn(cwd) };
+  return { cwd, stderr, result: readLatestResult(cwd) };
 }
 
-async function listed(args: readonly string[], cwd = temporaryFolder()): Promise<string[]> {
+async function listed(args: readonly string[], cwd = createTestFolder()): Promise<string[]> {
   const { stdout, stderr, exitCode } = await flatline([...args, '--list', '--json'], { cwd });
   expect(exitCode, stderr).toBe(0);
   return (JSON.parse(stdout) as { title: string }[]).map(({ title }) => title);
@@ -47,7 +57,7 @@ function tracesIn(cwd: string): Record<string, string> {
 
 /** What must not depend on who has computed it. */
 function bytesOf(cwd: string) {
-  return { result: JSON.stringify(pickReproducibleFields(resultIn(cwd))), traces: tracesIn(cwd) };
+  return { result: JSON.stringify(pickReproducibleFields(readLatestResult(cwd))), traces: tracesIn(cwd) };
 }
 
 function argumentsOf(command: string): string[] {
@@ -122,7 +132,7 @@ describe('a sweep', () => {
     const expected = bytesOf((await ran(SWEEP)).cwd);
     expect(bytesOf((await ran([...SWEEP, '--jobs', '1'])).cwd)).toEqual(expected);
 
-    const cwd = temporaryFolder();
+    const cwd = createTestFolder();
     for (const shard of [1, 2, 3]) {
       const args = [...SWEEP, '--shard', `${shard}/3`, '--reporter', 'json', '--out', `shards/${shard}`];
       expect((await flatline(args, { cwd })).exitCode).toBe(0);
@@ -132,7 +142,7 @@ describe('a sweep', () => {
   });
 
   test('is not merged with a shard of another budget', async () => {
-    const cwd = temporaryFolder();
+    const cwd = createTestFolder();
     await flatline([...SWEEP, '--shard', '1/2', '--out', 'shards/1'], { cwd });
     await flatline([...SWEEP, '--budget', '5/h', '--shard', '2/2', '--out', 'shards/2'], { cwd });
     const { stderr } = await flatline(['merge', 'shards'], { cwd });
@@ -140,14 +150,14 @@ describe('a sweep', () => {
   });
 
   test('gives the same bytes on workers', { timeout: 280_000 }, async ({ skip }) => {
-    const program = await findRedis();
+    const program = await findRedisBinary();
     skip(program === undefined);
-    await withRedis(program!, async ({ address }) => {
-      const env = { FLATLINE_REDIS_PASSWORD: PASSWORD };
-      const worker = spawnFlatline(['worker', address, '-j', '1'], { cwd: temporaryFolder(), env });
+    await withRedisServer(program!, async ({ address }) => {
+      const env = { FLATLINE_REDIS_PASSWORD: TEST_REDIS_PASSWORD };
+      const worker = spawnFlatline(['worker', address, '-j', '1'], { cwd: createTestFolder(), env });
       onTestFinished(() => void worker.kill('SIGKILL'));
-      await printed(worker.stderr, 'is waiting for jobs');
-      const cwd = temporaryFolder();
+      await waitForStreamOutput(worker.stderr, 'is waiting for jobs');
+      const cwd = createTestFolder();
       expect((await spawnFlatline([...SWEEP, ...OUT, '--workers', address], { cwd, env })).exitCode).toBe(0);
       worker.kill('SIGINT');
       expect((await worker).stderr).toMatch(/processed [1-9]\d* job/);
@@ -167,10 +177,10 @@ describe('a sweep', () => {
   });
 
   test('checks thresholds at every interval, and --last-failed repeats those that failed', async () => {
-    const cwd = temporaryFolder();
+    const cwd = createTestFolder();
     const phases = [{ name: 'crash', for: '4s', faults: [{ fault: 'crash', node: 'senders' }] }];
     const thresholds = { detection_time: 'p(50) < 400ms' };
-    write(cwd, { 'fast.yaml': { phases, detectors: ['missed:misses=3'], trials: 10, thresholds } });
+    writeTestFiles(cwd, { 'fast.yaml': { phases, detectors: ['missed:misses=3'], trials: 10, thresholds } });
     const args = ['run', './fast.yaml', '--simulate', '--reporter', 'json'];
     const sweep = [...args, '--interval', '50ms|250ms|1s'];
     const latest = (): Result => JSON.parse(readFileSync(join(cwd, '.flatline/latest/result.json'), 'utf8'));
@@ -205,10 +215,11 @@ describe('a sweep', () => {
   });
 
   test('can be explained at each interval, also by the command that it prints', async () => {
-    const cwd = temporaryFolder();
+    const cwd = createTestFolder();
     const { stdout } = await flatline(SWEEP, { cwd });
     const explained = async (scenario: string) =>
-      (await flatline(['explain', latestRun(cwd), '-d', 'phi', '--scenario', scenario], { cwd })).stdout;
+      (await flatline(['explain', readLatestRunId(cwd), '-d', 'phi', '--scenario', scenario], { cwd }))
+        .stdout;
     for (const interval of [50, 100, 250])
       expect(await explained(`lossy-link.${interval}ms`)).toMatch(
         new RegExp(`interval\\sof\\s${interval}\\sms`),
@@ -271,9 +282,9 @@ test('a budget changes no trial and no hash', async () => {
 });
 
 test('a project has intervals and a budget, which flags replace', async () => {
-  const cwd = temporaryFolder();
-  write(cwd, { 'a.yaml': small });
-  writeConfig(cwd, {
+  const cwd = createTestFolder();
+  writeTestFiles(cwd, { 'a.yaml': SMALL_TEST_SCENARIO });
+  writeTestConfigFile(cwd, {
     projects: [
       { name: 'ci', cluster: 'simulated', scenarios: ['a.yaml'], interval: ['50ms', '1s'], budget: '2/h' },
     ],
@@ -291,7 +302,13 @@ test('a project has intervals and a budget, which flags replace', async () => {
 test.each([['50ms|1s'], [['50ms', 1000]]])('run() takes the intervals %j and a budget', async (interval) => {
   const lines: string[] = [];
   const log = (line: string): void => void lines.push(line);
-  const result = await runScenarios({ scenario: small, simulate: true, interval, budget: '10/h', log });
+  const result = await runScenarios({
+    scenario: SMALL_TEST_SCENARIO,
+    simulate: true,
+    interval,
+    budget: '10/h',
+    log,
+  });
   expect(result.scenario('scenario, every 1 s').json).toMatchObject({ interval: 1000, budget: 10 });
   expect(result.json.scenarios).toHaveLength(2);
   expect(lines.filter((line) => line.includes('lengthened'))).toHaveLength(1);
@@ -310,9 +327,9 @@ describe('is refused', () => {
   });
 
   test('if crashes that stay as written leave no time to restart, but is not blamed for other problems', async () => {
-    const cwd = temporaryFolder();
+    const cwd = createTestFolder();
     const crash = { fault: 'crash', node: 'n1', every: '4s', for: '2s' };
-    write(cwd, {
+    writeTestFiles(cwd, {
       'exact.yaml': { duration: '20s', stretch: false, faults: [crash] },
       'typo.yaml': { duration: '20s', faults: [{ ...crash, node: 'n9' }] },
     });
@@ -327,8 +344,8 @@ describe('is refused', () => {
   test('for recorded traces', async () => {
     const { cwd } = await ran(['run', 'crash', '--simulate', '-d', 'phi']);
     const project = { name: 'replay', traces: ['out/latest/traces/*.fltrace'] };
-    writeConfig(cwd, { projects: [project] });
-    write(cwd, { 'with-interval.yaml': { projects: [{ ...project, interval: '1s' }] } });
+    writeTestConfigFile(cwd, { projects: [project] });
+    writeTestFiles(cwd, { 'with-interval.yaml': { projects: [{ ...project, interval: '1s' }] } });
     expect((await flatline(['run', '--interval', '1s'], { cwd })).stderr).toMatch(
       /\[conflicting-options\].*tune/s,
     );

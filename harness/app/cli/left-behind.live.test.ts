@@ -5,18 +5,24 @@ import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import type { Result } from '../../base/result.ts';
 import { packageRoot } from '../../base/util/host.ts';
-import { resultIn, spawnFlatline } from '../../dev/testing/cli.ts';
-import { recorded, scenario, started } from '../../dev/testing/live-runs.ts';
-import { commandOf, descendants, survivors } from '../../dev/testing/processes.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { readLatestResult, spawnFlatline } from '../../dev/testing/cli.ts';
+import { buildLiveScenarioYaml, startLiveRun, waitForRecordedTime } from '../../dev/testing/live-runs.ts';
+import {
+  countMatchingProcesses,
+  findSurvivingProcesses,
+  listDescendantProcesses,
+} from '../../dev/testing/processes.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 
 test('SIGKILL of the harness ends paused nodes and Toxiproxy too, and the run can be recovered', async () => {
-  const { run, children, cwd } = await started(scenario('40s').replace('for: 700ms', 'for: 30s'));
-  await recorded(cwd, 1800);
+  const { run, children, cwd } = await startLiveRun(
+    buildLiveScenarioYaml('40s').replace('for: 700ms', 'for: 30s'),
+  );
+  await waitForRecordedTime(cwd, 1800);
   run.kill('SIGKILL');
   await run;
-  expect(commandOf(children, 'toxiproxy-server')).toBe(1);
-  expect(await survivors(children)).toEqual([]);
+  expect(countMatchingProcesses(children, 'toxiproxy-server')).toBe(1);
+  expect(await findSurvivingProcesses(children)).toEqual([]);
   // it had no time to judge, but what it recorded can be judged still
   const [id] = readdirSync(join(cwd, 'out', 'runs'));
   const killed = join('out', 'runs', id!);
@@ -39,15 +45,15 @@ test('SIGKILL of the harness ends paused nodes and Toxiproxy too, and the run ca
 });
 
 test('a run stops and saves its results if npm is terminated', async () => {
-  const cwd = temporaryFolder();
-  writeFileSync(join(cwd, 'long.yaml'), scenario('40s'));
+  const cwd = createTestFolder();
+  writeFileSync(join(cwd, 'long.yaml'), buildLiveScenarioYaml('40s'));
   const args = ['run', '-s', 'flatline', '--', 'run', join(cwd, 'long.yaml'), '-o', join(cwd, 'out')];
   const npm = execa('npm', args, { cwd: packageRoot(), reject: false, stdin: 'ignore' });
   await new Promise<void>((resolve) =>
     npm.stderr.on('data', (chunk: Buffer) => chunk.includes('▸') && resolve()),
   );
-  const children = await descendants(npm.pid!);
+  const children = await listDescendantProcesses(npm.pid!);
   npm.kill('SIGTERM');
-  expect(await survivors(children, 20_000)).toEqual([]);
-  expect(resultIn(cwd)).toMatchObject({ state: 'interrupted' });
+  expect(await findSurvivingProcesses(children, 20_000)).toEqual([]);
+  expect(readLatestResult(cwd)).toMatchObject({ state: 'interrupted' });
 });

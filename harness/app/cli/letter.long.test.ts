@@ -2,8 +2,8 @@ import { appendFileSync, readdirSync, readFileSync, writeFileSync } from 'node:f
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { flatline } from '../../dev/testing/cli.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { type WatchedTime, writeWatched } from '../../dev/testing/watched.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
+import { type SimulatedWatchOptions, writeSimulatedWatchFolder } from '../../dev/testing/watched.ts';
 import type { WeeklyLetterResult } from '../../judge/watch/letter/letter.ts';
 
 const SECOND = 1000;
@@ -13,7 +13,7 @@ const START = Date.UTC(2026, 11, 7);
 const PEERS = ['a', 'b', 'c'];
 
 /** Two weeks of Kubernetes nodes. The silences of `a` get longer, `b` is replaced, and the watch pauses. */
-const story: WatchedTime = {
+const story: SimulatedWatchOptions = {
   startedAt: START,
   length: 14 * DAY,
   interval: 10 * SECOND,
@@ -33,9 +33,9 @@ async function letterFor(cwd: string, ...more: readonly string[]) {
   return flatline([...ARGS, ...more], { cwd });
 }
 
-function watchedIn(time: Partial<WatchedTime> = {}): string {
-  const cwd = temporaryFolder();
-  writeWatched(join(cwd, 'watch'), { ...story, ...time });
+function watchedIn(time: Partial<SimulatedWatchOptions> = {}): string {
+  const cwd = createTestFolder();
+  writeSimulatedWatchFolder(join(cwd, 'watch'), { ...story, ...time });
   return cwd;
 }
 
@@ -127,7 +127,7 @@ test('a quiet first week takes two sentences', async () => {
 test('names what is missing: days, peers, or everything', async () => {
   const cwd = watchedIn({ length: 9 * DAY, restarts: [], pauses: [] });
   const later = { startedAt: START + 11 * DAY, length: 3 * DAY, outages: [], restarts: [], pauses: [] };
-  writeWatched(join(cwd, 'watch'), { ...story, ...later, peers: ['a', 'c', 'd'] });
+  writeSimulatedWatchFolder(join(cwd, 'watch'), { ...story, ...later, peers: ['a', 'c', 'd'] });
   const { stdout } = await letterFor(cwd, '--until', '2026-12-21');
   expect(stdout).toMatch(/^- New: `d`\. Gone: `b`\.$/m);
   expect(stdout).toMatch(/^- Not recorded: Tue 15 Dec 23:59 to Fri 18 Dec 00:00$/m);

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { describe, expect, test } from 'vitest';
 import { flatline } from '../../dev/testing/cli.ts';
-import { apiAnswer, kubeletSeries } from '../../dev/testing/metrics.ts';
-import { outageOf, recordOutage } from '../../dev/testing/outage-recording.ts';
-import { temporaryFolder, write } from '../../dev/testing/projects.ts';
+import { buildKubeletProbeSeries, formatPrometheusApiResponse } from '../../dev/testing/metrics.ts';
+import { isDownAfterEachFault, writeOutageFixture } from '../../dev/testing/outage-recording.ts';
+import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
 import { compareCommand, OUTAGE_COMPARISON_MODE } from './compare.ts';
 import type { CommandMode } from './modes.ts';
 import { REPORT_MODES, reportCommand } from './report.ts';
@@ -20,9 +20,9 @@ const PROMETHEUS = 'tune --prometheus answer.json --system kubernetes:liveness';
 
 /** Creates inputs for all modes, and returns a function that runs a command line among them. */
 async function project() {
-  const cwd = temporaryFolder();
-  write(cwd, {
-    'answer.json': apiAnswer(kubeletSeries({ answers: [1, 2, 3], every: 1 })),
+  const cwd = createTestFolder();
+  writeTestFiles(cwd, {
+    'answer.json': formatPrometheusApiResponse(buildKubeletProbeSeries({ answers: [1, 2, 3], every: 1 })),
     'application.conf': 'akka.cluster.failure-detector.threshold = 10\n',
     'empty.config.ts': 'export default {};\n',
     'sentinel.log': [
@@ -39,7 +39,7 @@ async function project() {
   return { cwd, run };
 }
 
-const outage = (): string => recordOutage({ tries: [{}, {}], isDown: outageOf(1000) });
+const outage = (): string => writeOutageFixture({ tries: [{}, {}], isDown: isDownAfterEachFault(1000) });
 
 /** A valid value for each flag that needs one. */
 const VALUES: Readonly<Record<string, string>> = {

@@ -4,13 +4,18 @@ import { basename, join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { Result } from '../../base/result.ts';
 import { flatline } from '../../dev/testing/cli.ts';
-import { small, temporaryFolder, write, writeConfig } from '../../dev/testing/projects.ts';
+import {
+  createTestFolder,
+  SMALL_TEST_SCENARIO,
+  writeTestConfigFile,
+  writeTestFiles,
+} from '../../dev/testing/projects.ts';
 
 const RUN = ['run', './a.yaml', '--simulate', '--reporter', 'json'];
 
 function folderWithScenario(): string {
-  const folder = temporaryFolder();
-  write(folder, { 'a.yaml': small });
+  const folder = createTestFolder();
+  writeTestFiles(folder, { 'a.yaml': SMALL_TEST_SCENARIO });
   return folder;
 }
 
@@ -42,7 +47,7 @@ test.each([
   ['taken', 'file-exists'],
 ])('rejects the name "%s" before anything runs', async (name, code) => {
   const cwd = folderWithScenario();
-  write(cwd, { '.flatline/runs/taken/notes.md': '' });
+  writeTestFiles(cwd, { '.flatline/runs/taken/notes.md': '' });
   for (const args of [RUN, ['merge', '.']]) {
     const { exitCode, stderr } = await flatline([...args, '--name', name], { cwd });
     expect([exitCode, stderr]).toEqual([64, expect.stringContaining(`[${code}]`)]);
@@ -59,7 +64,7 @@ test('deletes old runs, but none with a name', async () => {
   expect(second.stderr).not.toContain('deleted');
   expect(runsIn(cwd)).toHaveLength(3);
   const other = latestIn(cwd);
-  writeConfig(cwd, { keep: 2 });
+  writeTestConfigFile(cwd, { keep: 2 });
   const third = await flatline(RUN, { cwd });
   expect(third.stderr).toContain(`deleted old runs: ${first}; use --keep or --name to keep more`);
   expect(runsIn(cwd).sort()).toEqual([other, latestIn(cwd), 'kept'].sort());

@@ -2,22 +2,27 @@ import { cpSync, existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { flatline } from '../../dev/testing/cli.ts';
-import { small, temporaryFolder, write, writeConfig } from '../../dev/testing/projects.ts';
+import {
+  createTestFolder,
+  SMALL_TEST_SCENARIO,
+  writeTestConfigFile,
+  writeTestFiles,
+} from '../../dev/testing/projects.ts';
 
 const TARGET = ['--target', 'false_positive_rate < 9999/h'];
 
 test('every command finds `latest` in the folder that the configuration sets', async () => {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const cwd = join(folder, 'below');
   mkdirSync(cwd);
-  write(folder, { 'a.yaml': small });
-  writeConfig(folder, { out: 'outs' });
+  writeTestFiles(folder, { 'a.yaml': SMALL_TEST_SCENARIO });
+  writeTestConfigFile(folder, { out: 'outs' });
   const run = ['run', '../a.yaml', '--simulate', '--reporter', 'json'];
   const { exitCode, stderr } = await flatline(run, { cwd });
   expect(exitCode, stderr).toBe(0);
   const kept = join(folder, 'outs');
   // an unrelated run in the default folder
-  write(cwd, { '.flatline/latest/result.json': '{}', '.flatline/latest/run.json': '{}' });
+  writeTestFiles(cwd, { '.flatline/latest/result.json': '{}', '.flatline/latest/run.json': '{}' });
   const commands: [args: string[], leaves?: string, exits?: number][] = [
     [['report', 'latest']],
     [['compare', 'latest', 'latest'], 'compare/compare.json'],
@@ -74,10 +79,10 @@ test.each([
   ['10x', 64],
   ['0s', 64],
 ])('after --simulate, %s is a scenario if there is one, and otherwise a time', async (text, exits) => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const files = ['3-nodes.yaml', 'folder/10s.yaml', 'scenarios/100nodes.yaml', 'in-project/7th.yaml'];
-  write(cwd, Object.fromEntries(files.map((file) => [file, small])));
-  writeConfig(cwd, { projects: [{ name: 'p', scenarios: ['in-project/7th.yaml'] }] });
+  writeTestFiles(cwd, Object.fromEntries(files.map((file) => [file, SMALL_TEST_SCENARIO])));
+  writeTestConfigFile(cwd, { projects: [{ name: 'p', scenarios: ['in-project/7th.yaml'] }] });
   const { exitCode, stdout, stderr } = await flatline(['run', '--simulate', text, '--list', '--json'], {
     cwd,
   });

@@ -5,7 +5,11 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { packageRoot } from '../../base/util/host.ts';
 import { spawnFlatline } from '../../dev/testing/cli.ts';
-import { downFor, type SubjectBehaviour, startOutageSubject } from '../../dev/testing/outage-subject.ts';
+import {
+  type FakeStoreBehaviour,
+  refuseWritesAfterFault,
+  startFakeOutageStore,
+} from '../../dev/testing/outage-subject.ts';
 
 const guide = readFileSync(join(packageRoot(), 'docs/outage.md'), 'utf8');
 const example = /^- run: npx flatline outage .*$/m.exec(guide)![0];
@@ -16,14 +20,14 @@ const CI_LIMITS = [
 const root = mkdtempSync(join(tmpdir(), 'flatline-test-'));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
 
-interface Case extends SubjectBehaviour {
+interface Case extends FakeStoreBehaviour {
   readonly flags?: readonly string[];
   readonly heals?: true;
 }
 
 /** `--limit` is shorter than the limits on purpose: flatline has to wait for as long as they say. */
 async function measure(behaviour: Case, limits: readonly string[] = CI_LIMITS) {
-  const subject = await startOutageSubject(behaviour);
+  const subject = await startFakeOutageStore(behaviour);
   const cwd = mkdtempSync(join(root, 'case-'));
   const summaryFile = join(cwd, 'summary.md');
   try {
@@ -60,7 +64,7 @@ async function measure(behaviour: Case, limits: readonly string[] = CI_LIMITS) {
 }
 
 const FOREVER = Number.POSITIVE_INFINITY;
-const failover = downFor(1500);
+const failover = refuseWritesAfterFault(1500);
 
 /** After the failover, every second write gets this answer until `until`. */
 function halfOfWrites(answer: 503 | 'hang', until: number): Case['answer'] {
@@ -100,7 +104,7 @@ interface Pair {
 const PAIRS: readonly Pair[] = [
   {
     name: 'never recovers',
-    broken: { answer: downFor(FOREVER) },
+    broken: { answer: refuseWritesAfterFault(FOREVER) },
     reason: /the cluster did not recover/,
     twin: { answer: failover },
   },
@@ -151,9 +155,9 @@ const PAIRS: readonly Pair[] = [
   },
   {
     name: 'is too slow',
-    broken: { answer: downFor(14_000), flags: ['--limit', '1m'] },
+    broken: { answer: refuseWritesAfterFault(14_000), flags: ['--limit', '1m'] },
     reason: /1 of 1 trials exceeded the limit/,
-    twin: { answer: downFor(5000), flags: ['--limit', '3s'] },
+    twin: { answer: refuseWritesAfterFault(5000), flags: ['--limit', '3s'] },
   },
   {
     name: 'loses all its data',
@@ -251,7 +255,7 @@ describe.concurrent('other subjects and limits', () => {
   });
 
   test.for([
-    ['never recovers', { answer: downFor(FOREVER) }],
+    ['never recovers', { answer: refuseWritesAfterFault(FOREVER) }],
     ['loses all its data', losesAll],
   ] as const)('--threshold alone fails a cluster that %s, in one try', async ([, subject]) => {
     const { exitCode, output } = await measure(subject, ['--threshold', 'p(50) < 10s']);
@@ -313,7 +317,7 @@ describe.concurrent('other subjects and limits', () => {
   });
 
   test('without limits, a cluster that never recovers is only reported', async () => {
-    const { exitCode, summary } = await measure({ answer: downFor(FOREVER) }, []);
+    const { exitCode, summary } = await measure({ answer: refuseWritesAfterFault(FOREVER) }, []);
     expect(exitCode).toBe(0);
     expect(summary).toContain('had not recovered');
   });

@@ -4,20 +4,26 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { packageRoot } from '../../base/util/host.ts';
 import { flatline } from '../../dev/testing/cli.ts';
-import { outageOf, type RecordingOrder, recordOutage } from '../../dev/testing/outage-recording.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import {
+  isDownAfterEachFault,
+  type OutageFixtureOptions,
+  writeOutageFixture,
+} from '../../dev/testing/outage-recording.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 import { RECORD_BYTES } from '../../trace/journal.ts';
 import { TRIES_FILE, WRITES_JOURNAL_FILE } from '../../trace/outage/format.ts';
 
 /** Two outages of 1 s, as flatline 0.3.0 stored them. */
 function released(): string {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   cpSync(join(packageRoot(), 'harness/dev/testdata/outage-0.3.0'), folder, { recursive: true });
   return folder;
 }
 
-const current = (): string => recordOutage({ tries: [{}, {}], isDown: outageOf(1000), max: 10_000 });
-const tries = (count: number): RecordingOrder['tries'] & object => Array.from({ length: count }, () => ({}));
+const current = (): string =>
+  writeOutageFixture({ tries: [{}, {}], isDown: isDownAfterEachFault(1000), max: 10_000 });
+const tries = (count: number): OutageFixtureOptions['tries'] & object =>
+  Array.from({ length: count }, () => ({}));
 const report = (folder: string) => flatline(['report', folder, '--reporter', 'terminal,markdown,html,json']);
 
 describe.each([
@@ -32,12 +38,18 @@ describe.each([
     ['a text', (path) => writeFileSync(path, 'version https://git-lfs.github.com/spec/v1\n')],
     [
       'from a longer measurement',
-      (path) => cpSync(join(recordOutage({ tries: tries(3) }), WRITES_JOURNAL_FILE), path),
+      (path) => cpSync(join(writeOutageFixture({ tries: tries(3) }), WRITES_JOURNAL_FILE), path),
     ],
     [
       'from a measurement with more failures',
       (path) =>
-        cpSync(join(recordOutage({ tries: tries(3), isDown: outageOf(5000) }), WRITES_JOURNAL_FILE), path),
+        cpSync(
+          join(
+            writeOutageFixture({ tries: tries(3), isDown: isDownAfterEachFault(5000) }),
+            WRITES_JOURNAL_FILE,
+          ),
+          path,
+        ),
     ],
   ])('is damaged if its journal is %s, and keeps its reports', async (_, damage) => {
     const folder = create();
@@ -84,7 +96,7 @@ describe.each([
     }
     const { lost, settings } = JSON.parse(read('outage.json'));
     expect([lost, settings[0].tries[0].lost, settings[0].tries[0].forgotten]).toEqual([null, null, null]);
-    const checked = recordOutage({ readings: [35_000] });
+    const checked = writeOutageFixture({ readings: [35_000] });
     expect((await flatline(['compare', folder, checked])).stdout).toContain(
       'Lost writes: 0 (b), not checked (a)',
     );
@@ -93,26 +105,36 @@ describe.each([
 
 const down = { state: 'down', at: 35_000 } as const;
 
-test.each<[string, RecordingOrder, RecordingOrder, number]>([
+test.each<[string, OutageFixtureOptions, OutageFixtureOptions, number]>([
   [
     'no outage, then one in each of 4 tries',
     { tries: tries(4) },
-    { tries: tries(4), isDown: outageOf(1000) },
+    { tries: tries(4), isDown: isDownAfterEachFault(1000) },
     1,
   ],
-  ['the same with 12 tries', { tries: tries(12) }, { tries: tries(12), isDown: outageOf(1000) }, 1],
-  ['the same with too few tries', { tries: tries(3) }, { tries: tries(3), isDown: outageOf(1000) }, 0],
-  ['outages, then none', { tries: tries(4), isDown: outageOf(1000) }, { tries: tries(4) }, 0],
+  [
+    'the same with 12 tries',
+    { tries: tries(12) },
+    { tries: tries(12), isDown: isDownAfterEachFault(1000) },
+    1,
+  ],
+  [
+    'the same with too few tries',
+    { tries: tries(3) },
+    { tries: tries(3), isDown: isDownAfterEachFault(1000) },
+    0,
+  ],
+  ['outages, then none', { tries: tries(4), isDown: isDownAfterEachFault(1000) }, { tries: tries(4) }, 0],
   ['no outage in either', { tries: tries(4) }, { tries: tries(4) }, 0],
   [
     'one long outage in 10 tries, then a short one in each',
     { tries: tries(10), isDown: (at) => at > 20_000 && at < 25_000 },
-    { tries: tries(10), isDown: outageOf(1000) },
+    { tries: tries(10), isDown: isDownAfterEachFault(1000) },
     1,
   ],
   [
     'failovers, then no recovery',
-    { tries: tries(4), isDown: outageOf(1000) },
+    { tries: tries(4), isDown: isDownAfterEachFault(1000) },
     { tries: [{ gaveUp: down }], isDown: (at) => at > 20_000 },
     1,
   ],
@@ -129,23 +151,25 @@ test.each<[string, RecordingOrder, RecordingOrder, number]>([
     0,
   ],
 ])('compare: %s', async (_, before, after, exitCode) => {
-  expect(await flatline(['compare', recordOutage(before), recordOutage(after)])).toMatchObject({ exitCode });
+  expect(await flatline(['compare', writeOutageFixture(before), writeOutageFixture(after)])).toMatchObject({
+    exitCode,
+  });
 });
 
 test('explain names the failed check and the lost writes, also of a try that was not the longest', async () => {
-  const order: RecordingOrder = {
+  const order: OutageFixtureOptions = {
     max: 10_000,
     tries: tries(2),
-    isDown: (at) => outageOf(at < 40_000 ? 3000 : 1000)(at),
+    isDown: (at) => isDownAfterEachFault(at < 40_000 ? 3000 : 1000)(at),
     readings: [35_000, 55_000],
   };
-  const lossy = recordOutage({ ...order, isMissing: (at) => at >= 38_500 && at <= 40_000 });
+  const lossy = writeOutageFixture({ ...order, isMissing: (at) => at >= 38_500 && at <= 40_000 });
   const { stdout } = await flatline(['explain', lossy]);
   expect(stdout).toMatch(/^Failed: durability of acknowledged writes\. 16 acknowledged writes were lost/);
   expect(stdout).toContain(
     'Trial 2 of 2 lost 16 acknowledged writes: 5 acknowledged over 1 s before the fault, and 11 acknowledged later.',
   );
-  expect((await flatline(['explain', recordOutage(order)])).stdout).toMatch(
+  expect((await flatline(['explain', writeOutageFixture(order)])).stdout).toMatch(
     /^Trial 1 of 2 had the longest write downtime/,
   );
 });

@@ -2,7 +2,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { flatline } from '../../dev/testing/cli.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 
 let server: Server;
 let refusesUntil = 0;
@@ -28,7 +28,7 @@ async function measure(cwd: string, out: string, length: number, ...more: string
 }
 
 test('limits decide the exit code, and other commands read the recording', async () => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   expect(await measure(cwd, 'long', 2000, '--max', '1s')).toMatchObject({ exitCode: 1 });
   const short = await measure(cwd, 'short', 500, '--max', '10s', '--compare', 'long', '--json');
   expect(short.exitCode).toBe(0);
@@ -52,7 +52,7 @@ test.each([
   [['--break', 'x', '--write', 'POST http://127.0.0.1:1/{n}', '--max-lost', '0'], 'missing-value'],
   [['--break', 'x', '--client', 'cat', '--max-lost', '0'], 'missing-value'],
 ])('refuses %j before anything runs', async (args, code) => {
-  const { exitCode, stderr } = await flatline(['outage', ...args], { cwd: temporaryFolder() });
+  const { exitCode, stderr } = await flatline(['outage', ...args], { cwd: createTestFolder() });
   expect(stderr).toContain(`[${code}]`);
   expect(exitCode).toBe(64);
 });

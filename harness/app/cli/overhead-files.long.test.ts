@@ -5,13 +5,13 @@ import { parse } from 'csv-parse/sync';
 import { describe, expect, test } from 'vitest';
 import type { MeasuredOverhead } from '../../base/measured.ts';
 import { pickReproducibleFields } from '../../base/result/reproducible.ts';
-import { flatline, resultIn, spawnFlatline } from '../../dev/testing/cli.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { flatline, readLatestResult, spawnFlatline } from '../../dev/testing/cli.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 
 const FIXED = ['-d', 'fixed:timeout=500ms'];
 
 function project(more: object = {}): string {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const scenario = { duration: '20s', trials: 2, faults: [{ fault: 'crash', node: 'n1' }], ...more };
   writeFileSync(join(cwd, 'own.yaml'), JSON.stringify(scenario));
   return cwd;
@@ -43,7 +43,7 @@ describe('a threshold on bytes on the wire', () => {
   ] as const)('%s', async ([, heartbeat, verdict, bytesPerSecond]) => {
     const cwd = project({ heartbeat, thresholds });
     const { exitCode } = await simulate(cwd, FIXED);
-    const [check] = resultIn(cwd).scenarios[0]!.checks;
+    const [check] = readLatestResult(cwd).scenarios[0]!.checks;
     expect([exitCode, check!.verdict]).toEqual([verdict === 'pass' ? 0 : 1, verdict]);
     expect(check!.measured!.value! / bytesPerSecond).toBeCloseTo(1, 1);
   });
@@ -51,7 +51,7 @@ describe('a threshold on bytes on the wire', () => {
   test('judges each pattern by what its nodes send', async () => {
     const cwd = project({ thresholds: { wire_bytes_sent: '< 30kB/s' } });
     await simulate(cwd, [...FIXED, '-p', 'push:interval=100ms|10ms']);
-    const { checks, rows } = resultIn(cwd).scenarios[0]!;
+    const { checks, rows } = readLatestResult(cwd).scenarios[0]!;
     expect(checks.map(({ verdict }) => verdict)).toEqual(['pass', 'fail']);
     const { per, messages, wireBytes } = rows[0]!.figures.traffic!;
     expect([per, Math.round(wireBytes / messages)]).toEqual(['node', 496]);
@@ -61,7 +61,7 @@ describe('a threshold on bytes on the wire', () => {
 test('all-to-all has the same traffic per link as a star, and more per node', async () => {
   const cwd = project({ topology: { shape: 'all-to-all', nodes: 4 } });
   await simulate(cwd, FIXED);
-  const { figures, metrics } = resultIn(cwd).scenarios[0]!.rows[0]!;
+  const { figures, metrics } = readLatestResult(cwd).scenarios[0]!.rows[0]!;
   expect(figures.traffic!.wireBytes / 4960).toBeCloseTo(1, 1);
   expect(metrics['wire_bytes_sent']!.value! / figures.traffic!.wireBytes).toBeCloseTo(3, 6);
 });
@@ -122,7 +122,7 @@ test('measuring changes neither the result, nor metrics.csv, nor what --json pri
     const args = [...RUN, '-d', 'phi', './counting.mjs', '--jobs', '1', '--name', 'same', '--json'];
     const { stdout } = await spawnFlatline(args, { cwd });
     expect(measuredIn(cwd).map(({ cpuPerHeartbeat }) => cpuPerHeartbeat!.value! > 0)).toEqual([true, true]);
-    const results = [JSON.parse(stdout), resultIn(cwd)].map((result) =>
+    const results = [JSON.parse(stdout), readLatestResult(cwd)].map((result) =>
       JSON.stringify(pickReproducibleFields(result)),
     );
     outputs.push([...results, fileIn(cwd, 'metrics.csv')]);

@@ -3,7 +3,12 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { flatline } from '../../dev/testing/cli.ts';
-import { small, temporaryFolder, write, writeConfig } from '../../dev/testing/projects.ts';
+import {
+  createTestFolder,
+  SMALL_TEST_SCENARIO,
+  writeTestConfigFile,
+  writeTestFiles,
+} from '../../dev/testing/projects.ts';
 
 const reporter = `export default {
   render: ({ title, result }) => ({
@@ -14,8 +19,8 @@ const reporter = `export default {
 const RUN = ['run', './a.yaml', '--simulate'];
 
 function folderWithReporter(): string {
-  const folder = temporaryFolder();
-  write(folder, { 'a.yaml': small, 'reporters/fastest.ts': reporter });
+  const folder = createTestFolder();
+  writeTestFiles(folder, { 'a.yaml': SMALL_TEST_SCENARIO, 'reporters/fastest.ts': reporter });
   return folder;
 }
 
@@ -36,7 +41,7 @@ test.for(['./mine.ts,csv', 'csv,./mine.ts'])(
   'its own overhead.csv is kept with --reporter %s',
   async (names) => {
     const cwd = folderWithReporter();
-    write(cwd, { 'mine.ts': "export default { render: () => ({ 'overhead.csv': 'mine' }) };" });
+    writeTestFiles(cwd, { 'mine.ts': "export default { render: () => ({ 'overhead.csv': 'mine' }) };" });
     await flatline([...RUN, '--reporter', names], { cwd });
     expect(readFileSync(join(cwd, '.flatline', 'latest', 'overhead.csv'), 'utf8')).toBe('mine');
   },
@@ -44,8 +49,8 @@ test.for(['./mine.ts,csv', 'csv,./mine.ts'])(
 
 test('its path in the configuration is relative to the configuration, and its files are deleted with the run', async () => {
   const cwd = folderWithReporter();
-  writeConfig(cwd, { reporters: ['./reporters/fastest.ts'], keep: 1 });
-  write(cwd, { 'below/notes.md': '' });
+  writeTestConfigFile(cwd, { reporters: ['./reporters/fastest.ts'], keep: 1 });
+  writeTestFiles(cwd, { 'below/notes.md': '' });
   for (let i = 0; i < 3; i++)
     expect((await flatline(['run', '../a.yaml', '--simulate'], { cwd: join(cwd, 'below') })).exitCode).toBe(
       0,
@@ -66,7 +71,7 @@ test.each([
   ['fastest', '', /for a custom reporter, pass its path: \.\/fastest\.ts/],
 ])('rejects the reporter %s before anything runs', async (name, content, says) => {
   const cwd = folderWithReporter();
-  if (content) write(cwd, { 'broken.ts': content });
+  if (content) writeTestFiles(cwd, { 'broken.ts': content });
   const { exitCode, stderr } = await flatline([...RUN, '--reporter', name], { cwd });
   expect([exitCode, stderr]).toEqual([64, expect.stringMatching(says)]);
   expect(existsSync(join(cwd, '.flatline'))).toBe(false);
@@ -79,7 +84,7 @@ test.each([
   ['() => undefined', /returned no files/],
 ])('a reporter that fails with %s does not harm the run', async (render, says) => {
   const cwd = folderWithReporter();
-  write(cwd, { 'broken.ts': `export default { render: ${render} };` });
+  writeTestFiles(cwd, { 'broken.ts': `export default { render: ${render} };` });
   const { exitCode, stderr } = await flatline([...RUN, '--reporter', './broken.ts,csv'], { cwd });
   expect([exitCode, stderr]).toEqual([64, expect.stringMatching(says)]);
   const files = readdirSync(join(cwd, '.flatline', 'latest')).sort();

@@ -6,23 +6,23 @@ import { expect, test } from 'vitest';
 import type { Result } from '../../base/result.ts';
 import { packageRoot } from '../../base/util/host.ts';
 import type { SbomComponent } from '../../dev/sbom.ts';
-import { flatline, LOG_MODULES, packagesIn } from '../../dev/testing/cli.ts';
-import { guideFiles } from '../../dev/testing/guides.ts';
-import { temporaryFolder, write } from '../../dev/testing/projects.ts';
-import { librariesInSourceMaps } from '../../dev/testing/source-maps.ts';
+import { flatline, LOG_MODULES_NODE_OPTION, parseLoadedPackages } from '../../dev/testing/cli.ts';
+import { extractGuideExampleFiles } from '../../dev/testing/guides.ts';
+import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
+import { findLibrariesInSourceMaps } from '../../dev/testing/source-maps.ts';
 import { provisionPinnedNode } from './pinned-node/install.ts';
 
 /** The guides have a detector, a fault, a reporter, scenarios and a test, each in a file. */
 const guides = [
   'README.md',
   ...['scenarios', 'reference/plugins', 'detectors', 'results', 'ci'].map((name) => `docs/${name}.md`),
-].map(guideFiles);
+].map(extractGuideExampleFiles);
 
 const root = packageRoot();
 
 /** An empty project with the packed package in its node_modules. */
 async function installPackage() {
-  const project = temporaryFolder();
+  const project = createTestFolder();
   const { stdout } = await execa('npm', ['pack', '--json', '--pack-destination', project], { cwd: root });
   // what npm's scripts print comes before the JSON
   const [{ filename }] = JSON.parse(stdout.slice(stdout.indexOf('[\n'))) as [{ filename: string }];
@@ -49,14 +49,14 @@ async function installPackage() {
 test('the files of all guides work in an empty project', async () => {
   const { project, modules, bin } = await installPackage();
   const files = Object.assign({}, ...guides) as Record<string, string>;
-  write(project, files);
+  writeTestFiles(project, files);
   // the package brings no vitest
   symlinkSync(join(root, 'node_modules', 'vitest'), join(modules, 'vitest'));
   const vitest = join(root, 'node_modules', 'vitest', 'vitest.mjs');
   const tested = await execa(process.execPath, [vitest, 'run', 'max-gap'], { cwd: project, reject: false });
   expect(tested.stdout, tested.stderr).toContain('1 passed');
 
-  write(project, {
+  writeTestFiles(project, {
     'cut.yaml': 'duration: 4s\nfaults: [{ fault: ./cable.ts, down: 1s, at: 1s, for: 2s }]\n',
   });
   const own = ['-d', './max-gap.ts', 'fixed:timeout=300ms', '--reporter', './slack.ts,html'];
@@ -78,8 +78,10 @@ test('the files of all guides work in an empty project', async () => {
   expect(drawn.exitCode, drawn.stderr).toBe(0);
   expect(readFileSync(join(project, 'timeline.pdf'), 'latin1')).toContain('/FontFile2');
   // it lists what is built in without loading it
-  const list = await execa(process.execPath, [bin, 'list'], { env: { NODE_OPTIONS: LOG_MODULES } });
-  expect(packagesIn(list.stderr)).toEqual(['flatline']);
+  const list = await execa(process.execPath, [bin, 'list'], {
+    env: { NODE_OPTIONS: LOG_MODULES_NODE_OPTION },
+  });
+  expect(parseLoadedPackages(list.stderr)).toEqual(['flatline']);
   const bundled = [...list.stderr.matchAll(/\/dist\/packages\/(.*)\.js$/gm)].map(([, name]) => name);
   expect(bundled).toEqual(['@commander-js/extra-typings']);
   expect(list.stdout).toBe((await flatline(['list'])).stdout);
@@ -119,7 +121,7 @@ test('the files of all guides work in an empty project', async () => {
   expect((await check(typed.filter((name) => !name.endsWith('.test.ts')))).stdout).toBe('');
 
   // the compiler finds errors in names and values
-  write(project, {
+  writeTestFiles(project, {
     'wrong.ts': `import { defineScenario, faults, run } from 'flatline';
 import maxGap from './max-gap.ts';
 maxGap.with({ facter: 2 });
@@ -174,7 +176,7 @@ test('the SBOM and the licences name exactly the libraries in the package', asyn
   const installed = Object.keys(packages['']!.dependencies!);
   expect(listed(false)).toEqual(installed.map(locked).sort());
 
-  const imported = await librariesInSourceMaps([...installed, '@resvg/resvg-wasm']);
+  const imported = await findLibrariesInSourceMaps([...installed, '@resvg/resvg-wasm']);
   const inlined = ['delaunator', 'robust-predicates', '@noble/ciphers'].map(locked);
   // this library only re-exports commander, so no source map points to it
   const wrapper = locked('@commander-js/extra-typings');

@@ -8,8 +8,8 @@ import { test as property } from '@fast-check/vitest';
 import { expect, onTestFinished, test } from 'vitest';
 import { quoteShellArgument } from '../../base/util/escape.ts';
 import { flatline } from '../../dev/testing/cli.ts';
-import { leakedParts, passwords } from '../../dev/testing/passwords.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { findLeakedPasswordParts, passwordArbitrary } from '../../dev/testing/passwords.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 
 /** Accepts writes, and answers a Prometheus query with an error that repeats the login. */
 async function startServer() {
@@ -30,7 +30,7 @@ async function startServer() {
 }
 
 async function runAndCollectOutput(args: string[]) {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const env = { GITHUB_ACTIONS: 'true', GITHUB_STEP_SUMMARY: join(cwd, 'summary.md') };
   const { exitCode, stdout, stderr } = await flatline(args, { cwd, env });
   const files = readdirSync(cwd, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
@@ -45,7 +45,7 @@ function encodeDelimiters(password: string): string {
 
 const ONCE = ['--times', '1', '--calm', '100ms'];
 
-property.prop([passwords, passwords], { seed: 1, numRuns: 6, endOnFailure: true })(
+property.prop([passwordArbitrary, passwordArbitrary], { seed: 1, numRuns: 6, endOnFailure: true })(
   'outage logs in with any password, and shows it nowhere',
   async (password, other) => {
     const { host, logins } = await startServer();
@@ -63,24 +63,27 @@ property.prop([passwords, passwords], { seed: 1, numRuns: 6, endOnFailure: true 
     expect([...logins]).toEqual([`me:${password}`]);
     expect(files).toEqual(expect.arrayContaining(['summary.md', 'outage.html', 'tries.json']));
     expect(output).toMatch(/cannot read the writes back: ?••• refused/);
-    expect(leakedParts(password + other, output)).toEqual([]);
+    expect(findLeakedPasswordParts(password + other, output)).toEqual([]);
   },
 );
 
-property.prop([passwords], { seed: 2, numRuns: 30 })('no error shows a password', async (password) => {
-  const { host } = await startServer();
-  const login = `me:${encodeDelimiters(password)}@`;
-  for (const [exit, ...args] of [
-    [69, 'tune', '--system', 'etcd', '--prometheus', `http://${login}${host}`],
-    [64, 'outage', '--write', `POST http://${login}127.0.0.1:99999`, '--break', 'true'],
-    [64, 'outage', `--writ=redis://me:${password}@${host}`, '--break', 'true'],
-    [64, 'worker', `redis://me:${password}@${host}/name`],
-    [64, 'worker', `redis://me:${password}@${host}`, 'extra'],
-  ] as const) {
-    const { exitCode, output } = await runAndCollectOutput(args);
-    expect([exitCode, leakedParts(password, output)], output).toEqual([exit, []]);
-  }
-});
+property.prop([passwordArbitrary], { seed: 2, numRuns: 30 })(
+  'no error shows a password',
+  async (password) => {
+    const { host } = await startServer();
+    const login = `me:${encodeDelimiters(password)}@`;
+    for (const [exit, ...args] of [
+      [69, 'tune', '--system', 'etcd', '--prometheus', `http://${login}${host}`],
+      [64, 'outage', '--write', `POST http://${login}127.0.0.1:99999`, '--break', 'true'],
+      [64, 'outage', `--writ=redis://me:${password}@${host}`, '--break', 'true'],
+      [64, 'worker', `redis://me:${password}@${host}/name`],
+      [64, 'worker', `redis://me:${password}@${host}`, 'extra'],
+    ] as const) {
+      const { exitCode, output } = await runAndCollectOutput(args);
+      expect([exitCode, findLeakedPasswordParts(password, output)], output).toEqual([exit, []]);
+    }
+  },
+);
 
 test('doctor does not show a password in TOXIPROXY_URL', async () => {
   const { host } = await startServer();

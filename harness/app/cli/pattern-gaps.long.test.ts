@@ -2,27 +2,31 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { flatline, NO_REPORTS, resultIn } from '../../dev/testing/cli.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { subject } from '../../dev/testing/subjects/project.ts';
+import { flatline, JSON_REPORTER_ONLY_FLAGS, readLatestResult } from '../../dev/testing/cli.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
+import { buildBuggySubjectSpec } from '../../dev/testing/subjects/project.ts';
 
 async function checksOf(patterns: string[], fields: object): Promise<string[]> {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const scenario = { duration: '10s', detectors: ['fixed:timeout=3s'], ...fields };
   writeFileSync(join(cwd, 'gaps.yaml'), JSON.stringify(scenario));
-  const args = ['./gaps.yaml', '--simulate', '20s', '-o', 'out', ...NO_REPORTS];
+  const args = ['./gaps.yaml', '--simulate', '20s', '-o', 'out', ...JSON_REPORTER_ONLY_FLAGS];
   const { exitCode, stderr } = await flatline(['run', ...args, '-p', ...patterns], { cwd });
   expect(exitCode, stderr).toBeLessThan(2);
-  return resultIn(cwd).scenarios[0]!.checks.map(({ verdict, why }) => (verdict === 'pass' ? verdict : why));
+  return readLatestResult(cwd).scenarios[0]!.checks.map(({ verdict, why }) =>
+    verdict === 'pass' ? verdict : why,
+  );
 }
 
 const thresholds = { false_positives: '<= 0', messages_sent: '< 1000/s' };
 
 test('names a pair that never hears a heartbeat, and still judges overhead', async () => {
-  expect(await checksOf([subject('judged-pattern', 'skips-one-link')], { thresholds })).toEqual([
-    'not measured: n2 received nothing from n1; fix the protocol, or declare `watches` if each node monitors only some peers',
-    'pass',
-  ]);
+  expect(await checksOf([buildBuggySubjectSpec('judged-pattern', 'skips-one-link')], { thresholds })).toEqual(
+    [
+      'not measured: n2 received nothing from n1; fix the protocol, or declare `watches` if each node monitors only some peers',
+      'pass',
+    ],
+  );
 });
 
 test('built-in patterns hear every peer that they watch', async () => {
@@ -39,7 +43,7 @@ test('a cut that lasts the whole trial explains a silence', async () => {
 });
 
 test.for(['', ',batch=50ms'])('undeclared payloads fail only a limit that they break%s', async (saving) => {
-  const pattern = subject('judged-pattern', 'undeclared-payload') + saving;
+  const pattern = buildBuggySubjectSpec('judged-pattern', 'undeclared-payload') + saving;
   expect(
     await checksOf([pattern], {
       thresholds: { bytes_sent: [{ limit: '< 10kB/s', level: 'warn' }, '< 100kB/s'] },

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { runEventSchema } from '../../../reports/jsonl.ts';
 import { flatline } from '../../dev/testing/cli.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 import { formatTrialOutcome, withJsonEventLines } from './progress.ts';
 
 test('prints a line of JSON for each event, and keeps the usual display', () => {
@@ -60,7 +60,7 @@ test('a failed trial comes with the command that runs it again', () => {
 });
 
 test('a scenario that ends early says why, and how to run it again', async () => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   writeFileSync(join(cwd, 'mine.yaml'), SCENARIO);
   const { stderr } = await flatline(
     ['run', './mine.yaml', '--simulate', '--seed', '7', '--reporter', 'json'],

@@ -4,13 +4,20 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { Result } from '../../base/result.ts';
 import { spawnFlatline } from '../../dev/testing/cli.ts';
-import { small, temporaryFolder, write, writeConfig } from '../../dev/testing/projects.ts';
+import {
+  createTestFolder,
+  SMALL_TEST_SCENARIO,
+  writeTestConfigFile,
+  writeTestFiles,
+} from '../../dev/testing/projects.ts';
 
 test('a project of each cluster makes one run and one result, in the order of the configuration', async () => {
-  const cwd = temporaryFolder();
-  write(cwd, { 'a.yaml': { ...small, detectors: [{ use: 'fixed', with: { timeout: '900ms' } }] } });
+  const cwd = createTestFolder();
+  writeTestFiles(cwd, {
+    'a.yaml': { ...SMALL_TEST_SCENARIO, detectors: [{ use: 'fixed', with: { timeout: '900ms' } }] },
+  });
   const scenarios = ['a.yaml'];
-  writeConfig(cwd, {
+  writeTestConfigFile(cwd, {
     projects: [
       { name: 'real', scenarios },
       { name: 'virtual', cluster: 'simulated', scenarios },

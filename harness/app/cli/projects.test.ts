@@ -4,13 +4,18 @@ import { expect, test } from 'vitest';
 import { pickReproducibleFields } from '../../base/result/reproducible.ts';
 import type { Result } from '../../base/result.ts';
 import { flatline, spawnFlatline } from '../../dev/testing/cli.ts';
-import { small, temporaryFolder, write, writeConfig } from '../../dev/testing/projects.ts';
+import {
+  createTestFolder,
+  SMALL_TEST_SCENARIO,
+  writeTestConfigFile,
+  writeTestFiles,
+} from '../../dev/testing/projects.ts';
 import { parseNameListFlag, parseRegExpFlag, parseShardFlag } from './options.ts';
 
 function folderWithProjects(): string {
-  const folder = temporaryFolder();
-  write(folder, { 'a.yaml': small, 'below/x.txt': '' });
-  writeConfig(folder, {
+  const folder = createTestFolder();
+  writeTestFiles(folder, { 'a.yaml': SMALL_TEST_SCENARIO, 'below/x.txt': '' });
+  writeTestConfigFile(folder, {
     projects: [
       { name: 'virtual', cluster: 'simulated', scenarios: ['a.yaml'], trials: 3 },
       { name: 'real', scenarios: ['a.yaml'] },
@@ -111,9 +116,9 @@ test('reads shards, patterns and lists of names', () => {
 });
 
 test('keeps runs beside the configuration, and still finds those of a subfolder', async () => {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const cwd = join(folder, 'below');
-  write(cwd, { 'a.yaml': small });
+  writeTestFiles(cwd, { 'a.yaml': SMALL_TEST_SCENARIO });
   const run = ['run', './a.yaml', '--simulate', '--reporter', 'json', '--quiet'];
   // without a configuration, runs are in the working directory
   expect(await flatline([...run, '--name', 'first'], { cwd })).toEqual({
@@ -121,7 +126,7 @@ test('keeps runs beside the configuration, and still finds those of a subfolder'
     stdout: '',
     stderr: '',
   });
-  writeConfig(folder, { keep: 3 });
+  writeTestConfigFile(folder, { keep: 3 });
   const id = async (name: string): Promise<string> =>
     (JSON.parse((await flatline(['report', name, '--json'], { cwd })).stdout) as Result).id;
   expect([await id('latest'), await id('first')]).toEqual(['first', 'first']);
@@ -137,18 +142,22 @@ test('--simulate runs a named scenario once, although a live project has it too'
 });
 
 test('reads a scenario from standard input', async () => {
-  const cwd = temporaryFolder();
-  const given = { cwd, input: JSON.stringify(small) };
+  const cwd = createTestFolder();
+  const given = { cwd, input: JSON.stringify(SMALL_TEST_SCENARIO) };
   const { exitCode, stdout } = await spawnFlatline(['run', '-', '--simulate', '--json'], given);
   expect(exitCode).toBe(0);
   expect((JSON.parse(stdout as string) as Result).scenarios.map(({ name }) => name)).toEqual(['stdin']);
 });
 
 test('the network of a project: a table beside the configuration, or Azure', async () => {
-  const folder = temporaryFolder();
-  write(folder, { 'a.yaml': small, 'sites.csv': 'from,to,ms\nberlin,paris,22', 'below/x.txt': '' });
+  const folder = createTestFolder();
+  writeTestFiles(folder, {
+    'a.yaml': SMALL_TEST_SCENARIO,
+    'sites.csv': 'from,to,ms\nberlin,paris,22',
+    'below/x.txt': '',
+  });
   const project = { cluster: 'simulated' as const, scenarios: ['a.yaml'], trials: 1 };
-  writeConfig(folder, {
+  writeTestConfigFile(folder, {
     projects: [
       { ...project, name: 'own', network: 'sites.csv:berlin,paris' },
       { ...project, name: 'cloud', network: 'azure:eastus,westeurope' },

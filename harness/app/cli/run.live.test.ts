@@ -3,9 +3,9 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { Result } from '../../base/result.ts';
-import { NO_REPORTS, resultIn, spawnFlatline } from '../../dev/testing/cli.ts';
-import { scenario } from '../../dev/testing/live-runs.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { JSON_REPORTER_ONLY_FLAGS, readLatestResult, spawnFlatline } from '../../dev/testing/cli.ts';
+import { buildLiveScenarioYaml } from '../../dev/testing/live-runs.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 
 test('runs a detector from a file; reports one that throws, and exits with 64', async () => {
   const contract = new URL('../../base/detector.ts', import.meta.url).href;
@@ -14,10 +14,10 @@ export default defineDetector({
   params: { timeout: 500 },
   create: ({ timeout }) => ({ heartbeat(at, seq) { ${body} return at + timeout; } }),
 });\n`;
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   // what a fresh `npm init` says; the files below are ES modules all the same
   writeFileSync(join(cwd, 'package.json'), '{ "type": "commonjs" }\n');
-  writeFileSync(join(cwd, 'long.yaml'), scenario('2s'));
+  writeFileSync(join(cwd, 'long.yaml'), buildLiveScenarioYaml('2s'));
   writeFileSync(join(cwd, 'mine.ts'), source(''));
   // after the heartbeats with which a detector is checked before the run; a late sender may skip number 22
   writeFileSync(join(cwd, 'bad.ts'), source("if (seq >= 22) throw new Error('out of ideas');"));
@@ -30,12 +30,12 @@ export default defineDetector({
   expect(stdout).toMatch(/bad.*out of ideas/);
   expect(stderr).toMatch(/out of ideas \(bad\.ts:4:\d+\) \[detector-failed\]/);
   expect(exitCode).toBe(64);
-  const rows = resultIn(cwd).scenarios[0]!.rows.map(({ label, error }) => [label, error]);
+  const rows = readLatestResult(cwd).scenarios[0]!.rows.map(({ label, error }) => [label, error]);
   expect(rows).toEqual([
     ['mine timeout=450', undefined],
     ['bad', expect.stringMatching(/^out of ideas \(bad\.ts:/)],
   ]);
-  const [sound, broken] = resultIn(cwd).scenarios[0]!.rows.map(
+  const [sound, broken] = readLatestResult(cwd).scenarios[0]!.rows.map(
     ({ metrics }) => metrics['false_positives']!.value,
   );
   // what was measured until it threw was another detector's
@@ -43,13 +43,22 @@ export default defineDetector({
 });
 
 test('accepts any file name for a scenario, and prints only the result with --json', async () => {
-  const cwd = temporaryFolder();
-  writeFileSync(join(cwd, 'half the #1 ünk?.yaml'), scenario('1s'));
-  const args = ['run', './half the #1 ünk?.yaml', '-o', 'out', '--json', '--seed', '7', ...NO_REPORTS];
+  const cwd = createTestFolder();
+  writeFileSync(join(cwd, 'half the #1 ünk?.yaml'), buildLiveScenarioYaml('1s'));
+  const args = [
+    'run',
+    './half the #1 ünk?.yaml',
+    '-o',
+    'out',
+    '--json',
+    '--seed',
+    '7',
+    ...JSON_REPORTER_ONLY_FLAGS,
+  ];
   const { exitCode, stdout } = await spawnFlatline(args, { cwd });
   expect(exitCode).toBe(0);
   const printed = JSON.parse(stdout) as Result;
-  expect(printed).toEqual(resultIn(cwd));
+  expect(printed).toEqual(readLatestResult(cwd));
   expect(printed.scenarios[0]).toMatchObject({
     name: 'half the #1 ünk?',
     seed: 7,

@@ -8,7 +8,7 @@ import { parse } from 'csv-parse/sync';
 import { expect, test } from 'vitest';
 import type { Result } from '../../base/result.ts';
 import { flatline } from '../../dev/testing/cli.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 import { run } from '../../index.ts';
 import { groupScenarios } from '../../judge/scoring/summary.ts';
 import { listBuiltInScenarios, loadBuiltInSuites } from '../../run/scenario/find.ts';
@@ -69,7 +69,7 @@ const everything = [
 
 test.each(everything)('%s', async (title) => {
   const named = title.split(' ');
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const { stdout } = await flatline(
     [
       'run',

@@ -3,13 +3,20 @@ import { request } from 'node:http';
 import { join } from 'node:path';
 import { onTestFinished, test } from 'vitest';
 import { writeFilesAtomically } from '../../base/util/files.ts';
-import { completed, prepared, small, temporaryFolder } from '../../dev/testing/projects.ts';
+import {
+  createTestFolder,
+  planProjectScenarios,
+  SMALL_TEST_SCENARIO,
+  simulateAndWriteResult,
+} from '../../dev/testing/projects.ts';
 import { serveReport } from './serve.ts';
 
 test('serves the trials recorded so far, then the whole run', async ({ expect }) => {
-  const folder = temporaryFolder();
-  const scenarios = await prepared(folder, { wanted: { named: [small], cluster: 'simulated' } });
-  const { run } = await completed(scenarios, join(folder, 'out'));
+  const folder = createTestFolder();
+  const scenarios = await planProjectScenarios(folder, {
+    wanted: { named: [SMALL_TEST_SCENARIO], cluster: 'simulated' },
+  });
+  const { run } = await simulateAndWriteResult(scenarios, join(folder, 'out'));
   // as while it still runs
   const result = readFileSync(join(run.folder, 'result.json'), 'utf8');
   rmSync(join(run.folder, 'result.json'));

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { formatRunHeadline } from '../../../reports/findings.ts';
 import { flatline } from '../../dev/testing/cli.ts';
-import { apiAnswer, kubeletSeries } from '../../dev/testing/metrics.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { buildKubeletProbeSeries, formatPrometheusApiResponse } from '../../dev/testing/metrics.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 import { resolveRealSystems } from '../../judge/candidates/products.ts';
 import { describeScenarioPatterns } from '../../judge/scoring/row-pattern.ts';
 import { runScenarios } from '../api/run.ts';
@@ -15,13 +15,15 @@ const FILES = {
   'partial.yaml': 'livenessProbe:\n  timeoutSeconds: 5\n  checkEvery: 30\n',
   'etcd.env': 'ETCD_HEARTBEAT=500\n',
   'etcd.log': '2026-01-05T10:00:00Z raft.node: 2a lost leader 91 at term 5\n',
-  'answer.json': apiAnswer(kubeletSeries({ answers: Array.from({ length: 8640 }, () => 20), every: 360 })),
+  'answer.json': formatPrometheusApiResponse(
+    buildKubeletProbeSeries({ answers: Array.from({ length: 8640 }, () => 20), every: 360 }),
+  ),
 };
 const LIVENESS = ['--system', 'kubernetes:liveness'];
 const NOTICE = /^.*using the defaults/;
 
 function project(): string {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   for (const [name, text] of Object.entries(FILES)) writeFileSync(join(cwd, name), text);
   return cwd;
 }

@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { packageRoot } from '../../base/util/host.ts';
-import { resultIn, spawnFlatline } from '../../dev/testing/cli.ts';
-import { recorded, scenario } from '../../dev/testing/live-runs.ts';
-import { descendants, survivors } from '../../dev/testing/processes.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { readLatestResult, spawnFlatline } from '../../dev/testing/cli.ts';
+import { buildLiveScenarioYaml, waitForRecordedTime } from '../../dev/testing/live-runs.ts';
+import { findSurvivingProcesses, listDescendantProcesses } from '../../dev/testing/processes.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 
 type Run = ReturnType<typeof spawnFlatline>;
 
@@ -23,19 +23,23 @@ async function said(run: Run, words: string): Promise<void> {
 
 /** Signals the whole group, and returns what the shell calls the end of its first process. */
 async function endAfter(run: Run, signal: NodeJS.Signals): Promise<{ code: number; stderr: string }> {
-  return endNow(run, signal, await descendants(run.pid!));
+  return endNow(run, signal, await listDescendantProcesses(run.pid!));
 }
 
-async function endNow(run: Run, signal: NodeJS.Signals, children: Awaited<ReturnType<typeof descendants>>) {
+async function endNow(
+  run: Run,
+  signal: NodeJS.Signals,
+  children: Awaited<ReturnType<typeof listDescendantProcesses>>,
+) {
   process.kill(-run.pid!, signal);
   const { exitCode, signal: by, stderr } = await run;
-  expect(await survivors(children)).toEqual([]);
+  expect(await findSurvivingProcesses(children)).toEqual([]);
   return { code: exitCode ?? 128 + constants.signals[by!], stderr: String(stderr) };
 }
 
 function startRun(length: string): { cwd: string; run: Run } {
-  const cwd = temporaryFolder();
-  writeFileSync(join(cwd, 'long.yaml'), scenario(length, RESTARTS));
+  const cwd = createTestFolder();
+  writeFileSync(join(cwd, 'long.yaml'), buildLiveScenarioYaml(length, RESTARTS));
   const run = spawnFlatline(['run', 'long.yaml', '-o', 'out'], { cwd, detached: true });
   return { cwd, run };
 }
@@ -48,9 +52,9 @@ const moments: readonly [string, NodeJS.Signals, string, (run: Run, cwd: string)
     (_, cwd) => expect.poll(() => existsSync(join(cwd, 'out', 'runs')), { interval: 5 }).toBe(true),
   ],
   ['while nodes start', 'SIGINT', '40s', (run) => said(run, 'starting processes')],
-  ['in a trial', 'SIGINT', '40s', (_, cwd) => recorded(cwd, 2500)],
-  ['in a trial', 'SIGTERM', '40s', (_, cwd) => recorded(cwd, 2900)],
-  ['in a trial', 'SIGHUP', '40s', (_, cwd) => recorded(cwd, 3300)],
+  ['in a trial', 'SIGINT', '40s', (_, cwd) => waitForRecordedTime(cwd, 2500)],
+  ['in a trial', 'SIGTERM', '40s', (_, cwd) => waitForRecordedTime(cwd, 2900)],
+  ['in a trial', 'SIGHUP', '40s', (_, cwd) => waitForRecordedTime(cwd, 3300)],
   ['while results are judged', 'SIGINT', '1s', (run) => said(run, 'scoring')],
 ];
 
@@ -75,12 +79,12 @@ test('Ctrl-C before flatline is loaded ends it as any other program', async () =
 });
 
 test('through npm, Ctrl-C saves the results too', async () => {
-  const cwd = temporaryFolder();
-  writeFileSync(join(cwd, 'long.yaml'), scenario('40s', RESTARTS));
+  const cwd = createTestFolder();
+  writeFileSync(join(cwd, 'long.yaml'), buildLiveScenarioYaml('40s', RESTARTS));
   const args = ['run', '-s', 'flatline', '--', 'run', join(cwd, 'long.yaml'), '-o', join(cwd, 'out')];
   const run = execa('npm', args, { cwd: packageRoot(), reject: false, stdin: 'ignore', detached: true });
   await expect.poll(() => existsSync(join(cwd, 'out'))).toBe(true);
-  await recorded(cwd, 2500);
+  await waitForRecordedTime(cwd, 2500);
   expect((await endAfter(run as unknown as Run, 'SIGINT')).code).toBe(130);
-  expect(resultIn(cwd).state).toBe('interrupted');
+  expect(readLatestResult(cwd).state).toBe('interrupted');
 });

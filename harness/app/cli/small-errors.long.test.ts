@@ -1,14 +1,14 @@
 /** However many mistakes there are, what flatline says of them fits on a screen. */
 import { expect, test } from 'vitest';
 import { flatline } from '../../dev/testing/cli.ts';
-import { small, temporaryFolder, write } from '../../dev/testing/projects.ts';
+import { createTestFolder, SMALL_TEST_SCENARIO, writeTestFiles } from '../../dev/testing/projects.ts';
 
 const many = <T>(count: number, create: (i: number) => T): T[] =>
   Array.from({ length: count }, (_, i) => create(i));
 
 function runIn(files: Record<string, unknown>, args: readonly string[]) {
-  const cwd = temporaryFolder();
-  write(cwd, files);
+  const cwd = createTestFolder();
+  writeTestFiles(cwd, files);
   return flatline(args, { cwd });
 }
 
@@ -41,7 +41,7 @@ test.each([
 
 test('a long value is not quoted in full', async () => {
   const { stderr } = await runIn(
-    { 'a.json': { ...small, ['x'.repeat(1000)]: 1, trials: 'y'.repeat(100_000) } },
+    { 'a.json': { ...SMALL_TEST_SCENARIO, ['x'.repeat(1000)]: 1, trials: 'y'.repeat(100_000) } },
     ['validate', './a.json'],
   );
   expect(stderr).toContain('trials');
@@ -78,7 +78,11 @@ test('validate shows the error of a shared file once, and ten of many files', as
 test('what 30 projects have in common is said once, with names', async () => {
   const project = { scenarios: ['./a.json'], cluster: 'simulated', detectors: ['fixed:timeout=1s'] };
   const files = projects(30, { ...project, thresholds: { false_positive_rate: '< 1/h' } });
-  const { stdout, stderr } = await runIn({ ...files, 'a.json': small }, ['run', '--reporter', 'terminal']);
+  const { stdout, stderr } = await runIn({ ...files, 'a.json': SMALL_TEST_SCENARIO }, [
+    'run',
+    '--reporter',
+    'terminal',
+  ]);
   expect(stderr.match(/^warning: /gm)).toHaveLength(1);
   expect(stderr).toMatch(/at: .* and 27 more\n/);
   const said = stdout.replace(/\s+/g, ' ');

@@ -2,42 +2,44 @@
 import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { LOG_MODULES, packagesIn, spawnFlatline } from '../../dev/testing/cli.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { result } from '../../dev/testing/results.ts';
+import { LOG_MODULES_NODE_OPTION, parseLoadedPackages, spawnFlatline } from '../../dev/testing/cli.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
+import { SAMPLE_RUN_RESULT } from '../../dev/testing/results.ts';
 
 test('--help loads no package except Commander, so that it is fast', async () => {
-  const { exitCode, stderr } = await spawnFlatline(['--help'], { env: { NODE_OPTIONS: LOG_MODULES } });
+  const { exitCode, stderr } = await spawnFlatline(['--help'], {
+    env: { NODE_OPTIONS: LOG_MODULES_NODE_OPTION },
+  });
   expect(exitCode).toBe(0);
-  expect(packagesIn(stderr)).toEqual(['@commander-js/extra-typings', 'commander']);
+  expect(parseLoadedPackages(stderr)).toEqual(['@commander-js/extra-typings', 'commander']);
 });
 
 test.each(['run', 'report', 'compare', 'doctor'])(
   '%s --help does not load what only a run needs',
   async (name) => {
     const { exitCode, stderr } = await spawnFlatline([name, '--help'], {
-      env: { NODE_OPTIONS: LOG_MODULES },
+      env: { NODE_OPTIONS: LOG_MODULES_NODE_OPTION },
     });
     expect(exitCode).toBe(0);
-    expect(packagesIn(stderr)).toEqual(['@commander-js/extra-typings', 'commander', 'zod']);
+    expect(parseLoadedPackages(stderr)).toEqual(['@commander-js/extra-typings', 'commander', 'zod']);
   },
 );
 
 test('a run on one machine loads no client of Redis', async () => {
   const args = ['run', 'crash', '-d', 'phi', '--simulate', '1m'];
   const { exitCode, stderr } = await spawnFlatline(args, {
-    cwd: temporaryFolder(),
-    env: { NODE_OPTIONS: LOG_MODULES },
+    cwd: createTestFolder(),
+    env: { NODE_OPTIONS: LOG_MODULES_NODE_OPTION },
   });
   expect(exitCode).toBe(0);
-  const packages = packagesIn(stderr);
+  const packages = parseLoadedPackages(stderr);
   expect(packages).toContain('zod');
   for (const client of ['bullmq', 'ioredis']) expect(packages).not.toContain(client);
 });
 
 test('keeps compiled code in the cache folder of the user, and leaves nothing in the working directory', async () => {
-  const cwd = temporaryFolder();
-  const home = temporaryFolder();
+  const cwd = createTestFolder();
+  const home = createTestFolder();
   for (const env of [{ XDG_CACHE_HOME: '', NODE_COMPILE_CACHE: '' }, { XDG_CACHE_HOME: join(home, 'xdg') }])
     await spawnFlatline(['--help'], { cwd, env: { HOME: home, NODE_COMPILE_CACHE: '', ...env } });
   expect(readdirSync(cwd)).toEqual([]);
@@ -47,8 +49,8 @@ test('keeps compiled code in the cache folder of the user, and leaves nothing in
 test.each([['list'], ['validate', '--schema'], ['report', 'result.json', '--json']])(
   '%s succeeds if its reader leaves early',
   async (...args) => {
-    const cwd = temporaryFolder();
-    writeFileSync(join(cwd, 'result.json'), JSON.stringify(result));
+    const cwd = createTestFolder();
+    writeFileSync(join(cwd, 'result.json'), JSON.stringify(SAMPLE_RUN_RESULT));
     const running = spawnFlatline(args, { cwd });
     running.stdout!.destroy();
     const { exitCode, stderr } = await running;

@@ -4,18 +4,30 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
-import { NO_REPORTS, resultIn, spawnFlatline } from '../../dev/testing/cli.ts';
-import { recorded, runningTrial, scenario, started } from '../../dev/testing/live-runs.ts';
-import { descendants, survivors } from '../../dev/testing/processes.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { causedBy, recordedSuspicions, trialIn } from '../../dev/testing/suspicions.ts';
+import { JSON_REPORTER_ONLY_FLAGS, readLatestResult, spawnFlatline } from '../../dev/testing/cli.ts';
+import {
+  buildLiveScenarioYaml,
+  readRunningTrial,
+  startLiveRun,
+  waitForRecordedTime,
+} from '../../dev/testing/live-runs.ts';
+import { findSurvivingProcesses, listDescendantProcesses } from '../../dev/testing/processes.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
+import {
+  filterSuspicionsCausedByFault,
+  listRecordedSuspicions,
+  readSingleLiveTrial,
+} from '../../dev/testing/suspicions.ts';
 
 test('Ctrl-C does not wait for a stalled node, and counts its stall so far', async () => {
   // longer than a test may take, so a run that waits for the node is killed and has no exit code
   const stall = '      - { fault: stall, node: n1, at: 1s, for: 15m }\n';
-  const { run, children, cwd, result } = await started(scenario('20m', stall), NO_REPORTS);
+  const { run, children, cwd, result } = await startLiveRun(
+    buildLiveScenarioYaml('20m', stall),
+    JSON_REPORTER_ONLY_FLAGS,
+  );
   const isStalledAndSuspected = () => {
-    const trial = runningTrial(cwd);
+    const trial = readRunningTrial(cwd);
     const [stalled] = trial.nodes.find(({ id }) => id === 'n1')!.stalls;
     const { opinions, heard } = trial.observations.find(({ link }) => link.from === 'n1')!;
     const latest = opinions[0]!.at(-1)!;
@@ -24,34 +36,36 @@ test('Ctrl-C does not wait for a stalled node, and counts its stall so far', asy
   await expect.poll(isStalledAndSuspected).toBe(true);
   run.kill('SIGINT');
   expect((await run).exitCode).toBe(130);
-  const trial = trialIn(cwd);
+  const trial = readSingleLiveTrial(cwd);
   expect(trial.nodes.find(({ id }) => id === 'n1')!.stalls).toMatchObject([{ until: trial.end.end }]);
-  const suspicions = recordedSuspicions(trial);
+  const suspicions = listRecordedSuspicions(trial);
   const byStalls = trial.nodes.flatMap(({ id, stalls }) =>
-    stalls.flatMap((span) => causedBy(span, suspicions).filter(({ peer }) => peer === id)),
+    stalls.flatMap((span) =>
+      filterSuspicionsCausedByFault(span, suspicions).filter(({ peer }) => peer === id),
+    ),
   );
   expect(result().scenarios[0]!.rows[0]!.metrics['false_positives_stall']!.value).toBe(byStalls.length);
-  expect(await survivors(children)).toEqual([]);
+  expect(await findSurvivingProcesses(children)).toEqual([]);
 });
 
 test('Ctrl-C does not wait for nodes that are starting', async () => {
-  const cwd = temporaryFolder();
-  writeFileSync(join(cwd, 'many.yaml'), scenario('5s').replace('senders: 2', 'senders: 60'));
-  const run = spawnFlatline(['run', 'many.yaml', '-o', 'out', ...NO_REPORTS], { cwd });
-  await expect.poll(async () => (await descendants(run.pid!)).length).toBeGreaterThan(3);
-  const children = await descendants(run.pid!);
+  const cwd = createTestFolder();
+  writeFileSync(join(cwd, 'many.yaml'), buildLiveScenarioYaml('5s').replace('senders: 2', 'senders: 60'));
+  const run = spawnFlatline(['run', 'many.yaml', '-o', 'out', ...JSON_REPORTER_ONLY_FLAGS], { cwd });
+  await expect.poll(async () => (await listDescendantProcesses(run.pid!)).length).toBeGreaterThan(3);
+  const children = await listDescendantProcesses(run.pid!);
   run.kill('SIGINT');
   const { exitCode, stderr } = await run;
   expect(stderr).toMatch(/✗ many: interrupted\nscoring/);
   expect(stderr).not.toMatch(/▸/);
   expect(exitCode).toBe(130);
-  expect(await survivors(children)).toEqual([]);
+  expect(await findSurvivingProcesses(children)).toEqual([]);
 });
 
 test('Ctrl-C ends a simulation, however fast its results arrive', async () => {
-  const cwd = temporaryFolder();
-  writeFileSync(join(cwd, 'many.yaml'), scenario('10m'));
-  const flags = ['--simulate', '300h', '-d', 'fixed', '-o', 'out', ...NO_REPORTS];
+  const cwd = createTestFolder();
+  writeFileSync(join(cwd, 'many.yaml'), buildLiveScenarioYaml('10m'));
+  const flags = ['--simulate', '300h', '-d', 'fixed', '-o', 'out', ...JSON_REPORTER_ONLY_FLAGS];
   const run = spawnFlatline(['run', 'many.yaml', ...flags], { cwd });
   await new Promise<void>((resolve) => {
     run.stderr!.on('data', (chunk: Buffer) => chunk.includes('recording to') && resolve());
@@ -63,7 +77,7 @@ test('Ctrl-C ends a simulation, however fast its results arrive', async () => {
   await expect.poll(recordings).toContainEqual(expect.toSatisfy((size: number) => size > 10_000));
   run.kill('SIGINT');
   expect((await run).exitCode).toBe(130);
-  const { planned, completed } = resultIn(cwd).scenarios[0]!.trialCount;
+  const { planned, completed } = readLatestResult(cwd).scenarios[0]!.trialCount;
   expect(completed).toBeGreaterThan(0);
   expect(completed).toBeLessThan(planned / 2);
 });
@@ -72,8 +86,8 @@ test('Ctrl-C ends a simulation, however fast its results arrive', async () => {
 test.skipIf(process.platform !== 'linux' || !existsSync('/usr/bin/script'))(
   'Ctrl-C in a terminal saves the results so far',
   async () => {
-    const cwd = temporaryFolder();
-    writeFileSync(join(cwd, 'long.yaml'), scenario('60s'));
+    const cwd = createTestFolder();
+    writeFileSync(join(cwd, 'long.yaml'), buildLiveScenarioYaml('60s'));
     const bin = fileURLToPath(new URL('./bin.ts', import.meta.url));
     const command = `${process.execPath} --conditions=flatline-source ${bin} run long.yaml -o out`;
     const run = execa('script', ['-qec', command, '/dev/null'], {
@@ -85,17 +99,17 @@ test.skipIf(process.platform !== 'linux' || !existsSync('/usr/bin/script'))(
       env: { TERM: 'xterm' },
     });
     await expect.poll(() => existsSync(join(cwd, 'out'))).toBe(true);
-    await recorded(cwd, 1500);
+    await waitForRecordedTime(cwd, 1500);
     run.stdin.write('\x03');
     const { exitCode, stdout } = await run;
     expect(stdout).toContain('This run was stopped early.');
     expect(exitCode).toBe(130);
-    expect(resultIn(cwd).state).toBe('interrupted');
+    expect(readLatestResult(cwd).state).toBe('interrupted');
   },
 );
 
 test('Ctrl-C during doctor leaves no folder behind', async () => {
-  const temporary = temporaryFolder();
+  const temporary = createTestFolder();
   const run = spawnFlatline(['doctor'], { env: { TMPDIR: temporary } });
   const folders = (): string[] =>
     readdirSync(temporary).filter((name) => name.startsWith('flatline-doctor-'));

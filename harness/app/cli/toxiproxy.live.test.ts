@@ -3,14 +3,19 @@ import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { resultIn, spawnFlatline } from '../../dev/testing/cli.ts';
-import { leftovers, ownToxiproxy, scenario, started } from '../../dev/testing/live-runs.ts';
-import { commandOf, survivors } from '../../dev/testing/processes.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { readLatestResult, spawnFlatline } from '../../dev/testing/cli.ts';
+import {
+  buildLiveScenarioYaml,
+  listLeftoverTempFiles,
+  startLiveRun,
+  startTestToxiproxy,
+} from '../../dev/testing/live-runs.ts';
+import { countMatchingProcesses, findSurvivingProcesses } from '../../dev/testing/processes.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 import { ToxiproxyApiClient } from '../../run/cluster/live/toxiproxy/client.ts';
 
 test('a run is invalid if Toxiproxy dies, and exits with 3', async () => {
-  const { run, children, cwd, result } = await started(scenario('40s'));
+  const { run, children, cwd, result } = await startLiveRun(buildLiveScenarioYaml('40s'));
   process.kill(children.find(({ command }) => command.includes('toxiproxy-server'))!.pid, 'SIGKILL');
   const { exitCode, stderr } = await run;
   expect(stderr.match(/toxiproxy-server exited unexpectedly/g)).toHaveLength(1);
@@ -18,21 +23,21 @@ test('a run is invalid if Toxiproxy dies, and exits with 3', async () => {
   expect(stderr).toMatch(/fix: repeat the run/);
   expect(exitCode).toBe(3);
   expect(result()).toMatchObject({ state: 'failed' });
-  expect(await survivors(children)).toEqual([]);
-  expect(leftovers(cwd)).toEqual([]);
+  expect(await findSurvivingProcesses(children)).toEqual([]);
+  expect(listLeftoverTempFiles(cwd)).toEqual([]);
 });
 
 describe('a Toxiproxy that already runs', () => {
   test('is used by its URL, and keeps its own proxies', async () => {
-    const { url, client } = await ownToxiproxy();
+    const { url, client } = await startTestToxiproxy();
     await client.createProxy({
       name: 'mine',
       listen: '127.0.0.1:0',
       upstream: '127.0.0.1:9',
       enabled: false,
     });
-    const { run, children } = await started(scenario('1s'), [], { TOXIPROXY_URL: url });
-    expect(commandOf(children, 'toxiproxy-server')).toBe(0);
+    const { run, children } = await startLiveRun(buildLiveScenarioYaml('1s'), [], { TOXIPROXY_URL: url });
+    expect(countMatchingProcesses(children, 'toxiproxy-server')).toBe(0);
     const { exitCode, stderr } = await run;
     expect(exitCode).toBe(0);
     expect(stderr).toContain(`(TOXIPROXY_URL: ${url})`);
@@ -47,13 +52,13 @@ test('a run is invalid if Toxiproxy stops answering', async () => {
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   onTestFinished(() => void server.close());
   const url = `http://127.0.0.1:${(server.address() as { port: number }).port}`;
-  const cwd = temporaryFolder();
-  writeFileSync(join(cwd, 'long.yaml'), scenario('2s'));
+  const cwd = createTestFolder();
+  writeFileSync(join(cwd, 'long.yaml'), buildLiveScenarioYaml('2s'));
   const env = { TOXIPROXY_URL: url };
   const { exitCode, stderr } = await spawnFlatline(['run', 'long.yaml', '-o', 'out'], { cwd, env });
   expect(stderr).toMatch(/error: Toxiproxy POST \/proxies: no response within 15000 ms/);
   expect(exitCode).toBe(3);
-  expect(resultIn(cwd)).toMatchObject({
+  expect(readLatestResult(cwd)).toMatchObject({
     state: 'failed',
     failure: expect.stringContaining('no response within 15000 ms'),
     scenarios: [{ invalid: [expect.stringMatching(/^trial 1 failed: .*no response within 15000 ms/)] }],

@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { flatline, resultIn } from '../../dev/testing/cli.ts';
-import { temporaryFolder, write } from '../../dev/testing/projects.ts';
+import { flatline, readLatestResult } from '../../dev/testing/cli.ts';
+import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
 import { defineDetector, run } from '../../index.ts';
 
 const HEALTHY = 'fixed:timeout=600ms';
@@ -18,8 +18,8 @@ const CRASHES = {
 };
 
 function project(thresholds: object, more: object = {}): string {
-  const cwd = temporaryFolder();
-  write(cwd, { 'crashes.yaml': { ...CRASHES, thresholds, ...more } });
+  const cwd = createTestFolder();
+  writeTestFiles(cwd, { 'crashes.yaml': { ...CRASHES, thresholds, ...more } });
   return cwd;
 }
 
@@ -27,7 +27,7 @@ function simulate(cwd: string, args: readonly string[], env: Record<string, stri
   return flatline(['run', './crashes.yaml', '--simulate', '-o', 'out', ...args], { cwd, env });
 }
 
-const checksIn = (cwd: string) => resultIn(cwd).scenarios[0]!.checks;
+const checksIn = (cwd: string) => readLatestResult(cwd).scenarios[0]!.checks;
 const verdictsIn = (cwd: string) => checksIn(cwd).map(({ verdict }) => verdict);
 
 describe('crashes that are shorter than the limit', () => {
@@ -69,7 +69,7 @@ describe('crashes that are shorter than the limit', () => {
   test('stop a run early', async () => {
     const cwd = project({ detection_time: { limit: 'p(90) < 5s', abortOnFail: true } });
     expect((await simulate(cwd, ['-d', BLIND])).exitCode).toBe(1);
-    expect(resultIn(cwd).scenarios[0]!.trialCount).toEqual({ planned: 4, completed: 1 });
+    expect(readLatestResult(cwd).scenarios[0]!.trialCount).toEqual({ planned: 4, completed: 1 });
   });
 });
 
@@ -103,7 +103,7 @@ describe('thresholds on overhead', () => {
   test('both names have one value, and state is not measured unless a threshold names it', async () => {
     const cwd = project({ 'state_bytes{detector:phi}': '< 50kB' });
     await simulate(cwd, ['-d', HEALTHY, 'phi']);
-    const { metrics, rows } = resultIn(cwd).scenarios[0]!;
+    const { metrics, rows } = readLatestResult(cwd).scenarios[0]!;
     expect(metrics['bytes_per_node']!.value).toBeCloseTo(640, -1);
     expect(rows[0]!.metrics['bytes_sent']).toEqual(metrics['bytes_per_node']);
     expect(rows[0]!.metrics['messages_sent']).toEqual(metrics['messages_per_node']);
@@ -113,7 +113,7 @@ describe('thresholds on overhead', () => {
   test('stop a run early', async () => {
     const cwd = project({ state_bytes: { limit: '< 100B', abortOnFail: true } });
     expect((await simulate(cwd, ['-d', 'phi'])).exitCode).toBe(1);
-    expect(resultIn(cwd).scenarios[0]!.trialCount.completed).toBe(1);
+    expect(readLatestResult(cwd).scenarios[0]!.trialCount.completed).toBe(1);
   });
 
   test('run() measures the state of a detector that it gets as an object', async () => {

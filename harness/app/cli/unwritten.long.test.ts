@@ -2,8 +2,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { flatline, latestRun } from '../../dev/testing/cli.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { flatline, readLatestRunId } from '../../dev/testing/cli.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 
 const LOG = `08:00:10.1 I | raft: raft.node: 8211f1d0f64f3269 lost leader 91bc3c398fb3c146 at term 8
 08:00:14.1 I | raft: raft.node: 8211f1d0f64f3269 elected leader 91bc3c398fb3c146 at term 9
@@ -11,13 +11,13 @@ const LOG = `08:00:10.1 I | raft: raft.node: 8211f1d0f64f3269 lost leader 91bc3c
 
 /** In its own folder, `blocked/in` cannot be made, whoever tries it. */
 async function project(): Promise<{ cwd: string; run: string }> {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   writeFileSync(join(cwd, 'blocked'), '');
   writeFileSync(join(cwd, 'etcd.log'), LOG);
   await flatline(['run', 'crash', '--simulate', '--trials', '2', '-d', 'chen', '--reporter', 'json'], {
     cwd,
   });
-  return { cwd, run: latestRun(cwd) };
+  return { cwd, run: readLatestRunId(cwd) };
 }
 
 test('commands print the same answer, with the same exit code, if their files cannot be written', async () => {
@@ -44,7 +44,7 @@ test('commands print the same answer, with the same exit code, if their files ca
 });
 
 test('a run keeps its answer too, and can be reported later', async () => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   // what a full disk does at the last moment
   const reporter = `import { mkdirSync } from 'node:fs';
 export default { render: () => (mkdirSync('out/runs/mine/report.html/full', { recursive: true }), {}) };\n`;
@@ -59,7 +59,7 @@ export default { render: () => (mkdirSync('out/runs/mine/report.html/full', { re
 });
 
 test('a job summary that cannot be written comes after the answer', async () => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   mkdirSync(join(cwd, 'summary'));
   const args = ['run', 'crash', '--simulate', '--trials', '2', '-d', 'chen'];
   const env = { GITHUB_STEP_SUMMARY: join(cwd, 'summary'), GITHUB_ACTIONS: 'true', CI: 'true' };

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { flatline, spawnFlatline } from '../../dev/testing/cli.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 import { scenarioJsonSchema } from '../../run/scenario/json-schema.ts';
 
 const scenario = `
@@ -26,7 +26,7 @@ thresholds:
 `;
 
 function folderWith(text: string): string {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   writeFileSync(join(folder, 'mine.yaml'), text);
   return folder;
 }
@@ -90,7 +90,7 @@ test.each([
     /\[invalid-file\]\n {2}at: flatline\.config\.ts:2\n {2}fix: .*enums/,
   ],
 ])('rejects the configuration %j', async (config, message) => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   writeFileSync(join(cwd, 'mine.yaml'), scenario);
   writeFileSync(join(cwd, 'flatline.config.ts'), config);
   const { exitCode, stdout, stderr } = await spawnFlatline(['validate'], { cwd });

@@ -6,8 +6,8 @@ import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
 import type { Transport } from '../../base/model.ts';
 import { computeWireCost, MTU } from '../../base/wire.ts';
-import { NO_REPORTS, resultIn } from '../../dev/testing/cli.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { JSON_REPORTER_ONLY_FLAGS, readLatestResult } from '../../dev/testing/cli.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 
 const TOLERANCE = 0.05;
 /** From the sender to the proxy, and from there to the observer. */
@@ -29,7 +29,7 @@ async function kernelBytes(command: readonly string[], cwd?: string): Promise<nu
 }
 
 async function liveRun(transport: Transport, bytes: number, duration: string) {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const scenario = {
     topology: { shape: 'star', senders: 2 },
     heartbeat: { interval: '50ms', transport, bytes },
@@ -38,9 +38,9 @@ async function liveRun(transport: Transport, bytes: number, duration: string) {
   };
   writeFileSync(join(cwd, 'quiet.yaml'), JSON.stringify(scenario));
   const bin = fileURLToPath(new URL('bin.ts', import.meta.url));
-  const args = ['run', './quiet.yaml', '-d', 'fixed:timeout=1s', '-o', 'out', ...NO_REPORTS];
+  const args = ['run', './quiet.yaml', '-d', 'fixed:timeout=1s', '-o', 'out', ...JSON_REPORTER_ONLY_FLAGS];
   const kernel = await kernelBytes([process.execPath, '--conditions=flatline-source', bin, ...args], cwd);
-  const { figures, metrics } = resultIn(cwd).scenarios[0]!.rows[0]!;
+  const { figures, metrics } = readLatestResult(cwd).scenarios[0]!.rows[0]!;
   const { wireBytes, seconds } = figures.traffic!;
   // each sender has one link
   expect(metrics['wire_bytes_sent']!.value).toBe(wireBytes);

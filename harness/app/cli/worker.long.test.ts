@@ -3,21 +3,21 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { legacyRedisKeys } from '../../base/workers/work.ts';
-import { flatline, resultIn, spawnFlatline } from '../../dev/testing/cli.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { flatline, readLatestResult, spawnFlatline } from '../../dev/testing/cli.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 import {
-  findRedis,
-  PASSWORD,
-  pretendWorker,
-  printed,
-  type RedisServer,
-  withRedis,
+  findRedisBinary,
+  registerFakeWorker,
+  TEST_REDIS_PASSWORD,
+  type TestRedisServer,
+  waitForStreamOutput,
   withRedisCluster,
+  withRedisServer,
 } from '../../dev/testing/redis.ts';
 
-const program = await findRedis();
+const program = await findRedisBinary();
 
-const env = { FLATLINE_REDIS_PASSWORD: PASSWORD };
+const env = { FLATLINE_REDIS_PASSWORD: TEST_REDIS_PASSWORD };
 /** Only a process that hangs takes so long, however busy the machine is. */
 const timeout = 280_000;
 const runFor = (time: string): string[] => [
@@ -37,30 +37,31 @@ const RUN = runFor('12h');
 const GROUPS = 5;
 
 /** Starts worker processes, which end with the test. Resolves when they wait for work. */
-async function startWorkers({ address }: RedisServer, count: number, flags: readonly string[] = []) {
+async function startWorkers({ address }: TestRedisServer, count: number, flags: readonly string[] = []) {
   const workers = Array.from({ length: count }, () =>
-    spawnFlatline(['worker', address, '-j', '1', ...flags], { cwd: temporaryFolder(), env, timeout }),
+    spawnFlatline(['worker', address, '-j', '1', ...flags], { cwd: createTestFolder(), env, timeout }),
   );
   onTestFinished(async () => {
     for (const worker of workers) worker.kill('SIGKILL');
     await Promise.allSettled(workers);
   });
-  await Promise.all(workers.map((worker) => printed(worker.stderr, 'is waiting for jobs')));
+  await Promise.all(workers.map((worker) => waitForStreamOutput(worker.stderr, 'is waiting for jobs')));
   return workers;
 }
 
 /** What must not depend on who has computed it. */
 function contentOf(folder: string) {
-  const { id, startedAt, tookMs, report, harnessMemory, machine, ...result } = resultIn(folder);
+  const { id, startedAt, tookMs, report, harnessMemory, machine, ...result } = readLatestResult(folder);
   const trace = readFileSync(join(folder, 'out', 'latest', 'traces', 'crash.fltrace'));
   return { result, trace: trace.toString('base64') };
 }
 
 describe.skipIf(program === undefined)('workers', { timeout }, () => {
-  const withServer = (use: (server: RedisServer) => Promise<void>): Promise<void> => withRedis(program!, use);
+  const withServer = (use: (server: TestRedisServer) => Promise<void>): Promise<void> =>
+    withRedisServer(program!, use);
   let known: ReturnType<typeof contentOf> | undefined;
   const alone = async () => {
-    const cwd = temporaryFolder();
+    const cwd = createTestFolder();
     if (!known) {
       expect((await flatline(RUN, { cwd })).exitCode).toBe(0);
       known = contentOf(cwd);
@@ -71,9 +72,9 @@ describe.skipIf(program === undefined)('workers', { timeout }, () => {
   test('compute the same bytes as one machine, also if two of four are killed', async () => {
     await withServer(async (server) => {
       const workers = await startWorkers(server, 4);
-      const cwd = temporaryFolder();
+      const cwd = createTestFolder();
       const run = spawnFlatline([...RUN, '--workers', server.address], { cwd, env, timeout });
-      await printed(run.stderr, 'recording to');
+      await waitForStreamOutput(run.stderr, 'recording to');
       for (const worker of workers.slice(0, 2)) worker.kill('SIGKILL');
       expect((await run).exitCode).toBe(0);
       expect(contentOf(cwd)).toEqual(await alone());
@@ -94,9 +95,9 @@ describe.skipIf(program === undefined)('workers', { timeout }, () => {
     await withServer(async (server) => {
       // a single one has not finished before the server stops
       void (await startWorkers(server, 1));
-      const cwd = temporaryFolder();
+      const cwd = createTestFolder();
       const run = spawnFlatline([...RUN, '--workers', server.address], { cwd, env, timeout });
-      await printed(run.stderr, 'recording to');
+      await waitForStreamOutput(run.stderr, 'recording to');
       await server.stop();
       await server.start();
       const { exitCode, stderr } = await run;
@@ -109,9 +110,9 @@ describe.skipIf(program === undefined)('workers', { timeout }, () => {
   test('compute the same bytes on a cluster of one node, which may restart', async () => {
     await withRedisCluster(program!, 1, async ([node]) => {
       void (await startWorkers(node!, 1));
-      const cwd = temporaryFolder();
+      const cwd = createTestFolder();
       const run = spawnFlatline([...RUN, '--workers', node!.address], { cwd, env, timeout });
-      await printed(run.stderr, 'recording to');
+      await waitForStreamOutput(run.stderr, 'recording to');
       await node!.stop();
       await node!.start();
       expect((await run).exitCode).toBe(0);
@@ -121,13 +122,13 @@ describe.skipIf(program === undefined)('workers', { timeout }, () => {
 
   test('find their node in a cluster of three, and the one that takes over from it', async () => {
     await withRedisCluster(program!, 3, async (nodes) => {
-      const [first, replica, owner] = nodes as [RedisServer, RedisServer, RedisServer];
+      const [first, replica, owner] = nodes as [TestRedisServer, TestRedisServer, TestRedisServer];
       const id = await owner.ask('CLUSTER', 'MYID');
       await expect.poll(() => replica.ask('CLUSTER', 'REPLICATE', id), { timeout }).toBe('OK');
       void (await startWorkers(first, 1));
-      const cwd = temporaryFolder();
+      const cwd = createTestFolder();
       const run = spawnFlatline([...RUN, '--workers', owner.address], { cwd, env, timeout });
-      await printed(run.stderr, 'recording to');
+      await waitForStreamOutput(run.stderr, 'recording to');
       await owner.stop();
       await replica.ask('CLUSTER', 'FAILOVER', 'TAKEOVER');
       const { exitCode, stderr } = await run;
@@ -139,13 +140,13 @@ describe.skipIf(program === undefined)('workers', { timeout }, () => {
 
   test('name a server that deletes keys, and work all the same, also where CONFIG is forbidden', async () => {
     const managed = ['--maxmemory', '500mb', '--maxmemory-policy', 'volatile-lru'];
-    await withRedis(
+    await withRedisServer(
       program!,
       async (server) => {
         await server.ask('ACL', 'SETUSER', 'default', '-config', 'resetkeys', '~flatline:*');
         const [worker] = await startWorkers(server, 1);
         const run = await flatline([...runFor('10m'), '--workers', server.address], {
-          cwd: temporaryFolder(),
+          cwd: createTestFolder(),
           env,
         });
         expect(run.exitCode).toBe(0);
@@ -158,7 +159,7 @@ describe.skipIf(program === undefined)('workers', { timeout }, () => {
   });
 
   test('run files of users only if they were told to trust them', async () => {
-    const cwd = temporaryFolder();
+    const cwd = createTestFolder();
     writeFileSync(join(cwd, 'limit.ts'), 'export const limit = 1000;');
     writeFileSync(
       join(cwd, 'mine.ts'),
@@ -167,7 +168,7 @@ describe.skipIf(program === undefined)('workers', { timeout }, () => {
        export default defineDetector({ create: () => ({ heartbeat: (at) => at + limit }) });`,
     );
     const run = ['run', 'crash', '-d', './mine.ts', '--simulate', '1h', '--reporter', 'json', '--out', 'out'];
-    const rows = (folder: string) => resultIn(folder).scenarios[0]!.rows;
+    const rows = (folder: string) => readLatestResult(folder).scenarios[0]!.rows;
     await withServer(async (server) => {
       for (const flags of [[], ['--trust']]) {
         const workers = await startWorkers(server, 1, flags);
@@ -184,12 +185,12 @@ describe.skipIf(program === undefined)('workers', { timeout }, () => {
   test('of another version take no part, and their queue needs its password', async () => {
     await withServer(async (server) => {
       const other = { name: 'old:1', version: '0.1.0', build: 'x', threads: 8, trusts: false };
-      await pretendWorker(server, other, legacyRedisKeys);
-      await pretendWorker(server, { ...other, name: 'new:1', version: '9.0.0' });
+      await registerFakeWorker(server, other, legacyRedisKeys);
+      await registerFakeWorker(server, { ...other, name: 'new:1', version: '9.0.0' });
       const [worker] = await startWorkers(server, 1);
       const short = runFor('10m');
       const { stderr } = await flatline([...short, '--workers', server.address], {
-        cwd: temporaryFolder(),
+        cwd: createTestFolder(),
         env,
       });
       expect(stderr).toMatch(/skipping worker old:1: it runs flatline 0\.1\.0, but this run uses /);

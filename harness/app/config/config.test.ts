@@ -1,60 +1,79 @@
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { read, temporaryFolder, write, writeConfig } from '../../dev/testing/projects.ts';
+import {
+  createTestFolder,
+  loadTestProjectConfig,
+  writeTestConfigFile,
+  writeTestFiles,
+} from '../../dev/testing/projects.ts';
 
 const config = { projects: [{ name: 'virtual', scenarios: ['crash'] }] };
 
 describe('finds the configuration', () => {
   test('in the working directory, or in the nearest folder above it', async () => {
-    const folder = temporaryFolder();
+    const folder = createTestFolder();
     const below = join(folder, 'a', 'b');
-    write(below, { 'x.txt': '' });
-    writeConfig(folder, config);
-    expect(await read(folder)).toMatchObject({ file: 'flatline.config.ts', folder, flags: [] });
-    expect(await read(below)).toMatchObject({ file: '../../flatline.config.ts', folder });
-    writeConfig(join(folder, 'a'), { out: 'nearer' });
-    expect(await read(below)).toMatchObject({ file: '../flatline.config.ts', out: 'nearer' });
+    writeTestFiles(below, { 'x.txt': '' });
+    writeTestConfigFile(folder, config);
+    expect(await loadTestProjectConfig(folder)).toMatchObject({
+      file: 'flatline.config.ts',
+      folder,
+      flags: [],
+    });
+    expect(await loadTestProjectConfig(below)).toMatchObject({ file: '../../flatline.config.ts', folder });
+    writeTestConfigFile(join(folder, 'a'), { out: 'nearer' });
+    expect(await loadTestProjectConfig(below)).toMatchObject({
+      file: '../flatline.config.ts',
+      out: 'nearer',
+    });
   });
 
   test.each(['ts', 'mts', 'mjs'])('in flatline.config.%s', async (extension) => {
-    const folder = temporaryFolder();
-    writeConfig(folder, config, `flatline.config.${extension}`);
-    expect(await read(folder)).toMatchObject({ projects: [{ name: 'virtual', cluster: 'live' }] });
+    const folder = createTestFolder();
+    writeTestConfigFile(folder, config, `flatline.config.${extension}`);
+    expect(await loadTestProjectConfig(folder)).toMatchObject({
+      projects: [{ name: 'virtual', cluster: 'live' }],
+    });
   });
 
   test.each(['yaml', 'yml', 'json'])(
     'in flatline.config.%s, with the place of an error',
     async (extension) => {
-      const folder = temporaryFolder();
+      const folder = createTestFolder();
       const name = `flatline.config.${extension}`;
-      write(folder, { [name]: JSON.stringify(config, null, 2) });
-      expect(await read(folder)).toMatchObject({ projects: [{ name: 'virtual', cluster: 'live' }] });
-      write(folder, { [name]: JSON.stringify({ ...config, kep: 3 }, null, 2) });
-      await expect(read(folder)).rejects.toThrow(
+      writeTestFiles(folder, { [name]: JSON.stringify(config, null, 2) });
+      expect(await loadTestProjectConfig(folder)).toMatchObject({
+        projects: [{ name: 'virtual', cluster: 'live' }],
+      });
+      writeTestFiles(folder, { [name]: JSON.stringify({ ...config, kep: 3 }, null, 2) });
+      await expect(loadTestProjectConfig(folder)).rejects.toThrow(
         expect.objectContaining({ code: 'invalid-config', message: expect.stringMatching(`${name}:\\d+:`) }),
       );
     },
   );
 
   test('in flatline.config.js of a package with ES modules', async () => {
-    const folder = temporaryFolder();
-    write(folder, { 'package.json': { type: 'module' } });
-    writeConfig(folder, config, 'flatline.config.js');
-    expect(await read(folder)).toMatchObject(config);
+    const folder = createTestFolder();
+    writeTestFiles(folder, { 'package.json': { type: 'module' } });
+    writeTestConfigFile(folder, config, 'flatline.config.js');
+    expect(await loadTestProjectConfig(folder)).toMatchObject(config);
   });
 
   test('by the name from --config, and repeats that flag in commands', async () => {
-    const folder = temporaryFolder();
-    writeConfig(folder, config);
-    writeConfig(folder, { out: 'other' }, 'other.mjs');
-    expect(await read(folder, 'other.mjs')).toMatchObject({ out: 'other', flags: ['--config', 'other.mjs'] });
-    await expect(read(folder, 'nowhere.ts')).rejects.toThrow(
+    const folder = createTestFolder();
+    writeTestConfigFile(folder, config);
+    writeTestConfigFile(folder, { out: 'other' }, 'other.mjs');
+    expect(await loadTestProjectConfig(folder, 'other.mjs')).toMatchObject({
+      out: 'other',
+      flags: ['--config', 'other.mjs'],
+    });
+    await expect(loadTestProjectConfig(folder, 'nowhere.ts')).rejects.toThrow(
       expect.objectContaining({ code: 'file-not-found', where: 'flag --config' }),
     );
   });
 
   test('and accepts that there is none', async () => {
-    expect(await read(temporaryFolder())).toBeUndefined();
+    expect(await loadTestProjectConfig(createTestFolder())).toBeUndefined();
   });
 });
 
@@ -86,9 +105,9 @@ test.each([
   [{ thresholds: { false_positive_rate: [] } }, 'thresholds.false_positive_rate: empty'],
   [{ thresholds: { false_positive_rate: 3 } }, 'thresholds.false_positive_rate: '],
 ])('rejects %j and shows the place', async (invalid, message) => {
-  const folder = temporaryFolder();
-  writeConfig(folder, invalid as never);
-  await expect(read(folder)).rejects.toThrow(
+  const folder = createTestFolder();
+  writeTestConfigFile(folder, invalid as never);
+  await expect(loadTestProjectConfig(folder)).rejects.toThrow(
     expect.objectContaining({
       code: 'invalid-config',
       message: expect.stringContaining(`flatline.config.ts, ${message}`),
@@ -106,9 +125,9 @@ test.each([
   ["import './gone.ts';", { message: expect.stringMatching(/gone\.ts'$/) }],
   ["import 'no-such-package';", { fix: expect.stringMatching(/npm install no-such-package$/) }],
 ])('explains why it cannot load a file with %j', async (text, error) => {
-  const folder = temporaryFolder();
-  write(folder, { 'flatline.config.ts': text });
-  await expect(read(folder)).rejects.toThrow(
+  const folder = createTestFolder();
+  writeTestFiles(folder, { 'flatline.config.ts': text });
+  await expect(loadTestProjectConfig(folder)).rejects.toThrow(
     expect.objectContaining({ code: 'invalid-file', where: 'flatline.config.ts', ...error }),
   );
 });

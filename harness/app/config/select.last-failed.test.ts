@@ -1,16 +1,16 @@
 import { expect, test } from 'vitest';
 import type { Result } from '../../base/result.ts';
-import { folderWith, read } from '../../dev/testing/projects.ts';
-import { result } from '../../dev/testing/results.ts';
+import { createTestProjectFolder, loadTestProjectConfig } from '../../dev/testing/projects.ts';
+import { SAMPLE_RUN_RESULT } from '../../dev/testing/results.ts';
 import { formatScenarioRefTitle, resolveScenarioRefs, type ScenarioSelection } from './projects.ts';
 import { planScenarioRefs, selectLastFailed } from './select.ts';
 
-const passed = { ...result.scenarios[0]!, invalid: [], checks: [], state: 'complete' as const };
+const passed = { ...SAMPLE_RUN_RESULT.scenarios[0]!, invalid: [], checks: [], state: 'complete' as const };
 const check = { condition: 'x', kind: 'threshold', where: 'y', row: 'phi', phase: null, why: '' } as const;
 
 function lastRun(...scenarios: Partial<Result['scenarios'][number]>[]): Result {
   return {
-    ...result,
+    ...SAMPLE_RUN_RESULT,
     scenarios: scenarios.map((overrides) => ({
       ...passed,
       cluster: 'simulated',
@@ -21,7 +21,10 @@ function lastRun(...scenarios: Partial<Result['scenarios'][number]>[]): Result {
 }
 
 async function refs(wanted: Partial<ScenarioSelection> = {}) {
-  return resolveScenarioRefs(await read(folderWith()), { named: [], ...wanted });
+  return resolveScenarioRefs(await loadTestProjectConfig(createTestProjectFolder()), {
+    named: [],
+    ...wanted,
+  });
 }
 
 test('repeats scenarios that did not pass, with their seeds', async () => {
@@ -67,7 +70,7 @@ test('repeats scenarios with a detector that threw', async () => {
 test('uses the cluster of the last run, unless a project or a flag chooses one', async () => {
   const named = await resolveScenarioRefs(undefined, { named: ['crash'] });
   const { project: _, ...failed } = lastRun({ name: 'crash', state: 'failed' }).scenarios[0]!;
-  const last = { ...result, scenarios: [failed] };
+  const last = { ...SAMPLE_RUN_RESULT, scenarios: [failed] };
   expect(selectLastFailed(named, last).map(({ cluster }) => cluster)).toEqual(['simulated']);
   expect(() => selectLastFailed(named, last, 'live')).toThrow(
     expect.objectContaining({ code: 'conflicting-options', where: 'flag --last-failed' }),

@@ -1,6 +1,6 @@
 import { test as property } from '@fast-check/vitest';
 import { expect, test } from 'vitest';
-import { passwords } from '../../dev/testing/passwords.ts';
+import { passwordArbitrary } from '../../dev/testing/passwords.ts';
 import { formatBasicAuthHeader, parseUrlWithCredentials } from './address.ts';
 
 const where = 'flag --write';
@@ -48,18 +48,24 @@ test.each([
   expect(parse).not.toThrow('secret');
 });
 
-property.prop([passwords], { seed: 1, numRuns: 300 })('reads any percent-encoded password', (password) => {
-  const { login, withoutLogin } = parseUrlWithCredentials(
-    `http://me:${encodeURIComponent(password)}@shop/a@b`,
-    where,
-  );
-  expect([login, withoutLogin]).toEqual([{ user: 'me', password }, 'http://shop/a@b']);
-});
+property.prop([passwordArbitrary], { seed: 1, numRuns: 300 })(
+  'reads any percent-encoded password',
+  (password) => {
+    const { login, withoutLogin } = parseUrlWithCredentials(
+      `http://me:${encodeURIComponent(password)}@shop/a@b`,
+      where,
+    );
+    expect([login, withoutLogin]).toEqual([{ user: 'me', password }, 'http://shop/a@b']);
+  },
+);
 
-property.prop([passwords], { seed: 1, numRuns: 300 })('reads a pasted password of Redis', (password) => {
-  const { login, hosts } = parseUrlWithCredentials(`redis://:${password}@db`, where);
-  expect([login?.password, hosts]).toEqual([password.replaceAll('%40', '@'), ['db']]);
-});
+property.prop([passwordArbitrary], { seed: 1, numRuns: 300 })(
+  'reads a pasted password of Redis',
+  (password) => {
+    const { login, hosts } = parseUrlWithCredentials(`redis://:${password}@db`, where);
+    expect([login?.password, hosts]).toEqual([password.replaceAll('%40', '@'), ['db']]);
+  },
+);
 
 test('Basic authentication is UTF-8, as in the example of RFC 7617', () => {
   expect(formatBasicAuthHeader({ user: 'test', password: '123£' })).toBe('Basic dGVzdDoxMjPCow==');

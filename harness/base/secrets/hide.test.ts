@@ -1,6 +1,10 @@
 import { fc, test as property } from '@fast-check/vitest';
 import { expect, test } from 'vitest';
-import { commandsWith, leakedParts, passwords } from '../../dev/testing/passwords.ts';
+import {
+  buildCommandsWithPassword,
+  findLeakedPasswordParts,
+  passwordArbitrary,
+} from '../../dev/testing/passwords.ts';
 import { createSecretRedactor } from './hide.ts';
 
 test.each([
@@ -104,10 +108,10 @@ test('hides a password at which a long line was truncated', () => {
   expect(createSecretRedactor(['redis://:Kq7wZx9abc@db'])('refused Kq7wZx')).toBe('refused •••');
 });
 
-property.prop([passwords, fc.nat()], { seed: 1, numRuns: 1000 })(
+property.prop([passwordArbitrary, fc.nat()], { seed: 1, numRuns: 1000 })(
   'no part of a password shows in a command or in the answer of its program',
   (password, choice) => {
-    const commands = commandsWith(password);
+    const commands = buildCommandsWithPassword(password);
     const command = commands[choice % commands.length]!;
     const hide = createSecretRedactor([command]);
     const shown = [
@@ -116,7 +120,7 @@ property.prop([passwords, fc.nat()], { seed: 1, numRuns: 1000 })(
       `ERR ${password} refused`,
       JSON.stringify({ got: password }),
     ];
-    expect(leakedParts(password, shown.map(hide).join('\n')), command).toEqual([]);
+    expect(findLeakedPasswordParts(password, shown.map(hide).join('\n')), command).toEqual([]);
   },
 );
 

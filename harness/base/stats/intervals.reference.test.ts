@@ -1,6 +1,6 @@
 // Reference values come from a closed form or from scipy.stats.
 import { describe, expect, test } from 'vitest';
-import { sixDigits } from '../../dev/testing/six-digits.ts';
+import { closeToSixDigits } from '../../dev/testing/six-digits.ts';
 import {
   bootstrapInterval,
   chooseBootstrapGroupCount,
@@ -20,14 +20,14 @@ import { Rng } from './random.ts';
 
 describe('counts', () => {
   test('Poisson bounds are gamma quantiles, also of an effective count', () => {
-    expect(poissonInterval(2)).toEqual(sixDigits({ low: 0.242209, high: 7.22469 }));
-    expect(poissonInterval(0.687024)).toEqual(sixDigits({ low: 0.00404506, high: 5.01766 }));
-    expect(poissonBounds(4, 0.9)).toEqual(sixDigits({ low: 1.74477, high: 7.99359 }));
+    expect(poissonInterval(2)).toEqual(closeToSixDigits({ low: 0.242209, high: 7.22469 }));
+    expect(poissonInterval(0.687024)).toEqual(closeToSixDigits({ low: 0.00404506, high: 5.01766 }));
+    expect(poissonBounds(4, 0.9)).toEqual(closeToSixDigits({ low: 1.74477, high: 7.99359 }));
   });
 
   test('without any event, the upper bound is −ln(chance of error)', () => {
-    expect(poissonBounds(0, 0.9)).toEqual(sixDigits({ low: 0, high: Math.LN10 }));
-    expect(ruleOfThreeUpperBound(4)).toEqual(sixDigits(Math.log(20) / 4));
+    expect(poissonBounds(0, 0.9)).toEqual(closeToSixDigits({ low: 0, high: Math.LN10 }));
+    expect(ruleOfThreeUpperBound(4)).toEqual(closeToSixDigits(Math.log(20) / 4));
   });
 
   test.each([
@@ -41,15 +41,15 @@ describe('counts', () => {
 
 describe('proportions', () => {
   test('Wilson’s interval of 5 in 20', () => {
-    expect(wilsonInterval(5, 20)).toEqual(sixDigits({ low: 0.111862, high: 0.468701 }));
+    expect(wilsonInterval(5, 20)).toEqual(closeToSixDigits({ low: 0.111862, high: 0.468701 }));
     // one deviation: (5.5 ± √(5 · 15 / 20 + 1 / 4)) / 21
-    expect(wilsonInterval(5, 20, 1)).toEqual(sixDigits({ low: 3.5 / 21, high: 7.5 / 21 }));
+    expect(wilsonInterval(5, 20, 1)).toEqual(closeToSixDigits({ low: 3.5 / 21, high: 7.5 / 21 }));
   });
 
   test('Wilson’s interval ends exactly at 0 without successes, and at 1 without failures', () => {
     expect(wilsonInterval(0, 0)).toEqual({ low: 0, high: 1 });
-    expect(wilsonInterval(0, 20).high).toEqual(sixDigits(0.161125));
-    expect(wilsonInterval(20, 20).low).toEqual(sixDigits(1 - 0.161125));
+    expect(wilsonInterval(0, 20).high).toEqual(closeToSixDigits(0.161125));
+    expect(wilsonInterval(20, 20).low).toEqual(closeToSixDigits(1 - 0.161125));
     // rounding errors differ with the number of trials
     for (let trials = 1; trials <= 50; trials++) {
       expect([wilsonInterval(0, trials).low, wilsonInterval(trials, trials).high]).toEqual([0, 1]);
@@ -63,7 +63,7 @@ describe('proportions', () => {
     [0, 10, undefined, 0, 1 - 0.025 ** 0.1],
     [10, 10, undefined, 0.025 ** 0.1, 1],
   ])('Clopper–Pearson bounds of %d in %d at confidence %s', (successes, trials, confidence, low, high) => {
-    expect(clopperPearsonBounds(successes, trials, confidence)).toEqual(sixDigits({ low, high }));
+    expect(clopperPearsonBounds(successes, trials, confidence)).toEqual(closeToSixDigits({ low, high }));
   });
 
   test('the exact test changes its answer at the Clopper–Pearson bounds of 5 in 20', () => {

@@ -1,6 +1,6 @@
 // Quantiles come from scipy.stats. G(p, shape) is that of the gamma distribution.
 import { describe, expect, test } from 'vitest';
-import { sixDigits } from '../../dev/testing/six-digits.ts';
+import { closeToSixDigits } from '../../dev/testing/six-digits.ts';
 import type { TimeBlockSeries } from './blocks.ts';
 import {
   accuracyLowerBoundWithoutSuspicions,
@@ -34,7 +34,7 @@ describe('the error of a sum', () => {
   test('is t · √(n / (n − 1) · Σ residual²), from 8 blocks on', () => {
     const variance = (8 / 7) * 8 * 9;
     expect(estimateClusterRobustError([repeat(4, 3, -3)])).toEqual(
-      sixDigits({ variance, half: T7 * Math.sqrt(variance), blocks: 8 }),
+      closeToSixDigits({ variance, half: T7 * Math.sqrt(variance), blocks: 8 }),
     );
     expect(estimateClusterRobustError([[3, -3, 3, -3, 3, -3, 0]])).toBeUndefined();
   });
@@ -43,14 +43,14 @@ describe('the error of a sum', () => {
     // joined: 8 blocks of ±2
     const variance = (8 / 7) * 8 * 4;
     expect(estimateClusterRobustError([repeat(4, 1, 1, -1, -1)])).toEqual(
-      sixDigits({ variance, half: T7 * Math.sqrt(variance), blocks: 8 }),
+      closeToSixDigits({ variance, half: T7 * Math.sqrt(variance), blocks: 8 }),
     );
   });
 
   test('comes from single blocks unless joined ones give a larger error', () => {
     const variance = (16 / 15) * 16;
     expect(estimateClusterRobustError([repeat(8, 1, -1)])).toEqual(
-      sixDigits({ variance, half: T15 * Math.sqrt(variance), blocks: 16 }),
+      closeToSixDigits({ variance, half: T15 * Math.sqrt(variance), blocks: 16 }),
     );
     expect(estimateClusterRobustError([repeat(16, 0)])).toEqual({ variance: 0, half: 0, blocks: 16 });
   });
@@ -58,7 +58,7 @@ describe('the error of a sum', () => {
   test('joins blocks within each stretch until every stretch has only one', () => {
     const stretches = [[2], [1, 1], [1, 1], [1, 1], [-1, -1], [-1, -1], [-1, -1], [-2]];
     expect(estimateClusterRobustError(stretches)).toMatchObject(
-      sixDigits({ variance: (8 / 7) * 8 * 4, blocks: 8 }),
+      closeToSixDigits({ variance: (8 / 7) * 8 * 4, blocks: 8 }),
     );
   });
 
@@ -73,7 +73,7 @@ describe('a rate', () => {
     const observedTime = [2000, 2000, 0, 500, 500, 500, 500, 1000, 1000];
     // 1 per second: the residuals are 1, −1, 0.5, −0.5, 0.5, −0.5, 0, 0, and their squares add up to 3
     expect(estimateRateFromBlocks(seconds([3, 1, 0, 1, 0, 1, 0, 1, 1], { observedTime }))).toEqual(
-      sixDigits({
+      closeToSixDigits({
         value: 8 / 8000,
         low: 3.45383 / 8000, // G(0.025, 8)
         high: 15.7632 / 8000, // G(0.975, 9)
@@ -91,7 +91,7 @@ describe('a rate', () => {
     // variance 8 / 7 · (7² + 7 · 1²) = 64; the 8 events are worth 8 / 11.6444 = 0.687024
     const clustering = (64 / 8) * (T7 / 1.95996) ** 2;
     expect(estimateRateFromBlocks(seconds(BURST))).toEqual(
-      sixDigits({
+      closeToSixDigits({
         value: 8 / 8000,
         low: (0.00404506 * clustering) / 8000, // G(0.025, 0.687024)
         high: (5.01766 * clustering) / 8000, // G(0.975, 1.687024)
@@ -110,12 +110,12 @@ describe('a rate', () => {
     const atLimit = estimateRateFromBlocks(seconds([4, 0, 4, 0, 4, 0, 3, 1, 2, 2, 2]));
     expect(atLimit).toMatchObject({ dispersion: 1.3, method: 'poisson', clustering: 1 });
     const above = estimateRateFromBlocks(seconds([4, 0, 4, 0, 4, 0, 3, 1, 3, 1, 2]));
-    expect(above).toMatchObject(sixDigits({ dispersion: 1.4, method: 'clustered' }));
+    expect(above).toMatchObject(closeToSixDigits({ dispersion: 1.4, method: 'clustered' }));
   });
 
   test('without events is bounded by ln 20 over the trusted time', () => {
     expect(estimateRateFromBlocks(seconds([0, 0], { suspected: [400, 100] }))).toEqual(
-      sixDigits({
+      closeToSixDigits({
         value: 0,
         low: 0,
         high: Math.log(20) / 1500,
@@ -163,13 +163,13 @@ describe('the mean duration', () => {
     // e is at least 1, w = 1.1
     ['one burst', seconds(BURST), 14.117, null],
   ])('of %s', (_, stretches, low, high) => {
-    expect(falsePositiveDurationBounds(stretches)).toEqual(sixDigits({ low, high }));
+    expect(falsePositiveDurationBounds(stretches)).toEqual(closeToSixDigits({ low, high }));
   });
 
   test('outside partitions uses only that part of the suspicions', () => {
     const partly = seconds(STEADY, { suspectedReachable: repeat(8, 20) });
     expect(falsePositiveDurationBounds(partly, 'suspectedReachable')).toEqual(
-      sixDigits({ low: 12.6676, high: 36.229 }),
+      closeToSixDigits({ low: 12.6676, high: 36.229 }),
     );
     const never = seconds(STEADY, { suspectedReachable: repeat(8, 0) });
     expect(falsePositiveDurationBounds(never, 'suspectedReachable')).toEqual({ low: 0, high: null });
@@ -184,7 +184,7 @@ describe('the mean duration', () => {
 describe('the share of time in suspicion', () => {
   test('combines the errors of rate and duration on a log scale', () => {
     // exp √(ln²(8 / 3.45383) + ln²(50 / 31.669)) = 2.60148, and exp √(ln²(15.7632 / 8) + ln²(90.5725 / 50)) = 2.46369
-    const bounds = (share: number) => sixDigits({ low: share / 2.60148, high: share * 2.46369 });
+    const bounds = (share: number) => closeToSixDigits({ low: share / 2.60148, high: share * 2.46369 });
     const stretches = seconds(STEADY, { suspectedReachable: repeat(8, 20) });
     expect(suspectedTimeFractionBounds(stretches)).toEqual(bounds(0.05));
     expect(suspectedTimeFractionBounds(stretches, 'suspectedReachable')).toEqual(bounds(0.02));
@@ -198,13 +198,13 @@ describe('the share of time in suspicion', () => {
   test('is bounded by the share of affected blocks if durations have no upper bound', () => {
     // Clopper–Pearson upper bounds of 1, 2 and 0 in 8
     expect(suspectedTimeFractionBounds(seconds(BURST))).toEqual(
-      sixDigits({ low: 0.05 / 198.009, high: 0.52651 }),
+      closeToSixDigits({ low: 0.05 / 198.009, high: 0.52651 }),
     );
     const uncounted = seconds(repeat(8, 0), { suspected: [5, 5, 0, 0, 0, 0, 0, 0] });
-    expect(suspectedTimeFractionBounds(uncounted)).toEqual(sixDigits({ low: 0, high: 0.650856 }));
+    expect(suspectedTimeFractionBounds(uncounted)).toEqual(closeToSixDigits({ low: 0, high: 0.650856 }));
     const partitioned = seconds(STEADY, { suspectedReachable: repeat(8, 0) });
     expect(suspectedTimeFractionBounds(partitioned, 'suspectedReachable')).toEqual(
-      sixDigits({ low: 0, high: 0.369417 }),
+      closeToSixDigits({ low: 0, high: 0.369417 }),
     );
   });
 
@@ -214,7 +214,7 @@ describe('the share of time in suspicion', () => {
 });
 
 test('n blocks without suspicion bound the accuracy by the n-th root of the chance of error', () => {
-  expect(accuracyLowerBoundWithoutSuspicions(8, 1 / 256)).toEqual(sixDigits(0.5));
+  expect(accuracyLowerBoundWithoutSuspicions(8, 1 / 256)).toEqual(closeToSixDigits(0.5));
   expect(accuracyLowerBoundWithoutSuspicions(7, 1 / 256)).toBeNull();
 });
 

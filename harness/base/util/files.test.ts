@@ -12,11 +12,11 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 import { createNewFiles, ensureFolder, readTextFile, replaceFileContents } from './files.ts';
 
 test('makeFolder creates all parents, and accepts an existing folder', () => {
-  const folder = join(temporaryFolder(), 'a', 'b', 'c');
+  const folder = join(createTestFolder(), 'a', 'b', 'c');
   ensureFolder(folder);
   ensureFolder(folder);
   expect(existsSync(folder)).toBe(true);
@@ -27,7 +27,7 @@ test.skipIf(!existsSync('/proc/self'))('makeFolder throws in /proc', () => {
 });
 
 test('createFiles creates all files or none, and overwrites nothing', () => {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   writeFileSync(join(folder, 'b'), 'mine');
   expect(() => createNewFiles(folder, { a: 'x', b: 'y' })).toThrow(
     expect.objectContaining({ code: 'file-exists', where: join(folder, 'b') }),
@@ -45,7 +45,7 @@ test('createFiles creates all files or none, and overwrites nothing', () => {
 
 describe('replaceText', () => {
   const file = (content: string | Uint8Array): string => {
-    const path = join(temporaryFolder(), 'application.conf');
+    const path = join(createTestFolder(), 'application.conf');
     writeFileSync(path, content);
     return path;
   };
@@ -59,7 +59,7 @@ describe('replaceText', () => {
     const isRoot = process.getuid?.() === 0;
     if (isRoot) chownSync(path, 1234, 1235);
     chmodSync(path, 0o666);
-    const link = join(temporaryFolder(), 'link.conf');
+    const link = join(createTestFolder(), 'link.conf');
     symlinkSync(path, link);
     const { mode, uid, gid } = statSync(path);
     change(link);

@@ -2,30 +2,30 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { spawnFlatline } from '../../dev/testing/cli.ts';
 import {
-  findRedis,
-  PASSWORD,
-  pretendWorker,
-  printed,
-  type RedisServer,
-  withRedis,
+  findRedisBinary,
+  registerFakeWorker,
+  TEST_REDIS_PASSWORD,
+  type TestRedisServer,
+  waitForStreamOutput,
+  withRedisServer,
 } from '../../dev/testing/redis.ts';
 import { parseQueueAddress } from './address.ts';
 import { WorkQueue } from './queue.ts';
 import { getCurrentBuild } from './registry.ts';
 import { redisKeys } from './work.ts';
 
-const program = await findRedis();
+const program = await findRedisBinary();
 
-const env = { FLATLINE_REDIS_PASSWORD: PASSWORD };
+const env = { FLATLINE_REDIS_PASSWORD: TEST_REDIS_PASSWORD };
 
 /** Resolves when it waits for work, with a way to stop it that returns what it has printed. */
-async function startWorker({ address }: RedisServer) {
+async function startWorker({ address }: TestRedisServer) {
   const worker = spawnFlatline(['worker', address, '-j', '1'], { env });
   onTestFinished(async () => {
     worker.kill('SIGKILL');
     await worker;
   });
-  await printed(worker.stderr, 'is waiting for jobs');
+  await waitForStreamOutput(worker.stderr, 'is waiting for jobs');
   return async () => {
     worker.kill('SIGINT');
     return (await worker).stderr;
@@ -33,8 +33,8 @@ async function startWorker({ address }: RedisServer) {
 }
 
 /** A run that believes in a worker which takes nothing. */
-async function openQueue(server: RedisServer, stop: AbortSignal) {
-  await pretendWorker(server, { name: 'nobody:1', ...getCurrentBuild(), threads: 1, trusts: false });
+async function openQueue(server: TestRedisServer, stop: AbortSignal) {
+  await registerFakeWorker(server, { name: 'nobody:1', ...getCurrentBuild(), threads: 1, trusts: false });
   const where = 'test';
   const queue = await WorkQueue.open({
     address: parseQueueAddress(server.address, env, where),
@@ -48,7 +48,7 @@ async function openQueue(server: RedisServer, stop: AbortSignal) {
 
 describe.skipIf(program === undefined)('the queue', () => {
   test('gives a piece up that has ended several workers', async () => {
-    await withRedis(program!, async (server) => {
+    await withRedisServer(program!, async (server) => {
       const queue = await openQueue(server, new AbortController().signal);
       const work = await queue.begin('simulate', undefined);
       const result = work.run({ plans: [] });
@@ -66,7 +66,7 @@ describe.skipIf(program === undefined)('the queue', () => {
   });
 
   test('can be left while the server is away, and keeps nothing for ever', async () => {
-    await withRedis(program!, async (server) => {
+    await withRedisServer(program!, async (server) => {
       const stopIdle = await startWorker(server);
       await stopIdle();
       const controller = new AbortController();

@@ -1,20 +1,20 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 import { collectFilesForWorkers, rejectUnsentFiles, UnpackedUserFiles } from './user-files.ts';
 
 const trusting = { trust: true };
 
 test('a file travels with all that it imports, and paths change both ways', () => {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const mine = join(folder, 'mine.ts');
   const other = join(folder, 'other.ts');
   writeFileSync(mine, `import './other.ts'; import { defineDetector } from 'flatline';`);
   writeFileSync(other, 'export {};');
   const files = collectFilesForWorkers(trusting, [mine])!;
   expect(Object.keys(files.contents).sort()).toEqual(['mine.ts', 'other.ts']);
-  const unpacked = new UnpackedUserFiles(files, temporaryFolder());
+  const unpacked = new UnpackedUserFiles(files, createTestFolder());
   const { file } = unpacked.toWorkerPaths({ file: mine });
   expect(readFileSync(file, 'utf8')).toBe(files.contents['mine.ts']);
   expect(unpacked.toRunPaths({ where: `${file}:3`, count: 3 })).toEqual({ where: `${mine}:3`, count: 3 });
@@ -25,7 +25,7 @@ test('a file travels with all that it imports, and paths change both ways', () =
 });
 
 test('files that workers cannot run, or that nobody trusts, stay', () => {
-  const mine = join(temporaryFolder(), 'mine.ts');
+  const mine = join(createTestFolder(), 'mine.ts');
   // a package, what reads other files, and what Node.js finds in its own way
   for (const module of ['lodash', 'node:fs', './table', '.']) {
     writeFileSync(mine, `import _ from '${module}';`);
@@ -41,5 +41,5 @@ test('files that workers cannot run, or that nobody trusts, stay', () => {
 test('a worker refuses paths that the run has not sent, and names that leave the folder', () => {
   expect(() => rejectUnsentFiles([{ file: '/etc/passwd' }], undefined)).toThrow('/etc/passwd');
   const evil = { folder: '/home', contents: { '../../evil.ts': '' } };
-  expect(() => new UnpackedUserFiles(evil, temporaryFolder())).toThrow('evil.ts');
+  expect(() => new UnpackedUserFiles(evil, createTestFolder())).toThrow('evil.ts');
 });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import * as z from 'zod';
 import { Rng } from '../../base/stats/random.ts';
-import { faultCases } from '../../dev/testing/clusters.ts';
+import { FAULT_TEST_CASES } from '../../dev/testing/clusters.ts';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
 import { combineImpairments, type FaultContext, type FaultDefinition, type TimedEffect } from './define.ts';
 import { RESERVED_PARAM_NAMES } from './entry.ts';
@@ -17,9 +17,9 @@ const context: FaultContext = {
   random: new Rng(1, 'test'),
 };
 
-/** The parameters of the fault's case in `faultCases`. */
+/** The parameters of the fault's case in `FAULT_TEST_CASES`. */
 function exampleOf(name: string): Record<string, unknown> {
-  const own = faultCases[name as FaultName];
+  const own = FAULT_TEST_CASES[name as FaultName];
   if (!own) throw new Error(`add a case for "${name}" to faultCases in harness/dev/testing/clusters.ts`);
   const [example] = own.scenario.phases![0]!.faults!;
   return Object.fromEntries(

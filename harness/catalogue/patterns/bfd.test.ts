@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { changesIn, patternTrials } from '../../dev/pattern-trials.ts';
+import { listOpinionChanges, simulatePatternTrials } from '../../dev/pattern-trials.ts';
 import type { FaultInput } from '../../run/scenario/schema.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 
 const crash: FaultInput = { fault: 'crash', node: 'n1', at: '0s' };
 
 function run(pattern: string, interval: string, faults: FaultInput[], trials = 1): Promise<RecordedTrial[]> {
-  return patternTrials(
+  return simulatePatternTrials(
     pattern,
     {
       description: 'a test',
@@ -27,7 +27,7 @@ test.each([
 ])('$pattern at $interval ms ends a session after $detection ms of silence', async (given) => {
   const { pattern, interval, detection, agreed = interval } = given;
   const times = (await run(pattern, `${interval}ms`, [crash], 400)).map(
-    (trial) => changesIn(trial)[0]!.after,
+    (trial) => listOpinionChanges(trial)[0]!.after,
   );
   expect(Math.min(...times)).toBeGreaterThan(detection - agreed);
   expect(Math.max(...times)).toBeLessThan(detection + 10);
@@ -45,13 +45,13 @@ test('sends a packet every 0.875 intervals on average, and at most one per secon
 
 test('with a multiplier of 1, jitter leaves time for the next packet', async () => {
   const [trial] = await run('bfd:multiplier=1', '50ms', []);
-  expect(changesIn(trial!)).toEqual([]);
+  expect(listOpinionChanges(trial!)).toEqual([]);
 });
 
 test('both sides notice that one direction is cut', async () => {
   const cut: FaultInput = { fault: 'partition', from: 'n1', to: 'n2', at: '0s', for: '5s' };
   const [trial] = await run('bfd', '100ms', [cut]);
-  const changes = changesIn(trial!).filter(({ after }) => after < 5000);
+  const changes = listOpinionChanges(trial!).filter(({ after }) => after < 5000);
   expect(changes.map(({ observer, state }) => [observer, state])).toEqual([
     ['n2', 'suspect'],
     ['n1', 'suspect'],

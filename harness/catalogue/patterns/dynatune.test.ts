@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { changesIn, patternTrials } from '../../dev/pattern-trials.ts';
+import { listOpinionChanges, simulatePatternTrials } from '../../dev/pattern-trials.ts';
 import type { FaultInput } from '../../run/scenario/schema.ts';
 import { FollowerNetworkStats } from './dynatune.ts';
 
@@ -53,7 +53,7 @@ test('only the last 1,000 round trips count', () => {
 });
 
 async function run(pattern: string, faults: FaultInput[], trials = 1) {
-  return patternTrials(
+  return simulatePatternTrials(
     pattern,
     {
       description: 'a test',
@@ -69,7 +69,7 @@ async function run(pattern: string, faults: FaultInput[], trials = 1) {
 
 test('followers miss a crashed leader within about two round trips, and replace it', async () => {
   const trials = await run('raft:dynatune=true', [{ fault: 'crash', node: 'n1', at: '0s' }], 20);
-  for (const changes of trials.map(changesIn)) {
+  for (const changes of trials.map(listOpinionChanges)) {
     const missed = changes.filter(({ state }) => state === 'suspect').slice(0, 4);
     expect(new Set(missed.map(({ observer }) => observer)).size).toBe(4);
     // the last heartbeat arrives up to 50 ms after the crash; the first round trip counts as 0, which after 25 others
@@ -84,13 +84,15 @@ test('a follower that alone misses the leader replaces nobody', async () => {
   const [trial] = await run('raft:dynatune=true', [
     { fault: 'partition', from: 'n1', to: 'n2', at: '0s', for: '2s' },
   ]);
-  const changes = changesIn(trial!).map(({ observer, peer, state }) => `${observer} on ${peer}: ${state}`);
+  const changes = listOpinionChanges(trial!).map(
+    ({ observer, peer, state }) => `${observer} on ${peer}: ${state}`,
+  );
   expect(changes).toEqual(['n2 on n1: suspect', 'n2 on n1: trust']);
 });
 
 test('nobody misses a leader without a fault, and heartbeats follow the round trip of 100 ms', async () => {
   const [trial] = await run('raft:dynatune=true', []);
-  expect(changesIn(trial!)).toEqual([]);
+  expect(listOpinionChanges(trial!)).toEqual([]);
   const perFollower = trial!.traffic['heartbeat']!.messages / 4;
   expect(perFollower).toBeGreaterThan(10_000 / 100);
   expect(perFollower).toBeLessThan(10_000 / 60);

@@ -1,7 +1,7 @@
 /** When all faults have ended, everyone trusts everyone again, whatever happened. */
 import { describe, expect } from 'vitest';
-import { T, tryPattern } from '../../dev/testing/patterns.ts';
-import { fc, planned, prop } from '../../dev/testing/scenarios.ts';
+import { runPatternTestTrial, TEST_HEARTBEAT_INTERVAL_MS } from '../../dev/testing/patterns.ts';
+import { fc, planTestTrials, prop } from '../../dev/testing/scenarios.ts';
 import type { FaultInput } from '../../run/scenario/schema.ts';
 import { patterns } from './index.ts';
 
@@ -43,7 +43,7 @@ const anyFault = fc.oneof(
 const anyFaults = fc.array(anyFault, { minLength: 1, maxLength: 4 }).filter(
   // some exclude each other
   (faults) =>
-    planned({
+    planTestTrials({
       topology: { shape: 'all-to-all', nodes: 5 },
       heartbeat: { interval: '1s' },
       phases: [{ name: 'only', for: '200s', faults }],
@@ -53,7 +53,9 @@ const anyFaults = fc.array(anyFault, { minLength: 1, maxLength: 4 }).filter(
 describe.each(Object.keys(patterns))('%s', (name) => {
   prop.prop([anyFaults, fc.nat()], { numRuns: 8 })('heals', async (faults, seed) => {
     const length = OVER + HEALED + 20;
-    const { disagreeing } = await tryPattern(name, { nodes: 5, length, seed, faults });
-    expect(disagreeing('trust', (OVER + HEALED) * T, length * T)).toEqual([]);
+    const { disagreeing } = await runPatternTestTrial(name, { nodes: 5, length, seed, faults });
+    expect(
+      disagreeing('trust', (OVER + HEALED) * TEST_HEARTBEAT_INTERVAL_MS, length * TEST_HEARTBEAT_INTERVAL_MS),
+    ).toEqual([]);
   });
 });

@@ -1,5 +1,9 @@
 import { expect, test } from 'vitest';
-import { SILENCE, T, tryPattern } from '../../dev/testing/patterns.ts';
+import {
+  runPatternTestTrial,
+  SUSPICION_TIMEOUT_INTERVALS,
+  TEST_HEARTBEAT_INTERVAL_MS,
+} from '../../dev/testing/patterns.ts';
 
 /** Nine nodes are three zones of three. */
 test.each([
@@ -8,11 +12,17 @@ test.each([
   { who: 'a whole zone', crashed: ['n1', 'n2', 'n3'] },
 ])('if $who crash at once, all others learn of it, and still hear of one another', async ({ crashed }) => {
   // the last news of a node may wait for two takeovers
-  const end = 20 + SILENCE + 15;
+  const end = 20 + SUSPICION_TIMEOUT_INTERVALS + 15;
   const faults = crashed.map((node) => ({ fault: 'crash', node, at: '19s' }) as const);
-  const { trial, disagreeing } = await tryPattern('hierarchy', { nodes: 9, length: end, faults });
+  const { trial, disagreeing } = await runPatternTestTrial('hierarchy', { nodes: 9, length: end, faults });
   const up = trial.nodes.map(({ id }) => id).filter((id) => !crashed.includes(id));
   const expected = up.flatMap((observer) => crashed.map((peer) => `${observer} on ${peer}`));
-  expect(disagreeing('trust', 10 * T, end * T)).toEqual(expected);
-  expect(crashed.flatMap((peer) => disagreeing('suspect', (end - 3) * T, end * T, peer))).toEqual([]);
+  expect(disagreeing('trust', 10 * TEST_HEARTBEAT_INTERVAL_MS, end * TEST_HEARTBEAT_INTERVAL_MS)).toEqual(
+    expected,
+  );
+  expect(
+    crashed.flatMap((peer) =>
+      disagreeing('suspect', (end - 3) * TEST_HEARTBEAT_INTERVAL_MS, end * TEST_HEARTBEAT_INTERVAL_MS, peer),
+    ),
+  ).toEqual([]);
 });

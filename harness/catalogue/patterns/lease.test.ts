@@ -1,9 +1,13 @@
 import { expect, test } from 'vitest';
-import { type Change, changesIn, patternTrials } from '../../dev/pattern-trials.ts';
+import {
+  listOpinionChanges,
+  type PatternOpinionChange,
+  simulatePatternTrials,
+} from '../../dev/pattern-trials.ts';
 
 /** With the defaults of Kubernetes: 15 s, 10 s and 2 s. */
-async function changesAfterCrash(node: string, trials: number): Promise<Change[]> {
-  const recorded = await patternTrials(
+async function changesAfterCrash(node: string, trials: number): Promise<PatternOpinionChange[]> {
+  const recorded = await simulatePatternTrials(
     'lease',
     {
       description: 'a test',
@@ -14,10 +18,10 @@ async function changesAfterCrash(node: string, trials: number): Promise<Change[]
     },
     { trials },
   );
-  return recorded.flatMap(changesIn);
+  return recorded.flatMap(listOpinionChanges);
 }
 
-const mean = (changes: readonly Change[]): number =>
+const mean = (changes: readonly PatternOpinionChange[]): number =>
   changes.reduce((sum, { after }) => sum + after, 0) / changes.length;
 
 test('a replica takes over 13 to 23.8 s after the holder has crashed', async () => {

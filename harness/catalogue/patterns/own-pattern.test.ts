@@ -3,14 +3,14 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { packageRoot } from '../../base/util/host.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 import { run } from '../../index.ts';
 
 const helper = pathToFileURL(join(packageRoot(), 'harness/catalogue/patterns/define.ts')).href;
 
 /** Runs a pattern file with that `create`, and returns the error. */
 async function errorOf(create: string): Promise<{ code: string; message: string }> {
-  const file = join(temporaryFolder(), 'mine.ts');
+  const file = join(createTestFolder(), 'mine.ts');
   writeFileSync(
     file,
     `import { definePattern } from '${helper}';

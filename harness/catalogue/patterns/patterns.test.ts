@@ -1,6 +1,10 @@
 import { fc, test as prop } from '@fast-check/vitest';
 import { describe, expect, test } from 'vitest';
-import { SILENCE, T, tryPattern } from '../../dev/testing/patterns.ts';
+import {
+  runPatternTestTrial,
+  SUSPICION_TIMEOUT_INTERVALS,
+  TEST_HEARTBEAT_INTERVAL_MS,
+} from '../../dev/testing/patterns.ts';
 import { patterns } from './index.ts';
 
 interface Bounds {
@@ -14,13 +18,13 @@ interface Bounds {
 
 /** Every pattern keeps these bounds with up to twelve nodes. */
 const BOUNDS: Readonly<Record<string, Bounds>> = {
-  push: { messages: (n) => n - 1, noticed: SILENCE + 1, trusted: 2 },
-  'push-pull': { messages: (n) => n - 1, noticed: SILENCE + 1, trusted: 3 },
+  push: { messages: (n) => n - 1, noticed: SUSPICION_TIMEOUT_INTERVALS + 1, trusted: 2 },
+  'push-pull': { messages: (n) => n - 1, noticed: SUSPICION_TIMEOUT_INTERVALS + 1, trusted: 3 },
   ping: { messages: (n) => 2 * (n - 1), noticed: 4, trusted: 12 },
-  star: { messages: () => 2, noticed: SILENCE + 1, trusted: 2 },
-  ring: { messages: () => 1, noticed: SILENCE + 1, trusted: 2 },
-  hierarchy: { messages: (n) => 1 + Math.sqrt(n), noticed: SILENCE + 4, trusted: 6 },
-  gossip: { messages: () => 1, noticed: SILENCE + 15, trusted: 14 },
+  star: { messages: () => 2, noticed: SUSPICION_TIMEOUT_INTERVALS + 1, trusted: 2 },
+  ring: { messages: () => 1, noticed: SUSPICION_TIMEOUT_INTERVALS + 1, trusted: 2 },
+  hierarchy: { messages: (n) => 1 + Math.sqrt(n), noticed: SUSPICION_TIMEOUT_INTERVALS + 4, trusted: 6 },
+  gossip: { messages: () => 1, noticed: SUSPICION_TIMEOUT_INTERVALS + 15, trusted: 14 },
   swim: { messages: () => 2, noticed: 40, trusted: 30 },
   raft: { messages: () => 2, noticed: 25, trusted: 30 },
   lease: { messages: () => 3, noticed: 45, trusted: 30 },
@@ -49,8 +53,10 @@ describe.each(Object.keys(patterns))('%s', (name) => {
     'trusts all nodes while nothing happens, with few messages',
     async (given) => {
       const length = START + 30;
-      const { trial, disagreeing } = await tryPattern(name, { ...given, length });
-      expect(disagreeing('trust', START * T, length * T)).toEqual([]);
+      const { trial, disagreeing } = await runPatternTestTrial(name, { ...given, length });
+      expect(
+        disagreeing('trust', START * TEST_HEARTBEAT_INTERVAL_MS, length * TEST_HEARTBEAT_INTERVAL_MS),
+      ).toEqual([]);
       const sent = Object.values(trial.traffic).reduce((sum, kind) => sum + kind.messages, 0);
       expect(sent / given.nodes / length).toBeLessThanOrEqual(messages(given.nodes));
     },
@@ -63,12 +69,24 @@ describe.each(Object.keys(patterns))('%s', (name) => {
       const down = noticed + 5;
       const length = START + down + trusted + 10;
       const faults = [{ fault: 'crash', node, at: `${START}s`, for: `${down}s` }] as const;
-      const { trial, disagreeing } = await tryPattern(name, { ...given, length, faults: [...faults] });
+      const { trial, disagreeing } = await runPatternTestTrial(name, {
+        ...given,
+        length,
+        faults: [...faults],
+      });
       const [before, after] = trial.nodes.find(({ id }) => id === node)!.lives;
-      expect(disagreeing('suspect', before!.until + noticed * T, after!.from, node)).toEqual([]);
-      const suspected = disagreeing('trust', START * T, after!.from);
+      expect(
+        disagreeing('suspect', before!.until + noticed * TEST_HEARTBEAT_INTERVAL_MS, after!.from, node),
+      ).toEqual([]);
+      const suspected = disagreeing('trust', START * TEST_HEARTBEAT_INTERVAL_MS, after!.from);
       expect(suspected.filter((pair) => !pair.endsWith(` on ${node}`))).toEqual([]);
-      expect(disagreeing('trust', after!.from + trusted * T, length * T)).toEqual([]);
+      expect(
+        disagreeing(
+          'trust',
+          after!.from + trusted * TEST_HEARTBEAT_INTERVAL_MS,
+          length * TEST_HEARTBEAT_INTERVAL_MS,
+        ),
+      ).toEqual([]);
     },
   );
 
@@ -78,14 +96,24 @@ describe.each(Object.keys(patterns))('%s', (name) => {
       const node = `n${1 + (victim % given.nodes)}`;
       const length = START + pause + trusted + 10;
       const faults = [{ fault: 'pause', node, at: `${START}s`, for: `${pause}s` }] as const;
-      const { disagreeing } = await tryPattern(name, { ...given, length, faults: [...faults] });
-      expect(disagreeing('trust', (START + pause + trusted) * T, length * T)).toEqual([]);
+      const { disagreeing } = await runPatternTestTrial(name, { ...given, length, faults: [...faults] });
+      expect(
+        disagreeing(
+          'trust',
+          (START + pause + trusted) * TEST_HEARTBEAT_INTERVAL_MS,
+          length * TEST_HEARTBEAT_INTERVAL_MS,
+        ),
+      ).toEqual([]);
     },
   );
 
   test('has the same opinions with the same seed', async () => {
     const run = () =>
-      tryPattern(name, { nodes: 7, length: 60, faults: [{ fault: 'crash', node: 'n1', at: '15s' }] });
+      runPatternTestTrial(name, {
+        nodes: 7,
+        length: 60,
+        faults: [{ fault: 'crash', node: 'n1', at: '15s' }],
+      });
     const one = await run();
     const other = await run();
     expect(one.trial.observations).toEqual(other.trial.observations);

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { T, tryPattern } from '../../dev/testing/patterns.ts';
+import { runPatternTestTrial, TEST_HEARTBEAT_INTERVAL_MS } from '../../dev/testing/patterns.ts';
 
 /** Shortest and longest time, in intervals, until one node suspects the other, whenever that one crashes. */
 async function detectionTimes(params: Record<string, unknown>): Promise<[number, number]> {
   const times = await Promise.all(
     Array.from({ length: 60 }, async (_, seed) => {
       const faults = [{ fault: 'crash', node: 'n1', at: '50s' }] as const;
-      const { trial } = await tryPattern('ping', {
+      const { trial } = await runPatternTestTrial('ping', {
         nodes: 2,
         length: 120,
         seed,
@@ -17,7 +17,7 @@ async function detectionTimes(params: Record<string, unknown>): Promise<[number,
       const suspicion = trial.observations
         .find(({ link }) => link.from === 'n1')!
         .opinions[0]!.find(({ state, at }) => state === 'suspect' && at > crash);
-      return (suspicion!.at - crash) / T;
+      return (suspicion!.at - crash) / TEST_HEARTBEAT_INTERVAL_MS;
     }),
   );
   return [Math.min(...times), Math.max(...times)];
@@ -54,7 +54,7 @@ test('failures that are not consecutive count within the window', async () => {
   const flapping = { fault: 'flapping', from: 'n1', to: 'n2', at: '10s', for: '40s', up: '1s', down: '1s' };
   const suspicions = async (window: number) => {
     const faults = [flapping] as never;
-    const { trial } = await tryPattern('ping', { nodes: 2, length: 60, params: { window }, faults });
+    const { trial } = await runPatternTestTrial('ping', { nodes: 2, length: 60, params: { window }, faults });
     return trial.observations
       .flatMap(({ opinions }) => opinions[0]!)
       .filter(({ state }) => state === 'suspect');

@@ -1,13 +1,17 @@
 import { expect, test } from 'vitest';
-import { type Change, changesIn, patternTrials } from '../../dev/pattern-trials.ts';
+import {
+  listOpinionChanges,
+  type PatternOpinionChange,
+  simulatePatternTrials,
+} from '../../dev/pattern-trials.ts';
 import type { FaultInput } from '../../run/scenario/schema.ts';
 
 /** Every node has a timeout of one to two seconds. */
 async function changesAfter(
   faults: readonly FaultInput[],
   { nodes = 5, trials = 1, pattern = 'raft', length = '5s' } = {},
-): Promise<Change[][]> {
-  const recorded = await patternTrials(
+): Promise<PatternOpinionChange[][]> {
+  const recorded = await simulatePatternTrials(
     pattern,
     {
       description: 'a test',
@@ -18,7 +22,7 @@ async function changesAfter(
     },
     { trials },
   );
-  return recorded.map(changesIn);
+  return recorded.map(listOpinionChanges);
 }
 
 const crash = (node: string): FaultInput => ({ fault: 'crash', node, at: '0s' });

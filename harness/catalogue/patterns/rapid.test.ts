@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { T, tryPattern } from '../../dev/testing/patterns.ts';
+import { runPatternTestTrial, TEST_HEARTBEAT_INTERVAL_MS } from '../../dev/testing/patterns.ts';
 import type { FaultInput } from '../../run/scenario/schema.ts';
 import { MultiNodeCutDetector } from './rapid-cut.ts';
 import { MonitoringRings } from './rapid-rings.ts';
@@ -82,10 +82,12 @@ describe('the rings', () => {
 
 /** What nodes thought of others, with the time in intervals. */
 async function opinions(nodes: number, length: number, faults: FaultInput[], seed = 1) {
-  const { trial } = await tryPattern('rapid', { nodes, length, seed, faults });
+  const { trial } = await runPatternTestTrial('rapid', { nodes, length, seed, faults });
   // at the start, all trust one another
   return trial.observations.flatMap(({ link, opinions: [own] }) =>
-    own!.flatMap(({ state, at }) => (at > 0 ? { about: link.from, by: link.to, state, at: at / T } : [])),
+    own!.flatMap(({ state, at }) =>
+      at > 0 ? { about: link.from, by: link.to, state, at: at / TEST_HEARTBEAT_INTERVAL_MS } : [],
+    ),
   );
 }
 
@@ -117,8 +119,13 @@ test('nodes that removed themselves and one another find together again', async 
     { fault: 'pause', node: ['n3', 'n4'], at: '28s', for: '14s' },
     { fault: 'latency', from: 'n1', to: 'all', delay: '3s', at: '28s', for: '25s' },
   ];
-  const { disagreeing } = await tryPattern('rapid', { nodes: 5, length: 150, seed: 243281046, faults });
-  expect(disagreeing('trust', 80 * T, 150 * T)).toEqual([]);
+  const { disagreeing } = await runPatternTestTrial('rapid', {
+    nodes: 5,
+    length: 150,
+    seed: 243281046,
+    faults,
+  });
+  expect(disagreeing('trust', 80 * TEST_HEARTBEAT_INTERVAL_MS, 150 * TEST_HEARTBEAT_INTERVAL_MS)).toEqual([]);
 });
 
 test('alerts that were lost are repeated', async () => {
@@ -126,6 +133,13 @@ test('alerts that were lost are repeated', async () => {
     { fault: 'loss', from: 'all', to: 'all', rate: '50%', at: '26s', for: '16s' },
     { fault: 'duplicate', from: 'n1', to: 'all', rate: '50%', after: '2s', at: '22s', for: '11s' },
   ];
-  const { disagreeing } = await tryPattern('rapid', { nodes: 5, length: 150, seed: 690325836, faults });
-  expect(disagreeing('trust', 100 * T, 150 * T)).toEqual([]);
+  const { disagreeing } = await runPatternTestTrial('rapid', {
+    nodes: 5,
+    length: 150,
+    seed: 690325836,
+    faults,
+  });
+  expect(disagreeing('trust', 100 * TEST_HEARTBEAT_INTERVAL_MS, 150 * TEST_HEARTBEAT_INTERVAL_MS)).toEqual(
+    [],
+  );
 });

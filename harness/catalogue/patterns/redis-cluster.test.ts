@@ -1,13 +1,15 @@
 import { expect, test } from 'vitest';
-import { T, tryPattern } from '../../dev/testing/patterns.ts';
+import { runPatternTestTrial, TEST_HEARTBEAT_INTERVAL_MS } from '../../dev/testing/patterns.ts';
 import type { FaultInput } from '../../run/scenario/schema.ts';
 
 /** What nodes thought of others, with the time in intervals. */
 async function opinions(nodes: number, length: number, faults: FaultInput[], seed = 1) {
-  const { trial } = await tryPattern('redis-cluster', { nodes, length, seed, faults });
+  const { trial } = await runPatternTestTrial('redis-cluster', { nodes, length, seed, faults });
   // at the start, all trust one another
   return trial.observations.flatMap(({ link, opinions: [own] }) =>
-    own!.flatMap(({ state, at }) => (at > 0 ? { about: link.from, by: link.to, state, at: at / T } : [])),
+    own!.flatMap(({ state, at }) =>
+      at > 0 ? { about: link.from, by: link.to, state, at: at / TEST_HEARTBEAT_INTERVAL_MS } : [],
+    ),
   );
 }
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { changesTo } from '../../dev/pattern-trials.ts';
+import { listChangesToState } from '../../dev/pattern-trials.ts';
 import { simulateProtocolTrials } from '../../dev/validation/patterns/measure.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
@@ -45,7 +45,7 @@ describe('suspicionTimeout', () => {
 describe('swim', () => {
   test('every node declares a crashed one dead, and no other', async () => {
     const trial = await run(20, 'swim', '40s', [{ fault: 'crash', node: 'n1', at: '0s' }]);
-    const deaths = changesTo('dead', trial);
+    const deaths = listChangesToState('dead', trial);
     expect(new Set(deaths.map(({ observer }) => observer)).size).toBe(19);
     expect(new Set(deaths.map(({ peer }) => peer))).toEqual(new Set(['n1']));
     expect(deaths[0]!.after).toBeGreaterThan(5000);
@@ -53,13 +53,13 @@ describe('swim', () => {
 
   test('declares a death at once without suspicions', async () => {
     const trial = await run(20, 'swim:suspicion=0', '20s', [{ fault: 'crash', node: 'n1', at: '0s' }]);
-    const [suspicion] = changesTo('suspect', trial);
-    expect(changesTo('dead', trial)[0]).toEqual({ ...suspicion!, state: 'dead' });
+    const [suspicion] = listChangesToState('suspect', trial);
+    expect(listChangesToState('dead', trial)[0]).toEqual({ ...suspicion!, state: 'dead' });
   });
 
   test('trusts a node again that was declared dead and has restarted', async () => {
     const trial = await run(10, 'swim', '80s', [{ fault: 'crash', node: 'n1', at: '0s', for: '40s' }]);
-    expect(changesTo('dead', trial).filter(({ peer }) => peer === 'n1')).toHaveLength(9);
+    expect(listChangesToState('dead', trial).filter(({ peer }) => peer === 'n1')).toHaveLength(9);
     expect(new Set(finalOpinions(trial, 'n1'))).toEqual(new Set(['trust']));
   });
 
@@ -68,14 +68,14 @@ describe('swim', () => {
     async (pattern) => {
       const cut = { fault: 'partition', from: 'n1', to: 'all', at: '0s', for: '2s' } as const;
       const trial = await run(10, pattern, '40s', [cut]);
-      expect(changesTo('suspect', trial).some(({ peer }) => peer === 'n1')).toBe(true);
-      expect(changesTo('dead', trial)).toEqual([]);
+      expect(listChangesToState('suspect', trial).some(({ peer }) => peer === 'n1')).toBe(true);
+      expect(listChangesToState('dead', trial)).toEqual([]);
       expect(new Set(finalOpinions(trial, 'n1'))).toEqual(new Set(['trust']));
     },
   );
 
   test('two nodes notice each other’s crash, without any helper', async () => {
     const trial = await run(2, 'swim', '20s', [{ fault: 'crash', node: 'n1', at: '0s' }]);
-    expect(changesTo('dead', trial)).toMatchObject([{ observer: 'n2', peer: 'n1' }]);
+    expect(listChangesToState('dead', trial)).toMatchObject([{ observer: 'n2', peer: 'n1' }]);
   });
 });

@@ -3,10 +3,10 @@
  * transferred.
  */
 import type { JobHandlerFactory } from '../../base/workers/work.ts';
-import { type AdviceOutcome, backtest } from './backtest.ts';
-import { type GeneratedNetwork, generateNetwork } from './networks.ts';
+import { backtestNetwork, type RecommendationOutcome } from './backtest.ts';
+import { type GeneratedNetworkSpec, generateBacktestNetwork } from './networks.ts';
 
-export const begin: JobHandlerFactory<undefined, GeneratedNetwork, AdviceOutcome[]> =
+export const begin: JobHandlerFactory<undefined, GeneratedNetworkSpec, RecommendationOutcome[]> =
   async () =>
   ({ seed, days }) =>
-    backtest(generateNetwork(seed, days));
+    backtestNetwork(generateBacktestNetwork(seed, days));

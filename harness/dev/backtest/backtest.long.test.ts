@@ -1,25 +1,25 @@
 import { expect, test } from 'vitest';
-import { backtest } from './backtest.ts';
-import { generateNetwork } from './networks.ts';
-import { tallyOf } from './page.ts';
+import { backtestNetwork } from './backtest.ts';
+import { generateBacktestNetwork } from './networks.ts';
+import { tallyBacktestOutcomes } from './page.ts';
 
 // npm run backtest does the same with more networks, for two weeks each
 test('advice with targets makes nothing worse on networks whose future is known, and finds improvements', async () => {
   const outcomes = [];
   // quiet, burst loss and pauses
   for (const seed of [0, 2, 3]) {
-    const all = await backtest(generateNetwork(seed, 2));
+    const all = await backtestNetwork(generateBacktestNetwork(seed, 2));
     outcomes.push(all.filter(({ want }) => want !== 'no targets'));
   }
   const changes = outcomes.flat().filter(({ decision }) => decision === 'change');
   expect(changes.length).toBeGreaterThan(10);
   expect(changes.filter(({ worse }) => worse)).toEqual([]);
-  const { met, found } = tallyOf(outcomes);
+  const { met, found } = tallyBacktestOutcomes(outcomes);
   expect(met!.value).toBeGreaterThan(0.9);
   expect(found!.value).toBeGreaterThan(0.8);
 });
 
 test('half a day is too little for a change, as tune says', async () => {
-  const outcomes = await backtest(generateNetwork(0, 1));
+  const outcomes = await backtestNetwork(generateBacktestNetwork(0, 1));
   expect(new Set(outcomes.map(({ decision }) => decision))).toEqual(new Set(['too little data']));
 });

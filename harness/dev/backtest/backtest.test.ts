@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import type { AdviceOutcome } from './backtest.ts';
-import { tallyOf } from './page.ts';
+import type { RecommendationOutcome } from './backtest.ts';
+import { tallyBacktestOutcomes } from './page.ts';
 
 test('a change for speed alone that costs false positives is counted, although no target forbids it', () => {
-  const change: AdviceOutcome = {
+  const change: RecommendationOutcome = {
     network: 'outages',
     system: 'akka',
     want: 'speed alone',
@@ -14,7 +14,7 @@ test('a change for speed alone that costs false positives is counted, although n
     couldImprove: true,
     improved: true,
   };
-  const keep: AdviceOutcome = { ...change, decision: 'keep', more: false, improved: false };
-  const { met, worse, more, found } = tallyOf([[change, keep], [{ ...change, more: false }]]);
+  const keep: RecommendationOutcome = { ...change, decision: 'keep', more: false, improved: false };
+  const { met, worse, more, found } = tallyBacktestOutcomes([[change, keep], [{ ...change, more: false }]]);
   expect([met, worse, more, found].map((share) => share!.value)).toEqual([1, 0, 0.5, 0.75]);
 });

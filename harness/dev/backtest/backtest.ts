@@ -35,12 +35,12 @@ import type {
 import { DownsampledSystemTrace, replaySystemConfigurations } from '../../judge/tuning/system-replay.ts';
 import { parseTargets, type TuneTarget } from '../../judge/tuning/targets.ts';
 import { runReplayTask } from '../../judge/tuning/task.ts';
-import type { RecordedNetwork } from './networks.ts';
+import type { BacktestNetwork } from './networks.ts';
 
-export const SYSTEMS = ['akka', 'cassandra', 'redis-sentinel', 'consul', 'kubernetes'] as const;
+export const BACKTESTED_SYSTEMS = ['akka', 'cassandra', 'redis-sentinel', 'consul', 'kubernetes'] as const;
 
 /** The goals that a user might tune for. Each maps the results of the current configuration to targets. */
-export const WANTS: Readonly<Record<string, (current: ConfigurationReplayResult) => string[]>> = {
+export const TARGETS_BY_GOAL: Readonly<Record<string, (current: ConfigurationReplayResult) => string[]>> = {
   'faster detection': ({ detection }) => [
     `detection_time p(99) < ${formatDurationExact(Math.round(0.7 * detection.p99!))}`,
     'false_positive_rate < 1/h',
@@ -57,11 +57,11 @@ export const WANTS: Readonly<Record<string, (current: ConfigurationReplayResult)
 };
 
 /** The outcome of one recommendation, for one network, system and goal. */
-export interface AdviceOutcome {
+export interface RecommendationOutcome {
   /** The kind of network, such as `outages` or `recorded`. */
   readonly network: string;
   readonly system: string;
-  /** The tuning goal: a key of `WANTS`. */
+  /** The tuning goal: a key of `TARGETS_BY_GOAL`. */
   readonly want: string;
   readonly decision: KeepOrChangeDecision;
   /**
@@ -87,21 +87,21 @@ export interface AdviceOutcome {
 }
 
 /** Evaluates the recommendation for every system and goal on one network. */
-export async function backtest({ kind, halves }: RecordedNetwork): Promise<AdviceOutcome[]> {
-  const outcomes: AdviceOutcome[] = [];
+export async function backtestNetwork({ kind, halves }: BacktestNetwork): Promise<RecommendationOutcome[]> {
+  const outcomes: RecommendationOutcome[] = [];
   const [first, second] = halves.map((trace) => new DownsampledSystemTrace(trace, '')) as [
     DownsampledSystemTrace,
     DownsampledSystemTrace,
   ];
-  for (const name of SYSTEMS) {
+  for (const name of BACKTESTED_SYSTEMS) {
     const system = systems[name]!;
     const current = getDefaultSettingValues(system);
     const [replayFirstHalf, replaySecondHalf] = [first, second].map((recording) =>
-      replaying(system, recording),
+      createCachedReplay(system, recording),
     ) as [Replay, Replay];
     const [currentResult] = await replayFirstHalf([current], 1);
     const { window } = first.input(system.model(current).interval);
-    for (const [want, targetsFor] of Object.entries(WANTS)) {
+    for (const [want, targetsFor] of Object.entries(TARGETS_BY_GOAL)) {
       const targets = parseTargets(targetsFor(currentResult!));
       const options = await searchSystemValues(system, current, [first], targets, replayFirstHalf);
       const [inUse, ...changes] = options;
@@ -195,7 +195,7 @@ async function findFewestFalsePositives(
 }
 
 /** Returns a function that replays a system's setting values on a trace, and caches each result. */
-export function replaying(system: System, recording: DownsampledSystemTrace): Replay {
+export function createCachedReplay(system: System, recording: DownsampledSystemTrace): Replay {
   const cache = new Map<string, ConfigurationReplayResult>();
   return async (valueSets, silences) => {
     const cacheKey = (values: SettingValues): string => JSON.stringify([values, silences]);

@@ -14,13 +14,13 @@ import {
   type TraceMetadata,
 } from '../../trace/trace.ts';
 
-export interface RecordedNetwork {
+export interface BacktestNetwork {
   readonly kind: string;
   /** The recommendation is computed from the first half of the trace, and evaluated on the second. */
   readonly halves: readonly [Trace, Trace];
 }
 
-export interface GeneratedNetwork {
+export interface GeneratedNetworkSpec {
   readonly seed: number;
   /** The length of the whole trace, before it is split in half. */
   readonly days: number;
@@ -30,7 +30,7 @@ export interface GeneratedNetwork {
  * The networks behind docs/evidence/backtest.md: the first seed, the count and the length. They are held out,
  * so choose new seeds if tune is ever changed because of their results.
  */
-export const PAGE = { first: 3000, networks: 36, days: 14 } as const;
+export const PUBLISHED_BACKTEST_NETWORKS = { first: 3000, networks: 36, days: 14 } as const;
 
 const INTERVAL_MS: Ms = 1000;
 const DAY_MS: Ms = 24 * HOUR;
@@ -83,7 +83,7 @@ const kinds: readonly string[] = [...Object.keys(FAULT_MODELS), 'outages', 'outa
  * Generates the trace of one network. The seed decides the kind of fault and its severity.
  * @param days the length of the whole trace, before it is split in half
  */
-export function generateNetwork(seed: number, days: number): RecordedNetwork {
+export function generateBacktestNetwork(seed: number, days: number): BacktestNetwork {
   const kind = kinds[seed % kinds.length]!;
   const random = new Rng(seed, 'network');
   const { drift = 0, ...faults } = FAULT_MODELS[kind]!(random);
@@ -130,11 +130,11 @@ export function generateNetwork(seed: number, days: number): RecordedNetwork {
     origin: 'generated',
     seed,
   };
-  return { kind, halves: halvesOf(link, columns, step.value.until, about) };
+  return { kind, halves: splitTraceInHalf(link, columns, step.value.until, about) };
 }
 
 /** Splits the heartbeats of one link into two traces at the midpoint in time. */
-export function halvesOf(
+export function splitTraceInHalf(
   link: Link,
   { at, seq, sentAt }: ReceivedHeartbeats,
   until: Ms,

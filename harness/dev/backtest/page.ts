@@ -1,20 +1,24 @@
 /** Aggregates the backtest outcomes and renders docs/evidence/backtest.md. */
-import { type AdviceOutcome, SYSTEMS, WANTS } from './backtest.ts';
-import { type NetworkShare, shareOf, shareText } from './share.ts';
+import { BACKTESTED_SYSTEMS, type RecommendationOutcome, TARGETS_BY_GOAL } from './backtest.ts';
+import {
+  estimateFractionAcrossNetworks,
+  type FractionWithInterval,
+  formatFractionWithInterval,
+} from './share.ts';
 
 /** The recommendation outcomes, grouped by network. */
-type Outcomes = readonly (readonly AdviceOutcome[])[];
+type Outcomes = readonly (readonly RecommendationOutcome[])[];
 
 /** Returns the fraction of recommendations with each outcome, such as meeting the targets. */
-export function tallyOf(networks: Outcomes) {
+export function tallyBacktestOutcomes(networks: Outcomes) {
   const computeFraction = (
-    isEligible: (outcome: AdviceOutcome) => boolean,
-    predicate: (outcome: AdviceOutcome) => boolean | undefined,
-  ): NetworkShare | undefined =>
-    shareOf(
+    isEligible: (outcome: RecommendationOutcome) => boolean,
+    predicate: (outcome: RecommendationOutcome) => boolean | undefined,
+  ): FractionWithInterval | undefined =>
+    estimateFractionAcrossNetworks(
       networks.map((outcomes) => outcomes.filter(isEligible).map((outcome) => predicate(outcome) === true)),
     );
-  const isChange = ({ decision }: AdviceOutcome): boolean => decision === 'change';
+  const isChange = ({ decision }: RecommendationOutcome): boolean => decision === 'change';
   return {
     met: computeFraction(
       ({ met }) => met !== undefined,
@@ -44,21 +48,24 @@ interface BacktestResults {
 /** The kind of network on which recommendations matter most. */
 const HARDEST_KIND = 'outages';
 
-export function pageOf({ networks, first, days, version }: BacktestResults): string {
-  const kindOf = ([outcome]: readonly AdviceOutcome[]): string => outcome!.network;
+export function renderBacktestPage({ networks, first, days, version }: BacktestResults): string {
+  const kindOf = ([outcome]: readonly RecommendationOutcome[]): string => outcome!.network;
   const simulated = networks.filter((outcomes) => kindOf(outcomes) !== 'recorded');
   const recorded = networks.filter((outcomes) => kindOf(outcomes) === 'recorded').flat();
   const kinds = Map.groupBy(simulated, kindOf);
   const hard = kinds.get(HARDEST_KIND) ?? [];
   const byWant = (outcomes: Outcomes): [string, Outcomes][] =>
-    Object.keys(WANTS).map((want) => [want, filterOutcomes(outcomes, (outcome) => outcome.want === want)]);
+    Object.keys(TARGETS_BY_GOAL).map((want) => [
+      want,
+      filterOutcomes(outcomes, (outcome) => outcome.want === want),
+    ]);
   const byKind = [
     [HARDEST_KIND, hard] as const,
     ...[...kinds].filter(([kind]) => kind !== HARDEST_KIND),
     ...(recorded.length > 0 ? [['a recorded day of 4G', [recorded]] as const] : []),
   ];
   const undecided = recorded.filter(({ decision }) => decision === 'too little data').length;
-  const bySystem = SYSTEMS.map(
+  const bySystem = BACKTESTED_SYSTEMS.map(
     (system) => [system, filterOutcomes(simulated, (outcome) => outcome.system === system)] as const,
   );
   const calmer = filterOutcomes(hard, ({ want }) => want === 'fewer false positives');
@@ -70,8 +77,8 @@ export function pageOf({ networks, first, days, version }: BacktestResults): str
 <!-- written by npm run backtest -->
 
 **We asked \`flatline tune --system\` to meet a false-positive target on simulated networks with outages. Of the configurations that it recommended or kept,
-${shareText(tallyOf(calmer).met)} met that target over the following ${days / 2} days.** In ${unanswered} of ${questions.length} such cases, tune made no recommendation. When the only target was speed, on any network,
-${shareText(tallyOf(faster).more)} of the recommended changes added false positives, and ${shareText(tallyOf(faster).best)} had close to the fewest false positives that the target allows.
+${formatFractionWithInterval(tallyBacktestOutcomes(calmer).met)} met that target over the following ${days / 2} days.** In ${unanswered} of ${questions.length} such cases, tune made no recommendation. When the only target was speed, on any network,
+${formatFractionWithInterval(tallyBacktestOutcomes(faster).more)} of the recommended changes added false positives, and ${formatFractionWithInterval(tallyBacktestOutcomes(faster).best)} had close to the fewest false positives that the target allows.
 
 The backtest covers ${simulated.length} simulated networks${recorded.length > 0 ? ' and one recorded trace' : ''}. The networks come from ${kinds.size} models that we wrote. flatline ${version} saw the first ${days / 2} days of each network, and its
 recommendations were evaluated on the second half. Both halves come from the same model, so the backtest does not show what happens when a network changes.
@@ -109,7 +116,10 @@ GPL. Put the file in a directory named \`tyrell-rtt\`, and set \`FLATLINE_SHARED
 }`;
 }
 
-function filterOutcomes(networks: Outcomes, predicate: (outcome: AdviceOutcome) => boolean): Outcomes {
+function filterOutcomes(
+  networks: Outcomes,
+  predicate: (outcome: RecommendationOutcome) => boolean,
+): Outcomes {
   return networks.map((outcomes) => outcomes.filter(predicate));
 }
 
@@ -122,7 +132,7 @@ function renderTable(title: string, rows: readonly (readonly [name: string, netw
 }
 
 function renderRow(name: string, networks: Outcomes): string {
-  const { met, worse, more, found } = tallyOf(networks);
-  const cells = [met, worse, more, found].map(shareText);
+  const { met, worse, more, found } = tallyBacktestOutcomes(networks);
+  const cells = [met, worse, more, found].map(formatFractionWithInterval);
   return `| ${[name, networks.length, ...cells].join(' | ')} |`;
 }

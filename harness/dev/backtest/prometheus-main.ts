@@ -3,19 +3,28 @@
  * of each backtest network.
  */
 import { EXIT_CODES } from '../../base/util/errors.ts';
-import { log, publish } from '../scripts.ts';
-import { generateNetwork, PAGE } from './networks.ts';
-import { askBoth, type BothAnswers, tableOfBoth } from './prometheus.ts';
+import { logToStderr, printAndSavePage } from '../scripts.ts';
+import { generateBacktestNetwork, PUBLISHED_BACKTEST_NETWORKS } from './networks.ts';
+import {
+  compareTraceWithPrometheus,
+  renderTraceVsPrometheusTable,
+  type TraceVsPrometheusOutcome,
+} from './prometheus.ts';
 
-const comparisons: BothAnswers[] = [];
-for (let i = 0; i < PAGE.networks; i++) {
-  const { kind, halves } = generateNetwork(PAGE.first + i, PAGE.days);
-  const networkComparisons = await askBoth(halves[0]);
+const comparisons: TraceVsPrometheusOutcome[] = [];
+for (let i = 0; i < PUBLISHED_BACKTEST_NETWORKS.networks; i++) {
+  const { kind, halves } = generateBacktestNetwork(
+    PUBLISHED_BACKTEST_NETWORKS.first + i,
+    PUBLISHED_BACKTEST_NETWORKS.days,
+  );
+  const networkComparisons = await compareTraceWithPrometheus(halves[0]);
   const wrong = networkComparisons.filter(
     ({ contradicts, isWithinBounds }) => contradicts || !isWithinBounds,
   );
-  log(`${i + 1} of ${PAGE.networks}: ${kind}${wrong.length > 0 ? `, wrong: ${JSON.stringify(wrong)}` : ''}`);
+  logToStderr(
+    `${i + 1} of ${PUBLISHED_BACKTEST_NETWORKS.networks}: ${kind}${wrong.length > 0 ? `, wrong: ${JSON.stringify(wrong)}` : ''}`,
+  );
   if (wrong.length > 0) process.exitCode = EXIT_CODES.failed;
   comparisons.push(...networkComparisons);
 }
-publish(tableOfBoth(comparisons), undefined);
+printAndSavePage(renderTraceVsPrometheusTable(comparisons), undefined);

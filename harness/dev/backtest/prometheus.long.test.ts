@@ -1,11 +1,12 @@
 import { expect, test } from 'vitest';
-import { generateNetwork } from './networks.ts';
-import { askBoth } from './prometheus.ts';
+import { generateBacktestNetwork } from './networks.ts';
+import { compareTraceWithPrometheus } from './prometheus.ts';
 
 // npm run backtest-prometheus does the same with more networks, for a week each
 test('metrics decide some questions, and never otherwise than the recording of the same probes', async () => {
   const all = [];
-  for (let seed = 0; seed < 6; seed++) all.push(...(await askBoth(generateNetwork(seed, 4).halves[0])));
+  for (let seed = 0; seed < 6; seed++)
+    all.push(...(await compareTraceWithPrometheus(generateBacktestNetwork(seed, 4).halves[0])));
   expect(all.filter(({ contradicts, isWithinBounds }) => contradicts || !isWithinBounds)).toEqual([]);
   expect(new Set(all.map(({ prometheus }) => prometheus))).toEqual(
     new Set(['keep', 'change', 'too little data']),

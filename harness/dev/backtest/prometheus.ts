@@ -13,8 +13,8 @@ import { DownsampledSystemTrace } from '../../judge/tuning/system-replay.ts';
 import { parseTargets } from '../../judge/tuning/targets.ts';
 import { isKeptAfterDownsampling, toDownsampledSequenceNumber } from '../../judge/tuning/thinning.ts';
 import type { Trace } from '../../trace/trace.ts';
-import { kubeletSeries } from '../testing/metrics.ts';
-import { replaying, WANTS } from './backtest.ts';
+import { buildKubeletProbeSeries } from '../testing/metrics.ts';
+import { createCachedReplay, TARGETS_BY_GOAL } from './backtest.ts';
 
 const name = 'kubernetes:liveness';
 const system = systems[name]!;
@@ -26,10 +26,13 @@ const STARTING_CONFIGURATIONS: readonly SettingValues[] = [
   { failureThreshold: 6, timeoutSeconds: 5000 },
 ];
 
-const GOALS: typeof WANTS = { 'under one a day': () => ['false_positive_rate < 1/d'], ...WANTS };
+const GOALS: typeof TARGETS_BY_GOAL = {
+  'under one a day': () => ['false_positive_rate < 1/d'],
+  ...TARGETS_BY_GOAL,
+};
 
 /** The decisions that tune reached for one goal, from the trace and from Prometheus metrics. */
-export interface BothAnswers {
+export interface TraceVsPrometheusOutcome {
   readonly want: string;
   readonly recording: KeepOrChangeDecision;
   readonly prometheus: KeepOrChangeDecision;
@@ -48,15 +51,15 @@ export interface BothAnswers {
  * Tunes a liveness probe from the trace and from equivalent metrics, for each starting configuration and
  * goal.
  */
-export async function askBoth(trace: Trace): Promise<BothAnswers[]> {
+export async function compareTraceWithPrometheus(trace: Trace): Promise<TraceVsPrometheusOutcome[]> {
   const recording = new DownsampledSystemTrace(trace, '');
-  const replay = replaying(system, recording);
-  const comparisons: BothAnswers[] = [];
+  const replay = createCachedReplay(system, recording);
+  const comparisons: TraceVsPrometheusOutcome[] = [];
   for (const values of STARTING_CONFIGURATIONS) {
     const current = { ...getDefaultSettingValues(system), ...values };
     const { interval } = system.model(current);
     const answers = computeResponseTimes(trace, recording.downsamplingFactor(interval)!);
-    const series = kubeletSeries({ answers, interval, timeout: current['timeoutSeconds']! });
+    const series = buildKubeletProbeSeries({ answers, interval, timeout: current['timeoutSeconds']! });
     const { window } = recording.input(interval);
     const [currentResult] = await replay([current], 1);
     for (const [want, targetsFor] of Object.entries(GOALS)) {
@@ -116,10 +119,10 @@ function computeResponseTimes({ about, trials }: Trace, every: number): Float64A
 }
 
 /** Renders the table of docs/evidence/prometheus.md. */
-export function tableOfBoth(comparisons: readonly BothAnswers[]): string {
+export function renderTraceVsPrometheusTable(comparisons: readonly TraceVsPrometheusOutcome[]): string {
   const rows = [...Map.groupBy(comparisons, ({ want }) => want), ['all', comparisons] as const].map(
     ([want, group]) => {
-      const count = (predicate: (comparison: BothAnswers) => boolean): number =>
+      const count = (predicate: (comparison: TraceVsPrometheusOutcome) => boolean): number =>
         group.filter(predicate).length;
       const formatCounts = (decision: KeepOrChangeDecision): string =>
         `${count((comparison) => comparison.prometheus === decision)} of ${count((comparison) => comparison.recording === decision)}`;

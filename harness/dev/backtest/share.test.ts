@@ -1,27 +1,33 @@
 import { expect, test } from 'vitest';
 import { Rng } from '../../base/stats/random.ts';
-import { shareOf, shareText } from './share.ts';
+import { estimateFractionAcrossNetworks, formatFractionWithInterval } from './share.ts';
 
 const same = (answer: boolean, count: number): boolean[] => new Array<boolean>(count).fill(answer);
 
 test('none on 99 networks means below 3%, however many answers each gave', () => {
   const networks = Array.from({ length: 99 }, () => same(false, 6));
-  expect(shareOf(networks)).toEqual({ value: 0, low: 0, high: expect.closeTo(0.0298, 4) });
-  expect(shareText(shareOf(networks))).toBe('0% (below 3%)');
+  expect(estimateFractionAcrossNetworks(networks)).toEqual({
+    value: 0,
+    low: 0,
+    high: expect.closeTo(0.0298, 4),
+  });
+  expect(formatFractionWithInterval(estimateFractionAcrossNetworks(networks))).toBe('0% (below 3%)');
 });
 
 test('all on 9 networks means above 71%', () => {
-  expect(shareText(shareOf(Array.from({ length: 9 }, () => [true])))).toBe('100% (above 71%)');
+  expect(
+    formatFractionWithInterval(estimateFractionAcrossNetworks(Array.from({ length: 9 }, () => [true]))),
+  ).toBe('100% (above 71%)');
 });
 
 test('networks without such an answer do not count', () => {
-  expect(shareOf([[], [true, false], [true, true], []])).toEqual(
-    shareOf([
+  expect(estimateFractionAcrossNetworks([[], [true, false], [true, true], []])).toEqual(
+    estimateFractionAcrossNetworks([
       [true, false],
       [true, true],
     ]),
   );
-  expect(shareText(shareOf([[], []]))).toBe('–');
+  expect(formatFractionWithInterval(estimateFractionAcrossNetworks([[], []]))).toBe('–');
 });
 
 test.each([
@@ -36,7 +42,7 @@ test.each([
       const own = random.float() < truth ? truth + (1 - truth) * spread : truth * (1 - spread);
       return Array.from({ length: 8 }, () => random.float() < own);
     });
-    const { low, high } = shareOf(networks)!;
+    const { low, high } = estimateFractionAcrossNetworks(networks)!;
     if (low <= truth && truth <= high) covered++;
   }
   expect(covered).toBeGreaterThan(930);

@@ -5,7 +5,7 @@
 import { sum } from '../../base/stats/arrays.ts';
 import { wilsonInterval } from '../../base/stats/intervals.ts';
 
-export interface NetworkShare {
+export interface FractionWithInterval {
   readonly value: number;
   /** The lower bound of the 95% confidence interval. */
   readonly low: number;
@@ -19,7 +19,9 @@ const ALPHA = 0.05;
  * interval treats each network as a single sample. That is exact if all outcomes on a network agree, and
  * conservative otherwise.
  */
-export function shareOf(networks: readonly (readonly boolean[])[]): NetworkShare | undefined {
+export function estimateFractionAcrossNetworks(
+  networks: readonly (readonly boolean[])[],
+): FractionWithInterval | undefined {
   const fractions = networks
     .filter(({ length }) => length > 0)
     .map((outcomes) => outcomes.filter(Boolean).length / outcomes.length);
@@ -33,7 +35,7 @@ export function shareOf(networks: readonly (readonly boolean[])[]): NetworkShare
 }
 
 /** Formats a fraction with its confidence interval, as in "78% (59–90%)". The bounds are rounded outwards. */
-export function shareText(fraction: NetworkShare | undefined): string {
+export function formatFractionWithInterval(fraction: FractionWithInterval | undefined): string {
   if (!fraction) return '–';
   const { value, low, high } = fraction;
   const from = Math.floor(100 * low);

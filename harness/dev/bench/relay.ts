@@ -5,7 +5,7 @@
 import type { LinkImpairment, Ms } from '../../base/model.ts';
 import { formatPercent, formatThreeDigits } from '../../base/util/units.ts';
 import { checkSandboxSupport } from '../../run/cluster/real/sandbox-problem.ts';
-import { startNetworkTrial } from '../testing/real-network/start.ts';
+import { startSandboxedTestNetwork } from '../testing/real-network/start.ts';
 import { printBenchmarkHeader, printLine } from './print.ts';
 
 const ROUNDS = 3;
@@ -23,7 +23,7 @@ if (problem) printLine(problem.explained().message);
 else await measureRelay();
 
 async function measureRelay(): Promise<void> {
-  const network = await startNetworkTrial();
+  const network = await startSandboxedTestNetwork();
   /** Sends `count` UDP probes under an impairment, and returns the probes that arrived. */
   const sendProbes = async (impairment: LinkImpairment | undefined, count: number, every: Ms) => {
     if (impairment) await network.impair([[1, 2]], impairment);

@@ -7,10 +7,10 @@ import { findMax, findMin } from '../../base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../base/util/format-time.ts';
 import { computeMedianOutage, summarizeFailoversByKind } from '../../judge/scoring/real-systems/failovers.ts';
 import { MIN_WRITE_OUTAGE_MS } from '../../trace/writes.ts';
-import type { MeasuredFault } from './data.ts';
+import type { MeasuredFailover } from './data.ts';
 
 /** Formats the write downtime and lost writes. Like every cell, it summarizes faults of a single kind. */
-export function outageCell(faults: readonly MeasuredFault[]): string {
+export function formatWriteDowntimeCell(faults: readonly MeasuredFailover[]): string {
   const [typical] = summarizeFailoversByKind(faults.map((fault) => ({ ...fault, trial: 0 })));
   if (!typical?.writes) return NOT_MEASURED;
   const { failed } = typical.writes;
@@ -29,8 +29,8 @@ export function outageCell(faults: readonly MeasuredFault[]): string {
 }
 
 /** Formats the write downtime seen by the client that uses a common library's default timeout. */
-export function patientCell(faults: readonly MeasuredFault[]): string {
-  return outageCell(
+export function formatDefaultClientDowntimeCell(faults: readonly MeasuredFailover[]): string {
+  return formatWriteDowntimeCell(
     faults.map(({ outage: _, patient = [], ...fault }) => ({ ...fault, outage: patient[0]! })),
   );
 }
@@ -39,9 +39,9 @@ export function patientCell(faults: readonly MeasuredFault[]): string {
  * Formats the time from a fault to some event, such as the first suspicion.
  * @param getTime returns undefined if the event never happened
  */
-export function timeCell(
-  faults: readonly MeasuredFault[],
-  getTime: (fault: MeasuredFault) => Ms | undefined,
+export function formatEventTimeCell(
+  faults: readonly MeasuredFailover[],
+  getTime: (fault: MeasuredFailover) => Ms | undefined,
 ): string {
   const times = faults.flatMap((fault) => getTime(fault) ?? []);
   return faults.length === 0

@@ -11,30 +11,30 @@ import { getDefaultSettingValues, type System } from '../../catalogue/systems/mo
 import { buildFirstNodeProcesses } from '../../catalogue/systems/run/shared/processes.ts';
 import { type RunOptions, run } from '../../index.ts';
 import { findOrInstallPrograms, listRequiredPrograms } from '../../run/cluster/real/install.ts';
-import { DEFAULT_SEED } from '../scripts.ts';
-import type { MeasuredProduct, MeasuredTrial } from './data.ts';
-import { ENOUGH, KINDS, SCENARIO } from './products.ts';
+import { PUBLISHED_RESULTS_SEED } from '../scripts.ts';
+import type { FailoverTrialResult, SystemFailoverResults } from './data.ts';
+import { FAILOVER_FAULT_KINDS, FAILOVER_SCENARIO_NAME, MIN_SAMPLES_PER_FAULT_KIND } from './products.ts';
 
 /**
  * The limit on trials per system. Extra trials replace faults that struck while a node was still starting.
  */
 const MAX_TRIALS = 12;
 
-export interface MeasureOptions {
+export interface MeasureFailoversOptions {
   readonly stop: AbortSignal;
   readonly log: (line: string) => void;
   /** Called after each trial. */
-  readonly save: (results: MeasuredProduct) => void;
+  readonly save: (results: SystemFailoverResults) => void;
 }
 
 /**
  * Runs the trials that a system still needs, and saves the results after each trial.
  * @param previous earlier results, which are kept unless the program versions or the setup changed
  */
-export async function measureProduct(
+export async function measureSystemFailovers(
   name: string,
-  previous: MeasuredProduct | undefined,
-  { stop, log, save }: MeasureOptions,
+  previous: SystemFailoverResults | undefined,
+  { stop, log, save }: MeasureFailoversOptions,
 ): Promise<void> {
   const system = systems[name]!;
   const provisioned = await findOrInstallPrograms(listRequiredPrograms(system), log, stop);
@@ -45,10 +45,13 @@ export async function measureProduct(
   };
   const isSame = previous && hashJson({ ...about, trials: previous.trials }) === hashJson(previous);
   const trials = isSame ? [...previous.trials] : [];
-  for (let i = trials.length; i < MAX_TRIALS && !isEnough(trials); i++) {
+  for (let i = trials.length; i < MAX_TRIALS && !hasEnoughFailoverSamples(trials); i++) {
     log(`${name}: trial ${i + 1}`);
-    const scenario = i < ENOUGH ? SCENARIO : scenarioOf(findUndersampledKinds(trials));
-    trials.push(await measureTrial(name, scenario, DEFAULT_SEED + i, stop, log));
+    const scenario =
+      i < MIN_SAMPLES_PER_FAULT_KIND
+        ? FAILOVER_SCENARIO_NAME
+        : buildScenarioWithFaultKinds(findUndersampledKinds(trials));
+    trials.push(await measureTrial(name, scenario, PUBLISHED_RESULTS_SEED + i, stop, log));
     save({ ...about, trials });
   }
 }
@@ -60,16 +63,18 @@ function hashSetup(system: System): string {
 }
 
 const readScenarioText = (): string =>
-  readFileSync(join(packageRoot(), 'scenarios', `${SCENARIO}.yaml`), 'utf8');
+  readFileSync(join(packageRoot(), 'scenarios', `${FAILOVER_SCENARIO_NAME}.yaml`), 'utf8');
 
-type Kind = (typeof KINDS)[number];
+type Kind = (typeof FAILOVER_FAULT_KINDS)[number];
 
-function findUndersampledKinds(trials: readonly MeasuredTrial[]): Kind[] {
+function findUndersampledKinds(trials: readonly FailoverTrialResult[]): Kind[] {
   const counted = trials.flatMap(({ failovers }) => failovers).filter(({ early }) => !early);
-  return KINDS.filter((kind) => counted.filter((failover) => failover.kind === kind).length < ENOUGH);
+  return FAILOVER_FAULT_KINDS.filter(
+    (kind) => counted.filter((failover) => failover.kind === kind).length < MIN_SAMPLES_PER_FAULT_KIND,
+  );
 }
 
-export const isEnough = (trials: readonly MeasuredTrial[]): boolean =>
+export const hasEnoughFailoverSamples = (trials: readonly FailoverTrialResult[]): boolean =>
   findUndersampledKinds(trials).length === 0;
 
 /**
@@ -77,16 +82,16 @@ export const isEnough = (trials: readonly MeasuredTrial[]): boolean =>
  * to recover from a fault, as Pekko's do after a host failure, so in the usual order the later faults would
  * never yield a valid sample.
  */
-export function scenarioOf(kinds: readonly Kind[]): NonNullable<RunOptions['scenario']> {
+export function buildScenarioWithFaultKinds(kinds: readonly Kind[]): NonNullable<RunOptions['scenario']> {
   const fullScenario = parse(readScenarioText()) as { phases: [{ for: string; faults: { at: string }[] }] };
   const [phase] = fullScenario.phases;
   const faults = kinds
     .toReversed()
-    .map((kind, i) => ({ ...phase.faults[KINDS.indexOf(kind)]!, at: phase.faults[i]!.at }));
+    .map((kind, i) => ({ ...phase.faults[FAILOVER_FAULT_KINDS.indexOf(kind)]!, at: phase.faults[i]!.at }));
   const length = parseDuration(phase.faults[kinds.length]?.at ?? phase.for)!;
   return {
     ...fullScenario,
-    name: SCENARIO,
+    name: FAILOVER_SCENARIO_NAME,
     phases: [{ ...phase, for: `${length}ms`, faults }],
   } as NonNullable<RunOptions['scenario']>;
 }
@@ -96,8 +101,8 @@ async function measureTrial(
   scenario: NonNullable<RunOptions['scenario']>,
   seed: number,
   signal: AbortSignal,
-  log: MeasureOptions['log'],
-): Promise<MeasuredTrial> {
+  log: MeasureFailoversOptions['log'],
+): Promise<FailoverTrialResult> {
   const { json } = await run({
     scenario,
     system,

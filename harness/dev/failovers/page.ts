@@ -5,26 +5,34 @@ import { median } from '../../base/stats/arrays.ts';
 import { formatDurationAbbreviated } from '../../base/util/format-time.ts';
 import { packageRoot } from '../../base/util/host.ts';
 import { systems } from '../../catalogue/systems/index.ts';
-import { withPart } from '../generated-part.ts';
-import { outageCell, patientCell, timeCell } from './cells.ts';
-import { type MeasuredFault, type MeasuredProduct, readProducts } from './data.ts';
-import { ENOUGH, KINDS, PRODUCTS, SCENARIO } from './products.ts';
+import { replaceGeneratedSection } from '../generated-part.ts';
+import { formatDefaultClientDowntimeCell, formatEventTimeCell, formatWriteDowntimeCell } from './cells.ts';
+import { type MeasuredFailover, readFailoverResults, type SystemFailoverResults } from './data.ts';
+import {
+  FAILOVER_FAULT_KINDS,
+  FAILOVER_SCENARIO_NAME,
+  FAILOVER_SYSTEM_NAMES,
+  MIN_SAMPLES_PER_FAULT_KIND,
+} from './products.ts';
 
-export const DATA: string = join(packageRoot(), 'docs', 'failovers.json');
-export const PAGE: string = join(packageRoot(), 'docs', 'failovers.md');
+export const FAILOVERS_JSON_PATH: string = join(packageRoot(), 'docs', 'failovers.json');
+export const FAILOVERS_PAGE_PATH: string = join(packageRoot(), 'docs', 'failovers.md');
 
 /** Returns the text of docs/failovers.md with tables of the stored results. */
-export function pageWithTables(): string {
-  return withTables(readFileSync(PAGE, 'utf8'), readProducts(DATA));
+export function renderFailoversPage(): string {
+  return insertFailoverTables(
+    readFileSync(FAILOVERS_PAGE_PATH, 'utf8'),
+    readFailoverResults(FAILOVERS_JSON_PATH),
+  );
 }
 
-export function withTables(page: string, measured: readonly MeasuredProduct[]): string {
-  return withPart(page, 'npm run failovers', tablesOf(measured));
+export function insertFailoverTables(page: string, measured: readonly SystemFailoverResults[]): string {
+  return replaceGeneratedSection(page, 'npm run failovers', renderFailoverTables(measured));
 }
 
-export function tablesOf(measured: readonly MeasuredProduct[]): string {
-  const allSystems = PRODUCTS.map(
-    (system): MeasuredProduct =>
+export function renderFailoverTables(measured: readonly SystemFailoverResults[]): string {
+  const allSystems = FAILOVER_SYSTEM_NAMES.map(
+    (system): SystemFailoverResults =>
       measured.find((results) => results.system === system) ?? {
         system,
         programs: [],
@@ -37,7 +45,7 @@ export function tablesOf(measured: readonly MeasuredProduct[]): string {
   return [
     '### Write downtime',
     'Measured by a client with a 0.5 s request timeout.',
-    renderTable('system', allSystems.filter(getClient), formatSystemName, outageCell),
+    renderTable('system', allSystems.filter(getClient), formatSystemName, formatWriteDowntimeCell),
     '### Time until all nodes detected the fault',
     'These systems only track which nodes are in the cluster. They accept no writes, so they have no write downtime.',
     renderTable(
@@ -50,7 +58,12 @@ export function tablesOf(measured: readonly MeasuredProduct[]): string {
       ? [
           '### Write downtime with a default client',
           'Measured by a second client that uses the default request timeout of a common client library.',
-          renderTable('system and client', withDefaultClient, formatSystemAndClient, patientCell),
+          renderTable(
+            'system and client',
+            withDefaultClient,
+            formatSystemAndClient,
+            formatDefaultClientDowntimeCell,
+          ),
         ]
       : []),
     ...(withTrials.length > 0
@@ -66,17 +79,19 @@ export function tablesOf(measured: readonly MeasuredProduct[]): string {
 }
 
 /** Renders the results of one system as a table with a row for each kind of fault. */
-export function tableOfOne(results: MeasuredProduct): string {
+export function renderSystemFailoverTable(results: SystemFailoverResults): string {
   const client = getClient(results);
   const columns: readonly (readonly [string, Cell])[] = [
-    client ? ['write downtime', outageCell] : ['detected by all nodes', formatDetectedByAllCell],
-    ...(client?.usual ? [[`write downtime with ${formatDefaultClient(results)}`, patientCell] as const] : []),
+    client ? ['write downtime', formatWriteDowntimeCell] : ['detected by all nodes', formatDetectedByAllCell],
+    ...(client?.usual
+      ? [[`write downtime with ${formatDefaultClient(results)}`, formatDefaultClientDowntimeCell] as const]
+      : []),
     ['first suspicion', formatFirstSuspicionCell],
   ];
   return [
     formatRow([formatSystemName(results), ...columns.map(([head]) => head)]),
     formatRow(['---', ...columns.map(() => '---')]),
-    ...KINDS.map((kind) =>
+    ...FAILOVER_FAULT_KINDS.map((kind) =>
       formatRow([
         FAULT_HEADINGS[kind],
         ...columns.map(([, cell]) => cell(listValidFailovers(results, kind))),
@@ -89,21 +104,24 @@ export function tableOfOne(results: MeasuredProduct): string {
   ].join('\n');
 }
 
-type Cell = (faults: readonly MeasuredFault[]) => string;
+type Cell = (faults: readonly MeasuredFailover[]) => string;
 
-const formatFirstSuspicionCell: Cell = (faults) => timeCell(faults, (fault) => fault.noticed);
-const formatDetectedByAllCell: Cell = (faults) => timeCell(faults, (fault) => fault.knownToAll);
-const getClient = ({ system }: MeasuredProduct) => systems[system]!.run!.client;
+const formatFirstSuspicionCell: Cell = (faults) => formatEventTimeCell(faults, (fault) => fault.noticed);
+const formatDetectedByAllCell: Cell = (faults) => formatEventTimeCell(faults, (fault) => fault.knownToAll);
+const getClient = ({ system }: SystemFailoverResults) => systems[system]!.run!.client;
 const formatRow = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
 
 /** Returns the failovers of one kind, except those whose fault struck while a node was still starting. */
-function listValidFailovers({ trials }: MeasuredProduct, kind: MeasuredFault['kind']): MeasuredFault[] {
+function listValidFailovers(
+  { trials }: SystemFailoverResults,
+  kind: MeasuredFailover['kind'],
+): MeasuredFailover[] {
   return trials.flatMap(({ failovers }) =>
     failovers.filter((failover) => failover.kind === kind && !failover.early),
   );
 }
 
-const FAULT_HEADINGS: Readonly<Record<(typeof KINDS)[number], string>> = {
+const FAULT_HEADINGS: Readonly<Record<(typeof FAILOVER_FAULT_KINDS)[number], string>> = {
   killed: 'crash (SIGKILL)',
   silent: 'host failure',
   isolated: 'partition',
@@ -112,16 +130,16 @@ const FAULT_HEADINGS: Readonly<Record<(typeof KINDS)[number], string>> = {
 
 function renderTable(
   title: string,
-  rowResults: readonly MeasuredProduct[],
-  rowName: (results: MeasuredProduct) => string,
+  rowResults: readonly SystemFailoverResults[],
+  rowName: (results: SystemFailoverResults) => string,
   cell: Cell,
 ): string {
   const rows = rowResults.map((results) => [
     rowName(results),
-    ...KINDS.map((kind) => cell(listValidFailovers(results, kind))),
+    ...FAILOVER_FAULT_KINDS.map((kind) => cell(listValidFailovers(results, kind))),
   ]);
   return [
-    formatRow([title, ...KINDS.map((kind) => FAULT_HEADINGS[kind])]),
+    formatRow([title, ...FAILOVER_FAULT_KINDS.map((kind) => FAULT_HEADINGS[kind])]),
     '|---|---|---|---|---|',
     ...rows.map(formatRow),
   ].join('\n');
@@ -130,30 +148,30 @@ function renderTable(
 /**
  * Formats a system's name, as in `Patroni 4.1.5 with postgres 17.10`. An unmeasured system has no versions.
  */
-function formatSystemName({ system, programs: [main = '', ...others] }: MeasuredProduct): string {
+function formatSystemName({ system, programs: [main = '', ...others] }: SystemFailoverResults): string {
   const title = systems[system]!.title.replace(/ \(.*\)$/, '');
   const name = [title, ...main.split(' ').slice(1)].join(' ');
   return others.length > 0 ? `${name} with ${others.join(' and ')}` : name;
 }
 
-function formatDefaultClient(results: MeasuredProduct): string {
+function formatDefaultClient(results: SystemFailoverResults): string {
   const { name, patience } = getClient(results)!.usual!;
   return `${name} (${formatDurationAbbreviated(patience)} timeout)`;
 }
 
-const formatSystemAndClient = (results: MeasuredProduct): string =>
+const formatSystemAndClient = (results: SystemFailoverResults): string =>
   `${formatSystemName(results)}: ${formatDefaultClient(results)}`;
 
-function formatRunCommand({ system }: MeasuredProduct): string {
-  return `npx flatline run ${SCENARIO} --trials ${ENOUGH} --system ${system}`;
+function formatRunCommand({ system }: SystemFailoverResults): string {
+  return `npx flatline run ${FAILOVER_SCENARIO_NAME} --trials ${MIN_SAMPLES_PER_FAULT_KIND} --system ${system}`;
 }
 
 /** Returns the median load over a system's trials, in runnable processes per core. */
-function computeMedianLoad({ trials }: MeasuredProduct): number {
+function computeMedianLoad({ trials }: SystemFailoverResults): number {
   return median(trials.map(({ load }) => load))!;
 }
 
-function renderLoadTable(rowResults: readonly MeasuredProduct[]): string {
+function renderLoadTable(rowResults: readonly SystemFailoverResults[]): string {
   const rows = rowResults.map((results) => [
     formatSystemName(results),
     `\`${results.system}\``,

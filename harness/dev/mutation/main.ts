@@ -10,8 +10,8 @@ import { parseArgs } from 'node:util';
 import type { Mutant, MutantResult, PartialStrykerOptions } from '@stryker-mutator/api/core';
 import { Stryker } from '@stryker-mutator/core';
 import { packageRoot, userCacheFolder } from '../../base/util/host.ts';
-import { drawMutants, formatRange } from './sample.ts';
-import { sampledLocations } from './sample-plugin.ts';
+import { formatStrykerRange, sampleMutants } from './sample.ts';
+import { sampledMutantLocations } from './sample-plugin.ts';
 import { MUTATION_AREAS, type MutationArea } from './targets.ts';
 
 const DEFAULT_SEED = 42;
@@ -107,10 +107,10 @@ const targets = named.length > 0 ? named : allSources;
 const sample =
   flags.sample === undefined
     ? undefined
-    : await drawMutants(targets, Number(flags.sample), Number(flags.seed ?? DEFAULT_SEED));
+    : await sampleMutants(targets, Number(flags.sample), Number(flags.seed ?? DEFAULT_SEED));
 const sampled = new Set(sample?.map((mutant) => computeMutantKey(mutant, 0)));
-const ranges = sample?.map(({ fileName, location }) => formatRange(fileName, location)) ?? targets;
-sampledLocations.push(...(sample?.map(({ location }) => location) ?? []));
+const ranges = sample?.map(({ fileName, location }) => formatStrykerRange(fileName, location)) ?? targets;
+sampledMutantLocations.push(...(sample?.map(({ location }) => location) ?? []));
 
 let tested = 0;
 let killed = 0;

@@ -9,7 +9,7 @@ import { declareValuePlugin, type Plugin, PluginKind } from '@stryker-mutator/ap
  * The locations of the sampled mutants, with 0-based lines. `main.ts` fills the array before it starts
  * Stryker in the same process.
  */
-export const sampledLocations: Location[] = [];
+export const sampledMutantLocations: Location[] = [];
 
 function isAtOrBefore(first: Position, second: Position): boolean {
   return first.line < second.line || (first.line === second.line && first.column <= second.column);
@@ -19,7 +19,7 @@ function isAtOrBefore(first: Position, second: Position): boolean {
 function holdsSampledMutant(loc: Location): boolean {
   const start = { line: loc.start.line - 1, column: loc.start.column };
   const end = { line: loc.end.line - 1, column: loc.end.column };
-  return sampledLocations.some(
+  return sampledMutantLocations.some(
     (sampled) => isAtOrBefore(start, sampled.start) && isAtOrBefore(sampled.end, end),
   );
 }

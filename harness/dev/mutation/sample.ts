@@ -8,7 +8,7 @@ import { Rng } from '../../base/stats/random.ts';
 const silentLogger = new Proxy({}, { get: () => () => false }) as Logger;
 
 /** Draws a uniform sample from all mutants of the files. Lines and columns in the result are 0-based. */
-export async function drawMutants(files: readonly string[], size: number, seed: number): Promise<Mutant[]> {
+export async function sampleMutants(files: readonly string[], size: number, seed: number): Promise<Mutant[]> {
   const { mutants } = await new Instrumenter(silentLogger).instrument(
     files.map((name) => ({ name, content: readFileSync(name, 'utf8'), mutate: true })),
     { plugins: null, excludedMutations: [], ignorers: [] },
@@ -17,6 +17,6 @@ export async function drawMutants(files: readonly string[], size: number, seed: 
 }
 
 /** Formats a mutant's location as an entry of Stryker's `mutate` option, whose lines are 1-based. */
-export function formatRange(file: string, { start, end }: Location): string {
+export function formatStrykerRange(file: string, { start, end }: Location): string {
   return `${file}:${start.line + 1}:${start.column}-${end.line + 1}:${end.column}`;
 }

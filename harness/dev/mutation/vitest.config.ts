@@ -3,14 +3,18 @@
  * variable.
  */
 import { defineConfig, type ViteUserConfig } from 'vitest/config';
-import { EXEC_ARGV, NATIVE_MODULES, SLOW_TESTS } from '../testing/vitest-settings.ts';
+import {
+  NATIVE_MODULE_LOADING_OPTIONS,
+  SLOW_TEST_GLOBS,
+  TEST_WORKER_NODE_FLAGS,
+} from '../testing/vitest-settings.ts';
 
 const config: ViteUserConfig = defineConfig({
   test: {
     include: JSON.parse(process.env['FLATLINE_MUTATION_TESTS']!) as string[],
-    exclude: [...SLOW_TESTS],
-    execArgv: [...EXEC_ARGV],
-    experimental: NATIVE_MODULES,
+    exclude: [...SLOW_TEST_GLOBS],
+    execArgv: [...TEST_WORKER_NODE_FLAGS],
+    experimental: NATIVE_MODULE_LOADING_OPTIONS,
     isolate: false,
     testTimeout: 300_000,
   },

@@ -1,6 +1,12 @@
 /** Generates docs/reference/api.md from the exports of the package and their doc comments. */
-import { type ExportField, type PublicExport, publicExports } from './exports.ts';
-import { anchorOf, code, page, prose, table } from './markdown.ts';
+import { type ExportField, listPublicExports, type PublicExport } from './exports.ts';
+import {
+  escapeMarkdownProse,
+  inlineCode,
+  renderMarkdownTable,
+  renderReferencePage,
+  toHeadingAnchor,
+} from './markdown.ts';
 
 /**
  * The sections of the page in order, each with its exports. Unlisted exports appear under "Other exports".
@@ -23,16 +29,18 @@ const GROUPS: Readonly<Record<string, string>> = {
     'z duration positiveDuration percent Ms RunningWindow phiOfDeviations deviationsOfPhi',
 };
 
-export function apiPage(): string {
-  const groups = groupExports(publicExports());
-  return page('JavaScript API', [
+export function renderApiPage(): string {
+  const groups = groupExports(listPublicExports());
+  return renderReferencePage('JavaScript API', [
     'Every export of the `flatline` package, with its signature and fields.',
     "Import them with `import { run } from 'flatline'`. Times are in milliseconds (`Ms`). Most options also accept a string such as `'10m'`. A field that ends with `?` is optional. `ScenarioInput` has the [scenario keys](scenario-keys.md), and `ConfigInput` has the [keys of the configuration file](configuration.md). The [CI guide](../ci.md) shows `run()` in a test.",
-    table(
+    renderMarkdownTable(
       ['group', 'exports'],
       groups.map(([title, members]) => [
         title,
-        members.map(({ name, kind }) => `[${code(name)}](#${anchorOf(`${kind} ${name}`)})`).join(', '),
+        members
+          .map(({ name, kind }) => `[${inlineCode(name)}](#${toHeadingAnchor(`${kind} ${name}`)})`)
+          .join(', '),
       ]),
     ),
     ...groups.flatMap(([title, members]) => [`## ${title}`, ...members.flatMap(renderExportSection)]),
@@ -53,7 +61,9 @@ function renderExportSection({ name, kind, signatures, docComments, fields }: Pu
     `### ${kind} ${name}`,
     ...(signatures.length > 0 ? [renderTypeScriptBlock(signatures.join('\n'))] : []),
     ...docComments.flatMap(renderDocComment),
-    ...(fields.length > 0 ? [table(['field', 'type', 'description'], fields.map(renderFieldRow))] : []),
+    ...(fields.length > 0
+      ? [renderMarkdownTable(['field', 'type', 'description'], fields.map(renderFieldRow))]
+      : []),
   ];
 }
 
@@ -64,7 +74,7 @@ function renderDocComment(docComment: string): string[] {
 }
 
 function renderFieldRow({ name, type, docComment }: ExportField): string[] {
-  return [code(name), type && code(type), renderInline(docComment)];
+  return [inlineCode(name), type && inlineCode(type), renderInline(docComment)];
 }
 
 function renderInline(docComment: string): string {
@@ -74,7 +84,7 @@ function renderInline(docComment: string): string {
     .replace(/@throws/g, 'Throws')
     .replace(/@deprecated/g, 'Deprecated:')
     .replace(/\s+/g, ' ');
-  return prose(text.trim());
+  return escapeMarkdownProse(text.trim());
 }
 
 function renderTypeScriptBlock(source: string): string {

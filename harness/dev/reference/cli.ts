@@ -2,8 +2,15 @@
 import type { Argument, CommandUnknownOpts, Option } from '@commander-js/extra-typings';
 import { CLI_COMMANDS } from '../../app/cli/main.ts';
 import { Terminal } from '../../app/cli/terminal.ts';
-import { splitDefault } from './defaults.ts';
-import { anchorOf, code, page, prose, sentence, table } from './markdown.ts';
+import { splitDefaultFromDescription } from './defaults.ts';
+import {
+  descriptionToSentence,
+  escapeMarkdownProse,
+  inlineCode,
+  renderMarkdownTable,
+  renderReferencePage,
+  toHeadingAnchor,
+} from './markdown.ts';
 
 interface NamedCommand {
   /** The full command name as a user types it, such as `flatline trace import`. */
@@ -11,16 +18,16 @@ interface NamedCommand {
   readonly command: CommandUnknownOpts;
 }
 
-export async function cliPage(): Promise<string> {
+export async function renderCliPage(): Promise<string> {
   const commands = await loadAllCommands();
-  return page('Command line', [
+  return renderReferencePage('Command line', [
     'Every command, argument and flag, with its default.',
     '`flatline <command> --help` prints the same information in the terminal, and `flatline --version` prints the version.',
-    table(
+    renderMarkdownTable(
       ['command', 'description'],
       commands.map(({ name, command }) => [
-        `[${code(name)}](#${anchorOf(name)})`,
-        prose(command.description()),
+        `[${inlineCode(name)}](#${toHeadingAnchor(name)})`,
+        escapeMarkdownProse(command.description()),
       ]),
     ),
     ...commands.flatMap(renderCommandSection),
@@ -47,7 +54,7 @@ function renderCommandSection({ name, command }: NamedCommand): string[] {
   const notes = captureHelpNotes(command);
   return [
     `## ${name}`,
-    prose(sentence(command.description())),
+    escapeMarkdownProse(descriptionToSentence(command.description())),
     renderTextBlock(`${name} ${command.usage()}`),
     ...renderArgumentTable(command.registeredArguments),
     ...renderFlagTables(command.options),
@@ -56,8 +63,11 @@ function renderCommandSection({ name, command }: NamedCommand): string[] {
 }
 
 function renderArgumentTable(args: readonly Argument[]): string[] {
-  const rows = args.map((argument) => [code(argument.name()), ...describe(argument, argument.required)]);
-  return rows.length > 0 ? [table(['argument', 'description', 'default'], rows)] : [];
+  const rows = args.map((argument) => [
+    inlineCode(argument.name()),
+    ...describe(argument, argument.required),
+  ]);
+  return rows.length > 0 ? [renderMarkdownTable(['argument', 'description', 'default'], rows)] : [];
 }
 
 /** Renders one table of flags for each group in the command's help. */
@@ -65,19 +75,22 @@ function renderFlagTables(options: readonly Option[]): string[] {
   const groups = Map.groupBy(options, ({ helpGroupHeading }) => helpGroupHeading);
   return [...groups].flatMap(([heading, group]) => [
     ...(heading === undefined ? [] : [`**${heading.replace(/:$/, '')}**`]),
-    table(
+    renderMarkdownTable(
       ['flag', 'description', 'default'],
-      group.map((option) => [code(option.flags), ...describe(option, option.mandatory)]),
+      group.map((option) => [inlineCode(option.flags), ...describe(option, option.mandatory)]),
     ),
   ]);
 }
 
 function describe(input: Argument | Option, isRequired: boolean): [description: string, byDefault: string] {
-  const { text, byDefault } = splitDefault(input.description);
-  const choices = input.argChoices ? ` (choices: ${input.argChoices.map(code).join(', ')})` : '';
+  const { text, byDefault } = splitDefaultFromDescription(input.description);
+  const choices = input.argChoices ? ` (choices: ${input.argChoices.map(inlineCode).join(', ')})` : '';
   const value: unknown = input.defaultValueDescription ?? input.defaultValue;
   const declared = typeof value === 'string' ? value : JSON.stringify(value);
-  return [`${prose(text)}${choices}`, isRequired ? 'required' : prose(byDefault ?? declared ?? '')];
+  return [
+    `${escapeMarkdownProse(text)}${choices}`,
+    isRequired ? 'required' : escapeMarkdownProse(byDefault ?? declared ?? ''),
+  ];
 }
 
 /** Returns the examples and notes that a command's help prints around the flags. */

@@ -1,9 +1,9 @@
 /** Generates docs/reference/configuration.md. */
 import { configFileSchema, projectSchema } from '../../app/config/config.ts';
-import { code, page, table } from './markdown.ts';
+import { inlineCode, renderMarkdownTable, renderReferencePage } from './markdown.ts';
 
-export function configurationPage(): string {
-  return page('Configuration file', [
+export function renderConfigFilePage(): string {
+  return renderReferencePage('Configuration file', [
     'Every key of `flatline.config.ts`.',
     'The [run guide](../run.md) shows an example.',
     renderKeyTable(configFileSchema),
@@ -14,6 +14,6 @@ export function configurationPage(): string {
 }
 
 function renderKeyTable({ shape }: typeof configFileSchema | typeof projectSchema): string {
-  const rows = Object.entries(shape).map(([key, { description = '' }]) => [code(key), description]);
-  return table(['key', 'description'], rows);
+  const rows = Object.entries(shape).map(([key, { description = '' }]) => [inlineCode(key), description]);
+  return renderMarkdownTable(['key', 'description'], rows);
 }

@@ -13,7 +13,7 @@ export interface ParsedModule {
   readonly comments: ParseResult['comments'];
 }
 
-export interface Declared {
+export interface ModuleDeclaration {
   readonly module: ParsedModule;
   /**
    * The offset at which the statement starts, including `export`. A doc comment ends just before this offset.
@@ -36,7 +36,7 @@ function parseAndCache(path: string): ParsedModule {
   return module;
 }
 
-export function exportedNames({ statements }: ParsedModule): string[] {
+export function listExportedNames({ statements }: ParsedModule): string[] {
   const names = statements.flatMap((statement) => {
     if (statement.type === 'ExportAllDeclaration')
       return statement.exported ? [getExportName(statement.exported)] : [];
@@ -50,8 +50,8 @@ export function exportedNames({ statements }: ParsedModule): string[] {
 /**
  * Returns the declarations of `name`, following imports and re-exports. An overloaded function has several.
  */
-export function declarationsOf(module: ParsedModule, name: string): Declared[] {
-  const local = module.statements.flatMap((statement): Declared[] => {
+export function findDeclarations(module: ParsedModule, name: string): ModuleDeclaration[] {
+  const local = module.statements.flatMap((statement): ModuleDeclaration[] => {
     const node = statement.type === 'ExportNamedDeclaration' ? statement.declaration : statement;
     return node && listDeclaredNames(node).includes(name) ? [{ module, start: statement.start, node }] : [];
   });
@@ -59,7 +59,10 @@ export function declarationsOf(module: ParsedModule, name: string): Declared[] {
   for (const statement of module.statements) {
     const origin = findOrigin(statement, name);
     if (!origin?.source.startsWith('.')) continue;
-    const declarations = declarationsOf(parseModule(join(dirname(module.path), origin.source)), origin.name);
+    const declarations = findDeclarations(
+      parseModule(join(dirname(module.path), origin.source)),
+      origin.name,
+    );
     if (declarations.length > 0) return declarations;
   }
   return [];
@@ -96,7 +99,7 @@ function getExportName(node: ESTree.ModuleExportName): string {
 /**
  * Returns the text of the doc comment that ends right before `start`, or an empty string if there is none.
  */
-export function docCommentBefore({ text, comments }: ParsedModule, start: number): string {
+export function readDocCommentBefore({ text, comments }: ParsedModule, start: number): string {
   const comment = comments.findLast(({ end }) => end <= start);
   const isAttached = comment?.value.startsWith('*') && /^ *\n? *$/.test(text.slice(comment.end, start));
   return isAttached ? comment!.value.replace(/^[ \t]*\* ?/gm, '').trim() : '';

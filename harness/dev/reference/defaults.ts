@@ -6,7 +6,10 @@
 /** Matches `(default: …)`, which may contain one level of nested parentheses. */
 const DEFAULT_PATTERN = /\s*\(default: ((?:[^()]|\([^()]*\))*)\)/;
 
-export function splitDefault(description: string): { text: string; byDefault: string | undefined } {
+export function splitDefaultFromDescription(description: string): {
+  text: string;
+  byDefault: string | undefined;
+} {
   return {
     text: description.replace(DEFAULT_PATTERN, '').trim(),
     byDefault: DEFAULT_PATTERN.exec(description)?.[1],

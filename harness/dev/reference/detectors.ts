@@ -1,7 +1,15 @@
 /** Generates docs/reference/detectors.md. */
 import type { CatalogueItem } from '../../app/cli/catalogue.ts';
-import { itemsOf } from './items.ts';
-import { bullets, code, contents, page, parameterTable, sentence, table } from './markdown.ts';
+import { getCatalogueItems } from './items.ts';
+import {
+  descriptionToSentence,
+  inlineCode,
+  renderBulletList,
+  renderMarkdownTable,
+  renderParameterTable,
+  renderReferencePage,
+  renderTableOfContents,
+} from './markdown.ts';
 
 /**
  * Explanations of the symbols in each detector's formula, except those that the page's introduction defines.
@@ -26,18 +34,22 @@ const SYMBOLS: Readonly<Record<string, string>> = {
   'pull-score': 'A read is one poll. score is the score after the first poll that sees the last heartbeat.',
 };
 
-export function detectorsPage(): string {
-  const detectors = itemsOf('detectors');
-  return page('Detectors', [
+export function renderDetectorsPage(): string {
+  const detectors = getCatalogueItems('detectors');
+  return renderReferencePage('Detectors', [
     'The built-in failure detectors, with their formulas, parameters and sources.',
     'Select a detector with `-d phi`, and set its parameters with `-d phi:threshold=10,minStd=5ms`. To add your own, see the [detector guide](../detectors.md).',
     'In the formulas, τ is the time at which the peer is suspected, and T_last is the arrival time of the last heartbeat. η is the heartbeat interval, ℓ is the highest sequence number received, and EA(j) is the expected arrival time of heartbeat j. The *margin parameter* of a detector is the one that you tune to trade detection time against false positives.',
-    contents(detectors.map(({ name }) => name)),
+    renderTableOfContents(detectors.map(({ name }) => name)),
     ...detectors.flatMap(renderDetectorSection),
     '## Parameters of every detector',
-    table(
+    renderMarkdownTable(
       ['parameter', 'description', 'source'],
-      itemsOf('wrappers').map(({ name, description, cite }) => [code(name), description, cite!]),
+      getCatalogueItems('wrappers').map(({ name, description, cite }) => [
+        inlineCode(name),
+        description,
+        cite!,
+      ]),
     ),
   ]);
 }
@@ -46,14 +58,14 @@ function renderDetectorSection(detector: CatalogueItem): string[] {
   const { title, formula, margin } = detector.facts!;
   return [
     `## ${detector.name}`,
-    sentence(detector.description),
-    bullets([
+    descriptionToSentence(detector.description),
+    renderBulletList([
       `Name: ${title}`,
-      ...(formula ? [`Formula: ${code(formula)}`] : []),
+      ...(formula ? [`Formula: ${inlineCode(formula)}`] : []),
       ...(SYMBOLS[detector.name] ? [`Symbols: ${SYMBOLS[detector.name]}`] : []),
-      ...(margin ? [`Margin parameter: ${code(margin)}`] : []),
+      ...(margin ? [`Margin parameter: ${inlineCode(margin)}`] : []),
       `Source: ${detector.cite}`,
     ]),
-    ...parameterTable(detector),
+    ...renderParameterTable(detector),
   ];
 }

@@ -3,12 +3,12 @@ import { join } from 'node:path';
 import type { ESTree } from 'rolldown/utils';
 import { packageRoot } from '../../base/util/host.ts';
 import {
-  type Declared,
-  declarationsOf,
-  docCommentBefore,
-  exportedNames,
+  findDeclarations,
+  listExportedNames,
+  type ModuleDeclaration,
   type ParsedModule,
   parseModule,
+  readDocCommentBefore,
 } from './declarations.ts';
 
 export interface PublicExport {
@@ -37,24 +37,24 @@ const KINDS: Readonly<Record<string, string>> = {
   VariableDeclaration: 'constant',
 };
 
-export function publicExports(): PublicExport[] {
+export function listPublicExports(): PublicExport[] {
   const index = parseModule(join(packageRoot(), 'harness', 'index.ts'));
-  const exported = exportedNames(index);
+  const exported = listExportedNames(index);
   return exported.map((name) => {
-    const declarations = declarationsOf(index, name);
+    const declarations = findDeclarations(index, name);
     // Callers see the overloads of a function, but not its implementation, which is declared last.
     const visible = declarations.length > 1 ? declarations.slice(0, -1) : declarations;
     return {
       name,
       kind: KINDS[declarations[0]!.node.type]!,
       signatures: visible.flatMap(extractSignature),
-      docComments: visible.map(({ module, start }) => docCommentBefore(module, start)),
+      docComments: visible.map(({ module, start }) => readDocCommentBefore(module, start)),
       fields: listFields(declarations[0]!, exported),
     };
   });
 }
 
-function extractSignature({ module, node }: Declared): string[] {
+function extractSignature({ module, node }: ModuleDeclaration): string[] {
   const source = (end: number): string[] => [
     module.text
       .slice(node.start, end)
@@ -74,11 +74,11 @@ function extractSignature({ module, node }: Declared): string[] {
  * Returns the public members of an interface or class. An unexported interface has no section of its own, so
  * its members are listed under the interface that extends it or the function that takes it.
  */
-function listFields({ module, node }: Declared, exported: readonly string[]): ExportField[] {
+function listFields({ module, node }: ModuleDeclaration, exported: readonly string[]): ExportField[] {
   const listUnexportedFields = (names: readonly string[]): ExportField[] =>
     names
       .filter((name) => !exported.includes(name))
-      .flatMap((name) => declarationsOf(module, name))
+      .flatMap((name) => findDeclarations(module, name))
       .flatMap((declared) => listFields(declared, exported));
   if (node.type === 'FunctionDeclaration')
     return listUnexportedFields(listTypeNames(firstParameterType(node)));
@@ -105,7 +105,7 @@ function describeField(
   module: ParsedModule,
   member: ESTree.ClassElement | ESTree.TSSignature,
 ): ExportField[] {
-  const docComment = docCommentBefore(module, member.start);
+  const docComment = readDocCommentBefore(module, member.start);
   if (member.type === 'TSCallSignatureDeclaration')
     return [{ name: '()', type: extractTypeText(module, member.start, member.end), docComment }];
   if (!('key' in member) || member.key.type !== 'Identifier') return [];

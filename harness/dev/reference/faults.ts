@@ -1,7 +1,13 @@
 /** Generates docs/reference/faults.md. */
 import type { CatalogueItem } from '../../app/cli/catalogue.ts';
-import { itemsOf } from './items.ts';
-import { bullets, contents, page, parameterTable, sentence } from './markdown.ts';
+import { getCatalogueItems } from './items.ts';
+import {
+  descriptionToSentence,
+  renderBulletList,
+  renderParameterTable,
+  renderReferencePage,
+  renderTableOfContents,
+} from './markdown.ts';
 
 const TARGETS: Readonly<Record<string, string>> = {
   '`node`': 'the nodes that the `node` key names',
@@ -9,13 +15,13 @@ const TARGETS: Readonly<Record<string, string>> = {
     'the links from the nodes in `from` to the nodes in `to`; `ways` selects one direction or both',
 };
 
-export function faultsPage(): string {
-  const faults = itemsOf('faults');
-  return page('Faults', [
+export function renderFaultsPage(): string {
+  const faults = getCatalogueItems('faults');
+  return renderReferencePage('Faults', [
     'The built-in faults that a scenario can inject, with their parameters.',
     'Every fault also takes the [timing keys](scenario-keys.md#fault-entries) `at`, `for`, `every` and `times`. `flatline explain <fault>` prints an example. To add your own, see the [scenario guide](../scenarios.md#write-a-fault).',
     'A link that delivers nothing counts as partitioned, whichever fault is the cause. For example, `loss` at 100% is scored like `partition`.',
-    contents(faults.map(({ name }) => name)),
+    renderTableOfContents(faults.map(({ name }) => name)),
     ...faults.flatMap(renderFaultSection),
   ]);
 }
@@ -24,8 +30,8 @@ function renderFaultSection(fault: CatalogueItem): string[] {
   const { affects, truth } = fault.facts!;
   return [
     `## ${fault.name}`,
-    sentence(fault.description),
-    bullets([`Target: ${TARGETS[affects!] ?? affects}`, `Scoring: ${truth}`]),
-    ...parameterTable(fault),
+    descriptionToSentence(fault.description),
+    renderBulletList([`Target: ${TARGETS[affects!] ?? affects}`, `Scoring: ${truth}`]),
+    ...renderParameterTable(fault),
   ];
 }

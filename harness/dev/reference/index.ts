@@ -1,31 +1,31 @@
 /** Collects the generated files. `npm run docs` writes them, and a test fails if they are out of date. */
 import { scenarioJsonSchema } from '../../run/scenario/json-schema.ts';
-import { evidencePage } from '../evidence.ts';
-import { pageWithTables } from '../failovers/page.ts';
-import { apiPage } from './api.ts';
-import { cliPage } from './cli.ts';
-import { configurationPage } from './configuration.ts';
-import { detectorsPage } from './detectors.ts';
-import { errorsPage } from './errors.ts';
-import { faultsPage } from './faults.ts';
-import { metricsPage } from './metrics.ts';
-import { overviewPage } from './overview.ts';
-import { protocolsPage } from './protocols.ts';
-import { reportersPage } from './reporters.ts';
-import { scenarioKeysPage } from './scenario-keys.ts';
-import { scenariosPage } from './scenarios.ts';
-import { systemsPage } from './systems.ts';
-import { thresholdsPage } from './thresholds.ts';
-import { traceFormatsPage } from './trace-formats.ts';
+import { renderEvidencePage } from '../evidence.ts';
+import { renderFailoversPage } from '../failovers/page.ts';
+import { renderApiPage } from './api.ts';
+import { renderCliPage } from './cli.ts';
+import { renderConfigFilePage } from './configuration.ts';
+import { renderDetectorsPage } from './detectors.ts';
+import { renderErrorCodesPage } from './errors.ts';
+import { renderFaultsPage } from './faults.ts';
+import { renderMetricsPage } from './metrics.ts';
+import { renderReferenceIndexPage } from './overview.ts';
+import { renderProtocolsPage } from './protocols.ts';
+import { renderReportersPage } from './reporters.ts';
+import { renderScenarioKeysPage } from './scenario-keys.ts';
+import { renderScenariosPage } from './scenarios.ts';
+import { renderSystemsPage } from './systems.ts';
+import { renderThresholdsPage } from './thresholds.ts';
+import { renderTraceFormatsPage } from './trace-formats.ts';
 
 /** Returns the content of every generated file, keyed by its path from the repository root. */
-export async function referenceFiles(): Promise<Record<string, string>> {
+export async function generateReferenceFiles(): Promise<Record<string, string>> {
   const pages = await renderReferencePages();
   return {
-    'docs/reference.md': overviewPage(pages),
+    'docs/reference.md': renderReferenceIndexPage(pages),
     ...Object.fromEntries(Object.entries(pages).map(([name, text]) => [`docs/reference/${name}`, text])),
-    'docs/failovers.md': pageWithTables(),
-    'docs/evidence.md': evidencePage(),
+    'docs/failovers.md': renderFailoversPage(),
+    'docs/evidence.md': renderEvidencePage(),
     'scenarios/schema.json': `${JSON.stringify(scenarioJsonSchema(), null, 2)}\n`,
   };
 }
@@ -33,19 +33,19 @@ export async function referenceFiles(): Promise<Record<string, string>> {
 /** Renders the pages of docs/reference/, keyed by file name, in the order in which the index lists them. */
 async function renderReferencePages(): Promise<Record<string, string>> {
   return {
-    'cli.md': await cliPage(),
-    'scenario-keys.md': scenarioKeysPage(),
-    'api.md': apiPage(),
-    'configuration.md': configurationPage(),
-    'detectors.md': detectorsPage(),
-    'systems.md': systemsPage(),
-    'faults.md': faultsPage(),
-    'protocols.md': protocolsPage(),
-    'scenarios.md': scenariosPage(),
-    'metrics.md': metricsPage(),
-    'thresholds.md': thresholdsPage(),
-    'reporters.md': reportersPage(),
-    'trace-formats.md': traceFormatsPage(),
-    'errors.md': errorsPage(),
+    'cli.md': await renderCliPage(),
+    'scenario-keys.md': renderScenarioKeysPage(),
+    'api.md': renderApiPage(),
+    'configuration.md': renderConfigFilePage(),
+    'detectors.md': renderDetectorsPage(),
+    'systems.md': renderSystemsPage(),
+    'faults.md': renderFaultsPage(),
+    'protocols.md': renderProtocolsPage(),
+    'scenarios.md': renderScenariosPage(),
+    'metrics.md': renderMetricsPage(),
+    'thresholds.md': renderThresholdsPage(),
+    'reporters.md': renderReportersPage(),
+    'trace-formats.md': renderTraceFormatsPage(),
+    'errors.md': renderErrorCodesPage(),
   };
 }

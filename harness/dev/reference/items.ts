@@ -7,6 +7,6 @@ const kinds = await buildCatalogue();
  * Returns the built-in items of one kind.
  * @param kind as in `flatline list <kind>`
  */
-export function itemsOf(kind: string): readonly CatalogueItem[] {
+export function getCatalogueItems(kind: string): readonly CatalogueItem[] {
   return kinds.find(({ name }) => name === kind)!.items;
 }

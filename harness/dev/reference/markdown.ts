@@ -2,38 +2,38 @@
 import type { CatalogueItem } from '../../app/cli/catalogue.ts';
 
 /** The last line of every generated page. The index uses it to tell generated pages from hand-written ones. */
-export const GENERATED_NOTE = '*`npm run docs` generates this page from the code. Do not edit it.*';
+export const GENERATED_PAGE_FOOTER = '*`npm run docs` generates this page from the code. Do not edit it.*';
 
 /**
  * Joins a title and Markdown blocks into a page. The reference index shows the title and the first sentence.
  */
-export function page(title: string, blocks: readonly string[]): string {
-  return `${[`# ${title}`, ...blocks, GENERATED_NOTE].join('\n\n')}\n`;
+export function renderReferencePage(title: string, blocks: readonly string[]): string {
+  return `${[`# ${title}`, ...blocks, GENERATED_PAGE_FOOTER].join('\n\n')}\n`;
 }
 
-export function code(text: string): string {
+export function inlineCode(text: string): string {
   return text.includes('`') ? `\`\` ${text} \`\`` : `\`${text}\``;
 }
 
-export function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
+export function renderMarkdownTable(head: readonly string[], rows: readonly (readonly string[])[]): string {
   const line = (cells: readonly string[]): string =>
     `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`;
   return [line(head), line(head.map(() => '---')), ...rows.map(line)].join('\n');
 }
 
-export function bullets(lines: readonly string[]): string {
+export function renderBulletList(lines: readonly string[]): string {
   return lines.map((line) => `- ${line}`).join('\n');
 }
 
-export function descriptionTable(kind: string, items: readonly CatalogueItem[]): string {
-  return table(
+export function renderDescriptionTable(kind: string, items: readonly CatalogueItem[]): string {
+  return renderMarkdownTable(
     [kind, 'description'],
-    items.map(({ name, description }) => [code(name), description]),
+    items.map(({ name, description }) => [inlineCode(name), description]),
   );
 }
 
 /** Returns the anchor that GitHub derives from a heading. */
-export function anchorOf(heading: string): string {
+export function toHeadingAnchor(heading: string): string {
   return heading
     .toLowerCase()
     .replace(/[^\p{L}\p{N} _-]/gu, '')
@@ -41,26 +41,26 @@ export function anchorOf(heading: string): string {
 }
 
 /** Renders a one-line table of contents that links to headings on the same page. */
-export function contents(headings: readonly string[]): string {
-  return headings.map((heading) => `[${code(heading)}](#${anchorOf(heading)})`).join(' · ');
+export function renderTableOfContents(headings: readonly string[]): string {
+  return headings.map((heading) => `[${inlineCode(heading)}](#${toHeadingAnchor(heading)})`).join(' · ');
 }
 
 /** Turns a catalogue description into a sentence. */
-export function sentence(description: string): string {
+export function descriptionToSentence(description: string): string {
   return `${description[0]!.toUpperCase()}${description.slice(1).replace(/\.$/, '')}.`;
 }
 
 /** Renders an item's parameters as a list with one table, or an empty list if the item has no parameters. */
-export function parameterTable({ params = [] }: CatalogueItem): string[] {
+export function renderParameterTable({ params = [] }: CatalogueItem): string[] {
   const rows = params.map(({ name, default: value, effect }) => [
-    code(name),
-    value === 'required' || value === '' ? value : code(value),
+    inlineCode(name),
+    value === 'required' || value === '' ? value : inlineCode(value),
     effect,
   ]);
-  return rows.length > 0 ? [table(['parameter', 'default', 'description'], rows)] : [];
+  return rows.length > 0 ? [renderMarkdownTable(['parameter', 'default', 'description'], rows)] : [];
 }
 
 /** Escapes what Markdown would read as HTML or emphasis, except in code spans. */
-export function prose(text: string): string {
+export function escapeMarkdownProse(text: string): string {
   return text.replace(/`[^`]*`|[<*]/g, (match) => (match.length === 1 ? `\\${match}` : match));
 }

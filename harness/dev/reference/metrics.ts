@@ -1,15 +1,15 @@
 /** Generates docs/reference/metrics.md. */
-import { itemsOf } from './items.ts';
-import { code, page, table } from './markdown.ts';
+import { getCatalogueItems } from './items.ts';
+import { inlineCode, renderMarkdownTable, renderReferencePage } from './markdown.ts';
 
-export function metricsPage(): string {
-  return page('Metrics', [
+export function renderMetricsPage(): string {
+  return renderReferencePage('Metrics', [
     'Every metric that a run reports, with its unit and definition.',
     'To fail a run on a metric, set a [threshold](thresholds.md). The [results guide](../results.md) explains how to read the values.',
-    table(
+    renderMarkdownTable(
       ['metric', 'unit', 'better', 'measured per', 'description'],
-      itemsOf('metrics').map(({ name, description, facts }) => [
-        code(name),
+      getCatalogueItems('metrics').map(({ name, description, facts }) => [
+        inlineCode(name),
         facts!['unit']!,
         facts!['better']!,
         facts!['scope']!,

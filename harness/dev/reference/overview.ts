@@ -2,15 +2,15 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageRoot } from '../../base/util/host.ts';
-import { GENERATED_NOTE, page, table } from './markdown.ts';
+import { GENERATED_PAGE_FOOTER, renderMarkdownTable, renderReferencePage } from './markdown.ts';
 
 /**
  * Renders the index of all reference pages.
  * @param generated the text of each generated page, by file name
  */
-export function overviewPage(generated: Readonly<Record<string, string>>): string {
+export function renderReferenceIndexPage(generated: Readonly<Record<string, string>>): string {
   const handWritten = readHandWrittenPages();
-  return page('Reference', [
+  return renderReferencePage('Reference', [
     'Look up commands, keys, exports and everything that is built in.',
     renderPageTable(Object.entries(generated)),
     ...(handWritten.length > 0 ? ['## Rules and edge cases', renderPageTable(handWritten)] : []),
@@ -23,11 +23,11 @@ function readHandWrittenPages(): [name: string, text: string][] {
     .filter((name) => name.endsWith('.md'))
     .toSorted()
     .map((name): [string, string] => [name, readFileSync(join(directory, name), 'utf8')])
-    .filter(([, text]) => !text.includes(GENERATED_NOTE));
+    .filter(([, text]) => !text.includes(GENERATED_PAGE_FOOTER));
 }
 
 function renderPageTable(pages: readonly (readonly [name: string, text: string])[]): string {
-  return table(
+  return renderMarkdownTable(
     ['page', 'content'],
     pages.map(([name, text]) => {
       const [heading = '', lead = ''] = text.split(/\n{2,}/);

@@ -3,9 +3,9 @@ import { expect, test } from 'vitest';
 import * as api from '../../index.ts';
 import { scenarioSchema } from '../../run/scenario/schema.ts';
 import { flatline } from '../testing/cli.ts';
-import { guideText } from '../testing/guides.ts';
-import { splitDefault } from './defaults.ts';
-import { publicExports } from './exports.ts';
+import { readGuideText } from '../testing/guides.ts';
+import { splitDefaultFromDescription } from './defaults.ts';
+import { listPublicExports } from './exports.ts';
 
 /** The cells of all table rows that start with a name in a code span. */
 function rowsOf(markdown: string): string[][] {
@@ -33,7 +33,7 @@ async function flagsInHelp(words: readonly string[]): Promise<[command: string, 
 }
 
 test('cli.md lists every command and flag of the help', async () => {
-  const page = guideText('docs/reference/cli.md');
+  const page = readGuideText('docs/reference/cli.md');
   const commands = await flagsInHelp([]);
   expect(commands.map(([name]) => name)).toEqual(page.match(/(?<=^## ).*/gm));
   for (const [name, flags] of commands) {
@@ -43,13 +43,13 @@ test('cli.md lists every command and flag of the help', async () => {
 });
 
 test('cli.md describes every command, argument and flag', () => {
-  const rows = rowsOf(guideText('docs/reference/cli.md'));
+  const rows = rowsOf(readGuideText('docs/reference/cli.md'));
   expect(rows.length).toBeGreaterThan(150);
   expect(rows.filter(([, description]) => !description)).toEqual([]);
 });
 
 test('scenario-keys.md lists and describes every key, including nested keys', () => {
-  const rows = rowsOf(guideText('docs/reference/scenario-keys.md'));
+  const rows = rowsOf(readGuideText('docs/reference/scenario-keys.md'));
   const keys = rows.map(([key]) => /`(.*?)`/.exec(key!)![1]);
   const nested = ['heartbeat.interval', 'topology.nodes', 'phases[].expect[].trusted.by', 'every.mean'];
   expect(keys).toEqual(expect.arrayContaining([...Object.keys(scenarioSchema.in.shape), ...nested]));
@@ -57,15 +57,15 @@ test('scenario-keys.md lists and describes every key, including nested keys', ()
 });
 
 test('api.md has a section for every exported value and type', () => {
-  const sections = guideText('docs/reference/api.md').match(/(?<=^### \w+ )\w+$/gm)!;
-  const types = guideText('harness/index.ts')
+  const sections = readGuideText('docs/reference/api.md').match(/(?<=^### \w+ )\w+$/gm)!;
+  const types = readGuideText('harness/index.ts')
     .match(/^export (type )?\{[^}]*\}/gm)!
     .flatMap((statement) => statement.match(/\b[A-Z]\w+/g) ?? []);
   expect(new Set(sections)).toEqual(new Set([...Object.keys(api), ...types]));
 });
 
 test('every export and every field of an export has a doc comment', () => {
-  const undocumented = publicExports().flatMap(({ name, docComments, fields }) => [
+  const undocumented = listPublicExports().flatMap(({ name, docComments, fields }) => [
     ...(docComments.includes('') ? [name] : []),
     ...fields.filter(({ docComment }) => docComment === '').map((field) => `${name}.${field.name}`),
   ]);
@@ -73,7 +73,7 @@ test('every export and every field of an export has a doc comment', () => {
 });
 
 test('a default moves from the description to its own column', () => {
-  expect(splitDefault('Limit (default: p(99) of a run). Optional.')).toEqual({
+  expect(splitDefaultFromDescription('Limit (default: p(99) of a run). Optional.')).toEqual({
     text: 'Limit. Optional.',
     byDefault: 'p(99) of a run',
   });

@@ -2,14 +2,21 @@
 import * as z from 'zod';
 import { faultTargetSchemas, faultTimingSchemas } from '../../catalogue/faults/entry.ts';
 import { scenarioJsonSchema } from '../../run/scenario/json-schema.ts';
-import { splitDefault } from './defaults.ts';
-import { anchorOf, bullets, code, page, prose, table } from './markdown.ts';
-import { type JsonSchema, nestedKeys, type SchemaKey, typeOf } from './schema-keys.ts';
+import { splitDefaultFromDescription } from './defaults.ts';
+import {
+  escapeMarkdownProse,
+  inlineCode,
+  renderBulletList,
+  renderMarkdownTable,
+  renderReferencePage,
+  toHeadingAnchor,
+} from './markdown.ts';
+import { describeSchemaType, type JsonSchema, listSchemaKeys, type SchemaKey } from './schema-keys.ts';
 
 const ALLOWANCE_SECTION = [
   '## Allowance',
   'The allowance is the time that a detector, protocol or system has to trust a live peer again after the warm-up, a restart, a pause or a healed partition. A suspicion that lasts longer is a [persistent false positive](../results.md#persistent-suspicions), even during `rewarm`, the period after a restart in which other false positives are not counted.',
-  table(
+  renderMarkdownTable(
     ['under test', 'the allowance starts', 'default length'],
     [
       [
@@ -29,7 +36,7 @@ const ALLOWANCE_SECTION = [
       ],
     ],
   ),
-  bullets([
+  renderBulletList([
     'For protocols and real systems, the allowance is extended by 20 times the longest link delay.',
     'If a detector gets its heartbeats from a protocol such as gossip, each has its own allowance. The peer must be trusted again before the first of the two ends. The detector’s allowance alone is not enough: it starts at the first heartbeat, which a broken protocol may never deliver.',
     'The scenario key `truth.allowance` sets the length of the allowance for every configuration in the scenario.',
@@ -37,14 +44,14 @@ const ALLOWANCE_SECTION = [
   ]),
 ];
 
-export function scenarioKeysPage(): string {
-  const keys = nestedKeys(scenarioJsonSchema() as JsonSchema);
+export function renderScenarioKeysPage(): string {
+  const keys = listSchemaKeys(scenarioJsonSchema() as JsonSchema);
   const topLevel = keys.filter(({ parent }) => parent === undefined);
   const sections = Map.groupBy(
     keys.filter(({ parent }) => parent !== undefined),
     ({ parent }) => parent!,
   );
-  return page('Scenario keys', [
+  return renderReferencePage('Scenario keys', [
     'Every key of a scenario file, with its type and default.',
     'A scenario needs either `duration` or `phases`. All other top-level keys are optional. The [scenario guide](../scenarios.md) shows examples, and `flatline validate --schema` prints the JSON Schema.',
     'A *duration* has a unit, such as `500ms`, `2s` or `10m`. A *distribution* is a duration or a model such as `lognormal:median=80ms,sigma=0.4`. In the name of a key, `[]` stands for an entry of a list.',
@@ -52,7 +59,7 @@ export function scenarioKeysPage(): string {
     ...[...sections].flatMap(([parent, children]) => [`## ${parent}`, renderKeyTable(children)]),
     '## Fault entries',
     'An entry of `faults` or `background` has the keys below, plus the [parameters of its fault](faults.md). A fault targets either nodes (`node`) or links (`from`, `to` and `ways`).',
-    renderKeyTable(nestedKeys(faultEntrySchema())),
+    renderKeyTable(listSchemaKeys(faultEntrySchema())),
     'The same seed injects the same faults at the same times, as long as the scenario and its phases keep their names.',
     ...ALLOWANCE_SECTION,
   ]);
@@ -73,20 +80,20 @@ function faultEntrySchema(): JsonSchema {
  * @param withSection the keys whose nested keys have a section of their own, which the table links to
  */
 function renderKeyTable(keys: readonly SchemaKey[], withSection: ReadonlySet<string> = new Set()): string {
-  return table(
+  return renderMarkdownTable(
     ['key', 'type', 'default', 'description'],
     keys.map(({ path, schema, isRequired }) => {
-      const { text, byDefault } = splitDefault(schema.description ?? '');
+      const { text, byDefault } = splitDefaultFromDescription(schema.description ?? '');
       return [
-        withSection.has(path) ? `[${code(path)}](#${anchorOf(path)})` : code(path),
-        typeOf(schema),
-        isRequired ? 'required' : prose(byDefault ?? formatDeclaredDefault(schema)),
-        prose(text),
+        withSection.has(path) ? `[${inlineCode(path)}](#${toHeadingAnchor(path)})` : inlineCode(path),
+        describeSchemaType(schema),
+        isRequired ? 'required' : escapeMarkdownProse(byDefault ?? formatDeclaredDefault(schema)),
+        escapeMarkdownProse(text),
       ];
     }),
   );
 }
 
 function formatDeclaredDefault({ default: value }: JsonSchema): string {
-  return value === undefined || typeof value === 'object' ? '' : code(String(value));
+  return value === undefined || typeof value === 'object' ? '' : inlineCode(String(value));
 }

@@ -1,14 +1,14 @@
 /** Generates docs/reference/scenarios.md. */
-import { itemsOf } from './items.ts';
-import { descriptionTable, page } from './markdown.ts';
+import { getCatalogueItems } from './items.ts';
+import { renderDescriptionTable, renderReferencePage } from './markdown.ts';
 
-export function scenariosPage(): string {
-  return page('Scenarios and suites', [
+export function renderScenariosPage(): string {
+  return renderReferencePage('Scenarios and suites', [
     'The built-in scenarios, and the suites that group them.',
     'Run a scenario with `flatline run <name>`, and a suite with `flatline run --suite <name>`. To write your own, see the [scenario guide](../scenarios.md) and the [scenario keys](scenario-keys.md).',
     '## Scenarios',
-    descriptionTable('scenario', itemsOf('scenarios')),
+    renderDescriptionTable('scenario', getCatalogueItems('scenarios')),
     '## Suites',
-    descriptionTable('suite', itemsOf('suites')),
+    renderDescriptionTable('suite', getCatalogueItems('suites')),
   ]);
 }

@@ -1,5 +1,5 @@
 /** Lists the keys of a JSON Schema, and names their types. */
-import { code } from './markdown.ts';
+import { inlineCode } from './markdown.ts';
 
 export interface JsonSchema {
   readonly type?: string;
@@ -29,7 +29,7 @@ export interface SchemaKey {
 }
 
 /** Lists all keys of a schema, depth first. A key that occurs in several alternatives is listed once. */
-export function nestedKeys(root: JsonSchema): SchemaKey[] {
+export function listSchemaKeys(root: JsonSchema): SchemaKey[] {
   const byPath = Map.groupBy(collectKeys(root, '', undefined), ({ path }) => path);
   return [...byPath.values()].map((variants) => {
     const first = variants[0]!;
@@ -63,7 +63,7 @@ function flattenAlternatives(schema: JsonSchema): readonly JsonSchema[] {
   return (schema.anyOf ?? schema.oneOf)?.flatMap(flattenAlternatives) ?? [schema];
 }
 
-export function typeOf(schema: JsonSchema): string {
+export function describeSchemaType(schema: JsonSchema): string {
   const variants = flattenAlternatives(schema);
   const acceptsAnyString = variants.some((variant) => describeSingleType(variant) === 'string');
   // An enum next to `string` only serves editor completion, so the type leaves it out.
@@ -79,10 +79,10 @@ const TYPE_BY_UNIT: Readonly<Record<string, string>> = {
 
 function describeSingleType(schema: JsonSchema): string {
   if (schema.$ref) return '[fault entries](#fault-entries)';
-  if (schema.const) return code(schema.const);
-  if (schema.enum) return schema.enum.map(code).join(' or ');
+  if (schema.const) return inlineCode(schema.const);
+  if (schema.enum) return schema.enum.map(inlineCode).join(' or ');
   if (schema.unit) return TYPE_BY_UNIT[schema.unit] ?? schema.unit;
-  if (schema.items) return schema.items.$ref ? `list of ${typeOf(schema.items)}` : 'list';
+  if (schema.items) return schema.items.$ref ? `list of ${describeSchemaType(schema.items)}` : 'list';
   if (schema.type === 'integer') return describeIntegerType(schema);
   return schema.type === 'object' ? 'map' : (schema.type ?? 'any');
 }

@@ -1,19 +1,19 @@
 /** Generates docs/reference/systems.md. */
 import type { CatalogueItem } from '../../app/cli/catalogue.ts';
-import { itemsOf } from './items.ts';
-import { bullets, code, page, table } from './markdown.ts';
+import { getCatalogueItems } from './items.ts';
+import { inlineCode, renderBulletList, renderMarkdownTable, renderReferencePage } from './markdown.ts';
 
-export function systemsPage(): string {
-  const systems = itemsOf('systems');
-  return page('Systems', [
+export function renderSystemsPage(): string {
+  const systems = getCatalogueItems('systems');
+  return renderReferencePage('Systems', [
     'The built-in models of systems that rely on heartbeats, with their default timing and their sources.',
     'Use `system:<name>` wherever you can name a detector. `flatline explain system:<name>` lists the settings of a system. The [systems guide](../systems.md) shows how to run a real system.',
-    bullets([
+    renderBulletList([
       'If a scenario sends heartbeats 20 times as often as the real system, flatline makes the durations in the model, such as its timeout, 20 times shorter. Other ratios scale likewise. Set `scale=1` to keep the original durations.',
       '*Tolerates* is the longest time that a peer can be silent before it is suspected. It assumes that all earlier heartbeats were on time.',
       '*Program* is what `flatline run --system` starts. If the program is missing, flatline installs the listed version.',
     ]),
-    table(
+    renderMarkdownTable(
       [
         'name',
         'system',
@@ -30,18 +30,18 @@ export function systemsPage(): string {
     ),
     '## Log lines',
     '`flatline tune <log> --system <name>` counts the log lines below as suspicions. It also recognizes the lines that report that a peer is back.',
-    table(['system', 'line'], renderLogLineRows(systems)),
+    renderMarkdownTable(['system', 'line'], renderLogLineRows(systems)),
   ]);
 }
 
 function renderSystemRow({ name, cite, facts }: CatalogueItem): string[] {
   const { title, heartbeat, tolerates, file, starts = '', protocol, verified, note = '' } = facts!;
   return [
-    code(name),
+    inlineCode(name),
     title!,
     heartbeat!,
     tolerates!,
-    file ? code(file) : '',
+    file ? inlineCode(file) : '',
     starts,
     protocol!,
     verified!,
@@ -56,7 +56,7 @@ function renderSystemRow({ name, cite, facts }: CatalogueItem): string[] {
 function renderLogLineRows(systems: readonly CatalogueItem[]): string[][] {
   const logged = systems.filter(({ facts }) => facts!['log']);
   return [...Map.groupBy(logged, ({ facts }) => facts!['log']!)].map(([line, variants]) => [
-    variants.map(({ name }) => code(name)).join(', '),
-    code(line),
+    variants.map(({ name }) => inlineCode(name)).join(', '),
+    inlineCode(line),
   ]);
 }

@@ -1,9 +1,9 @@
 /** Generates docs/reference/thresholds.md. */
-import { itemsOf } from './items.ts';
-import { code, page, table } from './markdown.ts';
+import { getCatalogueItems } from './items.ts';
+import { inlineCode, renderMarkdownTable, renderReferencePage } from './markdown.ts';
 
-export function thresholdsPage(): string {
-  return page('Thresholds and targets', [
+export function renderThresholdsPage(): string {
+  return renderReferencePage('Thresholds and targets', [
     'The metrics that you can limit with a threshold in a run, or with a target in `flatline tune`.',
     '## Thresholds',
     'Set thresholds in a scenario or in `flatline.config.ts`, as `"metric{tag:value}": [p(99)|avg] <op> <value> [@confidence]`. The parts in braces and square brackets are optional. For example, `"detection_time{phase:calm}": p(99) < 1s @90%` requires, with 90% confidence, that 99% of the crashes in the phase `calm` are detected within 1 s. A tag restricts the threshold to one `detector` or `phase`. False-positive metrics also take the tag `cause`: `cause:clean` counts only false positives without a pause or a partition. See the [CI guide](../ci.md) for examples.',
@@ -15,10 +15,10 @@ export function thresholdsPage(): string {
 }
 
 function renderLimitTable(kind: 'thresholds' | 'targets'): string {
-  return table(
+  return renderMarkdownTable(
     ['metric', 'unit', 'aggregates', 'description'],
-    itemsOf(kind).map(({ name, description, facts }) => [
-      code(name),
+    getCatalogueItems(kind).map(({ name, description, facts }) => [
+      inlineCode(name),
       facts!['unit']!,
       facts!['of']!,
       description,

@@ -1,11 +1,11 @@
 /** Plays the experiments of chapters 2 to 4. */
 import { expect, test } from 'vitest';
-import { inChromium } from '../testing/browser.ts';
+import { describeInChromium } from '../testing/browser.ts';
 import { buildSiteForTests } from './built.ts';
 
 const site = await buildSiteForTests();
 
-inChromium((_, visit) => {
+describeInChromium((_, visit) => {
   test.each([
     ['2-failure-detection', 'cost'],
     ['3-build-it', 'memory'],

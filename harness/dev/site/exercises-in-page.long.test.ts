@@ -6,8 +6,8 @@ import { execa } from 'execa';
 import type { Locator } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { packageRoot } from '../../base/util/host.ts';
-import { inChromium } from '../testing/browser.ts';
-import { temporaryFolder } from '../testing/projects.ts';
+import { describeInChromium } from '../testing/browser.ts';
+import { createTestFolder } from '../testing/projects.ts';
 import { buildSiteForTests } from './built.ts';
 
 const site = await buildSiteForTests();
@@ -24,7 +24,7 @@ async function run(exercise: Locator, answer: string): Promise<string> {
 
 /** Saves the files of "Run it in a terminal", and runs its command. */
 async function atHome(exercise: Locator): Promise<{ exitCode: number | undefined; said: string }> {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   for (const file of await exercise.locator('.file:has(b)').all())
     writeFileSync(
       join(cwd, (await file.locator('b').textContent())!),
@@ -43,7 +43,7 @@ async function atHome(exercise: Locator): Promise<{ exitCode: number | undefined
 const detector = (body: string): string =>
   `import { defineDetector } from 'flatline';\nexport default defineDetector({ create: () => ({\nheartbeat(at, seq) {\n${body}\n} }) });`;
 
-inChromium((_, visit) => {
+describeInChromium((_, visit) => {
   test.each([
     ['2-failure-detection', 0],
     ['2-failure-detection', 1],

@@ -7,14 +7,14 @@ import { median } from '../../base/stats/arrays.ts';
 import { packageRoot } from '../../base/util/host.ts';
 import { readTrace } from '../../trace/read.ts';
 import { listObservations } from '../../trace/trace.ts';
-import { temporaryFolder } from '../testing/projects.ts';
+import { createTestFolder } from '../testing/projects.ts';
 
 const folder = join(packageRoot(), 'docs/learn');
 const chapters = readdirSync(folder).filter((name) => /^\d-.*\.md$/.test(name));
 
 /** A scratch project in which `npx flatline` runs the source code. */
 function project(): string {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   mkdirSync(join(cwd, 'node_modules'));
   symlinkSync(packageRoot(), join(cwd, 'node_modules', 'flatline'));
   const bin = join(packageRoot(), 'harness/app/cli/bin.ts');

@@ -10,7 +10,7 @@ import {
   scoreHourlyFalsePositives,
   simulateLossyLinkAtInterval,
 } from '../../../docs/learn/lab/5-frequency.ts';
-import { inChromium } from '../testing/browser.ts';
+import { describeInChromium } from '../testing/browser.ts';
 import { buildSiteForTests } from './built.ts';
 
 const site = await buildSiteForTests();
@@ -35,7 +35,7 @@ const scrollTo = (page: Page, selector: string) =>
     new IntersectionObserver((entries) => entries.at(-1).isIntersecting && seen()).observe(element);
   })`);
 
-inChromium((_, visit) => {
+describeInChromium((_, visit) => {
   async function experiment(chapter: string, id: string, motion: 'reduced' | 'by the clock') {
     const { page, problems } = await visit(site, `learn/${chapter}.html`);
     if (motion === 'reduced') await page.emulateMedia({ reducedMotion: 'reduce' });

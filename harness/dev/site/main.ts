@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync
 import { dirname, join } from 'node:path';
 import { publishedStandings } from '../../../docs/learn/lab/standings.ts';
 import { packageRoot } from '../../base/util/host.ts';
-import { csvOf, jsonOf } from '../standings/text.ts';
+import { formatStandingsCsv, formatStandingsJson } from '../standings/text.ts';
 import { bundleSite } from './bundle.ts';
 import { findBrokenSiteLinks } from './links.ts';
 import { type BuiltSitePage, buildSitePages } from './pages.ts';
@@ -21,8 +21,8 @@ const dataFiles = readdirSync(docs).filter((name) => name.endsWith('.svg') || na
 
 const pages: BuiltSitePage[] = await buildSitePages();
 const downloads: Record<string, string> = {
-  'standings.json': jsonOf(publishedStandings),
-  'standings.csv': csvOf(publishedStandings),
+  'standings.json': formatStandingsJson(publishedStandings),
+  'standings.csv': formatStandingsCsv(publishedStandings),
   ...Object.fromEntries(dataFiles.map((name) => [`guides/${name}`, readFileSync(join(docs, name), 'utf8')])),
 };
 const broken = findBrokenSiteLinks(pages, Object.keys(downloads));

@@ -13,8 +13,8 @@ import {
 } from '../../../docs/learn/lab/playground.ts';
 import type { Result } from '../../base/result.ts';
 import { flatline } from '../testing/cli.ts';
-import { argumentsOf } from '../testing/guides.ts';
-import { temporaryFolder } from '../testing/projects.ts';
+import { splitShellArguments } from '../testing/guides.ts';
+import { createTestFolder } from '../testing/projects.ts';
 
 const states: readonly PlaygroundControls[] = [
   DEFAULT_PLAYGROUND_CONTROLS,
@@ -28,10 +28,10 @@ const states: readonly PlaygroundControls[] = [
 test.each(states)(
   'the playground shows what its command finds: $detector $value, loss $loss',
   async (state) => {
-    const cwd = temporaryFolder();
+    const cwd = createTestFolder();
     writeFileSync(join(cwd, 'playground.yaml'), playgroundScenarioToYaml(buildPlaygroundScenario(state)));
     const { stderr } = await flatline(
-      argumentsOf(buildPlaygroundCommand(state).replace('npx flatline ', '')),
+      splitShellArguments(buildPlaygroundCommand(state).replace('npx flatline ', '')),
       { cwd },
     );
     const path = join(cwd, '.flatline/latest/result.json');

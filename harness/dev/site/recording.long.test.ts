@@ -2,11 +2,11 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { flatline } from '../testing/cli.ts';
-import { temporaryFolder } from '../testing/projects.ts';
+import { createTestFolder } from '../testing/projects.ts';
 import { bundleSite } from './bundle.ts';
 
 test('a page reads the recordings of readers, without Node', async () => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   await flatline(
     [
       'trace',

@@ -16,7 +16,7 @@ import {
   PLAYGROUND_TIMELINE_WINDOW,
   simulateFullPlaygroundScenario,
 } from '../../../docs/learn/lab/playground.ts';
-import { inChromium } from '../testing/browser.ts';
+import { describeInChromium } from '../testing/browser.ts';
 import { buildSiteForTests } from './built.ts';
 
 const site = await buildSiteForTests();
@@ -101,7 +101,7 @@ async function withClock(page: Page): Promise<void> {
   await page.locator('#game[data-state] .pulse').first().waitFor({ state: 'attached' });
 }
 
-inChromium((_, visit) => {
+describeInChromium((_, visit) => {
   test('the game is played by keyboard, fits a phone, and its result can be copied', async () => {
     const { page, problems } = await visit(site, 'index.html');
     await page.setViewportSize({ width: 390, height: 664 });

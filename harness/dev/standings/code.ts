@@ -35,7 +35,7 @@ const REPLAY_ENTRY_FILES: readonly string[] = [
   'harness/trace/generate/generate.ts',
 ];
 /** The entry files of the code that simulates scenarios and scores detectors. */
-export const SIMULATION: readonly string[] = ['harness/run/run.ts'];
+export const SIMULATION_ENTRY_FILES: readonly string[] = ['harness/run/run.ts'];
 
 /** Returns the source of the entry files and their imports, except detectors, systems and message helpers. */
 const readEngineSource = (starts: readonly string[]): string => {
@@ -48,7 +48,9 @@ const readEngineSource = (starts: readonly string[]): string => {
  * Returns a function that hashes the engine's source, one detector's source, and `parts`: any other input
  * that the result depends on.
  */
-export function codeHashes(starts = REPLAY_ENTRY_FILES): (detector: string, parts: unknown) => string {
+export function createSourceCodeHasher(
+  starts = REPLAY_ENTRY_FILES,
+): (detector: string, parts: unknown) => string {
   const engineHash = hashJson([readEngineSource(starts)]);
   const detectorHashes = new Map<string, string>();
   const readDetectorSource = (detector: string): string => {

@@ -8,27 +8,27 @@ import { StandingsLeaderboard } from '../../../docs/learn/lab/standings/ranks.ts
 import { packageRoot } from '../../base/util/host.ts';
 import { computeStandings } from './compute.ts';
 import {
-  detectorOf,
-  type MeasuredCandidate,
-  SCHEMA,
-  STEPS,
+  type CandidateNetworkResult,
+  extractDetectorName,
+  FIXED_TIMEOUT_SWEEP_LABEL,
+  STANDINGS_SCHEMA_VERSION,
+  type StandardSuiteResults,
   type Standings,
-  type Suite,
-  SYSTEM,
+  SYSTEM_CANDIDATE_PREFIX,
 } from './data.ts';
-import { expectSame } from './repeat.ts';
-import { measureSuite } from './suite.ts';
-import { csvOf, jsonOf } from './text.ts';
+import { expectPointReproduces } from './repeat.ts';
+import { measureStandardSuite } from './suite.ts';
+import { formatStandingsCsv, formatStandingsJson } from './text.ts';
 
 const text = readFileSync(join(packageRoot(), 'docs/learn/standings.json'), 'utf8');
 const data = JSON.parse(text) as Standings;
 const board = new StandingsLeaderboard(data);
 
 test('the file has every network, sorted, with intervals that contain their values', () => {
-  expect(data.schema).toBe(SCHEMA);
-  expect(jsonOf(data)).toBe(text);
+  expect(data.schema).toBe(STANDINGS_SCHEMA_VERSION);
+  expect(formatStandingsJson(data)).toBe(text);
   expect(board.networks).toHaveLength(6);
-  const candidates = [...board.detectors, STEPS, ...board.systems];
+  const candidates = [...board.detectors, FIXED_TIMEOUT_SWEEP_LABEL, ...board.systems];
   expect(data.results).toHaveLength(6 * candidates.length);
   expect(Object.keys(STANDINGS_DETECTOR_TITLES).filter((name) => !candidates.includes(name))).toEqual([]);
   for (const { points } of data.results)
@@ -37,7 +37,7 @@ test('the file has every network, sorted, with intervals that contain their valu
       expect(low).toBeLessThanOrEqual(perDay);
       expect(perDay).toBeLessThanOrEqual(high ?? Number.POSITIVE_INFINITY);
     }
-  expect(csvOf(data).trim().split('\n')).toHaveLength(
+  expect(formatStandingsCsv(data).trim().split('\n')).toHaveLength(
     1 + data.results.flatMap(({ points }) => points).length,
   );
 });
@@ -46,7 +46,8 @@ test('the file has every network, sorted, with intervals that contain their valu
 test.each(['system:nats', 'system:rabbitmq', 'system:grpc'])(
   'the commands of %s give its numbers',
   async (name) => {
-    for (const network of ['bursts', 'outages']) await expectSame(data, board.result(network, name)!, 0);
+    for (const network of ['bursts', 'outages'])
+      await expectPointReproduces(data, board.result(network, name)!, 0);
   },
 );
 
@@ -58,7 +59,7 @@ test('a finding appears only as long as it holds', () => {
   expect(first).toMatch(/^A fixed timeout is as good as the best/);
   // a plain timeout with ten times as many false alarms
   const worse = data.results.map(
-    (result): MeasuredCandidate =>
+    (result): CandidateNetworkResult =>
       result.candidate === 'fixed'
         ? {
             ...result,
@@ -74,7 +75,7 @@ test('a finding appears only as long as it holds', () => {
 
 test('computes again only what has changed', async () => {
   const asked: string[] = [];
-  const compute = (known: readonly MeasuredCandidate[]): Promise<Standings> =>
+  const compute = (known: readonly CandidateNetworkResult[]): Promise<Standings> =>
     computeStandings({
       date: '2026-01-01',
       flatline: '1.0.0',
@@ -87,11 +88,11 @@ test('computes again only what has changed', async () => {
       save: () => undefined,
     });
   const { results } = await compute([]);
-  expect(results.map(({ candidate }) => candidate)).toEqual(['fixed', `${SYSTEM}nats`]);
+  expect(results.map(({ candidate }) => candidate)).toEqual(['fixed', `${SYSTEM_CANDIDATE_PREFIX}nats`]);
   expect(asked.splice(0)).toEqual(['datacenter: 1 detectors', 'datacenter: 1 systems']);
   expect((await compute(results)).results).toEqual(results);
   expect(asked.splice(0)).toEqual([]);
-  const [fixed, nats] = results as [MeasuredCandidate, MeasuredCandidate];
+  const [fixed, nats] = results as [CandidateNetworkResult, CandidateNetworkResult];
   expect((await compute([{ ...fixed, code: 'older' }, nats])).results).toEqual(results);
   expect(asked).toEqual(['datacenter: 1 detectors']);
 });
@@ -100,12 +101,12 @@ test('the standard suite has each detector at both speeds, and measures again on
   const { scenarios, settings } = data.suite;
   for (const within of [300, 500]) {
     const group = settings.filter((configuration) => configuration.within === within);
-    expect(group.map(({ spec }) => detectorOf(spec)).sort()).toEqual(Object.keys(detectors).sort());
+    expect(group.map(({ spec }) => extractDetectorName(spec)).sort()).toEqual(Object.keys(detectors).sort());
     for (const { cells } of group) expect(cells[scenarios.indexOf('steady')]![3]).toBeLessThanOrEqual(within);
   }
   const asked: string[] = [];
-  const measure = (known?: Suite): Promise<Suite> =>
-    measureSuite({ jobs: 1, known, scenarios: ['steady'], log: (line) => asked.push(line) });
+  const measure = (known?: StandardSuiteResults): Promise<StandardSuiteResults> =>
+    measureStandardSuite({ jobs: 1, known, scenarios: ['steady'], log: (line) => asked.push(line) });
   const all = await measure();
   expect(await measure(all)).toEqual(all);
   const [first, ...others] = all.settings;

@@ -19,22 +19,22 @@ import { getDefaultSettingValues, type System } from '../../catalogue/systems/mo
 import type { ConfigurationReplayResult, CurveResult } from '../../judge/tuning/result.ts';
 import { namedTraceModels } from '../../trace/generate/models.ts';
 import { typicalNetworkModels } from '../../trace/generate/networks.ts';
-import { codeHashes } from './code.ts';
+import { createSourceCodeHasher } from './code.ts';
 import {
-  detectorOf,
-  type GeneratedRecording,
-  generateFlags,
-  type ListedSystem,
-  type MeasuredCandidate,
-  type MeasuredPoint,
-  SCHEMA,
+  buildTraceGenerateFlags,
+  type CandidateNetworkResult,
+  extractDetectorName,
+  type GeneratedTraceSpec,
+  STANDINGS_SCHEMA_VERSION,
+  type StandardSuiteResults,
   type Standings,
-  type Suite,
-  SYSTEM,
+  type StandingsCurvePoint,
+  type StandingsSystemInfo,
+  SYSTEM_CANDIDATE_PREFIX,
 } from './data.ts';
-import { ALL_SHOWN, LIMITS, settingsToTry } from './settings.ts';
+import { buildDetectorSweeps, DETECTION_TIME_LIMITS_SECONDS, FULLY_SHOWN_SWEEPS } from './settings.ts';
 
-export interface ComputeOptions {
+export interface ComputeStandingsOptions {
   readonly date: string;
   readonly flatline: string;
   readonly days: number;
@@ -42,9 +42,9 @@ export interface ComputeOptions {
   /** The URL of a job queue for remote workers. Without it, everything runs locally. */
   readonly workers?: string | undefined;
   /** Earlier results, which are reused if their code and inputs have not changed. */
-  readonly known: readonly MeasuredCandidate[];
-  /** The results for the standard suite, which `measureSuite` computes separately. */
-  readonly suite: Suite;
+  readonly known: readonly CandidateNetworkResult[];
+  /** The results for the standard suite, which `measureStandardSuite` computes separately. */
+  readonly suite: StandardSuiteResults;
   /** Selects the results to compute (default: all). */
   readonly only?: (network: string, candidate: string) => boolean;
   readonly stop?: AbortSignal | undefined;
@@ -56,30 +56,30 @@ export interface ComputeOptions {
 const SEEDS = { choose: 1, measure: 2 };
 const SECOND_MS: Ms = 1000;
 
-export async function computeStandings(options: ComputeOptions): Promise<Standings> {
+export async function computeStandings(options: ComputeStandingsOptions): Promise<Standings> {
   const { date, flatline, days, known: previous, suite, only = () => true, log, save } = options;
   const listed = Object.fromEntries(
     listMainSystems().map(([name, system]) => [name, describeSystem(system, days)]),
   );
-  const resultKey = ({ network, candidate }: Pick<MeasuredCandidate, 'network' | 'candidate'>): string =>
+  const resultKey = ({ network, candidate }: Pick<CandidateNetworkResult, 'network' | 'candidate'>): string =>
     `${network} ${candidate}`;
   const candidates = [
     ...Object.keys(detectors),
-    ...Object.keys(ALL_SHOWN),
-    ...Object.keys(listed).map((name) => SYSTEM + name),
+    ...Object.keys(FULLY_SHOWN_SWEEPS),
+    ...Object.keys(listed).map((name) => SYSTEM_CANDIDATE_PREFIX + name),
   ];
   const current = previous.filter(
     (result) => result.network in typicalNetworkModels && candidates.includes(result.candidate),
   );
   const done = new Map(current.map((result) => [resultKey(result), result]));
-  const hashCode = codeHashes();
+  const hashCode = createSourceCodeHasher();
   const standings = (): Standings => ({
-    schema: SCHEMA,
+    schema: STANDINGS_SCHEMA_VERSION,
     flatline,
     date,
     days,
     seeds: SEEDS,
-    limits: LIMITS,
+    limits: DETECTION_TIME_LIMITS_SECONDS,
     systems: listed,
     results: [...done.values()],
     suite,
@@ -87,19 +87,24 @@ export async function computeStandings(options: ComputeOptions): Promise<Standin
   /** Returns whether a selected result is missing or outdated. */
   const isMissing = (network: string, candidate: string, code: string): boolean =>
     only(network, candidate) && done.get(resultKey({ network, candidate }))?.code !== code;
-  const add = (measured: readonly MeasuredCandidate[]): void => {
+  const add = (measured: readonly CandidateNetworkResult[]): void => {
     for (const result of measured) done.set(resultKey(result), result);
     save(standings());
   };
   for (const [network, { delay }] of Object.entries(typicalNetworkModels)) {
-    const conditions = [namedTraceModels[network]!.at!(SECOND_MS), days, SEEDS, LIMITS];
+    const conditions = [
+      namedTraceModels[network]!.at!(SECOND_MS),
+      days,
+      SEEDS,
+      DETECTION_TIME_LIMITS_SECONDS,
+    ];
     const specs: Readonly<Record<string, readonly string[]>> = {
-      ...settingsToTry(delay.mean / SECOND_MS),
-      ...ALL_SHOWN,
+      ...buildDetectorSweeps(delay.mean / SECOND_MS),
+      ...FULLY_SHOWN_SWEEPS,
     };
-    const pending = [...Object.keys(detectors), ...Object.keys(ALL_SHOWN)].flatMap((candidate) => {
+    const pending = [...Object.keys(detectors), ...Object.keys(FULLY_SHOWN_SWEEPS)].flatMap((candidate) => {
       const candidateSpecs = specs[candidate] ?? [candidate];
-      const code = hashCode(detectorOf(candidate), [candidateSpecs, conditions]);
+      const code = hashCode(extractDetectorName(candidate), [candidateSpecs, conditions]);
       return isMissing(network, candidate, code) ? [{ candidate, code, specs: candidateSpecs }] : [];
     });
     if (pending.length > 0) {
@@ -107,7 +112,7 @@ export async function computeStandings(options: ComputeOptions): Promise<Standin
       add(await measureDetectors(network, pending, options));
     }
     const asked = listMainSystems().flatMap(([name, system]) => {
-      const candidate = `${SYSTEM}${name}`;
+      const candidate = `${SYSTEM_CANDIDATE_PREFIX}${name}`;
       const model = system.model(getDefaultSettingValues(system));
       const code = hashCode(model.use, [
         model,
@@ -135,10 +140,10 @@ interface PendingCandidate {
 async function measureDetectors(
   network: string,
   pending: readonly (PendingCandidate & { readonly specs: readonly string[] })[],
-  options: ComputeOptions,
-): Promise<MeasuredCandidate[]> {
+  options: ComputeStandingsOptions,
+): Promise<CandidateNetworkResult[]> {
   const recording = { network, interval: '1s', tcp: false, days: options.days };
-  const toChoose = pending.filter(({ candidate }) => !(candidate in ALL_SHOWN));
+  const toChoose = pending.filter(({ candidate }) => !(candidate in FULLY_SHOWN_SWEEPS));
   const tried = await replayOnGeneratedTrace(
     { ...recording, seed: SEEDS.choose },
     toChoose.flatMap(({ specs }) => specs),
@@ -146,7 +151,7 @@ async function measureDetectors(
   );
   const asked = pending.flatMap(({ candidate, specs }) => {
     const chosen =
-      candidate in ALL_SHOWN
+      candidate in FULLY_SHOWN_SWEEPS
         ? specs
         : chooseBestSpecs(tried.filter(({ detector }) => detector === candidate));
     return chosen.map((spec) => ({ candidate, spec }));
@@ -160,7 +165,7 @@ async function measureDetectors(
     const allPoints = measured
       .filter((_, i) => asked[i]!.candidate === candidate)
       .flatMap(({ points }) => points);
-    const points = candidate in ALL_SHOWN ? allPoints : keepParetoOptimal(allPoints);
+    const points = candidate in FULLY_SHOWN_SWEEPS ? allPoints : keepParetoOptimal(allPoints);
     return { network, candidate, code, points: points.map(toMeasuredPoint) };
   });
 }
@@ -182,7 +187,7 @@ function chooseBestSpecs(curves: Curves): string[] {
       return { point, detector, value, others: param === undefined ? undefined : [name, ...others] };
     }),
   );
-  const best = LIMITS.flatMap((limit) => {
+  const best = DETECTION_TIME_LIMITS_SECONDS.flatMap((limit) => {
     const fast = entries.filter(
       ({ point }) =>
         (point.detection.p99 ?? Number.POSITIVE_INFINITY) <= limit * SECOND_MS + LIMIT_TOLERANCE_MS,
@@ -228,9 +233,9 @@ function keepParetoOptimal(points: readonly ConfigurationReplayResult[]): Config
 
 async function measureSystems(
   network: string,
-  group: readonly (PendingCandidate & { readonly about: ListedSystem })[],
-  options: ComputeOptions,
-): Promise<MeasuredCandidate[]> {
+  group: readonly (PendingCandidate & { readonly about: StandingsSystemInfo })[],
+  options: ComputeStandingsOptions,
+): Promise<CandidateNetworkResult[]> {
   const [{ about }] = group as [(typeof group)[number]];
   const { interval, tcp, days } = about;
   const every = parseDuration(interval)!;
@@ -264,9 +269,9 @@ const FIXED_TIMEOUT_INTERVALS: readonly number[] = Array.from(
  * can reproduce the same file.
  */
 async function replayOnGeneratedTrace(
-  recording: GeneratedRecording,
+  recording: GeneratedTraceSpec,
   specs: readonly string[],
-  options: ComputeOptions,
+  options: ComputeStandingsOptions,
 ): Promise<Curves> {
   if (specs.length === 0) return [];
   const folder = mkdtempSync(join(tmpdir(), 'flatline-standings-'));
@@ -275,7 +280,10 @@ async function replayOnGeneratedTrace(
   const output = { write: (text: string) => errors.push(text) };
   try {
     const terminal = new Terminal({ stdout: { write: () => undefined }, stderr: output, env: {} });
-    const exitCode = await main(['trace', 'generate', ...generateFlags(recording), '-o', file], terminal);
+    const exitCode = await main(
+      ['trace', 'generate', ...buildTraceGenerateFlags(recording), '-o', file],
+      terminal,
+    );
     if (exitCode !== 0) throw new Error(errors.join(''));
     options.stop?.throwIfAborted();
     const { traces } = await tuneFromTraces({
@@ -298,7 +306,7 @@ function toMeasuredPoint({
   detection,
   falsePositives,
   rate,
-}: ConfigurationReplayResult): MeasuredPoint {
+}: ConfigurationReplayResult): StandingsCurvePoint {
   const { value, low, high } = rate;
   const perDay = (hourly: number): number => Number((hourly * 24).toPrecision(3));
   const whole = (time: Ms | null): number | null => (time === null ? null : Math.round(time));
@@ -322,7 +330,7 @@ function listMainSystems(): [string, System][] {
  * Describes a system and chooses the length of its trace: shorter for sub-second heartbeats, and longer if
  * needed to reach `MIN_HEARTBEATS`.
  */
-function describeSystem(system: System, days: number): ListedSystem {
+function describeSystem(system: System, days: number): StandingsSystemInfo {
   const { interval } = system.model(getDefaultSettingValues(system));
   const needed = Math.ceil((MIN_HEARTBEATS * interval) / (24 * HOUR));
   return {

@@ -4,7 +4,7 @@
  */
 
 export interface Standings {
-  readonly schema: typeof SCHEMA;
+  readonly schema: typeof STANDINGS_SCHEMA_VERSION;
   readonly flatline: string;
   /** The date on which the standings were computed, as in 2026-12-24. */
   readonly date: string;
@@ -19,14 +19,14 @@ export interface Standings {
    * limit.
    */
   readonly limits: readonly number[];
-  readonly systems: Readonly<Record<string, ListedSystem>>;
-  readonly results: readonly MeasuredCandidate[];
-  readonly suite: Suite;
+  readonly systems: Readonly<Record<string, StandingsSystemInfo>>;
+  readonly results: readonly CandidateNetworkResult[];
+  readonly suite: StandardSuiteResults;
 }
 
-export const SCHEMA = 'flatline-standings/1';
+export const STANDINGS_SCHEMA_VERSION = 'flatline-standings/1';
 
-export interface ListedSystem {
+export interface StandingsSystemInfo {
   readonly title: string;
   /** The system's heartbeat interval, as passed to `--interval`. */
   readonly interval: string;
@@ -35,14 +35,14 @@ export interface ListedSystem {
 }
 
 /** The results of one detector or system on one network. */
-export interface MeasuredCandidate {
+export interface CandidateNetworkResult {
   readonly network: string;
-  /** A name as passed to `--detector`, or one of the special entries `PUBLISHED` and `STEPS`. */
+  /** A name as passed to `--detector`, or one of the special entries `PHI_AS_PUBLISHED_LABEL` and `FIXED_TIMEOUT_SWEEP_LABEL`. */
   readonly candidate: string;
   /** A hash of the source code and inputs that the points depend on. */
   readonly code: string;
   /** The measured configurations, fastest first. A slower configuration has fewer false positives. */
-  readonly points: readonly MeasuredPoint[];
+  readonly points: readonly StandingsCurvePoint[];
   /**
    * The p99 detection time in ms of a fixed timeout with no more false positives, capped at the system's own
    * p99. 0 if no such timeout was found. Present only for systems.
@@ -50,7 +50,7 @@ export interface MeasuredCandidate {
   readonly plain?: number;
 }
 
-export type MeasuredPoint = readonly [
+export type StandingsCurvePoint = readonly [
   settings: string,
   /** The median detection time in ms, or null if crashes are never detected. */
   p50: number | null,
@@ -63,12 +63,12 @@ export type MeasuredPoint = readonly [
 ];
 
 /** The results of detectors in the scenarios of the standard suite. */
-export interface Suite {
+export interface StandardSuiteResults {
   readonly scenarios: readonly string[];
-  readonly settings: readonly SuiteSetting[];
+  readonly settings: readonly SuiteConfigurationResult[];
 }
 
-export interface SuiteSetting {
+export interface SuiteConfigurationResult {
   /** The configuration, as passed to `--detector`. */
   readonly spec: string;
   /** The time in ms within which this configuration detects a crash on a quiet network. */
@@ -76,10 +76,10 @@ export interface SuiteSetting {
   /** A hash of the source code and inputs that the cells depend on. */
   readonly code: string;
   /** The result for each scenario, in the order of the suite's `scenarios`. */
-  readonly cells: readonly SuiteCell[];
+  readonly cells: readonly SuiteScenarioResult[];
 }
 
-export type SuiteCell = readonly [
+export type SuiteScenarioResult = readonly [
   falsePositivesPerHour: number,
   /** The lower bound of the 95% confidence interval of the false-positive rate. */
   low: number,
@@ -91,16 +91,16 @@ export type SuiteCell = readonly [
   p99: number | null,
 ];
 
-export const SUITE = { name: 'standard', simulate: '5m' } as const;
+export const STANDINGS_SUITE_OPTIONS = { name: 'standard', simulate: '5m' } as const;
 
 /** The standings entry for φ accrual as its paper describes it, without a minimum standard deviation. */
-export const PUBLISHED = 'phi as published';
+export const PHI_AS_PUBLISHED_LABEL = 'phi as published';
 /** The standings entry for a fixed timeout that is swept in steps of 0.1 s. */
-export const STEPS = 'fixed in small steps';
+export const FIXED_TIMEOUT_SWEEP_LABEL = 'fixed in small steps';
 /** The prefix that marks a candidate as a system, as in `system:akka`. */
-export const SYSTEM = 'system:';
+export const SYSTEM_CANDIDATE_PREFIX = 'system:';
 
-export interface GeneratedRecording {
+export interface GeneratedTraceSpec {
   readonly network: string;
   readonly interval: string;
   readonly tcp: boolean;
@@ -111,41 +111,56 @@ export interface GeneratedRecording {
 /**
  * Returns the detector name at the start of a spec or standings entry, such as `phi` for `phi:threshold=8`.
  */
-export function detectorOf(candidate: string): string {
+export function extractDetectorName(candidate: string): string {
   return candidate.split(/[ :]/)[0]!;
 }
 
 /** Returns the command that reproduces one configuration's results in the standard suite. */
-export function suiteCommand(spec: string): string {
-  return `npx flatline run --suite ${SUITE.name} --simulate ${SUITE.simulate} -d '${spec}'`;
+export function formatSuiteRunCommand(spec: string): string {
+  return `npx flatline run --suite ${STANDINGS_SUITE_OPTIONS.name} --simulate ${STANDINGS_SUITE_OPTIONS.simulate} -d '${spec}'`;
 }
 
 /** Returns the flags of `flatline trace generate` for a trace, except the output file. */
-export function generateFlags({ network, interval, tcp, days, seed }: GeneratedRecording): string[] {
+export function buildTraceGenerateFlags({
+  network,
+  interval,
+  tcp,
+  days,
+  seed,
+}: GeneratedTraceSpec): string[] {
   const always = ['--model', network, '--interval', interval, '--for', `${days}d`];
   return [...always, ...(tcp ? ['--tcp'] : []), '--seed', String(seed)];
 }
 
 /** Returns the system that a candidate names, or undefined if the candidate is a detector. */
-export function systemNamed({ systems }: Standings, candidate: string): ListedSystem | undefined {
-  return candidate.startsWith(SYSTEM) ? systems[candidate.slice(SYSTEM.length)] : undefined;
+export function findStandingsSystem(
+  { systems }: Standings,
+  candidate: string,
+): StandingsSystemInfo | undefined {
+  return candidate.startsWith(SYSTEM_CANDIDATE_PREFIX)
+    ? systems[candidate.slice(SYSTEM_CANDIDATE_PREFIX.length)]
+    : undefined;
 }
 
 /** Returns the parameters of the trace that a detector or system was measured on. */
-export function recordingOf(data: Standings, network: string, candidate: string): GeneratedRecording {
+export function getCandidateTraceSpec(
+  data: Standings,
+  network: string,
+  candidate: string,
+): GeneratedTraceSpec {
   const detectors = { interval: '1s', tcp: false, days: data.days };
-  const { interval, tcp, days } = systemNamed(data, candidate) ?? detectors;
+  const { interval, tcp, days } = findStandingsSystem(data, candidate) ?? detectors;
   return { network, interval, tcp, days, seed: data.seeds.measure };
 }
 
 /** Returns the `trace generate` and `tune` commands that reproduce a point of the standings. */
-export function commandsFor(
+export function formatReproductionCommands(
   data: Standings,
-  { network, candidate }: MeasuredCandidate,
-  [settings]: MeasuredPoint,
+  { network, candidate }: CandidateNetworkResult,
+  [settings]: StandingsCurvePoint,
 ): string[] {
-  const flags = generateFlags(recordingOf(data, network, candidate));
-  const spec = settings === '' ? candidate : `'${detectorOf(candidate)}:${settings}'`;
+  const flags = buildTraceGenerateFlags(getCandidateTraceSpec(data, network, candidate));
+  const spec = settings === '' ? candidate : `'${extractDetectorName(candidate)}:${settings}'`;
   const file = `${network}.fltrace`;
   return [
     `npx flatline trace generate ${flags.join(' ')} -o ${file}`,

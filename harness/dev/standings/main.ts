@@ -8,11 +8,11 @@ import { join } from 'node:path';
 import { isDeepStrictEqual, parseArgs } from 'node:util';
 import { runInterruptibly } from '../../app/cli/terminal.ts';
 import { flatlineVersion, packageRoot } from '../../base/util/host.ts';
-import { log } from '../scripts.ts';
+import { logToStderr } from '../scripts.ts';
 import { computeStandings } from './compute.ts';
-import { SCHEMA, type Standings } from './data.ts';
-import { measureSuite } from './suite.ts';
-import { jsonOf } from './text.ts';
+import { STANDINGS_SCHEMA_VERSION, type Standings } from './data.ts';
+import { measureStandardSuite } from './suite.ts';
+import { formatStandingsJson } from './text.ts';
 
 const { values } = parseArgs({
   options: {
@@ -43,31 +43,35 @@ setPriority(10);
 const previous = existsSync(out) ? (JSON.parse(readFileSync(out, 'utf8')) as Standings) : undefined;
 const started = performance.now();
 const logWithTime = (line: string): void =>
-  log(`${((performance.now() - started) / 1000).toFixed(0).padStart(4)} s  ${line}`);
-const save = (standings: Standings): void => writeFileSync(out, jsonOf(standings));
-await runInterruptibly({ env: process.env, log }, 'stopping; what is complete is saved', async (stop) => {
-  const previousSuite = previous?.schema === SCHEMA ? previous.suite : undefined;
-  const suite =
-    network !== undefined && previousSuite
-      ? previousSuite
-      : await measureSuite({ jobs, workers, known: previousSuite, stop, log: logWithTime });
-  const standings = await computeStandings({
-    date: date!,
-    days,
-    jobs,
-    workers,
-    stop,
-    suite,
-    save,
-    log: logWithTime,
-    flatline: flatlineVersion(),
-    ...(network !== undefined && { only: (name) => name === network }),
-    known: previous?.schema === SCHEMA && previous.days === days ? previous.results : [],
-  });
-  if (!isDeepStrictEqual(suite, previousSuite)) save(standings);
-});
+  logToStderr(`${((performance.now() - started) / 1000).toFixed(0).padStart(4)} s  ${line}`);
+const save = (standings: Standings): void => writeFileSync(out, formatStandingsJson(standings));
+await runInterruptibly(
+  { env: process.env, log: logToStderr },
+  'stopping; what is complete is saved',
+  async (stop) => {
+    const previousSuite = previous?.schema === STANDINGS_SCHEMA_VERSION ? previous.suite : undefined;
+    const suite =
+      network !== undefined && previousSuite
+        ? previousSuite
+        : await measureStandardSuite({ jobs, workers, known: previousSuite, stop, log: logWithTime });
+    const standings = await computeStandings({
+      date: date!,
+      days,
+      jobs,
+      workers,
+      stop,
+      suite,
+      save,
+      log: logWithTime,
+      flatline: flatlineVersion(),
+      ...(network !== undefined && { only: (name) => name === network }),
+      known: previous?.schema === STANDINGS_SCHEMA_VERSION && previous.days === days ? previous.results : [],
+    });
+    if (!isDeepStrictEqual(suite, previousSuite)) save(standings);
+  },
+);
 const { userCPUTime, systemCPUTime } = process.resourceUsage();
 const seconds = (time: number): string => time.toFixed(0);
-log(
+logToStderr(
   `done after ${seconds((performance.now() - started) / 1000)} s, with ${seconds((userCPUTime + systemCPUTime) / 1e6)} s of CPU time`,
 );

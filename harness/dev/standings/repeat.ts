@@ -5,26 +5,32 @@
 import { rmSync } from 'node:fs';
 import { expect } from 'vitest';
 import type { CurveResult } from '../../judge/tuning/result.ts';
-import { flatline, resultIn } from '../testing/cli.ts';
-import { argumentsOf } from '../testing/guides.ts';
-import { temporaryFolder } from '../testing/projects.ts';
+import { flatline, readLatestResult } from '../testing/cli.ts';
+import { splitShellArguments } from '../testing/guides.ts';
+import { createTestFolder } from '../testing/projects.ts';
 import {
-  commandsFor,
-  type MeasuredCandidate,
+  type CandidateNetworkResult,
+  formatReproductionCommands,
+  formatSuiteRunCommand,
   type Standings,
-  type SuiteSetting,
-  suiteCommand,
+  type SuiteConfigurationResult,
 } from './data.ts';
-import { suiteCell } from './suite.ts';
+import { toSuiteScenarioResult } from './suite.ts';
 
 /**
  * Asserts that the commands for a point reproduce its stored values.
  * @param i the index of the point in `measured.points`
  */
-export async function expectSame(data: Standings, measured: MeasuredCandidate, i: number): Promise<void> {
+export async function expectPointReproduces(
+  data: Standings,
+  measured: CandidateNetworkResult,
+  i: number,
+): Promise<void> {
   const point = measured.points[i]!;
-  const cwd = temporaryFolder();
-  const [generate, tune] = commandsFor(data, measured, point).map((command) => argumentsOf(command).slice(2));
+  const cwd = createTestFolder();
+  const [generate, tune] = formatReproductionCommands(data, measured, point).map((command) =>
+    splitShellArguments(command).slice(2),
+  );
   expect((await flatline(generate!, { cwd })).exitCode).toBe(0);
   const { stdout, stderr } = await flatline([...tune!, '--json', '--no-cache', '-j', '1'], { cwd });
   expect(stdout, stderr).toMatch(/^\{/);
@@ -45,13 +51,13 @@ export async function expectSame(data: Standings, measured: MeasuredCandidate, i
 }
 
 /** Asserts that the command for a row of the standard suite reproduces the row's stored cells. */
-export async function expectSameRow({ spec, cells }: SuiteSetting): Promise<void> {
-  const cwd = temporaryFolder();
+export async function expectSuiteRowReproduces({ spec, cells }: SuiteConfigurationResult): Promise<void> {
+  const cwd = createTestFolder();
   const { stderr } = await flatline(
-    [...argumentsOf(suiteCommand(spec)).slice(2), '--out', 'out', '--reporter', 'json'],
+    [...splitShellArguments(formatSuiteRunCommand(spec)).slice(2), '--out', 'out', '--reporter', 'json'],
     { cwd },
   );
   expect(stderr).not.toMatch(/^error/m);
-  expect(resultIn(cwd).scenarios.map(({ rows }) => suiteCell(rows[0]!))).toEqual(cells);
+  expect(readLatestResult(cwd).scenarios.map(({ rows }) => toSuiteScenarioResult(rows[0]!))).toEqual(cells);
   rmSync(cwd, { recursive: true });
 }

@@ -2,13 +2,15 @@
  * The parameter values that the standings try for each detector. The default ranges of `tune` stop short of
  * the slowest configurations.
  */
-import { PUBLISHED, STEPS } from './data.ts';
+import { FIXED_TIMEOUT_SWEEP_LABEL, PHI_AS_PUBLISHED_LABEL } from './data.ts';
 
 /**
  * Limits on the detection time, in seconds. Each ends in .5, because at a whole second a few milliseconds
  * decide whether one more heartbeat counts.
  */
-export const LIMITS: readonly number[] = [1.5, 2.5, 3.5, 4.5, 5.5, 7.5, 10.5, 15.5, 20.5, 30.5, 60.5];
+export const DETECTION_TIME_LIMITS_SECONDS: readonly number[] = [
+  1.5, 2.5, 3.5, 4.5, 5.5, 7.5, 10.5, 15.5, 20.5, 30.5, 60.5,
+];
 
 type Values = readonly (number | string)[];
 
@@ -20,13 +22,13 @@ const roundToThreeDigits = (value: number): number => Number(value.toPrecision(3
  * tries by default.
  * @param delay the network delay in seconds. The heartbeat interval is one second.
  */
-export function settingsToTry(delay: number): Readonly<Record<string, readonly string[]>> {
+export function buildDetectorSweeps(delay: number): Readonly<Record<string, readonly string[]>> {
   /**
    * The wait that each limit allows: `after` counts from the last heartbeat, and `late` from when the next is
    * due.
    */
-  const after = LIMITS.map((limit) => roundToThreeDigits(limit - delay));
-  const late = LIMITS.map((limit) => roundToThreeDigits(limit - delay - 1));
+  const after = DETECTION_TIME_LIMITS_SECONDS.map((limit) => roundToThreeDigits(limit - delay));
+  const late = DETECTION_TIME_LIMITS_SECONDS.map((limit) => roundToThreeDigits(limit - delay - 1));
   const seconds = (values: readonly number[], factor = 1): string =>
     joinSweep(values.map((value) => `${roundToThreeDigits(value * factor)}s`));
   const logarithms = joinSweep(after.map((value) => roundToThreeDigits(value / Math.LN10)));
@@ -35,17 +37,17 @@ export function settingsToTry(delay: number): Readonly<Record<string, readonly s
   const PHI_8 = 5.612;
   return {
     fixed: [`fixed:timeout=${seconds(after)}`],
-    missed: [`missed:misses=${joinSweep([1, ...LIMITS.map(Math.floor)])}`],
+    missed: [`missed:misses=${joinSweep([1, ...DETECTION_TIME_LIMITS_SECONDS.map(Math.floor)])}`],
     increasing: ['increasing:timeout=1.5s|2.4s|4s|8s|15s|30s,increment=100ms|1s'],
-    'nfd-s': [`nfd-s:delta=${seconds(LIMITS.map((limit) => limit - 1))}`],
+    'nfd-s': [`nfd-s:delta=${seconds(DETECTION_TIME_LIMITS_SECONDS.map((limit) => limit - 1))}`],
     'nfd-u': [`nfd-u:alpha=${seconds(late)}`],
     chen: [`chen:alpha=${seconds(late)},window=1|10|100|1000`],
     'two-window': [`two-window:alpha=${seconds(late)}`],
     kappa: [
       `kappa:threshold=${joinSweep(late)},shape=ramp,window=10|1000`,
-      `kappa:threshold=${joinSweep(LIMITS.map(Math.floor))},shape=step,window=10|1000`,
+      `kappa:threshold=${joinSweep(DETECTION_TIME_LIMITS_SECONDS.map(Math.floor))},shape=step,window=10|1000`,
     ],
-    sfd: [`sfd:detectWithin=${seconds(LIMITS)},step=200ms,window=10|1000`],
+    sfd: [`sfd:detectWithin=${seconds(DETECTION_TIME_LIMITS_SECONDS)},step=200ms,window=10|1000`],
     bertier: [`bertier:phi=${deviations},gamma=0.01|0.1,beta=0|1`],
     rto: [`rto:k=${deviations}`, `rto:k=4,a=0.125,minVar=${seconds(late, 1 / 4)}`],
     phi: [
@@ -74,8 +76,10 @@ export function settingsToTry(delay: number): Readonly<Record<string, readonly s
 }
 
 /** Sweeps whose configurations all appear in the standings, instead of only the best for each limit. */
-export const ALL_SHOWN: Readonly<Record<string, readonly string[]>> = {
+export const FULLY_SHOWN_SWEEPS: Readonly<Record<string, readonly string[]>> = {
   // Sweep the threshold, with the window size from the paper.
-  [PUBLISHED]: ['phi:threshold=0.5|1|2|3|5|8|12|16|30|50|100|200|300,window=1000,minStd=0ms'],
-  [STEPS]: [`fixed:timeout=${Array.from({ length: 50 }, (_, i) => `${(i + 11) * 100}ms`).join('|')}`],
+  [PHI_AS_PUBLISHED_LABEL]: ['phi:threshold=0.5|1|2|3|5|8|12|16|30|50|100|200|300,window=1000,minStd=0ms'],
+  [FIXED_TIMEOUT_SWEEP_LABEL]: [
+    `fixed:timeout=${Array.from({ length: 50 }, (_, i) => `${(i + 11) * 100}ms`).join('|')}`,
+  ],
 };

@@ -3,8 +3,8 @@ import { publishedStandings } from '../../../docs/learn/lab/standings.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { findBrokenSiteLinks } from '../site/links.ts';
 import { buildSitePages } from '../site/pages.ts';
-import { SYSTEM } from './data.ts';
-import { expectSame, expectSameRow } from './repeat.ts';
+import { SYSTEM_CANDIDATE_PREFIX } from './data.ts';
+import { expectPointReproduces, expectSuiteRowReproduces } from './repeat.ts';
 
 const random = new Rng(1, 'points of the standings');
 const pick = (count: number): number => Math.floor(random.float() * count);
@@ -13,16 +13,17 @@ test('twenty points, with the commands that the page offers for them', { timeout
   for (let i = 0; i < 20; i++) {
     const isSystem = i % 3 === 2;
     const all = publishedStandings.results.filter(
-      ({ candidate, points }) => candidate.startsWith(SYSTEM) === isSystem && points.length > 0,
+      ({ candidate, points }) =>
+        candidate.startsWith(SYSTEM_CANDIDATE_PREFIX) === isSystem && points.length > 0,
     );
     const measured = all[pick(all.length)]!;
-    await expectSame(publishedStandings, measured, pick(measured.points.length));
+    await expectPointReproduces(publishedStandings, measured, pick(measured.points.length));
   }
 });
 
 test('a row of the standard suite, with its command', { timeout: 300_000 }, async () => {
   const { settings } = publishedStandings.suite;
-  await expectSameRow(settings[pick(settings.length)]!);
+  await expectSuiteRowReproduces(settings[pick(settings.length)]!);
 });
 
 test('no link of the site leads nowhere', async () => {

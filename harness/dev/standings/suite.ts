@@ -2,9 +2,14 @@
 import { runScenarios } from '../../app/api/run.ts';
 import type { Row } from '../../base/result.ts';
 import { findSuite, readScenario } from '../../run/scenario/find.ts';
-import { codeHashes, SIMULATION } from './code.ts';
-import type { ComputeOptions } from './compute.ts';
-import { detectorOf, SUITE, type Suite, type SuiteCell } from './data.ts';
+import { createSourceCodeHasher, SIMULATION_ENTRY_FILES } from './code.ts';
+import type { ComputeStandingsOptions } from './compute.ts';
+import {
+  extractDetectorName,
+  STANDINGS_SUITE_OPTIONS,
+  type StandardSuiteResults,
+  type SuiteScenarioResult,
+} from './data.ts';
 
 /**
  * The configurations to measure, keyed by their detection time in ms on a quiet network with a 100 ms
@@ -64,40 +69,43 @@ const SPECS_BY_DETECTION_TIME: Readonly<Record<number, readonly string[]>> = {
   ],
 };
 
-interface SuiteOptions extends Pick<ComputeOptions, 'jobs' | 'workers' | 'stop' | 'log'> {
+interface SuiteOptions extends Pick<ComputeStandingsOptions, 'jobs' | 'workers' | 'stop' | 'log'> {
   /** Earlier results, which are reused if their code and inputs have not changed. */
-  readonly known?: Suite | undefined;
+  readonly known?: StandardSuiteResults | undefined;
   /** The scenarios to run (default: those of the standard suite). */
   readonly scenarios?: readonly string[];
 }
 
-export async function measureSuite({
+export async function measureStandardSuite({
   jobs,
   workers,
   known: previous,
   stop,
   log,
   ...options
-}: SuiteOptions): Promise<Suite> {
-  const scenarios = options.scenarios ?? (await findSuite(SUITE.name)).scenarios;
+}: SuiteOptions): Promise<StandardSuiteResults> {
+  const scenarios = options.scenarios ?? (await findSuite(STANDINGS_SUITE_OPTIONS.name)).scenarios;
   const texts = await Promise.all(scenarios.map(async (name) => (await readScenario(name)).value));
-  const hashCode = codeHashes(SIMULATION);
+  const hashCode = createSourceCodeHasher(SIMULATION_ENTRY_FILES);
   const configurations = Object.entries(SPECS_BY_DETECTION_TIME).flatMap(([within, specs]) =>
     specs.map((spec) => ({
       spec,
       within: Number(within),
-      code: hashCode(detectorOf(spec), [spec, scenarios, texts, SUITE]),
+      code: hashCode(extractDetectorName(spec), [spec, scenarios, texts, STANDINGS_SUITE_OPTIONS]),
     })),
   );
   const earlier = new Map(previous?.settings.map((entry) => [`${entry.code} ${entry.spec}`, entry.cells]));
-  const findCells = ({ code, spec }: (typeof configurations)[number]): readonly SuiteCell[] | undefined =>
+  const findCells = ({
+    code,
+    spec,
+  }: (typeof configurations)[number]): readonly SuiteScenarioResult[] | undefined =>
     earlier.get(`${code} ${spec}`);
   const missing = configurations.filter((entry) => !findCells(entry));
   if (missing.length > 0) {
-    log(`${SUITE.name} suite: ${missing.length} settings`);
+    log(`${STANDINGS_SUITE_OPTIONS.name} suite: ${missing.length} settings`);
     const { json } = await runScenarios({
       scenario: scenarios,
-      simulate: SUITE.simulate,
+      simulate: STANDINGS_SUITE_OPTIONS.simulate,
       jobs,
       workers,
       signal: stop,
@@ -106,13 +114,13 @@ export async function measureSuite({
     for (const [i, { code, spec }] of missing.entries())
       earlier.set(
         `${code} ${spec}`,
-        json.scenarios.map(({ rows }) => suiteCell(rows[i]!)),
+        json.scenarios.map(({ rows }) => toSuiteScenarioResult(rows[i]!)),
       );
   }
   return { scenarios, settings: configurations.map((entry) => ({ ...entry, cells: findCells(entry)! })) };
 }
 
-export function suiteCell({ metrics }: Row): SuiteCell {
+export function toSuiteScenarioResult({ metrics }: Row): SuiteScenarioResult {
   const { value, low, high } = metrics['false_positive_rate']!;
   const digits = (rate: number | null | undefined): number => Number((rate ?? 0).toPrecision(3));
   const undetected = (metrics['missed']!.value ?? 0) + (metrics['undetected']!.value ?? 0);

@@ -6,7 +6,7 @@ import type { Standings } from './data.ts';
  * Formats the standings as sorted JSON with one point or configuration per line, so that a diff shows what
  * changed.
  */
-export function jsonOf({ results, systems, suite, ...about }: Standings): string {
+export function formatStandingsJson({ results, systems, suite, ...about }: Standings): string {
   const order = ({ network, candidate }: Standings['results'][number]): string => `${network} ${candidate}`;
   const sorted = results.toSorted((a, b) => (order(a) < order(b) ? -1 : 1));
   const lines = sorted.map(({ points, ...result }) => {
@@ -29,7 +29,7 @@ ${settings.join(',\n')}]}}
 
 const COLUMNS = ['settings', 'p50_ms', 'p99_ms', 'false_positives', 'per_day', 'per_day_low', 'per_day_high'];
 
-export function csvOf({ results }: Standings): string {
+export function formatStandingsCsv({ results }: Standings): string {
   const rows = results.flatMap(({ network, candidate, points }) =>
     points.map((point) => [network, candidate, ...point]),
   );

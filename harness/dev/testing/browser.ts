@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type Browser, chromium } from 'playwright-core';
 import { afterAll, beforeAll, describe } from 'vitest';
-import { temporaryFolder } from './projects.ts';
+import { createTestFolder } from './projects.ts';
 
 const executablePath =
   process.env['CHROMIUM'] ??
@@ -21,7 +21,7 @@ type VisitSite = (site: string, path: string, options?: Options) => OpenedPage;
  * Defines a test suite whose tests get functions that open pages in Chromium. The suite is skipped if
  * Chromium is not installed.
  */
-export function inChromium(tests: (open: OpenHtml, visit: VisitSite) => void): void {
+export function describeInChromium(tests: (open: OpenHtml, visit: VisitSite) => void): void {
   describe.skipIf(!existsSync(executablePath))(
     'in Chromium (skipped unless it is at /usr/bin/chromium or $CHROMIUM)',
     { timeout: 180_000 },
@@ -41,7 +41,7 @@ export function inChromium(tests: (open: OpenHtml, visit: VisitSite) => void): v
       afterAll(() => browser.close());
       tests(
         (html, colorScheme = 'light', { scripts } = { scripts: true }) => {
-          const file = join(temporaryFolder(), 'page.html');
+          const file = join(createTestFolder(), 'page.html');
           writeFileSync(file, html);
           return openPage(browser, file, file, colorScheme, scripts);
         },

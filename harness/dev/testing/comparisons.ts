@@ -10,7 +10,7 @@ import type {
  * Builds one side of a comparison from one-minute trials. By default, each trial has one crash, detected
  * after 300 ms, and no false positives.
  */
-export function sideWith(
+export function buildComparisonSide(
   rows: Readonly<Record<string, Partial<PerTrialValues>>>,
   overrides: Partial<ComparisonSideScenario> = {},
   name = 'a',
@@ -63,7 +63,7 @@ export function sideWith(
 }
 
 /** The default options of `compare()`. */
-export const usual = {
+export const DEFAULT_TEST_COMPARE_OPTIONS = {
   confidence: 0.95,
   margins: { time: 0.05, rate: 0.1 },
   unpaired: false,

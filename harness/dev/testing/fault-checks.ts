@@ -17,7 +17,7 @@ const MAX_CRASH_UNCERTAINTY_FRACTION = 0.05;
 const MAX_SYSTEM_CRASH_UNCERTAINTY_MS: Ms = 50;
 
 /** Returns the span in which the trial's first fault was certainly active. */
-export function faultWindow({ faultRecords, plan }: RecordedTrial): TimeSpan {
+export function getFirstFaultWindow({ faultRecords, plan }: RecordedTrial): TimeSpan {
   const [{ began, faultEvent }] = faultRecords as [ActualFaultTiming];
   return { from: began[1], until: plan.faultEvents[faultEvent]!.until };
 }
@@ -27,8 +27,8 @@ export function faultWindow({ faultRecords, plan }: RecordedTrial): TimeSpan {
  * @param times when the node sent or received heartbeats
  * @param underway how many heartbeats the node may finish before the signal reaches it
  */
-export function expectStandstill(trial: RecordedTrial, times: Iterable<Ms>, underway: number): void {
-  const { from, until } = faultWindow(trial);
+export function expectNodeIdleDuringFault(trial: RecordedTrial, times: Iterable<Ms>, underway: number): void {
+  const { from, until } = getFirstFaultWindow(trial);
   expect([...times].filter((time) => time > from && time < until).length).toBeLessThanOrEqual(underway);
 }
 
@@ -36,13 +36,13 @@ export function expectStandstill(trial: RecordedTrial, times: Iterable<Ms>, unde
  * Returns the send times of lost heartbeats. Losses at the very end are excluded, because a late process may
  * still have held those heartbeats when the trial ended.
  */
-export function droppedAt({ heard, lost }: Observation): Ms[] {
+export function listLostSendTimes({ heard, lost }: Observation): Ms[] {
   const lastHeard = Math.max(...heard.sentAt);
   return [...lost.sentAt].filter((sentAt) => sentAt < lastHeard);
 }
 
 /** Returns whether every late suspicion coincides with a pause that the observer recorded separately. */
-export function isLateByHiccups({ observations, plan }: RecordedTrial): boolean {
+export function isLatenessExplainedByPauses({ observations, plan }: RecordedTrial): boolean {
   const limit = plan.scenario.lateness * plan.scenario.heartbeat.interval;
   return observations.every(({ opinions, stalls }) =>
     opinions
@@ -63,14 +63,14 @@ export function expectBurstLoss({ observations, faultRecords, plan }: RecordedTr
       bursts.some(({ began, ended }) => sentAt > began[1] && heard.at[row]! < ended[0]),
     );
     expect([...passed]).toEqual([]);
-    const unexplained = droppedAt(observation).filter((sentAt) => {
+    const unexplained = listLostSendTimes(observation).filter((sentAt) => {
       // The proxy must have handled this heartbeat by the time the next heartbeat arrived.
       const handled = heard.at.find((_, row) => heard.sentAt[row]! > sentAt)!;
       return !bursts.some(({ began, ended }) => sentAt <= ended[1] && handled >= began[0]);
     });
     expect(unexplained).toEqual([]);
   }
-  expect(observations.flatMap(droppedAt)).not.toEqual([]);
+  expect(observations.flatMap(listLostSendTimes)).not.toEqual([]);
 }
 
 /**
@@ -116,7 +116,7 @@ export function expectCrashesCounted(
  * Counts the crashes of a real system whose time is precise enough to be scored. On a busy machine, some
  * crashes are not.
  */
-export function preciseCrashes(trials: readonly RecordedTrial[]): number {
+export function countPreciselyTimedCrashes(trials: readonly RecordedTrial[]): number {
   const lives = trials.flatMap(({ nodes }) => nodes.flatMap((node) => node.lives));
   return lives.filter(({ crashed, bracket }) => crashed && bracket <= MAX_SYSTEM_CRASH_UNCERTAINTY_MS).length;
 }

@@ -9,17 +9,17 @@ import { HeartbeatWatcher } from '../../judge/watch/watch.ts';
  * What happens to a peer's heartbeat in a given second. `is new` means that the peer restarted, so its
  * sequence numbers start again at 1.
  */
-export type Fate = 'comes' | 'is lost' | 'is new';
+export type ScriptedHeartbeatOutcome = 'comes' | 'is lost' | 'is new';
 
 /** The behaviour of each peer, by name. */
-export type Fleet = Readonly<Record<string, (second: number) => Fate>>;
+export type ScriptedPeerFleet = Readonly<Record<string, (second: number) => ScriptedHeartbeatOutcome>>;
 
 const STARTED_AT = Date.parse('2026-12-24T02:50:00Z');
 const INTERVAL_MS = 1000;
 
 /** Watches a fleet for `seconds`, and returns the snapshot that `flatline watch` would show. */
-export async function watched(
-  fleet: Fleet,
+export async function simulateWatchSnapshot(
+  fleet: ScriptedPeerFleet,
   seconds: number,
   setting = 'fixed:timeout=4s',
   observers: readonly string[] = [''],
@@ -51,7 +51,7 @@ export async function watched(
   });
 }
 
-function feedHeartbeats(watch: HeartbeatWatcher, fleet: Fleet, seconds: number): void {
+function feedHeartbeats(watch: HeartbeatWatcher, fleet: ScriptedPeerFleet, seconds: number): void {
   const names = Object.keys(fleet);
   const lives = names.map(() => ({ seq: 0, incarnation: 0 }));
   for (let second = 0; second < seconds; second++) {

@@ -20,7 +20,7 @@ export interface WorkflowJob {
   readonly steps: readonly WorkflowStep[];
 }
 
-export interface Runner {
+export interface LocalRunnerOptions {
   /** The repository that `actions/checkout` clones. */
   readonly repository: string;
   /** The job's working directory: either empty or an existing checkout. */
@@ -31,7 +31,7 @@ export interface Runner {
   readonly env?: Readonly<Record<string, string>>;
 }
 
-export interface Ran {
+export interface WorkflowStepResult {
   readonly step: string;
   readonly exitCode: number;
   readonly output: string;
@@ -41,8 +41,11 @@ export interface Ran {
  * Runs the steps of a job. After a step fails, later steps are skipped unless their condition contains
  * `!cancelled()`.
  */
-export async function runJob({ steps }: WorkflowJob, runner: Runner): Promise<Ran[]> {
-  const results: Ran[] = [];
+export async function runWorkflowJob(
+  { steps }: WorkflowJob,
+  runner: LocalRunnerOptions,
+): Promise<WorkflowStepResult[]> {
+  const results: WorkflowStepResult[] = [];
   for (const step of steps) {
     const failed = results.some(({ exitCode }) => exitCode !== 0);
     if (failed && !step.if?.includes('!cancelled()')) continue;
@@ -58,7 +61,7 @@ export async function runJob({ steps }: WorkflowJob, runner: Runner): Promise<Ra
   return results;
 }
 
-function runShell(step: WorkflowStep, runner: Runner) {
+function runShell(step: WorkflowStep, runner: LocalRunnerOptions) {
   const outerVariables = /^(CI|GITHUB_.*|FORCE_COLOR|NODE_OPTIONS|npm_.*)$/;
   const inherited = Object.entries(process.env).filter(([name]) => !outerVariables.test(name));
   const env = Object.entries(step.env ?? {}).map(([name, text]) => [name, evaluate(text, runner)]);
@@ -81,7 +84,10 @@ function runShell(step: WorkflowStep, runner: Runner) {
   });
 }
 
-async function emulateAction({ uses = '', with: inputs = {} }: WorkflowStep, runner: Runner): Promise<void> {
+async function emulateAction(
+  { uses = '', with: inputs = {} }: WorkflowStep,
+  runner: LocalRunnerOptions,
+): Promise<void> {
   const action = uses.replace(/@.*/, '');
   const value = (name: string): string => evaluate(String(inputs[name]), runner);
   if (action === 'actions/checkout') await execa('git', ['clone', '-q', runner.repository, runner.workspace]);
@@ -97,7 +103,7 @@ async function emulateAction({ uses = '', with: inputs = {} }: WorkflowStep, run
     throw new Error(`this runner does not know ${uses}`);
 }
 
-function evaluate(text: string, { values = {} }: Runner): string {
+function evaluate(text: string, { values = {} }: LocalRunnerOptions): string {
   return text.replaceAll(/\$\{\{ *([^}]+?) *\}\}/g, (_, name: string) => {
     const value = values[name];
     if (value === undefined) throw new Error(`this runner does not know \${{ ${name} }}`);

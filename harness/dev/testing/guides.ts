@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { packageRoot } from '../../base/util/host.ts';
-import { temporaryFolder, write } from './projects.ts';
+import { createTestFolder, writeTestFiles } from './projects.ts';
 
 function listMarkdownFiles(directory: string, recursive = false): string[] {
   return readdirSync(join(packageRoot(), directory), { recursive, encoding: 'utf8' })
@@ -11,20 +11,20 @@ function listMarkdownFiles(directory: string, recursive = false): string[] {
 }
 
 /** The paths of the user documentation: the README, the guides and the reference. */
-export const guides: readonly string[] = [
+export const GUIDE_PATHS: readonly string[] = [
   'README.md',
   ...listMarkdownFiles('docs'),
   ...listMarkdownFiles('docs/reference'),
 ];
 
 /** Every Markdown file of the repository, including the course, the decisions and the evidence. */
-export const markdownFiles: readonly string[] = [
+export const ALL_MARKDOWN_PATHS: readonly string[] = [
   ...listMarkdownFiles('.'),
   ...listMarkdownFiles('docker', true),
   ...listMarkdownFiles('docs', true),
 ];
 
-export function guideText(guide: string): string {
+export function readGuideText(guide: string): string {
   return readFileSync(join(packageRoot(), guide), 'utf8');
 }
 
@@ -32,19 +32,19 @@ export function guideText(guide: string): string {
  * Returns the example files of a guide by name. An example file is a code block whose first line is a comment
  * with a file name.
  */
-export function guideFiles(guide: string): Record<string, string> {
-  const blocks = guideText(guide).matchAll(
+export function extractGuideExampleFiles(guide: string): Record<string, string> {
+  const blocks = readGuideText(guide).matchAll(
     /^```\w+\n(?:#|\/\/) (\S+\.(?:yaml|ts|conf|py|log))\n([\s\S]*?)^```$/gm,
   );
   return Object.fromEntries([...blocks].map(([, file, content]) => [file!, content!]));
 }
 
 /** Creates a temporary project that contains the example files of a guide, and returns its directory. */
-export function guideFolder(guide: string): string {
-  const cwd = temporaryFolder();
+export function createGuideProject(guide: string): string {
+  const cwd = createTestFolder();
   mkdirSync(join(cwd, 'node_modules'));
   symlinkSync(packageRoot(), join(cwd, 'node_modules', 'flatline'));
-  write(cwd, guideFiles(guide));
+  writeTestFiles(cwd, extractGuideExampleFiles(guide));
   return cwd;
 }
 
@@ -52,8 +52,8 @@ export function guideFolder(guide: string): string {
  * Returns the flatline commands in a guide's examples without prefix or comment, as in `run crash --simulate
  * 10h`.
  */
-export function guideCommands(guide: string): string[] {
-  const blocks = guideText(guide).matchAll(/^```(?:sh|console)\n([\s\S]*?)^```$/gm);
+export function extractGuideCommands(guide: string): string[] {
+  const blocks = readGuideText(guide).matchAll(/^```(?:sh|console)\n([\s\S]*?)^```$/gm);
   return [...blocks].flatMap(([, lines]) =>
     [...lines!.replaceAll('\\\n', '').matchAll(/^(?:\$ )?npx flatline (.*?)(?: {2,}#.*)?$/gm)].map(
       ([, command]) => command!,
@@ -68,12 +68,12 @@ const WALKTHROUGHS = ['README.md', 'docs/getting-started.md'];
  * Returns the matching commands whose output a guide shows, without the `$ npx flatline` prefix. Walkthroughs
  * are excluded.
  */
-export function guideOutputs(
+export function listDocumentedCommandOutputs(
   commands: RegExp,
 ): (readonly [guide: string, command: string, output: string])[] {
-  const standalone = guides.filter((guide) => !WALKTHROUGHS.includes(guide));
+  const standalone = GUIDE_PATHS.filter((guide) => !WALKTHROUGHS.includes(guide));
   return standalone.flatMap((guide) =>
-    [...guideText(guide).matchAll(/^\$ npx flatline (.+)\n([\s\S]*?)^```$/gm)].flatMap(
+    [...readGuideText(guide).matchAll(/^\$ npx flatline (.+)\n([\s\S]*?)^```$/gm)].flatMap(
       ([, command, output]) =>
         commands.test(command!) ? [[guide, command!, output!.replace(/\n$/, '')] as const] : [],
     ),
@@ -81,12 +81,12 @@ export function guideOutputs(
 }
 
 /** Splits a command into arguments, respecting quotes as a shell does. */
-export function argumentsOf(command: string): string[] {
+export function splitShellArguments(command: string): string[] {
   return [...command.matchAll(/(["'])(.*?)\1|\S+/g)].map(([word, , quoted]) => quoted ?? word);
 }
 
 /** Returns `shown` if it equals `printed` apart from what its `…` lines leave out, and `printed` otherwise. */
-export function abridged(printed: string, shown: string): string {
+export function elideOutputLikeGuide(printed: string, shown: string): string {
   let from = 0;
   const parts = shown.split(/^…$/m).map((part) => part.trimEnd());
   const isMatch = parts.every((part) => {

@@ -9,7 +9,7 @@ import { fc } from './scenarios.ts';
 type Beat = readonly [seq: number, at: Ms];
 
 /** Heartbeats without loss, and with a few milliseconds of jitter. */
-export const CLEAN: readonly Beat[] = [
+export const CLEAN_HEARTBEATS: readonly Beat[] = [
   [0, 1000],
   [1, 1102],
   [2, 1199],
@@ -23,7 +23,7 @@ export const CLEAN: readonly Beat[] = [
 ];
 
 /** A sequence in which three heartbeats are lost and some are late. */
-export const LOSSY: readonly Beat[] = [
+export const LOSSY_HEARTBEATS: readonly Beat[] = [
   [0, 1000],
   [1, 1100],
   [2, 1205],
@@ -35,7 +35,7 @@ export const LOSSY: readonly Beat[] = [
 ];
 
 /** Creates a built-in detector. `params` are written as in a scenario, and may include wrapper parameters. */
-export function create(
+export function createTestDetector(
   name: string,
   params: Record<string, unknown> = {},
   interval: Ms = 100,
@@ -46,12 +46,12 @@ export function create(
 }
 
 /** Feeds heartbeats to a detector, and returns its deadline after the last heartbeat. */
-export function lastDeadline(detector: Detector, beats: readonly Beat[]): Ms {
+export function feedAndGetLastDeadline(detector: Detector, beats: readonly Beat[]): Ms {
   return beats.map(([seq, at]) => detector.heartbeat(at, seq, seq * 100)).at(-1)!;
 }
 
 /** A fast-check arbitrary for up to three non-overlapping observer pauses at whole milliseconds. */
-export const stalls = fc
+export const observerPausesArbitrary = fc
   .array(fc.tuple(fc.integer({ min: 1, max: 20 }), fc.integer({ min: 1, max: 20 })), { maxLength: 3 })
   .map((list) => {
     let at = 0;

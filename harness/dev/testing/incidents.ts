@@ -18,7 +18,7 @@ interface IncidentSpec {
   readonly down?: { readonly from: Ms; readonly until: Ms };
 }
 
-export const incidents = {
+export const INCIDENT_FIXTURES = {
   /** The link is partitioned for 30 s, and db1 crashes nine heartbeats later. */
   'learnt-outage': {
     peers: 1,
@@ -38,8 +38,12 @@ export const incidents = {
  * Writes the trace of an incident, and returns its path.
  * @param watched whether to mark the trace as recorded by `flatline watch`
  */
-export function writeIncident(folder: string, name: keyof typeof incidents, watched = false): string {
-  const { peers, beats, lost, pause, down }: IncidentSpec = incidents[name];
+export function writeIncidentTrace(
+  folder: string,
+  name: keyof typeof INCIDENT_FIXTURES,
+  watched = false,
+): string {
+  const { peers, beats, lost, pause, down }: IncidentSpec = INCIDENT_FIXTURES[name];
   const path = join(folder, `${name}.fltrace`);
   const writer = new TraceWriter(path, {
     name,

@@ -9,7 +9,7 @@ import { findOrInstallPrograms, listRequiredPrograms } from '../../run/cluster/r
  * The systems to test, in two groups. Each group has its own test file, so that the groups can run in
  * parallel.
  */
-export const products = {
+export const TESTED_SYSTEM_GROUPS = {
   small: ['memberlist', 'etcd', 'mongodb'],
   java: ['pekko', 'zookeeper', 'kafka:broker'],
 } as const;
@@ -20,6 +20,6 @@ export function setup(): void {
 
 async function installAll(): Promise<void> {
   // Ignore failures here, because the test that needs the system reports the reason.
-  for (const name of ['redis-sentinel', ...products.small, ...products.java])
+  for (const name of ['redis-sentinel', ...TESTED_SYSTEM_GROUPS.small, ...TESTED_SYSTEM_GROUPS.java])
     await findOrInstallPrograms(listRequiredPrograms(systems[name]!), () => undefined).catch(() => undefined);
 }

@@ -5,13 +5,17 @@ import { expect } from 'vitest';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { LIVE_CAPABILITIES } from '../../run/cluster/cluster.ts';
 import { loadScenario } from '../../run/scenario/load.ts';
-import { temporaryFolder } from './projects.ts';
+import { createTestFolder } from './projects.ts';
 
 /**
  * Loads an invalid scenario, and returns each problem as its line number, the offending text in «», and the
  * message.
  */
-export async function said(text: string, extension = 'yaml', folder = temporaryFolder()): Promise<string[]> {
+export async function collectScenarioErrors(
+  text: string,
+  extension = 'yaml',
+  folder = createTestFolder(),
+): Promise<string[]> {
   const path = join(folder, `case-${Math.abs(hash(text))}.${extension}`);
   writeFileSync(path, text);
   const shown = relative(process.cwd(), path);
@@ -38,12 +42,12 @@ function hash(text: string): number {
   return [...text].reduce((sum, c) => (sum * 31 + c.charCodeAt(0)) | 0, 7);
 }
 
-export const head = `description: a test
+export const SCENARIO_YAML_HEADER = `description: a test
 topology: { shape: star, senders: 3 }
 heartbeat: { interval: 100ms }
 warmup: 1s
 `;
-export const withFault = (fault: string): string => `${head}phases:
+export const buildScenarioYamlWithFault = (fault: string): string => `${SCENARIO_YAML_HEADER}phases:
   - name: a
     for: 10s
     faults:

@@ -10,7 +10,7 @@ import type { Evidence } from '../../judge/scoring/aggregation/evidence.ts';
 import { ZERO_CANDIDATE_SUMS, ZERO_FALSE_POSITIVE_COUNTS } from '../../judge/scoring/aggregation/sums.ts';
 import { LatenessTally } from '../../judge/scoring/overhead/lateness.ts';
 
-export function literalEvidence(overrides: Partial<Evidence> = {}): Evidence {
+export function buildTestEvidence(overrides: Partial<Evidence> = {}): Evidence {
   const noEvents = new EventDetectionTally().events();
   return {
     ...ZERO_CANDIDATE_SUMS,
@@ -30,7 +30,7 @@ export function literalEvidence(overrides: Partial<Evidence> = {}): Evidence {
 }
 
 /** Builds one observer's outcome for a crash. By default, the crash is detected after `time`. */
-export function crashView(time: Ms, overrides: Partial<CrashOutcome> = {}): CrashOutcome {
+export function buildTestCrashOutcome(time: Ms, overrides: Partial<CrashOutcome> = {}): CrashOutcome {
   return { crash: 'n1.0', kind: 'detected', time, already: false, wavered: false, ...overrides };
 }
 
@@ -38,28 +38,35 @@ export function crashView(time: Ms, overrides: Partial<CrashOutcome> = {}): Cras
  * Builds evidence from crashes.
  * @param crashes for each crash, one observer's outcome or a list of outcomes
  */
-export function crashEvidence(
+export function buildCrashEvidence(
   crashes: readonly (CrashOutcome | readonly CrashOutcome[])[],
   overrides: Partial<Evidence> = {},
 ): Evidence {
   const events = crashes.map((views) => [views].flat());
   const tally = new CrashDetectionTally();
   for (const views of events) tally.add(views);
-  return literalEvidence({ crashes: tally.crashes(), firstCrashes: packCrashOutcomes(events), ...overrides });
+  return buildTestEvidence({
+    crashes: tally.crashes(),
+    firstCrashes: packCrashOutcomes(events),
+    ...overrides,
+  });
 }
 
 /**
  * Builds evidence of false positives in one-second blocks.
  * @param count the number of false positives in each block. By default, each lasts 50 ms.
  */
-export function blockEvidence(count: readonly number[], overrides: Partial<TimeBlockSeries> = {}): Evidence {
+export function buildFalsePositiveEvidence(
+  count: readonly number[],
+  overrides: Partial<TimeBlockSeries> = {},
+): Evidence {
   const stretch: TimeBlockSeries = {
     count,
     observedTime: count.map(() => 1000),
     suspected: count.map((events) => 50 * events),
     ...overrides,
   };
-  return literalEvidence({
+  return buildTestEvidence({
     stretches: [stretch],
     blocks: count.length,
     falsePositives: { ...ZERO_FALSE_POSITIVE_COUNTS, clean: sum(count) },

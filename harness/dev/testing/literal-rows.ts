@@ -1,12 +1,16 @@
 /** Builds rows and scenario results from plain data, for tests whose expected totals are computed by hand. */
 import type { Figures, Row, ScenarioResult } from '../../base/result.ts';
-import { result } from './results.ts';
+import { SAMPLE_RUN_RESULT } from './results.ts';
 
 /**
  * Builds a row that by default has one observed hour, no crashes and no false positives. The first word of
  * the label names the detector.
  */
-export function literalRow(label: string, figures: Partial<Figures> = {}, overrides: Partial<Row> = {}): Row {
+export function buildTestRow(
+  label: string,
+  figures: Partial<Figures> = {},
+  overrides: Partial<Row> = {},
+): Row {
   const detector = label.split(' ')[0]!;
   return {
     label,
@@ -37,10 +41,19 @@ export function literalRow(label: string, figures: Partial<Figures> = {}, overri
 }
 
 /** Builds a scenario result that by default is valid, complete and live, with an interval of 100 ms. */
-export function literalResult(
+export function buildTestScenarioResult(
   id: string,
   rows: readonly Row[],
   overrides: Partial<ScenarioResult> = {},
 ): ScenarioResult {
-  return { ...result.scenarios[0]!, id, name: id, title: id, invalid: [], warnings: [], rows, ...overrides };
+  return {
+    ...SAMPLE_RUN_RESULT.scenarios[0]!,
+    id,
+    name: id,
+    title: id,
+    invalid: [],
+    warnings: [],
+    rows,
+    ...overrides,
+  };
 }

@@ -15,10 +15,10 @@ import type {
 
 const END_MS: Ms = 3000;
 
-export const FROM_N1: Link = { from: 'n1', to: 'observer' };
-export const FROM_N2: Link = { from: 'n2', to: 'observer' };
+export const N1_TO_OBSERVER_LINK: Link = { from: 'n1', to: 'observer' };
+export const N2_TO_OBSERVER_LINK: Link = { from: 'n2', to: 'observer' };
 
-export function literalScenario(overrides: Partial<Scenario> = {}): Scenario {
+export function buildLiteralScenario(overrides: Partial<Scenario> = {}): Scenario {
   return {
     name: 'test',
     file: 'test.yaml',
@@ -40,13 +40,13 @@ export function literalScenario(overrides: Partial<Scenario> = {}): Scenario {
   };
 }
 
-export function literalPlan(overrides: Partial<TrialPlan> = {}): TrialPlan {
+export function buildLiteralTrialPlan(overrides: Partial<TrialPlan> = {}): TrialPlan {
   return {
-    scenario: literalScenario(),
+    scenario: buildLiteralScenario(),
     trialIndex: 0,
     seed: 42,
     nodes: ['n1', 'n2', 'observer'].map((id) => ({ id, offset: 0 })),
-    links: [FROM_N1, FROM_N2],
+    links: [N1_TO_OBSERVER_LINK, N2_TO_OBSERVER_LINK],
     phases: [
       { name: 'warmup', from: 0, until: 1000, score: false },
       { name: 'only', from: 1000, until: END_MS, score: true },
@@ -61,18 +61,20 @@ export function literalPlan(overrides: Partial<TrialPlan> = {}): TrialPlan {
  * Builds a recorded trial. By default, all nodes stay up, faults happen exactly as planned, and no heartbeat
  * arrives.
  */
-export function literalTrial(
+export function buildLiteralTrial(
   planOverrides: Partial<TrialPlan> = {},
   overrides: Partial<RecordedTrial> = {},
 ): RecordedTrial {
-  const plan = literalPlan(planOverrides);
+  const plan = buildLiteralTrialPlan(planOverrides);
   return {
     cluster: 'live',
     plan,
     end: { end: plan.end, how: 'complete', detectorFailures: [] },
-    faultRecords: plan.faultEvents.map(({ from, until }, i) => faultRecord(i, [from, from], [until, until])),
-    nodes: plan.nodes.map(({ id }) => nodeHistory(id)),
-    observations: plan.links.map((link) => observation(link, [])),
+    faultRecords: plan.faultEvents.map(({ from, until }, i) =>
+      buildTestFaultRecord(i, [from, from], [until, until]),
+    ),
+    nodes: plan.nodes.map(({ id }) => buildTestNodeHistory(id)),
+    observations: plan.links.map((link) => buildLiteralObservation(link, [])),
     truth: [],
     marks: [],
     harnessLags: [],
@@ -83,11 +85,13 @@ export function literalTrial(
   };
 }
 
-export function faultEvent(effect: FaultEffect, from: Ms, until: Ms): FaultEvent {
+export function buildTestFaultEvent(effect: FaultEffect, from: Ms, until: Ms): FaultEvent {
   return { fault: effect.kind, effect, from, until };
 }
 
-export function partition(...links: readonly Link[]): Extract<FaultEffect, { kind: 'impairment' }> {
+export function buildPartitionEffect(
+  ...links: readonly Link[]
+): Extract<FaultEffect, { kind: 'impairment' }> {
   return { kind: 'impairment', links, impairment: { cut: 'drop' } };
 }
 
@@ -95,7 +99,7 @@ export function partition(...links: readonly Link[]): Extract<FaultEffect, { kin
  * Builds the record of when a fault began and ended.
  * @param index the position of the fault event in the plan
  */
-export function faultRecord(
+export function buildTestFaultRecord(
   index: number,
   began: ActualFaultTiming['began'],
   ended: ActualFaultTiming['ended'],
@@ -104,16 +108,20 @@ export function faultRecord(
   return { faultEvent: index, began, ended, faultLateness: { began: late, ended: 0 } };
 }
 
-export function life(from: Ms, until: Ms, overrides: Partial<NodeIncarnation> = {}): NodeIncarnation {
+export function buildTestNodeLife(
+  from: Ms,
+  until: Ms,
+  overrides: Partial<NodeIncarnation> = {},
+): NodeIncarnation {
   return { incarnation: 0, from, until, crashed: false, bracket: 0, ...overrides };
 }
 
-export function nodeHistory(id: NodeId, overrides: Partial<NodeHistory> = {}): NodeHistory {
-  return { id, lives: [life(0, END_MS)], stalls: [], lags: [], usage: [], ...overrides };
+export function buildTestNodeHistory(id: NodeId, overrides: Partial<NodeHistory> = {}): NodeHistory {
+  return { id, lives: [buildTestNodeLife(0, END_MS)], stalls: [], lags: [], usage: [], ...overrides };
 }
 
 /** Builds the heartbeat columns for the given send times, numbered by their slot in a 100 ms schedule. */
-export function heartbeats(sentAt: readonly Ms[], delay: Ms = 0): Observation['heard'] {
+export function buildHeartbeatColumns(sentAt: readonly Ms[], delay: Ms = 0): Observation['heard'] {
   return {
     at: Float64Array.from(sentAt, (time) => time + delay),
     sentAt: Float64Array.from(sentAt),
@@ -125,7 +133,7 @@ export function heartbeats(sentAt: readonly Ms[], delay: Ms = 0): Observation['h
  * Builds the observation of one link.
  * @param sentAt the send times of the heartbeats that arrived, all with zero delay
  */
-export function observation(
+export function buildLiteralObservation(
   link: Link,
   sentAt: readonly Ms[],
   overrides: Partial<Observation> = {},
@@ -135,8 +143,8 @@ export function observation(
     life: 0,
     from: 0,
     until: END_MS,
-    heard: heartbeats(sentAt),
-    lost: heartbeats([]),
+    heard: buildHeartbeatColumns(sentAt),
+    lost: buildHeartbeatColumns([]),
     stalls: [],
     opinions: [],
     ...overrides,

@@ -12,12 +12,12 @@ import { JournalReader } from '../../trace/journal.ts';
 import { readLiveTrial } from '../../trace/live-trial.ts';
 import { liveTrialFolder } from '../../trace/run-traces.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
-import { resultIn, spawnFlatline } from './cli.ts';
-import { descendants } from './processes.ts';
-import { temporaryFolder } from './projects.ts';
+import { readLatestResult, spawnFlatline } from './cli.ts';
+import { listDescendantProcesses } from './processes.ts';
+import { createTestFolder } from './projects.ts';
 
 /** Returns the YAML of a small live scenario with one pause. `more` is appended to the YAML. */
-export const scenario = (length: string, more = ''): string => `description: a live test
+export const buildLiveScenarioYaml = (length: string, more = ''): string => `description: a live test
 topology: { shape: star, senders: 2 }
 heartbeat: { interval: 100ms }
 warmup: 1s
@@ -30,23 +30,27 @@ phases:
 ${more}`;
 
 /** Starts a live run in a temporary directory, and resolves when its first trial reaches time 0. */
-export async function started(text: string, args: readonly string[] = [], env: Record<string, string> = {}) {
-  const cwd = temporaryFolder();
+export async function startLiveRun(
+  text: string,
+  args: readonly string[] = [],
+  env: Record<string, string> = {},
+) {
+  const cwd = createTestFolder();
   writeFileSync(join(cwd, 'long.yaml'), text);
   const run = spawnFlatline(['run', 'long.yaml', '-o', 'out', ...args], { cwd, env });
   await new Promise<void>((resolve, reject) => {
     run.stderr!.on('data', (chunk: Buffer) => chunk.includes('▸') && resolve());
     run.then((early) => reject(new Error(`it ended before it began: ${early.stderr}`)), reject);
   });
-  const children = await descendants(run.pid!);
-  return { cwd, run, children, result: () => resultIn(cwd) };
+  const children = await listDescendantProcesses(run.pid!);
+  return { cwd, run, children, result: () => readLatestResult(cwd) };
 }
 
 /**
  * Resolves when the running trial has recorded more than `length`. Prefer this to a fixed sleep, which is too
  * short on a busy machine and too long on an idle machine.
  */
-export async function recorded(cwd: string, length: Ms): Promise<void> {
+export async function waitForRecordedTime(cwd: string, length: Ms): Promise<void> {
   const latest = (): Ms => {
     const journals = readdirSync(join(cwd, 'out'), { recursive: true })
       .map((name) => join(cwd, 'out', String(name)))
@@ -61,18 +65,18 @@ export async function recorded(cwd: string, length: Ms): Promise<void> {
 }
 
 /** Reads what the first trial of `long.yaml` has recorded so far. */
-export function runningTrial(cwd: string): RecordedTrial {
+export function readRunningTrial(cwd: string): RecordedTrial {
   const runs = join(cwd, 'out', 'runs');
   return readLiveTrial(liveTrialFolder(join(runs, readdirSync(runs)[0]!), 'long', 0));
 }
 
 /** Lists the temporary files, such as `*.part`, that a run left behind. */
-export const leftovers = (cwd: string): string[] =>
+export const listLeftoverTempFiles = (cwd: string): string[] =>
   readdirSync(cwd, { recursive: true })
     .map(String)
     .filter((name) => /\.part$|latest\.\d+$/.test(name));
 
-export async function toxiproxyBinary(): Promise<string> {
+export async function requireToxiproxyBinary(): Promise<string> {
   const provisioned = await provisionToxiproxy(() => undefined);
   if (!('binary' in provisioned)) throw new Error('this test needs a binary, and TOXIPROXY_URL is set');
   return provisioned.binary;
@@ -82,14 +86,14 @@ export async function toxiproxyBinary(): Promise<string> {
  * Starts a Toxiproxy for the current test only. It is started the way a run starts it, because Toxiproxy does
  * not report which port it got for port 0.
  */
-export async function ownToxiproxy(): Promise<{ url: string; client: Toxiproxy }> {
+export async function startTestToxiproxy(): Promise<{ url: string; client: Toxiproxy }> {
   const reaper = await startOrphanReaper();
   onTestFinished(() => reaper.close());
   const server = await startToxiproxy(
-    await toxiproxyBinary(),
+    await requireToxiproxyBinary(),
     await PortPool.open(),
     reaper,
-    temporaryFolder(),
+    createTestFolder(),
   );
   onTestFinished(() => server.stop());
   return { url: server.url, client: new Toxiproxy(server.url) };

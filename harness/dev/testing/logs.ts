@@ -9,7 +9,7 @@ import { type ImportFormatsByName, type ImportSummary, importLog } from '../../t
 import { createLogReadStream } from '../../trace/import/lines.ts';
 import { readTrace } from '../../trace/read.ts';
 import type { Observation, Trace, Trial } from '../../trace/trace.ts';
-import { temporaryFolder } from './projects.ts';
+import { createTestFolder } from './projects.ts';
 
 interface ImportRequest extends ImportFormatOptions {
   readonly from?: string;
@@ -32,11 +32,17 @@ export interface ImportedTrace {
  * Imports `text` as if it were the file x.log. Asserts that the import leaves only the trace behind, or
  * nothing after an error.
  */
-export async function importText(text: string | Buffer, request: ImportRequest = {}): Promise<ImportedTrace> {
+export async function importLogText(
+  text: string | Buffer,
+  request: ImportRequest = {},
+): Promise<ImportedTrace> {
   return await importFrom(Readable.from([Buffer.from(text)]), 'x.log', request);
 }
 
-export async function importFile(path: string, request: ImportRequest = {}): Promise<ImportedTrace> {
+export async function importLogFileForTest(
+  path: string,
+  request: ImportRequest = {},
+): Promise<ImportedTrace> {
   return await importFrom(createLogReadStream(path), path, request);
 }
 
@@ -45,7 +51,7 @@ async function importFrom(
   path: string,
   { from, formats, interval, peer, ignoreUnread, ...options }: ImportRequest,
 ): Promise<ImportedTrace> {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const out = join(folder, 'x.fltrace');
   const logLines: string[] = [];
   try {
@@ -67,12 +73,12 @@ async function importFrom(
 }
 
 /** Returns `[seq, sentAt, arrivedAt]` for each heartbeat that arrived. */
-export function heardIn({ heard: { seq, sentAt, at } }: Observation): number[][] {
+export function listArrivedHeartbeatRows({ heard: { seq, sentAt, at } }: Observation): number[][] {
   return Array.from(at, (arrival, i) => [seq[i]!, sentAt[i]!, arrival]);
 }
 
 /** Returns `[seq, sentAt]` for each lost heartbeat. */
-export function lostIn({ lost: { seq, sentAt } }: Observation): number[][] {
+export function listLostHeartbeatRows({ lost: { seq, sentAt } }: Observation): number[][] {
   return Array.from(seq, (slot, i) => [slot, sentAt[i]!]);
 }
 
@@ -80,7 +86,7 @@ export function lostIn({ lost: { seq, sentAt } }: Observation): number[][] {
  * Counts the gaps longer than `timeout`, which a fixed timeout would report as false positives. Reordered
  * heartbeats are ignored.
  */
-export function gapsOver(timeout: Ms, { heard: { seq, at } }: Observation): number {
+export function countGapsOverTimeout(timeout: Ms, { heard: { seq, at } }: Observation): number {
   let gaps = 0;
   let newest = -1;
   let last = Number.NaN;

@@ -6,7 +6,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
  */
 const SLOWEST_FILES = /(guides|site|patterns|products)\.long\.test\.ts$/;
 
-export class LongestFirst extends BaseSequencer {
+export class LongestTestsFirstSequencer extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const sorted = await super.sort(files);
     const isLongest = ({ moduleId }: TestSpecification): boolean => SLOWEST_FILES.test(moduleId);

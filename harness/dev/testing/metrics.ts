@@ -24,7 +24,7 @@ interface ProbeHistory {
  * Builds the probe counters and the duration histogram. As in the kubelet, a series exists only once it has
  * counted something.
  */
-export function kubeletSeries(history: ProbeHistory): PrometheusSeries[] {
+export function buildKubeletProbeSeries(history: ProbeHistory): PrometheusSeries[] {
   const {
     answers,
     interval = 10_000,
@@ -69,7 +69,7 @@ export function kubeletSeries(history: ProbeHistory): PrometheusSeries[] {
 }
 
 /** Formats series as the JSON response of a Prometheus range query. */
-export function apiAnswer(series: readonly PrometheusSeries[]): string {
+export function formatPrometheusApiResponse(series: readonly PrometheusSeries[]): string {
   const result = series.map(({ name, labels, samples }) => ({
     metric: { ...(name && { __name__: name }), ...labels },
     values: samples.map(([at, value]) => [at / 1000, String(value)]),

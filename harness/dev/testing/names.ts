@@ -2,7 +2,7 @@
  * Awkward names that users might choose: several writing systems, spaces, markup and formulas. Some differ
  * only in characters that a URL cannot contain.
  */
-export const NAMES = [
+export const AWKWARD_TEST_NAMES = [
   '测试 网络',
   'тест',
   'שלום עולם',

@@ -13,7 +13,7 @@ interface StoreState {
   readonly seq: number;
 }
 
-export interface SubjectBehaviour {
+export interface FakeStoreBehaviour {
   /**
    * Returns the HTTP status for a write. `discard` acknowledges the write without storing it, and `hang`
    * never responds.
@@ -26,7 +26,7 @@ export interface SubjectBehaviour {
   print?(stored: readonly number[]): string;
 }
 
-export interface OutageSubject {
+export interface FakeOutageStore {
   /** The value for `--write`. The next three fields are the values for `--break`, `--heal` and `--read`. */
   readonly write: string;
   readonly break: string;
@@ -37,11 +37,11 @@ export interface OutageSubject {
 }
 
 /** Returns an `answer` function that refuses writes for `time` after each fault. */
-export function downFor(time: Ms): SubjectBehaviour['answer'] {
+export function refuseWritesAfterFault(time: Ms): FakeStoreBehaviour['answer'] {
   return ({ sinceFault }) => (sinceFault !== undefined && sinceFault < time ? 503 : 201);
 }
 
-export async function startOutageSubject(behaviour: SubjectBehaviour): Promise<OutageSubject> {
+export async function startFakeOutageStore(behaviour: FakeStoreBehaviour): Promise<FakeOutageStore> {
   const stored: number[] = [];
   let faultAt: Ms | undefined;
   let faults = 0;

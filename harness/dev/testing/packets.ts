@@ -14,7 +14,7 @@ interface Segment {
   readonly ack?: number;
 }
 
-export function tcpPacket({ data = '', flags = ACK, seq = 1000, ack = 2000 }: Segment = {}): Buffer {
+export function buildTestTcpPacket({ data = '', flags = ACK, seq = 1000, ack = 2000 }: Segment = {}): Buffer {
   const tcp = Buffer.alloc(20);
   tcp.writeUInt16BE(5000, 0);
   tcp.writeUInt16BE(7000, 2);
@@ -25,7 +25,7 @@ export function tcpPacket({ data = '', flags = ACK, seq = 1000, ack = 2000 }: Se
   return buildIpPacket(6, tcp, data);
 }
 
-export function udpPacket(data: string): Buffer {
+export function buildTestUdpPacket(data: string): Buffer {
   const udp = Buffer.alloc(8);
   udp.writeUInt16BE(5000, 0);
   udp.writeUInt16BE(7000, 2);

@@ -11,7 +11,7 @@ import { buildScoringScope } from '../../judge/scoring/scope.ts';
 import { getPlannedScoredSpans } from '../../judge/scoring/truth.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 
-export interface ParityFigures {
+export interface ParityMetrics {
   readonly falsePositives: number;
   readonly crashes: number;
   readonly missed: number;
@@ -20,7 +20,7 @@ export interface ParityFigures {
 }
 
 /** How much the results of two runs may differ. */
-export interface AllowedDifference {
+export interface ParityTolerance {
   /** The allowed difference in false positives and in missed crashes, on top of random variation. */
   readonly count: number;
   /** The allowed difference in median detection time. */
@@ -28,10 +28,10 @@ export interface AllowedDifference {
 }
 
 /** Describes each result that differs between two runs by more than the allowed amount. */
-export function differences(
-  first: ParityFigures,
-  second: ParityFigures,
-  { count, detection }: AllowedDifference,
+export function listParityDifferences(
+  first: ParityMetrics,
+  second: ParityMetrics,
+  { count, detection }: ParityTolerance,
 ): string[] {
   const differ = (a: number, b: number): boolean => Math.abs(a - b) > count + 3 * Math.sqrt(a + b);
   return [
@@ -50,11 +50,11 @@ export function differences(
  * @param links the names of the links to score, because a protocol may add further links
  * @param timeout the fixed timeout, which should be the same for both runs
  */
-export async function figuresOf(
+export async function computeParityMetrics(
   trials: Iterable<RecordedTrial>,
   links: readonly string[],
   timeout: Ms,
-): Promise<ParityFigures> {
+): Promise<ParityMetrics> {
   const candidate = { label: 'fixed', detector: 'fixed', params: { timeout } };
   const definition = await loadDetector(candidate);
   const names = new Set(links);

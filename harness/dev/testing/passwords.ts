@@ -16,12 +16,12 @@ const punctuation = fc
  * Generates passwords from punctuation and up to three marker strings that occur in no other text, so that
  * even a partial leak is detected.
  */
-export const passwords: fc.Arbitrary<string> = fc
+export const passwordArbitrary: fc.Arbitrary<string> = fc
   .tuple(fc.array(fc.tuple(punctuation, part), { minLength: 1, maxLength: 3 }), punctuation)
   .map(([pairs, last]) => pairs.flat().join('') + last);
 
 /** Returns the markers of a generated password that appear in `output`, ignoring case. */
-export function leakedParts(password: string, output: string): string[] {
+export function findLeakedPasswordParts(password: string, output: string): string[] {
   const lowerCase = output.toLowerCase();
   return (password.match(PART) ?? []).filter((text) => lowerCase.includes(text.toLowerCase()));
 }
@@ -38,7 +38,7 @@ function backslashed(text: string): string {
  * Returns URLs that contain the unescaped password, and shell commands that contain it correctly quoted, also
  * nested inside `ssh`.
  */
-export function commandsWith(password: string): string[] {
+export function buildCommandsWithPassword(password: string): string[] {
   const commands = [quoteShellArgument, doubleQuoted, backslashed].flatMap((quote) => [
     `PGPASSWORD=${quote(password)} psql -h db`,
     `psql ${quote(`postgres://me:${password}@db1,db2/shop`)}`,

@@ -21,7 +21,7 @@ interface PatroniLogSpec {
 const LOOP_MS: Ms = 10_000;
 const RETRY_MS: Ms = 10_000;
 
-export function* patroniLog(spec: PatroniLogSpec): Generator<string> {
+export function* generatePatroniLog(spec: PatroniLogSpec): Generator<string> {
   const { seed, start, length, late, restarts, failover } = spec;
   const random = new Rng(seed);
   const line = (at: Ms, text: string): string => {

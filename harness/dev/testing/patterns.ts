@@ -5,15 +5,15 @@ import { buildOpinionTimeline } from '../../judge/candidates/opinions.ts';
 import { combinePatternsWithDetectors } from '../../judge/candidates/patterns.ts';
 import type { FaultInput } from '../../run/scenario/schema.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
-import { plan } from './scenarios.ts';
-import { replayed, simulated } from './simulated.ts';
+import { planFirstTestTrial } from './scenarios.ts';
+import { replayCandidateOpinions, simulateTestTrial } from './simulated.ts';
 
-export const T: Ms = 1000;
+export const TEST_HEARTBEAT_INTERVAL_MS: Ms = 1000;
 /**
  * The fixed timeout, in intervals, for protocols that leave suspicion to a detector. Even gossip is rarely
  * silent for that long.
  */
-export const SILENCE = 25;
+export const SUSPICION_TIMEOUT_INTERVALS = 25;
 
 interface PatternTestOptions {
   readonly nodes: number;
@@ -35,26 +35,30 @@ interface PatternTrial {
   disagreeing(opinion: Opinion, from: Ms, until: Ms, peer?: NodeId): string[];
 }
 
-export async function tryPattern(
+export async function runPatternTestTrial(
   name: string,
   { nodes, length, seed = 1, delay = '0ms', faults = [], params = {} }: PatternTestOptions,
 ): Promise<PatternTrial> {
   const { counts, ...pattern } = patterns[name]!;
   const parsed = pattern.params.parse(params) as PatternConfiguration['params'];
   const use: PatternConfiguration = { label: name, name, params: parsed, ...(counts && { counts }) };
-  const scenario = plan(
+  const scenario = planFirstTestTrial(
     {
       topology: { shape: 'all-to-all', nodes },
-      heartbeat: { interval: `${T}ms` },
+      heartbeat: { interval: `${TEST_HEARTBEAT_INTERVAL_MS}ms` },
       simulated: { delay, lag: '0ms' },
-      warmup: `${T}ms`,
-      phases: [{ name: 'only', for: `${(length - 1) * T}ms`, faults }],
+      warmup: `${TEST_HEARTBEAT_INTERVAL_MS}ms`,
+      phases: [{ name: 'only', for: `${(length - 1) * TEST_HEARTBEAT_INTERVAL_MS}ms`, faults }],
     },
     seed,
   );
-  const fixed = { label: 'fixed', detector: 'fixed', params: { timeout: SILENCE * T } };
-  const trial = await simulated({ ...scenario, pattern: use });
-  const opinions = await replayed(trial, combinePatternsWithDetectors([use], [fixed]));
+  const fixed = {
+    label: 'fixed',
+    detector: 'fixed',
+    params: { timeout: SUSPICION_TIMEOUT_INTERVALS * TEST_HEARTBEAT_INTERVAL_MS },
+  };
+  const trial = await simulateTestTrial({ ...scenario, pattern: use });
+  const opinions = await replayCandidateOpinions(trial, combinePatternsWithDetectors([use], [fixed]));
   const agrees = (link: Link, opinion: Opinion, from: Ms, until: Ms): boolean => {
     const i = trial.observations.findIndex(
       (observation) =>

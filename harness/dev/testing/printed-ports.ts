@@ -3,7 +3,7 @@ import type { Readable } from 'node:stream';
 import { expect } from 'vitest';
 
 /** Resolves with the first group of `pattern` as a number, once the stream has printed it. Call it before the process prints. */
-export async function printedPort(stream: Readable, pattern: RegExp): Promise<number> {
+export async function waitForPrintedPort(stream: Readable, pattern: RegExp): Promise<number> {
   let text = '';
   const append = (chunk: Buffer): void => {
     text += String(chunk);
@@ -15,10 +15,10 @@ export async function printedPort(stream: Readable, pattern: RegExp): Promise<nu
 }
 
 /** Resolves with the ports that `flatline watch --udp 0 --metrics 0` prints. */
-export async function watchPorts(stderr: Readable): Promise<{ udp: number; metrics: number }> {
+export async function waitForWatchPorts(stderr: Readable): Promise<{ udp: number; metrics: number }> {
   const [udp, metrics] = await Promise.all([
-    printedPort(stderr, /udp 127\.0\.0\.1:(\d+)\D/),
-    printedPort(stderr, /metrics on http:\/\/127\.0\.0\.1:(\d+)\//),
+    waitForPrintedPort(stderr, /udp 127\.0\.0\.1:(\d+)\D/),
+    waitForPrintedPort(stderr, /metrics on http:\/\/127\.0\.0\.1:(\d+)\//),
   ]);
   return { udp, metrics };
 }

@@ -6,8 +6,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { quoteShellArgument } from '../../base/util/escape.ts';
-import { toxiproxyBinary } from './live-runs.ts';
-import { temporaryFolder } from './projects.ts';
+import { requireToxiproxyBinary } from './live-runs.ts';
+import { createTestFolder } from './projects.ts';
 
 interface LoggedProcess {
   readonly pid: number;
@@ -22,8 +22,8 @@ interface ProcessLog {
   processes(): LoggedProcess[];
 }
 
-export async function processLog(): Promise<ProcessLog> {
-  const folder = temporaryFolder();
+export async function createProcessStartLog(): Promise<ProcessLog> {
+  const folder = createTestFolder();
   const log = join(folder, 'processes.jsonl');
   const preload = join(folder, 'preload.mjs');
   writeFileSync(
@@ -39,7 +39,7 @@ if (isMainThread) appendFileSync(${JSON.stringify(log)}, JSON.stringify(own) + '
     wrapper,
     `#!/bin/sh
 [ "$1" = -version ] || printf '{"pid": %d, "command": "toxiproxy-server"}\\n' $$ >> ${quoteShellArgument(log)}
-exec ${quoteShellArgument(await toxiproxyBinary())} "$@"
+exec ${quoteShellArgument(await requireToxiproxyBinary())} "$@"
 `,
     { mode: 0o755 },
   );

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { execa } from 'execa';
 
 /** Returns the current children, grandchildren and further descendants of a process. */
-export async function descendants(pid: number): Promise<{ pid: number; command: string }[]> {
+export async function listDescendantProcesses(pid: number): Promise<{ pid: number; command: string }[]> {
   const { stdout } = await execa('ps', ['-A', '-o', 'pid=,ppid=,args=']);
   const processes = stdout.split('\n').map((line) => {
     const [, id, parent, command] = /^\s*(\d+)\s+(\d+)\s+(.*)$/.exec(line) ?? [];
@@ -21,7 +21,7 @@ export async function descendants(pid: number): Promise<{ pid: number; command: 
 }
 
 /** Waits up to `timeoutMs` for the processes to exit, and returns the commands of those still running. */
-export async function survivors(
+export async function findSurvivingProcesses(
   processes: readonly { pid: number; command: string }[],
   timeoutMs = 5000,
 ): Promise<string[]> {
@@ -46,5 +46,5 @@ function isAlive(pid: number): boolean {
   }
 }
 
-export const commandOf = (children: readonly { command: string }[], part: string): number =>
+export const countMatchingProcesses = (children: readonly { command: string }[], part: string): number =>
   children.filter(({ command }) => command.includes(part)).length;

@@ -6,9 +6,9 @@ import { systems } from '../../catalogue/systems/index.ts';
 import { run } from '../../index.ts';
 import { findOrInstallPrograms, listRequiredPrograms } from '../../run/cluster/real/install.ts';
 import { checkSandboxSupport } from '../../run/cluster/real/sandbox-problem.ts';
-import { preciseCrashes } from './fault-checks.ts';
-import { temporaryFolder } from './projects.ts';
-import { productTrials, recordedSuspicions } from './suspicions.ts';
+import { countPreciselyTimedCrashes } from './fault-checks.ts';
+import { createTestFolder } from './projects.ts';
+import { listRecordedSuspicions, readRealSystemTrials } from './suspicions.ts';
 
 const problem = (await checkSandboxSupport())?.message;
 
@@ -23,7 +23,7 @@ const findSkipReason = async (name: string): Promise<string | undefined> =>
     (error: unknown) => getErrorMessage(error),
   ));
 
-export function testProducts(names: readonly string[]): void {
+export function defineRealSystemCrashTests(names: readonly string[]): void {
   test.for(names)(
     '%s notices a machine that falls silent, about when its model says',
     async (name, { skip }) => {
@@ -31,7 +31,7 @@ export function testProducts(names: readonly string[]): void {
       skip(skipReason !== undefined, skipReason);
       const { json, folder } = await run({
         system: name,
-        out: temporaryFolder(),
+        out: createTestFolder(),
         reporters: [],
         scenario: {
           heartbeat: { interval: '1s' },
@@ -43,14 +43,14 @@ export function testProducts(names: readonly string[]): void {
       const { rows, invalid } = json.scenarios[0]!;
       const [system, model] = rows;
       expect(invalid).toEqual([]);
-      const trials = productTrials(folder!);
+      const trials = readRealSystemTrials(folder!);
       const [{ at, node, noticed }] = system!.failovers as [Failover];
-      const suspicions = recordedSuspicions(trials[0]!).filter(
+      const suspicions = listRecordedSuspicions(trials[0]!).filter(
         ({ peer, from }) => peer === node && from > at,
       );
       expect(noticed).toBeCloseTo(Math.min(...suspicions.map(({ from }) => from - at)), 2);
       const { crashes, typical } = system!.figures;
-      expect(crashes).toBe(preciseCrashes(trials));
+      expect(crashes).toBe(countPreciselyTimedCrashes(trials));
       // A discarded crash has no detection time, but the nodes still detected it.
       const detection = crashes > 0 ? typical : noticed;
       // The system and its model each draw random timeouts, as Raft does between one and two election

@@ -18,7 +18,7 @@ import type { ScenarioOverrides } from '../../run/scenario/overrides.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
 
 /** A six-second scenario with two senders, a crash and some loss. The last four seconds are scored. */
-export const small: ScenarioInput = {
+export const SMALL_TEST_SCENARIO: ScenarioInput = {
   description: 'a test of projects',
   topology: { shape: 'star', senders: 2 },
   heartbeat: { interval: '100ms' },
@@ -37,7 +37,7 @@ export const small: ScenarioInput = {
 };
 
 /** Writes files by relative path. Content that is not a string is written as JSON. */
-export function write(folder: string, files: Readonly<Record<string, unknown>>): void {
+export function writeTestFiles(folder: string, files: Readonly<Record<string, unknown>>): void {
   for (const [name, content] of Object.entries(files)) {
     const path = join(folder, name);
     mkdirSync(dirname(path), { recursive: true });
@@ -46,18 +46,21 @@ export function write(folder: string, files: Readonly<Record<string, unknown>>):
   }
 }
 
-export function writeConfig(folder: string, config: ConfigInput, name = 'flatline.config.ts'): void {
-  write(folder, { [name]: `export default ${JSON.stringify(config, null, 2)};\n` });
+export function writeTestConfigFile(folder: string, config: ConfigInput, name = 'flatline.config.ts'): void {
+  writeTestFiles(folder, { [name]: `export default ${JSON.stringify(config, null, 2)};\n` });
 }
 
 /**
  * Creates a temporary directory with a config file of two projects, and scenarios/a.yaml and
  * scenarios/b.yaml.
  */
-export function folderWith(config: ConfigInput = {}): string {
-  const folder = temporaryFolder();
-  write(folder, { 'scenarios/b.yaml': small, 'scenarios/a.yaml': small });
-  writeConfig(folder, {
+export function createTestProjectFolder(config: ConfigInput = {}): string {
+  const folder = createTestFolder();
+  writeTestFiles(folder, {
+    'scenarios/b.yaml': SMALL_TEST_SCENARIO,
+    'scenarios/a.yaml': SMALL_TEST_SCENARIO,
+  });
+  writeTestConfigFile(folder, {
     projects: [
       { name: 'virtual', cluster: 'simulated', scenarios: ['scenarios/*.yaml', 'crash'], seed: 7, trials: 3 },
       { name: 'real', scenarios: ['./scenarios/a.yaml'], suite: 'demo' },
@@ -67,28 +70,31 @@ export function folderWith(config: ConfigInput = {}): string {
   return folder;
 }
 
-export function read(folder: string, named?: string): Promise<LoadedConfig | undefined> {
+export function loadTestProjectConfig(folder: string, named?: string): Promise<LoadedConfig | undefined> {
   return findAndLoadConfig(named, folder);
 }
 
 /** Selects and plans scenarios as the command line does. */
-export async function prepared(
+export async function planProjectScenarios(
   folder: string,
   { wanted = {}, flags = {} }: { wanted?: Partial<ScenarioSelection>; flags?: ScenarioOverrides } = {},
 ): Promise<SelectedRunPlan['scenarios']> {
-  return (await selectedIn(folder, { wanted, flags })).scenarios;
+  return (await selectProjectScenariosAndTraces(folder, { wanted, flags })).scenarios;
 }
 
 /** Returns the planned scenarios and the recorded traces that the command line would select. */
-export async function selectedIn(
+export async function selectProjectScenariosAndTraces(
   folder: string,
   { wanted = {}, flags = {} }: { wanted?: Partial<ScenarioSelection>; flags?: ScenarioOverrides } = {},
 ): Promise<SelectedRunPlan> {
-  return planScenarioRefs(await resolveScenarioRefs(await read(folder), { named: [], ...wanted }), flags);
+  return planScenarioRefs(
+    await resolveScenarioRefs(await loadTestProjectConfig(folder), { named: [], ...wanted }),
+    flags,
+  );
 }
 
 /** Simulates scenarios and writes the result, like `flatline run --simulate`. */
-export async function completed(
+export async function simulateAndWriteResult(
   scenarios: readonly PlannedScenario[],
   out: string,
   shard?: Shard,
@@ -111,7 +117,7 @@ export async function completed(
 }
 
 /** Creates a temporary directory that is deleted when the test ends. */
-export function temporaryFolder(): string {
+export function createTestFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'flatline-test-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   return folder;

@@ -7,13 +7,15 @@ import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { onTestFinished } from 'vitest';
 import { userCacheFolder } from '../../base/util/host.ts';
-import { printedPort } from './printed-ports.ts';
+import { waitForPrintedPort } from './printed-ports.ts';
 
 /**
  * Returns the paths of both programs, or undefined if they are neither installed nor downloadable. The first
  * call may download 19 MB.
  */
-export async function findPrometheus(): Promise<{ prometheus: string; promtool: string } | undefined> {
+export async function findPrometheusBinaries(): Promise<
+  { prometheus: string; promtool: string } | undefined
+> {
   const lookup = await execa('sh', ['-c', 'command -v prometheus promtool'], { reject: false });
   if (lookup.exitCode === 0) return { prometheus: 'prometheus', promtool: 'promtool' };
   const folder = userCacheFolder('prometheus');
@@ -26,7 +28,7 @@ export async function findPrometheus(): Promise<{ prometheus: string; promtool: 
  * Starts Prometheus for the current test, and returns its port once it is ready.
  * @param cwd a directory that contains `prometheus.yml`
  */
-export async function startPrometheus(
+export async function startTestPrometheus(
   program: string,
   cwd: string,
   flags: readonly string[] = [],
@@ -41,7 +43,7 @@ export async function startPrometheus(
     server.kill('SIGKILL');
     await server;
   });
-  return printedPort(
+  return waitForPrintedPort(
     server.stderr,
     /^(?=[\s\S]*Server is ready)[\s\S]*?"Listening on".* address=127\.0\.0\.1:(\d+)\s/,
   );

@@ -5,15 +5,15 @@ import { expect, onTestFinished } from 'vitest';
 import { readTrace } from '../../trace/read.ts';
 import { listObservations } from '../../trace/trace.ts';
 import { spawnFlatline } from './cli.ts';
-import { temporaryFolder } from './projects.ts';
+import { createTestFolder } from './projects.ts';
 
-export const INTERVAL = ['--interval', '50ms'];
+export const RECORDER_INTERVAL_FLAGS = ['--interval', '50ms'];
 
 /** Starts a recorder on free UDP and TCP ports, and resolves once it is listening. */
-export async function recorder(...args: string[]) {
-  const cwd = temporaryFolder();
+export async function startRecorderProcess(...args: string[]) {
+  const cwd = createTestFolder();
   const run = spawnFlatline(
-    ['trace', 'record', '-o', 'a.fltrace', ...INTERVAL, '--udp', '0', '--tcp', '0', ...args],
+    ['trace', 'record', '-o', 'a.fltrace', ...RECORDER_INTERVAL_FLAGS, '--udp', '0', '--tcp', '0', ...args],
     {
       cwd,
     },
@@ -40,14 +40,14 @@ export async function recorder(...args: string[]) {
   };
 }
 
-export function send(port: number, ...args: string[]) {
-  const run = spawnFlatline(['trace', 'send', `127.0.0.1:${port}`, ...INTERVAL, ...args]);
+export function startSenderProcess(port: number, ...args: string[]) {
+  const run = spawnFlatline(['trace', 'send', `127.0.0.1:${port}`, ...RECORDER_INTERVAL_FLAGS, ...args]);
   onTestFinished(() => void run.kill('SIGKILL'));
   return run;
 }
 
 /** Counts the heartbeats from a peer in a trace that is still being recorded. */
-export function heardSoFar(path: string, peer: string): number {
+export function countRecordedHeartbeats(path: string, peer: string): number {
   if (!existsSync(`${path}.part`)) return 0;
   const observation = listObservations(readTrace(`${path}.part`)).find(({ link }) => link.from === peer);
   return observation?.heard.at.length ?? 0;

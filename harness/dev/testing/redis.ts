@@ -13,7 +13,7 @@ import { systems } from '../../catalogue/systems/index.ts';
 import { PortPool } from '../../run/cluster/live/ports.ts';
 import { findOrInstallPrograms, listRequiredPrograms } from '../../run/cluster/real/install.ts';
 
-export interface RedisServer {
+export interface TestRedisServer {
   readonly address: string;
   /** Runs a command with `redis-cli`, and returns its output. */
   ask(...command: string[]): Promise<string>;
@@ -22,13 +22,13 @@ export interface RedisServer {
   start(): Promise<void>;
 }
 
-export const PASSWORD = 'a b:c@d/é';
+export const TEST_REDIS_PASSWORD = 'a b:c@d/é';
 
 /**
  * Returns the path of redis-server. Prints a note and returns undefined if Redis is missing and cannot be
  * installed.
  */
-export async function findRedis(): Promise<string | undefined> {
+export async function findRedisBinary(): Promise<string | undefined> {
   const programs = await findOrInstallPrograms(
     listRequiredPrograms(systems['redis-sentinel']!),
     () => undefined,
@@ -41,21 +41,21 @@ export async function findRedis(): Promise<string | undefined> {
  * Starts a Redis server, calls `use`, and then stops the server.
  * @param settings extra command-line flags for the server
  */
-export async function withRedis(
+export async function withRedisServer(
   program: string,
-  use: (server: RedisServer) => Promise<void>,
+  use: (server: TestRedisServer) => Promise<void>,
   settings: readonly string[] = [],
   ports?: PortPool,
 ): Promise<void> {
   const port = await (ports ?? (await PortPool.open())).take();
   const folder = mkdtempSync(join(tmpdir(), 'flatline-redis-'));
   let running: ReturnType<typeof launch> | undefined;
-  const server: RedisServer = {
+  const server: TestRedisServer = {
     address: `redis://127.0.0.1:${port}`,
     async ask(...command) {
       const cli = join(program, '..', 'redis-cli');
       const { stdout } = await execa(cli, ['-p', String(port), ...command], {
-        env: { REDISCLI_AUTH: PASSWORD },
+        env: { REDISCLI_AUTH: TEST_REDIS_PASSWORD },
       });
       return stdout;
     },
@@ -65,7 +65,7 @@ export async function withRedis(
     },
     async start() {
       running = launch(program, port, folder, settings);
-      await printed(running.stdout, 'Ready to accept');
+      await waitForStreamOutput(running.stdout, 'Ready to accept');
     },
   };
   try {
@@ -84,14 +84,14 @@ export async function withRedis(
 export async function withRedisCluster(
   program: string,
   count: number,
-  use: (nodes: readonly RedisServer[]) => Promise<void>,
+  use: (nodes: readonly TestRedisServer[]) => Promise<void>,
 ): Promise<void> {
   const ports = await PortPool.open();
-  const nodes: RedisServer[] = [];
+  const nodes: TestRedisServer[] = [];
   const startNext = async (): Promise<void> => {
     const bus = String(await ports.take());
-    const settings = ['--cluster-enabled', 'yes', '--cluster-port', bus, '--masterauth', PASSWORD];
-    await withRedis(
+    const settings = ['--cluster-enabled', 'yes', '--cluster-port', bus, '--masterauth', TEST_REDIS_PASSWORD];
+    await withRedisServer(
       program,
       async (node) => {
         await nodes[0]?.ask('CLUSTER', 'MEET', '127.0.0.1', new URL(node.address).port, bus);
@@ -109,7 +109,7 @@ export async function withRedisCluster(
 
 const LAST_SLOT = 16383;
 
-async function assignSlots(nodes: readonly RedisServer[]): Promise<void> {
+async function assignSlots(nodes: readonly TestRedisServer[]): Promise<void> {
   const first = nodes[0]!;
   const last = nodes.at(-1)!;
   const slot = Number(await first.ask('CLUSTER', 'KEYSLOT', redisKeys.prefix));
@@ -120,8 +120,8 @@ async function assignSlots(nodes: readonly RedisServer[]): Promise<void> {
 }
 
 /** Registers a worker in Redis without starting it, so that runs believe it exists. */
-export async function pretendWorker(
-  { ask }: RedisServer,
+export async function registerFakeWorker(
+  { ask }: TestRedisServer,
   worker: WorkerInfo,
   where: typeof legacyRedisKeys = redisKeys,
 ): Promise<void> {
@@ -131,7 +131,7 @@ export async function pretendWorker(
 }
 
 /** Resolves when the stream has printed `text`, and rejects if the stream closes first. */
-export function printed(stream: Readable, text: string): Promise<void> {
+export function waitForStreamOutput(stream: Readable, text: string): Promise<void> {
   let output = '';
   return new Promise((resolve, reject) => {
     const read = (chunk: Buffer): void => {
@@ -146,6 +146,15 @@ export function printed(stream: Readable, text: string): Promise<void> {
 }
 
 function launch(program: string, port: number, cwd: string, settings: readonly string[]) {
-  const options = ['--port', String(port), '--bind', '127.0.0.1', '--save', '', '--requirepass', PASSWORD];
+  const options = [
+    '--port',
+    String(port),
+    '--bind',
+    '127.0.0.1',
+    '--save',
+    '',
+    '--requirepass',
+    TEST_REDIS_PASSWORD,
+  ];
   return execa(program, [...options, ...settings], { cwd, reject: false, stdin: 'ignore' });
 }

@@ -3,7 +3,7 @@ import { loadReporters, type ReporterName } from '../../../reports/index.ts';
 import type { Report } from '../../../reports/model.ts';
 
 /** Renders a report with the given reporters, and returns the text of each output file by name. */
-export async function rendered(
+export async function renderReportFiles(
   report: Report,
   names: readonly (ReporterName | Reporter)[],
   options: Partial<RenderOptions> = {},

@@ -18,9 +18,9 @@ import { scenarioMetrics } from '../../judge/scoring/overhead/overhead.ts';
 import { addFiguresToRow } from '../../judge/scoring/row.ts';
 
 /** A name that breaks HTML, Markdown and CSV unless it is escaped. */
-export const EVIL = '</script><img src=x onerror=alert(1)>|`=1+1';
+export const MARKUP_INJECTION_STRING = '</script><img src=x onerror=alert(1)>|`=1+1';
 
-export const result: Result = {
+export const SAMPLE_RUN_RESULT: Result = {
   schema: RESULT_SCHEMA,
   id: '2026-01-02-030405-abcd',
   flatline: '0.1.0',
@@ -48,7 +48,7 @@ export const result: Result = {
       name: 'crash',
       cluster: 'live',
       engine: { name: 'toxiproxy 2.12.0', origin: 'PATH: /usr/bin/toxiproxy-server' },
-      description: `Harmless, with ${EVIL} in it.`,
+      description: `Harmless, with ${MARKUP_INJECTION_STRING} in it.`,
       file: 'crash.yaml',
       seed: 42,
       again: 'flatline run crash --seed 42',
@@ -194,7 +194,7 @@ function buildMetrics(hasFalsePositives: boolean): Row['metrics'] {
  * @param crashes for each crash, each observer's detection time in ms, or null if the observer missed the
  * crash
  */
-export function withCrashes(row: Row, crashes: readonly (readonly (Ms | null)[])[]): Row {
+export function replaceRowCrashes(row: Row, crashes: readonly (readonly (Ms | null)[])[]): Row {
   const views = crashes.map((times, i) =>
     times.map((time) => {
       const outcome = { crash: `n${i}.0`, already: false, wavered: false } as const;
@@ -231,7 +231,7 @@ function allMetrics(values: Record<string, Estimate>): Record<string, Estimate> 
   return Object.fromEntries(perCandidateMetrics.map(({ id }) => [id, values[id] ?? { value: null }]));
 }
 
-const invalid = result.scenarios[0]!;
+const invalid = SAMPLE_RUN_RESULT.scenarios[0]!;
 const valid: ScenarioResult = { ...invalid, invalid: [] };
 const [fixed, patient] = valid.rows.map(({ label }) => label);
 
@@ -262,14 +262,14 @@ const checks: readonly CheckResult[] = [
   },
   { ...failed, condition: 'query_accuracy > 99.9%', where: 'a.ts, thresholds.query_accuracy', level: 'warn' },
   {
-    condition: `n1 suspected by all within 2s of ${EVIL},\u0000\r\n::error::%0A`,
+    condition: `n1 suspected by all within 2s of ${MARKUP_INJECTION_STRING},\u0000\r\n::error::%0A`,
     kind: 'expectation',
     where: 'C:\\mine, yours\\crash.yaml:14:5',
     level: 'fail',
     row: `${patient} ]]> \ud800 \uffff`,
-    phase: EVIL,
+    phase: MARKUP_INJECTION_STRING,
     verdict: 'fail',
-    why: `so in 0 of 2 trials; ${EVIL}`,
+    why: `so in 0 of 2 trials; ${MARKUP_INJECTION_STRING}`,
   },
   {
     ...failed,
@@ -281,8 +281,8 @@ const checks: readonly CheckResult[] = [
   },
 ];
 
-export const checked: Result = {
-  ...result,
+export const SAMPLE_RESULT_WITH_CHECKS: Result = {
+  ...SAMPLE_RUN_RESULT,
   scenarios: [
     { ...valid, checks },
     {
@@ -313,4 +313,4 @@ const incident: Incident = {
 };
 
 /** A fixture for the longest false positive of a row. */
-export const mistake: NonNullable<Row['longest']> = { trial: 1, lasted: 200, incident };
+export const SAMPLE_LONGEST_FALSE_POSITIVE: NonNullable<Row['longest']> = { trial: 1, lasted: 200, incident };

@@ -15,22 +15,22 @@ const BASE_SCENARIO: ScenarioInput = {
   phases: [{ name: 'only', for: '10s' }],
 };
 
-export function scenario(overrides: ScenarioOverrides = {}): Scenario {
+export function buildTestScenario(overrides: ScenarioOverrides = {}): Scenario {
   return { ...scenarioSchema.parse({ ...BASE_SCENARIO, ...overrides }), name: 'test', file: 'test.yaml' };
 }
 
-export function planned(
+export function planTestTrials(
   overrides: ScenarioOverrides = {},
   seed = 42,
   refuses: UnsupportedCapabilityCheck = () => undefined,
 ) {
-  const { problems, ...trials } = planTrials(scenario(overrides), seed, refuses);
+  const { problems, ...trials } = planTrials(buildTestScenario(overrides), seed, refuses);
   return { plans: buildAllTrialPlans(trials), problems };
 }
 
 /** Returns the plan of a scenario's first trial. Throws if the scenario has problems. */
-export function plan(overrides: ScenarioOverrides = {}, seed = 42) {
-  const { plans, problems } = planned(overrides, seed);
+export function planFirstTestTrial(overrides: ScenarioOverrides = {}, seed = 42) {
+  const { plans, problems } = planTestTrials(overrides, seed);
   if (problems.length > 0) throw new Error(JSON.stringify(problems));
   return plans[0]!;
 }
@@ -110,7 +110,7 @@ const anyVirtual: fc.Arbitrary<NonNullable<ScenarioInput['simulated']>> = fc.rec
 });
 
 /** Generates six-second scenarios with random faults, none of them in the one-second warm-up. */
-export function anyScenario(...intervals: string[]): fc.Arbitrary<Partial<ScenarioInput>> {
+export function scenarioArbitrary(...intervals: string[]): fc.Arbitrary<Partial<ScenarioInput>> {
   return fc
     .record({
       topology: fc.constantFrom<ScenarioInput['topology'][]>(

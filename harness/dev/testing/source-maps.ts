@@ -13,7 +13,7 @@ import { packageRoot } from '../../base/util/host.ts';
  * @param external libraries to leave out
  * @returns `name@version` of each library that the source maps trace code back to
  */
-export async function librariesInSourceMaps(external: readonly string[]): Promise<Set<string>> {
+export async function findLibrariesInSourceMaps(external: readonly string[]): Promise<Set<string>> {
   const root = packageRoot();
   const sources = globSync('{harness,detectors,scenarios,reports}/**/*.ts', {
     cwd: root,

@@ -26,13 +26,13 @@ function readTrials(folder: string, scenario: string): RecordedTrial[] {
  * Reads the trials in which a real system ran, without those of its model.
  * @param folder the directory of a run with a single scenario
  */
-export function productTrials(folder: string): RecordedTrial[] {
+export function readRealSystemTrials(folder: string): RecordedTrial[] {
   const { scenarios } = JSON.parse(readFileSync(join(folder, 'result.json'), 'utf8')) as Result;
   return readTrials(folder, scenarios[0]!.id).filter(({ product }) => product !== undefined);
 }
 
 /** Reads the only trial of `flatline run long.yaml -o out`. */
-export function trialIn(cwd: string): RecordedTrial {
+export function readSingleLiveTrial(cwd: string): RecordedTrial {
   return readTrials(join(cwd, 'out', 'latest'), 'long')[0]!;
 }
 
@@ -40,7 +40,7 @@ export function trialIn(cwd: string): RecordedTrial {
  * Returns the suspicions that began after the warm-up. In a trial without crashes, each is a false positive.
  * @param candidate the index of the detector
  */
-export function recordedSuspicions(trial: RecordedTrial, candidate = 0): RecordedSuspicion[] {
+export function listRecordedSuspicions(trial: RecordedTrial, candidate = 0): RecordedSuspicion[] {
   const { end } = trial.end;
   const scoredFrom = trial.plan.phases.find(({ score }) => score)!.from;
   return trial.observations.flatMap(({ link, heard, opinions }) =>
@@ -57,6 +57,9 @@ export function recordedSuspicions(trial: RecordedTrial, candidate = 0): Recorde
 }
 
 /** Returns the suspicions whose preceding silence overlaps the fault. */
-export function causedBy(fault: TimeSpan, suspicions: readonly RecordedSuspicion[]): RecordedSuspicion[] {
+export function filterSuspicionsCausedByFault(
+  fault: TimeSpan,
+  suspicions: readonly RecordedSuspicion[],
+): RecordedSuspicion[] {
   return suspicions.filter(({ from, lastSentAt }) => lastSentAt <= fault.until && from >= fault.from);
 }

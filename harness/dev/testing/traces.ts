@@ -16,14 +16,14 @@ import { isRecordedTrial } from '../../trace/trial.ts';
 import { TraceWriter } from '../../trace/write.ts';
 
 /** A heartbeat in a test trace. A heartbeat without an arrival time `at` was lost. */
-export interface SentHeartbeat {
+export interface TestHeartbeat {
   readonly seq: number;
   readonly sentAt: Ms;
   readonly at?: Ms;
   readonly incarnation?: number;
 }
 
-export const ABOUT: TraceMetadata = {
+export const TEST_TRACE_METADATA: TraceMetadata = {
   name: 'a test',
   interval: 100,
   sendTimes: 'stamped',
@@ -35,8 +35,8 @@ export const ABOUT: TraceMetadata = {
  * Builds an observation whose heartbeats arrive in the order of `beats`. The observation ends at the last
  * arrival.
  */
-export function observationOf(
-  beats: readonly SentHeartbeat[],
+export function buildTestObservation(
+  beats: readonly TestHeartbeat[],
   overrides: Partial<Observation> = {},
 ): Observation {
   const heard = beats.filter((beat) => beat.at !== undefined);
@@ -61,7 +61,7 @@ export function observationOf(
 }
 
 /** Builds a trace with one trial, like a trace recorded outside a flatline run. */
-export function traceOf(
+export function buildTestTrace(
   observations: readonly Observation[],
   {
     about,
@@ -70,13 +70,13 @@ export function traceOf(
   }: Partial<Pick<Trial, 'truth' | 'marks'>> & { readonly about?: Partial<TraceMetadata> } = {},
 ): Trace {
   return {
-    about: { ...ABOUT, ...about },
+    about: { ...TEST_TRACE_METADATA, ...about },
     trials: [{ observations, truth, marks }],
     unfinished: false,
   };
 }
 
-export function writeTrace(path: string, { about, run, trials }: Omit<Trace, 'unfinished'>): void {
+export function writeTestTrace(path: string, { about, run, trials }: Omit<Trace, 'unfinished'>): void {
   const writer = new TraceWriter(path, about, run);
   try {
     for (const trial of trials) {
@@ -103,12 +103,12 @@ function writeRows(writer: TraceWriter, { observations, truth, marks }: Trial): 
 }
 
 /** Builds heartbeats sent at a fixed interval. A heartbeat is lost if `delay` returns null for it. */
-export function steady(
+export function buildSteadyHeartbeats(
   count: number,
   interval: Ms,
   delay: (seq: number) => Ms | null = () => 1,
-): readonly SentHeartbeat[] {
-  return Array.from({ length: count }, (_, seq): SentHeartbeat => {
+): readonly TestHeartbeat[] {
+  return Array.from({ length: count }, (_, seq): TestHeartbeat => {
     const sentAt = seq * interval;
     const late = delay(seq);
     return { seq, sentAt, ...(late !== null && { at: sentAt + late }) };
@@ -116,7 +116,7 @@ export function steady(
 }
 
 /** Converts an observation's typed arrays to plain objects, for equality assertions. */
-export function plain({ link, from, until, heard, lost, stalls }: Observation) {
+export function observationToPlainObject({ link, from, until, heard, lost, stalls }: Observation) {
   return {
     link: linkName(link),
     from,
@@ -145,10 +145,10 @@ function ints(values: readonly number[]): Uint32Array {
 }
 
 /** Generates a trace with 2% loss, rare outages and up to 20 ms of jitter, in whole milliseconds. */
-export function smallTrace(count: number, seed = 7, about: Partial<TraceMetadata> = {}): Trace {
-  const { interval } = { ...ABOUT, ...about };
+export function generateSmallLossyTrace(count: number, seed = 7, about: Partial<TraceMetadata> = {}): Trace {
+  const { interval } = { ...TEST_TRACE_METADATA, ...about };
   const random = new Rng(seed, 'small trace');
-  const beats: SentHeartbeat[] = [];
+  const beats: TestHeartbeat[] = [];
   for (let seq = 0, outage = 0, last = 0; seq < count; seq++, outage--) {
     const sentAt = seq * interval;
     if (random.float() < 0.004) outage = random.below(12);
@@ -159,14 +159,16 @@ export function smallTrace(count: number, seed = 7, about: Partial<TraceMetadata
     }
   }
   const link = { from: 'sender', to: 'observer' };
-  return traceOf([observationOf(beats, { link })], { about: { name: 'small', seed, ...about } });
+  return buildTestTrace([buildTestObservation(beats, { link })], {
+    about: { name: 'small', seed, ...about },
+  });
 }
 
 /**
  * Returns the path of a recorded trace that is kept outside the repository, or undefined if it is missing, in
  * which case tests skip.
  */
-export function sharedTrace(path: string): string | undefined {
+export function findExternalTraceFile(path: string): string | undefined {
   const folder = process.env['FLATLINE_SHARED_TRACES'] ?? resolve(packageRoot(), '..', 'shared', 'traces');
   const file = join(folder, path);
   return existsSync(file) ? file : undefined;

@@ -33,7 +33,7 @@ interface Arrival {
 
 const SECOND_MS: Ms = 1000;
 const TICK_MS: Ms = 250;
-export const MIDNIGHT = Date.UTC(2026, 11, 25);
+export const TEST_MIDNIGHT_EPOCH_MS = Date.UTC(2026, 11, 25);
 
 /**
  * Generates one heartbeat per second for each peer, with silences, crashes and restarts, sorted by arrival
@@ -61,7 +61,7 @@ function generateArrivals(random: Rng, peers: number, length: Ms): Arrival[] {
  * Runs a watch across midnight, restarting it after each stop or kill. Returns the events of all sessions,
  * and the last session's stopped watch.
  */
-export async function troubledWatch(folder: string, options: TroubledWatchOptions) {
+export async function runWatchWithRandomFaults(folder: string, options: TroubledWatchOptions) {
   const {
     seed,
     detector,
@@ -76,7 +76,7 @@ export async function troubledWatch(folder: string, options: TroubledWatchOption
   const pending = generateArrivals(random, peers, length);
   const events: WatchEvent[] = [];
   /** The wall-clock time that corresponds to time 0. */
-  let date = MIDNIGHT - Math.round(length * random.float());
+  let date = TEST_MIDNIGHT_EPOCH_MS - Math.round(length * random.float());
   let now = 0;
   let next = 0;
   const start = () => {

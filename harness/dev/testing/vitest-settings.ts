@@ -1,11 +1,11 @@
 /** Settings that `vitest.config.ts` shares with mutation testing. */
 
-export const LIVE_TESTS = '**/*.live.test.ts';
-export const LONG_TESTS = '**/*.long.test.ts';
+export const LIVE_TEST_GLOB = '**/*.live.test.ts';
+export const LONG_TEST_GLOB = '**/*.long.test.ts';
 /** The globs of all tests that are not unit tests. */
-export const SLOW_TESTS: readonly string[] = [LIVE_TESTS, LONG_TESTS];
+export const SLOW_TEST_GLOBS: readonly string[] = [LIVE_TEST_GLOB, LONG_TEST_GLOB];
 
-export const EXEC_ARGV: readonly string[] = [
+export const TEST_WORKER_NODE_FLAGS: readonly string[] = [
   // Resolve `import … from 'flatline'` to the sources.
   '--conditions=flatline-source',
   // Tests allocate many short-lived objects, and a larger young generation halves the GC time.
@@ -19,4 +19,4 @@ export const EXEC_ARGV: readonly string[] = [
  * Makes Node load TypeScript natively, as it does for users, which takes less CPU time than Vite's module
  * runner.
  */
-export const NATIVE_MODULES = { viteModuleRunner: false, nodeLoader: false } as const;
+export const NATIVE_MODULE_LOADING_OPTIONS = { viteModuleRunner: false, nodeLoader: false } as const;

@@ -2,7 +2,7 @@
  * Parses a documentation page into the steps that a user follows: files to save, edits to make and commands
  * to run.
  */
-import { guideText } from './guides.ts';
+import { readGuideText } from './guides.ts';
 
 export interface CommandStep {
   readonly kind: 'command';
@@ -13,20 +13,20 @@ export interface CommandStep {
   readonly output?: string;
 }
 
-export type PageStep =
+export type WalkthroughStep =
   | CommandStep
   | { readonly kind: 'file'; readonly path: string; readonly content: string }
   | { readonly kind: 'edit'; readonly path: string; readonly before: string; readonly after: string };
 
 const BLOCK_OR_INLINE_COMMAND = /^```(\w*)\n([\s\S]*?)^```$|`((?:npm|npx flatline) [^`]+)`/gm;
 
-export function readSteps(page: string): PageStep[] {
-  return [...guideText(page).matchAll(BLOCK_OR_INLINE_COMMAND)].flatMap(([, language, block, inline]) =>
+export function readWalkthroughSteps(page: string): WalkthroughStep[] {
+  return [...readGuideText(page).matchAll(BLOCK_OR_INLINE_COMMAND)].flatMap(([, language, block, inline]) =>
     inline === undefined ? parseBlock(language!, block!.trimEnd().split('\n')) : [parseCommand(inline)],
   );
 }
 
-function parseBlock(language: string, lines: readonly string[]): PageStep[] {
+function parseBlock(language: string, lines: readonly string[]): WalkthroughStep[] {
   const [first = '', ...rest] = lines;
   const path = first.replace(/^ ?(#|\/\/) /, '');
   switch (language) {

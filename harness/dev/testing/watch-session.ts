@@ -11,7 +11,7 @@ import type { WatchListener } from '../../judge/watch/watch.ts';
  * Starts a session in `folder`.
  * @param date the start time in ms since 1970, which becomes time 0 if the directory is empty
  */
-export async function watchSession(
+export async function createTestWatchSession(
   folder: string,
   date: number,
   listeners: readonly WatchListener[],

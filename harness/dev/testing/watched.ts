@@ -12,7 +12,7 @@ interface PeerEvent {
   readonly length: Ms;
 }
 
-export interface WatchedTime {
+export interface SimulatedWatchOptions {
   /** The start of the watch, in ms since 1970. */
   readonly startedAt: number;
   readonly length: Ms;
@@ -28,9 +28,9 @@ export interface WatchedTime {
   readonly pauses?: readonly Omit<PeerEvent, 'peer'>[];
 }
 
-export function writeWatched(
+export function writeSimulatedWatchFolder(
   folder: string,
-  { startedAt, length, every = DAY_MS, interval = 1000, peers, ...faults }: WatchedTime,
+  { startedAt, length, every = DAY_MS, interval = 1000, peers, ...faults }: SimulatedWatchOptions,
 ): void {
   const { outages = [], restarts = [], pauses = [] } = faults;
   const about = {

@@ -6,7 +6,7 @@
 import { parseArgs } from 'node:util';
 import { EXIT_CODES } from '../../base/util/errors.ts';
 import { flatlineVersion } from '../../base/util/host.ts';
-import { log, measured, publish } from '../scripts.ts';
+import { logToStderr, printAndSavePage, runMeasurementScript } from '../scripts.ts';
 import { measureIntervalCoverage, renderCoverageSection } from './coverage.ts';
 import { detectorExperiments } from './experiments.ts';
 import { runDetectorExperiment } from './measure.ts';
@@ -30,21 +30,21 @@ const PUBLISHED_SEEDS = [101, 102, 103];
 const seeds = positionals.length === 0 ? PUBLISHED_SEEDS : positionals.map(Number);
 const invalidIndex = seeds.findIndex((seed) => !Number.isSafeInteger(seed) || seed < 0);
 if (invalidIndex >= 0) {
-  log(`invalid seed "${positionals[invalidIndex]}": use a whole number, such as 7`);
+  logToStderr(`invalid seed "${positionals[invalidIndex]}": use a whole number, such as 7`);
   process.exit(EXIT_CODES.input);
 }
-const { runs, coverage } = await measured(values.workers, async (workers, stop) => {
+const { runs, coverage } = await runMeasurementScript(values.workers, async (workers, stop) => {
   const completedRuns: CompletedValidationRun[] = [];
   for (const seed of seeds) {
     const completed: CompletedExperiment[] = [];
     for (const [i, experiment] of detectorExperiments.entries()) {
-      log(`seed ${seed}  ${i + 1} of ${detectorExperiments.length}  ${experiment.title}`);
+      logToStderr(`seed ${seed}  ${i + 1} of ${detectorExperiments.length}  ${experiment.title}`);
       const result = await runDetectorExperiment(experiment, { seed, jobs: undefined, workers, stop });
       completed.push({ experiment, result });
     }
     completedRuns.push({ seed, completed });
   }
-  log('coverage of 95% confidence intervals');
+  logToStderr('coverage of 95% confidence intervals');
   return {
     runs: completedRuns as [CompletedValidationRun, ...CompletedValidationRun[]],
     coverage: await measureIntervalCoverage(seeds[0]!, stop),
@@ -53,7 +53,7 @@ const { runs, coverage } = await measured(values.workers, async (workers, stop) 
 const page = [renderDetectorValidationPage(runs, flatlineVersion()), renderCoverageSection(coverage)].join(
   '\n',
 );
-publish(page, positionals.length === 0 ? 'evidence/validation.md' : undefined);
+printAndSavePage(page, positionals.length === 0 ? 'evidence/validation.md' : undefined);
 const disagreements = findConsistentDisagreements(runs);
-for (const value of disagreements) log(`does not agree with most seeds: ${value}`);
+for (const value of disagreements) logToStderr(`does not agree with most seeds: ${value}`);
 process.exitCode = disagreements.length > 0 ? EXIT_CODES.failed : EXIT_CODES.ok;

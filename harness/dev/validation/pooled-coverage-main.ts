@@ -5,12 +5,12 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageRoot } from '../../base/util/host.ts';
-import { withPart } from '../generated-part.ts';
-import { DEFAULT_SEED, publish } from '../scripts.ts';
+import { replaceGeneratedSection } from '../generated-part.ts';
+import { PUBLISHED_RESULTS_SEED, printAndSavePage } from '../scripts.ts';
 import { measurePooledCoverage, renderPooledCoverageTable } from './pooled-coverage.ts';
 
 const PAGE = 'evidence/pooled-rates.md';
 
-const table = renderPooledCoverageTable(await measurePooledCoverage(DEFAULT_SEED));
+const table = renderPooledCoverageTable(await measurePooledCoverage(PUBLISHED_RESULTS_SEED));
 const page = readFileSync(join(packageRoot(), 'docs', PAGE), 'utf8');
-publish(withPart(page, 'npm run pooled-coverage', table), PAGE);
+printAndSavePage(replaceGeneratedSection(page, 'npm run pooled-coverage', table), PAGE);

@@ -21,7 +21,7 @@ import { simulateTrial } from '../../run/cluster/simulated/simulate.ts';
 import { SIMULATOR_ENGINE_INFO } from '../../run/cluster/simulated/trial.ts';
 import { planTrials } from '../../run/scenario/plan.ts';
 import { type FaultInput, scenarioSchema } from '../../run/scenario/schema.ts';
-import { scenarioOf } from '../testing/simulated.ts';
+import { buildTestPlannedScenario } from '../testing/simulated.ts';
 
 const RUNS = 400;
 const LINKS = 8;
@@ -167,7 +167,10 @@ async function runOnce(
   const plans = buildAllTrialPlans(planTrials({ ...scenario, name, file: name }, seed, () => undefined));
   const trial = await simulateTrial(plans[0]!, { stopped: () => false, reached: () => undefined });
   const source = { run: { engine: SIMULATOR_ENGINE_INFO }, trials: () => [trial] };
-  const { result, evidence } = (await scoreScenario(scenarioOf(plans, candidates, name), () => source))!;
+  const { result, evidence } = (await scoreScenario(
+    buildTestPlannedScenario(plans, candidates, name),
+    () => source,
+  ))!;
   // The per-link chart data is dropped, because keeping it for thousands of runs would exhaust memory.
   return { result: { ...result, links: [] }, evidence };
 }

@@ -4,7 +4,7 @@
  */
 import type { Ms } from '../../base/model.ts';
 import { findMax, median, sum } from '../../base/stats/arrays.ts';
-import { changesIn, patternTrials } from '../pattern-trials.ts';
+import { listOpinionChanges, simulatePatternTrials } from '../pattern-trials.ts';
 
 /** One curve of the paper's Figure 16: election timeouts are drawn uniformly between `from` and `to`. */
 interface TimeoutRange {
@@ -49,7 +49,7 @@ export async function measureRaftFailoverTimes(
 ): Promise<Ms[]> {
   const spread = (100 * (to - from)) / from;
   const write = BROADCAST_TIME_MS - 2 * delay;
-  const recorded = await patternTrials(
+  const recorded = await simulatePatternTrials(
     `raft:timeout=2,spread=${spread}%,write=${write}ms,behind=3`,
     {
       description: 'The leader crashes.',
@@ -69,7 +69,8 @@ export async function measureRaftFailoverTimes(
   );
   // A new leader declares the old leader dead, so the first such declaration marks the end of the election.
   return recorded.map(
-    (trial) => changesIn(trial).find(({ state }) => state === 'dead')?.after ?? Number.POSITIVE_INFINITY,
+    (trial) =>
+      listOpinionChanges(trial).find(({ state }) => state === 'dead')?.after ?? Number.POSITIVE_INFINITY,
   );
 }
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { create, stalls } from '../../dev/testing/heartbeats.ts';
+import { createTestDetector, observerPausesArbitrary } from '../../dev/testing/heartbeats.ts';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
-import { traceOf } from '../../dev/testing/traces.ts';
+import { buildTestTrace } from '../../dev/testing/traces.ts';
 import { totalSpanDuration } from '../../trace/timeline.ts';
 import type { Observation, Trial } from '../../trace/trace.ts';
 import { HeartbeatSlidingWindow, type ReplayableSenderLife } from '../tuning/heartbeats.ts';
@@ -38,8 +38,9 @@ function livesOf(
   observations: readonly Observation[],
   truth: Trial['truth'] = [],
 ): readonly ReplayableSenderLife[] {
-  return buildReplayInput(traceOf(observations, { about: { interval: 10 }, truth }), 'x', { warmup: 0 })
-    .lives;
+  return buildReplayInput(buildTestTrace(observations, { about: { interval: 10 }, truth }), 'x', {
+    warmup: 0,
+  }).lives;
 }
 
 const rows = (life: ReplayableSenderLife): number[] => [
@@ -93,7 +94,7 @@ const beats = fc
   )
   .map((list) => [...list].sort((a, b) => a.at - b.at));
 
-prop.prop([beats, stalls, fc.constantFrom(undefined, '5ms')], { numRuns: 400 })(
+prop.prop([beats, observerPausesArbitrary, fc.constantFrom(undefined, '5ms')], { numRuns: 400 })(
   'scores the same suspected time in lives as for the whole link',
   (list, frozen, pauseGuard) => {
     const observation = { ...observationOf(list, 120), stalls: frozen };
@@ -102,13 +103,13 @@ prop.prop([beats, stalls, fc.constantFrom(undefined, '5ms')], { numRuns: 400 })(
     let suspected = 0;
     for (const life of splitByIncarnation(observation.link, fresh, 120)) {
       const tally = createReplayTotals();
-      new Replay(create('fixed', settings, 10), life).replay(0, life.at.length, tally);
+      new Replay(createTestDetector('fixed', settings, 10), life).replay(0, life.at.length, tally);
       suspected += tally.suspected;
     }
     const suspicions = replaySuspicionSpans(
       observation.link,
       fresh,
-      () => create('fixed', settings, 10),
+      () => createTestDetector('fixed', settings, 10),
       120,
     );
     expect(suspected).toBe(totalSpanDuration(suspicions));

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import type { Ms } from '../../base/model.ts';
-import { planned } from '../../dev/testing/scenarios.ts';
-import { scenarioOf, simulated } from '../../dev/testing/simulated.ts';
-import { sourceOf } from '../../dev/testing/trials.ts';
+import { planTestTrials } from '../../dev/testing/scenarios.ts';
+import { buildTestPlannedScenario, simulateTestTrial } from '../../dev/testing/simulated.ts';
+import { createInMemoryTrialSource } from '../../dev/testing/trials.ts';
 import type { OpinionChange } from '../../trace/trace.ts';
 import { scoreScenario } from '../scoring/score.ts';
 import type { OpinionSource } from './opinions.ts';
@@ -11,12 +11,12 @@ const change = (state: OpinionChange['state'], at: Ms): OpinionChange => ({ stat
 
 test('scores opinions from any source, by the state that counts', async () => {
   const faults = [{ fault: 'crash', node: 'n1', at: '4s' }] as const;
-  const { plans } = planned({
+  const { plans } = planTestTrials({
     topology: { shape: 'star', senders: 2 },
     trials: 2,
     phases: [{ name: 'only', for: '10s', faults: [...faults] }],
   });
-  const trials = await Promise.all(plans.map(simulated));
+  const trials = await Promise.all(plans.map(simulateTestTrial));
   /** Declares n1 dead 700 ms after its crash, and n2 for 400 ms although it is up. */
   const invented = (counts: OpinionSource['counts']): OpinionSource => ({
     counts,
@@ -36,8 +36,10 @@ test('scores opinions from any source, by the state that counts', async () => {
   });
   const scored = async (counts: OpinionSource['counts']) => {
     const candidates = [{ label: 'invented', detector: 'fixed', params: { timeout: 100 } }];
-    const scenario = scenarioOf(plans, candidates);
-    const { result } = (await scoreScenario(scenario, () => sourceOf(trials), [invented(counts)]))!;
+    const scenario = buildTestPlannedScenario(plans, candidates);
+    const { result } = (await scoreScenario(scenario, () => createInMemoryTrialSource(trials), [
+      invented(counts),
+    ]))!;
     expect([result.invalid, result.rows.length]).toEqual([[], 1]);
     return result.rows[0]!;
   };

@@ -4,14 +4,14 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { DetectorDefinition } from '../../base/detector.ts';
 import { packageRoot } from '../../base/util/host.ts';
-import { CLEAN, create, LOSSY } from '../../dev/testing/heartbeats.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { CLEAN_HEARTBEATS, createTestDetector, LOSSY_HEARTBEATS } from '../../dev/testing/heartbeats.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 import { startDetectorProgram } from './load.ts';
 
 const python = spawnSync('python3', ['--version']).status === 0;
 
 function script(text: string): string {
-  const path = join(temporaryFolder(), 'program');
+  const path = join(createTestFolder(), 'program');
   writeFileSync(path, text);
   chmodSync(path, 0o755);
   return path;
@@ -37,12 +37,12 @@ describe.runIf(python)('the Python example in the documentation', () => {
   test('gives the same deadlines as the built-in detector, for two peers at once', () => {
     const definition = startDetectorProgram(script(source!));
     expect(definition.name).toBe('python-chen');
-    const pairs = [CLEAN, LOSSY].map((beats) => ({
+    const pairs = [CLEAN_HEARTBEATS, LOSSY_HEARTBEATS].map((beats) => ({
       beats,
       theirs: createFrom(definition, { alpha: '50ms' }),
-      ours: create('chen', { alpha: '50ms', window: 100 }),
+      ours: createTestDetector('chen', { alpha: '50ms', window: 100 }),
     }));
-    for (let i = 0; i < LOSSY.length; i++) {
+    for (let i = 0; i < LOSSY_HEARTBEATS.length; i++) {
       for (const { beats, theirs, ours } of pairs) {
         const [seq, at] = beats[i]!;
         expect(theirs.heartbeat(at, seq, at)).toBeCloseTo(ours.heartbeat(at, seq, at), 6);
@@ -121,7 +121,7 @@ describe('reports a program that', () => {
   });
 
   test('cannot run', () => {
-    const path = join(temporaryFolder(), 'plain');
+    const path = join(createTestFolder(), 'plain');
     writeFileSync(path, '');
     expect(() => startDetectorProgram(path)).toThrow(
       expect.objectContaining({ code: 'invalid-file', where: path }),

@@ -1,8 +1,8 @@
 /** Suspicions so short that only rounding causes them are not false positives, in each of the three ways of scoring. */
 import { expect, test } from 'vitest';
 import type { Ms } from '../../base/model.ts';
-import { plan } from '../../dev/testing/scenarios.ts';
-import { replayed, simulated } from '../../dev/testing/simulated.ts';
+import { planFirstTestTrial } from '../../dev/testing/scenarios.ts';
+import { replayCandidateOpinions, simulateTestTrial } from '../../dev/testing/simulated.ts';
 import { TradeoffCurveAccumulator } from '../tuning/curve.ts';
 import { dropStaleHeartbeats, replaySuspicionSpans } from './fresh.ts';
 import { buildOpinionTimeline, suspicionsToOpinionChanges } from './opinions.ts';
@@ -61,8 +61,8 @@ test('counts a suspicion that lasts over several heartbeats once', () => {
 });
 
 test('counts no false positives for φ with perfectly regular heartbeats and no minimum deviation', async () => {
-  const trial = await simulated(
-    plan({ simulated: { delay: '5ms', lag: '5ms' }, phases: [{ name: 'a', for: '60s' }] }),
+  const trial = await simulateTestTrial(
+    planFirstTestTrial({ simulated: { delay: '5ms', lag: '5ms' }, phases: [{ name: 'a', for: '60s' }] }),
   );
   const { candidates } = await resolveCandidates(
     [{ use: 'phi', with: { minStd: '0ms' }, grid: {} }],
@@ -70,7 +70,7 @@ test('counts no false positives for φ with perfectly regular heartbeats and no 
     '.',
   );
   const { end } = trial.end;
-  const opinions = await replayed(trial, candidates);
+  const opinions = await replayCandidateOpinions(trial, candidates);
   const suspicions = opinions.flatMap(([changes]) =>
     buildOpinionTimeline(changes!, end).spans('suspect', 2000, end),
   );

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Detector } from '../../base/detector.ts';
 import { Rng } from '../../base/stats/random.ts';
-import { create, stalls, VirtualClock } from '../../dev/testing/heartbeats.ts';
+import { createTestDetector, observerPausesArbitrary, VirtualClock } from '../../dev/testing/heartbeats.ts';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
 import { LiveDetectorRunner } from '../../run/cluster/observer.ts';
 import type { JournalRecord } from '../../trace/journal.ts';
@@ -31,7 +31,7 @@ const beats = fc
   )
   .map((list) => [...list].sort((a, b) => a.at - b.at));
 
-const finishedStalls = stalls.filter((list) => list.every(({ until }) => until < END));
+const finishedStalls = observerPausesArbitrary.filter((list) => list.every(({ until }) => until < END));
 
 const PHASE = 0.4;
 
@@ -132,7 +132,7 @@ describe.each([
         observer.heard(0, { kind: 'heartbeat', seq, incarnation, sentAt: seq * 10 }, at);
       }
       advanceTo(END);
-      const replayed = replay(list, () => create(name, written, 10, PHASE), frozen);
+      const replayed = replay(list, () => createTestDetector(name, written, 10, PHASE), frozen);
       // an opinion at the very end does not count
       expect(online.flips.filter((at) => at < END)).toEqual(replayed.flips);
     },
@@ -140,7 +140,7 @@ describe.each([
 });
 
 test('suspects a peer without heartbeats all the time', () => {
-  const timeline = replay([], () => create('fixed'));
+  const timeline = replay([], () => createTestDetector('fixed'));
   expect(timeline.spans('suspect', 0, END)).toEqual([{ from: 0, until: END }]);
 });
 
@@ -159,7 +159,7 @@ test.each([
   (window, falsePositives, suspected) => {
     const life = lateNowAndThen();
     const tally = createReplayTotals();
-    new Replay(create('phi', { threshold: 2, window }), life).replay(0, life.at.length, tally);
+    new Replay(createTestDetector('phi', { threshold: 2, window }), life).replay(0, life.at.length, tally);
     expect(tally).toMatchObject({ falsePositives, suspected });
   },
 );
@@ -175,7 +175,7 @@ test.each([
   const suspicions = (step: number): number[] => {
     const found: number[] = [];
     const tally = createReplayTotals(undefined, (from, until) => found.push(from, until));
-    const replay = new Replay(create(name, written), life);
+    const replay = new Replay(createTestDetector(name, written), life);
     for (let from = 0; from < life.at.length; from += step)
       replay.replay(from, Math.min(life.at.length, from + step), tally);
     return found;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { temporaryFolder, write } from '../../dev/testing/projects.ts';
+import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
 import { parseDetectorFlag } from './parse.ts';
 import { resolveCandidates } from './resolve.ts';
 
@@ -24,10 +24,10 @@ test.each(['fixed:timeout', 'fixed:=5', 'fixed:timeout='])('rejects %s', (text) 
 });
 
 test('a detector without a name has that of its file, with all words', async () => {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const source =
     "import { defineDetector } from 'flatline';\nexport default defineDetector({ params: { timeout: '1s' }, create: ({ timeout }) => ({ heartbeat: (at) => at + timeout }) });\n";
-  write(folder, { 'fast det 1.ts': source, 'детектор 检测.ts': source });
+  writeTestFiles(folder, { 'fast det 1.ts': source, 'детектор 检测.ts': source });
   const uses = ['./fast det 1.ts', './детектор 检测.ts:timeout=2s'].map(parseDetectorFlag);
   const { candidates } = await resolveCandidates(uses, 100, folder);
   expect(candidates.map(({ label, detector }) => [detector, label])).toEqual([
@@ -80,9 +80,9 @@ describe('labels', () => {
   });
 
   test('show paths of files if their detectors have the same name', async () => {
-    const folder = temporaryFolder();
+    const folder = createTestFolder();
     const source = `export { default } from '${new URL('../../../detectors/fixed.ts', import.meta.url).href}';`;
-    write(folder, { 'new.ts': source, 'old.ts': source });
+    writeTestFiles(folder, { 'new.ts': source, 'old.ts': source });
     const labels = ['./new.ts', './old.ts timeout=1s', 'fixed'];
     expect(await labelsOf(['./new.ts', './old.ts:timeout=1s', 'fixed'], folder)).toEqual(labels);
     expect(await labelsOf(['./new.ts'], folder)).toEqual(['fixed']);

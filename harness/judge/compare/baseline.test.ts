@@ -1,9 +1,9 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { sideWith } from '../../dev/testing/comparisons.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { checked } from '../../dev/testing/results.ts';
+import { buildComparisonSide } from '../../dev/testing/comparisons.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
+import { SAMPLE_RESULT_WITH_CHECKS } from '../../dev/testing/results.ts';
 import {
   attachBaselineValues,
   isBaselineFile,
@@ -16,20 +16,20 @@ import { resultToComparisonSide } from './result.ts';
 const rows = { 'b y=1': { falsePositives: [[1]] }, 'a y=1': { falsePositives: [[0]] } };
 
 test('unchanged results give the same bytes, in whatever order they come', () => {
-  const file = join(temporaryFolder(), 'kept', 'flatline-baseline.json');
-  expect(updateBaseline(file, sideWith(rows))).toEqual({ figures: 2, changed: 2 });
+  const file = join(createTestFolder(), 'kept', 'flatline-baseline.json');
+  expect(updateBaseline(file, buildComparisonSide(rows))).toEqual({ figures: 2, changed: 2 });
   const before = readFileSync(file, 'utf8');
-  const other = sideWith({ 'a y=1': rows['a y=1'], 'b y=1': rows['b y=1'] });
+  const other = buildComparisonSide({ 'a y=1': rows['a y=1'], 'b y=1': rows['b y=1'] });
   expect(updateBaseline(file, other)).toEqual({ figures: 2, changed: 0 });
   expect(readFileSync(file, 'utf8')).toBe(before);
   expect(isBaselineFile(file)).toBe(true);
 });
 
 test('replaces only scenarios that the run contains', () => {
-  const file = join(temporaryFolder(), 'flatline-baseline.json');
-  updateBaseline(file, sideWith(rows));
-  updateBaseline(file, sideWith(rows, { name: 'second' }));
-  updateBaseline(file, sideWith({ 'a y=1': {} }));
+  const file = join(createTestFolder(), 'flatline-baseline.json');
+  updateBaseline(file, buildComparisonSide(rows));
+  updateBaseline(file, buildComparisonSide(rows, { name: 'second' }));
+  updateBaseline(file, buildComparisonSide({ 'a y=1': {} }));
   const { scenarios, baselineFor } = readBaseline(file);
   expect(scenarios.map(({ name, rows: all }) => [name, all.length])).toEqual([
     ['second', 2],
@@ -40,9 +40,9 @@ test('replaces only scenarios that the run contains', () => {
 });
 
 test('rejects an invalid result, and a file that is not a baseline', () => {
-  const file = join(temporaryFolder(), 'flatline-baseline.json');
+  const file = join(createTestFolder(), 'flatline-baseline.json');
   const update = (): unknown =>
-    updateBaseline(file, { ...sideWith(rows), invalid: ['test: delivery missed'] });
+    updateBaseline(file, { ...buildComparisonSide(rows), invalid: ['test: delivery missed'] });
   expect(update).toThrow(/an invalid result cannot be a baseline: a: test: delivery missed/);
   expect(() => readBaseline(file)).toThrow(
     expect.objectContaining({ code: 'file-not-found', fix: expect.stringContaining('--update-baseline') }),
@@ -59,7 +59,7 @@ test.each([
   ['{"schema":"flatline-baseline/1","scenarios":[{"name":"a"}]}', /scenarios\[0\]\.seed: expected number/],
   ['{"schema":"flatline-bas', /cannot read the baseline/],
 ])('names the file of a baseline that holds %j, and replaces it on update', (text, says) => {
-  const file = join(temporaryFolder(), 'flatline-baseline.json');
+  const file = join(createTestFolder(), 'flatline-baseline.json');
   writeFileSync(file, text);
   expect(() => readBaseline(file)).toThrow(says);
   expect(() => readBaseline(file)).toThrow(
@@ -70,17 +70,17 @@ test.each([
     }),
   );
   rejectNonBaselineOverwrite(file);
-  expect(updateBaseline(file, sideWith(rows))).toEqual({
+  expect(updateBaseline(file, buildComparisonSide(rows))).toEqual({
     figures: 2,
     changed: 2,
     unread: expect.stringMatching(says.source.split(':')[0]!),
   });
   expect(readBaseline(file).scenarios.length).toBe(1);
-  expect(updateBaseline(file, sideWith(rows))).toEqual({ figures: 2, changed: 0 });
+  expect(updateBaseline(file, buildComparisonSide(rows))).toEqual({ figures: 2, changed: 0 });
 });
 
 test('never overwrites a file that is not a baseline', () => {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const file = join(folder, 'mine.yaml');
   writeFileSync(file, 'description: mine\n');
   mkdirSync(join(folder, 'flatline-baseline.json'));
@@ -88,7 +88,9 @@ test('never overwrites a file that is not a baseline', () => {
     expect(() => rejectNonBaselineOverwrite(path)).toThrow(
       expect.objectContaining({ code: 'file-exists', where: path }),
     );
-    expect(() => updateBaseline(path, sideWith(rows))).toThrow(expect.objectContaining({ where: path }));
+    expect(() => updateBaseline(path, buildComparisonSide(rows))).toThrow(
+      expect.objectContaining({ where: path }),
+    );
   }
   expect(readFileSync(file, 'utf8')).toBe('description: mine\n');
   rejectNonBaselineOverwrite(join(folder, 'none.json'));
@@ -97,21 +99,29 @@ test('never overwrites a file that is not a baseline', () => {
 });
 
 test('rejects an incomplete run as a baseline', () => {
-  const file = join(temporaryFolder(), 'flatline-baseline.json');
-  const shard = resultToComparisonSide({ ...checked, shard: { index: 1, count: 2 } }, 'part', 'run');
+  const file = join(createTestFolder(), 'flatline-baseline.json');
+  const shard = resultToComparisonSide(
+    { ...SAMPLE_RESULT_WITH_CHECKS, shard: { index: 1, count: 2 } },
+    'part',
+    'run',
+  );
   expect(() => updateBaseline(file, { ...shard, invalid: [] })).toThrow(/cannot be a baseline: a shard/);
-  const [scenario] = checked.scenarios;
+  const [scenario] = SAMPLE_RESULT_WITH_CHECKS.scenarios;
   const cutShort = { why: 'a limit', planned: 4, completed: 2 } as never;
-  const cut = resultToComparisonSide({ ...checked, scenarios: [{ ...scenario!, cutShort }] }, 'part', 'run');
+  const cut = resultToComparisonSide(
+    { ...SAMPLE_RESULT_WITH_CHECKS, scenarios: [{ ...scenario!, cutShort }] },
+    'part',
+    'run',
+  );
   expect(() => updateBaseline(file, { ...cut, invalid: [] })).toThrow(/cannot be a baseline: .* ended early/);
 });
 
 test('adds the earlier figure to checks of an unchanged scenario', () => {
-  const file = join(temporaryFolder(), 'flatline-baseline.json');
-  const [scenario] = checked.scenarios;
+  const file = join(createTestFolder(), 'flatline-baseline.json');
+  const [scenario] = SAMPLE_RESULT_WITH_CHECKS.scenarios;
   const limit = { ...scenario!.checks[0]!.measured!, metric: 'detection_time_p99' };
   const { baseline: _, ...check } = { ...scenario!.checks[0]!, measured: limit };
-  const now = { ...checked, scenarios: [{ ...scenario!, checks: [check] }] };
+  const now = { ...SAMPLE_RESULT_WITH_CHECKS, scenarios: [{ ...scenario!, checks: [check] }] };
   updateBaseline(file, resultToComparisonSide(now, 'before', 'run'));
   const baselines = (given: typeof now) =>
     attachBaselineValues(given, readBaseline(file)).scenarios[0]!.checks.map(

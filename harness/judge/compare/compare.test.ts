@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { PerTrialValues } from '../../base/result.ts';
 import { Rng } from '../../base/stats/random.ts';
-import { sideWith, usual } from '../../dev/testing/comparisons.ts';
+import { buildComparisonSide, DEFAULT_TEST_COMPARE_OPTIONS } from '../../dev/testing/comparisons.ts';
 import { perCandidateMetrics } from '../scoring/metrics.ts';
 import { compareSides } from './compare.ts';
 import { METRIC_CORRECTIONS, TRUTH_DEPENDENT_METRICS } from './corrections.ts';
@@ -30,7 +30,7 @@ function family(random: Rng, trials: number, rate = 1, time = 1) {
   const labels = ['one x=1', 'two x=1', 'three x=1'];
   const rows = (own: number, longer: number) =>
     Object.fromEntries(labels.map((label) => [label, columns(impairment, random, own, longer)]));
-  return [sideWith(rows(1, 1)), sideWith(rows(rate, time), {}, 'b')] as const;
+  return [buildComparisonSide(rows(1, 1)), buildComparisonSide(rows(rate, time), {}, 'b')] as const;
 }
 
 test('rarely finds a difference between samples of the same distribution, even without a margin', () => {
@@ -40,7 +40,7 @@ test('rarely finds a difference between samples of the same distribution, even w
   let better = 0;
   for (let i = 0; i < families; i++) {
     const { verdicts } = compareSides(...family(random, 24), {
-      ...usual,
+      ...DEFAULT_TEST_COMPARE_OPTIONS,
       margins: { time: 0.0001, rate: 0.0001 },
     });
     if (verdicts.worse > 0) worse++;
@@ -52,7 +52,7 @@ test('rarely finds a difference between samples of the same distribution, even w
 
 test('finds three times the false positives, and a detection time that is a fifth longer', () => {
   const [a, b] = family(new Rng(2, 'changed'), 60, 3, 1.2);
-  const { scenarios, verdicts } = compareSides(a, b, usual);
+  const { scenarios, verdicts } = compareSides(a, b, DEFAULT_TEST_COMPARE_OPTIONS);
   expect(verdicts.better).toBe(0);
   for (const { comparisons } of scenarios[0]!.rows) {
     const found = Object.fromEntries(comparisons.map(({ metric, verdict }) => [metric, verdict]));
@@ -70,9 +70,9 @@ describe('the four verdicts', () => {
   const said = (factor: number, trials = 30) =>
     only(
       compareSides(
-        sideWith({ 'x y=1': { detection: noisy(1).slice(0, trials) } }),
-        sideWith({ 'x y=1': { detection: noisy(factor).slice(0, trials) } }, {}, 'b'),
-        usual,
+        buildComparisonSide({ 'x y=1': { detection: noisy(1).slice(0, trials) } }),
+        buildComparisonSide({ 'x y=1': { detection: noisy(factor).slice(0, trials) } }, {}, 'b'),
+        DEFAULT_TEST_COMPARE_OPTIONS,
       ),
       'detection_time_mean',
     );
@@ -90,12 +90,19 @@ describe('the four verdicts', () => {
 
   test('no false positives on both sides: inconclusive for live runs, identical for simulated ones', () => {
     const rows = { 'x y=1': {} };
-    expect(only(compareSides(sideWith(rows), sideWith(rows), usual), 'false_positive_rate').verdict).toBe(
-      'inconclusive',
-    );
+    expect(
+      only(
+        compareSides(buildComparisonSide(rows), buildComparisonSide(rows), DEFAULT_TEST_COMPARE_OPTIONS),
+        'false_positive_rate',
+      ).verdict,
+    ).toBe('inconclusive');
     const virtual = { cluster: 'simulated' } as const;
     const same = only(
-      compareSides(sideWith(rows, virtual), sideWith(rows, virtual), usual),
+      compareSides(
+        buildComparisonSide(rows, virtual),
+        buildComparisonSide(rows, virtual),
+        DEFAULT_TEST_COMPARE_OPTIONS,
+      ),
       'false_positive_rate',
     );
     expect(same).toMatchObject({ verdict: 'no difference', identical: true });
@@ -106,9 +113,9 @@ test('counts crashes that only one side missed', () => {
   const ddd = Array.from({ length: 30 }, () => 'd');
   const missed = Array.from({ length: 30 }, (_, i) => (i < 10 ? 'm' : 'd'));
   const found = compareSides(
-    sideWith({ 'x y=1': { falsePositives: ddd.map(() => [0]), outcomes: ddd } }),
-    sideWith({ 'x y=1': { falsePositives: ddd.map(() => [0]), outcomes: missed } }, {}, 'b'),
-    usual,
+    buildComparisonSide({ 'x y=1': { falsePositives: ddd.map(() => [0]), outcomes: ddd } }),
+    buildComparisonSide({ 'x y=1': { falsePositives: ddd.map(() => [0]), outcomes: missed } }, {}, 'b'),
+    DEFAULT_TEST_COMPARE_OPTIONS,
   );
   expect(only(found, 'undetected')).toMatchObject({ a: 0, b: 1 / 3, verdict: 'worse' });
   expect(found.scenarios[0]!.rows[0]!.noticed).toEqual({ onlyA: 10, onlyB: 0 });
@@ -128,9 +135,12 @@ test('faster with more false positives is a trade, and no difference at equal de
         },
       ]),
     );
-  const a = sideWith(curve([60, 100, 140]));
-  const b = sideWith(curve([40, 80, 120]), {}, 'b');
-  const { scenarios } = compareSides(a, b, { ...usual, margins: { time: 0.05, rate: 0.2 } });
+  const a = buildComparisonSide(curve([60, 100, 140]));
+  const b = buildComparisonSide(curve([40, 80, 120]), {}, 'b');
+  const { scenarios } = compareSides(a, b, {
+    ...DEFAULT_TEST_COMPARE_OPTIONS,
+    margins: { time: 0.05, rate: 0.2 },
+  });
   const [{ rows, matched }] = scenarios as [(typeof scenarios)[0]];
   expect(rows.map(({ trade }) => trade)).toContain(true);
   expect(matched[0]!.comparison).toMatchObject({ verdict: 'no difference' });
@@ -141,9 +151,9 @@ test('compares a live with a simulated run crash by crash, and never calls them 
   const simulated = { cluster: 'simulated', engine: 'simulated' } as const;
   const crashes = (delay: number) => Array.from({ length: 30 }, (_, i) => [300 + 10 * (i % 10) + delay]);
   const found = compareSides(
-    sideWith({ 'x y=1': { detection: crashes(2) } }, simulated),
-    sideWith({ 'x y=1': { detection: crashes(0) } }, {}, 'b'),
-    usual,
+    buildComparisonSide({ 'x y=1': { detection: crashes(2) } }, simulated),
+    buildComparisonSide({ 'x y=1': { detection: crashes(0) } }, {}, 'b'),
+    DEFAULT_TEST_COMPARE_OPTIONS,
   );
   expect(found.scenarios[0]).toMatchObject({ clusters: ['simulated', 'live'], crashes: 30 });
   expect(found.scenarios[0]!.rows[0]!.typical).toMatchObject({ difference: -2, crashes: 30 });
@@ -154,29 +164,40 @@ test('compares a live with a simulated run crash by crash, and never calls them 
 
 test('explains why a single setting cannot be compared at equal detection times', () => {
   const rows = { 'x y=1': { falsePositives: [[1], [2]] } };
-  expect(compareSides(sideWith(rows), sideWith(rows), usual).scenarios[0]!.matched).toEqual([
-    { detector: 'x', unmatched: 'at least one side ran only one configuration of the detector' },
-  ]);
+  expect(
+    compareSides(buildComparisonSide(rows), buildComparisonSide(rows), DEFAULT_TEST_COMPARE_OPTIONS)
+      .scenarios[0]!.matched,
+  ).toEqual([{ detector: 'x', unmatched: 'at least one side ran only one configuration of the detector' }]);
 });
 
 test('finds only larger differences between runs with other seeds', () => {
   const crash = (factor: number) => Array.from({ length: 100 }, (_, i) => [factor * (250 + i)]);
   const falsePositives = (each: number) => Array.from({ length: 100 }, (_, i) => [i % 5 === 0 ? each : 0]);
   const sides = [
-    sideWith({ 'x y=1': { detection: crash(1), falsePositives: falsePositives(2) } }),
-    sideWith({ 'x y=1': { detection: crash(1.3), falsePositives: falsePositives(3) } }, { seed: 7 }, 'b'),
+    buildComparisonSide({ 'x y=1': { detection: crash(1), falsePositives: falsePositives(2) } }),
+    buildComparisonSide(
+      { 'x y=1': { detection: crash(1.3), falsePositives: falsePositives(3) } },
+      { seed: 7 },
+      'b',
+    ),
   ] as const;
-  const unpaired = compareSides(...sides, { ...usual, unpaired: true });
+  const unpaired = compareSides(...sides, { ...DEFAULT_TEST_COMPARE_OPTIONS, unpaired: true });
   expect(unpaired.scenarios[0]!.seeds).toEqual([42, 7]);
   expect(only(unpaired, 'detection_time_p50').verdict).toBe('worse');
   expect(only(unpaired, 'false_positive_rate')).toMatchObject({ ratio: 1.5, verdict: 'inconclusive' });
-  const same = sideWith({ 'x y=1': { detection: crash(1.3), falsePositives: falsePositives(3) } }, {}, 'b');
-  expect(only(compareSides(sides[0], same, usual), 'false_positive_rate').verdict).toBe('worse');
+  const same = buildComparisonSide(
+    { 'x y=1': { detection: crash(1.3), falsePositives: falsePositives(3) } },
+    {},
+    'b',
+  );
+  expect(
+    only(compareSides(sides[0], same, DEFAULT_TEST_COMPARE_OPTIONS), 'false_positive_rate').verdict,
+  ).toBe('worse');
 });
 
 test('a single figure of each side is enough to compare sizes', () => {
   const side = (value: number, name: string) => {
-    const one = sideWith({ 'x y=1': {} }, {}, name);
+    const one = buildComparisonSide({ 'x y=1': {} }, {}, name);
     const [scenario] = one.scenarios;
     const metrics = { state_bytes: { value } };
     return {
@@ -184,7 +205,7 @@ test('a single figure of each side is enough to compare sizes', () => {
       scenarios: [{ ...scenario!, rows: scenario!.rows.map((row) => ({ ...row, metrics })) }],
     };
   };
-  const found = compareSides(side(100, 'a'), side(300, 'b'), usual);
+  const found = compareSides(side(100, 'a'), side(300, 'b'), DEFAULT_TEST_COMPARE_OPTIONS);
   expect(only(found, 'state_bytes').verdict).toBe('worse');
 });
 
@@ -197,14 +218,14 @@ describe('figures that both sides compute differently', () => {
       crashes: Array.from({ length: 30 }, () => ['n1.0']),
     };
     const given = { cluster: 'simulated', pattern: 'swim', flatline, trials } as const;
-    return sideWith({ swim: { ...crashes(time), observed: trials } }, given, flatline);
+    return buildComparisonSide({ swim: { ...crashes(time), observed: trials } }, given, flatline);
   };
 
   test('get no verdict, and say why', () => {
     const { verdicts, scenarios } = compareSides(
       side('0.1.0', 300, 60_000),
       side('0.10.0', 600, 59_000),
-      usual,
+      DEFAULT_TEST_COMPARE_OPTIONS,
     );
     expect(verdicts).toMatchObject({ worse: 0, better: 0 });
     const [row] = scenarios[0]!.rows;
@@ -216,31 +237,40 @@ describe('figures that both sides compute differently', () => {
   });
 
   test('are judged between results of the same rules', () => {
-    const { verdicts } = compareSides(side('0.2.0', 300, 60_000), side('0.10.0', 600, 60_000), usual);
+    const { verdicts } = compareSides(
+      side('0.2.0', 300, 60_000),
+      side('0.10.0', 600, 60_000),
+      DEFAULT_TEST_COMPARE_OPTIONS,
+    );
     expect(verdicts.worse).toBeGreaterThan(0);
   });
 
   test('are those of a system whose model changed, but not of a detector with other settings', () => {
     const side = (flatline: string, label: string, timeout: number, detector = 'fixed') => {
-      const made = sideWith({ [label]: crashes(timeout) }, { flatline }, flatline);
+      const made = buildComparisonSide({ [label]: crashes(timeout) }, { flatline }, flatline);
       const [scenario] = made.scenarios;
       const rows = scenario!.rows.map((row) => ({ ...row, detector, params: { timeout } }));
       return { ...made, scenarios: [{ ...scenario!, rows }] };
     };
     const verdictsOf = (label: string) =>
-      compareSides(side('0.2.0', label, 300), side('0.2.1', label, 600), usual).verdicts;
+      compareSides(side('0.2.0', label, 300), side('0.2.1', label, 600), DEFAULT_TEST_COMPARE_OPTIONS)
+        .verdicts;
     expect(verdictsOf('system:keepalived')).toMatchObject({ worse: 0, better: 0 });
     expect(verdictsOf('system:./mine.ts').worse).toBeGreaterThan(0);
     expect(verdictsOf('fixed').worse).toBeGreaterThan(0);
     const chen = (before: string) =>
-      compareSides(side(before, 'chen', 300, 'chen'), side('0.4.0', 'chen', 600, 'chen'), usual).verdicts;
+      compareSides(
+        side(before, 'chen', 300, 'chen'),
+        side('0.4.0', 'chen', 600, 'chen'),
+        DEFAULT_TEST_COMPARE_OPTIONS,
+      ).verdicts;
     expect(chen('0.2.0')).toMatchObject({ worse: 0, better: 0 });
     expect(chen('0.3.0').worse).toBeGreaterThan(0);
   });
 
   test('are those of false positives if the scenario of one side allows some', () => {
     const run = (partitioned: 'trust' | 'suspect', observedTime: number, time: number) =>
-      sideWith(
+      buildComparisonSide(
         { 'x y=1': { ...crashes(time), falsePositives: Array.from({ length: 30 }, () => [0]) } },
         {
           cluster: 'simulated',
@@ -252,7 +282,11 @@ describe('figures that both sides compute differently', () => {
         },
         partitioned,
       );
-    const found = compareSides(run('trust', 60_000, 300), run('suspect', 40_000, 600), usual);
+    const found = compareSides(
+      run('trust', 60_000, 300),
+      run('suspect', 40_000, 600),
+      DEFAULT_TEST_COMPARE_OPTIONS,
+    );
     const why = expect.stringMatching(/^only the old side counts .*partitioned/);
     for (const metric of ['false_positive_rate', 'query_accuracy'])
       expect(only(found, metric)).toMatchObject({ verdict: 'inconclusive', corrected: { why } });
@@ -284,10 +318,10 @@ describe('a baseline from before 0.4.0', () => {
       crashes: falsePositives.map(() => ['n1.0']),
     };
     const scenario = { cluster: 'simulated', flatline, trials, ...given } as const;
-    return sideWith({ 'x y=1': { falsePositives, suspected } }, scenario, flatline);
+    return buildComparisonSide({ 'x y=1': { falsePositives, suspected } }, scenario, flatline);
   };
   const verdictsOf = (a: ComparisonSide, b: ComparisonSide): string[] => {
-    const found = compareSides(a, b, usual);
+    const found = compareSides(a, b, DEFAULT_TEST_COMPARE_OPTIONS);
     return ['false_positive_rate', 'query_accuracy'].map((metric) => only(found, metric).verdict);
   };
 
@@ -296,12 +330,14 @@ describe('a baseline from before 0.4.0', () => {
   });
 
   test('passes an unchanged subject, and names the redefined metrics all the same', () => {
-    const found = compareSides(side('0.3.0', 20), side('0.4.0', 20), usual);
+    const found = compareSides(side('0.3.0', 20), side('0.4.0', 20), DEFAULT_TEST_COMPARE_OPTIONS);
     expect(found.verdicts).toMatchObject({ worse: 0, better: 0, inconclusive: 0 });
     expect(found.redefined!.flatMap(({ metrics }) => metrics).sort()).toEqual(
       [...TRUTH_DEPENDENT_METRICS].sort(),
     );
-    expect(compareSides(side('0.4.0', 20), side('0.10.0', 20), usual)).not.toHaveProperty('redefined');
+    expect(
+      compareSides(side('0.4.0', 20), side('0.10.0', 20), DEFAULT_TEST_COMPARE_OPTIONS),
+    ).not.toHaveProperty('redefined');
   });
 
   test('gives no verdict on an improvement that the definition could explain', () => {
@@ -323,14 +359,16 @@ describe('a baseline from before 0.4.0', () => {
     expect(verdictsOf(side('0.3.0', 20), side('0.4.0', 40, {}, 59_000))).toEqual(['worse', 'worse']);
     const each = <T>(value: T): T[][] => Array.from({ length: TRIALS }, () => [value]);
     const other = side('0.4.0', 20, { trials: { observedTime: each(60_000), crashes: each('n2.0') } });
-    expect(() => compareSides(side('0.3.0', 20), other, usual)).toThrow(/ran different trials/);
+    expect(() => compareSides(side('0.3.0', 20), other, DEFAULT_TEST_COMPARE_OPTIONS)).toThrow(
+      /ran different trials/,
+    );
   });
 
   test('of a real system is compared on the pairs that watch each other', () => {
     const real = { cluster: 'real' } as const;
     // a server with 3 clients: 3 of 12 pairs
     const before = side('0.3.0', 20, real, 240_000);
-    const unchanged = compareSides(before, side('0.4.0', 20, real), usual);
+    const unchanged = compareSides(before, side('0.4.0', 20, real), DEFAULT_TEST_COMPARE_OPTIONS);
     // 20.5 in a minute
     expect(only(unchanged, 'false_positive_rate')).toMatchObject({ a: 1230, b: 1230 });
     expect(unchanged.verdicts.worse).toBe(0);
@@ -343,6 +381,6 @@ describe('a baseline from before 0.4.0', () => {
 
 test('the columns of a long run join several trials, and all of them count', () => {
   const trialCount = { planned: 15_653, completed: 15_653 };
-  const [a, b] = ['a', 'b'].map((name) => sideWith({ 'x y=1': {} }, { trialCount }, name));
-  expect(compareSides(a!, b!, usual).scenarios[0]!.trials).toBe(15_653);
+  const [a, b] = ['a', 'b'].map((name) => buildComparisonSide({ 'x y=1': {} }, { trialCount }, name));
+  expect(compareSides(a!, b!, DEFAULT_TEST_COMPARE_OPTIONS).scenarios[0]!.trials).toBe(15_653);
 });

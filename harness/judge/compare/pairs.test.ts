@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { sideWith, usual } from '../../dev/testing/comparisons.ts';
+import { buildComparisonSide, DEFAULT_TEST_COMPARE_OPTIONS } from '../../dev/testing/comparisons.ts';
 import { stripIntervalFromLabel } from './heartbeat-changes.ts';
 import { pairScenariosAndRows } from './pairs.ts';
 import type { ComparisonSide, ComparisonSideScenario } from './result.ts';
@@ -22,9 +22,13 @@ describe('sides', () => {
     ['more trials', { trials: { observedTime: [[1]], crashes: [[]] } }, /differ in trials: 2 and 1/],
     ['another scenario', { name: 'other' }, /no scenario in common/],
   ])('with %s are rejected', (_, given, message) => {
-    expect(() => pairScenariosAndRows(sideWith(rows), sideWith(rows, given, 'b'), usual)).toThrow(
-      expect.objectContaining({ code: 'not-comparable', message: expect.stringMatching(message) }),
-    );
+    expect(() =>
+      pairScenariosAndRows(
+        buildComparisonSide(rows),
+        buildComparisonSide(rows, given, 'b'),
+        DEFAULT_TEST_COMPARE_OPTIONS,
+      ),
+    ).toThrow(expect.objectContaining({ code: 'not-comparable', message: expect.stringMatching(message) }));
   });
 
   test('are unpaired at another interval, with the warm-up and the trials that follow from it', () => {
@@ -33,16 +37,23 @@ describe('sides', () => {
       content: { phases: '0123', warmup: '9999' },
       trials: { observedTime: [[60_000]], crashes: [['n1.0']] },
     };
-    expect(pairScenariosAndRows(sideWith(rows), sideWith(rows, other), usual)).toMatchObject([
-      { paired: false },
-    ]);
+    expect(
+      pairScenariosAndRows(
+        buildComparisonSide(rows),
+        buildComparisonSide(rows, other),
+        DEFAULT_TEST_COMPARE_OPTIONS,
+      ),
+    ).toMatchObject([{ paired: false }]);
   });
 
   test('stay paired with another transport, unless it changed the trials', () => {
     const simulated = { cluster: 'simulated' } as const;
     const pairedWith = (given: Partial<ComparisonSideScenario>): boolean =>
-      pairScenariosAndRows(sideWith(rows, simulated), sideWith(rows, { ...simulated, ...given }), usual)[0]!
-        .paired;
+      pairScenariosAndRows(
+        buildComparisonSide(rows, simulated),
+        buildComparisonSide(rows, { ...simulated, ...given }),
+        DEFAULT_TEST_COMPARE_OPTIONS,
+      )[0]!.paired;
     const trials = { observedTime: [[60_000], [59_000]], crashes: [['n1.0'], ['n1.0']] };
     expect(pairedWith({ transport: 'stream' })).toBe(true);
     expect(pairedWith({ transport: 'stream', trials })).toBe(false);
@@ -51,7 +62,10 @@ describe('sides', () => {
   test('can have other seeds and trials with --unpaired', () => {
     const other = { seed: 7, trials: { observedTime: [[60_000]], crashes: [['n1.0']] } };
     expect(
-      pairScenariosAndRows(sideWith(rows), sideWith(rows, other), { ...usual, unpaired: true }),
+      pairScenariosAndRows(buildComparisonSide(rows), buildComparisonSide(rows, other), {
+        ...DEFAULT_TEST_COMPARE_OPTIONS,
+        unpaired: true,
+      }),
     ).toHaveLength(1);
   });
 
@@ -62,7 +76,11 @@ describe('sides', () => {
       content: { phases: '0123', warmup: '4567', simulated: '89ab' },
       trials: { observedTime: [[61_000], [59_000]], crashes: [['n1.0'], ['n1.0']] },
     } as const;
-    const [pair] = pairScenariosAndRows(sideWith(rows), sideWith(rows, other, 'b'), usual);
+    const [pair] = pairScenariosAndRows(
+      buildComparisonSide(rows),
+      buildComparisonSide(rows, other, 'b'),
+      DEFAULT_TEST_COMPARE_OPTIONS,
+    );
     expect(pair!.rows.map((row) => [row.a.label, row.b.label])).toEqual([['x y=1', 'x y=1']]);
   });
 
@@ -73,7 +91,11 @@ describe('sides', () => {
       trials: { observedTime: [[60_000], [59_000]], crashes: [['n1.0'], ['n1.0']] },
     };
     const pairing = (): unknown =>
-      pairScenariosAndRows(sideWith(rows, virtual), sideWith(rows, other), usual);
+      pairScenariosAndRows(
+        buildComparisonSide(rows, virtual),
+        buildComparisonSide(rows, other),
+        DEFAULT_TEST_COMPARE_OPTIONS,
+      );
     expect(pairing).toThrow(
       expect.objectContaining({ code: 'not-comparable', fix: expect.stringContaining('--unpaired') }),
     );
@@ -82,15 +104,17 @@ describe('sides', () => {
   test('can differ in what counts as a false positive, but not in their crashes', () => {
     const simulated = { cluster: 'simulated', content: { phases: '0123', truth: '4567' } } as const;
     const other = (crash: string) =>
-      sideWith(rows, {
+      buildComparisonSide(rows, {
         ...simulated,
         truth: { paused: 'trust', partitioned: 'suspect' },
         content: { phases: '0123', truth: '89ab' },
         trials: { observedTime: [[40_000], [39_000]], crashes: [['n1.0'], [crash]] },
       });
-    const a = sideWith(rows, simulated);
-    expect(pairScenariosAndRows(a, other('n1.0'), usual)).toHaveLength(1);
-    expect(() => pairScenariosAndRows(a, other('n2.0'), usual)).toThrow(/ran different trials/);
+    const a = buildComparisonSide(rows, simulated);
+    expect(pairScenariosAndRows(a, other('n1.0'), DEFAULT_TEST_COMPARE_OPTIONS)).toHaveLength(1);
+    expect(() => pairScenariosAndRows(a, other('n2.0'), DEFAULT_TEST_COMPARE_OPTIONS)).toThrow(
+      /ran different trials/,
+    );
   });
 });
 
@@ -98,12 +122,17 @@ describe('sweeps', () => {
   function sweep(...intervals: number[]): ComparisonSide {
     const scenarios = intervals.flatMap(
       (interval) =>
-        sideWith(rows, { name: `test, every ${interval} ms`, interval, sweep: { intervals } }).scenarios,
+        buildComparisonSide(rows, { name: `test, every ${interval} ms`, interval, sweep: { intervals } })
+          .scenarios,
     );
-    return { ...sideWith(rows), scenarios };
+    return { ...buildComparisonSide(rows), scenarios };
   }
   const matches = (a: ComparisonSide, b: ComparisonSide) =>
-    pairScenariosAndRows(a, b, usual).map((pair) => [pair.a.interval, pair.b.interval, pair.paired]);
+    pairScenariosAndRows(a, b, DEFAULT_TEST_COMPARE_OPTIONS).map((pair) => [
+      pair.a.interval,
+      pair.b.interval,
+      pair.paired,
+    ]);
 
   test('are paired with the same sweep, in any order', () => {
     expect(matches(sweep(50, 100), sweep(100, 50))).toEqual([
@@ -118,8 +147,10 @@ describe('sweeps', () => {
   });
 
   test('are compared with a plain run at its interval', () => {
-    expect(matches(sideWith(rows), sweep(50, 100))).toEqual([[100, 100, true]]);
-    expect(() => matches(sideWith(rows), sweep(20, 50))).toThrow(/no heartbeat interval in common/);
+    expect(matches(buildComparisonSide(rows), sweep(50, 100))).toEqual([[100, 100, true]]);
+    expect(() => matches(buildComparisonSide(rows), sweep(20, 50))).toThrow(
+      /no heartbeat interval in common/,
+    );
   });
 });
 
@@ -135,7 +166,8 @@ test.each([
 });
 
 describe('rows', () => {
-  const side = (...labels: string[]) => sideWith(Object.fromEntries(labels.map((label) => [label, {}])));
+  const side = (...labels: string[]) =>
+    buildComparisonSide(Object.fromEntries(labels.map((label) => [label, {}])));
   const paired = (a: string[], b: string[], pairs: [string, string][] = []) => {
     const [found] = pairScenariosAndRows(side(...a), side(...b), { unpaired: false, pairs });
     return { ...found!, rows: found!.rows.map((row) => `${row.a.label} | ${row.b.label}`) };

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { PersistentSuspicions } from '../../base/result.ts';
-import { sideWith, usual } from '../../dev/testing/comparisons.ts';
+import { buildComparisonSide, DEFAULT_TEST_COMPARE_OPTIONS } from '../../dev/testing/comparisons.ts';
 import { compareSides } from './compare.ts';
 import type { ComparisonSide } from './result.ts';
 
@@ -19,7 +19,7 @@ function side(
     detection: Array.from({ length: TRIALS }, (_, trial) => [detectionTime + (trial % 5)]),
     falsePositives: Array.from({ length: TRIALS }, () => [falsePositives]),
   };
-  const plain = sideWith({ mine: columns });
+  const plain = buildComparisonSide({ mine: columns });
   const scenarios = plain.scenarios.map((scenario) => ({
     ...scenario,
     rows: scenario.rows.map((row) => ({ ...row, ...(persistent && { persistent }) })),
@@ -28,7 +28,7 @@ function side(
 }
 
 function compare(a: ComparisonSide, b: ComparisonSide) {
-  const { scenarios, verdicts } = compareSides(a, b, usual);
+  const { scenarios, verdicts } = compareSides(a, b, DEFAULT_TEST_COMPARE_OPTIONS);
   const row = scenarios[0]!.rows[0]!;
   const byMetric = Object.fromEntries(row.comparisons.map(({ metric, verdict }) => [metric, verdict]));
   return { row, verdicts, byMetric };

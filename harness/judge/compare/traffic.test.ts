@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { hashJson } from '../../base/util/hash.ts';
-import { sideWith, usual } from '../../dev/testing/comparisons.ts';
+import { buildComparisonSide, DEFAULT_TEST_COMPARE_OPTIONS } from '../../dev/testing/comparisons.ts';
 import { compareSides } from './compare.ts';
 import type { CompareResult, ComparisonSide, ComparisonSideScenario } from './result.ts';
 
@@ -8,13 +8,16 @@ interface Heartbeats extends Partial<ComparisonSideScenario> {
   readonly bytes?: number;
   /** Messages per second as counted (default: one per interval); null for a baseline without traffic. */
   readonly counted?: number | null;
-  readonly columns?: Parameters<typeof sideWith>[0];
+  readonly columns?: Parameters<typeof buildComparisonSide>[0];
 }
 
 function side({ bytes = 64, counted, columns, ...given }: Heartbeats = {}): ComparisonSide {
   const { interval = 100, transport = 'oneshot' } = given;
   const heartbeat = hashJson({ interval, pattern: [], transport, bytes }).slice(0, 12);
-  const made = sideWith(columns ?? { 'x y=1': {}, 'x y=2': {} }, { content: { heartbeat }, ...given });
+  const made = buildComparisonSide(columns ?? { 'x y=1': {}, 'x y=2': {} }, {
+    content: { heartbeat },
+    ...given,
+  });
   const messages = counted === undefined ? 1000 / interval : counted;
   if (messages === null) return made;
   const metrics = {
@@ -27,7 +30,7 @@ function side({ bytes = 64, counted, columns, ...given }: Heartbeats = {}): Comp
 }
 
 function compared(a: Heartbeats, b: Heartbeats): CompareResult {
-  return compareSides(side(a), side(b), usual);
+  return compareSides(side(a), side(b), DEFAULT_TEST_COMPARE_OPTIONS);
 }
 
 function trafficIn({ scenarios }: CompareResult): Record<string, string> {

@@ -1,14 +1,21 @@
 import { expect, test } from 'vitest';
 import type { ThresholdCondition } from '../../base/model.ts';
-import { outageOf, type RecordingOrder, recordOutage } from '../../dev/testing/outage-recording.ts';
+import {
+  isDownAfterEachFault,
+  type OutageFixtureOptions,
+  writeOutageFixture,
+} from '../../dev/testing/outage-recording.ts';
 import { readOutageMeasurement } from './read.ts';
 
 /** The first fault strikes at 20 s, and its try ends at 35 s. The second: 40 s and 55 s. */
-function resultOf(order: RecordingOrder) {
-  return readOutageMeasurement(recordOutage({ max: 10_000, isDown: outageOf(2000), ...order }))!.result;
+function resultOf(order: OutageFixtureOptions) {
+  return readOutageMeasurement(
+    writeOutageFixture({ max: 10_000, isDown: isDownAfterEachFault(2000), ...order }),
+  )!.result;
 }
 
-const verdictsOf = (order: RecordingOrder): string[] => resultOf(order).checks.map(({ verdict }) => verdict);
+const verdictsOf = (order: OutageFixtureOptions): string[] =>
+  resultOf(order).checks.map(({ verdict }) => verdict);
 
 test.each([
   [18_900, 'fail', 1],
@@ -78,7 +85,8 @@ test.each([
   [3000, 'pass'],
   [11_000, 'fail'],
 ])('an outage of %i ms right after the repair belongs to the repair: %s', (length, verdict) => {
-  const isDown = (at: number): boolean => outageOf(2000)(at) || (at > 23_000 && at < 23_000 + length);
+  const isDown = (at: number): boolean =>
+    isDownAfterEachFault(2000)(at) || (at > 23_000 && at < 23_000 + length);
   const { settings, checks } = resultOf({ isDown, tries: [{ healed: 23_050 }] });
   expect(settings[0]!.tries[0]).toMatchObject({ failed: 2000, healed: { failed: length } });
   expect(checks).toMatchObject([{ verdict }]);
@@ -98,14 +106,17 @@ test('lost writes show that the fault had an effect, although no write failed', 
 const RECOVERY = 'recovery from each fault';
 const DURABILITY = 'durability of acknowledged writes';
 const TIME_LIMIT = 'the limit of 10 s for each try';
-const losesOldWrites: RecordingOrder = { readings: [35_000], isMissing: (at) => at <= 20_000 };
-const partial: RecordingOrder = { tries: [{ gaveUp: { state: 'partial', at: 35_000 } }], readings: [35_000] };
+const losesOldWrites: OutageFixtureOptions = { readings: [35_000], isMissing: (at) => at <= 20_000 };
+const partial: OutageFixtureOptions = {
+  tries: [{ gaveUp: { state: 'partial', at: 35_000 } }],
+  readings: [35_000],
+};
 
-test.each<[string, RecordingOrder, string[]]>([
+test.each<[string, OutageFixtureOptions, string[]]>([
   ['lost writes', losesOldWrites, [DURABILITY]],
   [
     'lost writes and a long outage',
-    { ...losesOldWrites, isDown: outageOf(12_000) },
+    { ...losesOldWrites, isDown: isDownAfterEachFault(12_000) },
     [DURABILITY, TIME_LIMIT],
   ],
   ['a partial recovery', partial, [RECOVERY]],
@@ -169,7 +180,7 @@ const trickle =
   (at: number): boolean =>
     between(from, until)(at) && (at - from) % 4000 > 0;
 
-test.each<[string, RecordingOrder, string, string]>([
+test.each<[string, OutageFixtureOptions, string, string]>([
   ['single writes succeed in 12 s', { isDown: trickle(20_000, 32_000) }, 'fail', 'one outage lasted 12.0 s'],
   [
     'single writes succeed in 8 s',
@@ -239,7 +250,7 @@ test.each<[string, RecordingOrder, string, string]>([
   ],
   [
     'a replica lacks the last second before an outage of 9.8 s',
-    { isMissing: between(19_000, 20_100), isDown: outageOf(9800) },
+    { isMissing: between(19_000, 20_100), isDown: isDownAfterEachFault(9800) },
     'pass',
     'as is usual with asynchronous replication',
   ],
@@ -276,7 +287,7 @@ test.each([
   };
   const threshold = { text: 'p(50) < 10s', limit };
   const order = { tries, threshold, max: undefined, readings: [135_000] };
-  const isProlonged = outageOf(length);
+  const isProlonged = isDownAfterEachFault(length);
   expect(verdictsOf({ ...order, isDown: (at) => isProlonged(at) && at % 4000 > 0 })).toEqual([verdict]);
   expect(verdictsOf({ ...order, isMissing: isProlonged })).toEqual([verdict]);
 });

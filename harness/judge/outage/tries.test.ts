@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { Clock, Ms } from '../../base/model.ts';
 import { VirtualClock } from '../../dev/testing/heartbeats.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 import { ReadBackRecorder } from '../../run/cluster/read-back.ts';
 import { WriteLoop } from '../../run/cluster/write-loop.ts';
 import { JournalReader, JournalWriter, RECORD_KIND } from '../../trace/journal.ts';
@@ -27,7 +27,7 @@ async function tryWith(
   }: Partial<RecordedOutageTry & RecordedOutageTries> = {},
 ) {
   const clock = new VirtualClock();
-  const path = join(temporaryFolder(), 'writes.journal');
+  const path = join(createTestFolder(), 'writes.journal');
   const journal = new JournalWriter(path);
   const loop = new WriteLoop({
     clock,
@@ -159,7 +159,7 @@ test.each([
 });
 
 test('each try has its own lost writes, and not those of later tries', () => {
-  const path = join(temporaryFolder(), 'writes.journal');
+  const path = join(createTestFolder(), 'writes.journal');
   const journal = new JournalWriter(path);
   const isLost = (at: Ms): boolean => (at > 10_000 && at <= 11_000) || (at > 30_000 && at <= 33_000);
   const times = Array.from({ length: END / 100 }, (_, i) => 100 * (i + 1));
@@ -182,7 +182,7 @@ test('each try has its own lost writes, and not those of later tries', () => {
 });
 
 test('if some writes fail, a moment in which flatline stood still is no outage', () => {
-  const path = join(temporaryFolder(), 'writes.journal');
+  const path = join(createTestFolder(), 'writes.journal');
   const journal = new JournalWriter(path);
   // as recorded while every second write failed: flag, begin, answer
   const writes = [

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { ScenarioResult } from '../../base/result.ts';
 import { poissonInterval } from '../../base/stats/intervals.ts';
 import { Rng } from '../../base/stats/random.ts';
-import { result, withCrashes } from '../../dev/testing/results.ts';
+import { replaceRowCrashes, SAMPLE_RUN_RESULT } from '../../dev/testing/results.ts';
 import { type DetectorInput, defineDetector, run, z } from '../../index.ts';
 import { chooseBestConfiguration } from './choice.ts';
 import { groupScenarios } from './summary.ts';
@@ -79,7 +79,7 @@ type Truth = Readonly<Record<string, readonly [rate: number, time: number]>>;
 
 function runOf(seed: number, hours: number, crashes: number, of: Truth = truth): ScenarioResult {
   const random = new Rng(seed);
-  const [scenario] = result.scenarios as [ScenarioResult];
+  const [scenario] = SAMPLE_RUN_RESULT.scenarios as [ScenarioResult];
   const phase = 50 * random.float();
   const rows = Object.entries(of).map(([label, [rate, time]]) => {
     const count = eventsIn(hours * rate, random);
@@ -90,7 +90,7 @@ function runOf(seed: number, hours: number, crashes: number, of: Truth = truth):
       observed_time: { value: hours },
     };
     const times = Array.from({ length: crashes }, () => [time + phase + 100 * random.normal()]);
-    return withCrashes({ ...scenario.rows[0]!, label, metrics }, times);
+    return replaceRowCrashes({ ...scenario.rows[0]!, label, metrics }, times);
   });
   return { ...scenario, invalid: [], warnings: [], rows };
 }

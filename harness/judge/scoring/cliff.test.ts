@@ -1,7 +1,11 @@
 import { expect, test } from 'vitest';
-import { plan } from '../../dev/testing/scenarios.ts';
-import { scenarioOf, simulated } from '../../dev/testing/simulated.ts';
-import { crashes, scoreTrials, sourceOf } from '../../dev/testing/trials.ts';
+import { planFirstTestTrial } from '../../dev/testing/scenarios.ts';
+import { buildTestPlannedScenario, simulateTestTrial } from '../../dev/testing/simulated.ts';
+import {
+  createInMemoryTrialSource,
+  REPEATED_CRASHES_SCENARIO,
+  scoreScriptedTrials,
+} from '../../dev/testing/trials.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
 import { loadDetector } from '../candidates/load.ts';
 import { createOpinionSource } from '../candidates/opinions.ts';
@@ -21,10 +25,10 @@ const candidatesOf = async (...timeouts: string[]) =>
   (await resolveCandidates([{ use: 'fixed', with: {}, grid: { timeout: timeouts } }], 100, '.')).candidates;
 
 async function scored(given: Partial<ScenarioInput>, ...timeouts: string[]) {
-  const trialPlan = plan(given);
-  const trial = await simulated(trialPlan);
-  const scenario = scenarioOf([trialPlan], await candidatesOf(...timeouts));
-  const { result } = (await scoreScenario(scenario, () => sourceOf([trial])))!;
+  const trialPlan = planFirstTestTrial(given);
+  const trial = await simulateTestTrial(trialPlan);
+  const scenario = buildTestPlannedScenario([trialPlan], await candidatesOf(...timeouts));
+  const { result } = (await scoreScenario(scenario, () => createInMemoryTrialSource([trial])))!;
   return {
     warnings: result.warnings.filter(({ id }) => id === 'cliff').map(({ message }) => message),
     counts: result.rows.map(({ metrics }) => metrics['false_positives']!.value!),
@@ -62,17 +66,19 @@ test('moves deadlines of live detectors too, but not opinions that no deadline d
   const network = (_: unknown, at: number, seq: number) =>
     seq % 10 === 9 ? undefined : at + (seq % 10 === 0 ? 1 : 0);
   const detectors = [{ use: 'fixed', with: { timeout: '200ms' }, grid: {} }];
-  const { result } = await scoreTrials(crashes, { network, detectors });
+  const { result } = await scoreScriptedTrials(REPEATED_CRASHES_SCENARIO, { network, detectors });
   expect(result.warnings).toMatchObject([
     { id: 'cliff', message: expect.stringMatching(/ 0 false positives instead of/) },
   ]);
 
-  const trialPlan = plan(lossy(5, '30s'));
-  const trial = await simulated(trialPlan);
+  const trialPlan = planFirstTestTrial(lossy(5, '30s'));
+  const trial = await simulateTestTrial(trialPlan);
   const [candidate] = await candidatesOf('200ms');
   const source = createOpinionSource(candidate!, await loadDetector(candidate!), 0);
-  const decided = await scoreScenario(scenarioOf([trialPlan], [candidate!]), () => sourceOf([trial]), [
-    source,
-  ]);
+  const decided = await scoreScenario(
+    buildTestPlannedScenario([trialPlan], [candidate!]),
+    () => createInMemoryTrialSource([trial]),
+    [source],
+  );
   expect(decided!.result.warnings).toEqual([]);
 });

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { scoreTrials } from '../../dev/testing/trials.ts';
+import { scoreScriptedTrials } from '../../dev/testing/trials.ts';
 
 test('link timelines show stalls of the peer and of the observer separately, and the observed time', async () => {
-  const { result } = await scoreTrials({
+  const { result } = await scoreScriptedTrials({
     truth: { paused: 'suspect' },
     warmup: '3s',
     phases: [

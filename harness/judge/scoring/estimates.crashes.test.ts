@@ -1,7 +1,11 @@
 // Binomial tails and Clopper–Pearson bounds come from scipy.stats.
 import { describe, expect, test } from 'vitest';
-import { crashEvidence, crashView, literalEvidence } from '../../dev/testing/literal-evidence.ts';
-import { sixDigits } from '../../dev/testing/six-digits.ts';
+import {
+  buildCrashEvidence,
+  buildTestCrashOutcome,
+  buildTestEvidence,
+} from '../../dev/testing/literal-evidence.ts';
+import { closeToSixDigits } from '../../dev/testing/six-digits.ts';
 import type { ClusterEvidence } from './cluster.ts';
 import {
   createCrashCountEstimator,
@@ -24,10 +28,11 @@ const NO_BOUNDS = { low: null, high: null };
 const AT_90 = { confidence: 0.9 };
 
 const repeat = <T>(times: number, item: T): T[] => new Array<T>(times).fill(item);
-const censored = (time: number) => crashView(time, { kind: 'censored' });
-const missed = (time: number) => crashView(time, { kind: 'missed' });
+const censored = (time: number) => buildTestCrashOutcome(time, { kind: 'censored' });
+const missed = (time: number) => buildTestCrashOutcome(time, { kind: 'missed' });
 /** Detections after 10, 20, 30 … ms: the k-th order statistic is 10 · k. */
-const ladder = (count: number) => Array.from({ length: count }, (_, i) => crashView(10 * (i + 1)));
+const ladder = (count: number) =>
+  Array.from({ length: count }, (_, i) => buildTestCrashOutcome(10 * (i + 1)));
 const noteWith = (pattern: RegExp) => expect.stringMatching(pattern);
 
 /** No suspicion in 1000 blocks: a live peer is trusted with a probability of at least 0.05^(1 / 1000). */
@@ -35,7 +40,7 @@ const QUIET = { observedTime: 1_000_000, blocks: 1000 };
 const LEAST_ACCURACY = 0.05 ** (1 / 1000);
 
 test('without events, no estimate has a value', () => {
-  const nothing = literalEvidence();
+  const nothing = buildTestEvidence();
   const estimates = [
     estimateDetectionTime(nothing),
     estimateDetectionTime(nothing, 'avg'),
@@ -52,21 +57,21 @@ test('without events, no estimate has a value', () => {
 
 // A resample of 10 crashes has the odd one Binomial(10, 0.1) times: 0 at the percentile 2.5, and 3 at the percentile 97.5.
 describe('the mean detection time', () => {
-  const oneSlow = [...repeat(9, crashView(100)), crashView(200)];
+  const oneSlow = [...repeat(9, buildTestCrashOutcome(100)), buildTestCrashOutcome(200)];
 
   test('allows for one more slow crash, and for peers that could have been suspected already', () => {
-    expect(estimateDetectionTime(crashEvidence(oneSlow, QUIET), 'avg')).toEqual(
-      sixDigits({ value: 110, low: 100 * LEAST_ACCURACY, high: 130 + (200 - 130) / 10, n: 10 }),
+    expect(estimateDetectionTime(buildCrashEvidence(oneSlow, QUIET), 'avg')).toEqual(
+      closeToSixDigits({ value: 110, low: 100 * LEAST_ACCURACY, high: 130 + (200 - 130) / 10, n: 10 }),
     );
   });
 
   test('can be as low as 0 if the accuracy has no bound', () => {
-    expect(estimateDetectionTime(crashEvidence(oneSlow), 'avg').low).toBe(0);
+    expect(estimateDetectionTime(buildCrashEvidence(oneSlow), 'avg').low).toBe(0);
   });
 
   test('keeps its lower bound if a peer was suspected already', () => {
-    const crashes = [...repeat(9, crashView(100)), crashView(0, { already: true })];
-    expect(estimateDetectionTime(crashEvidence(crashes), 'avg')).toEqual({
+    const crashes = [...repeat(9, buildTestCrashOutcome(100)), buildTestCrashOutcome(0, { already: true })];
+    expect(estimateDetectionTime(buildCrashEvidence(crashes), 'avg')).toEqual({
       value: 90,
       low: 70,
       high: 100,
@@ -75,22 +80,22 @@ describe('the mean detection time', () => {
   });
 
   test('of four times as many crashes as are kept has an interval half as wide', () => {
-    const { firstCrashes } = crashEvidence(oneSlow);
-    const all = [...repeat(32, crashView(100)), ...repeat(8, crashView(200))];
+    const { firstCrashes } = buildCrashEvidence(oneSlow);
+    const all = [...repeat(32, buildTestCrashOutcome(100)), ...repeat(8, buildTestCrashOutcome(200))];
     // the first ten give 110 −10 / +20, so all give 120 −5 / +10
-    expect(estimateDetectionTime(crashEvidence(all, { ...QUIET, firstCrashes }), 'avg')).toEqual(
-      sixDigits({ value: 120, low: 115 * LEAST_ACCURACY, high: 130 + (200 - 130) / 40, n: 40 }),
+    expect(estimateDetectionTime(buildCrashEvidence(all, { ...QUIET, firstCrashes }), 'avg')).toEqual(
+      closeToSixDigits({ value: 120, low: 115 * LEAST_ACCURACY, high: 130 + (200 - 130) / 40, n: 40 }),
     );
-    const tooFew = crashEvidence(oneSlow.slice(1)).firstCrashes;
+    const tooFew = buildCrashEvidence(oneSlow.slice(1)).firstCrashes;
     expect(
-      estimateDetectionTime(crashEvidence(all, { ...QUIET, firstCrashes: tooFew }), 'avg'),
+      estimateDetectionTime(buildCrashEvidence(all, { ...QUIET, firstCrashes: tooFew }), 'avg'),
     ).toMatchObject(NO_BOUNDS);
   });
 
   test('counts an undetected crash as the longest wait, and then has no upper bound', () => {
-    const crashes = [...repeat(9, crashView(100)), censored(300)];
-    expect(estimateDetectionTime(crashEvidence(crashes, QUIET), 'avg')).toEqual(
-      sixDigits({
+    const crashes = [...repeat(9, buildTestCrashOutcome(100)), censored(300)];
+    expect(estimateDetectionTime(buildCrashEvidence(crashes, QUIET), 'avg')).toEqual(
+      closeToSixDigits({
         value: 120,
         low: 100 * LEAST_ACCURACY,
         high: null,
@@ -105,15 +110,15 @@ describe('the mean detection time', () => {
     // 100 + 200 / 1001 for all, and one more crash of 300 ms
     [1001, 100.1998 + (300 - 100.1998) / 1001],
   ])('with one undetected crash in %d has the upper bound %s', (count, high) => {
-    const { firstCrashes } = crashEvidence(repeat(10, crashView(100)));
-    const crashes = [...repeat(count - 1, crashView(100)), censored(300)];
-    const estimate = estimateDetectionTime(crashEvidence(crashes, { firstCrashes }), 'avg');
-    expect(estimate.high).toEqual(sixDigits(high));
+    const { firstCrashes } = buildCrashEvidence(repeat(10, buildTestCrashOutcome(100)));
+    const crashes = [...repeat(count - 1, buildTestCrashOutcome(100)), censored(300)];
+    const estimate = estimateDetectionTime(buildCrashEvidence(crashes, { firstCrashes }), 'avg');
+    expect(estimate.high).toEqual(closeToSixDigits(high));
     expect('note' in estimate).toBe(high === null);
   });
 
   test('needs 10 crashes for an interval, however many observers saw them', () => {
-    const evidence = crashEvidence(repeat(9, [crashView(100), crashView(200)]));
+    const evidence = buildCrashEvidence(repeat(9, [buildTestCrashOutcome(100), buildTestCrashOutcome(200)]));
     expect(estimateDetectionTime(evidence, 'avg')).toEqual({
       ...NO_BOUNDS,
       value: 150,
@@ -124,7 +129,7 @@ describe('the mean detection time', () => {
   });
 
   test('of a few undetected crashes has both notes', () => {
-    const estimate = estimateDetectionTime(crashEvidence([censored(300)]), 'avg');
+    const estimate = estimateDetectionTime(buildCrashEvidence([censored(300)]), 'avg');
     expect(estimate).toEqual({
       ...NO_BOUNDS,
       value: 300,
@@ -135,13 +140,15 @@ describe('the mean detection time', () => {
 
   test('for a threshold says how many crashes it needs instead of a note', () => {
     const threshold = { ...AT_90, aggregate: 'avg' } as const;
-    expect(estimateDetectionTimeForThreshold(crashEvidence(oneSlow), threshold)).toEqual({
+    expect(estimateDetectionTimeForThreshold(buildCrashEvidence(oneSlow), threshold)).toEqual({
       value: 110,
       low: 0,
       high: 137,
       n: 10,
     });
-    expect(estimateDetectionTimeForThreshold(crashEvidence(repeat(9, crashView(100))), threshold)).toEqual({
+    expect(
+      estimateDetectionTimeForThreshold(buildCrashEvidence(repeat(9, buildTestCrashOutcome(100))), threshold),
+    ).toEqual({
       ...NO_BOUNDS,
       value: 100,
       n: 9,
@@ -152,7 +159,7 @@ describe('the mean detection time', () => {
 
 describe('a quantile', () => {
   test('lies between order statistics: the 6th and the 15th of 20 for the median', () => {
-    const evidence = crashEvidence(ladder(20));
+    const evidence = buildCrashEvidence(ladder(20));
     const median = { value: 100, low: 60, high: 150, n: 20 };
     expect(estimateDetectionTime(evidence)).toEqual(median);
     expect(estimateEventTimeQuantile(evidence.crashes, 'times', undefined, 'crashes')).toEqual(median);
@@ -160,7 +167,7 @@ describe('a quantile', () => {
 
   test('p90 has no upper bound from fewer than 36 crashes', () => {
     // P(Binomial(20, 0.9) ≤ 14) = 0.011, and P(… ≤ 15) = 0.043
-    expect(estimateDetectionTime(crashEvidence(ladder(20)), { quantile: 0.9 })).toEqual({
+    expect(estimateDetectionTime(buildCrashEvidence(ladder(20)), { quantile: 0.9 })).toEqual({
       value: 180,
       low: 150,
       high: null,
@@ -172,7 +179,7 @@ describe('a quantile', () => {
   test('is narrower if crashes are spread evenly over the heartbeat period', () => {
     // one change between detected and not: each crash is worth 4.6 random ones, which gives the 8th and the 13th of 20
     const spread = ladder(20).map((view, i) => ({ ...view, share: (i + 0.5) / 20 }));
-    const evidence = crashEvidence(spread, QUIET);
+    const evidence = buildCrashEvidence(spread, QUIET);
     expect(estimateDetectionTime(evidence)).toEqual({ value: 100, low: 80, high: 130, n: 20 });
     expect(estimateDetectionTimeForThreshold(evidence, AT_90)).toMatchObject({
       value: 100,
@@ -192,19 +199,21 @@ describe('a quantile', () => {
     ],
   ])('uses a gain of 4 only if the median has a value and enough crashes: %s', (_, crashes, expected) => {
     expect(
-      estimateEventTimeQuantile(crashEvidence(crashes).crashes, 'times', undefined, 'crashes', () => 4),
+      estimateEventTimeQuantile(buildCrashEvidence(crashes).crashes, 'times', undefined, 'crashes', () => 4),
     ).toEqual(expected);
   });
 
   test('does not ask for more crashes if censoring is why the upper bound is missing', () => {
-    const evidence = crashEvidence([...ladder(4), censored(500), censored(500)]);
+    const evidence = buildCrashEvidence([...ladder(4), censored(500), censored(500)]);
     expect(estimateDetectionTime(evidence)).toEqual({ value: 30, low: 10, high: null, n: 6 });
   });
 });
 
 describe('several observers', () => {
-  const evidence = crashEvidence(ladder(6).map((view) => [view, crashView(view.time + 100)]));
-  const alone = crashEvidence(ladder(6));
+  const evidence = buildCrashEvidence(
+    ladder(6).map((view) => [view, buildTestCrashOutcome(view.time + 100)]),
+  );
+  const alone = buildCrashEvidence(ladder(6));
 
   test('count as views of one crash', () => {
     expect(estimateDetectionTime(evidence)).toMatchObject({ value: 60, n: 6, views: 12 });
@@ -237,19 +246,19 @@ describe('several observers', () => {
   });
 
   test('converge when the last one trusts again', () => {
-    const heals = literalEvidence({ retrust: evidence.crashes });
+    const heals = buildTestEvidence({ retrust: evidence.crashes });
     expect(estimateConvergenceTime(heals)).toEqual({ value: 130, low: 110, high: 160, n: 6 });
     expect(estimateConvergenceTime(heals, { quantile: 0.9 })).toMatchObject({
       value: 160,
       note: noteWith(/36 partitions/),
     });
-    expect(estimateConvergenceTime(literalEvidence({ retrust: alone.crashes }))).toEqual(NO_VALUE);
+    expect(estimateConvergenceTime(buildTestEvidence({ retrust: alone.crashes }))).toEqual(NO_VALUE);
   });
 });
 
 describe('the median for a threshold at 90 % confidence', () => {
   test('lies between the 7th and the 14th of 20', () => {
-    expect(estimateQuantileForThreshold(crashEvidence(ladder(20)).crashes, AT_90)).toEqual({
+    expect(estimateQuantileForThreshold(buildCrashEvidence(ladder(20)).crashes, AT_90)).toEqual({
       value: 100,
       low: 70,
       high: 140,
@@ -260,14 +269,14 @@ describe('the median for a threshold at 90 % confidence', () => {
 
   test('needs 4 crashes for bounds and for a gain, because 0.5⁴ < 0.1 < 0.5³', () => {
     const withGain = (count: number) =>
-      estimateQuantileForThreshold(crashEvidence(ladder(count)).crashes, AT_90, () => 4);
+      estimateQuantileForThreshold(buildCrashEvidence(ladder(count)).crashes, AT_90, () => 4);
     expect(withGain(4)).toEqual({ value: 20, low: 20, high: 30, oneSided: 0.9, n: 4 });
     expect(withGain(3)).toEqual({ ...NO_BOUNDS, value: 20, oneSided: 0.9, n: 3, fewest: 4 });
   });
 
   test('takes its lower bound from how long undetected crashes were observed', () => {
     const waits = ladder(20).map(({ time }) => (time % 20 === 0 ? missed(time) : censored(time)));
-    expect(estimateDetectionTimeForThreshold(crashEvidence(waits), AT_90)).toEqual({
+    expect(estimateDetectionTimeForThreshold(buildCrashEvidence(waits), AT_90)).toEqual({
       value: null,
       low: 70,
       high: null,
@@ -278,7 +287,7 @@ describe('the median for a threshold at 90 % confidence', () => {
 
   test('does not count a short wait as a detection if the median is known', () => {
     const crashes = [...repeat(5, censored(1)), ...ladder(20)];
-    expect(estimateQuantileForThreshold(crashEvidence(crashes).crashes, AT_90)).toMatchObject({
+    expect(estimateQuantileForThreshold(buildCrashEvidence(crashes).crashes, AT_90)).toMatchObject({
       value: 100,
       low: 70,
     });
@@ -286,37 +295,37 @@ describe('the median for a threshold at 90 % confidence', () => {
 });
 
 describe('10 crashes with two observers each are worth 10 independent ones', () => {
-  const twice = (view: ReturnType<typeof crashView>) => [view, view];
-  const evidence = crashEvidence([
-    ...repeat(2, twice(crashView(0, { already: true }))),
-    twice(crashView(80, { wavered: true })),
+  const twice = (view: ReturnType<typeof buildTestCrashOutcome>) => [view, view];
+  const evidence = buildCrashEvidence([
+    ...repeat(2, twice(buildTestCrashOutcome(0, { already: true }))),
+    twice(buildTestCrashOutcome(80, { wavered: true })),
     ...repeat(3, twice(missed(500))),
-    ...repeat(4, twice(crashView(100))),
+    ...repeat(4, twice(buildTestCrashOutcome(100))),
   ]);
   const size = { n: 10, views: 20 };
 
   test('for shares', () => {
     expect(createCrashFractionEstimator('already')(evidence)).toEqual(
-      sixDigits({ ...size, value: 0.2, low: 0.0252107, high: 0.556095 }),
+      closeToSixDigits({ ...size, value: 0.2, low: 0.0252107, high: 0.556095 }),
     );
     expect(createCrashFractionEstimator('wavered')(evidence)).toEqual(
-      sixDigits({ ...size, value: 0.1, low: 0.00252858, high: 0.445016 }),
+      closeToSixDigits({ ...size, value: 0.1, low: 0.00252858, high: 0.445016 }),
     );
   });
 
   test('for shares in a threshold, also with twice the data', () => {
     const { value, bounds } = createCrashFractionThresholdEstimator('already')(evidence, AT_90);
     expect(value).toBe(0.2);
-    expect(bounds!(1)).toEqual(sixDigits({ low: 0.0545286, high: 0.449604 }));
-    expect(bounds!(2)).toEqual(sixDigits({ low: 0.0902135, high: 0.360662 }));
+    expect(bounds!(1)).toEqual(closeToSixDigits({ low: 0.0545286, high: 0.449604 }));
+    expect(bounds!(2)).toEqual(closeToSixDigits({ low: 0.0902135, high: 0.360662 }));
   });
 
   test('for counts', () => {
     expect(createCrashCountEstimator('missed')(evidence)).toEqual(
-      sixDigits({ ...size, value: 6, low: 20 * 0.0667395, high: 20 * 0.652453 }),
+      closeToSixDigits({ ...size, value: 6, low: 20 * 0.0667395, high: 20 * 0.652453 }),
     );
     expect(createCrashCountEstimator('censored')(evidence)).toEqual(
-      sixDigits({ ...size, value: 0, low: 0, high: 20 * 0.308497 }),
+      closeToSixDigits({ ...size, value: 0, low: 0, high: 20 * 0.308497 }),
     );
   });
 
@@ -325,33 +334,35 @@ describe('10 crashes with two observers each are worth 10 independent ones', () 
       value: 6,
       basis: noteWith(/\b6\b.*\b20\b/),
     });
-    expect(createCrashCountThresholdEstimator('missed')(literalEvidence()).value).toBe(0);
+    expect(createCrashCountThresholdEstimator('missed')(buildTestEvidence()).value).toBe(0);
   });
 });
 
 describe('of 10 planned faults', () => {
-  const TWO = sixDigits({ value: 2, low: 0.252107, high: 5.56095, n: 10 });
-  const THREE = sixDigits({ value: 3, low: 0.667395, high: 6.52453, n: 10 });
+  const TWO = closeToSixDigits({ value: 2, low: 0.252107, high: 5.56095, n: 10 });
+  const THREE = closeToSixDigits({ value: 3, low: 0.667395, high: 6.52453, n: 10 });
 
   test('5 observed and 3 discarded crashes leave 2 unobserved', () => {
-    const evidence = crashEvidence(ladder(5), { planned: 10, discarded: 3 });
+    const evidence = buildCrashEvidence(ladder(5), { planned: 10, discarded: 3 });
     expect(estimateUnobservedCrashes(evidence)).toEqual(TWO);
     expect(estimateDiscardedCrashes(evidence)).toEqual(THREE);
   });
 
   test('11 can happen in scored time, because an earlier one was late', () => {
-    const evidence = literalEvidence({ planned: 10, discarded: 11 });
+    const evidence = buildTestEvidence({ planned: 10, discarded: 11 });
     expect(estimateUnobservedCrashes(evidence)).toEqual(
-      sixDigits({ value: 0, low: 0, high: 3.08497, n: 10 }),
+      closeToSixDigits({ value: 0, low: 0, high: 3.08497, n: 10 }),
     );
     expect(estimateDiscardedCrashes(evidence)).toEqual(
-      sixDigits({ value: 11, low: 11 * 0.025 ** (1 / 11), high: 11, n: 10 }),
+      closeToSixDigits({ value: 11, low: 11 * 0.025 ** (1 / 11), high: 11, n: 10 }),
     );
   });
 
   test('2 cause a write outage', () => {
     expect(
-      estimateWriteOutageCount(literalEvidence({ struck: 10, outages: crashEvidence(ladder(2)).crashes })),
+      estimateWriteOutageCount(
+        buildTestEvidence({ struck: 10, outages: buildCrashEvidence(ladder(2)).crashes }),
+      ),
     ).toEqual(TWO);
   });
 });

@@ -1,7 +1,7 @@
 // Poisson bounds come from scipy.stats. The bounds of STEADY and BURST are derived in base/stats/rates.reference.test.ts.
 import { describe, expect, test } from 'vitest';
-import { blockEvidence, literalEvidence } from '../../dev/testing/literal-evidence.ts';
-import { sixDigits } from '../../dev/testing/six-digits.ts';
+import { buildFalsePositiveEvidence, buildTestEvidence } from '../../dev/testing/literal-evidence.ts';
+import { closeToSixDigits } from '../../dev/testing/six-digits.ts';
 import {
   createSuspicionCountEstimator,
   estimateAccuracyForThreshold,
@@ -28,13 +28,13 @@ const repeat = (times: number, amount: number) => new Array<number>(times).fill(
 const textWith = (pattern: RegExp) => expect.stringMatching(pattern);
 const ANY_TEXT = textWith(/\w/);
 
-const QUIET = blockEvidence(repeat(8, 0));
-const STEADY = blockEvidence(repeat(8, 1));
-const BURST = blockEvidence([8, ...repeat(7, 0)]);
-const SHORT = blockEvidence(repeat(4, 2));
+const QUIET = buildFalsePositiveEvidence(repeat(8, 0));
+const STEADY = buildFalsePositiveEvidence(repeat(8, 1));
+const BURST = buildFalsePositiveEvidence([8, ...repeat(7, 0)]);
+const SHORT = buildFalsePositiveEvidence(repeat(4, 2));
 
 test('without observed time, no estimate has a value', () => {
-  const nothing = literalEvidence();
+  const nothing = buildTestEvidence();
   const estimates = [
     estimateFalsePositiveRate(nothing),
     estimateFalsePositiveDuration(nothing),
@@ -53,17 +53,17 @@ describe('a count of false positives', () => {
 
   test('of one kind has a Poisson interval, widened by the clustering of all kinds', () => {
     expect(createSuspicionCountEstimator(() => 2)(STEADY)).toEqual(
-      sixDigits({ value: 2, low: 0.242209, high: 7.22469 }),
+      closeToSixDigits({ value: 2, low: 0.242209, high: 7.22469 }),
     );
     expect(createSuspicionCountEstimator(() => 8)(BURST)).toEqual(
-      sixDigits({ value: 8, low: 0.0471024, high: 58.4278 }),
+      closeToSixDigits({ value: 8, low: 0.0471024, high: 58.4278 }),
     );
     expect(createSuspicionCountEstimator(() => 2)(SHORT)).toEqual({ ...NO_BOUNDS, value: 2 });
   });
 
   test('of 0 allows for one fault that affects 3 pairs at once', () => {
     expect(createSuspicionCountEstimator(() => 0)({ ...QUIET, maxPairsPerFault: 3 })).toEqual(
-      sixDigits({ value: 0, low: 0, high: 3 * Math.log(40) }),
+      closeToSixDigits({ value: 0, low: 0, high: 3 * Math.log(40) }),
     );
   });
 });
@@ -71,23 +71,23 @@ describe('a count of false positives', () => {
 describe('the false positive rate', () => {
   test('of independent events has the Poisson interval, however many pairs a fault affects', () => {
     expect(estimateFalsePositiveRate({ ...STEADY, maxPairsPerFault: 3 })).toEqual(
-      sixDigits({ value: 3600, low: 3.45383 * PER_HOUR, high: 15.7632 * PER_HOUR, n: 8 }),
+      closeToSixDigits({ value: 3600, low: 3.45383 * PER_HOUR, high: 15.7632 * PER_HOUR, n: 8 }),
     );
   });
 
   test('without events follows the rule of three, times the pairs that one fault affects', () => {
     expect(estimateFalsePositiveRate({ ...QUIET, maxPairsPerFault: 3 })).toEqual(
-      sixDigits({ value: 0, low: 0, high: 3 * Math.log(20) * PER_HOUR, n: 0, note: textWith(/95/) }),
+      closeToSixDigits({ value: 0, low: 0, high: 3 * Math.log(20) * PER_HOUR, n: 0, note: textWith(/95/) }),
     );
   });
 
   test('has no upper bound if the peer was never trusted', () => {
-    expect(estimateFalsePositiveRate(blockEvidence([0], { suspected: [1000] })).high).toBeNull();
+    expect(estimateFalsePositiveRate(buildFalsePositiveEvidence([0], { suspected: [1000] })).high).toBeNull();
   });
 
   test('of a burst is wider, and its note has the dispersion and the number of blocks', () => {
     expect(estimateFalsePositiveRate(BURST)).toEqual(
-      sixDigits({
+      closeToSixDigits({
         value: 3600,
         low: 0.0471024 * PER_HOUR,
         high: 58.4278 * PER_HOUR,
@@ -100,8 +100,10 @@ describe('the false positive rate', () => {
   test('mentions the number of blocks only below 30', () => {
     // one block in each trial, so none are joined; 8 events in one of them have a dispersion of 8
     const noteOf = (blocks: number) => {
-      const stretches = [8, ...repeat(blocks - 1, 0)].flatMap((count) => blockEvidence([count]).stretches);
-      return estimateFalsePositiveRate(literalEvidence({ stretches, observedTime: 1000 * blocks })).note;
+      const stretches = [8, ...repeat(blocks - 1, 0)].flatMap(
+        (count) => buildFalsePositiveEvidence([count]).stretches,
+      );
+      return estimateFalsePositiveRate(buildTestEvidence({ stretches, observedTime: 1000 * blocks })).note;
     };
     expect(noteOf(29)).toMatch(/8\.0.*\b29\b/);
     expect(noteOf(30)).toMatch(/8\.0\W*$/);
@@ -121,8 +123,10 @@ describe('the rate for a threshold at 90 % confidence', () => {
   test('has one-sided Poisson bounds, also with twice the data', () => {
     const { bounds, ...estimate } = estimateFalsePositiveRateForThreshold(STEADY, AT_90);
     expect(estimate).toEqual({ value: 3600, basis: textWith(/^\D*8\D+8 link-seconds$/) });
-    expect(bounds!(1)).toEqual(sixDigits({ low: 4.65612 * PER_HOUR, high: 12.9947 * PER_HOUR }));
-    expect(bounds!(2)).toEqual(sixDigits({ low: (11.1353 * PER_HOUR) / 2, high: (22.4516 * PER_HOUR) / 2 }));
+    expect(bounds!(1)).toEqual(closeToSixDigits({ low: 4.65612 * PER_HOUR, high: 12.9947 * PER_HOUR }));
+    expect(bounds!(2)).toEqual(
+      closeToSixDigits({ low: (11.1353 * PER_HOUR) / 2, high: (22.4516 * PER_HOUR) / 2 }),
+    );
   });
 
   test('counts 8 events in clusters of 4 as 2', () => {
@@ -131,12 +135,12 @@ describe('the rate for a threshold at 90 % confidence', () => {
       0.9,
     );
     expect(value).toBe(4);
-    expect(bounds!(1)).toEqual(sixDigits({ low: (4 * 0.531812) / 2, high: (4 * 5.32232) / 2 }));
+    expect(bounds!(1)).toEqual(closeToSixDigits({ low: (4 * 0.531812) / 2, high: (4 * 5.32232) / 2 }));
   });
 
   test('without events allows for one fault that affects 3 pairs at once', () => {
     const { bounds } = estimateFalsePositiveRateForThreshold({ ...QUIET, maxPairsPerFault: 3 }, AT_90);
-    expect(bounds!(1)).toEqual(sixDigits({ low: 0, high: 3 * Math.LN10 * PER_HOUR }));
+    expect(bounds!(1)).toEqual(closeToSixDigits({ low: 0, high: 3 * Math.LN10 * PER_HOUR }));
   });
 
   test('states the assumption of independence only without events and without clustering', () => {
@@ -159,21 +163,21 @@ describe('the rate for a threshold at 90 % confidence', () => {
 
   test('fails only if live peers were suspected all the time', () => {
     const suspectedFor = (time: number) =>
-      estimateFalsePositiveRateForThreshold(blockEvidence([0], { suspected: [time] }), AT_90);
+      estimateFalsePositiveRateForThreshold(buildFalsePositiveEvidence([0], { suspected: [time] }), AT_90);
     expect(suspectedFor(1000)).toEqual({ value: null, settled: { verdict: 'fail', why: ANY_TEXT } });
     expect(suspectedFor(999).value).toBe(0);
   });
 });
 
 test('the duration of false positives is suspected time over their number', () => {
-  const duration = sixDigits({ value: 400 / 8, low: 31.669, high: 90.5725 });
+  const duration = closeToSixDigits({ value: 400 / 8, low: 31.669, high: 90.5725 });
   expect(estimateFalsePositiveDuration(STEADY)).toEqual({ ...duration, n: 8 });
   expect(estimateFalsePositiveDurationForThreshold(STEADY)).toEqual(duration);
 });
 
 describe('accuracy', () => {
-  const OF_STEADY = sixDigits({ value: 0.95, low: 1 - 0.123185, high: 1 - 0.0192198 });
-  const OF_QUIET = sixDigits({ value: 1, low: 0.05 ** (1 / 8), high: 1, note: textWith(/95/) });
+  const OF_STEADY = closeToSixDigits({ value: 0.95, low: 1 - 0.123185, high: 1 - 0.0192198 });
+  const OF_QUIET = closeToSixDigits({ value: 1, low: 0.05 ** (1 / 8), high: 1, note: textWith(/95/) });
 
   test('is the complement of the share of time in suspicion', () => {
     expect(estimateQueryAccuracy(STEADY)).toEqual(OF_STEADY);
@@ -188,7 +192,7 @@ describe('accuracy', () => {
   test('without suspicions has the confidence of a threshold, also with twice the data', () => {
     const { value, bounds } = estimateAccuracyForThreshold(QUIET, AT_90);
     expect(value).toBe(1);
-    expect(bounds!(2)).toEqual(sixDigits({ low: 0.1 ** (1 / 16), high: 1 }));
+    expect(bounds!(2)).toEqual(closeToSixDigits({ low: 0.1 ** (1 / 16), high: 1 }));
   });
 
   test('from 4 blocks has no interval', () => {
@@ -198,17 +202,17 @@ describe('accuracy', () => {
 
   describe('outside partitions', () => {
     // 160 of 8000 ms: between 0.768793 % and 4.92738 % of all observed time
-    const evidence = blockEvidence(repeat(8, 1), { suspectedReachable: repeat(8, 20) });
+    const evidence = buildFalsePositiveEvidence(repeat(8, 1), { suspectedReachable: repeat(8, 20) });
 
     test('refers to reachable time', () => {
       expect(estimateAccuracyOutsidePartitions({ ...evidence, reachable: 4000 })).toEqual(
-        sixDigits({ value: 0.96, low: 1 - 2 * 0.0492738, high: 1 - 2 * 0.00768793 }),
+        closeToSixDigits({ value: 0.96, low: 1 - 2 * 0.0492738, high: 1 - 2 * 0.00768793 }),
       );
     });
 
     test('is never below 0, and has no value if a link was always cut', () => {
       expect(estimateAccuracyOutsidePartitions({ ...evidence, reachable: 200 })).toMatchObject(
-        sixDigits({ value: 0.2, low: 0 }),
+        closeToSixDigits({ value: 0.2, low: 0 }),
       );
       expect(estimateAccuracyOutsidePartitions({ ...evidence, reachable: 0 })).toEqual(NO_VALUE);
     });
@@ -235,17 +239,19 @@ describe('accuracy on a recording', () => {
   });
 
   test('without suspicions is bounded by how often the longest silence could have come', () => {
-    expect(replayed(1, 0.5, 10).bounds!(2)).toEqual(sixDigits({ low: 0.025 ** (1 / 20), high: 1 }));
+    expect(replayed(1, 0.5, 10).bounds!(2)).toEqual(closeToSixDigits({ low: 0.025 ** (1 / 20), high: 1 }));
   });
 
   test('has its own bounds, which halve with four times the data', () => {
     const { value, bounds } = replayed(0.95, 0.85, 1000);
     expect(value).toBe(0.95);
-    expect(bounds!(4)).toEqual(sixDigits({ low: 0.9, high: 0.97 }));
+    expect(bounds!(4)).toEqual(closeToSixDigits({ low: 0.9, high: 0.97 }));
   });
 
   test('is never surer than without any suspicion', () => {
-    expect(replayed(0.95, 0.85, 10).bounds!(1)).toEqual(sixDigits({ low: 0.025 ** (1 / 10), high: 0.99 }));
+    expect(replayed(0.95, 0.85, 10).bounds!(1)).toEqual(
+      closeToSixDigits({ low: 0.025 ** (1 / 10), high: 0.99 }),
+    );
   });
 
   test('has no lower bound if either of the two is missing', () => {

@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import type { Figures } from '../../base/result.ts';
 import { tabulateDetectionTimes } from '../../base/stats/survival.ts';
-import { literalRow } from '../../dev/testing/literal-rows.ts';
+import { buildTestRow } from '../../dev/testing/literal-rows.ts';
 import { poolFigures } from './figures.ts';
 
 const HOUR = 3_600_000;
-const sum = (...all: Partial<Figures>[]) => poolFigures(all.map((figures) => literalRow('fixed', figures)));
+const sum = (...all: Partial<Figures>[]) => poolFigures(all.map((figures) => buildTestRow('fixed', figures)));
 const detected = (...times: number[]) =>
-  literalRow(
+  buildTestRow(
     'fixed',
     { typical: 1, mean: 1 },
     { detectionTimes: tabulateDetectionTimes(times.map((time) => ({ kind: 'detected', time }))) },

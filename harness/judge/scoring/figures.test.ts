@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import type { PooledResult } from '../../base/result.ts';
-import { result, withCrashes } from '../../dev/testing/results.ts';
-import { plan } from '../../dev/testing/scenarios.ts';
-import { scenarioOf, simulated } from '../../dev/testing/simulated.ts';
-import { scoreTrials, sourceOf } from '../../dev/testing/trials.ts';
+import { replaceRowCrashes, SAMPLE_RUN_RESULT } from '../../dev/testing/results.ts';
+import { planFirstTestTrial } from '../../dev/testing/scenarios.ts';
+import { buildTestPlannedScenario, simulateTestTrial } from '../../dev/testing/simulated.ts';
+import { createInMemoryTrialSource, scoreScriptedTrials } from '../../dev/testing/trials.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
 import { resolveCandidates } from '../candidates/resolve.ts';
 import { poolScenarios, type ScoredScenario } from './aggregation/pool.ts';
@@ -15,7 +15,7 @@ const detectors = [{ use: 'fixed', with: {}, grid: { timeout: ['300ms', '3s'] } 
 
 /** Most nodes crash so late that the trial ends before a timeout of 3 s. */
 const late = (name: string, first: string) =>
-  scoreTrials(
+  scoreScriptedTrials(
     {
       warmup: '3s',
       topology: { shape: 'star', senders: 4 },
@@ -72,20 +72,22 @@ test('a pooled row and its setting have one interval of the false-positive rate'
 
 async function scoreSimulated(given: Partial<ScenarioInput>, name: string): Promise<ScoredScenario> {
   const { candidates } = await resolveCandidates(detectors, 100, '.');
-  const trial = await simulated(plan(given));
-  return (await scoreScenario(scenarioOf([trial.plan], candidates, name), () => sourceOf([trial])))!;
+  const trial = await simulateTestTrial(planFirstTestTrial(given));
+  return (await scoreScenario(buildTestPlannedScenario([trial.plan], candidates, name), () =>
+    createInMemoryTrialSource([trial]),
+  ))!;
 }
 
 test('a crash that one observer did not notice is unnoticed', () => {
-  const [row] = result.scenarios[0]!.rows;
-  const one = withCrashes(row!, [[100, 200], [300]]);
-  const other = withCrashes(row!, [[null, 900], [400, 500], [null]]);
+  const [row] = SAMPLE_RUN_RESULT.scenarios[0]!.rows;
+  const one = replaceRowCrashes(row!, [[100, 200], [300]]);
+  const other = replaceRowCrashes(row!, [[null, 900], [400, 500], [null]]);
   expect(one.figures).toMatchObject({ crashes: 2, typical: 200, slowest: 300, unnoticed: 0 });
   expect(other.figures).toMatchObject({ crashes: 3, typical: 900, slowest: 900, unnoticed: 2 });
   expect(poolFigures([one, other])).toMatchObject({ crashes: 5, typical: 400, slowest: 900, unnoticed: 2 });
 });
 
 test('a suspicion from before a crash is no detection if hardly any other crash was noticed', () => {
-  const row = withCrashes(result.scenarios[0]!.rows[0]!, [[0], [null], [null]]);
+  const row = replaceRowCrashes(SAMPLE_RUN_RESULT.scenarios[0]!.rows[0]!, [[0], [null], [null]]);
   expect(row.figures).toMatchObject({ typical: null, slowest: null, unnoticed: 2 });
 });

@@ -2,7 +2,11 @@ import { expect, test } from 'vitest';
 import { describeFindings } from '../../../reports/findings.ts';
 import type { CheckResult, Result, ResultWarning, Row } from '../../base/result.ts';
 import { poissonInterval } from '../../base/stats/intervals.ts';
-import { checked, result, withCrashes } from '../../dev/testing/results.ts';
+import {
+  replaceRowCrashes,
+  SAMPLE_RESULT_WITH_CHECKS,
+  SAMPLE_RUN_RESULT,
+} from '../../dev/testing/results.ts';
 import { deriveFindings } from './findings.ts';
 import { groupScenarios } from './summary.ts';
 
@@ -20,10 +24,10 @@ interface Seen {
 
 /** A run of one scenario with a fixed timeout of 1 s, 2 s and so on. Each of its crashes has one observer. */
 function run(...settings: readonly Seen[]): Result {
-  const [scenario] = result.scenarios as [Result['scenarios'][0]];
+  const [scenario] = SAMPLE_RUN_RESULT.scenarios as [Result['scenarios'][0]];
   const rows = settings.map(
     ({ hours = 100, times = [], falsePositives = 0, phases = [], accuracy = 1, error }, i): Row => ({
-      ...withCrashes(
+      ...replaceRowCrashes(
         {
           ...scenario.rows[0]!,
           label: `fixed timeout=${i + 1}s`,
@@ -43,7 +47,11 @@ function run(...settings: readonly Seen[]): Result {
       ...(error !== undefined && { error }),
     }),
   );
-  const changed = { ...result, simulationSpeed: 1000, scenarios: [{ ...scenario, invalid: [], rows }] };
+  const changed = {
+    ...SAMPLE_RUN_RESULT,
+    simulationSpeed: 1000,
+    scenarios: [{ ...scenario, invalid: [], rows }],
+  };
   return { ...changed, findings: deriveFindings(changed) };
 }
 
@@ -190,7 +198,7 @@ function flawed(flaw: {
 }) {
   const given = run({ times: [100] }, { times: [200] }, { times: [300] });
   const [scenario] = given.scenarios as [Result['scenarios'][0]];
-  const [check] = checked.scenarios[0]!.checks as [CheckResult];
+  const [check] = SAMPLE_RESULT_WITH_CHECKS.scenarios[0]!.checks as [CheckResult];
   const checks = (flaw.checks ?? []).map((overrides) => ({ ...check, ...overrides }));
   const changed = { ...given, scenarios: [{ ...scenario, checks, warnings: flaw.warnings ?? [] }] };
   return { ...changed, findings: deriveFindings(changed) };
@@ -236,7 +244,7 @@ test('who passed all checks is named, first of all if the run does not say which
   const short = run({ times: [100], hours: 0.1 }, { times: [200], hours: 0.1 });
   const scenarios = short.scenarios.map((scenario) => ({
     ...scenario,
-    checks: [{ ...checked.scenarios[0]!.checks[0]!, ...pass }],
+    checks: [{ ...SAMPLE_RESULT_WITH_CHECKS.scenarios[0]!.checks[0]!, ...pass }],
   }));
   expect(deriveFindings({ ...short, scenarios })).toMatchObject([
     { kind: 'passed all checks' },
@@ -263,12 +271,16 @@ test('the observed time is that of a detector that did not throw', () => {
 test('a detector that threw in one scenario has not passed, and is blamed for nothing else', () => {
   const [sound] = run({ times: [100] }).scenarios as [Result['scenarios'][0]];
   const [broken] = run({ error: 'oops' }).scenarios as [Result['scenarios'][0]];
-  const check = { ...checked.scenarios[0]!.checks[0]!, row: 'fixed timeout=1s', level: 'fail' } as const;
+  const check = {
+    ...SAMPLE_RESULT_WITH_CHECKS.scenarios[0]!.checks[0]!,
+    row: 'fixed timeout=1s',
+    level: 'fail',
+  } as const;
   const scenarios = [
     { ...sound, checks: [{ ...check, verdict: 'pass' }] },
     { ...broken, id: 'other', title: 'other', checks: [{ ...check, verdict: 'fail' }] },
   ] as const;
-  const kinds = deriveFindings({ ...result, scenarios }).map(({ kind }) => kind);
+  const kinds = deriveFindings({ ...SAMPLE_RUN_RESULT, scenarios }).map(({ kind }) => kind);
   expect(kinds).toEqual(['detector failed', 'fastest without false positives']);
 });
 
@@ -283,13 +295,17 @@ test('scenarios that had not begun when a run was stopped say nothing about sett
 });
 
 test('failed checks come before those that the run is too short for', () => {
-  const [scenario] = checked.scenarios as [Result['scenarios'][0]];
+  const [scenario] = SAMPLE_RESULT_WITH_CHECKS.scenarios as [Result['scenarios'][0]];
   const [first] = scenario.checks as [(typeof scenario.checks)[0]];
   const checks = [
     { ...first, verdict: 'inconclusive' as const, row: 'fixed timeout=1s' },
     { ...first, verdict: 'fail' as const, row: 'fixed timeout=2s' },
   ];
-  const found = deriveFindings({ ...checked, inconclusive: 'fail', scenarios: [{ ...scenario, checks }] });
+  const found = deriveFindings({
+    ...SAMPLE_RESULT_WITH_CHECKS,
+    inconclusive: 'fail',
+    scenarios: [{ ...scenario, checks }],
+  });
   expect(found.slice(0, 2)).toMatchObject([
     { kind: 'failed check', candidates: ['fixed timeout=2s'], checked: 2 },
     { kind: 'inconclusive check', candidates: ['fixed timeout=1s'], checked: 2 },

@@ -1,19 +1,19 @@
 import { expect, test } from 'vitest';
-import { planned } from '../../dev/testing/scenarios.ts';
-import { scenarioOf, simulated } from '../../dev/testing/simulated.ts';
+import { planTestTrials } from '../../dev/testing/scenarios.ts';
+import { buildTestPlannedScenario, simulateTestTrial } from '../../dev/testing/simulated.ts';
 import { runSimulationTask } from '../../run/cluster/simulated/task.ts';
 import { resolveCandidates } from '../candidates/resolve.ts';
 import { createScoringFollowUp } from './follow-up.ts';
 import { buildScoringPlan, TrialScorer } from './trial.ts';
 
 test('a thread that simulates a trial can score it too, with the same result', async () => {
-  const { plans } = planned({
+  const { plans } = planTestTrials({
     phases: [{ name: 'a', for: '10s', faults: [{ fault: 'loss', rate: '30%' }] }],
     trials: 2,
   });
   const uses = ['fixed', 'phi'].map((use) => ({ use, with: {}, grid: {} }));
   const { candidates } = await resolveCandidates(uses, 100, '.');
-  const scenario = scenarioOf(plans, candidates);
+  const scenario = buildTestPlannedScenario(plans, candidates);
   const shared = {
     stop: new Int32Array(new SharedArrayBuffer(4)),
     unrecorded: new Int32Array(new SharedArrayBuffer(4)),
@@ -24,7 +24,7 @@ test('a thread that simulates a trial can score it too, with the same result', a
   const outcomes = await runSimulationTask({ plans, followUp, place: 0, memory: [], shared });
   const scorer = await TrialScorer.create(buildScoringPlan(scenario));
   const expected = [];
-  for (const plan of plans) expected.push(scorer.score(await simulated(plan)));
+  for (const plan of plans) expected.push(scorer.score(await simulateTestTrial(plan)));
   expect(expected[0]!.candidates[0]!.whole.observedTime).toBeGreaterThan(0);
   expect(outcomes.map((outcome) => 'trial' in outcome && outcome.followedUp)).toEqual(expected);
 });

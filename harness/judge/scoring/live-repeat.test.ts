@@ -4,11 +4,11 @@ import { buildLiveRepeatTables } from '../../../reports/sections/live-repeat.ts'
 import type { Finding, Result, Row, ScenarioResult } from '../../base/result.ts';
 import { poissonInterval } from '../../base/stats/intervals.ts';
 import { HOUR } from '../../base/util/units.ts';
-import { result } from '../../dev/testing/results.ts';
+import { SAMPLE_RUN_RESULT } from '../../dev/testing/results.ts';
 import { deriveFindings } from './findings.ts';
 import { compareSimulatedAndLiveRates } from './live-repeat.ts';
 
-const base: ScenarioResult = { ...result.scenarios[0]!, invalid: [], checks: [], warnings: [] };
+const base: ScenarioResult = { ...SAMPLE_RUN_RESULT.scenarios[0]!, invalid: [], checks: [], warnings: [] };
 
 /** The first row is `fixed 300ms`, the second `patient 3s`. */
 function rowsWith(hours: number, counts: readonly number[]): Row[] {
@@ -35,7 +35,7 @@ function repeated(simulatedCounts: readonly number[], liveCounts: readonly numbe
     { ...base, cluster: 'simulated', rows: rowsWith(12, simulatedCounts) },
     { ...base, id: 'crash.live', title: 'crash, live', repeats: base.id, rows: rowsWith(0.1, liveCounts) },
   ];
-  return { ...result, scenarios, findings: deriveFindings({ ...result, scenarios }) };
+  return { ...SAMPLE_RUN_RESULT, scenarios, findings: deriveFindings({ ...SAMPLE_RUN_RESULT, scenarios }) };
 }
 
 function said(given: Result): string {
@@ -112,7 +112,11 @@ test('a rate without an interval is not counted as agreeing', () => {
     figures: { ...patient.figures, falsePositives: 4, perHour: { value: 40 } },
   };
   const scenarios = [simulation, { ...live, rows: [fixed, unbounded] }];
-  const given = { ...result, scenarios, findings: deriveFindings({ ...result, scenarios }) };
+  const given = {
+    ...SAMPLE_RUN_RESULT,
+    scenarios,
+    findings: deriveFindings({ ...SAMPLE_RUN_RESULT, scenarios }),
+  };
   expect(said(given)).toContain(
     'agree for 1 of 2 configurations. There is too little data to compare the live and simulated rates for patient 3s.',
   );

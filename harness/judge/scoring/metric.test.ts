@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { literalEvidence } from '../../dev/testing/literal-evidence.ts';
+import { buildTestEvidence } from '../../dev/testing/literal-evidence.ts';
 import {
   describeMetricForThresholds,
   expandMetricAggregates,
@@ -17,7 +17,7 @@ const metric: MetricDefinition = {
     value: typeof aggregate === 'object' ? planned * aggregate.quantile : planned,
   }),
 };
-const evidence = literalEvidence({ planned: 1000 });
+const evidence = buildTestEvidence({ planned: 1000 });
 
 test('a metric without aggregates is one figure', () => {
   const [figure, ...others] = expandMetricAggregates(metric);

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { execaNode } from 'execa';
 import { expect, test } from 'vitest';
 import { packageRoot } from '../../base/util/host.ts';
-import { small, temporaryFolder, write } from '../../dev/testing/projects.ts';
+import { createTestFolder, SMALL_TEST_SCENARIO, writeTestFiles } from '../../dev/testing/projects.ts';
 
 const ROW = `
   {
@@ -19,7 +19,7 @@ const ROW = `
   },`;
 
 function sourcesWithRow(): string {
-  const copy = temporaryFolder();
+  const copy = createTestFolder();
   for (const name of ['detectors', 'harness', 'reports', 'scenarios', 'package.json', 'tsconfig.json'])
     cpSync(join(packageRoot(), name), join(copy, name), {
       recursive: true,
@@ -36,7 +36,7 @@ function sourcesWithRow(): string {
 
 test('one row adds a metric to results, thresholds, comparisons and targets', async () => {
   const copy = sourcesWithRow();
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const flatline = async (...args: readonly string[]): Promise<string> => {
     const { stdout, stderr } = await execaNode(join(copy, 'harness/app/cli/bin.ts'), args, {
       cwd,
@@ -49,11 +49,11 @@ test('one row adds a metric to results, thresholds, comparisons and targets', as
     return stdout;
   };
   const scenario = {
-    ...small,
+    ...SMALL_TEST_SCENARIO,
     phases: [{ name: 'a', for: '20s', faults: [{ fault: 'crash', node: 'n1', every: '5s', for: '2s' }] }],
     thresholds: { slowest_detection: ['< 450ms', { limit: '< 4s', level: 'warn' }] },
   };
-  write(cwd, { 'a.yaml': scenario });
+  writeTestFiles(cwd, { 'a.yaml': scenario });
   const run = async (timeout: string) => {
     const json = await flatline('run', 'a.yaml', '--simulate', '-d', `fixed:timeout=${timeout}`, '--json');
     writeFileSync(join(cwd, `${timeout}.json`), json);

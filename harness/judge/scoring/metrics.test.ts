@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import {
-  blockEvidence,
-  crashEvidence,
-  crashView,
-  literalEvidence,
+  buildCrashEvidence,
+  buildFalsePositiveEvidence,
+  buildTestCrashOutcome,
+  buildTestEvidence,
 } from '../../dev/testing/literal-evidence.ts';
 import { EventDetectionTally } from './aggregation/events.ts';
 import type { Evidence } from './aggregation/evidence.ts';
@@ -42,13 +42,17 @@ const lateness = new LatenessTally();
 for (const late of [1.5, 2.5, 3.5]) lateness.add(late);
 
 // 16 observations of 5 crashes: 9 detected, 3 missed, 4 censored
-const evidence = crashEvidence(
+const evidence = buildCrashEvidence(
   [
-    [crashView(0, { already: true }), crashView(200), crashView(500)],
-    [crashView(100), crashView(300), crashView(700)],
-    [crashView(150), crashView(400, { wavered: true }), crashView(900, { wavered: true })],
-    Array.from({ length: 3 }, () => crashView(5000, { kind: 'missed' })),
-    Array.from({ length: 4 }, () => crashView(5000, { kind: 'censored' })),
+    [buildTestCrashOutcome(0, { already: true }), buildTestCrashOutcome(200), buildTestCrashOutcome(500)],
+    [buildTestCrashOutcome(100), buildTestCrashOutcome(300), buildTestCrashOutcome(700)],
+    [
+      buildTestCrashOutcome(150),
+      buildTestCrashOutcome(400, { wavered: true }),
+      buildTestCrashOutcome(900, { wavered: true }),
+    ],
+    Array.from({ length: 3 }, () => buildTestCrashOutcome(5000, { kind: 'missed' })),
+    Array.from({ length: 4 }, () => buildTestCrashOutcome(5000, { kind: 'censored' })),
   ],
   {
     planned: 18,
@@ -122,7 +126,7 @@ describe('each metric has its value, unit and direction', () => {
   });
 
   test('p90 and p99 of the detection times 1 to 100 ms are 90 and 99 ms', () => {
-    const hundred = crashEvidence(Array.from({ length: 100 }, (_, i) => crashView(i + 1)));
+    const hundred = buildCrashEvidence(Array.from({ length: 100 }, (_, i) => buildTestCrashOutcome(i + 1)));
     expect(estimate('detection_time_p90', hundred).value).toBe(90);
     expect(estimate('detection_time_p99', hundred).value).toBe(99);
   });
@@ -137,7 +141,7 @@ describe('what was not measured has no value', () => {
   const ofCluster = ['writes_lost', 'blind_time', 'bystanders', 'refuted', 'peak_messages'];
 
   test.each([...ofCluster, 'disagreement', 'messages_sent', 'bytes_sent', 'state_bytes'])('%s', (id) => {
-    expect(estimate(id, literalEvidence())).toEqual({ value: null });
+    expect(estimate(id, buildTestEvidence())).toEqual({ value: null });
   });
 
   test.each(ofCluster)('%s in a cluster that does not report it', (id) => {
@@ -149,11 +153,11 @@ describe('what was not measured has no value', () => {
       refuted: undefined,
       peakMessages: undefined,
     };
-    expect(estimate(id, literalEvidence({ cluster: silent }))).toEqual({ value: null });
+    expect(estimate(id, buildTestEvidence({ cluster: silent }))).toEqual({ value: null });
   });
 
   test('blind time, if no member was ever blind', () => {
-    const alert = literalEvidence({ cluster: { ...cluster, blind: { times: 0, length: 0 } } });
+    const alert = buildTestEvidence({ cluster: { ...cluster, blind: { times: 0, length: 0 } } });
     expect(estimate('blind_time', alert)).toEqual({ value: null });
   });
 
@@ -288,7 +292,7 @@ describe('a threshold', () => {
 
   test('on the false positive rate agrees with the figure in the table', () => {
     // 8 in 8 s
-    const blocks = blockEvidence([1, 1, 1, 1, 1, 1, 1, 1]);
+    const blocks = buildFalsePositiveEvidence([1, 1, 1, 1, 1, 1, 1, 1]);
     const { value } = requireMetric('false_positive_rate').forThreshold!(blocks, {
       confidence: 0.95,
     } as never);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { life } from '../../dev/testing/literal-trials.ts';
+import { buildTestNodeLife } from '../../dev/testing/literal-trials.ts';
 import { OpinionTimeline } from '../../trace/timeline.ts';
 import {
   computeObservedTime,
@@ -24,8 +24,8 @@ function view(
   return {
     truth: {
       sender: 'n1',
-      lives: [life(0, 1000)],
-      observed: life(0, 1000),
+      lives: [buildTestNodeLife(0, 1000)],
+      observed: buildTestNodeLife(0, 1000),
       senderStalls: [],
       observerStalls: [],
       blocked: [],
@@ -44,8 +44,8 @@ function view(
 /** Trust from 5 ms on; the first of `flips` is a suspicion. */
 const opinion = (...flips: number[]) => new OpinionTimeline('suspect', [5, ...flips]);
 
-const crashed = life(0, 500, { crashed: true });
-const restarted = life(700, 1000, { incarnation: 1 });
+const crashed = buildTestNodeLife(0, 500, { crashed: true });
+const restarted = buildTestNodeLife(700, 1000, { incarnation: 1 });
 
 test('a pair with a false positive, a partition and a crash', () => {
   const pair = view({ lives: [crashed], blocked: [span(280, 330)] });
@@ -99,11 +99,11 @@ describe('a crash at 500 ms', () => {
     [span(100, 500), IGNORED],
   ])('must be in scored time and in the life of the observer: %j', ({ from, until }, expected) => {
     expect(counts({}, { scored: [span(from, until), span(950, 1000)] })).toEqual(expected);
-    expect(counts({ observed: life(from, until) })).toEqual(expected);
+    expect(counts({ observed: buildTestNodeLife(from, until) })).toEqual(expected);
   });
 
   test('is not the same as a life that just ends', () => {
-    expect(counts({ lives: [life(0, 500)] })).toEqual(IGNORED);
+    expect(counts({ lives: [buildTestNodeLife(0, 500)] })).toEqual(IGNORED);
   });
 
   test.each([
@@ -158,7 +158,10 @@ describe('a crash at 500 ms', () => {
     ['the end of the observer', [crashed, restarted], 600, {}, 'censored', 100, true],
     ['a restart', [crashed, restarted], 900, { stopped: true }, 'missed', 200, undefined],
   ])('that is not noticed before %s', (_, lives, observerEnd, given, kind, time, observerEnded) => {
-    const { crashes } = scoreObservation(view({ lives, observed: life(0, observerEnd) }, given), opinion());
+    const { crashes } = scoreObservation(
+      view({ lives, observed: buildTestNodeLife(0, observerEnd) }, given),
+      opinion(),
+    );
     expect(crashes).toEqual([
       { crash: 'n1.0', share: 0.3, kind, time, already: false, wavered: false, observerEnded },
     ]);
@@ -173,7 +176,7 @@ describe('a crash at 500 ms', () => {
 });
 
 describe('the time in which a peer is up', () => {
-  const lives = [life(0, 300), life(400, 600, { incarnation: 1 }), restarted];
+  const lives = [buildTestNodeLife(0, 300), buildTestNodeLife(400, 600, { incarnation: 1 }), restarted];
 
   test('begins 50 ms after the first heartbeat of each new life', () => {
     // the heartbeat at 405 ms is a late one of the first life
@@ -195,7 +198,7 @@ describe('the time in which a peer is up', () => {
   });
 
   test('begins 50 ms after a restart of the observer, so a life that ends by then has none', () => {
-    const observed = life(250, 900, { incarnation: 1 });
+    const observed = buildTestNodeLife(250, 900, { incarnation: 1 });
     const { up, alive } = computeObservedTime(view({ lives, observed }, { fresh: heard([]) }));
     expect(up).toEqual([span(450, 600), span(750, 1000)]);
     expect(alive).toEqual([span(450, 600), span(750, 900)]);
@@ -262,9 +265,9 @@ describe('a partition from 200 to 300 ms', () => {
   const NOTICED = [{ cut: 200, time: 30, seen: true }];
 
   test.each([
-    [life(200, 300), NOTICED],
-    [life(201, 300), []],
-    [life(200, 299), []],
+    [buildTestNodeLife(200, 300), NOTICED],
+    [buildTestNodeLife(201, 300), []],
+    [buildTestNodeLife(200, 299), []],
   ])('counts only if both nodes are up throughout: %j', (lifetime, expected) => {
     expect(waits({ lives: [lifetime] })).toMatchObject({ unreachable: expected, retrust: [] });
     expect(waits({ observed: lifetime })).toMatchObject({ unreachable: expected, retrust: [] });
@@ -288,7 +291,7 @@ describe('a partition from 200 to 300 ms', () => {
   test.each([
     ['the next partition', { blocked: [span(200, 300), span(450, 480)] }, 1000, 150],
     ['the end of the sender', { lives: [crashed] }, 1000, 200],
-    ['the end of the observer', { observed: life(0, 600) }, 1000, 300],
+    ['the end of the observer', { observed: buildTestNodeLife(0, 600) }, 1000, 300],
     ['the end of the trial', {}, 800, 500],
   ])('is followed by a wait for trust until %s', (_, truth, end, time) => {
     expect(waits(truth, { end }).retrust[0]).toEqual({ cut: 200, time, seen: false });
@@ -304,9 +307,9 @@ describe('a phase', () => {
 
   test('has only its own crashes, suspicions and partitions', () => {
     const lives = [
-      life(0, 200, { crashed: true }),
-      life(210, 500, { incarnation: 1, crashed: true }),
-      life(700, 900, { incarnation: 2, crashed: true }),
+      buildTestNodeLife(0, 200, { crashed: true }),
+      buildTestNodeLife(210, 500, { incarnation: 1, crashed: true }),
+      buildTestNodeLife(700, 900, { incarnation: 2, crashed: true }),
     ];
     const truth = { lives, blocked: [span(120, 130), span(350, 380)] };
     expect(scoreIn([span(300, 600)], truth, opinion(150, 160, 290, 310, 360, 390, 560))).toEqual({

@@ -1,23 +1,24 @@
 import { describe, expect, test } from 'vitest';
 import type { PatternConfiguration } from '../../base/model.ts';
 import {
-  FROM_N1,
-  faultEvent,
-  faultRecord,
-  life,
-  literalTrial,
-  nodeHistory,
-  observation,
+  buildLiteralObservation,
+  buildLiteralTrial,
+  buildTestFaultEvent,
+  buildTestFaultRecord,
+  buildTestNodeHistory,
+  buildTestNodeLife,
+  N1_TO_OBSERVER_LINK,
 } from '../../dev/testing/literal-trials.ts';
 import type { NodeIncarnation, Observation, RecordedTrial } from '../../trace/trace.ts';
 import { buildObserverPeerPairs, buildPairScoringInput } from './pairs.ts';
 
 const PROTOCOL: PatternConfiguration = { label: 'swim', name: 'swim', params: {}, counts: 'suspect' };
-const crashed = (from: number, until: number, given = {}) => life(from, until, { crashed: true, ...given });
+const crashed = (from: number, until: number, given = {}) =>
+  buildTestNodeLife(from, until, { crashed: true, ...given });
 
 /** @param states by the time at which they begin */
 const watching = (to: string, states: Record<number, string>, given: Partial<Observation> = {}) =>
-  observation({ from: 'n1', to }, [], {
+  buildLiteralObservation({ from: 'n1', to }, [], {
     opinions: [Object.entries(states).map(([at, state]) => ({ state, at: Number(at) }))] as never,
     ...given,
   });
@@ -29,17 +30,21 @@ const pairsIn = (
   pattern = {},
   given: Partial<RecordedTrial> = {},
 ) => {
-  const nodes = [nodeHistory('n1', { lives }), nodeHistory('n2'), nodeHistory('n3')];
+  const nodes = [
+    buildTestNodeHistory('n1', { lives }),
+    buildTestNodeHistory('n2'),
+    buildTestNodeHistory('n3'),
+  ];
   return buildObserverPeerPairs(
-    literalTrial({ pattern: { ...PROTOCOL, ...pattern } }, { nodes, observations, ...given }),
+    buildLiteralTrial({ pattern: { ...PROTOCOL, ...pattern } }, { nodes, observations, ...given }),
   );
 };
 
 test('a pair has the heartbeats that arrived, without duplicates, unless a protocol decides by itself', () => {
-  const observations = [observation(FROM_N1, [100, 200, 200, 300])];
+  const observations = [buildLiteralObservation(N1_TO_OBSERVER_LINK, [100, 200, 200, 300])];
   const push = { label: 'push', name: 'push', params: {} };
   for (const plan of [{}, { pattern: push }]) {
-    const [pair] = buildObserverPeerPairs(literalTrial(plan, { observations }));
+    const [pair] = buildObserverPeerPairs(buildLiteralTrial(plan, { observations }));
     expect([...pair!.fresh.at]).toEqual([100, 200, 300]);
     expect(pair).toMatchObject({ observation: observations[0], truth: { sender: 'n1' } });
   }
@@ -47,7 +52,7 @@ test('a pair has the heartbeats that arrived, without duplicates, unless a proto
 
 describe('a protocol that decides by itself', () => {
   test('heard of a peer at the start of each life, and five intervals before it stopped trusting it', () => {
-    const lives = [crashed(0, 200), crashed(300, 1500), crashed(1700, 2500), life(2800, 3000)];
+    const lives = [crashed(0, 200), crashed(300, 1500), crashed(1700, 2500), buildTestNodeLife(2800, 3000)];
     // 800 and 2000 point to the very start and end of a life; 1650 and 1800 end no trust
     const states = {
       0: 'suspect',
@@ -74,7 +79,7 @@ describe('a protocol that decides by itself', () => {
   });
 
   test('heard nothing before the observer started', () => {
-    const [pair] = pairsIn([life(0, 3000)], [watching('n2', { 400: 'trust' }, { from: 400 })]);
+    const [pair] = pairsIn([buildTestNodeLife(0, 3000)], [watching('n2', { 400: 'trust' }, { from: 400 })]);
     expect([...pair!.fresh.at]).toEqual([400]);
   });
 });
@@ -83,7 +88,12 @@ describe('where members judge only their leader', () => {
   const heard = (first: NodeIncarnation, leaders?: object[]) => {
     const given = leaders && { product: { leaders } as never };
     return [
-      ...pairsIn([first, life(2000, 3000)], [watching('n2', {})], { judgesLeader: true }, given)[0]!.fresh.at,
+      ...pairsIn(
+        [first, buildTestNodeLife(2000, 3000)],
+        [watching('n2', {})],
+        { judgesLeader: true },
+        given,
+      )[0]!.fresh.at,
     ];
   };
   const leads = (node: string, at: number) => ({ node, at });
@@ -110,7 +120,7 @@ describe('where members judge only their leader', () => {
 });
 
 describe('where one member judges a crash at 1 s, it is the first', () => {
-  const judges = (observations: Observation[], later = [life(2000, 3000)]) =>
+  const judges = (observations: Observation[], later = [buildTestNodeLife(2000, 3000)]) =>
     pairsIn([crashed(0, 1000), ...later], observations, { oneJudges: true })
       .filter(({ fresh }) => fresh.at[0] === 0)
       .map(({ observation: { link } }) => link.to);
@@ -134,7 +144,7 @@ describe('where one member judges a crash at 1 s, it is the first', () => {
 
   test('that suspected before a restart at the same instant', () => {
     const before = watching('n2', { 0: 'trust', 900: 'suspect', 1100: 'trust' });
-    expect(judges([slow, before], [life(1000, 3000)])).toEqual(['n2']);
+    expect(judges([slow, before], [buildTestNodeLife(1000, 3000)])).toEqual(['n2']);
   });
 
   test('that was up and watched this node', () => {
@@ -152,7 +162,7 @@ describe('the view of a pair', () => {
     buildPairScoringInput(trial, buildObserverPeerPairs(trial)[0]!, scored);
 
   test('has the settings of the scenario and the observed time', () => {
-    const view = viewIn(literalTrial());
+    const view = viewIn(buildLiteralTrial());
     // warming up again takes 20 intervals
     expect(view).toMatchObject({
       scored,
@@ -168,18 +178,18 @@ describe('the view of a pair', () => {
 
   test('says whether the trial was stopped', () => {
     const end = { end: 2700, how: 'interrupted', detectorFailures: [] } as never;
-    expect(viewIn(literalTrial({}, { end }))).toMatchObject({ end: 2700, stopped: true });
+    expect(viewIn(buildLiteralTrial({}, { end }))).toMatchObject({ end: 2700, stopped: true });
   });
 
   test('of a real system allows 50 ms for the instant of a crash, and knows when members restarted', () => {
-    const plan = { faultEvents: [faultEvent({ kind: 'down', node: 'n2' }, 1200, 1500)] };
+    const plan = { faultEvents: [buildTestFaultEvent({ kind: 'down', node: 'n2' }, 1200, 1500)] };
     const given = {
       product: {} as never,
-      faultRecords: [faultRecord(0, [1200, 1200], [1500, 1900])],
+      faultRecords: [buildTestFaultRecord(0, [1200, 1200], [1500, 1900])],
       observations: [watching('observer', {})],
     };
-    const real = literalTrial({ ...plan, pattern: { ...PROTOCOL, isProduct: true } }, given);
+    const real = buildLiteralTrial({ ...plan, pattern: { ...PROTOCOL, isProduct: true } }, given);
     expect(viewIn(real)).toMatchObject({ widestBracket: 50, restarts: [{ from: 1500, until: 1900 }] });
-    expect(viewIn(literalTrial({ ...plan, pattern: PROTOCOL }, given))).not.toHaveProperty('restarts');
+    expect(viewIn(buildLiteralTrial({ ...plan, pattern: PROTOCOL }, given))).not.toHaveProperty('restarts');
   });
 });

@@ -3,8 +3,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { patterns } from '../../catalogue/patterns/index.ts';
-import { flatline, resultIn } from '../../dev/testing/cli.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { flatline, readLatestResult } from '../../dev/testing/cli.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 
 const api = JSON.stringify(new URL('../../index.ts', import.meta.url).href);
 
@@ -59,12 +59,17 @@ faults: [{ fault: crash, node: n1, at: 10s, for: 20s }]
 ${more}`;
 
 async function run(files: Record<string, string>, ...args: string[]) {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, name), text);
   const flags = ['--simulate', '--no-config', '-o', 'out', '--reporter', 'terminal,json'];
   const { exitCode, stdout, stderr } = await flatline(['run', 'test.yaml', ...flags, ...args], { cwd });
   const text = `${stdout}${stderr}`.replace(/\s+/g, ' ');
-  return { exitCode, text, result: () => resultIn(cwd), scenario: () => resultIn(cwd).scenarios[0] };
+  return {
+    exitCode,
+    text,
+    result: () => readLatestResult(cwd),
+    scenario: () => readLatestResult(cwd).scenarios[0],
+  };
 }
 
 describe('a protocol that readmits a restarted node', () => {

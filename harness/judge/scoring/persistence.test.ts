@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import {
-  FROM_N1,
-  faultEvent,
-  life,
-  literalPlan,
-  literalScenario,
-  literalTrial,
-  partition,
+  buildLiteralScenario,
+  buildLiteralTrial,
+  buildLiteralTrialPlan,
+  buildPartitionEffect,
+  buildTestFaultEvent,
+  buildTestNodeLife,
+  N1_TO_OBSERVER_LINK,
 } from '../../dev/testing/literal-trials.ts';
 import { OpinionTimeline } from '../../trace/timeline.ts';
 import { computeAllowanceEnd, defaultDetectorAllowance, resolveAllowance } from './allowance.ts';
@@ -37,8 +37,8 @@ function view(
   return {
     truth: {
       sender: 'n1',
-      lives: [life(0, 1000)],
-      observed: life(0, 1000),
+      lives: [buildTestNodeLife(0, 1000)],
+      observed: buildTestNodeLife(0, 1000),
       senderStalls: [],
       observerStalls: [],
       blocked: [],
@@ -136,7 +136,10 @@ test('a false positive that never ends counts once, and is endless', () => {
 });
 
 describe('after a restart', () => {
-  const lives = [life(0, 300, { crashed: true }), life(600, 1000, { incarnation: 1 })];
+  const lives = [
+    buildTestNodeLife(0, 300, { crashed: true }),
+    buildTestNodeLife(600, 1000, { incarnation: 1 }),
+  ];
   const fresh = { ...heartbeats(span(0, 300), span(600, 1000)), starts: [0, 30] };
 
   test('a suspicion counts during rewarm too, and that time is then observed', () => {
@@ -207,7 +210,7 @@ describe('the end of an allowance', () => {
 
 describe('the allowance of a trial', () => {
   const pattern = { label: 'own', name: 'own', params: {}, allowance: 3000 };
-  const scenario = literalScenario({ truth: { paused: 'trust', partitioned: 'trust', allowance: 70 } });
+  const scenario = buildLiteralScenario({ truth: { paused: 'trust', partitioned: 'trust', allowance: 70 } });
 
   test.each([
     ['a detector', {}, { afterFirstHeartbeat: { time: 500, heartbeats: 5 } }],
@@ -221,26 +224,29 @@ describe('the allowance of a trial', () => {
       undefined,
     ],
   ])('%s', (_, plan, expected) => {
-    expect(resolveAllowance(literalPlan(plan))).toEqual(expected);
+    expect(resolveAllowance(buildLiteralTrialPlan(plan))).toEqual(expected);
   });
 
   test('of a protocol grows with the delay of links', () => {
-    const slow = { kind: 'impairment', links: [FROM_N1], impairment: { delay: 100, jitter: 10 } };
-    const plan = literalPlan({
+    const slow = { kind: 'impairment', links: [N1_TO_OBSERVER_LINK], impairment: { delay: 100, jitter: 10 } };
+    const plan = buildLiteralTrialPlan({
       pattern: { ...pattern, counts: 'dead' },
-      faultEvents: [faultEvent(slow, 0, 3000)],
+      faultEvents: [buildTestFaultEvent(slow, 0, 3000)],
     });
     expect(resolveAllowance(plan)).toEqual({ afterRecovery: 3000 + 20 * 110 });
   });
 
   test('of a real system starts after its restart, and after TCP backoff as long as the outage', () => {
     const faultEvents = [
-      faultEvent(partition(FROM_N1), 1000, 1200),
-      faultEvent({ kind: 'down', node: 'n1' }, 1500, 1600),
-      faultEvent({ kind: 'down', node: 'n1', silent: true }, 2000, 2300),
+      buildTestFaultEvent(buildPartitionEffect(N1_TO_OBSERVER_LINK), 1000, 1200),
+      buildTestFaultEvent({ kind: 'down', node: 'n1' }, 1500, 1600),
+      buildTestFaultEvent({ kind: 'down', node: 'n1', silent: true }, 2000, 2300),
     ];
     const product = { ...pattern, counts: 'suspect', isProduct: true };
-    const trial = literalTrial({ pattern: product, faultEvents }, { product: { leaders: [], blind: [] } });
+    const trial = buildLiteralTrial(
+      { pattern: product, faultEvents },
+      { product: { leaders: [], blind: [] } },
+    );
     expect(buildPairGroundTruth(trial, trial.observations[0]).reconnecting).toEqual([
       span(1000, 1400),
       span(1500, 1600),

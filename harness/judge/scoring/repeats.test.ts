@@ -1,20 +1,24 @@
 import { expect, test } from 'vitest';
 import { buildRunReport } from '../../../reports/sections/run.ts';
 import type { ScenarioResult } from '../../base/result.ts';
-import { rendered } from '../../dev/testing/reports.ts';
-import { result } from '../../dev/testing/results.ts';
+import { renderReportFiles } from '../../dev/testing/reports.ts';
+import { SAMPLE_RUN_RESULT } from '../../dev/testing/results.ts';
 import { decideExitCode } from '../../run/exit-code.ts';
 import { deriveFindings } from './findings.ts';
 import { groupScenarios } from './summary.ts';
 
-const [scenario] = result.scenarios as [ScenarioResult];
+const [scenario] = SAMPLE_RUN_RESULT.scenarios as [ScenarioResult];
 const valid = { ...scenario, invalid: [], checks: [], warnings: [] };
 const simulated: ScenarioResult = { ...valid, cluster: 'simulated' };
 const live: ScenarioResult = { ...valid, id: 'crash.live', title: 'crash, live', repeats: scenario.id };
 const busy: ScenarioResult = { ...live, invalid: ['late timers: a quarter came late'] };
 
 function judged(...scenarios: readonly ScenarioResult[]) {
-  const changed = { ...result, scenarios, findings: deriveFindings({ ...result, scenarios }) };
+  const changed = {
+    ...SAMPLE_RUN_RESULT,
+    scenarios,
+    findings: deriveFindings({ ...SAMPLE_RUN_RESULT, scenarios }),
+  };
   return { findings: changed.findings, exit: decideExitCode(changed, undefined) };
 }
 
@@ -36,8 +40,8 @@ test('on a busy machine, the answer stands, and says what does not count', () =>
 });
 
 test('CI servers see no error in what nobody needs', async () => {
-  const given = buildRunReport({ ...result, scenarios: [simulated, busy], findings: [] });
-  const files = await rendered(given, ['junit', 'github']);
+  const given = buildRunReport({ ...SAMPLE_RUN_RESULT, scenarios: [simulated, busy], findings: [] });
+  const files = await renderReportFiles(given, ['junit', 'github']);
   expect(files['junit.xml']).toMatch(/errors="0" skipped="1"/);
   expect(files['stdout'] ?? '').not.toContain('::error');
 });

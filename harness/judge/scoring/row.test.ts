@@ -1,6 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import type { Row } from '../../base/result.ts';
-import { crashEvidence, crashView, literalEvidence } from '../../dev/testing/literal-evidence.ts';
+import {
+  buildCrashEvidence,
+  buildTestCrashOutcome,
+  buildTestEvidence,
+} from '../../dev/testing/literal-evidence.ts';
 import type { ClusterEvidence } from './cluster.ts';
 import { perCandidateMetrics } from './metrics.ts';
 import {
@@ -24,8 +28,8 @@ const rowWith = (values: Record<string, number>, given: Partial<Row> = {}) => ({
   metrics: Object.fromEntries(Object.entries(values).map(([id, value]) => [id, { value }])),
   ...given,
 });
-const crashesOf = (...views: Parameters<typeof crashEvidence>[0]) => crashEvidence(views).crashes;
-const missed = crashView(5000, { kind: 'missed' });
+const crashesOf = (...views: Parameters<typeof buildCrashEvidence>[0]) => buildCrashEvidence(views).crashes;
+const missed = buildTestCrashOutcome(5000, { kind: 'missed' });
 
 describe('a plain row', () => {
   const cluster = {
@@ -37,7 +41,10 @@ describe('a plain row', () => {
   test('has the name, every metric, the detection curve and the numbers of crashes and observations', () => {
     const { metrics, ...row } = buildRowWithoutFigures(
       name,
-      crashEvidence([[crashView(100), crashView(200), missed], crashView(200)]),
+      buildCrashEvidence([
+        [buildTestCrashOutcome(100), buildTestCrashOutcome(200), missed],
+        buildTestCrashOutcome(200),
+      ]),
     );
     const detection = [
       { time: 100, detected: 0.25 },
@@ -49,12 +56,12 @@ describe('a plain row', () => {
   });
 
   test('has the traffic per second and node, and failovers only if there were any', () => {
-    const row = buildRowWithoutFigures(name, literalEvidence({ cluster }));
+    const row = buildRowWithoutFigures(name, buildTestEvidence({ cluster }));
     expect(row.traffic).toEqual({ ping: { messages: 3, bytes: 200 }, ack: { messages: 2, bytes: 50 } });
     expect(row).not.toHaveProperty('failovers');
     const failovers = [{ trial: 0, at: 1500, kind: 'killed', fault: 'crash' }] as const;
     expect(
-      buildRowWithoutFigures(name, literalEvidence({ cluster: { ...cluster, failovers } })).failovers,
+      buildRowWithoutFigures(name, buildTestEvidence({ cluster: { ...cluster, failovers } })).failovers,
     ).toEqual(failovers);
   });
 
@@ -63,7 +70,7 @@ describe('a plain row', () => {
     const own = { falsePositives: [[1]], suspected: [[50]], detection: [], outcomes: [] };
     const columns = { own, shared: { observedTime: [], crashes: [] } };
     expect(
-      buildRowWithoutFigures({ ...name, modelOf: 'etcd' }, literalEvidence({ columns }), phases),
+      buildRowWithoutFigures({ ...name, modelOf: 'etcd' }, buildTestEvidence({ columns }), phases),
     ).toMatchObject({
       phases,
       trials: own,
@@ -74,7 +81,7 @@ describe('a plain row', () => {
   test('leaves out steps of the curve below 0.1 %, except the last', () => {
     // 2000 crashes, so each is 0.05 %
     const detected = { times: [1, 2, 3, 4, 5, 6], counts: [1, 1, 1, 1, 1995, 1] };
-    const few = crashEvidence([crashView(1)]);
+    const few = buildCrashEvidence([buildTestCrashOutcome(1)]);
     const crashes = { ...few.crashes, times: { ...few.crashes.times, detected } };
     expect(buildRowWithoutFigures(name, { ...few, crashes }).detection.map(({ time }) => time)).toEqual([
       2, 4, 5, 6,
@@ -124,10 +131,10 @@ describe('figures', () => {
 
   // 4 crashes, of which the observer outlived 3 and noticed 2
   const crashes = crashesOf(
-    crashView(100),
-    crashView(300.0004),
+    buildTestCrashOutcome(100),
+    buildTestCrashOutcome(300.0004),
     missed,
-    crashView(40, { kind: 'censored', observerEnded: true }),
+    buildTestCrashOutcome(40, { kind: 'censored', observerEnded: true }),
   );
 
   test('count the crashes that an observer outlived', () => {
@@ -162,10 +169,13 @@ describe('figures', () => {
   });
 
   test('have a slowest detection of 0 only if there is a median', () => {
-    expect(addFiguresToRow(rowWith({ detection_time_p50: 0 }), crashesOf(crashView(0))).figures.slowest).toBe(
-      0,
-    );
-    expect(addFiguresToRow(rowWith({}), crashesOf(crashView(0), missed, missed)).figures.slowest).toBeNull();
+    expect(
+      addFiguresToRow(rowWith({ detection_time_p50: 0 }), crashesOf(buildTestCrashOutcome(0))).figures
+        .slowest,
+    ).toBe(0);
+    expect(
+      addFiguresToRow(rowWith({}), crashesOf(buildTestCrashOutcome(0), missed, missed)).figures.slowest,
+    ).toBeNull();
     expect(addFiguresToRow(rowWith({}), crashesOf(missed)).figures.slowest).toBeNull();
   });
 
@@ -184,10 +194,10 @@ describe('figures', () => {
 
   test('list every write outage, with unended ones last', () => {
     const outages = crashesOf(
-      crashView(700, { kind: 'censored' }),
-      crashView(900),
-      crashView(900),
-      crashView(800.0004),
+      buildTestCrashOutcome(700, { kind: 'censored' }),
+      buildTestCrashOutcome(900),
+      buildTestCrashOutcome(900),
+      buildTestCrashOutcome(800.0004),
     );
     const metrics = { write_outages: { value: 4, n: 6 } };
     const writes = (given: Row['metrics']) =>
@@ -213,12 +223,12 @@ describe('detection times', () => {
 
   test('are stored by outcome, in whole microseconds', () => {
     const crashes = crashesOf(
-      crashView(100.0001),
-      crashView(100.0002),
+      buildTestCrashOutcome(100.0001),
+      buildTestCrashOutcome(100.0002),
       missed,
       missed,
       missed,
-      crashView(7.0006, { kind: 'censored' }),
+      buildTestCrashOutcome(7.0006, { kind: 'censored' }),
     );
     expect(addFiguresToRow(rowWith({}), crashes).detectionTimes).toEqual({
       detected: { times: [100], counts: [2] },

@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import type { FaultEffect, TrialPlan } from '../../base/model.ts';
 import {
-  FROM_N1,
-  FROM_N2,
-  faultEvent,
-  faultRecord,
-  literalScenario,
-  literalTrial,
-  partition,
+  buildLiteralScenario,
+  buildLiteralTrial,
+  buildPartitionEffect,
+  buildTestFaultEvent,
+  buildTestFaultRecord,
+  N1_TO_OBSERVER_LINK,
+  N2_TO_OBSERVER_LINK,
 } from '../../dev/testing/literal-trials.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import type { FalsePositive, PairScore } from './observation.ts';
@@ -22,11 +22,11 @@ const PAUSE: FaultEffect = { kind: 'paused', node: 'observer' };
 
 describe('two links with partitions, and three pairs to which nothing happened', () => {
   const faultEvents = [
-    faultEvent(partition(FROM_N1), 1200, 1500),
-    faultEvent(partition(FROM_N2), 1400, 1600),
-    faultEvent(partition(FROM_N1), 2200, 2300),
+    buildTestFaultEvent(buildPartitionEffect(N1_TO_OBSERVER_LINK), 1200, 1500),
+    buildTestFaultEvent(buildPartitionEffect(N2_TO_OBSERVER_LINK), 1400, 1600),
+    buildTestFaultEvent(buildPartitionEffect(N1_TO_OBSERVER_LINK), 2200, 2300),
   ];
-  const trial = literalTrial({ faultEvents }, { quietPairs: 3 });
+  const trial = buildLiteralTrial({ faultEvents }, { quietPairs: 3 });
 
   test('add up the scores of their pairs', () => {
     const falsePositive = (at: number, cause: FalsePositive['cause'], given = {}) => ({
@@ -126,36 +126,44 @@ test.each([
   [1999, 1],
   [2000, 0],
 ])('a crash planned at %d ms counts %d times in a phase from 1 s to 2 s', (at, planned) => {
-  const trial = literalTrial({ faultEvents: [faultEvent(CRASH, at, 2900), faultEvent(PAUSE, 1500, 1600)] });
+  const trial = buildLiteralTrial({
+    faultEvents: [buildTestFaultEvent(CRASH, at, 2900), buildTestFaultEvent(PAUSE, 1500, 1600)],
+  });
   expect(sumPairScores(scope(trial, [span(1000, 2000), span(2500, 3000)]), []).planned).toBe(planned);
 });
 
 describe('the most pairs that one fault affects', () => {
   const nodes = ['n1', 'n2', 'n3', 'n4', 'observer'].map((id) => ({ id, offset: 0 }));
   const links = [
-    FROM_N1,
-    FROM_N2,
+    N1_TO_OBSERVER_LINK,
+    N2_TO_OBSERVER_LINK,
     { from: 'observer', to: 'n3' },
     ...['n1', 'n2', 'n3'].map((to) => ({ from: 'n4', to })),
   ];
   const most = (plan: Partial<TrialPlan>) =>
-    scope(literalTrial({ nodes, links, ...plan }, { observations: [] }), [span(1000, 2000), span(2800, 3000)])
-      .maxPairsPerFault;
+    scope(buildLiteralTrial({ nodes, links, ...plan }, { observations: [] }), [
+      span(1000, 2000),
+      span(2800, 3000),
+    ]).maxPairsPerFault;
 
   test.each<[string, FaultEffect, number]>([
     ['a crash', { kind: 'down', node: 'observer' }, 1],
-    ['a partition of two links', partition(FROM_N1, FROM_N2), 2],
-    ['independent faults of two links', { ...partition(FROM_N1, FROM_N2), independent: true }, 1],
+    ['a partition of two links', buildPartitionEffect(N1_TO_OBSERVER_LINK, N2_TO_OBSERVER_LINK), 2],
+    [
+      'independent faults of two links',
+      { ...buildPartitionEffect(N1_TO_OBSERVER_LINK, N2_TO_OBSERVER_LINK), independent: true },
+      1,
+    ],
     ['a busy host', { kind: 'busy', cores: 2 }, 5 * 4],
     ['a pause of a node with three links', PAUSE, 3],
   ])('for %s', (_, effect, expected) => {
-    const smallest = faultEvent(partition(FROM_N1), 1700, 1800);
-    expect(most({ faultEvents: [faultEvent(effect, 1200, 1300), smallest] })).toBe(expected);
+    const smallest = buildTestFaultEvent(buildPartitionEffect(N1_TO_OBSERVER_LINK), 1700, 1800);
+    expect(most({ faultEvents: [buildTestFaultEvent(effect, 1200, 1300), smallest] })).toBe(expected);
   });
 
   test('with a heartbeat pattern are both directions to each other node', () => {
     const pattern = { label: 'ring', name: 'ring', params: {} };
-    expect(most({ pattern, faultEvents: [faultEvent(PAUSE, 1200, 1300)] })).toBe(2 * 4);
+    expect(most({ pattern, faultEvents: [buildTestFaultEvent(PAUSE, 1200, 1300)] })).toBe(2 * 4);
   });
 
   test.each([
@@ -164,27 +172,27 @@ describe('the most pairs that one fault affects', () => {
     [1999, 2100, 3],
     [2000, 2100, 1],
   ])('for a pause from %d to %d ms depend on its overlap with scored time', (from, until, expected) => {
-    expect(most({ faultEvents: [faultEvent(PAUSE, from, until)] })).toBe(expected);
+    expect(most({ faultEvents: [buildTestFaultEvent(PAUSE, from, until)] })).toBe(expected);
   });
 
   test('allow for a random fault that did not come', () => {
     const background = [{ fault: 'pause', node: 'observer', at: 0, every: { mean: 60_000 } }];
-    expect(most({ scenario: literalScenario({ background }) })).toBe(3);
+    expect(most({ scenario: buildLiteralScenario({ background }) })).toBe(3);
     expect(most({})).toBe(1);
   });
 });
 
 describe('failovers of a real system', () => {
   const faultEvents = [
-    faultEvent(PAUSE, 500, 550),
-    faultEvent(CRASH, 1000, 1500),
-    faultEvent(PAUSE, 1600, 1650),
-    faultEvent(PAUSE, 2200, 2250),
-    faultEvent(PAUSE, 2500, 2550),
+    buildTestFaultEvent(PAUSE, 500, 550),
+    buildTestFaultEvent(CRASH, 1000, 1500),
+    buildTestFaultEvent(PAUSE, 1600, 1650),
+    buildTestFaultEvent(PAUSE, 2200, 2250),
+    buildTestFaultEvent(PAUSE, 2500, 2550),
   ];
   // the crashed member is ready at 1900 ms, so the pause at 1600 ms meets an incomplete cluster
   const faultRecords = faultEvents.map(({ effect, from, until }, i) =>
-    faultRecord(i, [from, from], [until, effect === CRASH ? 1900 : until]),
+    buildTestFaultRecord(i, [from, from], [until, effect === CRASH ? 1900 : until]),
   );
   const product = { blind: [], leaders: [] };
   const writes = { failed: [span(1000, 1300), span(1600, 2000)], confirmed: 100, lost: 0 };
@@ -192,7 +200,7 @@ describe('failovers of a real system', () => {
 
   test('count if they begin in scored time and in a complete cluster', () => {
     const scoped = scope(
-      literalTrial({ faultEvents }, { faultRecords, product: { ...product, writes } }),
+      buildLiteralTrial({ faultEvents }, { faultRecords, product: { ...product, writes } }),
       wanted,
     );
     expect(scoped.failovers.map(({ at }) => at)).toEqual([1000, 1600, 2200]);
@@ -203,7 +211,7 @@ describe('failovers of a real system', () => {
   });
 
   test('do not count without a client that writes', () => {
-    const scoped = scope(literalTrial({ faultEvents }, { faultRecords, product }), wanted);
+    const scoped = scope(buildLiteralTrial({ faultEvents }, { faultRecords, product }), wanted);
     expect(sumPairScores(scoped, [])).toMatchObject({ struck: 0, outages: [] });
   });
 });

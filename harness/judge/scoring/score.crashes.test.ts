@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { crashes, scoreTrials } from '../../dev/testing/trials.ts';
+import { REPEATED_CRASHES_SCENARIO, scoreScriptedTrials } from '../../dev/testing/trials.ts';
 
 test('counts a crash once, however many observers notice it', async () => {
-  const { result } = await scoreTrials({
+  const { result } = await scoreScriptedTrials({
     topology: { shape: 'all-to-all', nodes: 4 },
     phases: [{ name: 'a', for: '10s', faults: [{ fault: 'crash', node: 'n4', at: '5s' }] }],
   });
@@ -18,7 +18,7 @@ test('counts a crash once, however many observers notice it', async () => {
 });
 
 test('counts a partition once, however many links it cuts', async () => {
-  const { result } = await scoreTrials(
+  const { result } = await scoreScriptedTrials(
     {
       phases: [
         {
@@ -38,7 +38,7 @@ test('counts a partition once, however many links it cuts', async () => {
 
 test('discards crashes whose time is not known precisely, and warns about them', async () => {
   let kills = 0;
-  const { result } = await scoreTrials(crashes, {
+  const { result } = await scoreScriptedTrials(REPEATED_CRASHES_SCENARIO, {
     began: ({ from }) => (kills++ % 4 === 0 ? [from, from + 40] : [from, from + 4]),
   });
   expect(result.rows[0]!).toMatchObject({
@@ -53,14 +53,16 @@ test('discards crashes whose time is not known precisely, and warns about them',
 });
 
 test('warns that detection time was not measured if every crash is discarded', async () => {
-  const { result } = await scoreTrials(crashes, { began: ({ from }) => [from, from + 40] });
+  const { result } = await scoreScriptedTrials(REPEATED_CRASHES_SCENARIO, {
+    began: ({ from }) => [from, from + 40],
+  });
   expect(result.rows[0]!.figures).toMatchObject({ crashes: 0, unnoticed: 0 });
   const warning = result.warnings.find(({ id }) => id === 'discarded-crashes');
   expect(warning!.message).toMatch(/^24 of 24 crashes .* detection time was not measured$/);
 });
 
 test('counts planned crashes that did not happen or that no observer could notice', async () => {
-  const unheard = await scoreTrials(crashes, {
+  const unheard = await scoreScriptedTrials(REPEATED_CRASHES_SCENARIO, {
     // nothing from n1 arrives after its first crash
     network: (link, at) => (link.from === 'n1' && at > 15_000 ? undefined : at + 1),
   });
@@ -71,7 +73,9 @@ test('counts planned crashes that did not happen or that no observer could notic
 });
 
 test('crashes after the end of a trial that was stopped are not missed', async () => {
-  const cut = await scoreTrials(crashes, { end: { how: 'interrupted', end: 20_000 } });
+  const cut = await scoreScriptedTrials(REPEATED_CRASHES_SCENARIO, {
+    end: { how: 'interrupted', end: 20_000 },
+  });
   const { crashes: completed, metrics } = cut.result.rows[0]!;
   expect(completed).toBeLessThan(24);
   expect(metrics['crashes_unobserved']).toMatchObject({ value: 0, n: completed });

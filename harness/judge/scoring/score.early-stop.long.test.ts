@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { silentProgress } from '../../base/progress.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 import { SIMULATED_CAPABILITIES } from '../../run/cluster/cluster.ts';
 import type { RunOutcome } from '../../run/request.ts';
 import { runPlanned } from '../../run/run.ts';
@@ -27,7 +27,7 @@ function lossy(limit: string, more: Partial<ScenarioInput> = {}): ScenarioInput 
 
 async function completed(
   input: ScenarioInput,
-  { seed = 42, jobs = 1, folder = temporaryFolder() } = {},
+  { seed = 42, jobs = 1, folder = createTestFolder() } = {},
 ): Promise<RunOutcome> {
   const path = join(folder, 'lossy.yaml');
   writeFileSync(path, JSON.stringify(input));
@@ -57,7 +57,7 @@ function comparable({ result, run: { folder } }: RunOutcome): unknown {
 
 test('stops a scenario after few trials if a threshold clearly fails, whatever the number of threads', async () => {
   // traces contain the path of the scenario
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const first = await completed(lossy('< 20/h'), { folder });
   const second = await completed(lossy('< 20/h'), { folder, jobs: 2 });
   const [scenario] = first.result.scenarios;

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import type { PooledResult } from '../../base/result.ts';
-import { crashes, scoreTrials } from '../../dev/testing/trials.ts';
+import { REPEATED_CRASHES_SCENARIO, scoreScriptedTrials } from '../../dev/testing/trials.ts';
 import { poolScenarios } from './aggregation/pool.ts';
 
 test('detection times of a fixed timeout are spread over one heartbeat interval', async () => {
-  const { result } = await scoreTrials(crashes);
+  const { result } = await scoreScriptedTrials(REPEATED_CRASHES_SCENARIO);
   const row = result.rows.find(({ label }) => label === 'fixed timeout=300ms')!;
   expect(row.crashes).toBe(24);
   // heartbeats arrive 1 ms late, and crashes come 50 ms after the last heartbeat on average: 300 + 1 − 50
@@ -20,7 +20,7 @@ test('detection times of a fixed timeout are spread over one heartbeat interval'
 });
 
 test('a run without problems is valid, has no warnings, and has figures for each phase', async () => {
-  const { result } = await scoreTrials(crashes);
+  const { result } = await scoreScriptedTrials(REPEATED_CRASHES_SCENARIO);
   expect(result).toMatchObject({ state: 'complete', invalid: [], trialCount: { planned: 2, completed: 2 } });
   expect(result.warnings).toEqual([]);
   const { phases } = result.rows[0]!;
@@ -31,7 +31,7 @@ test('a run without problems is valid, has no warnings, and has figures for each
 });
 
 test('counts false positives by cause', async () => {
-  const { result } = await scoreTrials(
+  const { result } = await scoreScriptedTrials(
     {
       warmup: '3s',
       phases: [
@@ -66,7 +66,7 @@ test('counts false positives by cause', async () => {
 });
 
 test('does not count false positives that the truth policy allows', async () => {
-  const { result } = await scoreTrials(
+  const { result } = await scoreScriptedTrials(
     {
       truth: { partitioned: 'suspect' },
       warmup: '3s',
@@ -94,14 +94,14 @@ test('does not count false positives that the truth policy allows', async () => 
 test('does not warn of a short warm-up for detectors that check periodically', async () => {
   const detectors = [{ use: 'fixed', with: { timeout: '150ms', check: '333ms' }, grid: {} }];
   const calm = { warmup: '3s', phases: [{ name: 'a', for: '5s' }] };
-  const { result } = await scoreTrials(calm, { detectors });
+  const { result } = await scoreScriptedTrials(calm, { detectors });
   expect(result.warnings.map(({ id }) => id)).not.toContain('short-warmup');
 });
 
 test('warns if a detector suspects live peers all the time', async () => {
   // it expects no delay, so every heartbeat is late
   const detectors = [{ use: 'nfd-u', with: { alpha: '0ms' }, grid: {} }];
-  const { result } = await scoreTrials(
+  const { result } = await scoreScriptedTrials(
     { warmup: '3s', phases: [{ name: 'a', for: '10s' }] },
     { network: (_, at) => at + 150, detectors },
   );
@@ -112,12 +112,12 @@ test('warns if a detector suspects live peers all the time', async () => {
 });
 
 test('observed time is the sum over all pairs', async () => {
-  const { result } = await scoreTrials({ warmup: '3s', phases: [{ name: 'a', for: '30s' }] });
+  const { result } = await scoreScriptedTrials({ warmup: '3s', phases: [{ name: 'a', for: '30s' }] });
   expect(result.rows[0]!.metrics['observed_time']!.value).toBeCloseTo((3 * 30) / 3600, 6);
 });
 
 test('a failed trial makes the scenario invalid', async () => {
-  const { result } = await scoreTrials(
+  const { result } = await scoreScriptedTrials(
     { phases: [{ name: 'a', for: '5s' }] },
     { end: { how: 'failed', end: 3000, failure: 'node n1 ended by itself (exit code 1)' } },
   );
@@ -128,7 +128,7 @@ test('a failed trial makes the scenario invalid', async () => {
 });
 
 test('a fault that was not delivered makes the scenario invalid', async () => {
-  const { result } = await scoreTrials({
+  const { result } = await scoreScriptedTrials({
     phases: [{ name: 'a', for: '20s', faults: [{ fault: 'loss', rate: '50%' }] }],
   });
   expect(result.invalid[0]).toMatch(
@@ -143,7 +143,7 @@ test('reports which detector threw an error, and the error', async () => {
     peer: 'n1',
     message: 'oops',
   };
-  const { result } = await scoreTrials(
+  const { result } = await scoreScriptedTrials(
     { phases: [{ name: 'a', for: '5s' }] },
     { end: { detectorFailures: [failure] } },
   );
@@ -156,9 +156,12 @@ test('reports which detector threw an error, and the error', async () => {
 });
 
 test('pools scenarios of the same interval by adding counts and observed time', async () => {
-  const one = await scoreTrials(crashes, { name: 'one' });
-  const two = await scoreTrials({ warmup: '3s', phases: [{ name: 'a', for: '30s' }] }, { name: 'two' });
-  const other = await scoreTrials(
+  const one = await scoreScriptedTrials(REPEATED_CRASHES_SCENARIO, { name: 'one' });
+  const two = await scoreScriptedTrials(
+    { warmup: '3s', phases: [{ name: 'a', for: '30s' }] },
+    { name: 'two' },
+  );
+  const other = await scoreScriptedTrials(
     { heartbeat: { interval: '200ms' }, phases: [{ name: 'a', for: '9s' }] },
     { name: 'other' },
   );

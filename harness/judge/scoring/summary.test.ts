@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { CheckResult, Row, ScenarioResult } from '../../base/result.ts';
-import { literalResult, literalRow } from '../../dev/testing/literal-rows.ts';
+import { buildTestRow, buildTestScenarioResult } from '../../dev/testing/literal-rows.ts';
 import {
   findParetoFront,
   getScenarioObservedTime,
@@ -12,7 +12,7 @@ import {
 } from './summary.ts';
 
 const scenario = (id: string, given: Partial<ScenarioResult> = {}) =>
-  literalResult(id, [literalRow('fixed')], given);
+  buildTestScenarioResult(id, [buildTestRow('fixed')], given);
 const settingsOf = (...scenarios: ScenarioResult[]) => groupScenarios(scenarios)[0]!.configurations;
 const idsOf = (scenarios: readonly ScenarioResult[]) => scenarios.map(({ id }) => id);
 const check = (row: string, verdict: CheckResult['verdict']) => ({ row, verdict }) as CheckResult;
@@ -89,20 +89,22 @@ test('sizes of a cluster are in ascending order, if there are several and nothin
 });
 
 test('the observed time of a scenario is that of a detector that did not throw', () => {
-  const broken = literalRow('broken', { observedTime: 5 }, { error: 'out of range' });
+  const broken = buildTestRow('broken', { observedTime: 5 }, { error: 'out of range' });
   expect(
-    getScenarioObservedTime(literalResult('a', [broken, literalRow('fixed', { observedTime: 700 })])),
+    getScenarioObservedTime(
+      buildTestScenarioResult('a', [broken, buildTestRow('fixed', { observedTime: 700 })]),
+    ),
   ).toBe(700);
-  expect(getScenarioObservedTime(literalResult('a', [broken]))).toBe(0);
+  expect(getScenarioObservedTime(buildTestScenarioResult('a', [broken]))).toBe(0);
 });
 
 describe('a setting', () => {
   test('of one scenario has its figures without phases', () => {
-    const row = literalRow('fixed timeout=1s', {
+    const row = buildTestRow('fixed timeout=1s', {
       cluster: { knownToAll: 400, traffic: 64 },
       phases: [{ phase: 'calm', typical: 5 }],
     });
-    const only = literalResult('a', [row]);
+    const only = buildTestScenarioResult('a', [row]);
     expect(settingsOf(only)).toStrictEqual([
       {
         ...row.figures,
@@ -121,13 +123,17 @@ describe('a setting', () => {
 
   test('of several adds them up, and is comparable if it ran in all that began', () => {
     const settings = settingsOf(
-      literalResult('a', [literalRow('fixed', { falsePositives: 3 }), literalRow('phi'), literalRow('chen')]),
-      literalResult('b', [
-        literalRow('fixed', { falsePositives: 4, crashes: 1, observedTime: 0 }),
-        literalRow('phi', {}, { error: 'out of range' }),
-        literalRow('chen', { observedTime: 0 }),
+      buildTestScenarioResult('a', [
+        buildTestRow('fixed', { falsePositives: 3 }),
+        buildTestRow('phi'),
+        buildTestRow('chen'),
       ]),
-      literalResult('not begun', [literalRow('fixed', { observedTime: 0 })]),
+      buildTestScenarioResult('b', [
+        buildTestRow('fixed', { falsePositives: 4, crashes: 1, observedTime: 0 }),
+        buildTestRow('phi', {}, { error: 'out of range' }),
+        buildTestRow('chen', { observedTime: 0 }),
+      ]),
+      buildTestScenarioResult('not begun', [buildTestRow('fixed', { observedTime: 0 })]),
     );
     expect(settings).toMatchObject([
       { label: 'fixed', falsePositives: 7, isComparable: true, isBest: true },
@@ -145,16 +151,16 @@ describe('a setting', () => {
     [{ query_accuracy: { value: null } }, true],
   ])('must trust reachable peers most of the time in every scenario: %j', (metrics, isComparable) => {
     expect(
-      settingsOf(scenario('a'), literalResult('b', [literalRow('fixed', {}, { metrics })])),
+      settingsOf(scenario('a'), buildTestScenarioResult('b', [buildTestRow('fixed', {}, { metrics })])),
     ).toMatchObject([{ isComparable }]);
   });
 
   test('is flawed by a failed check or a cliff in any scenario, and passes if all of its checks do', () => {
-    const rows = ['failed', 'cliff', 'open', 'passed', 'unchecked'].map((label) => literalRow(label));
+    const rows = ['failed', 'cliff', 'open', 'passed', 'unchecked'].map((label) => buildTestRow(label));
     const warning = (id: string, candidate: string) => ({ id, candidate, message: '', advice: '' });
     const settings = settingsOf(
-      literalResult('a', rows, { checks: [check('open', 'pass')] }),
-      literalResult('b', rows, {
+      buildTestScenarioResult('a', rows, { checks: [check('open', 'pass')] }),
+      buildTestScenarioResult('b', rows, {
         checks: [
           check('failed', 'pass'),
           check('failed', 'fail'),
@@ -202,7 +208,7 @@ describe('the best settings', () => {
 });
 
 describe('short names', () => {
-  const names = (...rows: Row[]) => settingsOf(literalResult('a', rows)).map(({ name }) => name);
+  const names = (...rows: Row[]) => settingsOf(buildTestScenarioResult('a', rows)).map(({ name }) => name);
 
   test.each([
     [
@@ -234,7 +240,7 @@ describe('short names', () => {
       ['phi a=1 b=2', 'phi b=2 a=1', 'fixed 1s'],
     ],
   ])('of %j are %j', (labels, short) => {
-    expect(names(...labels.map((label) => literalRow(label)))).toEqual(short);
+    expect(names(...labels.map((label) => buildTestRow(label)))).toEqual(short);
   });
 
   const traffic = { ping: { messages: 1, bytes: 64 } };
@@ -242,19 +248,19 @@ describe('short names', () => {
   test('of heartbeat patterns keep the name of the parameter', () => {
     expect(
       names(
-        literalRow('swim helpers=1', {}, { traffic }),
-        literalRow('etcd timeout=1s', {}, { traffic: {} }),
+        buildTestRow('swim helpers=1', {}, { traffic }),
+        buildTestRow('etcd timeout=1s', {}, { traffic: {} }),
       ),
     ).toEqual(['swim helpers=1', 'etcd 1s']);
   });
 
   test('of models refer to their real system, if it ran', () => {
     const rows = [
-      literalRow('etcd timeout=1s'),
-      literalRow('raft timeout=1s', {}, { traffic, modelOf: 'etcd timeout=1s' }),
-      literalRow('swim period=2s', {}, { traffic, modelOf: 'serf' }),
+      buildTestRow('etcd timeout=1s'),
+      buildTestRow('raft timeout=1s', {}, { traffic, modelOf: 'etcd timeout=1s' }),
+      buildTestRow('swim period=2s', {}, { traffic, modelOf: 'serf' }),
     ];
-    expect(settingsOf(literalResult('a', rows))).toMatchObject([
+    expect(settingsOf(buildTestScenarioResult('a', rows))).toMatchObject([
       { name: 'etcd 1s' },
       { name: 'model of etcd 1s', modelOf: 'etcd timeout=1s' },
       { name: 'swim 2s', modelOf: 'serf' },

@@ -1,16 +1,16 @@
 import { describe, expect, test } from 'vitest';
 import type { Candidate, Expectation, PlannedScenario, TrialPlan } from '../../base/model.ts';
 import {
-  FROM_N1,
-  FROM_N2,
-  faultEvent,
-  heartbeats,
-  life,
-  literalPlan,
-  literalScenario,
-  literalTrial,
-  nodeHistory,
-  observation,
+  buildHeartbeatColumns,
+  buildLiteralObservation,
+  buildLiteralScenario,
+  buildLiteralTrial,
+  buildLiteralTrialPlan,
+  buildTestFaultEvent,
+  buildTestNodeHistory,
+  buildTestNodeLife,
+  N1_TO_OBSERVER_LINK,
+  N2_TO_OBSERVER_LINK,
 } from '../../dev/testing/literal-trials.ts';
 import type { OpinionChange, RecordedTrial } from '../../trace/trace.ts';
 import type { OpinionSource } from '../candidates/opinions.ts';
@@ -46,22 +46,22 @@ describe('the scoring plan', () => {
       seed: 42,
       again: 'flatline run test',
       cluster: 'live',
-      scenario: literalScenario(),
+      scenario: buildLiteralScenario(),
       candidates: [fixed(150)],
       checks,
       trials: [0, 1, 2, 3, 4],
-      planOf: (trialIndex) => literalPlan({ trialIndex }),
+      planOf: (trialIndex) => buildLiteralTrialPlan({ trialIndex }),
       ...given,
     });
 
   test('lists scored phases only if there are several', () => {
     const phases = [phase('calm', true), phase('recovery', false), phase('crash', true)];
-    expect(planOf({ scenario: literalScenario({ phases }) })).toMatchObject({
+    expect(planOf({ scenario: buildLiteralScenario({ phases }) })).toMatchObject({
       candidates: [fixed(150)],
       expectations: checks.expectations,
       phases: ['calm', 'crash'],
     });
-    expect(planOf({ scenario: literalScenario({ phases: phases.slice(1) }) }).phases).toEqual([]);
+    expect(planOf({ scenario: buildLiteralScenario({ phases: phases.slice(1) }) }).phases).toEqual([]);
   });
 
   test('divides the chance of a false alarm among all live trials, or the first three simulated ones', () => {
@@ -77,13 +77,13 @@ test('a candidate takes part only in trials of its own heartbeat pattern', () =>
     { ...fixed(150), pattern: RING },
     { ...fixed(150), pattern: { ...RING, label: 'other' } },
   ];
-  expect(candidates.map((candidate) => isCandidateInTrial(literalTrial(), candidate))).toEqual([
+  expect(candidates.map((candidate) => isCandidateInTrial(buildLiteralTrial(), candidate))).toEqual([
     true,
     false,
     false,
   ]);
   expect(
-    candidates.map((candidate) => isCandidateInTrial(literalTrial({ pattern: RING }), candidate)),
+    candidates.map((candidate) => isCandidateInTrial(buildLiteralTrial({ pattern: RING }), candidate)),
   ).toEqual([false, true, false]);
 });
 
@@ -106,25 +106,28 @@ function crashAndLoss(
 ) {
   const lost = [1300, 1400];
   const arrived = slots(30).filter((at) => !lost.includes(at));
-  return literalTrial(
+  return buildLiteralTrial(
     {
       phases: [
         { name: 'warmup', from: 0, until: 1000, score: false },
         { name: 'calm', from: 1000, until: 2000, score: true },
         { name: 'crash', from: 2000, until: 3000, score: true },
       ],
-      faultEvents: [faultEvent({ kind: 'down', node: 'n1' }, 2450, 3000)],
+      faultEvents: [buildTestFaultEvent({ kind: 'down', node: 'n1' }, 2450, 3000)],
       ...plan,
     },
     {
       nodes: [
-        nodeHistory('n1', { lives: [life(0, 2450, { crashed: true })] }),
-        nodeHistory('n2'),
-        nodeHistory('observer'),
+        buildTestNodeHistory('n1', { lives: [buildTestNodeLife(0, 2450, { crashed: true })] }),
+        buildTestNodeHistory('n2'),
+        buildTestNodeHistory('observer'),
       ],
       observations: [
-        observation(FROM_N1, slots(25), { opinions: opinions.map(({ n1 }) => n1) }),
-        observation(FROM_N2, arrived, { lost: heartbeats(lost), opinions: opinions.map(({ n2 }) => n2) }),
+        buildLiteralObservation(N1_TO_OBSERVER_LINK, slots(25), { opinions: opinions.map(({ n1 }) => n1) }),
+        buildLiteralObservation(N2_TO_OBSERVER_LINK, arrived, {
+          lost: buildHeartbeatColumns(lost),
+          opinions: opinions.map(({ n2 }) => n2),
+        }),
       ],
       ...given,
     },
@@ -273,11 +276,14 @@ describe('self-checks', () => {
   test('run only in the first three simulated trials', async () => {
     // a heartbeat after the end of its observation makes a control fail
     const observations = [
-      observation(FROM_N1, [1500], { until: 1200, lost: heartbeats([1100, 1200, 1300]) }),
+      buildLiteralObservation(N1_TO_OBSERVER_LINK, [1500], {
+        until: 1200,
+        lost: buildHeartbeatColumns([1100, 1200, 1300]),
+      }),
     ];
     const damaged = (trialIndex: number) =>
-      literalTrial(
-        { ...crashAndLoss({}, {}).plan, trialIndex, links: [FROM_N1], faultEvents: [] },
+      buildLiteralTrial(
+        { ...crashAndLoss({}, {}).plan, trialIndex, links: [N1_TO_OBSERVER_LINK], faultEvents: [] },
         { cluster: 'simulated', observations },
       );
     expect(await score(damaged(2))).toMatchObject({

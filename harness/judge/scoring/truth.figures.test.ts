@@ -1,15 +1,15 @@
 import { describe, expect, test } from 'vitest';
 import {
-  FROM_N1,
-  FROM_N2,
-  faultEvent,
-  faultRecord,
-  life,
-  literalScenario,
-  literalTrial,
-  nodeHistory,
-  observation,
-  partition,
+  buildLiteralObservation,
+  buildLiteralScenario,
+  buildLiteralTrial,
+  buildPartitionEffect,
+  buildTestFaultEvent,
+  buildTestFaultRecord,
+  buildTestNodeHistory,
+  buildTestNodeLife,
+  N1_TO_OBSERVER_LINK,
+  N2_TO_OBSERVER_LINK,
 } from '../../dev/testing/literal-trials.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import {
@@ -22,17 +22,29 @@ import {
 } from './truth.ts';
 
 const span = (from: number, until: number) => ({ from, until });
-const truthOfN1 = (trial: RecordedTrial) => buildPairGroundTruth(trial, observation(FROM_N1, []));
+const truthOfN1 = (trial: RecordedTrial) =>
+  buildPairGroundTruth(trial, buildLiteralObservation(N1_TO_OBSERVER_LINK, []));
 const product = { blind: [], leaders: [] };
 
 test('the truth of a pair has the lives of the sender, one life of the observer, and their merged stalls', () => {
-  const lives = [life(0, 1500, { crashed: true }), life(1700, 3000, { incarnation: 1 })];
-  const observed = life(900, 3000, { incarnation: 2 });
-  const nodes = [
-    nodeHistory('n1', { lives, stalls: [span(150, 300), span(100, 200)] }),
-    nodeHistory('observer', { lives: [life(0, 800), observed], stalls: [span(400, 500), span(500, 600)] }),
+  const lives = [
+    buildTestNodeLife(0, 1500, { crashed: true }),
+    buildTestNodeLife(1700, 3000, { incarnation: 1 }),
   ];
-  expect(buildPairGroundTruth(literalTrial({}, { nodes }), observation(FROM_N1, [], { life: 2 }))).toEqual({
+  const observed = buildTestNodeLife(900, 3000, { incarnation: 2 });
+  const nodes = [
+    buildTestNodeHistory('n1', { lives, stalls: [span(150, 300), span(100, 200)] }),
+    buildTestNodeHistory('observer', {
+      lives: [buildTestNodeLife(0, 800), observed],
+      stalls: [span(400, 500), span(500, 600)],
+    }),
+  ];
+  expect(
+    buildPairGroundTruth(
+      buildLiteralTrial({}, { nodes }),
+      buildLiteralObservation(N1_TO_OBSERVER_LINK, [], { life: 2 }),
+    ),
+  ).toEqual({
     sender: 'n1',
     lives,
     observed,
@@ -46,46 +58,54 @@ test('the truth of a pair has the lives of the sender, one life of the observer,
 describe('a link is blocked', () => {
   test('from the request to cut it to the request to heal it', () => {
     const faultEvents = [
-      faultEvent(partition(FROM_N1), 1000, 1500),
-      faultEvent(partition(FROM_N1), 1400, 1800),
+      buildTestFaultEvent(buildPartitionEffect(N1_TO_OBSERVER_LINK), 1000, 1500),
+      buildTestFaultEvent(buildPartitionEffect(N1_TO_OBSERVER_LINK), 1400, 1800),
     ];
     const faultRecords = [
-      faultRecord(0, [1002, 1009], [1503, 1508]),
-      faultRecord(1, [1401, 1404], [1805, 1807]),
+      buildTestFaultRecord(0, [1002, 1009], [1503, 1508]),
+      buildTestFaultRecord(1, [1401, 1404], [1805, 1807]),
     ];
-    expect(truthOfN1(literalTrial({ faultEvents }, { faultRecords })).blocked).toEqual([span(1002, 1805)]);
+    expect(truthOfN1(buildLiteralTrial({ faultEvents }, { faultRecords })).blocked).toEqual([
+      span(1002, 1805),
+    ]);
   });
 
   test('neither by latency nor by a partition of another link', () => {
     const faultEvents = [
-      faultEvent({ kind: 'impairment', links: [FROM_N1], impairment: { delay: 500 } }, 1000, 1500),
-      faultEvent(partition(FROM_N2), 2000, 2500),
+      buildTestFaultEvent(
+        { kind: 'impairment', links: [N1_TO_OBSERVER_LINK], impairment: { delay: 500 } },
+        1000,
+        1500,
+      ),
+      buildTestFaultEvent(buildPartitionEffect(N2_TO_OBSERVER_LINK), 2000, 2500),
     ];
-    expect(truthOfN1(literalTrial({ faultEvents })).blocked).toEqual([]);
+    expect(truthOfN1(buildLiteralTrial({ faultEvents })).blocked).toEqual([]);
   });
 
   test('by a partition of the opposite direction only in a real system', () => {
-    const faultEvents = [faultEvent(partition({ from: 'observer', to: 'n1' }), 1000, 1500)];
+    const faultEvents = [
+      buildTestFaultEvent(buildPartitionEffect({ from: 'observer', to: 'n1' }), 1000, 1500),
+    ];
     const pattern = { label: 'ring', name: 'ring', params: {} };
-    expect(truthOfN1(literalTrial({ faultEvents })).blocked).toEqual([]);
-    expect(truthOfN1(literalTrial({ faultEvents, pattern })).blocked).toEqual([]);
-    const real = literalTrial({ faultEvents, pattern: { ...pattern, isProduct: true } });
+    expect(truthOfN1(buildLiteralTrial({ faultEvents })).blocked).toEqual([]);
+    expect(truthOfN1(buildLiteralTrial({ faultEvents, pattern })).blocked).toEqual([]);
+    const real = buildLiteralTrial({ faultEvents, pattern: { ...pattern, isProduct: true } });
     expect(truthOfN1(real).blocked).toEqual([span(1000, 1500)]);
   });
 });
 
 describe('a member of a real system', () => {
   const faultEvents = [
-    faultEvent({ kind: 'process', node: 'n1', process: 'agent' }, 1000, 1200),
-    faultEvent({ kind: 'process', node: 'n2', process: 'agent' }, 1500, 1700),
-    faultEvent({ kind: 'down', node: 'n1' }, 2000, 2200),
+    buildTestFaultEvent({ kind: 'process', node: 'n1', process: 'agent' }, 1000, 1200),
+    buildTestFaultEvent({ kind: 'process', node: 'n2', process: 'agent' }, 1500, 1700),
+    buildTestFaultEvent({ kind: 'down', node: 'n1' }, 2000, 2200),
   ];
   const faultRecords = [
-    faultRecord(0, [1001, 1005], [1202, 1290]),
-    faultRecord(1, [1501, 1505], [1702, 1790]),
-    faultRecord(2, [2001, 2005], [2202, 2600]),
+    buildTestFaultRecord(0, [1001, 1005], [1202, 1290]),
+    buildTestFaultRecord(1, [1501, 1505], [1702, 1790]),
+    buildTestFaultRecord(2, [2001, 2005], [2202, 2600]),
   ];
-  const trial = literalTrial({ faultEvents }, { faultRecords, product });
+  const trial = buildLiteralTrial({ faultEvents }, { faultRecords, product });
 
   test('lacks a process from the earliest instant of the kill until it is surely back', () => {
     expect(truthOfN1(trial).lacking).toEqual([span(1001, 1290)]);
@@ -93,7 +113,7 @@ describe('a member of a real system', () => {
 
   test('restarts from the end of its crash until it is ready', () => {
     expect(findNodeRestartSpans(trial)).toEqual([span(2202, 2600)]);
-    expect(findNodeRestartSpans(literalTrial({ faultEvents }, { faultRecords }))).toEqual([]);
+    expect(findNodeRestartSpans(buildLiteralTrial({ faultEvents }, { faultRecords }))).toEqual([]);
   });
 });
 
@@ -105,7 +125,7 @@ describe('scored time', () => {
     { name: 'recovery', from: 2000, until: 2400, score: false },
     { name: 'third', from: 2400, until: 3000, score: true },
   ];
-  const interrupted = literalTrial(
+  const interrupted = buildLiteralTrial(
     { phases },
     { end: { end: 2700, how: 'interrupted', detectorFailures: [] } },
   );
@@ -125,5 +145,5 @@ test.each([
   [0, 0],
   [350, 350],
 ])('with rewarm %s, the warm-up after a restart takes %d ms', (rewarm, expected) => {
-  expect(getRewarmDuration(literalTrial({ scenario: literalScenario({ rewarm }) }))).toBe(expected);
+  expect(getRewarmDuration(buildLiteralTrial({ scenario: buildLiteralScenario({ rewarm }) }))).toBe(expected);
 });

@@ -1,8 +1,12 @@
 import { expect, test } from 'vitest';
 import { type TruthPolicy, toPlannedTrials } from '../../base/model.ts';
-import { planned } from '../../dev/testing/scenarios.ts';
-import { type Fault, scenarioOf, simulated } from '../../dev/testing/simulated.ts';
-import { sourceOf } from '../../dev/testing/trials.ts';
+import { planTestTrials } from '../../dev/testing/scenarios.ts';
+import {
+  buildTestPlannedScenario,
+  simulateTestTrial,
+  type TestFaultInput,
+} from '../../dev/testing/simulated.ts';
+import { createInMemoryTrialSource } from '../../dev/testing/trials.ts';
 import { getGroundTruth } from '../../trace/trial.ts';
 import { resolveCandidates } from '../candidates/resolve.ts';
 import { estimatePlannedSampleSize } from './checks/planned-sample.ts';
@@ -11,15 +15,17 @@ import { scoreScenario } from './score.ts';
 const time = { from: 'senders', to: 'observer', at: '2s', every: '4s', for: '1s' } as const;
 const uses = ['fixed', 'phi'].map((use) => ({ use, with: {}, grid: {} }));
 
-async function scored(fault: Fault, partitioned: TruthPolicy['partitioned']) {
-  const { plans, problems } = planned({
+async function scored(fault: TestFaultInput, partitioned: TruthPolicy['partitioned']) {
+  const { plans, problems } = planTestTrials({
     truth: { partitioned },
     phases: [{ name: 'cut', for: '20s', faults: [fault] }],
   });
   expect(problems).toEqual([]);
-  const trial = await simulated(plans[0]!);
+  const trial = await simulateTestTrial(plans[0]!);
   const { candidates } = await resolveCandidates(uses, 100, '.');
-  const { result } = (await scoreScenario(scenarioOf(plans, candidates), () => sourceOf([trial])))!;
+  const { result } = (await scoreScenario(buildTestPlannedScenario(plans, candidates), () =>
+    createInMemoryTrialSource([trial]),
+  ))!;
   // all links fail together in a partition, and one by one otherwise: that widens intervals
   const values = result.rows.map(({ metrics }) =>
     Object.entries(metrics).map(([id, { value, n, views }]) => [id, value, n, views]),
@@ -32,7 +38,7 @@ async function scored(fault: Fault, partitioned: TruthPolicy['partitioned']) {
   };
 }
 
-test.for<[string, Fault]>([
+test.for<[string, TestFaultInput]>([
   ['loss of 100 %', { fault: 'loss', rate: '100%', ...time }],
   ['a reset', { fault: 'reset', ...time }],
 ])('%s is scored like a partition', async ([, fault]) => {

@@ -1,16 +1,16 @@
 import { describe, expect, test } from 'vitest';
 import type { Detector } from '../../base/detector.ts';
 import {
-  FROM_N1,
-  FROM_N2,
-  faultEvent,
-  heartbeats,
-  life,
-  literalScenario,
-  literalTrial,
-  nodeHistory,
-  observation,
-  partition,
+  buildHeartbeatColumns,
+  buildLiteralObservation,
+  buildLiteralScenario,
+  buildLiteralTrial,
+  buildPartitionEffect,
+  buildTestFaultEvent,
+  buildTestNodeHistory,
+  buildTestNodeLife,
+  N1_TO_OBSERVER_LINK,
+  N2_TO_OBSERVER_LINK,
 } from '../../dev/testing/literal-trials.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import { LatenessTally } from './overhead/lateness.ts';
@@ -28,31 +28,41 @@ describe('controls', () => {
     );
     return findScoringSelfCheckProblem(trial, { views }, never, always);
   };
-  const steady = observation(FROM_N1, slots(0, 2900));
-  const calm = literalTrial({}, { observations: [steady] });
+  const steady = buildLiteralObservation(N1_TO_OBSERVER_LINK, slots(0, 2900));
+  const calm = buildLiteralTrial({}, { observations: [steady] });
   // suspicions from 1.5 to 2 s are excused
-  const cut = literalTrial(
+  const cut = buildLiteralTrial(
     {
-      scenario: literalScenario({ truth: { paused: 'trust', partitioned: 'suspect' } }),
-      faultEvents: [faultEvent(partition(FROM_N1), 1500, 1800)],
+      scenario: buildLiteralScenario({ truth: { paused: 'trust', partitioned: 'suspect' } }),
+      faultEvents: [buildTestFaultEvent(buildPartitionEffect(N1_TO_OBSERVER_LINK), 1500, 1800)],
     },
-    { observations: [observation(FROM_N1, [...slots(0, 1400), ...slots(1800, 2900)])] },
+    {
+      observations: [buildLiteralObservation(N1_TO_OBSERVER_LINK, [...slots(0, 1400), ...slots(1800, 2900)])],
+    },
   );
   // the last heartbeat arrives 10 ms after the second crash
-  const lives = [life(0, 1500, { crashed: true }), life(1600, 2000, { crashed: true, incarnation: 1 })];
-  const crashes = literalTrial(
+  const lives = [
+    buildTestNodeLife(0, 1500, { crashed: true }),
+    buildTestNodeLife(1600, 2000, { crashed: true, incarnation: 1 }),
+  ];
+  const crashes = buildLiteralTrial(
     {},
     {
-      nodes: [nodeHistory('n1', { lives }), nodeHistory('observer')],
+      nodes: [buildTestNodeHistory('n1', { lives }), buildTestNodeHistory('observer')],
       observations: [
-        observation(FROM_N1, [], { heard: heartbeats([...slots(0, 1400), ...slots(1600, 2000)], 10) }),
+        buildLiteralObservation(N1_TO_OBSERVER_LINK, [], {
+          heard: buildHeartbeatColumns([...slots(0, 1400), ...slots(1600, 2000)], 10),
+        }),
       ],
     },
   );
 
   test('pass with partitions and crashes, and if the first heartbeat is late or never comes', () => {
-    const late = literalTrial({}, { observations: [observation(FROM_N1, slots(1500, 2900))] });
-    expect([calm, cut, crashes, late, literalTrial()].map((trial) => problem(trial))).toEqual([
+    const late = buildLiteralTrial(
+      {},
+      { observations: [buildLiteralObservation(N1_TO_OBSERVER_LINK, slots(1500, 2900))] },
+    );
+    expect([calm, cut, crashes, late, buildLiteralTrial()].map((trial) => problem(trial))).toEqual([
       undefined,
       undefined,
       undefined,
@@ -89,8 +99,10 @@ describe('controls', () => {
     [2, undefined],
     [3, 'self-check failed in trial 4, n2 → observer'],
   ])('run on every link in the first trial, and then in turn (index %d)', (trialIndex, where) => {
-    const observations = [steady, observation(FROM_N2, slots(0, 2000))];
-    expect(problem(literalTrial({ trialIndex }, { observations }), timeout(150))?.split(':')[0]).toBe(where);
+    const observations = [steady, buildLiteralObservation(N2_TO_OBSERVER_LINK, slots(0, 2000))];
+    expect(problem(buildLiteralTrial({ trialIndex }, { observations }), timeout(150))?.split(':')[0]).toBe(
+      where,
+    );
   });
 });
 
@@ -98,7 +110,7 @@ describe('timers, of which a quarter may be late by 10 % of 100 ms,', () => {
   const problems = (onTime: number, late: number[]) => {
     const lateness = new LatenessTally();
     lateness.join({ onTime, late });
-    return findLateTimerProblems(lateness, literalScenario());
+    return findLateTimerProblems(lateness, buildLiteralScenario());
   };
 
   test('make a run invalid if 3 of 10 suspicions are later', () => {

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import type { Detector } from '../../base/detector.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { plan } from '../../dev/testing/scenarios.ts';
-import { writeTrial } from '../../dev/testing/trials.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
+import { planFirstTestTrial } from '../../dev/testing/scenarios.ts';
+import { writeScriptedTrial } from '../../dev/testing/trials.ts';
 import { readLiveTrial } from '../../trace/live-trial.ts';
 import { buildObserverPeerPairs } from './pairs.ts';
 import { buildScoringScope } from './scope.ts';
@@ -12,8 +12,8 @@ import { findScoringSelfCheckProblem } from './validity.ts';
 /** The problem of each control in a trial with many faults. */
 async function faultyTrial(): Promise<(never?: Detector, always?: Detector) => string | undefined> {
   const faults = [{ fault: 'crash', node: 'senders', at: '2s', every: '4s', for: '1s' } as const];
-  const planned = plan({ phases: [{ name: 'only', for: '20s', faults }] });
-  const folder = await writeTrial(temporaryFolder(), {
+  const planned = planFirstTestTrial({ phases: [{ name: 'only', for: '20s', faults }] });
+  const folder = await writeScriptedTrial(createTestFolder(), {
     plan: planned,
     // reordered and lost heartbeats, and a sender whose first heartbeats are lost
     network: ({ from }, at, seq) =>

@@ -2,21 +2,21 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { Result, Row, ScenarioResult } from '../../base/result.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { result } from '../../dev/testing/results.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
+import { SAMPLE_RUN_RESULT } from '../../dev/testing/results.ts';
 import { run } from '../../index.ts';
 import { readStoredResult } from './result.ts';
 
 function folderWith(text: string): string {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   mkdirSync(folder, { recursive: true });
   writeFileSync(join(folder, 'result.json'), text);
   return folder;
 }
 
 test('reads a result', () => {
-  const folder = folderWith(JSON.stringify(result));
-  expect(readStoredResult(folder, '.')).toMatchObject({ result: { id: result.id }, folder });
+  const folder = folderWith(JSON.stringify(SAMPLE_RUN_RESULT));
+  expect(readStoredResult(folder, '.')).toMatchObject({ result: { id: SAMPLE_RUN_RESULT.id }, folder });
 });
 
 test.each([
@@ -25,7 +25,7 @@ test.each([
   '{}',
   '{"schema":"flatline-result/1"}',
   '{"schema":"constructor"}',
-  JSON.stringify({ schema: result.schema }),
+  JSON.stringify({ schema: SAMPLE_RUN_RESULT.schema }),
   '{"schema":"flatline-result/6"}',
   '{"schema":"flatline-result/6","scenarios":[{}]}',
 ])('rejects a result.json with %j', (text) => {

@@ -2,7 +2,12 @@ import { describe, expect, test } from 'vitest';
 import { HOUR } from '../../base/util/units.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 import { getDefaultSettingValues, type SettingValues } from '../../catalogue/systems/model/define.ts';
-import { observationOf, type SentHeartbeat, steady, traceOf } from '../../dev/testing/traces.ts';
+import {
+  buildSteadyHeartbeats,
+  buildTestObservation,
+  buildTestTrace,
+  type TestHeartbeat,
+} from '../../dev/testing/traces.ts';
 import type { Trace } from '../../trace/trace.ts';
 import { recommendSystemSettings } from './advice.ts';
 import { parseTargets } from './targets.ts';
@@ -12,10 +17,10 @@ const DAY = 24 * HOUR;
 /** A heartbeat every second, and a silence of `length` every `every`. */
 function recording(time: number, silence?: { every: number; length: number }, interval = 1000): Trace {
   const isSilent = (at: number): boolean => silence !== undefined && at % silence.every < silence.length;
-  const beats = steady(time / interval, interval, (seq) =>
+  const beats = buildSteadyHeartbeats(time / interval, interval, (seq) =>
     isSilent(seq * interval) ? null : 20 + ((seq * 7) % 13),
   );
-  return traceOf([observationOf(beats as SentHeartbeat[])], { about: { interval } });
+  return buildTestTrace([buildTestObservation(beats as TestHeartbeat[])], { about: { interval } });
 }
 
 async function advice(
@@ -66,9 +71,12 @@ describe('with targets', () => {
   test('advises nothing that would break them if silences were a tenth longer', async () => {
     // with a pause of 2 s, Akka tolerates 3.52 s
     const late = (seq: number): number => (seq % 1800 < 3 ? 2450 - 1000 * (seq % 1800) : 20);
-    const trace = traceOf([observationOf(steady(2 * 86_400, 1000, late) as SentHeartbeat[])], {
-      about: { interval: 1000 },
-    });
+    const trace = buildTestTrace(
+      [buildTestObservation(buildSteadyHeartbeats(2 * 86_400, 1000, late) as TestHeartbeat[])],
+      {
+        about: { interval: 1000 },
+      },
+    );
     const found = await advice(trace, 'akka', ['detection_time p(99) < 5s', 'false_positive_rate < 1/12h']);
     const close = found.options.find(({ values }) => values['acceptable-heartbeat-pause'] === 2000)!;
     expect(close).toMatchObject({ verdict: 'pass', barely: true });

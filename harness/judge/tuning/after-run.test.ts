@@ -1,7 +1,11 @@
 import { expect, test } from 'vitest';
 import type { CheckResult, CheckVerdict, Row, ScenarioResult } from '../../base/result.ts';
 import { poissonInterval } from '../../base/stats/intervals.ts';
-import { checked, result, withCrashes } from '../../dev/testing/results.ts';
+import {
+  replaceRowCrashes,
+  SAMPLE_RESULT_WITH_CHECKS,
+  SAMPLE_RUN_RESULT,
+} from '../../dev/testing/results.ts';
 import { groupScenarios } from '../scoring/summary.ts';
 import { decideKeepOrChangeAfterRun } from './after-run.ts';
 
@@ -14,7 +18,7 @@ interface Seen {
 
 /** Decides after a 100-hour run with timeouts of 1 s, 2 s and so on, for a user who currently has 1 s. */
 function decided(settings: readonly Seen[], hours = 100) {
-  const [scenario] = result.scenarios as [ScenarioResult];
+  const [scenario] = SAMPLE_RUN_RESULT.scenarios as [ScenarioResult];
   const rows = settings.map(({ time, falsePositives = 0 }, i): Row => {
     const { low, high } = poissonInterval(falsePositives);
     const rate = { value: falsePositives / hours, low: low / hours, high: high / hours };
@@ -25,13 +29,13 @@ function decided(settings: readonly Seen[], hours = 100) {
       observed_time: { value: hours },
     };
     const row = { ...scenario.rows[0]!, label: `fixed timeout=${i + 1}s`, metrics };
-    return withCrashes(
+    return replaceRowCrashes(
       row,
       Array.from({ length: 20 }, (_, crash) => [time + crash]),
     );
   });
   const checks = settings.flatMap(({ verdict }, i): CheckResult[] =>
-    verdict ? [{ ...checked.scenarios[0]!.checks[0]!, verdict, row: rows[i]!.label }] : [],
+    verdict ? [{ ...SAMPLE_RESULT_WITH_CHECKS.scenarios[0]!.checks[0]!, verdict, row: rows[i]!.label }] : [],
   );
   const [group] = groupScenarios([{ ...scenario, invalid: [], rows, checks }]);
   const { decision, chosen, perhaps, calmer } = decideKeepOrChangeAfterRun(group!.configurations[0]!, group!);

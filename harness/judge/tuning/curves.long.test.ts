@@ -2,8 +2,8 @@ import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { detectors } from '../../../detectors/index.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { smallTrace } from '../../dev/testing/traces.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
+import { generateSmallLossyTrace } from '../../dev/testing/traces.ts';
 import type { Trace } from '../../trace/trace.ts';
 import { parseDetectorFlag } from '../candidates/parse.ts';
 import { computeTradeoffCurves } from './curves.ts';
@@ -11,7 +11,7 @@ import { parseDetectorArguments } from './grid.ts';
 import { resolveCurrentConfigurations } from './in-use.ts';
 import { buildReplayInput, splitIntoHalves } from './replay-input.ts';
 
-const trace = smallTrace(3000);
+const trace = generateSmallLossyTrace(3000);
 /** Detector files in a temporary folder cannot import the package `flatline`. */
 const index = new URL('../../index.ts', import.meta.url).href;
 
@@ -95,7 +95,7 @@ test('today’s setting has intervals and equals its point on the curve', async 
 });
 
 test('takes known settings from the cache', async () => {
-  const cache = temporaryFolder();
+  const cache = createTestFolder();
   const first = await curvesOf({ detectors: ['fixed', 'sfd'], cache });
   const again = await curvesOf({ detectors: ['fixed', 'sfd', 'missed'], cache });
   expect(first.progress.at(-1)!.cached).toBe(0);
@@ -105,9 +105,9 @@ test('takes known settings from the cache', async () => {
 });
 
 test('ignores the cache if a heartbeat differs by a microsecond', async () => {
-  const cache = temporaryFolder();
+  const cache = createTestFolder();
   await curvesOf({ detectors: ['fixed'], cache });
-  const other = smallTrace(3000);
+  const other = generateSmallLossyTrace(3000);
   other.trials[0]!.observations[0]!.heard.at[700]! += 0.001;
   const again = await curvesOf({ detectors: ['fixed'], cache, traces: [other] });
   expect(again.progress.at(-1)!.cached).toBe(0);
@@ -132,9 +132,9 @@ describe('a custom detector', () => {
     });`;
 
   test('is loaded by its path and never cached', async () => {
-    const folder = temporaryFolder();
+    const folder = createTestFolder();
     writeFileSync(join(folder, 'own.ts'), source(''));
-    const cache = temporaryFolder();
+    const cache = createTestFolder();
     const { result } = await curvesOf({
       detectors: ['./own.ts', 'fixed:timeout=250ms|450ms'],
       folder,
@@ -151,7 +151,7 @@ describe('a custom detector', () => {
   });
 
   test('is named with its file if it throws', async () => {
-    const folder = temporaryFolder();
+    const folder = createTestFolder();
     writeFileSync(join(folder, 'own.ts'), source("if (seq > 500) throw new Error('no more');"));
     await expect(curvesOf({ detectors: ['./own.ts'], folder })).rejects.toThrow(
       expect.objectContaining({ code: 'detector-failed', where: expect.stringMatching(/own\.ts$/) }),
@@ -186,7 +186,7 @@ test('accepts line-ups and systems', async () => {
 });
 
 test('accepts every built-in detector', async () => {
-  const short = smallTrace(400);
+  const short = generateSmallLossyTrace(400);
   const { result } = await curvesOf({ detectors: Object.keys(detectors), traces: [short], warmup: 50 });
   for (const { detector, points } of result.traces[0]!.curves) {
     for (const { spec, accuracy, detection, observedTime } of points) {
@@ -201,7 +201,7 @@ test('accepts every built-in detector', async () => {
 test('writes settings that `--detector` accepts', async () => {
   const { result } = await curvesOf({
     detectors: Object.keys(detectors),
-    traces: [smallTrace(300)],
+    traces: [generateSmallLossyTrace(300)],
     warmup: 30,
   });
   for (const { points } of result.traces[0]!.curves) {

@@ -1,7 +1,7 @@
 /** Measures how often intervals contain the true value, known from a much longer trace of the same kind. */
 import { describe, expect, test } from 'vitest';
 import type { ConfidenceBounds } from '../../base/stats/intervals.ts';
-import { smallTrace } from '../../dev/testing/traces.ts';
+import { generateSmallLossyTrace } from '../../dev/testing/traces.ts';
 import type { Trace } from '../../trace/trace.ts';
 import { parseDetectorFlag } from '../candidates/parse.ts';
 import { Replay } from '../candidates/replay.ts';
@@ -48,10 +48,10 @@ const FIGURES: readonly [
 
 describe.each(['phi:threshold=8,window=100', 'fixed:timeout=250ms'])('%s', (written) => {
   test('at least 86 % of the 95 % intervals contain the true value', async () => {
-    const truth = await measured(written, smallTrace(LONG, 1));
+    const truth = await measured(written, generateSmallLossyTrace(LONG, 1));
     const trials: ConfigurationReplayResult[] = [];
     for (let seed = 100; seed < 100 + TRIALS; seed++)
-      trials.push(await measured(written, smallTrace(SHORT, seed)));
+      trials.push(await measured(written, generateSmallLossyTrace(SHORT, seed)));
     const checked: string[] = [];
     for (const [name, look] of FIGURES) {
       const { value } = look(truth);
@@ -73,7 +73,7 @@ describe.each(['phi:threshold=8,window=100', 'fixed:timeout=250ms'])('%s', (writ
 });
 
 test('a few false positives give no interval for their duration', async () => {
-  const rare = await measured('fixed:timeout=1s', smallTrace(3000, 5));
+  const rare = await measured('fixed:timeout=1s', generateSmallLossyTrace(3000, 5));
   expect(rare.falsePositives).toBeLessThan(20);
   expect(rare.bounds?.falsePositiveDuration).toEqual({ low: null, high: null });
 });

@@ -6,7 +6,7 @@ import {
   areValuesRecommendable,
   listTunableSettings,
 } from '../../catalogue/systems/model/suggested-values.ts';
-import { observationOf, steady, traceOf } from '../../dev/testing/traces.ts';
+import { buildSteadyHeartbeats, buildTestObservation, buildTestTrace } from '../../dev/testing/traces.ts';
 import { explainRejectedLongTimeout, fitValuesToLongestSilences } from './fitting.ts';
 import { DownsampledSystemTrace } from './system-replay.ts';
 
@@ -22,8 +22,13 @@ test.each(adjustable)('%s outlasts a long silence, or refuses what that takes', 
   const lost = Math.ceil((4 * computeSteadyStateTimeout(holder ?? own)) / interval) + 2 * perHeartbeat;
   const from = 500 * perHeartbeat;
   const count = 1000 * perHeartbeat + lost;
-  const beats = steady(count, interval, (seq) => (seq > from && seq <= from + lost ? null : 1));
-  const recording = new DownsampledSystemTrace(traceOf([observationOf(beats)], { about: { interval } }), 'a');
+  const beats = buildSteadyHeartbeats(count, interval, (seq) =>
+    seq > from && seq <= from + lost ? null : 1,
+  );
+  const recording = new DownsampledSystemTrace(
+    buildTestTrace([buildTestObservation(beats)], { about: { interval } }),
+    'a',
+  );
   const found = fitValuesToLongestSilences(system, today, recording, SPARE);
   for (const values of found) {
     expect(areValuesRecommendable(system, values)).toBe(true);

@@ -1,5 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { curveOf, pointOf, traceCurvesOf } from '../../dev/testing/curves.ts';
+import {
+  buildTestCurvePoint,
+  buildTestDetectorCurve,
+  buildTestTraceCurves,
+} from '../../dev/testing/curves.ts';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
 import {
   computeReplayParetoFront,
@@ -28,7 +32,9 @@ const settings = fc
   )
   .map((all) =>
     all.map(({ detector, time, falsePositives, accuracy }, i) =>
-      pointOf(`${detector}:x=${i}`, time === null ? null : 100 * time, falsePositives, { accuracy }),
+      buildTestCurvePoint(`${detector}:x=${i}`, time === null ? null : 100 * time, falsePositives, {
+        accuracy,
+      }),
     ),
   );
 const quantile = fc.constantFrom('p50' as const, 'p99' as const);
@@ -83,12 +89,12 @@ describe('frontier', () => {
   );
 
   test('treats times that agree in four digits as equal, and lists a repeated setting once', () => {
-    const first = pointOf('a:x=1', 474.1617, 3);
-    const second = pointOf('b:x=1', 474.1618, 3);
+    const first = buildTestCurvePoint('a:x=1', 474.1617, 3);
+    const second = buildTestCurvePoint('b:x=1', 474.1618, 3);
     expect(computeReplayParetoFront([first, second, { ...first }], 'p50')).toEqual([
       { point: first, ties: [second] },
     ]);
-    expect(dominatesAtQuantile(pointOf('a', 474.1, 3), first, 'p50')).toBe(true);
+    expect(dominatesAtQuantile(buildTestCurvePoint('a', 474.1, 3), first, 'p50')).toBe(true);
   });
 });
 
@@ -106,7 +112,7 @@ describe('thinned', () => {
 
   test('keeps exactly the requested number of many even steps', () => {
     const steps = computeReplayParetoFront(
-      Array.from({ length: 400 }, (_, i) => pointOf(`a:x=${i}`, 10 * 1.01 ** i, 1000 - i)),
+      Array.from({ length: 400 }, (_, i) => buildTestCurvePoint(`a:x=${i}`, 10 * 1.01 ** i, 1000 - i)),
       'p50',
     );
     expect(downsampleParetoFront(steps, 'p50', 12)).toHaveLength(12);
@@ -116,7 +122,10 @@ describe('thinned', () => {
 test('levels are round, and all settings are fast enough for the last one', () => {
   const between = (low: number, high: number): number[] =>
     pickRoundDetectionTimes(
-      computeReplayParetoFront([pointOf('a:x=1', low, 9), pointOf('a:x=2', high, 1)], 'p50'),
+      computeReplayParetoFront(
+        [buildTestCurvePoint('a:x=1', low, 9), buildTestCurvePoint('a:x=2', high, 1)],
+        'p50',
+      ),
       'p50',
       5,
     );
@@ -131,16 +140,16 @@ function frontiersWith(
   today: readonly ConfigurationReplayResult[],
 ) {
   const curves = [...Map.groupBy(points, ({ detector }) => detector)].map(([name, own]) =>
-    curveOf(name, own),
+    buildTestDetectorCurve(name, own),
   );
-  return computeTraceParetoFronts(traceCurvesOf(curves, { today }));
+  return computeTraceParetoFronts(buildTestTraceCurves(curves, { today }));
 }
 
 describe('matched', () => {
   prop.prop([settings, quantile, fc.integer({ min: 1, max: 12 }), fc.integer({ min: 0, max: 12 })])(
     'sorts every detector into better, others or slower by its best setting',
     (points, by, time, falsePositives) => {
-      const today = pointOf('a:x=today', 100 * time, falsePositives);
+      const today = buildTestCurvePoint('a:x=today', 100 * time, falsePositives);
       const frontiers = frontiersWith(points, [today]);
       const { better, others, slower } = findAlternativesAtEqualSpeed(frontiers, today, by)!;
       expect(better.length + others.length + slower.length).toBe(frontiers.detectors.length);
@@ -158,22 +167,28 @@ describe('matched', () => {
   );
 
   test('is undefined for a setting that never detects crashes', () => {
-    const today = pointOf('a:x=today', null, 3);
+    const today = buildTestCurvePoint('a:x=today', null, 3);
     expect(
-      findAlternativesAtEqualSpeed(frontiersWith([pointOf('b:x=1', 100, 3)], [today]), today, 'p99'),
+      findAlternativesAtEqualSpeed(
+        frontiersWith([buildTestCurvePoint('b:x=1', 100, 3)], [today]),
+        today,
+        'p99',
+      ),
     ).toBeUndefined();
   });
 });
 
 test('prominence lists today’s detectors first, then those with the largest share of the frontier', () => {
   const points = [
-    pointOf('short:x=1', 100, 50),
-    pointOf('never:x=1', 900, 900),
-    pointOf('long:x=1', 110, 40),
-    pointOf('long:x=2', 1000, 3),
+    buildTestCurvePoint('short:x=1', 100, 50),
+    buildTestCurvePoint('never:x=1', 900, 900),
+    buildTestCurvePoint('long:x=1', 110, 40),
+    buildTestCurvePoint('long:x=2', 1000, 3),
   ];
-  const today = [pointOf('mine:x=1', 950, 800)];
+  const today = [buildTestCurvePoint('mine:x=1', 950, 800)];
   expect(
-    orderDetectorsByProminence([frontiersWith([...points, pointOf('mine:x=2', 960, 700)], today)]),
+    orderDetectorsByProminence([
+      frontiersWith([...points, buildTestCurvePoint('mine:x=2', 960, 700)], today),
+    ]),
   ).toEqual(['mine', 'long', 'short', 'never']);
 });

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { Rng } from '../../base/stats/random.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 import { getDefaultSettingValues } from '../../catalogue/systems/model/define.ts';
-import { observationOf, traceOf } from '../../dev/testing/traces.ts';
+import { buildTestObservation, buildTestTrace } from '../../dev/testing/traces.ts';
 import { buildModelFromFlags } from '../../trace/generate/flags.ts';
 import { generateHeartbeats } from '../../trace/generate/generate.ts';
 import type { Trace } from '../../trace/trace.ts';
@@ -42,7 +42,7 @@ function generated(flags: Parameters<typeof buildModelFromFlags>[0]): TraceWithP
     seq: Uint32Array.from(seq!),
     sentAt: Float64Array.from(sentAt!),
   };
-  const trace: Trace = traceOf([observationOf([], { link, until: step.value.until, heard })], {
+  const trace: Trace = buildTestTrace([buildTestObservation([], { link, until: step.value.until, heard })], {
     about: { interval: 1000 },
   });
   return { file: 'a.fltrace', trace };

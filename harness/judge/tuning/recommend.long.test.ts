@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { smallTrace } from '../../dev/testing/traces.ts';
+import { generateSmallLossyTrace } from '../../dev/testing/traces.ts';
 import type { Trace } from '../../trace/trace.ts';
 import { setSpecParameter } from './changes.ts';
 import { parseDetectorArguments } from './grid.ts';
@@ -7,9 +7,9 @@ import { resolveCurrentConfigurations } from './in-use.ts';
 import { recommendConfigurationForTargets } from './recommend.ts';
 import { parseTargets } from './targets.ts';
 
-const trace = smallTrace(20_000);
+const trace = generateSmallLossyTrace(20_000);
 /** 28 hours, because a change of what is in use takes a day. */
-const longTrace = smallTrace(10_000, 7, { interval: 10_000 });
+const longTrace = generateSmallLossyTrace(10_000, 7, { interval: 10_000 });
 
 async function tuned(
   targets: readonly string[],
@@ -76,7 +76,7 @@ test('tests settings on the half of the trace that did not choose them', async (
 
 describe('with another recording', () => {
   const targets = ['detection_time p(99) < 1.5s', 'false_positive_rate < 100/h'];
-  const other = smallTrace(30_000, 8);
+  const other = generateSmallLossyTrace(30_000, 8);
 
   test('chooses settings on the first one, and measures them on the other', async () => {
     const { rows, chosenOn, reportedOn, length } = await tuned(targets, ['fixed', 'chen'], [], trace, other);
@@ -92,7 +92,7 @@ describe('with another recording', () => {
     expect(reportedOn.observedTime / chosenOn.observedTime).toBeCloseTo(1.5, 1);
     expect(length).toBeGreaterThan(2_900_000);
     // whatever the other one says, it has no part in the choice
-    const third = await tuned(targets, ['fixed', 'chen'], [], trace, smallTrace(10_000, 9));
+    const third = await tuned(targets, ['fixed', 'chen'], [], trace, generateSmallLossyTrace(10_000, 9));
     expect(new Set(third.rows.map(({ point }) => point.spec))).toEqual(new Set(specs));
   });
 
@@ -101,8 +101,8 @@ describe('with another recording', () => {
       ['false_positive_rate < 0.5/h'],
       ['fixed'],
       ['system:akka'],
-      smallTrace(90_000, 7, { interval: 1000 }),
-      smallTrace(100_000, 8, { interval: 1000 }),
+      generateSmallLossyTrace(90_000, 7, { interval: 1000 }),
+      generateSmallLossyTrace(100_000, 8, { interval: 1000 }),
     );
     expect(decision).toBe('change');
     const { point, before, change } = rows[recommended!]!;
@@ -112,10 +112,10 @@ describe('with another recording', () => {
   });
 
   test.each([
-    ['the same heartbeats', smallTrace(20_000), /test trace is the same as the first/],
+    ['the same heartbeats', generateSmallLossyTrace(20_000), /test trace is the same as the first/],
     [
       'another interval',
-      smallTrace(20_000, 8, { interval: 1000 }),
+      generateSmallLossyTrace(20_000, 8, { interval: 1000 }),
       /interval of 100ms, but the test trace has 1s/,
     ],
   ])('rejects %s', async (_, test, says) => {

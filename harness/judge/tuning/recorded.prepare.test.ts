@@ -1,33 +1,42 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { selectedIn, temporaryFolder, writeConfig } from '../../dev/testing/projects.ts';
-import { smallTrace, writeTrace } from '../../dev/testing/traces.ts';
+import {
+  createTestFolder,
+  selectProjectScenariosAndTraces,
+  writeTestConfigFile,
+} from '../../dev/testing/projects.ts';
+import { generateSmallLossyTrace, writeTestTrace } from '../../dev/testing/traces.ts';
 
 const wan = { name: 'wan', traces: ['office.fltrace'], detectors: ['fixed:timeout=500ms|2s'] };
 
 /** A folder with traces and a configuration. */
 function folderWith(project: object, more: object = {}): string {
-  const folder = temporaryFolder();
-  writeTrace(join(folder, 'office.fltrace'), smallTrace(300));
-  writeTrace(join(folder, 'off.fltrace'), smallTrace(300, 7, { clocksOff: true }));
+  const folder = createTestFolder();
+  writeTestTrace(join(folder, 'office.fltrace'), generateSmallLossyTrace(300));
+  writeTestTrace(join(folder, 'off.fltrace'), generateSmallLossyTrace(300, 7, { clocksOff: true }));
   const bytes = readFileSync(join(folder, 'office.fltrace'));
   bytes[bytes.length - 1]! ^= 1;
   writeFileSync(join(folder, 'damaged.fltrace.part'), bytes);
-  writeConfig(folder, { projects: [{ ...wan, ...project }], ...more });
+  writeTestConfigFile(folder, { projects: [{ ...wan, ...project }], ...more });
   return folder;
 }
 
 describe('flags', () => {
   test('for the seed, trials and cluster do not affect traces, but others do', async () => {
     const folder = folderWith({});
-    const [plain] = (await selectedIn(folder)).traces;
+    const [plain] = (await selectProjectScenariosAndTraces(folder)).traces;
     const flags = { seed: 3, trials: 2, repeatEach: 2, observedTime: 1000 };
-    expect((await selectedIn(folder, { flags })).traces).toEqual([plain]);
-    const { traces } = await selectedIn(folder, { wanted: { grep: /wan › off/ }, flags: { jobs: 3 } });
+    expect((await selectProjectScenariosAndTraces(folder, { flags })).traces).toEqual([plain]);
+    const { traces } = await selectProjectScenariosAndTraces(folder, {
+      wanted: { grep: /wan › off/ },
+      flags: { jobs: 3 },
+    });
     expect(traces).toEqual([{ ...plain, jobs: 3 }]);
-    expect((await selectedIn(folder, { wanted: { cluster: 'live' } })).traces).toEqual([plain]);
-    await expect(selectedIn(folder, { wanted: { named: ['ofice'] } })).rejects.toThrow(
+    expect((await selectProjectScenariosAndTraces(folder, { wanted: { cluster: 'live' } })).traces).toEqual([
+      plain,
+    ]);
+    await expect(selectProjectScenariosAndTraces(folder, { wanted: { named: ['ofice'] } })).rejects.toThrow(
       /did you mean "office"/,
     );
   });
@@ -63,5 +72,5 @@ test.each([
     /^flatline\.config\.ts, thresholds\.undetected: not supported for traces/,
   ],
 ])('rejects %j before the run starts', async (project, more, says) => {
-  await expect(selectedIn(folderWith(project, more))).rejects.toThrow(says);
+  await expect(selectProjectScenariosAndTraces(folderWith(project, more))).rejects.toThrow(says);
 });

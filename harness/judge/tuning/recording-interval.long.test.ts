@@ -7,7 +7,7 @@ import {
   listAlternativeValues,
   listTunableSettings,
 } from '../../catalogue/systems/model/suggested-values.ts';
-import { observationOf, steady, traceOf } from '../../dev/testing/traces.ts';
+import { buildSteadyHeartbeats, buildTestObservation, buildTestTrace } from '../../dev/testing/traces.ts';
 import { recommendSystemSettings } from './advice.ts';
 import { DownsampledSystemTrace, filterReplayableValues } from './system-replay.ts';
 
@@ -19,7 +19,9 @@ test.each(adjustable)('a recording as `explain %s` asks for gets an answer', asy
   const interval = parseDuration(/trace record .*--interval (\S+)/.exec(guide)![1]!)!;
   // some systems send a heartbeat every two hours
   const count = Math.max(300, Math.ceil((20 * system.model(today).interval) / interval));
-  const trace = traceOf([observationOf(steady(count, interval))], { about: { interval } });
+  const trace = buildTestTrace([buildTestObservation(buildSteadyHeartbeats(count, interval))], {
+    about: { interval },
+  });
   const recording = new DownsampledSystemTrace(trace, 'a.fltrace');
   expect(filterReplayableValues([recording], system, listAlternativeValues(system, today))).toEqual(
     listAlternativeValues(system, today),

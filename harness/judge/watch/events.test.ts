@@ -1,7 +1,7 @@
 import { appendFileSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 import { appendWatchEvents, deleteOldEvents, readWatchEvents, serializeWatchEvent } from './events.ts';
 import type { WatchEvent } from './peer.ts';
 
@@ -18,7 +18,7 @@ const nearMiss = (at: number, peer = 'db1'): WatchEvent => ({
 });
 
 test('events are read back as they were, from a time on', () => {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const note: WatchEvent = {
     what: 'note',
     peer: 'flatline',
@@ -36,7 +36,7 @@ test('events are read back as they were, from a time on', () => {
 });
 
 test('a line that a kill or a full disk has cut off is left out, and no other', () => {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   appendWatchEvents(folder, [nearMiss(NOON)]);
   appendFileSync(join(folder, 'events.jsonl'), '{"time":"2026-12-01T12:00:00.001Z","pe');
   expect(readWatchEvents(folder)).toEqual([nearMiss(NOON)]);
@@ -47,7 +47,7 @@ test('a line that a kill or a full disk has cut off is left out, and no other', 
 });
 
 test('a last line without its line feed stays, and so does a line that follows a torn one', () => {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   appendFileSync(
     join(folder, 'events.jsonl'),
     `{"time":"2026-12-01T12:00:00.000Z","pe${serializeWatchEvent(nearMiss(NOON))}`,
@@ -57,7 +57,7 @@ test('a last line without its line feed stays, and so does a line that follows a
 });
 
 test('the file stays small, also if a watch never ends', () => {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const text = 'x'.repeat(10_000);
   const events = Array.from({ length: 3000 }, (_, i) => ({ ...nearMiss(NOON + i), text }));
   for (let i = 0; i < 2; i++) appendWatchEvents(folder, events);
@@ -66,7 +66,7 @@ test('the file stays small, also if a watch never ends', () => {
 });
 
 test('events are kept for a year', () => {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   appendWatchEvents(
     folder,
     [0, 300, 400].map((day) => nearMiss(NOON + day * DAY)),

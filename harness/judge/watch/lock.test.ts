@@ -2,7 +2,7 @@ import { readFileSync, utimesSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 import { LOCK_RENEWAL_INTERVAL_MS, WatchFolderLock } from './lock.ts';
 
 const NOW = Date.UTC(2026, 11, 1);
@@ -13,7 +13,7 @@ function owned(id: number, host: string, at: number): string {
 }
 
 function ownedAs(text: string, at: number): string {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const path = join(folder, 'watch.lock');
   writeFileSync(path, text);
   utimesSync(path, at / 1000, at / 1000);
@@ -51,7 +51,7 @@ test.each([
 });
 
 test('a lock that a full disk has left empty gets its owner when it is renewed', () => {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const lock = new WatchFolderLock(folder, NOW);
   writeFileSync(join(folder, 'watch.lock'), '');
   lock.renew(NOW);
@@ -59,7 +59,7 @@ test('a lock that a full disk has left empty gets its owner when it is renewed',
 });
 
 test('a folder that cannot be written to is an error before anything starts', () => {
-  const file = join(temporaryFolder(), 'file');
+  const file = join(createTestFolder(), 'file');
   writeFileSync(file, '');
   expect(() => new WatchFolderLock(join(file, 'watch'), NOW)).toThrow(
     expect.objectContaining({ code: 'write-failed' }),

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { Rng } from '../../base/stats/random.ts';
 import { flatline } from '../../dev/testing/cli.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { watchSession } from '../../dev/testing/watch-session.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
+import { createTestWatchSession } from '../../dev/testing/watch-session.ts';
 import { SenderIntervalEstimator } from './pace.ts';
 
 /** Three of four gaps are 110 ms long, although the sender keeps its schedule of 100 ms. */
@@ -48,8 +48,8 @@ test('a restarted sender is measured again', () => {
 });
 
 test('explain accepts a running recording of 15 slightly late heartbeats', async () => {
-  const folder = temporaryFolder();
-  const session = await watchSession(folder, Date.UTC(2026, 0, 1), []);
+  const folder = createTestFolder();
+  const session = await createTestWatchSession(folder, Date.UTC(2026, 0, 1), []);
   LATENESS.forEach((late, seq) => {
     const at = 1000 * seq + 10 * late;
     session.received(Buffer.from(`db1 ${seq} ${at}`), '127.0.0.1', at);

@@ -9,11 +9,11 @@ import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
 import { packageRoot } from '../../base/util/host.ts';
 import { spawnFlatline } from '../../dev/testing/cli.ts';
-import { watchPorts } from '../../dev/testing/printed-ports.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { findPrometheus, startPrometheus } from '../../dev/testing/prometheus.ts';
+import { waitForWatchPorts } from '../../dev/testing/printed-ports.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
+import { findPrometheusBinaries, startTestPrometheus } from '../../dev/testing/prometheus.ts';
 
-const programs = await findPrometheus();
+const programs = await findPrometheusBinaries();
 const NEEDS = 'needs Prometheus, or a Debian that can download it';
 const files = join(packageRoot(), 'docker', 'watch');
 
@@ -30,13 +30,13 @@ test('a peer is paused, one cut, one killed: Prometheus says so, also while flat
   skip,
 }) => {
   if (!programs) return skip(NEEDS);
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   // each watch gets new ports, so senders and Prometheus reach it through relays
   let ports: { udp: number; metrics: number } | undefined;
   const watch = async () => {
     const flags = ['--interval', '200ms', '--flush', '1s', '--udp', '0', '--metrics', '0'];
     const run = start(['watch', '-d', 'fixed:timeout=1s', ...flags], folder);
-    ports = await watchPorts(run.stderr!);
+    ports = await waitForWatchPorts(run.stderr!);
     return { run };
   };
   const send = (peer: string, port: number) =>
@@ -47,7 +47,7 @@ test('a peer is paused, one cut, one killed: Prometheus says so, also while flat
   const metrics = await relayConnections(() => ports?.metrics);
   const [paused, , killed] = [send('db1', udp), send('db2', cable.port), send('db3', udp)];
   writeConfiguration(folder, metrics);
-  const web = await startPrometheus(programs.prometheus, folder);
+  const web = await startTestPrometheus(programs.prometheus, folder);
   const query = (expression: string) => queryAt(web, expression);
   const firing = async (): Promise<string[]> => {
     const alerts = await query('ALERTS{alertstate="firing"}');

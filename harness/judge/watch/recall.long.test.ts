@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { Rng } from '../../base/stats/random.ts';
 import { DAY } from '../../base/util/units.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 import { appendWatchEvents } from './events.ts';
 import type { WatchEvent } from './peer.ts';
 import { loadPreviousWatch } from './recall.ts';
@@ -38,7 +38,7 @@ async function watched(
 }
 
 test('detectors of many peers know after a restart what they knew before, also of a peer that has long been dead', async () => {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const all = Array.from({ length: 200 }, (_, i) => `db${i}`);
   const peersAt = (second: number) => (second < 1250 ? all : second < 2500 ? ['db1'] : ['db1', 'db2']);
   const first = await watched(folder, 'phi', [0, 2500], peersAt);
@@ -55,7 +55,7 @@ test('detectors of many peers know after a restart what they knew before, also o
 });
 
 test('a watch that restarts often remembers more than the last one, and counts since the first', async () => {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const peersAt = (second: number) => (second >= 20 && second < 25 ? [] : ['db1']);
   for (const from of [0, 40, 80, 120]) await watched(folder, 'fixed:timeout=4s', [from, from + 30], peersAt);
   const { watch } = await watched(folder, 'fixed:timeout=4s', [160, 160]);
@@ -65,7 +65,7 @@ test('a watch that restarts often remembers more than the last one, and counts s
 });
 
 test('a peer that died while the disk was full is silent since the time that the watch told', async () => {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const peersAt = (second: number) => (second < 30 ? ['db1', 'db2', 'db3'] : ['db1']);
   await watched(folder, 'fixed:timeout=4s', [0, 30], peersAt);
   const told = { what: 'suspected', silence: 4000, left: 0, missing: 0 } as const;
@@ -77,7 +77,7 @@ test('a peer that died while the disk was full is silent since the time that the
 });
 
 test('a peer that was silent when the watch ended has its whole timeout again', async () => {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   await watched(folder, 'fixed:timeout=4s', [0, 30], (second) => (second < 27 ? ['db1', 'db2'] : []));
   const { events } = await watched(folder, 'fixed:timeout=4s', [40, 50], (second) =>
     second > 42 ? ['db1'] : [],

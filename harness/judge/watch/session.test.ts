@@ -2,7 +2,7 @@ import { readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:f
 import { basename, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { Ms } from '../../base/model.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 import { readTrace } from '../../trace/read.ts';
 import type { WatchEvent } from './peer.ts';
 import { loadPreviousWatch } from './recall.ts';
@@ -72,7 +72,7 @@ const suspectedIn = ({ session }: Simulation): string[] =>
 
 describe('a peer', () => {
   test('that is alive after its deadline was a false positive, and close calls are near misses', () => {
-    const watch = new Simulation(temporaryFolder()).run(60 * SECOND, ['db1', 'db2'], (peer, second) =>
+    const watch = new Simulation(createTestFolder()).run(60 * SECOND, ['db1', 'db2'], (peer, second) =>
       peer === 'db1' ? second >= 20 && second < 25 : second >= 40 && second < 42,
     );
     expect(watch.events).toMatchObject([
@@ -83,13 +83,13 @@ describe('a peer', () => {
   });
 
   test('that dies among its first heartbeats is suspected too', () => {
-    const watch = new Simulation(temporaryFolder()).run(30 * SECOND, ['db1'], (_, second) => second > 3);
+    const watch = new Simulation(createTestFolder()).run(30 * SECOND, ['db1'], (_, second) => second > 3);
     expect(watch.what).toEqual(['db1 suspected']);
     expect(suspectedIn(watch)).toEqual(['db1']);
   });
 
   test('without numbers came back, because nobody knows whether it had restarted', () => {
-    const { session, events } = new Simulation(temporaryFolder());
+    const { session, events } = new Simulation(createTestFolder());
     for (let second = 0; second < 40; second++) {
       if (second < 20 || second > 30) session.heard({ peer: 'lease' }, '', 1000 * second);
       session.watch.expire(1000 * second + 500);
@@ -98,7 +98,7 @@ describe('a peer', () => {
   });
 
   test('that sends faster than the system is judged by the heartbeats that the system would have sent', () => {
-    const { session, events } = new Simulation(temporaryFolder());
+    const { session, events } = new Simulation(createTestFolder());
     for (let beat = 0; beat < 600; beat++)
       // five in a row are lost: too few to matter for a heartbeat a second
       if (beat < 400 || beat > 405) session.heard({ peer: 'fast', seq: beat }, '', 100 * beat);
@@ -110,7 +110,7 @@ describe('a peer', () => {
   });
 
   test('that has started again with another interval is judged by that one', () => {
-    const folder = temporaryFolder();
+    const folder = createTestFolder();
     const { session, events } = new Simulation(folder);
     for (let beat = 0; beat < 60; beat++) session.heard({ peer: 'db1', seq: beat }, '', 1000 * beat);
     for (let beat = 0; beat < 900; beat++) session.heard({ peer: 'db1', seq: beat }, '', 60_000 + 200 * beat);
@@ -121,7 +121,7 @@ describe('a peer', () => {
   });
 
   test('beyond the thousandth is ignored, until there is room', () => {
-    const watch = new Simulation(temporaryFolder(), START, { forget: 20 * SECOND });
+    const watch = new Simulation(createTestFolder(), START, { forget: 20 * SECOND });
     const peers = Array.from({ length: 1010 }, (_, i) => `db${i}`);
     watch.run(SECOND, peers).run(30 * SECOND, ['db1009']);
     expect(watch.events[0]!.text).toMatch(/^ignores db1000: /);
@@ -129,7 +129,7 @@ describe('a peer', () => {
   });
 
   test('that is silent for long enough is forgotten', () => {
-    const watch = new Simulation(temporaryFolder(), START, { forget: 60 * SECOND });
+    const watch = new Simulation(createTestFolder(), START, { forget: 60 * SECOND });
     watch.run(100 * SECOND, ['db1', 'pod-7'], (peer, second) => peer === 'pod-7' && second > 20);
     expect(watch.what).toEqual(['pod-7 suspected', 'pod-7 gone']);
     expect([...watch.session.watch.peers.keys()]).toEqual(['db1']);
@@ -138,7 +138,7 @@ describe('a peer', () => {
 
 describe('after a restart of the watch', () => {
   test.each(['ended', 'was killed'])('that %s, a dead peer stays suspected, and nobody else is', (how) => {
-    const folder = temporaryFolder();
+    const folder = createTestFolder();
     const peers = ['db1', 'db2', 'db3'];
     const first = new Simulation(folder).run(
       1201 * SECOND,
@@ -157,7 +157,7 @@ describe('after a restart of the watch', () => {
   });
 
   test('a peer that died meanwhile is suspected, and one that restarted is another process', () => {
-    const folder = temporaryFolder();
+    const folder = createTestFolder();
     new Simulation(folder).run(120 * SECOND, ['db1', 'db2', 'db3']);
     const { session, events } = new Simulation(folder, START + 300 * SECOND);
     const start = 300 * SECOND;
@@ -173,7 +173,7 @@ describe('after a restart of the watch', () => {
   });
 
   test('the time until it listens is no silence', () => {
-    const folder = temporaryFolder();
+    const folder = createTestFolder();
     new Simulation(folder).run(60 * SECOND, ['db1', 'db2']);
     const second = new Simulation(folder, START + 120 * SECOND);
     second.now += 10 * SECOND;
@@ -182,7 +182,7 @@ describe('after a restart of the watch', () => {
   });
 
   test('the only peer stays suspected too', () => {
-    const folder = temporaryFolder();
+    const folder = createTestFolder();
     new Simulation(folder).run(60 * SECOND, ['db1'], (_, second) => second > 20);
     const second = new Simulation(folder, START + 120 * SECOND);
     expect(suspectedIn(second)).toEqual(['db1']);
@@ -190,7 +190,7 @@ describe('after a restart of the watch', () => {
   });
 
   test('heartbeats that a kill has lost are missed by nobody', () => {
-    const folder = temporaryFolder();
+    const folder = createTestFolder();
     const peers = ['db1', 'db2'];
     // saved for the last time after 50 seconds, and a near miss after 58
     const first = new Simulation(folder).run(
@@ -203,7 +203,7 @@ describe('after a restart of the watch', () => {
   });
 
   test.each(['ended', 'was killed'])('that %s twice, breaks and pauses are no silences', (how) => {
-    const folder = temporaryFolder();
+    const folder = createTestFolder();
     const peers = ['db1', 'db2'];
     let date = START;
     for (const pause of [9, 0, 0]) {
@@ -222,7 +222,7 @@ describe('after a restart of the watch', () => {
   });
 
   test('that was killed right after a peer had died, it stays suspected, and is told once', () => {
-    const folder = temporaryFolder();
+    const folder = createTestFolder();
     const peers = ['db1', 'db2'];
     for (const [from, alive] of [
       [0, 45],
@@ -242,7 +242,7 @@ describe('after a restart of the watch', () => {
   });
 
   test('a peer that was suspected long before the last heartbeats of others is known by its events', () => {
-    const folder = temporaryFolder();
+    const folder = createTestFolder();
     new Simulation(folder).run(100 * SECOND, ['db1', 'db2'], (peer, second) => peer === 'db2' && second > 50);
     for (const path of listDailyTraces(folder)) rmSync(path);
     const second = new Simulation(folder, START + 400 * SECOND);
@@ -254,7 +254,7 @@ describe('after a restart of the watch', () => {
 
 describe('the recording', () => {
   test('has a trace a day, each with the gap that crosses midnight', () => {
-    const folder = temporaryFolder();
+    const folder = createTestFolder();
     const watch = new Simulation(folder, START + DAY / 2 - 60 * SECOND);
     watch.run(120 * SECOND, ['db1'], (_, second) => second >= 59 && second < 62).session.end(watch.now);
     const days = listDailyTraces(folder).map((path) => readTrace(path));
@@ -268,7 +268,7 @@ describe('the recording', () => {
   });
 
   test('begins again when the clock is set back, also in the same second', () => {
-    const folder = temporaryFolder();
+    const folder = createTestFolder();
     const watch = new Simulation(folder).run(20 * SECOND, ['db1']);
     watch.session.checkSystemClock(watch.now, START);
     watch.run(20 * SECOND, ['db1']).session.end(watch.now);
@@ -279,7 +279,7 @@ describe('the recording', () => {
   });
 
   test('is kept for as long as you say', () => {
-    const folder = temporaryFolder();
+    const folder = createTestFolder();
     const watch = new Simulation(folder, START, { keep: 2 * DAY });
     for (let day = 0; day < 6; day++) {
       watch.run(30 * SECOND, ['db1']);
@@ -290,7 +290,7 @@ describe('the recording', () => {
   });
 
   test('never takes more space than you say', () => {
-    const folder = temporaryFolder();
+    const folder = createTestFolder();
     const peers = Array.from({ length: 50 }, (_, i) => `db${i}`);
     const watch = new Simulation(folder, START, { most: 20_000 }).run(600 * SECOND, peers);
     watch.session.end(watch.now);
@@ -300,7 +300,7 @@ describe('the recording', () => {
   });
 
   test('goes on when there is room again, and says so', () => {
-    const folder = temporaryFolder();
+    const folder = createTestFolder();
     const watch = new Simulation(folder).run(20 * SECOND, ['db1']);
     renameSync(folder, `${folder}-away`);
     writeFileSync(folder, 'no folder');
@@ -317,7 +317,7 @@ describe('the recording', () => {
   });
 
   test('has what was heard before an event soon after it', () => {
-    const folder = temporaryFolder();
+    const folder = createTestFolder();
     const { session } = new Simulation(folder);
     const saved = () =>
       readTrace(listDailyTraces(folder).at(-1)!).trials[0]!.observations[0]!.heard.at.length;
@@ -334,7 +334,7 @@ describe('the recording', () => {
   });
 
   test('that was killed has its pauses', () => {
-    const folder = temporaryFolder();
+    const folder = createTestFolder();
     const watch = new Simulation(folder).run(20 * SECOND, ['db1']);
     watch.session.paused(watch.now, watch.now + 6000);
     watch.now += 6000;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { watchSession } from '../../dev/testing/watch-session.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
+import { createTestWatchSession } from '../../dev/testing/watch-session.ts';
 import { readWatchEvents } from './events.ts';
 import { WatchMetrics } from './metrics.ts';
 
@@ -8,9 +8,9 @@ const SECOND = 1000;
 const NOON = Date.UTC(2026, 11, 1, 12);
 
 test('strays are never suspected and take no place; a node that comes after them is watched', async () => {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const metrics = new WatchMetrics(SECOND);
-  const session = await watchSession(folder, NOON, [metrics]);
+  const session = await createTestWatchSession(folder, NOON, [metrics]);
   const scrape = async (now: number) => {
     metrics.updateSessionMetrics(session);
     return (await metrics.text(session.watch, now)).split('\n');
@@ -39,12 +39,12 @@ test('strays are never suspected and take no place; a node that comes after them
 });
 
 test('a peer of the watch before counts from its first heartbeat', async () => {
-  const folder = temporaryFolder();
-  const first = await watchSession(folder, NOON, []);
+  const folder = createTestFolder();
+  const first = await createTestWatchSession(folder, NOON, []);
   for (let second = 0; second < 30; second++)
     first.received(Buffer.from(`db1 ${second}`), 'a:1', second * SECOND);
   first.end(30 * SECOND);
-  const second = await watchSession(folder, NOON + 40 * SECOND, []);
+  const second = await createTestWatchSession(folder, NOON + 40 * SECOND, []);
   const now = NOON + 40 * SECOND - second.watch.dateOf(0);
   second.received(Buffer.from('db1 40'), 'a:1', now);
   expect(second.watch.peers.get('db1')!.lastDate).toBe(NOON + 40 * SECOND);
@@ -52,7 +52,7 @@ test('a peer of the watch before counts from its first heartbeat', async () => {
 });
 
 test('after a restart, new senders do not take the places of peers that are late', async () => {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const names = Array.from({ length: 1000 }, (_, i) => `db${i}`);
   const send = (session, peers: string[], from: number) => {
     for (let second = from; second < from + 4; second++)
@@ -63,10 +63,10 @@ test('after a restart, new senders do not take the places of peers that are late
           NOON + second * SECOND - session.watch.dateOf(0),
         );
   };
-  const first = await watchSession(folder, NOON, []);
+  const first = await createTestWatchSession(folder, NOON, []);
   send(first, names, 0);
   first.end(4 * SECOND);
-  const second = await watchSession(folder, NOON + 10 * SECOND, []);
+  const second = await createTestWatchSession(folder, NOON + 10 * SECOND, []);
   send(second, ['new', ...names.slice(1)], 10);
   send(second, ['db0'], 14);
   expect([...second.watch.peers.keys()].sort()).toEqual(names.sort());
@@ -76,7 +76,7 @@ test('after a restart, new senders do not take the places of peers that are late
 
 test('a machine that was suspended counts as paused', async () => {
   const metrics = new WatchMetrics(SECOND);
-  const session = await watchSession(temporaryFolder(), NOON, [metrics]);
+  const session = await createTestWatchSession(createTestFolder(), NOON, [metrics]);
   session.checkSystemClock(SECOND, NOON + 301 * SECOND);
   expect(await metrics.text(session.watch, SECOND)).toContain('flatline_observer_pause_seconds_total 300\n');
 });

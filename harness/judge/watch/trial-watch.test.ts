@@ -1,13 +1,13 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { plan } from '../../dev/testing/scenarios.ts';
-import { writeTrial } from '../../dev/testing/trials.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
+import { planFirstTestTrial } from '../../dev/testing/scenarios.ts';
+import { writeScriptedTrial } from '../../dev/testing/trials.ts';
 import { JournalWriter, RECORD_KIND } from '../../trace/journal.ts';
 import type { WatchEvent } from './peer.ts';
 import { LiveTrialWatcher, loadRunConfigurations } from './trial-watch.ts';
 
-const trial = plan({
+const trial = planFirstTestTrial({
   truth: { partitioned: 'suspect' },
   phases: [
     { name: 'calm', for: '4s' },
@@ -38,7 +38,7 @@ async function watchIn(folder: string) {
 
 test('sees the faults of a live trial in what its observer records', async () => {
   const cut = trial.faultEvents.find(({ fault }) => fault === 'partition')!;
-  const folder = await writeTrial(temporaryFolder(), {
+  const folder = await writeScriptedTrial(createTestFolder(), {
     plan: trial,
     network: ({ from }, sentAt) =>
       from === 'n3' && sentAt >= cut.from && sentAt < cut.until ? undefined : sentAt + 1,
@@ -54,7 +54,7 @@ test('sees the faults of a live trial in what its observer records', async () =>
 });
 
 test('reads on where it stopped, also in the journal of the next process', async () => {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const { watch } = await watchIn(folder);
   const [observer] = watch.observers;
   const heardOf = (): number | undefined => observer!.watch.peers.get('n1')?.heard;

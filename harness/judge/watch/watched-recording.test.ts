@@ -1,8 +1,8 @@
 import { rmSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import type { Ms } from '../../base/model.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { writeWatched } from '../../dev/testing/watched.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
+import { writeSimulatedWatchFolder } from '../../dev/testing/watched.ts';
 import { WatchFolderLock } from './lock.ts';
 import { loadPreviousWatch } from './recall.ts';
 import { WatchSession } from './session.ts';
@@ -13,7 +13,7 @@ const SECOND: Ms = 1000;
 const START = Date.UTC(2026, 11, 1, 12);
 
 test('another watch sees whom the first one suspects, before the next heartbeats are saved', async () => {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   expect(isWatchFolder(folder)).toBe(false);
   const setup = { settings: await loadDetectorSpecNeighbours('fixed:timeout=4s', SECOND), interval: SECOND };
   const setting = { detector: 'fixed:timeout=4s' };
@@ -62,10 +62,10 @@ test('another watch sees whom the first one suspects, before the next heartbeats
 });
 
 test('a recording that has ended says nothing about its peers', async () => {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const setup = { settings: await loadDetectorSpecNeighbours('fixed:timeout=4s', SECOND), interval: SECOND };
   const saved = Date.now();
-  writeWatched(folder, { startedAt: saved - 60 * SECOND, length: 60 * SECOND, peers: ['db1'] });
+  writeSimulatedWatchFolder(folder, { startedAt: saved - 60 * SECOND, length: 60 * SECOND, peers: ['db1'] });
   const recording = new WatchFolderFollower(folder, setup, saved);
   const textsAt = (date: number) => recording.update(date).map(({ text }) => text);
   expect(textsAt(saved)).toEqual([]);

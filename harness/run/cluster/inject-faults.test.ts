@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { VirtualClock } from '../../dev/testing/heartbeats.ts';
-import { plan } from '../../dev/testing/scenarios.ts';
+import { planFirstTestTrial } from '../../dev/testing/scenarios.ts';
 import type { FaultStartOrEnd } from '../../trace/trace.ts';
 import type { Cluster, UndoFault } from './cluster.ts';
 import { injectFaults } from './inject-faults.ts';
@@ -32,7 +32,7 @@ class SlowCluster implements Cluster {
   };
 }
 
-type Faults = NonNullable<NonNullable<Parameters<typeof plan>[0]>['phases']>[number]['faults'];
+type Faults = NonNullable<NonNullable<Parameters<typeof planFirstTestTrial>[0]>['phases']>[number]['faults'];
 
 /** Starts a trial of eleven seconds, with these faults in the last ten. */
 function inject(faults: Faults) {
@@ -40,7 +40,7 @@ function inject(faults: Faults) {
   const clock = new VirtualClock();
   const stop = new AbortController();
   const changes: FaultStartOrEnd[] = [];
-  const planned = plan({ phases: [{ name: 'a', for: '10s', faults }] });
+  const planned = planFirstTestTrial({ phases: [{ name: 'a', for: '10s', faults }] });
   const over = injectFaults(planned, cluster, clock, stop.signal, (change) => changes.push(change));
   const advance = async (to: number): Promise<void> => {
     clock.advance(to);

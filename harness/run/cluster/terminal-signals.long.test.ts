@@ -6,9 +6,9 @@ import { writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { spawnFlatline } from '../../dev/testing/cli.ts';
-import { guideFolder } from '../../dev/testing/guides.ts';
-import { scenario } from '../../dev/testing/live-runs.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { createGuideProject } from '../../dev/testing/guides.ts';
+import { buildLiveScenarioYaml } from '../../dev/testing/live-runs.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 import { TOXIPROXY_VERSION } from './live/toxiproxy/install.ts';
 import { which } from './programs.ts';
 import { checkSandboxSupport } from './real/sandbox-problem.ts';
@@ -18,14 +18,14 @@ const RUN = ['run', 'long.yaml'];
 const OUTAGE = ['outage', '--write', 'true', '--ok', '.*', '--break', 'true'];
 
 function script(name: string, ...lines: string[]): { folder: string; path: string } {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const path = join(folder, name);
   writeFileSync(path, ['#!/bin/sh', ...lines, ''].join('\n'), { mode: 0o755 });
   return { folder, path };
 }
 
-async function expectInterrupted(args: string[], env: Record<string, string>, cwd = temporaryFolder()) {
-  writeFileSync(join(cwd, 'long.yaml'), scenario('40s'));
+async function expectInterrupted(args: string[], env: Record<string, string>, cwd = createTestFolder()) {
+  writeFileSync(join(cwd, 'long.yaml'), buildLiveScenarioYaml('40s'));
   const { exitCode, stderr } = await spawnFlatline(args, { cwd, env });
   expect(stderr).toContain('press Ctrl-C again');
   // without any result, that is all there is to say
@@ -38,7 +38,7 @@ test.each([
   ['reaper-process', OUTAGE],
   ['changes-process', OUTAGE],
 ])('while %s starts, in %j', async (program, args) => {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const early = join(folder, 'early.cjs');
   writeFileSync(
     early,
@@ -68,6 +68,6 @@ test.skipIf(await checkSandboxSupport()).each([
   await expectInterrupted(
     ['run', 'crash', '--system', './members.ts'],
     { PATH },
-    guideFolder('docs/custom-systems.md'),
+    createGuideProject('docs/custom-systems.md'),
   );
 });

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { VirtualClock } from '../../dev/testing/heartbeats.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 import { computeOutagePerFault } from '../../judge/scoring/real-systems/write-downtime.ts';
 import { JournalReader, JournalWriter } from '../../trace/journal.ts';
 import { summariseClientWrites } from '../../trace/writes.ts';
@@ -41,7 +41,7 @@ async function failover(atOnce: number, patience: number) {
     },
     read: async () => written,
   };
-  const path = join(temporaryFolder(), 'writes.journal');
+  const path = join(createTestFolder(), 'writes.journal');
   const journal = new JournalWriter(path);
   const write = createSystemWriter(client, members, undefined as never);
   const loop = new WriteLoop({ clock, journal, first: 2, step: 3, pace: WRITE_INTERVAL_MS, atOnce, write });

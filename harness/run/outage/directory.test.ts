@@ -2,16 +2,16 @@ import { readdirSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 import { createUniqueDirectory, reserveOutageDirectory } from './directory.ts';
 
 test('measurements of the same second get directories of their own', () => {
-  const path = join(temporaryFolder(), 'outage', '080000');
+  const path = join(createTestFolder(), 'outage', '080000');
   expect([1, 2, 3].map(() => createUniqueDirectory(path))).toEqual([path, `${path}-2`, `${path}-3`]);
 });
 
 test('a directory is reserved until it is released', async () => {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const release = await reserveOutageDirectory(folder, Date.now());
   await expect(reserveOutageDirectory(folder, Date.now())).rejects.toMatchObject({ code: 'file-exists' });
   release();
@@ -20,7 +20,7 @@ test('a directory is reserved until it is released', async () => {
 });
 
 function lockedBy(owner: object | undefined): string {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   writeFileSync(join(folder, 'outage-0.lock'), JSON.stringify(owner) ?? '');
   return folder;
 }

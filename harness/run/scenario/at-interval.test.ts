@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import { buildAllTrialPlans, type Ms } from '../../base/model.ts';
-import { scenario } from '../../dev/testing/scenarios.ts';
+import { buildTestScenario } from '../../dev/testing/scenarios.ts';
 import { adaptScenarioToInterval } from './at-interval.ts';
 import { planTrials } from './plan.ts';
 import type { FaultInput, ScenarioInput } from './schema.ts';
 
 /** The scenarios of these tests have an interval of 100 ms and a warm-up of 1 s. */
 function retimed(given: Partial<ScenarioInput>, interval: Ms, intervals: readonly Ms[]) {
-  const written = scenario(given);
+  const written = buildTestScenario(given);
   const { body, pacing, minCrashLength } = adaptScenarioToInterval(written, interval, intervals);
   const { problems, ...trials } = planTrials({ ...written, ...body }, 42, () => undefined, {}, [], pacing);
   expect(problems).toEqual([]);
@@ -104,7 +104,7 @@ describe('crashes', () => {
     ['if they are long enough', { phases: long }, [50, 1000]],
   ])('stay as written %s', (_, given, intervals) => {
     const { body, minCrashLength } = retimed(given, 50, intervals);
-    expect(body.phases).toEqual(scenario(given).phases);
+    expect(body.phases).toEqual(buildTestScenario(given).phases);
     expect(minCrashLength).toBeUndefined();
   });
 
@@ -148,5 +148,5 @@ test('the rewarm follows from the longest interval', () => {
 
 test('the scenario’s own interval changes nothing', () => {
   const given = { rewarm: '300ms', background: [crash({ at: '3s', for: '500ms' })] };
-  expect(retimed(given, 100, [100]).body).toStrictEqual(scenario(given));
+  expect(retimed(given, 100, [100]).body).toStrictEqual(buildTestScenario(given));
 });

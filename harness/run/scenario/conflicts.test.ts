@@ -1,21 +1,25 @@
 import { expect, test } from 'vitest';
-import { said, withFault } from '../../dev/testing/invalid-scenarios.ts';
+import { buildScenarioYamlWithFault, collectScenarioErrors } from '../../dev/testing/invalid-scenarios.ts';
 
 /** The problems of a scenario with these faults, for each of a few seeds, without repetitions. */
 async function saidForSeeds(faults: string): Promise<string[]> {
-  const all = await Promise.all([1, 2, 3, 4].map((seed) => said(`${withFault(faults)}seed: ${seed}\n`)));
+  const all = await Promise.all(
+    [1, 2, 3, 4].map((seed) => collectScenarioErrors(`${buildScenarioYamlWithFault(faults)}seed: ${seed}\n`)),
+  );
   return [...new Set(all.flat())];
 }
 
 test('rejects faults that cannot happen together', async () => {
-  const [crash] = await said(
-    withFault('{ fault: crash, node: n1, for: 5s }\n      - { fault: pause, node: n1, at: 2s, for: 1s }'),
+  const [crash] = await collectScenarioErrors(
+    buildScenarioYamlWithFault(
+      '{ fault: crash, node: n1, for: 5s }\n      - { fault: pause, node: n1, at: 2s, for: 1s }',
+    ),
   );
   expect(crash).toBe(
     '10 «{» phases[0].faults[1]: targets n1 at 3s, but a crash keeps the node down from 1s to 6s',
   );
-  const [refusal] = await said(
-    withFault(
+  const [refusal] = await collectScenarioErrors(
+    buildScenarioYamlWithFault(
       '{ fault: partition, kind: refuse }\n      - { fault: pause, node: observer, at: 2s, for: 1s }',
     ),
   );
@@ -23,13 +27,17 @@ test('rejects faults that cannot happen together', async () => {
 });
 
 test('requires time for a restart between crashes', async () => {
-  expect(await said(withFault('{ fault: crash, node: n1, every: 350ms, for: 100ms }'))).toEqual([
+  expect(
+    await collectScenarioErrors(
+      buildScenarioYamlWithFault('{ fault: crash, node: n1, every: 350ms, for: 100ms }'),
+    ),
+  ).toEqual([
     expect.stringMatching(
       /^9 «\{» phases\[0\]\.faults\[0\]: targets n1 at 1\.35s, too soon after a crash that keeps the node down from 1s to 1\.1s; allow 1s/,
     ),
   ]);
-  const [pause] = await said(
-    withFault(
+  const [pause] = await collectScenarioErrors(
+    buildScenarioYamlWithFault(
       '{ fault: crash, node: n1, at: 2s, for: 3s }\n      - { fault: pause, node: n1, at: 5s, for: 1s }',
     ),
   );
@@ -47,11 +55,14 @@ test('finds the same conflicts for every seed', async () => {
 });
 
 test('rejects faults that delay more heartbeats than a sender can keep', async () => {
-  const held = withFault('{ fault: partition, kind: hold, for: 9s }').replace('100ms', '2ms');
-  expect(await said(held)).toEqual([
+  const held = buildScenarioYamlWithFault('{ fault: partition, kind: hold, for: 9s }').replace(
+    '100ms',
+    '2ms',
+  );
+  expect(await collectScenarioErrors(held)).toEqual([
     expect.stringMatching(/^9 «partition» phases\[0\]\.faults\[0\]\.fault: queues 4500 heartbeats .* 2048/),
   ]);
-  const [late] = await said(withFault('{ fault: latency, delay: 5m }'));
+  const [late] = await collectScenarioErrors(buildScenarioYamlWithFault('{ fault: latency, delay: 5m }'));
   expect(late).toContain('queues 3000 heartbeats');
 });
 
@@ -59,7 +70,9 @@ test('rejects clock jumps after which heartbeats cannot be numbered', async () =
   const jump = (by: string, node = 'n1') => `{ fault: clock-jump, node: ${node}, by: ${by}, for: 1s }`;
   // live clusters cannot set clocks, which is another problem
   const problems = async (...faults: string[]) =>
-    (await said(withFault(faults.join('\n      - ')))).filter((line) => line.includes('.by: '));
+    (await collectScenarioErrors(buildScenarioYamlWithFault(faults.join('\n      - ')))).filter((line) =>
+      line.includes('.by: '),
+    );
   expect(await problems(jump('100000h'))).toEqual([]);
   expect(await problems(jump('1000000h'))).toEqual([
     expect.stringMatching(/^9 «1000000h» phases\[0\]\.faults\[0\]\.by: jump too large: .* at most 119305h$/),

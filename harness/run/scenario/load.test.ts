@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { head, said } from '../../dev/testing/invalid-scenarios.ts';
-import { scenario } from '../../dev/testing/scenarios.ts';
+import { collectScenarioErrors, SCENARIO_YAML_HEADER } from '../../dev/testing/invalid-scenarios.ts';
+import { buildTestScenario } from '../../dev/testing/scenarios.ts';
 import { SIMULATED_CAPABILITIES } from '../cluster/cluster.ts';
 import { resolveTrialCount } from './adapt.ts';
 import { loadScenario } from './load.ts';
@@ -15,24 +15,30 @@ const tenSeconds = {
 };
 
 test('runs as many trials as needed to score the requested time', () => {
-  expect(resolveTrialCount(scenario(tenSeconds), { observe: 60_000 })).toEqual({ trials: 6 });
-  expect(resolveTrialCount(scenario(tenSeconds), { observe: 60_001 })).toEqual({ trials: 7 });
-  expect(resolveTrialCount(scenario({ ...tenSeconds, observe: '1m' }), {})).toEqual({ trials: 6 });
+  expect(resolveTrialCount(buildTestScenario(tenSeconds), { observe: 60_000 })).toEqual({ trials: 6 });
+  expect(resolveTrialCount(buildTestScenario(tenSeconds), { observe: 60_001 })).toEqual({ trials: 7 });
+  expect(resolveTrialCount(buildTestScenario({ ...tenSeconds, observe: '1m' }), {})).toEqual({ trials: 6 });
 });
 
 test('`trials` is a minimum in a scenario, and exact as an override', () => {
-  expect(resolveTrialCount(scenario({ ...tenSeconds, observe: '1m', trials: 9 }), {})).toEqual({ trials: 9 });
-  expect(resolveTrialCount(scenario({ ...tenSeconds, observe: '1m' }), { trials: 2 })).toEqual({ trials: 2 });
+  expect(resolveTrialCount(buildTestScenario({ ...tenSeconds, observe: '1m', trials: 9 }), {})).toEqual({
+    trials: 9,
+  });
+  expect(resolveTrialCount(buildTestScenario({ ...tenSeconds, observe: '1m' }), { trials: 2 })).toEqual({
+    trials: 2,
+  });
 });
 
 test('rejects live scenarios that would take days', async () => {
-  const [problem] = await said(`${head}phases: [{ name: a, for: 10s }]\nobserve: 100h\n`);
+  const [problem] = await collectScenarioErrors(
+    `${SCENARIO_YAML_HEADER}phases: [{ name: a, for: 10s }]\nobserve: 100h\n`,
+  );
   expect(problem).toMatch(/observe: 36000 live trials would take .*use --simulate/);
 });
 
 test('rejects live scenarios with more nodes than a host can run', async () => {
-  const text = `${head.replace(/senders: \d+/, 'senders: 500')}phases: [{ name: a, for: 10s }]\n`;
-  const [problem] = await said(text);
+  const text = `${SCENARIO_YAML_HEADER.replace(/senders: \d+/, 'senders: 500')}phases: [{ name: a, for: 10s }]\n`;
+  const [problem] = await collectScenarioErrors(text);
   expect(problem).toMatch(
     /topology\.senders: a live cluster supports at most 201 nodes, not 501; use fewer nodes, or --simulate$/,
   );
@@ -54,14 +60,14 @@ test('a scenario needs only a duration', () => {
 
 test('`duration`, `faults` and `expect` are for a single phase', async () => {
   const phases = 'phases: [{ name: a, for: 10s }]';
-  expect(await said(`duration: 1m\nfaults: []\n${phases}\n`)).toEqual([
+  expect(await collectScenarioErrors(`duration: 1m\nfaults: []\n${phases}\n`)).toEqual([
     '1 «1m» duration: cannot be combined with `phases`: each phase sets its own duration with `for`',
     '2 «[» faults: cannot be combined with `phases`: move `faults` into a phase',
   ]);
-  expect(await said('description: x\n')).toEqual([
+  expect(await collectScenarioErrors('description: x\n')).toEqual([
     '1 «description:» duration: missing; set `duration`, or `phases` for several parts',
   ]);
-  expect(await said('duratoin: 1m\n')).toEqual([
+  expect(await collectScenarioErrors('duratoin: 1m\n')).toEqual([
     '1 «duratoin:» duratoin: unknown key "duratoin"; did you mean "duration"?',
   ]);
 });
@@ -71,12 +77,14 @@ test('finds problems of planning where a short scenario has them', async () => {
 faults: [{ fault: crash, node: n9 }, { fault: pause, node: n1, at: 20s }]
 expect: [{ suspected: { nodes: n1, within: 11s } }]
 `;
-  expect(await said(text)).toEqual([
+  expect(await collectScenarioErrors(text)).toEqual([
     expect.stringMatching(/^2 «n9» faults\[0\]\.node: unknown node/),
     '2 «20s» faults[1].at: the fault never starts: the scenario ends after 10s',
     '3 «11s» expect[0].suspected.within: must not be longer than the phase',
   ]);
-  expect(await said('duration: 25h\n')).toContain('1 «25h» duration: too long: a trial can take at most 24h');
+  expect(await collectScenarioErrors('duration: 25h\n')).toContain(
+    '1 «25h» duration: too long: a trial can take at most 24h',
+  );
 });
 
 test('accepts an object, and names it in errors', async () => {

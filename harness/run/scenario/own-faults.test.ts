@@ -5,8 +5,8 @@ import { describe, expect, test } from 'vitest';
 import { buildAllTrialPlans, type PlannedScenario } from '../../base/model.ts';
 import { defineFault } from '../../catalogue/faults/define.ts';
 import { faults } from '../../catalogue/faults/index.ts';
-import { said } from '../../dev/testing/invalid-scenarios.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { collectScenarioErrors } from '../../dev/testing/invalid-scenarios.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 import { createManifest } from '../../trace/run-folder.ts';
 import { LIVE_CAPABILITIES, SIMULATED_CAPABILITIES } from '../cluster/cluster.ts';
 import { readScenarioName } from './find.ts';
@@ -130,9 +130,9 @@ test('settings of a fault are typed, and numbers are milliseconds or shares', as
 
 /** The problems of `faults` in a scenario file, with this fault file beside it. */
 async function problemsOf(entry: string, file?: string): Promise<string[]> {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   if (file !== undefined) writeFileSync(join(folder, 'mine.ts'), fileWith(file));
-  return said(`duration: 60s\nfaults:\n  - ${entry}\n`, 'yaml', folder);
+  return collectScenarioErrors(`duration: 60s\nfaults:\n  - ${entry}\n`, 'yaml', folder);
 }
 
 function fileWith(code: string): string {
@@ -210,7 +210,7 @@ describe('reports problems of a fault file at its line in the scenario', () => {
 });
 
 test('a TypeScript scenario names a fault file, or imports it', async () => {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   writeFileSync(join(folder, 'mine.ts'), fileWith(cutting));
   const eventsIn = async (code: string) => {
     const path = join(folder, `scenario-${code.length}.ts`);
@@ -233,7 +233,7 @@ test('no built-in fault has a name that looks like a file', () => {
 
 test('a changed fault file changes the hash that merging compares', async () => {
   const hashWith = async (code: string): Promise<string> => {
-    const folder = temporaryFolder();
+    const folder = createTestFolder();
     writeFileSync(join(folder, 'mine.ts'), fileWith(code));
     const path = join(folder, 'a.yaml');
     writeFileSync(path, 'duration: 10s\nfaults: [{ fault: ./mine.ts, for: 3s }]\n');

@@ -11,7 +11,7 @@ import type {
 import { Rng } from '../../base/stats/random.ts';
 import { defineFault, type FaultContext, type TimedEffect } from '../../catalogue/faults/define.ts';
 import { faults } from '../../catalogue/faults/index.ts';
-import { plan, planned, scenario } from '../../dev/testing/scenarios.ts';
+import { buildTestScenario, planFirstTestTrial, planTestTrials } from '../../dev/testing/scenarios.ts';
 import type { UnsupportedCapabilityCheck } from '../cluster/cluster.ts';
 import { planPhases, planTrials } from './plan.ts';
 import type { FaultInput, ScenarioInput } from './schema.ts';
@@ -24,7 +24,7 @@ const PATH = ['phases', 0, 'faults', 0];
 
 const phaseWith = (...list: FaultInput[]): Given => ({ phases: [{ name: 'a', for: '10s', faults: list }] });
 const eventsOf = (fault: FaultInput, given: Given = {}) =>
-  plan({ ...phaseWith(fault), ...given }).faultEvents;
+  planFirstTestTrial({ ...phaseWith(fault), ...given }).faultEvents;
 const spansOf = (events: readonly FaultEvent[]) => events.map(({ from, until }) => [from, until]);
 const nodeOf = ({ effect }: FaultEvent) => ('node' in effect ? effect.node : undefined);
 const impair = (links: readonly Link[], impairment: LinkImpairment): FaultEffect => ({
@@ -50,7 +50,7 @@ function planOwn(
   trials = 1,
   refuses: UnsupportedCapabilityCheck = () => undefined,
 ) {
-  const base = scenario({ ...phaseWith(), trials });
+  const base = buildTestScenario({ ...phaseWith(), trials });
   const fault = { fault: 'mine', at: 0, from: 'senders', to: 'observer', ...spec } as FaultSpec;
   const phases = [{ ...base.phases[0]!, faults: [fault] }];
   return planTrials({ ...base, phases }, 42, refuses, { mine: definition as never });
@@ -59,7 +59,7 @@ function planOwn(
 describe('phases', () => {
   function problemsOf(phases: NonNullable<Given['phases']>) {
     const problems: Parameters<typeof planPhases>[1] = [];
-    planPhases(scenario({ phases }), problems);
+    planPhases(buildTestScenario({ phases }), problems);
     return problems;
   }
 
@@ -89,7 +89,7 @@ describe('times', () => {
   const pause = { fault: 'pause', node: 'n1' } as const;
 
   test('a plan has everything that a cluster needs', () => {
-    const given = scenario({ ...phaseWith({ ...pause, at: '2s', for: '500ms' }), trials: 2 });
+    const given = buildTestScenario({ ...phaseWith({ ...pause, at: '2s', for: '500ms' }), trials: 2 });
     const { trials, planOf, problems } = planTrials(given, 7, () => undefined);
     expect(problems).toEqual([]);
     expect(trials).toEqual([0, 1]);
@@ -108,7 +108,7 @@ describe('times', () => {
   });
 
   test('events are sorted by their start', () => {
-    const { faultEvents } = plan(
+    const { faultEvents } = planFirstTestTrial(
       phaseWith(
         { ...pause, at: '2s', for: '1s', every: '4s' },
         { ...pause, node: 'n2', at: '4s', for: '1s' },
@@ -137,7 +137,7 @@ describe('times', () => {
 
   test('a reset lasts 1.02 intervals, but ends with its phase', () => {
     const reset = (at: string) => ({ fault: 'reset', from: 'n1', at, for: '10ms' }) as const;
-    const { faultEvents } = plan({
+    const { faultEvents } = planFirstTestTrial({
       heartbeat: { interval: '100ms', transport: 'stream' },
       phases: [
         { name: 'a', for: '10s', faults: [reset('1s'), reset('9950ms')] },
@@ -155,7 +155,7 @@ describe('times', () => {
       { ...pause, node: 'n3', for: '1s' },
       { fault: 'crash', node: ['n1', 'n2'], at: '1s' },
     );
-    const parts = planned({ ...given, trials: 3 }).plans.flatMap(({ faultEvents, nodes }) =>
+    const parts = planTestTrials({ ...given, trials: 3 }).plans.flatMap(({ faultEvents, nodes }) =>
       faultEvents
         .filter(({ fault }) => fault === 'crash')
         .map((event) => {
@@ -172,7 +172,7 @@ test('each pattern gets the same trials, with its own heartbeat settings', () =>
     { label: 'swim', name: 'swim', params: {} },
     { label: 'gossip', name: 'gossip', params: {}, heartbeat: { interval: 250 } },
   ] as PatternConfiguration[];
-  const given = scenario({ ...phaseWith({ fault: 'crash', node: 'n1' }), trials: 3 });
+  const given = buildTestScenario({ ...phaseWith({ fault: 'crash', node: 'n1' }), trials: 3 });
   const { trials, planOf } = planTrials(given, 42, () => undefined, {}, patterns);
   const plans = trials.map(planOf);
   expect(plans.map(({ pattern, repetition }) => `${pattern!.name} ${repetition}`)).toEqual([
@@ -194,7 +194,7 @@ describe('members of a real system', () => {
   /** Scenario files cannot ask for this topology. */
   function eventsOfMembers(fault: FaultInput, given: Given = {}) {
     const topology = { shape: 'members', nodes: 3 } as const;
-    const members = { ...scenario({ ...phaseWith(fault), ...given }), topology };
+    const members = { ...buildTestScenario({ ...phaseWith(fault), ...given }), topology };
     return planTrials(members, 42, () => undefined).planOf(0).faultEvents;
   }
 
@@ -304,12 +304,12 @@ describe('random streams', () => {
   const micros = (time: number) => expect.closeTo(time, 2);
 
   test('the offset of a node', () => {
-    const { nodes } = planned({ trials: 2 }).plans[1]!;
+    const { nodes } = planTestTrials({ trials: 2 }).plans[1]!;
     expect(nodes[1]).toEqual({ id: 'n1', offset: 100 * streamOfTrial(1).fork('offset', 'n1').float() });
   });
 
   test('the place of a crash in the heartbeat period', () => {
-    const { nodes, faultEvents } = plan(phaseWith({ fault: 'crash', node: 'n1' }));
+    const { nodes, faultEvents } = planFirstTestTrial(phaseWith({ fault: 'crash', node: 'n1' }));
     const share = new Rng(42, 'test', 'crashes').float();
     expect((faultEvents[0]!.from - nodes[1]!.offset) % 100).toEqual(micros(100 * share));
   });
@@ -368,7 +368,7 @@ describe('problems', () => {
 
   test('a fault may end with its phase, but not after it', () => {
     const lasting = (length: string) =>
-      planned(phaseWith({ fault: 'pause', node: 'n1', at: '4s', for: length })).problems;
+      planTestTrials(phaseWith({ fault: 'pause', node: 'n1', at: '4s', for: length })).problems;
     expect(lasting('6s')).toEqual([]);
     expect(lasting('6001ms')).toEqual([problem([...PATH, 'for'], /"a".*10s/)]);
   });
@@ -395,7 +395,7 @@ describe('problems', () => {
   });
 
   test('a sender cannot queue any number of heartbeats', () => {
-    const { problems } = planned({
+    const { problems } = planTestTrials({
       phases: [{ name: 'a', for: '100s', faults: [{ fault: 'partition', kind: 'hold' }] }],
       heartbeat: { interval: '10ms', transport: 'oneshot' },
     });
@@ -405,18 +405,18 @@ describe('problems', () => {
 
   test('a clock cannot jump beyond the last sequence number', () => {
     // 2³² × 100 ms = 4971 days
-    const { problems } = planned(phaseWith({ fault: 'clock-jump', node: 'n1', by: '5000d' }));
+    const { problems } = planTestTrials(phaseWith({ fault: 'clock-jump', node: 'n1', by: '5000d' }));
     expect(problems).toEqual([problem([...PATH, 'by'], /100ms/)]);
   });
 
   test('overlapping crashes conflict, and then nothing is planned', () => {
-    const { problems, plans } = planned(phaseWith(crash, { ...crash, at: '1s' }));
+    const { problems, plans } = planTestTrials(phaseWith(crash, { ...crash, at: '1s' }));
     expect(problems).toContainEqual(problem(['phases', 0, 'faults', 1], /n1/));
     expect(plans[0]!.faultEvents).toEqual([]);
   });
 
   test('conflicts are not reported on top of other problems', () => {
-    const { problems } = planned(phaseWith({ ...crash, node: 'n9' }, crash, { ...crash, at: '1s' }));
+    const { problems } = planTestTrials(phaseWith({ ...crash, node: 'n9' }, crash, { ...crash, at: '1s' }));
     expect(problems).toEqual([problem([...PATH, 'node'], /"n9"/)]);
   });
 
@@ -425,13 +425,13 @@ describe('problems', () => {
 
   test('what the cluster refuses is reported once for each fault', () => {
     const given = { ...phaseWith({ ...crash, node: 'senders' }, { fault: 'loss', rate: '5%' }), trials: 2 };
-    expect(planned(given, 42, refusesKill).problems).toEqual([
+    expect(planTestTrials(given, 42, refusesKill).problems).toEqual([
       { path: [...PATH, 'fault'], message: 'cannot kill' },
     ]);
   });
 
   test('an invalid fault is not refused as well', () => {
-    const { problems } = planned(phaseWith({ ...crash, times: 2 }), 42, refusesKill);
+    const { problems } = planTestTrials(phaseWith({ ...crash, times: 2 }), 42, refusesKill);
     expect(problems).toEqual([problem([...PATH, 'times'], /`every`/)]);
   });
 

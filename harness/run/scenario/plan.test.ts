@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { plan, planned, scenario } from '../../dev/testing/scenarios.ts';
+import { buildTestScenario, planFirstTestTrial, planTestTrials } from '../../dev/testing/scenarios.ts';
 import { planTrials } from './plan.ts';
 import type { FaultInput } from './schema.ts';
 
@@ -7,8 +7,8 @@ const crashes = { fault: 'crash', node: 'senders', every: '5s', for: '2s' } as c
 
 test('plans the same trial for the same seed', () => {
   const given = { phases: [{ name: 'a', for: '30s', faults: [crashes] }] };
-  expect(plan(given, 1)).toEqual(plan(given, 1));
-  expect(plan(given, 1).faultEvents).not.toEqual(plan(given, 2).faultEvents);
+  expect(planFirstTestTrial(given, 1)).toEqual(planFirstTestTrial(given, 1));
+  expect(planFirstTestTrial(given, 1).faultEvents).not.toEqual(planFirstTestTrial(given, 2).faultEvents);
 });
 
 test('plans a trial alone as it plans all of them', () => {
@@ -16,7 +16,10 @@ test('plans a trial alone as it plans all of them', () => {
     { fault: 'crash', node: 'senders', every: { mean: '3s' }, for: '500ms' },
     { fault: 'loss', rate: '10%' },
   ] as const;
-  const given = { ...scenario({ phases: [{ name: 'a', for: '20s', faults: [...faults] }] }), trials: 6000 };
+  const given = {
+    ...buildTestScenario({ phases: [{ name: 'a', for: '20s', faults: [...faults] }] }),
+    trials: 6000,
+  };
   const planned = () => planTrials(given, 7, () => undefined);
   const { planOf, trials } = planned();
   const some = [5999, 3, 3000];
@@ -26,7 +29,7 @@ test('plans a trial alone as it plans all of them', () => {
 });
 
 test('spreads crashes evenly over the heartbeat period', () => {
-  const { plans } = planned({
+  const { plans } = planTestTrials({
     trials: 4,
     phases: [{ name: 'a', for: '50s', faults: [crashes] }],
   });
@@ -46,7 +49,10 @@ test('spreads crashes evenly over the heartbeat period', () => {
 test('an exact crash happens when the scenario says, and does not change the others', () => {
   const crash = { fault: 'crash', node: 'n1', for: '2s' } as const;
   const downs = (...faults: FaultInput[]) =>
-    plan({ phases: [{ name: 'a', for: '10s', faults }] }).faultEvents.map(({ from, until }) => [from, until]);
+    planFirstTestTrial({ phases: [{ name: 'a', for: '10s', faults }] }).faultEvents.map(({ from, until }) => [
+      from,
+      until,
+    ]);
   const [spread] = downs({ ...crash, at: '1s' });
   expect(spread![0]).toBeGreaterThan(2000);
   expect(downs({ ...crash, at: '1s' }, { ...crash, at: '7s', exact: true })).toEqual([
@@ -56,7 +62,7 @@ test('an exact crash happens when the scenario says, and does not change the oth
 });
 
 test('keeps crashes and restarts within their phase when it spreads them', () => {
-  const { plans } = planned({
+  const { plans } = planTestTrials({
     trials: 20,
     heartbeat: { interval: '1s' },
     phases: [
@@ -78,7 +84,10 @@ test('keeps crashes and restarts within their phase when it spreads them', () =>
 test('leaves time for a restart between random crashes', () => {
   const random = { fault: 'crash', node: 'senders', every: '2s', for: { mean: '2s' } } as const;
   for (let seed = 0; seed < 20; seed++) {
-    const { faultEvents } = plan({ phases: [{ name: 'a', for: '60s', faults: [random] }] }, seed);
+    const { faultEvents } = planFirstTestTrial(
+      { phases: [{ name: 'a', for: '60s', faults: [random] }] },
+      seed,
+    );
     for (const node of ['n1', 'n2', 'n3']) {
       const crashes = faultEvents.filter(({ effect }) => effect.kind === 'down' && effect.node === node);
       expect(crashes.length).toBeGreaterThan(3);
@@ -93,14 +102,14 @@ test('another fault does not change the random times of the first', () => {
   const pauses = { fault: 'pause', node: 'senders', every: { mean: '2s' }, for: '200ms' } as const;
   const losses = { fault: 'burst-loss', good: '1s', bad: '100ms' } as const;
   const pausesOf = (faults: (typeof pauses | typeof losses)[]) =>
-    plan({ phases: [{ name: 'a', for: '30s', faults }] }).faultEvents.filter(
+    planFirstTestTrial({ phases: [{ name: 'a', for: '30s', faults }] }).faultEvents.filter(
       ({ fault }) => fault === 'pause',
     );
   expect(pausesOf([pauses, losses])).toEqual(pausesOf([pauses]));
 });
 
 test('draws times for each node, and for all links of a partition together', () => {
-  const { faultEvents } = plan({
+  const { faultEvents } = planFirstTestTrial({
     phases: [
       {
         name: 'a',
@@ -120,7 +129,7 @@ test('draws times for each node, and for all links of a partition together', () 
 });
 
 test('phases follow the warm-up, and a fault without a duration lasts until its phase ends', () => {
-  const { phases, faultEvents, end } = plan({
+  const { phases, faultEvents, end } = planFirstTestTrial({
     warmup: '2s',
     phases: [
       { name: 'a', for: '5s', faults: [{ fault: 'loss', rate: '10%', at: '1s' }] },
@@ -136,7 +145,7 @@ test('phases follow the warm-up, and a fault without a duration lasts until its 
 });
 
 test('background faults last for the whole trial', () => {
-  const { faultEvents } = plan({
+  const { faultEvents } = planFirstTestTrial({
     background: [{ fault: 'latency', delay: '20ms' }],
     phases: [{ name: 'a', for: '5s', faults: [{ fault: 'crash', node: 'n1' }] }],
   });
@@ -146,7 +155,7 @@ test('background faults last for the whole trial', () => {
 
 test('by default, partitions affect both directions and other faults only one', () => {
   const links = (fault: object) => {
-    const { faultEvents } = plan({
+    const { faultEvents } = planFirstTestTrial({
       topology: { shape: 'all-to-all', nodes: 3 },
       phases: [{ name: 'a', for: '5s', faults: [fault as never] }],
     });
@@ -160,7 +169,7 @@ test('by default, partitions affect both directions and other faults only one', 
 });
 
 test('random faults neither overlap nor start with their phase', () => {
-  const { faultEvents } = plan({
+  const { faultEvents } = planFirstTestTrial({
     phases: [
       {
         name: 'a',
@@ -177,7 +186,7 @@ test('random faults neither overlap nor start with their phase', () => {
 });
 
 test('each trial has its own random times', () => {
-  const { plans } = planned({
+  const { plans } = planTestTrials({
     trials: 2,
     phases: [
       { name: 'a', for: '30s', faults: [{ fault: 'pause', node: 'n1', every: { mean: '5s' }, for: '1s' }] },
@@ -190,7 +199,7 @@ test.each([
   ['stream', 2040],
   ['oneshot', 150],
 ] as const)('a reset of connections of a %s waits for the next heartbeat', (transport, lasts) => {
-  const { faultEvents } = plan({
+  const { faultEvents } = planFirstTestTrial({
     heartbeat: { interval: '2s', transport },
     phases: [{ name: 'a', for: '30s', faults: [{ fault: 'reset', every: '10s', for: '150ms' }] }],
   });

@@ -2,23 +2,31 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { runScenarios } from '../../app/api/run.ts';
 import { targetsLinks } from '../../base/effects.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { observationOf, type SentHeartbeat, traceOf, writeTrace } from '../../dev/testing/traces.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
+import {
+  buildTestObservation,
+  buildTestTrace,
+  type TestHeartbeat,
+  writeTestTrace,
+} from '../../dev/testing/traces.ts';
 import type { TraceMetadata } from '../../trace/trace.ts';
 import { SIMULATED_CAPABILITIES } from '../cluster/cluster.ts';
 import { loadScenario } from './load.ts';
 
 /** A heartbeat each second for an hour. Three are lost from 1000 s on, and a connection stands still for 4 s from 2000 s on. */
 function recording(about: Partial<TraceMetadata> = {}, restarted = false): string {
-  const beats = Array.from({ length: 3600 }, (_, seq): SentHeartbeat => {
+  const beats = Array.from({ length: 3600 }, (_, seq): TestHeartbeat => {
     const sentAt = 1000 * seq;
     const incarnation = restarted && seq > 3000 ? 1 : 0;
     if ((seq >= 1000 && seq < 1003) || (restarted && seq > 2900 && seq <= 3000)) return { seq, sentAt };
     const at = seq >= 2000 && seq < 2004 ? 2_004_000 : sentAt + 20;
     return { seq, sentAt, at, incarnation };
   });
-  const file = join(temporaryFolder(), 'hour.fltrace');
-  writeTrace(file, traceOf([observationOf(beats)], { about: { interval: 1000, ...about } }));
+  const file = join(createTestFolder(), 'hour.fltrace');
+  writeTestTrace(
+    file,
+    buildTestTrace([buildTestObservation(beats)], { about: { interval: 1000, ...about } }),
+  );
   return file;
 }
 
@@ -52,8 +60,8 @@ test('lost heartbeats are late', async () => {
     sentAt: 1000 * seq,
     ...((seq < 50 || seq > 52) && { at: 1000 * seq }),
   }));
-  const file = join(temporaryFolder(), 'lossy.fltrace');
-  writeTrace(file, traceOf([observationOf(beats)], { about: { interval: 1000 } }));
+  const file = join(createTestFolder(), 'lossy.fltrace');
+  writeTestTrace(file, buildTestTrace([buildTestObservation(beats)], { about: { interval: 1000 } }));
   expect(await played(file)).toEqual([[28_000, 31_500, 3500]]);
 });
 
@@ -81,7 +89,7 @@ test('says that delays are too long, not that there are no heartbeats', async ()
     sentAt: 1000 * seq,
     at: 1000 * seq + 30_000,
   }));
-  const file = join(temporaryFolder(), 'slow.fltrace');
-  writeTrace(file, traceOf([observationOf(beats)], { about: { interval: 1000 } }));
+  const file = join(createTestFolder(), 'slow.fltrace');
+  writeTestTrace(file, buildTestTrace([buildTestObservation(beats)], { about: { interval: 1000 } }));
   await expect(played(file)).rejects.toThrow(/took at least 30s to arrive.* fits in this scenario is 20s/);
 });

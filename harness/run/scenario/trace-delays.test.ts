@@ -3,9 +3,14 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { buildAllTrialPlans } from '../../base/model.ts';
 import { parseDistribution } from '../../base/stats/distributions.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { writeScenario } from '../../dev/testing/simulated.ts';
-import { observationOf, steady, traceOf, writeTrace } from '../../dev/testing/traces.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
+import { writeSimulatedScenarioTrace } from '../../dev/testing/simulated.ts';
+import {
+  buildSteadyHeartbeats,
+  buildTestObservation,
+  buildTestTrace,
+  writeTestTrace,
+} from '../../dev/testing/traces.ts';
 import { scenarioTracePath } from '../../trace/run-traces.ts';
 import type { Trace, TraceMetadata } from '../../trace/trace.ts';
 import { LIVE_CAPABILITIES, SIMULATED_CAPABILITIES } from '../cluster/cluster.ts';
@@ -22,16 +27,19 @@ phases: [{ name: a, for: 5s, faults: [{ fault: crash, node: n1 }] }]
 `;
 
 function written(trace?: Trace, text = SCENARIO): string {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const file = join(folder, 'mine.yaml');
   writeFileSync(file, text.replaceAll('sub/', ''));
-  if (trace) writeTrace(join(folder, 'wired.fltrace'), trace);
+  if (trace) writeTestTrace(join(folder, 'wired.fltrace'), trace);
   return file;
 }
 
 /** Delays of 10, 11, … 30 ms. The clock of the sender is `ahead`. */
 function measured(ahead = 0, about: Partial<TraceMetadata> = {}): Trace {
-  return traceOf([observationOf(steady(2100, 100, (seq) => 10 + (seq % 21) - ahead))], { about });
+  return buildTestTrace(
+    [buildTestObservation(buildSteadyHeartbeats(2100, 100, (seq) => 10 + (seq % 21) - ahead))],
+    { about },
+  );
 }
 
 test('replaces every reference to a trace with the distribution of its delays', async () => {
@@ -54,9 +62,9 @@ test('replaces them in a scenario without phases, too', async () => {
 test('accepts the trace of a run', async () => {
   const steadyLink = SCENARIO.replace(/phases: .*/, 'phases: [{ name: a, for: 10m }]');
   const planned = await loadScenario(written(measured(), steadyLink), SIMULATED_CAPABILITIES);
-  const run = temporaryFolder();
+  const run = createTestFolder();
   mkdirSync(join(run, 'traces'));
-  await writeScenario(run, 'crash', buildAllTrialPlans(planned));
+  await writeSimulatedScenarioTrace(run, 'crash', buildAllTrialPlans(planned));
   const from = (path: string) =>
     loadScenario(written(undefined, SCENARIO.replaceAll('sub/wired.fltrace', path)), SIMULATED_CAPABILITIES);
   // the delay of the link and that of the fault, 20 ms each
@@ -76,7 +84,11 @@ test('counts delays from the smallest if the clock of the sender is ahead', asyn
 test.each([
   ['that does not exist', undefined, ''],
   ['without send times', measured(0, { sendTimes: 'unknown' }), 'the trace has no send times'],
-  ['without heartbeats', traceOf([observationOf(steady(3, 100, () => null))]), 'the trace has no heartbeats'],
+  [
+    'without heartbeats',
+    buildTestTrace([buildTestObservation(buildSteadyHeartbeats(3, 100, () => null))]),
+    'the trace has no heartbeats',
+  ],
 ] as const)('rejects a trace %s, at every place', async (_, trace, why) => {
   const loading = loadScenario(written(trace), SIMULATED_CAPABILITIES);
   await expect(loading).rejects.toThrow(

@@ -2,10 +2,10 @@ import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { zstdDecompressSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { planned } from '../../dev/testing/scenarios.ts';
-import { writeScenario } from '../../dev/testing/simulated.ts';
-import { observationOf, steady, traceOf } from '../../dev/testing/traces.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
+import { planTestTrials } from '../../dev/testing/scenarios.ts';
+import { writeSimulatedScenarioTrace } from '../../dev/testing/simulated.ts';
+import { buildSteadyHeartbeats, buildTestObservation, buildTestTrace } from '../../dev/testing/traces.ts';
 import { decodeSectionHeader, SECTION_HEADER_BYTES, TRACE_FILE_SIGNATURE } from '../format.ts';
 import { readTrace } from '../read.ts';
 import { scenarioTracePath } from '../run-traces.ts';
@@ -18,10 +18,13 @@ import { type ExportFormatName, exportFormats, exportTrace, filterTraceToLink } 
 const DB1 = 'db1.acme.example';
 const DB2 = 'db2.acme.example';
 const WATCHER = 'watcher.acme.example';
-const recording = traceOf(
+const recording = buildTestTrace(
   [
-    observationOf(steady(5, 100), { link: { from: DB1, to: WATCHER } }),
-    observationOf(steady(3, 100), { link: { from: DB2, to: WATCHER }, stalls: [{ from: 1, until: 2 }] }),
+    buildTestObservation(buildSteadyHeartbeats(5, 100), { link: { from: DB1, to: WATCHER } }),
+    buildTestObservation(buildSteadyHeartbeats(3, 100), {
+      link: { from: DB2, to: WATCHER },
+      stalls: [{ from: 1, until: 2 }],
+    }),
   ],
   {
     about: {
@@ -53,7 +56,7 @@ function contentOf(path: string): string {
 }
 
 async function exported(trace: Trace, format: ExportFormatName): Promise<{ path: string; content: string }> {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const path = join(folder, 'x');
   await exportTrace(trace, exportFormats[format], path, { force: false, stop: new AbortController().signal });
   const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((file) => file.isFile());
@@ -105,13 +108,13 @@ test('a node has the same name in every part', () => {
 
 /** With a crash in each of its two trials. */
 async function scenarioTrace(): Promise<Trace> {
-  const { plans } = planned({
+  const { plans } = planTestTrials({
     trials: 2,
     phases: [{ name: 'acme', for: '5s', faults: [{ fault: 'crash', node: 'n1', at: '2s', for: '1s' }] }],
   });
-  const run = temporaryFolder();
+  const run = createTestFolder();
   mkdirSync(join(run, 'traces'));
-  await writeScenario(run, 'test', plans, [
+  await writeSimulatedScenarioTrace(run, 'test', plans, [
     { label: 'acme', detector: 'acme', file: '/home/acme/acme.ts', params: {} },
   ]);
   return readTrace(scenarioTracePath(run, 'test'));

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
-import { observationOf, type SentHeartbeat, steady } from '../../dev/testing/traces.ts';
+import { buildSteadyHeartbeats, buildTestObservation, type TestHeartbeat } from '../../dev/testing/traces.ts';
 import { countHeartbeatRows, iterateRowBlocks } from './define.ts';
 
 /** All blocks as a list of rows. */
-const allRows = (observation: ReturnType<typeof observationOf>) =>
+const allRows = (observation: ReturnType<typeof buildTestObservation>) =>
   [...iterateRowBlocks(observation)].flatMap(({ count, seq, sentAt, at, incarnation }) =>
     Array.from({ length: count }, (_, i) => ({
       seq: seq[i],
@@ -21,14 +21,14 @@ prop.prop([fc.array(beat, { maxLength: 40 })])(
   (given) => {
     const beats = given
       .map(
-        ({ seq, sentAt, delay, lost }): SentHeartbeat => ({
+        ({ seq, sentAt, delay, lost }): TestHeartbeat => ({
           seq,
           sentAt,
           ...(!lost && { at: sentAt + delay }),
         }),
       )
       .sort((a, b) => (a.at ?? a.sentAt) - (b.at ?? b.sentAt));
-    const observation = observationOf(beats);
+    const observation = buildTestObservation(beats);
     const rows = allRows(observation);
     expect(rows.length).toBe(countHeartbeatRows(observation));
     const heard = rows.filter(({ at }) => !Number.isNaN(at));
@@ -47,8 +47,8 @@ prop.prop([fc.array(beat, { maxLength: 40 })])(
 test.each([1, 3, 65_536])(
   'returns every row once if there are several blocks (every %dth heartbeat lost)',
   (every) => {
-    const observation = observationOf(
-      steady(200_001, 100, (seq) => (seq % every === 0 && every > 1 ? null : 1)),
+    const observation = buildTestObservation(
+      buildSteadyHeartbeats(200_001, 100, (seq) => (seq % every === 0 && every > 1 ? null : 1)),
     );
     let next = 0;
     for (const { count, seq, at } of iterateRowBlocks(observation)) {
@@ -63,7 +63,7 @@ test.each([1, 3, 65_536])(
 );
 
 test('a lost heartbeat takes the incarnation of the arrival before it', () => {
-  const observation = observationOf([
+  const observation = buildTestObservation([
     { seq: 0, sentAt: 0, at: 1 },
     { seq: 1, sentAt: 100 },
     { seq: 0, sentAt: 200, at: 201, incarnation: 3 },

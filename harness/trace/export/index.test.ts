@@ -4,12 +4,17 @@ import { parse } from 'csv-parse/sync';
 import { execa } from 'execa';
 import { asyncBufferFromFile, parquetMetadataAsync, parquetReadObjects } from 'hyparquet';
 import { describe, expect, test } from 'vitest';
-import { importText } from '../../dev/testing/logs.ts';
-import { NAMES } from '../../dev/testing/names.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { planned } from '../../dev/testing/scenarios.ts';
-import { writeScenario } from '../../dev/testing/simulated.ts';
-import { ABOUT, observationOf, steady, traceOf } from '../../dev/testing/traces.ts';
+import { importLogText } from '../../dev/testing/logs.ts';
+import { AWKWARD_TEST_NAMES } from '../../dev/testing/names.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
+import { planTestTrials } from '../../dev/testing/scenarios.ts';
+import { writeSimulatedScenarioTrace } from '../../dev/testing/simulated.ts';
+import {
+  buildSteadyHeartbeats,
+  buildTestObservation,
+  buildTestTrace,
+  TEST_TRACE_METADATA,
+} from '../../dev/testing/traces.ts';
 import { readTrace } from '../read.ts';
 import { scenarioTracePath } from '../run-traces.ts';
 import { listObservations, type Trace } from '../trace.ts';
@@ -27,18 +32,18 @@ const defaults = { force: false, stop: new AbortController().signal };
 const save = (trace: Trace, format: ExportFormatName, path: string, options = defaults): Promise<void> =>
   exportTrace(trace, exportFormats[format], path, options);
 
-const simple = traceOf([
-  observationOf([
+const simple = buildTestTrace([
+  buildTestObservation([
     { seq: 0, sentAt: 0, at: 1.5 },
     { seq: 1, sentAt: 100.001 },
     { seq: 2, sentAt: 200, at: 201.25 },
   ]),
-  observationOf([{ seq: 7, sentAt: 10, at: 12 }], { link: { from: 'a "b",\nc', to: 'observer' } }),
+  buildTestObservation([{ seq: 7, sentAt: 10, at: 12 }], { link: { from: 'a "b",\nc', to: 'observer' } }),
 ]);
 /** With two observers, and a sender that restarts. */
-const complex = traceOf([
+const complex = buildTestTrace([
   ...listObservations(simple),
-  observationOf(
+  buildTestObservation(
     [
       { seq: 5, sentAt: 0, at: 1 },
       { seq: 0, sentAt: 900, at: 901, incarnation: 1 },
@@ -49,7 +54,7 @@ const complex = traceOf([
 
 describe('csv', () => {
   test('writes a line per heartbeat, and quotes names if necessary', async () => {
-    const path = join(temporaryFolder(), 'x.csv');
+    const path = join(createTestFolder(), 'x.csv');
     await save(simple, 'csv', path);
     expect(readFileSync(path, 'utf8')).toBe(
       'seq,sent_ms,arrived_ms,peer\n0,0,1.5,n1\n1,100.001,,n1\n2,200,201.25,n1\n7,10,12,"a ""b"",\nc"\n',
@@ -57,7 +62,7 @@ describe('csv', () => {
   });
 
   test('adds columns for observers and incarnations if there are several', async () => {
-    const path = join(temporaryFolder(), 'x.csv');
+    const path = join(createTestFolder(), 'x.csv');
     await save(complex, 'csv', path);
     const lines = parse(readFileSync(path, 'utf8'), { columns: true });
     expect(lines.slice(-3)).toEqual([
@@ -75,24 +80,26 @@ describe('csv', () => {
   });
 
   test('a spreadsheet calculates no name, and the import gives each one back', async () => {
-    const names = [...NAMES, "'=1+1", '+cmd', '-x', '@sum', "it's"];
+    const names = [...AWKWARD_TEST_NAMES, "'=1+1", '+cmd', '-x', '@sum', "it's"];
     const links = names.map((from) => ({ from, to: '=observer' }));
-    const trace = traceOf(links.map((link) => observationOf(steady(3, 100), { link })));
-    const path = join(temporaryFolder(), 'x.csv');
+    const trace = buildTestTrace(
+      links.map((link) => buildTestObservation(buildSteadyHeartbeats(3, 100), { link })),
+    );
+    const path = join(createTestFolder(), 'x.csv');
     await save(trace, 'csv', path);
     const text = readFileSync(path, 'utf8');
     const peers = parse<{ peer: string }>(text, { columns: true }).map(({ peer }) => peer);
     expect(peers.filter((peer) => /^[=+\-@]/.test(peer))).toEqual([]);
-    const { trial } = await importText(text);
+    const { trial } = await importLogText(text);
     expect(trial.observations.map(({ link }) => link.from)).toEqual(names);
   });
 
   test('keeps the microseconds of a long trace', async () => {
-    const path = join(temporaryFolder(), 'x.csv');
-    const observation = observationOf(
-      steady(70_000, 100_000.001, (seq) => (seq % 9 === 0 ? null : (seq % 1000) / 1000)),
+    const path = join(createTestFolder(), 'x.csv');
+    const observation = buildTestObservation(
+      buildSteadyHeartbeats(70_000, 100_000.001, (seq) => (seq % 9 === 0 ? null : (seq % 1000) / 1000)),
     );
-    await save(traceOf([observation]), 'csv', path);
+    await save(buildTestTrace([observation]), 'csv', path);
     const lines = readFileSync(path, 'utf8').trimEnd().split('\n').slice(1);
     expect(lines.length).toBe(70_000);
     const arrived = lines.map((line) => line.split(',')[2]!).filter((ms) => ms !== '');
@@ -102,7 +109,7 @@ describe('csv', () => {
 
 describe('parquet', () => {
   test('writes all heartbeats, with null for lost ones', async () => {
-    const path = join(temporaryFolder(), 'x.parquet');
+    const path = join(createTestFolder(), 'x.parquet');
     await save(simple, 'parquet', path);
     const file = await asyncBufferFromFile(path);
     expect(await parquetReadObjects({ file })).toEqual([
@@ -112,11 +119,11 @@ describe('parquet', () => {
       { seq: 7n, sent_ms: 10, arrived_ms: 12, peer: 'a "b",\nc', observer: 'observer' },
     ]);
     const { key_value_metadata: kept } = await parquetMetadataAsync(file);
-    expect(JSON.parse(kept![0]!.value!)).toEqual({ about: ABOUT, unfinished: false });
+    expect(JSON.parse(kept![0]!.value!)).toEqual({ about: TEST_TRACE_METADATA, unfinished: false });
   });
 
   test('adds a column for incarnations if a sender restarted', async () => {
-    const path = join(temporaryFolder(), 'x.parquet');
+    const path = join(createTestFolder(), 'x.parquet');
     await save(complex, 'parquet', path);
     const rows = await parquetReadObjects({ file: await asyncBufferFromFile(path) });
     expect(rows.map(({ incarnation, observer }) => [incarnation, observer]).slice(-3)).toEqual([
@@ -127,10 +134,10 @@ describe('parquet', () => {
   });
 
   test('writes several row groups, and the highest sequence number', async () => {
-    const path = join(temporaryFolder(), 'x.parquet');
-    const beats = steady(70_000, 100, (seq) => (seq % 9 === 0 ? null : 1));
-    const observation = observationOf([...beats, { seq: 2 ** 32 - 1, sentAt: 1e9, at: 1e9 + 1 }]);
-    await save(traceOf([observation]), 'parquet', path);
+    const path = join(createTestFolder(), 'x.parquet');
+    const beats = buildSteadyHeartbeats(70_000, 100, (seq) => (seq % 9 === 0 ? null : 1));
+    const observation = buildTestObservation([...beats, { seq: 2 ** 32 - 1, sentAt: 1e9, at: 1e9 + 1 }]);
+    await save(buildTestTrace([observation]), 'parquet', path);
     const file = await asyncBufferFromFile(path);
     expect((await parquetMetadataAsync(file)).row_groups.length).toBe(2);
     const rows = await parquetReadObjects({ file });
@@ -145,8 +152,8 @@ describe('parquet', () => {
   });
 
   test('writes an empty table for a trace without heartbeats', async () => {
-    const path = join(temporaryFolder(), 'x.parquet');
-    await save(traceOf([]), 'parquet', path);
+    const path = join(createTestFolder(), 'x.parquet');
+    await save(buildTestTrace([]), 'parquet', path);
     expect(await parquetReadObjects({ file: await asyncBufferFromFile(path) })).toEqual([]);
   });
 });
@@ -168,7 +175,7 @@ describe('npy', () => {
   });
 
   test('writes a folder per link with a file per column, and about.json', async () => {
-    const path = join(temporaryFolder(), 'x-npy');
+    const path = join(createTestFolder(), 'x-npy');
     await save(simple, 'npy', path);
     const data = (name: string): Buffer => {
       const bytes = readFileSync(join(path, 'n1-observer', name));
@@ -183,7 +190,7 @@ describe('npy', () => {
       about: unknown;
       trials: { trial: number; observations: { folder: string; rows: number }[] }[];
     };
-    expect(about).toEqual(ABOUT);
+    expect(about).toEqual(TEST_TRACE_METADATA);
     expect(trials.map(({ trial }) => trial)).toEqual([1]);
     expect(trials[0]!.observations.map(({ folder, rows }) => [folder, rows])).toEqual([
       ['n1-observer', 3],
@@ -198,23 +205,31 @@ describe('npy', () => {
       { from: 'n', to: 'o' },
       { from: 'n', to: 'o' },
     ];
-    const path = join(temporaryFolder(), 'x-npy');
-    await save(traceOf(links.map((link) => observationOf(steady(2, 100), { link }))), 'npy', path);
+    const path = join(createTestFolder(), 'x-npy');
+    await save(
+      buildTestTrace(links.map((link) => buildTestObservation(buildSteadyHeartbeats(2, 100), { link }))),
+      'npy',
+      path,
+    );
     expect(readdirSync(path).sort()).toEqual(['%2e.-%2Fetc', 'N-o', 'about.json', 'n-o~2', 'n-o~3']);
   });
 
   test('folders keep letters of all scripts, and long names fit the file system', async () => {
     const names = ['测试', 'परीक्षण', 'ж'.repeat(300), `${'ж'.repeat(300)}2`, 'w'.repeat(300), '\ud800'];
     const links = names.map((from) => ({ from, to: 'o' }));
-    const path = join(temporaryFolder(), 'x-npy');
-    await save(traceOf(links.map((link) => observationOf(steady(2, 100), { link }))), 'npy', path);
+    const path = join(createTestFolder(), 'x-npy');
+    await save(
+      buildTestTrace(links.map((link) => buildTestObservation(buildSteadyHeartbeats(2, 100), { link }))),
+      'npy',
+      path,
+    );
     const folders = readdirSync(path);
     expect(folders).toHaveLength(names.length + 1);
     expect(folders).toEqual(expect.arrayContaining(['测试-o', 'परीक्षण-o', `${'ж'.repeat(120)}~2`]));
   });
 
   test.skipIf(numpy.failed)('NumPy loads it', async () => {
-    const path = join(temporaryFolder(), 'x-npy');
+    const path = join(createTestFolder(), 'x-npy');
     await save(complex, 'npy', path);
     const script = `import numpy as n, sys
 for name in ('seq', 'sent_ms', 'arrived_ms', 'incarnation'):
@@ -231,7 +246,7 @@ for name in ('seq', 'sent_ms', 'arrived_ms', 'incarnation'):
 
 describe.each(Object.keys(exportFormats) as ExportFormatName[])('%s', (format) => {
   test('replaces an existing export only with force', async () => {
-    const folder = temporaryFolder();
+    const folder = createTestFolder();
     const path = join(folder, 'x');
     await save(simple, format, path);
     await expect(save(complex, format, path)).rejects.toMatchObject({ code: 'file-exists' });
@@ -240,7 +255,7 @@ describe.each(Object.keys(exportFormats) as ExportFormatName[])('%s', (format) =
   });
 
   test('never replaces a folder with other files', async () => {
-    const folder = temporaryFolder();
+    const folder = createTestFolder();
     mkdirSync(join(folder, 'thesis'));
     writeFileSync(join(folder, 'thesis', 'about.json'), '{}');
     writeFileSync(join(folder, 'thesis', 'thesis.tex'), '');
@@ -252,7 +267,7 @@ describe.each(Object.keys(exportFormats) as ExportFormatName[])('%s', (format) =
   });
 
   test('reports a path that cannot be written, and leaves no files', async () => {
-    const folder = temporaryFolder();
+    const folder = createTestFolder();
     writeFileSync(join(folder, 'file'), '');
     await expect(save(simple, format, join(folder, 'file', 'x'))).rejects.toMatchObject({
       code: 'write-failed',
@@ -261,7 +276,7 @@ describe.each(Object.keys(exportFormats) as ExportFormatName[])('%s', (format) =
   });
 
   test('leaves no files if it is aborted', async () => {
-    const folder = temporaryFolder();
+    const folder = createTestFolder();
     const stop = AbortSignal.abort();
     await expect(save(simple, format, join(folder, 'x'), { ...defaults, stop })).rejects.toMatchObject({
       name: 'AbortError',
@@ -271,10 +286,10 @@ describe.each(Object.keys(exportFormats) as ExportFormatName[])('%s', (format) =
 });
 
 test('onlyTrial keeps one trial, and rejects unknown numbers', async () => {
-  const { plans } = planned({ trials: 3, phases: [{ name: 'a', for: '1s' }] });
-  const run = temporaryFolder();
+  const { plans } = planTestTrials({ trials: 3, phases: [{ name: 'a', for: '1s' }] });
+  const run = createTestFolder();
   mkdirSync(join(run, 'traces'));
-  await writeScenario(run, 'test', plans);
+  await writeSimulatedScenarioTrace(run, 'test', plans);
   const trace = readTrace(scenarioTracePath(run, 'test'));
   expect(filterTraceToTrial(trace, 2).trials).toEqual([trace.trials[1]]);
   expect(() => filterTraceToTrial(trace, 4)).toThrow(

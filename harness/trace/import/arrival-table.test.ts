@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { importText } from '../../dev/testing/logs.ts';
+import { importLogText } from '../../dev/testing/logs.ts';
 
 /** Every 15 s, with a silence of 60 s. */
 const TIMES = [0, 15, 30, 90, 105, 120].map((second) => new Date(Date.UTC(2026, 11, 24, 9, 59, second)));
@@ -35,7 +35,7 @@ test.each([
     'a',
   ],
 ])('reads %s', async (_, text, sender) => {
-  const { trace, trial, imported, said } = await importText(text);
+  const { trace, trial, imported, said } = await importLogText(text);
   expect(said[0]).toBe('recognized as csv');
   expect(trial.observations.map(({ link }) => link.from)).toEqual([sender]);
   expect(Array.from(trial.observations[0]!.heard.at)).toEqual([0, 15_000, 30_000, 90_000, 105_000, 120_000]);
@@ -48,7 +48,7 @@ test.each([
   ['a metric that is 0', ['1', '1', '0', '1', '0', '1']],
   ['a counter that stands still', ['3', '4', '4', '9', '9', '12']],
 ])('%s is no heartbeat', async (_, values) => {
-  const { trial } = await importText(table('Time,Value', (time, i) => `${time},${values[i]}`));
+  const { trial } = await importLogText(table('Time,Value', (time, i) => `${time},${values[i]}`));
   expect(Array.from(trial.observations[0]!.heard.at)).toEqual([0, 15_000, 90_000, 120_000]);
 });
 
@@ -57,7 +57,7 @@ test.each(['seq', 'SeqNo', 'Sequence number', 'hb_seq', 'heartbeat_no'])(
   async (name) => {
     const numbers = [0, 1, 3, 4, 5, 0];
     const times = [plain[0]!, plain[0]!, ...plain.slice(2)];
-    const { imported, trial } = await importText(
+    const { imported, trial } = await importLogText(
       table(`time,node,${name}`, (time, i) => `${time},a,${numbers[i]}\n${time},b,7${i}`, times),
     );
     expect(imported).toMatchObject({ heard: 12, lost: 1 });
@@ -70,14 +70,14 @@ test.each(['seq', 'SeqNo', 'Sequence number', 'hb_seq', 'heartbeat_no'])(
 );
 
 test('numbers that go on from sender to sender are no losses', async () => {
-  const { imported } = await importText(
+  const { imported } = await importLogText(
     table('time,node,seq', (time, i) => `${time},a,${2 * i}\n${time},b,${2 * i + 1}`),
   );
   expect(imported).toMatchObject({ heard: 12, lost: 0 });
 });
 
 test('without numbers, says how many rows were left out', async () => {
-  const { imported, said } = await importText(table('time,node', (time) => `${time},a\n${time},a`));
+  const { imported, said } = await importLogText(table('time,node', (time) => `${time},a\n${time},a`));
   expect(imported.heard).toBe(6);
   expect(said[1]).toMatch(/^warning: .*\b6\b/);
 });
@@ -91,7 +91,7 @@ test.each([
 ] as const)('times from 0 need a unit: %s', async (header, unit, option) => {
   const size = { s: 1, ms: 1e3, us: 1e6 }[unit];
   const text = [header, ...[0, 0.1, 0.2, 0.4].map((time, i) => `${time * size},a,${i}`)].join('\n');
-  const { trial } = await importText(text, option && { unit: option });
+  const { trial } = await importLogText(text, option && { unit: option });
   expect(Array.from(trial.observations[0]!.heard.at)).toEqual([0, 100, 200, 400]);
   expect(trial.observations[0]!.link.from).toBe('a');
 });
@@ -101,25 +101,27 @@ test.each([
   ['units in cells', 'time_s,node,seq\n0.1 s,a,0\n0.2 s,a,1\n400 ms,a,3\n'],
   ['a decimal comma', 'Time (s);node;seq\n0,1;a;0\n0,2;a;1\n0,4;a;3\n'],
 ])('times from 0 may have %s', async (_, text) => {
-  const { imported, trial } = await importText(text);
+  const { imported, trial } = await importLogText(text);
   expect(Array.from(trial.observations[0]!.heard.at)).toEqual([0, 100, 300]);
   expect(imported).toMatchObject({ heard: 3, lost: 1 });
 });
 
 test('a time from 0 that is no number is named', async () => {
   const text = 'time_s,node,seq\nabout 0.1,a,0\n0.2,a,1\n0.3,a,2\n';
-  await expect(importText(text)).rejects.toMatchObject({ code: 'invalid-file', where: 'x.log:2' });
+  await expect(importLogText(text)).rejects.toMatchObject({ code: 'invalid-file', where: 'x.log:2' });
 });
 
 test('without a unit, the message names what to do', async () => {
-  await expect(importText('time,node,seq\n0.1,a,0\n0.2,a,1\n')).rejects.toMatchObject({
+  await expect(importLogText('time,node,seq\n0.1,a,0\n0.2,a,1\n')).rejects.toMatchObject({
     code: 'invalid-file',
     fix: expect.stringMatching(/--unit s.*time_s.*--from arrivals/),
   });
 });
 
 test('Grafana can have a column for each sender', async () => {
-  const { trial } = await importText(table('"Time","a","b"', (time, i) => `${time},1,${i === 1 ? '' : '1'}`));
+  const { trial } = await importLogText(
+    table('"Time","a","b"', (time, i) => `${time},1,${i === 1 ? '' : '1'}`),
+  );
   expect(trial.observations.map(({ link, heard }) => [link.from, heard.at.length])).toEqual([
     ['a', 6],
     ['b', 5],
@@ -130,11 +132,11 @@ test.each([
   ['a log', plain.map((time) => `${time},100 INFO: no action. I am (pg-1), the leader`).join('\n')],
   ['an export of a log', table('Time,Line,id', (time, i) => `${time},"node a is up",${i}_a`)],
 ])('%s is no table of heartbeats', async (_, text) => {
-  await expect(importText(text)).rejects.toMatchObject({ code: 'invalid-file' });
+  await expect(importLogText(text)).rejects.toMatchObject({ code: 'invalid-file' });
 });
 
 test('rejects --peer if a column has names', async () => {
-  const promise = importText(
+  const promise = importLogText(
     table('time,node', (time) => `${time},a`),
     { peer: 'b' },
   );

@@ -1,20 +1,20 @@
 import { describe, expect, test } from 'vitest';
-import { heardIn, importText, lostIn } from '../../dev/testing/logs.ts';
+import { importLogText, listArrivedHeartbeatRows, listLostHeartbeatRows } from '../../dev/testing/logs.ts';
 
 const from = 'arrivals';
 
 test('numbers arrivals consecutively, starting at time 0', async () => {
-  const { trace, trial } = await importText('1000\n1100.5 what follows\n1400,a\n\n 1500\n', {
+  const { trace, trial } = await importLogText('1000\n1100.5 what follows\n1400,a\n\n 1500\n', {
     from,
     ignoreUnread: true,
   });
-  expect(heardIn(trial.observations[0]!)).toEqual([
+  expect(listArrivedHeartbeatRows(trial.observations[0]!)).toEqual([
     [0, 0, 0],
     [1, 100.5, 100.5],
     [2, 400, 400],
     [3, 500, 500],
   ]);
-  expect(lostIn(trial.observations[0]!)).toEqual([]);
+  expect(listLostHeartbeatRows(trial.observations[0]!)).toEqual([]);
   expect(trace.about).toMatchObject({
     interval: 101,
     sendTimes: 'unknown',
@@ -29,13 +29,13 @@ test.each([
   ['us', '1697189070697100\n1697189070801237\n'],
   ['ns', '1697189070697100000,310a\n1697189070801237000,320a\n'],
 ] as const)('keeps microseconds of times since the epoch in %s', async (unit, text) => {
-  const { trial } = await importText(text, { from, unit });
-  expect(heardIn(trial.observations[0]!).map(([, , at]) => at)).toEqual([0, 104.137]);
+  const { trial } = await importLogText(text, { from, unit });
+  expect(listArrivedHeartbeatRows(trial.observations[0]!).map(([, , at]) => at)).toEqual([0, 104.137]);
 });
 
 test('recognizes the output of tcpdump, which is in seconds', async () => {
   const line = (time: string): string => `${time} IP 10.0.0.1.7000 > 10.0.0.2.7000: UDP, length 16\n`;
-  const { trial, said } = await importText(line('1697189070.697100') + line('1697189070.797102'), {
+  const { trial, said } = await importLogText(line('1697189070.697100') + line('1697189070.797102'), {
     peer: 'n1',
   });
   expect(said).toEqual(['recognized as arrivals']);
@@ -45,13 +45,13 @@ test('recognizes the output of tcpdump, which is in seconds', async () => {
 
 describe('with --lost infer', () => {
   const infer = (times: readonly number[], interval?: number) =>
-    importText(times.join('\n'), { from, lost: 'infer', ...(interval && { interval }) });
+    importLogText(times.join('\n'), { from, lost: 'infer', ...(interval && { interval }) });
 
   test('a gap without a burst is a loss', async () => {
     const { trial } = await infer([0, 100, 200, 500, 600, 705]);
     const [observation] = trial.observations;
     expect([...observation!.heard.seq]).toEqual([0, 1, 2, 5, 6, 7]);
-    expect(lostIn(observation!)).toEqual([
+    expect(listLostHeartbeatRows(observation!)).toEqual([
       [3, 300],
       [4, 400],
     ]);
@@ -66,7 +66,7 @@ describe('with --lost infer', () => {
   test('a burst that is too small for its stall means that the oldest heartbeats are lost', async () => {
     const { trial } = await infer([0, 100, 500, 501, 600, 700], 100);
     expect([...trial.observations[0]!.heard.seq]).toEqual([0, 1, 4, 5, 6, 7]);
-    expect(lostIn(trial.observations[0]!)).toEqual([
+    expect(listLostHeartbeatRows(trial.observations[0]!)).toEqual([
       [2, 233.333],
       [3, 366.667],
     ]);
@@ -108,20 +108,20 @@ test.each([
   ],
   ['a single arrival without --interval', '5\n', 'missing-value', 'x.log'],
 ])('rejects %s', async (_, text, code, where) => {
-  await expect(importText(text, { from })).rejects.toMatchObject({ code, where });
+  await expect(importLogText(text, { from })).rejects.toMatchObject({ code, where });
 });
 
 test('reads lines of any log that start with a date', async () => {
   const lines = [0, 100, 200].map(
     (ms) => `2026-12-24 10:00:00,${String(ms).padStart(3, '0')} DEBUG heartbeat`,
   );
-  const { trace, trial } = await importText(lines.join('\n'), { from: 'arrivals' });
+  const { trace, trial } = await importLogText(lines.join('\n'), { from: 'arrivals' });
   expect(trace.about).toMatchObject({ interval: 100, startedAt: Date.UTC(2026, 11, 24, 10) });
   expect([...trial.observations[0]!.heard.at]).toEqual([0, 100, 200]);
 });
 
 test('says so if a comma may have been a decimal one', async () => {
-  const { said } = await importText('1,5\n2,5\n', { from: 'arrivals', unit: 's' });
+  const { said } = await importLogText('1,5\n2,5\n', { from: 'arrivals', unit: 's' });
   expect(said.at(-1)).toMatch(/^warning: .*"1,5"/);
 });
 
@@ -129,7 +129,7 @@ test('measures the mean interval of a packet capture in nanoseconds, with a payl
   const capture = ['000000120', '102000120', '205000120', '312000120']
     .map((nanoseconds, i) => `1773403198${nanoseconds},3${i}0a\n`)
     .join('');
-  const { trial, imported, said } = await importText(capture, { from, unit: 'ns' });
+  const { trial, imported, said } = await importLogText(capture, { from, unit: 'ns' });
   expect([...trial.observations[0]!.heard.at]).toEqual([0, 102, 205, 312]);
   expect(imported).toMatchObject({ heard: 4, lost: 0, measuredInterval: 312 / 3 });
   expect(said).toEqual([]);
@@ -143,14 +143,14 @@ test.each([
 ])('a line with %s stops the import', async (_, usual, other) => {
   const lines = (odd: string): string =>
     [0, 1, 2, 3, 4, 5].map((i) => `${100 * i} ${i === 4 ? odd : usual}\n`).join('');
-  await expect(importText(lines(other), { from })).rejects.toMatchObject({
+  await expect(importLogText(lines(other), { from })).rejects.toMatchObject({
     code: 'unread-input',
     where: 'x.log:5',
   });
-  expect((await importText(lines(usual), { from })).imported.heard).toBe(6);
+  expect((await importLogText(lines(usual), { from })).imported.heard).toBe(6);
 });
 
 test('a new month in the date is no other kind of line', async () => {
   const text = 'Nov 30 23:59:58 beat 7\nNov 30 23:59:59 beat 8\nDec  1 00:00:00 beat 9\n';
-  expect((await importText(text, { from })).imported.heard).toBe(3);
+  expect((await importLogText(text, { from })).imported.heard).toBe(3);
 });

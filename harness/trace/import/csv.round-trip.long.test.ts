@@ -2,10 +2,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { linkName } from '../../base/model.ts';
-import { importText } from '../../dev/testing/logs.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { importLogText } from '../../dev/testing/logs.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
-import { observationOf, type SentHeartbeat, traceOf } from '../../dev/testing/traces.ts';
+import { buildTestObservation, buildTestTrace, type TestHeartbeat } from '../../dev/testing/traces.ts';
 import { exportFormats, exportTrace } from '../export/index.ts';
 import { listObservations, type Observation, type Trace } from '../trace.ts';
 
@@ -24,7 +24,7 @@ const beats = fc
     let slot = 0;
     let incarnation = 0;
     let first = 0;
-    return list.flatMap(({ skip, late, delays, restarts }): SentHeartbeat[] => {
+    return list.flatMap(({ skip, late, delays, restarts }): TestHeartbeat[] => {
       slot += skip;
       if (restarts) {
         incarnation = incarnation + 1;
@@ -36,9 +36,9 @@ const beats = fc
     });
   });
 
-const incarnationOf = ({ incarnation = 0 }: SentHeartbeat): number => incarnation;
+const incarnationOf = ({ incarnation = 0 }: TestHeartbeat): number => incarnation;
 /** By arrival; at the same instant, the lower number comes first. */
-const inOrder = (list: readonly SentHeartbeat[]): SentHeartbeat[] =>
+const inOrder = (list: readonly TestHeartbeat[]): TestHeartbeat[] =>
   list.toSorted(
     (a, b) =>
       (a.at ?? 0) - (b.at ?? 0) ||
@@ -54,7 +54,9 @@ const links = [
 ];
 const traces = fc
   .tuple(beats, beats, beats)
-  .map((lists) => traceOf(lists.map((list, i) => observationOf(inOrder(list), { link: links[i]! }))));
+  .map((lists) =>
+    buildTestTrace(lists.map((list, i) => buildTestObservation(inOrder(list), { link: links[i]! }))),
+  );
 
 function columns(trace: Trace) {
   const rows = ({ link, heard, lost }: Observation) => ({
@@ -73,12 +75,12 @@ function columns(trace: Trace) {
 prop.prop([traces, fc.infiniteStream(fc.nat())], { numRuns: 60 })(
   'exported heartbeats come back in order of arrival, whatever the order of lines',
   async (trace, dice) => {
-    const path = join(temporaryFolder(), 'x.csv');
+    const path = join(createTestFolder(), 'x.csv');
     await exportTrace(trace, exportFormats.csv, path, { force: false, stop: new AbortController().signal });
     const [head, ...lines] = readFileSync(path, 'utf8').trimEnd().split('\n');
     const shuffled = lines.map((line) => [dice.next().value, line] as const).sort(([a], [b]) => a - b);
     const text = [head, ...shuffled.map(([, line]) => line)].join('\n');
-    const { trace: back } = await importText(text, { interval: 100 });
+    const { trace: back } = await importLogText(text, { interval: 100 });
     expect(columns(back)).toEqual(columns(trace));
   },
 );

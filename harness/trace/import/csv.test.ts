@@ -1,6 +1,6 @@
 import { gzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
-import { heardIn, importText, lostIn } from '../../dev/testing/logs.ts';
+import { importLogText, listArrivedHeartbeatRows, listLostHeartbeatRows } from '../../dev/testing/logs.ts';
 
 const THREE = `seq,sent_ms,arrived_ms
 0,0,12.5
@@ -9,13 +9,13 @@ const THREE = `seq,sent_ms,arrived_ms
 `;
 
 test('reads a heartbeat per line, lost if it has no arrival', async () => {
-  const { trace, trial, imported, said } = await importText(THREE);
+  const { trace, trial, imported, said } = await importLogText(THREE);
   const [observation] = trial.observations;
-  expect(heardIn(observation!)).toEqual([
+  expect(listArrivedHeartbeatRows(observation!)).toEqual([
     [0, 0, 12.5],
     [2, 200, 211],
   ]);
-  expect(lostIn(observation!)).toEqual([[1, 100.001]]);
+  expect(listLostHeartbeatRows(observation!)).toEqual([[1, 100.001]]);
   expect(observation).toMatchObject({ link: { from: 'sender', to: 'observer' }, from: 0, until: 211 });
   expect(trace.about).toEqual({
     name: 'x',
@@ -49,34 +49,34 @@ test.each([
   ['UTF-16', Buffer.from(`\ufeff${THREE}`, 'utf16le')],
   ['line ends of old Macs', THREE.replaceAll('\n', '\r')],
 ])('accepts %s', async (_, text) => {
-  const [observation] = (await importText(text)).trial.observations;
-  expect(heardIn(observation!)).toEqual([
+  const [observation] = (await importLogText(text)).trial.observations;
+  expect(listArrivedHeartbeatRows(observation!)).toEqual([
     [0, 0, 12.5],
     [2, 200, 211],
   ]);
-  expect(lostIn(observation!)).toEqual([[1, 100.001]]);
+  expect(listLostHeartbeatRows(observation!)).toEqual([[1, 100.001]]);
 });
 
 test.each([
   ['in the names of columns', 'seq,sent_s,Arrival time (s)', undefined],
   ['from --unit', 'seq,sent,received', 's'],
 ] as const)('times can have another unit, %s', async (_, header, unit) => {
-  const { trial } = await importText(`${header}\n0,0,0.0125\n1,0.1,0.111\n`, unit && { unit });
-  expect(heardIn(trial.observations[0]!)).toEqual([
+  const { trial } = await importLogText(`${header}\n0,0,0.0125\n1,0.1,0.111\n`, unit && { unit });
+  expect(listArrivedHeartbeatRows(trial.observations[0]!)).toEqual([
     [0, 0, 12.5],
     [1, 100, 111],
   ]);
 });
 
 test('reads a link per peer, in order of arrival, with incarnations', async () => {
-  const { trial } = await importText(
+  const { trial } = await importLogText(
     'peer,incarnation,seq,sent_ms,arrived_ms\nb,0,0,50,61\na,0,0,0,1010\na,0,1,100,150\nb,1,0,200,\na,1,0,1200,1201\n',
   );
   expect(trial.observations.map(({ link, from, until }) => [link.from, from, until])).toEqual([
     ['b', 50, 200],
     ['a', 0, 1201],
   ]);
-  expect(heardIn(trial.observations[1]!)).toEqual([
+  expect(listArrivedHeartbeatRows(trial.observations[1]!)).toEqual([
     [1, 100, 150],
     [0, 0, 1010],
     [0, 1200, 1201],
@@ -85,7 +85,7 @@ test('reads a link per peer, in order of arrival, with incarnations', async () =
 });
 
 test('measures the interval in the first incarnation of a sender', async () => {
-  const { trace, imported } = await importText(
+  const { trace, imported } = await importLogText(
     'incarnation,seq,sent_ms,arrived_ms\n0,0,0,1\n0,1,100,101\n1,2,1200,1201\n1,3,2400,2401\n',
   );
   expect(trace.about.interval).toBe(100);
@@ -93,7 +93,7 @@ test('measures the interval in the first incarnation of a sender', async () => {
 });
 
 test('reads a link per observer', async () => {
-  const { trial } = await importText(
+  const { trial } = await importLogText(
     'seq,sent_ms,arrived_ms,peer,observer\n0,0,5,a,x\n0,0,6,a,y\n1,100,107,a,x\n',
   );
   expect(trial.observations.map(({ link, heard }) => [link.from, link.to, [...heard.at]])).toEqual([
@@ -103,8 +103,8 @@ test('reads a link per observer', async () => {
 });
 
 test('keeps duplicates and reordered heartbeats', async () => {
-  const { trial } = await importText('seq,sent_ms,arrived_ms\n0,0,5\n0,0,9\n2,200,205\n1,100,206\n');
-  expect(heardIn(trial.observations[0]!)).toEqual([
+  const { trial } = await importLogText('seq,sent_ms,arrived_ms\n0,0,5\n0,0,9\n2,200,205\n1,100,206\n');
+  expect(listArrivedHeartbeatRows(trial.observations[0]!)).toEqual([
     [0, 0, 5],
     [0, 0, 9],
     [2, 200, 205],
@@ -113,11 +113,11 @@ test('keeps duplicates and reordered heartbeats', async () => {
 });
 
 test('shifts times since the epoch to start at 0', async () => {
-  const { trace, trial } = await importText(
+  const { trace, trial } = await importLogText(
     'seq,sent_ms,arrived_ms\n7,1697189070697.100,1697189070698.123\n8,1697189070797.1,1697189070798.1\n',
   );
   expect(trace.about.startedAt).toBe(1_697_189_070_697);
-  expect(heardIn(trial.observations[0]!)).toEqual([
+  expect(listArrivedHeartbeatRows(trial.observations[0]!)).toEqual([
     [7, 0, 1.023],
     [8, 100, 101],
   ]);
@@ -127,7 +127,7 @@ test.each([
   ['the start of a computer', 5e10],
   ['a start that makes them fall into the next century', 5e12],
 ])('times since %s are no date', async (_, start) => {
-  const { trace, trial } = await importText(
+  const { trace, trial } = await importLogText(
     `seq,sent_ms,arrived_ms\n0,${start},${start + 1}\n1,${start + 100},${start + 101}\n`,
   );
   expect(trial.observations[0]!.from).toBe(0);
@@ -144,16 +144,16 @@ test.each([
     ['0', first, second],
     ['1', second, second],
   ];
-  const { trace, trial } = await importText(rows.map((row) => row.join(separator)).join('\n'));
+  const { trace, trial } = await importLogText(rows.map((row) => row.join(separator)).join('\n'));
   expect(trace.about).toMatchObject({ interval: 100, startedAt: Date.UTC(2026, 11, 24, 9, 59, 59, 900) });
-  expect(heardIn(trial.observations[0]!)).toEqual([
+  expect(listArrivedHeartbeatRows(trial.observations[0]!)).toEqual([
     [0, 0, 100],
     [1, 100, 100],
   ]);
 });
 
 test('says that 01/02/2026 can be two days', async () => {
-  const { said } = await importText(
+  const { said } = await importLogText(
     'seq,sent_ms,arrived_ms\n0,01/02/2026 10:00:00,01/02/2026 10:00:00\n1,01/02/2026 10:00:01,01/02/2026 10:00:01\n',
   );
   expect(said.at(-1)).toMatch(/^warning: .*month/);
@@ -163,7 +163,7 @@ describe('with unrelated clocks', () => {
   const text = 'seq,sent_ms,arrived_ms,peer\n0,5000,100,a\n1,5100,205,a\n0,90,101,b\n1,190,203,b\n';
 
   test('rejects arrivals before their sending, and suggests --clocks unrelated', async () => {
-    await expect(importText(text)).rejects.toMatchObject({
+    await expect(importLogText(text)).rejects.toMatchObject({
       code: 'invalid-file',
       where: 'x.log:2',
       fix: expect.stringContaining('--clocks unrelated'),
@@ -171,7 +171,7 @@ describe('with unrelated clocks', () => {
   });
 
   test('the observer’s clock says when the trace began', async () => {
-    const { trace } = await importText(
+    const { trace } = await importLogText(
       'seq,sent_ms,arrived_ms\n0,5000,1697189070100\n1,5100,1697189070205\n',
       { clocks: 'unrelated' },
     );
@@ -179,8 +179,8 @@ describe('with unrelated clocks', () => {
   });
 
   test('--clocks unrelated gives the fastest heartbeat of each sender no delay', async () => {
-    const { trial } = await importText(text, { clocks: 'unrelated' });
-    expect(trial.observations.map(heardIn)).toEqual([
+    const { trial } = await importLogText(text, { clocks: 'unrelated' });
+    expect(trial.observations.map(listArrivedHeartbeatRows)).toEqual([
       [
         [0, 100, 100],
         [1, 200, 205],
@@ -193,24 +193,24 @@ describe('with unrelated clocks', () => {
   });
 
   test('rejects a peer without arrivals', async () => {
-    const promise = importText(`${text}0,1,,c\n`, { clocks: 'unrelated' });
+    const promise = importLogText(`${text}0,1,,c\n`, { clocks: 'unrelated' });
     await expect(promise).rejects.toMatchObject({ code: 'not-enough-data', where: 'x.log' });
   });
 });
 
 test('ignores unknown columns, with a warning', async () => {
-  const { said } = await importText('hops,seq,sent_ms,arrived_ms\n14,0,0,1\n14,1,100,101\n');
+  const { said } = await importLogText('hops,seq,sent_ms,arrived_ms\n14,0,0,1\n14,1,100,101\n');
   expect(said).toEqual(['recognized as csv', expect.stringMatching(/^warning: .*hops/)]);
 });
 
 test('warns about sequence numbers without a row', async () => {
-  const { trial, said } = await importText('seq,sent_ms,arrived_ms\n0,0,1\n4,400,401\n1,100,\n');
+  const { trial, said } = await importLogText('seq,sent_ms,arrived_ms\n0,0,1\n4,400,401\n1,100,\n');
   expect(trial.observations[0]!.lost.seq).toHaveLength(1);
   expect(said.at(1)).toMatch(/^warning: 2 sequence numbers/);
 });
 
 test('uses --interval, and warns if the log contradicts it', async () => {
-  const { trace, said } = await importText(THREE, { interval: 50 });
+  const { trace, said } = await importLogText(THREE, { interval: 50 });
   expect(trace.about.interval).toBe(50);
   expect(said.at(-1)).toMatch(/^warning: .* 100ms .* 50ms/);
 });
@@ -281,7 +281,7 @@ test.each([
   ['the sum below a table', `${HEAD}0,0,1\nTotal,0,1\n`, 'invalid-file', 'x.log:3', 'Total'],
   ['a quote that is not closed', `${HEAD}0,"0,1\n`, 'invalid-file', 'x.log:2', 'Quote Not Closed'],
 ])('rejects %s', async (_, text, code, where, part) => {
-  await expect(importText(text, { from: 'csv' })).rejects.toMatchObject({
+  await expect(importLogText(text, { from: 'csv' })).rejects.toMatchObject({
     code,
     where,
     message: expect.stringContaining(part),
@@ -289,6 +289,6 @@ test.each([
 });
 
 test('rejects --peer if the log has a column "peer"', async () => {
-  const promise = importText('seq,sent_ms,arrived_ms,peer\n0,0,1,a\n', { peer: 'n1' });
+  const promise = importLogText('seq,sent_ms,arrived_ms,peer\n0,0,1,a\n', { peer: 'n1' });
   await expect(promise).rejects.toMatchObject({ code: 'unsupported', where: 'flag --peer' });
 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { importText } from '../../dev/testing/logs.ts';
+import { importLogText } from '../../dev/testing/logs.ts';
 
 /** A time every five minutes in these hours of the clock. */
 function times(day: string, hours: readonly number[]): string[] {
@@ -19,13 +19,13 @@ test.each([
   ['October, the newest row first', OCTOBER.toReversed()],
   ['November in North America', times('2026-11-01', [0, 1, 1, 2])],
 ])('corrects the change in %s', async (_, rows) => {
-  const { trial, said } = await importText(table(rows));
+  const { trial, said } = await importLogText(table(rows));
   expect(Array.from(trial.observations[0]!.heard.at)).toEqual(rows.map((_, i) => 300_000 * i));
   expect(said).toEqual(['recognized as csv', expect.stringContaining('daylight saving')]);
 });
 
 test('finds a silence in the repeated hour', async () => {
-  const { imported } = await importText(table(OCTOBER.toSpliced(28, 3)));
+  const { imported } = await importLogText(table(OCTOBER.toSpliced(28, 3)));
   expect(imported.silences[0]).toMatchObject({ from: 27 * 300_000, length: 4 * 300_000 });
 });
 
@@ -33,7 +33,7 @@ test.each([
   ['another day', times('2026-03-28', [1, 3])],
   ['times in UTC', MARCH.map((time) => `${time}Z`)],
 ])('a missing hour is a silence with %s', async (_, rows) => {
-  const { imported, said } = await importText(table(rows));
+  const { imported, said } = await importLogText(table(rows));
   expect(imported.silences[0]!.length).toBe(65 * 60_000);
   expect(said.join()).not.toContain('daylight');
 });
@@ -43,13 +43,13 @@ test.each([
   ['a longer silence in March', table(MARCH.toSpliced(12, 6)), {}],
   ['arrivals in March', MARCH.join('\n'), { from: 'arrivals' }],
 ])('names the likely cause for %s', async (_, text, request) => {
-  expect((await importText(text, request)).said.join()).toMatch(
+  expect((await importLogText(text, request)).said.join()).toMatch(
     /likely caused by (the end of )?daylight saving time/,
   );
 });
 
 test('names the likely cause when arrivals go back in October', async () => {
-  await expect(importText(OCTOBER.join('\n'), { from: 'arrivals' })).rejects.toMatchObject({
+  await expect(importLogText(OCTOBER.join('\n'), { from: 'arrivals' })).rejects.toMatchObject({
     where: 'x.log:25',
     fix: expect.stringContaining('daylight saving'),
   });

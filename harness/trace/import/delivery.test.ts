@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { gapsOver, heardIn, importText } from '../../dev/testing/logs.ts';
+import { countGapsOverTimeout, importLogText, listArrivedHeartbeatRows } from '../../dev/testing/logs.ts';
 
 const from = 'delivery';
 
 test('a heartbeat takes the first free delivery, in order', async () => {
-  const { trace, trial } = await importText('5\n5\n100\n350\n350\n351\n600\n', { from });
-  expect(heardIn(trial.observations[0]!)).toEqual([
+  const { trace, trial } = await importLogText('5\n5\n100\n350\n350\n351\n600\n', { from });
+  expect(listArrivedHeartbeatRows(trial.observations[0]!)).toEqual([
     [0, 0, 5],
     // the second delivery at 5 ms is unused; the heartbeat of 100 ms is delivered at once
     [1, 100, 100],
@@ -19,7 +19,7 @@ test('a heartbeat takes the first free delivery, in order', async () => {
 });
 
 test('several deliveries at the same time deliver several heartbeats', async () => {
-  const { trial } = await importText('250\n250\n250\n250\n', { from, interval: 50 });
+  const { trial } = await importLogText('250\n250\n250\n250\n', { from, interval: 50 });
   expect([...trial.observations[0]!.heard.at]).toEqual([250, 250, 250, 250]);
 });
 
@@ -28,13 +28,15 @@ test.each([
   ['two times on a line', '5 6\n', 'invalid-file', 'x.log:1'],
   ['a log without deliveries', '\n', 'not-enough-data', 'x.log'],
 ])('rejects %s', async (_, text, code, where) => {
-  await expect(importText(text, { from })).rejects.toMatchObject({ code, where });
+  await expect(importLogText(text, { from })).rejects.toMatchObject({ code, where });
 });
 
 test('an outage of the link is one gap of its length, and the queue drains afterwards', async () => {
-  const { trial } = await importText('0\n100\n1600\n1601\n1601\n1650\n', { from, interval: 500 });
+  const { trial } = await importLogText('0\n100\n1600\n1601\n1601\n1650\n', { from, interval: 500 });
   const [observation] = trial.observations;
   // nothing waits at 100 ms; the heartbeats of 500, 1000 and 1500 ms leave together
   expect([...observation!.heard.at]).toEqual([0, 1600, 1601, 1601]);
-  expect([gapsOver(1599, observation!), gapsOver(1600, observation!)]).toEqual([1, 0]);
+  expect([countGapsOverTimeout(1599, observation!), countGapsOverTimeout(1600, observation!)]).toEqual([
+    1, 0,
+  ]);
 });

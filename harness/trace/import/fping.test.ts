@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { heardIn, importText, lostIn } from '../../dev/testing/logs.ts';
+import { importLogText, listArrivedHeartbeatRows, listLostHeartbeatRows } from '../../dev/testing/logs.ts';
 
 const STAMPED = `[1790000000.00200] db1      : [0], 64 bytes, 2.00 ms (2.00 avg, 0% loss)
 [1790000000.50000] 10.0.0.9 : [0], timed out (NaN avg, 100% loss)
@@ -22,15 +22,15 @@ test.each([
   ['-q -C', ROUND_TRIPS],
   ['-c without lines about timeouts', PLAIN.replaceAll(/.*timed out.*\n/g, '') + TOTALS],
 ])('reads fping %s', async (_, text) => {
-  const { trial, said, imported } = await importText(text);
+  const { trial, said, imported } = await importLogText(text);
   const [db1, dead] = trial.observations;
   expect(said).toEqual(['recognized as fping']);
-  expect(heardIn(db1!)).toEqual([
+  expect(listArrivedHeartbeatRows(db1!)).toEqual([
     [0, 0, 2],
     [2, 2000, 2004],
   ]);
-  expect(lostIn(db1!)).toEqual([[1, 1000]]);
-  expect(lostIn(dead!)).toHaveLength(3);
+  expect(listLostHeartbeatRows(db1!)).toEqual([[1, 1000]]);
+  expect(listLostHeartbeatRows(dead!)).toHaveLength(3);
   expect(imported.openOutages).toEqual([{ peer: '10.0.0.9', when: 'always', length: 2000 }]);
 });
 
@@ -45,11 +45,11 @@ test.each([
   ],
   ['a foreign line', `${PLAIN}db2: Name or service not known\n`, { code: 'unread-input', where: 'x.log:8' }],
 ])('refuses %s', async (_, text, error) => {
-  await expect(importText(text)).rejects.toMatchObject(error);
+  await expect(importLogText(text)).rejects.toMatchObject(error);
 });
 
 test('as arrivals, "timed out" is no heartbeat', async () => {
-  await expect(importText(STAMPED.replace(/^ICMP.*\n/m, ''), { from: 'arrivals' })).rejects.toMatchObject({
+  await expect(importLogText(STAMPED.replace(/^ICMP.*\n/m, ''), { from: 'arrivals' })).rejects.toMatchObject({
     code: 'unread-input',
     message: expect.stringContaining('timed out'),
   });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { gapsOver, heardIn, importText } from '../../dev/testing/logs.ts';
+import { countGapsOverTimeout, importLogText, listArrivedHeartbeatRows } from '../../dev/testing/logs.ts';
 
 /** Pauses of 250 ms at 0.15 s, and of 1 ms at 1 s. */
 const CLASSIC = `0.150: [GC 0.150: [ParNew: 8064K->0K(8128K), 0.2400000 secs] 8064K->840K(131008K), 0.2500000 secs]
@@ -8,9 +8,9 @@ const CLASSIC = `0.150: [GC 0.150: [ParNew: 8064K->0K(8128K), 0.2400000 secs] 80
 `;
 
 test('sends delayed heartbeats at the end of a pause, and records pauses as stalls of the sender', async () => {
-  const { trial, said } = await importText(CLASSIC);
+  const { trial, said } = await importLogText(CLASSIC);
   expect(said).toEqual(['recognized as gc-log']);
-  expect(heardIn(trial.observations[0]!)).toEqual([
+  expect(listArrivedHeartbeatRows(trial.observations[0]!)).toEqual([
     [0, 0, 1],
     [1, 100, 101],
     [2, 400, 401],
@@ -31,8 +31,8 @@ test('sends delayed heartbeats at the end of a pause, and records pauses as stal
 });
 
 test('with --stalled skip, sends only the newest delayed heartbeat', async () => {
-  const { trial } = await importText(CLASSIC, { stalled: 'skip', delay: 5, peer: 'jvm' });
-  expect(heardIn(trial.observations[0]!).slice(0, 4)).toEqual([
+  const { trial } = await importLogText(CLASSIC, { stalled: 'skip', delay: 5, peer: 'jvm' });
+  expect(listArrivedHeartbeatRows(trial.observations[0]!).slice(0, 4)).toEqual([
     [0, 0, 5],
     [1, 100, 105],
     [3, 400, 405],
@@ -75,13 +75,13 @@ test.each([
     '[2024-01-01T10:00:00.000+0000][400ms] GC(0) Pause Full (System.gc()) 4M->4M(256M) 250.000ms\n',
   ],
 ])('reads pauses %s', async (_, text) => {
-  const { trial, said } = await importText(text);
+  const { trial, said } = await importLogText(text);
   expect(said).toEqual(['recognized as gc-log']);
   expect(trial.truth).toEqual([{ cause: 'stall', node: 'sender', from: 150, until: 400 }]);
 });
 
 test('ignores a pause that is cut off, with a warning', async () => {
-  const { trial, said } = await importText(`${CLASSIC}2.000: [GC 2.000: [ParNew: 8064K`);
+  const { trial, said } = await importLogText(`${CLASSIC}2.000: [GC 2.000: [ParNew: 8064K`);
   expect(trial.truth).toHaveLength(2);
   expect(said.at(-1)).toMatch(/^warning: .*truncated/);
 });
@@ -102,22 +102,24 @@ test.each([
   ],
   ['and the collections within them', COLLECTION + SAFEPOINT],
 ])('reads safepoints %s', async (_, text) => {
-  const { trial, said } = await importText(text);
+  const { trial, said } = await importLogText(text);
   expect(said).toEqual(['recognized as gc-log']);
   expect(trial.truth).toEqual([{ cause: 'stall', node: 'sender', from: 150, until: 402 }]);
 });
 
 test('finds the silence that a pause causes, and its date', async () => {
-  const { trace, imported } = await importText(START + COLLECTION + SAFEPOINT);
+  const { trace, imported } = await importLogText(START + COLLECTION + SAFEPOINT);
   expect(trace.about.startedAt).toBe(Date.UTC(2026, 11, 1, 8));
   expect(imported.silences[0]).toEqual({ peer: 'sender', from: 101, length: 302 });
 });
 
 test('reads logs that have dates, but no uptimes', async () => {
-  const { trace, trial } = await importText((START + COLLECTION).replaceAll(/\[[\d.]+s\]/g, '[30369][info]'));
+  const { trace, trial } = await importLogText(
+    (START + COLLECTION).replaceAll(/\[[\d.]+s\]/g, '[30369][info]'),
+  );
   expect(trace.about.startedAt).toBe(Date.UTC(2026, 11, 1, 8, 0, 0, 4));
   expect(trial.truth).toEqual([{ cause: 'stall', node: 'sender', from: 346, until: 396 }]);
-  expect(heardIn(trial.observations[0]!)).toEqual([
+  expect(listArrivedHeartbeatRows(trial.observations[0]!)).toEqual([
     [0, 0, 1],
     [1, 100, 101],
     [2, 200, 201],
@@ -135,22 +137,22 @@ test.each([
     `[${Date.UTC(2026, 11, 1, 8, 0, 0, 4)}ms] Using G1\n[${Date.UTC(2026, 11, 1, 8, 0, 0, 400)}ms] GC(0) Pause Full 4M->4M(96M) 50.000ms\n`,
   ],
 ])('dates alone are enough for %s', async (_, text) => {
-  const { trace, trial } = await importText(text);
+  const { trace, trial } = await importLogText(text);
   expect(trace.about.startedAt).toBe(Date.UTC(2026, 11, 1, 8, 0, 0, 4));
   expect(trial.truth.at(-1)).toEqual({ cause: 'stall', node: 'sender', from: 346, until: 396 });
 });
 
 test('a log that continues another one starts with its first line', async () => {
-  const { trace, trial } = await importText(
+  const { trace, trial } = await importLogText(
     '[2026-12-01T08:00:00.000+0000][86400.000s] GC(7) Concurrent Mark Cycle\n[2026-12-01T08:00:00.250+0000][86400.250s] GC(8) Pause Full 4M->4M(96M) 100.000ms\n',
   );
   expect(trace.about.startedAt).toBe(Date.UTC(2026, 11, 1, 8));
   expect(trial.truth).toEqual([{ cause: 'stall', node: 'sender', from: 150, until: 250 }]);
-  expect(heardIn(trial.observations[0]!).map(([, sentAt]) => sentAt)).toEqual([0, 100, 250]);
+  expect(listArrivedHeartbeatRows(trial.observations[0]!).map(([, sentAt]) => sentAt)).toEqual([0, 100, 250]);
 });
 
 test('joins pauses that overlap because of rounding', async () => {
-  const { trial } = await importText(
+  const { trial } = await importLogText(
     '0.100: [GC 1K->1K(2K), 0.0506 secs]\n0.150: [GC 1K->1K(2K), 0.0100 secs]\n',
   );
   expect(trial.truth.map(({ from, until }) => [from, until])).toEqual([[100, 160]]);
@@ -173,11 +175,11 @@ test.each([
   ],
   ['a pause without a duration', '2.000: [GC 1K->1K(2K)]\n', 'invalid-file', 'x.log:1'],
 ])('rejects %s', async (_, text, code, where) => {
-  await expect(importText(text, { from: 'gc-log' })).rejects.toMatchObject({ code, where });
+  await expect(importLogText(text, { from: 'gc-log' })).rejects.toMatchObject({ code, where });
 });
 
 test('reads every pause of a CMS cycle of Java 5, and none of its concurrent phases', async () => {
-  const { trial } = await importText(`1.000: [GC [1 CMS-initial-mark: 60K(90K)] 70K(99K), 0.0020000 secs]
+  const { trial } = await importLogText(`1.000: [GC [1 CMS-initial-mark: 60K(90K)] 70K(99K), 0.0020000 secs]
 1.002: [CMS-concurrent-mark-start]
 1.400: [CMS-concurrent-mark: 0.390/0.398 secs]
 1.500: [GC[YG occupancy: 4 K (9 K)]1.500: [Rescan (parallel) , 0.0100000 secs]1.510: [weak refs processing, 0.0010000 secs] [1 CMS-remark: 60K(90K)] 64K(99K), 0.0120000 secs]
@@ -190,5 +192,8 @@ test('reads every pause of a CMS cycle of Java 5, and none of its concurrent pha
     [2050, 3010],
   ]);
   // the gap is longer than the pause: it starts with the heartbeat of 2000 ms
-  expect([gapsOver(1009, trial.observations[0]!), gapsOver(1010, trial.observations[0]!)]).toEqual([1, 0]);
+  expect([
+    countGapsOverTimeout(1009, trial.observations[0]!),
+    countGapsOverTimeout(1010, trial.observations[0]!),
+  ]).toEqual([1, 0]);
 });

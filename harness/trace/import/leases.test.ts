@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { heardIn, importText } from '../../dev/testing/logs.ts';
+import { importLogText, listArrivedHeartbeatRows } from '../../dev/testing/logs.ts';
 
 interface Given {
   readonly name?: string;
@@ -50,10 +50,10 @@ test.each([
     TWO.map((renewal) => `${JSON.stringify({ type: 'MODIFIED', object: lease(renewal) })}\n`).join(''),
   ],
 ])('each renewal is a heartbeat of the holder: leases %s', async (_, text) => {
-  const { trace, trial, imported, said } = await importText(text);
+  const { trace, trial, imported, said } = await importLogText(text);
   expect(said).toEqual(['recognized as leases']);
   expect(trial.observations.map(({ link }) => link.from)).toEqual(['n1', 'n2']);
-  expect(trial.observations.map(heardIn)).toEqual([
+  expect(trial.observations.map(listArrivedHeartbeatRows)).toEqual([
     [
       [0, 0, 0],
       [1, 9999.689, 9999.689],
@@ -74,7 +74,7 @@ test.each([
 
 test('a leader that loses the lease and gets it back is watched only while it has it', async () => {
   const name = 'kube-system/scheduler';
-  const { trial, imported } = await importText(
+  const { trial, imported } = await importLogText(
     lines([
       { name, holder: 'a', at: 0 },
       { name, holder: 'a', at: 2 },
@@ -95,7 +95,7 @@ test('a leader that loses the lease and gets it back is watched only while it ha
 });
 
 test('a holder of several leases is a sender for each', async () => {
-  const { trial } = await importText(
+  const { trial } = await importLogText(
     lines([
       { name: 'kube-system/scheduler', holder: 'a', at: 0 },
       { name: 'kube-system/controller', holder: 'a', at: 1 },
@@ -113,12 +113,14 @@ test('a holder of several leases is a sender for each', async () => {
 test('warns if leases have different intervals', async () => {
   const nodes = Array.from({ length: 12 }, (_, i) => ({ at: 4 * i }));
   const leaders = Array.from({ length: 24 }, (_, i) => ({ at: 2 * i, name: 'kube-system/scheduler' }));
-  const { said } = await importText(lines([...nodes, ...leaders]));
+  const { said } = await importLogText(lines([...nodes, ...leaders]));
   expect(said.slice(1)).toEqual([expect.stringMatching(/^warning: .*from 2s to 4s/)]);
 });
 
 test('ignores older renewals, as in two recordings that overlap, with a warning', async () => {
-  const { trial, said } = await importText(lines([{ at: 0 }, { at: 10 }, { at: 0 }, { at: 10 }, { at: 20 }]));
+  const { trial, said } = await importLogText(
+    lines([{ at: 0 }, { at: 10 }, { at: 0 }, { at: 10 }, { at: 20 }]),
+  );
   expect([...trial.observations[0]!.heard.at]).toEqual([0, 10_000, 20_000]);
   expect(said.slice(1)).toEqual([expect.stringMatching(/^warning: ignored out-of-order renewals: 1\./)]);
 });
@@ -127,7 +129,7 @@ test.each([
   ['on one line', lines([{ at: 20 }]).slice(0, -20)],
   ['on several lines', indented([{ at: 20 }]).slice(0, -20)],
 ])('ignores a last object that is cut off %s, with a warning', async (_, end) => {
-  const { trial, said } = await importText(`${lines([{ at: 0 }, { at: 10 }])}${end}`);
+  const { trial, said } = await importLogText(`${lines([{ at: 0 }, { at: 10 }])}${end}`);
   expect(trial.observations[0]!.heard.at).toHaveLength(2);
   expect(said.slice(1)).toEqual([expect.stringMatching(/^warning: .*line 3 .*truncated/)]);
 });
@@ -143,9 +145,9 @@ test.each([
   ['leases that nobody holds', lines([{ holder: null, at: 0 }]), 'not-enough-data', 'x.log'],
   ['a single renewal without --interval', lines([{ at: 0 }]), 'missing-value', 'x.log'],
 ])('rejects %s', async (_, text, code, where) => {
-  await expect(importText(text, { from: 'leases' })).rejects.toMatchObject({ code, where });
+  await expect(importLogText(text, { from: 'leases' })).rejects.toMatchObject({ code, where });
 });
 
 test('rejects --peer', async () => {
-  await expect(importText(GOOD, { peer: 'n1' })).rejects.toMatchObject({ where: 'flag --peer' });
+  await expect(importLogText(GOOD, { peer: 'n1' })).rejects.toMatchObject({ where: 'flag --peer' });
 });

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
-import { traceOf, writeTrace } from '../../dev/testing/traces.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
+import { buildTestTrace, writeTestTrace } from '../../dev/testing/traces.ts';
 import { createLogReadStream, forEachLogLine, openTextLog, STDIN_DISPLAY_NAME } from './lines.ts';
 
 const signal = new AbortController().signal;
@@ -61,8 +61,8 @@ test('the head holds complete lines only, unless there is only one', async () =>
 
 describe('openLog', () => {
   const trace = (): Buffer => {
-    const path = join(temporaryFolder(), 'x.fltrace');
-    writeTrace(path, traceOf([]));
+    const path = join(createTestFolder(), 'x.fltrace');
+    writeTestTrace(path, buildTestTrace([]));
     return readFileSync(path);
   };
   const capture = Buffer.from('d4c3b2a102000400', 'hex');
@@ -98,7 +98,7 @@ describe('openLog', () => {
   });
 
   test('rejects a missing file and a folder', async () => {
-    const folder = temporaryFolder();
+    const folder = createTestFolder();
     await expect(openTextLog(createLogReadStream(join(folder, 'x')), 'x', signal)).rejects.toMatchObject({
       code: 'file-not-found',
     });
@@ -109,7 +109,7 @@ describe('openLog', () => {
   });
 
   test('rejects a gzip file that is cut off', async () => {
-    const path = join(temporaryFolder(), 'x.gz');
+    const path = join(createTestFolder(), 'x.gz');
     const text = Array.from({ length: 50_000 }, (_, i) => `${i}\n`).join('');
     writeFileSync(path, gzipSync(text).subarray(0, -100));
     const log = await openTextLog(createLogReadStream(path), path, signal);

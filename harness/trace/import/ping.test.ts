@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { heardIn, importText, lostIn } from '../../dev/testing/logs.ts';
+import { importLogText, listArrivedHeartbeatRows, listLostHeartbeatRows } from '../../dev/testing/logs.ts';
 
 const PING = 'PING 10.0.0.1 (10.0.0.1) 56(84) bytes of data.\n';
 const reply = (seq: number, time: string): string =>
@@ -7,17 +7,17 @@ const reply = (seq: number, time: string): string =>
 const END = '\n--- 10.0.0.1 ping statistics ---\n';
 
 test('without time stamps, derives send times from the summary', async () => {
-  const { trace, trial, said } = await importText(
+  const { trace, trial, said } = await importLogText(
     `${PING}${reply(1, '20.5')}${reply(4, '3000')}${reply(5, '1000')}${END}6 packets transmitted, 3 received, 50% packet loss, time 10000ms\nrtt min/avg/max/mdev = 1/2/3/4 ms\n`,
   );
   expect(said).toEqual(['recognized as ping']);
   // 10 s from the first request to the sixth
-  expect(heardIn(trial.observations[0]!)).toEqual([
+  expect(listArrivedHeartbeatRows(trial.observations[0]!)).toEqual([
     [1, 2000, 2020.5],
     [4, 8000, 11_000],
     [5, 10_000, 11_000],
   ]);
-  expect(lostIn(trial.observations[0]!)).toEqual([
+  expect(listLostHeartbeatRows(trial.observations[0]!)).toEqual([
     [2, 4000],
     [3, 6000],
     [6, 12_000],
@@ -28,9 +28,9 @@ test('without time stamps, derives send times from the summary', async () => {
 
 test('without a summary, uses --interval or the default of ping', async () => {
   const text = `${PING}${reply(1, '1')}${reply(2, '1')}`;
-  expect((await importText(text)).trace.about.interval).toBe(1000);
-  const { trace, trial } = await importText(text, { interval: 200 });
-  expect(heardIn(trial.observations[0]!)).toEqual([
+  expect((await importLogText(text)).trace.about.interval).toBe(1000);
+  const { trace, trial } = await importLogText(text, { interval: 200 });
+  expect(listArrivedHeartbeatRows(trial.observations[0]!)).toEqual([
     [1, 200, 201],
     [2, 400, 401],
   ]);
@@ -39,16 +39,16 @@ test('without a summary, uses --interval or the default of ping', async () => {
 
 test('with time stamps, subtracts the round trip to get the send time', async () => {
   const stamped = (stamp: string, seq: number, time: string): string => `[${stamp}] ${reply(seq, time)}`;
-  const { trace, trial } = await importText(
+  const { trace, trial } = await importLogText(
     `${PING}${stamped('1697189070.520000', 2, '20')}${stamped('1697189070.730000', 3, '30')}[1697189070.9] no answer yet for icmp_seq=4\n${stamped('1697189071.110000', 5, '10')}[1697189071.5] no answer yet for icmp_seq=6\n`,
   );
-  expect(heardIn(trial.observations[0]!)).toEqual([
+  expect(listArrivedHeartbeatRows(trial.observations[0]!)).toEqual([
     [2, 200, 220],
     [3, 400, 430],
     [5, 800, 810],
   ]);
   // losses at either end are placed by the median gap
-  expect(lostIn(trial.observations[0]!)).toEqual([
+  expect(listLostHeartbeatRows(trial.observations[0]!)).toEqual([
     [1, 0],
     [4, 600],
     [6, 1000],
@@ -57,26 +57,26 @@ test('with time stamps, subtracts the round trip to get the send time', async ()
 });
 
 test('keeps duplicates, reads errors as losses, and ignores other lines', async () => {
-  const { trial } = await importText(
+  const { trial } = await importLogText(
     `${PING}${reply(1, '10')}64 bytes from 10.0.0.1: icmp_seq=1 ttl=64 time=30.0 ms (DUP!)\nFrom 10.0.0.9 icmp_seq=2 Destination Host Unreachable\nping: sendmsg: Network is unreachable\n${reply(3, '0.045')}^C`,
   );
-  expect(heardIn(trial.observations[0]!)).toEqual([
+  expect(listArrivedHeartbeatRows(trial.observations[0]!)).toEqual([
     [1, 1000, 1010],
     [1, 1000, 1030],
     [3, 3000, 3000.045],
   ]);
-  expect(lostIn(trial.observations[0]!)).toEqual([[2, 2000]]);
+  expect(listLostHeartbeatRows(trial.observations[0]!)).toEqual([[2, 2000]]);
 });
 
 test('replies out of order are no loss', async () => {
-  const { trial } = await importText(`${PING}${reply(1, '1')}${reply(3, '1')}${reply(2, '1500')}`);
+  const { trial } = await importLogText(`${PING}${reply(1, '1')}${reply(3, '1')}${reply(2, '1500')}`);
   expect([...trial.observations[0]!.heard.seq]).toEqual([1, 3, 2]);
   expect(trial.observations[0]!.lost.seq).toHaveLength(0);
 });
 
 test('continues numbers that wrap to 0', async () => {
   const seqs = [65_533, 65_535, 65_534, 1, 0, 3];
-  const { trial } = await importText(seqs.map((seq) => reply(seq, '1')).join(''));
+  const { trial } = await importLogText(seqs.map((seq) => reply(seq, '1')).join(''));
   expect([...trial.observations[0]!.heard.seq]).toEqual([65_533, 65_534, 65_535, 65_536, 65_537, 65_539]);
   expect([...trial.observations[0]!.lost.seq]).toEqual([65_538]);
 });
@@ -91,8 +91,8 @@ test.each([
     'PING 10.0.0.1 (10.0.0.1): 56 data bytes\n64 bytes from 10.0.0.1: seq=0 ttl=64 time=1.5 ms\n64 bytes from 10.0.0.1: seq=2 ttl=64 time=2.5 ms\n',
   ],
 ])('reads the ping of %s, which counts from 0', async (_, text) => {
-  const { trial } = await importText(text);
-  expect(heardIn(trial.observations[0]!)).toEqual([
+  const { trial } = await importLogText(text);
+  expect(listArrivedHeartbeatRows(trial.observations[0]!)).toEqual([
     [0, 0, 1.5],
     [2, 2000, 2002.5],
   ]);
@@ -104,7 +104,7 @@ test.each([
   '64 bytes from 10.0.0.1: icmp_seq=3 ttl=64 time=55.',
   'no answer yet for icmp_seq=12',
 ])('ignores %j at the end of a log that is cut off, with a warning', async (rest) => {
-  const { trial, said } = await importText(`${PING}${reply(1, '1')}${reply(2, '1')}${rest}`);
+  const { trial, said } = await importLogText(`${PING}${reply(1, '1')}${reply(2, '1')}${rest}`);
   expect([...trial.observations[0]!.heard.seq]).toEqual([1, 2]);
   expect(trial.observations[0]!.lost.seq).toHaveLength(0);
   expect(said.at(-1)).toMatch(/^warning: .*line 4/);
@@ -132,14 +132,16 @@ test.each([
     'x.log:3',
   ],
 ])('rejects %s', async (_, text, code, where) => {
-  await expect(importText(text)).rejects.toMatchObject({ code, where });
+  await expect(importLogText(text)).rejects.toMatchObject({ code, where });
 });
 
 test('a reply that is too short for a time takes as long as the one before', async () => {
-  const { trial, said } = await importText(
+  const { trial, said } = await importLogText(
     `${PING}${reply(1, '5')}72 bytes from 10.0.0.1: icmp_seq=2 ttl=64 (truncated)\n${reply(3, '7')}`,
   );
-  expect(heardIn(trial.observations[0]!).map(([seq, sent, at]) => [seq, at! - sent!])).toEqual([
+  expect(
+    listArrivedHeartbeatRows(trial.observations[0]!).map(([seq, sent, at]) => [seq, at! - sent!]),
+  ).toEqual([
     [1, 5],
     [2, 5],
     [3, 7],
@@ -148,7 +150,7 @@ test('a reply that is too short for a time takes as long as the one before', asy
 });
 
 test('macOS says which requests had no answer, also at the end', async () => {
-  const { imported } = await importText(
+  const { imported } = await importLogText(
     'PING 10.0.0.1 (10.0.0.1): 56 data bytes\n64 bytes from 10.0.0.1: icmp_seq=0 ttl=64 time=1.5 ms\nRequest timeout for icmp_seq 1\nRequest timeout for icmp_seq 2\n',
   );
   expect(imported).toMatchObject({ heard: 1, lost: 2 });
@@ -168,8 +170,8 @@ test.each([
 ])('reads the ping of Linux in %s', async (_, from, time, summary) => {
   const line = (seq: number): string =>
     `64 ${from} 10.0.0.1: icmp_seq=${seq} ttl=64 ${time.replace('%s', '11.9')}\n`;
-  const { trial, trace } = await importText(`${PING}${line(1)}${line(2)}${line(5)}${END}${summary}\n`);
-  expect(heardIn(trial.observations[0]!)).toEqual([
+  const { trial, trace } = await importLogText(`${PING}${line(1)}${line(2)}${line(5)}${END}${summary}\n`);
+  expect(listArrivedHeartbeatRows(trial.observations[0]!)).toEqual([
     [1, 2000, 2011.9],
     [2, 4000, 4011.9],
     [5, 10_000, 10_011.9],
@@ -181,25 +183,25 @@ test.each([
 test('reads replies with a host name, a lost first request, and a measured interval with a fraction', async () => {
   const named = (seq: number, time: string): string =>
     `64 bytes from 5g.example.org (192.0.2.1): icmp_seq=${seq} ttl=57 time=${time} ms\n`;
-  const { trace, trial, said } = await importText(
+  const { trace, trial, said } = await importLogText(
     `PING 5g.example.org (192.0.2.1) 56(84) bytes of data.\n${named(2, '2500')}${named(3, '1490')}${named(4, '480')}\n--- 5g.example.org ping statistics ---\n4 packets transmitted, 3 received, 25% packet loss, time 3037ms\nrtt min/avg/max/mdev = 480.000/1490.000/2500.000/824.662 ms, pipe 3\n`,
   );
   expect(said).toEqual(['recognized as ping']);
   // 3037 ms / 3
   expect(trace.about.interval).toBe(1012.333);
-  expect(heardIn(trial.observations[0]!)).toEqual([
+  expect(listArrivedHeartbeatRows(trial.observations[0]!)).toEqual([
     [2, 2024.666, 4524.666],
     [3, 3036.999, 4526.999],
     [4, 4049.332, 4529.332],
   ]);
-  expect(lostIn(trial.observations[0]!)).toEqual([[1, 1012.333]]);
+  expect(listLostHeartbeatRows(trial.observations[0]!)).toEqual([[1, 1012.333]]);
 });
 
 test('failures after the last numbered line stop the import', async () => {
   const reply = (seq: number): string => `64 bytes from 10.0.0.1: icmp_seq=${seq} ttl=64 time=1.5 ms\n`;
   const failure = 'ping: sendmsg: Network is unreachable\n';
-  expect((await importText(reply(1) + failure + reply(3))).imported).toMatchObject({ heard: 2, lost: 1 });
-  await expect(importText(reply(1) + reply(2) + failure)).rejects.toMatchObject({
+  expect((await importLogText(reply(1) + failure + reply(3))).imported).toMatchObject({ heard: 2, lost: 1 });
+  await expect(importLogText(reply(1) + reply(2) + failure)).rejects.toMatchObject({
     code: 'unread-input',
     where: 'x.log:3',
   });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { heardIn, importText, lostIn } from '../../dev/testing/logs.ts';
+import { importLogText, listArrivedHeartbeatRows, listLostHeartbeatRows } from '../../dev/testing/logs.ts';
 
 /** Two sites and an observer, each with its own clock. Heartbeat 3 of site 7 overtook 2, and 5 was lost. */
 const LOG = `7 1 10965460869347846 2439202704391108 14
@@ -12,33 +12,33 @@ const LOG = `7 1 10965460869347846 2439202704391108 14
 `;
 
 test('reads a link per site, shifts send times to the clock of the observer, and adds lost heartbeats', async () => {
-  const { trace, trial, said } = await importText(LOG);
+  const { trace, trial, said } = await importLogText(LOG);
   expect(said).toEqual(['recognized as planetlab']);
   expect(trial.observations.map(({ link }) => link.from)).toEqual(['7', '3']);
-  expect(heardIn(trial.observations[0]!)).toEqual([
+  expect(listArrivedHeartbeatRows(trial.observations[0]!)).toEqual([
     [1, 0, 0],
     [3, 200, 200],
     [2, 100, 200.609],
     [4, 300, 300.1],
     [6, 500, 500],
   ]);
-  expect(lostIn(trial.observations[0]!)).toEqual([[5, 400]]);
-  expect(heardIn(trial.observations[1]!)).toEqual([
+  expect(listLostHeartbeatRows(trial.observations[0]!)).toEqual([[5, 400]]);
+  expect(listArrivedHeartbeatRows(trial.observations[1]!)).toEqual([
     [9, 0.609, 0.609],
     [10, 100.609, 101.609],
   ]);
-  expect(lostIn(trial.observations[1]!)).toEqual([]);
+  expect(listLostHeartbeatRows(trial.observations[1]!)).toEqual([]);
   expect(trace.about).toMatchObject({ interval: 100, sendTimes: 'stamped' });
 });
 
 test('reads other layouts with --columns', async () => {
-  const { trial } = await importText('12 x 0.5 0.6\n13 x 0.7 0.9\n', {
+  const { trial } = await importLogText('12 x 0.5 0.6\n13 x 0.7 0.9\n', {
     from: 'planetlab',
     columns: ['seq', '-', 'sent', 'arrived'],
     unit: 's',
     clocks: 'shared',
   });
-  expect(heardIn(trial.observations[0]!)).toEqual([
+  expect(listArrivedHeartbeatRows(trial.observations[0]!)).toEqual([
     [12, 0, 100],
     [13, 200, 400],
   ]);
@@ -74,5 +74,5 @@ test.each([
   ],
   ['--peer if the log names its senders', LOG, { peer: 'n1' }, 'unsupported', 'flag --peer'],
 ] as const)('rejects %s', async (_, text, options, code, where) => {
-  await expect(importText(text, { from: 'planetlab', ...options })).rejects.toMatchObject({ code, where });
+  await expect(importLogText(text, { from: 'planetlab', ...options })).rejects.toMatchObject({ code, where });
 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { importText, lostIn } from '../../dev/testing/logs.ts';
+import { importLogText, listLostHeartbeatRows } from '../../dev/testing/logs.ts';
 
 /** A sample every 15 s; a space is a missing one. */
 function series(metric: Record<string, string>, samples: string) {
@@ -19,14 +19,14 @@ test.each([
     series({ __name__: name, instance: 'a' }, '110  11'),
     series({ __name__: name, instance: 'b' }, '1111100'),
   ];
-  const { imported, trial, said } = await importText(response(result, 'matrix', indent));
+  const { imported, trial, said } = await importLogText(response(result, 'matrix', indent));
   expect(said).toEqual(['recognized as prometheus']);
   expect(imported).toMatchObject({
     heard: 9,
     lost: 5,
     about: { interval: 15_000, startedAt: 1790000000500 },
   });
-  expect(lostIn(trial.observations[0]!)).toEqual([
+  expect(listLostHeartbeatRows(trial.observations[0]!)).toEqual([
     [2, 30_000],
     [3, 45_000],
     [4, 60_000],
@@ -37,7 +37,7 @@ test.each([
 test('names series by the labels that differ, and warns about one that ends early', async () => {
   const labels = { __name__: 'up', instance: 'a' };
   const result = [series({ ...labels, job: 'x' }, '1111111'), series({ ...labels, job: 'y' }, '11')];
-  const { trial, said } = await importText(response(result));
+  const { trial, said } = await importLogText(response(result));
   expect(trial.observations.map(({ link }) => link.from)).toEqual(['x', 'y']);
   expect(said[1]).toContain('y in the last 1.25m');
 });
@@ -54,5 +54,5 @@ test.each([
   ],
   ['a file that is cut off', response([series({}, '111')]).slice(0, -9), /JSON/],
 ])('refuses %s with the cause', async (_, text, cause) => {
-  await expect(importText(text)).rejects.toThrow(cause);
+  await expect(importLogText(text)).rejects.toThrow(cause);
 });

@@ -1,11 +1,11 @@
 /** Imports public logs, and compares them with figures computed by other tools. */
 import { describe, expect, test } from 'vitest';
-import { gapsOver, importFile } from '../../dev/testing/logs.ts';
-import { sharedTrace } from '../../dev/testing/traces.ts';
+import { countGapsOverTimeout, importLogFileForTest } from '../../dev/testing/logs.ts';
+import { findExternalTraceFile } from '../../dev/testing/traces.ts';
 import type { Observation } from '../trace.ts';
 
-const missing = sharedTrace('README.md') === undefined;
-const file = (path: string): string => sharedTrace(path)!;
+const missing = findExternalTraceFile('README.md') === undefined;
+const file = (path: string): string => findExternalTraceFile(path)!;
 
 function longestDelay({ heard: { at, sentAt } }: Observation): number {
   return at.reduce((most, arrival, i) => Math.max(most, arrival - sentAt[i]!), 0);
@@ -22,7 +22,7 @@ describe.skipIf(missing)('ping logs of private 5G', () => {
     ['ping-cloud-mmWave.txt', 1297, 0, 41.6, 1051.061],
     ['ping_results_MEC_ORAN.txt', 1149, 2, 194, 1000],
   ])('%s: %d heard, %d lost, %d ms at most', async (name, heard, lost, most, interval) => {
-    const { trace, trial, imported, said } = await importFile(file(`deterministic6g-ping/${name}`));
+    const { trace, trial, imported, said } = await importLogFileForTest(file(`deterministic6g-ping/${name}`));
     expect(imported).toMatchObject({ heard, lost, links: 1 });
     expect(trace.about.interval).toBe(interval);
     expect(longestDelay(trial.observations[0]!)).toBeCloseTo(most, 6);
@@ -40,11 +40,11 @@ describe.skipIf(missing)('cellular links', () => {
   ])(
     '%s: a timeout of 1 s has %d false positives, and the longest gap is %d ms',
     async (name, falsePositives, longest) => {
-      const { trial } = await importFile(file(`mahimahi-cellular/${name}`), { from: 'delivery' });
+      const { trial } = await importLogFileForTest(file(`mahimahi-cellular/${name}`), { from: 'delivery' });
       const [observation] = trial.observations;
-      expect(gapsOver(1000, observation!)).toBe(falsePositives);
-      expect(gapsOver(longest - 1, observation!)).toBe(1);
-      expect(gapsOver(longest, observation!)).toBe(0);
+      expect(countGapsOverTimeout(1000, observation!)).toBe(falsePositives);
+      expect(countGapsOverTimeout(longest - 1, observation!)).toBe(1);
+      expect(countGapsOverTimeout(longest, observation!)).toBe(0);
     },
   );
 });
@@ -52,20 +52,20 @@ describe.skipIf(missing)('cellular links', () => {
 describe.skipIf(missing)('round trips of 24 hours over 4G', () => {
   const path = 'tyrell-rtt/tyrell_roundtrip003.csv';
   test('the time-faithful conversion keeps the duration and the outages', async () => {
-    const { trial, imported } = await importFile(file(path), { from: 'rtt' });
+    const { trial, imported } = await importLogFileForTest(file(path), { from: 'rtt' });
     // sum of all round trips / 100 ms
     expect(imported.heard).toBe(877_062);
     expect(imported.duration / 3_600_000).toBeCloseTo(24.36, 2);
-    expect(gapsOver(1000, trial.observations[0]!)).toBe(21);
+    expect(countGapsOverTimeout(1000, trial.observations[0]!)).toBe(21);
   });
   test('the conversion one-per-heartbeat hides all outages', async () => {
-    const { trial, imported } = await importFile(file(path), {
+    const { trial, imported } = await importLogFileForTest(file(path), {
       from: 'rtt',
       conversion: 'one-per-heartbeat',
     });
     expect(imported.heard).toBe(741_735);
     expect(longestDelay(trial.observations[0]!)).toBe(4692);
-    expect(gapsOver(1000, trial.observations[0]!)).toBe(0);
+    expect(countGapsOverTimeout(1000, trial.observations[0]!)).toBe(0);
   });
 });
 
@@ -75,18 +75,20 @@ describe.skipIf(missing)('packets through an industrial switch', () => {
     ['downstream-cross900mbps', 103.773],
   ])('%s: 1000 arrivals, %d ms apart on average', async (name, mean) => {
     const path = file(`deterministic6g-wired/${name}-10pkt_per_sec.csv`);
-    const { trial, imported } = await importFile(path, { from: 'arrivals', unit: 'ns' });
+    const { trial, imported } = await importLogFileForTest(path, { from: 'arrivals', unit: 'ns' });
     expect(imported).toMatchObject({ heard: 1000, lost: 0 });
     expect(imported.measuredInterval).toBeCloseTo(mean, 2);
-    expect(gapsOver(101.8, trial.observations[0]!)).toBe(999);
-    expect(gapsOver(107.7, trial.observations[0]!)).toBe(0);
+    expect(countGapsOverTimeout(101.8, trial.observations[0]!)).toBe(999);
+    expect(countGapsOverTimeout(107.7, trial.observations[0]!)).toBe(0);
   });
 });
 
 test.skipIf(missing)(
   'a JVM with too little memory: 3409 pauses, 149 over 100 ms, 38 over a second',
   async () => {
-    const { trial, said } = await importFile(file('gc-logs/SampleSun1_5_0ConcurrentModeFailure.txt'));
+    const { trial, said } = await importLogFileForTest(
+      file('gc-logs/SampleSun1_5_0ConcurrentModeFailure.txt'),
+    );
     expect(said).toEqual(['recognized as gc-log']);
     const lengths = trial.truth.map(({ from, until }) => until - from).sort((a, b) => a - b);
     expect(lengths).toHaveLength(3409);
@@ -95,6 +97,6 @@ test.skipIf(missing)(
     expect(lengths.filter((length) => length > 1000)).toHaveLength(38);
     expect(lengths.at(-1)).toBeCloseTo(1480, 0);
     // more gaps than pauses, because a gap also includes part of the interval before the pause
-    expect(gapsOver(1000, trial.observations[0]!)).toBe(105);
+    expect(countGapsOverTimeout(1000, trial.observations[0]!)).toBe(105);
   },
 );

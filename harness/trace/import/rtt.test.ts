@@ -1,5 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { gapsOver, heardIn, importText, lostIn } from '../../dev/testing/logs.ts';
+import {
+  countGapsOverTimeout,
+  importLogText,
+  listArrivedHeartbeatRows,
+  listLostHeartbeatRows,
+} from '../../dev/testing/logs.ts';
 
 const from = 'rtt';
 /** Round trips of 60 ms, and one of five seconds. */
@@ -7,9 +12,9 @@ const OUTAGE = `${[...Array.from({ length: 20 }, () => 60), 5000, ...Array.from(
 
 describe('time-faithful', () => {
   test('a heartbeat arrives with the next response', async () => {
-    const { trace, trial } = await importText('50\n200\n20\n60\n', { from });
+    const { trace, trial } = await importLogText('50\n200\n20\n60\n', { from });
     // responses at 50, 250, 270 and 330 ms; the floor is the 5th percentile, 20 ms
-    expect(heardIn(trial.observations[0]!)).toEqual([
+    expect(listArrivedHeartbeatRows(trial.observations[0]!)).toEqual([
       [0, 0, 50],
       [1, 100, 250],
       [2, 200, 250],
@@ -19,27 +24,27 @@ describe('time-faithful', () => {
   });
 
   test('a heartbeat sent just before a response still takes the minimum delay', async () => {
-    const { trial } = await importText('99\n3\n98\n98\n98\n98\n', { from, interval: 100 });
+    const { trial } = await importLogText('99\n3\n98\n98\n98\n98\n', { from, interval: 100 });
     // sent 2 ms before the response at 102 ms
-    expect(heardIn(trial.observations[0]!)[1]).toEqual([1, 100, 103]);
+    expect(listArrivedHeartbeatRows(trial.observations[0]!)[1]).toEqual([1, 100, 103]);
   });
 
   test('an outage keeps its length', async () => {
-    const { trial, said } = await importText(OUTAGE, { from });
+    const { trial, said } = await importLogText(OUTAGE, { from });
     const [observation] = trial.observations;
-    expect(gapsOver(1000, observation!)).toBe(1);
-    expect(Math.max(...heardIn(observation!).map(([, sent, at]) => at! - sent!))).toBe(5000);
-    expect(lostIn(observation!)).toEqual([]);
+    expect(countGapsOverTimeout(1000, observation!)).toBe(1);
+    expect(Math.max(...listArrivedHeartbeatRows(observation!).map(([, sent, at]) => at! - sent!))).toBe(5000);
+    expect(listLostHeartbeatRows(observation!)).toEqual([]);
     expect(said).toEqual([]);
   });
 });
 
 test('one-per-heartbeat shortens an outage to one late heartbeat, with a warning', async () => {
-  const { trace, trial, said } = await importText(OUTAGE, { from, conversion: 'one-per-heartbeat' });
+  const { trace, trial, said } = await importLogText(OUTAGE, { from, conversion: 'one-per-heartbeat' });
   const [observation] = trial.observations;
   expect(observation!.heard.at).toHaveLength(41);
-  expect(gapsOver(1000, observation!)).toBe(0);
-  expect(heardIn(observation!).at(-1)).toEqual([20, 2000, 7000]);
+  expect(countGapsOverTimeout(1000, observation!)).toBe(0);
+  expect(listArrivedHeartbeatRows(observation!).at(-1)).toEqual([20, 2000, 7000]);
   expect(said).toEqual([expect.stringMatching(/^warning: one-per-heartbeat: /)]);
   expect(trace.about.origin).toMatch(/one-per-heartbeat: /);
 });
@@ -50,11 +55,11 @@ test.each([
   ['a log without round trips', '\n', 'not-enough-data', 'x.log'],
   ['a log of many months', '5e9\n5000000001\n', 'too-large', 'x.log:2'],
 ])('rejects %s', async (_, text, code, where) => {
-  await expect(importText(text, { from })).rejects.toMatchObject({ code, where });
+  await expect(importLogText(text, { from })).rejects.toMatchObject({ code, where });
 });
 
 test('time-faithful keeps the duration of the recording', async () => {
-  const { imported } = await importText(OUTAGE, { from });
+  const { imported } = await importLogText(OUTAGE, { from });
   // the round trips take 40 · 60 + 5000 = 7400 ms; the last heartbeat is sent at 7300 ms and takes the minimum delay
   expect(imported).toMatchObject({ heard: 74, lost: 0, duration: 7300 + 60 });
 });

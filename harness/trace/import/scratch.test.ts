@@ -1,10 +1,10 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 import { DiskBackedNumberList, ScratchFile } from './scratch.ts';
 
-function openScratch(folder = temporaryFolder()): ScratchFile {
+function openScratch(folder = createTestFolder()): ScratchFile {
   const scratch = new ScratchFile(join(folder, 'scratch'));
   onTestFinished(() => scratch.close());
   return scratch;
@@ -24,7 +24,7 @@ test('a list is read forwards, and backwards by block', async () => {
 });
 
 test('the file is never visible in its folder', async () => {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const scratch = openScratch(folder);
   scratch.append(Float64Array.of(1, 2));
   const position = scratch.append(Float64Array.of(3, 4));
@@ -36,7 +36,7 @@ test('the file is never visible in its folder', async () => {
 });
 
 test('the file is created on the first write', () => {
-  const folder = join(temporaryFolder(), 'nowhere');
+  const folder = join(createTestFolder(), 'nowhere');
   new ScratchFile(join(folder, 'scratch')).close();
   expect(existsSync(folder)).toBe(false);
 });

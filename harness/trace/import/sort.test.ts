@@ -1,13 +1,13 @@
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { Rng } from '../../base/stats/random.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
 import { ScratchFile } from './scratch.ts';
 import { ExternalRowSorter } from './sort.ts';
 
 function openScratch(): ScratchFile {
-  const scratch = new ScratchFile(join(temporaryFolder(), 'scratch'));
+  const scratch = new ScratchFile(join(createTestFolder(), 'scratch'));
   onTestFinished(() => scratch.close());
   return scratch;
 }

@@ -1,11 +1,11 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 import { ScratchFile } from './scratch.ts';
 import { DiskBackedRecordList } from './spool.ts';
 
 test('returns records in order, also those that went to disk', async () => {
-  const scratch = new ScratchFile(join(temporaryFolder(), 'scratch'));
+  const scratch = new ScratchFile(join(createTestFolder(), 'scratch'));
   const spool = new DiskBackedRecordList<string>(scratch);
   const records = Array.from({ length: 25 }, (_, i) => `${'ü'.repeat(100_001)}${i}`);
   for (const record of records) spool.push(record);

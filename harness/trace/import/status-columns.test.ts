@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { importText, lostIn } from '../../dev/testing/logs.ts';
+import { importLogText, listLostHeartbeatRows } from '../../dev/testing/logs.ts';
 
 const timeOf = (row: number): string => new Date(Date.UTC(2026, 9, 13, 8, 0, 15 * row)).toISOString();
 
@@ -27,9 +27,9 @@ test.each([
   ['time,result', 'ok', 'timeout'],
   ['time,host_up,rtt', '1,3', '0,0'],
 ])('%s: %s is heard, and %s is lost', async (header, good, bad) => {
-  const { imported, trial } = await importText(table(header, good, bad));
+  const { imported, trial } = await importLogText(table(header, good, bad));
   expect(imported).toMatchObject({ heard: 8, lost: 2, links: 1, about: { interval: 15_000 } });
-  expect(lostIn(trial.observations[0]!)).toEqual([
+  expect(listLostHeartbeatRows(trial.observations[0]!)).toEqual([
     [4, 60_000],
     [5, 75_000],
   ]);
@@ -44,13 +44,13 @@ test.each([
   ['Time,db1,db2', 'UP,UP', 'UP,DOWN'],
   ['Time,node_1,db2', '1,1', '1,0'],
 ])('%s with %s and %s has a sender in each column', async (header, good, bad) => {
-  const { imported } = await importText(table(header, good, bad));
+  const { imported } = await importLogText(table(header, good, bad));
   expect(imported).toMatchObject({ heard: 18, lost: 2, links: 2 });
   expect(imported.silences[0]).toEqual({ peer: 'db2', from: 45_000, length: 45_000 });
 });
 
 test('the first failure can be far down, and a total is no attempt', async () => {
-  const { imported } = await importText(
+  const { imported } = await importLogText(
     `${table('Time,db1,db2', '1,1', '1,0', [1005], 1010)}Total,1010,1009\n`,
   );
   expect(imported).toMatchObject({ heard: 2019, lost: 1 });
@@ -61,18 +61,18 @@ test.each([
   ['end', [7, 8, 9], 45_000],
   ['always', [0, 1, 2, 3, 4, 5, 6, 7, 8, 9], 135_000],
 ])('reports a sender that is down: %s', async (when, failed, length) => {
-  const { imported } = await importText(table('Time,db1,db2', '1,1', '1,0', failed));
+  const { imported } = await importLogText(table('Time,db1,db2', '1,1', '1,0', failed));
   expect(imported).toMatchObject({ lost: failed.length, openOutages: [{ peer: 'db2', when, length }] });
 });
 
 test('failed attempts at both ends count beside sequence numbers', async () => {
   const rows = [0, 1, 0, 1, 1, 0].map((up, i) => `${timeOf(i)},${i},${up}`);
-  const { trial } = await importText(['time,seq,up', ...rows].join('\n'));
-  expect(lostIn(trial.observations[0]!).map(([seq]) => seq)).toEqual([0, 2, 5]);
+  const { trial } = await importLogText(['time,seq,up', ...rows].join('\n'));
+  expect(listLostHeartbeatRows(trial.observations[0]!).map(([seq]) => seq)).toEqual([0, 2, 5]);
 });
 
 test('names a sender whose rows end early', async () => {
-  const { said } = await importText(`${table('time,host', 'a', 'a')}${timeOf(0)},b\n${timeOf(1)},b\n`);
+  const { said } = await importLogText(`${table('time,host', 'a', 'a')}${timeOf(0)},b\n${timeOf(1)},b\n`);
   expect(said[1]).toMatch(/b in the last 2m/);
 });
 
@@ -88,12 +88,12 @@ test.each([
   ['a status where 0 may be success', 'time,host,state', 'a,1', 'a,2'],
 ])('%s stops the import, unless it is accepted', async (_, header, good, bad) => {
   const text = table(header, good, bad);
-  await expect(importText(text)).rejects.toMatchObject({
+  await expect(importLogText(text)).rejects.toMatchObject({
     code: 'unread-input',
     message: expect.stringContaining('x.log:6: '),
     fix: expect.stringMatching(/--columns.*--ignore-unread/),
   });
-  const { imported, said } = await importText(text, { ignoreUnread: true });
+  const { imported, said } = await importLogText(text, { ignoreUnread: true });
   expect(imported.heard).toBe(10);
   expect(said).toEqual(['recognized as csv', expect.stringMatching(/^warning: .*x\.log:/)]);
 });
@@ -108,16 +108,16 @@ test.each([
     `time,status\n${[0, 1, 90, 92].map((row, i) => `${timeOf(row)},${i % 2 ? 'up' : 'down'}\n`).join('')}`,
   ],
 ])('refuses %s', async (_, text) => {
-  await expect(importText(text)).rejects.toMatchObject({ code: 'unread-input' });
+  await expect(importLogText(text)).rejects.toMatchObject({ code: 'unread-input' });
 });
 
 test('names a column of row ids that was taken for senders', async () => {
   const text = `id,time,status\n${[0, 1, 2].map((i) => `${i},${timeOf(i)},up\n`).join('')}`;
-  await expect(importText(text)).rejects.toMatchObject({
+  await expect(importLogText(text)).rejects.toMatchObject({
     code: 'not-enough-data',
     fix: expect.stringContaining('--columns'),
   });
-  expect((await importText(text, { columns: ['-', 'time', 'status'] })).imported).toMatchObject({
+  expect((await importLogText(text, { columns: ['-', 'time', 'status'] })).imported).toMatchObject({
     heard: 3,
     links: 1,
   });
@@ -128,7 +128,7 @@ test('labels, ids and measurements get one warning', async () => {
     { length: 12 },
     (_, i) => `${timeOf(i >> 1)},${i % 2 ? 'a,west' : 'b,east'},${i},${3 + (i % 3)}`,
   );
-  const { said } = await importText(['time,host,region,row,cpu', ...rows].join('\n'));
+  const { said } = await importLogText(['time,host,region,row,cpu', ...rows].join('\n'));
   expect(said).toEqual(['recognized as csv', 'warning: ignored columns: region, row, cpu']);
 });
 
@@ -138,7 +138,10 @@ test.each([
   [{ up: ['an', 'aus'] }, 0],
 ])('--columns with %o settles an unknown status', async (lists, lost) => {
   const columns = ['time', 'peer', 'status'];
-  const { imported } = await importText(table('time,host,Zustand', 'a,an', 'a,aus'), { columns, ...lists });
+  const { imported } = await importLogText(table('time,host,Zustand', 'a,an', 'a,aus'), {
+    columns,
+    ...lists,
+  });
   expect(imported).toMatchObject({ heard: 10 - lost, lost });
 });
 
@@ -147,7 +150,7 @@ test.each([
   [{ columns: ['time', 'peer', 'stat'] }, 'unknown-name'],
   [{ up: ['an'] }, 'missing-value'],
 ])('rejects %o', async (options, code) => {
-  await expect(importText(table('time,host,Zustand', 'a,an', 'a,aus'), options)).rejects.toMatchObject({
+  await expect(importLogText(table('time,host,Zustand', 'a,an', 'a,aus'), options)).rejects.toMatchObject({
     code,
   });
 });
@@ -157,7 +160,7 @@ test('reads the CSV of mtr, whose status is OK at 100 % loss', async () => {
     `MTR.0.95,${1790000000 + 60 * i},OK,db1,1,10.0.0.1,0.00,60,0,0.22`,
     `MTR.0.95,${1790000000 + 60 * i},OK,db1,2,10.0.1.5,${loss}.00,60,${0.6 * loss},3.83`,
   ]);
-  const { imported } = await importText(
+  const { imported } = await importLogText(
     ['Mtr_Version,Start_Time,Status,Host,Hop,Ip,Loss%,Snt, ,Last,', ...rows].join('\n'),
   );
   expect(imported.silences[0]).toEqual({ peer: '10.0.1.5', from: 60_000, length: 120_000 });
@@ -168,12 +171,12 @@ test('a column that repeats the day marks no failure', async () => {
     const time = new Date(Date.UTC(2026, 9, 13, 23, 55 + i)).toISOString();
     return `${time},${time.slice(0, 10)},a,${i === 4 ? 'DOWN' : 'UP'}`;
   });
-  const { imported } = await importText(['TIMESTAMP,DATE,URL,STATUS', ...rows].join('\n'));
+  const { imported } = await importLogText(['TIMESTAMP,DATE,URL,STATUS', ...rows].join('\n'));
   expect(imported).toMatchObject({ heard: 9, lost: 1 });
 });
 
 test.each(['note', 'err'])('a column "%s" that few rows fill has no senders, and is quoted', async (name) => {
-  await expect(importText(table(`time,rtt_ms,${name}`, '12,', '12,no route'))).rejects.toMatchObject({
+  await expect(importLogText(table(`time,rtt_ms,${name}`, '12,', '12,no route'))).rejects.toMatchObject({
     code: 'unread-input',
     message: expect.stringContaining('no route'),
   });
@@ -185,39 +188,41 @@ test.each([
   table('time,host,password', 'a,x', 'a,x,hunter2'),
   'seq,sent_ms,arrived_ms,token,status\n0,0,1,hunter2,ok\n1,100,600,hunter2,timeout\n',
 ])('a quoted row hides the cells of secret columns: %#', async (text) => {
-  await expect(importText(text)).rejects.toThrow('•••');
-  const { said, imported } = await importText(text, { ignoreUnread: true });
+  await expect(importLogText(text)).rejects.toThrow('•••');
+  const { said, imported } = await importLogText(text, { ignoreUnread: true });
   expect(JSON.stringify([said, imported])).not.toContain('hunter2');
 });
 
 test('refuses a run of zeros in an unused measurement', async () => {
   const failed = Array.from({ length: 30 }, (_, i) => 40 + i);
-  await expect(importText(table('time,rtt_ms,bytes', '12,64', '12,0', failed, 100))).rejects.toMatchObject({
-    code: 'unread-input',
-    where: 'x.log:42',
-  });
+  await expect(importLogText(table('time,rtt_ms,bytes', '12,64', '12,0', failed, 100))).rejects.toMatchObject(
+    {
+      code: 'unread-input',
+      where: 'x.log:42',
+    },
+  );
 });
 
 test.each(['load', 'backlog'])('accepts a gauge "%s" that is often 0', async (name) => {
   const rows = Array.from({ length: 100 }, (_, i) => `${timeOf(i)},12,${i % 10 < 4 ? 0 : 1 + (i % 13)}`);
-  const { imported } = await importText([`time,rtt_ms,${name}`, ...rows].join('\n'));
+  const { imported } = await importLogText([`time,rtt_ms,${name}`, ...rows].join('\n'));
   expect(imported).toMatchObject({ heard: 100, lost: 0 });
 });
 
 test('with --down, empty cells are heartbeats only in a column that marks nothing but failures', async () => {
   const options = { columns: ['time', '-', 'status'], down: ['no route'] };
   const errors = table('time,rtt_ms,err', '12,', '12,no route');
-  expect((await importText(errors, options)).imported).toMatchObject({ heard: 8, lost: 2 });
-  await expect(importText(`${errors}${timeOf(10)},12,refused\n`, options)).rejects.toThrow('x.log:12: ');
+  expect((await importLogText(errors, options)).imported).toMatchObject({ heard: 8, lost: 2 });
+  await expect(importLogText(`${errors}${timeOf(10)},12,refused\n`, options)).rejects.toThrow('x.log:12: ');
   const states = table('time,rtt_ms,state', '12,fine', '12,');
-  expect((await importText(states, options)).imported).toMatchObject({ heard: 8, lost: 2 });
+  expect((await importLogText(states, options)).imported).toMatchObject({ heard: 8, lost: 2 });
 });
 
 test('recognizes the export of a monitor with messages, and suggests --up first for an unknown status', async () => {
   const text = table('Checked At,Monitor,Status,Message', 'api,Up,200 - OK', 'api,Degraded,200 - OK', [4]);
-  await expect(importText(text)).rejects.toMatchObject({
+  await expect(importLogText(text)).rejects.toMatchObject({
     code: 'unread-input',
     fix: expect.stringMatching(/^list the success values with --up/),
   });
-  expect((await importText(text, { up: ['Up'] })).imported).toMatchObject({ heard: 9, lost: 1 });
+  expect((await importLogText(text, { up: ['Up'] })).imported).toMatchObject({ heard: 9, lost: 1 });
 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { heardIn, importText, lostIn } from '../../dev/testing/logs.ts';
+import { importLogText, listArrivedHeartbeatRows, listLostHeartbeatRows } from '../../dev/testing/logs.ts';
 
 const ENGLISH = [
   'Pinging 10.0.0.1 with 32 bytes of data:',
@@ -71,20 +71,20 @@ test.each([
   ['English, from an IPv6 address', file(IPV6)],
   ['a log that still grows', file(ENGLISH.slice(0, 5))],
 ])('reads %s', async (_, text) => {
-  const { trial, said } = await importText(text);
+  const { trial, said } = await importLogText(text);
   expect(said).toEqual(['recognized as ping']);
-  expect(heardIn(trial.observations[0]!)).toEqual([
+  expect(listArrivedHeartbeatRows(trial.observations[0]!)).toEqual([
     [0, 0, 11],
     [7, 7000, 7001],
   ]);
   // a request that times out takes five seconds
-  expect(lostIn(trial.observations[0]!).map(([seq]) => seq)).toEqual([1, 2, 3, 4, 5, 6]);
+  expect(listLostHeartbeatRows(trial.observations[0]!).map(([seq]) => seq)).toEqual([1, 2, 3, 4, 5, 6]);
 });
 
 test('says so if the log lacks lines, or has more than one ping', async () => {
-  const { said } = await importText(file(ENGLISH.toSpliced(2, 1)));
+  const { said } = await importLogText(file(ENGLISH.toSpliced(2, 1)));
   expect(said.at(-1)).toMatch(/^warning: .* 3 requests, .* 4$/);
-  await expect(importText(file([...ENGLISH, ...ENGLISH]))).rejects.toMatchObject({
+  await expect(importLogText(file([...ENGLISH, ...ENGLISH]))).rejects.toMatchObject({
     code: 'invalid-file',
     where: 'x.log:13',
   });

@@ -1,15 +1,20 @@
 import { describe, expect, test } from 'vitest';
 import { Rng } from '../../base/stats/random.ts';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
-import { observationOf, type SentHeartbeat, steady, traceOf } from '../../dev/testing/traces.ts';
+import {
+  buildSteadyHeartbeats,
+  buildTestObservation,
+  buildTestTrace,
+  type TestHeartbeat,
+} from '../../dev/testing/traces.ts';
 import type { Trace } from '../trace.ts';
 import { computeTraceInfo, HISTOGRAM_BIN_COUNT } from './info.ts';
 
 const INTERVAL = 100;
-const infoOfBeats = (beats: readonly SentHeartbeat[], given = {}) =>
-  computeTraceInfo(traceOf([observationOf(beats, given)]));
+const infoOfBeats = (beats: readonly TestHeartbeat[], given = {}) =>
+  computeTraceInfo(buildTestTrace([buildTestObservation(beats, given)]));
 
-const sortByArrival = (beats: readonly SentHeartbeat[]): SentHeartbeat[] =>
+const sortByArrival = (beats: readonly TestHeartbeat[]): TestHeartbeat[] =>
   [...beats].sort((a, b) => (a.at ?? Number.POSITIVE_INFINITY) - (b.at ?? Number.POSITIVE_INFINITY));
 
 describe('counts', () => {
@@ -32,9 +37,9 @@ describe('counts', () => {
       const heard = beats.filter(({ at }) => at !== undefined);
       const counts = { stale: 0, duplicates: 0, restarts: 0 };
       const news = [] as number[];
-      let last: SentHeartbeat | undefined;
+      let last: TestHeartbeat | undefined;
       heard.forEach((beat, i) => {
-        const same = (other: SentHeartbeat): boolean =>
+        const same = (other: TestHeartbeat): boolean =>
           other.seq === beat.seq && other.incarnation === beat.incarnation;
         const behind =
           last &&
@@ -62,7 +67,7 @@ describe('counts', () => {
   );
 
   test('gives loss a confidence interval, and counts a duplicate as sent once', () => {
-    const beats = steady(100, INTERVAL, (seq) => (seq % 20 === 7 ? null : 1));
+    const beats = buildSteadyHeartbeats(100, INTERVAL, (seq) => (seq % 20 === 7 ? null : 1));
     const twice = { ...beats[3]!, at: 9999 };
     const { loss, heartbeats } = infoOfBeats([...beats, twice]).all;
     expect(heartbeats).toMatchObject({ sent: 100, heard: 96, lost: 5, duplicates: 1, stale: 0 });
@@ -80,7 +85,7 @@ describe('counts', () => {
 
 describe('gaps and delays', () => {
   test('have quantiles, and gaps longer than 2, 5, 10 and 100 intervals are counted', () => {
-    const beats = steady(1000, INTERVAL, (seq) =>
+    const beats = buildSteadyHeartbeats(1000, INTERVAL, (seq) =>
       [200, 400, 401, 402, 403, 404].includes(seq) ? null : seq / 1000,
     );
     const { gaps, delays } = infoOfBeats(beats).all;
@@ -91,17 +96,21 @@ describe('gaps and delays', () => {
       { intervals: 10, count: 0 },
       { intervals: 100, count: 0 },
     ]);
-    const exactlyTwo = infoOfBeats(steady(10, INTERVAL, (seq) => (seq === 4 ? null : 1))).all;
+    const exactlyTwo = infoOfBeats(buildSteadyHeartbeats(10, INTERVAL, (seq) => (seq === 4 ? null : 1))).all;
     expect(exactlyTwo.gaps.beyond[0]!.count).toBe(0);
     // rounding errors make some of these gaps slightly longer than two intervals
-    const fractions = infoOfBeats(steady(4000, INTERVAL, (seq) => (seq % 2 === 1 ? null : 0.7))).all;
+    const fractions = infoOfBeats(
+      buildSteadyHeartbeats(4000, INTERVAL, (seq) => (seq % 2 === 1 ? null : 0.7)),
+    ).all;
     expect(fractions.gaps.beyond[0]!.count).toBe(0);
     expect(delays).toMatchObject({ count: 994, min: 0, max: 0.999, p90: 0.9 });
   });
 
   test('have no delays without send times, and a note says so', () => {
     const { all, notes } = computeTraceInfo(
-      traceOf([observationOf(steady(10, 100))], { about: { sendTimes: 'unknown' } }),
+      buildTestTrace([buildTestObservation(buildSteadyHeartbeats(10, 100))], {
+        about: { sendTimes: 'unknown' },
+      }),
     );
     expect(all.delays).toBeNull();
     expect(notes[0]).toMatch(/^send times are unknown/);
@@ -109,7 +118,7 @@ describe('gaps and delays', () => {
 
   test('are all in the histogram', () => {
     const random = new Rng(3, 'histogram');
-    const beats = sortByArrival(steady(3000, INTERVAL, () => random.exponential(300)));
+    const beats = sortByArrival(buildSteadyHeartbeats(3000, INTERVAL, () => random.exponential(300)));
     const { histogram, all } = infoOfBeats(beats);
     expect(histogram.length).toBe(HISTOGRAM_BIN_COUNT);
     expect(histogram.reduce((sum, { count }) => sum + count, 0)).toBe(all.gaps.count);
@@ -119,11 +128,13 @@ describe('gaps and delays', () => {
 });
 
 describe('over time', () => {
-  const between = (beats: readonly SentHeartbeat[], seconds: readonly [number, number]): SentHeartbeat[] =>
+  const between = (beats: readonly TestHeartbeat[], seconds: readonly [number, number]): TestHeartbeat[] =>
     beats.filter(({ at }) => at! < 1000 * seconds[0] || at! >= 1000 * seconds[1]);
 
   test('counts a silence in every slice that it touches, including one at the end', () => {
-    const beats = between(steady(640, INTERVAL), [20, 30]).filter(({ seq }) => seq < 600 && seq !== 55);
+    const beats = between(buildSteadyHeartbeats(640, INTERVAL), [20, 30]).filter(
+      ({ seq }) => seq < 600 && seq !== 55,
+    );
     const { worst } = infoOfBeats(beats, { until: 64_000 }).all;
     expect(worst.slice(0, 19)).toEqual(Array.from({ length: 19 }, (_, i) => (i === 5 ? 200 : 100)));
     expect(worst.slice(20, 30)).toEqual(Array.from({ length: 10 }, () => 10_100));
@@ -133,12 +144,14 @@ describe('over time', () => {
   });
 
   test('has null for slices without an observer, and the longest silence of any link for all links', () => {
-    const early = observationOf(steady(320, INTERVAL), { until: 32_000 });
-    const late = observationOf(
-      steady(640, INTERVAL, (seq) => (seq % 4 === 0 ? 1 : null)).filter(({ seq }) => seq >= 160),
+    const early = buildTestObservation(buildSteadyHeartbeats(320, INTERVAL), { until: 32_000 });
+    const late = buildTestObservation(
+      buildSteadyHeartbeats(640, INTERVAL, (seq) => (seq % 4 === 0 ? 1 : null)).filter(
+        ({ seq }) => seq >= 160,
+      ),
       { link: { from: 'n2', to: 'observer' }, from: 16_000, until: 64_000 },
     );
-    const { links, all } = computeTraceInfo(traceOf([early, late]));
+    const { links, all } = computeTraceInfo(buildTestTrace([early, late]));
     expect([links[0]!.worst[30], links[0]!.worst[40]]).toEqual([100, null]);
     expect([links[1]!.worst[10], links[1]!.worst[30]]).toEqual([null, 400]);
     expect([all.worst[10], all.worst[30], all.worst[40]]).toEqual([100, 400, 400]);
@@ -146,18 +159,20 @@ describe('over time', () => {
 });
 
 describe('several observations', () => {
-  const busy: Trace = traceOf(
+  const busy: Trace = buildTestTrace(
     [
-      observationOf(steady(100, INTERVAL), { opinions: [[{ state: 'trust', at: 1, exact: 1, late: 0 }]] }),
-      observationOf(
-        steady(50, INTERVAL, (seq) => (seq === 5 ? null : 3)),
+      buildTestObservation(buildSteadyHeartbeats(100, INTERVAL), {
+        opinions: [[{ state: 'trust', at: 1, exact: 1, late: 0 }]],
+      }),
+      buildTestObservation(
+        buildSteadyHeartbeats(50, INTERVAL, (seq) => (seq === 5 ? null : 3)),
         {
           link: { from: 'n2', to: 'observer' },
           until: 5100,
         },
       ),
-      observationOf(
-        steady(20, INTERVAL).map((beat) => ({
+      buildTestObservation(
+        buildSteadyHeartbeats(20, INTERVAL).map((beat) => ({
           ...beat,
           sentAt: beat.sentAt + 20_000,
           at: beat.at! + 20_000,
@@ -202,19 +217,21 @@ describe('several observations', () => {
 
   test('get a note if a single link has another interval', () => {
     const links = Array.from({ length: 5 }, (_, i) =>
-      observationOf(steady(300, i === 3 ? 103 : INTERVAL), { link: { from: `n${i}`, to: 'o' } }),
+      buildTestObservation(buildSteadyHeartbeats(300, i === 3 ? 103 : INTERVAL), {
+        link: { from: `n${i}`, to: 'o' },
+      }),
     );
-    const { notes, all } = computeTraceInfo(traceOf(links));
+    const { notes, all } = computeTraceInfo(buildTestTrace(links));
     expect(all.interval).toBeCloseTo(100, 6);
     expect(notes.join()).toMatch(/^the measured interval is 103ms on n3-o, not 100ms/);
   });
 
   test('may be missing or empty, and an unfinished trace gets a note', () => {
-    const none = computeTraceInfo({ ...traceOf([]), unfinished: true });
+    const none = computeTraceInfo({ ...buildTestTrace([]), unfinished: true });
     expect(none).toMatchObject({ from: 0, until: 0, links: [], histogram: [] });
     expect(none.all.loss).toBeNull();
     expect(none.notes).toEqual([expect.stringMatching(/^the trace is unfinished/)]);
-    const silent = computeTraceInfo(traceOf([observationOf([], { until: 1000 })]));
+    const silent = computeTraceInfo(buildTestTrace([buildTestObservation([], { until: 1000 })]));
     expect(silent.all.gaps).toMatchObject({ count: 0, mean: null, max: null });
     expect(silent.all.silentAtEnd).toBe(1000);
   });

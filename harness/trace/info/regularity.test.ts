@@ -1,14 +1,19 @@
 import { expect, test } from 'vitest';
 import { Rng } from '../../base/stats/random.ts';
-import { observationOf, type SentHeartbeat, steady, traceOf } from '../../dev/testing/traces.ts';
+import {
+  buildSteadyHeartbeats,
+  buildTestObservation,
+  buildTestTrace,
+  type TestHeartbeat,
+} from '../../dev/testing/traces.ts';
 import { computeTraceInfo } from './info.ts';
 
-const burstsOf = (beats: readonly SentHeartbeat[]) =>
-  computeTraceInfo(traceOf([observationOf(beats)])).all.bursts;
+const burstsOf = (beats: readonly TestHeartbeat[]) =>
+  computeTraceInfo(buildTestTrace([buildTestObservation(beats)])).all.bursts;
 
 test('counts consecutive losses as one burst, and lists the longest bursts', () => {
   const lost = new Set([3, 10, 11, 12, 13, 14, 20, 21, 40, 41, 42, 60]);
-  const beats = steady(70, 100, (seq) => (lost.has(seq) ? null : 1));
+  const beats = buildSteadyHeartbeats(70, 100, (seq) => (lost.has(seq) ? null : 1));
   const bursts = burstsOf(beats);
   expect(bursts).toEqual({
     count: 5,
@@ -38,12 +43,13 @@ test('finds bursts in unordered losses', () => {
 });
 
 const INTERVAL = 100;
-const infoOfBeats = (beats: readonly SentHeartbeat[]) => computeTraceInfo(traceOf([observationOf(beats)]));
+const infoOfBeats = (beats: readonly TestHeartbeat[]) =>
+  computeTraceInfo(buildTestTrace([buildTestObservation(beats)]));
 const random = new Rng(5, 'info test');
 const noise = (): number => 4 * (random.float() + random.float());
 
 test('measures a correlation of −1/2 on a fixed schedule', () => {
-  const { gaps, interval } = infoOfBeats(steady(4000, INTERVAL, noise)).all;
+  const { gaps, interval } = infoOfBeats(buildSteadyHeartbeats(4000, INTERVAL, noise)).all;
   expect(gaps.correlation).toBeGreaterThan(-0.55);
   expect(gaps.correlation).toBeLessThan(-0.45);
   expect(interval).toBeCloseTo(INTERVAL, 9);
@@ -66,19 +72,19 @@ test('measures a correlation of 0 and a longer interval if the sender sleeps aft
 
 test('ignores a long outage when correlating gaps', () => {
   const held = (seq: number): number => (seq >= 1000 && seq < 1500 ? (1500 - seq) * INTERVAL : noise());
-  expect(infoOfBeats(steady(4000, INTERVAL, held)).all.gaps.correlation).toBeLessThan(-0.4);
+  expect(infoOfBeats(buildSteadyHeartbeats(4000, INTERVAL, held)).all.gaps.correlation).toBeLessThan(-0.4);
 });
 
 test('ignores gaps with lost heartbeats when correlating gaps', () => {
-  const lossy = steady(8000, INTERVAL, () => (random.float() < 0.3 ? null : noise()));
+  const lossy = buildSteadyHeartbeats(8000, INTERVAL, () => (random.float() < 0.3 ? null : noise()));
   const { gaps } = infoOfBeats(lossy).all;
   expect(gaps.correlation).toBeGreaterThan(-0.57);
   expect(gaps.correlation).toBeLessThan(-0.43);
 });
 
 test('has no correlation for equal gaps, and neither correlation nor interval for a few', () => {
-  expect(infoOfBeats(steady(4000, INTERVAL)).all.gaps.correlation).toBeNull();
-  const few = infoOfBeats(steady(20, INTERVAL, noise)).all;
+  expect(infoOfBeats(buildSteadyHeartbeats(4000, INTERVAL)).all.gaps.correlation).toBeNull();
+  const few = infoOfBeats(buildSteadyHeartbeats(20, INTERVAL, noise)).all;
   expect([few.gaps.correlation, few.interval]).toEqual([null, null]);
 });
 
@@ -87,21 +93,23 @@ test.each([
   [101, /is 101ms, not 100ms\. .* each heartbeat 1ms early, or 500ms early if/],
   [98, /is 98ms, not 100ms\. .* each heartbeat 2ms late, or 1s late if/],
 ])('compares a measured interval of %d ms with the nominal 100 ms', (interval, note) => {
-  const { all, notes } = infoOfBeats(steady(500, interval));
+  const { all, notes } = infoOfBeats(buildSteadyHeartbeats(500, interval));
   expect(all.interval).toBeCloseTo(interval, 6);
   if (note) expect(notes.join()).toMatch(note);
   else expect(notes).toEqual([]);
 });
 
 test('measures the interval from arrivals without timestamps', () => {
-  const beats = steady(500, INTERVAL).map((beat) => ({ ...beat, at: 1.02 * beat.sentAt }));
-  const { all } = computeTraceInfo(traceOf([observationOf(beats)], { about: { sendTimes: 'scheduled' } }));
+  const beats = buildSteadyHeartbeats(500, INTERVAL).map((beat) => ({ ...beat, at: 1.02 * beat.sentAt }));
+  const { all } = computeTraceInfo(
+    buildTestTrace([buildTestObservation(beats)], { about: { sendTimes: 'scheduled' } }),
+  );
   expect(all.interval).toBeCloseTo(102, 6);
 });
 
 test('measures the interval within each life of the sender', () => {
-  const before = steady(300, INTERVAL);
-  const after = steady(200, INTERVAL).map((beat) => ({
+  const before = buildSteadyHeartbeats(300, INTERVAL);
+  const after = buildSteadyHeartbeats(200, INTERVAL).map((beat) => ({
     ...beat,
     sentAt: beat.sentAt + 34_567,
     at: beat.at! + 34_567,

@@ -1,11 +1,11 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 import { parseAllowedPeers } from './allowed-peers.ts';
 
 function fileWith(content: string | Buffer): string {
-  const file = join(temporaryFolder(), 'peers.txt');
+  const file = join(createTestFolder(), 'peers.txt');
   writeFileSync(file, content);
   return file;
 }

@@ -10,12 +10,12 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 import { GrowingFile } from './follow.ts';
 
 /** A log with a line, and whoever reads it. */
 function growing() {
-  const path = join(temporaryFolder(), 'ping.log');
+  const path = join(createTestFolder(), 'ping.log');
   writeFileSync(path, 'old\n');
   const file = new GrowingFile(path);
   const read = (): string[] => file.read().map((line) => line.toString('latin1'));
@@ -65,7 +65,7 @@ test('a file that was copied and emptied goes on from its start', () => {
 });
 
 test('a file may appear later, and again', () => {
-  const path = join(temporaryFolder(), 'later.log');
+  const path = join(createTestFolder(), 'later.log');
   const file = new GrowingFile(path);
   const read = (): string[] => file.read().map(String);
   expect([file.isMissing, file.head(), read()]).toEqual([true, [], []]);

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { Rng } from '../../base/stats/random.ts';
-import { temporaryFolder } from '../../dev/testing/projects.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 import { parseAllowedPeers } from './allowed-peers.ts';
 import { PeerAdmissionGate } from './gate.ts';
 import { IgnoredMessageCounter } from './ignored.ts';
@@ -12,7 +12,7 @@ const MINUTE = 60_000;
 const HOUR = 3_600_000;
 
 function gateFor(list?: string, interval = SECOND) {
-  const file = join(temporaryFolder(), 'peers.txt');
+  const file = join(createTestFolder(), 'peers.txt');
   writeFileSync(file, list ?? '*');
   const said: string[] = [];
   const peers = new Map<string, number[]>();

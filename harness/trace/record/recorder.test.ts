@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { ABOUT } from '../../dev/testing/traces.ts';
+import { TEST_TRACE_METADATA } from '../../dev/testing/traces.ts';
 import type { TimelineMark } from '../trace.ts';
 import { IgnoredMessageCounter } from './ignored.ts';
 import type { SenderClockMode } from './peer-log.ts';
@@ -33,7 +33,7 @@ function createRecorder(clock: SenderClockMode = 'own', origin = 0) {
     interval: 100,
     clock,
     origin,
-    about: (sendTimes) => ({ ...ABOUT, sendTimes }),
+    about: (sendTimes) => ({ ...TEST_TRACE_METADATA, sendTimes }),
     open: (about) => {
       trace.describe(about);
       return trace;

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Result, Row } from '../../../harness/base/result.ts';
 import { poissonInterval } from '../../../harness/base/stats/intervals.ts';
-import { result, withCrashes } from '../../../harness/dev/testing/results.ts';
+import { replaceRowCrashes, SAMPLE_RUN_RESULT } from '../../../harness/dev/testing/results.ts';
 import { deriveFindings } from '../../../harness/judge/scoring/findings.ts';
 import { groupScenarios } from '../../../harness/judge/scoring/summary.ts';
 import { formatRunHeadline } from '../../findings.ts';
@@ -9,7 +9,7 @@ import { renderBudgetStatement } from '../../html/run/budget-selector.ts';
 import { buildTradeoffData } from './data.ts';
 
 const HOURS = 8;
-const [scenario] = result.scenarios as [Result['scenarios'][0]];
+const [scenario] = SAMPLE_RUN_RESULT.scenarios as [Result['scenarios'][0]];
 
 function rowOf(timeout: number, falsePositives: number): Row {
   const { low, high } = poissonInterval(falsePositives);
@@ -19,7 +19,7 @@ function rowOf(timeout: number, falsePositives: number): Row {
     observed_time: { value: HOURS },
   };
   const row = { ...scenario.rows[0]!, label: `fixed timeout=${timeout}ms`, metrics, phases: [] };
-  return withCrashes(
+  return replaceRowCrashes(
     row,
     Array.from({ length: 30 }, () => [timeout]),
   );
@@ -28,7 +28,7 @@ function rowOf(timeout: number, falsePositives: number): Row {
 /** Builds a run of two configurations, of which the slower is within the budget. */
 function shown(falsePositivesOfFaster: number) {
   const rows = [rowOf(500, falsePositivesOfFaster), rowOf(900, 0)];
-  const run = { ...result, scenarios: [{ ...scenario, invalid: [], rows }] };
+  const run = { ...SAMPLE_RUN_RESULT, scenarios: [{ ...scenario, invalid: [], rows }] };
   const group = groupScenarios(run.scenarios)[0]!;
   return {
     headline: formatRunHeadline({ ...run, findings: deriveFindings(run) }),

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
-import { inChromium } from '../../../harness/dev/testing/browser.ts';
+import { describeInChromium } from '../../../harness/dev/testing/browser.ts';
 import { flatline } from '../../../harness/dev/testing/cli.ts';
-import { temporaryFolder } from '../../../harness/dev/testing/projects.ts';
+import { createTestFolder } from '../../../harness/dev/testing/projects.ts';
 
 const range = (count: number, value: (index: number) => string): string =>
   Array.from({ length: count }, (_, index) => value(index + 1)).join('|');
@@ -27,7 +27,7 @@ const RUNS = {
 type RunName = keyof typeof RUNS;
 
 async function runInNewFolder(args: string): Promise<string> {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const loss = '{ fault: loss, rate: 10% }';
   const crash = '{ fault: crash, node: senders, every: 10s, for: 3s }';
   writeFileSync(join(cwd, 'lossy.yaml'), `duration: 60s\nfaults: [${loss}]\n`);
@@ -77,7 +77,7 @@ test('the frontier is a figure too, and says what it needs', { timeout: 120_000 
   expect(refused.stderr).toContain('[not-enough-data]');
 });
 
-inChromium((openPage) => {
+describeInChromium((openPage) => {
   test.each(Object.keys(RUNS) as RunName[])(
     '%s: no label overlaps another and nothing scrolls sideways, at any width and budget',
     async (name) => {

@@ -1,24 +1,24 @@
 import { expect, test } from 'vitest';
 import type { Result, Row, ScenarioResult } from '../../../harness/base/result.ts';
-import { rendered } from '../../../harness/dev/testing/reports.ts';
-import { mistake, result } from '../../../harness/dev/testing/results.ts';
+import { renderReportFiles } from '../../../harness/dev/testing/reports.ts';
+import { SAMPLE_LONGEST_FALSE_POSITIVE, SAMPLE_RUN_RESULT } from '../../../harness/dev/testing/results.ts';
 import { deriveFindings } from '../../../harness/judge/scoring/findings.ts';
 import { buildRunReport } from '../../sections/run.ts';
 
 async function pageWith(settings: number, scenarios: number): Promise<string> {
-  const [scenario] = result.scenarios as [ScenarioResult];
+  const [scenario] = SAMPLE_RUN_RESULT.scenarios as [ScenarioResult];
   const [fixed] = scenario.rows as [Row];
   const rows = Array.from({ length: settings }, (_, i): Row => {
-    const longest = { ...mistake, lasted: 200 + i };
+    const longest = { ...SAMPLE_LONGEST_FALSE_POSITIVE, lasted: 200 + i };
     return { ...fixed, label: `fixed timeout=${i + 1}00ms`, longest };
   });
   const all = Array.from({ length: scenarios }, (_, i) => {
     const name = `s${i}`;
     return { ...scenario, id: name, title: name, name, invalid: [], rows };
   });
-  const given: Result = { ...result, report: 'npx flatline report x', scenarios: all };
+  const given: Result = { ...SAMPLE_RUN_RESULT, report: 'npx flatline report x', scenarios: all };
   const report = buildRunReport({ ...given, findings: deriveFindings(given) });
-  return (await rendered(report, ['html']))['report.html']!;
+  return (await renderReportFiles(report, ['html']))['report.html']!;
 }
 
 function sectionIn(html: string): string {

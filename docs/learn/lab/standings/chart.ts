@@ -1,7 +1,7 @@
 /** Draws the charts of the standings page as SVG. */
 
 import { formatDurationCoarseNoBreak } from '../../../../harness/base/util/format-time.ts';
-import { STEPS, systemNamed } from '../../../../harness/dev/standings/data.ts';
+import { FIXED_TIMEOUT_SWEEP_LABEL, findStandingsSystem } from '../../../../harness/dev/standings/data.ts';
 import { STANDINGS_DETECTOR_TITLES, STANDINGS_NETWORK_LABELS } from './names.ts';
 import {
   DETECTION_LIMIT_TOLERANCE_MS,
@@ -172,7 +172,7 @@ export function drawStandingsChart(
   const [marked] = system === undefined ? [] : board.points(network, system);
   if (system !== undefined && marked && !isPermanentlySuspecting(marked)) {
     const [x, y] = toPosition(axes, marked);
-    const title = systemNamed(board.data, system)!.title;
+    const title = findStandingsSystem(board.data, system)!.title;
     labels.keepFree(x, y);
     out.push(`<circle class="was" cx="${x}" cy="${y}" r="6"/>`);
     out.push(
@@ -283,7 +283,7 @@ export function drawFixedTimeoutStepChart(board: StandingsLeaderboard, w: number
   const ends = board.networks
     .toSorted((a, b) => Number(a === network) - Number(b === network))
     .flatMap((name) => {
-      const seen = board.points(name, STEPS).filter(({ perDay }) => perDay >= 0.1);
+      const seen = board.points(name, FIXED_TIMEOUT_SWEEP_LABEL).filter(({ perDay }) => perDay >= 0.1);
       if (seen.length === 0) return [];
       const line = seen
         .map(({ settings, perDay }) => `${x(parseTimeoutParamMs(settings))} ${y(perDay)}`)

@@ -4,7 +4,11 @@
  */
 
 import { formatDurationCoarseNoBreak } from '../../../../harness/base/util/format-time.ts';
-import { PUBLISHED, STEPS, systemNamed } from '../../../../harness/dev/standings/data.ts';
+import {
+  FIXED_TIMEOUT_SWEEP_LABEL,
+  findStandingsSystem,
+  PHI_AS_PUBLISHED_LABEL,
+} from '../../../../harness/dev/standings/data.ts';
 import { parseTimeoutParamMs } from './chart.ts';
 import {
   isPermanentlySuspecting,
@@ -51,7 +55,9 @@ function findFixedTimeoutAsGood(board: StandingsLeaderboard): StandingsFinding |
 /** Reports the drop in false positives between timeouts just below and just above two heartbeat intervals. */
 function findTimeoutStep(board: StandingsLeaderboard): StandingsFinding | undefined {
   const at = (ms: number): MeasuredConfigurationPoint | undefined =>
-    board.points('wifi', STEPS).find(({ settings }) => parseTimeoutParamMs(settings) === ms);
+    board
+      .points('wifi', FIXED_TIMEOUT_SWEEP_LABEL)
+      .find(({ settings }) => parseTimeoutParamMs(settings) === ms);
   const below = at(1900);
   const above = at(2100);
   const later = at(2800);
@@ -70,7 +76,7 @@ const parseThreshold = ({ settings }: MeasuredConfigurationPoint): number =>
 function findPhiSuspectsEveryLoss(board: StandingsLeaderboard): StandingsFinding | undefined {
   // A timeout below two intervals has one false positive per lost heartbeat, so it counts the losses.
   const lost = board.within('datacenter', 'fixed', 1.5)?.count;
-  const same = board.points('datacenter', PUBLISHED).filter(({ count }) => count === lost);
+  const same = board.points('datacenter', PHI_AS_PUBLISHED_LABEL).filter(({ count }) => count === lost);
   const thresholds = same.map(parseThreshold).sort((a, b) => a - b);
   if (!lost || thresholds.length < 2) return undefined;
   return {
@@ -80,7 +86,7 @@ function findPhiSuspectsEveryLoss(board: StandingsLeaderboard): StandingsFinding
 }
 
 function findPhiSlowAfterOutage(board: StandingsLeaderboard): StandingsFinding | undefined {
-  const eight = board.points('outages', PUBLISHED).find((point) => parseThreshold(point) === 8);
+  const eight = board.points('outages', PHI_AS_PUBLISHED_LABEL).find((point) => parseThreshold(point) === 8);
   if (!eight || eight.p99 < 5 * eight.p50) return undefined;
   return {
     title: 'One outage slows φ accrual down for a quarter of an hour.',
@@ -110,7 +116,7 @@ function findSystemTradeOffs(board: StandingsLeaderboard): StandingsFinding | un
   const slow = efficient.findLast(({ point }) => point.p99 < 600_000);
   if (!fast || !slow || efficient.length < systems.length / 3) return undefined;
   const describe = ({ system, point }: typeof fast): string =>
-    `${systemNamed(board.data, system)!.title}, with ${formatDurationCoarseNoBreak(point.p99)} and ${formatStandingsRate(point.perDay)} false positives per day`;
+    `${findStandingsSystem(board.data, system)!.title}, with ${formatDurationCoarseNoBreak(point.p99)} and ${formatStandingsRate(point.perDay)} false positives per day`;
   return {
     title: 'Many systems differ in their trade-off, not in the quality of their detector.',
     text: `For ${efficient.length} of ${systems.length} systems on the WAN, no equally reliable fixed timeout is 15% faster than the defaults. These systems range from ${describe(fast)}, to ${describe(slow)}.`,

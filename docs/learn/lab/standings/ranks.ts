@@ -1,10 +1,10 @@
 /** Ranks detectors by false positives, for each network and detection-time limit. */
 import {
-  type MeasuredCandidate,
-  PUBLISHED,
-  STEPS,
+  type CandidateNetworkResult,
+  FIXED_TIMEOUT_SWEEP_LABEL,
+  PHI_AS_PUBLISHED_LABEL,
   type Standings,
-  SYSTEM,
+  SYSTEM_CANDIDATE_PREFIX,
 } from '../../../../harness/dev/standings/data.ts';
 import { STANDINGS_DETECTOR_TITLES, STANDINGS_NETWORK_LABELS } from './names.ts';
 
@@ -53,7 +53,7 @@ export class StandingsLeaderboard {
   readonly detectors: readonly string[];
   /** The names of the system models that have results, as in `system:akka`. */
   readonly systems: readonly string[];
-  readonly #results: ReadonlyMap<string, MeasuredCandidate>;
+  readonly #results: ReadonlyMap<string, CandidateNetworkResult>;
   readonly #pointCache = new Map<string, readonly MeasuredConfigurationPoint[]>();
 
   constructor(data: Standings) {
@@ -64,13 +64,16 @@ export class StandingsLeaderboard {
     const candidates = [...new Set(data.results.map(({ candidate }) => candidate))];
     const titled = Object.keys(STANDINGS_DETECTOR_TITLES).filter((name) => candidates.includes(name));
     const others = candidates.filter(
-      (name) => !titled.includes(name) && name !== STEPS && !name.startsWith(SYSTEM),
+      (name) =>
+        !titled.includes(name) &&
+        name !== FIXED_TIMEOUT_SWEEP_LABEL &&
+        !name.startsWith(SYSTEM_CANDIDATE_PREFIX),
     );
     this.detectors = [...titled, ...others];
-    this.systems = candidates.filter((name) => name.startsWith(SYSTEM));
+    this.systems = candidates.filter((name) => name.startsWith(SYSTEM_CANDIDATE_PREFIX));
   }
 
-  result(network: string, candidate: string): MeasuredCandidate | undefined {
+  result(network: string, candidate: string): CandidateNetworkResult | undefined {
     return this.#results.get(`${network} ${candidate}`);
   }
 
@@ -102,9 +105,13 @@ export class StandingsLeaderboard {
       return best ? [{ candidate, best }] : [];
     });
     rows.sort((a, b) => a.best.perDay - b.best.perDay || a.best.p50 - b.best.p50);
-    const best = rows.find(({ candidate }) => candidate !== PUBLISHED)?.best;
+    const best = rows.find(({ candidate }) => candidate !== PHI_AS_PUBLISHED_LABEL)?.best;
     const fast = rows.map((row) => ({ ...row, isEqual: row.best.low <= (best?.high ?? 0) }));
-    return { fast, best, equal: fast.filter((row) => row.isEqual && row.candidate !== PUBLISHED).length };
+    return {
+      fast,
+      best,
+      equal: fast.filter((row) => row.isEqual && row.candidate !== PHI_AS_PUBLISHED_LABEL).length,
+    };
   }
 
   /**
@@ -112,7 +119,7 @@ export class StandingsLeaderboard {
    */
   frontier(network: string): MeasuredConfigurationPoint[] {
     const points = this.detectors
-      .filter((name) => name !== PUBLISHED)
+      .filter((name) => name !== PHI_AS_PUBLISHED_LABEL)
       .flatMap((name) => this.points(network, name));
     const steps: MeasuredConfigurationPoint[] = [];
     for (const point of points.sort((a, b) => a.p99 - b.p99 || a.perDay - b.perDay))
@@ -121,7 +128,7 @@ export class StandingsLeaderboard {
   }
 }
 
-function unpackPoints(result: MeasuredCandidate | undefined): MeasuredConfigurationPoint[] {
+function unpackPoints(result: CandidateNetworkResult | undefined): MeasuredConfigurationPoint[] {
   if (!result) return [];
   const { candidate, points } = result;
   return points.map(([settings, p50, p99, count, perDay, low, high]) => ({

@@ -2,10 +2,10 @@
 
 import { formatDurationCoarseNoBreak } from '../../../../harness/base/util/format-time.ts';
 import {
-  detectorOf,
-  type Suite,
-  type SuiteCell,
-  type SuiteSetting,
+  extractDetectorName,
+  type StandardSuiteResults,
+  type SuiteConfigurationResult,
+  type SuiteScenarioResult,
 } from '../../../../harness/dev/standings/data.ts';
 import { STANDINGS_DETECTOR_TITLES } from './names.ts';
 import { escapeStandingsHtml, formatStandingsRate } from './words.ts';
@@ -14,7 +14,10 @@ import { escapeStandingsHtml, formatStandingsRate } from './words.ts';
  * Renders false positives per hour for each configuration and scenario. Configurations that are equally fast
  * on a quiet network form a group, which starts with a fixed timeout.
  */
-export function renderStandardSuiteTable({ scenarios, settings }: Suite, chosen: string): string {
+export function renderStandardSuiteTable(
+  { scenarios, settings }: StandardSuiteResults,
+  chosen: string,
+): string {
   const groups = Map.groupBy(settings, ({ within }) => within);
   const bodies = Array.from(groups, ([within, group]) => {
     const columns = scenarios.map((_, i) => renderColumn(group.map(({ cells }) => cells[i]!)));
@@ -27,15 +30,15 @@ export function renderStandardSuiteTable({ scenarios, settings }: Suite, chosen:
   return `<table class="grid-of suite"><caption class="hidden">False positives an hour in the standard suite</caption><thead><tr><th scope="col">detector</th>${scenarios.map((name) => `<th scope="col">${name}</th>`).join('')}</tr></thead>${bodies.join('')}</table>`;
 }
 
-const detectorTitle = (spec: SuiteSetting['spec']): string =>
-  STANDINGS_DETECTOR_TITLES[detectorOf(spec)] ?? detectorOf(spec);
+const detectorTitle = (spec: SuiteConfigurationResult['spec']): string =>
+  STANDINGS_DETECTOR_TITLES[extractDetectorName(spec)] ?? extractDetectorName(spec);
 
 /**
  * Renders one scenario's cells for a group. Only detectors at most 20% slower than the fixed timeout compete.
  */
-function renderColumn(cells: readonly SuiteCell[]): string[] {
+function renderColumn(cells: readonly SuiteScenarioResult[]): string[] {
   const limit = (cells[0]![3] ?? Number.POSITIVE_INFINITY) * 1.2;
-  const isFast = ([, , , p99]: SuiteCell): boolean => p99 !== null && p99 <= limit;
+  const isFast = ([, , , p99]: SuiteScenarioResult): boolean => p99 !== null && p99 <= limit;
   const [best] = cells.filter(isFast).sort((a, b) => a[0] - b[0]);
   return cells.map((cell) => {
     const [perHour, low, , p99] = cell;

@@ -1,7 +1,7 @@
 /** Renders the tables of the standings page as HTML. */
 
 import { formatDurationCoarseNoBreak } from '../../../../harness/base/util/format-time.ts';
-import { systemNamed } from '../../../../harness/dev/standings/data.ts';
+import { findStandingsSystem } from '../../../../harness/dev/standings/data.ts';
 import { drawSmallTradeOffPanel } from './chart.ts';
 import { DETECTOR_TITLES_BY_APPROACH, STANDINGS_DETECTOR_TITLES, STANDINGS_NETWORK_LABELS } from './names.ts';
 import {
@@ -92,7 +92,7 @@ export function renderSystemStandingsTable(
 ): string {
   const rows = board.systems.map((system) => {
     const [here] = board.points(network, system);
-    const { title } = systemNamed(board.data, system)!;
+    const { title } = findStandingsSystem(board.data, system)!;
     const cells = board.networks.map((name) => renderCell(name, network, ...systemCell(board, name, system)));
     return `<tr${system === marked ? ' class="today"' : ''}><th scope="row"><button data-system="${system}" aria-pressed="${system === marked}">${escapeStandingsHtml(title)}</button></th><td class="within">${here && !isPermanentlySuspecting(here) ? formatDurationCoarseNoBreak(here.p99) : '–'}</td>${cells.join('')}</tr>`;
   });

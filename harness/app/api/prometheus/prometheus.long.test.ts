@@ -5,13 +5,13 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { systems } from '../../../catalogue/systems/index.ts';
-import { temporaryFolder, write } from '../../../dev/testing/projects.ts';
-import { findPrometheus, startPrometheus } from '../../../dev/testing/prometheus.ts';
+import { createTestFolder, writeTestFiles } from '../../../dev/testing/projects.ts';
+import { findPrometheusBinaries, startTestPrometheus } from '../../../dev/testing/prometheus.ts';
 import { listRequiredSeriesNames } from '../../../judge/tuning/prometheus/advice.ts';
 import { recommendFromPrometheus } from './index.ts';
 import { buildSamplesQuery } from './query.ts';
 
-const programs = await findPrometheus();
+const programs = await findPrometheusBinaries();
 const DISK = 'etcd_disk_wal_fsync_duration_seconds';
 
 test('Prometheus scrapes a member that restarts: each slow write counts once, also in a saved answer', async ({
@@ -26,11 +26,11 @@ test('Prometheus scrapes a member that restarts: each slow write counts once, al
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const { port: member } = server.address() as AddressInfo;
   onTestFinished(() => server.close().closeAllConnections());
-  const cwd = temporaryFolder();
-  write(cwd, {
+  const cwd = createTestFolder();
+  writeTestFiles(cwd, {
     'prometheus.yml': `scrape_configs: [{ job_name: etcd, scrape_interval: 1s, static_configs: [{ targets: ['127.0.0.1:${member}'] }] }]`,
   });
-  const web = await startPrometheus(programs.prometheus, cwd, ['--web.route-prefix=/behind/a/path']);
+  const web = await startTestPrometheus(programs.prometheus, cwd, ['--web.route-prefix=/behind/a/path']);
   const address = `http://127.0.0.1:${web}/behind/a/path`;
   const last = 600_000;
   const ask = async () =>
@@ -50,7 +50,7 @@ test('Prometheus scrapes a member that restarts: each slow write counts once, al
     const body = new URLSearchParams({ query: buildSamplesQuery(name, [], last) });
     answers += await (await fetch(`${address}/api/v1/query`, { method: 'POST', body })).text();
   }
-  write(cwd, { 'answer.json': answers });
+  writeTestFiles(cwd, { 'answer.json': answers });
   const { result } = await recommendFromPrometheus({ prometheus: join(cwd, 'answer.json'), system: 'etcd' });
   expect(result.options[1]!.longer[DISK]).toEqual({ least: 13, most: 43 });
   await expect(

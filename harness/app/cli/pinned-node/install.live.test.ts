@@ -7,16 +7,16 @@ import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { packageRoot } from '../../../base/util/host.ts';
-import { temporaryFolder, write } from '../../../dev/testing/projects.ts';
+import { createTestFolder, writeTestFiles } from '../../../dev/testing/projects.ts';
 import { PINNED_NODE_RELEASES, provisionPinnedNode } from './install.ts';
 
 const never = new AbortController().signal;
 
 /** An npm registry with one package, whose `node` is a script that prints this version. */
 async function startRegistry(printedVersion = 'v1.0.0') {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const manifest = { name: 'test-node', version: '1.0.0' };
-  write(folder, {
+  writeTestFiles(folder, {
     'package/package.json': manifest,
     'package/bin/node': `#!/bin/sh\necho ${printedVersion}\n`,
   });

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
-import { descendants, survivors } from '../../../dev/testing/processes.ts';
-import { temporaryFolder, write } from '../../../dev/testing/projects.ts';
+import { findSurvivingProcesses, listDescendantProcesses } from '../../../dev/testing/processes.ts';
+import { createTestFolder, writeTestFiles } from '../../../dev/testing/projects.ts';
 import { PINNED_NODE_RELEASES } from './install.ts';
 import { LAUNCHER_PID_ENV_VAR } from './launched.ts';
 
@@ -17,7 +17,7 @@ const PRETEND_OLD = `--import=data:text/javascript,${encodeURIComponent(`
 
 /** @param env with `npm_lifecycle_event`, a shell stays between the test and the command, as under npx */
 function spawnOnOldNode(args: readonly string[], env: Record<string, string> = {}) {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const cache = join(cwd, 'flatline', `${pinned!.name}-${pinned!.version}`);
   mkdirSync(cache, { recursive: true });
   symlinkSync(
@@ -25,7 +25,7 @@ function spawnOnOldNode(args: readonly string[], env: Record<string, string> = {
     join(cache, 'node'),
   );
   // a client that stores every write
-  write(cwd, { 'client.js': 'process.stdin.pipe(process.stdout);' });
+  writeTestFiles(cwd, { 'client.js': 'process.stdin.pipe(process.stdout);' });
   const allVariables = { NODE_OPTIONS: PRETEND_OLD, XDG_CACHE_HOME: cwd, ...env };
   const script = env['npm_lifecycle_event'] ? '"$@"; exit $?' : 'exec "$@"';
   const command = [process.execPath, '--conditions=flatline-source', join(import.meta.dirname, '../bin.ts')];
@@ -48,7 +48,7 @@ async function startOutage(env: Record<string, string> = {}) {
     printed += chunk;
   });
   await expect.poll(() => printed).toContain('1 of 1000');
-  return { run, children: await descendants(run.pid!) };
+  return { run, children: await listDescendantProcesses(run.pid!) };
 }
 
 describe.runIf(pinned)('on a Node.js that is too old', () => {
@@ -78,7 +78,7 @@ describe.runIf(pinned)('on a Node.js that is too old', () => {
     process.kill(sign * run.pid!, 'SIGINT');
     const { exitCode, stdout } = await run;
     expect([exitCode, stdout]).toEqual([130, expect.stringMatching(/^No write failed/)]);
-    expect(await survivors(children)).toEqual([]);
+    expect(await findSurvivingProcesses(children)).toEqual([]);
   });
 
   test.each([
@@ -88,7 +88,7 @@ describe.runIf(pinned)('on a Node.js that is too old', () => {
     const { run, children } = await startOutage({ npm_lifecycle_event: 'npx' });
     process.kill(sign * run.pid!, 'SIGTERM');
     expect((await run).stdout).toMatch(/^No write failed/);
-    expect(await survivors(children)).toEqual([]);
+    expect(await findSurvivingProcesses(children)).toEqual([]);
   });
 
   test('under npx and nohup, a watch outlives its terminal', async () => {
@@ -113,6 +113,6 @@ describe.runIf(pinned)('on a Node.js that is too old', () => {
     const closed = once(run.stderr!, 'close');
     process.kill(run.pid!, 'SIGKILL');
     await closed;
-    expect(await survivors(children, 60_000)).toEqual([]);
+    expect(await findSurvivingProcesses(children, 60_000)).toEqual([]);
   });
 });

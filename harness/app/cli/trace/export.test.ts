@@ -2,21 +2,26 @@ import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { flatline } from '../../../dev/testing/cli.ts';
-import { temporaryFolder } from '../../../dev/testing/projects.ts';
-import { planned } from '../../../dev/testing/scenarios.ts';
-import { writeScenario } from '../../../dev/testing/simulated.ts';
-import { observationOf, steady, traceOf, writeTrace } from '../../../dev/testing/traces.ts';
+import { createTestFolder } from '../../../dev/testing/projects.ts';
+import { planTestTrials } from '../../../dev/testing/scenarios.ts';
+import { writeSimulatedScenarioTrace } from '../../../dev/testing/simulated.ts';
+import {
+  buildSteadyHeartbeats,
+  buildTestObservation,
+  buildTestTrace,
+  writeTestTrace,
+} from '../../../dev/testing/traces.ts';
 import { readTrace } from '../../../trace/read.ts';
 import { countHeartbeats } from '../../../trace/trace.ts';
 
-const two = traceOf([
-  observationOf(steady(5, 100, (seq) => (seq === 2 ? null : 1))),
-  observationOf(steady(3, 100), { link: { from: 'n2', to: 'observer' } }),
+const two = buildTestTrace([
+  buildTestObservation(buildSteadyHeartbeats(5, 100, (seq) => (seq === 2 ? null : 1))),
+  buildTestObservation(buildSteadyHeartbeats(3, 100), { link: { from: 'n2', to: 'observer' } }),
 ]);
 
 test('writes a table with the name of the trace', async () => {
-  const cwd = temporaryFolder();
-  writeTrace(join(cwd, 'two.fltrace'), two);
+  const cwd = createTestFolder();
+  writeTestTrace(join(cwd, 'two.fltrace'), two);
   for (const format of ['csv', 'parquet', 'npy']) {
     const { exitCode, stderr } = await flatline(['trace', 'export', 'two.fltrace', '--to', format], { cwd });
     expect([exitCode, stderr]).toEqual([0, '']);
@@ -30,8 +35,8 @@ test('writes a table with the name of the trace', async () => {
 });
 
 test('exports a single link', async () => {
-  const cwd = temporaryFolder();
-  writeTrace(join(cwd, 'two.fltrace'), two);
+  const cwd = createTestFolder();
+  writeTestTrace(join(cwd, 'two.fltrace'), two);
   const args = [
     'trace',
     'export',
@@ -52,8 +57,8 @@ test('exports a single link', async () => {
 });
 
 test('copies a trace by default, and never replaces the original', async () => {
-  const cwd = temporaryFolder();
-  writeTrace(join(cwd, 'two.fltrace'), two);
+  const cwd = createTestFolder();
+  writeTestTrace(join(cwd, 'two.fltrace'), two);
   const { exitCode, stdout } = await flatline(['trace', 'export', 'two.fltrace', '--link', 'n2-observer'], {
     cwd,
   });
@@ -68,8 +73,8 @@ test('copies a trace by default, and never replaces the original', async () => {
 });
 
 test('an anonymous copy does not have the name of the trace', async () => {
-  const cwd = temporaryFolder();
-  writeTrace(join(cwd, 'two.fltrace'), two);
+  const cwd = createTestFolder();
+  writeTestTrace(join(cwd, 'two.fltrace'), two);
   await flatline(['trace', 'export', 'two.fltrace', '--anonymous', '--link', 'n2-observer'], { cwd });
   const { about, trials } = readTrace(join(cwd, 'anonymous.fltrace'));
   expect(about.name).toBe('anonymous');
@@ -77,22 +82,22 @@ test('an anonymous copy does not have the name of the trace', async () => {
 });
 
 test('exports the only trace of a run; lists them if there are several', async () => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const run = join(cwd, '.flatline', 'runs', 'a-run');
   mkdirSync(join(run, 'traces'), { recursive: true });
-  const { plans } = planned({ trials: 2, phases: [{ name: 'a', for: '1s' }] });
-  await writeScenario(run, 'short', plans);
+  const { plans } = planTestTrials({ trials: 2, phases: [{ name: 'a', for: '1s' }] });
+  await writeSimulatedScenarioTrace(run, 'short', plans);
   const one = await flatline(['trace', 'export', 'a-run', '--to', 'csv'], { cwd });
   expect([one.exitCode, existsSync(join(cwd, 'short.csv'))]).toEqual([0, true]);
-  await writeScenario(run, 'other', plans);
+  await writeSimulatedScenarioTrace(run, 'other', plans);
   const both = await flatline(['trace', 'export', 'a-run', '--to', 'csv'], { cwd });
   expect(both.exitCode).toBe(64);
   expect(both.stderr).toMatch(/\[[a-z-]+\]\n[\s\S]*other\.fltrace\n[\s\S]*short\.fltrace\n {2}fix: /);
 });
 
 test('rejects an unknown format or link before writing', async () => {
-  const cwd = temporaryFolder();
-  writeTrace(join(cwd, 'two.fltrace'), two);
+  const cwd = createTestFolder();
+  writeTestTrace(join(cwd, 'two.fltrace'), two);
   const format = await flatline(['trace', 'export', 'two.fltrace', '--to', 'xls'], { cwd });
   expect([format.exitCode, format.stderr]).toEqual([
     64,

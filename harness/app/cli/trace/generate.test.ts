@@ -2,14 +2,14 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { flatline, spawnFlatline } from '../../../dev/testing/cli.ts';
-import { temporaryFolder } from '../../../dev/testing/projects.ts';
+import { createTestFolder } from '../../../dev/testing/projects.ts';
 import { readTrace } from '../../../trace/read.ts';
 import { countHeartbeats } from '../../../trace/trace.ts';
 
 const generate = (cwd: string, ...args: string[]) => flatline(['trace', 'generate', ...args], { cwd });
 
 test('writes into the trace how to make the same one again', async () => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const flags = ['--model', 'wan', '--count', '20000', '--stall', 'every=10m,for=1s', '--seed', '7'];
   const { exitCode, stdout } = await generate(cwd, ...flags, '-o', 'a.fltrace', '--json');
   expect(exitCode).toBe(0);
@@ -27,7 +27,7 @@ test('writes into the trace how to make the same one again', async () => {
 });
 
 test('replaces a file only with --force', async () => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   writeFileSync(join(cwd, 'a.fltrace'), 'mine');
   const refused = await generate(cwd, '--count', '10', '-o', 'a.fltrace');
   expect([refused.exitCode, refused.stdout]).toEqual([64, '']);
@@ -42,7 +42,7 @@ test('replaces a file only with --force', async () => {
 });
 
 test('rejects a wrong flag and leaves nothing behind', async () => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const { exitCode, stderr } = await generate(cwd, '--delay', 'lognorml:median=1ms', '-o', 'a.fltrace');
   expect(exitCode).toBe(64);
   expect(stderr).toMatch(/did you mean "lognormal"\?[^\n]*\n {2}at: flag --delay/);
@@ -50,13 +50,13 @@ test('rejects a wrong flag and leaves nothing behind', async () => {
 });
 
 test('exits with 69 if the folder does not exist', async () => {
-  const { exitCode, stderr } = await generate(temporaryFolder(), '-o', 'nowhere/a.fltrace');
+  const { exitCode, stderr } = await generate(createTestFolder(), '-o', 'nowhere/a.fltrace');
   expect(stderr).toMatch(/\[write-failed\]\n {2}at: nowhere\/a.fltrace\n {2}fix: /);
   expect(exitCode).toBe(69);
 });
 
 test('Ctrl-C leaves nothing behind', async () => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const run = spawnFlatline(['trace', 'generate', '--count', '50000000', '-o', 'a.fltrace'], { cwd });
   await expect.poll(() => existsSync(join(cwd, 'a.fltrace.part'))).toBe(true);
   run.kill('SIGINT');
@@ -71,7 +71,7 @@ test.each([
   [['--model', 'outages'], 43.5],
   [['--delay', 'constant:value=2ms,shift=1ms'], 46.5],
 ])('between regions, a heartbeat takes half of the round trip: %j', async (flags, delay) => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   await generate(cwd, '--network', 'azure:East US,westeurope', ...flags, '--count', '10', '-o', 'a.fltrace');
   const trace = readTrace(join(cwd, 'a.fltrace'));
   const { at, sentAt } = trace.trials[0]!.observations[0]!.heard;

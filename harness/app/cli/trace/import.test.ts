@@ -2,14 +2,14 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { flatline, spawnFlatline } from '../../../dev/testing/cli.ts';
-import { temporaryFolder } from '../../../dev/testing/projects.ts';
+import { createTestFolder } from '../../../dev/testing/projects.ts';
 import type { ImportSummary } from '../../../trace/import/index.ts';
 import { readTrace } from '../../../trace/read.ts';
 
 const CSV = 'seq,sent_ms,arrived_ms\n0,0,10\n1,100,\n2,200,260\n';
 
 function folderWith(files: Record<string, string>): string {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, name), text);
   return cwd;
 }
@@ -58,7 +58,7 @@ source: office.csv, imported as csv: send and arrival times as recorded`);
   });
 
   test('reads standard input with all options of a format, and prints JSON', async () => {
-    const cwd = temporaryFolder();
+    const cwd = createTestFolder();
     const line = '1697189070.697100 IP 10.0.0.1.7000 > 10.0.0.2.7000: UDP, length 16\n';
     const flags = [
       '--from',

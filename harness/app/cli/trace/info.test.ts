@@ -3,10 +3,15 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { Rng } from '../../../base/stats/random.ts';
 import { flatline } from '../../../dev/testing/cli.ts';
-import { temporaryFolder } from '../../../dev/testing/projects.ts';
-import { fc, planned, prop } from '../../../dev/testing/scenarios.ts';
-import { writeScenario } from '../../../dev/testing/simulated.ts';
-import { observationOf, steady, traceOf, writeTrace } from '../../../dev/testing/traces.ts';
+import { createTestFolder } from '../../../dev/testing/projects.ts';
+import { fc, planTestTrials, prop } from '../../../dev/testing/scenarios.ts';
+import { writeSimulatedScenarioTrace } from '../../../dev/testing/simulated.ts';
+import {
+  buildSteadyHeartbeats,
+  buildTestObservation,
+  buildTestTrace,
+  writeTestTrace,
+} from '../../../dev/testing/traces.ts';
 import { computeTraceInfo, type TraceInfo } from '../../../trace/info/info.ts';
 import type { Trace } from '../../../trace/trace.ts';
 import { chooseLogScaleTicks, drawAxis, drawBarChart, drawSparkline, formatTraceInfo } from './info-text.ts';
@@ -14,11 +19,11 @@ import { chooseLogScaleTicks, drawAxis, drawBarChart, drawSparkline, formatTrace
 /** A link that jitters, loses a burst and has an outage that is held back. */
 function rough(): Trace {
   const random = new Rng(1, 'info text');
-  const beats = steady(600, 100, (seq) => {
+  const beats = buildSteadyHeartbeats(600, 100, (seq) => {
     if (seq >= 100 && seq < 104) return null;
     return seq >= 300 && seq < 320 ? (320 - seq) * 100 + 1 : 1 + random.exponential(3);
   });
-  return traceOf([observationOf(beats, { until: 60_500 })], {
+  return buildTestTrace([buildTestObservation(beats, { until: 60_500 })], {
     about: { licence: 'none', origin: 'a test with a \u001b[31mcolour\u001b[0m in its name' },
     marks: [{ at: 0, text: 'phase a' }],
   });
@@ -74,19 +79,19 @@ test('shows one link in 80 columns, without control characters', () => {
 
 test('shows all links together, and the worst ones', () => {
   const observations = Array.from({ length: 40 }, (_, i) =>
-    observationOf(
-      steady(60, 100, (seq) => (seq >= 20 && seq < 20 + i ? null : 1)),
+    buildTestObservation(
+      buildSteadyHeartbeats(60, 100, (seq) => (seq >= 20 && seq < 20 + i ? null : 1)),
       { link: { from: `sender-with-a-long-name-${i}`, to: 'o' } },
     ),
   );
-  const text = formatTraceInfo(computeTraceInfo(traceOf(observations)));
+  const text = formatTraceInfo(computeTraceInfo(buildTestTrace(observations)));
   for (const line of text.split('\n')) expect(line.length).toBeLessThanOrEqual(80);
   expect(text).toMatch(/^ {2}… and 28 more links with shorter gaps: see --json$/m);
   expect(text).toMatch(/^ {2}longest bursts: 39 lost at 2s on sender-with-a-long-name-39-o, 38 lost at 2s/m);
 });
 
 test('shows no picture of a trace without heartbeats', () => {
-  const text = formatTraceInfo(computeTraceInfo({ ...traceOf([]), unfinished: true }));
+  const text = formatTraceInfo(computeTraceInfo({ ...buildTestTrace([]), unfinished: true }));
   expect(text).toContain('0 links, unfinished');
   expect(text).not.toContain('┤');
 });
@@ -104,7 +109,7 @@ test.each([
 });
 
 test('shows when the trace began, if it is known', () => {
-  const dated = traceOf(rough().trials[0]!.observations, {
+  const dated = buildTestTrace(rough().trials[0]!.observations, {
     about: { startedAt: Date.UTC(2026, 11, 1, 8, 0, 59) },
   });
   expect(formatTraceInfo(computeTraceInfo(dated))).toContain('\n  started   2026-12-01 08:00 UTC\n');
@@ -112,9 +117,9 @@ test('shows when the trace began, if it is known', () => {
 });
 
 test('prints all figures as JSON', async () => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const trace = rough();
-  writeTrace(join(cwd, 'rough.fltrace'), trace);
+  writeTestTrace(join(cwd, 'rough.fltrace'), trace);
   const { exitCode, stdout, stderr } = await flatline(['trace', 'info', 'rough.fltrace'], { cwd });
   expect([exitCode, stderr]).toEqual([0, '']);
   expect(stdout).toContain('heartbeats   arrived  lost');
@@ -126,12 +131,12 @@ test('prints all figures as JSON', async () => {
 });
 
 test('shows every scenario of a run', async () => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const run = join(cwd, '.flatline', 'runs', 'a-run');
   mkdirSync(join(run, 'traces'), { recursive: true });
-  const { plans } = planned({ trials: 3, phases: [{ name: 'a', for: '1s' }] });
-  for (const id of ['one', 'two']) await writeScenario(run, id, plans);
-  writeTrace(join(cwd, 'x.fltrace'), rough());
+  const { plans } = planTestTrials({ trials: 3, phases: [{ name: 'a', for: '1s' }] });
+  for (const id of ['one', 'two']) await writeSimulatedScenarioTrace(run, id, plans);
+  writeTestTrace(join(cwd, 'x.fltrace'), rough());
   const { stdout } = await flatline(['trace', 'info', 'a-run', 'x.fltrace', '--json'], { cwd });
   const infos = JSON.parse(stdout) as (TraceInfo & { trace: string })[];
   expect(infos.map(({ about, trials, unfinished }) => [about.name, trials, unfinished])).toEqual([
@@ -142,13 +147,13 @@ test('shows every scenario of a run', async () => {
 });
 
 test('rejects damaged and foreign files', async () => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   writeFileSync(join(cwd, 'mine.csv'), 'seq,sent_ms,arrived_ms\n');
   const foreign = await flatline(['trace', 'info', 'mine.csv'], { cwd });
   expect(foreign.exitCode).toBe(64);
   expect(foreign.stderr).toMatch(/\[invalid-file\]\n {2}at: .*mine\.csv\n {2}fix: .*trace import/);
   const path = join(cwd, 'x.fltrace');
-  writeTrace(path, rough());
+  writeTestTrace(path, rough());
   writeFileSync(path, readFileSync(path).subarray(0, -9));
   const cut = await flatline(['trace', 'info', 'x.fltrace'], { cwd });
   expect([cut.exitCode, cut.stdout]).toEqual([64, '']);
@@ -160,7 +165,7 @@ test('rejects damaged and foreign files', async () => {
 });
 
 test('rejects unknown options and commands', async () => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const flag = await flatline(['trace', 'info', 'x.fltrace', '--jsn'], { cwd });
   expect(flag.exitCode).toBe(64);
   expect(flag.stderr).toMatch(/unknown flag --jsn; did you mean --json\?/);

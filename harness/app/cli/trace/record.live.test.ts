@@ -5,8 +5,13 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { spawnFlatline } from '../../../dev/testing/cli.ts';
-import { temporaryFolder } from '../../../dev/testing/projects.ts';
-import { heardSoFar, INTERVAL, recorder, send } from '../../../dev/testing/recorder.ts';
+import { createTestFolder } from '../../../dev/testing/projects.ts';
+import {
+  countRecordedHeartbeats,
+  RECORDER_INTERVAL_FLAGS,
+  startRecorderProcess,
+  startSenderProcess,
+} from '../../../dev/testing/recorder.ts';
 import { readTrace } from '../../../trace/read.ts';
 import { listObservations, type Observation, type Trial } from '../../../trace/trace.ts';
 
@@ -24,13 +29,13 @@ function skipped({ heard: { seq, incarnation } }: Observation): number {
 
 describe('two senders, one killed and started again', () => {
   test('Ctrl-C completes the trace: both are in it, the one that restarted with two lives', async () => {
-    const { run, cwd, path, udp, tcp, said, observation } = await recorder('--flush', '100ms');
-    const steady = send(tcp, '--tcp', '--peer', 'db1', '--bytes', '300');
-    const first = send(udp, '--peer', 'db2');
-    await expect.poll(() => heardSoFar(path, 'db2')).toBeGreaterThan(15);
+    const { run, cwd, path, udp, tcp, said, observation } = await startRecorderProcess('--flush', '100ms');
+    const steady = startSenderProcess(tcp, '--tcp', '--peer', 'db1', '--bytes', '300');
+    const first = startSenderProcess(udp, '--peer', 'db2');
+    await expect.poll(() => countRecordedHeartbeats(path, 'db2')).toBeGreaterThan(15);
     first.kill('SIGKILL');
     await first;
-    const second = send(udp, '--peer', 'db2', '--count', '20');
+    const second = startSenderProcess(udp, '--peer', 'db2', '--count', '20');
     expect((await second).exitCode).toBe(0);
     expect((await second).stdout).toMatch(/^\d+ heartbeats sent as db2 in /);
     steady.kill('SIGINT');
@@ -42,7 +47,7 @@ describe('two senders, one killed and started again', () => {
         .find(({ link }) => link.from === 'db2')!
         .heard.incarnation?.filter((life) => life === 1).length;
     await expect.poll(heardAgain).toBe(sentAgain);
-    await expect.poll(() => heardSoFar(path, 'db1')).toBe(Number.parseInt(sent.stdout, 10));
+    await expect.poll(() => countRecordedHeartbeats(path, 'db1')).toBe(Number.parseInt(sent.stdout, 10));
     run.kill('SIGINT');
     const { exitCode, stdout } = await run;
     expect(exitCode, said()).toBe(0);
@@ -64,15 +69,15 @@ describe('two senders, one killed and started again', () => {
   });
 
   test('kill -9 of the recorder leaves what it heard, which the next one does not overwrite', async () => {
-    const { run, cwd, path, udp } = await recorder('--flush', '100ms');
-    void send(udp, '--peer', 'db1');
-    await expect.poll(() => heardSoFar(path, 'db1')).toBeGreaterThan(10);
+    const { run, cwd, path, udp } = await startRecorderProcess('--flush', '100ms');
+    void startSenderProcess(udp, '--peer', 'db1');
+    await expect.poll(() => countRecordedHeartbeats(path, 'db1')).toBeGreaterThan(10);
     run.kill('SIGKILL');
     await run;
     const left = readTrace(`${path}.part`);
     expect(left.unfinished).toBe(true);
     expect(left.trials[0]!.observations[0]!.heard.at.length).toBeGreaterThan(10);
-    const again = ['trace', 'record', '-o', 'a.fltrace', ...INTERVAL, '--udp', '0'];
+    const again = ['trace', 'record', '-o', 'a.fltrace', ...RECORDER_INTERVAL_FLAGS, '--udp', '0'];
     const { exitCode, stderr } = await spawnFlatline(again, { cwd });
     expect(stderr).toMatch(/\[file-exists\]\n {2}at: a.fltrace.part\n {2}fix: .*--force/);
     expect(exitCode).toBe(64);
@@ -83,8 +88,8 @@ describe('two senders, one killed and started again', () => {
 });
 
 test('with --clock shared, no heartbeat arrives before it is sent', async () => {
-  const { run, udp, path, observation } = await recorder('--clock', 'shared');
-  expect((await send(udp, '--peer', 'db1', '--count', '20')).exitCode).toBe(0);
+  const { run, udp, path, observation } = await startRecorderProcess('--clock', 'shared');
+  expect((await startSenderProcess(udp, '--peer', 'db1', '--count', '20')).exitCode).toBe(0);
   run.kill('SIGINT');
   expect((await run).exitCode).toBe(0);
   const { heard } = observation('db1');
@@ -95,14 +100,17 @@ test('with --clock shared, no heartbeat arrives before it is sent', async () => 
 });
 
 test('a sender reconnects to a restarted recorder', async () => {
-  const one = await recorder();
-  const sender = send(one.tcp, '--tcp', '--peer', 'db1');
+  const one = await startRecorderProcess();
+  const sender = startSenderProcess(one.tcp, '--tcp', '--peer', 'db1');
   await one.until(/receiving heartbeats from db1/);
   one.run.kill('SIGINT');
   await one.run;
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const tcp = ['--tcp', String(one.tcp)];
-  const two = spawnFlatline(['trace', 'record', '-o', 'b.fltrace', ...INTERVAL, ...tcp, '--json'], { cwd });
+  const two = spawnFlatline(
+    ['trace', 'record', '-o', 'b.fltrace', ...RECORDER_INTERVAL_FLAGS, ...tcp, '--json'],
+    { cwd },
+  );
   onTestFinished(() => void two.kill('SIGKILL'));
   let said = '';
   two.stderr!.on('data', (chunk: Buffer) => {
@@ -125,8 +133,8 @@ test('a sender reconnects to a restarted recorder', async () => {
 
 test('the trace says when it began', async () => {
   const before = Date.now();
-  const { run, udp, path } = await recorder();
-  expect((await send(udp, '--peer', 'db1', '--count', '10')).exitCode).toBe(0);
+  const { run, udp, path } = await startRecorderProcess();
+  expect((await startSenderProcess(udp, '--peer', 'db1', '--count', '10')).exitCode).toBe(0);
   run.kill('SIGINT');
   expect((await run).exitCode).toBe(0);
   const { startedAt } = readTrace(path).about;
@@ -135,9 +143,9 @@ test('the trace says when it began', async () => {
 });
 
 test('takes any bytes: binary, 64 kB, lines in pieces or without an end; peers are who send heartbeats', async () => {
-  const list = join(temporaryFolder(), 'peers.txt');
+  const list = join(createTestFolder(), 'peers.txt');
   writeFileSync(list, 'db*\n127.0.0.0/8');
-  const { run, udp, tcp, path, until } = await recorder('--json', '--peers', list);
+  const { run, udp, tcp, path, until } = await startRecorderProcess('--json', '--peers', list);
   const socket = createSocket('udp4');
   onTestFinished(() => void socket.close());
   const datagrams = [
@@ -176,9 +184,9 @@ test.each([
   ['--udp', 'udp'],
   ['--tcp', 'tcp'],
 ] as const)('rejects a port in use (%s)', async (flag, kind) => {
-  const other = await recorder();
-  const args = ['trace', 'record', '-o', 'b.fltrace', ...INTERVAL, flag, String(other[kind])];
-  const cwd = temporaryFolder();
+  const other = await startRecorderProcess();
+  const args = ['trace', 'record', '-o', 'b.fltrace', ...RECORDER_INTERVAL_FLAGS, flag, String(other[kind])];
+  const cwd = createTestFolder();
   const { exitCode, stderr } = await spawnFlatline(args, { cwd });
   expect(stderr).toContain(`[network-unavailable]\n  at: flag ${flag}\n  fix: `);
   expect(exitCode).toBe(69);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { flatline } from '../../../dev/testing/cli.ts';
-import { temporaryFolder } from '../../../dev/testing/projects.ts';
+import { createTestFolder } from '../../../dev/testing/projects.ts';
 
 test.each([
   ['no interval', [], /--interval 1s/],
@@ -8,7 +8,7 @@ test.each([
   ['an unknown system', ['--system', 'etcdd'], /did you mean/],
 ])('says before the recording starts that there is %s', async (_, flags, fix) => {
   const { exitCode, stderr } = await flatline(['trace', 'record', '-o', 'a.fltrace', ...flags], {
-    cwd: temporaryFolder(),
+    cwd: createTestFolder(),
   });
   expect(stderr).toMatch(fix);
   expect(exitCode).toBe(64);

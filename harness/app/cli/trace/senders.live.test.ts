@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { execa, execaSync } from 'execa';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { packageRoot } from '../../../base/util/host.ts';
-import { heardSoFar, recorder } from '../../../dev/testing/recorder.ts';
+import { countRecordedHeartbeats, startRecorderProcess } from '../../../dev/testing/recorder.ts';
 import { readTrace } from '../../../trace/read.ts';
 
 const page = readFileSync(join(packageRoot(), 'docs', 'record.md'), 'utf8');
@@ -39,7 +39,7 @@ describe.each(SENDERS)(
     const needs = language === 'sh' ? 'nc' : program;
 
     test.skipIf(!has(needs, probe))(`is heard (with ${needs})`, async () => {
-      const { run, path, ...ports } = await recorder();
+      const { run, path, ...ports } = await startRecorderProcess();
       const code = shown(language).replace('7700', String(ports[kind]));
       const sender = execa(program, [flag, code], { reject: false, detached: true });
       onTestFinished(() => {
@@ -50,7 +50,7 @@ describe.each(SENDERS)(
           // it ended by itself when nobody listened any more
         }
       });
-      await expect.poll(() => heardSoFar(path, peer)).toBeGreaterThan(5);
+      await expect.poll(() => countRecordedHeartbeats(path, peer)).toBeGreaterThan(5);
       run.kill('SIGINT');
       expect((await run).exitCode).toBe(0);
       expect(readTrace(path).about.sendTimes).toBe(sendTimes);

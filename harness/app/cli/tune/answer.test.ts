@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { flatline } from '../../../dev/testing/cli.ts';
-import { temporaryFolder, write } from '../../../dev/testing/projects.ts';
+import { createTestFolder, writeTestFiles } from '../../../dev/testing/projects.ts';
 import type { SettingsAnalysisResult } from '../../../judge/tuning/result.ts';
 
 const DEPLOYMENT = `kind: Deployment
@@ -15,8 +15,8 @@ spec:
 `;
 
 test('a manifest alone: what it means, what it costs, and how to record', async () => {
-  const cwd = temporaryFolder();
-  write(cwd, { 'deployment.yaml': DEPLOYMENT });
+  const cwd = createTestFolder();
+  writeTestFiles(cwd, { 'deployment.yaml': DEPLOYMENT });
   const args = ['tune', '--system', 'kubernetes', '--settings', 'deployment.yaml'];
   const { exitCode, stdout } = await flatline(args, { cwd });
   expect(exitCode).toBe(2);
@@ -28,7 +28,7 @@ test('a manifest alone: what it means, what it costs, and how to record', async 
 });
 
 test('says why it exits 2, and shows published measurements only with --verbose', async () => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const brief = await flatline(['tune', '--system', 'kafka'], { cwd });
   expect(brief.stdout).toContain('No recommendation without data from your network (exit code 2).');
   expect(brief.stdout).not.toContain('one phone on 4G');
@@ -38,7 +38,7 @@ test('says why it exits 2, and shows published measurements only with --verbose'
 });
 
 test('JSON keeps the released name of a place that the report words differently', async () => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const text = await flatline(['tune', '--system', 'kafka', '--verbose'], { cwd });
   expect(text.stdout).toContain('Azure host maintenance');
   const json = await flatline(['tune', '--system', 'kafka', '--json'], { cwd });
@@ -48,7 +48,7 @@ test('JSON keeps the released name of a place that the report words differently'
 });
 
 test('without any input, shows an example of each kind', async () => {
-  const { exitCode, stderr } = await flatline(['tune'], { cwd: temporaryFolder() });
+  const { exitCode, stderr } = await flatline(['tune'], { cwd: createTestFolder() });
   expect(exitCode).toBe(64);
   expect(stderr).toMatch(/^error: nothing to tune \[missing-value\]/);
   expect(stderr).toMatch(/--settings deployment\.yaml\n.*sentinel\.log\n.*week\.fltrace/);
@@ -56,12 +56,12 @@ test('without any input, shows an example of each kind', async () => {
 
 test('a leader that gives up long before others take over', async () => {
   const system = 'kubernetes:lease-duration=60s,renew-deadline=10s';
-  const { stdout } = await flatline(['tune', '--system', system], { cwd: temporaryFolder() });
+  const { stdout } = await flatline(['tune', '--system', system], { cwd: createTestFolder() });
   expect(stdout.replaceAll(/\s+/g, ' ')).toContain('A longer renew-deadline avoids this');
 });
 
 test('neither a recording nor settings: the defaults, also as JSON', async () => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const { exitCode, stdout } = await flatline(
     ['tune', '--system', 'kafka:session.timeout.ms=10000', '--json'],
     {
@@ -94,7 +94,7 @@ test.each([
 ])(
   'a time that nothing renews (celery:redis%s) is about the length of tasks, not about networks',
   async (given, time) => {
-    const cwd = temporaryFolder();
+    const cwd = createTestFolder();
     const { exitCode, stdout } = await flatline(['tune', '--system', `celery:redis${given}`], { cwd });
     expect(exitCode).toBe(2);
     expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(
@@ -107,12 +107,12 @@ test.each([
 );
 
 test('no recording is advised that could change nothing', async () => {
-  const { stdout } = await flatline(['tune', '--system', 'sidekiq'], { cwd: temporaryFolder() });
+  const { stdout } = await flatline(['tune', '--system', 'sidekiq'], { cwd: createTestFolder() });
   expect(stdout).not.toMatch(/trace record/);
 });
 
 test('names what matters besides, and the defaults of earlier versions', async () => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const answer = async (system: string): Promise<string> =>
     (await flatline(['tune', '--system', system], { cwd })).stdout.replaceAll(/\s+/g, ' ');
   const usual = await answer('kafka');
@@ -123,7 +123,7 @@ test('names what matters besides, and the defaults of earlier versions', async (
 
 test('advises no patience that the system would ignore', async () => {
   const answer = async (ttl: string): Promise<string> =>
-    (await flatline(['tune', '--system', `patroni:ttl=${ttl},retry_timeout=5s`], { cwd: temporaryFolder() }))
+    (await flatline(['tune', '--system', `patroni:ttl=${ttl},retry_timeout=5s`], { cwd: createTestFolder() }))
       .stdout;
   expect(await answer('60s')).toContain('A longer retry_timeout');
   expect(await answer('20s')).not.toContain('A longer retry_timeout');
@@ -135,7 +135,7 @@ test.each([
   'bullmq:bull:lockRenewTime=30s',
 ])('refuses a timeout that is over before the next heartbeat (%s)', async (system) => {
   const { exitCode, stdout, stderr } = await flatline(['tune', '--system', system], {
-    cwd: temporaryFolder(),
+    cwd: createTestFolder(),
   });
   expect(stdout).toBe('');
   expect(stderr).toContain('[invalid-value]');
@@ -147,19 +147,19 @@ test.each([
   [['--settings', 'no.yaml'], /no\.yaml/],
 ])('rejects %j', async (args, says) => {
   const { exitCode, stderr } = await flatline(['tune', '--system', 'akka', ...args], {
-    cwd: temporaryFolder(),
+    cwd: createTestFolder(),
   });
   expect(stderr).toMatch(says);
   expect(exitCode).toBe(64);
 });
 
 test('the name of a system in place of a recording: says which flag it needs', async () => {
-  const { exitCode, stderr } = await flatline(['tune', 'kafka'], { cwd: temporaryFolder() });
+  const { exitCode, stderr } = await flatline(['tune', 'kafka'], { cwd: createTestFolder() });
   expect([exitCode, stderr]).toEqual([64, expect.stringContaining('did you mean --system kafka?')]);
 });
 
 test('a value that an earlier version had as its default is named, and the row of today’s default', async () => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const answerTo = async (system: string) =>
     (await flatline(['tune', '--system', system], { cwd })).stdout.replaceAll(/\s+/g, ' ');
   const old = await answerTo('kafka:session.timeout.ms=10s');
@@ -176,7 +176,7 @@ test('a value that an earlier version had as its default is named, and the row o
 
 test('the first sentence and the table name the same longest time', async () => {
   const system = 'redis-sentinel:down-after-milliseconds=1000';
-  const { stdout } = await flatline(['tune', '--system', system], { cwd: temporaryFolder() });
+  const { stdout } = await flatline(['tune', '--system', system], { cwd: createTestFolder() });
   const [, longest] = /\(worst case (.*?)\)\.\n/.exec(stdout)!;
   expect(/^> 1000 \(current\) .* (\S+ \S+)$/m.exec(stdout)![1]).toBe(longest);
 });

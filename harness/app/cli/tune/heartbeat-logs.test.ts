@@ -3,16 +3,16 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import { flatline } from '../../../dev/testing/cli.ts';
-import { patroniLog } from '../../../dev/testing/patroni-log.ts';
-import { temporaryFolder } from '../../../dev/testing/projects.ts';
+import { generatePatroniLog } from '../../../dev/testing/patroni-log.ts';
+import { createTestFolder } from '../../../dev/testing/projects.ts';
 import type { SystemRecommendationResult } from '../../../judge/tuning/result.ts';
 
 const HOUR = 3_600_000;
 
 test('a log with a line for each heartbeat is enough for advice', async () => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const lines = [
-    ...patroniLog({
+    ...generatePatroniLog({
       seed: 1,
       start: '2026-12-01T00:00:00Z',
       length: 48 * HOUR,
@@ -43,8 +43,8 @@ test('a log with a line for each heartbeat is enough for advice', async () => {
 });
 
 test('settings with which the log would be another one are not in force', async () => {
-  const cwd = temporaryFolder();
-  const log = patroniLog({
+  const cwd = createTestFolder();
+  const log = generatePatroniLog({
     seed: 1,
     start: '2026-12-01T00:00:00Z',
     length: HOUR,

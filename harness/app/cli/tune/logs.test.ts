@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import { flatline } from '../../../dev/testing/cli.ts';
-import { temporaryFolder, write } from '../../../dev/testing/projects.ts';
+import { createTestFolder, writeTestFiles } from '../../../dev/testing/projects.ts';
 
 const line = (time: string, state: string, peer: string): string =>
   `2026-12-${time} INFO  akka.cluster.Cluster - Cluster Node [akka://a@a:1] - Marking node as ${state} [Member(akka://a@${peer}:1, Up)].\n`;
@@ -14,7 +14,7 @@ const SECOND =
   line('05 08:00:00,000', 'UNREACHABLE', 'c');
 
 test('counts what longer timeouts would have avoided, and gives no advice', async () => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   writeFileSync(join(cwd, 'akka.log.1.gz'), gzipSync(FIRST));
   writeFileSync(join(cwd, 'akka.log'), SECOND);
   writeFileSync(
@@ -44,7 +44,7 @@ test('counts what longer timeouts would have avoided, and gives no advice', asyn
 });
 
 test('the settings that a log states win over those of the file', async () => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   writeFileSync(join(cwd, 'etcd.yaml'), 'election-timeout: 1000\n');
   writeFileSync(
     join(cwd, 'etcd.log'),
@@ -66,7 +66,7 @@ test('the settings that a log states win over those of the file', async () => {
 });
 
 test('what the node did itself comes first, and what helps against it', async () => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const answerTo = async (system: string, log: string): Promise<string> => {
     writeFileSync(join(cwd, 'a.log'), log);
     return (await flatline(['tune', 'a.log', '--system', system], { cwd })).stdout.replaceAll(/\s+/g, ' ');
@@ -91,9 +91,9 @@ test('what the node did itself comes first, and what helps against it', async ()
 });
 
 test('a consumer that came back has another id, and its client id says who it is', async () => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const [before, after] = ['1c5f9d2e', '2d6f9d2e'].map((id) => `shop-1-${id}-0b1a-4c43-9b6e-3f1f2d8f6a10`);
-  write(cwd, {
+  writeTestFiles(cwd, {
     'consumer.properties': 'session.timeout.ms=10000\n',
     'server.log': `[2026-12-01 08:00:10,100] INFO [GroupCoordinator 3]: Member ${before} in group orders has failed, removing it from the group (kafka.coordinator.group.GroupCoordinator)
 [2026-12-01 08:00:10,101] INFO [GroupCoordinator 3]: Preparing to rebalance group orders in state PreparingRebalance with old generation 7 (__consumer_offsets-11) (reason: removing member ${before} on heartbeat expiration) (kafka.coordinator.group.GroupCoordinator)
@@ -114,8 +114,8 @@ const SENTINEL = `1:X 03 Dec 2026 09:00:00.100 # +sdown master m 10.0.0.1 6379
 `;
 
 test('recognizes the system from the log, or from its settings', async () => {
-  const cwd = temporaryFolder();
-  write(cwd, {
+  const cwd = createTestFolder();
+  writeTestFiles(cwd, {
     'a.log': SENTINEL,
     'a.conf': 'sentinel monitor m 10.0.0.1 6379 2\nsentinel down-after-milliseconds m 2000\n',
     'akka.log': FIRST,
@@ -133,8 +133,8 @@ test('recognizes the system from the log, or from its settings', async () => {
 });
 
 test('alarms without a failover, where a log would name it', async () => {
-  const cwd = temporaryFolder();
-  write(cwd, { 'a.log': SENTINEL });
+  const cwd = createTestFolder();
+  writeTestFiles(cwd, { 'a.log': SENTINEL });
   const { stdout } = await flatline(['tune', 'a.log', '--system', 'redis-sentinel', '--json'], { cwd });
   expect(JSON.parse(stdout)).toMatchObject({ failovers: 0, suspicions: [{ lasted: 2000 }] });
 });
@@ -143,7 +143,7 @@ test.each([
   [['--target', 'detection_time < 1s'], /--target has no effect with a log/],
   [['--settings', 'missing.conf'], /cannot read the settings file/],
 ])('rejects %j', async (flags, says) => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   writeFileSync(join(cwd, 'akka.log'), FIRST);
   const { exitCode, stderr } = await flatline(['tune', 'akka.log', '--system', 'akka', ...flags], { cwd });
   expect(stderr).toMatch(says);

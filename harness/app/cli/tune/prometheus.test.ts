@@ -5,15 +5,15 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { packageRoot } from '../../../base/util/host.ts';
 import { flatline } from '../../../dev/testing/cli.ts';
-import { apiAnswer, kubeletSeries } from '../../../dev/testing/metrics.ts';
-import { temporaryFolder, write } from '../../../dev/testing/projects.ts';
+import { buildKubeletProbeSeries, formatPrometheusApiResponse } from '../../../dev/testing/metrics.ts';
+import { createTestFolder, writeTestFiles } from '../../../dev/testing/projects.ts';
 import { recommendFromPrometheus } from '../../api/prometheus/index.ts';
 
 const SERIES_NAMES = ['prober_probe_duration_seconds_bucket', 'prober_probe_total'];
 const answers = Array.from({ length: 7 * 8640 }, (_, i) => (i === 5000 ? Infinity : 20));
-const SERIES = kubeletSeries({ answers, every: 360 });
-const WEEK = apiAnswer(SERIES);
-const NOTHING = apiAnswer([]);
+const SERIES = buildKubeletProbeSeries({ answers, every: 360 });
+const WEEK = formatPrometheusApiResponse(SERIES);
+const NOTHING = formatPrometheusApiResponse([]);
 const system = 'kubernetes:liveness';
 
 async function serve(answer: (query: string, response: ServerResponse) => string | undefined) {
@@ -30,11 +30,11 @@ async function serve(answer: (query: string, response: ServerResponse) => string
 
 /** The series of the metric that the query names. */
 function answerTo(query: string): string {
-  return apiAnswer(SERIES.filter(({ name }) => query.includes(name)));
+  return formatPrometheusApiResponse(SERIES.filter(({ name }) => query.includes(name)));
 }
 
 function saved(content: string | Buffer): string {
-  const path = join(temporaryFolder(), 'answer.json');
+  const path = join(createTestFolder(), 'answer.json');
   writeFileSync(path, content);
   return path;
 }
@@ -44,8 +44,8 @@ test.each([
   ['change', 1, ['--target', 'false_positive_rate < 1/d', 'detection_time p(99) < 25s']],
   ['too little data', 2, []],
 ])('%s has exit code %i, and the settings file says which system is meant', async (decision, code, flags) => {
-  const cwd = temporaryFolder();
-  write(cwd, { 'week.json': WEEK, 'pod.yaml': 'livenessProbe:\n  failureThreshold: 4\n' });
+  const cwd = createTestFolder();
+  writeTestFiles(cwd, { 'week.json': WEEK, 'pod.yaml': 'livenessProbe:\n  failureThreshold: 4\n' });
   const args = ['tune', '--prometheus', 'week.json', '--settings', 'pod.yaml', '--json', ...flags];
   const { exitCode, stdout } = await flatline(args, { cwd });
   expect(JSON.parse(stdout)).toMatchObject({
@@ -63,7 +63,7 @@ test.each([
   ['', { FLATLINE_PROMETHEUS_TOKEN: 'sesame\n' }, 'Bearer sesame'],
 ])('a login goes to the server, and nowhere else: %s%j', async (login, env, header) => {
   const { host, requests } = await serve(answerTo);
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const flags = [
     '--prometheus',
     `http://${login}${host}/prom/graph`,
@@ -160,7 +160,9 @@ test('an answer that is too large is refused', async () => {
 });
 
 const containers = (...names: string[]) =>
-  apiAnswer(names.flatMap((container) => kubeletSeries({ answers: [1, 2, 3], every: 1, container })));
+  formatPrometheusApiResponse(
+    names.flatMap((container) => buildKubeletProbeSeries({ answers: [1, 2, 3], every: 1, container })),
+  );
 
 test('of several containers you choose one, before Prometheus is asked for their samples', async () => {
   const { host, requests } = await serve(() => containers('api', 'web'));
@@ -228,12 +230,12 @@ test.each([
     ([le, count]) => `etcd_network_peer_round_trip_time_seconds_bucket{le="${le}"} ${count}\n`,
   );
   const args = ['tune', '--system', written, '--prometheus', saved(text.join(''))];
-  const { stdout, exitCode } = await flatline(args, { cwd: temporaryFolder() });
+  const { stdout, exitCode } = await flatline(args, { cwd: createTestFolder() });
   expect([stdout.includes('1024'), exitCode]).toEqual([isBroken, 2]);
 });
 
 const total = (name: string, value: number) =>
-  apiAnswer([{ name, labels: { probe_type: 'Liveness' }, samples: [[0, value]] }]);
+  formatPrometheusApiResponse([{ name, labels: { probe_type: 'Liveness' }, samples: [[0, value]] }]);
 
 test.each([
   ['', /empty/],

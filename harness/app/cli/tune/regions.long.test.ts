@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { flatline } from '../../../dev/testing/cli.ts';
-import { temporaryFolder, write } from '../../../dev/testing/projects.ts';
+import { createTestFolder, writeTestFiles } from '../../../dev/testing/projects.ts';
 import type { SettingsAnalysisResult } from '../../../judge/tuning/result.ts';
 
 const FAR = 'azure:eastus,westeurope,japaneast';
 
 function tune(...args: string[]) {
-  const cwd = temporaryFolder();
-  write(cwd, {
+  const cwd = createTestFolder();
+  writeTestFiles(cwd, {
     'sites.csv': 'from,to,ms\nberlin,paris,100\nberlin,ship,1500\nberlin,probe,6000',
     'etcd.yaml': 'data-dir: /var/etcd\nelection-timeout: 2380\n',
   });

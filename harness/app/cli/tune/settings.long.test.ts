@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { flatline } from '../../../dev/testing/cli.ts';
-import { temporaryFolder, write } from '../../../dev/testing/projects.ts';
+import { createTestFolder, writeTestFiles } from '../../../dev/testing/projects.ts';
 
 const SECRET = 'hunter2';
 const CONTAINER = (name: string, pause: string): string => `    - name: ${name}
@@ -11,10 +11,10 @@ const CONTAINER = (name: string, pause: string): string => `    - name: ${name}
 const TARGETS = ['--target', 'detection_time p(99) < 5s', 'false_positive_rate < 1/h'];
 
 async function project(files: Record<string, string>): Promise<string> {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const network = ['--delay', 'lognormal:median=20ms,sigma=0.5', '--fifo', '--interval', '1s', '--for', '3d'];
   expect((await flatline(['trace', 'generate', ...network, '-o', 'a.fltrace'], { cwd })).exitCode).toBe(0);
-  write(cwd, files);
+  writeTestFiles(cwd, files);
   return cwd;
 }
 
@@ -49,8 +49,8 @@ test('--write changes the container that was chosen, and passwords stay in the f
 });
 
 test('values of --system are no defaults', async () => {
-  const cwd = temporaryFolder();
-  write(cwd, { 'pod.yaml': 'args: [--leader-elect-lease-duration=45s]\n' });
+  const cwd = createTestFolder();
+  writeTestFiles(cwd, { 'pod.yaml': 'args: [--leader-elect-lease-duration=45s]\n' });
   const system = 'kubernetes:renew-deadline=30s';
   const { stdout } = await flatline(['tune', '--system', system, '--settings', 'pod.yaml'], { cwd });
   expect(stdout.replaceAll(/\s+/g, ' ')).toContain(

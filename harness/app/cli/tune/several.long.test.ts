@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { flatline } from '../../../dev/testing/cli.ts';
-import { temporaryFolder, write } from '../../../dev/testing/projects.ts';
+import { createTestFolder, writeTestFiles } from '../../../dev/testing/projects.ts';
 
 const MANIFEST = `kind: Deployment
 spec:
@@ -26,8 +26,8 @@ interface Answers {
 }
 
 test('answers for every system in a file', async () => {
-  const cwd = temporaryFolder();
-  write(cwd, { 'a.yaml': MANIFEST });
+  const cwd = createTestFolder();
+  writeTestFiles(cwd, { 'a.yaml': MANIFEST });
   const args = ['tune', '--settings', 'a.yaml'];
   const { exitCode, stdout } = await flatline(args, { cwd });
   expect(exitCode).toBe(2);
@@ -42,8 +42,11 @@ test('answers for every system in a file', async () => {
 });
 
 test('answers for each of several files, also about the same system', async () => {
-  const cwd = temporaryFolder();
-  write(cwd, { 'a.properties': 'session.timeout.ms=10000\n', 'b.properties': 'session.timeout.ms=20000\n' });
+  const cwd = createTestFolder();
+  writeTestFiles(cwd, {
+    'a.properties': 'session.timeout.ms=10000\n',
+    'b.properties': 'session.timeout.ms=20000\n',
+  });
   const files = ['--settings', 'a.properties', '--settings', 'b.properties'];
   for (const system of [[], ['--system', 'kafka']]) {
     const { stdout } = await flatline(['tune', ...files, ...system, '--json'], { cwd });
@@ -59,16 +62,16 @@ test('answers for each of several files, also about the same system', async () =
 });
 
 test('a file about one system has the result of that system', async () => {
-  const cwd = temporaryFolder();
-  write(cwd, { 'a.properties': 'session.timeout.ms=10000\n' });
+  const cwd = createTestFolder();
+  writeTestFiles(cwd, { 'a.properties': 'session.timeout.ms=10000\n' });
   const json = async (...args: string[]): Promise<unknown> =>
     JSON.parse((await flatline(['tune', '--settings', 'a.properties', '--json', ...args], { cwd })).stdout);
   expect(await json()).toEqual(await json('--system', 'kafka'));
 });
 
 test('a system whose value is unclear keeps nobody else from an answer, and decides the exit code', async () => {
-  const cwd = temporaryFolder();
-  write(cwd, { 'a.yaml': MANIFEST.replace('30s', '$(LEASE)') });
+  const cwd = createTestFolder();
+  writeTestFiles(cwd, { 'a.yaml': MANIFEST.replace('30s', '$(LEASE)') });
   const { exitCode, stdout, stderr } = await flatline(['tune', '--settings', 'a.yaml', '--json'], { cwd });
   expect(exitCode).toBe(64);
   expect(stderr).toContain('[invalid-file]');
@@ -80,8 +83,8 @@ test('a system whose value is unclear keeps nobody else from an answer, and deci
 });
 
 test('advice for each, with a recording, changes each value where it is', async () => {
-  const cwd = temporaryFolder();
-  write(cwd, { 'a.yaml': MANIFEST });
+  const cwd = createTestFolder();
+  writeTestFiles(cwd, { 'a.yaml': MANIFEST });
   const network = ['--interval', '1s', '--for', '7d', '--stall', 'every=2h,for=25s', '-o', 'a.fltrace'];
   expect((await flatline(['trace', 'generate', ...network], { cwd })).exitCode).toBe(0);
   const args = [
@@ -102,8 +105,8 @@ test('advice for each, with a recording, changes each value where it is', async 
 });
 
 test('says so if there is none', async () => {
-  const cwd = temporaryFolder();
-  write(cwd, { 'a.yaml': 'replicas: 2\n' });
+  const cwd = createTestFolder();
+  writeTestFiles(cwd, { 'a.yaml': 'replicas: 2\n' });
   const { exitCode, stderr } = await flatline(['tune', '--settings', 'a.yaml'], { cwd });
   expect(stderr).toMatch(/\[missing-value\][\s\S]*--system/);
   expect(exitCode).toBe(64);

@@ -2,20 +2,20 @@ import { existsSync, readdirSync, readFileSync, truncateSync, writeFileSync } fr
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { flatline } from '../../../dev/testing/cli.ts';
-import { temporaryFolder, write } from '../../../dev/testing/projects.ts';
-import { smallTrace, writeTrace } from '../../../dev/testing/traces.ts';
-import { writeWatched } from '../../../dev/testing/watched.ts';
+import { createTestFolder, writeTestFiles } from '../../../dev/testing/projects.ts';
+import { generateSmallLossyTrace, writeTestTrace } from '../../../dev/testing/traces.ts';
+import { writeSimulatedWatchFolder } from '../../../dev/testing/watched.ts';
 import type { SystemRecommendationResult, TuneResult } from '../../../judge/tuning/result.ts';
 
 function traceIn(folder: string, interval = 100): string {
   const path = join(folder, 'small.fltrace');
-  writeTrace(path, smallTrace(3000, 7, { interval }));
+  writeTestTrace(path, generateSmallLossyTrace(3000, 7, { interval }));
   return path;
 }
 
 describe('flatline tune without --target', () => {
   test('shows today’s setting first, writes all files, and reuses results the next time', async () => {
-    const cwd = temporaryFolder();
+    const cwd = createTestFolder();
     traceIn(cwd);
     const args = ['tune', 'small.fltrace', '-d', 'fixed', 'chen', '--from', 'fixed:timeout=1s'];
     const first = await flatline(args, { cwd });
@@ -31,7 +31,7 @@ describe('flatline tune without --target', () => {
   });
 
   test('prints the same JSON as it writes', async () => {
-    const cwd = temporaryFolder();
+    const cwd = createTestFolder();
     traceIn(cwd);
     const { stdout, stderr } = await flatline(
       ['tune', 'small.fltrace', '-d', 'fixed', '--json', '--quiet', '--no-cache'],
@@ -53,7 +53,7 @@ describe('flatline tune without --target', () => {
     [['small.fltrace', '--thresholds', '1'], /at least 2/],
     [['small.fltrace', '--points', '9', '--thresholds', '9'], /--thresholds has no effect with --points/],
   ])('rejects %j', async (args, says) => {
-    const cwd = temporaryFolder();
+    const cwd = createTestFolder();
     const path = traceIn(cwd);
     const cut = join(cwd, 'cut.fltrace');
     writeFileSync(cut, readFileSync(path));
@@ -82,9 +82,9 @@ describe('flatline tune --system', () => {
   const targets = ['--target', 'detection_time p(99) < 5s', 'false_positive_rate < 1/h'];
 
   test('changes one value, and in the settings file only with --write', async () => {
-    const cwd = temporaryFolder();
+    const cwd = createTestFolder();
     await recordingIn(cwd, '3d');
-    write(cwd, { 'application.conf': conf });
+    writeTestFiles(cwd, { 'application.conf': conf });
     const args = ['tune', 'akka.fltrace', '--system', 'akka', '--settings', 'application.conf', ...targets];
     const { exitCode, stdout, stderr } = await flatline(args, { cwd });
     expect(exitCode, stderr).toBe(1);
@@ -106,10 +106,10 @@ describe('flatline tune --system', () => {
   });
 
   test('--write adds a setting that is missing', async () => {
-    const cwd = temporaryFolder();
+    const cwd = createTestFolder();
     await recordingIn(cwd, '3d');
     const short = 'akka.cluster.failure-detector { threshold = 8 }\n';
-    write(cwd, { 'application.conf': short });
+    writeTestFiles(cwd, { 'application.conf': short });
     const args = ['--system', 'akka', '--settings', 'application.conf', ...targets, '--write'];
     const { exitCode, stdout, stderr } = await flatline(['tune', 'akka.fltrace', ...args], { cwd });
     expect(exitCode, stderr).toBe(1);
@@ -120,13 +120,17 @@ describe('flatline tune --system', () => {
   });
 
   test('reads the folder of a watch, and knows when a silence was, although the watch had stopped', async () => {
-    const cwd = temporaryFolder();
+    const cwd = createTestFolder();
     const HOUR = 3_600_000;
     const startedAt = Date.UTC(2026, 11, 7);
     const watched = { peers: ['db1', 'db2'], length: 14 * HOUR, every: 6 * HOUR };
-    writeWatched(join(cwd, 'watch'), { ...watched, startedAt });
+    writeSimulatedWatchFolder(join(cwd, 'watch'), { ...watched, startedAt });
     const silence = { peer: 'db2', at: 6 * HOUR - 4000, length: 10_000 };
-    writeWatched(join(cwd, 'watch'), { ...watched, startedAt: startedAt + 24 * HOUR, outages: [silence] });
+    writeSimulatedWatchFolder(join(cwd, 'watch'), {
+      ...watched,
+      startedAt: startedAt + 24 * HOUR,
+      outages: [silence],
+    });
     const { exitCode, stdout, stderr } = await flatline(['tune', 'watch', '--system', 'akka', '--json'], {
       cwd,
     });
@@ -139,8 +143,12 @@ describe('flatline tune --system', () => {
   });
 
   test('lets a watch go on that has recorded too little', async () => {
-    const cwd = temporaryFolder();
-    writeWatched(join(cwd, 'watch'), { peers: ['db1'], length: 600_000, startedAt: Date.UTC(2026, 11, 7) });
+    const cwd = createTestFolder();
+    writeSimulatedWatchFolder(join(cwd, 'watch'), {
+      peers: ['db1'],
+      length: 600_000,
+      startedAt: Date.UTC(2026, 11, 7),
+    });
     const { exitCode, stdout } = await flatline(['tune', 'watch', '--system', 'akka'], { cwd });
     expect(exitCode).toBe(2);
     expect(stdout).toMatch(/Let flatline watch run until it has recorded 1 day/);
@@ -148,7 +156,7 @@ describe('flatline tune --system', () => {
   });
 
   test('gives no advice from an hour of heartbeats, but says what to record', async () => {
-    const cwd = temporaryFolder();
+    const cwd = createTestFolder();
     await recordingIn(cwd, '1h');
     const { exitCode, stdout } = await flatline(['tune', 'akka.fltrace', '--system', 'akka'], { cwd });
     expect(exitCode).toBe(2);
@@ -164,7 +172,7 @@ describe('flatline tune --system', () => {
     [['--settings', 'application.conf'], 'file-not-found', /application\.conf/],
     [['--system', 'akka', '--write'], 'missing-value', /--settings/],
   ])('rejects %j', async (args, code, says) => {
-    const cwd = temporaryFolder();
+    const cwd = createTestFolder();
     await recordingIn(cwd, '10m');
     const { exitCode, stderr } = await flatline(['tune', 'akka.fltrace', ...args], { cwd });
     expect(stderr).toContain(`[${code}]`);
@@ -175,7 +183,7 @@ describe('flatline tune --system', () => {
 
 describe('flatline tune --target', () => {
   test('recommends a change of one value', async () => {
-    const cwd = temporaryFolder();
+    const cwd = createTestFolder();
     traceIn(cwd, 30_000);
     const { exitCode, stdout, stderr } = await flatline(
       [
@@ -198,7 +206,7 @@ describe('flatline tune --target', () => {
   });
 
   test('keeps a setting that meets the targets', async () => {
-    const cwd = temporaryFolder();
+    const cwd = createTestFolder();
     traceIn(cwd, 30_000);
     const { exitCode, stdout } = await flatline(
       [
@@ -221,7 +229,7 @@ describe('flatline tune --target', () => {
   describe('--from system:akka', () => {
     const target = ['--target', 'detection_time p(99) < 3s'];
     const recorded = async (interval: string): Promise<string> => {
-      const cwd = temporaryFolder();
+      const cwd = createTestFolder();
       const network = ['--interval', interval, '--for', '25h', '--delay', '20ms', '-o', 'a.fltrace'];
       await flatline(['trace', 'generate', ...network], { cwd });
       return cwd;
@@ -256,9 +264,12 @@ describe('flatline tune --target', () => {
   });
 
   test('chooses on one recording, and measures on another', async () => {
-    const cwd = temporaryFolder();
+    const cwd = createTestFolder();
     traceIn(cwd, 30_000);
-    writeTrace(join(cwd, 'june.fltrace'), smallTrace(3500, 8, { interval: 30_000, name: 'june' }));
+    writeTestTrace(
+      join(cwd, 'june.fltrace'),
+      generateSmallLossyTrace(3500, 8, { interval: 30_000, name: 'june' }),
+    );
     const { exitCode, stdout, stderr } = await flatline(
       [
         'tune',
@@ -278,9 +289,9 @@ describe('flatline tune --target', () => {
   });
 
   test('exits with 3 if every setting breaks a target, and replaces earlier reports', async () => {
-    const cwd = temporaryFolder();
+    const cwd = createTestFolder();
     traceIn(cwd);
-    write(cwd, { '.flatline/tune/tune.csv': '' });
+    writeTestFiles(cwd, { '.flatline/tune/tune.csv': '' });
     const { exitCode, stdout } = await flatline(
       [
         'tune',
@@ -320,7 +331,7 @@ describe('flatline tune --target', () => {
     [['small.fltrace', '--target', 'detection_time p(99) < 1'], /1 has no unit[\s\S]*write a duration/],
     [['--analytic', '--detection', '30s'], /--analytic needs --recurrence/],
   ])('rejects %j', async (args, says) => {
-    const cwd = temporaryFolder();
+    const cwd = createTestFolder();
     traceIn(cwd);
     const { exitCode, stderr } = await flatline(['tune', ...args], { cwd });
     expect(stderr).toMatch(says);

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
 import { packageRoot } from '../../../base/util/host.ts';
 import { spawnFlatline } from '../../../dev/testing/cli.ts';
-import { temporaryFolder } from '../../../dev/testing/projects.ts';
+import { createTestFolder } from '../../../dev/testing/projects.ts';
 
 const HERE = '--host 127.0.0.1 --udp 0 --metrics 0 --metrics-host 127.0.0.1 --out rec'.split(' ');
 
@@ -18,7 +18,7 @@ test.each([
   ],
 ])('docker/%s starts a watch that records, and ends in order', async (file, argsIn) => {
   const args = argsIn(readFileSync(join(packageRoot(), 'docker', file), 'utf8'));
-  const run = spawnFlatline([...args, ...HERE], { cwd: temporaryFolder() });
+  const run = spawnFlatline([...args, ...HERE], { cwd: createTestFolder() });
   let said = '';
   run.stderr!.on('data', (text: Buffer) => (said += text.toString()));
   await expect.poll(() => said).toMatch(/metrics on \S+\n/);

@@ -2,12 +2,12 @@ import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
-import { temporaryFolder } from '../../../dev/testing/projects.ts';
+import { createTestFolder } from '../../../dev/testing/projects.ts';
 import { Terminal } from '../terminal.ts';
 import { DiskFullTolerantTerminal } from './patient-terminal.ts';
 
 test('a full disk keeps whole lines, and holds back nothing that goes to another disk', async ({ skip }) => {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const disk = join(folder, 'disk');
   mkdirSync(disk);
   const mounted = await execa('mount', ['-t', 'tmpfs', '-o', 'size=64k', 'tmpfs', disk], { reject: false });

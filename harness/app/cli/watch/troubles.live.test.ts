@@ -5,15 +5,15 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
-import { watchPorts } from '../../../dev/testing/printed-ports.ts';
-import { temporaryFolder } from '../../../dev/testing/projects.ts';
+import { waitForWatchPorts } from '../../../dev/testing/printed-ports.ts';
+import { createTestFolder } from '../../../dev/testing/projects.ts';
 
 const bin = fileURLToPath(new URL('../bin.ts', import.meta.url));
 
 test('on a full disk, which has its log too, it goes on, says so to Prometheus, and loses no event', async ({
   skip,
 }) => {
-  const disk = join(temporaryFolder(), 'disk');
+  const disk = join(createTestFolder(), 'disk');
   mkdirSync(disk);
   const mounted = await execa('mount', ['-t', 'tmpfs', '-o', 'size=8m', 'tmpfs', disk], { reject: false });
   if (mounted.failed) skip('needs the right to mount a small disk');
@@ -22,7 +22,7 @@ test('on a full disk, which has its log too, it goes on, says so to Prometheus, 
   const command = `exec "$0" --conditions=flatline-source "$1" watch ${flags} > log`;
   const run = execa('sh', ['-c', command, process.execPath, bin], { cwd: disk, reject: false });
   onTestFinished(() => void run.kill('SIGKILL'));
-  const { udp, metrics } = await watchPorts(run.stderr);
+  const { udp, metrics } = await waitForWatchPorts(run.stderr);
   const sum = async (name: string) => {
     const text = await fetch(`http://127.0.0.1:${metrics}/metrics`).then(
       (answer) => answer.text(),

@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
-import { NO_REPORTS, resultIn, spawnFlatline } from '../../../dev/testing/cli.ts';
-import { scenario } from '../../../dev/testing/live-runs.ts';
-import { descendants, survivors } from '../../../dev/testing/processes.ts';
-import { temporaryFolder } from '../../../dev/testing/projects.ts';
-import { recordedSuspicions, trialIn } from '../../../dev/testing/suspicions.ts';
+import { JSON_REPORTER_ONLY_FLAGS, readLatestResult, spawnFlatline } from '../../../dev/testing/cli.ts';
+import { buildLiveScenarioYaml } from '../../../dev/testing/live-runs.ts';
+import { findSurvivingProcesses, listDescendantProcesses } from '../../../dev/testing/processes.ts';
+import { createTestFolder } from '../../../dev/testing/projects.ts';
+import { listRecordedSuspicions, readSingleLiveTrial } from '../../../dev/testing/suspicions.ts';
 import { readWatchEvents } from '../../../judge/watch/events.ts';
 
 const inTerminal = test.skipIf(process.platform !== 'linux' || !existsSync('/usr/bin/script'));
@@ -28,7 +28,7 @@ function onScreen(args: string, cwd: string, env: Record<string, string> = {}) {
     env: { TERM: 'xterm', CI: undefined, NO_COLOR: '1', ...env },
   });
   onTestFinished(async () => {
-    for (const { pid } of await descendants(run.pid!)) process.kill(pid, 'SIGKILL');
+    for (const { pid } of await listDescendantProcesses(run.pid!)) process.kill(pid, 'SIGKILL');
   });
   let text = '';
   run.stdout.on('data', (chunk: Buffer) => {
@@ -41,18 +41,18 @@ const ENTER = '\x1b[?1049h';
 const LEAVE = '\x1b[?1049l';
 
 inTerminal('ends when its terminal is closed, says so, and frees its folder', async () => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const { run, text } = onScreen('watch -d fixed:timeout=1s --udp 0 -o rec', cwd);
   await expect.poll(text).toMatch(/udp 127\.0\.0\.1:\d+/);
-  const children = await descendants(run.pid!);
+  const children = await listDescendantProcesses(run.pid!);
   run.kill('SIGKILL');
-  expect(await survivors(children)).toEqual([]);
+  expect(await findSurvivingProcesses(children)).toEqual([]);
   expect(readdirSync(join(cwd, 'rec'))).toEqual(['events.jsonl']);
   expect(readWatchEvents(join(cwd, 'rec')).at(-1)!.text).toContain('terminal');
 });
 
 inTerminal('shows who is suspected, answers keys, and leaves its last view', async () => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const { run, text, press } = onScreen('watch -d fixed:timeout=300ms --interval 100ms --udp 0 -o rec', cwd);
   await expect.poll(text).toMatch(/udp 127\.0\.0\.1:\d+/);
   const [, port] = /udp 127\.0\.0\.1:(\d+)/.exec(text())!;
@@ -74,7 +74,9 @@ inTerminal('shows who is suspected, answers keys, and leaves its last view', asy
 });
 
 inTerminal('a terminal without cursor movement gets lines', async () => {
-  const { run, text, press } = onScreen('watch -d fixed --udp 0 -o rec', temporaryFolder(), { TERM: 'dumb' });
+  const { run, text, press } = onScreen('watch -d fixed --udp 0 -o rec', createTestFolder(), {
+    TERM: 'dumb',
+  });
   await expect.poll(text).toContain('watching');
   press('\x03');
   await run;
@@ -82,9 +84,9 @@ inTerminal('a terminal without cursor movement gets lines', async () => {
 });
 
 inTerminal('run --watch shows a live trial, and reaches the same result', async () => {
-  const cwd = temporaryFolder();
-  writeFileSync(join(cwd, 'long.yaml'), scenario('5s'));
-  const { run, text } = onScreen(`run long.yaml --watch -o out ${NO_REPORTS.join(' ')}`, cwd);
+  const cwd = createTestFolder();
+  writeFileSync(join(cwd, 'long.yaml'), buildLiveScenarioYaml('5s'));
+  const { run, text } = onScreen(`run long.yaml --watch -o out ${JSON_REPORTER_ONLY_FLAGS.join(' ')}`, cwd);
   const { exitCode } = await run;
   const parts = text().split(ENTER);
   expect(parts).toHaveLength(2);
@@ -93,15 +95,15 @@ inTerminal('run --watch shows a live trial, and reaches the same result', async 
   expect(view).toMatch(/fault: n2 is paused/);
   expect(view).toMatch(/n2 SUSPECTED after/);
   expect(after).toMatch(/✓ long/);
-  const [row] = resultIn(cwd).scenarios[0]!.rows;
-  const suspicions = recordedSuspicions(trialIn(cwd));
+  const [row] = readLatestResult(cwd).scenarios[0]!.rows;
+  const suspicions = listRecordedSuspicions(readSingleLiveTrial(cwd));
   expect(suspicions.map(({ peer }) => peer)).toContain('n2');
   expect(row!.metrics['false_positives']!.value).toBe(suspicions.length);
   expect(exitCode).toBe(0);
 });
 
 inTerminal('a terminal that hangs stops neither the recording nor its end', async () => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const { run, text, press } = onScreen('watch -d fixed:timeout=300ms --udp 0 -o rec', cwd);
   const events = () => readWatchEvents(join(cwd, 'rec')).map(({ what }) => what);
   await expect.poll(text).toMatch(/udp 127\.0\.0\.1:\d+\D/);
@@ -123,7 +125,7 @@ inTerminal('a terminal that hangs stops neither the recording nor its end', asyn
     ]);
   await send();
   await expect.poll(events).toContain('suspected');
-  const watch = (await descendants(run.pid!)).find(({ command }) => command.includes(' watch '))!;
+  const watch = (await listDescendantProcesses(run.pid!)).find(({ command }) => command.includes(' watch '))!;
   process.kill(watch.pid, 'SIGTERM');
   const complete = () => readdirSync(join(cwd, 'rec')).filter((name) => name.endsWith('.fltrace'));
   await expect.poll(complete).toHaveLength(1);

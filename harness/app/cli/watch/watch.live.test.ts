@@ -4,8 +4,8 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { spawnFlatline } from '../../../dev/testing/cli.ts';
-import { temporaryFolder } from '../../../dev/testing/projects.ts';
-import { writeWatched } from '../../../dev/testing/watched.ts';
+import { createTestFolder } from '../../../dev/testing/projects.ts';
+import { writeSimulatedWatchFolder } from '../../../dev/testing/watched.ts';
 import { readWatchEvents } from '../../../judge/watch/events.ts';
 
 const WATCH = ['watch', '-d', 'fixed:timeout=1s', '--flush', '100ms', '--udp', '0', '-o', 'rec'];
@@ -21,7 +21,7 @@ async function watching(cwd: string, ...flags: string[]) {
 }
 
 test('a dead peer stays suspected when the watch was killed, and whoever is alive is not', async () => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const eventsOf = (peer: string) =>
     readWatchEvents(join(cwd, 'rec')).flatMap((event) => (event.peer === peer ? event.what : []));
   const first = await watching(cwd);
@@ -55,9 +55,13 @@ test('a dead peer stays suspected when the watch was killed, and whoever is aliv
 });
 
 test('the time that it takes to recall a recording does not put the clock of a watch back', async () => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const peers = Array.from({ length: 100 }, (_, i) => `db${i}`);
-  writeWatched(join(cwd, 'rec'), { peers, length: 1_200_000, startedAt: Date.now() - 1_260_000 });
+  writeSimulatedWatchFolder(join(cwd, 'rec'), {
+    peers,
+    length: 1_200_000,
+    startedAt: Date.now() - 1_260_000,
+  });
   const { run, address } = await watching(cwd, '--peers', '192.0.2.0/24');
   const socket = createSocket('udp4');
   onTestFinished(() => void socket.close());

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { importText } from '../../../dev/testing/logs.ts';
-import { patroniLog } from '../../../dev/testing/patroni-log.ts';
+import { importLogText } from '../../../dev/testing/logs.ts';
+import { generatePatroniLog } from '../../../dev/testing/patroni-log.ts';
 import { heartbeatLogImportFormats } from './heartbeats.ts';
 
-const importLines = (text: string) => importText(text, { formats: heartbeatLogImportFormats });
+const importLines = (text: string) => importLogText(text, { formats: heartbeatLogImportFormats });
 
 /** Written by hand, in the words of each system: three heartbeats. */
 test.each([
@@ -46,7 +46,7 @@ I1201 08:00:04.100000       1 leaderelection.go:300] "Successfully renewed lease
 const HOUR = 3_600_000;
 
 test('a restart is no silence, and a failover is one', async () => {
-  const log = patroniLog({
+  const log = generatePatroniLog({
     seed: 1,
     start: '2026-12-01T00:00:00Z',
     length: 5 * HOUR,
@@ -87,6 +87,6 @@ test('a verdict that was not understood stops the import, unless it is accepted'
 2026-12-01 08:00:15,100 ERROR: Session expired
 2026-12-01 08:00:20,100 INFO: no action. I am (pg-1), the leader with the lock`;
   await expect(importLines(log)).rejects.toMatchObject({ code: 'unread-input', where: 'x.log:3' });
-  const { said } = await importText(log, { formats: heartbeatLogImportFormats, ignoreUnread: true });
+  const { said } = await importLogText(log, { formats: heartbeatLogImportFormats, ignoreUnread: true });
   expect(said).toContainEqual(expect.stringMatching(/^warning: .*x\.log:3/));
 });

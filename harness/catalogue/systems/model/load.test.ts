@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { temporaryFolder, write } from '../../../dev/testing/projects.ts';
+import { createTestFolder, writeTestFiles } from '../../../dev/testing/projects.ts';
 import { readSystemSettings } from '../settings/read.ts';
 import { loadSystem } from './load.ts';
 
@@ -7,9 +7,9 @@ const helpers = new URL('./define.ts', import.meta.url).href;
 
 /** A file with these fields besides one setting. */
 async function load(fields: string) {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const settings = `pause: setting.duration('2s', 'Silence that is tolerated.')`;
-  write(folder, {
+  writeTestFiles(folder, {
     'mine.ts': `import { defineSystem, setting } from '${helpers}';\nexport default defineSystem({ settings: { ${settings} }, ${fields} });`,
   });
   return loadSystem('./mine.ts', folder);

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { systems } from '../../../catalogue/systems/index.ts';
-import { readProducts } from '../../failovers/data.ts';
-import { DATA, tablesOf } from '../../failovers/page.ts';
+import { readFailoverResults } from '../../failovers/data.ts';
+import { FAILOVERS_JSON_PATH, renderFailoverTables } from '../../failovers/page.ts';
 import { flatline } from '../../testing/cli.ts';
-import { argumentsOf } from '../../testing/guides.ts';
-import { temporaryFolder, write } from '../../testing/projects.ts';
+import { splitShellArguments } from '../../testing/guides.ts';
+import { createTestFolder, writeTestFiles } from '../../testing/projects.ts';
 import { generateSystemPagesMarkdown } from './texts.ts';
 
 const texts = generateSystemPagesMarkdown();
@@ -28,10 +28,12 @@ test.each(['etcd', 'kafka', 'kubernetes:liveness', 'hadoop'])(
   '%s: its command gives the time of its picture',
   async (name) => {
     const [, command] = /^npx flatline (tune .*)$/m.exec(pageOf(name))!;
-    const cwd = temporaryFolder();
+    const cwd = createTestFolder();
     const file = systems[name]!.file?.name;
-    if (file) write(cwd, { [file]: '' });
-    const { options } = JSON.parse((await flatline([...argumentsOf(command!), '--json'], { cwd })).stdout);
+    if (file) writeTestFiles(cwd, { [file]: '' });
+    const { options } = JSON.parse(
+      (await flatline([...splitShellArguments(command!), '--json'], { cwd })).stdout,
+    );
     const { takeover } = options.find(
       ({ changes }: { changes: object }) => Object.keys(changes).length === 0,
     );
@@ -39,11 +41,14 @@ test.each(['etcd', 'kafka', 'kubernetes:liveness', 'hadoop'])(
   },
 );
 
-test.each(readProducts(DATA))('$system: what really happened is what the guide says', (product) => {
-  const rows = pageOf(product.system).match(
-    /^\| (?:crash \(SIGKILL\)|host failure|partition|graceful shutdown \(SIGTERM\)) \|.*/gm,
-  )!;
-  const cells = rows.flatMap((row) => row.replaceAll('<br>', ' ').split('|').slice(2, -1));
-  expect(rows).toHaveLength(4);
-  expect(cells.filter((cell) => !tablesOf([product]).includes(`|${cell}|`))).toEqual([]);
-});
+test.each(readFailoverResults(FAILOVERS_JSON_PATH))(
+  '$system: what really happened is what the guide says',
+  (product) => {
+    const rows = pageOf(product.system).match(
+      /^\| (?:crash \(SIGKILL\)|host failure|partition|graceful shutdown \(SIGTERM\)) \|.*/gm,
+    )!;
+    const cells = rows.flatMap((row) => row.replaceAll('<br>', ' ').split('|').slice(2, -1));
+    expect(rows).toHaveLength(4);
+    expect(cells.filter((cell) => !renderFailoverTables([product]).includes(`|${cell}|`))).toEqual([]);
+  },
+);

@@ -8,8 +8,8 @@ import { formatSystemSettingValue } from '../../../../reports/sections/options.t
 import { escapeMarkdown, quoteShellArgument } from '../../../base/util/escape.ts';
 import { formatDurationCoarse } from '../../../base/util/format-time.ts';
 import { listTunableSettings } from '../../../catalogue/systems/model/suggested-values.ts';
-import { readProducts } from '../../failovers/data.ts';
-import { DATA, tableOfOne } from '../../failovers/page.ts';
+import { readFailoverResults } from '../../failovers/data.ts';
+import { FAILOVERS_JSON_PATH, renderSystemFailoverTable } from '../../failovers/page.ts';
 import { computeDefaultFailoverTimes, type DefaultFailoverTime, renderFailoverTimeChart } from './wait.ts';
 
 /** The widely known systems that the overview's chart shows. */
@@ -112,11 +112,11 @@ function renderSettingsTable({ system, answer }: DefaultFailoverTime): string {
 }
 
 function renderMeasuredDowntime(name: string): string[] {
-  const product = readProducts(DATA).find(({ system }) => system === name);
+  const product = readFailoverResults(FAILOVERS_JSON_PATH).find(({ system }) => system === name);
   if (!product) return [];
   return [
     '## Measured write downtime',
     'The times above come from a model of a host failure. flatline also ran the real system with its defaults, and injected faults into the leader. Each cell shows the median, the range and the number of faults. See [Failover times](../guides/failovers.html) for the method.',
-    tableOfOne(product).replace(/ \((?=\d)/g, '<br>('),
+    renderSystemFailoverTable(product).replace(/ \((?=\d)/g, '<br>('),
   ];
 }

@@ -6,7 +6,7 @@ import { createSocket } from 'node:dgram';
 import { on, once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
-import type { FromMember, Probe, ToMember } from './messages.ts';
+import type { NetworkTestProbe, TestNodeRequest, TestNodeResponse } from './messages.ts';
 
 const PORT = 7000;
 /** The size of a message's header: probe ID, sequence number, message size and send time. */
@@ -22,7 +22,7 @@ function recordArrival(message: Buffer, at: number): void {
   arrived.push({ seq: message.readUInt32BE(4), at, delay: at - message.readDoubleBE(12) });
 }
 
-function encodeMessage({ bytes }: Probe, id: number, seq: number): Buffer {
+function encodeMessage({ bytes }: NetworkTestProbe, id: number, seq: number): Buffer {
   const message = Buffer.alloc(Math.max(HEADER_BYTES, bytes));
   message.writeUInt32BE(id, 0);
   message.writeUInt32BE(seq, 4);
@@ -71,7 +71,7 @@ function getConnection(address: string, probe: number): Socket {
   return connection.socket.resume();
 }
 
-async function send(probe: Probe, id: number, address: string): Promise<void> {
+async function send(probe: NetworkTestProbe, id: number, address: string): Promise<void> {
   const { transport, count, every } = probe;
   const connection = transport === 'tcp' ? getConnection(address, id) : undefined;
   const begin = now();
@@ -86,7 +86,7 @@ async function send(probe: Probe, id: number, address: string): Promise<void> {
   }
 }
 
-async function answer(message: ToMember): Promise<FromMember> {
+async function answer(message: TestNodeRequest): Promise<TestNodeResponse> {
   if ('send' in message) {
     await send(message.send, message.send.id, message.send.address);
     return {};
@@ -100,5 +100,5 @@ async function answer(message: ToMember): Promise<FromMember> {
 
 process.on('disconnect', () => process.exit());
 process.send!({});
-for await (const [message] of on(process, 'message') as AsyncIterable<[ToMember]>)
+for await (const [message] of on(process, 'message') as AsyncIterable<[TestNodeRequest]>)
   process.send!(await answer(message));

@@ -2,9 +2,9 @@
 import { fileURLToPath } from 'node:url';
 import type { LinkImpairment } from '../../../base/model.ts';
 import { startInSandbox } from '../../../run/cluster/real/sandbox.ts';
-import type { Arrivals, Probe, TestStep } from './messages.ts';
+import type { NetworkTestCommand, NetworkTestProbe, ProbeArrivals } from './messages.ts';
 
-export interface NetworkTrial {
+export interface SandboxedTestNetwork {
   /** The sandbox's PID namespace, as `/proc/<pid>/ns/pid` shows it for each process inside. */
   readonly sandbox: string;
   impair(links: readonly [from: number, to: number][], impairment: LinkImpairment): Promise<void>;
@@ -12,7 +12,7 @@ export interface NetworkTrial {
   crash(member: number, silent: boolean): Promise<void>;
   /** Ends all impairments. */
   heal(): Promise<void>;
-  probe(probe: Partial<Probe> & Pick<Probe, 'transport'>): Promise<Arrivals>;
+  probe(probe: Partial<NetworkTestProbe> & Pick<NetworkTestProbe, 'transport'>): Promise<ProbeArrivals>;
   /**
    * Waits until a datagram from node 1 has reached node 3. On an impaired link, the datagram queues in the
    * relay behind node 1's earlier messages, so its arrival shows the relay's progress however slow the
@@ -20,16 +20,16 @@ export interface NetworkTrial {
    */
   fence(): Promise<void>;
   /** Returns the messages of the last probe that have arrived so far. */
-  look(): Promise<Arrivals>;
+  look(): Promise<ProbeArrivals>;
   close(): Promise<void>;
 }
 
 /** Starts a sandboxed network of three nodes, numbered 1 to 3. */
-export async function startNetworkTrial(): Promise<NetworkTrial> {
+export async function startSandboxedTestNetwork(): Promise<SandboxedTestNetwork> {
   const lab = startInSandbox(fileURLToPath(new URL('./lab.ts', import.meta.url)));
   const answer = (): Promise<unknown> => lab.getOneMessage();
   const { processes: sandbox } = (await answer()) as { processes: string };
-  const ask = async (message: TestStep): Promise<unknown> => {
+  const ask = async (message: NetworkTestCommand): Promise<unknown> => {
     const answered = answer();
     await lab.sendMessage(message as never);
     return answered;
@@ -43,9 +43,9 @@ export async function startNetworkTrial(): Promise<NetworkTrial> {
       (await ask({
         do: 'probe',
         probe: { from: 1, to: 2, count: 20, every: 2, bytes: 100, patience: 60_000, ...probe },
-      })) as Arrivals,
+      })) as ProbeArrivals,
     fence: async () => void (await ask({ do: 'fence' })),
-    look: async () => (await ask({ do: 'look' })) as Arrivals,
+    look: async () => (await ask({ do: 'look' })) as ProbeArrivals,
     async close() {
       lab.kill();
       await lab;

@@ -9,10 +9,10 @@ import type { TestContext } from 'vitest';
 import type { Result } from '../../../base/result.ts';
 import { flatline } from '../cli.ts';
 
-export type SubjectKind = 'detector' | 'judged-pattern' | 'deciding-pattern';
+export type PlantedBugSubjectKind = 'detector' | 'judged-pattern' | 'deciding-pattern';
 
 /** Returns the `-d` or `-p` argument that selects a subject with the given bug. */
-export function subject(kind: SubjectKind, bug: string): string {
+export function buildBuggySubjectSpec(kind: PlantedBugSubjectKind, bug: string): string {
   return `${join(import.meta.dirname, `${kind}.ts`)}:bug=${bug}`;
 }
 
@@ -20,7 +20,7 @@ export function subject(kind: SubjectKind, bug: string): string {
  * Creates a project, and returns its directory, which is deleted when the test ends. Takes the test's context
  * so that it works in concurrent tests.
  */
-export async function initProject({ expect, onTestFinished }: TestContext): Promise<string> {
+export async function initTestProject({ expect, onTestFinished }: TestContext): Promise<string> {
   const cwd = mkdtempSync(join(tmpdir(), 'flatline-test-'));
   onTestFinished(() => rmSync(cwd, { recursive: true, force: true }));
   const { exitCode, stderr } = await flatline(['init', '--no-install'], { cwd });
@@ -29,7 +29,7 @@ export async function initProject({ expect, onTestFinished }: TestContext): Prom
 }
 
 /** Returns the sorted metric names of the failed checks in all rows whose label contains `label`. */
-export function failedMetrics({ scenarios }: Result, label = ''): string[] {
+export function listFailedCheckMetrics({ scenarios }: Result, label = ''): string[] {
   const failed = scenarios
     .flatMap(({ checks }) => checks)
     .filter(({ row, verdict }) => verdict === 'fail' && row.includes(label));

@@ -11,7 +11,7 @@ function node(file: string, ...args: readonly string[]): string[] {
 }
 
 /** Defines a system in which a server monitors two clients. The bug is in the server's failure detection. */
-export function serverWith(bug: string): UserSystem {
+export function defineBuggyServerSystem(bug: string): UserSystem {
   return defineSystem({
     settings: { timeout: setting.milliseconds('600ms', 'Silence after which a client is gone.') },
     model: ({ timeout }) => ({ interval: 100, use: 'fixed', with: { timeout } }),
@@ -37,7 +37,7 @@ export function serverWith(bug: string): UserSystem {
  * Defines a system of three nodes that monitor each other and store writes. The bug is in the storage or the
  * failover.
  */
-export function storeWith(bug: string): UserSystem {
+export function defineBuggyStoreSystem(bug: string): UserSystem {
   return defineSystem({
     settings: { timeout: setting.milliseconds('400ms', 'Silence after which a member is suspected.') },
     model: ({ timeout }) => ({ interval: 50, use: 'fixed', with: { timeout } }),

@@ -3,7 +3,7 @@
  * Only declarations that one of the other, healthy nodes is dead count as false positives.
  */
 import type { FaultInput } from '../../../run/scenario/schema.ts';
-import { changesTo } from '../../pattern-trials.ts';
+import { listChangesToState } from '../../pattern-trials.ts';
 import { type ProtocolExperimentOptions, simulateProtocolTrials } from './measure.ts';
 
 /** The totals that one SWIM variant produced in the Lifeguard experiment. */
@@ -83,7 +83,9 @@ export async function runLifeguardExperiment(
             },
           };
           for await (const trial of simulateProtocolTrials(setup, options)) {
-            const falsePositives = changesTo('dead', trial).filter(({ peer }) => !blocked.includes(peer));
+            const falsePositives = listChangesToState('dead', trial).filter(
+              ({ peer }) => !blocked.includes(peer),
+            );
             totals.falsePositives += falsePositives.length;
             totals.atHealthyNodes += falsePositives.filter(
               ({ observer }) => !blocked.includes(observer),

@@ -4,20 +4,20 @@
  * only prints. It exits with 1 if a measured value disagrees with its expected value.
  */
 import { EXIT_CODES } from '../../../base/util/errors.ts';
-import { DEFAULT_SEED, log, publish } from '../../scripts.ts';
+import { logToStderr, PUBLISHED_RESULTS_SEED, printAndSavePage } from '../../scripts.ts';
 import { protocolExperiments } from './experiments.ts';
 import { runLifeguardExperiment } from './lifeguard.ts';
 import { agreesWithExpectedValue, type ExpectedValueComparison } from './measure.ts';
 import { renderProtocolValidationPage } from './page.ts';
 
-const seed = Number(process.argv[2] ?? DEFAULT_SEED);
+const seed = Number(process.argv[2] ?? PUBLISHED_RESULTS_SEED);
 const options = { seed, share: 1 };
 const results: ExpectedValueComparison[][] = [];
 for (const { title, run } of protocolExperiments) {
-  log(title);
+  logToStderr(title);
   results.push(await run(options));
 }
-log('Lifeguard');
+logToStderr('Lifeguard');
 const page = renderProtocolValidationPage(results, await runLifeguardExperiment(options), seed);
-publish(page, seed === DEFAULT_SEED ? 'evidence/patterns.md' : undefined);
+printAndSavePage(page, seed === PUBLISHED_RESULTS_SEED ? 'evidence/patterns.md' : undefined);
 process.exitCode = results.flat().every(agreesWithExpectedValue) ? EXIT_CODES.ok : EXIT_CODES.failed;

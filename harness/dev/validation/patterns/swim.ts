@@ -1,7 +1,7 @@
 /** Compares simulated SWIM with the formulas of its paper, and with the suspicion timeouts of memberlist. */
 
 import { sum } from '../../../base/stats/arrays.ts';
-import { changesTo } from '../../pattern-trials.ts';
+import { listChangesToState } from '../../pattern-trials.ts';
 import { estimateMeanWithError } from '../agreement.ts';
 import {
   predictSwimFalsePositiveProbability,
@@ -44,7 +44,7 @@ export async function measureSwimTimeToFirstSuspicion(
       scenario: buildCrashScenario('0s', '12s'),
     };
     for await (const trial of simulateProtocolTrials(setup, options))
-      times.push(changesTo('suspect', trial)[0]!.after / 1000);
+      times.push(listChangesToState('suspect', trial)[0]!.after / 1000);
     const metric = 'crash to first suspicion, intervals';
     rows.push({
       setting: `${nodes} nodes`,
@@ -77,7 +77,7 @@ export async function measureSwimDetectionWithoutDissemination(
       { ...setup, scenario: buildCrashScenario(`${10 + second}s`, '50s') },
       options,
     )) {
-      const times = changesTo('dead', trial).map(({ after }) => after / 1000 - 1);
+      const times = listChangesToState('dead', trial).map(({ after }) => after / 1000 - 1);
       means.push(sum(times) / times.length);
       longest = Math.max(longest, ...times);
     }
@@ -124,7 +124,7 @@ export async function measureSwimFalsePositives(
     };
     const rates: number[] = [];
     for await (const trial of simulateProtocolTrials(setup, options)) {
-      const scored = changesTo('dead', trial).filter(({ at }) => at >= 2000);
+      const scored = listChangesToState('dead', trial).filter(({ at }) => at >= 2000);
       // Several nodes may declare the same peer dead in one interval, which counts as one false positive.
       const hit = new Set(scored.map(({ at, peer }) => `${peer} ${Math.floor(at / 1000)}`));
       rates.push(hit.size / (nodes * seconds));
@@ -168,8 +168,8 @@ export async function measureSwimSuspicionTimeouts(
         { name, nodes, pattern, trials: 1, scenario },
         options,
       )) {
-        const [first] = changesTo('suspect', trial);
-        const death = changesTo('dead', trial).find(({ observer }) => observer === first!.observer)!;
+        const [first] = listChangesToState('suspect', trial);
+        const death = listChangesToState('dead', trial).find(({ observer }) => observer === first!.observer)!;
         const measured = (death.at - first!.at) / 1000;
         rows.push({
           setting: `${nodes} nodes, ${settings}`,

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { detectors } from '../../../../detectors/index.ts';
-import { temporaryFolder } from '../../../dev/testing/projects.ts';
+import { createTestFolder } from '../../../dev/testing/projects.ts';
 import { parseDetectorFlag } from '../parse.ts';
 import { resolveBenchmarkCandidates } from './bench.ts';
 
@@ -51,7 +51,7 @@ test('expands line-ups', async () => {
 });
 
 test('rejects programs, because it would measure their pipes', async () => {
-  const path = join(temporaryFolder(), 'mine');
+  const path = join(createTestFolder(), 'mine');
   const lines = `require('node:readline').createInterface({ input: process.stdin }).on('line', (line) =>
     console.log(JSON.stringify(JSON.parse(line).flatline ? { name: 'mine' } : { deadline: 1e13 })));`;
   writeFileSync(path, `#!${process.execPath}\n${lines}\n`, { mode: 0o755 });

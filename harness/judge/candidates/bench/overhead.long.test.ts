@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { Candidate } from '../../../base/model.ts';
-import { temporaryFolder } from '../../../dev/testing/projects.ts';
+import { createTestFolder } from '../../../dev/testing/projects.ts';
 import { loadDetector } from '../load.ts';
 import { resolveCandidateByName } from '../resolve.ts';
 import { measureDetectorStateBytes } from './memory.ts';
@@ -14,7 +14,7 @@ const builtIn = (spec: string): Promise<Candidate> => resolveCandidateByName(spe
 
 /** @param body of `heartbeat(at)`, before it returns a deadline */
 function inFile(label: string, body: string, params: Candidate['params'] = {}): Candidate {
-  const file = join(temporaryFolder(), `${label}.mjs`);
+  const file = join(createTestFolder(), `${label}.mjs`);
   const source = `import { defineDetector } from 'flatline';
     export default defineDetector({
       params: {},

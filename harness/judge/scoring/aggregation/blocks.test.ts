@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import type { FaultEffect, FaultEvent } from '../../../base/model.ts';
 import {
-  FROM_N1,
-  FROM_N2,
-  faultEvent,
-  literalPlan,
-  literalScenario,
-  partition,
+  buildLiteralScenario,
+  buildLiteralTrialPlan,
+  buildPartitionEffect,
+  buildTestFaultEvent,
+  N1_TO_OBSERVER_LINK,
+  N2_TO_OBSERVER_LINK,
 } from '../../../dev/testing/literal-trials.ts';
 import type { PairScore, PairScoringContext } from '../observation.ts';
 import { computeBlockLength, findLongestFaultDuration, TimeBlockGrid } from './blocks.ts';
@@ -87,37 +87,49 @@ describe('the longest fault event, with phases from 0 to 1 s and to 3 s,', () =>
   const pause = (node: string): FaultEffect => ({ kind: 'paused', node });
   const busy: FaultEffect = { kind: 'busy', cores: 1 };
   const adjacent = (first: FaultEffect, second: FaultEffect) => [
-    faultEvent(first, 1100, 1300),
-    faultEvent(second, 1300, 1600),
+    buildTestFaultEvent(first, 1100, 1300),
+    buildTestFaultEvent(second, 1300, 1600),
   ];
 
   test.each<[string, FaultEvent[], number]>([
     ['is 0 without faults', [], 0],
-    ['is no crash', [faultEvent({ kind: 'down', node: 'n1' }, 1100, 1900)], 0],
-    ['is not one that fills its phase', [faultEvent(pause('n1'), 1000, 3000)], 0],
-    ['may begin with its phase', [faultEvent(pause('n1'), 1000, 1400)], 400],
-    ['may end with its phase', [faultEvent(pause('n1'), 2300, 3000)], 700],
-    ['is cut where the phase changes', [faultEvent(pause('n1'), 700, 1200)], 300],
-    ['is the part outside the phase that it fills', [faultEvent(pause('n1'), 0, 1200)], 200],
+    ['is no crash', [buildTestFaultEvent({ kind: 'down', node: 'n1' }, 1100, 1900)], 0],
+    ['is not one that fills its phase', [buildTestFaultEvent(pause('n1'), 1000, 3000)], 0],
+    ['may begin with its phase', [buildTestFaultEvent(pause('n1'), 1000, 1400)], 400],
+    ['may end with its phase', [buildTestFaultEvent(pause('n1'), 2300, 3000)], 700],
+    ['is cut where the phase changes', [buildTestFaultEvent(pause('n1'), 700, 1200)], 300],
+    ['is the part outside the phase that it fills', [buildTestFaultEvent(pause('n1'), 0, 1200)], 200],
     ['joins steps on one node', adjacent(pause('n1'), pause('n1')), 500],
-    ['joins steps on one link', adjacent(partition(FROM_N1), partition(FROM_N1)), 500],
+    [
+      'joins steps on one link',
+      adjacent(buildPartitionEffect(N1_TO_OBSERVER_LINK), buildPartitionEffect(N1_TO_OBSERVER_LINK)),
+      500,
+    ],
     ['joins steps on the host', adjacent(busy, { kind: 'busy', cores: 2 }), 500],
     ['keeps nodes apart', adjacent(pause('n1'), pause('n2')), 300],
-    ['keeps links apart', adjacent(partition(FROM_N1), partition(FROM_N2)), 300],
+    [
+      'keeps links apart',
+      adjacent(buildPartitionEffect(N1_TO_OBSERVER_LINK), buildPartitionEffect(N2_TO_OBSERVER_LINK)),
+      300,
+    ],
     ['keeps faults apart', adjacent(pause('n1'), { kind: 'stalled', node: 'n1' }), 300],
   ])('%s', (_, faultEvents, length) => {
-    expect(findLongestFaultDuration(literalPlan({ faultEvents }))).toBe(length);
+    expect(findLongestFaultDuration(buildLiteralTrialPlan({ faultEvents }))).toBe(length);
   });
 
   test('is the length of a block, unless ten intervals or a random fault last longer', () => {
-    expect(computeBlockLength(literalPlan({ faultEvents: [faultEvent(pause('n1'), 1100, 2099)] }))).toBe(
-      1000,
-    );
-    const faultEvents = [faultEvent(pause('n1'), 1100, 2600)];
-    expect(computeBlockLength(literalPlan({ faultEvents }))).toBe(1500);
+    expect(
+      computeBlockLength(
+        buildLiteralTrialPlan({ faultEvents: [buildTestFaultEvent(pause('n1'), 1100, 2099)] }),
+      ),
+    ).toBe(1000);
+    const faultEvents = [buildTestFaultEvent(pause('n1'), 1100, 2600)];
+    expect(computeBlockLength(buildLiteralTrialPlan({ faultEvents }))).toBe(1500);
     const background = [{ fault: 'pause', every: { mean: 60_000 }, for: 1800 }] as never;
-    expect(computeBlockLength(literalPlan({ faultEvents, scenario: literalScenario({ background }) }))).toBe(
-      1800,
-    );
+    expect(
+      computeBlockLength(
+        buildLiteralTrialPlan({ faultEvents, scenario: buildLiteralScenario({ background }) }),
+      ),
+    ).toBe(1800);
   });
 });

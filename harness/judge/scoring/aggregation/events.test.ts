@@ -5,8 +5,8 @@ import {
   kaplanMeierFromFrequencies,
   quantileConfidenceInterval,
 } from '../../../base/stats/survival.ts';
-import { plan } from '../../../dev/testing/scenarios.ts';
-import { scenarioOf, simulated } from '../../../dev/testing/simulated.ts';
+import { planFirstTestTrial } from '../../../dev/testing/scenarios.ts';
+import { buildTestPlannedScenario, simulateTestTrial } from '../../../dev/testing/simulated.ts';
 import { resolveCandidates } from '../../candidates/resolve.ts';
 import { buildScoringPlan, TrialScorer } from '../trial.ts';
 
@@ -20,7 +20,7 @@ function curveWith(times: readonly number[], mostExact: number) {
 }
 
 test('the rounded times of long runs change quantiles by less than a fifth of what chance does', async () => {
-  const long = plan({
+  const long = planFirstTestTrial({
     phases: [
       {
         name: 'a',
@@ -31,8 +31,8 @@ test('the rounded times of long runs change quantiles by less than a fifth of wh
   });
   const uses = ['fixed', 'phi', 'chen'].map((use) => ({ use, with: {}, grid: {} }));
   const { candidates } = await resolveCandidates(uses, 100, '.');
-  const scorer = await TrialScorer.create(buildScoringPlan(scenarioOf([long], candidates)));
-  for (const score of scorer.score(await simulated(long)).candidates) {
+  const scorer = await TrialScorer.create(buildScoringPlan(buildTestPlannedScenario([long], candidates)));
+  for (const score of scorer.score(await simulateTestTrial(long)).candidates) {
     const times = score!.whole.crashes.map(({ time }) => time);
     expect(times.length).toBeGreaterThan(1000);
     const exact = curveWith(times, times.length);

@@ -1,30 +1,30 @@
 import { expect, test } from 'vitest';
 import type { Row, ScenarioResult } from '../../../base/result.ts';
 import {
-  blockEvidence,
-  crashEvidence,
-  crashView,
-  literalEvidence,
+  buildCrashEvidence,
+  buildFalsePositiveEvidence,
+  buildTestCrashOutcome,
+  buildTestEvidence,
 } from '../../../dev/testing/literal-evidence.ts';
-import { literalResult, literalRow } from '../../../dev/testing/literal-rows.ts';
+import { buildTestRow, buildTestScenarioResult } from '../../../dev/testing/literal-rows.ts';
 import { compactEvidenceForPooling, poolScenarios } from './pool.ts';
 
-const scored = (id: string, given: Partial<ScenarioResult> = {}, rows: Row[] = [literalRow('fixed')]) => ({
-  result: literalResult(id, rows, given),
-  evidence: new Map(rows.map(({ label }) => [label, literalEvidence()])),
+const scored = (id: string, given: Partial<ScenarioResult> = {}, rows: Row[] = [buildTestRow('fixed')]) => ({
+  result: buildTestScenarioResult(id, rows, given),
+  evidence: new Map(rows.map(({ label }) => [label, buildTestEvidence()])),
 });
 const titles = (...scenarios: ReturnType<typeof scored>[]) =>
   poolScenarios(scenarios).map((pooled) => pooled.scenarios);
 
 test('pools the evidence and the figures of each candidate', () => {
   const scenario = (id: string, times: number[], falsePositives: number) => ({
-    result: literalResult(id, [
-      literalRow('fixed', { falsePositives }),
-      literalRow('phi', { falsePositives: 1 }),
+    result: buildTestScenarioResult(id, [
+      buildTestRow('fixed', { falsePositives }),
+      buildTestRow('phi', { falsePositives: 1 }),
     ]),
     evidence: new Map([
-      ['fixed', crashEvidence(times.map((time) => crashView(time)))],
-      ['phi', crashEvidence([crashView(900)])],
+      ['fixed', buildCrashEvidence(times.map((time) => buildTestCrashOutcome(time)))],
+      ['phi', buildCrashEvidence([buildTestCrashOutcome(900)])],
     ]),
   });
   const [pooled] = poolScenarios([scenario('a', [100, 500], 3), scenario('b', [200], 4)]);
@@ -80,12 +80,12 @@ test('leaves out a candidate that threw, is missing or has other parameters in o
   const first = scored(
     'a',
     {},
-    ['same', 'threw', 'missing', 'changed'].map((label) => literalRow(label)),
+    ['same', 'threw', 'missing', 'changed'].map((label) => buildTestRow(label)),
   );
   const second = scored('b', {}, [
-    literalRow('same'),
-    literalRow('threw'),
-    literalRow('changed', {}, { params: { window: 5 } }),
+    buildTestRow('same'),
+    buildTestRow('threw'),
+    buildTestRow('changed', {}, { params: { window: 5 } }),
   ]);
   second.evidence.delete('threw');
   expect(poolScenarios([first, second])[0]!.rows.map(({ label }) => label)).toEqual(['same']);
@@ -94,7 +94,10 @@ test('leaves out a candidate that threw, is missing or has other parameters in o
 });
 
 test('evidence for pooling is the same without its columns', () => {
-  const evidence = { ...blockEvidence([1, 2]), crashes: crashEvidence([crashView(100)]).crashes };
+  const evidence = {
+    ...buildFalsePositiveEvidence([1, 2]),
+    crashes: buildCrashEvidence([buildTestCrashOutcome(100)]).crashes,
+  };
   const kept = compactEvidenceForPooling({ ...evidence, columns: {} as never });
   expect(kept).toStrictEqual(evidence);
   // curves are cached for as long as their events live

@@ -3,8 +3,8 @@ import { deserialize, serialize } from 'node:v8';
 import { beforeAll, expect } from 'vitest';
 import type { Candidate } from '../../../base/model.ts';
 import { createModuleSource } from '../../../base/util/source-file.ts';
-import { fc, planned, prop, scenario } from '../../../dev/testing/scenarios.ts';
-import { scenarioOf, simulated } from '../../../dev/testing/simulated.ts';
+import { buildTestScenario, fc, planTestTrials, prop } from '../../../dev/testing/scenarios.ts';
+import { buildTestPlannedScenario, simulateTestTrial } from '../../../dev/testing/simulated.ts';
 import type { ScenarioInput } from '../../../run/scenario/schema.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import { resolveCandidates } from '../../candidates/resolve.ts';
@@ -45,18 +45,18 @@ const simulatedOnce: RecordedTrial[] = [];
 let candidates: readonly Candidate[];
 beforeAll(async () => {
   ({ candidates } = await resolveCandidates(DETECTORS, 100, '.'));
-  const { plans, problems } = planned(given);
+  const { plans, problems } = planTestTrials(given);
   expect(problems).toEqual([]);
-  for (const plan of plans) simulatedOnce.push(await simulated(plan));
+  for (const plan of plans) simulatedOnce.push(await simulateTestTrial(plan));
 });
 
 /** @param trialCount of the scenario: long ones keep less of each trial */
 async function tallies(trialCount: number, indexes: readonly number[]) {
-  const body = { ...scenario(given), trials: trialCount };
+  const body = { ...buildTestScenario(given), trials: trialCount };
   const { checks, problems } = readScenarioChecks(body, candidates, createModuleSource('test.ts', given));
   expect(problems).toEqual([]);
   const plans = simulatedOnce.map(({ plan }) => ({ ...plan, scenario: body }));
-  const judged = { ...scenarioOf(plans, candidates), scenario: body, checks };
+  const judged = { ...buildTestPlannedScenario(plans, candidates), scenario: body, checks };
   const plan = buildScoringPlan(judged);
   const scorer = await TrialScorer.create(plan);
   const scored = indexes.map((trialIndex, i) => {

@@ -1,14 +1,18 @@
 import { expect, test } from 'vitest';
-import { type Detectors, scoreTrials, type TestNetwork } from '../../../dev/testing/trials.ts';
+import {
+  type DetectorSpecList,
+  type HeartbeatArrivalFunction,
+  scoreScriptedTrials,
+} from '../../../dev/testing/trials.ts';
 
-const phi: Detectors = [{ use: 'phi', with: { minStd: '10ms', window: 100 }, grid: {} }];
-const fixed: Detectors = [{ use: 'fixed', with: { timeout: '250ms' }, grid: {} }];
+const phi: DetectorSpecList = [{ use: 'phi', with: { minStd: '10ms', window: 100 }, grid: {} }];
+const fixed: DetectorSpecList = [{ use: 'fixed', with: { timeout: '250ms' }, grid: {} }];
 const likelyCauses = async (
-  given: Parameters<typeof scoreTrials>[0],
-  detectors: Detectors,
-  network: TestNetwork = (_, at) => at + 1 + ((7 * at) % 5),
+  given: Parameters<typeof scoreScriptedTrials>[0],
+  detectors: DetectorSpecList,
+  network: HeartbeatArrivalFunction = (_, at) => at + 1 + ((7 * at) % 5),
 ): Promise<(string | undefined)[]> => {
-  const { result } = await scoreTrials(given, { network, detectors });
+  const { result } = await scoreScriptedTrials(given, { network, detectors });
   return result.checks.map((check) => check.likely);
 };
 
@@ -35,7 +39,7 @@ test('explains slow detection by an outage that the detector remembers', async (
 });
 
 test('explains false positives by lost heartbeats of one peer', async () => {
-  const gone: TestNetwork = ({ from }, at, seq) =>
+  const gone: HeartbeatArrivalFunction = ({ from }, at, seq) =>
     from === 'n2' && at > 8000 && seq % 20 < 3 ? undefined : at + 1;
   const [cause] = await likelyCauses(
     {

@@ -1,7 +1,11 @@
 /** Thresholds on censored times, from evidence that is written out by hand. */
 import { describe, expect, test } from 'vitest';
 import type { CrashOutcome, DetectionOutcome } from '../../../base/stats/survival.ts';
-import { crashEvidence, crashView, literalEvidence } from '../../../dev/testing/literal-evidence.ts';
+import {
+  buildCrashEvidence,
+  buildTestCrashOutcome,
+  buildTestEvidence,
+} from '../../../dev/testing/literal-evidence.ts';
 import { EventDetectionTally } from '../aggregation/events.ts';
 import type { Evidence } from '../aggregation/evidence.ts';
 import { evaluateThresholds, type ThresholdRunContext } from './checks.ts';
@@ -24,16 +28,16 @@ function check(metric: string, limit: string, evidence: Evidence, given: Partial
 }
 
 const detected = (count: number): CrashOutcome[] =>
-  Array.from({ length: count }, (_, i) => crashView(500 + (i % 100)));
+  Array.from({ length: count }, (_, i) => buildTestCrashOutcome(500 + (i % 100)));
 const missed = (count: number, wait = 3000, kind: DetectionOutcome['kind'] = 'missed'): CrashOutcome[] =>
-  Array.from({ length: count }, () => crashView(wait, { kind }));
+  Array.from({ length: count }, () => buildTestCrashOutcome(wait, { kind }));
 
 /** The same waits as crashes, partitions, heals and write outages. */
 function evidenceOf(waits: readonly CrashOutcome[]): Evidence {
   const tally = new EventDetectionTally();
   for (const wait of waits) tally.add([wait]);
   const events = tally.events();
-  return crashEvidence(waits, { unreachable: events, retrust: events, outages: events });
+  return buildCrashEvidence(waits, { unreachable: events, retrust: events, outages: events });
 }
 
 describe.each([
@@ -65,7 +69,7 @@ describe.each([
   });
 
   test('stays inconclusive without any event', () => {
-    expect(check(metric, 'p(90) < 5s', literalEvidence()).verdict).toBe('inconclusive');
+    expect(check(metric, 'p(90) < 5s', buildTestEvidence()).verdict).toBe('inconclusive');
   });
 });
 
@@ -97,7 +101,7 @@ describe('the share of undetected crashes', () => {
   ])(
     'with %d peers that were suspected already, %d missed and no other crash: %s',
     (already, open, verdict) => {
-      const suspected = Array.from({ length: already }, () => crashView(0, { already: true }));
+      const suspected = Array.from({ length: already }, () => buildTestCrashOutcome(0, { already: true }));
       expect(check('detection_time', 'p(50) < 2s', evidenceOf([...suspected, ...missed(open)])).verdict).toBe(
         verdict,
       );
@@ -118,12 +122,12 @@ describe('the share of undetected crashes', () => {
   });
 
   test('counts the observers of one crash as one', () => {
-    const evidence = crashEvidence([detected(8), detected(8), detected(8), missed(8)]);
+    const evidence = buildCrashEvidence([detected(8), detected(8), detected(8), missed(8)]);
     expect(check('detection_time', 'p(99) < 5s', evidence).verdict).toBe('inconclusive');
   });
 
   test('fails full detection, but not first detection, if one observer never detects', () => {
-    const evidence = crashEvidence(detected(40).map((view) => [view, ...missed(1)]));
+    const evidence = buildCrashEvidence(detected(40).map((view) => [view, ...missed(1)]));
     expect(check('first_detection', 'p(90) < 5s', evidence).verdict).toBe('pass');
     expect(check('full_detection', 'p(90) < 5s', evidence).verdict).toBe('fail');
   });
@@ -153,18 +157,22 @@ describe.each([
   ['missed', '<= 0'],
 ])('%s without a crash that counts', (metric, limit) => {
   test('fails if no observer had heard from the crashed nodes', () => {
-    expect(check(metric, limit, literalEvidence({ planned: 8 }))).toMatchObject({
+    expect(check(metric, limit, buildTestEvidence({ planned: 8 }))).toMatchObject({
       verdict: 'fail',
       why: expect.stringContaining('none of the 8 crashes was observable'),
     });
   });
 
   test('is inconclusive if the only crash was discarded', () => {
-    expect(check(metric, limit, literalEvidence({ planned: 1, discarded: 1 })).verdict).toBe('inconclusive');
+    expect(check(metric, limit, buildTestEvidence({ planned: 1, discarded: 1 })).verdict).toBe(
+      'inconclusive',
+    );
   });
 
   test('has nothing to judge if only observers crash', () => {
-    const { verdict } = check(metric, limit, literalEvidence({ planned: 8 }), { plansCrashes: () => false });
+    const { verdict } = check(metric, limit, buildTestEvidence({ planned: 8 }), {
+      plansCrashes: () => false,
+    });
     expect(verdict).toBe(metric === 'missed' ? 'pass' : 'inconclusive');
   });
 });

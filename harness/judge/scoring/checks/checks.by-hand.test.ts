@@ -4,8 +4,8 @@ import type { Candidate } from '../../../base/model.ts';
 import type { CheckResult } from '../../../base/result.ts';
 import { createModuleSource } from '../../../base/util/source-file.ts';
 import { HOUR } from '../../../base/util/units.ts';
-import { literalEvidence } from '../../../dev/testing/literal-evidence.ts';
-import { scenario } from '../../../dev/testing/scenarios.ts';
+import { buildTestEvidence } from '../../../dev/testing/literal-evidence.ts';
+import { buildTestScenario } from '../../../dev/testing/scenarios.ts';
 import type { Evidence } from '../aggregation/evidence.ts';
 import {
   buildChecksFromEstimates,
@@ -31,7 +31,7 @@ const FACTS = { candidate: {}, cluster: 'simulated', isPartial: false, plansCras
 const NAMED = { detectors: ['fixed'], phases: ['calm'] };
 
 function read(thresholds: object, shared?: SharedThresholds[], suspected = 'n1') {
-  const given = scenario({
+  const given = buildTestScenario({
     thresholds: thresholdsSchema.parse(thresholds),
     phases: [
       { name: 'calm', for: '10s', expect: [{ suspected: { nodes: suspected }, level: 'warn' }] },
@@ -197,7 +197,7 @@ describe('checking', () => {
     const checks = evaluateThresholds(
       thresholdsOf({ observed_time: limit }),
       ROW,
-      () => literalEvidence({ observedTime: HOUR }),
+      () => buildTestEvidence({ observedTime: HOUR }),
       FACTS,
     );
     expect(checks).toMatchObject([{ verdict }]);
@@ -206,7 +206,7 @@ describe('checking', () => {
   test('a threshold with a phase is checked against the evidence of that phase', () => {
     const thresholds = thresholdsOf({ observed_time: '> 2h', 'observed_time{phase:calm}': '> 2h' });
     const evidenceIn = (phase?: string) =>
-      literalEvidence({ observedTime: (phase === 'calm' ? 1 : 3) * HOUR });
+      buildTestEvidence({ observedTime: (phase === 'calm' ? 1 : 3) * HOUR });
     expect(evaluateThresholds(thresholds, ROW, evidenceIn, FACTS)).toMatchObject([
       { phase: null, verdict: 'pass', measured: { value: 3 } },
       { phase: 'calm', verdict: 'fail', measured: { value: 1 } },

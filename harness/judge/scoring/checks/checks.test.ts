@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { scenario } from '../../../dev/testing/scenarios.ts';
-import { crashes, scoreTrials } from '../../../dev/testing/trials.ts';
+import { buildTestScenario } from '../../../dev/testing/scenarios.ts';
+import { REPEATED_CRASHES_SCENARIO, scoreScriptedTrials } from '../../../dev/testing/trials.ts';
 import type { FaultInput } from '../../../run/scenario/schema.ts';
 import type { Evidence } from '../aggregation/evidence.ts';
 import { estimateThresholdMetric } from './checks.ts';
@@ -11,8 +11,8 @@ const verdictsOf = (checks: readonly { condition: string; row: string; verdict: 
   checks.filter(({ condition }) => condition === text).map(({ row, verdict }) => `${row}: ${verdict}`);
 
 test('checks each threshold for the candidates that its tags select', async () => {
-  const { result } = await scoreTrials({
-    ...crashes,
+  const { result } = await scoreScriptedTrials({
+    ...REPEATED_CRASHES_SCENARIO,
     thresholds: {
       'detection_time{detector:fixed}': ['p(50) < 252ms', { limit: 'p(99) < 1s', level: 'warn' }],
       'detection_time{detector:fixed timeout=300ms}': 'p(50) < 150ms',
@@ -69,7 +69,7 @@ test('checks each threshold for the candidates that its tags select', async () =
 });
 
 test('all checks of an invalid run are invalid', async () => {
-  const { result } = await scoreTrials({
+  const { result } = await scoreScriptedTrials({
     phases: [{ name: 'only', for: '30s', faults: [{ fault: 'loss', rate: '50%' }] }],
     thresholds: { missed: '<= 0', false_positive_rate: '< 1000/h' },
   });
@@ -79,19 +79,22 @@ test('all checks of an invalid run are invalid', async () => {
 });
 
 test('a run is invalid if a quarter of suspicions came half an interval late', async () => {
-  const late = await scoreTrials(crashes, { late: 60 });
+  const late = await scoreScriptedTrials(REPEATED_CRASHES_SCENARIO, { late: 60 });
   expect(late.result.invalid).toEqual([
     expect.stringMatching(/^late timers: 25% of suspicions were at least 60 ms late/),
   ]);
-  expect((await scoreTrials(crashes, { late: 40 })).result.invalid).toEqual([]);
-  expect((await scoreTrials({ ...crashes, lateness: '70%' }, { late: 60 })).result.invalid).toEqual([]);
+  expect((await scoreScriptedTrials(REPEATED_CRASHES_SCENARIO, { late: 40 })).result.invalid).toEqual([]);
+  expect(
+    (await scoreScriptedTrials({ ...REPEATED_CRASHES_SCENARIO, lateness: '70%' }, { late: 60 })).result
+      .invalid,
+  ).toEqual([]);
 });
 
 test('undetected crashes fail a limit on detection time, also one that is longer than they are', async () => {
   const never = [{ use: 'fixed', with: { timeout: '1h' }, grid: {} }];
   const limits = ['p(50) < 1s', 'p(90) < 1m'];
-  const { result } = await scoreTrials(
-    { ...crashes, thresholds: { 'detection_time{phase:crashes}': limits } },
+  const { result } = await scoreScriptedTrials(
+    { ...REPEATED_CRASHES_SCENARIO, thresholds: { 'detection_time{phase:crashes}': limits } },
     { detectors: never },
   );
   expect(result.rows[0]!.metrics['detection_time_p50']!.value).toBeNull();
@@ -112,7 +115,7 @@ test('no false positives prove less if one fault affects many pairs at once', as
   const slow = [{ use: 'fixed', with: { timeout: '2s' }, grid: {} }];
   const verdicts = async (faults: FaultInput[]) => {
     const given = { warmup: '3s', phases: [{ name: 'only', for: '20s', faults }], thresholds };
-    const { result } = await scoreTrials(given, { detectors: slow });
+    const { result } = await scoreScriptedTrials(given, { detectors: slow });
     return result.checks.map(({ verdict, why }) => [verdict, why]);
   };
   const [alone] = await verdicts([]);
@@ -123,10 +126,13 @@ test('no false positives prove less if one fault affects many pairs at once', as
 });
 
 test('a detector that always suspects fails limits on false positives, although it has none', () => {
-  const [threshold] = readThresholds(scenario({ thresholds: { false_positive_rate: '< 1/h' } }).thresholds, {
-    detectors: [],
-    phases: [],
-  }).thresholds;
+  const [threshold] = readThresholds(
+    buildTestScenario({ thresholds: { false_positive_rate: '< 1/h' } }).thresholds,
+    {
+      detectors: [],
+      phases: [],
+    },
+  ).thresholds;
   const evidence = {
     stretches: [],
     crashes: [],

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { scenario } from '../../../dev/testing/scenarios.ts';
-import { scoreTrials } from '../../../dev/testing/trials.ts';
+import { buildTestScenario } from '../../../dev/testing/scenarios.ts';
+import { scoreScriptedTrials } from '../../../dev/testing/trials.ts';
 import { readExpectations } from './expectations.ts';
 
 test('counts `within` from the start of the phase', () => {
   const { expectations, problems } = readExpectations(
-    scenario({
+    buildTestScenario({
       warmup: '1s',
       phases: [
         { name: 'quiet', for: '5s' },
@@ -37,11 +37,11 @@ test.each([
   [{ suspected: { nodes: 'n1', within: '6s' } }, /^must not be longer than the phase/],
 ])('rejects %j', (expectation, message) => {
   const phases = [{ name: 'only', for: '5s', expect: [expectation] }];
-  expect(readExpectations(scenario({ phases })).problems[0]!.message).toMatch(message);
+  expect(readExpectations(buildTestScenario({ phases })).problems[0]!.message).toMatch(message);
 });
 
 test('checks the opinions of observers in every trial', async () => {
-  const { result } = await scoreTrials({
+  const { result } = await scoreScriptedTrials({
     warmup: '3s',
     trials: 2,
     phases: [

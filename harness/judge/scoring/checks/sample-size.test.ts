@@ -3,8 +3,8 @@ import type { Candidate } from '../../../base/model.ts';
 import { toPlannedTrials } from '../../../base/model.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { parseYamlSource } from '../../../base/util/source-file.ts';
-import { planned, scenario } from '../../../dev/testing/scenarios.ts';
-import { replayed, simulated } from '../../../dev/testing/simulated.ts';
+import { buildTestScenario, planTestTrials } from '../../../dev/testing/scenarios.ts';
+import { replayCandidateOpinions, simulateTestTrial } from '../../../dev/testing/simulated.ts';
 import type { ScenarioInput } from '../../../run/scenario/schema.ts';
 import { buildOpinionTimeline } from '../../candidates/opinions.ts';
 import { resolveCandidates } from '../../candidates/resolve.ts';
@@ -46,10 +46,10 @@ test.each([
     { truth: { partitioned: 'suspect', paused: 'suspect' } },
   ],
 ] as const)('predicts what trials provide: %s', async (_, given) => {
-  const { plans } = planned({ ...trouble, ...given });
+  const { plans } = planTestTrials({ ...trouble, ...given });
   const { candidates } = await resolveCandidates([{ use: 'fixed', with: {}, grid: {} }], 100, '.');
-  const trials = await Promise.all(plans.map(simulated));
-  const opinions = await Promise.all(trials.map((trial) => replayed(trial, candidates)));
+  const trials = await Promise.all(plans.map(simulateTestTrial));
+  const opinions = await Promise.all(trials.map((trial) => replayCandidateOpinions(trial, candidates)));
   for (const phase of [undefined, 'calm', 'trouble']) {
     const tally = new EvidenceTally(trials.length);
     trials.forEach((trial, i) => {
@@ -77,7 +77,7 @@ test.each([
 });
 
 test('counts restarts and stalls', () => {
-  const singleTrial = toPlannedTrials(planned({ ...trouble, trials: 1 }).plans);
+  const singleTrial = toPlannedTrials(planTestTrials({ ...trouble, trials: 1 }).plans);
   expect(estimatePlannedSampleSize(singleTrial)).toMatchObject({ crashes: 3, restarts: 3, partitions: 3 });
   expect(estimatePlannedSampleSize(singleTrial).stalls).toBeGreaterThan(0);
   expect(estimatePlannedSampleSize(singleTrial, 'calm')).toMatchObject({
@@ -89,8 +89,8 @@ test('counts restarts and stalls', () => {
 });
 
 test('extrapolates from some of the trials if there are very many', () => {
-  const few = toPlannedTrials(planned({ ...trouble, trials: 10 }).plans);
-  const many = toPlannedTrials(planned({ ...trouble, trials: 1000 }).plans);
+  const few = toPlannedTrials(planTestTrials({ ...trouble, trials: 10 }).plans);
+  const many = toPlannedTrials(planTestTrials({ ...trouble, trials: 1000 }).plans);
   expect(
     estimatePlannedSampleSize(many).observedTime / estimatePlannedSampleSize(few).observedTime,
   ).toBeCloseTo(100, 0);
@@ -98,9 +98,9 @@ test('extrapolates from some of the trials if there are very many', () => {
 });
 
 function messagesFor(given: Partial<ScenarioInput>, candidates: readonly Candidate[] = []): string[] {
-  const { plans } = planned(given);
+  const { plans } = planTestTrials(given);
   const source = parseYamlSource('test.yaml', JSON.stringify(given, undefined, 1));
-  const { checks, problems } = readScenarioChecks(scenario(given), candidates, source);
+  const { checks, problems } = readScenarioChecks(buildTestScenario(given), candidates, source);
   expect(problems).toEqual([]);
   return findUndecidableChecks({ ...toPlannedTrials(plans), candidates, cluster: 'simulated', checks }).map(
     ({ message }) => message,
@@ -208,10 +208,10 @@ test('finds expectations that cannot pass', () => {
 test('points to the threshold in the file', () => {
   const given = { thresholds: { false_positive_rate: '< 1/h' } };
   const source = parseYamlSource('test.yaml', 'thresholds:\n  false_positive_rate: "< 1/h"\n');
-  const { checks } = readScenarioChecks(scenario(given), [], source);
+  const { checks } = readScenarioChecks(buildTestScenario(given), [], source);
   expect(
     findUndecidableChecks({
-      ...toPlannedTrials(planned(given).plans),
+      ...toPlannedTrials(planTestTrials(given).plans),
       candidates: [],
       cluster: 'simulated',
       checks,
@@ -220,7 +220,7 @@ test('points to the threshold in the file', () => {
 });
 
 test('the planned observed time of a real system counts only pairs that watch each other', () => {
-  const [plan] = planned({
+  const [plan] = planTestTrials({
     topology: { shape: 'all-to-all', nodes: 4 },
     phases: [{ name: 'a', for: '10s' }],
   }).plans;

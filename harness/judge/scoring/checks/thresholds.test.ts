@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { scenario } from '../../../dev/testing/scenarios.ts';
+import { buildTestScenario } from '../../../dev/testing/scenarios.ts';
 import type { ScenarioInput } from '../../../run/scenario/schema.ts';
 import { thresholdMetrics } from '../metrics.ts';
 import { isLimitParseError, parseLimitExpression } from './limit-expression.ts';
@@ -7,7 +7,7 @@ import { type AllowedTagValues, readThresholds } from './thresholds.ts';
 
 const named = { detectors: ['phi', 'phi threshold=8'], phases: ['quiet'] };
 const read = (thresholds: NonNullable<ScenarioInput['thresholds']>, known: AllowedTagValues = named) =>
-  readThresholds(scenario({ thresholds }).thresholds, known);
+  readThresholds(buildTestScenario({ thresholds }).thresholds, known);
 
 test('reads metric, tags, limit and options', () => {
   const { thresholds, problems } = read({

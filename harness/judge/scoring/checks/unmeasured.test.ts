@@ -1,6 +1,6 @@
 /** Thresholds on a real system, with evidence that is written out by hand. */
 import { describe, expect, test } from 'vitest';
-import { literalEvidence } from '../../../dev/testing/literal-evidence.ts';
+import { buildTestEvidence } from '../../../dev/testing/literal-evidence.ts';
 import type { ClusterEvidence } from '../cluster.ts';
 import { evaluateThresholds } from './checks.ts';
 import { readThresholds } from './thresholds.ts';
@@ -13,7 +13,7 @@ function check(metric: string, limit: string, writes: ClusterEvidence['writes'])
   return evaluateThresholds(
     thresholds.map((threshold) => ({ ...threshold, where: 'test' })),
     { label: 'redis', detector: 'redis' },
-    () => literalEvidence({ cluster }),
+    () => buildTestEvidence({ cluster }),
     {
       candidate: { pattern },
       cluster: 'real',
@@ -54,7 +54,7 @@ describe('a threshold that the subject has no metric for', () => {
     return evaluateThresholds(
       thresholds.map((threshold) => ({ ...threshold, where: 'test', ...(shared && { shared }) })),
       candidate,
-      () => literalEvidence(),
+      () => buildTestEvidence(),
       { candidate, cluster: 'real', hasWrites: false, isPartial: false, plansCrashes: () => true },
     ).map(({ verdict }) => verdict);
   }

@@ -1,20 +1,20 @@
 /** Simulated networks deliver every fault, so no delivery may be reported as missed. */
 import { expect, test } from 'vitest';
-import { anyScenario, fc, planned, prop } from '../../../dev/testing/scenarios.ts';
-import { simulated } from '../../../dev/testing/simulated.ts';
-import { deliveryIn } from '../../../dev/testing/trials.ts';
+import { fc, planTestTrials, prop, scenarioArbitrary } from '../../../dev/testing/scenarios.ts';
+import { simulateTestTrial } from '../../../dev/testing/simulated.ts';
+import { collectDeliveryChecks } from '../../../dev/testing/trials.ts';
 import { SIMULATED_CAPABILITIES } from '../../../run/cluster/cluster.ts';
 import type { FaultInput, ScenarioInput } from '../../../run/scenario/schema.ts';
 
 function plansOf(given: Partial<ScenarioInput>, seed = 42) {
   const transport = given.heartbeat?.transport ?? 'oneshot';
-  return planned(given, seed, (capability) => SIMULATED_CAPABILITIES.refuses(capability, transport));
+  return planTestTrials(given, seed, (capability) => SIMULATED_CAPABILITIES.refuses(capability, transport));
 }
 
 async function deliveriesIn(given: Partial<ScenarioInput>, seed?: number) {
   const { plans, problems } = plansOf(given, seed);
   expect(problems).toEqual([]);
-  return deliveryIn(await simulated(plans[0]!)).listed;
+  return collectDeliveryChecks(await simulateTestTrial(plans[0]!)).listed;
 }
 
 async function missedIn(given: Partial<ScenarioInput>, seed?: number): Promise<string[]> {
@@ -86,7 +86,7 @@ test('accepts heartbeats that queued until a cut was over', async () => {
   expect(await missedIn({ heartbeat, phases: during(faults) })).toEqual([]);
 });
 
-prop.prop([anyScenario('10ms', '100ms', '100ms'), fc.nat({ max: 1000 })], { numRuns: 150 })(
+prop.prop([scenarioArbitrary('10ms', '100ms', '100ms'), fc.nat({ max: 1000 })], { numRuns: 150 })(
   'delivers any combination of faults',
   async (given, seed) => {
     // some faults exclude each other

@@ -1,32 +1,36 @@
 import { expect, test } from 'vitest';
 import { Rng } from '../../../base/stats/random.ts';
-import { temporaryFolder } from '../../../dev/testing/projects.ts';
-import { plan, planned } from '../../../dev/testing/scenarios.ts';
-import { simulated } from '../../../dev/testing/simulated.ts';
-import { deliveryIn, type TestNetwork, writeTrial } from '../../../dev/testing/trials.ts';
+import { createTestFolder } from '../../../dev/testing/projects.ts';
+import { planFirstTestTrial, planTestTrials } from '../../../dev/testing/scenarios.ts';
+import { simulateTestTrial } from '../../../dev/testing/simulated.ts';
+import {
+  collectDeliveryChecks,
+  type HeartbeatArrivalFunction,
+  writeScriptedTrial,
+} from '../../../dev/testing/trials.ts';
 import type { FaultInput, ScenarioInput } from '../../../run/scenario/schema.ts';
 import { readLiveTrial } from '../../../trace/live-trial.ts';
 
 /** The delivery of all links together, in a phase with these faults from 1 s to 21 s. */
 async function delivery(
   faults: FaultInput[],
-  network: TestNetwork,
+  network: HeartbeatArrivalFunction,
   heartbeat: Partial<ScenarioInput['heartbeat']> = {},
 ) {
-  const planned = plan({
+  const planned = planFirstTestTrial({
     heartbeat: { interval: '100ms', ...heartbeat },
     phases: [
       { name: 'a', for: '20s', faults },
       { name: 'quiet', for: '2s' },
     ],
   });
-  const rows = deliveryIn(
-    readLiveTrial(await writeTrial(temporaryFolder(), { plan: planned, network })),
+  const rows = collectDeliveryChecks(
+    readLiveTrial(await writeScriptedTrial(createTestFolder(), { plan: planned, network })),
   ).listed;
   return rows.find(({ link }) => link === 'all links');
 }
 
-const normal: TestNetwork = (_, at) => at + 2;
+const normal: HeartbeatArrivalFunction = (_, at) => at + 2;
 
 test('accepts loss at the requested rate', async () => {
   const random = new Rng(1, 'loss');
@@ -42,17 +46,17 @@ test('accepts loss at the requested rate', async () => {
 test('allows larger deviations if a scenario has many links', async () => {
   const random = new Rng(5, 'loss');
   // 30 of 100 lost instead of 10: by chance, this happens once in 100 000 links
-  const network: TestNetwork = ({ from }, at, seq) => {
+  const network: HeartbeatArrivalFunction = ({ from }, at, seq) => {
     const lost = from === 'n1' ? seq % 10 < 3 : random.float() < 0.1;
     return at > 1000 && at < 11_000 && lost ? undefined : at + 2;
   };
   const missed = async (senders: number) => {
-    const planned = plan({
+    const planned = planFirstTestTrial({
       topology: { shape: 'star', senders },
       phases: [{ name: 'a', for: '10s', faults: [{ fault: 'loss', rate: '10%' }] }],
     });
-    const folder = await writeTrial(temporaryFolder(), { plan: planned, network });
-    const { listed } = deliveryIn(readLiveTrial(folder));
+    const folder = await writeScriptedTrial(createTestFolder(), { plan: planned, network });
+    const { listed } = collectDeliveryChecks(readLiveTrial(folder));
     return listed.filter(({ verdict }) => verdict === 'missed').map(({ link }) => link);
   };
   expect(await missed(2)).toContain('n1-observer');
@@ -75,7 +79,7 @@ test('lists no links without faults', async () => {
 });
 
 test('measures delay beyond that of the link itself', async () => {
-  const late: TestNetwork = (_, at) => (at >= 1000 && at < 21_000 ? at + 82 : at + 2);
+  const late: HeartbeatArrivalFunction = (_, at) => (at >= 1000 && at < 21_000 ? at + 82 : at + 2);
   expect(await delivery([{ fault: 'latency', delay: '80ms' }], late)).toMatchObject({
     verdict: 'delivered',
     requestedDelay: 80,
@@ -88,7 +92,7 @@ test('measures delay beyond that of the link itself', async () => {
 
 test('accepts a delay on a machine that was busy only before and after it, unless the delay is missing', async () => {
   const adding =
-    (delay: number): TestNetwork =>
+    (delay: number): HeartbeatArrivalFunction =>
     (_, at) =>
       at >= 1000 && at < 21_000 ? at + 1 + delay : at + 9;
   const latency: FaultInput[] = [{ fault: 'latency', delay: '20ms' }];
@@ -99,7 +103,7 @@ test('accepts a delay on a machine that was busy only before and after it, unles
 test('accepts a median delay that jitter can explain, and no other', async () => {
   const random = new Rng(9, 'jitter');
   const shaken =
-    (from: number, until: number, shift: number): TestNetwork =>
+    (from: number, until: number, shift: number): HeartbeatArrivalFunction =>
     (_, at) =>
       at >= from && at < until ? at + 2 + 80 + shift + 60 * (2 * random.float() - 1) : at + 2;
   const jitter = { fault: 'latency', delay: '80ms', jitter: '60ms' } as const;
@@ -145,16 +149,16 @@ test('measures bandwidth while heartbeats queue', async () => {
   const thin: FaultInput[] = [{ fault: 'bandwidth', kilobytesPerSecond: 1, at: '2s', for: '6s' }];
   const crowded = { transport: 'stream', bytes: 200 } as const;
   const row = async (perBeat: number) => {
-    const planned = plan({
+    const planned = planFirstTestTrial({
       heartbeat: { interval: '100ms', ...crowded },
       phases: [{ name: 'a', for: '20s', faults: thin }],
     });
-    const queue: TestNetwork = (_, at) => {
+    const queue: HeartbeatArrivalFunction = (_, at) => {
       if (at < 3000 || at >= 9000) return Math.max(at + 2, 9005);
       return 3000 + perBeat * (1 + (at - 3000) / 100);
     };
-    const { listed: rows } = deliveryIn(
-      readLiveTrial(await writeTrial(temporaryFolder(), { plan: planned, network: queue })),
+    const { listed: rows } = collectDeliveryChecks(
+      readLiveTrial(await writeScriptedTrial(createTestFolder(), { plan: planned, network: queue })),
     );
     return rows.find(({ link }) => link === 'n1-observer')!;
   };
@@ -165,7 +169,7 @@ test('measures bandwidth while heartbeats queue', async () => {
 });
 
 test('ignores heartbeats close to a change, a crash of the sender or of the observer', async () => {
-  const planned = plan({
+  const planned = planFirstTestTrial({
     topology: { shape: 'all-to-all', nodes: 2 },
     phases: [
       {
@@ -181,13 +185,13 @@ test('ignores heartbeats close to a change, a crash of the sender or of the obse
   const down = planned.faultEvents.find(({ fault }) => fault === 'crash')!;
   const from = 13_000;
   const until = 18_000;
-  const network: TestNetwork = (link, at) => {
+  const network: HeartbeatArrivalFunction = (link, at) => {
     if (link.to === 'n1' && at >= down.from - 1 && at <= down.until) return undefined;
     // the proxy starts and ends the fault 10 ms late
     return link.from === 'n1' && at >= from + 10 && at < until + 10 ? undefined : at + 2;
   };
-  const rows = deliveryIn(
-    readLiveTrial(await writeTrial(temporaryFolder(), { plan: planned, network })),
+  const rows = collectDeliveryChecks(
+    readLiveTrial(await writeScriptedTrial(createTestFolder(), { plan: planned, network })),
   ).listed;
   expect(rows.map(({ link, verdict }) => [link, verdict])).toEqual([
     ['all links', 'delivered'],
@@ -197,9 +201,9 @@ test('ignores heartbeats close to a change, a crash of the sender or of the obse
 
 test('lists correct deliveries of the first trials only', async () => {
   const faults: FaultInput[] = [{ fault: 'loss', rate: '10%' }];
-  const { plans } = planned({ phases: [{ name: 'lossy', for: '30s', faults }], trials: 12 });
-  const trials = await Promise.all(plans.map((plan) => simulated(plan)));
-  const { listed, omitted } = deliveryIn(...trials);
+  const { plans } = planTestTrials({ phases: [{ name: 'lossy', for: '30s', faults }], trials: 12 });
+  const trials = await Promise.all(plans.map((plan) => simulateTestTrial(plan)));
+  const { listed, omitted } = collectDeliveryChecks(...trials);
   expect(new Set(listed.map(({ trialIndex }) => trialIndex)).size).toBe(10);
   expect(omitted).toBe((listed.length / 10) * 2);
 });

@@ -1,14 +1,14 @@
 import { describe, expect, test } from 'vitest';
 import {
-  FROM_N1,
-  FROM_N2,
-  faultEvent,
-  faultRecord,
-  heartbeats,
-  life,
-  literalTrial,
-  nodeHistory,
-  observation,
+  buildHeartbeatColumns,
+  buildLiteralObservation,
+  buildLiteralTrial,
+  buildTestFaultEvent,
+  buildTestFaultRecord,
+  buildTestNodeHistory,
+  buildTestNodeLife,
+  N1_TO_OBSERVER_LINK,
+  N2_TO_OBSERVER_LINK,
 } from '../../../dev/testing/literal-trials.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import { buildObserverPeerPairs } from '../pairs.ts';
@@ -59,15 +59,17 @@ describe('traffic', () => {
   const given = {
     traffic: { heartbeat: { messages: 40, bytes: 2000 }, ack: { messages: 5, bytes: 250 } },
     nodes: [
-      nodeHistory('n1', { lives: [life(0, 1000), life(2500, 3000, { incarnation: 1 })] }),
-      nodeHistory('n2'),
-      nodeHistory('observer'),
+      buildTestNodeHistory('n1', {
+        lives: [buildTestNodeLife(0, 1000), buildTestNodeLife(2500, 3000, { incarnation: 1 })],
+      }),
+      buildTestNodeHistory('n2'),
+      buildTestNodeHistory('observer'),
     ],
   };
 
   test('is divided by the time in which senders were up', () => {
     // in each trial, 45 messages and 2250 bytes in 1.5 s + 3 s
-    const overhead = overheadOf(literalTrial({}, given), literalTrial({}, given));
+    const overhead = overheadOf(buildLiteralTrial({}, given), buildLiteralTrial({}, given));
     expect(overhead.heartbeats).toEqual({
       traffic: { heartbeat: { messages: 90, bytes: 4500, wireBytes: 4500 + 90 * 432 } },
       upSeconds: 9,
@@ -80,7 +82,7 @@ describe('traffic', () => {
   });
 
   test('of a heartbeat pattern is left out', () => {
-    const trial = literalTrial({ pattern: { label: 'ring', name: 'ring', params: {} } }, given);
+    const trial = buildLiteralTrial({ pattern: { label: 'ring', name: 'ring', params: {} } }, given);
     expect(overheadOf(trial).heartbeats).toEqual({
       traffic: { heartbeat: { messages: 0, bytes: 0, wireBytes: 0 } },
       upSeconds: 0,
@@ -97,9 +99,9 @@ describe('resource usage', () => {
     incarnation,
   });
   const nodes = [
-    nodeHistory('n1', {
+    buildTestNodeHistory('n1', {
       lives: [0, 1, 2, 3].map((incarnation) =>
-        life(700 * incarnation, 700 * incarnation + 600, { incarnation }),
+        buildTestNodeLife(700 * incarnation, 700 * incarnation + 600, { incarnation }),
       ),
       usage: [
         reading(100, 5000, 40),
@@ -111,16 +113,19 @@ describe('resource usage', () => {
         reading(1500, 9000, 30, 2),
       ],
     }),
-    nodeHistory('n2'),
-    nodeHistory('observer', { usage: [reading(105, 2000, 64), reading(805, 3000, 60)] }),
+    buildTestNodeHistory('n2'),
+    buildTestNodeHistory('observer', { usage: [reading(105, 2000, 64), reading(805, 3000, 60)] }),
   ];
   const observations = [
-    observation(FROM_N1, [], { heard: heartbeats([100, 200, 500, 800, 1500], 5), lost: heartbeats([300]) }),
-    observation(FROM_N2, [], { heard: heartbeats([200, 300], 5) }),
-    observation({ from: 'n2', to: 'n1' }, [200]),
+    buildLiteralObservation(N1_TO_OBSERVER_LINK, [], {
+      heard: buildHeartbeatColumns([100, 200, 500, 800, 1500], 5),
+      lost: buildHeartbeatColumns([300]),
+    }),
+    buildLiteralObservation(N2_TO_OBSERVER_LINK, [], { heard: buildHeartbeatColumns([200, 300], 5) }),
+    buildLiteralObservation({ from: 'n2', to: 'n1' }, [200]),
   ];
-  const unheard = [{ link: FROM_N1, ...heartbeats([400, 600, 900]) }];
-  const metrics = () => metricsOf(overheadOf(literalTrial({}, { nodes, observations, unheard })));
+  const unheard = [{ link: N1_TO_OBSERVER_LINK, ...buildHeartbeatColumns([400, 600, 900]) }];
+  const metrics = () => metricsOf(overheadOf(buildLiteralTrial({}, { nodes, observations, unheard })));
 
   test('of a sender is CPU time between readings per heartbeat sent between them', () => {
     // 600 µs for those at 200, 300, 400 and 500 ms; 300 µs for those at 800 and 900 ms
@@ -150,16 +155,22 @@ describe('lagging', () => {
     { at: 1250, late: 100 }, // overlaps: 150 ms together
     { at: 2200, late: 200 }, // a stall and the 50 ms after it explain all but 50 ms
   ];
-  const nodes = [nodeHistory('n1', { lags }), nodeHistory('observer', { lags, stalls: [span(2000, 2100)] })];
+  const nodes = [
+    buildTestNodeHistory('n1', { lags }),
+    buildTestNodeHistory('observer', { lags, stalls: [span(2000, 2100)] }),
+  ];
 
   test('is the share of scored time in which observers were late without a fault', () => {
-    const overhead = overheadOf(literalTrial({}, { nodes }), literalTrial());
+    const overhead = overheadOf(buildLiteralTrial({}, { nodes }), buildLiteralTrial());
     expect(overhead).toMatchObject({ lagging: 200, watched: 4000 });
     expect(metricsOf(overhead)['lagging']).toEqual({ value: 0.05 });
   });
 
   test('counts only until the trial is interrupted', () => {
-    const trial = literalTrial({}, { nodes, end: { end: 1500, how: 'interrupted', detectorFailures: [] } });
+    const trial = buildLiteralTrial(
+      {},
+      { nodes, end: { end: 1500, how: 'interrupted', detectorFailures: [] } },
+    );
     expect(overheadOf(trial)).toMatchObject({ lagging: 150, watched: 500 });
   });
 });
@@ -167,12 +178,12 @@ describe('lagging', () => {
 describe('lateness', () => {
   test('of faults counts in scored phases, and separately for crashes', () => {
     const faultEvents = [
-      faultEvent({ kind: 'down', node: 'n1' }, 999, 1100),
-      faultEvent({ kind: 'paused', node: 'n2' }, 1000, 1100),
-      faultEvent({ kind: 'down', node: 'n1' }, 2000, 2100),
+      buildTestFaultEvent({ kind: 'down', node: 'n1' }, 999, 1100),
+      buildTestFaultEvent({ kind: 'paused', node: 'n2' }, 1000, 1100),
+      buildTestFaultEvent({ kind: 'down', node: 'n1' }, 2000, 2100),
     ];
-    const faultRecords = [9, 3, 7].map((late, i) => faultRecord(i, [0, 0], [0, 0], late));
-    const { faultLateness, crashLateness } = overheadOf(literalTrial({ faultEvents }, { faultRecords }));
+    const faultRecords = [9, 3, 7].map((late, i) => buildTestFaultRecord(i, [0, 0], [0, 0], late));
+    const { faultLateness, crashLateness } = overheadOf(buildLiteralTrial({ faultEvents }, { faultRecords }));
     expect(faultLateness.parts).toEqual({ onTime: 0, late: [3, 7] });
     expect(crashLateness.parts).toEqual({ onTime: 0, late: [7] });
   });
@@ -194,11 +205,11 @@ describe('lateness', () => {
 
   test('of suspicions leaves out the warm-up, trust, and stalls of the observer', () => {
     const nodes = [
-      nodeHistory('n1'),
-      nodeHistory('n2'),
-      nodeHistory('observer', { stalls: [span(2000, 2100)] }),
+      buildTestNodeHistory('n1'),
+      buildTestNodeHistory('n2'),
+      buildTestNodeHistory('observer', { stalls: [span(2000, 2100)] }),
     ];
-    const [pair] = buildObserverPeerPairs(literalTrial({}, { nodes }));
+    const [pair] = buildObserverPeerPairs(buildLiteralTrial({}, { nodes }));
     const change = (state: 'trust' | 'suspect' | 'dead', exact: number, late: number) => ({
       state,
       exact,

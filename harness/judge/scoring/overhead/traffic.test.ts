@@ -1,6 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import type { Link, Transport } from '../../../base/model.ts';
-import { FROM_N1, FROM_N2, literalTrial } from '../../../dev/testing/literal-trials.ts';
+import {
+  buildLiteralTrial,
+  N1_TO_OBSERVER_LINK,
+  N2_TO_OBSERVER_LINK,
+} from '../../../dev/testing/literal-trials.ts';
 import type { ClusterEvidence } from '../cluster.ts';
 import { poolTraffic } from '../figures.ts';
 import { computeTrafficPerNode, computeTrafficRates, getTrialTraffic, TrafficTally } from './traffic.ts';
@@ -26,7 +30,7 @@ test('traffic has no value if it was not counted, or if no node was up', () => {
 
 describe('without a pattern', () => {
   const ratesOf = (links: readonly Link[], messages: number, transport: Transport = 'oneshot') => {
-    const trial = literalTrial({}, { traffic: { heartbeat: { messages, bytes: 64 * messages } } });
+    const trial = buildLiteralTrial({}, { traffic: { heartbeat: { messages, bytes: 64 * messages } } });
     const { scenario } = trial.plan;
     const heartbeat = { ...scenario.heartbeat, transport };
     const tally = new TrafficTally();
@@ -39,15 +43,15 @@ describe('without a pattern', () => {
 
   test('wire bytes depend on the transport', () => {
     // two links for 3 s
-    expect(ratesOf([FROM_N1, FROM_N2], 60)).toEqual({
+    expect(ratesOf([N1_TO_OBSERVER_LINK, N2_TO_OBSERVER_LINK], 60)).toEqual({
       perLink: { per: 'link', messages: 10, bytes: 640, wireBytes: 4960, seconds: 6 },
       perNode: 4960,
     });
-    expect(ratesOf([FROM_N1, FROM_N2], 60, 'stream').perLink?.wireBytes).toBe(1680);
+    expect(ratesOf([N1_TO_OBSERVER_LINK, N2_TO_OBSERVER_LINK], 60, 'stream').perLink?.wireBytes).toBe(1680);
   });
 
   test('a node with two observers sends twice the traffic of a link', () => {
-    expect(ratesOf([FROM_N1, { from: 'n1', to: 'n2' }], 60)).toMatchObject({
+    expect(ratesOf([N1_TO_OBSERVER_LINK, { from: 'n1', to: 'n2' }], 60)).toMatchObject({
       perLink: { messages: 10, wireBytes: 4960 },
       perNode: 2 * 4960,
     });
@@ -72,7 +76,7 @@ test('a pattern has traffic per node, and a real system has none', () => {
 
 test('recorded wire bytes count, and a trace without them has those of its mean message', () => {
   const traffic = { mixed: { messages: 2, bytes: 2960, wireBytes: 3876 }, old: { messages: 2, bytes: 200 } };
-  const sent = getTrialTraffic(literalTrial({}, { traffic }));
+  const sent = getTrialTraffic(buildLiteralTrial({}, { traffic }));
   expect(sent['mixed']?.wireBytes).toBe(3876);
   expect(sent['old']?.wireBytes).toBe(2 * 532);
 });

@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import type { Ms, NodeId, PatternConfiguration } from '../../../base/model.ts';
-import { literalEvidence } from '../../../dev/testing/literal-evidence.ts';
+import { buildTestEvidence } from '../../../dev/testing/literal-evidence.ts';
 import {
-  faultEvent,
-  life,
-  literalTrial,
-  nodeHistory,
-  observation,
+  buildLiteralObservation,
+  buildLiteralTrial,
+  buildTestFaultEvent,
+  buildTestNodeHistory,
+  buildTestNodeLife,
 } from '../../../dev/testing/literal-trials.ts';
 import type { NodeIncarnation, OpinionChange, RealSystemRecord } from '../../../trace/trace.ts';
 import { buildOpinionTimeline } from '../../candidates/opinions.ts';
@@ -53,16 +53,18 @@ function score({ judges, product, crash, suspicions = {}, isSparse }: Run) {
       const changes = [0, ...(suspicions[`${to} ${from}`] ?? [])].map(
         (at, i): OpinionChange => ({ state: i % 2 === 0 ? 'trust' : 'suspect', at, exact: at, late: 0 }),
       );
-      return observation({ from, to }, [], { until: endOf(to), opinions: [changes] });
+      return buildLiteralObservation({ from, to }, [], { until: endOf(to), opinions: [changes] });
     }),
   );
   const observations = isSparse ? all.filter(({ opinions }) => opinions[0]!.length > 1) : all;
   const quietPairs = all.length - observations.length;
   const nodes = MEMBERS.map((id) =>
-    nodeHistory(id, { lives: [life(0, endOf(id), id === crash?.node ? { crashed: true, ...crash } : {})] }),
+    buildTestNodeHistory(id, {
+      lives: [buildTestNodeLife(0, endOf(id), id === crash?.node ? { crashed: true, ...crash } : {})],
+    }),
   );
-  const faultEvents = crash ? [faultEvent({ kind: 'down', node: crash.node }, 2000, 3000)] : [];
-  const trial = literalTrial(
+  const faultEvents = crash ? [buildTestFaultEvent({ kind: 'down', node: crash.node }, 2000, 3000)] : [];
+  const trial = buildLiteralTrial(
     { pattern, faultEvents },
     { nodes, observations, quietPairs, product: { blind: [], leaders: [], ...product } },
   );
@@ -145,7 +147,7 @@ describe('crashes', () => {
   });
 
   test('a limit on crashes fails if only unwatched members crashed, which count as no missed crash', () => {
-    const evidence = literalEvidence({ planned: 2, unwatched: 2 });
+    const evidence = buildTestEvidence({ planned: 2, unwatched: 2 });
     expect(estimateUnobservedCrashes(evidence).value).toBe(0);
     const limit = { metric: 'missed', op: '<=', value: 0, unit: 'count', tags: {} } as never;
     const facts = { isPartial: false, plansCrashes: () => true } as never;

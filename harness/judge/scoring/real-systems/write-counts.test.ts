@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { literalEvidence } from '../../../dev/testing/literal-evidence.ts';
+import { buildTestEvidence } from '../../../dev/testing/literal-evidence.ts';
 import { countLostWritesForThreshold } from '../estimates.ts';
 import { sumWriteCounts, type WriteCounts } from './write-counts.ts';
 
@@ -20,7 +20,7 @@ test.each([
 
 test('a count that leaves unread writes out cannot keep a limit', () => {
   const countOf = (...parts: WriteCounts[]) =>
-    countLostWritesForThreshold(literalEvidence({ cluster: { writes: sumWriteCounts(parts) } as never }))
+    countLostWritesForThreshold(buildTestEvidence({ cluster: { writes: sumWriteCounts(parts) } as never }))
       .value;
   expect([countOf(lossy, intact), countOf(lossy, partlyRead)]).toEqual([5, null]);
 });

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { Rng } from '../../../base/stats/random.ts';
 import { systems } from '../../../catalogue/systems/index.ts';
 import { getDefaultSettingValues, type SettingValues } from '../../../catalogue/systems/model/define.ts';
-import { kubeletSeries } from '../../../dev/testing/metrics.ts';
+import { buildKubeletProbeSeries } from '../../../dev/testing/metrics.ts';
 import { parseTargets } from '../targets.ts';
 import { recommendFromPrometheusSeries } from './advice.ts';
 import type { PrometheusSeries } from './counters.ts';
@@ -107,17 +107,17 @@ describe('a liveness probe', () => {
     ['too little data', 'speed that may cost restarts', [FAST], probes(7, [500, 502]), {}],
     ['too little data', 'a limit that today may meet', ['detection_time p(99) < 31.5s'], probes(7), {}],
   ])('%s: %s', (decision, _, targets, answers, changes) => {
-    const found = ask(LIVENESS, kubeletSeries({ answers }), targets);
+    const found = ask(LIVENESS, buildKubeletProbeSeries({ answers }), targets);
     expect([found.decision, found.changes]).toEqual([decision, changes]);
   });
 
   test('the first failure counts, although its series begins with it', () => {
-    const found = ask(LIVENESS, kubeletSeries({ answers: probes(1, [500, 501, 502]) }));
+    const found = ask(LIVENESS, buildKubeletProbeSeries({ answers: probes(1, [500, 501, 502]) }));
     expect([found.probes!.failed, found.now.mostFalsePositives]).toEqual([{ least: 3, most: 3 }, 1]);
   });
 
   test('probes that come less often than the settings say, or not at all, decide nothing', () => {
-    const rare = ask(LIVENESS, kubeletSeries({ answers: probes(1), interval: 30_000 }), [RARE]);
+    const rare = ask(LIVENESS, buildKubeletProbeSeries({ answers: probes(1), interval: 30_000 }), [RARE]);
     expect(rare).toMatchObject({ decision: 'too little data', probes: { otherInterval: 30_000 } });
     const still = series('prober_probe_total', { result: 'successful' }, new Array(10_080).fill(5));
     expect(ask(LIVENESS, [still], [RARE]).decision).toBe('too little data');
@@ -139,12 +139,15 @@ describe('a liveness probe', () => {
       const restarts = seed % 2 ? [200 + random.below(200)] : [];
       const gap = seed % 3 ? Infinity : 100 + random.below(300);
       const every = 1 + random.below(20);
-      const scraped = kubeletSeries({ answers, timeout: today.timeoutSeconds, every, restarts }).map(
-        (series) => ({
-          ...series,
-          samples: series.samples.filter(([at]) => at < gap * 10_000 || at > (gap + 80) * 10_000),
-        }),
-      );
+      const scraped = buildKubeletProbeSeries({
+        answers,
+        timeout: today.timeoutSeconds,
+        every,
+        restarts,
+      }).map((series) => ({
+        ...series,
+        samples: series.samples.filter(([at]) => at < gap * 10_000 || at > (gap + 80) * 10_000),
+      }));
       const found = ask(
         LIVENESS,
         scraped.filter(({ samples }) => samples.length > 0),

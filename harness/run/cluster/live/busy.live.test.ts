@@ -1,7 +1,7 @@
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
-import { survivors } from '../../../dev/testing/processes.ts';
-import { temporaryFolder } from '../../../dev/testing/projects.ts';
+import { findSurvivingProcesses } from '../../../dev/testing/processes.ts';
+import { createTestFolder } from '../../../dev/testing/projects.ts';
 import { LiveCluster } from './cluster.ts';
 import { NodeProcessManager } from './processes.ts';
 import { startOrphanReaper } from './reaper.ts';
@@ -20,12 +20,12 @@ test('the fault busy starts one computing process per core, and ends them', asyn
     pids.push(pid);
     reaper.watch(pid);
   };
-  const nodes = new NodeProcessManager(temporaryFolder(), reaper, () => expect.unreachable());
+  const nodes = new NodeProcessManager(createTestFolder(), reaper, () => expect.unreachable());
   const cluster = new LiveCluster(nodes, { ...reaper, watch }, 0n, []);
   onTestFinished(() => cluster.close());
   const undo = await cluster.busy(2);
   await expect.poll(() => Promise.all(pids.map(hasComputed)), { interval: 250 }).toEqual([true, true]);
   await undo();
   const burners = pids.map((pid) => ({ pid, command: 'burner' }));
-  expect(await survivors(burners, 0)).toEqual([]);
+  expect(await findSurvivingProcesses(burners, 0)).toEqual([]);
 });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { testFaults, testParity } from '../../../dev/testing/clusters.ts';
+import { defineFaultTests, definePushParityTests } from '../../../dev/testing/clusters.ts';
 
-const runs = testFaults('live', 'toxiproxy 2.12.0');
+const runs = defineFaultTests('live', 'toxiproxy 2.12.0');
 
 test('reports the resources that node processes use', () => {
   for (const { name, metrics } of runs.flatMap(({ result }) => result.scenarios)) {
@@ -13,5 +13,5 @@ test('reports the resources that node processes use', () => {
 
 // real nodes are late by some milliseconds, and one late heartbeat is a false positive
 describe('with the heartbeat pattern push, observers think the same', () => {
-  testParity('live', { count: 3, detection: 40 }, runs);
+  definePushParityTests('live', { count: 3, detection: 40 }, runs);
 });

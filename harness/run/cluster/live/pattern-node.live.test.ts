@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { Result } from '../../../base/result.ts';
 import { spawnFlatline } from '../../../dev/testing/cli.ts';
-import { leftovers, recorded, started } from '../../../dev/testing/live-runs.ts';
-import { commandOf, survivors } from '../../../dev/testing/processes.ts';
-import { temporaryFolder } from '../../../dev/testing/projects.ts';
+import { listLeftoverTempFiles, startLiveRun, waitForRecordedTime } from '../../../dev/testing/live-runs.ts';
+import { countMatchingProcesses, findSurvivingProcesses } from '../../../dev/testing/processes.ts';
+import { createTestFolder } from '../../../dev/testing/projects.ts';
 import { ScenarioTraceReader, scenarioTracePath } from '../../../trace/run-traces.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 
@@ -22,8 +22,8 @@ faults: [{ fault: crash, node: n1, at: 1s }]
 `;
 
 test('all nodes notice a crash, with a pattern that decides and one that does not, and nothing is left', async () => {
-  const { run, children, cwd, result } = await started(scenario('swim, "ring:successors=4"', '10s'));
-  expect(commandOf(children, '/node.')).toBeGreaterThanOrEqual(5);
+  const { run, children, cwd, result } = await startLiveRun(scenario('swim, "ring:successors=4"', '10s'));
+  expect(countMatchingProcesses(children, '/node.')).toBeGreaterThanOrEqual(5);
   const { exitCode, stderr } = await run;
   expect(exitCode, stderr).toBe(0);
   expect(result().scenarios[0]!.invalid).toEqual([]);
@@ -41,16 +41,16 @@ test('all nodes notice a crash, with a pattern that decides and one that does no
   expect(ofCrashed(ring!).map(({ link, heard }) => [link.to, heard.sentAt.at(-1)! < killed])).toEqual(
     others.map((node) => [node, true]),
   );
-  expect(await survivors(children)).toEqual([]);
-  expect(leftovers(cwd)).toEqual([]);
+  expect(await findSurvivingProcesses(children)).toEqual([]);
+  expect(listLeftoverTempFiles(cwd)).toEqual([]);
 });
 
 test('SIGKILL ends all nodes, and the run can be recovered', async () => {
-  const { run, children, cwd } = await started(scenario('swim', '60s'));
-  await recorded(cwd, 3000);
+  const { run, children, cwd } = await startLiveRun(scenario('swim', '60s'));
+  await waitForRecordedTime(cwd, 3000);
   run.kill('SIGKILL');
   await run;
-  expect(await survivors(children)).toEqual([]);
+  expect(await findSurvivingProcesses(children)).toEqual([]);
   const [id] = readdirSync(join(cwd, 'out', 'runs'));
   const { exitCode, stdout, stderr } = await spawnFlatline(['report', join('out', 'runs', id!), '--json'], {
     cwd,
@@ -63,7 +63,7 @@ test('SIGKILL ends all nodes, and the run can be recovered', async () => {
 });
 
 test('an error in a pattern ends the run, and names the file and the line', async () => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const contract = new URL('../../../catalogue/patterns/define.ts', import.meta.url).href;
   writeFileSync(
     join(cwd, 'mine.ts'),

@@ -2,10 +2,10 @@ import { mkdirSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { droppedAt } from '../../../dev/testing/fault-checks.ts';
-import { ownToxiproxy } from '../../../dev/testing/live-runs.ts';
-import { temporaryFolder } from '../../../dev/testing/projects.ts';
-import { plan } from '../../../dev/testing/scenarios.ts';
+import { listLostSendTimes } from '../../../dev/testing/fault-checks.ts';
+import { startTestToxiproxy } from '../../../dev/testing/live-runs.ts';
+import { createTestFolder } from '../../../dev/testing/projects.ts';
+import { planFirstTestTrial } from '../../../dev/testing/scenarios.ts';
 import { readLiveTrial } from '../../../trace/live-trial.ts';
 import { PortPool } from './ports.ts';
 import { startOrphanReaper } from './reaper.ts';
@@ -17,9 +17,9 @@ test('a trial whose port is in use starts again, and frees all ports and proxies
   await new Promise<void>((resolve) => other.listen(0, '127.0.0.1', resolve));
   onTestFinished(() => void other.close());
   const { port: taken } = other.address() as { port: number };
-  const { url, client } = await ownToxiproxy();
+  const { url, client } = await startTestToxiproxy();
   const ports = await PortPool.open();
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const reaper = await startOrphanReaper();
   const engine = await openToxiproxyEngine({ url, origin: 'a test' }, ports, reaper, folder);
   onTestFinished(async () => {
@@ -28,7 +28,7 @@ test('a trial whose port is in use starts again, and frees all ports and proxies
   });
   mkdirSync(join(folder, 'traces'));
   const trial = join(folder, 'traces', 'test.1');
-  const short = plan({ phases: [{ name: 'only', for: '1s' }] });
+  const short = planFirstTestTrial({ phases: [{ name: 'only', for: '1s' }] });
   const stop = new AbortController().signal;
   const take = vi.spyOn(ports, 'take').mockResolvedValueOnce(taken);
   const giveBack = vi.spyOn(ports, 'giveBack');
@@ -37,7 +37,7 @@ test('a trial whose port is in use starts again, and frees all ports and proxies
   const { observations } = readLiveTrial(trial);
   // a late sender skips heartbeats, but all that it sends must arrive
   expect(observations.map(({ heard }) => heard.at.length > 0)).toEqual(short.links.map(() => true));
-  expect(observations.flatMap(droppedAt)).toEqual([]);
+  expect(observations.flatMap(listLostSendTimes)).toEqual([]);
   expect(await client.getAll()).toEqual({});
   const lent = await Promise.all(take.mock.results.map(({ value }) => value));
   expect(lent).toContain(taken);
@@ -46,9 +46,9 @@ test('a trial whose port is in use starts again, and frees all ports and proxies
 
 /** Each node gets SIGINT at startup, as it would from a terminal before it has left the process group. */
 async function trialWithEarlySignal(isFromUser: boolean) {
-  const { url } = await ownToxiproxy();
+  const { url } = await startTestToxiproxy();
   const ports = await PortPool.open();
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const reaper = await startOrphanReaper();
   const engine = await openToxiproxyEngine({ url, origin: 'a test' }, ports, reaper, folder);
   onTestFinished(async () => {
@@ -63,7 +63,7 @@ async function trialWithEarlySignal(isFromUser: boolean) {
     if (isFromUser) setImmediate(() => user.abort());
   };
   const resources = { engine, ports, reaper: { ...reaper, watch, forget }, stop: user.signal };
-  const short = plan({ phases: [{ name: 'only', for: '1s' }] });
+  const short = planFirstTestTrial({ phases: [{ name: 'only', for: '1s' }] });
   return runLiveTrial(short, [], join(folder, 'test.1'), resources, () => undefined);
 }
 

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { LinkImpairment, Ms } from '../../../base/model.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { VirtualClock } from '../../../dev/testing/heartbeats.ts';
-import { tcpPacket, udpPacket } from '../../../dev/testing/packets.ts';
+import { buildTestTcpPacket, buildTestUdpPacket } from '../../../dev/testing/packets.ts';
 import { ImpairedLink, MAX_LINK_QUEUE_BYTES, MAX_QUEUED_PACKETS } from './impaired-link.ts';
 
 /** Creates a link, and records which packets it delivers and when. */
@@ -15,7 +15,7 @@ function linkWith(impairment: LinkImpairment, seed = 1) {
   link.set(impairment);
   const send = (from: number, to: number, every: Ms = 1): void => {
     for (let i = from; i < to; i++) {
-      link.take(udpPacket(String(i)));
+      link.take(buildTestUdpPacket(String(i)));
       clock.advance(clock.now() + every);
     }
   };
@@ -118,9 +118,9 @@ test('a reset link passes on what opens or confirms a connection, and loses data
   const { link, arrivals, send } = linkWith({ reset: true });
   send(0, 3);
   expect(arrivals).toEqual([]);
-  link.take(tcpPacket());
+  link.take(buildTestTcpPacket());
   expect(arrivals.length).toBe(1);
-  link.take(tcpPacket({ data: 'beat' }));
+  link.take(buildTestTcpPacket({ data: 'beat' }));
   expect(arrivals.length).toBe(3);
 });
 
@@ -132,7 +132,7 @@ test('queues have an end', () => {
 
   const slow = linkWith({ rate: 1 });
   const large = 'x'.repeat(1400);
-  for (let i = 0; i < 1000; i++) slow.link.take(udpPacket(large));
+  for (let i = 0; i < 1000; i++) slow.link.take(buildTestUdpPacket(large));
   slow.link.set({});
   expect(slow.arrivals.length).toBe(Math.ceil(MAX_LINK_QUEUE_BYTES / 1428));
 });

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { EXIT_CODES } from '../../../base/util/errors.ts';
 import { systems } from '../../../catalogue/systems/index.ts';
-import { temporaryFolder } from '../../../dev/testing/projects.ts';
+import { createTestFolder } from '../../../dev/testing/projects.ts';
 import {
   findInstalledProgram,
   findOrInstallPrograms,
@@ -17,8 +17,8 @@ let path: string;
 let cache: string;
 
 beforeEach(() => {
-  path = temporaryFolder();
-  cache = temporaryFolder();
+  path = createTestFolder();
+  cache = createTestFolder();
   vi.stubEnv('PATH', `${path}:/usr/bin/nowhere`);
   vi.stubEnv('XDG_CACHE_HOME', cache);
 });

@@ -1,4 +1,4 @@
-import { products } from '../../../dev/testing/install-products.ts';
-import { testProducts } from '../../../dev/testing/products.ts';
+import { TESTED_SYSTEM_GROUPS } from '../../../dev/testing/install-products.ts';
+import { defineRealSystemCrashTests } from '../../../dev/testing/products.ts';
 
-testProducts(products.java);
+defineRealSystemCrashTests(TESTED_SYSTEM_GROUPS.java);

@@ -5,9 +5,12 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import type { Ms } from '../../../base/model.ts';
-import { temporaryFolder } from '../../../dev/testing/projects.ts';
-import type { Arrivals } from '../../../dev/testing/real-network/messages.ts';
-import { type NetworkTrial, startNetworkTrial } from '../../../dev/testing/real-network/start.ts';
+import { createTestFolder } from '../../../dev/testing/projects.ts';
+import type { ProbeArrivals } from '../../../dev/testing/real-network/messages.ts';
+import {
+  type SandboxedTestNetwork,
+  startSandboxedTestNetwork,
+} from '../../../dev/testing/real-network/start.ts';
 import { maxOutageRecoveredBefore } from '../../../trace/generate/tcp.ts';
 import { checkSandboxSupport } from './sandbox-problem.ts';
 
@@ -16,15 +19,15 @@ const TRANSPORTS = ['udp', 'tcp'] as const;
 /** This wait is long enough to conclude that nothing arrives. */
 const BRIEF: Ms = 50;
 
-const count = ({ arrived }: Arrivals): number => arrived.length;
-const numbers = ({ arrived }: Arrivals): number[] => arrived.map(({ seq }) => seq);
-const delays = ({ arrived }: Arrivals): Ms[] => arrived.map(({ delay }) => delay).sort((a, b) => a - b);
+const count = ({ arrived }: ProbeArrivals): number => arrived.length;
+const numbers = ({ arrived }: ProbeArrivals): number[] => arrived.map(({ seq }) => seq);
+const delays = ({ arrived }: ProbeArrivals): Ms[] => arrived.map(({ delay }) => delay).sort((a, b) => a - b);
 const inOrder = (length: number): number[] => Array.from({ length }, (_, i) => i);
 
 describe.skipIf(problem)(`a network of three members${problem ? `: ${problem.message}` : ''}`, () => {
-  let network: NetworkTrial;
+  let network: SandboxedTestNetwork;
   beforeAll(async () => {
-    network = await startNetworkTrial();
+    network = await startSandboxedTestNetwork();
   });
   afterEach(() => network.heal());
   afterAll(() => network.close());
@@ -138,7 +141,7 @@ describe.skipIf(problem)(`a network of three members${problem ? `: ${problem.mes
 
   test('nothing is left after kill -9 of the harness', async () => {
     const rules = await execa('ip', ['rule']);
-    const script = join(temporaryFolder(), 'harness.ts');
+    const script = join(createTestFolder(), 'harness.ts');
     const start = new URL('../../../dev/testing/real-network/start.ts', import.meta.url);
     writeFileSync(
       script,

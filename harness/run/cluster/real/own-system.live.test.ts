@@ -7,13 +7,13 @@ import { loadSystem } from '../../../catalogue/systems/model/load.ts';
 import type { Member } from '../../../catalogue/systems/run/shared/define.ts';
 import { LogOpinionTracker } from '../../../catalogue/systems/run/shared/opinions.ts';
 import { buildNodeProcesses } from '../../../catalogue/systems/run/shared/processes.ts';
-import { guideFolder } from '../../../dev/testing/guides.ts';
+import { createGuideProject } from '../../../dev/testing/guides.ts';
 import { which } from '../programs.ts';
 
 test.skipIf(process.platform !== 'linux' || !(await which('python3')))(
   'docs/custom-systems.md: members of its example notice a crash, and a restart',
   async () => {
-    const folder = guideFolder('docs/custom-systems.md');
+    const folder = createGuideProject('docs/custom-systems.md');
     const { system } = await loadSystem('./members.ts', folder);
     const all = [1, 2, 3].map((number): Member => {
       return { number, name: `n${number}`, address: `127.7.0.${number}`, folder };

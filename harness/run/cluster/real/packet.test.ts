@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { tcpPacket, udpPacket } from '../../../dev/testing/packets.ts';
+import { buildTestTcpPacket, buildTestUdpPacket } from '../../../dev/testing/packets.ts';
 import { computeInternetChecksum, fillChecksum, formatSourceAndDestination } from './packet.ts';
 
 test('the example of RFC 1071 has its checksum', () => {
@@ -18,9 +18,9 @@ function sumAtReceiver(packet: Buffer): number {
 }
 
 test.each([
-  ['TCP', tcpPacket({ data: 'seven b' })],
-  ['UDP', udpPacket('odd')],
-  ['UDP without data', udpPacket('')],
+  ['TCP', buildTestTcpPacket({ data: 'seven b' })],
+  ['UDP', buildTestUdpPacket('odd')],
+  ['UDP without data', buildTestUdpPacket('')],
 ])('a receiver accepts the checksum of %s', (_, packet) => {
   expect(sumAtReceiver(packet)).not.toBe(0);
   fillChecksum(packet);
@@ -28,7 +28,7 @@ test.each([
 });
 
 test('fragments are complete, and stay as they are', () => {
-  const packet = udpPacket('first part');
+  const packet = buildTestUdpPacket('first part');
   packet.writeUInt16BE(0x2000, 6);
   const before = Buffer.from(packet);
   fillChecksum(packet);
@@ -36,5 +36,5 @@ test('fragments are complete, and stay as they are', () => {
 });
 
 test('a route is named by its addresses', () => {
-  expect(formatSourceAndDestination(udpPacket('x'))).toBe('10.0.0.1 10.0.0.2');
+  expect(formatSourceAndDestination(buildTestUdpPacket('x'))).toBe('10.0.0.1 10.0.0.2');
 });

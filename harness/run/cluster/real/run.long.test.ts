@@ -9,11 +9,11 @@ import type { Result, Row } from '../../../base/result.ts';
 import { getErrorMessage } from '../../../base/util/errors.ts';
 import redisSentinel from '../../../catalogue/systems/redis-sentinel.ts';
 import { spawnFlatline } from '../../../dev/testing/cli.ts';
-import { preciseCrashes } from '../../../dev/testing/fault-checks.ts';
-import { recorded, started } from '../../../dev/testing/live-runs.ts';
-import { survivors } from '../../../dev/testing/processes.ts';
-import { temporaryFolder } from '../../../dev/testing/projects.ts';
-import { productTrials, recordedSuspicions } from '../../../dev/testing/suspicions.ts';
+import { countPreciselyTimedCrashes } from '../../../dev/testing/fault-checks.ts';
+import { startLiveRun, waitForRecordedTime } from '../../../dev/testing/live-runs.ts';
+import { findSurvivingProcesses } from '../../../dev/testing/processes.ts';
+import { createTestFolder } from '../../../dev/testing/projects.ts';
+import { listRecordedSuspicions, readRealSystemTrials } from '../../../dev/testing/suspicions.ts';
 import { run } from '../../../index.ts';
 import { findOrInstallPrograms, listRequiredPrograms } from './install.ts';
 import { checkSandboxSupport } from './sandbox-problem.ts';
@@ -74,7 +74,7 @@ describe.skipIf(problem)(`a small product${problem ? `: ${problem.message}` : ''
   });
 
   test('survives a pause shorter than its timeout, and no longer one', async () => {
-    const out = temporaryFolder();
+    const out = createTestFolder();
     const [product, model] = await findTippingPoints({
       what: 'pause',
       system: small,
@@ -87,11 +87,13 @@ describe.skipIf(problem)(`a small product${problem ? `: ${problem.message}` : ''
     // a pause of 400 ms and the time since the last heartbeat exceed the timeout
     expect(model).toMatchObject({ survived: 300, tipped: { length: 400 } });
     // a hiccup can lengthen a real silence, so the members’ own suspicions decide
-    const trials = readdirSync(join(out, 'runs')).flatMap((id) => productTrials(join(out, 'runs', id)));
+    const trials = readdirSync(join(out, 'runs')).flatMap((id) =>
+      readRealSystemTrials(join(out, 'runs', id)),
+    );
     const suspicionsByPause = new Map(
       trials.map((trial) => {
         const [pause] = trial.plan.faultEvents;
-        return [pause ? Math.round(pause.until - pause.from) : 0, recordedSuspicions(trial).length];
+        return [pause ? Math.round(pause.until - pause.from) : 0, listRecordedSuspicions(trial).length];
       }),
     );
     // a hiccup lengthens one pause; only a fault in the harness lengthens all of them
@@ -113,22 +115,22 @@ describe.skipIf(problem)(`a small product${problem ? `: ${problem.message}` : ''
       children,
       cwd,
       result,
-    } = await started(LONG, ['steady', '-j', '1', '--system', small]);
-    await recorded(cwd, 3000);
+    } = await startLiveRun(LONG, ['steady', '-j', '1', '--system', small]);
+    await waitForRecordedTime(cwd, 3000);
     running.kill('SIGINT');
     expect((await running).exitCode).toBe(130);
     expect(children.filter(({ command }) => command.includes('member.ts')).length).toBe(3);
-    expect(await survivors(children)).toEqual([]);
+    expect(await findSurvivingProcesses(children)).toEqual([]);
     // the other scenario had not begun
     expect(result()).toMatchObject({ state: 'interrupted', scenarios: [{ name: 'long', cluster: 'real' }] });
   });
 
   test('SIGKILL ends all members, and what was recorded can be scored', async () => {
-    const { run: killed, children, cwd } = await started(LONG, ['--system', small]);
-    await recorded(cwd, 3000);
+    const { run: killed, children, cwd } = await startLiveRun(LONG, ['--system', small]);
+    await waitForRecordedTime(cwd, 3000);
     killed.kill('SIGKILL');
     await killed;
-    expect(await survivors(children)).toEqual([]);
+    expect(await findSurvivingProcesses(children)).toEqual([]);
     const [id] = readdirSync(join(cwd, 'out', 'runs'));
     // the data of members can be large
     const traces = join(cwd, 'out', 'runs', id!, 'traces');
@@ -142,7 +144,7 @@ describe.skipIf(problem)(`a small product${problem ? `: ${problem.message}` : ''
   });
 
   test('a full disk ends the run, and leaves nothing running', async ({ skip }) => {
-    const cwd = temporaryFolder();
+    const cwd = createTestFolder();
     const disk = join(cwd, 'out');
     mkdirSync(disk);
     const mounted = await execa('mount', ['-t', 'tmpfs', '-o', 'size=64k', 'tmpfs', disk], { reject: false });
@@ -169,7 +171,7 @@ test.skipIf(missing)(
       system: `${sentinel}:down-after-milliseconds=1000`,
       trials: 4,
       jobs: 4,
-      out: temporaryFolder(),
+      out: createTestFolder(),
       reporters: [],
       scenario: {
         warmup: '1s',
@@ -180,7 +182,7 @@ test.skipIf(missing)(
       },
     });
     const { figures, failovers } = json.scenarios[0]!.rows[0]!;
-    const crashes = preciseCrashes(productTrials(folder!));
+    const crashes = countPreciselyTimedCrashes(readRealSystemTrials(folder!));
     expect(figures).toMatchObject({ crashes, unnoticed: 0, writes: { faults: 4 } });
     expect(Math.max(...failovers!.map(({ noticed }) => noticed!))).toBeGreaterThan(900);
     expect(failovers!.map(({ node, outage }) => [node, outage!.end])).toEqual(
@@ -200,7 +202,7 @@ test.skipIf(missing)(
   async () => {
     const { json } = await run({
       system: `${sentinel}:down-after-milliseconds=1000`,
-      out: temporaryFolder(),
+      out: createTestFolder(),
       reporters: [],
       scenario: {
         warmup: '1s',

@@ -3,13 +3,13 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../../dev/testing/projects.ts';
+import { createTestFolder } from '../../../dev/testing/projects.ts';
 import { checkSandboxSupport } from './sandbox-problem.ts';
 
 const problem = await checkSandboxSupport();
 
 test.skipIf(problem)('a run with real systems says at once why this machine cannot do it', async () => {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   const bin = fileURLToPath(new URL('../../../app/cli/bin.ts', import.meta.url));
   const command = ['--conditions=flatline-source', bin, 'run', 'crash', '--system', 'redis-sentinel'];
   // A nested environment stands in for a host that forbids namespaces.

@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../../dev/testing/projects.ts';
-import { productTrials } from '../../../dev/testing/suspicions.ts';
+import { createTestFolder } from '../../../dev/testing/projects.ts';
+import { readRealSystemTrials } from '../../../dev/testing/suspicions.ts';
 import { run } from '../../../index.ts';
 import { checkSandboxSupport } from './sandbox-problem.ts';
 
@@ -13,7 +13,7 @@ test.skipIf(problem)(
   async () => {
     const { json, folder } = await run({
       system: [star, `${star}:timeout=1h`],
-      out: temporaryFolder(),
+      out: createTestFolder(),
       reporters: [],
       scenario: {
         warmup: '500ms',
@@ -27,7 +27,7 @@ test.skipIf(problem)(
     });
     const { rows, checks } = json.scenarios[0]!;
     const [healthy, blind] = rows.filter(({ modelOf }) => modelOf === undefined);
-    expect(productTrials(folder!).map(({ product }) => product!.server)).toEqual(['n1', 'n1']);
+    expect(readRealSystemTrials(folder!).map(({ product }) => product!.server)).toEqual(['n1', 'n1']);
     expect(healthy).toMatchObject({ views: 1, figures: { crashes: 1, unnoticed: 0 } });
     expect(blind).toMatchObject({ views: 1, figures: { crashes: 1, unnoticed: 1 } });
     expect(checks.map(({ verdict }) => verdict)).toEqual(['pass', 'fail']);

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { faultScenario, runIn } from '../../../dev/testing/clusters.ts';
+import { buildFaultScenario, runScenariosInCluster } from '../../../dev/testing/clusters.ts';
 import type { ScenarioInput } from '../../scenario/schema.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'flatline-controls-'));
@@ -25,11 +25,11 @@ test('a detector that never suspects and one that always does get the expected m
   writeFileSync(join(folder, 'never.ts'), control('never', 'Number.POSITIVE_INFINITY'));
   writeFileSync(join(folder, 'always.ts'), control('always', 'at'));
   const scenarios: Record<string, ScenarioInput> = {
-    crashes: faultScenario([...crashes]),
-    loss: faultScenario([...loss]),
+    crashes: buildFaultScenario([...crashes]),
+    loss: buildFaultScenario([...loss]),
   };
   const detectors = ['./never.ts', './always.ts'].map((use) => ({ use, with: {}, grid: {} }));
-  const run = await runIn('simulated', scenarios, folder, detectors);
+  const run = await runScenariosInCluster('simulated', scenarios, folder, detectors);
   for (const name of Object.keys(scenarios)) {
     const { rows, metrics } = run.scenario(name);
     const [never, always] = rows.map((row) => (id: string) => row.metrics[id]!.value);

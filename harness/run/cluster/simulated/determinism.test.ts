@@ -9,9 +9,9 @@ import { linkName, type Ms } from '../../../base/model.ts';
 import { pickReproducibleFields } from '../../../base/result/reproducible.ts';
 import type { Result } from '../../../base/result.ts';
 import { flatline } from '../../../dev/testing/cli.ts';
-import { temporaryFolder } from '../../../dev/testing/projects.ts';
-import { planned } from '../../../dev/testing/scenarios.ts';
-import { columnsOf, simulated } from '../../../dev/testing/simulated.ts';
+import { createTestFolder } from '../../../dev/testing/projects.ts';
+import { planTestTrials } from '../../../dev/testing/scenarios.ts';
+import { getRecordedLinkData, simulateTestTrial } from '../../../dev/testing/simulated.ts';
 import { collectSentHeartbeats } from '../../../trace/sent.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import type { FaultInput } from '../../scenario/schema.ts';
@@ -38,7 +38,7 @@ const scenario = {
 
 /** Hashes of everything a run leaves, except for times and paths. */
 async function hashesWith(jobs: number): Promise<Record<string, string>> {
-  const folder = temporaryFolder();
+  const folder = createTestFolder();
   writeFileSync(join(folder, 'mix.yaml'), JSON.stringify(scenario));
   const args = ['run', './mix.yaml', '--simulate', '--trials', '6', '-j', `${jobs}`, '--reporter', 'json'];
   const { stderr, exitCode } = await flatline([...args, '-o', 'out'], { cwd: folder });
@@ -62,14 +62,14 @@ test('any number of threads gives the same trace and the same result', async () 
 });
 
 test('another seed gives other heartbeats', async () => {
-  const plans = [1, 2].map((seed) => planned({}, seed).plans[0]!);
-  const [singleThreadHashes, other] = await Promise.all(plans.map((plan) => simulated(plan)));
+  const plans = [1, 2].map((seed) => planTestTrials({}, seed).plans[0]!);
+  const [singleThreadHashes, other] = await Promise.all(plans.map((plan) => simulateTestTrial(plan)));
   const link = plans[0]!.links[0]!;
-  expect(columnsOf(singleThreadHashes!, link)).not.toEqual(columnsOf(other!, link));
+  expect(getRecordedLinkData(singleThreadHashes!, link)).not.toEqual(getRecordedLinkData(other!, link));
 });
 
 function completed(...faults: FaultInput[]): Promise<RecordedTrial> {
-  return simulated(planned({ phases: [{ name: 'a', for: '10s', faults }] }).plans[0]!);
+  return simulateTestTrial(planTestTrials({ phases: [{ name: 'a', for: '10s', faults }] }).plans[0]!);
 }
 
 const LAG = 'exponential:mean=3ms';
@@ -79,14 +79,14 @@ async function slotsOf(
   faults: FaultInput[],
   transport: 'oneshot' | 'stream',
 ): Promise<Map<number, readonly [Ms, Ms | undefined]>> {
-  const { plans, problems } = planned({
+  const { plans, problems } = planTestTrials({
     topology: { shape: 'all-to-all', nodes: 3 },
     heartbeat: { interval: '50ms', transport },
     simulated: { delay: 'normal:mean=5ms,sd=10ms', lag: LAG },
     phases: [{ name: 'a', for: '20s', faults }],
   });
   expect(problems).toEqual([]);
-  const trial = await simulated(plans[0]!);
+  const trial = await simulateTestTrial(plans[0]!);
   const { offset } = plans[0]!.nodes[0]!;
   const heard = trial.observations
     .filter(({ link }) => linkName(link) === 'n1-n2')
@@ -137,7 +137,7 @@ test('a fault changes nothing on links it does not affect', async () => {
     { fault: 'pause', node: 'n3', at: '2s', for: '1s' },
   );
   const columns = (name: string, of: typeof plain) =>
-    columnsOf(of, of.plan.links.find((link) => linkName(link) === name)!);
+    getRecordedLinkData(of, of.plan.links.find((link) => linkName(link) === name)!);
   expect(columns('n2-observer', affected)).toEqual(columns('n2-observer', plain));
   expect(columns('n1-observer', affected)).not.toEqual(columns('n1-observer', plain));
   expect(columns('n3-observer', affected)).not.toEqual(columns('n3-observer', plain));

@@ -1,3 +1,3 @@
-import { testFaults } from '../../../dev/testing/clusters.ts';
+import { defineFaultTests } from '../../../dev/testing/clusters.ts';
 
-testFaults('simulated', 'models of links');
+defineFaultTests('simulated', 'models of links');

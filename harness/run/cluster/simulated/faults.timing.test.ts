@@ -1,8 +1,15 @@
 /** Faults of links that only simulated clusters can inject, measured exactly. */
 import { describe, expect, test } from 'vitest';
 import { parseDistribution } from '../../../base/stats/distributions.ts';
-import { apart, completed, delaysIn, type Fault, heardIn, meanOf } from '../../../dev/testing/simulated.ts';
-import { deliveryIn } from '../../../dev/testing/trials.ts';
+import {
+  arithmeticMean,
+  getFirstLinkHeartbeats,
+  kolmogorovSmirnovDistance,
+  listHeartbeatDelays,
+  simulateSingleSender,
+  type TestFaultInput,
+} from '../../../dev/testing/simulated.ts';
+import { collectDeliveryChecks } from '../../../dev/testing/trials.ts';
 import { dropStaleHeartbeats } from '../../../judge/candidates/fresh.ts';
 import { collectSentHeartbeats } from '../../../trace/sent.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
@@ -15,15 +22,17 @@ describe('distributions of delay', () => {
     'uniform:min=1ms,max=9ms',
     'empirical:p0=1ms,p50=2ms,p90=3ms,p99=40ms,p100=90ms',
   ])('%s: delays follow it, and the check of fault delivery accepts them', async (law) => {
-    const trial = await completed([{ fault: 'latency', law, for: '15s' }]);
-    const { at, sentAt } = heardIn(trial);
+    const trial = await simulateSingleSender([{ fault: 'latency', law, for: '15s' }]);
+    const { at, sentAt } = getFirstLinkHeartbeats(trial);
     const delays = [...at]
       .map((time, i) => time - sentAt[i]!)
       .filter((_, i) => sentAt[i]! > 1000 && sentAt[i]! < 15_000);
     expect(delays.length).toBeGreaterThan(1300);
     // Kolmogorov–Smirnov test: exceeded once in a thousand samples
-    expect(apart(delays, parseDistribution(law).tail)).toBeLessThan(1.95 / Math.sqrt(delays.length));
-    const [delivery] = deliveryIn(trial).listed;
+    expect(kolmogorovSmirnovDistance(delays, parseDistribution(law).tail)).toBeLessThan(
+      1.95 / Math.sqrt(delays.length),
+    );
+    const [delivery] = collectDeliveryChecks(trial).listed;
     expect(delivery).toMatchObject({
       verdict: 'delivered',
       requestedDelay: parseDistribution(law).ofNormal(0),
@@ -31,67 +40,71 @@ describe('distributions of delay', () => {
   });
 
   test('the check of fault delivery reports other delays', async () => {
-    const trial = await completed([{ fault: 'latency', law: 'uniform:min=10ms,max=30ms', for: '15s' }]);
+    const trial = await simulateSingleSender([
+      { fault: 'latency', law: 'uniform:min=10ms,max=30ms', for: '15s' },
+    ]);
     // the delay of the link itself is known from unaffected heartbeats
     const late = trial.observations.map((observation) => ({
       ...observation,
       heard: { ...observation.heard, at: observation.heard.at.map((at) => (at < 16_000 ? at + 9 : at)) },
     }));
-    expect(deliveryIn({ ...trial, observations: late }).listed[0]!.missed).toEqual([
+    expect(collectDeliveryChecks({ ...trial, observations: late }).listed[0]!.missed).toEqual([
       expect.stringMatching(/^delay: 2\d\.\d ms added instead of 20 ms$/),
     ]);
   });
 
   test('two equal distributions on a link add up independently', async () => {
     const law = 'exponential:mean=4ms';
-    const delays = delaysIn(
-      await completed([
+    const delays = listHeartbeatDelays(
+      await simulateSingleSender([
         { fault: 'latency', law },
         { fault: 'latency', law },
       ]),
     );
-    const mean = meanOf(delays);
+    const mean = arithmeticMean(delays);
     expect(mean).toBeCloseTo(8, 0);
     // variance: 16 for each; 64 if both used the same random numbers
-    expect(meanOf(delays.map((delay) => (delay - mean) ** 2))).toBeGreaterThan(26);
-    expect(meanOf(delays.map((delay) => (delay - mean) ** 2))).toBeLessThan(40);
+    expect(arithmeticMean(delays.map((delay) => (delay - mean) ** 2))).toBeGreaterThan(26);
+    expect(arithmeticMean(delays.map((delay) => (delay - mean) ** 2))).toBeLessThan(40);
   });
 
   test('on transport stream, a late heartbeat delays those behind it', async () => {
     const law = 'exponential:mean=20ms';
     const [observation, stream] = await Promise.all([
-      completed([{ fault: 'latency', law }]),
-      completed([{ fault: 'latency', law }], { heartbeat: { interval: '10ms', transport: 'stream' } }),
+      simulateSingleSender([{ fault: 'latency', law }]),
+      simulateSingleSender([{ fault: 'latency', law }], {
+        heartbeat: { interval: '10ms', transport: 'stream' },
+      }),
     ]);
-    const seqs = (trial: RecordedTrial) => [...heardIn(trial).seq];
+    const seqs = (trial: RecordedTrial) => [...getFirstLinkHeartbeats(trial).seq];
     expect(seqs(stream)).toEqual(seqs(stream).toSorted((a, b) => a - b));
     expect(seqs(observation)).not.toEqual(seqs(observation).toSorted((a, b) => a - b));
     // each arrives with the latest of all before it
-    const own = new Map(seqs(observation).map((seq, i) => [seq, heardIn(observation).at[i]!]));
+    const own = new Map(seqs(observation).map((seq, i) => [seq, getFirstLinkHeartbeats(observation).at[i]!]));
     let latest = 0;
     seqs(stream).forEach((seq, i) => {
       latest = Math.max(latest, own.get(seq) ?? latest);
-      if (own.has(seq)) expect(heardIn(stream).at[i]).toBe(latest);
+      if (own.has(seq)) expect(getFirstLinkHeartbeats(stream).at[i]).toBe(latest);
     });
   });
 
   test('a heartbeat keeps its delay when the fault ends', async () => {
-    const trial = await completed([{ fault: 'latency', law: '300ms', for: '5s' }]);
-    const { at, sentAt } = heardIn(trial);
+    const trial = await simulateSingleSender([{ fault: 'latency', law: '300ms', for: '5s' }]);
+    const { at, sentAt } = getFirstLinkHeartbeats(trial);
     const struck = [...at].filter((_, i) => sentAt[i]! > 1000 && sentAt[i]! < 6000);
     expect(Math.max(...struck)).toBeGreaterThan(6290);
   });
 
   test('a distribution does not change the random numbers of other faults on the same link', async () => {
-    const base: Fault[] = [
+    const base: TestFaultInput[] = [
       { fault: 'loss', rate: '20%' },
       { fault: 'duplicate', rate: '30%', after: '2ms' },
       { fault: 'latency', law: 'exponential:mean=1ms' },
     ];
-    const plain = await completed(base);
-    const more = await completed([...base, { fault: 'latency', law: '3ms', at: '1s', for: '3s' }]);
+    const plain = await simulateSingleSender(base);
+    const more = await simulateSingleSender([...base, { fault: 'latency', law: '3ms', at: '1s', for: '3s' }]);
     const delaysBySlot = (trial: RecordedTrial) => {
-      const { at, seq, sentAt } = heardIn(trial);
+      const { at, seq, sentAt } = getFirstLinkHeartbeats(trial);
       const extra = (i: number) => (sentAt[i]! >= 2000 && sentAt[i]! < 5000 ? 3 : 0);
       return [...seq]
         .map((slot, i) => [slot, Math.round(1000 * (at[i]! - sentAt[i]! - (trial === more ? extra(i) : 0)))])
@@ -102,31 +115,31 @@ describe('distributions of delay', () => {
 });
 
 test('burst loss has the expected share and mean length of bursts', async () => {
-  const trial = await completed([{ fault: 'burst-loss', good: '400ms', bad: '100ms' }], {
+  const trial = await simulateSingleSender([{ fault: 'burst-loss', good: '400ms', bad: '100ms' }], {
     phases: [{ name: 'a', for: '1h', faults: [{ fault: 'burst-loss', good: '400ms', bad: '100ms' }] }],
   });
-  const { seq } = heardIn(trial);
+  const { seq } = getFirstLinkHeartbeats(trial);
   const gaps = [...seq].slice(1).map((slot, i) => slot - seq[i]! - 1);
   const lost = gaps.reduce((a, b) => a + b, 0);
   expect(lost / seq.at(-1)!).toBeCloseTo(0.2, 1);
   // the mean run of losses, given that a bad period meets at least one of the slots
   const expected = 1 / (1 - Math.exp(-0.1));
-  expect(meanOf(gaps.filter((gap) => gap > 0))).toBeCloseTo(expected, 0);
+  expect(arithmeticMean(gaps.filter((gap) => gap > 0))).toBeCloseTo(expected, 0);
 });
 
 test('duplicates arrive later, and do not count as sent, lost or new', async () => {
-  const faults: Fault[] = [
+  const faults: TestFaultInput[] = [
     { fault: 'duplicate', rate: '30%', after: 'uniform:min=1ms,max=25ms' },
     { fault: 'loss', rate: '10%' },
   ];
-  const trial = await completed(faults);
-  const { at, seq, sentAt } = heardIn(trial);
+  const trial = await simulateSingleSender(faults);
+  const { at, seq, sentAt } = getFirstLinkHeartbeats(trial);
   const times = Map.groupBy([...at.keys()], (i) => seq[i]!);
   const twice = [...times.values()].filter((rows) => rows.length === 2);
   expect([...times.values()].every((rows) => rows.length <= 2)).toBe(true);
   expect(twice.length / [...sentAt].filter((sent) => sent >= 1000).length).toBeCloseTo(0.3 / 1.3, 1);
   const later = twice.map(([first, second]) => at[second!]! - at[first!]!);
-  expect(apart(later, parseDistribution('uniform:min=1ms,max=25ms').tail)).toBeLessThan(
+  expect(kolmogorovSmirnovDistance(later, parseDistribution('uniform:min=1ms,max=25ms').tail)).toBeLessThan(
     1.95 / Math.sqrt(later.length),
   );
   // some copies arrive after the next heartbeat
@@ -134,15 +147,15 @@ test('duplicates arrive later, and do not count as sent, lost or new', async () 
   expect(dropStaleHeartbeats(trial.observations[0]!).at.length).toBe(times.size);
   const sent = collectSentHeartbeats(trial, { from: 'n1', to: 'observer' });
   expect([...sent.seq]).toEqual([...sent.seq.keys()]);
-  expect(deliveryIn(trial).listed[0]).toMatchObject({ verdict: 'delivered' });
+  expect(collectDeliveryChecks(trial).listed[0]).toMatchObject({ verdict: 'delivered' });
 });
 
 test('reorder delays the expected share, and later heartbeats overtake them', async () => {
-  const trial = await completed([{ fault: 'reorder', rate: '20%', by: '35ms' }]);
-  const delays = delaysIn(trial);
+  const trial = await simulateSingleSender([{ fault: 'reorder', rate: '20%', by: '35ms' }]);
+  const delays = listHeartbeatDelays(trial);
   expect(new Set(delays.map((delay) => Math.round(1000 * delay)))).toEqual(new Set([0, 35_000]));
   expect(delays.filter((delay) => delay > 1).length / delays.length).toBeCloseTo(0.2, 1);
-  const { seq } = heardIn(trial);
+  const { seq } = getFirstLinkHeartbeats(trial);
   const overtaken = seq.length - dropStaleHeartbeats(trial.observations[0]!).at.length;
   // unless the next three were all delayed as well
   expect(overtaken / delays.length).toBeCloseTo(0.2 * (1 - 0.2 ** 3), 1);

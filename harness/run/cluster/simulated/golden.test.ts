@@ -1,9 +1,9 @@
 /** A seed gives the same results on every machine and in every version. */
 import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
-import { planned } from '../../../dev/testing/scenarios.ts';
-import { scenarioOf, simulated } from '../../../dev/testing/simulated.ts';
-import { sourceOf } from '../../../dev/testing/trials.ts';
+import { planTestTrials } from '../../../dev/testing/scenarios.ts';
+import { buildTestPlannedScenario, simulateTestTrial } from '../../../dev/testing/simulated.ts';
+import { createInMemoryTrialSource } from '../../../dev/testing/trials.ts';
 import { resolveCandidates } from '../../../judge/candidates/resolve.ts';
 import { scoreScenario } from '../../../judge/scoring/score.ts';
 import { collectSentHeartbeats } from '../../../trace/sent.ts';
@@ -52,7 +52,7 @@ const given: Partial<ScenarioInput> = {
 const METRICS = ['detection_time_mean', 'false_positives', 'false_positive_duration', 'query_accuracy'];
 
 test('a seed gives the same heartbeats and metrics as before', async () => {
-  const { plans, problems } = planned(given);
+  const { plans, problems } = planTestTrials(given);
   expect(problems).toEqual([]);
   const uses = ['fixed', 'chen', 'bertier', 'phi', 'akka', 'cassandra', 'weibull', 'rto'];
   const { candidates } = await resolveCandidates(
@@ -60,7 +60,7 @@ test('a seed gives the same heartbeats and metrics as before', async () => {
     50,
     '.',
   );
-  const trial = await simulated(plans[0]!);
+  const trial = await simulateTestTrial(plans[0]!);
   const heartbeats = createHash('sha256');
   for (const { heard } of trial.observations)
     for (const column of [heard.at, heard.seq, heard.sentAt, heard.incarnation ?? heard.seq.map(() => 0)])
@@ -69,7 +69,9 @@ test('a seed gives the same heartbeats and metrics as before', async () => {
     const { at, seq } = collectSentHeartbeats(trial, link);
     heartbeats.update(at).update(seq);
   }
-  const { result } = (await scoreScenario(scenarioOf(plans, candidates), () => sourceOf([trial])))!;
+  const { result } = (await scoreScenario(buildTestPlannedScenario(plans, candidates), () =>
+    createInMemoryTrialSource([trial]),
+  ))!;
   const metrics = result.rows.map(({ label, metrics: own }) => [
     label,
     ...METRICS.map((id) => own[id]!.value),

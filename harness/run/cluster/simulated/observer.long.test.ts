@@ -2,8 +2,8 @@
 import { describe, expect, test } from 'vitest';
 import { detectors } from '../../../../detectors/index.ts';
 import { type Candidate, linkName, type TrialPlan } from '../../../base/model.ts';
-import { anyScenario, fc, planned, prop } from '../../../dev/testing/scenarios.ts';
-import { judgedOnline, replayed } from '../../../dev/testing/simulated.ts';
+import { fc, planTestTrials, prop, scenarioArbitrary } from '../../../dev/testing/scenarios.ts';
+import { replayCandidateOpinions, simulateWithLiveDetectors } from '../../../dev/testing/simulated.ts';
 import { buildOpinionTimeline } from '../../../judge/candidates/opinions.ts';
 import { resolveCandidates } from '../../../judge/candidates/resolve.ts';
 import type { OpinionChange } from '../../../trace/trace.ts';
@@ -22,8 +22,8 @@ const uses = [
 const { candidates } = await resolveCandidates(uses, INTERVAL, '.');
 
 async function expectAgreement(plan: TrialPlan, judged: readonly Candidate[] = candidates): Promise<void> {
-  const { trial, said } = await judgedOnline(plan, judged);
-  const opinions = await replayed(trial, judged);
+  const { trial, said } = await simulateWithLiveDetectors(plan, judged);
+  const opinions = await replayCandidateOpinions(trial, judged);
   expect(said.length).toBe(trial.observations.length);
   trial.observations.forEach((observation, row) => {
     const own = said.find(
@@ -44,10 +44,10 @@ async function expectAgreement(plan: TrialPlan, judged: readonly Candidate[] = c
   });
 }
 
-prop.prop([anyScenario(`${INTERVAL}ms`), fc.nat({ max: 1000 })], { numRuns: 120 })(
+prop.prop([scenarioArbitrary(`${INTERVAL}ms`), fc.nat({ max: 1000 })], { numRuns: 120 })(
   'opinions agree in random scenarios',
   async (given, seed) => {
-    const { plans, problems } = planned(given, seed);
+    const { plans, problems } = planTestTrials(given, seed);
     // some faults cannot be combined
     fc.pre(problems.length === 0);
     await expectAgreement(plans[0]!);
@@ -64,7 +64,7 @@ test('opinions agree if the observer is paused, stalled, or both', async () => {
     { fault: 'pause', node: 'observer', at: '8s', for: '700ms' },
     { fault: 'stall', node: 'observer', at: '9500ms' },
   ];
-  const { plans, problems } = planned({ phases: [{ name: 'a', for: '10s', faults }] });
+  const { plans, problems } = planTestTrials({ phases: [{ name: 'a', for: '10s', faults }] });
   expect(problems).toEqual([]);
   await expectAgreement(plans[0]!);
 });
@@ -74,7 +74,7 @@ test('an observer has opinions between two stalls that touch', async () => {
     { fault: 'stall', node: 'observer', at: '1020ms', for: '50ms' },
     { fault: 'stall', node: 'observer', at: '840ms', for: '180ms' },
   ];
-  await expectAgreement(planned({ phases: [{ name: 'a', for: '5s', faults }] }, 0).plans[0]!);
+  await expectAgreement(planTestTrials({ phases: [{ name: 'a', for: '5s', faults }] }, 0).plans[0]!);
 });
 
 test('opinions agree if a detector with a pause guard is paused twice in a row', async () => {
@@ -89,7 +89,7 @@ test('opinions agree if a detector with a pause guard is paused twice in a row',
     phases: [{ name: 'a', for: '5s', faults }],
   };
   for (let seed = 0; seed < 30; seed++)
-    await expectAgreement(planned(given, seed).plans[0]!, guardedCandidates);
+    await expectAgreement(planTestTrials(given, seed).plans[0]!, guardedCandidates);
 });
 
 test('stalls of a paused process follow one another when it resumes', async () => {
@@ -108,10 +108,10 @@ test('stalls of a paused process follow one another when it resumes', async () =
     const {
       plans: [plan],
       problems,
-    } = planned(given, seed);
+    } = planTestTrials(given, seed);
     expect(problems.map(({ message }) => message)).toEqual([]);
     await expectAgreement(plan!);
-    const { trial } = await judgedOnline(plan!, candidates.slice(0, 1));
+    const { trial } = await simulateWithLiveDetectors(plan!, candidates.slice(0, 1));
     const blocked = trial.faultRecords.filter(
       ({ faultEvent }) => plan!.faultEvents[faultEvent]!.effect.kind === 'stalled',
     );
@@ -135,7 +135,7 @@ describe('nodes that resume at the same instant, over links without delay', () =
 
   test('a heartbeat sent then has not waited', async () => {
     const pause: FaultInput = { fault: 'pause', node: 'all', at: '1s', for: '330ms' };
-    await expectAgreement(planned(given({ interval: '100ms' }, [pause]), 1).plans[0]!);
+    await expectAgreement(planTestTrials(given({ interval: '100ms' }, [pause]), 1).plans[0]!);
   });
 
   test('opinions agree with wrong clocks and repeated pauses', async () => {
@@ -144,7 +144,9 @@ describe('nodes that resume at the same instant, over links without delay', () =
       { fault: 'latency', delay: '392ms', jitter: '5ms', at: '3337ms', for: '2564ms' },
       { fault: 'pause', node: 'all', at: '158ms', for: '788ms', every: '3593ms' },
     ];
-    await expectAgreement(planned(given({ interval: '100ms', transport: 'stream' }, faults), 351).plans[0]!);
+    await expectAgreement(
+      planTestTrials(given({ interval: '100ms', transport: 'stream' }, faults), 351).plans[0]!,
+    );
   });
 
   test.each(['pause', 'stall'] as const)(
@@ -157,7 +159,7 @@ describe('nodes that resume at the same instant, over links without delay', () =
         { fault: 'pause', node: 'n2', at: '3s', for: '400ms' },
         { fault: 'partition', kind: 'hold', at: '3s', for: '400ms' },
       ];
-      await expectAgreement(planned(given({ interval: '100ms' }, faults), 1).plans[0]!);
+      await expectAgreement(planTestTrials(given({ interval: '100ms' }, faults), 1).plans[0]!);
     },
   );
 
@@ -169,6 +171,6 @@ describe('nodes that resume at the same instant, over links without delay', () =
       { fault: 'stall', node: 'n1', at: '3s', for: '410ms' },
       { fault: 'pause', node: 'n2', at: '3s', for: '410ms' },
     ];
-    await expectAgreement(planned(given({ interval: '100ms' }, faults), 1).plans[0]!);
+    await expectAgreement(planTestTrials(given({ interval: '100ms' }, faults), 1).plans[0]!);
   });
 });

@@ -1,17 +1,17 @@
 /** Tests that the network treats heartbeats identically with and without a protocol. */
 import { expect } from 'vitest';
 import { linkName } from '../../../base/model.ts';
-import { testParity } from '../../../dev/testing/clusters.ts';
-import { differences, figuresOf } from '../../../dev/testing/parity.ts';
-import { anyScenario, fc, planned, prop } from '../../../dev/testing/scenarios.ts';
-import { simulated } from '../../../dev/testing/simulated.ts';
-import { deliveryIn } from '../../../dev/testing/trials.ts';
+import { definePushParityTests } from '../../../dev/testing/clusters.ts';
+import { computeParityMetrics, listParityDifferences } from '../../../dev/testing/parity.ts';
+import { fc, planTestTrials, prop, scenarioArbitrary } from '../../../dev/testing/scenarios.ts';
+import { simulateTestTrial } from '../../../dev/testing/simulated.ts';
+import { collectDeliveryChecks } from '../../../dev/testing/trials.ts';
 import { SIMULATED_CAPABILITIES, type UnsupportedCapabilityCheck } from '../cluster.ts';
 
-testParity('simulated', { count: 0, detection: 5 });
+definePushParityTests('simulated', { count: 0, detection: 5 });
 
 /** Delay distributions without a mean make the results depend too much on chance. */
-const usual = anyScenario('100ms', '50ms').map((given) => ({
+const usual = scenarioArbitrary('100ms', '50ms').map((given) => ({
   ...given,
   simulated: { restart: given.simulated?.restart ?? '0ms' },
 }));
@@ -22,18 +22,20 @@ prop.prop([usual, fc.nat()], { numRuns: 40 })('any combination of faults', async
     SIMULATED_CAPABILITIES.refuses(capability, transport);
   const run = (pattern?: 'push') => {
     const heartbeat = { ...given.heartbeat, ...(pattern && { pattern }) };
-    const { plans, problems } = planned({ ...given, heartbeat }, seed, refuses);
+    const { plans, problems } = planTestTrials({ ...given, heartbeat }, seed, refuses);
     // some faults exclude each other
     fc.pre(problems.length === 0);
     const use = pattern && { label: pattern, name: pattern, params: {} };
-    return simulated({ ...plans[0]!, ...(use && { pattern: use }) });
+    return simulateTestTrial({ ...plans[0]!, ...(use && { pattern: use }) });
   };
   const plain = await run();
   const push = await run('push');
   const links = plain.plan.links.map(linkName);
   for (const timeout of [150, 300, 600]) {
-    const figures = await Promise.all([plain, push].map((trial) => figuresOf([trial], links, timeout)));
-    expect(differences(figures[0]!, figures[1]!, { count: 3, detection: 150 })).toEqual([]);
+    const figures = await Promise.all(
+      [plain, push].map((trial) => computeParityMetrics([trial], links, timeout)),
+    );
+    expect(listParityDifferences(figures[0]!, figures[1]!, { count: 3, detection: 150 })).toEqual([]);
   }
-  expect(deliveryIn(push).listed.flatMap(({ missed }) => missed)).toEqual([]);
+  expect(collectDeliveryChecks(push).listed.flatMap(({ missed }) => missed)).toEqual([]);
 });

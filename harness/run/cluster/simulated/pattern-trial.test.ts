@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { loadPattern } from '../../../catalogue/patterns/load.ts';
-import { planned } from '../../../dev/testing/scenarios.ts';
+import { planTestTrials } from '../../../dev/testing/scenarios.ts';
 import { resolvePatterns } from '../../../judge/candidates/patterns.ts';
 import { simulatePatternTrial } from './pattern-trial.ts';
 
@@ -9,7 +9,7 @@ const undisturbed = { stopped: () => false, reached: () => undefined };
 test('a listener hears of every message, and whether it arrived', async () => {
   const { patterns } = await resolvePatterns(['push'], '.', { size: 3, interval: 100 });
   const cut = { fault: 'partition', from: 'n1', to: 'n2', ways: 'one', at: '2s', for: '3s' } as const;
-  const { plans } = planned({
+  const { plans } = planTestTrials({
     topology: { shape: 'all-to-all', nodes: 3 },
     heartbeat: { interval: '1s' },
     phases: [{ name: 'only', for: '10s', faults: [cut] }],
@@ -29,7 +29,7 @@ test('a listener hears of every message, and whether it arrived', async () => {
 
 test('a fault strikes single links of a large cluster, and refuses too many in a few words', async () => {
   const large = (to: string) =>
-    planned({
+    planTestTrials({
       topology: { shape: 'all-to-all', nodes: 1000 },
       heartbeat: { interval: '1s', pattern: 'swim' },
       phases: [{ name: 'only', for: '5s', faults: [{ fault: 'loss', rate: '100%', from: 'n1', to }] }],
@@ -40,7 +40,7 @@ test('a fault strikes single links of a large cluster, and refuses too many in a
     [{ from: 'n1', to: 'n2' }],
   ]);
   expect(large('all').problems).toEqual([]);
-  const all = planned({
+  const all = planTestTrials({
     topology: { shape: 'all-to-all', nodes: 2000 },
     heartbeat: { interval: '1s', pattern: 'swim' },
     phases: [{ name: 'only', for: '5s', faults: [{ fault: 'loss', rate: '5%' }] }],

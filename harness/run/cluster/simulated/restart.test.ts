@@ -1,19 +1,19 @@
 import { expect, test } from 'vitest';
-import { plan } from '../../../dev/testing/scenarios.ts';
-import { simulated } from '../../../dev/testing/simulated.ts';
+import { planFirstTestTrial } from '../../../dev/testing/scenarios.ts';
+import { simulateTestTrial } from '../../../dev/testing/simulated.ts';
 
 const crash = { fault: 'crash', node: 'n1', at: '1s', for: '2s' } as const;
 
 function planned(restart: string, more: { fault: 'pause'; node: string; at: string; for: string }[] = []) {
-  return plan({
+  return planFirstTestTrial({
     simulated: { restart },
     rewarm: '500ms',
     phases: [{ name: 'only', for: '8s', faults: [crash, ...more] }],
   });
 }
 
-const livesOf = async (given: ReturnType<typeof plan>) =>
-  (await simulated(given)).nodes.find(({ id }) => id === 'n1')!.lives;
+const livesOf = async (given: ReturnType<typeof planFirstTestTrial>) =>
+  (await simulateTestTrial(given)).nodes.find(({ id }) => id === 'n1')!.lives;
 
 test('a restart takes the configured time after the fault', async () => {
   const given = planned('300ms');
@@ -25,7 +25,7 @@ test('a restart takes the configured time after the fault', async () => {
 });
 
 test('only heartbeats of the restarted node have incarnations', async () => {
-  const { observations } = await simulated(planned('0ms'));
+  const { observations } = await simulateTestTrial(planned('0ms'));
   expect(observations.filter(({ heard }) => heard.incarnation).map(({ link }) => link.from)).toEqual(['n1']);
 });
 
@@ -37,7 +37,7 @@ test('a restart ends with the trial at the latest', async () => {
 
 test('the time of a restart does not change other random numbers', async () => {
   const heard = async (restart: string) => {
-    const { observations } = await simulated(planned(restart));
+    const { observations } = await simulateTestTrial(planned(restart));
     return observations.filter(({ link }) => link.from !== 'n1').map(({ heard: { at } }) => [...at]);
   };
   expect(await heard('exponential:mean=200ms')).toEqual(await heard('0ms'));
@@ -46,7 +46,7 @@ test('the time of a restart does not change other random numbers', async () => {
 test('other faults of a restarting node wait until it is up', async () => {
   const pause = { fault: 'pause', node: 'n1', at: '5s', for: '1s' } as const;
   const given = planned('3500ms', [pause]);
-  const { nodes, faultRecords } = await simulated(given);
+  const { nodes, faultRecords } = await simulateTestTrial(given);
   const up = nodes.find(({ id }) => id === 'n1')!.lives[1]!.from;
   const paused = faultRecords.find(
     ({ faultEvent }) => given.faultEvents[faultEvent]!.effect.kind === 'paused',

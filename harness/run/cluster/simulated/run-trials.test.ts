@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { toPlannedTrials } from '../../../base/model.ts';
 import { silentProgress } from '../../../base/progress.ts';
-import { planned } from '../../../dev/testing/scenarios.ts';
+import { planTestTrials } from '../../../dev/testing/scenarios.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import { runSimulatedTrials } from './run-trials.ts';
 
@@ -11,7 +11,7 @@ function run(
   record: (trial: RecordedTrial) => readonly RecordedTrial[],
   stop = new AbortController().signal,
 ) {
-  const { plans } = planned({ phases: [{ name: 'a', for: '10m' }], trials: 60 });
+  const { plans } = planTestTrials({ phases: [{ name: 'a', for: '10m' }], trials: 60 });
   const scenario = { id: 'a', title: 'a', ...toPlannedTrials(plans), candidates: [], again: '', record };
   return runSimulatedTrials({
     scenarios: [scenario],

@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { linkName } from '../../../base/model.ts';
 import { flatline } from '../../../dev/testing/cli.ts';
-import { temporaryFolder } from '../../../dev/testing/projects.ts';
-import { plan } from '../../../dev/testing/scenarios.ts';
-import { simulated } from '../../../dev/testing/simulated.ts';
+import { createTestFolder } from '../../../dev/testing/projects.ts';
+import { planFirstTestTrial } from '../../../dev/testing/scenarios.ts';
+import { simulateTestTrial } from '../../../dev/testing/simulated.ts';
 import { collectSentHeartbeats } from '../../../trace/sent.ts';
 import { simulateTrial } from './simulate.ts';
 
@@ -13,7 +13,7 @@ test('a stopped trial keeps its recording and is marked as interrupted', async (
   let calls = 0;
   const watching = { stopped: () => ++calls > 3, reached: () => undefined };
   const faults = [{ fault: 'pause', node: 'n1', every: '1s', for: '200ms' }] as const;
-  const given = plan({ phases: [{ name: 'a', for: '10s', faults: [...faults] }] });
+  const given = planFirstTestTrial({ phases: [{ name: 'a', for: '10s', faults: [...faults] }] });
   const {
     end: { end, how },
     observations,
@@ -25,8 +25,8 @@ test('a stopped trial keeps its recording and is marked as interrupted', async (
 });
 
 test('records every heartbeat sent, even if nobody could hear it', async () => {
-  const trial = await simulated(
-    plan({
+  const trial = await simulateTestTrial(
+    planFirstTestTrial({
       topology: { shape: 'all-to-all', nodes: 3 },
       phases: [
         {
@@ -56,13 +56,13 @@ test('records every heartbeat sent, even if nobody could hear it', async () => {
 });
 
 test('takes a scenario after --simulate', async () => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const { exitCode, stdout } = await flatline(['run', '--simulate', 'crash', '--list'], { cwd });
   expect([exitCode, stdout]).toEqual([0, expect.stringContaining('crash')]);
 });
 
 test('rejects an invalid --simulate time before anything starts', async () => {
-  const cwd = temporaryFolder();
+  const cwd = createTestFolder();
   const { exitCode, stderr } = await flatline(['run', 'crash', '--simulate', '10x'], { cwd });
   expect([exitCode, existsSync(join(cwd, '.flatline'))]).toEqual([64, false]);
   expect(stderr).toContain('--simulate');

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../../dev/testing/projects.ts';
+import { createTestFolder } from '../../../dev/testing/projects.ts';
 import { loadAzureRoundTripTable } from './azure.ts';
 import { isRegionListSpec, resolveRegionList } from './regions.ts';
 
@@ -14,7 +14,7 @@ function errorOf(written: string) {
 }
 
 function saved(text: string | Buffer, name = 'sites.csv'): string {
-  const file = join(temporaryFolder(), name);
+  const file = join(createTestFolder(), name);
   writeFileSync(file, text);
   return file;
 }

@@ -6,9 +6,9 @@ import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { MeasuredOverhead } from '../../../../harness/base/measured.ts';
 import type { Result } from '../../../../harness/base/result.ts';
-import { inChromium } from '../../../../harness/dev/testing/browser.ts';
-import { flatline, resultIn } from '../../../../harness/dev/testing/cli.ts';
-import { rendered } from '../../../../harness/dev/testing/reports.ts';
+import { describeInChromium } from '../../../../harness/dev/testing/browser.ts';
+import { flatline, readLatestResult } from '../../../../harness/dev/testing/cli.ts';
+import { renderReportFiles } from '../../../../harness/dev/testing/reports.ts';
 import { countClusterLinks } from '../../../../harness/judge/scoring/overhead/cluster-traffic.ts';
 import { formatByteRate, formatMessageRate, formatRoundedNumber } from '../../../quantities.ts';
 import { buildRunReport } from '../../../sections/run.ts';
@@ -35,7 +35,7 @@ async function run(...args: readonly string[]): Promise<Ran> {
   expect(exitCode, stderr).toBe(0);
   const names = ['report.html', 'summary.md', 'metrics.csv'];
   const files = new Map(names.map((name) => [name, readFileSync(join(cwd, 'out', 'latest', name), 'utf8')]));
-  return { result: resultIn(cwd), terminal: stdout, read: (file) => files.get(file)! };
+  return { result: readLatestResult(cwd), terminal: stdout, read: (file) => files.get(file)! };
 }
 
 let sweep: Ran;
@@ -82,7 +82,7 @@ async function rowsOf(page: Page, table: string): Promise<string[][]> {
   return cells.map((row) => row.map((cell) => cell.replace(/\s+/g, ' ').trim()));
 }
 
-inChromium((openPage) => {
+describeInChromium((openPage) => {
   test('has a row for each interval, with its fastest configuration and its traffic', async () => {
     const { page, problems } = await openPage(sweep.read('report.html'));
     const rows = await rowsOf(page, '.links');
@@ -154,7 +154,7 @@ inChromium((openPage) => {
         { label: long!, notMeasured: 'the run was interrupted' },
       ],
     };
-    const files = await rendered({ ...buildRunReport(sweep.result), measured }, ['html']);
+    const files = await renderReportFiles({ ...buildRunReport(sweep.result), measured }, ['html']);
     const { page } = await openPage(files['report.html']!);
     expect(await rowsOf(page, '.cards > :nth-child(2)')).toEqual([
       ['fixed', '2–28 ns', '141 B–11 kB', '1.1 MB'],
@@ -168,7 +168,9 @@ inChromium((openPage) => {
     const scenario = single.result.scenarios[0]!;
     const metrics = { observer_cpu_share: { value: 0.026 }, observer_memory: { value: 84.2 } };
     const live: Result = { ...single.result, scenarios: [{ ...scenario, cluster: 'live', metrics }] };
-    const { page } = await openPage((await rendered(buildRunReport(live), ['html']))['report.html']!);
+    const { page } = await openPage(
+      (await renderReportFiles(buildRunReport(live), ['html']))['report.html']!,
+    );
     expect(await rowsOf(page, '.cards > :last-child')).toEqual([['observer every 100 ms', '2.6%', '84 MB']]);
     expect(await page.locator('.cards > :nth-child(2)').innerText()).toContain('Not measured');
   });

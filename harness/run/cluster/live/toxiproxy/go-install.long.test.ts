@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { temporaryFolder } from '../../../../dev/testing/projects.ts';
+import { createTestFolder } from '../../../../dev/testing/projects.ts';
 import { which } from '../../programs.ts';
 import {
   buildToxiproxyWithGo,
@@ -19,7 +19,7 @@ const hasGo = (await which('go')) !== undefined;
 const goCache = hasGo ? (await execa('go', ['env', 'GOCACHE'])).stdout : '';
 
 beforeEach(() => {
-  vi.stubEnv('XDG_CACHE_HOME', temporaryFolder());
+  vi.stubEnv('XDG_CACHE_HOME', createTestFolder());
   vi.stubEnv('TOXIPROXY_URL', '');
   vi.stubEnv('TOXIPROXY_BIN', '');
   // GOCACHE depends on XDG_CACHE_HOME; keep it, or Go compiles everything again
@@ -44,7 +44,7 @@ test.skipIf(!hasGo)(
     expect(readdirSync(toxiproxyCacheFolder()).filter((name) => name.startsWith('making-'))).toEqual([]);
 
     // The next run finds the binary in the cache.
-    vi.stubEnv('PATH', temporaryFolder());
+    vi.stubEnv('PATH', createTestFolder());
     expect((await provisionToxiproxy(silent)).origin).toMatch(/^cache: .*\(go install .*@v2\.12\.0\)$/);
     for (const path of new Set(both.map((installed) => installed.path))) {
       writeFileSync(path, Buffer.concat([readFileSync(path), Buffer.from('x')]));
@@ -58,6 +58,6 @@ test.skipIf(!hasGo)('an interrupted installation leaves no files', async () => {
   await expect(buildToxiproxyWithGo(() => interrupt.abort(), interrupt.signal)).rejects.toThrow();
   expect(readdirSync(toxiproxyCacheFolder())).toEqual([]);
   // No other installation method is tried.
-  vi.stubEnv('PATH', temporaryFolder());
+  vi.stubEnv('PATH', createTestFolder());
   await expect(provisionToxiproxy(silent, interrupt.signal)).rejects.toThrow(/aborted/);
 });

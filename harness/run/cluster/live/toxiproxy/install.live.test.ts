@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { temporaryFolder } from '../../../../dev/testing/projects.ts';
+import { createTestFolder } from '../../../../dev/testing/projects.ts';
 import { which } from '../../programs.ts';
 import { downloadToxiproxyRelease, toxiproxyCacheFolder } from './install.ts';
 
@@ -9,7 +9,7 @@ const silent = (): void => undefined;
 const hasGo = (await which('go')) !== undefined;
 
 beforeEach(() => {
-  vi.stubEnv('XDG_CACHE_HOME', temporaryFolder());
+  vi.stubEnv('XDG_CACHE_HOME', createTestFolder());
   vi.stubEnv('TOXIPROXY_URL', '');
   vi.stubEnv('TOXIPROXY_BIN', '');
 });
