@@ -14,7 +14,7 @@ const samples = fc.array(fc.integer({ min: 0, max: 20 }), { minLength: 1, maxLen
 const size = fc.integer({ min: 1, max: 30 });
 const share = fc.constantFrom(0.01, 0.3, 0.5, 0.9, 0.99, 1);
 
-describe('RankWindow', () => {
+describe('OrderStatisticWindow', () => {
   prop.prop([samples, size, share])(
     'has the sample of the rank, and the one after it, as sorting would',
     (list, n, p) => {
@@ -32,7 +32,7 @@ describe('RankWindow', () => {
   );
 });
 
-describe('BinnedRanks', () => {
+describe('DecayingHistogram', () => {
   prop.prop([samples, fc.integer({ min: 2, max: 50 }), share])(
     'has the bin of the share, after halvings too',
     (list, window, p) => {
@@ -85,7 +85,7 @@ test.each(['exact', 'hdr', 'p2'] as const)('the %s quantile of no samples is NaN
   expect(createQuantileWindow(mode, 0.5, 10).value).toBeNaN();
 });
 
-test('an empty RankWindow has no sample of any rank', () => {
+test('an empty OrderStatisticWindow has no sample of any rank', () => {
   const window = new OrderStatisticWindow(3, () => 1);
   expect([window.count, window.value, window.countUpTo(5)]).toEqual([0, Number.NaN, 0]);
 });

@@ -10,8 +10,8 @@ export const sharedPageScript = `(() => {
   const markSetting = () => {
     for (const old of document.querySelectorAll('.today')) old.classList.remove('today');
     for (const old of document.querySelectorAll('.today-mark')) old.remove();
-    const marks = [...document.querySelectorAll('[data-setting]')].filter((one) => one.dataset.setting === select.value);
-    const advice = marks.find((one) => one.localName === 'template');
+    const marks = [...document.querySelectorAll('[data-setting]')].filter((mark) => mark.dataset.setting === select.value);
+    const advice = marks.find((mark) => mark.localName === 'template');
     answer.replaceChildren(...(advice ? [advice.content.cloneNode(true)] : []));
     if (!advice) return;
     for (const mark of marks) {
@@ -75,7 +75,7 @@ export const sharedPageScript = `(() => {
     const head = target.closest('details .figures th:not([title])');
     if (head) {
       const heads = [...document.querySelectorAll('details .figures th')];
-      const earlier = heads.slice(0, heads.indexOf(head)).findLast((one) => one.title && one.textContent === head.textContent);
+      const earlier = heads.slice(0, heads.indexOf(head)).findLast((other) => other.title && other.textContent === head.textContent);
       if (earlier) head.title = earlier.title;
     }
     const cell = target.closest('.overview td');

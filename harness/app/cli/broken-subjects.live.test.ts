@@ -75,7 +75,7 @@ describe('live', () => {
   describe.skipIf(problem).concurrent(`own systems${problem ? `: ${problem.message}` : ''}`, () => {
     async function runSystems(
       context: TestContext,
-      make: 'serverWith' | 'storeWith',
+      make: 'defineBuggyServerSystem' | 'defineBuggyStoreSystem',
       bugs: readonly string[],
     ): Promise<LiveRun> {
       const cwd = await initTestProject(context);
@@ -86,9 +86,12 @@ describe('live', () => {
       return runLive(cwd, ['--system', ...bugs.map((bug) => `./${bug}.ts`)]);
     }
 
-    test.for(['serverWith', 'storeWith'] as const)('%s no bug passes', async (make, context) => {
-      expectPass(context, await runSystems(context, make, ['none']));
-    });
+    test.for(['defineBuggyServerSystem', 'defineBuggyStoreSystem'] as const)(
+      '%s no bug passes',
+      async (make, context) => {
+        expectPass(context, await runSystems(context, make, ['none']));
+      },
+    );
 
     test('broken servers fail', async (context) => {
       const reasons = {
@@ -100,12 +103,16 @@ describe('live', () => {
         'stops-suspecting': 'missed',
         'too-slow': 'detection_time',
       };
-      expectFailures(context, await runSystems(context, 'serverWith', Object.keys(reasons)), reasons);
+      expectFailures(
+        context,
+        await runSystems(context, 'defineBuggyServerSystem', Object.keys(reasons)),
+        reasons,
+      );
     });
 
     test('broken stores fail', async (context) => {
       const reasons = { 'loses-data': 'writes_lost', 'never-recovers': 'write_outage' };
-      const run = await runSystems(context, 'storeWith', Object.keys(reasons));
+      const run = await runSystems(context, 'defineBuggyStoreSystem', Object.keys(reasons));
       expectFailures(context, run, reasons);
       context.expect(run.output.replaceAll(/\s+/g, ' ')).toMatch(/\d acknowledged writes were lost/);
     });

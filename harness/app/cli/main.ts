@@ -1,14 +1,14 @@
 /** The top level of the CLI: selects the command, runs it, and maps every outcome to an exit code. */
 
 import { Command, CommanderError, type CommandUnknownOpts } from '@commander-js/extra-typings';
-import { asFlatlineError, EXIT_CODES as EXIT, type ExitCode } from '../../base/util/errors.ts';
+import { asFlatlineError, EXIT_CODES, type ExitCode } from '../../base/util/errors.ts';
 import { docsPagePath, flatlineVersion } from '../../base/util/host.ts';
 import { wrapHelp } from './help.ts';
 import { warnIfSettingsRepeated, warnIfSystemFlagRepeated } from './repeated-settings.ts';
 import { createProcessTerminal, type Terminal } from './terminal.ts';
 import { commanderUsageError } from './usage-errors.ts';
 
-const EXIT_CODES = `
+const EXIT_CODES_HELP = `
 Exit codes:
   0    success
   1    run: a check against a threshold failed
@@ -177,7 +177,7 @@ export async function main(argv: readonly string[], terminal = createProcessTerm
     .helpCommand(...HELP_COMMAND)
     // Listing only the name of each command leaves room for its description on the same line.
     .configureHelp({ subcommandTerm: (command) => command.name() })
-    .addHelpText('after', `${EXIT_CODES}\n${formatManualLinks()}`)
+    .addHelpText('after', `${EXIT_CODES_HELP}\n${formatManualLinks()}`)
     .configureOutput({
       writeOut: (text) => void terminal.stdout.write(wrapHelp(text, terminal.stdout.columns)),
       writeErr: (text) => void terminal.stderr.write(text),
@@ -202,12 +202,12 @@ export async function main(argv: readonly string[], terminal = createProcessTerm
     const exit =
       error instanceof CommanderError
         ? error.exitCode === 0
-          ? EXIT.ok
-          : EXIT.input
+          ? EXIT_CODES.ok
+          : EXIT_CODES.input
         : terminal.fail(await prepareErrorForUser(error, argv));
     // An exit code that the command has already set wins, as when a run fails and writing its report fails
     // too.
-    return terminal.exitCode === EXIT.ok ? exit : terminal.exitCode;
+    return terminal.exitCode === EXIT_CODES.ok ? exit : terminal.exitCode;
   }
 }
 

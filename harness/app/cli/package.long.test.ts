@@ -96,7 +96,7 @@ test('the files of all guides work in an empty project', async () => {
     expect(fresh.exitCode, fresh.stderr).toBe(0);
   }
   // pages that messages name are in the package
-  const { stdout: pages } = await execa('grep', ['-rhoE', 'guidePath\\("[a-z-]+\\.md', 'dist'], {
+  const { stdout: pages } = await execa('grep', ['-rhoE', 'docsPagePath\\("[a-z-]+\\.md', 'dist'], {
     cwd: join(modules, 'flatline'),
   });
   const named = pages.split('\n').map((call) => join(modules, 'flatline', 'docs', call.split('"')[1]!));

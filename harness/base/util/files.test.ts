@@ -15,18 +15,18 @@ import { describe, expect, test } from 'vitest';
 import { createTestFolder } from '../../dev/testing/projects.ts';
 import { createNewFiles, ensureFolder, readTextFile, replaceFileContents } from './files.ts';
 
-test('makeFolder creates all parents, and accepts an existing folder', () => {
+test('ensureFolder creates all parents, and accepts an existing folder', () => {
   const folder = join(createTestFolder(), 'a', 'b', 'c');
   ensureFolder(folder);
   ensureFolder(folder);
   expect(existsSync(folder)).toBe(true);
 });
 
-test.skipIf(!existsSync('/proc/self'))('makeFolder throws in /proc', () => {
+test.skipIf(!existsSync('/proc/self'))('ensureFolder throws in /proc', () => {
   expect(() => ensureFolder('/proc/nope/runs')).toThrow(/ENOENT|EACCES|EPERM/);
 });
 
-test('createFiles creates all files or none, and overwrites nothing', () => {
+test('createNewFiles creates all files or none, and overwrites nothing', () => {
   const folder = createTestFolder();
   writeFileSync(join(folder, 'b'), 'mine');
   expect(() => createNewFiles(folder, { a: 'x', b: 'y' })).toThrow(
@@ -43,7 +43,7 @@ test('createFiles creates all files or none, and overwrites nothing', () => {
   expect(readFileSync(join(folder, 'f/g/h'), 'utf8')).toBe('x');
 });
 
-describe('replaceText', () => {
+describe('replaceFileContents', () => {
   const file = (content: string | Uint8Array): string => {
     const path = join(createTestFolder(), 'application.conf');
     writeFileSync(path, content);
@@ -94,7 +94,7 @@ describe('replaceText', () => {
     expect(readFileSync(path, 'utf16le')).toBe('\uFEFF# für alle\na = 9');
   });
 
-  test('readText rejects what is no text', () => {
+  test('readTextFile rejects what is no text', () => {
     const path = file(Buffer.from('a = 8', 'utf16le'));
     expect(() => readTextFile(path, 'settings file')).toThrow(
       expect.objectContaining({ code: 'invalid-file', where: path }),

@@ -7,13 +7,13 @@ const module = fileURLToPath(new URL('memory.ts', import.meta.url));
 /** Runs with a heap of 100 MB. @param keep how many arrays of 8 MB stay in use */
 async function fill(keep: number): Promise<string> {
   const code = `
-    const { checkHeap } = await import(${JSON.stringify(module)});
+    const { assertHeapAvailable } = await import(${JSON.stringify(module)});
     const kept = [];
     try {
       for (let i = 0; i < 30; i++) {
         kept.push(new Array(1e6).fill(i + 0.5));
         if (kept.length > ${keep}) kept.shift();
-        checkHeap();
+        assertHeapAvailable();
       }
       console.log('done');
     } catch ({ code }) {

@@ -113,7 +113,7 @@ function connectionError(error: unknown, { shown, tls }: QueueAddress, where: st
 
 /**
  * Returns the options for BullMQ queues and workers. BullMQ's version check is skipped, because it would
- * print to the console and fail as an internal error. `connect` has already checked the version.
+ * print to the console and fail as an internal error. `connectToRedis` has already checked the version.
  */
 export function bullMqOptions(connection: Redis): {
   connection: Redis;

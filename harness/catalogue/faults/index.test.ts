@@ -20,7 +20,8 @@ const context: FaultContext = {
 /** The parameters of the fault's case in `FAULT_TEST_CASES`. */
 function exampleOf(name: string): Record<string, unknown> {
   const own = FAULT_TEST_CASES[name as FaultName];
-  if (!own) throw new Error(`add a case for "${name}" to faultCases in harness/dev/testing/clusters.ts`);
+  if (!own)
+    throw new Error(`add a case for "${name}" to FAULT_TEST_CASES in harness/dev/testing/clusters.ts`);
   const [example] = own.scenario.phases![0]!.faults!;
   return Object.fromEntries(
     Object.entries(example!).filter(([param]) => !RESERVED_PARAM_NAMES.includes(param)),

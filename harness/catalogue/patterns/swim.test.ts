@@ -18,7 +18,7 @@ async function run(nodes: number, pattern: string, length: string, faults: Fault
 const finalOpinions = ({ observations }: RecordedTrial, of: string): unknown[] =>
   observations.filter(({ link }) => link.from === of).map(({ opinions }) => opinions[0]!.at(-1)!.state);
 
-describe('suspicionTimeout', () => {
+describe('computeSuspicionTimeout', () => {
   const settings = { suspicion: 4, longest: 6, suspicionByHealth: true };
 
   test.each([

@@ -36,7 +36,7 @@ function runShort(experiment: DetectorExperiment, length = '30m'): ReturnType<ty
 const experimentWith = (id: string): DetectorExperiment =>
   detectorExperiments.find((experiment) => experiment.id === id)!;
 
-describe('runExperiment', () => {
+describe('runDetectorExperiment', () => {
   test.each([
     'nfd-s-stairs-1',
     'nfd-s-crashes',
@@ -69,7 +69,7 @@ describe('runExperiment', () => {
   });
 });
 
-describe('compareSamples', () => {
+describe('compareSamplesWithFormula', () => {
   const sample = (falsePositives: number): SenderTrialMeasurements => ({
     falsePositives,
     suspected: 10 * falsePositives,

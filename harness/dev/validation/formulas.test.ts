@@ -18,7 +18,7 @@ function expectPrinted(value: number, text: string): void {
 
 // all expected values come from independent programs
 
-describe('qualityOf: NFD-S', () => {
+describe('computeNfdQuality: NFD-S', () => {
   test.each([
     ['1', '0', '0.01', 'exponential:mean=20ms', '1.01010', '.030101', '.970200', '.49500'],
     ['1', '0.02', '0.01', 'exponential:mean=20ms', '2.69936', '.046459', '.982789', '.51480'],
@@ -45,7 +45,7 @@ describe('qualityOf: NFD-S', () => {
   );
 });
 
-describe('qualityOfTimeout', () => {
+describe('predictTimeoutFalsePositives', () => {
   test.each([
     [1250, '65.166', '.6189', '36.575', '.8590'],
     [1500, '97.796', '.6704', '36.575', '.6090'],
@@ -73,7 +73,7 @@ describe('qualityOfTimeout', () => {
   });
 });
 
-describe('recurrenceOfEstimated: NFD-E', () => {
+describe('predictNfdEFalsePositiveRecurrence: NFD-E', () => {
   const delays = parseDistribution('exponential:mean=20ms');
   const recurrence = (alpha: number, window: number): number =>
     predictNfdEFalsePositiveRecurrence({ interval: 1000, loss: 0.01, delays, alpha, window }) / 1000;
@@ -106,7 +106,7 @@ describe('φ', () => {
     [30, '.11254', '.016101', '.0028269', '.0005900'],
     [100, '.10374', '.011680', '.0014264', '.0001885'],
     [1000, '.10037', '.010162', '.0010383', '.0001071'],
-  ])('falsePositiveChance with a window of %i gaps', (window, ...chances) => {
+  ])('predictPhiFalsePositiveProbability with a window of %i gaps', (window, ...chances) => {
     for (const [i, chance] of chances.entries())
       expectPrinted(predictPhiFalsePositiveProbability(i + 1, window), chance);
   });
@@ -115,7 +115,7 @@ describe('φ', () => {
     [1, 0.6232, 0.623],
     [3, 0.804, 0.804],
     [8, 1.0562, 1.0561],
-  ])('meanDetection at Φ = %i', (threshold, formula, simulated) => {
+  ])('predictPhiMeanDetectionTime at Φ = %i', (threshold, formula, simulated) => {
     const known = predictPhiMeanDetectionTime({ mean: 1, sd: 0.1 }, threshold, Number.POSITIVE_INFINITY);
     // the simpler formula includes detection times below 0, so it is slightly lower for small Φ
     expect(known).toBeGreaterThan(formula - 0.00006);

@@ -11,7 +11,7 @@ import { didYouMean } from '../../base/util/suggest.ts';
 import type { DamagedFile } from '../../trace/damage.ts';
 import type { TimeSpan } from '../../trace/timeline.ts';
 import type { TracedScenarioRun, TraceMetadata } from '../../trace/trace.ts';
-import { buildFalsePositiveIncident, buildIncident as incidentOf } from '../scoring/incident.ts';
+import { buildFalsePositiveIncident, buildIncident } from '../scoring/incident.ts';
 import type { ReplayablePeerHistory } from '../scoring/stories.ts';
 import type { WatchedConfiguration } from '../watch/settings.ts';
 import { EVENT_TIME_TOLERANCE_MS, type UnrecordedPeriod } from './gaps.ts';
@@ -222,7 +222,7 @@ export function explainEvent(
   setting: ExplainedConfiguration,
   interval: Ms,
 ): Omit<Explanation, 'recording'> {
-  const incident = toClockTime(buildIncident(event, interval, setting.memory), event.story);
+  const incident = toClockTime(buildEventIncident(event, interval, setting.memory), event.story);
   const { settings } = setting;
   const alternatives =
     event.story.isImplied || event.kind === 'close call'
@@ -364,10 +364,10 @@ export function buildExplanationHeader({ kind, title, settings, repeats, isPast 
   } as const;
 }
 
-function buildIncident(event: EventToExplain, interval: Ms, memory: number | undefined): Incident {
+function buildEventIncident(event: EventToExplain, interval: Ms, memory: number | undefined): Incident {
   const { kind, row, from, story, judged, counted } = event;
   if (counted) return buildFalsePositiveIncident(story, judged, counted, interval);
-  return incidentOf(
+  return buildIncident(
     story,
     judged,
     { kind, row, ...(kind === 'false positive' && { suspected: from }) },

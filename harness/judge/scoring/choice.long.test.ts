@@ -37,7 +37,7 @@ const scenario = {
 /** From runs that decide nothing to runs that decide it. */
 const LENGTHS = ['5m', '15m', '40m', '1h'];
 const RUNS = 400;
-const MOST_ERRORS = RUNS / 100;
+const MAX_ERRORS = RUNS / 100;
 
 /** The beginning of a sentence, or what follows what all settings did. */
 const ALONE = /(?:^Best: |; )(\w+ \w+)(?:, th| \(| is the fastest| had the fewest)/;
@@ -55,12 +55,12 @@ async function namedAlone(detectors: readonly DetectorInput[]): Promise<string[]
 
 test('of two equal settings, none is named alone', async () => {
   const named = await namedAlone([1, 2].map((salt) => ({ detector: wavering, params: { salt } })));
-  expect(named.length).toBeLessThanOrEqual(MOST_ERRORS);
+  expect(named.length).toBeLessThanOrEqual(MAX_ERRORS);
 });
 
 test('of two timeouts that differ by a tenth, the worse one is not named alone', async () => {
   const named = await namedAlone(['fixed:timeout=500ms', 'fixed:timeout=550ms']);
-  expect(named.filter((name) => name !== 'fixed 550ms').length).toBeLessThanOrEqual(MOST_ERRORS);
+  expect(named.filter((name) => name !== 'fixed 550ms').length).toBeLessThanOrEqual(MAX_ERRORS);
   // the runs are long enough to go wrong
   expect(named.length).toBeGreaterThan(RUNS / 10);
 });

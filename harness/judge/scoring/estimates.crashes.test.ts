@@ -37,7 +37,7 @@ const noteWith = (pattern: RegExp) => expect.stringMatching(pattern);
 
 /** No suspicion in 1000 blocks: a live peer is trusted with a probability of at least 0.05^(1 / 1000). */
 const QUIET = { observedTime: 1_000_000, blocks: 1000 };
-const LEAST_ACCURACY = 0.05 ** (1 / 1000);
+const MIN_ACCURACY = 0.05 ** (1 / 1000);
 
 test('without events, no estimate has a value', () => {
   const nothing = buildTestEvidence();
@@ -61,7 +61,7 @@ describe('the mean detection time', () => {
 
   test('allows for one more slow crash, and for peers that could have been suspected already', () => {
     expect(estimateDetectionTime(buildCrashEvidence(oneSlow, QUIET), 'avg')).toEqual(
-      closeToSixDigits({ value: 110, low: 100 * LEAST_ACCURACY, high: 130 + (200 - 130) / 10, n: 10 }),
+      closeToSixDigits({ value: 110, low: 100 * MIN_ACCURACY, high: 130 + (200 - 130) / 10, n: 10 }),
     );
   });
 
@@ -84,7 +84,7 @@ describe('the mean detection time', () => {
     const all = [...repeat(32, buildTestCrashOutcome(100)), ...repeat(8, buildTestCrashOutcome(200))];
     // the first ten give 110 −10 / +20, so all give 120 −5 / +10
     expect(estimateDetectionTime(buildCrashEvidence(all, { ...QUIET, firstCrashes }), 'avg')).toEqual(
-      closeToSixDigits({ value: 120, low: 115 * LEAST_ACCURACY, high: 130 + (200 - 130) / 40, n: 40 }),
+      closeToSixDigits({ value: 120, low: 115 * MIN_ACCURACY, high: 130 + (200 - 130) / 40, n: 40 }),
     );
     const tooFew = buildCrashEvidence(oneSlow.slice(1)).firstCrashes;
     expect(
@@ -97,7 +97,7 @@ describe('the mean detection time', () => {
     expect(estimateDetectionTime(buildCrashEvidence(crashes, QUIET), 'avg')).toEqual(
       closeToSixDigits({
         value: 120,
-        low: 100 * LEAST_ACCURACY,
+        low: 100 * MIN_ACCURACY,
         high: null,
         n: 10,
         note: noteWith(/\b10 ?%.*\b300/),

@@ -30,7 +30,7 @@ const uniform = (most: number): DelayDistribution => ({
   tail: (x) => Math.min(1, Math.max(0, 1 - x / most)),
 });
 
-describe('qualityOf', () => {
+describe('computeNfdQuality', () => {
   test.each([
     ['eta1_delta1_pL.01_expD.02', 1000, 6],
     // the expected mean duration has five digits

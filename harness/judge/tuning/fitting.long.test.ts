@@ -11,7 +11,7 @@ import { explainRejectedLongTimeout, fitValuesToLongestSilences } from './fittin
 import { DownsampledSystemTrace } from './system-replay.ts';
 
 const adjustable = Object.entries(systems).filter(([, system]) => listTunableSettings(system).length > 0);
-const SPARE = 1.1;
+const SILENCE_MARGIN = 1.1;
 
 test.each(adjustable)('%s outlasts a long silence, or refuses what that takes', (name, system) => {
   const today = getDefaultSettingValues(system);
@@ -29,12 +29,12 @@ test.each(adjustable)('%s outlasts a long silence, or refuses what that takes', 
     buildTestTrace([buildTestObservation(beats)], { about: { interval } }),
     'a',
   );
-  const found = fitValuesToLongestSilences(system, today, recording, SPARE);
+  const found = fitValuesToLongestSilences(system, today, recording, SILENCE_MARGIN);
   for (const values of found) {
     expect(areValuesRecommendable(system, values)).toBe(true);
     const model = system.model(values);
     expect(computeSteadyStateTimeout(recording.getLeaseHolderModel(model) ?? model)).toBeGreaterThan(
-      SPARE * lost * interval,
+      SILENCE_MARGIN * lost * interval,
     );
   }
   // the heartbeat that RabbitMQ offers limits that of Celery

@@ -180,6 +180,6 @@ test.each([
   ['phi:window=100,threshold=8', 'phi:window=10,threshold=8'],
   ['system:akka', 'system:akka:window=10'],
   ['./mine.ts', './mine.ts:window=10'],
-])('specWith replaces the window of %s: %s', (spec, expected) => {
+])('setSpecParameter replaces the window of %s: %s', (spec, expected) => {
   expect(setSpecParameter(spec, 'window', '10')).toBe(expected);
 });

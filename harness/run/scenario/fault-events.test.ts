@@ -63,7 +63,7 @@ function schedule(definition: FaultDefinition, spec: Partial<FaultSpec> = {}) {
   });
 }
 
-describe('scheduledFaults', () => {
+describe('expandScenarioFaults', () => {
   test('lists background faults first, and numbers faults and parts within each phase', () => {
     const single = { fault: 'pause', at: 0 };
     const pair = composed('pair', [{ fault: pause }, { fault: pause }]);
@@ -219,7 +219,7 @@ test.each([
   });
 });
 
-describe('targetsOf', () => {
+describe('resolveFaultTargets', () => {
   const link = (from: string, to: string) => ({ from, to });
   const nodeNames = (count: number) => Array.from({ length: count }, (_, i) => `n${i + 1}`);
   const MESH = nodeNames(3).flatMap((from) =>

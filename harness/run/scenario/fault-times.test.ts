@@ -118,7 +118,7 @@ describe('parts of a composed fault', () => {
   });
 });
 
-describe('timingProblems', () => {
+describe('findTimingProblems', () => {
   const problemsOf = (spec: FaultSchedule, shift = 0, phase = 'load') =>
     findTimingProblems(level(spec, { shift, recovery: 0 }), 1000, phase);
 

@@ -285,7 +285,7 @@ describe.each(Object.keys(exportFormats) as ExportFormatName[])('%s', (format) =
   });
 });
 
-test('onlyTrial keeps one trial, and rejects unknown numbers', async () => {
+test('filterTraceToTrial keeps one trial, and rejects unknown numbers', async () => {
   const { plans } = planTestTrials({ trials: 3, phases: [{ name: 'a', for: '1s' }] });
   const run = createTestFolder();
   mkdirSync(join(run, 'traces'));
@@ -297,7 +297,7 @@ test('onlyTrial keeps one trial, and rejects unknown numbers', async () => {
   );
 });
 
-test('onlyLink keeps one link, and rejects unknown names', () => {
+test('filterTraceToLink keeps one link, and rejects unknown names', () => {
   const only = filterTraceToLink(complex, 'n1-other');
   expect(listObservations(only).map(({ link }) => link.to)).toEqual(['other']);
   expect(() => filterTraceToLink(complex, 'n1-othr')).toThrow(

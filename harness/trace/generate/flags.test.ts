@@ -70,7 +70,7 @@ describe('a named model', () => {
   });
 });
 
-test('flagsText writes flags for a command line', () => {
+test('formatModelFlags writes flags for a command line', () => {
   expect(formatModelFlags({ model: 'wan', sendJitter: '1ms', fifo: true, count: '7' })).toBe(
     '--model wan --send-jitter 1ms --fifo --count 7',
   );

@@ -23,7 +23,7 @@ async function linesOf(source: Readable): Promise<[text: string, line: number, e
   return lines;
 }
 
-describe('eachLine', () => {
+describe('forEachLogLine', () => {
   test('skips blank lines but counts them, with any line break and any chunk size', async () => {
     expect(await linesOf(chunked('\ufeffα 1\r\n\r\n β 2\n\nγ'))).toEqual([
       ['α 1', 1, true],

@@ -215,7 +215,7 @@ export class LogTimestampParser {
   /** Matches a timestamp that is not in the log's usual format. */
   #matchOtherFormat(timeText: string): RegExpExecArray | null | undefined {
     const others = this.hasDates ? LINE_START_FORMATS : [];
-    return this.#matchTranslated(timeText) ?? firstOf(others, (format) => format.exec(timeText));
+    return this.#matchTranslated(timeText) ?? findFirstMatch(others, (format) => format.exec(timeText));
   }
 
   /**
@@ -287,7 +287,7 @@ export class LogTimestampParser {
   }
 }
 
-function firstOf<T, R>(items: readonly T[], find: (item: T) => R | null): R | undefined {
+function findFirstMatch<T, R>(items: readonly T[], find: (item: T) => R | null): R | undefined {
   for (const item of items) {
     const result = find(item);
     if (result !== null) return result;

@@ -9,7 +9,7 @@ import { flatlineVersion } from '../../../base/util/host.ts';
 import { pluralize } from '../../../base/util/text.ts';
 import { getDefaultSettingValues } from '../../../catalogue/systems/model/define.ts';
 import { parseSystemSpec } from '../../../catalogue/systems/model/parse-spec.ts';
-import { chooseRecordingInterval as recordingInterval } from '../../../catalogue/systems/model/suggested-values.ts';
+import { chooseRecordingInterval } from '../../../catalogue/systems/model/suggested-values.ts';
 import { UNFINISHED_SUFFIX } from '../../../trace/format.ts';
 import { parseAllowedPeers } from '../../../trace/record/allowed-peers.ts';
 import { recordHeartbeats } from '../../../trace/record/record.ts';
@@ -92,7 +92,7 @@ export function recordCommand(terminal: Terminal) {
         for: length,
         ...given
       }) => {
-        const interval = await chooseRecordingInterval(system, given.interval);
+        const interval = await resolveIntervalFlag(system, given.interval);
         requireWritableTrace(out, force);
         const allowed = peers && parseAllowedPeers(peers);
         const usesDefaultPorts = udp === undefined && tcp === undefined;
@@ -143,7 +143,7 @@ export function recordCommand(terminal: Terminal) {
  * Returns the heartbeat interval to record at: `--interval`, or an interval that suits `--system`. Throws
  * before recording starts if `flatline tune` would reject the trace as too sparse for the system.
  */
-async function chooseRecordingInterval(systemSpec: string | undefined, given: Ms | undefined): Promise<Ms> {
+async function resolveIntervalFlag(systemSpec: string | undefined, given: Ms | undefined): Promise<Ms> {
   const where = 'flag --interval';
   if (systemSpec === undefined) {
     if (given !== undefined) return given;
@@ -152,7 +152,7 @@ async function chooseRecordingInterval(systemSpec: string | undefined, given: Ms
   }
   const { system, values } = await parseSystemSpec(systemSpec, process.cwd());
   const currentValues = { ...getDefaultSettingValues(system), ...values };
-  const needed = recordingInterval(system, currentValues);
+  const needed = chooseRecordingInterval(system, currentValues);
   const { interval, holder } = system.model(currentValues);
   const systemInterval = Math.min(interval, holder?.interval ?? interval);
   if (given === undefined || given <= systemInterval) return given ?? needed;

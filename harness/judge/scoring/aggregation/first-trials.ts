@@ -39,15 +39,15 @@ export class FirstTrialsBuffer {
     let position = trials.length;
     while (position > 0 && trials[position - 1]!.index > trial.index) position--;
     trials.splice(position, 0, trial);
-    this.#size += sizeOf(trial);
-    while (this.#size - sizeOf(trials.at(-1)!) >= MAX_KEPT_CRASH_OUTCOMES)
-      this.#size -= sizeOf(trials.pop()!);
+    this.#size += countCrashViews(trial);
+    while (this.#size - countCrashViews(trials.at(-1)!) >= MAX_KEPT_CRASH_OUTCOMES)
+      this.#size -= countCrashViews(trials.pop()!);
   }
 }
 
 /**
  * Returns a trial's size against the limit. A trial without crashes counts as 1, because it takes memory too.
  */
-function sizeOf({ crashes }: TrialCrashOutcomes): number {
+function countCrashViews({ crashes }: TrialCrashOutcomes): number {
   return Math.max(1, crashes.length);
 }

@@ -45,6 +45,6 @@ export interface NetworkEngine {
 export class NetworkEngineDiedError extends Error {
   constructor(reason: string, options?: ErrorOptions) {
     super(reason, options);
-    this.name = 'EngineDied';
+    this.name = 'NetworkEngineDiedError';
   }
 }

@@ -167,7 +167,7 @@ export class NodeProcessManager {
 export class PortTakenError extends Error {
   constructor(port: number) {
     super(`port ${port} is in use`);
-    this.name = 'PortTaken';
+    this.name = 'PortTakenError';
   }
 }
 

@@ -145,8 +145,8 @@ describe.skipIf(problem)(`a network of three members${problem ? `: ${problem.mes
     const start = new URL('../../../dev/testing/real-network/start.ts', import.meta.url);
     writeFileSync(
       script,
-      `import { startNetworkTrial } from ${JSON.stringify(start.href)};
-       const { sandbox, impair } = await startNetworkTrial();
+      `import { startSandboxedTestNetwork } from ${JSON.stringify(start.href)};
+       const { sandbox, impair } = await startSandboxedTestNetwork();
        await impair([[1, 2]], { cut: 'drop' });
        console.log(sandbox);`,
     );
