@@ -130,7 +130,7 @@ export const runOptionsSchema = z
   })
   .partial();
 
-export async function runScenarios(options: RunOptions): Promise<RunResult> {
+export async function runFromOptions(options: RunOptions): Promise<RunResult> {
   const parsed = parseApiOptions('run()', runOptionsSchema, options);
   const { simulate, thresholds, inconclusive = 'fail', out, name } = parsed;
   const { scenario = [], reporters = ['html', 'csv', 'markdown'], onProgress, log, signal } = options;

@@ -17,7 +17,7 @@ import {
   waitForStreamOutput,
   withRedisServer,
 } from '../../dev/testing/redis.ts';
-import { runScenarios } from '../api/run.ts';
+import { runFromOptions } from '../api/run.ts';
 import { planRun } from '../config/select.ts';
 
 const OUT = ['--reporter', 'json', '--out', 'out'];
@@ -302,7 +302,7 @@ test('a project has intervals and a budget, which flags replace', async () => {
 test.each([['50ms|1s'], [['50ms', 1000]]])('run() takes the intervals %j and a budget', async (interval) => {
   const lines: string[] = [];
   const log = (line: string): void => void lines.push(line);
-  const result = await runScenarios({
+  const result = await runFromOptions({
     scenario: SMALL_TEST_SCENARIO,
     simulate: true,
     interval,

@@ -7,7 +7,7 @@ import { buildKubeletProbeSeries, formatPrometheusApiResponse } from '../../dev/
 import { createTestFolder } from '../../dev/testing/projects.ts';
 import { resolveRealSystems } from '../../judge/candidates/products.ts';
 import { describeScenarioPatterns } from '../../judge/scoring/row-pattern.ts';
-import { runScenarios } from '../api/run.ts';
+import { runFromOptions } from '../api/run.ts';
 
 const FILES = {
   'none.yaml': 'livenessProbe:\n  httpGet: { path: /up }\n',
@@ -78,7 +78,11 @@ test('run takes --use-defaults', async () => {
 });
 
 test('run() refuses too', async () => {
-  const running = runScenarios({ scenario: 'crash', system: 'etcd', settings: join(project(), 'etcd.env') });
+  const running = runFromOptions({
+    scenario: 'crash',
+    system: 'etcd',
+    settings: join(project(), 'etcd.env'),
+  });
   await expect(running).rejects.toMatchObject({ details: { code: 'unread-input' } });
 });
 
@@ -103,7 +107,12 @@ test('the headline of a run says that a real system used the defaults', async ()
   const wanted = { written: ['etcd'], settings: join(folder, 'etcd.env'), folder, where: 'test' };
   const { candidates } = await resolveRealSystems(wanted, { useDefaults: true });
   const stored = describeScenarioPatterns({ heartbeat: { pattern: [] } }, candidates);
-  const { json } = await runScenarios({ scenario: 'crash', detectors: ['fixed'], simulate: true, trials: 1 });
+  const { json } = await runFromOptions({
+    scenario: 'crash',
+    detectors: ['fixed'],
+    simulate: true,
+    trials: 1,
+  });
   const scenarios = json.scenarios.map((scenario) => ({ ...scenario, ...stored }));
   expect(formatRunHeadline({ ...json, scenarios })).toBe(
     `No settings read: using the defaults. ${formatRunHeadline(json)}`,

@@ -1,5 +1,5 @@
 /** Measures detectors in the scenarios of the standard suite, as `flatline run --suite standard --simulate 5m` does. */
-import { runScenarios } from '../../app/api/run.ts';
+import { runFromOptions } from '../../app/api/run.ts';
 import type { Row } from '../../base/result.ts';
 import { findSuite, readScenario } from '../../run/scenario/find.ts';
 import { createSourceCodeHasher, SIMULATION_ENTRY_FILES } from './code.ts';
@@ -103,7 +103,7 @@ export async function measureStandardSuite({
   const missing = configurations.filter((entry) => !findCells(entry));
   if (missing.length > 0) {
     log(`${STANDINGS_SUITE_OPTIONS.name} suite: ${missing.length} settings`);
-    const { json } = await runScenarios({
+    const { json } = await runFromOptions({
       scenario: scenarios,
       simulate: STANDINGS_SUITE_OPTIONS.simulate,
       jobs,

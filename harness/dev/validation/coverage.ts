@@ -2,7 +2,7 @@
  * Measures the coverage of 95% confidence intervals: how often the interval of a short run contains the value
  * that a long run of the same scenario finds.
  */
-import { runScenarios } from '../../app/api/run.ts';
+import { runFromOptions } from '../../app/api/run.ts';
 import type { Row } from '../../base/result.ts';
 import type { Estimate } from '../../base/stats/intervals.ts';
 import { perCandidateMetrics } from '../../judge/scoring/metrics.ts';
@@ -92,7 +92,7 @@ export async function measureIntervalCoverage(
   const coverages: IntervalCoverage[] = [];
   for (const { title, scenario, detector } of coverageCases) {
     const simulateMetrics = async (runSeed: number, simulate: true | string): Promise<Row['metrics']> => {
-      const result = await runScenarios({
+      const result = await runFromOptions({
         scenario: { ...scenario, duration: '120s' },
         detectors: [detector],
         seed: runSeed,

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { runScenarios } from '../../app/api/run.ts';
+import { runFromOptions } from '../../app/api/run.ts';
 
 test('the longest false positive may come from a silent link, unless the truth allows it', async () => {
-  const { json } = await runScenarios({
+  const { json } = await runFromOptions({
     scenario: ['systems-outage', 'partition-drop'],
     detectors: ['fixed:timeout=300ms'],
     simulate: true,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { runScenarios } from '../../app/api/run.ts';
+import { runFromOptions } from '../../app/api/run.ts';
 import { targetsLinks } from '../../base/effects.ts';
 import { LIVE_CAPABILITIES, SIMULATED_CAPABILITIES } from '../cluster/cluster.ts';
 import { loadScenario } from './load.ts';
@@ -47,7 +47,7 @@ test('more regions than nodes', async () => {
 test('a crash is noticed later by the time that the last heartbeat travels', async () => {
   const scenario = { ...STAR, faults: [{ fault: 'crash', node: 'n1', at: '2s' }] };
   const noticed = async (network?: string) => {
-    const { json } = await runScenarios({
+    const { json } = await runFromOptions({
       scenario,
       network,
       simulate: true,

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { runScenarios } from '../../app/api/run.ts';
+import { runFromOptions } from '../../app/api/run.ts';
 import { targetsLinks } from '../../base/effects.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
 import {
@@ -66,7 +66,7 @@ test('lost heartbeats are late', async () => {
 });
 
 test('a timeout survives what it survived in the recording', async () => {
-  const { json } = await runScenarios({
+  const { json } = await runFromOptions({
     scenario: SCENARIO,
     network: recording(),
     simulate: true,
