@@ -5,10 +5,10 @@ import { duration, positiveDuration } from '../harness/base/util/units.ts';
 import { gapWindowParam, phiThresholdParam } from './shared/params.ts';
 
 /**
- * φ accrual as implemented in Akka and Pekko. It approximates the tail of the normal distribution, adds a pause to the
- * mean and has a minimum deviation. It ignores the gap that ends a suspicion, so an outage does not delay the detection
- * of the next crash. Two differences from Akka: one formula that cannot overflow replaces Akka's two branches, and gaps
- * are not rounded to whole milliseconds.
+ * φ accrual as implemented in Akka and Pekko. It approximates the tail of the normal distribution, adds a
+ * pause to the mean and has a minimum deviation. It ignores the gap that ends a suspicion, so an outage does
+ * not delay the detection of the next crash. Two differences from Akka: one formula that cannot overflow
+ * replaces Akka's two branches, and gaps are not rounded to whole milliseconds.
  */
 export default defineDetector({
   name: 'akka',

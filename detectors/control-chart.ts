@@ -3,9 +3,9 @@ import { defineDetector, type FamilyState } from '../harness/base/detector.ts';
 import { positiveDuration } from '../harness/base/util/units.ts';
 
 /**
- * Roberts' EWMA control chart, applied to gaps: suspect when the current gap would raise the weighted mean above its
- * control limit. Control charts detect drift: this one learns what is normal from the first gaps and never updates it,
- * and it allows a longer gap after short ones.
+ * Roberts' EWMA control chart, applied to gaps: suspect when the current gap would raise the weighted mean
+ * above its control limit. Control charts detect drift: this one learns what is normal from the first gaps
+ * and never updates it, and it allows a longer gap after short ones.
  */
 export default defineDetector({
   name: 'control-chart',

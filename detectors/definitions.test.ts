@@ -65,7 +65,9 @@ test.each(Object.keys(detectors).filter((name) => detectors[name]!.family))(
   },
 );
 
-/** The first and the last value of each parameter. Durations are in milliseconds, for an interval of 200 ms. */
+/**
+ * The first and the last value of each parameter. Durations are in milliseconds, for an interval of 200 ms.
+ */
 const GRID_RANGES: Record<string, Record<string, unknown[]>> = {
   fixed: { timeout: [210, 4000] },
   missed: { misses: [1, 20], mode: ['timer', 'slot'] },

@@ -3,8 +3,8 @@ import { defineDetector, type FamilyState } from '../harness/base/detector.ts';
 import { duration } from '../harness/base/util/units.ts';
 
 /**
- * Exponentially weighted mean and deviation of the gaps. It is similar to φ but needs no window, and adapts to a changed
- * network within 2/lambda heartbeats.
+ * Exponentially weighted mean and deviation of the gaps. It is similar to φ but needs no window, and adapts
+ * to a changed network within 2/lambda heartbeats.
  */
 export default defineDetector({
   name: 'ewma',

@@ -5,9 +5,10 @@ import { duration, positiveDuration } from '../harness/base/util/units.ts';
 import { gapWindowParam, phiThresholdParam } from './shared/params.ts';
 
 /**
- * φ as implemented in Hazelcast: Akka's formula with `max.no.heartbeat.seconds` as the pause, which makes it slower than
- * Hazelcast's deadline detector by default. Its code copies Akka's rule to ignore the gap that ends a suspicion, but
- * overwrites the last arrival before it applies the rule. So it learns the gaps of outages, unlike `akka`.
+ * φ as implemented in Hazelcast: Akka's formula with `max.no.heartbeat.seconds` as the pause, which makes it
+ * slower than Hazelcast's deadline detector by default. Its code copies Akka's rule to ignore the gap that
+ * ends a suspicion, but overwrites the last arrival before it applies the rule. So it learns the gaps of
+ * outages, unlike `akka`.
  */
 export default defineDetector({
   name: 'hazelcast',

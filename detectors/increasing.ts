@@ -3,8 +3,8 @@ import { type Detector, defineDetector } from '../harness/base/detector.ts';
 import { duration, positiveDuration } from '../harness/base/util/units.ts';
 
 /**
- * A timeout that grows after each false positive: the textbook construction of an eventually perfect detector. Without
- * `decay` it never shrinks, so one long outage slows detection permanently.
+ * A timeout that grows after each false positive: the textbook construction of an eventually perfect
+ * detector. Without `decay` it never shrinks, so one long outage slows detection permanently.
  */
 export default defineDetector({
   name: 'increasing',

@@ -21,7 +21,8 @@ test.each(['slot', 'bitmap'])('%s counts from the first check after the heartbea
   expect(deadlines({ mode, misses: 3, grace: '20ms' }, [1000, 1074, 1075], 0.25)).toEqual([1375, 1375, 1475]);
 });
 
-// the slots of the heartbeats end at 1100, 1200, 1500, 1500 and 1800: two are missed before 1450, and two before 1750
+// the slots of the heartbeats end at 1100, 1200, 1500, 1500 and 1800: two are missed before 1450, and two
+// before 1750
 test.each([
   ['on-success', [0, 0, 0, 0, 0]],
   ['never', [0, 0, 2, 2, 4]],

@@ -3,8 +3,9 @@ import { duration } from '../harness/base/util/units.ts';
 import { SendTimeState } from './shared/arrivals.ts';
 
 /**
- * Chen's detector for synchronized clocks. Deadlines follow the sending schedule, so detection takes at most one interval
- * plus `delta`, whatever the delays. Real systems rarely have synchronized clocks: use it as a bound for other detectors.
+ * Chen's detector for synchronized clocks. Deadlines follow the sending schedule, so detection takes at most
+ * one interval plus `delta`, whatever the delays. Real systems rarely have synchronized clocks: use it as a
+ * bound for other detectors.
  */
 export default defineDetector({
   name: 'nfd-s',

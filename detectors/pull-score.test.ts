@@ -1,7 +1,10 @@
 import { expect, test } from 'vitest';
 import { createBuiltInDetector } from './testdata/vectors.ts';
 
-/** Reads at 1100, 1200, … see heartbeats: the score goes 3, 6, 7, 7. Two reads without one leave 5, which counts as 4, and 3 more make 7. */
+/**
+ * Reads at 1100, 1200, … see heartbeats: the score goes 3, 6, 7, 7. Two reads without one leave 5, which
+ * counts as 4, and 3 more make 7.
+ */
 test('the score rises by 3 to 7 with each heartbeat, and falls by 1 with each read without one', () => {
   const detector = createBuiltInDetector('pull-score', {}, 100, 0);
   const deadlines = [1000, 1100, 1200, 1300, 1650].map((at, seq) => detector.heartbeat(at, seq, at));
@@ -29,6 +32,7 @@ test('follows alive, gain, most and period', () => {
     0.2,
   );
   const deadlines = [1000, 1050, 1100, 1290, 1300].map((at, seq) => detector.heartbeat(at, seq, at));
-  // the reads at 1040, 1090 and 1140 raise the score to 2, 4 and 4; three without a heartbeat leave 1; the one at 1340 makes 3
+  // the reads at 1040, 1090 and 1140 raise the score to 2, 4 and 4; three without a heartbeat leave 1; the
+  // one at 1340 makes 3
   expect(deadlines).toEqual([1040 + 50, 1090 + 3 * 50, 1140 + 3 * 50, 1340 + 2 * 50, 1340 + 2 * 50]);
 });

@@ -3,10 +3,10 @@ import { defineDetector, type FamilyState } from '../harness/base/detector.ts';
 import { duration } from '../harness/base/util/units.ts';
 
 /**
- * TCP's retransmission timer, applied to gaps between heartbeats. It remembers only about a dozen gaps, so it adapts
- * quickly, and without jitter its margin shrinks to the minimum. Before the first gap it uses the nominal interval.
- * RFC 6298 has a minimum G for K·RTTVAR; here `minVar` = G/K is the minimum of RTTVAR, which is equivalent.
- * For the minimum and maximum timeout of the RFC, use `minTimeout` and `maxTimeout`.
+ * TCP's retransmission timer, applied to gaps between heartbeats. It remembers only about a dozen gaps, so it
+ * adapts quickly, and without jitter its margin shrinks to the minimum. Before the first gap it uses the
+ * nominal interval. RFC 6298 has a minimum G for K·RTTVAR; here `minVar` = G/K is the minimum of RTTVAR,
+ * which is equivalent. For the minimum and maximum timeout of the RFC, use `minTimeout` and `maxTimeout`.
  */
 export default defineDetector({
   name: 'rto',

@@ -6,8 +6,9 @@ import { gapQuantileParam, gapScaleParam, gapWindowParam } from './shared/params
 const MAX_BINS = 100_000;
 
 /**
- * Satzger's adaptive accrual detector, with a histogram of the gaps. Its memory does not grow with the window: to forget
- * old gaps, it halves all counts every `window` gaps. Gaps are rounded up to the end of their bin, and cut to `max`.
+ * Satzger's adaptive accrual detector, with a histogram of the gaps. Its memory does not grow with the
+ * window: to forget old gaps, it halves all counts every `window` gaps. Gaps are rounded up to the end of
+ * their bin, and cut to `max`.
  */
 export default defineDetector({
   name: 'satzger',

@@ -5,8 +5,9 @@ import { ArrivalEstimator } from './shared/arrivals.ts';
 import { arrivalWindowParam } from './shared/params.ts';
 
 /**
- * Chen's estimate with a margin that adjusts itself in steps until it meets its targets. After every `slot` heartbeats the
- * detector compares its timeouts and false positives with the targets. A heartbeat after the deadline is a false positive.
+ * Chen's estimate with a margin that adjusts itself in steps until it meets its targets. After every `slot`
+ * heartbeats the detector compares its timeouts and false positives with the targets. A heartbeat after the
+ * deadline is a false positive.
  */
 export default defineDetector({
   name: 'sfd',

@@ -3,8 +3,8 @@ import { ArrivalEstimator } from './shared/arrivals.ts';
 import { arrivalWindowParam, SAFETY_MARGIN_GRID, safetyMarginParam } from './shared/params.ts';
 
 /**
- * Chen's estimate over a short and a long window; the later one counts. The short window reacts at once when the network
- * slows down. The long window keeps the estimate from moving earlier too soon afterwards.
+ * Chen's estimate over a short and a long window; the later one counts. The short window reacts at once when
+ * the network slows down. The long window keeps the estimate from moving earlier too soon afterwards.
  */
 export default defineDetector({
   name: 'two-window',

@@ -4,7 +4,10 @@ import { timeoutsAfterGaps } from './testdata/timeouts.ts';
 
 /** At this threshold, the timeout is the scale of the distribution. */
 const threshold = 1 / Math.LN10;
-/** For mean 100 and deviation 25: Γ(1 + 2/k) / Γ(1 + 1/k)² = 1.0625 gives k = 4.5422, and this is 100 / Γ(1 + 1/k). */
+/**
+ * For mean 100 and deviation 25: Γ(1 + 2/k) / Γ(1 + 1/k)² = 1.0625 gives k = 4.5422, and this is 100 / Γ(1 +
+ * 1/k).
+ */
 const SCALE_OF_INTERVAL = expect.closeTo(109.52, 2);
 
 test('uses the interval and a quarter of it until there are two gaps, then the gaps in the window', () => {

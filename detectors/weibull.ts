@@ -4,9 +4,9 @@ import { gapWindowParam, phiThresholdParam } from './shared/params.ts';
 import { WeibullDistribution } from './shared/weibull.ts';
 
 /**
- * Accrual detector for Weibull-distributed gaps. With shape 1 it equals `exponential`; the more regular the gaps, the
- * closer it comes to a fixed timeout of one gap. Unlike the paper, it fits the distribution by its mean and deviation.
- * The deviation is at least 1 % of the mean.
+ * Accrual detector for Weibull-distributed gaps. With shape 1 it equals `exponential`; the more regular the
+ * gaps, the closer it comes to a fixed timeout of one gap. Unlike the paper, it fits the distribution by its
+ * mean and deviation. The deviation is at least 1 % of the mean.
  */
 export default defineDetector({
   name: 'weibull',

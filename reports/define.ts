@@ -6,8 +6,8 @@ export interface Reporter<R = unknown> {
   /** One line for `flatline list reporters` and the help. */
   readonly description?: string;
   /**
-   * Returns text by file name. flatline writes the files to the run's directory. Two names are special: `stdout` is
-   * printed, and `summary` is appended to the CI job summary.
+   * Returns text by file name. flatline writes the files to the run's directory. Two names are special:
+   * `stdout` is printed, and `summary` is appended to the CI job summary.
    */
   render(report: Report<R>, options: RenderOptions): Files | Promise<Files>;
 }
@@ -23,8 +23,8 @@ export interface RenderOptions {
   /** The maximum line length in characters, or Infinity. */
   readonly width: number;
   /**
-   * Converts a path in the result to a path relative to the repository, for CI annotations (default: paths are
-   * unchanged).
+   * Converts a path in the result to a path relative to the repository, for CI annotations (default: paths
+   * are unchanged).
    */
   readonly pathOf?: (file: string) => string;
   /** The number of bytes left in the CI job summary (default: the CI server's limit). */

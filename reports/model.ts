@@ -99,7 +99,9 @@ export interface TableColumn {
   readonly definition?: string;
   /** Whether the column holds left-aligned text rather than right-aligned numbers. */
   readonly words?: boolean;
-  /** Whether `compactTable` may drop the column: if it does not tell rows apart, or if the table is too wide. */
+  /**
+   * Whether `compactTable` may drop the column: if it does not tell rows apart, or if the table is too wide.
+   */
   readonly minor?: boolean;
   /**
    * The heading of an extra column for the cells' `small` texts, in formats without small print. Without a
@@ -134,8 +136,8 @@ interface Chart {
   /** An explanation of how to read the chart. */
   readonly caption?: string;
   /**
-   * Returns a Vega-Lite `TopLevelSpec` for `renderChartToSvg()`, or undefined if there is nothing to draw. It is
-   * typed as `object` because this type is published, and users do not have Vega-Lite installed.
+   * Returns a Vega-Lite `TopLevelSpec` for `renderChartToSvg()`, or undefined if there is nothing to draw. It
+   * is typed as `object` because this type is published, and users do not have Vega-Lite installed.
    */
   spec(): object | undefined;
   /** Returns a narrow version of the chart for phones, where the usual version would be cut off. */

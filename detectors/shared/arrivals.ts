@@ -4,9 +4,9 @@ import { RunningWindow } from '../../harness/base/stats/moving-window.ts';
 import type { QuantileWindow } from './moving-quantile.ts';
 
 /**
- * Chen's estimate of arrival times. It shifts each arrival A_i back to slot 0 (A_i − η·s_i) and averages the last
- * `window` of them, so lost heartbeats do not distort it. Times are relative to the first heartbeat: small sums keep
- * their precision.
+ * Chen's estimate of arrival times. It shifts each arrival A_i back to slot 0 (A_i − η·s_i) and averages the
+ * last `window` of them, so lost heartbeats do not distort it. Times are relative to the first heartbeat:
+ * small sums keep their precision.
  */
 export class ArrivalEstimator {
   readonly #shifted: RunningWindow;

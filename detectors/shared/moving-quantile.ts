@@ -1,4 +1,6 @@
-/** Quantiles of recent samples, in three ways: exact, in logarithmic bins (HDR), and from five markers (P²). */
+/**
+ * Quantiles of recent samples, in three ways: exact, in logarithmic bins (HDR), and from five markers (P²).
+ */
 import { lowerBound } from '../../harness/base/stats/arrays.ts';
 
 export interface QuantileWindow {
@@ -37,7 +39,10 @@ export class ExactQuantile implements QuantileWindow {
   }
 }
 
-/** The r-th smallest of the last `size` samples. r can grow with the number of samples, while the window fills. */
+/**
+ * The r-th smallest of the last `size` samples. r can grow with the number of samples, while the window
+ * fills.
+ */
 export class OrderStatisticWindow {
   /**
    * The samples in order of arrival, as a ring buffer. `#sorted` holds the same samples in ascending order.
@@ -133,8 +138,8 @@ export class HdrQuantile implements QuantileWindow {
 /**
  * Samples counted in bins, with a cursor at the bin of one quantile. Memory does not grow with the window.
  *
- * All counts are halved after every `window` samples, so old ones fade. Halving visits only filled bins, so a sample costs O(1)
- * on average.
+ * All counts are halved after every `window` samples, so old ones fade. Halving visits only filled bins, so a
+ * sample costs O(1) on average.
  */
 export class DecayingHistogram {
   readonly #counts: Uint32Array;
@@ -206,8 +211,8 @@ export class DecayingHistogram {
 }
 
 /**
- * P² estimates a quantile without storing samples (Jain and Chlamtac, CACM 28(10), 1985). It never forgets old samples, and a
- * high quantile takes about a thousand of them.
+ * P² estimates a quantile without storing samples (Jain and Chlamtac, CACM 28(10), 1985). It never forgets
+ * old samples, and a high quantile takes about a thousand of them.
  */
 export class P2Quantile {
   readonly #fraction: number;
@@ -255,7 +260,10 @@ export class P2Quantile {
     for (let i = 1; i < 4; i++) this.#adjust(i);
   }
 
-  /** Moves a marker that is a rank or more off, along a parabola, or along a line if the parabola would pass a neighbour. */
+  /**
+   * Moves a marker that is a rank or more off, along a parabola, or along a line if the parabola would pass a
+   * neighbour.
+   */
   #adjust(i: number): void {
     const q = this.#heights;
     const n = this.#positions;

@@ -1,12 +1,15 @@
 /**
- * The Weibull distribution F(t) = 1 − exp(−(t / scale)^shape) with a given mean and standard deviation (method of moments).
+ * The Weibull distribution F(t) = 1 − exp(−(t / scale)^shape) with a given mean and standard deviation
+ * (method of moments).
  *
- * The shape k solves Γ(1 + 2/k) / Γ(1 + 1/k)² = 1 + (deviation / mean)², and scale = mean / Γ(1 + 1/k). Both depend only on
- * deviation / mean. So they are solved once on a grid of that ratio and then interpolated, which makes a fit fast enough for
- * every heartbeat.
+ * The shape k solves Γ(1 + 2/k) / Γ(1 + 1/k)² = 1 + (deviation / mean)², and scale = mean / Γ(1 + 1/k). Both
+ * depend only on deviation / mean. So they are solved once on a grid of that ratio and then interpolated,
+ * which makes a fit fast enough for every heartbeat.
  */
 
-/** ln Γ(x) for x ≥ 1 with an error of about 1e-15: Stirling's series, shifted to x ≥ 12 by Γ(x + 1) = x·Γ(x). */
+/**
+ * ln Γ(x) for x ≥ 1 with an error of about 1e-15: Stirling's series, shifted to x ≥ 12 by Γ(x + 1) = x·Γ(x).
+ */
 export function lnGamma(x: number): number {
   let shifted = x;
   let product = 1;

@@ -1,4 +1,7 @@
-/** Expected values, computed independently from the formulas in papers and source code, and helpers to compare with them. */
+/**
+ * Expected values, computed independently from the formulas in papers and source code, and helpers to compare
+ * with them.
+ */
 import { readFileSync } from 'node:fs';
 import { afterAll, expect } from 'vitest';
 import type { Detector } from '../../harness/base/detector.ts';

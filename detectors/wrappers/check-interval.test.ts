@@ -2,7 +2,10 @@ import { expect, test } from 'vitest';
 import { scriptedDetector } from '../testdata/inner-detectors.ts';
 import check from './check-interval.ts';
 
-/** Checks at 975, 1075, 1175, … The first heartbeat arrives at 1000, and its deadline of 1050 is noticed at 1075. */
+/**
+ * Checks at 975, 1075, 1175, … The first heartbeat arrives at 1000, and its deadline of 1050 is noticed at
+ * 1075.
+ */
 test.each([
   ['a deadline at a check is noticed at that check', 1060, 1175, 1175],
   ['a deadline just after a check is noticed at the next', 1060, 1176, 1275],

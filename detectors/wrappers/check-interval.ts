@@ -2,8 +2,8 @@ import { defineWrapper, withAdjustedDeadline } from '../../harness/base/detector
 import { positiveDuration } from '../../harness/base/util/units.ts';
 
 /**
- * Models systems that check deadlines periodically: they suspect at the next check, but trust again with the next
- * heartbeat. Checks have fixed times, independent of heartbeats (`phase`).
+ * Models systems that check deadlines periodically: they suspect at the next check, but trust again with the
+ * next heartbeat. Checks have fixed times, independent of heartbeats (`phase`).
  */
 export default defineWrapper<number>({
   name: 'check',

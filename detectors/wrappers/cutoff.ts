@@ -3,8 +3,9 @@ import type { Ms } from '../../harness/base/model.ts';
 import { positiveDuration } from '../../harness/base/util/units.ts';
 
 /**
- * Chen's cutoff ignores heartbeats that took too long to arrive. With a fixed timeout, detection then takes at most the
- * timeout plus the cutoff. It needs synchronized clocks. In traces without sending times it has no effect.
+ * Chen's cutoff ignores heartbeats that took too long to arrive. With a fixed timeout, detection then takes
+ * at most the timeout plus the cutoff. It needs synchronized clocks. In traces without sending times it has
+ * no effect.
  */
 export default defineWrapper<Ms>({
   name: 'cutoff',

@@ -3,10 +3,10 @@ import { type Detector, defineWrapper } from '../../harness/base/detector.ts';
 import type { Ms } from '../../harness/base/model.ts';
 
 /**
- * Lifeguard's local health multiplier: an observer that misses heartbeats may itself be the problem, so it waits longer.
- * The score rises by 1 for each missed heartbeat, each false positive and each pause of the observer, and falls by 1 for
- * each heartbeat in time. The timeout is multiplied by score + 1. Lifeguard has one score per node; here each peer has its
- * own, because detectors share no state.
+ * Lifeguard's local health multiplier: an observer that misses heartbeats may itself be the problem, so it
+ * waits longer. The score rises by 1 for each missed heartbeat, each false positive and each pause of the
+ * observer, and falls by 1 for each heartbeat in time. The timeout is multiplied by score + 1. Lifeguard has
+ * one score per node; here each peer has its own, because detectors share no state.
  */
 export default defineWrapper<number>({
   name: 'health',

@@ -3,8 +3,8 @@ import type { Ms } from '../../harness/base/model.ts';
 import { positiveDuration } from '../../harness/base/util/units.ts';
 
 /**
- * Cassandra's local pause guard: after a pause of its own, an observer suspects no peer for a while, because it may have
- * caused the silence itself.
+ * Cassandra's local pause guard: after a pause of its own, an observer suspects no peer for a while, because
+ * it may have caused the silence itself.
  */
 export default defineWrapper<Ms>({
   name: 'pauseGuard',

@@ -12,9 +12,9 @@ import {
 } from './util/params.ts';
 
 /**
- * Monitors one peer: takes each heartbeat and returns a deadline, the time at which it will suspect the peer unless
- * another heartbeat arrives. A detector must not use clocks, timers or randomness, so that the same heartbeats give
- * the same deadlines in live runs, simulations and replays.
+ * Monitors one peer: takes each heartbeat and returns a deadline, the time at which it will suspect the peer
+ * unless another heartbeat arrives. A detector must not use clocks, timers or randomness, so that the same
+ * heartbeats give the same deadlines in live runs, simulations and replays.
  */
 export interface Detector {
   /**
@@ -33,8 +33,8 @@ export interface Detector {
   /** Returns the suspicion level at `now`, for charts. The level must not decrease between heartbeats. */
   suspicion?(now: Ms): number;
   /**
-   * Called when the observer resumes at `until` after a pause, before any suspicion that fell due during the pause
-   * is reported. Returns the new deadline.
+   * Called when the observer resumes at `until` after a pause, before any suspicion that fell due during the
+   * pause is reported. Returns the new deadline.
    */
   stalled?(from: Ms, until: Ms): Ms;
 }
@@ -45,8 +45,8 @@ export interface DetectorContext {
   readonly interval: Ms;
   /**
    * For detectors that check periodically: the fraction of a period that has passed when the first heartbeat
-   * arrives, in [0, 1). flatline draws it from the seed for each link, because real checks are not aligned with
-   * heartbeats (default: 0).
+   * arrives, in [0, 1). flatline draws it from the seed for each link, because real checks are not aligned
+   * with heartbeats (default: 0).
    */
   readonly phase?: number;
 }
@@ -72,8 +72,8 @@ export interface DetectorDefinition<P = Record<string, unknown>> {
   /** For accrual detectors: returns the suspicion level at which a peer is suspected. */
   threshold?(params: P, context: DetectorContext): number;
   /**
-   * Returns the number of heartbeats after which an outage no longer slows detection, or Infinity if the effect can
-   * be permanent (default: 100).
+   * Returns the number of heartbeats after which an outage no longer slows detection, or Infinity if the
+   * effect can be permanent (default: 100).
    */
   memory?(params: P): number;
   /** Returns the values to try for each parameter. `flatline tune` tries every combination. */
@@ -81,9 +81,9 @@ export interface DetectorDefinition<P = Record<string, unknown>> {
 }
 
 /**
- * A detector that computes its deadline as `centre + margin · spread`: for example, the expected arrival time plus 3
- * (the margin) standard deviations. One parameter sets the margin, and has no effect on centre or spread. `flatline
- * tune` computes centre and spread once for all values of that parameter.
+ * A detector that computes its deadline as `centre + margin · spread`: for example, the expected arrival time
+ * plus 3 (the margin) standard deviations. One parameter sets the margin, and has no effect on centre or
+ * spread. `flatline tune` computes centre and spread once for all values of that parameter.
  */
 export interface Family<P> {
   /** The parameter that controls the margin. All other parameters affect only centre and spread. */
@@ -131,7 +131,10 @@ export type Behaviour<P> =
   | {
       /** The level at which a peer is suspected, if the state has its own `suspicion`. */
       threshold?(params: P): number;
-      /** For a deadline that is `centre + margin · spread`: `flatline tune` computes its whole curve in one pass. */
+      /**
+       * For a deadline that is `centre + margin · spread`: `flatline tune` computes its whole curve in one
+       * pass.
+       */
       family: Family<P> & {
         /** Returns the suspicion level for a margin. This is the inverse of `margin`. */
         level?(margin: number, params: P, context: DetectorContext): number;
@@ -162,8 +165,8 @@ interface Description<S extends ParamFields> {
   /** The deadline τ as a formula. */
   readonly formula?: string;
   /**
-   * The detector's parameters. Give each a default value, as in `{ factor: 2, window: '10s' }`, or a zod schema, as
-   * in `{ factor: z.number().positive().default(2).describe('…') }` (default: none).
+   * The detector's parameters. Give each a default value, as in `{ factor: 2, window: '10s' }`, or a zod
+   * schema, as in `{ factor: z.number().positive().default(2).describe('…') }` (default: none).
    */
   readonly params?: S;
   /** Validates the parameters against each other. Returns undefined if they are valid. */
@@ -171,13 +174,13 @@ interface Description<S extends ParamFields> {
     params: ParamValues<S>,
   ): { readonly param: keyof S & string; readonly message: string } | undefined;
   /**
-   * Returns the number of heartbeats after which an outage no longer slows detection, or Infinity if the effect can
-   * be permanent (default: 100).
+   * Returns the number of heartbeats after which an outage no longer slows detection, or Infinity if the
+   * effect can be permanent (default: 100).
    */
   memory?(params: ParamValues<S>): number;
   /**
-   * Returns the values to try for each parameter. `flatline tune` tries every combination, and values in between
-   * (default: values around the default of the first numeric parameter).
+   * Returns the values to try for each parameter. `flatline tune` tries every combination, and values in
+   * between (default: values around the default of the first numeric parameter).
    */
   grid?(context: DetectorContext): { readonly [K in keyof S]?: readonly ParamValues<S>[K][] };
 }
@@ -185,8 +188,8 @@ interface Description<S extends ParamFields> {
 /** The return type of `defineDetector()`. */
 export interface DefinedDetector<S extends ParamFields = ParamFields> extends DetectorDefinition {
   /**
-   * Returns a configuration of this detector for `run()` and `tune()`. A number is read as milliseconds if the
-   * parameter is a duration.
+   * Returns a configuration of this detector for `run()` and `tune()`. A number is read as milliseconds if
+   * the parameter is a duration.
    */
   with(params: ParamInputs<S> & WrapperParams): DetectorSettings;
 }

@@ -384,7 +384,10 @@ export interface ThresholdMetricInfo {
   /** A one-sentence definition of the metric. */
   readonly definition: string;
   readonly unit: MetricUnit;
-  /** The threshold is an upper limit if lower is better, a lower limit if higher is better, and either if neither is. */
+  /**
+   * The threshold is an upper limit if lower is better, a lower limit if higher is better, and either if
+   * neither is.
+   */
   readonly better: 'lower' | 'higher' | 'neither';
   /**
    * The aggregates that a threshold can apply: a quantile such as `p(99)`, or the mean. Empty if the metric
@@ -497,9 +500,14 @@ export interface TrialPlan {
   readonly repetition?: number;
 }
 
-/** Identifies a scenario within a run, which can run the same file in several projects and with several seeds. */
+/**
+ * Identifies a scenario within a run, which can run the same file in several projects and with several seeds.
+ */
 export interface ScenarioIdentity {
-  /** An ID that is unique within the run and valid as a file name: `crash`, `nightly.crash`, `nightly.crash.s43`. */
+  /**
+   * An ID that is unique within the run and valid as a file name: `crash`, `nightly.crash`,
+   * `nightly.crash.s43`.
+   */
   readonly id: string;
   /** The display name, such as `nightly › crash, seed 43`. */
   readonly title: string;
@@ -514,18 +522,18 @@ export interface ScenarioIdentity {
   /** The command that reproduces this scenario. */
   readonly again: string;
   /**
-   * For a live cross-check: the ID of the simulated scenario that it repeats. The simulated results select the best
-   * configuration.
+   * For a live cross-check: the ID of the simulated scenario that it repeats. The simulated results select
+   * the best configuration.
    */
   readonly repeats?: string;
   /**
-   * Set if the run tests this scenario at several heartbeat intervals. `written` is the interval in the scenario
-   * file.
+   * Set if the run tests this scenario at several heartbeat intervals. `written` is the interval in the
+   * scenario file.
    */
   readonly sweep?: { readonly intervals: readonly Ms[]; readonly written: Ms };
   /**
-   * Set if the run overrode the scenario's heartbeat interval. `minCrashLength` is set if crashes were lengthened
-   * as a result.
+   * Set if the run overrode the scenario's heartbeat interval. `minCrashLength` is set if crashes were
+   * lengthened as a result.
    */
   readonly retimed?: { readonly minCrashLength?: Ms };
   /** The false-positive budget per link-hour, if the run set one. */

@@ -83,8 +83,8 @@ function formatLocation({ file, line }: UnparsedLine): string {
 }
 
 /**
- * Matches `password: value` as YAML, properties files and logs write it. `createSecretRedactor` covers only the forms
- * used in commands.
+ * Matches `password: value` as YAML, properties files and logs write it. `createSecretRedactor` covers only
+ * the forms used in commands.
  */
 const SECRET_AFTER_COLON =
   /((?:password|passwd|passphrase|secret|api[_.-]?key|access[_.-]?token)\\?["']?[ \t]{0,9}:[ \t]{0,9})(?:"[^"]*"?|'[^']*'?|[^\s"'\\]\S*)/gi;

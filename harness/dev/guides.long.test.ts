@@ -1,4 +1,7 @@
-/** What the guides show of simulated runs, and of a week of heartbeats, is what the commands print. Logs of others are not here. */
+/**
+ * What the guides show of simulated runs, and of a week of heartbeats, is what the commands print. Logs of
+ * others are not here.
+ */
 import { expect, test } from 'vitest';
 import { flatline, readLatestResult } from './testing/cli.ts';
 import {

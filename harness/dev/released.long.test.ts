@@ -1,6 +1,7 @@
 /**
- * What people wrote and stored with a released version keeps working. Each folder of testdata/released/ is a project of such a person: its
- * programs use what the version exported, stored/ is what the version wrote, and names.txt lists what could be named. Never change them.
+ * What people wrote and stored with a released version keeps working. Each folder of testdata/released/ is a
+ * project of such a person: its programs use what the version exported, stored/ is what the version wrote,
+ * and names.txt lists what could be named. Never change them.
  */
 import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';

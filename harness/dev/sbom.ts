@@ -1,6 +1,6 @@
 /**
- * The software bill of materials (SBOM) of the npm package, in CycloneDX 1.6. It has no timestamp and no serial number, so the same
- * lockfile always gives the same bytes.
+ * The software bill of materials (SBOM) of the npm package, in CycloneDX 1.6. It has no timestamp and no
+ * serial number, so the same lockfile always gives the same bytes.
  */
 import type { NpmPackage } from './libraries.ts';
 

@@ -1,4 +1,7 @@
-/** Follows the README and Getting started from top to bottom, in a shell, with the package installed from a fresh clone. */
+/**
+ * Follows the README and Getting started from top to bottom, in a shell, with the package installed from a
+ * fresh clone.
+ */
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

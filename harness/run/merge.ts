@@ -1,4 +1,6 @@
-/** Merges shards, or runs of different scenarios, into one run: joins their traces and scores them together. */
+/**
+ * Merges shards, or runs of different scenarios, into one run: joins their traces and scores them together.
+ */
 import { existsSync, rmSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import type { EarlyStop, PlannedScenario, ScenarioIdentity, TrialPlan } from '../base/model.ts';

@@ -1,4 +1,7 @@
-/** Finds or installs the external programs that a run needs. A simulated run needs none, and loads no installer. */
+/**
+ * Finds or installs the external programs that a run needs. A simulated run needs none, and loads no
+ * installer.
+ */
 
 import type { InstallLogger } from './cluster/installing.ts';
 import type { ToxiproxyLocation } from './cluster/live/toxiproxy/install.ts';

@@ -11,7 +11,9 @@ import type { RunTrialsRequest } from './cluster/trials.ts';
 import type { InstalledPrograms } from './prepare.ts';
 import { filterScenariosByCluster, type RunRequest } from './request.ts';
 
-/** The scores of scenarios that were scored while they ran, by scenario ID. Saves reading their traces again. */
+/**
+ * The scores of scenarios that were scored while they ran, by scenario ID. Saves reading their traces again.
+ */
 export type ScoreCache = Map<string, ScoredScenario>;
 
 /** Simulated scenarios run first, because they reveal problems soonest. */
@@ -43,7 +45,9 @@ export async function runScenarios(
   return undefined;
 }
 
-/** Groups the scenarios that can run side by side, because they share a kind of cluster and a `jobs` limit. */
+/**
+ * Groups the scenarios that can run side by side, because they share a kind of cluster and a `jobs` limit.
+ */
 function groupIntoBatches(request: RunRequest): PlannedScenario[][] {
   return CLUSTER_ORDER.flatMap((kind) => {
     const scenarios = filterScenariosByCluster(request, kind);
@@ -66,7 +70,9 @@ async function openScenarios(
   return running;
 }
 
-/** Runs one batch. An error, such as a full disk, is returned so that the recorded trials can still be scored. */
+/**
+ * Runs one batch. An error, such as a full disk, is returned so that the recorded trials can still be scored.
+ */
 async function runBatch(
   batch: readonly PlannedScenario[],
   running: readonly RunningScenario[],

@@ -29,7 +29,9 @@ const rough = planFirstTestTrial({
 const faultEventOf = (fault: string) => rough.faultEvents.find((faultEvent) => faultEvent.fault === fault)!;
 const candidates = [{ label: 'fixed timeout=150ms', detector: 'fixed', params: { timeout: 150 } }];
 
-/** Cuts off n3, loses every tenth heartbeat of n2, and delays each heartbeat a fraction of a microsecond more. */
+/**
+ * Cuts off n3, loses every tenth heartbeat of n2, and delays each heartbeat a fraction of a microsecond more.
+ */
 const network = ({ from }: Link, sentAt: number, seq: number): number | undefined => {
   const { from: cut, until } = faultEventOf('partition');
   if (from === 'n3' && sentAt >= cut && sentAt < until) return undefined;

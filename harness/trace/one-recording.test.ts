@@ -17,7 +17,10 @@ import { removeWatchPauses } from './without-pauses.ts';
 
 const START = Date.UTC(2026, 11, 7);
 
-/** As released versions wrote it, without a log. Each trace has the heartbeats with these numbers, one every 100 ms. */
+/**
+ * As released versions wrote it, without a log. Each trace has the heartbeats with these numbers, one every
+ * 100 ms.
+ */
 function earlierFolder(...traces: readonly { at: number; numbers: readonly number[] }[]) {
   const folder = createTestFolder();
   for (const { at, numbers } of traces) {

@@ -11,7 +11,10 @@ import type { Trace } from './trace.ts';
 const MINUTE = 60_000;
 const START = Date.UTC(2026, 11, 7);
 
-/** 20 minutes in parts of 5. `a` is silent at the end of the first part, `b` is replaced in the third, and `c` is gone in the last one. */
+/**
+ * 20 minutes in parts of 5. `a` is silent at the end of the first part, `b` is replaced in the third, and `c`
+ * is gone in the last one.
+ */
 const watched: SimulatedWatchOptions = {
   startedAt: START,
   length: 20 * MINUTE,

@@ -15,7 +15,10 @@ const planned = (use: Partial<PatternConfiguration>): TrialPlan => ({
   pattern: { label: 'mine', name: 'mine', params: {}, ...use },
 });
 
-/** Three nodes watch one another, until the trial ends after 11 s. n3 crashes after 3 s and restarts after 6 s. */
+/**
+ * Three nodes watch one another, until the trial ends after 11 s. n3 crashes after 3 s and restarts after 6
+ * s.
+ */
 function recorded(trial: TrialPlan, write: (journals: Record<string, JournalWriter>) => void) {
   const folder = createTestFolder();
   writeTrialPlan(folder, trial);

@@ -1,4 +1,7 @@
-/** Explains a measurement of `flatline outage`: its failed checks, its lost writes, and its longest outage line by line. */
+/**
+ * Explains a measurement of `flatline outage`: its failed checks, its lost writes, and its longest outage
+ * line by line.
+ */
 import type { Ms } from '../../harness/base/model.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { pluralize } from '../../harness/base/util/text.ts';

@@ -7,7 +7,10 @@ import { escapeControlCharacters } from '../../harness/base/util/escape.ts';
 
 const graphemes = new Intl.Segmenter('en', { granularity: 'grapheme' });
 
-/** Escapes control characters and line breaks (as `\n`), so that a name from another program cannot move the cursor. */
+/**
+ * Escapes control characters and line breaks (as `\n`), so that a name from another program cannot move the
+ * cursor.
+ */
 export function escapeForScreen(text: string): string {
   return escapeControlCharacters(text).replaceAll('\n', '\\n');
 }

@@ -17,7 +17,10 @@ const lostIn =
 
 const MINUTES = 20 * 60;
 
-/** db3 loses two heartbeats now and then, db4 was suspected wrongly and has died, db5 restarted, and db6 is late. */
+/**
+ * db3 loses two heartbeats now and then, db4 was suspected wrongly and has died, db5 restarted, and db6 is
+ * late.
+ */
 const fleet: ScriptedPeerFleet = {
   db1: always,
   db2: always,

@@ -211,7 +211,10 @@ export async function detectionTimeAtInterval(interval: number): Promise<number>
 
 /** The reader's goal: find the longest interval that detects the crash within this time. */
 export const TARGET_DETECTION_TIME_MS = 3000;
-/** Finds the longest interval on the reader's slider that still detects the crash within `TARGET_DETECTION_TIME_MS`. */
+/**
+ * Finds the longest interval on the reader's slider that still detects the crash within
+ * `TARGET_DETECTION_TIME_MS`.
+ */
 async function findLongestInterval(): Promise<number> {
   for (let interval = 5000; ; interval -= 50)
     if ((await detectionTimeAtInterval(interval)) <= TARGET_DETECTION_TIME_MS) return interval;

@@ -28,7 +28,8 @@ interface FaultCase {
   readonly name: string;
   readonly faults: readonly object[];
   /**
-   * The index of the line in `NAIVE_DETECTOR_SOURCE_LINES` that this fault breaks, or undefined if the naive detector copes.
+   * The index of the line in `NAIVE_DETECTOR_SOURCE_LINES` that this fault breaks, or undefined if the naive
+   * detector copes.
    */
   readonly line: number | undefined;
   readonly why: string;
@@ -130,8 +131,8 @@ export async function simulateFaultCase(name: FaultCaseName): Promise<FaultCaseO
 }
 
 /**
- * Replays the heartbeats through the logic of `NAIVE_DETECTOR_SOURCE_LINES` on the observer's wall clock, and returns the
- * periods of suspicion.
+ * Replays the heartbeats through the logic of `NAIVE_DETECTOR_SOURCE_LINES` on the observer's wall clock, and
+ * returns the periods of suspicion.
  */
 function replayNaiveDetector({ trial, pairs }: SimulatedLabTrial): TimelineSpan[] {
   const { heard, stalls } = pairs[0]!.observation;

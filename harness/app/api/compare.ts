@@ -29,17 +29,26 @@ import {
 const DEFAULT_SCENARIOS = ['crash', 'lossy-link'];
 
 /**
- * The options of `compare()`. If you compare a commit or `.` (the working tree), flatline first runs the scenarios
- * on that version of your repository.
+ * The options of `compare()`. If you compare a commit or `.` (the working tree), flatline first runs the
+ * scenarios on that version of your repository.
  */
 export interface CompareOptions {
-  /** Ignore relative differences below these margins (default: `{ time: 0.05, rate: 0.1 }`, which is 5% and 10%). */
+  /**
+   * Ignore relative differences below these margins (default: `{ time: 0.05, rate: 0.1 }`, which is 5% and
+   * 10%).
+   */
   readonly margins?: Partial<ComparisonMargins> | undefined;
   /** Joint confidence level of all verdicts (default: 0.95). */
   readonly confidence?: number | undefined;
-  /** Configurations to compare even though their labels differ, such as `[['phi threshold=8', 'phi threshold=5']]`. */
+  /**
+   * Configurations to compare even though their labels differ, such as `[['phi threshold=8', 'phi
+   * threshold=5']]`.
+   */
   readonly pairs?: readonly (readonly [a: string, b: string])[] | undefined;
-  /** Allow runs with different seeds or trials. An unpaired comparison detects only larger differences (default: false). */
+  /**
+   * Allow runs with different seeds or trials. An unpaired comparison detects only larger differences
+   * (default: false).
+   */
   readonly unpaired?: boolean | undefined;
   /** Directory in which to look up run IDs (default: `.flatline`). */
   readonly runs?: string | undefined;
@@ -48,7 +57,10 @@ export interface CompareOptions {
    * lossy-link).
    */
   readonly scenarios?: readonly string[] | undefined;
-  /** Projects to run for a commit or `.`, instead of `scenarios`. The config files of both sides must define them. */
+  /**
+   * Projects to run for a commit or `.`, instead of `scenarios`. The config files of both sides must define
+   * them.
+   */
   readonly projects?: readonly string[] | undefined;
   /** Suite to run for a commit or `.`. */
   readonly suite?: string | undefined;
@@ -92,8 +104,8 @@ const optionsSchema = z.strictObject({
 });
 
 /**
- * One of the two things to compare: a result of `run()`, a run ID, a baseline file, a commit, `.` (the working tree)
- * or `latest` (the most recent run).
+ * One of the two things to compare: a result of `run()`, a run ID, a baseline file, a commit, `.` (the
+ * working tree) or `latest` (the most recent run).
  */
 export type Comparable = string | RunResult;
 

@@ -1,4 +1,7 @@
-/** What a watch has told and what is said about its recording later is the same, whatever happened to the watch. */
+/**
+ * What a watch has told and what is said about its recording later is the same, whatever happened to the
+ * watch.
+ */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';

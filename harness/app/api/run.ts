@@ -36,13 +36,13 @@ export interface RunOptions {
   /** Protocols to compare, such as `'swim'` or `'./my-pattern.ts'` (default: set by the scenario). */
   readonly patterns?: readonly string[] | undefined;
   /**
-   * The heartbeat interval. To compare several intervals under the same faults, pass a list or `'50ms|100ms|1s'`
-   * (default: set by the scenario).
+   * The heartbeat interval. To compare several intervals under the same faults, pass a list or
+   * `'50ms|100ms|1s'` (default: set by the scenario).
    */
   readonly interval?: string | Ms | readonly (string | Ms)[] | undefined;
   /**
-   * The false-positive budget per link, such as `'10/h'` or `'1/d'`. The budget selects the best configuration, and
-   * never fails the run (default: the threshold on `false_positive_rate`, or 1/h).
+   * The false-positive budget per link, such as `'10/h'` or `'1/d'`. The budget selects the best
+   * configuration, and never fails the run (default: the threshold on `false_positive_rate`, or 1/h).
    */
   readonly budget?: string | undefined;
   /**
@@ -57,19 +57,22 @@ export interface RunOptions {
   /** With `settings`: use the system's defaults if the file contains no known setting (default: false). */
   readonly useDefaults?: boolean | undefined;
   /**
-   * With `system`: the request timeouts to test, with one client for each. Metrics and thresholds use the first
-   * timeout (default: 500 ms, plus the timeout of the system's usual client).
+   * With `system`: the request timeouts to test, with one client for each. Metrics and thresholds use the
+   * first timeout (default: 500 ms, plus the timeout of the system's usual client).
    */
   readonly patience?: readonly (string | Ms)[] | undefined;
   /** With `system` and `out`: keep the node logs of every trial (default: only for trials with a problem). */
   readonly keepLogs?: boolean | undefined;
   /**
-   * A trace or a list of regions. With a trace, the links replay the delay and loss around its longest gap. With
-   * regions, such as `'azure:eastus,westeurope'` or `'my-sites.csv:berlin,paris'`, the nodes are placed
+   * A trace or a list of regions. With a trace, the links replay the delay and loss around its longest gap.
+   * With regions, such as `'azure:eastus,westeurope'` or `'my-sites.csv:berlin,paris'`, the nodes are placed
    * round-robin.
    */
   readonly network?: string | undefined;
-  /** Simulate the run instead of running it live. A duration such as `'10h'` also sets `observe` (default: false). */
+  /**
+   * Simulate the run instead of running it live. A duration such as `'10h'` also sets `observe` (default:
+   * false).
+   */
   readonly simulate?: boolean | string | Ms | undefined;
   /** Run trials until each scenario has this much scored time. The warm-up does not count. */
   readonly observe?: string | Ms | undefined;
@@ -80,15 +83,15 @@ export interface RunOptions {
   /** Number of trials to run in parallel (default: as many as fit on this machine). */
   readonly jobs?: number | undefined;
   /**
-   * URL of the Redis or Valkey server that distributes simulated trials to workers, such as `'redis://queue:6379'`
-   * (default: use local threads).
+   * URL of the Redis or Valkey server that distributes simulated trials to workers, such as
+   * `'redis://queue:6379'` (default: use local threads).
    */
   readonly workers?: string | undefined;
   /** Thresholds to check in addition to the scenarios' own. */
   readonly thresholds?: ScenarioInput['thresholds'] | undefined;
   /**
-   * How to treat an inconclusive check: `'pass'`, `'warn'` or `'fail'`. With `'fail'`, an inconclusive check makes
-   * `passed` false (default: `'fail'`).
+   * How to treat an inconclusive check: `'pass'`, `'warn'` or `'fail'`. With `'fail'`, an inconclusive check
+   * makes `passed` false (default: `'fail'`).
    */
   readonly inconclusive?: InconclusivePolicy | undefined;
   /** Directory in which to save the run, with its reports and traces (default: nothing is saved). */
@@ -96,11 +99,14 @@ export interface RunOptions {
   /** Name of the run in `out` (default: an ID based on the start time). */
   readonly name?: string | undefined;
   /**
-   * Reporters that write to `out`. Each is a built-in name, a path, or an object from `defineReporter()` (default:
-   * html, csv and markdown).
+   * Reporters that write to `out`. Each is a built-in name, a path, or an object from `defineReporter()`
+   * (default: html, csv and markdown).
    */
   readonly reporters?: readonly (ReporterName | Reporter<Result>)[] | undefined;
-  /** Called when the run starts, when trials end, and when scoring starts. Also called when a live trial starts. */
+  /**
+   * Called when the run starts, when trials end, and when scoring starts. Also called when a live trial
+   * starts.
+   */
   readonly onProgress?: ((event: RunEvent) => void) | undefined;
   /** Called with a status message before a slow step, such as installing Toxiproxy. */
   readonly log?: ((line: string) => void) | undefined;

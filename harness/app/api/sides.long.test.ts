@@ -30,7 +30,10 @@ phases:
   - { name: crashes, for: 8s, faults: [{ fault: crash, node: senders, every: 4s, for: 2s }] }
 `;
 
-/** A repository with a project in a subfolder. Its detector waits 300 ms in the first commit, 400 ms in the second. */
+/**
+ * A repository with a project in a subfolder. Its detector waits 300 ms in the first commit, 400 ms in the
+ * second.
+ */
 async function repository() {
   const root = realpathSync(createTestFolder());
   const cwd = join(root, 'project');

@@ -1,4 +1,7 @@
-/** Logs written by hand in the format of each system. `system-log.long.test.ts` reads logs of real installations. */
+/**
+ * Logs written by hand in the format of each system. `system-log.long.test.ts` reads logs of real
+ * installations.
+ */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -7,7 +10,10 @@ import { readTrace } from '../../trace/read.ts';
 import { analyzeSystemLogs } from './system-log.ts';
 
 const DAY = 86_400_000;
-/** A time without a fraction can be this much later, and a suspicion is taken to be as long as it can have been. */
+/**
+ * A time without a fraction can be this much later, and a suspicion is taken to be as long as it can have
+ * been.
+ */
 const REST_OF_SECOND = 999;
 
 function read(system: string, text: string) {

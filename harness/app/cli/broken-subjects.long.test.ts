@@ -1,4 +1,7 @@
-/** In a new project, each broken detector and pattern fails in simulation, for the right reason, and its healthy twin passes. */
+/**
+ * In a new project, each broken detector and pattern fails in simulation, for the right reason, and its
+ * healthy twin passes.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';

@@ -1,4 +1,6 @@
-/** `compare` on real runs whose heartbeats differ: each broken twin must fail, and its healthy twin must pass. */
+/**
+ * `compare` on real runs whose heartbeats differ: each broken twin must fail, and its healthy twin must pass.
+ */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';

@@ -1,6 +1,7 @@
 /**
- * A sender pauses for 400 ms, so the longest gap between heartbeats is 400 ms plus one interval. The fastest timeout without false
- * positives is therefore known by hand: 480 ms at 50 ms, 560 ms at 100 ms and 700 ms at 250 ms.
+ * A sender pauses for 400 ms, so the longest gap between heartbeats is 400 ms plus one interval. The fastest
+ * timeout without false positives is therefore known by hand: 480 ms at 50 ms, 560 ms at 100 ms and 700 ms at
+ * 250 ms.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

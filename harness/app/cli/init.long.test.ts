@@ -1,4 +1,7 @@
-/** The first push of a new project, and the action: each step in order, on a machine that has only the repository. */
+/**
+ * The first push of a new project, and the action: each step in order, on a machine that has only the
+ * repository.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';

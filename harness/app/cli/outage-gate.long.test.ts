@@ -1,4 +1,7 @@
-/** Broken clusters must fail under the limits of the CI example in the guide, and their healthy twins must pass. */
+/**
+ * Broken clusters must fail under the limits of the CI example in the guide, and their healthy twins must
+ * pass.
+ */
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

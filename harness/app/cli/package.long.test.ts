@@ -1,4 +1,7 @@
-/** The package as somebody else gets it: packed, unpacked into an empty project, run there with files of their own. */
+/**
+ * The package as somebody else gets it: packed, unpacked into an empty project, run there with files of their
+ * own.
+ */
 import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
@@ -31,7 +34,8 @@ async function installPackage() {
   await execa('tar', ['xzf', filename, '--strip-components=1', '-C', 'node_modules/flatline'], {
     cwd: project,
   });
-  // its dependencies as npm would lay them, without asking a registry; those of development are not among them
+  // its dependencies as npm would lay them, without asking a registry; those of development are not among
+  // them
   const { packages } = JSON.parse(readFileSync(join(root, 'package-lock.json'), 'utf8')) as {
     packages: Record<string, { dev?: true }>;
   };
@@ -142,7 +146,9 @@ void run({ scenario: 'crash' }).then((result) => result.candidate('phi').detecti
   // it builds the package, and runs it live
 }, 300_000);
 
-/** Dependencies of bundled libraries that only their command lines, browser builds or type declarations use. */
+/**
+ * Dependencies of bundled libraries that only their command lines, browser builds or type declarations use.
+ */
 const UNUSED_DEPENDENCIES = [
   '@types/estree',
   'brotli',

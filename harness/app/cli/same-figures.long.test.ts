@@ -1,6 +1,6 @@
 /**
- * Whatever people read of a run says the same: the first sentence, the table below it, `metrics.csv`, `run()` and thresholds. This reads what is
- * printed, so that it does not matter which code computed it.
+ * Whatever people read of a run says the same: the first sentence, the table below it, `metrics.csv`, `run()`
+ * and thresholds. This reads what is printed, so that it does not matter which code computed it.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -19,7 +19,10 @@ interface PrintedRow {
   readonly falsePositives: number;
 }
 
-/** The table below the first sentence. Cells are apart by two spaces, and the last line of the heads says what is in them. */
+/**
+ * The table below the first sentence. Cells are apart by two spaces, and the last line of the heads says what
+ * is in them.
+ */
 function tableIn(printed: string): PrintedRow[] {
   const lines = printed.split('\n');
   const first = lines.findIndex((line) => /^configuration {2}/.test(line));

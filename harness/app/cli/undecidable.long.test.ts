@@ -1,4 +1,7 @@
-/** Checks that more trials cannot decide, and thresholds on overhead, in every way in which a run reports them. */
+/**
+ * Checks that more trials cannot decide, and thresholds on overhead, in every way in which a run reports
+ * them.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';

@@ -1,4 +1,7 @@
-/** Compares the bytes on the wire that flatline reports with the kernel's counters, each time in a new network namespace. */
+/**
+ * Compares the bytes on the wire that flatline reports with the kernel's counters, each time in a new network
+ * namespace.
+ */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';

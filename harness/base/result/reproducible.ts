@@ -13,7 +13,9 @@ export const NON_REPRODUCIBLE_KEYS = [
   'report',
 ] as const;
 
-/** Returns the result without `NON_REPRODUCIBLE_KEYS`. Simulated runs with the same input agree on the rest. */
+/**
+ * Returns the result without `NON_REPRODUCIBLE_KEYS`. Simulated runs with the same input agree on the rest.
+ */
 export function pickReproducibleFields(result: Result): Omit<Result, (typeof NON_REPRODUCIBLE_KEYS)[number]> {
   const kept = Object.entries(result).filter(
     ([key]) => !(NON_REPRODUCIBLE_KEYS as readonly string[]).includes(key),

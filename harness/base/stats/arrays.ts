@@ -43,11 +43,11 @@ export function median(values: readonly number[]): number | undefined {
 }
 
 /**
- * Binary search for the index of the first value that is at least `value`, which is also the number of smaller
- * values. Returns `length` if all values are smaller.
+ * Binary search for the index of the first value that is at least `value`, which is also the number of
+ * smaller values. Returns `length` if all values are smaller.
  *
- * Replay calls the searches over numbers and spans for each heartbeat, so each has its own loop and does not pass
- * a closure to {@link partitionPoint}.
+ * Replay calls the searches over numbers and spans for each heartbeat, so each has its own loop and does not
+ * pass a closure to {@link partitionPoint}.
  *
  * @param sorted numbers in ascending order
  * @param length how many values to search, from the start
@@ -66,8 +66,8 @@ export function lowerBound(sorted: ArrayLike<number>, value: number, length = so
 }
 
 /**
- * Binary search for the index of the first value that is greater than `value`, which is also the number of values
- * that are at most `value`. Returns the length of the array if no value is greater.
+ * Binary search for the index of the first value that is greater than `value`, which is also the number of
+ * values that are at most `value`. Returns the length of the array if no value is greater.
  *
  * @param sorted numbers in ascending order
  * @example
@@ -85,7 +85,8 @@ export function upperBound(sorted: ArrayLike<number>, value: number): number {
 }
 
 /**
- * Binary search for the index of the last span that starts at or before `time`. Returns −1 if all start later.
+ * Binary search for the index of the last span that starts at or before `time`. Returns −1 if all start
+ * later.
  *
  * @param spans in ascending order of `from`
  * @example
@@ -103,7 +104,8 @@ export function findLastStartedSpanIndex(spans: readonly { readonly from: number
 }
 
 /**
- * Binary search for the first index below `length` at which `isBefore` is false. Returns `length` if there is none.
+ * Binary search for the first index below `length` at which `isBefore` is false. Returns `length` if there is
+ * none.
  *
  * @param isBefore true for all indices before the wanted one, and false from there on
  * @example

@@ -30,7 +30,8 @@ test('a long tail of a large sample is kept up to its longest', () => {
   const random = new Rng(3, 'source');
   const delays = Float64Array.from({ length: 100_000 }, () => source.sample(random));
   const law = parseDistribution(formatEmpiricalDistribution(delays));
-  // Kolmogorov and Smirnov: 1.95 / √n is passed once in a thousand; a hundredth is what lies between two quantiles
+  // Kolmogorov and Smirnov: 1.95 / √n is passed once in a thousand; a hundredth is what lies between two
+  // quantiles
   for (const delay of delays.toSorted().filter((_, i) => i % 100 === 0)) {
     expect(Math.abs(law.tail(delay) - source.tail(delay))).toBeLessThan(
       0.01 + 1.95 / Math.sqrt(delays.length),

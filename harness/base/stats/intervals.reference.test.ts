@@ -116,7 +116,8 @@ describe('the bootstrap', () => {
   test('draws as many groups as there are, with replacement', () => {
     const drawn = (counts: Uint32Array) => counts.reduce((sum, count) => sum + count);
     expect(bootstrapInterval(10, drawn, new Rng(1))).toEqual({ low: 10, high: 10 });
-    // a group is drawn Binomial(10, 0.1) times: never in 35 %, at most twice in 93 %, at most 3 times in 98.7 %
+    // a group is drawn Binomial(10, 0.1) times: never in 35 %, at most twice in 93 %, at most 3 times in 98.7
+    // %
     expect(bootstrapInterval(10, (counts) => counts[9]!, new Rng(1))).toEqual({ low: 0, high: 3 });
   });
 });

@@ -1,9 +1,9 @@
 /**
  * Mean and population standard deviation of the last `size` samples, in constant time per sample.
  *
- * Each sample is stored as its offset from a base value close to the samples. Otherwise, computing the variance
- * would subtract large, nearly equal squares and lose precision. The base value and the running sums are recomputed
- * after every `size` samples, so rounding errors do not add up over millions of heartbeats.
+ * Each sample is stored as its offset from a base value close to the samples. Otherwise, computing the
+ * variance would subtract large, nearly equal squares and lose precision. The base value and the running sums
+ * are recomputed after every `size` samples, so rounding errors do not add up over millions of heartbeats.
  */
 export class RunningWindow {
   readonly #size: number;

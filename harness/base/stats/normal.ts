@@ -1,7 +1,9 @@
 /**
- * φ levels of the normal distribution: φ = −log10 P(Z > y), for a silence y standard deviations longer than the mean.
+ * φ levels of the normal distribution: φ = −log10 P(Z > y), for a silence y standard deviations longer than
+ * the mean.
  *
- * Everything works with logarithms of the tail. −log10(1 − cdf) would lose digits near φ = 8 and be infinite near 16.
+ * Everything works with logarithms of the tail. −log10(1 − cdf) would lose digits near φ = 8 and be infinite
+ * near 16.
  */
 
 const LN10 = Math.LN10;

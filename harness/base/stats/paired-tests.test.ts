@@ -8,7 +8,8 @@ const zeros = (count: number): number[] => Array.from({ length: count }, () => 0
 const ones = (count: number): number[] => Array.from({ length: count }, () => 1);
 
 test('shared units are tested by Student’s paired t test', () => {
-  // Student's own data (1908): hours of sleep gained with two drugs by the same ten patients; t = 4.06, two-sided p = 0.00283
+  // Student's own data (1908): hours of sleep gained with two drugs by the same ten patients; t = 4.06,
+  // two-sided p = 0.00283
   const a = [0.7, -1.6, -0.2, -1.2, -0.1, 3.4, 3.7, 0.8, 0, 2];
   const b = [1.9, 0.8, 1.1, 0.1, -0.1, 4.4, 5.5, 1.6, 4.6, 3.4];
   expect(2 * (1 - paired(a, b).small(1))).toBeCloseTo(0.00283, 5);

@@ -144,8 +144,9 @@ describe('a rate', () => {
   });
 });
 
-// With e independent events and the measured squared relative error m, the mean is worth w = 1 / max(m, (e · m + 10 / e) / (e + 10))
-// exponential times. Its bounds are mean · w / G(0.975, w) and mean · w / G(0.025, w). The mean is 50 ms in all cases.
+// With e independent events and the measured squared relative error m, the mean is worth w = 1 / max(m, (e ·
+// m + 10 / e) / (e + 10)) exponential times. Its bounds are mean · w / G(0.975, w) and mean · w / G(0.025,
+// w). The mean is 50 ms in all cases.
 describe('the mean duration', () => {
   test.each([
     // e = 8, m = 0, w = 14.4
@@ -183,7 +184,8 @@ describe('the mean duration', () => {
 
 describe('the share of time in suspicion', () => {
   test('combines the errors of rate and duration on a log scale', () => {
-    // exp √(ln²(8 / 3.45383) + ln²(50 / 31.669)) = 2.60148, and exp √(ln²(15.7632 / 8) + ln²(90.5725 / 50)) = 2.46369
+    // exp √(ln²(8 / 3.45383) + ln²(50 / 31.669)) = 2.60148, and exp √(ln²(15.7632 / 8) + ln²(90.5725 / 50)) =
+    // 2.46369
     const bounds = (share: number) => closeToSixDigits({ low: share / 2.60148, high: share * 2.46369 });
     const stretches = seconds(STEADY, { suspectedReachable: repeat(8, 20) });
     expect(suspectedTimeFractionBounds(stretches)).toEqual(bounds(0.05));

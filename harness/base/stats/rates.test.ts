@@ -78,7 +78,10 @@ test('never merges blocks of different trials', () => {
   expect(estimateRateFromBlocks(trials).blocks).toBe(20);
 });
 
-/** Blocks of a second, in which bad periods of `length` seconds begin at random, 3 × as long apart; one false positive a second. */
+/**
+ * Blocks of a second, in which bad periods of `length` seconds begin at random, 3 × as long apart; one false
+ * positive a second.
+ */
 function badFaultEvents(
   seconds: number,
   length: number,

@@ -9,7 +9,10 @@ import {
   tabulateDetectionTimes,
 } from './survival.ts';
 
-/** A timeout of 250 ms with a heartbeat every 100 ms, a part of which are lost. The median is 200 ms without losses. */
+/**
+ * A timeout of 250 ms with a heartbeat every 100 ms, a part of which are lost. The median is 200 ms without
+ * losses.
+ */
 function crashes(count: number, isEven: boolean, loss: number, random: Rng) {
   return Array.from({ length: count }, (_, i) => {
     const share = isEven ? (i + random.float()) / count : random.float();

@@ -79,8 +79,8 @@ function disableGitHubMarkup(markdown: string): string {
 }
 
 /**
- * Prefixes a CSV cell with an apostrophe if a spreadsheet would evaluate it as a formula. `unescapeCsvFormula` reverses
- * this.
+ * Prefixes a CSV cell with an apostrophe if a spreadsheet would evaluate it as a formula.
+ * `unescapeCsvFormula` reverses this.
  */
 export function escapeCsvFormula(text: string): string {
   return FORMULA.test(text) ? `'${text}` : text;

@@ -1,6 +1,6 @@
 /**
- * The styles in which flatline writes durations and dates. Durations are in milliseconds. Use `formatDuration`
- * unless the comment of another style describes the place better.
+ * The styles in which flatline writes durations and dates. Durations are in milliseconds. Use
+ * `formatDuration` unless the comment of another style describes the place better.
  *
  * Each style is a function of its own, so that a page of the site bundles only the styles that it calls.
  */

@@ -6,8 +6,8 @@ import { pathToFileURL } from 'node:url';
 import { type ErrorDetails, FlatlineError, getErrorMessage } from './errors.ts';
 
 /**
- * Imports a user's file. TypeScript is always loaded as an ES module: `npm init` makes a package CommonJS, in which Node
- * would reject the first import.
+ * Imports a user's file. TypeScript is always loaded as an ES module: `npm init` makes a package CommonJS, in
+ * which Node would reject the first import.
  */
 export async function importUserModule(path: string): Promise<{ readonly default?: unknown }> {
   if (!areHooksRegistered) nodeModule.registerHooks({ resolve: typescriptAsModule });

@@ -35,7 +35,9 @@ export interface ParsedSourceFile {
   written?(path: ValidationProblem['path']): ValidationProblem['path'];
 }
 
-/** Returns whether the path is a YAML or JSON file. `parseYamlSource` reads both, because JSON is valid YAML. */
+/**
+ * Returns whether the path is a YAML or JSON file. `parseYamlSource` reads both, because JSON is valid YAML.
+ */
 export function isYamlOrJsonPath(path: string): boolean {
   return /\.(ya?ml|json)$/i.test(path);
 }

@@ -46,7 +46,10 @@ export function formatList(items: readonly string[], conjunction = 'and'): strin
   return `${items.slice(0, -1).join(', ')} ${conjunction} ${items.at(-1)}`;
 }
 
-/** Returns a line such as "and 3 more problems" if `count` exceeds `MAX_LISTED_PROBLEMS`, and no line otherwise. */
+/**
+ * Returns a line such as "and 3 more problems" if `count` exceeds `MAX_LISTED_PROBLEMS`, and no line
+ * otherwise.
+ */
 export function formatOmittedCount(count: number, noun: string): string[] {
   const more = count - MAX_LISTED_PROBLEMS;
   return more > 0 ? [`and ${more} more ${nounForCount(more, noun)}`] : [];

@@ -1,7 +1,10 @@
 import { percent, positiveDuration } from '../../base/util/units.ts';
 import { defineFault, type TimedEffect } from './define.ts';
 
-/** The Gilbert–Elliott channel in continuous time: good and bad periods of exponential length, each with its own loss. */
+/**
+ * The Gilbert–Elliott channel in continuous time: good and bad periods of exponential length, each with its
+ * own loss.
+ */
 export default defineFault({
   name: 'burst-loss',
   description:

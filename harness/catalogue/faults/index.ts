@@ -22,8 +22,8 @@ import stall from './stall.ts';
 import tcpOutage from './tcp-outage.ts';
 
 /**
- * The built-in faults by name. Use `faults.loss.with({ rate: 0.05 })` in a TypeScript scenario or in a composed
- * fault.
+ * The built-in faults by name. Use `faults.loss.with({ rate: 0.05 })` in a TypeScript scenario or in a
+ * composed fault.
  */
 export const faults = {
   latency,

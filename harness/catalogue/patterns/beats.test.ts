@@ -2,7 +2,9 @@ import { expect, test } from 'vitest';
 import { FreshnessFilter } from '../../trace/trace.ts';
 import { HeartbeatSequencer } from './beats.ts';
 
-/** Which messages are news of peer 1. Each is the sender, its incarnation, and the number of its heartbeat. */
+/**
+ * Which messages are news of peer 1. Each is the sender, its incarnation, and the number of its heartbeat.
+ */
 function fresh(
   ...messages: readonly (readonly [from: number, incarnation: number, seq: number])[]
 ): boolean[] {

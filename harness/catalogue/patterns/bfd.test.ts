@@ -19,7 +19,8 @@ function run(pattern: string, interval: string, faults: FaultInput[], trials = 1
   );
 }
 
-// packets are 75 to 100 % of the interval apart, so the last one was sent 0.4405 intervals before the crash on average
+// packets are 75 to 100 % of the interval apart, so the last one was sent 0.4405 intervals before the crash
+// on average
 test.each([
   { pattern: 'bfd', interval: 300, detection: 900 },
   { pattern: 'bfd:multiplier=5,receive=50ms', interval: 100, detection: 500 },

@@ -29,12 +29,14 @@ export interface PatternNode {
   random(): number;
   /** Calls `call` once after `delay`. Returns a function that cancels the timer. */
   after(delay: Ms, call: () => void): () => void;
-  /** Creates a reusable timer with `set(delay)` and `stop()`. It is cheaper than calling `after` repeatedly. */
+  /**
+   * Creates a reusable timer with `set(delay)` and `stop()`. It is cheaper than calling `after` repeatedly.
+   */
   timer(call: () => void): PatternTimer;
   /**
-   * Calls `call` periodically, without drift. The first call comes after a random fraction of `interval`. The first
-   * timer that uses the heartbeat interval follows the trial's schedule, so that crashes are spread evenly between
-   * its calls.
+   * Calls `call` periodically, without drift. The first call comes after a random fraction of `interval`. The
+   * first timer that uses the heartbeat interval follows the trial's schedule, so that crashes are spread
+   * evenly between its calls.
    */
   every(interval: Ms, call: () => void): void;
   /**
@@ -44,12 +46,14 @@ export interface PatternNode {
    */
   send(to: NodeNumber, kind: string, payload?: unknown, bytes?: number): void;
   /**
-   * Reports a heartbeat from `peer` to the detectors. Call it from a message handler, for a message from that peer
-   * or for fresh news about that peer.
+   * Reports a heartbeat from `peer` to the detectors. Call it from a message handler, for a message from that
+   * peer or for fresh news about that peer.
    * @param beat identifies the heartbeat (default: the peer's next heartbeat)
    */
   heard(peer: NodeNumber, beat?: HeartbeatId): void;
-  /** Sets this node's view of `peer` to `trust`, `suspect` or `dead`. A node starts by trusting every peer. */
+  /**
+   * Sets this node's view of `peer` to `trust`, `suspect` or `dead`. A node starts by trusting every peer.
+   */
   think(peer: NodeNumber, state: OpinionState): void;
 }
 
@@ -111,11 +115,13 @@ interface Description<S extends ParamFields> {
   /** The protocol's parameters, each with a default value or a zod schema (default: none). */
   readonly params?: S;
   /**
-   * For a protocol that calls `think`: the state that is scored as a suspicion (default: the protocol suspects no
-   * peer itself, and detectors evaluate the heartbeats).
+   * For a protocol that calls `think`: the state that is scored as a suspicion (default: the protocol
+   * suspects no peer itself, and detectors evaluate the heartbeats).
    */
   readonly counts?: 'suspect' | 'dead';
-  /** Whether `node` is expected to detect a crash of `peer` (default: every node monitors every other node). */
+  /**
+   * Whether `node` is expected to detect a crash of `peer` (default: every node monitors every other node).
+   */
   watches?(node: NodeNumber, peer: NodeNumber, size: number, params: ParamValues<S>): boolean;
   /**
    * Returns the longest time, in milliseconds, that a node needs to trust or hear from a peer that is back. A
@@ -123,8 +129,8 @@ interface Description<S extends ParamFields> {
    */
   allowance?(params: ParamValues<S>, cluster: ClusterSizeAndInterval): Ms;
   /**
-   * The largest supported cluster, and the reason for the limit (default: 100,000 nodes with `counts`, otherwise
-   * 200).
+   * The largest supported cluster, and the reason for the limit (default: 100,000 nodes with `counts`,
+   * otherwise 200).
    */
   readonly most?: Limit;
   /** Starts a node, and returns its message handlers. */

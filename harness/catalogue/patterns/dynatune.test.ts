@@ -15,7 +15,8 @@ function measured({ safety = 2, reach = 0.999, last = 11 } = {}): FollowerNetwor
   return measurements;
 }
 
-// the mean is 360 / 12 = 30 ms; only the last one differs from the mean of its time, by 110 ms: √(110² / 11) = 33.2 ms, cut to 33
+// the mean is 360 / 12 = 30 ms; only the last one differs from the mean of its time, by 110 ms: √(110² / 11)
+// = 33.2 ms, cut to 33
 test.each([
   { safety: 0, expected: 30 },
   { safety: 2, expected: 30 + 2 * 33 },
@@ -72,8 +73,8 @@ test('followers miss a crashed leader within about two round trips, and replace 
   for (const changes of trials.map(listOpinionChanges)) {
     const missed = changes.filter(({ state }) => state === 'suspect').slice(0, 4);
     expect(new Set(missed.map(({ observer }) => observer)).size).toBe(4);
-    // the last heartbeat arrives up to 50 ms after the crash; the first round trip counts as 0, which after 25 others
-    // still makes a deviation of 15 ms
+    // the last heartbeat arrives up to 50 ms after the crash; the first round trip counts as 0, which after
+    // 25 others still makes a deviation of 15 ms
     for (const { after } of missed) expect(after).toBeGreaterThan(50);
     for (const { after } of missed) expect(after).toBeLessThan(50 + 2 * (96 + 2 * 15));
     expect(changes.some(({ state }) => state === 'dead')).toBe(true);

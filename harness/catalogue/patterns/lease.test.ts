@@ -32,8 +32,8 @@ test('a replica takes over 13 to 23.8 s after the holder has crashed', async () 
     expect(after).toBeGreaterThan(13_000);
     expect(after).toBeLessThan(23_900);
   }
-  // it looks every 2 to 4.4 s, so 1.675 s pass on average until it sees a renewal, and again until it sees the expiry;
-  // the last renewal was 1 s before the crash
+  // it looks every 2 to 4.4 s, so 1.675 s pass on average until it sees a renewal, and again until it sees
+  // the expiry; the last renewal was 1 s before the crash
   expect(Math.abs(mean(changes) - (15_000 + 2 * 1675 - 1000))).toBeLessThan(300);
 });
 

@@ -27,7 +27,8 @@ async function changesAfter(
 
 const crash = (node: string): FaultInput => ({ fault: 'crash', node, at: '0s' });
 
-// the mean of the shortest of m times from E to 2E is E(1 + 1/(m + 1)); the last heartbeat was sent 50 ms before the crash
+// the mean of the shortest of m times from E to 2E is E(1 + 1/(m + 1)); the last heartbeat was sent 50 ms
+// before the crash
 test.each([
   { nodes: 3, expected: 1333 - 50 },
   { nodes: 5, expected: 1200 - 50 },

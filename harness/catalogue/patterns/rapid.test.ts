@@ -102,7 +102,8 @@ test('nodes that crash together go together, after ten failed probes', async () 
     expect(all.map(({ state }) => state)).toEqual(Array.from({ length: 3 * 17 }, () => 'dead'));
     expect(new Set(all.map(({ about }) => about))).toEqual(new Set(['n1', 'n2', 'n3']));
     const times = all.map(({ at }) => at);
-    // the phase begins after one interval, and the first probe after the crash falls anywhere within another one
+    // the phase begins after one interval, and the first probe after the crash falls anywhere within another
+    // one
     expect(Math.min(...times)).toBeGreaterThan(21 + 10);
     expect(Math.max(...times)).toBeLessThan(21 + 1 + 10 + 0.2);
     expect(Math.max(...times) - Math.min(...times)).toBeLessThan(0.1);

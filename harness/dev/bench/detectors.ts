@@ -1,6 +1,6 @@
 /**
- * Measures how fast detectors process heartbeats (`npm run bench`). Compare ratios within one run, because absolute times vary
- * between runs.
+ * Measures how fast detectors process heartbeats (`npm run bench`). Compare ratios within one run, because
+ * absolute times vary between runs.
  */
 import { Bench } from 'tinybench';
 import { detectors } from '../../../detectors/index.ts';

@@ -1,4 +1,7 @@
-/** Measures how fast flatline loads and replays traces and computes curves (`npm run bench`). Compare ratios within one run. */
+/**
+ * Measures how fast flatline loads and replays traces and computes curves (`npm run bench`). Compare ratios
+ * within one run.
+ */
 import { spawnSync } from 'node:child_process';
 import { rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';

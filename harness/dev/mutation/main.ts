@@ -1,6 +1,7 @@
 /**
- * `npm run test:mutation -- [FILE[:FROM-TO]…] [--sample N] [--seed N] [--tests GLOB] [--jobs N]` changes the code
- * in `targets.ts` one expression at a time with StrykerJS, and prints each mutant that the tests do not catch.
+ * `npm run test:mutation -- [FILE[:FROM-TO]…] [--sample N] [--seed N] [--tests GLOB] [--jobs N]` changes the
+ * code in `targets.ts` one expression at a time with StrykerJS, and prints each mutant that the tests do not
+ * catch.
  */
 import { globSync, readFileSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';

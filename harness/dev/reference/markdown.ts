@@ -1,7 +1,9 @@
 /** Markdown helpers shared by all generated reference pages. */
 import type { CatalogueItem } from '../../app/cli/catalogue.ts';
 
-/** The last line of every generated page. The index uses it to tell generated pages from hand-written ones. */
+/**
+ * The last line of every generated page. The index uses it to tell generated pages from hand-written ones.
+ */
 export const GENERATED_PAGE_FOOTER = '*`npm run docs` generates this page from the code. Do not edit it.*';
 
 /**

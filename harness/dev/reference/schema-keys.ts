@@ -43,8 +43,8 @@ export function listSchemaKeys(root: JsonSchema): SchemaKey[] {
 function collectKeys(schema: JsonSchema, path: string, parent: string | undefined): SchemaKey[] {
   return flattenAlternatives(schema).flatMap(
     ({ items, additionalProperties, properties = {}, required = [] }) => {
-      // A map entry takes a value or a list of such values. Both forms have the same keys, so the path gets no
-      // `[]`.
+      // A map entry takes a value or a list of such values. Both forms have the same keys, so the path gets
+      // no `[]`.
       if (items) return collectKeys(items, path.endsWith('<key>') ? path : `${path}[]`, parent);
       if (typeof additionalProperties === 'object')
         return collectKeys(additionalProperties, `${path}.<key>`, parent);

@@ -27,7 +27,10 @@ function project(): string {
   return cwd;
 }
 
-/** Whether the solved sender of chapter 1 kept its schedule, but the host delayed a heartbeat past the timeout. */
+/**
+ * Whether the solved sender of chapter 1 kept its schedule, but the host delayed a heartbeat past the
+ * timeout.
+ */
 function hasStall(file: string): boolean {
   const { at } = listObservations(readTrace(file))[0]!.heard;
   const gaps = Array.from(at.slice(1), (arrival, index) => arrival - at[index]!);

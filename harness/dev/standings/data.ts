@@ -37,7 +37,10 @@ export interface StandingsSystemInfo {
 /** The results of one detector or system on one network. */
 export interface CandidateNetworkResult {
   readonly network: string;
-  /** A name as passed to `--detector`, or one of the special entries `PHI_AS_PUBLISHED_LABEL` and `FIXED_TIMEOUT_SWEEP_LABEL`. */
+  /**
+   * A name as passed to `--detector`, or one of the special entries `PHI_AS_PUBLISHED_LABEL` and
+   * `FIXED_TIMEOUT_SWEEP_LABEL`.
+   */
   readonly candidate: string;
   /** A hash of the source code and inputs that the points depend on. */
   readonly code: string;

@@ -1,4 +1,7 @@
-/** Measures detectors in the scenarios of the standard suite, as `flatline run --suite standard --simulate 5m` does. */
+/**
+ * Measures detectors in the scenarios of the standard suite, as `flatline run --suite standard --simulate 5m`
+ * does.
+ */
 import { runFromOptions } from '../../app/api/run.ts';
 import type { Row } from '../../base/result.ts';
 import { findSuite, readScenario } from '../../run/scenario/find.ts';

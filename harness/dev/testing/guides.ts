@@ -61,7 +61,10 @@ export function extractGuideCommands(guide: string): string[] {
   );
 }
 
-/** Pages whose steps build on each other. `walkthrough.long.test.ts` runs them in order and compares their output. */
+/**
+ * Pages whose steps build on each other. `walkthrough.long.test.ts` runs them in order and compares their
+ * output.
+ */
 const WALKTHROUGHS = ['README.md', 'docs/getting-started.md'];
 
 /**
@@ -85,7 +88,9 @@ export function splitShellArguments(command: string): string[] {
   return [...command.matchAll(/(["'])(.*?)\1|\S+/g)].map(([word, , quoted]) => quoted ?? word);
 }
 
-/** Returns `shown` if it equals `printed` apart from what its `…` lines leave out, and `printed` otherwise. */
+/**
+ * Returns `shown` if it equals `printed` apart from what its `…` lines leave out, and `printed` otherwise.
+ */
 export function elideOutputLikeGuide(printed: string, shown: string): string {
   let from = 0;
   const parts = shown.split(/^…$/m).map((part) => part.trimEnd());

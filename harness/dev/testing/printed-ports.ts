@@ -2,7 +2,10 @@
 import type { Readable } from 'node:stream';
 import { expect } from 'vitest';
 
-/** Resolves with the first group of `pattern` as a number, once the stream has printed it. Call it before the process prints. */
+/**
+ * Resolves with the first group of `pattern` as a number, once the stream has printed it. Call it before the
+ * process prints.
+ */
 export async function waitForPrintedPort(stream: Readable, pattern: RegExp): Promise<number> {
   let text = '';
   const append = (chunk: Buffer): void => {

@@ -49,7 +49,10 @@ export function createOpinionSource(
   };
 }
 
-/** Builds the timeline of when a peer counts as suspected. Suspicions shorter than `TIME_EPSILON_MS` are dropped. */
+/**
+ * Builds the timeline of when a peer counts as suspected. Suspicions shorter than `TIME_EPSILON_MS` are
+ * dropped.
+ */
 export function buildOpinionTimeline(
   changes: readonly OpinionChange[],
   end: Ms,

@@ -17,8 +17,8 @@ const DETECTOR = /^((?:[A-Za-z]:[\\/])?[^:]*)(?::(.*))?$/;
 const NAMED_SYSTEM = /^(system:(?:[A-Za-z]:[\\/])?[^:]*(?::[^:=]+(?=:|$))?)(?::(.*))?$/;
 
 /**
- * Parses `phi`, `phi:threshold=8,window=100`, `./mine.ts:alpha=2` or `system:akka:cross-dc`. Several values form a grid:
- * `fixed:timeout=1s|2s`.
+ * Parses `phi`, `phi:threshold=8,window=100`, `./mine.ts:alpha=2` or `system:akka:cross-dc`. Several values
+ * form a grid: `fixed:timeout=1s|2s`.
  */
 export function parseCandidateSpec(text: string, where: string): CandidateSpec {
   const [, use = '', params] =

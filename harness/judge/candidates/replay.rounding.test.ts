@@ -1,4 +1,7 @@
-/** Suspicions so short that only rounding causes them are not false positives, in each of the three ways of scoring. */
+/**
+ * Suspicions so short that only rounding causes them are not false positives, in each of the three ways of
+ * scoring.
+ */
 import { expect, test } from 'vitest';
 import type { Ms } from '../../base/model.ts';
 import { planFirstTestTrial } from '../../dev/testing/scenarios.ts';
@@ -11,7 +14,8 @@ import { resolveCandidates } from './resolve.ts';
 
 /**
  * Counts false positives for six heartbeats, 100 ms apart, one hour into a trace.
- * @param early by heartbeat, how long before the next heartbeat its deadline is; the others have later deadlines
+ * @param early by heartbeat, how long before the next heartbeat its deadline is; the others have later
+ * deadlines
  */
 function falsePositivesWith(early: Record<number, Ms>) {
   const seq = Uint32Array.from({ length: 6 }, (_, k) => k);

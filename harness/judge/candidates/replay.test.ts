@@ -57,7 +57,9 @@ function replay(
   );
 }
 
-/** Whether a fixed timeout suspects at `at`, straight from its definition and without the code of a replay. */
+/**
+ * Whether a fixed timeout suspects at `at`, straight from its definition and without the code of a replay.
+ */
 function bruteForce(list: readonly Beat[], timeout: number, at: number): boolean {
   let incarnation = -1;
   let seq = -1;

@@ -7,7 +7,10 @@ import { compareSides } from './compare.ts';
 import { METRIC_CORRECTIONS, TRUTH_DEPENDENT_METRICS } from './corrections.ts';
 import type { ComparisonSide, ComparisonSideScenario, MetricComparison } from './result.ts';
 
-/** False positives in bursts, which depend on an impairment that both sides share, and four crashes for each trial. */
+/**
+ * False positives in bursts, which depend on an impairment that both sides share, and four crashes for each
+ * trial.
+ */
 function columns(impairment: readonly number[], random: Rng, rate = 1, time = 1): PerTrialValues {
   const falsePositives = impairment.map((mean) => {
     let count = 0;
@@ -122,7 +125,8 @@ test('counts crashes that only one side missed', () => {
 });
 
 test('faster with more false positives is a trade, and no difference at equal detection times', () => {
-  // both versions have the same curve, e times fewer false positives for each 50 ms, but their settings differ
+  // both versions have the same curve, e times fewer false positives for each 50 ms, but their settings
+  // differ
   const curve = (times: readonly number[]) =>
     Object.fromEntries(
       times.map((time, setting) => [

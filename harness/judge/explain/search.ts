@@ -22,8 +22,9 @@ import type { ScorablePeerStory } from './run-stories.ts';
 export interface EventCriteria {
   readonly peer?: NodeId | undefined;
   /**
-   * Selects the event in this span, or else the closest event. Times are as `ReplayablePeerHistory.time` returns them.
-   * The default is a peer that is still silent, or else the last false positive or slow detection.
+   * Selects the event in this span, or else the closest event. Times are as `ReplayablePeerHistory.time`
+   * returns them. The default is a peer that is still silent, or else the last false positive or slow
+   * detection.
    */
   readonly at?: TimeSpan | undefined;
   /** Limits the search to this span. Events at other times belong to another chapter. */

@@ -1,4 +1,7 @@
-/** The false-positive budget: how many false positives per link-hour a configuration may have and still be chosen. */
+/**
+ * The false-positive budget: how many false positives per link-hour a configuration may have and still be
+ * chosen.
+ */
 import type { CheckResult, ScenarioResult } from '../../base/result.ts';
 import { findMin } from '../../base/stats/arrays.ts';
 import { memoizeWeak } from '../../base/stats/once.ts';

@@ -40,8 +40,8 @@ export interface FalsePositiveCliff {
   readonly label: string;
   readonly falsePositives: number;
   /**
-   * The direction in which the deadlines were shifted (by `CLIFF_TIMEOUT_SHIFT_FRACTION`), and the number of false positives that
-   * resulted.
+   * The direction in which the deadlines were shifted (by `CLIFF_TIMEOUT_SHIFT_FRACTION`), and the number of
+   * false positives that resulted.
    */
   readonly moved: { readonly deadlines: 'later' | 'earlier'; readonly falsePositives: number };
   /** The number of heartbeats that were replayed, or undefined if all heartbeats were replayed. */

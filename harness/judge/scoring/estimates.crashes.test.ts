@@ -55,7 +55,8 @@ test('without events, no estimate has a value', () => {
   expect(estimates).toEqual(repeat(9, NO_VALUE));
 });
 
-// A resample of 10 crashes has the odd one Binomial(10, 0.1) times: 0 at the percentile 2.5, and 3 at the percentile 97.5.
+// A resample of 10 crashes has the odd one Binomial(10, 0.1) times: 0 at the percentile 2.5, and 3 at the
+// percentile 97.5.
 describe('the mean detection time', () => {
   const oneSlow = [...repeat(9, buildTestCrashOutcome(100)), buildTestCrashOutcome(200)];
 
@@ -177,7 +178,8 @@ describe('a quantile', () => {
   });
 
   test('is narrower if crashes are spread evenly over the heartbeat period', () => {
-    // one change between detected and not: each crash is worth 4.6 random ones, which gives the 8th and the 13th of 20
+    // one change between detected and not: each crash is worth 4.6 random ones, which gives the 8th and the
+    // 13th of 20
     const spread = ladder(20).map((view, i) => ({ ...view, share: (i + 0.5) / 20 }));
     const evidence = buildCrashEvidence(spread, QUIET);
     expect(estimateDetectionTime(evidence)).toEqual({ value: 100, low: 80, high: 130, n: 20 });

@@ -1,4 +1,5 @@
-// Poisson bounds come from scipy.stats. The bounds of STEADY and BURST are derived in base/stats/rates.reference.test.ts.
+// Poisson bounds come from scipy.stats. The bounds of STEADY and BURST are derived in
+// base/stats/rates.reference.test.ts.
 import { describe, expect, test } from 'vitest';
 import { buildFalsePositiveEvidence, buildTestEvidence } from '../../dev/testing/literal-evidence.ts';
 import { closeToSixDigits } from '../../dev/testing/six-digits.ts';

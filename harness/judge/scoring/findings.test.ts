@@ -13,7 +13,10 @@ import { groupScenarios } from './summary.ts';
 interface Seen {
   /** How long it watched live peers [100]. */
   readonly hours?: number;
-  /** Detection times in ms, ten of each; null for a crash that nobody noticed, and a list for one with several observers. */
+  /**
+   * Detection times in ms, ten of each; null for a crash that nobody noticed, and a list for one with several
+   * observers.
+   */
   readonly times?: readonly (number | null | readonly number[])[];
   readonly falsePositives?: number;
   /** Median detection times by phase. */

@@ -15,7 +15,10 @@ export interface HeartbeatIntervalSweep {
   readonly title: string | undefined;
   /** One group of results for each heartbeat interval, shortest interval first. */
   readonly groups: readonly ScenarioGroup[];
-  /** The group that the headline describes: the recommended interval, or else the scenarios' own, or else the first one listed. */
+  /**
+   * The group that the headline describes: the recommended interval, or else the scenarios' own, or else the
+   * first one listed.
+   */
   readonly main: ScenarioGroup;
 }
 

@@ -30,7 +30,9 @@ export class LinkPictureCollector {
     this.#drawnProtocols.add(protocol);
   }
 
-  /** In a real system, faults strike the current leader, so only one trial of a real system fits the charts. */
+  /**
+   * In a real system, faults strike the current leader, so only one trial of a real system fits the charts.
+   */
   #canDraw({ plan }: RecordedTrial): boolean {
     if (this.#planned.cluster !== 'real') return true;
     return plan.pattern?.isProduct === true && this.#drawnProtocols.size === 0;

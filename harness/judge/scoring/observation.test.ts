@@ -8,7 +8,10 @@ import type { PairGroundTruth } from './truth.ts';
 const END = 1000;
 const whole: NodeIncarnation = { incarnation: 0, from: 0, until: END, crashed: false, bracket: 0 };
 
-/** A pair without faults and a heartbeat every 10 ms, scored from 100 ms on. `flips` begin with a change to trust. */
+/**
+ * A pair without faults and a heartbeat every 10 ms, scored from 100 ms on. `flips` begin with a change to
+ * trust.
+ */
 function view(
   flips: readonly number[],
   truth: Partial<PairGroundTruth> = {},

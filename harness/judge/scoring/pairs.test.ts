@@ -3,7 +3,9 @@ import { buildObserverPeerPairs } from './pairs.ts';
 
 const names = ['n1', 'n2', 'n3', 'n4'];
 
-/** Who can notice that a member crashes at 5 s, if n1 leads. Opinions are when the others began to suspect it. */
+/**
+ * Who can notice that a member crashes at 5 s, if n1 leads. Opinions are when the others began to suspect it.
+ */
 const noticedBy = (crashed: string, judges: object, opinions: Readonly<Record<string, number>> = {}) => {
   const trial = {
     plan: {

@@ -1,4 +1,6 @@
-/** Measures how long an observer takes to suspect a partitioned peer, and to trust it again after the heal. */
+/**
+ * Measures how long an observer takes to suspect a partitioned peer, and to trust it again after the heal.
+ */
 import type { Ms, Opinion } from '../../base/model.ts';
 import type { OpinionTimeline, TimeSpan } from '../../trace/timeline.ts';
 import type { PairGroundTruth } from './truth.ts';
@@ -29,7 +31,8 @@ interface PartitionedPair {
 const NO_WAITS: PartitionWaits = { unreachable: [], retrust: [] };
 
 /**
- * Measures the reaction to each partition that began in a scored phase, and during which both nodes stayed up.
+ * Measures the reaction to each partition that began in a scored phase, and during which both nodes stayed
+ * up.
  * @param up the spans in which the peer was running, without the rewarm periods
  */
 export function measurePartitionWaits(

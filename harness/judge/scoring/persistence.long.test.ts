@@ -8,7 +8,10 @@ import { createTestFolder } from '../../dev/testing/projects.ts';
 
 const api = JSON.stringify(new URL('../../index.ts', import.meta.url).href);
 
-/** With `readmitAfter`, a suspected peer stays suspected for so many milliseconds although its heartbeats arrive. */
+/**
+ * With `readmitAfter`, a suspected peer stays suspected for so many milliseconds although its heartbeats
+ * arrive.
+ */
 const pattern = (allowance = '') => `import { definePattern } from ${api};
 export default definePattern({
   counts: 'suspect',

@@ -59,7 +59,8 @@ export function getRowPatternName(scenario: ScenarioResult, row: RowLabel): stri
 export function getRowPatternLabel(scenario: ScenarioResult, row: RowLabel): string {
   const stored = findStoredPattern(scenario, row);
   if (stored) return stored.label;
-  // In results of flatline 0.3.0 and earlier, the label of a row names its pattern only if the scenario has several.
+  // In results of flatline 0.3.0 and earlier, the label of a row names its pattern only if the scenario has
+  // several.
   const hasSeveral = /, |\|/.test(scenario.pattern);
   return hasSeveral ? row.label : scenario.pattern.replace(/[:,]/g, ' ');
 }

@@ -1,4 +1,6 @@
-/** Shortens the labels of configurations for headlines and charts, as from `fixed timeout=1s` to `fixed 1s`. */
+/**
+ * Shortens the labels of configurations for headlines and charts, as from `fixed timeout=1s` to `fixed 1s`.
+ */
 
 import type { Row } from '../../base/result.ts';
 import { splitLabelIntoNameAndParams } from '../candidates/label.ts';

@@ -16,7 +16,10 @@ import { splitLifeIntoSegments } from './replay-input.ts';
 const INTERVAL = 8;
 const BLOCKS = 4;
 
-/** Short observations in whole milliseconds, with many losses, ties, bursts and long gaps. Heartbeats arrive in order. */
+/**
+ * Short observations in whole milliseconds, with many losses, ties, bursts and long gaps. Heartbeats arrive
+ * in order.
+ */
 const observations = fc
   .array(fc.record({ skip: fc.integer({ min: 1, max: 4 }), late: fc.integer({ min: 0, max: 30 }) }), {
     minLength: 2,

@@ -1,12 +1,12 @@
 /**
  * The distribution of detection times on a trace, over all instants at which the sender could have crashed.
  *
- * If the sender crashes at c, between two heartbeats sent at s and s + length, the last heartbeat led to a deadline d. The
- * crash is detected at d, after d − c. All c are equally likely, so d − c is uniform on (d − s − length, d − s]. The whole
- * trace is a mixture of such uniform components, weighted by their length.
+ * If the sender crashes at c, between two heartbeats sent at s and s + length, the last heartbeat led to a
+ * deadline d. The crash is detected at d, after d − c. All c are equally likely, so d − c is uniform on (d −
+ * s − length, d − s]. The whole trace is a mixture of such uniform components, weighted by their length.
  *
- * Similar components are merged into one with their weighted means, so memory does not grow with the trace. Quantiles stay
- * exact to a small part of a heartbeat interval.
+ * Similar components are merged into one with their weighted means, so memory does not grow with the trace.
+ * Quantiles stay exact to a small part of a heartbeat interval.
  */
 import type { Ms } from '../../base/model.ts';
 
@@ -44,8 +44,8 @@ export class DetectionTimeDistribution {
   #cells = new Float64Array(CELL_SIZE * INITIAL_SLOTS);
 
   /**
-   * Adds a component: detection times uniform on (e − length, e] with e = end + margin · spread. Times below 0 count as 0. The
-   * margin is chosen later, so one pass serves a whole curve.
+   * Adds a component: detection times uniform on (e − length, e] with e = end + margin · spread. Times below
+   * 0 count as 0. The margin is chosen later, so one pass serves a whole curve.
    */
   add(end: Ms, spread: Ms, length: Ms): void {
     if (!(length > 0)) return;
@@ -232,7 +232,8 @@ class Distribution {
     let high = STEPS;
     if (this.within[STEPS]! < weight) return undefined;
     if (this.within[0]! >= weight) return 0;
-    // Rounding can make `within` dip where it should be flat. There, `lowerBound` could find another crossing.
+    // Rounding can make `within` dip where it should be flat. There, `lowerBound` could find another
+    // crossing.
     while (high - low > 1) {
       const middle = (low + high) >>> 1;
       if (this.within[middle]! >= weight) high = middle;

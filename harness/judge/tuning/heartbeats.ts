@@ -75,8 +75,8 @@ export function toReplayableLife(
 export const UNPACK_CHUNK_ROWS = 16 * HEARTBEATS_PER_BLOCK;
 
 /**
- * A sliding window over the heartbeats of one incarnation, which detectors treat as a whole `IncarnationHeartbeats`. The
- * columns are only valid until the window moves.
+ * A sliding window over the heartbeats of one incarnation, which detectors treat as a whole
+ * `IncarnationHeartbeats`. The columns are only valid until the window moves.
  */
 export class HeartbeatSlidingWindow implements IncarnationHeartbeats {
   readonly link: IncarnationHeartbeats['link'];

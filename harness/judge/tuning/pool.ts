@@ -27,7 +27,8 @@ export interface ReplayPoolOptions {
   /** Called after each task. `cached` is the number of tasks whose results came from the cache. */
   readonly progress: (step: string, done: number, all: number, cached: number) => void;
   /**
-   * Called if a detector throws, in which case its task has no result. If omitted, `runReplayTasks` rejects instead.
+   * Called if a detector throws, in which case its task has no result. If omitted, `runReplayTasks` rejects
+   * instead.
    */
   readonly threw?: (task: ReplayTask, error: unknown) => void;
 }

@@ -23,7 +23,10 @@ export interface PublishedSilenceStatistics {
 }
 
 interface Environment extends Omit<PublishedSilenceStatistics, 'atLeast' | 'atMost'> {
-  /** The number of silences longer than each entry of `SILENCE_LENGTH_THRESHOLDS_MS`. Trailing zeros are omitted. */
+  /**
+   * The number of silences longer than each entry of `SILENCE_LENGTH_THRESHOLDS_MS`. Trailing zeros are
+   * omitted.
+   */
   readonly counts?: readonly number[];
 }
 

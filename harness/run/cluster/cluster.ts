@@ -24,14 +24,15 @@ export interface Cluster {
    */
   kill(node: NodeId, silent: boolean, grace?: Ms): Promise<UndoFault>;
   /**
-   * Kills one named process of a node. The returned `UndoFault` restarts the process only if flatline started it.
+   * Kills one named process of a node. The returned `UndoFault` restarts the process only if flatline started
+   * it.
    */
   killProcess(node: NodeId, process: string): Promise<UndoFault>;
   /** Freezes the node's whole process until the returned `UndoFault` is called. */
   pause(node: NodeId): Promise<UndoFault>;
   /**
-   * Blocks a node's event loop for `length`. The stall ends by itself, so the returned `UndoFault` only waits for
-   * its end.
+   * Blocks a node's event loop for `length`. The stall ends by itself, so the returned `UndoFault` only waits
+   * for its end.
    */
   stall(node: NodeId, length: Ms): Promise<UndoFault>;
   /** Puts CPU load on the given number of the host's cores. */

@@ -1,4 +1,7 @@
-/** The faults of a scenario and their targets. The interval is 100 ms; phase a lasts from 1 s to 5 s, phase b until 11 s. */
+/**
+ * The faults of a scenario and their targets. The interval is 100 ms; phase a lasts from 1 s to 5 s, phase b
+ * until 11 s.
+ */
 import { describe, expect, test } from 'vitest';
 import type { FaultEffect, FaultSpec, Link, ScenarioBody } from '../../base/model.ts';
 import type { ValidationProblem } from '../../base/util/problems.ts';

@@ -1,4 +1,7 @@
-/** Fault times computed by hand. Unless a test says otherwise, the phase lasts 1000 ms and the interval is 10 ms. */
+/**
+ * Fault times computed by hand. Unless a test says otherwise, the phase lasts 1000 ms and the interval is 10
+ * ms.
+ */
 import { describe, expect, test } from 'vitest';
 import type { FaultEffect } from '../../base/model.ts';
 import { Rng } from '../../base/stats/random.ts';

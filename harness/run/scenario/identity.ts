@@ -1,4 +1,6 @@
-/** Identifies a loaded scenario: its ID and title, the command that reruns it, and the faults it stands for. */
+/**
+ * Identifies a loaded scenario: its ID and title, the command that reruns it, and the faults it stands for.
+ */
 
 import type { Ms, PlannedScenario, Scenario, ScenarioIdentity } from '../../base/model.ts';
 import { formatUnreadInputFlags } from '../../base/unread.ts';
@@ -75,7 +77,9 @@ export function formatScenarioTitle(name: string, project: string | undefined, i
   return interval === undefined ? title : `${title}, ${formatIntervalTitle(interval)}`;
 }
 
-/** Returns the command that reruns the scenario, or an API call if code passed objects that no flag can name. */
+/**
+ * Returns the command that reruns the scenario, or an API call if code passed objects that no flag can name.
+ */
 function describeRerun(
   { given, capabilities, flags, context, overrides }: ScenarioLoadRequest,
   scenario: Scenario,
@@ -133,14 +137,17 @@ export function formatRerunCommand(
   ].join(' ');
 }
 
-/** Returns the scenario as it is stored: with its total number of trials, and fields that identify its faults. */
+/**
+ * Returns the scenario as it is stored: with its total number of trials, and fields that identify its faults.
+ */
 export function withFaultIdentity(
   { scenario, atOwnInterval }: AdaptedScenario,
   { planned, totalTrials }: TrialPlanningResult,
   ownFaults: FaultDefinitionsByName,
 ): Scenario {
   const { background, phases } = atOwnInterval;
-  // Unchanged faults add no field, so that `--interval` at the scenario's own interval gives identical traces.
+  // Unchanged faults add no field, so that `--interval` at the scenario's own interval gives identical
+  // traces.
   const wereFaultsRetimed =
     hashJson([background, phases]) !== hashJson([scenario.background, scenario.phases]);
   const hasOwnFaults = Object.keys(ownFaults).length > 0;

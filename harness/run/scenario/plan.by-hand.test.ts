@@ -1,4 +1,7 @@
-/** Plans small enough to write down. Unless a test says otherwise, n1 to n3 send every 100 ms, and the phase lasts from 1 s to 11 s. */
+/**
+ * Plans small enough to write down. Unless a test says otherwise, n1 to n3 send every 100 ms, and the phase
+ * lasts from 1 s to 11 s.
+ */
 import { describe, expect, test } from 'vitest';
 import type {
   FaultEffect,

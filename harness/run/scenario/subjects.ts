@@ -1,4 +1,7 @@
-/** Resolves what a scenario tests (its protocols, detectors or real systems) and the checks that apply to them. */
+/**
+ * Resolves what a scenario tests (its protocols, detectors or real systems) and the checks that apply to
+ * them.
+ */
 
 import type {
   Candidate,
@@ -54,7 +57,9 @@ export function countScenarioNodes({ topology }: ScenarioBody): number {
   return topology.shape === 'star' ? topology.senders + 1 : topology.nodes;
 }
 
-/** Throws the problems of protocols that came from `--pattern`, since they have no place in the scenario file. */
+/**
+ * Throws the problems of protocols that came from `--pattern`, since they have no place in the scenario file.
+ */
 export function rejectInvalidPatternFlag(
   overrides: ScenarioOverrides,
   problems: readonly ValidationProblem[],
@@ -66,7 +71,10 @@ export function rejectInvalidPatternFlag(
   });
 }
 
-/** Resolves the configurations under test: the real systems and their models, or the detectors on each protocol. */
+/**
+ * Resolves the configurations under test: the real systems and their models, or the detectors on each
+ * protocol.
+ */
 export async function loadCandidates(
   request: ScenarioLoadRequest,
   scenario: Scenario,

@@ -23,7 +23,9 @@ export interface TrialPlanningResult {
   readonly problems: readonly ValidationProblem[];
 }
 
-/** Plans the trials of every protocol. Throws if the time that a flag asks to observe needs too many trials. */
+/**
+ * Plans the trials of every protocol. Throws if the time that a flag asks to observe needs too many trials.
+ */
 export function planScenarioTrials(
   { capabilities, flags, overrides, parsed }: ScenarioLoadRequest,
   { scenario, seed, atOwnInterval, retimed }: AdaptedScenario,

@@ -96,7 +96,10 @@ const lan: NamedModel = {
   },
 };
 
-/** The Starlink model is based on a log of pings every 10 ms. Ten handovers 15 s apart make it about 150 s long. */
+/**
+ * The Starlink model is based on a log of pings every 10 ms. Ten handovers 15 s apart make it about 150 s
+ * long.
+ */
 const PINGS = 15_000;
 const PINGS_LOST = 0.0326 * PINGS;
 const HANDOVERS = { count: 10, length: 32 };

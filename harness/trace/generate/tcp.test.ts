@@ -28,7 +28,10 @@ test('the last repeat before a deadline', () => {
   expect(lastRetransmissionBefore(400_000, 0)).toBeCloseTo(332_992, 0);
 });
 
-/** Measured on Linux with a heartbeat every 100 ms: round trip, cut, and when the first lost heartbeat was sent for the last time. */
+/**
+ * Measured on Linux with a heartbeat every 100 ms: round trip, cut, and when the first lost heartbeat was
+ * sent for the last time.
+ */
 test.each([
   [0, 300, 653],
   [0, 1200, 1469],

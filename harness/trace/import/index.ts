@@ -70,7 +70,10 @@ export interface ImportSummary {
   readonly duration: Ms;
   /** The mean time between heartbeats, or null if there was only one heartbeat. */
   readonly measuredInterval: Ms | null;
-  /** Where the nominal interval comes from: `--interval`, the log, or the default for logs that do not contain one. */
+  /**
+   * Where the nominal interval comes from: `--interval`, the log, or the default for logs that do not contain
+   * one.
+   */
   readonly intervalFrom: 'option' | 'log' | 'default';
   /** The longest gaps between two heartbeats of a sender, longest first. */
   readonly silences: readonly SenderSilence[];

@@ -60,6 +60,7 @@ test.each([
 
 test('time-faithful keeps the duration of the recording', async () => {
   const { imported } = await importLogText(OUTAGE, { from });
-  // the round trips take 40 · 60 + 5000 = 7400 ms; the last heartbeat is sent at 7300 ms and takes the minimum delay
+  // the round trips take 40 · 60 + 5000 = 7400 ms; the last heartbeat is sent at 7300 ms and takes the
+  // minimum delay
   expect(imported).toMatchObject({ heard: 74, lost: 0, duration: 7300 + 60 });
 });

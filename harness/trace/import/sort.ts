@@ -8,9 +8,9 @@ const ROWS_PER_RUN = 2 ** 18;
 const ROWS_PER_READ = 1024;
 
 /**
- * An external merge sort of rows of four numbers, by the first column, then the second, and so on.
- * A small reorder buffer is not enough: in a file sorted by sequence number, the burst after an outage is out of order by
- * the length of the outage.
+ * An external merge sort of rows of four numbers, by the first column, then the second, and so on. A small
+ * reorder buffer is not enough: in a file sorted by sequence number, the burst after an outage is out of
+ * order by the length of the outage.
  */
 export class ExternalRowSorter {
   readonly #scratch: ScratchFile;

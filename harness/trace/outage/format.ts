@@ -33,7 +33,10 @@ export interface RecordedOutageTries {
   readonly end: Ms;
   /** The most frequent reasons why writes failed, each with its count. */
   readonly reasons: readonly (readonly [why: string, count: number])[];
-  /** Why the last attempt to read the writes back failed. Absent if it succeeded, or if these writes cannot be read back at all. */
+  /**
+   * Why the last attempt to read the writes back failed. Absent if it succeeded, or if these writes cannot be
+   * read back at all.
+   */
   readonly readFailure?: string;
   /** The checksum of the writes journal. Absent in measurements from flatline 0.3.0. */
   readonly journal?: JournalChecksum;

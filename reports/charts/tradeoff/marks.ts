@@ -1,4 +1,6 @@
-/** The marks of a trade-off chart, placed in pixels, and their conversion to the layers of a Vega-Lite chart. */
+/**
+ * The marks of a trade-off chart, placed in pixels, and their conversion to the layers of a Vega-Lite chart.
+ */
 import type { Point2D } from '../labels.ts';
 import { type ThemeColourName, themeColour } from '../theme.ts';
 import { type PlotFrame, pixelToAxisValues } from './frame.ts';

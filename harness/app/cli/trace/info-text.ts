@@ -1,4 +1,6 @@
-/** Formats the output of `flatline trace info`. The charts are made of block characters and need no colour. */
+/**
+ * Formats the output of `flatline trace info`. The charts are made of block characters and need no colour.
+ */
 import { sumBy } from '../../../base/stats/arrays.ts';
 import { escapeForTerminal } from '../../../base/util/escape.ts';
 import {

@@ -47,8 +47,8 @@ export class LiveRunViewModel {
   }
 
   /**
-   * Creates a `LiveRunViewModel` for the live scenarios in which a detector evaluates heartbeats. Other scenarios
-   * cannot be watched.
+   * Creates a `LiveRunViewModel` for the live scenarios in which a detector evaluates heartbeats. Other
+   * scenarios cannot be watched.
    */
   static async of(scenarios: readonly PlannedScenario[]): Promise<LiveRunViewModel> {
     const settings = new Map<PlannedScenario, WatchedConfigurations>();

@@ -19,13 +19,13 @@ export interface System {
   /** Where the defaults were verified: in the source code, in documents that quote it, or partly in each. */
   readonly verified: 'source' | 'partly' | 'second-hand';
   /**
-   * How the system checks that a peer is alive. Probes, gossip, tokens and leases are modelled as heartbeats at the
-   * same rate.
+   * How the system checks that a peer is alive. Probes, gossip, tokens and leases are modelled as heartbeats
+   * at the same rate.
    */
   readonly protocol: 'heartbeat' | 'probe' | 'gossip' | 'token' | 'lease';
   /**
-   * On a persistent TCP connection (`stream`), a lost heartbeat is retransmitted and arrives late. With `oneshot`,
-   * a lost heartbeat never arrives.
+   * On a persistent TCP connection (`stream`), a lost heartbeat is retransmitted and arrives late. With
+   * `oneshot`, a lost heartbeat never arrives.
    */
   readonly transport?: Transport;
   /** What the system does after it detects a crash, and how long that takes. */
@@ -45,8 +45,8 @@ export interface System {
   /** The name and format of the system's settings file. */
   readonly file?: SettingsFileDescription;
   /**
-   * The setting that determines when an unfinished task is redelivered to another worker. Heartbeats do not extend
-   * this timeout, so only the task duration matters.
+   * The setting that determines when an unfinished task is redelivered to another worker. Heartbeats do not
+   * extend this timeout, so only the task duration matters.
    */
   readonly redelivery?: string;
   /** Matches a settings file that uses this system, even if the file contains none of its settings. */
@@ -56,13 +56,13 @@ export interface System {
   /** Prefixes that may precede the name of a setting, as in `consumer.session.timeout.ms`. */
   readonly prefixes?: readonly string[];
   /**
-   * The prefix of the settings in a Spring Boot file, such as `spring.kafka.consumer.properties`. Spring ignores
-   * settings elsewhere.
+   * The prefix of the settings in a Spring Boot file, such as `spring.kafka.consumer.properties`. Spring
+   * ignores settings elsewhere.
    */
   readonly spring?: string;
   /**
-   * Programs and client libraries that name or interpret some settings differently. The first library that matches
-   * a file is used.
+   * Programs and client libraries that name or interpret some settings differently. The first library that
+   * matches a file is used.
    */
   readonly libraries?: readonly SystemClientLibrary[];
   /** The call in source code that takes the settings as options, such as `new Worker`. */
@@ -76,8 +76,8 @@ export interface System {
   /** How `flatline run --system` starts the real system. */
   readonly run?: RealSystemDefinition;
   /**
-   * The images and commands that use these defaults. Needed if several programs share settings but have different
-   * defaults.
+   * The images and commands that use these defaults. Needed if several programs share settings but have
+   * different defaults.
    */
   readonly programs?: readonly string[];
   /** Models of the system's other failure detectors. */
@@ -87,8 +87,8 @@ export interface System {
   /** Returns the reason why the system rejects these values, either at startup or as a change. */
   problem?(values: SettingValues): string | undefined;
   /**
-   * Returns a warning if the system accepts these values, but they are harmful or have no effect. `tune` never
-   * recommends such values.
+   * Returns a warning if the system accepts these values, but they are harmful or have no effect. `tune`
+   * never recommends such values.
    */
   warning?(values: SettingValues): string | undefined;
   /** Returns the other settings that must change along with the setting `changed`. */

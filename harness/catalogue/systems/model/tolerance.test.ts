@@ -13,9 +13,9 @@ import {
 } from './tolerance.ts';
 
 /**
- * For the defaults, by hand: the longest harmless pause and outage, and the time until others have taken over, typically and at the latest. A
- * pause may last as long as the timeout, less a heartbeat interval. On TCP, what an outage swallowed comes back 0.208 s × 2ⁿ after it was sent,
- * as in generated heartbeats.
+ * For the defaults, by hand: the longest harmless pause and outage, and the time until others have taken
+ * over, typically and at the latest. A pause may last as long as the timeout, less a heartbeat interval. On
+ * TCP, what an outage swallowed comes back 0.208 s × 2ⁿ after it was sent, as in generated heartbeats.
  */
 const EXPECTED: Record<string, readonly [pause: string, outage: string, typical: string, latest: string]> = {
   // three heartbeats that fail take at least 87 s
@@ -166,7 +166,9 @@ function refusalByHand(deadline: Ms, retry: Ms): Ms {
   return last;
 }
 
-/** Both loops, one event after another: the leader renews until it crashes, and a standby looks at the lease. */
+/**
+ * Both loops, one event after another: the leader renews until it crashes, and a standby looks at the lease.
+ */
 function takeoversByHand(lease: Ms, retry: Ms): Ms[] {
   const random = new Rng(3);
   return Array.from({ length: 5000 }, () => {

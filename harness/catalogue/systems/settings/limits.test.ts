@@ -35,7 +35,10 @@ test('included files count together', async () => {
   await expect(loadSystemWithCurrentValues('redis', main)).rejects.toMatchObject(TOO_LARGE);
 });
 
-/** Linear time needs a tenth of this, and quadratic time several times as much. Other processes do not add to CPU time. */
+/**
+ * Linear time needs a tenth of this, and quadratic time several times as much. Other processes do not add to
+ * CPU time.
+ */
 const MAX_CPU_SECONDS = 5;
 
 test.each([

@@ -25,8 +25,8 @@ export interface ContractOptions {
 }
 
 /**
- * Returns the rules (clauses) that every detector must follow, for use in your own tests. Each clause has a `check`
- * function, which throws a `BrokenClause` if the detector violates that clause.
+ * Returns the rules (clauses) that every detector must follow, for use in your own tests. Each clause has a
+ * `check` function, which throws a `BrokenClause` if the detector violates that clause.
  *
  * @example
  * for (const { sentence, check } of contractOf(myDetector)) test(sentence, check);

@@ -17,8 +17,8 @@ export interface TrialCrashOutcomes {
 }
 
 /**
- * Keeps the trials with the lowest indices, up to `MAX_KEPT_CRASH_OUTCOMES` crash outcomes. Trials may be added in any
- * order: an earlier trial evicts a later one.
+ * Keeps the trials with the lowest indices, up to `MAX_KEPT_CRASH_OUTCOMES` crash outcomes. Trials may be
+ * added in any order: an earlier trial evicts a later one.
  */
 export class FirstTrialsBuffer {
   /** The kept trials, sorted by index. */

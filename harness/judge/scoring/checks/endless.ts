@@ -72,8 +72,8 @@ function failForConstantSuspicion(reason: string, suspectedFraction: number): Pr
 }
 
 /**
- * Like `judgeEndlessSuspicions`, for a replayed trace. A replay assumes a crash at every instant, so query accuracy
- * equals the fraction of crashes in which the peer was still trusted.
+ * Like `judgeEndlessSuspicions`, for a replayed trace. A replay assumes a crash at every instant, so query
+ * accuracy equals the fraction of crashes in which the peer was still trusted.
  */
 export function judgeEndlessSuspicionsInReplay(
   { metric }: Pick<Threshold, 'metric'>,

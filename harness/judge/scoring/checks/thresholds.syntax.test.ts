@@ -1,4 +1,6 @@
-/** How thresholds are written. Messages are checked for their place and their facts, not for their wording. */
+/**
+ * How thresholds are written. Messages are checked for their place and their facts, not for their wording.
+ */
 import { describe, expect, test } from 'vitest';
 import type { MetricUnit, ThresholdMetricInfo } from '../../../base/model.ts';
 import {

@@ -1,4 +1,7 @@
-/** Runs the example of the guide as its reader would, except for the sandbox: its members are processes on loopback. */
+/**
+ * Runs the example of the guide as its reader would, except for the sandbox: its members are processes on
+ * loopback.
+ */
 import { createInterface } from 'node:readline';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';

@@ -37,7 +37,9 @@ export class PacketRelay {
   readonly #socket: Socket;
   readonly #clock: Clock;
   readonly #random: Rng;
-  /** The impaired links, keyed by source and destination address as `formatSourceAndDestination` formats them. */
+  /**
+   * The impaired links, keyed by source and destination address as `formatSourceAndDestination` formats them.
+   */
   readonly #links = new Map<string, ImpairedLink>();
 
   private constructor(socket: Socket, clock: Clock, random: Rng) {

@@ -10,10 +10,10 @@ import { collectSentHeartbeats } from '../../../trace/sent.ts';
 import type { ScenarioInput } from '../../scenario/schema.ts';
 
 /**
- * Hashes of the results. Change them only if trials or scores change on purpose, and say so in the changelog: results
- * before and after it are not comparable digit by digit. If they change with Node, its mathematical functions round
- * differently: then “always give the same result” (docs/limits.md) holds for one version of Node only, and that page
- * must say so.
+ * Hashes of the results. Change them only if trials or scores change on purpose, and say so in the changelog:
+ * results before and after it are not comparable digit by digit. If they change with Node, its mathematical
+ * functions round differently: then “always give the same result” (docs/limits.md) holds for one version of
+ * Node only, and that page must say so.
  */
 const GOLDEN = {
   heartbeats: '62427f5aacc7ddc2',

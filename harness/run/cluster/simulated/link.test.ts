@@ -14,7 +14,8 @@ const OWN: Ms = 0.5;
 const BYTES = 100;
 
 /**
- * Sends a heartbeat every `gap` ms over a link that takes half a millisecond itself, while its impairments change.
+ * Sends a heartbeat every `gap` ms over a link that takes half a millisecond itself, while its impairments
+ * change.
  */
 function trial(
   transport: 'oneshot' | 'stream',

@@ -1,4 +1,7 @@
-/** Arrival times on transport oneshot, computed by hand. Unless a test says otherwise, the link itself takes 1 ms. */
+/**
+ * Arrival times on transport oneshot, computed by hand. Unless a test says otherwise, the link itself takes 1
+ * ms.
+ */
 import { describe, expect, test } from 'vitest';
 import type { LinkImpairment } from '../../../base/model.ts';
 import { ScriptedLink } from '../../../dev/testing/scripted-link.ts';

@@ -1,4 +1,7 @@
-/** Arrival times on transport stream, computed by hand. Unless a test says otherwise, a heartbeat has 100 bytes and the link itself takes 1 ms. */
+/**
+ * Arrival times on transport stream, computed by hand. Unless a test says otherwise, a heartbeat has 100
+ * bytes and the link itself takes 1 ms.
+ */
 import { describe, expect, test } from 'vitest';
 import type { LinkImpairment } from '../../../base/model.ts';
 import type { Rng } from '../../../base/stats/random.ts';

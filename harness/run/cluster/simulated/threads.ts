@@ -22,7 +22,9 @@ export function prestartThreadPool(jobs: number = availableParallelism()): void 
   if (jobs > 1) prestartedPool ??= createThreadPool(1, jobs - 1);
 }
 
-/** Returns a pool of `count` threads. Reuses the pool from `prestartThreadPool` if its maximum size matches. */
+/**
+ * Returns a pool of `count` threads. Reuses the pool from `prestartThreadPool` if its maximum size matches.
+ */
 export function acquireThreadPool(count: number): ThreadPool {
   const pool = prestartedPool;
   prestartedPool = undefined;

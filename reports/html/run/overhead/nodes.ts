@@ -17,7 +17,10 @@ import { type Html, html } from '../../markup.ts';
 
 const MAX_NODES = 1_000_000;
 
-/** The formatter for each unit. `clusterSizeInputScript` reads the same unit names from the `data-scale` attribute. */
+/**
+ * The formatter for each unit. `clusterSizeInputScript` reads the same unit names from the `data-scale`
+ * attribute.
+ */
 const FORMATS = {
   B: formatByteSize,
   'B/s': formatByteRate,
@@ -53,8 +56,8 @@ export function renderClusterTotal(
 }
 
 /**
- * The browser script that updates the totals when the cluster size changes. The script duplicates `countClusterLinks()`
- * and the formatters of quantities.ts, and a test checks that they agree.
+ * The browser script that updates the totals when the cluster size changes. The script duplicates
+ * `countClusterLinks()` and the formatters of quantities.ts, and a test checks that they agree.
  */
 export const clusterSizeInputScript = `(() => {
   const field = document.getElementById('nodes:');

@@ -153,32 +153,32 @@ export interface RealSystemDefinition<Setting extends string = string> {
 }
 
 /**
- * A client that writes to a real system during a trial. flatline calls `write` in a loop. Before the first write and
- * after each failed write, it calls `find` to locate the node that accepts writes.
+ * A client that writes to a real system during a trial. flatline calls `write` in a loop. Before the first
+ * write and after each failed write, it calls `find` to locate the node that accepts writes.
  */
 export interface SystemClient {
   /**
-   * Returns the endpoint that currently accepts writes, or rejects if no node knows it. After each failure, `all`
-   * starts with a different node.
+   * Returns the endpoint that currently accepts writes, or rejects if no node knows it. After each failure,
+   * `all` starts with a different node.
    */
   find(all: readonly Member[], ask: Ask): Promise<Endpoint>;
   /**
-   * Returns the leader of the newest epoch, from which writes are read back. Define it if a deposed leader still
-   * serves reads, because stale reads would miscount lost writes (default: `find`).
+   * Returns the leader of the newest epoch, from which writes are read back. Define it if a deposed leader
+   * still serves reads, because stale reads would miscount lost writes (default: `find`).
    */
   findNewest?(all: readonly Member[], ask: Ask): Promise<Endpoint>;
   /** Resolves when the system acknowledges the write of `number`. */
   write(number: number, to: Endpoint, ask: Ask): Promise<void>;
   /**
-   * Returns all stored numbers, in any order. Called before each fault and at the end of the trial. An acknowledged
-   * number that is missing counts as a lost write.
+   * Returns all stored numbers, in any order. Called before each fault and at the end of the trial. An
+   * acknowledged number that is missing counts as a lost write.
    */
   read(from: Endpoint, ask: Ask): Promise<readonly number[]>;
   /** Set if reading consumes the data. flatline then reads only at the end of the trial. */
   readonly readsOnce?: true;
   /**
-   * The system's most common client library and its default request timeout. flatline runs a second client with
-   * that timeout.
+   * The system's most common client library and its default request timeout. flatline runs a second client
+   * with that timeout.
    */
   readonly usual?: { readonly name: string; readonly patience: Ms };
 }
@@ -194,10 +194,10 @@ export interface Endpoint {
 }
 
 /**
- * Sends a request over TCP, and resolves with the response. Rejects if the connection fails or the response is not
- * complete in time.
- * @param isWhole returns whether the response is complete (default: the response ends when the server closes the
- * connection)
+ * Sends a request over TCP, and resolves with the response. Rejects if the connection fails or the response
+ * is not complete in time.
+ * @param isWhole returns whether the response is complete (default: the response ends when the server closes
+ * the connection)
  */
 export type Say = (
   request: string | Uint8Array,
