@@ -26,7 +26,8 @@ export const sharedPageScript = `(() => {
   const ringPoint = (point) => {
     const svg = point.ownerSVGElement;
     const outline = point.getBBox();
-    const [x, y] = [outline.x + outline.width / 2, outline.y + outline.height / 2];
+    const x = outline.x + outline.width / 2;
+    const y = outline.y + outline.height / 2;
     // the versions of a chart for other widths are hidden
     if (outline.width === 0) return;
     const labels = [...svg.querySelectorAll('text')].map((text) => text.getBoundingClientRect());
