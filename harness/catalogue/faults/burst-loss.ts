@@ -2,8 +2,8 @@ import { percent, positiveDuration } from '../../base/util/units.ts';
 import { defineFault, type TimedEffect } from './define.ts';
 
 /**
- * The Gilbert–Elliott channel in continuous time: good and bad periods of exponential length, each with its
- * own loss.
+ * Implements the Gilbert–Elliott loss model in continuous time. A link alternates between good and bad
+ * periods of exponentially distributed length, and each kind of period has its own loss rate.
  */
 export default defineFault({
   name: 'burst-loss',

@@ -17,11 +17,14 @@ export default defineFault({
 
 /**
  * The mean time that a simulated node waits for the CPU, per busy core. The wait is exponentially
- * distributed.
+ * distributed. The value is a judgement call: a larger value makes the `busy` fault delay heartbeats more.
  */
 export const CPU_WAIT_PER_CORE_MS: Ms = 2;
 
-/** An exponential wait exceeds 21 times its mean with a probability of e⁻²¹, about one in a billion. */
+/**
+ * The longest CPU wait that is considered possible, as a multiple of the mean wait. An exponentially
+ * distributed wait is longer with a probability of e⁻²¹, about one in a billion.
+ */
 const MAX_WAIT_IN_MEANS = 21;
 
 /** Returns a practical upper bound on how long these faults make a simulated node wait for the CPU. */

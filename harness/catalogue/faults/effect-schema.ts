@@ -1,6 +1,6 @@
 /**
- * Validates the effects that user-defined faults return. Their code may be untyped, and types cannot check
- * ranges.
+ * Validates the effects that user-defined faults return. Type checking is not enough: users may write plain
+ * JavaScript, and types cannot check numeric ranges.
  */
 import * as z from 'zod';
 import type { FaultEffect, LinkImpairment } from '../../base/model.ts';
@@ -48,7 +48,8 @@ const [first, ...others] = Object.entries(kinds).map(([kind, fields]) =>
 const effectSchema = z.discriminatedUnion('kind', [first!, ...others]);
 
 /**
- * Validating every effect would take too long, and a fault tends to repeat the same error in all its effects.
+ * Only this many of a fault's effects are validated. Validating all of them would take too long, and a faulty
+ * definition tends to repeat the same error in every effect.
  */
 const MAX_CHECKED_EFFECTS = 100;
 

@@ -17,12 +17,12 @@ const context: FaultContext = {
   random: new Rng(1, 'test'),
 };
 
-/** The parameters of the fault's case in `FAULT_TEST_CASES`. */
+/** Returns the parameters that `FAULT_TEST_CASES` uses for this fault. */
 function exampleOf(name: string): Record<string, unknown> {
-  const own = FAULT_TEST_CASES[name as FaultName];
-  if (!own)
+  const testCase = FAULT_TEST_CASES[name as FaultName];
+  if (!testCase)
     throw new Error(`add a case for "${name}" to FAULT_TEST_CASES in harness/dev/testing/clusters.ts`);
-  const [example] = own.scenario.phases![0]!.faults!;
+  const [example] = testCase.scenario.phases![0]!.faults!;
   return Object.fromEntries(
     Object.entries(example!).filter(([param]) => !RESERVED_PARAM_NAMES.includes(param)),
   );
@@ -56,7 +56,7 @@ describe.each(all)('%s', (name, fault) => {
   });
 });
 
-/** The delay in force at an instant. */
+/** Returns the total delay that the effects add at the time `at`. */
 function delayAt(effects: readonly TimedEffect[], at: number): number {
   const active = effects.filter(({ from, until }) => from <= at && at < until);
   return combineImpairments(
@@ -101,7 +101,7 @@ prop.prop([fc.integer({ min: 1, max: 1000 })], { numRuns: 20 })(
     const written = { good: '2s', bad: '500ms', lossGood: '10%', lossBad: '70%' };
     const effects = effectsOf('burst-loss', written, { for: length, random: new Rng(seed, 'bursts') });
     const bad = effects.slice(1).reduce((sum, { from, until }) => sum + until - from, 0) / length;
-    // about 1600 periods, so four standard errors are 0.02
+    // The fault has about 1600 bad periods, so the tolerance of 0.02 is four standard errors.
     expect(Math.abs(bad - 0.2)).toBeLessThan(0.02);
     const impairments = effects
       .slice(0, 2)

@@ -8,22 +8,25 @@ import { createStubNode } from './idle-node.ts';
 type Params = PatternConfiguration['params'];
 
 /**
- * The cluster size limit when a protocol is started only to inspect its timers. The real size could be slow.
+ * The maximum cluster size with which a protocol is started just to find out which timers it sets. Starting
+ * the protocol with the real size could be slow.
  */
 const MAX_PROBED_NODES = 10;
 
 /**
- * Returns the allowance that the protocol declares, or else an estimate based on its slowest periodic timer.
+ * Returns the allowance that the protocol declares. If the protocol declares none, returns an estimate: the
+ * default allowance plus the period of its slowest timer.
  */
 export function computePatternAllowance(
   pattern: Pattern,
   params: Params,
   { size, interval }: ClusterSizeAndInterval,
 ): { readonly allowance: Ms; readonly isAllowanceEstimate?: true } {
-  const savings = params as { readonly interval?: Ms; readonly stretch?: number; readonly batch?: Ms };
+  const trafficValues = params as { readonly interval?: Ms; readonly stretch?: number; readonly batch?: Ms };
   const cluster = {
     size,
-    interval: (savings.interval ?? interval) * (savings.stretch ?? 1) + (savings.batch ?? 0),
+    interval:
+      (trafficValues.interval ?? interval) * (trafficValues.stretch ?? 1) + (trafficValues.batch ?? 0),
   };
   if (pattern.allowance) return { allowance: pattern.allowance(params, cluster) };
   const slowestTimer = findLongestPeriod(pattern, params, {
@@ -42,7 +45,7 @@ function findLongestPeriod(pattern: Pattern, params: Params, cluster: ClusterSiz
   try {
     pattern.create(params, { ...createStubNode(cluster), every });
   } catch {
-    // Ignore the error here. The run reports it, with its source location.
+    // Errors in the protocol are ignored here, because the trial reports them with their source location.
   }
   return longest;
 }

@@ -3,7 +3,8 @@ import { FreshnessFilter } from '../../trace/trace.ts';
 import { HeartbeatSequencer } from './beats.ts';
 
 /**
- * Which messages are news of peer 1. Each is the sender, its incarnation, and the number of its heartbeat.
+ * Returns, for each message about peer 1, whether it counts as a fresh heartbeat and not as a stale one. A
+ * message consists of its sender, the sender's incarnation and its sequence number.
  */
 function fresh(
   ...messages: readonly (readonly [from: number, incarnation: number, seq: number])[]

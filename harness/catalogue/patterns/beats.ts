@@ -1,9 +1,12 @@
 import type { HeartbeatId, NodeNumber } from './define.ts';
 
 interface PeerNumbering {
-  /** The latest heartbeat received directly from the peer, with the peer's own numbering. */
+  /** The incarnation and sequence number of the latest heartbeat that came directly from the peer. */
   own: HeartbeatId;
-  /** The latest sequence number assigned to any evidence of the peer, direct or relayed. */
+  /**
+   * The latest number that was assigned to a sign of life of the peer, whether it came directly or through
+   * another node.
+   */
   given: HeartbeatId;
 }
 
@@ -14,8 +17,8 @@ export class HeartbeatSequencer {
   readonly #peers = new Map<NodeNumber, PeerNumbering>();
 
   /**
-   * Returns the sequence number for new evidence that `peer` is alive.
-   * @param from the sender of the message that carried the evidence
+   * Returns the heartbeat number to record for a message that shows that `peer` is alive.
+   * @param from the sender of the message, which is `peer` itself or a node that relays news of it
    * @param senderBeat the sender's own heartbeat number when it sent that message
    */
   next(peer: NodeNumber, from: NodeNumber, senderBeat: HeartbeatId): HeartbeatId {
@@ -25,13 +28,13 @@ export class HeartbeatSequencer {
       this.#peers.set(peer, numbering);
     }
     if (peer === from) {
-      // A reordered heartbeat keeps its number: it adds no information, and must not make the next heartbeat
-      // look old.
+      // A heartbeat that arrives out of order keeps its old number, so that it counts as stale. With a new
+      // number, it would make the peer's next heartbeat look stale instead.
       if (!isNewer(senderBeat, numbering.own)) return senderBeat;
       numbering.own = senderBeat;
     }
     const { incarnation, seq } = numbering.given;
-    // Evidence that another node relays counts as newer than all earlier evidence.
+    // News of the peer that another node relays always gets a new number, so it never counts as stale.
     numbering.given =
       peer === from && isNewer(senderBeat, numbering.given)
         ? senderBeat

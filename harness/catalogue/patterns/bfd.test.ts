@@ -19,8 +19,8 @@ function run(pattern: string, interval: string, faults: FaultInput[], trials = 1
   );
 }
 
-// packets are 75 to 100 % of the interval apart, so the last one was sent 0.4405 intervals before the crash
-// on average
+// Gaps between packets are 75 to 100% of the interval, so on average the last packet was sent 0.4405
+// intervals before the crash.
 test.each([
   { pattern: 'bfd', interval: 300, detection: 900 },
   { pattern: 'bfd:multiplier=5,receive=50ms', interval: 100, detection: 500 },
@@ -39,7 +39,8 @@ test.each([
 test('sends a packet every 0.875 intervals on average, and at most one per second at first', async () => {
   const [trial] = await run('bfd', '10ms', []);
   const { messages } = trial!.traffic!['control']!;
-  // two nodes in 20 s, of which up to 2 s are slow; timers are 0.85 ms late
+  // Two nodes send for 20 s, of which up to 2 s are the slow handshake. The mean gap is 9.6 ms: 8.75 ms, plus
+  // 0.85 ms by which simulated timers are late.
   expect(messages).toBeGreaterThan((2 * 18_000) / 9.6);
   expect(messages).toBeLessThan((2 * 20_000) / 9.6);
 });

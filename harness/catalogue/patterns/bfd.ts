@@ -25,7 +25,8 @@ export default definePattern({
       'The shortest interval at which a node accepts packets. The slower side determines the rate.',
     ),
   },
-  // The handshake runs at the slow rate of a session that is not up.
+  // After a recovery, the handshake takes longer because a session that is not up sends at most one packet
+  // per second.
   allowance: ({ receive }, { size, interval }) =>
     defaultAllowance({ size, interval: Math.max(SLOW_INTERVAL_MS, interval, receive) }),
   create({ multiplier, receive }, node) {
@@ -80,8 +81,8 @@ function startSession(
       { state, interval: interval(), multiplier, receive } satisfies Packet,
       PACKET_BYTES,
     );
-    // With a multiplier of 1, the interval shrinks by at least 10%, so that no packet arrives just as the
-    // timer expires.
+    // Jitter shortens each interval by up to 25%. With a multiplier of 1, it is at least 10%, so that no
+    // packet arrives just as the peer's timeout expires.
     const jitter = multiplier === 1 ? 0.1 + 0.15 * node.random() : 0.25 * node.random();
     node.after(Math.max(interval(), peerMinInterval) * (1 - jitter), send);
   };

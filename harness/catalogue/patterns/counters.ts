@@ -44,6 +44,9 @@ export class HeartbeatCounters {
     );
   }
 
+  /**
+   * Merges the counters of a received message, and reports a heartbeat for each node whose counter has grown.
+   */
   learn({ first, counters }: CountersMessage): void {
     counters.forEach((counter, i) => {
       const peer = first + i;

@@ -138,19 +138,26 @@ interface Description<S extends ParamFields> {
 }
 
 /**
- * The message kind of application traffic, which is sent anyway and so does not count as protocol overhead.
+ * The message kind of application traffic. An application sends these messages anyway, so they do not count
+ * as the protocol's overhead.
  */
 export const APPLICATION_MESSAGE_KIND = 'application';
 
-/** The default size limit of a protocol that suspects peers itself. */
+/** The default maximum cluster size for a protocol that decides by itself whom to suspect, as SWIM does. */
 export const MEMBERSHIP_NODE_LIMIT = { nodes: 100_000, why: 'larger clusters need too much memory' };
-/** The default size limit of a protocol whose heartbeats are evaluated by detectors. */
+/**
+ * The default maximum cluster size for a protocol that only delivers heartbeats to detectors, as `push` does.
+ */
 export const ALL_PAIRS_NODE_LIMIT = {
   nodes: 200,
   why: 'detectors run for every pair of nodes',
 };
 
-/** Returns the time allowed for a message or a gossiped update to reach every node. */
+/**
+ * Returns the time allowed for a message or a gossiped update to reach every node: 10 intervals, multiplied
+ * by log10(size) above ten nodes. The factor of 10 is a judgement call: a smaller one would count more slow
+ * recoveries as false positives.
+ */
 export function defaultAllowance({ size, interval }: ClusterSizeAndInterval): Ms {
   return 10 * Math.max(1, Math.log10(size)) * interval;
 }

@@ -3,7 +3,10 @@ import { listOpinionChanges, simulatePatternTrials } from '../../dev/pattern-tri
 import type { FaultInput } from '../../run/scenario/schema.ts';
 import { FollowerNetworkStats } from './dynatune.ts';
 
-/** After eleven heartbeats with round trips of 20 ms. */
+/**
+ * Returns a follower's statistics after eleven heartbeats with a round-trip time of 20 ms. The last heartbeat
+ * has the sequence number `last`, so a value above 11 means that heartbeats were lost.
+ */
 function measured({ safety = 2, reach = 0.999, last = 11 } = {}): FollowerNetworkStats {
   const measurements = new FollowerNetworkStats(safety, reach);
   for (let beat = 1; beat <= 10; beat++) {
@@ -15,8 +18,8 @@ function measured({ safety = 2, reach = 0.999, last = 11 } = {}): FollowerNetwor
   return measurements;
 }
 
-// the mean is 360 / 12 = 30 ms; only the last one differs from the mean of its time, by 110 ms: √(110² / 11)
-// = 33.2 ms, cut to 33
+// Eleven round trips of 20 ms and one of 140 ms have a mean of 30 ms. Only the last differs from the running
+// mean, by 110 ms. The standard deviation is √(110² / 11) = 33.2 ms, which is rounded down to 33.
 test.each([
   { safety: 0, expected: 30 },
   { safety: 2, expected: 30 + 2 * 33 },
@@ -26,16 +29,19 @@ test.each([
 });
 
 test.each([
-  // none is lost: two in the time until an election
+  // Without loss, the follower requests two heartbeats per election timeout of 1000 ms.
   { last: 11, reach: 0.999, expected: 500 },
-  // 1 of 12: log(0.001) / log(1/12) = 2.78, so 4 + 1 parts
+  // With 1 of 12 heartbeats lost, log(0.001) / log(1/12) = 2.78. Rounding up and adding 2 gives 5 heartbeats
+  // per timeout.
   { last: 12, reach: 0.999, expected: 200 },
-  // log(0.01) / log(1/12) = 1.85, so 3 + 1 parts
+  // With a target of 99%, log(0.01) / log(1/12) = 1.85. Rounding up and adding 2 gives 4 heartbeats per
+  // timeout.
   { last: 12, reach: 0.99, expected: 250 },
-  // 9 of 20: log(0.001) / log(0.45) = 8.65, so 10 + 1 parts
+  // With 9 of 20 heartbeats lost, log(0.001) / log(0.45) = 8.65. Rounding up and adding 2 gives 11 heartbeats
+  // per timeout.
   { last: 20, reach: 0.999, expected: 90 },
 ])('with 11 of $last heartbeats, one is needed every $expected ms', ({ last, reach, expected }) => {
-  // a second copy changes nothing
+  // This call records the last heartbeat again, and a duplicate does not change the measured loss.
   expect(measured({ last, reach }).pace(last, 1000)).toBe(expected);
 });
 
@@ -73,8 +79,8 @@ test('followers miss a crashed leader within about two round trips, and replace 
   for (const changes of trials.map(listOpinionChanges)) {
     const missed = changes.filter(({ state }) => state === 'suspect').slice(0, 4);
     expect(new Set(missed.map(({ observer }) => observer)).size).toBe(4);
-    // the last heartbeat arrives up to 50 ms after the crash; the first round trip counts as 0, which after
-    // 25 others still makes a deviation of 15 ms
+    // The last heartbeat arrives up to 50 ms after the crash. The first round-trip time counts as 0, so after
+    // 25 more the mean is 96 ms and the standard deviation is still 15 ms.
     for (const { after } of missed) expect(after).toBeGreaterThan(50);
     for (const { after } of missed) expect(after).toBeLessThan(50 + 2 * (96 + 2 * 15));
     expect(changes.some(({ state }) => state === 'dead')).toBe(true);

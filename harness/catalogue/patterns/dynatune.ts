@@ -6,8 +6,8 @@ import type { Ms } from '../../base/model.ts';
 import type { PatternNode } from './define.ts';
 
 /**
- * A follower adapts nothing until it has received more heartbeats than this. Dynatune's manual specifies 10,
- * and its code uses 100.
+ * A follower starts to adapt its election timeout once it has received more heartbeats than this. The value
+ * is from Dynatune's manual; Dynatune's code uses 100.
  */
 const MIN_SAMPLES = 10;
 /** The number of heartbeats and round-trip times that a follower remembers. */

@@ -9,8 +9,8 @@ export default definePattern({
   cite: 'van Renesse, Minsky and Hayden, A Gossip-Style Failure Detection Service, Middleware 1998; Cassandra’s Gossiper',
   most: { nodes: 200, why: 'each message carries a counter for every node' },
   params: { fanout: defineIntegerParam(1, 'Number of nodes that receive the counters in each round.') },
-  // A counter reaches a given node only by chance, so the slowest pair of nodes needs more than the default
-  // allowance.
+  // Gossip reaches a given node only by chance, so the slowest pair of nodes needs longer than the default
+  // allowance. The factor of 3 is a judgement call.
   allowance: (_, cluster) => 3 * defaultAllowance(cluster),
   create({ fanout }, node) {
     const { self, size } = node;

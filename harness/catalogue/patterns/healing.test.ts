@@ -1,4 +1,4 @@
-/** When all faults have ended, everyone trusts everyone again, whatever happened. */
+/** Tests that every node trusts every other node again after any combination of faults has ended. */
 import { describe, expect } from 'vitest';
 import { runPatternTestTrial, TEST_HEARTBEAT_INTERVAL_MS } from '../../dev/testing/patterns.ts';
 import { fc, planTestTrials, prop } from '../../dev/testing/scenarios.ts';
@@ -10,10 +10,13 @@ const when = { at: seconds(20, 30), for: seconds(1, 40) };
 const some = fc.constantFrom('n1', 'n2', ['n3', 'n4'], 'all');
 const onLinks = { ...when, from: some, to: fc.constantFrom('all', 'n5') };
 const onNodes = { ...when, node: some };
-/** The latest end of any fault. */
-const OVER = 71;
-/** Most intervals from there. SWIM tries to reach a dead node every 30 intervals. */
-const HEALED = 60;
+/** The latest time at which any generated fault ends, in heartbeat intervals. */
+const LAST_FAULT_END = 71;
+/**
+ * The number of intervals after the last fault within which all nodes must trust each other. It is long
+ * because SWIM pings a dead node only every 30 intervals.
+ */
+const MAX_HEALING_INTERVALS = 60;
 
 const anyFault = fc.oneof(
   fc.record({
@@ -41,7 +44,7 @@ const anyFault = fc.oneof(
 ) as fc.Arbitrary<FaultInput>;
 
 const anyFaults = fc.array(anyFault, { minLength: 1, maxLength: 4 }).filter(
-  // some exclude each other
+  // Some faults cannot be combined, so combinations that the planner rejects are skipped.
   (faults) =>
     planTestTrials({
       topology: { shape: 'all-to-all', nodes: 5 },
@@ -52,10 +55,14 @@ const anyFaults = fc.array(anyFault, { minLength: 1, maxLength: 4 }).filter(
 
 describe.each(Object.keys(patterns))('%s', (name) => {
   prop.prop([anyFaults, fc.nat()], { numRuns: 8 })('heals', async (faults, seed) => {
-    const length = OVER + HEALED + 20;
+    const length = LAST_FAULT_END + MAX_HEALING_INTERVALS + 20;
     const { disagreeing } = await runPatternTestTrial(name, { nodes: 5, length, seed, faults });
     expect(
-      disagreeing('trust', (OVER + HEALED) * TEST_HEARTBEAT_INTERVAL_MS, length * TEST_HEARTBEAT_INTERVAL_MS),
+      disagreeing(
+        'trust',
+        (LAST_FAULT_END + MAX_HEALING_INTERVALS) * TEST_HEARTBEAT_INTERVAL_MS,
+        length * TEST_HEARTBEAT_INTERVAL_MS,
+      ),
     ).toEqual([]);
   });
 });

@@ -23,7 +23,10 @@ export default definePattern({
     const zoneSize = zone || Math.round(Math.sqrt(size));
     const zoneStart = self - (self % zoneSize);
     const counters = new HeartbeatCounters(node);
-    /** Returns the first node of the zone that appears to be up, or all nodes of the zone if none does. */
+    /**
+     * Returns the zone's representative, which is its first node that appears to be up. If no node appears to
+     * be up, returns all nodes of the zone.
+     */
     const representatives = (first: NodeNumber): NodeNumber[] => {
       const members = Array.from({ length: Math.min(zoneSize, size - first) }, (_, i) => first + i);
       const up = members.find((peer) => counters.hasGrownWithin(takeover * interval, peer));

@@ -5,7 +5,10 @@ import {
   simulatePatternTrials,
 } from '../../dev/pattern-trials.ts';
 
-/** With the defaults of Kubernetes: 15 s, 10 s and 2 s. */
+/**
+ * Crashes `node` and returns the resulting changes of opinion. The protocol has the defaults of Kubernetes: a
+ * lease of 15 s, a renew deadline of 10 s and a retry period of 2 s.
+ */
 async function changesAfterCrash(node: string, trials: number): Promise<PatternOpinionChange[]> {
   const recorded = await simulatePatternTrials(
     'lease',
@@ -32,8 +35,8 @@ test('a replica takes over 13 to 23.8 s after the holder has crashed', async () 
     expect(after).toBeGreaterThan(13_000);
     expect(after).toBeLessThan(23_900);
   }
-  // it looks every 2 to 4.4 s, so 1.675 s pass on average until it sees a renewal, and again until it sees
-  // the expiry; the last renewal was 1 s before the crash
+  // The standby polls every 2 to 4.4 s. On average, it sees the last renewal 1.675 s late, and the expiry
+  // another 1.675 s late. The last renewal is on average 1 s before the crash.
   expect(Math.abs(mean(changes) - (15_000 + 2 * 1675 - 1000))).toBeLessThan(300);
 });
 

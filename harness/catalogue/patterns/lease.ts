@@ -13,9 +13,10 @@ const STORE = 0;
 /** The node that holds the lease when the trial starts. */
 const INITIAL_HOLDER = 1;
 /**
- * The maximum random delay that a standby replica adds to its retry period, as a multiple of the interval.
+ * The maximum random delay that a standby replica adds to its retry period, as a multiple of that period.
+ * This is `JitterFactor` in client-go's leaderelection.go.
  */
-const JITTER = 1.2;
+const MAX_JITTER_FACTOR = 1.2;
 
 /**
  * Leader election with a lease, as in Kubernetes controllers. Replicas do not compare clocks: a replica
@@ -86,7 +87,7 @@ function startReplica(node: PatternNode, duration: Ms, deadline: Ms): Handlers {
   const poll = (): void => {
     const isExpired = !holds && node.now() - renewalSeenAt >= duration;
     node.send(STORE, 'try', { holds, expired: isExpired ? renewed : undefined } satisfies LeaseRequest);
-    node.after(node.interval * (holds ? 1 : 1 + JITTER * node.random()), poll);
+    node.after(node.interval * (holds ? 1 : 1 + MAX_JITTER_FACTOR * node.random()), poll);
   };
   node.after(node.interval * node.random(), poll);
   return {
@@ -94,7 +95,7 @@ function startReplica(node: PatternNode, duration: Ms, deadline: Ms): Handlers {
       node.think(STORE, 'trust');
       holds = lease.isYours;
       cancel();
-      // The renewal deadline counts from the next attempt, which is one interval away.
+      // The holder's time to renew the lease starts at its next attempt, which is one interval from now.
       if (holds) {
         cancel = node.after(node.interval + deadline, () => {
           holds = false;

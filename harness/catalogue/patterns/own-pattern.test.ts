@@ -8,7 +8,10 @@ import { run } from '../../index.ts';
 
 const helper = pathToFileURL(join(packageRoot(), 'harness/catalogue/patterns/define.ts')).href;
 
-/** Runs a pattern file with that `create`, and returns the error. */
+/**
+ * Runs a user-defined protocol whose `create` function has this source code, and returns the error that it
+ * causes.
+ */
 async function errorOf(create: string): Promise<{ code: string; message: string }> {
   const file = join(createTestFolder(), 'mine.ts');
   writeFileSync(

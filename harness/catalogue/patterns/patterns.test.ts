@@ -8,15 +8,17 @@ import {
 import { patterns } from './index.ts';
 
 interface Bounds {
-  /** Most messages that a node sends per interval, on average, while all is well. */
+  /**
+   * Returns the maximum average number of messages that a node may send per interval in a healthy cluster.
+   */
   readonly messages: (nodes: number) => number;
-  /** Most intervals from a crash until everyone who should notice it has noticed. */
+  /** The maximum number of intervals from a crash until every observer of the node has detected it. */
   readonly noticed: number;
-  /** Most intervals until all trust a node again that has restarted or continued after a pause. */
+  /** The maximum number of intervals after a restart or a pause until all nodes trust the node again. */
   readonly trusted: number;
 }
 
-/** Every pattern keeps these bounds with up to twelve nodes. */
+/** The limits that each protocol must meet in clusters of up to twelve nodes. */
 const BOUNDS: Readonly<Record<string, Bounds>> = {
   push: { messages: (n) => n - 1, noticed: SUSPICION_TIMEOUT_INTERVALS + 1, trusted: 2 },
   'push-pull': { messages: (n) => n - 1, noticed: SUSPICION_TIMEOUT_INTERVALS + 1, trusted: 3 },
@@ -37,8 +39,8 @@ test('every pattern has bounds', () => {
   expect(Object.keys(BOUNDS).sort()).toEqual(Object.keys(patterns).sort());
 });
 
-/** Time until everyone has heard of everyone. */
-const START = 20;
+/** The number of intervals after which every node has heard from every peer. */
+const STARTUP_INTERVALS = 20;
 const cluster = fc.record({
   nodes: fc.integer({ min: 2, max: 12 }),
   seed: fc.nat(),
@@ -52,10 +54,14 @@ describe.each(Object.keys(patterns))('%s', (name) => {
   prop.prop([cluster], { numRuns })(
     'trusts all nodes while nothing happens, with few messages',
     async (given) => {
-      const length = START + 30;
+      const length = STARTUP_INTERVALS + 30;
       const { trial, disagreeing } = await runPatternTestTrial(name, { ...given, length });
       expect(
-        disagreeing('trust', START * TEST_HEARTBEAT_INTERVAL_MS, length * TEST_HEARTBEAT_INTERVAL_MS),
+        disagreeing(
+          'trust',
+          STARTUP_INTERVALS * TEST_HEARTBEAT_INTERVAL_MS,
+          length * TEST_HEARTBEAT_INTERVAL_MS,
+        ),
       ).toEqual([]);
       const sent = Object.values(trial.traffic).reduce((sum, kind) => sum + kind.messages, 0);
       expect(sent / given.nodes / length).toBeLessThanOrEqual(messages(given.nodes));
@@ -67,8 +73,8 @@ describe.each(Object.keys(patterns))('%s', (name) => {
     async (given, victim) => {
       const node = `n${1 + (victim % given.nodes)}`;
       const down = noticed + 5;
-      const length = START + down + trusted + 10;
-      const faults = [{ fault: 'crash', node, at: `${START}s`, for: `${down}s` }] as const;
+      const length = STARTUP_INTERVALS + down + trusted + 10;
+      const faults = [{ fault: 'crash', node, at: `${STARTUP_INTERVALS}s`, for: `${down}s` }] as const;
       const { trial, disagreeing } = await runPatternTestTrial(name, {
         ...given,
         length,
@@ -78,7 +84,7 @@ describe.each(Object.keys(patterns))('%s', (name) => {
       expect(
         disagreeing('suspect', before!.until + noticed * TEST_HEARTBEAT_INTERVAL_MS, after!.from, node),
       ).toEqual([]);
-      const suspected = disagreeing('trust', START * TEST_HEARTBEAT_INTERVAL_MS, after!.from);
+      const suspected = disagreeing('trust', STARTUP_INTERVALS * TEST_HEARTBEAT_INTERVAL_MS, after!.from);
       expect(suspected.filter((pair) => !pair.endsWith(` on ${node}`))).toEqual([]);
       expect(
         disagreeing(
@@ -94,13 +100,13 @@ describe.each(Object.keys(patterns))('%s', (name) => {
     'trusts a node again after a pause, and that node trusts the others',
     async (given, victim, pause) => {
       const node = `n${1 + (victim % given.nodes)}`;
-      const length = START + pause + trusted + 10;
-      const faults = [{ fault: 'pause', node, at: `${START}s`, for: `${pause}s` }] as const;
+      const length = STARTUP_INTERVALS + pause + trusted + 10;
+      const faults = [{ fault: 'pause', node, at: `${STARTUP_INTERVALS}s`, for: `${pause}s` }] as const;
       const { disagreeing } = await runPatternTestTrial(name, { ...given, length, faults: [...faults] });
       expect(
         disagreeing(
           'trust',
-          (START + pause + trusted) * TEST_HEARTBEAT_INTERVAL_MS,
+          (STARTUP_INTERVALS + pause + trusted) * TEST_HEARTBEAT_INTERVAL_MS,
           length * TEST_HEARTBEAT_INTERVAL_MS,
         ),
       ).toEqual([]);

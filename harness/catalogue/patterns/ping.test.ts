@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { runPatternTestTrial, TEST_HEARTBEAT_INTERVAL_MS } from '../../dev/testing/patterns.ts';
 
-/** Shortest and longest time, in intervals, until one node suspects the other, whenever that one crashes. */
+/** Crashes a node at various times, and returns the shortest and the longest detection time, in intervals. */
 async function detectionTimes(params: Record<string, unknown>): Promise<[number, number]> {
   const times = await Promise.all(
     Array.from({ length: 60 }, async (_, seed) => {
@@ -30,7 +30,8 @@ test.each([
 ])('suspects a silent node after three failures, with the settings of $system', async (given) => {
   const { params, timeout, period } = given;
   const [shortest, longest] = await detectionTimes(params);
-  // a crash falls anywhere between two pings
+  // A crash can happen at any time between two pings, so detection takes up to one interval longer than this
+  // minimum.
   const least = 2 * period + timeout;
   expect(shortest).toBeGreaterThanOrEqual(least);
   expect(shortest).toBeLessThan(least + 0.1);
@@ -40,7 +41,7 @@ test.each([
 
 test('pauses grow with each failure, up to the longest', async () => {
   const [shortest] = await detectionTimes({ backoff: 2, failures: 5, longest: 3 });
-  // five timeouts, and pauses of 0.5, 1, 2 and 3
+  // Detection takes five ping timeouts, plus retry delays of 0.5, 1, 2 and 3 intervals.
   expect(shortest).toBeCloseTo(5 * 0.5 + 6.5, 1);
 });
 

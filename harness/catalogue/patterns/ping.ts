@@ -32,7 +32,7 @@ export default definePattern({
       let seq = 0;
       /** The sequence number of the first ping after the latest reply. */
       let firstUnanswered = 0;
-      /** The sequence numbers of the failed pings within the window. */
+      /** The sequence numbers of the pings that failed among the last `windowSize` pings. */
       let failed: number[] = [];
       let stopWaiting: () => void;
       const ping = (): void => {

@@ -1,8 +1,8 @@
 import { definePattern } from './define.ts';
 
 /**
- * A node reports that it does not hear a peer after sending this many heartbeats without receiving any. The
- * limit is 2 because heartbeats cross in flight, so a single unanswered heartbeat does not imply loss.
+ * After sending this many heartbeats to a peer without receiving any, a node reports that it does not hear
+ * the peer. One would be too few: the heartbeats of two nodes can cross in flight, although none is lost.
  */
 const MAX_UNANSWERED_HEARTBEATS = 2;
 

@@ -6,7 +6,10 @@ import {
 } from '../../dev/pattern-trials.ts';
 import type { FaultInput } from '../../run/scenario/schema.ts';
 
-/** Every node has a timeout of one to two seconds. */
+/**
+ * Injects the faults and returns the changes of opinion in each trial. By default, election timeouts are 1 to
+ * 2 s.
+ */
 async function changesAfter(
   faults: readonly FaultInput[],
   { nodes = 5, trials = 1, pattern = 'raft', length = '5s' } = {},
@@ -27,8 +30,8 @@ async function changesAfter(
 
 const crash = (node: string): FaultInput => ({ fault: 'crash', node, at: '0s' });
 
-// the mean of the shortest of m times from E to 2E is E(1 + 1/(m + 1)); the last heartbeat was sent 50 ms
-// before the crash
+// If m followers draw timeouts from E to 2E, the shortest has a mean of E(1 + 1/(m + 1)). On average, the
+// last heartbeat was sent 50 ms before the crash.
 test.each([
   { nodes: 3, expected: 1333 - 50 },
   { nodes: 5, expected: 1200 - 50 },

@@ -10,14 +10,19 @@ import {
 } from './dynatune.ts';
 
 const TERM_BYTES = 8;
+/**
+ * The number of elections that the allowance leaves time for, because votes can split. The value is a
+ * judgement call: a smaller one would count more slow elections as false positives.
+ */
 const ELECTION_ROUNDS = 4;
 
 /**
- * Raft leader election as in the paper, so without PreVote unless Dynatune is enabled. A node's log is
- * modelled only by its length. A follower suspects the leader when it starts an election or a pre-vote, and
- * the new leader declares the old leader dead. Later leaders tell the followers whether the initial leader
- * replies, because followers cannot observe that themselves. A restarted node forgets its vote, which real
- * implementations keep on disk.
+ * Models Raft leader election as in the paper. PreVote is used only with Dynatune, and a node's log is
+ * reduced to its length.
+ * Only opinions of the initial leader are scored. A follower suspects that leader when its election timeout
+ * expires, and a new leader declares it dead. Later leaders tell their followers whether the initial leader
+ * replies, because followers cannot observe that.
+ * A restarted node forgets its vote, which real implementations keep on disk.
  */
 export default definePattern({
   name: 'raft',
@@ -50,8 +55,8 @@ export default definePattern({
       'With `dynatune`: the target probability that at least one heartbeat arrives before the timeout. Dynatune’s manual specifies 99.9%, but its code uses 99%.',
     ),
   },
-  // Followers learn the initial leader's state from the current leader, whose election may take several split
-  // votes.
+  // Followers learn from the current leader that the initial leader is back. Electing the current leader can
+  // take several rounds, because votes can split.
   allowance: ({ heartbeat, timeout, spread }, cluster) =>
     (heartbeat + ELECTION_ROUNDS * timeout * (1 + spread)) * cluster.interval + defaultAllowance(cluster),
   create({ heartbeat, timeout, spread, write, behind, dynatune, safety, reach }, node) {
@@ -131,13 +136,16 @@ export default definePattern({
       );
       return true;
     };
-    /** Whether this node ignores elections because it has a live leader. Applies only with Dynatune. */
+    /**
+     * Returns whether this node is the leader or has recently heard from one, and therefore ignores
+     * elections. Always false without Dynatune.
+     */
     const hasLiveLeader = (): boolean =>
       dynatune &&
       (leader === self || (leader !== undefined && node.now() - leaderHeardAt < interval * timeout));
     /**
-     * Handles the sender and term of a message. A newer term clears this node's vote and makes a leader step
-     * down.
+     * Handles the sender and term of a received message. Any message from the initial leader shows that it is
+     * alive. A newer term clears this node's vote and makes a leader step down.
      */
     const observeTerm = (from: NodeNumber, messageTerm: number): void => {
       if (from === INITIAL_LEADER) {
@@ -166,17 +174,22 @@ export default definePattern({
       heartbeat(from, message: Heartbeat) {
         observeTerm(from, message.term);
         const { measured } = message;
-        let wish: DynatuneReply | undefined;
+        let dynatuneReply: DynatuneReply | undefined;
         if (message.term === term) {
           leader = from;
           leaderHeardAt = node.now();
           isPreVoting = false;
           if (from !== INITIAL_LEADER) setInitialLeaderState(message.first);
           const time = resetElectionTimer(measured && measurements.timeout(measured.trip));
-          if (measured) wish = { sent: measured.sent, pace: measurements.pace(measured.beat, time) };
+          if (measured) dynatuneReply = { sent: measured.sent, pace: measurements.pace(measured.beat, time) };
         }
-        const bytes = TERM_BYTES + (wish ? DYNATUNE_EXTRA_BYTES : 0);
-        node.send(from, 'answer', { term, vote: false, ...(wish && { wish }) } satisfies Answer, bytes);
+        const bytes = TERM_BYTES + (dynatuneReply ? DYNATUNE_EXTRA_BYTES : 0);
+        node.send(
+          from,
+          'answer',
+          { term, vote: false, ...(dynatuneReply && { wish: dynatuneReply }) } satisfies Answer,
+          bytes,
+        );
       },
       ask(from, request: VoteRequest) {
         observeTerm(from, 0);
@@ -222,7 +235,10 @@ interface Heartbeat {
   readonly term: number;
   /** The sender's opinion of the initial leader. */
   readonly first: OpinionState;
-  /** The data for measuring the network. Present only with Dynatune. */
+  /**
+   * The sequence number and timestamps from which the follower measures loss and round-trip times. Present
+   * only with Dynatune.
+   */
   readonly measured?: DynatuneHeartbeat;
 }
 

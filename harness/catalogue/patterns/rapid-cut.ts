@@ -1,7 +1,8 @@
 import type { NodeNumber } from './define.ts';
 
 /**
- * Rapid's multi-node cut detection: collects alerts until it is clear which nodes must be removed together.
+ * Implements Rapid's multi-node cut detection. It collects alerts about failing nodes until it is clear which
+ * nodes must be removed together. Rapid calls that set of nodes a cut.
  */
 export class MultiNodeCutDetector {
   readonly #low: number;
@@ -9,10 +10,14 @@ export class MultiNodeCutDetector {
   /** For each reported node, the rings on which its observer has raised an alert. */
   readonly #reports = new Map<NodeNumber, Set<number>>();
   /**
-   * Nodes with at least `low` but fewer than `high` alerts. No cut is proposed while any node is unstable.
+   * The nodes with at least `low` but fewer than `high` alerts, which Rapid calls unstable. No node is
+   * removed while this set is not empty.
    */
   readonly #unstable = new Set<NodeNumber>();
-  /** Nodes with at least `high` alerts, which join the cut once no node is unstable. */
+  /**
+   * The nodes with at least `high` alerts. They are removed together once no other node's alert count is
+   * between `low` and `high`.
+   */
   readonly #stable = new Set<NodeNumber>();
 
   constructor(low: number, high: number) {
@@ -25,8 +30,8 @@ export class MultiNodeCutDetector {
   }
 
   /**
-   * Records an alert about `node` from its observer on `ring`. Returns the cut if this completes it, or else
-   * [].
+   * Records an alert about `node` from its observer on `ring`. Returns the nodes to remove if this alert
+   * settles the decision, or else an empty array.
    */
   report(node: NodeNumber, ring: number): NodeNumber[] {
     const rings = this.#reports.get(node) ?? new Set();
@@ -44,8 +49,8 @@ export class MultiNodeCutDetector {
   }
 
   /**
-   * Adds the implicit alerts of observers that are failing themselves and so cannot report an unstable node.
-   * Returns the cut if this completes it.
+   * Adds alerts on behalf of observers that are failing themselves and so cannot send them. This applies only
+   * to nodes that already have `low` alerts. Returns the nodes to remove, if this settles the decision.
    */
   reportForFailing(observersOf: (node: NodeNumber) => readonly NodeNumber[]): NodeNumber[] {
     const isFailing = (node: NodeNumber): boolean => this.#unstable.has(node) || this.#stable.has(node);

@@ -4,15 +4,15 @@ import type { NodeNumber } from './define.ts';
 const RING_COUNT = 10;
 
 /**
- * Rapid's monitoring topology. The nodes form several rings, and on each ring a node is observed by its
- * successor. Rapid orders its rings by hash. This model walks the integers modulo a prime with a different
- * step for each ring, so that all rings of a larger cluster differ.
+ * Decides which nodes observe which in Rapid. The nodes form several rings, and on each ring a node is
+ * observed by its successor. Rapid orders each ring by a hash. This model instead steps through the node
+ * numbers modulo a prime, with a different step size for each ring.
  */
 export class MonitoringRings {
   readonly #size: number;
   /**
-   * The number of positions on a ring: a prime, so that every step size visits all positions. Positions
-   * beyond the last node are empty.
+   * The number of positions on a ring. It is a prime, so that stepping around the ring by any fixed amount
+   * visits every position. Positions beyond the last node are empty.
    */
   readonly #positions: number;
   readonly #steps: readonly number[];

@@ -5,7 +5,10 @@ import { MultiNodeCutDetector } from './rapid-cut.ts';
 import { MonitoringRings } from './rapid-rings.ts';
 
 describe('the cut', () => {
-  /** Reports of the observers on the first rings, or on those from `first`. */
+  /**
+   * Reports `node` on `count` consecutive rings, starting at ring `first`. Returns the nodes that the
+   * detector then decides to remove.
+   */
   const reports = (detector: MultiNodeCutDetector, node: number, count: number, first = 0): number[] =>
     Array.from({ length: count }, (_, i) => detector.report(node, first + i)).flat();
 
@@ -37,7 +40,7 @@ describe('the cut', () => {
 
   test('observers that fail themselves count as if they had reported', () => {
     const detector = new MultiNodeCutDetector(4, 9);
-    // the last two observers of node 0 are nodes 8 and 9
+    // Node 0 is observed by nodes 8 and 9 on the last two rings.
     const observersOf = (node: number) => (node === 0 ? [10, 1, 2, 3, 4, 5, 6, 7, 8, 9] : []);
     expect(reports(detector, 0, 8)).toEqual([]);
     expect(detector.reportForFailing(observersOf)).toEqual([]);
@@ -47,7 +50,7 @@ describe('the cut', () => {
 });
 
 describe('the rings', () => {
-  // modulo 5, the inverses of 1, 2, 3 and 4 are 1, 3, 2 and 4
+  // Ring k steps by the inverse of k + 1. Modulo 5, the inverses of 1, 2, 3 and 4 are 1, 3, 2 and 4.
   test('have steps of their own', () => {
     expect(new MonitoringRings(5).observersOf(0, new Set())).toEqual([1, 3, 2, 4, 1, 3, 2, 4, 1, 3]);
     expect(new MonitoringRings(5).observersOf(3, new Set())).toEqual([4, 1, 0, 2, 4, 1, 0, 2, 4, 1]);
@@ -80,10 +83,10 @@ describe('the rings', () => {
   });
 });
 
-/** What nodes thought of others, with the time in intervals. */
+/** Runs a trial and returns every change of a node's opinion of a peer, with times in intervals. */
 async function opinions(nodes: number, length: number, faults: FaultInput[], seed = 1) {
   const { trial } = await runPatternTestTrial('rapid', { nodes, length, seed, faults });
-  // at the start, all trust one another
+  // The initial opinions at time 0 are skipped, because every node starts by trusting its peers.
   return trial.observations.flatMap(({ link, opinions: [own] }) =>
     own!.flatMap(({ state, at }) =>
       at > 0 ? { about: link.from, by: link.to, state, at: at / TEST_HEARTBEAT_INTERVAL_MS } : [],
@@ -102,8 +105,8 @@ test('nodes that crash together go together, after ten failed probes', async () 
     expect(all.map(({ state }) => state)).toEqual(Array.from({ length: 3 * 17 }, () => 'dead'));
     expect(new Set(all.map(({ about }) => about))).toEqual(new Set(['n1', 'n2', 'n3']));
     const times = all.map(({ at }) => at);
-    // the phase begins after one interval, and the first probe after the crash falls anywhere within another
-    // one
+    // The crash is at interval 21, because the phase starts after one interval. The first failed probe is
+    // sent up to one interval later.
     expect(Math.min(...times)).toBeGreaterThan(21 + 10);
     expect(Math.max(...times)).toBeLessThan(21 + 1 + 10 + 0.2);
     expect(Math.max(...times) - Math.min(...times)).toBeLessThan(0.1);

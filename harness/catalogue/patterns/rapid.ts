@@ -6,13 +6,15 @@ import { MultiNodeCutDetector } from './rapid-cut.ts';
 import { MonitoringRings } from './rapid-rings.ts';
 
 const NUMBER_BYTES = 4;
-/** How long an observer waits to batch an alert with further alerts, in intervals. */
+/**
+ * How long an observer waits for further alerts before it broadcasts them together, in heartbeat intervals.
+ */
 const BATCH_DELAY_INTERVALS = 0.1;
 
 /**
- * Rapid without its consensus round: each node applies the cut that it detects, and a newer view replaces an
- * older view. A removed node rejoins by the same rule once its observers hear from it again, whereas in Rapid
- * it must ask them.
+ * Models the Rapid membership protocol without its consensus round. Each node decides by itself which nodes
+ * to remove, and a newer membership view replaces an older one. A removed node rejoins when its observers
+ * hear from it again, whereas in Rapid it must ask to rejoin.
  */
 export default definePattern({
   name: 'rapid',
@@ -39,8 +41,8 @@ export default definePattern({
       .default(4)
       .describe('Removals are deferred while any node has at least this many alerts, but fewer than `high`.'),
   },
-  // An observer repeats its alert after `failures` intervals, and other observers reinforce it after as many.
-  // Lost alerts take several such rounds.
+  // An observer repeats a lost alert after `failures` intervals, and the other observers add theirs after as
+  // many again. The factor of 6 covers the slowest readmission of a node in simulation, with a margin.
   allowance: ({ failures }, cluster) => 6 * failures * cluster.interval + defaultAllowance(cluster),
   create({ failures, high, low }, node) {
     const { self, size, interval } = node;
@@ -53,7 +55,7 @@ export default definePattern({
     let stopWaiting = (): void => undefined;
     let probes = 0;
 
-    /** Installs a new view, and resets all alerts and probe counts. */
+    /** Switches to a new membership view, and resets all alerts and probe counts. */
     const installView = (next: View): void => {
       const before = removed;
       view = next;
@@ -110,8 +112,8 @@ export default definePattern({
       edge.probe = undefined;
       edge.unstable = detector.isUnstable(peer) ? edge.unstable + 1 : 0;
       const hasFailed = edge.failed >= failures && !removed.has(peer);
-      // Reinforcement: if only some observers report the peer, the rest follow. The paper does not specify
-      // the delay.
+      // If only some observers keep reporting the peer, the others eventually report it too. The Rapid paper
+      // calls this reinforcement, and does not say how long to wait.
       const shouldReinforce = edge.unstable > failures;
       if (edge.quiet === 0 && (hasFailed || shouldReinforce)) {
         report(peer, edge);
@@ -122,7 +124,7 @@ export default definePattern({
 
     node.every(interval, () => {
       edges.forEach((edge, peer) => check(peer, edge));
-      // A removed node has no peers to observe, so it probes a random node to learn the current view.
+      // A removed node has no peers to observe, so it probes a random node to learn the current membership.
       if (removed.has(self)) sendProbe((self + 1 + Math.floor((size - 1) * node.random())) % size);
     });
     return {
@@ -163,7 +165,7 @@ interface Alert {
   readonly rings: readonly number[];
 }
 
-/** A batch of alerts, which are valid only in the view in which they were raised. */
+/** A batch of alerts. A receiver applies them only if it has the same membership view as the sender. */
 interface Alerts {
   readonly view: View;
   readonly alerts: readonly Alert[];
@@ -172,10 +174,13 @@ interface Alerts {
 /** An observer's monitoring state for one peer. */
 interface Edge {
   readonly rings: readonly number[];
-  /** The number of the latest probe while it is unanswered. */
+  /** The sequence number of the probe that is awaiting a reply. Undefined if no probe is pending. */
   probe: number | undefined;
   failed: number;
-  /** The number of consecutive intervals in which the peer's observers have disagreed about it. */
+  /**
+   * The number of consecutive intervals in which the peer has had at least `low` but fewer than `high`
+   * alerts.
+   */
   unstable: number;
   /**
    * The number of intervals until the observer repeats its alert in case it was lost. Rapid relies on TCP
@@ -193,7 +198,8 @@ const createEdges = (subjects: ReadonlyMap<NodeNumber, readonly number[]>): Map<
   );
 
 /**
- * Returns a positive number if view `a` supersedes view `b`. After a partition, the larger side's view wins.
+ * Returns a positive number if membership view `a` supersedes `b`. The higher version wins. For equal
+ * versions, the view with more nodes wins, so the larger side of a healed partition prevails.
  */
 function compareViews(a: View, b: View): number {
   if (a === b) return 0;

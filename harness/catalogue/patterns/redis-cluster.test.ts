@@ -2,10 +2,10 @@ import { expect, test } from 'vitest';
 import { runPatternTestTrial, TEST_HEARTBEAT_INTERVAL_MS } from '../../dev/testing/patterns.ts';
 import type { FaultInput } from '../../run/scenario/schema.ts';
 
-/** What nodes thought of others, with the time in intervals. */
+/** Runs a trial and returns every change of a node's opinion of a peer, with times in intervals. */
 async function opinions(nodes: number, length: number, faults: FaultInput[], seed = 1) {
   const { trial } = await runPatternTestTrial('redis-cluster', { nodes, length, seed, faults });
-  // at the start, all trust one another
+  // The initial opinions at time 0 are skipped, because every node starts by trusting its peers.
   return trial.observations.flatMap(({ link, opinions: [own] }) =>
     own!.flatMap(({ state, at }) =>
       at > 0 ? { about: link.from, by: link.to, state, at: at / TEST_HEARTBEAT_INTERVAL_MS } : [],
@@ -19,13 +19,15 @@ test('a silent node is suspected after one to one and a half timeouts, and dead 
     expect(all.every(({ about }) => about === 'n1')).toBe(true);
     const suspected = all.filter(({ state }) => state === 'suspect').map(({ at }) => at);
     const dead = all.filter(({ state }) => state === 'dead').map(({ at }) => at);
-    // the phase begins after one interval, and a crash falls anywhere within another one
+    // The crash is between intervals 31 and 32: the phase starts after one interval, and a crash is delayed
+    // by up to one more.
     for (const at of suspected) expect(at - 31).toBeGreaterThan(14.9);
     for (const at of suspected) expect(at - 31).toBeLessThan(1 + 1.5 * 15 + 0.3);
     expect(dead).toHaveLength(4);
-    // three of five have to agree, so two of the others may not even suspect it yet
+    // A node is declared dead only when three of the five nodes suspect it, so not before the third
+    // suspicion.
     expect(Math.min(...dead)).toBeGreaterThanOrEqual(suspected.sort((a, b) => a - b)[2]!);
-    // all hear of it at once
+    // The failure is broadcast, so all nodes declare the node dead at almost the same time.
     expect(Math.max(...dead) - Math.min(...dead)).toBeLessThan(0.1);
   }
 });

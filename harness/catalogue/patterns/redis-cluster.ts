@@ -2,14 +2,16 @@ import type { Ms, OpinionState } from '../../base/model.ts';
 import { definePositiveParam } from '../../base/util/params.ts';
 import { defaultAllowance, definePattern, type NodeNumber } from './define.ts';
 
+/** The size of a cluster message without its gossip entries: the offset of `data` in Redis's `clusterMsg`. */
 const HEADER_BYTES = 2256;
 const ENTRY_BYTES = 104;
 
-/** How many times per interval a node checks its peers, as `clusterCron` does. */
+/** How many times per interval a node checks its peers, as Redis does in `clusterCron`. */
 const CHECKS_PER_INTERVAL = 10;
 /**
- * How long a failure report stays valid, and how long a dead node stays dead at least, in multiples of the
- * timeout.
+ * How long another node's failure report stays valid, in multiples of the node timeout. A dead node also
+ * stays dead for at least this long. These are Redis's CLUSTER_FAIL_REPORT_VALIDITY_MULT and
+ * CLUSTER_FAIL_UNDO_TIME_MULT.
  */
 const VALIDITY_IN_TIMEOUTS = 2;
 
@@ -55,7 +57,8 @@ export default definePattern({
       peers.forEach(({ state }, peer) => state === 'suspect' && chosen.add(peer));
       const gossip = Array.from(chosen, (peer): GossipEntry => {
         const { state, answered } = peers[peer]!;
-        // Redis gossips this time in whole seconds, and one second is one interval here.
+        // Redis gossips the time of a peer's last reply in whole seconds. In this model, one interval stands
+        // for one second.
         return { peer, fails: state !== 'trust', answered: interval * Math.floor(answered / interval) };
       });
       node.send(to, kind, gossip, HEADER_BYTES + ENTRY_BYTES * gossip.length);
@@ -78,8 +81,8 @@ export default definePattern({
       setState(peer, 'dead');
     };
     /**
-     * Samples five random nodes, and pings the node whose last pong is oldest, unless a ping to it is
-     * pending.
+     * Draws five random peers, and pings the one whose last pong is oldest. Peers with a pending ping are
+     * skipped.
      */
     const pingRandomPeer = (): void => {
       const drawn = Array.from({ length: 5 }, () => Math.floor(size * node.random()));
@@ -139,9 +142,13 @@ interface Peer {
   state: OpinionState;
   /** When the oldest unanswered ping was sent. Undefined if no ping is pending. */
   pinged: Ms | undefined;
+  /** When the latest ping was sent, including a retry. */
   repeated: Ms;
+  /** When the peer last replied to a ping, as seen by this node or gossiped by another. */
   answered: Ms;
+  /** When any message last arrived from the peer. */
   heard: Ms;
+  /** When the peer was last declared dead. */
   failed: Ms;
   /** For each node that reports this peer as failing, the time of its latest report. */
   readonly reports: Map<NodeNumber, Ms>;

@@ -18,9 +18,12 @@ import { createStubNode } from './idle-node.ts';
 
 interface TrafficParam<V> {
   readonly value: z.ZodType<V>;
-  /** The trait that a protocol must have for this parameter to have an effect. */
+  /** What a protocol must do for this parameter to have an effect, such as sending at fixed intervals. */
   readonly needs?: keyof PatternTraits;
-  /** Starts the protocol on a wrapped node, which intercepts its timers or messages. */
+  /**
+   * Applies the parameter by starting the protocol on a wrapper around `node`, which intercepts timers or
+   * messages.
+   */
   wrap(value: V, node: PatternNode, create: (node: PatternNode) => Handlers): Handlers;
 }
 
@@ -148,7 +151,10 @@ const interval: TrafficParam<Ms> = {
   wrap: (patternInterval, node, create) => create(withNodeOverrides(node, { interval: patternInterval })),
 };
 
-/** The number of intervals without a missed heartbeat after which `stretch` considers the network stable. */
+/**
+ * The number of intervals without a missed heartbeat after which the `stretch` parameter starts to lengthen
+ * the interval. The value is a judgement call: a larger one saves fewer messages.
+ */
 const STABLE_AFTER_INTERVALS = 20;
 
 const stretch: TrafficParam<number> = {
@@ -189,12 +195,16 @@ const stretch: TrafficParam<number> = {
 };
 
 /**
- * The traffic parameters that every protocol accepts, innermost wrapper first. `application` comes after
- * `batch` and `jitter`, because application messages are never held back and keep their own rate.
+ * The traffic parameters that every protocol accepts. Each wraps the protocol together with the wrappers
+ * listed before it. `application` comes after `batch` and `jitter`, so application messages are not delayed
+ * by them.
  */
 export const trafficParams = { batch, jitter, stretch, together, application, interval };
 
-/** The traits of a protocol that decide whether a traffic parameter has any effect on it. */
+/**
+ * The properties of a protocol that decide whether a traffic parameter, such as `jitter`, has any effect on
+ * it.
+ */
 interface PatternTraits {
   /** Whether the protocol sends at fixed intervals. */
   readonly repeats: boolean;
@@ -223,8 +233,8 @@ export function describeIneffectiveTrafficParams(
 }
 
 /**
- * Detects a protocol's traits by starting one stub node without the traffic parameters and firing each timer
- * once.
+ * Finds out whether a protocol sends at fixed intervals, and whether it sends heartbeats without a payload.
+ * To do so, it starts the protocol on a stub node and fires each timer once.
  */
 function detectTraits(pattern: Pattern, params: Readonly<Record<string, unknown>>): PatternTraits {
   const traits = { repeats: false, sendsBareHeartbeats: false };
@@ -249,13 +259,13 @@ function detectTraits(pattern: Pattern, params: Readonly<Record<string, unknown>
     pattern.create(Object.fromEntries(patternParams), node);
     for (const call of [...timers]) call();
   } catch {
-    // Ignore the error here. The run reports it, with its source location.
+    // Errors in the protocol are ignored here, because the trial reports them with their source location.
     return { repeats: true, sendsBareHeartbeats: true };
   }
   return traits;
 }
 
-/** Returns a node that delegates to `node`, except for the members in `changes`. */
+/** Returns a node that delegates to `node`, except for the methods and properties in `changes`. */
 export function withNodeOverrides(node: PatternNode, changes: Partial<PatternNode> | false): PatternNode {
   return {
     self: node.self,

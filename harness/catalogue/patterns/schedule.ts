@@ -7,8 +7,8 @@ import type { Ms } from '../../base/model.ts';
 export class PeriodicTimerSchedule {
   readonly #interval: Ms;
   /**
-   * The phase of the planned schedule: heartbeats are due at `offset` plus whole intervals, whenever the node
-   * started.
+   * The time offset that the trial's plan assigns to this node. Heartbeats are due at this offset plus a
+   * whole number of intervals, no matter when the node started.
    */
   readonly #offset: Ms;
   /** The time from which heartbeat sequence numbers are counted. */
@@ -23,9 +23,9 @@ export class PeriodicTimerSchedule {
   }
 
   /**
-   * Returns when a periodic timer first fires. If the node's first timer uses the heartbeat interval, it
-   * follows the trial's planned schedule, so that crashes are spread evenly between its heartbeats. All other
-   * timers start at a random phase.
+   * Returns when a new periodic timer first fires. If the node's first timer uses the heartbeat interval, it
+   * follows the trial's plan, so that crashes are spread evenly between two heartbeats. Every other timer
+   * first fires after a random fraction of its period.
    */
   first(interval: Ms, now: Ms, random: () => number): Ms {
     const followsPlan = !this.#hasTimer && interval === this.#interval;
@@ -44,7 +44,7 @@ export class PeriodicTimerSchedule {
 
   /** Returns the sequence number of a heartbeat that is sent at `now`. */
   seqAt(now: Ms): number {
-    // The epsilon keeps floating-point error from giving the previous sequence number.
+    // Adding 1e-9 keeps a floating-point error from rounding down to the previous sequence number.
     return Math.max(0, Math.floor((now - this.#from) / this.#interval + 1e-9));
   }
 }

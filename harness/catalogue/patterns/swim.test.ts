@@ -14,7 +14,7 @@ async function run(nodes: number, pattern: string, length: string, faults: Fault
   throw new Error('no trial');
 }
 
-/** What each node thinks of another one at the end. */
+/** Returns each observer's opinion of the node `of` at the end of the trial. */
 const finalOpinions = ({ observations }: RecordedTrial, of: string): unknown[] =>
   observations.filter(({ link }) => link.from === of).map(({ opinions }) => opinions[0]!.at(-1)!.state);
 

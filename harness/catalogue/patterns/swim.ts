@@ -66,8 +66,8 @@ export default definePattern({
       'Lifeguard: a ping tells a peer that it is suspected, so the peer can refute without waiting for gossip.',
     ),
   },
-  // A reconnect pings one random dead node and can be lost, so healing a partition can take several attempts,
-  // each followed by gossip.
+  // A node pings one random dead peer per `reconnect` period, and that ping can be lost. Healing a partition
+  // can therefore take several periods, each followed by gossip.
   allowance: ({ reconnect }, cluster) =>
     RECONNECT_ROUNDS * (reconnect * cluster.interval + defaultAllowance(cluster)),
   create: (params, node) => new SwimNode(params, node).handlers,
@@ -100,8 +100,8 @@ interface Update {
 
 interface Message {
   /**
-   * The number of the probe that this message belongs to, assigned by the node that sent the ping or asked
-   * for help.
+   * The sequence number of the probe that this message belongs to. The node that sent the ping or requested
+   * the indirect probe assigns it.
    */
   readonly probe: number;
   /** The node that a helper should ping. Present only in a request for an indirect probe. */
@@ -117,12 +117,25 @@ interface Suspicion {
 }
 
 const NUMBER_BYTES = 4;
-/** The size of one membership update: about as large as in memberlist, which encodes node and field names. */
+/**
+ * The size of one membership update in a message. It approximates the size in memberlist, whose updates
+ * include node names and field names.
+ */
 const UPDATE_BYTES = 50;
-/** A helper sends its nack after this fraction of the probe timeout, so that the nack arrives in time. */
+/**
+ * A node that probes on behalf of another reports failure (a nack) after this fraction of the probe timeout,
+ * so that the report arrives in time.
+ */
 const NACK_TIMEOUT_FRACTION = 0.8;
-/** The upper limit of Lifeguard's local health score, where 0 is healthy. */
+/**
+ * The upper limit of Lifeguard's local health score. A node with a score of 0 is healthy, and each further
+ * point lengthens its probe interval by one heartbeat interval.
+ */
 const MAX_HEALTH_SCORE = 8;
+/**
+ * The number of `reconnect` periods that the allowance includes. It covers the slowest readmission of a node
+ * in simulation, with a margin.
+ */
 const RECONNECT_ROUNDS = 3;
 
 class SwimNode {
@@ -134,17 +147,20 @@ class SwimNode {
   /** The latest update about each node. A node without an entry is alive. */
   readonly #updates = new Map<NodeNumber, Update>();
   /**
-   * A filter for the map of updates: bit `node % 32` is set if such a node has an entry. It saves map
-   * lookups, which dominate the CPU time of large clusters.
+   * A 32-bit filter that avoids most lookups in `#updates`, which would dominate the CPU time of large
+   * clusters. Bit `n % 32` is set once node `n` has an entry there.
    */
   #updateBits = 0;
   readonly #suspicions = new Map<NodeNumber, Suspicion>();
-  /** The indirect probes that this node runs for other nodes, keyed by the number of its own ping. */
+  /** The pings that this node has sent on behalf of other nodes, keyed by the ping's sequence number. */
   readonly #indirectProbes = new Map<number, { readonly asker: NodeNumber; readonly probe: number }>();
-  /** The number of the probe that is awaiting an ack, or 0 if there is none. */
+  /** The sequence number of this node's probe that is awaiting an ack, or 0 if there is none. */
   #probe = 0;
   #target: NodeNumber = 0;
-  /** The number of helpers that have not sent a nack for the current probe, or 1 if no helper was asked. */
+  /**
+   * The number of nodes that were asked for an indirect probe and have not reported its failure (a nack). It
+   * is 1 if no node was asked. If the probe fails, the local health score worsens by this amount.
+   */
   #silentHelpers = 1;
   readonly #intervalTimer: PatternTimer;
   /** The timer for the direct probe's timeout, which starts the indirect probes. */
@@ -243,7 +259,8 @@ class SwimNode {
     const target = this.#target;
     this.#probe = 0;
     this.#ackTimer.stop();
-    // If every helper sent a nack, the problem is the target, so this node's health score does not rise.
+    // If every node that probed indirectly has sent a nack, this node can evidently receive messages. Its
+    // health score then stays the same.
     this.#changeHealth(this.#silentHelpers);
     const version = this.#latest(target)?.version ?? 0;
     this.#apply({ about: target, state: 'suspect', version, by: this.#node.self });
@@ -334,8 +351,8 @@ class SwimNode {
     const mustKnow =
       current?.state === 'dead' || (current?.state === 'suspect' && this.#params.buddy && isPing);
     if (!mustKnow && this.#version === 0) return next;
-    // A node that has ever refuted a suspicion always adds that it is alive, in case a peer missed the
-    // refutation.
+    // A node that has ever refuted a suspicion adds an "alive" update to every message, in case a peer missed
+    // the refutation.
     return [...next, ...(mustKnow ? [current] : []), ...(this.#version > 0 ? [this.#alive] : [])];
   }
 }
@@ -354,7 +371,9 @@ function overrides(
   return SEVERITY[news.state] > SEVERITY[current.state];
 }
 
-/** Returns the number of confirmations at which the suspicion timeout reaches its minimum. */
+/**
+ * Returns how many other nodes must confirm a suspicion before the suspicion timeout shrinks to its minimum.
+ */
 function confirmationsNeeded({ suspicion, suspicionByHealth }: SuspicionParams, size: number): number {
   const needed = suspicion - 2;
   return suspicionByHealth && needed <= size - 2 ? Math.max(0, needed) : 0;
@@ -408,8 +427,8 @@ const NO_UPDATES: readonly Update[] = [];
 const MAX_UPDATES_PER_MESSAGE = Math.floor(1400 / UPDATE_BYTES);
 
 /**
- * SWIM's round-robin probe order: visits all other nodes in random order, then again in a new order. Two
- * visits to a node are less than two rounds apart. A random fixed stride replaces the shuffled list, which
+ * Implements SWIM's round-robin probe order: it visits all other nodes in random order, then again in a new
+ * order. Each round steps through the nodes with a random fixed stride, because a shuffled list per node
  * would need too much memory in large clusters.
  */
 class ProbeOrder {

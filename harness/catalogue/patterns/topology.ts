@@ -23,7 +23,8 @@ export interface Topology {
 export const LEADER_TARGET_NAME = 'leader';
 
 /**
- * The largest cluster for which the links between all pairs of nodes are listed. Above it, the list is empty.
+ * The largest cluster whose links between all pairs of nodes are listed. A larger cluster has an empty link
+ * list, so faults can target only its nodes.
  */
 const MAX_NODES_WITH_LINK_LIST = 201;
 
@@ -48,7 +49,7 @@ export function buildTopology(scenario: ScenarioBody): { topology: Topology; pro
   names.set('observers', hasStarShape ? ['observer'] : areMembers ? numbered.slice(0, 1) : numbered);
   if (areMembers) names.set('observer', numbered.slice(0, 1));
   const problems = addGroups(scenario.groups, nodes, names);
-  // A scenario's own group named `leader` takes precedence.
+  // If the scenario defines a group named `leader`, that group overrides the built-in name.
   if (!names.has(LEADER_TARGET_NAME)) names.set(LEADER_TARGET_NAME, names.get('senders')!.slice(0, 1));
   return { topology: { nodes, links, names, ...(areMembers && { inTurn: true }) }, problems };
 }

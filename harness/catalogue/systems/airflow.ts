@@ -5,16 +5,20 @@ import { defineSystem, numberSetting, type System, secondsSetting } from './mode
 const VERSION = 'apache/airflow 3';
 const file = { name: 'airflow.cfg', format: 'properties', own: /^(?:dags_folder|executor)\s*=/m } as const;
 
-/** Locates a setting in the `[scheduler]` section. Some settings have a different name in Airflow 2. */
+/**
+ * Returns the paths of a setting in the `[scheduler]` section of airflow.cfg. Some settings have a different
+ * name in Airflow 2.
+ */
 const schedulerKey = (name: string, formerName?: string) => ({
   path: [name, ...(formerName === undefined ? [] : [formerName])].map((key) => `scheduler.${key}`),
   ...(formerName !== undefined && { formerly: [formerName] }),
 });
 
 /**
- * Returns the shortest and the longest time until a task terminates itself. Each failed heartbeat is
- * attempted five times. An attempt takes 5 s if nothing responds, and the random pauses between the attempts
- * add up to between 4 and 15 s. The next heartbeat follows immediately or after one interval.
+ * Returns the shortest and the longest time until a task terminates itself because its heartbeats fail.
+ * Airflow tries each heartbeat five times. A try takes 5 s if nothing responds, and the random pauses between
+ * the tries total 4 to 15 s. A failed heartbeat therefore takes 29 to 40 s. The next one follows immediately
+ * or after one interval.
  */
 function timeToSelfTermination(
   failures: number,
@@ -91,8 +95,8 @@ export default {
     log: logLines({
       suspicion: 'Detected a task instance without a heartbeat',
       means: ['Airflow failed a task for missing heartbeats', 'Airflow failed tasks for missing heartbeats'],
-      // The peer is a DAG and its task, and the instance tells the task's runs and parts apart. Up to Airflow
-      // 2.3, a dot separates the DAG from the task.
+      // The pattern captures the DAG and the task as `peer`, and tells runs of the same task apart by
+      // `instance`. Up to Airflow 2.3, the log separates the DAG from the task with a dot.
       suspect: [
         /Detected (?:zombie job|a task instance without a heartbeat)(?:.*?(?:'DAG Id': '|<TaskInstance: )(?<peer>[^'\s]+)(?:', 'Task Id': '(?<port>[^']+)')?(?:'?,? (?<instance>[^>}]*?))?(?: \[\w+\]|, 'Hostname'|[>}]))?/,
       ],

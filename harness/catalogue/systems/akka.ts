@@ -23,8 +23,8 @@ export function defineAkkaClusterSystem(prefix: 'akka' | 'pekko', about: SystemM
     crash: {
       who: 'a node',
       next: 'its shards and singletons move',
-      // The split brain resolver waits for stable-after, and then for the same time again
-      // (down-removal-margin).
+      // After detection, Akka's split brain resolver waits for `stable-after`. It then waits for
+      // `down-removal-margin`, which is equally long.
       takes: (detectionTime, _, values) => detectionTime() + 2 * values['stable-after']!,
     },
     settings: {

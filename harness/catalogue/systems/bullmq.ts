@@ -41,8 +41,8 @@ function defineWorkers(
       return {
         interval,
         use: 'fixed',
-        // A check for stalled jobs requeues only the jobs that the previous check marked, and each lock
-        // renewal removes the mark.
+        // A job is requeued only if two consecutive checks for stalled jobs see no lock renewal in between.
+        // The effective timeout is therefore at least one check period.
         with: { timeout: Math.max(lock, check), check },
         holder: { interval, use: 'fixed', with: { timeout: lock }, final: true },
       };
@@ -87,7 +87,8 @@ export default {
         },
         1,
       ),
-      // Bull takes these options in the `settings` of a queue, whereas BullMQ takes them in its workers.
+      // This pattern tells Bull from BullMQ. Bull takes these options in a queue's `settings`, whereas BullMQ
+      // takes them in its workers.
       recognized:
         /\bnew\s+(?:Bull|Queue)\s*\([^;]{0,2000}\bsettings:\s*\{|require\(["']bull["']\)|from\s+["']bull["']/,
     },

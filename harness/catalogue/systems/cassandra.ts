@@ -18,7 +18,8 @@ export default defineSystem({
       },
     ),
   },
-  // The other parameters are constants in Cassandra, or JVM options that are rarely changed.
+  // Only the threshold is a setting. The detector's other parameters are constants in Cassandra, or JVM
+  // options that are rarely changed.
   model: ({ phi_convict_threshold: threshold }) => ({
     interval: 1000,
     use: 'cassandra',

@@ -34,7 +34,8 @@ export default {
       ),
     },
     model({ broker_heartbeat: requested, heartbeat: offered }) {
-      // The shorter of the two values applies, unless the broker offers 0 (amqp 5.4.2, connection.py l.436).
+      // The shorter of Celery's and RabbitMQ's timeouts applies, unless RabbitMQ's is 0 (amqp 5.4.2,
+      // connection.py l.436).
       const period = offered === 0 ? requested : Math.min(requested, offered);
       return { interval: period / 2, use: 'missed', with: { mode: 'slot', misses: 2, period, grace: 0 } };
     },
@@ -105,7 +106,8 @@ export default {
           'Duration of your longest task, including its countdown. This is a model input, not a Celery setting.',
         ),
       },
-      // Workers never renew the visibility timeout, so finishing a task is a worker's only sign of life.
+      // A worker never extends the visibility timeout. The model therefore treats the end of a task as the
+      // worker's only heartbeat.
       model: ({ visibility_timeout: timeout, 'longest-task': task }) => ({
         interval: task,
         use: 'fixed',

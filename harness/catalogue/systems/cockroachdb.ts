@@ -4,7 +4,10 @@ import { defineSystem, durationSetting, numberSetting, type System } from './mod
 
 const about = { version: 'cockroachdb, 2024', source: 'pkg/base/config.go' };
 
-/** To allow for clock skew, a leaseholder stops serving this much earlier than other nodes may take over. */
+/**
+ * The setting for the maximum clock skew. A leaseholder stops serving this long before other nodes may take
+ * over its lease.
+ */
 const maxOffset = durationSetting('500ms', 'Maximum clock offset between nodes (the --max-offset flag).');
 
 export default {

@@ -1,7 +1,7 @@
 import { logLines } from './logs/lines.ts';
 import { defineSystem, millisecondsSetting, type System } from './model/define.ts';
 
-/** Corosync retransmits the token every `token timeout / 4.2`, but at most once every 30 ms. */
+/** Corosync retransmits the token this many times per token timeout, but at most once every 30 ms. */
 const RETRANSMITS_PER_TIMEOUT = 4.2;
 
 function defineCluster(title: string, nodes: number, note: string): System {

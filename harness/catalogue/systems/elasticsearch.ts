@@ -8,8 +8,8 @@ const slow = {
   'collected garbage': [/\[gc\].* overhead, spent \[(?<time>[\w.]+)\] collecting/],
 };
 /**
- * The log patterns of both checks. They ignore nodes that left because their connection closed, since no
- * timeout is involved in that.
+ * The log parsers for the follower checks and the leader checks. They ignore nodes that left because their
+ * connection closed, since no timeout causes that.
  */
 const logs = {
   follower_check: logLines({

@@ -54,8 +54,8 @@ export default {
     log: logLines({
       suspicion: 'lost leader',
       suspect: [/raft\.node: (\w+) lost leader (?!\1)(?<peer>\w+)/, /changed leader from (?<peer>\w+) to/],
-      // "peer became inactive" is not read as a suspicion: it reports a closed connection, which involves no
-      // timeout.
+      // The line "peer became inactive" is not read as a suspicion. It reports a closed connection, which no
+      // timeout causes.
       trust: [
         /elected leader (?<peer>\w+)/,
         /changed leader from \w+ to (?<peer>\w+)/,
@@ -66,7 +66,7 @@ export default {
         leaderKnown: /elected leader \w+|changed leader from \w+ to|became leader at term/,
         leaderUnknown: /newRaft \w+|(?:re)?starting (?:local )?member|lost leader/,
       },
-      // etcd logs late heartbeats only up to version 0.4.
+      // Only etcd 0.4 and earlier log that a heartbeat arrived late.
       late: [/heartbeat near election timeout: (?<time>\S+)/],
       slow: {
         'sent its heartbeats late': [
@@ -88,8 +88,9 @@ export default {
         ],
       },
     }),
-    // The histograms come from etcdserver/api/rafthttp/probing_status.go and storage/wal/wal.go. Disk writes
-    // matter because the loop in etcdserver/raft.go sends nothing while it writes.
+    // etcd exports these histograms from etcdserver/api/rafthttp/probing_status.go and storage/wal/wal.go.
+    // Slow disk writes delay heartbeats, because the loop in etcdserver/raft.go sends nothing while it
+    // writes.
     metrics: {
       timeout: 'election-timeout',
       histograms: {

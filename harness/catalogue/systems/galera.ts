@@ -31,7 +31,8 @@ export default defineSystem({
       check: values['evs.inactive_check_period'],
     },
   }),
-  // A running node accepts values that violate the first two rules, but then fails at its next start.
+  // A running Galera node accepts a keepalive period or check period that is too long, but then fails at its
+  // next start.
   problem(values) {
     const suspect = values['evs.suspect_timeout'];
     if (values['evs.keepalive_period'] > suspect / 3)

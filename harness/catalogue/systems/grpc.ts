@@ -7,7 +7,8 @@ export function getShortKeepaliveWarning(interval: Ms): string | undefined {
 }
 
 /**
- * Maps the option names of gRPC for Java, and of the languages built on the C core, to the gRPC-Go settings.
+ * Maps the keepalive option names of other gRPC implementations (Java, and those built on the C core) to the
+ * names in gRPC-Go.
  */
 const names = {
   'keep-alive-time': 'Time',

@@ -47,7 +47,8 @@ const log = logLines({
 const file = {
   name: 'hazelcast.yaml',
   format: 'yaml',
-  // This pattern skips the values file of Hazelcast's Helm chart, which nests these keys in another block.
+  // This pattern must not match the values file of Hazelcast's Helm chart, which nests the same keys one
+  // block deeper.
   own: /^hazelcast:\s+(?:cluster-name|instance-name|network|properties|jet|map):/m,
   note: 'Use the same values on all members.',
 } as const;
@@ -76,7 +77,7 @@ export default {
     warning: getShortTimeoutWarning,
     libraries: [
       {
-        // CAS embeds Hazelcast, with its own property name and default.
+        // The CAS server embeds Hazelcast, and has its own property name and default for the timeout.
         used: /^cas\./m,
         names: { 'max-no-heartbeat-seconds': 'hazelcast.max.no.heartbeat.seconds' },
         defaults: { 'hazelcast.max.no.heartbeat.seconds': 300_000 },

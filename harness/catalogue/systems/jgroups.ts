@@ -11,7 +11,7 @@ const crash: CrashRecovery = {
   takes: (detectionTime, random) => detectionTime() + 1000 + 500 * random(),
 };
 
-/** JGroups writes these lines at debug level. */
+/** The parser for JGroups' log. JGroups writes these lines only at debug level. */
 const log = logLines({
   suspicion: 'haven’t received a heartbeat from',
   each: /([^\s,]+)/g,

@@ -16,7 +16,10 @@ function findRangeProblem(values: SettingValues): string | undefined {
   return exceeded && `${exceeded[0]} must be at most ${exceeded[1]} in librdkafka`;
 }
 
-/** How librdkafka differs from the Java client. The default values of the two are the same. */
+/**
+ * The limits and notes that apply to librdkafka instead of the Java client. The two clients have the same
+ * default values.
+ */
 const librdkafka: ClientLibraryOverrides = {
   version: 'confluentinc/librdkafka@4c3b017',
   source: 'src/rdkafka_conf.c l.1343–1419, 4493; CHANGELOG.md, v1.7.0',

@@ -33,7 +33,10 @@ const MEMBER_ID_IN_JSON = `"memberId": ?"(?<peer>[^"]+?)(?:-(?<instance>${UUID}|
 
 const SLOW_POLL = 'took longer than max.poll.interval.ms for its messages';
 
-/** The log patterns of brokers and consumers. A consumer also logs each heartbeat at debug level. */
+/**
+ * The parser for the logs of Kafka brokers and consumers. At debug level, a consumer also logs each
+ * heartbeat.
+ */
 const log = logLines({
   suspicion: 'Member … has failed, removing it from the group',
   means: ['Kafka evicted an unresponsive consumer', 'Kafka evicted unresponsive consumers'],
@@ -48,7 +51,8 @@ const log = logLines({
       String.raw`(?:SESSTMOUT\W{1,3}(?<peer>[^\s|#]{1,200}#consumer-\d+).{0,80}?)?${SESSION_TIMED_OUT}.{0,250}: revoking assignment`,
     ),
   ],
-  // KafkaJS writes these lines in src/network/connection.js and src/consumer/runner.js.
+  // KafkaJS logs these lines when a consumer learns that it was evicted earlier (src/network/connection.js
+  // and src/consumer/runner.js).
   belated: [
     /Response (?:Heartbeat|OffsetCommit|SyncGroup|JoinGroup)\(key: .{0,400}?"clientId": ?"(?<peer>[^"]+)", ?"error": ?"The coordinator is not aware of this member"/,
     new RegExp(
@@ -56,8 +60,8 @@ const log = logLines({
     ),
   ],
   trust: [
-    // Only the first returning consumer is logged as the reason for a rebalance, so new member ids are
-    // matched too.
+    // Kafka names only the first returning consumer as the reason for a rebalance. The line about a new
+    // member id covers the other consumers.
     new RegExp(`Created a new member id ${MEMBER_ID_IN_TEXT} `),
     new RegExp(`Adding new member ${MEMBER_ID_IN_TEXT}[ )]`),
     /clientId=(?<peer>[^,\]]+).* Successfully joined group/,

@@ -36,8 +36,8 @@ const leaderElection = defineSystem({
     who: 'the leader',
     next: 'another replica takes over',
     needs: 'the API server',
-    // A standby replica polls the lease twice: once to see the last renewal, and again after that has
-    // expired.
+    // Two polling delays add to the lease duration. A standby replica sees the last renewal only at its next
+    // poll, and it sees the expiry only at a later poll.
     takes: (_, random, values) => {
       const pollDelay = () => random() * values['retry-period']! * (1 + 1.2 * random());
       return values['lease-duration']! + pollDelay() + pollDelay();
@@ -51,7 +51,8 @@ const leaderElection = defineSystem({
       {
         tune: ['10s', '15s', '20s', '30s', '45s', '60s', '90s', '120s'],
         path: ['leader-elect-lease-duration', 'leader-election-lease-duration', 'lease-duration'],
-        // Go durations need a unit, so a bare number belongs to a flag that the program defines itself.
+        // A number without a unit is read as seconds. Go's duration flags require a unit, so such a number
+        // must belong to a flag that the program defines itself.
         bare: 's',
       },
     ),
@@ -167,8 +168,8 @@ const nodes = defineSystem({
     suspicion: 'status is now: NodeNotReady',
     means: ['A node became NotReady', 'Nodes became NotReady'],
     suspect: [
-      // This line is a Kubernetes event. Since December 2023, kube-controller-manager logs events only at
-      // --v=3 or higher.
+      // This pattern matches a Kubernetes event. Since December 2023, kube-controller-manager logs events
+      // only with --v=3 or higher.
       /Node (?<peer>\S+) status is now: NodeNotReady/,
       // RecordNodeStatusChange logs these lines with --v=2. The first pattern matches text and JSON, and the
       // second matches versions before structured logging.
@@ -177,7 +178,7 @@ const nodes = defineSystem({
     ],
     trust: [
       /Node (?<peer>\S+) status is now: NodeReady/,
-      // The next two lines are logged with --v=2.
+      // The next two patterns match lines that kube-controller-manager logs with --v=2.
       /Node is healthy again, remov\w+ all taints".{0,200}?\bnode(?:=|":(?:\{"name":)?)"(?<peer>[^"]+)"/,
       /Node (?<peer>\S+) is healthy again, removing all taints/,
     ],

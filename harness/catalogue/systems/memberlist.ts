@@ -7,8 +7,8 @@ import type { RealSystemDefinition } from './run/shared/define.ts';
 type Pool = 'lan' | 'wan';
 
 /**
- * Builds the log parser for memberlist, Serf and Consul. "Suspect … has failed" does not count as a
- * suspicion, because the log never says how that state ends.
+ * Builds the log parser for memberlist, Serf and Consul. The line "Suspect … has failed" is not counted as a
+ * suspicion, because the log does not say when such a suspicion ends.
  * @param ownPool the gossip pool whose lines are read; Consul servers belong to two pools and log about both
  */
 function buildMembershipLog(ownPool?: Pool): SystemLogParser {
@@ -23,7 +23,7 @@ function buildMembershipLog(ownPool?: Pool): SystemLogParser {
     routine: [
       /\bSuspect \S+ has failed, no acks received/,
       /\bRefuting an? \w+ message/,
-      // Consul also logs about Raft, which has separate timeouts.
+      // Consul's Raft lines are not about gossip. Raft has separate timeouts.
       /\braft: /,
     ],
   });

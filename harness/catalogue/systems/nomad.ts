@@ -47,8 +47,8 @@ export default {
         },
       ),
     },
-    // A client sends its heartbeat when its TTL runs out, so every heartbeat may be late by
-    // `heartbeat_grace`.
+    // A Nomad client sends its next heartbeat when its TTL runs out, so a heartbeat may always be late by
+    // `heartbeat_grace`. The TTL is random, and averages 1.5 times the minimum.
     model({ heartbeat_grace: grace, min_heartbeat_ttl: minTtl }) {
       const meanTtl = 1.5 * minTtl;
       return { interval: meanTtl, use: 'fixed', with: { timeout: meanTtl + grace } };

@@ -3,8 +3,9 @@ import { defineSystem, type SettingValues, secondsSetting } from './model/define
 import { realPatroniSystem } from './run/patroni.ts';
 
 /**
- * Lists the paths at which a setting can appear: in patroni.yml, in the output of `patronictl show-config`,
- * and under other names in Crunchy Data's operator.
+ * Lists the paths at which a setting can appear: under `bootstrap.dcs` in patroni.yml, and at the top level
+ * in the output of `patronictl show-config`.
+ * @param others the setting's names in Crunchy Data's operator
  */
 const settingPaths = (name: string, ...others: readonly string[]): string[] => [
   `bootstrap.dcs.${name}`,
@@ -111,7 +112,8 @@ export default defineSystem({
       /Demoting self \((?:immediate-nolock|offline)\)/,
       /demoted self because (?:failed to update|DCS)/,
     ],
-    // A leader that has demoted itself can still own the lock for a while.
+    // Owning the lock is not enough to count as trusted, because a leader that has demoted itself can still
+    // own it for a while.
     trust: [/no action\..* leader with the lock/, /promoted self to leader/],
     // Every node, leader or not, logs one of these lines after it has reached the store that holds the lock.
     heartbeat: [

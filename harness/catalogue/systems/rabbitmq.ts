@@ -20,14 +20,14 @@ const file = {
 } as const;
 
 /**
- * Locates a setting of the adaptive failure detector. In advanced.config, the prefix is `aten`, the name of
- * the library that implements the detector.
+ * Returns the paths of a setting of RabbitMQ's adaptive failure detector. In advanced.config, the prefix is
+ * `aten`, the name of the library that implements the detector.
  */
 const atenKey = (name: string) => ({ path: [`${ATEN}.${name}`, `aten.${name}`], formerly: [`aten.${name}`] });
 
 /**
- * Shared by the clients that negotiate the heartbeat timeout with the broker, so that the shorter value
- * applies. pika is the exception.
+ * The common description of client libraries that negotiate the heartbeat timeout with the broker, so that
+ * the shorter value applies. The pika library does not negotiate.
  */
 const negotiatingClient = {
   names: { 'requested-heartbeat': 'heartbeat' },

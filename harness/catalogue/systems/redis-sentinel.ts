@@ -34,7 +34,7 @@ const redis = defineSystem({
     return { interval, use: 'fixed', with: { timeout: downAfter + interval, check: 100 } };
   },
   limits: 'none',
-  // Sentinel parses the value with `atoi` (sentinel.c).
+  // Sentinel parses the timeout with `atoi` (sentinel.c), so `5s` means 5 ms.
   ignoresUnits: true,
   note: 'The model covers the time until one Sentinel marks the node as subjectively down. A failover also requires a quorum of Sentinels to agree.',
   file: {

@@ -32,8 +32,8 @@ export default {
     file,
     log: logLines({
       suspicion: 'InetAddress … is now DOWN',
-      // A DOWN line names either the host id alone or, like an UP line, also the address. A node that stops
-      // on purpose is logged with "status = shutdown", which is not a suspicion.
+      // The patterns capture only the host id, because some DOWN lines omit the address that UP lines have. A
+      // node that stops on purpose is logged with "status = shutdown", which is not a suspicion.
       suspect: [/InetAddress \/?(?<peer>[^\s/]+)\S* is now DOWN(?!, status = shutdown)/],
       trust: [/InetAddress \/?(?<peer>[^\s/]+)\S* is now UP/],
       slow: {

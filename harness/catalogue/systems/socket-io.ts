@@ -3,10 +3,10 @@ import { defineSystem, millisecondsSetting } from './model/define.ts';
 const ABOUT = { version: 'socketio/engine.io@0898a49', source: 'packages/engine.io/lib/server.ts l.184–185' };
 
 /**
- * The reason why these options have no effect in a client. Sources: `onHandshake` in socket.js of
- * engine.io-client 6.6.9, and client.py l.227 of python-engineio 4.16.0.
+ * The message that explains why the ping options have no effect in a Socket.IO client. Sources: `onHandshake`
+ * in socket.js of engine.io-client 6.6.9, and client.py l.227 of python-engineio 4.16.0.
  */
-const FROM_SERVER = 'a Socket.IO client gets pingInterval and pingTimeout from its server';
+const SET_BY_SERVER_REASON = 'a Socket.IO client gets pingInterval and pingTimeout from its server';
 
 const CLIENT =
   /\b(?:socket|engine)\.io-client\b|\bsocket\.io(?:\.min)?\.js\b|\bsocket_io_client\b|\bio\.socket\.client\b|\bsocketio\.(?:Async)?(?:Simple)?Client\(/;
@@ -49,10 +49,10 @@ export default defineSystem({
   libraries: [
     {
       used: new RegExp(`${ONLY_CLIENT}|${CLIENT_OPTION.source}`),
-      ignores: { pingTimeout: FROM_SERVER, pingInterval: FROM_SERVER },
+      ignores: { pingTimeout: SET_BY_SERVER_REASON, pingInterval: SET_BY_SERVER_REASON },
       client: {
         ...ABOUT,
-        besides: `This file configures a client, and ${FROM_SERVER}. Check the server’s options.`,
+        besides: `This file configures a client, and ${SET_BY_SERVER_REASON}. Check the server’s options.`,
       },
     },
     // The Python packages take these values in seconds.

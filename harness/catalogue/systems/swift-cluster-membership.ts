@@ -32,7 +32,8 @@ export default defineSystem({
     'lifeguard.suspicionTimeoutMin': shortest,
     'lifeguard.maxIndependentSuspicions': maxSuspicions,
   }) {
-    // The suspecting node counts its own suspicion as the first independent suspicion.
+    // The suspicion timeout shrinks with each node that suspects the peer. The model counts only the node
+    // that raised the suspicion.
     const suspicion = longest - (longest - shortest) / Math.log2(maxSuspicions + 1);
     // Two probe intervals pass before a probe fails and the suspicion begins.
     return { interval: probe, use: 'fixed', with: { timeout: 2 * probe + suspicion, check: probe } };

@@ -7,8 +7,11 @@ import { systems } from './index.ts';
 import { getDefaultSettingValues } from './model/define.ts';
 import { computeSystemToleratedSilence } from './model/modelled-detector.ts';
 
-/** Longest time from the last heartbeat to suspicion, calculated by hand from the source of each system. */
-const SILENCE: Record<string, string> = {
+/**
+ * For each system, the longest time from the last heartbeat to a suspicion. The values are derived from the
+ * system's source code, independently of its model.
+ */
+const TOLERATED_SILENCE: Record<string, string> = {
   airflow: '310s',
   'airflow:2': '310s',
   'airflow:schedulers': '330s',
@@ -116,8 +119,11 @@ const SILENCE: Record<string, string> = {
   'zookeeper:session': '6s',
 };
 
-/** Systems that give up on each single probe after a time of its own. All others accept late answers. */
-const LONGEST_ANSWER: Record<string, string> = {
+/**
+ * The timeout of a single probe, for each system that has one. All other systems accept replies however late
+ * they are.
+ */
+const PROBE_TIMEOUTS: Record<string, string> = {
   'cockroachdb:rpc': '6s',
   elasticsearch: '10s',
   'elasticsearch:leader-check': '10s',
@@ -136,19 +142,22 @@ const LONGEST_ANSWER: Record<string, string> = {
 };
 
 test('every system is in the table', () => {
-  expect(Object.keys(SILENCE)).toEqual(Object.keys(systems));
+  expect(Object.keys(TOLERATED_SILENCE)).toEqual(Object.keys(systems));
 });
 
 describe.each(Object.entries(systems))('%s', (name, system) => {
   const { interval, use, with: written, holder } = system.model(getDefaultSettingValues(system));
 
   test('tolerates the stated silence with its defaults', () => {
-    expect(computeSystemToleratedSilence(system) / parseDuration(SILENCE[name]!)!).toBeCloseTo(1, 2);
+    expect(computeSystemToleratedSilence(system) / parseDuration(TOLERATED_SILENCE[name]!)!).toBeCloseTo(
+      1,
+      2,
+    );
     expect(interval).toBeGreaterThan(0);
   });
 
   test('accepts answers that take as long as the system waits', () => {
-    const longest = LONGEST_ANSWER[name];
+    const longest = PROBE_TIMEOUTS[name];
     expect(written['answerTimeout']).toBe(longest && parseDuration(longest));
   });
 

@@ -10,8 +10,8 @@ export default {
     transport: 'stream',
     crash: { who: 'a host', next: 'its peers declare it faulty' },
     settings: {},
-    // The 8 s are 1.5 s for a direct ping, 1.5 s for indirect pings through three other hosts, and 5 s in
-    // which the host can refute the suspicion.
+    // The timeout of 8 s is the sum of 1.5 s for a direct ping, 1.5 s for indirect pings through three other
+    // hosts, and 5 s in which the host can refute the suspicion.
     model: () => ({ interval: 200, use: 'fixed', with: { timeout: 8000, check: 200 } }),
     limits: 'none',
     note: 'The model covers Temporal server hosts, with the defaults of the ringpop library. For activity heartbeats, see temporal:activities.',

@@ -60,7 +60,7 @@ export default {
         /Notification: my state:.* n\.sid:(?<peer>\d+)/,
         /connected to leader, using address: [^/]*\/(?<peer>[\d.:]+)/,
       ],
-      // These lines are about client sessions, which have separate timeouts.
+      // Lines about client sessions are not suspicions of servers. Sessions have separate timeouts.
       routine: [/\bsession(?:id)?:? 0x[\da-f]+/i],
       slow: { 'waited for its disk': [/fsync-ing the write ahead log in .* took (?<ms>\d+)ms/] },
       inForce: {

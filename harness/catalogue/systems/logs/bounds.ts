@@ -1,18 +1,21 @@
 /**
- * Infers a timeout setting from log lines that report how long it took to fire. A timeout never fires early,
- * so each such line gives an upper bound.
+ * Infers the value of a timeout setting from log lines such as "session timed out after 10012 ms". A timeout
+ * never fires early, so each such line gives an upper bound on the setting.
  */
 import type { Ms } from '../../../base/model.ts';
 
 /** An upper bound on a timeout setting, inferred from how long the timeout took to fire. */
 export interface TimeoutUpperBound {
-  /** The shortest logged time to fire, rounded down to whole seconds. The timeout is at most this long. */
+  /**
+   * The shortest time after which the log shows the timeout firing. A time of 1 s or more is rounded down to
+   * whole seconds, so 10012 ms becomes 10 s.
+   */
   readonly value: Ms;
-  /** The time in the log at which the timeout first fired after `value`. */
+  /** The timestamp of the first log line that gave this bound. */
   readonly at: Ms;
   /**
-   * Whether the timeout fired after the same time in a separate incident. Stalls of random length would not
-   * do that, so the bound is probably the timeout itself.
+   * Whether a later, separate incident gave the same bound. Random delays would rarely do that, so the bound
+   * is then probably the timeout's exact value.
    */
   readonly isRepeated: boolean;
 }
@@ -41,8 +44,9 @@ interface AssumedTimeout {
 }
 
 /**
- * Returns the effective timeout that the bound implies, or undefined if the log gives no reason to doubt the
- * assumed value. A longer bound alone is no such reason, because a stalled process reports its timeout late.
+ * Returns the timeout that the system really used according to its log, or undefined if the log is
+ * inconclusive. A logged time above the assumed timeout is usually inconclusive, because a stalled process
+ * reports its timeout late.
  */
 export function inferEffectiveTimeout(
   { value, isRepeated }: TimeoutUpperBound,

@@ -9,14 +9,16 @@ export interface SystemLogParser {
   readonly means?: readonly [once: string, often: string];
   /** The name of the heartbeat interval setting. Set only if the system logs a line for each heartbeat. */
   readonly heartbeats?: string;
-  /** Advice for each kind of slowness that a setting can fix, keyed by the `what` of a `slow` event. */
+  /**
+   * Advice for each kind of slowness that a setting can fix, such as "Raise max.poll.interval.ms". The keys
+   * are the descriptions in `slow` events.
+   */
   readonly cures?: Readonly<Record<string, string>>;
   /** Set if the log reports failovers. A suspicion does not always lead to a failover. */
   readonly showsFailovers?: true;
   /**
-   * A suspicion or trust pattern that does not capture the peer, if there is such a pattern. The system then
-   * cannot be run live, because each node has a separate log and flatline could not tell which peer a line
-   * means.
+   * A regular expression for suspicions or recoveries that does not capture the peer's name, if there is one.
+   * flatline then cannot run the real system, because it could not tell which peer a node suspects.
    */
   readonly nameless?: RegExp;
   /** Set if no line reports that a peer is trusted again, so the duration of a suspicion is unknown. */
@@ -32,8 +34,8 @@ export interface SystemLogParser {
     readonly leaderUnknown: RegExp;
   };
   /**
-   * Returns whether a line that `read` ignores only resembles a suspicion, and also appears in a healthy
-   * cluster.
+   * Returns whether a line is harmless although it resembles a suspicion, because a healthy cluster logs it
+   * too.
    */
   isRoutine?(line: string): boolean;
   /** Parses one log line into events. Most lines yield no event. */
@@ -50,15 +52,15 @@ export interface LoggedPeer {
 }
 
 /**
- * An event parsed from one log line. If `peer` is empty, the event refers to the peer of the last `named`
- * event.
+ * An event parsed from one log line. If the line does not name a peer, `peer` is empty, and the event refers
+ * to the peer that an earlier line named.
  */
 export type SystemLogEvent =
   | (LoggedPeer & {
       readonly state: 'suspect' | 'trust';
       /**
-       * Set if the peer only learned of the suspicion afterwards, so the log does not show how long it
-       * lasted.
+       * Set if the suspected peer itself logged the suspicion, after learning of it later. The log then does
+       * not show how long the suspicion lasted.
        */
       readonly isBelated?: true;
     })
@@ -72,11 +74,11 @@ export type SystemLogEvent =
   /** Another node has taken over from a suspected peer. */
   | { readonly state: 'failover' }
   /**
-   * The logging node itself was slow. `what` describes how, as in "stood still". A setting can rarely fix
-   * this.
+   * The node that wrote the log was slow itself, which a setting can rarely fix. `what` describes the cause,
+   * such as "waited for its disk".
    */
   | { readonly state: 'slow'; readonly what: string; readonly took?: Ms }
-  /** A timeout fired after the time `after`, which is therefore an upper bound on the setting. */
+  /** The timeout `setting` fired after the time `after`, so its value is at most that long. */
   | { readonly state: 'fired'; readonly setting: string; readonly after: Ms }
   /** The line states the effective value of a setting. */
   | { readonly state: 'in force'; readonly setting: string; readonly value: number };

@@ -5,7 +5,7 @@ import { heartbeatLogImportFormats } from './heartbeats.ts';
 
 const importLines = (text: string) => importLogText(text, { formats: heartbeatLogImportFormats });
 
-/** Written by hand, in the words of each system: three heartbeats. */
+/** Each case is a made-up log with three heartbeats, in the wording of the system. */
 test.each([
   [
     'patroni',

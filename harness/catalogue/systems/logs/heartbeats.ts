@@ -20,10 +20,15 @@ interface Sender {
   shift: Ms;
 }
 
-/** No system sends heartbeats at a longer interval than this. */
+/**
+ * The longest median gap at which logged heartbeats are taken to be consecutive. No system that logs each
+ * heartbeat uses a longer interval, so longer gaps mean that the log omits most heartbeats.
+ */
 const MAX_HEARTBEAT_INTERVAL_MS: Ms = 2 * MINUTE;
 
-/** Collects the heartbeats of a log as trace rows, and numbers them consecutively for each process. */
+/**
+ * Collects the heartbeats that a log mentions for a trace, and numbers them consecutively for each process.
+ */
 export class LogHeartbeatCollector {
   count = 0;
   readonly #rows: HeartbeatRowCollector;
@@ -35,8 +40,8 @@ export class LogHeartbeatCollector {
   }
 
   /**
-   * Whether the log has a line for every heartbeat. Some logs contain only the few heartbeats with which a
-   * node took over.
+   * Whether the log appears to have a line for every heartbeat, judging by the median gap. Some logs mention
+   * a heartbeat only when a node takes over, such as when it acquires a lease.
    */
   get areComplete(): boolean {
     const { medianGap } = this.#rows;
@@ -59,7 +64,7 @@ export class LogHeartbeatCollector {
     const previous = this.#senders.get(peer);
     const shift = previous ? previous.shift + daylightSavingOffset(previous.last, at + previous.shift) : 0;
     const time = Math.max(at + shift, previous?.last ?? Number.NEGATIVE_INFINITY);
-    // A restarted process gets a new row, because no heartbeats were expected while it was down.
+    // A restarted process is recorded as a new sender, so that its downtime does not count as a gap.
     const sender =
       previous && !this.#isNewProcess
         ? previous

@@ -20,17 +20,22 @@ export interface UnrecognizedLogLine {
 }
 
 /**
- * How much the parser recognised in the whole log. `evidence` means at least one suspicion, or a line for
- * every heartbeat.
+ * How much the parser recognised in the whole log. The highest level, `evidence`, means that it found at
+ * least one suspicion, or a line for every heartbeat.
  */
 export type LogRecognitionLevel = 'nothing' | 'no suspicion' | 'evidence';
 
 /**
- * Lines that follow each other within this time belong to one incident, since one failure causes many lines.
+ * Log lines that are at most this far apart belong to the same incident, since one failure causes many lines.
+ * The value is a judgement call: with a larger one, a recognised suspicion accounts for more unrecognised
+ * lines.
  */
 const MAX_INCIDENT_GAP_MS: Ms = 2 * MINUTE;
 const MAX_SAMPLE_LINES = 5;
-/** Messages truncate long lines, which would hide a failure word that starts after this column. */
+/**
+ * Error messages truncate long log lines. If the word that suggests a failure starts after this column, the
+ * start of the line is omitted instead.
+ */
 const MAX_VISIBLE_COLUMN = 90;
 const CONTEXT_CHARS = 40;
 const MAX_KEPT_CHARS = 4000;
@@ -54,7 +59,8 @@ class Sample {
 interface Incident {
   readonly verdicts: Sample;
   /**
-   * The lines that report an election. Next to a recognised suspicion they are expected and need no warning.
+   * The lines that report a leader election. They need no warning if the parser recognised a suspicion in the
+   * same incident.
    */
   readonly elections: Sample;
   isExplained: boolean;
@@ -76,14 +82,16 @@ export class UnrecognizedLineTracker {
   readonly #suspicion: readonly string[];
   readonly #failures = new Sample();
   readonly #peerFailures = new Sample();
-  /** The lines that look like suspicions, from incidents in which the parser recognised no suspicion. */
+  /**
+   * The lines that look like suspicions, but have no recognised suspicion nearby that would account for them.
+   */
   readonly #unexplained = new Sample();
   #incident = newIncident();
   #hasLeader = false;
 
   /**
-   * @param isFromOtherDetector returns whether flatline reads a line as a suspicion by another system, which
-   * may write to the same log
+   * @param isFromOtherDetector returns whether any known system's parser reads the line as a suspicion;
+   * another system may write to the same log
    */
   constructor(log: SystemLogParser, isFromOtherDetector: (message: string) => boolean) {
     this.#log = log;
@@ -140,8 +148,8 @@ export class UnrecognizedLineTracker {
   }
 
   /**
-   * Returns the collected lines, with the likeliest suspicions first. The less the parser recognised, the
-   * more readily a line counts as decisive.
+   * Returns the unrecognised lines, with the likeliest suspicions first. A line is marked as decisive if it
+   * could change the result. If the parser recognised little, weaker signs of failure count as decisive too.
    * @param title the system's display name
    */
   finish(recognized: LogRecognitionLevel, title: string): UnparsedLines {
@@ -166,8 +174,8 @@ export class UnrecognizedLineTracker {
   }
 
   /**
-   * Returns whether a message contains the fixed words of the system's suspicion line. Other versions of the
-   * system may word the rest of that line differently.
+   * Returns whether a message contains the key phrases with which the system logs a suspicion, such as "is
+   * now DOWN". Other versions of the system may word the rest of the line differently.
    */
   resemblesSuspicion(message: string): boolean {
     const lower = message.toLowerCase();

@@ -13,7 +13,10 @@ function read(system: System, ...texts: string[]) {
   return readSystemLog(system, open());
 }
 
-/** Written by hand, in the words of each system. A peer is suspected for 4 s. */
+/**
+ * A made-up log in the wording of each system, and the events expected from it. In each log, a peer is
+ * suspected for 4 s.
+ */
 const LOGS: Record<string, readonly [log: string, events: readonly string[]]> = {
   akka: [
     `2026-12-01 08:00:00,100 WARN  akka.remote.PhiAccrualFailureDetector - heartbeat interval is growing too large for address akka://shop@10.0.0.2:2552: 2345 millis
@@ -77,7 +80,7 @@ INFO  [GossipStage:1] 2026-12-01 08:00:14,100 Gossiper.java:1180 - InetAddress /
 2026/12/01 08:00:12 [INFO] memberlist: Marking web-2 as failed, suspect timeout reached (2 peer confirmations)
 2026/12/01 08:00:12 [INFO] serf: EventMemberFailed: web-2 10.0.0.2
 2026/12/01 08:00:16 [INFO] serf: EventMemberJoin: web-2 10.0.0.2`,
-    // up to 999 ms later than written
+    // The timestamps are in whole seconds, so the recovery is assumed to be 999 ms later than logged.
     ['4000 suspect web-2', '4000 suspect web-2', '8999 trust web-2'],
   ],
   consul: [

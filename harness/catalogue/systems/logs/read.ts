@@ -36,9 +36,12 @@ export interface ParsedSystemLog {
   readonly firstSuspicion: string | undefined;
   /** A warning about lines that mention failures but that the parser did not recognise, if there are any. */
   readonly unread: string | undefined;
-  /** Whether the timestamps include dates. If not, days without a log line are missing from all times. */
+  /**
+   * Whether the timestamps include dates. Without dates, a whole day that has no log line cannot be noticed,
+   * and is missing from all times.
+   */
   readonly hasDates: boolean;
-  /** Time 0 of the log's clock, in milliseconds since 1970. NaN if the timestamps have no year. */
+  /** The start of the log's clock, in milliseconds since 1970. NaN if the timestamps have no year. */
   readonly epoch: Ms;
 }
 
@@ -82,7 +85,10 @@ const RECOGNIZING_STATES: ReadonlySet<SystemLogEvent['state']> = new Set([
   'slow',
 ]);
 
-/** The line limit is high, because some systems log their whole configuration on one line. */
+/**
+ * The longest log line that is accepted. The limit is high, because some systems log all their settings on
+ * one line.
+ */
 const MAX_LINE_LENGTH = 16 * 1024 * 1024;
 
 /**
@@ -142,8 +148,8 @@ export async function readSystemLog(
       } else if (event.state === 'heartbeat') heartbeats?.heard(peer, last);
       else if (event.state === 'started') heartbeats?.started();
       else {
-        // A recovery gets the latest time that its timestamp allows, which is conservative: a longer
-        // suspicion is harder to avoid.
+        // A timestamp in whole seconds can be up to 999 ms early, so a recovery gets the latest possible
+        // time. That is conservative, because a longer suspicion is harder to avoid by tuning.
         const at = last - first + (event.state === 'trust' ? clock.precision - 1 : 0);
         if (!heartbeats?.count && at < (events.at(-1)?.at ?? 0) - MAX_LOG_TIME_REGRESSION_MS)
           throw outOfOrderError(fields.where);
@@ -163,8 +169,8 @@ export async function readSystemLog(
         leftovers.inspect({ file: log.file, line: fields.line, text: line, message, at: last });
         return;
       }
-      // Some systems' `suspicion` text is a line about the node's own slowness, which yields no suspect
-      // event.
+      // The suspicion text is checked too, because for some systems it is a line about the node's own
+      // slowness, such as CockroachDB's "slow heartbeat took". Such a line yields no `suspect` event.
       if (lineEvents.some(isSuspicion) || leftovers.resemblesSuspicion(message)) {
         firstSuspicion ??= message;
         leftovers.explain(last);
@@ -266,8 +272,8 @@ async function unsupportedLogError(
 }
 
 /**
- * How many lines are scanned after the first match: enough to see whether several systems write to the same
- * log.
+ * How many more lines are scanned after the first line that identifies a system. This is enough to see
+ * whether several systems write to the same log.
  */
 const MAX_LINES_AFTER_FIRST_MATCH = 10_000;
 
@@ -300,8 +306,8 @@ export async function detectSystemsInLog(
 }
 
 /**
- * The event types that identify the system that wrote a log. Settings and connections do not, because
- * programs also log those for other systems.
+ * The event types that identify which system wrote a log. Lines about settings or new connections do not,
+ * because programs also log those about other systems that they use.
  */
 const IDENTIFYING_STATES: ReadonlySet<SystemLogEvent['state']> = new Set([
   'suspect',

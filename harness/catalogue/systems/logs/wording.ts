@@ -1,6 +1,6 @@
 /**
- * Rates how closely a log line resembles the verdict of a failure detector. The rating uses only the words of
- * the line, and assumes no log format.
+ * Rates how likely a log line is to report a suspicion. The rating uses only the words of the line, and
+ * assumes no log format.
  */
 
 /**
@@ -31,7 +31,10 @@ const CHECKS = 'heart ?beats?|keep ?alives?|sessions?|leases?|pings?|pong|probes
 const PEERS =
   'members?|nodes?|peers?|leaders?|leadership|masters?|primary|followers?|replicas?|slaves?|coordinator|quorum|brokers?|silo|workers?';
 
-/** A cheap test that spares most lines, which contain no failure word, from being split into words. */
+/**
+ * A cheap first test for words that suggest a failure. Most lines have none, and then need not be split into
+ * words.
+ */
 const PREFILTER = new RegExp(`${FAILURE_WORDS}|heart beat`.replaceAll(/ \??/g, '[ _-]?'), 'i');
 /** Matches phrases such as "has not sent any heartbeats" and "haven't received a heartbeat". */
 const NO_HEARTBEAT = String.raw`(?:no|not|without|\w+n t)(?: (?:sent|received?|seen|got|get|an?|any)){0,3} heart ?beats?`;
@@ -46,7 +49,9 @@ function near(first: string, second: string, maxWords: number): string {
   return String.raw`\b(?:(?:${first})${gap}(?:${second})|(?:${second})${gap}(?:${first}))\b`;
 }
 
-/** Failure words that are only said of peers, so a line needs no word such as "node" next to them. */
+/**
+ * Words that by themselves say that a peer has failed, so a line needs no word such as "node" next to them.
+ */
 const PEER_ONLY_WORDS =
   'suspect(?:s|ed|ing)?|unreachable|unresponsive|not responding|dead|expelled|quarantined|zombie';
 const PEER_FAILURE = new RegExp(
@@ -74,8 +79,8 @@ const VERDICT = new RegExp(
 const HAS_FIRED = String.raw`[\d.]{1,12} ?[a-z]{0,12}[)\]]? (?:has )?(?:elapsed|passed|expired)\b(?! ?[=:\d])`;
 
 /**
- * Matches failure words that report no failure: timeout settings, counters at zero, shutdowns and dead
- * letters.
+ * Matches phrases that sound like a failure but report none, such as "timeout=30", "failures=0", "shutting
+ * down" and "dead letter".
  */
 const HARMLESS = new RegExp(
   [
@@ -90,8 +95,8 @@ const HARMLESS = new RegExp(
 const STACK_FRAME = /^\s+at [\w$<]/;
 
 /**
- * Rates how closely a line resembles a suspicion, or returns undefined if the line has no failure word. Takes
- * time linear in the length of the line.
+ * Rates how closely a line resembles a suspicion. Returns undefined if no word in the line suggests a
+ * failure. Takes time linear in the length of the line.
  */
 export function rateFailureWording(line: string): FailureWordingRating | undefined {
   if (!PREFILTER.test(line) || STACK_FRAME.test(line)) return undefined;

@@ -15,8 +15,8 @@ export interface CrashRecovery {
   /** The service that a lease holder must reach to renew its lease, such as "the API server". */
   readonly needs?: string;
   /**
-   * Returns the time from the last heartbeat until `next` has happened (default: the detection time).
-   * @param noticed samples the detection time; each call stands for a different observer
+   * Returns the time from the last heartbeat until the recovery is complete (default: the detection time).
+   * @param detectionTime samples the detection time; each call stands for a different observer
    * @param luck returns a new random number between 0 and 1 on each call
    */
   takes?(detectionTime: () => Ms, luck: () => number, values: Readonly<Record<string, number>>): Ms;

@@ -198,13 +198,14 @@ export interface SystemSettingDefinition {
   /** Former names of the setting, which are still accepted wherever users have written or stored them. */
   readonly formerly?: readonly string[] | undefined;
   /**
-   * A name that applies only if the file uses none of the setting's other names. `notIn` lists the blocks in
-   * which that name means something else.
+   * A less specific name for the setting, such as NATS's global `ping_max` for `cluster.ping_max`. It applies
+   * only if the file uses none of the setting's other names. `notIn` lists the blocks in which it means
+   * something else.
    */
   readonly fallback?: { readonly name: string; readonly notIn?: readonly string[] } | undefined;
   /**
-   * The effective value if a settings file omits the setting (default: `default`). Set it if nearly all files
-   * contain a different value, which `default` then holds.
+   * The value that the system uses if its settings file omits the setting (default: same as `default`). For
+   * example, ZooKeeper then uses a `tickTime` of 3 s, but `default` is the 2 s that nearly all files set.
    */
   readonly absent?: number | undefined;
   /** The unit of a bare number for a setting that normally has a unit, as in `--lease-duration=15`. */
@@ -226,7 +227,8 @@ export interface SystemDetectorModel extends ModelledDetectorSpec {
     /** Set if the holder cannot renew an expired lease, even if no other node has taken over yet. */
     readonly final?: true;
     /**
-     * The holder's detector for a trace of renewals. Needed if the holder retries more often than it renews.
+     * The detector to use for the lease holder when a trace records only its renewals. Needed if the holder
+     * retries a failed renewal more often than it normally renews.
      */
     readonly renewals?: ModelledDetectorSpec & { readonly interval: Ms };
   };
@@ -253,7 +255,7 @@ export interface SettingsFileDescription {
   readonly format: SettingsFormatName | CustomSettingsFormat;
   /**
    * Matches content that only this system's settings file has (default: the file is recognised by its name).
-   * A setting that has no similar line yet is added only to such a file.
+   * flatline adds a setting to an unrecognised file only next to a similar setting.
    */
   readonly own?: RegExp;
   /** What the user must know to apply a change, such as "Use the same values on all members." */

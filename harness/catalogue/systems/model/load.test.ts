@@ -5,7 +5,7 @@ import { loadSystem } from './load.ts';
 
 const helpers = new URL('./define.ts', import.meta.url).href;
 
-/** A file with these fields besides one setting. */
+/** Writes and loads a custom system that has one setting, plus the given fields. */
 async function load(fields: string) {
   const folder = createTestFolder();
   const settings = `pause: setting.duration('2s', 'Silence that is tolerated.')`;

@@ -20,7 +20,10 @@ import {
 } from './define.ts';
 import { formatModelParams, getModelDetectorDefinition } from './modelled-detector.ts';
 
-/** Common names whose spelling is too far from the system's name for the usual "did you mean" suggestion. */
+/**
+ * Maps names that users often try, such as `k8s`, to the built-in system. Their spelling is too different for
+ * the usual "did you mean" suggestion.
+ */
 const ALIASES: Readonly<Record<string, string>> = {
   k8s: 'kubernetes',
   postgres: 'patroni',

@@ -36,7 +36,8 @@ export function hasValidModelParams(model: ModelledDetectorSpec): boolean {
 }
 
 /**
- * Returns the interval at which the system checks its deadlines, or 0 if it reacts to a deadline immediately.
+ * Returns the period at which the system checks whether a peer has timed out, or 0 if it reacts to a timeout
+ * immediately.
  */
 export function getDeadlineCheckPeriod(model: ModelledDetectorSpec): Ms {
   return (parseModelParams(model)['check'] as Ms | undefined) ?? 0;
@@ -75,7 +76,7 @@ function scaleDurationsInText(text: string, factor: number): string {
     .join(':');
 }
 
-/** The largest window of past heartbeats that any system's detector uses. */
+/** The largest number of past heartbeats that the detector of any built-in system remembers. */
 export const MAX_WINDOW_HEARTBEATS = 1000;
 
 /** Returns the longest silence before the system suspects a peer whose heartbeats had been regular. */

@@ -8,7 +8,10 @@ import {
   listTunableSettings,
 } from './suggested-values.ts';
 
-/** Where a system says which values it refuses or ignores, and the same as a rule. */
+/**
+ * A rule for the values that a system accepts: where its source code states the rule, and a predicate that
+ * checks it.
+ */
 type Limit = readonly [source: string, holds: (values: SettingValues) => boolean];
 
 const between = (name: string, least: number, most = Number.POSITIVE_INFINITY): Limit[1] => {
@@ -58,7 +61,10 @@ const SILENCE: Limit = [
   (v) => v['hazelcast.max.no.heartbeat.seconds']! > v['hazelcast.heartbeat.interval.seconds']!,
 ];
 
-/** Written from the sources of the systems, not from `problem`. */
+/**
+ * The rules for each system's values. They are taken from the system's source code, independently of the
+ * model's `problem` function.
+ */
 const LIMITS: Readonly<Record<string, readonly Limit[]>> = {
   airflow: [
     [
@@ -266,15 +272,18 @@ const LIMITS: Readonly<Record<string, readonly Limit[]>> = {
   ],
 };
 
-/** What people may have today: the defaults, and each setting with other values. */
+/**
+ * Returns the configurations that users might currently run: the defaults, and valid variations of each
+ * setting.
+ */
 function startingPoints(system: System): SettingValues[] {
-  const usual = getDefaultSettingValues(system);
-  const others = Object.entries(system.settings).flatMap(([name, { values, default: own }]) =>
-    [...values, own / 10, own / 2, 2 * own, 10 * own].map((value) =>
-      applySettingChange(system, usual, name, value),
+  const defaults = getDefaultSettingValues(system);
+  const others = Object.entries(system.settings).flatMap(([name, { values, default: defaultValue }]) =>
+    [...values, defaultValue / 10, defaultValue / 2, 2 * defaultValue, 10 * defaultValue].map((value) =>
+      applySettingChange(system, defaults, name, value),
     ),
   );
-  return [usual, ...others].filter((values) => system.problem?.(values) === undefined);
+  return [defaults, ...others].filter((values) => system.problem?.(values) === undefined);
 }
 
 test('changes what has no effect alone, and what would be refused, together', () => {

@@ -19,8 +19,8 @@ export function applySettingChange(
 }
 
 /**
- * The most settings that one recommendation varies. A judgement call: larger changes would be hard to
- * explain.
+ * The maximum number of settings that `tune` varies for one system. The value is a judgement call: a
+ * recommendation that changes more settings would be hard to explain.
  */
 const MAX_TUNED_SETTINGS = 2;
 
@@ -68,8 +68,8 @@ export function chooseRecordingInterval(system: System, current: SettingValues):
 }
 
 /**
- * Returns the setting values that are never recommended, not even together with another change, grouped by
- * the reason.
+ * Returns the alternative setting values that `tune` cannot recommend in any combination, grouped by the
+ * reason why the system rejects them or warns about them.
  */
 export function groupExcludedValuesByReason(
   system: System,

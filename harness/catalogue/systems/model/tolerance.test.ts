@@ -13,16 +13,18 @@ import {
 } from './tolerance.ts';
 
 /**
- * For the defaults, by hand: the longest harmless pause and outage, and the time until others have taken
- * over, typically and at the latest. A pause may last as long as the timeout, less a heartbeat interval. On
- * TCP, what an outage swallowed comes back 0.208 s × 2ⁿ after it was sent, as in generated heartbeats.
+ * The expected predictions for each system's defaults, calculated independently of the model: the longest
+ * pause and the longest network outage that it survives, and its median and worst-case failover time.
+ * A system survives a pause of its timeout minus one heartbeat interval. TCP retransmits a lost heartbeat
+ * 0.208 s × 2ⁿ after it was sent, as in generated traces.
  */
 const EXPECTED: Record<string, readonly [pause: string, outage: string, typical: string, latest: string]> = {
-  // three heartbeats that fail take at least 87 s
+  // An Airflow task terminates itself after three failed heartbeats, which take at least 87 s.
   airflow: ['295s', '85s', '302.5s', '310s'],
   'airflow:2': ['295s', '212.992s', '302.5s', '310s'],
   'airflow:schedulers': ['25s', '13.312s', '177.5s', '330s'],
-  // 4.5 s of φ, less 1 s; then twice stable-after
+  // Akka times out after 4.5 s, so it survives a pause of one interval (1 s) less. Failover adds twice
+  // `stable-after`.
   akka: ['3.52s', '3.328s', '44.5s', '45.5s'],
   'akka:cross-dc': ['10s', '6.656s', '12s', '14s'],
   'akka:remote-watch': ['10.6s', '6.656s', '11.6s', '12.6s'],
@@ -30,19 +32,20 @@ const EXPECTED: Record<string, readonly [pause: string, outage: string, typical:
   'bullmq:bull': ['15s', '13.312s', '37.5s', '60s'],
   cassandra: ['17.4s', '13.312s', '18.4s', '19.4s'],
   celery: ['90s', '53.248s', '135s', '180s'],
-  // after two minutes, TCP tries every two minutes
   'celery:gossip': ['2s', '1.664s', '5.5s', '9s'],
+  // In an outage this long, TCP's backoff reaches its limit, and TCP retransmits every two minutes.
   'celery:redis': ['3000s', '2972.992s', '3350s', '3700s'],
   cockroachdb: ['2s', '832ms', '2.55s', '3.1s'],
   'cockroachdb:node-liveness': ['3s', '1.664s', '4.5s', '6s'],
-  // the first of two random waits of one to two timeouts
+  // The election starts when the first of two followers times out, each after a random one to two election
+  // timeouts.
   'cockroachdb:raft': ['1s', '832ms', '2.1s', '4s'],
   'cockroachdb:rpc': ['6s', '3.328s', '6.5s', '7s'],
   consul: ['4.6s', '4s', '5.6s', '6.6s'],
   'consul:wan': ['33s', '30s', '38s', '43s'],
   'consul:dev': ['360ms', '300ms', '460ms', '560ms'],
   'consul:servers': ['4.25s', '3.328s', '7.5s', '15s'],
-  // 1.2 × the token timeout to agree
+  // Corosync's failover includes 1.2 token timeouts in which the nodes agree on a new membership.
   corosync: ['2.286s', '2.142s', '6.243s', '6.6s'],
   'corosync:16-nodes': ['9.219s', '8.643s', '25.18s', '26.62s'],
   dask: ['299.5s', '212.992s', '449.75s', '600s'],
@@ -63,12 +66,12 @@ const EXPECTED: Record<string, readonly [pause: string, outage: string, typical:
   hazelcast: ['55s', '53.248s', '60s', '65s'],
   'hazelcast:phi': ['60.58s', '53.248s', '65.58s', '70.58s'],
   ignite: ['9.5s', '6.656s', '10s', '10.5s'],
-  // and up to 1.5 s for a last probe
+  // With JGroups, failover includes up to 1.5 s for a final probe of the suspected node.
   infinispan: ['32s', '32s', '41.25s', '49.5s'],
   'infinispan:13': ['8s', '6s', '11.25s', '13.5s'],
   jgroups: ['32s', '32s', '41.25s', '49.5s'],
   'jgroups:tcp': ['35s', '35s', '41.25s', '46.5s'],
-  // the other consumers hear of it up to 3 s later
+  // Kafka's other consumers learn of the rebalance with their next heartbeat, up to 3 s later.
   kafka: ['42s', '26.624s', '45s', '48s'],
   'kafka:2.8': ['7s', '6.656s', '10s', '13s'],
   'kafka:new-protocol': ['40s', '26.624s', '45s', '50s'],
@@ -109,7 +112,7 @@ const EXPECTED: Record<string, readonly [pause: string, outage: string, typical:
   'pytorch:torchft': ['4.9s', '3.328s', '4.95s', '5s'],
   rabbitmq: ['90s', '53.248s', '135s', '180s'],
   'rabbitmq:nodes': ['45s', '26.624s', '60s', '75s'],
-  // 1.5 times the usual gap of 100 ms, and a check every 5 s
+  // The timeout of quorum queues is 1.5 times the usual gap of 100 ms, and it is checked every 5 s.
   'rabbitmq:quorum-queues': ['50ms', '0ms', '2.6s', '5.15s'],
   rapid: ['9s', '6.656s', '10s', '11s'],
   ray: ['62s', '53.248s', '63.5s', '65s'],
@@ -152,14 +155,18 @@ test.each(Object.entries(EXPECTED))('%s: pause, outage, takeover', (name, expect
   ];
   for (const [i, time] of expected.entries()) {
     const wanted = parseDuration(time)!;
-    // medians of several random waits are harder to calculate by hand
+    // The median (index 2) has a wider tolerance, because its expected value is only an estimate when several
+    // waits are random.
     expect(Math.abs(found[i]! - wanted), `${found.join()} instead of ${wanted}`).toBeLessThan(
       (i === 2 ? 0.04 : 0.01) * wanted + 1,
     );
   }
 });
 
-/** The loop of client-go: how long may the API server refuse connections, starting at the worst moment? */
+/**
+ * Follows client-go's retry loop, and returns how long the API server may refuse connections in the worst
+ * case before the leader loses its lease.
+ */
 function refusalByHand(deadline: Ms, retry: Ms): Ms {
   let last = 0;
   for (let tried = 0; tried < deadline; tried += retry) last = tried;
@@ -167,7 +174,8 @@ function refusalByHand(deadline: Ms, retry: Ms): Ms {
 }
 
 /**
- * Both loops, one event after another: the leader renews until it crashes, and a standby looks at the lease.
+ * Simulates client-go's leader election step by step, and returns the sorted failover times. The leader
+ * renews its lease until it crashes, and a standby replica polls the lease.
  */
 function takeoversByHand(lease: Ms, retry: Ms): Ms[] {
   const random = new Rng(3);
@@ -210,7 +218,8 @@ test.each([
 });
 
 test.each([
-  // measured with BullMQ 6.9.0: 12.4 to 16.1 s, and 10.1 to 21.2 s
+  // In these two cases, BullMQ 6.9.0 was measured to pick up a crashed worker's job after 12.4 to 16.1 s and
+  // after 10.1 to 21.2 s.
   [10_000, 10_000, 7500, [7500, 20_000]],
   [5000, 10_000, 3750, [8750, 20_000]],
 ])('a lock of %d ms, looked at every %d ms', (lockDuration, stalledInterval, pause, [first, last]) => {

@@ -47,27 +47,28 @@ export interface FaultTolerancePredictor {
 
 /**
  * Builds the predictions for a system with the given setting values.
- * @param repeated returns the longest network outage after which TCP still retransmits lost data by the time
- * `end`
+ * @param maxRecoverableOutage returns the longest network outage after which TCP still retransmits lost data
+ * by the time `end`
  */
 export function createFaultTolerancePredictor(
   system: System,
   values: SettingValues,
-  repeated: (end: Ms, roundTrip: Ms) => Ms = maxOutageRecoveredBefore,
+  maxRecoverableOutage: (end: Ms, roundTrip: Ms) => Ms = maxOutageRecoveredBefore,
 ): FaultTolerancePredictor {
   const { holder, ...observer } = system.model(values);
   const observerTimeout = createTimeoutSampler(observer);
   const holderTimeout = holder && createTimeoutSampler(holder);
-  // A holder whose interval is shorter than the renewal interval retries continuously.
+  // If the lease holder's own interval is shorter than the renewal interval, the holder retries a failed
+  // renewal continuously.
   const retriesContinuously = holder !== undefined && holder.interval < observer.interval;
   const { interval } = holder ?? observer;
   const isOneshot = system.transport === 'oneshot';
   const survivableOutage = (passed: number, silence: Ms, roundTrip: Ms, dropsHeartbeats: boolean): Ms => {
     if (retriesContinuously) return silence;
-    const spareIntervals = dropsHeartbeats
+    const marginIntervals = dropsHeartbeats
       ? countHeartbeatsWithin(silence, interval) - 1
-      : repeated(silence - interval, roundTrip) / interval;
-    return Math.max(0, (1 - passed + spareIntervals) * interval);
+      : maxRecoverableOutage(silence - interval, roundTrip) / interval;
+    return Math.max(0, (1 - passed + marginIntervals) * interval);
   };
   return {
     survives(disruption, random, roundTrip = 0) {
@@ -106,13 +107,14 @@ function countHeartbeatsWithin(silence: Ms, interval: Ms): number {
 }
 
 /**
- * The offsets, as fractions of a period, at which a detector that counts missed periods may start counting.
+ * Some detectors count periods without a heartbeat, so their timeout depends on when a period starts. These
+ * are the start offsets to try, as fractions of a period.
  */
 const PHASES = [...Array.from({ length: 8 }, (_, i) => i / 8), 1 - 1e-9];
 
 /**
  * Returns a function that samples the silence that the detector tolerates after regular heartbeats. The
- * samples vary with the detector's phase and with the timing of its periodic check.
+ * samples vary with how the detector's periods and checks are aligned with the heartbeats.
  */
 function createTimeoutSampler(
   model: ModelledDetectorSpec & { readonly interval: Ms },
@@ -138,7 +140,10 @@ function createTimeoutSampler(
 
 // The functions below evaluate a prediction over many sets of random numbers.
 
-/** The size of each set of random numbers, which is more than any system's prediction draws. */
+/**
+ * The number of random values that are prepared for one evaluation of a prediction. No built-in system needs
+ * more.
+ */
 const MAX_DRAWS = 7;
 const ALMOST_ONE = 1 - 1e-9;
 
@@ -147,14 +152,17 @@ function replayNumbers(numbers: readonly number[]): RandomSource {
   return () => numbers[next++]!;
 }
 
-/** Every combination of the lowest and the highest value for each random number. */
+/**
+ * Every combination of 0 and almost 1 for the random values of a prediction. These give its best and worst
+ * cases.
+ */
 const corners = Array.from({ length: 2 ** MAX_DRAWS }, (_, i) =>
   Array.from({ length: MAX_DRAWS }, (__, j) => ((i >> j) & 1 ? ALMOST_ONE : 0)),
 );
 
 /**
- * Evenly spread, deterministic sets of numbers (a low-discrepancy sequence): the multiples of the inverse
- * powers of the root of x^(n+1) = x + 1, modulo 1.
+ * Deterministic sets of "random" values that cover all cases evenly (a low-discrepancy sequence). They are
+ * the multiples of the inverse powers of the root of x^(n+1) = x + 1, modulo 1.
  */
 const evenSamples = (() => {
   let root = 1.1;
@@ -165,13 +173,17 @@ const evenSamples = (() => {
 })();
 
 /**
- * Returns the minimum of a predicted time over the extremes of chance, which is the time that is guaranteed.
+ * Returns the shortest time that a prediction gives for any random timing, such as the pause that a system is
+ * guaranteed to survive.
  */
 export function minOverRandomTiming(time: (random: RandomSource) => Ms): Ms {
   return Math.min(...corners.map((draws) => time(replayNumbers(draws))));
 }
 
-/** Returns the maximum of a predicted time over the extremes of chance. */
+/**
+ * Returns the longest time that a prediction gives for any random timing, such as the worst-case failover
+ * time.
+ */
 export function maxOverRandomTiming(time: (random: RandomSource) => Ms): Ms {
   return Math.max(...corners.map((draws) => time(replayNumbers(draws))));
 }

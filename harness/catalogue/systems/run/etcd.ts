@@ -28,8 +28,8 @@ export const realEtcdSystem: RealSystemDefinition = {
   leads: [/elected leader (?<peer>\w+)/, /changed leader from \w+ to (?<peer>\w+)/],
   client: {
     usual: { name: 'etcdctl 3.6', patience: 5000 },
-    // Like etcd's own client, this uses the first node that responds, and switches to another node after a
-    // failure.
+    // Like etcd's own client, this client uses the first node that responds, and switches to another node
+    // after a failure.
     async find(nodes, ask) {
       for (const { address } of nodes) {
         const to = { address, port: CLIENT_PORT };

@@ -43,7 +43,7 @@ export const realKafkaSystem: RealSystemDefinition = {
           'broker.heartbeat.interval.ms=2000',
           '',
         ].join('\n'),
-        // This file replaces a run of `kafka-storage format`, which would write it.
+        // Writing this file directly saves running `kafka-storage format`, which would create it.
         'data/meta.properties': `version=1\ncluster.id=ZmxhdGxpbmVmbGF0bGluZQ\nnode.id=${number}\n`,
       },
       ready: /Kafka Server started/,
@@ -57,7 +57,7 @@ export const realKafkaSystem: RealSystemDefinition = {
   // If the active controller crashes, its successor starts a new session for every broker, which delays
   // detection.
   slower: 5000,
-  // The leader that counts is the leader of the partition to which the client writes.
+  // Kafka has a leader for each partition. Failover is measured for the partition to which the client writes.
   leads: [/Leader flatline-0 with topic id .* starts at leader epoch/],
   client: {
     usual: { name: 'Kafka’s Java producer', patience: 30_000 },
@@ -72,7 +72,8 @@ export const realKafkaSystem: RealSystemDefinition = {
     },
     write: (number, to, ask) => produce(ask, to, `write ${number};`),
     async read(from, ask) {
-      // A new leader exposes earlier acknowledged records only after it has acknowledged a record itself.
+      // This extra write is needed because a new leader exposes earlier acknowledged records only after it
+      // has acknowledged a record itself.
       await produce(ask, from, 'end');
       // The request fetches as a consumer, without waiting, starting at the first record.
       const options = [...encodeInt(-1), ...encodeInt(0), ...encodeInt(0), ...MAX_FETCH_BYTES, 0];

@@ -35,7 +35,7 @@ export const realNatsSystem: RealSystemDefinition = {
     },
   ],
   settle: 10_000,
-  // The leader that counts is the leader of the stream to which the client writes.
+  // JetStream has a leader for each stream. Failover is measured for the stream to which the client writes.
   leads: [/new stream leader for '\$G > flatline'/],
   client: {
     usual: { name: 'nats.go 1.48', patience: 5000 },
@@ -67,8 +67,8 @@ export const realNatsSystem: RealSystemDefinition = {
 /** Publishes a request, and resolves with the reply that the server sends to the request's inbox. */
 async function request(ask: Ask, to: Endpoint, subject: string, payload: object): Promise<string> {
   const body = JSON.stringify(payload);
-  // Each subject has its own inbox, because a subscriber receives every reply to an inbox, even those for
-  // other clients.
+  // Each NATS subject gets its own reply inbox. With a shared inbox, a client would also receive the replies
+  // to other clients.
   const inbox = `answer.${subject}`;
   const lines = [
     'CONNECT {"verbose":false}',

@@ -85,8 +85,8 @@ async function findPrimary(nodes: readonly Member[], ask: Ask): Promise<Endpoint
 }
 
 /**
- * Returns the node's claim to be the primary, if it makes such a claim. Only a node that considers itself the
- * primary responds with 200. The timeline serves as the epoch, because each promotion starts a new timeline.
+ * Returns the node as the leader if it considers itself the primary, which its REST API shows with status
+ * 200. PostgreSQL's timeline number serves as the epoch, because each promotion starts a new timeline.
  */
 async function fetchLeaderView({ address }: Member, ask: Ask): Promise<ReportedLeader | undefined> {
   const answer = await ask({ address, port: API_PORT }, 'GET /primary HTTP/1.0\r\n\r\n');

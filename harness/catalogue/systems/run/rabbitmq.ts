@@ -42,7 +42,8 @@ export const realRabbitmqSystem: RealSystemDefinition = {
     },
   ],
   settle: 5000,
-  // The leader that counts is the leader of the queue to which the client writes.
+  // RabbitMQ has a leader for each quorum queue. Failover is measured for the queue to which the client
+  // writes.
   leads: [/queue 'flatline' in vhost '\/': candidate -> leader/],
   /** The client uses STOMP, a text protocol that ships with RabbitMQ. */
   client: {

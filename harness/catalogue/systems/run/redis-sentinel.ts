@@ -33,8 +33,8 @@ export function defineRealSentinelSystem(
           command: [server, 'sentinel.conf', '--sentinel'],
           files: {
             'sentinel.conf': lines(
-              // Only the verbose level logs that a node has returned in the role that it had before a
-              // failover.
+              // After a failover, Sentinel logs that a node is back in its earlier role only at the verbose
+              // level.
               'loglevel verbose',
               `sentinel monitor mymaster ${first!.address} ${DATA_PORT} 2`,
               'sentinel down-after-milliseconds mymaster 30000',

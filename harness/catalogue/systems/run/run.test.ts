@@ -62,7 +62,7 @@ test('a version stands behind the name', () => {
   expect(resolveStartableSystemSpec('./a@b/mine.ts')).toEqual({ system: './a@b/mine.ts' });
 });
 
-/** What the second member says of the others, line by line. */
+/** Parses the lines as the log of node 2, and returns the changes of opinion and of leader for each line. */
 function hear(system: System, ...lines: string[]) {
   const opinions = new LogOpinionTracker(system.log!, system.run!, members);
   return lines.map((line) => {

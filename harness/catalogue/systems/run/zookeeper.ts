@@ -53,7 +53,7 @@ export const realZookeeperSystem: RealSystemDefinition = {
   judges: 'both',
   leads: [/Have quorum of supporters/],
   client: {
-    // Like ZooKeeper's own client, this uses any node, and switches to another node after a failure.
+    // Like ZooKeeper's own client, this client uses any node, and switches to another node after a failure.
     find: async ([first]) => ({ address: first!.address, port: CLIENT_PORT }),
     async write(number, to, ask) {
       // Each write creates a persistent znode without data.

@@ -131,12 +131,15 @@ function isInGoGroup(code: string, at: number): boolean {
   return opened >= 0 && !/\n[ \t]*\)/.test(before.slice(opened));
 }
 
-/** The furthest that a local variable's assignment may be from its use. */
+/**
+ * The maximum distance between a local variable's assignment and its use. Beyond it, the variable's value
+ * counts as unknown.
+ */
 const MAX_USE_DISTANCE_CHARS = 20_000;
 
 /**
- * Returns whether the assignment has always run when the program reaches the offset `use`. For a local
- * variable, indentation must show that the assignment's block is still open there.
+ * Returns whether the assignment is certain to have run when the program reaches the offset `use`. For a
+ * local variable, the indentation must show that `use` is inside the assignment's block.
  */
 export function doesAssignmentReachUse(
   code: string,

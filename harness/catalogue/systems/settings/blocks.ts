@@ -18,9 +18,9 @@ interface Block {
 export type CodeBlockIdLookup = (entry: LocatedEntry) => string;
 
 /**
- * Returns a function that identifies the code block of an entry, or gives '' for an entry that is not in
- * source code. Parsers of structured formats track nesting themselves, but source code can be misparsed as
- * HOCON, with part of a function in the entry's path.
+ * Returns a function that gives the ID of the code block around an entry, or '' if the entry is not in source
+ * code. Entries that were parsed as HOCON count as source code if their path contains a parenthesis, because
+ * a program can be mistaken for HOCON.
  */
 export function createCodeBlockIdLookup(text: string): CodeBlockIdLookup {
   let blocks: readonly Block[] | undefined;
@@ -38,8 +38,8 @@ export function createCodeBlockIdLookup(text: string): CodeBlockIdLookup {
 }
 
 /**
- * Matches a key and a value as call arguments, as in `a.put("session.timeout.ms", 60000)`. Such parentheses
- * are not a block.
+ * Matches a key and a value as call arguments, as in `a.put("session.timeout.ms", 60000)`. The parentheses of
+ * such a call do not count as a separate code block.
  */
 const KEY_VALUE_ARGUMENTS = /^\s*["']?[\w.$-]+(?:\(\))?["']?\s*,[^,]*$/;
 
@@ -75,8 +75,8 @@ function findEnclosingBlock(blocks: readonly Block[], at: number): Block | undef
 }
 
 /**
- * If a setting appears in more than one code block, makes each block an owner of its matches, so that the
- * user can choose between the blocks.
+ * If a program sets the same setting in more than one code block, labels each match with its block. The user
+ * can then choose which block to evaluate.
  */
 export function groupMatchesByCodeBlock(
   matches: readonly SettingMatch[],
@@ -95,7 +95,8 @@ export function groupMatchesByCodeBlock(
   return matches.map((match) => {
     const block = blockOf(match.entry);
     if (block === '') return match;
-    // A numeric owner name is never offered as a choice, so the user selects the block by line number.
+    // The block is named by a number. Numeric names are never offered as choices, so the user selects the
+    // block by line number.
     const owner = { kind: 'object', name: String(numbers.get(block)) } as const;
     return { ...match, entry: { ...match.entry, owner: [...match.entry.owner, owner] } };
   });

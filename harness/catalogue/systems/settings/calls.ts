@@ -9,8 +9,8 @@ import { listSettingNamesAsWords } from './match.ts';
 import { findSettingMentions } from './mentions.ts';
 
 /**
- * Returns an entry for each occurrence of `system.call` in the text, followed by the settings among its
- * options. Returns undefined if the text has no such call.
+ * Finds each call that takes the system's settings, such as `new Worker(…)`. Returns an entry for each call,
+ * followed by entries for the settings among its options. Returns undefined if the text has no such call.
  */
 export function findSettingsInCallOptions(
   system: System,

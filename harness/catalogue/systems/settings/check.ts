@@ -67,7 +67,7 @@ export function assertValidCombination(
  */
 export function assertTimeoutExceedsInterval(system: System, values: SettingValues, where: string): void {
   const { holder, ...observer } = system.model(values);
-  // A lease holder renews more often than the other nodes poll, so its timing is checked separately.
+  // For a lease, the holder has its own interval and timeout, so both it and the other nodes are checked.
   const tooShort = [observer, ...(holder ? [holder] : [])].find(
     ({ use, interval, with: { timeout } }) => use === 'fixed' && Number(timeout) <= interval,
   );

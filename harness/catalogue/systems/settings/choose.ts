@@ -11,30 +11,42 @@ import type { SettingOwner } from './entry.ts';
 import { isSettingNamePrefix, type SettingMatch } from './match.ts';
 import { parseSettingValue, redactValueForDisplay } from './value.ts';
 
-/** Matches that apply together and do not contradict each other. */
+/**
+ * Settings from the same part of a file, such as one container, whose values do not contradict each other.
+ */
 interface Group {
   readonly owner: readonly SettingOwner[];
+  /** The ID of the program or block that contains these settings. */
   readonly home: string;
   readonly matches: readonly SettingMatch[];
-  /** Whether the group has no profile in a file that has profiles, and so provides their default values. */
+  /**
+   * Whether these settings have no Spring profile in a file that has profiles. Each profile uses them unless
+   * it sets its own values.
+   */
   readonly isUsual?: boolean;
 }
 
 interface Chosen {
   readonly matches: readonly SettingMatch[];
-  /** Names of the containers, masters or calls that could have these settings but set none. */
+  /**
+   * The names of the containers, Sentinel masters or calls in the file that leave all settings at their
+   * defaults.
+   */
   readonly idle: readonly string[];
-  /** The owner that the user selected. Absent if the user made no choice. */
+  /**
+   * The container, profile or other part of the file that the user selected. Absent if the user made no
+   * choice.
+   */
   readonly owner?: readonly SettingOwner[];
 }
 
 /**
- * Returns the matches that the user's choice selects. Throws if the choice is unknown or leaves conflicting
- * values.
- * @param choice A line number, or the name of an owner or a block. Required if the file has conflicting
- * values.
- * @param replaced Matches that `--system` overrides. The user can still choose them, to select the settings
- * next to them.
+ * Selects the settings that apply, given the user's choice, as in `--settings deployment.yaml:web`. Throws if
+ * the choice is unknown or leaves conflicting values.
+ * @param choice A line number, or the name of a container, profile or block. Required if the file has
+ * conflicting values.
+ * @param replaced Settings in the file that `--system` overrides. The user can still choose one, to select
+ * the settings next to it.
  */
 export function selectChosenMatches(
   system: System,
@@ -67,7 +79,8 @@ export function selectChosenMatches(
   if (remainingRivals.length > 0) throw conflictingValuesError(path, remainingRivals, []);
   const chosenMatches = chosen.flatMap((group) => group.matches);
   const [{ home, ...first }] = chosen as [Group];
-  // Undisputed settings apply to every choice, and a profile inherits the settings that have no profile.
+  // Settings without a conflict apply to every choice. A Spring profile also inherits the settings that have
+  // no profile.
   const others = groups
     .filter((group) => !areSeparatePrograms(group, first))
     .filter(
@@ -104,12 +117,15 @@ function isChosen(group: Group, choice: string): boolean {
   return listSelectorNames(group).some((name) => name.toLowerCase() === choice.toLowerCase());
 }
 
-/** Returns an ID that is equal for all matches in the same program or block. */
+/** Returns an ID that is the same for all settings in the same container, service or block of a file. */
 export function getMatchScopeId({ entry: { owner }, before }: SettingMatch): string {
   return JSON.stringify([owner, owner.some(isExclusive) ? [] : before.map((name) => name.toLowerCase())]);
 }
 
-/** Groups matches by scope. Conflicting values of a setting each get a separate group. */
+/**
+ * Groups the settings of a file by the container or block that they are in. If a setting has conflicting
+ * values there, each value gets a separate group.
+ */
 function groupMatches(matches: readonly SettingMatch[]): Group[] {
   const homes = Map.groupBy(matches, getMatchScopeId);
   return [...homes].flatMap(([home, scopeMatches]) => {
@@ -156,7 +172,7 @@ function findConflictingGroups(groups: readonly Group[]): readonly Group[] {
       const isDisputed = [...current.values].some(
         ([name, value]) => other.values.has(name) && other.values.get(name) !== value,
       );
-      // Separate programs and different profiles conflict even if they have no setting in common.
+      // Settings of different containers or profiles require a choice even if they set different keys.
       if (isDisputed || areSeparateScopes(current.group, other.group)) isRival[i] = isRival[j] = 1;
     }
   });
@@ -175,8 +191,8 @@ function areSeparatePrograms(group: Pick<Group, 'owner'>, other: Pick<Group, 'ow
 }
 
 /**
- * Finds the owners that use only default values: containers with leader election, monitored masters, and
- * calls.
+ * Finds the parts of a file that use the system but leave all its settings at their defaults: containers with
+ * leader election, Sentinel masters, and calls such as `new Worker()`.
  */
 function findOwnersWithDefaults(
   system: System,

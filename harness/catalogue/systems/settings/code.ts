@@ -18,7 +18,8 @@ const FORMS: readonly (readonly [before: RegExp, after: RegExp])[] = [
   [/^$/, /^[lL]?$/],
   [/^$/, /^\s*\*\s*(?:\w+\.)?([A-Z]?[a-z]+)$/],
   [/^$/, /^\.([a-z]+)(?:\(\))?$/i],
-  // Only `time.` constants match here: in `timeoutSeconds * 1000`, the name is a variable and not a unit.
+  // This form matches `time.Second * 20`. It requires `time.`, because in `timeoutSeconds * 1000` the name is
+  // a variable and not a unit.
   [/^time\.([A-Z][a-z]+)\s*\*\s*$/, /^$/],
   [/^[\w.: ]+\(\s*([a-z]+)\s?[=:]\s?$/, /^\s*\)$/],
   [/^[\w.: ]*?([A-Z]?[a-z]+)\(\s*["']?$/, /^[lL]?["']?\s*\)$/],

@@ -9,8 +9,8 @@ export function blankOutComments(text: string): string {
         comment.replaceAll(/[^\n]/g, ' '),
       )
       .replaceAll(/(?:^|(?<=[\s,;"'`)\]}]))(?:#|\/\/|%%|REM\s)[^\r\n]*/gm, replaceWithSpaces)
-      // After a word, `--` is not a comment but ends a command's flags, as in `kubectl exec redis --
-      // redis-cli …`.
+      // This pattern matches SQL-style `--` comments. After a word, `--` is not a comment but ends a
+      // command's flags, as in `kubectl exec redis -- redis-cli …`.
       .replaceAll(/--(?<=(?:^|[,;"'`)\]}]|[\s=]\d{1,20})[ \t]{0,80}--)[ \t][^\r\n]*/gm, replaceWithSpaces)
       .replaceAll(/^[ \t]*[;!%*][^\r\n]*/gm, replaceWithSpaces)
   );

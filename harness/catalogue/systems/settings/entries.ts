@@ -28,13 +28,19 @@ export interface ParsedSettingsFile {
   readonly faultyLine?: number;
 }
 
-/** An entry together with its line, its nesting and any doubts about its value. */
+/**
+ * A key-value pair of a settings file, together with its line number and whether its value can be trusted and
+ * edited.
+ */
 export interface LocatedEntry extends SettingsEntry, LineOrigin {
   /**
    * The path of the value in which this entry is nested, such as a file in a ConfigMap. Empty if not nested.
    */
   readonly around: readonly string[];
-  /** Set if a text search for the name found the entry, rather than a parser. */
+  /**
+   * Set if the entry was found by searching the text for the setting's name, as in source code, and not by a
+   * parser.
+   */
   readonly loose?: true;
   /**
    * Why this may not be the effective value. Messages put it after the setting's name, as in "has no effect
@@ -119,7 +125,10 @@ export function parseSettingsEntries(written: string, origins?: readonly LineOri
   };
 }
 
-/** Normalizes line endings and blanks out Markdown fences and margin characters. Offsets stay valid. */
+/**
+ * Converts bare carriage returns to line feeds, and replaces Markdown code fences and the `|` margins of
+ * Scala strings with spaces. Offsets stay valid.
+ */
 function normalizeText(written: string): string {
   // Classic Mac OS ends lines with a bare carriage return.
   const text = written.includes('\n') ? written : written.replaceAll('\r', '\n');

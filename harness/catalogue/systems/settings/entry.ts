@@ -31,8 +31,8 @@ export interface SettingsEntry extends TextRange {
    */
   readonly patch?: 'field' | 'merge' | 'block';
   /**
-   * An optional reference, such as `${?PAUSE}`, that overrides the value if the variable is set. Equals
-   * `value` if the file gives no other value.
+   * An optional HOCON reference, such as `${?PAUSE}`, that overrides the value if the variable is set. If the
+   * file gives no other value, `value` holds the same reference.
    */
   readonly unless?: string;
 }
@@ -42,14 +42,17 @@ type Syntax = 'yaml' | 'json' | 'braces' | 'lines' | 'words' | 'flags' | 'xml' |
 /** The part of a file that a setting applies to, such as a container or a Spring profile. */
 export interface SettingOwner {
   /**
-   * Containers, services, masters, peers and calls never share settings. Profiles and objects share settings
-   * unless both set the same key.
+   * The kind of this part of the file. The settings of one container, service, Sentinel master, router peer
+   * or call never apply to another. Settings of different profiles or objects can be combined.
    */
   readonly kind: 'container' | 'service' | 'master' | 'peer' | 'call' | 'profile' | 'object';
   readonly name: string;
 }
 
-/** No real setting is nested this deeply, but a malformed file can be. */
+/**
+ * The limit on the number of keys in a setting's path. No real setting is nested this deeply, but a malformed
+ * file can be.
+ */
 const MAX_PATH_DEPTH = 100;
 
 /** Appends a key to a path, unless the path is already at the depth limit. */

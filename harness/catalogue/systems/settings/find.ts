@@ -33,15 +33,21 @@ export interface SettingsFileReadOptions extends UnreadInputOptions {
 /** Where a file sets a system's settings, before their values are parsed. */
 export interface LocatedSettings {
   /**
-   * The matches of each setting, by setting name. A setting has several matches only if their values are
-   * equal.
+   * The places where the file sets each setting, by setting name. A setting has several places only if their
+   * values are equal.
    */
   readonly places: ReadonlyMap<string, readonly SettingMatch[]>;
   /** Settings that may apply but whose value cannot be determined, by setting name. */
   readonly unclear: ReadonlyMap<string, Unclear>;
-  /** Names of the containers, masters or calls that could have these settings but set none. */
+  /**
+   * The names of the containers, Sentinel masters or calls in the file that leave all settings at their
+   * defaults.
+   */
   readonly idle: readonly string[];
-  /** The owner that the user selected. Absent if the user made no choice. */
+  /**
+   * The container, profile or other part of the file that the user selected. Absent if the user made no
+   * choice.
+   */
   readonly owner?: readonly SettingOwner[] | undefined;
   readonly text: ParsedSettingsFile;
   /** The file's text with its included files expanded. */

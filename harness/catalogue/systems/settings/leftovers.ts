@@ -1,5 +1,6 @@
 /**
- * Looks for settings that the parsers may have missed: unused numbers next to timing words, in any format.
+ * Looks for settings that the parsers may have missed, in a file of any format. The sign is a number that was
+ * not read, next to a word such as "timeout" or "heartbeat".
  */
 import type { UnparsedLine } from '../../../base/unread.ts';
 import type { System } from '../model/define.ts';
@@ -18,8 +19,8 @@ export interface UnreadSettingLine extends UnparsedLine {
 }
 
 /**
- * Finds the lines that look like timing settings but were not read, with one result per line. Numbers come
- * first, in file order, followed by template inserts.
+ * Finds the lines that look like timing settings but were not read, with one result per line. Lines with
+ * numbers come first, in file order. Template lines that insert whole blocks, as in a Helm chart, come last.
  */
 export function findUnreadSettingLines(
   system: System,
@@ -47,7 +48,7 @@ export function findUnreadSettingLines(
   ): boolean => {
     if (settings.length === 0 || settings.some((setting) => setting in given)) return false;
     if (settings.some((setting) => !places.has(setting))) return true;
-    // A different value in the same block as a value that was read may override that value.
+    // If a setting was read from this block, a different number in the same block may override it.
     return readBlocks.has(block) && amount !== undefined && !readAmounts.has(amount);
   };
 
@@ -84,7 +85,7 @@ export function findUnreadSettingLines(
   return [...byLine.values()];
 }
 
-/** Returns whether an offset is in one of the ranges. */
+/** Returns a function that tests whether an offset is in one of the ranges. */
 function createRangeLookup(text: string, ranges: readonly TextRange[]): (at: number) => boolean {
   const isCovered = new Uint8Array(text.length);
   for (const { from, to } of ranges) isCovered.fill(1, from, to);

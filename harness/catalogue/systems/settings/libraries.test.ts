@@ -4,7 +4,7 @@ import type { SettingValues } from '../model/define.ts';
 import { readSystemSettings } from './read.ts';
 import { applySettingChanges } from './write.ts';
 
-/** Each library has names and units of its own. */
+/** Each case uses a client library that has its own names or units for the system's settings. */
 test.each<[library: string, system: string, text: string, values: SettingValues]>([
   ['pika', 'rabbitmq', 'c = pika.ConnectionParameters(host="a", heartbeat=600)\n', { heartbeat: 600_000 }],
   ['amqplib', 'rabbitmq', "await amqp.connect('amqp://a:5672?heartbeat=20');\n", { heartbeat: 20_000 }],

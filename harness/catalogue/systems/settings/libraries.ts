@@ -48,7 +48,7 @@ function withNames(system: System, { names = {}, bare }: SystemClientLibrary): S
 }
 
 /**
- * Returns the system with the defaults, limits and causes of the client library that the text uses.
+ * Returns the system with the defaults, limits and advice of the client library that the text uses.
  * @param given Values from `--system`. These settings are kept even if the library lacks them.
  */
 export function applyLibraryDefaults(system: System, text: string, given: SettingValues = {}): System {

@@ -15,9 +15,9 @@ function file(name: string, text: string): string {
 
 const TOO_LARGE = { details: expect.objectContaining({ code: 'too-large' }) };
 
-// Windows has neither sparse files by default nor /dev/zero
+// This test is skipped on Windows, which has no /dev/zero and does not create sparse files by default.
 test.skipIf(process.platform === 'win32')('a large file is refused without being read', async () => {
-  // more than Node reads at once, so reading it would give another error
+  // The file is larger than Node.js can read at once, so an attempt to read it would give a different error.
   const huge = file('huge.conf', '');
   truncateSync(huge, 3e9);
   await expect(loadSystemWithCurrentValues('redis', huge)).rejects.toMatchObject(TOO_LARGE);
@@ -25,7 +25,7 @@ test.skipIf(process.platform === 'win32')('a large file is refused without being
   await expect(
     loadSystemWithCurrentValues('redis', file('main.conf', 'include huge.conf\n')),
   ).rejects.toMatchObject(TOO_LARGE);
-  // like a pipe, it has no size and no end
+  // Like a pipe, /dev/zero reports no size and never ends.
   await expect(loadSystemWithCurrentValues('redis', '/dev/zero')).rejects.toMatchObject(TOO_LARGE);
 });
 
@@ -36,8 +36,8 @@ test('included files count together', async () => {
 });
 
 /**
- * Linear time needs a tenth of this, and quadratic time several times as much. Other processes do not add to
- * CPU time.
+ * The CPU time limit for reading one file. A linear-time parser needs about a tenth of this, and a quadratic
+ * one several times as much. CPU time is used because other processes do not affect it.
  */
 const MAX_CPU_SECONDS = 5;
 

@@ -6,7 +6,7 @@ import { applySettingChanges } from './write.ts';
 const BLOCK = 'akka.cluster.failure-detector {\n  acceptable-heartbeat-pause = 10s\n  threshold = 12\n}\n';
 const LINES = BLOCK.trimEnd().split('\n');
 
-/** A whole settings file inside a program. */
+/** Each case embeds a whole settings file in a string literal of a program. */
 test.each([
   ['a verbatim text of C#', `var c = ConfigurationFactory.ParseString(@"\n${BLOCK}");\n`],
   ['a text block of Java', `class A {\n  static final String C = """\n${BLOCK}""";\n}\n`],

@@ -12,8 +12,8 @@ interface SplitSource {
 }
 
 /**
- * Matches the join between string literals on consecutive lines, as in `"a = 1\n" +`. The plus can end the
- * first line, start the second or be absent.
+ * Matches the concatenation of string literals on consecutive lines, as in `"a = 1\n" +`. The plus can end
+ * the first line, start the second or be absent.
  */
 const JOINT =
   /(?:\\n)?"[ \t]*\+[ \t]*\r?\n[ \t]*"|(?:\\n)?"[ \t]*\r?\n[ \t]*\+[ \t]*"|\\n"[ \t]*\r?\n[ \t]*"/g;

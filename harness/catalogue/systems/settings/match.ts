@@ -12,11 +12,17 @@ export interface SettingMatch {
   readonly entry: LocatedEntry;
   /** The name or alias of the setting that the entry matched. */
   readonly name: string;
-  /** False if a prefix may turn the key into a different setting, as in `group.max.session.timeout.ms`. */
+  /**
+   * Whether the key certainly means this setting. False if its prefix may change the meaning:
+   * `group.max.session.timeout.ms` is not `session.timeout.ms`.
+   */
   readonly isSure: boolean;
   /** The unit of a number that is written without one. Undefined if the unit cannot be determined. */
   readonly bare: ImplicitUnit | undefined;
-  /** The enclosing blocks and the key's prefix words, without filler words such as `config`. */
+  /**
+   * The names that precede the setting's name: the enclosing blocks and the key's prefix. Generic words such
+   * as `config` are omitted.
+   */
   readonly before: readonly string[];
 }
 
@@ -109,7 +115,7 @@ function parseEntryPath(entry: LocatedEntry): ParsedName {
 
 /**
  * Returns a match for each setting whose enclosing block is an unresolved reference, as in `failure-detector
- * = ${base}`. The caller drops those that the file sets further down.
+ * = ${base}`. The caller drops such a match if the file sets the setting explicitly further down.
  */
 export function matchUnresolvedBlockReferences(
   system: System,
@@ -144,8 +150,8 @@ function interpretMatch(
   const hasCutUnit = written.unit !== undefined && words.at(-1) !== splitKeyIntoWords(path.at(-1)!).at(-1);
   const { inKey, blocks } = splitNamePrefix(path, words.length + (hasCutUnit ? 1 : 0));
   const isOwn = (word: string): boolean => prefixes.has(word);
-  // A prefix can contain a user-chosen name, as in `kafka.consumers.orders.session.timeout.ms`, but a word
-  // such as `max` in `kafka.group.max.session.timeout.ms` makes the key a limit.
+  // A prefix that names the system may also contain a user-chosen name, as in
+  // `kafka.consumers.orders.session.timeout.ms`. A word such as `max` still makes it another setting.
   const isNamed = (word: string): boolean => isOwn(word) && !FILLER_WORDS.includes(word);
   const isSure = inKey.every(isOwn) || (inKey.some(isNamed) && !inKey.some((word) => LIMIT_WORDS.has(word)));
   const outside = [...around, ...blocks, ...inKey];
@@ -165,8 +171,8 @@ function interpretMatch(
   if (definition.unit === 'number') return { ...found, bare: 'number' };
   if (written.unit || !unit || words.length === splitKeyIntoWords(name).length)
     return { ...found, bare: written.unit ?? unit ?? getImplicitUnit(definition) };
-  // A key without the unit suffix needs more evidence: `server.servlet.session.timeout` is not a Kafka
-  // setting.
+  // A key that lacks the setting's unit suffix must be at the top level or name the system. For example,
+  // `server.servlet.session.timeout` is not Kafka's `session.timeout.ms`.
   return outside.length === 0 || outside.flatMap(splitKeyIntoWords).some(isNamed)
     ? { ...found, bare: undefined }
     : undefined;
@@ -184,8 +190,8 @@ function splitNamePrefix(
   for (let i = path.length - 1; i >= 0; i--) {
     const words = splitKeyIntoWords(path[i]!);
     if (words.length >= rest) {
-      // In `options.probeTimeout`, the name fits in the last dotted part, so the earlier parts count as
-      // blocks.
+      // If the last dotted part holds the whole name, as in `options.probeTimeout`, the earlier parts count
+      // as enclosing blocks.
       const parts = path[i]!.split('.');
       const part = splitKeyIntoWords(parts.at(-1)!);
       const isPart = length > 1 && part.length >= rest;
@@ -255,8 +261,8 @@ export function getSystemName(system: System): string {
 }
 
 /**
- * Returns the names under which a setting can appear in a file. The canonical name counts only if it is
- * dotted, and so fully qualified, or if the setting has no `path`.
+ * Returns the names under which a setting can appear in a file: its paths and former names. The setting's own
+ * name is included if it has no paths, or if it contains dots and so is fully qualified.
  */
 export function listSettingNames(
   setting: string,
@@ -282,8 +288,8 @@ export function findSimilarlyNamedEntries(system: System, entries: readonly Loca
 }
 
 /**
- * Returns whether a multi-word key is a proper prefix of a setting's name. `leader-elect` is, but
- * `leader-elect-lease-duration` is not.
+ * Returns whether a key of several words is only the beginning of a setting's name. For example,
+ * `leader-elect` is the beginning of `leader-elect-lease-duration`.
  */
 export function isSettingNamePrefix(system: System, written: string): boolean {
   const words = splitKeyIntoWords(written);

@@ -1,4 +1,7 @@
-/** Collects every value that a text gives a system's settings, before the user's choice is applied. */
+/**
+ * Collects every value that a file gives a system's settings, including conflicting values between which the
+ * user must later choose.
+ */
 import type { System } from '../model/define.ts';
 import { type CodeBlockIdLookup, createCodeBlockIdLookup, groupMatchesByCodeBlock } from './blocks.ts';
 import { findSettingsInCallOptions } from './calls.ts';
@@ -31,7 +34,7 @@ export function collectSettingMatches(baseSystem: System, text: string, read: Pa
     return {
       system,
       entries: read,
-      matches: dropOverriddenFallbacks(system, text, findMatchesInText(system, text, read)),
+      matches: applyFallbackAndLibraryRules(system, text, findMatchesInText(system, text, read)),
     };
   const entries = { entries: options, originOf: read.originOf };
   return {
@@ -42,10 +45,10 @@ export function collectSettingMatches(baseSystem: System, text: string, read: Pa
 }
 
 /**
- * Drops fallback settings that a more specific setting overrides, and adds a `doubt` to settings that the
- * client library ignores.
+ * Drops a general setting if a more specific one overrides it, as `cluster.ping_max` overrides `ping_max` in
+ * NATS. Also marks the settings that the file's client library ignores.
  */
-function dropOverriddenFallbacks(
+function applyFallbackAndLibraryRules(
   system: System,
   text: string,
   matches: readonly SettingMatch[],
@@ -79,13 +82,15 @@ function findMatchesInText(system: System, text: string, entries: ParsedSettings
   const unread = missing.flatMap((name) => listSettingNamesAsWords(system, name));
   const isClient = detectClientLibrary(system, text) !== undefined;
   const format = system.file?.format;
-  // Text that parses as HOCON may be source code, such as `const options = { heartbeat: 50 }`.
+  // Brace syntax counts as parsed only if the system's own format is HOCON or HCL. Otherwise the text may be
+  // source code, such as `const options = { heartbeat: 50 }`.
   const isOwn = ({ syntax }: LocatedEntry): boolean =>
     syntax !== 'braces' || format === 'hocon' || format === 'hcl';
   const parsedEntries = isClient ? [] : entries.entries.filter(isOwn);
   const mentions = findSettingMentions(text, unread, { ...entries, entries: parsedEntries });
   const mentioned = matchEntriesToSettings(system, mentions).flatMap((match): SettingMatch[] => {
-    // A one-word name is convincing only if the text uses a client library of the system.
+    // A one-word name such as `heartbeat` could mean anything. It counts as certain only if the file uses a
+    // client library of the system.
     const isEnough = isClient || splitKeyIntoWords(match.name).length > 1;
     return isEnough ? [match] : isOption(text, match) ? [{ ...match, isSure: false }] : [];
   });

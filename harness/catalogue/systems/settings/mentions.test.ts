@@ -6,7 +6,10 @@ import { applySettingChanges } from './write.ts';
 
 const read = (name: string, text: string) => readSystemSettings(systems[name]!, text, { path: 'settings' });
 
-/** Texts that are no settings files, and what they look like with another value. */
+/**
+ * Each case is a text that is not a settings file, with the values to be read from it and the expected text
+ * after a change.
+ */
 describe.each<
   [kind: string, system: string, text: string, values: SettingValues, change: SettingValues, changed: string]
 >([

@@ -1,6 +1,6 @@
 /**
- * The fallback for text that no parser understands, such as source code: searches for setting names and takes
- * the value that follows each.
+ * Finds settings in text that no parser understands, such as source code. It searches for the names of the
+ * settings, and takes the value that follows each name.
  */
 import { escapeRegExp } from '../../../base/util/escape.ts';
 import { blankOutComments } from './comments.ts';

@@ -22,7 +22,8 @@ export function detectUnitMistake(
       : `${setting} must be a plain number of ${UNITS[unit]}: a value with a unit, such as ${value}, is rejected`;
     return { why, fix: `write ${plain} if you mean ${value}` };
   }
-  // Only Go duration flags under an alias are checked: a program's own shorter flag may take a plain number.
+  // Only Go duration flags such as `--leader-elect-lease-duration` need a unit. A shorter flag such as
+  // `--lease-duration` is the program's own, and may take a plain number.
   const isFlagOfGo =
     system.file?.format === 'flags' &&
     system.settings[setting]!.unit === 'duration' &&

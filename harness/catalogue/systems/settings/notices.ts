@@ -9,7 +9,10 @@ interface SettingsSummary {
   readonly notes: readonly string[];
 }
 
-/** This notice is put in front of a result's headline, so it is short and omits the path. */
+/**
+ * The message that no setting was read from the file. It is printed in front of a result's headline, so it is
+ * short and omits the file's path.
+ */
 const USING_DEFAULTS = 'No settings read: using the defaults.';
 
 /**
@@ -22,7 +25,10 @@ export function formatUsingDefaultsNotice(file: SettingsSummary | undefined): st
   return given.length === 0 ? USING_DEFAULTS : `Using the defaults except for ${given.join(', ')}.`;
 }
 
-/** Returns the defaults notice, if any, followed by the warnings about the file. */
+/**
+ * Returns the messages to print about a settings file: first that defaults are used, if they are, and then
+ * the warnings.
+ */
 export function listSettingsFileNotices(file: SettingsSummary | undefined): string[] {
   const notice = formatUsingDefaultsNotice(file);
   return [...(notice === undefined ? [] : [notice]), ...(file?.notes ?? [])];

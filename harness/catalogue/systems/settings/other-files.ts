@@ -34,7 +34,8 @@ export function explainUnrelatedFile(
   const isManifest = /^apiVersion:/m.test(text) && /^kind:/m.test(text);
   if (isManifest && system.file?.format === 'flags')
     return /^kind:\s*\w+Configuration\b/m.test(text) || hasContainers(entries) ? undefined : { why };
-  // Only the last word of the name is searched for, such as "sentinel" for `redis-sentinel`.
+  // The file is searched only for the last word of the system's name, such as "sentinel" for
+  // `redis-sentinel`.
   const word = splitKeyIntoWords(name.split(':')[0]!).at(-1)!;
   const isNamed = `${basename(path)}\n${text}`.toLowerCase().includes(word);
   const isProgram = /^(?:import\s+[\w{*]|from\s+[\w.]+\s+import\s)/m.test(text);

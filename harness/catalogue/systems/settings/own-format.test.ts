@@ -3,7 +3,7 @@ import { type CustomSettingsFormat, defineSystem, setting } from '../model/defin
 import { readSystemSettings } from './read.ts';
 import { applySettingChanges } from './write.ts';
 
-/** Pairs in angle brackets after the name of a section, which no other file has. */
+/** A made-up format that no built-in parser understands, with lines such as `@pings <key|value>`. */
 const format: CustomSettingsFormat = {
   find(text, path) {
     const match = new RegExp(`<${path}\\|(.*?)>`).exec(text);

@@ -9,7 +9,7 @@ import type { LocatedEntry } from './entries.ts';
 import { formatPassValueHint, type LocatedSettings, type SettingsFileReadOptions } from './find.ts';
 
 const PROBE = 'livenessProbe';
-/** The handler keys of a Kubernetes probe. A complete probe has one handler. */
+/** The keys that say how a Kubernetes probe checks a container. A complete probe has exactly one of them. */
 const HANDLERS = new Set(['exec', 'grpc', 'httpGet', 'tcpSocket']);
 
 /**
@@ -61,8 +61,8 @@ function rejectRemoval({ text }: LocatedSettings, path: string): void {
 }
 
 /**
- * Guesses whether the file is a strategic merge patch. Such a patch looks like a manifest, so the signs are
- * "patch" in its name and a probe without a handler.
+ * Guesses whether the file is a Kubernetes strategic merge patch, which looks like a complete manifest. The
+ * signs are "patch" in the file's name and a probe without an action such as `httpGet`.
  */
 function isMergePatchFile({ around }: LocatedEntry, { text }: LocatedSettings, path: string): boolean {
   const isNamedPatch = [basename(path), ...around].some((name) => /(?<!dis)patch/i.test(name));

@@ -22,7 +22,8 @@ export function selectProgramDefaults(
   given: SettingValues,
 ): Defaults {
   const systemDefaults = { values: getValuesWhenUnset(system) };
-  // A variant with different settings is a different failure detector in the same program, so it is skipped.
+  // Only variants with the same settings are considered. A variant with other settings models a different
+  // failure detector, not different defaults.
   const editions = Object.values(system.variants ?? {}).filter(
     ({ programs, settings }) =>
       programs !== undefined && Object.keys(system.settings).every((name) => name in settings),

@@ -11,7 +11,8 @@ export interface NumberWithKeyContext {
   /** The numeric value, or undefined if the token is a reference such as `${TIMEOUT}`. */
   readonly amount: number | undefined;
   /**
-   * The keys that the number may belong to, nearest first, such as `mymaster` and `down-after-milliseconds`.
+   * The names before the number that may be its key, nearest first. In `down-after-milliseconds mymaster
+   * 5000`, these are `mymaster` and `down-after-milliseconds`.
    */
   readonly keys: readonly Key[];
   /** The names of the enclosing blocks and the names earlier on the number's line, nearest last. */
@@ -135,8 +136,8 @@ function isName(token: string): boolean {
 }
 
 /**
- * Appends a name. A full list keeps its first name, which is the subject of the line, and the most recent
- * names.
+ * Appends a name to a list of limited length. A full list drops its second name, so that it keeps the line's
+ * first name and the most recent names.
  */
 function appendName(names: string[], name: string): void {
   names.push(name);

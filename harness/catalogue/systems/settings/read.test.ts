@@ -7,7 +7,7 @@ import { readSystemSettings } from './read.ts';
 const read = (name: string, text: string, choice?: string, given?: SettingValues) =>
   readSystemSettings(systems[name]!, text, { path: 'settings', choice, given });
 
-/** Settings in files of many kinds, with the line of each. */
+/** Each case is a settings file, with the values to be read from it and their line numbers. */
 test.each<
   [kind: string, system: string, text: string, values: SettingValues, lines: Record<string, number[]>]
 >([
@@ -246,7 +246,7 @@ describe('other names', () => {
   });
 });
 
-/** Files for which a result based on the defaults would be wrong. */
+/** Each case is a file that must be rejected, because a result based on the defaults would be wrong. */
 test.each([
   ['patroni', 'apiVersion: apps/v1\nkind: Deployment\nmetadata: { name: mine }\n', /Patroni/],
   ['kubernetes', 'apiVersion: v1\nkind: Service\nmetadata: { name: web }\n', /leader election/],

@@ -94,8 +94,8 @@ export function readSystemSettings(
 }
 
 /**
- * Throws if a setting's value cannot be determined. A key that may not be the setting at all gives a warning
- * instead, if the user passed `--ignore-unread` or `--use-defaults`.
+ * Throws if a setting's value cannot be determined, and otherwise returns warnings. If it is only uncertain
+ * whether a key means the setting, `--ignore-unread` or `--use-defaults` turns the error into a warning.
  */
 function checkUnclearSettings(
   { places, unclear }: LocatedSettings,
@@ -261,7 +261,8 @@ function rejectWithoutSettings(
   const family = stripVariantFromName(getSystemName(system));
   // A manifest can cover many systems, so only another variant of the same system counts as a mismatch.
   const isManifest = entries.some(({ owner }) => owner.some(({ kind }) => kind === 'container'));
-  // A file can hold the settings of a related system: Erlang's settings belong in RabbitMQ's file.
+  // Settings of a related system are no sign of a wrong file. For example, Erlang's settings belong in
+  // RabbitMQ's file.
   const isPlaceFor = (name: string): boolean =>
     Object.keys(systems).some(
       (systemName) =>

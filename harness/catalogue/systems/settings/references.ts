@@ -5,7 +5,8 @@
 import type { SettingsEntry } from './entry.ts';
 
 /**
- * Matches a `${…}` reference. The length is bounded, or each unclosed `${` would scan the rest of the value.
+ * Matches a `${…}` reference. The length is limited, because otherwise each unclosed `${` would scan the rest
+ * of the value.
  */
 const REFERENCE = /\$\{(\??)([^}]{0,500})\}/g;
 
@@ -18,7 +19,7 @@ export function resolveReferences(entries: readonly SettingsEntry[], round = 1):
   if (!entries.some(({ value }) => value.includes('$'))) return [...entries];
   const index = new References(entries);
   const resolvedEntries = entries.flatMap((_, i) => index.resolve(i));
-  // A copied block can itself refer to another block, which takes another round.
+  // A block that a reference has copied can itself refer to another block, so the entries are resolved again.
   return resolvedEntries.length > entries.length && round < 5
     ? resolveReferences(resolvedEntries, round + 1)
     : resolvedEntries;
@@ -100,8 +101,8 @@ function joinPath(path: readonly string[]): string {
 }
 
 /**
- * Returns a variable's lookup key, which includes the owner because variables are scoped to a container or
- * service.
+ * Returns the key under which a variable is looked up. The key includes the enclosing container or service,
+ * because each has its own variables.
  */
 function buildVariableKey({ owner }: SettingsEntry, name: string | undefined): string {
   return JSON.stringify([name, ...owner.map((scope) => scope.name)]);

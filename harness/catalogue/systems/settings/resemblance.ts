@@ -1,5 +1,6 @@
 /**
- * Fuzzy matching of a key to a system's settings by their words, regardless of spelling, order or nesting.
+ * Finds the settings that an unrecognized key resembles by comparing their words, regardless of spelling,
+ * word order or nesting.
  */
 
 import { systems } from '../index.ts';
@@ -61,7 +62,10 @@ const NEUTRAL_WORDS = new Set([
   ...Object.keys(UNITS_BY_KEY_SUFFIX),
   ...splitKeyIntoWords('value in of the num count number second millisecond msec d x'),
 ]);
-/** Words that mark a probe's timers that are not used for failure detection. */
+/**
+ * Words in the names of probe settings that are not about failure detection, as in `successThreshold` or
+ * `initialDelaySeconds`.
+ */
 const OTHER_PURPOSES = new Set(splitKeyIntoWords('success healthy initial startup termination'));
 
 /** Finds the settings of a system that an unrecognized key resembles. */
@@ -155,7 +159,8 @@ export class FuzzySettingMatcher {
     if (/^spring[._]/i.test(key) && !namesSystem) return 0;
     if (shared.size === words.size) {
       if (words.size > 2) return fraction;
-      // The more specific a short name is, the more unrelated words the key may contain.
+      // The key contains the whole setting name, but that name has only one or two words. The more specific
+      // they are, the more unrelated words the key may also contain.
       const isSpecific = [...words].some(isDistinctive);
       if (!isSpecific && !namesSystem) return isInReadBlock && foreign.length === 0 ? fraction : 0;
       return foreign.length <= (words.size === 2 && namesSystem ? 2 : 1) ? fraction : 0;
@@ -193,7 +198,7 @@ export class FuzzySettingMatcher {
 
   /**
    * Returns the words of a name that appear in none of the system's settings. Words before the system's name
-   * are ignored, because they only say which application the configuration is for.
+   * are ignored, such as `orders` in `orders.kafka.timeout`, because they only name the application.
    */
   #foreignWords(name: string): string[] {
     const words = this.#wordsOf(name);
@@ -231,8 +236,9 @@ function significantWords(name: string): string[] {
 }
 
 /**
- * Returns the block that directly contains a dotted name. A single word does not count, because in
- * `session.timeout.ms` the dots separate words and not blocks.
+ * Returns the name of the block that directly contains a setting, such as `livenessProbe` for
+ * `livenessProbe.timeoutSeconds`. Returns '' if that name is a single word, because in `session.timeout.ms`
+ * the dots only separate words.
  */
 function getParentBlockName(name: string): string {
   const owner = name.split('.').at(-2) ?? '';

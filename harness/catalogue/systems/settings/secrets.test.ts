@@ -5,7 +5,7 @@ import { applySettingChanges } from './write.ts';
 
 const SECRET = 'hunter2';
 
-/** Passwords beside a setting, and in the place of one. */
+/** Each case has a password next to a setting, or in place of a setting's value. */
 test.each<[system: string, text: string]>([
   ['etcd', `ExecStart=/usr/bin/etcd --password=${SECRET} --election-timeout=2000 --token ${SECRET}\n`],
   [
@@ -62,7 +62,7 @@ test.each<[system: string, text: string]>([
           { [setting]: usual + 1000 },
           source,
         );
-        // nor does the file get another copy
+        // Adding a setting must not copy the password within the file either.
         expect(changed.split(SECRET).length).toBe(text.split(SECRET).length);
         return rest;
       });

@@ -91,7 +91,10 @@ export function stripVariantFromName(name: string): string {
   return name.split(':')[0]!;
 }
 
-/** Scores a match by the number of words in the matched name, plus 0.5 if the unit suffix matches too. */
+/**
+ * Scores how specific a match is: the number of words in the setting's name, without a unit such as `ms`. The
+ * score is 0.5 higher if the key ends with exactly that name, including any unit.
+ */
 function scoreMatch({ name, entry }: SettingMatch): number {
   const isExact = endsWithWords(entry.path.flatMap(splitKeyIntoWords), splitKeyIntoWords(name));
   return parseSettingName(name).words.length + (isExact ? 0.5 : 0);

@@ -120,7 +120,10 @@ function formatClockTime(ms: number): string {
   return `${days > 0 ? `${days}.` : ''}${parts.map((part) => String(part).padStart(2, '0')).join(':')}${rest}`;
 }
 
-/** Bounds the work on nested references, where each level scans the rest of the text. */
+/**
+ * The longest variable reference that is printed. References can be nested, and checking each level scans the
+ * rest of the text.
+ */
 const MAX_REFERENCE_LENGTH = 500;
 
 /**

@@ -31,7 +31,10 @@ const NO_EXPRESSION = /[\w"]\s+-{0,2}\w|\\|\$\{/;
 /** Matches an operator after a number, which shows that the number is only the start of an expression. */
 const OPERATOR = /^[ \t]*(?:[-+*/%]|<<|if)[ \t]+[\w(]/;
 
-/** The longest chain of variables defined by other variables that is followed. */
+/**
+ * The maximum number of steps that are followed when one variable is defined by another, as in `a = b; b =
+ * 10`.
+ */
 const MAX_DEPTH = 4;
 /** Limits how many variables are looked up, because each lookup scans the whole file. */
 const MAX_VARIABLES = 200;
@@ -148,8 +151,8 @@ class Program {
   }
 
   /**
-   * Checks a match that uses no variable. Adds a `doubt` if the value is only the start of an expression, or
-   * is assigned to a variable that is later reassigned.
+   * Checks a value that uses no variable. Marks the value as uncertain if it is only the start of an
+   * expression, as in `10 + x`, or if it is assigned to a variable that is later reassigned.
    */
   checked(match: SettingMatch): SettingMatch {
     const { entry } = match;
@@ -173,8 +176,8 @@ class Program {
     const name = this.variableAssignedBy(match);
     if (name === undefined) return match;
     const bindings = this.#getBindings(name);
-    // A declaration is required, because a settings file declares nothing and there the last assignment
-    // simply wins.
+    // Only a declared variable counts as reassigned. A settings file has no declarations, and there the last
+    // assignment simply wins.
     const isDeclared = bindings.some(({ at, isDeclaration }) => isDeclaration && this.#isMutable(at));
     const isChanged = bindings.some(({ isDeclaration }) => !isDeclaration);
     return isDeclared && isChanged

@@ -15,7 +15,10 @@ const files = ['cases', 'cases/ok', 'inputs/settings', 'settings']
   .flatMap((folder) => readdirSync(folder).map((name) => join(folder, name)))
   .filter((path) => statSync(path).isFile() && !/\.(?:log|csv|tsv|xlsx|md|txt)$|check\.sh$/.test(path));
 
-/** Throws if the text is not valid. Undefined for languages without a parser here. */
+/**
+ * Returns a function that throws if a text is invalid in the file's format. Returns undefined for formats
+ * other than JSON and YAML.
+ */
 const parserOf = (path: string): ((text: string) => void) | undefined => {
   if (path.endsWith('.json')) return JSON.parse;
   if (!/\.ya?ml$/.test(path)) return undefined;

@@ -154,8 +154,8 @@ function findUneditableMatch({ places, unclear }: LocatedSettings, name: string)
 }
 
 /**
- * Returns the matches whose values can be replaced. Returns none if the value is in a block that is also used
- * elsewhere, so that an override is added instead.
+ * Returns the places where a setting's value can be replaced. Returns none if the value is in a shared block,
+ * such as a YAML anchor that is also used elsewhere. The caller then adds an override instead.
  */
 function findEditableMatches(found: LocatedSettings, name: string): readonly SettingMatch[] {
   const places = findUneditableMatch(found, name) ? [] : (found.places.get(name) ?? []);
@@ -242,7 +242,10 @@ class Additions {
   }
 }
 
-/** Adjusts a line-number choice for the lines that an edit inserts above it. */
+/**
+ * If the user chose a setting by line number, as in `--settings app.yaml:12`, returns its line number after
+ * the edit.
+ */
 function shiftChosenLine(
   text: string,
   { from, by }: TextEdit,
@@ -254,8 +257,8 @@ function shiftChosenLine(
 }
 
 /**
- * Returns whether the edited file has the new value in the same scope as the existing settings, with all
- * other values unchanged.
+ * Returns whether reading the edited file gives the new value and leaves all other values unchanged. The new
+ * setting must also be in the same container or block as the existing settings.
  */
 function readsBackAsIntended(
   system: System,

@@ -15,7 +15,9 @@ const members: Member[] = ['n1', 'n2', 'n3'].map((name, i) => ({
 
 type Server = (request: string) => string | Uint8Array;
 
-/** Members without a server refuse the connection. */
+/**
+ * Returns an `Ask` that sends requests to these fake servers. A node without a server refuses the connection.
+ */
 function askOf(servers: Readonly<Record<string, Server>>): Ask {
   const ask = async ({ address }: Endpoint, request: string | Uint8Array): Promise<Uint8Array> => {
     const server = servers[address];
@@ -34,7 +36,10 @@ describe('Redis Sentinel', () => {
   const client = createSentinelClient('mymaster');
   const list = (...words: string[]): string =>
     `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`;
-  /** `SENTINEL MASTER` always has the first master, as it does until a failover has ended. */
+  /**
+   * Creates a fake Sentinel. Its reply to `SENTINEL MASTER` always names the original master, as a real
+   * Sentinel's does until a failover has ended.
+   */
   const sentinel =
     (master: string, epoch: number, ...stored: string[]): Server =>
     (request) => {

@@ -8,15 +8,18 @@ interface OpinionChange {
   readonly state: 'suspect' | 'trust';
 }
 
-/** Turns the log lines of all nodes into changes of opinion and of leadership. */
+/**
+ * Converts the log lines of a real system's nodes into events: a node suspects or trusts a peer, or a new
+ * leader is elected.
+ */
 export class LogOpinionTracker {
   readonly #log: SystemLogParser;
   readonly #run: RealSystemDefinition;
   readonly #members: readonly Member[];
   readonly #ids = new Map<string, number>();
   /**
-   * The suspected processes, keyed by observer and peer node. Each value is a set, because a node can run
-   * several processes.
+   * The processes that each observer suspects on each peer node, keyed by the two node numbers. A node can
+   * run several processes, such as a Redis server and a Sentinel.
    */
   readonly #suspected = new Map<string, Set<string>>();
   /** Whether any node has logged a suspicion or a recovery of another node. */
@@ -51,7 +54,8 @@ export class LogOpinionTracker {
       this.#suspected.set(key, suspected);
       const wasSuspected = suspected.size > 0;
       if (event.state === 'suspect') suspected.add(event.peer);
-      // An id stands for the whole node, so all of the node's processes are trusted again.
+      // A peer that is named by its node id stands for the whole node, so all of its processes are trusted
+      // again.
       else if (this.#ids.has(event.peer)) suspected.clear();
       else suspected.delete(event.peer);
       return wasSuspected === suspected.size > 0 ? [] : [{ about, state: event.state }];
@@ -78,8 +82,8 @@ export class LogOpinionTracker {
   }
 
   /**
-   * Returns the number of the node that monitors all others from this line on, if the line announces such a
-   * node.
+   * Returns the number of the node that monitors all others, such as Kafka's active controller, if the line
+   * announces it.
    */
   controller(observer: number, line: string): number | undefined {
     return this.#findRoleHolder(this.#run.controls, observer, line);

@@ -37,8 +37,8 @@ function isComplete({ command, ready }: Partial<NodeProcessSpec>): boolean {
 }
 
 /**
- * Builds the processes of a placeholder first node, which validates the system's `run` before anything is
- * started.
+ * Builds the processes of the first node with placeholder addresses. This validates the system's `run` field
+ * before anything is started.
  */
 export function buildFirstNodeProcesses(system: System, values: SettingValues): readonly NodeProcessSpec[] {
   const nodes = Array.from({ length: system.run!.members }, (_, i): Member => {

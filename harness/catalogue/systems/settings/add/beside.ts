@@ -18,8 +18,8 @@ export function addBesideSimilarSetting(
   const { key, syntax, from, to } = match.entry;
   const whole = extendToFlag(text, match.entry);
   const setting = system.settings[wanted.name]!;
-  // A system lists the aliases of all its settings in the same order (settings file, flags and so on), so the
-  // same index gives the matching alias.
+  // Each setting lists its aliases in the same order, for example the file key before the flag. The new
+  // setting uses the alias at the same index as the existing one.
   const names = listSettingNames(wanted.name, setting);
   const aliasIndex = listSettingNames(match.setting, system.settings[match.setting]!).indexOf(match.name);
   const [oldName, newName] = [match.name, names[aliasIndex] ?? names[0]!].map((alias) =>
@@ -29,7 +29,7 @@ export function addBesideSimilarSetting(
     ? spellNameLike(text.slice(key.from, key.to), oldName, newName)
     : undefined;
   if (!name || !hasOnlyKeyAndValue(text, match.entry)) return undefined;
-  // A `value` field that holds a single flag, as in a patch, cannot take a second flag.
+  // In a JSON patch, a `value` field holds a single flag, so a second flag cannot be added there.
   if (syntax === 'flags' && match.entry.path.at(-2) === 'value') return undefined;
   const value = formatValueLike(system, match, { ...wanted, spelled: name });
   const isQuoted = /["']/.test(text[from - 1] ?? '');
@@ -162,7 +162,8 @@ function spellNameLike(written: string, known: string, wanted: string): string |
     string[],
     string[],
   ];
-  // The enclosing blocks supply the leading words, so both names must share those words.
+  // If the file's key omits leading words because enclosing blocks supply them, the new setting's name must
+  // start with the same words.
   const outside = Math.max(0, knownWords.length - writtenWords.length);
   if (knownWords.slice(0, outside).join() !== added.slice(0, outside).join()) return undefined;
   // If the key differs from the known name, as when it omits the unit, the new key's spelling cannot be

@@ -18,8 +18,8 @@ import type { SettingToAdd, SettingToAddByPath } from './wanted.ts';
 import { addSettingToYaml } from './yaml.ts';
 
 /**
- * Returns the edits that add a setting: one for each program that repeats the settings, or none if there is
- * no safe place.
+ * Returns the edits that add a setting to a file. If several containers or blocks repeat the system's
+ * settings, each gets an edit. Returns no edits if there is no safe place.
  */
 export function buildAddSettingEdits(
   system: System,
@@ -31,9 +31,10 @@ export function buildAddSettingEdits(
   const isAlike = ({ setting }: SettingMatch): number =>
     Number(settings[setting]!.unit === settings[wanted.name]!.unit);
   const places = [...found.places.values()].flat();
-  // Source code is never extended, because flatline does not parse the code around the setting.
+  // Settings are never added to source code, because flatline does not parse the surrounding code.
   if (places.some(({ entry }) => entry.loose)) return [];
-  // Patches are never extended: a second value would need its own operation, and a script its own quoting.
+  // Settings are never added to a Kubernetes patch. A JSON patch would need another operation, and a patch in
+  // a script would need shell quoting.
   if (places.some(({ entry }) => entry.patch !== undefined)) return [];
   const isSpring = isSpringConfig(found.text.entries);
   const similar = places
@@ -112,7 +113,7 @@ function addAtDefaultPath(
   }
   const paths = (setting.path.length > 0 ? setting.path : [name]).map(splitPath);
   const master = owner?.find(({ kind }) => kind === 'master')?.name;
-  // A `value` field that holds a single flag, as in a patch, cannot take a second flag.
+  // In a JSON patch, a `value` field holds a single flag, so a second flag cannot be added there.
   const flags = ownerEntries.filter(
     ({ syntax, path: names }) => syntax === 'flags' && names.at(-2) !== 'value',
   );

@@ -8,7 +8,10 @@ import { detectSyntax } from '../syntax/index.ts';
 
 const KEY = String.raw`(?:[\w.$/-]|"[^"\n]*")+`;
 
-/** The pattern that every unindented line of a format must match for a new line to be safe to add. */
+/**
+ * For each file format, the pattern that every unindented line must match. Only then is it safe to add a line
+ * in that format.
+ */
 const LINE_PATTERNS: Readonly<Partial<Record<SettingsFormatName, RegExp>>> = {
   properties: new RegExp(String.raw`^${KEY}(?:\[[^\]\n]*\])?\s*[=:]`),
   words: /^[a-z][\w.-]*[ \t]+[^\s=:]/,

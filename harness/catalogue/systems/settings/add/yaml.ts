@@ -1,4 +1,7 @@
-/** Adds a key to a YAML file, in the deepest map on its path that already exists. */
+/**
+ * Adds a setting to a YAML file. The setting goes into the deepest map that already exists along its key
+ * path.
+ */
 import { isAlias, isMap, isScalar, type Node, type Pair, parseAllDocuments, type YAMLMap } from 'yaml';
 import type { AddSettingEdit } from '../entry.ts';
 import type { SettingToAddByPath } from './wanted.ts';

@@ -146,8 +146,8 @@ function closeBlock(text: string, entries: SettingsEntry[], block: OpenBlock, to
   // A block with a name and a value is one setting, as in `env { name = "LEASE_DURATION", value = "10" }`.
   if (name && value && children.length <= 3)
     entries.push(createEntry(text, [...path, name.value], value, name, { from, to }));
-  // A named list item owns its entries. So does a `container` block, which Terraform repeats instead of using
-  // a list.
+  // The entries of a named list item are labelled with that name, so that the user can choose the item. The
+  // same applies to Terraform's repeated `container` blocks.
   else if (name && (block.isItem || /^container/i.test(path.at(-1) ?? ''))) {
     const kind = /containers?(definitions)?$/i.test(path.at(-1) ?? '') ? 'container' : 'object';
     const owner: SettingOwner = { kind, name: name.value };

@@ -12,8 +12,8 @@ export interface JsonPatchOperation {
 }
 
 /**
- * Matches a final pointer segment that is not a setting: an index, `value`, or a list whose items carry their
- * own names.
+ * Matches the last segment of a JSON pointer if it does not name a setting. Examples are an array index,
+ * `value`, and lists such as `args` and `env`.
  */
 const NO_SETTING = /^(?:\d+|-|args|command|env|value)$/;
 
@@ -35,7 +35,8 @@ export function parseJsonPatchOperation(map: YAMLMap): JsonPatchOperation | unde
     path: segments
       .filter((segment) => !/^\d+$/.test(segment))
       .map((segment) => segment.replaceAll('~1', '/').replaceAll('~0', '~')),
-    // The name includes the list, because `--settings` would take a bare number as a line number.
+    // The container is named like `containers-0`, because `--settings` would take a plain index as a line
+    // number.
     owner: index === undefined ? [] : [{ kind: 'container', name: `${segments[list]}-${index}` }],
     value: op === 'add' || op === 'replace' ? map.get('value', true) : undefined,
   };

@@ -17,7 +17,10 @@ const FIELDS: Readonly<Record<string, string>> = {
 };
 
 const CONTAINERS = /^\s*(?:Init |Ephemeral )?Containers:\s*$/;
-/** Matches the sections that are skipped because they quote outdated values. */
+/**
+ * Matches the headings of the Annotations and Events sections, which are skipped because they can quote
+ * outdated values.
+ */
 const HISTORY = /^\s*(?:Annotations|Events):/;
 
 export function isKubectlDescribe(text: string): boolean {

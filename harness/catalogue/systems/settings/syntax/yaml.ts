@@ -62,7 +62,10 @@ export function maskTemplateSyntax(text: string): string {
 const TEMPLATE_LINE =
   /^[ \t]*(?:\{\{.*\}\}|\{%.*%\}|%(?:\{~?)?[ \t]*(?:(?:end)?(?:for|if|while)|elif|else)\b.*)[ \t]*$/gm;
 
-/** The position of a YAML node in its document, which the node's entries inherit. */
+/**
+ * The context of a YAML node, such as its key path and its container. The entries under the node inherit this
+ * context.
+ */
 interface Place {
   readonly path: readonly string[];
   readonly owner: readonly SettingOwner[];
