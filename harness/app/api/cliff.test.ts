@@ -12,7 +12,8 @@ test.each(['pause', 'delay'] as const)('finds the %s that a timeout does not sur
     detectors: ['fixed:timeout=1s', 'fixed:timeout=10s'],
   });
   const [short, long] = cliffs;
-  // a heartbeat is up to an interval old when the fault begins
+  // When the fault begins, the last heartbeat is up to one interval (100 ms) old, so the result is not
+  // exactly 1 s.
   expect(short!.tipped!.length).toBeGreaterThanOrEqual(900);
   expect(short!.tipped!.length).toBeLessThanOrEqual(1100);
   expect(short!.survived).toBe(short!.tipped!.length - 100);

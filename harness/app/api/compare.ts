@@ -25,7 +25,10 @@ import {
   runCodeVersion,
 } from './sides.ts';
 
-/** `crash` measures how fast crashes are detected, and `lossy-link` how often live peers are suspected. */
+/**
+ * The scenarios to run if the user names none. `crash` measures how fast crashes are detected, and
+ * `lossy-link` measures how often live peers are suspected.
+ */
 const DEFAULT_SCENARIOS = ['crash', 'lossy-link'];
 
 /**
@@ -117,7 +120,10 @@ export async function compareRuns(
   return (await compareAndReturnSides(a, b, options)).result;
 }
 
-/** Compares two runs like `compare()`, and also returns both sides so that the caller can save a baseline. */
+/**
+ * Compares two runs like `compare()`. Also returns the data of both runs, so that the caller can save either
+ * as a baseline.
+ */
 export async function compareAndReturnSides(
   a: Comparable | ComparisonSide,
   b: Comparable | ComparisonSide,
@@ -138,7 +144,8 @@ export async function compareAndReturnSides(
 }
 
 /**
- * Resolves a name to a saved result or to a code version. Runs nothing, so a mistyped name fails immediately.
+ * Resolves an argument of `compare()` to a saved result, a commit or the working tree. Runs no scenario, so a
+ * mistyped name fails immediately.
  */
 async function resolveSide(
   given: Comparable | ComparisonSide,
@@ -154,8 +161,8 @@ async function resolveSide(
 }
 
 /**
- * Returns the heartbeat intervals of a baseline's sweep, in the syntax of `--interval`. Returns undefined
- * unless all chosen scenarios use the same intervals.
+ * Returns the heartbeat intervals that a baseline was run with, in the syntax of `--interval`, such as
+ * `50ms|100ms`. Returns undefined unless all chosen scenarios were run with the same list of intervals.
  */
 function findSweepIntervals({ scenarios }: ComparisonSide, chosen: readonly string[]): string | undefined {
   const matching = scenarios.filter((scenario) => chosen.includes(stripSweepSuffix(scenario)));
@@ -167,7 +174,10 @@ function findSweepIntervals({ scenarios }: ComparisonSide, chosen: readonly stri
   return sweeps.size === 1 ? [...sweeps][0] : undefined;
 }
 
-/** Runs the scenarios if the side is a commit or the working tree. A saved result is returned unchanged. */
+/**
+ * Returns the results for one side of a comparison. For a commit or the working tree, runs the scenarios
+ * first. A saved result is returned unchanged.
+ */
 async function measureSide(
   side: ComparisonSide | CodeVersion,
   both: readonly (ComparisonSide | CodeVersion)[],

@@ -74,7 +74,10 @@ async function explain(cwd: string, ...flags: string[]): Promise<Explanation> {
   return JSON.parse(stdout) as Explanation;
 }
 
-/** Returns the number of false positives that were compared. */
+/**
+ * Runs flatline, and checks that `explain` counts the same false positives as the run's result. Returns the
+ * number of false positives that were compared.
+ */
 async function expectSameCounts(...args: string[]): Promise<number> {
   const cwd = project();
   const { stdout } = await flatline(['run', ...args, '--seed', '5', '--json'], { cwd });
@@ -136,7 +139,9 @@ test('a false positive behind a partition is explained by it', async () => {
   });
 });
 
-/** Runs the command that a failed run prints. */
+/**
+ * Runs a simulation that must fail, and then runs the `flatline explain` command that its summary suggests.
+ */
 async function followHint(...args: string[]) {
   const cwd = project();
   const { stdout: summary, exitCode } = await flatline(['run', ...args, '--simulate'], { cwd });
@@ -159,7 +164,8 @@ describe('the command after a failed check', () => {
   });
 
   test.each([
-    // on each link after the warm-up, and again after the heal
+    // The first detector has one persistent suspicion per link after the warm-up, and another after the
+    // partition heals.
     ['./always.ts', 6],
     ['./grudge.ts', 3],
   ])('says that %s did not trust a peer again', async (detector, count) => {

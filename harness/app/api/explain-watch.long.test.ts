@@ -1,6 +1,6 @@
 /**
- * What a watch has told and what is said about its recording later is the same, whatever happened to the
- * watch.
+ * Checks that later analyses of a watch's traces agree with the events that `flatline watch` reported live,
+ * even if the watch was disrupted.
  */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -20,7 +20,10 @@ import { joinTraceParts, readTraceParts, TracePartsFolder } from '../../trace/pa
 import { removeWatchPauses } from '../../trace/without-pauses.ts';
 import { explainTrace } from './explain.ts';
 
-/** More find rarer faults: `FLATLINE_SEEDS=100 npx vitest run explain-watch`. */
+/**
+ * The number of random seeds to test. More seeds find rarer bugs: `FLATLINE_SEEDS=100 npx vitest run
+ * explain-watch`.
+ */
 const SEEDS = Number(process.env.FLATLINE_SEEDS ?? 3);
 const WEEK = { from: TEST_MIDNIGHT_EPOCH_MS - DAY, until: TEST_MIDNIGHT_EPOCH_MS + DAY };
 
@@ -59,7 +62,7 @@ describe.each([
     expect(events.map(({ what }) => what)).toEqual(told.map(({ what }) => what));
     const wrong = events.filter(({ what }) => what === 'false positive');
     expect(wrong.length).toBeGreaterThan(0);
-    // nothing is told twice
+    // No event is reported twice.
     for (const [peer, own] of Map.groupBy(events, (event) => event.peer)) {
       const letters = own.map(({ what }) => LETTERS[what] ?? '').join('');
       expect(`${peer} ${letters}`).toMatch(forget === DAY ? / (se)*s?$/ : / (s+e|s*g)*s*$/);
@@ -85,24 +88,25 @@ describe.each([
       expect(incident).toMatchObject({ kind: 'false positive', peer });
       expect(Math.abs(startedAt! + (suspectedAt ?? incident!.at + incident!.allowed!) - at)).toBeLessThan(3);
     }
-    // the screen
+    // The counts in the interactive view match the events.
     if (forget === DAY)
       expect(sum([...watch.peers.values()], (state) => state.falsePositives[state.today]!)).toBe(
         wrong.length,
       );
     if (detector.startsWith('fixed') && forget === DAY) {
-      // what tune replays
+      // The heartbeats that `tune` would replay have one gap above the timeout for each false positive.
       const input = buildReplayInput(removeWatchPauses(readTraceParts(folder)), folder, { warmup: 0 });
       expect(listSilencesLongestFirst(input).filter(({ length }) => length > 4000)).toHaveLength(
         wrong.length,
       );
     }
-    // from the heartbeats alone
+    // Without the events file, the weekly summary derives the same counts from the heartbeats alone.
     rmSync(join(folder, EVENTS_FILE));
     const { peers } = readWeekSummary(folder, WEEK, setting)!;
     expect(sum(peers, (row) => row.falsePositives)).toBe(wrong.length);
     expect(sum(peers, (row) => row.nearMisses)).toBe(count(events, 'near miss'));
-    // of a peer that it has only just met, a watch decides by the clock
+    // Restart counts match only if no peer is forgotten. For a peer that is new to it, a watch infers
+    // restarts from the clock.
     if (forget === DAY) expect(sum(peers, (row) => row.restarts)).toBe(count(events, 'restarted'));
   });
 });

@@ -78,9 +78,9 @@ test('--peer and --at choose the event', async () => {
   expect(await at('03:23')).toEqual(['db2', 4999]);
   expect(await at('1h23m20s')).toEqual(['db2', 4999]);
   expect(await at('2026-12-22T03:23')).toEqual(['db2', 4999]);
-  // when it came back
+  // The time at which the peer came back selects the same incident.
   expect(await at('2026-12-22T03:23:22Z', 'db2')).toEqual(['db2', 4999]);
-  // another time is not explained instead
+  // If nothing happened at the requested time, `explain` only suggests the nearest incident.
   const { incident, nothing } = await explain(path, { detector, at: '03:30', peer: 'db2' });
   expect([incident, nothing!.nearest!.peer]).toEqual([undefined, 'db2']);
   expect(nothing!.command).toMatch(/--peer db2 --at 2026-12-22T0\d:\d\d:\d\d$/);
@@ -138,10 +138,10 @@ test('a run brings its own settings, and its report names the command for each f
     const explained = await flatline(['explain', 'latest', ...flags], { cwd });
     const { incident: same, outcomes } = JSON.parse(explained.stdout) as Explanation;
     expect(same).toMatchObject({ at: incident.at, cause: { what: 'peer paused' } });
-    // the same count as in the report
+    // `explain` counts the same number of false positives as the run's report.
     expect(outcomes.find(({ isToday }) => isToday)!.falsePositives).toBe(figures.falsePositives);
   }
-  // another time is not explained instead
+  // If nothing happened at the requested time, `explain` only suggests the nearest incident.
   const late = await flatline(['explain', 'latest', '--scenario', 'gc-pause', '--at', '9h'], { cwd });
   expect(late.stdout).toMatch(
     /^Nothing happened at 9h\..*explain latest --scenario gc-pause --peer n\d --at/s,
@@ -174,7 +174,10 @@ test('names what is shared if most peers are silent at once', async () => {
 
 const START = Date.parse('2026-12-24T05:00:00Z');
 
-/** Returns the folder. Each part has a heartbeat every 100 ms, and begins a minute after the one before. */
+/**
+ * Writes a watch directory with one trace per part, and returns its path. The traces start a minute apart and
+ * have a heartbeat interval of 100 ms.
+ */
 function writeWatch(
   parts: readonly { timeout: string; beats: Parameters<typeof buildTestObservation>[0] }[],
 ): string {
@@ -196,7 +199,7 @@ function writeWatch(
 const explainWatch = (folder: string, options: Options = {}) =>
   explainTrace(findTracePaths(folder, '.flatline')!, { ...options, recording: folder });
 
-/** Numbers 50 to 59 are missing. */
+/** Steady heartbeats in which those with the sequence numbers 50 to 59 are lost. */
 const interrupted = buildSteadyHeartbeats(100, 100, (seq) => (seq >= 50 && seq < 60 ? null : 1));
 
 test('who is silent now is explained first', async () => {
@@ -223,7 +226,11 @@ test('a peer that is silent now may have sent heartbeats that were not recorded'
   );
 });
 
-/** For 30 s, a watch hears db1 and db2. From 100 s on, the next one hears only db1. @param told in between */
+/**
+ * Explains the peer db2, which goes silent while no watch is running. A first watch hears db1 and db2 for 30
+ * s. A second watch starts at 100 s and hears only db1.
+ * @param told events to log between the two watches
+ */
 async function diedInGap(told: Parameters<typeof appendWatchEvents>[1] = []) {
   const folder = createTestFolder();
   for (const from of [0, 100]) {
@@ -233,7 +240,7 @@ async function diedInGap(told: Parameters<typeof appendWatchEvents>[1] = []) {
       for (const peer of from === 0 ? ['db1', 'db2'] : ['db1']) session.heard({ peer, seq }, peer, time(seq));
       session.watch.expire(time(seq));
     }
-    // its last words are about this stray
+    // Send an invalid message, so that the watch's last logged event is a note about that message.
     session.received(Buffer.from('hello'), 'a:1', time(from + 29));
     session.end(time(from + 30));
     if (from === 0) appendWatchEvents(folder, told);

@@ -11,7 +11,7 @@ import { JournalReader } from '../../trace/journal.ts';
 import { TRIES_FILE, WRITES_JOURNAL_FILE } from '../../trace/outage/format.ts';
 import { measureOutages, type OutageOptions } from './outage.ts';
 
-/** How long the server is silent after it was asked to be. */
+/** For how many ms the test server stops responding after a fault is injected. */
 const SILENT = 1500;
 
 let server: Server;
@@ -38,7 +38,9 @@ afterEach(() => {
   server.close();
 });
 
-/** A program that every machine with these tests has. */
+/**
+ * Returns a shell command that fetches a URL. The command uses Node.js, because curl may not be installed.
+ */
 const get = (url: string): string => `"${process.execPath}" -e "fetch('${url}')"`;
 
 const measure = async (own: Partial<OutageOptions>) =>
@@ -95,7 +97,7 @@ test('heals the cluster when it is stopped, and leaves no process', async () => 
   expect(result.settings).toMatchObject([{ tries: [{ isInterrupted: true }] }]);
   expect(asked).toEqual(['/before', '/break', '/heal']);
   const pid = Number(readFileSync(file, 'utf8'));
-  // whoever takes in orphans may need a moment
+  // The init process may need a moment to reap the orphaned process.
   await expect.poll(() => isProcessRunning(pid), { timeout: 10_000 }).toBe(false);
 });
 
@@ -122,7 +124,8 @@ test('heals the cluster if the command that breaks it fails halfway, and keeps w
 test('breaks nothing if no write succeeds, and says why', async () => {
   const url = await address();
   const folder = createTestFolder();
-  // the clock stands still until the shell has answered
+  // Freeze the clock until the shell command has finished, so that no timeout expires first on a busy
+  // machine.
   const start = process.hrtime.bigint();
   const clock = vi.spyOn(process.hrtime, 'bigint').mockReturnValue(start);
   onTestFinished(() => clock.mockRestore());

@@ -40,7 +40,7 @@ test('a detector that is passed as an object is not measured, so its state stays
   });
   const { overhead } = (await run({ scenario, detectors: [counting], simulate: true })).candidate(counting);
   expect(overhead.notMeasured).toMatch(/passed as an object/);
-  // a measurement of memory alone takes over 100,000
+  // Measuring the detector's memory alone would have fed it over 100,000 heartbeats.
   expect(heartbeats).toBeLessThan(10_000);
   expect(overhead.traffic!.per).toBe('link');
 });

@@ -1,4 +1,7 @@
-/** Reports the progress of a run as events, for other programs and for the `onProgress` option. */
+/**
+ * Converts the progress of a run to events such as `trial-ended`, for other programs and for the `onProgress`
+ * option.
+ */
 import { basename } from 'node:path';
 import type { RunEvent } from '../../../reports/jsonl.ts';
 import { type Progress, silentProgress, type TrialProgressInfo } from '../../base/progress.ts';

@@ -20,8 +20,8 @@ export interface SavedReports {
    */
   readonly failure: FlatlineError | undefined;
   /**
-   * The error of the first file that could not be written. Later files were skipped, but `printed` and
-   * `summaries` are complete.
+   * The error for the first file that could not be written, if any. No further files were written after it,
+   * but `printed` and `summaries` are complete.
    */
   readonly unwritten: FlatlineError | undefined;
 }
@@ -46,7 +46,8 @@ export async function saveReports(
       unwritten = error;
     }
   };
-  // If a custom reporter writes a file with the name of an overhead report, the custom file takes precedence.
+  // If a custom reporter writes overhead.json or overhead.csv, the built-in reporters must not overwrite that
+  // file.
   const customFileNames: string[] = [];
   for (const { render, own } of reporters) {
     assertHeapAvailable();

@@ -10,7 +10,7 @@ import { createTestFolder } from '../../dev/testing/projects.ts';
 import { compare, defineFault, defineReporter, defineScenario, faults, run, tune } from '../../index.ts';
 import { groupScenarios } from '../../judge/scoring/summary.ts';
 
-/** Suspects after `factor` times the longest gap so far. */
+/** A detector whose timeout is `factor` times the longest gap so far. */
 const maxGap = defineDetector({
   name: 'max-gap',
   params: { factor: 3 },
@@ -20,7 +20,8 @@ const maxGap = defineDetector({
     return {
       heartbeat(at) {
         const gap = last === undefined ? interval : at - last;
-        // a longer gap is an outage, which says nothing about the normal network
+        // Ignore a gap that exceeded the timeout. Such a gap is an outage, and says nothing about the normal
+        // network.
         if (gap < factor * longest) longest = Math.max(longest, gap);
         last = at;
         return at + factor * longest;
@@ -75,7 +76,8 @@ test('a failed threshold of one pattern is explained by its own trials', async (
 });
 
 test('a crash that nobody is left to notice counts as missed', async () => {
-  // three neighbours crash together, and in a ring only the next node watches
+  // Three neighbours crash together. In a ring, only the next node monitors a peer, so some crashes have no
+  // live observer.
   const scenario = 'correlated-crashes';
   const { json } = await run({ scenario, patterns: ['ring', 'push'], simulate: true });
   const { configurations } = groupScenarios(json.scenarios)[0]!;

@@ -204,7 +204,8 @@ export async function runFromOptions(options: RunOptions): Promise<RunResult> {
     const problem = failure ?? reports?.failure;
     if (problem) throw problem;
     const labels = await resolveRowLabels(selected.scenarios, parsed.detectors ?? [], detectors);
-    // Without `out`, the directory is deleted, so drop the `report` command that refers to it.
+    // Without `out`, the run's directory is deleted. Drop the result's `report` key, which holds a `flatline
+    // report` command for that directory.
     const { report: _, ...unsaved } = result;
     return out === undefined
       ? new RunResult(unsaved, labels, undefined, measured)

@@ -1,6 +1,6 @@
 /**
- * Resolves the user's current configuration for `watch` and related commands, either from a system and its
- * settings file or from a detector.
+ * Resolves the configuration that the user runs in production, for `watch`, `letter` and `explain`. The user
+ * names either a system with its settings file, or a detector.
  */
 
 import type { Ms } from '../../base/model.ts';
@@ -103,8 +103,9 @@ export async function resolveCurrentConfiguration({
 }
 
 /**
- * Removes `answerTimeout` from a system's model. A watch runs for months, and over that time the clocks drift
- * so far apart that every response would appear late.
+ * Removes `answerTimeout`, the limit on how late a heartbeat's response may be, from a system's model.
+ * `flatline watch` runs for months. Over that time, the clocks of sender and observer drift so far apart that
+ * every response would appear late.
  */
 function withoutAnswerTimeout(system: System): System {
   return {
@@ -129,8 +130,8 @@ async function loadCurrentSystem(
 }
 
 /**
- * Returns the flags unchanged if they name a configuration. Otherwise, fills in the configuration that the
- * watch stored in the trace.
+ * Returns the flags unchanged if they name a system, a settings file or a detector. Otherwise, adds the
+ * configuration that `flatline watch` stored in the trace.
  */
 export function withRecordedConfiguration<T extends CurrentConfigurationFlags>(
   flags: T,

@@ -9,7 +9,7 @@ import type { CompareResult } from '../../judge/compare/result.ts';
 
 const api = fileURLToPath(new URL('../../index.ts', import.meta.url));
 
-/** Suspects a peer after a fixed time; imports an installed package. */
+/** Returns the source of a fixed-timeout detector that imports an installed package. */
 const detector = (timeout: number): string => `
 import { defineDetector, z } from ${JSON.stringify(api)};
 import { title } from 'installed';
@@ -31,8 +31,8 @@ phases:
 `;
 
 /**
- * A repository with a project in a subfolder. Its detector waits 300 ms in the first commit, 400 ms in the
- * second.
+ * Creates a git repository with a project in a subdirectory. The project's detector has a timeout of 300 ms
+ * in the first commit, and 400 ms in the second.
  */
 async function repository() {
   const root = realpathSync(createTestFolder());
@@ -60,7 +60,7 @@ async function repository() {
     temporary,
     commit,
     compare: (...args: string[]) => spawnFlatline(['compare', ...args], { cwd, env: { TMPDIR: temporary } }),
-    /** Temporary files, and worktrees besides the repository itself. */
+    /** Lists the temporary files and the extra git worktrees that `compare` has left behind. */
     leftovers: async () => {
       const worktrees = (await git('worktree', 'list')).split('\n').slice(1);
       return [...readdirSync(temporary), ...worktrees];
@@ -68,7 +68,7 @@ async function repository() {
   };
 }
 
-/** Mean detection times of each row, in a and in b. */
+/** Returns each configuration's mean detection time in the old and in the new run. */
 function detectionTimes(stdout: string): number[][] {
   const { scenarios } = JSON.parse(stdout) as CompareResult;
   return scenarios[0]!.rows.map(({ comparisons }) => {
@@ -134,7 +134,7 @@ test('removes the checkout when interrupted', async () => {
 
 test('ends detectors in other languages when interrupted', async () => {
   const { cwd, compare } = await repository();
-  // it does not notice that nobody writes to it any more
+  // This detector program keeps running even after its standard input is closed.
   const program = `#!${process.execPath}
 const answer = (line) => line.includes('"flatline"') ? { name: 'slow', params: {} }
   : line.includes('"params"') ? {} : { deadline: JSON.parse(line).at + 300 };

@@ -1,4 +1,7 @@
-/** Resolves one side of a comparison to either a saved result or a code version that must be run first. */
+/**
+ * Resolves an argument of `flatline compare` to a saved result, a commit or the working tree. Runs the
+ * scenarios for a commit or the working tree.
+ */
 import { existsSync, mkdtempSync, readFileSync, realpathSync, rmSync, statSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, extname, join, relative, resolve, sep } from 'node:path';
@@ -18,7 +21,10 @@ import { readStoredResult } from '../../judge/stored/result.ts';
 import { isScenarioPath } from '../../run/scenario/find.ts';
 import { findResultFile } from '../../trace/run-folder.ts';
 
-/** A commit or the working tree, on which `flatline run` must run to produce a result. */
+/**
+ * A commit or the working tree. Unlike a saved result, it can be compared only after `flatline run` has run
+ * on it.
+ */
 export interface CodeVersion {
   /** The name that the user typed, such as `main` or `.`. */
   readonly name: string;
@@ -61,7 +67,9 @@ export interface VersionRunArguments {
   readonly scenarios: readonly string[];
   readonly detectors: readonly string[];
   readonly flags: readonly string[];
-  /** Projects to run instead of `scenarios`. Each side looks them up in its own config file. */
+  /**
+   * The projects to run instead of `scenarios`. Each compared commit looks them up in its own config file.
+   */
   readonly projects?: readonly string[] | undefined;
 }
 
@@ -152,12 +160,13 @@ async function runFlatline(
       stdout: 'ignore',
       reject: false,
       cancelSignal: stop,
-      // An external detector may take ten seconds to respond before the child process stops it.
+      // While it stops, the child may still wait up to ten seconds for a detector that runs as an external
+      // program.
       forceKillAfterDelay: 15_000,
     },
   );
-  // The results are no longer needed, so send a second signal. It makes the child exit immediately, along
-  // with the programs that it started.
+  // On abort, `cancelSignal` sends the child a first signal, which starts an orderly shutdown. Its results
+  // are not needed, so send a second signal, which makes the child and its own children exit immediately.
   const endAtOnce = (): void => void running.kill('SIGINT');
   stop.addEventListener('abort', endAtOnce, { once: true });
   const { exitCode, stderr } = await running;
@@ -175,8 +184,8 @@ async function runFlatline(
 }
 
 /**
- * Reads the result that a code version produced. In flatline's own repository, an older commit may write a
- * format that this version cannot read.
+ * Reads the result of running a commit or the working tree. When commits of flatline itself are compared, an
+ * old commit may write a format that this version cannot read.
  */
 function readNewResult(version: CodeVersion, out: string): Result {
   try {
@@ -255,7 +264,8 @@ async function git(cwd: string, ...args: readonly string[]) {
 }
 
 function gitOptions(cwd: string) {
-  // flatline may run inside a git hook, where git sets these variables, so clear them.
+  // If flatline runs inside a git hook, git has set these variables. Clear them, so that git finds the
+  // repository from `cwd`.
   const env = { GIT_DIR: undefined, GIT_WORK_TREE: undefined, GIT_INDEX_FILE: undefined };
   return { cwd, env, reject: false } as const;
 }

@@ -4,7 +4,10 @@ import { expect, test } from 'vitest';
 import { createTestFolder } from '../../dev/testing/projects.ts';
 import { analyzeSystemLogs } from './system-log.ts';
 
-/** Extracts of logs as people post them, which stay outside. */
+/**
+ * The directory with excerpts of real logs that users have posted. The excerpts are not part of this
+ * repository.
+ */
 const FOLDER = join(import.meta.dirname, '../../../../shared/reference/inputs/logs');
 
 const DAY = 86_400_000;
@@ -13,16 +16,19 @@ interface Expected {
   readonly system: string;
   /** For each suspicion, how long it lasted, or null if it did not end. */
   readonly lasted?: readonly (number | null)[];
-  /** The settings that the log states. */
+  /** The values of settings that the log itself mentions. */
   readonly inForce?: Readonly<Record<string, number>>;
-  /** What the node did too slowly itself, and for how long. */
+  /** The local operations that the log reports as slow, with their durations. */
   readonly slow?: Readonly<Record<string, number>>;
   readonly late?: number;
-  /** Number of heartbeats of a log that is a recording. */
+  /** The number of heartbeats, if the log has a line for every heartbeat. */
   readonly heartbeats?: number;
 }
 
-/** Two days and 2 s, and up to another second if times have no fraction. */
+/**
+ * The expected result for a suspicion of two days and 2 s. Logs with whole-second timestamps add one more
+ * second.
+ */
 const twoDays: Expected = { system: 'akka', lasted: [2 * DAY + 2000] };
 const twoDaysInSeconds: Expected = { system: 'akka', lasted: [2 * DAY + 3000] };
 const threeInAWeek: Expected = { system: 'akka', lasted: [2000, 3000, 4000] };
@@ -101,7 +107,7 @@ test.skipIf(!existsSync(FOLDER)).each(Object.entries(LOGS))('%s', async (file, e
   const { history, recording } = await read(join(FOLDER, file), system);
   const { stated = [], today, suspicions, undated } = history;
   expect({
-    // a time without a fraction can be up to a second later
+    // A whole-second timestamp adds 999 ms to a suspicion. Round that up to a full second.
     lasted: suspicions.map(
       (suspicion) => suspicion.lasted && suspicion.lasted + (suspicion.lasted % 1000 === 999 ? 1 : 0),
     ),

@@ -1,5 +1,5 @@
 /**
- * Logs written by hand in the format of each system. `system-log.long.test.ts` reads logs of real
+ * Tests with synthetic logs in the format of each system. `system-log.long.test.ts` reads logs of real
  * installations.
  */
 import { writeFileSync } from 'node:fs';
@@ -11,8 +11,8 @@ import { analyzeSystemLogs } from './system-log.ts';
 
 const DAY = 86_400_000;
 /**
- * A time without a fraction can be this much later, and a suspicion is taken to be as long as it can have
- * been.
+ * A timestamp in whole seconds may hide up to this many ms. flatline adds them, because it assumes the
+ * longest duration that a suspicion can have had.
  */
 const REST_OF_SECOND = 999;
 
@@ -28,7 +28,7 @@ function read(system: string, text: string) {
   });
 }
 
-/** What a log says, without the parts that it has nothing about. */
+/** Returns what flatline extracts from a log, and omits the fields that are empty. */
 async function findingsIn(system: string, text: string) {
   const { history, recording } = await read(system, text);
   const { suspicions, stated, today, slow, late, undated } = history;
@@ -46,7 +46,7 @@ const AKKA_PEER = 'akka://shop@b:2552';
 const akkaMarks = (state: string) =>
   `Cluster Node [akka://shop@a:2552] - Marking node as ${state} [Member(${AKKA_PEER}, Up)].`;
 
-// from 13 March 2026 at 11:59:58 to 15 March at 13:00:01
+// In each timestamp format, the suspicion lasts from 13 March 2026 at 11:59:58 to 15 March at 13:00:01.
 test.each([
   ['ISO 8601', '2026-03-13T11:59:58.250Z', '2026-03-15T13:00:01.750Z', 500],
   ['ISO with a space', '2026-03-13 11:59:58.250', '2026-03-15 13:00:01.750', 500],
@@ -301,7 +301,7 @@ I0313 09:00:30.200000       1 leaderelection.go:2] failed to renew lease disks/a
   });
 
   test('whose interval replaces a default that does not fit', async () => {
-    // a CSI sidecar renews every 5 s, other controllers every 2 s
+    // A CSI sidecar renews its lease every 5 s, whereas other controllers do so every 2 s.
     const { recording } = await read('kubernetes', leases);
     expect(recording!.system).toBe('kubernetes:retry-period=5s');
   });

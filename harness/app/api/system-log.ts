@@ -30,7 +30,10 @@ import { inferNominalInterval } from '../../trace/import/schedule.ts';
 import { ScratchFile } from '../../trace/import/scratch.ts';
 
 export interface ReadSystemLogsOptions {
-  /** The log files, optionally gzipped. They must come from one node, unless they contain heartbeats. */
+  /**
+   * The log files, optionally gzipped. They must all come from one node, unless they have a line for every
+   * heartbeat.
+   */
   readonly logs: readonly string[];
   /** The name or path of the system, in the same syntax as the `system` option of `tune()`. */
   readonly system: string;
@@ -108,8 +111,8 @@ export async function inferSystemFromLogs(
 type CurrentSystem = Awaited<ReturnType<typeof loadSystemWithCurrentValues>>;
 
 /**
- * Extends a system spec with the values that the log reveals for settings that neither the user nor the
- * settings file specifies.
+ * Appends settings that the log reveals to the value of `--system`, as in `name:key=value`. Settings that the
+ * user or the settings file already specifies are not appended.
  */
 function appendLoggedSettings(
   systemSpec: string,
@@ -168,8 +171,10 @@ function rejectIntervalMismatch(
 }
 
 /**
- * The relative difference up to which two heartbeat intervals count as equal. A heartbeat loop takes slightly
- * longer than its configured sleep.
+ * The relative difference up to which a heartbeat interval in a log matches the configured interval. Some
+ * difference is normal, because a heartbeat loop does work in addition to its configured sleep. The value is
+ * a judgement call: a smaller value would reject correct settings, and a larger value would accept wrong
+ * settings.
  */
 const INTERVAL_TOLERANCE = 0.2;
 
@@ -184,7 +189,8 @@ function roundToConfiguredInterval(interval: Ms): Ms {
 }
 
 /**
- * Returns the defaults of the client library that the log identifies. Returns undefined if there is a
+ * Returns the default settings of the client library that wrote the log. The library is recognised by the
+ * wording of the first logged suspicion. Returns undefined if no library matches, or if the user gave a
  * settings file.
  */
 function findLibraryDefaults(
@@ -220,8 +226,8 @@ function buildHistory(
   const clientDefaults = findLibraryDefaults(log, current);
   const configured = { ...current.today, ...(clientDefaults && { ...clientDefaults, ...values }) };
   const effective = { ...inferTimeouts(log, configured, current), ...log.inForce };
-  // The logged suspicions resulted from the values in effect at that time, so those values override the
-  // settings file.
+  // The log may show that other values were in effect than the settings file has. The logged suspicions
+  // resulted from the log's values, so those take precedence.
   const stated = Object.keys(effective).filter((key) => Object.hasOwn(configured, key) && !(key in values));
   const today = { ...configured, ...Object.fromEntries(stated.map((key) => [key, effective[key]!])) };
   const contradicted = (settingsFile?.set ?? []).filter((key) => today[key] !== configured[key]);

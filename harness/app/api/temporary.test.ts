@@ -4,7 +4,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { createTestFolder as testFolder } from '../../dev/testing/projects.ts';
 import { createTemporaryFolder, removeTemporaryFolder } from './temporary.ts';
 
-/** Some number that no process has. */
+/** A process ID that is too large to exist. It stands for a process that was killed. */
 const KILLED = '999999999';
 
 function shared() {

@@ -28,8 +28,8 @@ function removeAll(): void {
 }
 
 /**
- * Returns the prefix of the directory names. It includes the PID namespace, because containers can share a
- * temp directory while their process IDs overlap.
+ * Returns the name prefix of flatline's temporary directories. The prefix includes the PID namespace, because
+ * containers can share a temp directory while their process IDs overlap.
  */
 function folderPrefix(): string {
   let pidNamespace = hostname();

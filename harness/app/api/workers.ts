@@ -9,7 +9,7 @@ interface WorkersRequest {
    * The URL of the Redis or Valkey server. If undefined, all work runs locally and no Redis client is loaded.
    */
   readonly address: string | undefined;
-  /** The origin of the address, for error messages, such as `flag --workers`. */
+  /** Where the user gave the address, such as `flag --workers`. Error messages show this text. */
   readonly where: string;
   /** The scenarios of the run. Only simulated scenarios can run on workers. */
   readonly scenarios?: readonly Pick<PlannedScenario, 'cluster'>[];

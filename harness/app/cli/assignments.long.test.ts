@@ -1,4 +1,4 @@
-/** No flag drops a part of `name=value,…` silently. */
+/** Checks that no flag silently ignores part of a `name=value,…` list. */
 import { expect, test } from 'vitest';
 import { flatline } from '../../dev/testing/cli.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';

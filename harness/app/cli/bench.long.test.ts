@@ -1,4 +1,4 @@
-/** With a time budget far too small for meaningful figures. */
+/** Tests `flatline bench`. The measurements are far too short for the timings to be meaningful. */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';

@@ -1,4 +1,7 @@
-/** In a new project, broken subjects fail with real processes too, and their healthy twins pass. */
+/**
+ * Checks that in a project from `flatline init`, subjects with planted bugs fail a live run, and the same
+ * subjects without the bugs pass.
+ */
 import { describe, type TestContext, test } from 'vitest';
 import type { Result } from '../../base/result.ts';
 import { readLatestResult, spawnFlatline } from '../../dev/testing/cli.ts';
@@ -13,7 +16,10 @@ import { checkSandboxSupport } from '../../run/cluster/real/sandbox-problem.ts';
 const SYSTEMS = new URL('../../dev/testing/subjects/systems.ts', import.meta.url).href;
 const problem = await checkSandboxSupport();
 
-/** By bug, the metric whose check must fail. On a busy machine, the same bug may fail others too. */
+/**
+ * Maps each planted bug to the metric whose check must fail. On a busy machine, the same bug may fail other
+ * checks too.
+ */
 type Reasons = Readonly<Record<string, string>>;
 
 interface LiveRun {
@@ -44,7 +50,8 @@ function expectFailures(
     expect.soft(listFailedCheckMetrics(result, bug), bug).toContain(metric);
 }
 
-// One run at a time: the start of another one delays the warm-up, against which added latency is verified.
+// The runs must not overlap. Starting another run would slow down the warm-up, which is the reference for
+// verifying injected latency.
 describe('live', () => {
   test('the new project passes as it is', async (context) => {
     expectPass(context, await runLive(await initTestProject(context), []));

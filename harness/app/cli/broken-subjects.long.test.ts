@@ -1,6 +1,6 @@
 /**
- * In a new project, each broken detector and pattern fails in simulation, for the right reason, and its
- * healthy twin passes.
+ * Checks that in a project from `flatline init`, each detector and protocol with a planted bug fails the
+ * right checks in simulation. The same subject without the bug must pass.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -17,15 +17,22 @@ import config from './templates/config.ts';
 
 const UNDETECTED = ['detection_time', 'missed', 'undetected'];
 const DISTRUSTFUL = ['false_positive_rate', 'query_accuracy'];
-/** A crash of a peer that is already suspected proves nothing, so the limits on detection fail too. */
+/**
+ * The checks that fail for a subject that never trusts a peer. The detection checks fail too, because a crash
+ * of an already suspected peer does not count as detected.
+ */
 const NEVER_TRUSTING = ['detection_time', 'false_positive_rate', 'missed', 'query_accuracy', 'undetected'];
-/** A pair that never hears a heartbeat is missing from all of these. */
+/**
+ * The checks that fail if an observer never hears from one of its peers, because that link contributes no
+ * data to them.
+ */
 const SILENT_PAIRS = NEVER_TRUSTING;
 
 type BrokenSubject = readonly [bug: string, scenario: 'first' | 'soak', failed: readonly string[]];
 
 const BROKEN: Readonly<Record<PlantedBugSubjectKind, readonly BrokenSubject[]>> = {
-  // a detector sends nothing, stores nothing, and is replaced when its peer restarts
+  // Detectors have fewer kinds of bug: they send no messages, store no writes, and are replaced when their
+  // peer restarts.
   detector: [
     ['never-suspects', 'first', UNDETECTED],
     ['always-suspects', 'first', NEVER_TRUSTING],

@@ -6,7 +6,7 @@ import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts'
 
 const RUN = ['run', 'crash', '--simulate', '1m', '-d', 'fixed', '--reporter', 'terminal'];
 
-/** A folder with a program in place of the browser. It writes down what it was given. */
+/** Creates a directory with a fake browser command, which writes its argument to the file `opened`. */
 function folderWithBrowser(): { cwd: string; PATH: string; opened: string } {
   const cwd = createTestFolder();
   const opened = join(cwd, 'opened');

@@ -1,4 +1,4 @@
-/** What the catalogue claims about faults and suites is true. */
+/** Checks that the descriptions of faults and suites in `flatline list` are true. */
 import { expect, test } from 'vitest';
 import { flatline } from '../../dev/testing/cli.ts';
 import { LIVE_CAPABILITIES } from '../../run/cluster/cluster.ts';

@@ -1,4 +1,7 @@
-/** A user edits a detector between commands: adds a bug, fixes it, or renames a parameter. */
+/**
+ * Tests what happens if a user edits a detector between commands, to add a bug, fix it, or rename a
+ * parameter.
+ */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -10,7 +13,10 @@ import type { Explanation } from '../../judge/explain/explain.ts';
 const DEFINE = new URL('../../index.ts', import.meta.url).href;
 const RUN = ['run', './lossy.yaml', '--simulate', '--trials', '10', '--seed', '5', '-d', './mine.ts'];
 
-/** With a grudge, its deadline stays in the past once it has passed. */
+/**
+ * Writes a detector to mine.ts. With `hasGrudge`, the detector has a bug: once it suspects a peer, it never
+ * trusts that peer again.
+ */
 function writeDetector(cwd: string, { hasGrudge = false, param = 'factor' } = {}): void {
   const source = `import { defineDetector, z } from '${DEFINE}';
     export default defineDetector({
@@ -28,7 +34,7 @@ function writeDetector(cwd: string, { hasGrudge = false, param = 'factor' } = {}
   writeFileSync(join(cwd, 'mine.ts'), source);
 }
 
-/** In a new process, because a process imports a detector file only once. */
+/** Runs flatline in a new process, because a process imports a detector file only once. */
 async function flatline(cwd: string, ...args: string[]) {
   const { exitCode, stdout, stderr } = await spawnFlatline(args, { cwd });
   return { exitCode, stdout, text: `${stdout} ${stderr}`.replace(/\s+/g, ' ') };

@@ -1,4 +1,4 @@
-/** The command line from end to end, as far as it starts no heartbeats. */
+/** End-to-end tests of the commands that need no live cluster. */
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
@@ -228,7 +228,7 @@ describe('without heartbeats', () => {
     cpSync(first!, killed!, { recursive: true });
     rmSync(join(killed!, 'result.json'));
     const manifest = JSON.parse(readFileSync(join(first!, 'run.json'), 'utf8')) as object;
-    // no system has so many processes
+    // No process can have the ID 2^30, so the run counts as killed.
     const later = { ...manifest, startedAt: new Date(8.64e15).toISOString(), pid: 2 ** 30 };
     writeFileSync(join(killed!, 'run.json'), JSON.stringify(later));
     const { stdout, stderr } = await flatline(['report'], { cwd });

@@ -63,8 +63,8 @@ function durationOption<Flags extends string>(flags: Flags, description: string,
 }
 
 /**
- * Explains how certain the result is: trials without a false positive only give an upper bound on the
- * probability of a false positive.
+ * Returns the note on how certain the result is. Even if no trial had a false positive, the probability of a
+ * false positive is only known to be below an upper bound.
  */
 function describeConfidence(what: string, trials: number): string {
   const bound = formatPercent(1 - 0.05 ** (1 / trials));

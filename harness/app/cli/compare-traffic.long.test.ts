@@ -1,5 +1,6 @@
 /**
- * `compare` on real runs whose heartbeats differ: each broken twin must fail, and its healthy twin must pass.
+ * Tests `compare` on runs whose heartbeat traffic differs. A change that sends more traffic must fail, and a
+ * harmless change must pass.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,7 +12,7 @@ import type { CompareResult } from '../../judge/compare/result.ts';
 
 const CRASH = '{ fault: crash, node: senders, every: 10s, for: 4s }';
 
-/** A pattern that sends each heartbeat so many times. */
+/** Returns the source of a protocol that sends `copies` copies of each heartbeat. */
 function patternSending(copies: number): string {
   return `import { definePattern } from 'flatline';
 export default definePattern({
@@ -109,7 +110,7 @@ test('ten times the size fails against a baseline, on the same trials', async ()
 test('a pattern that floods fails, whether by its code or by its interval', async () => {
   const { cwd, scenario, write, run, compare } = project();
   scenario('topology: { shape: all-to-all, nodes: 3 }', '{ fault: crash, node: n1, every: 10s, for: 4s }');
-  // a process loads a module once, so each version of the file runs in a new one
+  // A process loads a module only once, so each version of the protocol file runs in a new process.
   for (const [name, copies] of [
     ['first', 1],
     ['healthy', 1],

@@ -37,7 +37,7 @@ compdef _flatline flatline`,
   },
 };
 
-/** Maps a flag or argument to the catalogue sections whose names it accepts. */
+/** Maps a flag or argument to the sections of `flatline list` that contain its possible values. */
 const CATALOGUE_SECTIONS_BY_INPUT: Readonly<Record<string, readonly string[]>> = {
   scenario: ['scenarios'],
   '--detector': ['detectors'],

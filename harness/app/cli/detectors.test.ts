@@ -34,7 +34,8 @@ describe('detectors check', () => {
     const { exitCode, stdout } = await flatline(['detectors', 'check', join(broken, 'slower.ts')]);
     expect(exitCode).toBe(1);
     expect(stdout).toMatch(/time per heartbeat keeps growing.*\n.*fix: /);
-    // three seconds on an idle machine; processor time grows too where others share it
+    // The check takes three seconds on an idle machine. The limit is generous, because CPU time grows on a
+    // busy machine too.
     expect(process.cpuUsage(start).user / 1e6).toBeLessThan(30);
   }, 60_000);
 
@@ -72,9 +73,9 @@ describe('explain', () => {
       entries.push(example);
     }
     expect(entries).toContain('- { fault: loss, rate: 5%, at: 5s, for: 10s }');
-    // one after another, because some of them cannot happen together
+    // Give each fault its own phase, because some faults cannot be active together.
     const phases = entries.map((entry, i) => `  - { name: p${i}, for: 20s, faults: [${entry.slice(2)}] }\n`);
-    // these need connections, or a real system
+    // Skip the faults that need a persistent connection or a real system.
     const oneshot = phases.filter((phase) => !/bandwidth|kill-process/.test(phase));
     writeFileSync(join(cwd, 'all.yaml'), `phases:\n${oneshot.join('')}`);
     const { exitCode, stderr } = await flatline(['validate', './all.yaml', '--simulate'], { cwd });

@@ -20,12 +20,12 @@ import { resolveCandidatesByName } from '../../judge/candidates/resolve.ts';
 import { renderDetectorTemplates, toExplicitPath } from './init.ts';
 import type { Terminal } from './terminal.ts';
 
-/** The heartbeat interval at which detectors are checked against the contract. */
+/** The heartbeat interval that `flatline detectors check` uses when it tests a detector. */
 const CHECK_INTERVAL_MS: Ms = 1000;
 const CHECK_HEARTBEATS = 1_000_000;
 /**
- * The heartbeat count for a detector that is an external program, which is slower because it answers through
- * a pipe.
+ * The number of heartbeats with which to check a detector that runs as an external program. Such a detector
+ * gets fewer heartbeats, because each one needs a slow round trip through a pipe.
  */
 const PROGRAM_CHECK_HEARTBEATS = 10_000;
 
@@ -61,7 +61,10 @@ function checkCommand(terminal: Terminal) {
     });
 }
 
-/** How long a check may run without printing progress. After a longer silence, the command seems to hang. */
+/**
+ * The minimum time between two progress lines of `flatline detectors check`. Without them, a slow check would
+ * seem to hang.
+ */
 const PROGRESS_INTERVAL_MS: Ms = 2000;
 
 async function checkContract(candidate: Candidate, log: (line: string) => void): Promise<ClauseVerdict[]> {

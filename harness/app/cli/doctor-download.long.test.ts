@@ -1,4 +1,4 @@
-/** `flatline doctor` on a machine that has no Toxiproxy and cannot download it. */
+/** Tests `flatline doctor` on a machine that has no Toxiproxy and cannot download it. */
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -29,7 +29,7 @@ async function failDownloads() {
   return paths;
 }
 
-/** Runs `doctor` with one folder as both the PATH and the cache. */
+/** Runs `doctor` with one directory as both the PATH and the cache. */
 function doctorIn(folder: string) {
   const env = { PATH: folder, XDG_CACHE_HOME: folder, TOXIPROXY_URL: '', TOXIPROXY_BIN: '' };
   return flatline(['doctor'], { cwd: folder, env });

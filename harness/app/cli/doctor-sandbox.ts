@@ -1,6 +1,6 @@
 /**
- * Formats the sandbox check, which says whether this machine can run real systems. `flatline doctor` prints
- * it with and without `--system`.
+ * Formats the "sandbox" check of `flatline doctor`, which says whether this machine can run real systems in
+ * network namespaces.
  */
 import type { FlatlineError } from '../../base/util/errors.ts';
 import type { ChecklistItem } from './checklist.ts';

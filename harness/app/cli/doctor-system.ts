@@ -19,8 +19,8 @@ interface SystemRequest {
 }
 
 /**
- * A program that a system needs, with the result of the search: the installed program, an installer for it,
- * or an error.
+ * A program that a system needs, such as `etcd`, and whether it is available. `found` is the installed
+ * program, an installer for it, or the error that explains why neither exists.
  */
 interface ProgramStatus {
   readonly needed: RequiredProgram['needed'];
@@ -83,7 +83,7 @@ function programChecklistItem(
 }
 
 /**
- * Returns an error that is about the environment, such as a missing program, and rethrows any other error.
+ * Returns `error` if it is a problem with this machine, such as a missing program. Rethrows any other error.
  */
 function catchEnvironmentError(error: unknown): FlatlineError {
   if (error instanceof FlatlineError && error.exit === EXIT_CODES.environment) return error;

@@ -38,7 +38,8 @@ async function examineMachine(terminal: Terminal, json: true | undefined): Promi
     const usable = toxiproxy instanceof FlatlineError ? undefined : toxiproxy;
     return { found: toxiproxy, examination: await measureHostTiming(usable, stop) };
   });
-  // The sandbox is checked last, so that it does not disturb the timing measurements.
+  // Support for network namespaces is checked last, so that the check does not disturb the timing
+  // measurements.
   const { checkSandboxSupport } = await import('../../run/cluster/real/sandbox-problem.ts');
   const sandbox = await checkSandboxSupport();
   const accuracy = estimateTimingAccuracy(examination);

@@ -1,4 +1,7 @@
-/** However a run ends, it says why, saves its results, and leaves nothing running. */
+/**
+ * Checks that however a run ends, flatline prints the reason, saves the results, and leaves no process
+ * running.
+ */
 import { mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
@@ -79,7 +82,8 @@ test('a second Ctrl-C stops at once, and leaves nothing running', async () => {
 
 test('Ctrl-C before anything runs says that there is no result', async () => {
   const { promise: isRead, resolve } = Promise.withResolvers<void>();
-  // more than a pipe holds, so the last part is wanted only when flatline reads
+  // The input is larger than a pipe's buffer, so its last part is requested only once flatline has started
+  // reading.
   let parts = 32;
   const input = new Readable({
     read: () => (parts-- > 0 ? input.push(`#${'-'.repeat(65_536)}\n`) : resolve()),
@@ -94,7 +98,7 @@ test('Ctrl-C before anything runs says that there is no result', async () => {
 
 test('only the scenario of a node that died is invalid', async () => {
   const cwd = createTestFolder();
-  // the first one lasts until its node is killed
+  // The first scenario is long enough to still be running when the test kills its node.
   writeFileSync(join(cwd, 'one.yaml'), buildLiveScenarioYaml('10m'));
   writeFileSync(join(cwd, 'two.yaml'), buildLiveScenarioYaml('4s'));
   const { env, processes } = await createProcessStartLog();

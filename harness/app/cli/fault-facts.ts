@@ -1,6 +1,6 @@
 /**
- * Derives the facts about a fault that the catalogue and `flatline explain` show, by planning an example
- * scenario that uses the fault.
+ * Derives what `flatline list` and `flatline explain` show about a fault, such as its target and how it is
+ * scored. These facts come from planning an example scenario that uses the fault.
  */
 import { stringify } from 'yaml';
 import * as z from 'zod';
@@ -22,7 +22,10 @@ import type { GroundTruthEvent } from '../../trace/trace.ts';
 export interface FaultFacts {
   /** An example entry for the `faults` list of a scenario, as one line of YAML. */
   readonly example: string;
-  /** The scenario keys that select the fault's target, such as `node`, or "the host". */
+  /**
+   * The scenario keys that select the fault's target, such as `node`. For a fault of the whole machine, the
+   * text is "the host".
+   */
   readonly affects: string;
   /** A sentence that says whether suspecting an affected peer is correct or a false positive. */
   readonly truth: string;
@@ -30,8 +33,8 @@ export interface FaultFacts {
   /** Whether the fault can be injected only into a real system, with `--system`. */
   readonly systemOnly: boolean;
   /**
-   * For a composite fault, the scenario entries that together have the same effect as `example`. Empty for
-   * other faults.
+   * For a fault that is composed of other faults, the entries of a scenario's `faults` list that together
+   * have the same effect as `example`. Empty for any other fault.
    */
   readonly parts: readonly string[];
 }

@@ -1,4 +1,7 @@
-/** Describes the faults of a trial in a few words, for progress output: all faults, or the active ones. */
+/**
+ * Builds the short descriptions of faults that progress output shows: a summary of a trial's faults, and the
+ * fault that is currently active.
+ */
 import { describeEffectState, targetsLinks, targetsNode } from '../../base/effects.ts';
 import type { FaultEffect, FaultEvent, Ms, TrialPlan } from '../../base/model.ts';
 
@@ -31,7 +34,7 @@ export function describeActiveFault({ faultEvents }: Pick<TrialPlan, 'faultEvent
   return `${describeEffects(effects)}${total > 1 ? ` (${newest.fault} ${begun} of ${total})` : ''}`;
 }
 
-/** Counts the injections of a fault. Link events that start at the same time count as one injection. */
+/** Counts how often a fault is injected. A fault that hits several links at the same time counts once. */
 function countInjections(events: readonly FaultEvent[]): number {
   const injections = new Set(events.map(({ from, effect }, i) => (targetsLinks(effect) ? from : `${i}`)));
   return injections.size;

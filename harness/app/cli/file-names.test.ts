@@ -1,4 +1,4 @@
-/** Files can have any name, and so can scenarios. */
+/** Checks that files and scenarios with unusual names work. */
 import { readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -68,7 +68,7 @@ test('Windows can save a run, and a run with the plain names of earlier versions
   const { rows } = readLatestResult(cwd).scenarios[0]!;
   const traces = join(run, 'traces');
   renameSync(join(traces, readdirSync(traces)[0]!), join(traces, `${name}.fltrace`));
-  // as after a kill, so the trace is scored again
+  // Remove the result, as if the run had been killed, so that `report` scores the trace again.
   rmSync(join(run, 'result.json'));
   const { stderr } = await flatline(['report', run, '--reporter', 'json', '--out', 'again'], { cwd });
   const again = JSON.parse(readFileSync(join(cwd, 'again', 'result.json'), 'utf8'));

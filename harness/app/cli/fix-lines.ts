@@ -5,7 +5,10 @@ const LABEL = '  fix: ';
 const INDENT = ' '.repeat(LABEL.length);
 const MIN_WIDTH = 30;
 
-/** Matches the position after a colon where a command starts that takes up the rest of the line. */
+/**
+ * Matches the start of a command that follows a colon and ends the line, as in "run it again: flatline run
+ * crash".
+ */
 const TRAILING_COMMAND = /(?<=: )(?=npx |npm |flatline |NODE_OPTIONS=)/;
 const COMMAND_WITH_FLAGS = /\b(?:flatline|npm) .* -/;
 

@@ -1,7 +1,7 @@
 /**
- * A sender pauses for 400 ms, so the longest gap between heartbeats is 400 ms plus one interval. The fastest
- * timeout without false positives is therefore known by hand: 480 ms at 50 ms, 560 ms at 100 ms and 700 ms at
- * 250 ms.
+ * Tests the choice of the best timeout for each heartbeat interval. A sender pauses for 400 ms, so the
+ * longest gap is 400 ms plus one interval. The shortest tested timeout without false positives is therefore
+ * 480 ms at an interval of 50 ms, 560 ms at 100 ms, and 700 ms at 250 ms.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -63,7 +63,8 @@ describe('the frontier', () => {
     ]);
     for (const { interval, best } of frontier.steps) {
       expect(best).toMatchObject({ falsePositives: 0, crashes: 30, limitedBy: ['pauses'] });
-      // a paused sender skips heartbeats, and pauses take a tenth of the time
+      // Traffic is slightly below the nominal rate, because a sender skips heartbeats while it is paused, a
+      // tenth of the time.
       expect(best.traffic.messages / (1000 / interval)).toBeGreaterThan(0.9);
       expect(best.traffic.messages / (1000 / interval)).toBeLessThan(1);
       expect(best.traffic.wireBytes / best.traffic.messages).toBeCloseTo(496);
@@ -88,7 +89,8 @@ describe('the frontier', () => {
   });
 
   test('marks an interval that costs more and is no faster', async () => {
-    // the same timeout expires sooner after a crash if heartbeats are further apart
+    // With a longer interval, the last heartbeat is older at the crash, so the same timeout detects the crash
+    // sooner.
     const { frontier, prose } = await sweep({ detectors: 'fixed:timeout=2s' });
     expect(frontier.steps.map(({ best }) => best.isDominated)).toEqual([true, true, undefined]);
     expect(prose).toContain('At 50 ms and 100 ms, the extra traffic gains nothing');
@@ -185,7 +187,7 @@ describe('the claim of a headline', () => {
   });
 
   test('is provisional while a faster configuration may be within the budget', async () => {
-    // 480 ms has about 150 false positives per link-hour
+    // The 480 ms timeout has about 150 false positives per link-hour, which is right at the budget.
     const { frontier, prose } = await sweep({ trials: 5, flags: ['--budget', '150/h'] });
     expect(frontier.steps[1].best).toMatchObject({
       candidate: 'fixed timeout=560ms',
@@ -200,7 +202,8 @@ describe('the claim of a headline', () => {
   });
 
   test('does not blame the length of the run if the only configuration fails a check', async () => {
-    // after a crash, 2 s expire in 1.975 s at 50 ms, and in 1.55 s at 900 ms
+    // A 2 s timeout detects a crash after 1.975 s on average at an interval of 50 ms, and after 1.55 s at 900
+    // ms.
     const { frontier } = await sweep({
       thresholds: 'detection_time: p(50) < 1.9s',
       detectors: 'fixed:timeout=2s',
@@ -234,7 +237,7 @@ phases: [{ name: calm, for: 60s }, { name: crashes, for: 4s, faults: [{ fault: c
   }
 
   test('are all needed before an interval is within the budget', async () => {
-    // without the pauses, 300 ms would look like the fastest timeout of the whole sweep
+    // Without the scenario with pauses, a timeout of 300 ms would look like the best of the whole sweep.
     const { steps, prose } = await withCalm('--grep', 'calm|every 100 ms');
     expect(steps).toMatchObject([
       { verdict: 'within budget' },
@@ -253,7 +256,8 @@ phases: [{ name: calm, for: 60s }, { name: crashes, for: 4s, faults: [{ fault: c
 });
 
 describe('patterns under a threshold on traffic', () => {
-  // every 100 ms, a node sends 50 messages a second with push, which is faster, and 20 with swim
+  // At an interval of 100 ms, a node sends 50 messages per second with `push` and 20 with `swim`. `push`
+  // detects faster.
   const CLUSTER = `
 topology: { shape: all-to-all, nodes: 6 }
 phases: [{ name: crash, for: 20s, faults: [{ fault: crash, node: n1, for: 15s }] }]
@@ -309,7 +313,7 @@ test('the page opens at the recommended interval, and a node’s traffic stands 
   expect(stdout.replaceAll('\n', ' ')).toMatch(
     /^FAIL {2}mesh at 50 ms and 100 ms › .*: (messages|wire_bytes|bytes)_sent /,
   );
-  // three links of 2 kB/s each
+  // Each node sends on three links, at 2 kB/s each.
   expect(stdout).toMatch(/^sent per node +(5\.9|6\.0) kB\/s on the wire/m);
   const page = readFileSync(join(cwd, 'out/latest/report.html'), 'utf8');
   expect(/a heartbeat every (\d+)\sms\. Lower left/.exec(page)[1]).toBe('250');
@@ -322,7 +326,7 @@ describe('the budget', () => {
     const [group] = groupScenarios(limited.result.scenarios);
     expect(resolveFalsePositiveBudget(group)).toBe(300);
     const best = (budget) => findFastestWithinBudget(group, budget).setting.name;
-    // 300 ms has about 780 false positives per link-hour, and 480 ms about 150
+    // The 300 ms timeout has about 780 false positives per link-hour, and the 480 ms timeout about 150.
     expect([10_000, 300, 10].map(best)).toEqual(['fixed 300ms', 'fixed 480ms', 'fixed 560ms']);
     expect(findFastestWithinBudget(group, 0.1).verdict).toBe('undecided');
     const stricter = await sweep({ thresholds, intervals: '100ms' });

@@ -14,7 +14,7 @@ test('commands stay whole', () => {
   expect(wrapHelp(command, 40)).toBe(command);
 });
 
-/** The lines below the headings that list commands. */
+/** Returns the lines of a command's help that list its subcommands. */
 async function commandLines(command: readonly string[]): Promise<string[]> {
   const { stdout } = await flatline([...command, '--help']);
   const sections = stdout.split('\n\n').map((section) => section.split('\n'));

@@ -13,7 +13,7 @@ interface Workflow {
   readonly jobs: Readonly<Record<string, WorkflowJob>>;
 }
 
-/** A project as `npm init` leaves it, with flatline in it. */
+/** Creates a project as `npm init` would, with flatline linked into its node_modules. */
 function project(): string {
   const cwd = createTestFolder();
   mkdirSync(join(cwd, 'node_modules'));
@@ -30,13 +30,13 @@ test('creates a project that runs, with a workflow that works from end to end', 
   expect(exitCode).toBe(0);
   expect(JSON.parse(stdout)).toContain('.github/workflows/flatline.yml');
 
-  // real processes would take as long as the scenario lasts
+  // Simulate the live project too, because a live run would take as long as its scenario.
   const config = join(cwd, 'flatline.config.ts');
   const virtual = readFileSync(config, 'utf8').replace("cluster: 'live'", "cluster: 'simulated'");
   writeFileSync(config, virtual);
   const { jobs } = parse(readFileSync(join(cwd, '.github/workflows/flatline.yml'), 'utf8')) as Workflow;
   const summary = join(cwd, 'summary');
-  // with `npx flatline` meaning the sources
+  // Runs the flatline commands of a workflow job, with `npx flatline` replaced by this repository's source.
   const shell = async (job: string, shard: number): Promise<string> => {
     const lines = jobs[job]!.steps.flatMap(({ run = '' }) => (/flatline (run|merge)/.test(run) ? [run] : []));
     const bin = join(packageRoot(), 'harness/app/cli/bin.ts');
@@ -121,7 +121,7 @@ test('puts the workflow of a package below the root of a repository where GitHub
   ]);
 });
 
-/** All workflows that this repository has, or gives to others. */
+/** Globs for all GitHub workflows that this repository uses, generates or shows in its docs. */
 const workflows = [
   '.github/workflows/*.yml',
   'action.yml',
@@ -130,7 +130,7 @@ const workflows = [
 ];
 
 test('workflows use actions that run on a Node which GitHub still has', () => {
-  // the first version of each with Node 24
+  // This is the first major version of each GitHub action that runs on Node.js 24.
   const oldest: Readonly<Record<string, number>> = {
     checkout: 5,
     'setup-node': 5,

@@ -1,6 +1,6 @@
 /**
- * The first push of a new project, and the action: each step in order, on a machine that has only the
- * repository.
+ * Runs the CI workflow that `flatline init` creates, and flatline's GitHub action. Each step runs in order,
+ * in a clean clone as on a CI machine.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -17,7 +17,7 @@ const git = (cwd: string, ...args: readonly string[]) =>
 test('the workflow passes in a clean clone, right after init', async () => {
   const repository = createTestFolder();
   await git(repository, 'init', '-q', '-b', 'main');
-  // as many projects have it: archives are ignored
+  // Like many real projects, this repository ignores archives.
   writeTestFiles(repository, { '.gitignore': '*.tgz\nnode_modules\n' });
   const bin = join(packageRoot(), 'harness/app/cli/bin.ts');
   await execa(process.execPath, ['--conditions=flatline-source', bin, 'init', '-o', repository]);
@@ -44,7 +44,7 @@ test('the workflow passes in a clean clone, right after init', async () => {
     for (const { step, exitCode, output } of await runWorkflowJob(jobs[job]!, machine(shard)))
       expect(exitCode, `${step}\n${output}`).toBe(0);
   expect(readFileSync(summary, 'utf8')).toContain('my-detector');
-  // npm with an empty cache, and real processes on two machines
+  // The timeout allows for npm with an empty cache, and for live runs in two CI jobs.
 }, 400_000);
 
 test('the action runs scenarios and files of a project that does not have flatline', async () => {
@@ -56,7 +56,7 @@ test('the action runs scenarios and files of a project that does not have flatli
 export default defineDetector({ create: (_, { interval }) => ({ heartbeat: (at) => at + 3 * interval }) });\n`,
   });
   const { runs } = parse(readFileSync(join(packageRoot(), 'action.yml'), 'utf8')) as { runs: WorkflowJob };
-  // its first step would install what this clone already has
+  // Skip the action's `npm ci`, because this clone already has its dependencies.
   const steps = runs.steps.filter(({ run }) => run !== 'npm ci');
   expect(steps).toHaveLength(runs.steps.length - 1);
   const ran = await runWorkflowJob(

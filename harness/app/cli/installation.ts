@@ -1,6 +1,6 @@
 /**
- * Adds flatline to a project so that other machines can install it too. In CI, `npm ci` has only the
- * repository and cannot use a copy of flatline elsewhere on the user's machine.
+ * Adds flatline to a project's dependencies, for `flatline init`. The dependency must be installable from the
+ * repository alone, because `npm ci` in CI cannot reach a copy elsewhere on the user's machine.
  */
 import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
@@ -114,8 +114,8 @@ export class ProjectInstaller {
   }
 
   /**
-   * Returns whether the dependency specifier `source` refers to a local file, directory or Git repository
-   * outside the project.
+   * Returns whether the dependency specifier `source` works only on this machine, or not at all: a local Git
+   * repository, a path outside the project, or a missing path.
    */
   #isMachineLocal(source: string): boolean {
     if (/^git\+file:/.test(source)) return true;
@@ -137,7 +137,8 @@ export class ProjectInstaller {
     else {
       ensureFolder(folder);
       const root = packageRoot();
-      // An installed package is already built. A clone needs the scripts of `npm pack` to build it.
+      // An installed package is already built. In a clone of flatline's repository, `npm pack` must run the
+      // build scripts.
       const skipBuildFlags = root.split(sep).includes('node_modules') ? ['--ignore-scripts'] : [];
       await this.#run(['npm', 'pack', root, '--pack-destination', folder, ...skipBuildFlags], stop);
     }

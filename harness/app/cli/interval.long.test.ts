@@ -1,4 +1,7 @@
-/** `--interval` and `--budget`, from flags, projects, suites and code to the result. */
+/**
+ * Checks that the heartbeat interval and the false-positive budget reach the result, whether a flag, a
+ * project, a suite or `run()` sets them.
+ */
 import { readdirSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
@@ -55,7 +58,9 @@ function tracesIn(cwd: string): Record<string, string> {
   );
 }
 
-/** What must not depend on who has computed it. */
+/**
+ * Returns the reproducible parts of the latest run, which must be identical however the work was distributed.
+ */
 function bytesOf(cwd: string) {
   return { result: JSON.stringify(pickReproducibleFields(readLatestResult(cwd))), traces: tracesIn(cwd) };
 }

@@ -1,4 +1,4 @@
-/** Runs that were killed or left behind: nothing keeps running, and no recording is lost. */
+/** Checks that a killed or orphaned run leaves no process running, and loses no recorded heartbeats. */
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -23,7 +23,7 @@ test('SIGKILL of the harness ends paused nodes and Toxiproxy too, and the run ca
   await run;
   expect(countMatchingProcesses(children, 'toxiproxy-server')).toBe(1);
   expect(await findSurvivingProcesses(children)).toEqual([]);
-  // it had no time to judge, but what it recorded can be judged still
+  // The killed run wrote no result, but `report` can still score what it recorded.
   const [id] = readdirSync(join(cwd, 'out', 'runs'));
   const killed = join('out', 'runs', id!);
   const { exitCode, stdout } = await spawnFlatline(['report', killed, '--json'], { cwd });
@@ -33,7 +33,7 @@ test('SIGKILL of the harness ends paused nodes and Toxiproxy too, and the run ca
   expect(scenarios[0]).toMatchObject({ name: 'long', state: 'interrupted', invalid: [] });
   expect(scenarios[0]!.heartbeats.heard).toBeGreaterThan(10);
 
-  // other commands take it like any run that was interrupted
+  // Other commands treat the killed run like any interrupted run.
   const tuned = await spawnFlatline(['tune', killed, '-d', 'fixed:timeout=200ms|400ms', '--json'], { cwd });
   expect(tuned.exitCode, tuned.stderr).toBe(0);
   expect((JSON.parse(tuned.stdout) as { traces: unknown[] }).traces.length).toBe(1);

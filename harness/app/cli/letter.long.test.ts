@@ -12,7 +12,10 @@ const DAY = 86_400_000;
 const START = Date.UTC(2026, 11, 7);
 const PEERS = ['a', 'b', 'c'];
 
-/** Two weeks of Kubernetes nodes. The silences of `a` get longer, `b` is replaced, and the watch pauses. */
+/**
+ * Two simulated weeks of watching Kubernetes nodes. The gaps of node `a` grow longer, node `b` is replaced,
+ * and the watch itself pauses.
+ */
 const story: SimulatedWatchOptions = {
   startedAt: START,
   length: 14 * DAY,

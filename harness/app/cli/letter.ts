@@ -86,8 +86,8 @@ export function letterCommand(terminal: Terminal) {
         setting,
         requireLatestTraceHeader(folder, setting),
       );
-      // `-d system:x` is another way to write `--system x`. A system has its own heartbeat interval, so any
-      // other interval is dropped.
+      // `-d system:x` is another way to write `--system x`. A system's settings determine its heartbeat
+      // interval, so `interval` is dropped.
       const normalizedFlags: CurrentConfigurationFlags =
         effectiveFlags.system === undefined && effectiveFlags.detector?.startsWith(SYSTEM_MODEL_PREFIX)
           ? {

@@ -44,8 +44,8 @@ function formatSection({ name: kind, items, columns = [] }: CatalogueSection): s
 }
 
 /**
- * Returns the catalogue of built-ins. Uses the copy that `npm run build` saves in the package if it exists,
- * because loading all definitions is slow.
+ * Returns the lists of built-in scenarios, detectors, systems and so on. Reads them from the `catalogue.json`
+ * that `npm run build` writes, if that file exists, because loading all definitions is slow.
  */
 export async function readCatalogue(): Promise<readonly CatalogueSection[]> {
   const saved = new URL('./catalogue.json', import.meta.url);

@@ -44,9 +44,9 @@ const LAST_GROUP = 'Setup:';
 const HELP_COMMAND = ['help [command]', 'Show the help for a command'] as const;
 
 /**
- * All commands by help group, in the order of `flatline --help`. The top-level help needs only this table. A
- * command's module is loaded when the command is used, and its action imports its own dependencies lazily, so
- * that the command's help is fast too.
+ * All commands, by their heading in `flatline --help` and in that order. The top-level help needs only this
+ * table, because a command's module is loaded when the command is used. Each command also imports its
+ * dependencies lazily, to keep its own help fast.
  */
 const COMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, CommandEntry>>>> = {
   'Benchmark:': {
@@ -205,8 +205,8 @@ export async function main(argv: readonly string[], terminal = createProcessTerm
           ? EXIT_CODES.ok
           : EXIT_CODES.input
         : terminal.fail(await prepareErrorForUser(error, argv));
-    // An exit code that the command has already set wins, as when a run fails and writing its report fails
-    // too.
+    // If the command has already set a failure exit code, keep that code. For example, a run may fail its
+    // checks and then also fail to write its report.
     return terminal.exitCode === EXIT_CODES.ok ? exit : terminal.exitCode;
   }
 }
@@ -254,7 +254,8 @@ function formatGuideLinks(pages: readonly string[]): string {
 function inheritSettings(command: CommandUnknownOpts, program: CommandUnknownOpts): CommandUnknownOpts {
   for (const child of command.commands) inheritSettings(child, program);
   command.copyInheritedSettings(program);
-  // The inherited help command would be listed under its top-level group heading, so it is declared again.
+  // A subcommand list would show the inherited `help` command under the top-level heading "Setup:". Declaring
+  // `help` again avoids that.
   if (command.commands.length > 0) command.helpCommand(...HELP_COMMAND);
   return command.exitOverride((error) => throwCommanderExit(error, command));
 }

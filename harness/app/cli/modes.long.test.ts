@@ -1,4 +1,4 @@
-/** Every flag is used or reported, in every mode. */
+/** Checks that every mode of a command either uses each flag or reports that the flag has no effect. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
@@ -18,7 +18,9 @@ const ANALYTIC =
   'tune --analytic --detection 30s --recurrence 30d --duration 1m --loss 1% --law exponential:mean=20ms';
 const PROMETHEUS = 'tune --prometheus answer.json --system kubernetes:liveness';
 
-/** Creates inputs for all modes, and returns a function that runs a command line among them. */
+/**
+ * Creates a directory with input files for all modes, and returns a function that runs a command line there.
+ */
 async function project() {
   const cwd = createTestFolder();
   writeTestFiles(cwd, {
@@ -87,7 +89,7 @@ function flagsOf(command: unknown): [flag: string, ...value: string[]][] {
 interface Case {
   readonly mode: CommandMode;
   readonly line: () => string;
-  /** Flags that select another mode, or whose absence is part of this one. */
+  /** Flags that this case does not test, because passing them would select another mode. */
   readonly leaves: readonly string[];
 }
 

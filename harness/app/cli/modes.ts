@@ -11,12 +11,16 @@ import type { Terminal } from './terminal.ts';
  * as `--no-cache`. A positional argument is listed by a description, such as `a trace`.
  */
 export interface CommandMode {
-  /** Completes the sentence "--flag has no effect with …". */
+  /**
+   * The name of the mode in messages, such as `--analytic`. It completes the sentence "--flag has no effect
+   * with …".
+   */
   readonly description: string;
   readonly takes: readonly string[];
   /**
-   * The unused flags that cause an error: flags that ask for a file, and flags that released versions already
-   * rejected. Other unused flags only cause a warning, because existing scripts may pass them.
+   * The flags that cause an error in this mode: flags that would write a file, and flags that released
+   * versions already rejected. Any other flag that is not in `takes` only causes a warning, because existing
+   * scripts may pass it.
    */
   readonly refuses: readonly string[];
 }

@@ -1,4 +1,7 @@
-/** systemd's DynamicUser, and containers with any user id, have neither an account nor a home folder. */
+/**
+ * Tests flatline for a user without an account or a home directory, as with systemd's DynamicUser or `docker
+ * run --user`.
+ */
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';

@@ -1,4 +1,4 @@
-/** Runs have names, and old ones are deleted. */
+/** Tests how runs are named, and how old runs are deleted. */
 import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { expect, test } from 'vitest';

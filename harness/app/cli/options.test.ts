@@ -21,13 +21,13 @@ test('every command finds `latest` in the folder that the configuration sets', a
   const { exitCode, stderr } = await flatline(run, { cwd });
   expect(exitCode, stderr).toBe(0);
   const kept = join(folder, 'outs');
-  // an unrelated run in the default folder
+  // Put an unrelated run in the default directory. The commands must not use it.
   writeTestFiles(cwd, { '.flatline/latest/result.json': '{}', '.flatline/latest/run.json': '{}' });
   const commands: [args: string[], leaves?: string, exits?: number][] = [
     [['report', 'latest']],
     [['compare', 'latest', 'latest'], 'compare/compare.json'],
     [['tune', 'latest', '-d', 'fixed', '--thresholds', '2'], 'tune/tune.csv'],
-    // a few heartbeats are too little data for advice
+    // The run has too few heartbeats for a recommendation, so `tune` exits with 2.
     [['tune', 'latest', '-d', 'fixed', '--thresholds', '2', '--warmup', '1', ...TARGET], 'tune/tune.json', 2],
     [['trace', 'info', 'latest']],
     [['trace', 'export', 'latest', '--to', 'csv', '--force']],
@@ -45,7 +45,7 @@ test('every command finds `latest` in the folder that the configuration sets', a
     ['trace', 'info', 'latest'],
   ])
     expect((await flatline([...args, '--no-config'], { cwd })).exitCode, args.join(' ')).toBe(64);
-  // --out changes only where they write
+  // --out changes only where a command writes, not where it looks for runs.
   const writing: [args: string[], writes: string][] = [
     [['run', '../a.yaml', '--simulate', '--reporter', 'json', '--last-failed'], ''],
     [['report', 'latest', '--reporter', 'csv'], 'metrics.csv'],
@@ -57,7 +57,7 @@ test('every command finds `latest` in the folder that the configuration sets', a
     expect(ended.exitCode, `${args.join(' ')}: ${ended.stderr}`).toBe(0);
     expect(existsSync(join(cwd, 'elsewhere', writes))).toBe(writes !== '');
   }
-  // runs in other folders are found by their path
+  // A run in another directory can be selected by its path.
   cpSync(kept, join(folder, 'moved'), { recursive: true });
   const moved = '../moved/latest';
   for (const args of [

@@ -39,7 +39,10 @@ export function wholeNumberParser(min: number): (text: string) => number {
   };
 }
 
-/** Returns a parser for a whole number, with the minimum that the matching option of `run()` has. */
+/**
+ * Returns a parser for a whole-number flag such as `--trials`. The flag gets the same minimum as the matching
+ * option of `run()`.
+ */
 export function runOptionNumberParser({ code }: { readonly code: z.ZodNumber }): (text: string) => number {
   return wholeNumberParser(code.minValue!);
 }
@@ -103,7 +106,10 @@ export function missingCompanionFlagError(flag: string, needed: string, fix: str
   return new FlatlineError('missing-value', `--${flag} needs --${needed}`, { where: `flag --${flag}`, fix });
 }
 
-/** Throws if any of `flags` is set, because these flags have no effect with `beside`. */
+/**
+ * Throws if any of `flags` is set, because they have no effect in the current mode.
+ * @param beside The mode to name in the error, as in "--flag has no effect with …".
+ */
 export function rejectConflictingFlags(flags: Readonly<Record<string, unknown>>, beside: string): void {
   const unused = Object.entries(flags).find(([, value]) => value !== undefined);
   if (!unused) return;

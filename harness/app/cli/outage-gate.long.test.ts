@@ -1,6 +1,6 @@
 /**
- * Broken clusters must fail under the limits of the CI example in the guide, and their healthy twins must
- * pass.
+ * Tests the limits in the CI example of the `flatline outage` guide. A fake cluster with a defect must fail
+ * them, and the same cluster without the defect must pass.
  */
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -28,7 +28,10 @@ interface Case extends FakeStoreBehaviour {
   readonly heals?: true;
 }
 
-/** `--limit` is shorter than the limits on purpose: flatline has to wait for as long as they say. */
+/**
+ * Runs `flatline outage` against a fake cluster. `--limit` is deliberately shorter than the allowed downtime,
+ * to check that flatline extends its wait.
+ */
 async function measure(behaviour: Case, limits: readonly string[] = CI_LIMITS) {
   const subject = await startFakeOutageStore(behaviour);
   const cwd = mkdtempSync(join(root, 'case-'));
@@ -58,7 +61,7 @@ async function measure(behaviour: Case, limits: readonly string[] = CI_LIMITS) {
       { cwd, env: { GITHUB_ACTIONS: 'true', GITHUB_STEP_SUMMARY: summaryFile } },
     );
     const summary = existsSync(summaryFile) ? readFileSync(summaryFile, 'utf8').replaceAll('\\', '') : '';
-    // the terminal wraps its lines
+    // Collapse whitespace, because flatline wraps its output.
     const output = `${stdout} ${stderr}`.replaceAll(/\s+/g, ' ');
     return { exitCode, output, summary, faults: subject.faults() };
   } finally {
@@ -69,7 +72,10 @@ async function measure(behaviour: Case, limits: readonly string[] = CI_LIMITS) {
 const FOREVER = Number.POSITIVE_INFINITY;
 const failover = refuseWritesAfterFault(1500);
 
-/** After the failover, every second write gets this answer until `until`. */
+/**
+ * Returns a fake cluster's behaviour in which every second write after the failover gets `answer`, until
+ * `until` ms after the fault.
+ */
 function halfOfWrites(answer: 503 | 'hang', until: number): Case['answer'] {
   return (state) =>
     failover(state) === 201 && state.faults > 0 && state.sinceFault! < until && state.seq % 2
@@ -77,7 +83,10 @@ function halfOfWrites(answer: 503 | 'hang', until: number): Case['answer'] {
       : failover(state);
 }
 
-/** The failover ends with a moment in which writes succeed, and a second outage follows. */
+/**
+ * Returns a fake cluster's behaviour in which writes succeed briefly after the failover, and then fail again
+ * until `until` ms after the fault.
+ */
 function failsAgainUntil(until: number): Case['answer'] {
   return ({ sinceFault = FOREVER }) =>
     sinceFault < 1500 || (sinceFault > 1800 && sinceFault < until) ? 503 : 201;
@@ -99,7 +108,7 @@ interface Pair {
   readonly name: string;
   readonly broken: Case;
   readonly reason: RegExp;
-  /** The broken cluster recovers in time, and fails for its data. */
+  /** Set if the broken cluster recovers in time, and fails only a check on its data. */
   readonly keepsTimeLimit?: true;
   readonly twin: Case;
 }
@@ -236,7 +245,7 @@ describe.concurrent('other subjects and limits', () => {
   });
 
   test('a --break that breaks nothing does not pass', async () => {
-    // at this pace, only a stall of 1.5 s would look like a late write
+    // With a write every 500 ms, only a stall of 1.5 s on a busy machine could be mistaken for an outage.
     const { exitCode, output, summary } = await measure({ answer: () => 201, flags: ['--pace', '500ms'] });
     expect(exitCode, output).toBe(2);
     expect(summary).toMatch(/Inconclusive: .*--break/);
@@ -246,7 +255,7 @@ describe.concurrent('other subjects and limits', () => {
     let hasDied = false;
     const { exitCode, output } = await measure({
       answer: (state) => (hasDied ? 503 : failover(state)),
-      // the reading after the first try
+      // The cluster dies when flatline reads the writes back after the first fault.
       isReadable({ faults }) {
         hasDied = faults > 0;
         return true;

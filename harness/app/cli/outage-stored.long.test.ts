@@ -1,4 +1,4 @@
-/** What `report` and `compare` make of the directories of `flatline outage`. */
+/** Tests `report` and `compare` on the output directories of `flatline outage`. */
 import { cpSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -13,7 +13,7 @@ import { createTestFolder } from '../../dev/testing/projects.ts';
 import { RECORD_BYTES } from '../../trace/journal.ts';
 import { TRIES_FILE, WRITES_JOURNAL_FILE } from '../../trace/outage/format.ts';
 
-/** Two outages of 1 s, as flatline 0.3.0 stored them. */
+/** Returns a directory with a measurement of two 1 s outages, as flatline 0.3.0 stored it. */
 function released(): string {
   const folder = createTestFolder();
   cpSync(join(packageRoot(), 'harness/dev/testdata/outage-0.3.0'), folder, { recursive: true });

@@ -7,7 +7,7 @@ import { createTestFolder } from '../../dev/testing/projects.ts';
 let server: Server;
 let refusesUntil = 0;
 
-/** A test server that refuses writes for the duration given to `/break`. */
+/** Starts a test server. After a request for `/break/<ms>`, the server refuses writes for that many ms. */
 beforeAll(async () => {
   server = createServer(({ url = '' }, response) => {
     const now = performance.now();

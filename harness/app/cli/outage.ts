@@ -226,7 +226,9 @@ export function outageCommand(terminal: Terminal) {
 }
 
 /**
- * The default of `--limit`. A judgement call: an automatic failover should be over well within two minutes.
+ * How long to wait for the cluster to recover, unless `--limit` is set. The value is a judgement call: a
+ * shorter wait reports slow failovers as unrecovered, and a longer wait prolongs the measurement of a cluster
+ * that never recovers.
  */
 const DEFAULT_RECOVERY_LIMIT_MS: Ms = 120_000;
 

@@ -77,15 +77,15 @@ export async function saveAndReportRun(
   );
   if (json) terminal.print(JSON.stringify(result));
   if (reports.unwritten) {
-    // A run without a result file counts as killed, so `flatline report` can write the result later.
+    // Stop here. Without result.json the run counts as killed, so `flatline report` can still score it later.
     warnIfReportUnwritten(reports, terminal);
     return;
   }
   markRunFinished(run);
   if (baselineName !== undefined)
     saveBaseline(baselineName, resultToComparisonSide(result, result.id, 'run'), log);
-  // Old runs are kept if they may be needed: shards wait to be merged, and projects may replay earlier
-  // traces.
+  // Do not delete old runs that may still be needed. Other shards may be waiting to be merged, and a project
+  // may replay the trace of an earlier run.
   const needsRuns = result.shard !== undefined || JSON.stringify(config?.projects ?? []).includes('runs/');
   if (!needsRuns) pruneOldRuns(run, keep ?? config?.keep ?? DEFAULT_RUNS_TO_KEEP, log);
   const html = reports.paths.filter(isHtml);
@@ -192,8 +192,9 @@ function renderOptions({ stdout: { isTTY, columns }, env, verbose }: Terminal): 
 }
 
 /**
- * Returns the default baseline, to show next to the checks, or undefined with `--update-baseline`. Call this
- * before the run: it throws if the baseline cannot be read or could not be updated afterwards.
+ * Reads the default baseline, whose values the report shows next to the checks. With `--update-baseline`,
+ * returns undefined and only checks that the baseline can be updated. Call this before the run, so that a
+ * problem with the baseline does not waste a long run.
  * @param update The value of `--update-baseline`.
  */
 export function loadBaselineBeforeRun(

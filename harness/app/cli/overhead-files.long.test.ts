@@ -1,4 +1,4 @@
-/** Overhead from the command line: thresholds on traffic, and the files of a run. */
+/** Tests thresholds on traffic, and the overhead files that a run writes. */
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'csv-parse/sync';
@@ -27,7 +27,7 @@ const linesIn = (cwd: string): Record<string, string>[] =>
   parse(fileIn(cwd, 'overhead.csv'), { columns: true });
 
 describe('a threshold on bytes on the wire', () => {
-  // 10 heartbeats a second put 4.96 kB/s on the wire
+  // Ten heartbeats per second put 4.96 kB/s on the wire.
   const thresholds = { wire_bytes_sent: '< 6kB/s' };
 
   test.for([
@@ -103,7 +103,8 @@ test('what was not measured is empty in overhead.csv, with its reason', async ()
 });
 
 test('measuring changes neither the result, nor metrics.csv, nor what --json prints', async () => {
-  // its deadlines depend on how many instances came before, and it prints once it has more than a run needs
+  // This detector would reveal any interference from the overhead measurement. Its deadlines depend on how
+  // many instances were created before, and it prints once there are more instances than a run needs.
   const detector = `import { defineDetector } from 'flatline';
     let instances = 0;
     export default defineDetector({

@@ -1,4 +1,4 @@
-/** A reporter in a file of one's own, from the command line and from the configuration. */
+/** Tests custom reporter files, named on the command line or in the config file. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';

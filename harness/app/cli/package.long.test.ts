@@ -1,6 +1,6 @@
 /**
- * The package as somebody else gets it: packed, unpacked into an empty project, run there with files of their
- * own.
+ * Tests the published package as a user gets it: packed, unpacked into an empty project, and run there with
+ * the user's own files.
  */
 import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -15,7 +15,7 @@ import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts'
 import { findLibrariesInSourceMaps } from '../../dev/testing/source-maps.ts';
 import { provisionPinnedNode } from './pinned-node/install.ts';
 
-/** The guides have a detector, a fault, a reporter, scenarios and a test, each in a file. */
+/** The example files in the guides, which include a detector, a fault, a reporter, scenarios and a test. */
 const guides = [
   'README.md',
   ...['scenarios', 'reference/plugins', 'detectors', 'results', 'ci'].map((name) => `docs/${name}.md`),
@@ -23,19 +23,18 @@ const guides = [
 
 const root = packageRoot();
 
-/** An empty project with the packed package in its node_modules. */
+/** Creates an empty project with the packed flatline package in its node_modules. */
 async function installPackage() {
   const project = createTestFolder();
   const { stdout } = await execa('npm', ['pack', '--json', '--pack-destination', project], { cwd: root });
-  // what npm's scripts print comes before the JSON
+  // Skip the output of npm's scripts, which precedes the JSON.
   const [{ filename }] = JSON.parse(stdout.slice(stdout.indexOf('[\n'))) as [{ filename: string }];
   const modules = join(project, 'node_modules');
   mkdirSync(join(modules, 'flatline'), { recursive: true });
   await execa('tar', ['xzf', filename, '--strip-components=1', '-C', 'node_modules/flatline'], {
     cwd: project,
   });
-  // its dependencies as npm would lay them, without asking a registry; those of development are not among
-  // them
+  // Link the production dependencies where npm would install them, so that no registry is needed.
   const { packages } = JSON.parse(readFileSync(join(root, 'package-lock.json'), 'utf8')) as {
     packages: Record<string, { dev?: true }>;
   };
@@ -44,7 +43,7 @@ async function installPackage() {
     mkdirSync(dirname(join(project, path)), { recursive: true });
     symlinkSync(join(root, path), join(project, path));
   }
-  // as a fresh `npm init` writes it
+  // `npm init` creates a CommonJS package.
   writeFileSync(join(project, 'package.json'), '{ "type": "commonjs" }\n');
   const bin = join(modules, 'flatline', 'dist', 'harness', 'app', 'cli', 'bin.js');
   return { project, modules, bin };
@@ -54,7 +53,7 @@ test('the files of all guides work in an empty project', async () => {
   const { project, modules, bin } = await installPackage();
   const files = Object.assign({}, ...guides) as Record<string, string>;
   writeTestFiles(project, files);
-  // the package brings no vitest
+  // The flatline package does not include Vitest, so link it separately.
   symlinkSync(join(root, 'node_modules', 'vitest'), join(modules, 'vitest'));
   const vitest = join(root, 'node_modules', 'vitest', 'vitest.mjs');
   const tested = await execa(process.execPath, [vitest, 'run', 'max-gap'], { cwd: project, reject: false });
@@ -76,12 +75,12 @@ test('the files of all guides work in an empty project', async () => {
   expect(scenario!.rows.map(({ metrics }) => metrics['false_positives_partition']!.value)).toEqual([3, 3]);
   expect((JSON.parse(latest('slack.json')) as { text: string }).text).toContain('false positives');
   expect(latest('report.html')).toContain('<section class="charts"');
-  // fonts and libraries of figures are in the package
+  // The package includes the fonts and libraries that figures need.
   const figure = ['report', '--figure', 'timeline', '-o', 'timeline.pdf'];
   const drawn = await execa(process.execPath, [bin, ...figure], { cwd: project, reject: false });
   expect(drawn.exitCode, drawn.stderr).toBe(0);
   expect(readFileSync(join(project, 'timeline.pdf'), 'latin1')).toContain('/FontFile2');
-  // it lists what is built in without loading it
+  // `flatline list` prints the built-ins without loading their definitions.
   const list = await execa(process.execPath, [bin, 'list'], {
     env: { NODE_OPTIONS: LOG_MODULES_NODE_OPTION },
   });
@@ -89,9 +88,9 @@ test('the files of all guides work in an empty project', async () => {
   const bundled = [...list.stderr.matchAll(/\/dist\/packages\/(.*)\.js$/gm)].map(([, name]) => name);
   expect(bundled).toEqual(['@commander-js/extra-typings']);
   expect(list.stdout).toBe((await flatline(['list'])).stdout);
-  // the README's scenario is meant to fail, and the project of `init` would include it
+  // Remove the README's scenario. It is meant to fail, and the project that `init` creates would include it.
   rmSync(join(project, 'scenarios/lossy.yaml'));
-  // what it writes into a project runs there
+  // The project that `init` creates runs with the installed package.
   for (const verb of [
     ['init', '--no-install'],
     ['run', '--project', 'simulated', '--observe', '1m'],
@@ -99,13 +98,13 @@ test('the files of all guides work in an empty project', async () => {
     const fresh = await execa(process.execPath, [bin, ...verb], { cwd: project, reject: false });
     expect(fresh.exitCode, fresh.stderr).toBe(0);
   }
-  // pages that messages name are in the package
+  // The package includes every docs page that a message refers to.
   const { stdout: pages } = await execa('grep', ['-rhoE', 'docsPagePath\\("[a-z-]+\\.md', 'dist'], {
     cwd: join(modules, 'flatline'),
   });
   const named = pages.split('\n').map((call) => join(modules, 'flatline', 'docs', call.split('"')[1]!));
   expect(named.filter((path) => !existsSync(path))).toEqual([]);
-  // the compiler finds the types of the package, which need no others, and the files fit them
+  // The example files type-check against the package's own types, without any other type packages.
   const options = [
     '--noEmit',
     '--module',
@@ -121,10 +120,10 @@ test('the files of all guides work in an empty project', async () => {
   const typed = [...Object.keys(files).filter((name) => name.endsWith('.ts')), 'flatline.config.ts'];
   const check = (names: readonly string[]) =>
     execa(tsc, [...options, '--allowImportingTsExtensions', ...names], { cwd: project, reject: false });
-  // vitest needs types of its own
+  // Skip test files, because Vitest's types need further packages.
   expect((await check(typed.filter((name) => !name.endsWith('.test.ts')))).stdout).toBe('');
 
-  // the compiler finds errors in names and values
+  // The package's types catch misspelt names and invalid values.
   writeTestFiles(project, {
     'wrong.ts': `import { defineScenario, faults, run } from 'flatline';
 import maxGap from './max-gap.ts';
@@ -143,11 +142,12 @@ void run({ scenario: 'crash' }).then((result) => result.candidate('phi').detecti
     ['6', 'simulat'],
     ['7', 'p95'],
   ]);
-  // it builds the package, and runs it live
+  // The timeout allows for building the package and for a live run.
 }, 300_000);
 
 /**
- * Dependencies of bundled libraries that only their command lines, browser builds or type declarations use.
+ * Dependencies of bundled libraries that are not bundled themselves. Only the libraries' command lines,
+ * browser builds or type declarations use them.
  */
 const UNUSED_DEPENDENCIES = [
   '@types/estree',
@@ -184,7 +184,7 @@ test('the SBOM and the licences name exactly the libraries in the package', asyn
 
   const imported = await findLibrariesInSourceMaps([...installed, '@resvg/resvg-wasm']);
   const inlined = ['delaunator', 'robust-predicates', '@noble/ciphers'].map(locked);
-  // this library only re-exports commander, so no source map points to it
+  // This library only re-exports Commander, so no source map points to it.
   const wrapper = locked('@commander-js/extra-typings');
   const code = [...imported, ...inlined, wrapper].sort();
   expect(listed(true)).toEqual([...code, locked('@expo-google-fonts/inter')].sort());
@@ -192,7 +192,8 @@ test('the SBOM and the licences name exactly the libraries in the package', asyn
   const licences = readPacked('dist/packages/LICENSES').split(`\n${'-'.repeat(80)}\n\n`);
   expect(licences.flatMap((licence) => licence.split('\n')[0]!.split(', ')).sort()).toEqual(code);
 
-  // a dependency that the bundler never meets is either unused or inlined, and a person has to find out which
+  // A declared dependency that is missing from the bundle is either unused or inlined by its library. If this
+  // fails, find out which, and update the matching list.
   const declared = Object.entries(packages)
     .filter(([path, { version }]) => code.includes(`${path.split('node_modules/').at(-1)}@${version}`))
     .flatMap(([, { dependencies = {} }]) => Object.keys(dependencies));
@@ -214,7 +215,8 @@ test.runIf(NODE_20_INTEGRITY)(
     const node20 = await provisionPinnedNode(release, () => undefined, new AbortController().signal);
     const { project, bin } = await installPackage();
     const options = { cwd: project, env: { XDG_CACHE_HOME: join(project, 'cache') }, reject: false } as const;
-    // only a newer Node.js can load a detector in TypeScript
+    // Node.js 20 cannot load a TypeScript detector, so the run succeeds only on the newer Node.js that
+    // flatline installs.
     const created = await execa(node20, [bin, 'detectors', 'new', 'mine'], options);
     expect(created.stderr).toMatch(/^installing Node\.js 24.*\nNode\.js v20\.20\.2 is too old/);
     const run = await execa(

@@ -11,7 +11,10 @@ import { flatline } from '../../dev/testing/cli.ts';
 import { findLeakedPasswordParts, passwordArbitrary } from '../../dev/testing/passwords.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
 
-/** Accepts writes, and answers a Prometheus query with an error that repeats the login. */
+/**
+ * Starts a server that accepts writes, and answers a Prometheus query with an error that echoes the
+ * credentials.
+ */
 async function startServer() {
   const logins = new Set<string>();
   const server = createServer(({ url, headers }, response) => {
@@ -38,7 +41,10 @@ async function runAndCollectOutput(args: string[]) {
   return { exitCode, files: files.map(({ name }) => name), output: [stdout, stderr, ...stored].join('\n') };
 }
 
-/** With one of these, the rest of an HTTP password could name another host, and a test must reach none. */
+/**
+ * Percent-encodes the URL delimiters in a password. Otherwise part of the password could be parsed as a host
+ * name, and a test must never contact another host.
+ */
 function encodeDelimiters(password: string): string {
   return password.replace(/[/?#]|%(?=40)/g, encodeURIComponent);
 }

@@ -1,4 +1,7 @@
-/** A pattern keeps no limit on evidence that is missing, and loses none for a silence that faults explain. */
+/**
+ * Tests protocols whose observers hear nothing from a peer. Missing data must not make a check pass, and
+ * silence that a fault explains must not make a check fail.
+ */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';

@@ -23,7 +23,7 @@ test('prints a line of JSON for each event, and keeps the usual display', () => 
   progress.recording('out/runs/2026-x', engine, 'live');
   progress.begun(trial);
   progress.ended(trial, 'failed', 'no port');
-  // a run may continue in another cluster
+  // A run that continues with another kind of cluster must not emit a second `run-started` event.
   progress.recording('out/runs/2026-x', engine, 'simulated');
   progress.judging();
   expect(shown).toEqual(['recording', 'begun', 'ended', 'recording', 'scoring']);

@@ -86,8 +86,8 @@ export function createProgressDisplay(
 const WIDTH = 80;
 
 /**
- * Tells the user that the remaining live trials only repeat the scenarios, so there is no need to wait for a
- * better answer than the one just printed.
+ * Returns the message that is shown after the simulated results. It says that the remaining live trials only
+ * repeat the same scenarios, so the user may stop the run.
  */
 function describeLiveRepeats(repeated: readonly PlannedScenario[]): string {
   const length = sum(repeated.flatMap(({ trials, planOf }) => trials.map((trial) => planOf(trial).end)));

@@ -1,4 +1,4 @@
-/** One run in both clusters. */
+/** Tests a run that has both a live and a simulated project. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -31,7 +31,7 @@ test('a project of each cluster makes one run and one result, in the order of th
     ['virtual › a', 'simulated', 'complete'],
   ]);
   expect(both[0]!.engine.name).toMatch(/^toxiproxy/);
-  // what is simulated is over soon, and was first
+  // The simulated project runs first, because it finishes quickly.
   expect(stderr).toMatch(
     /simulated 6s of 6s[\s\S]*network: toxiproxy[\s\S]*✓ real › a: complete[\s\S]*scoring/,
   );

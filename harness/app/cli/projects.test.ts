@@ -120,7 +120,7 @@ test('keeps runs beside the configuration, and still finds those of a subfolder'
   const cwd = join(folder, 'below');
   writeTestFiles(cwd, { 'a.yaml': SMALL_TEST_SCENARIO });
   const run = ['run', './a.yaml', '--simulate', '--reporter', 'json', '--quiet'];
-  // without a configuration, runs are in the working directory
+  // Without a config file, runs are saved below the working directory.
   expect(await flatline([...run, '--name', 'first'], { cwd })).toEqual({
     exitCode: 0,
     stdout: '',

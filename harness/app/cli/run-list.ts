@@ -96,8 +96,8 @@ function listScenario(planned: PlannedScenario): ListedScenario {
     ...identifyScenario(planned),
     trials: trials.length,
     trialCount: (scenario.trials * listedCandidates.length) / candidates.length,
-    // The length comes from the scenario instead of a trial plan, because this shard may have no trial of the
-    // scenario.
+    // Compute the trial length from the scenario, because this shard may have no planned trial to take it
+    // from.
     length: sum([scenario.warmup, ...scenario.phases.map((phase) => phase.for)]),
     heartbeats: first && !first.pattern ? Math.round(trials.length * estimateTrialHeartbeats(first)) : 0,
     candidates: listedCandidates.length,

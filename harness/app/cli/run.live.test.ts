@@ -1,4 +1,4 @@
-/** What `run` takes and prints, with real processes. */
+/** Tests the inputs and the output of `flatline run` with real processes. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -15,11 +15,12 @@ export default defineDetector({
   create: ({ timeout }) => ({ heartbeat(at, seq) { ${body} return at + timeout; } }),
 });\n`;
   const cwd = createTestFolder();
-  // what a fresh `npm init` says; the files below are ES modules all the same
+  // `npm init` creates a CommonJS package. The detector files below must still load as ES modules.
   writeFileSync(join(cwd, 'package.json'), '{ "type": "commonjs" }\n');
   writeFileSync(join(cwd, 'long.yaml'), buildLiveScenarioYaml('2s'));
   writeFileSync(join(cwd, 'mine.ts'), source(''));
-  // after the heartbeats with which a detector is checked before the run; a late sender may skip number 22
+  // This detector passes the short check before the run, and throws later. It tests `>=`, because a late
+  // sender may skip heartbeat 22.
   writeFileSync(join(cwd, 'bad.ts'), source("if (seq >= 22) throw new Error('out of ideas');"));
   const flags = ['-d', './mine.ts:timeout=450', './bad.ts', '--reporter', 'terminal,json'];
   const { exitCode, stdout, stderr } = await spawnFlatline(['run', 'long.yaml', '-o', 'out', ...flags], {
@@ -38,7 +39,7 @@ export default defineDetector({
   const [sound, broken] = readLatestResult(cwd).scenarios[0]!.rows.map(
     ({ metrics }) => metrics['false_positives']!.value,
   );
-  // what was measured until it threw was another detector's
+  // The detector that threw gets no value, not even for the time before it threw.
   expect([typeof sound, broken]).toEqual(['number', null]);
 });
 

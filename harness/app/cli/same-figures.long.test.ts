@@ -1,6 +1,6 @@
 /**
- * Whatever people read of a run says the same: the first sentence, the table below it, `metrics.csv`, `run()`
- * and thresholds. This reads what is printed, so that it does not matter which code computed it.
+ * Checks that all outputs of a run agree: the headline, the table below it, `metrics.csv`, `run()` and
+ * thresholds. The tests parse the printed text, so they do not depend on which code computed it.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -20,8 +20,8 @@ interface PrintedRow {
 }
 
 /**
- * The table below the first sentence. Cells are apart by two spaces, and the last line of the heads says what
- * is in them.
+ * Parses the table below the headline. Cells are separated by two spaces, and the last header line names the
+ * columns.
  */
 function tableIn(printed: string): PrintedRow[] {
   const lines = printed.split('\n');
@@ -41,7 +41,10 @@ function tableIn(printed: string): PrintedRow[] {
   return rows;
 }
 
-/** What the first sentences claim of the setting that they name first. */
+/**
+ * Checks the headline's claims about the first configuration that it names against that configuration's table
+ * row.
+ */
 function claimsOf(headline: string, { falsePositives, typical }: PrintedRow): void {
   if (/without false positives|no false positives?\b/.test(headline))
     expect(falsePositives, headline).toBe(0);
@@ -62,7 +65,10 @@ interface CsvRow {
 const shown = (ms: string): string => `${(Number(ms) / 1000).toFixed(Number(ms) < 9995 ? 2 : 1)} s`;
 const SIMULATED = { simulate: '2m', seed: 7 } as const;
 
-/** All patterns in thousands of nodes take minutes. */
+/**
+ * Returns whether the arguments select a scenario with thousands of nodes. Running every protocol on such a
+ * scenario takes minutes.
+ */
 const isLarge = (named: readonly string[]): boolean => /scale|crash-of/.test(named.join());
 
 const everything = [

@@ -17,7 +17,7 @@ test('serves the trials recorded so far, then the whole run', async ({ expect })
     wanted: { named: [SMALL_TEST_SCENARIO], cluster: 'simulated' },
   });
   const { run } = await simulateAndWriteResult(scenarios, join(folder, 'out'));
-  // as while it still runs
+  // Remove the result, so that the run appears to be in progress.
   const result = readFileSync(join(run.folder, 'result.json'), 'utf8');
   rmSync(join(run.folder, 'result.json'));
 
@@ -29,10 +29,10 @@ test('serves the trials recorded so far, then the whole run', async ({ expect })
   const soFar = { version: 1, note: expect.stringContaining('so far') as string };
   expect(await state()).toEqual(soFar);
   expect(await get('report.html?1')).toContain('Content-Security-Policy');
-  // nothing is computed again while nothing changes
+  // The report is not rendered again while the run makes no progress.
   expect(await state()).toEqual(soFar);
 
-  // the browser sends the name that a page was opened with
+  // A browser sends the host name from the address bar in the Host header.
   const statusFor = async (host: string): Promise<number | undefined> =>
     new Promise((resolve, reject) => {
       request(url, { headers: { host } }, (response) => resolve(response.resume().statusCode))

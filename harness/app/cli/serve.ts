@@ -85,7 +85,7 @@ export async function serveReport(folder: string): Promise<{ url: string; close:
     const progress = `${running} ${ended ? 'all' : fingerprintRunProgress(folder)}`;
     if (progress === renderedProgress) return state;
     const stored = ended ? readStoredResult(folder, '.') : await recoverRun(folder, '.', running);
-    // The run has ended since the check above, so the next poll reads its result.
+    // There is nothing to recover if the run has just ended. The next poll reads its final result.
     if (!stored) return state;
     // The HTML report links to the CSV and JSON files, so all three are rendered.
     const reporters = await loadReporters(['html', 'csv', 'json']);
@@ -98,8 +98,8 @@ export async function serveReport(folder: string): Promise<{ url: string; close:
     state = { version: state.version + 1, note };
     return state;
   };
-  // Updates run one at a time. If a trial is moved into the trace while it is being read, the next update
-  // picks it up.
+  // Updates run one at a time. An update can fail if the run moves a trial's data while it is being read. The
+  // next update then tries again.
   let lastUpdate = Promise.resolve(state);
   const queueUpdate = (): Promise<ReportState> => {
     lastUpdate = lastUpdate.then(update).catch((error: unknown) => {

@@ -1,4 +1,7 @@
-/** A terminal signals all processes of a command at once: on Ctrl-C, and when it is closed. */
+/**
+ * Tests signals that reach all processes of a command at once, as a terminal sends them on Ctrl-C and when it
+ * is closed.
+ */
 import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { join } from 'node:path';
@@ -12,7 +15,7 @@ import { createTestFolder } from '../../dev/testing/projects.ts';
 
 type Run = ReturnType<typeof spawnFlatline>;
 
-/** A node is often about to start again. */
+/** A fault that crashes a node frequently, so that a signal is likely to arrive during a restart. */
 const RESTARTS = '      - { fault: crash, node: n1, every: 1300ms, for: 100ms }\n';
 
 async function said(run: Run, words: string): Promise<void> {
@@ -21,7 +24,10 @@ async function said(run: Run, words: string): Promise<void> {
   });
 }
 
-/** Signals the whole group, and returns what the shell calls the end of its first process. */
+/**
+ * Sends a signal to the whole process group. Returns the exit code of flatline as a shell would report it,
+ * and its standard error.
+ */
 async function endAfter(run: Run, signal: NodeJS.Signals): Promise<{ code: number; stderr: string }> {
   return endNow(run, signal, await listDescendantProcesses(run.pid!));
 }
@@ -62,7 +68,7 @@ test.each(moments)(
   '%s, %s ends a run with 130, and its results are saved',
   async (_, signal, length, moment) => {
     const { cwd, run } = startRun(length);
-    // if it ends before, its own reason is seen
+    // Also wait for the run itself, so that an early exit fails the test with the run's own error.
     await Promise.race([moment(run, cwd), run]);
     const { code, stderr } = await endAfter(run, signal);
     expect(stderr).not.toMatch(/error|failed/);
@@ -73,7 +79,8 @@ test.each(moments)(
 
 test('Ctrl-C before flatline is loaded ends it as any other program', async () => {
   const { cwd, run } = startRun('40s');
-  // it has no children yet, and on a busy machine it would load while they are listed
+  // Do not list child processes first. There are none yet, and on a busy machine flatline would finish
+  // loading meanwhile.
   expect(await endNow(run, 'SIGINT', [])).toEqual({ code: 130, stderr: '' });
   expect(existsSync(join(cwd, 'out'))).toBe(false);
 });

@@ -1,4 +1,4 @@
-/** However many mistakes there are, what flatline says of them fits on a screen. */
+/** Checks that the error message for a file fits on a screen, however many errors the file has. */
 import { expect, test } from 'vitest';
 import { flatline } from '../../dev/testing/cli.ts';
 import { createTestFolder, SMALL_TEST_SCENARIO, writeTestFiles } from '../../dev/testing/projects.ts';
@@ -17,7 +17,7 @@ const faults = (fault: object) => ({ duration: '10s', faults: many(2000, () => f
 test.each([
   ['unknown nodes', faults({ fault: 'crash', node: 'n9' }), /^"n9"/, 1990],
   ['misspelt keys', faults({ fault: 'loss', rate: '1%', fro: '1s' }), /^"fro"/, 1990],
-  // comparing all pairs would take longer than a test may
+  // A check that compared every pair of crashes would exceed the test's timeout.
   ['crashes at the same time', faults({ fault: 'crash', node: 'n1', at: '1s' }), /^\{"fault"/, 1990],
   [
     'unknown keys of one map',

@@ -1,4 +1,4 @@
-/** The command as a process: what it loads, what it caches, and closed pipes. */
+/** Tests the CLI as a process: which modules it loads, what it caches, and how it handles closed pipes. */
 import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';

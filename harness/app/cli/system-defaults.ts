@@ -3,12 +3,15 @@ import type { Candidate } from '../../base/model.ts';
 import { loadSystem } from '../../catalogue/systems/model/load.ts';
 import { formatSettingValue } from '../../catalogue/systems/settings/value.ts';
 
-/** How many defaults are listed: enough for users to see whether their own settings differ. */
+/**
+ * How many of a system's default settings the message lists. A few are enough for users to see whether their
+ * own settings differ.
+ */
 const MAX_LISTED_SETTINGS = 3;
 
 /**
- * Returns one line for each real system that runs with its default settings, listing the most important
- * values.
+ * Returns one message for each real system that runs with its default settings. Each message lists the
+ * system's first few settings and their values.
  */
 export async function describeSystemsOnDefaults(candidates: readonly Candidate[]): Promise<string[]> {
   const realSystems = candidates.flatMap(({ pattern }) => (pattern?.isProduct ? pattern : []));

@@ -1,4 +1,4 @@
-/** Ctrl-C and a silent Toxiproxy end a run soon, whatever it is doing. */
+/** Checks that a run ends promptly after Ctrl-C, or when Toxiproxy stops responding. */
 import { existsSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -20,7 +20,8 @@ import {
 } from '../../dev/testing/suspicions.ts';
 
 test('Ctrl-C does not wait for a stalled node, and counts its stall so far', async () => {
-  // longer than a test may take, so a run that waits for the node is killed and has no exit code
+  // The stall is longer than the test's timeout. A run that waited for the node would be killed and have no
+  // exit code.
   const stall = '      - { fault: stall, node: n1, at: 1s, for: 15m }\n';
   const { run, children, cwd, result } = await startLiveRun(
     buildLiveScenarioYaml('20m', stall),
@@ -82,7 +83,7 @@ test('Ctrl-C ends a simulation, however fast its results arrive', async () => {
   expect(completed).toBeLessThan(planned / 2);
 });
 
-// `script` gives the run a terminal, where it draws its progress with listr2
+// The `script` program gives the run a terminal, so the run draws its progress with listr2.
 test.skipIf(process.platform !== 'linux' || !existsSync('/usr/bin/script'))(
   'Ctrl-C in a terminal saves the results so far',
   async () => {

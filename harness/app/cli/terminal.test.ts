@@ -5,7 +5,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-/** What is printed while something takes 31 seconds. */
+/** Returns what `Terminal.working` prints for a step that takes 31 seconds. */
 async function printedDuring(isTTY: boolean): Promise<string> {
   vi.useFakeTimers();
   const printed: string[] = [];

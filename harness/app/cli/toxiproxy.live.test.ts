@@ -1,4 +1,4 @@
-/** A Toxiproxy that already runs, dies or stops answering. */
+/** Tests runs with a Toxiproxy that is already running, dies, or stops responding. */
 import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';

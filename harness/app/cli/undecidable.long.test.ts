@@ -1,6 +1,5 @@
 /**
- * Checks that more trials cannot decide, and thresholds on overhead, in every way in which a run reports
- * them.
+ * Tests how each output of a run reports thresholds on overhead, and checks that more trials cannot decide.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -89,7 +88,7 @@ test('shards with too few crashes leave the verdict to the merged run', async ()
 });
 
 describe('thresholds on overhead', () => {
-  // 10 heartbeats of 64 bytes a second, and a window of 1000 intervals
+  // A sender sends ten heartbeats of 64 bytes per second, and the detector remembers 1000 gaps.
   const tight = { bytes_sent: '< 500B/s', messages_sent: '<= 9/s', state_bytes: '< 100B' };
   const loose = { bytes_per_node: '< 700B/s', messages_per_node: '<= 11/s', state_bytes: '< 50kB' };
 
@@ -131,7 +130,7 @@ describe('thresholds on overhead', () => {
     const scenario = { name: 'crashes', ...CRASHES, thresholds: { state_bytes: '< 4kB' } };
     const { checks } = await run({ scenario, detectors: [hoarder], simulate: true });
     expect(checks[0]!.verdict).toBe('fail');
-    // 1100 arrival times of 8 bytes
+    // The detector stores 1100 arrival times of 8 bytes each.
     expect(checks[0]!.measured!.value).toBeGreaterThan(8000);
   });
 });

@@ -1,4 +1,6 @@
-/** An answer that is printed needs no file: if one cannot be written, only a warning says so. */
+/**
+ * Checks that a command still prints its result, with only a warning, if it cannot write its report files.
+ */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -9,7 +11,7 @@ const LOG = `08:00:10.1 I | raft: raft.node: 8211f1d0f64f3269 lost leader 91bc3c
 08:00:14.1 I | raft: raft.node: 8211f1d0f64f3269 elected leader 91bc3c398fb3c146 at term 9
 `;
 
-/** In its own folder, `blocked/in` cannot be made, whoever tries it. */
+/** Creates a project in which no user can create the directory `blocked/in`, because `blocked` is a file. */
 async function project(): Promise<{ cwd: string; run: string }> {
   const cwd = createTestFolder();
   writeFileSync(join(cwd, 'blocked'), '');
@@ -45,7 +47,8 @@ test('commands print the same answer, with the same exit code, if their files ca
 
 test('a run keeps its answer too, and can be reported later', async () => {
   const cwd = createTestFolder();
-  // what a full disk does at the last moment
+  // This reporter makes report.html unwritable after scoring, as a disk that fills up at the last moment
+  // would.
   const reporter = `import { mkdirSync } from 'node:fs';
 export default { render: () => (mkdirSync('out/runs/mine/report.html/full', { recursive: true }), {}) };\n`;
   writeFileSync(join(cwd, 'fill.mjs'), reporter);

@@ -13,10 +13,16 @@ import { JSON_REPORTER_ONLY_FLAGS, readLatestResult } from '../../dev/testing/cl
 import { createTestFolder } from '../../dev/testing/projects.ts';
 
 const TOLERANCE = 0.05;
-/** From the sender to the proxy, and from there to the observer. */
+/**
+ * Each heartbeat crosses the loopback interface twice: from the sender to the proxy, and from the proxy to
+ * the observer.
+ */
 const HOPS = 2;
 
-/** Without segmentation offload, the counters see the packets that a real link would carry. */
+/**
+ * A shell script that runs a command and then prints the kernel's network counters. It turns off segmentation
+ * offload, so that the counters see the packets that a real link would carry.
+ */
 const SCRIPT = `ip link set lo mtu ${MTU} gso_max_segs 1 up && { "$@" >&2; cat /proc/net/dev; }`;
 
 const inNamespace = (command: readonly string[], cwd = '.') =>
@@ -25,7 +31,7 @@ const inNamespace = (command: readonly string[], cwd = '.') =>
     reject: false,
   });
 
-/** Bytes of all IP packets that a command caused. */
+/** Runs a command in a new network namespace, and returns the total bytes of its IP packets. */
 async function kernelBytes(command: readonly string[], cwd?: string): Promise<number> {
   const { stdout } = await inNamespace(command, cwd);
   return Number(/lo:\s*(\d+)/.exec(stdout)![1]);
@@ -45,7 +51,7 @@ async function liveRun(transport: Transport, bytes: number, duration: string) {
   const kernel = await kernelBytes([process.execPath, '--conditions=flatline-source', bin, ...args], cwd);
   const { figures, metrics } = readLatestResult(cwd).scenarios[0]!.rows[0]!;
   const { wireBytes, seconds } = figures.traffic!;
-  // each sender has one link
+  // Each sender has one link, so the traffic per node equals the traffic per link.
   expect(metrics['wire_bytes_sent']!.value).toBe(wireBytes);
   return { kernel, reported: wireBytes * seconds! };
 }
@@ -60,7 +66,7 @@ describe.skipIf(!hasNamespaces)('bytes on the wire are within 5 % of the kernelâ
     ['stream', 1000],
     ['stream', 6400],
   ] as const)('a run with transport %s and heartbeats of %i bytes', async ([transport, bytes]) => {
-    // the difference of two runs leaves out the calls to the API of the proxy
+    // Subtracting a short run from a long run cancels out the calls to Toxiproxy's API.
     const short = await liveRun(transport, bytes, '500ms');
     const long = await liveRun(transport, bytes, '6s');
     const counted = (long.kernel - short.kernel) / HOPS;

@@ -1,4 +1,4 @@
-/** Runs whose trials are simulated by other processes, through a real Redis. */
+/** Tests runs whose trials are simulated by `flatline worker` processes, through a real Redis. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
@@ -18,7 +18,7 @@ import {
 const program = await findRedisBinary();
 
 const env = { FLATLINE_REDIS_PASSWORD: TEST_REDIS_PASSWORD };
-/** Only a process that hangs takes so long, however busy the machine is. */
+/** The timeout of each process, in ms. Even on a busy machine, only a process that hangs takes this long. */
 const timeout = 280_000;
 const runFor = (time: string): string[] => [
   'run',
@@ -32,11 +32,11 @@ const runFor = (time: string): string[] => [
   '--out',
   'out',
 ];
-/** The shortest run whose trials are added up by the workers, in five groups. */
+/** The shortest run in which workers also sum up the scores of their trials. Its trials form five groups. */
 const RUN = runFor('12h');
 const GROUPS = 5;
 
-/** Starts worker processes, which end with the test. Resolves when they wait for work. */
+/** Starts worker processes, which are stopped when the test ends. Resolves once they are waiting for jobs. */
 async function startWorkers({ address }: TestRedisServer, count: number, flags: readonly string[] = []) {
   const workers = Array.from({ length: count }, () =>
     spawnFlatline(['worker', address, '-j', '1', ...flags], { cwd: createTestFolder(), env, timeout }),
@@ -49,7 +49,7 @@ async function startWorkers({ address }: TestRedisServer, count: number, flags: 
   return workers;
 }
 
-/** What must not depend on who has computed it. */
+/** Returns the parts of the latest run that must be identical whether or not workers computed it. */
 function contentOf(folder: string) {
   const { id, startedAt, tookMs, report, harnessMemory, machine, ...result } = readLatestResult(folder);
   const trace = readFileSync(join(folder, 'out', 'latest', 'traces', 'crash.fltrace'));
@@ -84,7 +84,7 @@ describe.skipIf(program === undefined)('workers', { timeout }, () => {
         expect(computed).toBeGreaterThan(0);
         expect(computed).toBeLessThanOrEqual(GROUPS);
       }
-      // what is left expires
+      // Every key that remains in Redis has an expiry time.
       const names = (await server.ask('KEYS', '*')).split('\n').filter(Boolean);
       const NEVER = '-1';
       for (const name of names) expect(await server.ask('TTL', name), name).not.toBe(NEVER);
@@ -93,7 +93,7 @@ describe.skipIf(program === undefined)('workers', { timeout }, () => {
 
   test('go on when the server is back', async () => {
     await withServer(async (server) => {
-      // a single one has not finished before the server stops
+      // Start only one worker, so that the run is still unfinished when the server stops.
       void (await startWorkers(server, 1));
       const cwd = createTestFolder();
       const run = spawnFlatline([...RUN, '--workers', server.address], { cwd, env, timeout });

@@ -17,9 +17,9 @@ Workers must run the same version of flatline as the run. If the server needs a 
 
 /**
  * Creates the `worker` command.
- * @param more Additional job modules that the published package does not include.
+ * @param more Additional kinds of job that the worker accepts, beyond those in the published package.
  */
-export function workerCommand(terminal: Terminal, more: WorkerJobModules = {}) {
+export function workerCommand(terminal: Terminal, extraJobModules: WorkerJobModules = {}) {
   return new Command('worker')
     .argument('<address>', 'Redis or Valkey server, such as redis://queue:6379, or rediss:// for TLS')
     .option(
@@ -47,7 +47,7 @@ export function workerCommand(terminal: Terminal, more: WorkerJobModules = {}) {
             address,
             threads,
             folder: trust && createTemporaryFolder(),
-            modules: { ...jobModulesByKind, ...more },
+            modules: { ...jobModulesByKind, ...extraJobModules },
             where,
             stop,
             say: log,

@@ -212,8 +212,8 @@ async function findConfigProblems({
 }
 
 /**
- * Explains that a suite with its own run options cannot be used in a project, because a project chooses its
- * own cluster and detectors.
+ * Returns the error message for a project that uses a suite with its own run options, such as detectors. Such
+ * a suite is not allowed, because a project chooses those options itself.
  */
 function suiteNeedsFlagMessage(name: string, { scenarios }: ScenarioSuite): string {
   return `the suite ${name} sets its own run options, so it only works with \`flatline run --suite ${name}\`; in a project, list its scenarios instead (${scenarios.join(', ')})`;

@@ -40,8 +40,9 @@ export interface ScenarioRef {
   /** The run options that the scenario's suite sets. Flags take precedence over them. */
   readonly inSuite?: ScenarioOverrides;
   /**
-   * Set if the run overrides the scenario's heartbeat interval. `all` lists the intervals of the sweep, and
-   * `current` is the interval of this reference.
+   * The heartbeat intervals that override the scenario's own, such as those from `--interval`. `all` lists
+   * every interval to run, and `current` is the interval that this reference runs at. Undefined without an
+   * override.
    */
   readonly intervals?: { readonly all: readonly Ms[]; readonly current: Ms } | undefined;
 }
@@ -74,12 +75,13 @@ export async function resolveScenarioRefs(
   const inSuite = suiteDefinition?.scenarios ?? [];
   const baseRefs =
     suiteDefinition && suiteHasRunOptions(suiteDefinition) && !wanted.projects
-      ? await refsOfSuite(suiteDefinition, wanted, config)
+      ? await resolveSuiteRefs(suiteDefinition, wanted, config)
       : config?.projects
-        ? await refsInProjects(config, inSuite, wanted)
-        : await refsByName([...named, ...inSuite], wanted, config);
+        ? await selectRefsFromProjects(config, inSuite, wanted)
+        : await resolveRefsByName([...named, ...inSuite], wanted, config);
   const refs = (await Promise.all(baseRefs.map((ref) => expandIntervals(ref, wanted.interval)))).flat();
-  // Also match the title without its interval, so that `crash$` selects the scenario at every interval.
+  // Also match each title without its heartbeat interval, so that `--grep 'crash$'` selects the scenario at
+  // every interval.
   const titlesOf = (ref: ScenarioRef): string[] => [
     formatScenarioRefTitle(ref),
     formatScenarioRefTitle({ ...ref, intervals: undefined }),
@@ -93,8 +95,8 @@ export async function resolveScenarioRefs(
 }
 
 /**
- * Expands a reference into one reference per heartbeat interval. A live repeat runs at a single interval: the
- * scenario's own if that is listed, or else the first.
+ * Expands a scenario reference into one reference per heartbeat interval. A live run that only confirms a
+ * simulated result gets a single interval: the scenario's own if that is listed, or else the first.
  * @param flag the intervals from `--interval` or `run()`, which override those of suites and projects
  */
 async function expandIntervals(ref: ScenarioRef, flag: readonly Ms[] | undefined): Promise<ScenarioRef[]> {
@@ -122,10 +124,11 @@ function expandScenarioGlob(named: string | ScenarioInput): (string | ScenarioIn
 }
 
 /**
- * Returns the references for a suite that sets its own run options. Such a suite can simulate hours to find
- * the best configuration, and then repeat the scenarios live to confirm the result.
+ * Returns the scenario references for a suite that sets its own run options. If the suite sets `simulate`,
+ * each scenario by default runs twice: simulated, to find the best configuration, and then live, to confirm
+ * the result.
  */
-async function refsOfSuite(
+async function resolveSuiteRefs(
   { scenarios, detectors, interval, budget, simulate }: ScenarioSuite,
   wanted: ScenarioSelection,
   config: LoadedConfig | undefined,
@@ -137,7 +140,7 @@ async function refsOfSuite(
     interval: cluster === 'real' || wanted.patterns ? undefined : interval,
     budget,
   };
-  const refs = (await refsByName(scenarios, wanted, config)).map((ref) => ({
+  const refs = (await resolveRefsByName(scenarios, wanted, config)).map((ref) => ({
     ...ref,
     inSuite: suiteOptions,
   }));
@@ -147,7 +150,7 @@ async function refsOfSuite(
   const repeated = refs.map((ref) => ({ ...ref, context: { ...ref.context, repeatsSimulated: true } }));
   const others = named.filter((name) => !scenarios.some((suiteScenario) => suiteScenario === name));
   return [
-    ...(others.length > 0 ? await refsByName(others, wanted, config) : []),
+    ...(others.length > 0 ? await resolveRefsByName(others, wanted, config) : []),
     ...(cluster === 'simulated'
       ? simulated
       : cluster === undefined && simulate !== undefined
@@ -160,19 +163,19 @@ async function refsOfSuite(
  * Looks up the selected scenarios in the projects. A scenario that is in no project runs on its own, unless
  * `--project` is given.
  */
-async function refsInProjects(
+async function selectRefsFromProjects(
   config: LoadedConfig,
   inSuite: readonly string[],
   wanted: ScenarioSelection,
 ): Promise<ScenarioRef[]> {
   const { named, projects, suite } = wanted;
-  const projectRefs = await refsOfProjects(config, wanted);
+  const projectRefs = await listProjectRefs(config, wanted);
   if (named.length + inSuite.length === 0) return projectRefs;
   const knownNames = [...new Set(projectRefs.map(({ name }) => name))];
   const findRefs = (text: string | ScenarioInput): ScenarioRef[] => {
     const refs = projectRefs.filter((ref) => isNamed(ref, text));
-    // Prefer projects with the requested cluster, so that `--simulate` does not also run the scenario for a
-    // live project.
+    // If a scenario is in both a live and a simulated project, `--simulate` selects only the simulated
+    // project.
     const inWantedCluster = refs.filter(({ context }) => {
       const project = config.projects?.find(({ name }) => name === context.project);
       return project?.cluster === wanted.cluster;
@@ -190,7 +193,7 @@ async function refsInProjects(
   }
   const selected = [
     ...[...named, ...inSuite].flatMap(findRefs),
-    ...(projects || others.length === 0 ? [] : await refsByName(others, wanted, config)),
+    ...(projects || others.length === 0 ? [] : await resolveRefsByName(others, wanted, config)),
   ];
   if (selected.length > 0) return [...new Set(selected)];
   throw new FlatlineError('unknown-name', `no project contains a scenario from the suite ${suite}`, {
@@ -211,7 +214,7 @@ export function formatScenarioRefTitle({ name, context, cluster, intervals }: Sc
   return formatScenarioTitle(name, context.project, swept) + (context.repeatsSimulated ? `, ${cluster}` : '');
 }
 
-async function refsByName(
+async function resolveRefsByName(
   names: readonly (string | ScenarioInput)[],
   { cluster = 'live', projects, configless }: ScenarioSelection,
   config: LoadedConfig | undefined,
@@ -252,7 +255,7 @@ async function refsByName(
 }
 
 /** Returns the scenarios and traces of the selected projects, or of all projects if none is selected. */
-async function refsOfProjects(
+async function listProjectRefs(
   config: LoadedConfig,
   { projects: selected, cluster }: ScenarioSelection,
 ): Promise<ScenarioRef[]> {
@@ -269,7 +272,7 @@ async function refsOfProjects(
       },
     );
   const projects = allProjects.filter(({ name }) => selected?.includes(name) ?? true);
-  const lists = await Promise.all(projects.map((project) => refsOfProject(config, project)));
+  const lists = await Promise.all(projects.map((project) => resolveProjectRefs(config, project)));
   return lists.flat().map((ref) => (cluster && ref.cluster !== 'recorded' ? { ...ref, cluster } : ref));
 }
 
@@ -278,7 +281,7 @@ function sharedThresholds({ thresholds, source }: LoadedConfig): SharedThreshold
   return { thresholds, source, at: [] };
 }
 
-async function refsOfProject(config: LoadedConfig, project: ProjectConfig): Promise<ScenarioRef[]> {
+async function resolveProjectRefs(config: LoadedConfig, project: ProjectConfig): Promise<ScenarioRef[]> {
   const { cluster, thresholds } = project;
   const at = ['projects', config.projects!.indexOf(project)];
   const place = (...path: readonly (string | number)[]): string =>
@@ -322,8 +325,9 @@ async function refsOfProject(config: LoadedConfig, project: ProjectConfig): Prom
 }
 
 /**
- * Resolves a project's `network` path relative to the working directory. The path is not made absolute,
- * because it becomes part of the scenario, which must be identical on every machine.
+ * Converts a project's `network` path from relative to the config file to relative to the working directory.
+ * An absolute path would not do, because the path becomes part of the scenario, which must be identical on
+ * every machine.
  */
 function resolveNetworkPath(folder: string, written: string): string {
   return /^azure(:|$)/i.test(written) ? written : relative('.', resolve(folder, written));

@@ -1,7 +1,7 @@
 /**
- * Declares each run option once: its command-line `flag` with help text, its schema for `run()` in `code`,
- * and its schema for the config file in `project`. An option is unavailable wherever it has no entry.
- * `--help` loads this file, so keep its imports light.
+ * Declares the options that `flatline run`, `run()` and projects share. Each option has up to three entries:
+ * `flag` is the command-line flag with its help text, `code` is the schema for `run()`, and `project` is the
+ * schema for the config file. `--help` loads this file, so keep its imports light.
  */
 import * as z from 'zod';
 import { duration, positiveDuration, positiveRateSchema } from '../../base/util/units.ts';

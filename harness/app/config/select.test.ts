@@ -60,7 +60,7 @@ test('a cluster from the command line replaces that of every project', async () 
   const all = await resolveScenarioRefs(config, { named: [], cluster: 'simulated' });
   expect([...new Set(all.map(({ cluster }) => cluster))]).toEqual(['simulated']);
   expect(all.map(formatScenarioRefTitle)).toContain('real › a');
-  // a scenario that a simulated project has too runs once
+  // A named scenario that is in both a live and a simulated project runs only once.
   const named = await resolveScenarioRefs(config, { named: ['a'], cluster: 'simulated' });
   expect(named.map(formatScenarioRefTitle)).toEqual(['virtual › a']);
 });
@@ -235,9 +235,9 @@ describe('thresholds', () => {
       );
     };
     await expect(check('chn', ['b'])).rejects.toThrow('unknown detector "chn"; did you mean "chen"?');
-    // the other project uses it
+    // The threshold is accepted, because a project that is not selected uses `chen`.
     await check('chen', ['b']);
-    // only the scenario itself would use it, if the project had no detectors
+    // Only the scenario file names `akka`, and the project replaces the scenario's detectors.
     await expect(check('akka', ['a'])).rejects.toThrow('unknown detector "akka"');
   });
 

@@ -36,7 +36,10 @@ export interface ShardJob {
   /** The ID of the job's scenario or trace. */
   readonly id: string;
   readonly trialIndex: number;
-  /** The estimated cost of the job. Costs are comparable only between jobs with the same `cluster`. */
+  /**
+   * The estimated cost of the job, as a relative weight. The unit depends on `cluster`, so the costs of
+   * simulated and live jobs are not comparable.
+   */
   readonly cost: number;
 }
 
@@ -65,8 +68,8 @@ function byCost(a: ShardJob, b: ShardJob): number {
 }
 
 /**
- * Estimates the cost of a trial: the number of heartbeats if it is simulated, or else its duration times its
- * nodes.
+ * Estimates the relative cost of a trial. For a simulated trial, the cost is the number of heartbeats. For
+ * any other trial, it is the duration multiplied by the number of nodes.
  */
 function estimateCost({ end, nodes, links, scenario }: TrialPlan, cluster: ClusterKind): number {
   return cluster === 'simulated' ? estimateTrialHeartbeats({ end, links, scenario }) : end * nodes.length;

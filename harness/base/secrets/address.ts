@@ -9,8 +9,8 @@ export interface UrlCredentials {
   /** The percent-decoded user name. Empty in `redis://:password@host`. */
   readonly user: string;
   /**
-   * The percent-decoded password, in which a `%` that starts no escape is kept. Undefined in
-   * `postgres://me@host`.
+   * The percent-decoded password. A `%` that is not part of a valid escape is kept. Undefined if the address
+   * has no password, as in `postgres://me@host`.
    */
   readonly password: string | undefined;
 }
@@ -28,8 +28,8 @@ export interface ParsedAddress {
 
 const SCHEME = /^([a-z][\w+.-]*):\/\//i;
 /**
- * Matches a host name or a bracketed IPv6 address, with an optional port. Braces are allowed because `outage`
- * replaces `{n}` in each write.
+ * Matches a host name or a bracketed IPv6 address, with an optional port. Braces are allowed because an
+ * address for `flatline outage` may contain the placeholder `{n}`.
  */
 const HOST = /^(?:[\p{L}\p{N}_.~%{}-]+|\[[\w:.%]+\])(?::(\d{0,5}))?$/u;
 const MAX_PORT = 65_535;
@@ -42,7 +42,7 @@ const ESCAPE_FIX = 'In a password, write @ as %40, / as %2F, ? as %3F and # as %
  * @param where the flag or variable to name in errors. Errors never include the address.
  */
 export function parseUrlWithCredentials(written: string, where: string): ParsedAddress {
-  // A variable that was read from a file with CRLF line endings ends in \r.
+  // An address from an environment file with CRLF line endings ends in \r.
   const text = written.trim();
   const [prefix, scheme] = SCHEME.exec(text) ?? [];
   if (prefix === undefined || scheme === undefined)
@@ -108,8 +108,8 @@ function isHost(text: string): boolean {
 }
 
 /**
- * Returns whether `rest` is a plausible path or query for the scheme. It is not if an `@` in it more likely
- * ends a password.
+ * Returns whether `rest`, the text after the hosts, is a plausible path or query for the scheme. Returns
+ * false if `rest` contains an `@` that more likely marks the end of a password.
  */
 function mayFollowHosts(scheme: string, rest: string): boolean {
   if (!rest.includes('@') || /^https?$/.test(scheme)) return true;

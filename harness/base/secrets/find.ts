@@ -15,7 +15,10 @@ export interface FoundSecret extends SecretRange {
   readonly value: string;
 }
 
-/** Matches the names of variables, parameters, headers and JSON keys that hold a secret. */
+/**
+ * Matches names that suggest a secret value, such as `PGPASSWORD`, `api_key` or `Authorization`. Used for
+ * variables, URL parameters, headers and JSON keys.
+ */
 export const SECRET_NAME_PATTERN: RegExp =
   /pass|pwd(?<!^pwd|oldpwd)|token|secret|key|auth|credential|cookie|^sig(?:nature)?$/i;
 
@@ -25,23 +28,23 @@ export const SECRET_NAME_PATTERN: RegExp =
 export const BOOLEAN_VALUE_PATTERN: RegExp = /^(?:yes|no|true|false|on|off)$/;
 
 /**
- * Matches flags and Redis or SQL keywords that are followed by a secret. The Redis error `-NOAUTH` does not
- * match.
+ * Matches a command-line flag or Redis setting whose next word is a secret, such as `--password` or
+ * `requirepass`. The Redis error `-NOAUTH` does not match.
  */
-const BEFORE_SECRET =
+const FLAG_BEFORE_SECRET =
   /^(?:(?:--[\w.-]*|-(?:[\w.-]*[-_.])?)(?:pass(?:word|wd|phrase)?|token|secret|(?:api|access|secret)-?key|auth|bearer)|requirepass|masterauth|auth-pass)$/i;
 const KEYWORD_BEFORE_SECRET = /^(?:AUTH|PASSWORD|Bearer|Basic)$/;
 
 /**
- * Patterns for secrets inside code or SQL that is passed as one shell word. The capture group `secret` is
- * hidden.
+ * Patterns for secrets inside code or SQL that is passed as one shell argument. In each pattern, the capture
+ * group `secret` is the text to redact.
  */
-const IN_CODE: readonly RegExp[] = [
+const SECRET_IN_CODE_PATTERNS: readonly RegExp[] = [
   /\b(?:Bearer|Basic) +(?<secret>[\w+/=.~-]+)/dg,
   // Keys in JSON, JavaScript and Python, as in "password": "…" or password: '…'.
   /(?<![\w-])(?<name>[\w-]+)["']?\s*:\s*(?<quote>["'])(?:(?:Bearer|Basic) +)?(?<secret>(?:(?!\k<quote>)[^\\]|\\.)*)/dgs,
   /\b(?:password|identified by) +'(?<secret>(?:[^']|'')*)/dgi,
-  // libpq allows spaces around the equals sign.
+  // A PostgreSQL connection string may have spaces around the equals sign, as in `password = …`.
   /\bpassword += *(?<secret>'[^']*|\S+)/dgi,
 ];
 
@@ -55,8 +58,8 @@ interface ProgramFlag {
   /** Set if the flag's value has the form `user:password`. */
   readonly hasUser?: true;
   /**
-   * Set if the program runs another command, as `sshpass` does. Later uses of the flag belong to that
-   * command.
+   * Set if the program runs another command, as `sshpass` does. Only the first use of the flag is then a
+   * password: in `sshpass -p secret ssh -p 22`, the second `-p` belongs to `ssh`.
    */
   readonly isWrapper?: true;
 }
@@ -80,8 +83,8 @@ const PROGRAM_FLAGS: readonly ProgramFlag[] = [
 
 const ADDRESS_START = /(?<![\w+.-])([a-z][\w+.-]*):\/\//gi;
 /**
- * Matches a text that consists of one address. The address may follow an HTTP method, as in `--write`, or
- * `name=`.
+ * Matches a text that consists of one address. An HTTP method or `name=` may precede the address, as in `POST
+ * https://…`.
  */
 const WHOLE_ADDRESS = /^(?:[A-Z]+ |[\w-]+=)?[a-z][\w+.-]*:\/\//;
 /**
@@ -90,14 +93,15 @@ const WHOLE_ADDRESS = /^(?:[A-Z]+ |[\w-]+=)?[a-z][\w+.-]*:\/\//;
  */
 const VARIABLE = /^\$(?:[A-Z_][A-Z\d_]*|\{\w+\}|\(\w+ .*\)|\((?:cat|echo|printenv))$/s;
 /**
- * The maximum depth of quoted commands: `ssh host "sh -c '…'"` has two levels. The limit keeps the running
- * time linear for any input.
+ * How many levels of nested quoted commands to search for secrets. For example, `ssh host "sh -c '…'"` has
+ * two levels. The limit keeps the running time linear for any input.
  */
 const MAX_NESTING = 5;
 
 /** Finds the secrets in an address, a shell command, or a line of program output. */
 export function findSecrets(text: string): FoundSecret[] {
-  // A standalone address is not parsed by a shell, so its quotes, spaces and $ are part of the password.
+  // If the whole text is an address, no shell parses it. Any quotes, spaces and $ signs are then part of the
+  // password.
   const inAddress = WHOLE_ADDRESS.test(text) ? findLogins(text, 'whole text') : [];
   return [...inAddress.map((range) => withValue(text, range)), ...findInCommand(text, 0)];
 }
@@ -164,7 +168,7 @@ function findAfterFlags(words: readonly ShellWord[]): SecretRange[][] {
     // Redis's AUTH takes either a password, or a user name and a password.
     const followsAuth =
       isRedis && [previous, words[index - 2]?.value].some((word) => /^auth$/i.test(word ?? ''));
-    const isSecret = followsAuth || BEFORE_SECRET.test(previous) || KEYWORD_BEFORE_SECRET.test(previous);
+    const isSecret = followsAuth || FLAG_BEFORE_SECRET.test(previous) || KEYWORD_BEFORE_SECRET.test(previous);
     const ranges = isSecret ? [{ start: 0, end: value.length }] : [];
     for (const flag of activeFlags) {
       const range = findFlagValue(value, previous, flag);
@@ -199,8 +203,8 @@ function findInWord(word: string): SecretRange[] {
 }
 
 /**
- * Finds secrets in assignments such as `PGPASSWORD=…`, `--token=…` and `?password=…`. Assignments after a
- * space are left to the search of the nested command.
+ * Finds secrets in assignments such as `PGPASSWORD=…`, `--token=…` and `?password=…`. Stops at the first
+ * space, because a word with spaces is a quoted command that `findInCommand` searches separately.
  */
 function findAssignments(word: string): SecretRange[] {
   const firstSpace = word.search(/\s|$/);
@@ -230,7 +234,7 @@ function findHeader(word: string): SecretRange[] {
 }
 
 function findInCode(word: string): SecretRange[] {
-  return IN_CODE.flatMap((pattern) => [...word.matchAll(pattern)])
+  return SECRET_IN_CODE_PATTERNS.flatMap((pattern) => [...word.matchAll(pattern)])
     .filter(({ groups }) => groups!['name'] === undefined || SECRET_NAME_PATTERN.test(groups!['name']))
     .map(({ indices }) => {
       const [start, end] = indices!.groups!['secret']!;
@@ -239,8 +243,8 @@ function findInCode(word: string): SecretRange[] {
 }
 
 /**
- * Finds passwords in addresses, from the first colon to the last `@`. That range covers every interpretation
- * that `parseUrlWithCredentials` could choose.
+ * Finds the passwords in all addresses in a text. A password is taken to run from the colon after the user
+ * name to the last `@`, which covers every way in which `parseUrlWithCredentials` could read the address.
  * @param extent where an address is assumed to end
  */
 function findLogins(text: string, extent: 'whole text' | 'up to a space'): SecretRange[] {
@@ -268,7 +272,8 @@ function findPassword(scheme: string, body: string, remainder: string): SecretRa
   const lastAt = body.lastIndexOf('@');
   const start = user.length + 1;
   if (body[user.length] === ':' && lastAt >= start) return { start, end: lastAt };
-  // Credentials without a colon are the password for redis-cli, and an API key for many HTTP services.
+  // In `scheme://word@host`, redis-cli takes the word as the password, and many HTTP services take it as an
+  // API key.
   if (user.includes('@'))
     return /^(?:redis|valkey|http)/i.test(scheme) ? { start: 0, end: user.lastIndexOf('@') } : undefined;
   // If neither a port nor a variable follows the colon, assume a password that contains a space.

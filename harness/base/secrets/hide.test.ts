@@ -72,7 +72,7 @@ test.each([
   ['ssh -o StrictHostKeyChecking=no db', 'ssh -o StrictHostKeyChecking=no db'],
   ['docker kill auth:latest', 'docker kill auth:latest'],
   ['-NOAUTH Authentication required.', '-NOAUTH Authentication required.'],
-  // a password was pasted into the command, and broke its quoting
+  // In these commands, a pasted password has broken the shell quoting.
   ["redis-cli -a it's incr n", 'redis-cli -a •••'],
   ['psql postgres://me:ab&cd@db/shop', 'psql postgres://me:•••@db/shop'],
   ['psql postgres://me:ab cd@db/shop', 'psql postgres://me:•••@db/shop'],

@@ -7,22 +7,26 @@ export type SecretRedactor = (text: string) => string;
 
 const REDACTED = '•••';
 /**
- * Shorter values also occur by chance. A shorter secret is therefore redacted only as a whole word, and a
- * shorter environment variable is not redacted at all.
+ * The length from which a secret is redacted wherever it occurs. Shorter strings also occur by chance, so a
+ * shorter password is redacted only as a whole word. A shorter value of an environment variable is not
+ * redacted at all.
  */
 const MIN_DISTINCTIVE_LENGTH = 5;
 const MIN_FRAGMENT_LENGTH = 3;
-/** The longest prefix of a secret to look for at the end of a line. Truncated lines are always shorter. */
+/**
+ * A line of output that was cut off may end with the first part of a secret. This is the longest such part to
+ * look for, in characters. Lines are always cut to less than this length.
+ */
 const MAX_TRUNCATED_LENGTH = 1000;
 /**
- * Shells and URL parsers split a password at these characters, and may then quote a fragment in an error
- * message.
+ * Matches the characters at which shells and URL parsers may split a password. Their error messages may then
+ * quote a fragment of the password, which must be redacted too.
  */
 const SEPARATORS = /[\s@/?#:&;|<>()'"`$\\,]+/;
 
 /**
- * Creates a function that redacts the given secrets from any text, along with any other secrets that it
- * recognises there.
+ * Creates a function that redacts secrets from any text. It redacts the secrets found in `typed` and `env`,
+ * and anything else in the text that looks like a secret.
  * @param typed addresses and shell commands that may contain secrets
  * @param env environment variables. Values with names such as `…_PASSWORD` are secrets too.
  */
@@ -44,7 +48,8 @@ export function createSecretRedactor(
       ? [value]
       : [],
   );
-  // In postgres://postgres:postgres@db, redacting "postgres" everywhere would reveal the password.
+  // Do not search for a password that equals the scheme or user name, as in postgres://postgres:postgres@db.
+  // Redacting every "postgres" would reveal what the password is.
   const publicNames = typed.flatMap((text) =>
     [...text.matchAll(/(?<![\w-])([\w-]+):\/\/([^\s/@:]*):/g)].flatMap(([, scheme, user]) => [scheme, user]),
   );
@@ -104,8 +109,8 @@ function findOccurrences(text: string, secret: string): SecretRange[] {
 }
 
 /**
- * Finds whole-word occurrences, ignoring ASCII case, because URL parsers lower-case what they take for a host
- * name.
+ * Finds the occurrences of `word` as a whole word. Ignores ASCII case, because a URL parser that mistakes
+ * part of a password for a host name converts it to lower case.
  */
 function findWholeWords(text: string, word: string): SecretRange[] {
   const lowerCase = (mixed: string): string => mixed.replace(/[A-Z]+/g, (letters) => letters.toLowerCase());
@@ -116,8 +121,8 @@ function findWholeWords(text: string, word: string): SecretRange[] {
 }
 
 /**
- * Finds a prefix of the secret at the end of the text. Long lines of program output are truncated before they
- * are redacted.
+ * Finds the beginning of a secret at the very end of the text. Long lines of program output are truncated
+ * before they are redacted, and the cut may fall inside a secret.
  */
 function findTruncated(text: string, secret: string): SecretRange[] {
   const longest = Math.min(secret.length - 1, text.length, MAX_TRUNCATED_LENGTH);

@@ -1,6 +1,7 @@
 /**
- * Splits a command into words by the quoting rules of a POSIX shell. Libraries such as shell-quote report no
- * offsets, and full parsers reject the commands that a pasted password has broken; hiding secrets needs both.
+ * Splits a command into words by the quoting rules of a POSIX shell, so that secrets in it can be redacted.
+ * No library fits. Simple ones such as shell-quote do not report character positions, and full parsers reject
+ * a command whose quoting a pasted password has broken.
  */
 
 export interface ShellWord {

@@ -3,7 +3,7 @@
 /** The exit codes of the flatline CLI. */
 export const EXIT_CODES = {
   ok: 0,
-  /** A threshold failed, or a comparison found a regression. */
+  /** A check failed, a comparison found a regression, or `tune` recommends changing the settings. */
   failed: 1,
   /** A check is inconclusive and `--inconclusive fail` is set. */
   inconclusive: 2,
@@ -196,7 +196,7 @@ export function writeFailedError(what: string, error: unknown, where: string, fi
 /** The fix that out-of-memory errors suggest. */
 export const REDUCE_WORKLOAD_HINT = 'run fewer hours, configurations or scenarios at once';
 
-/** The messages with which V8 and Node.js report a full thread heap and any other failed allocation. */
+/** Matches the message with which Node.js reports that a worker thread's heap is full. */
 const HEAP_LIMIT_MESSAGE = /terminated due to reaching memory limit/i;
 const ALLOCATION_FAILED_MESSAGE =
   /array buffer allocation failed|out of memory|cannot allocate memory|ENOMEM/i;
@@ -221,8 +221,8 @@ export function getErrorMessage(thrown: unknown): string {
 }
 
 /**
- * Converts any thrown value to a `FlatlineError`. Anything other than a lack of memory becomes an `internal`
- * error.
+ * Converts any thrown value to a `FlatlineError`, which is itself returned unchanged. A failed allocation
+ * becomes an `out-of-memory` error, and anything else becomes an `internal` error.
  */
 export function asFlatlineError(error: unknown, where?: string): FlatlineError {
   if (error instanceof FlatlineError) return error;

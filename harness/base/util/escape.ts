@@ -4,9 +4,9 @@
  */
 
 /**
- * Escapes text for a terminal. Also stops GitHub Actions from interpreting it as a workflow command such as
- * `::error::text`. Commands are escaped after any space, because wrapping may move them to the start of a
- * line.
+ * Escapes control characters for output on a terminal. Also escapes text such as `::error::text`, which
+ * GitHub Actions would run as a workflow command at the start of a line. Such text is escaped after any space
+ * too, because line wrapping may move it to the start of a line.
  */
 export function escapeForTerminal(text: string): string {
   return escapeControlCharacters(text)
@@ -39,7 +39,8 @@ export function escapeHtml(text: string): string {
 
 /** Quotes text as a single shell argument. */
 export function quoteShellArgument(text: string): string {
-  // Bash and Zsh understand $'…' escapes, so the command stays on one line and can still be pasted.
+  // Write control characters as $'…' escapes, which Bash and Zsh understand. The command then stays on one
+  // line and can be pasted.
   if (escapeToSingleLine(text) !== text) return `$'${escapeToSingleLine(text.replace(/['\\]/g, '\\$&'))}'`;
   return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }
@@ -91,7 +92,7 @@ export function unescapeCsvFormula(text: string): string {
 }
 
 /**
- * Matches the start of a spreadsheet formula. Leading apostrophes match too, so that escaping is always
- * reversible.
+ * Matches the start of a spreadsheet formula, such as `=` or `@`. A formula with leading apostrophes matches
+ * too. It then gets one more apostrophe, so that unescaping always restores the original text.
  */
 const FORMULA = /^'*[=+\-@\t\r＝＋－＠]/;

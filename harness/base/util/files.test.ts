@@ -33,7 +33,7 @@ test('createNewFiles creates all files or none, and overwrites nothing', () => {
     expect.objectContaining({ code: 'file-exists', where: join(folder, 'b') }),
   );
   expect(readFileSync(join(folder, 'b'), 'utf8')).toBe('mine');
-  // b is a file, so b/e cannot be created
+  // The path b is a file, so b/e cannot be created.
   expect(() => createNewFiles(folder, { 'c/d': 'x', 'b/e': 'y' })).toThrow(
     expect.objectContaining({ code: 'write-failed', where: join(folder, 'b/e') }),
   );

@@ -1,15 +1,16 @@
 /**
- * The styles in which flatline writes durations and dates. Durations are in milliseconds. Use
- * `formatDuration` unless the comment of another style describes the place better.
+ * Formatters for durations and dates. Durations are in milliseconds. Use `formatDuration` unless another
+ * formatter's comment names your use case.
  *
- * Each style is a function of its own, so that a page of the site bundles only the styles that it calls.
+ * Each format has its own function, so that a page of the documentation site bundles only the formats that it
+ * uses.
  */
 import { pluralize } from './text.ts';
 import { DAY, formatThreeDigits, HOUR, MINUTE } from './units.ts';
 
 type Ms = number;
 
-// Styles in the syntax of flags and scenario files, which `parseDuration` reads.
+// Formats in the syntax of flags and scenario files, which `parseDuration` can read.
 
 /**
  * Formats a duration in the default style: three significant digits, in the largest unit up to hours that
@@ -93,7 +94,7 @@ export function formatDurationMinutesSeconds(ms: Ms): string {
   return seconds < 60 ? `${seconds}s` : `${Math.floor(seconds / 60)}m${seconds % 60}s`;
 }
 
-// Styles for sentences and tables, with a space before the unit.
+// Formats for sentences and tables, with a space before the unit.
 
 /**
  * Inserts a space between the number and the unit of a formatted duration.
@@ -169,7 +170,8 @@ export function formatDurationCoarse(ms: Ms, toInteger: (value: number) => numbe
 }
 
 /**
- * `formatDurationTwoUnits` omits the smaller unit once the larger unit reaches this amount, as in "5 min".
+ * From this many minutes, hours or days on, `formatDurationTwoUnits` prints only one unit. For example, it
+ * prints "4 min 10 s", but "5 min".
  */
 const MIN_AMOUNT_FOR_ONE_UNIT = 5;
 
@@ -192,14 +194,15 @@ export function formatDurationTwoUnits(ms: Ms): string {
   const large = units[index]!;
   const small = units[index + 1]!;
   const step = size < MIN_AMOUNT_FOR_ONE_UNIT * large.size ? small.size : large.size;
-  // The total starts from the unrounded duration, so that it agrees with the table of peers.
+  // Round the original duration, not the two-digit value above, so that the text agrees with the table of
+  // peers in `flatline watch`.
   const total = Math.round(Math.max(Math.abs(ms), large.size) / step) * step;
   const rest = Math.round((total % large.size) / small.size);
   const sign = ms < 0 ? '-' : '';
   return `${sign}${Math.floor(total / large.size)} ${large.name}${rest > 0 ? ` ${rest} ${small.name}` : ''}`;
 }
 
-// Styles with a fixed unit, for durations that readers compare with each other.
+// Formats with a fixed unit, for durations that readers compare with each other.
 
 /**
  * Formats a duration in seconds with a fixed number of decimals. Use it where the digits of several durations
@@ -271,7 +274,8 @@ export function formatDateIso(at: number | Date): string {
   return new Date(at).toISOString().slice(0, 19);
 }
 
-// Styles for the documentation site. They avoid units.ts, which would add zod to a page's script.
+// Formats for the documentation site. These functions use nothing from units.ts, because that would add zod
+// to the page's script.
 
 /**
  * Formats seconds like `formatMeasuredSeconds`, with a no-break space. Use it for a detection time in a

@@ -10,8 +10,8 @@ export function hashJson(value: unknown): string {
 }
 
 /**
- * Hashes all code that can affect results. Unlike the version number, the hash also distinguishes builds
- * between releases.
+ * Returns a hash of all flatline code that can affect results. Unlike the version number, the hash differs
+ * between two development builds of the same version.
  */
 export function hashFlatlineSource(): string {
   const hasher = createHash('sha256');

@@ -60,8 +60,8 @@ export function flatlineVersion(): string {
 }
 
 /**
- * Returns the directories of all code that can affect results. Their hash shows when cached results are
- * stale.
+ * Returns the directories that contain all flatline code that can affect results. A hash of this code shows
+ * when cached results are stale.
  */
 export function flatlineSourceFolders(): string[] {
   const harness = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
@@ -118,7 +118,7 @@ export function isProcessRunning(pid: number): boolean {
 
 /**
  * Returns whether an address or a Host header names the loopback interface. Any port is accepted, because a
- * tunnel may change it.
+ * port-forwarding tunnel may use a different port than the server.
  */
 export function isLoopbackHost(host = ''): boolean {
   return /^(127\.0\.0\.1|localhost|::1|\[::1\])(:\d+)?$/i.test(host);

@@ -14,8 +14,8 @@ export const INSTALL_MARKER_FILE = 'installed.json';
 export const INSTALL_TIMEOUT_MS = 600_000;
 
 /**
- * Runs `make` in a new directory of the cache. The directory is deleted afterwards unless it contains the
- * marker file.
+ * Creates a new directory in the cache, and calls `make` to install a program there. Afterwards, the
+ * directory is deleted unless `make` has written `INSTALL_MARKER_FILE` into it.
  */
 export async function installInNewFolder<T>(
   cache: string,

@@ -4,7 +4,10 @@ import { expect, test } from 'vitest';
 
 const module = fileURLToPath(new URL('memory.ts', import.meta.url));
 
-/** Runs with a heap of 100 MB. @param keep how many arrays of 8 MB stay in use */
+/**
+ * Allocates arrays in a child process with a heap of 100 MB, and returns the process's output.
+ * @param keep how many arrays of 8 MB stay in use
+ */
 async function fill(keep: number): Promise<string> {
   const code = `
     const { assertHeapAvailable } = await import(${JSON.stringify(module)});

@@ -1,7 +1,7 @@
 /**
- * Reports a nearly full heap as an error with a suggested fix. V8 aborts the process when the heap is full,
- * and the process can neither catch nor explain that. Work whose memory grows therefore checks the heap in
- * advance.
+ * Reports a nearly full heap as an error with a suggested fix. When the heap is completely full, V8 aborts
+ * the process without an error that could be caught. Code that allocates a lot therefore calls
+ * `assertHeapAvailable` beforehand.
  */
 import { totalmem } from 'node:os';
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
@@ -11,19 +11,19 @@ import { quoteShellArgument } from './escape.ts';
 import { flatlineCommandPrefix } from './host.ts';
 
 /**
- * The largest fraction of the heap that may be in use after a collection. The rest must suffice for a clean
- * shutdown.
+ * If this fraction of the heap is still in use after a garbage collection, flatline stops with an
+ * out-of-memory error. The remainder leaves room for a clean shutdown.
  */
 const MAX_LIVE_HEAP_FRACTION = 0.8;
 /**
- * The fraction of the heap in use that forces a collection. The distance to `MAX_LIVE_HEAP_FRACTION` limits
- * how often that happens.
+ * A garbage collection is forced once this fraction of the heap is in use. The value is above
+ * `MAX_LIVE_HEAP_FRACTION`, so that a heap just below that limit is not collected at every check.
  */
 const FORCE_GC_HEAP_FRACTION = 0.9;
 
 /**
- * The memory growth that forces a collection. Node.js would let garbage grow to gigabytes before collecting
- * it.
+ * A garbage collection is also forced once memory use has grown by this much since the last forced
+ * collection. Node.js would otherwise let garbage grow to gigabytes.
  */
 const MAX_GROWTH_BYTES = 200 * 2 ** 20;
 /** The bytes that were in use after the last forced garbage collection. */
@@ -32,8 +32,8 @@ let bytesAfterLastGc = 0;
 /**
  * Throws if the heap is nearly full. Forces a garbage collection if memory use is high or has grown a lot,
  * and otherwise takes about a microsecond.
- * @param extraBytes bytes that the caller is about to allocate. If positive, young objects count too, because
- * all of them may survive.
+ * @param extraBytes bytes that the caller is about to allocate. If positive, V8's young generation counts as
+ * used too, because all its objects may survive.
  */
 export function assertHeapAvailable(extraBytes = 0): void {
   const isNearLimit = usedHeapFraction(extraBytes) >= FORCE_GC_HEAP_FRACTION;

@@ -6,8 +6,8 @@ import { pathToFileURL } from 'node:url';
 import { type ErrorDetails, FlatlineError, getErrorMessage } from './errors.ts';
 
 /**
- * Imports a user's file. TypeScript is always loaded as an ES module: `npm init` makes a package CommonJS, in
- * which Node would reject the first import.
+ * Imports a user's file. A `.ts` file is always loaded as an ES module. Otherwise, in a CommonJS package such
+ * as `npm init` creates, Node.js would reject the file's `import` statements.
  */
 export async function importUserModule(path: string): Promise<{ readonly default?: unknown }> {
   if (!areHooksRegistered) nodeModule.registerHooks({ resolve: typescriptAsModule });
@@ -44,8 +44,9 @@ function resolveFlatline(next: Parameters<Resolve>[2], context: Parameters<Resol
 }
 
 /**
- * Imports a separate instance of one of flatline's modules. V8 optimises a loop for the classes that it has
- * seen, so a loop that serves a single detector is several times faster than a shared loop.
+ * Imports a fresh copy of one of flatline's modules, one copy per `name`. V8 optimises a loop for the classes
+ * that the loop has seen. A replay loop that is copied for each detector is therefore several times faster
+ * than one loop for all detectors.
  * @param module the module's path relative to `importer`, without the file extension
  */
 export async function importSeparateInstance<T>(module: string, importer: string, name: string): Promise<T> {
@@ -85,7 +86,7 @@ export async function importDefaultExport(
 
 /** Describes why a file that a scenario or a flag refers to could not be loaded. */
 export interface ModuleLoadFailure {
-  /** The message to show at the position in the scenario that refers to the file. */
+  /** The message to use if a scenario file refers to the file. It is shown at the line of that reference. */
   readonly message: string;
   /** The error to throw if the reference is not in a file, for example on the command line. */
   readonly error: ErrorDetails;
@@ -150,8 +151,8 @@ function explainImportError(
   path: string,
   file: string,
 ): { readonly why: string; readonly line?: string; readonly fix?: string } {
-  // Drop "imported from …": the error's location already names the user's file, and this module is
-  // irrelevant.
+  // Remove "imported from …" from Node's message. It names either the user's file, which the error's location
+  // already shows, or flatline's own loader.
   const why = getErrorMessage(error)
     .replace(` imported from ${path}`, '')
     .replace(/ imported from \S*[\\/]modules\.\w+$/, '');

@@ -1,5 +1,6 @@
 /**
- * Defines the parameters of detectors and faults, and converts the values that code and scenarios give them.
+ * Helpers that define the parameters of detectors and faults. Also converts parameter values from code, such
+ * as 200, to the syntax of scenario files, such as `200ms`.
  */
 import * as z from 'zod';
 import { formatDurationExact } from './format-time.ts';

@@ -6,12 +6,15 @@ import { didYouMean, findClosestName } from './suggest.ts';
 export interface ValidationProblem {
   /** The path of the invalid value within the document, such as `['phases', 1, 'name']`. */
   readonly path: readonly (string | number)[];
-  /** Set if the problem is a key of the object at `path`, rather than the object itself. */
+  /**
+   * The offending key of the object at `path`, such as an unknown key. Absent if the problem is the value at
+   * `path` itself.
+   */
   readonly key?: string;
   readonly message: string;
   /**
-   * Set if the cause is in another file, such as a detector. This error is reported if no scenario refers to
-   * that file.
+   * The underlying error if a referenced file, such as a detector, failed to load. It is reported instead of
+   * `message` if the reference came from the command line and not from a scenario file.
    */
   readonly error?: ErrorDetails;
 }
@@ -126,7 +129,8 @@ function explainUnion(
     const hint = given === undefined ? rename : didYouMean(String(given), known);
     return { path, message: `${problem}${hint} (known: ${known.join(', ')})` };
   }
-  // The user probably meant the alternative whose error is nested deepest.
+  // The value matches no alternative of the union. Report the alternative whose error is nested deepest,
+  // because the user probably meant that alternative.
   const branches = issue.errors.filter((errors) => errors.length > 0);
   const depth = (errors: z.core.$ZodIssue[]): number =>
     Math.max(...errors.map((e) => e.path.length + (e.code === 'invalid_type' ? 0 : 0.5)));
@@ -176,8 +180,8 @@ function toCachedJsonSchema(schema: z.ZodType): JsonSchema {
 }
 
 /**
- * Returns the keys that the schema allows at a path. For a union, constant fields in the input select the
- * alternative.
+ * Returns the keys that the schema allows at a path. For a union, only the alternatives that match the input
+ * count: `fault: 'crash'` selects the keys of the crash fault, for example.
  */
 export function listValidKeys(schema: z.ZodType, path: KeyPath, input: unknown): string[] {
   const root = toCachedJsonSchema(schema);

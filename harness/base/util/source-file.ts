@@ -31,7 +31,10 @@ export interface ParsedSourceFile {
   readonly lines: readonly string[];
   /** The error code for problems in the file's contents. */
   readonly errorCode: ErrorCode;
-  /** Maps a path in the expanded value to the path that the user wrote, if the file uses a shorthand. */
+  /**
+   * Translates a key path in `value` to the key path that the user wrote. The two differ if the file uses a
+   * shorthand that was expanded on loading.
+   */
   written?(path: ValidationProblem['path']): ValidationProblem['path'];
 }
 
@@ -48,7 +51,7 @@ export function isYamlOrJsonPath(path: string): boolean {
  */
 const NO_BREAK = /(?<=^\s*(?:-\s*)*|(?:^|[\s{,])[\w$-]+:\s*|[{,]\s*)\u00a0/gm;
 
-/** Matches an example that was copied together with its Markdown code fence. */
+/** Matches YAML that the user copied from documentation together with its Markdown code fence. */
 const FENCED = /^(\s*)```.*(\n[\s\S]*\n)```\s*$/;
 
 /** Parses YAML or JSON text. Throws on syntax errors and duplicate keys, with their position. */
@@ -165,8 +168,8 @@ function formatExcerpt(
 }
 
 /**
- * Returns the character offset to report for a problem: that of the invalid value or key, or of the parent's
- * key if the value is missing.
+ * Returns the character offset at which to report a problem. That is the position of the invalid value or
+ * key. If a value is missing, it is the position of the parent's key.
  */
 function findProblemOffset(document: Document, { path, key }: ValidationProblem): number {
   let node: Node | null = document.contents;

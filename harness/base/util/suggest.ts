@@ -14,7 +14,7 @@ export function findClosestName(name: string, known: Iterable<string>): string |
     // The edit distance is at least the difference in length.
     if (Math.abs(candidate.length - name.length) >= bestDistance) continue;
     const distance = editDistance(name.toLowerCase(), candidate.toLowerCase());
-    // Two edits turn many longer words into a two-letter name, such as "rate" into "at".
+    // Skip far-fetched suggestions of very short names. For example, "rate" is only two edits away from "at".
     if (distance === 2 && candidate.length <= 2 && name.length > 2) continue;
     if (distance < bestDistance) {
       best = candidate;

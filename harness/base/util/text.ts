@@ -1,6 +1,6 @@
 /** Formats lists, plurals and wrapped lines for messages. */
 
-/** The maximum number of problems or warnings to list. The user sees the rest after fixing these. */
+/** The maximum number of problems or warnings that one message lists. Any others are only counted. */
 export const MAX_LISTED_PROBLEMS = 10;
 /** The maximum number of names that an error message offers as choices. */
 const MAX_LISTED_NAMES = 60;

@@ -16,7 +16,7 @@ const CONNECT_TIMEOUT_MS = 5000;
 const MAX_RETRY_DELAY_MS = 2000;
 /**
  * A connection that gets no response for this long is considered dead, even if it is still open. The timeout
- * is generous because the largest inputs take a while to send.
+ * is generous, because sending a large trace to the server takes a while.
  */
 const SOCKET_TIMEOUT_MS = 300_000;
 
@@ -67,7 +67,8 @@ export async function connectToRedis(
     redis = await open(withRedisClusterConnector(options), address, where);
     server = await fetchRedisServerInfo(redis);
   }
-  // Eviction is only a warning, because lost jobs are resent and a server with enough memory works normally.
+  // A server that evicts keys only gets a warning. It works normally while it has enough memory, and lost
+  // jobs are resent.
   if (server.eviction !== undefined)
     say(
       escapeForTerminal(

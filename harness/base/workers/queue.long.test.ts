@@ -1,4 +1,4 @@
-/** The queue when workers and the server fail, on a real Redis. */
+/** Tests how the job queue handles failures of workers and of the server, with a real Redis. */
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { spawnFlatline } from '../../dev/testing/cli.ts';
 import {
@@ -18,7 +18,10 @@ const program = await findRedisBinary();
 
 const env = { FLATLINE_REDIS_PASSWORD: TEST_REDIS_PASSWORD };
 
-/** Resolves when it waits for work, with a way to stop it that returns what it has printed. */
+/**
+ * Starts a worker, and resolves once it is waiting for jobs. The caller gets a way to stop the worker and
+ * read its output.
+ */
 async function startWorker({ address }: TestRedisServer) {
   const worker = spawnFlatline(['worker', address, '-j', '1'], { env });
   onTestFinished(async () => {
@@ -32,7 +35,7 @@ async function startWorker({ address }: TestRedisServer) {
   };
 }
 
-/** A run that believes in a worker which takes nothing. */
+/** Opens a queue as a run would. The only registered worker is a fake that never takes a job. */
 async function openQueue(server: TestRedisServer, stop: AbortSignal) {
   await registerFakeWorker(server, { name: 'nobody:1', ...getCurrentBuild(), threads: 1, trusts: false });
   const where = 'test';
@@ -55,7 +58,7 @@ describe.skipIf(program === undefined)('the queue', () => {
       const findPiece = () =>
         server.ask('--scan', '--pattern', `${redisKeys.prefix}:${getCurrentBuild().build}:*-0-0`);
       await expect.poll(findPiece).not.toBe('');
-      // as BullMQ counts them
+      // Pretend that five workers have died on this job. BullMQ keeps that count in the field `stc`.
       await server.ask('HSET', await findPiece(), 'stc', '5');
       await startWorker(server);
       await expect(result).rejects.toMatchObject({

@@ -1,7 +1,7 @@
 /**
- * Supports Redis in cluster mode. All of flatline's keys hash to one slot, so an ordinary connection to the
- * slot's owner is enough. The owner is looked up again on every reconnect. Commands therefore wait out a
- * failure as they do with a single server, whereas ioredis's `Cluster` would give up.
+ * Supports Redis in cluster mode. All of flatline's keys are in one hash slot, so an ordinary connection to
+ * the node that owns the slot is enough. That node is looked up again on every reconnect. During a failover,
+ * commands therefore wait and retry, whereas ioredis's `Cluster` client would give up.
  */
 import { createConnection, isIP, Socket } from 'node:net';
 import { type ConnectionOptions, connect as connectWithTls } from 'node:tls';
@@ -18,8 +18,8 @@ export type RedisServerOptions = Omit<RedisOptions, 'replyMapping' | 'tls'> &
   Endpoint & { readonly tls?: ConnectionOptions };
 
 /**
- * Matches the errors that a node returns if the slot is on another node, is migrating, or is not served at
- * all.
+ * Matches the errors with which a Redis Cluster node refuses a key: its hash slot is on another node, is
+ * migrating, or is not served at all.
  */
 const SLOT_UNAVAILABLE = /^(?:MOVED|ASK|TRYAGAIN|CLUSTERDOWN) /;
 /** The return value of `reconnectOnError` that makes ioredis reconnect and resend the command. */
@@ -27,7 +27,8 @@ const RECONNECT_AND_RESEND = 2;
 const DISCONNECT_TIMEOUT_MS = 2000;
 
 /**
- * Returns options that make ioredis connect to whichever node owns flatline's slot.
+ * Returns options that make ioredis connect to the Redis Cluster node that owns the hash slot of flatline's
+ * keys.
  * @param given the connection options for any node of the cluster
  */
 export function withRedisClusterConnector(given: RedisServerOptions): RedisServerOptions {
@@ -71,8 +72,8 @@ export function respondsWithClusterRedirect(redis: Redis): Promise<boolean> {
 }
 
 /**
- * Probes flatline's slot with a key that never exists, so the command succeeds only on a node that owns the
- * whole slot.
+ * Checks whether a Redis Cluster node owns the hash slot of flatline's keys, and rejects if not. The probe
+ * uses a key that never exists, so it also fails while the slot is migrating.
  */
 function probeSlot(redis: Redis): Promise<unknown> {
   return redis.exists(redisKeys.prefix);
@@ -85,8 +86,8 @@ function openSocket({ host, port, tls }: RedisServerOptions): Socket {
 class ClusterNodes {
   readonly #given: RedisServerOptions;
   /**
-   * The known nodes, starting with the slot's last owner. After a failover, the other nodes can name the new
-   * owner.
+   * The known nodes of the Redis Cluster. The first is the node that last owned flatline's hash slot. After a
+   * failover, the other nodes can name the new owner.
    */
   #known: readonly Endpoint[] = [];
 

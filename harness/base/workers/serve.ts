@@ -35,7 +35,10 @@ interface ServeOptions {
   say(line: string): void;
 }
 
-/** The lock duration of a job. If a worker dies or stalls for this long, other workers take over its jobs. */
+/**
+ * How long a worker's lock on a job lasts without renewal. If a worker dies or stalls for this long, other
+ * workers take over its jobs.
+ */
 const LOCK_DURATION_MS: Ms = 10_000;
 const STALLED_CHECK_INTERVAL_MS: Ms = 5000;
 /**
@@ -43,7 +46,10 @@ const STALLED_CHECK_INTERVAL_MS: Ms = 5000;
  */
 const MAX_STALLS_PER_JOB = 5;
 const REGISTER_INTERVAL_MS: Ms = 5000;
-/** The number of inputs of recent runs that a worker keeps in memory. */
+/**
+ * How many shared inputs a worker keeps in memory. A shared input is data that many jobs of one run need,
+ * such as a trace.
+ */
 const MAX_CACHED_INPUTS = 4;
 
 /** Processes jobs until `stop` is aborted. Returns the number of completed jobs. */
@@ -98,7 +104,8 @@ export async function serveWorkerJobs(options: ServeOptions): Promise<number> {
   say(`${workerInfo.name} is waiting for jobs at ${address.shown}, with ${pluralize(threads, 'thread')}`);
   try {
     while (!stop.aborted) {
-      // Skip the renewal while the server is unreachable, because queued commands would delay shutdown.
+      // Renew the worker's registration only while Redis is reachable, because queued commands would delay
+      // shutdown.
       if (redis.status === 'ready')
         void Promise.all([registerWorker(redis, workerInfo), renewQueueExpiry(redis, workers)]).catch(
           () => 'the server is full, and runs will find this worker later',
@@ -112,7 +119,7 @@ export async function serveWorkerJobs(options: ServeOptions): Promise<number> {
     ]);
     // Closing a BullMQ worker waits until its running jobs have finished and sent their results.
     await Promise.allSettled(workers.map((worker) => worker.close()));
-    // Disconnect first, so that jobs that die with the pool are not reported as failures.
+    // Disconnect before destroying the thread pool, so that jobs that it aborts are not reported as failures.
     redis.disconnect();
     await pool.destroy();
   }
@@ -172,8 +179,8 @@ async function sendResult(
 }
 
 /**
- * An LRU cache of the inputs that runs send ahead of their jobs. The inputs are in memory that all threads
- * share.
+ * An LRU cache of job inputs, such as traces. A run stores an input in Redis once, and many jobs refer to it
+ * by hash. Cached inputs are in memory that all threads share.
  */
 class InputCache {
   readonly #redis: Redis;

@@ -33,7 +33,9 @@ interface PreparedWork {
   readonly work: ReturnType<JobHandlerFactory<unknown, unknown, unknown>>;
 }
 
-/** The work for the most recent input. It is cached because a run sends many jobs with the same input. */
+/**
+ * The job handler for the most recent input. It is cached because a run sends many jobs with the same input.
+ */
 let prepared: PreparedWork | undefined;
 
 /** Runs one job, and returns its encoded result or error. */

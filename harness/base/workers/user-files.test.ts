@@ -26,7 +26,8 @@ test('a file travels with all that it imports, and paths change both ways', () =
 
 test('files that workers cannot run, or that nobody trusts, stay', () => {
   const mine = join(createTestFolder(), 'mine.ts');
-  // a package, what reads other files, and what Node.js finds in its own way
+  // These imports cannot be sent to a worker: a package, a Node.js module, and paths that do not name a file
+  // exactly.
   for (const module of ['lodash', 'node:fs', './table', '.']) {
     writeFileSync(mine, `import _ from '${module}';`);
     expect(collectFilesForWorkers(trusting, [mine]), module).toBeUndefined();

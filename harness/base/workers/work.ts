@@ -9,9 +9,9 @@ export type WorkerJobKind = 'simulate' | 'replay' | 'advise';
 export type WorkerJobModules = Readonly<Partial<Record<WorkerJobKind, string>>>;
 
 /**
- * The function that a job module exports as `begin`. It receives the shared input once, and returns the
- * handler for the jobs that follow. Inputs, jobs and results are plain data. The module must reject any file
- * that is not in `files`.
+ * The function that a job module exports as `begin`. It receives the input that a batch of jobs shares, and
+ * returns the function that runs one job. Inputs, jobs and results must be plain data. The module must refuse
+ * to load any user file that is not in `files`.
  */
 export type JobHandlerFactory<I, P, R> = (
   input: I,
@@ -36,12 +36,14 @@ export interface QueuedJob {
   readonly piece: string;
 }
 
-/** A worker sends this marker in place of a result when the server has no memory for the result. */
+/**
+ * The message that a worker sends instead of a result if the Redis server is too full to store the result.
+ */
 export const SERVER_FULL_MARKER = Buffer.from('full');
 
 /**
- * The value or error of a job. A worker replies with the job's number followed by the encoded outcome, or
- * with the number alone to request the input.
+ * The result of a job: its value or its error. In Redis, a reply consists of the job's number and this
+ * encoded outcome. A reply with only the number asks the run to resend the job's input.
  */
 export type WorkerJobOutcome = { readonly value: unknown } | { readonly failure: ErrorDetails };
 
@@ -72,7 +74,10 @@ export const redisKeys = {
   run: (run: string): string => `${PREFIX}:run:${run}`,
   results: (run: string): string => `${PREFIX}:results:${run}`,
   input: (hash: string): string => `${PREFIX}:input:${hash}`,
-  /** Each build has its own queues, so a worker never receives a job that it would compute differently. */
+  /**
+   * Returns the name of a job queue. Each build of flatline has its own queues, so a worker never receives a
+   * job from a run with different code.
+   */
   queue: (build: string, trusted: boolean): string => `${build}${trusted ? '-trusted' : ''}`,
 };
 
@@ -95,11 +100,15 @@ export const REDIS_KEY_TTL_MS = {
 export interface RemoteWorkers {
   /** The total number of threads of all workers. */
   readonly threads: number;
-  /** Whether at least one worker runs users' files. */
+  /**
+   * Whether at least one worker was started with `--trust`, and therefore runs users' own detectors and
+   * protocols.
+   */
   readonly trust: boolean;
   /**
-   * Sends the shared input, and returns a runner for the jobs that use it. The jobs may run in any order.
-   * @param files the user's files, which only trusting workers run
+   * Sends the input that a batch of jobs shares, and returns a runner for those jobs. The jobs may run in any
+   * order.
+   * @param files the user's source files. Only workers started with `--trust` run them.
    */
   begin<I, P, R>(kind: WorkerJobKind, input: I, files?: UserSourceFiles): Promise<RemoteJobRunner<P, R>>;
 }

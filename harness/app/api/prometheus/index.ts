@@ -156,8 +156,8 @@ async function querySeries(
       names,
       (name) => `count by (${listGroupingLabels(metrics).join(',')}) (${formatSeriesSelector(name, labels)})`,
     );
-  // Check for ambiguity with a cheap count first, because querying every container of a cluster keeps
-  // Prometheus busy.
+  // Series from several clusters or jobs are an error. Check for that with a cheap `count` query first,
+  // because fetching the samples of every container puts load on Prometheus.
   const current = await groups(listRequiredSeriesNames(metrics), [...systemMatchers, ...matchers]);
   rejectSeveralGroups(current, metrics, server.address);
   // Evaluate every query at one timestamp from the server, so that all metrics cover the same period.

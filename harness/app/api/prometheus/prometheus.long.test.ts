@@ -1,4 +1,4 @@
-/** The queries on a real Prometheus. */
+/** Tests flatline's queries against a real Prometheus server. */
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';

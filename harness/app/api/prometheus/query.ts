@@ -74,14 +74,14 @@ export function formatSeriesSelector(name: string, matchers: readonly LabelMatch
 }
 
 /**
- * The number of samples to request per series: one every five minutes for a week. Downsampling loses no
- * counter increments, and the raw samples of etcd would exceed 100 MB.
+ * The number of samples to request per series. For a week, that is one sample every five minutes. Counters
+ * are cumulative, so skipping samples loses no increments. The raw samples of etcd would exceed 100 MB.
  */
 const SAMPLES_PER_SERIES = 2016;
 
 /**
- * Builds a query for the last raw sample in each step of the period. The newest step is skipped, because only
- * some of its histogram buckets may have arrived.
+ * Builds a PromQL query that divides the period `last` into equal steps, and returns the last raw sample of
+ * each step. The newest step is skipped, because some of its histogram buckets may not have arrived yet.
  */
 export function buildSamplesQuery(name: string, matchers: readonly LabelMatcher[], last: Ms): string {
   const seconds = Math.ceil(last / 1000);
@@ -99,8 +99,8 @@ export function formatCurlCommands(queries: readonly string[]): string {
 }
 
 /**
- * Series that differ in one of these labels come from different clusters, or are replicas that would be
- * counted twice.
+ * The labels by which series are grouped. Series that differ in such a label must not be summed: they come
+ * from different clusters, or are copies from several Prometheus replicas.
  */
 const GROUPING_LABELS = [
   'cluster',
@@ -112,14 +112,20 @@ const GROUPING_LABELS = [
   'replica',
 ];
 
-/** Returns the labels that separate groups of series that must not be summed. */
+/**
+ * Returns the labels by which a system's series are grouped, such as `cluster` and `job`. Series from
+ * different groups must not be summed.
+ */
 export function listGroupingLabels({ apart = [] }: SystemPrometheusMetrics): string[] {
   return [...GROUPING_LABELS, ...apart];
 }
 
 const MAX_LISTED_CHOICES = 10;
 
-/** Returns one `--labels` value for each group of series that could have its own settings. */
+/**
+ * Returns the `--labels` values from which the user can choose, such as `namespace=shop`. There is one value
+ * per group of series, since each group may run with different settings.
+ */
 export function listLabelChoices(
   series: readonly PrometheusSeries[],
   metrics: SystemPrometheusMetrics,

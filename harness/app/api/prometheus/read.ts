@@ -108,7 +108,10 @@ function parseApiResponse(
 const LINE =
   /^\s*([a-z_:][\w:]*)(?:\{((?:[^"}]|"(?:[^"\\]|\\.)*")*)\})?\s+([-+]?[\d.]+(?:e[-+]?\d+)?)(?:\s|$)/i;
 const LABEL = /\b(\w+)="((?:[^"\\]|\\.)*)"/g;
-/** Longer lines are skipped, because no histogram series is that long. */
+/**
+ * Lines of /metrics output with this many characters or more are skipped. No line of a histogram is that
+ * long.
+ */
 const MAX_LINE_LENGTH = 10_000;
 
 function parseMetricsText(text: string): PrometheusSeries[] | undefined {

@@ -1,4 +1,7 @@
-/** Lists the kinds of job that `flatline worker` can run. A run sends only the kind, never a module path. */
+/**
+ * Maps each kind of job that `flatline worker` can run to the module that implements it. A job in the queue
+ * names only its kind, never a module path.
+ */
 import { extname } from 'node:path';
 import type { WorkerJobModules } from '../../../base/workers/work.ts';
 

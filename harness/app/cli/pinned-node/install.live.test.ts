@@ -12,7 +12,10 @@ import { PINNED_NODE_RELEASES, provisionPinnedNode } from './install.ts';
 
 const never = new AbortController().signal;
 
-/** An npm registry with one package, whose `node` is a script that prints this version. */
+/**
+ * Starts an npm registry with one package. The package's `node` executable is a script that prints
+ * `printedVersion`.
+ */
 async function startRegistry(printedVersion = 'v1.0.0') {
   const folder = createTestFolder();
   const manifest = { name: 'test-node', version: '1.0.0' };

@@ -1,6 +1,6 @@
 /**
- * Installs the pinned Node.js version into flatline's cache. This file runs on an old Node.js, so it imports
- * no packages.
+ * Installs a fixed ("pinned") Node.js version into flatline's cache, for users whose own Node.js is too old.
+ * This file must run on that old Node.js, so it imports no packages.
  */
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';

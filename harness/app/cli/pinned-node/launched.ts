@@ -1,31 +1,31 @@
 /**
- * The child side of `launcher.ts`: code for the flatline process that the launcher starts on the pinned
- * Node.js.
+ * Helpers for a flatline process that was started by `launcher.ts`. If the user's Node.js is too old, that
+ * launcher reruns flatline as a child process on a newer Node.js.
  */
 import { onceOrphaned } from '../orphaned.ts';
 
 /** The environment variable in which the launcher passes its process id to the child. */
 export const LAUNCHER_PID_ENV_VAR = 'FLATLINE_LAUNCHER_PID';
 
-let isFollowing = false;
+let isLaunched = false;
 
 /**
- * Makes this process exit when its launcher does. The user knows only the launcher's pid, so `kill -9` on
- * that pid must end this process too.
+ * Makes this process exit when the launcher that started it exits. The user knows only the launcher's pid, so
+ * `kill -9` on that pid must end this process too.
  */
 export function exitWithLauncher(): void {
   const launcher = process.env[LAUNCHER_PID_ENV_VAR];
   if (!launcher) return;
   // The variable is removed so that a flatline process started by this process does not inherit it.
   delete process.env[LAUNCHER_PID_ENV_VAR];
-  isFollowing = true;
+  isLaunched = true;
   onceOrphaned(() => process.kill(process.pid, 'SIGKILL'), Number(launcher));
 }
 
 /**
- * Returns whether a launcher started this process. In that case a signal to the process group arrives twice:
- * directly, and forwarded by the launcher.
+ * Returns whether `launcher.ts` started this process to run it on a newer Node.js. In that case, a signal to
+ * the process group arrives twice: directly, and forwarded by the launcher.
  */
 export function hasLauncher(): boolean {
-  return isFollowing;
+  return isLaunched;
 }

@@ -1,4 +1,7 @@
-/** The old Node.js is pretended here; `package.long.test.ts` uses a real one. */
+/**
+ * Tests how flatline relaunches itself on a newer Node.js. These tests fake an old version number, and
+ * `package.long.test.ts` uses a real old Node.js.
+ */
 import { once } from 'node:events';
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,7 +18,10 @@ const PRETEND_OLD = `--import=data:text/javascript,${encodeURIComponent(`
   if (!process.env.${LAUNCHER_PID_ENV_VAR}) Object.defineProperty(process.versions, 'node', { value: '20.0.0' });
 `)}`;
 
-/** @param env with `npm_lifecycle_event`, a shell stays between the test and the command, as under npx */
+/**
+ * Starts flatline on a Node.js that claims to be too old.
+ * @param env if it sets `npm_lifecycle_event`, a shell stays between the test and flatline, as under npx
+ */
 function spawnOnOldNode(args: readonly string[], env: Record<string, string> = {}) {
   const cwd = createTestFolder();
   const cache = join(cwd, 'flatline', `${pinned!.name}-${pinned!.version}`);
@@ -24,7 +30,7 @@ function spawnOnOldNode(args: readonly string[], env: Record<string, string> = {
     join(import.meta.dirname, '../../../../node_modules', pinned!.name, 'bin/node'),
     join(cache, 'node'),
   );
-  // a client that stores every write
+  // This client acknowledges every write.
   writeTestFiles(cwd, { 'client.js': 'process.stdin.pipe(process.stdout);' });
   const allVariables = { NODE_OPTIONS: PRETEND_OLD, XDG_CACHE_HOME: cwd, ...env };
   const script = env['npm_lifecycle_event'] ? '"$@"; exit $?' : 'exec "$@"';
@@ -39,7 +45,7 @@ function spawnOnOldNode(args: readonly string[], env: Record<string, string> = {
   });
 }
 
-/** Resolves when `outage` has broken its cluster and has to heal it, which takes a second. */
+/** Starts `flatline outage`, and resolves once it has injected a fault. Healing that fault takes a second. */
 async function startOutage(env: Record<string, string> = {}) {
   const client = ['--client', `"${process.execPath}" client.js`, '--calm', '100ms', '--times', '1000'];
   const run = spawnOnOldNode(['outage', ...client, '--break', 'true', '--heal', 'sleep 1'], env);
@@ -101,7 +107,7 @@ describe.runIf(pinned)('on a Node.js that is too old', () => {
     });
     await expect.poll(() => printed).toMatch(/udp 127\.0\.0\.1:\d+/);
     process.kill(-run.pid!, 'SIGHUP');
-    // the launcher looks for its parent five times a second
+    // Give the launcher time to notice that its parent has exited. It checks five times per second.
     await sleep(1000);
     expect(printed).not.toContain('press Ctrl-C again');
     process.kill(-run.pid!, 'SIGINT');

@@ -1,6 +1,6 @@
 /**
- * Reruns the command on the pinned Node.js when the user's Node.js is too old. The original process stays
- * alive as the launcher, and forwards signals and the exit code.
+ * Reruns the command on a newer, fixed ("pinned") Node.js version when the user's Node.js is too old. The
+ * original process stays alive as the launcher, and forwards signals and the exit code.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -74,9 +74,9 @@ async function withSignalHandler<T>(
     hasReceivedSignal = true;
     handle(signal);
   };
-  // npm forwards SIGTERM only to its shell, so the exit of that shell is treated as a SIGTERM. A signal to
-  // the process group also ends the shell and must not count twice: the event loop delivers that signal
-  // before the `setImmediate` callback.
+  // npm forwards SIGTERM only to its shell, so treat the exit of that shell as a SIGTERM. The shell also
+  // exits when the whole process group gets a signal, which must not count twice. `setImmediate` lets such a
+  // signal arrive first.
   const onOrphaned = (): void => void setImmediate(() => hasReceivedSignal || receive('SIGTERM'));
   const orphanCheck = process.env['npm_lifecycle_event'] ? onceOrphaned(onOrphaned) : undefined;
   for (const signal of FORWARDED_SIGNALS) process.on(signal, receive);

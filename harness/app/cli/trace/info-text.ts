@@ -199,7 +199,10 @@ function describeLossBursts({ bursts }: LinkInfo): string[] {
 }
 
 /**
- * Describes how the sender appears to schedule its heartbeats.
+ * Describes how the sender appears to schedule its heartbeats. On a fixed schedule with independent delays, a
+ * late heartbeat lengthens one gap and shortens the next, which gives a correlation of −0.5. If the sender
+ * waits a full interval after each heartbeat, its own lateness causes no correlation. The cut-offs around
+ * those two values are a judgement call.
  * @param correlation The correlation between each gap and the previous gap, or null if there are too few
  * gaps.
  */
@@ -234,14 +237,18 @@ function wrapWithPrefix(lead: string, text: string): string[] {
 }
 
 const LABEL_WIDTH = 12;
-/** Gaps of up to this many heartbeat intervals are normal, and are drawn at the lowest level. */
+/**
+ * In the sparkline of gaps over time, a gap of up to this many heartbeat intervals counts as normal and is
+ * drawn as the lowest bar.
+ */
 const MAX_NORMAL_GAP_INTERVALS = 1.5;
 const MAX_SPARKLINES = 8;
 
 function drawGapHistogram({ histogram }: TraceInfo): string[] {
   if (histogram.length === 0) return [];
   const maxCount = histogram.reduce((high, { count }) => Math.max(high, count), 0);
-  // The vertical scale is logarithmic: the k-th line from the bottom is full at 10^(k−1) gaps.
+  // The vertical scale is logarithmic. A bar of one line stands for 1 gap, two lines for 10 gaps, three lines
+  // for 100, and so on.
   const heights = histogram.map(({ count }) => (count === 0 ? 0 : 1 + Math.log10(count)));
   const lines = drawBarChart(heights, Math.ceil(1 + Math.log10(maxCount)));
   const scaleMin = histogram[0]!.from;

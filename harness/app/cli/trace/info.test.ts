@@ -16,7 +16,10 @@ import { computeTraceInfo, type TraceInfo } from '../../../trace/info/info.ts';
 import type { Trace } from '../../../trace/trace.ts';
 import { chooseLogScaleTicks, drawAxis, drawBarChart, drawSparkline, formatTraceInfo } from './info-text.ts';
 
-/** A link that jitters, loses a burst and has an outage that is held back. */
+/**
+ * Returns the trace of one link with jitter, a burst of lost heartbeats, and an outage after which the
+ * delayed heartbeats all arrive.
+ */
 function rough(): Trace {
   const random = new Rng(1, 'info text');
   const beats = buildSteadyHeartbeats(600, 100, (seq) => {

@@ -1,4 +1,7 @@
-/** Recording real heartbeats: counts and orders, never how long something took. */
+/**
+ * Tests recording real heartbeats. The tests check counts and order but no durations, which depend on the
+ * machine.
+ */
 import { createSocket } from 'node:dgram';
 import { readdirSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
@@ -19,7 +22,7 @@ function inOrder({ heard, from, until }: Observation): boolean {
   return heard.at.every((at, i) => at >= (heard.at[i - 1] ?? from) && at <= until);
 }
 
-/** How many sequence numbers are missing between the heartbeats of each life. */
+/** Counts the sequence numbers that are missing within each incarnation of the sender. */
 function skipped({ heard: { seq, incarnation } }: Observation): number {
   const gaps = seq.map((own, i) =>
     i > 0 && incarnation![i] === incarnation![i - 1] ? own - seq[i - 1]! - 1 : 0,
@@ -55,10 +58,10 @@ describe('two senders, one killed and started again', () => {
     expect(stdout).toMatch(/^a.fltrace: \d+ heartbeats from 2 peers in .*\n/);
     const db1 = observation('db1');
     const db2 = observation('db2');
-    // a late sender skips sequence numbers, and only these count as lost
+    // A sender that runs late skips sequence numbers, and only those count as lost.
     expect(stdout).toContain(`db2: ${db2.heard.at.length} received, ${skipped(db2)} lost, 1 restarts`);
     expect(inOrder(db1) && inOrder(db2)).toBe(true);
-    // all that was sent on a connection is heard
+    // Over TCP, every heartbeat that was sent is received.
     expect(`${db1.heard.at.length} heartbeats`).toBe(/^\d+ heartbeats/.exec(sent.stdout)![0]);
     expect(db1.heard.incarnation).toBeUndefined();
     const lives = [...db2.heard.incarnation!];

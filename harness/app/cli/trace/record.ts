@@ -140,8 +140,9 @@ export function recordCommand(terminal: Terminal) {
 }
 
 /**
- * Returns the heartbeat interval to record at: `--interval`, or an interval that suits `--system`. Throws
- * before recording starts if `flatline tune` would reject the trace as too sparse for the system.
+ * Returns the heartbeat interval to record at: `--interval`, or an interval that suits `--system`. Throws if
+ * `--interval` is longer than the system's own interval, because `flatline tune` would later reject such a
+ * trace.
  */
 async function resolveIntervalFlag(systemSpec: string | undefined, given: Ms | undefined): Promise<Ms> {
   const where = 'flag --interval';

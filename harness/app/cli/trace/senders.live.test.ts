@@ -1,4 +1,4 @@
-/** The senders that docs/record.md shows, as they stand there but for the port. */
+/** Runs the example senders from docs/record.md, unchanged except for the port. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa, execaSync } from 'execa';
@@ -44,10 +44,10 @@ describe.each(SENDERS)(
       const sender = execa(program, [flag, code], { reject: false, detached: true });
       onTestFinished(() => {
         try {
-          // a pipe is several processes
+          // Kill the whole process group, because a shell pipeline consists of several processes.
           process.kill(-sender.pid!, 'SIGKILL');
         } catch {
-          // it ended by itself when nobody listened any more
+          // The sender has already exited, because the recorder stopped listening.
         }
       });
       await expect.poll(() => countRecordedHeartbeats(path, peer)).toBeGreaterThan(5);

@@ -40,7 +40,10 @@ export function parseDistributionFlag(text: string) {
   }
 }
 
-/** Returns the options, or throws if one of the four flags that Chen's procedure needs is missing. */
+/**
+ * Returns the options, or throws if `--detection`, `--recurrence`, `--duration` or `--loss` is missing. The
+ * method of Chen et al. needs all four.
+ */
 export function requireAnalyticFlags<
   T extends { detection?: number; recurrence?: number; duration?: number; loss?: number },
 >(options: T) {
@@ -75,8 +78,8 @@ export interface AnalyticTuneOptions {
 }
 
 /**
- * Prints the configuration that Chen's procedure finds, and returns the exit code, which is `failed` if no
- * configuration meets the requirements.
+ * Prints the heartbeat interval and timeout that the method of Chen et al. calculates. Returns the exit code,
+ * which is `failed` if no configuration meets the requirements.
  * @param print Prints the result on standard output.
  * @param save Receives the result as data.
  */

@@ -78,7 +78,7 @@ test('neither a recording nor settings: the defaults, also as JSON', async () =>
   expect(result.survives).toEqual({ pause: 7000, outage: 3396 });
   expect(result.options.find(({ changes }) => changes['session.timeout.ms'] === 45_000)).toMatchObject({
     survives: { pause: 42_000, outage: 20_896 },
-    // programs of earlier versions read it
+    // Programs that were written for earlier versions of flatline read this key.
     falsePositives: { datacenter: 0, outages: expect.closeTo(47, 0) },
   });
   expect(result.yardsticks).toMatchObject({

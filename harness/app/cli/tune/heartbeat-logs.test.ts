@@ -16,7 +16,7 @@ test('a log with a line for each heartbeat is enough for advice', async () => {
       seed: 1,
       start: '2026-12-01T00:00:00Z',
       length: 48 * HOUR,
-      // with a retry_timeout of 5 s, the leader would have given up
+      // Three renewals take 8 s. With a retry_timeout of 5 s, the leader would have given up in each of them.
       late: [10, 20, 40].map((hour) => ({ at: hour * HOUR, needed: 8000 })),
       restarts: [{ at: 25 * HOUR, away: 95_000 }],
       failover: { at: 30 * HOUR, lasted: 45_000 },

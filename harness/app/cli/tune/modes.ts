@@ -1,7 +1,10 @@
 /** The modes of `flatline tune`, each with the flags that it uses and rejects. */
 import type { CommandMode } from '../modes.ts';
 
-/** Stands for the positional trace argument in a mode's list of flags, and in messages. */
+/**
+ * The name of the trace argument of `flatline tune`. It is used like a flag's name: in the lists of accepted
+ * flags below, and in messages such as "a trace has no effect with --analytic".
+ */
 export const TRACE_ARGUMENT_LABEL = 'a trace';
 
 const OUTPUT_FLAGS = ['--json', '--out', '--quiet', '--no-config'];

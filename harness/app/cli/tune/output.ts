@@ -53,8 +53,8 @@ export async function showSettingsRecommendation(
 }
 
 /**
- * Parses the regions of `--network`, if it is set. Throws if there is a trace or no system, because regions
- * only stand in for the network when a system is evaluated without a trace.
+ * Parses the regions of `--network`, or returns undefined if the flag is not set. Regions are a substitute
+ * for a trace when a system is evaluated, so this throws if there is a trace or if there is no system.
  */
 export async function parseNetworkRegionsFlag(
   written: string | undefined,
@@ -121,7 +121,10 @@ export async function showSettingsAnalysis(
   output.terminal.exitCode = EXIT_CODES.inconclusive;
 }
 
-/** Reports the suspicions in a system's log that has no heartbeats. */
+/**
+ * Reports the suspicions that a system's log records. Used for logs that do not have a line for every
+ * heartbeat.
+ */
 export async function showLoggedSuspicions(
   result: LogAnalysisResult,
   written: string,
@@ -150,7 +153,8 @@ export async function showDetectorRecommendation(
 }
 
 /**
- * Maps a decision to an exit code. "change" is a failure only if there is a current configuration to change.
+ * Maps the recommendation of `tune` to an exit code. A recommendation to change exits with `failed` only if
+ * the user named a current configuration.
  */
 export function decisionToExitCode(
   decision: KeepOrChangeDecision,
@@ -180,7 +184,10 @@ export async function publishTuneReport(
   warnIfReportUnwritten(saved, terminal);
 }
 
-/** Saves a result that has no report as tune.json, and returns the path of that file. */
+/**
+ * Saves a result as tune.json, and returns the path of that file. Used by `--analytic`, which writes no other
+ * report.
+ */
 export function saveTuneJson(result: unknown, folder: string): string {
   removeReports(folder);
   return writeFilesAtomically(folder, { 'tune.json': `${formatReadableJson(result)}\n` })[0]!;

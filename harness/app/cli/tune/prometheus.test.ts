@@ -28,7 +28,7 @@ async function serve(answer: (query: string, response: ServerResponse) => string
   return { host: `127.0.0.1:${(server.address() as AddressInfo).port}`, requests };
 }
 
-/** The series of the metric that the query names. */
+/** Returns a Prometheus response with the series of the metric that the query names. */
 function answerTo(query: string): string {
   return formatPrometheusApiResponse(SERIES.filter(({ name }) => query.includes(name)));
 }

@@ -23,7 +23,7 @@ test.each([
   ['sites.csv:berlin,paris', 1000, true, [1000, 1500, 2000, 3000, 5000, 10_000]],
   [FAR, 2380, false, [1000, 2400, 3000, 5000, 10_000]],
   ['sites.csv:berlin,ship', 15_000, false, [1000, 15_000]],
-  // etcd does not start with more than 50 s
+  // The needed timeout is not offered, because etcd refuses to start with an election timeout above 50 s.
   ['sites.csv:berlin,probe', 60_000, false, [1000]],
 ])('etcd on %s needs %d ms, and no shorter value is offered', async (regions, least, kept, offered) => {
   const { network, options } = await answer('--system', 'etcd', '--network', regions);

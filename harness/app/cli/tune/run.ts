@@ -108,8 +108,8 @@ function requireCompanionFlags({
 }
 
 /**
- * Loads the config file, builds the options that the modes share, and calls `run` until it finishes or Ctrl-C
- * stops it.
+ * Loads the config file, builds the options that all modes of `tune` share, and calls `run` with them. Ctrl-C
+ * aborts the session's signal.
  */
 async function runInSession(invocation: Invocation, run: (session: Session) => Promise<void>): Promise<void> {
   const { names, flags, terminal } = invocation;
@@ -190,7 +190,7 @@ async function runSettings({ flags, given, terminal, reading, output }: Session)
 async function runTrace(session: Session): Promise<void> {
   const { names, flags, given, terminal, options, output } = session;
   const { settings: files = [], target, test, write } = flags;
-  // A trace already reflects its own network, so this call only serves to reject --network.
+  // --network cannot be combined with a trace. This call only throws that error, so its result is unused.
   await parseNetworkRegionsFlag(flags.network, { recording: names[0], hasSystem: true });
   const { isLogInput } = await import('../../api/system-log.ts');
   const hasLogs = names.every(isLogInput);
@@ -226,12 +226,12 @@ async function selectSystemOfLogs({ names, flags, signal, output }: Session): Pr
 }
 
 /**
- * Evaluates a system's logs. The mode is chosen after the logs are read, because only their content shows
- * whether they contain heartbeats.
+ * Evaluates a system's logs. Logs with a line for every heartbeat are converted to a trace and get a
+ * recommendation. Other logs only get a report of their suspicions.
  */
 async function runLogs(session: Session, system: string): Promise<void> {
   const { names: logs, flags, given, terminal, options, reading, output, signal } = session;
-  // Both possible modes refuse these flags, so the error can come before a long log is read.
+  // Reject flags that are invalid for any kind of log now, so that the error comes before a long log is read.
   rejectRefusedFlags(TUNE_MODES.advice, given);
   const { analyzeSystemLogs } = await import('../../api/system-log.ts');
   const { createTemporaryFolder } = await import('../../api/temporary.ts');

@@ -15,7 +15,8 @@ import type { TuneOutputOptions } from './output.ts';
 const SYSTEMS_SCHEMA = 'flatline-systems/1';
 
 /**
- * Calls `answer` for each system in the settings files, and sets the exit code to the worst result.
+ * Calls `answer` for each system in the settings files. The command's exit code is the highest exit code of
+ * any system.
  * @param system Restricts the evaluation to this system. Default: every system in the files.
  * @param answer Shows the result for one system.
  */

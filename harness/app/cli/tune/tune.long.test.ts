@@ -68,7 +68,10 @@ describe('flatline tune without --target', () => {
 });
 
 describe('flatline tune --system', () => {
-  /** Akka on a good network, whose sender pauses for two seconds every two hours. */
+  /**
+   * Generates akka.fltrace: a trace of a good network, with a sender that pauses for two seconds every two
+   * hours.
+   */
   async function recordingIn(cwd: string, length: string): Promise<void> {
     const network = ['--delay', 'lognormal:median=20ms,sigma=0.5', '--stall', 'every=2h,for=2s', '--fifo'];
     const model = ['--interval', '1s', '--for', length, ...network, '-o', 'akka.fltrace'];
@@ -90,7 +93,7 @@ describe('flatline tune --system', () => {
     expect(exitCode, stderr).toBe(1);
     expect(stdout).toMatch(/^Change acceptable-heartbeat-pause from 3s to 2s\.$/m);
     expect(stdout).toMatch(/^> 3s \(current\) +4\.5\d s +5\.4\d s +0 +no$/m);
-    // a comment beside the setting can hold a password
+    // The diff omits the comment after the setting, because a comment could contain a password.
     expect(stdout).toMatch(/^ +\+ +acceptable-heartbeat-pause = 2 s$/m);
     expect(stdout).toMatch(
       /From application\.conf:\sthreshold 8 \(line 2\), acceptable-heartbeat-pause 3s \(line 3\)/,
@@ -242,7 +245,7 @@ describe('flatline tune --target', () => {
         ['--from', 'system:akka', '-d', 'fixed'],
       ]) {
         const { exitCode, stdout } = await flatline(['tune', 'a.fltrace', ...target, ...inUse], { cwd });
-        // another detector would meet the target, but Akka has none
+        // A different detector would meet the target, but Akka cannot switch to another detector.
         expect(exitCode).toBe(3);
         expect(stdout).toMatch(/^No configuration of Akka Cluster /m);
       }

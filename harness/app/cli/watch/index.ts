@@ -225,8 +225,8 @@ export function watchCommand(terminal: Terminal) {
             ],
             started: (places) => {
               session.listens(now());
-              // A peer that was removed from --peers is forgotten instead of suspected. Peers that come from
-              // files need not be listed there.
+              // Forget a peer of an earlier watch that --peers does not allow, so that it is not suspected.
+              // Skip this if heartbeats also come from files, because --peers does not apply to those.
               if (allowed && files.length === 0)
                 for (const name of watch.peers.keys()) if (!allowed.hasName(name)) watch.forget(name, now());
               if (screen) screen.open(session, now, places);

@@ -1,4 +1,4 @@
-/** The commands in the files that install a watch, on free ports of this machine. */
+/** Runs the `flatline watch` commands from the example deployment files, on free ports of this machine. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';

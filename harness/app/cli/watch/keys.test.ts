@@ -18,7 +18,9 @@ const peers = ['db1', 'db2', 'db10', 'web1'].map(
   }),
 );
 
-/** What is chosen after some keys: names such as `down`, or characters. */
+/**
+ * Returns the view state after a sequence of key presses. Each key is a name such as `down`, or a character.
+ */
 function after(...keys: readonly string[]) {
   return keys.reduce<ReturnType<typeof applyKeyPress>>((choices, text) => {
     if (typeof choices === 'string') throw new Error(`the view has ended with ${choices}`);

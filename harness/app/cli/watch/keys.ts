@@ -16,7 +16,8 @@ export interface KeyPress {
 }
 
 /**
- * The signals for Ctrl-C, Ctrl-Z and Ctrl-\. In raw mode the terminal does not send them, so the view has to.
+ * The signals for Ctrl-C, Ctrl-Z and Ctrl-\. A terminal in raw mode does not send these signals, so the
+ * interactive view sends them itself.
  */
 const SIGNALS_BY_CTRL_KEY = { c: 'SIGINT', z: 'SIGTSTP', '\\': 'SIGQUIT' } as const;
 type Signal = (typeof SIGNALS_BY_CTRL_KEY)[keyof typeof SIGNALS_BY_CTRL_KEY];

@@ -6,7 +6,7 @@ import { fstatSync, ftruncateSync, writeSync } from 'node:fs';
 import { asDiskFullError } from '../../../base/util/errors.ts';
 import { Terminal, type TextOutputStream } from '../terminal.ts';
 
-/** The maximum length of the queue. Lines that arrive while the queue is full are dropped. */
+/** The maximum number of output lines to queue while the disk is full. Further lines are dropped. */
 const MAX_QUEUED_LINES = 10_000;
 
 class QueuedFileWriter implements TextOutputStream {
@@ -51,8 +51,8 @@ export class DiskFullTolerantTerminal extends Terminal {
   readonly #files: readonly QueuedFileWriter[];
 
   constructor({ stdout, stderr, env }: Terminal) {
-    // Streams that go to the same file (2>&1) share a queue. Other files get their own, because their disk
-    // may have space.
+    // If stdout and stderr go to the same file (2>&1), they share a queue. Different files get separate
+    // queues, because only one of their disks may be full.
     const files = new Map<string, QueuedFileWriter>();
     const withQueue = (output: TextOutputStream): TextOutputStream => {
       const { fd } = output as { readonly fd?: number };

@@ -1,6 +1,6 @@
 /**
- * `flatline watch <directory…>`: shows in one view what other watch processes record, such as one process per
- * node.
+ * `flatline watch <directory…>`: combines the traces that other `flatline watch` processes are recording into
+ * one live view. A typical setup has one such process per node.
  */
 
 import { resolve, sep } from 'node:path';
@@ -112,7 +112,10 @@ interface ObserverRecording {
   readonly recording: WatchFolderFollower;
 }
 
-/** Returns the earliest of the times at which the traces were last saved, in ms since the Unix epoch. */
+/**
+ * Returns how up to date the combined view is: the last save time of the observer that saved least recently,
+ * in ms since the Unix epoch.
+ */
 function earliestSaveTime(recordings: readonly ObserverRecording[]): number {
   return Math.min(...recordings.map(({ recording }) => recording.savedAt));
 }

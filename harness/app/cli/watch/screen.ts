@@ -6,7 +6,7 @@ import { closeSync, constants, openSync, writeSync } from 'node:fs';
 import { ReadStream } from 'node:tty';
 
 const TTY = '/dev/tty';
-/** On close, the terminal gets 20 attempts, 25 ms apart, to accept the remaining output. */
+/** How often `close` retries to write the remaining output to a busy terminal before it gives up. */
 const MAX_CLOSE_ATTEMPTS = 20;
 const CLOSE_RETRY_MS = 25;
 /** Switches to the alternate screen, hides the cursor and clears the screen. */
@@ -52,7 +52,8 @@ export class AlternateScreen {
   enter(): void {
     this.#isEntered = true;
     this.invalidate();
-    // The switch is sent together with the first frame, so that the user never sees an empty screen.
+    // Switch to the alternate screen together with the first frame, so that the user never sees an empty
+    // screen.
     this.#framePrefix = ENTER_ALTERNATE_SCREEN;
   }
 

@@ -1,4 +1,7 @@
-/** A watch whose machine is in trouble says so, and what it leaves behind is whole. */
+/**
+ * Checks that `flatline watch` reports problems of its own machine, such as a full disk, and leaves its files
+ * intact.
+ */
 import { createSocket } from 'node:dgram';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -47,7 +50,8 @@ test('on a full disk, which has its log too, it goes on, says so to Prometheus, 
 
   expect(() => writeFileSync(join(disk, 'ballast'), Buffer.alloc(9_000_000))).toThrow(/ENOSPC/);
   await expect.poll(() => sum('flatline_recording')).toBe(0);
-  // more events than the last block of each file has room for
+  // Stop all senders but one. Their suspicion events are too many to fit in the disk blocks that the files
+  // already have.
   peers = ['db0'];
   await expect.poll(() => sum('flatline_suspected')).toBe(99);
   const linesOf = (file: string) =>

@@ -1,4 +1,4 @@
-/** The view in a real terminal, which `script` provides. */
+/** Tests the interactive view of `flatline watch` in a real terminal, which the `script` program provides. */
 import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -23,7 +23,7 @@ function onScreen(args: string, cwd: string, env: Record<string, string> = {}) {
     timeout: 240_000,
     killSignal: 'SIGKILL',
     stdin: 'pipe',
-    // so that a test can stop reading
+    // Do not buffer the output, so that a test can stall the terminal by not reading.
     buffer: false,
     env: { TERM: 'xterm', CI: undefined, NO_COLOR: '1', ...env },
   });
@@ -109,7 +109,7 @@ inTerminal('a terminal that hangs stops neither the recording nor its end', asyn
   await expect.poll(text).toMatch(/udp 127\.0\.0\.1:\d+\D/);
   const [, port] = /udp 127\.0\.0\.1:(\d+)/.exec(text())!;
   run.stdout.pause();
-  // each press draws a whole page, which nobody reads
+  // Each key press draws a whole page, so the unread output fills the terminal's buffer.
   press('?'.repeat(1000));
   const send = () =>
     spawnFlatline([

@@ -18,7 +18,7 @@ import { AlternateScreen, openKeyboard } from './screen.ts';
 export interface WatchViewSource {
   /** Returns the current state to draw. Called for each frame. */
   snapshot(): WatchSnapshot;
-  /** Returns an explanation of the peer's last suspicion or near miss. */
+  /** Returns an explanation of the peer's last suspicion, or of a gap that almost caused a suspicion. */
   explain?(peer: PeerSnapshot): Promise<string>;
   /** Called when the user presses `q`. */
   leave(): void;
@@ -34,8 +34,8 @@ export function supportsFullScreen({ stdout, env }: Terminal): boolean {
 
 const FRAME_INTERVAL_MS = 500;
 /**
- * How long after Ctrl-Z the view restores itself, in case there is no shell to suspend the process and send
- * SIGCONT.
+ * How long after Ctrl-Z the view reopens by itself. Normally the process is suspended until the shell sends
+ * SIGCONT, but without job control neither happens.
  */
 const RESUME_AFTER_SUSPEND_MS = 100;
 
@@ -63,10 +63,10 @@ export class InteractiveWatchView {
       this.#keyboard.on('keypress', this.#onKeyPress);
     }
     this.#timer = setInterval(() => this.draw(), FRAME_INTERVAL_MS);
-    process.on('SIGCONT', this.#continue);
+    process.on('SIGCONT', this.#resume);
     process.on('exit', this.#leave);
     process.stdout.on('resize', this.#onResize);
-    this.#continue();
+    this.#resume();
   }
 
   /**
@@ -98,7 +98,7 @@ export class InteractiveWatchView {
     this.#leave();
     this.#isOpen = false;
     clearInterval(this.#timer);
-    process.off('SIGCONT', this.#continue);
+    process.off('SIGCONT', this.#resume);
     process.off('exit', this.#leave);
     process.stdout.off('resize', this.#onResize);
     this.#keyboard?.off('keypress', this.#onKeyPress);
@@ -107,7 +107,7 @@ export class InteractiveWatchView {
     this.#screen.close([last.join('\n').trimEnd(), ...this.#linesAfterClose, ''].join('\n'));
   }
 
-  readonly #continue = (): void => {
+  readonly #resume = (): void => {
     if (!this.#isOpen) return;
     this.#keyboard?.setRawMode(true);
     this.#screen.enter();
@@ -139,11 +139,11 @@ export class InteractiveWatchView {
       // The signal goes to the whole process group, as the terminal would send it, so it reaches all programs
       // of a pipeline.
       process.kill(0, next);
-      if (next === 'SIGTSTP') setTimeout(this.#continue, RESUME_AFTER_SUSPEND_MS);
+      if (next === 'SIGTSTP') setTimeout(this.#resume, RESUME_AFTER_SUSPEND_MS);
     } else {
       const isNewPage = next.page === 'peer' && this.#choices.page !== 'peer';
-      // Each peer's history is captured on pausing, so that a page opened during the pause does not show
-      // later heartbeats.
+      // When the user pauses the view, capture each peer's heartbeat history. A peer's page that is opened
+      // during the pause must not show later heartbeats.
       if (next.paused && !this.#choices.paused) for (const peer of peers) peer.past();
       this.#choices = next;
       if (isNewPage) void this.#explain();

@@ -1,4 +1,7 @@
-/** A watch of real senders: what it says and leaves behind, never how long something took. */
+/**
+ * Tests `flatline watch` with real senders. The tests check output and files but no durations, which depend
+ * on the machine.
+ */
 import { createSocket } from 'node:dgram';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,7 +13,7 @@ import { readWatchEvents } from '../../../judge/watch/events.ts';
 
 const WATCH = ['watch', '-d', 'fixed:timeout=1s', '--flush', '100ms', '--udp', '0', '-o', 'rec'];
 
-/** A watch, and where it listens. */
+/** Starts `flatline watch`, and returns the process with the address on which it listens. */
 async function watching(cwd: string, ...flags: string[]) {
   const run = spawnFlatline([...WATCH, ...flags], { cwd });
   let said = '';
@@ -34,11 +37,11 @@ test('a dead peer stays suspected when the watch was killed, and whoever is aliv
   expect(existsSync(join(cwd, 'rec', 'watch.lock'))).toBe(true);
 
   const second = await watching(cwd);
-  // it remembers db2, so this is no new peer
+  // The second watch remembers db2 from the first, so it reports a restart instead of a new peer.
   await send(second.address, '--peer', 'db2', '--count', '5');
   await expect.poll(() => eventsOf('db2').length).toBeGreaterThan(1);
   expect(eventsOf('db2')[1]).toBe('restarted');
-  // as nohup wants it
+  // Without a terminal, as under nohup, the watch survives SIGHUP.
   second.run.kill('SIGHUP');
   await send(second.address, '--peer', 'db3', '--count', '20');
   await expect.poll(() => eventsOf('db3')).toEqual(['suspected']);
@@ -46,7 +49,7 @@ test('a dead peer stays suspected when the watch was killed, and whoever is aliv
   expect((await second.run).exitCode).toBe(0);
   expect(existsSync(join(cwd, 'rec', 'watch.lock'))).toBe(false);
 
-  // whoever is taken off the list is not dead
+  // A peer that is removed from --peers is reported as gone, and is not treated as dead.
   writeFileSync(join(cwd, 'peers.txt'), 'db2\n');
   const third = await watching(cwd, '--peers', 'peers.txt');
   await expect.poll(() => eventsOf('db3')).toEqual(['suspected', 'gone']);
@@ -69,7 +72,7 @@ test('the time that it takes to recall a recording does not put the clock of a w
   for (const seq of [0, 1, 2]) socket.send(`new ${seq}`, Number(address.split(':')[1]), '127.0.0.1');
   const notes = () => readWatchEvents(join(cwd, 'rec')).filter(({ text }) => text?.startsWith('ignores'));
   await expect.poll(notes).toHaveLength(1);
-  // dates have whole milliseconds
+  // Allow a few ms of tolerance, because event times are rounded to whole milliseconds.
   expect(notes()[0]!.at).toBeGreaterThanOrEqual(sentAt - 5);
   run.kill('SIGINT');
   await run;

@@ -25,12 +25,16 @@ interface WatchedTrial {
   /** A description of the active fault, or an empty string if there is none. */
   fault: string;
   /**
-   * The trial time of the last update. Faults that started up to this time are already in the event history.
+   * When this trial's state was last updated, in ms since the start of the trial. Faults that started up to
+   * this time are already in the view's event list.
    */
   updated: Ms;
 }
 
-/** The window of the event history. It is longer than any run, so that a run's counts never expire. */
+/**
+ * For how long the view counts past events. The time is longer than any run, so the totals cover the whole
+ * run.
+ */
 const HISTORY_WINDOW_MS = 100_000 * HOUR;
 
 export class LiveRunViewModel {
