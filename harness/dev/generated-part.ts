@@ -1,6 +1,6 @@
 /**
- * Replaces the generated section of a Markdown page, between the `<!-- written by COMMAND -->` and `<!--
- * until here -->` markers. The rest of the page is maintained by hand.
+ * Replaces the generated section of a Markdown page. The section lies between the markers
+ * `<!-- written by COMMAND -->` and `<!-- until here -->`. The rest of the page is maintained by hand.
  */
 export function replaceGeneratedSection(page: string, command: string, part: string): string {
   const begin = `<!-- written by ${command} -->`;

@@ -1,4 +1,4 @@
-/** Fixed seeds give fixed results. A change of these numbers needs a reason in its commit. */
+/** Checks that fixed seeds give fixed results. A commit that changes these numbers must explain why. */
 import { expect, test } from 'vitest';
 import type { Result } from '../base/result.ts';
 import type { CurveResult } from '../judge/tuning/result.ts';

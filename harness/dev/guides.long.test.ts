@@ -1,6 +1,6 @@
 /**
- * What the guides show of simulated runs, and of a week of heartbeats, is what the commands print. Logs of
- * others are not here.
+ * Checks that the output shown in the guides is what the commands print. Covers simulated runs and a
+ * generated week of heartbeats, but not examples that read the logs of other systems.
  */
 import { expect, test } from 'vitest';
 import { flatline, readLatestResult } from './testing/cli.ts';
@@ -32,7 +32,7 @@ test.each(
     const { stdout } = await flatline([...splitShellArguments(command), '--quiet'], { cwd });
     expect(elideOutputLikeGuide(stdout, output)).toBe(output);
   },
-  // tune tries every setting of every detector
+  // The timeout is long, because `tune` tries every configuration of every detector.
   400_000,
 );
 

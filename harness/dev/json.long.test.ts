@@ -1,11 +1,11 @@
-/** docs/json.md names every field that tune and explain print. */
+/** Checks that docs/json.md names every JSON field that `tune` and `explain` print. */
 import { expect, test } from 'vitest';
 import { flatline } from './testing/cli.ts';
 import { createGuideProject, readGuideText, splitShellArguments } from './testing/guides.ts';
 
 const [common, ...sections] = readGuideText('docs/json.md').split(/^## /m);
 const figures = sections.find((section) => section.startsWith('Metrics of'));
-/** The fields of these are documented too. */
+/** The JSON fields whose nested fields must be documented too. */
 const NESTED = [
   'options',
   'traces',

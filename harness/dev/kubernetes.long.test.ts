@@ -1,4 +1,7 @@
-/** Manifests against the published schema of Kubernetes, and what their containers run. */
+/**
+ * Validates flatline's Kubernetes manifests against the published schema, and tests the commands that their
+ * containers run.
+ */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** The limits in the guide are those of the code. */
+/** Checks that the limits stated in the documentation match the constants in the code. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';

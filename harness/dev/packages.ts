@@ -1,9 +1,10 @@
 /**
  * Bundles the libraries that flatline uses into dist/packages/, so that users do not have to install them.
- * The `dependencies` in package.json stay external: zod, because users write schemas with it and need its
- * types; piscina, which starts a worker from one of its own files; toxiproxy-node-client and dfa (part of
- * fontkit), which have no licence text to copy. The `peerDependencies` stay external too: PNG figures need a
- * megabyte of code that few users want.
+ * The `dependencies` and `peerDependencies` in package.json are not bundled:
+ * - zod, because users write schemas with it and need its types;
+ * - piscina, because it starts a worker from one of its own files;
+ * - toxiproxy-node-client and dfa (part of fontkit), because they have no licence text to copy;
+ * - the peer dependencies, because PNG figures need a megabyte of code that few users want.
  */
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -39,7 +40,8 @@ export async function bundleLibraries(dist: string, installed: readonly string[]
     dir: dist,
     comments: false,
     codeSplitting: { groups: [{ name: 'package', test: NODE_MODULES_PATH_PATTERN, entriesAware: true }] },
-    // Name each chunk after its last module's package, which imports the other packages in the chunk.
+    // Name each chunk after the package of its last module, because that package imports the others in the
+    // chunk.
     chunkFileNames: ({ name, moduleIds }) =>
       `packages/${NODE_MODULES_PATH_PATTERN.exec(moduleIds.at(-1) ?? '')?.[1] ?? name}.js`,
   });

@@ -1,7 +1,8 @@
 /**
- * What people wrote and stored with a released version keeps working. Each folder of testdata/released/ is a
- * project of such a person: its programs use what the version exported, stored/ is what the version wrote,
- * and names.txt lists what could be named. Never change them.
+ * Checks that programs and files made with a released version keep working. Each directory of
+ * testdata/released/ is a user's project for one version. Its programs use that version's exports, stored/
+ * holds the files that the version wrote, and names.txt lists the names that it accepted. Never change these
+ * files.
  */
 import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
@@ -27,8 +28,8 @@ describe.each(readdirSync(RELEASED))('flatline %s', (version) => {
     return cwd;
   }
 
-  /** Runs a command that may reach any verdict, but no error. */
-  async function verdictOf(cwd: string, ...args: readonly string[]): Promise<string> {
+  /** Runs a command, asserts that it ends with a verdict rather than an error, and returns its output. */
+  async function runToVerdict(cwd: string, ...args: readonly string[]): Promise<string> {
     const { exitCode, stdout, stderr } = await flatline(args, { cwd });
     expect([0, 1, 2], `${args.join(' ')}: ${stderr}`).toContain(exitCode);
     return stdout;
@@ -86,7 +87,7 @@ describe.each(readdirSync(RELEASED))('flatline %s', (version) => {
     const cwd = project();
     const own = ['-d', './three-missed.ts', './zod-detector.ts:factor=3', 'system:./my-system.ts'];
     const brief = ['--trials', '1', '--simulate', '--no-config', '--reporter', 'json,./slack.ts'];
-    await verdictOf(cwd, 'run', './storm.ts', './cable.yaml', ...own, ...brief, '-o', 'own');
+    await runToVerdict(cwd, 'run', './storm.ts', './cable.yaml', ...own, ...brief, '-o', 'own');
     const { scenarios } = resultIn(cwd, 'own/latest');
     expect(scenarios.map(({ name, rows }) => [name, rows.length])).toEqual([
       ['storm', 3],
@@ -94,13 +95,13 @@ describe.each(readdirSync(RELEASED))('flatline %s', (version) => {
     ]);
     expect(readFileSync(join(cwd, 'own/latest/slack.json'), 'utf8')).toContain('text');
 
-    await verdictOf(cwd, 'run', './gossip.yaml', '-p', './rumours.ts', 'swim', ...brief, '-o', 'patterns');
+    await runToVerdict(cwd, 'run', './gossip.yaml', '-p', './rumours.ts', 'swim', ...brief, '-o', 'patterns');
     expect(resultIn(cwd, 'patterns/latest').scenarios[0]!.rows.map(({ label }) => label)).toEqual([
       'rumours',
       'swim',
     ]);
 
-    await verdictOf(cwd, 'run', '--observe', '1m', '--reporter', 'json', '-o', 'configured');
+    await runToVerdict(cwd, 'run', '--observe', '1m', '--reporter', 'json', '-o', 'configured');
     const configured = resultIn(cwd, 'configured/latest').scenarios;
     expect(configured.map(({ project, name }) => `${project} ${name}`)).toEqual([
       'simulated crash',
@@ -118,10 +119,10 @@ describe.each(readdirSync(RELEASED))('flatline %s', (version) => {
 
   test('a stored run opens, and equals its baseline', async () => {
     const cwd = project();
-    await verdictOf(cwd, 'report', 'stored/runs/run', '--reporter', 'json,html,csv', '--out', 'copy');
+    await runToVerdict(cwd, 'report', 'stored/runs/run', '--reporter', 'json,html,csv', '--out', 'copy');
     const stored = json('stored/runs/run/result.json') as Result;
     expect(resultIn(cwd, 'copy').scenarios.map(figuresOf)).toEqual(stored.scenarios.map(figuresOf));
-    const compared = await verdictOf(cwd, 'compare', 'stored/baseline.json', 'stored/runs/run', '--json');
+    const compared = await runToVerdict(cwd, 'compare', 'stored/baseline.json', 'stored/runs/run', '--json');
     const { verdicts } = JSON.parse(compared) as CompareResult;
     const { verdicts: before } = json('stored/outputs/compare.json') as CompareResult;
     expect(verdicts).toEqual(before);
@@ -130,8 +131,8 @@ describe.each(readdirSync(RELEASED))('flatline %s', (version) => {
   test('its baseline is compared with a run of today, and the redefined metrics are named', async () => {
     const cwd = project();
     const asStored = ['--no-config', '--simulate', '--trials', '2', '-d', 'fixed:timeout=1s'];
-    await verdictOf(cwd, 'run', './cable.yaml', ...asStored, '--name', 'today');
-    const compared = await verdictOf(cwd, 'compare', 'stored/baseline.json', 'today', '--json');
+    await runToVerdict(cwd, 'run', './cable.yaml', ...asStored, '--name', 'today');
+    const compared = await runToVerdict(cwd, 'compare', 'stored/baseline.json', 'today', '--json');
     const { verdicts, redefined } = JSON.parse(compared) as CompareResult;
     expect(verdicts).toMatchObject({ worse: 0, better: 0 });
     expect(verdicts['no difference']).toBeGreaterThan(0);
@@ -140,7 +141,7 @@ describe.each(readdirSync(RELEASED))('flatline %s', (version) => {
 
   test('a killed run is recovered', async () => {
     const cwd = project();
-    await verdictOf(cwd, 'report', 'stored/runs/killed', '--reporter', 'json', '--out', 'copy');
+    await runToVerdict(cwd, 'report', 'stored/runs/killed', '--reporter', 'json', '--out', 'copy');
     const { state, scenarios } = resultIn(cwd, 'copy');
     expect(state).toBe('interrupted');
     expect(scenarios[0]!.rows.map(({ label, metrics }) => [label, metrics['detection_time_p50']!.n])).toEqual(
@@ -153,7 +154,7 @@ describe.each(readdirSync(RELEASED))('flatline %s', (version) => {
 
   test('shards merge', async () => {
     const cwd = project();
-    await verdictOf(cwd, 'merge', 'stored/runs/shard-1', 'stored/runs/shard-2', '-o', 'merged');
+    await runToVerdict(cwd, 'merge', 'stored/runs/shard-1', 'stored/runs/shard-2', '-o', 'merged');
     const [merged] = resultIn(cwd, 'merged/latest').scenarios;
     const [whole] = (json('stored/runs/run/result.json') as Result).scenarios;
     expect(merged!.trials).toEqual(whole!.trials);
@@ -174,10 +175,10 @@ describe.each(readdirSync(RELEASED))('flatline %s', (version) => {
     const args = command.split(' ');
     if (file === 'tune.json') args.push('detection_time p(99) < 10s');
     args.push(...(file === 'events.jsonl' ? ['--reporter', 'jsonl'] : ['--json']));
-    const printed = await verdictOf(project(), ...args);
+    const printed = await runToVerdict(project(), ...args);
     const path = file === 'result.json' ? 'stored/runs/run/result.json' : `stored/outputs/${file}`;
     const [before, now] = [read(path), printed].map((text) =>
-      fieldsOf(
+      listFieldPaths(
         file.endsWith('l')
           ? text
               .trim()
@@ -190,11 +191,11 @@ describe.each(readdirSync(RELEASED))('flatline %s', (version) => {
   });
 });
 
-/** Paths of all fields; items of a list share theirs. */
-function fieldsOf(value: unknown, path = ''): Set<string> {
+/** Returns the paths of all fields in a JSON value. The items of an array share one path. */
+function listFieldPaths(value: unknown, path = ''): Set<string> {
   if (typeof value !== 'object' || value === null) return new Set([path]);
   const below = Array.isArray(value)
-    ? value.map((item) => fieldsOf(item, `${path}[]`))
-    : Object.entries(value).map(([key, item]) => fieldsOf(item, `${path}.${key}`));
+    ? value.map((item) => listFieldPaths(item, `${path}[]`))
+    : Object.entries(value).map(([key, item]) => listFieldPaths(item, `${path}.${key}`));
   return new Set([path, ...below.flatMap((fields) => [...fields])]);
 }

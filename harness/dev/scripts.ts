@@ -6,7 +6,7 @@ import { createProcessTerminal, runInterruptibly } from '../app/cli/terminal.ts'
 import { packageRoot } from '../base/util/host.ts';
 import type { RemoteWorkers } from '../base/workers/work.ts';
 
-/** The seed behind the measurements published in docs/. */
+/** The random seed with which the measurements in docs/ were made. */
 export const PUBLISHED_RESULTS_SEED = 42;
 
 export const logToStderr = (line: string): void => void process.stderr.write(`${line}\n`);

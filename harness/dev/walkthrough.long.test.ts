@@ -23,7 +23,10 @@ const isCommand = (step: WalkthroughStep, start: string) =>
   step.kind === 'command' && step.command.startsWith(start);
 const startsRealSystem = (step: WalkthroughStep) => isCommand(step, 'npx flatline run crash --system');
 
-/** A page's steps before, of and after the installation into the user's project. */
+/**
+ * Splits a page's steps into three groups: before, during and after the installation of flatline into the
+ * user's project.
+ */
 function splitAtInstallation(page: string) {
   const steps = readWalkthroughSteps(page);
   const start = steps.findIndex((step) => isCommand(step, 'npm init'));
@@ -60,7 +63,7 @@ async function runCommand({ command, exitCode, output }: CommandStep, cwd: strin
   const ran = await shell(command.replace('/path/to/flatline', clone), cwd);
   expect(ran.exitCode, `${command}\n${ran.stdout}\n${ran.stderr}`).toBe(exitCode);
   if (output === undefined) return;
-  // a real system gives other values in every run, so only the labels of its results are compared
+  // A live run gives different values every time, so compare only the labels of its results.
   const isLive = / run /.test(command) && !command.includes('--simulate');
   const labels = (text: string) => text.match(/^ *[A-Z][a-z]+( [a-z]+)*(?= {2})/gm) ?? [];
   if (isLive) {
@@ -88,7 +91,7 @@ async function follow(steps: readonly WalkthroughStep[], cwd: string) {
 
 const setUp = (command: string, cwd: string) => runCommand({ kind: 'command', command, exitCode: 0 }, cwd);
 
-/** A git repository with a remote, in which flatline is installed. */
+/** Creates a git repository with a remote, and installs flatline in it. */
 async function createProject(name: string) {
   const cwd = join(work, name);
   cpSync(installed, cwd, { recursive: true, verbatimSymlinks: true });
@@ -101,7 +104,7 @@ const noSandbox = await checkSandboxSupport();
 
 describe.skipIf(!existsSync(join(root, '.git')))('a new user', () => {
   beforeAll(async () => {
-    // a repository of the working tree, so that uncommitted changes are tested too
+    // Build a git repository from the working tree, so that uncommitted changes are tested too.
     const { stdout } = await execa('git', ['ls-files', '-z', '-co', '--exclude-standard'], { cwd: root });
     const paths = stdout.split('\0').filter((path) => path !== '' && existsSync(join(root, path)));
     for (const path of paths) cpSync(join(root, path), join(clone, path));
@@ -116,7 +119,7 @@ describe.skipIf(!existsSync(join(root, '.git')))('a new user', () => {
   });
 
   test.concurrent('runs the demo in a clone', async () => {
-    // `.ci/run` runs `npm test` itself, before this file
+    // Skip the README's `npm test` step, because `.ci/run` has already run it before this file.
     const steps = readme.inClone.filter((step) => !isCommand(step, 'npm test'));
     await follow(steps, clone);
     expect(existsSync(join(clone, '.flatline/latest/report.html'))).toBe(true);

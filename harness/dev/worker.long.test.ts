@@ -1,4 +1,4 @@
-/** Validation and backtest through workers, on a real Redis. */
+/** Tests that validation experiments and the backtest run on remote workers, using a real Redis server. */
 import { fileURLToPath } from 'node:url';
 import { execaNode } from 'execa';
 import { expect, test } from 'vitest';
@@ -24,7 +24,7 @@ const env = { FLATLINE_REDIS_PASSWORD: TEST_REDIS_PASSWORD };
 const network: GeneratedNetworkSpec = { seed: 1, days: 1 };
 const { signal: stop } = new AbortController();
 
-/** @param use gets one worker, which has one thread */
+/** Starts Redis and one single-threaded worker, and calls `use` with the connection to them. */
 async function withWorker(isOurs: boolean, use: (workers: RemoteWorkers) => Promise<void>): Promise<void> {
   await withRedisServer(program!, async ({ address }) => {
     const args = [address, '-j', '1'];

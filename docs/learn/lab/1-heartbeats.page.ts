@@ -32,7 +32,7 @@ initExperimentWhenVisible('requests', async () => {
   const input = $<HTMLInputElement>('#requests input');
   const result = $('#requests .result');
   const paint = createResponsivePainter($('#requests .stage'));
-  const projector = createAnimationPlayer('requests');
+  const player = createAnimationPlayer('requests');
   const initialRate = Number(input.value);
   const draw = (count: number): void => {
     const perHour = Number(input.value);
@@ -49,7 +49,7 @@ initExperimentWhenVisible('requests', async () => {
       if (Number(input.value) !== initialRate) return;
       result.textContent = `${isRight ? 'Right' : 'No'}: ${formatSecondsOrMinutesInWords(meanDetectionWait(sampleNightlyDetectionTimes(initialRate)))} on average. How many requests does it take for ten seconds? Move the slider.`;
     };
-    projector.play({
+    player.play({
       from: 1,
       until: SIMULATED_NIGHT_COUNT,
       speed: SIMULATED_NIGHT_COUNT / 4000,
@@ -58,7 +58,7 @@ initExperimentWhenVisible('requests', async () => {
     });
   });
   input.addEventListener('input', () => {
-    projector.seek(SIMULATED_NIGHT_COUNT);
+    player.seek(SIMULATED_NIGHT_COUNT);
     const perHour = Number(input.value);
     const waits = sampleNightlyDetectionTimes(perHour);
     const verdict =
@@ -117,7 +117,7 @@ initExperimentWhenVisible('drift', async () => {
   const input = $<HTMLInputElement>('#drift [type=range]');
   const sound = $<HTMLInputElement>('#drift [type=checkbox]');
   const paint = createResponsivePainter($('#drift .stage'));
-  const projector = createAnimationPlayer('drift');
+  const player = createAnimationPlayer('drift');
   const play = (): void => {
     const work = Number(input.value);
     $('#drift output').textContent =
@@ -129,7 +129,7 @@ initExperimentWhenVisible('drift', async () => {
       if (sound.checked && hasBeaten(1000 + work)) playBeep(587);
       paint((width) => drawDriftingMetronomes(work, at, width));
     };
-    projector.play({ ...DRIFT_EXPERIMENT_WINDOW, speed: 1, draw });
+    player.play({ ...DRIFT_EXPERIMENT_WINDOW, speed: 1, draw });
   };
   setUpQuizQuestion('drift', (isRight) => {
     $('#drift .result').textContent =

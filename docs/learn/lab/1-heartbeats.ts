@@ -1,5 +1,6 @@
 /**
- * Simulations and drawings for chapter 1 (heartbeats). This file uses no DOM, so the site build runs it too.
+ * Simulations and drawings for chapter 1 (heartbeats). This file uses no DOM, so the site build can run it
+ * too.
  */
 
 import { sum } from '../../../harness/base/stats/arrays.ts';
@@ -106,12 +107,15 @@ export const drawRequestTimeline = (perHour: number, width: number, isRevealed =
   );
 
 export const SIMULATED_NIGHT_COUNT = 100;
-/** The reader's goal: find the request rate that gives this mean detection time. */
+/**
+ * The goal of the first experiment: the reader must find the request rate that gives this mean detection
+ * time.
+ */
 export const TARGET_MEAN_DETECTION_MS = 10_000;
 
 /**
- * Returns the detection time in ms for each of 100 typical nights. The times are a stratified sample of the
- * exponential distribution (one per percentile), in shuffled order.
+ * Returns the detection time in ms for each of 100 simulated nights without heartbeats. The times are the
+ * percentiles of the exponential distribution, in shuffled order, so their mean is close to the true mean.
  */
 export const sampleNightlyDetectionTimes = (perHour: number): number[] =>
   Array.from({ length: SIMULATED_NIGHT_COUNT }, (_, i) => {
@@ -121,7 +125,10 @@ export const sampleNightlyDetectionTimes = (perHour: number): number[] =>
 
 export const meanDetectionWait = (waits: readonly number[]): number => sum(waits) / waits.length;
 
-/** Tick labels and their times in ms. The axis is logarithmic, so that both seconds and an hour fit. */
+/**
+ * The tick labels of the detection-time axis, and their times in ms. The axis is logarithmic, so that both
+ * seconds and an hour fit.
+ */
 const WAIT_TICKS = {
   '1 s': 1000,
   '10 s': TARGET_MEAN_DETECTION_MS,
@@ -191,11 +198,11 @@ export function simulateIntervalExperiment(interval: number): Promise<SimulatedL
 }
 
 export const buildIntervalTimelineData = (
-  recording: SimulatedLabTrial,
+  labTrial: SimulatedLabTrial,
   interval: number,
 ): ReturnType<typeof buildScoredTimelineData> =>
   buildScoredTimelineData(
-    recording,
+    labTrial,
     { detector: 'fixed', value: TIMEOUT_IN_INTERVALS * interval },
     INTERVAL_EXPERIMENT_WINDOW,
   );
@@ -209,7 +216,10 @@ export async function detectionTimeAtInterval(interval: number): Promise<number>
   return (suspected.find(({ until }) => until > crash)?.from ?? Number.POSITIVE_INFINITY) - crash;
 }
 
-/** The reader's goal: find the longest interval that detects the crash within this time. */
+/**
+ * The goal of the second experiment: the reader must find the longest heartbeat interval that detects the
+ * crash within this time.
+ */
 export const TARGET_DETECTION_TIME_MS = 3000;
 /**
  * Finds the longest interval on the reader's slider that still detects the crash within
@@ -223,9 +233,15 @@ async function findLongestInterval(): Promise<number> {
 // Experiment 3: a loop that works, sends and then sleeps drifts behind its schedule.
 
 export const DRIFT_EXPERIMENT_WINDOW: TimelineSpan = { from: 0, until: 30_000 };
+/**
+ * Returns the heartbeats per hour of a loop that works for `work` ms, sends a heartbeat and sleeps for 1 s.
+ */
 export const heartbeatsSentPerHour = (work: number): number => Math.floor((60 * MINUTE_MS) / (1000 + work));
 
-/** Returns how many ms the latest heartbeat is behind schedule, if each iteration adds `work` ms. */
+/**
+ * Returns how many ms the latest heartbeat is behind schedule at time `at`, if each iteration of the sender's
+ * 1 s loop takes an extra `work` ms.
+ */
 export const computeScheduleDrift = (work: number, at: number): number =>
   Math.floor(at / (1000 + work)) * work;
 

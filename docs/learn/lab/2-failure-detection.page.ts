@@ -59,7 +59,7 @@ initExperimentWhenVisible('you', async () => {
     if (!width) return;
     const over = state === 'over';
     const allRows = buildObserverGameRows(round, presses);
-    // Until the round ends, hide the server's true state and whether the reader's calls were right.
+    // Until the round ends, hide the server's true state and whether the reader's suspicions were right.
     const shown = over
       ? allRows
       : [
@@ -176,11 +176,14 @@ initExperimentWhenVisible('three', async () => {
   });
 });
 
-/** Sets up a timeline whose timeout the reader can drag. Calls `onChange` with the result of each redraw. */
+/**
+ * Sets up a heartbeat timeline whose timeout the reader can drag. After each redraw, calls `onChange` with
+ * the timeout, the number of false positives and the detection time.
+ */
 function setUpTimeoutTimeline(
   id: string,
-  recording: SimulatedLabTrial,
-  onChange: (value: number, alarms: number, detectionTime: number | undefined) => void,
+  labTrial: SimulatedLabTrial,
+  onChange: (value: number, falsePositives: number, detectionTime: number | undefined) => void,
 ): void {
   const stage = $(`#${id} .stage`);
   const input = $<HTMLInputElement>(`#${id} input`);
@@ -188,24 +191,24 @@ function setUpTimeoutTimeline(
   const draw = (): void => {
     const value = Number(input.value);
     const timelineData = buildScoredTimelineData(
-      recording,
+      labTrial,
       { detector: 'fixed', value },
       FALSE_POSITIVE_EXPERIMENT_WINDOW,
     );
-    const { alarms } = timelineData;
+    const { alarms: falsePositives } = timelineData;
     const detectionTime = timelineData.verdict.crashes[0];
     $(`#${id} output`).textContent = `${value / 1000} s`;
-    input.setAttribute('aria-valuetext', `${value / 1000} seconds, ${alarms} false positives`);
+    input.setAttribute('aria-valuetext', `${value / 1000} seconds, ${falsePositives} false positives`);
     if (width)
       stage.innerHTML = drawHeartbeatTimeline({
         ...timelineData,
         width,
         handle: timelineData.last?.deadline,
-        label: `Timeout ${value / 1000} s: ${alarms} false positives`,
+        label: `Timeout ${value / 1000} s: ${falsePositives} false positives`,
       });
     onChange(
       value,
-      alarms,
+      falsePositives,
       detectionTime !== undefined && Number.isFinite(detectionTime) ? detectionTime : undefined,
     );
   };
@@ -215,14 +218,14 @@ function setUpTimeoutTimeline(
     const set = (to: number): void => {
       const value = Number(input.value);
       const { last } = buildScoredTimelineData(
-        recording,
+        labTrial,
         { detector: 'fixed', value },
         FALSE_POSITIVE_EXPERIMENT_WINDOW,
       );
       const timeout =
         last &&
         findParameterForDeadline(
-          recording,
+          labTrial,
           'fixed',
           toDetectorParams({ detector: 'fixed', value }),
           last.row,
@@ -246,17 +249,21 @@ initExperimentWhenVisible('alarms', async () => {
   $('#alarms').addEventListener('input', () => (touched = true));
   $('#alarms .stage').addEventListener('pointerdown', () => (touched = true));
   let best = Number.POSITIVE_INFINITY;
-  setUpTimeoutTimeline('alarms', await simulateFalsePositiveExperiment(), (value, alarms, detectionTime) => {
-    if (alarms === 0) best = Math.min(best, value);
-    const shortestTimeout = Number($('#alarms').dataset['answer']);
-    const crash =
-      detectionTime === undefined
-        ? 'the crash is not detected in time'
-        : `the crash goes undetected for ${formatMeasuredSecondsNoBreak(detectionTime)}`;
-    $('#alarms .result').textContent =
-      `${alarms === 0 ? 'No false positive' : pluralize(alarms, 'false positive')}, ${crash}. ${alarms > 0 ? '' : value > shortestTimeout ? 'Can you go lower?' : 'Right: that is the shortest.'}`;
-    if (touched && best <= shortestTimeout) revealExperimentAnswer('alarms');
-  });
+  setUpTimeoutTimeline(
+    'alarms',
+    await simulateFalsePositiveExperiment(),
+    (value, falsePositives, detectionTime) => {
+      if (falsePositives === 0) best = Math.min(best, value);
+      const shortestTimeout = Number($('#alarms').dataset['answer']);
+      const crash =
+        detectionTime === undefined
+          ? 'the crash is not detected in time'
+          : `the crash goes undetected for ${formatMeasuredSecondsNoBreak(detectionTime)}`;
+      $('#alarms .result').textContent =
+        `${falsePositives === 0 ? 'No false positive' : pluralize(falsePositives, 'false positive')}, ${crash}. ${falsePositives > 0 ? '' : value > shortestTimeout ? 'Can you go lower?' : 'Right: that is the shortest.'}`;
+      if (touched && best <= shortestTimeout) revealExperimentAnswer('alarms');
+    },
+  );
 });
 
 initExperimentWhenVisible('luck', async () => {
@@ -277,10 +284,10 @@ initExperimentWhenVisible('luck', async () => {
   };
   const measure = createLatestOnlyTask(async (isOld) => {
     const crash = Number(input.value);
-    const recording = await simulateCrashTimingExperiment(crash);
+    const labTrial = await simulateCrashTimingExperiment(crash);
     if (isOld()) return;
     timelineData = buildScoredTimelineData(
-      recording,
+      labTrial,
       { detector: 'fixed', value: CRASH_TIMING_TIMEOUT_MS },
       CRASH_TIMING_EXPERIMENT_WINDOW,
     );
@@ -313,15 +320,15 @@ initExperimentWhenVisible('luck', async () => {
 initExperimentWhenVisible('cost', async () => {
   const stage = $('#cost .stage');
   const input = $<HTMLInputElement>('#cost input');
-  const recording = await simulateTradeOffExperiment();
+  const labTrial = await simulateTradeOffExperiment();
   await yieldToBrowser();
-  const before = { ...computeTimeoutTradeOffPoint(recording, 1500), name: '1.5 s' };
+  const before = { ...computeTimeoutTradeOffPoint(labTrial, 1500), name: '1.5 s' };
   let curve: TradeOffChartCurve | undefined;
   let width = 0;
   const draw = (): void => {
     const value = Number(input.value);
     const isOpen = !input.disabled;
-    const here = computeTimeoutTradeOffPoint(recording, value);
+    const here = computeTimeoutTradeOffPoint(labTrial, value);
     $('#cost output').textContent = isOpen ? `${value / 1000} s` : '';
     if (width)
       stage.innerHTML = drawTutorialTradeOffChart({
@@ -341,10 +348,10 @@ initExperimentWhenVisible('cost', async () => {
     button.addEventListener('click', () => {
       for (const other of document.querySelectorAll('#cost button'))
         other.setAttribute('aria-pressed', String(other === button));
-      curve ??= computeTimeoutTradeOffCurve(recording);
+      curve ??= computeTimeoutTradeOffCurve(labTrial);
       input.disabled = false;
       input.value = '2500';
-      const { y } = computeTimeoutTradeOffPoint(recording, 2500);
+      const { y } = computeTimeoutTradeOffPoint(labTrial, 2500);
       $('#cost .result').textContent =
         `${button.dataset['right'] === undefined ? 'Fewer than that' : 'Right'}: ${Math.round(y)}. Drag along the line. Where does waiting longer gain nothing?`;
       draw();

@@ -68,7 +68,7 @@ initExperimentWhenVisible('troubles', async () => {
 initExperimentWhenVisible('memory', async () => {
   const stage = $('#memory .stage');
   const input = $<HTMLInputElement>('#memory input');
-  const recording = await simulateWindowSizeExperiment();
+  const labTrial = await simulateWindowSizeExperiment();
   const paint = createResponsivePainter(stage);
   let isOpen = false;
   const draw = (): void => {
@@ -78,11 +78,11 @@ initExperimentWhenVisible('memory', async () => {
     $('#memory output').textContent = isOpen ? `${gaps} gaps` : '';
     input.setAttribute('aria-valuetext', `${gaps} gaps`);
     if (!isOpen) return;
-    const { took, alarms } = scorePhiWithWindowSize(recording, gaps);
+    const { took, alarms } = scorePhiWithWindowSize(labTrial, gaps);
     const falsePositivesPerHour = alarms >= 10 ? Math.round(alarms) : Number(alarms.toFixed(1));
     $('#memory .result').textContent =
       `With ${gaps} gaps, the crash is detected after ${Number.isFinite(took) ? formatMeasuredSecondsNoBreak(took) : 'more than 20 s'}. On a normal day: ${falsePositivesPerHour} false positives an hour.`;
-    paint((width) => drawWindowSizeComparison(recording, gaps, width));
+    paint((width) => drawWindowSizeComparison(labTrial, gaps, width));
   };
   setUpQuizQuestion('memory', (isRight, answer) => {
     isOpen = true;

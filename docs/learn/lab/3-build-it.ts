@@ -29,7 +29,7 @@ interface FaultCase {
   readonly faults: readonly object[];
   /**
    * The index of the line in `NAIVE_DETECTOR_SOURCE_LINES` that this fault breaks, or undefined if the naive
-   * detector copes.
+   * detector handles the fault correctly.
    */
   readonly line: number | undefined;
   readonly why: string;
@@ -93,9 +93,9 @@ export const NAIVE_DETECTOR_FAULT_CASES = {
 
 export type FaultCaseName = keyof typeof NAIVE_DETECTOR_FAULT_CASES;
 
-/** How the naive and the repaired detector behaved under one fault. */
+/** How two detectors behaved under one fault: the naive detector of chapter 3, and its repaired version. */
 export interface FaultCaseOutcome {
-  readonly recording: SimulatedLabTrial;
+  readonly labTrial: SimulatedLabTrial;
   /** The periods in which the naive detector suspected the server. */
   readonly first: readonly TimelineSpan[];
   /** The periods in which the repaired detector, a fixed timeout of 3 s, suspected the server. */
@@ -112,20 +112,20 @@ export async function simulateFaultCase(name: FaultCaseName): Promise<FaultCaseO
       { name: 'trouble', for: `${PHASE_LENGTH_MS}ms`, faults: NAIVE_DETECTOR_FAULT_CASES[name].faults },
     ],
   } as unknown as ScenarioInput;
-  const recording = await simulateLabTrial(truncateToFirstPhase(planLabTrial('trouble', input)));
+  const labTrial = await simulateLabTrial(truncateToFirstPhase(planLabTrial('trouble', input)));
   // The repaired detector uses a monotonic clock, so simulate its trial without the clock jump.
-  const repairedRecording =
+  const repairedTrial =
     name === 'clock'
       ? await simulateLabTrial(
           truncateToFirstPhase(
             planLabTrial('trouble', { ...input, phases: [{ ...input.phases![0]!, faults: [] }] }),
           ),
         )
-      : recording;
-  const { suspected } = scoreLabDetector(repairedRecording, 'fixed', { timeout: '3s' });
+      : labTrial;
+  const { suspected } = scoreLabDetector(repairedTrial, 'fixed', { timeout: '3s' });
   return {
-    recording,
-    first: replayNaiveDetector(recording),
+    labTrial,
+    first: replayNaiveDetector(labTrial),
     repaired: suspected.filter(({ from, until }) => until - from > 50),
   };
 }
@@ -173,9 +173,9 @@ function replayNaiveDetector({ trial, pairs }: SimulatedLabTrial): TimelineSpan[
 
 export function buildFaultCaseRows(
   name: FaultCaseName,
-  { recording, first, repaired }: FaultCaseOutcome,
+  { labTrial, first, repaired }: FaultCaseOutcome,
 ): LabelledTimelineRow[] {
-  const { truth, observation } = recording.pairs[0]!;
+  const { truth, observation } = labTrial.pairs[0]!;
   const crash = truth.lives.find(({ crashed, until }) => crashed && until < NAIVE_DETECTOR_WINDOW.until);
   const restartAt =
     truth.lives.find(({ from }) => crash && from > crash.until)?.from ?? NAIVE_DETECTOR_WINDOW.until;
@@ -222,7 +222,10 @@ export const drawFaultCaseOutcome = (name: FaultCaseName, outcome: FaultCaseOutc
 // Experiment 2: how many gaps should an adaptive detector remember?
 
 export const WINDOW_SIZE_EXPERIMENT_SPAN: TimelineSpan = { from: 60_000, until: 130_000 };
-/** The window sizes, in gaps, that the quiz offers as answers. The picture has a row for each. */
+/**
+ * The sizes of the φ detector's sliding window, in gaps, that the quiz offers as answers. The picture has a
+ * row for each size.
+ */
 const WINDOW_SIZES = [5, 30, 300];
 const OUTAGE = { at: 20_000, for: 10_000 };
 
@@ -254,10 +257,10 @@ export function simulateWindowSizeExperiment(): Promise<SimulatedLabTrial> {
  * positives per hour (`alarms`) and the periods of suspicion.
  */
 export function scorePhiWithWindowSize(
-  recording: SimulatedLabTrial,
+  labTrial: SimulatedLabTrial,
   window: number,
 ): { readonly took: number; readonly alarms: number; readonly suspected: readonly TimelineSpan[] } {
-  const { crashes, falsePositives, suspected } = scoreLabDetector(recording, 'phi', { threshold: 3, window });
+  const { crashes, falsePositives, suspected } = scoreLabDetector(labTrial, 'phi', { threshold: 3, window });
   return {
     took: crashes[0]!,
     alarms: falsePositives.length / 4,
@@ -265,8 +268,8 @@ export function scorePhiWithWindowSize(
   };
 }
 
-export function buildWindowSizeRows(recording: SimulatedLabTrial, window: number): LabelledTimelineRow[] {
-  const { truth, fresh } = recording.pairs[0]!;
+export function buildWindowSizeRows(labTrial: SimulatedLabTrial, window: number): LabelledTimelineRow[] {
+  const { truth, fresh } = labTrial.pairs[0]!;
   const down = [{ from: 105_000, until: 125_000 }];
   return [
     {
@@ -281,7 +284,7 @@ export function buildWindowSizeRows(recording: SimulatedLabTrial, window: number
       name: `${gaps} gaps`,
       strong: gaps === window,
       blocks: classifySuspicionBlocks(
-        scorePhiWithWindowSize(recording, gaps).suspected.filter(
+        scorePhiWithWindowSize(labTrial, gaps).suspected.filter(
           ({ from, until }) =>
             until > WINDOW_SIZE_EXPERIMENT_SPAN.from && from < WINDOW_SIZE_EXPERIMENT_SPAN.until,
         ),
@@ -293,11 +296,11 @@ export function buildWindowSizeRows(recording: SimulatedLabTrial, window: number
 }
 
 export const drawWindowSizeComparison = (
-  recording: SimulatedLabTrial,
+  labTrial: SimulatedLabTrial,
   window: number,
   width: number,
 ): string =>
-  drawTimelineRows(buildWindowSizeRows(recording, window), {
+  drawTimelineRows(buildWindowSizeRows(labTrial, window), {
     ...WINDOW_SIZE_EXPERIMENT_SPAN,
     width,
     label: 'An outage, then a crash: the opinions of detectors with different windows',

@@ -13,7 +13,7 @@ import {
   simulateLabTrial,
 } from '../../../harness/run/lab.ts';
 
-/** The sigma of each network's log-normal latency. */
+/** The sigma of the log-normal latency on each of the two simulated networks. */
 const LATENCY_SIGMAS = { calm: 0.04, rough: 0.11 } as const;
 type Network = keyof typeof LATENCY_SIGMAS;
 
@@ -28,10 +28,8 @@ const simulateHour = (network: Network): Promise<SimulatedLabTrial> =>
   );
 
 /** Returns how long after the last heartbeat φ reaches `threshold`. */
-function timeoutAtThreshold(recording: SimulatedLabTrial, threshold: number): Ms {
-  const last = listHeartbeatDeadlines(recording, 'phi', { threshold }).findLast(
-    ({ at }) => at !== undefined,
-  )!;
+function timeoutAtThreshold(labTrial: SimulatedLabTrial, threshold: number): Ms {
+  const last = listHeartbeatDeadlines(labTrial, 'phi', { threshold }).findLast(({ at }) => at !== undefined)!;
   return last.deadline! - last.at!;
 }
 
@@ -45,8 +43,8 @@ export async function drawPhiGapHistograms(width: number): Promise<string> {
   const x = (ms: Ms): number => Math.round((10 * width * ms) / FRAME.until) / 10;
   const parts: string[] = [];
   for (const [lane, network] of (['calm', 'rough'] as const).entries()) {
-    const recording = await simulateHour(network);
-    const { at } = recording.pairs[0]!.fresh;
+    const labTrial = await simulateHour(network);
+    const { at } = labTrial.pairs[0]!.fresh;
     const counts = new Array<number>(FRAME.until / FRAME.step).fill(0);
     for (let i = 1; i < at.length; i++) {
       const bar = Math.floor((at[i]! - at[i - 1]!) / FRAME.step);
@@ -64,7 +62,7 @@ export async function drawPhiGapHistograms(width: number): Promise<string> {
     });
     parts.push(`<line class="thin" x1="0" x2="${width}" y1="${bottom}" y2="${bottom}"/>`);
     for (const phi of [1, 2, 3]) {
-      const mark = x(timeoutAtThreshold(recording, phi));
+      const mark = x(timeoutAtThreshold(labTrial, phi));
       const y = top + 22 * (phi - 1);
       const odds = width > 700 || network === 'calm' ? `: 1 in ${10 ** phi}` : '';
       parts.push(

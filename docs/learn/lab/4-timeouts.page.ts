@@ -85,13 +85,13 @@ initExperimentWhenVisible('tries', async () => {
 initExperimentWhenVisible('change', async () => {
   const stage = $('#change .stage');
   const input = $<HTMLInputElement>('#change input');
-  let recording = await simulateChangingNetwork(Number(input.value));
+  let labTrial = await simulateChangingNetwork(Number(input.value));
   const paint = createResponsivePainter(stage);
   let isOpen = false;
   const draw = (): void => {
     input.disabled = !isOpen;
     $('#change output').textContent = isOpen ? `${2 * Number(input.value)} ms` : '';
-    if (isOpen) paint((width) => drawTimeoutsOverTime(recording, width));
+    if (isOpen) paint((width) => drawTimeoutsOverTime(labTrial, width));
   };
   setUpQuizQuestion('change', (isRight) => {
     isOpen = true;
@@ -100,9 +100,9 @@ initExperimentWhenVisible('change', async () => {
     draw();
   });
   const measure = createLatestOnlyTask(async (isOld) => {
-    const newRecording = await simulateChangingNetwork(Number(input.value));
+    const newTrial = await simulateChangingNetwork(Number(input.value));
     if (isOld()) return;
-    recording = newRecording;
+    labTrial = newTrial;
     draw();
   });
   input.addEventListener('input', measure);

@@ -29,7 +29,8 @@ const coord = (value: number): string => value.toFixed(1);
 // Experiment 1: choose a timeout from one day of heartbeat gaps.
 
 /**
- * Simulates a day with latency, packet loss and occasional pauses, and returns its gaps in ascending order.
+ * Simulates a day (23 hours) with latency, packet loss and occasional pauses. Returns the gaps between
+ * heartbeats in ascending order.
  */
 export async function simulateDayOfGaps(): Promise<Float64Array> {
   const { pairs } = await simulateLabTrial(
@@ -118,16 +119,16 @@ export function drawDailyGapHistogram(gaps: Float64Array, timeout: Ms, width: nu
 // Experiment 2: one probe with a long timeout, compared with three probes with short timeouts.
 
 const LOSS_RATE = 0.1;
-/** The mean length of a loss burst. */
+/** The mean length of a burst of packet loss. */
 const MEAN_BURST_SECONDS = 5;
 export const PROBE_RETRY_EXPERIMENT_WINDOW: TimelineSpan = { from: 0, until: 60_000 };
-const CHECKS = 30_000;
+const HEALTH_CHECK_COUNT = 30_000;
 
 /** Returns, for each second, whether the network loses a probe that is sent in that second. */
 function simulateLosses(losses: PacketLossMode): boolean[] {
   const random = new Rng(42, 'tries', losses);
   let isBad = false;
-  return Array.from({ length: 3 * CHECKS }, () => {
+  return Array.from({ length: 3 * HEALTH_CHECK_COUNT }, () => {
     if (losses === 'alone') return random.float() < LOSS_RATE;
     isBad = isBad
       ? random.float() > 1 / MEAN_BURST_SECONDS
@@ -141,7 +142,7 @@ export interface ProbeRetryResult {
   readonly one: number;
   /** False positives per 1,000 health checks when the observer sends up to three probes. */
   readonly three: number;
-  /** For each second, whether the network lost the probe. */
+  /** For each simulated second, whether the network lost a probe that was sent in that second. */
   readonly lost: readonly boolean[];
 }
 
@@ -157,7 +158,11 @@ export function simulateProbeRetries(losses: PacketLossMode): ProbeRetryResult {
     if (lost[i]) singleProbeFailures++;
     if (lost[i] && lost[i + 1] && lost[i + 2]) tripleProbeFailures++;
   }
-  return { one: (1000 * singleProbeFailures) / CHECKS, three: (1000 * tripleProbeFailures) / CHECKS, lost };
+  return {
+    one: (1000 * singleProbeFailures) / HEALTH_CHECK_COUNT,
+    three: (1000 * tripleProbeFailures) / HEALTH_CHECK_COUNT,
+    lost,
+  };
 }
 
 function buildProbeRetryRows({ lost }: ProbeRetryResult): LabelledTimelineRow[] {
@@ -251,7 +256,7 @@ const CURVE_STYLES = {
 } as const;
 
 /** Draws each detector's timeout after every heartbeat as a line chart. */
-export function drawTimeoutsOverTime(recording: SimulatedLabTrial, width: number): string {
+export function drawTimeoutsOverTime(labTrial: SimulatedLabTrial, width: number): string {
   const bottom = TIMEOUT_CHART.height - 24;
   const gutter = width > 700 ? 84 : 0;
   const x = (at: Ms): number =>
@@ -268,12 +273,12 @@ export function drawTimeoutsOverTime(recording: SimulatedLabTrial, width: number
     parts.push(
       `<line class="grid" x1="${gutter}" x2="${width}" y1="${coord(y(ms))}" y2="${coord(y(ms))}"/><text class="tick" x="${Math.max(0, gutter - 26)}" y="${coord(y(ms) + (gutter ? 4 : -6))}">${ms / 1000} s</text>`,
     );
-  for (const { from, until } of recording.pairs[0]!.truth.blocked)
+  for (const { from, until } of labTrial.pairs[0]!.truth.blocked)
     parts.push(
       `<rect class="strip" x="${coord(x(from))}" y="${TIMEOUT_CHART.top}" width="${coord(x(until) - x(from))}" height="${bottom - TIMEOUT_CHART.top}"/><text class="tick" x="${coord(x(from) - 4)}" y="${bottom - 6}" text-anchor="end">outage</text>`,
     );
   for (const { title, detector, params } of Object.values(CHANGING_NETWORK_DETECTORS)) {
-    const visibleBeats = listHeartbeatDeadlines(recording, detector, params).filter(
+    const visibleBeats = listHeartbeatDeadlines(labTrial, detector, params).filter(
       ({ at }) =>
         at !== undefined && at >= CHANGING_NETWORK_WINDOW.from && at < CHANGING_NETWORK_WINDOW.until,
     );
@@ -294,12 +299,12 @@ export function drawTimeoutsOverTime(recording: SimulatedLabTrial, width: number
 
 /** Returns a detector's longest timeout in the 15 s after the outage ends. */
 export function longestTimeoutAfterOutage(
-  recording: SimulatedLabTrial,
+  labTrial: SimulatedLabTrial,
   name: keyof typeof CHANGING_NETWORK_DETECTORS,
 ): Ms {
   const { detector, params } = CHANGING_NETWORK_DETECTORS[name];
-  const healed = recording.pairs[0]!.truth.blocked.at(-1)!.until;
-  const after = listHeartbeatDeadlines(recording, detector, params).filter(
+  const healed = labTrial.pairs[0]!.truth.blocked.at(-1)!.until;
+  const after = listHeartbeatDeadlines(labTrial, detector, params).filter(
     ({ at }) => at !== undefined && at > healed && at < healed + 15_000,
   );
   return Math.max(...after.map(({ at, deadline }) => deadline! - at!));

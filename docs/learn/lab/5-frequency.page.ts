@@ -52,9 +52,9 @@ initExperimentWhenVisible('speed', async () => {
     const interval = Number(input.value);
     $('#speed output').textContent = formatMeasuredSecondsNoBreak(interval);
     input.setAttribute('aria-valuetext', `${interval / 1000} seconds`);
-    const recording = await simulateLossyLinkAtInterval(interval, losses);
+    const labTrial = await simulateLossyLinkAtInterval(interval, losses);
     if (isOld()) return;
-    const alarms = scoreHourlyFalsePositives(recording);
+    const alarms = scoreHourlyFalsePositives(labTrial);
     const current = { interval, losses, alarms };
     attempts = [
       ...attempts.filter((attempt) => attempt.interval !== interval || attempt.losses !== losses),
@@ -62,7 +62,7 @@ initExperimentWhenVisible('speed', async () => {
     ];
     $('#speed .result').textContent =
       `${formatHourlyFalsePositives(alarms)} false positives an hour, for ${Math.round(3_600_000 / interval).toLocaleString('en')} messages. ${describeAttempt(current)}`;
-    paint((width) => drawLostHeartbeatTimeline(recording, width) + drawIntervalAttemptChart(attempts, width));
+    paint((width) => drawLostHeartbeatTimeline(labTrial, width) + drawIntervalAttemptChart(attempts, width));
     if (interval < 1000) seen.add(losses);
     if (seen.size === 2) revealExperimentAnswer('speed');
   });
@@ -99,7 +99,7 @@ initExperimentWhenVisible('together', async () => {
   const input = $<HTMLInputElement>('#together input');
   const result = $('#together .result');
   const paint = createResponsivePainter($('#together .stage'));
-  const projector = createAnimationPlayer('together');
+  const player = createAnimationPlayer('together');
   const play = (verdict = ''): void => {
     const jitter = Number(input.value) / 100;
     const queued = simulateObserverQueue(jitter);
@@ -112,7 +112,7 @@ initExperimentWhenVisible('together', async () => {
           : 'None gets lost, and the traffic is the same.';
       result.textContent = `${verdict}In the busiest 20 ms, ${peakArrivalsPerBin(jitter)} of 100 arrive. ${advice}`;
     };
-    projector.play({
+    player.play({
       ...queueAnimationSpan(queued),
       speed: 0.08,
       draw: (at) => paint((width) => drawObserverQueue(queued, at, width)),

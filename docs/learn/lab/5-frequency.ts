@@ -38,7 +38,10 @@ const coord = (value: number): string => value.toFixed(1);
 // Experiment 1: vary the heartbeat interval while the timeout stays the same.
 
 const VISIBLE_WINDOW: TimelineSpan = { from: 20_000, until: 50_000 };
-/** Detects a crash within 3 s at any interval, because the network adds at most 150 ms. */
+/**
+ * The fixed timeout of the experiment. The network adds at most 150 ms, so a crash is detected within 3 s at
+ * any heartbeat interval.
+ */
 const TIMEOUT_MS = 2850;
 const SIMULATED_HOURS = 10;
 
@@ -63,13 +66,12 @@ export function simulateLossyLinkAtInterval(
 }
 
 /** Returns the false positives per hour of the experiment's fixed timeout. */
-export const scoreHourlyFalsePositives = (recording: SimulatedLabTrial): number =>
-  scoreLabDetector(recording, 'fixed', { timeout: `${TIMEOUT_MS}ms` }).falsePositives.length /
-  SIMULATED_HOURS;
+export const scoreHourlyFalsePositives = (labTrial: SimulatedLabTrial): number =>
+  scoreLabDetector(labTrial, 'fixed', { timeout: `${TIMEOUT_MS}ms` }).falsePositives.length / SIMULATED_HOURS;
 
-export function drawLostHeartbeatTimeline(recording: SimulatedLabTrial, width: number): string {
-  const { fresh, observation } = recording.pairs[0]!;
-  const { suspected } = scoreLabDetector(recording, 'fixed', { timeout: `${TIMEOUT_MS}ms` });
+export function drawLostHeartbeatTimeline(labTrial: SimulatedLabTrial, width: number): string {
+  const { fresh, observation } = labTrial.pairs[0]!;
+  const { suspected } = scoreLabDetector(labTrial, 'fixed', { timeout: `${TIMEOUT_MS}ms` });
   const inPicture = (span: TimelineSpan): boolean =>
     span.until > VISIBLE_WINDOW.from && span.from < VISIBLE_WINDOW.until;
   const shown: LabelledTimelineRow[] = [
@@ -88,12 +90,15 @@ export function drawLostHeartbeatTimeline(recording: SimulatedLabTrial, width: n
   });
 }
 
-/** The reader's goal: find an interval with fewer false positives per hour than this. */
+/**
+ * The goal of the experiment: the reader must find a heartbeat interval with fewer false positives per hour
+ * than this.
+ */
 export const FALSE_POSITIVES_PER_HOUR_GOAL = 3;
 export const formatHourlyFalsePositives = (alarms: number): string =>
   alarms >= 9.5 ? String(Math.round(alarms)) : alarms.toFixed(1);
 
-/** An interval that the reader has tried, and its result. */
+/** A heartbeat interval that the reader has tried with the slider, and its false-positive rate. */
 export interface IntervalAttempt {
   readonly interval: Ms;
   readonly losses: PacketLossMode;
@@ -102,8 +107,8 @@ export interface IntervalAttempt {
 }
 
 /**
- * Plots false positives against the interval, with a dot per attempt and the goal as a shaded area. The last
- * attempt is highlighted.
+ * Plots false positives per hour against the heartbeat interval, with a dot for each interval that the reader
+ * has tried. The acceptable rates are shaded, and the latest dot is highlighted.
  */
 export function drawIntervalAttemptChart(attempts: readonly IntervalAttempt[], width: number): string {
   const floor = 150;
@@ -195,7 +200,7 @@ export function drawHeartbeatTopology(shape: HeartbeatTopologyName, nodes: numbe
 const SERVERS = 100;
 const HISTOGRAM_BINS = 50;
 
-/** The number of heartbeats that can wait for the observer. Further heartbeats are dropped. */
+/** The number of heartbeats that fit into the observer's receive queue. Further heartbeats are dropped. */
 const QUEUE_CAPACITY = 20;
 const READ_TIME_MS = 4;
 /** How long the animation shows a heartbeat in flight. */
@@ -203,7 +208,7 @@ const FLIGHT_MS = 60;
 
 export interface QueuedHeartbeat {
   readonly server: number;
-  /** The arrival time, in ms from the start of the second. */
+  /** The arrival time, in ms from the start of the simulated second. */
   readonly at: Ms;
   /** When the observer finished reading the heartbeat, or undefined if the full queue dropped it. */
   readonly read: Ms | undefined;
@@ -229,7 +234,7 @@ export function simulateObserverQueue(jitter: number): QueuedHeartbeat[] {
     });
 }
 
-/** Counts the arrivals in each 20 ms bin of the second. */
+/** Divides the simulated second into bins of 20 ms, and counts the heartbeats that arrive in each bin. */
 const countPerBin = (heartbeats: readonly QueuedHeartbeat[]): number[] =>
   Array.from(
     { length: HISTOGRAM_BINS },
@@ -241,7 +246,10 @@ export const peakArrivalsPerBin = (jitter: number): number =>
 export const countQueueDrops = (jitter: number): number =>
   simulateObserverQueue(jitter).filter(({ read }) => read === undefined).length;
 
-/** Returns the time span of the queue animation, from the first departure until the last dot stops moving. */
+/**
+ * Returns the time span of the queue animation, from the sending of the first heartbeat until the last
+ * heartbeat has been read or dropped.
+ */
 export const queueAnimationSpan = (heartbeats: readonly QueuedHeartbeat[]): TimelineSpan => ({
   from: -FLIGHT_MS,
   until: Math.max(...heartbeats.map(({ at, read }) => read ?? at)) + FLIGHT_MS,
@@ -339,10 +347,10 @@ function attemptInterval(interval: Ms, losses: PacketLossMode): Promise<Interval
   if (!attemptCache.has(key))
     attemptCache.set(
       key,
-      simulateLossyLinkAtInterval(interval, losses).then((recording) => ({
+      simulateLossyLinkAtInterval(interval, losses).then((labTrial) => ({
         interval,
         losses,
-        alarms: scoreHourlyFalsePositives(recording),
+        alarms: scoreHourlyFalsePositives(labTrial),
       })),
     );
   return attemptCache.get(key)!;

@@ -54,53 +54,53 @@ initExperimentWhenVisible('crash', async () => {
   const size = $<HTMLInputElement>('#crash .size');
   const result = $('#crash .result');
   const lanes = RACING_PROTOCOL_NAMES.map((name) => $(`#crash [data-pattern=${name}]`).parentElement!);
-  const projector = createAnimationPlayer('crash');
+  const player = createAnimationPlayer('crash');
   const paint = createResponsivePainter($('#crash .stage'));
   let chosen: TutorialProtocolName | undefined;
   let crashed: number | undefined;
-  let runners: ProtocolRaceEntry[] = [];
+  let entries: ProtocolRaceEntry[] = [];
   let now = 0;
 
   const draw = (at: number): void => {
     now = at;
-    runners.forEach((runner, i) => {
-      $('.net', lanes[i]).innerHTML = drawRacingCluster(runner, at);
-      $('.count', lanes[i]).textContent = formatRaceProgress(runner, runners, at);
-      lanes[i]!.classList.toggle('through', at >= runner.finish);
+    entries.forEach((entry, i) => {
+      $('.net', lanes[i]).innerHTML = drawRacingCluster(entry, at);
+      $('.count', lanes[i]).textContent = formatRaceProgress(entry, entries, at);
+      lanes[i]!.classList.toggle('through', at >= entry.finish);
     });
     time.value = String(at);
     $('#crash .time-out').textContent = at < 0 ? '' : formatMeasuredSecondsNoBreak(at);
-    paint((width) => drawRaceProgressChart(runners, at, width, chosen));
+    paint((width) => drawRaceProgressChart(entries, at, width, chosen));
   };
   const start = async (isOld: () => boolean): Promise<void> => {
     const nodes = Number(size.value);
     const victim = crashed ?? DEFAULT_CRASHED_SERVER_INDEX;
     const bet = chosen;
     $('#crash .size-out').textContent = String(nodes);
-    const newRunners: ProtocolRaceEntry[] = [];
+    const newEntries: ProtocolRaceEntry[] = [];
     for (const name of RACING_PROTOCOL_NAMES) {
       await yieldToBrowser();
       if (isOld()) return;
-      newRunners.push(
+      newEntries.push(
         buildProtocolRaceEntry(name, await simulateClusterHistory(name, nodes, { crashed: victim }), victim),
       );
     }
     if (isOld()) return;
-    runners = newRunners;
-    const until = raceEndTime(runners);
+    entries = newEntries;
+    const until = raceEndTime(entries);
     time.max = String(until);
     time.disabled = crashed === undefined;
     if (crashed === undefined) {
       result.textContent = 'When you have bet on a cluster, press any server: it crashes in all five.';
-      projector.play({ ...HEALTHY_CLUSTER_PLAYBACK, draw });
+      player.play({ ...HEALTHY_CLUSTER_PLAYBACK, draw });
       return;
     }
     result.textContent = `Server ${victim + 1} has crashed in all five. Who detects it?`;
     const done = (): void => {
-      result.textContent = describeRaceResult(runners, bet);
+      result.textContent = describeRaceResult(entries, bet);
       revealExperimentAnswer('crash');
     };
-    projector.play({ from: 0, until, speed: 2, draw, done });
+    player.play({ from: 0, until, speed: 2, draw, done });
   };
   const run = createLatestOnlyTask(start);
 
@@ -127,7 +127,7 @@ initExperimentWhenVisible('crash', async () => {
     crashed = undefined;
     run();
   });
-  time.addEventListener('input', () => projector.seek(Number(time.value)));
+  time.addEventListener('input', () => player.seek(Number(time.value)));
   await start(() => crashed !== undefined);
 });
 
@@ -136,39 +136,40 @@ initExperimentWhenVisible('split', async () => {
   const stage = $('#split .stage');
   const rule = $<HTMLInputElement>('#split .majority');
   const result = $('#split .result');
-  const projector = createAnimationPlayer('split');
+  const player = createAnimationPlayer('split');
   const paint = createResponsivePainter(stage);
   const unpartitioned: SplitBrainScene = {
     film: await simulateClusterHistory('push', SHOP_SERVER_COUNT, { apart: firstServerIndices(4) }),
     sides: [],
   };
-  let shop = unpartitioned;
+  let scene = unpartitioned;
   let apart: readonly number[] | undefined;
   let stroke: SplitBrainScene['stroke'];
   let now = 0;
 
   const draw = (at: number): void => {
     now = at;
-    paint((width) => drawSplitBrainScene({ ...shop, stroke }, at, width));
+    paint((width) => drawSplitBrainScene({ ...scene, stroke }, at, width));
   };
   const run = createLatestOnlyTask(async (isOld) => {
     const cut = apart;
-    const partitionedFilm = cut && (await simulateClusterHistory('push', SHOP_SERVER_COUNT, { apart: cut }));
+    const partitionedHistory =
+      cut && (await simulateClusterHistory('push', SHOP_SERVER_COUNT, { apart: cut }));
     if (isOld()) return;
-    stage.classList.toggle('whole', !partitionedFilm);
-    if (!partitionedFilm) {
-      shop = unpartitioned;
+    stage.classList.toggle('whole', !partitionedHistory);
+    if (!partitionedHistory) {
+      scene = unpartitioned;
       result.textContent = 'All ten hear one another. The one with the crown leads.';
-      projector.play({ ...HEALTHY_CLUSTER_PLAYBACK, draw });
+      player.play({ ...HEALTHY_CLUSTER_PLAYBACK, draw });
       return;
     }
-    shop = { film: partitionedFilm, sides: computePartitionSides(partitionedFilm, cut, rule.checked) };
+    scene = { film: partitionedHistory, sides: computePartitionSides(partitionedHistory, cut, rule.checked) };
     result.textContent = 'The cable is cut. Nothing has crashed, and two customers are on their way.';
     const done = (): void => {
-      result.textContent = describeSplitBrainOutcome(shop.sides);
+      result.textContent = describeSplitBrainOutcome(scene.sides);
       revealExperimentAnswer('split');
     };
-    projector.play({ ...SPLIT_BRAIN_PLAYBACK, draw, done });
+    player.play({ ...SPLIT_BRAIN_PLAYBACK, draw, done });
   });
 
   onPointerDrag(stage, (x, y) => (...to) => {

@@ -32,8 +32,8 @@ const simulateCrash = async (name: TutorialProtocolName, nodes = 10): Promise<Pr
   );
 
 /**
- * Draws a small cluster of ten servers with an arrow per message. The `informed` servers get the class
- * `kind`.
+ * Draws a small cluster of ten servers, with an arrow for each message. The servers listed in `informed` get
+ * the CSS class `kind`.
  */
 function drawStep(
   label: string,
@@ -82,7 +82,7 @@ export async function traceLastGossipHeartbeat(): Promise<
   });
 }
 
-async function drawRumour(servers: number): Promise<string> {
+async function drawGossipSpread(servers: number): Promise<string> {
   const messages = (await traceLastGossipHeartbeat()).slice(0, servers);
   return drawStep(
     `The heartbeat has reached ${servers} of 9`,
@@ -112,7 +112,8 @@ export async function traceFailedSwimProbe(): Promise<
         ({ from, to, sentAt }) => from === helper && to === DEFAULT_CRASHED_SERVER_INDEX && sentAt >= at!,
       )!,
   );
-  // The prober suspects the server once the 1 s interval ends, and piggybacks that on its next messages.
+  // The probing server starts to suspect the crashed server when its 1 s probe interval ends. It then
+  // piggybacks the suspicion on its next messages.
   const tells = after.filter(
     ({ from, to, sentAt }) =>
       from === ping.from && to !== DEFAULT_CRASHED_SERVER_INDEX && sentAt >= ping.sentAt + 1000,
@@ -129,16 +130,16 @@ export const stills: StaticPictureRenderers = {
   },
   async split(width) {
     const apart = firstServerIndices(4);
-    const partitionedFilm = await simulateClusterHistory('push', SHOP_SERVER_COUNT, { apart });
+    const partitionedHistory = await simulateClusterHistory('push', SHOP_SERVER_COUNT, { apart });
     return drawSplitBrainScene(
-      { film: partitionedFilm, sides: computePartitionSides(partitionedFilm, apart, false) },
+      { film: partitionedHistory, sides: computePartitionSides(partitionedHistory, apart, false) },
       SPLIT_BRAIN_PLAYBACK.until,
       width,
     );
   },
-  'gossip-one': () => drawRumour(1),
-  'gossip-some': () => drawRumour(4),
-  'gossip-all': () => drawRumour(9),
+  'gossip-one': () => drawGossipSpread(1),
+  'gossip-some': () => drawGossipSpread(4),
+  'gossip-all': () => drawGossipSpread(9),
   'swim-asks': async () =>
     drawStep('One server asks the crashed one', (await traceFailedSwimProbe()).asks, [], ''),
   'swim-helped': async () =>

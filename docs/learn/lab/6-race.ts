@@ -1,6 +1,6 @@
 /**
- * The protocol race of chapter 6: five clusters lose the same server at the same time. The race shows when
- * each node detects the crash, and how much traffic each protocol needs.
+ * The protocol race of chapter 6. Five clusters, each with a different protocol, lose the same server at the
+ * same time. The race shows when each node detects the crash, and how much traffic each protocol needs.
  */
 
 import { formatMeasuredSecondsNoBreak } from '../../../harness/base/util/format-time.ts';
@@ -24,13 +24,18 @@ import {
 
 export const RACING_PROTOCOL_NAMES = Object.keys(PROTOCOL_DISPLAY_NAMES) as TutorialProtocolName[];
 /**
- * The index of the server that crashes in the chapter's table, and on the first press of the crash button.
+ * The index of the server that crashes unless the reader clicks another server. The chapter's table of
+ * results uses this server too.
  */
 export const DEFAULT_CRASHED_SERVER_INDEX = 2;
 
-/** One protocol's cluster in the race, with its detection times. */
+/**
+ * The result of one protocol in the race of chapter 6, which compares how fast five protocols detect the same
+ * crash.
+ */
 export interface ProtocolRaceEntry {
   readonly name: TutorialProtocolName;
+  /** The simulated messages and suspicions of this protocol's cluster. */
   readonly film: SimulatedClusterHistory;
   readonly crashed: number;
   /** The detection time in ms of each server that detects the crash, by server index, earliest first. */
@@ -51,36 +56,41 @@ export function buildProtocolRaceEntry(
   return { name, film, crashed, knew, finish };
 }
 
-/** Returns the entries in which every server detects the crash, fastest first. */
-export const rankRaceFinishers = (runners: readonly ProtocolRaceEntry[]): ProtocolRaceEntry[] =>
-  runners.filter(({ finish }) => Number.isFinite(finish)).sort((a, b) => a.finish - b.finish);
+/** Returns the protocols in which every surviving server detects the crash, fastest first. */
+export const rankRaceFinishers = (entries: readonly ProtocolRaceEntry[]): ProtocolRaceEntry[] =>
+  entries.filter(({ finish }) => Number.isFinite(finish)).sort((a, b) => a.finish - b.finish);
 
-/** Returns an entry's zero-based rank. Entries tie if their finish times are displayed as the same text. */
-const findRank = ({ finish }: ProtocolRaceEntry, runners: readonly ProtocolRaceEntry[]): number =>
-  rankRaceFinishers(runners).findIndex(
+/**
+ * Returns a protocol's zero-based rank in the race. Two protocols tie if their detection times look the same
+ * after rounding for display.
+ */
+const findRank = ({ finish }: ProtocolRaceEntry, entries: readonly ProtocolRaceEntry[]): number =>
+  rankRaceFinishers(entries).findIndex(
     (rival) => formatMeasuredSecondsNoBreak(rival.finish) === formatMeasuredSecondsNoBreak(finish),
   );
 
 const TICK_STEP_MS = 5000;
-/** Returns the end of the race in ms: the last detection, rounded up to the next axis tick. */
-export const raceEndTime = (runners: readonly ProtocolRaceEntry[]): number =>
+/**
+ * Returns the time in ms at which the animation ends: the last detection in any cluster, rounded up to the
+ * next axis tick.
+ */
+export const raceEndTime = (entries: readonly ProtocolRaceEntry[]): number =>
   TICK_STEP_MS *
-  Math.ceil(Math.max(TICK_STEP_MS, ...runners.flatMap(({ knew }) => [...knew.values()])) / TICK_STEP_MS);
+  Math.ceil(Math.max(TICK_STEP_MS, ...entries.flatMap(({ knew }) => [...knew.values()])) / TICK_STEP_MS);
 
 const detectionsUntil = ({ knew }: ProtocolRaceEntry, at: number): number[] =>
   [...knew.values()].filter((detectedAt) => detectedAt <= at);
 
-/** Describes a cluster's progress at time `at`, as in "3 of 9 know", without revealing later events. */
+/** Describes how many servers have detected the crash by time `at`, as in "3 of 9 know". */
 export function formatRaceProgress(
-  runner: ProtocolRaceEntry,
-  runners: readonly ProtocolRaceEntry[],
+  entry: ProtocolRaceEntry,
+  entries: readonly ProtocolRaceEntry[],
   at: number,
 ): string {
   if (at < 0) return 'all is well';
-  if (at >= runner.finish)
-    return `${['1st', '2nd', '3rd', '4th', '5th'][findRank(runner, runners)]}: all know`;
-  const { length } = detectionsUntil(runner, at);
-  return `${length} of ${runner.film.nodes - 1} ${length === 1 ? 'knows' : 'know'}`;
+  if (at >= entry.finish) return `${['1st', '2nd', '3rd', '4th', '5th'][findRank(entry, entries)]}: all know`;
+  const { length } = detectionsUntil(entry, at);
+  return `${length} of ${entry.film.nodes - 1} ${length === 1 ? 'knows' : 'know'}`;
 }
 
 export const formatTrafficPerNode = ({ film }: ProtocolRaceEntry): string =>
@@ -91,12 +101,12 @@ export const formatTrafficPerNode = ({ film }: ProtocolRaceEntry): string =>
  * @param bet the protocol that the reader picked before the crash, if any
  */
 export function describeRaceResult(
-  runners: readonly ProtocolRaceEntry[],
+  entries: readonly ProtocolRaceEntry[],
   bet: TutorialProtocolName | undefined,
 ): string {
-  const winner = rankRaceFinishers(runners)[0]!;
-  const cheapest = runners.toSorted((a, b) => a.film.bytes - b.film.bytes)[0]!;
-  const isWon = runners.some((runner) => runner.name === bet && findRank(runner, runners) === 0);
+  const winner = rankRaceFinishers(entries)[0]!;
+  const cheapest = entries.toSorted((a, b) => a.film.bytes - b.film.bytes)[0]!;
+  const isWon = entries.some((entry) => entry.name === bet && findRank(entry, entries) === 0);
   const { nodes, bytes } = winner.film;
   const trafficRatio = Math.round(bytes / cheapest.film.bytes);
   return [
@@ -117,7 +127,7 @@ const layOutServers = (nodes: number, size: number): SvgPoint[] =>
   layOutNodesOnCircle(nodes, [size / 2, size / 2], size / 2 - 10);
 
 /**
- * Returns the index of the server nearest to a click, so that a finger need not hit it exactly. The
+ * Returns the index of the server nearest to a click, so that a finger need not hit the server exactly. The
  * coordinates are fractions of the picture's size.
  */
 export function findServerNearestClick([x, y]: SvgPoint, nodes: number): number {
@@ -127,7 +137,7 @@ export function findServerNearestClick([x, y]: SvgPoint, nodes: number): number 
   return distances.indexOf(Math.min(...distances));
 }
 
-function clusterParts({ film, crashed, knew }: ProtocolRaceEntry, at: number, size: number): string[] {
+function drawClusterParts({ film, crashed, knew }: ProtocolRaceEntry, at: number, size: number): string[] {
   const positions = layOutServers(film.nodes, size);
   const radius = Math.min(size / 18, (1.1 * size) / film.nodes);
   const serverClass = (node: number): string =>
@@ -140,32 +150,32 @@ function clusterParts({ film, crashed, knew }: ProtocolRaceEntry, at: number, si
   ];
 }
 
-export const drawRacingCluster = (runner: ProtocolRaceEntry, at: number): string =>
+export const drawRacingCluster = (entry: ProtocolRaceEntry, at: number): string =>
   svgRootElement(
     LANE_SIZE_PX,
     LANE_SIZE_PX,
-    `${runner.film.nodes} servers, ${PROTOCOL_DISPLAY_NAMES[runner.name]}`,
-    clusterParts(runner, at, LANE_SIZE_PX),
+    `${entry.film.nodes} servers, ${PROTOCOL_DISPLAY_NAMES[entry.name]}`,
+    drawClusterParts(entry, at, LANE_SIZE_PX),
   );
 
 const TRACK_HEIGHT_PX = 42;
 const CHART_HEIGHT_PX = RACING_PROTOCOL_NAMES.length * TRACK_HEIGHT_PX + 20;
 
 /**
- * Draws a step curve per cluster of how many servers have detected the crash. Once the race ends, a bar
- * beside each curve shows the traffic.
+ * Draws a step curve for each protocol, which shows how many servers have detected the crash over time. At
+ * the end of the animation, a bar beside each curve shows the protocol's traffic.
  */
-function trackParts(
-  runners: readonly ProtocolRaceEntry[],
+function drawProgressTracks(
+  entries: readonly ProtocolRaceEntry[],
   at: number,
   width: number,
   bet?: TutorialProtocolName,
 ): string[] {
-  const end = raceEndTime(runners);
+  const end = raceEndTime(entries);
   const now = Math.max(0, Math.min(at, end));
   const trackWidth = width - (width > 500 ? 150 : 76);
   const x = (ms: number): number => (trackWidth * ms) / end;
-  const maxTraffic = Math.max(...runners.map(({ film }) => film.bytes));
+  const maxTraffic = Math.max(...entries.map(({ film }) => film.bytes));
   const parts: string[] = [];
   for (let ms = 0; ms <= end; ms += TICK_STEP_MS)
     parts.push(
@@ -176,32 +186,32 @@ function trackParts(
         ms === 0 ? 'start' : ms === end ? 'end' : 'middle',
       ),
     );
-  runners.forEach((runner, i) => {
+  entries.forEach((entry, i) => {
     const floor = TRACK_HEIGHT_PX * (i + 1) - 2;
-    const y = (count: number): number => floor - (22 * count) / (runner.film.nodes - 1);
-    const detections = detectionsUntil(runner, at);
+    const y = (count: number): number => floor - (22 * count) / (entry.film.nodes - 1);
+    const detections = detectionsUntil(entry, at);
     const steps = detections.map(
       (ms, count) => `L${formatSvgPoint([x(ms), y(count)])}L${formatSvgPoint([x(ms), y(count + 1)])}`,
     );
     const tip = formatSvgPoint([x(now), y(detections.length)]);
-    const isBet = runner.name === bet;
+    const isBet = entry.name === bet;
     const result =
-      at >= runner.finish
-        ? `all after ${formatMeasuredSecondsNoBreak(runner.finish)}`
-        : formatRaceProgress(runner, runners, at);
+      at >= entry.finish
+        ? `all after ${formatMeasuredSecondsNoBreak(entry.finish)}`
+        : formatRaceProgress(entry, entries, at);
     parts.push(
       svgRect('course', [0, floor - 22], trackWidth, 22, 0),
       svgPath(isBet ? 'news mine' : 'news', `M0 ${floor}${steps.join('')}L${tip}V${floor}z`),
-      svgText(isBet ? 'strong mine' : 'strong', [0, floor - 26], PROTOCOL_DISPLAY_NAMES[runner.name]),
-      at < 0 ? '' : svgText(at >= runner.finish ? 'strong' : 'soft', [trackWidth, floor - 26], result, 'end'),
+      svgText(isBet ? 'strong mine' : 'strong', [0, floor - 26], PROTOCOL_DISPLAY_NAMES[entry.name]),
+      at < 0 ? '' : svgText(at >= entry.finish ? 'strong' : 'soft', [trackWidth, floor - 26], result, 'end'),
     );
     if (at >= end)
       parts.push(
-        svgText('', [trackWidth + 14, floor - 26], formatTrafficPerNode(runner)),
+        svgText('', [trackWidth + 14, floor - 26], formatTrafficPerNode(entry)),
         svgRect(
           'wrong',
           [trackWidth + 14, floor - 22],
-          ((width - trackWidth - 14) * runner.film.bytes) / maxTraffic,
+          ((width - trackWidth - 14) * entry.film.bytes) / maxTraffic,
           22,
           0,
         ),
@@ -214,32 +224,40 @@ function trackParts(
   return parts;
 }
 
-const describeProgress = (runners: readonly ProtocolRaceEntry[], at: number): string =>
-  `Who knows of the crash. ${runners.map((runner) => `${PROTOCOL_DISPLAY_NAMES[runner.name]}: ${formatRaceProgress(runner, runners, at)}`).join('; ')}`;
+const describeProgress = (entries: readonly ProtocolRaceEntry[], at: number): string =>
+  `Who knows of the crash. ${entries.map((entry) => `${PROTOCOL_DISPLAY_NAMES[entry.name]}: ${formatRaceProgress(entry, entries, at)}`).join('; ')}`;
 
 export const drawRaceProgressChart = (
-  runners: readonly ProtocolRaceEntry[],
+  entries: readonly ProtocolRaceEntry[],
   at: number,
   width: number,
   bet?: TutorialProtocolName,
 ): string =>
-  svgRootElement(width, CHART_HEIGHT_PX, describeProgress(runners, at), trackParts(runners, at, width, bet));
+  svgRootElement(
+    width,
+    CHART_HEIGHT_PX,
+    describeProgress(entries, at),
+    drawProgressTracks(entries, at, width, bet),
+  );
 
-/** Draws the final state of the race as one static picture: the five clusters and their progress curves. */
-export function drawFinishedRace(runners: readonly ProtocolRaceEntry[], width: number): string {
-  const end = raceEndTime(runners);
-  const size = Math.floor(width / runners.length);
-  const clusters = runners.map((runner, i) => {
+/**
+ * Draws the final state of the protocol race as one static picture: the five clusters, and how many of their
+ * servers had detected the crash over time.
+ */
+export function drawFinishedRace(entries: readonly ProtocolRaceEntry[], width: number): string {
+  const end = raceEndTime(entries);
+  const size = Math.floor(width / entries.length);
+  const clusters = entries.map((entry, i) => {
     return svgTranslatedGroup(
       [i * size, 0],
       [
-        ...clusterParts(runner, end, size),
-        svgText('soft', [size / 2, size + 12], PROTOCOL_DISPLAY_NAMES[runner.name], 'middle'),
+        ...drawClusterParts(entry, end, size),
+        svgText('soft', [size / 2, size + 12], PROTOCOL_DISPLAY_NAMES[entry.name], 'middle'),
       ],
     );
   });
-  return svgRootElement(width, size + 28 + CHART_HEIGHT_PX, describeProgress(runners, end), [
+  return svgRootElement(width, size + 28 + CHART_HEIGHT_PX, describeProgress(entries, end), [
     ...clusters,
-    svgTranslatedGroup([0, size + 28], trackParts(runners, end, width)),
+    svgTranslatedGroup([0, size + 28], drawProgressTracks(entries, end, width)),
   ]);
 }

@@ -1,7 +1,7 @@
 /**
  * The split-brain experiment of chapter 6: a partition splits the cluster of a shop that has one ticket left.
- * The simulator decides who suspects whom and when. The rules in this file derive leaders and sales from
- * that.
+ * The simulator decides who suspects whom, and when. This file derives the leaders and the ticket sales from
+ * those suspicions.
  */
 
 import { sumBy } from '../../../harness/base/stats/arrays.ts';
@@ -44,19 +44,30 @@ export const firstServerIndices = (count: number): number[] => ALL_SERVERS.slice
 
 export interface ShopPartitionSide {
   readonly servers: readonly number[];
-  /** For each server on this side, the time in ms from which it suspects every server on the other side. */
+  /**
+   * For each server on this side of the partition, the time in ms from which it suspects every server on the
+   * other side.
+   */
   readonly alone: ReadonlyMap<number, number>;
-  /** The time in ms from which all servers on this side suspect the whole other side. */
+  /**
+   * The time in ms from which all servers on this side of the partition suspect all servers on the other
+   * side.
+   */
   readonly sure: number;
-  /** False if the majority rule is on and this side has no majority. */
+  /**
+   * Whether this side of the partition may have a leader and accept orders. False if a majority is required
+   * and this side has none.
+   */
   readonly mayAct: boolean;
-  /** The index of the server that ends up leading this side, if the side may act. */
+  /**
+   * The index of the server that leads this side of the partition in the end, provided that `mayAct` is true.
+   */
   readonly leader: number;
 }
 
 /**
  * Returns the two sides of a partition. The side with the initial leader comes first.
- * @param apart the servers on either side of the partition
+ * @param apart the servers on one side of the partition; it does not matter which side
  */
 export function computePartitionSides(
   { suspicions }: SimulatedClusterHistory,
@@ -82,8 +93,8 @@ export function computePartitionSides(
 }
 
 /**
- * Returns the leader of a side at time `at`, if any. On a side that may not act, the old leader steps down as
- * soon as it suspects the whole other side.
+ * Returns the leader of one side of the partition at time `at`, if any. On a side that lacks a required
+ * majority, the old leader steps down as soon as it suspects the whole other side.
  */
 export function sideLeaderAtTime(
   { leader, mayAct, alone, sure }: ShopPartitionSide,
@@ -117,7 +128,10 @@ const RADIUS = 112;
 const hasRoom = (width: number): boolean => width >= CLUSTER_SIZE_PX + 2 * CARD.width;
 const clusterCentre = (width: number): SvgPoint => [width / 2, TOP + CLUSTER_SIZE_PX / 2];
 
-/** Returns a cross product whose sign tells on which side of the line from a to b a point lies. */
+/**
+ * Returns a cross product whose sign tells on which side of a line a point lies. The first two arguments
+ * define the line.
+ */
 const sideOfLine = ([ax, ay]: SvgPoint, [bx, by]: SvgPoint, [x, y]: SvgPoint): number =>
   (bx - ax) * (y - ay) - (by - ay) * (x - ax);
 
@@ -132,7 +146,10 @@ export function partitionServersByStroke(from: SvgPoint, to: SvgPoint, width: nu
   return apart.length % SHOP_SERVER_COUNT === 0 ? undefined : apart;
 }
 
-/** Returns the ends of a line that crosses the cluster through the two gaps between the sides. */
+/**
+ * Returns the ends of the line that shows the partition. The line separates `servers` from the other servers
+ * on the circle.
+ */
 function partitionLine(servers: readonly number[], centre: SvgPoint): [SvgPoint, SvgPoint] {
   const [a, b] = ALL_SERVERS.filter(
     (node) => servers.includes(node) !== servers.includes((node + 1) % SHOP_SERVER_COUNT),
@@ -160,7 +177,10 @@ function drawOrder({ leader, mayAct }: ShopPartitionSide, i: number, at: number,
   );
 }
 
-/** Draws a side's status card: its size, what it believes about the other side, its leader and its order. */
+/**
+ * Draws the status card for one side of the partition: its size, what it believes about the other side, its
+ * leader and its customer's order.
+ */
 function drawCard(side: ShopPartitionSide, i: number, at: number, corner: SvgPoint, width: number): string {
   const { servers, sure, mayAct } = side;
   const { customer, at: ordered } = ORDERS[i]!;

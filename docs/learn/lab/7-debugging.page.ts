@@ -17,7 +17,7 @@ import { $, createResponsivePainter, initExperimentWhenVisible, revealExperiment
 import { playBeep } from './sound.ts';
 
 const PLAYBACK_SPEED = 4;
-/** The period of the bell's swing, in simulated time. */
+/** How long the alarm bell icon takes to swing back and forth, in simulated time. */
 const BELL_PERIOD_MS = 2000;
 
 initExperimentWhenVisible('alarm', async () => {
@@ -27,17 +27,17 @@ initExperimentWhenVisible('alarm', async () => {
   const result = $('#alarm .result');
   const sound = $<HTMLInputElement>('#alarm [type=checkbox]');
   const paint = createResponsivePainter($('#alarm .stage'));
-  const projector = createAnimationPlayer('alarm');
-  const nights = await Promise.all(
+  const player = createAnimationPlayer('alarm');
+  const caseHistories = await Promise.all(
     ALARM_QUIZ_CASES.map(async (_, i) => buildObservedServerHistories(await simulateAlarmQuizCase(i))),
   );
   let index = 0;
   let correctCount = 0;
   let isDecided = false;
 
-  /** Updates the alarm bell, which rings from the first alarm until the reader picks a cause. */
+  /** Updates the alarm bell icon, which rings from the first suspicion until the reader picks a cause. */
   const ring = (at: number, before: number): void => {
-    const names = serverNamesWithAlarms(nights[index]!, at);
+    const names = serverNamesWithAlarms(caseHistories[index]!, at);
     const rings = names.length > 0 && !isDecided;
     const words =
       names.length === 0
@@ -51,11 +51,11 @@ initExperimentWhenVisible('alarm', async () => {
   };
   const draw = (at: number, before: number): void => {
     ring(at, before);
-    paint((width) => drawAlarmQuizTimeline(nights[index]!, at, width));
+    paint((width) => drawAlarmQuizTimeline(caseHistories[index]!, at, width));
   };
-  const night = { ...ALARM_QUIZ_WINDOW, speed: PLAYBACK_SPEED, draw };
+  const clip = { ...ALARM_QUIZ_WINDOW, speed: PLAYBACK_SPEED, draw };
   const keepRinging = (): void =>
-    projector.play({
+    player.play({
       from: ALARM_QUIZ_WINDOW.until,
       until: ALARM_QUIZ_WINDOW.until + BELL_PERIOD_MS,
       speed: PLAYBACK_SPEED,
@@ -71,7 +71,7 @@ initExperimentWhenVisible('alarm', async () => {
     next.disabled = true;
     $('#alarm .count').textContent = `Alarm ${index + 1} of ${ALARM_QUIZ_CASES.length}`;
     result.textContent = '';
-    projector.play({ ...night, done: keepRinging });
+    player.play({ ...clip, done: keepRinging });
   };
 
   for (const button of buttons)
@@ -86,8 +86,8 @@ initExperimentWhenVisible('alarm', async () => {
         other.setAttribute('aria-disabled', 'true');
         other.className = other.textContent === name ? 'main correct' : other === button ? 'mistaken' : '';
       }
-      projector.play(night);
-      projector.seek(ALARM_QUIZ_WINDOW.until);
+      player.play(clip);
+      player.seek(ALARM_QUIZ_WINDOW.until);
       result.textContent = `${isRight ? 'Yes.' : `No: ${name}.`} ${clue}`;
       const isLast = index === ALARM_QUIZ_CASES.length - 1;
       next.disabled = false;

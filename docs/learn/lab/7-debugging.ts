@@ -33,7 +33,7 @@ interface QuizCase {
   readonly clue: string;
 }
 
-/** The cases of the quiz, in the order in which the reader sees them. */
+/** The incidents whose causes the reader must diagnose in the quiz, in the order in which they appear. */
 export const ALARM_QUIZ_CASES: readonly QuizCase[] = [
   {
     name: 'the server paused',
@@ -88,10 +88,10 @@ export interface ObservedServerHistory {
 
 export function buildObservedServerHistories({ pairs, trial }: SimulatedLabTrial): ObservedServerHistory[] {
   return pairs.map(({ fresh, observation }, i): ObservedServerHistory => {
-    const singleLink: SimulatedLabTrial = { trial, pairs: [pairs[i]!], scope: UNSCORED };
+    const singleLink: SimulatedLabTrial = { trial, pairs: [pairs[i]!], scope: EMPTY_SCOPE };
     const { suspected } = scoreLabDetector(singleLink, 'fixed', { timeout: `${ALARM_QUIZ_TIMEOUT_MS}ms` });
-    // These servers number the heartbeats that they send, as in chapter 1. `seq` does not fit here, because
-    // it counts slots of the schedule, and a pause skips slots.
+    // The picture numbers the heartbeats that a server actually sent, as in chapter 1. `seq` cannot be used,
+    // because it counts scheduled heartbeats, including those that a pause prevented.
     const sent = [...fresh.sentAt, ...observation.lost.sentAt].sort((a, b) => a - b);
     const beats = Array.from(fresh.at, (at, row) => ({ at, number: sent.indexOf(fresh.sentAt[row]!) }));
     const missing = beats.slice(1).flatMap(({ at, number }, row) => {
@@ -104,7 +104,7 @@ export function buildObservedServerHistories({ pairs, trial }: SimulatedLabTrial
     });
     const alarms = suspected
       .filter(({ until }) => until > ALARM_QUIZ_WINDOW.from)
-      // Stretch very short alarms to 500 ms: they were raised too, and the reader must see them.
+      // Draw each alarm at least 500 ms long, so that the reader can see even a very short one.
       .map(({ from, until }) => ({ from, until: Math.max(until, from + 500) }));
     return { name: 'ABC'[i]!, beats, missing, alarms };
   });
@@ -114,7 +114,7 @@ export function buildObservedServerHistories({ pairs, trial }: SimulatedLabTrial
 export const serverNamesWithAlarms = (servers: readonly ObservedServerHistory[], now: number): string[] =>
   servers.filter(({ alarms }) => alarms.some(({ from }) => from <= now)).map(({ name }) => name);
 
-const UNSCORED: SimulatedLabTrial['scope'] = {
+const EMPTY_SCOPE: SimulatedLabTrial['scope'] = {
   views: [],
   planned: 0,
   unwatched: 0,
@@ -186,7 +186,7 @@ export function drawAlarmQuizTimeline(
 
 export const SIMULATED_DAY_COUNT = 7;
 const HOURS_PER_TRIAL = 23;
-/** The real incidents of the week, as zero-based day and hour. */
+/** The two real network incidents in the simulated week, as zero-based day and hour. */
 const INCIDENTS = [
   { day: 2, hour: 9 },
   { day: 5, hour: 17 },
@@ -204,7 +204,7 @@ export async function simulateWeekOfAlarms(): Promise<WeekOfAlarms> {
   const hours: number[] = [];
   for (let day = 0; day < SIMULATED_DAY_COUNT; day++) {
     const incident = INCIDENTS.find((planned) => planned.day === day);
-    const recording = await simulateLabTrial(
+    const labTrial = await simulateLabTrial(
       planLabTrial(
         `day-${day}`,
         {
@@ -223,7 +223,7 @@ export async function simulateWeekOfAlarms(): Promise<WeekOfAlarms> {
         42 + day,
       ),
     );
-    const { falsePositives } = scoreLabDetector(recording, 'fixed', { timeout: '25s' });
+    const { falsePositives } = scoreLabDetector(labTrial, 'fixed', { timeout: '25s' });
     const count = Array.from({ length: HOURS_PER_TRIAL }, () => 0);
     for (const { at } of falsePositives)
       count[Math.min(HOURS_PER_TRIAL - 1, Math.floor((at - 60_000) / 3_600_000))]!++;
@@ -233,8 +233,8 @@ export async function simulateWeekOfAlarms(): Promise<WeekOfAlarms> {
 }
 
 /**
- * Counts the hours whose alarms reach the paging `threshold` (`called`), and the real incidents among them
- * (`found`).
+ * Counts the hours in which the number of alarms reaches `threshold` and pages the on-call engineer
+ * (`called`). Also counts how many of those hours had a real incident (`found`).
  */
 export function countOnCallPages(
   { hours, incidents }: WeekOfAlarms,

@@ -1,7 +1,7 @@
 /**
  * The web worker that checks the answer to an exercise. It uses the code of `run` and `detectors check`, so
- * the page reports what the terminal would. The page loads it on the first Run, and appends it to the
- * reader's code.
+ * the page reports what the terminal would. The page loads this script when the reader first clicks Run, and
+ * appends it to the reader's code.
  */
 import { detectorWrappers } from '../../../detectors/wrappers/index.ts';
 import {
@@ -137,7 +137,8 @@ async function scoreTrials(
 }
 
 /**
- * Returns a statement's text without the threshold's file position, which does not help a reader in the page.
+ * Returns the text of a finding without the file and line of its threshold, because a web page has no
+ * scenario file to look at.
  */
 function stripFilePosition({ text, check }: FindingStatement): string {
   return check ? text.replace(`(${check.example.where})`, '').trimEnd() : text;
@@ -162,7 +163,8 @@ async function checkContract(candidate: Candidate, interval: number): Promise<Ex
     ticks: verdicts.map(({ sentence, broken }) => ({
       state: broken ? 'fail' : 'pass',
       text: sentence,
-      // Strip the blob: URL, because a position in the worker's script means nothing to the reader.
+      // Remove the `blob:` URL from the message, because a position in the worker's script means nothing to
+      // the reader.
       more: broken
         ? [broken.what.replace(/ at \S*blob:\S+/, ''), ...(broken.fix ? [`fix: ${broken.fix}`] : [])]
         : [],

@@ -14,11 +14,13 @@ export interface TimeoutCalculatorInput {
 
 const EXAMPLE: TimeoutCalculatorInput = { interval: 1000, spread: 400, losses: 2 };
 
+/** Returns the margin that the calculator adds to a timeout. A tenth of the interval is a judgement call. */
 const safetyMargin = (interval: number): number => Math.ceil(interval / 10);
 
 /**
- * Returns the timeout in ms: the longest gap of a live server plus a margin. That gap runs from a fast
- * heartbeat, across the lost ones, to a slow heartbeat.
+ * Returns the timeout in ms: the longest gap that a live server can cause, plus a margin. That gap starts at
+ * a heartbeat with the lowest latency, spans the lost heartbeats, and ends at a heartbeat with the highest
+ * latency.
  */
 export const calculateRuleOfThumbTimeout = ({ interval, spread, losses }: TimeoutCalculatorInput): number =>
   (losses + 1) * interval + spread + safetyMargin(interval);

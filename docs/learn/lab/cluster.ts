@@ -31,7 +31,10 @@ export const layOutNodesOnCircle = (nodes: number, centre: SvgPoint, radius: num
 
 /** How long a message is drawn in flight. Its real latency of about 100 ms would be too fast to follow. */
 const FLIGHT_MS = 600;
-/** How long a message's path stays visible. One heartbeat interval is enough to show the protocol's shape. */
+/**
+ * How long a message's path stays visible. One heartbeat interval is enough to show which nodes talk to
+ * which.
+ */
 const TRAIL_MS = 1000;
 
 /**

@@ -16,7 +16,10 @@ import {
 
 export type TutorialDetectorName = 'fixed' | 'phi' | 'chen';
 
-/** A detector with the value of its main parameter: the timeout or margin in ms, or the φ threshold. */
+/**
+ * A detector with the value of its main parameter. The value is the timeout in ms for `fixed`, the safety
+ * margin in ms for `chen`, and the threshold for `phi`.
+ */
 export interface TutorialDetectorConfiguration {
   readonly detector: TutorialDetectorName;
   readonly value: number;
@@ -108,28 +111,33 @@ export const toDetectorParams = ({
         : formatDurationExact(value),
 });
 
-/** The data that a timeline draws for one detector, with that detector's results. */
+/**
+ * The heartbeats, faults and suspicions that a timeline draws for one detector, together with that detector's
+ * score.
+ */
 export interface ScoredTimelineData extends Omit<HeartbeatTimelineOptions, 'width' | 'label'> {
   readonly verdict: LabDetectorScore;
   /** The number of false positives visible in the timeline, including any that began before its start. */
   readonly alarms: number;
   /**
-   * The heartbeat whose deadline the reader can drag, with its index (`row`). It is the last heartbeat before
-   * the crash or, without a crash, the last in the first 70% of the timeline.
+   * The heartbeat whose deadline the reader can drag, with its index (`row`). This is the last heartbeat
+   * before the crash. Without a crash, it is the last heartbeat in the first 70% of the timeline.
    */
   readonly last: { readonly row: number; readonly deadline: number } | undefined;
 }
 
-/** Replays a detector on a trace, and returns what a timeline of `window` needs. */
+/**
+ * Replays a detector on a simulated trial. Returns the data for drawing the time span `window` as a timeline.
+ */
 export function buildScoredTimelineData(
-  recording: SimulatedLabTrial,
+  labTrial: SimulatedLabTrial,
   configuration: TutorialDetectorConfiguration,
   window: TimelineSpan,
 ): ScoredTimelineData {
   const params = toDetectorParams(configuration);
-  const verdict = scoreLabDetector(recording, configuration.detector, params);
-  const heartbeats = listHeartbeatDeadlines(recording, configuration.detector, params);
-  const { truth, fresh } = recording.pairs[0]!;
+  const verdict = scoreLabDetector(labTrial, configuration.detector, params);
+  const heartbeats = listHeartbeatDeadlines(labTrial, configuration.detector, params);
+  const { truth, fresh } = labTrial.pairs[0]!;
   const crash = truth.lives.find(({ crashed, until }) => crashed && until < window.until)?.until;
   const row =
     crash === undefined
@@ -156,12 +164,12 @@ export function buildScoredTimelineData(
  * Computes the median detection time and the number of false positives for each parameter value in `grid`.
  */
 export function computeDetectorTradeOffCurve(
-  recording: SimulatedLabTrial,
+  labTrial: SimulatedLabTrial,
   detector: TutorialDetectorName,
   grid = DETECTOR_SLIDER_SPECS[detector].grid,
 ): TradeOffChartCurve {
   const points = grid.flatMap((value) => {
-    const verdict = scoreLabDetector(recording, detector, toDetectorParams({ detector, value }));
+    const verdict = scoreLabDetector(labTrial, detector, toDetectorParams({ detector, value }));
     return verdict.typical === null ? [] : [{ value, x: verdict.typical, y: verdict.falsePositives.length }];
   });
   return { name: detector, title: DETECTOR_SLIDER_SPECS[detector].title, points };

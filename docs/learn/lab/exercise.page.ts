@@ -1,7 +1,7 @@
 /**
- * Lets the reader solve an exercise in the page. The task comes from the files and the command inside `<div
- * class="exercise">`. Those move below the editor, under "Run it in a terminal", and follow the reader's
- * answer.
+ * Lets the reader solve an exercise in the page. The task is read from the files and the command inside the
+ * `.exercise` element. This script moves them below the editor, under "Run it in a terminal", and keeps them
+ * in sync with the reader's answer.
  */
 import { checkAnswerInWorker } from './exercise/ask.ts';
 import {
@@ -137,7 +137,8 @@ function parseTask(exercise: HTMLElement): ExerciseTask {
     input: JSON.parse(yaml.dataset['scenario']!) as ScenarioInput,
   };
   const command = $('code', files.at(-1));
-  // Remove the trailing comment about the outcome, which depends on the reader's answer here.
+  // Remove the command's trailing comment. The comment predicts the outcome, which changes with the reader's
+  // answer.
   const line = command.textContent.replace(/ {2,}# .*$/, '');
   command.textContent = line;
   const detector = files.find((file) => fileName(file).endsWith('.ts'));
@@ -169,7 +170,8 @@ function parseTask(exercise: HTMLElement): ExerciseTask {
 }
 
 /**
- * Simulates all trials of the exercise. The answer does not affect the heartbeats, so callers can reuse them.
+ * Simulates all trials of the exercise. The reader's answer does not affect the heartbeats, so callers can
+ * reuse the trials.
  */
 async function simulateTrials(name: string, input: ScenarioInput): Promise<SimulatedLabTrial['trial'][]> {
   const trials: SimulatedLabTrial['trial'][] = [];

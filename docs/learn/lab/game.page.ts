@@ -18,7 +18,8 @@ import { $, createResponsivePainter, playAnimation, prefersReducedMotion } from 
 const PLAYBACK_SPEED = 2;
 const START_MS = OBSERVER_GAME_WINDOW.from + 1000;
 /**
- * Presses this soon after the end of a round are ignored, so that a double click does not clear the result.
+ * Button presses this soon after the end of a round are ignored, so that a double click does not start a new
+ * round and clear the result.
  */
 const RESTART_GRACE_MS = 700;
 
@@ -140,7 +141,8 @@ async function startGame(): Promise<void> {
     () =>
       `Is it dead? I ${describeReaderScore(scoreGameRound(round, presses).you)}. You? ${location.href.split('#')[0]}`,
   );
-  // Fix the height of the text, so that a shorter message does not move the button under the reader's finger.
+  // Keep the height of the text constant, so that a shorter message does not move the button under the
+  // reader's finger.
   words.style.minHeight = `${words.offsetHeight}px`;
   button.disabled = false;
   enter(prefersReducedMotion() ? 'before' : 'running');

@@ -58,8 +58,8 @@ export function drawEcgLine(
 const formatTenths = (ms: number): string => (ms / 1000).toFixed(1);
 
 /**
- * Draws the live view of the game: the last few seconds of heartbeats and the reader's calls, without the
- * server's true state.
+ * Draws the live view of the game: the last few seconds of heartbeats, and the times at which the reader
+ * declared the server dead. The server's true state stays hidden.
  */
 export function drawLiveHeartMonitor(
   round: ObserverGameRound,
@@ -90,8 +90,8 @@ export function drawLiveHeartMonitor(
 }
 
 /**
- * Returns whether the reader has made the final call, which ends the round. A call just before the crash
- * becomes final 2 s after the crash.
+ * Returns whether the round is over, which it is once the reader declares the server dead after the crash. If
+ * the reader did so just before the crash and no heartbeat followed, the round ends 2 s after the crash.
  */
 export function isGameRoundOver(round: ObserverGameRound, presses: readonly number[], now: number): boolean {
   const last = pressesToSuspicions(presses, round).at(-1);

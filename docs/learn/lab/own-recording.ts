@@ -40,8 +40,8 @@ function scaleParams(
 }
 
 /**
- * Draws the open trace, if any. The selected detector uses the playground's value, and the other two use
- * their defaults.
+ * Draws the trace file that the reader has opened, if any. The selected detector uses the parameter value
+ * from the playground's slider, and the other two detectors use their defaults.
  */
 export function showReaderTrace(selected: TutorialDetectorConfiguration): void {
   if (!openTrace) return;

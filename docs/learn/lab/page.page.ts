@@ -27,7 +27,8 @@ const spy = new IntersectionObserver(
 );
 for (const section of document.querySelectorAll('article section')) spy.observe(section);
 
-// A label only names its first control, which here is the <output>, so name the slider explicitly.
+// A `<label>` names only its first control, which here is the `<output>`. The slider therefore needs its own
+// `aria-label`.
 for (const slider of document.querySelectorAll('label.slider'))
   slider.querySelector('input')?.setAttribute('aria-label', slider.firstElementChild?.textContent ?? '');
 

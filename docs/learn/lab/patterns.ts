@@ -40,14 +40,15 @@ export interface SimulatedClusterHistory {
   readonly bytes: number;
 }
 
-/** The healthy period before the fault, which lets all nodes learn about each other. */
+/** How long the cluster runs before the fault, so that all nodes can learn about each other. */
 const HEALTHY_MS = 20_000;
 const AFTER_FAULT_MS = 30_000;
 /** Messages sent up to this long before the fault are kept for the animation. */
 const LEAD_IN_MS = 6000;
 
 /**
- * Timeouts that differ from the default. Gossip needs longer, because a heartbeat spreads over several hops.
+ * The timeouts of protocols that do not use `DEFAULT_TIMEOUT_MS`. Gossip needs a longer timeout, because a
+ * heartbeat spreads over several hops.
  */
 const TIMEOUT_OVERRIDES: Readonly<Partial<Record<TutorialProtocolName, Ms>>> = { gossip: 12_000 };
 const DEFAULT_TIMEOUT_MS = 5000;

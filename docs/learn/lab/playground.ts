@@ -164,14 +164,20 @@ export const buildPlaygroundCommand = ({ detector, value }: PlaygroundControls):
 
 export const PLAYGROUND_SCENARIO_NAME = 'playground';
 
-/** Simulates only the first phase, which the timeline shows. That takes about a millisecond. */
-export const simulatePlaygroundTimeline = (settings: PlaygroundControls): Promise<SimulatedLabTrial> =>
+/**
+ * Simulates only the first phase of the playground's scenario, which the timeline shows. That takes about a
+ * millisecond.
+ */
+export const simulatePlaygroundTimeline = (controls: PlaygroundControls): Promise<SimulatedLabTrial> =>
   simulateLabTrial(
-    truncateToFirstPhase(planLabTrial(PLAYGROUND_SCENARIO_NAME, buildPlaygroundScenario(settings))),
+    truncateToFirstPhase(planLabTrial(PLAYGROUND_SCENARIO_NAME, buildPlaygroundScenario(controls))),
   );
-/** Simulates all phases, including the repeated crashes and the hour that counts false positives. */
-export const simulateFullPlaygroundScenario = (settings: PlaygroundControls): Promise<SimulatedLabTrial> =>
-  simulateLabTrial(planLabTrial(PLAYGROUND_SCENARIO_NAME, buildPlaygroundScenario(settings)));
+/**
+ * Simulates all phases of the playground's scenario, including the repeated crashes and the hour in which
+ * false positives are counted.
+ */
+export const simulateFullPlaygroundScenario = (controls: PlaygroundControls): Promise<SimulatedLabTrial> =>
+  simulateLabTrial(planLabTrial(PLAYGROUND_SCENARIO_NAME, buildPlaygroundScenario(controls)));
 
 /** The playground's static picture. The site build looks this export up by name. */
 export const playgroundStills: StaticPictureRenderers = {

@@ -31,7 +31,8 @@ const readTickedSentences = (): Set<string> =>
   new Set(readStorage(DONE_KEY).split('\n').filter(Boolean).map(migrateChecklistSentence));
 
 /**
- * Updates the progress shown on chapter cards and steps, whose `data-ticks` lists the chapter's checklist.
+ * Updates the progress indicator of each chapter. The `data-ticks` attribute of the chapter's element lists
+ * the sentences of its checklist.
  */
 function showProgress(): void {
   const done = readTickedSentences();

@@ -20,7 +20,7 @@ export interface AnimationClip extends TimelineSpan {
 
 export interface AnimationPlayer {
   /** Starts an animation, replacing the current one. */
-  play(reel: AnimationClip): void;
+  play(clip: AnimationClip): void;
   /** Jumps to time `at` and pauses there. */
   seek(at: number): void;
 }
@@ -34,15 +34,15 @@ const MAX_FRAME_STEP_MS = 250;
  */
 export function createAnimationPlayer(id: string): AnimationPlayer {
   const button = $<HTMLButtonElement>(`#${id} .pause`);
-  let reel: AnimationClip | undefined;
+  let clip: AnimationClip | undefined;
   let at = 0;
   let isPaused = false;
   let isVisible = false;
   let request = 0;
 
-  const isOver = (): boolean => reel !== undefined && at >= reel.until;
+  const isOver = (): boolean => clip !== undefined && at >= clip.until;
   const show = (next: number, before = next): void => {
-    const shown = reel!;
+    const shown = clip!;
     at = next;
     shown.draw(at, before);
     if (isOver()) shown.done?.();
@@ -55,14 +55,14 @@ export function createAnimationPlayer(id: string): AnimationPlayer {
     cancelAnimationFrame(request);
     const label = isOver() ? 'Replay' : isPaused ? 'Play' : 'Pause';
     if (button.textContent !== label) button.textContent = label;
-    if (!reel || isOver() || isPaused || !isVisible) return;
+    if (!clip || isOver() || isPaused || !isVisible) return;
     request = requestAnimationFrame((now) => {
-      const shown = reel!;
+      const shown = clip!;
       const next = at + Math.min(now - (last ?? now), MAX_FRAME_STEP_MS) * shown.speed;
       if (next < shown.until) show(next, at);
       else show(shown.loops ? shown.from : shown.until);
       // The `done` callback may have started another animation, which has its own frame loop.
-      if (reel === shown) run(now);
+      if (clip === shown) run(now);
     });
   };
 
@@ -72,21 +72,21 @@ export function createAnimationPlayer(id: string): AnimationPlayer {
   }).observe($(`#${id}`));
   button.addEventListener('click', () => {
     isPaused = !isPaused && !isOver();
-    if (isOver()) show(reel!.from);
+    if (isOver()) show(clip!.from);
     run();
   });
 
   return {
     play(next) {
-      reel = next;
+      clip = next;
       isPaused = prefersReducedMotion();
       show(isPaused && !next.loops ? next.until : next.from);
       run();
     },
     seek(moment) {
-      if (!reel) return;
+      if (!clip) return;
       isPaused = true;
-      show(Math.min(moment, reel.until));
+      show(Math.min(moment, clip.until));
       run();
     },
   };

@@ -14,12 +14,13 @@ import { readTrace } from '../../../harness/trace/read.ts';
 import type { TimeSpan } from '../../../harness/trace/timeline.ts';
 import { setInMemoryFile } from './page-node.ts';
 
-/** The link with the longest gap in a reader's trace. `silence` is that gap. */
+/** The link with the longest gap in a trace file that the reader has opened. */
 export interface ReaderTraceLink {
   readonly link: Link;
   readonly interval: Ms;
   readonly fresh: FreshHeartbeats;
   readonly until: Ms;
+  /** The longest gap between two heartbeats on this link. */
   readonly silence: TimeSpan;
   readonly senders: number;
 }
@@ -47,7 +48,10 @@ export function parseReaderTrace(name: string, bytes: Uint8Array<ArrayBuffer>): 
 export interface ReaderTraceScore {
   /** The false positives: suspicions that a later heartbeat ended. */
   readonly alarms: readonly TimeSpan[];
-  /** The mean detection time, averaged over all times at which a crash could happen. */
+  /**
+   * The estimated mean detection time: the detector's mean timeout minus half an interval, because a crash
+   * falls halfway between two heartbeats on average.
+   */
   readonly noticed: Ms;
 }
 

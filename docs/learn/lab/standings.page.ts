@@ -1,5 +1,6 @@
 /**
- * Connects the standings page to its controls, which select a network, detection time, detector and system.
+ * Connects the standings page to its controls, which select a network, a limit on the detection time, a
+ * detector and a system.
  */
 
 import { formatDurationCoarseNoBreak } from '../../../harness/base/util/format-time.ts';
@@ -36,7 +37,10 @@ interface State {
 }
 
 const state: State = JSON.parse($('#desk').dataset['start']!) as State;
-/** Whether the details and the command describe the selected detector (`own`) or the selected system. */
+/**
+ * Whether the details panel and its command describe the selected detector (`own`) or the selected system
+ * (`system`).
+ */
 let shown: 'own' | 'system' = 'own';
 let width = 0;
 let stairsWidth = 0;

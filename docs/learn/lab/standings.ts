@@ -125,7 +125,8 @@ const placeholders: Readonly<Record<string, () => string>> = {
     escapeStandingsHtml(
       `npx flatline trace generate ${buildTraceGenerateFlags(getCandidateTraceSpec(publishedStandings, 'wifi', 'fixed')).join(' ')} -o wifi.fltrace\nnpx flatline tune wifi.fltrace -d ./patient.ts 'fixed:timeout=2.5s|4.5s'`,
     ),
-  // The rule of three: if no event was observed, the 95% confidence interval ends at three events.
+  // By the statistical rule of three, zero false positives in n days give a 95% upper bound of one in n / 3
+  // days.
   surely: () => (publishedStandings.days / 3).toFixed(publishedStandings.days < 11 ? 1 : 0),
   start: () => JSON.stringify(start),
   data: () => JSON.stringify(toEmbeddedData(publishedStandings)).replaceAll('<', '\\u003c'),
@@ -136,8 +137,9 @@ export const values: Readonly<Record<string, () => Promise<string>>> = Object.fr
 );
 
 /**
- * Returns the data to embed for the page's script. It omits the `code` field, which only `npm run standings`
- * needs, and the suite, whose table is static.
+ * Returns the standings data to embed in the page for its script. Blanks each result's `code` field, which
+ * only `npm run standings` needs. Omits the results of the standard suite, because their table is static
+ * HTML.
  */
 function toEmbeddedData({ suite: _, ...data }: Standings): Omit<Standings, 'suite'> {
   return { ...data, results: data.results.map((result) => ({ ...result, code: '' })) };

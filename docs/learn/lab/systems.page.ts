@@ -1,6 +1,6 @@
 /**
- * Animates the failover chart of the systems pages: after a crash, the reader waits for each system in real
- * time.
+ * Animates the failover chart of the systems pages. The reader triggers a crash, and then sees in real time
+ * how long each system takes to react.
  */
 const figure = document.querySelector<HTMLElement>('.waits-of')!;
 const [kill, hurry] = figure.querySelectorAll('button') as unknown as [HTMLButtonElement, HTMLButtonElement];

@@ -56,11 +56,12 @@ export function createHash(): object {
 export const workerProcess = {
   env: {},
   argv: [],
-  // The detector contract checks whether a detector calls these clocks, so they must exist.
+  // The detector contract forbids reading these clocks. They must exist, so that the contract check can
+  // intercept calls to them.
   hrtime: Object.assign(() => [0, 0], { bigint: () => 0n }),
   uptime: (): number => 0,
-  // A browser's clock is too coarse to show that a detector slows down. The page's time limit stops it
-  // instead.
+  // Always report no CPU time, because a browser's clock is too coarse to show that a detector slows down.
+  // The page's time limit stops a slow detector instead.
   cpuUsage: (): NodeJS.CpuUsage => ({ user: 0, system: 0 }),
 };
 

@@ -1,7 +1,7 @@
 /**
- * Stand-ins for the scoring code that checker.js and patterns.js leave out to stay small: real systems, whole
- * clusters, and the check that faults were injected. Pages only score simulations that they have just run,
- * and each stand-in returns the result for such a trial.
+ * Stand-ins for scoring code that the site's scripts checker.js and patterns.js leave out to stay small. The
+ * omitted code scores real systems and whole clusters, and checks that faults were injected. Pages only score
+ * their own simulations, so each stand-in returns the result for a simulated trial.
  */
 import type { Scenario } from '../../../harness/base/model.ts';
 import type { Result } from '../../../harness/base/result.ts';

@@ -3,10 +3,11 @@ import { backtestNetwork } from './backtest.ts';
 import { generateBacktestNetwork } from './networks.ts';
 import { tallyBacktestOutcomes } from './page.ts';
 
-// npm run backtest does the same with more networks, for two weeks each
+// This is a small version of `npm run backtest`, which uses more networks and two weeks of heartbeats for
+// each.
 test('advice with targets makes nothing worse on networks whose future is known, and finds improvements', async () => {
   const outcomes = [];
-  // quiet, burst loss and pauses
+  // These seeds select a quiet network, one with burst loss and one with pauses.
   for (const seed of [0, 2, 3]) {
     const all = await backtestNetwork(generateBacktestNetwork(seed, 2));
     outcomes.push(all.filter(({ want }) => want !== 'no targets'));

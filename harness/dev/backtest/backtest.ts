@@ -39,7 +39,11 @@ import type { BacktestNetwork } from './networks.ts';
 
 export const BACKTESTED_SYSTEMS = ['akka', 'cassandra', 'redis-sentinel', 'consul', 'kubernetes'] as const;
 
-/** The goals that a user might tune for. Each maps the results of the current configuration to targets. */
+/**
+ * The goals that a user might tune for. Each function derives the `--target` values for its goal from the
+ * results of the current configuration. The factors are judgement calls, and docs/evidence/backtest.md states
+ * them.
+ */
 export const TARGETS_BY_GOAL: Readonly<Record<string, (current: ConfigurationReplayResult) => string[]>> = {
   'faster detection': ({ detection }) => [
     `detection_time p(99) < ${formatDurationExact(Math.round(0.7 * detection.p99!))}`,
@@ -65,8 +69,8 @@ export interface RecommendationOutcome {
   readonly want: string;
   readonly decision: KeepOrChangeDecision;
   /**
-   * Whether the recommended configuration, new or kept, meets the targets on the second half. Absent if there
-   * are no targets or no recommendation.
+   * Whether the recommended configuration, new or kept, meets the targets on the second half of the trace.
+   * Absent if there are no targets or no recommendation.
    */
   readonly met?: boolean;
   /**
@@ -76,13 +80,16 @@ export interface RecommendationOutcome {
   /** Whether a recommended change added at least one false positive, even if the targets allow that. */
   readonly more: boolean;
   /**
-   * Whether the recommended change had about the fewest false positives on the first half, among all values
-   * that meet the targets. Present only for changes without a false-positive limit.
+   * Whether the recommended change had about the fewest false positives that the targets allow, on the first
+   * half of the trace. Present only if a change was recommended and no target limits false positives.
    */
   readonly best?: boolean;
-  /** Whether a clearly better configuration than the current one existed. */
+  /**
+   * Whether one of the configurations that tune tried was clearly better than the current one, in both halves
+   * of the trace.
+   */
   readonly couldImprove: boolean;
-  /** Whether a change was recommended and was an improvement on the second half. */
+  /** Whether tune recommended a change that proved to be an improvement on the second half of the trace. */
   readonly improved: boolean;
 }
 
@@ -122,7 +129,7 @@ export async function backtestNetwork({ kind, halves }: BacktestNetwork): Promis
         after,
         targets,
       );
-      const taken = chosen ? later[options.indexOf(chosen)]! : later[0];
+      const recommended = chosen ? later[options.indexOf(chosen)]! : later[0];
       outcomes.push({
         network: kind,
         system: name,
@@ -130,10 +137,10 @@ export async function backtestNetwork({ kind, halves }: BacktestNetwork): Promis
         decision,
         ...(targets.length > 0 &&
           (decision === 'keep' || decision === 'change') && {
-            met: meetsTargets(targets, taken.setting.figures),
+            met: meetsTargets(targets, recommended.setting.figures),
           }),
-        worse: decision === 'change' && isWorse(taken, later[0], targets),
-        more: decision === 'change' && taken.falsePositives >= later[0].falsePositives + 1,
+        worse: decision === 'change' && isWorse(recommended, later[0], targets),
+        more: decision === 'change' && recommended.falsePositives >= later[0].falsePositives + 1,
         ...(decision === 'change' &&
           !classifyTargets(targets).limitsMistakes && {
             best:
@@ -143,7 +150,7 @@ export async function backtestNetwork({ kind, halves }: BacktestNetwork): Promis
         couldImprove: options.some(
           (option, i) => i > 0 && isClearlyBetter(option, later[i]!, options, later, targets),
         ),
-        improved: decision === 'change' && isImprovement(taken, later[0], targets),
+        improved: decision === 'change' && isImprovement(recommended, later[0], targets),
       });
     }
   }
@@ -152,7 +159,10 @@ export async function backtestNetwork({ kind, halves }: BacktestNetwork): Promis
 
 type Replay = Parameters<typeof searchSystemValues>[4];
 
-/** Returns the highest count that is within random variation of `falsePositives`. */
+/**
+ * Adds a margin for random variation to a count of false positives: one standard deviation of a Poisson
+ * count, plus one.
+ */
 function addNoiseMargin(falsePositives: number): number {
   return falsePositives + Math.sqrt(falsePositives) + 1;
 }
@@ -160,8 +170,9 @@ function addNoiseMargin(falsePositives: number): number {
 const BISECTION_STEPS = 8;
 
 /**
- * Returns the fewest false positives among the values that meet the targets. The search is independent of
- * tune's own: it bisects the main setting for each value of the second setting.
+ * Returns the fewest false positives among the setting values that meet the targets. This search does not use
+ * tune's code, so it can check tune. It bisects the system's first tunable setting, for each value of its
+ * second.
  */
 async function findFewestFalsePositives(
   system: System,
@@ -217,12 +228,16 @@ export function createCachedReplay(system: System, recording: DownsampledSystemT
   };
 }
 
-/** The significance level for deciding that one configuration has more false positives than another. */
+/**
+ * The significance level for deciding that one configuration has more false positives than another. The value
+ * is a judgement call. A larger value counts more recommendations as harmful.
+ */
 const SIGNIFICANCE_LEVEL = 0.01;
 
 /**
- * Returns whether `result` has significantly more false positives than `other`. Counts are divided by the
- * clustering factor, so that the false positives of one outage count once.
+ * Returns whether `result` has significantly more false positives than `other`. False positives come in
+ * bursts, so both counts are first divided by `clustering`. The false positives of one outage then count
+ * about once.
  */
 function hasMoreFalsePositives(result: ConfigurationReplayResult, other: ConfigurationReplayResult): boolean {
   const clustering = Math.max(1, result.clustering ?? 1, other.clustering ?? 1);
@@ -253,35 +268,37 @@ function isSlower(result: ConfigurationReplayResult, other: ConfigurationReplayR
  * targets, such a trade-off only counts if it newly violates a target.
  */
 function isWorse(
-  taken: DecisionOption<EvaluatedSystemConfiguration>,
+  recommended: DecisionOption<EvaluatedSystemConfiguration>,
   current: DecisionOption<EvaluatedSystemConfiguration>,
   targets: readonly TuneTarget[],
 ): boolean {
-  const more = hasMoreFalsePositives(taken.setting.figures, current.setting.figures);
-  const slower = isSlower(taken.setting.figures, current.setting.figures);
+  const more = hasMoreFalsePositives(recommended.setting.figures, current.setting.figures);
+  const slower = isSlower(recommended.setting.figures, current.setting.figures);
   if (targets.length === 0) return more || slower;
   const newlyViolates = (i: number): boolean =>
-    taken.setting.verdicts[i]?.verdict === 'fail' && current.setting.verdicts[i]!.verdict !== 'fail';
+    recommended.setting.verdicts[i]?.verdict === 'fail' && current.setting.verdicts[i]!.verdict !== 'fail';
   return (slower && newlyViolates(0)) || (more && newlyViolates(1));
 }
 
 function isImprovement(
-  taken: DecisionOption<EvaluatedSystemConfiguration>,
+  recommended: DecisionOption<EvaluatedSystemConfiguration>,
   current: DecisionOption<EvaluatedSystemConfiguration>,
   targets: readonly TuneTarget[],
 ): boolean {
   if (targets.length > 0)
-    return meetsTargets(targets, taken.setting.figures) && !meetsTargets(targets, current.setting.figures);
+    return (
+      meetsTargets(targets, recommended.setting.figures) && !meetsTargets(targets, current.setting.figures)
+    );
   return (
-    isSlower(current.setting.figures, taken.setting.figures) &&
-    !hasMoreFalsePositives(taken.setting.figures, current.setting.figures)
+    isSlower(current.setting.figures, recommended.setting.figures) &&
+    !hasMoreFalsePositives(recommended.setting.figures, current.setting.figures)
   );
 }
 
 /**
- * Returns whether changing one setting is a clear improvement in both halves. With targets, the option must
- * pass where the current configuration fails. Without targets, it must be much faster with no extra false
- * positive, and a still faster option must have none either.
+ * Returns whether an option that changes one setting is a clear improvement in both halves of the trace. With
+ * targets, the option must pass where the current configuration fails. Without targets, it must cut the
+ * median detection time by over 40% and add no false positive. An even faster option must add none either.
  */
 function isClearlyBetter(
   option: DecisionOption<EvaluatedSystemConfiguration>,

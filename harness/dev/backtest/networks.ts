@@ -27,8 +27,9 @@ export interface GeneratedNetworkSpec {
 }
 
 /**
- * The networks behind docs/evidence/backtest.md: the first seed, the count and the length. They are held out,
- * so choose new seeds if tune is ever changed because of their results.
+ * The generated networks that docs/evidence/backtest.md reports on: the first seed, the number of networks
+ * and their length in days. These seeds were not used to develop tune. Choose new seeds if you change tune
+ * because of their results.
  */
 export const PUBLISHED_BACKTEST_NETWORKS = { first: 3000, networks: 36, days: 14 } as const;
 
@@ -74,17 +75,17 @@ const FAULT_MODELS: Readonly<Record<string, FaultModel>> = {
 };
 
 /**
- * The kinds that seeds cycle through. Outages appear three times, because recommendations go wrong there most
- * easily.
+ * The kinds of network, from which the seed selects one. `outages` appears three times, because
+ * recommendations go wrong most easily on such networks.
  */
-const kinds: readonly string[] = [...Object.keys(FAULT_MODELS), 'outages', 'outages'];
+const NETWORK_KINDS: readonly string[] = [...Object.keys(FAULT_MODELS), 'outages', 'outages'];
 
 /**
  * Generates the trace of one network. The seed decides the kind of fault and its severity.
  * @param days the length of the whole trace, before it is split in half
  */
 export function generateBacktestNetwork(seed: number, days: number): BacktestNetwork {
-  const kind = kinds[seed % kinds.length]!;
+  const kind = NETWORK_KINDS[seed % NETWORK_KINDS.length]!;
   const random = new Rng(seed, 'network');
   const { drift = 0, ...faults } = FAULT_MODELS[kind]!(random);
   const model: TraceModel = {

@@ -45,7 +45,7 @@ interface BacktestResults {
   readonly version: string;
 }
 
-/** The kind of network on which recommendations matter most. */
+/** The kind of network that the page reports first, because recommendations go wrong most easily on it. */
 const HARDEST_KIND = 'outages';
 
 export function renderBacktestPage({ networks, first, days, version }: BacktestResults): string {

@@ -2,7 +2,8 @@ import { expect, test } from 'vitest';
 import { generateBacktestNetwork } from './networks.ts';
 import { compareTraceWithPrometheus } from './prometheus.ts';
 
-// npm run backtest-prometheus does the same with more networks, for a week each
+// This is a small version of `npm run backtest-prometheus`, which uses more networks and a week of heartbeats
+// for each.
 test('metrics decide some questions, and never otherwise than the recording of the same probes', async () => {
   const all = [];
   for (let seed = 0; seed < 6; seed++)

@@ -1,6 +1,6 @@
 /**
- * Checks that `flatline tune --prometheus` does not contradict tuning on a trace. The same probes are
- * evaluated twice: as heartbeats, and as kubelet metrics.
+ * Checks that `flatline tune --prometheus` does not contradict tuning on a trace. The same Kubernetes
+ * liveness probes are evaluated twice: as heartbeats in a trace, and as kubelet metrics.
  */
 
 import { systems } from '../../catalogue/systems/index.ts';
@@ -34,15 +34,17 @@ const GOALS: typeof TARGETS_BY_GOAL = {
 /** The decisions that tune reached for one goal, from the trace and from Prometheus metrics. */
 export interface TraceVsPrometheusOutcome {
   readonly want: string;
+  /** The decision that tune reached from the trace. */
   readonly recording: KeepOrChangeDecision;
   readonly prometheus: KeepOrChangeDecision;
   /**
-   * Whether the Prometheus decision differs from a conclusive trace decision, or recommends values that miss
-   * the targets on the trace. False if the Prometheus data was insufficient.
+   * Whether the decision from Prometheus metrics is wrong: it differs from a conclusive decision from the
+   * trace, or its values miss the targets on the trace. False if the metrics held too little data to decide.
    */
   readonly contradicts: boolean;
   /**
-   * Whether every option's false positives on the trace stay within the upper bound derived from the metrics.
+   * Whether the metrics gave a valid upper bound on false positives: no configuration had more on the trace
+   * than the metrics predicted at most.
    */
   readonly isWithinBounds: boolean;
 }

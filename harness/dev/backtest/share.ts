@@ -15,9 +15,9 @@ export interface FractionWithInterval {
 const ALPHA = 0.05;
 
 /**
- * Returns the mean fraction of `true` per network, or undefined if no network has outcomes. The confidence
- * interval treats each network as a single sample. That is exact if all outcomes on a network agree, and
- * conservative otherwise.
+ * Returns the fraction of `true` outcomes, averaged over the networks, or undefined if no network has
+ * outcomes. The confidence interval treats each network as a single sample. That is exact if all outcomes on
+ * a network agree, and conservative otherwise.
  */
 export function estimateFractionAcrossNetworks(
   networks: readonly (readonly boolean[])[],

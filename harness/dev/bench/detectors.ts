@@ -18,7 +18,7 @@ import { printBenchmarkHeader, printLine } from './print.ts';
 
 const HEARTBEAT_COUNT = 100_000;
 
-/** Returns the first configuration of each detector in the standard line-up. */
+/** Returns the first configuration of each detector in the standard preset of detectors. */
 function listBenchCandidates(): { name: string; create: () => Detector }[] {
   return buildStandardDetectorPreset(BENCHMARK_HEARTBEAT_INTERVAL_MS).map(({ use, with: fixed, grid }) => {
     const definition = detectors[use]!;
@@ -36,7 +36,8 @@ const heard = dropStaleHeartbeats({ heard: columns, stalls: [] });
 const link = { from: 'sender', to: 'observer' };
 const end = slots * BENCHMARK_HEARTBEAT_INTERVAL_MS;
 const bench = new Bench({ time: 1000, warmupTime: 200 });
-// Collects results so that V8 cannot remove the measured loops as dead code.
+// The benchmarks add their results to this variable, so that V8 cannot remove the measured loops as dead
+// code.
 let sink = 0;
 bench.add('a bare loop', () => {
   let suspicions = 0;

@@ -25,9 +25,9 @@ import { printBenchmarkHeader, printLine } from './print.ts';
 const LARGE_TRACE_HEARTBEATS = 10_000_000;
 /** The number of heartbeats in one day at 10 Hz. */
 const HEARTBEATS_PER_DAY = 864_000;
-const WINDOW = 1000;
-const BLOCKS = 96;
-const THRESHOLDS = 100;
+const PHI_WINDOW_SIZE = 1000;
+const REPLAY_BLOCK_COUNT = 96;
+const THRESHOLD_COUNT = 100;
 const DEFAULT_ATTEMPTS = 5;
 /**
  * The network delay in ms: the constant `least` plus a lognormal delay, whose logarithm has this `mean` and
@@ -78,7 +78,8 @@ function timeFastestAttempt(work: () => void, times = DEFAULT_ATTEMPTS): Ms {
   return best;
 }
 
-// Collects results so that V8 cannot remove the measured loops as dead code.
+// The benchmarks add their results to this variable, so that V8 cannot remove the measured loops as dead
+// code.
 let sink = 0;
 
 function prepareReplay(observation: IncarnationHeartbeats, create: () => Detector): () => void {
@@ -92,7 +93,7 @@ function prepareReplay(observation: IncarnationHeartbeats, create: () => Detecto
 }
 
 function* splitIntoBlocks({ at }: IncarnationHeartbeats): Generator<{ from: number; to: number }> {
-  const length = Math.ceil(at.length / BLOCKS);
+  const length = Math.ceil(at.length / REPLAY_BLOCK_COUNT);
   for (let from = 0; from < at.length; from += length) yield { from, to: Math.min(at.length, from + length) };
 }
 
@@ -110,12 +111,12 @@ function warmUp(
 }
 
 /**
- * Returns a hand-inlined baseline that computes the same results as `phi` with a full window, in a single
+ * Returns a baseline for the speed of the `phi` detector: the same computation, inlined by hand into a single
  * loop with local variables.
  */
 function createInlinedPhi(z: number): (observation: IncarnationHeartbeats) => void {
   return ({ at, until }) => {
-    const gaps = new Float64Array(WINDOW);
+    const gaps = new Float64Array(PHI_WINDOW_SIZE);
     let base = 0;
     let count = 0;
     let next = 0;
@@ -127,7 +128,7 @@ function createInlinedPhi(z: number): (observation: IncarnationHeartbeats) => vo
       const gap = at[k]! - at[k - 1]!;
       if (count === 0) base = gap;
       const offset = gap - base;
-      if (count === WINDOW) {
+      if (count === PHI_WINDOW_SIZE) {
         const old = gaps[next]!;
         sum -= old;
         squares -= old * old;
@@ -135,13 +136,13 @@ function createInlinedPhi(z: number): (observation: IncarnationHeartbeats) => vo
       gaps[next] = offset;
       sum += offset;
       squares += offset * offset;
-      if (++next === WINDOW) {
+      if (++next === PHI_WINDOW_SIZE) {
         next = 0;
         const moved = sum / count;
         base += moved;
         sum = 0;
         squares = 0;
-        for (let i = 0; i < WINDOW; i++) {
+        for (let i = 0; i < PHI_WINDOW_SIZE; i++) {
           const recentred = gaps[i]! - moved;
           gaps[i] = recentred;
           sum += recentred;
@@ -211,7 +212,7 @@ try {
   const fixedTime = timeFastestAttempt(prepareReplay(observation, fixed));
   printRate('replay fixed', fixedTime, `${formatThreeDigits(fixedTime / bareLoopTime)} × the loop`);
 
-  const phi = createDetectorFactory(detectors['phi']!, { threshold: 8, window: WINDOW });
+  const phi = createDetectorFactory(detectors['phi']!, { threshold: 8, window: PHI_WINDOW_SIZE });
   const margin = detectors['phi']!.family!.margin(parseParams(detectors['phi']!, { threshold: 8 }), {
     interval: BENCHMARK_HEARTBEAT_INTERVAL_MS,
   });
@@ -220,36 +221,42 @@ try {
   const single = timeFastestAttempt(prepareReplay(observation, phi));
   printRate('replay phi', single, `${formatThreeDigits(single / byHand)} × by hand`);
 
-  const margins = Float64Array.from({ length: THRESHOLDS }, (_, i) =>
+  const margins = Float64Array.from({ length: THRESHOLD_COUNT }, (_, i) =>
     detectors['phi']!.family!.margin(
-      parseParams(detectors['phi']!, { threshold: 0.5 * 32 ** (i / (THRESHOLDS - 1)), window: WINDOW }),
+      parseParams(detectors['phi']!, {
+        threshold: 0.5 * 32 ** (i / (THRESHOLD_COUNT - 1)),
+        window: PHI_WINDOW_SIZE,
+      }),
       { interval: BENCHMARK_HEARTBEAT_INTERVAL_MS },
     ),
   );
   const curve = timeFastestAttempt(() => {
     const phiCurve = new TradeoffCurveAccumulator(margins, 1);
     phiCurve.begin();
-    const state = detectors['phi']!.family!.create(parseParams(detectors['phi']!, { window: WINDOW }), {
-      interval: BENCHMARK_HEARTBEAT_INTERVAL_MS,
-    });
+    const state = detectors['phi']!.family!.create(
+      parseParams(detectors['phi']!, { window: PHI_WINDOW_SIZE }),
+      {
+        interval: BENCHMARK_HEARTBEAT_INTERVAL_MS,
+      },
+    );
     for (const { from, to } of splitIntoBlocks(observation)) phiCurve.replay(state, observation, from, to, 0);
     sink += phiCurve.falsePositives[0]!;
   }, 3);
   printRate(
-    `curve of phi, ${THRESHOLDS} thresholds`,
+    `curve of phi, ${THRESHOLD_COUNT} thresholds`,
     curve,
     `${formatThreeDigits(curve / single)} × one replay`,
   );
   printRow(
     '',
-    `100 replays would take ${formatThreeDigits((THRESHOLDS * single) / curve)} × as long as the curve`,
+    `100 replays would take ${formatThreeDigits((THRESHOLD_COUNT * single) / curve)} × as long as the curve`,
   );
   const short = takeFirstHeartbeats(observation, 100_000);
   const poll =
     timeFastestAttempt(preparePolling(short, phi()), 1) * (observation.at.length / short.at.length);
   printRow(
     '',
-    `polling them every millisecond ${formatThreeDigits((THRESHOLDS * poll) / curve)} × (by one of them over ${short.at.length} heartbeats)`,
+    `polling them every millisecond ${formatThreeDigits((THRESHOLD_COUNT * poll) / curve)} × (by one of them over ${short.at.length} heartbeats)`,
   );
   printRow('\ncurves, from the file on disk to the result, each in a separate process');
   measureCurves('phi:minStd=10ms,window=100|1000');

@@ -9,7 +9,10 @@ import { computeMedianOutage, summarizeFailoversByKind } from '../../judge/scori
 import { MIN_WRITE_OUTAGE_MS } from '../../trace/writes.ts';
 import type { MeasuredFailover } from './data.ts';
 
-/** Formats the write downtime and lost writes. Like every cell, it summarizes faults of a single kind. */
+/**
+ * Formats a table cell with the write downtime and the lost writes. All `faults` must be of the same kind,
+ * such as crashes.
+ */
 export function formatWriteDowntimeCell(faults: readonly MeasuredFailover[]): string {
   const [typical] = summarizeFailoversByKind(faults.map((fault) => ({ ...fault, trial: 0 })));
   if (!typical?.writes) return NOT_MEASURED;
@@ -28,7 +31,10 @@ export function formatWriteDowntimeCell(faults: readonly MeasuredFailover[]): st
   return failed.length === 0 ? formatCell(lost, faults.length, lostText) : `${cell}, ${lostText}`;
 }
 
-/** Formats the write downtime seen by the client that uses a common library's default timeout. */
+/**
+ * Formats a table cell with the write downtime of a second client, which uses the default request timeout of
+ * a common client library.
+ */
 export function formatDefaultClientDowntimeCell(faults: readonly MeasuredFailover[]): string {
   return formatWriteDowntimeCell(
     faults.map(({ outage: _, patient = [], ...fault }) => ({ ...fault, outage: patient[0]! })),
@@ -50,8 +56,8 @@ export function formatEventTimeCell(
 }
 
 /**
- * Returns the median, computed as for write downtime so that a detection never appears later than the
- * recovery of writes.
+ * Returns the median of some detection times. It uses the same method as the median write downtime, so that a
+ * table never shows the detection later than the recovery of writes.
  */
 function computeMedian(times: readonly Ms[]): Ms | null {
   return computeMedianOutage({ failed: times, unended: [] }).typical;

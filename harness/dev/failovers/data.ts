@@ -13,8 +13,8 @@ export interface SystemFailoverResults {
 }
 
 /**
- * One trial of the failover scenario. It injects each kind of fault once, or only the kinds that still lack
- * valid samples.
+ * One trial of the failover scenario. The first trials inject each kind of fault once. Later trials inject
+ * only the kinds that still lack valid samples.
  */
 export interface FailoverTrialResult {
   /** The date of the trial, as in 2026-12-24. */

@@ -16,7 +16,8 @@ import type { FailoverTrialResult, SystemFailoverResults } from './data.ts';
 import { FAILOVER_FAULT_KINDS, FAILOVER_SCENARIO_NAME, MIN_SAMPLES_PER_FAULT_KIND } from './products.ts';
 
 /**
- * The limit on trials per system. Extra trials replace faults that struck while a node was still starting.
+ * The limit on trials per system. A fault that strikes while a node is still starting gives no valid sample,
+ * so a system may need more trials than `MIN_SAMPLES_PER_FAULT_KIND`.
  */
 const MAX_TRIALS = 12;
 
@@ -79,8 +80,8 @@ export const hasEnoughFailoverSamples = (trials: readonly FailoverTrialResult[])
 
 /**
  * Returns the failover scenario with only the given kinds of fault, in reverse order. Some nodes need minutes
- * to recover from a fault, as Pekko's do after a host failure, so in the usual order the later faults would
- * never yield a valid sample.
+ * to recover from a fault, as Pekko's do after a host failure. In the usual order, the faults after such a
+ * fault would never yield a valid sample.
  */
 export function buildScenarioWithFaultKinds(kinds: readonly Kind[]): NonNullable<RunOptions['scenario']> {
   const fullScenario = parse(readScenarioText()) as { phases: [{ for: string; faults: { at: string }[] }] };

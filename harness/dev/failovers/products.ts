@@ -2,7 +2,10 @@
 import type { Failover } from '../../base/result.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 
-/** Variants that are skipped because they differ from a measured system only in their timing. */
+/**
+ * System variants that are not measured, because they differ from a measured system only in their timing
+ * settings.
+ */
 const TIMING_VARIANTS = ['memberlist:wan', 'memberlist:local'];
 
 /** The names of the measured systems, as passed to `--system`. */
@@ -10,7 +13,7 @@ export const FAILOVER_SYSTEM_NAMES: readonly string[] = Object.keys(systems).fil
   (name) => systems[name]!.run && !TIMING_VARIANTS.includes(name),
 );
 
-/** The built-in scenario whose trials inject each of the fault kinds below once. */
+/** The name of the built-in scenario that injects each fault of `FAILOVER_FAULT_KINDS` once per trial. */
 export const FAILOVER_SCENARIO_NAME = 'failover';
 export const FAILOVER_FAULT_KINDS = [
   'killed',
@@ -18,5 +21,8 @@ export const FAILOVER_FAULT_KINDS = [
   'isolated',
   'stopped',
 ] as const satisfies readonly Failover['kind'][];
-/** The number of valid samples required for each kind of fault. */
+/**
+ * How many valid failovers are measured for each system and kind of fault. The value is a judgement call:
+ * more samples give a steadier median, but `npm run failovers` already takes hours.
+ */
 export const MIN_SAMPLES_PER_FAULT_KIND = 5;

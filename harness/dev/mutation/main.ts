@@ -17,8 +17,8 @@ import { MUTATION_AREAS, type MutationArea } from './targets.ts';
 
 const DEFAULT_SEED = 42;
 /**
- * The mutation score required to pass. Equivalent mutants cannot be killed, so even a complete test suite
- * stays below 100%.
+ * The fraction of mutants that the tests must catch. Some mutants do not change the behaviour, so even a
+ * complete test suite stays below 100%. The value is a judgement call.
  */
 const MIN_KILLED_FRACTION = 0.85;
 const MAX_SHOWN_CHARACTERS = 100;
@@ -56,8 +56,8 @@ function runStryker(area: MutationArea, mutate: string[], isSample: boolean): Pr
     tempDirName: join(tmpdir(), `flatline-mutation-${process.pid}`),
     cleanTempDir: 'always',
     concurrency: Number(flags.jobs ?? availableParallelism()),
-    // A mutant that times out counts as killed, so the timeout must be too long for a busy machine to
-    // trigger.
+    // A mutant whose tests time out counts as killed. The timeout must therefore be so long that a busy
+    // machine cannot cause it.
     timeoutMS: 30_000,
     dryRunTimeoutMinutes: 20,
     reporters: process.stderr.isTTY ? ['progress'] : [],

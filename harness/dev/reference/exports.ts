@@ -71,8 +71,9 @@ function extractSignature({ module, node }: ModuleDeclaration): string[] {
 }
 
 /**
- * Returns the public members of an interface or class. An unexported interface has no section of its own, so
- * its members are listed under the interface that extends it or the function that takes it.
+ * Returns the fields to document for an exported interface, class or function. An unexported interface has no
+ * section in the reference. Its fields are listed under the interface that extends it, or under the function
+ * that takes it.
  */
 function listFields({ module, node }: ModuleDeclaration, exported: readonly string[]): ExportField[] {
   const listUnexportedFields = (names: readonly string[]): ExportField[] =>

@@ -1,4 +1,7 @@
-/** The built-in catalogue, read once for all pages. */
+/**
+ * Provides the built-in detectors, faults, systems and other items that the reference pages list. They are
+ * read only once.
+ */
 import { buildCatalogue, type CatalogueItem } from '../../app/cli/catalogue.ts';
 
 const kinds = await buildCatalogue();

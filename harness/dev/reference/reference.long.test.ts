@@ -1,4 +1,4 @@
-/** The generated reference is complete: every flag, scenario key and export is listed and described. */
+/** Checks that the generated reference lists and describes every flag, scenario key and export. */
 import { expect, test } from 'vitest';
 import * as api from '../../index.ts';
 import { scenarioSchema } from '../../run/scenario/schema.ts';
@@ -7,8 +7,8 @@ import { readGuideText } from '../testing/guides.ts';
 import { splitDefaultFromDescription } from './defaults.ts';
 import { listPublicExports } from './exports.ts';
 
-/** The cells of all table rows that start with a name in a code span. */
-function rowsOf(markdown: string): string[][] {
+/** Returns the cells of all Markdown table rows that start with a name in a code span. */
+function parseTableRows(markdown: string): string[][] {
   return markdown
     .split('\n')
     .filter((line) => /^\| \[?`/.test(line))
@@ -20,7 +20,7 @@ function sectionOf(page: string, heading: string): string {
   return page.split(/^## /m).find((section) => section.startsWith(`${heading}\n`)) ?? '';
 }
 
-/** The flags that `--help` prints for a command and for its subcommands, by command. */
+/** Returns the flags that `--help` prints for a command and for each of its subcommands. */
 async function flagsInHelp(words: readonly string[]): Promise<[command: string, flags: string[]][]> {
   const { stdout } = await flatline([...words, '--help']);
   const [usage = ''] = stdout.split('\n');
@@ -37,19 +37,19 @@ test('cli.md lists every command and flag of the help', async () => {
   const commands = await flagsInHelp([]);
   expect(commands.map(([name]) => name)).toEqual(page.match(/(?<=^## ).*/gm));
   for (const [name, flags] of commands) {
-    const listed = rowsOf(sectionOf(page, name)).flatMap(([term]) => term!.match(/--[\w-]+/) ?? []);
+    const listed = parseTableRows(sectionOf(page, name)).flatMap(([term]) => term!.match(/--[\w-]+/) ?? []);
     expect(new Set(listed), name).toEqual(new Set(flags));
   }
 });
 
 test('cli.md describes every command, argument and flag', () => {
-  const rows = rowsOf(readGuideText('docs/reference/cli.md'));
+  const rows = parseTableRows(readGuideText('docs/reference/cli.md'));
   expect(rows.length).toBeGreaterThan(150);
   expect(rows.filter(([, description]) => !description)).toEqual([]);
 });
 
 test('scenario-keys.md lists and describes every key, including nested keys', () => {
-  const rows = rowsOf(readGuideText('docs/reference/scenario-keys.md'));
+  const rows = parseTableRows(readGuideText('docs/reference/scenario-keys.md'));
   const keys = rows.map(([key]) => /`(.*?)`/.exec(key!)![1]);
   const nested = ['heartbeat.interval', 'topology.nodes', 'phases[].expect[].trusted.by', 'every.mean'];
   expect(keys).toEqual(expect.arrayContaining([...Object.keys(scenarioSchema.in.shape), ...nested]));

@@ -43,8 +43,8 @@ export function listSchemaKeys(root: JsonSchema): SchemaKey[] {
 function collectKeys(schema: JsonSchema, path: string, parent: string | undefined): SchemaKey[] {
   return flattenAlternatives(schema).flatMap(
     ({ items, additionalProperties, properties = {}, required = [] }) => {
-      // A map entry takes a value or a list of such values. Both forms have the same keys, so the path gets
-      // no `[]`.
+      // An entry of a map (`<key>`) takes either one value or a list of values. Both forms have the same
+      // nested keys, so the path gets no `[]`.
       if (items) return collectKeys(items, path.endsWith('<key>') ? path : `${path}[]`, parent);
       if (typeof additionalProperties === 'object')
         return collectKeys(additionalProperties, `${path}.<key>`, parent);
@@ -66,7 +66,7 @@ function flattenAlternatives(schema: JsonSchema): readonly JsonSchema[] {
 export function describeSchemaType(schema: JsonSchema): string {
   const variants = flattenAlternatives(schema);
   const acceptsAnyString = variants.some((variant) => describeSingleType(variant) === 'string');
-  // An enum next to `string` only serves editor completion, so the type leaves it out.
+  // If any string is accepted, an enum only serves editor completion. Leave such an enum out of the type.
   const distinct = variants.filter((variant) => !(acceptsAnyString && variant.enum));
   return [...new Set(distinct.map(describeSingleType))].join(' or ');
 }

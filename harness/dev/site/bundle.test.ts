@@ -9,7 +9,8 @@ const [shared, ...pages] = await bundleSite();
 const script = (wanted: string) => pages.find(({ name }) => name === wanted)!;
 
 test('pages need no module of Node, and the script that they share leaves room for their own', () => {
-  // These modules are large, and plain pushed heartbeats do not need them.
+  // These modules must stay out of shared.js. They are large, and simulating plain heartbeats does not need
+  // them.
   expect(shared!.modules.filter((path) => /patterns\/swim|harness\/systems|jstat|yaml/.test(path))).toEqual(
     [],
   );

@@ -78,7 +78,8 @@ function bundlePage(entry: string): Promise<BundledSiteScript> {
 async function bundleEngine(): Promise<BundledSiteScript[]> {
   const entry = join(TUTORIAL_LAB_FOLDER, 'shared.ts');
   const { modules } = await bundleScript(entry, {}, { name: SHARED_GLOBAL });
-  // shared.js uses little of the scoring code. Sharing those modules would pull all the statistics into it.
+  // Do not share the scoring modules. shared.js uses little of their code, and sharing them would pull all
+  // the statistics into it.
   const reused = modules.filter((path) => !path.startsWith(join(packageRoot(), 'harness/judge/scoring')));
   const input = {
     shared: entry,

@@ -8,7 +8,7 @@ import { planLabTrial, type ScenarioInput, scoreLabDetector, simulateLabTrial } 
 const FASTEST = 20;
 
 /**
- * The network loses 30% of the heartbeats, and its latency is uniform between the fastest and the slowest.
+ * Simulates a network that loses 30% of the heartbeats, and whose latency varies uniformly by `spread` ms.
  */
 const simulate = ({ interval, spread }: TimeoutCalculatorInput) =>
   simulateLabTrial(
@@ -50,8 +50,8 @@ test.each([
   { interval: 500, spread: 1200, losses: 1 },
 ])('the simulator keeps the promises of the calculator: %o', async (given) => {
   const { interval, spread, losses } = given;
-  const recording = await simulate(given);
-  const { at, seq } = recording.pairs[0]!.fresh;
+  const labTrial = await simulate(given);
+  const { at, seq } = labTrial.pairs[0]!.fresh;
   const gaps = Array.from(at.slice(1), (until, i) => ({
     from: at[i]!,
     until,
@@ -59,7 +59,7 @@ test.each([
   })).filter(({ until }) => until < 10_000 * interval);
   /** Returns how many heartbeats were missing at each false positive. */
   const lostAtAlarms = (timeout: number): number[] =>
-    scoreLabDetector(recording, 'fixed', { timeout: `${timeout}ms` }).suspected.flatMap(
+    scoreLabDetector(labTrial, 'fixed', { timeout: `${timeout}ms` }).suspected.flatMap(
       ({ from }) => gaps.find((gap) => gap.from < from && from <= gap.until)?.lost ?? [],
     );
 
@@ -67,10 +67,10 @@ test.each([
   expect(gaps.filter(({ lost }) => lost === losses).length).toBeGreaterThan(100);
   // The timeout tolerates the requested number of losses, and no more.
   expect(Math.min(...lostAtAlarms(timeout))).toBe(losses + 1);
-  // The latency spread is a necessary part of the timeout.
+  // Without the allowance for varying latency, the timeout tolerates fewer losses than requested.
   if (spread > 0) expect(Math.min(...lostAtAlarms(timeout - spread))).toBeLessThanOrEqual(losses);
 
-  const { slowest, unnoticed } = scoreLabDetector(recording, 'fixed', { timeout: `${timeout}ms` });
+  const { slowest, unnoticed } = scoreLabDetector(labTrial, 'fixed', { timeout: `${timeout}ms` });
   expect(unnoticed).toBe(0);
   expect(slowest).toBeLessThanOrEqual(timeout + FASTEST + spread + 1);
   expect(slowest).toBeGreaterThan(timeout - interval / 2);

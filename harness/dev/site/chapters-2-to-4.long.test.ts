@@ -1,4 +1,4 @@
-/** Plays the experiments of chapters 2 to 4. */
+/** Tests the interactive experiments of tutorial chapters 2 to 4 in a browser. */
 import { expect, test } from 'vitest';
 import { describeInChromium } from '../testing/browser.ts';
 import { buildSiteForTests } from './built.ts';

@@ -1,7 +1,7 @@
 /**
- * Joins the chunks of one build into classic scripts, so that no script repeats code from shared.js. Each
- * chunk becomes a function: a page opened from a file can only start a worker from text, and a function's
- * source is the only script text that such a page can read.
+ * Joins the bundler's chunks into classic scripts, so that no script repeats code from shared.js. Each chunk
+ * becomes a function. A page opened from a file: URL can start a worker only from source text, and the only
+ * source text that it can read is that of a function.
  */
 import type { OutputChunk } from 'rolldown';
 
@@ -14,8 +14,8 @@ export interface JoinedChunkScript {
 /** The global variable in which shared.js stores its chunks. */
 const CHUNKS_GLOBAL = 'flatlineChunks';
 /**
- * The source of a minimal CommonJS loader. It runs the first chunk and each required chunk once, and returns
- * the exports of the first.
+ * The source of a minimal CommonJS loader. The loader runs the entry chunk and each chunk that it requires
+ * once, and returns the exports of the entry chunk.
  */
 const LOADER_SOURCE =
   '((chunks,first)=>{const done={},need=name=>(done[name]||chunks[name](done[name]={},need),done[name]);return need(first)})';
@@ -53,7 +53,8 @@ export function createChunkJoiner(
       chunks: addedBy(name),
       code: `var ${variable}=${LOADER_SOURCE}(${withShared(name)},${chunkKey(findEntry(name))});`,
     }),
-    // The variable of a worker script holds the worker's complete source text instead of its exports.
+    // For a worker script, the global variable holds the worker's complete source text instead of its
+    // exports.
     forWorker(name, variable) {
       const asText = `Object.entries(${withShared(name)}).map(([name,chunk])=>JSON.stringify(name)+":"+chunk)`;
       const before = JSON.stringify(`${LOADER_SOURCE}({`);

@@ -1,15 +1,15 @@
 /**
- * A bundler plugin that keeps shared.js small. By default, a module that shared.js has in common with another
- * script goes into shared.js, including the parts that only the other script needs. With this plugin, other
- * scripts share only the listed modules and get private copies of the rest.
+ * A bundler plugin that keeps the site's shared.js small. By default, a module that shared.js and another
+ * script both use goes into shared.js whole, including the parts that only the other script needs. With this
+ * plugin, other scripts share only selected modules, and get private copies of the rest.
  */
 import { readFileSync } from 'node:fs';
 import { isAbsolute, resolve } from 'node:path';
 import type { Plugin } from 'rolldown';
 
 /**
- * The suffix that marks a module ID as a private copy. The imports of a copy are copied too, except for
- * reused modules and packages.
+ * The suffix that marks a module ID as a script's private copy of a module. The modules that a copy imports
+ * are copied too, except for npm packages and the modules reused from shared.js.
  */
 export const MODULE_COPY_SUFFIX = '?copy';
 

@@ -48,7 +48,8 @@ ${chapter.html.replace(/<em>Chapter \d+ of \d+ · a/, '<em>A')}
 }
 
 /**
- * The IDs of the experiments that serve as chapter thumbnails. A chapter without one uses its first picture.
+ * The IDs of the experiments whose pictures serve as chapter thumbnails. A chapter that has none of these
+ * experiments uses its first picture.
  */
 const THUMBNAIL_EXPERIMENT_IDS = ['interval', 'cost', 'troubles', 'gaps', 'shape', 'split', 'week'];
 

@@ -22,8 +22,8 @@ async function run(exercise: Locator, answer: string): Promise<string> {
   return (await exercise.locator('.headline').textContent({ timeout: 120_000 }))!;
 }
 
-/** Saves the files of "Run it in a terminal", and runs its command. */
-async function atHome(exercise: Locator): Promise<{ exitCode: number | undefined; said: string }> {
+/** Saves the files that an exercise shows under "Run it in a terminal", and runs the command shown there. */
+async function runInTerminal(exercise: Locator): Promise<{ exitCode: number | undefined; said: string }> {
   const cwd = createTestFolder();
   for (const file of await exercise.locator('.file:has(b)').all())
     writeFileSync(
@@ -70,7 +70,7 @@ describeInChromium((_, visit) => {
         await run(exercise, answer);
         expect(await exercise.getAttribute('data-state')).toBe(state);
         expect((await exercise.locator('.is-fail').count()) > 0).toBe(exit === 1);
-        const { exitCode, said } = await atHome(exercise);
+        const { exitCode, said } = await runInTerminal(exercise);
         expect(exitCode, said).toBe(exit);
         // The terminal lists every contract rule, but only the failed checks of a scenario.
         const rules =

@@ -1,4 +1,4 @@
-/** Every exercise of the chapters fails as given, and passes when solved. */
+/** Checks that every exercise of the tutorial fails as given, and passes when solved. */
 import { chmodSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { execa } from 'execa';
@@ -12,7 +12,7 @@ import { createTestFolder } from '../testing/projects.ts';
 const folder = join(packageRoot(), 'docs/learn');
 const chapters = readdirSync(folder).filter((name) => /^\d-.*\.md$/.test(name));
 
-/** A scratch project in which `npx flatline` runs the source code. */
+/** Creates a temporary project in which `npx flatline` runs the source code, and returns its directory. */
 function project(): string {
   const cwd = createTestFolder();
   mkdirSync(join(cwd, 'node_modules'));
@@ -28,8 +28,8 @@ function project(): string {
 }
 
 /**
- * Whether the solved sender of chapter 1 kept its schedule, but the host delayed a heartbeat past the
- * timeout.
+ * Returns whether the host delayed a heartbeat past the timeout, although the sender from chapter 1's
+ * solution kept its schedule.
  */
 function hasStall(file: string): boolean {
   const { at } = listObservations(readTrace(file))[0]!.heard;
@@ -57,7 +57,8 @@ test.each(chapters)('%s', { timeout: 300_000 }, async (chapter) => {
     const [, end] = / {2,}# (fails|passes)\n$/.exec(code!) ?? [];
     const hostStalled =
       end === 'passes' && code!.includes('trace record') && hasStall(join(cwd, 'shop.fltrace'));
-    // A real gap rightly fails the check, unless the recorder itself stalled and subtracted that time.
+    // If the host delayed a heartbeat, either exit code is right. The check fails on the long gap, unless the
+    // recorder stalled too and subtracted that time.
     const expected = hostStalled ? expect.toBeOneOf([0, 1]) : end === 'fails' ? 1 : 0;
     expect([code, exitCode], all).toEqual([code, expected]);
     if (end) ends[end as keyof typeof ends]++;

@@ -15,7 +15,7 @@ test.each([0, 1, 2, 3, 4, 5])('server %i: the programs do what the simulator sco
   const watched = await simulateObserverGameRound(attempt);
   const { programs } = scoreGameRound(watched, []);
   ['1500ms', '2500ms', '4500ms'].forEach((timeout, i) => {
-    const { crashes, falsePositives } = scoreLabDetector(watched.recording, 'fixed', { timeout });
+    const { crashes, falsePositives } = scoreLabDetector(watched.labTrial, 'fixed', { timeout });
     expect(programs[i]!.took).toBeCloseTo(crashes[0]!, 3);
     expect(programs[i]!.alarms).toBe(falsePositives.length);
   });

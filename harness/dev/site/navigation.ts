@@ -23,7 +23,10 @@ export interface SiteHeaderLink extends SiteLink {
 }
 
 const INDEX = 'docs/README.md';
-/** How many pages of a section the header lists, unless the section is collapsed into one entry. */
+/**
+ * How many pages from one section of docs/README.md get a link in the site's header. Does not apply to a
+ * section that has a single link to its index page.
+ */
 const MAX_HEADER_PAGES_PER_SECTION = 2;
 /** Pages that are generated for the site, and that docs/README.md therefore does not list. */
 const SITE_ONLY: readonly SiteLink[] = [
@@ -72,14 +75,14 @@ function buildGroupEntries(title: string, sections: readonly ManualSection[]): S
   }
   const ownIndex = pages.find((page) => page.title === title);
   if (!ownIndex) return pages.slice(0, MAX_HEADER_PAGES_PER_SECTION).map(entryForPage);
-  // Pages of the section share the index's prefix: docs/reference/cli.md is published as reference-cli.html.
+  // A section's pages share the file name prefix of its index page. For example, docs/reference/cli.md is
+  // published as reference-cli.html.
   const prefix = ownIndex.path.replace(/\.html$/, '-');
   return [{ ...ownIndex, covers: (path) => isListed(path) || path.startsWith(prefix) }];
 }
 
 /**
- * Builds the header entry for one page. The entry of an index.html is current for every page in its
- * directory.
+ * Builds the header link for one page. A link to an index.html is highlighted on every page in its directory.
  */
 function entryForPage(page: SiteLink): SiteHeaderLink {
   const start = page.path.replace(/index\.html$/, '');

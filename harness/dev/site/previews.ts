@@ -20,8 +20,8 @@ import {
 export const siteIconSvg: string = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 32 32"><rect width="32" height="32" rx="7" fill="${LIGHT_PALETTE.ink}"/><path d="M3 19h3l3.5-12 4 18 2.5-6h13" fill="none" stroke="${LIGHT_PALETTE.paper}" stroke-width="2.6" stroke-linecap="round" stroke-linejoin="round"/></svg>`;
 
 /**
- * Renders the PNG files, keyed by site path: the icon, a preview for each page that has a picture, and a
- * preview for each part of the site, which the remaining pages share.
+ * Renders the site's PNG files, keyed by site path: the icon and the link preview images. Each landing page
+ * gets a preview, and so does each page with a picture of its own.
  */
 export async function renderLinkPreviewImages(
   pages: readonly BuiltSitePage[],
@@ -44,7 +44,7 @@ export async function renderLinkPreviewImages(
   return new Map([...files, ['icon.png', png(siteIconSvg, 180)]]);
 }
 
-/** Draws the default preview picture: the heartbeat line of the front page's game going flat. */
+/** Draws the default link preview picture: an ECG line that goes flat, as in the game on the front page. */
 async function drawFlatLine(): Promise<string> {
   const { heard, crash } = await simulateObserverGameRound(0);
   const shown = { from: crash - 6000, until: Math.min(OBSERVER_GAME_WINDOW.until, crash + 5000) };

@@ -58,7 +58,9 @@ function gzipped(file: string): number {
   return sizes.get(file)!;
 }
 
-/** The scripts that count towards a page's size: all except the search index and the trace reader. */
+/**
+ * The scripts that count towards a page's size limit: all except the search index and the trace file parser.
+ */
 const counted = readdirSync(site).filter((name) => /^(?!search\.|recording\.).*\.js$/.test(name));
 const namedIn = (text: string): string[] =>
   counted.filter((name) => ['"', '`'].some((quote) => text.includes(quote + name + quote)));
@@ -93,7 +95,7 @@ test.each(everyPage)('%s has a title, a sentence and a picture for links, and is
   expect(weight).toBeLessThan(200_000);
 });
 
-/** The game runs on a fake clock that the test advances. */
+/** Installs a fake clock in the page, so that the test controls the game's time. */
 async function withClock(page: Page): Promise<void> {
   await page.clock.install({ time: 0 });
   await page.clock.pauseAt(60_000);

@@ -6,7 +6,7 @@ export interface SitePageTemplateInput {
   readonly title: string;
   readonly description: string;
   /** The part of the site to which the page belongs. */
-  readonly part: keyof typeof parts;
+  readonly part: keyof typeof LANDING_PAGE_BY_PART;
   /** The page's path, relative to the root of the site. */
   readonly path: string;
   readonly body: string;
@@ -17,14 +17,14 @@ export interface SitePageTemplateInput {
   /** The layout: `text` for an article, or `desk` for a full-width interactive page. */
   readonly kind: 'desk' | 'text';
   /**
-   * The path of the link preview image, relative to the root of the site. Defaults to the image of the page's
-   * part.
+   * The path of the link preview image, relative to the root of the site. Defaults to the image of the
+   * landing page that `part` selects.
    */
   readonly preview?: string;
 }
 
 /** The landing page of each part of the site. */
-const parts = {
+const LANDING_PAGE_BY_PART = {
   playground: 'index.html',
   learn: 'learn/index.html',
   systems: 'systems/index.html',
@@ -32,7 +32,7 @@ const parts = {
   guides: 'guides/index.html',
 } as const;
 
-export const SITE_LANDING_PAGE_PATHS: readonly string[] = Object.values(parts);
+export const SITE_LANDING_PAGE_PATHS: readonly string[] = Object.values(LANDING_PAGE_BY_PART);
 
 const manual: readonly ManualSection[] = readManualSections();
 
@@ -54,7 +54,7 @@ export function renderSitePageHtml({
   scripts = [],
   sections = [],
   kind,
-  preview = linkPreviewImagePath(parts[part]),
+  preview = linkPreviewImagePath(LANDING_PAGE_BY_PART[part]),
 }: SitePageTemplateInput): string {
   const root = '../'.repeat(path.split('/').length - 1);
   const links = buildSiteHeaderLinks(manual).map((entry) => linkTo(entry, root, entry.covers(path)));

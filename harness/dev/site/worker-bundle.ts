@@ -13,8 +13,8 @@ const loaders = inPackage(
 
 const WORKER_OMITTED = join(packageRoot(), 'docs/learn/lab/worker-omitted.ts');
 /**
- * Modules that no page needs. Pages have no real systems, live runs, interval sweeps, expectations or command
- * line, and show neither cluster-wide metrics nor the details of a false positive.
+ * Modules that the site's scripts leave out. Pages have no real systems, live runs, interval sweeps,
+ * expectations or command line. They show neither cluster-wide metrics nor the details of a false positive.
  */
 const omitted = inPackage(
   'harness/judge/scoring/cluster.ts',

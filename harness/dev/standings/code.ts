@@ -45,8 +45,8 @@ const readEngineSource = (starts: readonly string[]): string => {
 };
 
 /**
- * Returns a function that hashes the engine's source, one detector's source, and `parts`: any other input
- * that the result depends on.
+ * Returns a function that hashes everything that a result in the standings depends on: the source files
+ * reachable from `starts`, the source of one detector, and any other inputs (`parts`).
  */
 export function createSourceCodeHasher(
   starts = REPLAY_ENTRY_FILES,

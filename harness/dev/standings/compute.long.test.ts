@@ -42,7 +42,7 @@ test('the file has every network, sorted, with intervals that contain their valu
   );
 });
 
-// rare heartbeats, so these recordings are short
+// These systems send heartbeats rarely, so their traces are quick to replay.
 test.each(['system:nats', 'system:rabbitmq', 'system:grpc'])(
   'the commands of %s give its numbers',
   async (name) => {
@@ -57,7 +57,7 @@ test('a finding appears only as long as it holds', () => {
     computeStandingsFindings(board_).map(({ title }) => title);
   const [first] = named(board);
   expect(first).toMatch(/^A fixed timeout is as good as the best/);
-  // a plain timeout with ten times as many false alarms
+  // Make the fixed timeout worse, by giving it ten times as many false positives.
   const worse = data.results.map(
     (result): CandidateNetworkResult =>
       result.candidate === 'fixed'

@@ -142,10 +142,10 @@ async function measureDetectors(
   pending: readonly (PendingCandidate & { readonly specs: readonly string[] })[],
   options: ComputeStandingsOptions,
 ): Promise<CandidateNetworkResult[]> {
-  const recording = { network, interval: '1s', tcp: false, days: options.days };
+  const traceSpec = { network, interval: '1s', tcp: false, days: options.days };
   const toChoose = pending.filter(({ candidate }) => !(candidate in FULLY_SHOWN_SWEEPS));
   const tried = await replayOnGeneratedTrace(
-    { ...recording, seed: SEEDS.choose },
+    { ...traceSpec, seed: SEEDS.choose },
     toChoose.flatMap(({ specs }) => specs),
     options,
   );
@@ -157,7 +157,7 @@ async function measureDetectors(
     return chosen.map((spec) => ({ candidate, spec }));
   });
   const measured = await replayOnGeneratedTrace(
-    { ...recording, seed: SEEDS.measure },
+    { ...traceSpec, seed: SEEDS.measure },
     asked.map(({ spec }) => spec),
     options,
   );
@@ -172,12 +172,15 @@ async function measureDetectors(
 
 type Curves = CurveResult['traces'][number]['curves'];
 
-/** The amount by which a p99 detection time may exceed a limit and still count as within it. */
+/**
+ * The amount by which a p99 detection time may exceed a limit and still count as within it. The value is a
+ * judgement call. A larger value lets slower configurations be chosen.
+ */
 const LIMIT_TOLERANCE_MS: Ms = 20;
 
 /**
- * Returns the specs of the configurations with the fewest false positives within each detection time limit.
- * Configurations that differ only in the main parameter are merged into one sweep.
+ * For each detection time limit, finds the configuration with the fewest false positives, and returns their
+ * `--detector` arguments. Configurations that differ only in the main parameter are merged into one sweep.
  */
 function chooseBestSpecs(curves: Curves): string[] {
   const entries = curves.flatMap(({ detector, param, points }) =>
@@ -239,11 +242,12 @@ async function measureSystems(
   const [{ about }] = group as [(typeof group)[number]];
   const { interval, tcp, days } = about;
   const every = parseDuration(interval)!;
-  // For a fair comparison, the fixed timeouts tolerate at least one missing heartbeat.
+  // The shortest fixed timeout is just over two intervals, so that the comparison only uses timeouts that
+  // tolerate a lost heartbeat.
   const plain = `fixed:timeout=${FIXED_TIMEOUT_INTERVALS.map((beats) => formatDurationExact(Math.round(beats * every))).join('|')}`;
   const specs = [...group.map(({ candidate }) => candidate), plain];
-  const recording = { network, interval, tcp, days, seed: SEEDS.measure };
-  const curves = await replayOnGeneratedTrace(recording, specs, options);
+  const traceSpec = { network, interval, tcp, days, seed: SEEDS.measure };
+  const curves = await replayOnGeneratedTrace(traceSpec, specs, options);
   const rivals = curves.at(-1)!.points.toSorted((a, b) => getP99DetectionTime(a) - getP99DetectionTime(b));
   return group.map(({ candidate, code }, i) => {
     const [point] = curves[i]!.points as [ConfigurationReplayResult];
@@ -258,7 +262,10 @@ async function measureSystems(
   });
 }
 
-/** The fixed timeouts that systems are compared with, in heartbeat intervals. */
+/**
+ * The fixed timeouts that systems are compared with, in heartbeat intervals: 40 values from 2.05 to 61.5, on
+ * a logarithmic scale.
+ */
 const FIXED_TIMEOUT_INTERVALS: readonly number[] = Array.from(
   { length: 40 },
   (_, i) => 2.05 * 30 ** (i / 39),
@@ -269,19 +276,19 @@ const FIXED_TIMEOUT_INTERVALS: readonly number[] = Array.from(
  * can reproduce the same file.
  */
 async function replayOnGeneratedTrace(
-  recording: GeneratedTraceSpec,
+  traceSpec: GeneratedTraceSpec,
   specs: readonly string[],
   options: ComputeStandingsOptions,
 ): Promise<Curves> {
   if (specs.length === 0) return [];
   const folder = mkdtempSync(join(tmpdir(), 'flatline-standings-'));
-  const file = join(folder, `${recording.network}.fltrace`);
+  const file = join(folder, `${traceSpec.network}.fltrace`);
   const errors: string[] = [];
   const output = { write: (text: string) => errors.push(text) };
   try {
     const terminal = new Terminal({ stdout: { write: () => undefined }, stderr: output, env: {} });
     const exitCode = await main(
-      ['trace', 'generate', ...buildTraceGenerateFlags(recording), '-o', file],
+      ['trace', 'generate', ...buildTraceGenerateFlags(traceSpec), '-o', file],
       terminal,
     );
     if (exitCode !== 0) throw new Error(errors.join(''));
@@ -344,5 +351,9 @@ function describeSystem(system: System, days: number): StandingsSystemInfo {
   };
 }
 
+/**
+ * The number of heartbeats that a system's trace should have. The value is a judgement call: a longer trace
+ * narrows the confidence intervals, and takes longer to replay.
+ */
 const MIN_HEARTBEATS = 20_000;
 const MAX_TRACE_DAYS = 360;

@@ -15,8 +15,8 @@ export interface Standings {
    */
   readonly seeds: { readonly choose: number; readonly measure: number };
   /**
-   * Limits on the p99 detection time, in seconds. Each detector's best configuration is chosen for each
-   * limit.
+   * Limits on the p99 detection time, in seconds. For each limit, the standings show each detector's
+   * configuration with the fewest false positives.
    */
   readonly limits: readonly number[];
   readonly systems: Readonly<Record<string, StandingsSystemInfo>>;
@@ -42,13 +42,20 @@ export interface CandidateNetworkResult {
    * `FIXED_TIMEOUT_SWEEP_LABEL`.
    */
   readonly candidate: string;
-  /** A hash of the source code and inputs that the points depend on. */
+  /**
+   * A hash of the source code and inputs that this result depends on. `npm run standings` recomputes the
+   * result if the hash changes.
+   */
   readonly code: string;
-  /** The measured configurations, fastest first. A slower configuration has fewer false positives. */
+  /**
+   * The measured configurations. A tuned detector keeps only its Pareto front, fastest first. The two special
+   * entries keep all configurations, and a system has only its default.
+   */
   readonly points: readonly StandingsCurvePoint[];
   /**
-   * The p99 detection time in ms of a fixed timeout with no more false positives, capped at the system's own
-   * p99. 0 if no such timeout was found. Present only for systems.
+   * The p99 detection time in ms of the fastest fixed timeout that has no more false positives than this
+   * system. It is capped at the system's own p99, and is 0 if no such timeout was found. Absent for
+   * detectors.
    */
   readonly plain?: number;
 }
@@ -76,7 +83,10 @@ export interface SuiteConfigurationResult {
   readonly spec: string;
   /** The time in ms within which this configuration detects a crash on a quiet network. */
   readonly within: number;
-  /** A hash of the source code and inputs that the cells depend on. */
+  /**
+   * A hash of the source code and inputs that `cells` depends on. `npm run standings` recomputes the cells if
+   * the hash changes.
+   */
   readonly code: string;
   /** The result for each scenario, in the order of the suite's `scenarios`. */
   readonly cells: readonly SuiteScenarioResult[];
@@ -96,9 +106,12 @@ export type SuiteScenarioResult = readonly [
 
 export const STANDINGS_SUITE_OPTIONS = { name: 'standard', simulate: '5m' } as const;
 
-/** The standings entry for φ accrual as its paper describes it, without a minimum standard deviation. */
+/**
+ * The name of the standings entry for φ accrual as its paper describes it, without a minimum standard
+ * deviation.
+ */
 export const PHI_AS_PUBLISHED_LABEL = 'phi as published';
-/** The standings entry for a fixed timeout that is swept in steps of 0.1 s. */
+/** The name of the standings entry for a fixed timeout that is measured in steps of 0.1 s. */
 export const FIXED_TIMEOUT_SWEEP_LABEL = 'fixed in small steps';
 /** The prefix that marks a candidate as a system, as in `system:akka`. */
 export const SYSTEM_CANDIDATE_PREFIX = 'system:';

@@ -18,8 +18,8 @@ import {
 import { toSuiteScenarioResult } from './suite.ts';
 
 /**
- * Asserts that the commands for a point reproduce its stored values.
- * @param i the index of the point in `measured.points`
+ * Asserts that the commands that the standings page shows for one configuration reproduce its stored values.
+ * @param i the index of the configuration in `measured.points`
  */
 export async function expectPointReproduces(
   data: Standings,
@@ -40,8 +40,8 @@ export async function expectPointReproduces(
   const name = `${measured.network} ${measured.candidate} ${settings}`;
   expect([name, Number(falsePositives.toFixed(1))]).toEqual([name, count]);
   expect(Number(((rate.value ?? 0) * 24).toPrecision(3)), name).toBe(perDay);
-  // Quantiles are interpolated between steps that depend on the other configurations in the run, so allow a
-  // small difference.
+  // Detection time quantiles are interpolated, and the interpolation depends on which other configurations
+  // are in the run. Allow a small difference for that.
   for (const [actual, stored] of [
     [detection.p50 ?? 0, p50 ?? 0],
     [detection.p99 ?? 0, p99 ?? 0],

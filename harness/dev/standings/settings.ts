@@ -1,12 +1,12 @@
 /**
- * The parameter values that the standings try for each detector. The default ranges of `tune` stop short of
- * the slowest configurations.
+ * The parameter values that the standings try for each detector. The default ranges of `tune` are not used
+ * for most detectors, because they do not include slow enough configurations.
  */
 import { FIXED_TIMEOUT_SWEEP_LABEL, PHI_AS_PUBLISHED_LABEL } from './data.ts';
 
 /**
- * Limits on the detection time, in seconds. Each ends in .5, because at a whole second a few milliseconds
- * decide whether one more heartbeat counts.
+ * The limits on the detection time, in seconds. Heartbeats are one second apart, so each limit ends in .5. At
+ * a whole second, a few milliseconds would decide whether one more lost heartbeat is tolerated.
  */
 export const DETECTION_TIME_LIMITS_SECONDS: readonly number[] = [
   1.5, 2.5, 3.5, 4.5, 5.5, 7.5, 10.5, 15.5, 20.5, 30.5, 60.5,
@@ -23,11 +23,9 @@ const roundToThreeDigits = (value: number): number => Number(value.toPrecision(3
  * @param delay the network delay in seconds. The heartbeat interval is one second.
  */
 export function buildDetectorSweeps(delay: number): Readonly<Record<string, readonly string[]>> {
-  /**
-   * The wait that each limit allows: `after` counts from the last heartbeat, and `late` from when the next is
-   * due.
-   */
+  /** For each detection time limit, the timeout in seconds that meets it, counted from the last arrival. */
   const after = DETECTION_TIME_LIMITS_SECONDS.map((limit) => roundToThreeDigits(limit - delay));
+  /** The same timeouts as in `after`, counted from the time at which the next heartbeat is due. */
   const late = DETECTION_TIME_LIMITS_SECONDS.map((limit) => roundToThreeDigits(limit - delay - 1));
   const seconds = (values: readonly number[], factor = 1): string =>
     joinSweep(values.map((value) => `${roundToThreeDigits(value * factor)}s`));
@@ -53,7 +51,8 @@ export function buildDetectorSweeps(delay: number): Readonly<Record<string, read
     phi: [
       `phi:threshold=1|2|3|5|8|12|16,window=100|1000,minStd=50ms|100ms|250ms`,
       `phi:threshold=8,window=1000,minStd=${seconds(late, 1 / PHI_8)}`,
-      // Skipping the gaps during a suspicion keeps an outage from slowing the detector down afterwards.
+      // This variant does not learn gaps during which it suspected the peer, so an outage does not slow it
+      // down afterwards.
       `phi:threshold=8,window=1000,samples=skip-if-suspected,minStd=${seconds(late, 1 / PHI_8)}`,
     ],
     akka: [`akka:threshold=8,pause=${seconds([0, ...late.map((value) => Math.max(0, value - 0.56))])}`],
@@ -75,7 +74,10 @@ export function buildDetectorSweeps(delay: number): Readonly<Record<string, read
   };
 }
 
-/** Sweeps whose configurations all appear in the standings, instead of only the best for each limit. */
+/**
+ * The parameter sweeps whose configurations all appear in the standings. For other detectors, only the best
+ * configuration per detection time limit appears.
+ */
 export const FULLY_SHOWN_SWEEPS: Readonly<Record<string, readonly string[]>> = {
   // Sweep the threshold, with the window size from the paper.
   [PHI_AS_PUBLISHED_LABEL]: ['phi:threshold=0.5|1|2|3|5|8|12|16|30|50|100|200|300,window=1000,minStd=0ms'],

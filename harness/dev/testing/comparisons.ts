@@ -7,8 +7,8 @@ import type {
 } from '../../judge/compare/result.ts';
 
 /**
- * Builds one side of a comparison from one-minute trials. By default, each trial has one crash, detected
- * after 300 ms, and no false positives.
+ * Builds one of the two results that `compare` compares, from one-minute trials. By default, each trial has
+ * no false positives and one crash, which is detected after 300 ms.
  */
 export function buildComparisonSide(
   rows: Readonly<Record<string, Partial<PerTrialValues>>>,

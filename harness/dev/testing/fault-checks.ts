@@ -41,7 +41,10 @@ export function listLostSendTimes({ heard, lost }: Observation): Ms[] {
   return [...lost.sentAt].filter((sentAt) => sentAt < lastHeard);
 }
 
-/** Returns whether every late suspicion coincides with a pause that the observer recorded separately. */
+/**
+ * Returns whether the observer recorded a pause of its own process at each time that it raised a suspicion
+ * too late.
+ */
 export function isLatenessExplainedByPauses({ observations, plan }: RecordedTrial): boolean {
   const limit = plan.scenario.lateness * plan.scenario.heartbeat.interval;
   return observations.every(({ opinions, stalls }) =>
@@ -51,7 +54,10 @@ export function isLatenessExplainedByPauses({ observations, plan }: RecordedTria
   );
 }
 
-/** Asserts that no heartbeat got through during a burst, and that every lost heartbeat overlapped a burst. */
+/**
+ * Asserts that no heartbeat got through during a burst of loss, and that every lost heartbeat overlapped such
+ * a burst.
+ */
 export function expectBurstLoss({ observations, faultRecords, plan }: RecordedTrial): void {
   for (const observation of observations) {
     const { link, heard } = observation;
@@ -74,8 +80,8 @@ export function expectBurstLoss({ observations, faultRecords, plan }: RecordedTr
 }
 
 /**
- * Asserts that the median times to suspect and to trust again match the arrivals around the first fault,
- * which must be a partition.
+ * Asserts that the median times to suspect a peer and to trust it again agree with the recorded heartbeat
+ * arrivals. The trial's first fault must be a partition.
  */
 export function expectPartitionTimes(
   trial: RecordedTrial,
@@ -101,7 +107,7 @@ export function expectPartitionTimes(
   expectWithin(medians.retrust, returns, 0);
 }
 
-/** Asserts that a crash was discarded if and only if its time was recorded imprecisely. */
+/** Asserts that scoring counted the crashes whose time was recorded precisely, and discarded all others. */
 export function expectCrashesCounted(
   trials: readonly RecordedTrial[],
   counted: number,
@@ -113,8 +119,8 @@ export function expectCrashesCounted(
 }
 
 /**
- * Counts the crashes of a real system whose time is precise enough to be scored. On a busy machine, some
- * crashes are not.
+ * Counts the crashes of a real system whose time is known precisely enough to be scored. On a busy machine,
+ * the time of some crashes is too uncertain.
  */
 export function countPreciselyTimedCrashes(trials: readonly RecordedTrial[]): number {
   const lives = trials.flatMap(({ nodes }) => nodes.flatMap((node) => node.lives));

@@ -17,7 +17,7 @@ export const GUIDE_PATHS: readonly string[] = [
   ...listMarkdownFiles('docs/reference'),
 ];
 
-/** Every Markdown file of the repository, including the course, the decisions and the evidence. */
+/** Every Markdown file of the documentation, including the tutorial, the decisions and the evidence. */
 export const ALL_MARKDOWN_PATHS: readonly string[] = [
   ...listMarkdownFiles('.'),
   ...listMarkdownFiles('docker', true),
@@ -49,8 +49,8 @@ export function createGuideProject(guide: string): string {
 }
 
 /**
- * Returns the flatline commands in a guide's examples without prefix or comment, as in `run crash --simulate
- * 10h`.
+ * Returns the flatline commands in a guide's examples, without `npx flatline` and without trailing comments.
+ * An example result is `run crash --simulate 10h`.
  */
 export function extractGuideCommands(guide: string): string[] {
   const blocks = readGuideText(guide).matchAll(/^```(?:sh|console)\n([\s\S]*?)^```$/gm);
@@ -68,8 +68,8 @@ export function extractGuideCommands(guide: string): string[] {
 const WALKTHROUGHS = ['README.md', 'docs/getting-started.md'];
 
 /**
- * Returns the matching commands whose output a guide shows, without the `$ npx flatline` prefix. Walkthroughs
- * are excluded.
+ * Returns the commands that match `commands` and whose output a guide shows, each with that output. The
+ * README and the getting-started guide are excluded, because their commands depend on earlier steps.
  */
 export function listDocumentedCommandOutputs(
   commands: RegExp,
@@ -89,7 +89,9 @@ export function splitShellArguments(command: string): string[] {
 }
 
 /**
- * Returns `shown` if it equals `printed` apart from what its `…` lines leave out, and `printed` otherwise.
+ * Compares a command's real output (`printed`) with the output in a guide (`shown`), in which a `…` line
+ * stands for any text. Returns `shown` if they match, and otherwise `printed`, so that a failing test shows
+ * the difference.
  */
 export function elideOutputLikeGuide(printed: string, shown: string): string {
   let from = 0;

@@ -19,7 +19,7 @@ interface IncidentSpec {
 }
 
 export const INCIDENT_FIXTURES = {
-  /** The link is partitioned for 30 s, and db1 crashes nine heartbeats later. */
+  /** The link is partitioned for 30 s, and the peer db1 crashes 10 s after the partition heals. */
   'learnt-outage': {
     peers: 1,
     beats: HEARTBEATS_PER_HOUR,

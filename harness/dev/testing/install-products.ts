@@ -6,8 +6,8 @@ import { systems } from '../../catalogue/systems/index.ts';
 import { findOrInstallPrograms, listRequiredPrograms } from '../../run/cluster/real/install.ts';
 
 /**
- * The systems to test, in two groups. Each group has its own test file, so that the groups can run in
- * parallel.
+ * The real systems that the long tests start, in two groups. Each group has its own test file, so that the
+ * groups can run in parallel.
  */
 export const TESTED_SYSTEM_GROUPS = {
   small: ['memberlist', 'etcd', 'mongodb'],

@@ -120,7 +120,10 @@ export function buildTestNodeHistory(id: NodeId, overrides: Partial<NodeHistory>
   return { id, lives: [buildTestNodeLife(0, END_MS)], stalls: [], lags: [], usage: [], ...overrides };
 }
 
-/** Builds the heartbeat columns for the given send times, numbered by their slot in a 100 ms schedule. */
+/**
+ * Builds the arrays of arrival times, send times and sequence numbers for the given send times. A heartbeat's
+ * sequence number is its send time divided by 100 ms.
+ */
 export function buildHeartbeatColumns(sentAt: readonly Ms[], delay: Ms = 0): Observation['heard'] {
   return {
     at: Float64Array.from(sentAt, (time) => time + delay),

@@ -83,8 +83,8 @@ export async function requireToxiproxyBinary(): Promise<string> {
 }
 
 /**
- * Starts a Toxiproxy for the current test only. It is started the way a run starts it, because Toxiproxy does
- * not report which port it got for port 0.
+ * Starts a Toxiproxy server for the current test only. The port comes from a `PortPool`, as in a real run,
+ * because Toxiproxy does not report the port that it gets when asked for port 0.
  */
 export async function startTestToxiproxy(): Promise<{ url: string; client: Toxiproxy }> {
   const reaper = await startOrphanReaper();

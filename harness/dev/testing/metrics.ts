@@ -13,7 +13,7 @@ interface ProbeHistory {
   readonly answers: ArrayLike<Ms>;
   readonly interval?: Ms;
   readonly timeout?: Ms;
-  /** The number of probes between two samples. */
+  /** The number of liveness probes between two Prometheus samples. */
   readonly every?: number;
   /** The indexes of the probes before which the kubelet restarts and resets its counters. */
   readonly restarts?: readonly number[];
@@ -21,8 +21,8 @@ interface ProbeHistory {
 }
 
 /**
- * Builds the probe counters and the duration histogram. As in the kubelet, a series exists only once it has
- * counted something.
+ * Builds the kubelet's probe counters and its histogram of probe durations. As in the kubelet, a series
+ * appears only after its first event.
  */
 export function buildKubeletProbeSeries(history: ProbeHistory): PrometheusSeries[] {
   const {

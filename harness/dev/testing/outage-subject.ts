@@ -27,10 +27,13 @@ export interface FakeStoreBehaviour {
 }
 
 export interface FakeOutageStore {
-  /** The value for `--write`. The next three fields are the values for `--break`, `--heal` and `--read`. */
+  /** The value for `flatline outage --write`. */
   readonly write: string;
+  /** The shell command for `flatline outage --break`. */
   readonly break: string;
+  /** The shell command for `flatline outage --heal`. */
   readonly heal: string;
+  /** The shell command for `flatline outage --read`. */
   readonly read: string;
   readonly faults: () => number;
   close(): void;

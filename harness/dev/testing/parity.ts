@@ -1,5 +1,5 @@
 /**
- * Compares the detection results of a scenario without a protocol to those of the same scenario with `push`.
+ * Checks that a scenario gives the same detection results with plain heartbeats as with the `push` protocol.
  */
 import { linkName, type Ms } from '../../base/model.ts';
 import { median } from '../../base/stats/arrays.ts';

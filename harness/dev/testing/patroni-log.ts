@@ -1,6 +1,6 @@
 /**
- * Generates the log of a PostgreSQL node managed by Patroni, in the format of versions up to 2.0: two lines
- * per loop.
+ * Generates the log of a PostgreSQL node managed by Patroni. The format is that of versions up to 2.0, which
+ * write two lines for each pass of their main loop.
  */
 import type { Ms } from '../../base/model.ts';
 import { Rng } from '../../base/stats/random.ts';
@@ -10,7 +10,10 @@ interface PatroniLogSpec {
   readonly seed: number;
   readonly start: string;
   readonly length: Ms;
-  /** Lock renewals that were slow enough to delay the next loop, although the leader kept its lock. */
+  /**
+   * Renewals of the leader lock that were slow enough to delay Patroni's next loop, although the leader kept
+   * its lock.
+   */
   readonly late: readonly { readonly at: Ms; readonly needed: Ms }[];
   /** Restarts of Patroni, each with its downtime. */
   readonly restarts: readonly { readonly at: Ms; readonly away: Ms }[];

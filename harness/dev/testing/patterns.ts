@@ -28,8 +28,9 @@ interface PatternTestOptions {
 interface PatternTrial {
   readonly trial: RecordedTrial;
   /**
-   * Returns the pairs, such as `n2 on n1`, in which a running observer did not hold `opinion` of a monitored
-   * peer throughout the span.
+   * Returns the observer–peer pairs in which the observer did not hold `opinion` for the whole time from
+   * `from` to `until`. A pair is written as "n2 on n1", with the observer first. Only running observers and
+   * monitored peers count.
    * @param peer the only peer to check (default: all)
    */
   disagreeing(opinion: Opinion, from: Ms, until: Ms, peer?: NodeId): string[];
@@ -67,10 +68,11 @@ export async function runPatternTestTrial(
         observation.from <= from &&
         until <= observation.until,
     );
-    // Only protocols that form their own opinions omit the pairs in which nothing happened.
+    // The trial has no record of this pair. For a protocol with its own timeouts, that means that the
+    // observer always trusted the peer. For other protocols, it means that no heartbeat arrived.
     if (i < 0) return opinion === (counts ? 'trust' : 'suspect');
-    // Any suspicion ends trust, but a protocol may require a later state, such as dead, to count as a
-    // detection.
+    // Any suspicion ends trust. To count as suspecting, however, a protocol may have to reach a later state,
+    // such as SWIM's "dead".
     const timeline = buildOpinionTimeline(opinions[i]![0]!, until, opinion === 'trust' ? 'suspect' : counts);
     return timeline.spans(opinion === 'trust' ? 'suspect' : 'trust', from, until).length === 0;
   };

@@ -53,8 +53,8 @@ export function defineRealSystemCrashTests(names: readonly string[]): void {
       expect(crashes).toBe(countPreciselyTimedCrashes(trials));
       // A discarded crash has no detection time, but the nodes still detected it.
       const detection = crashes > 0 ? typical : noticed;
-      // The system and its model each draw random timeouts, as Raft does between one and two election
-      // timeouts.
+      // The bounds are wide, because the real system and its model draw their random timeouts independently.
+      // Raft, for example, waits between one and two election timeouts.
       expect(detection).toBeGreaterThan(0.4 * model!.figures.typical!);
       expect(detection).toBeLessThan(3 * model!.figures.typical!);
       if (systems[name]!.run!.client) expect(system!.figures.writes!.failed.length).toBeGreaterThan(0);

@@ -9,7 +9,7 @@ const RELATIVE_TOLERANCE = 1e-5;
  */
 export function closeToSixDigits<T>(expected: T): T {
   if (typeof expected === 'number' && expected !== 0) {
-    // `closeToEach` allows a difference of half of 10^-decimals.
+    // `expect.closeTo` allows a difference of half of 10^-decimals.
     const decimals = -Math.log10(2 * RELATIVE_TOLERANCE * Math.abs(expected));
     return expect.closeTo(expected, decimals) as T;
   }

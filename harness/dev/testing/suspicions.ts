@@ -1,6 +1,6 @@
 /**
- * Reads the suspicions that live observers recorded. A scheduling hiccup can add false positives, so live
- * tests compare metrics with the recorded suspicions instead of with constants.
+ * Reads the suspicions that live observers recorded. A scheduling delay on the host can add false positives,
+ * so live tests compare metrics with the recorded suspicions instead of with constants.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -56,7 +56,10 @@ export function listRecordedSuspicions(trial: RecordedTrial, candidate = 0): Rec
   );
 }
 
-/** Returns the suspicions whose preceding silence overlaps the fault. */
+/**
+ * Returns the suspicions that a fault may have caused: those for which the fault overlaps the time from the
+ * last received heartbeat to the start of the suspicion.
+ */
 export function filterSuspicionsCausedByFault(
   fault: TimeSpan,
   suspicions: readonly RecordedSuspicion[],

@@ -165,8 +165,8 @@ export function generateSmallLossyTrace(count: number, seed = 7, about: Partial<
 }
 
 /**
- * Returns the path of a recorded trace that is kept outside the repository, or undefined if it is missing, in
- * which case tests skip.
+ * Returns the path of a recorded trace that is kept outside the repository, or undefined if the file is
+ * missing. Tests that need a missing trace are skipped.
  */
 export function findExternalTraceFile(path: string): string | undefined {
   const folder = process.env['FLATLINE_SHARED_TRACES'] ?? resolve(packageRoot(), '..', 'shared', 'traces');

@@ -19,7 +19,7 @@ interface TroubledWatchOptions {
   readonly troubles: readonly WatchFault[];
   readonly peers?: number;
   readonly length?: Ms;
-  /** The mean time between two faults of the watch. */
+  /** The approximate mean time between two faults of the watch process. */
   readonly calm?: Ms;
   readonly forget?: Ms;
 }
@@ -45,7 +45,8 @@ function generateArrivals(random: Rng, peers: number, length: Ms): Arrival[] {
     let seq = 0;
     let silent = 0;
     for (let sentAt = SECOND_MS * random.float(); sentAt < length; sentAt += SECOND_MS, seq++) {
-      // No silence starts in the first 30 s, because a watch reports the silence of a new peer differently.
+      // No peer falls silent in the first 30 s, because `watch` reports the silence of a newly seen peer
+      // differently.
       const roll = silent > 0 || sentAt < 30 * SECOND_MS ? 1 : random.float();
       if (roll < 0.03) silent = 1 + Math.floor(8 * random.float());
       else if (roll < 0.036) silent = Math.floor(90 * random.float());
@@ -58,8 +59,8 @@ function generateArrivals(random: Rng, peers: number, length: Ms): Arrival[] {
 }
 
 /**
- * Runs a watch across midnight, restarting it after each stop or kill. Returns the events of all sessions,
- * and the last session's stopped watch.
+ * Runs a `watch` session across midnight with random faults, and restarts it after each stop or kill. Returns
+ * the events of all sessions, and the watcher of the last session.
  */
 export async function runWatchWithRandomFaults(folder: string, options: TroubledWatchOptions) {
   const {
@@ -142,7 +143,8 @@ export async function runWatchWithRandomFaults(folder: string, options: Troubled
     } else if (trouble === 'clock')
       setClock((random.float() < 0.5 ? -1 : 1) * (2 * SECOND_MS + drawDuration(300 * SECOND_MS)));
     else if (trouble === 'no disk') {
-      // An open file would stay writable, so set the clock, which makes the watch start a new file.
+      // A file that is already open would stay writable. Change the system clock first, which makes the watch
+      // start a new file.
       setClock(2 * SECOND_MS);
       renameSync(folder, `${folder}-away`);
       writeFileSync(folder, 'no folder');

@@ -10,8 +10,8 @@ export const TEST_WORKER_NODE_FLAGS: readonly string[] = [
   '--conditions=flatline-source',
   // Tests allocate many short-lived objects, and a larger young generation halves the GC time.
   '--max-semi-space-size=64',
-  // Node 24 strips types with WebAssembly, and its V8 can free a compiled import wrapper twice when several
-  // threads strip types. This budget is high enough that V8 never compiles such a wrapper.
+  // Works around a crash in Node 24, which strips types with WebAssembly. When several threads strip types,
+  // V8 can free a compiled import wrapper twice. With a budget this high, V8 never compiles such a wrapper.
   '--wasm-wrapper-tiering-budget=1000000000',
 ];
 

@@ -73,7 +73,10 @@ export interface FormulaComparison {
   readonly error: number | { readonly low: number; readonly high: number };
   /** The difference between the measured and the expected value, in standard errors. */
   readonly z: number;
-  /** The number of false positives or crashes measured. Null if a replay assumed a crash at every instant. */
+  /**
+   * The number of false positives or crashes behind the measured value. Null for a detection time from a
+   * replay, which averages over all possible crash times.
+   */
   readonly events: number | null;
   /** Whether the formula agrees with the measurement. */
   readonly verdict: Extract<CheckVerdict, 'pass' | 'fail'>;
@@ -85,7 +88,8 @@ export interface SenderTrialMeasurements {
   readonly suspected: Ms;
   readonly observedTime: Ms;
   /**
-   * The integral of the detection time over all crash instants. Divided by `crashTime`, it gives the mean.
+   * The detection time, integrated over all times at which a crash could happen. Dividing it by `crashTime`
+   * gives the mean detection time.
    */
   readonly detection: number;
   readonly crashTime: Ms;
@@ -95,12 +99,21 @@ export interface SenderTrialMeasurements {
 const MAX_STANDARD_ERRORS = 3;
 /** The probability that a normally distributed value is within three standard errors of its mean. */
 const CONFIDENCE = 0.9973;
-/** With fewer false positives than this, a Poisson interval replaces the standard error. */
+/**
+ * With fewer false positives than this, a Poisson interval replaces the standard error. The value is a
+ * judgement call: with few events, the estimate is far from normally distributed.
+ */
 const MIN_EVENTS_FOR_STANDARD_ERROR = 100;
-/** With fewer false positives than this, their durations vary too much to estimate a standard error. */
+/**
+ * With fewer false positives than this, only their rate and the detection time are compared with the formula.
+ * Their durations vary too much to estimate a standard error. The value is a judgement call.
+ */
 const MIN_EVENTS_FOR_DURATION = 30;
 
-/** Each metric is a ratio of two sums over all samples. These functions return one sample's two terms. */
+/**
+ * For each metric, a function that returns one sample's contribution to it. The metric is the sum of all
+ * numerators divided by the sum of all denominators.
+ */
 const ratioTerms: Readonly<
   Record<
     ValidatedMetricName,

@@ -75,8 +75,8 @@ export interface IntervalCoverage {
   /** The id of the metric. */
   readonly figure: string;
   /**
-   * The number of runs that have a value for the metric. For example, a run without a crash has no detection
-   * time.
+   * The number of short runs that have a value for the metric. For example, a run without a crash has no
+   * detection time.
    */
   readonly runs: number;
   /** The number of runs that have a confidence interval for the metric. */
@@ -135,7 +135,8 @@ function contains({ low, high }: Estimate, truth: number): boolean {
 }
 
 /**
- * Scales a count from the long run to a short run, by the ratio of their crashes or of their observed time.
+ * Converts a count from the long reference run, such as missed crashes, into the count expected in a short
+ * run. Scales by the ratio of the two runs' crashes, or else of their observed time.
  */
 function scaleCountToRun(id: string, truth: Row['metrics'], shortRun: Row['metrics']): number {
   const getExposure = (metrics: Row['metrics']): number => {

@@ -94,7 +94,8 @@ describe('compareSamplesWithFormula', () => {
     const { measured, error, events } = compareRecurrence(500, alternating);
     expect(measured).toBe(500);
     expect(events).toBe(800);
-    // each sample is one false positive off a mean of two: half of the value, over 400 samples
+    // Each of the 400 samples differs from the mean of two false positives by one. The relative standard
+    // error is therefore 0.5 / √400.
     expect(error).toBeCloseTo(500 * (0.5 / 20), 0);
     expect(compareRecurrence(500 + 2.9 * 12.5, alternating).verdict).toBe('pass');
     expect(compareRecurrence(500 + 3.1 * 12.5, alternating).verdict).toBe('fail');
@@ -105,7 +106,8 @@ describe('compareSamplesWithFormula', () => {
     const few = Array.from({ length: 100 }, (_, i) => sample(i < 10 ? 1 : 0));
     const { error, z } = compareRecurrence(10_000, few);
     expect(z).toBe(0);
-    // Garwood’s interval of ten is 4.8 to 18.4 at 95 %, and wider at 99.73 %
+    // For a count of ten, the exact Poisson (Garwood) interval is 4.8 to 18.4 at 95% confidence, and wider at
+    // 99.73%.
     expect(error).toMatchObject({
       low: expect.closeTo(100_000 / 23.6, -2),
       high: expect.closeTo(100_000 / 2.9, -4),

@@ -26,15 +26,18 @@ interface NetworkModel {
 }
 
 /**
- * The detection-time bounds at which E(T_MR), the mean time between false positives, steps up: whole
- * heartbeat intervals. Higher steps have fewer false positives, so they need more trials.
+ * The detection-time bounds at which the mean time between false positives, E(T_MR), rises sharply. These
+ * bounds are whole heartbeat intervals. A higher bound has fewer false positives, so it needs more trials.
  */
 const STEPS: readonly { readonly step: Ms; readonly trials: number }[] = [
   { step: 1000, trials: 1 },
   { step: 2000, trials: 4 },
   { step: 3000, trials: 9 },
 ];
-/** The distances above each step at which E(T_MR) is measured. It rises quickly at first, then stays flat. */
+/**
+ * The offsets above each bound in `STEPS` at which the mean time between false positives is measured. That
+ * time rises quickly just above a bound, and then stays flat.
+ */
 const STEP_OFFSETS_MS: readonly Ms[] = [0, 20, 50, 100, 250, 500];
 
 const OTHER_NETWORKS: readonly (NetworkModel & { readonly delta: Ms })[] = [
@@ -110,7 +113,7 @@ function buildNfdSCase(
 const FALSE_POSITIVE_METRICS: readonly ValidatedMetricName[] = ['recurrence', 'duration', 'accuracy'];
 /**
  * Returns the metrics that a replay measures exactly on this network. Detection time is excluded if
- * heartbeats can be reordered: see `deviations`.
+ * heartbeats can be reordered, because a replay then underestimates it (see `deviations`).
  */
 function listReplayableMetrics(link: NetworkModel): readonly ValidatedMetricName[] {
   const canReorder = parseDistribution(link.delay).tail(link.interval) > 1e-9;
@@ -196,7 +199,10 @@ const otherNetworks = OTHER_NETWORKS.flatMap((link): DetectorExperiment[] => {
 /** A network whose mean delay exceeds the interval, so that most heartbeats are reordered. */
 const REORDERED = { interval: 100, loss: 0.01, delay: 'exponential:mean=150ms' } as const;
 const REORDERED_TEXT = 'A heartbeat every η = 100 ms, 1% loss, and exponential delays with a mean of 150 ms.';
-/** A window so long that the heartbeats still in flight hardly affect its mean delay. */
+/**
+ * A window size for Chen's detector, in heartbeats. It is so large that the heartbeats still in flight hardly
+ * affect the estimated mean delay.
+ */
 const LONG_WINDOW = 10_000;
 
 const reordered: readonly DetectorExperiment[] = [
@@ -360,8 +366,9 @@ const phiDetection: DetectorExperiment = {
 };
 
 /**
- * The probability of a false positive of φ with a window of 30. No formula exists, so the values come from an
- * independent simulation. `half` is the rounding error: half a unit of the last digit.
+ * The probability per heartbeat of a false positive, for φ with a window of 30 gaps. No formula exists, so
+ * the values come from an independent simulation. `half` is the rounding error: half a unit of the last
+ * digit.
  */
 const SIMULATED_CHANCES = [
   { threshold: 1, chance: 0.1105, half: 0.00005 },

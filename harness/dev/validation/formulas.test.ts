@@ -8,7 +8,7 @@ import {
   predictTimeoutFalsePositives,
 } from './formulas.ts';
 
-/** Compares with a number as printed, to its last digit. */
+/** Asserts that `value` equals the number in `text`, to the last digit that `text` shows. */
 function expectPrinted(value: number, text: string): void {
   const decimals = text.split('.')[1]?.length ?? 0;
   expect(Math.abs(value - Number(text)), `${value} instead of ${text}`).toBeLessThanOrEqual(
@@ -16,7 +16,7 @@ function expectPrinted(value: number, text: string): void {
   );
 }
 
-// all expected values come from independent programs
+// All expected values in this file come from independent programs.
 
 describe('computeNfdQuality: NFD-S', () => {
   test.each([
@@ -66,7 +66,7 @@ describe('predictTimeoutFalsePositives', () => {
         timeout: bound - cutoff,
         cutoff,
       });
-      // expected values are integrated numerically and rounded up
+      // The expected values were integrated numerically and rounded up.
       expect(Math.abs(quality.recurrence / 1000 / Number(recurrence) - 1)).toBeLessThan(2e-5);
       expect(Math.abs(quality.duration / 1000 - Number(duration))).toBeLessThan(0.0001);
     }
@@ -78,7 +78,7 @@ describe('predictNfdEFalsePositiveRecurrence: NFD-E', () => {
   const recurrence = (alpha: number, window: number): number =>
     predictNfdEFalsePositiveRecurrence({ interval: 1000, loss: 0.01, delays, alpha, window }) / 1000;
 
-  // expected values are simulated, with an error of half a percent
+  // The expected values come from a simulation, and have an error of half a percent.
   test.each([
     [50, 19.94, 25.01, 25.32],
     [250, 101.1, 100.9, 101.3],
@@ -117,7 +117,8 @@ describe('φ', () => {
     [8, 1.0562, 1.0561],
   ])('predictPhiMeanDetectionTime at Φ = %i', (threshold, formula, simulated) => {
     const known = predictPhiMeanDetectionTime({ mean: 1, sd: 0.1 }, threshold, Number.POSITIVE_INFINITY);
-    // the simpler formula includes detection times below 0, so it is slightly lower for small Φ
+    // The reference formula is simpler and includes detection times below 0, so it is slightly lower for a
+    // small threshold Φ.
     expect(known).toBeGreaterThan(formula - 0.00006);
     expect(Math.abs(known - simulated)).toBeLessThan(0.0005);
   });

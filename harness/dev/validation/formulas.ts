@@ -4,9 +4,9 @@ import type { Ms } from '../../base/model.ts';
 import { deviationsOfPhi, logNormalUpperTail } from '../../base/stats/normal.ts';
 import { computeNfdQuality, type DelayDistribution } from '../../judge/tuning/chen-quality.ts';
 
-// Chen's NFD-E with exponential delays is NFD-S with δ = margin + the mean of the last `window` delays. That
-// mean has a gamma distribution, and is independent of the delays that decide whether the next freshness
-// point is missed.
+// With exponential delays, Chen's detector NFD-E equals NFD-S with δ = margin + the mean of the last `window`
+// delays. That mean has a gamma distribution. It is independent of the delays that decide whether the next
+// deadline is missed.
 
 interface NfdEModel {
   readonly interval: Ms;
@@ -16,7 +16,7 @@ interface NfdEModel {
   readonly window: number;
 }
 
-/** The number of integration steps between two kinks of the false-positive rate. */
+/** The number of steps of Simpson's rule for each smooth section of the integrand. */
 const INTEGRATION_STEPS = 1000;
 /** The gamma density is negligible beyond this many standard deviations from its mean. */
 const MAX_STANDARD_DEVIATIONS = 25;
@@ -102,8 +102,8 @@ function expectedSampleDeviation(size: number): number {
 }
 
 /**
- * Returns E[(gap − deadline)⁺²] / 2μ, which corrects the mean detection time for crashes of an already
- * suspected sender, whose detection time would otherwise be negative.
+ * Returns a correction to φ's mean detection time, E[(gap − deadline)⁺²] / 2μ. Without it, a crash of an
+ * already suspected sender would count with a negative detection time instead of 0.
  */
 function priorSuspicionCorrection(deviations: number, sd: Ms, mean: Ms): Ms {
   const density = Math.exp(-0.5 * deviations ** 2) / Math.sqrt(2 * Math.PI);
@@ -128,7 +128,10 @@ interface PlainTimeout {
   readonly cutoff: Ms;
 }
 
-/** The sum stops at terms with a probability below this, which are too small to change the result. */
+/**
+ * The sum over the number of consecutive lost heartbeats stops at this probability, because smaller terms do
+ * not change the result.
+ */
 const NEGLIGIBLE_PROBABILITY = 1e-18;
 
 /**

@@ -295,8 +295,8 @@ interface ReplayPass {
 }
 
 /**
- * Groups the cases into replay passes. Configurations of a detector that differ only in their margin share a
- * pass.
+ * Groups the validation cases so that each group needs only one replay of the heartbeats. Configurations of a
+ * detector that differ only in their margin parameter, such as the timeout, form one group.
  */
 async function planReplayPasses({
   cases,

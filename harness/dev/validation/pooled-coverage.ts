@@ -77,14 +77,15 @@ const POOLS: Readonly<Record<string, readonly Network[]>> = {
 const getFigures = ({ result }: ScoredScenario): Figures => result.rows[0]!.figures;
 
 const METHODS = {
-  /** Computes one interval from the time blocks of all scenarios, as if they were a single scenario. */
+  /** Computes one confidence interval from the data of all scenarios, as if they were a single scenario. */
   'pooled blocks': (scenarios: readonly ScoredScenario[]): Estimate => {
     const evidence = scenarios.flatMap((scenario) => [...scenario.evidence.values()]);
     return estimateFalsePositiveRate(poolEvidence(evidence, new Rng(0, 'unused')));
   },
   /**
-   * Sums the scenarios as flatline does, except that a scenario without false positives gets the upper bound
-   * that assumes independent false positives.
+   * Sums the rates of the scenarios as flatline does, with one difference. For a scenario without false
+   * positives, the upper bound comes from the rule of three, which assumes that false positives are
+   * independent.
    */
   'sum, independent if unseen': (scenarios: readonly ScoredScenario[]): Estimate =>
     poolFalsePositiveRates(

@@ -11,7 +11,8 @@ import {
 import { countSourceLines, wrapReaderFileForWorker } from './script.ts';
 
 /**
- * The time limit for one step, such as one rule of the detector contract. A slow phone needs a few seconds.
+ * The time limit for one step of checking an answer, such as one rule of the detector contract. A slow phone
+ * needs a few seconds for a step.
  */
 const STEP_TIMEOUT_MS = 20_000;
 const STUCK_HINT =

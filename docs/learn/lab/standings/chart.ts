@@ -196,7 +196,10 @@ export function drawStandingsChart(
   return `<svg class="tradeoff" viewBox="0 0 ${w} ${axes.h}" width="${w}" height="${axes.h}" role="img" aria-label="${escapeStandingsHtml(about)}">${out.join('')}</svg>`;
 }
 
-/** Draws the 95% confidence interval of a point's false-positive rate, unless it is too narrow to see. */
+/**
+ * Draws the 95% confidence interval of a point's false-positive rate. Draws nothing if the point has no false
+ * positives, or if the interval is too narrow to see.
+ */
 function drawWhisker(axes: Axes, { p99, low, high, count }: MeasuredConfigurationPoint): string {
   if (count === 0 || high <= low * 1.3) return '';
   const x = round(axes.x(p99));
@@ -259,7 +262,10 @@ export function drawSmallTradeOffPanel(board: StandingsLeaderboard, network: str
   return `<svg viewBox="0 0 ${axes.w} ${axes.h}" role="img" aria-label="${escapeStandingsHtml(about)}">${drawUnreachableRegion(axes, board.frontier(network))}${drawGrid(axes, [1, 2, 5, 10, 30, 60], [0, 1, 100, 10_000], false)}${drawCurve(axes, points)}${drawDots(axes, points, 'setting', 2.5)}</svg>`;
 }
 
-/** Draws the false positives per day of a fixed timeout against its length. The curves fall in steps. */
+/**
+ * Draws the false positives per day against the length of a fixed timeout, with one curve per network. The
+ * curves fall in steps.
+ */
 export function drawFixedTimeoutStepChart(board: StandingsLeaderboard, w: number, network: string): string {
   const left = 40;
   const top = 26;

@@ -74,7 +74,8 @@ const parseThreshold = ({ settings }: MeasuredConfigurationPoint): number =>
   Number(/threshold=([\d.]+)/.exec(settings)![1]);
 
 function findPhiSuspectsEveryLoss(board: StandingsLeaderboard): StandingsFinding | undefined {
-  // A timeout below two intervals has one false positive per lost heartbeat, so it counts the losses.
+  // A timeout below two intervals causes one false positive per lost heartbeat, so its false positives count
+  // the losses.
   const lost = board.within('datacenter', 'fixed', 1.5)?.count;
   const same = board.points('datacenter', PHI_AS_PUBLISHED_LABEL).filter(({ count }) => count === lost);
   const thresholds = same.map(parseThreshold).sort((a, b) => a - b);

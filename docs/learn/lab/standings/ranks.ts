@@ -17,16 +17,21 @@ export interface MeasuredConfigurationPoint {
   readonly p99: number;
   /** The number of false positives in the whole trace. */
   readonly count: number;
-  /** False positives per day. `low` and `high` bound the 95% confidence interval of this rate. */
+  /** False positives per day. */
   readonly perDay: number;
+  /** The lower bound of the 95% confidence interval of `perDay`. */
   readonly low: number;
+  /** The upper bound of the 95% confidence interval of `perDay`, or Infinity if it is unknown. */
   readonly high: number;
 }
 
 interface Ranked {
   readonly candidate: string;
   readonly best: MeasuredConfigurationPoint;
-  /** Whether this detector's confidence interval overlaps that of the best detector. */
+  /**
+   * Whether the confidence interval of this detector's false-positive rate overlaps that of the best
+   * detector.
+   */
   readonly isEqual: boolean;
 }
 
@@ -34,15 +39,21 @@ export interface DetectorRanking {
   /** The detectors that meet the detection-time limit, ordered from fewest to most false positives. */
   readonly fast: readonly Ranked[];
   /**
-   * The configuration with the fewest false positives. φ accrual as published does not compete: all of its
-   * configurations are shown.
+   * The configuration with the fewest false positives, or undefined if none is fast enough. The entry "φ
+   * accrual as published" is never chosen, because it is only shown for comparison and has not been tuned.
    */
   readonly best: MeasuredConfigurationPoint | undefined;
-  /** The number of detectors whose confidence interval overlaps that of the best. */
+  /**
+   * The number of detectors whose false-positive rate is as good as the best, because their confidence
+   * intervals overlap.
+   */
   readonly equal: number;
 }
 
-/** A detection time that exceeds a limit by at most this much still counts as within the limit. */
+/**
+ * A detection time that exceeds a limit by at most this much still counts as within the limit. The value is a
+ * judgement call. A larger value lets slower configurations compete.
+ */
 export const DETECTION_LIMIT_TOLERANCE_MS = 50;
 
 /** Indexes the standings data, and answers the ranking queries of the page. */
@@ -77,7 +88,7 @@ export class StandingsLeaderboard {
     return this.#results.get(`${network} ${candidate}`);
   }
 
-  /** Returns a candidate's measured configurations on a network, from fastest to slowest. */
+  /** Returns the measured configurations of one detector or system on a network, in their stored order. */
   points(network: string, candidate: string): readonly MeasuredConfigurationPoint[] {
     const name = `${network} ${candidate}`;
     const points = this.#pointCache.get(name) ?? unpackPoints(this.#results.get(name));
@@ -115,7 +126,8 @@ export class StandingsLeaderboard {
   }
 
   /**
-   * Returns the Pareto front of all detectors on a network, fastest first. Improvements under 2% are skipped.
+   * Returns the Pareto front of all detectors on a network, fastest first. A slower point is skipped unless
+   * it has over 2% fewer false positives.
    */
   frontier(network: string): MeasuredConfigurationPoint[] {
     const points = this.detectors
@@ -144,7 +156,7 @@ function unpackPoints(result: CandidateNetworkResult | undefined): MeasuredConfi
 }
 
 /**
- * Returns whether a configuration suspects its peers permanently, which shows as a median detection time of
- * 0.
+ * Returns whether a configuration suspects its peers permanently. Such a configuration has a median detection
+ * time of 0, because the peer is already suspected when it crashes.
  */
 export const isPermanentlySuspecting = ({ p50 }: MeasuredConfigurationPoint): boolean => p50 === 0;

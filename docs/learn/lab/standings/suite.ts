@@ -11,8 +11,8 @@ import { STANDINGS_DETECTOR_TITLES } from './names.ts';
 import { escapeStandingsHtml, formatStandingsRate } from './words.ts';
 
 /**
- * Renders false positives per hour for each configuration and scenario. Configurations that are equally fast
- * on a quiet network form a group, which starts with a fixed timeout.
+ * Renders a table of false positives per hour for each configuration and scenario. The rows are grouped by
+ * their detection time on a quiet network. The first row of each group is a fixed timeout.
  */
 export function renderStandardSuiteTable(
   { scenarios, settings }: StandardSuiteResults,
@@ -34,7 +34,8 @@ const detectorTitle = (spec: SuiteConfigurationResult['spec']): string =>
   STANDINGS_DETECTOR_TITLES[extractDetectorName(spec)] ?? extractDetectorName(spec);
 
 /**
- * Renders one scenario's cells for a group. Only detectors at most 20% slower than the fixed timeout compete.
+ * Renders the table cells of one scenario for a group of configurations. The first cell belongs to a fixed
+ * timeout. Configurations that are over 20% slower than this timeout are marked as late, and are not ranked.
  */
 function renderColumn(cells: readonly SuiteScenarioResult[]): string[] {
   const limit = (cells[0]![3] ?? Number.POSITIVE_INFINITY) * 1.2;

@@ -122,7 +122,10 @@ export function renderPerNetworkPanels(board: StandingsLeaderboard, own: string)
     .join('');
 }
 
-/** Describes in a sentence the detection-time limit at which a detector falls furthest behind the best. */
+/**
+ * Finds the detection-time limit at which a detector's false-positive rate is furthest above the best
+ * detector's, and describes both rates in a sentence.
+ */
 function describeWorstLimit(board: StandingsLeaderboard, network: string, own: string): string {
   const comparisons = board.data.limits.slice(1, -1).flatMap((seconds) => {
     const { fast, best } = board.ranking(network, seconds);

@@ -13,13 +13,16 @@ import { printBenchmarkHeader, printLine } from '../print.ts';
 import { GROWTH_JOBS, type GrowthJob } from './jobs.ts';
 
 /**
- * A job whose time grows by more than this factor is flagged. Linear growth is 10, and the CPU time of
- * identical work varies by a factor of up to two.
+ * A command is flagged if ten times the input multiplies its CPU time by more than this factor. Linear growth
+ * gives 10, and the CPU time of identical work varies by a factor of up to two.
  */
 const MAX_GROWTH_FACTOR = 20;
-/** No growth factor is reported for a job that takes less CPU time than this beyond startup. */
+/**
+ * A command needs more CPU time than this at its largest input, not counting startup. Otherwise, the time is
+ * too short to derive a growth factor from.
+ */
 const MIN_WORK_SECONDS = 1;
-/** The number of attempts at the two smaller sizes, where startup takes most of the time. */
+/** How often a command is measured at the two smaller input sizes, where startup takes most of the time. */
 const SMALL_SIZE_ATTEMPTS = 2;
 const BIN = fileURLToPath(new URL('../../../app/cli/bin.ts', import.meta.url));
 const USAGE_HOOK_URL = new URL('./usage.ts', import.meta.url).href;
@@ -43,7 +46,10 @@ async function measureCommand(args: readonly string[], cwd: string): Promise<Usa
   return JSON.parse(readFileSync(file, 'utf8')) as Usage;
 }
 
-/** Returns the lowest CPU time and memory of several attempts, because interference only adds to both. */
+/**
+ * Runs a command several times, and returns its lowest CPU time and memory. Interference from other programs
+ * can only increase both.
+ */
 async function measureLowestUsage(
   job: GrowthJob,
   size: number,

@@ -7,8 +7,8 @@ import { printLine } from '../print.ts';
 import type { SkippedBenchmark } from './program.ts';
 
 /**
- * The number of passes in each turn. The first passes warm up the JIT compiler. The Rust and Java programs
- * make the same number of passes.
+ * How often a benchmark is repeated each time that it is an implementation's turn. The first repetitions warm
+ * up the JIT compiler. The Rust and Java programs use this number too.
  */
 export const PASSES_PER_TURN = 10;
 
@@ -29,8 +29,8 @@ export function measureBestThroughput(rate: () => number): number {
 }
 
 /**
- * Runs the contenders in turns. Prints the best throughput of each, and how many times as fast the first
- * contender (flatline) is.
+ * Measures several implementations in alternation. Prints the best throughput of each, and the speed of the
+ * first (flatline) relative to each other one.
  */
 export async function compareThroughputInTurns(
   unit: string,

@@ -25,7 +25,7 @@ const WELL_KNOWN_SYSTEMS = [
   'rabbitmq',
   'hadoop',
 ];
-/** The systems with which each system's own page compares it. */
+/** The systems that the failover chart on every system's page shows for comparison. */
 const COMPARISON_SYSTEMS = ['etcd', 'kafka', 'hadoop'];
 
 /** Returns the Markdown of every systems page, keyed by file name. Its links are already site addresses. */
@@ -69,7 +69,8 @@ function renderSystemPage(wait: DefaultFailoverTime, compared: readonly DefaultF
   const { system, answer } = wait;
   const report = buildSettingsToleranceReport(answer, system);
   const { blocks } = report.sections[0]!;
-  // Keep the report up to its table of values. The next step that follows only applies in a terminal.
+  // Keep the report of `flatline tune` only up to its table. The rest suggests a next step, which only
+  // applies in a terminal.
   const keptBlocks = blocks.slice(1, blocks.findIndex(({ kind }) => kind === 'table') + 1 || -1);
   const markdown = renderMarkdownReport({ ...report, facts: [], sections: [{ blocks: keptBlocks }] }).replace(
     /^# .*\n/,
@@ -112,11 +113,11 @@ function renderSettingsTable({ system, answer }: DefaultFailoverTime): string {
 }
 
 function renderMeasuredDowntime(name: string): string[] {
-  const product = readFailoverResults(FAILOVERS_JSON_PATH).find(({ system }) => system === name);
-  if (!product) return [];
+  const results = readFailoverResults(FAILOVERS_JSON_PATH).find(({ system }) => system === name);
+  if (!results) return [];
   return [
     '## Measured write downtime',
     'The times above come from a model of a host failure. flatline also ran the real system with its defaults, and injected faults into the leader. Each cell shows the median, the range and the number of faults. See [Failover times](../guides/failovers.html) for the method.',
-    renderSystemFailoverTable(product).replace(/ \((?=\d)/g, '<br>('),
+    renderSystemFailoverTable(results).replace(/ \((?=\d)/g, '<br>('),
   ];
 }

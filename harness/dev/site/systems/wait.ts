@@ -13,8 +13,9 @@ import type { SettingsAnalysisResult } from '../../../judge/tuning/result.ts';
 export interface DefaultFailoverTime {
   readonly system: System;
   readonly answer: SettingsAnalysisResult;
-  /** The typical time from a crash until another node has taken over. `longest` is the worst case. */
+  /** The typical time from a crash until another node has taken over. */
   readonly typical: Ms;
+  /** The worst-case time from a crash until another node has taken over. */
   readonly longest: Ms;
   /** The file name of the system's page, within the site's systems/ directory. */
   readonly file: string;

@@ -1,6 +1,9 @@
 import { defineDetector, RunningWindow } from 'flatline';
 
-/** Deliberately broken: this detector learns an outage like any other gap, without declaring it. */
+/**
+ * Deliberately broken: this detector learns an outage like any other gap, but its definition does not declare
+ * that behaviour.
+ */
 export default defineDetector({
   name: 'outage',
   title: 'keeps an outage in its window',

@@ -1,6 +1,6 @@
 /**
- * The IPC messages between a test, the lab process in its sandbox, and the nodes there. All processes share a
- * clock.
+ * The IPC messages of a network test. They pass between the test, the process in its sandbox that creates the
+ * network (lab.ts), and the nodes. All processes share a clock.
  */
 import type { LinkImpairment, Ms } from '../../../base/model.ts';
 
@@ -30,12 +30,18 @@ export type NetworkTestCommand =
       readonly impairment: LinkImpairment;
     }
   | { readonly do: 'heal' }
-  /** Kills a node. `heal` ends the silence of a silent crash, but does not restart the node. */
+  /**
+   * Kills a node. With `silent`, the node is also cut off until the next `heal` command, so that its peers do
+   * not see its sockets close. `heal` does not restart the node.
+   */
   | { readonly do: 'crash'; readonly member: number; readonly silent: boolean }
   | { readonly do: 'probe'; readonly probe: NetworkTestProbe }
-  /** Sends one datagram from node 1 to node 3, and waits for it. The datagram does not count as a probe. */
+  /**
+   * Sends one datagram from node 1 to node 3, and waits until it arrives. A later `look` command ignores this
+   * datagram.
+   */
   | { readonly do: 'fence' }
-  /** Returns the messages of the last probe that have arrived so far. */
+  /** Returns the messages of the last `probe` command that have arrived so far. */
   | { readonly do: 'look' };
 
 /** A request to a node. `count` and `list` take a probe ID, and ask which of its messages have arrived. */
@@ -44,7 +50,10 @@ export type TestNodeRequest =
   | { readonly count: number }
   | { readonly list: number };
 
-/** A node's reply, which describes a probe's progress at that node. */
+/**
+ * A node's reply to a `TestNodeRequest`: which messages of a test series have arrived, and any connection
+ * error.
+ */
 export interface TestNodeResponse {
   readonly count?: number;
   readonly error?: string;

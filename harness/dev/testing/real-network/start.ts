@@ -14,12 +14,12 @@ export interface SandboxedTestNetwork {
   heal(): Promise<void>;
   probe(probe: Partial<NetworkTestProbe> & Pick<NetworkTestProbe, 'transport'>): Promise<ProbeArrivals>;
   /**
-   * Waits until a datagram from node 1 has reached node 3. On an impaired link, the datagram queues in the
-   * relay behind node 1's earlier messages, so its arrival shows the relay's progress however slow the
-   * machine is.
+   * Sends a datagram from node 1 to node 3, and waits until it arrives. On an impaired link, the datagram
+   * queues in the packet relay behind node 1's earlier messages. Its arrival thus proves that the relay has
+   * handled those, however slow the machine is.
    */
   fence(): Promise<void>;
-  /** Returns the messages of the last probe that have arrived so far. */
+  /** Returns the messages of the last `probe()` call that have arrived so far. */
   look(): Promise<ProbeArrivals>;
   close(): Promise<void>;
 }

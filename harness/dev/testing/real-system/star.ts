@@ -1,6 +1,6 @@
 /**
- * A test system with a server and three clients. The definition omits `judges`, as most users' first attempts
- * do.
+ * A test system with a server and three clients. The definition omits the `judges` field, which says which
+ * nodes detect failures, because users are likely to omit it at first.
  */
 import { fileURLToPath } from 'node:url';
 import { logLines } from '../../../catalogue/systems/logs/lines.ts';

@@ -3,7 +3,8 @@ import { defineDetector, z } from 'flatline';
 const TIMEOUT_MS = 500;
 const NEVER_MS = 1e12;
 /**
- * Wear-out bugs start after five minutes of heartbeats, far longer than a node's uptime in a short scenario.
+ * The number of heartbeats after which bugs such as `stops-suspecting` begin. That is five minutes, far
+ * longer than a node's uptime in a short scenario.
  */
 const WEAR_OUT_HEARTBEATS = 3000;
 /** The `flaps-late` bug starts after nine minutes of heartbeats. */
@@ -50,8 +51,8 @@ export default defineDetector({
           case 'always-suspects':
             return at;
           case 'grudge-after-partition':
-            // The threshold is low because, on a busy machine, a partition may start late and be shorter than
-            // planned.
+            // Treat any gap above the timeout as a partition. On a busy machine, a partition may start late
+            // and be shorter than planned.
             if (gap > TIMEOUT_MS) distrustedUntil = NEVER_MS;
             return at < distrustedUntil ? at : at + TIMEOUT_MS;
           case 'grudge-after-false-positive':

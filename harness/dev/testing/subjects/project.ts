@@ -1,6 +1,6 @@
 /**
- * Helpers that run this directory's subjects, each with a planted bug or `none`, in a project created by
- * `flatline init`.
+ * Helpers that run the detectors and protocols of this directory in a project created by `flatline init`.
+ * Each of them has a `bug` parameter that selects a deliberate bug.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

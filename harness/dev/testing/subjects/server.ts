@@ -16,8 +16,8 @@ const banned = new Set<string>();
 let suspicions = 0;
 
 /**
- * Returns whether the `flaps` bug is suspecting all clients. It does so 40% of the time, but too rarely to
- * exceed the limit on the false-positive rate.
+ * Returns whether the planted bug `flaps` makes the server suspect all clients right now. The bug does so 40%
+ * of the time, in periods of 1 s, which are too few to exceed the limit on the false-positive rate.
  */
 function isFlapping(): boolean {
   return bug === 'flaps' && performance.now() % 2500 > 1500;

@@ -9,9 +9,9 @@ export function predictSwimTimeToFirstPing(nodes: number): number {
   let mean = 0;
   let later = 1;
   for (let ping = 1; ping < 2 * others; ping++) {
-    // `chance` is the probability that a node first pings the crashed node in its interval number `ping`. The
-    // wait can span two rounds, because the node may already have pinged the crashed node in the current
-    // round.
+    // `chance` is the probability that a node first pings the crashed node in the `ping`-th interval after
+    // the crash. That can take up to two rounds through all peers, because the node may have pinged the
+    // crashed node just before the crash.
     const missed = Math.max(0, ping - others);
     const chance =
       (ping <= others

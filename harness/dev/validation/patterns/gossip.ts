@@ -18,9 +18,9 @@ import {
 } from './measure.ts';
 
 /**
- * The results of the independent simulation. `rates` gives false positives per second and pair of nodes,
- * keyed by T_fail in seconds. `accuracy` is the query accuracy with T_fail = 8 s. That simulation counted n /
- * (n − 1) times as many false positives as there are per pair, which `correctToPerPair` undoes.
+ * The results of an independent simulation of gossip. `rates` gives false positives per second and pair of
+ * nodes, keyed by the timeout T_fail in seconds. `accuracy` is the query accuracy with T_fail = 8 s. The
+ * rates are too high by a factor of n / (n − 1) for n nodes, which `correctToPerPair` undoes.
  */
 const EXPECTED_FALSE_POSITIVES = [
   { nodes: 8, trials: 200, rates: { 4: 0.04272, 6: 0.00544, 8: 6.352e-4 }, accuracy: 0.999461 },
@@ -30,8 +30,8 @@ const EXPECTED_FALSE_POSITIVES = [
 const correctToPerPair = (rate: number, nodes: number): number => (rate * (nodes - 1)) / nodes;
 
 /**
- * The expected detection times. `beyond` is the mean time from a crash until a node suspects the crashed
- * node, minus T_fail, in seconds.
+ * The detection times from an independent simulation of gossip. `beyond` is the mean detection time minus the
+ * timeout T_fail, in seconds.
  */
 const EXPECTED_DETECTION_TIMES = [
   { nodes: 8, trials: 300, beyond: 1.49 },

@@ -36,8 +36,8 @@ const VARIANTS = [
 ] as const;
 
 /**
- * The experiment's parameter grid: how many nodes block, for how many seconds, and how many seconds they run
- * between two blocks.
+ * The parameter grid of the Lifeguard experiment: how many nodes stop handling messages, for how many
+ * seconds, and how many seconds they run normally in between.
  */
 export const BLOCKED_NODE_PARAMETERS = {
   nodes: [8, 32],
@@ -46,9 +46,9 @@ export const BLOCKED_NODE_PARAMETERS = {
 } as const;
 
 /**
- * Builds the faults that imitate the paper's blocking, in which a node blocks when it sends or receives a
- * message while its timers keep running. The node's messages are held from the start, and the whole node
- * stalls once it has sent its next ping.
+ * Builds the faults that imitate a blocked node of the Lifeguard paper. There, a node blocks when it sends or
+ * receives a message, while its timers keep running. Here, the node's messages are first held back for 1 s,
+ * so that it sends one more ping. Then the whole node stalls.
  */
 function buildBlockingFaults(length: number, between: number): FaultInput[] {
   const every = `${length + between}s`;

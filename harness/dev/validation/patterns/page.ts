@@ -5,7 +5,7 @@ import { agreesWithExpectedValue, type ExpectedValueComparison } from './measure
 
 /**
  * Renders the protocol validation page as Markdown.
- * @param results The rows of each experiment, in the order of `experiments`.
+ * @param results the rows of each experiment, in the order of `protocolExperiments`
  */
 export function renderProtocolValidationPage(
   results: readonly (readonly ExpectedValueComparison[])[],

@@ -57,8 +57,8 @@ export async function measureSwimTimeToFirstSuspicion(
 }
 
 /**
- * Measures how long each node takes to ping a crashed node. The crash is repeated at every point of a round,
- * because all nodes begin their rounds at the start of the trial.
+ * Measures how long each node takes to ping a crashed node. A SWIM node pings all peers in rounds, and all
+ * nodes begin their first round together. The crash is therefore repeated at every second of a round.
  */
 export async function measureSwimDetectionWithoutDissemination(
   options: ProtocolExperimentOptions,
@@ -142,8 +142,9 @@ export async function measureSwimFalsePositives(
 }
 
 /**
- * The suspicion timeouts in seconds that memberlist computes: `alone` for an unconfirmed suspicion, and
- * `shared` without Lifeguard. memberlist truncates the logarithm of the cluster size to three decimals.
+ * The suspicion timeouts in seconds that memberlist computes. `alone` applies with Lifeguard if no other node
+ * confirms the suspicion, and `shared` applies without Lifeguard. memberlist truncates the logarithm of the
+ * cluster size to three decimals.
  */
 const MEMBERLIST_TIMEOUTS = [
   { nodes: 10, settings: 'suspicion=4', alone: 24, shared: 4 },
