@@ -36,14 +36,14 @@ test('ignores the gap that ends a suspicion', () => {
 });
 
 test('learns a gap that ends just before the deadline, but not one that ends at it', () => {
-  // at φ = log10 2, the margin is 0 deviations
+  // At φ = log10 2, the margin is 0 deviations.
   const params = { threshold: Math.log10(2), window: 2, pause: '50ms', firstEstimate: '100ms' };
   const timeoutAfterGap = (early: number) => {
     const akka = createTestDetector('akka', params);
     const at = akka.heartbeat(1000, 0, 1000) - early;
     return akka.heartbeat(at, 1, at) - at;
   };
-  // the first estimate is the gaps 75 and 125
+  // Akka starts its window with two gaps around `firstEstimate`: 75 and 125 ms.
   expect(timeoutAfterGap(0)).toBeCloseTo((75 + 125) / 2 + 50, 6);
   expect(timeoutAfterGap(1)).toBeCloseTo((125 + 149) / 2 + 50, 6);
 });

@@ -43,7 +43,7 @@ export default defineDetector({
   grid: ({ interval }) => ({
     threshold: [1, 2, 3, 5, 8, 10, 12, 16],
     pause: [0, 0.5, 1, 2, 3, 5, 8, 12].map((beats) => beats * interval),
-    // Akka's defaults, scaled from its interval of one second.
+    // Akka's defaults assume a heartbeat interval of one second, so they are scaled to the actual interval.
     minStd: [0.1 * interval],
     firstEstimate: [interval],
   }),

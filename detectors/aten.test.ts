@@ -4,13 +4,14 @@ import { timeoutsAfterGaps } from './testdata/timeouts.ts';
 
 test('the timeout is scale times the gap of rank ⌈theta·n⌉ in the window', () => {
   const aten = createTestDetector('aten', { scale: 2, theta: 0.5, window: 4 });
-  // the interval, then rank 1 of 1, 1 of 2, 2 of 3, 2 of 4, and 2 of 4 without the first gap
+  // The first timeout is based on the interval. The others use the gap of rank 1 of 1, 1 of 2, 2 of 3 and 2
+  // of 4, and then 2 of 4 after the first gap has left the window.
   expect(timeoutsAfterGaps(aten, [10, 40, 30, 20, 50])).toEqual([200, 20, 20, 60, 40, 60]);
 });
 
 test('rounding does not raise the rank', () => {
   const gaps = Array.from({ length: 25 }, (_, i) => i + 1);
-  // 0.28 · 25 is 7.000000000000001 in floating point
+  // In floating point, 0.28 · 25 is 7.000000000000001, which must not round up to rank 8.
   expect(timeoutsAfterGaps(createTestDetector('aten', { scale: 1, theta: 0.28 }), gaps).at(-1)).toBe(7);
 });
 

@@ -7,9 +7,9 @@ import { gapQuantileParam, gapScaleParam, gapWindowParam } from './shared/params
 const ROUNDING_TOLERANCE_MS = 1e-6;
 
 /**
- * Satzger's rule on exact gaps, as in the library aten, which RabbitMQ's quorum queues use. It assumes no
- * distribution, so it knows nothing beyond the longest gap: `scale` is the only margin. aten itself checks
- * once per second; add `check=1s` to model that.
+ * Satzger's accrual detector as implemented in aten, the library that RabbitMQ's quorum queues use. It keeps
+ * the exact gaps and assumes no distribution, so only `scale` lets it tolerate a silence longer than the
+ * longest past gap. aten itself checks once per second; add `check=1s` to model that.
  */
 export default defineDetector({
   name: 'aten',

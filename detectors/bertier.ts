@@ -4,9 +4,10 @@ import { ArrivalEstimator } from './shared/arrivals.ts';
 import { arrivalWindowParam } from './shared/params.ts';
 
 /**
- * Chen's estimate with a margin that adapts to the prediction error, as TCP's retransmission timer adapts to
- * the round trip. It is designed for local networks with little loss, and suspects early: the margin is a few
- * mean errors. The margin can be negative after early heartbeats; as in the paper, it is not clamped.
+ * Predicts the next arrival as Chen's detector does, and adds a margin that adapts to the prediction error,
+ * like TCP's retransmission timer. It is designed for local networks with little loss, and suspects early,
+ * because the margin is only a few times the mean error. The margin can be negative after early heartbeats;
+ * as in the paper, it is not clamped.
  */
 export default defineDetector({
   name: 'bertier',

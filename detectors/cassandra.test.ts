@@ -20,7 +20,7 @@ test.each([
 });
 
 test('learns a gap of exactly maxInterval, and forgets gaps that leave the window', () => {
-  // with this threshold, the timeout is the mean gap
+  // With this threshold, the timeout is the mean gap.
   const cassandra = createTestDetector('cassandra', {
     threshold: 1 / Math.LN10,
     window: 2,

@@ -36,6 +36,6 @@ test('averages the last heartbeats that were received, also overtaken ones', () 
   hear(10, 0);
   hear(230, 2);
   chen.overtaken!(290, 1, 100);
-  // 30, 190 and 20 ms after they were due
+  // The heartbeats in the window arrived 30, 190 and 20 ms after they were due.
   expect(hear(320, 3)).toBeCloseTo(400 + (30 + 190 + 20) / 3 + 50, 9);
 });

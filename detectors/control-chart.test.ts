@@ -6,7 +6,7 @@ import { closeToEach, timeoutsAfterGaps } from './testdata/timeouts.ts';
 const chart = (params: Record<string, unknown>) =>
   createTestDetector('control-chart', { lambda: 0.4, l: 2, learn: 4, ...params });
 
-/** Mean 120, deviation 20. */
+/** The gaps of the learning period. Their mean is 120 ms and their deviation is 20 ms. */
 const FIRST_GAPS = [100, 140, 140, 100];
 
 test.each([
@@ -21,7 +21,7 @@ test.each([
 });
 
 test('after learning, a long gap shortens the timeout and the control limit widens', () => {
-  // z = 0.4·170 + 0.6·120 = 140, then 0.4·90 + 0.6·140 = 120
+  // The weighted mean becomes 0.4·170 + 0.6·120 = 140, and then 0.4·90 + 0.6·140 = 120.
   expect(timeoutsAfterGaps(chart({}), [...FIRST_GAPS, 170, 90]).slice(-2)).toEqual(
     closeToEach([
       (120 + 2 * 20 * 0.5 * Math.sqrt(1 - 0.6 ** 4) - 0.6 * 140) / 0.4,
@@ -31,7 +31,7 @@ test('after learning, a long gap shortens the timeout and the control limit wide
 });
 
 test('with a given mean and deviation, the first gap is already on the chart', () => {
-  // z = 0.4·150 + 0.6·100 = 120
+  // The weighted mean becomes 0.4·150 + 0.6·100 = 120.
   expect(timeoutsAfterGaps(chart({ mean: '100ms', deviation: '10ms' }), [150])).toEqual(
     closeToEach([100 + 2 * 10, (100 + 2 * 10 * 0.5 * Math.sqrt(1 - 0.6 ** 4) - 0.6 * 120) / 0.4]),
   );

@@ -50,8 +50,8 @@ export default defineDetector({
         'Minimum measured deviation. Longer: fewer false positives with little jitter, slower detection.',
       ),
   },
-  // The weighted mean forgets an outage (to e⁻¹⁰), but a measured baseline mean or deviation is never
-  // forgotten.
+  // The effect of an outage on the weighted mean decays to e⁻¹⁰ within 10 / lambda heartbeats. A mean or
+  // deviation that was measured during the learning period is never forgotten.
   memory: ({ lambda, mean, deviation }) =>
     mean === undefined || deviation === undefined ? Number.POSITIVE_INFINITY : Math.ceil(10 / lambda),
   grid: () => ({ l: [2.7, 3, 4, 6, 8, 10], lambda: [0.05, 0.1, 0.2, 0.3] }),
@@ -83,7 +83,10 @@ class Chart implements FamilyState {
   #mean: number;
   #deviation: number;
   #weighted: number;
-  /** (1−λ)^2k for the next gap k: the control limit starts narrow and widens as this falls to 0. */
+  /**
+   * The term (1−λ)^2k of the control limit, where k numbers the next gap. The limit starts narrow, and widens
+   * as this term falls to 0.
+   */
   #startUp: number;
   centre = 0;
   spread = 0;

@@ -1,4 +1,4 @@
-/** What the detectors tell the planner, the tuner and the reports about themselves. */
+/** Tests the metadata of the detectors, such as their tuning grids and how long they remember an outage. */
 import { expect, test } from 'vitest';
 import { toScenarioParamSyntax } from '../harness/base/util/params.ts';
 import { detectors } from './index.ts';
@@ -21,20 +21,21 @@ test.each([
   ...['aten', 'chen', 'exponential', 'hazelcast', 'kappa', 'phi', 'quantile', 'satzger', 'weibull'].map(
     (name) => [name, { window: 17 }, 17] as const,
   ),
-  // the longer of the window and ⌈10 / gamma⌉
+  // `bertier` remembers the larger of `window` and ⌈10 / gamma⌉ heartbeats.
   ['bertier', { window: 17, gamma: 0.3 }, 34],
   ['bertier', { window: 50, gamma: 0.3 }, 50],
-  // ⌈10 / lambda⌉, unless it measures what is normal
+  // `control-chart` remembers ⌈10 / lambda⌉ heartbeats, but never forgets a mean or deviation that it
+  // measured.
   ['control-chart', { lambda: 0.3, mean: '1s', deviation: '1ms' }, 34],
   ['control-chart', { mean: '1s' }, FOREVER],
   ['control-chart', { deviation: '1ms' }, FOREVER],
-  // ⌈20 / lambda⌉
+  // `ewma` remembers ⌈20 / lambda⌉ heartbeats.
   ['ewma', { lambda: 0.3 }, 67],
   ['increasing', {}, FOREVER],
   ['missed', {}, 0],
   ['missed', { mode: 'slot', reset: 'leaky-bucket' }, FOREVER],
   ['quantile', { mode: 'p2' }, FOREVER],
-  // ⌈10 / the smaller weight⌉
+  // `rto` remembers ⌈10 / min(a, b)⌉ heartbeats.
   ['rto', { a: 0.3, b: 0.5 }, 34],
   ['rto', { a: 0.5, b: 0.25 }, 40],
   ['sfd', {}, FOREVER],
@@ -66,7 +67,8 @@ test.each(Object.keys(detectors).filter((name) => detectors[name]!.family))(
 );
 
 /**
- * The first and the last value of each parameter. Durations are in milliseconds, for an interval of 200 ms.
+ * The first and the last value of each parameter in each detector's tuning grid. Durations are in
+ * milliseconds, for an interval of 200 ms.
  */
 const GRID_RANGES: Record<string, Record<string, unknown[]>> = {
   fixed: { timeout: [210, 4000] },

@@ -4,8 +4,8 @@ import { gapWindowParam, phiThresholdParam } from './shared/params.ts';
 
 /**
  * Accrual detector for exponentially distributed gaps: only the mean gap counts, and jitter has no effect.
- * The paper defines the level as E = 1 − 10^−φ, which floating point rounds to 1 above φ = 16; this detector
- * uses φ instead. Cassandra's detector is the same, except that it ignores long gaps.
+ * The paper defines the suspicion level as E = 1 − 10^−φ. Floating point rounds E to 1 above φ = 16, so this
+ * detector uses φ instead. Cassandra's detector is the same, except that it ignores long gaps.
  */
 export default defineDetector({
   name: 'exponential',

@@ -2,12 +2,12 @@ import { expect, test } from 'vitest';
 import { createTestDetector } from '../harness/dev/testing/heartbeats.ts';
 import { closeToEach, timeoutsAfterGaps } from './testdata/timeouts.ts';
 
-/** φ(y) at y = 1, so the margin is one deviation. */
+/** The threshold at which the safety margin is exactly one standard deviation. */
 const threshold = Math.log10(1 + Math.exp(1.5976 + 0.070566));
 const params = { threshold, window: 2, minStd: '10ms', pause: '50ms', firstEstimate: '100ms' };
 
 test('suspects after mean + pause + deviation, and learns the gap of an outage', () => {
-  // the window holds 75 and 125, then 125 and 125, then 125 and 325
+  // The window holds 75 and 125, then 125 and 125, then 125 and 325.
   expect(timeoutsAfterGaps(createTestDetector('hazelcast', params), [125, 325])).toEqual(
     closeToEach([100 + 50 + 25, 125 + 50 + 10, 225 + 50 + 100]),
   );

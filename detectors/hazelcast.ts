@@ -44,7 +44,8 @@ export default defineDetector({
   grid: ({ interval }) => ({
     threshold: [1, 2, 3, 5, 8, 10, 12, 16],
     pause: [0, 0.5, 1, 2, 3, 5, 8, 12].map((beats) => beats * interval),
-    // Values for an interval of one second, scaled to the actual interval.
+    // These two parameters are scaled to the heartbeat interval. At an interval of 1 s, they are 100 ms and 1
+    // s.
     minStd: [0.1 * interval],
     firstEstimate: [interval],
   }),

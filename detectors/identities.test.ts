@@ -4,7 +4,10 @@ import { createTestDetector } from '../harness/dev/testing/heartbeats.ts';
 import { fc, prop } from '../harness/dev/testing/scenarios.ts';
 import { WeibullDistribution } from './shared/weibull.ts';
 
-/** Gaps in whole milliseconds, some as long as an outage, and steps of the sequence number. */
+/**
+ * Random heartbeat histories. Each entry is a gap in whole milliseconds, and the amount by which the sequence
+ * number advances.
+ */
 const history = fc.array(fc.tuple(fc.integer({ min: 1, max: 400 }), fc.integer({ min: 1, max: 3 })), {
   minLength: 2,
   maxLength: 40,
@@ -117,7 +120,7 @@ prop.prop([history])('missed with a bitmap = a brute-force ring of bits', (gaps)
   const period = 100;
   const bits = 3;
   const [gap] = gaps[0]!;
-  // the first check is at the first heartbeat
+  // The first check is at the first heartbeat.
   const ring = new Array<boolean>(bits).fill(false);
   let at = 0;
   const beats = gaps.map(([next]) => {

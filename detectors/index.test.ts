@@ -5,7 +5,10 @@ import { fc, prop } from '../harness/dev/testing/scenarios.ts';
 import { buildStandardDetectorPreset } from '../harness/judge/candidates/lineups.ts';
 import { detectors } from './index.ts';
 
-/** Gaps in whole milliseconds, some as long as an outage, and steps of the sequence number. */
+/**
+ * Random heartbeat histories. Each entry is a gap in whole milliseconds, and the amount by which the sequence
+ * number advances.
+ */
 const history = fc.array(fc.tuple(fc.integer({ min: 1, max: 400 }), fc.integer({ min: 1, max: 3 })), {
   minLength: 1,
   maxLength: 40,

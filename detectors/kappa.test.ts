@@ -12,7 +12,8 @@ const step = { shape: 'step', from: '20ms', to: '270ms' };
 const narrow = { from: '20ms', to: '60ms' };
 const wide = { from: '20ms', to: '270ms' };
 
-// on a ramp, heartbeat j adds (late − from − 100·j) / (to − from), limited to 0…1
+// With `shape: ramp`, the j-th overdue heartbeat adds (late − from − 100·j) / (to − from) to κ, limited to
+// the range from 0 to 1.
 test.each([
   [step, 20, 1],
   [step, 120, 2],

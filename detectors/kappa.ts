@@ -49,7 +49,7 @@ export default defineDetector({
   },
 });
 
-/** How much a late heartbeat contributes, and how often heartbeats are due. */
+/** Describes how a late heartbeat's contribution to the suspicion level κ rises from 0 to 1. */
 interface Ramp {
   readonly from: number;
   /** The time over which a heartbeat's contribution rises from 0 to 1, in milliseconds. 0 for a step. */

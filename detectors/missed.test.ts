@@ -17,12 +17,12 @@ test('the level is the number of periods missed since the grace ended', () => {
 });
 
 test.each(['slot', 'bitmap'])('%s counts from the first check after the heartbeat, without grace', (mode) => {
-  // checks at 975, 1075, 1175, …
+  // The detector checks at 975, 1075, 1175 ms and so on.
   expect(deadlines({ mode, misses: 3, grace: '20ms' }, [1000, 1074, 1075], 0.25)).toEqual([1375, 1375, 1475]);
 });
 
-// the slots of the heartbeats end at 1100, 1200, 1500, 1500 and 1800: two are missed before 1450, and two
-// before 1750
+// The checks after these heartbeats are at 1100, 1200, 1500, 1500 and 1800 ms. Two periods are missed before
+// the heartbeat at 1450, and two more before 1750.
 test.each([
   ['on-success', [0, 0, 0, 0, 0]],
   ['never', [0, 0, 2, 2, 4]],

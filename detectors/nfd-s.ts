@@ -4,8 +4,8 @@ import { SendTimeState } from './shared/arrivals.ts';
 
 /**
  * Chen's detector for synchronized clocks. Deadlines follow the sending schedule, so detection takes at most
- * one interval plus `delta`, whatever the delays. Real systems rarely have synchronized clocks: use it as a
- * bound for other detectors.
+ * one interval plus `delta`, whatever the delays. Real systems rarely have synchronized clocks, so use this
+ * detector as a reference for the others.
  */
 export default defineDetector({
   name: 'nfd-s',

@@ -4,9 +4,9 @@ import { SendTimeState } from './shared/arrivals.ts';
 import { SAFETY_MARGIN_GRID, safetyMarginParam } from './shared/params.ts';
 
 /**
- * Chen's detector for unsynchronized clocks with known expected arrivals: NFD-E with a perfect estimate. It
- * needs the true mean delay as a parameter, so it is not for production: use it as an upper bound for other
- * detectors.
+ * Chen's detector for unsynchronized clocks and known expected arrival times. It behaves like `chen` with a
+ * perfect estimate. It needs the true mean delay as a parameter, so it is not for production, but shows the
+ * best that such an estimate can achieve.
  */
 export default defineDetector({
   name: 'nfd-u',

@@ -1,4 +1,4 @@
-/** Which values the parameters of the detectors accept. */
+/** Tests which values the parameters of the detectors accept. */
 import { expect, test } from 'vitest';
 import { detectors } from './index.ts';
 
@@ -6,7 +6,10 @@ function issuesOf(name: string, params: Record<string, unknown>) {
   return detectors[name]!.params.safeParse(params).error?.issues ?? [];
 }
 
-/** Ignores rules between parameters. */
+/**
+ * Returns whether a detector accepts a value for one parameter. Rules that relate several parameters are
+ * ignored.
+ */
 function accepts(name: string, param: string, value: unknown) {
   return issuesOf(name, { [param]: value }).every(({ code }) => code === 'custom');
 }

@@ -33,7 +33,7 @@ test('reaches levels for which the plain formula lacks precision', () => {
   const beats = CLEAN_HEARTBEATS;
   const at40 = feedAndGetLastDeadline(createTestDetector('phi', { threshold: 40 }), beats);
   const at100 = feedAndGetLastDeadline(createTestDetector('phi', { threshold: 100 }), beats);
-  // 21.273453561 deviations of 2.601044 after a mean gap of 99.888889
+  // The timeout is the mean gap (99.888889 ms) plus 21.273453561 standard deviations of 2.601044 ms.
   expect(at100).toBeCloseTo(1899 + 99.888889 + 21.273453561 * 2.601044, 3);
   expect(at40).toBeLessThan(at100);
 });
@@ -58,7 +58,7 @@ test('learns the gap of an outage, which delays the detection of the next crash'
 });
 
 test('uses the interval and a quarter of it until there are two gaps, then the gaps in the window', () => {
-  // P(Z > 1) = 0.158655…, so the margin is one deviation
+  // P(Z > 1) = 0.158655…, so the margin is one deviation.
   const phi = createTestDetector('phi', {
     threshold: -Math.log10(0.158_655_253_931_457),
     window: 2,

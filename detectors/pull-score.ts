@@ -4,9 +4,9 @@ import type { Ms } from '../harness/base/model.ts';
 import { positiveDuration } from '../harness/base/util/units.ts';
 
 /**
- * The pull score of Mu, which polls a counter in its peer's memory. In this model, a read checks whether a
- * heartbeat has arrived since the previous read. A peer is trusted again as soon as the heartbeat arrives,
- * without waiting for the next read.
+ * The failure detector of the Mu consensus system, which periodically reads a counter in its peer's memory
+ * and keeps a score. Here, a read checks whether a heartbeat has arrived since the previous read. A peer is
+ * trusted again as soon as the heartbeat arrives, without waiting for the next read.
  */
 export default defineDetector({
   name: 'pull-score',
@@ -51,11 +51,11 @@ interface ScoreRules {
 class PullScore implements Detector {
   readonly #rules: ScoreRules;
   readonly #phase: number;
-  /** The time of a reference read. All other reads are whole periods before or after it. */
+  /** The time of one periodic poll of the peer. All other polls are whole periods before or after it. */
   #origin = Number.NaN;
-  /** The index of the first read that sees the latest heartbeat. */
+  /** The index of the first periodic poll after the latest heartbeat arrived. */
   #read = 0;
-  /** The peer's score after the read that sees the latest heartbeat. */
+  /** The peer's score after the first poll that follows the latest heartbeat. */
   #score = 0;
 
   constructor(rules: ScoreRules, phase: number) {

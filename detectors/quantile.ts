@@ -6,9 +6,9 @@ import { createQuantileWindow } from './shared/moving-quantile.ts';
 import { gapWindowParam } from './shared/params.ts';
 
 /**
- * A high quantile of the gaps plus a margin: like φ, but without an assumed distribution. The quantile is
- * exact, accurate to one per cent (`hdr`), or estimated by the P² algorithm (`p2`), which needs almost no
- * memory and never forgets.
+ * Sets the timeout to a high quantile of the gaps plus a margin. Unlike φ, it assumes no distribution. The
+ * quantile is exact, accurate to 1% (`hdr`), or estimated by the P² algorithm (`p2`), which needs almost no
+ * memory and never forgets old gaps.
  */
 export default defineDetector({
   name: 'quantile',

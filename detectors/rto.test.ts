@@ -5,8 +5,8 @@ import { timeoutsAfterGaps } from './testdata/timeouts.ts';
 const params = { k: 2, a: 0.5, b: 0.25 };
 
 test('starts with the interval, restarts with the first gap, and smooths later gaps', () => {
-  // RTTVAR is half of the first value. Then RTTVAR = 0.75·40 + 0.25·|80 − 160| = 50, SRTT = 0.5·80 + 0.5·160
-  // = 120
+  // RTTVAR starts as half of the first gap. After the second gap, RTTVAR = 0.75·40 + 0.25·|80 − 160| = 50 and
+  // SRTT = 0.5·80 + 0.5·160 = 120.
   expect(timeoutsAfterGaps(createTestDetector('rto', params), [80, 160])).toEqual([
     100 + 2 * 50,
     80 + 2 * 40,

@@ -20,7 +20,7 @@ test('before the first gap, the level jumps to 1 after scale times the interval'
 
 test('the level is the share of scaled bins that the silence has reached', () => {
   const satzger = createTestDetector('satzger', { scale: 2, bin: '10ms', max: '50ms' });
-  // in the bins that end at 10, 40, 30 and 20
+  // These gaps fall into the histogram bins that end at 10, 40, 30 and 20 ms.
   timeoutsAfterGaps(satzger, [10, 35, 30, 15]);
   expect([19, 20, 59, 60, 79, 5000].map((silence) => satzger.suspicion!(1090 + silence))).toEqual([
     0, 0.25, 0.5, 0.75, 0.75, 1,

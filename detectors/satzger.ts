@@ -3,6 +3,7 @@ import { positiveDuration } from '../harness/base/util/units.ts';
 import { DecayingHistogram } from './shared/moving-quantile.ts';
 import { gapQuantileParam, gapScaleParam, gapWindowParam } from './shared/params.ts';
 
+/** The maximum number of histogram bins, which bounds the memory per peer. The value is a judgement call. */
 const MAX_BINS = 100_000;
 
 /**
@@ -52,7 +53,10 @@ interface HistogramParams {
   readonly window: number;
 }
 
-/** Keeps a histogram of the gaps. The spread is the nominal interval until the first gap is measured. */
+/**
+ * Keeps a histogram of the gaps. Until the first gap is measured, the nominal interval stands in for the
+ * quantile.
+ */
 class BinnedGap implements FamilyState {
   readonly #gaps: DecayingHistogram;
   readonly #scale: number;

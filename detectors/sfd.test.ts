@@ -14,7 +14,7 @@ function marginsAfter(targets: Record<string, unknown>, gaps: number[]) {
     ...noTargets,
     ...targets,
   });
-  // with a window of 1, the next heartbeat is expected one interval after the last
+  // With a window of 1, the next heartbeat is expected one interval after the last.
   return timeoutsAfterGaps(sfd, gaps).map((timeout) => timeout - 100);
 }
 
@@ -28,7 +28,7 @@ test('the margin does not fall below 0', () => {
   expect(marginsAfter({ detectWithin: '50ms', margin: '5ms' }, [100, 100])).toEqual([5, 5, 0]);
 });
 
-// the second slot has one false positive in 250 ms, which is 14,400 per hour
+// The second pair of gaps has one false positive in 250 ms, which is 14,400 per hour.
 test.each([
   [14_400, 50],
   [14_399, 60],
@@ -47,7 +47,7 @@ test.each([
   },
 );
 
-// in the first slot, the peer is suspected for 150 of 400 ms
+// During the first pair of gaps, the peer is suspected for 150 of 400 ms.
 test.each([
   ['62.5%', 50],
   ['62.6%', 60],

@@ -5,9 +5,9 @@ import { ArrivalEstimator } from './shared/arrivals.ts';
 import { arrivalWindowParam } from './shared/params.ts';
 
 /**
- * Chen's estimate with a margin that adjusts itself in steps until it meets its targets. After every `slot`
- * heartbeats the detector compares its timeouts and false positives with the targets. A heartbeat after the
- * deadline is a false positive.
+ * Predicts the next arrival as Chen's detector does, and adjusts the safety margin in steps. After every
+ * `slot` heartbeats, the detector compares its timeouts and false positives with the user's targets. It
+ * counts a heartbeat that arrives after the deadline as a false positive.
  */
 export default defineDetector({
   name: 'sfd',
@@ -48,8 +48,8 @@ export default defineDetector({
       .describe('Target for the fraction of time for which a live peer is trusted. Higher: a longer margin.'),
     window: arrivalWindowParam,
   },
-  // The detector never forgets an outage: each increases the margin, which shrinks only if detection is too
-  // slow.
+  // The detector never forgets an outage. An outage can increase the margin, and the margin shrinks only if
+  // detection is too slow.
   memory: () => Number.POSITIVE_INFINITY,
   grid: ({ interval }) => ({
     detectWithin: [1.5, 2, 3, 5].map((beats) => beats * interval),

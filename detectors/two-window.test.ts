@@ -4,6 +4,7 @@ import { timeoutsAfterGaps } from './testdata/timeouts.ts';
 
 test('the later of the two expected arrivals counts', () => {
   const twoWindow = createTestDetector('two-window', { short: 1, long: 3, alpha: '5ms' });
-  // delays of 0, 30 and 0 ms: the short window expects 1230 and 1300, the long one 1215 and 1310
+  // The heartbeats are delayed by 0, 30 and 0 ms. The short window predicts arrivals at 1230 and 1300, and
+  // the long window at 1215 and 1310.
   expect(timeoutsAfterGaps(twoWindow, [130, 70])).toEqual([105, 1230 + 5 - 1130, 1310 + 5 - 1200]);
 });

@@ -3,8 +3,9 @@ import { ArrivalEstimator } from './shared/arrivals.ts';
 import { arrivalWindowParam, SAFETY_MARGIN_GRID, safetyMarginParam } from './shared/params.ts';
 
 /**
- * Chen's estimate over a short and a long window; the later one counts. The short window reacts at once when
- * the network slows down. The long window keeps the estimate from moving earlier too soon afterwards.
+ * Predicts the next arrival twice, from a short and from a long window of past arrivals, and uses the later
+ * prediction. The short window reacts at once when the network slows down. The long window keeps the
+ * prediction from moving earlier too soon afterwards.
  */
 export default defineDetector({
   name: 'two-window',

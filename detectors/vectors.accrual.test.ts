@@ -1,4 +1,4 @@
-/** Detectors based on gaps, against independently computed values. */
+/** Tests the detectors that are based on gaps against independently computed values. */
 import { test } from 'vitest';
 import { RunningWindow } from '../harness/base/stats/moving-window.ts';
 import { logisticPhi } from '../harness/base/stats/normal.ts';
@@ -90,7 +90,7 @@ test('Cassandra, ED and Weibull', () => {
   for (const [now, level] of Object.entries<number>(cassandra.phi_at))
     expectNearReference(`Cassandra φ ${now}`, detector.suspicion!(+now), level);
   for (const [share, tau] of Object.entries<number>(ed.deadlines)) {
-    // the highest shares lose precision in 1 − E
+    // The paper's suspicion level E is close to 1 here, so 1 − E loses precision for the highest levels.
     expectNearReference(
       `ED ${share}`,
       deadlineAfterTrace('exponential', { threshold: -Math.log10(1 - +share) }, T1),
@@ -158,7 +158,7 @@ test('Satzger, exact and with a histogram: levels', () => {
         );
     }
   }
-  // the arrivals in aten's own test, one of them out of order
+  // These are the arrival times from aten's own test. One of them is out of order.
   const aten = createBuiltInDetector('aten', { scale: 1.5 });
   [1, 5, 4, 10, 13, 20, 25].forEach((at, seq) => aten.heartbeat(at, seq, at));
   expectNearReference('aten’s own test at 28', aten.suspicion!(28), satzger.aten_selftest.level_at_28);
@@ -194,7 +194,7 @@ test('quantiles, exact and by the P² algorithm', () => {
       expectNearReference(`quantile ${name} ${p}`, deadline - trace.at(-1)![1], value);
     }
   }
-  // the example in the paper
+  // These samples are the worked example in the P² paper.
   const observed = [
     0.02, 0.15, 0.74, 3.39, 0.83, 22.37, 10.15, 15.43, 38.62, 15.92, 34.6, 10.28, 1.47, 0.4, 0.05, 11.39,
     0.27, 0.42, 0.09, 11.37,

@@ -1,4 +1,6 @@
-/** Detectors based on timeouts and expected arrivals, against independently computed values. */
+/**
+ * Tests the detectors that are based on timeouts and expected arrivals against independently computed values.
+ */
 import { test } from 'vitest';
 import {
   deviationsOfPhi,

@@ -5,13 +5,13 @@ import { timeoutsAfterGaps } from './testdata/timeouts.ts';
 /** At this threshold, the timeout is the scale of the distribution. */
 const threshold = 1 / Math.LN10;
 /**
- * For mean 100 and deviation 25: Γ(1 + 2/k) / Γ(1 + 1/k)² = 1.0625 gives k = 4.5422, and this is 100 / Γ(1 +
- * 1/k).
+ * The Weibull scale for a mean of 100 ms and a deviation of 25 ms. Γ(1 + 2/k) / Γ(1 + 1/k)² = 1.0625 gives
+ * the shape k = 4.5422, and the scale is 100 / Γ(1 + 1/k).
  */
 const SCALE_OF_INTERVAL = expect.closeTo(109.52, 2);
 
 test('uses the interval and a quarter of it until there are two gaps, then the gaps in the window', () => {
-  // the gaps 0 and 300 have equal mean and deviation, so the distribution is exponential
+  // The gaps 0 and 300 have equal mean and deviation, so the distribution is exponential.
   expect(timeoutsAfterGaps(createTestDetector('weibull', { threshold, window: 2 }), [300, 0, 400])).toEqual([
     SCALE_OF_INTERVAL,
     SCALE_OF_INTERVAL,

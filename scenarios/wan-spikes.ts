@@ -1,6 +1,6 @@
 import { defineScenario, faults } from '../harness/index.ts';
 
-// scenarios can also be written in TypeScript, to compute their values
+// Scenarios can also be written in TypeScript, to compute their values.
 const spikes = [600, 900, 1200].map((peak, i) => faults.spike.with({ peak, at: 1000 + 4000 * i, for: '2s' }));
 
 export default defineScenario({

@@ -4,9 +4,9 @@ import { RunningWindow } from '../../harness/base/stats/moving-window.ts';
 import type { QuantileWindow } from './moving-quantile.ts';
 
 /**
- * Chen's estimate of arrival times. It shifts each arrival A_i back to slot 0 (A_i − η·s_i) and averages the
- * last `window` of them, so lost heartbeats do not distort it. Times are relative to the first heartbeat:
- * small sums keep their precision.
+ * Chen's estimate of arrival times. It subtracts interval × sequence number from each arrival time, and
+ * averages the last `window` results, so lost heartbeats do not distort the estimate. Times are kept relative
+ * to the first heartbeat, because small sums keep their precision.
  */
 export class ArrivalEstimator {
   readonly #shifted: RunningWindow;
@@ -67,7 +67,10 @@ export class SendTimeState implements FamilyState {
   }
 }
 
-/** Detector state whose spread is a quantile of past gaps, or the nominal interval until the first gap. */
+/**
+ * Detector state whose timeout is based on a quantile of past gaps. The nominal interval stands in for the
+ * quantile until the first gap is measured.
+ */
 export class GapQuantileState implements FamilyState {
   readonly #gaps: QuantileWindow;
   readonly #extra: number;

@@ -90,7 +90,7 @@ test('an empty OrderStatisticWindow has no sample of any rank', () => {
   expect([window.count, window.value, window.countUpTo(5)]).toEqual([0, Number.NaN, 0]);
 });
 
-// 64 bins from 2^i to 2^(i+1), for i from −10 to 29
+// There are 64 bins between 2^i and 2^(i+1), for i from −10 to 29.
 test.each([
   [1, 1 + 0.5 / 64],
   [100, 100.5],
@@ -132,30 +132,33 @@ describe('P²', () => {
 
   // After seven samples, the inner markers belong at the ranks 2.5, 4 and 5.5.
   test.each([
-    // ranks 1, 2, 3, 4, 7: the fourth marker has slopes of 10 and 20, and rises by (2·10 + 2·20) / 4
+    // The markers are at ranks 1, 2, 3, 4 and 7. The fourth has slopes of 10 and 20, and rises by (2·10 +
+    // 2·20) / 4.
     ['rises along a parabola', [0, 10, 20, 30, 40, 60, 90], [0, 10, 20, 45, 90]],
-    // slopes of 5 and 1: the parabola would reach 10
+    // The fourth marker has slopes of 5 and 1, so the parabola would reach its neighbour at 10.
     ['rises along a line if the parabola reaches its neighbour', [0, 1, 2, 7, 10, 10, 10], [0, 1, 2, 8, 10]],
-    // ranks 1, 4, 5, 6, 7: the parabola of the second would reach 0. The third then falls by (1·1 + 2·3) / 3
+    // The markers are at ranks 1, 4, 5, 6 and 7. The second marker's parabola would reach 0. The third marker
+    // then falls by (1·1 + 2·3) / 3.
     [
       'falls along a line if the parabola reaches its neighbour',
       [0, 3, 8, 9, 10, 0, 0],
       [0, 2, 8 - 7 / 3, 9, 10],
     ],
-    // ranks 1, 2, 5, 6, 7: the third has slopes of 10/3 and 10, and falls by (2·10 + 2·10/3) / 4
+    // The markers are at ranks 1, 2, 5, 6 and 7. The third has slopes of 10/3 and 10, and falls by (2·10 +
+    // 2·10/3) / 4.
     ['stays below samples that equal the second', [0, 10, 20, 30, 40, 10, 10], [0, 10, 20 - 20 / 3, 30, 40]],
-    // ranks 1, 2, 3, 6, 7: the third rises likewise
+    // The markers are at ranks 1, 2, 3, 6 and 7, so the third rises by 20/3.
     ['stays below samples that equal the third', [0, 10, 20, 30, 40, 20, 20], [0, 10, 20 + 20 / 3, 30, 40]],
-    // ranks 1, 2, 3, 4, 7: the fourth rises likewise
+    // The markers are at ranks 1, 2, 3, 4 and 7, so the fourth rises by 20/3.
     ['stays below samples that equal the fourth', [0, 10, 20, 30, 40, 30, 30], [0, 10, 20, 30 + 20 / 3, 40]],
   ])('a marker %s', (_, list, markers) => {
     expect(estimate(0.5, list).markers).toEqual(closeToEach(markers));
   });
 
   test('a marker does not move to the rank of its neighbour', () => {
-    // ranks 1, 2, 3, 4, 6: the inner markers belong at 1.25, 1.5 and 3.75
+    // The markers are at ranks 1, 2, 3, 4 and 6, and the inner three belong at 1.25, 1.5 and 3.75.
     expect(estimate(0.1, [0, 10, 20, 30, 40, 50]).markers).toEqual([0, 10, 20, 30, 50]);
-    // ranks 1, 3, 4, 5, 6: they belong at 3.25, 5.5 and 5.75
+    // The markers are at ranks 1, 3, 4, 5 and 6, and the inner three belong at 3.25, 5.5 and 5.75.
     expect(estimate(0.9, [10, 20, 30, 40, 50, 0]).markers).toEqual([0, 20, 30, 40, 50]);
   });
 });

@@ -40,14 +40,13 @@ export class ExactQuantile implements QuantileWindow {
 }
 
 /**
- * The r-th smallest of the last `size` samples. r can grow with the number of samples, while the window
- * fills.
+ * Tracks the r-th smallest of the last `size` samples. The rank r is a function of the number of samples, so
+ * it can grow while the window fills.
  */
 export class OrderStatisticWindow {
-  /**
-   * The samples in order of arrival, as a ring buffer. `#sorted` holds the same samples in ascending order.
-   */
+  /** The samples in order of arrival, as a ring buffer. */
   readonly #values: Float64Array;
+  /** The samples of the window in ascending order. */
   readonly #sorted: Float64Array;
   readonly #rankOf: (count: number) => number;
   #count = 0;
@@ -69,7 +68,9 @@ export class OrderStatisticWindow {
     return this.#count === 0 ? Number.NaN : this.#sorted[this.#rankOf(this.#count) - 1]!;
   }
 
-  /** The sample at rank r + 1, or the sample at rank r if that is the largest. */
+  /**
+   * The next larger sample after `value` in sorted order, or `value` itself if that is the largest sample.
+   */
   get following(): number {
     const rank = this.#rankOf(this.#count);
     return rank < this.#count ? this.#sorted[rank]! : this.value;
@@ -149,8 +150,9 @@ export class DecayingHistogram {
   readonly #window: number;
   #total = 0;
   #sinceHalving = 0;
-  /** The index of the bin that contains the quantile. `#below` counts the samples in lower bins. */
+  /** The index of the bin that contains the quantile. */
   #cursor = 0;
+  /** The number of samples in the bins below the quantile's bin. */
   #below = 0;
 
   constructor(bins: number, fraction: number, window: number) {
@@ -211,8 +213,8 @@ export class DecayingHistogram {
 }
 
 /**
- * P² estimates a quantile without storing samples (Jain and Chlamtac, CACM 28(10), 1985). It never forgets
- * old samples, and a high quantile takes about a thousand of them.
+ * The P² algorithm estimates a quantile without storing samples (Jain and Chlamtac, CACM 28(10), 1985). It
+ * never forgets old samples, and needs about a thousand samples to estimate a high quantile.
  */
 export class P2Quantile {
   readonly #fraction: number;
@@ -261,8 +263,8 @@ export class P2Quantile {
   }
 
   /**
-   * Moves a marker that is a rank or more off, along a parabola, or along a line if the parabola would pass a
-   * neighbour.
+   * Moves one of the five P² markers if it is at least one rank from its desired position. The new height is
+   * interpolated on a parabola, or linearly if the parabola would pass a neighbouring marker.
    */
   #adjust(i: number): void {
     const q = this.#heights;

@@ -24,7 +24,10 @@ export function gapWindowParam(min = 2, defaultSize = 1000): z.ZodDefault<z.ZodI
     );
 }
 
-/** Satzger's factor: a silence exceeds a past gap when it is this many times as long. */
+/**
+ * The `scale` parameter of Satzger's detectors: the factor by which past gaps are multiplied before the
+ * current silence is compared with them.
+ */
 export const gapScaleParam = z
   .number()
   .positive()

@@ -36,12 +36,15 @@ prop.prop([fc.integer({ min: 1, max: 400 }), fc.double({ min: 0.1, max: 16, noNa
   },
 );
 
-/** A module solves its grid at the first fit. This copy does so here, whichever test files ran before. */
+/**
+ * A fresh copy of the module. It builds its interpolation table during this test, whichever test files ran
+ * before.
+ */
 const unsolved: typeof import('./weibull.ts') = await import(
   new URL('./weibull.ts?unsolved', import.meta.url).href
 );
 
-// with shape 1/n, the mean is scale · n! and the second moment scale² · (2n)!
+// With shape 1/n, the mean is n! · scale and the second moment (2n)! · scale².
 test('solves for shapes whose moments have a closed form', () => {
   const law = new unsolved.WeibullDistribution();
   for (const { shape, variation, scalePerMean } of [
@@ -54,7 +57,7 @@ test('solves for shapes whose moments have a closed form', () => {
     expect(law.shape).toBeCloseTo(shape, 9);
     expect(law.scale).toBeCloseTo(100 * scalePerMean, 7);
   }
-  // the last cell of the grid
+  // This deviation falls into the last cell of the interpolation table.
   law.fit(100, 5000);
   expect(lnGamma(1 + 2 / law.shape) - 2 * lnGamma(1 + 1 / law.shape)).toBeCloseTo(Math.log(1 + 50 ** 2), 6);
 });

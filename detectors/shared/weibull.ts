@@ -22,7 +22,10 @@ export function lnGamma(x: number): number {
   );
 }
 
-/** The range of the coefficient of variation (deviation / mean), which allows shapes from 128 down to 0.2. */
+/**
+ * The range of the coefficient of variation (deviation / mean). It corresponds to Weibull shapes from about
+ * 128 down to about 0.15.
+ */
 const MIN_VARIATION = 0.01;
 const MAX_VARIATION = 50;
 const STEPS = 1200;

@@ -7,14 +7,14 @@ import type { Ms } from '../../harness/base/model.ts';
  * The first heartbeat does not arrive at 0, because that would hide a bug that adds a time instead of
  * subtracting it.
  */
-const FIRST_ARRIVAL: Ms = 1000;
+const FIRST_ARRIVAL_MS: Ms = 1000;
 
 /**
  * Feeds the detector heartbeats with the given gaps and no loss. Returns the timeout after each heartbeat,
  * including the first.
  */
 export function timeoutsAfterGaps(detector: Detector, gaps: readonly Ms[]): Ms[] {
-  let at = FIRST_ARRIVAL;
+  let at = FIRST_ARRIVAL_MS;
   return [0, ...gaps].map((gap, seq) => {
     at += gap;
     return detector.heartbeat(at, seq, at) - at;

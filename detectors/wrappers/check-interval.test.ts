@@ -3,8 +3,8 @@ import { scriptedDetector } from '../testdata/inner-detectors.ts';
 import check from './check-interval.ts';
 
 /**
- * Checks at 975, 1075, 1175, … The first heartbeat arrives at 1000, and its deadline of 1050 is noticed at
- * 1075.
+ * The detector checks at 975, 1075, 1175 ms and so on. The first heartbeat arrives at 1000, so its deadline
+ * of 1050 takes effect at 1075.
  */
 test.each([
   ['a deadline at a check is noticed at that check', 1060, 1175, 1175],

@@ -2,8 +2,9 @@ import { defineWrapper, withAdjustedDeadline } from '../../harness/base/detector
 import { positiveDuration } from '../../harness/base/util/units.ts';
 
 /**
- * Models systems that check deadlines periodically: they suspect at the next check, but trust again with the
- * next heartbeat. Checks have fixed times, independent of heartbeats (`phase`).
+ * Models systems that check deadlines periodically. A peer is suspected at the first check after its
+ * deadline, but trusted again as soon as a heartbeat arrives. Checks happen at fixed times, independent of
+ * heartbeats (see `DetectorContext.phase`).
  */
 export default defineWrapper<number>({
   name: 'check',
@@ -15,8 +16,8 @@ export default defineWrapper<number>({
     let origin = Number.NaN;
     return withAdjustedDeadline(inner, (deadline, at, before) => {
       if (Number.isNaN(origin)) origin = at - phase * period;
-      // A stale heartbeat leaves a suspected peer suspected. A trusted peer is not suspected until the next
-      // check.
+      // If a heartbeat's own deadline has already passed, a suspected peer stays suspected. A trusted peer is
+      // not suspected until the next check.
       if (deadline <= at && before <= at) return deadline;
       const due = Math.max(deadline, at);
       return origin + Math.ceil((due - origin) / period) * period;

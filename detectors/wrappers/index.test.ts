@@ -1,4 +1,4 @@
-/** What holds for every wrapper. */
+/** Tests the properties that every detector wrapper must have. */
 import { describe, expect, test } from 'vitest';
 import type { Detector } from '../../harness/base/detector.ts';
 import { SpyDetector, scriptedDetector } from '../testdata/inner-detectors.ts';
@@ -33,7 +33,7 @@ describe.each(detectorWrappers)('$name', ({ name, cite, value, wrap }) => {
   });
 });
 
-// `samples` renumbers heartbeats, so an overtaken one has no place in its sequence
+// The `samples` wrapper renumbers heartbeats, so it cannot pass on a reordered heartbeat.
 test.each(detectorWrappers.filter(({ name }) => name !== 'samples'))(
   '$name passes on overtaken heartbeats',
   ({ name, value, wrap }) => {

@@ -17,7 +17,8 @@ export default defineWrapper<Ms>({
     let deadline: Ms = Number.POSITIVE_INFINITY;
     const guarded = withAdjustedDeadline(inner, (innerDeadline, at) => {
       deadline = innerDeadline;
-      // A stale heartbeat leaves the peer suspected, even while the guard is active.
+      // If a heartbeat's own deadline has already passed, the peer stays suspected, even just after a pause
+      // of the observer.
       return innerDeadline <= at ? innerDeadline : Math.max(innerDeadline, guardedUntil);
     });
     return {

@@ -9,7 +9,10 @@ const wrap = (inner: Detector, policy: string) =>
 
 type Step = [gap: number, seqStep: number];
 
-/** The steps from one heartbeat to the next, as the wrapped detector sees them. */
+/**
+ * Returns the gap and the sequence number increment between consecutive heartbeats, as the wrapped detector
+ * sees them.
+ */
 function stepsSeen(policy: string, steps: Step[]) {
   const inner = new SpyDetector();
   const detector = wrap(inner, policy);
@@ -54,9 +57,9 @@ test.each([
   ['drop-above:300ms', 300, [[300, 2]]],
   ['drop-above:300ms', 301, []],
   ['clamp:300ms', 300, [[300, 2]]],
-  // the sequence number follows the clamped time
+  // The sequence number follows the clamped time.
   ['clamp:300ms', 301, [[300, 3]]],
-  // the timeout is 150 ms
+  // The timeout is 150 ms.
   ['skip-if-suspected', 149, [[149, 2]]],
   ['skip-if-suspected', 150, []],
 ])('%s turns a gap of %d ms with one lost heartbeat into %j', (policy, gap, seen) => {
@@ -83,8 +86,8 @@ test('shifts arrivals, send times, levels and pauses by the removed gap', () => 
   expect(inner.pauses).toEqual([[1150, 1300]]);
 });
 
-// A sender that is over half an interval behind catches up with gaps of under half their schedule.
-// The sequence number then advances by gap / interval.
+// A sender that is more than half an interval behind schedule is catching up if its gaps are less than half
+// as long as scheduled. The sequence number then advances by gap / interval.
 // biome-ignore format: a table
 test.each<[string, string, Step[], number[]]>([
   ['until it is on schedule: 300, 220, 140 and 60 ms behind', 'drop-above:300ms', [[400, 1], [20, 1], [20, 1], [20, 1], [20, 1], [20, 1]], [0.2, 0.2, 0.2, 0.2, 1]],

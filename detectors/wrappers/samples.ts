@@ -47,11 +47,14 @@ class FilteredGaps implements Detector {
   readonly #inner: Detector;
   readonly #policy: Policy;
   readonly #interval: Ms;
-  /** Total length of the removed gaps. */
+  /** The total length of the gaps that were hidden from the wrapped detector. */
   #removedTime: Ms = 0;
   /** The sequence number passed to the wrapped detector. May be fractional. */
   #slot = 0;
-  /** How far the sender is behind schedule after a removed gap. The next heartbeats may catch up. */
+  /**
+   * How far the sender is behind its heartbeat schedule after an outage. The next heartbeats may arrive in a
+   * burst and catch up.
+   */
   #behind: Ms = 0;
   #last = Number.NaN;
   #lastSeq = 0;
@@ -68,32 +71,33 @@ class FilteredGaps implements Detector {
     if (inner.suspicion) this.suspicion = (now) => inner.suspicion!(now - this.#removedTime);
     if (inner.stalled) {
       this.stalled = (from, until) =>
-        this.#convert(inner.stalled!(from - this.#removedTime, until - this.#removedTime));
+        this.#setDeadline(inner.stalled!(from - this.#removedTime, until - this.#removedTime));
     }
   }
 
   heartbeat(at: Ms, seq: number, sentAt: Ms): Ms {
     const isFirst = Number.isNaN(this.#last);
     if (isFirst) this.#slot = seq;
-    const learned = isFirst || this.#learns(at - this.#last, seq - this.#lastSeq, at);
+    const learned = isFirst || this.#applyPolicy(at - this.#last, seq - this.#lastSeq, at);
     this.#last = at;
     this.#lastSeq = seq;
-    // An ignored heartbeat restarts the timeout of the last heartbeat that the detector learned from.
-    if (!learned) return this.#convert(this.#innerDeadline);
-    return this.#convert(
+    // The wrapped detector does not see this heartbeat, so its previous timeout starts again from now.
+    if (!learned) return this.#setDeadline(this.#innerDeadline);
+    return this.#setDeadline(
       this.#inner.heartbeat(at - this.#removedTime, this.#slot, sentAt - this.#removedTime),
     );
   }
 
   /**
-   * Removes a gap, or a part of it, from the wrapped detector's timeline if the policy says so. Returns false
-   * if the heartbeat must be ignored. After a removed gap, sequence numbers follow the remaining time, so
-   * that neither an outage nor the burst that ends it shifts the schedule that the detector estimates.
+   * Applies the `samples` policy to one gap, which may hide all or part of the gap from the wrapped detector.
+   * Returns false if the heartbeat must be hidden too. After a hidden gap, sequence numbers are derived from
+   * the time that the detector sees. Thus neither an outage nor the burst after it shifts the detector's
+   * estimate of arrival times.
    */
-  #learns(gap: Ms, slots: number, at: Ms): boolean {
+  #applyPolicy(gap: Ms, slots: number, at: Ms): boolean {
     const policy = this.#policy;
     const late = gap - slots * this.#interval;
-    if (this.#ignores(gap, at)) {
+    if (this.#shouldIgnore(gap, at)) {
       this.#behind = Math.max(0, this.#behind + late);
       this.#removedTime += gap;
       return false;
@@ -110,15 +114,18 @@ class FilteredGaps implements Detector {
     return true;
   }
 
-  #ignores(gap: Ms, at: Ms): boolean {
+  #shouldIgnore(gap: Ms, at: Ms): boolean {
     const policy = this.#policy;
     if (policy.keep === 'below') return gap > policy.limit;
-    // A heartbeat that would be stale if ignored must be learned, or the peer would never be trusted again.
+    // Hiding a heartbeat must give a deadline in the future. Otherwise the peer would never be trusted again,
+    // so such a heartbeat is passed on.
     return policy.keep === 'unsuspected' && at >= this.#deadline && this.#deadline + gap > at;
   }
 
-  /** Converts a deadline of the wrapped detector to real time. */
-  #convert(innerDeadline: Ms): Ms {
+  /**
+   * Stores a deadline of the wrapped detector, and returns it in real time, with the hidden gaps added back.
+   */
+  #setDeadline(innerDeadline: Ms): Ms {
     this.#innerDeadline = innerDeadline;
     this.#deadline = innerDeadline + this.#removedTime;
     return this.#deadline;

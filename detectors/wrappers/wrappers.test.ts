@@ -54,7 +54,8 @@ describe('check', () => {
       let checkedDeadline = Infinity;
       let suspects = false;
       for (const gap of list) {
-        // brute force: every check between the last heartbeat and this one
+        // As a brute-force reference, try every periodic check between the previous heartbeat and this
+        // heartbeat.
         for (let check = origin; check <= at + gap; check += period) {
           if (check > at && check >= exact) suspects = true;
         }
@@ -99,7 +100,7 @@ describe('samples', () => {
         guarded.heartbeat(at, seq, at);
         spared.heartbeat(at, seq, at);
       }
-      // `spared` has no outage; `guarded` must give the same timeouts after ignoring it
+      // `spared` has no outage; `guarded` must give the same timeouts after ignoring it.
       guarded.heartbeat(24_900, 249, 24_900);
       for (let i = 1; i < 20; i++) {
         const after = guarded.heartbeat(24_900 + i * 100, 249 + i, 24_900 + i * 100);
@@ -127,7 +128,7 @@ describe('samples', () => {
     const detector = createTestDetector(name, { ...params, samples });
     let silence = 0;
     for (let seq = 0; seq < 300; seq++) {
-      // forty heartbeats are delayed and arrive at the same time
+      // Forty heartbeats are delayed and arrive at the same time.
       const at = seq >= 100 && seq < 140 ? 14_000 : seq * 100;
       silence = detector.heartbeat(at, seq, seq * 100) - at;
       if (seq >= 145) expect(silence, `after heartbeat ${seq}`).toBeLessThan(400);
@@ -150,7 +151,7 @@ describe('samples', () => {
   test('shifts expected arrivals by the removed gap', () => {
     const chen = createTestDetector('chen', { alpha: '50ms', samples: 'drop-above:500ms' });
     for (const [seq, at] of regular(20)) chen.heartbeat(at, seq, at);
-    // the sender pauses for a second and continues late
+    // The sender pauses for a second and continues late.
     expect(chen.heartbeat(2950, 29, 2950)).toBeCloseTo(2950 + 150, 6);
     expect(chen.heartbeat(3050, 30, 3050)).toBeCloseTo(3050 + 150, 6);
   });
@@ -162,7 +163,7 @@ describe('health', () => {
     const silences = [0, 100, 400, 500, 600, 700, 2000].map(
       (at) => detector.heartbeat(at, at / 100, at) - at,
     );
-    // at 400: two missed heartbeats and a false positive
+    // The heartbeat at 400 ms raises the health score by 3: two missed heartbeats and one false positive.
     expect(silences).toEqual([150, 150, 600, 450, 300, 150, 600]);
   });
 });

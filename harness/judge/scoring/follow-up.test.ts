@@ -17,7 +17,7 @@ test('a thread that simulates a trial can score it too, with the same result', a
   const shared = {
     stop: new Int32Array(new SharedArrayBuffer(4)),
     unrecorded: new Int32Array(new SharedArrayBuffer(4)),
-    mostUnrecorded: 0,
+    maxUnrecorded: 0,
     reached: new Float64Array(new SharedArrayBuffer(16)),
   };
   const followUp = createScoringFollowUp(scenario);

@@ -44,7 +44,10 @@ export interface Cluster {
    * @param law The probability distribution of the delay, in the syntax of `parseDistribution`.
    */
   slow(node: NodeId, law: string): Promise<UndoFault>;
-  /** Applies the clock fault that the trial plan specifies for a node. See `buildNodeClock`. */
+  /**
+   * Starts the clock fault, such as skew or drift, that the trial plan specifies for a node. See
+   * `buildNodeClock`.
+   */
   clock(node: NodeId): Promise<UndoFault>;
   /** Returns the current leader, if one is known. Only real systems have leaders. */
   leader?(): NodeId | undefined;
@@ -55,7 +58,7 @@ export type UndoFault = () => Promise<void>;
 
 /**
  * Maximum number of heartbeats in flight on one link with the `oneshot` transport. Beyond this limit, the
- * oldest heartbeat is dropped.
+ * oldest heartbeat is dropped. The value is a judgement call: each heartbeat in flight holds a socket open.
  */
 export const MAX_IN_FLIGHT_HEARTBEATS = 2048;
 
@@ -105,8 +108,8 @@ export const SIMULATED_CAPABILITIES: ClusterCapabilities = {
 };
 
 /**
- * Capabilities of a cluster that runs a real system. Its relay works on individual packets, so it supports
- * every link fault that the simulator does.
+ * Capabilities of a cluster that runs a real system. Traffic between its nodes is relayed packet by packet,
+ * so it supports every link fault that the simulator does.
  */
 export const REAL_SYSTEM_CAPABILITIES: ClusterCapabilities = {
   cluster: 'real',

@@ -44,7 +44,7 @@ function inject(faults: Faults) {
   const over = injectFaults(planned, cluster, clock, stop.signal, (change) => changes.push(change));
   const advance = async (to: number): Promise<void> => {
     clock.advance(to);
-    // let all promises settle
+    // Let all promises settle.
     await new Promise((resolve) => setImmediate(resolve));
   };
   return { cluster, stop, changes, over, advance };

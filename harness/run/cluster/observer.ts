@@ -18,7 +18,10 @@ interface Peer {
   /** The index that identifies the peer in journal records. */
   readonly index: number;
   readonly id: NodeId;
-  /** The phase of periodic checks on this link, in [0, 1). See `DetectorContext.phase`. */
+  /**
+   * When the periodic checks of this peer happen, as a fraction of their period, in [0, 1). See
+   * `DetectorContext.phase`.
+   */
   readonly phase: number;
 }
 

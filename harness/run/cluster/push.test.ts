@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { PushHeartbeatScheduler, type PushSchedulerContext } from './push.ts';
 
-/** Runs the pattern from `now` to `end`; each timer fires `late` ms after it is due. */
+/** Runs the heartbeat scheduler from `now` to `end`. Each timer fires `late` ms after it is due. */
 function sent(
   now: number,
   end: number,

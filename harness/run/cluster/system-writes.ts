@@ -37,9 +37,10 @@ export function createSystemWriter(
 }
 
 /**
- * Creates a function that reads back all stored numbers. It reads from the newest leader, or else from the
- * node that a new client would choose, because an existing client may still be using a deposed leader. The
- * function queries the nodes with `askQuickly`, so that an unresponsive node does not delay the read.
+ * Creates a function that reads back all numbers that were written. It reads from the newest leader, or else
+ * from the node that a new client would choose, because an existing client may still be using a deposed
+ * leader. The search for the newest leader uses `askQuickly`, so that an unresponsive node does not delay the
+ * read.
  */
 export function createSystemReader(
   client: SystemClient,

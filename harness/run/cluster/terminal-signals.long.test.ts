@@ -1,6 +1,6 @@
 /**
- * Tests Ctrl-C at the only moment when it also reaches a child of flatline. Here, the child sends the signal
- * to both processes.
+ * Tests Ctrl-C while a child process is starting, which is the only time when the signal also reaches the
+ * child. Here, the child sends the signal to itself and to flatline.
  */
 import { writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
@@ -28,7 +28,7 @@ async function expectInterrupted(args: string[], env: Record<string, string>, cw
   writeFileSync(join(cwd, 'long.yaml'), buildLiveScenarioYaml('40s'));
   const { exitCode, stderr } = await spawnFlatline(args, { cwd, env });
   expect(stderr).toContain('press Ctrl-C again');
-  // without any result, that is all there is to say
+  // The run has no result, so it reports the interruption and no other error.
   expect(stderr.replace(/.*\[interrupted\]/, '')).not.toMatch(/error|failed/i);
   expect(exitCode).toBe(130);
 }

@@ -12,7 +12,10 @@ export function isTerminalSignal(signal: string | undefined): boolean {
   return TERMINAL_SIGNALS.some((terminalSignal) => terminalSignal === signal);
 }
 
-/** On a busy machine, flatline can receive its own signal up to this long after it sees a child exit. */
+/**
+ * How long to wait for Ctrl-C to reach flatline after a child process has exited. On a busy machine, flatline
+ * can see the child's exit before its own signal.
+ */
 const MAX_SIGNAL_DELAY_MS: Ms = 1000;
 
 /**

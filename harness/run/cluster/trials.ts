@@ -29,8 +29,9 @@ export interface RunTrialsRequest {
      */
     readonly followUp?: TrialFollowUp | undefined;
     /**
-     * Receives each finished trial, in any order, with the result of its follow-up. Returns the trials whose
-     * heartbeat buffers can be reused. The heartbeats of those trials must not be read afterwards.
+     * Receives each finished trial, in any order, with the result of `followUp` if there is one. Returns the
+     * trials that the caller has finished with. Their heartbeat buffers are reused, so they must not be read
+     * afterwards.
      */
     record(trial: RecordedTrial, followedUp?: unknown): readonly RecordedTrial[];
     /**
@@ -40,9 +41,15 @@ export interface RunTrialsRequest {
     readonly groups?: {
       /** Plain data that tells the workers how to aggregate trials. */
       readonly plan: unknown;
-      /** Returns whether this process needs the trial itself, so that an aggregate is not enough. */
+      /**
+       * Returns whether the coordinating process needs this trial in full, and not only the totals that a
+       * remote worker computes from it.
+       */
       needsTrials(trialIndex: number): boolean;
-      /** Returns whether this process still keeps individual trials in addition to their aggregates. */
+      /**
+       * Returns whether the coordinating process is still keeping full trials. It keeps the first trials of a
+       * run, and only totals for later ones.
+       */
       isEarly(): boolean;
       record(group: RecordedTrialGroup): void;
     };

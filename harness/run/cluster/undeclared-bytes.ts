@@ -3,7 +3,10 @@
  * bytes.
  */
 
-/** The number of payloads that are measured exactly before sampling begins. */
+/**
+ * The number of payloads that are measured exactly before sampling begins. The value is a judgement call: a
+ * larger number gives a more exact estimate, but slows the run.
+ */
 const EXACT_PAYLOADS = 1000;
 /** The sampling period, in payloads. A prime avoids aliasing with the rounds of a protocol. */
 const SAMPLE_EVERY = 61;

@@ -48,11 +48,14 @@ interface PendingWrite {
   forget(): void;
 }
 
-/** The interval between writes for clients that do not start a process per write. */
+/**
+ * The interval between writes for clients that do not start a process per write. The value is a judgement
+ * call: a shorter interval measures write downtime more precisely, but puts more load on the cluster.
+ */
 export const WRITE_INTERVAL_MS: Ms = 20;
 /**
- * How many of the oldest hung writes are never evicted for new writes. They show how long a client with a
- * long timeout stays blocked.
+ * How many of the oldest hung writes are never given up to make room for new writes. They show how long a
+ * client with a long timeout stays blocked. The number is a judgement call.
  */
 const PROTECTED_OLDEST_WRITES = 4;
 
@@ -78,8 +81,8 @@ export class WriteLoop {
   }
 
   /**
-   * Stops writing. Long-pending writes count as timed out. Writes that have only just started are discarded,
-   * because their outcome is unknown.
+   * Stops writing. A write that has been pending for longer than `MIN_WRITE_OUTAGE_MS` counts as timed out.
+   * Younger writes are discarded, because their outcome is unknown.
    */
   stop(): void {
     const { clock } = this.#options;

@@ -25,11 +25,15 @@ interface LockOwner {
 
 const LOCK_NAME = /^outage-[\w-]+\.lock$/;
 /**
- * A running measurement journals its writes continuously, so a directory that has not changed for this long
- * is abandoned.
+ * How long a directory may stay unchanged before its lock counts as abandoned. A running measurement records
+ * its writes continuously. The limit applies only if the owner's start time cannot be checked, for example on
+ * another host.
  */
 const MAX_IDLE_MS: Ms = 30_000;
-/** How long a process waits for a rival that requested the lock at the same moment to withdraw. */
+/**
+ * If two processes request the lock at the same moment, one of them gives up. The other waits this long for
+ * that to happen.
+ */
 const WITHDRAWAL_WAIT_MS: Ms = 500;
 const POLL_INTERVAL_MS: Ms = 20;
 

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { getFailureOutputPattern } from './exit-codes.ts';
 
 test.each([
-  // redis-cli ends with 0 after errors
+  // Even after an error, redis-cli exits with 0.
   ['redis-cli incr n', '42', true],
   ['redis-cli set n 1', 'OK', true],
   ['redis-cli incr n', 'READONLY You can’t write against a replica.', false],

@@ -55,7 +55,10 @@ export class ClusterHealthTracker {
     this.reasons.set(this.#lastError, (this.reasons.get(this.#lastError) ?? 0) + 1);
   }
 
-  /** Restarts the calm period, so that earlier writes do not count as evidence of a recovery. */
+  /**
+   * Restarts the period (`--calm`) for which writes must succeed before the cluster counts as recovered, so
+   * that earlier writes are not evidence of a recovery.
+   */
   restartCalmPeriod(): void {
     this.#recoveredAt = this.#clock.now();
   }
@@ -74,16 +77,16 @@ export class ClusterHealthTracker {
   }
 
   /**
-   * Whether writes have succeeded without an outage for the calm period. Some writes may still hang or go to
-   * an unresponsive node.
+   * Whether writes have succeeded without an outage for at least the `--calm` duration. Some writes may still
+   * hang or go to an unresponsive node.
    */
   get hasRecovered(): boolean {
     return this.canWrite && this.#clock.now() - this.#recoveredAt >= this.#calm;
   }
 
   /**
-   * Whether the cluster has recovered and every write has succeeded for the calm period. Writes may be slow,
-   * and earlier writes may still hang.
+   * Whether the cluster has recovered, and every write has succeeded for at least the `--calm` duration.
+   * Writes may be slow, and earlier writes may still hang.
    */
   get hasFullyRecovered(): boolean {
     return (
@@ -93,7 +96,8 @@ export class ClusterHealthTracker {
   }
 
   /**
-   * Whether the cluster has recovered, no write has failed during the calm period, and no write is hanging.
+   * Whether the cluster is ready for the next fault: it has recovered, no write has failed for the `--calm`
+   * duration, and no write is hanging.
    */
   get isHealthy(): boolean {
     const isQuiet = this.#clock.now() - this.#lastFailureAt >= this.#calm;

@@ -21,12 +21,13 @@ interface ObservedMilestone extends Omit<FailoverLogMilestone, 'at' | 'log'> {
  */
 const RESTART_DELAY_MS: Ms = 1000;
 /**
- * The coarsest timestamp precision that is used. If a log has only whole seconds, a line's arrival time is
- * more precise.
+ * A log's timestamps are used only if they are at least this precise. If a log has only whole seconds, a
+ * line's arrival time is more precise.
  */
 const MAX_TIMESTAMP_RESOLUTION_MS: Ms = 1;
 /**
- * A line that is older than this on arrival is history: it was written before the log command was restarted.
+ * A log line that is older than this on arrival keeps its own timestamp. Such a line was probably repeated by
+ * a restarted log command. The value is a judgement call.
  */
 const MAX_LINE_AGE_MS: Ms = 2000;
 const MAX_LINE_CHARS = 300;

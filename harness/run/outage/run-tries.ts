@@ -58,7 +58,7 @@ export interface OutageTriesOptions extends OutageWriterOptions {
    * Set if the measurement has thresholds to check. The measurement then waits for full recoveries, and also
    * reads the writes back before each fault.
    */
-  readonly gate?: Gate | undefined;
+  readonly gate?: ThresholdLimits | undefined;
   /**
    * The longest random delay before a try. The delay keeps the faults from synchronising with the heartbeats.
    */
@@ -74,7 +74,7 @@ export interface OutageTriesOptions extends OutageWriterOptions {
   tried?(recorded: RecordedOutageTries): void;
 }
 
-interface Gate {
+interface ThresholdLimits {
   /** The longest outage that the thresholds accept. */
   readonly acceptedOutage: Ms;
   /**
@@ -103,10 +103,10 @@ const WAIT_NOTICE_DELAY_MS: Ms = 30_000;
 const FIRST_WRITE_NOTICE_DELAY_MS: Ms = 3000;
 const MAX_RECORDED_REASONS = 5;
 /**
- * How often a read-back is attempted when a verdict depends on it. A cluster that has just recovered can
- * refuse a read.
+ * How often reading the writes back is attempted if the measurement has thresholds. A cluster that has just
+ * recovered can refuse a read.
  */
-const GATED_READ_ATTEMPTS = 3;
+const MAX_READ_BACK_ATTEMPTS = 3;
 const MIN_READ_TIMEOUT_MS: Ms = 120_000;
 
 /** Runs all tries of an outage measurement, and stops every process that it started before it returns. */
@@ -127,7 +127,7 @@ export async function runOutageTries(options: OutageTriesOptions): Promise<Outag
   }
 }
 
-interface Tools {
+interface TryRunnerResources {
   readonly writer: OutageWriter;
   readonly commands: ShellCommandRunner;
   readonly changes: ClusterChangeRunner;
@@ -136,7 +136,7 @@ interface Tools {
 
 class OutageTryRunner {
   readonly #options: OutageTriesOptions;
-  readonly #tools: Tools;
+  readonly #tools: TryRunnerResources;
   readonly #clock = LiveClock.fromNow();
   readonly #journal: JournalWriter;
   readonly #readings: ReadBackRecorder;
@@ -157,7 +157,7 @@ class OutageTryRunner {
   #newestFound: number | undefined;
   #readFailure: string | undefined;
 
-  constructor(options: OutageTriesOptions, tools: Tools) {
+  constructor(options: OutageTriesOptions, tools: TryRunnerResources) {
     this.#options = options;
     this.#tools = tools;
     const { writer } = tools;
@@ -291,16 +291,16 @@ class OutageTryRunner {
   }
 
   /**
-   * Reads the writes back until the cluster has stored every write of one calm period, up to the write `seq`
-   * or later. One read is not enough: a deposed primary can acknowledge writes that the new primary never
-   * receives, and a replica can lag.
+   * Reads the writes back until the cluster has stored all acknowledged writes for the `--calm` duration, up
+   * to the write `seq` or later. One read is not enough: a deposed primary can acknowledge writes that the
+   * new primary never receives, and a replica can lag.
    * @returns false if that did not happen within the recovery limit
    */
   async #awaitStoredWrites(seq: number): Promise<boolean> {
     const { calm, gate, stop } = this.#options;
     if (this.#newestFound === undefined) return true;
-    // With a limit on lost writes, no streak is required: a cache may evict any write, and waiting would only
-    // add to its losses.
+    // With `--max-lost`, one stored write is enough. A cache may evict any write, and waiting for a period
+    // without losses would only add to them.
     const lasts = gate?.maxLost === undefined ? calm : 0;
     const check = { isFound: (number: number): boolean => this.#readings.has(number), reaches: seq, lasts };
     const deadline = this.#clock.now() + this.#recoveryLimit + lasts;
@@ -326,8 +326,8 @@ class OutageTryRunner {
     if (!this.#tools.writer.read || !(gate || isFirst)) return;
     await this.#waitUntilHealthy();
     if (gate) {
-      // Some writes must be older than the replication grace period, so that a fault that loses all data is
-      // not excused.
+      // Losing a write that had no time to replicate is excused. Wait until some writes are older than that,
+      // so that a fault that loses all data is not excused.
       const oldEnoughAt = this.#firstHealthyAt + 2 * REPLICATION_GRACE_MS;
       await sleep(Math.max(0, oldEnoughAt - this.#clock.now()), undefined, { signal: stop });
     }
@@ -413,8 +413,8 @@ class OutageTryRunner {
   }
 
   /**
-   * Blames the previous try if writes fail permanently between two tries, unless a --before command may be
-   * the cause.
+   * Records that the cluster failed again after the previous try had seemed to recover. Does nothing if there
+   * are --before commands, because one of them may be the cause.
    */
   #recordRelapse(): void {
     if (this.#options.before.length === 0 && !this.#health.hasFullyRecovered)
@@ -510,7 +510,7 @@ class OutageTryRunner {
         return undefined;
       } catch (error) {
         if (stop.aborted) break;
-        if (gate && attempt < GATED_READ_ATTEMPTS && !timeout.aborted) {
+        if (gate && attempt < MAX_READ_BACK_ATTEMPTS && !timeout.aborted) {
           await sleep(RETRY_INTERVAL_MS);
           continue;
         }

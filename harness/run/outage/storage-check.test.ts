@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { hasStreakOfStoredWrites } from './storage-check.ts';
 
-/** A write every 100 ms for 10 s. The try ended with write 50. */
+/** One acknowledged write every 100 ms for 10 s. The tests assume that the try ended with write 50. */
 const writes = Array.from({ length: 100 }, (_, seq) => ({ seq, at: 100 * seq }));
 
 test.each<[string, (seq: number) => boolean, boolean]>([

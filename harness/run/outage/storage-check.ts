@@ -9,9 +9,9 @@ export interface AcknowledgedWrite {
 interface StorageCheck {
   /** Returns whether the last read-back found the write with this number. */
   isFound(seq: number): boolean;
-  /** The number of the write that the streak must reach or pass. */
+  /** The number of the write up to which, at least, consecutive acknowledged writes must have been stored. */
   readonly reaches: number;
-  /** The minimum duration of the streak. */
+  /** The minimum time for which all acknowledged writes must have been stored. */
   readonly lasts: Ms;
 }
 

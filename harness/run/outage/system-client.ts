@@ -90,7 +90,10 @@ async function loadClient(scheme: string, hosts: readonly string[], path: string
   });
 }
 
-/** Wraps `ask` so that it applies TLS, and honours a port in a node's address, as in `db1:26380`. */
+/**
+ * Wraps a function that sends requests, so that it applies TLS and honours a port in a node's address, as in
+ * `db1:26380`.
+ */
 function withPortsAndTls(ask: Ask, tls: boolean): Ask {
   const resolveEndpoint = (to: Endpoint): Endpoint => {
     const [, address = to.address, port = to.port] = /^([^:]+):(\d+)$/.exec(to.address) ?? [];
@@ -107,7 +110,7 @@ function withPortsAndTls(ask: Ask, tls: boolean): Ask {
  */
 const NO_PASSWORD_REPLY = /without any password configured|no password is set/;
 
-/** Wraps `ask` so that each connection to Redis begins with an AUTH command. */
+/** Wraps a function that sends requests, so that each connection to Redis begins with an AUTH command. */
 function withRedisLogin(ask: Ask, user: string, password: string): Ask {
   const words = ['AUTH', ...(user === '' ? [] : [user]), password];
   const request = `*${words.length}\r\n${words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`).join('')}`;

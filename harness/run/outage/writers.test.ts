@@ -18,7 +18,7 @@ async function portOf(server: Server): Promise<number> {
   return (server.address() as AddressInfo).port;
 }
 
-/** A Redis that stores numbers for whoever knows the password. It is its own Sentinel. */
+/** Starts a fake Redis that requires a password and stores numbers. It also answers as its own Sentinel. */
 async function redis(password: string): Promise<{ port: number; stored: number[] }> {
   const stored: number[] = [];
   const server = createServer((socket) => {
@@ -46,7 +46,7 @@ async function redis(password: string): Promise<{ port: number; stored: number[]
   return { port: await portOf(server), stored };
 }
 
-/** What became of the write number 17. */
+/** Writes the number 17, and returns "stored" or the error message. */
 async function write(to: string, ok?: RegExp): Promise<string> {
   const writer = await createOutageWriter(
     { write: to, ok, patience: 2000 },

@@ -14,7 +14,10 @@ import { withNetworkFromTrace } from './recorded-network.ts';
 export interface AdaptedScenario {
   readonly scenario: Scenario;
   readonly seed: number;
-  /** The scenario with every override but `--interval` applied. */
+  /**
+   * The scenario as it would be without `--interval`, with the run's protocols, network and real systems
+   * applied.
+   */
   readonly atOwnInterval: ScenarioBody;
   /** The changes that `--interval` made. Undefined without that override. */
   readonly retimed: IntervalAdaptedScenario | undefined;

@@ -1,4 +1,4 @@
-/** All intervals of a sweep meet the same faults, in every built-in scenario. */
+/** Tests that all intervals of a sweep get the same faults, in every built-in scenario. */
 import { fc, test as prop } from '@fast-check/vitest';
 import { expect, test } from 'vitest';
 import { getCrashedNode, getMinEffectDuration } from '../../base/effects.ts';
@@ -8,7 +8,7 @@ import { readScenarioInterval } from './describe.ts';
 import { listBuiltInScenarios } from './find.ts';
 import { loadScenario } from './load.ts';
 
-/** Its patterns set their own intervals. */
+/** This scenario rejects `--interval`, because its protocols set their own intervals. */
 const REFUSED = 'equal-traffic';
 const names = (await listBuiltInScenarios()).filter((name) => name !== REFUSED);
 
@@ -20,14 +20,14 @@ function sweep(name: string, interval: readonly Ms[], seed?: number): Promise<Pl
   );
 }
 
-/** Plans round to microseconds after they have added the warm-up. */
+/** The tolerance for comparing times. Plans round to microseconds after they have added the warm-up. */
 const ROUNDING: Ms = 0.002;
 
 function expectSameFaults(planned: PlannedScenario, reference: PlannedScenario): void {
   const { warmup, heartbeat } = planned.scenario;
   const other = reference.scenario;
   const expectSameTime = (at: Ms, otherAt: Ms): void => {
-    // background faults span the whole trial, whatever its warm-up
+    // Background faults span the whole trial, whatever its warm-up.
     if (at === otherAt && (at === 0 || at === Number.POSITIVE_INFINITY)) return;
     expect(Math.abs(at - warmup - (otherAt - other.warmup)), planned.title).toBeLessThan(ROUNDING);
   };
@@ -41,7 +41,7 @@ function expectSameFaults(planned: PlannedScenario, reference: PlannedScenario):
     });
     plan.faultEvents.forEach(({ effect, from, until }, i) => {
       expectSameTime(from, faultEvents[i]!.from);
-      // the reset of a persistent connection ends with the next heartbeat
+      // The reset of a persistent connection ends with the next heartbeat.
       if (getMinEffectDuration(effect, heartbeat) === 0) expectSameTime(until, faultEvents[i]!.until);
     });
   }
@@ -72,7 +72,7 @@ prop.prop([fc.constantFrom(...smaller), anyIntervals, fc.nat()], { numRuns: 150,
     const { faultEvents, end, scenario } = first!.planOf(0);
     for (const { effect, from, until } of faultEvents) {
       if (getCrashedNode(effect) === undefined || from < scenario.warmup) continue;
-      // a crash starts up to one interval late, and ends with its phase
+      // A crash starts up to one interval late, and ends with its phase.
       expect(Math.min(until, end) - from).toBeGreaterThan(11 * longest - ROUNDING);
     }
   },

@@ -14,7 +14,10 @@ function retimed(given: Partial<ScenarioInput>, interval: Ms, intervals: readonl
   return { body, minCrashLength, plans: buildAllTrialPlans(trials) };
 }
 
-/** The faults of one phase at 50 ms, in seconds from its start. */
+/**
+ * Returns the times of one phase's faults at a heartbeat interval of 50 ms, in seconds from the start of the
+ * phase.
+ */
 function timesIn(length: string, faults: FaultInput[], longest: Ms = 1000) {
   const { body, plans } = retimed({ phases: [{ name: 'only', for: length, faults }] }, 50, [50, longest]);
   const { faultEvents, end } = plans[0]!;

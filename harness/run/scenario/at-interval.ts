@@ -11,13 +11,13 @@ import { isPlainCrash, lengthenCrashes } from './lengthen-crashes.ts';
 import { planPhases, type SweepFaultPacing } from './plan.ts';
 
 /**
- * The minimum length of a crash, as a multiple of the longest interval. The longest default timeout is 10
- * intervals, and a crash can start up to one interval late.
+ * The minimum length of a crash in an interval sweep, as a multiple of the longest heartbeat interval. The
+ * longest default timeout is 10 intervals, and a crash can start up to one interval late.
  */
-const CRASH_INTERVALS = 12;
+const MIN_CRASH_INTERVALS = 12;
 
-/** The default length of `rewarm`, in heartbeat intervals. */
-const REWARM_INTERVALS = 20;
+/** The default length of the rewarm period after a restart, in heartbeat intervals. */
+const DEFAULT_REWARM_INTERVALS = 20;
 
 /** A scenario that has been adapted to one heartbeat interval of a sweep. */
 export interface IntervalAdaptedScenario {
@@ -48,7 +48,7 @@ export function adaptScenarioToInterval(
   const isSlower = longest > original.heartbeat.interval;
   const lengthened =
     isSlower && original.stretch !== false
-      ? lengthenCrashes(original, faults, CRASH_INTERVALS * longest, longest)
+      ? lengthenCrashes(original, faults, MIN_CRASH_INTERVALS * longest, longest)
       : undefined;
   const body = lengthened ?? original;
 
@@ -78,7 +78,7 @@ export function adaptScenarioToInterval(
       background,
     },
     pacing: { interval: longest, warmup: warmupAt(longest) },
-    ...(lengthened && { minCrashLength: CRASH_INTERVALS * longest }),
+    ...(lengthened && { minCrashLength: MIN_CRASH_INTERVALS * longest }),
   };
 }
 
@@ -88,7 +88,7 @@ export function describeLengthenedCrashes(scenarios: readonly ScenarioIdentity[]
   if (lengthened.length === 0) return undefined;
   const names = new Set(lengthened.map(({ name }) => name));
   const lengths = new Set(lengthened.map(({ retimed }) => formatDuration(retimed!.minCrashLength!)));
-  const length = `${[...lengths].join(' or ')} (${CRASH_INTERVALS} × the longest interval)`;
+  const length = `${[...lengths].join(' or ')} (${MIN_CRASH_INTERVALS} × the longest interval)`;
   return `crashes are lengthened to ${length} in ${formatTruncatedList([...names])}; set \`stretch: false\` to keep their original length`;
 }
 
@@ -101,7 +101,7 @@ function computeRewarm(
   interval: Ms,
   longest: Ms,
 ): Ms | undefined {
-  if (rewarm === undefined) return interval === longest ? undefined : REWARM_INTERVALS * longest;
+  if (rewarm === undefined) return interval === longest ? undefined : DEFAULT_REWARM_INTERVALS * longest;
   if (stretch === false || longest <= heartbeat.interval) return rewarm;
   return roundToMicroseconds((rewarm * longest) / heartbeat.interval);
 }

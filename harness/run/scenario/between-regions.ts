@@ -8,7 +8,10 @@ import { formatDuration } from '../../base/util/format-time.ts';
 import { buildTopology } from '../../catalogue/patterns/topology.ts';
 import { MEDIAN_ROUND_TRIP_CAVEAT, type SelectedRegions } from '../../trace/generate/regions/regions.ts';
 
-/** Every link gets its own delay, and the number of links grows with the square of the number of nodes. */
+/**
+ * The maximum number of nodes to place in regions if any node can send to any other. Every link gets its own
+ * delay, and the number of links grows with the square of the number of nodes.
+ */
 const MAX_NODES = 200;
 
 /**

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { buildScenarioYamlWithFault, collectScenarioErrors } from '../../dev/testing/invalid-scenarios.ts';
 
-/** The problems of a scenario with these faults, for each of a few seeds, without repetitions. */
+/** Returns the distinct problems that a scenario with these faults has under a few different seeds. */
 async function saidForSeeds(faults: string): Promise<string[]> {
   const all = await Promise.all(
     [1, 2, 3, 4].map((seed) => collectScenarioErrors(`${buildScenarioYamlWithFault(faults)}seed: ${seed}\n`)),
@@ -68,7 +68,7 @@ test('rejects faults that delay more heartbeats than a sender can keep', async (
 
 test('rejects clock jumps after which heartbeats cannot be numbered', async () => {
   const jump = (by: string, node = 'n1') => `{ fault: clock-jump, node: ${node}, by: ${by}, for: 1s }`;
-  // live clusters cannot set clocks, which is another problem
+  // Live clusters do not support clock faults. That separate problem is filtered out.
   const problems = async (...faults: string[]) =>
     (await collectScenarioErrors(buildScenarioYamlWithFault(faults.join('\n      - ')))).filter((line) =>
       line.includes('.by: '),

@@ -26,12 +26,15 @@ import {
 } from './fault-events.ts';
 import { computePossibleFaultPeriods, hasRandomTiming, NODE_RESTART_MS } from './fault-times.ts';
 
-/** The period during which one effect may occupy its target. */
-interface Claim {
+/** The period in which one fault may crash, pause or stall a node, or refuse connections to it. */
+interface FaultWindow {
   readonly path: ScheduledFault['path'];
   readonly fault: string;
   readonly effect: FaultEffect;
-  /** Whether the effect occupies only a part of the period from `from` to `until`, chosen by the seed. */
+  /**
+   * Whether the fault has random times. The period from `from` to `until` then covers every time at which it
+   * could be active.
+   */
   readonly random: boolean;
   readonly from: Ms;
   readonly until: Ms;
@@ -39,6 +42,7 @@ interface Claim {
   readonly recovered: Ms;
   /** How much later than planned the effect may start. */
   readonly shift: Ms;
+  /** The composed fault that this fault is a part of, if that composed fault has random times. */
   readonly whole: ReturnType<typeof findRandomComposedFault>;
 }
 
@@ -86,14 +90,14 @@ function findPairwiseConflicts(
   interval: Ms,
 ): ValidationProblem[] {
   const problems = new Map<string, ValidationProblem>();
-  const claims = faults.flatMap((fault) => buildClaims(fault, topology, interval));
+  const claims = faults.flatMap((fault) => listFaultWindows(fault, topology, interval));
   for (const [node, nodeClaims] of groupByNode(claims)) {
     nodeClaims.sort((a, b) => a.from - b.from);
     /**
-     * Records a problem if `claim` conflicts with `other`. Returns whether the fault of `claim` has any
-     * problem.
+     * Records a problem if the first fault conflicts with the second. Returns whether the first fault has any
+     * problem, including one found earlier.
      */
-    const blame = (claim: Claim, other: Claim): boolean => {
+    const blame = (claim: FaultWindow, other: FaultWindow): boolean => {
       const pathKey = JSON.stringify(claim.path);
       if (problems.has(pathKey)) return true;
       const message =
@@ -117,7 +121,7 @@ function findPairwiseConflicts(
   return [...problems.values()];
 }
 
-function buildClaims(fault: ScheduledFault, topology: Topology, interval: Ms): Claim[] {
+function listFaultWindows(fault: ScheduledFault, topology: Topology, interval: Ms): FaultWindow[] {
   const { definition, params, path, phase, margins } = fault;
   const { random, times } = computePossibleFaultPeriods(
     listScheduleLevels(fault),
@@ -130,8 +134,8 @@ function buildClaims(fault: ScheduledFault, topology: Topology, interval: Ms): C
     times.flatMap((time) =>
       definition
         .effects(params, { node, links, for: time.until - time.from, interval, random: unused })
-        .filter(({ effect }) => occupiedNode(effect) !== undefined || isRefusal(effect))
-        .map((event): Claim => {
+        .filter(({ effect }) => getStoppedNode(effect) !== undefined || isRefusal(effect))
+        .map((event): FaultWindow => {
           const from = phase.from + time.from + (random ? 0 : event.from);
           const until = phase.from + (random ? time.until : time.from + event.until);
           const recovered = Math.min(until + margins.shift, phase.until) + margins.recovery;
@@ -152,14 +156,14 @@ function buildClaims(fault: ScheduledFault, topology: Topology, interval: Ms): C
 }
 
 /**
- * Groups claims by node. A partition that refuses connections is assigned to the receiving nodes of its
- * links.
+ * Groups the periods of faults by the node that they affect. A partition that refuses connections affects the
+ * receiving nodes of its links.
  */
-function groupByNode(claims: readonly Claim[]): Map<NodeId, Claim[]> {
-  const nodes = new Map<NodeId, Claim[]>();
+function groupByNode(claims: readonly FaultWindow[]): Map<NodeId, FaultWindow[]> {
+  const nodes = new Map<NodeId, FaultWindow[]>();
   for (const claim of claims) {
     const { effect } = claim;
-    const claimedNodes = targetsLinks(effect) ? effect.links.map(({ to }) => to) : [occupiedNode(effect)!];
+    const claimedNodes = targetsLinks(effect) ? effect.links.map(({ to }) => to) : [getStoppedNode(effect)!];
     for (const node of new Set(claimedNodes)) {
       const nodeClaims = nodes.get(node) ?? [];
       nodeClaims.push(claim);
@@ -169,8 +173,11 @@ function groupByNode(claims: readonly Claim[]): Map<NodeId, Claim[]> {
   return nodes;
 }
 
-/** Explains why `other` makes `claim` impossible, or returns undefined if they do not conflict. */
-function describeConflict(claim: Claim, other: Claim, node: NodeId): string | undefined {
+/**
+ * Explains why the fault `other` makes the fault `claim` impossible, or returns undefined if they do not
+ * conflict.
+ */
+function describeConflict(claim: FaultWindow, other: FaultWindow, node: NodeId): string | undefined {
   if (isRefusal(claim.effect)) return undefined;
   const start = claim.random
     ? `at a random time between ${formatDuration(claim.from)} and ${formatDuration(claim.until)}`
@@ -197,10 +204,10 @@ function describeConflict(claim: Claim, other: Claim, node: NodeId): string | un
 }
 
 /**
- * Returns the node that an effect crashes, pauses or stalls. Slowdowns and clock faults never conflict, so
- * they occupy no node.
+ * Returns the node that an effect crashes, pauses or stalls. Returns undefined for other effects, such as
+ * slowdowns and clock faults, which never conflict.
  */
-function occupiedNode(effect: FaultEffect): NodeId | undefined {
+function getStoppedNode(effect: FaultEffect): NodeId | undefined {
   return getCrashedNode(effect) ?? getStalledNode(effect);
 }
 
@@ -216,14 +223,14 @@ export function findQueueOverflowProblems(
   fault: ScheduledFault,
   { interval, transport }: ScenarioBody['heartbeat'],
 ): ValidationProblem[] {
-  const waiting = Math.ceil(longestHeartbeatDelay(fault.sample) / interval);
+  const waiting = Math.ceil(findLongestHeartbeatDelay(fault.sample) / interval);
   if (transport !== 'oneshot' || waiting <= MAX_IN_FLIGHT_HEARTBEATS) return [];
   const message = `queues ${waiting} heartbeats on one link, but the oneshot transport can queue only ${MAX_IN_FLIGHT_HEARTBEATS}; use a shorter fault, a longer interval, or the stream transport`;
   return [createFaultProblem(fault, 'fault', message)];
 }
 
 /** Returns the longest time for which these effects can hold back a heartbeat. */
-function longestHeartbeatDelay(effects: readonly TimedEffect[]): Ms {
+function findLongestHeartbeatDelay(effects: readonly TimedEffect[]): Ms {
   return effects.reduce((longest, { from, until, effect }) => {
     if (!targetsLinks(effect)) return longest;
     const delay = getMaxAddedDelay(effect.impairment);

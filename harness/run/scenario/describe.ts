@@ -21,8 +21,8 @@ export async function describeScenario(
   const { body } = await parseScenario(name);
   const scenario = { ...body, name, file: name };
   const { transport } = scenario.heartbeat;
-  const canRun = ({ refuses, maxNodes: mostNodes }: ClusterCapabilities): boolean =>
-    countScenarioNodes(scenario) <= mostNodes &&
+  const canRun = ({ refuses, maxNodes }: ClusterCapabilities): boolean =>
+    countScenarioNodes(scenario) <= maxNodes &&
     planTrials(scenario, scenario.seed, (capability) => refuses(capability, transport)).problems.length === 0;
   return { name, description: scenario.description, clusters: clusters.filter(canRun) };
 }

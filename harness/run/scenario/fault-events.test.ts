@@ -1,6 +1,6 @@
 /**
- * The faults of a scenario and their targets. The interval is 100 ms; phase a lasts from 1 s to 5 s, phase b
- * until 11 s.
+ * Tests how the faults of a scenario are expanded and their targets resolved. The interval is 100 ms. Phase a
+ * lasts from 1 s to 5 s, and phase b until 11 s.
  */
 import { describe, expect, test } from 'vitest';
 import type { FaultEffect, FaultSpec, Link, ScenarioBody } from '../../base/model.ts';

@@ -43,10 +43,14 @@ export interface ScheduledFault extends ScheduleLevel {
   /** The fault's position among the faults of its phase, after composed faults are expanded. */
   readonly index: number;
   /**
-   * Example effects of the fault's longest occurrence, generated with a fixed seed and placeholder targets.
+   * The effects that the fault's longest occurrence would have, generated with a fixed seed and placeholder
+   * targets. Validation uses them to see what the fault does.
    */
   readonly sample: readonly TimedEffect[];
-  /** Whether generating `sample` used random numbers, so that another seed may give other effects. */
+  /**
+   * Whether the fault drew random numbers to generate its example effects (`sample`), so that another seed
+   * may give other effects.
+   */
   readonly isSampleRandom: boolean;
   /** The composed faults that contain this fault, outermost first. */
   readonly around: readonly ComposedFault[];
@@ -165,7 +169,10 @@ function expandFault(
 /** Placeholder targets for sampling a fault's effects, where only their times and kinds matter. */
 const PLACEHOLDER_TARGET = { node: 'n1', links: [{ from: 'n1', to: 'n2' }] };
 
-/** An exponential duration exceeds ten times its mean with a probability of e⁻¹⁰, or once in 22,000 draws. */
+/**
+ * For validation, a random duration is assumed to be at most this multiple of its mean. An exponential
+ * duration exceeds that with a probability of e⁻¹⁰, or once in 22,000 draws.
+ */
 const MAX_DURATION_IN_MEANS = 10;
 
 function longestDuration({ at, for: duration }: FaultSchedule, available: Ms): Ms {

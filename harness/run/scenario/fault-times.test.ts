@@ -21,7 +21,10 @@ import {
 const level = (spec: FaultSchedule, margins = NO_FAULT_MARGINS) => ({ spec, margins });
 const written = (spans: readonly TimeSpan[]) => spans.map(({ from, until }) => `${from}–${until}`);
 
-/** Its exponential draws are these multiples of the mean, and then the mean. */
+/**
+ * Creates a fake random generator. Its exponential draws are these multiples of the mean, and then the mean
+ * itself.
+ */
 const multiples = (...factors: number[]) =>
   ({ exponential: (mean: number) => mean * (factors.shift() ?? 1) }) as Rng;
 
@@ -74,13 +77,15 @@ describe('fixed times', () => {
 
 describe('random times', () => {
   test('the first start is one draw after `at`, and each next one a draw later', () => {
-    // 100 + 0.5 × 200 = 200, + 2 × 200 = 600, + 3 × 200 is too late
+    // The fault starts at 100 + 0.5 × 200 = 200 and at 200 + 2 × 200 = 600. The next start, 3 × 200 later, is
+    // after the phase.
     const spec = { at: 100, for: 30, every: { mean: 200 } };
     expect(spansOf(spec, NO_FAULT_MARGINS, multiples(0.5, 2, 3))).toEqual(['200–230', '600–630']);
   });
 
   test('a random duration is cut off at the end of the phase', () => {
-    // 100 + 0.5 × 200; 700 + 2 × 200 = 1100
+    // The first occurrence ends at 100 + 0.5 × 200. The second would end at 700 + 2 × 200 = 1100, after the
+    // phase.
     const spec = { at: 100, for: { mean: 200 }, every: 600 };
     expect(spansOf(spec, NO_FAULT_MARGINS, multiples(0.5, 2))).toEqual(['100–200', '700–1000']);
   });
@@ -103,7 +108,7 @@ describe('parts of a composed fault', () => {
   });
 
   test('draw from their own random stream', () => {
-    // the whole lasts 3 × 100, the part 0.5 × 100
+    // The composed fault lasts 3 × 100 ms, and its part 0.5 × 100 ms.
     const levels = [level({ at: 100, for: { mean: 100 } }), level({ at: 200, for: { mean: 100 } })];
     expect(written(computeFaultOccurrences(levels, 1000, 10, [multiples(3), multiples(0.5)]))).toEqual([
       '300–350',
@@ -175,7 +180,7 @@ describe('spreading crashes over the heartbeat period', () => {
   });
 
   test('each crash gets its own stratum of the period', () => {
-    // (i + 0.5) / 4, rotated by one, then read from the end
+    // The expected fractions are (i + 0.5) / 4, rotated by one position and then reversed.
     const rotated = ([first, ...rest]: number[]) => [...rest, first];
     const random = { float: () => 0.5, shuffled: rotated } as unknown as Rng;
     expect([...drawCrashOffsetFractions(4, random)]).toEqual([0.125, 0.875, 0.625, 0.375]);

@@ -19,7 +19,7 @@ test('each crash outlasts the slowest of several settings, and all of them have 
   expect(crashes[0]!.length).toBe(4);
   for (const own of crashes) expect(own).toEqual(crashes[0]);
   for (const { from, until } of crashes[0]!) expect(until - from).toBeGreaterThan(35_000);
-  // the product and its model, for each setting
+  // Each configuration has two candidates: the real system and its model.
   expect(planned.candidates.map(({ modelOf }) => modelOf !== undefined)).toEqual([false, true, false, true]);
   expect(new Set(plans.map(({ pattern }) => pattern!.label)).size).toBe(4);
 });

@@ -13,14 +13,16 @@ import { expandScenarioFaults, type FaultDefinitionsByName } from './fault-event
 import { planPhases } from './plan.ts';
 
 /**
- * A judgement call: faults last 20% longer than the model requires, because a real system can be slower than
- * its model.
+ * Faults last 20% longer than a system's model needs to detect them, because a real system can be slower than
+ * its model. The value is a judgement call: a smaller margin risks missed crashes, and a larger margin makes
+ * trials longer.
  */
 const SYSTEM_SLOWNESS_MARGIN = 1.2;
 /**
- * The maximum warm-up, in heartbeat intervals. The models' detectors have learned the normal gaps by then.
+ * The maximum warm-up with a real system, in heartbeat intervals. The detectors that model the system have
+ * learned the normal gaps by then. The value is a judgement call: a longer warm-up makes every trial longer.
  */
-const WARMUP_INTERVALS = 10;
+const MAX_WARMUP_INTERVALS = 10;
 /**
  * The fault parameters that are durations and are stretched with the scenario. Others, such as delays, are
  * properties of the network and do not depend on the system.
@@ -35,9 +37,9 @@ export interface SystemFittedScenario {
 }
 
 /**
- * Resizes a scenario to the systems' cluster, and stretches its times so that crashes outlast both the
- * slowest model and every threshold on detection time. The model alone is not enough, because it describes
- * the system before a regression.
+ * Resizes a scenario to the systems' cluster, and stretches its times. Crashes then outlast both the timeout
+ * of the slowest system's model and every threshold on detection time. The model alone is not enough, because
+ * a system that has regressed is slower than its model.
  * @param extraThresholds thresholds that apply in addition to the scenario's own
  */
 export function fitScenarioToSystems(
@@ -87,7 +89,7 @@ function stretchTimes(body: ScenarioBody, factor: number, interval: Ms): Scenari
   const faults = (specs: readonly FaultSpec[]): FaultSpec[] =>
     specs.map((spec) => stretchFault(spec, stretch));
   return {
-    warmup: Math.min(stretch(body.warmup), WARMUP_INTERVALS * interval),
+    warmup: Math.min(stretch(body.warmup), MAX_WARMUP_INTERVALS * interval),
     ...(body.rewarm !== undefined && { rewarm: stretch(body.rewarm) }),
     background: faults(body.background),
     phases: body.phases.map((phase) => ({

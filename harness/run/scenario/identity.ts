@@ -1,5 +1,6 @@
 /**
- * Identifies a loaded scenario: its ID and title, the command that reruns it, and the faults it stands for.
+ * Builds what identifies a loaded scenario: its ID and title, the command that reruns it, and a record of its
+ * faults.
  */
 
 import type { Ms, PlannedScenario, Scenario, ScenarioIdentity } from '../../base/model.ts';
@@ -138,7 +139,8 @@ export function formatRerunCommand(
 }
 
 /**
- * Returns the scenario as it is stored: with its total number of trials, and fields that identify its faults.
+ * Returns the scenario as it is stored, with its total number of trials. If `--interval` moved the faults,
+ * their original times are added. If it has user-defined faults, a hash of the planned fault events is added.
  */
 export function withFaultIdentity(
   { scenario, atOwnInterval }: AdaptedScenario,

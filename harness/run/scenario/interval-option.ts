@@ -8,8 +8,8 @@ import { formatDurationExact } from '../../base/util/format-time.ts';
 import { parseDuration } from '../../base/util/units.ts';
 
 /**
- * The limit on the intervals of a sweep. Each interval reruns every scenario, and adds its default timeouts
- * to all shorter intervals.
+ * The maximum number of heartbeat intervals in a sweep. Each interval reruns every scenario, and its default
+ * timeouts are also tested at all shorter intervals.
  */
 export const MAX_SWEEP_INTERVALS = 16;
 

@@ -48,7 +48,10 @@ export interface ProjectContext {
   readonly project?: string;
   /** The command-line flags that select the project and its config file. */
   readonly flags: readonly string[];
-  /** True if the scenario is the live repeat of a simulated one. Its ID and title then get a suffix. */
+  /**
+   * True if this live run repeats a scenario that was just simulated. The scenario's ID and title then get a
+   * suffix.
+   */
   readonly repeatsSimulated?: boolean;
   /** The project's overrides. Flags take precedence over them. */
   readonly own?: ScenarioOverrides;

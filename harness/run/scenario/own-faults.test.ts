@@ -1,4 +1,4 @@
-/** Faults of the user: files named by their path, objects in code, and faults composed of others. */
+/** Tests user-defined faults: files named by their path, objects in code, and faults composed of others. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -88,7 +88,7 @@ test('all parts of a composed fault share its random times', async () => {
     const crash = crashes.find(
       ({ effect, from }) => 'node' in effect && effect.node === node && from >= stall.until - 0.01,
     );
-    // crashes start up to one interval late
+    // Crashes start up to one interval late.
     expect(crash!.from - stall.until).toBeLessThan(100);
   }
 });

@@ -19,9 +19,15 @@ type ScenarioFile = Awaited<ReturnType<typeof readScenario>>;
 
 /** A scenario as its author wrote it, before any override applies. */
 export interface ParsedScenario {
-  /** The content, with all defaults filled in. If there are problems, it is a repaired version. */
+  /**
+   * The scenario's content, with all defaults filled in. If the file violates the schema, this is a patched
+   * copy that serves only to find further problems.
+   */
   readonly body: ScenarioBody;
-  /** The file, and a function that maps the path of a problem to the key that the author wrote. */
+  /**
+   * The scenario's file. Its `written` function maps a path in the parsed scenario to the key that the author
+   * wrote, such as `phases[0].for` to `duration`.
+   */
   readonly source: ScenarioFile & {
     readonly written: (path: ValidationProblem['path']) => ValidationProblem['path'];
   };

@@ -36,7 +36,7 @@ const impair = (links: readonly Link[], impairment: LinkImpairment): FaultEffect
   impairment,
 });
 
-/** A fault of the user that strikes links. */
+/** Defines a custom fault that targets links. */
 function linkFault(effects: (context: FaultContext) => TimedEffect[], together = false) {
   return defineFault({
     name: 'mine',
@@ -134,7 +134,7 @@ describe('times', () => {
       { from: interval + 0.0014, until: length - 0.0014, effect: impair(links, { loss: 0.5 }) },
     ]);
     const { faultEvents } = planOwn(fault, { at: 2000, for: 500 }).planOf(0);
-    // 1000 + 2000 + 100.0014, and 1000 + 2000 + 499.9986
+    // The unrounded times are 1000 + 2000 + 100.0014 and 1000 + 2000 + 499.9986.
     expect(spansOf(faultEvents)).toEqual([[3100.001, 3499.999]]);
   });
 
@@ -194,7 +194,7 @@ test('each pattern gets the same trials, with its own heartbeat settings', () =>
 });
 
 describe('members of a real system', () => {
-  /** Scenario files cannot ask for this topology. */
+  /** Plans a fault in the topology of a real system, which scenario files cannot request. */
   function eventsOfMembers(fault: FaultInput, given: Given = {}) {
     const topology = { shape: 'members', nodes: 3 } as const;
     const members = { ...buildTestScenario({ ...phaseWith(fault), ...given }), topology };
@@ -301,7 +301,7 @@ describe('events of several links', () => {
   });
 });
 
-/** The names of the streams decide what a stored seed replays, so they must not change. */
+/** The names of the random number streams decide which faults a seed gives, so they must not change. */
 describe('random streams', () => {
   const streamOfTrial = (trial: number) => new Rng(42, 'test', 'trial', trial);
   const micros = (time: number) => expect.closeTo(time, 2);
@@ -402,12 +402,12 @@ describe('problems', () => {
       phases: [{ name: 'a', for: '100s', faults: [{ fault: 'partition', kind: 'hold' }] }],
       heartbeat: { interval: '10ms', transport: 'oneshot' },
     });
-    // 100 s / 10 ms
+    // Holding heartbeats for 100 s at an interval of 10 ms queues 10,000 of them.
     expect(problems).toEqual([problem([...PATH, 'fault'], /\b10000 heartbeats/)]);
   });
 
   test('a clock cannot jump beyond the last sequence number', () => {
-    // 2³² × 100 ms = 4971 days
+    // Sequence numbers overflow after 2³² × 100 ms, which is 4971 days.
     const { problems } = planTestTrials(phaseWith({ fault: 'clock-jump', node: 'n1', by: '5000d' }));
     expect(problems).toEqual([problem([...PATH, 'by'], /100ms/)]);
   });

@@ -41,7 +41,7 @@ test('spreads crashes evenly over the heartbeat period', () => {
     }),
   );
   expect(phases.length).toBe(120);
-  // one in each of 120 equal parts
+  // Exactly one crash falls into each of 120 equal parts of the heartbeat interval.
   const parts = new Set(phases.map((phase) => Math.floor((phase / 100) * 120)));
   expect(parts.size).toBe(120);
 });

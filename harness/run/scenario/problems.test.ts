@@ -1,4 +1,7 @@
-/** Problems of a scenario file, each with its line, the text at its place in «», and the message. */
+/**
+ * Tests how the problems of a scenario file are reported. Each has its line, the offending text in «», and
+ * the message.
+ */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';

@@ -14,8 +14,8 @@ import { SIMULATED_CAPABILITIES } from '../cluster/cluster.ts';
 import { loadScenario } from './load.ts';
 
 /**
- * A heartbeat each second for an hour. Three are lost from 1000 s on, and a connection stands still for 4 s
- * from 2000 s on.
+ * Writes a trace with one heartbeat per second for an hour. Three are lost from 1000 s on, and the connection
+ * stalls for 4 s from 2000 s on.
  */
 function recording(about: Partial<TraceMetadata> = {}, restarted = false): string {
   const beats = Array.from({ length: 3600 }, (_, seq): TestHeartbeat => {

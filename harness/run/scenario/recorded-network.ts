@@ -94,7 +94,8 @@ function listSentHeartbeats({ heard, lost }: Observation): SentHeartbeat[] {
       life: incarnation?.[i] ?? 0,
     })),
     ...Array.from(lost.sentAt, (sent) => ({ sentAt: sent, arrival: Infinity, life: undefined })),
-    // Duplicates are sorted latest first, so that the backward pass gives every copy the earliest arrival.
+    // Duplicates of a heartbeat are sorted latest first, so that the backward loop below gives every copy the
+    // earliest arrival time.
   ].sort((a, b) => a.sentAt - b.sentAt || b.arrival - a.arrival);
   let currentIncarnation = 0;
   const incarnations = heartbeats.map(
@@ -113,10 +114,8 @@ function listSentHeartbeats({ heard, lost }: Observation): SentHeartbeat[] {
     .reverse();
 }
 
-/**
- * The replay affects the links between the observers and all senders, which is where the trace was recorded.
- */
-const LINKS = { from: 'senders', to: 'observers', ways: 'both' } as const;
+/** The links that replay the trace: those between the observers and all senders, in both directions. */
+const REPLAYED_LINKS = { from: 'senders', to: 'observers', ways: 'both' } as const;
 
 /**
  * Converts recorded heartbeats to latency faults: the median delay for the whole trial, plus an extra delay
@@ -128,7 +127,7 @@ function buildReplayFaults(sent: readonly SentHeartbeat[], start: Ms, end: Ms): 
   );
   const medianDelay = Math.round(median(during.map(({ silence }) => silence)) ?? 0);
   const latencyFaults = (at: Ms, length: Ms, delay: Ms): FaultSpec[] =>
-    delay < 1 ? [] : [{ ...LINKS, fault: 'latency', delay, jitter: 0, at, for: length }];
+    delay < 1 ? [] : [{ ...REPLAYED_LINKS, fault: 'latency', delay, jitter: 0, at, for: length }];
   let coveredUntil = 0;
   return [
     ...latencyFaults(0, end, medianDelay),

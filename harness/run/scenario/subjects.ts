@@ -58,7 +58,8 @@ export function countScenarioNodes({ topology }: ScenarioBody): number {
 }
 
 /**
- * Throws the problems of protocols that came from `--pattern`, since they have no place in the scenario file.
+ * Throws if a protocol that `--pattern` names is invalid. Such problems cannot be reported as a location in
+ * the scenario file.
  */
 export function rejectInvalidPatternFlag(
   overrides: ScenarioOverrides,
@@ -103,8 +104,8 @@ async function resolveDetectors(
 }
 
 /**
- * Objects to detectors that would have no effect, because every protocol detects failures by itself. Returns
- * a problem if the scenario names the detectors, and throws if a flag does.
+ * Reports detectors that would have no effect, because every protocol detects failures by itself. Returns a
+ * problem if the scenario names the detectors, and throws if a flag does.
  */
 export function checkDetectorsAreUsed(
   { flags, overrides }: ScenarioLoadRequest,
@@ -153,7 +154,8 @@ async function resolveInactiveCandidates(
     inactive.push(...(await Promise.all([ofProject, ofScenario])));
   }
   if (overrides.interval) {
-    // A label can depend on the heartbeat interval, and so exist only at another interval.
+    // A configuration's label can depend on the heartbeat interval, so a threshold may name a label that
+    // exists only at another interval.
     for (const other of [...overrides.interval, parsed.body.heartbeat.interval])
       if (other !== interval) inactive.push(await resolve(overrides.detectors, other));
   }

@@ -34,7 +34,7 @@ function written(trace?: Trace, text = SCENARIO): string {
   return file;
 }
 
-/** Delays of 10, 11, … 30 ms. The clock of the sender is `ahead`. */
+/** Builds a trace with delays of 10, 11, … 30 ms. The sender's clock is fast by `ahead` ms. */
 function measured(ahead = 0, about: Partial<TraceMetadata> = {}): Trace {
   return buildTestTrace(
     [buildTestObservation(buildSteadyHeartbeats(2100, 100, (seq) => 10 + (seq % 21) - ahead))],
@@ -67,7 +67,7 @@ test('accepts the trace of a run', async () => {
   await writeSimulatedScenarioTrace(run, 'crash', buildAllTrialPlans(planned));
   const from = (path: string) =>
     loadScenario(written(undefined, SCENARIO.replaceAll('sub/wired.fltrace', path)), SIMULATED_CAPABILITIES);
-  // the delay of the link and that of the fault, 20 ms each
+  // The link's delay and the fault's delay are 20 ms each.
   const { scenario } = await from(scenarioTracePath(run, 'crash'));
   expect(parseDistribution(scenario.simulated.delay).mean).toBeCloseTo(40, 0);
   await expect(from(run)).rejects.toThrow(

@@ -80,8 +80,8 @@ function collectDelays(trace: Trace): Float64Array {
 }
 
 /**
- * Returns the delay of each heartbeat's first arrival. Duplicates are skipped, because they carry the copy's
- * delay.
+ * Returns the delay of each heartbeat's first arrival. Later duplicates are skipped, because they would
+ * overstate the link's delay.
  */
 function firstArrivalDelays({ heard: { at, seq, sentAt, incarnation } }: Observation): Ms[] {
   const seen = new Map<number, SequenceNumberSet>();

@@ -12,7 +12,10 @@ import { formatIntervals } from './interval-option.ts';
 import type { ScenarioLoadRequest } from './overrides.ts';
 import { planTrials } from './plan.ts';
 
-/** The most nodes that may send heartbeats all-to-all without a protocol. The links grow with its square. */
+/**
+ * The maximum number of nodes that may send heartbeats all-to-all without a protocol. The value is a
+ * judgement call: the number of links grows with the square of the number of nodes.
+ */
 export const MAX_ALL_TO_ALL_NODES = 60;
 
 /** The planned trials of a scenario, and the problems that planning found. */

@@ -17,11 +17,12 @@ import type { OrphanProcessReaper } from './reaper.ts';
 /** The methods of `NodeProcessManager` that fault injection needs. */
 type Nodes = Pick<NodeProcessManager, 'kill' | 'start' | 'go' | 'signal' | 'stall'>;
 
-/** A link and its active impairments. `last` is the latest change, which the next change waits for. */
+/** A link between two live nodes, with its active impairments. */
 interface LiveLink {
   readonly link: Link;
   readonly network: NetworkLink;
   readonly impairments: Set<LinkImpairment>;
+  /** The latest update of the link's proxy. The next update waits for it. */
   last: Promise<unknown>;
 }
 
@@ -131,7 +132,7 @@ export class LiveCluster implements Cluster {
 
 /**
  * Rejects a fault that live runs do not support. Scenario validation normally catches this first, using
- * `LIVE`.
+ * `LIVE_CAPABILITIES`.
  */
 function rejectUnsupported(capability: ClusterCapability): Promise<never> {
   return Promise.reject(new Error(`not supported in a live run: ${capability}`));

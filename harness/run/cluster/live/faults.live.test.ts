@@ -11,7 +11,8 @@ test('reports the resources that node processes use', () => {
   }
 });
 
-// real nodes are late by some milliseconds, and one late heartbeat is a false positive
+// Live nodes are late by some milliseconds, and one late heartbeat can cause a false positive, so the results
+// may differ a little.
 describe('with the heartbeat pattern push, observers think the same', () => {
   definePushParityTests('live', { count: 3, detection: 40 }, runs);
 });

@@ -4,7 +4,7 @@ import type { Heartbeat } from '../push.ts';
 
 const MAGIC = 0xf1a7;
 const HEADER_BYTES = 32;
-/** Larger frames are too slow to decode. */
+/** The maximum size of a message on the wire. Larger messages would be too slow to decode. */
 const MAX_FRAME_BYTES = 1 << 24;
 
 export interface MessageFrame {

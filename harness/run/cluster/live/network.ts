@@ -2,7 +2,7 @@
 import type { ClusterCapability, LinkImpairment, Transport } from '../../../base/model.ts';
 
 export interface OpenLinkRequest {
-  /** The link's name, as the engine's own tools display it. May contain letters, digits and dashes. */
+  /** The link's name, as Toxiproxy's own tools display it. May contain letters, digits and dashes. */
   readonly name: string;
   /** The observer’s local port. */
   readonly upstream: number;
@@ -33,7 +33,7 @@ interface Network {
 export interface NetworkEngine {
   /** The engine's name and version, as in `toxiproxy 2.12.0`. */
   readonly name: string;
-  /** Where the engine was found, as in `PATH: /usr/bin/toxiproxy-server`. */
+  /** Where the engine's program was found, as in `PATH: /usr/bin/toxiproxy-server`. */
   readonly origin: string;
   open(requests: readonly OpenLinkRequest[]): Promise<Network>;
   /** Resolves with the reason if the engine dies. Never rejects. */

@@ -36,7 +36,8 @@ test('all nodes notice a crash, with a pattern that decides and one that does no
   expect(ofCrashed(swim!).map(({ link, opinions: [own] }) => [link.to, own!.at(-1)!.state])).toEqual(
     others.map((node) => [node, 'dead']),
   );
-  // detectors judge this silence
+  // The ring protocol leaves suspicion to detectors, so check only that no heartbeat was sent after the
+  // crash.
   const killed = ring!.faultRecords[0]!.began[1];
   expect(ofCrashed(ring!).map(({ link, heard }) => [link.to, heard.sentAt.at(-1)! < killed])).toEqual(
     others.map((node) => [node, true]),

@@ -13,7 +13,10 @@ import type { OrphanProcessReaper } from './reaper.ts';
 const START_TIMEOUT_MS: Ms = 30_000;
 const STOP_TIMEOUT_MS: Ms = 3000;
 const LAST_MESSAGE_DELAY_MS: Ms = 200;
-/** Starting more processes at once slows all of them down, and delays the faults of running trials. */
+/**
+ * How many node processes start at once. Starting more slows all of them down, and delays the faults of
+ * running trials.
+ */
 const MAX_CONCURRENT_STARTS = Math.min(4, availableParallelism());
 /** If a node's clock differs from the harness's by more than this, the two do not share a monotonic clock. */
 const MAX_CLOCK_OFFSET_MS: Ms = 1;

@@ -73,8 +73,8 @@ export class LivePushNode {
   start(): void {
     const now = this.#clock.now();
     this.#journal.write({ kind: RECORD_KIND.began, at: now });
-    // An observer may be idle for long, so it needs a probe to detect its own stalls. Senders wake up for
-    // each heartbeat anyway.
+    // An observer may be idle for long, so it needs a periodic timer to detect its own stalls. Senders wake
+    // up for each heartbeat anyway.
     if (this.#config.listen !== undefined) this.#lag.start();
     this.#lag.recordUsage();
     this.#scheduler.start(now);

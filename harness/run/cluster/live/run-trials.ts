@@ -69,7 +69,7 @@ async function runAll(
       if (fatal) fatalError.abort();
     }
   };
-  const slots = new Semaphore(jobs ?? NODES_PER_CORE * availableParallelism());
+  const slots = new Semaphore(jobs ?? MAX_NODES_PER_CORE * availableParallelism());
   /** Returns how many semaphore slots a trial takes: one with `--jobs`, and otherwise one per node. */
   const countSlots = ({ nodes, faultEvents }: TrialPlan): number => {
     // A trial that puts CPU load on the host must run alone.
@@ -115,7 +115,7 @@ function toFatalError(error: unknown, folder: string): FlatlineError | undefined
 }
 
 /**
- * At ten heartbeats per second, this many node processes use about a sixth of a core, and their timers stay
- * precise.
+ * How many node processes may run per CPU core. At ten heartbeats per second, this many use about a sixth of
+ * a core, and their timers stay precise.
  */
-const NODES_PER_CORE = 16;
+const MAX_NODES_PER_CORE = 16;

@@ -9,7 +9,7 @@ const message = fc.record({
   incarnation: fc.integer({ min: 0, max: 1000 }),
   sentAt: fc.double({ noNaN: true }),
 });
-/** Frames of the same size. Half of them have a body, as messages of heartbeat patterns do. */
+/** Random frames of equal size. Half of them have a body, as protocol messages do. */
 const stream = fc.integer({ min: HEADER, max: 200 }).chain((size) => {
   const length = size - HEADER;
   const full = fc.uint8Array({ minLength: length, maxLength: length }).map((bytes) => Buffer.from(bytes));

@@ -35,7 +35,7 @@ test('a trial whose port is in use starts again, and frees all ports and proxies
   const end = await runLiveTrial(short, [], trial, { engine, ports, reaper, stop }, () => undefined);
   expect(end.how).toBe('complete');
   const { observations } = readLiveTrial(trial);
-  // a late sender skips heartbeats, but all that it sends must arrive
+  // A late sender skips heartbeats, but all that it sends must arrive.
   expect(observations.map(({ heard }) => heard.at.length > 0)).toEqual(short.links.map(() => true));
   expect(observations.flatMap(listLostSendTimes)).toEqual([]);
   expect(await client.getAll()).toEqual({});

@@ -4,7 +4,10 @@ import { createRequesterWithTimeout } from './ask.ts';
 
 const isLine = (answer: Uint8Array): boolean => answer.at(-1) === 10;
 
-/** Answers each line with what it gets, or closes. */
+/**
+ * Starts a server that replies to each line with the result of `answer`, or closes the connection if that is
+ * undefined.
+ */
 async function serve(answer: (line: string) => string | undefined) {
   let connections = 0;
   const server = createServer((socket) => {

@@ -32,8 +32,8 @@ export function createRequesterWithTimeout(timeout: Ms): Ask {
 }
 
 /**
- * Opens a TCP or TLS connection. Certificates are verified only for `trusted` endpoints, because the nodes
- * that flatline starts use certificates that no authority knows.
+ * Opens a TCP or TLS connection. The certificate is verified only if the endpoint has `tls: 'trusted'`,
+ * because the nodes that flatline starts use certificates that no authority knows.
  */
 function connectToEndpoint({ address: host, port, tls }: Endpoint): Socket {
   if (!tls) return connect({ host, port });

@@ -27,7 +27,10 @@ export interface WriteClientConfig {
   readonly step: number;
 }
 
-/** A system that accepts no write within this time may never become writable. */
+/**
+ * How long the client retries its first write before the trial starts anyway. A system that accepts no write
+ * within this time may never become writable.
+ */
 const FIRST_WRITE_TIMEOUT_MS: Ms = 30_000;
 
 runClientProcess<WriteClientConfig>(writeContinuously);

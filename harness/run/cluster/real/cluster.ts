@@ -49,7 +49,10 @@ export class RealSystemCluster implements Cluster {
     return this.#network.impair(numberedLinks, impairment);
   }
 
-  /** Starts one CPU burner per core. The burners need no reaper, because they die with the sandbox. */
+  /**
+   * Starts one CPU-burning process per core. These processes die with the sandbox, so they need no cleanup if
+   * flatline crashes.
+   */
   async busy(cores: number): Promise<UndoFault> {
     const burners = Array.from({ length: cores }, startCpuBurner);
     return async () => void (await Promise.all(burners.map(({ end }) => end())));
@@ -79,7 +82,7 @@ export class RealSystemCluster implements Cluster {
 
 /**
  * Rejects a fault that real systems do not support. Scenario validation normally catches this first, using
- * `REAL`.
+ * `REAL_SYSTEM_CAPABILITIES`.
  */
 function rejectUnsupported(capability: ClusterCapability): Promise<never> {
   return Promise.reject(new Error(`not supported with a real system: ${capability}`));

@@ -45,7 +45,7 @@ test('jitter keeps the order, and a packet that travels alone has all of its ran
   const delays = sparse.arrivals.map(({ at, data }) => at - 100 * Number(data));
   expect(Math.min(...delays)).toBeGreaterThanOrEqual(10);
   expect(Math.max(...delays)).toBeLessThanOrEqual(50);
-  // the mean of 2000 numbers between 10 and 50 has a standard error of 0.26
+  // The mean of 2000 numbers between 10 and 50 has a standard error of 0.26.
   expect(Math.abs(delays.reduce((sum, delay) => sum + delay, 0) / delays.length - 30)).toBeLessThan(1.3);
 });
 
@@ -56,7 +56,7 @@ test('losses have their share, and the same seed loses the same packets', () => 
     const arrived = new Set(seen());
     return numbers(2000).filter((i) => !arrived.has(i));
   };
-  // five standard errors
+  // The tolerance is five standard errors.
   expect(Math.abs(lost(1).length - 600)).toBeLessThan(103);
   expect(lost(1)).toEqual(lost(1));
   expect(lost(1)).not.toEqual(lost(2));
@@ -72,7 +72,7 @@ test('what is held back arrives afterwards, in order and at once', () => {
 });
 
 test('a slow link sends one packet after another, and a faster one the rest sooner', () => {
-  // a packet has 29 bytes
+  // A packet has 29 bytes.
   const { clock, link, arrivals, send } = linkWith({ rate: 2.9 });
   send(0, 4, 0);
   clock.advance(20);

@@ -5,9 +5,15 @@ import type { Rng } from '../../../base/stats/random.ts';
 import { IP_PROTOCOL_TCP, readIpProtocol } from './packet.ts';
 import { buildRefusalPackets, buildResetPackets, hasTcpPayload } from './refusal.ts';
 
-/** Maximum number of packets that a link holds at once. Further packets are dropped, as in a router. */
+/**
+ * Maximum number of packets that a link holds at once. Further packets are dropped, as in a router. The value
+ * is a judgement call: a larger queue loses fewer packets, but takes more memory.
+ */
 export const MAX_QUEUED_PACKETS = 4096;
-/** Maximum number of bytes that can queue on a bandwidth-limited link. */
+/**
+ * Maximum number of bytes that can queue on a bandwidth-limited link. Further packets are dropped. The value
+ * is a judgement call: a larger queue means less loss, but longer delays.
+ */
 export const MAX_LINK_QUEUE_BYTES = 1 << 20;
 
 interface QueuedPacket {

@@ -12,7 +12,7 @@ import {
 } from './install.ts';
 
 const etcd = listRequiredPrograms(systems['etcd']!);
-/** Has the programs that a test puts there. */
+/** The directory that serves as the PATH. It contains only the programs that a test puts there. */
 let path: string;
 let cache: string;
 
@@ -32,7 +32,7 @@ function program(name: string, ...lines: string[]): void {
   });
 }
 
-/** Called as `micromamba create --yes -p <folder> …`. */
+/** The script of a fake micromamba, which is called as `micromamba create --yes -p <folder> …`. */
 const INSTALLS = ['mkdir -p "$4/bin"', 'echo > "$4/bin/etcd"'];
 
 test('the program of the user comes first, and says its version', async () => {

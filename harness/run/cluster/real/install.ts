@@ -32,14 +32,14 @@ export interface InstalledProgram {
   /** The directory to add to the nodes' PATH. */
   readonly folder: string;
   /**
-   * The directory with the package's other programs. Present if a symlink puts them somewhere other than
-   * `folder`.
+   * The directory that holds the package's other programs. Present only if the program is a symlink into
+   * another directory.
    */
   readonly others?: string;
 }
 
-/** The content of the stamp file that marks an installation as complete. */
-interface Stamp {
+/** The content of the marker file that shows that an installation is complete. */
+interface InstallMarker {
   readonly version: string;
   readonly how: string;
   /** The subdirectory of the installation that contains the executables. */
@@ -150,8 +150,8 @@ async function install(
         },
       );
     });
-    const stamp: Stamp = { version: version!, how, programs };
-    await writeFile(join(folder, INSTALL_MARKER_FILE), JSON.stringify(stamp));
+    const marker: InstallMarker = { version: version!, how, programs };
+    await writeFile(join(folder, INSTALL_MARKER_FILE), JSON.stringify(marker));
   });
 }
 
@@ -199,7 +199,7 @@ async function fromCache(needed: ProgramDependency): Promise<InstalledProgram | 
     .map((name) => join(cache, name))
     .find(isInstallComplete);
   if (folder === undefined) return undefined;
-  const { programs } = JSON.parse(await readFile(join(folder, INSTALL_MARKER_FILE), 'utf8')) as Stamp;
+  const { programs } = JSON.parse(await readFile(join(folder, INSTALL_MARKER_FILE), 'utf8')) as InstallMarker;
   const origin = join(folder, programs, program);
   // A requested version such as `7.2` may have installed 7.2.11, so ask the program for its exact version.
   const exact = needed.isPinned ? await readVersion(origin, needed) : undefined;

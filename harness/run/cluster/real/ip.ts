@@ -4,7 +4,8 @@ import { execa } from 'execa';
 import { requireSandbox } from './sandbox.ts';
 
 /**
- * A query that is appended to each batch. Its output confirms that the preceding commands have been applied.
+ * A harmless `ip` query that is appended to each batch of commands. Its output confirms that the preceding
+ * commands have been applied.
  */
 const SYNC_COMMAND = 'rule show pref 0';
 const SYNC_RESPONSE = /^0:\s.*\n/m;

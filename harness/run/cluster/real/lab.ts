@@ -1,6 +1,6 @@
 /**
- * The entry point of the lab, which is the main process of a sandbox. The lab runs one trial, and all other
- * processes in the sandbox die with it.
+ * The entry point of a sandbox's main process, which the code calls the lab. It runs one trial of a real
+ * system, and all other processes in the sandbox die with it.
  */
 import { asFlatlineError } from '../../../base/util/errors.ts';
 import type { MessageFromSandbox, MessageToSandbox } from './messages.ts';

@@ -22,7 +22,10 @@ import {
 } from '../../../trace/journal.ts';
 import type { NamespaceNetwork } from './network.ts';
 
-/** The timeout is long because Java can take minutes to start on a busy machine. */
+/**
+ * How long a node may take to start. The timeout is long because Java can take minutes to start on a busy
+ * machine.
+ */
 const START_TIMEOUT_MS: Ms = 300_000;
 /** If a node is not ready after this time, the user is told what the run is waiting for. */
 const SLOW_START_NOTICE_MS: Ms = 30_000;
@@ -35,7 +38,7 @@ const MAX_QUOTED_LINE_CHARS = 300;
  */
 const OUTPUT_DRAIN_TIMEOUT_MS: Ms = 500;
 
-interface MembersSetup {
+interface NodeManagerOptions {
   /** The node IDs, in order. Node numbers start at 1. */
   readonly nodes: readonly NodeId[];
   readonly system: System;
@@ -58,7 +61,7 @@ interface StartedProcess {
 
 export class SystemNodeManager {
   readonly all: readonly Member[];
-  readonly #setup: MembersSetup;
+  readonly #setup: NodeManagerOptions;
   readonly #opinions: LogOpinionTracker;
   /** Processes that are being stopped on purpose, so their exit is not a failure. */
   readonly #stopping = new WeakSet<ChildProcess>();
@@ -66,13 +69,19 @@ export class SystemNodeManager {
   readonly #journals = new Map<number, JournalWriter>();
   readonly #incarnations = new Map<number, number>();
   /**
-   * The peers that each observer does not trust. This is kept in memory because the observer's journal may
-   * open later.
+   * For each observer, the peers that its log says it does not trust. This is kept in memory, because log
+   * lines can arrive before the observer's journal is open.
    */
   readonly #distrusted = new Map<number, Map<number, OpinionState>>();
-  /** For each node whose failure detection is currently suspended, the time at which the suspension began. */
+  /**
+   * For each node that has suspended its failure detection, as Redis Sentinel does in TILT mode, the time at
+   * which the suspension began.
+   */
   readonly #blindSince = new Map<number, Ms>();
-  /** For each node, the peers for which its current journal already has a `reported` record. */
+  /**
+   * For each node, the peers that its log has mentioned and that its current journal already records as
+   * mentioned.
+   */
   readonly #reported = new Map<number, Set<number>>();
   #leader: number | undefined;
   #controller: number | undefined;
@@ -83,7 +92,7 @@ export class SystemNodeManager {
    */
   readonly failure: Promise<never>;
 
-  constructor(setup: MembersSetup) {
+  constructor(setup: NodeManagerOptions) {
     this.#setup = setup;
     const { nodes, folder, network, system } = setup;
     this.all = nodes.map((name, i) => ({
@@ -137,14 +146,17 @@ export class SystemNodeManager {
     this.#setup.network.signal(member, name);
   }
 
-  /** Ends the trial's recording by writing any ongoing suspensions of failure detection to the journals. */
+  /**
+   * Called when the trial ends. For each node whose failure detection is still suspended, records that period
+   * in the node's journal.
+   */
   end(): void {
     for (const member of this.#blindSince.keys()) this.#endBlindPeriod(member);
   }
 
   /**
-   * An error that explains why no log line yielded an opinion about a peer, or undefined if at least one line
-   * did.
+   * The error to report if no log line has said that a peer is suspected or trusted. Undefined if at least
+   * one line has.
    */
   get silence(): FlatlineError | undefined {
     if (this.#opinions.hasAny) return undefined;

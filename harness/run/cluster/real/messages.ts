@@ -6,12 +6,12 @@ export type MessageToSandbox =
   | {
       readonly kind: 'run';
       readonly plan: TrialPlan;
-      /** The trial's directory, where the lab writes journals and logs. */
+      /** The trial's directory, where the sandbox process writes journals and logs. */
       readonly folder: string;
       /** The directories with the system's executables, which are searched before the PATH. */
       readonly programs: readonly string[];
     }
-  /** Tells the lab to end the trial now and keep what has been recorded. */
+  /** Tells the sandbox process to end the trial now and keep what has been recorded. */
   | { readonly kind: 'stop' };
 
 export type MessageFromSandbox =

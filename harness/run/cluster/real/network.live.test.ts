@@ -1,4 +1,4 @@
-/** Faults on real packets, between processes in a sandbox. */
+/** Tests faults on real packets between processes in a sandbox. */
 import { once } from 'node:events';
 import { readdirSync, readlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -40,7 +40,7 @@ describe.skipIf(problem)(`a network of three members${problem ? `: ${problem.mes
     test('a cut strikes one link in one direction, and ends', async () => {
       await network.impair([[1, 2]], { cut: 'drop' });
       expect(count(await network.probe({ transport, count: 5, patience: BRIEF }))).toBe(0);
-      // TCP needs both directions
+      // TCP needs both directions.
       const back = { transport, count: 5, from: 2, to: 1, ...(transport === 'tcp' && { patience: BRIEF }) };
       expect(count(await network.probe(back))).toBe(transport === 'tcp' ? 0 : 5);
       expect(count(await network.probe({ transport, count: 5, from: 1, to: 3 }))).toBe(5);
@@ -55,7 +55,7 @@ describe.skipIf(problem)(`a network of three members${problem ? `: ${problem.mes
       expect(numbers(arrivals)).toEqual(inOrder(20));
       expect(delays(arrivals)[0]).toBeGreaterThanOrEqual(40);
       expect(delays(arrivals)[10]).toBeGreaterThan(45);
-      // at most 60 ms, so it arrives before a later datagram with a delay of 70 ms
+      // The delay is at most 60 ms, so a datagram arrives before a later datagram that is delayed by 70 ms.
       await network.impair([[1, 3]], { delay: 70 });
       await network.probe({ transport, count: 1, patience: 0 });
       await network.fence();
@@ -103,7 +103,7 @@ describe.skipIf(problem)(`a network of three members${problem ? `: ${problem.mes
       await network.fence();
       arrived += count(await network.look());
     }
-    // five standard errors
+    // The tolerance is five standard errors.
     expect(Math.abs(arrived - 350)).toBeLessThan(52);
   });
 
@@ -160,7 +160,7 @@ describe.skipIf(problem)(`a network of three members${problem ? `: ${problem.mes
   });
 });
 
-/** By the name of the namespace that their ids belong to. */
+/** Returns the IDs of the processes in a sandbox, given the name of its PID namespace. */
 function processesIn(sandbox: string): string[] {
   return readdirSync('/proc').filter((pid) => {
     try {

@@ -24,8 +24,8 @@ const MAX_NODES = 250;
 type NodeLink = readonly [from: number, to: number];
 
 /**
- * How the kernel handles a link's packets: it forwards them directly, sends them through the relay, or drops
- * them.
+ * How the kernel handles a link's packets. `direct` forwards them, `relay` sends them through `PacketRelay`
+ * to be delayed or lost, and `cut` drops them.
  */
 type Routing = 'direct' | 'relay' | 'cut';
 
@@ -41,20 +41,20 @@ interface LinkState {
 }
 
 /**
- * A virtual network of nodes that are numbered from 1. The extra number `client` is for programs that no
- * fault targets.
+ * A virtual network with one Linux network namespace per node. Nodes are numbered from 1. One more namespace,
+ * numbered `client`, hosts the clients that write to the cluster.
  */
 export class NamespaceNetwork {
   readonly members: number;
   readonly client: number;
   readonly #ip: IpBatchProcess;
   /**
-   * The packet relay, or the error that explains why this host has none. Without a relay, links can only be
-   * partitioned.
+   * The relay that delays and drops individual packets, or the error that explains why this host has none.
+   * Without a relay, links can only be partitioned.
    */
   readonly #relay: PacketRelay | FlatlineError;
   readonly #links = new Map<string, LinkState>();
-  /** The latest change, which the next change waits for. */
+  /** The latest change to the routing rules. The next change waits for it. */
   #lastChange: Promise<unknown> = Promise.resolve();
 
   private constructor(members: number, ip: IpBatchProcess, relay: PacketRelay | FlatlineError) {

@@ -1,6 +1,6 @@
 /**
- * Runs the example of the guide as its reader would, except for the sandbox: its members are processes on
- * loopback.
+ * Runs the guide's example of a user-defined system as a reader would, but without a sandbox: the nodes are
+ * processes on loopback.
  */
 import { createInterface } from 'node:readline';
 import { execa } from 'execa';
@@ -26,7 +26,7 @@ test.skipIf(process.platform !== 'linux' || !(await which('python3')))(
     const waiting: { readonly line: string; resolve(): void }[] = [];
     const saidBy = (line: string): Promise<void> => new Promise((resolve) => waiting.push({ line, resolve }));
 
-    /** Resolves with what ends the member. */
+    /** Starts a node, and resolves with a function that kills it. */
     const start = async (me: Member): Promise<() => void> => {
       const { command, ready } = buildNodeProcesses(system, me, all, getDefaultSettingValues(system))[0]!;
       const member = execa(command[0]!, command.slice(1), { reject: false });

@@ -1,6 +1,9 @@
 import type { FaultEvent, Ms } from '../../../base/model.ts';
 
-/** How long before a fault a read starts. This is enough time to read back what a client has written. */
+/**
+ * How long before each fault the client starts to read back its writes. The value is a judgement call: the
+ * read should finish before the fault begins.
+ */
 const READ_LEAD_MS: Ms = 500;
 
 /**

@@ -17,7 +17,7 @@ export interface ReadClientConfig {
   readonly system: string;
   readonly members: readonly Member[];
   readonly journal: string;
-  /** The times at which to read during the trial. A final read always follows at the end. */
+  /** The times at which to read the writes back during the trial. A final read always follows at the end. */
   readonly quiet: readonly Ms[];
 }
 

@@ -20,15 +20,18 @@ const DEVICE_MAC = '02:00:00:00:00:01';
 const NEIGHBOUR_MAC = '02:00:00:00:00:02';
 const ETHERTYPE_IPV4 = 0x0800;
 /**
- * The VXLAN and Ethernet headers of a returned packet: network ID 1, from the neighbour to the device,
- * EtherType IPv4.
+ * The VXLAN and Ethernet headers that the relay puts before each packet that it returns to the kernel: VXLAN
+ * network 1, destination MAC, source MAC and EtherType IPv4.
  */
-const ENVELOPE = Buffer.from(`0800000000000100${DEVICE_MAC}${NEIGHBOUR_MAC}0800`.replaceAll(':', ''), 'hex');
+const TUNNEL_HEADERS = Buffer.from(
+  `0800000000000100${DEVICE_MAC}${NEIGHBOUR_MAC}0800`.replaceAll(':', ''),
+  'hex',
+);
 /**
  * The receive buffer is large because packets can arrive faster than this process reads them. The kernel may
  * cap it.
  */
-const BUFFER_BYTES = 1 << 22;
+const RECEIVE_BUFFER_BYTES = 1 << 22;
 
 /** The ID of the kernel routing table that sends packets to the relay. */
 export const RELAY_ROUTING_TABLE_ID = 200;
@@ -72,7 +75,7 @@ export class PacketRelay {
       `route add default via 10.255.0.1 dev relay onlink table ${RELAY_ROUTING_TABLE_ID}`,
       'rule add pref 50 iif relay lookup main',
     ]);
-    const socket = createSocket({ type: 'udp4', recvBufferSize: BUFFER_BYTES });
+    const socket = createSocket({ type: 'udp4', recvBufferSize: RECEIVE_BUFFER_BYTES });
     socket.bind(VXLAN_PORT, RELAY_ADDRESS);
     await once(socket, 'listening');
     return new PacketRelay(socket, clock, random);
@@ -97,8 +100,8 @@ export class PacketRelay {
 
   #receive(datagram: Buffer): void {
     // The device also sends IPv6 traffic of its own, which is ignored.
-    if (datagram.readUInt16BE(ENVELOPE.length - 2) !== ETHERTYPE_IPV4) return;
-    const packet = datagram.subarray(ENVELOPE.length);
+    if (datagram.readUInt16BE(TUNNEL_HEADERS.length - 2) !== ETHERTYPE_IPV4) return;
+    const packet = datagram.subarray(TUNNEL_HEADERS.length);
     const link = this.#links.get(formatSourceAndDestination(packet));
     fillChecksum(packet);
     if (link) link.take(packet);
@@ -106,7 +109,7 @@ export class PacketRelay {
   }
 
   #send(packet: Buffer): void {
-    this.#socket.send([ENVELOPE, packet], VXLAN_PORT, KERNEL_ADDRESS, () => undefined);
+    this.#socket.send([TUNNEL_HEADERS, packet], VXLAN_PORT, KERNEL_ADDRESS, () => undefined);
   }
 }
 

@@ -53,7 +53,7 @@ export async function runRealSystemTrials(
         try {
           progress.ended(
             name,
-            await runInLab(plan, folder, programs.foldersOf(plan.pattern!), stop, {
+            await runInSandbox(plan, folder, programs.foldersOf(plan.pattern!), stop, {
               started: () => progress.begun(name),
               say: (line) => progress.log(line),
             }),
@@ -89,8 +89,8 @@ export async function runRealSystemTrials(
           });
           await Promise.race([firstTrialStarted.promise, Promise.all(running)]);
           const models = plans.filter((plan) => !usesRealSystem(plan));
-          // If the run stopped before any real trial began, skip the models, whose results could pass for the
-          // system's.
+          // If the user stopped the run before any trial of the real system began, skip its simulated model
+          // too. The model's results alone could be mistaken for the system's.
           if (hasBegun || !stop.aborted)
             for (const plan of models) record(await simulateModelTrial(plan, stop));
           await Promise.all(running);
@@ -105,7 +105,10 @@ export async function runRealSystemTrials(
 /** The estimated time for a system's nodes to start and discover each other. */
 const ESTIMATED_STARTUP_MS: Ms = 20_000;
 
-/** Logs the estimated duration of the run, and which scenarios were stretched. */
+/**
+ * Logs the estimated duration of the run, and names the scenarios that were lengthened to suit the system's
+ * timeouts.
+ */
 function logTimeEstimate({ scenarios, progress }: RunTrialsRequest, concurrency: number): void {
   const lengths = scenarios.flatMap(({ trials, planOf }) =>
     trials.map(planOf).flatMap(({ pattern, end }) => (pattern?.isProduct ? end + ESTIMATED_STARTUP_MS : [])),
@@ -131,7 +134,7 @@ function simulateModelTrial(plan: TrialPlan, stop: AbortSignal): Promise<Recorde
  * Runs a trial in a new sandbox. If the trial fails, everything recorded so far is saved before this function
  * throws.
  */
-async function runInLab(
+async function runInSandbox(
   plan: TrialPlan,
   folder: string,
   programs: readonly string[],
@@ -141,20 +144,21 @@ async function runInLab(
   ensureFolder(folder);
   writeTrialPlan(folder, plan);
   const log = openChildLogFile(join(folder, 'lab.log'));
-  const lab = startInSandbox(childProcessScriptPath('lab', import.meta.url), log);
-  // `async` turns the synchronous error that `sendMessage` throws after the lab has exited into a rejection.
-  const send = async (message: MessageToSandbox): Promise<void> => lab.sendMessage(message as never);
+  const sandbox = startInSandbox(childProcessScriptPath('lab', import.meta.url), log);
+  // `sendMessage` throws synchronously after the sandbox has exited. `async` turns that error into a
+  // rejection.
+  const send = async (message: MessageToSandbox): Promise<void> => sandbox.sendMessage(message as never);
   const halt = (): void => void send({ kind: 'stop' }).catch(() => undefined);
   stop.addEventListener('abort', halt, { once: true });
   try {
-    for await (const message of lab.getEachMessage() as AsyncIterable<MessageFromSandbox>) {
+    for await (const message of sandbox.getEachMessage() as AsyncIterable<MessageFromSandbox>) {
       if (message.kind === 'ready') await send({ kind: 'run', plan, folder, programs });
       else if (message.kind === 'started') started();
       else if (message.kind === 'log') say(message.line);
       else if (message.kind === 'ended') return message.how;
       else throw FlatlineError.from(message.error);
     }
-    const { exitCode, signal } = await lab;
+    const { exitCode, signal } = await sandbox;
     if (isTerminalSignal(signal) && (await waitForPossibleInterrupt(stop))) return 'interrupted';
     throw new FlatlineError(
       'invalid-run',
@@ -165,8 +169,8 @@ async function runInLab(
     );
   } finally {
     stop.removeEventListener('abort', halt);
-    lab.kill('SIGKILL');
-    await lab;
+    sandbox.kill('SIGKILL');
+    await sandbox;
     log.destroy();
   }
 }

@@ -1,4 +1,4 @@
-/** Whole runs with real systems: a small one that starts in moments, and Redis Sentinel. */
+/** Tests whole runs with real systems: a small system that starts quickly, and Redis Sentinel. */
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -35,14 +35,14 @@ describe.skipIf(problem)(`a small product${problem ? `: ${problem.message}` : ''
         warmup: '500ms',
         duration: '12s',
         faults: [{ fault: 'crash', node: 'senders', at: '1s', every: '5s', for: '2s' }],
-        // so its trials run in rounds, and the first one has only the model
+        // `abortOnFail` makes the trials run in rounds, and the first round has only the model's trial.
         thresholds: { missed: { limit: '< 3', abortOnFail: true } },
       },
     });
     const [product, model] = json.scenarios[0]!.rows;
     expect(product).toMatchObject({ label: 'system', figures: { crashes: 2, unnoticed: 0 } });
     expect(model).toMatchObject({ modelOf: 'system', figures: { crashes: 2, unnoticed: 0 } });
-    // a busy machine is slow, but never early
+    // A busy machine can delay detection, but never make it earlier.
     expect(product!.figures.typical).toBeGreaterThan(340);
     expect(product!.figures.typical).toBeLessThan(1500);
     expect(json.scenarios[0]!.invalid).toEqual([]);
@@ -68,7 +68,7 @@ describe.skipIf(problem)(`a small product${problem ? `: ${problem.message}` : ''
       ['isolated', 'n2'],
       ['process', 'n2'],
     ]);
-    // a busy machine is slow, but never early
+    // A busy machine can delay detection, but never make it earlier.
     for (const { noticed } of failovers!) expect(noticed).toBeGreaterThan(340);
     expect(figures).toMatchObject({ crashes: 1, unnoticed: 0 });
   });
@@ -84,9 +84,10 @@ describe.skipIf(problem)(`a small product${problem ? `: ${problem.message}` : ''
       trying: () => undefined,
       out,
     });
-    // a pause of 400 ms and the time since the last heartbeat exceed the timeout
+    // A pause of 400 ms and the time since the last heartbeat exceed the timeout.
     expect(model).toMatchObject({ survived: 300, tipped: { length: 400 } });
-    // a hiccup can lengthen a real silence, so the members’ own suspicions decide
+    // A busy machine can lengthen a real pause, so the expected result is derived from the suspicions that
+    // the nodes logged.
     const trials = readdirSync(join(out, 'runs')).flatMap((id) =>
       readRealSystemTrials(join(out, 'runs', id)),
     );
@@ -96,7 +97,7 @@ describe.skipIf(problem)(`a small product${problem ? `: ${problem.message}` : ''
         return [pause ? Math.round(pause.until - pause.from) : 0, listRecordedSuspicions(trial).length];
       }),
     );
-    // a hiccup lengthens one pause; only a fault in the harness lengthens all of them
+    // A busy machine may lengthen one pause, but only a bug in the harness lengthens all of them.
     const overruns = trials.flatMap(({ faultRecords, plan }) =>
       faultRecords.map(({ ended, faultEvent }) => ended[0] - plan.faultEvents[faultEvent]!.until),
     );
@@ -121,7 +122,7 @@ describe.skipIf(problem)(`a small product${problem ? `: ${problem.message}` : ''
     expect((await running).exitCode).toBe(130);
     expect(children.filter(({ command }) => command.includes('member.ts')).length).toBe(3);
     expect(await findSurvivingProcesses(children)).toEqual([]);
-    // the other scenario had not begun
+    // The other scenario had not begun.
     expect(result()).toMatchObject({ state: 'interrupted', scenarios: [{ name: 'long', cluster: 'real' }] });
   });
 
@@ -132,7 +133,7 @@ describe.skipIf(problem)(`a small product${problem ? `: ${problem.message}` : ''
     await killed;
     expect(await findSurvivingProcesses(children)).toEqual([]);
     const [id] = readdirSync(join(cwd, 'out', 'runs'));
-    // the data of members can be large
+    // The nodes' data directories can be large, so they must be removed even after SIGKILL.
     const traces = join(cwd, 'out', 'runs', id!, 'traces');
     await expect.poll(() => readdirSync(traces, { recursive: true }).map(String)).not.toContain('long.2/n1');
     expect(readdirSync(traces, { recursive: true }).map(String)).toContain('long.2/n1.log');
@@ -175,7 +176,7 @@ test.skipIf(missing)(
       reporters: [],
       scenario: {
         warmup: '1s',
-        // the trial ends while the restarted Sentinel may still name the old master, which is empty
+        // The trial ends while the restarted Sentinel may still name the old master, which is empty.
         duration: '13.1s',
         stretch: false,
         faults: [{ fault: 'crash', node: 'senders', at: '1s', for: '12s', exact: true }],
@@ -190,7 +191,7 @@ test.skipIf(missing)(
     );
     const replaced = failovers!.map(({ outage }) => outage!);
     for (const { time } of replaced) expect(time).toBeGreaterThan(900);
-    // a replica takes over, long before the master is back, and has what was written
+    // A replica takes over long before the master is back, and has all acknowledged writes.
     expect(replaced.some(({ time }) => time < 11_000)).toBe(true);
     expect(replaced.map(({ forgotten }) => forgotten)).toEqual([0, 0, 0, 0]);
     expect(figures.writes!.lost).toBe(0);
@@ -213,7 +214,7 @@ test.skipIf(missing)(
     });
     const { figures, failovers } = json.scenarios[0]!.rows[0]!;
     expect(failovers).toMatchObject([{ node: 'n1', wasLeader: true, leader: expect.anything() }]);
-    // the client stays with n1 for the 11 s of the partition
+    // The client stays with n1 for the 11 s of the partition.
     expect(failovers![0]!.outage!.forgotten).toBeGreaterThan(9000);
     expect(figures.writes!.lost).toBeGreaterThan(0);
   },

@@ -31,7 +31,7 @@ test.skipIf(problem)(
     expect(healthy).toMatchObject({ views: 1, figures: { crashes: 1, unnoticed: 0 } });
     expect(blind).toMatchObject({ views: 1, figures: { crashes: 1, unnoticed: 1 } });
     expect(checks.map(({ verdict }) => verdict)).toEqual(['pass', 'fail']);
-    // three pairs for 2 s
+    // Three pairs of nodes are observed for 2 s each.
     expect(blind!.phases[0]!.metrics['observed_time']!.value! * 3600).toBeCloseTo(6, 3);
   },
 );

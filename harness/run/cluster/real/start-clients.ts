@@ -18,7 +18,10 @@ import type { ReadClientConfig } from './reader.ts';
 interface StartedClients {
   /** Resolves when all clients are ready. A writer is ready after its first write. */
   readonly ready: Promise<unknown>;
-  /** Tells the clients when time 0 is, which starts their recording. */
+  /**
+   * Tells the clients when the trial starts, as a reading of `process.hrtime.bigint()`. They record their
+   * writes from then on.
+   */
   go(origin: bigint): void;
   /** If no log has named a leader yet, records the node that a client would write to as the leader. */
   findLeader(): Promise<void>;
@@ -40,7 +43,10 @@ interface ClientsSetup extends Pick<ReadClientConfig, 'system' | 'quiet'> {
   readonly patience: readonly Ms[] | undefined;
 }
 
-/** A client with a longer timeout would be slower to detect that another node has taken over. */
+/**
+ * The request timeout of the client whose writes the metrics use. The value is a judgement call: with a
+ * longer timeout, the client is slower to find a node that has taken over.
+ */
 const DEFAULT_REQUEST_TIMEOUT_MS: Ms = 500;
 const FIND_LEADER_TIMEOUT_MS: Ms = 2000;
 

@@ -20,8 +20,9 @@ import { NamespaceNetwork } from './network.ts';
 import { findQuietTimesBeforeFaults } from './quiet-moments.ts';
 import { startSystemClients } from './start-clients.ts';
 
-/** The delay between the end of the preparations and time 0. */
+/** The delay between the cluster becoming ready and the start of the trial. */
 const START_DELAY_MS: Ms = 100;
+/** How long the nodes run before the clients start, unless the system specifies `settle`. */
 const DEFAULT_SETTLE_MS: Ms = 5000;
 const FORM_CLUSTER_TIMEOUT_MS: Ms = 30_000;
 
@@ -30,7 +31,7 @@ interface SandboxTrialOptions {
   readonly folder: string;
   readonly programs: readonly string[];
   readonly stop: AbortSignal;
-  /** Called at time 0. */
+  /** Called when the trial starts, after the cluster is ready. */
   started(): void;
   /** Shows the user a message about what the trial is waiting for. */
   say(line: string): void;
@@ -98,7 +99,8 @@ export async function runTrialInSandbox({
     members.end();
     await clients.end();
     const hasCrashes = plan.faultEvents.some(({ effect }) => getCrashedNode(effect) !== undefined);
-    // The log patterns of built-in systems are known to match, so for them a silent log is a valid result.
+    // A user-defined system that logs no suspicion despite crashes probably has wrong log patterns. The
+    // patterns of built-in systems are known to match, so for them this is a valid result.
     if (how === 'complete' && file !== undefined && hasCrashes && members.silence) throw members.silence;
     finish(how);
     return how;

@@ -1,4 +1,4 @@
-/** Controls: two detectors whose metrics are known in advance. */
+/** Tests the simulation with two control detectors, whose metrics are known in advance. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -36,7 +36,7 @@ const scenario = {
   ],
 };
 
-/** Hashes of everything a run leaves, except for times and paths. */
+/** Returns hashes of all files that a run writes, ignoring times and paths. */
 async function hashesWith(jobs: number): Promise<Record<string, string>> {
   const folder = createTestFolder();
   writeFileSync(join(folder, 'mix.yaml'), JSON.stringify(scenario));
@@ -74,7 +74,10 @@ function completed(...faults: FaultInput[]): Promise<RecordedTrial> {
 
 const LAG = 'exponential:mean=3ms';
 
-/** By slot: when a heartbeat of n1 was sent and when it arrived; undefined if it was lost. */
+/**
+ * Returns when each scheduled heartbeat of n1 was sent and when it arrived, or undefined for a lost
+ * heartbeat.
+ */
 async function slotsOf(
   faults: FaultInput[],
   transport: 'oneshot' | 'stream',
@@ -120,7 +123,7 @@ test.each(others)('%s does not change the random numbers of other heartbeats', a
     slotsOf([loss, drawn], 'oneshot'),
     slotsOf([loss, drawn, fault], 'oneshot'),
   ]);
-  // before the fault, and after its last effects
+  // These heartbeats are sent before the fault, or after its last effects.
   const unaffected = [...plain.keys()].filter((slot) => slot < 95 || slot > 160);
   const both = unaffected.filter((slot) => affected.has(slot));
   expect(both.length).toBeGreaterThan(0.97 * unaffected.length);

@@ -40,7 +40,7 @@ prop.prop([fc.array(change, { maxLength: 40 }), fc.constantFrom(0.01, 1, 500), f
       const note: Note = new Note(() => {
         last = note;
       });
-      // never before now
+      // An event that is scheduled in the past runs at the current time.
       waiting.push({ at: Math.max(at, queue.now()), rank, note, order });
       queue.put(at, note, rank);
       const dropped = waiting[cancel];

@@ -1,4 +1,4 @@
-/** Faults of links that only simulated clusters can inject, measured exactly. */
+/** Tests the exact effects of the link faults that only simulated clusters can inject. */
 import { describe, expect, test } from 'vitest';
 import { parseDistribution } from '../../../base/stats/distributions.ts';
 import {
@@ -28,7 +28,7 @@ describe('distributions of delay', () => {
       .map((time, i) => time - sentAt[i]!)
       .filter((_, i) => sentAt[i]! > 1000 && sentAt[i]! < 15_000);
     expect(delays.length).toBeGreaterThan(1300);
-    // Kolmogorov–Smirnov test: exceeded once in a thousand samples
+    // This is a Kolmogorov–Smirnov test. A correct sample exceeds the limit once in a thousand runs.
     expect(kolmogorovSmirnovDistance(delays, parseDistribution(law).tail)).toBeLessThan(
       1.95 / Math.sqrt(delays.length),
     );
@@ -43,7 +43,7 @@ describe('distributions of delay', () => {
     const trial = await simulateSingleSender([
       { fault: 'latency', law: 'uniform:min=10ms,max=30ms', for: '15s' },
     ]);
-    // the delay of the link itself is known from unaffected heartbeats
+    // The delay of the link itself is known from unaffected heartbeats.
     const late = trial.observations.map((observation) => ({
       ...observation,
       heard: { ...observation.heard, at: observation.heard.at.map((at) => (at < 16_000 ? at + 9 : at)) },
@@ -63,7 +63,8 @@ describe('distributions of delay', () => {
     );
     const mean = arithmeticMean(delays);
     expect(mean).toBeCloseTo(8, 0);
-    // variance: 16 for each; 64 if both used the same random numbers
+    // Each delay has a variance of 16, so the sum has 32. It would be 64 if both used the same random
+    // numbers.
     expect(arithmeticMean(delays.map((delay) => (delay - mean) ** 2))).toBeGreaterThan(26);
     expect(arithmeticMean(delays.map((delay) => (delay - mean) ** 2))).toBeLessThan(40);
   });
@@ -79,7 +80,7 @@ describe('distributions of delay', () => {
     const seqs = (trial: RecordedTrial) => [...getFirstLinkHeartbeats(trial).seq];
     expect(seqs(stream)).toEqual(seqs(stream).toSorted((a, b) => a - b));
     expect(seqs(observation)).not.toEqual(seqs(observation).toSorted((a, b) => a - b));
-    // each arrives with the latest of all before it
+    // Over one connection, a heartbeat arrives no earlier than any heartbeat that was sent before it.
     const own = new Map(seqs(observation).map((seq, i) => [seq, getFirstLinkHeartbeats(observation).at[i]!]));
     let latest = 0;
     seqs(stream).forEach((seq, i) => {
@@ -122,7 +123,7 @@ test('burst loss has the expected share and mean length of bursts', async () => 
   const gaps = [...seq].slice(1).map((slot, i) => slot - seq[i]! - 1);
   const lost = gaps.reduce((a, b) => a + b, 0);
   expect(lost / seq.at(-1)!).toBeCloseTo(0.2, 1);
-  // the mean run of losses, given that a bad period meets at least one of the slots
+  // This is the mean number of consecutive losses, given that a lossy period covers at least one heartbeat.
   const expected = 1 / (1 - Math.exp(-0.1));
   expect(arithmeticMean(gaps.filter((gap) => gap > 0))).toBeCloseTo(expected, 0);
 });
@@ -142,7 +143,7 @@ test('duplicates arrive later, and do not count as sent, lost or new', async () 
   expect(kolmogorovSmirnovDistance(later, parseDistribution('uniform:min=1ms,max=25ms').tail)).toBeLessThan(
     1.95 / Math.sqrt(later.length),
   );
-  // some copies arrive after the next heartbeat
+  // Some copies arrive after the next heartbeat.
   expect([...seq].some((slot, i) => i > 0 && slot < seq[i - 1]!)).toBe(true);
   expect(dropStaleHeartbeats(trial.observations[0]!).at.length).toBe(times.size);
   const sent = collectSentHeartbeats(trial, { from: 'n1', to: 'observer' });
@@ -157,6 +158,6 @@ test('reorder delays the expected share, and later heartbeats overtake them', as
   expect(delays.filter((delay) => delay > 1).length / delays.length).toBeCloseTo(0.2, 1);
   const { seq } = getFirstLinkHeartbeats(trial);
   const overtaken = seq.length - dropStaleHeartbeats(trial.observations[0]!).at.length;
-  // unless the next three were all delayed as well
+  // A delayed heartbeat is reordered unless the next three are all delayed as well.
   expect(overtaken / delays.length).toBeCloseTo(0.2 * (1 - 0.2 ** 3), 1);
 });

@@ -20,7 +20,7 @@ const GOLDEN = {
   metrics: '36af6eb047bf2649',
 };
 
-/** All distributions, and all faults that change times. */
+/** A scenario that uses all distributions, and all faults that change timing. */
 const given: Partial<ScenarioInput> = {
   topology: { shape: 'all-to-all', nodes: 3 },
   heartbeat: { interval: '50ms' },

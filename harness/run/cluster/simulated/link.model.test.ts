@@ -102,7 +102,7 @@ describe('conditions', () => {
   });
 });
 
-// latency − jitter + ⌊chance × 2 × jitter⌋
+// The expected delay is latency − jitter + ⌊chance × 2 × jitter⌋.
 test.each([
   [50, 0, 0.9, 50],
   [50, 10, 0, 40],
@@ -134,7 +134,7 @@ describe('random impairments', () => {
   }
 
   test('a copy follows the delayed original, and shares its chance of loss', () => {
-    // 3 + 40, and 10 more
+    // The message takes 3 + 40 ms, and its duplicate 10 ms more.
     expect(carry([{ draws }], BOTH_APPLY)).toEqual([
       [43, 0.75],
       [53, 0.75],

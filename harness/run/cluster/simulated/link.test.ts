@@ -1,4 +1,4 @@
-/** Simulated links behave like Toxiproxy. */
+/** Tests that simulated links behave like Toxiproxy. */
 import { describe, expect, test } from 'vitest';
 import type { LinkImpairment, Ms } from '../../../base/model.ts';
 import { Rng } from '../../../base/stats/random.ts';
@@ -138,7 +138,7 @@ describe('oneshot', () => {
       [0, { delay: 40 }],
       [55, { delay: 10 }],
     ]);
-    // heartbeats sent at 20 to 50 were due at 60 or later
+    // Heartbeats sent at 20 to 50 were due at 60 or later.
     expect(arrivals.filter(([, at]) => at === 55.5).map(([seq]) => seq)).toEqual([2, 3, 4, 5]);
   });
 
@@ -160,7 +160,7 @@ describe('stream', () => {
   test('a late heartbeat delays those behind it', () => {
     const { arrivals } = trial('stream', [[0, { delay: 20, jitter: 10 }]], { gap: 1, until: 5000 });
     const together = arrivals.filter(([, at], i) => i > 0 && at === arrivals[i - 1]![1]).length;
-    // measured with Toxiproxy: 64 of 100
+    // With the real Toxiproxy, 64 of 100 heartbeats arrived together with their predecessor.
     expect(together / arrivals.length).toBeGreaterThan(0.5);
   });
 
@@ -178,7 +178,8 @@ describe('stream', () => {
       [15, { reset: true }],
       [45, {}],
     ]);
-    // 20 breaks the first connection, 30 and 40 break their own, and 50 opens one that lasts
+    // The heartbeat at 20 ms breaks the first connection. Those at 30 and 40 break their own, and the
+    // heartbeat at 50 opens a connection that lasts.
     expect(opened).toEqual([0, 30, 40, 50]);
     expect(lost).toEqual([2, 3, 4]);
   });

@@ -1,4 +1,4 @@
-/** Slow nodes and wrong clocks, which only simulated clusters have. */
+/** Tests slow nodes and clock faults, which only simulated clusters have. */
 import { describe, expect, test } from 'vitest';
 import type { Ms } from '../../../base/model.ts';
 import { planFirstTestTrial } from '../../../dev/testing/scenarios.ts';
@@ -34,7 +34,8 @@ describe('a slow node', () => {
       .flatMap(({ heard }) => [...heard.at].map((at, i) => ({ at, sentAt: heard.sentAt[i]! })))
       .filter(({ sentAt }) => sentAt > 1000 && sentAt < 6000)
       .sort((a, b) => a.sentAt - b.sentAt);
-    // Lindley’s recursion: three senders cause more work than the observer can do
+    // Three senders cause more work than the observer can do, so a queue builds up. Lindley's recursion gives
+    // the expected times.
     let free = 0;
     for (const { at, sentAt } of rows) {
       free = Math.max(sentAt, free) + 40;
@@ -125,7 +126,7 @@ describe('a wrong clock', () => {
     const flips = await flipsOf(trial, 'fixed', { timeout: '300ms' });
     const next = getFirstLinkHeartbeats(trial).at.find((at) => at > 5000);
     expect(flips).toEqual([getFirstLinkHeartbeats(trial).at[0], 5000, next]);
-    // a smaller jump does not reach the deadline
+    // A smaller jump does not reach the deadline.
     const less = await simulateSingleSender([
       { fault: 'clock-jump', node: 'observer', by: '250ms', at: '4s' },
     ]);

@@ -1,4 +1,7 @@
-/** A live observer and a replay of its heartbeats have the same opinions, exactly, for every detector. */
+/**
+ * Tests that a live observer and a replay of its heartbeats reach exactly the same opinions, for every
+ * detector.
+ */
 import { describe, expect, test } from 'vitest';
 import { detectors } from '../../../../detectors/index.ts';
 import { type Candidate, linkName, type TrialPlan } from '../../../base/model.ts';
@@ -12,7 +15,7 @@ import type { FaultInput, ScenarioInput } from '../../scenario/schema.ts';
 const INTERVAL = 100;
 const uses = [
   ...Object.keys(detectors).map((use) => ({ use, with: {}, grid: {} })),
-  // short timeouts, which are often wrong
+  // These short timeouts cause many false positives.
   { use: 'fixed', with: {}, grid: { timeout: ['90ms', '130ms'] } },
   { use: 'chen', with: { alpha: '5ms' }, grid: {} },
   { use: 'fixed', with: { timeout: '150ms', pauseGuard: '50ms' }, grid: {} },
@@ -32,7 +35,7 @@ async function expectAgreement(plan: TrialPlan, judged: readonly Candidate[] = c
     )!;
     judged.forEach(({ label }, i) => {
       const where = `${label}, ${observation.link.from} → ${observation.link.to}`;
-      // an opinion at the very end does not count
+      // An opinion at the very end does not count.
       const { end } = trial.end;
       const flips = (changes: readonly OpinionChange[]) =>
         buildOpinionTimeline(changes, end).flips.filter((at) => at < end);
@@ -48,7 +51,7 @@ prop.prop([scenarioArbitrary(`${INTERVAL}ms`), fc.nat({ max: 1000 })], { numRuns
   'opinions agree in random scenarios',
   async (given, seed) => {
     const { plans, problems } = planTestTrials(given, seed);
-    // some faults cannot be combined
+    // Some faults cannot be combined.
     fc.pre(problems.length === 0);
     await expectAgreement(plans[0]!);
   },
@@ -115,7 +118,7 @@ test('stalls of a paused process follow one another when it resumes', async () =
     const blocked = trial.faultRecords.filter(
       ({ faultEvent }) => plan!.faultEvents[faultEvent]!.effect.kind === 'stalled',
     );
-    // one after another, each for its full length
+    // The stalls run one after another, each for its full length.
     expect(blocked.map(({ began, ended }) => [began[1], ended[1]].map((at) => Math.round(at)))).toEqual([
       [4000, 4050],
       [4050, 4150],

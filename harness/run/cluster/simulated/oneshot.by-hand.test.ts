@@ -73,7 +73,7 @@ describe('a change of the link', () => {
   });
 
   test('does not move a heartbeat whose delay is over', () => {
-    // 0 + 20 + 30
+    // The heartbeat is sent at 0, delayed by 20 ms, and then travels for 30 ms.
     expect(linkWith({ delay: 20 }).send(0, { travel: 30 }).set(25, {}).drain()).toEqual(['0→50']);
   });
 

@@ -23,7 +23,7 @@ prop.prop([usual, fc.nat()], { numRuns: 40 })('any combination of faults', async
   const run = (pattern?: 'push') => {
     const heartbeat = { ...given.heartbeat, ...(pattern && { pattern }) };
     const { plans, problems } = planTestTrials({ ...given, heartbeat }, seed, refuses);
-    // some faults exclude each other
+    // Some faults exclude each other.
     fc.pre(problems.length === 0);
     const use = pattern && { label: pattern, name: pattern, params: {} };
     return simulateTestTrial({ ...plans[0]!, ...(use && { pattern: use }) });

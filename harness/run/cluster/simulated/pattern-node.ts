@@ -35,7 +35,8 @@ export interface PatternNodeEnvironment extends NodeEnvironment {
   readonly headerBytes: number;
   readonly undeclared: UndeclaredBytesEstimator;
   /**
-   * Whether the protocol forms its own opinions. If so, received heartbeats are not recorded for detectors.
+   * Whether the protocol decides by itself whom to suspect, as SWIM does. If so, received heartbeats are not
+   * recorded for detectors.
    */
   readonly decides: boolean;
   /**
@@ -157,21 +158,22 @@ export class SimulatedPatternNode extends SimulatedNode implements PatternNode {
     const size = headerBytes + bytes;
     recorder.sent(now, kind, size);
     recorder.undeclaredBytes += undeclared.of(kind, payload, bytes);
-    const letter = new PatternMessage(peers[to]!, this.self, this.#incarnationState, kind, payload, now);
-    if (recorder.messages) letter.number = recorder.messages.sent(this.self, to, this.incarnation, now);
+    const message = new PatternMessage(peers[to]!, this.self, this.#incarnationState, kind, payload, now);
+    if (recorder.messages) message.number = recorder.messages.sent(this.self, to, this.incarnation, now);
     const travel = delay.sample(this.#random);
     const link = this.#environment.link(this.self, to);
     if (link === undefined) {
-      this.queue.put(addRoundedDelay(now, travel), letter);
+      this.queue.put(addRoundedDelay(now, travel), message);
       return;
     }
     const random = this.#faultRandom;
-    const parcel = new InFlightPatternMessage(link, letter, travel, random.float(), size);
-    link.carry(parcel, random.float(), draws?.numbersNow(random));
+    const flight = new InFlightPatternMessage(link, message, travel, random.float(), size);
+    link.carry(flight, random.float(), draws?.numbersNow(random));
   }
 
   heard(peer: NodeNumber, explicitBeat?: HeartbeatId): void {
-    // A protocol that forms its own opinions has no detector that would read this record.
+    // A protocol that decides by itself whom to suspect uses no detector, so its heartbeats need not be
+    // recorded.
     if (this.#environment.decides) return;
     const { from, sentAt, beat } = this.#currentMessage;
     this.#beats ??= new HeartbeatSequencer();
@@ -189,14 +191,14 @@ export class SimulatedPatternNode extends SimulatedNode implements PatternNode {
   // The methods below are called by the simulator.
 
   /** Receives a message, and handles, queues or drops it depending on the node's state. */
-  arrived(letter: PatternMessage): void {
+  arrived(message: PatternMessage): void {
     if (this.isFaultFree) {
-      this.handle(letter);
+      this.handle(message);
       return;
     }
     // The message is lost, because its connection ended with the receiver's previous incarnation.
-    if (!this.alive || letter.sentAt < this.since) {
-      this.lost(letter);
+    if (!this.alive || message.sentAt < this.since) {
+      this.lost(message);
       return;
     }
     const now = this.queue.now();
@@ -205,21 +207,21 @@ export class SimulatedPatternNode extends SimulatedNode implements PatternNode {
     const work = this.#work === undefined ? 0 : this.#work.delay(this.#work.numbersNow(this.#faultRandom));
     const ready = isPaused || wait === 0 ? now : now + this.#faultRandom.exponential(wait);
     // Usually nothing delays the message, so it skips the inbox.
-    if (!isPaused && work === 0 && ready <= now && this.inbox.busyUntil <= now) this.handle(letter);
-    else this.inbox.take(letter, ready, work);
+    if (!isPaused && work === 0 && ready <= now && this.inbox.busyUntil <= now) this.handle(message);
+    else this.inbox.take(message, ready, work);
   }
 
-  lost(letter: PatternMessage): void {
-    this.#environment.message?.({ ...letter.route, at: undefined });
+  lost(message: PatternMessage): void {
+    this.#environment.message?.({ ...message.route, at: undefined });
   }
 
-  handle(letter: PatternMessage): void {
+  handle(received: PatternMessage): void {
     const { recorder, decides, message } = this.#environment;
     const { messages } = recorder;
-    message?.({ ...letter.route, at: this.queue.now() });
-    const { from, kind, payload } = letter;
-    messages?.arrived(from, this.self, letter.life.incarnation, letter.number, this.queue.now());
-    if (!decides) this.#currentMessage = letter;
+    message?.({ ...received.route, at: this.queue.now() });
+    const { from, kind, payload } = received;
+    messages?.arrived(from, this.self, received.life.incarnation, received.number, this.queue.now());
+    if (!decides) this.#currentMessage = received;
     this.#handlers[kind]?.(from, payload as never);
   }
 
@@ -239,7 +241,7 @@ export class SimulatedPatternNode extends SimulatedNode implements PatternNode {
 }
 
 // A trial creates millions of timers and messages. The classes below therefore have few fields and no base
-// class, which would cost more time than all their other work.
+// class. A base class would cost more time than all their other work.
 
 /** A protocol's timer. It fires only in the incarnation that created it. */
 class Timer implements NodeTimer, PatternTimer {
@@ -286,7 +288,7 @@ interface IncarnationState {
 }
 
 /**
- * A protocol message. The message is also the event of its own arrival, unless a link carries it in a
+ * A protocol message. The message is also the event of its own arrival, unless a link carries it in an
  * `InFlightPatternMessage`.
  */
 class PatternMessage implements QueuedEvent, WaitingMessage {
@@ -373,16 +375,16 @@ export class PatternLinkCallbacks implements LinkCallbacks {
     this.#opened = opened;
   }
 
-  arrived(parcel: InFlightMessage): void {
-    this.#to.arrived((parcel as InFlightPatternMessage).letter);
+  arrived(flight: InFlightMessage): void {
+    this.#to.arrived((flight as InFlightPatternMessage).letter);
   }
 
   willArrive(): void {
     throw new Error('messages of patterns influence one another, so none is certain to arrive');
   }
 
-  lost(parcel: InFlightMessage): void {
-    this.#to.lost((parcel as InFlightPatternMessage).letter);
+  lost(flight: InFlightMessage): void {
+    this.#to.lost((flight as InFlightPatternMessage).letter);
   }
 
   opened(at: Ms): void {

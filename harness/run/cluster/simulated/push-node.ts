@@ -11,7 +11,7 @@ import { DuplicateMessage, type IncomingLink, type InFlightMessage } from './lin
 import { type NodeEnvironment, type NodeTimer, type NodeTimingFaults, SimulatedNode } from './node.ts';
 import type { ImpairmentRandomSource, PerSlotRandom, RandomImpairmentSet } from './randomness.ts';
 
-/** The random streams for a node's timers, indexed by heartbeat slot. */
+/** The random delays of a node's heartbeat timer, indexed by the heartbeat's position in the schedule. */
 interface TimerRandomness {
   /** The delay with which timers fire, or undefined if they fire on time. */
   readonly late: PerSlotRandom | undefined;
@@ -20,7 +20,10 @@ interface TimerRandomness {
    * busy.
    */
   readonly wait: PerSlotRandom | undefined;
-  /** The numbers for the processing time of timers. Undefined if the node is never slow. */
+  /**
+   * The random numbers for the time that a slow node takes to process a timer. Undefined if the node is never
+   * slow.
+   */
   readonly work: ImpairmentRandomSource | undefined;
 }
 
@@ -51,7 +54,7 @@ export class SimulatedPushNode extends SimulatedNode {
   readonly #random: TimerRandomness;
   readonly #timer: HeartbeatTimer;
   #scheduler!: PushHeartbeatScheduler;
-  #witness: ObserverTestHooks | undefined;
+  #testHooks: ObserverTestHooks | undefined;
 
   constructor(
     environment: PushEnvironment,
@@ -74,7 +77,7 @@ export class SimulatedPushNode extends SimulatedNode {
     const { recorder, witness } = this.#environment;
     for (const incomingLink of this.incoming)
       incomingLink.observation = recorder.startObservation(incomingLink.link, this.since);
-    this.#witness = witness?.(this);
+    this.#testHooks = witness?.(this);
     this.#scheduler = new PushHeartbeatScheduler(this.#context());
     this.#scheduler.start(this.readClock(this.since));
   }
@@ -82,14 +85,15 @@ export class SimulatedPushNode extends SimulatedNode {
   override kill(): void {
     this.end();
     this.queue.cancel(this.#timer);
-    this.#witness?.gone();
+    this.#testHooks?.gone();
     super.kill();
     for (const { link } of this.outgoing) link.senderStopped();
     for (const { carrier } of this.incoming) carrier.observerStopped();
   }
 
   /**
-   * Completes the recording of this incarnation. Messages that are still in the inbox are recorded as unseen.
+   * Completes the recording of this incarnation. Heartbeats that are still waiting to be handled count as
+   * sent, but as neither received nor lost.
    */
   end(): void {
     this.#catchUp();
@@ -149,11 +153,11 @@ export class SimulatedPushNode extends SimulatedNode {
   }
 
   protected override onStandstill(since: Ms, until: Ms): void {
-    this.#witness?.froze(since, until);
+    this.#testHooks?.froze(since, until);
   }
 
   override catchUp(after: Ms): void {
-    if (this.alive && !this.pauseState.isPaused) this.#witness?.awake();
+    if (this.alive && !this.pauseState.isPaused) this.#testHooks?.awake();
     super.catchUp(after);
   }
 
@@ -169,7 +173,7 @@ export class SimulatedPushNode extends SimulatedNode {
   ): void {
     // The trace stores true time, because each node's clock can be reconstructed from the plan.
     this.#environment.recorder.heard(observation, seq, sentAt, at, incarnation);
-    this.#witness?.heard(link.from, { kind: 'heartbeat', seq, sentAt, incarnation }, at);
+    this.#testHooks?.heard(link.from, { kind: 'heartbeat', seq, sentAt, incarnation }, at);
   }
 
   #context(): PushSchedulerContext {
@@ -190,7 +194,7 @@ export class SimulatedPushNode extends SimulatedNode {
 
 /** The timer that wakes a node for its next heartbeat. */
 class HeartbeatTimer extends QueuedEvent implements NodeTimer {
-  /** The heartbeat slot that the timer is set for. */
+  /** The position, in the node's schedule, of the heartbeat that the timer is set for. */
   slot = 0;
   isWorkDone = false;
   readonly fire: () => void;

@@ -6,7 +6,7 @@ import { drawStandardNormal, drawUniform, PerSlotRandom } from './randomness.ts'
 
 const far = fc.integer({ min: -3000, max: 3000 });
 
-// a truncated normal distribution uses a varying amount of random numbers
+// A truncated normal distribution uses a varying amount of random numbers.
 prop.prop([
   fc.array(far, { minLength: 1, maxLength: 20 }),
   fc.constantFrom('exponential:mean=5ms', 'normal:mean=0ms,sd=3ms'),

@@ -1,6 +1,6 @@
 /**
- * Random numbers that are indexed by heartbeat slot, so that a fault does not change the random numbers of
- * anything else.
+ * Random numbers for simulated heartbeats. They are indexed by slot, which is a heartbeat's position in its
+ * sender's schedule, so that a fault does not change the random numbers of other heartbeats.
  */
 import type { FaultEvent, Ms, RandomImpairment } from '../../../base/model.ts';
 import { type Distribution, parseDistribution } from '../../../base/stats/distributions.ts';
@@ -10,8 +10,8 @@ import type { Rng } from '../../../base/stats/random.ts';
 const MAX_RANDOM_DELAY_MS: Ms = 1e13;
 
 /**
- * Two random numbers for each kind of impairment: a uniform number in [0, 1) that decides whether it applies,
- * and a standard normal number that decides its size.
+ * The random numbers of one message, two for each kind of impairment. A uniform number in [0, 1) decides
+ * whether the impairment applies, and a standard normal number decides its size.
  */
 export type ImpairmentRandomNumbers = Float64Array;
 
@@ -21,7 +21,8 @@ interface ImpairmentKind {
 }
 
 /**
- * The random impairments that a plan contains for one link or node, and which of them are currently active.
+ * All random delays and duplications that a trial plans for one link or node, and which of them are currently
+ * active.
  */
 export class RandomImpairmentSet {
   readonly #kinds: readonly ImpairmentKind[];
@@ -40,8 +41,8 @@ export class RandomImpairmentSet {
   }
 
   /**
-   * Creates a source of per-slot random numbers. Each kind has its own stream, so that no kind affects
-   * another.
+   * Creates a source of random numbers for scheduled heartbeats. Each kind of impairment has its own
+   * generator, so that adding a kind does not change the numbers of another.
    */
   numbersFrom(random: Rng): ImpairmentRandomSource {
     const names = this.#kinds.map(({ name }) => name);
@@ -50,7 +51,10 @@ export class RandomImpairmentSet {
     );
   }
 
-  /** Draws the numbers for each kind immediately, for messages that follow no schedule. */
+  /**
+   * Draws one message's random numbers for every kind of impairment. This is for protocol messages, which
+   * follow no heartbeat schedule.
+   */
   numbersNow(random: Rng): ImpairmentRandomNumbers {
     const numbers = new Float64Array(2 * this.#kinds.length);
     for (let i = 0; i < numbers.length; i += 2) {
@@ -91,7 +95,10 @@ export class RandomImpairmentSet {
   }
 }
 
-/** Provides each slot's random numbers for every kind of impairment, whether or not that kind is active. */
+/**
+ * Provides each scheduled heartbeat's random numbers for every kind of impairment, whether or not that kind
+ * is active.
+ */
 export class ImpairmentRandomSource {
   readonly #applies: readonly PerSlotRandom[];
   readonly #sizes: readonly PerSlotRandom[];
@@ -154,22 +161,24 @@ function formatKindName({ adds, share, law }: RandomImpairment): string {
 }
 
 /**
- * The number of slots that share a random stream. Larger blocks make seeking slower, and smaller blocks spend
- * more time creating streams.
+ * The number of consecutive heartbeats whose random numbers come from one generator. With more, skipping to a
+ * heartbeat is slower; with fewer, more generators are created. Changing the value changes the results for
+ * every seed.
  */
-const BLOCK_SIZE = 1024;
+const SLOTS_PER_GENERATOR = 1024;
 
 /**
- * Provides one random number for each heartbeat slot, regardless of which other slots are read. Reading in
- * ascending order is fastest.
+ * Provides one random number for each heartbeat in a sender's schedule. A heartbeat's number does not depend
+ * on which other numbers were read. Reading in ascending order is fastest.
  */
 export class PerSlotRandom {
   readonly #random: Rng;
   readonly #draw: (random: Rng) => number;
   #block: Rng | undefined;
   #blockIndex = 0;
-  /** The next slot of the current stream (`#next`), and the end of its block (`#end`). */
+  /** The index of the heartbeat whose random number the current generator draws next. */
   #next = 0;
+  /** The index of the first heartbeat that the current generator does not cover. */
   #end = 0;
 
   /** @param draw Draws one value, and may consume any amount of random numbers to do so. */
@@ -185,11 +194,11 @@ export class PerSlotRandom {
   }
 
   #seek(slot: number): void {
-    const blockIndex = Math.floor(slot / BLOCK_SIZE);
+    const blockIndex = Math.floor(slot / SLOTS_PER_GENERATOR);
     if (this.#block === undefined || blockIndex !== this.#blockIndex || slot < this.#next) {
       this.#blockIndex = blockIndex;
-      this.#next = blockIndex * BLOCK_SIZE;
-      this.#end = this.#next + BLOCK_SIZE;
+      this.#next = blockIndex * SLOTS_PER_GENERATOR;
+      this.#end = this.#next + SLOTS_PER_GENERATOR;
       this.#block = this.#random.fork(blockIndex);
     }
     for (; this.#next < slot; this.#next++) this.#draw(this.#block);

@@ -13,19 +13,20 @@ import { SIMULATOR_ENGINE_INFO } from './trial.ts';
 
 /** The input that all remote jobs of a scenario share. */
 export interface SharedJobInput {
-  /**
-   * The plain-data plans for the work after each trial (`followUp`), and for aggregating groups of trials
-   * (`groups`).
-   */
+  /** Plain data that tells a worker how to process each finished trial, for example how to score it. */
   readonly followUp: unknown;
+  /** Plain data that tells a worker how to add up the scores of several trials. */
   readonly groups: unknown;
 }
 
 export interface SimulationJob {
   readonly plans: readonly TrialPlan[];
-  /** Whether the worker should aggregate the trials. */
+  /** Whether the worker should add up the trials' scores and return only their totals. */
   readonly isGroup: boolean;
-  /** Whether the run still keeps individual trials in addition to their aggregates. */
+  /**
+   * Whether these may be among the run's first trials, whose per-trial details are kept in addition to the
+   * totals.
+   */
   readonly isEarly: boolean;
 }
 
@@ -33,9 +34,11 @@ interface SimulatedTrials {
   /** The finished trials, encoded by `packTrials`. Absent if the first trial failed. */
   readonly packed?: Uint8Array;
   readonly followedUp: readonly unknown[];
-  /** The aggregate of a group, which replaces `followedUp`. Present only if no trial failed. */
+  /**
+   * The totals of all trials in the job, if the worker was asked to add them up. Absent if a trial failed.
+   */
   readonly sums?: unknown;
-  /** The error of the trial that failed, which is the trial after those in `packed`. */
+  /** The error of the trial that failed. The job stopped there, so `packed` holds only the earlier trials. */
   readonly failure?: ErrorDetails;
 }
 
@@ -74,7 +77,8 @@ export class RemoteSimulationClient {
 
   /**
    * Simulates trials on a worker.
-   * @param isGroup Whether the trials form one group, as defined by `countTrialsPerGroup`.
+   * @param isGroup Whether the trials form one of the batches that are added up together (see
+   * `countTrialsPerGroup`).
    */
   async run(
     plans: readonly TrialPlan[],
@@ -101,7 +105,7 @@ export async function runSimulationJob(
   const shared = {
     stop: new Int32Array(new SharedArrayBuffer(4)),
     unrecorded: new Int32Array(new SharedArrayBuffer(4)),
-    mostUnrecorded: 0,
+    maxUnrecorded: 0,
     reached: new Float64Array(new SharedArrayBuffer(8 * plans.length)),
   };
   const sum = isGroup ? startSum?.(isEarly) : undefined;

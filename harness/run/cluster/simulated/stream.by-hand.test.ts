@@ -9,7 +9,11 @@ import { ScriptedLink } from '../../../dev/testing/scripted-link.ts';
 import type { InFlightMessage } from './link.ts';
 import { StreamLink } from './stream.ts';
 
-/** @param draws decide the loss of connections; the link removes those that it uses */
+/**
+ * Creates a scripted link with an impairment.
+ * @param draws the random numbers that decide which connections lose their heartbeats; the link removes those
+ * that it uses
+ */
 function linkWith(impairment: LinkImpairment, draws: number[] = [], sizeOf = (_: InFlightMessage) => 100) {
   const random = { float: () => draws.shift() } as Rng;
   return new ScriptedLink((queue, callbacks) => new StreamLink(queue, callbacks, sizeOf, random)).set(
@@ -58,7 +62,8 @@ describe('connections', () => {
   });
 
   test('an observer crash loses delayed and queued heartbeats, once', () => {
-    // 10 ms each: at 15 ms, the first is delayed, the second is being sent, the third is queued
+    // Each heartbeat takes 10 ms to transmit. At 15 ms, the first is delayed, the second is being sent, and
+    // the third is queued.
     const script = linkWith({ rate: 10, delay: 50 })
       .send(0)
       .send(1)
@@ -125,12 +130,13 @@ describe('loss', () => {
   ])('is not drawn for a connection that %s', (_, endConnection) => {
     const script = linkWith({}, [0.1, 0.9, 0.9]);
     endConnection(script);
-    // the first draw goes to the live connection
+    // The first random number must decide the loss of the open connection, not of the connection that has
+    // ended.
     expect(script.set(20, { loss: 0.5 }).send(30).lost).toEqual([30]);
   });
 
   test('strikes a heartbeat when it leaves the bandwidth queue', () => {
-    // they leave at 10 and 20 ms
+    // The two heartbeats finish transmitting at 10 and 20 ms.
     const script = linkWith({ rate: 10 }).send(0).send(1).set(15, { rate: 10, cut: 'drop' });
     expect(script.drain()).toEqual(['0→11']);
     expect(script.lost).toEqual([1]);
@@ -147,7 +153,8 @@ describe('delay', () => {
   });
 
   test('jitter does not reorder', () => {
-    // due at 0 + (20 − 8 + 12) = 24 and at 2 + (20 − 8) = 14, which waits until 24 and then travels 5
+    // The first heartbeat is due at 0 + (20 − 8 + 12) = 24. The second is due at 2 + (20 − 8) = 14, but waits
+    // until 24 and then travels for 5 ms.
     const script = linkWith({ delay: 20, jitter: 8 }).send(0, { jitterChance: 0.75 });
     expect(script.send(2, { jitterChance: 0, travel: 5 }).drain()).toEqual(['0→25', '2→29']);
   });
@@ -167,12 +174,13 @@ describe('delay', () => {
   });
 
   test('a change does not move a heartbeat whose delay is over', () => {
-    // 0 + 10 + 50
+    // The heartbeat is sent at 0, delayed by 10 ms, and then travels for 50 ms.
     expect(linkWith({ delay: 10 }).send(0, { travel: 50 }).set(20, {}).drain()).toEqual(['0→60']);
   });
 
   test('a change skips a heartbeat that is due at that instant; the released one stays behind it', () => {
-    // 0 + 10 + 3 = 13; the second is released at 10 and would arrive at 11; 8 + 100 + 1
+    // The first heartbeat arrives at 0 + 10 + 3 = 13. The second is released at 10, but must not arrive
+    // before the first. The third arrives at 8 + 100 + 1.
     const script = linkWith({ delay: 10 }).send(0, { travel: 3 }).send(5).send(8).set(10, { delay: 100 });
     expect(script.drain()).toEqual(['0→13', '5→13', '8→109']);
   });
@@ -196,14 +204,14 @@ describe('bandwidth limit', () => {
   const backlog = () => linkWith({ rate: 10 }).send(0).send(1).send(2);
 
   test('heartbeats queue, and each takes size / rate', () => {
-    // 100 / 10 = 10 ms each
+    // Each heartbeat takes 100 bytes / 10 bytes per ms = 10 ms to transmit.
     const script = backlog();
     expect(script.held()).toEqual([0, 1, 2]);
     expect(script.send(50).drain()).toEqual(['0→11', '1→21', '2→31', '50→61']);
   });
 
   test('each heartbeat has its own size', () => {
-    // 40 / 4 = 10 ms, then 200 / 4 = 50 ms
+    // The first heartbeat takes 40 / 4 = 10 ms to transmit, and the second 200 / 4 = 50 ms.
     const script = linkWith({ rate: 4 }, [], ({ sentAt }) => (sentAt === 0 ? 40 : 200));
     expect(script.send(0).send(1).drain()).toEqual(['0→11', '1→61']);
   });
@@ -213,7 +221,8 @@ describe('bandwidth limit', () => {
   });
 
   test('a new rate releases the heartbeat being sent, and applies to the others', () => {
-    // at 4 ms, then 100 / 5 = 20 ms each
+    // The rate changes at 4 ms, which releases the first heartbeat. Each of the others then takes 100 / 5 =
+    // 20 ms.
     expect(backlog().set(4, { rate: 5 }).drain()).toEqual(['0→5', '1→25', '2→45']);
   });
 
@@ -224,7 +233,7 @@ describe('bandwidth limit', () => {
   });
 
   test('a new delay at the same rate releases nothing, and starts when a heartbeat is sent', () => {
-    // 10 + 7 + 1, 20 + 7 + 1, 30 + 7 + 1
+    // The heartbeats finish transmitting at 10, 20 and 30 ms, and then take 7 + 1 ms to arrive.
     expect(backlog().set(4, { rate: 10, delay: 7 }).drain()).toEqual(['0→18', '1→28', '2→38']);
   });
 });

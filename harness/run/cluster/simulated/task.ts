@@ -8,7 +8,10 @@ import { simulateTrial } from './simulate.ts';
 export interface SimulationTask {
   readonly plans: readonly TrialPlan[];
   readonly followUp: TrialFollowUp | undefined;
-  /** The index of the task's first trial in `SharedState.reached`. */
+  /**
+   * The index of this batch's first trial in the shared array that reports each trial's progress
+   * (`shared.reached`).
+   */
   readonly place: number;
   /** Reusable buffers from earlier trials that have been recorded and scored. */
   readonly memory: readonly SharedArrayBuffer[];
@@ -19,10 +22,13 @@ export interface SimulationTask {
 interface SharedState {
   /** A flag in element 0, which is set to 1 when all threads must stop. */
   readonly stop: Int32Array<SharedArrayBuffer>;
-  /** A counter in element 0: the number of tasks that have finished but have not been recorded yet. */
+  /**
+   * A counter in element 0: the number of batches of trials that have finished, but that the main thread has
+   * not recorded yet.
+   */
   readonly unrecorded: Int32Array<SharedArrayBuffer>;
-  /** If more tasks than this are unrecorded, the main thread is falling behind. */
-  readonly mostUnrecorded: number;
+  /** The number of finished batches that may wait for the main thread before it counts as falling behind. */
+  readonly maxUnrecorded: number;
   /** The virtual time that each trial has reached, in milliseconds. */
   readonly reached: Float64Array<SharedArrayBuffer>;
 }

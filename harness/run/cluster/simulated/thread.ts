@@ -10,9 +10,15 @@ export default function enqueueTask(task: SimulationTask): Promise<TrialResultOr
   return outcomes;
 }
 
-/** A counter that rises for each task that finds the main thread behind, and falls otherwise. */
+/**
+ * Measures how persistently the main thread is behind with recording trials. It rises by 1 for each task that
+ * starts while the main thread is behind, and otherwise falls by 1.
+ */
 let backlogScore = 0;
-/** Some backlog is tolerated, because the main thread is slow at first. */
+/**
+ * Above this value of `backlogScore`, the worker thread scores its trials itself. Some backlog is tolerated,
+ * because the main thread is slow at first.
+ */
 const MAX_BACKLOG_SCORE = 10;
 
 /**
@@ -20,7 +26,7 @@ const MAX_BACKLOG_SCORE = 10;
  * scored trials, V8 would compile the scoring code in each thread, which takes longer than a short run.
  */
 function run(task: SimulationTask): Promise<TrialResultOrFailure[]> {
-  const { unrecorded, mostUnrecorded } = task.shared;
-  backlogScore = Math.max(0, backlogScore + (Atomics.load(unrecorded, 0) > mostUnrecorded ? 1 : -1));
+  const { unrecorded, maxUnrecorded } = task.shared;
+  backlogScore = Math.max(0, backlogScore + (Atomics.load(unrecorded, 0) > maxUnrecorded ? 1 : -1));
   return runSimulationTask(backlogScore > MAX_BACKLOG_SCORE ? task : { ...task, followUp: undefined });
 }

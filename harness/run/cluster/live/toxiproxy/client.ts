@@ -10,10 +10,14 @@ const FAULT_TIMEOUT_MS = 2000;
  * server that exceeds it has hung, and Toxiproxy 2.12.0 never recovers from that.
  */
 const CALL_TIMEOUT_MS = 15_000;
-/** Toxiproxy's error messages are short, so a longer response is probably a page from some other server. */
+/**
+ * The maximum length of an error response to quote. Toxiproxy's own messages are short, so a longer response
+ * is probably a page from some other server.
+ */
 const MAX_REASON_CHARS = 200;
 /**
- * Toxiproxy closes connections that are idle for a minute. Closing them earlier ensures that no call is lost.
+ * How long an idle API connection stays open. Toxiproxy closes connections after an idle minute, so closing
+ * them earlier ensures that no call is lost.
  */
 const IDLE_TIMEOUT_MS = 30_000;
 

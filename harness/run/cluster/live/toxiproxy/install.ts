@@ -170,8 +170,10 @@ const RELEASE_CHECKSUMS: Readonly<Record<string, string>> = {
   'darwin-arm64': 'aa299966b52f16a8594f1cd0d1e9049dc2e8fe2c04a90c19860e2719b2b95d15',
 };
 
-/** The content of the stamp file, which records the installed binary's name, hash and origin. */
-interface Stamp {
+/**
+ * The content of the marker file in the cache, which records the installed binary's name, hash and origin.
+ */
+interface InstallMarker {
   readonly file: string;
   readonly sha256: string;
   readonly how: string;
@@ -184,7 +186,7 @@ export async function findCachedToxiproxy(): Promise<InstalledBinary> {
   const text = await readFile(join(toxiproxyCacheFolder(), INSTALL_MARKER_FILE), 'utf8').catch(() => {
     throw new Error(`nothing in ${toxiproxyCacheFolder()}`);
   });
-  const { file, sha256, how } = JSON.parse(text) as Stamp;
+  const { file, sha256, how } = JSON.parse(text) as InstallMarker;
   const path = join(toxiproxyCacheFolder(), file);
   const actual = computeSha256(await readFile(path));
   if (actual !== sha256) throw new Error(`${path} has changed since it was installed; installing it again`);
@@ -264,14 +266,15 @@ async function install(
     const version = await readToxiproxyVersion(binaryPath);
     if (version !== TOXIPROXY_VERSION)
       throw new Error(`the installed program has version ${version ?? 'unknown'}`);
-    // The file name contains the hash, so that concurrent installations cannot mismatch a binary and a stamp.
+    // The file name contains the hash, so that concurrent installations cannot pair a binary with the wrong
+    // marker file.
     const sha256 = computeSha256(await readFile(binaryPath));
     const file = `toxiproxy-server-${sha256.slice(0, 12)}${EXECUTABLE_EXTENSION}`;
     const path = join(cache, file);
-    const stamp = join(folder, 'stamp');
-    await writeFile(stamp, JSON.stringify({ file, sha256, how } satisfies Stamp));
+    const markerPath = join(folder, 'stamp');
+    await writeFile(markerPath, JSON.stringify({ file, sha256, how } satisfies InstallMarker));
     await rename(binaryPath, path);
-    await rename(stamp, join(cache, INSTALL_MARKER_FILE));
+    await rename(markerPath, join(cache, INSTALL_MARKER_FILE));
     return { path, how };
   });
 }

@@ -5,7 +5,8 @@ import type { NetworkLink, OpenLinkRequest } from '../network.ts';
 import type { ToxiproxyApiClient } from './client.ts';
 
 /**
- * A delay longer than any run. It holds heartbeats until the delay is changed, and they then arrive in order.
+ * A delay that outlasts any live trial. Toxiproxy holds heartbeats back until the delay is changed, and they
+ * then arrive in order.
  */
 const FOREVER_MS = DAY;
 
@@ -61,7 +62,8 @@ export class ToxiproxyLink implements NetworkLink {
   }
 
   async set(impairment: LinkImpairment): Promise<void> {
-    // `draws` is ignored here, because `LIVE` rejects scenarios that need random per-message impairments.
+    // `draws` (random per-message delays and duplicates) is ignored, because `LIVE_CAPABILITIES` rejects
+    // scenarios that need it.
     const { delay = 0, jitter = 0, loss = 0, cut, rate, reset, draws, ...others } = impairment;
     others satisfies Record<string, never>;
     const isHeld = cut === 'hold';
@@ -106,7 +108,8 @@ export class ToxiproxyLink implements NetworkLink {
 
 /**
  * Lists the toxics of a link, in order from sender to observer. A blocking toxic precedes any toxic that it
- * must not block. `cut` precedes `lat`, so that heartbeats already in flight still arrive.
+ * must not block. For example, the toxic that drops data (`cut`) precedes the latency toxic (`lat`), so
+ * heartbeats that are already delayed still arrive.
  */
 function listToxics({ needs, transport }: OpenLinkRequest): ICreateToxicBody<object>[] {
   const toxic = (name: string, type: string, toxicity: number, attributes: object) =>
