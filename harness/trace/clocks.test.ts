@@ -28,7 +28,7 @@ test('reaches skipped times at the jump, and repeated times again', () => {
   expect([999, 1000, 1200, 1400, 1500].map((reading) => jumped.reached(reading, 0))).toEqual([
     999, 1000, 1000, 1000, 1100,
   ]);
-  // 3399 is read just before 3000 and not again before 3399
+  // The clock gets only to 3399 before it is set back at 3000, so it first shows 3400 at the true time 3400.
   expect([3390, 3400].map((reading) => jumped.reached(reading, 2000))).toEqual([2990, 3400]);
   expect(jumped.reached(3390, 3000)).toBe(3390);
 });

@@ -68,7 +68,7 @@ interface DecodedTrial {
   readonly others: LinkMessages[];
 }
 
-/** The data that all observations of a file share. */
+/** The values that are the same for all observations of a trace file. */
 interface FileContext {
   readonly links: readonly Link[];
   readonly interval: number;
@@ -76,8 +76,8 @@ interface FileContext {
 }
 
 /**
- * Decodes the observations of each trial in a batch. The rows of each observation are counted before its
- * columns are filled, so that nothing is copied twice.
+ * Decodes the observations of each trial in a batch (a group of trials that were written together). Rows are
+ * counted first, so that each column is allocated once, at its final size.
  */
 export function decodeObservations(
   sections: readonly TraceSection[],
@@ -127,13 +127,19 @@ export function decodeObservations(
 
 type Table = readonly Float64Array[];
 
-/** A table of pieces, together with the sections that hold the rows of those pieces. */
+/**
+ * A `pieces` section with the sections that hold its rows. A piece is a run of consecutive rows of one
+ * observation.
+ */
 interface Chunk {
   readonly table: Table;
   readonly heard?: TraceSection;
   readonly lost?: TraceSection;
   readonly opinions?: TraceSection;
-  /** Whether to decode each piece. If absent, all pieces are decoded. */
+  /**
+   * For each piece (a run of rows of one observation), whether to decode it. If absent, all pieces are
+   * decoded.
+   */
   readonly isWanted?: readonly boolean[];
 }
 
@@ -149,7 +155,7 @@ function groupIntoChunks(sections: readonly TraceSection[]): Chunk[] {
   return chunks;
 }
 
-/** Selects the chunks and pieces that hold each sender's most recent heartbeats. */
+/** Selects the parts of a trace file that hold each sender's most recent heartbeats. */
 function selectRecentChunks(
   sections: readonly TraceSection[],
   links: readonly Link[],
@@ -184,7 +190,8 @@ function readTable({ rows, body }: TraceSection, width: number): Table {
 }
 
 /**
- * Returns the builder that each piece of a chunk belongs to, and adds the piece's row counts to that builder.
+ * Returns the builder of the observation that each piece (a run of rows) belongs to, and adds the piece's row
+ * counts to that builder.
  */
 function assignPieces(
   { table, heard, lost, isWanted }: Chunk,
@@ -196,7 +203,7 @@ function assignPieces(
     const { observed, others } = trials[trial]!;
     const life = piece(PIECE_COLUMN.life);
     const link = links[piece(PIECE_COLUMN.link)]!;
-    // An unwanted piece gets a throwaway builder, for which no columns are allocated.
+    // Rows that the caller did not request get a throwaway builder, for which no columns are allocated.
     if (isWanted?.[row] === false) return new ObservationBuilder(link, life, 0);
     const last = others.at(-1);
     let owner =
@@ -206,7 +213,8 @@ function assignPieces(
       if (life < 0) others.push(owner);
       else observed[piece(PIECE_COLUMN.observation)] = owner;
     }
-    // An unfinished file may end before the piece's heartbeats. The end of the observation is then unknown.
+    // An unfinished file may end before the section with these heartbeats. The end of the observation is then
+    // unknown.
     if (heard) owner.heardRows += piece(PIECE_COLUMN.heard);
     if (lost) owner.lostRows += piece(PIECE_COLUMN.lost);
     owner.until = heard || piece(PIECE_COLUMN.heard) === 0 ? piece(PIECE_COLUMN.until) / 1000 : -1;
@@ -214,7 +222,7 @@ function assignPieces(
   });
 }
 
-/** Assembles an observation from its pieces. */
+/** Assembles an observation from its rows, which can be spread over several sections of the file. */
 class ObservationBuilder {
   readonly link: Link;
   readonly life: number;
@@ -237,7 +245,10 @@ class ObservationBuilder {
     this.from = from;
   }
 
-  /** Adds rows `from` to `to` (exclusive) of a chunk. The input times are in microseconds. */
+  /**
+   * Adds the received heartbeats in rows `from` to `to` (exclusive) of a section. The input times are in
+   * microseconds.
+   */
   addHeard(
     { seq, sent, delay, incarnation }: EncodedColumns,
     from: number,
@@ -317,7 +328,7 @@ function createUnpacker(heard: PackedHeartbeats, lost: PackedHeartbeats): () => 
 
 let pieceBuffer: Required<ReceivedHeartbeats> | undefined;
 
-/** Returns the reusable buffer into which one piece is decoded before it is packed. */
+/** Returns the reusable buffer into which a run of heartbeats is decoded before it is packed. */
 function getPieceBuffer(): Required<ReceivedHeartbeats> {
   pieceBuffer ??= {
     ...allocateHeartbeatColumns(MAX_SECTION_ROWS),
@@ -367,7 +378,7 @@ function fillHeartbeats(
     owners.forEach((owner, row) => {
       const to = from + table[count]![row]!;
       if (from === to) return;
-      // Skip a piece that is older than the requested heartbeats.
+      // Skip rows that are older than the requested heartbeats.
       if (!owner.heard && !owner.packers) {
         from = to;
         return;

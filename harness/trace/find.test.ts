@@ -13,7 +13,7 @@ import {
 import { openTraces, resolveTracePaths } from './find.ts';
 import { scenarioTracePath } from './run-traces.ts';
 
-/** A folder of runs with one run, which has scenarios 1, 2 and 11, each with two trials. */
+/** Writes an output directory with one run, which has scenarios 1, 2 and 11, each with two trials. */
 async function writeRun(): Promise<{ out: string; id: string; run: string }> {
   const out = createTestFolder();
   const run = join(out, 'runs', 'a-run');

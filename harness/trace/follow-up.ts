@@ -7,7 +7,10 @@ import type { RecordedTrial } from './trace.ts';
 export interface TrialFollowUp {
   /** The URL of a module that exports `followUp`, a function of type `TrialFollowUpFactory`. */
   readonly module: string;
-  /** The argument of `followUp`. Like the results, it must be plain data, because both cross threads. */
+  /**
+   * The argument that is passed to the module's `followUp` function. It must be plain data, because it is
+   * sent to another thread.
+   */
   readonly plan: unknown;
 }
 
@@ -18,5 +21,8 @@ export interface TrialGroupAccumulator {
   readonly parts: unknown;
 }
 
-/** Takes the plan of a follow-up, and returns the function to call after each trial. */
+/**
+ * The type of a module's `followUp` export: takes `TrialFollowUp.plan`, and returns the function to call
+ * after each trial.
+ */
 export type TrialFollowUpFactory<P, R> = (plan: P) => Promise<(trial: RecordedTrial) => R>;

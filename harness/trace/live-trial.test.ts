@@ -30,7 +30,8 @@ const faultEventOf = (fault: string) => rough.faultEvents.find((faultEvent) => f
 const candidates = [{ label: 'fixed timeout=150ms', detector: 'fixed', params: { timeout: 150 } }];
 
 /**
- * Cuts off n3, loses every tenth heartbeat of n2, and delays each heartbeat a fraction of a microsecond more.
+ * A network that partitions n3, loses every tenth heartbeat of n2, and adds a fraction of a microsecond to
+ * each delay.
  */
 const network = ({ from }: Link, sentAt: number, seq: number): number | undefined => {
   const { from: cut, until } = faultEventOf('partition');
@@ -67,7 +68,7 @@ test('counts heartbeats as lost if they were sent and never arrived', async () =
   expect([...lost.seq].every((seq) => seq % 10 === 3)).toBe(true);
   const { offset } = rough.nodes.find(({ id }) => id === 'n2')!;
   expect(lost.sentAt[1]).toBe(offset + 1300);
-  // the paused sender skipped five slots, which are not lost
+  // The paused sender skipped five heartbeats, which do not count as lost.
   expect(heard.seq.length + lost.seq.length).toBe(145);
   expect(watchFrom('n1', trial).lost.seq.length).toBe(0);
   expect(watchFrom('n3', trial).lost.seq.length).toBe(20);
@@ -77,7 +78,7 @@ test('does not count heartbeats as lost that may arrive after the trial', async 
   const slow = (_: Link, sentAt: number): number => sentAt + 350;
   const trial = readLiveTrial(await writeScriptedTrial(createTestFolder(), { plan: rough, network: slow }));
   expect(trial.observations.map(({ lost }) => lost.seq.length)).toEqual([0, 0, 0]);
-  // they were sent all the same
+  // Heartbeats that no observer could receive are still recorded as sent.
   expect(trial.unheard.map(({ link, seq }) => [link.from, seq.length])).toEqual([
     ['n1', expect.closeTo(4, -1)],
     ['n2', expect.closeTo(4, -1)],
@@ -154,7 +155,7 @@ test('keeps the opinions of each candidate in each observation, and how late the
   const { observations } = readLiveTrial(folder);
   expect(observations.map(({ opinions }) => opinions.length)).toEqual([1, 1, 1]);
   const [changes] = observations.find(({ link }) => link.from === 'n3')!.opinions;
-  // trusts at first, suspects during the partition, and trusts again
+  // The observer trusts the peer at first, suspects it during the partition, and then trusts it again.
   expect(changes!.map(({ state, late }) => [state, Math.round(late)])).toEqual([
     ['trust', 0],
     ['suspect', 2],

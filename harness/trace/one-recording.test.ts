@@ -18,8 +18,8 @@ import { removeWatchPauses } from './without-pauses.ts';
 const START = Date.UTC(2026, 11, 7);
 
 /**
- * As released versions wrote it, without a log. Each trace has the heartbeats with these numbers, one every
- * 100 ms.
+ * Writes a directory as earlier versions of `flatline watch` did, without a log of when it was recording.
+ * Each trace has the heartbeats with the given numbers, one every 100 ms.
  */
 function earlierFolder(...traces: readonly { at: number; numbers: readonly number[] }[]) {
   const folder = createTestFolder();

@@ -1,7 +1,7 @@
 /**
- * Merges the traces of `flatline watch` into one timeline with gaps, across midnight, restarts, a full disk
- * and clock changes. All code that scores or describes those traces starts here, and so does a restarted
- * watch.
+ * Merges the trace files of `flatline watch` into one timeline, across midnight, restarts, a full disk and
+ * clock changes. In this file, a gap is a period in which nothing was recorded. All code that scores or
+ * describes those traces starts here, and so does a restarted `flatline watch`.
  */
 import { linkName, type Ms } from '../base/model.ts';
 import { findLastStartedSpanIndex, lowerBound, sumBy } from '../base/stats/arrays.ts';
@@ -20,14 +20,18 @@ import type {
 } from './trace.ts';
 
 /**
- * The traces of a watch as a single trial. Time keeps running during gaps and never goes backwards. Each peer
- * has one observation, plus another each time that it returns after the watch has forgotten it.
+ * The traces of `flatline watch` as a single trial. Time keeps running while nothing is recorded, and never
+ * goes backwards. Each peer has one observation. A peer that was dropped as gone and then returns gets
+ * another.
  */
 export interface MergedWatchTrace extends Trace {
   readonly trials: readonly [Trial];
-  /** The periods in which the watch recorded, in order. The time between two periods is a gap. */
+  /** The periods in which `flatline watch` was recording, in order. */
   readonly listened: readonly TimeSpan[];
-  /** The periods in which the watch process was paused, excluding gaps. */
+  /**
+   * The periods in which the `flatline watch` process was paused. Time in which nothing was recorded is left
+   * out.
+   */
   readonly pauses: readonly TimeSpan[];
   /** The offsets from trace time to the machine's wall clock. Apply them with `toWallClockTime`. */
   readonly clock: readonly ClockOffset[];
@@ -45,8 +49,9 @@ export function findRecordingGaps({ listened }: Pick<MergedWatchTrace, 'listened
 }
 
 /**
- * Returns the watch log of a trial, or reconstructs it for a trace from an earlier version of flatline. Those
- * versions kept no log, and by default forgot a peer after a day.
+ * Returns when `flatline watch` was recording or paused during a trial, and which peers it stopped tracking.
+ * Earlier versions of flatline did not store this, so it is reconstructed for their traces. By default, they
+ * dropped a peer after a day of silence.
  */
 export function getWatchLog({ watch, observations }: Trial, from: Ms = 0): WatchActivityLog {
   if (watch) return watch;
@@ -66,7 +71,10 @@ export function shiftSpan({ from, until }: TimeSpan, offset: Ms): TimeSpan {
  * Times within this tolerance count as equal, because start dates are less precise than times within a trace.
  */
 const DATE_TOLERANCE_MS: Ms = 0.5;
-/** The gap that is assumed where the clock was set back, because the true length is unknown. */
+/**
+ * The time that is inserted between two trace files if the system clock was set back, because the true time
+ * between them is unknown.
+ */
 const MIN_GAP_MS: Ms = 1;
 
 /** An observation from one trace file. `later` is the offset to add to its times. */
@@ -96,8 +104,8 @@ export function mergeWatchTrace(trace: Trace): MergedWatchTrace {
       if (last && span.from <= last.until + DATE_TOLERANCE_MS) last.until = Math.max(last.until, span.until);
       else listened.push(span);
     }
-    // A trace repeats the heartbeats just before its start, with different dates if the clock was set. `from`
-    // marks where the new data begins.
+    // A trace file repeats the last heartbeats of the previous file, with different dates if the clock was
+    // set. `from` marks where the new data begins.
     const from =
       end === undefined ? Number.NEGATIVE_INFINITY : log.listened[0]!.from + later - DATE_TOLERANCE_MS;
     return { trial, log, later, from };
@@ -127,8 +135,8 @@ export function mergeWatchTrace(trace: Trace): MergedWatchTrace {
     const heard = store.lazy(() => joinHeartbeats(pieces, gaps));
     const { link } = pieces[0]!.observation;
     const departures = [link.from, undefined].flatMap((peer) => goneByPeer.get(peer) ?? []);
-    const stays = splitIntoStays(heard().at, departures, end);
-    return stays.map(
+    const periods = splitIntoTrackedPeriods(heard().at, departures, end);
+    return periods.map(
       ({ rows, from, until }, i): Observation => ({
         link,
         life: 0,
@@ -140,7 +148,7 @@ export function mergeWatchTrace(trace: Trace): MergedWatchTrace {
           return sliceRows(heard(), rows);
         },
         get lost() {
-          return collectLost(pieces, i === 0 ? Number.NEGATIVE_INFINITY : from, stays[i + 1]?.from);
+          return collectLost(pieces, i === 0 ? Number.NEGATIVE_INFINITY : from, periods[i + 1]?.from);
         },
       }),
     );
@@ -184,8 +192,9 @@ function joinHeartbeats(
         time < (count > 0 ? Math.max(from, at[count - 1]!) : from)
       )
         continue;
-      // A watch that did not remember the peer numbers its incarnations from 0 again, so check the sequence
-      // number too.
+      // If `flatline watch` restarted without remembering the peer, it numbers the peer's incarnations from 0
+      // again. At the start of a file, a sequence number that does not increase therefore also means a
+      // restart.
       const isRestart = isFirst
         ? incarnation > storedIncarnation || sequenceNumber <= highest
         : incarnation !== storedIncarnation;
@@ -218,10 +227,10 @@ function sliceRows(
 }
 
 /**
- * Splits a peer's arrivals into periods. Each lasts from a first heartbeat until the watch forgot the peer,
- * or until `end`.
+ * Splits a peer's arrivals into the periods in which `flatline watch` tracked the peer. Each period lasts
+ * from a first heartbeat until the peer was dropped as gone, or until `end`.
  */
-function splitIntoStays(at: Float64Array, gone: readonly ForgottenPeerEvent[], end: Ms) {
+function splitIntoTrackedPeriods(at: Float64Array, gone: readonly ForgottenPeerEvent[], end: Ms) {
   const ends = new Map<number, Ms>();
   for (const departure of gone) {
     const rows = lowerBound(at, departure.at + TIME_EPSILON_MS);

@@ -3,7 +3,10 @@ import { buildTestObservation, buildTestTrace } from '../dev/testing/traces.ts';
 import { simulateTcpDelivery } from './over-tcp.ts';
 import type { Observation } from './trace.ts';
 
-/** A heartbeat a second that takes 5 ms. Those between these times are lost. */
+/**
+ * Builds a trace with one heartbeat per second and a delay of 5 ms. Heartbeats sent in the given periods are
+ * lost.
+ */
 function recorded(...lost: readonly (readonly [from: number, until: number])[]) {
   const beats = Array.from({ length: 60 }, (_, seq) => {
     const sentAt = 1000 * seq;

@@ -12,8 +12,8 @@ const MINUTE = 60_000;
 const START = Date.UTC(2026, 11, 7);
 
 /**
- * 20 minutes in parts of 5. `a` is silent at the end of the first part, `b` is replaced in the third, and `c`
- * is gone in the last one.
+ * A recording of 20 minutes in files of 5 minutes. Peer `a` is silent at the end of the first file, `b` is
+ * replaced in the third, and `c` is gone in the last.
  */
 const watched: SimulatedWatchOptions = {
   startedAt: START,
@@ -48,7 +48,7 @@ test('parts are the recording that one file would have, with each gap between th
   const [[wholeA, wholeB, wholeC]] = observationsOf(whole!) as [[typeof a, typeof b, typeof c]];
   expect([a, b]).toEqual([wholeA, wholeB]);
   expect(c.heard).toEqual(wholeC.heard);
-  // nobody knows when it stopped
+  // It is unknown when `c` stopped, so its observation ends at its last heartbeat.
   expect(c.until).toBe(c.heard.at(-1)!.at);
 });
 
@@ -83,7 +83,7 @@ test('includes the part that is being written', () => {
   const folder = folderOf(watched);
   const last = join(folder, readdirSync(folder).sort().at(-1)!);
   renameSync(last, `${last}.part`);
-  // a full disk leaves less than a description
+  // A full disk leaves files that end before their metadata is complete.
   for (const [hour, text] of ['', 'fltr', 'fltrace\x02\x01'].entries())
     writeFileSync(join(folder, `2026-12-08T0${hour}-00-00.fltrace.part`), text);
   const trace = readTraceParts(folder);
@@ -113,7 +113,7 @@ test('damaged parts are named, and the others are read', () => {
     rmSync(join(folder, name));
     writeFileSync(join(folder, as), bytes);
   };
-  // what a power failure leaves: its beginning is readable
+  // A power failure leaves an unfinished file of which only the beginning is readable.
   damage(files[3]!, -1, `${files[3]}.part`);
   const whole = readTraceParts(folder);
   expect(heardIn(whole)).toEqual(heardIn(all));
@@ -121,7 +121,7 @@ test('damaged parts are named, and the others are read', () => {
     { file: `${files[3]}.part`, problem: expect.stringContaining('wrong checksum') },
   ]);
   damage(files[1]!, -1);
-  // another version of the format
+  // Changing byte 7 gives the file another format version.
   damage(files[0]!, 7);
   const rest = readTraceParts(folder);
   expect(rest.damaged!.map(({ file }) => file).sort()).toEqual([files[0], files[1], `${files[3]}.part`]);

@@ -24,8 +24,8 @@ import type {
 } from './trace.ts';
 
 /**
- * Limits memory: only the newest parts are read, up to this many heartbeats in total. The limit equals eleven
- * days of a hundred peers that each send one heartbeat per second.
+ * The most heartbeats to read from a directory of trace files, to limit memory. Older files are left out. The
+ * limit equals eleven days of a hundred peers that each send one heartbeat per second.
  */
 export const MAX_LOADED_HEARTBEATS = 100_000_000;
 
@@ -33,8 +33,8 @@ export interface TracePartFile {
   readonly path: string;
   readonly about: TraceMetadata & { readonly startedAt: number };
   /**
-   * When the file was created, in ms since 1970. Time 0 of the trace can be hours earlier, because a part
-   * starts with the last heartbeat of each silent peer.
+   * When the file was created, in ms since 1970. Time 0 of the trace can be hours earlier, because a file
+   * starts by repeating each peer's last heartbeat from the previous file.
    */
   readonly began: number;
 }
@@ -48,7 +48,7 @@ export function parseDateInFileName(path: string): number | undefined {
   return time === undefined ? undefined : Date.parse(`${day}T${time.replaceAll('-', ':')}Z`);
 }
 
-/** Returns the date by which a part is sorted among the parts of its directory. */
+/** Returns the date by which a trace file is sorted among the others in its directory. */
 export function getPartSortTime({ about, began }: TracePartFile): number {
   return about.sortedAt ?? began;
 }
@@ -58,7 +58,9 @@ export function getPartSortTime({ about, began }: TracePartFile): number {
  * usable.
  */
 export class TracePartsFolder {
-  /** The parts in chronological order. Traces without a start date and traces of scenarios are excluded. */
+  /**
+   * The trace files in chronological order. Traces without a start date and traces of scenarios are excluded.
+   */
   readonly all: readonly TracePartFile[];
   readonly #damaged = new Map<string, FlatlineError>();
 
@@ -79,8 +81,8 @@ export class TracePartsFolder {
   }
 
   /**
-   * Reads one part, or returns undefined if it is damaged. Heartbeats are packed even in a small part,
-   * because many parts may be in memory at once.
+   * Reads one trace file, or returns undefined if it is damaged. Heartbeats stay compressed in memory even
+   * for a small file, because many files may be loaded at once.
    */
   read(path: string, last?: RecentHeartbeatsQuery): Trace | undefined {
     const trace = this.#readOrRecordDamage(path, () =>
@@ -91,7 +93,7 @@ export class TracePartsFolder {
     return trace;
   }
 
-  /** Counts the received heartbeats of a part without decoding them. */
+  /** Counts the received heartbeats of a trace file without decoding them. */
   heardIn(path: string): number {
     return (
       this.#readOrRecordDamage(path, () => {
@@ -110,7 +112,7 @@ export class TracePartsFolder {
     return Array.from(this.#damaged, ([path, { message }]) => ({ file: basename(path), problem: message }));
   }
 
-  /** The error of the first damaged file, which explains why a directory has no readable parts. */
+  /** The error of the first damaged file, which explains why a directory has no readable traces. */
   get problem(): FlatlineError | undefined {
     return [...this.#damaged.values()][0];
   }
@@ -120,8 +122,8 @@ export class TracePartsFolder {
       return read();
     } catch (error) {
       if (!(error instanceof FlatlineError)) throw error;
-      // Other errors are not damage: they mean that the file was just created, or has expired and was
-      // deleted.
+      // Only `invalid-file` means damage. Other errors mean that the file was just created, or has expired
+      // and was deleted.
       if (error.code === 'invalid-file') this.#damaged.set(path, error);
       return undefined;
     }
@@ -129,17 +131,20 @@ export class TracePartsFolder {
 }
 
 /**
- * Returns the current path of a part. A running watch can finish its trace at any time, which drops the
- * `.part` suffix.
+ * Returns the current path of a trace file. A running `flatline watch` can finish the file at any time, which
+ * drops the `.part` suffix.
  */
 function resolveCurrentPath(path: string): string {
   return existsSync(path) ? path : path.replace(/\.part$/, '');
 }
 
-/** Selects the parts to read. By default, the newest parts that fit into memory are read. */
+/**
+ * Selects the trace files to read from a directory. By default, the newest files are read, up to
+ * `MAX_LOADED_HEARTBEATS`.
+ */
 interface PartChoice {
   /**
-   * The start of the period, in ms since 1970. The part that was being written at that time is read from its
+   * The start of the period, in ms since 1970. The file that was being written at that time is read from its
    * beginning.
    */
   readonly from?: number;
@@ -151,8 +156,8 @@ interface PartChoice {
 }
 
 /**
- * Reads the parts of a directory as one trace. Parts recorded without interruption form one trial, in which a
- * gap that spans two parts counts once.
+ * Reads the trace files of a directory as one trace. Files that were recorded without interruption form one
+ * trial, in which a gap that spans two files counts once.
  */
 export function readTraceParts(folder: string, choice: PartChoice = {}): Trace {
   const { from = 0, until = Number.POSITIVE_INFINITY, most: maxHeartbeats = MAX_LOADED_HEARTBEATS } = choice;
@@ -184,8 +189,8 @@ export function readTraceParts(folder: string, choice: PartChoice = {}): Trace {
 }
 
 /**
- * Joins consecutive parts with the same heartbeat interval into one trace, as `readTraceParts` does for a
- * directory.
+ * Joins consecutive trace files with the same heartbeat interval into one trace, as `readTraceParts` does for
+ * a directory.
  */
 export function joinTraceParts(
   files: TracePartsFolder,
@@ -222,8 +227,8 @@ export function joinTraceParts(
 }
 
 /**
- * Returns the newest parts that fit within the heartbeat limit and have the same heartbeat interval as the
- * last part.
+ * Returns the newest trace files that fit within the heartbeat limit and have the same heartbeat interval as
+ * the last file.
  */
 function selectNewestParts(
   parts: readonly TracePartFile[],
@@ -239,7 +244,10 @@ function selectNewestParts(
   return parts.slice(tooOld + 1);
 }
 
-/** A sequence of parts recorded without interruption. Times are relative to the start of the first part. */
+/**
+ * A sequence of trace files that were recorded without interruption. Times are relative to the start of the
+ * first file.
+ */
 class ContinuousParts {
   readonly #startedAt: number;
   /** The cut-off time. Heartbeats after it are dropped. */
@@ -258,8 +266,8 @@ class ContinuousParts {
   }
 
   /**
-   * Returns whether a trial continues this sequence, that is, begins with the last heartbeat of one of its
-   * senders.
+   * Returns whether a trial directly continues these trace files. It does if it begins by repeating the last
+   * heartbeat of one of their senders.
    */
   isContinuedBy({ observations }: Trial, startedAt: number): boolean {
     return observations.some(
@@ -269,8 +277,8 @@ class ContinuousParts {
   }
 
   /**
-   * Appends the trial of the next part.
-   * @param isSeamless whether the previous part was finished, which is not the case if the disk was full
+   * Appends the trial of the next trace file.
+   * @param isSeamless whether the previous file was finished, which is not the case if the disk was full
    */
   add(trial: Trial, { about, began }: TracePartFile, isSeamless: boolean): void {
     const { observations, marks } = trial;
@@ -283,7 +291,7 @@ class ContinuousParts {
       const name = linkName(observation.link);
       const sender =
         this.#senders.get(name) ?? new JoinedObservation(observation.link, observation.from + later);
-      // A sender has a second observation in one part only if the watch had forgotten it.
+      // A sender has a second observation in one file only if `flatline watch` had dropped it as gone.
       if (seen.has(name) && !trial.watch) this.#gone.push({ peer: observation.link.from, at: sender.last });
       seen.add(name);
       this.#senders.set(name, sender);
@@ -312,7 +320,8 @@ function shiftTime(time: Ms, offset: Ms): Ms {
 }
 
 /**
- * Rows `from` to `to` (exclusive) of an observation in one part. `later` is the offset to add to their times.
+ * Rows `from` to `to` (exclusive) of an observation in one trace file. `later` is the offset to add to their
+ * times.
  */
 interface RowRange {
   readonly observation: Observation;
@@ -321,7 +330,7 @@ interface RowRange {
   readonly later: Ms;
 }
 
-/** Collects the heartbeats that one observer received from one sender across all parts. */
+/** Collects the heartbeats that one observer received from one sender across all trace files. */
 class JoinedObservation {
   readonly #link: Link;
   readonly #from: Ms;
@@ -338,8 +347,8 @@ class JoinedObservation {
   }
 
   /**
-   * Ends the observation at its last arrival when a new part begins. Unless the sender appears in that part,
-   * it is unknown when the sender stopped.
+   * Ends the observation at its last arrival. Called when the next trace file begins: if the sender is
+   * missing from that file, it is unknown when the sender stopped.
    */
   rest(): void {
     this.#until = this.last;
@@ -348,8 +357,8 @@ class JoinedObservation {
   add(observation: Observation, later: Ms, end: Ms): void {
     const { heard, lost, until, stalls } = observation;
     const to = heard.at.findLastIndex((time) => shiftTime(time, later) < end) + 1;
-    // A part repeats the last heartbeat of the previous part, so that it contains the whole gap between them.
-    // Skip that repeat.
+    // A trace file repeats the last heartbeat of the previous file, so that it contains the whole gap between
+    // them. Skip that repeat.
     const from = heard.at.subarray(0, to).findIndex((time) => shiftTime(time, later) > this.last);
     if (from >= 0) {
       this.#heard.push({ observation, from, to, later });

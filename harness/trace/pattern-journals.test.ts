@@ -16,7 +16,7 @@ const planned = (use: Partial<PatternConfiguration>): TrialPlan => ({
 });
 
 /**
- * Three nodes watch one another, until the trial ends after 11 s. n3 crashes after 3 s and restarts after 6
+ * Builds a trial of 11 s in which three nodes monitor one another. n3 crashes after 3 s and restarts after 6
  * s.
  */
 function recorded(trial: TrialPlan, write: (journals: Record<string, JournalWriter>) => void) {
@@ -47,7 +47,7 @@ test('a pattern that decides has its opinions in observations, and quiet pairs a
     journals['n1.0']!.write({ kind: RECORD_KIND.thinks, peer: 2, flag: SUSPECT!, at: 4000 });
     journals['n1.0']!.write({ kind: RECORD_KIND.thinks, peer: 2, flag: DEAD!, at: 5000 });
     journals['n1.0']!.write({ kind: RECORD_KIND.thinks, peer: 2, flag: TRUST!, at: 6500 });
-    // nodes run a moment longer than the trial
+    // Nodes keep running for a moment after the trial ends.
     journals['n1.0']!.write({ kind: RECORD_KIND.thinks, peer: 2, flag: DEAD!, at: 11_001 });
   });
   const opinions = trial.observations.map(({ link: { from, to }, life, opinions: [changes] }) => [
@@ -63,7 +63,7 @@ test('a pattern that decides has its opinions in observations, and quiet pairs a
     ['n3 of n2', 0, 'trust 0.1'],
     ['n3 of n2', 1, 'trust 6000'],
   ]);
-  // n1 and n2 trust each other all the time
+  // Nodes n1 and n2 trust each other all the time.
   expect(trial.quietPairs).toBe(2);
 });
 

@@ -1,4 +1,4 @@
-/** Records in memory the messages, evidence and opinions of nodes that run a protocol. */
+/** Records in memory the messages, signs of life and opinions of nodes that run a protocol. */
 import {
   type Link,
   linkName,
@@ -13,7 +13,10 @@ import type { TimeSpan } from './timeline.ts';
 import type { RecordedTrial } from './trace.ts';
 import { isSelfCheckedTrial } from './trial.ts';
 
-/** The evidence that one observer received that one peer is alive, in columns with one row per event. */
+/**
+ * The signs of life that one observer received from one peer, such as heartbeats. Each has one row in these
+ * columns.
+ */
 export interface PeerEvidence {
   readonly at: Ms[];
   readonly sentAt: Ms[];
@@ -25,7 +28,7 @@ export interface PeerEvidence {
 export class PatternRecorder {
   /** The opinion changes, in order. Each incarnation of a node starts by trusting all other nodes. */
   readonly opinions: { at: Ms; observer: number; peer: number; state: OpinionState }[] = [];
-  /** The evidence that detectors are replayed on, keyed by `observer * size + peer`. */
+  /** The signs of life that detectors are replayed on, keyed by `observer * size + peer`. */
   readonly evidence = new Map<number, PeerEvidence>();
   /** The stalls that nodes detected in their own process, keyed by observer. */
   readonly stalls = new Map<number, TimeSpan[]>();
@@ -37,7 +40,10 @@ export class PatternRecorder {
   peakMessages = 0;
   /** The estimated bytes of payloads for which the protocol declared no size. */
   undeclaredBytes = 0;
-  /** The log of all messages. Undefined in trials in which flatline does not check their delivery. */
+  /**
+   * The log of all messages. Undefined unless flatline verifies in this trial that its faults affected the
+   * messages as planned.
+   */
   readonly messages: MessageLog | undefined;
   readonly #size: number;
   readonly #interval: Ms;

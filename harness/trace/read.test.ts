@@ -19,7 +19,9 @@ import { readTrace } from './read.ts';
 import { listObservations } from './trace.ts';
 import { TraceWriter } from './write.ts';
 
-/** A finished trace of two observations, and its size after each of two flushes. */
+/**
+ * Writes a finished trace with two observations. Returns its bytes, and its size after each of two flushes.
+ */
 function writeSmall(): { bytes: Buffer; flushed: number[] } {
   const path = join(createTestFolder(), 'small.fltrace');
   const writer = new TraceWriter(path, TEST_TRACE_METADATA);
@@ -39,7 +41,7 @@ function writeSmall(): { bytes: Buffer; flushed: number[] } {
   return { bytes: readFileSync(path), flushed };
 }
 
-/** The error from reading these bytes, if any. */
+/** Returns the error from reading these bytes as a trace, if any. */
 function errorOf(bytes: Buffer, name = 'x.fltrace'): FlatlineError | undefined {
   const path = join(createTestFolder(), name);
   writeFileSync(path, bytes);
@@ -60,7 +62,7 @@ function completeRows(bytes: Buffer): { heard: number; lost: number } {
     const head = decodeSectionHeader(bytes.subarray(at));
     at += SECTION_HEADER_BYTES + head.bytes;
     if (at > bytes.length) break;
-    // both observations have as many
+    // Both observations have the same number of rows.
     if (head.kind === SECTION_KIND.heardRestarted) rows.heard += head.rows / 2;
     if (head.kind === SECTION_KIND.lost) rows.lost += head.rows / 2;
   }
@@ -174,7 +176,7 @@ test('unpacks one observation at a time, with the same heartbeats', () => {
   writeFileSync(path, writeSmall().bytes);
   const whole = listObservations(readTrace(path));
   const packed = listObservations(readTrace(path, { isPacked: true }));
-  // in any order
+  // Observations can be read in any order, and more than once.
   for (const i of [1, 0, 0, 1])
     expect(observationToPlainObject(packed[i]!)).toEqual(observationToPlainObject(whole[i]!));
 });

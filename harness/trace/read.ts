@@ -1,4 +1,4 @@
-/** Reads trace files, all at once or batch by batch. */
+/** Reads trace files, either all at once or a few trials at a time. */
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { zstdDecompressSync } from 'node:zlib';
@@ -42,7 +42,10 @@ export function readTrace(path: string, options: TraceReadOptions = {}): Trace {
   }
 }
 
-/** Reads a trace file batch by batch, so that memory does not grow with the number of trials. */
+/**
+ * Reads a trace file one batch (a few trials) at a time, so that memory does not grow with the number of
+ * trials.
+ */
 export class TraceFileReader {
   readonly about: TraceMetadata;
   readonly run: TracedScenarioRun | undefined;
@@ -130,7 +133,8 @@ export class TraceFileReader {
     // heartbeat has a partial trial to yield.
     if (this.run || (sections.length === 0 && !this.#listened)) return;
     const trials = this.#decodeTrials(sections, [{}], this.#stalls);
-    // The watch may have written heartbeats after it last updated `listened`.
+    // `flatline watch` may have written heartbeats after it last stored the end of its recording period, so
+    // extend that period.
     for (const { until } of trials[0]!.observations)
       if (this.#listened && until > this.#listened.until) this.#listened = { ...this.#listened, until };
     yield trials.map((trial) => this.#withWatchLog(trial));
@@ -185,8 +189,9 @@ export class TraceFileReader {
   }
 
   /**
-   * Reads the next section, but treats damage in an unfinished trace from outside a scenario as the end of
-   * the file. After a power failure, the user has no other copy of that trace.
+   * Reads the next section. In an unfinished trace that does not come from a scenario, a damaged section is
+   * treated as the end of the file, not as an error. After a power failure, the user has no other copy of
+   * that trace.
    */
   #readIntactSection(): TraceSection | undefined {
     try {

@@ -1,4 +1,7 @@
-/** Determines which acknowledged writes were missing when a client read them back. */
+/**
+ * Determines which acknowledged writes were missing when a client read them back. A read-back is one pass in
+ * which the client reads all its writes.
+ */
 import type { Ms } from '../base/model.ts';
 import { type JournalReader, RECORD_KIND } from './journal.ts';
 
@@ -39,7 +42,7 @@ export class WriteReadBacks {
     return this.#firstFoundAt.get(seq);
   }
 
-  /** Returns the time of the read-back from which a lost write stayed missing. */
+  /** For a lost write, returns the time of the first read-back after which it never reappeared. */
   missingSince(seq: number, acknowledgedAt: Ms): Ms {
     return this.#vanishedAt.get(seq) ?? this.#times.find((time) => time >= acknowledgedAt)!;
   }

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { createTestFolder, writeTestFiles } from '../dev/testing/projects.ts';
 import { createRunFolder, findUnscoredRun, readManifest, removeOldRuns } from './run-folder.ts';
 
-/** A folder with this file in it. */
+/** Creates a directory with this file, and returns it with the error that reading the file should cause. */
 function folderWith(name: string, text: string): { folder: string; error: unknown } {
   const folder = createTestFolder();
   writeFileSync(join(folder, name), text);
@@ -28,7 +28,7 @@ test.each([
 
 describe('old runs', () => {
   const idOf = (run: number): string => `2026-01-01-00000${run}-abcd`;
-  /** Runs 0 to 5, which ended in this order. The last one is new. */
+  /** Creates runs 0 to 5, which ended in this order. Run 5 is the new run. */
   const folderWithRuns = (more: Record<number, string> = {}) => {
     const out = createTestFolder();
     for (let run = 0; run <= 5; run++) {

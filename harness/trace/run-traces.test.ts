@@ -22,7 +22,7 @@ import { countHeartbeats, type RecordedTrial, type TracedScenarioRun } from './t
 import { buildRunTraceMetadata } from './trial.ts';
 import { TraceWriter } from './write.ts';
 
-/** Nodes that restart, lost heartbeats, and heartbeats that nobody can hear. */
+/** A scenario with restarting nodes, lost heartbeats, and heartbeats that no observer can receive. */
 const rough: Partial<ScenarioInput> = {
   topology: { shape: 'all-to-all', nodes: 3 },
   warmup: '1s',
@@ -48,7 +48,7 @@ function newRun(): string {
   return run;
 }
 
-/** Returns the path of the trace. */
+/** Writes the trials to a trace, and returns its path. */
 function write(trials: readonly RecordedTrial[], scenario: PlannedScenario, run = newRun()): string {
   const recorder = ScenarioTraceWriter.create(run, scenario, SIMULATOR_ENGINE_INFO);
   for (const trial of trials) recorder.add(trial);
@@ -58,7 +58,7 @@ function write(trials: readonly RecordedTrial[], scenario: PlannedScenario, run 
 
 const read = (path: string): RecordedTrial[] => [...new ScenarioTraceReader(path).trials()];
 
-/** Everything in a trial as plain values, with times in whole microseconds. */
+/** Returns everything in a trial as plain values, with times in whole microseconds. */
 function contentOf(trial: RecordedTrial): unknown {
   const { observations, unheard, ...rest } = trial;
   const content = {
@@ -91,7 +91,7 @@ test('writes trials in the order of the plan, in whatever order they end', async
     );
     expect(readFileSync(other).equals(readFileSync(inOrder))).toBe(true);
   }
-  // a run that was stopped lacks some
+  // A run that was stopped lacks some trials.
   const some = write([trials[3]!, trials[1]!], scenario);
   expect(read(some).map(({ plan }) => plan.trialIndex)).toEqual([1, 3]);
 });
@@ -174,12 +174,12 @@ test('takes over the trials of another process, and the file is the same', async
     for (const trial of group) writer.addTrial(trial);
   });
   const appended = bytes((writer, group, i) => {
-    // the first group tells the links
+    // The first group is added trial by trial, so that the writer learns the links.
     if (i > 0) expect(writer.append(packTrials(run, group))).toBe(true);
     else for (const trial of group) writer.addTrial(trial);
   });
   expect(appended.equals(written)).toBe(true);
-  // without links, it cannot know their numbers, and writes nothing
+  // A writer that knows no links cannot match the group's link numbers, so it appends nothing.
   const empty = bytes((writer, group) => expect(writer.append(packTrials(run, group))).toBe(false));
   expect(empty.length).toBeLessThan(written.length / 2);
 });
@@ -219,7 +219,7 @@ test('reads back trials that are larger than a section, and small ones beside th
     observations.forEach(({ link, heard, lost }, k) => {
       const other = back[i]!.observations[k]!;
       expect(linkName(other.link)).toBe(linkName(link));
-      // much faster than toEqual
+      // Comparing the arrays by hand is much faster than `toEqual`.
       const same = (a: ArrayLike<number>, b: ArrayLike<number>) =>
         a.length === b.length && Array.prototype.every.call(a, (value, row) => value === b[row]);
       for (const column of ['at', 'seq', 'sentAt', 'incarnation'] as const)

@@ -41,14 +41,14 @@ export function traceExists(path: string): boolean {
 }
 
 /**
- * The approximate number of heartbeats in a group of trials. Another process can deliver a group that is
- * appended without decoding. A group has at least one trial.
+ * The trials of a scenario are split into groups with about this many heartbeats, and at least one trial.
+ * Another process can record a whole group, which is then appended to the trace without decoding.
  */
 const HEARTBEATS_PER_GROUP = 500_000;
 
 /**
- * Returns the number of trials per group, which depends only on the plan. Each group can be computed, written
- * and read independently.
+ * Returns how many trials form a group that one process records and delivers together. The number depends
+ * only on the plan. All trials of a protocol form a single group.
  */
 export function countTrialsPerGroup({ links, end, scenario, pattern }: TrialPlan): number {
   if (pattern) return Number.POSITIVE_INFINITY;
@@ -95,7 +95,7 @@ export class ScenarioTraceWriter {
   }
 
   /**
-   * Creates the recorder of a planned scenario.
+   * Creates the trace writer of a planned scenario.
    * @param run the run directory
    */
   static create(
@@ -117,8 +117,8 @@ export class ScenarioTraceWriter {
   }
 
   /**
-   * Queues a finished trial or group. Returns the trials and groups that could be written as a result, in
-   * order.
+   * Queues a finished trial, or a group of trials, until all earlier trials are written. Returns everything
+   * that this call wrote, in order.
    */
   add(trial: RecordedTrial | RecordedTrialGroup): (RecordedTrial | RecordedTrialGroup)[] {
     const trialIndex = 'packed' in trial ? trial.trials[0]! : trial.plan.trialIndex;
@@ -194,8 +194,8 @@ function removeLiveTrial(folder: string, keepsLogs: boolean): void {
 const MAX_CACHED_PLANS = 1000;
 
 /**
- * Reads the trace of one scenario trial by trial. After a kill, the trace contains every live trial that had
- * started, and the simulated trials up to the last complete batch.
+ * Reads the trace of one scenario trial by trial. If the run was killed, the trace contains every live trial
+ * that had started, and the simulated trials that had been written completely.
  */
 export class ScenarioTraceReader {
   readonly about: TraceMetadata;

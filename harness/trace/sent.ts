@@ -140,8 +140,8 @@ class DenseSlots implements Slots {
 }
 
 /**
- * Stores heartbeats in a map, for a sender whose clock jumped forward and skipped any number of sequence
- * numbers.
+ * Stores heartbeats in a map instead of an array. Used if the sequence numbers have large holes, as after the
+ * sender's clock jumped forward.
  */
 class SparseSlots implements Slots {
   readonly #rows = new Map<number, { sentAt: Ms; arrival: Ms }>();

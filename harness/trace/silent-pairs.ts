@@ -7,15 +7,15 @@ import type { Ms } from '../base/model.ts';
 import { intersectSpans, mergeSpans, subtractSpans } from './timeline.ts';
 import type { NodeHistory, RecordedTrial, SilentPair } from './trace.ts';
 
-/** Limits the work in a very large cluster, where only the first observers are checked. */
+/** The most observer-peer pairs to check. In a very large cluster, only the first observers are checked. */
 export const MAX_CHECKED_PAIRS = 1e6;
 const MAX_COLLECTED_PAIRS = 1000;
 /** The number of pairs to return, which is enough for a message to the user. */
 const MAX_REPORTED_PAIRS = 4;
 
 /**
- * Returns a few silent pairs, longest silence first.
- * @param isUnheard whether an observer monitors a peer but has no evidence from it
+ * Returns a few pairs in which the observer never heard from a peer that it monitors, longest silence first.
+ * @param isUnheard whether an observer monitors a peer but received no sign of life from it
  */
 export function findSilentPairs(
   { plan, nodes, faultRecords }: Pick<RecordedTrial, 'plan' | 'nodes' | 'faultRecords'>,

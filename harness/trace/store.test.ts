@@ -14,7 +14,7 @@ import {
 import { listObservations } from './trace.ts';
 import { TraceWriter } from './write.ts';
 
-/** With jitter, losses and restarts, and late heartbeats of the life before. */
+/** Generates heartbeats with jitter, losses, restarts, and late arrivals from the previous incarnation. */
 function heartbeats(count: number) {
   const random = new Rng(count);
   const heard = { ...allocateHeartbeatColumns(count), incarnation: new Uint32Array(count) };

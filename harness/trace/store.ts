@@ -28,9 +28,11 @@ export interface PackedHeartbeats {
 interface Block {
   /** The encoded columns, concatenated. */
   readonly bytes: Uint8Array;
-  /** The arrival time of the first row. `seq` and `sent` also describe the first row. */
+  /** The arrival time of the block's first heartbeat. */
   readonly at: number;
+  /** The sequence number of the block's first heartbeat. */
   readonly seq: number;
+  /** The send time of the block's first heartbeat. */
   readonly sent: number;
   /** The mean time between the send times of consecutive sequence numbers. */
   readonly interval: number;
@@ -111,7 +113,7 @@ const scratch = [
   new Float64Array(HEARTBEATS_PER_BLOCK),
 ] as const;
 
-/** The size of the shared buffers from which successive allocations are carved. */
+/** Small allocations are cut from shared buffers of this size. */
 const SLAB_BYTES = 2 ** 20;
 let slabRemainder: Uint8Array = new Uint8Array(0);
 
@@ -187,9 +189,9 @@ export function unpackHeartbeats(packed: PackedHeartbeats): ReceivedHeartbeats {
 export type HeardAndLostHeartbeats = Pick<Observation, 'heard' | 'lost'>;
 
 /**
- * A single-entry cache: computes heartbeats on access, and keeps only the most recent result. Each stage
- * between a file and a replay has its own cache. Callers should process one observation at a time and not
- * hold on to its columns.
+ * A single-entry cache: computes heartbeats on access, and keeps only the most recent result. Each step that
+ * transforms a trace, such as joining files or removing pauses, has its own cache. Callers should process one
+ * observation at a time and not hold on to its columns.
  */
 export class SingleEntryCache {
   #latest: { readonly compute: () => unknown; readonly value: unknown } | undefined;

@@ -41,17 +41,17 @@ export class OpinionTimeline {
     return this.#flips;
   }
 
-  /** The opinion after the last flip. */
+  /** The opinion after the last change. */
   get current(): Opinion {
     return this.opinionAfter(this.#flips.length);
   }
 
-  /** Returns the opinion at a given time. A flip takes effect at its own instant. */
+  /** Returns the opinion at a given time. At the instant of a change, the new opinion holds. */
   at(time: Ms): Opinion {
     return this.opinionAfter(this.flipsUntil(time));
   }
 
-  /** Counts the flips up to and including a given time. */
+  /** Counts the changes of opinion up to and including a given time. */
   flipsUntil(time: Ms): number {
     return upperBound(this.#flips, time);
   }
@@ -73,7 +73,7 @@ export class OpinionTimeline {
     return spans;
   }
 
-  /** Returns the opinion after the first `count` flips. */
+  /** Returns the opinion after the first `count` changes. */
   opinionAfter(count: number): Opinion {
     return count % 2 === 0 ? this.initial : oppositeOpinion(this.initial);
   }

@@ -65,8 +65,9 @@ export function buildFaultRecords(
 }
 
 /**
- * The number of simulated trials in which flatline also checks itself: that faults took effect and that
- * scoring works. All trials run the same code, so a bug would show in the first few.
+ * In this many first trials, flatline also checks itself: that faults took effect and that scoring works. All
+ * trials run the same code, so a bug would show in the first few. Trials on a `live` cluster are always
+ * checked.
  */
 const SELF_CHECKED_TRIALS = 3;
 
@@ -151,8 +152,8 @@ export function buildSimulatedNodeHistories(
 }
 
 /**
- * The number of trials that are searched for clock faults. A scenario with clock faults is assumed to have
- * one in these trials.
+ * Only this many first trials are searched for clock faults. A scenario with clock faults is assumed to have
+ * at least one among them.
  */
 const MAX_SEARCHED_TRIALS = 1000;
 
@@ -209,8 +210,9 @@ export interface StoredTrialDescription {
     >;
   };
   /**
-   * The ground truth and marks of a trial that was written whole and does not come from a scenario. A trace
-   * recorded heartbeat by heartbeat stores them in `events` sections instead.
+   * The ground truth and time-axis labels of a trial that does not come from a scenario. Set only if the
+   * trial was written all at once. A trace that is recorded heartbeat by heartbeat stores them in `events`
+   * sections instead.
    */
   readonly events?: Pick<Trial, 'truth' | 'marks'>;
   /** The observer's stalls, for each observation. Absent if there were none. */
@@ -308,7 +310,7 @@ function isUneventful({ lives, stalls, lags, usage }: NodeHistory, end: Ms): boo
   );
 }
 
-// Ground truth and marks, in the same form for every kind of trial.
+// Ground truth and time-axis labels, in the same form for every kind of trial.
 
 export function isRecordedTrial(trial: Trial): trial is RecordedTrial {
   return 'plan' in trial;

@@ -11,7 +11,10 @@ import { toWallClockTime } from './one-recording.ts';
 import type { TimeSpan } from './timeline.ts';
 import { removeWatchPauses } from './without-pauses.ts';
 
-/** Heartbeats every 100 ms, up to 5 ms late. Those that arrive in a pause are read after it. */
+/**
+ * Generates a heartbeat every 100 ms, up to 5 ms late. Heartbeats that arrive during a pause are read after
+ * it.
+ */
 function heardWith(pauses: readonly TimeSpan[], interval = 100, restartsAt = Number.POSITIVE_INFINITY) {
   const random = new Rng(1, 'pauses');
   return Array.from({ length: 200 }, (_, slot): TestHeartbeat => {
@@ -61,7 +64,7 @@ test('a sender may be slower than expected, or restart during a pause', () => {
   expect(Math.max(...gaps)).toBeLessThan(220);
   const restarted = rowsWithout(pauses, heardWith(pauses, 100, 20)).heard;
   expect(restarted.filter(({ incarnation }) => incarnation === 1)[0]).toMatchObject({ seq: 0, at: 1030 });
-  // ten more have waited with it
+  // Ten more heartbeats were buffered with the restarted sender's first, and are dropped.
   expect(restarted.at(-1)).toMatchObject({ seq: 169, incarnation: 1 });
 });
 

@@ -1,8 +1,9 @@
 /**
  * Removes the time in which `flatline watch` was not listening, so that it does not count as a peer's
- * silence. During a pause of the watch, time stands still. For a silence that spans a gap in the recording,
- * only the longer of its two observed parts counts. The live view applies this rule to each heartbeat, and
- * all code that scores a watch trace applies it through `removeWatchPauses`.
+ * silence. While the process is paused, time stands still. If recording was interrupted (a *gap* in this
+ * file), only the longer of the silences before and after the interruption counts. The live view applies
+ * these rules to each heartbeat. All code that scores a trace of `flatline watch` applies them through
+ * `removeWatchPauses`.
  */
 import type { Ms } from '../base/model.ts';
 import { roundToMicroseconds } from '../base/util/units.ts';
@@ -23,26 +24,32 @@ import {
 } from './trace.ts';
 
 /**
- * A period in which the watch was not listening. After a pause, the watch reads the heartbeats that were
- * buffered. About a gap in the recording, nothing is known.
+ * A period in which `flatline watch` was not listening: a pause or an interruption of the recording.
+ * Heartbeats that arrive during a pause are buffered and read afterwards. Those that arrive during an
+ * interruption are unknown.
  */
 export interface ListeningBreak extends TimeSpan {
-  /** The heartbeat interval of most senders. Set for a gap, and absent for a pause. */
+  /**
+   * The heartbeat interval of most senders. Set for an interruption of the recording, and absent for a pause.
+   */
   readonly interval?: Ms;
 }
 
-/** Returns the pauses and gaps of a watch trace, sorted by start time. */
+/** Returns the periods in which `flatline watch` was paused or not recording, sorted by start time. */
 export function listPausesAndGaps(recording: MergedWatchTrace): ListeningBreak[] {
   const { interval } = recording.about;
   const gaps = findRecordingGaps(recording).map((gap) => ({ ...gap, interval }));
   return [...recording.pauses, ...gaps].sort((a, b) => a.from - b.from);
 }
 
-/** The fraction of an interval by which a heartbeat may be late and still count as the next in sequence. */
+/**
+ * The fraction of an interval by which a heartbeat may be late and still count as the next in sequence. The
+ * value is a judgement call.
+ */
 const JITTER_FRACTION = 0.05;
 /**
- * Heartbeats that were buffered during a pause are assumed to be read within this fraction of an interval
- * after it.
+ * A heartbeat that is read within this fraction of an interval after a pause counts as buffered during the
+ * pause. The value is a judgement call.
  */
 const BUFFER_DRAIN_FRACTION = 0.1;
 
@@ -53,24 +60,30 @@ const BUFFER_DRAIN_FRACTION = 0.1;
 export class PauseCompensator {
   readonly #interval: Ms;
   readonly #fresh = new FreshnessFilter();
-  /** The total time removed so far. `#pausedBeforeLatest` is the same total without the latest pause. */
+  /** The total time that has been removed from the timeline so far. */
   #pausedFor: Ms = 0;
+  /** The total time that had been removed before the latest pause. */
   #pausedBeforeLatest: Ms = 0;
   /** When the latest pause ended. */
   #resumedAt: Ms = Number.NEGATIVE_INFINITY;
   /** The number of heartbeats that were due during pauses, in the peer's current incarnation. */
   #skipped = 0;
-  /** The latest adjusted arrival time that was returned. `#seq` is the matching sequence number. */
+  /** The arrival time of the latest returned heartbeat, with pauses removed. */
   #at: Ms = 0;
+  /** The adjusted sequence number of the latest returned heartbeat, or −1 if there is none. */
   #seq = -1;
-  /** The first and latest heartbeats of the peer's current incarnation, with unadjusted times and numbers. */
+  /**
+   * The first heartbeat of the peer's current incarnation. Together with `#latest`, it gives the peer's mean
+   * interval.
+   */
   #first = { at: 0, seq: 0 };
+  /** The peer's latest heartbeat, with its original time and sequence number. */
   #latest = { at: 0, seq: 0 };
-  /** When the first heartbeat of this incarnation, or the first after a gap, arrived. */
+  /** When the first heartbeat arrived since the peer last restarted or recording last resumed. */
   #begunAt: Ms = 0;
   /**
-   * Set from a gap until the next heartbeat. Adjusted time stays at `heardUntil` until the silence after the
-   * gap is as long as the silence before it.
+   * Set from an interruption of the recording until the next heartbeat. The timeline stands still at
+   * `heardUntil` until the silence after the interruption is as long as the silence before it.
    */
   #gap: { readonly heardUntil: Ms; readonly interval: Ms } | undefined;
 
@@ -78,7 +91,10 @@ export class PauseCompensator {
     this.#interval = interval;
   }
 
-  /** Removes a pause or gap from the timeline. Call it before handling any later event. */
+  /**
+   * Removes a pause or an interruption of the recording from the timeline. Call it before handling any later
+   * event.
+   */
   skip({ from, until, interval: usual }: ListeningBreak): void {
     if (usual !== undefined && this.#seq >= 0) {
       this.#gap = { heardUntil: this.time(from), interval: usual };
@@ -97,7 +113,10 @@ export class PauseCompensator {
     this.#skipped += Math.floor((until - from) / interval);
   }
 
-  /** Converts an observer time to adjusted time. The time must not precede the latest pause or gap. */
+  /**
+   * Converts a time on the observer's clock to the timeline without pauses. The time must not precede the
+   * latest period that was passed to `skip`.
+   */
   time(at: Ms): Ms {
     return Math.max(at - this.#pausedFor, this.#gap?.heardUntil ?? Number.NEGATIVE_INFINITY);
   }
@@ -107,7 +126,7 @@ export class PauseCompensator {
     return at < this.#resumedAt + BUFFER_DRAIN_FRACTION * this.#interval;
   }
 
-  /** The offset to add to the current adjusted time to get the observer's time. */
+  /** The offset to add to the current time on the timeline without pauses to get the observer's time. */
   get behind(): Ms {
     return this.#pausedFor;
   }
@@ -127,8 +146,8 @@ export class PauseCompensator {
     const hasWaited = this.hasWaited(at);
     if (this.#gap || this.#seq < 0 || freshness === 'restarted') this.#begunAt = at;
     else if (hasWaited && this.#begunAt >= this.#resumedAt) {
-      // The peer was not known to be sending during the pause, so its first heartbeat stands for all that
-      // were buffered.
+      // This peer was first heard right after the pause, so it is unknown how long it had been sending. Keep
+      // the first of its buffered heartbeats, and drop the rest.
       this.#skipped = seq - this.#seq;
       this.#jumpTo(at, seq);
       return undefined;
@@ -156,8 +175,8 @@ export class PauseCompensator {
   }
 
   /**
-   * Places the first heartbeat after a gap. A peer that was never late stays on schedule, so that detectors
-   * learn nothing from the gap.
+   * Sets the time and sequence number of the first heartbeat after an interruption of the recording. A peer
+   * that was never late stays on schedule, so that the interruption does not affect what detectors learn.
    */
   #bridge(at: Ms, seq: number, interval: Ms): void {
     const first = this.#first;
@@ -168,14 +187,17 @@ export class PauseCompensator {
     this.#pausedBeforeLatest += behind - this.#pausedFor;
     this.#pausedFor = behind;
     this.#gap = undefined;
-    // Round the steps up: with too few, a detector that uses sequence numbers would see all later heartbeats
-    // as late.
+    // Round up how far the sequence number advances. If it advanced too little, a detector that uses sequence
+    // numbers would see all later heartbeats as late.
     const steps = Math.max(1, Math.min(Math.ceil(silence / usual - JITTER_FRACTION), seq - latest.seq));
     this.#skipped = seq - this.#seq - steps;
     this.#jumpTo(at, seq);
   }
 
-  /** Advances to a heartbeat without letting the jump affect the estimate of the peer's interval. */
+  /**
+   * Makes a heartbeat the latest, without letting the time since the previous heartbeat affect the estimate
+   * of the peer's interval.
+   */
   #jumpTo(at: Ms, seq: number): void {
     const first = this.#first;
     const latest = this.#latest;
@@ -185,18 +207,18 @@ export class PauseCompensator {
 }
 
 /**
- * Returns a trace of `flatline watch` as one trial, without the time in which the watch was not listening.
- * Other traces are returned unchanged: they were recorded where the cluster detects failures, so their pauses
- * affect the cluster too.
+ * Returns a trace of `flatline watch` as one trial, without the time in which that process was not listening.
+ * Other traces are returned unchanged. They were recorded on the node that detects failures, so a pause there
+ * affects the real detector too.
  */
 export function removeWatchPauses(trace: Trace): Trace {
   return trace.about.watched ? removePausesAndGaps(mergeWatchTrace(trace)) : trace;
 }
 
 /**
- * Removes pauses and gaps from a merged watch trace. Each observation ends at its last heartbeat, because it
- * is unknown whether the peer was alive afterwards. Only one observation's heartbeats are in memory at a
- * time.
+ * Removes the periods in which `flatline watch` was paused or not recording from a merged trace. Each
+ * observation ends at its last heartbeat, because it is unknown whether the peer was alive afterwards. Only
+ * one observation's heartbeats are in memory at a time.
  */
 export function removePausesAndGaps(recording: MergedWatchTrace): Trace {
   const { about, unfinished, parts, damaged, trials } = recording;

@@ -17,7 +17,7 @@ import { readTrace } from './read.ts';
 import { countHeartbeats, type GroundTruthEvent, listObservations } from './trace.ts';
 import { TraceWriter } from './write.ts';
 
-/** Includes times that are not whole microseconds. */
+/** A random time step, which is not always a whole number of microseconds. */
 const step = fc.oneof(
   fc.integer({ min: 0, max: 3 }),
   fc.integer({ min: 0, max: 2000 }).map((sevenths) => sevenths / 7),
@@ -28,7 +28,10 @@ const act = fc.oneof(
   { weight: 2, arbitrary: fc.constant('lost' as const) },
   { weight: 1, arbitrary: fc.constantFrom('flush' as const, 'describe' as const) },
 );
-/** Slots repeat and decrease. An arrival may precede its send time, as with clocks that differ. */
+/**
+ * A random call of the writer. Sequence numbers may repeat and decrease. An arrival may precede its send
+ * time, as with clocks that differ.
+ */
 const action = fc.record({
   act,
   observation: fc.nat(2),
@@ -99,7 +102,7 @@ test('reads back an observation with more rows than fit into a section, without 
     expect(read!.heard[column].every((value, i) => value === observation.heard[column][i])).toBe(true);
   }
   expect(countHeartbeats(buildTestTrace([read!]))).toEqual(countHeartbeats(trace));
-  // a steady sender compresses to less than a quarter of a byte per heartbeat
+  // The trace of a steady sender compresses to less than a quarter of a byte per heartbeat.
   expect(statSync(path).size).toBeLessThan(beats.length / 4);
 });
 

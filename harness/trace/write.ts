@@ -1,4 +1,7 @@
-/** Writes trace files, either heartbeat by heartbeat or as whole trials. Complete batches survive a kill. */
+/**
+ * Writes trace files, either heartbeat by heartbeat or as whole trials. Trials are written in batches, and
+ * complete batches stay readable if the process is killed.
+ */
 import { closeSync, existsSync, openSync, readSync, renameSync, rmSync, writeSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
@@ -36,8 +39,8 @@ import type {
 import { isRecordedTrial, type StoredTrialDescription, toStoredTrialDescription } from './trial.ts';
 
 /**
- * A batch ends with the first trial that brings it to this many rows. Smaller batches compress worse, and
- * larger batches take more memory to read.
+ * Trials are compressed in batches. A batch ends with the first trial that brings it to this many rows.
+ * Smaller batches compress worse, and larger batches take more memory to read.
  */
 const FULL_BATCH_ROWS = MAX_SECTION_ROWS / 2;
 /** The fastest zstd level. Times are mostly random, so a higher level takes longer and saves only 3%. */
@@ -58,7 +61,10 @@ export class TraceWriter {
   #newLinks: Link[] = [];
   #pieces: PieceBuffer;
   #trials: StoredTrialDescription[] = [];
-  /** The size of the current batch in rows, including an allowance for each observation. */
+  /**
+   * The size of the current batch of trials, in heartbeats. Each observation adds `ROWS_PER_PIECE` for its
+   * overhead.
+   */
   #batchRows = 0;
   /** The observations that are being recorded heartbeat by heartbeat. */
   readonly #open: OpenObservation[] = [];
@@ -275,7 +281,10 @@ export class TraceWriter {
     this.#addRows({ trial, observation: index, link, life, from, until }, heard, lost, opinions);
   }
 
-  /** Adds the rows of an observation, split into several pieces if they do not fit into the buffer. */
+  /**
+   * Adds the rows of an observation to the write buffer. Whenever the buffer is full, it is written to the
+   * file.
+   */
   #addRows(
     place: PieceOwner,
     heard: ReceivedHeartbeats,
@@ -395,7 +404,7 @@ function assertUint32(number: number): void {
   });
 }
 
-/** Identifies the observation that a piece belongs to. */
+/** Identifies the observation that a run of consecutive rows belongs to. */
 interface PieceOwner {
   readonly trial: number;
   readonly observation: number;
@@ -418,7 +427,8 @@ type Column = Float64Array<ArrayBuffer>;
 const columnPool: Column[] = [];
 
 /**
- * Buffers the pieces that have not been written yet, already converted to the file's units. See format.ts.
+ * Buffers the rows that have not been written yet, already converted to the file's units. A piece is a run of
+ * consecutive rows of one observation; see format.ts.
  */
 class PieceBuffer {
   readonly #interval: number;

@@ -4,7 +4,7 @@ import { createTestFolder } from '../dev/testing/projects.ts';
 import { JournalReader, JournalWriter, RECORD_KIND } from './journal.ts';
 import { summariseClientWrites } from './writes.ts';
 
-/** A write every 20 ms, numbered from 1. */
+/** Builds the journal of a client that writes every 20 ms, with writes numbered from 1. */
 function journalOf(isStored: (at: number) => boolean, readBack?: (seq: number) => boolean): JournalReader {
   const path = join(createTestFolder(), 'client.journal');
   const journal = new JournalWriter(path);
@@ -70,7 +70,7 @@ test('what could be read once can be lost later', () => {
   const journal = new JournalWriter(path);
   const numbers = Array.from({ length: 100 }, (_, i) => i + 1);
   for (const seq of numbers) journal.write({ kind: RECORD_KIND.wrote, seq, at: 100 * seq, flag: 1 });
-  // written to a member that others had replaced
+  // These writes went to a node that had already been replaced.
   const isDoomed = (seq: number): boolean => seq > 20 && seq <= 30;
   for (const seq of numbers.slice(0, 50))
     if (!isDoomed(seq)) journal.write({ kind: RECORD_KIND.readBack, seq, at: 5000 });
@@ -82,7 +82,7 @@ test('what could be read once can be lost later', () => {
   expect(forgotten).toEqual([
     { from: 0, until: 300 },
     { from: 2000, until: 3000 },
-    // of these, nobody could read any
+    // None of the writes in this period could be read back.
     { from: 5000, until: 6000 },
   ]);
   expect(lost).toBe(10 + 3 + 10);

@@ -25,8 +25,8 @@ export class WatchEventLog {
   }
 
   /**
-   * Writes the buffered events if the disk has room. A failed attempt would briefly expose a partial line to
-   * any program that tails the file.
+   * Writes the buffered events, but only if the disk has room. A write to a full disk would briefly expose a
+   * partial line to any program that tails the file.
    */
   retry(): void {
     if (this.waiting > 0 && hasFreeDiskSpace(this.#folder)) this.save();

@@ -1,6 +1,7 @@
 /**
- * Reads and writes `events.jsonl`, the event log in a watch directory. It has one event per line, and feeds
- * the totals on the screen, the weekly letter and the user's own tools.
+ * Reads and writes `events.jsonl`, the event log in the directory of `flatline watch`. The log has one event
+ * per line. The totals on the screen and the weekly summary of `flatline letter` come from it, and the user's
+ * own tools can read it.
  */
 import {
   appendFileSync,
@@ -49,8 +50,8 @@ export function serializeWatchEvent({ at, peer, what, silence, left, missing, te
 }
 
 /**
- * Appends all of the events or none, so that the log contains only complete lines. Assumes a single writer:
- * the watch that owns the directory.
+ * Appends all of the events or none, so that the log contains only complete lines. Assumes that the only
+ * writer is the `flatline watch` process that holds the directory's lock.
  */
 export function appendWatchEvents(folder: string, events: readonly WatchEvent[]): void {
   if (events.length === 0) return;
@@ -82,7 +83,7 @@ function repairLastLine(file: number): number {
 }
 
 /**
- * Reads the event log in order. The watch may still be running.
+ * Reads the event log in order. `flatline watch` may still be appending to it.
  * @param since the earliest event time to return, in ms since 1970
  */
 export function readWatchEvents(folder: string, since = 0): WatchEvent[] {

@@ -12,8 +12,8 @@ import type { HeartbeatFields } from '../../trace/record/receiver.ts';
 export interface LeaseRenewalListener {
   heard(heartbeat: HeartbeatFields & { readonly peer: NodeId }): void;
   /**
-   * Reports a heartbeat that the peer sent before the watch first saw it.
-   * @param date in ms since 1970
+   * Reports a heartbeat that the peer sent before `flatline watch` first saw the peer.
+   * @param date the time of the heartbeat, in ms since 1970
    */
   lastHeard(peer: NodeId, date: number): void;
   /** Reports that no more heartbeats are expected from the peer, because it no longer holds its lease. */
@@ -78,7 +78,8 @@ export class LeaseRenewalParser {
     this.#yaml ??= {};
     const [, field, value] = YAML_FIELD.exec(text) ?? [];
     if (field === undefined) return;
-    // Keep the first value: owner references have a `name` too, after the name of the lease.
+    // Keep the first value of each field. The lease's own `name` comes first, and its owner references have a
+    // `name` too.
     this.#yaml[field] ??= value!;
     if (field !== 'renewTime') return;
     const { name = '', holderIdentity = '', renewTime = '' } = this.#yaml;

@@ -2,7 +2,9 @@ import { describe, expect, test } from 'vitest';
 import { systems } from '../../catalogue/systems/index.ts';
 import { HeartbeatLineParser } from './lines.ts';
 
-/** What a reader finds in these lines: each heartbeat as `peer seq`, and everything else in words. */
+/**
+ * Returns what the parser finds in these lines: each heartbeat as `peer seq`, and every other event in words.
+ */
 function found(lines: readonly string[], { file = 'logs/db1.log', system = '', head = [] as string[] } = {}) {
   const all: string[] = [];
   const reader = new HeartbeatLineParser(file, systems[system], {

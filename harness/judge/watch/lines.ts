@@ -21,7 +21,7 @@ import type { WatchEventKind } from './peer.ts';
 
 export interface HeartbeatLineListener extends LeaseRenewalListener {
   /**
-   * Reports that the system's own log suspected a peer, trusted it again or found it late.
+   * Reports that the watched system logged a peer as suspected, as trusted again, or as late.
    * @param silence the time without a heartbeat in ms, if the log states it
    */
   decided(peer: NodeId, what: WatchEventKind, silence?: number): void;

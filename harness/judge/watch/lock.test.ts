@@ -7,7 +7,7 @@ import { LOCK_RENEWAL_INTERVAL_MS, WatchFolderLock } from './lock.ts';
 
 const NOW = Date.UTC(2026, 11, 1);
 
-/** A folder that a process had at a time. */
+/** Creates a directory whose lock file was last renewed at `at` by the given process. */
 function owned(id: number, host: string, at: number): string {
   return ownedAs(JSON.stringify({ process: id, host }), at);
 }

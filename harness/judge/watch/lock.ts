@@ -1,4 +1,4 @@
-/** Allows only one watch per directory, because two would write to the same files. */
+/** Allows only one `flatline watch` process per directory, because two would write to the same files. */
 import { existsSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';

@@ -9,7 +9,7 @@ import { HeartbeatWatcher } from './watch.ts';
 const SECOND = 1000;
 const STARTED = Date.UTC(2026, 11, 24, 3);
 
-/** A watch with a timeout of 4 s, whose peers send a heartbeat a second. */
+/** Creates a watcher with a timeout of 4 s, for peers that send one heartbeat per second. */
 async function watching() {
   const metrics = new WatchMetrics(SECOND);
   const settings = await loadDetectorSpecNeighbours('fixed:timeout=4s', SECOND);
@@ -22,7 +22,9 @@ async function watching() {
   const beats = (peer: string, from: number, until: number): void => {
     for (let second = from; second <= until; second++) beat(peer, second);
   };
-  /** Values by series, such as `flatline_suspected{peer="db1"}`. */
+  /**
+   * Returns the metric values at a given second, keyed by series, such as `flatline_suspected{peer="db1"}`.
+   */
   const scrape = async (second: number): Promise<Record<string, number>> => {
     watch.expire(second * SECOND);
     const text = await metrics.text(watch, second * SECOND);
@@ -58,7 +60,7 @@ test('a close call and a false positive, with their times', async () => {
     'flatline_suspected{peer="db1"}': 0,
     'flatline_timeout_seconds{peer="db1"}': 4,
     'flatline_margin_seconds{peer="db1"}': -2,
-    // what a timeout of 5 s would have suspected
+    // The gaps above this bucket are those for which a timeout of 5 s would have suspected the peer.
     'flatline_heartbeat_gap_seconds_bucket{le="5",peer="db1"}': 32,
     'flatline_heartbeat_gap_seconds_count{peer="db1"}': 33,
     'flatline_setting_false_positives_total{setting="3s"}': 2,
@@ -139,7 +141,7 @@ test('names of pods that change all the time leave nothing behind', async () => 
     for (let pod = 0; pod < 10; pod++) beats(`pod-${day}-${pod}`, day * 86_400, day * 86_400 + 12);
     sizes.push(Object.keys(await scrape(day * 86_400 + 12)).length);
   }
-  // pods of today and yesterday
+  // The metrics cover at most the pods of two days.
   expect(Math.max(...sizes)).toBeLessThanOrEqual(2 * sizes[0]!);
 });
 

@@ -11,8 +11,8 @@ import type { WatchSession } from './session.ts';
 import type { HeartbeatWatcher, WatchListener } from './watch.ts';
 
 /**
- * The window of `flatline_margin_seconds`. It is longer than a scrape interval, so that no close call falls
- * between two scrapes.
+ * `flatline_margin_seconds` reports the minimum over this much time. The window is longer than a scrape
+ * interval, so that Prometheus sees every heartbeat that came close to its deadline.
  */
 const MARGIN_WINDOW_MS: Ms = 5 * 60_000;
 const SECOND_MS: Ms = 1000;
@@ -93,8 +93,9 @@ export class WatchMetrics implements WatchListener {
   readonly #ignored: Counter<'reason'>;
   readonly #newcomers: Gauge;
   /**
-   * A correction to each configuration's false-positive counter. It adds the counts of forgotten peers,
-   * because a counter must never decrease, and subtracts the counts that an earlier watch already exported.
+   * A correction to each configuration's false-positive counter. It adds the counts of peers that are no
+   * longer tracked, because a counter must never decrease. It also subtracts the counts that an earlier
+   * `flatline watch` process already exported.
    */
   #falsePositiveOffsets: readonly number[] = [];
 
@@ -182,16 +183,16 @@ export class WatchMetrics implements WatchListener {
   }
 
   /**
-   * Starts the false-positive counters at zero. The counts restored from an earlier watch were exported by
-   * that watch.
+   * Starts the false-positive counters at zero, because the previous `flatline watch` process already
+   * exported the counts that were restored from its traces.
    */
   start(watch: HeartbeatWatcher): void {
     this.#falsePositiveOffsets = sumFalsePositives(watch).map((count) => -count);
   }
 
   /**
-   * Updates the metrics about the watch itself: its recording state, ignored messages and pending peers. Call
-   * this before `text`.
+   * Updates the metrics about `flatline watch` itself: whether it is recording, how many messages it ignored,
+   * and how many senders are not yet accepted as peers. Call this before `text`.
    */
   updateSessionMetrics({ folder, notRecording, ignored, gate }: WatchSession): void {
     this.#recording.set({ folder: resolve(folder) }, Number(notRecording === undefined));

@@ -5,10 +5,13 @@ import { createTestFolder } from '../../dev/testing/projects.ts';
 import { createTestWatchSession } from '../../dev/testing/watch-session.ts';
 import { SenderIntervalEstimator } from './pace.ts';
 
-/** Three of four gaps are 110 ms long, although the sender keeps its schedule of 100 ms. */
+/**
+ * How late each heartbeat is, in ms. Three of four gaps are then 110 ms long, although the sender keeps its
+ * schedule of 100 ms.
+ */
 const LATENESS = [0, 10, 20, 30, 0, 10, 20, 30, 0, 10, 20, 30, 0, 10, 20];
 
-/** The pace of a sender that is assumed to send every 100 ms, after heartbeats with this lateness. */
+/** Feeds heartbeats with this interval and lateness to an estimator that assumes an interval of 100 ms. */
 function paceOf(interval: number, lateness: readonly number[]) {
   const pace = new SenderIntervalEstimator(100, 100);
   lateness.forEach((late, seq) => pace.learn(seq, seq * interval + late));

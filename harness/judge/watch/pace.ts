@@ -9,27 +9,36 @@ import {
   toDownsampledSequenceNumber,
 } from '../tuning/thinning.ts';
 
-/** The number of heartbeats needed for a first estimate of the interval. */
+/**
+ * The number of heartbeats needed for a first estimate of the interval. A judgement call: more heartbeats
+ * give a steadier median, but delay the estimate.
+ */
 const MIN_SAMPLES = 6;
-/** Two intervals that differ by at most this fraction count as equal. */
+/**
+ * Two intervals that differ by at most this fraction count as equal. A judgement call: a smaller value
+ * mistakes jitter for a different interval more often.
+ */
 const INTERVAL_TOLERANCE = 0.05;
 /**
- * Over this many heartbeats, a delay of less than one interval changes the mean gap by less than the
- * tolerance.
+ * The estimate of the interval is final after this many heartbeats. With so many, a heartbeat that is less
+ * than one interval late changes the mean gap by less than `INTERVAL_TOLERANCE`.
  */
 const MAX_SAMPLES = 1 + 1 / INTERVAL_TOLERANCE;
-/** A sender whose gaps differ by at most this fraction of the interval counts as free of jitter. */
+/**
+ * A sender counts as free of jitter if its longest and shortest gaps differ by at most this fraction of the
+ * interval. The value is a judgement call.
+ */
 const JITTER_THRESHOLD = 0.02;
 
 export class SenderIntervalEstimator {
   /**
-   * The sender's heartbeat interval, rounded to a value that a user would configure. An assumption until
-   * `isKnown` is true.
+   * The sender's estimated heartbeat interval, rounded to a value that a user would configure. Until the
+   * first estimate, this is the interval that was passed to the constructor.
    */
   interval: Ms;
   isKnown = false;
   readonly #systemInterval: Ms | undefined;
-  /** The downsampling factor: one of this many heartbeats is passed to the detectors. */
+  /** Only every nth heartbeat is passed to the detectors, where n is this factor. */
   #downsamplingFactor = 1;
   /**
    * Whether the estimate is final. False while jitter could still explain why the gaps differ from

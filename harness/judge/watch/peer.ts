@@ -9,11 +9,15 @@ import { PeerMonitor } from '../candidates/monitor.ts';
 import type { WatchedConfiguration } from './settings.ts';
 
 /**
- * Detectors are still warming up during a peer's first heartbeats. In that period, a suspicion is reported
- * only if every configuration has timed out, and no false positive is counted.
+ * Detectors are still warming up during this many first heartbeats of a peer. In that period, a suspicion is
+ * reported only if every configuration has timed out, and no false positive is counted. The value is a
+ * judgement call.
  */
 const WARM_UP_HEARTBEATS = 10;
-/** During the warm-up, a peer must also be silent for this many intervals before it is suspected. */
+/**
+ * During the warm-up, a peer is suspected only after at least this many intervals of silence. A judgement
+ * call: a larger value reports an early crash later.
+ */
 const MIN_WARM_UP_SILENT_INTERVALS = 3;
 /** The number of recent gaps that are kept for computing percentiles. */
 const GAP_WINDOW_SIZE = 1000;
@@ -25,8 +29,8 @@ export type WatchEventKind =
   | 'false positive'
   | 'restarted'
   /**
-   * A suspicion ended, but the sender has no sequence numbers, so a false positive cannot be told from a
-   * restart.
+   * A suspicion ended, and it is unknown whether it was a false positive or the peer restarted. The sender
+   * has no sequence numbers, or the detectors were still warming up.
    */
   | 'came back'
   /**
@@ -34,11 +38,11 @@ export type WatchEventKind =
    * over its lease.
    */
   | 'gone'
-  /** This kind and the next two come from the watched system's own log, not from flatline's detectors. */
+  /** The watched system's own log suspected the peer. The next two kinds come from that log too. */
   | 'suspected by the system'
   | 'trusted by the system'
   | 'late for the system'
-  /** The flatline process itself was paused. Peers never have this event. */
+  /** The flatline process itself was paused. The event is not about a peer. */
   | 'paused'
   | 'note';
 
@@ -58,7 +62,7 @@ export interface WatchEvent {
 }
 
 interface PeerListener {
-  /** Converts a time on the peer's clock to ms since 1970. */
+  /** Converts a time from the peer's timeline, which omits pauses of flatline, to ms since 1970. */
   dateOf(time: Ms): number;
   tell(event: WatchEvent): void;
   /** Reports the gap between two consecutive heartbeats of the same incarnation. */
@@ -81,7 +85,7 @@ export class WatchedPeer {
   readonly name: NodeId;
   /** The number of heartbeats received. */
   heard = 0;
-  /** The arrival time of the last heartbeat on the peer's clock, which excludes pauses of flatline. */
+  /** The arrival time of the last heartbeat, on a timeline that omits pauses of flatline. */
   lastAt: Ms = 0;
   /**
    * The arrival time of the last heartbeat in ms since 1970. Unlike `lastAt`, it includes pauses of flatline.
@@ -135,7 +139,10 @@ export class WatchedPeer {
     return this.#isSuspected;
   }
 
-  /** Carries over the counts from the same peer's previous tracker, after its detectors were replaced. */
+  /**
+   * Copies the counts from the `WatchedPeer` that this object replaces, after the peer's estimated interval
+   * changed.
+   */
   addCountsOf({ falsePositives, nearMisses, missing, closest }: WatchedPeer): void {
     falsePositives.forEach((count, i) => {
       this.falsePositives[i]! += count;
@@ -161,7 +168,8 @@ export class WatchedPeer {
   }
 
   /**
-   * Restores a suspicion that an earlier watch reported, possibly after heartbeats that it could not record.
+   * Marks the peer as suspected, because the previous `flatline watch` process reported a suspicion. That
+   * process may have received later heartbeats that it could not record.
    */
   wasSuspected(): void {
     if (this.heard > WARM_UP_HEARTBEATS) this.#monitors[this.today]!.expire(this.deadline);
@@ -206,7 +214,8 @@ export class WatchedPeer {
   expire(now: Ms): void {
     if (this.heard === 0) return;
     for (const monitor of this.#monitors) monitor.expire(now);
-    // Clamp the margin at zero: how long a crashed peer stays silent says nothing about close calls.
+    // Clamp the time left at zero. How long a crashed peer stays silent says nothing about how close a live
+    // peer comes to its deadline.
     if (this.heard > WARM_UP_HEARTBEATS) this.#recordMargin(now, Math.max(0, this.deadline - now));
     else if (!this.#isSuspected && this.#isLongSilent(now)) this.#suspect(now);
   }
@@ -230,7 +239,8 @@ export class WatchedPeer {
     this.#recordMargin(at, left);
     if (!this.closest || left < this.closest.left) this.closest = { left, at: this.#listener.dateOf(at) };
     const silence = at - this.lastAt;
-    // A near miss uses at least half of the time between when the heartbeat was due and the deadline.
+    // A heartbeat is a near miss if it arrives in the second half of the time between when it was due and its
+    // deadline.
     if (left <= 0 || left > (silence + left - this.interval) / 2) return;
     this.nearMisses++;
     this.#emit('near miss', at, { silence, left, missing });

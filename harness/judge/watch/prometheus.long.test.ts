@@ -1,4 +1,4 @@
-/** The files in docker/watch/ as Prometheus itself uses them. */
+/** Tests the files in docker/watch/ with a real Prometheus server. */
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -31,7 +31,7 @@ test('a peer is paused, one cut, one killed: Prometheus says so, also while flat
 }) => {
   if (!programs) return skip(NEEDS);
   const folder = createTestFolder();
-  // each watch gets new ports, so senders and Prometheus reach it through relays
+  // `flatline watch` gets new ports at each start, so senders and Prometheus reach it through relays.
   let ports: { udp: number; metrics: number } | undefined;
   const watch = async () => {
     const flags = ['--interval', '200ms', '--flush', '1s', '--udp', '0', '--metrics', '0'];
@@ -71,7 +71,7 @@ test('a peer is paused, one cut, one killed: Prometheus says so, also while flat
   await expect.poll(firing, { timeout: 60_000 }).toEqual(expected);
   for (const expression of dashboardQueries()) expect(await query(expression), expression).not.toEqual([]);
 
-  // what the alerts tell people to do
+  // Check the commands that the alerts tell the user to run.
   const commands = await commandsIn(web);
   expect(commands).toHaveLength(expected.length);
   for (const command of commands) {
@@ -104,7 +104,7 @@ function start(args: readonly string[], cwd: string) {
   return run;
 }
 
-/** Forwards datagrams to the current port, if there is one. `drop` loses so many of the next ones. */
+/** Forwards datagrams to the current port, if there is one. `drop(n)` discards the next n datagrams. */
 async function relayDatagrams(target: () => number | undefined) {
   const socket = createSocket('udp4');
   let losing = 0;
@@ -137,7 +137,9 @@ interface Sample {
   readonly metric: Readonly<Record<string, string>>;
 }
 
-/** The files that users copy, but Prometheus scrapes every second and alerts sooner. */
+/**
+ * Writes a copy of the Prometheus files that users get, changed to scrape every second and to alert sooner.
+ */
 function writeConfiguration(folder: string, metrics: number): void {
   const rules = readFileSync(join(files, 'flatline.rules.yml'), 'utf8');
   writeFileSync(join(folder, 'flatline.rules.yml'), rules.replaceAll('for: 30s', 'for: 5s'));
@@ -155,7 +157,7 @@ async function queryAt(web: number, expression: string): Promise<Sample[]> {
   return data.result;
 }
 
-/** Arguments of flatline that the texts of alerts name. */
+/** Returns the arguments of each flatline command that the active alerts mention. */
 async function commandsIn(web: number): Promise<string[][]> {
   const { data } = (await (await fetch(`http://127.0.0.1:${web}/api/v1/alerts`)).json()) as {
     data: { alerts: { annotations: { description: string } }[] };
@@ -165,7 +167,7 @@ async function commandsIn(web: number): Promise<string[][]> {
   );
 }
 
-/** As Grafana sends them. */
+/** Returns the dashboard's queries as Grafana sends them to Prometheus. */
 function dashboardQueries(): string[] {
   const text = readFileSync(join(files, 'grafana.json'), 'utf8');
   const { panels } = JSON.parse(text) as { panels: { targets: { expr: string }[] }[] };

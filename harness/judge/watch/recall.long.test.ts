@@ -10,7 +10,10 @@ import { loadDetectorSpecNeighbours } from './settings.ts';
 
 const START = Date.UTC(2026, 11, 1, 12);
 
-/** From one second since the start until another, when it is stopped. Heartbeats are up to 200 ms late. */
+/**
+ * Runs a watch session between two times, given in seconds since the start, and then stops it. Heartbeats are
+ * up to 200 ms late.
+ */
 async function watched(
   folder: string,
   detector: string,
@@ -49,7 +52,7 @@ test('detectors of many peers know after a restart what they knew before, also o
     expect(after!.allowed[after!.today]).toBeCloseTo(before!.allowed[before!.today]!, 2);
   }
   expect(second.events).toMatchObject([{ what: 'false positive', peer: 'db2' }]);
-  // it counts from a time of which it has the heartbeats of all peers
+  // The restarted session counts from a time for which it has the heartbeats of all peers.
   expect((second.watch.since - START) / 1000).toBeGreaterThan(1400);
   expect((second.watch.since - START) / 1000).toBeLessThan(1510);
 });

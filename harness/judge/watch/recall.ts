@@ -1,6 +1,6 @@
 /**
- * Restores the state of the previous watch from its directory, so that after a restart crashed peers stay
- * suspected and detectors need no new warm-up.
+ * Restores the state of the previous `flatline watch` process from its directory. After a restart, crashed
+ * peers therefore stay suspected, and detectors need no new warm-up.
  */
 import { existsSync } from 'node:fs';
 import type { Ms, NodeId } from '../../base/model.ts';
@@ -18,17 +18,20 @@ import { diedInRecordingGap } from './unrecorded-death.ts';
 import type { HeartbeatWatcher } from './watch.ts';
 
 /**
- * Limits on the number of heartbeats to replay: `fewest` and `most` per peer, `together` over all peers.
- * Detectors remember 1000 heartbeats. Downsampling to a system's longer interval needs more, which is
- * affordable only with few peers.
+ * Limits on the number of recorded heartbeats to replay at start-up: `fewest` and `most` per peer, `together`
+ * over all peers. The minimum covers the 1000 heartbeats that detectors remember, plus the warm-up. More are
+ * read if there are few peers, because downsampling to a system's longer interval discards some.
  */
 const REPLAY_LIMITS = { fewest: 1100, most: 20_000, together: 200_000 };
-/** The first heartbeats of a partial replay are not counted, because the detector has not warmed up yet. */
+/**
+ * If only the end of a peer's trace is replayed, this many heartbeats warm up the detectors, and their events
+ * are not counted.
+ */
 const WARM_UP_HEARTBEATS = 100;
 
-/** The state that the previous watch left in its directory. */
+/** The state that the previous `flatline watch` process left in its directory. */
 export interface PreviousWatchState {
-  /** The origin of the watch's clock, in ms since 1970. */
+  /** The date that time 0 of the recorded heartbeats corresponds to, in ms since 1970. */
   readonly startedAt: number;
   /** The heartbeat interval of the recorded senders. Absent if there is no trace. */
   readonly interval?: Ms;
@@ -36,9 +39,9 @@ export interface PreviousWatchState {
    * The last recorded heartbeats of each peer, on the previous watch's clock. Absent if there is no trace.
    */
   readonly recording?: MergedWatchTrace;
-  /** The time from which `recording` covers all peers, after their warm-up. */
+  /** The time from which replayed events are counted. By then, the detectors of every peer have warmed up. */
   readonly since: Ms;
-  /** The last recorded heartbeat of each peer that the previous watch had not forgotten. */
+  /** The last recorded heartbeat of each peer that the previous watch was still tracking when it ended. */
   readonly known: ReadonlyMap<NodeId, LastHeartbeat>;
   /**
    * The peers that were suspected when the previous watch ended, with the time of their last heartbeat in ms
@@ -46,8 +49,8 @@ export interface PreviousWatchState {
    */
   readonly suspected: ReadonlyMap<NodeId, number>;
   /**
-   * The peers whose suspicion ended after their last recorded heartbeat, when the previous watch could no
-   * longer record.
+   * The peers that were trusted again while the previous watch could not record, as on a full disk. Only the
+   * event log shows that their suspicion ended.
    */
   readonly back: ReadonlySet<NodeId>;
 }
@@ -146,8 +149,8 @@ export function restoreWatchState(
       peer?.wasSuspected();
       if (peer && diedInRecordingGap(recording, lastDate)) peer.lastDate = Math.max(peer.lastDate, lastDate);
     } else if (peer?.isSuspected && back.has(link.from)) {
-      // Insert one heartbeat in place of the unrecorded ones, or the end of this suspicion would be reported
-      // twice.
+      // The heartbeats that ended this suspicion were not recorded. Insert a substitute, or the next live
+      // heartbeat would report the end of the suspicion again.
       const next = { seq: last.seq + 1, incarnation: last.incarnation };
       const delay = heard.at.at(-1)! - heard.sentAt.at(-1)!;
       watch.heartbeat({ peer: link.from, at: end, sentAt: end - delay, numbered: true, ...next });

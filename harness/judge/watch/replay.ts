@@ -55,7 +55,8 @@ export function replayPeerHeartbeats(
   for (let row = 0; row < at.length; row++) {
     advanceTo(at[row]!);
     const shiftedIncarnation = (incarnation?.[row] ?? 0) + incarnationOffset;
-    // The shifted incarnation is negative if an earlier watch lost count of the peer's restarts.
+    // The shifted incarnation is negative if an earlier `flatline watch` process lost count of the peer's
+    // restarts. Skip such heartbeats.
     if (shiftedIncarnation < 0) continue;
     watch.heartbeat({
       peer,

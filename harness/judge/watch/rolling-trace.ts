@@ -48,8 +48,8 @@ export interface RollingTraceOptions {
 }
 
 /**
- * When a trace file is closed, the observation of a peer that has been silent for this many intervals ends at
- * its last heartbeat, because the peer may be gone.
+ * When a trace file is closed, a peer that has been silent for more than this many intervals may be gone. Its
+ * observation then ends at its last heartbeat, not at the end of the file. The value is a judgement call.
  */
 const MAX_SILENT_INTERVALS = 10;
 /**
@@ -74,17 +74,19 @@ export class RollingTraceWriter implements RecorderTraceWriter {
   #end: Ms = 0;
   #now: Ms = 0;
   /**
-   * The time from which the current trace file, or else the next one, contains every heartbeat. Undefined
-   * while recording has stopped.
+   * The time since which every heartbeat has been recorded in the current trace file. If no file is open, it
+   * applies to the next file. Undefined while recording has stopped.
    */
   #completeSince: Ms | undefined;
-  /** The end of the listening period that was last written to the current trace file. */
+  /**
+   * The end time that the current trace file states for the period in which `flatline watch` was listening.
+   */
   #savedUntil: Ms | undefined;
-  /** The peers that were forgotten since the last save. */
+  /** The notes, not yet written to the trace, that `flatline watch` stopped tracking certain peers. */
   #gone: ForgottenPeerEvent[] = [];
   /**
-   * The sort key of the newest trace file in the directory, and whether that key equals the file's start
-   * date.
+   * The time by which the newest trace file is sorted among the others. It is the file's start date
+   * (`isByDate`), unless the system clock was set back.
    */
   #sortKey: { readonly sortedAt: number; readonly isByDate: boolean };
   /** The error that stopped the recording; undefined while recording works. */
@@ -103,7 +105,7 @@ export class RollingTraceWriter implements RecorderTraceWriter {
     this.#sortKey = { sortedAt: newest && options.listens ? getPartSortTime(newest) : 0, isByDate: true };
   }
 
-  /** Moves the start of the listening period to `now`, because opening the ports took until then. */
+  /** Sets the time at which `flatline watch` began to listen. Call this once its ports are open. */
   listensFrom(now: Ms): void {
     if (this.#completeSince !== undefined) this.#completeSince = now;
   }
@@ -250,8 +252,8 @@ export class RollingTraceWriter implements RecorderTraceWriter {
     this.#endTrace(at);
     if (!this.#hasRoom) return undefined;
     const { every, folder } = this.#options;
-    // Start the file slightly earlier, so that it can include each peer's last heartbeat from the previous
-    // file.
+    // Start the file's time range slightly earlier, so that it can repeat each peer's last heartbeat from the
+    // previous file.
     const earliest = Array.from(this.#open.values(), ({ last }) => last?.[2] ?? at).filter(
       (last) => last > at - every / 10,
     );

@@ -12,11 +12,14 @@ import { loadDetectorSpecNeighbours } from './settings.ts';
 
 const SECOND: Ms = 1000;
 const DAY: Ms = 86_400_000;
-/** Noon. */
+/** The tests start at noon UTC. */
 const START = Date.UTC(2026, 11, 1, 12);
 const settings = await loadDetectorSpecNeighbours('fixed:timeout=4s', SECOND);
 
-/** A watch with a clock of its own: its peers send a heartbeat a second, unless `isSilent`. */
+/**
+ * A watch session on a simulated clock. Its peers send one heartbeat per second, unless `isSilent` says
+ * otherwise.
+ */
 class Simulation {
   readonly events: WatchEvent[] = [];
   readonly session: WatchSession;
@@ -45,7 +48,10 @@ class Simulation {
     );
   }
 
-  /** Heartbeats are numbered by the second since 1970, as those of a process that never restarts. */
+  /**
+   * Advances the simulation. A heartbeat's sequence number is its second since 1970, as if the sender never
+   * restarted.
+   */
   run(
     length: Ms,
     peers: readonly string[],
@@ -100,7 +106,7 @@ describe('a peer', () => {
   test('that sends faster than the system is judged by the heartbeats that the system would have sent', () => {
     const { session, events } = new Simulation(createTestFolder());
     for (let beat = 0; beat < 600; beat++)
-      // five in a row are lost: too few to matter for a heartbeat a second
+      // Five heartbeats in a row are lost, which is too few to matter at the watched rate of one per second.
       if (beat < 400 || beat > 405) session.heard({ peer: 'fast', seq: beat }, '', 100 * beat);
     const peer = session.watch.peers.get('fast')!;
     expect(events).toEqual([]);
@@ -192,7 +198,7 @@ describe('after a restart of the watch', () => {
   test('heartbeats that a kill has lost are missed by nobody', () => {
     const folder = createTestFolder();
     const peers = ['db1', 'db2'];
-    // saved for the last time after 50 seconds, and a near miss after 58
+    // The last save is after 50 seconds, and a near miss follows after 58 seconds.
     const first = new Simulation(folder).run(
       60 * SECOND,
       peers,
@@ -228,7 +234,7 @@ describe('after a restart of the watch', () => {
       [0, 45],
       [200, 5],
     ] as const) {
-      // the last heartbeats were not saved
+      // The first session ends without saving its last heartbeats.
       const first = new Simulation(folder, START + from * SECOND).run(
         (alive + 8) * SECOND,
         peers,

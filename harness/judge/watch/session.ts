@@ -35,7 +35,9 @@ interface SessionOptions extends Omit<WatchOptions, 'startedAt'> {
   readonly keep: Ms;
   /** The size limit of all trace files together, in bytes. */
   readonly most: number;
-  /** The state of the previous watch. The new session continues its clock. */
+  /**
+   * The state that the previous `flatline watch` process left behind. The new session continues its timeline.
+   */
   readonly earlier: PreviousWatchState;
   readonly listeners: readonly WatchListener[];
 }
@@ -43,12 +45,15 @@ interface SessionOptions extends Omit<WatchOptions, 'startedAt'> {
 const MAX_RECENT_EVENTS = 100;
 /** Bounds the memory that the tracked peers use. */
 const MAX_PEERS = 1000;
-/** Recording starts once the senders' interval is known, or after this time at the latest. */
+/**
+ * Heartbeats are buffered until the senders' interval is known, but for no longer than this. Then recording
+ * starts.
+ */
 const MAX_HOLD_MS: Ms = 60_000;
 const INTERVAL_CHECK_PERIOD_MS: Ms = 60_000;
 /**
- * If the system clock differs from the watch's clock by this much or more, the system clock counts as
- * changed.
+ * If the system clock moves by this much or more against the monotonic clock, it counts as having been set.
+ * The value is a judgement call.
  */
 const MIN_CLOCK_JUMP_MS: Ms = 1000;
 
@@ -143,8 +148,8 @@ export class WatchSession {
   }
 
   /**
-   * Marks the moment from which heartbeats can be received. The start-up time before it does not count as
-   * silence of restored peers.
+   * Marks the moment from which heartbeats can be received. For peers restored from an earlier trace, the
+   * start-up time before that moment does not count as silence.
    */
   listens(now: Ms): void {
     this.#isListening = true;
@@ -158,8 +163,8 @@ export class WatchSession {
    * @param bytes a datagram or a line, in the format `peer seq sent_ms`
    */
   received(bytes: Uint8Array, source: string, at: Ms): void {
-    // When the gate admits a new peer, use only its latest heartbeat, because the watch's time must not run
-    // backwards.
+    // When a new sender is accepted as a peer, its buffered heartbeats are returned too. Use only the latest,
+    // because time must not run backwards for the detectors.
     const arrival = this.gate.received(bytes, source, at).at(-1);
     if (arrival) this.heard(arrival.heartbeat, source, at);
   }
@@ -176,7 +181,7 @@ export class WatchSession {
 
   /** Reports a pause of this process. Call this before handling anything that happened after the pause. */
   paused(from: Ms, until: Ms): void {
-    // Bypass the recorder, which writes nothing before its first heartbeat.
+    // Write the pause directly to the trace, because the recorder writes nothing before its first heartbeat.
     this.#trace.paused(from, until);
     this.watch.paused(from, until);
     const length = until - from;
@@ -192,7 +197,8 @@ export class WatchSession {
   checkSystemClock(now: Ms, date: number): void {
     const ahead = date - this.watch.dateOf(now);
     if (Math.abs(ahead) < MIN_CLOCK_JUMP_MS) return;
-    // Mark a break, as the trace does, because a suspended host receives no heartbeats.
+    // Record an interruption in listening, as the trace does, because a suspended host receives no
+    // heartbeats.
     this.watch.skip({ from: now, until: now, interval: this.#interval });
     this.watch.realignClock(now, date);
     this.#trace.dateIs(date - now);

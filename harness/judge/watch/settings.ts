@@ -1,6 +1,6 @@
 /**
- * Builds the configurations that a watch compares: the current one, and its neighbours with shorter and
- * longer timeouts.
+ * Builds the configurations that `flatline watch` compares: the current configuration, and similar ones with
+ * shorter and longer timeouts.
  */
 import type { Detector } from '../../base/detector.ts';
 import type { Candidate, Ms } from '../../base/model.ts';
@@ -37,9 +37,9 @@ const DETECTOR_FLAG = 'flag --detector';
 const DEFAULT_NEIGHBOURS_PER_SIDE = 2;
 
 /**
- * Builds a system's current configuration and its neighbours, from the values that `tune` would compare and
- * that the system accepts.
- * @param eachSide the number of neighbours in each direction
+ * Builds a system's current configuration, and the nearest faster and slower ones. They are taken from the
+ * values that `tune` would compare and that the system accepts.
+ * @param eachSide the number of faster configurations, and of slower ones
  */
 export async function loadSystemNeighbours(
   system: System,
@@ -71,14 +71,17 @@ export async function loadSystemNeighbours(
 }
 
 /**
- * Builds a detector's current configuration and its neighbours.
+ * Builds the configuration that `--detector` names, and the nearest faster and slower ones.
  * @param spec the value of `--detector`, such as `fixed:timeout=5s` or `phi`
  */
 export async function loadDetectorSpecNeighbours(spec: string, interval: Ms): Promise<WatchedConfigurations> {
   return loadCandidateNeighbours(await resolveCandidateByName(spec, interval, DETECTOR_FLAG), interval);
 }
 
-/** Builds a candidate's configuration and its neighbours in the detector's parameter grid. */
+/**
+ * Builds a candidate's configuration, and the nearest faster and slower ones from the values that its
+ * detector offers for tuning.
+ */
 export async function loadCandidateNeighbours(
   candidate: Candidate,
   interval: Ms,

@@ -132,7 +132,8 @@ export class LiveTrialWatcher {
         seq: journal.seq(i),
         sentAt: journal.other(i),
         incarnation: journal.incarnation(i),
-        // Treat the heartbeat as unnumbered after an excused silence, so that no false positive is reported.
+        // The scenario can make it correct to suspect a paused or partitioned peer. After such a silence,
+        // mark the heartbeat as having no sequence number, so that no false positive is reported.
         numbered: !this.#findExcusedSpans({ from: peer, to: observer.name }).some(
           ({ from, until }) => from < at && until > last,
         ),

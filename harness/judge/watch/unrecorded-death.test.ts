@@ -16,7 +16,10 @@ const recording = {
   end: 130_000,
 };
 
-/** The peer's last recorded heartbeat came half a second before the gap, which its clock excludes. */
+/**
+ * The peer's last recorded heartbeat came half a second before recording stopped. The peer's timeline omits
+ * the unrecorded 70 s.
+ */
 const peer = { clock: [{ from: 30_000, by: 70_000 }], lastHeartbeat: 29_500, interval: INTERVAL };
 
 function decide(loggedHeartbeat: number): { byGap: boolean; byHeartbeats: boolean } {

@@ -11,8 +11,9 @@ import type { ClockOffset } from '../../trace/trace.ts';
 import type { WatchEvent } from './peer.ts';
 
 /**
- * Whether a peer's last heartbeat lies in a gap of the recording or after its end. The last interval of a gap
- * is excluded, because a restarted watch counts the silence of a peer that it never hears from there.
+ * Whether a peer sent its last heartbeat while nothing was being recorded: between two recorded periods, or
+ * after the last. The final heartbeat interval before recording resumed is excluded. A restarted `flatline
+ * watch` counts from there the silence of a peer that it never hears.
  * @param lastHeartbeatDate according to the event log, in ms since 1970
  */
 export function diedInRecordingGap(
@@ -31,9 +32,15 @@ export function diedInRecordingGap(
 
 /** The end of one peer's heartbeats in a trace. */
 interface RecordedPeer {
-  /** Converts the peer's time, which excludes pauses and breaks in the recording, to wall-clock time. */
+  /**
+   * The offsets that convert the peer's timeline, which omits pauses and interruptions of the recording, to
+   * wall-clock time.
+   */
   readonly clock: readonly ClockOffset[];
-  /** The last recorded heartbeat, in the peer's time. */
+  /**
+   * The time of the last recorded heartbeat, on a timeline that omits pauses and interruptions of the
+   * recording.
+   */
   readonly lastHeartbeat: Ms;
   readonly interval: Ms;
 }

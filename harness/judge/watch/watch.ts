@@ -1,6 +1,6 @@
 /**
- * Runs failure detectors on the heartbeats of all peers as they arrive. Each peer has its own clock, which
- * excludes the time in which flatline was not listening.
+ * Runs failure detectors on the heartbeats of all peers as they arrive. Times are converted to a separate
+ * timeline for each peer, which omits the periods in which flatline was not listening.
  */
 import type { Ms, NodeId } from '../../base/model.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
@@ -28,7 +28,7 @@ export interface WatchOptions {
   readonly interval: Ms;
   /** Whether senders may use any heartbeat interval, instead of being downsampled to `interval`. */
   readonly anyInterval?: boolean | undefined;
-  /** The origin of the watch's clock, in ms since 1970. */
+  /** The date that time 0 corresponds to, in ms since 1970. */
   readonly startedAt: number;
   /**
    * A peer that is silent for this long is assumed to have been removed on purpose, and is forgotten. Until
@@ -41,7 +41,10 @@ interface Sender {
   readonly pace: SenderIntervalEstimator;
   incarnation: number;
   readonly unpaused: PauseCompensator;
-  /** The peer's previous tracker, whose counts carry over after the estimated interval changed. */
+  /**
+   * The `WatchedPeer` that was discarded when the sender's estimated interval changed. Its counts carry over
+   * to the replacement.
+   */
   before?: WatchedPeer | undefined;
 }
 
@@ -63,7 +66,7 @@ export class HeartbeatWatcher {
    */
   #latestBreak: ListeningBreak | undefined;
   #startedAt: number;
-  /** The start of the period that the counts cover, in ms since 1970. */
+  /** The time since which false positives and near misses have been counted, in ms since 1970. */
   since: number;
   /** All events up to this time have been emitted. */
   judgedUntil: Ms = 0;
@@ -204,14 +207,14 @@ export class HeartbeatWatcher {
    * @param date the system clock's reading at `now`, in ms since 1970
    */
   realignClock(now: Ms, date: number): void {
-    // The monotonic clock stops while the host is suspended, so a forward jump is the only sign of a
-    // suspension.
+    // The monotonic clock stops while the host is suspended, so a forward jump of the system clock is the
+    // only sign of a suspension.
     const ahead = date - this.dateOf(now);
     if (ahead > 0) for (const listener of this.#listeners) listener.paused?.(now, ahead);
     this.#startedAt = date - now;
   }
 
-  /** Converts a time on the watch's clock to the peer's clock, which excludes pauses of flatline. */
+  /** Converts a time to the peer's own timeline, which omits pauses of flatline. */
   timeOf({ name }: WatchedPeer, now: Ms): Ms {
     return this.#senders.get(name)!.unpaused.time(now);
   }

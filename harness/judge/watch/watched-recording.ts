@@ -1,6 +1,6 @@
 /**
- * Follows the directory of another watch, such as one that runs on another node. The view is only as fresh as
- * that watch's last save.
+ * Follows the directory of another `flatline watch` process, which may run on another node. The state shown
+ * is only as recent as the last save of that process.
  */
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -17,8 +17,8 @@ import { listDailyTraces } from './rolling-trace.ts';
 import { HeartbeatWatcher, type WatchOptions } from './watch.ts';
 
 /**
- * Throttles rereading: the next read waits 1 ms for every this many heartbeats. Reading them takes about a
- * tenth of that wait.
+ * Limits how often the directory is read again. The next read waits 1 ms for every 40 heartbeats of the last
+ * read. Reading then takes about a tenth of the time.
  */
 const HEARTBEATS_PER_WAIT_MS = 40;
 

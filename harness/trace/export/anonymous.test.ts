@@ -14,7 +14,7 @@ import { getGroundTruth } from '../trial.ts';
 import { anonymizeTrace } from './anonymous.ts';
 import { type ExportFormatName, exportFormats, exportTrace, filterTraceToLink } from './index.ts';
 
-/** Everything with "acme" in it may identify somebody. */
+/** Every name that contains "acme" stands for identifying information, which must not be exported. */
 const DB1 = 'db1.acme.example';
 const DB2 = 'db2.acme.example';
 const WATCHER = 'watcher.acme.example';
@@ -41,7 +41,7 @@ const recording = buildTestTrace(
   },
 );
 
-/** All bytes of an export, decompressed, with the names of its files. */
+/** Returns all bytes of an export, decompressed, with the names of its files. */
 function contentOf(path: string): string {
   const bytes = readFileSync(path);
   if (!bytes.subarray(0, TRACE_FILE_SIGNATURE.length).equals(TRACE_FILE_SIGNATURE))
@@ -70,7 +70,7 @@ async function exported(trace: Trace, format: ExportFormatName): Promise<{ path:
 test.each(Object.keys(exportFormats) as ExportFormatName[])(
   '%s has no name of the recording',
   async (format) => {
-    // the check finds names if there are any
+    // First confirm that this check finds the names in an export that is not anonymous.
     expect((await exported(recording, format)).content).toContain('acme');
     const { content } = await exported(anonymizeTrace(recording), format);
     expect(content).not.toContain('acme');
@@ -106,7 +106,7 @@ test('a node has the same name in every part', () => {
   expect(listObservations(part).map(({ link }) => link)).toEqual([{ from: 'node-3', to: 'node-2' }]);
 });
 
-/** With a crash in each of its two trials. */
+/** Builds the trace of a scenario with a crash in each of its two trials. */
 async function scenarioTrace(): Promise<Trace> {
   const { plans } = planTestTrials({
     trials: 2,

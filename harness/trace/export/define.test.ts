@@ -3,7 +3,7 @@ import { fc, prop } from '../../dev/testing/scenarios.ts';
 import { buildSteadyHeartbeats, buildTestObservation, type TestHeartbeat } from '../../dev/testing/traces.ts';
 import { countHeartbeatRows, iterateRowBlocks } from './define.ts';
 
-/** All blocks as a list of rows. */
+/** Returns the heartbeats of an observation as one list of exported rows. */
 const allRows = (observation: ReturnType<typeof buildTestObservation>) =>
   [...iterateRowBlocks(observation)].flatMap(({ count, seq, sentAt, at, incarnation }) =>
     Array.from({ length: count }, (_, i) => ({

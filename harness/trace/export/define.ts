@@ -34,8 +34,8 @@ export interface HeartbeatRowBlock {
 
 /**
  * Yields the heartbeats of an observation in blocks, so that a long trace is never in memory twice. Arrivals
- * keep their order. A lost heartbeat is placed before the first arrival that was sent after it. Its
- * incarnation is unknown, so it gets that of the preceding arrival.
+ * keep their order. A lost heartbeat is placed before the first arrival that was sent after it. The
+ * incarnation of a lost heartbeat is unknown, so it gets the incarnation of the preceding arrival.
  */
 export function* iterateRowBlocks({ heard, lost }: Observation): Generator<HeartbeatRowBlock> {
   const block = {

@@ -40,7 +40,7 @@ const simple = buildTestTrace([
   ]),
   buildTestObservation([{ seq: 7, sentAt: 10, at: 12 }], { link: { from: 'a "b",\nc', to: 'observer' } }),
 ]);
-/** With two observers, and a sender that restarts. */
+/** A trace with two observers, and a sender that restarts. */
 const complex = buildTestTrace([
   ...listObservations(simple),
   buildTestObservation(

@@ -108,7 +108,10 @@ function assignFolderNames(observations: readonly Observation[]): string[] {
   });
 }
 
-/** File systems allow 255 bytes per name. The remainder is reserved for a suffix such as `~2`. */
+/**
+ * The longest name of an exported directory. File systems allow 255 bytes, and the rest is reserved for a
+ * suffix such as `~2`.
+ */
 const MAX_FOLDER_NAME_BYTES = 240;
 
 /**

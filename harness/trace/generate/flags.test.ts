@@ -34,7 +34,7 @@ test('each flag sets its part of the model', () => {
     outages: [{ every: 3_600_000, for: { mean: 30_000 }, hold: true, regular: true }],
     fifo: true,
   });
-  // timers that are 0.8 ms late on average reduce the number of heartbeats
+  // Timers that are 0.8 ms late on average reduce the number of heartbeats.
   expect(count).toBe(Math.round(10_000 / (50 + Math.sqrt(2 / Math.PI))));
 });
 

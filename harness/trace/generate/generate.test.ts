@@ -42,7 +42,7 @@ const inOrder = (sent: readonly Sent[]): Sent[] => [...sent].sort((a, b) => a.se
 const everySend = ({ heard, lost }: Generated): Sent[] =>
   inOrder([...heard, ...lost]).map(({ seq, sentAt }) => ({ seq, sentAt }));
 
-/** Any combination of flags. */
+/** A random combination of the flags of `trace generate`. */
 const anyFlags = fc.record(
   {
     schedule: fc.constantFrom('absolute', 'relative'),
@@ -140,7 +140,8 @@ test.each([
   expect(found / mean).toBeCloseTo(1, 1);
   expect(spread / variance).toBeCloseTo(1, 1);
   const lag = average(delays.slice(1).map((x, i) => (x - mean) * (delays[i]! - mean))) / variance;
-  // ranks have the requested correlation; delays have a slightly lower one
+  // The requested correlation applies to the underlying normal values. The delays have a slightly lower
+  // correlation.
   expect(lag).toBeLessThan(Number(correlation) + 0.05);
   expect(lag).toBeGreaterThan(Number(correlation) - 0.15);
 });
@@ -216,7 +217,7 @@ describe('an outage of 2 s every 20 s', () => {
 });
 
 test('heartbeats with an extreme delay at the end are lost', () => {
-  // two heartbeats in three take an hour
+  // Two heartbeats in three take an hour to arrive.
   const delay = {
     ...createDistribution('constant', { value: 0 }),
     sample: (random: Rng) => (random.float() < 2 / 3 ? 3.6e6 : 1),

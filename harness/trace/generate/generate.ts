@@ -52,7 +52,8 @@ export function* generateHeartbeats(
     sender.send();
     const { seq, sentAt } = sender;
     deliver(sentAt);
-    // Draw all three for every heartbeat, so that one quantity does not shift the others.
+    // Draw the loss, the burst and the delay for every heartbeat, even a lost one. Otherwise, a loss would
+    // change all later random delays.
     const lost = isLost();
     const lostInBurst = isLostInBurst();
     const delay = nextDelay();
@@ -79,7 +80,7 @@ export function* generateHeartbeats(
     }
     if (done % HEARTBEATS_PER_YIELD === 0) yield seq;
   }
-  // Heartbeats with a much longer delay than usual count as lost, so that the trace ends.
+  // Set an end for the trace. A heartbeat that is still in flight by then counts as lost.
   const until =
     Math.max(sender.sentAt, stream?.blockedUntil ?? 0) + model.interval + 2 * model.delay.ofNormal(0);
   deliver(until);
@@ -113,8 +114,9 @@ function createOutageSchedules(
 }
 
 /**
- * Returns a predicate for whether a TCP retransmission at a given time is lost. It draws the same outages and
- * bursts as the heartbeats see, but from separate copies, because retransmissions look ahead in time.
+ * Returns a function that tells whether a TCP retransmission at a given time is lost. Retransmissions see the
+ * same outages and loss bursts as heartbeats. The function draws its own copy of them from the same seed,
+ * because it looks further ahead in time.
  */
 function createRetransmissionLoss(model: TraceModel, count: number, random: Rng): (at: Ms) => boolean {
   const outages = createOutageSchedules(model, random);
@@ -266,7 +268,7 @@ function burstLosses(bursts: BurstLossModel | undefined, count: number, random: 
 }
 
 function gilbertLosses({ enter, leave }: BurstLossModel & { kind: 'gilbert' }, random: Rng): LossProcess {
-  // The channel starts in its stationary distribution.
+  // The first state, good or bad, is drawn with the long-run probability of that state.
   let bad = random.float() < enter / (enter + leave);
   return () => {
     const lost = bad;

@@ -23,7 +23,9 @@ class Moments {
   }
 }
 
-/** The figures that are published for traces. */
+/**
+ * Generates heartbeats from a model, and computes the statistics that are published for the original traces.
+ */
 function measure(name: string, count = namedTraceModels[name]!.count) {
   const gaps = new Moments();
   const delays = new Moments();
@@ -66,10 +68,13 @@ const squares = (bursts: readonly number[]): number => bursts.reduce((sum, lengt
 describe.each(['wan', 'wan-light'])('%s', (name) => {
   const { model, count } = namedTraceModels[name]!;
   const { lengths } = model.bursts as { lengths: readonly number[] };
-  // generating the whole week would take seconds
+  // Generate only a tenth, because the whole week would take seconds.
   const tenth = Math.round(count / 10);
   const { heard, bursts, gaps, delays, sends, least } = measure(name, tenth);
-  /** The deviation of gaps: 15.9 ms without losses, and the rest from bursts. */
+  /**
+   * Returns the expected standard deviation of gaps: 15.9 ms without losses, plus the contribution of these
+   * loss bursts.
+   */
   const deviation = (of: readonly number[], arrivals: number): number =>
     Math.hypot(15.9, 103.5 * Math.sqrt(squares(of) / arrivals));
 

@@ -19,7 +19,10 @@ export interface TraceModel {
   /** How late the sender's timer fires, in ms. */
   readonly sendJitter?: Distribution;
   readonly delay: Distribution;
-  /** The rank correlation of consecutive delays: at least 0 and less than 1. */
+  /**
+   * How similar consecutive delays are, from 0 (independent) to less than 1. The value is close to their rank
+   * correlation.
+   */
   readonly correlation: number;
   /** The fraction of heartbeats that are lost independently of each other. */
   readonly loss: number;
@@ -97,13 +100,16 @@ const lan: NamedModel = {
 };
 
 /**
- * The Starlink model is based on a log of pings every 10 ms. Ten handovers 15 s apart make it about 150 s
- * long.
+ * The number of pings in the log on which the Starlink model is based. The log has a ping every 10 ms, and
+ * its ten satellite handovers 15 s apart make it about 150 s long.
  */
 const PINGS = 15_000;
 const PINGS_LOST = 0.0326 * PINGS;
 const HANDOVERS = { count: 10, length: 32 };
-/** The ten bursts that are not handovers. Only their number and total length are known. */
+/**
+ * The ten loss bursts in the Starlink log that are not satellite handovers. Only their number and total
+ * length are known.
+ */
 const OTHER_BURSTS = { count: 10, lost: PINGS_LOST - HANDOVERS.count * HANDOVERS.length };
 const PING_ROUND_TRIP_MS = { p50: 151, p99: 217 };
 /** The 99th percentile of the standard normal distribution. */
@@ -135,9 +141,10 @@ const starlink: NamedModel = {
   },
 };
 
-// The wan models describe the path from JAIST in Japan to EPFL in Switzerland, 3 to 10 April 2004. The trace
-// is not available, and its published statistics do not include the distribution of delays. The two variants
-// mark the extremes: detectors that are faster than half a second behave very differently on them.
+// The `wan` and `wan-light` models describe the path from JAIST in Japan to EPFL in Switzerland, 3 to 10
+// April 2004. The trace is not available, and its published statistics do not include the distribution of
+// delays. The two models make opposite assumptions about it, which matters for detectors that are faster than
+// half a second.
 
 const WAN_SENT = 5_845_713;
 const WAN_LOST = 23_192;

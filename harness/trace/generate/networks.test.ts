@@ -4,7 +4,7 @@ import { buildModelFromFlags } from './flags.ts';
 import { generateHeartbeats } from './generate.ts';
 import { typicalNetworkModels } from './networks.ts';
 
-/** How many outages and pauses a network has in three days, and how long they last together. */
+/** Returns how many outages and pauses a network model has in three days, and how long they last in total. */
 function troubleOn(model: string, interval: string) {
   const { model: made } = buildModelFromFlags({ model, interval });
   const count = (3 * 86_400_000) / made.interval;

@@ -24,9 +24,9 @@ export class RecurringFaultSchedule {
   readonly started: TimeSpan[] = [];
   readonly #rule: RecurrenceRule | undefined;
   /**
-   * The heartbeat interval. Each period of a regular recurrence starts late by a random part of it. Without
-   * that, all periods would start at the same phase of the interval, because `every` is usually a multiple of
-   * the interval.
+   * The heartbeat interval. Each periodic outage or pause starts late by a random fraction of this interval.
+   * Otherwise, all would start at the same point between two heartbeats, because `every` is usually a
+   * multiple of the interval.
    */
   readonly #interval: Ms;
   readonly #random: Rng;
@@ -37,7 +37,7 @@ export class RecurringFaultSchedule {
     this.#rule = rule;
     this.#interval = interval;
     this.#random = random;
-    // A regular recurrence starts at a random point of its period.
+    // With `regular`, the first occurrence starts at a random time between 0 and `every`.
     if (rule)
       this.#next = this.#spanFrom(
         rule.regular ? rule.every * random.float() : random.exponential(rule.every),

@@ -4,7 +4,10 @@ import { buildModelFromFlags } from './flags.ts';
 import { generateHeartbeats } from './generate.ts';
 import { lastRetransmissionBefore, maxOutageRecoveredBefore, SimulatedTcpStream } from './tcp.ts';
 
-/** Measured on Linux: for how long a cut silenced heartbeats. */
+/**
+ * Each case was measured on Linux: the length of a partition, and how long heartbeats were silent because of
+ * it.
+ */
 test.each([
   [1000, 1700],
   [2500, 3300],
@@ -15,7 +18,7 @@ test.each([
   const stream = new SimulatedTcpStream(0);
   const isLost = (at: number): boolean => at < cut;
   expect(stream.transmit(0, isLost) / silence).toBeCloseTo(1, 1);
-  // what was sent meanwhile waits for it
+  // Data that is sent during the wait is held up behind the lost packet.
   expect(stream.transmit(500, isLost)).toBe(stream.blockedUntil);
   expect(stream.transmit(20_000, isLost)).toBe(20_000);
 });
@@ -24,13 +27,13 @@ test('the last repeat before a deadline', () => {
   expect([100, 300, 7000, 10_000].map((end) => lastRetransmissionBefore(end, 0))).toEqual([
     0, 208, 6656, 6656,
   ]);
-  // from two minutes on, waits are equally long
+  // The wait between retransmissions stops growing at two minutes.
   expect(lastRetransmissionBefore(400_000, 0)).toBeCloseTo(332_992, 0);
 });
 
 /**
- * Measured on Linux with a heartbeat every 100 ms: round trip, cut, and when the first lost heartbeat was
- * sent for the last time.
+ * Each case was measured on Linux with a heartbeat every 100 ms: the round trip, the length of the partition,
+ * and when the first lost heartbeat was last retransmitted.
  */
 test.each([
   [0, 300, 653],

@@ -41,13 +41,16 @@ export interface ArrivalTableLayout {
    * the numbers only identify rows.
    */
   readonly isOwnSeq: boolean;
-  /** All columns that have none of the roles above. Any of these columns might indicate a failed attempt. */
+  /**
+   * The columns that are not used for a time, a date, the sender or the sequence number. Any of them might
+   * show that a probe failed.
+   */
   readonly others: readonly number[];
   /** The columns that the user marked as `status` with `--columns`. Absent without that flag. */
   readonly statuses?: readonly number[];
   /**
-   * Whether the file is a data table rather than a text log: it holds only times, names and numbers, or its
-   * header identifies its content.
+   * Whether the file is a data table rather than a text log. A table either holds only times, names and
+   * numbers, or has a header that identifies its content.
    */
   readonly isPlain: boolean;
 }
@@ -73,8 +76,8 @@ const ARRIVAL_NAMES = [
 const PEER_NAMES =
   /(?:^|[_\s])(?:peer|series|node|host|hostname|worker|instance|server|sender|source|member|client|device|pod|name|id|monitor|target|ip|address|url|endpoint)(?:$|[_\s])/i;
 /**
- * Matches the names of columns in which numbers identify senders, such as `node` or `node_id`. In `node_1` or
- * `node_load`, numbers describe a sender's state instead.
+ * Matches the names of columns in which a number identifies a sender, such as `node` or `node_id`. Names such
+ * as `node_1` or `node_load` do not match, because their numbers describe a sender's state.
  */
 const NUMBERED_PEER_NAMES =
   /(?:^|_)(?:peer|series|node|host|worker|instance|server|sender|source|member|client|device|pod|name|monitor|target|ip|address|id|no|nr|num|number|index)$/;
@@ -189,8 +192,8 @@ export function detectArrivalTableLayout(
   const isPeer = ({ column }: { column: number }): boolean => PEER_NAMES.test(header[column] ?? '');
   const names = others.filter((candidate) => {
     const name = header[candidate.column] ?? '';
-    const topic = classifyColumnName(name);
-    if (candidate === seq || (topic !== undefined && !NUMBERED_PEER_NAMES.test(normalizeColumnName(name))))
+    const kind = classifyColumnName(name);
+    if (candidate === seq || (kind !== undefined && !NUMBERED_PEER_NAMES.test(normalizeColumnName(name))))
       return false;
     if (numbers.includes(candidate))
       return (
@@ -218,7 +221,8 @@ export function detectArrivalTableLayout(
   const [guessedPeer] = (repeated.length > 0 ? repeated : names).toSorted(
     (a, b) => Number(isPeer(b)) - Number(isPeer(a)) || countDistinct(b) - countDistinct(a),
   );
-  // A column of constant text next to several 0/1 series is a note, not a sender.
+  // If several columns hold 0 or 1, each of them is a sender. A column of constant text next to them is then
+  // just a note.
   const isNote =
     guessedPeer !== undefined &&
     !isPeer(guessedPeer) &&
@@ -315,8 +319,8 @@ function isValue(cell: string): boolean {
  * excludes a log's status column, which holds levels such as `info` or `error`.
  */
 function holdsOutcomes(name: string, cells: readonly string[]): boolean {
-  const topic = classifyColumnName(name);
-  if (topic !== 'status' && topic !== 'success') return false;
+  const kind = classifyColumnName(name);
+  if (kind !== 'status' && kind !== 'success') return false;
   return (
     cells.some((cell) => parseStatusWord(cell) === 'up' || parseCellNumber(cell) === 1) &&
     isTrueForMost(
@@ -357,6 +361,10 @@ export function isTimestampCell(cell: string): boolean {
   return cell.length < 60 && TIME.test(cell.trim());
 }
 
+/**
+ * Whether more than 80% of the items pass the test. The limit is a judgement call, which allows for a few
+ * malformed rows.
+ */
 function isTrueForMost<T>(items: readonly T[], test: (item: T) => boolean): boolean {
   return items.filter(test).length > 0.8 * items.length;
 }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { importLogText } from '../../dev/testing/logs.ts';
 
-/** Every 15 s, with a silence of 60 s. */
+/** Arrival times every 15 s, with one gap of 60 s. */
 const TIMES = [0, 15, 30, 90, 105, 120].map((second) => new Date(Date.UTC(2026, 11, 24, 9, 59, second)));
 const iso = TIMES.map((time) => time.toISOString());
 const plain = iso.map((time) => time.slice(0, 19).replace('T', ' '));
@@ -63,7 +63,7 @@ test.each(['seq', 'SeqNo', 'Sequence number', 'hb_seq', 'heartbeat_no'])(
     expect(imported).toMatchObject({ heard: 12, lost: 1 });
     const [a] = trial.observations;
     expect(Array.from(a!.heard.seq)).toEqual(numbers);
-    // the last one is that of a restarted sender
+    // The last heartbeat comes from the sender after it restarted.
     expect(Array.from(a!.heard.incarnation!)).toEqual([0, 0, 0, 0, 0, 1]);
     expect(Array.from(a!.lost.seq)).toEqual([2]);
   },

@@ -40,9 +40,9 @@ type TimedRow = readonly [
 ];
 
 /**
- * Guessed senders are taken to be a single sender if together they have at most this many times the rows that
- * one sender would produce. A judgement call: a higher ratio tolerates more jitter, but flags more real
- * senders.
+ * A column that was guessed to name senders may instead be the status of one sender, such as `on` and `off`.
+ * It is reported as unclear if the table has at most this many times the rows that one sender would produce.
+ * A judgement call: a higher ratio tolerates more jitter, but also reports more real sender columns.
  */
 const MAX_SINGLE_SENDER_ROW_RATIO = 1.1;
 
@@ -208,8 +208,8 @@ export class ArrivalTableReader {
   }
 
   /**
-   * Returns whether a row without a valid time might be an attempt, as opposed to a repeated header, a row of
-   * units, a total or a row count.
+   * Returns whether a row without a valid time might be a probe or heartbeat, as opposed to a repeated
+   * header, a row of units, a total or a row count.
    */
   #mayBeAttempt(cells: readonly string[]): boolean {
     const { header, time } = this.#table;
@@ -278,8 +278,8 @@ function describeMethod(table: ArrivalTableLayout, { columns, isWide }: Detected
 const MAX_LISTED_COLUMNS = 20;
 
 /**
- * Builds the hint that tells the user how to resolve unclear input. The most useful flag comes first:
- * `--columns` cannot explain the values of a column that is already read as a status.
+ * Builds the hint that tells the user which flags explain the unclear parts of a table. If a status column
+ * has unknown values, `--up` and `--down` come first, because `--columns` would not help.
  */
 function buildUnclearInputHint(
   { width, time, peer, seq }: ArrivalTableLayout,

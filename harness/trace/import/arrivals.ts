@@ -59,8 +59,8 @@ export default arrivals;
 type TimeParser = (line: string, fields: LineFieldParser) => number;
 
 /**
- * Returns a clock for logs whose lines start with a date. Returns undefined if the first line starts with a
- * bare number or has no date.
+ * Returns a timestamp parser for a log whose lines start with a date. Returns undefined if the first line
+ * starts with a bare number or has no date.
  */
 function detectLogClock({ head }: TextLogSource): LogTimestampParser | undefined {
   const [first = ''] = head;
@@ -106,8 +106,8 @@ async function assumeNoLoss(job: ImportJob, parseTime: TimeParser): Promise<Numb
 
 /**
  * Assigns sequence numbers and infers losses, working backwards from the last arrival. Each arrival gets the
- * sequence number nearest to its time, but always below that of the next arrival. As a result, a gap followed
- * by a burst counts as a stall, and a gap without a burst counts as loss.
+ * number of the scheduled heartbeat nearest to its time, but always a lower number than the next arrival. As
+ * a result, a gap followed by a burst counts as a stall, and a gap without a burst counts as loss.
  */
 async function inferLosses(job: ImportJob, parseTime: TimeParser): Promise<Numbering> {
   const times = new DiskBackedNumberList(job.scratch);
@@ -123,7 +123,8 @@ async function inferLosses(job: ImportJob, parseTime: TimeParser): Promise<Numbe
   const interval = job.interval ?? (await meanTypicalGap(times, gaps.quantile(0.5))) / 1000;
   if (!(interval > 0)) throw unknownIntervalError(job.log);
   const nearest = (at: number): number => Math.floor((at - first) / (1000 * interval) + 0.5);
-  // Find the unshifted sequence number of the first arrival, which later arrivals can push below 0.
+  // A burst of later arrivals can push the first arrival's number below 0. Find that number, so that all
+  // numbers can be shifted to start at 0.
   let start = 0;
   let k = 0;
   for await (const block of times.forwards())
@@ -145,8 +146,9 @@ async function inferLosses(job: ImportJob, parseTime: TimeParser): Promise<Numbe
 }
 
 /**
- * Returns the mean of the gaps near the median, which excludes losses, stalls and bursts. The median itself
- * is too imprecise: an error of 0.1% adds up to a whole heartbeat after a thousand.
+ * Returns the mean of the gaps that are within 50% of the median, which excludes losses, stalls and bursts.
+ * The median itself is too imprecise as an interval: an error of 0.1% adds up to a whole interval after a
+ * thousand heartbeats.
  */
 async function meanTypicalGap(times: DiskBackedNumberList, median: number): Promise<number> {
   let sum = 0;
@@ -187,8 +189,8 @@ async function eachArrival(job: ImportJob, parseTime: TimeParser, each: (at: num
 }
 
 /**
- * Records the rest of a line after its time as unused input, because words or numbers there might indicate a
- * failed attempt.
+ * Records the text after a line's time as unused input, because words or numbers there might show that a
+ * probe failed.
  */
 function addUnused({ unused }: ImportJob, text: string, line: number): void {
   const source = { line, text };

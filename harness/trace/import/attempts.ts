@@ -13,29 +13,39 @@ import { ExternalRowSorter } from './sort.ts';
 export const NO_SEQUENCE_NUMBER = -1;
 
 /**
- * In a list of status changes, more than this fraction of consecutive rows differ in status. A judgement
- * call: a lower value also flags periodic checks on a lossy link.
+ * A table may list status changes instead of periodic checks. One sign is that more than this fraction of a
+ * sender's rows differ in status from the row before. A judgement call: a lower value also flags periodic
+ * checks on a lossy link.
  */
 const MIN_STATUS_FLIP_FRACTION = 0.7;
-/** Rows count as irregular if the longest gap is more than this many times the shortest. */
+/**
+ * A table's rows count as irregular, like a list of status changes, if the longest gap is more than this many
+ * times the shortest. The value is a judgement call.
+ */
 const MIN_IRREGULAR_GAP_RATIO = 5;
 
 /**
- * Assigns sequence numbers to one sender's attempts, which must be added in time order. Times are in
- * microseconds.
+ * Assigns sequence numbers to one sender's probes, successful or not, which must be added in time order.
+ * Times are in microseconds.
  */
 interface Numbering {
   add(at: number, seq: number, isLost: boolean): void;
-  /** Finishes the sender, and returns the number of duplicate attempts. */
+  /** Finishes the sender, and returns the number of duplicate probes. */
   end(): number;
 }
 
 export class ProbeAttemptCollector {
   readonly #job: ImportJob;
   readonly #sorter: ExternalRowSorter;
-  /** The time per sequence number between consecutive rows of a sender, in microseconds. */
+  /**
+   * Samples of the heartbeat interval, in microseconds: the time between two rows of a sender, divided by the
+   * difference of their sequence numbers.
+   */
   readonly #gaps = new QuantileSampler();
-  /** Statistics of the steps between consecutive attempts of a sender. A flip is a change of status. */
+  /**
+   * Statistics of consecutive rows of a sender: how many pairs there are, how many differ in status
+   * (`flips`), and their shortest and longest gap.
+   */
   readonly #steps = { count: 0, flips: 0, shortest: Number.POSITIVE_INFINITY, longest: 0 };
   readonly #previous = new Map<number, { readonly seq: number; readonly at: number }>();
 
@@ -45,7 +55,7 @@ export class ProbeAttemptCollector {
   }
 
   /**
-   * Adds an attempt. Attempts may be added in any order.
+   * Adds a probe, successful or not. Probes may be added in any order.
    * @param at The time in microseconds.
    */
   add(sender: string, at: number, seq: number, isLost: boolean): void {
@@ -58,9 +68,9 @@ export class ProbeAttemptCollector {
   }
 
   /**
-   * Sorts and numbers the attempts, and adds them to the job's rows.
+   * Sorts and numbers the probes, and adds them to the imported heartbeats.
    * @param isOwnSeq Whether each sender numbers its own heartbeats.
-   * @returns The number of attempts that were dropped as duplicates.
+   * @returns The number of probes that were dropped as duplicates.
    */
   async write(isOwnSeq: boolean): Promise<number> {
     const { rows, interval = this.#gaps.quantile(0.5) / 1000 } = this.#job;
@@ -119,8 +129,8 @@ function numberConsecutively(rows: HeartbeatRowCollector, peer: number): Numberi
 }
 
 /**
- * Numbers attempts by the sender's own sequence numbers. Between two received heartbeats, missing numbers are
- * the losses. Before the first and after the last, only failed attempts count as losses.
+ * Numbers probes by the sender's own sequence numbers. Between two received heartbeats, each missing number
+ * is a loss. Before the first and after the last received heartbeat, each failed probe is a loss.
  */
 function numberBySenderSeq(rows: HeartbeatRowCollector, peer: number, interval: Ms): Numbering {
   let lastSeq: number | undefined;

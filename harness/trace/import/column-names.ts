@@ -22,10 +22,10 @@ export function normalizeColumnName(name: string): string {
 export type ColumnValueKind = 'success' | 'failure' | 'status' | 'loss' | 'latency' | 'value';
 
 /**
- * The keywords of each topic. The first match wins, so `exit_status` is not classified as `status`, nor
- * `timeout_ms` as `failure`.
+ * The words in a column name that indicate each kind of value. The first match wins, so `exit_status` is not
+ * classified as `status`, nor `timeout_ms` as `failure`.
  */
-const TOPICS: readonly (readonly [ColumnValueKind | undefined, string])[] = [
+const KEYWORDS_BY_KIND: readonly (readonly [ColumnValueKind | undefined, string])[] = [
   [undefined, 'not|no|total|count|interval|limit|expected|max_\\w+|timeout_(?:ms|s|sec|seconds)|uptime'],
   ['loss', 'loss|packetloss'],
   [
@@ -37,13 +37,13 @@ const TOPICS: readonly (readonly [ColumnValueKind | undefined, string])[] = [
   ['latency', 'rtt|latency|ping|duration|delay|elapsed|response_?time|round_?trip|ms|avg'],
   ['value', 'value'],
 ];
-const TOPIC_PATTERNS = TOPICS.map(
-  ([topic, words]) => [topic, new RegExp(`(?:^|_)(?:${words})(?:_|$)`)] as const,
+const PATTERNS_BY_KIND = KEYWORDS_BY_KIND.map(
+  ([kind, words]) => [kind, new RegExp(`(?:^|_)(?:${words})(?:_|$)`)] as const,
 );
 const QUALIFIERS =
   'is|was|has|http|probe|check|response|packet|percent|pct|rate|ratio|time|total|min|max|s|sec|seconds|us|connect|dns|tcp|icmp';
-const TOPIC_ONLY = new RegExp(
-  `^(?:(?:${[QUALIFIERS, ...TOPICS.slice(1).map(([, words]) => words)].join('|')})(?:_|$)){1,6}$`,
+const GENERIC_NAME = new RegExp(
+  `^(?:(?:${[QUALIFIERS, ...KEYWORDS_BY_KIND.slice(1).map(([, words]) => words)].join('|')})(?:_|$)){1,6}$`,
 );
 const MEASUREMENT =
   /(?:^|_)(?:rtt|latency|ping|duration|delay|elapsed|time|jitter|avg|min|max|last|best|wrst|worst|st_?dev|[mun]?s|seconds|bytes|size|length|ttl|hops|cpu|mem|memory|load|temp|temperature)(?:_|$)/;
@@ -52,15 +52,15 @@ export function classifyColumnName(name: string): ColumnValueKind | undefined {
   // Ignore the labels of a Prometheus series, because they identify the sender.
   const plain = normalizeColumnName(name.split('{')[0]!);
   if (/^(?:time|latency|duration)_total$|^total_(?:time|latency|duration)/.test(plain)) return 'latency';
-  return TOPIC_PATTERNS.find(([, pattern]) => pattern.test(plain))?.[0];
+  return PATTERNS_BY_KIND.find(([, pattern]) => pattern.test(plain))?.[0];
 }
 
 /**
- * Returns whether a column name states a topic and nothing else. This holds for `is_up` and `Loss%`, but not
- * for `db1_up`, which also names a sender.
+ * Returns whether a column name says only what kind of value the column holds. This is true of `is_up` and
+ * `Loss%`, but not of `db1_up`, which also names a sender.
  */
 export function isGenericColumnName(name: string): boolean {
-  return classifyColumnName(name) !== undefined && TOPIC_ONLY.test(normalizeColumnName(name));
+  return classifyColumnName(name) !== undefined && GENERIC_NAME.test(normalizeColumnName(name));
 }
 
 /**

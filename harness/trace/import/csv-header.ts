@@ -24,7 +24,10 @@ const MISSING_UNIT_HINT =
 export type CsvColumnName = (typeof KNOWN_COLUMNS)[number];
 
 const SEPARATORS = [',', ';', '\t', '|'] as const;
-/** The number of leading lines that are searched for the header. Titles and notes above a table are short. */
+/**
+ * The number of leading lines that are searched for the header. A judgement call, which assumes that titles
+ * and notes above a table are short.
+ */
 export const MAX_HEADER_SEARCH_LINES = 20;
 
 /** The number of lines that are sampled to detect a table's separator. */
@@ -119,7 +122,8 @@ export function parseCsvHeader(record: readonly string[], fields: LineFieldParse
     const name = cell.trim();
     const standardColumn = resolveColumnName(name, job.options.unit);
     const isExact = standardColumn === normalizeColumnName(name);
-    // A column with the exact standard name wins. Failing that, the first alias does.
+    // A column with the exact standard name, such as `sent_ms`, is preferred. If there is none, the first
+    // column with an alternative name is used.
     const isRedundantAlias =
       !isExact &&
       (columns[standardColumn!] !== undefined ||

@@ -37,7 +37,7 @@ const beats = fc
   });
 
 const incarnationOf = ({ incarnation = 0 }: TestHeartbeat): number => incarnation;
-/** By arrival; at the same instant, the lower number comes first. */
+/** Sorts heartbeats by arrival time. At the same instant, the lower sequence number comes first. */
 const inOrder = (list: readonly TestHeartbeat[]): TestHeartbeat[] =>
   list.toSorted(
     (a, b) =>

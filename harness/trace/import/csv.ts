@@ -257,7 +257,8 @@ class RecordReader {
     const peer = rows.peerIndex(name, observer);
     this.#count(`${peer}.${incarnation}`, seq);
     if (arrived === '') {
-      // With restarts, the incarnation of a lost heartbeat is uncertain, and so is its order.
+      // If the sender restarted, it is unknown which incarnation sent a lost heartbeat, so its send time
+      // cannot be checked.
       if (this.#columns.incarnation === undefined) this.#timestamps.lost(fields, peer, seq, sent);
       rows.lost(peer, seq, sent);
       return;

@@ -10,8 +10,8 @@ const LANGUAGES =
   );
 export const ENGLISH_MONTH_ABBREVIATIONS = 'Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec'.split(' ');
 /**
- * The limit on distinct unrecognized words. A log that exceeds it has something other than month names in
- * that position.
+ * The most distinct unrecognized words to look up as month names. A log with more has something else where
+ * its month names would be.
  */
 const MAX_UNKNOWN_WORDS = 100;
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { importLogText } from '../../dev/testing/logs.ts';
 
-/** A time every five minutes in these hours of the clock. */
+/** Returns a local time every five minutes in the given hours of a day. */
 function times(day: string, hours: readonly number[]): string[] {
   return hours.flatMap((hour) =>
     Array.from({ length: 12 }, (_, i) => `${day} 0${hour}:${String(5 * i).padStart(2, '0')}:00`),

@@ -21,13 +21,13 @@ const CLOCK_CHANGE_SUNDAYS: readonly (readonly [month: number, firstDay: number,
   [11, 1, 'back'],
 ];
 /**
- * The longest silence, beyond a skipped hour itself, that still counts as a clock change. A judgement call: a
- * longer gap could just as well be an outage.
+ * A missing hour counts as a daylight saving change only if the gap is at most this much longer than an hour.
+ * A judgement call: a longer gap could just as well be an outage.
  */
 const MAX_GAP_AROUND_CHANGE_MS: Ms = 15 * MINUTE;
 /**
- * An hour may have been repeated if its rate of rows is over this many times a neighbouring hour's. The value
- * is halfway between a normal and a doubled rate.
+ * An hour may have been repeated by a clock change if its rows are over this many times as frequent as in a
+ * neighbouring hour. The value is halfway between a normal and a doubled rate.
  */
 const MIN_DOUBLED_RATE_RATIO = 1.5;
 const ZONED = /\d ?(?:Z|UTC|GMT)\b|:\d\d(?:[.,]\d+)? ?[+-]\d\d|^\W*1\d{9}/i;

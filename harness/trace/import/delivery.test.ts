@@ -7,11 +7,11 @@ test('a heartbeat takes the first free delivery, in order', async () => {
   const { trace, trial } = await importLogText('5\n5\n100\n350\n350\n351\n600\n', { from });
   expect(listArrivedHeartbeatRows(trial.observations[0]!)).toEqual([
     [0, 0, 5],
-    // the second delivery at 5 ms is unused; the heartbeat of 100 ms is delivered at once
+    // The second delivery at 5 ms is unused. The heartbeat sent at 100 ms is delivered at once.
     [1, 100, 100],
     [2, 200, 350],
     [3, 300, 350],
-    // no heartbeat waits at 351 ms
+    // No heartbeat is waiting for the delivery at 351 ms.
     [4, 400, 600],
   ]);
   expect(trial.observations[0]!.lost.seq).toHaveLength(0);
@@ -34,7 +34,7 @@ test.each([
 test('an outage of the link is one gap of its length, and the queue drains afterwards', async () => {
   const { trial } = await importLogText('0\n100\n1600\n1601\n1601\n1650\n', { from, interval: 500 });
   const [observation] = trial.observations;
-  // nothing waits at 100 ms; the heartbeats of 500, 1000 and 1500 ms leave together
+  // No heartbeat is waiting at 100 ms. The heartbeats sent at 500, 1000 and 1500 ms are delivered together.
   expect([...observation!.heard.at]).toEqual([0, 1600, 1601, 1601]);
   expect([countGapsOverTimeout(1599, observation!), countGapsOverTimeout(1600, observation!)]).toEqual([
     1, 0,

@@ -32,6 +32,10 @@ const REMARK =
 const SINGLE_CHECK = /^\S+ is (?:alive|unreachable)\b/;
 /** The default of fping's -p option. */
 const DEFAULT_INTERVAL_MS = 1000;
+/**
+ * A probe number below all earlier ones starts a new run of fping if it is more than this far below the
+ * highest. The value is a judgement call.
+ */
 const MAX_REORDERED_PROBES = 10;
 const MAX_RECOGNITION_LINES = 20;
 
@@ -60,7 +64,10 @@ const fping: ImportFormat = {
 };
 export default fping;
 
-/** The limit is high because the summary of -C lists all probes of a host on one line. */
+/**
+ * The longest accepted line. The limit is high because the summary of `fping -C` lists all probes of a host
+ * on one line.
+ */
 const MAX_LINE_LENGTH = 2 ** 20;
 
 interface Host {
@@ -118,8 +125,8 @@ class FpingLogReader {
   ): void {
     const host = this.#host(name!);
     const seq = fields.seq(number!);
-    // A reply can be printed before the timeout of an earlier probe, but only a new run repeats the first
-    // number.
+    // Detect a second run of fping. A lower probe number alone does not show that, because a reply can be
+    // printed before the timeout of an earlier probe.
     const isRestart =
       host.hasProbeLines &&
       (seq === host.lowest || (seq < host.lowest && host.highest > seq + MAX_REORDERED_PROBES));

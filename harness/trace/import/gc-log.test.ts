@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { countGapsOverTimeout, importLogText, listArrivedHeartbeatRows } from '../../dev/testing/logs.ts';
 
-/** Pauses of 250 ms at 0.15 s, and of 1 ms at 1 s. */
+/** A GC log with a pause of 250 ms at 0.15 s, and a pause of 1 ms at 1 s. */
 const CLASSIC = `0.150: [GC 0.150: [ParNew: 8064K->0K(8128K), 0.2400000 secs] 8064K->840K(131008K), 0.2500000 secs]
 0.500: [CMS-concurrent-mark: 0.250/0.300 secs]
 1.000: [Full GC 1.000: [CMS: 1K->1K(2K), 0.0001 secs] 1K->1K(2K), 0.0010000 secs] [Times: user=0.01 sys=0.00, real=2.00 secs]
@@ -15,7 +15,7 @@ test('sends delayed heartbeats at the end of a pause, and records pauses as stal
     [1, 100, 101],
     [2, 400, 401],
     [3, 400, 401],
-    // due exactly at the end of the pause
+    // This heartbeat is due exactly at the end of the pause.
     [4, 400, 401],
     [5, 500, 501],
     [6, 600, 601],
@@ -86,7 +86,9 @@ test('ignores a pause that is cut off, with a warning', async () => {
   expect(said.at(-1)).toMatch(/^warning: .*truncated/);
 });
 
-/** As Java 17 writes them with `-Xlog:gc*,safepoint:file=gc.log:time,uptime`. */
+/**
+ * This line and the next ones are as Java 17 writes them with `-Xlog:gc*,safepoint:file=gc.log:time,uptime`.
+ */
 const START = '[2026-12-01T08:00:00.004+0000][0.004s] Using G1\n';
 const COLLECTION =
   '[2026-12-01T08:00:00.400+0000][0.400s] GC(0) Pause Young (Normal) 24M->4M(96M) 50.000ms\n';
@@ -191,7 +193,7 @@ test('reads every pause of a CMS cycle of Java 5, and none of its concurrent pha
     [1500, 1512],
     [2050, 3010],
   ]);
-  // the gap is longer than the pause: it starts with the heartbeat of 2000 ms
+  // The gap is longer than the pause, because it starts with the heartbeat at 2000 ms.
   expect([
     countGapsOverTimeout(1009, trial.observations[0]!),
     countGapsOverTimeout(1010, trial.observations[0]!),

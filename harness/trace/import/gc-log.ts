@@ -43,7 +43,10 @@ const UPTIME = /^(?:\[[^\]]*\])*?\[\s*(\d+(?:[.,]\d+)?)(s|ms|ns)\s*\]/;
 const DATE = /^\[?(\d{4}-\d\d-\d\dT[\d:]+[.,]\d+(?:Z|[+-]\d{4}))/;
 /** Matches the prefix that Docker and Kubernetes add to each log line. */
 const CONTAINER_PREFIX = /^\d{4}-\d\d-\d\dT[\d:.]+Z (?:std(?:out|err) [FP] )?/;
-/** If a log's first timestamp is later than this JVM uptime, the log is taken to continue another file. */
+/**
+ * If a log's first timestamp is later than this JVM uptime, the log is taken to continue another file. The
+ * trace then starts at that timestamp, not at 0. The value is a judgement call.
+ */
 const MAX_FIRST_UPTIME_MICROS = 60_000_000;
 
 const gcLog: ImportFormat = {

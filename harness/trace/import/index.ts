@@ -82,10 +82,14 @@ export interface ImportSummary {
   readonly about: TraceMetadata;
 }
 
-/** The import warns if the measured interval differs from the nominal interval by more than this fraction. */
+/**
+ * The import warns if the measured interval differs from the nominal interval by more than this fraction. The
+ * value is a judgement call.
+ */
 const INTERVAL_TOLERANCE = 0.1;
 /**
  * The import warns of different intervals if one sender's mean gap is more than this many times another's.
+ * The value is a judgement call.
  */
 const MAX_SENDER_INTERVAL_RATIO = 1.5;
 

@@ -1,6 +1,6 @@
 /**
- * Converts a log store's export, which can be one JSON value with records in any order, into one record per
- * line, oldest first.
+ * Converts a JSON export from a log store, such as Loki, into one record per line, oldest first. The export
+ * can be a single JSON value with its records in any order.
  */
 import type { Ms } from '../../base/model.ts';
 import type { TextLogSource } from './lines.ts';

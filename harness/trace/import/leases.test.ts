@@ -4,7 +4,7 @@ import { importLogText, listArrivedHeartbeatRows } from '../../dev/testing/logs.
 interface Given {
   readonly name?: string;
   readonly holder?: string | null;
-  /** Seconds after 08:00. */
+  /** The time of the renewal, in seconds after 08:00. */
   readonly at: number;
 }
 
@@ -24,7 +24,7 @@ function lease({ name = 'kube-node-lease/n1', holder = name.split('/')[1]!, at }
 
 const lines = (all: readonly Given[]): string =>
   all.map((renewal) => `${JSON.stringify(lease(renewal))}\n`).join('');
-/** As kubectl prints them. */
+/** Formats leases as indented JSON, as kubectl prints them. */
 const indented = (all: readonly Given[]): string =>
   all.map((renewal) => `${JSON.stringify(lease(renewal), null, 4)}\n`).join('');
 
@@ -32,7 +32,7 @@ const TWO = [
   { at: 0.125311 },
   { at: 3, name: 'kube-node-lease/n2' },
   { at: 10.125 },
-  // changed, but not renewed
+  // The lease was changed here, but not renewed.
   { at: 10.125 },
   { at: 13.5, name: 'kube-node-lease/n2' },
   { at: 20.125 },

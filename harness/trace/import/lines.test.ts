@@ -9,7 +9,7 @@ import { createLogReadStream, forEachLogLine, openTextLog, STDIN_DISPLAY_NAME } 
 
 const signal = new AbortController().signal;
 
-/** A stream of small chunks, which split lines and characters. */
+/** Returns the text as a stream of small chunks, which split lines and characters. */
 function chunked(text: string | Buffer, size = 3): Readable {
   const bytes = Buffer.from(text);
   const count = Math.ceil(bytes.length / size);

@@ -52,7 +52,7 @@ test.each([
 
 const DAY = 86_400_000;
 
-/** As journald and java.util.logging write them. */
+/** The localized month names are as journald and java.util.logging write them. */
 test.each([
   ['Spanish, which begins as English does', ['nov 30 08:00:00 a', 'dic  1 08:00:00 a', 'ene  1 08:00:00 a']],
   ['French', ['nov. 30 08:00:00 a', 'déc. 01 08:00:00 a', 'janv. 01 08:00:00 a']],

@@ -80,9 +80,16 @@ function hasTimestampLinesAbove(lines: readonly string[]): boolean {
 
 /** Matches the text that can precede a line's own timestamp, as opposed to a time inside its message. */
 const BEGINS_LINE = /(?:^|["'\t\]}|])[\s[(]*$/;
-/** The minimum number of lines needed to tell a collector's timestamps from the application's. */
+/**
+ * A log collector may put its own timestamp before the application's. At least this many lines with both are
+ * needed to detect that. The value is a judgement call.
+ */
 const MIN_DOUBLY_STAMPED_LINES = 3;
-/** The first timestamp is a collector's only if the second advances more than this many times as far. */
+/**
+ * If lines have two timestamps, the first is ignored as a log collector's only if the second advances more
+ * than this many times as far. For example, Loki can put the same time before all lines. The ratio is a
+ * judgement call.
+ */
 const MIN_CLOCK_ADVANCE_RATIO = 10;
 
 /**
@@ -164,8 +171,9 @@ export class LogTimestampParser {
   }
 
   /**
-   * Detects a collector's timestamp in front of much older lines: it barely advances while the lines' own
-   * timestamps do. Returns the text after it for each line, or undefined if there is no such prefix.
+   * Detects that a log collector put its own timestamp before lines that were written much earlier. That
+   * timestamp barely advances, while the lines' own timestamps do. Returns each line's text after it, or
+   * undefined if there is no such prefix.
    */
   #stripCollectorTimes(lines: readonly string[]): string[] | undefined {
     const collectorClock = new LogTimestampParser();
@@ -326,12 +334,14 @@ const ORDERS: readonly Order[] = [
 ];
 
 /**
- * Parses ambiguous numeric dates such as 12/01/2026. Logs advance day by day, so when the date changes, the
- * field order that gives the smallest step is chosen.
+ * Parses ambiguous numeric dates such as 12/01/2026. A log advances day by day, so at the first change of
+ * date, the day/month order that gives the smallest step is chosen.
  */
 class NumericDateParser {
   /**
-   * The offset that keeps dates continuous with those that were returned before the field order was known.
+   * The offset that is added to every date if the first guess of the day/month order was wrong. For example,
+   * 01/12 is first read as 12 January. If 02/12 follows, it is returned as 13 January, so that the log does
+   * not jump by months.
    */
   shift: Ms = 0;
   #orders: readonly Order[];

@@ -1,7 +1,10 @@
 import { expect, test } from 'vitest';
 import { LineFieldParser } from './lines.ts';
 
-/** In milliseconds. @param before values from the start of the file */
+/**
+ * Parses a time in milliseconds.
+ * @param before values from the start of the file, which reveal the decimal separator
+ */
 function read(text: string, before: readonly string[] = []): number {
   const fields = new LineFieldParser('x.csv');
   for (const earlier of before) fields.numbers.learn(earlier);

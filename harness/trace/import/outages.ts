@@ -14,8 +14,8 @@ export interface OpenEndedOutage {
 }
 
 /**
- * A sender is reported as absent only after this many intervals, because senders start and stop at different
- * phases of an interval.
+ * The import warns if a sender has no rows for more than this many intervals at the start or end of the log.
+ * A judgement call: shorter absences are normal, because senders do not start and stop at the same moment.
  */
 const MIN_ABSENT_INTERVALS = 3;
 
@@ -39,7 +39,7 @@ export function findOpenEndedOutages({ peers }: HeartbeatRowCollector): OpenEnde
 /**
  * Warns about senders that have no rows at the start or end of the log. Such a sender was either down or not
  * monitored.
- * @param end The end of the log in microseconds, if that is later than its last attempt.
+ * @param end The end of the log in microseconds, if that is later than its last heartbeat or failed probe.
  */
 export function warnAboutAbsentSenders(
   { rows, warn }: ImportJob,

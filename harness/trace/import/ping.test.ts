@@ -11,7 +11,7 @@ test('without time stamps, derives send times from the summary', async () => {
     `${PING}${reply(1, '20.5')}${reply(4, '3000')}${reply(5, '1000')}${END}6 packets transmitted, 3 received, 50% packet loss, time 10000ms\nrtt min/avg/max/mdev = 1/2/3/4 ms\n`,
   );
   expect(said).toEqual(['recognized as ping']);
-  // 10 s from the first request to the sixth
+  // Ping took 10 s from the first request to the sixth, so the interval is 2 s.
   expect(listArrivedHeartbeatRows(trial.observations[0]!)).toEqual([
     [1, 2000, 2020.5],
     [4, 8000, 11_000],
@@ -47,7 +47,7 @@ test('with time stamps, subtracts the round trip to get the send time', async ()
     [3, 400, 430],
     [5, 800, 810],
   ]);
-  // losses at either end are placed by the median gap
+  // The send times of lost requests at the start and end of the log are derived from the median gap.
   expect(listLostHeartbeatRows(trial.observations[0]!)).toEqual([
     [1, 0],
     [4, 600],
@@ -187,7 +187,7 @@ test('reads replies with a host name, a lost first request, and a measured inter
     `PING 5g.example.org (192.0.2.1) 56(84) bytes of data.\n${named(2, '2500')}${named(3, '1490')}${named(4, '480')}\n--- 5g.example.org ping statistics ---\n4 packets transmitted, 3 received, 25% packet loss, time 3037ms\nrtt min/avg/max/mdev = 480.000/1490.000/2500.000/824.662 ms, pipe 3\n`,
   );
   expect(said).toEqual(['recognized as ping']);
-  // 3037 ms / 3
+  // The interval is 3037 ms divided by 3.
   expect(trace.about.interval).toBe(1012.333);
   expect(listArrivedHeartbeatRows(trial.observations[0]!)).toEqual([
     [2, 2024.666, 4524.666],

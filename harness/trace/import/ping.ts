@@ -36,7 +36,7 @@ const MAX_UNCOUNTED_FAILURES = 1000;
 const SEQ_MODULUS = 65_536;
 /**
  * A sequence number at most this far below the highest so far is a late reply. A lower number means that the
- * counter wrapped around.
+ * counter wrapped around. The value, an eighth of the counter's range, is a judgement call.
  */
 const MAX_REORDER_DISTANCE = 8192;
 
@@ -82,8 +82,8 @@ const ping: ImportFormat = {
     if (isWindowsPingLog(job.log.head)) return importWindowsPingLog(job);
     const replies = new PingReplies(job);
     await forEachLogLine(job.log, (text, fields, ended) => replies.line(text, fields, ended));
-    // Only failures after the last numbered line are unaccounted for. Later sequence numbers or the summary
-    // reveal all earlier failures.
+    // Report only the failure messages after the last line with a sequence number. Earlier failures are
+    // already counted as lost, from later sequence numbers or from the summary.
     for (const source of replies.uncountedFailures) job.unused.addLine(source, true);
     if (replies.count === 0)
       throw new FlatlineError('not-enough-data', 'the log has no replies with a round-trip time', {

@@ -1,7 +1,10 @@
 import { expect, test } from 'vitest';
 import { importLogText, listArrivedHeartbeatRows, listLostHeartbeatRows } from '../../dev/testing/logs.ts';
 
-/** Two sites and an observer, each with its own clock. Heartbeat 3 of site 7 overtook 2, and 5 was lost. */
+/**
+ * A log of two sites and an observer, each with its own clock. Heartbeat 3 of site 7 arrived before heartbeat
+ * 2, and heartbeat 5 was lost.
+ */
 const LOG = `7 1 10965460869347846 2439202704391108 14
 3 9 500000000000000 2439202705000000 8
 7 3 10965461069347846 2439202904391108 14

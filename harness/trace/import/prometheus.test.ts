@@ -1,7 +1,10 @@
 import { expect, test } from 'vitest';
 import { importLogText, listLostHeartbeatRows } from '../../dev/testing/logs.ts';
 
-/** A sample every 15 s; a space is a missing one. */
+/**
+ * Builds a series with one sample every 15 s. Each character of `samples` is a value, and a space is a
+ * missing sample.
+ */
 function series(metric: Record<string, string>, samples: string) {
   const values = [...samples].flatMap((value, i) => (value === ' ' ? [] : [[1790000000.5 + 15 * i, value]]));
   return { metric, values };

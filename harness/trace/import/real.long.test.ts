@@ -1,4 +1,4 @@
-/** Imports public logs, and compares them with figures computed by other tools. */
+/** Imports public logs, and compares the results with statistics that other tools computed. */
 import { describe, expect, test } from 'vitest';
 import { countGapsOverTimeout, importLogFileForTest } from '../../dev/testing/logs.ts';
 import { findExternalTraceFile } from '../../dev/testing/traces.ts';
@@ -26,7 +26,7 @@ describe.skipIf(missing)('ping logs of private 5G', () => {
     expect(imported).toMatchObject({ heard, lost, links: 1 });
     expect(trace.about.interval).toBe(interval);
     expect(longestDelay(trial.observations[0]!)).toBeCloseTo(most, 6);
-    // this log ends in the middle of a line
+    // One of the logs ends in the middle of a line, which causes a warning.
     expect(said.slice(1)).toEqual(
       name === 'ping_results_MEC_ORAN.txt' ? [expect.stringMatching(/^warning: .*line 1151/)] : [],
     );
@@ -53,7 +53,7 @@ describe.skipIf(missing)('round trips of 24 hours over 4G', () => {
   const path = 'tyrell-rtt/tyrell_roundtrip003.csv';
   test('the time-faithful conversion keeps the duration and the outages', async () => {
     const { trial, imported } = await importLogFileForTest(file(path), { from: 'rtt' });
-    // sum of all round trips / 100 ms
+    // The number of heartbeats is the sum of all round trips divided by 100 ms.
     expect(imported.heard).toBe(877_062);
     expect(imported.duration / 3_600_000).toBeCloseTo(24.36, 2);
     expect(countGapsOverTimeout(1000, trial.observations[0]!)).toBe(21);
@@ -96,7 +96,8 @@ test.skipIf(missing)(
     expect(lengths.filter((length) => length > 100)).toHaveLength(149);
     expect(lengths.filter((length) => length > 1000)).toHaveLength(38);
     expect(lengths.at(-1)).toBeCloseTo(1480, 0);
-    // more gaps than pauses, because a gap also includes part of the interval before the pause
+    // There are more long gaps than long pauses, because a gap also includes part of the interval before the
+    // pause.
     expect(countGapsOverTimeout(1000, trial.observations[0]!)).toBe(105);
   },
 );

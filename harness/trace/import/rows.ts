@@ -16,7 +16,10 @@ export const DEFAULT_OBSERVER_NAME = 'observer';
 const MAX_PEERS = 65_535;
 /** The multiplier that packs an incarnation and a 32-bit sequence number into one sort key. */
 const INCARNATION_MULTIPLIER = 2 ** 32;
-/** The minimum number of gaps from which a sender's interval is estimated. */
+/**
+ * The minimum number of gaps from which a sender's interval is estimated. A judgement call: fewer gaps give
+ * an unreliable mean.
+ */
 const MIN_GAPS_PER_SENDER = 10;
 
 /** Collects the heartbeats of a log in any order, and sorts them on disk. Times are in microseconds. */
@@ -74,14 +77,17 @@ export class HeartbeatRowCollector {
   }
 
   /**
-   * The median time per sequence number between consecutive heartbeats. NaN if there are fewer than two
-   * heartbeats.
+   * The median interval between a sender's heartbeats, in microseconds. A gap that spans missing sequence
+   * numbers is divided among them. NaN if there are fewer than two heartbeats.
    */
   get medianGap(): number {
     return this.#gaps.quantile(0.5);
   }
 
-  /** The mean time per sequence number between heartbeats. NaN if there are fewer than two heartbeats. */
+  /**
+   * The mean interval between a sender's heartbeats, in microseconds, including heartbeats that were lost in
+   * between. NaN if there are fewer than two heartbeats.
+   */
   get meanGap(): number {
     let time = 0;
     let slots = 0;
@@ -149,17 +155,19 @@ class PeerStats {
   lastSent = Number.NEGATIVE_INFINITY;
   firstHeard = Number.POSITIVE_INFINITY;
   lastHeard = Number.NEGATIVE_INFINITY;
-  /** The first and last send times of lost heartbeats, followed by those of received heartbeats. */
+  /** The send time of the first lost heartbeat. */
   firstLost = Number.POSITIVE_INFINITY;
+  /** The send time of the last lost heartbeat. */
   lastLost = Number.NEGATIVE_INFINITY;
+  /** The send time of the first received heartbeat. */
   firstHeardSent = Number.POSITIVE_INFINITY;
+  /** The send time of the last received heartbeat. */
   lastHeardSent = Number.NEGATIVE_INFINITY;
-  /**
-   * Three heartbeats of the first incarnation: the lowest-numbered, the highest-numbered and the most
-   * recently added.
-   */
+  /** The received heartbeat with the lowest sequence number in the sender's first incarnation. */
   readonly lowest = { seq: Number.POSITIVE_INFINITY, sent: 0 };
+  /** The received heartbeat with the highest sequence number in the sender's first incarnation. */
   readonly highest = { seq: Number.NEGATIVE_INFINITY, sent: 0 };
+  /** The received heartbeat of the sender's first incarnation that was added last. */
   readonly previous = { seq: Number.POSITIVE_INFINITY, sent: 0 };
 
   constructor(link: Link) {
@@ -315,8 +323,8 @@ function alignClocks({ file, rows: { peers }, conversion }: Source): Alignment {
 }
 
 /**
- * Only times between these two dates are taken to be Unix times. Other times have an arbitrary origin, such
- * as the machine's boot.
+ * A trace's start is taken to be a Unix time only from this date until `MAX_UNIX_TIME_MS`. Other times have
+ * an arbitrary origin, such as the machine's boot.
  */
 const MIN_UNIX_TIME_MS = Date.UTC(2001);
 const MAX_UNIX_TIME_MS = Date.UTC(2100);

@@ -7,13 +7,13 @@ import {
 } from '../../dev/testing/logs.ts';
 
 const from = 'rtt';
-/** Round trips of 60 ms, and one of five seconds. */
+/** A log with round trips of 60 ms, and one round trip of five seconds. */
 const OUTAGE = `${[...Array.from({ length: 20 }, () => 60), 5000, ...Array.from({ length: 20 }, () => 60)].join('\n')}\n`;
 
 describe('time-faithful', () => {
   test('a heartbeat arrives with the next response', async () => {
     const { trace, trial } = await importLogText('50\n200\n20\n60\n', { from });
-    // responses at 50, 250, 270 and 330 ms; the floor is the 5th percentile, 20 ms
+    // Responses arrive at 50, 250, 270 and 330 ms. The minimum delay is the 5th percentile, 20 ms.
     expect(listArrivedHeartbeatRows(trial.observations[0]!)).toEqual([
       [0, 0, 50],
       [1, 100, 250],
@@ -25,7 +25,7 @@ describe('time-faithful', () => {
 
   test('a heartbeat sent just before a response still takes the minimum delay', async () => {
     const { trial } = await importLogText('99\n3\n98\n98\n98\n98\n', { from, interval: 100 });
-    // sent 2 ms before the response at 102 ms
+    // This heartbeat is sent 2 ms before the response at 102 ms.
     expect(listArrivedHeartbeatRows(trial.observations[0]!)[1]).toEqual([1, 100, 103]);
   });
 
@@ -60,7 +60,7 @@ test.each([
 
 test('time-faithful keeps the duration of the recording', async () => {
   const { imported } = await importLogText(OUTAGE, { from });
-  // the round trips take 40 · 60 + 5000 = 7400 ms; the last heartbeat is sent at 7300 ms and takes the
-  // minimum delay
+  // The round trips take 40 · 60 + 5000 = 7400 ms. The last heartbeat is sent at 7300 ms and takes the
+  // minimum delay.
   expect(imported).toMatchObject({ heard: 74, lost: 0, duration: 7300 + 60 });
 });

@@ -8,7 +8,8 @@ import { DiskBackedNumberList } from './scratch.ts';
 
 const DEFAULT_INTERVAL_MS = 100;
 /**
- * The quantile of the round trips that serves as a heartbeat's minimum delay in the time-faithful conversion.
+ * This quantile of the round trips is the minimum delay of a heartbeat with `--conversion time-faithful`. The
+ * value is a judgement call.
  */
 const MIN_DELAY_QUANTILE = 0.05;
 const ONE_PER_HEARTBEAT_CAVEAT =

@@ -2,9 +2,12 @@
 import type { ScratchFile } from './scratch.ts';
 
 const COLUMNS_PER_ROW = 4;
-/** The number of rows that are sorted in memory at once, which take 8 MB. */
+/**
+ * The number of rows that are sorted in memory at once, which take 8 MB. Each such sorted group is called a
+ * run.
+ */
 const ROWS_PER_RUN = 2 ** 18;
-/** The number of rows of each run that are held in memory during the merge. */
+/** The number of rows of each sorted group (run) that are held in memory during the merge. */
 const ROWS_PER_READ = 1024;
 
 /**
@@ -61,8 +64,8 @@ export class ExternalRowSorter {
     let filled = 0;
     while (open.length > 0) {
       const { first, second } = smallestTwo(open);
-      // Keep copying from the first run until the second has a smaller row. In a nearly sorted log, such
-      // stretches are long.
+      // Keep copying from the sorted group with the smallest row until another group has a smaller row. In a
+      // nearly sorted log, such stretches are long.
       do {
         for (let i = 0; i < COLUMNS_PER_ROW; i++) out[filled++] = first.block[first.at++]!;
         if (filled < out.length) continue;
@@ -109,7 +112,7 @@ function sortRows(run: Float64Array, rows: number, order: Uint32Array, mergeBuff
   }
 }
 
-/** Reads a stored run block by block. */
+/** Reads one sorted group of rows (a run of the merge sort) from disk, block by block. */
 class RunReader {
   block: Float64Array = new Float64Array(0);
   /** The index in `block` at which the next row starts. */
@@ -124,7 +127,7 @@ class RunReader {
     this.#remaining = rows;
   }
 
-  /** Loads the next block from disk. Returns false at the end of the run. */
+  /** Loads the next block from disk. Returns false if no rows are left. */
   async refill(): Promise<boolean> {
     const rows = Math.min(ROWS_PER_READ, this.#remaining);
     if (this.block.length !== COLUMNS_PER_ROW * rows) this.block = new Float64Array(COLUMNS_PER_ROW * rows);

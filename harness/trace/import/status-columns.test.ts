@@ -3,7 +3,10 @@ import { importLogText, listLostHeartbeatRows } from '../../dev/testing/logs.ts'
 
 const timeOf = (row: number): string => new Date(Date.UTC(2026, 9, 13, 8, 0, 15 * row)).toISOString();
 
-/** A row every 15 s. Those in `failed` have the cells `bad` after their time. */
+/**
+ * Builds a table with a row every 15 s. After the time, the rows listed in `failed` have the cells `bad`, and
+ * the others have `good`.
+ */
 function table(header: string, good: string, bad: string, failed = [4, 5], length = 10): string {
   const separator = header.includes(';') ? ';' : ',';
   const rows = Array.from({ length }, (_, i) => timeOf(i) + separator + (failed.includes(i) ? bad : good));

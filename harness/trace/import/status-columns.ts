@@ -1,6 +1,6 @@
 /**
- * Uses statistics of a whole table to find the columns that say whether an attempt succeeded, and interprets
- * their cells.
+ * Finds the columns of a table that say whether a probe succeeded, and interprets their cells. The choice
+ * uses statistics of the whole table.
  */
 
 import { FlatlineError } from '../../base/util/errors.ts';
@@ -10,8 +10,8 @@ import { type ColumnValueKind, classifyColumnName, isGenericColumnName } from '.
 import type { ImportFormatOptions } from './define.ts';
 
 /**
- * What a status cell says about an attempt. `absent` means that the row is not an attempt of this sender, and
- * `unknown` that only the user can interpret the value.
+ * What a status cell says about a probe. `absent` means that this sender was not probed in this row.
+ * `unknown` means that only the user can interpret the value.
  */
 type AttemptOutcome = 'heard' | 'lost' | 'absent' | 'unknown';
 
@@ -27,10 +27,14 @@ export interface DetectedStatusColumns {
   readonly isWide: boolean;
 }
 
-/** A column needs at least this many filled cells to count as a sparsely sampled series. */
+/**
+ * A column needs at least this many filled cells before its empty cells can mean "not probed" rather than
+ * "lost". The value is a judgement call.
+ */
 const MIN_SPARSE_CELLS = 5;
 /**
- * A round maximum counts as a probe's timeout only if it is over this many times the smallest positive value.
+ * Some probes log their timeout as the latency. A column's maximum, such as 5000, is taken for that timeout
+ * only if it is over this many times the smallest positive value. The ratio is a judgement call.
  */
 const MIN_TIMEOUT_RATIO = 10;
 const MAX_KEPT_VALUES = 100;
@@ -112,8 +116,8 @@ export class ColumnValueStatistics {
   }
 
   /**
-   * The value that probably marks a failure, because some probes log their timeout or 9999 as the latency.
-   * Infinity if the column's maximum does not look like such a value.
+   * The latency that probably marks a failure, because some probes log their timeout or 9999 when they get no
+   * reply. Infinity if the column's maximum does not look like such a value.
    */
   get timeoutValue(): number {
     const isRound = this.max >= 999 && [0, 999].includes(this.max % 1000);
@@ -132,7 +136,7 @@ export class ColumnValueStatistics {
 interface ProfiledColumn {
   readonly column: number;
   readonly name: string;
-  readonly topic: ColumnValueKind | undefined;
+  readonly kind: ColumnValueKind | undefined;
   readonly profile: ColumnValueStatistics;
 }
 
@@ -145,7 +149,7 @@ export function findStatusColumns(
 ): DetectedStatusColumns {
   const candidates = [...profiles].map(([column, profile]): ProfiledColumn => {
     const name = table.header[column] ?? '';
-    return { column, name, topic: classifyColumnName(name), profile };
+    return { column, name, kind: classifyColumnName(name), profile };
   });
   const { chosen, isSeries } = chooseColumns(table, candidates);
   const isWide = isSeries && chosen.length > 1;
@@ -154,9 +158,9 @@ export function findStatusColumns(
       where: `flag --${up ? 'up' : 'down'}`,
       fix: 'name it with --columns, such as --columns time,peer,status',
     });
-  const hasStatus = chosen.some(({ topic }) => topic !== 'latency' && topic !== 'loss');
-  const isListed = ({ topic }: ProfiledColumn): boolean =>
-    isWide || !hasStatus || (topic !== 'latency' && topic !== 'loss');
+  const hasStatus = chosen.some(({ kind }) => kind !== 'latency' && kind !== 'loss');
+  const isListed = ({ kind }: ProfiledColumn): boolean =>
+    isWide || !hasStatus || (kind !== 'latency' && kind !== 'loss');
   const columns = chosen.map((candidate) => ({
     column: candidate.column,
     outcomeOf:
@@ -183,7 +187,8 @@ function chooseColumns(
     const numeric = named.filter(({ profile }) => profile.isNumeric);
     const worded = named.filter(({ profile }) => profile.hasStatusWords);
     const series = isGrafana || numeric.length === 1 ? numeric : binary;
-    // A column of notes such as "ok" next to several numeric series is not a sender.
+    // If several numeric columns each stand for a sender, a column of words such as "ok" next to them is just
+    // a note.
     const chosen = series.length > 1 || worded.length === 0 ? series : worded;
     if (chosen.length > 0) {
       const neverUp = named.filter(({ profile, name }) => profile.filled === 0 && resembles(name, chosen));
@@ -191,26 +196,29 @@ function chooseColumns(
     }
   }
   const explicit = filled.filter(isStatus);
-  const implicit = filled.filter(({ topic, profile }) => {
+  const implicit = filled.filter(({ kind, profile }) => {
     const isOnlyMetric = isGrafana && filled.length === 1;
-    return profile.isNumeric && (topic === 'latency' || topic === 'value' || isOnlyMetric);
+    return profile.isNumeric && (kind === 'latency' || kind === 'value' || isOnlyMetric);
   });
-  // Use the fullest latency column, because another (such as TLS time) may be empty for reasons other than
-  // failure.
+  // Use the latency column with the most filled cells, because another (such as TLS time) may be empty for
+  // reasons other than failure.
   const fullest = implicit.toSorted((a, b) => b.profile.filled - a.profile.filled).slice(0, 1);
   return { chosen: explicit.length > 0 ? explicit : fullest, isSeries: false };
 }
 
-/** Returns whether an empty column is named like one of the series, as `db3` is like `db1`. */
+/**
+ * Returns whether an empty column is named like one of the columns that stand for senders, as `db3` is like
+ * `db1`.
+ */
 function resembles(name: string, series: readonly ProfiledColumn[]): boolean {
   return series.some((other) => other.name.slice(0, 2) === name.slice(0, 2));
 }
 
-function isStatus({ topic, profile }: ProfiledColumn): boolean {
-  if (topic === 'failure') return profile.isNumeric;
-  if (topic === 'value') return profile.isBinary || profile.hasStatusWords;
-  if (topic === 'latency') return profile.numbers === 0 && profile.hasStatusWords;
-  return topic !== undefined || profile.hasStatusWords;
+function isStatus({ kind, profile }: ProfiledColumn): boolean {
+  if (kind === 'failure') return profile.isNumeric;
+  if (kind === 'value') return profile.isBinary || profile.hasStatusWords;
+  if (kind === 'latency') return profile.numbers === 0 && profile.hasStatusWords;
+  return kind !== undefined || profile.hasStatusWords;
 }
 
 /**
@@ -233,9 +241,9 @@ function createListReader(
   };
 }
 
-/** Returns whether a column is empty for successful attempts, like a column of error messages. */
-function marksOnlyFailures({ topic, profile }: ProfiledColumn, isDown: (cell: string) => boolean): boolean {
-  if (topic === 'latency' || profile.zeros > 0 || profile.ups > 0) return false;
+/** Returns whether a column is empty for successful probes, like a column of error messages. */
+function marksOnlyFailures({ kind, profile }: ProfiledColumn, isDown: (cell: string) => boolean): boolean {
+  if (kind === 'latency' || profile.zeros > 0 || profile.ups > 0) return false;
   return [...profile.values].every(isDown) || (profile.numbers === 0 && profile.empty > profile.filled);
 }
 
@@ -246,12 +254,12 @@ function createValueMatcher(values: readonly string[]): (cell: string) => boolea
 }
 
 function createCellReader(candidate: ProfiledColumn, isWide: boolean): OutcomeReader {
-  const { topic, profile } = candidate;
+  const { kind, profile } = candidate;
   const readNumber = createNumberReader(candidate, isWide);
   return (cell, sender) => {
     if (EMPTY_CELL_REGEX.test(cell)) {
       if (isWide && profile.isSparse) return 'absent';
-      if (topic === 'failure' && profile.filled > 0) return profile.zeros === 0 ? 'heard' : 'unknown';
+      if (kind === 'failure' && profile.filled > 0) return profile.zeros === 0 ? 'heard' : 'unknown';
       // An empty cell is unclear in a column that might only mark failures, because it could then mean
       // success.
       return profile.numbers === 0 && profile.ups === 0 && profile.filled > 0 ? 'unknown' : 'lost';
@@ -259,26 +267,26 @@ function createCellReader(candidate: ProfiledColumn, isWide: boolean): OutcomeRe
     const word = parseStatusWord(cell);
     if (word) return word === 'up' ? 'heard' : 'lost';
     // A status cell can have text after its HTTP code, as in "503 Service Unavailable".
-    const value = parseCellNumber(topic === 'status' ? cell.replace(/^([1-5]\d\d) .*/, '$1') : cell);
+    const value = parseCellNumber(kind === 'status' ? cell.replace(/^([1-5]\d\d) .*/, '$1') : cell);
     if (!Number.isNaN(value)) return readNumber(value, sender, cell);
     return profile.isConstant && !containsFailureWord(cell) ? 'heard' : 'unknown';
   };
 }
 
 function createNumberReader(
-  { name, topic, profile }: ProfiledColumn,
+  { name, kind, profile }: ProfiledColumn,
   isWide: boolean,
 ): (value: number, sender: string, cell: string) => AttemptOutcome {
   const binary = (value: number): AttemptOutcome =>
     value === 1 ? 'heard' : value === 0 ? 'lost' : 'unknown';
-  if (topic === 'success') return binary;
-  if (topic === 'loss') return createLossReader(name, profile);
-  if (topic === 'failure') {
+  if (kind === 'success') return binary;
+  if (kind === 'loss') return createLossReader(name, profile);
+  if (kind === 'failure') {
     // A column with larger numbers counts failures, so a heartbeat may have arrived despite a nonzero value.
     const isFlag = profile.isBinary || /exit|\brc\b|errno|code/i.test(name);
     return (value) => (value === 0 ? 'heard' : isFlag ? 'lost' : 'unknown');
   }
-  if (topic === 'status') {
+  if (kind === 'status') {
     return (value, _, cell) => {
       if (value >= 200 && value < 400) return 'heard';
       if ((value >= 500 && value < 600) || (value <= 0 && profile.httpCodes > 0)) return 'lost';
@@ -287,21 +295,21 @@ function createNumberReader(
       return isClear ? binary(value) : 'unknown';
     };
   }
-  if (profile.isBinary && topic !== 'latency') {
+  if (profile.isBinary && kind !== 'latency') {
     // A single column that is mostly 0 could just as well be a failure flag.
-    const isClear = isWide || topic === 'value' || profile.ones >= profile.zeros;
+    const isClear = isWide || kind === 'value' || profile.ones >= profile.zeros;
     return isClear ? binary : (value) => (value === 1 ? 'heard' : 'unknown');
   }
-  if (profile.isCounter && topic !== 'latency') return createCounterReader();
-  // A latency of 0 is a rounded value if other latencies are 1. However, probes also write 0 or -1 for "no
-  // reply".
-  const isZeroRounded = topic === 'latency' && profile.minPositive === 1;
-  const looksLikeHttp = topic !== 'latency' && profile.httpOks > profile.numbers / 2;
+  if (profile.isCounter && kind !== 'latency') return createCounterReader();
+  // A latency of 0 counts as a reply only if the smallest positive latency is 1, which suggests rounding.
+  // Otherwise it is unclear, because probes also write 0 or -1 for "no reply".
+  const isZeroRounded = kind === 'latency' && profile.minPositive === 1;
+  const looksLikeHttp = kind !== 'latency' && profile.httpOks > profile.numbers / 2;
   return (value) => {
     if (looksLikeHttp && value >= 400) return 'unknown';
     if (value >= profile.timeoutValue) return 'unknown';
     if (value > 0 || (value === 0 && isZeroRounded)) return 'heard';
-    return value < 0 && topic === 'latency' ? 'lost' : 'unknown';
+    return value < 0 && kind === 'latency' ? 'lost' : 'unknown';
   };
 }
 

@@ -1,6 +1,6 @@
 /**
- * Inspects the columns and lines that an import format did not use. Any of them might indicate a failed
- * attempt, and counting that attempt as a heartbeat would lead to a timeout that is too short.
+ * Inspects the columns and lines that an import format did not use. Any of them might show that a probe
+ * failed. Counting that probe as a heartbeat would lead to a timeout that is too short.
  */
 import { rejectOrWarnUnparsedLines, type UnparsedLine } from '../../base/unread.ts';
 import { formatTruncatedList } from '../../base/util/text.ts';
@@ -8,7 +8,10 @@ import { containsFailureWord, EMPTY_CELL_REGEX, parseCellNumber } from './cell-v
 import { isMeasurementColumnName } from './column-names.ts';
 import { ZeroRunOutageDetector } from './zero-runs.ts';
 
-/** A column with more distinct values than this is not treated as a possible status. */
+/**
+ * A column with more distinct values than this is not treated as a possible status. The value is a judgement
+ * call.
+ */
 const MAX_STATUS_VALUES = 8;
 const MAX_KEPT_LINES = 5;
 const MAX_SHAPES = 1000;
@@ -164,7 +167,8 @@ class UnusedColumn {
   readonly #isMeasurement: boolean;
   readonly #values = new Tally(MAX_STATUS_VALUES);
   /**
-   * Counts the cells by kind: a positive, negative or zero number, a single word, or the shape of a sentence.
+   * Counts the cells by kind: a positive, negative or zero number, a single word, or a message. Messages that
+   * differ only in numbers and ids are the same kind.
    */
   readonly #kinds = new Tally(MAX_STATUS_VALUES);
   readonly #zeroRuns = new ZeroRunOutageDetector<NumberedLogLine>();
@@ -222,7 +226,7 @@ class UnusedColumn {
     }
     if (this.#values.hasFewValues && !this.#hasFractions) return this.#values.exceptions();
     if (!this.#hasOnlyNumbers) return this.#kinds.hasFewValues ? this.#kinds.exceptions() : [];
-    // One zero per sender is not suspicious, because an id or a counter starts at 0.
+    // One zero per sender does not suggest a failure, because an id or a counter starts at 0.
     const zeros = this.#kinds.values.get('zero');
     const hasZeros =
       zeros !== undefined && zeros.count > this.#firstBySender.size && zeros.count < this.#kinds.total;

@@ -77,7 +77,7 @@ test.each([
     [0, 0, 11],
     [7, 7000, 7001],
   ]);
-  // a request that times out takes five seconds
+  // A request that times out takes five seconds.
   expect(listLostHeartbeatRows(trial.observations[0]!).map(([seq]) => seq)).toEqual([1, 2, 3, 4, 5, 6]);
 });
 

@@ -1,7 +1,7 @@
 /**
  * Imports the output of Windows ping, which prints no sequence numbers and translates every word except TTL.
- * Each line between the header and the statistics is therefore taken as one request, and a line without a
- * time as unanswered.
+ * Each line between the header and the statistics therefore counts as one request. A line without a
+ * round-trip time is an unanswered request.
  */
 import { FlatlineError } from '../../base/util/errors.ts';
 import type { ImportJob } from './define.ts';

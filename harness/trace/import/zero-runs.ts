@@ -1,11 +1,15 @@
-/** Distinguishes an outage, which a probe logs as a run of zeros, from a gauge that is often 0. */
+/**
+ * Decides what zeros in a column mean: an outage, which a probe logs as consecutive zeros, or a measurement
+ * that is often 0.
+ */
 
 /**
  * The fewest consecutive zeros that may be an outage. A judgement call: shorter runs often occur by chance.
  */
 const MIN_RUN_LENGTH = 3;
 /**
- * Zeros count as frequent if they make up more than this fraction of the rows, in more than `FEW_RUNS` runs.
+ * Zeros count as frequent in a column if they make up more than this fraction of its rows, and occur in more
+ * than `FEW_RUNS` separate stretches. Both values are judgement calls.
  */
 const FREQUENT_ZERO_FRACTION = 0.1;
 const FEW_RUNS = 3;
@@ -21,7 +25,10 @@ export class ZeroRunOutageDetector<Row> {
   #positives = 0;
   #sum = 0;
   #minPositive = Number.POSITIVE_INFINITY;
-  /** The first row and the total row count of all runs of at least `MIN_RUN_LENGTH` zeros. */
+  /**
+   * The rows in stretches of at least `MIN_RUN_LENGTH` consecutive zeros: the first such row, and their total
+   * count.
+   */
   #inLongRuns: Run<Row> | undefined;
   readonly #openBySender = new Map<string, Run<Row>>();
 
@@ -54,8 +61,8 @@ export class ZeroRunOutageDetector<Row> {
   }
 
   /**
-   * The rows that may be outages, if any. Long runs count only if they hold over a quarter of all zeros,
-   * because many scattered zeros form a few runs by chance.
+   * The rows with consecutive zeros that may be outages, if any. They count only if they hold over a quarter
+   * of all zeros, because many scattered zeros are sometimes consecutive by chance.
    */
   get suspects(): Run<Row> | undefined {
     const rows = this.#inLongRuns;

@@ -98,7 +98,7 @@ describe('gaps and delays', () => {
     ]);
     const exactlyTwo = infoOfBeats(buildSteadyHeartbeats(10, INTERVAL, (seq) => (seq === 4 ? null : 1))).all;
     expect(exactlyTwo.gaps.beyond[0]!.count).toBe(0);
-    // rounding errors make some of these gaps slightly longer than two intervals
+    // Rounding errors make some of these gaps slightly longer than two intervals.
     const fractions = infoOfBeats(
       buildSteadyHeartbeats(4000, INTERVAL, (seq) => (seq % 2 === 1 ? null : 0.7)),
     ).all;
@@ -199,7 +199,7 @@ describe('several observations', () => {
       ],
     );
     expect(all).toMatchObject({ link: 'all links', observations: 3, heartbeats: { heard: 169, lost: 1 } });
-    // the time between two lives of the observer is not a gap
+    // The time between two incarnations of the observer is not a gap.
     expect(all.gaps).toMatchObject({ count: 99 + 19 + 48, max: 200 });
     expect(all.observedTime).toBe(9901 + 5100 + 1901);
   });

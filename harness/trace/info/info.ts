@@ -12,7 +12,10 @@ import { type LinkInfo, LinkStatsAccumulator, LongestSilencePerSlice } from './l
 
 /** The number of bins in the gap histogram, and of time slices in `LinkInfo.worst`. */
 export const HISTOGRAM_BIN_COUNT = 64;
-/** A note is added if the measured interval differs from the nominal interval by more than this fraction. */
+/**
+ * A note is added if the measured interval differs from the nominal interval by more than this fraction. The
+ * value is a judgement call.
+ */
 const INTERVAL_TOLERANCE = 0.005;
 /** A typical window size, used to illustrate how a wrong interval affects detectors that average. */
 const COMMON_WINDOW = 1000;

@@ -6,7 +6,7 @@ import { intersectSpans, subtractSpans, type TimeSpan, totalSpanDuration } from 
 import { FreshnessFilter, type Observation, type TraceMetadata } from '../trace.ts';
 import { HeartbeatIntervalEstimator, type LossBurst, LossBurstCounter } from './regularity.ts';
 
-/** Gaps longer than each of these multiples of the heartbeat interval are counted. */
+/** The statistics count the gaps that are longer than 2, 5, 10 and 100 heartbeat intervals. */
 const LONG_GAP_INTERVALS = [2, 5, 10, 100] as const;
 /** Times are whole microseconds, so smaller differences are rounding errors. */
 const ROUNDING_ERROR_MS: Ms = 0.0005;
@@ -68,7 +68,8 @@ export interface LinkInfo {
     readonly correlation: number | null;
   };
   /**
-   * The time from the last arrival to the end of the observation or, for a watch, to the end of the trace.
+   * The time from the last arrival to the end of the observation. In a trace of `flatline watch`, it runs to
+   * the end of the trace.
    */
   readonly silentAtEnd: Ms | null;
   /** The one-way delays. Null if send times are unknown. */
@@ -81,7 +82,7 @@ export interface LinkInfo {
   readonly worst: readonly (Ms | null)[];
 }
 
-/** The recording gaps and the end time of a trace from `flatline watch`. */
+/** When `flatline watch` was not recording (`gaps`), and when its trace ends. */
 export interface WatchCoverage {
   readonly gaps: readonly TimeSpan[];
   readonly end: Ms;
@@ -133,7 +134,7 @@ export class LinkStatsAccumulator {
     this.#addSilence(last ?? from, until);
   }
 
-  /** Adds a silence, without the parts that fall into gaps in the recording. */
+  /** Adds a silence, without the parts in which nothing was being recorded. */
   #addSilence(from: Ms, until: Ms): void {
     const parts = this.#watched ? subtractSpans([{ from, until }], this.#watched.gaps) : [{ from, until }];
     for (const part of parts) this.#silences.add(part.from, part.until);
@@ -179,7 +180,7 @@ export class LinkStatsAccumulator {
       while (gap < gaps.length && gaps[gap]!.until <= now) gap++;
       if (last !== undefined && gap === before) this.#addGap(last, now);
       else if (last !== undefined) {
-        // The recording has a gap here, so other heartbeats may have arrived in between.
+        // The recording was interrupted here, so other heartbeats may have arrived in between.
         this.#addSilence(last, now);
         rhythm.restart();
       }

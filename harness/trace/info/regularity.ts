@@ -3,13 +3,18 @@ import type { Ms } from '../../base/model.ts';
 import type { LostHeartbeats } from '../trace.ts';
 
 /**
- * The range of gaps, in heartbeat intervals, that enter the correlation. Longer gaps are outages, and shorter
- * gaps are the backlog after an outage. Both would dominate the correlation.
+ * Only gaps in this range, in heartbeat intervals, count towards the correlation between consecutive gaps.
+ * Longer gaps are outages, and shorter gaps are the backlog after an outage. Both would dominate the result.
+ * The limits are judgement calls.
  */
 const ORDINARY_GAP = { min: 0.2, max: 5 };
+/**
+ * The fewest pairs of consecutive gaps for which a correlation is reported. The value is a judgement call.
+ */
 const MIN_PAIRS = 30;
 /**
- * The fewest scheduled heartbeats from which the interval is measured. With fewer, random delays distort it.
+ * The fewest scheduled heartbeats from which the interval is measured. A judgement call: with fewer, random
+ * delays distort the result.
  */
 const MIN_SLOTS = 50;
 
@@ -57,13 +62,13 @@ export class HeartbeatIntervalEstimator {
   /** The regression of each gap on the previous gap. */
   readonly #neighbours = new LinearRegression();
   /**
-   * The regression of the deviation from the nominal schedule on the sequence number, in the current
-   * incarnation.
+   * Fits a line to how far each heartbeat of the current incarnation is from its nominal schedule. The slope
+   * is the error of the nominal interval.
    */
   #drift = new LinearRegression();
   #first = { seq: 0, time: 0 };
   #last = { seq: Number.NaN, at: Number.NaN, gap: Number.NaN };
-  /** The length and measured interval of the sender's longest incarnation. */
+  /** The number of scheduled heartbeats and the measured interval of the sender's longest incarnation. */
   #longest = { slots: 0, interval: Number.NaN };
 
   constructor(interval: Ms) {

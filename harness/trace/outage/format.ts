@@ -45,8 +45,9 @@ export interface RecordedOutageTries {
 export interface RecordedOutageTry {
   /** The index of the `--before` command that ran before this try, or 0 if there is none. */
   readonly setting: number;
-  /** When the `--break` command started. `broken` is when it finished. */
+  /** When the `--break` command started. */
   readonly struck: Ms;
+  /** When the `--break` command finished. */
   readonly broken: Ms;
   /** When the `--heal` command started. Absent if there is no such command. */
   readonly healed?: Ms;

@@ -99,7 +99,8 @@ function findConsistencyProblem(
   const countedFailures = sum(reasons.map(([, count]) => count));
   if (failures < countedFailures)
     return `the journal has only ${failures} of ${countedFailures} failed writes`;
-  // `well` is the exact time of an acknowledged write, so the journal must contain it.
+  // The time at which the cluster first became healthy (`well`) is that of an acknowledged write, so the
+  // journal must contain that write.
   if (well > 0 && !writes.some((i) => journal.at(i) === well)) return JOURNAL_REPLACED_MESSAGE;
   return undefined;
 }

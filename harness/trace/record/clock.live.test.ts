@@ -25,7 +25,7 @@ test('calls back at once for a time in the past', async () => {
   const clock = new LiveClock(process.hrtime.bigint());
   const calls: string[] = [];
   clock.at(-1000, () => calls.push('past'));
-  // timers of the same delay fire in order, however late they are
+  // Timers with the same delay fire in order, however late they are.
   await new Promise((resolve) => setTimeout(resolve, 0));
   expect(calls).toEqual(['past']);
 });

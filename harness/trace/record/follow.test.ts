@@ -13,7 +13,7 @@ import { expect, test } from 'vitest';
 import { createTestFolder } from '../../dev/testing/projects.ts';
 import { GrowingFile } from './follow.ts';
 
-/** A log with a line, and whoever reads it. */
+/** Creates a log file with one line, and a `GrowingFile` that follows it. */
 function growing() {
   const path = join(createTestFolder(), 'ping.log');
   writeFileSync(path, 'old\n');
@@ -42,7 +42,7 @@ test('a file that was renamed is read to its end, and then the new one', () => {
   expect(read()).toEqual(['one', 'two']);
   writeFileSync(path, '');
   expect(read()).toEqual([]);
-  // the program has not noticed yet
+  // The writer has not detected the rotation yet, and appends to the old file.
   append('three\n', `${path}.1`);
   expect(read()).toEqual(['three']);
   append('four\n');

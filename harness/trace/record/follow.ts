@@ -8,7 +8,8 @@ import { type HeartbeatReceiver, LineSplitter, type OnHeartbeat } from './receiv
 
 const POLL_INTERVAL_MS: Ms = 50;
 /**
- * The time allowed for rotating a file. A file that is missing for longer is considered to have no writer.
+ * The time allowed for rotating a log file. If the file is missing for longer, its input counts as ended. The
+ * value is a judgement call.
  */
 const ROTATION_GRACE_MS: Ms = 500;
 /** Matches the path of an anonymous pipe, as in `<(ping db1)`. Such a pipe has only one writer. */
@@ -28,8 +29,8 @@ interface OpenFile {
 export class GrowingFile {
   readonly #path: string;
   /**
-   * The open files. The last is the file at the path. Programs keep writing to the previous file until they
-   * detect that it was renamed.
+   * The open files. The last is the file that is currently at the path. After a rotation, the previous file
+   * stays open too, because programs keep writing to it until they detect that it was renamed.
    */
   #files: OpenFile[] = [];
 
@@ -71,7 +72,7 @@ export class GrowingFile {
     const stats = statSync(this.#path, { throwIfNoEntry: false });
     const current = this.#files.at(-1);
     if (!stats?.isFile() || stats.ino === current?.inode) {
-      // Once the new file has content, the writer has left the old file.
+      // Close the rotated file once the new file has content, because the writer has then switched to it.
       if (this.#files.length > 1 && current!.position > 0) closeSync(this.#files.shift()!.file);
       return false;
     }

@@ -9,23 +9,30 @@ import type { IgnoredMessageCounter } from './ignored.ts';
 import { type HeartbeatFields, parseAddressHost, parseHeartbeat } from './receiver.ts';
 
 /**
- * The number of heartbeats in sequence that admit a sender. More are required without sequence numbers,
- * because a client that retries looks the same.
+ * The number of consecutive heartbeats after which a sender is accepted as a peer, so that a stray packet
+ * raises no alert. More are required without sequence numbers, because a client that retries looks like a
+ * sender of heartbeats. The values are judgement calls.
  */
 const HEARTBEATS_TO_ADMIT = { numbered: 3, unnumbered: 10 };
-/** Unnumbered messages that arrive closer together than this count as one, such as the lines of a request. */
+/**
+ * Messages without sequence numbers that arrive closer together than this count as one, such as the lines of
+ * an HTTP request. A quarter of the heartbeat interval applies if that is shorter.
+ */
 const MIN_SPACING_MS: Ms = 20;
-/** A newcomer is forgotten after this much silence, or after `FORGET_AFTER_INTERVALS` if that is longer. */
+/**
+ * A sender that is not yet accepted as a peer is forgotten after this much silence, or after
+ * `FORGET_AFTER_INTERVALS` intervals if that is longer.
+ */
 const FORGET_AFTER_MS = 10 * MINUTE;
 const FORGET_AFTER_INTERVALS = 10;
-/** A stray sender is logged after this many intervals of silence, well before it is forgotten. */
+/** A sender that is not yet accepted as a peer is logged as ignored after this many intervals of silence. */
 const LOG_AFTER_INTERVALS = 10;
 const MAX_QUOTE_BYTES = 40;
 /**
- * Limits memory. A real node is still admitted unless this many unknown senders appear between two of its
- * heartbeats.
+ * The most senders to track that are not yet accepted as peers, to limit memory. A real node is still
+ * accepted unless this many unknown senders appear between two of its heartbeats.
  */
-const MAX_NEWCOMERS = 10_000;
+const MAX_PENDING_SENDERS = 10_000;
 const MAX_HELD_MESSAGES = 64;
 
 interface Arrival {
@@ -45,11 +52,11 @@ interface GateOptions {
 }
 
 /** A sender that has not been admitted as a peer yet. */
-class Newcomer {
+class PendingSender {
   readonly held: Arrival[] = [];
   latest: Arrival;
   sendsHeartbeats = false;
-  /** The latest arrival that counted towards admission. */
+  /** The latest message that counted towards accepting the sender as a peer. */
   #counted: Arrival;
   #inOrder = 1;
 
@@ -59,9 +66,9 @@ class Newcomer {
   }
 
   /**
-   * Counts a message towards admission.
-   * @param minSpacing an unnumbered message that follows the last counted message sooner than this is not
-   * counted
+   * Counts a message towards accepting its sender as a peer.
+   * @param minSpacing a message without a sequence number is not counted if it follows the last counted
+   * message sooner than this
    */
   heard(arrival: Arrival, minSpacing: Ms): void {
     this.latest = arrival;
@@ -79,16 +86,16 @@ class Newcomer {
 
 export class PeerAdmissionGate {
   readonly #options: GateOptions;
-  /** The senders awaiting admission, ordered from least to most recently heard. */
-  readonly #newcomers = new Map<string, Newcomer>();
+  /** The senders that are not yet accepted as peers, ordered from least to most recently heard. */
+  readonly #pendingSenders = new Map<string, PendingSender>();
 
   constructor(options: GateOptions) {
     this.#options = options;
   }
 
-  /** The number of senders that have not yet sent enough heartbeats to be classified. */
+  /** The number of senders that have not yet sent enough heartbeats to be accepted or refused as peers. */
   get newcomers(): number {
-    return [...this.#newcomers.values()].filter(({ sendsHeartbeats }) => !sendsHeartbeats).length;
+    return [...this.#pendingSenders.values()].filter(({ sendsHeartbeats }) => !sendsHeartbeats).length;
   }
 
   /**
@@ -106,32 +113,33 @@ export class PeerAdmissionGate {
     if (arrival.heartbeat.malformed) arrival.quote = quoteSafely(bytes);
     // Names cannot contain spaces, so a refused sender never shares a key with a peer of the same name.
     const key = isAllowed ? name : `${name} refused`;
-    const newcomer = this.#newcomers.get(key) ?? new Newcomer(arrival);
-    this.#newcomers.delete(key);
-    this.#newcomers.set(key, newcomer);
-    newcomer.heard(arrival, Math.min(MIN_SPACING_MS, interval / 4));
-    newcomer.held.push(arrival);
-    if (newcomer.sendsHeartbeats) {
-      const released = newcomer.held.splice(0);
+    const sender = this.#pendingSenders.get(key) ?? new PendingSender(arrival);
+    this.#pendingSenders.delete(key);
+    this.#pendingSenders.set(key, sender);
+    sender.heard(arrival, Math.min(MIN_SPACING_MS, interval / 4));
+    sender.held.push(arrival);
+    if (sender.sendsHeartbeats) {
+      const released = sender.held.splice(0);
       if (isAllowed) return released;
       ignored.add('not allowed', describeSender(arrival), at, released.length);
-    } else if (newcomer.held.length > MAX_HELD_MESSAGES)
-      ignored.add('stray', describeSender(newcomer.held.shift()!), at);
-    if (this.#newcomers.size > MAX_NEWCOMERS) this.forgetSilent(at);
+    } else if (sender.held.length > MAX_HELD_MESSAGES)
+      ignored.add('stray', describeSender(sender.held.shift()!), at);
+    if (this.#pendingSenders.size > MAX_PENDING_SENDERS) this.forgetSilent(at);
     return [];
   }
 
   /**
-   * Forgets newcomers that have long been silent, and the oldest newcomers beyond the limit. Also logs the
-   * oldest remaining newcomer if it has fallen silent.
+   * Forgets the senders that are not accepted as peers and have long been silent. If too many remain, it
+   * forgets the least recently heard too. It also logs the least recently heard of the rest if that sender
+   * has fallen silent.
    */
   forgetSilent(now: Ms): void {
     const since = now - Math.max(FORGET_AFTER_MS, FORGET_AFTER_INTERVALS * this.#options.interval);
-    for (const [key, { latest }] of this.#newcomers) {
-      if (latest.at > since && this.#newcomers.size <= MAX_NEWCOMERS) break;
+    for (const [key, { latest }] of this.#pendingSenders) {
+      if (latest.at > since && this.#pendingSenders.size <= MAX_PENDING_SENDERS) break;
       this.#forget(key, now);
     }
-    const [oldest] = this.#newcomers.values();
+    const [oldest] = this.#pendingSenders.values();
     if (
       oldest &&
       oldest.held.length > 0 &&
@@ -140,14 +148,14 @@ export class PeerAdmissionGate {
       this.#options.ignored.add('stray', describeSender(oldest.latest), now, 0);
   }
 
-  /** Counts the messages of all senders that were never admitted as strays. */
+  /** Counts the messages of all senders that were never accepted as peers as ignored. */
   end(now: Ms): void {
-    for (const key of this.#newcomers.keys()) this.#forget(key, now);
+    for (const key of this.#pendingSenders.keys()) this.#forget(key, now);
   }
 
   #forget(key: string, now: Ms): void {
-    const { held, latest } = this.#newcomers.get(key)!;
-    this.#newcomers.delete(key);
+    const { held, latest } = this.#pendingSenders.get(key)!;
+    this.#pendingSenders.delete(key);
     if (held.length > 0) this.#options.ignored.add('stray', describeSender(latest), now, held.length);
   }
 }

@@ -4,7 +4,7 @@ import { PeerHeartbeatTracker, REORDER_WINDOW_HEARTBEATS, type SenderClockMode }
 
 type Row = readonly [seq: number, sentAt: number, at: number, incarnation: number];
 
-/** The log of a peer with an interval of 100 ms, and its rows. */
+/** Creates a tracker for a peer with an interval of 100 ms, and collects the heartbeats that it reports. */
 function peer(clock: SenderClockMode = 'own') {
   const heard: Row[] = [];
   const lost: (readonly [seq: number, sentAt: number])[] = [];
@@ -17,7 +17,7 @@ function peer(clock: SenderClockMode = 'own') {
     log,
     heard,
     lost,
-    /** Receives these numbers, one per interval. */
+    /** Receives heartbeats with these sequence numbers, one per interval. */
     receive: (seqs: readonly number[], from = heard.length) =>
       seqs.forEach((seq, i) => log.heard({ seq }, 100 * (from + i))),
     seqs: () => heard.map(([seq]) => seq),
@@ -206,7 +206,7 @@ prop.prop([fc.array(fc.tuple(fields, fc.nat({ max: 300 })), { maxLength: 60 })])
       expect(Math.abs(arrived - sentAt)).toBeLessThanOrEqual(3_600_000);
       expect(life).toBeGreaterThanOrEqual(heard[i - 1]?.[3] ?? 0);
     }
-    // the elapsed time limits how far numbers can jump
+    // The elapsed time limits how far sequence numbers can jump.
     expect(lost.length).toBeLessThanOrEqual(60 * 1100 + (10 * at) / 100);
   },
 );

@@ -11,13 +11,24 @@ export const REORDER_WINDOW_HEARTBEATS = 1024;
 /** The sequence numbers assigned to unnumbered heartbeats wrap around at 2^32. */
 const SEQUENCE_MODULUS = 2 ** 32;
 /**
- * A sequence number up to this value may indicate a restart. If it is at most `MAX_REORDER_DISTANCE` below
- * the newest number, it may instead be a delayed heartbeat.
+ * A heartbeat with a sequence number up to this value may be the first of a restarted sender, which counts
+ * from 0 or 1.
  */
 const MAX_RESTART_SEQ = 1;
+/**
+ * A heartbeat numbered 0 or 1 may just be late if it is at most this far below the newest number. Further
+ * below, it means a restart. The value is a judgement call.
+ */
 const MAX_REORDER_DISTANCE = 8;
-/** A delay beyond this limit, whether positive or negative, means that a clock was set. */
+/**
+ * A delay beyond this limit, whether positive or negative, means that a clock was set. The value is a
+ * judgement call.
+ */
 const MAX_DELAY_MS: Ms = HOUR;
+/**
+ * If a sender's first heartbeat seems to have taken longer than this, the sender does not share the
+ * recorder's clock. The value is a judgement call.
+ */
 const MAX_FIRST_DELAY_MS: Ms = 10_000;
 const ROUNDING_ERROR_MS: Ms = 1;
 
@@ -92,8 +103,8 @@ export class PeerHeartbeatTracker {
   /** Records a heartbeat. If it has no send time, its arrival time is used instead. */
   heard({ seq: reportedSeq, sentAt: stamp }: HeartbeatFields, at: Ms): void {
     const seq = reportedSeq ?? ((this.#newest ?? this.#earlier ?? { seq: -1 }).seq + 1) % SEQUENCE_MODULUS;
-    // How many heartbeats were sent since the earlier trace is unknown, so only a number that has not
-    // advanced shows a restart.
+    // It is unknown how many heartbeats were sent since the earlier trace. The only sign of a restart is
+    // therefore a sequence number that has not advanced.
     if (this.#earlier && seq <= this.#earlier.seq) this.#restart();
     this.#earlier = undefined;
     if (this.#newest && this.#hasRestarted(this.#newest, seq, at, stamp)) this.#restart();
@@ -122,8 +133,8 @@ export class PeerHeartbeatTracker {
 
   #hasRestarted(newest: NewestHeartbeat, seq: number, at: Ms, stamp: Ms | undefined): boolean {
     const back = newest.seq - seq;
-    // A jump ahead by more than ten times the heartbeats that were due means that the sender restarted at
-    // another number.
+    // A jump far ahead means that the sender restarted at another number. The limit is the reorder window
+    // plus ten times the number of heartbeats that were due.
     if (back <= 0) return -back > REORDER_WINDOW_HEARTBEATS + (10 * (at - newest.at)) / this.#interval;
     if (back > REORDER_WINDOW_HEARTBEATS) return true;
     // A later timestamp with a lower sequence number means a restart.

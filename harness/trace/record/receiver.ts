@@ -161,7 +161,7 @@ export interface HeartbeatFields {
   readonly malformed?: true;
 }
 
-/** Longer lines are truncated. Every valid heartbeat is shorter. */
+/** The longest line that is kept whole. Longer lines are truncated, and every valid heartbeat is shorter. */
 export const MAX_LINE_BYTES = 65_536;
 /** The largest accepted timestamp, about 280 years. Beyond it, a double cannot represent microseconds. */
 const MAX_TIMESTAMP_MS = 2 ** 43;

@@ -6,7 +6,7 @@ import type { SenderClockMode } from './peer-log.ts';
 import { parseHeartbeat } from './receiver.ts';
 import { HeartbeatRecorder, type RecorderTraceWriter } from './recorder.ts';
 
-/** A recorder that writes to memory. */
+/** Creates a recorder that writes to memory. */
 function createRecorder(clock: SenderClockMode = 'own', origin = 0) {
   const output: string[] = [];
   const rows: (readonly [peer: string, seq: number, sentAt: number, at: number])[] = [];

@@ -24,12 +24,15 @@ export interface RecordingSummary {
 const OBSERVER = 'observer';
 /** The default limit on the number of peers, which bounds memory. */
 const MAX_PEERS = 4096;
-/** Bounds the file size, because a sender that keeps restarting adds a mark each time. */
+/**
+ * The most labels to put on the trace's time axis. A sender that keeps restarting adds a label each time, so
+ * the file would grow without limit.
+ */
 const MAX_MARKS = 1000;
 const MAX_LISTED_PEERS = 8;
 /**
- * A peer is silent after this many intervals without a heartbeat. Silence is reported only for peers that
- * have sent at least this many heartbeats.
+ * A peer counts as silent after more than this many intervals without a heartbeat. While recording, silence
+ * is reported only for peers that have sent at least this many heartbeats. The value is a judgement call.
  */
 const SILENT_INTERVALS = 10;
 
@@ -87,7 +90,7 @@ interface Peer {
 export class HeartbeatRecorder {
   readonly #options: RecorderOptions;
   readonly #peers = new Map<NodeId, Peer>();
-  /** Marks to write with the next flush. */
+  /** The time-axis labels to write with the next flush. */
   readonly #marks: TimelineMark[] = [];
   /** The periods in which the recorder itself was paused. */
   readonly #stalls: TimeSpan[] = [];
@@ -274,7 +277,7 @@ export class HeartbeatRecorder {
     this.#mark(at, `${name} does not include send times, so arrival times are used instead`);
   }
 
-  /** Adds a mark to the trace and prints it. */
+  /** Adds a label to the trace's time axis, and prints it. */
   #mark(at: Ms, text: string): void {
     if (this.#markCount++ >= MAX_MARKS) return;
     this.#marks.push({ at, text });

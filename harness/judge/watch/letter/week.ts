@@ -71,8 +71,8 @@ export function readWeekSummary(
   setting: WeekReplayConfiguration,
 ): WeekSummary | undefined {
   const events = readWatchEvents(folder);
-  // Events before the first logged one must be replayed from the traces. Subtract 1 ms, because the log has
-  // whole milliseconds.
+  // Events that are older than the event log must be recomputed from the traces. Subtract 1 ms, because the
+  // log stores whole milliseconds.
   const since = events.reduce((first, { at }) => Math.min(first, at), Number.POSITIVE_INFINITY) - 1;
   const peers = new Map<NodeId, PeerTally>();
   const getTally = (peer: NodeId): PeerTally => {
@@ -109,7 +109,8 @@ export function readWeekSummary(
 const SELF_PEER_NAME = 'flatline';
 
 /**
- * Detectors warm up on this much time before the week, or a silence at the start of the week would not count.
+ * Heartbeats from this long before the week are replayed to warm up the detectors. Without them, a silence at
+ * the start of the week would not count.
  */
 const WARM_UP_MS: Ms = 600_000;
 
@@ -163,8 +164,8 @@ function replay(
     const watch = new HeartbeatWatcher({ settings: currentOnly, interval, startedAt: 0 }, [
       { event: countEvent },
     ]);
-    // Numbers that flatline assigned on arrival are consecutive, so a hole or a restart shows that the sender
-    // numbers its heartbeats.
+    // If a sender has no sequence numbers, flatline numbers its heartbeats consecutively. A missing number or
+    // a restart therefore shows that the sender has its own numbers.
     const numbered = lost.seq.length > 0 || incarnation !== undefined || seq.at(-1)! - seq[0]! >= at.length;
     replayPeerHeartbeats(watch, observation, breaks, { since, numbered });
     for (const row of [first, at.length - 1]) tally.heard(toDate(recording, at[row]!));

@@ -19,7 +19,7 @@ function saved(text: string | Buffer, name = 'sites.csv'): string {
   return file;
 }
 
-// as Microsoft’s tables have them, there and back
+// The round-trip times in both directions come from Microsoft's tables.
 test.each([
   ['East US', 'West Europe', 85, 87],
   ['East US', 'East US 2', 9, 10],

@@ -137,7 +137,8 @@ function parseHeadedRows(lines: readonly Line[]): Entry[] | undefined {
 function parsePlainRows(lines: readonly Line[]): Entry[] | undefined {
   const headerIndex = lines.findIndex(({ cells }) => isTime(cells[2] ?? ''));
   const rows = lines.slice(headerIndex);
-  // A mistyped number in a matrix also looks like a name, but only in one row, so all rows are checked.
+  // A matrix with a mistyped number in its second column has one row that seems to start with two names.
+  // Check all rows to rule that out.
   if (
     headerIndex < 0 ||
     !rows[0]!.cells.slice(0, 2).every(isName) ||
