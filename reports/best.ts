@@ -24,7 +24,7 @@ export type FindingGroup = Pick<ScenarioGroup, 'cluster' | 'scenarios' | 'config
 
 /**
  * Formats the headline that names the best configuration.
- * @param names the display names of the finding's candidates
+ * @param names the display names of the best configuration and of those that tie with it
  * @param whyOthersLost the reason, if the winner won only because all other configurations were ruled out
  */
 export function formatWinnerHeadline(
@@ -42,7 +42,7 @@ export function formatWinnerHeadline(
     return blind > 0
       ? `Only ${who} detected crashes${where}. It had ${none}${conditions}.`
       : `${who}${where} had ${none}${conditions}.`;
-  if (isOnlyQuietSoFar(finding, group))
+  if (isUnprovenSoleWinner(finding, group))
     return `Best${where}: ${who}, the only configuration with ${none}${conditions}.`;
   if (whyOthersLost !== undefined) return `Best${where}: ${who}${conditions}, because ${whyOthersLost}.`;
   if (names.length > 1) return `Best${where}: ${who}, which this run cannot tell apart${conditions}.`;
@@ -71,10 +71,10 @@ function describeCriterion({ candidate, passedChecks }: WinnerFinding, group: Fi
 }
 
 /**
- * Whether the winner is the only configuration without false positives, in a run that is too short to show
- * that it meets the budget.
+ * Whether the winner is the only configuration without false positives, although the run is too short to show
+ * that the winner meets the false-positive budget.
  */
-function isOnlyQuietSoFar({ isOnlyQuiet, atMost = 0 }: WinnerFinding, group: FindingGroup): boolean {
+function isUnprovenSoleWinner({ isOnlyQuiet, atMost = 0 }: WinnerFinding, group: FindingGroup): boolean {
   return isOnlyQuiet === true && atMost > resolveFalsePositiveBudget(group);
 }
 
@@ -111,15 +111,15 @@ export function formatWinnerEvidence(finding: WinnerFinding, group: FindingGroup
     crashes > 0
       ? `detected ${formatAllCrashesPhrase(crashes)} ${times}`
       : `would detect every crash ${times}`;
-  const isInHeadline = settings === 1 || isOnlyQuietSoFar(finding, group);
+  const isInHeadline = settings === 1 || isUnprovenSoleWinner(finding, group);
   if (isInHeadline) return detection;
   const count = falsePositives > 0 ? pluralize(falsePositives, 'false positive') : 'no false positives';
   return `${detection}, with ${count} in ${formatObservedLinkTime(observedTime)}`;
 }
 
 /**
- * States the upper confidence bound of the winner's false-positive rate if it exceeds the budget. Returns an
- * empty string if it does not.
+ * Returns a sentence with the upper confidence bound of the winner's false-positive rate. Returns an empty
+ * string if that bound is within the false-positive budget.
  */
 export function describeRateUpperBound({ atMost = 0 }: WinnerFinding, group: FindingGroup): string {
   return atMost > resolveFalsePositiveBudget(group)

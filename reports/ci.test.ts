@@ -1,4 +1,7 @@
-/** Reporters for CI servers and other programs, with checks of every verdict and hostile names. */
+/**
+ * Tests the reporters for CI servers and other programs, with checks of every verdict and names that need
+ * escaping.
+ */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { validateXML } from 'xmllint-wasm';
@@ -23,7 +26,7 @@ async function junitOf(given: Result): Promise<string> {
   return contents;
 }
 
-/** The outcome of each test case: its tag, or `pass` if it has none. */
+/** Returns the outcome of each JUnit test case: the tag of its child element, or `pass` if it has none. */
 const outcomes = (xml: string): string[] =>
   [...xml.matchAll(/<testcase [^>]*(?:\/>|(?<!\/)>\s*<([\w-]+))/g)].map(([, tag]) => tag ?? 'pass');
 
@@ -71,7 +74,7 @@ describe('junit', () => {
     const warning = { level: 'warn' } as const;
     for (const verdict of ['fail', 'inconclusive'] as const)
       expect(decideCheckOutcome({ ...warning, verdict }, { inconclusive: 'fail' })).toBe('warned');
-    // only the merged shards decide
+    // An inconclusive check does not fail a single shard, because only the merged shards can decide it.
     const shard = { index: 1, count: 2 };
     const undecided = { level: 'fail', verdict: 'inconclusive' } as const;
     expect(decideCheckOutcome(undecided, { inconclusive: 'fail', shard })).toBe('warned');

@@ -110,8 +110,8 @@ function findMetricsWithBounds({ scenarios }: Result): ReadonlySet<string> {
 }
 
 /**
- * Returns a function that builds a trace's CSV rows: one per configuration, with the current configurations
- * first.
+ * Returns a function that builds the CSV rows of one tuned trace, one row per configuration. The
+ * configurations that are currently in use come first.
  */
 function createCurveRowBuilder({ traces }: CurveResult): (shown: TraceParetoFronts) => CsvRow[] {
   const quantiles = collectQuantiles(traces);
@@ -192,8 +192,9 @@ function buildBoundedCells(
 }
 
 /**
- * Returns a function that builds the `frontier_*` cells. They say whether a configuration is on the overall
- * Pareto front, or only on its detector's.
+ * Returns a function that builds the `frontier_*` cells of a configuration. A cell is `all` if the
+ * configuration is Pareto-optimal among all detectors, and `detector` if it is Pareto-optimal only among
+ * those of its own detector.
  */
 function createFrontierCellBuilder({
   detectors,
@@ -215,10 +216,13 @@ function createFrontierCellBuilder({
     );
 }
 
-/** Builds one CSV row per detector and window size, after a first row for the baseline. */
+/**
+ * Builds the CSV rows of a detector benchmark, one per detector and window size. The first row is the
+ * baseline: the cost of the benchmark loop itself.
+ */
 function buildBenchRows({ baseline, machine, seed, rows }: BenchResult): CsvRow[] {
-  const loop = { ...baseline, label: 'baseline', detector: '', window: null, params: {}, ratio: 1 };
-  return [loop, ...rows].map((row) => ({
+  const baselineRow = { ...baseline, label: 'baseline', detector: '', window: null, params: {}, ratio: 1 };
+  return [baselineRow, ...rows].map((row) => ({
     cpu: machine.cpu,
     node: machine.node,
     seed,

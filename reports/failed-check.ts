@@ -8,10 +8,10 @@ export type CheckFinding = Extract<Finding, { readonly condition: string }>;
 
 export interface FailedCheck {
   readonly verdict: DisplayedVerdict;
-  /** The title line without the verdict. */
+  /** The line that names the scenario, the configurations and the condition. The verdict is not included. */
   readonly summary: string;
   readonly evidence: readonly (readonly [label: string, text: string])[];
-  /** The finding that the evidence comes from. The measured values belong to its first candidate. */
+  /** The first of the merged findings. `evidence` shows the measurements of its first configuration. */
   readonly example: CheckFinding;
   /** A sentence that names the configurations that passed all checks. */
   readonly passed: string | undefined;
@@ -29,7 +29,7 @@ export function formatCheckTitle(
 /**
  * Merges the findings for a check that did not pass into one title and one list of evidence.
  * @param findings the findings of one or more scenarios for the same condition
- * @param toDecide the instruction for deciding an inconclusive check
+ * @param toDecide the text that tells the user how to get a verdict for an inconclusive check
  */
 export function buildFailedCheck(
   findings: readonly CheckFinding[],

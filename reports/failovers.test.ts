@@ -11,7 +11,7 @@ test('each kind of fault has a row of its own', () => {
       { kind: 'killed', outage: outage(3300), noticed: 2100, leader: { node: 'n2', after: 3200 } },
       { kind: 'killed', outage: outage(3100), noticed: 2000, leader: { node: 'n2', after: 3000 } },
       { kind: 'isolated', outage: outage(0, 30_400), noticed: 2100 },
-      // does not count
+      // This failover is not scored, because another node was still starting when the fault hit.
       { kind: 'killed', outage: outage(9000), early: true },
     ]),
   );

@@ -49,12 +49,15 @@ export function formatSecondsRange(shortest: Ms, longest: Ms): string {
 }
 
 /**
- * A client's downtime counts as prolonged if it exceeds the typical downtime by this factor. A judgement
- * call: smaller differences are noise.
+ * A client's write downtime is reported separately if it exceeds the typical downtime by more than this
+ * factor. The value is a judgement call. A smaller factor would also report differences that are only noise.
  */
 const PROLONGED_DOWNTIME_RATIO = 1.1;
 
-/** Returns the clients whose longer request timeout clearly prolonged their write downtime. */
+/**
+ * Returns the clients whose write downtime was clearly longer than the typical one, because they have a
+ * longer request timeout.
+ */
 export function findClientsWithLongerDowntime({
   writes,
   patient,
@@ -87,7 +90,8 @@ export function buildFailoverTables({ scenarios }: Pick<Result, 'scenarios'>): T
     );
     return summarizeFailoversByKind(failovers).map((failover) => ({ ...failover, label }));
   });
-  // With a single kind of fault, the finding's text already has all the values.
+  // With a single kind of fault a table adds nothing, because the report's text already states all the
+  // values.
   if (new Set(rows.map(({ kind }) => kind)).size < 2) return [];
   const nameOf = (label: string): string =>
     groupScenarios(scenarios)

@@ -26,7 +26,7 @@ type Run = Pick<Result, 'scenarios' | 'tookMs' | 'simulationSpeed' | 'shard'>;
 
 interface Context {
   readonly finding: IntervalSweepFinding;
-  /** The scenario group of each of the finding's steps, in the same order. */
+  /** The scenarios that ran at each heartbeat interval, in the order of `finding.steps`. */
   readonly groups: readonly ScenarioGroup[];
 }
 
@@ -54,8 +54,8 @@ export function describeIntervalSweep(
 }
 
 /**
- * Removes the per-interval findings that a sweep's own finding already summarises. Other findings that every
- * interval repeats are kept only for the interval in the headline.
+ * Removes the findings about single intervals that the finding of an interval sweep already summarises. A
+ * finding of slow detection after an outage is kept only for the interval that the headline names.
  */
 export function omitPerIntervalFindings({
   findings,
@@ -75,14 +75,14 @@ export function omitPerIntervalFindings({
   });
 }
 
-/** Returns the step of a sweep whose interval the headline describes. */
+/** Returns the sweep's results at the heartbeat interval that the headline names. */
 export function findHeadlineStep({ steps, mainInterval }: IntervalSweepFinding): IntervalSweepStep {
   return steps.find(({ interval }) => interval === mainInterval)!;
 }
 
 /**
- * Returns the short name of the best configuration at one step of a sweep. Short names depend on which other
- * configurations ran at that interval.
+ * Returns the short name of the best configuration at one heartbeat interval of a sweep. Short names depend
+ * on which other configurations ran at that interval.
  */
 export function findStepWinnerName(
   { best, group }: IntervalSweepStep,
@@ -127,8 +127,8 @@ function formatHeadline(step: IntervalSweepStep, { finding, groups }: Context): 
 }
 
 /**
- * Whether a step's best configuration has an inconclusive check, which keeps the step undecided however low
- * its false-positive rate is.
+ * Whether the best configuration at one heartbeat interval has an inconclusive check. Such an interval has no
+ * winner yet, even if the false-positive rate is low enough.
  */
 export function hasInconclusiveCheck(
   { best, group }: IntervalSweepStep,
@@ -157,12 +157,15 @@ function describeEvidence(step: IntervalSweepStep, { finding, groups }: Context)
 }
 
 /**
- * Describes the shortest and the longest usable interval, to show how detection time trades against traffic.
+ * Describes the shortest and the longest heartbeat interval that meet the false-positive budget, to show how
+ * detection time trades against traffic.
  */
 function describeOtherIntervals(featured: IntervalSweepStep, { finding }: Context): string {
   const { steps, statistic } = finding;
-  const usable = steps.filter(({ verdict, best }) => verdict === 'within budget' && !best!.isDominated);
-  const ends = [...new Set([usable[0], usable.at(-1)])].filter((step) => step && step !== featured);
+  const withinBudget = steps.filter(({ verdict, best }) => verdict === 'within budget' && !best!.isDominated);
+  const ends = [...new Set([withinBudget[0], withinBudget.at(-1)])].filter(
+    (step) => step && step !== featured,
+  );
   const clauses = ends.map((step) => {
     const { [statistic]: time, traffic } = step!.best!;
     const cost = traffic ? ` and uses ${formatByteRate(traffic.wireBytes)}` : '';
@@ -170,7 +173,7 @@ function describeOtherIntervals(featured: IntervalSweepStep, { finding }: Contex
   });
   const limit = finding.byThresholds ? 'thresholds' : 'false-positive budget';
   const sentences = clauses.length > 0 ? [`With the same ${limit}, ${clauses.join(', while ')}.`] : [];
-  const longer = usable.find(({ interval }) => interval > featured.interval);
+  const longer = withinBudget.find(({ interval }) => interval > featured.interval);
   if (featured.best?.isDominated && longer)
     sentences.push('A longer interval is therefore just as fast, with less traffic.');
   return sentences.join(' ');
@@ -192,10 +195,10 @@ function suggestLongerRun(
   { finding, groups }: Context,
   run: Run,
 ): { text: string; command?: string } | undefined {
-  const open = finding.steps.filter(({ observe }) => observe !== undefined);
-  if (open.length === 0) return undefined;
-  const observe = findMax(open.map((step) => step.observe!));
-  const intervals = formatAbbreviatedList(open.map(({ interval }) => formatHeartbeatInterval(interval)));
+  const undecided = finding.steps.filter(({ observe }) => observe !== undefined);
+  if (undecided.length === 0) return undefined;
+  const observe = findMax(undecided.map((step) => step.observe!));
+  const intervals = formatAbbreviatedList(undecided.map(({ interval }) => formatHeartbeatInterval(interval)));
   const problem = `There is no winner yet with a heartbeat every ${intervals}.`;
   if (run.shard) return { text: `${problem} Merge all shards first with flatline merge.` };
   const scenarios = groups.flatMap((group) => group.scenarios);

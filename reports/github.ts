@@ -25,7 +25,7 @@ export default defineReporter<Result>({
   },
 });
 
-/** GitHub rejects a summary above 1 MiB. All commands of a step share that limit. */
+/** The size limit of a job summary. GitHub rejects a summary above 1 MiB, counting all commands of a step. */
 const MAX_SUMMARY_BYTES = 1_000_000;
 
 type AnnotationKind = 'error' | 'warning' | 'notice';
@@ -116,7 +116,7 @@ function formatWorkflowCommand(
   return `::${kind} ${properties.join(',')}::${escapeMessage(truncateMessage(message))}`;
 }
 
-/** GitHub silently truncates longer annotation messages. */
+/** The length beyond which GitHub silently truncates the message of an annotation. */
 const MAX_MESSAGE_CHARS = 4096;
 
 /** Truncates a message to GitHub's limit at a line break, and says how many lines were left out. */

@@ -25,21 +25,21 @@ export function formatIntervalsInUse(scope: Scope): string | undefined {
 }
 
 /**
- * Returns sentences about the heartbeat interval and topology, for the notes below a table or chart. Real
- * systems get none.
+ * Returns sentences about the heartbeat interval and topology, for the notes below a table or chart.
+ * Scenarios with real systems are not described.
  */
 export function describeHeartbeatSetup(scope: Scope): string[] {
   const rows = listRows(scope).filter(({ scenario }) => scenario.cluster !== 'real');
-  const plain = rows.filter(({ scenario }) => scenario.nodes === undefined);
+  const withoutPattern = rows.filter(({ scenario }) => scenario.nodes === undefined);
   const withPattern = rows.filter(({ scenario }) => scenario.nodes !== undefined);
   return [
-    ...(plain.length > 0 ? [describeLinks(plain, withPattern.length > 0)] : []),
+    ...(withoutPattern.length > 0 ? [describeLinks(withoutPattern, withPattern.length > 0)] : []),
     ...(withPattern.length > 0 ? [describePatterns(withPattern)] : []),
     ...describeTopologyChange(unique(withPattern.map(({ scenario }) => scenario))),
   ];
 }
 
-/** Summarises a scenario's heartbeats for its one-line setup, as in `push every 100 ms`. */
+/** Says briefly how a scenario sends heartbeats, as in `push every 100 ms`. */
 export function summarizeHeartbeatSetup(scenario: ScenarioResult): string {
   const { cluster, nodes, interval } = scenario;
   if (cluster === 'real') return 'the system’s own heartbeats';

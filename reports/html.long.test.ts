@@ -21,7 +21,7 @@ async function htmlOf(given: Result): Promise<string> {
 const [scenario] = SAMPLE_RUN_RESULT.scenarios as [ScenarioResult];
 const [fixed, patient] = scenario.rows as [Row, Row];
 
-/** Ten crashes for each time, in five hours. */
+/** Builds a row that covers five link-hours, with ten crashes for each of the given detection times. */
 function rowWith(row: Row, times: readonly number[], falsePositives: number): Row {
   const { low, high } = poissonInterval(falsePositives);
   const metrics = {
@@ -39,7 +39,7 @@ function withFindings(given: Result): Result {
   return { ...given, findings: deriveFindings(given) };
 }
 
-/** `patient` is slower than `fixed`, but never wrong. */
+/** A valid run with two configurations: `patient` is slower than `fixed`, but has no false positives. */
 const valid = withFindings({
   ...SAMPLE_RUN_RESULT,
   scenarios: [

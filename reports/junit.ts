@@ -68,8 +68,8 @@ function renderSuite(result: Result, scenario: ScenarioResult, checks: readonly 
 }
 
 /**
- * Builds the test case that says whether the scenario completed, with the run's headline as output. It also
- * keeps a suite without checks from being empty.
+ * Builds the test case that says whether the scenario completed, with the run's headline as output. This case
+ * also ensures that a scenario without checks does not give an empty suite.
  */
 function buildCompletionCase({ invalid: reasons, state, rows }: ScenarioResult, headline: string): TestCase {
   const broken = rows.flatMap(({ label, error }) =>

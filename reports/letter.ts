@@ -1,7 +1,7 @@
 /**
- * Renders the weekly summary of `flatline letter` as a chat message. It uses only plain text, lists and
- * inline code, because Slack, Teams and Mattermost agree on little else. Names are set as code, so that they
- * cannot become mentions or links. Where code is not rendered, the backticks do no harm.
+ * Renders the weekly summary of `flatline letter` as a chat message. The message uses only plain text, lists
+ * and inline code, because Slack, Teams and Mattermost agree on little else. Names are formatted as inline
+ * code, so that a chat cannot turn them into mentions or links.
  */
 import type { Ms } from '../harness/base/model.ts';
 import { sumBy } from '../harness/base/stats/arrays.ts';
@@ -32,24 +32,28 @@ export interface LetterRenderOptions {
   readonly flags: readonly string[];
 }
 
-export function renderWeeklyLetter(result: WeeklyLetterResult, style: LetterRenderOptions): string {
+export function renderWeeklyLetter(result: WeeklyLetterResult, options: LetterRenderOptions): string {
   const { week, before, from, until, folder } = result;
-  const date = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'long', timeZone: style.timeZone });
-  // `formatStrykerRange` inserts thin spaces, which some fonts lack.
+  const date = new Intl.DateTimeFormat('en-GB', {
+    day: 'numeric',
+    month: 'long',
+    timeZone: options.timeZone,
+  });
+  // `formatRange` inserts thin spaces, which some fonts lack.
   const title = `Heartbeats, ${date.formatRange(from, until).replace(/\s/g, ' ')}:`;
   if (!week)
     return `${title} nothing was recorded. Check that flatline watch is running and recording to ${inlineCode(folder)}.\n`;
   const isCalm =
     COUNTS.every(([, count]) => sumCount(week, count) === 0) && findSuspectedPeers(week).length === 0;
-  const answer = [...describeRecommendation(result, style), ...describeReason(result, style)];
+  const answer = [...describeRecommendation(result, options), ...describeReason(result, options)];
   const calm = isCalm ? describeCalmWeek(week, before) : '';
   const first = [title, ...answer, answer.length > 0 ? capitalizeFirstLetter(calm) : calm];
   const parts = [
     [first.join(' ').trim()],
-    [...(isCalm ? [] : formatCountLines(week, before)), ...formatStatusLines(week, before, style)].map(
+    [...(isCalm ? [] : formatCountLines(week, before)), ...formatStatusLines(week, before, options)].map(
       (line) => `- ${line}`,
     ),
-    formatCloseCallLines(result, week, style),
+    formatCloseCallLines(result, week, options),
   ];
   return parts
     .filter((lines) => lines.length > 0)
@@ -67,8 +71,8 @@ function inlineCode(text: string): string {
 }
 
 /**
- * States the recommendation, or why there is none. Without a system there is nothing to say, because a plain
- * detector has no targets to meet.
+ * States the recommendation, or why there is none. Returns nothing if the user watches with a plain detector
+ * instead of a system, because a detector has no targets to meet.
  */
 function describeRecommendation(
   { advice, noAdvice }: Pick<WeeklyLetterResult, 'advice' | 'noAdvice'>,
@@ -147,7 +151,8 @@ function formatCountLines(week: WeekSummary, before: WeekSummary | null): string
   });
   const closest = findClosestPeer(week)?.closest;
   const earlier = findClosestPeer(before)?.closest;
-  // Omit the closest call if it missed its deadline, because it is then listed as a false positive.
+  // Omit the heartbeat that came closest to the timeout if it was too late. It then already counts as a false
+  // positive.
   if (closest && closest.left > 0 && earlier)
     lines.push({
       text: `Closest call: ${formatTimeLeft(closest)}`,
@@ -160,14 +165,17 @@ function formatCountLines(week: WeekSummary, before: WeekSummary | null): string
   });
 }
 
-/** Returns the label `previous week`, with the recorded time added if half a day or more is missing. */
+/**
+ * Returns the label `previous week`. If half a day or more of that week was not recorded, the label also says
+ * how much was recorded.
+ */
 function formatPreviousWeekLabel({ recorded, from, until }: WeekSummary): string {
   const time = recorded.reduce((sum, span) => sum + span.until - span.from, 0);
   const isWhole = recorded.length === 0 || time > until - from - DAY / 2;
   return `previous week${isWhole ? '' : `, ${formatDurationInWords(time)} recorded`}`;
 }
 
-/** Returns the peer with the week's closest call. */
+/** Returns the peer whose heartbeat had the least time left before the timeout in this week. */
 function findClosestPeer(week: WeekSummary | null): PeerWeekSummary | undefined {
   return sortByClosestCall(week?.peers ?? [])[0];
 }
@@ -184,7 +192,7 @@ function formatTimeLeft({ left }: CloseCall): string {
   return left > 0 ? `${formatDurationTwoUnits(left)} left` : `${formatDurationTwoUnits(-left)} too late`;
 }
 
-/** Formats a close call without the word `left`, for use next to a value that already has it. */
+/** Formats the time that was left before the timeout, as in `2 s` instead of `2 s left`. */
 function formatTimeLeftBriefly(call: CloseCall): string {
   return call.left > 0 ? formatDurationTwoUnits(call.left) : formatTimeLeft(call);
 }
@@ -201,14 +209,20 @@ function formatNames(names: readonly string[]): string {
   return formatList(more > 0 ? [...shown, `${more} more`] : shown);
 }
 
-/** Every configuration suspects a peer that has been silent for this long at the end of the week. */
+/**
+ * A peer is listed as still suspected if it has been silent for longer than this when the week's recording
+ * ends. A judgement call: the value is meant to exceed the timeout of any configuration.
+ */
 const SUSPECTED_AFTER_MS: Ms = 600_000;
-/** A peer that has been silent for this long counts as gone, as it does by default in the watch. */
+/**
+ * A peer that has been silent for longer than this is listed as gone. `flatline watch` uses the same time by
+ * default.
+ */
 const GONE_AFTER_MS: Ms = DAY;
 
-function findSilentPeers(length: Ms, { recorded, peers, until }: WeekSummary): PeerWeekSummary[] {
+function findSilentPeers(minSilence: Ms, { recorded, peers, until }: WeekSummary): PeerWeekSummary[] {
   const end = recorded.at(-1)?.until ?? until;
-  return peers.filter(({ last }) => last < end - length);
+  return peers.filter(({ last }) => last < end - minSilence);
 }
 
 function findSuspectedPeers(week: WeekSummary): PeerWeekSummary[] {
@@ -216,9 +230,9 @@ function findSuspectedPeers(week: WeekSummary): PeerWeekSummary[] {
   return week.peers.filter((peer) => peer.isSuspected || silent.includes(peer));
 }
 
-/** Shorter pauses of the watch process are normal, and are not reported. */
+/** The shortest pause of the `flatline watch` process that is reported. Shorter pauses are normal. */
 const MIN_REPORTED_PAUSE_MS: Ms = 1000;
-/** Shorter breaks in the recording are normal, and are not reported. */
+/** The shortest break in the recording that is reported. Shorter breaks are normal. */
 const MIN_REPORTED_BREAK_MS: Ms = 120_000;
 
 function formatStatusLines(
@@ -229,8 +243,8 @@ function formatStatusLines(
   const { paused, peers, damaged = [] } = week;
   const containsPeer = (list: readonly PeerWeekSummary[], wanted: PeerWeekSummary): boolean =>
     list.some(({ peer }) => peer === wanted.peer);
-  const fresh = before ? peers.filter((peer) => !containsPeer(before.peers, peer)) : [];
-  const lost = [
+  const newPeers = before ? peers.filter((peer) => !containsPeer(before.peers, peer)) : [];
+  const gonePeers = [
     ...findSilentPeers(GONE_AFTER_MS, week),
     ...(before?.peers ?? []).filter((peer) => !containsPeer(peers, peer)),
   ];
@@ -241,14 +255,14 @@ function formatStatusLines(
   const isNew = !before && begin?.from === week.from;
   const missing = isNew ? breaks.slice(1) : breaks;
   const when = (at: number): string => formatDateTime(at, timeZone);
-  const silent = findSuspectedPeers(week).filter((peer) => !containsPeer(lost, peer));
+  const silent = findSuspectedPeers(week).filter((peer) => !containsPeer(gonePeers, peer));
   return [
     ...(silent.length > 0 ? [`Still suspected: ${formatPeerNames(silent)}`] : []),
-    ...(fresh.length + lost.length > 0
+    ...(newPeers.length + gonePeers.length > 0
       ? [
           [
-            ...(fresh.length > 0 ? [`New: ${formatPeerNames(fresh)}.`] : []),
-            ...(lost.length > 0 ? [`Gone: ${formatPeerNames(lost)}.`] : []),
+            ...(newPeers.length > 0 ? [`New: ${formatPeerNames(newPeers)}.`] : []),
+            ...(gonePeers.length > 0 ? [`Gone: ${formatPeerNames(gonePeers)}.`] : []),
           ].join(' '),
         ]
       : []),
@@ -292,10 +306,16 @@ function formatDateTime(at: number, timeZone: string): string {
 }
 
 const MAX_LISTED_CLOSE_CALLS = 3;
-/** Close calls of different peers within this time are assumed to have one cause, and share a line. */
+/**
+ * If several peers came closest to their timeout within this time of each other, the summary assumes a common
+ * cause and lists them in one line.
+ */
 const SAME_INCIDENT_WINDOW_MS: Ms = 10_000;
 
-/** Lists the week's closest calls, each with the `flatline explain` command for it. */
+/**
+ * Lists the heartbeats of the week that came closest to the timeout, each with its `flatline explain`
+ * command.
+ */
 function formatCloseCallLines(
   { folder }: WeeklyLetterResult,
   { peers }: WeekSummary,

@@ -89,7 +89,7 @@ function renderFacts(facts: readonly LabelledValue[]): string {
   const items: string[] = [];
   for (const [name, value] of facts) {
     const shown = typeof value === 'string' ? escapeMarkdown(value) : renderCell(value);
-    // A fact with an empty name continues the previous fact.
+    // A value with an empty label continues the previous list item.
     if (name === '' && items.length > 0) items.push(`${items.pop()}; ${shown}`);
     else items.push(`${name}: ${shown}`);
   }

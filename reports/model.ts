@@ -100,12 +100,13 @@ export interface TableColumn {
   /** Whether the column holds left-aligned text rather than right-aligned numbers. */
   readonly words?: boolean;
   /**
-   * Whether `compactTable` may drop the column: if it does not tell rows apart, or if the table is too wide.
+   * Whether the column is of minor importance. `compactTable` drops such a column if it is constant, if it
+   * repeats another column, or if the table is too wide.
    */
   readonly minor?: boolean;
   /**
-   * The heading of an extra column for the cells' `small` texts, in formats without small print. Without a
-   * heading, those formats omit the texts.
+   * The heading of an extra column for the cells' secondary text (`TableCell.small`), in formats that have no
+   * small print. If the heading is absent, those formats omit the secondary text.
    */
   readonly small?: string;
 }
@@ -219,19 +220,25 @@ export function buildTable<T>(
   };
 }
 
-/** Whether a note belongs to a column. Such a note begins with the column's name, without the unit. */
+/**
+ * Whether a table's footnote is about a column. Such a footnote begins with the column's name, without the
+ * unit, and a colon.
+ */
 function isNoteAboutColumn(note: string, { name }: { readonly name: string }): boolean {
   const [about] = note.split(': ', 1);
   return name === about || name.startsWith(`${about}, `);
 }
 
-/** Matches the values that mean that nothing happened. */
+/**
+ * Matches the table values that are not worth a note because nothing happened, such as 0 false positives or
+ * 100% accuracy.
+ */
 const UNEVENTFUL_VALUE = /^(0|0%|100%|–)$/;
 
 /**
- * Reduces a table for a format with little room. Minor columns that do not tell rows apart are dropped, and a
- * constant value moves to a note unless it means that nothing happened. Then minor columns are dropped from
- * the right, and named in a note, until the table fits.
+ * Reduces a table for a format with little room. First drops the columns marked `minor` that are constant or
+ * repeat another column. A constant value moves to a note, unless it is 0, 0%, 100% or missing. Then drops
+ * `minor` columns from the right until the table fits, and names them in a note.
  */
 export function compactTable(table: TableBlock, fits: (table: TableBlock) => boolean): TableBlock {
   const candidates = table.columns.flatMap((column, i) => {

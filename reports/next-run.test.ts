@@ -6,7 +6,11 @@ import { buildLongerRunCommand, estimateSimulationTime } from './next-run.ts';
 const [scenario] = SAMPLE_RUN_RESULT.scenarios as [ScenarioResult];
 const HOUR = 3_600_000;
 
-/** @param labels of all settings, and those that are left */
+/**
+ * Builds the command for a longer run.
+ * @param labels the labels of all configurations
+ * @param left the labels of the configurations that can still win
+ */
 function commandFor(again: string | readonly string[], labels: readonly string[], left: readonly string[]) {
   const rows = labels.map((label): Row => ({ ...scenario.rows[0]!, label, detector: label.split(' ')[0]! }));
   const scenarios = [again].flat().map((command) => ({ ...scenario, again: command, rows }));

@@ -24,8 +24,8 @@ const SUBJECT_FLAG = /^-[dp]$/;
 const INTERVAL_FILTER = /^--grep$/;
 
 /**
- * Builds the command that simulates the scenarios for longer, with only the remaining configurations. Returns
- * undefined if the scenarios were passed in code and have no command.
+ * Builds the command that simulates the scenarios for longer, with only the configurations that can still
+ * win. Returns undefined if the scenarios were passed in code and have no command.
  */
 export function buildLongerRunCommand(
   scenarios: readonly ScenarioResult[],
@@ -70,15 +70,17 @@ function withoutFlags(text: string, dropped: readonly RegExp[]): string[] {
 }
 
 /**
- * Returns the `-d` or `-p` arguments that select the rows' configurations. Returns undefined if the labels
- * are not enough for that, as with detectors in a file; all configurations then run again.
+ * Returns the `-d` or `-p` arguments that select the rows' configurations. Returns undefined if a
+ * configuration cannot be selected by its label, such as a detector from a user's file. All configurations
+ * then run again.
  */
 function buildSubjectArguments(rows: readonly Row[], flags: string): string[] | undefined {
   const isPattern = rows.some(({ traffic }) => Object.keys(traffic ?? {}).length > 0);
   const builtIns = isPattern ? patterns : detectors;
   const specs = rows.flatMap((row) => {
     const { name, params } = splitLabelIntoNameAndParams(row);
-    // Drop the scale from a name such as `system:akka ×0.1`, because the scenario applies it again.
+    // Drop the time scale from a name such as `system:akka ×0.1`, because the scenario applies the scale
+    // again.
     const [use] = name.split(' ×') as [string];
     const isKnown = Object.hasOwn(builtIns, use) || (use.startsWith('system:') && !flags.includes('scale='));
     return isKnown ? quoteShellArgument([use, params.join(',')].filter(Boolean).join(':')) : [];
@@ -87,8 +89,9 @@ function buildSubjectArguments(rows: readonly Row[], flags: string): string[] | 
 }
 
 /**
- * Estimates an upper bound on the real time that this machine needs to simulate each scenario for `observe`.
- * Returns undefined if the run gives no measure of the simulation speed.
+ * Estimates an upper bound on the real time that this machine needs to simulate the scenarios. Returns
+ * undefined if the run gives no measure of the simulation speed.
+ * @param observe the scored time to simulate in each scenario
  */
 export function estimateSimulationTime(
   {

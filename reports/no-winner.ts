@@ -76,7 +76,8 @@ function describeDetectionTime(
 ): string {
   if (typical === 0 && crashes > 0) return `${subject} already suspected most nodes that crashed.`;
   if (typical === null) return `The longest detection time was ${formatMeasuredSeconds(slowest)}.`;
-  // A replayed trace has no maximum detection time, so `slowest` holds its p99.
+  // Without real crashes, as in a replayed trace, there is no maximum detection time, and `slowest` holds the
+  // p99.
   if (crashes === 0)
     return `${subject} would detect a crash in ${formatMeasuredSeconds(typical)} (p50), or ${formatMeasuredSeconds(slowest)} (p99).`;
   const detected = unnoticed > 0 ? 'the others' : 'every crash';

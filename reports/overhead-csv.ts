@@ -13,8 +13,8 @@ import {
 type Cells = Readonly<Record<string, string | number | null>>;
 
 /**
- * Builds one row per configuration. Scenarios are pooled if they have the same project, cluster, interval and
- * transport and, for a protocol, the same number of nodes.
+ * Builds one CSV row per configuration. Scenarios share a row if they have the same project, kind of cluster,
+ * heartbeat interval and transport. Scenarios with a protocol must also have the same number of nodes.
  */
 export function buildOverheadCsvRows(result: Result, measured: MeasuredOverhead): Cells[] {
   const costs = new Map(measured.detectors.map((detector) => [detector.label, detector]));

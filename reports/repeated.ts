@@ -1,4 +1,4 @@
-/** Builds the sentences that compare a live repeat of simulated scenarios with the simulation. */
+/** Builds the sentences that compare simulated scenarios with a live run of the same scenarios. */
 
 import type { Finding, LiveAgreement, LiveRepeatFigures } from '../harness/base/result.ts';
 import { findMax } from '../harness/base/stats/arrays.ts';
@@ -43,7 +43,10 @@ export function describeLiveRepeat(
   return { text: `${describeAgreement(finding, nameOf)}${where}.`, more: details.join(' ') };
 }
 
-/** Removes the `simulated, ` prefix from a group's title, because the comparison also covers the live run. */
+/**
+ * Removes the prefix `simulated, ` from the title of a scenario group, for text that is about both the
+ * simulated and the live run.
+ */
 export function stripSimulatedPrefix(group: string): string {
   return group.replace(/^simulated, /, '');
 }
@@ -68,9 +71,9 @@ function describeAgreement(finding: LiveRepeatFinding, nameOf: NameLookup): stri
   }
   const agree = 'Live and simulated false-positive rates agree';
   const count = finding.settings.length;
-  const open = filterByAgreement(finding, 'no interval');
-  if (open.length === 0) return count === 1 ? agree : `${agree} for all ${count} configurations`;
-  return `${agree} for ${count - open.length} of ${count} configurations`;
+  const uncompared = filterByAgreement(finding, 'no interval');
+  if (uncompared.length === 0) return count === 1 ? agree : `${agree} for all ${count} configurations`;
+  return `${agree} for ${count - uncompared.length} of ${count} configurations`;
 }
 
 function describeUncompared(finding: LiveRepeatFinding, nameOf: NameLookup): string[] {
@@ -83,8 +86,8 @@ function describeUncompared(finding: LiveRepeatFinding, nameOf: NameLookup): str
 }
 
 /**
- * Compares the live and simulated rates of the best configuration, and of one configuration whose rates
- * disagree. The table shows the rest.
+ * Compares the live and simulated false-positive rates of the best configuration. If the two rates disagree
+ * for other configurations, also shows the first of those.
  */
 function describeRates(finding: LiveRepeatFinding, nameOf: NameLookup): string {
   const best = finding.settings[0]!;
@@ -106,8 +109,8 @@ function describeRates(finding: LiveRepeatFinding, nameOf: NameLookup): string {
 }
 
 /**
- * Formats the link time that the live or simulated run observed. Takes the maximum over the configurations,
- * which differ only where a persistent suspicion shortened the time.
+ * Formats the link-hours that the live or the simulated run observed. Uses the maximum over all
+ * configurations, because a persistent suspicion shortens a configuration's observed time.
  */
 export function formatRepeatLinkTime({ settings }: LiveRepeatFinding, side: 'live' | 'simulated'): string {
   return formatObservedLinkTime(findMax(settings.map((setting) => setting[side].observedTime ?? 0)));

@@ -36,9 +36,9 @@ function formatDowntime(writes: SystemWriteResults): string {
 }
 
 /**
- * Builds the facts about failovers after one kind of fault.
- * @param isOnlyKind false if there were several kinds of faults, in which case a separate table shows the
- * times
+ * Builds the labelled values about failovers after one kind of fault.
+ * @param isOnlyKind whether the run had only this kind of fault. Otherwise the times are left out, because a
+ * separate table shows them.
  */
 function buildFailoverFacts(failover: MedianFailover, isOnlyKind: boolean): LabelledSystemValue[] {
   const { kind, faults, noticed, led, unreplaced, forgotten } = failover;
@@ -88,8 +88,8 @@ function formatFalsePositives({ falsePositives, observedTime, perHour }: Figures
 const CRASH_KINDS: readonly MedianFailover['kind'][] = ['killed', 'silent', 'stopped'];
 
 /**
- * Explains why write downtime and detection time have different sample sizes. Returns undefined if the sizes
- * are equal.
+ * Returns a sentence that explains why the number of crashes behind the detection time differs from the
+ * number of faults behind the write downtime. Returns undefined if the numbers are equal.
  */
 export function explainSampleSizeDifference(
   { faults, after = [] }: SystemWriteResults,

@@ -65,8 +65,9 @@ export function describeClusterWideDetection(
 }
 
 /**
- * Builds the `flatline tune` command that recommends values for the user's settings file, which needs no
- * trace. Omits `--system` unless exactly one system ran; `tune` then uses every system in the file.
+ * Builds the `flatline tune` command that recommends values for the user's settings file. That command needs
+ * no trace. It includes `--system` only if exactly one system ran. Without the flag, `tune` uses every system
+ * in the file.
  */
 export function buildTuneSettingsCommand(settings: readonly ConfigurationSummary[]): string {
   // Take the `--system` values as the user typed them, because a system can be given as a file path.

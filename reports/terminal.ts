@@ -22,20 +22,21 @@ export default defineReporter({
     const style: Style = (tone, text) =>
       color && tone !== undefined ? styleText(TONE_STYLES[tone], text, { validateStream: false }) : text;
     const isBrief = !verbose && sections.some(({ more }) => more);
-    const room = isBrief ? Math.min(width, BRIEF_WIDTH) : width;
+    const maxWidth = isBrief ? Math.min(width, BRIEF_WIDTH) : width;
     const lines = sections.flatMap(({ heading, blocks, more }) => {
       if (isBrief && more) return [];
-      const inside = heading === undefined ? room : room - 2;
+      const inside = heading === undefined ? maxWidth : maxWidth - 2;
       const body = blocks.flatMap((block) => [...renderBlock(block, style, inside), '']);
       if (heading === undefined || body.length === 0) return body;
       return [style('heading', escapeForTerminal(heading)), ...indent(body)];
     });
     const below = sections[0]?.blocks[0];
     const verdict = below?.kind === 'facts' ? below.verdict : undefined;
-    // Never wrap a check's title line, so that searching the log finds it.
+    // If the title states a check's verdict, never wrap it, so that a search of the CI log finds the whole
+    // line.
     const head = wrapText(
       escapeForTerminal(title),
-      isBrief && !verdict ? room : escapeForTerminal(title).length,
+      isBrief && !verdict ? maxWidth : escapeForTerminal(title).length,
     ).map((line) => style(verdict ?? 'heading', line));
     const gap = below === undefined || below.kind === 'table' ? [''] : [];
     const output = [...head, ...gap, ...lines, ...(isBrief ? [] : renderFacts(facts))];
@@ -48,7 +49,10 @@ export default defineReporter({
   },
 });
 
-/** The width of the brief report, which fits any terminal and an email. */
+/**
+ * The maximum line width of a report whose detail sections are hidden. This width fits any terminal and an
+ * email.
+ */
 const BRIEF_WIDTH = 80;
 
 const TONE_STYLES = {
@@ -108,7 +112,7 @@ function renderText({ text, tone }: Omit<TextBlock, 'kind'>, style: Style, width
 }
 
 /**
- * Renders facts as aligned name and value columns.
+ * Renders labelled values as two aligned columns.
  * @param width the width at which to wrap prose. Commands are never wrapped, because users copy them.
  */
 function renderFacts(facts: readonly LabelledValue[], width?: number): string[] {
@@ -182,7 +186,7 @@ function layOutColumn(
 ): ColumnLayout {
   const cells = rows.map((row) => row.cells[index]!);
   const marks = cells.map(({ best, mark }) => (best ? '*' : mark));
-  // If any cell has a mark, every cell reserves room for a mark, so that the numbers stay aligned.
+  // If any cell has a footnote mark, every cell reserves room for a mark, so that the numbers stay aligned.
   const hasMarks = marks.some((mark) => mark !== undefined);
   const texts = cells.map(({ text }, i) => escapeForTerminal(text) + (hasMarks ? ` ${marks[i] ?? ' '}` : ''));
   const longest = Math.max(...[...texts, ...head.split(' ')].map((text) => stringWidth(text)));

@@ -23,21 +23,33 @@ export interface SettingValuePoint {
   /** The median detection time, or null if most crashes are never detected. */
   readonly time: Ms | null;
   readonly falsePositives: number;
-  /** Whether the value misses the user's targets. Such a point is drawn in grey unless it has a mark. */
+  /**
+   * Whether the value misses the user's targets. Such a point is drawn in grey, unless it is the current or
+   * the recommended value.
+   */
   readonly missesTargets: boolean;
 }
 
-/** The height of the strip at the bottom of the chart, which holds the values without false positives. */
+/**
+ * The height of the shaded strip at the bottom of the chart, which holds the points without false positives.
+ */
 const STRIP_HEIGHT_PX = 24;
-/** The room for labels above the strip, in a chart in which no value has false positives. */
+/**
+ * The extra height for labels in a chart in which no value has false positives. Such a chart has only one row
+ * of points.
+ */
 const LABEL_ROW_HEIGHT_PX = 24;
 /**
- * Lower false-positive counts are drawn at this value. A count can be below 1, because it is a mean over all
- * the ways in which checks can fall between heartbeats.
+ * False-positive counts between 0 and this value are drawn at this value. A count can be a fraction if the
+ * system checks its peers periodically, because it is then averaged over the possible offsets of those
+ * checks.
  */
 const MIN_PLOTTED_COUNT = 0.5;
 
-/** The estimated width of a label's character, with some extra to separate labels in a row. */
+/**
+ * The estimated width of one character of a label. The estimate is generous, so that neighbouring labels do
+ * not touch.
+ */
 const CHAR_WIDTH_PX = 7.6;
 
 /**

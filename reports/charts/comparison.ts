@@ -7,14 +7,15 @@ import { DEFAULT_CHART_WIDTH_PX, type ThemeColourName, themeColour, VEGA_THEME_C
 interface ComparisonRow {
   readonly name: string;
   readonly comparison: MetricComparison;
-  /** The values of a and b as text, for the tooltip. */
+  /** The two compared values as text, for the tooltip. */
   readonly figures: string;
   readonly change: string;
 }
 
 /**
- * Builds a chart of the ratio b / a for each metric, with its confidence interval and the margin. Returns
- * undefined if no metric differs by a known ratio.
+ * Builds the chart that compares two results, a and b. For each metric it shows the ratio b / a, its
+ * confidence interval, and the margin that a regression must exceed. Returns undefined if no metric differs
+ * by a known ratio.
  */
 export function buildComparisonChart(
   rows: readonly ComparisonRow[],
@@ -24,8 +25,8 @@ export function buildComparisonChart(
   const isNarrow = width < DEFAULT_CHART_WIDTH_PX;
   const lines = rows.filter(({ comparison }) => !comparison.identical && comparison.ratio !== null);
   if (lines.length === 0) return undefined;
-  // An exactly counted ratio, such as 100 times the traffic, has no interval to clip, so the axis extends to
-  // it.
+  // The axis always extends to ratios that are exact and have no confidence interval, such as 100 times the
+  // traffic.
   const exactRatios = lines.flatMap(({ comparison: { chance, ratio } }) =>
     chance === null && ratio ? [ratio] : [],
   );
@@ -141,7 +142,10 @@ const SHAPES: Readonly<Record<ComparisonVerdict, string>> = {
   inconclusive: 'diamond',
   'no difference': 'circle',
 };
-/** The axis ends at this ratio and at its inverse. Longer confidence intervals are clipped. */
+/**
+ * The axis ends at this ratio and at its inverse, unless an exact ratio lies further out. Estimated ratios
+ * and their confidence intervals are clipped to the axis.
+ */
 const MAX_PLOTTED_RATIO = 10;
 const TICKS = [0.001, 0.01, 0.1, 0.2, 0.5, 1, 2, 5, 10, 100, 1000];
 const FINE_TICKS = [0.5, 0.6, 0.7, 0.8, 0.9, 0.95, 1, 1.05, 1.1, 1.2, 1.3, 1.5, 2];

@@ -162,13 +162,16 @@ function getCategories({ setting, window }: BenchRow): { detector: string; windo
   return { detector: setting, window: window === null ? NO_WINDOW : `window ${window}` };
 }
 
-/** Returns the order of window sizes within a chart row. Detectors without a window go in the middle. */
+/**
+ * Returns the detectors' window sizes in the order in which a chart row shows them. "no window" goes in the
+ * middle.
+ */
 function orderWindows(points: readonly Point[]): string[] {
   const windows = [...new Set(points.map(({ window }) => window))].filter((window) => window !== NO_WINDOW);
   return windows.toSpliced(Math.floor(windows.length / 2), 0, NO_WINDOW);
 }
 
-/** The colours of the window sizes: the larger the window, the darker the shade. */
+/** The colours for a detector's window sizes: the larger the window, the darker the shade. */
 const SHADES = (['muted', 'soft', 'ink'] as const).map(themeColour);
 
 /** Builds a dot plot with one row per detector, the cheapest at the top, and one shade per window size. */

@@ -27,7 +27,7 @@ function dataOf(
   );
 }
 
-/** The rate of a step curve at a detection time. */
+/** Returns the false-positive rate of a step curve at the given detection time. */
 function rateAt(corners: readonly Omit<StepCurveVertex, 'detector'>[], time: number): number {
   return Math.min(...corners.filter((corner) => corner.time <= time).map(({ rate }) => rate));
 }
@@ -72,7 +72,7 @@ test('a curve ends at 0 if a setting had no false positives, and the axis covers
 });
 
 test('the axes cover the useful part of the frontier and the settings of today', () => {
-  // one false positive per 20 heartbeats is 1800 per hour
+  // The axes ignore rates above one false positive per 20 heartbeats, which is 1800 per hour here.
   const points = [
     buildTestCurvePoint('a:x=1', 50, 1900),
     buildTestCurvePoint('a:x=2', 100, 1700),
@@ -85,7 +85,7 @@ test('the axes cover the useful part of the frontier and the settings of today',
   const today = dataOf(points, [buildTestCurvePoint('b:x=3', 4000, 2500)])!;
   expect(today.times[1]).toBeGreaterThan(4000);
   expect(today.rates[1]).toBeGreaterThan(2500);
-  // if no setting is useful, all of them are drawn
+  // If every configuration exceeds that rate, all of them are drawn.
   expect(dataOf(points.slice(0, 1))!.times[0]).toBeLessThan(50);
 });
 

@@ -50,54 +50,63 @@ interface CurrentConfiguration extends Omit<StepCurveVertex, 'detector'> {
  */
 export function computeTuneChartData(
   frontiers: TraceParetoFronts,
-  by: ComparisonQuantile,
+  quantile: ComparisonQuantile,
 ): TuneChartData | undefined {
   const { detectors, trace } = frontiers;
-  const today = trace.today
-    .filter((point) => isPlottable(point, by))
-    .map((point) => toCurrentConfiguration(point, by));
-  const scale = computeAxisRanges(frontiers, by, today);
+  const currentConfigurations = trace.today
+    .filter((point) => isPlottable(point, quantile))
+    .map((point) => toCurrentConfiguration(point, quantile));
+  const scale = computeAxisRanges(frontiers, quantile, currentConfigurations);
   if (!scale) return undefined;
   return {
     curves: detectors.flatMap(({ frontier, name }) =>
-      buildStepCurve(frontier[by], by, scale).map((corner) => ({ detector: name, ...corner })),
+      buildStepCurve(frontier[quantile], quantile, scale).map((corner) => ({ detector: name, ...corner })),
     ),
-    band: buildStepCurve(frontiers.frontier[by], by, scale),
-    today,
+    band: buildStepCurve(frontiers.frontier[quantile], quantile, scale),
+    today: currentConfigurations,
     ...scale,
   };
 }
 
-/** Corners closer together than this fraction of an axis look like one corner, and are merged. */
+/**
+ * Two corners of a step curve are merged if they are closer than this fraction of both axes, because they
+ * would look like one corner.
+ */
 const MIN_CORNER_DISTANCE = 1 / 300;
-/** An error bar reaches down to at most its value divided by this factor. */
+/**
+ * Limits how far an error bar extends below its value: to the value divided by this factor. A logarithmic
+ * axis cannot show a lower bound of 0.
+ */
 const MAX_ERROR_BAR_RATIO = 30;
 
 /**
- * The axes leave out configurations with more than one false positive per this many heartbeats. Such
- * configurations are useless, and would fill half of the chart.
+ * The chart's axes ignore configurations that have more than one false positive per this many heartbeats.
+ * Such configurations are useless, and would fill half of the chart.
  */
 export const MIN_HEARTBEATS_PER_FALSE_POSITIVE = 20;
 
-/** Returns axis ranges that cover the Pareto front and the current configurations, but nothing slower. */
+/**
+ * Returns axis ranges that cover the Pareto front and the configurations that are currently in use. Slower
+ * configurations fall outside the chart.
+ */
 function computeAxisRanges(
   { frontier, trace }: TraceParetoFronts,
-  by: ComparisonQuantile,
-  today: readonly CurrentConfiguration[],
+  quantile: ComparisonQuantile,
+  currentConfigurations: readonly CurrentConfiguration[],
 ): Pick<TuneChartData, 'times' | 'rates'> | undefined {
-  const steps = frontier[by].map(({ point }) => point).filter((point) => isPlottable(point, by));
+  const steps = frontier[quantile].map(({ point }) => point).filter((point) => isPlottable(point, quantile));
   const useful = steps.filter(
     ({ rate }) => rate.value! <= HOUR / (MIN_HEARTBEATS_PER_FALSE_POSITIVE * trace.interval),
   );
   const drawn = useful.length > 0 ? useful : steps;
   if (drawn.length === 0) return undefined;
   const times = [
-    ...drawn.map((point) => getRoundedDetectionTime(point, by)),
-    ...today.flatMap(({ timeLow, timeHigh }) => [timeLow, timeHigh]),
+    ...drawn.map((point) => getRoundedDetectionTime(point, quantile)),
+    ...currentConfigurations.flatMap(({ timeLow, timeHigh }) => [timeLow, timeHigh]),
   ];
   const rates = [
     ...drawn.map(({ rate }) => rate.value!),
-    ...today.flatMap(({ rateLow, rateHigh }) => [rateLow, rateHigh]),
+    ...currentConfigurations.flatMap(({ rateLow, rateHigh }) => [rateLow, rateHigh]),
   ].filter((rate) => rate > 0);
   return {
     times: [roundForChart(findMin(times) / 1.06), roundForChart(findMax(times) * 1.15)],
@@ -106,18 +115,18 @@ function computeAxisRanges(
   };
 }
 
-function isPlottable(point: ConfigurationReplayResult, by: ComparisonQuantile): boolean {
-  const time = getRoundedDetectionTime(point, by);
+function isPlottable(point: ConfigurationReplayResult, quantile: ComparisonQuantile): boolean {
+  const time = getRoundedDetectionTime(point, quantile);
   return time > 0 && Number.isFinite(time) && point.rate.value !== null;
 }
 
 function toCurrentConfiguration(
   point: ConfigurationReplayResult,
-  by: ComparisonQuantile,
+  quantile: ComparisonQuantile,
 ): CurrentConfiguration {
-  const time = getRoundedDetectionTime(point, by);
+  const time = getRoundedDetectionTime(point, quantile);
   const rate = point.rate.value!;
-  const bounds = point.detection.intervals?.[by];
+  const bounds = point.detection.intervals?.[quantile];
   const { low, high } = point.rate;
   return {
     setting: point.spec,
@@ -136,11 +145,11 @@ function toCurrentConfiguration(
  */
 function buildStepCurve(
   steps: readonly ParetoFrontStep[],
-  by: ComparisonQuantile,
+  quantile: ComparisonQuantile,
   { times, rates }: Pick<TuneChartData, 'times' | 'rates'>,
 ): Omit<StepCurveVertex, 'detector'>[] {
   const corners = steps.flatMap(({ point }, i) => {
-    const time = getRoundedDetectionTime(point, by);
+    const time = getRoundedDetectionTime(point, quantile);
     const rate = point.rate.value ?? 0;
     const before = steps[i - 1]?.point.rate.value;
     return typeof before === 'number'
@@ -165,8 +174,8 @@ function buildStepCurve(
 }
 
 /**
- * Rounds to four significant digits. The page contains thousands of these numbers, and screen readers read
- * some of them aloud.
+ * Rounds to four significant digits. The HTML report contains thousands of these numbers, and screen readers
+ * read some of them aloud.
  */
 function roundForChart(value: number): number {
   return Number(value.toPrecision(4));

@@ -43,14 +43,14 @@ export function buildTuneCurveChart(
   const curves = data.curves.map(place);
   const isHighlighted = ({ detector }: { readonly detector: string }): boolean =>
     highlighted.includes(detector);
-  const today = data.today.map((setting) => ({
+  const currentPoints = data.today.map((setting) => ({
     ...place(setting),
     timeLow: setting.timeLow / 1000,
     timeHigh: setting.timeHigh / 1000,
   }));
   const isInside = ({ x: across, y: down }: Point2D): boolean =>
     across >= 0 && across <= length && down >= 0 && down <= height;
-  const currentLabels = today.map(
+  const currentLabels = currentPoints.map(
     (current): LabelRequest => ({ name: current.setting, at: [pixel(current)] }),
   );
   const curveLabels = highlighted.map((name): LabelRequest => {
@@ -63,7 +63,7 @@ export function buildTuneCurveChart(
   const lines = highlighted.flatMap((name) =>
     samplePolyline(curves.filter(({ detector }) => detector === name).map(pixel)),
   );
-  const points = [...lines, ...today.map(pixel)];
+  const points = [...lines, ...currentPoints.map(pixel)];
   const area = { left: 0, right: length, top: 0, bottom: height };
   const labels = placeLabels([...currentLabels, ...curveLabels], points, MAX_LABELS, area);
   const at = {
@@ -112,17 +112,17 @@ export function buildTuneCurveChart(
             encoding: { ...at, order, detail: { field: 'detector', type: 'nominal' } },
           })),
           {
-            data: { values: today },
+            data: { values: currentPoints },
             mark: { type: 'rule', strokeWidth: 2, color: themeColour('best') },
             encoding: { x: { ...at.x, field: 'timeLow' }, x2: { field: 'timeHigh' }, y: at.y },
           },
           {
-            data: { values: today.filter(({ rateHigh }) => rateHigh > 0) },
+            data: { values: currentPoints.filter(({ rateHigh }) => rateHigh > 0) },
             mark: { type: 'rule', strokeWidth: 2, color: themeColour('best') },
             encoding: { x: at.x, y: { ...at.y, field: 'rateLow' }, y2: { field: 'rateHigh' } },
           },
           {
-            data: { values: today },
+            data: { values: currentPoints },
             mark: { ...ring, color: themeColour('best') },
             encoding: { ...at, description: { field: 'setting' } },
           },

@@ -98,7 +98,10 @@ export function buildDetectionCdfChart(
   } as TopLevelSpec;
 }
 
-/** The heights on a curve at which its label may be placed, in order of preference. */
+/**
+ * The points of a curve at which its label may be placed, in order of preference. Each is given as a fraction
+ * of crashes detected.
+ */
 const LABEL_HEIGHTS = [0.5, 0.65, 0.35, 0.8, 0.2, 0.9, 0.1];
 
 /** Adds the corners of a step curve, which goes right and then up from each point to the next. */
@@ -116,13 +119,13 @@ interface Step {
  */
 function buildCurvePoints(
   { detection: steps }: Row,
-  [leadingCurves, last]: readonly [number, number],
+  [axisStart, axisEnd]: readonly [number, number],
 ): Step[] {
-  const early = steps.filter(({ time }) => time / 1000 <= leadingCurves);
-  const later = steps.filter(({ time }) => time / 1000 > leadingCurves);
+  const early = steps.filter(({ time }) => time / 1000 <= axisStart);
+  const later = steps.filter(({ time }) => time / 1000 > axisStart);
   return [
-    { time: leadingCurves, detected: early.at(-1)?.detected ?? 0 },
+    { time: axisStart, detected: early.at(-1)?.detected ?? 0 },
     ...later.map(({ time, detected }) => ({ time: time / 1000, detected })),
-    { time: last, detected: steps.at(-1)!.detected },
+    { time: axisEnd, detected: steps.at(-1)!.detected },
   ];
 }

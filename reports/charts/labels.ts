@@ -25,7 +25,8 @@ export interface LabelRequest {
   /** The points beside which the label may be placed, in order of preference. */
   readonly at: readonly Point2D[];
   /**
-   * Whether to try centring the label above its point before trying the sides. This suits a row of points.
+   * Whether to try centring the label above its point before trying the sides. This suits points that lie
+   * side by side.
    */
   readonly prefersAbove?: boolean;
 }

@@ -1,33 +1,38 @@
 /**
- * Logarithmic axes with an optional strip at one end, for values that a logarithmic scale cannot show, such
- * as "none".
+ * Logarithmic axes with an optional shaded strip at one end. The strip holds values that a logarithmic scale
+ * cannot show, such as zero false positives.
  */
 
 import { themeColour } from './theme.ts';
 
 export interface LogScale {
-  /** The domain of the whole axis, including the strip. */
+  /**
+   * The range of the whole axis, including the shaded strip for values that a logarithmic scale cannot show.
+   */
   readonly domain: readonly [number, number];
-  /** The lowest and the highest value on the axis, excluding the strip. */
+  /** The lowest and the highest value on the logarithmic part of the axis. */
   readonly values: readonly [low: number, high: number];
   /**
-   * The axis value at the centre of the strip. Points that have no number, such as "none", are plotted there.
+   * The placeholder value for points that a logarithmic scale cannot show, such as zero false positives. It
+   * lies at the centre of the shaded strip at one end of the axis.
    */
   readonly beyond: number;
-  /** The start and the end of the strip, in pixels from the start of the axis. */
+  /**
+   * The start and the end of the shaded strip for values such as zero, in pixels from the start of the axis.
+   */
   readonly strip: readonly [from: number, until: number];
   /** Converts a value to pixels from the start of the axis. */
   at(value: number): number;
   readonly ticks: readonly number[];
 }
 
-/** The distance between the strip and the nearest value of the axis. */
+/** The space between the logarithmic part of an axis and the shaded strip for values such as zero. */
 const STRIP_GAP_PX = 8;
 
 /**
  * Creates a logarithmic scale from `low` to `high`.
  * @param length The length of the axis in pixels.
- * @param strip The width of the strip in pixels, or 0 for no strip.
+ * @param strip The width in pixels of the shaded strip for values such as zero, or 0 for no strip.
  * @param side The end of the axis that has the strip.
  */
 export function createLogScale(
@@ -56,7 +61,7 @@ export function encodeLogField(field: string, { domain }: LogScale, axis: object
   return { field, type: 'quantitative', scale: { type: 'log', domain, nice: false }, axis };
 }
 
-/** Returns a Vega-Lite axis for false positives, whose strip is labelled "none". */
+/** Returns a logarithmic Vega-Lite axis for false positives, with an extra tick "none" for zero. */
 export function buildFalsePositiveAxis({ ticks, beyond }: LogScale) {
   return {
     title: null,
@@ -66,7 +71,10 @@ export function buildFalsePositiveAxis({ ticks, beyond }: LogScale) {
   };
 }
 
-/** Returns a Vega-Lite grid colour that hides the grid line inside the strip. */
+/**
+ * Returns a Vega-Lite grid colour that hides the grid line at `beyond`, the placeholder tick for values such
+ * as "none".
+ */
 export function buildGridLineColour(beyond: number) {
   return {
     condition: { test: `datum.value == ${beyond}`, value: 'transparent' },
@@ -74,7 +82,10 @@ export function buildGridLineColour(beyond: number) {
   };
 }
 
-/** Builds the Vega-Lite layer that shades the strip. The sides are given in pixels. */
+/**
+ * Builds the Vega-Lite layer that shades the end of a logarithmic axis where values such as "none" are
+ * plotted. The sides are given in pixels.
+ */
 export function buildShadedStripLayer(sides: Readonly<Record<'x' | 'x2' | 'y' | 'y2', number>>) {
   return {
     data: { values: [{}] },

@@ -101,12 +101,13 @@ const CHART_PADDING_PX = 4;
 /**
  * Arranges `count` panels in a chart of the given width. Returns the size of each panel's plot area, and the
  * layout properties of a Vega-Lite `concat`.
+ * @param heightToWidth A panel's height divided by its width.
  */
-export function computePanelLayout(count: number, width: number, ratio = 0.62) {
+export function computePanelLayout(count: number, width: number, heightToWidth = 0.62) {
   const columns = Math.min(count, Math.max(1, Math.round(width / TARGET_PANEL_WIDTH_PX)));
   const { left, right, top, bottom } = PANEL_MARGINS_PX;
   const panelWidth = Math.floor((width - 2 * CHART_PADDING_PX) / columns - left - right);
-  const height = Math.min(400, Math.round(panelWidth * ratio));
+  const height = Math.min(400, Math.round(panelWidth * heightToWidth));
   const spacing = { column: left + right, row: top + bottom + 12 };
   return {
     width: panelWidth,
@@ -116,8 +117,8 @@ export function computePanelLayout(count: number, width: number, ratio = 0.62) {
 }
 
 /**
- * Returns the powers of ten between `low` and `high`. If the range is short, also returns their multiples by
- * 2 and 5.
+ * Returns the powers of ten between `low` and `high`. If the range lies within three decades, also returns
+ * the ticks at 2 and 5 times each power.
  */
 export function listLogAxisTicks(low: number, high: number): number[] {
   const first = Math.floor(Math.log10(low));

@@ -7,8 +7,8 @@ import { DEFAULT_CHART_WIDTH_PX, themeColour, VEGA_THEME_CONFIG } from './theme.
 
 const ROW_HEIGHT_PX = 15;
 /**
- * The colour of each kind of suspicion bar. The legend lists only these kinds; other bars are labelled
- * directly.
+ * The colour of each kind of suspicion in the timeline. The legend lists only these kinds. Bars for a node's
+ * state and for faults carry their own labels.
  */
 const SUSPICION_COLOURS = {
   suspected: 'ink',
@@ -158,12 +158,12 @@ function buildStateBars(row: string, spans: readonly TruthSpan[]) {
 }
 
 /**
- * Splits a suspicion wherever the peer's state changes, and wherever scoring starts or stops. Scoring
- * excludes the warm-up and the periods that the scenario's truth policy excuses.
+ * Splits a suspicion wherever the peer's true state changes, and wherever scoring starts or stops. Scoring
+ * excludes the warm-up and the periods in which the scenario's `truth` key allows a suspicion.
  */
 function splitByTruth(
   truth: readonly TruthSpan[],
-  observedTime: readonly Stretch[],
+  observedTime: readonly Period[],
   from: number,
   until: number,
 ) {
@@ -198,12 +198,12 @@ function classifySuspicion(state: TruthSpan['state'], isScored: boolean): keyof 
   return state === 'down' ? 'suspected' : 'not scored';
 }
 
-type Stretch = Pick<TruthSpan, 'from' | 'until'>;
+type Period = Pick<TruthSpan, 'from' | 'until'>;
 
 /**
  * Returns the spans that overlap a period. Uses binary search, because a long trial has thousands of spans.
  */
-function findOverlappingSpans<T extends Stretch>(
+function findOverlappingSpans<T extends Period>(
   spans: readonly T[],
   from: number,
   until: number,

@@ -18,7 +18,7 @@ async function textOf(given: Partial<Parameters<typeof drawRunFigures>[1]>): Pro
   return typeof file === 'string' ? file : Buffer.from(file!).toString('latin1');
 }
 
-// the frontier needs a run with several intervals: see frontier.long.test.ts
+// The `frontier` figure needs a run with several heartbeat intervals, so frontier.long.test.ts tests it.
 test.each(Object.keys(FIGURE_DESCRIPTIONS).filter((name) => name !== 'frontier') as FigureName[])(
   '%s needs no font, has the width of a column, and no text below 7 pt',
   async (figure) => {
@@ -26,7 +26,7 @@ test.each(Object.keys(FIGURE_DESCRIPTIONS).filter((name) => name !== 'frontier')
     expect(svg).not.toMatch(/<text|font-family|var\(|NaN|undefined|Infinity/);
     const [, points, pixels] = /width="([\d.]+)pt".*?viewBox="0 0 (\d+)/.exec(svg)!.map(Number);
     expect(points).toBeCloseTo((85 / 25.4) * 72, 1);
-    // the smallest text has 11 px
+    // The smallest text in a chart is 11 px high.
     expect((11 * points!) / pixels!).toBeGreaterThanOrEqual(7);
   },
 );

@@ -1,5 +1,6 @@
 /**
- * Loads the fonts of figures: Inter, and fonts installed on this machine for the characters that Inter lacks.
+ * Loads the fonts for exported figures. The main font is Inter. Fonts installed on this machine supply the
+ * characters that Inter lacks.
  */
 import { readdirSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
@@ -54,7 +55,7 @@ const SYSTEM_FONT_FOLDERS: readonly string[] = [
  * @param mainFont The file content of the main font, Inter.
  */
 export async function loadFontsForCharacters(
-  letters: ReadonlySet<string>,
+  characters: ReadonlySet<string>,
   weight: FontWeight,
   mainFont: Buffer,
   folders = SYSTEM_FONT_FOLDERS,
@@ -63,16 +64,16 @@ export async function loadFontsForCharacters(
   const open = (content: Buffer, name: string): LoadedFontFace => {
     const opened = create(content);
     const font = 'fonts' in opened ? opened.fonts[0]! : opened;
-    return { name, font, has: new Set([...letters].filter((letter) => canDraw(font, letter))) };
+    return { name, font, has: new Set([...characters].filter((character) => canDraw(font, character))) };
   };
   const faces: [LoadedFontFace, ...LoadedFontFace[]] = [open(mainFont, weight)];
-  const missing = new Set([...letters].filter((letter) => !faces[0].has.has(letter)));
+  const missing = new Set([...characters].filter((character) => !faces[0].has.has(character)));
   for (const path of missing.size > 0 ? listFontFiles(folders, weight) : []) {
     try {
       const face = open(await readFile(path), `${weight}-${faces.length}`);
-      if (![...missing].some((letter) => face.has.has(letter))) continue;
+      if (![...missing].some((character) => face.has.has(character))) continue;
       faces.push(face);
-      for (const letter of face.has) missing.delete(letter);
+      for (const character of face.has) missing.delete(character);
     } catch {
       // A font that is damaged or that the user may not read is skipped.
     }
@@ -82,10 +83,11 @@ export async function loadFontsForCharacters(
 }
 
 /**
- * Returns whether the font has an outline for the character. A glyph may be empty, or only a bitmap emoji.
+ * Returns whether the font has an outline for the character. Having a glyph is not enough, because the glyph
+ * may be empty or a bitmap emoji.
  */
-function canDraw(font: Font, letter: string): boolean {
-  const code = letter.codePointAt(0)!;
+function canDraw(font: Font, character: string): boolean {
+  const code = character.codePointAt(0)!;
   return font.hasGlyphForCodePoint(code) && font.glyphForCodePoint(code).path.commands.length > 0;
 }
 

@@ -12,7 +12,9 @@ const POINTS_PER_PIXEL = 0.655;
 const POINTS_PER_MILLIMETRE = 72 / 25.4;
 const WEB_WIDTH_PX = 860;
 
-/** Returns the width in pixels at which a chart must be drawn for a figure size. */
+/**
+ * Returns the width in pixels at which to draw a chart for the given `--size`, such as one column of a paper.
+ */
 export function getFigureWidthPx(size: FigureSize): number {
   const { millimetres } = FIGURE_SIZES[size];
   return millimetres === undefined
@@ -28,9 +30,7 @@ const PRINT_PALETTE: Readonly<Record<ThemeColourName, string>> = {
   best: '#000000',
 };
 
-/**
- * A callback that receives the characters that a figure shows as boxes, because no installed font has them.
- */
+/** A callback that receives the characters that no installed font has. The figure shows them as boxes. */
 export type MissingGlyphsCallback = (letters: string) => void;
 
 /** Renders a chart as SVG. Text is converted to outlines, unless no installed font has its characters. */

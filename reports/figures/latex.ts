@@ -2,7 +2,8 @@
 import { escapeControlCharacters } from '../../harness/base/util/escape.ts';
 
 /**
- * The LaTeX replacements of special characters. Without extra packages, LaTeX has no glyph for some of them.
+ * The LaTeX replacements for characters that are special in LaTeX, or that it cannot print without extra
+ * packages.
  */
 const REPLACEMENTS: Readonly<Record<string, string>> = {
   '\\': '\\textbackslash{}',
@@ -12,7 +13,7 @@ const REPLACEMENTS: Readonly<Record<string, string>> = {
   '>': '\\textgreater{}',
   '|': '\\textbar{}',
   '"': "''",
-  // After the `\\` that ends a table row, LaTeX would read a bare bracket as the start of a length.
+  // After the `\\` that ends a table row, LaTeX would read a bare `[` as the start of an optional argument.
   '[': '{[}',
   '–': '--',
   '›': '/',

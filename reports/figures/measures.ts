@@ -27,15 +27,15 @@ export interface FigureMetric {
    */
   readonly isTime: boolean;
   /**
-   * Returns the row's estimate, or undefined if the value is known only per scenario and the row pools
-   * several.
+   * Returns this metric's estimate for one configuration. Returns undefined if the row covers several
+   * scenarios and the metric is only known for each scenario separately.
    */
   of(row: RowWithMetrics): Estimate | undefined;
 }
 
 /**
- * The results of one configuration. A row that spans several scenarios has `metrics` only if they were
- * pooled.
+ * The results of one configuration. A row that covers several scenarios has `metrics` only if the run
+ * computed pooled metrics for exactly those scenarios.
  */
 export type RowWithMetrics = Pick<Row, 'figures'> & Partial<Pick<Row, 'metrics'>>;
 
@@ -48,7 +48,8 @@ export function requireFigureMetric(id: string): FigureMetric {
       unit: definition.unit,
       better: definition.better,
       isTime: definition.aggregate !== undefined,
-      // The false-positive rate is read from `figures`, so that it matches the charts and headlines.
+      // The false-positive rate is read from the row's `figures`, so that it matches the charts and
+      // headlines.
       of: ({ figures, metrics }) => (id === 'false_positive_rate' ? figures.perHour : metrics?.[id]),
     };
   const metricIds = perCandidateMetrics.map((metric) => metric.id);
@@ -83,7 +84,7 @@ export const MAX_DETECTION_TIME_METRIC: FigureMetric = {
 
 export const FALSE_POSITIVE_RATE_METRIC: FigureMetric = requireFigureMetric('false_positive_rate');
 
-/** The number of crashes that were never detected, or not before the node restarted. */
+/** The number of crashes that were not detected before the node restarted or the trial ended. */
 export const MISSED_CRASHES_METRIC: FigureMetric = {
   title: 'Missed crashes',
   unit: 'count',

@@ -12,7 +12,7 @@ import {
 type Faces = readonly [LoadedFontFace, ...LoadedFontFace[]];
 
 export interface TextOutlineOptions {
-  /** Whether to convert only the text that Inter cannot draw. */
+  /** Whether to convert only the text with characters that the bundled font, Inter, lacks. */
   readonly foreignOnly?: boolean;
   /**
    * Called with the characters that no installed font has, which are then drawn as boxes. Without this
@@ -125,8 +125,8 @@ function convertTextElement(
 }
 
 /**
- * Splits a text into runs that each use one font. A word keeps a single font if possible, because the letters
- * of some scripts join.
+ * Splits a text into pieces that each use one font. A word keeps a single font if possible, because in
+ * scripts such as Arabic its letters are joined.
  */
 function splitByFont(text: string, faces: Faces): { readonly face: LoadedFontFace; text: string }[] {
   const runs: { readonly face: LoadedFontFace; text: string }[] = [];

@@ -20,20 +20,24 @@ import {
 
 /** The data of one panel of a figure, or of one group of columns in a table. */
 export interface FigurePanelData {
-  /** The title of the scenario or trace. Empty if this plot covers the whole result. */
+  /** The title of the scenario, scenario group or trace. Empty if the panel covers the whole result. */
   readonly title: string;
-  /** The number of crashes. Absent for a trace, whose replay assumes a crash at every instant. */
+  /**
+   * The number of crashes. Absent for a trace, where detection times come from assumed crashes instead of
+   * real ones.
+   */
   readonly crashes?: number;
   /** The total time for which live peers were observed, in ms. */
   readonly observedTime: number;
   readonly settings: readonly PlottedConfiguration[];
-  /** The group of scenarios that the plot shows. Absent for the traces of `flatline tune`. */
+  /** The group of scenarios that the panel shows. Absent for the traces of `flatline tune`. */
   readonly group?: ScenarioGroup;
 }
 
 export interface PlottedConfiguration extends RowWithMetrics {
   /**
-   * The subject as the label names it: `phi`, or `push+phi` with a protocol, or `system:akka` for a system.
+   * The name at the start of the configuration's label, such as `phi`, `push+phi` (with a protocol) or
+   * `system:akka`.
    */
   readonly detector: string;
   /** The name of the detector without its protocol, such as `phi`. */
@@ -47,7 +51,7 @@ export interface PlottedConfiguration extends RowWithMetrics {
   readonly isChosen: boolean;
 }
 
-/** Builds one plot for each group of scenarios whose results can be pooled. */
+/** Builds the data of one figure panel for each group of scenarios whose results can be pooled. */
 export function buildPooledPlots(
   scenarios: readonly ScenarioResult[],
   pooled: readonly PooledResult[],
@@ -55,7 +59,7 @@ export function buildPooledPlots(
   return groupScenarios(scenarios).flatMap((group) => buildGroupPlot(group.title ?? '', group, pooled));
 }
 
-/** Builds a separate plot for each scenario. */
+/** Builds the data of one figure panel for each scenario. */
 export function buildPerScenarioPlots(scenarios: readonly ScenarioResult[]): FigurePanelData[] {
   return scenarios.flatMap((scenario) =>
     groupScenarios([scenario]).flatMap((group) => buildGroupPlot(scenario.title, group, [])),
@@ -101,8 +105,8 @@ function buildGroupPlot(
 }
 
 /**
- * Builds one plot per trace, with the Pareto-optimal configurations of each detector and the current
- * configurations.
+ * Builds the data of one figure panel for each trace. A panel shows each detector's Pareto-optimal
+ * configurations, and the configurations that are currently in use.
  * @param maxPerDetector The most configurations to keep for each detector (default: all).
  */
 export function buildPerTracePlots(
@@ -110,7 +114,7 @@ export function buildPerTracePlots(
   maxPerDetector = Number.POSITIVE_INFINITY,
 ): FigurePanelData[] {
   return traces.map((trace) => {
-    const { about, observedTime, today } = trace;
+    const { about, observedTime, today: currentPoints } = trace;
     const best = computeTraceParetoFronts(trace).detectors.flatMap((detectorFront) =>
       downsampleParetoFront(detectorFront.frontier.p99, 'p99', maxPerDetector).map(({ point }) => ({
         title: appendConfigurationCount(detectorFront.name, detectorFront),
@@ -118,25 +122,30 @@ export function buildPerTracePlots(
       })),
     );
     const titles = new Map(best.map(({ title, point }) => [point.detector, title]));
-    const inUse = today.map((point) => ({ title: titles.get(point.detector) ?? point.detector, point }));
+    const inUse = currentPoints.map((point) => ({
+      title: titles.get(point.detector) ?? point.detector,
+      point,
+    }));
     return {
       title: traces.length > 1 ? about.name : '',
       observedTime,
-      settings: [...inUse, ...best.filter(({ point }) => !today.includes(point))].map(({ title, point }) => {
-        const { detector, params } = point;
-        const label = specToLabel(point);
-        const { figures, metrics } = buildTraceReplayRow(
-          { label, detector, title, params },
-          { ...point, observedTime },
-        );
-        return {
-          ...getDisplayNames({ label, detector, title }),
-          label,
-          figures,
-          metrics,
-          isChosen: today.includes(point),
-        };
-      }),
+      settings: [...inUse, ...best.filter(({ point }) => !currentPoints.includes(point))].map(
+        ({ title, point }) => {
+          const { detector, params } = point;
+          const label = specToLabel(point);
+          const { figures, metrics } = buildTraceReplayRow(
+            { label, detector, title, params },
+            { ...point, observedTime },
+          );
+          return {
+            ...getDisplayNames({ label, detector, title }),
+            label,
+            figures,
+            metrics,
+            isChosen: currentPoints.includes(point),
+          };
+        },
+      ),
     };
   });
 }
@@ -149,8 +158,8 @@ function getDisplayNames(
 }
 
 /**
- * Converts a spec to a label, so that `chen:alpha=50ms,window=8` becomes `chen alpha=50ms window=8`. The spec
- * of a configuration from a sweep is already a label.
+ * Converts a configuration from command-line form to a label, so that `chen:alpha=50ms,window=8` becomes
+ * `chen alpha=50ms window=8`. Text that is already a label, as in a sweep, is returned unchanged.
  */
 function specToLabel({ spec, detector }: TraceCurves['today'][number]): string {
   if (spec.startsWith(`${detector} `)) return spec;
@@ -167,8 +176,8 @@ export function formatConfigurationParameters(setting: PlottedConfiguration): st
 }
 
 /**
- * Returns the metric for slow detections: the maximum, or p99 if any plot is of a trace. A trace has no
- * slowest detection, because its replay assumes a crash at every instant.
+ * Returns the metric that shows slow detections: the maximum detection time, or p99 if any panel shows a
+ * trace. A replayed trace has no real crashes, and no maximum is computed for it.
  */
 export function chooseTailDetectionMetric(plots: readonly FigurePanelData[]): FigureMetric {
   const isRecorded = plots.some(({ crashes }) => crashes === undefined);

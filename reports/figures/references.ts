@@ -6,7 +6,10 @@ interface Reference {
   readonly key: string;
   /** The authors in BibTeX form, as in "Last, First and Last, First". */
   readonly author: string;
-  /** The title, spelled exactly as in a detector's `cite` text, which is searched for it. */
+  /**
+   * The paper's title. It must be spelled exactly as in a detector's `cite` text, because papers are matched
+   * to detectors by title.
+   */
   readonly title: string;
   readonly year: number;
   readonly journal?: string;

@@ -23,8 +23,9 @@ import {
   type PlottedConfiguration,
 } from './plots.ts';
 
-/** The font size of values and names. Confidence intervals and column headings use `SMALL_FONT_PT`. */
+/** The font size of values and names. */
 const LARGE_FONT_PT = 8;
+/** The font size of confidence intervals and column headings. */
 const SMALL_FONT_PT = 7;
 const COLUMN_GAP_PT = 6;
 const TABLE_WIDTHS_PT: Readonly<Record<FigureSize, number>> = { column: 241, page: 482, web: 482 };
@@ -55,7 +56,10 @@ interface Cell {
 interface TableRow {
   readonly label: string;
   readonly name: readonly string[];
-  /** The detector's name, printed above the first of its configurations. Absent if it has only one. */
+  /**
+   * The detector's name, printed above the first of its configurations. Absent in later rows, and if the
+   * detector has only one configuration.
+   */
   readonly heading?: string;
   readonly isInFront: boolean;
 }
@@ -177,12 +181,15 @@ function formatCell({ value, low, high }: Estimate, { unit }: FigureMetric): Cel
         : hasLow
           ? `≥${show(low)}`
           : '';
-  // A count is shown without its interval: the count is exact for this run, and the interval describes other
-  // runs.
+  // A count is exact for this run, so the cell omits its confidence interval. That interval only describes
+  // what other runs might count.
   return { value: show(value), interval: unit === 'count' ? '' : interval };
 }
 
-/** Splits the column groups into blocks that each fit the width. The blocks are stacked vertically. */
+/**
+ * Splits the table's columns into blocks that each fit the width, keeping the columns of one scenario
+ * together. The blocks are stacked vertically.
+ */
 function splitIntoBlocks(groups: readonly ColumnGroup[], width: number): ColumnGroup[][] {
   const blocks: ColumnGroup[][] = [];
   let remainingWidth = 0;

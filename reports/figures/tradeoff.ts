@@ -74,7 +74,8 @@ function buildPanelData(
   const { budget, choices, isUndecided = false } = chart.views[0]!;
   const view = {
     ...(!axes.y && budget !== undefined && { budget }),
-    // The note quotes the default detection time, so it is dropped when another metric is on the time axis.
+    // The label of a chosen configuration states its default detection time, such as p99. Drop that text if
+    // `--metric` puts another metric on the time axis.
     choices: axes.x ? choices.map(({ id }) => ({ id })) : choices,
     isUndecided,
     highlighted: points
@@ -85,8 +86,8 @@ function buildPanelData(
 }
 
 /**
- * Builds the chart data for a trace. `flatline tune` has targets instead of a budget, so there is no budget
- * line, and rings mark the current configurations.
+ * Builds the chart data for a trace. `flatline tune` has targets instead of a false-positive budget, so the
+ * chart has no budget line. Rings mark the configurations that are currently in use.
  */
 function buildTraceData(settings: readonly PlottedConfiguration[]): TradeoffData {
   const points = settings.map((setting): TradeoffPoint => {
@@ -147,7 +148,7 @@ function formatAxisTitle({ title, unit, better }: FigureMetric): string {
 }
 
 /**
- * Resolves the names given to `--highlight`, which are written as for `-d`, to detectors of the plots.
+ * Resolves the names given to `--highlight` to detectors in the figure. The names are written as for `-d`.
  * @param names The names to resolve. If undefined, returns the detectors that the run recommends.
  */
 export function resolveHighlightedDetectors(

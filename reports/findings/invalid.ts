@@ -5,16 +5,16 @@ import { formatAbbreviatedList, MAX_LISTED_NAMES } from '../text.ts';
 import type { FindingStatement } from './statement.ts';
 
 /**
- * Returns the part of a reason before the colon, for a headline: `late timers` from `late timers: a quarter
- * came 125ms late`.
+ * Returns the short cause from the text that says why a scenario is invalid, which is the part before the
+ * colon. For `late timers: a quarter came 125ms late`, returns `late timers`.
  */
 export function extractInvalidCause(reason: string): string {
   return reason.split(': ')[0]!;
 }
 
 /**
- * Formats the part of a reason after the colon as a sentence. Returns an empty string if there is no such
- * part.
+ * Formats the details of why a scenario is invalid (the part after the colon) as a sentence. Returns an empty
+ * string if there are no details.
  */
 export function formatInvalidDetails(reason: string): string {
   const detail = reason.split(': ').slice(1).join(': ');

@@ -1,4 +1,4 @@
-/** Describes the longer run that would decide an open question. */
+/** Describes the longer run that would pick a winner or decide an inconclusive check. */
 
 import type { Ms } from '../../harness/base/model.ts';
 import type { LongerRunAction, Result } from '../../harness/base/result.ts';
@@ -21,8 +21,8 @@ export function formatSimulationTimeHint(
 }
 
 /**
- * Returns ` in one trace` if several traces were replayed. Each trace is scored separately, so several short
- * traces cannot replace a long one.
+ * Returns ` in one trace`, to complete the advice to record for longer if several traces were replayed. Each
+ * trace is scored separately, so several short traces cannot replace a long trace.
  */
 export function formatSingleTraceHint(
   next: LongerRunAction | undefined,

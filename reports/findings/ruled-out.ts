@@ -32,7 +32,8 @@ export function findIncompleteConfigurations({ configurations }: FindingGroup): 
 }
 
 /**
- * Splits the stored reason `live peers suspected`, which also covers configurations with incomplete results.
+ * Separates the configurations that lack results for some scenario from those that suspected live peers.
+ * Stored results use the reason `live peers suspected` for both.
  */
 function splitReasons({ why, candidates }: RuledOutConfigurations, group: FindingGroup): Reason[] {
   if (why !== 'live peers suspected') return [{ why, candidates }];

@@ -14,8 +14,8 @@ export interface FindingStatement {
   /** The group or scenario that `text` is about, if the run has several. */
   readonly about?: string | undefined;
   /**
-   * Set for a check that did not pass: the content of `text` and `more` as separate fields, for formats that
-   * align them.
+   * For a check that did not pass, its title and evidence as separate fields, for formats that align them in
+   * columns. Absent for other findings.
    */
   readonly check?: FailedCheck;
 }

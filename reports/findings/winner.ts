@@ -55,8 +55,8 @@ export function describeNoWinner(
 }
 
 /**
- * Notes that the scenario's `truth` makes some suspicions of live nodes correct. Returns an empty string
- * unless that changes the winner.
+ * Returns a note that the scenario's `truth` key counts some suspicions of live nodes as correct. Returns an
+ * empty string unless another configuration would win if those were false positives.
  */
 function describeTruthEffect(
   { ifCounted }: Extract<Finding, { readonly typical: unknown }>,

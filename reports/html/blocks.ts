@@ -100,8 +100,8 @@ export function renderFactList(facts: readonly LabelledValue[]): Html {
 }
 
 /**
- * Renders a table with its title and notes. With `labelsCells`, each cell gets its column header in a
- * `data-head` attribute, which run/stacked.ts displays on phones.
+ * Renders a table with its title and notes. With `labelsCells`, each cell repeats its column heading in a
+ * `data-head` attribute. Phones show that heading above the cell (see run/stacked.ts).
  */
 export function renderHtmlTable(
   { title, columns, rows, notes = [] }: TableBlock,

@@ -6,7 +6,9 @@ import { escapeHtml } from '../../harness/base/util/escape.ts';
 /** Markup that is safe to insert into a page without escaping. */
 export class Html {
   readonly text: string;
-  /** Wraps trusted markup, such as the SVG of a chart, without escaping it. Prefer the `html` tag. */
+  /**
+   * Wraps trusted markup, such as the SVG of a chart, without escaping it. Prefer the `html` template tag.
+   */
   constructor(text: string) {
     this.text = text;
   }

@@ -1,4 +1,4 @@
-/** Formats the times in an incident explanation. */
+/** Formats the times in the output of `flatline explain`. */
 import type { Ms } from '../../harness/base/model.ts';
 import { formatSeconds } from '../../harness/base/util/format-time.ts';
 import { formatIsoInTimeZone } from '../../harness/base/util/units.ts';
@@ -14,7 +14,7 @@ export interface IncidentTimeFormatter {
 }
 
 /**
- * Creates the time formatter for an incident.
+ * Creates the time formatter for the event that `flatline explain` describes.
  * @param startedAt the start of the trace in ms since 1970; if undefined, times are shown as offsets
  */
 export function createIncidentTimeFormatter(

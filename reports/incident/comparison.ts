@@ -1,6 +1,6 @@
 /**
- * Shows how alternative configurations would have handled an incident's heartbeats, and which of them would
- * have helped.
+ * Shows how other configurations would have handled the heartbeats around a false positive or a slow
+ * detection, and which of them would have helped.
  */
 
 import type { Ms } from '../../harness/base/model.ts';
@@ -80,7 +80,10 @@ function renderTable({ incident, setting, outcomes }: Explanation): string[] {
   ];
 }
 
-/** Formats a detection time. The crash of a peer that was already suspected has none. */
+/**
+ * Formats a detection time. A time of 0 is shown as "not measured", because the peer was already suspected
+ * when it crashed.
+ */
 function formatDetectionTime(allowed: Ms): string {
   return allowed > 0 ? formatDurationTwoUnits(allowed) : 'not measured';
 }
@@ -135,8 +138,8 @@ function describePersistentSuspicions(
 }
 
 /**
- * States how many events support the recommendation. A count of zero is reported as one, because an incident
- * during the warm-up is not counted but is still evidence.
+ * States how many events support the recommendation, which is always at least one. The count can be 0 if the
+ * explained event happened during the warm-up, but that event is still evidence.
  */
 function describeEvidence(count: number, isFalsePositive: boolean): string {
   const what = isFalsePositive ? 'false positive' : 'slow detection';

@@ -1,4 +1,7 @@
-/** Renders the notice, at the top of an explanation, that the watch was not recording at the time. */
+/**
+ * Renders the note at the top of `flatline explain` that says that `flatline watch` was not recording at the
+ * time.
+ */
 import { wrapText } from '../../harness/base/util/text.ts';
 import { DAY } from '../../harness/base/util/units.ts';
 import type { Explanation } from '../../harness/judge/explain/explain.ts';
@@ -14,8 +17,8 @@ const GAP_REASONS = {
 } as const;
 
 /**
- * Describes the break in the recording, and the events reported during it. Returns no lines if there was no
- * break.
+ * Describes a period in which `flatline watch` was not recording, and the events that it reported meanwhile.
+ * Returns no lines if there was no such period.
  */
 export function renderRecordingGapNotice(
   { gap, incident, suspectedAt }: Explanation,

@@ -1,4 +1,7 @@
-/** Warns that an explanation is based on a replay whose counts differ from the run's stored result. */
+/**
+ * Warns if `flatline explain`, which replays the trace, counts different false positives or missed crashes
+ * than the run did.
+ */
 import { pluralize, wrapText } from '../../harness/base/util/text.ts';
 import type { Explanation } from '../../harness/judge/explain/explain.ts';
 

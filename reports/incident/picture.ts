@@ -1,6 +1,6 @@
 /**
- * Draws an incident as an ASCII timeline of at most 80 columns. Each row shows one heartbeat, the gap until
- * the next one, and the timeout.
+ * Draws the heartbeats before a false positive or a detection as an ASCII timeline of at most 80 columns.
+ * Each row shows one heartbeat, the gap until the next heartbeat, and the timeout.
  */
 import type { Ms } from '../../harness/base/model.ts';
 import type { Incident, IncidentHeartbeat } from '../../harness/base/result.ts';
@@ -17,9 +17,9 @@ const LONG_TICK_STEPS_MS: readonly Ms[] = [60, 120, 300, 600, 1200, 3600, 7200, 
 );
 
 /**
- * Computes the length and ticks of the timeline's axis, for both the text and the chart version. Times count
- * from each heartbeat's arrival. The incident's own silence sets the scale, and much longer times are cut
- * off.
+ * Computes the length and the ticks of the timeline's time axis, for both the ASCII and the HTML version.
+ * Each row starts at the arrival of its heartbeat. The gap that is being explained sets the scale, and much
+ * longer gaps or timeouts are cut off.
  */
 export function computeTimelineScale({ heartbeats, silence, allowed }: Incident) {
   const last = findMax([silence ?? 0, Math.min(allowed ?? 0, 5 * (silence ?? allowed ?? 0))]);

@@ -182,7 +182,7 @@ test('a pause of the observer', async () => {
   `);
 });
 
-/** Few or many heartbeats, with losses, restarts, pauses and delays. */
+/** Generates a random trace with few or many heartbeats, and with losses, restarts, pauses and delays. */
 function anyRecording(random: Rng) {
   const interval = [10, 100, 1000, 60_000][Math.floor(4 * random.float())]!;
   const count = Math.floor(120 * random.float() ** 2);

@@ -14,13 +14,16 @@ import { renderAsciiTimeline } from './picture.ts';
 
 const WIDTH = 80;
 
-/** The configuration that an incident is about. The HTML report of a run knows only its short name. */
+/**
+ * The configuration whose false positive or detection is being explained. Most fields are optional, because
+ * the HTML report of a run passes only a name.
+ */
 type ExplainedConfiguration = Pick<Explanation['setting'], 'title' | 'param' | 'today'> &
   Partial<Explanation['setting']>;
 
 /**
  * Returns a headline that says what happened, followed by sentences that say why.
- * @param suspectedAt the start of the suspicion, if it differs from the end of the timeout
+ * @param suspectedAt the start of the suspicion, if it is not simply the last heartbeat plus the timeout
  */
 export function describeIncident(
   incident: Incident,
@@ -174,7 +177,8 @@ function explainFalsePositive(
 }
 
 /**
- * Adds a caveat for systems that use TCP: traces of UDP and ping show losses that retransmission would hide.
+ * Returns a caveat for systems that use TCP. A trace recorded with UDP or ping shows lost heartbeats that TCP
+ * would have retransmitted.
  */
 function describeRetransmission({ peer }: Incident, { repeats, title }: ExplainedConfiguration): string {
   return repeats
@@ -269,8 +273,8 @@ function renderParagraph(text: string): string[] {
 }
 
 /**
- * Describes the case in which no incident was found. A run may still have false positives for other peers, or
- * missed crashes, which leave no suspicion to explain.
+ * Returns the text for when `flatline explain` finds no false positive or slow detection. The run may still
+ * have false positives for other peers. It may also have missed crashes, which leave no suspicion to explain.
  */
 function describeNoIncident({ basis, counts }: Explanation): string {
   const about = describeReplayedData(basis);
@@ -323,7 +327,10 @@ function renderNothingFound(explanation: Explanation): string[] {
   return [...before, ...wrapText(words, WIDTH), `  ${command}`];
 }
 
-/** Describes a crash using what the watch saw afterwards. Returns undefined if that is not known. */
+/**
+ * Describes a crash, including whether `flatline watch` heard from the peer again. Returns undefined if that
+ * is not known.
+ */
 function describeWatchedCrash(explanation: Explanation, clock: IncidentTimeFormatter): string[] | undefined {
   const { incident, after, setting, gap, suspectedAt } = explanation;
   const { kind, peer, at, allowed } = incident!;
@@ -349,7 +356,10 @@ function describeWatchedCrash(explanation: Explanation, clock: IncidentTimeForma
   ];
 }
 
-/** A detector that has received at most this many heartbeats is still warming up. */
+/**
+ * A detector that has received at most this many heartbeats is described as still warming up. The value
+ * equals `LEARNING_HEARTBEATS` in judge/explain/stories.ts, which decides whether such a suspicion is scored.
+ */
 const WARM_UP_HEARTBEATS = 10;
 
 function describeWarmUp({ incident, isEarly }: Explanation, { isRun }: IncidentTimeFormatter): string[] {

@@ -29,8 +29,8 @@ interface Bar {
 }
 
 /**
- * Builds a bar chart of when writes failed in each try, coloured by the phase of the failover.
- * @param allConfigurations all configurations of the measurement, whose charts share one time axis
+ * Builds a bar chart of when writes failed after each injected fault, coloured by the phase of the failover.
+ * @param allConfigurations all configurations that were measured, whose charts share one time axis
  */
 export function buildWriteDowntimeChart(
   { tries }: OutageConfigurationResult,

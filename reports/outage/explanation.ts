@@ -1,6 +1,6 @@
 /**
- * Explains a measurement of `flatline outage`: its failed checks, its lost writes, and its longest outage
- * line by line.
+ * Explains a measurement of `flatline outage`: its failed checks, its lost writes, and a timeline of its
+ * longest outage.
  */
 import type { Ms } from '../../harness/base/model.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
@@ -26,8 +26,8 @@ export function renderOutageExplanation(recording: OutageMeasurement, result: Ou
 }
 
 /**
- * Lists the lost writes of every try, because the try with the longest outage may not be the one that lost
- * writes.
+ * Lists the lost writes after every injected fault, because the fault with the longest outage may not be the
+ * one that lost writes.
  */
 function describeLostWrites({ settings }: OutageResult): string[] {
   return settings.flatMap(({ name, tries }) =>

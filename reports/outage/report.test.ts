@@ -3,10 +3,10 @@ import type { OutageResult } from '../../harness/judge/outage/result.ts';
 import type { OutageTryResult } from '../../harness/judge/outage/tries.ts';
 import { buildOutageReport, formatOutageCheckVerdict } from './report.ts';
 
-/** Somebody could always write. */
+/** Returns the report's headline for a try without a full outage, in which some writes always succeeded. */
 function titleWith(trouble: Partial<OutageTryResult>): string {
-  const one = { failed: 0, error: 0, gaps: [], forgotten: 0, stuck: 0, began: 0, later: 0 };
-  const tries = [{ ...one, refused: 0, unanswered: 0, ...trouble }];
+  const tryWithoutOutage = { failed: 0, error: 0, gaps: [], forgotten: 0, stuck: 0, began: 0, later: 0 };
+  const tries = [{ ...tryWithoutOutage, refused: 0, unanswered: 0, ...trouble }];
   const result = { settings: [{ tries }], commands: {}, reasons: [], checks: [], comparisons: [], pace: 20 };
   return buildOutageReport(result as unknown as OutageResult).title;
 }
@@ -51,9 +51,9 @@ function reportOn(settings: object[]) {
 }
 
 test('advice is about the value that was given, so there is none where --before sets it', () => {
-  const one = { tries: [failover], typical: { typical: 3200 } };
-  expect(reportOn([one]).said).toContain('tune --system redis-sentinel --settings s.conf');
-  const both = ['set 5000', 'set 2000'].map((name) => ({ ...one, name }));
+  const tryWithoutOutage = { tries: [failover], typical: { typical: 3200 } };
+  expect(reportOn([tryWithoutOutage]).said).toContain('tune --system redis-sentinel --settings s.conf');
+  const both = ['set 5000', 'set 2000'].map((name) => ({ ...tryWithoutOutage, name }));
   expect(reportOn(both).said).not.toContain('down-after-milliseconds');
 });
 

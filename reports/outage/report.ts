@@ -83,12 +83,14 @@ export function buildOutageComparisonReport(comparison: OutageComparison): Repor
 const isFailed = ({ verdict }: OutageCheck): boolean => verdict === 'fail';
 
 /**
- * Shorter delays are not reported, because reading back the stored data can itself hold up writes briefly.
+ * The shortest extra delay of writes that the report mentions, such as downtime after a try has ended. A
+ * judgement call: shorter delays can be caused by flatline itself, when it reads the stored data back.
  */
 const MIN_REPORTED_DELAY_MS: Ms = 1000;
 /**
- * Shorter loss windows and differences in downtime are not reported. The last writes before a crash are often
- * lost.
+ * The shortest period of lost writes, and the smallest increase in downtime, that the report mentions. A
+ * judgement call: the last few writes before a crash are often lost, which would otherwise always cause a
+ * warning.
  */
 const MIN_NOTABLE_DURATION_MS: Ms = 200;
 
@@ -104,8 +106,8 @@ function formatTitle({ settings, before, lost, confirmed }: OutageResult): strin
 }
 
 /**
- * Describes outages that lasted longer than those in the headline, and can therefore fail a limit that the
- * headline's values meet.
+ * Describes outages that lasted longer than the write downtime in the headline, such as an outage after
+ * `--heal`. They can fail a check although the headline's values are within the limit.
  */
 function describeLongerOutages({ tries }: OutageConfigurationResult): string[] {
   const headlineDowntime = findMax(tries.map(({ failed }) => failed));
@@ -132,8 +134,8 @@ function describeLongerOutages({ tries }: OutageConfigurationResult): string[] {
 }
 
 /**
- * Returns a clause about tries in which the cluster did not recover, to append to the sentence from
- * `describeOutcome`. Returns an empty string if that sentence already says so.
+ * Returns a clause such as `; the cluster did not recover in 2 trials`, to append to the headline. Returns an
+ * empty string if the cluster always recovered, or if the headline already says that it did not.
  */
 function describeRecovery({ tries }: OutageConfigurationResult): string {
   const unrecovered = tries.flatMap((tryResult) => tryResult.unrecovered ?? []);
@@ -155,7 +157,8 @@ function describeOutcome({ tries, typical, name }: OutageConfigurationResult): s
     const late = findMax(tries.map(getDowntimeAfterRepair));
     if (late >= MIN_REPORTED_DELAY_MS)
       return `Writes failed for ${formatMeasuredSeconds(late)}${whose}, but only after --heal or after a trial had ended`;
-    // The reported period also covers writes that were only slow.
+    // `trouble` lasts from the first failed or slow write to the last, so it also covers writes that were
+    // only slow.
     const degraded = tries.filter(({ refused, unanswered }) => refused + unanswered > 0);
     if (degraded.length === 0) return `No write failed in ${among}${whose}`;
     const longest = findMax(degraded.map(({ trouble }) => trouble));
@@ -175,8 +178,8 @@ function describeOutcome({ tries, typical, name }: OutageConfigurationResult): s
 }
 
 /**
- * Returns the try with the median downtime. The phases of one try add up to its downtime, whereas the medians
- * of each phase would not.
+ * Returns the try with the median write downtime. The report shows the phases of this one failover, because
+ * they add up to its downtime. The medians of the separate phases would not.
  */
 function findMedianTry(tries: readonly OutageTryResult[]): OutageTryResult | undefined {
   const recovered = tries.filter(({ failed, isLonger }) => failed > 0 && !isLonger);
@@ -192,18 +195,18 @@ function describePhases(
   const medianTry = findMedianTry(tries);
   if (!medianTry) return [];
   const { noticed: detectedAfter, stuck, trouble, gaps } = medianTry;
-  const back = getRecoveryTime(medianTry);
+  const recoveryTime = getRecoveryTime(medianTry);
   const which = name === undefined ? '' : `With ${name}: `;
   return [
-    ...(detectedAfter !== undefined && detectedAfter < back
+    ...(detectedAfter !== undefined && detectedAfter < recoveryTime
       ? [
           buildTimelineBlock(
             `${which}Timeline of the median trial (trial ${tries.indexOf(medianTry) + 1})`,
             medianTry,
             detectedAfter,
           ),
-          // Skip the advice for a named configuration, because flatline cannot tell which value its
-          // `--before` command sets.
+          // Give no timeout advice if configurations are being compared. Each is set up by a `--before`
+          // command, and flatline cannot tell which value that command sets.
           ...(system && name === undefined ? buildTimeoutAdvice(system, detectedAfter, medianTry) : []),
         ]
       : []),
@@ -213,17 +216,17 @@ function describePhases(
     ...(gaps.length > 1
       ? [
           createTextBlock(
-            `${which}The median trial had ${gaps.length} separate outages within ${formatMeasuredSeconds(back)}, lasting ${formatMeasuredSeconds(sum(gaps.map(({ from, until }) => until - from)))} in total.`,
+            `${which}The median trial had ${gaps.length} separate outages within ${formatMeasuredSeconds(recoveryTime)}, lasting ${formatMeasuredSeconds(sum(gaps.map(({ from, until }) => until - from)))} in total.`,
           ),
         ]
       : []),
-    ...(stuck > back + MIN_REPORTED_DELAY_MS
+    ...(stuck > recoveryTime + MIN_REPORTED_DELAY_MS
       ? [
           createTextBlock(
-            `An in-flight write hung for ${formatMeasuredSeconds(stuck)}, although new writes succeeded after ${formatMeasuredSeconds(back)}. The client’s request timeout determines how long a write hangs${stuck >= patience ? ` (here --patience ${formatDuration(patience)})` : ''}.`,
+            `An in-flight write hung for ${formatMeasuredSeconds(stuck)}, although new writes succeeded after ${formatMeasuredSeconds(recoveryTime)}. The client’s request timeout determines how long a write hangs${stuck >= patience ? ` (here --patience ${formatDuration(patience)})` : ''}.`,
           ),
         ]
-      : trouble > back + MIN_REPORTED_DELAY_MS
+      : trouble > recoveryTime + MIN_REPORTED_DELAY_MS
         ? [
             createTextBlock(
               `${which}In trial ${tries.indexOf(medianTry) + 1}, individual writes kept failing or were slow for ${formatMeasuredSeconds(trouble)}.`,
@@ -234,7 +237,8 @@ function describePhases(
 }
 
 /**
- * A shorter time does not count as a phase, because clients write only every 20 ms and log lines arrive late.
+ * The shortest phase of a failover that the report shows as a duration. A judgement call: shorter times
+ * cannot be measured, because clients usually write every 20 ms and log lines arrive late.
  */
 const MIN_PHASE_MS: Ms = 50;
 
@@ -244,10 +248,10 @@ const isLogLate = (tryResult: OutageTryResult): boolean =>
 
 /** Builds the timeline of one outage, whose phases add up to its length. */
 function buildTimelineBlock(summary: string, tryResult: OutageTryResult, detectedAfter: Ms): ReportBlock {
-  const back = getRecoveryTime(tryResult);
+  const recoveryTime = getRecoveryTime(tryResult);
   const { tookOver } = tryResult;
-  const led = tookOver === undefined || isLogLate(tryResult) ? undefined : Math.min(tookOver, back);
-  const rest = back - (led ?? detectedAfter);
+  const led = tookOver === undefined || isLogLate(tryResult) ? undefined : Math.min(tookOver, recoveryTime);
+  const rest = recoveryTime - (led ?? detectedAfter);
   const facts: LabelledValue[] = [['Fault detected', `after ${formatMeasuredSeconds(detectedAfter)}`]];
   if (led !== undefined) facts.push(['New leader', `${formatMeasuredSeconds(led - detectedAfter)} later`]);
   const resumed = rest < MIN_PHASE_MS ? 'immediately' : `${formatMeasuredSeconds(rest)} later`;
@@ -297,7 +301,8 @@ function buildTimeoutAdvice(
 }
 
 /**
- * Warns about a period in which all acknowledged writes were lost, which clients cannot see for themselves.
+ * Warns about a period in which the cluster acknowledged writes and later lost all of them. Clients see no
+ * error in such a period.
  */
 function describeLossWindow({ tries, name }: OutageConfigurationResult): ReportBlock[] {
   const longest = findMax(tries.map(({ forgotten }) => forgotten ?? 0));
@@ -354,7 +359,7 @@ function buildTriesSection(setting: OutageConfigurationResult, result: OutageRes
   };
 }
 
-/** Defines a numeric column that formats with little room may drop. */
+/** Defines a numeric column that the terminal and Markdown reports may drop if the table is too wide. */
 function defineMinorColumn(
   ...args: Parameters<typeof defineNumberColumn<OutageTryResult>>
 ): ColumnDefinition<OutageTryResult> {

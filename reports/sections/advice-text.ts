@@ -25,7 +25,10 @@ import {
 } from './recording-length.ts';
 import { formatFalsePositiveCount } from './settings.ts';
 
-/** If a recommended change multiplies the false positives by more than this factor, the headline says so. */
+/**
+ * If a recommended change multiplies the false positives by more than this factor, the headline states that
+ * cost. The value is a judgement call, and affects only the wording.
+ */
 const NOTABLE_FALSE_POSITIVE_FACTOR = 2;
 
 /** Formats the decision as one sentence, as in "Change heartbeat-interval from 100 to 200." */
@@ -104,7 +107,7 @@ export function describeAlternativeSettings(result: SystemRecommendationResult, 
 }
 
 /**
- * Describes the range of values that meets one target, as in "false_positive_rate < 1/d needs 3s or more."
+ * Describes which values of a setting meet one target, as in "false_positive_rate < 1/d needs 3s or more."
  */
 function describeTargetRange(
   target: string,
@@ -124,7 +127,10 @@ function describeTargetRange(
   return `${target} needs ${range}.`;
 }
 
-/** Describes the values that would tolerate the longest gap, and why the system does not accept them. */
+/**
+ * Describes the setting values that would tolerate the trace's longest gap, and why the system does not
+ * accept them.
+ */
 function describeRefusedValues(
   { refused: refusal, silences }: SystemRecommendationResult,
   system: System,
@@ -162,8 +168,8 @@ function countFalsePositives({ figures }: EvaluatedSystemConfiguration): number 
 }
 
 /**
- * Describes the effect of the next faster value, and of the next slower value that avoids most false
- * positives.
+ * Describes two alternatives to the current value of a setting: the next faster value, and a slower value
+ * with fewer false positives.
  */
 function describeNeighbouringValues(result: SystemRecommendationResult, system: System): string[] {
   const { options, tolerated, needed, targets } = result;
@@ -202,8 +208,9 @@ function describeNeighbouringValues(result: SystemRecommendationResult, system: 
 }
 
 /**
- * Finds the next slower value that avoids at least half of the current false positives, or failing that any
- * of them. Returns how many it avoids and how much later it detects crashes, or undefined if no value helps.
+ * Finds the next slower value of a setting that avoids at least half of the current false positives. If there
+ * is none, takes the next value that avoids any. Returns how many it avoids and how much later it detects
+ * crashes, or undefined if no value helps.
  */
 export function findValueWithFewerFalsePositives({ options }: SystemRecommendationResult, system: System) {
   const index = options.findIndex(isCurrentOption);
@@ -260,8 +267,8 @@ function formatTraceTime(at: Ms, startedAt: number | undefined): string {
 }
 
 /**
- * Lists the values that were not evaluated, with the reason. They might meet the targets if another setting
- * changed first.
+ * Lists the setting values that were not evaluated, each with the reason. Such a value might meet the targets
+ * if another setting were changed first.
  */
 export function describeUnevaluatedValues({ today }: SystemRecommendationResult, system: System): string[] {
   return Array.from(groupExcludedValuesByReason(system, today), ([why, values]) => {

@@ -189,8 +189,8 @@ function formatIntervalAfterEvery(interval: Ms): string {
 }
 
 /**
- * Builds the chart of the evaluated values. The chart is omitted if it would only show that a short trace has
- * no false positives.
+ * Builds the chart of detection time and false positives for each evaluated value of a setting. The chart is
+ * omitted if it would only show that a short trace has no false positives.
  */
 function buildOptionChart(result: SystemRecommendationResult, system: System): ReportBlock[] {
   const { options, decision, length } = result;
@@ -245,8 +245,8 @@ function buildOptionTable(result: SystemRecommendationResult, system: System): R
         const { verdict, barely } = option;
         if (!verdict) return '';
         if (verdict === 'pass' && barely) return 'barely';
-        // Only the current settings are highlighted as failing, because an unused value that misses a target
-        // is not a problem.
+        // Highlight a missed target only for the current settings. A value that is not in use and misses a
+        // target is not a problem.
         const isMarked = verdict === 'pass' || isCurrentOption(option);
         return { text: MEETS_TARGETS_LABELS[verdict], ...(isMarked && { verdict }) };
       }),
@@ -255,7 +255,7 @@ function buildOptionTable(result: SystemRecommendationResult, system: System): R
   );
 }
 
-/** Returns the footnotes that explain the terms in the option table. */
+/** Returns the footnotes that explain the terms in the table of evaluated setting values. */
 function buildTableNotes(
   { options, observedTime, length, targets }: SystemRecommendationResult,
   system: System,
@@ -275,7 +275,8 @@ function buildTableNotes(
       ({ figures: { falsePositives: count } }) => !isNegligibleCount(count) && count < 0.5,
       '0–1: a false positive is possible, depending on when the system checks its peers',
     ),
-    // This table shows only detection time, whereas the reports without a trace include the failover.
+    // Say that this table shows only detection time, because `flatline tune` without a trace shows the whole
+    // failover time.
     ...(system.crash?.takes
       ? ['detection: time until a crashed node is suspected; the failover takes longer']
       : []),

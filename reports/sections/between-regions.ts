@@ -15,7 +15,8 @@ type Network = NonNullable<SettingsAnalysisResult['network']>;
 
 /**
  * Returns the opening sentence of the report, which says whether the settings suit the round-trip time
- * between the regions. Returns undefined if the system has no applicable rule.
+ * between the regions. Returns undefined if the system has no rule about round trips, and its response
+ * timeout is not too short.
  */
 export function formatRegionVerdict(
   { network, today }: SettingsAnalysisResult,
@@ -97,8 +98,8 @@ function buildIntervalNote(
 }
 
 /**
- * Builds a table column that marks values below the system's minimum number of round trips. The column is
- * present only if the current value breaks that rule, because no other listed value does.
+ * Builds a table column that marks timeouts shorter than the number of round trips that the system requires.
+ * The column is present only if the current value is too short, because the listed alternatives never are.
  */
 export function buildRoundTripRuleColumn(
   network: Network | undefined,

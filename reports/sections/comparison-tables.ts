@@ -48,8 +48,8 @@ export function listComparisonLines({ rows, matched, traffic }: ComparedScenario
 }
 
 /**
- * Replaces query accuracy with its complement, the time falsely suspected. The ratio is computed on the
- * complement, so the values beside it must match.
+ * Replaces query accuracy with its complement, the fraction of time in which a live peer was suspected. The
+ * change is computed from the complement, so the old and new values beside it must be complements too.
  */
 function toDisplayedComparison(comparison: MetricComparison): MetricComparison {
   const { metric, a, b } = comparison;

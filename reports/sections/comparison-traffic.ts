@@ -22,8 +22,8 @@ import {
 import { formatRatioAsChange } from './ratio.ts';
 
 /**
- * The traffic comparisons of a scenario or of one protocol, with the metric comparisons of the configurations
- * that use this traffic.
+ * The change in traffic of a scenario or of one protocol, together with the changes in the other metrics of
+ * the configurations that have this traffic.
  */
 interface TrafficGroup {
   readonly traffic: readonly MetricComparison[];
@@ -83,7 +83,8 @@ function describeTraffic(leading: MetricComparison, traffic: readonly MetricComp
   const values = `${formatTrafficMetric(leading, a!)} → ${formatTrafficMetric(leading, b!)} per node`;
   if (metric === 'messages_sent') return `${formatRatioPhrase(ratio)} messages (${values})`;
   if (metric === 'bytes_sent') return `${formatRatioPhrase(ratio)} payload (${values})`;
-  // Packet headers dilute a change in heartbeat size, so the change in payload is shown as well.
+  // Packet headers make traffic on the wire change less than the heartbeat size does, so the change in
+  // payload is shown as well.
   const payload = traffic.find((comparison) => comparison.metric === 'bytes_sent');
   const differs =
     payload?.verdict === leading.verdict && formatRatioPhrase(payload.ratio) !== formatRatioPhrase(ratio);

@@ -13,7 +13,7 @@ async function compareText(given: CompareResult): Promise<string> {
   return (await renderReportFiles(buildComparisonReport(given), ['terminal']))['stdout']!;
 }
 
-/** The chart of the first scenario. */
+/** Returns the chart of the comparison's first scenario. */
 function chartOf(given: CompareResult) {
   const chart = buildComparisonReport(given).sections[0]!.blocks.find(({ kind }) => kind === 'chart');
   return chart?.kind === 'chart' ? chart.spec() : undefined;

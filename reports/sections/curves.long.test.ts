@@ -1,4 +1,4 @@
-/** Output of `flatline tune` without targets. */
+/** Tests the output of `flatline tune` without targets. */
 import { parse } from 'csv-parse/sync';
 import { expect, test } from 'vitest';
 import { describeInChromium } from '../../harness/dev/testing/browser.ts';
@@ -31,7 +31,7 @@ const today = {
   },
 };
 
-/** More detectors than the chart highlights. */
+/** The curves of nine further detectors, which is more than the chart highlights. */
 const others = Array.from({ length: 9 }, (_, i) =>
   buildTestDetectorCurve(`other ${i}`, [
     buildTestCurvePoint(`other${i}:x=1`, 320 + i, 900 - i),

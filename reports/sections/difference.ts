@@ -6,7 +6,10 @@ import type { Ms } from '../../harness/base/model.ts';
 import { formatDurationInWords } from '../../harness/base/util/format-time.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
 
-/** Detection times that differ by less than this fraction are described as equal. */
+/**
+ * Detection times that differ by less than this fraction are described as equal. The value is a judgement
+ * call, and affects only the wording.
+ */
 const EQUAL_TIME_TOLERANCE = 0.02;
 
 export function describeDetectionTimeChange(typical: Ms, before: Ms): string {

@@ -1,4 +1,4 @@
-/** A failed check reads like a failed test, in every format. */
+/** Tests that every report format shows a failed check like a failed test, with a title and evidence. */
 import { expect, test } from 'vitest';
 import type { CheckResult, Result } from '../../harness/base/result.ts';
 import { renderReportFiles } from '../../harness/dev/testing/reports.ts';
@@ -21,7 +21,10 @@ const rate: CheckResult = {
   likely: 'they followed a lost heartbeat. At a 100 ms interval, losing it takes 0.20 s, which is too long',
 };
 
-/** Both configurations have false positives, and the one that passes comes first. */
+/**
+ * Builds a run with the given failed checks, after one check that passes. Both configurations have false
+ * positives.
+ */
 function runWith(...failed: readonly CheckResult[]): Result {
   const scenario = SAMPLE_RESULT_WITH_CHECKS.scenarios[0]!;
   const rows = scenario.rows.map((row) => ({ ...row, figures: { ...row.figures, falsePositives: 7 } }));

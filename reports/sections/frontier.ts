@@ -98,8 +98,8 @@ function buildVerdictNotes(finding: IntervalSweepFinding, groups: readonly Scena
 }
 
 /**
- * If the observed times of the rows differ by more than this factor, the note gives a range instead of a
- * single value.
+ * If the observed times at different heartbeat intervals differ by more than this factor, the note below the
+ * table gives a range instead of a single value.
  */
 const MAX_SIMILAR_TIME_RATIO = 1.25;
 

@@ -1,4 +1,7 @@
-/** Tables that compare live repeats with the simulation, with a row for each configuration. */
+/**
+ * Tables that compare simulated scenarios with a live run of the same scenarios, with a row for each
+ * configuration.
+ */
 import type { LiveAgreement, LiveRepeatFigures, Result } from '../../harness/base/result.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
 import { findWinningConfigurations } from '../../harness/judge/scoring/answer.ts';

@@ -82,7 +82,7 @@ export function buildMetricTable(
 }
 
 function formatCrashCount({ crashes, views, metrics }: Row): string {
-  // A trace replay evaluates a crash at every instant, so it has no crash count.
+  // A replayed trace has detection times but no real crashes, so there is no count to show.
   if (crashes === 0 && typeof metrics['detection_time_p50']?.value === 'number') return '–';
   return views === crashes ? String(crashes) : `${crashes}/${views}`;
 }
@@ -97,7 +97,8 @@ function buildAnnotatedCells(
   estimates: readonly (Estimate | undefined)[],
   { label, unit }: MetricInfo,
 ): { cells: TableCell[]; notes: string[] } {
-  // Text in parentheses holds values of a single cell, so it is removed to let cells share a note.
+  // Remove the text in parentheses from a note. It holds the values of a single cell, and would keep cells
+  // from sharing one footnote.
   const getNote = (estimate: Estimate | undefined): string =>
     estimate?.value === null ? '' : (estimate?.note?.replace(/ \([^)]*\)/g, '') ?? '');
   const notes = [...new Set(estimates.map(getNote))].filter((note) => note !== '');

@@ -91,8 +91,8 @@ export function listVariedSettings(
 }
 
 /**
- * Labels an option with the value of its main setting. The other varied settings are added if that value is
- * ambiguous.
+ * Labels a set of setting values with the value of the first varied setting, such as `3s`. If another set has
+ * the same value, the label also has the values of the other varied settings.
  */
 export function formatOptionLabel(
   option: EvaluatedSystemConfiguration,

@@ -10,7 +10,9 @@ import {
   type LabelledSystemValue,
 } from '../system-facts.ts';
 
-/** Builds the evidence for a statement about real systems. Returns no blocks for any other statement. */
+/**
+ * Builds the measurements that support a finding about real systems. Returns no blocks for any other finding.
+ */
 export function buildRealSystemBlocks(
   { findings, scenarios }: Result,
   { kind, about }: FindingStatement,
@@ -42,8 +44,8 @@ export function buildRealSystemBlocks(
 }
 
 /**
- * Returns true if the statement about the best configuration is redundant. With one system in one scenario,
- * the system's block already has the same information.
+ * Returns true if the sentence about the best configuration can be omitted. With one real system in one
+ * scenario, the list of that system's results already has the same information.
  */
 export function isRedundantWithSystemBlock(
   { findings, scenarios }: Result,

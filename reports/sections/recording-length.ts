@@ -108,8 +108,8 @@ export function buildRecordAndTuneInstructions(
 }
 
 /**
- * If confirmation would take more days than this, the report states the length but does not suggest recording
- * it.
+ * If confirming a configuration would need a trace of more days than this, the report states the length but
+ * does not suggest recording it. The value is a judgement call.
  */
 const MAX_SUGGESTED_DAYS = 90;
 

@@ -64,8 +64,8 @@ export function describeSettingsSource(
 ): string {
   if (settingsFile?.set.length) return describeSettingsFromFile(settingsFile, today, system);
   const defaults = getDefaultSettingValues(system);
-  // A file that omits a setting can imply a different default than having no file, so with a file, a
-  // non-default value need not come from the command line.
+  // With a settings file, a value can differ from the system's default without coming from the command line.
+  // A file that omits a setting can imply another default than having no file.
   const given = settingsFile
     ? (settingsFile.given ?? [])
     : Object.keys(today).filter((name) => today[name] !== defaults[name]);
@@ -91,7 +91,8 @@ export function describeSettingsSource(
 }
 
 /**
- * A Helm values file that omits a setting leaves it to the chart, whose default may differ from the system's.
+ * A caveat for settings files. For example, a Helm values file that omits a setting gets the chart's default,
+ * which may differ from the system's.
  */
 const OTHER_DEFAULTS_NOTE = ' A Helm chart, operator or image may have different defaults.';
 
@@ -108,8 +109,8 @@ function affectsDetection(system: System, today: SettingValues, name: string): b
 }
 
 /**
- * Returns the system's note on what else matters apart from the evaluated settings. If the note names a
- * duration setting, its current value is inserted.
+ * Returns the system's note on what else affects detection, apart from the evaluated settings. If the note
+ * names a setting that is a duration, its current value is inserted.
  */
 export function describeOtherFactors({ besides, settings }: System, today: SettingValues): string[] {
   if (besides === undefined) return [];

@@ -12,8 +12,8 @@ import { type ColumnDefinition, defineNumberColumn } from '../model.ts';
 import { buildEstimateCell } from '../text.ts';
 
 /**
- * Warns about each system model whose times were scaled to the trace's heartbeat interval. Scaling keeps the
- * number of heartbeats in a timeout the same, so the timeout itself changes.
+ * Warns about each model of a system whose times were scaled to the trace's heartbeat interval. For example,
+ * an interval half as long as the system's own also halves the timeout.
  */
 export function describeModelTimeScaling(specs: readonly string[], interval: Ms): string[] {
   return specs.flatMap((spec) => {
@@ -112,8 +112,9 @@ export const ALL_METRIC_COLUMNS: readonly TuneMetricColumn[] = [
 ];
 
 /**
- * Returns true if a false-positive count is small enough to show as 0. Counts can be fractional, because they
- * are averaged over all timings of a system's periodic checks relative to the heartbeats.
+ * Returns true if a false-positive count is small enough to show as 0. A count can be a fraction if the
+ * system checks its peers periodically, because it is then averaged over the possible offsets of those
+ * checks.
  */
 export function isNegligibleCount(count: number): boolean {
   return count < 0.05;

@@ -79,8 +79,8 @@ function countClearedSuspicions({ suspicions }: LogAnalysisResult): number {
 }
 
 /**
- * Formats the headline. Slowness of the logging node itself comes first, because a different timeout rarely
- * fixes it.
+ * Formats the headline. If the node that wrote the log was itself slow, the headline says so first, because a
+ * different timeout rarely fixes that.
  */
 function formatHeadline(result: LogAnalysisResult, system: System): string {
   const [worst] = rankSlowness(result);
@@ -92,8 +92,8 @@ function formatHeadline(result: LogAnalysisResult, system: System): string {
 }
 
 /**
- * Returns true if the logging node was slow, and at least half of the suspicions coincided with that
- * slowness.
+ * Returns true if the node that wrote the log was slow, and at least half of its suspicions came during or
+ * shortly after that slowness.
  */
 function isSlownessMainCause(result: LogAnalysisResult): boolean {
   const [worst] = rankSlowness(result);
@@ -247,8 +247,8 @@ function buildEffectiveSettingsNote(result: LogAnalysisResult, system: System): 
 }
 
 /**
- * Builds a table of alternative values, with the worst-case time of each and the number of suspicions that it
- * would have avoided.
+ * Builds a table of alternative setting values. Each row has the worst-case failover or detection time, and
+ * the number of logged suspicions that the value would have avoided.
  */
 function buildOptionBlocks(result: LogAnalysisResult, system: System): ReportBlock[] {
   const { options, shorter, suspicions, clientDefaults = {} } = result;

@@ -12,8 +12,8 @@ export function describeCrashReaction({ crash }: System): string {
 }
 
 /**
- * Names the time that is reported. If the system has no model of the steps after detection, only the
- * detection time is known.
+ * Returns whether the report shows failover time or detection time. If the system has no model of the steps
+ * after detection, only the detection time is known.
  */
 function getMeasureName({ crash }: System): 'failover' | 'detection' {
   return crash?.takes ? 'failover' : 'detection';

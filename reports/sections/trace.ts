@@ -47,7 +47,7 @@ const SEND_TIMES: Readonly<Record<TraceCurves['about']['sendTimes'], string>> = 
 
 /**
  * Builds the report block that shows the trade-off curves of a trace.
- * @param index The position of the trace in the report. Pass it to also save the chart as a file.
+ * @param index The position of the trace in the report. If given, the chart is also saved as an SVG file.
  */
 export function buildTradeoffCurvesBlock(
   frontiers: TraceParetoFronts,

@@ -130,9 +130,9 @@ export function buildConfigurationTables(group: ScenarioGroup, place = 'in the r
 }
 
 /**
- * Returns the context that readers need for the table: the omitted configurations, the heartbeats and the
- * observed time. A timeout cannot be judged without the heartbeat interval, although real systems set their
- * own.
+ * Returns the sentences below the configurations table: how many configurations it omits, the heartbeat
+ * interval and the observed time. Readers need the interval to judge a timeout. Real systems set their own
+ * interval, so none is stated for them.
  */
 function describeTableContext(group: ScenarioGroup, place: string): string[] {
   const omittedCount = group.configurations.length - selectConfigurationsForTable(group).length;
@@ -146,8 +146,7 @@ function describeTableContext(group: ScenarioGroup, place: string): string[] {
 }
 
 /**
- * Formats the p99 detection time. The value is "missed" if more than 1% of the crashes ended before they were
- * detected.
+ * Formats the p99 detection time. Returns "missed" if too many crashes went undetected for a p99 to exist.
  */
 function formatP99({ p99 = null, crashes }: ConfigurationSummary): string {
   if (p99 !== null) return formatMeasuredSeconds(p99);
@@ -210,7 +209,8 @@ const MAX_TABLE_ROWS = 8;
 
 /**
  * Selects the configurations for the table, sorted by fewest false positives. If there are too many, the
- * winners and their contenders have priority, then the Pareto front, then a sample of the rest.
+ * winners and the configurations that could still win come first. The remaining rows are a sample of the
+ * Pareto front, and then of the rest.
  */
 export function selectConfigurationsForTable(group: ScenarioGroup): readonly ConfigurationSummary[] {
   const { configurations } = group;
@@ -281,7 +281,8 @@ const VERDICTS_WORST_FIRST: readonly DisplayedVerdict[] = [
  */
 function describeDisqualification(setting: ConfigurationSummary): string {
   const { flaw } = setting;
-  // A cliff is not worth mentioning if the configuration already has too many false positives.
+  // "On a cliff" warns that a small change would cause many more false positives. That is not worth
+  // mentioning for a configuration that already exceeds the budget.
   if (flaw === undefined || (flaw === 'on a cliff' && exceedsBudget(setting))) return '';
   return {
     'failed a check': '',

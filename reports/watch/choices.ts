@@ -19,12 +19,17 @@ export interface WatchViewState {
   readonly paused: boolean;
 }
 
-/** The view state, together with the other input that the screen needs about the user's session. */
+/**
+ * The user's page, selection and filter, together with the rest of the session state that the screen needs.
+ */
 export interface WatchViewContext {
   readonly choices: WatchViewState;
   /** Whether keyboard input is available. */
   readonly hasKeys: boolean;
-  /** The explanation of the selected peer's last incident, once it has been computed. */
+  /**
+   * The output of `flatline explain` for the selected peer's most recent event. Absent until it has been
+   * computed.
+   */
   readonly explanation?: string | undefined;
 }
 
@@ -56,7 +61,8 @@ export function filterAndSortPeers(
 const byName = (a: PeerSnapshot, b: PeerSnapshot): number => compareNames(getPeerKey(a), getPeerKey(b));
 
 const COMPARATORS: Readonly<Record<WatchViewState['order'], (a: PeerSnapshot, b: PeerSnapshot) => number>> = {
-  // Sort by state, then by closest call, then by name, so that rows rarely move.
+  // Sort by state, then by the least time ever left before the timeout, then by name. In this order, rows
+  // rarely move.
   trouble: (a, b) =>
     URGENCY[b.state] - URGENCY[a.state] ||
     difference(getClosestMargin(a), getClosestMargin(b)) ||

@@ -1,6 +1,6 @@
 /**
- * A line of the watch screen. Its tone only emphasises what the text says, so the screen is readable without
- * colour.
+ * A line of the watch screen. `tone` sets its colour or weight, but only for emphasis, so the screen is
+ * readable without colour.
  */
 export interface ScreenLine {
   readonly text: string;

@@ -12,7 +12,9 @@ const STATE_MARKS = { suspected: '!', late: '~', fine: ' ' } as const;
 interface Column {
   readonly head: string;
   readonly width: number;
-  /** The column's priority on a narrow terminal, where lower ranks are kept first. */
+  /**
+   * The column's priority on a narrow terminal. The column with the lowest number is the last to be dropped.
+   */
   readonly rank: number;
   cell(peer: PeerSnapshot, seconds: (ms: Ms) => string): string;
 }
@@ -39,14 +41,16 @@ const COLUMNS: readonly Column[] = [
   { head: 'false', width: 6, rank: 3, cell: ({ falsePositives }) => formatCompactCount(falsePositives) },
 ];
 
-/** Columns of this rank and above are shown only if `PREFERRED_HISTORY_MINUTES` of history fit as well. */
+/**
+ * Columns with this `rank` or a higher one are shown only if there is also room for
+ * `PREFERRED_HISTORY_MINUTES` of per-minute history.
+ */
 const MIN_OPTIONAL_RANK = 8;
 const PREFERRED_HISTORY_MINUTES = 20;
 const MIN_HISTORY_MINUTES = 8;
 
 /**
- * Renders the page of the peer table that contains the selected peer. Its number of rows includes the
- * heading.
+ * Renders the page of the peer table that contains the selected peer. The height `rows` includes the heading.
  * @param peers the peers that match the filter, in display order
  * @param total the number of peers before filtering
  */
@@ -57,8 +61,8 @@ export function renderPeerTable(
   selected: string | undefined,
   total: number,
 ): ScreenLine[] {
-  // A page holds as many peers as fit below the heading, less one row for the "more" line if there are
-  // several pages.
+  // A page holds as many peers as fit below the heading. If there are several pages, one row is reserved for
+  // the line "and 5 more".
   const pageSize = Math.max(1, peers.length <= rows - 1 ? rows - 1 : rows - 2);
   const index = Math.max(
     0,

@@ -18,8 +18,8 @@ const lostIn =
 const MINUTES = 20 * 60;
 
 /**
- * db3 loses two heartbeats now and then, db4 was suspected wrongly and has died, db5 restarted, and db6 is
- * late.
+ * The scripted peers. db3 sometimes loses two heartbeats, db4 had a false positive and later crashed, db5
+ * restarted, and db6 is late.
  */
 const fleet: ScriptedPeerFleet = {
   db1: always,

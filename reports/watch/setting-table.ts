@@ -13,7 +13,7 @@ const COLUMN_GAP = 3;
 const MIN_SUSPECTS_WIDTH = 8;
 
 /**
- * Renders the configurations around the current one.
+ * Renders the table of the current configuration and its neighbours with shorter and longer timeouts.
  * @param rows the number of rows including the heading; at least 2
  */
 export function renderConfigurationTable(

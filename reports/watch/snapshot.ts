@@ -1,5 +1,5 @@
 /**
- * Captures the state of one or more watches as plain values, so that a paused display can still be scrolled,
+ * Captures the state of `flatline watch` as plain values, so that a paused display can still be scrolled,
  * sorted and resized.
  */
 import type { Ms, NodeId } from '../../harness/base/model.ts';
@@ -16,14 +16,16 @@ export interface WatchSnapshot {
   readonly note: string;
   /** The time of the snapshot. All timestamps in a snapshot are in ms since 1970. */
   readonly now: number;
-  /** The start of the period that the counts of peers and configurations cover. */
+  /**
+   * The time since which the near misses and false positives of peers and configurations have been counted.
+   */
   readonly since: number;
   readonly interval: Ms;
   readonly peers: readonly PeerSnapshot[];
   /** The name of the parameter in which the configurations differ, such as `timeout`. */
   readonly param: string;
   readonly settings: readonly ConfigurationSnapshot[];
-  /** The word that marks the configuration whose deadlines the peer table shows. */
+  /** The word shown beside the configuration whose timeouts the peer table uses. */
   readonly inUse: 'current' | 'shown';
   /** The recent events, oldest first. */
   readonly events: readonly DisplayedEvent[];
@@ -95,15 +97,16 @@ export interface DisplayedEvent {
   readonly words: string;
 }
 
-/** One observer's watch. A snapshot can combine several observers. */
+/** The heartbeat monitor of one observer. A snapshot can combine several observers. */
 export interface ObserverWatchSource {
   readonly where: string;
   readonly watch: HeartbeatWatcher;
   /** The current time, on the clock of this observer's heartbeats. */
   readonly now: Ms;
   /**
-   * The peers that the observer has reported as suspected, with the time of their last heartbeat. Set if the
-   * observer reports suspicions before it saves the heartbeats.
+   * The suspicions that the observer has already reported, if it reports them before it saves the heartbeats.
+   * `last` holds the time of each suspected peer's last heartbeat, and `date` is the current time on the same
+   * clock.
    */
   readonly suspected?: { readonly last: ReadonlyMap<NodeId, number>; readonly date: number };
 }
@@ -112,7 +115,7 @@ export function toDisplayedEvent(event: WatchEvent, where = ''): DisplayedEvent 
   return { time: event.at, name: event.peer, where, words: describeWatchEvent(event) };
 }
 
-/** Captures the state of one or more watches, which must all have the same configurations. */
+/** Captures the state of one or more observers, which must all evaluate the same configurations. */
 export function takeWatchSnapshot(
   sources: readonly ObserverWatchSource[],
   others: Omit<WatchSnapshot, 'interval' | 'peers' | 'param' | 'settings'>,
@@ -128,8 +131,8 @@ export function takeWatchSnapshot(
 }
 
 function capturePeers(sources: readonly ObserverWatchSource[]): PeerSnapshot[] {
-  return sources.flatMap((listening) =>
-    [...listening.watch.peers.values()].map((peer) => capturePeer(peer, listening)),
+  return sources.flatMap((source) =>
+    [...source.watch.peers.values()].map((peer) => capturePeer(peer, source)),
   );
 }
 
@@ -159,7 +162,10 @@ function capturePeer(peer: WatchedPeer, { where, watch, now, suspected }: Observ
   };
 }
 
-/** Whether more than half of the time between when the heartbeat was due and the deadline has passed. */
+/**
+ * Whether the next heartbeat is so overdue that more than half of the time from when it was due until the
+ * deadline has passed.
+ */
 function isLate(silence: Ms, left: Ms, interval: Ms): boolean {
   return left < (silence + left - interval) / 2;
 }

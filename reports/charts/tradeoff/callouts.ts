@@ -1,6 +1,6 @@
 /**
- * Places labels directly on a trade-off chart. A label never covers another label or a symbol: it is moved
- * away on a leader line, or left out.
+ * Places labels directly on a trade-off chart. A label never covers another label or a symbol. If there is no
+ * room beside its point, it is moved further away and connected by a thin line (a leader line), or left out.
  */
 import stringWidth from 'string-width';
 import { sumBy } from '../../../harness/base/stats/arrays.ts';
@@ -17,10 +17,11 @@ export interface CalloutRequest {
   readonly lines: readonly StyledTextLine[];
   /** The points beside which the label may be placed, in order of preference. */
   readonly anchors: readonly Point2D[];
-  /** The distance between the anchor and the text, in pixels. */
+  /** The distance between the labelled point and the text, in pixels. */
   readonly gap: number;
   /**
-   * Whether the label may use a leader line and cross curves. Other labels appear only where there is room.
+   * Whether the label may cross curves, or move away from its point with a connecting line. Other labels
+   * appear only if there is room beside their point.
    */
   readonly isEssential: boolean;
   readonly preferredSide?: keyof typeof PREFERRED_SIDES;
@@ -57,7 +58,7 @@ const MAX_LINES = 3;
 const LINE_SPACING = 1.2;
 
 /**
- * The directions from an anchor to its label, in order of preference. Curves fall towards the right, so the
+ * The directions from a point to its label, in order of preference. Curves fall towards the right, so the
  * lower left and the upper right are usually free.
  */
 const SIDES: readonly Point2D[] = [
@@ -72,8 +73,8 @@ const SIDES: readonly Point2D[] = [
 ];
 const PREFERRED_SIDES = { above: { x: 0, y: -1 }, right: { x: 1, y: 0 } } as const;
 /**
- * The directions of leader lines. Vertical leaders are excluded, because they would look like confidence
- * intervals.
+ * The directions of the lines that connect a distant label to its point. Vertical lines are excluded, because
+ * they would look like confidence intervals.
  */
 const LEADER_SIDES: readonly Point2D[] = [
   ...SIDES.filter(({ x }) => x !== 0),
@@ -81,7 +82,10 @@ const LEADER_SIDES: readonly Point2D[] = [
 ];
 const LEADER_LENGTHS_PX = [10, 16, 24, 38, 52, 68, 84, 104];
 
-/** The penalty for a label that crosses a line. Placement costs are measured in pixels of leader line. */
+/**
+ * The penalty for a label position that crosses a line. It equals the penalty for moving the label about this
+ * many pixels away from its point.
+ */
 const CROSSING_COST = 60;
 const LATER_ANCHOR_COST = 3;
 
@@ -117,8 +121,8 @@ export class CalloutPlacer {
   }
 
   /**
-   * Places a caption at the first free position, preferring one that crosses no line. Returns no marks if
-   * every position is taken.
+   * Places a caption at the first free position, preferring a position that crosses no line. Returns an empty
+   * array if every position is taken.
    */
   placeCaption(
     line: StyledTextLine,
@@ -135,8 +139,8 @@ export class CalloutPlacer {
   }
 
   /**
-   * Places a label at its cheapest free position, and returns its marks. Returns no marks if there is no
-   * room.
+   * Places a label at the best free position, and returns the text and the connecting line to draw. Returns
+   * an empty array if there is no room.
    */
   place(callout: CalloutRequest): ChartMark[] {
     let best: Placement | undefined;
@@ -173,8 +177,8 @@ export class CalloutPlacer {
   }
 
   /**
-   * Returns whether a reader can tell which symbol the label belongs to. Without a leader line, the label's
-   * own symbol must be the nearest. A leader line must not touch other labels or symbols.
+   * Returns whether a reader can tell which symbol the label belongs to. A label without a connecting line
+   * must be nearest to its own symbol. A connecting line must not touch other labels or symbols.
    */
   #isUnambiguous({ box, anchor, leader }: Placement): boolean {
     const others = this.#symbols.filter(({ x, y }) => Math.hypot(x - anchor.x, y - anchor.y) > 3);
@@ -203,7 +207,7 @@ function measureLines(lines: readonly StyledTextLine[]): Extent {
   };
 }
 
-/** Lists all possible placements of a label, the cheapest first. */
+/** Lists all possible placements of a label, the most preferred first. */
 function listPlacements(
   { lines, anchors, gap, isEssential, preferredSide }: CalloutRequest,
   area: BoundingBox,

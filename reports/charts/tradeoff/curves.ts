@@ -12,7 +12,7 @@ export interface PositionedTradeoffPoint extends TradeoffPoint {
 
 export interface ChartCurve {
   readonly name: string;
-  /** The curve's position among all curves of the report, which determines its symbol. */
+  /** The curve's index among all curves of the report, which determines its symbol. */
   readonly rank: number;
   /** All points of the curve, ordered from fastest to slowest detection. */
   readonly points: readonly PositionedTradeoffPoint[];
@@ -21,8 +21,8 @@ export interface ChartCurve {
 }
 
 /**
- * The line still connects a slower configuration that is worse by up to this factor. Where a curve is flat,
- * such differences are due to chance.
+ * A curve's line skips a point that is both slower and more than this factor higher than an earlier point.
+ * Smaller rises are tolerated, because in the flat part of a curve they are due to chance.
  */
 const FLAT_TOLERANCE = 1.2;
 
@@ -31,8 +31,8 @@ export function listCurveNames(points: readonly Pick<TradeoffPoint, 'curve'>[]):
 }
 
 /**
- * Positions the points in a frame and groups them into curves.
- * @param order The names of all curves of the report, which determine each curve's rank.
+ * Computes the pixel position of each point, and groups the points into curves.
+ * @param order The names of all curves of the report. A curve's index in this list determines its symbol.
  */
 export function groupPointsIntoCurves(
   points: readonly TradeoffPoint[],
@@ -56,8 +56,8 @@ export function groupPointsIntoCurves(
 }
 
 /**
- * Selects the points that the line connects: the detector's Pareto front, up to its first point without false
- * positives. Beyond that point, the run cannot tell rates apart.
+ * Selects the points that a curve's line connects: roughly the detector's Pareto front, up to its first point
+ * without false positives. Beyond that point, the run cannot tell rates apart.
  */
 function selectJoinedPoints(fastestFirst: readonly PositionedTradeoffPoint[]): PositionedTradeoffPoint[] {
   const joined: PositionedTradeoffPoint[] = [];
@@ -115,8 +115,8 @@ export function dropCrowdedPoints(
 }
 
 /**
- * The symbols of the curves. The `area` factors make the shapes look equally large. ▽ and ✕ are reserved for
- * "none seen" and "ruled out".
+ * The symbols of the curves. The `area` factors make the shapes look equally large. Two shapes are reserved:
+ * ▽ for a configuration without false positives, and ✕ for one that is ruled out.
  */
 const SHAPES = [
   { shape: 'circle', area: 1 },

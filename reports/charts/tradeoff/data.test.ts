@@ -25,7 +25,10 @@ function rowOf(timeout: number, falsePositives: number): Row {
   );
 }
 
-/** Builds a run of two configurations, of which the slower is within the budget. */
+/**
+ * Returns the headline and chart highlights for a run of two configurations. The slower configuration has no
+ * false positives.
+ */
 function shown(falsePositivesOfFaster: number) {
   const rows = [rowOf(500, falsePositivesOfFaster), rowOf(900, 0)];
   const run = { ...SAMPLE_RUN_RESULT, scenarios: [{ ...scenario, invalid: [], rows }] };

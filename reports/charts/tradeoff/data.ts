@@ -61,8 +61,9 @@ export function hasDetectionTimes({ configurations }: Pick<ScenarioGroup, 'confi
 }
 
 /**
- * Builds the points of a group's trade-off chart, and one view per false-positive budget. Without crashes
- * there is no time axis, and the configurations are placed side by side.
+ * Builds the points of a scenario group's trade-off chart, and the highlights for each false-positive budget
+ * that the reader can select. Without detection times there is no time axis, and the configurations are
+ * placed side by side.
  */
 export function buildTradeoffData(group: ScenarioGroup, budgets: readonly number[]): TradeoffData {
   const statistic = chooseSharedDetectionStatistic(group);
@@ -74,15 +75,16 @@ export function buildTradeoffData(group: ScenarioGroup, budgets: readonly number
   });
   return {
     points,
-    // The highlighted curve stays that of the run's own choice for every budget. Only the ring moves.
+    // When the reader selects another budget, only the ring around the best configuration moves. The
+    // highlighted curve stays the same.
     views: budgets.map((budget) => ({ ...buildBudgetView(group, budget), highlighted })),
     unobservable: `too rare to rule out in ${formatObservedLinkTime(group.observedTime)}`,
   };
 }
 
 /**
- * Builds the chart data of one scenario of a group, marking the choice that was made over all scenarios. A
- * scenario without crashes borrows the group's detection times.
+ * Builds the chart data of one scenario, and highlights the configuration that is best over all scenarios of
+ * its group. A scenario without crashes uses the detection times of the whole group.
  */
 export function buildScenarioTradeoffData(
   scenario: ScenarioResult,
@@ -100,12 +102,15 @@ export function buildScenarioTradeoffData(
   return { points, views: overall.views };
 }
 
-/** With fewer crashes than this, p99 is simply the maximum. */
+/**
+ * The fewest crashes for which a scenario's chart shows p99. With fewer crashes, p99 is simply the maximum.
+ */
 const MIN_CRASHES_FOR_P99 = 100;
 
 /**
- * Chooses the detection-time statistic of a scenario's panel. Panels break down the main chart, so they keep
- * its statistic if they have enough crashes: p50 would hide the scenario that causes a long tail.
+ * Chooses p50 or p99 for the detection-time axis of one scenario's chart. With enough crashes, the chart uses
+ * the same statistic as the chart of all scenarios. Otherwise it uses p50, although that can hide the
+ * scenario that causes a long tail.
  */
 export function chooseScenarioDetectionStatistic(
   scenarioGroup: ScenarioGroup,
@@ -146,14 +151,16 @@ function buildPoint(
 }
 
 /**
- * Returns the name of the curve that a configuration belongs to. A sweep of both a protocol and its detector
- * has one curve per protocol variant, such as `push+fixed interval=50ms`.
+ * Returns the name of the curve that a configuration belongs to. If a run sweeps parameters of both a
+ * protocol and its detector, each value of the protocol's parameters gets a curve, such as `push+fixed
+ * interval=50ms`.
  */
 function getCurveName(setting: ConfigurationSummary, { configurations }: ScenarioGroup): string {
   const { name, params } = splitLabelIntoNameAndParams(setting);
   if (setting.traffic?.per !== 'node') return name;
   const sameSubject = configurations.filter((other) => splitLabelIntoNameAndParams(other).name === name);
-  // Detectors on the same protocol variant see the same messages, so equal traffic identifies a variant.
+  // Configurations with the same protocol parameters send the same messages, so equal traffic identifies
+  // them.
   const sameTraffic = sameSubject.filter(({ traffic }) => traffic?.wireBytes === setting.traffic?.wireBytes);
   if (sameTraffic.length < 2) return name;
   const isInAll = (param: string, configurations: readonly ConfigurationSummary[]): boolean =>
@@ -165,8 +172,8 @@ function getCurveName(setting: ConfigurationSummary, { configurations }: Scenari
 }
 
 /**
- * Lists the distinct reasons why points are ruled out, as in "missed crashes, on a cliff". Returns an empty
- * string if no point has a flaw.
+ * Lists the distinct reasons why a chart's configurations are ruled out, as in "missed crashes, failed a
+ * check". Returns an empty string if none is ruled out.
  */
 export function summarizePointFlaws({ points }: TradeoffData): string {
   const flaws = points.flatMap(({ flaw }) => flaw?.replace(/^missed .*/, 'missed crashes') ?? []);
@@ -180,11 +187,12 @@ function describeFlaw(setting: ConfigurationSummary): string | undefined {
   if (unnoticed > 0) return `missed ${pluralize(unnoticed, 'crash', 'crashes')}`;
   if (!isComparable) return 'not comparable';
   if (crashes > 0 && observedTime === 0) return 'false positives not measured';
-  // A cliff is not worth mentioning for a configuration that is already far above the budget.
+  // "On a cliff" warns that a small change would cause many more false positives. That is not worth
+  // mentioning for a configuration that already exceeds the budget.
   return flaw === 'on a cliff' && !exceedsBudget(setting) ? flaw : undefined;
 }
 
-/** The most configurations that get a ring. More rings would hide the points. */
+/** The most tied winners that the chart highlights with a ring. More rings would hide the points. */
 const MAX_RINGS = 3;
 
 function buildBudgetView(group: ScenarioGroup, budget: number): FalsePositiveBudgetView {
@@ -219,8 +227,9 @@ export interface TrafficAxis {
 }
 
 /**
- * Returns the title and the value accessor of the traffic axis. Results saved by earlier versions have only
- * the payload bytes of protocols, not wire bytes.
+ * Returns the title of the traffic axis, and a function that gives a configuration's value on that axis.
+ * Results saved by earlier versions have no bytes on the wire, so the axis shows the payload of protocols
+ * instead.
  */
 export function describeTrafficAxis(configurations: readonly ConfigurationSummary[]): TrafficAxis {
   const per = configurations.find(({ traffic }) => traffic)?.traffic?.per;
@@ -236,8 +245,9 @@ export function describeTrafficAxis(configurations: readonly ConfigurationSummar
 }
 
 /**
- * Traffic within this ratio counts as equal. Smaller differences are due to chance, such as the heartbeats
- * that a crashed node did not send.
+ * The traffic chart is omitted if the highest and the lowest traffic differ by at most this factor. A
+ * judgement call: such small differences can be due to chance, for example to heartbeats that a crashed node
+ * did not send.
  */
 const SAME_TRAFFIC_RATIO = 1.05;
 

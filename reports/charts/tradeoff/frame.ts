@@ -22,9 +22,12 @@ export interface AxisTickFormats {
 
 /** The width of the strip at the right, which holds configurations without a detection time. */
 const MISSED_STRIP_WIDTH_PX = 44;
-/** The height of the strip at the bottom, which holds values of 0 that have no upper bound. */
+/**
+ * The height of the shaded strip at the bottom, which holds points with a value of 0 and no upper confidence
+ * bound.
+ */
 const NONE_STRIP_HEIGHT_PX = 24;
-/** The factor by which the vertical axis extends beyond the lowest and the highest budget. */
+/** The factor by which the vertical axis extends beyond the lowest and the highest false-positive budget. */
 const BUDGET_MARGIN = 2;
 /**
  * The time axis spans at least this factor, because a shorter axis would make small differences look large.
@@ -38,8 +41,8 @@ const MIN_AMOUNT_RATIO = 10;
 const MAX_TIME_RATIO = 10_000;
 
 /**
- * Returns the value at which a point is plotted on the vertical axis. A value of 0 ("none seen") is plotted
- * at its upper bound. Returns undefined if there is no such bound.
+ * Returns the value at which a point is plotted on the vertical axis. A point without false positives is
+ * plotted at the upper confidence bound of its rate. Returns undefined if there is no such bound.
  */
 export function getPlottedYValue({ y }: Pick<TradeoffPoint, 'y'>): number | undefined {
   return y.value || y.high || undefined;
@@ -52,8 +55,8 @@ export function hasZeroYValue({ y }: Pick<TradeoffPoint, 'y'>): boolean {
 /**
  * Computes the scales and ticks of a chart's axes.
  * @param charts All charts that share these axes.
- * @param drawn The charts that are drawn in this frame. The strip for missed crashes is shown only if one of
- * these charts needs it.
+ * @param drawn The charts that are drawn in this plot area. The shaded strip for missed crashes is shown only
+ * if one of these charts needs it.
  */
 export function buildPlotFrame(
   charts: readonly TradeoffData[],
@@ -124,8 +127,8 @@ function computePaddedRange(
   const ratio = (findMax(covered) / findMin(covered)) ** (1 / (1 - lowMargin - highMargin));
   const low = findMin([findMin(values) / ratio ** lowMargin, ...alsoCovered]);
   const paddedHigh = findMax([findMax(values) * ratio ** highMargin, ...alsoCovered]);
-  // An axis that ends just short of a power of ten is extended to it, or its largest values would have no
-  // tick.
+  // Extend an axis that ends just short of a power of ten to that power. Otherwise its largest values would
+  // have no tick.
   const nextPower = 1.02 * 10 ** Math.ceil(Math.log10(paddedHigh));
   const high = nextPower < paddedHigh * ratio ** 0.05 ? nextPower : paddedHigh;
   const widening = Math.max(1, Math.sqrt((minRatio * low) / high));
@@ -133,8 +136,8 @@ function computePaddedRange(
 }
 
 /**
- * The possible tick patterns, the densest first. Each has ticks at the leading `digits`, in every decade
- * whose exponent is a multiple of `powers`.
+ * The possible tick patterns, the densest first. `digits: [1, 2, 5]` gives ticks at 1, 2, 5, 10, 20 and so
+ * on. `powers: 2` uses only every second power of ten.
  */
 const TICK_STEPS = [
   { digits: [1, 1.5, 2, 3, 5, 7], powers: 1 },
@@ -173,7 +176,8 @@ const TICK_TEXT: Readonly<Record<Exclude<TickFormat, 'none'>, string>> = {
 
 /**
  * Builds a Vega-Lite axis.
- * @param stripWord The tick label of the strip, if the scale has a strip.
+ * @param stripWord The tick label for values that a logarithmic scale cannot show, such as "missed" or
+ * "none".
  */
 function buildAxis(scale: LogScale, ticks: readonly number[], format: TickFormat, stripWord: string): object {
   const plain = { title: null, aria: false, labelFlush: false, labelOverlap: false };
@@ -191,13 +195,17 @@ function clampToScale({ values: [low, high] }: LogScale, value: number): number 
   return Math.min(high, Math.max(low, value));
 }
 
-/** Converts a detection time to pixels from the left edge. Null is placed in the strip for missed crashes. */
+/**
+ * Converts a detection time to pixels from the left edge. A null time is placed in the shaded strip for
+ * missed crashes, at the right.
+ */
 export function toPixelX({ x }: PlotFrame, seconds: number | null): number {
   return x.at(seconds === null ? x.beyond : clampToScale(x, seconds));
 }
 
 /**
- * Converts a value on the vertical axis to pixels from the top edge. Undefined is placed in the bottom strip.
+ * Converts a value on the vertical axis to pixels from the top edge. An undefined value is placed in the
+ * shaded strip labelled "none", at the bottom.
  */
 export function toPixelY({ y, height }: PlotFrame, amount: number | undefined): number {
   return height - y.at(amount === undefined ? y.beyond : clampToScale(y, amount));

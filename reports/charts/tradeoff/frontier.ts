@@ -18,11 +18,14 @@ export interface HeartbeatIntervalPoint {
   readonly seconds: number;
   readonly bytesPerSecond: number;
   /**
-   * The reason why the point is drawn hollow and off the line, such as "undecided". Absent for a normal
-   * point.
+   * The reason why the point is drawn hollow and is not connected to the other points, such as "undecided".
+   * Absent for a normal point.
    */
   readonly caveat?: string;
-  /** Whether this is the interval of the main chart, or the interval that a traffic threshold selects. */
+  /**
+   * Whether the point is highlighted. With a threshold on traffic, the recommended heartbeat interval is
+   * highlighted. Otherwise the interval that the report's main chart shows is highlighted.
+   */
   readonly isChosen: boolean;
 }
 

@@ -1,6 +1,6 @@
 /**
- * The entry point of the trade-off charts. The HTML page of a run, `--figure` and report sections all draw
- * the same layers.
+ * Builds the trade-off chart for report sections. The HTML page of a run and `--figure` draw the same
+ * Vega-Lite layers.
  */
 import { resolveFalsePositiveBudget } from '../../../harness/judge/scoring/budget.ts';
 import type { ScenarioGroup } from '../../../harness/judge/scoring/summary.ts';
@@ -10,7 +10,10 @@ import { buildStandaloneTradeoffChart } from './sheet.ts';
 
 export const FALSE_POSITIVE_AXIS_TITLE = 'False positives per link-hour';
 
-/** Builds a trade-off chart with one panel per group. Returns undefined if no group has detection times. */
+/**
+ * Builds a trade-off chart with one panel per scenario group. Returns undefined if no group has detection
+ * times.
+ */
 export function buildTradeoffChart(groups: readonly ScenarioGroup[]): object | undefined {
   const panels = groups.filter(hasDetectionTimes).map((group) => ({
     title: group.title ?? '',

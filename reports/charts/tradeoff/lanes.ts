@@ -20,11 +20,11 @@ import type { FalsePositiveBudgetView, TradeoffData } from './model.ts';
 import type { ScatterPlotOptions } from './scene.ts';
 
 const RING_RADIUS_PX = 7;
-/** The room above the first lane, which holds that lane's label. */
+/** The space above the first detector's row, which holds that row's label. */
 const TOP_MARGIN_PX = 10;
 /**
- * The minimum lane height for text above or below the line. In a narrower lane, the text would seem to belong
- * to the neighbouring lane.
+ * The minimum height of a detector's row (lane) for placing text above or below its line. In a lower row, the
+ * text would seem to belong to the neighbouring detector.
  */
 const MIN_ROOMY_LANE_PX = 25;
 
@@ -37,8 +37,8 @@ interface LaneScene {
 }
 
 /**
- * Builds the Vega-Lite layers of a chart with one lane per detector.
- * @param frame A frame whose vertical axis is hidden.
+ * Builds the Vega-Lite layers of a chart with one horizontal row (lane) per detector.
+ * @param frame A plot area whose vertical axis is hidden.
  */
 export function buildDetectorLaneLayers(
   data: TradeoffData,

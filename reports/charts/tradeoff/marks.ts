@@ -1,11 +1,12 @@
 /**
- * The marks of a trade-off chart, placed in pixels, and their conversion to the layers of a Vega-Lite chart.
+ * The shapes and texts of a trade-off chart (marks, in Vega-Lite's terms), and their conversion to Vega-Lite
+ * layers. Marks are positioned in pixels.
  */
 import type { Point2D } from '../labels.ts';
 import { type ThemeColourName, themeColour } from '../theme.ts';
 import { type PlotFrame, pixelToAxisValues } from './frame.ts';
 
-/** The roles of marks in drawing order, from back to front. */
+/** The kinds of chart elements in drawing order, from back to front. */
 const ROLES = ['zone', 'budget', 'leader', 'curve', 'interval', 'point', 'front', 'ring', 'label'] as const;
 
 type MarkRole = (typeof ROLES)[number];
@@ -22,7 +23,7 @@ export interface ChartMark {
   readonly text?: string;
   /** The label of the configuration that a symbol represents. Absent for other marks. */
   readonly id?: string;
-  /** The values of the symbol's configuration in words, for tooltips and screen readers. */
+  /** The results of the configuration that a symbol represents, in words, for tooltips and screen readers. */
   readonly description?: string | undefined;
 }
 
@@ -56,7 +57,10 @@ export function createShadedRectMark(topLeft: Point2D, bottomRight: Point2D): Ch
   return { role: 'zone', style: { type: 'rect', color: themeColour('strip') }, at: [topLeft, bottomRight] };
 }
 
-/** Creates the ring around a chosen configuration. The ring is grey and dashed if the choice is undecided. */
+/**
+ * Creates the ring around a chosen configuration. The ring is grey and dashed if the run is too short to
+ * confirm the choice.
+ */
 export function createHighlightRingMark(at: Point2D, radius: number, isUndecided: boolean): ChartMark {
   const style = {
     type: 'point',
@@ -69,13 +73,17 @@ export function createHighlightRingMark(at: Point2D, radius: number, isUndecided
   return { role: 'ring', style, at: [at] };
 }
 
-/** Separates the id of a symbol from its description in the `description` channel. */
+/**
+ * Separates a configuration's label from its tooltip text. Vega-Lite's `description` channel carries both to
+ * the HTML report in one string.
+ */
 export const ID_DESCRIPTION_SEPARATOR = ' \u2063 ';
 
 /**
- * Converts marks to Vega-Lite layers, drawing a mark that several scenes share only once. Unless a layer
- * belongs to all scenes, its name lists its scenes: `b0_b2_7` is layer 7, shown in scenes 0 and 2.
- * @param scenes The marks of the whole chart, once for each false-positive budget.
+ * Converts the shapes and texts of a chart to Vega-Lite layers. The chart has one version per false-positive
+ * budget, and a shape that several versions share is drawn only once. A layer that is not in every version
+ * lists its versions in its name: `b0_b2_7` is layer 7, shown for budgets 0 and 2.
+ * @param scenes The marks of the whole chart, once for each budget.
  */
 export function marksToVegaLayers(scenes: readonly (readonly ChartMark[])[], frame: PlotFrame): object[] {
   const distinct = new Map<string, { mark: ChartMark; scenes: Set<number> }>();

@@ -6,18 +6,24 @@ export interface TradeoffPoint {
   readonly id: string;
   /** The short name of the configuration, such as `fixed 650ms`. */
   readonly name: string;
-  /** The name of the detector, with its protocol if it has one. Points with the same name form one curve. */
+  /**
+   * The name of the detector, with its protocol if it has one. Points with the same `curve` are drawn as one
+   * curve.
+   */
   readonly curve: string;
   /** The detection time in seconds. Its value is null if too few crashes were detected to estimate it. */
   readonly x: Estimate;
   /**
-   * The value on the vertical axis, usually the false-positive rate. A value of 0 means that none were seen,
-   * and the point is then drawn at the upper bound `high`.
+   * The value on the vertical axis, usually the false-positive rate. If no false positives occurred, the
+   * value is 0 and the point is drawn at the upper confidence bound `high`.
    */
   readonly y: Estimate;
   /** The reason why the configuration is ruled out regardless of its position, such as "missed 3 crashes". */
   readonly flaw?: string;
-  /** Whether a flaw distorts the point's position, so that the curve's line skips the point. */
+  /**
+   * Whether the curve's line skips the point because its position is misleading, as when the configuration
+   * missed crashes.
+   */
   readonly isOffCurve?: boolean;
   /** The point's values in words, for a tooltip. */
   readonly description?: string;
@@ -45,13 +51,13 @@ export interface FalsePositiveBudgetView {
 export interface TradeoffData {
   readonly points: readonly TradeoffPoint[];
   /**
-   * One view per false-positive budget. The page shows one view at a time, and finds a view's layers by their
-   * names, such as `b0_b2_7`.
+   * The highlights for each false-positive budget that the reader can select. The HTML report shows one
+   * budget at a time.
    */
   readonly views: readonly FalsePositiveBudgetView[];
   /**
-   * The caption of the shaded zone below the lowest upper bound, where rates are too low for the run to
-   * measure.
+   * The caption of the shaded zone at the bottom of the chart, where false-positive rates are too low for the
+   * run to measure.
    */
   readonly unobservable?: string;
 }

@@ -1,6 +1,6 @@
 /**
- * Chooses and places the labels of a trade-off chart. In order of importance, they show the chosen
- * configuration, the names of curves, flaws, and parameter values.
+ * Chooses and places the labels of a trade-off chart. In order of importance, the labels show the chosen
+ * configuration, the names of curves, the reasons why points are ruled out, and parameter values.
  */
 import { type Point2D, samplePolyline } from '../labels.ts';
 import { type StyledTextLine, wrapLabelText } from './callouts.ts';
@@ -23,7 +23,9 @@ import type { ScatterDrawingContext } from './scene.ts';
  * points.
  */
 const MAX_PROMINENT_CURVES = 6;
-/** With at most this many points, every point gets a label, on a leader line if necessary. */
+/**
+ * With at most this many points, every point gets a label, even if the label must move away from its point.
+ */
 const MAX_FULLY_LABELLED_POINTS = 14;
 /** With more points than this, only some of the points on each line get a label. */
 const MAX_UNCROWDED_POINTS = 40;
@@ -58,9 +60,9 @@ export function placeChosenConfigurationLabels(scene: ScatterDrawingContext): Ch
 }
 
 /**
- * Labels each curve, and returns the marks and the names of the curves that got no label. A curve with a
- * single point is labelled with that configuration's name. Curves that coincide share a label, as in `fixed =
- * chen`.
+ * Labels each curve. Returns the labels to draw, and the names of the curves for which there was no room. A
+ * curve with a single point is labelled with that configuration's name. Curves that coincide share a label,
+ * as in `fixed = chen`.
  */
 export function placeCurveLabels(scene: ScatterDrawingContext): { marks: ChartMark[]; unlabelled: string[] } {
   const { curves, view, chosen, placer, isSmall, ringRadius } = scene;
@@ -108,8 +110,8 @@ export function placeCurveLabels(scene: ScatterDrawingContext): { marks: ChartMa
 }
 
 /**
- * Returns the possible anchors of a curve's label, in order along the curve. Anchors that lie on another
- * curve come last.
+ * Returns the points beside which a curve's label may be placed, in order along the curve. Points that lie on
+ * another curve come last.
  */
 function listLabelAnchors(
   path: readonly PositionedTradeoffPoint[],
@@ -124,7 +126,7 @@ function listLabelAnchors(
     .sort((a, b) => isShared(a) - isShared(b));
 }
 
-/** Returns the single point that represents a curve without a line, or undefined if the curve has several. */
+/** Returns the only point beside which a curve can be labelled, or undefined if there are several. */
 function findLonePoint(curve: ChartCurve): PositionedTradeoffPoint | undefined {
   const path = getCurveLabelAnchors(curve);
   return path.length === 1 ? path[0] : undefined;
@@ -157,7 +159,7 @@ function formatSharedName(curves: readonly ChartCurve[], isSmall: boolean): stri
   return names.length > (isSmall ? 2 : 3) ? `${names[0]} = ${names.length - 1} others` : names.join(' = ');
 }
 
-/** Labels individual points with their flaws and their parameter values. */
+/** Labels individual points with their parameter values, or with the reason why they are ruled out. */
 export function placePointLabels(scene: ScatterDrawingContext): ChartMark[] {
   const { curves, chosen, view, placer, isSmall } = scene;
   if (isSmall) return [];
@@ -169,8 +171,7 @@ export function placePointLabels(scene: ScatterDrawingContext): ChartMark[] {
     .sort((a, b) => Number(view.highlighted.includes(b.name)) - Number(view.highlighted.includes(a.name)));
   const labelled = [...chosen, ...curves.flatMap((curve) => findLonePoint(curve) ?? [])];
   const flawed = sweeps.flatMap(({ points }) => points.filter(({ flaw }) => flaw !== undefined));
-  // The flawed points that look best (lowest on the chart) are labelled first, because they most need
-  // explaining.
+  // Among the ruled-out points, label the lowest first. They look best, so they most need an explanation.
   const explained = dropCrowdedPoints(
     flawed.filter((point) => !labelled.includes(point)).sort((a, b) => b.at.y - a.at.y),
     isFew ? 0 : 40,

@@ -30,7 +30,10 @@ export interface ScatterPlotLayers {
 /** The area of a point's symbol, in square pixels. */
 const SYMBOL_SIZE = 42;
 const PANEL_SYMBOL_SIZE = 20;
-/** In a chart with more points than this, crowded symbols are dropped and minor symbols shrink. */
+/**
+ * In a chart with more points than this, overlapping symbols are dropped, and symbols that are not on a
+ * curve's line shrink.
+ */
 const MAX_FULL_SIZE_POINTS = 40;
 const MAX_FULL_SIZE_POINTS_IN_PANEL = 12;
 
@@ -51,11 +54,12 @@ export function buildScatterPlot(
       curves,
       view,
       placer: new CalloutPlacer({ left: 2, right: frame.width + 4, top: -4, bottom: frame.height - 1 }),
-      // If the rings of tied configurations would overlap and hide their points, only the first gets a ring.
+      // If the rings around tied configurations would overlap and hide their points, only the first gets a
+      // ring.
       chosen: dropCrowdedPoints(choices, 2 * ringRadius),
       ringRadius,
     };
-    // All shapes are drawn first, so that the placer knows every obstacle before it places a label.
+    // Draw all shapes first, so that every obstacle is known before a label is placed.
     const drawing = [
       ...drawShadedZones(points, frame),
       ...drawBudgetLine(scene),
@@ -153,8 +157,8 @@ function drawCurve(curve: ChartCurve, pointCount: number, scene: ScatterDrawingC
   const isCrowded = pointCount > (isSmall ? MAX_FULL_SIZE_POINTS_IN_PANEL : MAX_FULL_SIZE_POINTS);
   const sound = curve.points.filter(({ flaw }) => flaw === undefined);
   const flawed = curve.points.filter(({ flaw }) => flaw !== undefined);
-  // The points are thinned from the slow end, so that the first point without false positives keeps its
-  // symbol.
+  // Crowded points are dropped starting from the slowest, which is always kept. The first point without false
+  // positives therefore keeps its symbol.
   const joined = curve.joined.filter((point) => sound.includes(point)).toReversed();
   const prominent = isCrowded ? dropCrowdedPoints(joined, isSmall ? 12 : 14) : joined;
   const others = sound.filter((point) => !joined.includes(point));
@@ -173,7 +177,8 @@ function drawCurve(curve: ChartCurve, pointCount: number, scene: ScatterDrawingC
 }
 
 /**
- * Draws an ✕ for a flawed point. If the point is plotted at an upper bound, a faint ▽ is drawn behind the ✕.
+ * Draws an ✕ for a configuration that is ruled out. If it had no false positives, also draws a faint ▽ behind
+ * the ✕.
  */
 function drawFlawedPoint(
   point: PositionedTradeoffPoint,

@@ -18,7 +18,7 @@ export interface ScatterDrawingContext extends ScatterPlotOptions {
   readonly curves: readonly ChartCurve[];
   readonly view: FalsePositiveBudgetView;
   readonly placer: CalloutPlacer;
-  /** The plotted points of the configurations in `view.choices`, each of which gets a ring. */
+  /** The points of the recommended configurations, each of which is highlighted with a ring. */
   readonly chosen: readonly PositionedTradeoffPoint[];
   readonly ringRadius: number;
 }

@@ -1,6 +1,6 @@
 /**
- * Builds standalone trade-off charts, as for a paper, with panel titles and a legend. The HTML page does not
- * use these, because it writes its titles and legend in HTML.
+ * Builds standalone trade-off charts, as for a paper, with panel titles and a legend. The HTML page of a run
+ * does not use this module, because it writes its titles and legend in HTML.
  */
 import { buildSmallPanelTitle, computePanelLayout, themeColour, VEGA_THEME_CONFIG } from '../theme.ts';
 import { estimateTextWidth } from './callouts.ts';
@@ -31,7 +31,8 @@ const MAX_CURVES_IN_LEGEND = 7;
 
 /**
  * Builds a standalone Vega-Lite chart from trade-off panels.
- * @param panels The panels, which share their axes. Each must have exactly one view.
+ * @param panels The panels, which share their axes. Each panel must have data for exactly one false-positive
+ * budget.
  */
 export function buildStandaloneTradeoffChart(
   panels: readonly TitledPanel<TradeoffData>[],

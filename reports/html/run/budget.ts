@@ -5,8 +5,8 @@
 import { type Html, html } from '../markup.ts';
 
 /**
- * The selectable budgets, as multiples of the run's budget. The radio buttons select a factor instead of a
- * rate, because projects may have different budgets.
+ * The false-positive budgets that the reader can select, as multiples of the run's budget. The radio buttons
+ * select a factor instead of a rate, because projects may have different budgets.
  */
 export const SELECTABLE_BUDGET_FACTORS = [100, 10, 1, 0.1] as const;
 /** The position of the run's own budget (factor 1) in `SELECTABLE_BUDGET_FACTORS`. */

@@ -112,8 +112,8 @@ export async function renderTrafficChartFigure(
 }
 
 /**
- * Renders detection times with one horizontal lane per detector. When there are no false positives, all
- * points of the trade-off chart fall on one line, and the lanes separate them.
+ * Renders a chart of detection times with one horizontal row per detector. Without false positives, all
+ * points of the trade-off chart fall on one line, and this chart separates them.
  */
 export async function renderDetectorLanesFigure(
   group: ScenarioGroup,
@@ -213,7 +213,7 @@ function drawScatterVariants(
   margins: PlotMargins,
 ): Promise<Html[]> {
   const curveOrder = listCurveNames(data.points);
-  // Tooltips need a mouse, so the phone variant omits them.
+  // Tooltips need a mouse, so the version of the chart for phones omits them.
   const withoutTooltips = { ...data, points: data.points.map(({ description: _, ...point }) => point) };
   return drawVariants(variants, chooseChartHeight(data), margins, (size, variant) => {
     const frame = buildPlotFrame([data], size, formats);

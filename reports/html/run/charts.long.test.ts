@@ -1,4 +1,4 @@
-/** The charts of real runs, as a browser shows them. */
+/** Runs scenarios, and tests how a browser shows the charts of their HTML reports. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -49,7 +49,7 @@ async function pageOf(name: RunName): Promise<string> {
   return pages.get(name)!;
 }
 
-/** Pairs of visible texts in the same chart whose letters overlap. */
+/** A browser expression that lists the pairs of visible texts that overlap in the same chart. */
 const OVERLAPS = `[...document.querySelectorAll('.charts svg')].flatMap((svg) => {
   const texts = [...svg.querySelectorAll('text')].filter((text) => text.checkVisibility());
   const boxes = texts.map((text) => text.getBoundingClientRect());

@@ -80,7 +80,10 @@ async function renderGroupCharts(
 ${shownPanels}${sweep && (await renderOtherIntervals(sweep))}`;
 }
 
-/** With this many points on one line, there is no room for all labels, so a chart with lanes is added. */
+/**
+ * If no configuration has false positives, all points lie on one line. From this many points on, their labels
+ * do not fit, so the page adds a chart with one row per detector.
+ */
 const MIN_POINTS_FOR_LANES = 6;
 
 function renderSideFigure(

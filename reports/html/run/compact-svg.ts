@@ -1,13 +1,14 @@
 /**
  * Shrinks the SVG of a layered Vega chart. Vega repeats every style on every element, and writes coordinates
- * with 16 digits. Layers that are named after budgets also get the CSS classes that control their visibility.
+ * with 16 digits. A layer that belongs only to some false-positive budgets also gets the CSS classes that
+ * show or hide it.
  */
 import { ID_DESCRIPTION_SEPARATOR } from '../../charts/tradeoff/marks.ts';
 import { budgetVisibilityClasses } from './budget.ts';
 
 /**
- * Matches the `<g>` element of one Vega mark. A regular expression is safe here, because Vega escapes `<`,
- * `>` and quotes in text and attributes. All elements of a mark share the style of their layer.
+ * Matches the `<g>` element of one layer of a Vega chart, whose children all have the same style. A regular
+ * expression is safe here, because Vega escapes `<`, `>` and quotes in text and attributes.
  */
 const MARK_GROUP = /<g class="mark-(?!group)([^"]*)"[^>]*?(?:\/>|>(.*?)<\/g>)/gs;
 const ELEMENT = /<(\w+)([^>]*?)(?:\/>|>([^<]*)<\/\1>)/g;
@@ -27,7 +28,7 @@ export function compactSvg(svg: string): string {
   const origin = /<g fill="none"[^>]*( transform="[^"]*")/.exec(svg)![1];
   const groups = [...svg.matchAll(MARK_GROUP)].map((match) => {
     const [, classes = '', content = ''] = match;
-    // Axes are the only groups with their own origin.
+    // Only the SVG groups of axes have their own coordinate origin.
     const axis = classes.includes('role-axis')
       ? svg.slice(svg.lastIndexOf('mark-group role-axis', match.index), match.index)
       : '';
@@ -71,7 +72,10 @@ function serializeText({ x, y, text }: SvgElement): string {
   return `<text x="${Math.round(x)}" y="${Math.round(y)}">${text}</text>`;
 }
 
-/** Serializes a data point. The page script uses `data-setting` to find the point of a configuration. */
+/**
+ * Serializes the symbol of one configuration. The page's script finds the symbol by its `data-setting`
+ * attribute.
+ */
 function serializeSymbol(element: SvgElement): string {
   const [id, description] = element.attributes.get('aria-label')!.split(ID_DESCRIPTION_SEPARATOR);
   const start = `<path d="${toPathData(element)}" data-setting="${id}"`;

@@ -100,7 +100,10 @@ function renderTimeline(failover: Failover): Html {
 ${lanes}<div class="axis"><b></b><span>${computeTicks(until).map((tick) => html`<i style="left:${toPercent(tick)}%">${tick === 0 ? 'fault' : `+${tick / 1000} s`}</i>`)}</span><em></em></div></div></figure>`;
 }
 
-/** Returns round tick times from the fault (time 0) until `end`, normally at most six steps. */
+/**
+ * Returns round times for the axis ticks, from the fault (time 0) until `end`. There are normally at most six
+ * intervals between ticks.
+ */
 function computeTicks(end: Ms): Ms[] {
   const steps = [100, 200, 500, 1000, 2000, 5000, 10_000, 20_000, 60_000];
   const step = steps.find((size) => end / size <= 6) ?? 600_000;

@@ -19,7 +19,7 @@ import { describeIncident, formatTimelineTitle } from '../../incident/words.ts';
 import { type Html, html } from '../markup.ts';
 import type { RunPageContext } from './page.ts';
 
-/** Limits the page size: each false positive adds about 3 kB. */
+/** The most false positives that the page explains. Each adds about 3 kB to the page. */
 const MAX_SHOWN_EVENTS = 12;
 const MAX_EVENTS_PER_CONFIGURATION = 3;
 
@@ -82,7 +82,7 @@ function renderFalsePositive(
 `;
 }
 
-// The diagram is as narrow as the small charts, so that it fits on a phone. Sizes are in pixels.
+// The sizes of the heartbeat diagram, in pixels. The diagram is narrow, so that it fits on a phone.
 
 const WIDTH = 360;
 const LEFT_MARGIN = 46;

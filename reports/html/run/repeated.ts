@@ -1,4 +1,4 @@
-/** The section of the run page that compares live repeats with the simulation. */
+/** The section of the run page that compares simulated scenarios with a live run of the same scenarios. */
 import { describeFindings } from '../../findings.ts';
 import { buildLiveRepeatTables, LIVE_REPEAT_HEADING } from '../../sections/live-repeat.ts';
 import { type Html, html } from '../markup.ts';

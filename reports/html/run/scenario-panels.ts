@@ -24,13 +24,14 @@ import { type Html, html } from '../markup.ts';
 import { type DisplayedScenarioGroup, formatWithThousandsSeparators, type RunPageContext } from './page.ts';
 import { computePlotAreaSize, type PlotMargins, renderPlotSvg } from './plot.ts';
 
-/**
- * Panel widths in pixels. Up to three panels are wide and share one row. More panels are narrow, five to a
- * row.
- */
+/** The width of a scenario's panel in pixels, if there are at most three panels. They then share one row. */
 const WIDE_PANEL_WIDTH = 346;
+/** The width of a panel in pixels if there are more than three. Five such panels fit in a row. */
 const NARROW_PANEL_WIDTH = 196;
-/** The panel height, in pixels, grows with the number of detectors, because each detector may need a lane. */
+/**
+ * The minimum height of a panel in pixels. The height grows with the number of detectors, because each may
+ * need a row of its own.
+ */
 const MIN_HEIGHT = 140;
 const MAX_HEIGHT = 260;
 const HEIGHT_PER_CURVE = 18;
@@ -43,7 +44,7 @@ const MARGINS: PlotMargins = { left: 34, right: 10, top: 6, bottom: 20 };
 
 interface Panel {
   readonly scenario: ScenarioResult;
-  /** A group that contains only this scenario. */
+  /** A scenario group that contains only this panel's scenario. */
   readonly alone: ScenarioGroup;
   readonly data: TradeoffData;
 }

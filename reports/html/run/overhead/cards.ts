@@ -1,6 +1,6 @@
 /**
- * The small tables ("cards") below the traffic table: the wire size of one heartbeat, the CPU time and memory
- * of detectors, and those of live processes.
+ * The small tables ("cards") below the traffic table. They show the size of one heartbeat on the wire, the
+ * CPU time and memory of detectors, and the CPU time and memory of live processes.
  */
 import type { DetectorOverhead, MeasuredOverhead } from '../../../../harness/base/measured.ts';
 import type { ScenarioResult } from '../../../../harness/base/result.ts';
@@ -89,10 +89,15 @@ export function renderDetectorOverheadCard(
     return renderCard(title, [], [], ['Not measured: this run has no saved CPU or memory measurements.']);
   const byLabel = new Map(measured.detectors.map((overhead) => [overhead.label, overhead]));
   const settings = groups.flatMap((group) => group.configurations);
-  const detectors = [...Map.groupBy(settings, ({ detector }) => detector)].map(([name, detectorSettings]) => {
-    const labels = [...new Set(detectorSettings.map(({ label }) => label))];
-    return { name, overheads: labels.map((label) => byLabel.get(label) ?? createUnmeasuredOverhead(label)) };
-  });
+  const detectors = [...Map.groupBy(settings, ({ detector }) => detector)].map(
+    ([name, detectorConfigurations]) => {
+      const labels = [...new Set(detectorConfigurations.map(({ label }) => label))];
+      return {
+        name,
+        overheads: labels.map((label) => byLabel.get(label) ?? createUnmeasuredOverhead(label)),
+      };
+    },
+  );
   const rows = detectors.flatMap(({ name, overheads }) => {
     const cpu = overheads.flatMap(({ cpuPerHeartbeat }) => cpuPerHeartbeat ?? []);
     const memory = overheads.flatMap(({ memoryPerPeer }) => memoryPerPeer ?? []);
@@ -158,8 +163,8 @@ function formatRange(values: readonly number[], format: (value: number) => strin
 }
 
 /**
- * Renders the CPU and memory use of live observer and sender processes. Live repeats of simulated scenarios
- * are included.
+ * Renders the CPU and memory use of the observer and sender processes in live scenarios. This includes
+ * simulated scenarios that were repeated live.
  */
 export function renderProcessOverheadCard({ result }: RunPageContext): Html | undefined {
   const live = result.scenarios.filter(({ cluster, invalid }) => cluster === 'live' && invalid.length === 0);

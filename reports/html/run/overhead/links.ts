@@ -47,8 +47,8 @@ ${bodies}</table>
 }
 
 /**
- * Returns the sweeps that have per-link traffic. A group outside any sweep is treated as a sweep of one
- * interval.
+ * Returns the sweeps of heartbeat intervals whose traffic was counted per link. A scenario group that is not
+ * part of a sweep is treated as a sweep of one interval.
  */
 function listSweepsWithTraffic(
   sweeps: readonly HeartbeatIntervalSweep[],
@@ -62,8 +62,8 @@ function listSweepsWithTraffic(
 }
 
 /**
- * Returns the project or cluster name of a group, if the groups differ in it. The title omits the interval,
- * which the row already shows.
+ * Returns the project or the kind of cluster of a scenario group, if the groups differ in it. The title omits
+ * the heartbeat interval, which the table row already shows.
  */
 function formatGroupTitle(group: ScenarioGroup, groups: readonly ScenarioGroup[]): string | undefined {
   const getTitle = ({ scenarios, cluster }: ScenarioGroup): string => scenarios[0]!.project ?? cluster;
@@ -71,7 +71,7 @@ function formatGroupTitle(group: ScenarioGroup, groups: readonly ScenarioGroup[]
 }
 
 /**
- * Returns the per-link traffic of a group. Any configuration will do, because all receive the same
+ * Returns the per-link traffic of a scenario group. Any configuration will do, because all receive the same
  * heartbeats.
  */
 function getLinkTraffic({ configurations }: ScenarioGroup): Traffic | undefined {
@@ -79,7 +79,8 @@ function getLinkTraffic({ configurations }: ScenarioGroup): Traffic | undefined 
 }
 
 /**
- * If a smaller fraction of the scheduled heartbeats was sent, a note below the table explains the shortfall.
+ * If senders sent less than this fraction of their scheduled heartbeats, a note below the traffic table
+ * explains why. The value is a judgement call.
  */
 const MIN_SENT_FRACTION = 0.99;
 
@@ -195,8 +196,8 @@ function renderSweepRows(sweep: HeartbeatIntervalSweep, budget: number, columns:
 }
 
 /**
- * Returns the row to highlight. If there is a threshold on traffic, that is the recommended interval, and
- * otherwise the interval that the headline describes.
+ * Returns the row of the traffic table to highlight. With a threshold on traffic, this is the recommended
+ * heartbeat interval. Otherwise it is the interval that the headline names.
  */
 function findHighlightedPoint(
   { main }: HeartbeatIntervalSweep,

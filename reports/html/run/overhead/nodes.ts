@@ -36,7 +36,9 @@ export function renderClusterSizeInput(): Html {
   return html`<label id="nodes:" hidden>Nodes <input type="number" min="2" max="${MAX_NODES}" value="${EXTRAPOLATED_CLUSTER_SIZE}" required></label>`;
 }
 
-/** Renders the cluster size as a `<span>` that follows the input field. */
+/**
+ * Renders the cluster size as a `<span>`. The page's script updates it when the reader enters another size.
+ */
 export function renderSelectedNodeCount(): Html {
   return html`<span data-scale="nodes 1">${EXTRAPOLATED_CLUSTER_SIZE}</span>`;
 }

@@ -75,7 +75,7 @@ test('the CSV of a pattern run has the interval of each row', () => {
   expect(lines.length).toBeGreaterThanOrEqual(4);
 });
 
-/** The visible rows of a table, each cell on one line. */
+/** Returns the text of a table's visible rows, with each cell's text on one line. */
 async function rowsOf(page: Page, table: string): Promise<string[][]> {
   const rows = await page.locator(`${table} tbody tr:visible`).all();
   const cells = await Promise.all(rows.map((row) => row.locator('th, td').allInnerTexts()));

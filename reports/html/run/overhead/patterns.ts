@@ -1,5 +1,5 @@
 /**
- * The traffic table for protocols. Their traffic is not proportional to a fixed number of links, so the table
+ * The traffic table for protocols. A protocol's traffic cannot be extrapolated from one link, so the table
  * shows only the cluster sizes that ran.
  */
 import type { Traffic } from '../../../../harness/base/result.ts';
@@ -26,8 +26,8 @@ interface PatternTraffic {
   readonly name: string;
   readonly rows: readonly RowInScenario[];
   /**
-   * The total traffic. Undefined in results from flatline 0.3.0 and earlier, which record only messages and
-   * payload per message kind.
+   * The protocol's total traffic. Undefined in results from flatline 0.3.0 and earlier, which store only the
+   * message count and payload bytes of each kind of message.
    */
   readonly traffic: Traffic | undefined;
 }
@@ -79,8 +79,8 @@ interface KindTraffic extends Pick<Traffic, 'messages' | 'bytes'> {
 }
 
 /**
- * Returns the mean traffic of each message kind, most frequent first. Scenarios are weighted by their
- * duration, as in the total.
+ * Returns the mean traffic of each kind of message, the most frequent first. Scenarios are weighted by their
+ * duration, as they are for the protocol's total traffic.
  */
 function computeTrafficByKind(rows: readonly RowInScenario[]): KindTraffic[] {
   const getWeight = ({ row }: RowInScenario): number => row.figures.traffic?.seconds ?? 1;
