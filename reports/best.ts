@@ -33,12 +33,12 @@ export function formatWinnerHeadline(
   names: readonly string[],
   whyOthersLost?: string,
 ): string {
-  const { settings, blind, observedTime } = finding;
+  const { settings: configurationCount, blind, observedTime } = finding;
   const who = formatAbbreviatedList(names);
   const where = finding.group === undefined ? '' : ` in ${finding.group}`;
   const conditions = formatRunConditions(finding, group);
   const none = `no false positives in ${formatObservedLinkTime(observedTime)}`;
-  if (settings === 1)
+  if (configurationCount === 1)
     return blind > 0
       ? `Only ${who} detected crashes${where}. It had ${none}${conditions}.`
       : `${who}${where} had ${none}${conditions}.`;
@@ -100,7 +100,15 @@ export function formatRunConditions(
  * positives in 8 link-hours`.
  */
 export function formatWinnerEvidence(finding: WinnerFinding, group: FindingGroup): string {
-  const { candidate, typical, slowest, crashes, falsePositives, observedTime, settings } = finding;
+  const {
+    candidate,
+    typical,
+    slowest,
+    crashes,
+    falsePositives,
+    observedTime,
+    settings: configurationCount,
+  } = finding;
   const { p99 } = group.configurations.find(({ label }) => label === candidate) ?? {};
   const tail =
     chooseDetectionStatistic(group) === 'p99' && p99
@@ -111,7 +119,7 @@ export function formatWinnerEvidence(finding: WinnerFinding, group: FindingGroup
     crashes > 0
       ? `detected ${formatAllCrashesPhrase(crashes)} ${times}`
       : `would detect every crash ${times}`;
-  const isInHeadline = settings === 1 || isUnprovenSoleWinner(finding, group);
+  const isInHeadline = configurationCount === 1 || isUnprovenSoleWinner(finding, group);
   if (isInHeadline) return detection;
   const count = falsePositives > 0 ? pluralize(falsePositives, 'false positive') : 'no false positives';
   return `${detection}, with ${count} in ${formatObservedLinkTime(observedTime)}`;

@@ -189,7 +189,7 @@ describeInChromium((openPage) => {
       if (given === real)
         expect(await page.locator('.trades tbody th').allInnerTexts()).toContain('model of redis-sentinel');
       await page.setViewportSize({ width: 390, height: 800 });
-      await page.evaluate('for (const one of document.querySelectorAll("details")) one.open = true');
+      await page.evaluate('for (const block of document.querySelectorAll("details")) block.open = true');
       expect(await page.evaluate<number>('document.documentElement.scrollWidth')).toBe(390);
     }
   });

@@ -19,11 +19,11 @@ export function formatNoWinnerHeadline(
   group: FindingGroup,
   names: readonly string[],
 ): string {
-  const { settings, falsePositives, unnoticed, observedTime, leastWrong = 1 } = finding;
+  const { settings: configurationCount, falsePositives, unnoticed, observedTime, leastWrong = 1 } = finding;
   const who = formatAbbreviatedList(names);
   const where = finding.group === undefined ? '' : ` in ${finding.group}`;
   const count = falsePositives.toLocaleString('en');
-  if (settings === 1) {
+  if (configurationCount === 1) {
     const missed = unnoticed > 0 ? `${describeMissedCrashes(finding)}, and ` : '';
     const had = `had ${count} ${nounForCount(falsePositives, 'false positive')} in ${formatObservedLinkTime(observedTime)}`;
     return `${who}${where} ${missed}${had}${formatRunConditions(finding, group)}.`;
@@ -53,9 +53,15 @@ function explainNoWinner(group: FindingGroup): string {
  * @param name the display name of that configuration
  */
 export function formatNoWinnerEvidence(finding: NoWinnerFinding, name: string): string {
-  const { candidates, settings, falsePositives, suspectedWhileCut = 0, unnoticed } = finding;
+  const {
+    candidates,
+    settings: configurationCount,
+    falsePositives,
+    suspectedWhileCut = 0,
+    unnoticed,
+  } = finding;
   const subject = candidates.length === 1 ? 'It' : name;
-  const isMissedInHeadline = settings === 1 || falsePositives === 0;
+  const isMissedInHeadline = configurationCount === 1 || falsePositives === 0;
   const missed = unnoticed > 0 && !isMissedInHeadline ? `${subject} ${describeMissedCrashes(finding)}. ` : '';
   const detection = describeDetectionTime(finding, missed === '' ? subject : 'It');
   if (suspectedWhileCut === 0) return missed + detection;

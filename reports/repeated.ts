@@ -21,11 +21,11 @@ export function describeLiveRepeat(
   finding: LiveRepeatFinding,
   nameOf: NameLookup,
 ): { readonly text: string; readonly more: string } {
-  const { group, settings } = finding;
+  const { group, settings: configurations } = finding;
   const where =
     group === undefined ? '' : ` (${stripSimulatedPrefix(group).replace(/^every /, 'heartbeat every ')})`;
   const invalid = describeInvalidRepeats(finding);
-  const [best] = settings;
+  const [best] = configurations;
   if (!best)
     return { text: `The live run could not confirm the simulation${where}.`, more: invalid.join('') };
   if (best.agreement === undefined) {
@@ -52,10 +52,10 @@ export function stripSimulatedPrefix(group: string): string {
 }
 
 function filterByAgreement(
-  { settings }: LiveRepeatFinding,
+  { settings: configurations }: LiveRepeatFinding,
   ...wanted: readonly LiveAgreement[]
 ): LiveRepeatConfiguration[] {
-  return settings.filter(({ agreement }) => agreement !== undefined && wanted.includes(agreement));
+  return configurations.filter(({ agreement }) => agreement !== undefined && wanted.includes(agreement));
 }
 
 function describeAgreement(finding: LiveRepeatFinding, nameOf: NameLookup): string {
@@ -112,8 +112,13 @@ function describeRates(finding: LiveRepeatFinding, nameOf: NameLookup): string {
  * Formats the link-hours that the live or the simulated run observed. Uses the maximum over all
  * configurations, because a persistent suspicion shortens a configuration's observed time.
  */
-export function formatRepeatLinkTime({ settings }: LiveRepeatFinding, side: 'live' | 'simulated'): string {
-  return formatObservedLinkTime(findMax(settings.map((setting) => setting[side].observedTime ?? 0)));
+export function formatRepeatLinkTime(
+  { settings: configurations }: LiveRepeatFinding,
+  side: 'live' | 'simulated',
+): string {
+  return formatObservedLinkTime(
+    findMax(configurations.map((configuration) => configuration[side].observedTime ?? 0)),
+  );
 }
 
 export function formatRepeatDetectionTime({ typical, crashes }: LiveRepeatFigures): string {

@@ -69,9 +69,9 @@ export function describeClusterWideDetection(
  * no trace. It includes `--system` only if exactly one system ran. Without the flag, `tune` uses every system
  * in the file.
  */
-export function buildTuneSettingsCommand(settings: readonly ConfigurationSummary[]): string {
+export function buildTuneSettingsCommand(configurations: readonly ConfigurationSummary[]): string {
   // Take the `--system` values as the user typed them, because a system can be given as a file path.
-  const typed = settings.flatMap(({ rows }) =>
+  const typed = configurations.flatMap(({ rows }) =>
     rows.flatMap(({ scenario }) => [...scenario.again.matchAll(/--system (\S+)/g)].map(([, spec]) => spec!)),
   );
   const systems = [...new Set(typed.map((spec) => spec.replace(/(?:@\d[\w.]*)?(?::[^:=]+=.*)?$/, '')))];

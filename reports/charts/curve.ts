@@ -43,10 +43,10 @@ export function buildTuneCurveChart(
   const curves = data.curves.map(place);
   const isHighlighted = ({ detector }: { readonly detector: string }): boolean =>
     highlighted.includes(detector);
-  const currentPoints = data.today.map((setting) => ({
-    ...place(setting),
-    timeLow: setting.timeLow / 1000,
-    timeHigh: setting.timeHigh / 1000,
+  const currentPoints = data.today.map((configuration) => ({
+    ...place(configuration),
+    timeLow: configuration.timeLow / 1000,
+    timeHigh: configuration.timeHigh / 1000,
   }));
   const isInside = ({ x: across, y: down }: Point2D): boolean =>
     across >= 0 && across <= length && down >= 0 && down <= height;

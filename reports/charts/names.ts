@@ -6,8 +6,10 @@ import { type ConfigurationSummary, groupScenarios } from '../../harness/judge/s
  * an invalid scenario too.
  */
 export function listScenarioConfigurations(scenario: ScenarioResult): ConfigurationSummary[] {
-  const settings = groupScenarios([{ ...scenario, invalid: [] }]).flatMap((group) => group.configurations);
-  return settings.sort((a, b) => Number(b.isBest) - Number(a.isBest));
+  const configurations = groupScenarios([{ ...scenario, invalid: [] }]).flatMap(
+    (group) => group.configurations,
+  );
+  return configurations.sort((a, b) => Number(b.isBest) - Number(a.isBest));
 }
 
 /** Returns a function that maps the label of a scenario's row to its short name. */

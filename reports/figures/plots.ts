@@ -72,10 +72,10 @@ function buildGroupPlot(
   pooled: readonly PooledResult[],
 ): FigurePanelData[] {
   // A configuration that saw no crash has no detection time to compare, so it is left out.
-  const settings = group.configurations.filter(
+  const configurations = group.configurations.filter(
     (configuration) => configuration.slowest !== null || configuration.unnoticed > 0,
   );
-  if (settings.length === 0) return [];
+  if (configurations.length === 0) return [];
   const winners = findWinningConfigurations(group);
   const titles = group.scenarios.map((scenario) => scenario.title).join();
   const pooledResult = pooled.find(
@@ -85,9 +85,9 @@ function buildGroupPlot(
     {
       title,
       group,
-      crashes: Math.max(...settings.map((configuration) => configuration.crashes)),
+      crashes: Math.max(...configurations.map((configuration) => configuration.crashes)),
       observedTime: group.observedTime,
-      settings: settings.map((configuration) => {
+      settings: configurations.map((configuration) => {
         const row =
           configuration.rows.length === 1
             ? configuration.rows[0]!.row
@@ -171,8 +171,8 @@ function specToLabel({ spec, detector }: TraceCurves['today'][number]): string {
 }
 
 /** Formats all parameters in a configuration's label, so that readers can reproduce the configuration. */
-export function formatConfigurationParameters(setting: PlottedConfiguration): string {
-  return splitLabelIntoNameAndParams(setting).params.join(', ');
+export function formatConfigurationParameters(configuration: PlottedConfiguration): string {
+  return splitLabelIntoNameAndParams(configuration).params.join(', ');
 }
 
 /**

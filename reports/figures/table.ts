@@ -101,9 +101,13 @@ ${body}\\bottomrule
 }
 
 function chooseDefaultMetrics(plots: readonly FigurePanelData[]): FigureMetric[] {
-  const hasMissed = plots.some(({ settings }) => settings.some(({ figures }) => figures.unnoticed > 0));
+  const hasMissed = plots.some(({ settings: configurations }) =>
+    configurations.some(({ figures }) => figures.unnoticed > 0),
+  );
   const median = requireFigureMetric('detection_time_p50');
-  const isKnown = plots.every(({ settings }) => settings.some((setting) => median.of(setting)));
+  const isKnown = plots.every(({ settings: configurations }) =>
+    configurations.some((configuration) => median.of(configuration)),
+  );
   return [
     ...(isKnown ? [median] : []),
     chooseTailDetectionMetric(plots),
@@ -117,21 +121,23 @@ function buildTableRows(
   plots: readonly FigurePanelData[],
   highlightedDetectors: readonly string[],
 ): TableRow[] {
-  const allConfigurations = plots.flatMap(({ settings }) => settings);
-  const settings = [...new Map(allConfigurations.map((setting) => [setting.label, setting])).values()];
-  const byDetector = Map.groupBy(settings, ({ detector }) => detector);
+  const allConfigurations = plots.flatMap(({ settings: configurations }) => configurations);
+  const configurations = [
+    ...new Map(allConfigurations.map((configuration) => [configuration.label, configuration])).values(),
+  ];
+  const byDetector = Map.groupBy(configurations, ({ detector }) => detector);
   return [...new Set([...highlightedDetectors, ...byDetector.keys()])].flatMap((detector) => {
     const configurations = byDetector.get(detector)!;
-    const formatName = (setting: PlottedConfiguration): string => {
-      const params = formatConfigurationParameters(setting);
+    const formatName = (configuration: PlottedConfiguration): string => {
+      const params = formatConfigurationParameters(configuration);
       return configurations.length > 1
         ? params || 'default'
-        : [setting.title, params].filter(Boolean).join(', ');
+        : [configuration.title, params].filter(Boolean).join(', ');
     };
-    return configurations.map((setting, i) => ({
-      label: setting.label,
-      name: wrapText(formatName(setting), MAX_NAME_CHARS),
-      ...(configurations.length > 1 && i === 0 && { heading: setting.title }),
+    return configurations.map((configuration, i) => ({
+      label: configuration.label,
+      name: wrapText(formatName(configuration), MAX_NAME_CHARS),
+      ...(configurations.length > 1 && i === 0 && { heading: configuration.title }),
       isInFront: highlightedDetectors.includes(detector),
     }));
   });
@@ -139,12 +145,12 @@ function buildTableRows(
 
 function buildColumn(
   measure: FigureMetric,
-  { settings }: FigurePanelData,
+  { settings: configurations }: FigurePanelData,
   lines: readonly TableRow[],
 ): Column {
   const cells = lines.map(({ label }) => {
-    const setting = settings.find((configuration) => configuration.label === label);
-    return formatCell((setting && measure.of(setting)) ?? { value: null }, measure);
+    const configuration = configurations.find((configuration) => configuration.label === label);
+    return formatCell((configuration && measure.of(configuration)) ?? { value: null }, measure);
   });
   const { title, unit } = measure;
   const head = wrapText(

@@ -59,17 +59,19 @@ function assignAxes(measures: readonly FigureMetric[]): Axes {
 }
 
 function buildPanelData(
-  { group, settings }: FigurePanelData,
+  { group, settings: configurations }: FigurePanelData,
   axes: Axes,
   highlightedDetectors: readonly string[],
 ): TradeoffData {
   const chart = group
     ? buildTradeoffData(group, [resolveFalsePositiveBudget(group)])
-    : buildTraceData(settings);
-  const configurationByLabel = new Map(settings.map((setting) => [setting.label, setting]));
+    : buildTraceData(configurations);
+  const configurationByLabel = new Map(
+    configurations.map((configuration) => [configuration.label, configuration]),
+  );
   const points = chart.points.flatMap((point) => {
-    const setting = configurationByLabel.get(point.id);
-    return setting ? projectOntoAxes(point, setting, axes) : [];
+    const configuration = configurationByLabel.get(point.id);
+    return configuration ? projectOntoAxes(point, configuration, axes) : [];
   });
   const { budget, choices, isUndecided = false } = chart.views[0]!;
   const view = {
@@ -89,18 +91,18 @@ function buildPanelData(
  * Builds the chart data for a trace. `flatline tune` has targets instead of a false-positive budget, so the
  * chart has no budget line. Rings mark the configurations that are currently in use.
  */
-function buildTraceData(settings: readonly PlottedConfiguration[]): TradeoffData {
-  const points = settings.map((setting): TradeoffPoint => {
-    const p99 = setting.metrics?.['detection_time_p99']?.value ?? null;
+function buildTraceData(configurations: readonly PlottedConfiguration[]): TradeoffData {
+  const points = configurations.map((configuration): TradeoffPoint => {
+    const p99 = configuration.metrics?.['detection_time_p99']?.value ?? null;
     return {
-      id: setting.label,
-      name: setting.label,
-      curve: setting.title,
+      id: configuration.label,
+      name: configuration.label,
+      curve: configuration.title,
       x: { value: p99 === null ? null : p99 / 1000 },
-      y: setting.figures.perHour,
+      y: configuration.figures.perHour,
     };
   });
-  const choices = settings
+  const choices = configurations
     .filter(({ isChosen }) => isChosen)
     .map(({ label }) => ({ id: label, note: 'current' }));
   return { points, views: [{ choices, highlighted: [] }] };
@@ -110,9 +112,13 @@ function buildTraceData(settings: readonly PlottedConfiguration[]): TradeoffData
  * Moves a point onto the chosen axes. Returns an empty array if the configuration lacks one of the two
  * metrics.
  */
-function projectOntoAxes(point: TradeoffPoint, setting: PlottedConfiguration, axes: Axes): TradeoffPoint[] {
-  const x = axes.x ? getAxisValue(axes.x, setting) : point.x;
-  const y = axes.y ? getAxisValue(axes.y, setting) : point.y;
+function projectOntoAxes(
+  point: TradeoffPoint,
+  configuration: PlottedConfiguration,
+  axes: Axes,
+): TradeoffPoint[] {
+  const x = axes.x ? getAxisValue(axes.x, configuration) : point.x;
+  const y = axes.y ? getAxisValue(axes.y, configuration) : point.y;
   if (!x || !y) return [];
   if (y.value !== null || !axes.y) return [{ ...point, x, y }];
   // A configuration without false positives has no false-positive duration, and is plotted as "none".
@@ -123,8 +129,8 @@ function projectOntoAxes(point: TradeoffPoint, setting: PlottedConfiguration, ax
  * Returns a configuration's estimate in the units of the axis. Times are in seconds. A fraction that should
  * be high is plotted as its complement, because 99.9% and 99.99% would otherwise look alike.
  */
-function getAxisValue(measure: FigureMetric, setting: PlottedConfiguration): Estimate | undefined {
-  const estimate = measure.of(setting);
+function getAxisValue(measure: FigureMetric, configuration: PlottedConfiguration): Estimate | undefined {
+  const estimate = measure.of(configuration);
   if (!estimate) return undefined;
   const { value, low, high } = estimate;
   const isComplement = measure.unit === 'share' && measure.better === 'higher';
@@ -155,19 +161,19 @@ export function resolveHighlightedDetectors(
   names: readonly string[] | undefined,
   plots: readonly FigurePanelData[],
 ): string[] {
-  const settings = plots.flatMap((plot) => plot.settings);
+  const configurations = plots.flatMap((plot) => plot.settings);
   const listDetectors = (configurations: readonly PlottedConfiguration[]): string[] => [
     ...new Set(configurations.map(({ detector }) => detector)),
   ];
-  if (!names) return listDetectors(settings.filter(({ isChosen }) => isChosen));
+  if (!names) return listDetectors(configurations.filter(({ isChosen }) => isChosen));
   const resolved = names.flatMap((name) => {
     const file = basename(name, extname(name));
-    const matches = settings.filter(
+    const matches = configurations.filter(
       // A system's label may end with the factor by which its times were scaled, as in `system:akka ×0.1`.
       ({ detector, plain }) => [name, file].includes(plain) || `${detector} `.startsWith(`${name} `),
     );
     if (matches.length > 0) return listDetectors(matches);
-    const available = listDetectors(settings);
+    const available = listDetectors(configurations);
     throw new FlatlineError(
       'unknown-name',
       `this run has no detector "${name}"${didYouMean(name, available)}`,

@@ -15,17 +15,26 @@ export function describeNothingToCompare(
   compared: FindingGroup,
   nameOf: (label: string) => string,
 ): Omit<FindingStatement, 'kind'> {
-  const { group, reason, crashes, settings, clean, candidates = [], within = 0, unwatched = [] } = finding;
+  const {
+    group,
+    reason,
+    crashes,
+    settings: configurationCount,
+    clean,
+    candidates = [],
+    within = 0,
+    unwatched = [],
+  } = finding;
   const where = group === undefined ? '' : ` in ${group}`;
   const more =
     clean === 0
       ? 'Every configuration had false positives.'
-      : `${clean} of ${pluralize(settings, 'configuration')} had no false positives.`;
+      : `${clean} of ${pluralize(configurationCount, 'configuration')} had no false positives.`;
   switch (reason) {
     case 'no crashes':
       return {
         text: `No node crashed${where}, so there are only false positives to compare.`,
-        ...(settings > 1 && { more }),
+        ...(configurationCount > 1 && { more }),
       };
     case 'crashes discarded':
       return {
@@ -76,7 +85,7 @@ export function describeNothingToCompare(
       if (findIncompleteConfigurations(compared).length > 0) return describeIncomparable(compared, where);
       return {
         text: `Every configuration suspected live peers most of the time${where}.`,
-        more: `Detection times are therefore meaningless.${clean === settings ? ' The table shows no false positives, because these suspicions began during the warm-up or a fault and were still within the time allowed for trusting a peer again.' : ''}`,
+        more: `Detection times are therefore meaningless.${clean === configurationCount ? ' The table shows no false positives, because these suspicions began during the warm-up or a fault and were still within the time allowed for trusting a peer again.' : ''}`,
       };
     case 'all ruled out':
       return {

@@ -70,5 +70,5 @@ export function describeRuledOut(
  * it.
  */
 export function findConfigurationName({ configurations }: FindingGroup, label: string): string {
-  return configurations.find((setting) => setting.label === label)?.name ?? label;
+  return configurations.find((configuration) => configuration.label === label)?.name ?? label;
 }

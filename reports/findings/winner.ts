@@ -20,10 +20,10 @@ export function isWinnerFinding(finding: Finding): finding is WinnerFinding {
 }
 
 export function describeWinner(finding: WinnerFinding, group: FindingGroup): Omit<FindingStatement, 'kind'> {
-  const { candidates, settings, ruledOut, typical, crashes } = finding;
+  const { candidates, settings: configurationCount, ruledOut, typical, crashes } = finding;
   const nameOf = (label: string): string => findConfigurationName(group, label);
   const names = candidates.map(nameOf);
-  if (settings === 1 && typical === 0 && crashes > 0) {
+  if (configurationCount === 1 && typical === 0 && crashes > 0) {
     const where = finding.group === undefined ? '' : ` in ${finding.group}`;
     return {
       text: `${formatAbbreviatedList(names)} already suspected ${crashes === 1 ? 'the node' : 'most nodes'} that crashed${where}.`,

@@ -19,7 +19,7 @@ export function describeReplayedData({ length, peers }: Explanation['basis']): s
 
 /** Renders a table of each configuration's outcome, followed by a recommendation. */
 export function renderAlternativesComparison(explanation: Explanation): string[] {
-  const { basis, outcomes, decide, setting } = explanation;
+  const { basis, outcomes, decide, setting: configuration } = explanation;
   const isClose = outcomes.some(({ outcome }) => outcome === 'just avoided');
   return [
     ...wrapText(`Alternatives, replayed on ${describeReplayedData(basis)}:`, WIDTH),
@@ -35,7 +35,7 @@ export function renderAlternativesComparison(explanation: Explanation): string[]
       ? []
       : [
           '',
-          `Before you change the ${setting.isPast ? 'current configuration' : 'configuration'}, tune on the whole trace:`,
+          `Before you change the ${configuration.isPast ? 'current configuration' : 'configuration'}, tune on the whole trace:`,
           `  ${decide}`,
         ]),
   ];
@@ -57,21 +57,21 @@ function renderUnrecordedNote({ outcomes }: Explanation): string[] {
   return [...wrapText(text, WIDTH), ''];
 }
 
-function renderTable({ incident, setting, outcomes }: Explanation): string[] {
+function renderTable({ incident, setting: configuration, outcomes }: Explanation): string[] {
   const isCrash = incident!.kind !== 'false positive';
   const row = (first: string, ...cells: readonly string[]): string =>
     `${first.padEnd(31)}${cells.map((cell, i) => cell.padStart([15, 17, 17][i]!)).join('')}`.trimEnd();
   const truncate = (text: string): string => (text.length > 29 ? `${text.slice(0, 28)}…` : text);
   return [
     row(
-      `  ${truncate(setting.param || 'configuration')}`,
+      `  ${truncate(configuration.param || 'configuration')}`,
       isCrash ? 'this crash' : 'this gap',
       'false positives',
       'detection time',
     ),
     ...outcomes.map((alternative) =>
       row(
-        `${alternative.isToday ? '>' : ' '} ${truncate(alternative.isToday ? `${alternative.name} ${setting.isPast ? '(then)' : '(current)'}` : alternative.name)}`,
+        `${alternative.isToday ? '>' : ' '} ${truncate(alternative.isToday ? `${alternative.name} ${configuration.isPast ? '(then)' : '(current)'}` : alternative.name)}`,
         isCrash ? formatDetectionTime(alternative.wait) : OUTCOME_LABELS[alternative.outcome],
         String(alternative.falsePositives),
         formatDetectionTime(alternative.allowed),
@@ -105,9 +105,9 @@ const PARAMETER_EFFECTS: Readonly<Record<string, string>> = {
 /**
  * Recommends the configuration that would have prevented the incident, and states its cost in detection time.
  */
-function describeRecommendation({ incident, outcomes, remedy, setting }: Explanation): string {
+function describeRecommendation({ incident, outcomes, remedy, setting: configuration }: Explanation): string {
   const current = outcomes.find(({ isToday }) => isToday)!;
-  if (current.persistent) return describePersistentSuspicions(current.persistent, setting.title);
+  if (current.persistent) return describePersistentSuspicions(current.persistent, configuration.title);
   if (incident!.kind === 'detection') return 'The suspicion was correct, so there is nothing to fix.';
   const isFalsePositive = incident!.kind === 'false positive';
   const helped = isFalsePositive ? 'have prevented this false positive' : 'have detected this crash sooner';
@@ -119,7 +119,7 @@ function describeRecommendation({ incident, outcomes, remedy, setting }: Explana
       ? 'Every alternative that prevents this false positive causes more false positives elsewhere.'
       : `None of these alternatives would ${helped}${isFalsePositive ? '' : ' without more false positives'}.`;
   const [param = '', value] = remedy.name.split(' ');
-  const name = value === undefined ? `${setting.param}=${remedy.name}` : `${param}=${value}`;
+  const name = value === undefined ? `${configuration.param}=${remedy.name}` : `${param}=${value}`;
   const effect = value === undefined ? '' : (PARAMETER_EFFECTS[param] ?? '');
   const later = remedy.allowed - current.allowed;
   const price =

@@ -27,24 +27,24 @@ type ExplainedConfiguration = Pick<Explanation['setting'], 'title' | 'param' | '
  */
 export function describeIncident(
   incident: Incident,
-  setting: ExplainedConfiguration,
+  configuration: ExplainedConfiguration,
   clock: IncidentTimeFormatter,
   suspectedAt?: Ms,
 ): string[] {
   const { kind, peer, at, allowed, silence, cause } = incident;
-  if (cause.what === 'not trusted again') return describeNotTrustedAgain(incident, setting, clock);
+  if (cause.what === 'not trusted again') return describeNotTrustedAgain(incident, configuration, clock);
   if (kind === 'false positive') {
     const when = suspectedAt === undefined ? formatSuspicionTime(incident, clock) : clock.on(suspectedAt);
     return [
-      formatFalsePositiveHeadline(incident, setting, when),
-      explainFalsePositive(incident, setting, clock),
+      formatFalsePositiveHeadline(incident, configuration, when),
+      explainFalsePositive(incident, configuration, clock),
       ...describePersistence(incident),
     ];
   }
   if (kind === 'close call')
     return [
       `Closest call: ${peer} was silent for ${formatDurationTwoUnits(silence!)} after its heartbeat ${clock.on(at)}.`,
-      `The effective timeout of ${formatConfiguration(setting)} was ${formatDurationTwoUnits(allowed!)}.`,
+      `The effective timeout of ${formatConfiguration(configuration)} was ${formatDurationTwoUnits(allowed!)}.`,
     ];
   const end =
     cause.what === 'restarted'
@@ -57,17 +57,17 @@ export function describeIncident(
       `The suspicion was correct because ${end}.`,
     ];
   return [
-    `${formatSlowDetectionHeadline(incident, setting)} ${stopped}.`,
+    `${formatSlowDetectionHeadline(incident, configuration)} ${stopped}.`,
     explainSlowDetection(incident, clock),
   ];
 }
 
 function formatFalsePositiveHeadline(
   { peer, cause }: Incident,
-  setting: ExplainedConfiguration,
+  configuration: ExplainedConfiguration,
   when: string,
 ): string {
-  const suspicion = `${formatConfiguration(setting)} suspected ${peer} ${when}`;
+  const suspicion = `${formatConfiguration(configuration)} suspected ${peer} ${when}`;
   // Without sequence numbers, a late heartbeat cannot be told from a restart.
   if (cause.what === 'late') return `Suspicion: ${suspicion}, and ${peer} came back.`;
   return `False positive: ${suspicion}, although ${peer} was alive.`;
@@ -75,10 +75,10 @@ function formatFalsePositiveHeadline(
 
 function formatSlowDetectionHeadline(
   { peer, allowed, cause }: Incident,
-  setting: ExplainedConfiguration,
+  configuration: ExplainedConfiguration,
 ): string {
   const usual = cause.what === 'learned' ? `, instead of ${formatDurationTwoUnits(cause.before)}` : '';
-  return `Slow detection: ${formatConfiguration(setting)} took ${formatDurationTwoUnits(allowed!)} to suspect ${peer}${usual}.`;
+  return `Slow detection: ${formatConfiguration(configuration)} took ${formatDurationTwoUnits(allowed!)} to suspect ${peer}${usual}.`;
 }
 
 /**
@@ -86,7 +86,7 @@ function formatSlowDetectionHeadline(
  */
 function describeNotTrustedAgain(
   incident: Incident,
-  setting: ExplainedConfiguration,
+  configuration: ExplainedConfiguration,
   clock: IncidentTimeFormatter,
 ): string[] {
   const { peer, observer, persistence } = incident;
@@ -97,7 +97,7 @@ function describeNotTrustedAgain(
     'A suspicion counts as a false positive if it outlasts the time allowed for trusting a peer again.',
     heartbeats
       ? `When those heartbeats arrived, the detector did not set a deadline in the future.`
-      : `Check how ${setting.title} readmits a peer, or raise truth.allowance if it needs more time.`,
+      : `Check how ${configuration.title} readmits a peer, or raise truth.allowance if it needs more time.`,
   ];
 }
 
@@ -139,13 +139,13 @@ function suggestHostCheck(node: string, { isRun }: IncidentTimeFormatter): strin
 
 function explainFalsePositive(
   incident: Incident,
-  setting: ExplainedConfiguration,
+  configuration: ExplainedConfiguration,
   clock: IncidentTimeFormatter,
 ): string {
   const { peer, observer, cause, silence, allowed, interval } = incident;
   const length = formatDurationTwoUnits(silence ?? 0);
   if (allowed === null)
-    return `The suspicion lasted ${length}. ${describeConcurrentFault(incident, clock)} The heartbeats cannot be shown, because ${setting.title} makes its own decisions and does not report which messages it received.`;
+    return `The suspicion lasted ${length}. ${describeConcurrentFault(incident, clock)} The heartbeats cannot be shown, because ${configuration.title} makes its own decisions and does not report which messages it received.`;
   const allows = `The effective timeout was ${formatDurationTwoUnits(allowed)}.`;
   const since =
     'until' in cause
@@ -159,7 +159,7 @@ function explainFalsePositive(
     case 'link cut':
       return `Cause: the link from ${peer} to ${observer} was partitioned ${since}. ${allows}`;
     case 'lost':
-      return `Cause: ${formatLostCount(cause.count)} ${clock.isRun ? 'lost' : 'lost or never sent'}, which left a ${length} gap at a heartbeat interval of ${formatDurationTwoUnits(interval)}. ${allows} ${describeLossTolerance(allowed, interval)}${describeRetransmission(incident, setting)}`;
+      return `Cause: ${formatLostCount(cause.count)} ${clock.isRun ? 'lost' : 'lost or never sent'}, which left a ${length} gap at a heartbeat interval of ${formatDurationTwoUnits(interval)}. ${allows} ${describeLossTolerance(allowed, interval)}${describeRetransmission(incident, configuration)}`;
     case 'sent late':
       return `Cause: ${peer} stalled and sent its next heartbeat ${formatDurationTwoUnits(cause.by)} late, which left a ${length} gap. ${allows}${suggestHostCheck(peer, clock)}`;
     case 'carried late':
@@ -224,7 +224,17 @@ export function renderExplanationLines(explanation: Explanation): string[] {
 }
 
 function renderExplanationBody(explanation: Explanation): string[] {
-  const { incident, setting, basis, startedAt, trial, scenario, outcomes, nothing, timeZone } = explanation;
+  const {
+    incident,
+    setting: configuration,
+    basis,
+    startedAt,
+    trial,
+    scenario,
+    outcomes,
+    nothing,
+    timeZone,
+  } = explanation;
   const calm = describeNoIncident(explanation);
   if (!incident && nothing) return [...renderNothingFound(explanation), ...renderDamageNotes(explanation)];
   if (!incident) {
@@ -235,7 +245,7 @@ function renderExplanationBody(explanation: Explanation): string[] {
   const clock = createIncidentTimeFormatter(startedAt, incident.interval, trial, timeZone);
   const [headline = '', ...reasons] =
     describeWatchedCrash(explanation, clock) ??
-    describeIncident(incident, setting, clock, explanation.suspectedAt);
+    describeIncident(incident, configuration, clock, explanation.suspectedAt);
   const where = scenario === undefined ? [] : [`Scenario: ${scenario}`];
   const preface = nothing ? `No peer was suspected at ${formatRequestedTime(explanation)}.` : calm;
   const details = [
@@ -332,11 +342,11 @@ function renderNothingFound(explanation: Explanation): string[] {
  * is not known.
  */
 function describeWatchedCrash(explanation: Explanation, clock: IncidentTimeFormatter): string[] | undefined {
-  const { incident, after, setting, gap, suspectedAt } = explanation;
+  const { incident, after, setting: configuration, gap, suspectedAt } = explanation;
   const { kind, peer, at, allowed } = incident!;
   if (!after) return undefined;
   const detection = `It was suspected ${kind === 'detection' ? 'after' : 'only after'} ${formatDurationTwoUnits(allowed!)}.`;
-  const slow = kind === 'detection' ? '' : `${formatSlowDetectionHeadline(incident!, setting)} `;
+  const slow = kind === 'detection' ? '' : `${formatSlowDetectionHeadline(incident!, configuration)} `;
   const why = kind === 'detection' ? [] : [explainSlowDetection(incident!, clock)];
   if (after.what === 'silent now' && after.unrecorded !== undefined)
     return [

@@ -39,8 +39,8 @@ export function buildWriteDowntimeChart(
 ): TopLevelSpec {
   const rows = tries.map((_, i) => `trial ${i + 1}`);
   const bars = tries.flatMap((tryResult, i) => buildBars(tryResult, rows[i]!));
-  const ends = allConfigurations.flatMap((setting) =>
-    setting.tries.flatMap((tryResult) => buildBars(tryResult, '').map(({ until }) => until)),
+  const ends = allConfigurations.flatMap((configuration) =>
+    configuration.tries.flatMap((tryResult) => buildBars(tryResult, '').map(({ until }) => until)),
   );
   const end = Math.max(1, 1.04 * findMax(ends));
   const length = (isNarrow ? PHONE_CHART_WIDTH_PX : DEFAULT_CHART_WIDTH_PX) - LABEL_MARGIN;

@@ -13,14 +13,14 @@ const MILESTONE_LABELS: Readonly<Record<OutageMeasurement['milestones'][number][
   'took over': 'new leader',
 };
 
-export function renderOutageExplanation(recording: OutageMeasurement, result: OutageResult): string {
+export function renderOutageExplanation(measurement: OutageMeasurement, result: OutageResult): string {
   const failedChecks = result.checks
     .filter(({ verdict }) => verdict === 'fail')
     .map(formatOutageCheckVerdict);
   const paragraphs = [
     failedChecks.join('\n'),
     describeLostWrites(result).join('\n'),
-    describeLongestOutage(recording, result),
+    describeLongestOutage(measurement, result),
   ];
   return paragraphs.filter((paragraph) => paragraph !== '').join('\n\n');
 }
@@ -29,8 +29,8 @@ export function renderOutageExplanation(recording: OutageMeasurement, result: Ou
  * Lists the lost writes after every injected fault, because the fault with the longest outage may not be the
  * one that lost writes.
  */
-function describeLostWrites({ settings }: OutageResult): string[] {
-  return settings.flatMap(({ name, tries }) =>
+function describeLostWrites({ settings: configurations }: OutageResult): string[] {
+  return configurations.flatMap(({ name, tries }) =>
     tries.flatMap(({ lost }, i) => {
       if (!lost?.total) return [];
       const which = `Trial ${i + 1} of ${tries.length}${name === undefined ? '' : ` with ${name}`}`;
@@ -39,18 +39,23 @@ function describeLostWrites({ settings }: OutageResult): string[] {
   );
 }
 
-function describeLongestOutage(recording: OutageMeasurement, { settings }: OutageResult): string {
-  const results = settings.flatMap(({ tries }) => tries);
+function describeLongestOutage(
+  measurement: OutageMeasurement,
+  { settings: configurations }: OutageResult,
+): string {
+  const results = configurations.flatMap(({ tries }) => tries);
   const [longest] = results.toSorted((a, b) => b.failed - a.failed);
   if (!longest) return 'Nothing was measured.';
   // Order the recorded tries by configuration, so that their indexes match `results`.
-  const recordedTries = settings.flatMap((_, i) => recording.tries.filter(({ setting }) => setting === i));
+  const recordedTries = configurations.flatMap((_, i) =>
+    measurement.tries.filter(({ setting }) => setting === i),
+  );
   const { struck, broken, healed, end } = recordedTries[results.indexOf(longest)]!;
-  const { name, tries } = settings.find((setting) => setting.tries.includes(longest))!;
+  const { name, tries } = configurations.find((configuration) => configuration.tries.includes(longest))!;
   const zero = struck + longest.began;
   const { unrecovered } = longest;
   const events: (readonly [at: Ms, what: string])[] = [
-    [-longest.began, `--break: ${recording.commands['break']![0]}`],
+    [-longest.began, `--break: ${measurement.commands['break']![0]}`],
     [broken - zero, '--break finished'],
     ...longest.gaps.flatMap(({ from, until }, i) => [
       [from, 'writes started failing'] as const,
@@ -59,10 +64,12 @@ function describeLongestOutage(recording: OutageMeasurement, { settings }: Outag
         : [[until, 'writes recovered'] as const]),
     ]),
     ...(unrecovered ? [[unrecovered.after, 'the cluster had not recovered'] as const] : []),
-    ...recording.milestones
+    ...measurement.milestones
       .filter(({ at }) => at >= struck && at < end)
       .map(({ at, what, line }) => [at - zero, `${MILESTONE_LABELS[what]}: ${line}`] as const),
-    ...(healed === undefined ? [] : [[healed - zero, `--heal: ${recording.commands['heal']![0]}`] as const]),
+    ...(healed === undefined
+      ? []
+      : [[healed - zero, `--heal: ${measurement.commands['heal']![0]}`] as const]),
   ];
   return [
     `Trial ${tries.indexOf(longest) + 1} of ${tries.length}${name === undefined ? '' : ` with ${name}`} had the longest write downtime: ${longest.isLonger ? 'over ' : ''}${formatMeasuredSeconds(longest.failed)}.`,

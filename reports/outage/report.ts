@@ -35,7 +35,7 @@ import { capitalizeFirstLetter, formatMedianDowntime } from '../text.ts';
 import { buildWriteDowntimeChart } from './chart.ts';
 
 export function buildOutageReport(result: OutageResult): Report<OutageResult> {
-  const { settings, commands, flatline, date, reasons } = result;
+  const { settings: configurations, commands, flatline, date, reasons } = result;
   return {
     title: prependNoticeToHeadline(result.system?.defaultsNotice, formatTitle(result)),
     files: buildReportFileNames('outage'),
@@ -54,15 +54,15 @@ export function buildOutageReport(result: OutageResult): Report<OutageResult> {
         blocks: [
           ...result.checks.filter(isFailed).map(buildCheckBlock),
           ...result.comparisons.map((comparison) => createTextBlock(describeOutageComparison(comparison))),
-          ...settings.flatMap((setting) => [
-            ...describePhases(setting, result),
-            ...describeLossWindow(setting),
-            ...describeLateDowntime(setting),
+          ...configurations.flatMap((configuration) => [
+            ...describePhases(configuration, result),
+            ...describeLossWindow(configuration),
+            ...describeLateDowntime(configuration),
           ]),
           ...result.checks.filter((check) => !isFailed(check)).map(buildCheckBlock),
         ],
       },
-      ...settings.map((setting) => buildTriesSection(setting, result)),
+      ...configurations.map((configuration) => buildTriesSection(configuration, result)),
       ...(reasons.length > 0 ? [buildWriteErrorsSection(result)] : []),
     ],
     result,
@@ -94,10 +94,10 @@ const MIN_REPORTED_DELAY_MS: Ms = 1000;
  */
 const MIN_NOTABLE_DURATION_MS: Ms = 200;
 
-function formatTitle({ settings, before, lost, confirmed }: OutageResult): string {
-  const parts = settings.map((setting) => {
-    const first = `${describeOutcome(setting)}${describeRecovery(setting)}.`;
-    return [first, ...describeLongerOutages(setting)].join(' ');
+function formatTitle({ settings: configurations, before, lost, confirmed }: OutageResult): string {
+  const parts = configurations.map((configuration) => {
+    const first = `${describeOutcome(configuration)}${describeRecovery(configuration)}.`;
+    return [first, ...describeLongerOutages(configuration)].join(' ');
   });
   if (before > 0)
     parts.push(`Writes had already failed for ${formatMeasuredSeconds(before)} before the first fault.`);
@@ -334,14 +334,19 @@ function buildCheckBlock(check: OutageCheck): TextBlock {
   return createTextBlock(formatOutageCheckVerdict(check), check.verdict);
 }
 
-export function formatOutageCheckVerdict({ text: limit, verdict, why, setting }: OutageCheck): string {
-  const which = setting === undefined ? '' : ` with ${setting}`;
+export function formatOutageCheckVerdict({
+  text: limit,
+  verdict,
+  why,
+  setting: configuration,
+}: OutageCheck): string {
+  const which = configuration === undefined ? '' : ` with ${configuration}`;
   const name = limit.replace(/ for each try$/, ' per trial');
   return `${VERDICT_LABELS[verdict]}: ${name}${which}. ${capitalizeFirstLetter(why)}.`;
 }
 
-function buildTriesSection(setting: OutageConfigurationResult, result: OutageResult): ReportSection {
-  const { name, tries } = setting;
+function buildTriesSection(configuration: OutageConfigurationResult, result: OutageResult): ReportSection {
+  const { name, tries } = configuration;
   return {
     heading: name ?? pluralize(tries.length, 'trial'),
     blocks: [
@@ -350,11 +355,11 @@ function buildTriesSection(setting: OutageConfigurationResult, result: OutageRes
         title: 'Write downtime per trial',
         spec: () =>
           tries.some(({ gaps }) => gaps.length > 0)
-            ? buildWriteDowntimeChart(setting, result.settings)
+            ? buildWriteDowntimeChart(configuration, result.settings)
             : undefined,
-        narrow: () => buildWriteDowntimeChart(setting, result.settings, true),
+        narrow: () => buildWriteDowntimeChart(configuration, result.settings, true),
       },
-      buildTable(tries, COLUMNS, { notes: buildTableNotes(setting, result) }),
+      buildTable(tries, COLUMNS, { notes: buildTableNotes(configuration, result) }),
     ],
   };
 }

@@ -47,7 +47,7 @@ function buildRepeatTable(finding: LiveRepeatFinding, { scenarios }: Result): Ta
   const group = groupScenarios(scenarios).find(({ title }) => title === finding.group);
   const winners = (group ? findWinningConfigurations(group) : []).map(({ label }) => label);
   const findName = (label: string): string =>
-    group?.configurations.find((setting) => setting.label === label)?.name ?? label;
+    group?.configurations.find((configuration) => configuration.label === label)?.name ?? label;
   const quantity = finding.budget === undefined ? 'false positives' : 'false positives per link-hour';
   return buildTable<LiveRepeatConfiguration>(
     finding.settings,
@@ -91,16 +91,16 @@ function buildRateCell({ perHour, falsePositives }: LiveRepeatFigures): TableCel
 }
 
 function buildTableNotes(finding: LiveRepeatFinding): string[] {
-  const { trials, budget, scenarios, settings } = finding;
+  const { trials, budget, scenarios, settings: configurations } = finding;
   const describeSample = (side: 'live' | 'simulated'): string => {
     const runs = `${pluralize(trials[side], 'trial')} of ${pluralize(scenarios, 'scenario')}`;
-    const { crashes } = settings[0]![side];
+    const { crashes } = configurations[0]![side];
     if (crashes === undefined) return runs;
     return `${runs}, ${formatRepeatLinkTime(finding, side)}, ${pluralize(crashes, 'crash', 'crashes')}`;
   };
   const samples = `Live: ${describeSample('live')}. Simulated: ${describeSample('simulated')}.`;
   if (budget === undefined) return [samples];
-  const isTooShort = settings.some(({ agreement }) => agreement === 'too short');
+  const isTooShort = configurations.some(({ agreement }) => agreement === 'too short');
   return [
     samples,
     'Rates agree if their 95% CIs overlap. “<” marks the 95% upper bound of a rate with no false positives.',

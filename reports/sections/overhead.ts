@@ -28,8 +28,10 @@ export function buildOverheadBlocks(facts: readonly LabelledValue[]): ReportBloc
  * configurations, so the configurations table shows it.
  */
 export function buildTrafficFacts(group: ScenarioGroup): LabelledValue[] {
-  const setting = group.configurations.find(({ traffic }) => traffic?.per === 'link');
-  return setting ? [...buildLinkFacts(setting.traffic!, group), ...buildNodeFacts(setting)] : [];
+  const configuration = group.configurations.find(({ traffic }) => traffic?.per === 'link');
+  return configuration
+    ? [...buildLinkFacts(configuration.traffic!, group), ...buildNodeFacts(configuration)]
+    : [];
 }
 
 function buildLinkFacts({ messages, wireBytes }: Traffic, { scenarios }: ScenarioGroup): LabelledValue[] {
@@ -74,8 +76,9 @@ export function buildDetectorOverheadFacts(
 ): LabelledValue[] {
   const { detectors = [] } = measured ?? {};
   const byDetector = Map.groupBy(shown, ({ detector }) => detector);
-  return [...byDetector.values()].flatMap(([setting]): LabelledValue[] => {
-    const { cpuPerHeartbeat, memoryPerPeer } = detectors.find(({ label }) => label === setting!.label) ?? {};
+  return [...byDetector.values()].flatMap(([configuration]): LabelledValue[] => {
+    const { cpuPerHeartbeat, memoryPerPeer } =
+      detectors.find(({ label }) => label === configuration!.label) ?? {};
     const costs = [
       ...(typeof cpuPerHeartbeat?.value === 'number'
         ? [`${formatCpuTime(cpuPerHeartbeat.value)} CPU per heartbeat`]
@@ -85,7 +88,12 @@ export function buildDetectorOverheadFacts(
         : []),
     ];
     return costs.length > 0
-      ? [[setting!.cluster ? `detector in ${setting!.name}` : setting!.name, costs.join(', ')]]
+      ? [
+          [
+            configuration!.cluster ? `detector in ${configuration!.name}` : configuration!.name,
+            costs.join(', '),
+          ],
+        ]
       : [];
   });
 }

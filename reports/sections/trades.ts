@@ -66,17 +66,17 @@ export function buildConfigurationTables(group: ScenarioGroup, place = 'in the r
       ),
       defineNumberColumn(
         'detection p50',
-        (setting) =>
-          setting.slowest === null
-            ? formatTime(setting.typical, setting)
-            : formatMedianDetectionTime(setting),
+        (configuration) =>
+          configuration.slowest === null
+            ? formatTime(configuration.typical, configuration)
+            : formatMedianDetectionTime(configuration),
         'Median time from a crash to its detection.',
       ),
       hasP99
         ? defineNumberColumn('p99', formatP99, '99% of crashes were detected within this time.')
         : defineNumberColumn(
             'max',
-            (setting) => formatTime(setting.slowest, setting),
+            (configuration) => formatTime(configuration.slowest, configuration),
             'Longest detection time.',
           ),
       defineNumberColumn(
@@ -91,7 +91,8 @@ export function buildConfigurationTables(group: ScenarioGroup, place = 'in the r
       ),
       defineNumberColumn(
         'known to all nodes',
-        (setting) => (setting.cluster ? formatTime(setting.cluster.knownToAll, setting) : '–'),
+        (configuration) =>
+          configuration.cluster ? formatTime(configuration.cluster.knownToAll, configuration) : '–',
         'Median time from a crash until all nodes have detected it.',
       ),
       defineNumberColumn('missed crashes', ({ unnoticed }) => (unnoticed === 0 ? '–' : String(unnoticed))),
@@ -104,8 +105,8 @@ export function buildConfigurationTables(group: ScenarioGroup, place = 'in the r
         traffic?.per === 'node' ? formatRoundedNumber(traffic.messages) : '–',
       ),
       {
-        ...defineTextColumn<ConfigurationSummary>('mostly in', (setting) =>
-          scenarios.length > 1 ? buildWorstScenarioCell(setting, scenarios) : '',
+        ...defineTextColumn<ConfigurationSummary>('mostly in', (configuration) =>
+          scenarios.length > 1 ? buildWorstScenarioCell(configuration, scenarios) : '',
         ),
         minor: shown.length > 1,
       },
@@ -118,7 +119,7 @@ export function buildConfigurationTables(group: ScenarioGroup, place = 'in the r
     ],
     {
       ...(title !== undefined && { title }),
-      markOf: (setting) => (winners.includes(setting) ? 'winner' : undefined),
+      markOf: (configuration) => (winners.includes(configuration) ? 'winner' : undefined),
       settingOf: ({ label }) => label,
       notes: [
         [...(areAllOptimal ? [ALL_OPTIMAL_NOTE] : []), ...describeTableContext(group, place)].join(' '),
@@ -167,14 +168,14 @@ function formatNodeTraffic({ traffic, cluster }: Pick<Figures, 'traffic' | 'clus
  * scenarios had some too.
  */
 function buildWorstScenarioCell(
-  setting: ConfigurationSummary,
+  configuration: ConfigurationSummary,
   scenarios: readonly ScenarioResult[],
 ): TableCell {
-  const [worst, next] = rankScenariosByFalsePositives(setting, scenarios);
+  const [worst, next] = rankScenariosByFalsePositives(configuration, scenarios);
   if (!worst) return { text: '–' };
   return {
     text: worst.scenario.name,
-    ...(next && { small: `${Math.round((100 * worst.count) / setting.falsePositives)}% of them` }),
+    ...(next && { small: `${Math.round((100 * worst.count) / configuration.falsePositives)}% of them` }),
   };
 }
 
@@ -224,8 +225,11 @@ export function selectConfigurationsForTable(group: ScenarioGroup): readonly Con
     ].slice(0, MAX_TABLE_ROWS / 2),
   );
   const fill = (others: readonly ConfigurationSummary[]): void => {
-    const remaining = others.filter((setting) => !shown.has(setting)).toSorted(compareByFalsePositives);
-    for (const setting of downsampleEvenly(remaining, MAX_TABLE_ROWS - shown.size)) shown.add(setting);
+    const remaining = others
+      .filter((configuration) => !shown.has(configuration))
+      .toSorted(compareByFalsePositives);
+    for (const configuration of downsampleEvenly(remaining, MAX_TABLE_ROWS - shown.size))
+      shown.add(configuration);
   };
   fill(configurations.filter(({ isBest }) => isBest));
   fill(configurations);
@@ -237,7 +241,7 @@ function findClosestToBudget(group: ScenarioGroup): readonly ConfigurationSummar
   const answer = findHeadlineAnswer(group);
   if (answer?.kind !== 'nobody without false positives') return [];
   return answer.candidates.flatMap((label) =>
-    group.configurations.filter((setting) => setting.label === label),
+    group.configurations.filter((configuration) => configuration.label === label),
   );
 }
 
@@ -246,7 +250,10 @@ function placeModelsAfterSystems(
   configurations: readonly ConfigurationSummary[],
 ): readonly ConfigurationSummary[] {
   const models = Map.groupBy(configurations, ({ modelOf }) => modelOf);
-  return (models.get(undefined) ?? []).flatMap((setting) => [setting, ...(models.get(setting.label) ?? [])]);
+  return (models.get(undefined) ?? []).flatMap((configuration) => [
+    configuration,
+    ...(models.get(configuration.label) ?? []),
+  ]);
 }
 
 function compareByFalsePositives(a: ConfigurationSummary, b: ConfigurationSummary): number {
@@ -261,8 +268,8 @@ function compareByFalsePositives(a: ConfigurationSummary, b: ConfigurationSummar
 /**
  * Builds the cell with the worst check verdict of a configuration. The cell is empty if there are no checks.
  */
-function buildChecksCell(setting: ConfigurationSummary): TableCell {
-  const verdicts = setting.rows.flatMap(getRowChecks).map(toDisplayedVerdict);
+function buildChecksCell(configuration: ConfigurationSummary): TableCell {
+  const verdicts = configuration.rows.flatMap(getRowChecks).map(toDisplayedVerdict);
   const verdict = VERDICTS_WORST_FIRST.find((severity) => verdicts.includes(severity));
   return { text: verdict === 'fail' ? 'FAIL' : (verdict ?? ''), verdict };
 }
@@ -279,11 +286,11 @@ const VERDICTS_WORST_FIRST: readonly DisplayedVerdict[] = [
  * Describes why a configuration cannot win, apart from a failed check. Returns an empty string if there is no
  * such reason.
  */
-function describeDisqualification(setting: ConfigurationSummary): string {
-  const { flaw } = setting;
+function describeDisqualification(configuration: ConfigurationSummary): string {
+  const { flaw } = configuration;
   // "On a cliff" warns that a small change would cause many more false positives. That is not worth
   // mentioning for a configuration that already exceeds the budget.
-  if (flaw === undefined || (flaw === 'on a cliff' && exceedsBudget(setting))) return '';
+  if (flaw === undefined || (flaw === 'on a cliff' && exceedsBudget(configuration))) return '';
   return {
     'failed a check': '',
     'persistent suspicion': 'a persistent suspicion',

@@ -21,11 +21,13 @@ export function renderConfigurationTable(
   columns: number,
   rows: number,
 ): ScreenLine[] {
-  const { param, settings, since, now, inUse } = snapshot;
+  const { param, settings: configurations, since, now, inUse } = snapshot;
   const first = `${param}, since ${formatEventTime(since, now)}`;
   const heads = columns >= 76 ? ['false positives', 'detection time'] : ['false', 'detection'];
   const widths = heads.map((head) => measureTerminalWidth(head) + COLUMN_GAP);
-  const names = settings.map(({ name, isToday }) => `${escapeForScreen(name)}${isToday ? ` ${inUse}` : ''}`);
+  const names = configurations.map(
+    ({ name, isToday }) => `${escapeForScreen(name)}${isToday ? ` ${inUse}` : ''}`,
+  );
   const room = columns - 2 - widths[0]! - widths[1]!;
   const width = Math.min(room, Math.max(...[first, ...names].map(measureTerminalWidth)));
   const hasNames = room - width >= MIN_SUSPECTS_WIDTH + COLUMN_GAP;
@@ -33,23 +35,23 @@ export function renderConfigurationTable(
     `${alignLeft(name, width)}${cells.map((cell, i) => alignRight(cell, widths[i]!)).join('')}${hasNames ? `${' '.repeat(COLUMN_GAP)}${suspects}` : ''}`;
   return [
     { text: `  ${line(first, heads, 'suspects')}`, tone: 'weak' },
-    ...selectAroundCurrent(settings, rows - 1).map((setting): ScreenLine => {
-      const { isToday, falsePositives, wait, suspects } = setting;
+    ...selectAroundCurrent(configurations, rows - 1).map((configuration): ScreenLine => {
+      const { isToday, falsePositives, wait, suspects } = configuration;
       const cells = [String(falsePositives), wait === undefined ? '-' : formatDurationTwoUnits(wait)];
-      const text = line(names[settings.indexOf(setting)]!, cells, suspects.join(', '));
+      const text = line(names[configurations.indexOf(configuration)]!, cells, suspects.join(', '));
       return { text: `${isToday ? '>' : ' '} ${text}`, tone: isToday ? 'strong' : undefined };
     }),
   ];
 }
 
 function selectAroundCurrent(
-  settings: readonly ConfigurationSnapshot[],
+  configurations: readonly ConfigurationSnapshot[],
   maxCount: number,
 ): readonly ConfigurationSnapshot[] {
   const currentIndex = Math.max(
     0,
-    settings.findIndex(({ isToday }) => isToday),
+    configurations.findIndex(({ isToday }) => isToday),
   );
-  const first = Math.max(0, Math.min(currentIndex - (maxCount >> 1), settings.length - maxCount));
-  return settings.slice(first, first + maxCount);
+  const first = Math.max(0, Math.min(currentIndex - (maxCount >> 1), configurations.length - maxCount));
+  return configurations.slice(first, first + maxCount);
 }

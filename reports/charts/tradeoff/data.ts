@@ -69,8 +69,8 @@ export function buildTradeoffData(group: ScenarioGroup, budgets: readonly number
   const statistic = chooseSharedDetectionStatistic(group);
   const isTimed = hasDetectionTimes(group);
   const { highlighted } = buildBudgetView(group, resolveFalsePositiveBudget(group));
-  const points = group.configurations.map((setting, index) => {
-    const point = buildPoint(setting, getCurveName(setting, group), statistic);
+  const points = group.configurations.map((configuration, index) => {
+    const point = buildPoint(configuration, getCurveName(configuration, group), statistic);
     return isTimed ? point : { ...point, x: { value: 2 ** (index / group.configurations.length) } };
   });
   return {
@@ -93,10 +93,11 @@ export function buildScenarioTradeoffData(
 ): TradeoffData {
   const [scenarioGroup] = groupScenarios([scenario]) as [ScenarioGroup];
   const statistic = chooseScenarioDetectionStatistic(scenarioGroup, group);
-  const points = scenarioGroup.configurations.flatMap((setting): TradeoffPoint[] => {
-    const pooled = overall.points[group.configurations.findIndex(({ label }) => label === setting.label)];
+  const points = scenarioGroup.configurations.flatMap((configuration): TradeoffPoint[] => {
+    const pooled =
+      overall.points[group.configurations.findIndex(({ label }) => label === configuration.label)];
     if (!pooled) return [];
-    const point = buildPoint(setting, pooled.curve, statistic);
+    const point = buildPoint(configuration, pooled.curve, statistic);
     return [{ ...point, name: pooled.name, ...(!hasDetectionTimes(scenarioGroup) && { x: pooled.x }) }];
   });
   return { points, views: overall.views };
@@ -123,30 +124,31 @@ export function chooseScenarioDetectionStatistic(
 }
 
 function buildPoint(
-  setting: ConfigurationSummary,
+  configuration: ConfigurationSummary,
   curve: string,
   statistic: DetectionStatistic,
 ): TradeoffPoint {
-  const time = getDetectionTimeStatistic(setting, statistic);
-  const flaw = describeFlaw(setting);
-  const isOffCurve = !setting.isComparable || setting.unnoticed > 0 || hasPersistentSuspicion(setting);
-  const interval = formatRateConfidenceInterval(setting.perHour);
+  const time = getDetectionTimeStatistic(configuration, statistic);
+  const flaw = describeFlaw(configuration);
+  const isOffCurve =
+    !configuration.isComparable || configuration.unnoticed > 0 || hasPersistentSuspicion(configuration);
+  const interval = formatRateConfidenceInterval(configuration.perHour);
   const values = [
-    ...(hasDetectionTimes({ configurations: [setting] })
+    ...(hasDetectionTimes({ configurations: [configuration] })
       ? [`${statistic} ${time === null ? 'unknown' : formatMeasuredSeconds(time)}`]
       : []),
-    `${formatFalsePositiveRate(setting.perHour)}/link-hour${interval && ` (${interval})`}`,
+    `${formatFalsePositiveRate(configuration.perHour)}/link-hour${interval && ` (${interval})`}`,
     ...(flaw === undefined ? [] : [flaw]),
   ];
   return {
-    id: setting.label,
-    name: setting.name,
+    id: configuration.label,
+    name: configuration.name,
     curve,
     x: { value: time === null ? null : time / 1000 },
-    y: setting.perHour,
+    y: configuration.perHour,
     ...(flaw !== undefined && { flaw }),
     ...(isOffCurve && { isOffCurve }),
-    description: `${setting.name}: ${values.join(', ')}`,
+    description: `${configuration.name}: ${values.join(', ')}`,
   };
 }
 
@@ -155,13 +157,15 @@ function buildPoint(
  * protocol and its detector, each value of the protocol's parameters gets a curve, such as `push+fixed
  * interval=50ms`.
  */
-function getCurveName(setting: ConfigurationSummary, { configurations }: ScenarioGroup): string {
-  const { name, params } = splitLabelIntoNameAndParams(setting);
-  if (setting.traffic?.per !== 'node') return name;
+function getCurveName(configuration: ConfigurationSummary, { configurations }: ScenarioGroup): string {
+  const { name, params } = splitLabelIntoNameAndParams(configuration);
+  if (configuration.traffic?.per !== 'node') return name;
   const sameSubject = configurations.filter((other) => splitLabelIntoNameAndParams(other).name === name);
   // Configurations with the same protocol parameters send the same messages, so equal traffic identifies
   // them.
-  const sameTraffic = sameSubject.filter(({ traffic }) => traffic?.wireBytes === setting.traffic?.wireBytes);
+  const sameTraffic = sameSubject.filter(
+    ({ traffic }) => traffic?.wireBytes === configuration.traffic?.wireBytes,
+  );
   if (sameTraffic.length < 2) return name;
   const isInAll = (param: string, configurations: readonly ConfigurationSummary[]): boolean =>
     configurations.every((other) => splitLabelIntoNameAndParams(other).params.includes(param));
@@ -180,16 +184,16 @@ export function summarizePointFlaws({ points }: TradeoffData): string {
   return [...new Set(flaws)].join(', ');
 }
 
-function describeFlaw(setting: ConfigurationSummary): string | undefined {
-  const { flaw, unnoticed, isComparable, crashes, observedTime } = setting;
+function describeFlaw(configuration: ConfigurationSummary): string | undefined {
+  const { flaw, unnoticed, isComparable, crashes, observedTime } = configuration;
   if (flaw === 'failed a check') return flaw;
-  if (hasPersistentSuspicion(setting)) return 'kept a peer suspected';
+  if (hasPersistentSuspicion(configuration)) return 'kept a peer suspected';
   if (unnoticed > 0) return `missed ${pluralize(unnoticed, 'crash', 'crashes')}`;
   if (!isComparable) return 'not comparable';
   if (crashes > 0 && observedTime === 0) return 'false positives not measured';
   // "On a cliff" warns that a small change would cause many more false positives. That is not worth
   // mentioning for a configuration that already exceeds the budget.
-  return flaw === 'on a cliff' && !exceedsBudget(setting) ? flaw : undefined;
+  return flaw === 'on a cliff' && !exceedsBudget(configuration) ? flaw : undefined;
 }
 
 /** The most tied winners that the chart highlights with a ring. More rings would hide the points. */
@@ -197,11 +201,11 @@ const MAX_RINGS = 3;
 
 function buildBudgetView(group: ScenarioGroup, budget: number): FalsePositiveBudgetView {
   const fastest = findFastestWithinBudget(group, budget);
-  const { verdict, setting } = fastest;
+  const { verdict, setting: configuration } = fastest;
   // With the run's own budget, the chart must show the same winners as the headline.
   const winners = budget === resolveFalsePositiveBudget(group) ? findWinningConfigurations(group) : [];
-  const isCandidate = setting !== undefined && verdict !== 'over budget';
-  const chosen = winners.length > 0 ? winners.slice(0, MAX_RINGS) : isCandidate ? [setting] : [];
+  const isCandidate = configuration !== undefined && verdict !== 'over budget';
+  const chosen = winners.length > 0 ? winners.slice(0, MAX_RINGS) : isCandidate ? [configuration] : [];
   const isUndecided = isRunTooShortToChoose(fastest);
   const statistic = chooseSharedDetectionStatistic(group);
   const choices = chosen.map((choice, index) => {
@@ -223,7 +227,7 @@ function buildBudgetView(group: ScenarioGroup, budget: number): FalsePositiveBud
 export interface TrafficAxis {
   /** The title of the axis, such as "traffic per link, on the wire". */
   readonly title: string;
-  bytesPerSecond(setting: ConfigurationSummary): number | undefined;
+  bytesPerSecond(configuration: ConfigurationSummary): number | undefined;
 }
 
 /**
@@ -260,11 +264,15 @@ export function buildTrafficTradeoffData(
   tradeoff: TradeoffData,
 ): TradeoffData | undefined {
   const { bytesPerSecond } = describeTrafficAxis(group.configurations);
-  const points = group.configurations.flatMap((setting, index) => {
-    const value = bytesPerSecond(setting);
+  const points = group.configurations.flatMap((configuration, index) => {
+    const value = bytesPerSecond(configuration);
     if (value === undefined) return [];
     return [
-      { ...tradeoff.points[index]!, y: { value }, description: `${setting.name}: ${formatByteRate(value)}` },
+      {
+        ...tradeoff.points[index]!,
+        y: { value },
+        description: `${configuration.name}: ${formatByteRate(value)}`,
+      },
     ];
   });
   const amounts = points.map(({ y }) => y.value);
@@ -298,16 +306,16 @@ export function buildHeartbeatIntervalPoints(
   const hasTrafficLimit = frontier.some(({ exceededLimits }) => exceededLimits !== undefined);
   const chosen = hasTrafficLimit ? findRecommendedFrontierPoint(frontier)?.group : sweep.main;
   return frontier.flatMap((point): HeartbeatIntervalPoint[] => {
-    const { setting, verdict, interval, group } = point;
-    if (!setting || verdict === 'over budget') return [];
-    const time = getDetectionTimeStatistic(setting, statistic);
-    const traffic = bytesPerSecond(setting);
+    const { setting: configuration, verdict, interval, group } = point;
+    if (!configuration || verdict === 'over budget') return [];
+    const time = getDetectionTimeStatistic(configuration, statistic);
+    const traffic = bytesPerSecond(configuration);
     if (time === null || traffic === undefined) return [];
     const caveat = describeCaveat(point);
     return [
       {
         title: `every ${formatHeartbeatInterval(interval)}`,
-        details: [`${formatMeasuredSeconds(time)} for ${formatByteRate(traffic)}`, setting.name],
+        details: [`${formatMeasuredSeconds(time)} for ${formatByteRate(traffic)}`, configuration.name],
         seconds: time / 1000,
         bytesPerSecond: traffic,
         ...(caveat !== undefined && { caveat }),

@@ -58,11 +58,11 @@ export function renderBudgetStatement(group: ScenarioGroup): Html {
 
 function renderBudgetChoice(group: ScenarioGroup, budget: number): Html {
   const fastest = findFastestWithinBudget(group, budget);
-  const { verdict, setting, rivals } = fastest;
-  if (!setting) return html`<b class="bad">Every configuration is ruled out.</b>`;
-  const { name, perHour } = setting;
+  const { verdict, setting: configuration, rivals } = fastest;
+  if (!configuration) return html`<b class="bad">Every configuration is ruled out.</b>`;
+  const { name, perHour } = configuration;
   if (verdict === 'over budget') {
-    const worst = describeWorstScenario(setting, budget);
+    const worst = describeWorstScenario(configuration, budget);
     const rate =
       (perHour.low ?? 0) > budget || !worst ? `${formatFalsePositiveRate(perHour)} per link-hour` : worst;
     return group.configurations.length === 1
@@ -77,17 +77,19 @@ function renderBudgetChoice(group: ScenarioGroup, budget: number): Html {
     return html`<b>This run is too short to decide:</b> ${name} ${reason}.`;
   }
   const statistic = chooseSharedDetectionStatistic(group);
-  const time = `${statistic} ${formatMeasuredSeconds(getDetectionTimeStatistic(setting, statistic))}`;
+  const time = `${statistic} ${formatMeasuredSeconds(getDetectionTimeStatistic(configuration, statistic))}`;
   const names = rivals.length === 1 ? rivals[0]!.name : `${rivals.length} others`;
   const limit =
-    budget === resolveFalsePositiveBudget(group) && reliesOnThresholds(setting) ? 'the thresholds' : 'budget';
+    budget === resolveFalsePositiveBudget(group) && reliesOnThresholds(configuration)
+      ? 'the thresholds'
+      : 'budget';
   if (isRunTooShortToChoose(fastest)) {
     const rival = rivals.length === 1 ? names : `one of ${names}`;
     return html`<b>This run is too short to decide:</b> ${name} is within ${limit}, but a longer run may prefer ${rival}.`;
   }
   const tie = rivals.length > 0 && ` Tied with ${names}.`;
   const lead = `${group.configurations.length === 1 ? 'Within' : 'Fastest within'} ${limit}`;
-  return html`${lead}: <b class="chosen">${name}</b>, ${time}.${tie || explainFasterRival(group, setting, budget)}`;
+  return html`${lead}: <b class="chosen">${name}</b>, ${time}.${tie || explainFasterRival(group, configuration, budget)}`;
 }
 
 /**
@@ -96,17 +98,17 @@ function renderBudgetChoice(group: ScenarioGroup, budget: number): Html {
  */
 function explainFasterRival(group: ScenarioGroup, chosen: ConfigurationSummary, budget: number): string {
   const statistic = chooseSharedDetectionStatistic(group);
-  const getTime = (setting: ConfigurationSummary): number =>
-    getDetectionTimeStatistic(setting, statistic) ?? Number.POSITIVE_INFINITY;
+  const getTime = (configuration: ConfigurationSummary): number =>
+    getDetectionTimeStatistic(configuration, statistic) ?? Number.POSITIVE_INFINITY;
   const [fastestRival] = group.configurations
     .filter(
       ({ flaw, unnoticed, isComparable, modelOf }) => !flaw && unnoticed === 0 && isComparable && !modelOf,
     )
-    .filter((setting) => (setting.perHour.high ?? Number.POSITIVE_INFINITY) <= budget)
+    .filter((configuration) => (configuration.perHour.high ?? Number.POSITIVE_INFINITY) <= budget)
     .filter(
-      (setting) =>
-        formatMeasuredSeconds(getTime(setting)) !== formatMeasuredSeconds(getTime(chosen)) &&
-        getTime(setting) < getTime(chosen),
+      (configuration) =>
+        formatMeasuredSeconds(getTime(configuration)) !== formatMeasuredSeconds(getTime(chosen)) &&
+        getTime(configuration) < getTime(chosen),
     )
     .sort((a, b) => getTime(a) - getTime(b));
   if (!fastestRival) return '';

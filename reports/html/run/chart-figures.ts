@@ -193,7 +193,7 @@ function describeConditions({ scenarios, cluster, configurations }: ScenarioGrou
 }
 
 function formatTimeAxisTitle(group: ScenarioGroup): string {
-  const crashes = findMax(group.configurations.map((setting) => setting.crashes));
+  const crashes = findMax(group.configurations.map((configuration) => configuration.crashes));
   const sample =
     crashes > 0
       ? ` of ${formatWithThousandsSeparators(crashes)} ${nounForCount(crashes, 'crash', 'crashes')}`

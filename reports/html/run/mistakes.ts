@@ -30,27 +30,32 @@ interface FalsePositive {
 }
 
 export function renderFalsePositivesSection(page: RunPageContext): Html {
-  const settings = page.groups.flatMap((group) =>
+  const configurations = page.groups.flatMap((group) =>
     // The winner comes first, followed by the Pareto-optimal configurations.
     group.configurations.toSorted((a, b) => getPriority(b, group.winner) - getPriority(a, group.winner)),
   );
-  const eventsByConfiguration = settings.map(listLongestFalsePositives).filter(({ length }) => length > 0);
+  const eventsByConfiguration = configurations
+    .map(listLongestFalsePositives)
+    .filter(({ length }) => length > 0);
   const shown = selectRoundRobin(eventsByConfiguration);
   if (shown.length === 0) return html``;
-  const omittedCount = eventsByConfiguration.length - new Set(shown.map(({ setting }) => setting)).size;
+  const omittedCount =
+    eventsByConfiguration.length - new Set(shown.map(({ setting: configuration }) => configuration)).size;
   const command = buildExplainCommandLine(page.result, eventsByConfiguration[0]![0]!.setting.label);
   return html`<section class="mistakes" aria-labelledby="mistakes:"><h2 id="mistakes:">Longest false positives</h2>
 <p class="say">Shown for ${omittedCount > 0 ? pluralize(eventsByConfiguration.length - omittedCount, 'configuration') : 'each configuration'}.${command && html` To explain another false positive, run this command with a different <code>-d</code>, <code>--peer</code> or <code>--at</code>: <code>${command}</code>`}</p>
 ${shown.map((falsePositive) => renderFalsePositive(falsePositive, page))}</section>`;
 }
 
-function getPriority(setting: ConfigurationSummary, winner: ConfigurationSummary | undefined): number {
-  return setting === winner ? 2 : Number(setting.isBest);
+function getPriority(configuration: ConfigurationSummary, winner: ConfigurationSummary | undefined): number {
+  return configuration === winner ? 2 : Number(configuration.isBest);
 }
 
-function listLongestFalsePositives(setting: ConfigurationSummary): FalsePositive[] {
-  return setting.rows
-    .flatMap(({ row: { longest }, scenario }) => (longest ? [{ setting, scenario, longest }] : []))
+function listLongestFalsePositives(configuration: ConfigurationSummary): FalsePositive[] {
+  return configuration.rows
+    .flatMap(({ row: { longest }, scenario }) =>
+      longest ? [{ setting: configuration, scenario, longest }] : [],
+    )
     .sort((a, b) => b.longest.lasted - a.longest.lasted);
 }
 
@@ -67,17 +72,19 @@ function selectRoundRobin(eventsByConfiguration: readonly (readonly FalsePositiv
 }
 
 function renderFalsePositive(
-  { setting, scenario, longest }: FalsePositive,
+  { setting: configuration, scenario, longest }: FalsePositive,
   { result }: RunPageContext,
 ): Html {
   const { trial, lasted, incident } = longest;
   const clock = createIncidentTimeFormatter(undefined, incident.interval, trial);
-  const explanation = describeIncident(incident, { title: setting.name, param: '', today: '' }, clock).join(
-    ' ',
-  );
+  const explanation = describeIncident(
+    incident,
+    { title: configuration.name, param: '', today: '' },
+    clock,
+  ).join(' ');
   const where = result.scenarios.length > 1 ? ` in ${scenario.title}` : '';
-  const command = buildExplainCommandLine(result, setting.label, { scenario, longest });
-  return html`<details><summary>${setting.name}: ${formatMeasuredSeconds(lasted)}${where} <span>${incident.peer}, trial ${trial + 1}</span></summary>
+  const command = buildExplainCommandLine(result, configuration.label, { scenario, longest });
+  return html`<details><summary>${configuration.name}: ${formatMeasuredSeconds(lasted)}${where} <span>${incident.peer}, trial ${trial + 1}</span></summary>
 <p>${explanation}</p>${incident.heartbeats.length > 0 && renderHeartbeatDiagram(incident)}${command && html`<p class="fine">Find a fix: <code>${command}</code></p>`}</details>
 `;
 }

@@ -124,7 +124,7 @@ function formatCaptions(
         ? `no crashes; pooled ${chooseSharedDetectionStatistic(group)}`
         : 'no crashes',
     };
-  const crashes = findMax(alone.configurations.map((setting) => setting.crashes));
+  const crashes = findMax(alone.configurations.map((configuration) => configuration.crashes));
   const sample =
     crashes > 0
       ? ` of ${formatWithThousandsSeparators(crashes)} ${nounForCount(crashes, 'crash', 'crashes')}`

@@ -88,8 +88,8 @@ export function renderDetectorOverheadCard(
   if (!measured)
     return renderCard(title, [], [], ['Not measured: this run has no saved CPU or memory measurements.']);
   const byLabel = new Map(measured.detectors.map((overhead) => [overhead.label, overhead]));
-  const settings = groups.flatMap((group) => group.configurations);
-  const detectors = [...Map.groupBy(settings, ({ detector }) => detector)].map(
+  const configurations = groups.flatMap((group) => group.configurations);
+  const detectors = [...Map.groupBy(configurations, ({ detector }) => detector)].map(
     ([name, detectorConfigurations]) => {
       const labels = [...new Set(detectorConfigurations.map(({ label }) => label))];
       return {

@@ -129,13 +129,14 @@ function buildColumns(groups: readonly ScenarioGroup[]): Column[] {
       head: html`Detection`,
       detail: hasP99 ? 'p99' : 'p50',
       label: `detection\n${hasP99 ? 'p99' : 'p50'}`,
-      cell: ({ setting }) => (setting ? renderDetectionCell(setting, hasP99) : html`–`),
+      cell: ({ setting: configuration }) =>
+        configuration ? renderDetectionCell(configuration, hasP99) : html`–`,
     },
     {
       head: html`False positives`,
       detail: 'per link-hour, 95% CI',
       label: 'false positives\nper link-hour',
-      cell: ({ setting }) => (setting ? renderRateCell(setting) : html`–`),
+      cell: ({ setting: configuration }) => (configuration ? renderRateCell(configuration) : html`–`),
     },
     ...(hasRivals ? [limitedBy] : []),
     {
@@ -149,12 +150,12 @@ function buildColumns(groups: readonly ScenarioGroup[]): Column[] {
   ];
 }
 
-function renderDetectionCell(setting: ConfigurationSummary, hasP99: boolean): Html {
-  const { p99 = null, slowest } = setting;
+function renderDetectionCell(configuration: ConfigurationSummary, hasP99: boolean): Html {
+  const { p99 = null, slowest } = configuration;
   if (hasP99) {
-    return html`<b>${p99 === null ? 'missed' : formatMeasuredSeconds(p99)}</b><small>p50 ${formatMedianDetectionTime(setting)}</small>`;
+    return html`<b>${p99 === null ? 'missed' : formatMeasuredSeconds(p99)}</b><small>p50 ${formatMedianDetectionTime(configuration)}</small>`;
   }
-  return html`<b>${formatMedianDetectionTime(setting)}</b><small>max ${formatMeasuredSeconds(slowest)}</small>`;
+  return html`<b>${formatMedianDetectionTime(configuration)}</b><small>max ${formatMeasuredSeconds(slowest)}</small>`;
 }
 
 function renderRateCell({ perHour }: ConfigurationSummary): Html {
@@ -217,13 +218,13 @@ const VERDICT_NOTES: Readonly<Record<BudgetVerdict, string | undefined>> = {
 };
 
 function renderConfiguration({
-  setting,
+  setting: configuration,
   verdict,
   exceededLimits = [],
   isDominated,
 }: IntervalFrontierPoint): Html {
   const problems = [VERDICT_NOTES[verdict], ...exceededLimits.map((limit) => `does not pass ${limit}`)];
-  return html`${setting && html`<small>${setting.name}</small>`}${problems.map((problem) => problem !== undefined && html`<small class="bad">${problem}</small>`)}${isDominated && html`<small>a longer interval is as fast</small>`}`;
+  return html`${configuration && html`<small>${configuration.name}</small>`}${problems.map((problem) => problem !== undefined && html`<small class="bad">${problem}</small>`)}${isDominated && html`<small>a longer interval is as fast</small>`}`;
 }
 
 function renderClusterBudget(sweeps: readonly HeartbeatIntervalSweep[]): Html {
