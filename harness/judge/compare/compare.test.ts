@@ -8,8 +8,8 @@ import { METRIC_CORRECTIONS, TRUTH_DEPENDENT_METRICS } from './corrections.ts';
 import type { ComparisonSide, ComparisonSideScenario, MetricComparison } from './result.ts';
 
 /**
- * False positives in bursts, which depend on an impairment that both sides share, and four crashes for each
- * trial.
+ * Generates per-trial results with bursts of false positives and four crashes per trial. `impairment` sets
+ * the mean number of bursts in each trial, and is the same for both compared results.
  */
 function columns(impairment: readonly number[], random: Rng, rate = 1, time = 1): PerTrialValues {
   const falsePositives = impairment.map((mean) => {
@@ -125,8 +125,8 @@ test('counts crashes that only one side missed', () => {
 });
 
 test('faster with more false positives is a trade, and no difference at equal detection times', () => {
-  // both versions have the same curve, e times fewer false positives for each 50 ms, but their settings
-  // differ
+  // Both versions have the same trade-off curve, with e times fewer false positives for each 50 ms, but they
+  // ran different configurations.
   const curve = (times: readonly number[]) =>
     Object.fromEntries(
       times.map((time, setting) => [
@@ -162,7 +162,7 @@ test('compares a live with a simulated run crash by crash, and never calls them 
   expect(found.scenarios[0]).toMatchObject({ clusters: ['simulated', 'live'], crashes: 30 });
   expect(found.scenarios[0]!.rows[0]!.typical).toMatchObject({ difference: -2, crashes: 30 });
   expect(only(found, 'detection_time_mean')).toMatchObject({ verdict: 'no difference', identical: false });
-  // neither side has a false positive
+  // Neither result has a false positive.
   expect(only(found, 'false_positive_rate')).toMatchObject({ verdict: 'inconclusive', identical: false });
 });
 
@@ -215,7 +215,7 @@ test('a single figure of each side is enough to compare sizes', () => {
 
 describe('figures that both sides compute differently', () => {
   const crashes = (time: number) => ({ detection: Array.from({ length: 30 }, (_, i) => [time + (i % 10)]) });
-  /** A run of a heartbeat pattern, whose trials need not repeat in another version. */
+  /** Builds a run of a protocol. Another flatline version need not reproduce a protocol's trials. */
   const side = (flatline: string, time: number, observedTime: number) => {
     const trials = {
       observedTime: Array.from({ length: 30 }, () => [observedTime]),
@@ -308,7 +308,7 @@ describe('figures that both sides compute differently', () => {
 
 describe('a baseline from before 0.4.0', () => {
   const TRIALS = 30;
-  /** Each trial has about so many false positives of 100 ms. */
+  /** Builds a result in which each trial has `count` or `count + 1` false positives of 100 ms each. */
   const side = (
     flatline: string,
     count: number,
@@ -370,10 +370,10 @@ describe('a baseline from before 0.4.0', () => {
 
   test('of a real system is compared on the pairs that watch each other', () => {
     const real = { cluster: 'real' } as const;
-    // a server with 3 clients: 3 of 12 pairs
+    // In a cluster of one server and 3 clients, only 3 of the 12 pairs are monitored.
     const before = side('0.3.0', 20, real, 240_000);
     const unchanged = compareSides(before, side('0.4.0', 20, real), DEFAULT_TEST_COMPARE_OPTIONS);
-    // 20.5 in a minute
+    // An average of 20.5 false positives per minute is 1230 per hour.
     expect(only(unchanged, 'false_positive_rate')).toMatchObject({ a: 1230, b: 1230 });
     expect(unchanged.verdicts.worse).toBe(0);
     expect(unchanged.redefined!.flatMap(({ metrics }) => metrics)).toEqual(

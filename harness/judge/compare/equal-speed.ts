@@ -17,7 +17,7 @@ import type { ComparisonSideRow, ComparisonSideScenario } from './result.ts';
 /** One detector's false-positive rates on both sides, measured at equal detection times. */
 export interface EqualSpeedMeasurement {
   readonly detector: string;
-  /** The reason why the detector cannot be compared this way. Absent if `measured` is set. */
+  /** The reason why the detector cannot be compared at equal detection times. Absent if `measured` is set. */
   readonly unmatched?: string;
   /** The mean detection times at which the curves are compared, in ms. */
   readonly times?: readonly number[];
@@ -59,8 +59,9 @@ function findVaryingParams(rows: readonly ComparisonSideRow[]): string[] {
 }
 
 /**
- * Builds a detector's curve, fastest point first. Configurations without false positives are left out,
- * because zero has no logarithm.
+ * Builds a detector's curve of false positives against mean detection time, with one point per configuration,
+ * fastest first. Configurations without false positives are left out, because the interpolation uses
+ * logarithms.
  */
 function buildCurve(side: ComparisonSideScenario, rows: readonly ComparisonSideRow[]): CurvePoint[] {
   return rows

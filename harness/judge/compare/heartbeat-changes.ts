@@ -1,6 +1,6 @@
 /**
- * Finds how the heartbeats of two sides differ. Users tune heartbeats on purpose, so sides with different
- * heartbeats are compared instead of rejected.
+ * Finds how the heartbeats of two compared results differ, for example in interval or size. Users tune
+ * heartbeats on purpose, so such results are compared instead of rejected.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Ms } from '../../base/model.ts';
@@ -38,9 +38,9 @@ export function canAffectTraffic({ interval, bytes, transport, pattern }: Heartb
 }
 
 /**
- * Returns whether the heartbeat intervals gave the two sides different trial schedules. The longest interval
- * of a run determines the rewarm period, the gap between random faults and, with `--interval`, the length of
- * crashes.
+ * Returns whether two results have different trial schedules because of their heartbeat intervals. The
+ * longest interval of a run determines the rewarm period and the time between random faults. With
+ * `--interval`, it also determines the length of crashes.
  */
 export function hasDifferentSchedule(a: ComparisonSideScenario, b: ComparisonSideScenario): boolean {
   if (a.interval !== b.interval || longestInterval(a) !== longestInterval(b)) return true;

@@ -9,7 +9,10 @@ const SLOW = { count: 3, endless: 0, longest: 2000 };
 const ENDLESS = { count: 3, endless: 3, longest: 16_000 };
 const TRIALS = 40;
 
-/** @param falsePositives per trial */
+/**
+ * Builds one of the two compared results.
+ * @param falsePositives The number of false positives per trial.
+ */
 function side(
   detectionTime: number,
   falsePositives: number,

@@ -1,7 +1,7 @@
 /**
  * Compares the persistent suspicions of two rows. Persistent suspicions make other metrics look better: a
- * suspected peer cannot be suspected again, and its crash is detected in 0 s. They are therefore a regression
- * by themselves, and a row that has them gets no `better` verdicts.
+ * suspected peer cannot be suspected again, and its crash is detected in 0 s. New persistent suspicions are
+ * therefore a regression by themselves, and they rule out `better` verdicts for their row.
  */
 import type { PersistentSuspicions } from '../../base/result.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
@@ -10,8 +10,9 @@ import type { MatchedRowPair } from './pairs.ts';
 import type { ComparisonSideRow } from './result.ts';
 
 /**
- * Compares the counts of persistent or endless suspicions. Returns undefined unless one side has a kind of
- * suspicion that the other side lacks. A single such suspicion decides, because it is a defect and not noise.
+ * Compares the number of persistent suspicions in two rows. If both rows have some, compares the number that
+ * never ended. Returns undefined if neither count separates the rows, that is, if no count is zero in one row
+ * only. A single such suspicion decides the verdict, because it is a defect and not noise.
  */
 export function measurePersistentSuspicions(row: MatchedRowPair): UnjudgedComparison | undefined {
   const a = row.a.persistent;

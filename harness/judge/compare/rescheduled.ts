@@ -1,6 +1,6 @@
 /**
- * A different heartbeat interval changes the trial schedule. This file withholds the verdicts that the new
- * schedule alone could cause.
+ * Handles two results whose trials have different schedules because their heartbeat intervals differ. A
+ * verdict that the schedule alone could cause becomes `inconclusive`.
  */
 import { TRUTH_DEPENDENT_METRICS } from './corrections.ts';
 import { computeObservedTimePerTrial, hasDifferentSchedule } from './heartbeat-changes.ts';
@@ -42,9 +42,9 @@ function withholdForCrashLength({
 }
 
 /**
- * Withholds `better` for false-positive metrics if the observed time per trial differs by more than the
+ * Forbids a `better` verdict on false positives if the observed time per trial differs by more than the
  * margin. A different rewarm period or longer crashes change which parts of a trial count, and those parts
- * have different faults. A regression still fails, as it does after a metric is redefined.
+ * have different faults. A `worse` verdict is still allowed, so that a regression fails.
  */
 function withholdForObservedTime(
   { metric }: UnjudgedComparison,

@@ -6,7 +6,8 @@ import { isDeepStrictEqual } from 'node:util';
 import type { ComparisonSideRow } from './result.ts';
 
 /**
- * The relative tolerance for a scaled parameter. The default detectors' times are rounded to three digits.
+ * The relative error that is accepted when a parameter is scaled to another heartbeat interval. The time
+ * parameters of the default detectors are rounded to three digits, so they do not scale exactly.
  */
 const ROUNDING_TOLERANCE = 0.01;
 

@@ -4,8 +4,9 @@ import type { ComparisonSideScenario } from './result.ts';
 type Match = readonly [a: ComparisonSideScenario, b: ComparisonSideScenario];
 
 /**
- * Matches scenarios by title, and then by base title and interval, which pairs a plain run with the same
- * interval in a sweep. Two plain runs have the same title even if their intervals differ.
+ * Matches the scenarios of two results by title. The remaining scenarios are matched by heartbeat interval
+ * and title without the sweep suffix. For example, `gc-pause` at 250 ms matches `gc-pause, every 250 ms` from
+ * a sweep.
  */
 export function matchScenarios(
   a: readonly ComparisonSideScenario[],

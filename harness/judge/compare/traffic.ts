@@ -21,7 +21,8 @@ export function hasSharedTraffic({ a, b }: ScenarioPair): boolean {
 }
 
 /**
- * Measures the traffic of a scenario without a protocol. Any row has that traffic, so no rows need to match.
+ * Compares the traffic of a scenario without a protocol. All rows of a result have the same traffic, so the
+ * first row of each result is used, even if the two rows are different detectors.
  */
 export function measureSharedTraffic(pair: ScenarioPair): UnjudgedComparison[] {
   const [a] = pair.a.rows;
@@ -86,9 +87,10 @@ export function findUnmeasuredTraffic(
 }
 
 /**
- * Derives a side's missing traffic from the other side's count and the two heartbeat intervals and sizes, or
- * returns null if that is impossible. Baselines of flatline 0.3 and earlier have no traffic without a
- * protocol, and a changed heartbeat must not pass just because of that.
+ * Estimates the traffic of a result that did not count it, by scaling the other result's count to this
+ * result's heartbeat interval and size. Returns null if that is impossible. Baselines of flatline 0.3 and
+ * earlier store traffic only for protocols, and more frequent or larger heartbeats must still show as a
+ * regression.
  */
 function deriveTraffic(metric: TrafficMetric, pair: ScenarioPair, side: 'a' | 'b'): number | null {
   const { interval, bytes } = pair.changes;

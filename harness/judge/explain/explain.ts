@@ -33,8 +33,9 @@ export interface Explanation {
   /** The name of the scenario. Only set when a run is explained. */
   readonly scenario?: string;
   /**
-   * The run's counts for this configuration in that scenario, or summed over all scenarios if nothing went
-   * wrong. Only set when a run is explained.
+   * The false positives and missed crashes of the explained configuration in the explained scenario. If the
+   * run had nothing to explain, they are summed over all searched configurations and scenarios. Only set when
+   * a run is explained.
    */
   readonly counts?: RunErrorCounts;
   /** The rows of a run whose replayed counts differ from the stored counts. Absent if there are none. */
@@ -68,13 +69,21 @@ export interface Explanation {
   };
   /** The event that is explained. Absent if there are too few heartbeats to evaluate anything. */
   readonly incident?: Incident;
-  /** When the peer was suspected. Only set if the watch was not listening during part of the timeout. */
+  /**
+   * When the peer was suspected. Only set if `flatline watch` was not listening during part of the timeout,
+   * which delayed the suspicion.
+   */
   readonly suspectedAt?: Ms;
   /** Set if the detector was still warming up, so that the suspicion does not count as a false positive. */
   readonly isEarly?: true;
-  /** The period in which the watch was not recording, if it affects the requested time or the incident. */
+  /**
+   * The period in which `flatline watch` was not recording, if it affects the requested time or the incident.
+   */
   readonly gap?: UnrecordedPeriod;
-  /** What happened after the crash in the trace of a watch. Times have the same origin as in `incident`. */
+  /**
+   * What became of a crashed peer: it is still silent, or it was heard again. Only set for a trace from
+   * `flatline watch`. Times have the same origin as in `incident`.
+   */
   readonly after?:
     | {
         readonly what: 'silent now';
@@ -82,12 +91,17 @@ export interface Explanation {
         readonly unrecorded?: Ms;
       }
     | { readonly what: 'heard again'; readonly until: Ms };
-  /** How many of the peers were silent at the moment of the event. Only set if most of them were. */
+  /**
+   * The number of peers that were silent at the moment of the event, and the number of all peers (`of`). Only
+   * set if there were at least three peers and most of them were silent.
+   */
   readonly together?: { readonly silent: number; readonly of: number };
   /** How each configuration would have handled the event, ordered from fast to slow. */
   readonly outcomes: readonly ConfigurationOutcome[];
   readonly remedy?: ConfigurationOutcome;
-  /** The command that decides, from the whole trace, whether to change the configuration. */
+  /**
+   * The command that the user can run to decide, from the whole trace, whether to change the configuration.
+   */
   readonly decide?: string;
   /** The amount of data on which the configurations were evaluated. */
   readonly basis: Basis;
@@ -129,9 +143,14 @@ interface Basis {
 export interface TraceChapter {
   readonly startedAt?: number | undefined;
   readonly scenario?: string;
-  /** The time span in which to look for events (default: all). The stories may extend beyond this span. */
+  /**
+   * The time span in which to look for events (default: no limit). Heartbeats outside the span are still
+   * replayed.
+   */
   readonly own?: TimeSpan;
-  /** The recorded duration of the chapter (default: until its last story ends). */
+  /**
+   * The time for which this part of the trace was recorded (default: until the end of the last peer history).
+   */
   readonly length?: Ms;
   stories(): Iterable<ScorablePeerStory>;
 }
@@ -157,7 +176,8 @@ export interface EventSelectionOptions {
 }
 
 /**
- * Counts the peers, heartbeats and recorded time that an explanation is based on, as the stories are read.
+ * Counts the peers, heartbeats and recorded time that an explanation is based on, while the peer histories
+ * are read.
  */
 export class DataVolumeCounter {
   readonly #peers = new Set<NodeId>();
@@ -186,8 +206,9 @@ export class DataVolumeCounter {
 }
 
 /**
- * Searches a chapter for the requested event and for the closest call, using the current configuration.
- * @param tally accumulates the amount of data that was read
+ * Replays the current configuration on one part of a trace. Returns the event that the user asked about, and
+ * the gap that came closest to its timeout.
+ * @param tally Accumulates the amount of data that was read.
  */
 export function findEventInChapter(
   chapter: TraceChapter,
@@ -214,7 +235,8 @@ export function findEventInChapter(
 
 /**
  * Builds the explanation of an event: its cause, and how alternative configurations would have handled it.
- * @param chapters the data on which the alternatives are evaluated, starting with the event's chapter
+ * @param chapters The parts of the trace on which the alternatives are evaluated. The part with the event
+ * comes first.
  */
 export function explainEvent(
   { event, chapter }: { readonly event: EventToExplain; readonly chapter: TraceChapter },
@@ -286,8 +308,8 @@ function describeCrashAftermath({
 }
 
 /**
- * Counts how many peers were silent when a peer was suspected. If most were, the cause may be something that
- * they share.
+ * Counts how many peers were silent when one peer was suspected. If most were, the silence may have a common
+ * cause, such as the network.
  */
 class SharedSilence {
   readonly #event: EventToExplain;
@@ -302,7 +324,8 @@ class SharedSilence {
 
   add({ trial, link, at, until, after, time }: ReplayablePeerHistory): void {
     const { story, from } = this.#event;
-    // In a watch, each peer has its own time base, so convert to a common one before comparing.
+    // In a trace from `flatline watch`, each peer has its own time axis, so times are converted to a common
+    // axis first.
     const moment = story.time(from);
     const end = after?.until ?? time(until);
     if (trial !== story.trial || link.to !== story.link.to || moment < time(at[0]!) || moment > end) return;
@@ -328,8 +351,8 @@ class SharedSilence {
 const NEIGHBOURS_PER_SIDE = 2;
 
 /**
- * Returns the current configuration and its neighbours. If none of them avoids a false positive, adds the
- * first slower configuration that does.
+ * Returns the current configuration, and the next faster and slower configurations. If the event is a false
+ * positive that none of them avoids, adds the first slower configuration that does.
  */
 function selectAlternatives(
   event: EventToExplain,
@@ -377,8 +400,8 @@ function buildEventIncident(event: EventToExplain, interval: Ms, memory: number 
 }
 
 /**
- * Converts the times of an incident to clock time, which the user reads. A peer's own time base excludes the
- * pauses of the watch. Incidents of a run are returned unchanged.
+ * Converts the times of an incident to clock time, which the user reads. Before the conversion, they leave
+ * out the periods in which `flatline watch` was paused or off. Incidents of a run are returned unchanged.
  */
 function toClockTime(incident: Incident, story: ReplayablePeerHistory): Incident {
   if (story.trial !== undefined) return incident;

@@ -1,6 +1,6 @@
 /**
- * Finds the periods that are missing from the trace of a watch, and the events that the watch logged about
- * them.
+ * Finds the periods that are missing from a trace of `flatline watch`, and the events that the command logged
+ * about those periods.
  */
 import type { Ms } from '../../base/model.ts';
 import { findRecordingGaps, type MergedWatchTrace, toWallClockTime } from '../../trace/one-recording.ts';
@@ -14,11 +14,12 @@ export const EVENT_TIME_TOLERANCE_MS: Ms = 2;
 /** The maximum number of logged events that are shown for one unrecorded period. */
 const MAX_SHOWN_EVENTS = 6;
 
-/** A period that is missing from the trace of a watch. */
+/** A period that is missing from a trace of `flatline watch`. */
 export interface UnrecordedPeriod {
   /**
-   * Why the period is missing. `not recorded` means that the watch ran for at least part of it but did not
-   * record, for example because the disk was full.
+   * Why the period is missing: `flatline watch` was not running (`off`), or its process was `paused`. `not
+   * recorded` means that it ran for at least part of the period but saved no heartbeats, for example because
+   * the disk was full.
    */
   readonly why: 'off' | 'paused' | 'not recorded';
   readonly from: Ms;
@@ -27,7 +28,8 @@ export interface UnrecordedPeriod {
   /** Whether the period covers all of the time that the user asked about. */
   readonly isAsked: boolean;
   /**
-   * The logged events closest to the requested time. Their `at` has the same origin as `from` and `until`.
+   * The events that `flatline watch` logged about the period, limited to those closest to the requested time.
+   * Their `at` has the same origin as `from` and `until`.
    */
   readonly told: readonly WatchEvent[];
 }
@@ -58,7 +60,8 @@ export function listUnrecordedSpans(recording: MergedWatchTrace, next?: Ms): Tim
 }
 
 /**
- * Whether the event ends a suspicion with a heartbeat that, as far as is known, came from the same process.
+ * Returns whether a logged event reports that a suspected peer sent a heartbeat again, without any sign of a
+ * restart.
  */
 export function isSuspicionEndEvent({ what }: WatchEvent): boolean {
   return what === 'false positive' || what === 'came back';
@@ -70,8 +73,8 @@ export function isSilenceOverlappingSpan({ at, silence }: WatchEvent, { from, un
 }
 
 /**
- * The prefixes of notes about a full disk or a clock change, as written by `WatchSession` and by flatline
- * 0.3.0 and earlier.
+ * The prefixes of logged notes about a full disk or a clock change. `WatchSession` writes some of them, and
+ * flatline 0.3.0 and earlier wrote the others.
  */
 const RECORDING_NOTE_PREFIXES: readonly string[] = [
   'stopped recording',
@@ -81,7 +84,10 @@ const RECORDING_NOTE_PREFIXES: readonly string[] = [
   'the clock ',
 ];
 
-/** Whether the event is a note that is unrelated to recording, such as the final message of a watch. */
+/**
+ * Returns whether a logged event is a note that says nothing about recording, such as the final message of
+ * `flatline watch`.
+ */
 function isUnrelatedNote({ what, text = '' }: WatchEvent): boolean {
   return what === 'note' && !RECORDING_NOTE_PREFIXES.some((start) => text.startsWith(start));
 }
@@ -90,7 +96,7 @@ interface GapQuery {
   readonly peer: string | undefined;
   /** The time that the user asked about. */
   readonly asked: TimeSpan | undefined;
-  /** The silence that is being explained. */
+  /** The gap between heartbeats that is being explained. */
   readonly silence: TimeSpan | undefined;
   /** When recording resumes after the end of this trace. */
   readonly next: Ms;
@@ -115,7 +121,8 @@ export function findRelevantUnrecordedPeriod(
     asked !== undefined && from <= asked.from && asked.until <= until;
   const gaps = listUnrecordedSpans(recording, next);
   const inner = gaps.slice(0, -1).sort((a, b) => b.until - b.from - (a.until - a.from));
-  // If the trace has no silence to explain, a logged silence may have begun in an unrecorded period.
+  // If the trace has no gap to explain, the event log may still report a suspicion whose gap began in an
+  // unrecorded period.
   const recoveries = silence
     ? []
     : peerEvents.filter(

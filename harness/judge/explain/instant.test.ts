@@ -16,10 +16,10 @@ test.each([
   ['23:00', 'America/New_York', '2026-12-24T03:00Z', '2026-12-23T04:00', 60_000],
   ['00:10:05', 'Asia/Kolkata', '2026-12-24T19:00Z', '2026-12-24T18:40', 1000],
   ['2026-12-24T03:00', 'Europe/Berlin', '2026-12-24T08:00Z', '2026-12-24T02:00', 60_000],
-  // as alerts print it
+  // Alerts print times in this format.
   ['2026-12-24T03:00:00Z', 'Europe/Berlin', '2026-12-24T08:00Z', '2026-12-24T03:00', 1000],
   ['2026-10-25', 'Europe/Berlin', '2026-10-26T08:00Z', '2026-10-24T22:00', 25 * HOUR],
-  // the last time that the clock showed it
+  // A time of day means its last occurrence, even if daylight saving time repeats or skips it.
   ['02:30', 'Europe/Berlin', '2026-10-25T08:00Z', '2026-10-25T01:30', 60_000],
   ['02:30', 'Europe/Berlin', '2026-03-29T08:00Z', '2026-03-28T01:30', 60_000],
 ])('%s in %s, until %s', (text, timeZone, end, from, length) => {

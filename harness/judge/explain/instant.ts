@@ -21,9 +21,9 @@ export function isLocalTimeText(text: string): boolean {
 
 /**
  * Parses `--at` into a span relative to the start of the trace. A clock time covers the whole day, minute or
- * second that it names.
- * @param startedAt the start of the trace, in ms since the epoch, if known
- * @param end the end of the trace, relative to its start; a time of day means its last occurrence until then
+ * second that it names. A time of day, such as `03:12`, means its last occurrence in the trace.
+ * @param startedAt The start of the trace, in ms since the epoch, if known.
+ * @param end The end of the trace, relative to its start.
  */
 export function parseAtFlag(
   text: string,

@@ -1,6 +1,6 @@
 /**
- * Splits a trace into periods that fit in memory and have a single configuration in use. Most traces are one
- * period.
+ * Splits a trace of several files into periods that `explain` searches one at a time. A period fits in
+ * memory, and was recorded with a single configuration. Most traces are one period.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Ms } from '../../base/model.ts';
@@ -18,8 +18,8 @@ import { buildWatchStories } from './watched-stories.ts';
  */
 export const MAX_HEARTBEATS_PER_PERIOD = 60_000_000;
 /**
- * The number of heartbeats to load on each side of a period. The earlier heartbeats warm up the detectors,
- * and the later heartbeats show how the last silences ended.
+ * The number of heartbeats to load before and after the period that is searched. The earlier heartbeats warm
+ * up the detectors. The later heartbeats show how the period's last gaps ended.
  */
 const MARGIN_HEARTBEATS = 10_000_000;
 
@@ -27,11 +27,20 @@ const MARGIN_HEARTBEATS = 10_000_000;
 export interface MultiFileTraceSource {
   /** The files of the trace, in recording order. */
   readonly parts: readonly TraceFileInfo[];
-  /** The events that the watch has logged so far. The corresponding heartbeats may not all be saved yet. */
+  /**
+   * The events that `flatline watch` has logged so far. The corresponding heartbeats may not all be saved
+   * yet.
+   */
   readonly told?: readonly WatchEvent[] | undefined;
-  /** Reads consecutive files as one trace. Returns undefined if they are damaged but other files exist. */
+  /**
+   * Reads consecutive files as one trace. Returns undefined if these files are damaged but the trace has
+   * others.
+   */
   read(parts: readonly TraceFileInfo[]): Trace | undefined;
-  /** Whether each file is explained with the configuration that the watch used while recording it. */
+  /**
+   * Whether each file is explained with the configuration that `flatline watch` used while recording that
+   * file.
+   */
   readonly isAsWatched: boolean;
 }
 
@@ -43,7 +52,7 @@ interface Range {
 
 interface LoadedRange {
   readonly trace: Trace | undefined;
-  /** The trace as one continuous recording. Only set if a watch recorded it. */
+  /** The files joined into one continuous trace. Only set if `flatline watch` recorded them. */
   readonly recording?: MergedWatchTrace;
 }
 
@@ -71,12 +80,15 @@ export class TracePeriod {
     this.#read = read;
   }
 
-  /** The time origin of the period's chapter, in ms since the epoch. */
+  /**
+   * The start time of the first loaded file, in ms since the epoch. The times of the loaded heartbeats count
+   * from this instant.
+   */
   get startedAt(): number | undefined {
     return this.#source.parts[this.#range.first]!.about.startedAt;
   }
 
-  /** The time origin of the period's chapter, relative to the start of the whole trace. */
+  /** The start time of the first loaded file, relative to the start of the whole trace. */
   get offset(): Ms {
     return (this.startedAt ?? 0) - (this.#source.parts[0]!.about.startedAt ?? 0);
   }
@@ -85,7 +97,10 @@ export class TracePeriod {
     return this.#read(this.#range).trace;
   }
 
-  /** The heartbeats of the period and its margins. Undefined unless a watch recorded them. */
+  /**
+   * The heartbeats of the period and of the files around it, as one continuous trace. Undefined unless
+   * `flatline watch` recorded them.
+   */
   get recording(): MergedWatchTrace | undefined {
     return this.#read(this.#range).recording;
   }
@@ -147,7 +162,8 @@ export function splitIntoPeriods(source: MultiFileTraceSource): TracePeriod[] {
 }
 
 /**
- * Whether the file at this index continues the previous file: both come from a watch, at the same interval.
+ * Returns whether the file at this index continues the previous file: `flatline watch` recorded both, at the
+ * same heartbeat interval.
  */
 function continuesPreviousPart(parts: readonly TraceFileInfo[], index: number): boolean {
   const before = parts[index - 1]?.about;
@@ -156,8 +172,8 @@ function continuesPreviousPart(parts: readonly TraceFileInfo[], index: number): 
 }
 
 /**
- * Extends a range of files by a margin after it, and then by as many files as fit in memory, earlier files
- * first.
+ * Extends a range of files with the files around it. Up to `MARGIN_HEARTBEATS` later heartbeats are added
+ * first. The remaining memory is filled with earlier files, and then with later files.
  */
 function withMargins(parts: readonly TraceFileInfo[], range: Range): Range {
   let { first, last } = range;

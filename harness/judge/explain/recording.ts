@@ -1,4 +1,4 @@
-/** Explains an event in a trace that does not come from a run, such as the trace of a watch. */
+/** Explains an event in a trace that does not come from a run, such as a trace from `flatline watch`. */
 import type { Ms } from '../../base/model.ts';
 import { findMax, sum } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
@@ -28,7 +28,10 @@ import {
 import type { EventSearch, EventToExplain } from './search.ts';
 import type { ExplainedConfiguration } from './settings.ts';
 
-/** An event within this distance of the requested time is taken to be the event that the user means. */
+/**
+ * The largest distance between the time in `--at` and an event that is still explained. The value is a
+ * judgement call: a larger value forgives a less exact time, but may pick an unrelated event.
+ */
 const MAX_EVENT_DISTANCE_MS: Ms = 60_000;
 /**
  * A heartbeat is a near miss if it used more than this fraction of the time between its expected arrival and
@@ -84,7 +87,7 @@ export async function explainTraceEvent(
     if (span && nearest && period.distance(span) > nearest.event.away) break;
     const current = await inUse(period.part);
     const wanted = { peer, at: span && shiftSpan(span, -period.offset) };
-    // The periods of a short trace load the same heartbeats, which must be counted only once.
+    // The periods of a short trace all load the same heartbeats, which must be counted only once.
     const periodTally = seen.has(period.startedAt) ? new DataVolumeCounter() : tally;
     seen.add(period.startedAt);
     const { found, closest } = findEventInChapter(
@@ -128,8 +131,9 @@ export async function explainTraceEvent(
 }
 
 /**
- * Finds the unrecorded period that affects the answer. Its times are relative to the period's chapter.
- * @param span the requested time, relative to the start of the whole trace
+ * Finds the unrecorded time that affects the explanation. Times in the result count from the start of the
+ * first file that was loaded for the period.
+ * @param span The requested time, relative to the start of the whole trace.
  */
 function findGapInPeriod(
   { told = [] }: Recording,
@@ -202,7 +206,8 @@ function parseRequestedSpan(
   );
   const span = parseAtFlag(selection.at!, startedAt, end + MAX_EVENT_DISTANCE_MS, selection.timeZone);
   const period = periods.findLast(({ span: periodSpan }) => periodSpan.from <= span.until)!;
-  // The unrecorded periods of a watch are reported separately, so only the end of the whole trace matters.
+  // Unrecorded periods inside a trace from `flatline watch` are reported separately, so only the end of the
+  // whole trace matters.
   const ownEnd = period.part.about.watched ? end : findEndTime(period);
   if (span.until >= start && span.from <= ownEnd + MAX_EVENT_DISTANCE_MS) return span;
   const [from, until] = [start, end].map((time) => formatTraceTime(time, startedAt, selection));
@@ -242,9 +247,9 @@ function formatTraceTime(
 }
 
 /**
- * Yields the chapters on which alternative configurations are evaluated. For a watch, that is the event's
- * period with its margins. For other traces, the earlier and then the later periods follow, up to the
- * heartbeat limit.
+ * Yields the parts of the trace on which alternative configurations are evaluated, starting with the period
+ * that contains the event. A trace from `flatline watch` yields only that period. Other traces continue with
+ * the earlier and then the later periods, up to `MAX_HEARTBEATS_PER_PERIOD`.
  */
 function* chaptersAround(
   period: TracePeriod,

@@ -15,8 +15,8 @@ export interface ConfigurationOutcome extends ConfigurationReplayTotals {
   readonly name: string;
   readonly isToday: boolean;
   /**
-   * How the configuration would have handled the silence. A crash is `noticed` after `wait`. `just avoided`
-   * means that a slightly longer silence would have caused a suspicion.
+   * How the configuration would have handled the gap. `noticed` means that it would have detected the crash
+   * after `wait`. `just avoided` means that a slightly longer gap would have caused a suspicion.
    */
   readonly outcome: 'suspected' | 'just avoided' | 'avoided' | 'noticed';
   /** The timeout that applied to this silence, or 0 if the peer was already suspected. */
@@ -48,7 +48,10 @@ export function replayEventWithConfiguration(
   return { name, isToday, ...totals, outcome, wait };
 }
 
-/** Returns the peer's heartbeats up to the end of the silence, with the silence stretched by `factor`. */
+/**
+ * Returns the peer's heartbeats up to the end of the explained gap, with that gap made `factor` times as
+ * long.
+ */
 function stretchSilence({ story, row }: EventToExplain, factor: number) {
   const { at, seq, sentAt, stalls, until, link } = story;
   const from = at[row]!;

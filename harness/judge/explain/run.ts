@@ -26,8 +26,9 @@ import type { EventSearch, EventToExplain } from './search.ts';
 import { describeCandidateToExplain, type ExplainedConfiguration } from './settings.ts';
 
 /**
- * An event within this many heartbeat intervals of the requested time is taken to be the event that the user
- * means.
+ * The largest distance, in heartbeat intervals, between the time in `--at` and an event that is still
+ * explained. The value is a judgement call: a larger value forgives a less exact time, but may pick an
+ * unrelated event.
  */
 const MAX_EVENT_DISTANCE_INTERVALS = 60;
 

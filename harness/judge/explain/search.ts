@@ -1,6 +1,6 @@
 /**
- * Finds the silence to explain: the last silence that a configuration handled badly, or the silence closest
- * to a given time.
+ * Finds the event to explain: the last gap that a configuration handled badly, or the event closest to a
+ * given time.
  */
 import type { Ms, NodeId } from '../../base/model.ts';
 import type { Incident, PersistentSuspicions } from '../../base/result.ts';
@@ -22,12 +22,15 @@ import type { ScorablePeerStory } from './run-stories.ts';
 export interface EventCriteria {
   readonly peer?: NodeId | undefined;
   /**
-   * Selects the event in this span, or else the closest event. Times are as `ReplayablePeerHistory.time`
-   * returns them. The default is a peer that is still silent, or else the last false positive or slow
-   * detection.
+   * The time that the user asked about, on the scale of `ReplayablePeerHistory.time`. The event in or closest
+   * to this span is selected. By default, a peer that is still silent is selected, or else the last false
+   * positive or slow detection.
    */
   readonly at?: TimeSpan | undefined;
-  /** Limits the search to this span. Events at other times belong to another chapter. */
+  /**
+   * Limits the search to this span. Events at other times are found when another part of the trace is
+   * searched.
+   */
   readonly within?: TimeSpan | undefined;
 }
 
@@ -37,7 +40,10 @@ export interface EventToExplain {
   readonly judged: ReplayedDeadlinesAndSuspicions;
   /** The index of the last heartbeat before the silence. */
   readonly row: number;
-  /** When the peer was suspected. For a close call, when the late heartbeat arrived. */
+  /**
+   * When the peer was suspected. If a late heartbeat narrowly avoided a suspicion (a `close call`), when that
+   * heartbeat arrived.
+   */
   readonly from: Ms;
   /** The false positive as scoring counted it. Only set for a false positive in a run. */
   readonly counted?: CountedFalsePositive;
@@ -49,26 +55,32 @@ export interface EventToExplain {
 export interface ConfigurationReplayTotals {
   readonly falsePositives: number;
   /**
-   * How many of the false positives are known only from the watch's event log, because their heartbeats were
-   * not recorded.
+   * How many of the false positives are known only from the event log of `flatline watch`, because their
+   * heartbeats were not recorded.
    */
   readonly unrecorded?: number;
-  /** The median timeout while the configuration trusts a peer, or 0 if it never trusts any. */
+  /** The median timeout over the heartbeats after which the peer was trusted, or 0 if there are none. */
   readonly allowed: Ms;
   /** The persistent suspicions of the configuration. Absent if there are none. */
   readonly persistent?: PersistentSuspicions;
 }
 
-/** A detection is slow if it takes more than this multiple of the median timeout. */
+/**
+ * A detection is slow if it takes more than this multiple of the median timeout. The value is a judgement
+ * call: a lower value reports more crashes as slow detections.
+ */
 export const SLOW_DETECTION_FACTOR = 1.5;
 /** Roughly how many heartbeats per incarnation are sampled to estimate the median timeout. */
 const TIMEOUT_SAMPLES_PER_LIFE = 200;
-/** A timeout above this fraction of the median timeout counts as equal to the median. */
+/**
+ * The fraction of its median timeout above which a detector counts as having finished its warm-up. The value
+ * is just below 1, so that nearly equal timeouts count as equal.
+ */
 const EQUAL_TIMEOUT_RATIO = 0.99;
 
 /**
- * Replays one configuration on one peer story at a time, sums up its results, and keeps the event that best
- * matches the request.
+ * Replays one configuration on the heartbeats of one peer after another. It sums up the results, and keeps
+ * the event that best matches the user's request.
  */
 export class EventSearch {
   readonly #setting: WatchedConfiguration;
@@ -77,12 +89,15 @@ export class EventSearch {
   readonly #timeouts: Ms[] = [];
   readonly #persistent: PersistentSuspicions[] = [];
   #falsePositives = 0;
-  /** The logged and the replayed false positives of each peer whose log covers more than the trace does. */
+  /**
+   * For each peer, the false positives that `flatline watch` logged but did not record completely, and the
+   * false positives that the replay found.
+   */
   readonly #loggedByPeer = new Map<NodeId, LoggedAndReplayed>();
   found: EventToExplain | undefined;
-  /** The number of missed crashes. Stays 0 unless the stories come from a run. */
+  /** The number of missed crashes. Stays 0 unless the heartbeats come from a run. */
   missedCrashes = 0;
-  /** The closest call: the gap that used the largest fraction (`used`) of its timeout. */
+  /** The gap that came closest to causing a suspicion. `used` is the gap as a fraction of its timeout. */
   closest: (EventToExplain & { readonly used: number }) | undefined;
 
   /**
@@ -153,7 +168,8 @@ export class EventSearch {
       while (at[next] === instant) next++;
       return next - 1;
     };
-    // A detector that is warming up may have too short a timeout. Ignore the suspicions that this causes.
+    // A suspicion during the warm-up is explained only on request, and only if the detector already had its
+    // usual timeout.
     const early = judged.suspicions.filter(({ from }) => {
       const row = rowAt(from);
       return (
@@ -207,8 +223,8 @@ export class EventSearch {
   #rank({ kind, story, from, away }: EventToExplain): readonly number[] {
     const time = story.time(from);
     if (!this.#wanted?.at) return [story.after?.what === 'silent now' ? 1 : 0, time];
-    // The next silence can begin within the second that an alert names, so prefer a suspicion that began
-    // then.
+    // An alert names a whole second, and the peer's next gap can begin within that second. A suspicion that
+    // began in the requested span is therefore preferred.
     const isThen = time >= this.#wanted.at.from - EVENT_TIME_TOLERANCE_MS && time < this.#wanted.at.until;
     return [-away, kind === 'detection' ? 0 : 1, isThen ? 1 : 0, time];
   }
@@ -264,8 +280,9 @@ interface LoggedAndReplayed {
 }
 
 /**
- * Returns the logged false positives that the replay did not also find. A suspicion that ended in an
- * unrecorded period continues, in the trace, until the first heartbeat after that period.
+ * Returns the false positives that `flatline watch` logged but the replay did not find. The two need not end
+ * at the same time: if a suspicion ended while nothing was recorded, the replay continues it until the next
+ * recorded heartbeat.
  */
 function findOnlyLogged({ told, found }: LoggedAndReplayed): LoggedAndReplayed['told'] {
   const unmatched = new Set(found);

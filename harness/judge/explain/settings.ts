@@ -33,8 +33,8 @@ export interface ExplainedConfiguration {
   /** The number of heartbeats after which the detector forgets a gap, if known. */
   readonly memory?: number | undefined;
   /**
-   * Returns configurations that address a cause by setting an additional parameter, such as `pauseGuard`.
-   * Empty for a system, which only has its own settings.
+   * Returns configurations that counter the cause of an incident with an additional parameter, such as
+   * `pauseGuard` for a paused observer. Empty for a system, because a system accepts only its own settings.
    */
   against(cause: IncidentCause): WatchedConfiguration[];
 }

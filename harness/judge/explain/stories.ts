@@ -1,5 +1,5 @@
 /**
- * Builds peer stories (the heartbeats and faults of one incarnation of a peer) from a trace that does not
+ * Builds peer histories (the heartbeats and faults of one incarnation of a peer) from a trace that does not
  * come from a run.
  */
 import type { Ms } from '../../base/model.ts';
@@ -14,19 +14,21 @@ import { extractSenderLives } from '../tuning/lives.ts';
 import { DownsampledSystemTrace } from '../tuning/system-replay.ts';
 
 /**
- * The number of heartbeats at the start in which detectors are still learning, and suspicions are not scored.
+ * The number of initial heartbeats during which detectors are warming up, so that suspicions do not count as
+ * false positives. The value is a judgement call: a larger value also ignores real false positives.
  */
-const LEARNING_HEARTBEATS = 10;
+const WARMUP_HEARTBEATS = 10;
 /**
- * A peer counts as gone if it has been silent for more than this many heartbeat intervals when the trace
- * ends.
+ * A peer counts as crashed if it has been silent for more than this many heartbeat intervals when the trace
+ * ends. The value is a judgement call: a smaller value mistakes a late heartbeat for a crash.
  */
 export const MISSED_INTERVALS_UNTIL_GONE = 2;
 
 /**
- * Yields one story for each incarnation of each peer in a trace.
- * @param file the path of the trace, for error messages
- * @param interval the system's heartbeat interval; throws if it is shorter than the trace's interval
+ * Yields the heartbeat history of each incarnation of each peer in a trace. Throws if the system sends
+ * heartbeats more often than the trace has them.
+ * @param file The path of the trace, for error messages.
+ * @param interval The system's heartbeat interval.
  */
 export function* buildTraceStories(
   trace: Trace,
@@ -73,7 +75,10 @@ export function requireDownsamplingFactor(trace: Trace, file: string, systemInte
   return new DownsampledSystemTrace(trace, file).requireDownsamplingFactor(systemInterval);
 }
 
-/** Unpacks the incarnations of a single observation, so that only its heartbeats are in memory. */
+/**
+ * Decompresses the heartbeats of a single observation, split by incarnation of the sender. The other
+ * observations stay compressed, which saves memory.
+ */
 export function unpackSenderLives(
   trace: Trace,
   trial: Trial,
@@ -90,14 +95,15 @@ export function unpackSenderLives(
 }
 
 /**
- * Returns predicates that tell whether a suspicion is scored, or began while the detector was still learning.
- * @param before the number of heartbeats of earlier incarnations, which count towards the learning phase
+ * Returns two predicates on the start of a suspicion: whether it counts as a false positive, and whether it
+ * falls in the detector's warm-up.
+ * @param before The number of heartbeats of earlier incarnations, which count towards the warm-up.
  */
 export function createWarmupPredicates(
   at: Float64Array,
   before = 0,
 ): Required<Pick<ReplayablePeerHistory, 'isScored' | 'isEarly'>> {
-  const learned = at[Math.max(0, LEARNING_HEARTBEATS - before)] ?? Number.POSITIVE_INFINITY;
+  const learned = at[Math.max(0, WARMUP_HEARTBEATS - before)] ?? Number.POSITIVE_INFINITY;
   const last = at.at(-1)!;
   return {
     isScored: (from) => from > learned && from < last,

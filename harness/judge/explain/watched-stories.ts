@@ -1,4 +1,7 @@
-/** Builds peer stories from the trace of a watch, consistent with the events that the watch logged. */
+/**
+ * Builds the heartbeat history of each peer from a trace of `flatline watch`, consistent with the events that
+ * the command logged.
+ */
 import type { Ms } from '../../base/model.ts';
 import { type MergedWatchTrace, toWallClockTime } from '../../trace/one-recording.ts';
 import type { TimeSpan } from '../../trace/timeline.ts';
@@ -22,25 +25,28 @@ import {
   unpackSenderLives,
 } from './stories.ts';
 
-/** The event log of a watch, and how it relates to the loaded part of the trace. */
+/** The event log of `flatline watch`, and how it relates to the loaded part of the trace. */
 interface WatchLog {
   readonly events: readonly WatchEvent[];
   /** Whether the loaded heartbeats are the newest in the trace. */
   readonly isNewest: boolean;
-  /** The time span in which the watch used the configuration that is being explained. */
+  /** The time span in which `flatline watch` used the configuration that is being explained. */
   readonly watched: TimeSpan | undefined;
 }
 
 /**
- * The period from a peer's first heartbeat until the watch forgot the peer or the trace ended. All times are
- * clock times.
+ * One period in which `flatline watch` monitored a peer. It lasts from the peer's first heartbeat until the
+ * command dropped the peer after a long silence, or until the trace ended.
  */
-interface Stay {
+interface MonitoringPeriod {
   readonly lives: readonly IncarnationHeartbeats[];
   readonly clock: readonly ClockOffset[];
   readonly until: Ms;
   readonly isForgotten: boolean;
-  /** When the watch heard the peer again after forgetting it. */
+  /**
+   * When `flatline watch` heard the peer again after it had stopped monitoring the peer. Undefined if it
+   * never did.
+   */
   readonly again: Ms | undefined;
   /**
    * The logged event that began the ongoing suspicion of the peer. Null if the peer is not suspected, and
@@ -55,8 +61,9 @@ interface Stay {
 const NEVER = Number.POSITIVE_INFINITY;
 
 /**
- * Yields one story for each incarnation of each peer in the trace of a watch. `file` and `interval` are as
- * for `buildTraceStories`.
+ * Yields the heartbeat history of each incarnation of each peer in a trace of `flatline watch`.
+ * @param file The path of the trace, for error messages.
+ * @param interval The system's heartbeat interval.
  */
 export function* buildWatchStories(
   recording: MergedWatchTrace,
@@ -77,7 +84,7 @@ export function* buildWatchStories(
     const next = stays[i + 1];
     const again = next?.link === link ? toWallClockTime(recording.clock, next.from) : undefined;
     const returns = byPeer.get(link.from) ?? [];
-    const stay: Stay = {
+    const stay: MonitoringPeriod = {
       lives: unpackSenderLives(steady, steady.trials[0]!, observation, every),
       clock: observation.clock!,
       until: toWallClockTime(recording.clock, until),
@@ -96,15 +103,15 @@ export function* buildWatchStories(
           byToday: watched !== undefined && at >= watched.from && at < watched.until,
         })),
     };
-    yield* buildStayStories(stay, interval);
+    yield* buildHistoriesForPeriod(stay, interval);
   }
 }
 
 /**
- * Builds the stories of one stay. This is a separate function so that a retained story does not keep the
- * other heartbeats of the trace in memory.
+ * Builds a peer's histories for one period in which the peer was monitored. This is a separate function so
+ * that the closures in a history do not keep the trace's other heartbeats in memory.
  */
-function buildStayStories(stay: Stay, interval: Ms): ReplayablePeerHistory[] {
+function buildHistoriesForPeriod(stay: MonitoringPeriod, interval: Ms): ReplayablePeerHistory[] {
   const { lives, clock, returns, told } = stay;
   const time = (peerTime: Ms): Ms => toWallClockTime(clock, peerTime);
   const isLogged = (at: Ms): boolean =>
@@ -113,7 +120,7 @@ function buildStayStories(stay: Stay, interval: Ms): ReplayablePeerHistory[] {
   let heard = 0;
   return lives.map((life, i) => {
     const next = lives[i + 1];
-    // A watch does not restart the learning phase when a peer restarts.
+    // `flatline watch` does not repeat the warm-up when a peer restarts.
     const { isScored, isEarly } = createWarmupPredicates(life.at, heard);
     heard += life.at.length;
     return {
@@ -132,15 +139,16 @@ function buildStayStories(stay: Stay, interval: Ms): ReplayablePeerHistory[] {
 }
 
 /**
- * Returns how the last incarnation of a stay ended.
- * @param last the arrival of the last heartbeat, in the peer's own time base
+ * Returns how a peer's last incarnation ended: whether the peer crashed, and whether it was heard again.
+ * @param last The arrival of the last heartbeat, on the peer's own time axis.
  */
 function describeEnding(
-  { clock, until, isForgotten, again, suspected }: Stay,
+  { clock, until, isForgotten, again, suspected }: MonitoringPeriod,
   last: Ms,
   interval: Ms,
 ): Pick<ReplayablePeerHistory, 'ending' | 'after' | 'forgotten'> {
-  // No event is logged if a peer is forgotten while the watch is off, so an older suspicion may be stale.
+  // A peer can be dropped while `flatline watch` is off, and no event is logged then. A suspicion from before
+  // that time may therefore be out of date.
   if (suspected && (!isForgotten || suspected.at > until)) {
     const diedUnrecorded = diedAfterRecordedHeartbeats({ clock, lastHeartbeat: last, interval }, suspected);
     const unrecorded = diedUnrecorded ? suspected.at - suspected.silence : undefined;

@@ -7,7 +7,10 @@ import {
 } from '../../dev/testing/outage-recording.ts';
 import { readOutageMeasurement } from './read.ts';
 
-/** The first fault strikes at 20 s, and its try ends at 35 s. The second: 40 s and 55 s. */
+/**
+ * Computes the result of a synthetic measurement. The first try lasts from 20 s to 35 s, and the second from
+ * 40 s to 55 s.
+ */
 function resultOf(order: OutageFixtureOptions) {
   return readOutageMeasurement(
     writeOutageFixture({ max: 10_000, isDown: isDownAfterEachFault(2000), ...order }),
@@ -73,7 +76,7 @@ test('a try fails if flatline gave up on it, although its longest outage has end
     'fail',
     'fail',
   ]);
-  // as flatline 0.3.0 recorded it
+  // A measurement by flatline 0.3.0 has no `gaveUp` field, and must fail too.
   expect(verdictsOf({ isDown })).toEqual(['fail', 'fail']);
 });
 
@@ -137,7 +140,8 @@ test.each([1, 2, 3])(
       readings: faults.flatMap((fault) => [fault - 500, fault + 15_000]),
       isMissing: (at, readAt) => faults.some((fault) => at <= fault && fault < readAt),
     });
-    // the first write takes 1 ms; later tries lose all since the end of the previous outage
+    // The first try loses all writes from the start, and the first write takes 1 ms. Each later try loses all
+    // writes since the previous outage ended.
     const first = { forgotten: 19_901, lost: { total: 200, old: 189 } };
     const later = { forgotten: 18_100, lost: { total: 181, old: 170 } };
     expect(settings[0]!.tries).toMatchObject([first, later, later].slice(0, count));
@@ -174,7 +178,7 @@ const between =
   (at: number): boolean =>
     at > from && at < until;
 
-/** One write succeeds every 4 s. */
+/** Simulates an outage in which one write succeeds every 4 s. */
 const trickle =
   (from: number, until: number) =>
   (at: number): boolean =>

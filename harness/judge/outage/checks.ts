@@ -24,8 +24,8 @@ export interface OutageLimits {
   /** A statistical limit on the downtime of failovers in general, such as `p(99) < 5s`. */
   readonly threshold?: { readonly text: string; readonly limit: ThresholdCondition } | undefined;
   /**
-   * The number of acknowledged writes that all tries of a configuration may lose together. Replaces the
-   * default rule on lost writes.
+   * The number of acknowledged writes that all tries of a configuration may lose together. By default, a lost
+   * write fails the check only if it was acknowledged over 1 s before the fault.
    */
   readonly maxLost?: number | undefined;
 }
@@ -58,8 +58,8 @@ export function checkOutageLimits(
   const add = (text: string, judgements: readonly Judgement[]): void => {
     checks.push({ ...(name !== undefined && { setting: name }), text, ...combine(judgements) });
   };
-  // Any limit implies the rules on recovery and durability. A broken rule fails as its own check, so that the
-  // limit is not blamed.
+  // Any limit also requires that the cluster recovers and keeps its acknowledged writes. A violation gets a
+  // check of its own, so that the report does not blame the user's limit.
   if (recovery?.verdict === 'fail') add('recovery from each fault', [recovery]);
   const hasDefaultLossRule = maxLost === undefined;
   if (hasDefaultLossRule && losses.verdict === 'fail') add('durability of acknowledged writes', [losses]);
@@ -69,8 +69,8 @@ export function checkOutageLimits(
     if (!recovery || judgement.verdict === 'fail') return judgement;
     return recovery.verdict === 'fail' ? NOT_JUDGED : recovery;
   };
-  // `--max-lost` replaces every rule on lost writes, including the rule that counts unstored writes as
-  // downtime.
+  // Time in which writes were acknowledged but not stored normally counts as downtime. With `--max-lost`,
+  // only the number of lost writes is limited.
   const isDowntime = ({ kind }: ProlongedOutage): boolean => kind !== 'unstored' || hasDefaultLossRule;
   const prolonged = tries.flatMap((tryResult) => tryResult.prolonged ?? []).filter(isDowntime);
   const judged = tries.map((tryResult) => withProlongedOutages(tryResult, isDowntime));
@@ -95,8 +95,8 @@ export function checkOutageLimits(
 }
 
 /**
- * Returns the try with its prolonged outages included in the downtime, which is what the time limits apply
- * to.
+ * Returns the try with its downtime raised to its longest prolonged outage, such as several gaps with a few
+ * successful writes between them. The time limits apply to this downtime.
  */
 function withProlongedOutages(
   tryResult: OutageTryResult,
@@ -106,7 +106,8 @@ function withProlongedOutages(
   for (const outage of tryResult.prolonged?.filter(isDowntime) ?? []) {
     if (outage.isLater) later = Math.max(later, outage.time);
     else if (outage.time > failed) {
-      // The error is capped, so that the lower bound never falls below that of the longest single gap.
+      // The uncertainty is capped, so that the lower bound of the downtime never falls below that of the
+      // longest single gap.
       error = Math.min(outage.error, outage.time - (failed - error));
       failed = outage.time;
     }
@@ -115,8 +116,8 @@ function withProlongedOutages(
 }
 
 /**
- * Adds a prolonged outage to the reason of a check that did not pass. The table of tries shows only single
- * gaps, which may all be within the limit.
+ * Extends the explanation of a check that did not pass, if an outage of several gaps or of unstored writes
+ * exceeded the limit. The report's table shows only single gaps, which may all be within the limit.
  */
 function explainProlonged(judgement: Judgement, outages: readonly ProlongedOutage[], limit: Ms): Judgement {
   const [longest] = outages.toSorted((a, b) => b.time - a.time);

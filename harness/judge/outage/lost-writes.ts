@@ -17,7 +17,10 @@ export interface LostWriteCounts {
 /** The lost writes that are attributed to one try (fault injection). */
 export interface OutageTryLosses {
   readonly lost: LostWriteCounts;
-  /** The total time during which the lost writes were acknowledged, before or after the fault. */
+  /**
+   * The length of the period whose writes were lost: the sum of the time between each lost write and the
+   * write before it.
+   */
   readonly forgotten: Ms;
   /**
    * The writes that were acknowledged after the fault but never found by any read-back, as a map from
@@ -59,7 +62,8 @@ export function attributeLostWritesToTries(
         acknowledgedAt >= recordedTry.struck - REPLICATION_GRACE_MS && acknowledgedAt <= recordedTry.end,
     );
     if (during >= 0) return during;
-    // Until a read-back contains a later write, this write may still be on its way to a lagging replica.
+    // A lagging replica may still receive this write. It counts as lost only from the first read-back that
+    // contains a later write.
     return findTryBefore(Math.max(missingSince, laterWriteFoundAt ?? missingSince));
   };
   const writes = withoutLaggingTail(journal, readings, tries.at(-1)!.end);
@@ -87,9 +91,9 @@ export function attributeLostWritesToTries(
 }
 
 /**
- * Returns the journal's writes without the newest ones that a replica has yet to receive. The client keeps
- * writing while flatline waits for the replica to catch up with the last try. After that point, missing
- * writes are replication lag and not losses.
+ * Returns the recorded writes without the newest ones that no read-back has found, provided that all of those
+ * were acknowledged after the last try. The client keeps writing while flatline waits for a replica to catch
+ * up, so such writes are missing because of replication lag.
  */
 function withoutLaggingTail(journal: JournalReader, readings: WriteReadBacks, lastTryEnd: Ms): Uint32Array {
   const writes = journal.indexesOf(RECORD_KIND.wrote);

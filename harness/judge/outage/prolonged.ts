@@ -18,7 +18,10 @@ export interface ProlongedOutage {
   readonly time: Ms;
   /** The measurement uncertainty of `time`. */
   readonly error: Ms;
-  /** Whether the outage began with the repair or after the try, and not with the fault. */
+  /**
+   * Whether the outage began only when the fault was repaired or after the try, so that the fault itself did
+   * not cause it.
+   */
   readonly isLater: boolean;
 }
 
@@ -74,8 +77,8 @@ export function findProlongedOutages(history: TryWriteHistory): ProlongedOutage[
     const { from } = group[0]!;
     const { until } = group.at(-1)!;
     const firstRefusal = gaps.find((gap) => gap.from >= from)?.from ?? until;
-    // The fault can take effect well after `--break` starts, so the first lost writes may be mere replication
-    // lag.
+    // The fault can take effect well after `--break` starts. The first lost writes may then date from before
+    // the fault, where replication lag excuses them.
     const excused = Math.min(REPLICATION_GRACE_MS, firstRefusal - from, group[0]!.until - from);
     const hasDropped = acknowledgements.some(
       ({ at, isDropped }) => isDropped && at > from + excused && at <= until,
@@ -85,7 +88,10 @@ export function findProlongedOutages(history: TryWriteHistory): ProlongedOutage[
   return [...intermittent, ...unstored].filter(({ time }) => time >= shortest);
 }
 
-/** Returns the spans between two consecutive stored writes that contain dropped writes. */
+/**
+ * Finds the periods in which writes were acknowledged but not stored. Each period runs from one stored write
+ * to the next.
+ */
 function findGapsWithDroppedWrites({ acknowledgements, period, shortest, pace }: TryWriteHistory): Gap[] {
   const spans: TimeSpan[] = [];
   let lastStoredAt = period.from;

@@ -13,10 +13,13 @@ const STRUCK = 10_000;
 const END = 60_000;
 const PACE = 20;
 
-/** What becomes of a write that begins then: when it ends, and whether it is stored. */
+/**
+ * A fake server. For a write that begins at the given time, it returns how long the answer takes and whether
+ * the write is stored.
+ */
 type Server = (at: Ms) => readonly [after: Ms, isStored: boolean];
 
-/** Breaks a server after 10 s, in virtual time. */
+/** Measures one try in virtual time, with the fault injected after 10 s. */
 async function tryWith(
   server: Server,
   {
@@ -44,7 +47,7 @@ async function tryWith(
   loop.start();
   for (let at = 0; at <= END; at += 5) {
     clock.advance(at);
-    // promises go on between two moments
+    // Pending promises must settle before the virtual clock advances again.
     await new Promise((resolve) => setImmediate(resolve));
   }
   loop.stop();
@@ -72,7 +75,7 @@ test('an outage of 7 s, although writes hang for longer than that', async () => 
   expect(error).toBeLessThan(60);
   expect(gaps).toHaveLength(1);
   expect(isLonger).toBeUndefined();
-  // a client that waited for its answer would have seen this
+  // A client that waits for its answer is stuck until its 30 s timeout.
   expect(stuck).toBeCloseTo(30_000, -2);
 });
 
@@ -184,7 +187,7 @@ test('each try has its own lost writes, and not those of later tries', () => {
 test('if some writes fail, a moment in which flatline stood still is no outage', () => {
   const path = join(createTestFolder(), 'writes.journal');
   const journal = new JournalWriter(path);
-  // as recorded while every second write failed: flag, begin, answer
+  // These writes were recorded while every second write failed. Each is [acknowledged, start, answer].
   const writes = [
     [1, 68, 100],
     [0, 86, 125],

@@ -67,15 +67,16 @@ export interface OutageTryResult {
    */
   readonly droppedUntil?: Ms;
   /**
-   * The total time during which the lost writes were acknowledged, before or after the fault. Null if no
+   * The length of the period whose acknowledged writes were lost, before or after the fault. Null if no
    * writes were read back.
    */
   readonly forgotten: Ms | null;
   /** The acknowledged writes that this try lost. Null if no writes were read back. */
   readonly lost: LostWriteCounts | null;
   /**
-   * Set if the cluster had not recovered by the time `after`. The state is `stopped` if writes were failing
-   * when the try was interrupted, or if the measurement does not say why the try ended.
+   * Set if the cluster had not recovered at the time `after`. The state `stopped` means that writes were
+   * still failing when the try ended, although flatline had not given up on the cluster. This happens if the
+   * user interrupts the measurement.
    */
   readonly unrecovered?: { readonly state: FailedRecovery['state'] | 'stopped'; readonly after: Ms };
   /** Set if the user stopped the measurement before this try was over. */
@@ -100,8 +101,8 @@ export interface OutageTryResult {
   /** When the `--heal` command began, and the longest write downtime after that. Absent without `--heal`. */
   readonly healed?: { readonly at: Ms; readonly failed: Ms };
   /**
-   * The longest write downtime between the end of this try and the next fault, which the try was too short to
-   * see.
+   * The longest write downtime between the end of this try and the next fault. It reveals a cluster that
+   * failed again after it seemed to have recovered.
    */
   readonly later: Ms;
 }
@@ -201,8 +202,8 @@ function computeTryResult(
   const repair = Math.min(healed, end);
   const next = allTries[allTries.indexOf(recordedTry) + 1]?.struck ?? Number.POSITIVE_INFINITY;
   const strike: FaultTiming = { at: struck, healed };
-  // A gap starts at the last successful write, so a gap that the repair causes starts shortly before the
-  // repair.
+  // A gap is dated from the last successful write. A gap that the repair (`--heal`) causes therefore seems to
+  // start shortly before the repair.
   const hadRecovered = recordedTry.gaveUp === undefined || recordedTry.gaveUp.at > repair;
   const faultUntil = hadRecovered ? repair - shortest : repair;
   const during = writes.failed.filter(({ from, until }) => from < faultUntil && until > struck);
@@ -290,7 +291,8 @@ function isOutage(gap: TimeSpan, attempts: readonly WriteAttempt[], pace: Ms): b
   const attemptsInGap = attempts.filter(({ from }) => from >= gap.from && from < gap.until);
   if (attemptsInGap.every(({ from, flag }) => flag === 1 && gap.until - from < STUCK_WRITE_THRESHOLD_MS))
     return false;
-  // While flatline's own process was stalled, hardly any writes were attempted, so that time is subtracted.
+  // Hardly any writes are attempted while flatline's own process is stalled, so the longest such stall is
+  // subtracted from the gap.
   const longestStall =
     findMax(attemptsInGap.map(({ from }, i) => from - (attemptsInGap[i - 1]?.from ?? gap.from))) - pace;
   return (
@@ -300,8 +302,9 @@ function isOutage(gap: TimeSpan, attempts: readonly WriteAttempt[], pace: Ms): b
 }
 
 /**
- * A write that takes longer than this is considered to be held up by the outage. A judgement call: a lower
- * value would count ordinary slow writes as part of the outage.
+ * A successful write that takes longer than this counts as held up by the outage, which narrows the
+ * uncertainty of the downtime. The value is a judgement call: a lower value would count ordinary slow writes
+ * as part of the outage.
  */
 const MAX_PROMPT_WRITE_MS: Ms = 100;
 
@@ -344,8 +347,8 @@ export function judgeDowntimeThreshold(
 }
 
 /**
- * Judges a limit that every single try must meet. The verdict is exact for these tries, and the reason of a
- * pass says how much their number proves about other failovers.
+ * Judges a limit on downtime that every single try must meet. The verdict is exact for these tries. A pass
+ * also states what fraction of other failovers could still exceed the limit, given the number of tries.
  */
 export function judgeMaxDowntime(
   tries: readonly OutageTryResult[],
@@ -371,8 +374,7 @@ export function judgeMaxDowntime(
       verdict: 'inconclusive',
       why: 'no write failed or was delayed: check that --break targets the node that accepts writes',
     };
-  // If a larger fraction of failovers exceeded the limit, this many tries would include such a failover with
-  // 95% probability.
+  // The 95% upper bound on the fraction of failovers that exceed the limit, given that none of the tries did.
   const maxExceedingFraction = 1 - 0.05 ** (1 / tries.length);
   return {
     verdict: 'pass',

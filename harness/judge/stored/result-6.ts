@@ -47,7 +47,9 @@ function rebuildCrashStats(
 }
 
 /**
- * Adds `candidate` to a cliff warning. In flatline 0.1, only the warning's message named the configuration.
+ * Adds the configuration's label (`candidate`) to a `cliff` warning, which says that a tiny change would
+ * greatly alter the number of false positives. In flatline 0.1, only the warning's message named the
+ * configuration.
  */
 function withCandidate(warning: ResultWarning): ResultWarning {
   const [, candidate] = /would give (.+) \d+ false positives instead of/.exec(warning.message) ?? [];

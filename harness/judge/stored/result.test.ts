@@ -38,7 +38,7 @@ function withoutWireTraffic(key: string, value: unknown): unknown {
   return key === 'traffic' && 'wireBytes' in Object(value) ? undefined : value;
 }
 
-/** What flatline 0.1 would have stored. */
+/** Converts a result to the JSON that flatline 0.1 would have stored. */
 function asVersion6(given: Result): string {
   const rowsOf = <T extends { readonly rows: readonly Row[] }>(group: T) => ({
     ...group,

@@ -14,7 +14,10 @@ import { parseTargets } from './targets.ts';
 
 const DAY = 24 * HOUR;
 
-/** A heartbeat every second, and a silence of `length` every `every`. */
+/**
+ * Builds a trace with a heartbeat every second by default, and optionally a recurring period without
+ * heartbeats.
+ */
 function recording(time: number, silence?: { every: number; length: number }, interval = 1000): Trace {
   const isSilent = (at: number): boolean => silence !== undefined && at % silence.every < silence.length;
   const beats = buildSteadyHeartbeats(time / interval, interval, (seq) =>
@@ -69,7 +72,7 @@ describe('with targets', () => {
   });
 
   test('advises nothing that would break them if silences were a tenth longer', async () => {
-    // with a pause of 2 s, Akka tolerates 3.52 s
+    // With an acceptable heartbeat pause of 2 s, Akka tolerates a gap of 3.52 s.
     const late = (seq: number): number => (seq % 1800 < 3 ? 2450 - 1000 * (seq % 1800) : 20);
     const trace = buildTestTrace(
       [buildTestObservation(buildSteadyHeartbeats(2 * 86_400, 1000, late) as TestHeartbeat[])],
@@ -80,7 +83,7 @@ describe('with targets', () => {
     const found = await advice(trace, 'akka', ['detection_time p(99) < 5s', 'false_positive_rate < 1/12h']);
     const close = found.options.find(({ values }) => values['acceptable-heartbeat-pause'] === 2000)!;
     expect(close).toMatchObject({ verdict: 'pass', barely: true });
-    // the next usual value is too slow
+    // The next common value, 3 s, is too slow for the target, so a value in between must be found.
     expect(found.decision).toBe('change');
     expect(found.changes['acceptable-heartbeat-pause']).toBeGreaterThan(2250);
     expect(found.changes['acceptable-heartbeat-pause']).toBeLessThan(3000);
@@ -94,7 +97,7 @@ describe('with targets', () => {
     const value = longer.changes['down-after-milliseconds']!;
     expect(value / 1000).toBeGreaterThan(201);
     expect(value / 1000).toBeLessThan(250);
-    // and whoever has it keeps it
+    // A user who already has the recommended value is told to keep it.
     const kept = await advice(outages, 'redis-sentinel', wanted, { 'down-after-milliseconds': value });
     expect(kept).toMatchObject({ decision: 'keep', changes: {} });
     const refused = await advice(outages, 'cassandra', wanted);
@@ -119,7 +122,7 @@ describe('with targets', () => {
   });
 
   test('asks for more data if the recording cannot decide', async () => {
-    // every setting has about as many false positives as the target allows
+    // Every configuration has about as many false positives as the target allows.
     const silence = { every: DAY / 2, length: 60_000 };
     const wanted = ['false_positive_rate < 1.5/d', 'detection_time p(99) < 20s'];
     const found = await advice(recording(3 * DAY, silence), 'akka', wanted);
@@ -166,7 +169,7 @@ describe('without targets', () => {
 });
 
 test('judges a system at its own heartbeat interval', async () => {
-  // the kubelet sends one every 10 s
+  // The kubelet sends a heartbeat every 10 s.
   const found = await advice(recording(DAY, { every: HOUR, length: 5000 }), 'kubernetes:node');
   expect(found).toMatchObject({ every: 10, interval: 10_000 });
   expect(found.options.find(({ changes }) => Object.keys(changes).length === 0)!.figures.falsePositives).toBe(
@@ -180,7 +183,8 @@ test('judges a system at its own heartbeat interval', async () => {
 test('averages detection times over how checks fall between heartbeats', async () => {
   const { options } = await advice(recording(DAY), 'akka');
   const { detection } = options.find(({ changes }) => Object.keys(changes).length === 0)!.figures;
-  // heartbeats and checks every second: the sum of two uniform times around 4.52 s and the delay
+  // Heartbeats and checks both happen every second. Detection time is therefore 4.52 s plus the network
+  // delay, varied by the sum of two uniform times.
   expect(detection.p50! / 1000).toBeCloseTo(4.55, 1);
   expect((detection.p99! - detection.p50!) / 1000).toBeCloseTo(1 - Math.sqrt(0.02), 1);
 });
@@ -191,7 +195,7 @@ test('lists the longest silences with their times', async () => {
   expect(silences).toHaveLength(3);
   expect(silences[0]).toMatchObject({ node: 'n1' });
   expect(silences.map(({ length }) => Math.round(length / 1000))).toEqual([61, 61, 61]);
-  // on TCP, lost data is sent again 53 and 106 s later
+  // Akka uses TCP, which retransmits lost data after 53 s and 106 s.
   const { silences: longer } = await advice(outages, 'akka');
   expect(longer.map(({ length }) => Math.round(length / 1000))).toEqual([107, 107, 107]);
 });

@@ -1,7 +1,7 @@
 /**
- * Implements `flatline tune --system`, which decides whether a real system should keep its heartbeat
- * settings. The current settings stay unless others prove better, with a safety margin, on heartbeats that
- * were not used to select them.
+ * Implements `flatline tune --system`, which decides from a trace whether a real system should keep its
+ * heartbeat settings. The current settings stay unless others prove better, with a safety margin, on the
+ * whole trace and on each half of it.
  */
 import type { Ms } from '../../base/model.ts';
 import { flatlineVersion, getMachineInfo } from '../../base/util/host.ts';
@@ -82,8 +82,8 @@ export async function recommendSystemSettings(
 }
 
 /**
- * Returns the longest silences, the silences that no configuration tolerates, and the longest silence that
- * the current configuration tolerates.
+ * Summarises the long gaps in a trace: the longest gaps, the gaps that no configuration tolerates, and the
+ * longest gap that the current configuration tolerates.
  */
 function summarizeSilences(
   silences: readonly Silence[],
@@ -107,8 +107,9 @@ function summarizeSilences(
 const MAX_REPORTED_SILENCES = 20;
 
 /**
- * Selects the options to report, from fast to slow: the best option for each common value of the main
- * setting, plus the current configuration and every option that the recommendation mentions.
+ * Selects the configurations to report, from fast to slow. The system's main setting (its first tunable
+ * setting) has a list of common values, and each value gets its best configuration. The current configuration
+ * and those that the recommendation mentions are always included.
  */
 function selectReportedOptions(
   options: readonly DecisionOption<EvaluatedSystemConfiguration>[],

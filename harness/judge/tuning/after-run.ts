@@ -13,8 +13,8 @@ import {
 } from './decision.ts';
 
 /**
- * Decides whether to keep or change the current configuration. Only the configurations that the run's
- * headline names are considered as alternatives.
+ * Decides after a run whether to keep or change the current configuration. The only alternatives are the
+ * configurations that the report names as the best.
  */
 export function decideKeepOrChangeAfterRun(
   current: ConfigurationSummary,

@@ -17,7 +17,7 @@ import { evaluateSettingsWithoutTrace } from './answer.ts';
 
 const DAY: Ms = 86_400_000;
 
-/** How often the model suspects a live peer in a month of generated heartbeats. */
+/** Counts how often a system's model suspects a live peer in a month of generated heartbeats. */
 function replayed(system: System, values: SettingValues, network: string): number {
   const model = system.model(values);
   const { interval } = model;
@@ -26,7 +26,7 @@ function replayed(system: System, values: SettingValues, network: string): numbe
     phase: 0.3,
   });
   const tcp = system.transport === 'stream';
-  // the answer leaves out that TCP can also lose what it sends again
+  // Random loss is turned off for TCP, because the prediction ignores that a retransmission can be lost too.
   const flags = { model: network, interval: `${interval}ms`, tcp, ...(tcp && { loss: '0%' }) };
   const { model: heartbeats } = buildModelFromFlags(flags);
   let deadline = Number.POSITIVE_INFINITY;
@@ -55,7 +55,7 @@ test.each([
   const { options } = evaluateSettingsWithoutTrace(name, system, today);
   const expected = options.find(({ changes }) => Object.keys(changes).length === 0)!.falsePositives[network]!;
   const found = replayed(system, today, network);
-  // counts of rare events vary by their root
+  // A count of rare events varies by about its square root.
   expect(Math.abs(found - expected), `${found} instead of ${expected}`).toBeLessThan(
     0.1 * expected + 3 * Math.sqrt(expected) + 1,
   );
@@ -69,7 +69,8 @@ test.each(Object.entries(systems))(
     expect(options.filter(({ changes }) => Object.keys(changes).length === 0)).toHaveLength(1);
     const counts = options.map(({ falsePositives }) => falsePositives['outages']!);
     const times = options.map(({ takeover }) => takeover.longest);
-    // TCP sends lost data again in steps, so a little more time can be of no use
+    // TCP retransmits at growing intervals, so a slightly longer timeout does not always reduce false
+    // positives.
     for (const [i, count] of counts.entries())
       for (const [j, other] of counts.entries())
         if (times[i]! < times[j]!) expect(count).toBeGreaterThanOrEqual(0.6 * other);

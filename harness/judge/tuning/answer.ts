@@ -39,7 +39,8 @@ export function evaluateSettingsWithoutTrace(
   roundTrip: Ms = 0,
 ): SettingsAnalysisResult {
   const survives = computeTolerances(system, today, roundTrip);
-  // The holder of a lease gives up before another node takes the lease, so use the shorter time.
+  // A lease holder gives up its lease after a pause, and also when its store refuses connections. The shorter
+  // of the two tolerated times applies.
   const silence = survives && Math.min(survives.pause, survives.refusal ?? survives.pause);
   return {
     schema: SETTINGS_ANALYSIS_SCHEMA,
@@ -80,15 +81,16 @@ function computeTolerances(
 }
 
 /**
- * Returns the current values and one alternative for each value of the main setting, with as few other
- * changes as possible. For a lease, prefers the alternative whose holder waits longest before giving up.
+ * Returns the current settings, and one alternative for each value of the system's main setting, usually a
+ * timeout. Each alternative changes as few other settings as possible. In a system with a lease, the
+ * alternative whose lease holder waits longest before giving up is preferred.
  */
 export function listCurrentAndAlternativeValues(system: System, today: SettingValues): SettingValues[] {
   const [main, second] = listTunableSettings(system);
   if (main === undefined) return [today];
   const countChanges = (values: SettingValues): number =>
     Object.keys(values).filter((name) => values[name] !== today[name]).length;
-  // The second setting of a lease only determines when the holder gives up.
+  // In a system with a lease, the second tunable setting only determines when the lease holder gives up.
   const holderTimeout = (values: SettingValues): number =>
     system.model(values).holder ? values[second!]! : 0;
   const others = Map.groupBy(listAlternativeValues(system, today), (values) => values[main]!);
@@ -126,7 +128,8 @@ function buildOption(
   roundTrip: Ms,
 ): SettingsAnalysisOption {
   const survives = computeTolerances(system, values, roundTrip);
-  // The network models retransmit at fixed times.
+  // In the built-in network models, TCP retransmits at fixed times, so the prediction must use those times
+  // too.
   const outlook = createFaultTolerancePredictor(system, values, lastRetransmissionBefore);
   const { interval } = system.model(values);
   return {

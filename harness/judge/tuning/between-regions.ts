@@ -1,6 +1,6 @@
 /**
- * Evaluates a system's settings for a cluster that spans regions, including the vendor's rule for long round
- * trips.
+ * Evaluates a system's settings for a cluster that spans regions. Some vendors require that a timeout is at
+ * least a multiple of the round-trip time, and that rule is applied.
  */
 import type { Ms } from '../../base/model.ts';
 import type { RoundTripTimeoutRule, SettingValues, System } from '../../catalogue/systems/model/define.ts';
@@ -52,7 +52,8 @@ function restrictToRule(
   return {
     ...system,
     settings: { ...system.settings, [timeout]: { ...setting, values } },
-    // The warning also excludes a timeout that becomes too short as a side effect of another setting.
+    // Values with a warning are never recommended. This also excludes a timeout that becomes too short
+    // because another setting changes.
     warning: (candidateValues) =>
       candidateValues[timeout]! < minTimeout ? `${timeout} is too short` : system.warning?.(candidateValues),
   };

@@ -6,8 +6,9 @@ import { formatDetectorParamValues, isIntegerParameter, roundToThreeDigits } fro
 import type { DetectorConfigurationToReplay, ReplayTask } from './replay-input.ts';
 
 /**
- * Returns a task with every configuration that differs from the current one in a single value of the
- * detector's grid. `texts` maps the spec of each configuration to a description of the change.
+ * Returns a replay task with every configuration that differs from the current configuration in one
+ * parameter. The values come from the detector's grid. `texts` describes each change, as in `threshold 8 →
+ * 10`, by the configuration's spec.
  */
 export async function listSingleParameterChanges(
   task: ReplayTask,
@@ -30,7 +31,8 @@ export async function listSingleParameterChanges(
 }
 
 /**
- * The factors by which the sensitivity analysis scales the parameter of a curve. Other parameters move to the
+ * The factors by which the sensitivity analysis scales a detector's main parameter, such as phi's threshold.
+ * They are a judgement call, and are equal steps down and up on a log scale. Other parameters move to the
  * adjacent values of their grid.
  */
 const SENSITIVITY_FACTORS = [0.8, 1.25] as const;

@@ -29,7 +29,10 @@ export interface ChenParameters extends NfdSettings {
   readonly alpha: Ms | null;
 }
 
-/** Requirements that need more heartbeats than this within one detection time count as impossible. */
+/**
+ * Requirements that need more heartbeats than this within one detection time count as impossible. The value
+ * is a judgement call that bounds the search.
+ */
 const MAX_HEARTBEATS_PER_DETECTION = 1000;
 
 /**
@@ -83,7 +86,8 @@ function findLongestInterval(problem: IntervalSearch, mean: Ms, step: Ms): ChenP
   const { required, missing, inTime, mostInTime, longest } = problem;
   const { detection, recurrence, duration } = required;
   if (!(inTime > 0) || longest <= 0) return 'no heartbeat is guaranteed to arrive within the detection time';
-  // Leave at least one step for `delta`: without any margin, no heartbeat arrives in time.
+  // `delta` must be at least one step, because no heartbeat arrives in time if the detector allows no delay
+  // at all.
   const maxSteps = Math.floor(Math.min(inTime * duration, longest, detection - step) / step + 1e-9);
   const minSteps = Math.ceil(detection / MAX_HEARTBEATS_PER_DETECTION / step);
   const recurrenceBound = (interval: Ms, spaced: Ms): Ms =>
@@ -104,9 +108,9 @@ function findLongestInterval(problem: IntervalSearch, mean: Ms, step: Ms): ChenP
 }
 
 /**
- * Returns the largest integer in a range for which `holds` is true. The predicate is not monotonic: whenever
- * one interval fewer fits into the detection time, one heartbeat fewer can compensate for a loss. The search
- * therefore bisects, upper half first, and skips a range only if `mayHold` rules out all of it.
+ * Returns the largest integer in a range for which `holds` is true. Plain bisection would not work, because
+ * the predicate is not monotonic: accuracy jumps whenever another heartbeat fits into the detection time. The
+ * search tries the upper half first, and skips a range only if `mayHold` rules out all of it.
  */
 function findLargest(
   low: number,

@@ -60,7 +60,10 @@ export function computeNfdQuality(
 ): NfdQuality {
   const missing = (silence: Ms): number => loss + (1 - loss) * (silence < 0 ? 1 : delays.tail(silence));
   const last = Math.ceil(delta / interval);
-  /** The probability that the peer is suspected x ms after a freshness point. It never increases with x. */
+  /**
+   * Returns the probability that the peer is suspected x ms after a freshness point (the deadline of a
+   * heartbeat). It never increases with x.
+   */
   const suspected = (x: Ms): number => {
     let probability = 1;
     for (let j = 0; j <= last && probability > 0; j++) probability *= missing(delta + x - j * interval);
@@ -71,7 +74,8 @@ export function computeNfdQuality(
    */
   const previousInTime = 1 - missing(delta + interval);
   const falsePositive = previousInTime * suspected(0);
-  // From this offset on, the last relevant heartbeat can have arrived, so integrate each side separately.
+  // The integrand has a kink where the last relevant heartbeat can first have arrived, so the two sides are
+  // integrated separately.
   const kink = last * interval - delta;
   const time =
     integrateNonIncreasing(suspected, 0, kink, interval) +
@@ -140,8 +144,9 @@ export function computeWorstCaseNfdQuality(
 }
 
 /**
- * Returns the probability that no relevant heartbeat has arrived by a freshness point. It never decreases as
- * the interval grows, because fewer heartbeats are relevant and each has had less time to arrive.
+ * Returns the probability that, at a heartbeat's deadline, neither that heartbeat nor a later one has
+ * arrived. The probability never decreases as the interval grows, because fewer heartbeats were sent and each
+ * has had less time to arrive.
  */
 export function probabilityNoHeartbeatArrived(
   interval: Ms,

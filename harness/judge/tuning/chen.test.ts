@@ -33,7 +33,7 @@ const uniform = (most: number): DelayDistribution => ({
 describe('computeNfdQuality', () => {
   test.each([
     ['eta1_delta1_pL.01_expD.02', 1000, 6],
-    // the expected mean duration has five digits
+    // The expected mean duration is known to five digits.
     ['eta1_delta1.5_pL.01_expD.02', 1500, 5],
   ])('%s', (key, delta, digits) => {
     const quality = computeNfdQuality({ interval: 1000, delta }, { loss: 0.01, delays: exponential(20) });
@@ -44,7 +44,8 @@ describe('computeNfdQuality', () => {
     expectNearReference('T_D bound', quality.detectionBound / 1000, TD_bound);
   });
 
-  // the network of the paper, and others; expected values come from independent programs and simulations
+  // The cases are the paper's network and some others. The expected values come from independent programs and
+  // simulations.
   test.each([
     [1, 0, 0.01, 0.02, 1.0101, 0.030101, 0.9702, 0.495],
     [1, 0.02, 0.01, 0.02, 2.69936, 0.046459, 0.982789, 0.5148],
@@ -98,7 +99,8 @@ describe('computeNfdQuality', () => {
     );
     let falsePositives = 0;
     let suspected = 0;
-    // backwards: the first arrival of this heartbeat or a later one
+    // Going backwards gives, for each heartbeat, the earliest arrival of that heartbeat or any later
+    // heartbeat.
     let there = Number.POSITIVE_INFINITY;
     for (let i = sent - 1; i >= 100; i--) {
       there = Math.min(there, arrivals[i]!);
@@ -176,7 +178,7 @@ const law = fc.oneof(
   fc.integer({ min: 1, max: 40 }).map((tens) => exponential(10 * tens)),
   fc.integer({ min: 1, max: 40 }).map((tens) => uniform(10 * tens)),
   fc.integer({ min: 0, max: 40 }).map((tens) => constant(10 * tens)),
-  // two paths, one of them slow
+  // This distribution models two network paths, one of them slow.
   fc.integer({ min: 1, max: 40 }).map(
     (tens): DelayDistribution => ({
       mean: 20 * tens,
@@ -193,7 +195,7 @@ const requirements = fc.record({
 });
 const STEP = 10;
 
-/** Tries every interval, the longest first. */
+/** Finds the longest interval that meets the requirements by brute force. */
 function longestInterval(
   { detection, recurrence, duration }: QosRequirements,
   { loss, delays }: LossAndDelayModel,

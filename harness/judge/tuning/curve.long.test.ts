@@ -17,8 +17,8 @@ const INTERVAL = 8;
 const BLOCKS = 4;
 
 /**
- * Short observations in whole milliseconds, with many losses, ties, bursts and long gaps. Heartbeats arrive
- * in order.
+ * Generates short observations in whole milliseconds, with many losses, ties, bursts and long gaps.
+ * Heartbeats arrive in order.
  */
 const observations = fc
   .array(fc.record({ skip: fc.integer({ min: 1, max: 4 }), late: fc.integer({ min: 0, max: 30 }) }), {
@@ -66,7 +66,10 @@ function scored(observation: IncarnationHeartbeats, warmup: number, detector: De
   return { ...all, falsePositives, mixture: [{ components: times.components(), margin: 0 }] };
 }
 
-/** Feeds a new detector all heartbeats so far. Shares no code with the replay. */
+/**
+ * Determines whether the peer is suspected at a given time, by feeding all earlier heartbeats to a new
+ * detector. This reference shares no code with the replay.
+ */
 function suspectedAt(
   { at, seq, sentAt }: IncarnationHeartbeats,
   create: () => Detector,
@@ -121,11 +124,11 @@ describe.each([
         seen.push(Math.max(0, since - crash));
       }
       const mean = seen.reduce((a, b) => a + b, 0) / seen.length;
-      // detection time is linear between whole milliseconds, so the middle is exact
+      // Detection time is linear between whole milliseconds, so sampling the midpoints gives the exact mean.
       expect(detection / crashTime).toBeCloseTo(mean, 6);
       const sorted = [...seen].sort((a, b) => a - b);
       for (const share of [0.25, 0.5, 0.9]) {
-        // between two detection times, any value is a valid quantile
+        // Any value between two neighbouring detection times is a valid quantile.
         const low = Math.ceil(share * seen.length) - 1;
         const high = Math.floor(share * seen.length);
         const quantile = quantileOf(mixture, share);
@@ -169,7 +172,8 @@ describe.each(families.map((definition) => [definition.name, definition] as cons
         if (alone.crashTime === 0) return;
         expect(curve.detection(margin)).toBeCloseTo(alone.detection / alone.crashTime, 6);
         expect(curve.worst(margin)).toBeCloseTo(alone.bounds / alone.sendings, 6);
-        // compares shares, because any value between two detection times is a valid quantile
+        // The fractions of detected crashes are compared, because any value between two neighbouring
+        // detection times is a valid quantile.
         const shareBy = (time: number): number =>
           sumWeightDetectedWithin(alone.mixture[0]!, time) / alone.crashTime;
         for (const share of [0.5, 0.9]) {

@@ -1,7 +1,8 @@
 /**
- * Computes a detector's whole trade-off curve in one pass over the heartbeats. The deadline is centre +
- * margin · spread, and only the margin differs between points. The arithmetic matches the detector's own, so
- * each point equals a separate replay of that configuration.
+ * Computes a detector's whole trade-off curve in one pass over the heartbeats. The detector's deadline must
+ * have the form centre + margin · spread, like a mean plus some standard deviations. The configurations on
+ * the curve differ only in the margin. The arithmetic matches the detector's own, so each point equals a
+ * separate replay of that configuration.
  */
 import type { FamilyState } from '../../base/detector.ts';
 import type { Ms } from '../../base/model.ts';
@@ -10,41 +11,62 @@ import type { ReorderedHeartbeatFeed } from '../candidates/overtaken.ts';
 import { type IncarnationHeartbeats, meanOfClampedUniform } from '../candidates/replay.ts';
 import { DetectionTimeDistribution, type MixturePart } from './detection-times.ts';
 
-/** Accumulates false positives and detection times for all margins of a curve at once. */
+/**
+ * Accumulates false positives and detection times for many configurations of a detector at once. The
+ * configurations differ only in the margin that they add to the deadline.
+ */
 export class TradeoffCurveAccumulator {
-  /** The margin of each point on the curve, in ascending order. */
+  /**
+   * The margin of each configuration, in ascending order. A configuration's deadline is centre + margin ·
+   * spread.
+   */
   readonly margins: Float64Array;
   /** The number of false positives, indexed by `block * margins.length + margin`. */
   readonly falsePositives: Uint32Array;
   readonly suspected: Float64Array;
   /**
-   * Three sums over the current segment, indexed by how many margins missed their deadline: the number of
-   * such heartbeats, the time from the centre to the next heartbeat, and the spread.
+   * The number of heartbeats in the current batch, indexed by how many configurations had reached their
+   * deadline before the next heartbeat arrived.
    */
   readonly #missedDeadlines: Float64Array;
+  /**
+   * The sum of the times from the expected arrival (the centre) to the next heartbeat, indexed like
+   * `#missedDeadlines`.
+   */
   readonly #gaps: Float64Array;
+  /** The sum of the detector's spreads, indexed like `#missedDeadlines`. */
   readonly #spreads: Float64Array;
-  /** The detection times, indexed by the lowest margin that trusted the peer after its last heartbeat. */
+  /**
+   * The distributions of detection times. Index i holds the crashes whose last heartbeat left configuration i
+   * and all slower configurations trusting the peer.
+   */
   readonly #times: DetectionTimeDistribution[] = [new DetectionTimeDistribution()];
   /**
-   * For each margin, the detection times of crashes whose last heartbeat arrived too late to restore trust.
+   * For each configuration, the detection times of crashes whose last heartbeat arrived too late to end a
+   * suspicion.
    */
   readonly #late: DetectionTimeDistribution[] = [];
   /**
-   * The sum of detection times over all crashes is `#constant + margin * #slope`, plus a correction for each
-   * margin.
+   * The part of the summed detection times that is equal for all configurations. A configuration's sum is
+   * `#constant + margin * #slope`, plus its entry in `#corrections`.
    */
   #constant = 0;
   #slope = 0;
   readonly #corrections: Float64Array;
   #crashTime = 0;
-  /** Sums over crashes that happen immediately after a heartbeat is sent, which is the worst case. */
+  /**
+   * The sum of the times from sending a heartbeat to the centre of the next deadline. It gives the detection
+   * time in the worst case, a crash right after a heartbeat is sent.
+   */
   #ends = 0;
   #endSpreads = 0;
   #sendings = 0;
-  /** For each margin, the time at which the latest suspicion began. */
+  /** For each configuration, the time at which its latest suspicion began. */
   readonly #suspectedSince: Float64Array;
-  /** The index of the lowest margin that currently trusts the peer. All higher margins trust it too. */
+  /**
+   * The index of the fastest configuration that currently trusts the peer. All slower configurations trust it
+   * too.
+   */
   #trustedFrom = 0;
   #overtaken: ReorderedHeartbeatFeed | undefined;
 
@@ -116,8 +138,9 @@ export class TradeoffCurveAccumulator {
   }
 
   /**
-   * Adds the sums of the current segment to a block, and resets them. A heartbeat that missed the deadline of
-   * one margin also missed the deadlines of all lower margins.
+   * Adds the false positives and the suspected time of the replayed heartbeats to a block of time, and resets
+   * the running sums. A heartbeat that missed the deadline of one configuration also missed the deadlines of
+   * all faster configurations.
    */
   #flushSegment(block: number | undefined): void {
     const marginCount = this.margins.length;
@@ -136,7 +159,10 @@ export class TradeoffCurveAccumulator {
     for (const segmentSums of [this.#missedDeadlines, this.#gaps, this.#spreads]) segmentSums.fill(0);
   }
 
-  /** Returns the index of the lowest margin whose new deadline is after the arrival. */
+  /**
+   * Returns the index of the fastest configuration that trusts the peer after this heartbeat, because its new
+   * deadline is after the arrival.
+   */
   #firstRestoredMargin(centre: Ms, spread: Ms, arrival: Ms, seq: number): number {
     if (Number.isNaN(centre + spread))
       throw new RangeError(`the deadline after heartbeat ${seq} is not a number`);
@@ -146,8 +172,8 @@ export class TradeoffCurveAccumulator {
   }
 
   /**
-   * Accounts for the margins below `restored`, which suspect the peer even after this heartbeat. Their
-   * suspicion began at its arrival or earlier.
+   * Corrects the counts of the configurations that suspect the peer even after this heartbeat: those with an
+   * index below `restored`. Their suspicion began when the heartbeat arrived, or earlier.
    */
   #addUnrestored(restored: number, centre: Ms, spread: Ms, arrival: Ms, block: number | undefined): void {
     const base = (block ?? 0) * this.margins.length;
@@ -189,8 +215,8 @@ export class TradeoffCurveAccumulator {
   }
 
   /**
-   * Adds crashes for the margins that still suspect the peer, where the start of that suspicion is the
-   * detection.
+   * Adds crashes for the configurations that still suspect the peer after its last heartbeat. For them, the
+   * start of that suspicion counts as the detection.
    */
   #crashUnrestored(end: Ms, spread: Ms, arrived: Ms, sent: Ms, length: Ms, restored: number): void {
     for (let margin = 0; margin < restored; margin++) {
@@ -219,7 +245,7 @@ export class TradeoffCurveAccumulator {
     return (this.#ends + this.margins[margin]! * this.#endSpreads) / this.#sendings;
   }
 
-  /** Returns the distribution of detection times for each margin. */
+  /** Returns the distribution of detection times for each configuration on the curve. */
   mixtures(): MixturePart[][] {
     const restored = this.#times.map((times) => times.components());
     return Array.from(this.margins, (margin, number) => [

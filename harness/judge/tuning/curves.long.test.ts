@@ -12,7 +12,10 @@ import { resolveCurrentConfigurations } from './in-use.ts';
 import { buildReplayInput, splitIntoHalves } from './replay-input.ts';
 
 const trace = generateSmallLossyTrace(3000);
-/** Detector files in a temporary folder cannot import the package `flatline`. */
+/**
+ * The URL of the public API. Detector files in a temporary directory cannot import the package `flatline` by
+ * name.
+ */
 const index = new URL('../../index.ts', import.meta.url).href;
 
 interface Settings {
@@ -144,7 +147,8 @@ describe('a custom detector', () => {
     const falsePositives = (wait: number): number =>
       own!.points.find(({ spec }) => spec === `./own.ts:wait=${wait}`)!.falsePositives;
     expect([250, 450].map(falsePositives)).toEqual(fixed!.points.map((point) => point.falsePositives));
-    // as many as `thresholds` says, from the lowest to the highest of its grid
+    // The curve has at least as many points as `thresholds` asks for, from the lowest to the highest value of
+    // the detector's grid.
     expect(own!.points.length).toBeGreaterThanOrEqual(20);
     expect([own!.points[0]!.params, own!.points.at(-1)!.params]).toEqual([{ wait: 150 }, { wait: 450 }]);
     expect(readdirSync(cache)).toHaveLength(1);

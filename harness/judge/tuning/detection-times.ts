@@ -11,15 +11,18 @@
 import type { Ms } from '../../base/model.ts';
 
 /**
- * Two components are merged if their end, length and spread agree in sign, exponent and the leading bits of
- * the mantissa. This is the number of mantissa bits that are compared for the end.
+ * The precision, in bits of the mantissa, to which the upper ends of two uniform distributions of detection
+ * time must agree for the two to be merged. Their lengths and spreads must be similar too.
  */
 const END_MANTISSA_BITS = 7;
-/** The number of mantissa bits that are compared for the length of a component. */
+/**
+ * The precision, in bits of the mantissa, to which the lengths of two uniform distributions of detection time
+ * must agree for the two to be merged.
+ */
 const LENGTH_MANTISSA_BITS = 4;
 /**
- * The number of mantissa bits that are compared for the spread. The whole key has 50 bits, and a number holds
- * 53.
+ * The precision, in bits of the mantissa, to which the detector's spreads must agree for two distributions to
+ * be merged. The three values together form a 50-bit key, which fits in the 53 bits of a number.
  */
 const SPREAD_MANTISSA_BITS = 5;
 const SPREAD_KEYS = 2 ** (11 + SPREAD_MANTISSA_BITS);
@@ -44,8 +47,9 @@ export class DetectionTimeDistribution {
   #cells = new Float64Array(CELL_SIZE * INITIAL_SLOTS);
 
   /**
-   * Adds a component: detection times uniform on (e − length, e] with e = end + margin · spread. Times below
-   * 0 count as 0. The margin is chosen later, so one pass serves a whole curve.
+   * Adds the crashes between two heartbeats. Their detection times are uniform on (e − length, e], where e =
+   * end + margin · spread. Times below 0 count as 0. The margin is applied later, so one pass serves all
+   * configurations of a curve.
    */
   add(end: Ms, spread: Ms, length: Ms): void {
     if (!(length > 0)) return;
@@ -58,8 +62,9 @@ export class DetectionTimeDistribution {
   }
 
   /**
-   * Returns the offset of the cell for similar components, and creates the cell if needed. The hash table
-   * uses open addressing. Key 0 marks an empty cell, which is safe because no length is 0.
+   * Returns the offset of the hash table cell in which similar distributions are summed, and creates the cell
+   * if needed. The table uses open addressing. Key 0 marks an empty cell, which is safe because no length is
+   * 0.
    */
   #findCell(end: Ms, spread: Ms, length: Ms): number {
     floats[0] = end;
@@ -159,15 +164,18 @@ export function addPeriodicCheckDelay(
   };
 }
 
-/** Uniform components, evaluated at one margin. A mixture is a list of such parts. */
+/**
+ * A set of uniform distributions of detection time, with the margin of the configuration that they are
+ * evaluated for. A configuration's whole distribution is a list of such parts.
+ */
 export interface MixturePart {
   readonly components: Components;
   readonly margin: number;
 }
 
 /**
- * The number of steps at which the distribution function is computed. Values in between are interpolated
- * linearly.
+ * The number of evenly spaced times at which the cumulative distribution of detection time is computed.
+ * Values in between are interpolated linearly.
  */
 const STEPS = 2048;
 /** A detection time beyond this limit (about 30,000 years) counts as never. */
@@ -181,8 +189,8 @@ const MIN_RANGE_FRACTION = 1e-6;
 class Distribution {
   readonly #step: Ms;
   /**
-   * The distribution function is a sum of ramps. Each ramp adds a jump at one step, and a slope from there
-   * on.
+   * The jump of the cumulative distribution function at each step. The function is a sum of ramps, and each
+   * ramp adds a jump at one step and a slope (`#slopes`) from there on.
    */
   readonly #jumps = new Float64Array(STEPS + 1);
   readonly #slopes = new Float64Array(STEPS + 1);
@@ -232,8 +240,8 @@ class Distribution {
     let high = STEPS;
     if (this.within[STEPS]! < weight) return undefined;
     if (this.within[0]! >= weight) return 0;
-    // Rounding can make `within` dip where it should be flat. There, `lowerBound` could find another
-    // crossing.
+    // Rounding can make the cumulative weights dip where they should be flat. The shared binary search
+    // `lowerBound` could then give a different result, so it is not used.
     while (high - low > 1) {
       const middle = (low + high) >>> 1;
       if (this.within[middle]! >= weight) high = middle;
@@ -251,7 +259,10 @@ function sumWeights(mixture: readonly MixturePart[]): number {
   return totalWeight;
 }
 
-/** Returns the total weight of the crashes that are detected within `time`. */
+/**
+ * Returns how many crashes are detected within `time`. Crashes are equally likely at every instant, so the
+ * amount is measured in ms of trace.
+ */
 export function sumWeightDetectedWithin(
   { components: { ends, spreads, lengths, weights }, margin }: MixturePart,
   time: Ms,
@@ -278,7 +289,8 @@ export function computeDetectionQuantiles(
   const totalWeight = sumWeights(mixture);
   const last = probabilities.at(-1)!;
   if (!(totalWeight > 0)) return probabilities.map(() => Number.NaN);
-  // Rounding can lose a little weight, so never ask for all of it.
+  // Rounding can make the cumulative weight fall just short of the total, so the probability is capped below
+  // 1.
   const targetWeight = (probability: number): number => totalWeight * Math.min(probability, 1 - 1e-12);
   for (let range = 1.2 * guess; range < MAX_DETECTION_TIME_MS; range *= 4) {
     const distribution = new Distribution(mixture, range);

@@ -7,9 +7,15 @@ import type { IncarnationHeartbeats } from '../candidates/replay.ts';
 
 /** Clocks rarely drift by more than 200 ppm, so a faster change in delay is attributed to the network. */
 const MAX_DRIFT_RATE = 200e-6;
-/** A total drift below this is too small to affect any timeout, and is not corrected. */
+/**
+ * A total drift below this is too small to matter for a system's timeout, and is not corrected. The value is
+ * a judgement call.
+ */
 const MIN_DRIFT_MS: Ms = 100;
-/** The fraction of heartbeats at each end of an incarnation that is searched for the minimum delay. */
+/**
+ * The fraction of a sender's heartbeats, at the start and again at the end, that is searched for the minimum
+ * delay. The change in that delay is the clock drift.
+ */
 const SAMPLE_FRACTION = 0.1;
 const MIN_SAMPLE_HEARTBEATS = 100;
 

@@ -59,10 +59,10 @@ describe.each(['phi:threshold=8,window=100', 'fixed:timeout=250ms'])('%s', (writ
       const correct = bounded.filter(
         ({ bounds }) => (bounds!.low ?? -Infinity) <= value! && value! <= (bounds!.high ?? Infinity),
       );
-      // rare events have no interval
+      // A metric of rare events has no confidence interval in most trials, and is skipped.
       if (bounded.length < TRIALS / 2) continue;
       checked.push(name);
-      // of sixty 95 % intervals, fewer than 52 are correct in one of a hundred tests
+      // The chance that fewer than 52 of sixty 95% intervals contain the true value is about 1%.
       expect(
         correct.length / bounded.length,
         `${name}: ${correct.length} of ${bounded.length}`,

@@ -42,7 +42,8 @@ export function computeCurvePointResults(
   observedTime: readonly Ms[],
   { interval, shares }: Pick<ReplayInput, 'interval' | 'shares'>,
 ): ConfigurationReplayResult[] {
-  // Each margin detects slightly later than the previous margin, whose last quantile is thus a good guess.
+  // Each configuration on the curve is slightly slower than the previous one, so the previous quantile is a
+  // good first guess.
   let guess = interval;
   const mixtures = curve.mixtures();
   return settings.map((setting, margin) => {
@@ -65,9 +66,9 @@ export function computeCurvePointResults(
 
 /**
  * Computes the results of a configuration that was replayed on its own, not as part of a curve.
- * @param tallies the counts of each block
- * @param intervals whether to compute confidence intervals for detection times and durations, which requires
- * a separate mixture for each block
+ * @param tallies The counts for each block of time.
+ * @param intervals Whether to compute confidence intervals for detection times and durations. This requires a
+ * separate distribution of detection times for each block.
  */
 export function computeSingleReplayResult(
   setting: DetectorConfigurationToReplay,
@@ -147,8 +148,8 @@ function buildDetectionMetrics(
 // The 95% confidence intervals of detection times are estimated from blocks of time, as in stats/rates.ts.
 
 /**
- * The confidence interval of a quantile needs at least this many blocks with detection times above the
- * quantile.
+ * The confidence interval of a quantile needs at least this many blocks of time with detection times above
+ * the quantile. The value is a judgement call: fewer blocks give a less reliable estimate of the variance.
  */
 const MIN_BLOCKS = 8;
 
@@ -172,7 +173,8 @@ function detectionIntervals(
   if (!error) return undefined;
   const half = error.half / time;
   const quantiles = computeDetectionQuantiles(mixture, shares, interval);
-  // A quantile inherits the lower bound of the previous quantile, even if it has too few crashes for its own.
+  // The lower bound of a lower quantile also holds for a higher quantile. For example, p99 uses the bound of
+  // p90 if it has too little data for its own.
   let lowerBound: Ms | null = null;
   const bounds = shares.map((share, i) => {
     const { low, high } = quantileBounds(share, quantiles[i]!, tallies, mixture, time);

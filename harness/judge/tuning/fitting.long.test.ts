@@ -18,7 +18,7 @@ test.each(adjustable)('%s outlasts a long silence, or refuses what that takes', 
   const { holder, ...own } = system.model(today);
   const interval = Math.min(own.interval, holder?.interval ?? Number.POSITIVE_INFINITY);
   const perHeartbeat = Math.ceil(own.interval / interval);
-  // far longer than it tolerates today
+  // The gap is four times as long as the current settings tolerate.
   const lost = Math.ceil((4 * computeSteadyStateTimeout(holder ?? own)) / interval) + 2 * perHeartbeat;
   const from = 500 * perHeartbeat;
   const count = 1000 * perHeartbeat + lost;
@@ -37,7 +37,7 @@ test.each(adjustable)('%s outlasts a long silence, or refuses what that takes', 
       SILENCE_MARGIN * lost * interval,
     );
   }
-  // the heartbeat that RabbitMQ offers limits that of Celery
+  // Celery is skipped, because its heartbeat timeout is limited by the value that RabbitMQ offers.
   if (name === 'celery') return;
   expect(found.length > 0 || explainRejectedLongTimeout(system, today, recording) !== undefined).toBe(true);
 });

@@ -1,7 +1,8 @@
 /**
- * Fits a system's settings to a trace and its targets, in addition to the commonly used values: just long
- * enough to tolerate the longest silences, or just short enough for a limit on detection time. Without these
- * values, "no setting" would only mean that no value in a fixed list meets the targets.
+ * Derives extra values for a system's settings from a trace and the targets. Each value is just long enough
+ * to tolerate one of the longest gaps, or just short enough for a limit on detection time. Without these
+ * values, `tune` could only search a fixed list of common values, and could wrongly report that nothing meets
+ * the targets.
  */
 import type { Ms } from '../../base/model.ts';
 import type { SettingValues, System, SystemSettingDefinition } from '../../catalogue/systems/model/define.ts';
@@ -68,8 +69,8 @@ export function explainRejectedLongTimeout(
 }
 
 /**
- * Returns the modelled detector whose suspicions count as false positives: the lease holder's, if there is
- * any.
+ * Returns the model of the detector whose suspicions count as false positives. In a system with a lease, that
+ * is the lease holder's own detector, because the holder gives up first.
  */
 function getDecidingDetector(system: System, values: SettingValues, recording: DownsampledSystemTrace) {
   const model = system.model(values);
@@ -81,8 +82,8 @@ const MAX_SCALE_FACTOR = 4096;
 const BISECTION_STEPS = 20;
 
 /**
- * Finds the smallest values that tolerate a silence, by scaling the main setting, the second setting, and
- * both.
+ * Finds the smallest values of a system's settings that tolerate a gap of the given length. Each tunable
+ * setting is scaled on its own, and then all are scaled together, so there can be several results.
  */
 function fitToSilence(
   system: System,
@@ -143,14 +144,16 @@ function roundSettingValue(
 }
 
 /**
- * The fractions of the interpolated value to try. They allow for the limited precision of replayed detection
- * times, and for the slightly longer detection times with stretched silences.
+ * The fractions of the estimated slowest acceptable value that are tried. They leave room for the limited
+ * precision of replayed detection times, and for the slightly slower detection when gaps are stretched by the
+ * safety margin.
  */
 const LIMIT_FRACTIONS = [0.995, 0.95];
 
 /**
- * Returns the slowest values that still meet the limits on detection time, because they have the fewest false
- * positives. Interpolates between the replayed values, separately for each value of the second setting.
+ * Returns the slowest values of a system's settings that still meet the limits on detection time, because
+ * those values have the fewest false positives. The first tunable setting is interpolated between the
+ * replayed values, separately for each value of the second.
  */
 export function fitValuesToDetectionLimit(
   system: System,

@@ -19,7 +19,10 @@ import {
 } from './frontier.ts';
 import type { ConfigurationReplayResult } from './result.ts';
 
-/** On a coarse grid, so that settings tie. Some detect nothing, and some suspect most of the time. */
+/**
+ * Generates results on a coarse grid, so that configurations tie. Some configurations detect nothing, and
+ * some suspect most of the time.
+ */
 const settings = fc
   .array(
     fc.record({

@@ -85,7 +85,10 @@ function roundForComparison(ms: number): number {
   return Number(ms.toPrecision(DETECTION_TIME_SIGNIFICANT_DIGITS));
 }
 
-/** Returns the step with the fewest false positives among those that detect crashes within `limit` ms. */
+/**
+ * Returns the Pareto-optimal configuration with the fewest false positives among those that detect crashes
+ * within `limit` ms.
+ */
 export function findBestWithinDetectionTime(
   steps: readonly ParetoFrontStep[],
   by: ComparisonQuantile,
@@ -226,9 +229,11 @@ export function findAlternativesAtEqualSpeed(
   };
 }
 
-// The functions below select a few steps or detection times for display.
+// The functions below select a few Pareto-optimal configurations or detection times for display.
 
-/** Selects at most `maxCount` steps, evenly spaced along the Pareto front and including both ends. */
+/**
+ * Selects at most `maxCount` configurations, evenly spaced along the Pareto front and including both ends.
+ */
 export function downsampleParetoFront(
   steps: readonly ParetoFrontStep[],
   by: ComparisonQuantile,
@@ -294,8 +299,8 @@ const ROUND_NUMBER_SERIES = [
 const MIN_LEVELS = 4;
 
 /**
- * Returns at most `maxCount` round detection times in ms, evenly spaced on a log scale. The last time is long
- * enough for every step.
+ * Returns at most `maxCount` round detection times in ms, evenly spaced on a log scale. The last time is at
+ * least as long as that of the slowest configuration on the Pareto front.
  */
 export function pickRoundDetectionTimes(
   steps: readonly ParetoFrontStep[],

@@ -12,7 +12,7 @@ import {
 
 const COUNT = 100_000;
 
-/** With jitter, losses, and now and then a long outage. */
+/** Generates the heartbeats of one incarnation, with jitter, losses and an occasional long outage. */
 function life(
   count: number,
   round = (ms: number): number => Math.round(1000 * ms) / 1000,

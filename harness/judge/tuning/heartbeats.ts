@@ -1,6 +1,6 @@
 /**
- * Stores the heartbeats of one incarnation of a sender, packed if there are many, and gives a replay a
- * sliding window over them.
+ * Stores the heartbeats of one incarnation of a sender, compressed (packed) if there are many. A replay reads
+ * them through a sliding window.
  */
 import type { Ms } from '../../base/model.ts';
 import { lowerBound, partitionPoint } from '../../base/stats/arrays.ts';
@@ -18,7 +18,8 @@ import type { ReorderedHeartbeats } from '../candidates/overtaken.ts';
 import type { IncarnationHeartbeats } from '../candidates/replay.ts';
 
 /**
- * The heartbeats of one incarnation, either as plain columns or packed. The memory is shared between threads.
+ * The heartbeats of one incarnation, either as plain arrays or compressed. The memory is shared between
+ * threads.
  */
 interface Heartbeats {
   readonly count: number;
@@ -35,16 +36,22 @@ export interface ReplayableSenderLife extends Omit<IncarnationHeartbeats, keyof 
   readonly start: Ms;
   /** How much later than `start` the trial really began, because of unrecorded time before it. */
   readonly skipped?: Ms;
-  /** The shifts that map times back to clock time, if periods were removed from the time axis. */
+  /**
+   * The offsets that convert times back to clock time. Only set if periods such as pauses of the recorder
+   * were cut out of the time axis.
+   */
   readonly clock?: readonly ClockOffset[];
   readonly longer?: LongerSilences;
 }
 
-/** Stretches every gap of at least `shortest` ms by `factor`. */
+/** A transformation of a trace that makes every gap of at least `shortest` ms longer by `factor`. */
 interface LongerSilences {
   readonly factor: number;
   readonly shortest: Ms;
-  /** For each block of heartbeats, the accumulated delay of its first heartbeat. */
+  /**
+   * For each compressed block of heartbeats, how much later its first heartbeat arrives because earlier gaps
+   * were stretched.
+   */
   readonly added: readonly Ms[];
 }
 
@@ -88,10 +95,10 @@ export class HeartbeatSlidingWindow implements IncarnationHeartbeats {
   seq: Uint32Array = EMPTY_COLUMNS.seq;
   sentAt: Float64Array = EMPTY_COLUMNS.sentAt;
   readonly #life: ReplayableSenderLife;
-  /** The rows that are currently loaded. `#first` is the index of the first of them. */
+  /** The heartbeats that are currently decompressed, which may be more than the window shows. */
   #rows: HeartbeatColumns = EMPTY_COLUMNS;
   #first = 0;
-  /** A reusable buffer for unpacked rows. */
+  /** A reusable buffer for decompressed heartbeats. */
   #buffer: HeartbeatColumns = EMPTY_COLUMNS;
 
   constructor(life: ReplayableSenderLife) {
@@ -101,8 +108,8 @@ export class HeartbeatSlidingWindow implements IncarnationHeartbeats {
   }
 
   /**
-   * Moves the window to rows `from` to `to` (exclusive), plus the next row, which ends the last gap. Row
-   * `from` gets index 0.
+   * Moves the window to the heartbeats with indexes `from` to `to` (exclusive). The next heartbeat is
+   * included too, because it ends the last gap. Within the window, heartbeat `from` has index 0.
    */
   moveTo(from: number, to: number): this {
     const end = Math.min(this.#life.heartbeats.count, to + 1);
@@ -159,7 +166,7 @@ export class HeartbeatSlidingWindow implements IncarnationHeartbeats {
 const EMPTY_COLUMNS = allocateHeartbeatColumns(0);
 
 /**
- * Yields the heartbeats of an incarnation in consecutive chunks. Each chunk also includes the row after it,
+ * Yields the heartbeats of an incarnation in consecutive chunks. Each chunk also includes the next heartbeat,
  * if there is any, and is only valid until the next chunk is requested.
  */
 export function* iterateHeartbeatChunks(
@@ -193,8 +200,8 @@ export function stretchLongGaps(
 }
 
 /**
- * Copies rows while stretching their long gaps.
- * @param into the destination, which may be the same as the source
+ * Copies heartbeats while stretching their long gaps.
+ * @param into The destination, which may be the same as the source.
  */
 function lengthenGaps(
   { at, seq, sentAt }: HeartbeatColumns,

@@ -33,7 +33,10 @@ import {
   type TuneTarget,
 } from './targets.ts';
 
-/** Without targets no change is needed, so a faster configuration must tolerate much longer silences. */
+/**
+ * The factor by which long gaps are stretched to test a faster configuration if the user set no targets. No
+ * change is needed then, so the margin is much wider than with targets. The value is a judgement call.
+ */
 const SILENCE_MARGIN_WITHOUT_TARGETS = 2;
 
 /** Returns the factor by which silences are stretched to test whether a change is safe. */
@@ -142,7 +145,7 @@ export async function evaluateSystemOnTrace(
         : selectionResults;
     },
   );
-  // The current values are always in the list: a trace that cannot evaluate them has already been rejected.
+  // The current values are always in the list, so a list of one means that there is no alternative.
   if (judged.length === 1) throw noAlternativesError(system, today, recording.file);
   return judged;
 }

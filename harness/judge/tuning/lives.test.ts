@@ -71,7 +71,7 @@ test('what nodes tell one another of a crashed node is no heartbeat of it', asyn
   };
   const heard = extractSenderLives(trace, 1).filter(({ link }) => link.from === 'n2');
   expect(lives).toHaveLength(2);
-  // each of the others heard both lives
+  // Each of the 11 other nodes heard both incarnations of n2.
   expect(heard).toHaveLength(22);
   const ends = heard.map(({ until }) => until);
   expect(new Set(ends)).toEqual(new Set([first!.until, second!.until]));

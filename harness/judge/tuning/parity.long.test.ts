@@ -1,4 +1,4 @@
-/** Two ways to ask whether to keep the settings of a system must give one answer. */
+/** Tests that `tune --system` and `tune --from system:…` make the same decision on a system's settings. */
 import { expect, test } from 'vitest';
 import { Rng } from '../../base/stats/random.ts';
 import { systems } from '../../catalogue/systems/index.ts';
@@ -24,7 +24,7 @@ const TARGETS = [
 
 const shared = { jobs: 1, cache: undefined, stop: new AbortController().signal, progress: () => undefined };
 
-/** As `trace generate` makes it. */
+/** Generates a trace as `flatline trace generate` does with these flags. */
 function generated(flags: Parameters<typeof buildModelFromFlags>[0]): TraceWithPath {
   const { model, count } = buildModelFromFlags({ interval: '1s', ...flags });
   const [at, seq, sentAt]: number[][] = [[], [], []];

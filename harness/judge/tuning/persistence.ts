@@ -16,7 +16,10 @@ import { HeartbeatSlidingWindow, type ReplayableSenderLife } from './heartbeats.
 const MAX_BACKLOG_HEARTBEATS = 100_000;
 
 export interface ReplayedPersistentSuspicion {
-  /** The first block of scored time that the suspicion covers. */
+  /**
+   * The index of the first block of time that the suspicion overlaps. Scored time is divided into equal
+   * blocks for confidence intervals.
+   */
   readonly firstBlock: number;
   readonly lastBlock: number;
   readonly lasted: Ms;
@@ -38,8 +41,8 @@ interface OpenSuspicion {
 }
 
 /**
- * Collects the persistent suspicions in one incarnation of a sender. A replay only reports suspicions to it,
- * so it costs nothing while the detector trusts the sender.
+ * Collects the persistent suspicions in one incarnation of a sender. A replay calls this class only during
+ * suspicions, so it costs nothing while the detector trusts the sender.
  */
 export class PersistentSuspicionFinder {
   readonly #life: ReplayableSenderLife;

@@ -8,7 +8,7 @@ import { recommendConfigurationForTargets } from './recommend.ts';
 import { parseTargets } from './targets.ts';
 
 const trace = generateSmallLossyTrace(20_000);
-/** 28 hours, because a change of what is in use takes a day. */
+/** A trace of 28 hours, because recommending a change needs at least a day of data. */
 const longTrace = generateSmallLossyTrace(10_000, 7, { interval: 10_000 });
 
 async function tuned(
@@ -57,7 +57,7 @@ test('lists today’s settings, the best change of each, then the best setting o
   expect(new Set(rows.slice(4).map(({ point }) => point.detector))).toEqual(
     new Set(['fixed', 'chen', 'sfd']),
   );
-  // a timeout of 1.5 intervals suspects after every lost heartbeat
+  // A timeout of 1.5 intervals causes a false positive after every lost heartbeat.
   expect(rows[0]!.verdict).toBe('fail');
   const taken = rows[recommended!]!;
   expect(taken.verdict).toBe('pass');
@@ -91,7 +91,7 @@ describe('with another recording', () => {
     expect(reportedOn.recording).toMatchObject({ file: 'other.fltrace', senders: 1 });
     expect(reportedOn.observedTime / chosenOn.observedTime).toBeCloseTo(1.5, 1);
     expect(length).toBeGreaterThan(2_900_000);
-    // whatever the other one says, it has no part in the choice
+    // The test trace must have no influence on which configurations are selected.
     const third = await tuned(targets, ['fixed', 'chen'], [], trace, generateSmallLossyTrace(10_000, 9));
     expect(new Set(third.rows.map(({ point }) => point.spec))).toEqual(new Set(specs));
   });

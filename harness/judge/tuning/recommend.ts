@@ -201,8 +201,8 @@ async function evaluateDetectors(
     taskByRow.set(setting, task);
     return { ...judged, changed, distance: 0, setting };
   };
-  // Check again for persistent suspicions: a curve does not show them, and selection did not see the second
-  // half.
+  // The selected configurations are checked for persistent suspicions only here. The one-pass replay of a
+  // curve does not find them, and the selection did not see the second half of the trace.
   const isOffered = ({ task }: Finalist): boolean => {
     const { persistent, halves: parts = [] } = getResult(task);
     return !persistent && !parts.some((part) => part.persistent);
@@ -231,7 +231,8 @@ async function analyseSensitivity(
 }
 
 /**
- * A selected configuration, as the task that replays it with confidence intervals and results for each half.
+ * A configuration that the first half of the trace selected. Its task replays it again, with confidence
+ * intervals and separate results for each half.
  */
 interface Finalist {
   readonly task: ReplayTask;

@@ -10,7 +10,7 @@ import { generateSmallLossyTrace, writeTestTrace } from '../../dev/testing/trace
 
 const wan = { name: 'wan', traces: ['office.fltrace'], detectors: ['fixed:timeout=500ms|2s'] };
 
-/** A folder with traces and a configuration. */
+/** Creates a directory with traces and a config file. */
 function folderWith(project: object, more: object = {}): string {
   const folder = createTestFolder();
   writeTestTrace(join(folder, 'office.fltrace'), generateSmallLossyTrace(300));

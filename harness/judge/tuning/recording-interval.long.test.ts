@@ -17,7 +17,7 @@ test.each(adjustable)('a recording as `explain %s` asks for gets an answer', asy
   const today = getDefaultSettingValues(system);
   const guide = formatSystemFacts(collectSystemFacts({ written: name, system, values: today })).join('\n');
   const interval = parseDuration(/trace record .*--interval (\S+)/.exec(guide)![1]!)!;
-  // some systems send a heartbeat every two hours
+  // The trace must cover 20 of the system's heartbeats, and some systems send one only every two hours.
   const count = Math.max(300, Math.ceil((20 * system.model(today).interval) / interval));
   const trace = buildTestTrace([buildTestObservation(buildSteadyHeartbeats(count, interval))], {
     about: { interval },

@@ -23,14 +23,14 @@ export interface ReplayInput {
   readonly interval: Ms;
   /** The longest time without a heartbeat while the sender was up. */
   readonly longestSilence: Ms;
-  readonly window: Window;
+  readonly window: ScoredTimeWindow;
   /** The quantiles of detection time to compute, as fractions in ascending order. */
   readonly shares: readonly number[];
-  /** The random seed for the phase of periodic checks. */
+  /** The random seed that decides when a detector's periodic checks fall relative to the heartbeats. */
   readonly seed: number;
 }
 
-interface Window {
+interface ScoredTimeWindow {
   /**
    * The number of heartbeats at the start of each incarnation that warm up the detectors and are not scored.
    */
@@ -49,8 +49,8 @@ export interface ReplayTask {
   readonly detector: string;
   readonly file?: string;
   /**
-   * Whether the configurations differ only in their margin, in ascending order, so that one pass computes
-   * them all.
+   * Whether one pass over the heartbeats can replay all of the configurations. They must then differ only in
+   * the margin that they add to the deadline, and be sorted by it.
    */
   readonly together: boolean;
   /** Whether to compute confidence intervals for detection times and durations, which is slow. */
@@ -61,7 +61,8 @@ export interface ReplayTask {
 }
 
 /**
- * The default warm-up matches the usual window size of detectors, but takes at most a tenth of a short trace.
+ * The default number of heartbeats that warm up the detectors, which matches their usual window size. In a
+ * short trace, `MAX_WARMUP_FRACTION` limits the warm-up.
  */
 const DEFAULT_WARMUP_HEARTBEATS = 1000;
 const MAX_WARMUP_FRACTION = 0.1;
@@ -69,8 +70,9 @@ const DEFAULT_QUANTILES = [0.5, 0.9, 0.99];
 const MAX_BLOCKS = 96;
 const PREFERRED_MIN_BLOCKS = 30;
 /**
- * A block should outlast any correlation in the data, so it aims to cover at least this many heartbeats (a
- * detector's window) and twice the longest silence.
+ * The preferred minimum number of heartbeats in a block of time, which matches the usual window size of
+ * detectors. Confidence intervals treat blocks as independent, so a block should outlast any correlation in
+ * the data. For that reason, it should also be twice as long as the longest gap.
  */
 const PREFERRED_BLOCK_HEARTBEATS = 1000;
 const MIN_BLOCK_HEARTBEATS = 10;
@@ -135,12 +137,15 @@ export function buildReplayInput(
   );
 }
 
-/** A gap of at least this many heartbeat intervals counts as a silence. */
+/**
+ * A gap of at least this many heartbeat intervals is stretched for the safety margin. The value lies halfway
+ * between a normal gap and the gap that one lost heartbeat leaves.
+ */
 const MIN_SILENCE_INTERVALS = 1.5;
 
 /**
- * Returns the input with every silence stretched by `factor`. If the network is so quiet that no gap counts
- * as a silence, the longest gap is stretched.
+ * Returns the input with every long gap stretched by `factor`, to test a configuration's safety margin. If
+ * the network is so quiet that no gap reaches `MIN_SILENCE_INTERVALS`, the longest gap is stretched.
  */
 export function stretchSilences(input: ReplayInput, factor: number): ReplayInput {
   const shortest = Math.min(MIN_SILENCE_INTERVALS * input.interval, input.longestSilence);
@@ -161,9 +166,9 @@ function chooseBlockCount(time: Ms, silence: Ms, interval: Ms): number {
 }
 
 /**
- * Returns how many times the longest silence fits into a block, which is the number of opportunities for
- * another such silence. A minimum length applies, because a single lost heartbeat is too short to serve as
- * the unit.
+ * Returns how many times the trace's longest gap fits into one block of time. Confidence bounds treat this as
+ * the number of chances for such a gap to occur. Gaps shorter than `MIN_BLOCK_HEARTBEATS` intervals count as
+ * that long, because a single lost heartbeat is too short to serve as the unit.
  */
 export function countSilenceOpportunitiesPerBlock({
   window,
@@ -233,18 +238,21 @@ export function hashReplayInput({ lives, longestSilence: _, ...rest }: ReplayInp
   return hash.digest('hex');
 }
 
-// The functions below divide the heartbeats of one incarnation into blocks.
+// The functions below assign the heartbeats of one incarnation to blocks of time.
 
 /** A run of heartbeats, `from` to `to` (exclusive), each including the gap until the next heartbeat. */
 interface Segment {
   readonly from: number;
   readonly to: number;
-  /** The block that the segment belongs to, or undefined during the warm-up, which is not scored. */
+  /**
+   * The index of the block of time that the heartbeats fall in. Undefined during the warm-up, which is not
+   * scored.
+   */
   readonly block: number | undefined;
   readonly observedTime: Ms;
 }
 
-export function splitLifeIntoSegments(life: ReplayableSenderLife, window: Window): Segment[] {
+export function splitLifeIntoSegments(life: ReplayableSenderLife, window: ScoredTimeWindow): Segment[] {
   const cached = segmentCache.get(life);
   if (cached?.window === window) return cached.segments;
   const segments = findSegments(life, window);
@@ -252,10 +260,16 @@ export function splitLifeIntoSegments(life: ReplayableSenderLife, window: Window
   return segments;
 }
 
-/** Caches the segments of each incarnation, which are the same for every configuration. */
-const segmentCache = new WeakMap<ReplayableSenderLife, { window: Window; segments: Segment[] }>();
+/**
+ * Caches how each incarnation's heartbeats divide into blocks of time, which is the same for every
+ * configuration.
+ */
+const segmentCache = new WeakMap<ReplayableSenderLife, { window: ScoredTimeWindow; segments: Segment[] }>();
 
-function findSegments(life: ReplayableSenderLife, { warmup, from, until, blocks }: Window): Segment[] {
+function findSegments(
+  life: ReplayableSenderLife,
+  { warmup, from, until, blocks }: ScoredTimeWindow,
+): Segment[] {
   const { start, heartbeats } = life;
   const { count } = heartbeats;
   const rows = new HeartbeatSlidingWindow(life);
@@ -272,7 +286,8 @@ function findSegments(life: ReplayableSenderLife, { warmup, from, until, blocks 
     });
   if (first === last) return segments;
   const length = (until - from) / blocks;
-  // a short trial lies in one or two of many blocks
+  // The search starts just before the block of the first heartbeat, because a short trial covers only one or
+  // two of many blocks.
   const begin = Math.max(0, Math.floor((start + rows.arrival(first) - from) / length) - 1);
   for (let block = begin, row = first; block < blocks && row < last; block++) {
     const end =

@@ -50,7 +50,8 @@ export class SystemTuneTable {
         today: option.changed === 0,
         title: system.title,
         ...(change && { change }),
-        // A system has few configurations, so results on the whole trace are not inflated by selection.
+        // A system has so few configurations that picking the best does not overfit, so the row shows results
+        // on the whole trace.
         ...buildTuneRowResults(this.#withSpec(setting), setting, false),
       };
       return { ...option, setting: row };

@@ -108,10 +108,12 @@ function reconstructSuspicions(events: readonly TimedPeerEvent[], minTimeout: Ms
     byPeer.set(peer, open);
     const name = `${peer} ${instance}`;
     if (event.state === 'trust') {
-      // A repeated line about the same instance must not end the suspicion of another instance.
+      // A repeated line about one process of a peer must not end the suspicion of another process of that
+      // peer.
       if (instance !== '' && recovered.has(name)) continue;
       recovered.add(name);
-      // A returning peer is a new instance, which most likely replaces the instance that was lost last.
+      // A peer that returns does so as a new process. It most likely replaces the process that was suspected
+      // last.
       const latest = open.pop();
       if (!latest) continue;
       if (latest.isBelated) latest.suspicion.cameBack = true;
@@ -122,7 +124,8 @@ function reconstructSuspicions(events: readonly TimedPeerEvent[], minTimeout: Ms
     recovered.delete(name);
     const isBelated = event.isBelated ?? false;
     const recent = open.at(-1);
-    // When a peer learns of a suspicion afterwards, only some of the lines about it name the instance.
+    // A node may log only afterwards that it was suspected, in several lines. Only some of those lines name
+    // the process.
     if (isBelated && recent?.isBelated && at - recent.lastLine < minTimeout) {
       if (instance === '') {
         recent.lastLine = at;
@@ -178,8 +181,8 @@ function listOptions(
         setting,
         value: values[setting]!,
         noticed: computeSystemToleratedSilence(system, values),
-        // A heartbeat arrived before the peer was trusted again, so the silence was shorter than the timeout
-        // plus the duration of the suspicion.
+        // The gap lasted at most the current timeout plus the duration of the suspicion. A timeout that is
+        // longer by more than that duration would have avoided the suspicion.
         avoided: suspicions.filter(({ lasted }) => lasted !== null && lasted < extraTimeout).length,
         ...(Object.keys(together).length > 0 && { together }),
       };
@@ -191,8 +194,8 @@ function listOptions(
 }
 
 /**
- * Returns the tolerated silence minus the wait for the next check. That wait may or may not grow with the
- * timeout, so it cannot be relied on.
+ * Returns the shortest time after which a system can suspect a silent peer. The wait for the next periodic
+ * check is left out, because it does not necessarily grow with the timeout.
  */
 function shortestTimeout(system: System, values: SettingValues): Ms {
   return computeSystemToleratedSilence(system, values) - getDeadlineCheckPeriod(system.model(values));

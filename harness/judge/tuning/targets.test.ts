@@ -86,7 +86,7 @@ describe('best', () => {
   });
 });
 
-/** The message, place and fix of the error for invalid targets. */
+/** Returns the message, location and fix of the error that invalid targets cause. */
 function errorOf(...texts: string[]): string {
   try {
     parseTargets(texts);
@@ -177,7 +177,7 @@ test('rejects a target that another one implies', () => {
   expect(errorOf('detection_time p(50) < 2s', 'detection_time p(99) < 1s')).toContain(
     '"detection_time p(99) < 1s" already implies "detection_time p(50) < 2s"',
   );
-  // a tighter limit or a higher confidence is not implied
+  // A target on a lower quantile is not redundant if it has a tighter limit or a higher confidence.
   expect(parseTargets(['detection_time p(50) < 500ms', 'detection_time p(99) < 1s'])).toHaveLength(2);
   expect(parseTargets(['detection_time p(50) < 2s @99%', 'detection_time p(99) < 1s'])).toHaveLength(2);
   expect(parseTargets(['detection_time avg < 2s', 'detection_time p(99) < 1s'])).toHaveLength(2);

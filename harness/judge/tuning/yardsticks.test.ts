@@ -2,11 +2,11 @@ import { expect, test } from 'vitest';
 import { countPublishedSilencesLongerThan, SILENCE_LENGTH_THRESHOLDS_MS } from './yardsticks.ts';
 
 test.each([
-  // at a counted length, both bounds are the count
+  // At a length for which the source has a count, both bounds equal that count.
   [1000, { atLeast: 26, atMost: 26 }],
-  // between the counts for 1 s and 1.5 s
+  // Between two such lengths, the bounds are the counts for 1 s and 1.5 s.
   [1001, { atLeast: 5, atMost: 26 }],
-  // after the last count, only the longest silence is known to be longer
+  // Beyond the last count, only the longest silence is known to be longer.
   [4691, { atLeast: 1, atMost: 2 }],
   [4692, { atLeast: 0, atMost: 0 }],
 ])('silences of over %d ms on 4G', (time, bounds) => {

@@ -10,10 +10,9 @@ export interface PublishedSilenceStatistics {
   readonly where: string;
   /** The duration of the measurement. Absent if the source is not a measurement. */
   readonly observed?: Ms;
-  /**
-   * A lower bound on the number of longer silences; `atMost` is the upper bound. Each is absent if unknown.
-   */
+  /** A lower bound on the number of silences that exceeded the given length. Absent if unknown. */
   readonly atLeast?: number;
+  /** An upper bound on the number of silences that exceeded the given length. Absent if unknown. */
   readonly atMost?: number;
   readonly longest?: Ms;
   /** The source's own statement, if it gives no counts. */
@@ -36,8 +35,8 @@ export const SILENCE_LENGTH_THRESHOLDS_MS: readonly Ms[] = [
 ];
 
 /**
- * The source of recordings 003 and 011. Each request was sent over TCP immediately after the previous 1 kB
- * response, so the silences include TCP retransmissions.
+ * The public data set with the 4G and Wi-Fi measurements (its recordings 003 and 011). Each request was sent
+ * over TCP immediately after the previous 1 kB response, so the silences include TCP retransmissions.
  */
 const TYRELL = {
   name: 'Fernández-Madrigal and others, doi:10.5281/zenodo.14967644',
@@ -82,7 +81,7 @@ export function countPublishedSilencesLongerThan(time: Ms): PublishedSilenceStat
       return { ...environment, atLeast: 0, atMost: 0 };
     if (!counts) return environment;
     const atMost = counts[SILENCE_LENGTH_THRESHOLDS_MS.findLastIndex((length) => length <= time)];
-    // Beyond the counts, at least the longest silence exceeded `time`.
+    // If the published counts end before `time`, only the longest silence is known to have exceeded it.
     const atLeast = counts[SILENCE_LENGTH_THRESHOLDS_MS.findIndex((length) => length >= time)] ?? 1;
     return { ...environment, atLeast, ...(atMost !== undefined && { atMost }) };
   });

@@ -20,7 +20,7 @@ const falsePositives = (times: number[], excused = false) =>
   ({ ...score([]), falsePositives: times.map((at) => ({ at, excused })) }) as unknown as PairScore;
 
 describe('a span in blocks', () => {
-  /** Blocks from 1, 2 and 3 s on. */
+  /** Returns an accumulator with three blocks of time, which start at 1 s, 2 s and 3 s. */
   const threeBlocks = () => new TimeBlockGrid(span(1000, 4000), 1000, [], 0).tally();
 
   test.each([
@@ -36,7 +36,8 @@ describe('a span in blocks', () => {
       view(span(0, 500), span(800, 1200), span(1900, 3300)),
       view(span(3950, 4500), span(4600, 4700)),
     ];
-    // two quiet pairs add 2000 to each: 200 + 100, 1000, 300 + 50
+    // Two pairs that are observed throughout add 2000 ms to each block. The other pairs add 200 + 100, 1000
+    // and 300 + 50.
     expect(new TimeBlockGrid(span(1000, 4000), 1000, views, 2).tally().stretch()).toStrictEqual({
       count: [0, 0, 0],
       observedTime: [2300, 3000, 2350],
@@ -52,9 +53,9 @@ describe('a span in blocks', () => {
   });
 
   test.each([
-    // the edge 3 × 0.7 is 2.0999999999999996, which divided by 0.7 is below 3
+    // The block boundary 3 × 0.7 is 2.0999999999999996, which divided by 0.7 is below 3.
     [7, 3 * 0.7, 3],
-    // the edge 17 × 0.1 is 1.7000000000000002, but 1.7 / 0.1 is 17
+    // The block boundary 17 × 0.1 is 1.7000000000000002, but 1.7 / 0.1 is 17.
     [2, 1.7, 16],
   ])('goes by the edges where division rounds to a neighbouring block (%d ms)', (until, at, block) => {
     const tally = new TimeBlockGrid(span(0, until), until === 7 ? 0.7 : 0.1, [], 0).tally();

@@ -16,7 +16,7 @@ export class TimeBlockGrid {
   readonly #until: Ms;
   readonly #length: Ms;
   readonly #edges: Float64Array;
-  /** The observed time in each block, summed over all pairs. */
+  /** The observed time in each block, summed over all observer–peer pairs. */
   readonly #observedTime: readonly number[];
 
   constructor(
@@ -36,8 +36,8 @@ export class TimeBlockGrid {
   }
 
   /**
-   * Returns an accumulator that sums the false positives and suspected time of each block, one pair at a
-   * time.
+   * Returns an accumulator for the false positives and the suspected time in each block of time.
+   * Observer–peer pairs are added one at a time.
    */
   tally(): { add(score: PairScore): void; stretch(): TimeBlockSeries } {
     const zeros = (): number[] => new Array<number>(this.#observedTime.length).fill(0);
@@ -94,8 +94,9 @@ export class TimeBlockGrid {
 }
 
 /**
- * Returns the length of a block of scored time. A block is at least as long as the longest fault, so that the
- * false positives of one fault fall into one or two blocks.
+ * Returns the length of the blocks into which scored time is divided for confidence intervals. A block is at
+ * least as long as the longest fault, so that the false positives of one fault fall into one or two blocks.
+ * The minimum of 10 heartbeat intervals is a judgement call.
  */
 export function computeBlockLength(plan: TrialPlan): Ms {
   return Math.max(

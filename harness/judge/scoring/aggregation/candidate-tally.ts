@@ -32,7 +32,7 @@ export type ScenarioScoringInput = Pick<PlannedScenario, 'scenario' | 'seed' | '
 interface CandidateTotals {
   readonly failures: ThrownDetectorFailure[];
   readonly whole: EvidenceTally;
-  /** One tally for each scored phase. Empty unless the scenario has several scored phases. */
+  /** The accumulated results of each scored phase. Empty unless the scenario has several scored phases. */
   readonly phases: readonly EvidenceTally[];
   readonly expectations: readonly ExpectationTally[];
   readonly longest: LongestFalsePositiveTally;
@@ -52,7 +52,9 @@ export class CandidateTally extends CompositeTally<CandidateTotals> {
   #cluster: ClusterEvidence | undefined;
   #liveOnly = 0;
   #replayedOnly = 0;
-  /** A cache of the evidence so far, by phase name. The key `undefined` stands for all scored time. */
+  /**
+   * A cache of the results accumulated so far, by phase name. The key `undefined` stands for all scored time.
+   */
   readonly #evidenceCache = new Map<string | undefined, Evidence>();
   #stateBytes: number | undefined;
 
@@ -97,8 +99,8 @@ export class CandidateTally extends CompositeTally<CandidateTotals> {
   }
 
   /**
-   * Whether failed checks can be explained. Explanations come from the heartbeats that a detector received,
-   * so they need a detector that did not throw.
+   * Whether flatline can explain this candidate's failed checks. An explanation replays the detector, so it
+   * is impossible if the detector threw an error, or if a protocol decides without a detector.
    */
   get isExplained(): boolean {
     return !this.failed && this.#candidate.pattern?.counts === undefined;
@@ -132,7 +134,10 @@ export class CandidateTally extends CompositeTally<CandidateTotals> {
     this.#replayedOnly += disagreement.replayedOnly;
   }
 
-  /** Whether the tally already has all the crashes that results list individually. */
+  /**
+   * Whether enough crashes are stored individually (`MAX_KEPT_CRASH_OUTCOMES`), so that those of later trials
+   * are only counted.
+   */
   get hasFirst(): boolean {
     return [this.all.whole, ...this.all.phases].every((tally) => tally.hasFirst);
   }
@@ -146,7 +151,8 @@ export class CandidateTally extends CompositeTally<CandidateTotals> {
     { thresholds, expectations }: ScenarioChecks,
     run: Pick<ThresholdRunContext, 'isPartial' | 'plansCrashes'>,
   ): CheckResult[] {
-    // Checks apply to the real system. Its model only shows what to expect.
+    // When a real system runs together with its model, only the real system is checked. The model's row is
+    // there for comparison.
     if (this.#candidate.modelOf !== undefined) return [];
     const [failure] = this.failures;
     if (failure)
@@ -166,7 +172,10 @@ export class CandidateTally extends CompositeTally<CandidateTotals> {
     ];
   }
 
-  /** The candidate's label and evidence, as a map entry. Empty if the detector threw an error. */
+  /**
+   * A list with one map entry: the candidate's label and its accumulated measurements. The list is empty if
+   * the detector threw an error.
+   */
   get evidence(): readonly (readonly [label: string, Evidence])[] {
     return this.failed ? [] : [[this.#candidate.label, this.#evidence()]];
   }
@@ -213,8 +222,8 @@ export class CandidateTally extends CompositeTally<CandidateTotals> {
   }
 
   /**
-   * Checks whether the detector is still unsettled after the warm-up. Returns undefined for a protocol, and
-   * for an external program, which would take too long.
+   * Measures how far the detector's timeout still is from its steady value when the warm-up ends. Returns
+   * undefined for a protocol, and for an external program, where the measurement would take too long.
    */
   unsettled(): ReturnType<typeof measureTimeoutDeviationAfterWarmup> | undefined {
     if (isExternalProgram(this.#candidate.file) || this.#candidate.pattern) return undefined;
@@ -225,11 +234,12 @@ export class CandidateTally extends CompositeTally<CandidateTotals> {
     return new FailedCheckContextTally(this.#candidate, this.#definition);
   }
 
-  /** Returns the evidence of one phase, or of all scored time if `phase` is omitted. */
+  /** Returns the accumulated measurements of one phase, or of all scored time if `phase` is omitted. */
   #evidence(phase?: string): Evidence {
     const cached = this.#evidenceCache.get(phase);
     if (cached) return cached;
-    // A single scored phase has no tally of its own, because that phase covers all scored time.
+    // If a scenario has only one scored phase, its results are those of the whole scenario and are not stored
+    // twice.
     const tally = this.all.phases[this.#phases.indexOf(phase!)] ?? this.all.whole;
     const random = phase === undefined ? this.#random : this.#random.fork(phase);
     const isWhole = phase === undefined;

@@ -10,8 +10,8 @@ import type { FirstTrialsBuffer } from './first-trials.ts';
 import { mergeAdjacentBlocks, type TimeBlockTally } from './stretches.ts';
 
 /**
- * The maximum number of cells (blocks of time) that a column stores over all trials. Each trial still gets at
- * least one.
+ * The maximum number of time blocks for which a result stores a value, such as the false positives, over all
+ * trials. Neighbouring blocks are merged to fit, but no trial is left without a block.
  */
 const MAX_CELLS = 240;
 const OUTCOME_LETTERS = { detected: 'd', missed: 'm', censored: 'c' } as const;

@@ -12,7 +12,10 @@ import { buildScoringPlan, TrialScorer } from '../trial.ts';
 
 const NONE = { times: [], counts: [] };
 
-/** @param mostExact with more different times, they are rounded */
+/**
+ * Builds the detection curve of the given times.
+ * @param mostExact The number of distinct times above which they are rounded.
+ */
 function curveWith(times: readonly number[], mostExact: number) {
   const tally = new FrequencyTally(mostExact);
   for (const time of times) tally.add(time);

@@ -19,9 +19,14 @@ import { CompositeTally } from '../../../base/stats/tally.ts';
 /** The detection statistics of a set of crashes, partitions or write outages. */
 export interface EventDetectionStats {
   readonly count: number;
-  /** The number of views: each event counts once for each of its observers. */
+  /**
+   * The number of pairs of an event and an observer. A crash that three observers could see counts three
+   * times.
+   */
   readonly views: number;
-  /** The sum over all events of the squared number of views, which gives the effective sample size. */
+  /**
+   * The sum over all events of the squared number of observers. It is needed for the effective sample size.
+   */
   readonly squares: number;
   /** The detection time of every observer. */
   readonly times: DetectionTimesByOutcome;
@@ -32,9 +37,9 @@ export interface EventDetectionStats {
 }
 
 export interface CrashDetectionStats extends EventDetectionStats {
-  /** The number of views in which the node was already suspected when it crashed. */
+  /** The number of times that an observer already suspected a node when the node crashed. */
   readonly already: number;
-  /** The number of views in which a late heartbeat made the observer trust the crashed node again. */
+  /** The number of times that a late heartbeat made an observer trust a crashed node again. */
   readonly wavered: number;
   /** The number of crashes that at least one observer survived. */
   readonly outlived: number;
@@ -43,8 +48,8 @@ export interface CrashDetectionStats extends EventDetectionStats {
 }
 
 /**
- * Returns the cumulative fraction of events detected over time: by each observer, or by the first or the
- * last.
+ * Returns the fraction of events that were detected within each time (a Kaplan–Meier curve). `by` selects
+ * whether every observer counts, or only the first or the last observer of each event.
  */
 export function getDetectionCurve(
   events: EventDetectionStats,
@@ -64,8 +69,8 @@ const getCurveCache = memoizeWeak(
 );
 
 /**
- * Returns the number of independent views that would be as informative (Kish's effective sample size). The
- * observers of one event are strongly correlated.
+ * Returns the effective sample size (Kish): the number of independent detection times that would be as
+ * informative. It is below the actual number, because the observers of one event are strongly correlated.
  */
 export function computeEffectiveSampleSize({ views, squares }: EventDetectionStats): number {
   return views ** 2 / squares;
@@ -76,7 +81,8 @@ const emptyEventTotals = () => ({
   views: 0,
   squares: 0,
   /**
-   * The events with a single observer, which is both the first and the last. Most events are of this kind.
+   * The detection times of events with a single observer, the most common case. They are stored once here
+   * instead of in `times`, `first` and `last`.
    */
   alone: new DetectionTimeTally(),
   times: new DetectionTimeTally(),
@@ -90,9 +96,9 @@ export class EventDetectionTally extends CompositeTally<ReturnType<typeof emptyE
   }
 
   /**
-   * Adds one event.
-   * @param lasting The views of the observers that did not crash themselves, or all views if every observer
-   * crashed.
+   * Adds the outcomes of one event, one for each observer.
+   * @param lasting The outcomes of the observers that did not crash themselves, or all outcomes if every
+   * observer crashed.
    */
   add(views: PerObserver<DetectionOutcome>, lasting: PerObserver<DetectionOutcome> = views): void {
     const { all } = this;

@@ -9,7 +9,7 @@ import { ZERO_CANDIDATE_SUMS } from './sums.ts';
 
 const BLOCKS = 6;
 
-/** What a candidate did in a trial with two crashes, which both of two observers saw. */
+/** Returns a candidate's score in a trial with two crashes, each seen by two observers. */
 function trial(index: number): ScopeScore {
   const random = new Rng(index, 'trial');
   const amounts = (most: number) => Array.from({ length: BLOCKS }, () => Math.floor(most * random.float()));

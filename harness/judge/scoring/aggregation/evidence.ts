@@ -32,13 +32,16 @@ export interface Evidence
   readonly crashes: CrashDetectionStats;
   /** The individual crashes of the first trials, with each observer's outcome. */
   readonly firstCrashes: CrashOutcomeColumns;
-  /** The partitions, with the time until the peer was suspected on each partitioned link. */
+  /** The statistics of how long observers took to suspect a peer after a partition began. */
   readonly unreachable: EventDetectionStats;
-  /** The healed partitions, with the time until the peer was trusted again on each link. */
+  /** The statistics of how long observers took to trust a peer again after a partition healed. */
   readonly retrust: EventDetectionStats;
   /** The write downtime after each fault. Empty unless the subject is a real system. */
   readonly outages: EventDetectionStats;
-  /** The delay with which each suspicion was raised, except during injected stalls. */
+  /**
+   * How long after its deadline each suspicion was raised. Suspicions that an injected stall delayed are left
+   * out.
+   */
   readonly lateness: LatenessTally;
   readonly stateBytes: number | undefined;
   /**
@@ -70,7 +73,10 @@ export class EvidenceTally extends CompositeTally<ReturnType<typeof emptyEvidenc
     super(emptyEvidenceTotals(plannedTrials));
   }
 
-  /** Whether the tally already has all the crashes that results list individually. */
+  /**
+   * Whether enough crashes are stored individually (`MAX_KEPT_CRASH_OUTCOMES`), so that those of later trials
+   * are only counted.
+   */
   get hasFirst(): boolean {
     return this.all.first.isFull;
   }
@@ -90,8 +96,8 @@ export class EvidenceTally extends CompositeTally<ReturnType<typeof emptyEvidenc
   }
 
   /**
-   * Returns the evidence so far.
-   * @param withColumns Whether to include the per-trial columns that results store.
+   * Returns the measurements accumulated so far.
+   * @param withColumns Whether to include the per-trial values that results store for `compare`.
    */
   evidence(
     extra: Pick<Evidence, 'lateness' | 'stateBytes' | 'random' | 'cluster' | 'heartbeats'>,
@@ -118,8 +124,8 @@ export class EvidenceTally extends CompositeTally<ReturnType<typeof emptyEvidenc
 }
 
 /**
- * Converts the wait for a change of opinion into a detection outcome, so that the statistics for crashes
- * apply.
+ * Converts the time that an observer took to suspect or trust a peer into a detection outcome. Partitions can
+ * then use the same statistics as crashes.
  */
 function waitToOutcome({ time, seen }: OpinionChangeDelay): DetectionOutcome {
   return { kind: seen ? 'detected' : 'censored', time };

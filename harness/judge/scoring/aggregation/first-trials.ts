@@ -46,7 +46,8 @@ export class FirstTrialsBuffer {
 }
 
 /**
- * Returns a trial's size against the limit. A trial without crashes counts as 1, because it takes memory too.
+ * Returns how much a trial counts towards `MAX_KEPT_CRASH_OUTCOMES`. A trial without crashes counts as 1,
+ * because it takes memory too.
  */
 function countCrashViews({ crashes }: TrialCrashOutcomes): number {
   return Math.max(1, crashes.length);

@@ -100,6 +100,6 @@ test('evidence for pooling is the same without its columns', () => {
   };
   const kept = compactEvidenceForPooling({ ...evidence, columns: {} as never });
   expect(kept).toStrictEqual(evidence);
-  // curves are cached for as long as their events live
+  // A detection curve stays cached as long as its statistics object exists, so that object must be a copy.
   expect(kept.crashes).not.toBe(evidence.crashes);
 });

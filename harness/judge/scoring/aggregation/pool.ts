@@ -12,11 +12,17 @@ import { compactBlocksForPooling } from './stretches.ts';
 
 export interface ScoredScenario {
   readonly result: ScenarioResult;
-  /** The evidence for pooling over scenarios, by row label. Detectors that threw an error have no entry. */
+  /**
+   * The measurements of each candidate by row label, for combining with other scenarios. Detectors that threw
+   * an error have no entry.
+   */
   readonly evidence: ReadonlyMap<string, Evidence>;
 }
 
-/** Returns a copy of the evidence that is small enough to keep in memory until all scenarios have run. */
+/**
+ * Returns a smaller copy of a candidate's measurements, which can stay in memory until all scenarios have
+ * run.
+ */
 export function compactEvidenceForPooling({ columns: _, ...evidence }: Evidence): Evidence {
   const { crashes, unreachable, retrust, stretches } = evidence;
   // Copying the event objects lets their cached detection curves be garbage-collected.
@@ -25,8 +31,8 @@ export function compactEvidenceForPooling({ columns: _, ...evidence }: Evidence)
 }
 
 /**
- * Pools the scenarios of each project and cluster kind into one row per candidate. A sweep is pooled
- * separately for each heartbeat interval.
+ * Combines the results of several scenarios into one row per candidate. Projects are kept apart, and so are
+ * live and simulated scenarios, and the heartbeat intervals of a sweep.
  */
 export function poolScenarios(scenarios: readonly ScoredScenario[]): PooledResult[] {
   const sweptProjects = new Set(scenarios.flatMap(({ result }) => (result.sweep ? [result.project] : [])));
@@ -77,10 +83,11 @@ function toRateEstimate({ perHour, falsePositives }: Figures): Estimate {
 const SUSPICION_COUNTS = /^(false_positives(_|$)|excused_suspicions$)/;
 
 /**
- * Adds the headline `figures` to a pooled row, and gives its false-positive metrics the same confidence
- * intervals. Intervals from the pooled evidence would miss the true rate if one scenario hides rare, large
- * bursts.
- * @param parts The candidate's rows in the pooled scenarios.
+ * Adds the headline estimates (`figures`) to a row that combines several scenarios, and gives the row's
+ * false-positive metrics the same confidence intervals. These intervals are combined from the interval of
+ * each scenario. An interval computed from all data together would be too narrow if one scenario has rare,
+ * large bursts.
+ * @param parts The candidate's row in each scenario.
  */
 export function attachPooledFigures<T extends Pick<Row, 'metrics'>>(
   row: T,

@@ -1,7 +1,7 @@
 /**
- * Computes the false-positive rate over several scenarios, with the one confidence interval that headlines,
- * metrics and rankings share. Only the scenarios' rows are needed, so stored results give the same interval.
- * docs/evidence/pooled-rates.md measures its coverage.
+ * Computes the false-positive rate over several scenarios. Headlines, metrics and rankings all use the
+ * confidence interval from this file. It needs only the scenarios' rows, so stored results give the same
+ * interval. docs/evidence/pooled-rates.md measures how often the interval contains the true rate.
  */
 
 import { EMPTY_ESTIMATE, finiteOrNull } from '../../../base/result/values.ts';

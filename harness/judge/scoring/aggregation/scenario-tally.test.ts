@@ -1,4 +1,4 @@
-/** Workers add up parts of a run. Its result must not depend on where it was divided. */
+/** Workers each add up some trials of a run. The result must not depend on how the trials were divided. */
 import { deserialize, serialize } from 'node:v8';
 import { beforeAll, expect } from 'vitest';
 import type { Candidate } from '../../../base/model.ts';
@@ -13,7 +13,7 @@ import { mergeLatenessTallies } from '../overhead/lateness.ts';
 import { buildScoringPlan, TrialScorer } from '../trial.ts';
 import { ScenarioTally, type SerializedScenarioTally } from './scenario-tally.ts';
 
-/** Crashes, false positives, and expectations that some trials do not meet. */
+/** A scenario with crashes, false positives, and expectations that some trials do not meet. */
 const given: Partial<ScenarioInput> = {
   topology: { shape: 'all-to-all', nodes: 3 },
   heartbeat: { interval: '100ms', transport: 'oneshot' },
@@ -50,7 +50,10 @@ beforeAll(async () => {
   for (const plan of plans) simulatedOnce.push(await simulateTestTrial(plan));
 });
 
-/** @param trialCount of the scenario: long ones keep less of each trial */
+/**
+ * Prepares accumulators for the trials with the given indexes.
+ * @param trialCount The scenario's number of trials. A longer scenario keeps less detail of each trial.
+ */
 async function tallies(trialCount: number, indexes: readonly number[]) {
   const body = { ...buildTestScenario(given), trials: trialCount };
   const { checks, problems } = readScenarioChecks(body, candidates, createModuleSource('test.ts', given));
@@ -98,7 +101,7 @@ async function tallies(trialCount: number, indexes: readonly number[]) {
 const TRIALS = 24;
 const cut = fc.integer({ min: 1, max: TRIALS - 1 });
 
-// single trials are kept up to 2000, and blocks of time up to 20,000
+// The trial counts exceed both limits on detail: 2000 separate trials, and 20,000 blocks of time.
 prop.prop([fc.constantFrom(TRIALS, 2001, 30_000), fc.uniqueArray(cut, { minLength: 1, maxLength: 6 })], {
   numRuns: 12,
 })('parts of a run, joined in order, are the whole', async (trialCount, cuts) => {
@@ -108,7 +111,7 @@ prop.prop([fc.constantFrom(TRIALS, 2001, 30_000), fc.uniqueArray(cut, { minLengt
   const joined = of(0, first!);
   let from = first!;
   for (const until of others) {
-    // as they travel
+    // The totals are serialised, as they are when a worker sends them.
     joined.join(deserialize(serialize(of(from, until).parts)) as SerializedScenarioTally);
     from = until;
   }

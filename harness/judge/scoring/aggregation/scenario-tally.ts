@@ -19,7 +19,9 @@ interface ScenarioTotals {
   readonly description: ScenarioDescriptionTally;
   readonly overhead: OverheadTally;
   readonly deliveries: FaultDeliveryTally;
-  /** The first problem that showed the scoring itself to be broken. Undefined if there was none. */
+  /**
+   * The first error from the self-check of flatline's scoring code. Undefined if the self-check never failed.
+   */
   control: string | undefined;
   readonly longestFault: MaxTally;
 }
@@ -63,15 +65,18 @@ export class ScenarioTally extends CompositeTally<ScenarioTotals> {
   }
 
   /**
-   * Whether every candidate has all the crashes that results list individually, so that later trials only add
-   * to the sums.
+   * Whether every candidate has stored enough crashes individually (`MAX_KEPT_CRASH_OUTCOMES`), so that later
+   * trials only add to the sums.
    */
   get hasFirst(): boolean {
     return this.all.candidates.every(({ hasFirst }) => hasFirst);
   }
 }
 
-/** Removes the individual crashes from a partial tally. Only the first trials need to keep them. */
+/**
+ * Removes the list of individual crashes from the totals of some trials. Results list the crashes of the
+ * first trials only.
+ */
 export function dropIndividualCrashes(parts: SerializedScenarioTally): SerializedScenarioTally {
   const candidates = parts.candidates.map(({ whole, phases, ...rest }) => ({
     ...rest,

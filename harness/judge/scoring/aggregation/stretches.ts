@@ -7,20 +7,26 @@ import type { TimeBlockSeries } from '../../../base/stats/blocks.ts';
 import { getBlockValues } from '../../../base/stats/rates.ts';
 import { roundToMicroseconds } from '../../../base/util/units.ts';
 
-/** Above this number of blocks, neighbouring blocks are merged, and consecutive trials too if necessary. */
+/**
+ * The number of time blocks above which neighbouring blocks are merged to save memory. If that is not enough,
+ * consecutive trials are merged too.
+ */
 const MAX_BLOCKS = 20_000;
 /**
- * The block limit for each scenario that is pooled. It can be lower, because the scenarios together have
- * enough blocks.
+ * The maximum number of time blocks that a scenario keeps for the results over all scenarios. It is lower
+ * than `MAX_BLOCKS`, because the scenarios together have enough blocks.
  */
 const MAX_POOLED_BLOCKS = 5000;
-/** The approximate number of blocks that remain after merging. */
+/**
+ * The approximate number of time blocks that remain when a scenario has exceeded the limit and its blocks are
+ * merged.
+ */
 const BLOCKS_AFTER_MERGING = 2000;
 
 interface StretchParts {
   /**
-   * Whether blocks were merged, so that an entry may cover several consecutive trials or have fewer blocks
-   * than its trial.
+   * Whether time blocks were merged to save memory. If so, an item of `entries` may cover several consecutive
+   * trials, or have fewer blocks than its trial had.
    */
   readonly isJoined: boolean;
   readonly entries: readonly (readonly [index: number, stretches: readonly TimeBlockSeries[]])[];
@@ -31,9 +37,15 @@ interface StretchParts {
  * any order.
  */
 export class TimeBlockTally {
-  /** The number of consecutive trials that one entry covers. */
+  /**
+   * The number of consecutive trials whose time blocks are stored together. It is 1 unless the run has
+   * thousands of trials.
+   */
   #trialsPerEntry = 1;
-  /** The maximum number of blocks per entry. Infinite until blocks are merged. */
+  /**
+   * The maximum number of time blocks that are stored for each trial or group of trials. Infinity until
+   * blocks are merged.
+   */
   #maxBlocksPerEntry = Number.POSITIVE_INFINITY;
   readonly #planned: number;
   readonly #maxBlocks: number;
@@ -58,7 +70,10 @@ export class TimeBlockTally {
     return { isJoined: this.#isJoined, entries: [...this.#trials] };
   }
 
-  /** Merges in the `parts` of another tally, which must have the same number of planned trials. */
+  /**
+   * Adds the time blocks that another instance collected. Both instances must have the same number of planned
+   * trials.
+   */
   join({ isJoined, entries }: StretchParts): void {
     if (!isJoined) {
       for (const [trialIndex, stretches] of entries) this.add(trialIndex, stretches);
@@ -79,7 +94,7 @@ export class TimeBlockTally {
     return this.#trialsPerEntry;
   }
 
-  /** Returns the stretches in trial order, with one entry per trial or per group of merged trials. */
+  /** Returns the time blocks in trial order, with one list for each trial or each group of merged trials. */
   byTrial(): readonly (readonly TimeBlockSeries[])[] {
     return [...this.#trials].sort(([a], [b]) => a - b).map(([, stretches]) => stretches);
   }
@@ -104,7 +119,10 @@ export class TimeBlockTally {
   }
 }
 
-/** Merges a scenario's blocks of time down to the number that is kept for pooling. */
+/**
+ * Merges a scenario's time blocks until there are at most `MAX_POOLED_BLOCKS`, for the results over all
+ * scenarios.
+ */
 export function compactBlocksForPooling(stretches: readonly TimeBlockSeries[]): TimeBlockSeries[] {
   const tally = new TimeBlockTally(stretches.length, MAX_POOLED_BLOCKS);
   for (const [i, stretch] of stretches.entries()) tally.add(i, [stretch]);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { addFieldwise, CandidateSumsTally, ZERO_CANDIDATE_SUMS } from './sums.ts';
 
-/** Amounts that all differ. */
+/** Returns totals in which every field is a different multiple of `factor`. */
 const times = (factor: number) => ({
   planned: factor,
   discarded: 2 * factor,
@@ -42,7 +42,7 @@ test('adds trials in the order of their indexes, whichever ends first', () => {
   tally.add(1, suspected(0.2));
   tally.add(2, suspected(0.3));
   tally.add(0, suspected(0.1));
-  // 0.2 + 0.3 + 0.1 would be 0.6
+  // The order of additions matters: 0.2 + 0.3 + 0.1 would be exactly 0.6.
   expect(tally.sums().suspected).toBe(0.1 + 0.2 + 0.3);
 });
 
@@ -62,7 +62,7 @@ test('keeps only the total of more trials, in whole microseconds', () => {
 });
 
 test('rounds what is added and the sum, also of nested amounts', () => {
-  // round(0.3 + round(1.4)) = 1, but round(1.7) = 2
+  // The second amount is rounded first: round(0.3 + round(1.4)) = 1, but round(1.7) = 2.
   expect(addFieldwise({ a: 0.3, inner: { b: 0.3 } }, { a: 1.4, inner: { b: 2.4 } }, Math.round)).toEqual({
     a: 1,
     inner: { b: 2 },

@@ -25,10 +25,16 @@ export interface CandidateSums {
   readonly persistent: { readonly count: number; readonly endless: number };
   readonly readmissions: PeerReadmissionCounts;
   readonly observedTime: Ms;
-  /** The number of independent blocks of time that contain observed time. */
+  /**
+   * The number of time blocks in which a live peer was observed. Confidence intervals treat each block as an
+   * independent sample.
+   */
   readonly blocks: number;
   readonly suspected: Ms;
-  /** The observed time in which a peer was suspected within an allowance. */
+  /**
+   * The time in which a peer was still suspected after a restart, pause or partition, but within the
+   * allowance.
+   */
   readonly allowed: Ms;
   /** The observed time outside partitions. */
   readonly reachable: Ms;
@@ -107,7 +113,10 @@ export class CandidateSumsTally {
     return { trials: [...(this.#trials ?? [])], total: this.#total };
   }
 
-  /** Merges in the `parts` of another tally, which must have the same number of planned trials. */
+  /**
+   * Adds the totals that another instance collected. Both instances must have the same number of planned
+   * trials.
+   */
   join({ trials, total }: SumParts): void {
     for (const [trialIndex, sums] of trials) this.#trials!.set(trialIndex, sums);
     if (!this.#trials) this.#total = addFieldwise(this.#total, total, roundToMicroseconds);

@@ -1,4 +1,7 @@
-/** Thresholds on censored times, from evidence that is written out by hand. */
+/**
+ * Tests thresholds on times where some events ended before the subject reacted, using hand-written
+ * measurements.
+ */
 import { describe, expect, test } from 'vitest';
 import type { CrashOutcome, DetectionOutcome } from '../../../base/stats/survival.ts';
 import {
@@ -32,7 +35,10 @@ const detected = (count: number): CrashOutcome[] =>
 const missed = (count: number, wait = 3000, kind: DetectionOutcome['kind'] = 'missed'): CrashOutcome[] =>
   Array.from({ length: count }, () => buildTestCrashOutcome(wait, { kind }));
 
-/** The same waits as crashes, partitions, heals and write outages. */
+/**
+ * Builds measurements in which crashes, partitions, healed partitions and write outages all have the given
+ * outcomes.
+ */
 function evidenceOf(waits: readonly CrashOutcome[]): Evidence {
   const tally = new EventDetectionTally();
   for (const wait of waits) tally.add([wait]);
@@ -82,11 +88,11 @@ describe('the share of undetected crashes', () => {
     ['p(50)', 9, 10, 'fail'],
     ['p(50)', 8, 10, 'inconclusive'],
     ['avg', 2, 20, 'fail'],
-    // one miss can be bad luck
+    // A single missed crash can be bad luck, so it does not fail the check.
     ['p(90)', 1, 5, 'inconclusive'],
     ['p(99)', 1, 4, 'inconclusive'],
     ['avg', 1, 20, 'inconclusive'],
-    // but not if nothing was detected
+    // A single missed crash does fail the check if no crash was detected.
     ['p(50)', 1, 1, 'fail'],
     ['avg', 1, 1, 'fail'],
   ])('%s with %d of %d: %s', (aggregate, open, all, verdict) => {
@@ -135,7 +141,7 @@ describe('the share of undetected crashes', () => {
   test('fails a part of a run only with enough crashes', () => {
     const verdictAfter = (crashes: number) =>
       check('detection_time', 'p(50) < 5s', evidenceOf(missed(crashes)), { isPartial: true }).verdict;
-    // 0.5^5 < 0.05 < 0.5^4
+    // Five misses are significant at the 5% level, but four are not: 0.5^5 < 0.05 < 0.5^4.
     expect([4, 5].map(verdictAfter)).toEqual(['inconclusive', 'fail']);
   });
 });

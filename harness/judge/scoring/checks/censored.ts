@@ -19,8 +19,9 @@ import {
 import { judgeThreshold, meetsLimit, type ThresholdEstimate } from './verdict.ts';
 
 /**
- * A mean has an upper bound only if less than this fraction of the events outlasts the longest wait. A
- * judgement call: with 0, a single censored event would make a limit on the mean impossible to pass.
+ * The fraction of events that may stay undetected for a threshold on the mean time. With more undetected
+ * events, the mean has no upper bound. The value is a judgement call: with 0, a single undetected event would
+ * make the threshold impossible to pass.
  */
 export const NEGLIGIBLE_CENSORED_FRACTION = 0.001;
 
@@ -30,15 +31,18 @@ export const NEGLIGIBLE_CENSORED_FRACTION = 0.001;
  */
 export interface CensoredEventWording {
   /**
-   * The kind of planned fault whose end also ends the wait. Absent if the plan does not determine the wait.
+   * The kind of fault whose duration limits how long the subject has to react. For example, a crash can be
+   * detected only until the node restarts. Absent if the plan sets no such limit.
    */
   readonly lastAsLongAs?: 'crashes' | 'partitions';
   readonly plural: string;
-  /** The phrase for what happened to a censored event, as in "went undetected". */
+  /** The phrase for an event to which the subject did not react in time, as in "went undetected". */
   readonly outcome: string;
-  /** The phrase for what ended the wait, as in "the node restarted or the trial ended". */
+  /**
+   * The phrase for what ended the subject's chance to react, as in "the node restarted or the trial ended".
+   */
   readonly cutoff: string;
-  /** Returns the advice on how to make the scenario wait for longer than `limit`. */
+  /** Returns advice on how to change the scenario so that the subject has longer than `limit` to react. */
   lengthen(limit: string): string;
   /** The advice to give if the scenario waited long enough and the subject still did not react. */
   readonly fix: string;
@@ -79,8 +83,9 @@ export const CENSORED_OUTAGE_WORDING: CensoredEventWording = {
 };
 
 /**
- * Attaches a verdict to an estimate whose mean or quantile lies beyond the longest wait, and so cannot be
- * measured. Returns other estimates unchanged.
+ * Decides a threshold whose mean or quantile cannot be measured, because too many events ended before the
+ * subject reacted. For example, p99 is unknown if 5% of crashed nodes restarted undetected. Returns other
+ * estimates unchanged.
  */
 export function attachVerdictIfCensored(
   estimate: ThresholdEstimate,
@@ -103,7 +108,8 @@ export function attachVerdictIfCensored(
 
   const isUpperLimit = limit.op.startsWith('<');
   const isTooShort = meetsLimit(limit, censoring.longestWait) === isUpperLimit;
-  // For a lower limit, waits that outlast the limit are evidence in its favour, so the usual verdict applies.
+  // For a lower limit such as `> 1s`, an event that stayed undetected for longer than the limit supports a
+  // pass, so the usual verdict applies.
   if (!isUpperLimit && !isTooShort) return estimate;
 
   const shownLimit = formatDurationAbbreviated(limit.value);
@@ -127,8 +133,8 @@ export function attachVerdictIfCensored(
 }
 
 /**
- * Fails a limit on a count of crashes if the subject detected none. A crash is either `missed` or
- * `undetected`, so such a subject would otherwise pass a limit on the other count.
+ * Fails a threshold on `missed` or `undetected` crashes if the subject detected no crash at all. Each crash
+ * counts under only one of the two metrics, so such a subject could otherwise pass a threshold on the other.
  */
 export function failIfNoCrashDetected(
   estimate: ThresholdEstimate,
@@ -156,9 +162,15 @@ function hasNeverReacted({ times: { detected }, views }: EventDetectionStats): b
 }
 
 interface Censoring {
-  /** The censored fraction of the events that lasted long enough for a reaction. */
+  /**
+   * The fraction of events to which the subject did not react, among the events that lasted long enough for a
+   * reaction.
+   */
   readonly share: number;
-  /** The effective number of those events. All observers of one event count as a single sample. */
+  /**
+   * The effective number of events that lasted long enough for a reaction. All observers of one event count
+   * as a single sample.
+   */
   readonly sampleSize: number;
   readonly longestWait: Ms;
 }

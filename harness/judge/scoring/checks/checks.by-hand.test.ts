@@ -1,4 +1,4 @@
-/** From thresholds to checks, with given estimates instead of trials. */
+/** Tests how thresholds become checks, using hand-written estimates instead of trials. */
 import { describe, expect, test } from 'vitest';
 import type { Candidate } from '../../../base/model.ts';
 import type { CheckResult } from '../../../base/result.ts';
@@ -146,7 +146,7 @@ describe('checking', () => {
 
   test.each([
     ['115ms', 1.8], // (20 / 15)² = 1.78
-    ['100ms', null], // never, and JSON has no infinity
+    ['100ms', null], // No amount of data decides this limit. Null stands for Infinity in JSON.
   ])('100 ± 20 ms against %s needs %s times the data', (limit, moreObservedTime) => {
     const estimate = { value: 100, low: 80, high: 120, oneSided: 0.95 };
     const checks = buildChecksFromEstimates(
@@ -162,7 +162,7 @@ describe('checking', () => {
     ['detection_time', 'avg < 1s', 'detection_time_mean'],
     ['query_accuracy', '> 99%', 'query_accuracy'],
     ['query_accuracy{phase:calm}', '> 99%', 'query_accuracy'],
-    // results have no such percentile, and no p99 by phase
+    // Results report no p75 at all, and no p99 for single phases.
     ['detection_time', 'p(75) < 1s', undefined],
     ['detection_time{phase:calm}', 'p(75) < 1s', undefined],
     ['detection_time{phase:calm}', 'p(99) < 1s', undefined],

@@ -26,7 +26,7 @@ test('checks each threshold for the candidates that its tags select', async () =
   const fast = 'fixed timeout=150ms';
   const slow = 'fixed timeout=300ms';
   const akka = 'akka minStd=10ms firstEstimate=100ms pause=0ms';
-  // 24 crashes: the median of the slow one is about 250 ms, and its upper bound more than 252 ms
+  // Over 24 crashes, the slower configuration has a median of about 250 ms, with an upper bound above 252 ms.
   expect(verdictsOf(checks, 'detection_time{detector:fixed} p(50) < 252ms')).toEqual([
     `${fast}: pass`,
     `${slow}: inconclusive`,
@@ -48,7 +48,7 @@ test('checks each threshold for the candidates that its tags select', async () =
   const p99 = checks.find(({ condition }) => condition.includes('p(99)'))!;
   expect(p99).toMatchObject({ verdict: 'inconclusive', level: 'warn', moreObservedTime: 13, phase: null });
   expect(p99.why).toMatch(/Deciding the check takes at least 299 events, and this run has 24$/);
-  // metrics that can be compared with a baseline; counts cannot
+  // A check names its metric so that it can be compared with a baseline. Checks on counts do not.
   const metrics = checks.filter(({ row }) => row === slow).map(({ measured }) => measured?.metric);
   expect(metrics).toEqual([
     'detection_time_p50',

@@ -122,7 +122,7 @@ export function parseSharedThresholds(
   }));
 }
 
-/** The facts about a run that verdicts need in addition to the evidence. */
+/** The facts about a run that verdicts need in addition to the measurements. */
 export interface ThresholdRunContext extends ThresholdSubject {
   /** Whether more trials are still to come, or run in other shards. */
   readonly isPartial: boolean;
@@ -142,7 +142,7 @@ export function evaluateThresholds(
 ): CheckResult[] {
   return buildChecksFromEstimates(thresholds, row, (threshold) => {
     const estimate = estimateWithVerdict(threshold, getEvidence(threshold.tags.phase), facts);
-    // Cluster evidence exists only for whole trials, not for single phases.
+    // The measurements of a protocol's whole cluster exist only for whole trials, not for single phases.
     const { cluster } = getEvidence(undefined);
     const missingEvidence = cluster && describeMissingEvidence(threshold, estimate.value, cluster);
     if (missingEvidence && judgeThreshold(threshold, estimate).verdict !== 'fail')
@@ -191,8 +191,8 @@ function estimateWithVerdict(
 }
 
 /**
- * Returns whether a shared threshold does not apply to this subject, because only other kinds of subject have
- * its metric.
+ * Returns whether a threshold from the config file is skipped for this subject, because only other kinds of
+ * subject have its metric.
  */
 export function isSharedThresholdInapplicable(
   { metric: id, shared }: Threshold,
@@ -293,8 +293,8 @@ export function buildChecksFromEstimates(
 }
 
 /**
- * Returns the id of the result metric that has the same value as the threshold's estimate. Returns undefined
- * if there is no such metric, and for counts.
+ * Returns the id under which results report the value that a threshold limits, such as `detection_time_p99`
+ * for `detection_time: p(99) < 1s`. Returns undefined if results have no such metric, and for counts.
  */
 function findResultMetricId({ metric: id, aggregate, tags, unit }: Threshold): string | undefined {
   const resultMetric = perCandidateMetrics.find(

@@ -6,9 +6,9 @@ import type { ScenarioScorer } from '../score.ts';
  * Returns a callback that checks the thresholds with `abortOnFail` while a scenario runs, so that no further
  * trial starts after one has failed. Returns undefined if there are no such thresholds.
  *
- * Testing repeatedly raises the chance of a wrong failure. The k-th look therefore spends only α / 2^k of the
- * allowed error α = 1 − confidence (alpha spending). Since Σ α / 2^k ≤ α, all looks together stop a good run
- * with a probability of at most α, however they depend on each other (union bound).
+ * Testing repeatedly raises the chance of a wrong failure. The k-th test therefore uses the significance
+ * level α / 2^k, where α = 1 − confidence (alpha spending). Since Σ α / 2^k ≤ α, all tests together stop a
+ * good run with a probability of at most α, however they depend on each other (union bound).
  */
 export function createEarlyStopCheck(
   planned: PlannedScenario,

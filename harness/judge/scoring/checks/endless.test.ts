@@ -16,7 +16,7 @@ test.each([
   ['false_positive_rate', 1, 0, 'fail'],
   ['false_positives_clean', 1, 0, 'fail'],
   ['false_positive_rate', 0, 0, undefined],
-  // these show an endless suspicion by themselves
+  // An endless suspicion makes these two metrics worse, so they need no special verdict.
   ['false_positive_duration', 1, 0, undefined],
   ['query_accuracy', 1, 0, undefined],
   ['detection_time', 1, 6, 'fail'],

@@ -16,9 +16,9 @@ const FALSE_POSITIVE_LIMITS = /^false_positive(?:s|_rate)/;
 const DETECTION_LIMITS = /^(?:detection_time|first_detection|full_detection|missed|undetected)$/;
 
 /**
- * A subject that suspects live peers for more than this fraction of the time fails, even if those suspicions
- * are within its allowance. A judgement call: a lower value could fail correct subjects in scenarios with
- * frequent faults.
+ * A subject fails every threshold on false positives if it suspects live peers for more than this fraction of
+ * the time, even within its allowance. The value is a judgement call: a lower value could fail correct
+ * subjects in scenarios with frequent faults.
  */
 const MAX_SUSPECTED_FRACTION = 0.9;
 
@@ -72,8 +72,9 @@ function failForConstantSuspicion(reason: string, suspectedFraction: number): Pr
 }
 
 /**
- * Like `judgeEndlessSuspicions`, for a replayed trace. A replay assumes a crash at every instant, so query
- * accuracy equals the fraction of crashes in which the peer was still trusted.
+ * Returns a failed verdict if endless suspicions in a replayed trace make the metric meaningless. A replay
+ * treats every instant as a possible crash. The query accuracy is therefore also the fraction of crashes at
+ * which the peer was still trusted.
  */
 export function judgeEndlessSuspicionsInReplay(
   { metric }: Pick<Threshold, 'metric'>,

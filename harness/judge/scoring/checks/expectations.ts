@@ -81,8 +81,8 @@ export function readExpectations(scenario: Scenario): {
         opinion: suspected ? 'suspect' : 'trust',
         nodes,
         by,
-        // The deadline is just before the phase ends at the latest, when the observers of the last phase are
-        // still running.
+        // The deadline is at least a microsecond before the end of the phase, because the observers stop when
+        // the last phase ends.
         from: Math.min(start + within, start + length - MICROSECOND_MS),
         until: start + length,
         text: `${[names].flat().join(', ')} ${verb} by ${by} ${within < length ? `within ${formatDurationExact(within)} of` : 'at the end of'} ${phase}`,
@@ -155,7 +155,7 @@ export class ExpectationTally extends CompositeTally<ReturnType<typeof emptyExpe
 }
 
 /** One observer's opinion of a node, while the observer was up. */
-interface Watcher {
+interface ObserverOpinion {
   readonly opinion: OpinionTimeline;
   readonly observed: TimeSpan;
 }
@@ -175,10 +175,10 @@ function describeViolation(
       const { watched } = pairs[i]!.truth;
       return !watched || intersectSpans(watched, getPhaseSpans(trial, expectation.phase)).length > 0;
     });
-    // If no observer monitors the node, all of its pairs are checked, so that the expectation does not pass
-    // vacuously.
+    // If no observer monitors the node in this phase, every observer is checked. Otherwise the expectation
+    // would pass without testing anything.
     const watchers = (watching.length > 0 ? watching : ofNode).map(
-      (i): Watcher => ({ observed: pairs[i]!.truth.observed, opinion: opinions[i]! }),
+      (i): ObserverOpinion => ({ observed: pairs[i]!.truth.observed, opinion: opinions[i]! }),
     );
     const { from, until } = expectation;
     if (!watchers.some(({ observed }) => observed.from < until && observed.until > from)) {
@@ -196,7 +196,7 @@ function describeViolation(
 /** Finds the first instant at which too few observers had the expected opinion. */
 function findFirstViolation(
   { opinion, by, from, until }: Expectation,
-  watchers: readonly Watcher[],
+  watchers: readonly ObserverOpinion[],
 ): { suspect: number; up: number; at: Ms } | undefined {
   const changes = watchers.flatMap(({ opinion: { flips }, observed }) => [
     ...flips,

@@ -173,8 +173,8 @@ function scaled(value: number | undefined, factor: number): number | undefined {
 }
 
 /**
- * Parses a duration into hours. It divides, as the metric does, because multiplying by 1 / HOUR would make
- * `1h` slightly less than 1.
+ * Parses a duration into hours. The function divides by `HOUR`, as the metric does, because multiplying by 1
+ * / HOUR would make `1h` slightly less than 1.
  */
 function parseHours(text: string): number | undefined {
   const ms = parseDuration(text);

@@ -1,4 +1,7 @@
-/** Finds thresholds that a protocol would pass only because some of the evidence is missing. */
+/**
+ * Finds thresholds that a protocol would pass only because something was not measured, such as a pair of
+ * nodes that exchanged no messages.
+ */
 import type { Threshold } from '../../../base/model.ts';
 import { formatThreeDigits } from '../../../base/util/units.ts';
 import type { ClusterEvidence } from '../cluster.ts';
@@ -9,8 +12,9 @@ const METRICS_OVER_ALL_PAIRS = /^(?:false_positive|query_accuracy|disagreement)/
 const MAX_NAMED_PAIRS = 3;
 
 /**
- * Describes the missing evidence and how to fix it. Returns undefined if nothing is missing that could break
- * the limit.
+ * Describes what was not measured in a protocol's run, and how to fix that. Examples are payloads of unknown
+ * size, and nodes that never heard from a peer. Returns undefined if nothing is missing that could violate
+ * the threshold.
  */
 export function describeMissingEvidence(
   threshold: Threshold,

@@ -16,8 +16,8 @@ import { countMonitoringPairs } from '../real-systems/watchers.ts';
 /** The number of trial plans that are sampled. Plans differ only by chance, so a sample is enough. */
 const MAX_SAMPLED_PLANS = 100;
 /**
- * The number of heartbeat intervals after an excused pause or partition that are not counted as observed
- * time.
+ * The number of heartbeat intervals after a pause or partition that the estimate leaves out of the observed
+ * time. It applies only if the scenario's `truth` key makes suspicions during such faults correct.
  */
 const GRACE_INTERVALS = 2;
 

@@ -41,7 +41,7 @@ export function findUndecidableChecks({
   planOf,
 }: Pick<PlannedScenario, 'checks' | 'candidates' | 'cluster' | 'trials' | 'planOf'>): UndecidableCheck[] {
   if (trials.length === 0) return [];
-  // Each protocol runs its own trials, so the sample consists of the trials of a single protocol.
+  // Each protocol runs its own trials, so only the trials of a single protocol are counted.
   const patterns = Math.max(1, new Set(candidates.map(({ pattern }) => pattern?.label)).size);
   // Thresholds apply to a real system and not to its model, so the real system's trials are preferred.
   const systemIndex = trials.slice(0, patterns).findIndex((index) => planOf(index).pattern?.isProduct);
@@ -111,7 +111,10 @@ function describeTooShortFaults(limit: Threshold, planned: PlannedTrials): strin
   return `${limit.text} allows more time than the ${kind} last (at most ${longest}), so a detector that needs more than ${longest} cannot pass. To test the limit itself, ${words.lengthen(wanted)}.`;
 }
 
-/** The wording for each kind of sample: its unit, what an empty sample means, and how to get a sample. */
+/**
+ * The phrases for warnings about too little data, by kind of data: its unit, the phrase for having none, and
+ * how to get some.
+ */
 const SAMPLE_WORDING: Readonly<
   Record<keyof PlannedSampleSizes, { unit: string; none: string; fix: string }>
 > = {

@@ -1,5 +1,6 @@
 /**
- * How thresholds are written. Messages are checked for their place and their facts, not for their wording.
+ * Tests the syntax of thresholds. Error messages are checked for their location and their facts, not for
+ * their wording.
  */
 import { describe, expect, test } from 'vitest';
 import type { MetricUnit, ThresholdMetricInfo } from '../../../base/model.ts';
@@ -391,7 +392,7 @@ test('a plain limit fails the run at its end, and its text has single spaces', (
 test('an invalid limit is reported with its place and column, and the others are still read', () => {
   const { thresholds, problems } = read({ missed: [{ limit: '<  0' }, '<= 2'] });
   expect(thresholds.map(({ text }) => text)).toEqual(['missed <= 2']);
-  // the metric is in the key, so the suggestion leaves it out
+  // The threshold's key already names the metric, so the suggested fix leaves the metric out.
   expect(problems).toEqual([
     {
       path: ['thresholds', 'missed', 0, 'limit'],

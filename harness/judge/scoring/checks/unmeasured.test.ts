@@ -1,4 +1,4 @@
-/** Thresholds on a real system, with evidence that is written out by hand. */
+/** Tests thresholds on a real system, using hand-written measurements. */
 import { describe, expect, test } from 'vitest';
 import { buildTestEvidence } from '../../../dev/testing/literal-evidence.ts';
 import type { ClusterEvidence } from '../cluster.ts';

@@ -1,4 +1,4 @@
-/** Verdicts on estimates whose bounds are given, so that each result can be computed by hand. */
+/** Tests verdicts on estimates with given bounds, so that each result can be computed by hand. */
 import { describe, expect, test } from 'vitest';
 import type { MetricUnit, ThresholdCondition, ThresholdOperator } from '../../../base/model.ts';
 import { judgeThreshold, rescaleConfidenceBounds, type ThresholdEstimate } from './verdict.ts';
@@ -7,7 +7,9 @@ function limit(op: ThresholdOperator, value: number, unit: MetricUnit = 'ms'): T
   return { op, value, unit, confidence: 0.95 };
 }
 
-/** The bounds already have the confidence of the limit, so they are not scaled. */
+/**
+ * Builds an estimate whose bounds already have the limit's confidence level, so that they are not rescaled.
+ */
 function interval(low: number | null, value: number | null, high: number | null): ThresholdEstimate {
   return { low, value, high, oneSided: 0.95 };
 }
@@ -79,7 +81,8 @@ describe('an interval from 80 to 120', () => {
     });
   });
 
-  // 20 ms shrink to the distance d of the limit with (20 / d)² times the data, rounded up to two digits
+  // A bound that is 20 ms from the value needs (20 / d)² times the data to come within d ms. The factor is
+  // rounded up to two digits.
   test.each([
     ['<', 115, 1.8, 'pass'], // 1.78
     ['<', 106, 12, 'pass'], // 11.1
@@ -99,7 +102,7 @@ describe('an interval from 80 to 120', () => {
     });
   });
 
-  // (20 / 0.6)² = 1111
+  // A limit of 100.6 ms would need (20 / 0.6)² = 1111 times the data.
   test.each([100, 100.6])('a limit of %d needs more than 1000 times the data', (value) => {
     expect(judgeThreshold(limit('<', value), interval(80, 100, 120))).toMatchObject({
       moreObservedTime: Number.POSITIVE_INFINITY,
@@ -128,7 +131,7 @@ describe('a missing bound', () => {
   );
 
   test('does not matter on the far side of the limit', () => {
-    // (20 / 15)² = 1.78
+    // The bound must move from 20 ms to 15 ms away from the value: (20 / 15)² = 1.78.
     expect(judgeThreshold(limit('<', 115), interval(null, 100, 120)).moreObservedTime).toBe(1.8);
     expect(judgeThreshold(limit('<', 85), interval(80, 100, null)).moreObservedTime).toBe(1.8);
   });
@@ -204,7 +207,7 @@ test('a settled verdict holds whatever the value is', () => {
 
 test('an estimate may compute its own bounds', () => {
   const bounds = (factor: number) => ({ low: 0, high: 3 / factor });
-  // 3 / 0.7 = 4.29
+  // The upper bound of 3/h falls to 0.7/h with 3 / 0.7 = 4.29 times the data.
   expect(judgeThreshold(limit('<', 0.7, '1/h'), { value: 0, bounds })).toMatchObject({
     low: 0,
     high: 3,
@@ -214,7 +217,7 @@ test('an estimate may compute its own bounds', () => {
 
 describe('scaled bounds', () => {
   test('a 95 % interval shrinks to one-sided 95 % bounds', () => {
-    // z is 1.960 at 97.5 % and 1.645 at 95 %
+    // The normal quantile is 1.960 at 97.5% and 1.645 at 95%.
     expect(judgeThreshold(limit('<', 1), { value: 1000, low: 804, high: 1392 })).toMatchObject({
       low: expect.closeTo(1000 - 164.5, 1),
       high: expect.closeTo(1000 + 329, 1),
@@ -233,7 +236,7 @@ describe('scaled bounds', () => {
   });
 
   test('no bound is negative, and only that of a share stops at 1', () => {
-    // z is 2.576 at 99.5 %: 0.5 ± 0.49 × 2.576 / 1.960 = 0.5 ± 0.644
+    // The normal quantile is 2.576 at 99.5%, so the interval is 0.5 ± 0.49 × 2.576 / 1.960 = 0.5 ± 0.644.
     const boundsIn = (unit: MetricUnit) =>
       judgeThreshold({ ...limit('<', 0.5, unit), confidence: 0.995 }, { value: 0.5, low: 0.01, high: 0.99 });
     expect(boundsIn('share')).toMatchObject({ low: 0, high: 1 });

@@ -1,4 +1,4 @@
-/** How often verdicts are wrong, over thousands of simulated runs. */
+/** Measures how often verdicts are wrong, over thousands of simulated runs. */
 import { expect, test } from 'vitest';
 import type { TimeBlockSeries } from '../../../base/stats/blocks.ts';
 import { Rng } from '../../../base/stats/random.ts';
@@ -18,17 +18,20 @@ const over = (count: number, hours: number, clustering: number | null = 1): Coun
   clustering,
 });
 
-/** The verdict on a number of false positives in observed time. */
+/** Judges a limit on the false-positive rate, given a number of false positives and the observed time. */
 const verdictOn = (limit: ReturnType<typeof parseTarget>, counted: Counted) =>
   judgeThreshold(limit, estimateHourlyRateFromCount(counted, limit.confidence));
 
-/** Blocks of an hour, or of another length, without time in suspicion. */
+/**
+ * Builds blocks of time with the given numbers of false positives and no suspected time. A block lasts an
+ * hour by default.
+ */
 function hourly(count: readonly number[], length = HOUR): TimeBlockSeries {
   return { count, observedTime: count.map(() => length), suspected: count.map(() => 0) };
 }
 
 const ROUNDS = 2000;
-/** Three standard errors above one in twenty. */
+/** The accepted fraction of wrong verdicts: the nominal 5%, plus three standard errors. */
 const MAX_WRONG_FRACTION = 0.05 + 3 * Math.sqrt((0.05 * 0.95) / ROUNDS);
 
 function poisson(mean: number, random: Rng): number {
@@ -46,7 +49,7 @@ test.each([3.2, 10, 40])(
       seen[verdictOn(rate(1), over(poisson(hours, random), hours)).verdict]++;
     expect(seen.pass / ROUNDS).toBeLessThan(MAX_WRONG_FRACTION);
     expect(seen.fail / ROUNDS).toBeLessThan(MAX_WRONG_FRACTION);
-    // but verdicts are not too cautious
+    // Verdicts must not be too cautious either, so some runs have to pass.
     expect(seen.pass / ROUNDS).toBeGreaterThan(0.02);
   },
 );

@@ -18,11 +18,11 @@ const over = (count: number, hours: number, clustering: number | null = 1): Coun
   clustering,
 });
 
-/** The verdict on a number of false positives in observed time. */
+/** Judges a limit on the false-positive rate, given a number of false positives and the observed time. */
 const verdictOn = (limit: ReturnType<typeof parseTarget>, counted: Counted) =>
   judgeThreshold(limit, estimateHourlyRateFromCount(counted, limit.confidence));
 
-// one-sided 95 % bounds of Poisson counts: 0 → 3.00, 2 → 0.355 to 6.30, 64 → 51.3 to 78.8
+// The one-sided 95% bounds of a Poisson count are 3.00 for 0, 0.355 to 6.30 for 2, and 51.3 to 78.8 for 64.
 test.each([
   [
     over(2, 27.78),
@@ -102,7 +102,10 @@ test('without false positives, the upper bound follows the rule of three, times 
   expect(verdictOn(rate(1), over(0, 1, 4)).high).toBeCloseTo(4 * 2.9957, 3);
 });
 
-/** Blocks of an hour, or of another length, without time in suspicion. */
+/**
+ * Builds blocks of time with the given numbers of false positives and no suspected time. A block lasts an
+ * hour by default.
+ */
 function hourly(count: readonly number[], length = HOUR): TimeBlockSeries {
   return { count, observedTime: count.map(() => length), suspected: count.map(() => 0) };
 }
@@ -117,7 +120,8 @@ test('takes clustering from the estimate of the rate', () => {
   expect(verdictOn(rate(1.5), estimateRateFromBlocks([hourly(counts.slice(0, 5))])).why).toMatch(
     /too little observed time/,
   );
-  // a detector that always suspects has no false positives, but no trusted time either
+  // A detector that always suspects starts no new false positives, but it must not pass, because it never
+  // trusts the peer.
   const suspecting = { count: [0], observedTime: [HOUR], suspected: [HOUR] };
   expect(verdictOn(rate(1.5), estimateRateFromBlocks([suspecting])).verdict).toBe('inconclusive');
 });

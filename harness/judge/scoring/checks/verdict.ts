@@ -37,9 +37,12 @@ export interface ThresholdEstimate extends Estimate {
    * distance of `low` and `high` from the value shrinks with the square root of the factor.
    */
   readonly bounds?: (factor: number) => ConfidenceBounds;
-  /** The number of events that a bound needs. Set only if there are too few. */
+  /** The number of events that are needed to compute a confidence bound. Set only if the run has fewer. */
   readonly fewest?: number;
-  /** A verdict that was decided in advance. Set if the verdict does not depend on the value. */
+  /**
+   * A verdict that replaces the comparison with the limit, for example because the metric could not be
+   * measured.
+   */
   readonly settled?: PredeterminedVerdict;
 }
 
@@ -48,8 +51,8 @@ export interface ThresholdEstimate extends Estimate {
  */
 export interface PredeterminedVerdict extends Omit<ThresholdVerdict, 'low' | 'high'> {
   /**
-   * Set if the check fails for lack of evidence that other trials may still provide. A partial run, such as a
-   * shard, must not fail such a check.
+   * Set if the check fails for lack of data that other trials may still provide. In a partial run, such as a
+   * shard, the check is inconclusive instead.
    */
   readonly needsAllTrials?: true;
 }

@@ -1,4 +1,7 @@
-/** Simulated networks deliver every fault, so no delivery may be reported as missed. */
+/**
+ * In a simulated network, every fault takes effect as requested, so the verification must never report a
+ * mismatch.
+ */
 import { expect, test } from 'vitest';
 import { fc, planTestTrials, prop, scenarioArbitrary } from '../../../dev/testing/scenarios.ts';
 import { simulateTestTrial } from '../../../dev/testing/simulated.ts';
@@ -89,7 +92,7 @@ test('accepts heartbeats that queued until a cut was over', async () => {
 prop.prop([scenarioArbitrary('10ms', '100ms', '100ms'), fc.nat({ max: 1000 })], { numRuns: 150 })(
   'delivers any combination of faults',
   async (given, seed) => {
-    // some faults exclude each other
+    // Some randomly combined faults exclude each other, and such scenarios are skipped.
     fc.pre(plansOf(given, seed).problems.length === 0);
     expect(await missedIn(given, seed)).toEqual([]);
   },

@@ -11,7 +11,7 @@ import {
 import type { FaultInput, ScenarioInput } from '../../../run/scenario/schema.ts';
 import { readLiveTrial } from '../../../trace/live-trial.ts';
 
-/** The delivery of all links together, in a phase with these faults from 1 s to 21 s. */
+/** Returns the measured effect of the given faults over all links, in a phase that lasts from 1 s to 21 s. */
 async function delivery(
   faults: FaultInput[],
   network: HeartbeatArrivalFunction,
@@ -45,7 +45,7 @@ test('accepts loss at the requested rate', async () => {
 
 test('allows larger deviations if a scenario has many links', async () => {
   const random = new Rng(5, 'loss');
-  // 30 of 100 lost instead of 10: by chance, this happens once in 100 000 links
+  // One link loses 30 of 100 heartbeats instead of 10. By chance, this happens on one in 100,000 links.
   const network: HeartbeatArrivalFunction = ({ from }, at, seq) => {
     const lost = from === 'n1' ? seq % 10 < 3 : random.float() < 0.1;
     return at > 1000 && at < 11_000 && lost ? undefined : at + 2;
@@ -187,7 +187,7 @@ test('ignores heartbeats close to a change, a crash of the sender or of the obse
   const until = 18_000;
   const network: HeartbeatArrivalFunction = (link, at) => {
     if (link.to === 'n1' && at >= down.from - 1 && at <= down.until) return undefined;
-    // the proxy starts and ends the fault 10 ms late
+    // The proxy starts and ends the fault 10 ms late.
     return link.from === 'n1' && at >= from + 10 && at < until + 10 ? undefined : at + 2;
   };
   const rows = collectDeliveryChecks(

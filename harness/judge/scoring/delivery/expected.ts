@@ -12,8 +12,9 @@ import { mergeSpans, type TimeSpan } from '../../../trace/timeline.ts';
 import type { ActualFaultTiming, RecordedTrial } from '../../../trace/trace.ts';
 
 /**
- * A heartbeat that is sent within this time of a change may meet either the old or the new impairment, and is
- * not checked. A judgement call: a wider margin leaves fewer heartbeats to check.
+ * A heartbeat that is sent within this time of the start or end of a network fault may or may not be affected
+ * by the fault, and is not checked. The value is a judgement call: a wider margin leaves fewer heartbeats to
+ * check.
  */
 export const IMPAIRMENT_CHANGE_MARGIN_MS: Ms = 20;
 
@@ -29,7 +30,10 @@ const UNIMPAIRED: LinkImpairment = {};
 /** The impairments of one link over the course of a trial. */
 export class ImpairmentHistory {
   readonly stages: readonly ImpairmentPeriod[];
-  /** The spans around changes, in which the impairment is uncertain. They are sorted and disjoint. */
+  /**
+   * The spans around the start and end of each network fault, in which it is uncertain whether the fault
+   * applies. They are sorted and disjoint.
+   */
   readonly #uncertainSpans: readonly TimeSpan[];
 
   constructor(
@@ -46,8 +50,9 @@ export class ImpairmentHistory {
   }
 
   /**
-   * Returns the index of the stage at a given time, with the surrounding span in which that stage is certain.
-   * Returns undefined if a heartbeat sent at that time may meet another stage.
+   * Finds the period of constant impairment that contains a time. Returns its index in `stages`, and the span
+   * in which that impairment certainly applies. Returns undefined if the time is too close to the start or
+   * end of a fault.
    */
   at(time: Ms): (TimeSpan & { readonly stage: number }) | undefined {
     const index = findLastStartedSpanIndex(this.#uncertainSpans, time);
@@ -87,8 +92,8 @@ function buildStages(
   });
 }
 
-/** The passage of a heartbeat through impairments that do not drop it at once. */
-interface Passage {
+/** The predicted outcome for a heartbeat that network faults delay or hold back. */
+interface PredictedRelease {
   /** The latest time at which the impairments release the heartbeat. Infinity if they never do. */
   readonly by: Ms;
   /** Whether connections were closed while the heartbeat was in transit, so that it may be lost. */
@@ -110,7 +115,7 @@ export function predictHeartbeatRelease(
   sentAt: Ms,
   transport: Transport,
   travel: Ms,
-): Passage {
+): PredictedRelease {
   const exposed = IMPAIRMENT_CHANGE_MARGIN_MS + (transport === 'stream' ? travel : 0);
   let { impairment } = stages[stage]!;
   let by = sentAt + getMaxAddedDelay(impairment);
@@ -125,8 +130,8 @@ export function predictHeartbeatRelease(
 }
 
 /**
- * Returns when the heartbeats that a stage holds back are released, or undefined if the stage does not hold
- * any back.
+ * Returns when a partition releases the heartbeats that it holds back during the given period. Returns
+ * undefined if heartbeats are not held back in that period.
  */
 export function findHoldReleaseTime(stages: readonly ImpairmentPeriod[], stage: number): Ms | undefined {
   if (stages[stage]!.impairment.cut !== 'hold') return undefined;
@@ -156,8 +161,8 @@ export interface ExpectedImpairmentDelay {
 }
 
 /**
- * Returns a function that gives the expected delay in a stage. Results are cached, so the work is done once
- * per stage and not per heartbeat.
+ * Returns a function that gives the expected delay in each period of constant impairment. Results are cached,
+ * so the work is done once per period and not per heartbeat.
  */
 export function createExpectedDelayLookup(
   stages: readonly ImpairmentPeriod[],
@@ -197,8 +202,8 @@ export interface BaseLinkDelay {
 /** About 1 in 30,000 delays lies more than this many standard deviations above the median. */
 const RARE_DEVIATIONS = 4;
 /**
- * About 1 in a billion delays lies beyond this many standard deviations. Streams need the wider bound,
- * because a late heartbeat blocks all later ones.
+ * The number of standard deviations above the median that only about 1 in a billion delays exceeds. The
+ * `stream` transport needs this wide bound, because a late heartbeat blocks all later ones.
  */
 const VERY_RARE_DEVIATIONS = 6;
 

@@ -17,8 +17,10 @@ import {
   predictHeartbeatRelease,
 } from './expected.ts';
 
-/** A span in which a link treated all heartbeats alike. */
-interface Treatment extends TimeSpan {
+/**
+ * A time span in which the same network faults applied to a link, with their expected effect on heartbeats.
+ */
+interface ExpectedLinkBehaviour extends TimeSpan {
   readonly impairment: LinkImpairment;
   /** The probability that a heartbeat is lost. */
   readonly loss: number;
@@ -38,7 +40,7 @@ export interface HeartbeatOutcome {
   readonly index: number;
   readonly phase: number;
   readonly sentAt: Ms;
-  readonly treatment: Treatment;
+  readonly treatment: ExpectedLinkBehaviour;
   readonly arrival: Ms | undefined;
   /** Whether the heartbeat arrived, both nodes kept running meanwhile, and no other heartbeat blocked it. */
   readonly steady: boolean;
@@ -53,7 +55,7 @@ export interface HeartbeatOutcome {
  * not change.
  */
 interface HeartbeatRun {
-  readonly treatment: Treatment;
+  readonly treatment: ExpectedLinkBehaviour;
   readonly sent: number;
   readonly lost: number;
 }
@@ -91,9 +93,16 @@ export function collectHeartbeatOutcomes(
   return { warmup, phases };
 }
 
-/** A heartbeat that was sent within this time before a crash may never have left the process. */
+/**
+ * A heartbeat that was sent within this time before a crash may never have left the process, so its loss is
+ * not attributed to the network. The value is a judgement call: a larger value leaves fewer heartbeats to
+ * check.
+ */
 const MAX_SEND_DELAY_MS: Ms = 200;
-/** The time within which a heartbeat is assumed to arrive if no impairment delays it. */
+/**
+ * The time within which a heartbeat is assumed to arrive if no fault delays it. The value is a judgement
+ * call: with a smaller value, a heartbeat that is still in transit when the trial ends could count as lost.
+ */
 const MAX_ARRIVAL_DELAY_MS: Ms = 500;
 
 /** Everything that can affect heartbeats on a link. */
@@ -118,8 +127,8 @@ class LinkHistory {
   /** The spans in which simulated nodes waited for the CPU. */
   readonly #busy: readonly TimeSpan[];
   /**
-   * The time after which heartbeats are ignored, because the trial is over or the observer has been slowed
-   * down.
+   * The time after which heartbeats are not checked: the end of the trial, or the start of the first fault
+   * that slows the observer down.
    */
   readonly #end: Ms;
   /** The link's longest delay without faults. */
@@ -129,7 +138,7 @@ class LinkHistory {
   // heartbeat too.
   #life: NodeIncarnation | undefined;
   #phase = 0;
-  #treatment: (Treatment & { readonly stage: number; readonly heardBefore: Ms }) | undefined;
+  #treatment: (ExpectedLinkBehaviour & { readonly stage: number; readonly heardBefore: Ms }) | undefined;
 
   /** @param baseDelay The link's delay without faults, if it is known. */
   constructor(
@@ -170,8 +179,8 @@ class LinkHistory {
   }
 
   /**
-   * Returns the run of heartbeats, starting at `index`, that only need to be counted. Returns undefined if
-   * the heartbeat at `index` must be examined individually.
+   * Returns the consecutive heartbeats, starting at `index`, for which it is enough to count the losses.
+   * Returns undefined if the delay of the heartbeat at `index` must be examined too.
    */
   runFrom(index: number): (HeartbeatRun & { readonly phase: number }) | undefined {
     const { at, arrival, incarnation } = this.#sent;
@@ -195,10 +204,10 @@ class LinkHistory {
   }
 
   /**
-   * Returns whether counting lost heartbeats is enough to verify the impairment. If the link's base delay is
-   * unknown, every heartbeat's delay is needed.
+   * Returns whether counting lost heartbeats is enough to verify the faults on a link. If the link's delay
+   * without faults is unknown, every heartbeat's delay is needed to estimate it.
    */
-  #isCountingEnough({ expectedDelay, impairment: { cut, rate, draws } }: Treatment): boolean {
+  #isCountingEnough({ expectedDelay, impairment: { cut, rate, draws } }: ExpectedLinkBehaviour): boolean {
     return this.#isDelayKnown && expectedDelay === 0 && cut !== 'hold' && rate === undefined && !draws;
   }
 
@@ -263,8 +272,8 @@ class LinkHistory {
   }
 
   /**
-   * Returns the time before which a heartbeat of this stage would certainly be received unless a fault
-   * dropped it. This spares most heartbeats the slower test in `#wouldBeHeard`.
+   * Returns a time before which every heartbeat sent in this period would certainly be received, unless a
+   * fault dropped it. Heartbeats sent before that time skip the slower test in `#wouldBeHeard`.
    */
   #heardBefore({ stage, from }: TimeSpan & { readonly stage: number }): Ms {
     const [observer, ...others] = this.#observerLives;
@@ -309,7 +318,11 @@ class LinkHistory {
    * Returns whether a heartbeat may have been stuck in a queue. Such a heartbeat is neither lost nor
    * delivered, and may meet a later impairment.
    */
-  #mayBeQueued({ impairment: { rate }, loss, changesAt }: Treatment, sentAt: Ms, arrival: Ms | undefined) {
+  #mayBeQueued(
+    { impairment: { rate }, loss, changesAt }: ExpectedLinkBehaviour,
+    sentAt: Ms,
+    arrival: Ms | undefined,
+  ) {
     if (arrival === undefined) return rate !== undefined || (this.#hasHeadOfLineBlocking && loss < 1);
     if (rate === undefined || loss === 0) return false;
     const { bytes } = this.#trial.plan.scenario.heartbeat;
@@ -317,10 +330,10 @@ class LinkHistory {
   }
 
   /**
-   * Returns whether a heartbeat met no impairment other than the given one. Random and simulated delays are
-   * fixed at send time, so later changes do not affect them.
+   * Returns whether the faults on the link stayed the same while a heartbeat was in transit. Random and
+   * simulated delays are fixed at send time, so later changes do not affect them.
    */
-  #hasMetOnly({ impairment, changesAt }: Treatment, sentAt: Ms, arrival: Ms): boolean {
+  #hasMetOnly({ impairment, changesAt }: ExpectedLinkBehaviour, sentAt: Ms, arrival: Ms): boolean {
     const { delay = 0, jitter = 0, draws, cut, rate } = impairment;
     if (rate !== undefined || cut === 'hold') return false;
     const isFixed = draws || this.#trial.cluster === 'simulated';

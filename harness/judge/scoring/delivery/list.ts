@@ -1,14 +1,17 @@
 /**
- * Selects the fault deliveries that a result lists: all deliveries of the first trials, and every missed
- * delivery.
+ * Selects which measurements of network faults a result lists: all measurements of the first trials, and
+ * every fault that did not take effect as requested.
  */
 import type { MeasuredFaultEffect } from '../../../base/result.ts';
 import { CompositeTally } from '../../../base/stats/tally.ts';
 
-/** The number of trials whose fault deliveries are all listed. Later trials list only missed deliveries. */
+/**
+ * The number of trials for which the measured effect of every network fault is listed. Later trials list only
+ * the faults that did not take effect as requested.
+ */
 const MAX_LISTED_TRIALS = 10;
 
-/** Collects the fault deliveries that a report lists, and counts the others. */
+/** Collects the measured effects of network faults that a report lists, and counts the others. */
 export class FaultDeliveryTally extends CompositeTally<{
   readonly listed: MeasuredFaultEffect[];
   omitted: number;
@@ -21,7 +24,7 @@ export class FaultDeliveryTally extends CompositeTally<{
     return this.all.listed;
   }
 
-  /** The number of correct deliveries that are not listed. */
+  /** The number of measurements that are not listed. In all of them, the fault took effect as requested. */
   get omitted(): number {
     return this.all.omitted;
   }

@@ -68,7 +68,7 @@ describe('traffic', () => {
   };
 
   test('is divided by the time in which senders were up', () => {
-    // in each trial, 45 messages and 2250 bytes in 1.5 s + 3 s
+    // Each trial sends 45 messages and 2250 bytes, during 1.5 s + 3 s of sender uptime.
     const overhead = overheadOf(buildLiteralTrial({}, given), buildLiteralTrial({}, given));
     expect(overhead.heartbeats).toEqual({
       traffic: { heartbeat: { messages: 90, bytes: 4500, wireBytes: 4500 + 90 * 432 } },
@@ -109,7 +109,8 @@ describe('resource usage', () => {
         reading(500, 5600, 44),
         reading(700, 1000, 30, 1),
         reading(900, 1300, 30, 1),
-        // one reading tells no difference, and the last life has none
+        // The third incarnation has only one usage sample, which gives no CPU time. The last incarnation has
+        // no sample.
         reading(1500, 9000, 30, 2),
       ],
     }),
@@ -128,17 +129,17 @@ describe('resource usage', () => {
   const metrics = () => metricsOf(overheadOf(buildLiteralTrial({}, { nodes, observations, unheard })));
 
   test('of a sender is CPU time between readings per heartbeat sent between them', () => {
-    // 600 µs for those at 200, 300, 400 and 500 ms; 300 µs for those at 800 and 900 ms
+    // The heartbeats at 200, 300, 400 and 500 ms cost 600 µs, and those at 800 and 900 ms cost 300 µs.
     expect(metrics()['sender_cpu']).toEqual({ value: 900 / 6, n: 6 });
   });
 
   test('of an observer is CPU time per heartbeat received', () => {
-    // from n1 at 205, 505 and 805 ms; from n2 at 205 and 305 ms
+    // Five heartbeats count: those from n1 at 205, 505 and 805 ms, and those from n2 at 205 and 305 ms.
     expect(metrics()['observer_cpu']).toEqual({ value: 1000 / 5, n: 5 });
   });
 
   test('as a share of a core is CPU time per time between readings', () => {
-    // the sender used 900 µs in 400 ms + 200 ms, the observer 1000 µs in 700 ms
+    // The sender used 900 µs of CPU time in 400 ms + 200 ms, and the observer used 1000 µs in 700 ms.
     expect(metrics()['sender_cpu_share']!.value).toBeCloseTo(0.9 / 600, 12);
     expect(metrics()['observer_cpu_share']!.value).toBeCloseTo(1 / 700, 12);
   });
@@ -150,10 +151,10 @@ describe('resource usage', () => {
 
 describe('lagging', () => {
   const lags = [
-    { at: 900, late: 100 }, // in the warm-up
+    { at: 900, late: 100 }, // This lag is in the warm-up.
     { at: 1200, late: 100 },
-    { at: 1250, late: 100 }, // overlaps: 150 ms together
-    { at: 2200, late: 200 }, // a stall and the 50 ms after it explain all but 50 ms
+    { at: 1250, late: 100 }, // This lag overlaps the previous lag: 150 ms in total.
+    { at: 2200, late: 200 }, // A stall and the 50 ms after it explain all but 50 ms.
   ];
   const nodes = [
     buildTestNodeHistory('n1', { lags }),

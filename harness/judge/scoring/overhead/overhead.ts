@@ -149,21 +149,24 @@ export interface ScenarioOverhead {
   readonly senders: Usage;
   /** The resource usage of the processes that observe peers. */
   readonly observers: Usage;
-  /** The delay with which each suspicion was raised, over all candidates. */
+  /** How long after its deadline each suspicion was raised, over all candidates. */
   readonly lateness: LatenessTally;
-  /** The delay with which each fault in a scored phase took effect. */
+  /** How long after its planned start each fault in a scored phase took effect. */
   readonly faultLateness: LatenessTally;
-  /** The part of `faultLateness` that belongs to crashes. */
+  /** How long after its planned time each crash in a scored phase took effect. */
   readonly crashLateness: LatenessTally;
   /** The scored time, summed over all observers. */
   readonly watched: Ms;
-  /** The part of `watched` in which an observer's event loop lagged although no fault stalled it. */
+  /**
+   * The scored time in which an observer's event loop lagged although no fault stalled it, summed over all
+   * observers.
+   */
   readonly lagging: Ms;
 }
 
 interface Usage {
   cpuUs: number;
-  /** The time in which the processes used that CPU time, summed over all of them. */
+  /** The wall-clock time over which `cpuUs` was measured, summed over all processes. */
   elapsed: Ms;
   heartbeats: number;
   /** The peak resident memory of any single process. */
@@ -172,7 +175,10 @@ interface Usage {
 
 const emptyOverheadTotals = () => ({
   traffic: new TrafficTally(),
-  /** `watched` and `lagging` are in microseconds here, because integers add up exactly in any order. */
+  /**
+   * The scored time of all observers. This field and `lagging` are in microseconds, because integers add up
+   * exactly in any order.
+   */
   watched: 0,
   lagging: 0,
   faultLateness: new LatenessTally(),
@@ -181,8 +187,8 @@ const emptyOverheadTotals = () => ({
 
 export class OverheadTally extends CompositeTally<ReturnType<typeof emptyOverheadTotals>> {
   /**
-   * The resource usage of real processes. It is not part of the mergeable totals, because live trials are all
-   * added to this tally directly.
+   * The CPU time and memory of the nodes' processes. These totals never need to be merged with another
+   * process's totals, because all live trials are added here directly.
    */
   readonly #usage = {
     senders: { cpuUs: 0, elapsed: 0, heartbeats: 0, memoryKb: 0 },

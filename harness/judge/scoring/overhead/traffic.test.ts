@@ -42,7 +42,7 @@ describe('without a pattern', () => {
   };
 
   test('wire bytes depend on the transport', () => {
-    // two links for 3 s
+    // Two links for 3 s each give 6 link-seconds.
     expect(ratesOf([N1_TO_OBSERVER_LINK, N2_TO_OBSERVER_LINK], 60)).toEqual({
       perLink: { per: 'link', messages: 10, bytes: 640, wireBytes: 4960, seconds: 6 },
       perNode: 4960,

@@ -20,7 +20,10 @@ const isolation = (node) =>
       effect: { kind: 'impairment', links: [link], impairment: { cut: 'drop' } },
     }));
 
-/** A trial of 60 s in which n1 leads at first. Each fault has its events, and when it began and ended. */
+/**
+ * Returns the failovers of a 60 s trial in which n1 is the first leader. Each fault is given as [events,
+ * start, end].
+ */
 function failoversAfter(faults, { failed = [], leaders = [[0, 'n1']], patient = undefined } = {}) {
   const all = faults.flatMap(([events, from, until, ready = until]) =>
     events.map((event) => ({ event, began: [from, from], ended: [until, ready] })),

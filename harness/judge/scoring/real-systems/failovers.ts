@@ -204,7 +204,7 @@ export function computeMedianOutage({
   const typical =
     computeMedianDetectionTime(tabulateDetectionTimes(failed.map((time) => ({ kind: 'detected', time })))) ??
     null;
-  // An unfinished outage that is already longer than the median cannot change the median.
+  // An outage that had not ended can raise the median only if it was no longer than the median so far.
   const isLonger = typical !== null && unended.some((time) => time <= typical);
   return { typical, ...(isLonger && { isLonger }) };
 }

@@ -28,15 +28,15 @@ const BOTH = { ...LEADER, ...ONE };
 interface Run {
   readonly judges?: Partial<PatternConfiguration>;
   readonly product?: Partial<RealSystemRecord>;
-  /** This node crashes at 2 s, and stays down. */
+  /** The node that crashes at 2 s and stays down. */
   readonly crash?: { readonly node: NodeId } & Partial<NodeIncarnation>;
-  /** The trace has only pairs in which an opinion changed, as flatline 0.3.0 wrote it. */
+  /** Set if the trace has only the pairs in which an opinion changed, as flatline 0.3.0 wrote it. */
   readonly isSparse?: true;
-  /** `'n1 n2': [from, until]` if n1 suspects n2. */
+  /** The suspicions by observer and peer: `'n1 n2': [from, until]` means that n1 suspects n2 in that span. */
   readonly suspicions?: Readonly<Record<string, readonly Ms[]>>;
 }
 
-/** Scores four members from 1 s to 3 s. */
+/** Scores a cluster of four nodes from 1 s to 3 s. */
 function score({ judges, product, crash, suspicions = {}, isSparse }: Run) {
   const pattern: PatternConfiguration = {
     label: 'p',

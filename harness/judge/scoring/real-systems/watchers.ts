@@ -22,7 +22,10 @@ interface Roles {
   readonly controllers: readonly Term[];
 }
 
-/** The length of a span that stands for an instant. A span needs some length to contain its start. */
+/**
+ * The length of the time span that represents the instant of a crash. An empty span would not contain its own
+ * start.
+ */
 const INSTANT_MS: Ms = 0.001;
 
 /**
@@ -47,8 +50,8 @@ export function findMonitoredSpans(trial: RecordedTrial, observation: Observatio
 }
 
 /**
- * Returns the average number of monitoring pairs among the pairs for which the trace has no observation. For
- * real systems, only traces of flatline 0.3.0 and earlier have such pairs.
+ * Counts the observer–peer pairs that monitored each other but are missing from the trace, averaged over the
+ * trial. For real systems, flatline 0.3.0 and earlier left out the pairs whose opinion never changed.
  */
 export function countMonitoringQuietPairs(trial: RecordedTrial): number {
   const { quietPairs = 0, nodes, observations, end } = trial;
@@ -70,7 +73,7 @@ export function shouldObserverDetectCrash(
   life: NodeIncarnation,
 ): boolean {
   const roles = findRoles(trial);
-  if (!isWatchedCrash(trial, peer, life)) return false;
+  if (!isMonitoredCrash(trial, peer, life)) return false;
   if (!roles) return true;
   const isLeader = holderAt(roles.leaders, life.until) === peer;
   if (isLeader && !wasHandedOver(trial, peer, life)) return true;
@@ -92,7 +95,7 @@ export function findUnscoredCrashes(trial: RecordedTrial): {
   if (!trial.product) return unscored;
   for (const { id, lives } of trial.nodes) {
     for (const life of lives) {
-      if (!life.crashed || isWatchedCrash(trial, id, life)) continue;
+      if (!life.crashed || isMonitoredCrash(trial, id, life)) continue;
       const list = wasHandedOver(trial, id, life) ? unscored.handovers : unscored.unwatched;
       list.push(life.until - (life.leaving ?? 0));
     }
@@ -112,7 +115,7 @@ export function countMonitoringPairs({
   return roles === 0 ? undefined : roles * (nodes.length - 1);
 }
 
-function isWatchedCrash(trial: RecordedTrial, node: NodeId, life: NodeIncarnation): boolean {
+function isMonitoredCrash(trial: RecordedTrial, node: NodeId, life: NodeIncarnation): boolean {
   const roles = findRoles(trial);
   if (roles?.controllers.length === 0)
     return holderAt(roles.leaders, life.until) === node && !wasHandedOver(trial, node, life);
@@ -220,9 +223,10 @@ const findRoles = memoizeWeak((trial: RecordedTrial): Roles | undefined => {
 });
 
 /**
- * Infers the roles of a system that does not declare `judges`. If only the server accepts connections,
- * clients cannot monitor each other, unless their logs show that they do. Each direction between server and
- * clients is scored if a log shows it, or if it had a crash to detect.
+ * Infers which nodes monitor which, for a system whose definition does not say so (`judges`). If only the
+ * server accepts connections, clients cannot monitor each other, unless their logs show that they do. The
+ * server counts as monitored if a client logged an opinion of it, or if it crashed. The clients count as
+ * monitored by the same rule, and also if the server does not.
  */
 function inferRoles(trial: RecordedTrial): Roles | undefined {
   const server = trial.product?.server;
@@ -254,7 +258,7 @@ function findMostFrequentNode({ nodes }: RecordedTrial, listed: readonly NodeId[
 }
 
 /**
- * Converts role changes into terms.
+ * Converts the changes of a role, such as leader, into the time spans in which each node held the role.
  * @param holder The node that holds the role for the whole trial if no change was recorded.
  */
 function buildTerms({ end }: RecordedTrial, changes: readonly RoleChange[], holder?: NodeId): Term[] {

@@ -3,7 +3,10 @@ import { computeOutagePerFault } from './write-downtime.ts';
 
 const END = 20_000;
 
-/** Two faults, at 1 s until 8 s and at 11 s until 18 s, and when writes failed. */
+/**
+ * Returns the outages of two faults, from 1 s to 8 s and from 11 s to 18 s, given the spans in which writes
+ * failed.
+ */
 const after = (...failed: readonly (readonly [number, number])[]) =>
   computeOutagePerFault(
     [

@@ -46,8 +46,8 @@ export function groupWriteGapsByFault(
   failed: readonly TimeSpan[],
   shortest: Ms = MIN_WRITE_OUTAGE_MS,
 ): TimeSpan[][] {
-  // A gap starts at the last successful write, which is shortly before its fault, or long before it on a busy
-  // host.
+  // A gap is dated from the last successful write, so it starts before the fault that caused it. On a busy
+  // host, it can start long before.
   const findCause = ({ from, until }: TimeSpan): FaultTiming | undefined => {
     const before = strikes.findLast(({ at }) => at <= from);
     if (before !== undefined && from - before.at < shortest) return before;

@@ -18,7 +18,7 @@ function ask(name: string, series: PrometheusSeries[], targets: string[] = [], v
 const DISK = 'etcd_disk_wal_fsync_duration_seconds';
 const LEADERS = 'etcd_server_leader_changes_seen_total';
 
-/** A sample each minute, unless it is null. */
+/** Builds a series with one sample per minute. A null value stands for a missing sample. */
 const series = (
   name: string,
   labels: PrometheusSeries['labels'],
@@ -40,7 +40,7 @@ describe('etcd', () => {
       typical: { least: 0, most: 512 },
       longest: { least: 1024, most: null },
     });
-    // beyond the last edge
+    // The longest timeout lies beyond the last bucket boundary, so the lower bound is 0.
     expect(found.options.at(-1)!.longer[DISK]).toEqual({ least: 0, most: 12 });
   });
 

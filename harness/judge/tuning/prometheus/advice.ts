@@ -36,7 +36,7 @@ export interface PrometheusSeriesAnalysisRequest extends SystemWithCurrentValues
 
 /**
  * If the observed probe interval differs from the configured interval by more than this factor, the probes
- * must be running with different settings.
+ * are assumed to run with other settings, and no decision is made. The value is a judgement call.
  */
 const MAX_PROBE_INTERVAL_RATIO = 1.2;
 

@@ -37,7 +37,10 @@ export interface ScrapeInterval {
 /** The increase of a group of counters in each interval between samples. */
 export interface CounterIncreases<Key> {
   readonly stretches: readonly ScrapeInterval[];
-  /** For each counter, the bounds on its increase in each entry of `stretches`. */
+  /**
+   * For each counter, the bounds on its increase in each interval between samples, in the order of
+   * `stretches`.
+   */
   readonly counts: ReadonlyMap<Key, readonly GuaranteedBounds[]>;
 }
 
@@ -91,7 +94,10 @@ export function computeSampleTimeRange(series: readonly PrometheusSeries[]): Sam
   return steps.length === 0 ? { from, length: 0, step: 0 } : { from, length, step: median(steps)! };
 }
 
-/** An interval longer than this many median steps means that samples are missing. */
+/**
+ * Samples count as missing if two are further apart than this multiple of the median scrape interval. A
+ * single missed scrape is therefore tolerated, but two in a row are not.
+ */
 const MAX_STEPS_BETWEEN_SAMPLES = 2.5;
 
 /**

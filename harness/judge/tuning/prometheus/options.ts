@@ -52,8 +52,9 @@ export function evaluateValuesAgainstCounts(
 }
 
 /**
- * Lowers the number of consecutive failures that are needed, to simulate longer silences. As with a trace, a
- * change must meet the targets even if every silence had lasted longer.
+ * Applies the safety margin to Kubernetes probe settings, by lowering the number of consecutive failed probes
+ * that cause a restart. This has the same effect as longer gaps, which a recommended change must also
+ * tolerate.
  */
 function applySilenceMargin(
   { system, metrics, targets }: PrometheusCounts,
@@ -76,10 +77,12 @@ function boundRestarts(
 ): number | undefined {
   const timeout = metrics.timeout;
   const inRow = metrics.probes!.inRow;
-  // A restart cut off each run of failures at the current threshold, so the run might have been longer.
+  // A restart ended each series of failed probes at the current threshold, so it is unknown whether a higher
+  // threshold would have been reached too.
   const runs = countMaxFailureRuns(probes, Math.min(values[inRow]!, today[inRow]!));
   const slow = countObservationsLongerThan([...histograms.values()].flat(), values[timeout]!);
   if (values[timeout]! >= today[timeout]! && slow.least === 0) return runs;
-  // Each response that would miss this timeout could complete another run of failures.
+  // Each response that is slower than this timeout would be another failed probe, and could cause another
+  // restart.
   return histograms.size > 0 ? runs + slow.most : undefined;
 }

@@ -65,8 +65,8 @@ export function summarizeProbeCounters(
 }
 
 /**
- * Returns the maximum number of times that `inRow` probes can have failed in a row. A run at the start of the
- * data may continue up to `inRow - 1` earlier failures.
+ * Returns the maximum number of times that `inRow` probes can have failed in a row. Failures at the start of
+ * the data may have been preceded by up to `inRow - 1` unseen failures.
  */
 export function countMaxFailureRuns({ runs }: ProbeCountSummary, inRow: number): number {
   return sum(

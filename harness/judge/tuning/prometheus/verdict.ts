@@ -45,8 +45,9 @@ export function computeVerdictFromProbeCounts(
       : checkFalsePositiveRate(target, evidence),
   );
   if (verdicts.includes('fail')) return 'fail';
-  // With only detection-time targets, a trace would select the fast enough option with the fewest false
-  // positives. The counts cannot identify that option unless it has none.
+  // If all targets limit detection time, the best change is the fast enough configuration with the fewest
+  // false positives. Counters give only upper bounds, so they can identify that configuration only if it has
+  // none.
   const mayCost = !isToday && targets.every(isDetectionTimeTarget) && most > 0;
   return mayCost || verdicts.includes('inconclusive') ? 'inconclusive' : 'pass';
 }
@@ -67,8 +68,9 @@ function checkDetectionTime(
 }
 
 /**
- * The replay of a trace skips up to a tenth as warm-up, so the same false positives can give a higher rate
- * there. Counting only this fraction of the time keeps the verdicts consistent.
+ * The fraction of the observed time over which the false-positive rate is computed. The replay of a trace
+ * skips up to a tenth as warm-up, so the same false positives can give a higher rate there. Leaving out a
+ * tenth here too keeps the two verdicts consistent.
  */
 const SCORED_TIME_FRACTION = 0.9;
 
