@@ -67,7 +67,7 @@ export interface DetectorDefinition<P = Record<string, unknown>> {
   readonly params: ParamSchema & z.ZodType<P>;
   /** Creates the detector's state for one peer. */
   create(params: P, context: DetectorContext): Detector;
-  /** Set if a single parameter controls the margin. */
+  /** Set if the deadline is `centre + margin · spread`, and a single parameter controls the margin. */
   readonly family?: Family<P>;
   /** For accrual detectors: returns the suspicion level at which a peer is suspected. */
   threshold?(params: P, context: DetectorContext): number;
@@ -272,15 +272,15 @@ function withCrossValidation(
 }
 
 /**
- * A parameter's limit joins the default grid only if it is within this factor of the default value. A
- * judgement call: limits further away only guard against invalid input.
+ * The default grid of `tune` includes a parameter's minimum or maximum only if that bound is within this
+ * factor of the default value. The factor is a judgement call.
  */
 const MAX_LIMIT_RATIO = 100;
 
 /**
- * Returns the default grid for `tune`: valid multiples of one parameter's default value, and its nearby
- * limits.
- * @param param the parameter to vary (default: the first numeric one)
+ * Returns the values that `tune` tries for a detector that declares no `grid`. They are multiples of one
+ * parameter's default value, from 0.25 to 4, plus the parameter's minimum and maximum if those are nearby.
+ * @param param the parameter to vary (default: the first numeric parameter)
  */
 function buildDefaultGrid(schema: ParamSchema, param?: string): Record<string, number[]> {
   const defaults = schema.safeParse({}).data ?? {};
@@ -333,8 +333,8 @@ function normaliseBehaviour<P>(
 }
 
 /**
- * Caches the margin for the most recent parameters. Computing it can take longer than replaying a short
- * trial.
+ * Wraps a family's `margin` function so that it remembers its last result. Computing a margin can take longer
+ * than replaying a short trial.
  */
 function memoizeLastMargin<P>(margin: Family<P>['margin']): Family<P>['margin'] {
   let last: { readonly params: P; readonly interval: Ms; readonly margin: number } | undefined;
@@ -346,7 +346,10 @@ function memoizeLastMargin<P>(margin: Family<P>['margin']): Family<P>['margin'] 
   };
 }
 
-/** The member of a `Family` with one fixed margin. Hot replay loops read `state` and `margin` directly. */
+/**
+ * A detector that computes its deadline as `centre + margin · spread`, with one fixed margin. Replay loops
+ * read `state` and `margin` directly, for speed.
+ */
 export class FamilyDetector implements Detector {
   readonly state: FamilyState;
   readonly margin: number;
@@ -354,6 +357,7 @@ export class FamilyDetector implements Detector {
   readonly suspicion?: (now: Ms) => number;
 
   /**
+   * Creates a detector from a family's state and a margin.
    * @param level converts a margin to a suspicion level (default: the state's own `suspicion`, if it has one)
    */
   constructor(state: FamilyState, margin: number, level?: (margin: number) => number) {
@@ -372,7 +376,7 @@ export class FamilyDetector implements Detector {
 
   #marginAt(now: Ms): number {
     const { centre, spread } = this.state;
-    // With no spread, the level jumps from its minimum to its maximum at the centre.
+    // If the spread is 0, the suspicion level jumps from its minimum to its maximum at the time `centre`.
     if (spread === 0) return now < centre ? Number.NEGATIVE_INFINITY : Number.POSITIVE_INFINITY;
     return (now - centre) / spread;
   }
@@ -434,7 +438,7 @@ export function defineWrapper<V>(wrapper: DetectorWrapper<V>): DetectorWrapper {
 
 /**
  * Returns a detector that behaves like `inner`, except that `move` adjusts each deadline.
- * @param move receives the inner deadline, the last arrival time, and the deadline that it returned last
+ * @param move receives the deadline of `inner`, the last arrival time, and the previous adjusted deadline
  */
 export function withAdjustedDeadline(
   inner: Detector,

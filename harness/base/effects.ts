@@ -1,7 +1,7 @@
 /**
  * Answers questions about the effects of faults, for planning, traces, scoring and reports. Call these
- * functions instead of comparing `effect.kind`: the compiler then demands one new table row for a new kind,
- * and no caller can overlook it.
+ * functions instead of comparing `effect.kind`. A new kind of effect then needs only one new row in
+ * `EFFECT_KINDS`, and no caller can overlook it.
  */
 import type { FaultEffect, Link, LinkImpairment, Ms, NodeId, Scenario, TrialPlan } from './model.ts';
 import { formatPercent } from './util/units.ts';
@@ -9,8 +9,8 @@ import { formatPercent } from './util/units.ts';
 interface EffectKind {
   readonly strikes: 'links' | 'node' | 'host';
   /**
-   * What the effect stops. A stopped node is down, whereas a stopped process or event loop resumes
-   * afterwards.
+   * What the effect halts. `node` means a crash. `process` means a pause and `event loop` a stall, after both
+   * of which the node continues.
    */
   readonly stops?: 'node' | 'process' | 'event loop';
   /** Set if the node handles messages and timers after a random delay. */
@@ -42,8 +42,8 @@ export function targetsNode(effect: FaultEffect): effect is Extract<FaultEffect,
 }
 
 /**
- * Returns the effect moved from the node `from` to `node`. In the links of an impairment, the two nodes swap
- * places.
+ * Returns a copy of an effect that hits `node` instead of the node `from`. If the effect impairs links, the
+ * two nodes swap places in every link.
  */
 export function moveEffectToNode(node: NodeId, effect: FaultEffect, from: NodeId): FaultEffect {
   if (targetsNode(effect)) return { ...effect, node };
@@ -107,8 +107,8 @@ export function changesClock(effect: FaultEffect): effect is Extract<FaultEffect
 }
 
 /**
- * Returns the links on which an effect lets nothing through, whichever fault causes it. Each effect can be
- * judged alone, because independent losses add up to 100% only if one of them is 100%.
+ * Returns the links on which an effect lets no heartbeat through, for example by a partition or by 100% loss.
+ * Other effects need not be considered, because several partial losses never add up to 100%.
  */
 export function getPartitionedLinks(effect: FaultEffect): readonly Link[] {
   if (!targetsLinks(effect)) return [];
@@ -117,7 +117,8 @@ export function getPartitionedLinks(effect: FaultEffect): readonly Link[] {
 }
 
 /**
- * Returns the probability that an impairment loses a heartbeat. A heartbeat that is held back is not lost.
+ * Returns the probability that a heartbeat is lost on an impaired link. A partition that only holds
+ * heartbeats back until it heals does not lose them.
  */
 export function getLossProbability({
   cut,
@@ -135,8 +136,9 @@ export function getLossProbability({
 }
 
 /**
- * Returns the shortest time that an effect lasts. A persistent connection is reset only by its next
- * heartbeat, so a reset lasts one interval, plus 2% for late timers. Other effects have no minimum.
+ * Returns the shortest time for which an effect can be applied. Resetting a persistent connection takes one
+ * heartbeat interval, plus 2% for late timers, because only the next heartbeat triggers the reset. Other
+ * effects have no minimum, and return 0.
  */
 export function getMinEffectDuration(
   effect: FaultEffect,
@@ -146,8 +148,9 @@ export function getMinEffectDuration(
 }
 
 /**
- * Returns the longest delay that an impairment adds, apart from random draws; Infinity if it holds heartbeats
- * until it ends.
+ * Returns the longest delay that an impairment adds to a heartbeat: its fixed delay plus its jitter. Delays
+ * drawn from a distribution (`draws`) are ignored. Returns Infinity for a partition that holds heartbeats
+ * back.
  */
 export function getMaxAddedDelay({ cut, delay = 0, jitter = 0 }: LinkImpairment): Ms {
   return cut === 'hold' ? Number.POSITIVE_INFINITY : delay + jitter;

@@ -5,7 +5,7 @@
 import type { Estimate } from './stats/intervals.ts';
 
 export const OVERHEAD_SCHEMA = 'flatline-overhead/1';
-/** The names of the overhead files in a run's directory. */
+/** The name of the file in a run's directory that stores the detectors' CPU time and memory as JSON. */
 export const OVERHEAD_JSON_FILE = 'overhead.json';
 export const OVERHEAD_CSV_FILE = 'overhead.csv';
 

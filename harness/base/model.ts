@@ -10,7 +10,7 @@
  * This file imports nothing, so every other file can import it. docs/concepts.md defines the terms for users.
  */
 
-// Time, nodes and links
+// Section 1: time, nodes and links.
 
 /** Milliseconds. A point in time is measured from the start of the trial or trace. */
 export type Ms = number;
@@ -41,7 +41,7 @@ export function linkName(link: Link): string {
 /** How heartbeats travel: `oneshot` opens a connection for each, and `stream` keeps one open per link. */
 export type Transport = 'oneshot' | 'stream';
 
-// Opinions and candidates
+// Section 2: opinions and candidates, the configurations under test.
 
 /** An observer's opinion of a peer: it either trusts the peer or suspects that the peer is down. */
 export type Opinion = 'trust' | 'suspect';
@@ -84,13 +84,15 @@ export interface PatternConfiguration {
   readonly file?: string;
   readonly params: Record<string, unknown>;
   /**
-   * For a protocol with its own failure detection: the state that is scored as a suspicion. Absent if
-   * detectors judge the heartbeats that the nodes receive.
+   * For a protocol with its own failure detection, such as SWIM: whether scoring counts a peer as suspected
+   * from the state `suspect`, or only from `dead`. Absent if the protocol only delivers heartbeats to a
+   * detector.
    */
   readonly counts?: 'suspect' | 'dead';
   /**
-   * The longest time that the protocol needs to trust, or to hear from, a peer that is up and reachable
-   * again. Absent if unknown, as in traces from flatline 0.3 and earlier.
+   * The longest time that the protocol needs to trust a peer again once the peer is up and reachable. If the
+   * protocol only delivers heartbeats, this is the time until the first heartbeat arrives. Absent if unknown,
+   * as in traces from flatline 0.3 and earlier.
    */
   readonly allowance?: Ms;
   /** Set if the protocol declares no allowance, so that flatline estimated `allowance` from its timers. */
@@ -98,7 +100,8 @@ export interface PatternConfiguration {
   /** Set if the nodes are the processes of a real system. `name` is then the name of that system. */
   readonly isProduct?: true;
   /**
-   * The notice to show if the system's settings file contained no known setting, so that the defaults apply.
+   * The message that tells the user that the system runs with its defaults. Set only if the settings file
+   * contained no setting that flatline knows.
    */
   readonly defaultsNotice?: string;
   /** Set if the real system has no client that writes to it, so that write downtime cannot be measured. */
@@ -115,7 +118,7 @@ export interface PatternConfiguration {
   readonly heartbeat?: Pick<ScenarioBody['heartbeat'], 'interval' | 'transport'>;
 }
 
-// Kinds of cluster
+// The kinds of cluster on which trials run: live, simulated or a real system.
 
 /**
  * What the nodes of a cluster are: flatline's own processes (`live`), a simulation in virtual time
@@ -124,8 +127,8 @@ export interface PatternConfiguration {
 export type ClusterKind = 'live' | 'simulated' | 'real';
 
 /**
- * Returns the kind of cluster on which a protocol's trials run. In a run of real systems, their models are
- * simulated.
+ * Returns the kind of cluster on which a protocol's trials run. That is the run's own kind, with one
+ * exception: in a run of real systems, the model of each system is simulated.
  */
 export function selectClusterForPattern(
   cluster: ClusterKind,
@@ -148,7 +151,10 @@ export function applyPatternHeartbeat(
 /** Where heartbeats come from: a cluster, or a recorded trace that is replayed. */
 export type HeartbeatOrigin = ClusterKind | 'recorded';
 
-/** A feature that a fault can require of a cluster. Live clusters lack some of these features. */
+/**
+ * A feature that a cluster must support to run a fault, such as killing a node or reordering heartbeats. Live
+ * clusters lack some of these features.
+ */
 export type ClusterCapability =
   | 'kill'
   | 'pause'
@@ -169,7 +175,7 @@ export type ClusterCapability =
   | 'slow'
   | 'clock';
 
-// Faults
+// Section 3: faults, and their effects on nodes and links.
 
 /**
  * What a fault does to the heartbeats on a link, beyond the link's normal delay. Several impairments of one
@@ -219,9 +225,9 @@ export type FaultEffect =
       readonly independent?: true;
     }
   /**
-   * The node crashes. Unless `exact` is set, the crash comes up to one heartbeat interval later than planned.
-   * Peers see their sockets close, unless `silent` makes it a host failure. With `grace`, the node is asked
-   * to shut down, and is killed after that time.
+   * The node crashes. The crash comes up to one heartbeat interval later than planned, unless `exact` is set.
+   * Peers see the node's sockets close, unless `silent` makes the crash a host failure. If `grace` is set,
+   * the node is first asked to shut down, and is killed after that much time.
    */
   | {
       readonly kind: 'down';
@@ -238,8 +244,8 @@ export type FaultEffect =
   /** The node handles each message and timer after a delay drawn from the distribution `law`. */
   | { readonly kind: 'slow'; readonly node: NodeId; readonly law: string }
   /**
-   * The node's clock is `ahead` until the effect ends. The clock also drifts by `ppm` parts per million, and
-   * keeps the accumulated drift afterwards.
+   * The node's clock is wrong. It jumps forward by `ahead` milliseconds until the effect ends. It also drifts
+   * by `ppm` parts per million, and keeps the accumulated drift afterwards.
    */
   | { readonly kind: 'clock'; readonly node: NodeId; readonly ahead: Ms; readonly ppm: number };
 
@@ -252,11 +258,17 @@ export interface FaultEvent {
   /** The time at which the effect ends; Infinity if it lasts until the end of the trial. */
   readonly until: Ms;
   readonly effect: FaultEffect;
-  /** In a real system, the effect hits the current leader instead of this node, if there is a leader. */
+  /**
+   * Set if the fault targets the leader of a real system, which is unknown during planning. The plan names
+   * this node as a placeholder, and the effect moves to the current leader if there is a leader.
+   */
   readonly leaderInsteadOf?: NodeId;
 }
 
-/** The correct opinion of a peer that is paused or partitioned. A crashed peer must always be suspected. */
+/**
+ * Says whether an observer should trust or suspect a peer that is paused or partitioned. This is the
+ * scenario's `truth` key. A crashed peer must always be suspected.
+ */
 export interface TruthPolicy {
   readonly paused: Opinion;
   readonly partitioned: Opinion;
@@ -281,7 +293,7 @@ export interface FaultSpec {
   readonly [param: string]: unknown;
 }
 
-// Scenarios
+// Section 4: scenarios, as users write them.
 
 /**
  * The content of a scenario file, with all defaults filled in. docs/reference/scenario-keys.md describes each
@@ -294,7 +306,10 @@ export interface ScenarioBody {
   readonly topology:
     | { readonly shape: 'star'; readonly senders: number }
     | { readonly shape: 'all-to-all'; readonly nodes: number }
-    /** The nodes of a real system. The selector `observer` means the first node, and `senders` all others. */
+    /**
+     * The nodes of a real system. In a fault's target, `observer` means the first node, and `senders` all
+     * other nodes.
+     */
     | { readonly shape: 'members'; readonly nodes: number };
   readonly groups: Readonly<Record<string, string[]>>;
   readonly heartbeat: {
@@ -314,7 +329,10 @@ export interface ScenarioBody {
     | undefined;
   readonly warmup: Ms;
   readonly rewarm?: Ms | undefined;
-  /** False forbids lengthening the scenario's times for a real system or a longer heartbeat interval. */
+  /**
+   * If false, flatline never lengthens the scenario's phases and faults to suit a slow real system or a
+   * longer heartbeat interval.
+   */
   readonly stretch?: boolean | undefined;
   /** The request timeouts of the clients that write to a real system. */
   readonly patience?: readonly Ms[] | undefined;
@@ -359,22 +377,25 @@ export interface Scenario extends ScenarioBody {
    */
   readonly faultEvents?: string;
   /**
-   * The scenario's times as stretched for its system alone. Set if a threshold on detection time stretched
-   * them further. `compare` matches scenarios by these times, so that a baseline still applies after a
-   * threshold changes.
+   * The durations of the scenario's phases and faults after flatline lengthened them for a slow real system.
+   * Set only if a threshold on detection time then lengthened them further. `compare` identifies the scenario
+   * by these durations, so that a baseline still applies after a threshold changes.
    */
   readonly timesWithoutLimits?: ScenarioTimes;
   /**
-   * The faults as written. Set if `--interval` moved or lengthened them, so that `compare` can match the
-   * scenario at any interval.
+   * The faults as the scenario file gives them. Set only if `--interval` moved or lengthened the faults.
+   * `compare` uses this field to recognise the same scenario at any heartbeat interval.
    */
   readonly writtenFaults?: Pick<ScenarioBody, 'background' | 'phases'>;
 }
 
-/** The fields of a scenario that contain the times which are stretched for a real system. */
+/**
+ * The fields of a scenario that contain durations. flatline lengthens these durations if a real system needs
+ * more time to detect a crash.
+ */
 export type ScenarioTimes = Pick<ScenarioBody, 'warmup' | 'rewarm' | 'background' | 'phases'>;
 
-// Checks
+// Checks: the thresholds and expectations that the results of a scenario must satisfy.
 
 /** The unit of a metric. `share` is a fraction from 0 to 1. */
 export type MetricUnit = 'ms' | '1/h' | 'count' | 'share' | '1/s' | 'B/s' | 'us' | 'B' | 'MB' | 'h';
@@ -385,8 +406,8 @@ export interface ThresholdMetricInfo {
   readonly definition: string;
   readonly unit: MetricUnit;
   /**
-   * The threshold is an upper limit if lower is better, a lower limit if higher is better, and either if
-   * neither is.
+   * Whether lower or higher values of the metric are better. A threshold must be an upper limit for `lower`
+   * and a lower limit for `higher`. For `neither`, both are allowed.
    */
   readonly better: 'lower' | 'higher' | 'neither';
   /**
@@ -411,7 +432,10 @@ export interface ThresholdCondition {
   readonly confidence: number;
 }
 
-/** Restricts a threshold to some detectors, one phase or one cause. */
+/**
+ * The tags that restrict a threshold to some detectors, one phase or one cause of false positives, as in
+ * `false_positive_rate{detector:phi}`.
+ */
 export interface ThresholdTags {
   /** The label of one row, or the name of a detector to select all of its rows. */
   readonly detector?: string;
@@ -430,7 +454,8 @@ export interface Threshold extends ThresholdCondition {
   /** Whether the scenario ends as soon as the threshold has failed. */
   readonly abortOnFail: boolean;
   /**
-   * Set if the config file applies the threshold to many scenarios, some of which may not measure its metric.
+   * Set if the threshold comes from the config file and applies to many scenarios. Some of those scenarios
+   * may not measure the threshold's metric.
    */
   readonly shared?: true;
   /** The key path of the threshold in its file, starting with `thresholds`. */
@@ -454,7 +479,7 @@ export interface Expectation {
   readonly path: readonly (string | number)[];
 }
 
-/** Adds to a threshold or an expectation the place where the user wrote it. */
+/** The place where the user wrote a threshold or an expectation, for messages about it. */
 export interface WithSourceLocation {
   /** The source location: `file:line:column`, or `file, key` for a JavaScript or TypeScript module. */
   readonly where: string;
@@ -466,7 +491,7 @@ export interface ScenarioChecks {
   readonly expectations: readonly (Expectation & WithSourceLocation)[];
 }
 
-// Plans and runs
+// Section 5: the plans of trials, and the scenarios of a run.
 
 /** A named part of a trial with its own faults. Its times are measured from the start of the trial. */
 export interface PlannedPhase {
@@ -484,7 +509,8 @@ export interface TrialPlan {
   readonly trialIndex: number;
   readonly seed: number;
   /**
-   * The nodes. A node's first heartbeat is due at its `offset`, and another one every interval after that.
+   * The nodes of the cluster. Each node's first heartbeat is due at its `offset`, and further heartbeats
+   * follow every interval.
    */
   readonly nodes: readonly { readonly id: NodeId; readonly offset: Ms }[];
   readonly links: readonly Link[];
@@ -522,8 +548,8 @@ export interface ScenarioIdentity {
   /** The command that reproduces this scenario. */
   readonly again: string;
   /**
-   * For a live cross-check: the ID of the simulated scenario that it repeats. The simulated results select
-   * the best configuration.
+   * Set if this scenario reruns a simulated scenario on real processes, as a cross-check: the ID of that
+   * simulated scenario. Only the simulated results decide which configuration is the best.
    */
   readonly repeats?: string;
   /**
@@ -532,8 +558,8 @@ export interface ScenarioIdentity {
    */
   readonly sweep?: { readonly intervals: readonly Ms[]; readonly written: Ms };
   /**
-   * Set if the run overrode the scenario's heartbeat interval. `minCrashLength` is set if crashes were
-   * lengthened as a result.
+   * Set if the run overrode the scenario's heartbeat interval. If crashes had to last longer to be detectable
+   * at the new interval, `minCrashLength` is their new minimum duration.
    */
   readonly retimed?: { readonly minCrashLength?: Ms };
   /** The false-positive budget per link-hour, if the run set one. */
@@ -623,9 +649,9 @@ export interface Shard {
 }
 
 /**
- * Decides whether a scenario should end early.
+ * Decides whether a scenario should end early, because a threshold with `abortOnFail` has failed.
  * @param completed the number of trials that have run
- * @param look the number of this check, counted from 1
+ * @param look how many times this function has been called for the scenario, including this call
  */
 export type EarlyStopCheck = (completed: number, look: number) => Promise<boolean>;
 

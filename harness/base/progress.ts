@@ -15,9 +15,15 @@ export interface Progress {
   ended(trial: TrialProgressInfo, how: 'complete' | 'interrupted' | 'failed', why?: string): void;
   /** Called when a scenario ends early. `again` is the command that reruns it. */
   cutShort?(scenario: string, cut: EarlyStop, again: string): void;
-  /** Called for simulated trials only. `reached` returns the virtual time so far, summed over all trials. */
+  /**
+   * Called when simulated trials start. The display can poll `reached` for the virtual time simulated so far,
+   * summed over all trials.
+   */
   advancing?(reached: () => Ms): void;
-  /** Called with the simulated results, just before their live repeats start. */
+  /**
+   * Called with the results of the simulated scenarios, just before they are repeated on real processes as a
+   * cross-check.
+   */
   answered?(result: Pick<Result, 'scenarios' | 'findings' | 'tookMs'>): void;
   /** Called when all trials are over and scoring starts. */
   judging(): void;
@@ -45,7 +51,10 @@ export interface TrialProgressInfo {
   readonly scenario: string;
   /** The position of the trial, counted from 0. */
   readonly trialIndex: number;
-  /** The number of trials in the scenario, or of this real system. */
+  /**
+   * The number of trials in the scenario. In a run of real systems, only the trials of this trial's system
+   * are counted.
+   */
   readonly trialCount: number;
   readonly length: Ms;
   /** The command that runs the scenario again. */

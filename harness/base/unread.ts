@@ -22,8 +22,8 @@ export interface UnparsedLine {
   readonly line: number;
   readonly text: string;
   /**
-   * True if the line could change the result: nothing else was recognised, or it lies in the block or table
-   * that was read.
+   * True if the line could change the result. That is the case if the parser recognised nothing else in the
+   * file, or if the line lies inside the block or table that the parser read.
    */
   readonly isDecisive: boolean;
 }
@@ -32,16 +32,22 @@ export interface UnparsedLine {
 export interface UnparsedLines {
   /** A plural description of the lines, as in `lines that may set a timeout of Kafka`. */
   readonly description: string;
-  /** The unparsed lines, decisive or not. A long list may be truncated. */
+  /** The unparsed lines, whether or not they could change the result. A long list may be truncated. */
   readonly lines: readonly UnparsedLine[];
-  /** The total numbers of decisive and other lines. Set only if `lines` is truncated. */
+  /**
+   * The total numbers of unparsed lines that could change the result (`decisive`) and that could not
+   * (`other`). Set only if `lines` is truncated.
+   */
   readonly counts?: { readonly decisive: number; readonly other: number };
   /**
    * How the user can supply the missing information, as in `give the value with --system
    * kafka:session.timeout.ms=…`.
    */
   readonly settle?: string;
-  /** The advice that names the flag which accepts the lines (default: add `--ignore-unread`). */
+  /**
+   * The advice that tells the user how to continue despite the unparsed lines (default: add
+   * `--ignore-unread`).
+   */
   readonly accept?: string;
 }
 
@@ -53,10 +59,10 @@ const IGNORE_UNREAD_ADVICE = 'add --ignore-unread to skip these lines';
  * Rejects unparsed lines that could change the result, and warns about the others.
  * @param isAccepted whether the user passed the flag that accepts unparsed lines
  * @returns a warning, or undefined if there are no unparsed lines
- * @throws `unread-input` if a line is decisive and the user has not accepted it
+ * @throws `unread-input` if a line could change the result, unless `isAccepted` is true
  */
-export function rejectOrWarnUnparsedLines(leftovers: UnparsedLines, isAccepted: boolean): string | undefined {
-  const { description, lines, counts, settle, accept = IGNORE_UNREAD_ADVICE } = leftovers;
+export function rejectOrWarnUnparsedLines(unparsed: UnparsedLines, isAccepted: boolean): string | undefined {
+  const { description, lines, counts, settle, accept = IGNORE_UNREAD_ADVICE } = unparsed;
   const decisive = lines.filter(({ isDecisive }) => isDecisive);
   const [first = lines[0]] = decisive;
   if (!first) return undefined;
@@ -69,7 +75,7 @@ export function rejectOrWarnUnparsedLines(leftovers: UnparsedLines, isAccepted: 
   const rest = (counts?.decisive ?? decisive.length) - shown.length;
   const message = [
     `found ${description}, but could not parse them:`,
-    ...shown.map((leftover) => `  ${formatLocation(leftover)}: ${quote(leftover)}`),
+    ...shown.map((unparsedLine) => `  ${formatLocation(unparsedLine)}: ${quote(unparsedLine)}`),
     ...(rest > 0 ? [`  and ${rest} more`] : []),
   ];
   throw new FlatlineError('unread-input', message.join('\n'), {

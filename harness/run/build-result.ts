@@ -18,7 +18,7 @@ export function describeEnding(run: {
   readonly tookMs: Ms;
   readonly trialFailure: FlatlineError | undefined;
   readonly wasInterrupted: boolean;
-  /** True if the run got as far as its live repeats, so that all primary scenarios are complete. */
+  /** True if the run started its live cross-checks, which means that all other scenarios are complete. */
   readonly hasRepeats: boolean;
 }): Ending {
   const { trialFailure, wasInterrupted, hasRepeats } = run;

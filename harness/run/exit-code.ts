@@ -5,8 +5,9 @@ import { EXIT_CODES, type ExitCode, FlatlineError } from '../base/util/errors.ts
 import { isOptionalLiveRepeat } from '../judge/scoring/summary.ts';
 
 /**
- * Returns the exit code of a run. The first of these that applies decides: an error, an interrupt, a failed
- * check, an invalid scenario, and an inconclusive check that the run's policy treats as a failure.
+ * Returns the exit code of a run. If the run has several problems, the first in this list decides: an error,
+ * an interrupt, a failed check, an invalid scenario, an inconclusive check. The last counts only if the run
+ * treats inconclusive checks as failures.
  */
 export function decideExitCode(result: Result, failure: FlatlineError | undefined): ExitCode {
   if (failure) return failure.exit;

@@ -37,8 +37,8 @@ export function planLabTrial(name: string, input: ScenarioInput, seed = 42, tria
 }
 
 /**
- * Shortens a trial to its first phase. The events of that phase do not change, because random streams are
- * derived by name.
+ * Shortens a trial's plan to its first phase. The simulated heartbeats of that phase stay the same, because
+ * each link and fault has its own stream of random numbers.
  */
 export function truncateToFirstPhase(whole: TrialPlan): TrialPlan {
   const phases = whole.phases.slice(0, 1);
@@ -139,18 +139,19 @@ export function listHeartbeatDeadlines(
 }
 
 /**
- * Returns the value of a detector's main parameter that puts the deadline after heartbeat `row` at `wanted`,
- * so that the reader can drag a deadline. Returns undefined unless the detector is a `Family`.
+ * Lets the reader of an interactive page drag a deadline. Returns the value of the detector's main parameter,
+ * such as phi's threshold, that moves the deadline after heartbeat `row` to the time `wanted`. Returns
+ * undefined unless the detector is defined with `family`.
  */
 export function findParameterForDeadline(
-  recording: SimulatedLabTrial,
+  labTrial: SimulatedLabTrial,
   detector: string,
   params: Record<string, unknown>,
   row: number,
   wanted: Ms,
 ): number | undefined {
   const definition = getDetectorDefinition(detector);
-  const { trial, pairs } = recording;
+  const { trial, pairs } = labTrial;
   const { fresh } = pairs[0]!;
   const context = { interval: trial.plan.scenario.heartbeat.interval };
   const instance = definition.create(definition.params.parse(params), context);

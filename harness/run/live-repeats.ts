@@ -20,7 +20,10 @@ export function splitLiveRepeats(request: RunRequest): { primary: RunRequest; li
   };
 }
 
-/** Reports the results of the primary scenarios, so that the user need not wait for the slow live repeats. */
+/**
+ * Reports the results of the main scenarios before their live cross-checks start, so that the user need not
+ * wait for those slow reruns.
+ */
 export async function reportPrimaryResults(
   primary: RunRequest,
   folder: string,
@@ -33,7 +36,10 @@ export async function reportPrimaryResults(
   primary.progress.answered?.({ ...scores, findings, tookMs });
 }
 
-/** Runs the live repeats. A failure is only logged, because the simulated results remain valid. */
+/**
+ * Reruns simulated scenarios on real processes, as a cross-check. A failure is only logged, because the
+ * simulated results remain valid.
+ */
 export async function runLiveRepeats(request: RunRequest, folder: string): Promise<void> {
   try {
     const toxiproxy = await prepareToxiproxy(request);

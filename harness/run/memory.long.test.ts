@@ -7,16 +7,20 @@ import type { Result } from '../base/result.ts';
 import { createTestFolder } from '../dev/testing/projects.ts';
 
 const BIN = fileURLToPath(new URL('../app/cli/bin.ts', import.meta.url));
-/** Far below the heartbeat interval: every pair has a false positive after every heartbeat. */
-const SETTINGS = [100, 200, 300, 400, 500].map((ms) => `fixed:timeout=${ms}ms`);
+/**
+ * These timeouts are far below the heartbeat interval, so every link has a false positive after every
+ * heartbeat.
+ */
+const CONFIGURATIONS = [100, 200, 300, 400, 500].map((ms) => `fixed:timeout=${ms}ms`);
 
-// What fits into a heap does not depend on how busy the machine is, or on when garbage is collected.
+// The test limits the heap instead of measuring memory use. Whether a run fits does not depend on the
+// machine's load, or on when garbage is collected.
 test.each(['crash-of-100', 'crash-of-10000'])(
   '%s scores a million false positives within a heap of 200 MB',
   async (scenario) => {
     const cwd = createTestFolder();
     const options = ['--simulate', '--jobs', '1', '--seed', '1', '--name', 'it', '--reporter', 'json'];
-    await execaNode(BIN, ['run', scenario, ...options, '-d', ...SETTINGS], {
+    await execaNode(BIN, ['run', scenario, ...options, '-d', ...CONFIGURATIONS], {
       cwd,
       nodeOptions: ['--conditions=flatline-source', '--max-old-space-size=200'],
     });

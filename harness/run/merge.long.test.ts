@@ -40,7 +40,7 @@ function folderWithProjects(): string {
   return folder;
 }
 
-/** Leaves an unfinished trace, as a kill does. */
+/** Rewrites a trace without its first trial and leaves it unfinished, as if the run had been killed. */
 function loseFirstTrial(path: string): void {
   const trace = new ScenarioTraceReader(path);
   const [, ...others] = trace.trials();
@@ -51,7 +51,7 @@ function loseFirstTrial(path: string): void {
   renameSync(path, `${path}.part`);
 }
 
-/** By file, a hash of its bytes. */
+/** Returns a hash of each trace file of a run, by file name. */
 function traceHashes(run: string): Record<string, string> {
   const folder = join(run, 'traces');
   const hashOf = (name: string) =>
@@ -170,7 +170,7 @@ test('merges runs of different scenarios, and adds the cluster to the names of t
   );
   const { result } = await mergeAll(join(folder, 'merged'), first.run.folder, other.run.folder);
   expect(result.scenarios.map(({ title }) => title)).toEqual(['one › a', 'other › b']);
-  // what a live run would have written
+  // Copy the simulated run, and edit the copy to look like a live run of the same scenario.
   const live = join(folder, 'live');
   cpSync(first.run.folder, live, { recursive: true });
   rewrite(live, (manifest) => ({

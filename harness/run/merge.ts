@@ -108,7 +108,7 @@ export async function mergeRuns({ folders, out, name, stop, say }: MergeRequest)
  */
 function mergeScenarios(group: RunGroup): MergedScenario[] {
   return group[0].manifest.scenarios.flatMap((manifest, i): MergedScenario[] => {
-    const recordings = group.flatMap((part) => {
+    const recordedParts = group.flatMap((part) => {
       const partScenario = part.manifest.scenarios[i]!;
       const [planned] = loadRecordedScenarios(part.folder, [partScenario]);
       const recorded = new Set(planned?.trials);
@@ -125,10 +125,12 @@ function mergeScenarios(group: RunGroup): MergedScenario[] {
         );
       return planned ? [{ planned, trace: scenarioTracePath(part.folder, partScenario.id) }] : [];
     });
-    const [first] = recordings;
+    const [first] = recordedParts;
     if (!first) return [];
     const plannedByTrial = new Map(
-      recordings.flatMap(({ planned }) => planned.trials.map((trialIndex) => [trialIndex, planned] as const)),
+      recordedParts.flatMap(({ planned }) =>
+        planned.trials.map((trialIndex) => [trialIndex, planned] as const),
+      ),
     );
     const trials = [...plannedByTrial.keys()].sort((a, b) => a - b);
     const planOf = (trialIndex: number): TrialPlan => plannedByTrial.get(trialIndex)!.planOf(trialIndex);
@@ -137,15 +139,15 @@ function mergeScenarios(group: RunGroup): MergedScenario[] {
       {
         manifest: { ...manifest, trials },
         planned: withLocalDetectors({ ...first.planned, trials, planOf }, manifest, directories),
-        traces: recordings.map(({ trace }) => trace),
+        traces: recordedParts.map(({ trace }) => trace),
       },
     ];
   });
 }
 
 /**
- * Returns the result of a replayed trace. A single run replays the whole trace, so the list is empty only if
- * that run was stopped.
+ * Returns the result of a replayed trace from the runs to merge. A trace is never split across shards, so one
+ * run has the whole result. The list is empty if that run was stopped first.
  */
 function findReplayResults(parts: readonly RunToMerge[], { id }: ScenarioIdentity): ScenarioResult[] {
   return parts.flatMap(
@@ -200,7 +202,7 @@ async function joinTraces(
       }
     },
   );
-  // A trace reveals whether its run ended early only when it is read past its last trial.
+  // The record of an early stop comes after the last trial in a trace, so read one step further to find it.
   if (!stop.aborted) trials.next();
   trials.return(undefined);
   stop.throwIfAborted();
@@ -274,7 +276,10 @@ function findLocalFile(file: string, directories: readonly string[]): string {
   );
 }
 
-/** Combines how the parts ended. The merged run has failed or is interrupted if any of its parts is. */
+/**
+ * Combines the durations and final states of the merged runs. The merged run has failed, or is interrupted,
+ * if any of them is.
+ */
 function mergeEndings(parts: readonly RunToMerge[]): Pick<Result, 'tookMs' | 'state' | 'failure' | 'parts'> {
   const failures = parts.flatMap(({ folder, manifest: { shard }, result }) => {
     const name = shard ? `shard ${shard.index}/${shard.count}` : folder;

@@ -22,14 +22,17 @@ import { parseTargets } from '../judge/tuning/targets.ts';
 
 const INDEX = new URL('../index.ts', import.meta.url).href;
 
-/** Distrusts heartbeats `from` to `to` (exclusive), and suspects `timeout` after any other. */
+/**
+ * The source code of a detector that keeps suspecting the peer during the heartbeats `from` to `to`
+ * (exclusive). After any other heartbeat, it uses a fixed `timeout`.
+ */
 const DISTRUST = `import { defineDetector, z } from '${INDEX}';
 export default defineDetector({
   params: { from: z.number().default(0), to: z.number().default(1e9), timeout: z.number().default(300) },
   create: ({ from, to, timeout }) => ({ heartbeat: (at, seq) => (seq >= from && seq < to ? at : at + timeout) }),
 });`;
 
-/** 1000 heartbeats, one every 100 ms. The first 100 are the warm-up. */
+/** A trace of 1000 heartbeats, one every 100 ms. The first 100 heartbeats are the warm-up. */
 const trace = buildTestTrace([buildTestObservation(buildSteadyHeartbeats(1000, 100))]);
 
 async function replay(detectors: readonly string[]): Promise<{ scenario: ScenarioResult; exit: number }> {
@@ -63,7 +66,7 @@ test.each([
   ['beyond the warm-up', 'from=50,to=200', 1, { count: 1, endless: 0, longest: 15_000 }, ['pass', 'pass']],
   ['only in the warm-up', 'from=0,to=100', 0, undefined, ['pass', 'pass']],
   ['from the warm-up, within the allowance', 'from=98,to=103', 0, undefined, ['pass', 'pass']],
-  // the allowance starts with heartbeat 501, the first that was sent after the suspicion began
+  // The allowance starts with heartbeat 501, which is the first heartbeat sent after the suspicion began.
   ['until the allowance ends', 'from=500,to=506', 1, undefined, ['pass', 'pass']],
   ['one heartbeat longer', 'from=500,to=507', 1, { count: 1, endless: 0, longest: 700 }, ['pass', 'pass']],
 ])('a suspicion %s in a trace', async (_, params, falsePositives, persistent, verdicts) => {

@@ -35,7 +35,7 @@ const SLOW = 'fixed timeout=2s';
 const wan = { name: 'wan', traces: ['*.fltrace'], detectors: ['fixed:timeout=500ms|2s'] };
 const quiet = { stop: new AbortController().signal, progress: () => undefined };
 
-/** A folder with a trace and a configuration. */
+/** Creates a test directory with a trace and a config file. */
 function folderWith(project: object, more: object = {}): string {
   const folder = createTestFolder();
   writeTestTrace(join(folder, 'office.fltrace'), generateSmallLossyTrace(3000));
@@ -46,7 +46,7 @@ function folderWith(project: object, more: object = {}): string {
 describe('a project of traces', () => {
   let known: RunOutcome | undefined;
 
-  /** Runs once for all tests. */
+  /** Returns the outcome of a run that is executed once and shared by all tests. */
   async function completedOnce(): Promise<{ outcome: RunOutcome; office: ScenarioResult }> {
     known ??= await once();
     const [office] = known.result.scenarios;
@@ -179,7 +179,7 @@ test.each([
       detectors: ['fixed:timeout=25s|65s'],
       thresholds: { query_accuracy: [threshold] },
     });
-    // 72 hours with a single pause of a minute
+    // The trace covers 72 hours, and contains a single gap of one minute.
     const beats = buildSteadyHeartbeats(25_920, 10_000, (seq) => (seq > 9000 && seq < 9006 ? null : 20));
     const calm = buildTestTrace([buildTestObservation(beats)], { about: { interval: 10_000 } });
     writeTestTrace(join(folder, 'office.fltrace'), calm);
@@ -236,7 +236,7 @@ test('shards run each trace once, and merge to the whole run', async () => {
       say: () => undefined,
     }),
   ).rejects.toThrow(/differ in the heartbeats, detectors or checks of wan › home/);
-  // recorded scenarios are traces too
+  // The directory of an earlier run can be used as a trace too.
   const other = folderWith({ traces: [whole.run.folder] });
   expect((await selectProjectScenariosAndTraces(other)).traces.map(titled)).toEqual(['wan › virtual.a']);
 }, 30_000);

@@ -14,7 +14,7 @@ import { markRunFinished, type RunFolder, SCORES_FOLDER } from '../trace/run-fol
 import { scenarioTracePath } from '../trace/run-traces.ts';
 import { recoverRun } from './recover.ts';
 
-/** A run of three scenarios that was killed before it wrote its result. */
+/** Creates a run of three scenarios that was killed before it wrote its result. */
 async function killed() {
   const folder = createTestFolder();
   writeTestFiles(folder, {
@@ -40,7 +40,7 @@ test('what was scored is not scored again, and everything else is', async () => 
   const again = await recovered(run, (line) => lines.push(line));
   expect(JSON.stringify(pickReproducibleFields(again))).toBe(whole);
   expect(lines).toEqual([expect.stringContaining('p › b')]);
-  // that score is kept, too
+  // The score that was computed during recovery is saved too.
   expect(existsSync(join(run.folder, SCORES_FOLDER, 'p.b'))).toBe(true);
 });
 

@@ -12,7 +12,8 @@ import type { InstalledPrograms } from './prepare.ts';
 import { filterScenariosByCluster, type RunRequest } from './request.ts';
 
 /**
- * The scores of scenarios that were scored while they ran, by scenario ID. Saves reading their traces again.
+ * The scores of the scenarios that were scored while they ran, by scenario ID. Final scoring uses them
+ * instead of reading the traces again.
  */
 export type ScoreCache = Map<string, ScoredScenario>;
 
@@ -37,7 +38,8 @@ export async function runScenarios(
     const failure = await runBatch(batch, running, request, installed, folder);
     const [finishError] = running.flatMap((scenario) => scenario.finish() ?? []);
     if (unsaved) stop.throwIfAborted();
-    // Scoring would need even more memory. `flatline report` can score the scenarios later, one at a time.
+    // After running out of memory, do not score now, because that would need even more memory. `flatline
+    // report` can score the scenarios later, one at a time.
     if (failure?.code === 'out-of-memory') throw unsaved ? failure : withReportHint(failure, folder);
     if (!finishError) await cacheScores(running, scoreCache);
     if (failure || finishError || stop.aborted) return failure ?? finishError;
@@ -71,7 +73,8 @@ async function openScenarios(
 }
 
 /**
- * Runs one batch. An error, such as a full disk, is returned so that the recorded trials can still be scored.
+ * Runs the trials of a batch of scenarios. An error, such as a full disk, is returned rather than thrown, so
+ * that the trials recorded so far can still be scored.
  */
 async function runBatch(
   batch: readonly PlannedScenario[],
@@ -103,7 +106,10 @@ async function runBatch(
   }
 }
 
-/** Hands trials to their cluster. The code that starts processes is loaded only by the runs that need it. */
+/**
+ * Runs trials on a simulated, live or real cluster. The code that starts processes is loaded only by the runs
+ * that need it.
+ */
 async function runOnCluster(
   cluster: ClusterKind,
   trials: RunTrialsRequest,

@@ -125,7 +125,7 @@ export function partitionPoint(length: number, isBefore: (index: number) => bool
 
 /**
  * Returns at most `maxCount` evenly spaced items in their original order, including the first and the last.
- * If the `required` item is not selected, it replaces the second selected item.
+ * If the even spacing skips the item `required`, that item is included in place of the second selected item.
  */
 export function downsampleEvenly<T extends object>(
   items: readonly T[],

@@ -4,8 +4,9 @@
  */
 
 /**
- * Totals for an uninterrupted series of time blocks, summed over all observer–peer pairs of a trial. Each
- * array has one entry per block. Adjacent blocks may be merged within a series, but never across two series.
+ * False positives and observed time in consecutive blocks of time, summed over all observer–peer pairs of a
+ * trial. Each array has one entry per block. The blocks of one series have no breaks between them, so
+ * adjacent blocks may be merged. Blocks of different series may not.
  */
 export interface TimeBlockSeries {
   /** The number of false positives in each block. */
@@ -16,7 +17,10 @@ export interface TimeBlockSeries {
   readonly suspected: readonly number[];
   /** The part of `suspected` during which the link was not partitioned. Defaults to all of `suspected`. */
   readonly suspectedReachable?: readonly number[];
-  /** The part of `observedTime` that is the same for all candidates. Defaults to all of `observedTime`. */
+  /**
+   * The part of `observedTime` that is the same for all candidates (default: all of it). A candidate with a
+   * persistent suspicion can have additional observed time.
+   */
   readonly sharedTime?: readonly number[];
 }
 

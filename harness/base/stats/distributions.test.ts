@@ -30,8 +30,8 @@ test('a long tail of a large sample is kept up to its longest', () => {
   const random = new Rng(3, 'source');
   const delays = Float64Array.from({ length: 100_000 }, () => source.sample(random));
   const law = parseDistribution(formatEmpiricalDistribution(delays));
-  // Kolmogorov and Smirnov: 1.95 / √n is passed once in a thousand; a hundredth is what lies between two
-  // quantiles
+  // The Kolmogorov–Smirnov distance exceeds 1.95 / √n by chance once in 1000 samples. The tolerance adds
+  // 0.01, which is the probability between two stored quantiles.
   for (const delay of delays.toSorted().filter((_, i) => i % 100 === 0)) {
     expect(Math.abs(law.tail(delay) - source.tail(delay))).toBeLessThan(
       0.01 + 1.95 / Math.sqrt(delays.length),
@@ -63,7 +63,10 @@ test('every distribution is tested', () => {
   expect([...new Set(tested)].sort()).toEqual(Object.keys(distributionFamilies).sort());
 });
 
-/** ∫ tail and ∫ 2x·tail, by Simpson's rule up to where next to nothing is left. */
+/**
+ * Computes the mean and variance numerically, by integrating tail(x) and 2x · tail(x) with Simpson's rule
+ * until the tail is negligible.
+ */
 function moments({ tail, mean, variance }: Distribution): { mean: number; variance: number } {
   const steps = 200_000;
   const end = mean + 120 * Math.sqrt(variance);
@@ -95,7 +98,7 @@ describe.each(CONTINUOUS)('%s', (text) => {
     const sd = Math.sqrt(law.variance);
     expect(Math.abs(mean - law.mean)).toBeLessThan((4 * sd) / Math.sqrt(samples.length));
     expect(variance / law.variance).toBeCloseTo(1, 1);
-    // Kolmogorov and Smirnov: 1.95 / √n is passed once in a thousand
+    // The Kolmogorov–Smirnov distance exceeds 1.95 / √n by chance once in 1000 samples.
     const apart = samples.reduce((most, x, i) => {
       const empirical = 1 - (i + 0.5) / samples.length;
       return Math.max(most, Math.abs(empirical - law.tail(x)));

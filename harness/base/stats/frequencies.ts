@@ -10,7 +10,10 @@ export interface DurationFrequencyTable {
   readonly rounded?: true;
 }
 
-/** A frequency table with more distinct durations than this rounds them, which bounds its memory. */
+/**
+ * If a frequency table has more distinct durations than this, the durations are rounded, which limits the
+ * table's memory.
+ */
 export const MAX_UNROUNDED_DISTINCT_TIMES = 10_000;
 
 /** The significant bits that a rounded duration keeps. The relative error is at most 2^−13, or 0.012%. */

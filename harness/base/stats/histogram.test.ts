@@ -8,7 +8,7 @@ const of = (values: readonly number[]): Histogram => {
   return distribution;
 };
 
-/** All that can be asked of one. */
+/** Returns every statistic that a histogram reports, so that two histograms can be compared. */
 const summaryOf = (distribution: Histogram): number[] => [
   distribution.count,
   distribution.min,
@@ -45,7 +45,7 @@ prop.prop([grid])('keeps a few values exactly', (values) => {
 
 prop.prop([grid, grid])('two together are as one that saw it all', (a, b) => {
   const merged = of(a);
-  // looked at in between, and still growing afterwards
+  // Reading a quantile sorts the stored values. Merging more values afterwards must still work.
   merged.quantile(0.5);
   merged.merge(of(b));
   merged.merge(new Histogram());
@@ -64,7 +64,10 @@ test('nothing has no spread', () => {
 
 describe('beyond a million values', () => {
   const COUNT = 2 ** 20 + 1000;
-  /** From 0.01 to 10 000 and back below 0, in no order. */
+  /**
+   * Returns the i-th test value. The values are unsorted, span several orders of magnitude, and include
+   * negative numbers.
+   */
   const value = (i: number): number => {
     const share = ((i * 7919) % COUNT) / COUNT;
     return share < 0.1 ? -(10 ** (10 * share)) : 10 ** (6 * share - 2);

@@ -9,7 +9,10 @@ const INITIAL_CAPACITY = 256;
  * powers of two, so the relative error of a value is about 0.1%.
  */
 const MANTISSA_BITS = 10;
-/** In bins, magnitudes below 2^−12 count as 0, and magnitudes above 2^43 count as 2^43. */
+/**
+ * Once a histogram counts its values in bins, magnitudes below 2^−12 count as 0, and magnitudes above 2^43
+ * count as 2^43.
+ */
 const MIN_EXPONENT = -12;
 const BINS_PER_SIGN = (43 - MIN_EXPONENT) << MANTISSA_BITS;
 const FIRST_KEY = (1023 + MIN_EXPONENT) << MANTISSA_BITS;
@@ -78,7 +81,10 @@ export class Histogram {
     return this.#bins === undefined;
   }
 
-  /** Returns the smallest value that is greater than or equal to the given fraction of all values. */
+  /**
+   * Returns a quantile by the nearest-rank method. For example, 0.9 gives the smallest value that at least
+   * 90% of all values do not exceed.
+   */
   quantile(fraction: number): number {
     if (this.count === 0) return Number.NaN;
     const rank = Math.min(this.count, Math.max(1, Math.ceil(fraction * this.count - 1e-9)));

@@ -42,7 +42,7 @@ describe('counts', () => {
 describe('proportions', () => {
   test('Wilson’s interval of 5 in 20', () => {
     expect(wilsonInterval(5, 20)).toEqual(closeToSixDigits({ low: 0.111862, high: 0.468701 }));
-    // one deviation: (5.5 ± √(5 · 15 / 20 + 1 / 4)) / 21
+    // With z = 1, the Wilson interval is (5.5 ± √(5 · 15 / 20 + 1 / 4)) / 21.
     expect(wilsonInterval(5, 20, 1)).toEqual(closeToSixDigits({ low: 3.5 / 21, high: 7.5 / 21 }));
   });
 
@@ -50,7 +50,7 @@ describe('proportions', () => {
     expect(wilsonInterval(0, 0)).toEqual({ low: 0, high: 1 });
     expect(wilsonInterval(0, 20).high).toEqual(closeToSixDigits(0.161125));
     expect(wilsonInterval(20, 20).low).toEqual(closeToSixDigits(1 - 0.161125));
-    // rounding errors differ with the number of trials
+    // Rounding errors depend on the number of trials, so many numbers are tested.
     for (let trials = 1; trials <= 50; trials++) {
       expect([wilsonInterval(0, trials).low, wilsonInterval(trials, trials).high]).toEqual([0, 1]);
     }
@@ -107,7 +107,7 @@ describe('the bootstrap', () => {
   });
 
   test('takes the percentiles 2.5 and 97.5 of 2000 resamples', () => {
-    // the statistic counts down from 1999 to 0, so each value is its own rank
+    // The statistic counts down from 1999 to 0, so each resampled value equals its own rank.
     let rank = 2000;
     expect(bootstrapInterval(10, () => --rank, new Rng(1))).toEqual({ low: 50, high: 1950 });
     expect(rank).toBe(0);
@@ -116,8 +116,8 @@ describe('the bootstrap', () => {
   test('draws as many groups as there are, with replacement', () => {
     const drawn = (counts: Uint32Array) => counts.reduce((sum, count) => sum + count);
     expect(bootstrapInterval(10, drawn, new Rng(1))).toEqual({ low: 10, high: 10 });
-    // a group is drawn Binomial(10, 0.1) times: never in 35 %, at most twice in 93 %, at most 3 times in 98.7
-    // %
+    // The number of times that a group is drawn is Binomial(10, 0.1). It is 0 in 35% of resamples, at most 2
+    // in 93%, and at most 3 in 98.7%.
     expect(bootstrapInterval(10, (counts) => counts[9]!, new Rng(1))).toEqual({ low: 0, high: 3 });
   });
 });

@@ -22,7 +22,7 @@ test.each([
   expect(interval.high).toBeCloseTo(high, 3);
 });
 
-// exact (Garwood) 95 % intervals of a Poisson count
+// The expected values are the exact (Garwood) 95% intervals of a Poisson count.
 test.each([
   [0, 0, 3.689],
   [1, 0.0253, 5.572],
@@ -36,7 +36,7 @@ test.each([
   expect(interval.high).toBeCloseTo(high, 2);
 });
 
-// one-sided, from tables of the χ² law: χ²(0.05, 2n) / 2 and χ²(0.95, 2n + 2) / 2
+// The expected one-sided bounds come from χ² tables: χ²(0.05, 2n) / 2 and χ²(0.95, 2n + 2) / 2.
 test.each([
   [0, 0.95, 0, 2.9957],
   [2, 0.95, 0.3554, 6.2958],
@@ -51,7 +51,8 @@ test.each([
 test('bounds of many events go on where those of fewer end', () => {
   for (const confidence of [0.9, 0.999]) {
     const [few, many] = [9990, 10_010].map((count) => poissonBounds(count, confidence));
-    // the bounds lie that many deviations away from the count, or nearly so
+    // For a count near 10,000, each bound lies about z standard deviations from the count, and one standard
+    // deviation is 100.
     const far = normalQuantile(confidence) * 100;
     expect((9990 - few!.low) / far).toBeCloseTo((10_010 - many!.low) / far, 2);
     expect((few!.high - 9990) / far).toBeCloseTo((many!.high - 10_010) / far, 2);

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
 import { deviationsOfPhi, phiOfDeviations } from './normal.ts';
 
-// −log10 of the upper tail, from a 60-digit computation
+// The expected values are −log10 of the normal upper tail, computed to 60 digits.
 test.each([
   [-5, 1.24e-7, 1e-9],
   [-1, 0.075026013, 1e-9],

@@ -14,7 +14,7 @@ const HALF_LN_2PI = 0.5 * Math.log(2 * Math.PI);
  * y below 3, and Laplace's continued fraction from 3 upwards.
  */
 export function logNormalUpperTail(y: number): number {
-  // The probability is close to 1 here, so compute it from the small opposite tail to keep precision.
+  // For negative y, P(Z > y) is close to 1. Computing it from the small opposite tail keeps its precision.
   if (y < -1) return Math.log1p(-Math.exp(logNormalUpperTail(-y)));
   if (y < 3) return Math.log(0.5 - oddSeries(y));
   let fraction = y;

@@ -8,14 +8,16 @@ const zeros = (count: number): number[] => Array.from({ length: count }, () => 0
 const ones = (count: number): number[] => Array.from({ length: count }, () => 1);
 
 test('shared units are tested by Student’s paired t test', () => {
-  // Student's own data (1908): hours of sleep gained with two drugs by the same ten patients; t = 4.06,
-  // two-sided p = 0.00283
+  // This is Student's own data (1908): the hours of sleep that ten patients gained with each of two drugs.
+  // The paired test gives t = 4.06 and a two-sided p-value of 0.00283.
   const a = [0.7, -1.6, -0.2, -1.2, -0.1, 3.4, 3.7, 0.8, 0, 2];
   const b = [1.9, 0.8, 1.1, 0.1, -0.1, 4.4, 5.5, 1.6, 4.6, 3.4];
   expect(2 * (1 - paired(a, b).small(1))).toBeCloseTo(0.00283, 5);
-  // all nine patients with a difference slept longer: by signs alone that is as rare as nine heads in a row
+  // All nine patients with a difference slept longer with the second drug. The p-value cannot be below that
+  // of the sign test, which is 1 / 2⁹.
   expect(paired(a, b).large(1)).toBeCloseTo(1 / 512, 10);
-  // the same numbers as independent groups: Welch's t = 1.86 with 17.8 degrees of freedom, p = 0.0794
+  // Treated as independent groups, the same numbers give Welch's t = 1.86 with 17.8 degrees of freedom, and p
+  // = 0.0794.
   expect(2 * fiellerRatioTest([{ a, b, paired: false }]).large(1)).toBeCloseTo(0.0794, 4);
 });
 
@@ -47,7 +49,8 @@ test('where a side has none the ratio has no upper bound, and the exact lower on
   expect(five.ratio).toBe(Number.POSITIVE_INFINITY);
   expect(five.within(0.025).high).toBe(null);
   expect(five.within(0.025).low).toBeLessThan(1);
-  // Clopper and Pearson, ten of ten: a share of 0.6915, so a ratio of 2.24
+  // The Clopper–Pearson lower bound for 10 successes in 10 trials is 0.6915, which corresponds to a ratio of
+  // 2.24.
   expect(paired(zeros(10), ones(10)).within(0.025).low).toBeCloseTo(2.24, 2);
 });
 
@@ -80,7 +83,7 @@ test.each([
       const b = conditions.map((here) => events(here * Math.sqrt(ratio)));
       if (paired(a, b).large(ratio) <= 0.025) wrong++;
     }
-    // three standard errors above 0.025
+    // The limit is three standard errors above the nominal error rate of 0.025.
     expect(wrong / rounds).toBeLessThan(0.0355);
   },
 );
@@ -127,15 +130,16 @@ test('what most crashes did not come to has no quantile', () => {
 });
 
 test('estimates are compared by their intervals alone', () => {
-  // standard errors of 5.10 each: 30 / 7.22 = 4.16 of them, which a normal value exceeds once in 62,700
+  // Each estimate has a standard error of 5.10, so their difference of 30 is 4.16 standard errors. A normal
+  // value exceeds that once in 62,700 draws.
   const a = { value: 100, low: 90, high: 110 };
   const b = { value: 130, low: 120, high: 140 };
   expect(1 / moverRatioTest(a, b).large(1)).toBeCloseTo(62_700, -3);
   expect(moverRatioTest(b, a).small(1)).toBeCloseTo(moverRatioTest(a, b).large(1), 12);
   const { low, high } = moverRatioTest(a, b).within(0.025);
-  // Fieller's interval of a ratio of independent normal values
+  // The expected bounds are Fieller's interval for the ratio of two independent normal values.
   expect([low, high]).toEqual([expect.closeTo(1.147, 2), expect.closeTo(1.48, 2)]);
-  // a side without bound, or without any event
+  // The test must also handle an estimate that lacks a bound, and an estimate of zero events.
   expect(moverRatioTest(a, { value: 130, low: null, high: 140 }).large(1)).toBe(0.5);
   const none = { value: 0, low: 0, high: 3 };
   expect(moverRatioTest(none, { value: 20, low: 12, high: 31 }).large(1)).toBeLessThan(1e-4);

@@ -19,13 +19,13 @@ export interface RatioTest {
   /** The observed ratio b / a. Infinity if only a is 0. */
   readonly ratio: number;
   /**
-   * Returns the one-sided p-value of a ratio at least as large as the observed ratio, if the true ratio is
-   * `ratio`.
+   * Returns the one-sided p-value for the hypothesis that the true ratio b / a is at most the given `ratio`.
+   * A small p-value shows that the true ratio is larger.
    */
   large(ratio: number): number;
   /**
-   * Returns the one-sided p-value of a ratio at least as small as the observed ratio, if the true ratio is
-   * `ratio`.
+   * Returns the one-sided p-value for the hypothesis that the true ratio b / a is at least the given `ratio`.
+   * A small p-value shows that the true ratio is smaller.
    */
   small(ratio: number): number;
   /**
@@ -131,8 +131,9 @@ function findConfidenceBound(
 }
 
 /**
- * Bisects the range between an included and an excluded number `halvings` times, and returns the excluded
- * end.
+ * Finds by bisection the boundary between the numbers for which `isExcluded` is false and those for which it
+ * is true. Starts with one number from each side, halves the range `halvings` times, and returns the end that
+ * is still excluded.
  */
 function bisect(
   included: number,

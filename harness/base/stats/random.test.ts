@@ -18,7 +18,7 @@ test('neighbouring seeds are uncorrelated from the first draw', () => {
   const a = Array.from({ length: n }, (_, seed) => new Rng(seed, 'x').float() - 0.5);
   const b = Array.from({ length: n }, (_, seed) => new Rng(seed + 1, 'x').float() - 0.5);
   const covariance = a.reduce((sum, value, i) => sum + value * b[i]!, 0) / n;
-  // 4 standard errors of a correlation of independent draws
+  // The limit is four standard errors of the correlation between independent random numbers.
   expect(Math.abs(covariance * 12)).toBeLessThan(4 / Math.sqrt(n));
 });
 

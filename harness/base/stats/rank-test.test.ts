@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { centredRankSum, wilcoxonRankSumTest } from './rank-test.ts';
 
 test.each([
-  // the tables of Wilcoxon: 2 / C(6, 3), 2 / C(8, 4), 2 / C(10, 5)
+  // The expected p-values match Wilcoxon's tables: 2 / C(6, 3), 2 / C(8, 4) and 2 / C(10, 5).
   [[1, 2, 3], [4, 5, 6], 0.1],
   [[1, 2, 3, 4], [5, 6, 7, 8], 2 / 70],
   [[1, 2, 3, 4, 5], [6, 7, 8, 9, 10], 2 / 252],
@@ -15,12 +15,13 @@ test.each([
 const from = (first: number, length: number): number[] => Array.from({ length }, (_, i) => first + i);
 
 test('is exact for samples with too many splits to list', () => {
-  // C(24, 12) = 2,704,156
+  // There are C(24, 12) = 2,704,156 ways to split the ranks, and only 2 are this extreme.
   expect(wilcoxonRankSumTest(new Array(12).fill(0), from(1, 12))! * 2_704_156).toBeCloseTo(2, 6);
 });
 
 test('uses the normal approximation for large samples', () => {
-  // U = 1250 against an expected 1800; 50 ties of two give a deviation of 190.49, so z = 2.885
+  // The Mann–Whitney U is 1250, and its expected value is 1800. With 50 tied pairs the standard deviation is
+  // 190.49, so z = 2.885.
   expect(wilcoxonRankSumTest(from(0, 60), from(10, 60))).toBeCloseTo(0.0039, 4);
 });
 

@@ -1,4 +1,5 @@
-// Quantiles come from scipy.stats. G(p, shape) is that of the gamma distribution.
+// Reference quantiles come from scipy.stats. In the comments below, G(p, shape) is the p-quantile of the
+// gamma distribution.
 import { describe, expect, test } from 'vitest';
 import { closeToSixDigits } from '../../dev/testing/six-digits.ts';
 import type { TimeBlockSeries } from './blocks.ts';
@@ -12,7 +13,7 @@ import {
   suspectedTimeFractionBounds,
 } from './rates.ts';
 
-/** Student's t at 97.5 %, with 7 and 15 degrees of freedom. */
+/** The 97.5% quantile of Student's t distribution with 7 degrees of freedom. `T15` is the same for 15. */
 const T7 = 2.36462;
 const T15 = 2.13145;
 const NO_BOUNDS = { low: null, high: null };
@@ -20,7 +21,10 @@ const NO_BOUNDS = { low: null, high: null };
 const repeat = <T>(times: number, ...items: T[]): T[] =>
   Array.from({ length: times }, () => items).flat() as T[];
 
-/** Blocks of one second. By default, each false positive lasts 50 ms. */
+/**
+ * Builds time blocks of one second with the given numbers of false positives. By default, each false positive
+ * lasts 50 ms.
+ */
 function seconds(count: number[], given: Partial<TimeBlockSeries> = {}): TimeBlockSeries[] {
   return [
     { count, observedTime: count.map(() => 1000), suspected: count.map((events) => 50 * events), ...given },
@@ -40,7 +44,7 @@ describe('the error of a sum', () => {
   });
 
   test('comes from joined blocks if neighbours are alike', () => {
-    // joined: 8 blocks of ±2
+    // Merging adjacent blocks gives 8 blocks, each with a residual of +2 or −2.
     const variance = (8 / 7) * 8 * 4;
     expect(estimateClusterRobustError([repeat(4, 1, 1, -1, -1)])).toEqual(
       closeToSixDigits({ variance, half: T7 * Math.sqrt(variance), blocks: 8 }),
@@ -71,12 +75,13 @@ describe('the error of a sum', () => {
 describe('a rate', () => {
   test('weighs blocks by their observed time, and leaves out those without any', () => {
     const observedTime = [2000, 2000, 0, 500, 500, 500, 500, 1000, 1000];
-    // 1 per second: the residuals are 1, −1, 0.5, −0.5, 0.5, −0.5, 0, 0, and their squares add up to 3
+    // The rate is one false positive per second. The residuals of the blocks are 1, −1, 0.5, −0.5, 0.5, −0.5,
+    // 0 and 0, and their squares add up to 3.
     expect(estimateRateFromBlocks(seconds([3, 1, 0, 1, 0, 1, 0, 1, 1], { observedTime }))).toEqual(
       closeToSixDigits({
         value: 8 / 8000,
-        low: 3.45383 / 8000, // G(0.025, 8)
-        high: 15.7632 / 8000, // G(0.975, 9)
+        low: 3.45383 / 8000, // The gamma quantile G(0.025, 8).
+        high: 15.7632 / 8000, // The gamma quantile G(0.975, 9).
         count: 8,
         observedTime: 8000,
         clustering: 1,
@@ -88,13 +93,14 @@ describe('a rate', () => {
   });
 
   test('of a burst has the interval of fewer independent events', () => {
-    // variance 8 / 7 · (7² + 7 · 1²) = 64; the 8 events are worth 8 / 11.6444 = 0.687024
+    // The variance of the count is 8 / 7 · (7² + 7 · 1²) = 64. The 8 clustered false positives therefore
+    // count as 8 / 11.6444 = 0.687024 independent events.
     const clustering = (64 / 8) * (T7 / 1.95996) ** 2;
     expect(estimateRateFromBlocks(seconds(BURST))).toEqual(
       closeToSixDigits({
         value: 8 / 8000,
-        low: (0.00404506 * clustering) / 8000, // G(0.025, 0.687024)
-        high: (5.01766 * clustering) / 8000, // G(0.975, 1.687024)
+        low: (0.00404506 * clustering) / 8000, // The gamma quantile G(0.025, 0.687024).
+        high: (5.01766 * clustering) / 8000, // The gamma quantile G(0.975, 1.687024).
         count: 8,
         observedTime: 8000,
         clustering,
@@ -106,7 +112,8 @@ describe('a rate', () => {
   });
 
   test('counts as clustered only above a dispersion of 1.3', () => {
-    // 22 events in 11 blocks: 11 / 10 · 26 / 22 = 1.3, and 11 / 10 · 28 / 22 = 1.4
+    // Both samples have 22 false positives in 11 blocks.
+    // Their dispersions are 11 / 10 · 26 / 22 = 1.3 and 11 / 10 · 28 / 22 = 1.4.
     const atLimit = estimateRateFromBlocks(seconds([4, 0, 4, 0, 4, 0, 3, 1, 2, 2, 2]));
     expect(atLimit).toMatchObject({ dispersion: 1.3, method: 'poisson', clustering: 1 });
     const above = estimateRateFromBlocks(seconds([4, 0, 4, 0, 4, 0, 3, 1, 3, 1, 2]));
@@ -144,24 +151,27 @@ describe('a rate', () => {
   });
 });
 
-// With e independent events and the measured squared relative error m, the mean is worth w = 1 / max(m, (e ·
-// m + 10 / e) / (e + 10)) exponential times. Its bounds are mean · w / G(0.975, w) and mean · w / G(0.025,
-// w). The mean is 50 ms in all cases.
+// The expected bounds are mean · w / G(0.975, w) and mean · w / G(0.025, w), where the mean duration is
+// always 50 ms. The gamma shape is w = 1 / max(m, (e · m + 10 / e) / (e + 10)), for e independent events and
+// a measured squared relative error m.
 describe('the mean duration', () => {
   test.each([
-    // e = 8, m = 0, w = 14.4
+    // There are 8 independent events with a squared relative error of 0, so the gamma shape is 14.4.
     ['equal lengths', seconds(STEADY), 31.669, 90.5725],
-    // m = (t / 1.96)² · 8 / 7 · 800 / 400² = 0.00831745, w = 13.6722
+    // The squared relative error is (t / 1.96)² · 8 / 7 · 800 / 400² = 0.00831745, so the gamma shape is
+    // 13.6722.
     ['similar lengths', seconds(STEADY, { suspected: repeat(4, 40, 60) }), 31.3359, 92.219],
-    // m = (t / 1.96)² · 8 / 7 · 89600 / 400² = 0.931554, w = 1 / m
+    // The squared relative error is (t / 1.96)² · 8 / 7 · 89600 / 400² = 0.931554, and the gamma shape is its
+    // inverse.
     ['one outlier', seconds(STEADY, { suspected: [330, ...repeat(7, 10)] }), 13.9715, 1591.7],
-    // e = 32 / 6.65396, w = 7.12198
+    // The 32 clustered false positives count as 32 / 6.65396 independent events, so the gamma shape is
+    // 7.12198.
     ['four bursts', seconds(repeat(4, 8, 0)), 26.9219, 123.174],
-    // e = 3, w = 3.9
+    // Three independent events give a gamma shape of 3.9.
     ['three events', seconds([1, 1, 1, 0, 0, 0, 0, 0]), 22.6309, 187.58],
-    // e = 2, w = 2.4
+    // Two independent events give a gamma shape of 2.4, and are too few for an upper bound.
     ['two events', seconds([1, 1, 0, 0, 0, 0, 0, 0]), 19.1981, null],
-    // e is at least 1, w = 1.1
+    // A single burst counts as one independent event, which gives a gamma shape of 1.1.
     ['one burst', seconds(BURST), 14.117, null],
   ])('of %s', (_, stretches, low, high) => {
     expect(falsePositiveDurationBounds(stretches)).toEqual(closeToSixDigits({ low, high }));
@@ -184,8 +194,9 @@ describe('the mean duration', () => {
 
 describe('the share of time in suspicion', () => {
   test('combines the errors of rate and duration on a log scale', () => {
-    // exp √(ln²(8 / 3.45383) + ln²(50 / 31.669)) = 2.60148, and exp √(ln²(15.7632 / 8) + ln²(90.5725 / 50)) =
-    // 2.46369
+    // The factors combine the errors of the rate and of the mean duration.
+    // The lower factor is exp √(ln²(8 / 3.45383) + ln²(50 / 31.669)) = 2.60148.
+    // The upper factor is exp √(ln²(15.7632 / 8) + ln²(90.5725 / 50)) = 2.46369.
     const bounds = (share: number) => closeToSixDigits({ low: share / 2.60148, high: share * 2.46369 });
     const stretches = seconds(STEADY, { suspectedReachable: repeat(8, 20) });
     expect(suspectedTimeFractionBounds(stretches)).toEqual(bounds(0.05));
@@ -198,7 +209,7 @@ describe('the share of time in suspicion', () => {
   });
 
   test('is bounded by the share of affected blocks if durations have no upper bound', () => {
-    // Clopper–Pearson upper bounds of 1, 2 and 0 in 8
+    // The expected upper bounds are the Clopper–Pearson bounds for 1, 2 and 0 affected blocks out of 8.
     expect(suspectedTimeFractionBounds(seconds(BURST))).toEqual(
       closeToSixDigits({ low: 0.05 / 198.009, high: 0.52651 }),
     );

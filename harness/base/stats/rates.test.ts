@@ -46,7 +46,8 @@ test('clustered false positives widen the interval', () => {
 });
 
 test('clusters that are longer than a block are found all the same', () => {
-  // within a block every count is what is to be expected of its neighbours
+  // Each cluster of false positives spans ten blocks, so the clustering shows only after adjacent blocks are
+  // merged.
   const counts = Array.from({ length: 80 }, (_, i) => (i % 40 < 10 ? 1 : 0));
   const rate = estimateRateFromBlocks([blocks(counts)]);
   expect(rate).toMatchObject({ method: 'clustered', blocks: 10 });
@@ -61,12 +62,13 @@ test('too few blocks give no interval, and a share of time has none either', () 
 
 test('a few false positives bound the length of others only from below, and fill their blocks at worst', () => {
   const singleSuspicion = [blocks([0, 0, 0, 0, 1, 0, 0, 0, 0, 0])];
-  // 0.5 / the 97.5 % quantile of an exponential time with a mean of about 1
+  // The lower bound is the duration of 0.5 divided by 3.69, the 97.5% quantile of an exponential distribution
+  // with mean 1.
   expect(falsePositiveDurationBounds(singleSuspicion)).toEqual({
     low: expect.closeTo(0.5 / 3.69, 1),
     high: null,
   });
-  // Clopper and Pearson's upper bound of 1 in 10
+  // The expected value is the Clopper–Pearson upper bound for 1 affected block out of 10.
   expect(suspectedTimeFractionBounds(singleSuspicion).high).toBeCloseTo(0.445, 3);
   const { low, high } = falsePositiveDurationBounds([blocks(Array.from({ length: 60 }, (_, i) => i % 2))]);
   expect(low).toBeLessThan(0.5);
@@ -79,8 +81,8 @@ test('never merges blocks of different trials', () => {
 });
 
 /**
- * Blocks of a second, in which bad periods of `length` seconds begin at random, 3 × as long apart; one false
- * positive a second.
+ * Generates one-second blocks with random bad periods. Each bad period lasts `length` seconds and has one
+ * false positive per second on average. The mean time between bad periods is three times their length.
  */
 function badFaultEvents(
   seconds: number,
@@ -98,7 +100,7 @@ function badFaultEvents(
     for (let t = random.exponential(1); t < share; t += random.exponential(1)) events++;
     return events;
   });
-  // without the first periods, which start at another time
+  // Drop the first blocks, because the first bad period always covers time 0 and is not typical.
   const later = (amounts: readonly number[]): number[] => amounts.slice(10 * length);
   const stretch = {
     count: later(count),

@@ -30,11 +30,14 @@ import {
 import { memoizeWeak } from './once.ts';
 
 /**
- * A rate gets a confidence interval only with at least this many time blocks. A judgement call: a lower limit
- * would give short runs an interval, but from a very uncertain variance.
+ * A false-positive rate gets a confidence interval only if the run has at least this many blocks of time.
+ * Fewer blocks cannot show how strongly false positives cluster. The exact limit is a judgement call.
  */
 export const MIN_BLOCKS_FOR_CI = 8;
-/** With fewer time blocks than this, reports warn that the confidence interval of a rate is approximate. */
+/**
+ * With fewer blocks of time than this, reports warn that the confidence interval of a false-positive rate is
+ * approximate. The limit is a judgement call.
+ */
 export const MIN_BLOCKS_FOR_RELIABLE_CI = 30;
 
 /** The sampling error of a sum of residuals. */
@@ -42,7 +45,10 @@ interface SumError {
   /** The half-width of the sum's 95% confidence interval. */
   readonly half: number;
   readonly variance: number;
-  /** The number of blocks at the block length that gave the largest error. */
+  /**
+   * The number of time blocks from which the error was estimated. Several block lengths are tried, and the
+   * length with the largest error is used.
+   */
   readonly blocks: number;
 }
 
@@ -110,9 +116,9 @@ export interface RateEstimate extends ConfidenceBounds {
 }
 
 /**
- * Up to this dispersion (variance / mean), events are treated as independent and get the exact Poisson
- * interval. A judgement call: a measured dispersion varies around 1 by chance, but a higher limit would
- * overlook mild clustering.
+ * False positives are treated as independent, and get the exact Poisson interval, if the variance of their
+ * count is at most this many times its mean. The ratio is 1 for independent events, and beyond this limit a
+ * Poisson interval is too narrow. The exact limit is a judgement call.
  */
 const MAX_POISSON_DISPERSION = 1.3;
 const Z_95 = normalQuantile(1 - CI_TAIL_PROBABILITY);
@@ -141,8 +147,8 @@ function computeBlockRate(stretches: readonly TimeBlockSeries[]): RateEstimate {
   if (!error) return { ...plain, clustering: null, ...UNBOUNDED_INTERVAL, method: 'too few blocks' };
   const dispersion = error.variance / count;
   const clustered = dispersion > MAX_POISSON_DISPERSION;
-  // The design effect is the dispersion times the squared ratio of Student's t quantile to the normal
-  // quantile.
+  // Clustering is the dispersion (variance / mean), scaled up because the variance is itself uncertain. The
+  // scale is the squared ratio of Student's t quantile to the normal quantile.
   const clustering = clustered ? (error.half / Z_95) ** 2 / count : 1;
   const { low, high } = poissonInterval(count / clustering);
   return {
@@ -183,7 +189,7 @@ export function suspectedTimeFractionBounds(
     low: rate.low && duration.low ? fraction / factor(rate.value / rate.low, length / duration.low) : 0,
     high:
       rate.high === null || duration.high === null
-        ? // In the worst case, each suspicion fills its whole block.
+        ? // Without these upper bounds, assume the worst case: each suspicion fills its whole time block.
           clopperPearsonBounds(countBlocksWithSuspicion(field, stretches), blocks).high
         : Math.min(1, fraction * factor(rate.high / rate.value, duration.high / length)),
   };
@@ -196,17 +202,21 @@ function countBlocksWithSuspicion(field: SuspectedTimeField, stretches: readonly
   return blocks;
 }
 
-/** With fewer independent false positives than this, their mean duration gets no upper bound. */
+/**
+ * With fewer independent false positives than this, their mean duration gets no upper bound, because so few
+ * do not show how long others could last. The limit is a judgement call.
+ */
 const MIN_EVENTS_FOR_DURATION_BOUND = 3;
 /**
- * A few false positives do not show how much their durations vary, so the measured variance is blended with a
- * prior of this many exponentially distributed durations.
+ * A few false positives do not show how much their durations vary. The measured variance is therefore blended
+ * with the variance of this many exponentially distributed durations. The number is a judgement call: a
+ * larger number gives the assumption more weight against the data.
  */
 const PRIOR_DURATION_COUNT = 10;
 
 /**
- * Returns the 95% CI for the mean duration of a false positive. The mean is treated as gamma-distributed,
- * like the mean of the number of exponential durations that would have the same relative error.
+ * Returns the 95% CI for the mean duration of a false positive. The interval comes from a gamma distribution,
+ * whose shape is chosen to match the relative error of the measured mean.
  */
 export function falsePositiveDurationBounds(
   stretches: readonly TimeBlockSeries[],
@@ -218,7 +228,8 @@ export function falsePositiveDurationBounds(
   if (amount === 0) return { low: 0, high: null };
   const error = estimateClusterRobustError(computeResiduals(stretches, field, 'count'))!;
   const events = Math.max(1, count / clustering);
-  // `measured` and the prior are both squared relative errors.
+  // `measured` is the squared relative error of the mean duration. Below, it is blended with the error that
+  // exponentially distributed durations would have.
   const measured = (error.half / Z_95 / amount) ** 2;
   const gammaShape =
     1 /

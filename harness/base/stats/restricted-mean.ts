@@ -14,11 +14,14 @@ import {
 } from './survival.ts';
 
 /**
- * Crash outcomes in compact, columnar form. A view is what one observer saw of one crash. `times`, `kinds`
- * and `events` hold each view's detection time, outcome and crash index.
+ * The outcomes of crashes, packed into typed arrays. `times`, `kinds` and `events` have one entry for each
+ * crash and each of its observers. They hold the detection time, the outcome and the index of the crash.
  */
 export interface CrashOutcomeColumns {
-  /** The number of crashes, which is less than the number of views if a crash has several observers. */
+  /**
+   * The number of crashes. If a crash has several observers, the arrays of detection times have more entries
+   * than this.
+   */
   readonly count: number;
   readonly times: Float64Array;
   readonly kinds: Uint8Array;
@@ -63,8 +66,9 @@ export function concatCrashOutcomeColumns(lists: readonly CrashOutcomeColumns[])
 }
 
 /**
- * Returns the mean detection time, or undefined if there were no crashes. The mean is restricted: a detection
- * time beyond the longest observed wait counts as that wait.
+ * Returns the mean detection time, or undefined if there were no crashes. An undetected crash has no known
+ * detection time, so times are capped at the longest time for which any crash was observed (the restricted
+ * mean).
  */
 export function computeMeanDetectionTime(times: DetectionTimesByOutcome): Ms | undefined {
   const longest = findLongestObservedWait(times);
@@ -160,23 +164,30 @@ export function createRestrictedMeanStatistic(
 }
 
 /**
- * A run of consecutive detections with no censored or missed crash between them. Each detection lowers the
- * survival curve by the same amount, so per-group sums can replace the single values.
+ * A range of sorted detection times that contains no missed or censored crash. Each detection in the range
+ * lowers the survival curve by the same amount, so a bootstrap can process the whole range at once from sums.
  */
 interface DetectionSequence {
-  /** The index of the first view after the sequence. */
+  /** The index of the first detection time after the range. */
   readonly next: number;
-  /** The detection time of the last view in the sequence. */
+  /** The longest detection time in the range. */
   readonly last: Ms;
-  /** The number of detections in each bootstrap group. `times` holds the sum of their detection times. */
+  /** The number of the range's detections that belong to each bootstrap group. */
   readonly sizes: Float64Array;
+  /** The sum of the range's detection times in each bootstrap group. */
   readonly times: Float64Array;
 }
 
-/** Per-group sums only save time for a sequence of at least this many detections. */
+/**
+ * A range of sorted detection times is replaced by sums only if it has at least this many detections. For
+ * shorter ranges, the sums save no computing time.
+ */
 const MIN_SEQUENCE_LENGTH = 1000;
 
-/** Finds the long sequences of consecutive detections, keyed by the index of their first detection. */
+/**
+ * Finds the long ranges of sorted detection times that contain no missed or censored crash. Each range is
+ * keyed by its first index.
+ */
 function findDetectionSequences(
   {
     times,

@@ -10,8 +10,8 @@ import {
 } from './survival.ts';
 
 /**
- * A timeout of 250 ms with a heartbeat every 100 ms, a part of which are lost. The median is 200 ms without
- * losses.
+ * Simulates the detection times of a 250 ms timeout, with a heartbeat every 100 ms and the given loss rate.
+ * Without loss, the median is 200 ms.
  */
 function crashes(count: number, isEven: boolean, loss: number, random: Rng) {
   return Array.from({ length: count }, (_, i) => {

@@ -30,8 +30,8 @@ export function estimateSystematicSamplingGain(
   const detected = new Float64Array(count);
   events.forEach((event, view) => {
     const isDetected = kinds[view] === DETECTED_OUTCOME_CODE;
-    // The wait ended before `time` without a detection, so this view cannot tell whether the crash is
-    // detected by then.
+    // This observer stopped waiting before `time` without detecting the crash. Whether it would have detected
+    // the crash by `time` is unknown, so it is skipped.
     if (!isDetected && times[view]! < time) return;
     seen[event]!++;
     if (isDetected && times[view]! <= time) detected[event]!++;
@@ -48,7 +48,8 @@ export function estimateSystematicSamplingGain(
   }
   const detectedFraction = detections / views;
   if (n < 2 || detectedFraction === 0 || detectedFraction === 1) return 1;
-  // Start at 1, because one more or one fewer change between adjacent crashes can occur by chance.
+  // The sum of squared differences starts at 1 rather than 0. By chance, neighbouring crashes can switch
+  // between detected and undetected once more or once less than they did in this sample.
   let squares = 1;
   let discrepancy = 0;
   let previousResidual = 0;

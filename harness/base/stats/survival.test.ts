@@ -9,7 +9,7 @@ const censored = (time: number) => ({ kind: 'censored' as const, time });
 const missed = (time: number) => ({ kind: 'missed' as const, time });
 type Outcome = ReturnType<typeof detected | typeof censored | typeof missed>;
 
-/** Each crash seen by one observer. */
+/** Builds the detection curve for crashes that each have a single observer. */
 const curveOf = (outcomes: readonly Outcome[]) =>
   kaplanMeierDetectionCurve(outcomes.map((outcome) => [outcome]));
 
@@ -25,7 +25,7 @@ test('where every crash is detected the curve is the plain share', () => {
 
 test('a censored crash counts as long as it was looked at (Kaplan and Meier)', () => {
   const curve = curveOf([detected(1), censored(2), detected(3), detected(4)]);
-  // 1 of 4, then 1 of the 2 that were still looked at, then the last
+  // First 1 of 4 crashes is detected, then 1 of the 2 that are still observed, and then the last crash.
   expect(curve.map(({ detected: share }) => share)).toEqual([0.25, 0.625, 1]);
 });
 
@@ -49,7 +49,7 @@ test('leaving out or miscounting censored crashes would bias: the estimate does 
     const looked = 15 * random.float();
     return time <= looked ? detected(time) : censored(looked);
   });
-  // the true median of an exponential law of mean 10
+  // The true median of an exponential distribution with mean 10 is 6.93.
   expect(findCurveQuantile(curveOf(outcomes), 0.5)).toBeCloseTo(6.93, 0);
   const only = outcomes.filter(({ kind }) => kind === 'detected');
   expect(findCurveQuantile(curveOf(only), 0.5)!).toBeLessThan(4);
@@ -77,7 +77,7 @@ test('an interval is that of the order statistics where nothing is censored, and
   for (let round = 0; round < 1000; round++) {
     const curve = curveOf(Array.from({ length: 60 }, () => detected(random.float())));
     const { low, high } = quantileConfidenceInterval(curve, 0.5);
-    // the 22nd and the 39th of 60
+    // The confidence bounds of the median are the 22nd and the 39th of the 60 sorted times.
     expect([low, high]).toEqual([curve[21]!.time, curve[38]!.time]);
     if (low! <= 0.5 && 0.5 <= high!) covered++;
   }

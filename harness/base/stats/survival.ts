@@ -32,16 +32,22 @@ export interface CrashOutcome {
    * crash, this is how long the observer waited.
    */
   readonly time: Ms;
-  /** The position of the crash within the heartbeat period, in [0, 1). Stored results omit this field. */
+  /**
+   * When the crash happened between two heartbeats, as a fraction of the heartbeat interval in [0, 1). Stored
+   * results omit this field.
+   */
   readonly share?: number;
-  /** Whether the final suspicion had already begun when the peer crashed. */
+  /** Whether the observer already suspected the peer when it crashed, and kept suspecting it. */
   readonly already: boolean;
   /**
    * Whether the observer suspected the peer after the crash, and then trusted it again because of a late
    * heartbeat.
    */
   readonly wavered: boolean;
-  /** Set if the wait ended because the observer itself went down or the trial was stopped early. */
+  /**
+   * Set if the crash went undetected because the observer itself went down, or because the trial was stopped
+   * early.
+   */
   readonly observerEnded?: true;
 }
 

@@ -33,7 +33,7 @@ function observationOf(beats: readonly Beat[], until: number, link = { from: 'a'
   };
 }
 
-/** The lives that `tune` replays. */
+/** Returns the heartbeats of each sender incarnation, as `tune` replays them. */
 function livesOf(
   observations: readonly Observation[],
   truth: Trial['truth'] = [],
@@ -54,7 +54,7 @@ describe('lives', () => {
       { at: 22, seq: 2, incarnation: 0 },
       { at: 23, seq: 1, incarnation: 0 },
       { at: 40, seq: 0, incarnation: 1 },
-      // late, from before the restart
+      // This delayed heartbeat was sent before the sender restarted.
       { at: 41, seq: 3, incarnation: 0 },
       { at: 52, seq: 1, incarnation: 1 },
     ];
@@ -65,7 +65,7 @@ describe('lives', () => {
     ];
     expect(livesOf([observation]).map(rows)).toEqual(expected);
     expect(livesOf([observation]).map(({ until }) => until)).toEqual([22, 80]);
-    // the trace keeps its stale heartbeats
+    // The trace itself is unchanged, and still contains its duplicate and reordered heartbeats.
     expect(observation.heard.at.length).toBe(6);
   });
 
@@ -82,7 +82,10 @@ describe('lives', () => {
   });
 });
 
-/** Whole milliseconds close together: ties, duplicates, overtaking and restarts are common. */
+/**
+ * Generates random heartbeats at whole milliseconds close together, so that ties, duplicates, reordering and
+ * restarts are common.
+ */
 const beats = fc
   .array(
     fc.record({

@@ -6,7 +6,8 @@ test.each([
   ['fast det 1', 'fast det 1', []],
   ['детектор 检测 timeout=1s', 'детектор 检测', ['timeout=1s']],
   ['a b=c mode=not so fast', 'a b=c', ['mode=not so fast']],
-  // labels of patterns and of equal names in two files
+  // These labels come from a protocol combined with a detector, and from a detector that is named by its
+  // path.
   ['ring+fast det successors=2 timeout=1s', 'fast det', ['successors=2', 'timeout=1s']],
   ['./my detectors/phi.ts threshold=8', 'phi', ['threshold=8']],
 ])('%s', (label, detector, params) => {

@@ -87,11 +87,12 @@ test('a heartbeat that newer ones have overtaken is no copy', () => {
   const overtaken = (...heard: readonly (readonly [incarnation: number, seq: number])[]): boolean[] =>
     heard.map((heartbeat) => filter.judge(...heartbeat) === 'stale' && filter.isReordered);
   expect(overtaken([0, 5], [0, 8], [0, 7], [0, 7], [0, 5], [0, 8], [0, 6])).toEqual(
-    // 7 and 6 come late, all others are copies
+    // Heartbeat 7 (its first copy) and heartbeat 6 are reordered. The other old heartbeats are duplicates.
     [false, false, true, false, false, false, true],
   );
   expect(overtaken([0, 9], [0, 80], [0, 79], [0, 20], [1, 3], [0, 78], [1, 2])).toEqual(
-    // 20 is too old to know, and 78 of an earlier life
+    // Heartbeat 20 is too old to tell whether it is a duplicate, and heartbeat 78 belongs to an earlier
+    // incarnation.
     [false, false, true, false, false, false, true],
   );
 });

@@ -71,8 +71,8 @@ export class PeerMonitor {
 }
 
 /**
- * Derives from the seed the offset of a detector's periodic checks on one link. See `phase` in
- * `DetectorContext`.
+ * Some detectors check their deadline only periodically. Returns the offset of those checks on one link, as a
+ * fraction of the period. The offset is random, but derived from the seed.
  */
 export function derivePeriodicCheckPhase({ seed, scenario, trialIndex }: TrialPlan, link: Link): number {
   return new Rng(seed, scenario.name, 'checks', trialIndex, linkName(link)).float();

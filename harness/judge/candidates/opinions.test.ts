@@ -17,7 +17,10 @@ test('scores opinions from any source, by the state that counts', async () => {
     phases: [{ name: 'only', for: '10s', faults: [...faults] }],
   });
   const trials = await Promise.all(plans.map(simulateTestTrial));
-  /** Declares n1 dead 700 ms after its crash, and n2 for 400 ms although it is up. */
+  /**
+   * Returns scripted opinions that declare n1 dead 700 ms after its crash. They also declare n2 dead for 400
+   * ms, although n2 is up.
+   */
   const invented = (counts: OpinionSource['counts']): OpinionSource => ({
     counts,
     opinionsIn({ plan }, { link }) {
@@ -51,7 +54,7 @@ test('scores opinions from any source, by the state that counts', async () => {
   });
   expect(dead.metrics['detection_time_mean']!.value).toBeCloseTo(700, 6);
   expect(dead.trials!.suspected.map((blocks) => blocks.reduce((a, b) => a + b, 0))).toEqual([400, 400]);
-  // a peer that is dead is suspected too
+  // A peer that is declared dead also counts as suspected.
   const suspect = await scored('suspect');
   expect(suspect.metrics['false_positives']!.value).toBe(4);
   expect(suspect.metrics['detection_time_mean']!.value).toBeCloseTo(200, 6);

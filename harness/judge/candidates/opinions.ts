@@ -15,7 +15,10 @@ import { derivePeriodicCheckPhase } from './monitor.ts';
 import type { Replay } from './replay.ts';
 
 export interface OpinionSource {
-  /** The state that is scored: as a detection after a crash, and as a false positive if the peer is alive. */
+  /**
+   * The state from which scoring treats a peer as suspected. For a protocol such as SWIM this can be `dead`,
+   * so that its earlier `suspect` state is neither a detection nor a false positive.
+   */
   readonly counts: 'suspect' | 'dead';
   /** Returns the changes of opinion about one peer, in order. Throws if the candidate failed. */
   opinionsIn(
@@ -26,7 +29,8 @@ export interface OpinionSource {
 }
 
 /**
- * Returns the source of a candidate's opinions: recorded opinions if it ran live, or else a replay.
+ * Returns the source of a candidate's opinions. Opinions that were formed during the trial are read from the
+ * trace. All others are computed by replaying the heartbeats.
  * @param index The candidate's index in the trace.
  * @param OwnReplay A copy of `Replay` for this detector alone, which is faster. Defaults to the shared class.
  */
@@ -63,9 +67,11 @@ export function buildOpinionTimeline(
     const opinion = state === counts || state === 'dead' ? 'suspect' : 'trust';
     if (at > end || opinion === timeline.current) continue;
     const last = timeline.flips.at(-1);
-    const blinked = opinion === 'trust' && last !== undefined && last <= at && last > at - TIME_EPSILON_MS;
-    // Flipping back at the instant of the last flip cancels that flip.
-    timeline.flip(blinked ? last : at);
+    const isRoundingArtifact =
+      opinion === 'trust' && last !== undefined && last <= at && last > at - TIME_EPSILON_MS;
+    // A suspicion that only rounding caused is removed: changing the opinion back at the instant of the last
+    // change cancels that change.
+    timeline.flip(isRoundingArtifact ? last : at);
   }
   return timeline;
 }
@@ -91,7 +97,7 @@ export function replayOpinions(
     end,
   );
   if (trial.cluster !== 'simulated') return changes;
-  return delayByStandstills(changes, trial, observation, fresh, create);
+  return delayByObserverPauses(changes, trial, observation, fresh, create);
 }
 
 /**
@@ -126,7 +132,8 @@ export function createLinkDetectorFactory(
   const { plan } = trial;
   const context = {
     interval: plan.scenario.heartbeat.interval,
-    // The phase is computed lazily, because few detectors use it and seeding a random generator is slow.
+    // The offset of periodic checks (`phase`) is computed on demand, because few detectors use it and seeding
+    // a random generator is slow.
     get phase() {
       return derivePeriodicCheckPhase(plan, link);
     },
@@ -139,37 +146,37 @@ export function createLinkDetectorFactory(
 }
 
 /** A period in which a pause or stall fault kept an observer from running. */
-interface Standstill {
+interface ObserverPause {
   readonly from: Ms;
   readonly until: Ms;
   /**
-   * Whether timers run before pending messages are read, as after a blocked event loop. After a stopped
-   * process, messages come first.
+   * Whether the observer runs its overdue timers before it reads waiting messages when it resumes. That is
+   * true after an event-loop stall, and false after a process pause.
    */
   readonly timersFirst: boolean;
 }
 
 /**
- * Delays suspicions as the observer's pauses and stalls would. A suspicion that is due during a standstill is
- * raised when the standstill ends. If a heartbeat is handled first, the suspicion counts from its deadline,
- * like any overdue suspicion.
+ * Delays simulated suspicions that fall due while the observer is paused or stalled, because a real observer
+ * can raise them only when it resumes. If the observer then reads a heartbeat before its timers run, the
+ * suspicion keeps its original deadline and is only marked as late.
  */
-function delayByStandstills(
+function delayByObserverPauses(
   changes: readonly OpinionChange[],
   trial: RecordedTrial,
   { link, life }: Observation,
   fresh: FreshHeartbeats,
   create: () => Detector,
 ): readonly OpinionChange[] {
-  const standstills = findObserverStandstills(trial, link);
-  if (standstills.length === 0) return changes;
-  const hearsStalls = create().stalled !== undefined;
+  const pauses = findObserverPauses(trial, link);
+  if (pauses.length === 0) return changes;
+  const handlesStalls = create().stalled !== undefined;
   const observed = findIncarnation(getTrialLookups(trial).node(link.to), life);
   return changes.flatMap((change): OpinionChange[] => {
     const { state, exact } = change;
-    const during = standstills.findIndex(({ from, until }) => from < exact && exact <= until);
+    const during = pauses.findIndex(({ from, until }) => from < exact && exact <= until);
     if (state === 'trust' || during < 0) return [change];
-    const { at, overdue } = findDetectionAfterStandstill(standstills, during, fresh, hearsStalls);
+    const { at, overdue } = findDetectionAfterPause(pauses, during, fresh, handlesStalls);
     if (overdue) return [{ ...change, late: at - exact }];
     // The suspicion is never raised if the observer's incarnation or the trial ends first.
     if (at >= Math.min(observed.until, trial.end.end)) return [];
@@ -178,33 +185,33 @@ function delayByStandstills(
 }
 
 /**
- * Returns when the observer detects a deadline that passed during a standstill. `overdue` is true if a
- * heartbeat reveals it rather than a timer.
+ * Returns when the observer raises a suspicion whose deadline passed while the observer was paused or
+ * stalled. `overdue` is true if the arrival of a heartbeat reveals the missed deadline before any timer runs.
  */
-function findDetectionAfterStandstill(
-  standstills: readonly Standstill[],
+function findDetectionAfterPause(
+  pauses: readonly ObserverPause[],
   during: number,
   fresh: FreshHeartbeats,
-  hearsStalls: boolean,
+  handlesStalls: boolean,
 ): { at: Ms; overdue: boolean } {
-  const { until, timersFirst } = standstills[during]!;
+  const { until, timersFirst } = pauses[during]!;
   if (timersFirst) return { at: until, overdue: false };
   if (fresh.at.includes(until)) return { at: until, overdue: true };
-  const next = standstills[during + 1];
+  const next = pauses[during + 1];
   if (next?.from !== until) return { at: until, overdue: false };
-  // The next standstill begins before any timer runs. Between the two, only a call to `stalled()` reveals
-  // that the deadline has passed.
-  const noticed = hearsStalls && fresh.stalls.some(({ from }) => from === until);
-  return noticed
+  // The observer's next pause begins before any timer can run. Between the two pauses, only a call to the
+  // detector's `stalled()` method can reveal that the deadline has passed.
+  const isDetectedBetweenPauses = handlesStalls && fresh.stalls.some(({ from }) => from === until);
+  return isDetectedBetweenPauses
     ? { at: next.until, overdue: false }
-    : findDetectionAfterStandstill(standstills, during + 1, fresh, hearsStalls);
+    : findDetectionAfterPause(pauses, during + 1, fresh, handlesStalls);
 }
 
 /**
- * Returns the observer's standstills in order. Overlapping standstills are merged, but adjacent ones are not,
- * because a deadline may be detected between them.
+ * Returns the observer's pauses and stalls, in order. Overlapping periods are merged. Periods that only touch
+ * stay separate, because the observer may raise a suspicion between them.
  */
-function findObserverStandstills(trial: RecordedTrial, link: Link): Standstill[] {
+function findObserverPauses(trial: RecordedTrial, link: Link): ObserverPause[] {
   const merged: { from: Ms; until: Ms; timersFirst: boolean }[] = [];
   const spans = getTrialLookups(trial)
     .onNode(link.to)

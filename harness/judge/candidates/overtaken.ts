@@ -7,20 +7,21 @@ import type { Ms } from '../../base/model.ts';
 
 /** The reordered heartbeats of one link, as columns in arrival order. */
 export interface ReorderedHeartbeats {
-  /** For each reordered heartbeat, the index of the next fresh heartbeat. */
+  /** For each reordered heartbeat, the index of the next heartbeat that arrived in order. */
   readonly before: Uint32Array;
   readonly seq: Uint32Array;
   /**
-   * How many milliseconds before the next fresh heartbeat each one arrived. This and `sentEarlier` are
-   * relative because the times of fresh heartbeats may be shifted later.
+   * For each reordered heartbeat, how many milliseconds it arrived before the next in-order heartbeat. The
+   * time is relative, so that it stays valid if the in-order heartbeats are shifted in time.
    */
   readonly arrivedEarlier: Float64Array;
+  /** For each reordered heartbeat, how many milliseconds it was sent before the next in-order heartbeat. */
   readonly sentEarlier: Float64Array;
 }
 
 /**
- * Returns the reordered heartbeats between the fresh heartbeats `from` and `to` (exclusive), with indexes
- * relative to `from`. Returns undefined if there are none.
+ * Returns the reordered heartbeats that arrived between the in-order heartbeats at the indexes `from` and
+ * `to` (exclusive). Indexes in the result are relative to `from`. Returns undefined if there are none.
  */
 export function sliceReorderedHeartbeats(
   { before, seq, arrivedEarlier, sentEarlier }: ReorderedHeartbeats,
@@ -39,14 +40,16 @@ export function sliceReorderedHeartbeats(
   };
 }
 
-/** Delivers reordered heartbeats to a detector during a replay, each just before the next fresh heartbeat. */
+/**
+ * Delivers reordered heartbeats to a detector during a replay, each just before the next in-order heartbeat.
+ */
 export class ReorderedHeartbeatFeed {
   readonly #heartbeats: ReorderedHeartbeats;
   readonly #deliver: NonNullable<Detector['overtaken']>;
   #deliveredCount = 0;
   /**
-   * The index of the fresh heartbeat that the next reordered heartbeat precedes, or Infinity if none is left.
-   * The replay loop compares this with each index.
+   * The index of the in-order heartbeat before which the next reordered heartbeat must be delivered, or
+   * Infinity if none is left. The replay loop checks this value at each heartbeat.
    */
   next: number;
 
@@ -57,8 +60,8 @@ export class ReorderedHeartbeatFeed {
   }
 
   /**
-   * Delivers all reordered heartbeats that arrived before the fresh heartbeat at index `row`, whose times are
-   * `at` and `sentAt`.
+   * Delivers all reordered heartbeats that arrived before the in-order heartbeat at index `row`. `at` and
+   * `sentAt` are the arrival and send times of that in-order heartbeat.
    */
   upTo(row: number, at: Ms, sentAt: Ms): void {
     const { before, seq, arrivedEarlier, sentEarlier } = this.#heartbeats;

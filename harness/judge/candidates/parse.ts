@@ -12,9 +12,10 @@ export function parseDetectorFlag(text: string): CandidateSpec {
   return parseCandidateSpec(text, DETECTOR_FLAG_ERROR_LOCATION);
 }
 
-// The name part can itself contain a colon: in a Windows drive letter, or before a system's variant.
-const DETECTOR = /^((?:[A-Za-z]:[\\/])?[^:]*)(?::(.*))?$/;
-const NAMED_SYSTEM = /^(system:(?:[A-Za-z]:[\\/])?[^:]*(?::[^:=]+(?=:|$))?)(?::(.*))?$/;
+// These patterns split `name:param=value` into the name and the parameters. The name can itself contain a
+// colon, as in `C:\mine.ts` or `system:akka:cross-dc`.
+const DETECTOR_SPEC_PATTERN = /^((?:[A-Za-z]:[\\/])?[^:]*)(?::(.*))?$/;
+const SYSTEM_SPEC_PATTERN = /^(system:(?:[A-Za-z]:[\\/])?[^:]*(?::[^:=]+(?=:|$))?)(?::(.*))?$/;
 
 /**
  * Parses `phi`, `phi:threshold=8,window=100`, `./mine.ts:alpha=2` or `system:akka:cross-dc`. Several values
@@ -22,17 +23,17 @@ const NAMED_SYSTEM = /^(system:(?:[A-Za-z]:[\\/])?[^:]*(?::[^:=]+(?=:|$))?)(?::(
  */
 export function parseCandidateSpec(text: string, where: string): CandidateSpec {
   const [, use = '', params] =
-    (text.startsWith(SYSTEM_MODEL_PREFIX) ? NAMED_SYSTEM : DETECTOR).exec(text) ?? [];
+    (text.startsWith(SYSTEM_MODEL_PREFIX) ? SYSTEM_SPEC_PATTERN : DETECTOR_SPEC_PATTERN).exec(text) ?? [];
   const fixed: Record<string, unknown> = {};
   const grid: Record<string, unknown[]> = {};
   let last = '';
-  for (const { name, value, text: setting, isRepeated } of parseAssignments(params ?? [])) {
+  for (const { name, value, text: assignment, isRepeated } of parseAssignments(params ?? [])) {
     if (!name || value === undefined || value === '') {
-      throw new FlatlineError('invalid-value', `expected param=value, not "${setting}"`, {
+      throw new FlatlineError('invalid-value', `expected param=value, not "${assignment}"`, {
         where,
         // Users often write `k=3,6` for several values, so the fix suggests `k=3|6`.
         fix:
-          last !== '' && setting !== '' && !setting.includes('=')
+          last !== '' && assignment !== '' && !assignment.includes('=')
             ? `to try several values, write ${quoteShellArgument(text.replaceAll(/,(?=[^=,]+(?:,|$))/g, '|'))}`
             : 'write name:param=value,param=value',
       });

@@ -15,7 +15,7 @@ import { type CandidateSpec, expandParameterGrid } from './lineups.ts';
 import { parseDetectorFlag } from './parse.ts';
 import { isFilePath } from './resolve.ts';
 
-const PATH = ['heartbeat', 'pattern'] as const;
+const PATTERN_KEY_PATH = ['heartbeat', 'pattern'] as const;
 
 interface ResolvedPatterns {
   /** One entry for each protocol and combination of its parameters. */
@@ -38,7 +38,7 @@ export async function resolvePatterns(
     const spec = parseDetectorFlag(text);
     const lookup = await findPattern(spec.use, folder);
     if ('message' in lookup) {
-      problems.push({ path: PATH, message: lookup.message });
+      problems.push({ path: PATTERN_KEY_PATH, message: lookup.message });
       continue;
     }
     const { name, most } = lookup.pattern;
@@ -48,7 +48,7 @@ export async function resolvePatterns(
   if (uses.length === 0)
     problems.push(...[...leftOut].map((message) => ({ path: ['topology', 'nodes'], message })));
   const duplicate = uses.find(({ label }, i) => uses.findIndex((other) => other.label === label) !== i);
-  if (duplicate) problems.push({ path: PATH, message: `"${duplicate.label}" is listed twice` });
+  if (duplicate) problems.push({ path: PATTERN_KEY_PATH, message: `"${duplicate.label}" is listed twice` });
   return { patterns: uses, leftOut: [...leftOut], problems };
 }
 
@@ -82,24 +82,24 @@ function expandPatternUses(
   problems: ValidationProblem[],
 ): PatternConfiguration[] {
   const { name, counts, params: schema } = pattern;
-  return expandParameterGrid(spec).flatMap((settings): PatternConfiguration[] => {
-    const parsed = schema.safeParse(settings);
+  return expandParameterGrid(spec).flatMap((writtenParams): PatternConfiguration[] => {
+    const parsed = schema.safeParse(writtenParams);
     if (!parsed.success) {
-      for (const { message, key, path } of explainSchemaIssues(parsed.error.issues, schema, settings)) {
-        const setting = key ?? path[0];
+      for (const { message, key, path } of explainSchemaIssues(parsed.error.issues, schema, writtenParams)) {
+        const param = key ?? path[0];
         problems.push({
-          path: PATH,
-          message: `${name}: ${setting === undefined ? '' : `${setting}: `}${message}`,
+          path: PATTERN_KEY_PATH,
+          message: `${name}: ${param === undefined ? '' : `${param}: `}${message}`,
         });
       }
       return [];
     }
-    const useless = describeIneffectiveTrafficParams(pattern, parsed.data);
-    if (useless.length > 0) {
-      problems.push(...useless.map((message) => ({ path: PATH, message })));
+    const ineffective = describeIneffectiveTrafficParams(pattern, parsed.data);
+    if (ineffective.length > 0) {
+      problems.push(...ineffective.map((message) => ({ path: PATTERN_KEY_PATH, message })));
       return [];
     }
-    const shown = Object.entries(settings).map(([param, value]) => `${param}=${String(value)}`);
+    const shown = Object.entries(writtenParams).map(([param, value]) => `${param}=${String(value)}`);
     // A custom protocol can have the same name as a built-in one, and is then labelled with its path.
     const isTaken = file !== undefined && Object.hasOwn(patterns, name);
     const label = [isTaken ? spec.use : name, ...shown].join(' ');
@@ -108,7 +108,7 @@ function expandPatternUses(
     const { allowance } = readmission;
     if (!(Number.isFinite(allowance) && allowance > 0)) {
       const message = `${name}: allowance() must return a positive time in milliseconds, not ${allowance}`;
-      problems.push({ path: PATH, message });
+      problems.push({ path: PATTERN_KEY_PATH, message });
       return [];
     }
     return [
@@ -119,7 +119,7 @@ function expandPatternUses(
 
 /**
  * Returns the detector to use if a scenario has protocols but lists no detectors: a fixed timeout of ten
- * intervals.
+ * heartbeat intervals.
  */
 export function getDefaultDetectorsForPatterns(interval: Ms): CandidateSpec[] {
   return [{ use: 'fixed', with: { timeout: formatDuration(10 * interval) }, grid: {} }];

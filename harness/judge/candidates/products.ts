@@ -105,16 +105,16 @@ export async function resolveRealSystems(
   reading: UnreadInputOptions = {},
 ): Promise<ResolvedRealSystems> {
   const resolved = await Promise.all(wanted.written.map((text) => resolveRealSystem(text, wanted, reading)));
-  const labels = resolved.map(({ product }) => product.label);
+  const labels = resolved.map(({ realSystem }) => realSystem.label);
   const duplicate = labels.find((label, i) => labels.indexOf(label) !== i);
   if (duplicate !== undefined)
     throw new FlatlineError('conflicting-options', `"${duplicate}" is listed twice`, { where: wanted.where });
-  const candidates = resolved.flatMap(({ product, model }) => [product, model]);
+  const candidates = resolved.flatMap(({ realSystem, model }) => [realSystem, model]);
   const members = Math.max(...resolved.map(({ run }) => run.members));
   return {
     candidates,
     // The models come first, so that a run that is killed early still has their trials.
-    patterns: [...resolved.map(({ model }) => model), ...resolved.map(({ product }) => product)].map(
+    patterns: [...resolved.map(({ model }) => model), ...resolved.map(({ realSystem }) => realSystem)].map(
       ({ pattern }) => pattern!,
     ),
     members,
@@ -131,14 +131,14 @@ async function resolveRealSystem(
 ) {
   const { system: written, version } = resolveStartableSystemSpec(text);
   const current = await loadSystemWithCurrentValues(written, settings, { folder, reading });
-  const { name, system, today, settingsFile, values: given } = current;
+  const { name, system, today: currentValues, settingsFile, values: given } = current;
   const { run } = system;
   if (!run) throw notStartableError(name, system);
-  buildFirstNodeProcesses(system, today);
+  buildFirstNodeProcesses(system, currentValues);
   const isBuiltIn = systems[name] === system;
   const file = isBuiltIn ? undefined : resolve(folder, written.replace(/:[^:=]+=.*$/, ''));
   const names = [...new Set([...(settingsFile?.set ?? []), ...Object.keys(given)])];
-  const values = Object.fromEntries(names.map((setting) => [setting, today[setting]!]));
+  const values = Object.fromEntries(names.map((setting) => [setting, currentValues[setting]!]));
   const shown = Object.entries(values).map(([setting, value]) => [
     setting,
     formatLabelValue(system, setting, value),
@@ -147,9 +147,9 @@ async function resolveRealSystem(
     version === undefined ? name : `${name}@${version}`,
     ...shown.map((pair) => pair.join('=')),
   ].join(' ');
-  const { interval } = system.model(today);
+  const { interval } = system.model(currentValues);
   const slowest =
-    maxOverRandomTiming((luck) => createFaultTolerancePredictor(system, today).takeover(luck)) +
+    maxOverRandomTiming((luck) => createFaultTolerancePredictor(system, currentValues).takeover(luck)) +
     (run.slower ?? 0);
   const heartbeat = { interval, transport: system.transport ?? 'oneshot' } as const;
   const notice = formatUsingDefaultsNotice(settingsFile);
@@ -167,11 +167,11 @@ async function resolveRealSystem(
     ...((run.judges === 'one' || run.judges === 'both') && { oneJudges: true as const }),
     ...(run.announcesShutdown && { announcesShutdown: true as const }),
   };
-  const product: Candidate = { label, detector: name, params: values, pattern };
+  const realSystem: Candidate = { label, detector: name, params: values, pattern };
   return {
-    product,
+    realSystem,
     warnings: listSettingsFileNotices(settingsFile),
-    model: await buildModelCandidate(product, { name, file }, Object.fromEntries(shown), folder),
+    model: await buildModelCandidate(realSystem, { name, file }, Object.fromEntries(shown), folder),
     run,
     title: system.title,
     slowest,
@@ -179,8 +179,9 @@ async function resolveRealSystem(
 }
 
 /**
- * Returns the time that a system has to trust a node again. Redis Cluster keeps a failure flag for two node
- * timeouts, and other systems take no longer to readmit a node than to replace it. The five intervals cover a
+ * Returns the time that a real system has to trust a recovered node again: twice its slowest failover, plus
+ * five heartbeat intervals. The factor of 2 comes from Redis Cluster, which keeps a failure flag for two node
+ * timeouts. Other systems readmit a node no more slowly than they replace it. The five intervals cover a
  * reconnect and a few heartbeats.
  */
 function computeSystemAllowance(slowestFailover: Ms, interval: Ms): Ms {

@@ -17,7 +17,9 @@ function script(text: string): string {
   return path;
 }
 
-/** A program that answers each question `q` with the result of a JavaScript function. */
+/**
+ * Creates a detector program that answers each request `q` with the result of the given JavaScript function.
+ */
 function program(answer: string): string {
   return script(
     `#!${process.execPath}\nconst lines = require('node:readline').createInterface({ input: process.stdin });\n` +
@@ -75,7 +77,7 @@ test('reads the deadline null as never', () => {
   expect(createFrom(definition).heartbeat(0, 0, 0)).toBe(Number.POSITIVE_INFINITY);
 });
 
-/** An error of the program, with a message that matches. */
+/** Returns a matcher for a `detector-failed` error whose message matches the pattern. */
 const failure = (message: RegExp) =>
   expect.objectContaining({ code: 'detector-failed', message: expect.stringMatching(message) });
 
@@ -111,7 +113,8 @@ describe('reports a program that', () => {
       const detector = createFrom(definition);
       for (let i = 0; i < 1000; i++) detector.heartbeat(i, i, i);
     };
-    // if a question is already waiting, the line counts as its answer
+    // If a request is already waiting when the program prints its unrequested line, that line is taken as the
+    // response. Either error is therefore correct.
     expect(ask).toThrow(failure(/without a request: by the way|is not JSON/));
   });
 

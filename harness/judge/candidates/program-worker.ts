@@ -19,9 +19,9 @@ let errorOutput = '';
 let incompleteLine = '';
 
 /**
- * A shell script that starts the program with a watchdog, which kills the program's whole process group when
- * pipe 3 closes. Only flatline holds the other end of that pipe, so the group ends even if flatline is
- * killed.
+ * A shell script that starts the detector program together with a watchdog. The watchdog kills the program's
+ * process group when the pipe on file descriptor 3 closes. Only flatline holds the other end of that pipe, so
+ * the program ends even if flatline is killed.
  */
 const WATCHDOG_SCRIPT = '(read _ <&3; kill -9 0) >/dev/null 2>&1 & exec "$0" 3<&-';
 

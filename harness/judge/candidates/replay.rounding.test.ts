@@ -1,6 +1,6 @@
 /**
- * Suspicions so short that only rounding causes them are not false positives, in each of the three ways of
- * scoring.
+ * Tests that a suspicion caused only by floating-point rounding is not a false positive. All three code paths
+ * that count false positives are checked.
  */
 import { expect, test } from 'vitest';
 import type { Ms } from '../../base/model.ts';
@@ -13,9 +13,9 @@ import { createReplayTotals, type IncarnationHeartbeats, Replay } from './replay
 import { resolveCandidates } from './resolve.ts';
 
 /**
- * Counts false positives for six heartbeats, 100 ms apart, one hour into a trace.
- * @param early by heartbeat, how long before the next heartbeat its deadline is; the others have later
- * deadlines
+ * Counts the false positives for six heartbeats, 100 ms apart, one hour into a trace.
+ * @param early for the heartbeats that it lists, how long before the next heartbeat the deadline falls. All
+ * other heartbeats get a later deadline.
  */
 function falsePositivesWith(early: Record<number, Ms>) {
   const seq = Uint32Array.from({ length: 6 }, (_, k) => k);

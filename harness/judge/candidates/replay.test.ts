@@ -19,7 +19,10 @@ interface Beat {
 
 const END = 120;
 
-/** Whole milliseconds close together: ties, duplicates, reordering and restarts are common. */
+/**
+ * Generates random heartbeats at whole milliseconds close together, so that ties, duplicates, reordering and
+ * restarts are common.
+ */
 const beats = fc
   .array(
     fc.record({
@@ -58,7 +61,8 @@ function replay(
 }
 
 /**
- * Whether a fixed timeout suspects at `at`, straight from its definition and without the code of a replay.
+ * Returns whether a fixed timeout suspects the peer at the time `at`. This reference follows the detector's
+ * definition, and shares no code with the replay.
  */
 function bruteForce(list: readonly Beat[], timeout: number, at: number): boolean {
   let incarnation = -1;
@@ -97,7 +101,7 @@ describe.each([
   prop.prop([beats, finishedStalls])(
     'gives the same opinions live, with timers, and replayed',
     async (sent, frozen) => {
-      // heartbeats that arrive during a pause are handled after it
+      // Heartbeats that arrive while the observer is paused are handled when the pause ends.
       const list = sent.map((beat) => ({
         ...beat,
         at: frozen.find(({ from, until }) => from < beat.at && beat.at < until)?.until ?? beat.at,
@@ -135,7 +139,7 @@ describe.each([
       }
       advanceTo(END);
       const replayed = replay(list, () => createTestDetector(name, written, 10, PHASE), frozen);
-      // an opinion at the very end does not count
+      // An opinion change exactly at the end of the trial is ignored.
       expect(online.flips.filter((at) => at < END)).toEqual(replayed.flips);
     },
   );
@@ -146,7 +150,7 @@ test('suspects a peer without heartbeats all the time', () => {
   expect(timeline.spans('suspect', 0, END)).toEqual([{ from: 0, until: END }]);
 });
 
-/** Five thousand heartbeats, some of them late. */
+/** Builds 5000 heartbeats, some of which arrive late. */
 function lateNowAndThen(stalls: readonly TimeSpan[] = []): IncarnationHeartbeats {
   const random = new Rng(42, 'phi');
   const at = Float64Array.from({ length: 5000 }, (_, k) => 100 * k + 60 * random.float() ** 4);

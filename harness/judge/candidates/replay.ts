@@ -43,27 +43,35 @@ export interface ReplayTotals {
   suspected: Ms;
   observedTime: Ms;
   /**
-   * The total length of the time in which virtual crashes occur. `detection` is the integral of their
-   * detection times over that time.
+   * A replay assumes a crash at every instant, to measure detection times without real crashes. This is the
+   * total length of the time that those assumed crashes cover.
    */
   crashTime: Ms;
-  detection: number;
   /**
-   * The number of heartbeats that have a successor. `bounds` is the sum of their deadlines, each relative to
-   * its send time.
+   * The detection time integrated over all assumed crash times. Dividing it by `crashTime` gives the mean
+   * detection time.
    */
+  detection: number;
+  /** The number of heartbeats that were followed by another heartbeat. */
   sendings: number;
+  /**
+   * The sum, over the heartbeats counted in `sendings`, of the time from sending a heartbeat to the deadline
+   * that it set. That time is the detection time of a crash just after the heartbeat was sent.
+   */
   bounds: Ms;
   /**
-   * Receives the detection times of virtual crashes, which assume a crash at every instant. If absent,
-   * virtual crashes are not scored.
+   * Receives the detection times that a crash at each instant would have had. If absent, the replay measures
+   * no detection times.
    */
   readonly times?: CrashTimes | undefined;
   /** Called with the start and end of each suspicion, in order. */
   readonly suspicion?: ((from: Ms, until: Ms) => void) | undefined;
 }
 
-/** Collects detection times that are uniformly distributed on (end − length, end]. */
+/**
+ * Collects the detection times of crashes between two heartbeats. A later crash is detected sooner, so these
+ * times are spread evenly from `end − length` to `end`.
+ */
 interface CrashTimes {
   add(end: Ms, spread: number, length: Ms): void;
 }
@@ -104,8 +112,10 @@ export class Replay {
   #suspectedTime: Ms = 0;
 
   /**
-   * @param check The time between deadline checks, for systems that poll. Results are averaged over all
-   * phases of the checks, so counts can be fractional. Detection times exclude the wait for the next check.
+   * Prepares the replay of one sender incarnation.
+   * @param check For systems that check their deadlines only periodically, the time between checks. Results
+   * are averaged over all possible offsets of the checks, so counts can be fractional. Detection times
+   * exclude the wait for the next check.
    */
   constructor(detector: Detector, life: IncarnationHeartbeats, check: Ms = 0) {
     this.#detector = detector;
@@ -157,21 +167,22 @@ export class Replay {
     const { at, seq, sentAt, until } = this.#life;
     const last = at.length - 1;
     const times = into?.times;
-    const blink = TIME_EPSILON_MS;
-    // Virtual crashes are scored after every heartbeat, so then no heartbeat can be skipped.
+    const epsilon = TIME_EPSILON_MS;
+    // The fast path below skips heartbeats that cause no suspicion. It is disabled if detection times are
+    // measured, because every heartbeat contributes to them.
     const skippable = times ? from : Math.min(to, last);
     let trusting = this.#trusting;
     for (let k = from; k < to; k++) {
       // Fast path: almost always, the detector trusts the peer until the next heartbeat arrives.
-      if (trusting) while (k < skippable && deadlines[k - from]! > at[k + 1]! - blink) k++;
+      if (trusting) while (k < skippable && deadlines[k - from]! > at[k + 1]! - epsilon) k++;
       if (k === to) break;
       const arrival = at[k]!;
       const next = k < last ? at[k + 1]! : until;
-      const due = next - blink;
+      const due = next - epsilon;
       const deadline = deadlines[k - from]!;
       if (times && k < last) {
         const detectedAt = deadline > arrival ? deadline : trusting ? arrival : this.#since;
-        addVirtualCrashes(
+        addAssumedCrashes(
           into,
           times,
           detectedAt - sentAt[k]!,
@@ -208,7 +219,10 @@ export class Replay {
     return time < this.#check ? time / this.#check : 1;
   }
 
-  /** Returns the expected part of `time` that comes after the first periodic check. */
+  /**
+   * Returns the expected duration of a suspicion if the next heartbeat arrives `time` after the deadline. A
+   * system that checks periodically starts suspecting only at its next check.
+   */
   #expectedSuspectedTime(time: Ms): Ms {
     return time < this.#check ? (time * time) / (2 * this.#check) : time - this.#check / 2;
   }
@@ -231,7 +245,7 @@ export class Replay {
   }
 }
 
-function addVirtualCrashes(into: ReplayTotals, times: CrashTimes, end: Ms, bound: Ms, length: Ms): void {
+function addAssumedCrashes(into: ReplayTotals, times: CrashTimes, end: Ms, bound: Ms, length: Ms): void {
   into.sendings++;
   into.bounds += bound;
   if (!(length > 0)) return;

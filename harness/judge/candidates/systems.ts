@@ -13,7 +13,10 @@ import { parseAndValidateValue } from '../../catalogue/systems/settings/check.ts
 import { type CandidateSpec, expandParameterGrid, SYSTEM_MODEL_PREFIX } from './lineups.ts';
 
 interface SystemCandidate {
-  /** The spec as the user wrote it, without the system's settings, which appear in the label. */
+  /**
+   * The detector entry as the user wrote it, without the values of the system's settings. Those values are
+   * already part of the label.
+   */
   readonly written: CandidateSpec;
   readonly spec: CandidateSpec & { readonly label: string };
   /** The names of all the system's settings, for error messages. */

@@ -31,8 +31,9 @@ const findRateLimits = memoizeWeak(({ checks }: ScenarioResult): readonly number
 ]);
 
 /**
- * Returns whether a check is a threshold on `false_positive_rate` that can serve as the budget of the whole
- * run. A threshold that selects some detectors or one phase cannot.
+ * Returns whether a check is an upper limit on `false_positive_rate` that can serve as the run's
+ * false-positive budget. A threshold that applies only to some detectors or to one phase cannot serve as the
+ * budget.
  */
 export function isFalsePositiveBudgetCheck({ condition, phase, measured }: CheckResult): boolean {
   return /^false_positive_rate\s*</.test(condition) && phase === null && (measured?.limit ?? 0) > 0;

@@ -1,4 +1,7 @@
-/** A run never names a worse setting alone, nor one of two equal ones, however long it is. */
+/**
+ * Tests that a run of any length rarely names a worse configuration as the sole winner, or only one of two
+ * equally good configurations.
+ */
 import { expect, test } from 'vitest';
 import type { ScenarioResult } from '../../base/result.ts';
 import { poissonInterval } from '../../base/stats/intervals.ts';
@@ -8,7 +11,10 @@ import { type DetectorInput, defineDetector, run, z } from '../../index.ts';
 import { chooseBestConfiguration } from './choice.ts';
 import { groupScenarios } from './summary.ts';
 
-/** A timeout of 450 to 550 ms, by chance for each heartbeat. Whatever the salt, it is as good. */
+/**
+ * A detector that picks a pseudo-random timeout of 450 to 550 ms after each heartbeat. Every value of its
+ * `salt` parameter gives an equally good detector.
+ */
 const wavering = defineDetector({
   name: 'wavering',
   title: 'wavering timeout',
@@ -34,12 +40,12 @@ const scenario = {
   ],
 } as const;
 
-/** From runs that decide nothing to runs that decide it. */
+/** The simulated durations to test, from too short to choose a configuration to long enough. */
 const LENGTHS = ['5m', '15m', '40m', '1h'];
 const RUNS = 400;
 const MAX_ERRORS = RUNS / 100;
 
-/** The beginning of a sentence, or what follows what all settings did. */
+/** Matches a headline that names a single configuration as the best, and captures its name. */
 const ALONE = /(?:^Best: |; )(\w+ \w+)(?:, th| \(| is the fastest| had the fewest)/;
 
 async function namedAlone(detectors: readonly DetectorInput[]): Promise<string[]> {
@@ -61,11 +67,14 @@ test('of two equal settings, none is named alone', async () => {
 test('of two timeouts that differ by a tenth, the worse one is not named alone', async () => {
   const named = await namedAlone(['fixed:timeout=500ms', 'fixed:timeout=550ms']);
   expect(named.filter((name) => name !== 'fixed 550ms').length).toBeLessThanOrEqual(MAX_ERRORS);
-  // the runs are long enough to go wrong
+  // Enough runs must name a winner. If almost none did, the test could not catch a wrong choice.
   expect(named.length).toBeGreaterThan(RUNS / 10);
 });
 
-/** True false positives an hour and mean detection times, ms: from the fastest to the quietest. */
+/**
+ * The true false positives per hour and mean detection time in ms of each configuration, from the fastest to
+ * the most accurate.
+ */
 const truth = {
   a: [40, 200],
   b: [3, 300],
@@ -118,7 +127,8 @@ test('two seeds never name two winners', () => {
     return choice.kind === 'chosen' ? choice.configurations.map(({ label }) => label) : [];
   });
   for (const labels of chosen) {
-    // c is about as often wrong as a setting may be; d and e are equally fast
+    // The false-positive rate of configuration c is just within the budget. Configurations d and e are about
+    // equally fast.
     expect(labels).toContain('c');
     expect(['c', 'd', 'e']).toEqual(expect.arrayContaining(labels));
   }
@@ -137,9 +147,9 @@ test('where every setting is often wrong, the one with the fewest false positive
 });
 
 test.each([
-  // a longer timeout outlives most bursts
+  // The longer timeout wins, because it outlasts most bursts of packet loss.
   ['bursty-loss', '30m', 'fixed timeout=1s'],
-  // neither timeout outlives the outage, so speed decides
+  // Both timeouts are shorter than the outage and have the same false positives, so the faster timeout wins.
   ['systems-outage', '30m', 'fixed timeout=300ms'],
 ])('%s: false positives decide, also while the link is silent', async (scenario, simulate, best) => {
   const detectors = ['fixed:timeout=300ms', 'fixed:timeout=1s'];

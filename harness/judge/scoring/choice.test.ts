@@ -1,4 +1,7 @@
-/** The choice among configurations with given figures. `choice.long.test.ts` tests it on simulated runs. */
+/**
+ * Tests the choice of the best configuration on hand-written results. `choice.long.test.ts` tests it on
+ * simulated runs.
+ */
 import { describe, expect, test } from 'vitest';
 import type { CheckResult } from '../../base/result.ts';
 import { HOUR } from '../../base/util/units.ts';
@@ -11,21 +14,30 @@ import {
 } from './choice.ts';
 import type { ConfigurationSummary, RowInScenario } from './summary.ts';
 
-/** False positives per hour. */
+/** False positives per hour, with the bounds of their confidence interval. */
 type Rate = readonly [low: number | null, value: number, high: number | null];
 
-/** What a setting did in a scenario. By default it had no false positives in an hour, and 20 crashes. */
+/**
+ * The results of one configuration in one scenario. The default is no false positives in one hour, and 20
+ * crashes.
+ */
 interface Outcome {
   readonly rate?: Rate;
   readonly falsePositives?: number;
   readonly observedHours?: number;
   readonly crashes?: number;
   readonly checks?: readonly Partial<CheckResult>[];
-  /** Detection times. Without them, it is a replay. */
+  /**
+   * The detection time of each crash. If absent, the results stand for a replayed trace, which has no
+   * individual crashes.
+   */
   readonly times?: readonly number[];
 }
 
-/** Its totals, which are also the outcome of its only scenario unless it lists some. */
+/**
+ * The results of one configuration over all scenarios. Unless it lists scenarios, they also serve as the
+ * results of its only scenario.
+ */
 interface Given extends Outcome {
   readonly mean: number;
   readonly unnoticed?: number;
@@ -33,7 +45,10 @@ interface Given extends Outcome {
 }
 
 const QUIET: Rate = [0, 0, 0.5];
-/** Three times the data would bring its upper bound down to the 1/h that are allowed. */
+/**
+ * A rate without false positives whose upper bound is 3/h. A run three times as long would bring that bound
+ * down to the budget of 1/h.
+ */
 const UNSURE: Rate = [0, 0, 3];
 const NOISY: Rate = [8, 10, 12];
 
@@ -53,7 +68,10 @@ function rowOf(label: string, outcome: Outcome) {
   return { label, figures: figuresOf(outcome), trials };
 }
 
-/** @param hours how long each scenario ran */
+/**
+ * Builds configuration summaries from hand-written results.
+ * @param hours how long each scenario ran
+ */
 function buildConfigurations(given: Record<string, Given>, hours = 1): ConfigurationSummary[] {
   const entries = Object.entries(given);
   const count = entries[0]?.[1].scenarios?.length ?? 1;
@@ -78,7 +96,9 @@ function buildConfigurations(given: Record<string, Given>, hours = 1): Configura
 const labelsOf = (configurations: readonly ConfigurationSummary[]) =>
   configurations.map(({ label }) => label);
 
-/** The choice, with labels for configurations and hours for times. */
+/**
+ * Chooses the best configuration, and returns the choice with configurations as labels and times in hours.
+ */
 function choose(given: Record<string, Given>, hours?: number) {
   const choice = chooseBestConfiguration(buildConfigurations(given, hours));
   if (choice.kind === 'nobody') return choice;
@@ -105,13 +125,15 @@ describe('among quiet configurations', () => {
     times: new Array(count).fill(time),
   });
 
-  // n crashes that all agree have the chance (1.05 / 2.05)^n or (1 / 2.05)^n: at most 2.5 % from n = 6 on
+  // If n crashes all favour the same side, the p-value is (1.05 / 2.05)^n or (1 / 2.05)^n. Both are at most
+  // 2.5% from n = 6 on.
   test('six crashes tell whether a setting is slower or as fast', () => {
     expect(choose({ a: crashes(6, 100), b: crashes(6, 101), c: crashes(6, 200) })).toEqual(chosen('a', 'b'));
   });
 
   test.each([101, 200])('five crashes do not tell 100 ms from %d ms', (time) => {
-    // 20 crashes / 5 × 1.2
+    // The run had 5 of the 20 crashes needed, so it must last 20 / 5 × 1.2 = 4.8 hours, including the 20%
+    // margin.
     expect(choose({ a: crashes(5, 100), b: crashes(5, time) })).toEqual(tooShort(['a', 'b'], 4.8));
   });
 
@@ -139,10 +161,10 @@ describe('among quiet configurations', () => {
 describe('one false positive per hour is allowed', () => {
   test.each([
     [[0, 0, 1], chosen('fast')],
-    [[0, 0, 1.5], tooShort(['fast', 'slow'], 1.8)], // 1.5 × 1.2
-    [[1, 2, 4], tooShort(['fast', 'slow'], 4.8)], // 4 × 1.2
+    [[0, 0, 1.5], tooShort(['fast', 'slow'], 1.8)], // Upper bound 1.5 × margin 1.2
+    [[1, 2, 4], tooShort(['fast', 'slow'], 4.8)], // Upper bound 4 × margin 1.2
     [[1.01, 2, 4], chosen('slow')],
-    // nothing says how long a run would have to be
+    // Without confidence bounds, the required run length is unknown, so both configurations are chosen.
     [[null, 0, null], chosen('fast', 'slow')],
   ] as const)('the faster setting has %j per hour', (rate, choice) => {
     expect(choose({ fast: { mean: 100, rate }, slow: { mean: 200 } })).toEqual(choice);
@@ -158,7 +180,8 @@ describe('one false positive per hour is allowed', () => {
 
   test('configurations slower than a quiet one are out, even if the run is too short', () => {
     const slow = { mean: 300, rate: [0, 0, 9] } as const;
-    // 3 × 1.2: the slow one does not count
+    // The run must last 3 × 1.2 hours to judge the fast configuration. The slow configuration is already
+    // ruled out, and does not affect that time.
     expect(choose({ slow, quiet: { mean: 200 }, fast: { mean: 100, rate: UNSURE } })).toEqual(
       tooShort(['fast', 'quiet'], 3.6, ['slow']),
     );
@@ -168,7 +191,8 @@ describe('one false positive per hour is allowed', () => {
     const fast = (rate: Rate) => ({ mean: 100, scenarios: [{}, { rate }] });
     const slow = { mean: 200, scenarios: [{}, {}] };
     expect(choose({ fast: fast(NOISY), slow })).toEqual(chosen('slow'));
-    // at most 3 false positives in 2 hours together, × 1.2
+    // Together, the two scenarios bound the rate at 3 false positives in 2 hours. The run must last 1.5 × 1.2
+    // hours, including the 20% margin.
     expect(choose({ fast: fast(UNSURE), slow })).toEqual(tooShort(['fast', 'slow'], 1.8));
   });
 
@@ -195,7 +219,7 @@ describe('one false positive per hour is allowed', () => {
 describe('if one setting may be quiet and the other is not', () => {
   test.each([
     [3, 3.01, onlyOneLeft('unsure')],
-    // 6 × 1.2, for the noisy one
+    // The configuration with many false positives needs the longest run: 6 hours, times the margin of 1.2.
     [3, 3, tooShort(['unsure', 'noisy'], 7.2)],
     [null, 4, tooShort(['unsure', 'noisy'], 7.2)],
   ])('at most %s against at least %s per hour', (high, low, choice) => {
@@ -233,7 +257,7 @@ describe('checks', () => {
 
   test('an inconclusive check keeps a quiet setting from winning, and does not save a noisy one', () => {
     const checks = [passed('missed <= 0'), open];
-    // 5 × 1.2
+    // The inconclusive check needs 5 hours, which becomes 6 with the margin of 1.2.
     expect(choose({ fast: { mean: 100, checks }, slow })).toEqual(tooShort(['fast', 'slow'], 6));
     expect(choose({ fast: { mean: 100, rate: NOISY, checks }, slow })).toEqual(chosen('slow'));
   });
@@ -255,7 +279,8 @@ describe('scenarios that are too short by themselves', () => {
     rate: [low, 3, 4],
     scenarios,
   });
-  // at most 3 false positives in 2 hours together, × 1.2
+  // Together, the two scenarios bound the rate at 3 false positives in 2 hours. The run must last 1.5 × 1.2
+  // hours, including the 20% margin.
   const undecided = tooShort(['fast', 'slow'], 1.8);
 
   test('rule out a setting that is noisy in their sum, and worse than another', () => {
@@ -275,13 +300,13 @@ describe('scenarios that are too short by themselves', () => {
 
   test('do not rule it out for a setting that is out itself', () => {
     const out = { ...slow(0.5), scenarios: [{ rate: NOISY }, {}] };
-    // 12 × 1.2, for the noisy scenario
+    // The scenario with many false positives needs the longest run: 12 hours, times the margin of 1.2.
     expect(choose({ fast: fast(2), out })).toEqual(tooShort(['fast', 'out'], 14.4));
   });
 });
 
 describe('if every setting is noisy', () => {
-  /** So many false positives in an hour, ± 5. */
+  /** Builds a configuration with `count` false positives in one hour, and a confidence interval of ±5. */
   const noisy = (mean: number, count: number): Given => ({
     mean,
     falsePositives: count,
@@ -289,7 +314,7 @@ describe('if every setting is noisy', () => {
   });
 
   test('the one with clearly the fewest false positives wins, however slow it is', () => {
-    // at most 15 against at least 16
+    // The confidence intervals do not overlap: b has at most 15 false positives per hour, and a at least 16.
     expect(choose({ a: noisy(100, 21), b: noisy(300, 10), c: noisy(200, 40) })).toEqual({
       ...chosen('b'),
       leastWrong: 1,
@@ -297,7 +322,7 @@ describe('if every setting is noisy', () => {
   });
 
   test('intervals that touch decide nothing', () => {
-    // 20 hours × 1.2
+    // Telling the rates apart takes 20 hours, which becomes 24 with the margin of 1.2.
     expect(choose({ a: noisy(100, 20), b: noisy(300, 10), c: noisy(200, 40) })).toEqual(
       tooShort(['a', 'b'], 24),
     );
@@ -326,10 +351,10 @@ describe('how long a run must be', () => {
     pair({ falsePositives: a, observedHours: 4 }, { falsePositives: b, observedHours: 4 });
 
   test.each([
-    [0, 0, 3.6], // an upper bound of 3/h / 1/h × 1.2
-    [0, 1, 6], // 20 observed hours / 4 × 1.2
+    [0, 0, 3.6], // Upper bound 3/h ÷ budget 1/h × margin 1.2
+    [0, 1, 6], // 20 link-hours ÷ 4 observed × margin 1.2
     [20, 22, 6],
-    [2, 2, 12], // 20 false positives / 2 × 1.2
+    [2, 2, 12], // 20 false positives ÷ 2 seen × margin 1.2
   ])('after an hour with %d and %d false positives: %d hours', (a, b, hours) => {
     expect(choose(counts(a, b))).toEqual(tooShort(['a', 'b'], hours));
   });
@@ -339,13 +364,14 @@ describe('how long a run must be', () => {
   });
 
   test('long enough for 20 crashes, if the scenario has any', () => {
-    // 20 / 4 × 1.2
+    // The run had 4 of the 20 crashes needed, so it must last 20 / 4 × 1.2 = 6 hours, including the 20%
+    // margin.
     expect(choose(pair({}, { crashes: 4 }))).toEqual(tooShort(['a', 'b'], 6));
     expect(choose(pair({}, { crashes: 0 }))).toEqual(tooShort(['a', 'b'], 3.6));
   });
 
   test.each([
-    [10, tooShort(['a', 'b'], 36)], // 10 × 3 × 1.2
+    [10, tooShort(['a', 'b'], 36)], // 10 hours × 3 × margin 1.2
     [99, tooShort(['a', 'b'], 100)],
     [100, chosen('a', 'b')],
   ])('never longer than 100 hours: after %d hours', (hours, choice) => {

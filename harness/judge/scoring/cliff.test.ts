@@ -12,7 +12,10 @@ import { createOpinionSource } from '../candidates/opinions.ts';
 import { resolveCandidates } from '../candidates/resolve.ts';
 import { scoreScenario } from './score.ts';
 
-/** One heartbeat in ten is lost, so gaps are close to whole intervals of 100 ms. */
+/**
+ * Returns a scenario that loses one heartbeat in ten, so that gaps are close to multiples of the 100 ms
+ * interval.
+ */
 const lossy = (senders: number, length: string): Partial<ScenarioInput> => ({
   topology: { shape: 'star', senders },
   heartbeat: { interval: '100ms' },
@@ -62,7 +65,7 @@ test('says nothing if there are too few false positives to tell', async () => {
 });
 
 test('moves deadlines of live detectors too, but not opinions that no deadline decides', async () => {
-  // every tenth heartbeat is lost, and the next one is 1 ms late
+  // Every tenth heartbeat is lost, and the heartbeat after it arrives 1 ms late.
   const network = (_: unknown, at: number, seq: number) =>
     seq % 10 === 9 ? undefined : at + (seq % 10 === 0 ? 1 : 0);
   const detectors = [{ use: 'fixed', with: { timeout: '200ms' }, grid: {} }];

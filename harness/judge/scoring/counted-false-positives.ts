@@ -6,18 +6,21 @@ import type { Ms } from '../../base/model.ts';
 import type { TimeSpan } from '../../trace/timeline.ts';
 import type { FalsePositive, PairScore } from './observation.ts';
 
-/** A false positive that the truth policy does not excuse. */
+/**
+ * A suspicion of a live peer that counts as a false positive, because the scenario's `truth` key does not
+ * allow it.
+ */
 export interface CountedFalsePositive extends Pick<FalsePositive, 'at' | 'until' | 'persisted'> {
   /**
-   * Set if the suspicion outlasted its allowance. The span starts when the suspected peer was up and
-   * reachable, and lasts until that state ended.
+   * Set if the suspicion outlasted its allowance: the time during which the peer was up and reachable, but
+   * still suspected.
    */
   readonly persistence?: TimeSpan;
 }
 
 /**
- * Returns the false positives of a pair in chronological order, without the suspicions that the truth policy
- * excuses.
+ * Returns the false positives of one observer about one peer, in chronological order. Suspicions that the
+ * scenario's `truth` key allows are left out.
  */
 export function listCountedFalsePositives(score: PairScore): CountedFalsePositive[] {
   return score.falsePositives

@@ -23,7 +23,8 @@ test('link timelines show stalls of the peer and of the observer separately, and
   expect(timeline.observer.filter(({ state }) => state === 'stalled')).toEqual([
     { state: 'stalled', from: 9000, until: 10_000 },
   ]);
-  // without the warm-up, the pause that the truth policy allows, and two intervals after it
+  // The observed time excludes the warm-up. It also excludes the pause, during which this scenario allows
+  // suspicions, and the two heartbeat intervals after it.
   expect(timeline.observedTime).toEqual([
     [3000, 5000],
     [6200, 13_000],

@@ -10,7 +10,10 @@ import {
 } from '../candidates/opinions.ts';
 import type { ObserverPeerPair } from './pairs.ts';
 
-/** The number of opinion changes that occurred only in the live trial, and only in its replay. */
+/**
+ * How far a live trial and its replay disagree: the numbers of opinion changes that occurred in only one of
+ * the two.
+ */
 export interface LiveReplayDisagreement {
   readonly liveOnly: number;
   readonly replayedOnly: number;
@@ -61,8 +64,8 @@ export function compareLiveWithReplay(
 }
 
 /**
- * Returns the times of the opinion changes according to the detector's deadlines, ignoring how late the
- * timers fired.
+ * Returns the times at which a detector's opinion changed, taken from its deadlines. In a live trial, the
+ * timer that reports a suspicion fires somewhat later, and that delay is ignored.
  */
 function toExactChangeTimes(changes: readonly OpinionChange[], until: Ms): readonly Ms[] {
   const exact = changes.map((change) => ({ ...change, at: change.exact })).sort((a, b) => a.at - b.at);

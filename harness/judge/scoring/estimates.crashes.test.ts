@@ -30,12 +30,15 @@ const AT_90 = { confidence: 0.9 };
 const repeat = <T>(times: number, item: T): T[] => new Array<T>(times).fill(item);
 const censored = (time: number) => buildTestCrashOutcome(time, { kind: 'censored' });
 const missed = (time: number) => buildTestCrashOutcome(time, { kind: 'missed' });
-/** Detections after 10, 20, 30 … ms: the k-th order statistic is 10 · k. */
+/** Builds crashes that are detected after 10, 20, 30 … ms, so the k-th shortest detection time is 10 · k. */
 const ladder = (count: number) =>
   Array.from({ length: count }, (_, i) => buildTestCrashOutcome(10 * (i + 1)));
 const noteWith = (pattern: RegExp) => expect.stringMatching(pattern);
 
-/** No suspicion in 1000 blocks: a live peer is trusted with a probability of at least 0.05^(1 / 1000). */
+/**
+ * Evidence of 1000 time blocks without a suspicion. The lower bound on query accuracy is then 0.05^(1 /
+ * 1000).
+ */
 const QUIET = { observedTime: 1_000_000, blocks: 1000 };
 const MIN_ACCURACY = 0.05 ** (1 / 1000);
 
@@ -55,8 +58,8 @@ test('without events, no estimate has a value', () => {
   expect(estimates).toEqual(repeat(9, NO_VALUE));
 });
 
-// A resample of 10 crashes has the odd one Binomial(10, 0.1) times: 0 at the percentile 2.5, and 3 at the
-// percentile 97.5.
+// One of the 10 crashes is an outlier. A bootstrap resample contains it Binomial(10, 0.1) times, which is 0
+// at the 2.5th percentile and 3 at the 97.5th.
 describe('the mean detection time', () => {
   const oneSlow = [...repeat(9, buildTestCrashOutcome(100)), buildTestCrashOutcome(200)];
 
@@ -83,7 +86,8 @@ describe('the mean detection time', () => {
   test('of four times as many crashes as are kept has an interval half as wide', () => {
     const { firstCrashes } = buildCrashEvidence(oneSlow);
     const all = [...repeat(32, buildTestCrashOutcome(100)), ...repeat(8, buildTestCrashOutcome(200))];
-    // the first ten give 110 −10 / +20, so all give 120 −5 / +10
+    // The first ten crashes give a mean of 110 ms with bounds of −10 and +20. Four times as many crashes
+    // halve the bounds, to −5 and +10 around 120 ms.
     expect(estimateDetectionTime(buildCrashEvidence(all, { ...QUIET, firstCrashes }), 'avg')).toEqual(
       closeToSixDigits({ value: 120, low: 115 * MIN_ACCURACY, high: 130 + (200 - 130) / 40, n: 40 }),
     );
@@ -108,7 +112,7 @@ describe('the mean detection time', () => {
 
   test.each([
     [999, null],
-    // 100 + 200 / 1001 for all, and one more crash of 300 ms
+    // The mean is 100 + 200 / 1001 ms. The upper bound allows for one more crash that takes 300 ms to detect.
     [1001, 100.1998 + (300 - 100.1998) / 1001],
   ])('with one undetected crash in %d has the upper bound %s', (count, high) => {
     const { firstCrashes } = buildCrashEvidence(repeat(10, buildTestCrashOutcome(100)));
@@ -167,7 +171,8 @@ describe('a quantile', () => {
   });
 
   test('p90 has no upper bound from fewer than 36 crashes', () => {
-    // P(Binomial(20, 0.9) ≤ 14) = 0.011, and P(… ≤ 15) = 0.043
+    // The lower bound is the 15th of 20 times, because Binomial(20, 0.9) is at most 14 with probability
+    // 0.011, and at most 15 with probability 0.043.
     expect(estimateDetectionTime(buildCrashEvidence(ladder(20)), { quantile: 0.9 })).toEqual({
       value: 180,
       low: 150,
@@ -178,8 +183,8 @@ describe('a quantile', () => {
   });
 
   test('is narrower if crashes are spread evenly over the heartbeat period', () => {
-    // one change between detected and not: each crash is worth 4.6 random ones, which gives the 8th and the
-    // 13th of 20
+    // The crashes are spread evenly between heartbeats, so each is as informative as 4.6 randomly timed
+    // crashes. The bounds of the median are then the 8th and the 13th of the 20 times.
     const spread = ladder(20).map((view, i) => ({ ...view, share: (i + 0.5) / 20 }));
     const evidence = buildCrashEvidence(spread, QUIET);
     expect(estimateDetectionTime(evidence)).toEqual({ value: 100, low: 80, high: 130, n: 20 });
@@ -191,7 +196,7 @@ describe('a quantile', () => {
   });
 
   test.each([
-    // as 24 crashes: the 2nd and the 5th of 6
+    // These 6 crashes are as informative as 24 random crashes, so the bounds are the 2nd and the 5th time.
     ['6 crashes', ladder(6), { value: 30, low: 20, high: 50, n: 6 }],
     ['5 crashes', ladder(5), { ...NO_BOUNDS, value: 30, n: 5, note: noteWith(/6 crashes/) }],
     [

@@ -99,7 +99,8 @@ describe('the false positive rate', () => {
   });
 
   test('mentions the number of blocks only below 30', () => {
-    // one block in each trial, so none are joined; 8 events in one of them have a dispersion of 8
+    // Each trial has a single time block, so no blocks are merged. All 8 false positives fall into one block,
+    // which gives a dispersion of 8.
     const noteOf = (blocks: number) => {
       const stretches = [8, ...repeat(blocks - 1, 0)].flatMap(
         (count) => buildFalsePositiveEvidence([count]).stretches,
@@ -202,7 +203,8 @@ describe('accuracy', () => {
   });
 
   describe('outside partitions', () => {
-    // 160 of 8000 ms: between 0.768793 % and 4.92738 % of all observed time
+    // Reachable peers were suspected for 160 of 8000 ms. The confidence interval is 0.768793% to 4.92738% of
+    // the observed time.
     const evidence = buildFalsePositiveEvidence(repeat(8, 1), { suspectedReachable: repeat(8, 20) });
 
     test('refers to reachable time', () => {

@@ -51,7 +51,7 @@ test('counts add up, the slowest detection is the greatest, and phases and clust
 });
 
 test('median and mean are those of all detection times together', () => {
-  // 1500 / 5
+  // The five detection times add up to 1500 ms, so their mean is 300 ms.
   expect(poolFigures([detected(100, 150, 600), detected(200, 450)])).toMatchObject({
     typical: 200,
     mean: 300,
@@ -64,7 +64,7 @@ test('median and mean of replays stand for their crashes', () => {
     { typical: 300, mean: 320 },
     { typical: 800, mean: 830 },
   ];
-  // 1260 / 3
+  // The three mean detection times add up to 1260 ms, so their average is 420 ms.
   expect(sum(...replays, {}, {})).toMatchObject({ typical: 300, mean: 420 });
 });
 
@@ -85,21 +85,22 @@ test('write outages are listed together, and lost writes are unknown if any part
 });
 
 describe('the false positive rate', () => {
-  // errors in events: 3 below and 5 above, and 4 below and 12 above
+  // Counted in false positives, the first interval reaches 3 below and 5 above its value. The second reaches
+  // 4 below and 12 above.
   const short = { falsePositives: 5, observedTime: HOUR / 2, perHour: { value: 10, low: 4, high: 20 } };
   const long = { falsePositives: 20, observedTime: 2 * HOUR, perHour: { value: 10, low: 8, high: 16 } };
   const quiet = { observedTime: HOUR, perHour: { value: 0, low: 0, high: Math.log(20) } };
   const near = (value: number) => expect.closeTo(value, 5) as number;
 
   test('adds errors in squares, on each side', () => {
-    // (25 − 5) / 2.5 h and (25 + 13) / 2.5 h
+    // The errors add in quadrature, so the pooled bounds are (25 − 5) / 2.5 h and (25 + 13) / 2.5 h.
     expect(sum(short, long).perHour).toEqual({ value: near(10), low: near(8), high: near(15.2) });
   });
 
   test('treats quiet scenarios as one long one', () => {
-    // ln 20 = 2.995732 in 2 h
+    // Without false positives, the upper bound is ln 20 = 2.995732 events in the total of 2 hours.
     expect(sum(quiet, quiet).perHour).toEqual({ value: 0, low: 0, high: near(1.497866) });
-    // (5 − 3) / 2.5 h and (5 + √(5² + 2.995732²)) / 2.5 h
+    // The pooled bounds are (5 − 3) / 2.5 h and (5 + √(5² + 2.995732²)) / 2.5 h.
     expect(sum(short, quiet, quiet).perHour).toEqual({
       value: near(2),
       low: near(0.8),
@@ -109,9 +110,9 @@ describe('the false positive rate', () => {
 
   test('keeps the wider bound of a quiet scenario in which one fault can hit four pairs', () => {
     const together = { observedTime: 3 * HOUR, perHour: { value: 0, low: 0, high: (4 * Math.log(20)) / 3 } };
-    // 4 · ln 20 in 4 h
+    // The upper bound is 4 · ln 20 false positives in the total of 4 hours.
     expect(sum(quiet, together).perHour).toEqual({ value: 0, low: 0, high: near(2.995732) });
-    // (5 + √(5² + 11.982929²)) / 3.5 h
+    // The pooled upper bound is (5 + √(5² + 11.982929²)) / 3.5 h.
     expect(sum(short, together).perHour.high).toEqual(near(5.138356));
   });
 
@@ -126,7 +127,7 @@ describe('the false positive rate', () => {
       observedTime: 2 * HOUR,
       perHour: { value: 1.5, low: null, high: null },
     };
-    // (23 − √(3² + 4²)) / 4 h
+    // The pooled lower bound is (23 − √(3² + 4²)) / 4 h.
     expect(sum(unbounded, long).perHour).toEqual({ value: near(5.75), low: near(4.5), high: null });
   });
 

@@ -13,7 +13,7 @@ import { groupScenarios } from './summary.ts';
 
 const detectors = [{ use: 'fixed', with: {}, grid: { timeout: ['300ms', '3s'] } }];
 
-/** Most nodes crash so late that the trial ends before a timeout of 3 s. */
+/** Scores a scenario in which most nodes crash so late that the trial ends before a 3 s timeout expires. */
 const late = (name: string, first: string) =>
   scoreScriptedTrials(
     {
@@ -64,9 +64,10 @@ test('a pooled row and its setting have one interval of the false-positive rate'
     expect(metrics['false_positive_rate']).toMatchObject(figures.perHour);
     expect(configurations[i]!.perHour).toEqual(figures.perHour);
   }
-  // 3 links, twice for 20 s, are 1/30 h; a stall of the observer could have hit all 3 together
+  // Three links observed twice for 20 s give 1/30 link-hours. The bound is tripled, because one stall of the
+  // observer could have hit all three links.
   expect(rows[1]!.figures.perHour.high).toBeCloseTo(3 * Math.log(20) * 30, 6);
-  // the two-sided bound of a count of 0 is ln 40
+  // The two-sided 95% upper bound for a count of 0 is ln 40.
   expect(rows[1]!.metrics['false_positives']!.high).toBeCloseTo(3 * Math.log(40), 4);
 });
 

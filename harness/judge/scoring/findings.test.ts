@@ -11,11 +11,11 @@ import { deriveFindings } from './findings.ts';
 import { groupScenarios } from './summary.ts';
 
 interface Seen {
-  /** How long it watched live peers [100]. */
+  /** The number of hours for which live peers were observed (default: 100). */
   readonly hours?: number;
   /**
-   * Detection times in ms, ten of each; null for a crash that nobody noticed, and a list for one with several
-   * observers.
+   * Detection times in ms, each of which stands for ten crashes. Null means that the crash went undetected,
+   * and a list gives the times of several observers.
    */
   readonly times?: readonly (number | null | readonly number[])[];
   readonly falsePositives?: number;
@@ -194,7 +194,7 @@ test.each<[string, Seen[], string[]]>([
   expect(said(run(...settings))).toEqual(statements);
 });
 
-/** Three settings, of which the fastest has a flaw. */
+/** Builds a run of three configurations, of which the fastest is ruled out, for example by a failed check. */
 function flawed(flaw: {
   readonly checks?: readonly Partial<CheckResult>[];
   readonly warnings?: readonly ResultWarning[];
@@ -395,7 +395,7 @@ test('a setting that was not measured does not hide that the others missed every
   expect(run({ times: [null] }, {}).findings).toMatchObject([{ kind: 'nothing to compare', crashes: 10 }]);
 });
 
-/** A run of real systems with these changes to their rows. */
+/** Builds the result of a run of real systems, with one row for each function in `changes`. */
 function realRun(...changes: readonly ((row: Row) => Partial<Row>)[]): Result {
   const given = run(...changes.map(() => ({})));
   const scenarios = given.scenarios.map((scenario) => ({
@@ -425,7 +425,9 @@ test.each([
   expect(describeFindings(given)[0]!.text).toBe(headline);
 });
 
-/** Two scenarios, each with only the configurations at these indexes. */
+/**
+ * Splits a result into two scenarios. Each scenario keeps only the configurations at the indexes in its list.
+ */
 function inTwoScenarios(given: Result, ...kept: readonly [number[], number[]]): Result {
   const [scenario] = given.scenarios as [Result['scenarios'][0]];
   const scenarios = kept.map((indexes, i) => ({

@@ -8,7 +8,10 @@ import type { ScenarioScoringInput } from './aggregation/candidate-tally.ts';
 import { dropIndividualCrashes, ScenarioTally } from './aggregation/scenario-tally.ts';
 import { buildScoringPlan, type ScoringPlan, type TrialScore, TrialScorer } from './trial.ts';
 
-/** Returns the follow-up that makes worker threads score each trial of a scenario. */
+/**
+ * Returns the instructions with which worker threads score each trial of a scenario as soon as they have
+ * simulated it.
+ */
 export function createScoringFollowUp(planned: PlannedScenario): TrialFollowUp {
   return createFollowUpFromScoringPlan(buildScoringPlan(planned));
 }
@@ -18,8 +21,8 @@ export function createFollowUpFromScoringPlan(plan: ScoringPlan): TrialFollowUp 
 }
 
 /**
- * Creates the function that scores each finished trial. Worker threads import this export by the module URL
- * of this file.
+ * Creates the function with which a worker thread scores each trial that it has simulated. Worker threads
+ * look this export up by name.
  */
 export const followUp: TrialFollowUpFactory<ScoringPlan, TrialScore> = async (plan) => {
   const scorer = await TrialScorer.create(plan);
@@ -37,10 +40,10 @@ export function buildTrialAggregationPlan(planned: PlannedScenario): TrialAggreg
 }
 
 /**
- * Loads the detectors of a plan and returns a factory of accumulators. Each accumulator scores and aggregates
- * one group of trials.
- * @returns the factory. Its `isEarly` argument says whether the group may be among the first trials, whose
- * per-trial details are kept.
+ * Loads a scenario's detectors, and returns a function that creates accumulators. Each accumulator scores a
+ * group of trials and adds up their scores.
+ * @returns a function whose `isEarly` argument says whether the group may contain the scenario's first
+ * trials. Only those trials keep the outcome of each crash.
  */
 export async function createTrialAggregatorFactory({
   judged,

@@ -1,4 +1,7 @@
-/** Converts the frontier of a heartbeat-interval sweep into the finding that reports and programs read. */
+/**
+ * For a run that compares several heartbeat intervals, builds the finding that lists the best configuration
+ * at each interval.
+ */
 import type { Finding, IntervalSweepStep, ScenarioResult } from '../../base/result.ts';
 import { resolveFalsePositiveBudget } from './budget.ts';
 import { reliesOnThresholds } from './choice.ts';
@@ -13,8 +16,9 @@ import {
 import type { ScenarioGroup } from './summary.ts';
 
 /**
- * Returns the `interval frontier` finding if `group` is the main group of a sweep. Returns an empty list for
- * other groups, and for a sweep in which no interval has an eligible configuration.
+ * Returns the finding that lists the best configuration at each heartbeat interval of a sweep. The finding
+ * belongs to the interval that the headline describes, so the list is empty for the groups of other
+ * intervals. It is also empty if no interval has an eligible configuration.
  */
 export function buildIntervalFrontierFindings(
   group: ScenarioGroup,
@@ -25,8 +29,8 @@ export function buildIntervalFrontierFindings(
 }
 
 /**
- * Orders the groups of a run for reporting, so that the main group of each sweep comes before the sweep's
- * other intervals.
+ * Orders groups of scenarios for the report. Within a sweep over heartbeat intervals, the interval that the
+ * headline describes comes first.
  */
 export function sortMainSweepGroupsFirst(
   groups: readonly ScenarioGroup[],

@@ -16,8 +16,8 @@ export interface HeartbeatIntervalSweep {
   /** One group of results for each heartbeat interval, shortest interval first. */
   readonly groups: readonly ScenarioGroup[];
   /**
-   * The group that the headline describes: the recommended interval, or else the scenarios' own, or else the
-   * first one listed.
+   * The results at the heartbeat interval that the headline describes. This is the recommended interval if
+   * there is one. If not, it is the interval in the scenario files, or the first interval of the sweep.
    */
   readonly main: ScenarioGroup;
 }
@@ -27,8 +27,8 @@ export interface IntervalFrontierPoint extends FastestWithinBudget {
   readonly interval: Ms;
   readonly group: ScenarioGroup;
   /**
-   * The names of scenarios that have valid results at other intervals but not at this interval. If any are
-   * missing, the verdict is never `within budget`.
+   * The names of the scenarios that have valid results at other heartbeat intervals, but not at this
+   * interval. If the list is not empty, the verdict is never `within budget`.
    */
   readonly missing: readonly string[];
   /**
@@ -80,8 +80,8 @@ function getInterval({ scenarios }: ScenarioGroup): Ms {
 }
 
 /**
- * Returns one frontier point for each group, in the order of the groups. A run without a sweep has a single
- * point.
+ * Returns the fastest configuration within the false-positive budget at each heartbeat interval, in the order
+ * of `groups`. A run with a single interval gives a single entry.
  */
 export function computeIntervalFrontier(
   { groups }: Pick<HeartbeatIntervalSweep, 'groups'>,
@@ -119,8 +119,9 @@ function listScenarioNames({ configurations }: ScenarioGroup): string[] {
 }
 
 /**
- * Returns the fastest point that is within the budget and passes the traffic thresholds. Without a traffic
- * threshold there is no recommendation, because the acceptable cost of speed is unknown.
+ * Returns the heartbeat interval to recommend: the one with the fastest detection that is within the
+ * false-positive budget and passes the traffic thresholds. Without a traffic threshold, nothing is
+ * recommended, because it is unknown how much traffic the user accepts.
  */
 export function findRecommendedFrontierPoint(
   points: readonly IntervalFrontierPoint[],
@@ -131,9 +132,9 @@ export function findRecommendedFrontierPoint(
 }
 
 /**
- * Returns the names of the scenarios in which the next faster configuration exceeds the budget, highest rate
- * first. A configuration of the same detector is preferred, because users would try its next shorter timeout
- * first.
+ * Explains what prevents faster detection: returns the scenarios in which the next faster configuration
+ * exceeds the false-positive budget, highest rate first. A configuration of the same detector is preferred,
+ * because users would try a shorter timeout first.
  */
 function findLimitingScenarios(
   chosen: ConfigurationSummary,

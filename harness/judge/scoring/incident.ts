@@ -22,8 +22,8 @@ export interface PeerIncarnationHistory extends IncarnationHeartbeats {
   /** How the peer's incarnation ended. Absent if the observation ended first. */
   readonly ending?: 'restarted' | 'gone';
   /**
-   * Set if the heartbeats are placeholders, because the protocol makes its own decisions or no heartbeat
-   * arrived.
+   * Set if the heartbeats in this history are placeholders rather than real arrivals. That is the case if no
+   * heartbeat arrived, or if a protocol such as SWIM does not report what it received.
    */
   readonly isImplied?: true;
   /**
@@ -32,8 +32,8 @@ export interface PeerIncarnationHistory extends IncarnationHeartbeats {
    */
   readonly ownInterval?: Ms;
   /**
-   * Converts an observation time to clock time. The two differ if the observation's time excludes pauses of
-   * the observer.
+   * Converts a time in this history to clock time. The two differ if pauses of the observer were cut out of
+   * the history.
    */
   time?(at: Ms): Ms;
 }
@@ -78,7 +78,7 @@ export function replayPeerIncarnation(
 /** An incident shows at most this many heartbeats before the gap. */
 const MAX_SHOWN_HEARTBEATS = 20;
 
-interface Silence {
+interface GapToExplain {
   readonly kind: Incident['kind'];
   /** The index of the last heartbeat before the gap. */
   readonly row: number;
@@ -93,7 +93,7 @@ interface Silence {
 export function buildIncident(
   life: PeerIncarnationHistory,
   { deadlines }: Pick<ReplayedDeadlinesAndSuspicions, 'deadlines'>,
-  { kind, row, suspected }: Silence,
+  { kind, row, suspected }: GapToExplain,
   scenarioInterval: Ms,
   memory?: number,
 ): Incident {
@@ -126,9 +126,9 @@ export function findHeartbeatIndexBeforeSuspicion(
   suspected: Ms,
 ): number {
   let row = lowerBound(at, suspected) - 1;
-  // A heartbeat that arrives at the instant of the suspicion ends the gap if the previous deadline had
-  // passed, as after a stall of the observer. If that deadline had not passed, the heartbeat itself caused
-  // the suspicion.
+  // A heartbeat can arrive at the very instant of the suspicion, as after a stall of the observer. If the
+  // previous deadline had passed, that heartbeat ends the gap, and the earlier heartbeat is returned. If not,
+  // the new heartbeat's own deadline caused the suspicion.
   if (row >= 0 && deadlines[row]! <= suspected) return row;
   while (at[row + 1] === suspected) row++;
   return row;
@@ -159,7 +159,10 @@ export function buildFalsePositiveIncident(
   };
 }
 
-/** The number of heartbeat intervals before a protocol's suspicion in which to look for the cause. */
+/**
+ * If a protocol such as SWIM wrongly suspects a peer, a pause or partition up to this many heartbeat
+ * intervals earlier is taken as the cause. The number is a judgement call.
+ */
 const CAUSE_LOOKBACK_INTERVALS = 5;
 
 /**
@@ -230,7 +233,10 @@ function findOverlappingDisruptions(
   return met.filter((disruption) => disruption.from < until && disruption.until > from);
 }
 
-/** A gap of up to this many heartbeat intervals is normal, and is not attributed to a pause or partition. */
+/**
+ * A gap of up to this many heartbeat intervals is normal, and is not attributed to a pause or partition. The
+ * limit is a judgement call.
+ */
 const MAX_NORMAL_GAP_INTERVALS = 1.5;
 
 function findGapCause(life: PeerIncarnationHistory, row: number, allowed: Ms, interval: Ms): IncidentCause {
@@ -265,10 +271,11 @@ function findGapCause(life: PeerIncarnationHistory, row: number, allowed: Ms, in
 }
 
 /**
- * A heartbeat is off schedule if it was sent late by more than `part` of an interval, and by more than
- * `usual` times the largest recent deviation.
+ * The limits from which a heartbeat counts as sent late by a paused sender. The delay must exceed the
+ * fraction `part` of a heartbeat interval, and `usual` times the largest recent deviation from the schedule.
+ * Both values are judgement calls.
  */
-const OFF_SCHEDULE = { part: 0.05, usual: 3 };
+const LATE_SEND_LIMITS = { part: 0.05, usual: 3 };
 
 /**
  * Returns whether missing sequence numbers were skipped by a paused sender rather than lost. The sign of a
@@ -290,12 +297,12 @@ function wasSenderPaused(
   const late = (i: number): Ms => sentAt[i + 1]! - sentAt[i]! - interval * (seq[i + 1]! - seq[i]!);
   let usual = 0;
   for (let i = first; i < row; i++) usual = Math.max(usual, Math.abs(late(i)));
-  return late(row) > Math.max(OFF_SCHEDULE.part * interval, OFF_SCHEDULE.usual * usual);
+  return late(row) > Math.max(LATE_SEND_LIMITS.part * interval, LATE_SEND_LIMITS.usual * usual);
 }
 
 /**
- * Blames a slow detection on the longest gap that the detector still remembers. Returns undefined unless the
- * timeout was shorter before that gap.
+ * Explains a slow detection by the longest gap that is still in the detector's window, because such a gap
+ * raises an adaptive timeout. Returns undefined if the timeout was no shorter before that gap.
  */
 function findLearnedGap(
   { at }: PeerIncarnationHistory,

@@ -5,10 +5,16 @@ import type { RecordedTrial } from '../../trace/trace.ts';
 import { buildLinkTimelines } from './description.ts';
 import type { TrialPairOpinions } from './pairs.ts';
 
-/** Draws the first trial of each protocol. These trials have the same faults, so they share the charts. */
+/**
+ * Collects the data for a scenario's timeline charts from the first trial of each protocol. Those trials have
+ * the same faults, so all protocols are drawn in the same charts.
+ */
 export class LinkPictureCollector {
   readonly #planned: PlannedScenario;
-  /** The labels of the protocols that have been drawn; '' stands for plain heartbeats. */
+  /**
+   * The labels of the protocols whose first trial has been drawn. The empty string stands for trials without
+   * a protocol.
+   */
   readonly #drawnProtocols = new Set<string>();
   #pictures: ReturnType<typeof buildLinkTimelines> = { links: [], linksLeftOut: 0 };
 
@@ -31,7 +37,8 @@ export class LinkPictureCollector {
   }
 
   /**
-   * In a real system, faults strike the current leader, so only one trial of a real system fits the charts.
+   * Returns whether a trial can be added to the timeline charts. With real systems, only one trial is drawn:
+   * faults hit the current leader, so no two trials have the same faults.
    */
   #canDraw({ plan }: RecordedTrial): boolean {
     if (this.#planned.cluster !== 'real') return true;

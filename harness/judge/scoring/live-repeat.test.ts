@@ -10,7 +10,10 @@ import { compareSimulatedAndLiveRates } from './live-repeat.ts';
 
 const base: ScenarioResult = { ...SAMPLE_RUN_RESULT.scenarios[0]!, invalid: [], checks: [], warnings: [] };
 
-/** The first row is `fixed 300ms`, the second `patient 3s`. */
+/**
+ * Builds rows with the given numbers of false positives. The first row is `fixed 300ms`, and the second is
+ * `patient 3s`.
+ */
 function rowsWith(hours: number, counts: readonly number[]): Row[] {
   return counts.map((count, i) => {
     const row = base.rows[i]!;
@@ -29,7 +32,10 @@ function rowsWith(hours: number, counts: readonly number[]): Row[] {
   });
 }
 
-/** 12 link-hours simulated, 6 link-minutes live. */
+/**
+ * Builds the result of a scenario that ran simulated for 12 link-hours, and was then repeated live for 6
+ * link-minutes.
+ */
 function repeated(simulatedCounts: readonly number[], liveCounts: readonly number[]): Result {
   const scenarios: ScenarioResult[] = [
     { ...base, cluster: 'simulated', rows: rowsWith(12, simulatedCounts) },

@@ -1,6 +1,7 @@
 /**
- * Compares simulated scenarios with their live repeats, which rerun them on real processes. The observed
- * times differ a hundredfold, so rates are compared rather than counts.
+ * Compares simulated scenarios with their live repeats, which rerun them on real processes. A simulation
+ * usually covers far more time than its live repeat, so false positives are compared by rate rather than by
+ * count.
  */
 
 import type { Finding, LiveAgreement, LiveRepeatFigures, ScenarioResult } from '../../base/result.ts';
@@ -25,7 +26,8 @@ export function buildLiveRepeatFindings(
   const reason = planned.flatMap((scenario) => scenario.invalid)[0];
   // The run was interrupted before any live repeat ended.
   if (valid.length === 0 && reason === undefined) return [];
-  // Scenarios differ in their rates, so the simulated side leaves out those without a valid live repeat.
+  // Scenarios differ in their false-positive rates. For a fair comparison, only simulated scenarios that have
+  // a valid live repeat are included.
   const [simulation] = groupScenarios(
     scenarios.filter(({ id }) => valid.some(({ repeats }) => repeats === id)),
   );
@@ -65,8 +67,8 @@ export function compareSimulatedAndLiveRates(
   if (simulated.value === null || live.value === null) return 'no interval';
   if ((live.low ?? 0) > getUpperBound(simulated)) return 'higher live';
   if (getUpperBound(live) < (simulated.low ?? 0)) return 'lower live';
-  // A missing bound lies beyond the point estimate, so intervals that overlap when the estimate replaces the
-  // bound certainly overlap.
+  // If a confidence bound is missing, the point estimate is used instead. The true bound lies further out, so
+  // an overlap found this way is certain.
   const overlaps =
     (live.low ?? live.value) <= (simulated.high ?? simulated.value) &&
     (simulated.low ?? simulated.value) <= (live.high ?? live.value);

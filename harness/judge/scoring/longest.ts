@@ -17,7 +17,10 @@ export interface LongestFalsePositive extends CountedFalsePositive {
   readonly pair: number;
 }
 
-/** Returns the longest false positive among the previous longest and the false positives of one more pair. */
+/**
+ * Returns the longest false positive so far, after considering the false positives of one more observer–peer
+ * pair.
+ */
 export function updateLongestFalsePositive(
   before: LongestFalsePositive | undefined,
   score: PairScore,
@@ -36,8 +39,8 @@ interface LongestParts {
 }
 
 /**
- * Tracks a candidate's longest false positive over all trials. Heartbeats are replayed only when a new
- * maximum is found, which is rare after the first trials.
+ * Tracks a candidate's longest false positive over all trials, with an explanation of it. Building the
+ * explanation needs a replay, but that happens only for a new maximum, which is rare after the first trials.
  */
 export class LongestFalsePositiveTally {
   readonly #candidate: Candidate;

@@ -99,7 +99,7 @@ test('the definition for thresholds mentions the tag cause if the metric has it'
 });
 
 test('names of aggregates have no rounding errors', () => {
-  // 100 × 0.07 is 7.000000000000001
+  // In floating point, 100 × 0.07 is 7.000000000000001, so the percentile must be rounded.
   expect([
     formatAggregateId({ quantile: 0.07 }),
     formatAggregateId({ quantile: 0.9999 }),

@@ -12,8 +12,8 @@ import type { MetricPrecondition } from './checks/unmeasured.ts';
 import type { ThresholdEstimate } from './checks/verdict.ts';
 
 /**
- * The definition of a per-candidate metric. Every field after `compute` is optional. Metrics of a whole
- * scenario are in `overhead.ts`.
+ * The definition of a metric that has one value per candidate. Every field after `compute` is optional.
+ * Metrics of a whole scenario are in `overhead/overhead.ts`.
  */
 export interface MetricDefinition extends Omit<MetricInfo, 'scope'> {
   /**
@@ -23,13 +23,13 @@ export interface MetricDefinition extends Omit<MetricInfo, 'scope'> {
    */
   compute(evidence: Evidence, aggregate?: ThresholdAggregate): Estimate;
   /**
-   * The aggregates that results show, such as p50 and p99, if the metric has one value per event (such as a
-   * crash). A threshold may use any quantile.
+   * For a metric with one value per event, such as detection time: the statistics that results show, such as
+   * the mean, p50 and p99. A threshold may use any other quantile too.
    */
   readonly aggregates?: Readonly<Partial<Record<AggregateId, ShownAggregate>>>;
   /**
-   * The reason why the metric has no CI although it is subject to chance. The reason is added to each
-   * estimate as a note.
+   * The reason why the metric has no confidence interval, although its value varies by chance. Each estimate
+   * of the metric carries this text as a note.
    */
   readonly unbounded?: string;
   /** Set if the metric is also computed for each scored phase. */
@@ -45,8 +45,8 @@ export interface MetricDefinition extends Omit<MetricInfo, 'scope'> {
    */
   forThreshold?(evidence: Evidence, threshold: ThresholdMeasurementOptions): ThresholdEstimate;
   /**
-   * Set if the metric is a time that a restart or the end of a trial can censor. Provides the timed events
-   * and the wording for messages about them.
+   * Set if the metric is a waiting time, such as detection time, that a restart or the end of a trial can cut
+   * short. `eventsIn` returns the measured times, and `words` describes them in messages.
    */
   readonly timed?: {
     readonly words: CensoredEventWording;
@@ -79,8 +79,8 @@ export interface MetricDefinition extends Omit<MetricInfo, 'scope'> {
   /** An alternative metric name that thresholds accept. */
   readonly alias?: string;
   /**
-   * Returns the smallest sample with which a perfect detector would pass the threshold. If absent, any sample
-   * is enough.
+   * Returns how much data a run needs before even a perfect detector could pass a threshold on this metric,
+   * such as 29 crashes for a p90. If absent, any amount is enough.
    */
   needs?(threshold: Threshold): RequiredSample;
   /**
@@ -109,15 +109,15 @@ export type AggregateId = 'mean' | `p${number}`;
 
 interface ShownAggregate extends Pick<MetricDefinition, 'perPhase' | 'compare'> {
   /**
-   * The definition of this aggregate. Defaults to the metric's definition with a prefix such as "Median", so
-   * that text must read well after the prefix.
+   * The definition of this statistic, such as of `detection_time_p50`. The default is the metric's definition
+   * with a prefix such as "Median", so that definition must read well after the prefix.
    */
   readonly definition?: string;
 }
 
 /**
- * The per-trial data that a comparison of two results tests: detection times, undetected crashes, or amounts
- * per observed time. Sizes are not subject to chance, so one value from each side is enough.
+ * The kind of data that `compare` tests to decide whether a metric differs between two results. `sizes`
+ * covers traffic and memory, which are treated as exact, so one value from each result is enough.
  */
 export type MetricComparisonKind =
   | 'detection times'
@@ -133,8 +133,8 @@ export type ThresholdMeasurementOptions = Pick<Threshold, 'aggregate' | 'confide
 interface RequiredSample {
   readonly of: keyof PlannedSampleSizes;
   /**
-   * The minimum sample size. Absent for a count, which needs no minimum but always passes if there is nothing
-   * to count.
+   * The minimum sample size. Absent for a threshold on a count, which needs no minimum. Such a threshold
+   * always passes if the scenario has nothing to count.
    */
   readonly least?: number;
 }
@@ -174,8 +174,8 @@ export interface TraceReplayMeasurements {
   /** The mean duration of a false positive, or null if there were none. */
   readonly falsePositiveDuration: Ms | null;
   /**
-   * The suspicions that outlasted their allowance. Absent if there were none, and for points of a trade-off
-   * curve, which skip this check.
+   * The suspicions that outlasted their allowance. Absent if there were none. Also absent for the points of a
+   * trade-off curve, whose replays do not look for them.
    */
   readonly persistent?: PersistentSuspicions;
   /** Confidence bounds. Present only if the replay was asked to compute CIs. */
@@ -183,7 +183,8 @@ export interface TraceReplayMeasurements {
     readonly accuracy: ConfidenceBounds;
     readonly falsePositiveDuration: ConfidenceBounds;
     /**
-     * The scored time divided by the longest gap, which is the number of opportunities for another such gap.
+     * How many gaps as long as the trace's longest gap would fit into the scored time. Confidence bounds
+     * treat this as the number of independent chances for a suspicion.
      */
     readonly chances: number;
   };

@@ -1,4 +1,7 @@
-/** Adds a row to a copy of the sources, and finds the metric wherever metrics are used. */
+/**
+ * Adds a new metric to the metric table in a copy of the sources, and checks that it appears wherever metrics
+ * are used.
+ */
 import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execaNode } from 'execa';
@@ -73,7 +76,7 @@ test('one row adds a metric to results, thresholds, comparisons and targets', as
 
   const pair = ['--pair', 'fixed timeout=300ms=fixed timeout=600ms'];
   const compared = JSON.parse(await flatline('compare', '300ms.json', '600ms.json', ...pair, '--json'));
-  // the row gives no interval, so nothing tells a difference from chance
+  // The new metric has no confidence interval, so `compare` cannot tell a real difference from chance.
   expect(compared.scenarios[0].rows[0].comparisons).toContainEqual(
     expect.objectContaining({ metric: 'slowest_detection', a: quick, b: late, verdict: 'inconclusive' }),
   );

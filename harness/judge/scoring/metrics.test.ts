@@ -18,7 +18,10 @@ const allMetrics = () => Object.keys(thresholdMetrics).map(requireMetric);
 const idsOf = (rows: readonly { id: string }[]) => rows.map(({ id }) => id);
 const MEDIAN = { quantile: 0.5 };
 
-/** For each event, how long each of its observers took. */
+/**
+ * Builds detection statistics. Each argument is one event, such as a crash, with the time that each of its
+ * observers took.
+ */
 function events(...all: number[][]) {
   const tally = new EventDetectionTally();
   for (const times of all) tally.add(times.map((time) => ({ kind: 'detected', time })));
@@ -41,7 +44,7 @@ const cluster: ClusterEvidence = {
 const lateness = new LatenessTally();
 for (const late of [1.5, 2.5, 3.5]) lateness.add(late);
 
-// 16 observations of 5 crashes: 9 detected, 3 missed, 4 censored
+// The evidence has 16 observations of 5 crashes: 9 detected, 3 missed and 4 censored.
 const evidence = buildCrashEvidence(
   [
     [buildTestCrashOutcome(0, { already: true }), buildTestCrashOutcome(200), buildTestCrashOutcome(500)],
@@ -76,11 +79,12 @@ const evidence = buildCrashEvidence(
 
 describe('each metric has its value, unit and direction', () => {
   test.each([
-    // the 8th of 16 observations
+    // The median is the 8th of the 16 observations.
     ['detection_time_p50', 700, 'ms', 'lower'],
-    // (3250 + 7 × 5000) / 16
+    // The 7 undetected observations count as 5000 ms each, so the mean is (3250 + 7 × 5000) / 16.
     ['detection_time_mean', 2390.625, 'ms', 'lower'],
-    // the 3rd of 5 crashes: 0, 100, 150 and 500, 700, 900
+    // The median is the 3rd of 5 crashes. The fastest three take 0, 100 and 150 ms for their first observer,
+    // and 500, 700 and 900 ms for their last.
     ['first_detection_p50', 150, 'ms', 'lower'],
     ['full_detection_p50', 900, 'ms', 'lower'],
     ['already_suspected', 1 / 16, 'share', 'lower'],
@@ -98,11 +102,12 @@ describe('each metric has its value, unit and direction', () => {
     ['excused_suspicions', 1 + 5 + 15, 'count', 'neither'],
     ['false_positive_rate', 40 / 2, '1/h', 'lower'],
     ['false_positive_duration', 72_000 / 40, 'ms', 'lower'],
-    // 72 s of 2 h, and 7.2 s of 1 h
+    // Live peers were suspected for 72 s in 2 hours, and for 7.2 s in the hour without partitions.
     ['query_accuracy', 0.99, 'share', 'higher'],
     ['query_accuracy_reachable', 0.998, 'share', 'higher'],
     ['unreachable_time_p50', 320, 'ms', 'neither'],
-    // the 3rd of all 6 waits, and the median of the last ones
+    // The median time to trust a peer again is the 3rd of all 6 times. Convergence uses only the slowest
+    // observer of each partition.
     ['retrust_time_p50', 30, 'ms', 'lower'],
     ['convergence_time_p50', 70, 'ms', 'lower'],
     ['write_outage_p50', 1300, 'ms', 'lower'],
@@ -167,7 +172,7 @@ describe('what was not measured has no value', () => {
     ['retrust_time_p50', 'partitions'],
     ['write_outage_p50', 'faults'],
   ])('the upper bound of %s, for lack of %s', (id, what) => {
-    // 0.5^6 < 0.025 < 0.5^5
+    // An upper bound on the median needs 6 events, because 0.5^6 < 0.025 < 0.5^5.
     expect(estimate(id, evidence)).toMatchObject({ high: null, note: `an upper bound needs 6 ${what}` });
   });
 });
@@ -291,7 +296,7 @@ describe('a threshold', () => {
   });
 
   test('on the false positive rate agrees with the figure in the table', () => {
-    // 8 in 8 s
+    // The evidence has 8 false positives in 8 seconds.
     const blocks = buildFalsePositiveEvidence([1, 1, 1, 1, 1, 1, 1, 1]);
     const { value } = requireMetric('false_positive_rate').forThreshold!(blocks, {
       confidence: 0.95,
@@ -300,12 +305,12 @@ describe('a threshold', () => {
   });
 
   test.each([
-    // 0.9^29 < 0.05 < 0.9^28
+    // An upper bound on p90 needs 29 crashes, because 0.9^29 < 0.05 < 0.9^28.
     ['detection_time', { aggregate: { quantile: 0.9 }, op: '<=' }, { of: 'crashes', least: 29 }],
-    // 0.1^2 < 0.05 < 0.1
+    // A lower bound on p90 needs 2 crashes, because 0.1^2 < 0.05 < 0.1.
     ['detection_time', { aggregate: { quantile: 0.9 }, op: '>' }, { of: 'crashes', least: 2 }],
     ['detection_time', { aggregate: 'avg' }, { of: 'crashes', least: 10 }],
-    // 1.645² × (1 / 0.1 − 1) = 24.3
+    // The Wilson bound falls below 10% after 1.645² × (1 / 0.1 − 1) = 24.3 crashes.
     ['already_suspected', { value: 0.1 }, { of: 'crashes', least: 25 }],
     ['missed', {}, { of: 'restarts' }],
     ['undetected', {}, { of: 'crashes' }],
@@ -313,18 +318,19 @@ describe('a threshold', () => {
     ['false_positives', { tags: { cause: 'clean' } }, { of: 'observedTime' }],
     ['false_positives', { tags: { cause: 'stall' } }, { of: 'stalls' }],
     ['false_positives', { tags: { cause: 'partition' } }, { of: 'partitions' }],
-    // ln 20 = 2.995732 events at 2 per hour take 1.497866 h
+    // Without false positives, the upper bound is ln 20 = 2.995732 events. That is below 2 per hour after
+    // 1.497866 hours.
     [
       'false_positive_rate',
       { value: 2 },
       { of: 'observedTime', least: expect.closeTo(5_392_318, 0) as number },
     ],
     ['false_positive_duration', {}, { of: 'blocks', least: 8 }],
-    // 0.99^299 < 0.05 < 0.99^298
+    // Showing an accuracy of 99% needs 299 time blocks, because 0.99^299 < 0.05 < 0.99^298.
     ['query_accuracy', { value: 0.99 }, { of: 'blocks', least: 299 }],
-    // 5 would do, but no interval comes from fewer than 8
+    // Five time blocks would show an accuracy of 50%, but a confidence interval always needs at least 8.
     ['query_accuracy', { value: 0.5 }, { of: 'blocks', least: 8 }],
-    // 0.5^5 < 0.05 < 0.5^4
+    // A one-sided bound on the median needs 5 partitions, because 0.5^5 < 0.05 < 0.5^4.
     ['unreachable_time', {}, { of: 'partitions', least: 5 }],
     ['retrust_time', {}, { of: 'partitions', least: 5 }],
     ['write_outage', {}, { of: 'crashes', least: 5 }],
@@ -382,7 +388,7 @@ describe('a replay', () => {
 
   test('counts the rate for a target anew', () => {
     const { replayedForThreshold } = requireMetric('false_positive_rate');
-    // 9 in half an hour
+    // Nine false positives in half an hour are 18 per hour.
     expect(replayedForThreshold!({ ...plain, falsePositives: 9 }, { confidence: 0.95 } as never).value).toBe(
       18,
     );

@@ -16,7 +16,7 @@ function heard(at: number[], sentAt = at, starts = [0]) {
   return { at: Float64Array.from(at), sentAt: Float64Array.from(sentAt), seq, starts, stalls: [] };
 }
 
-/** A trial of one second with a 10 ms interval, scored from 100 ms on. */
+/** Builds the scoring input for a one-second trial with a 10 ms heartbeat interval, scored from 100 ms on. */
 function view(
   truth: Partial<PairGroundTruth> = {},
   given: Partial<PairScoringContext> = {},
@@ -41,7 +41,10 @@ function view(
   };
 }
 
-/** Trust from 5 ms on; the first of `flips` is a suspicion. */
+/**
+ * Builds an opinion that trusts the peer from 5 ms on, and then alternates between suspect and trust at each
+ * of the given times.
+ */
 const opinion = (...flips: number[]) => new OpinionTimeline('suspect', [5, ...flips]);
 
 const crashed = buildTestNodeLife(0, 500, { crashed: true });
@@ -50,7 +53,8 @@ const restarted = buildTestNodeLife(700, 1000, { incarnation: 1 });
 test('a pair with a false positive, a partition and a crash', () => {
   const pair = view({ lives: [crashed], blocked: [span(280, 330)] });
   expect(scoreObservation(pair, opinion(200, 210, 300, 345, 560))).toEqual({
-    // the last heartbeat was sent 23 ms before the crash: 2.3 intervals
+    // The last heartbeat was sent 23 ms, or 2.3 intervals, before the crash. The crash's position in the
+    // interval is therefore 0.3.
     crashes: [{ crash: 'n1.0', share: 0.3, kind: 'detected', time: 60, already: false, wavered: false }],
     discarded: [],
     falsePositives: [
@@ -179,7 +183,7 @@ describe('the time in which a peer is up', () => {
   const lives = [buildTestNodeLife(0, 300), buildTestNodeLife(400, 600, { incarnation: 1 }), restarted];
 
   test('begins 50 ms after the first heartbeat of each new life', () => {
-    // the heartbeat at 405 ms is a late one of the first life
+    // The heartbeat that arrives at 405 ms is a delayed heartbeat from the peer's first incarnation.
     const fresh = heard([5, 405, 420, 730], [4, 295, 419, 729], [0, 2, 3]);
     expect(computeObservedTime(view({ lives }, { fresh })).up).toEqual([
       span(0, 300),

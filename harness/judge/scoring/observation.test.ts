@@ -9,8 +9,8 @@ const END = 1000;
 const whole: NodeIncarnation = { incarnation: 0, from: 0, until: END, crashed: false, bracket: 0 };
 
 /**
- * A pair without faults and a heartbeat every 10 ms, scored from 100 ms on. `flips` begin with a change to
- * trust.
+ * Builds the scoring input for one observer and one peer, with no faults and a heartbeat every 10 ms, scored
+ * from 100 ms on. `flips` are the times at which the opinion changes, starting with a change to trust.
  */
 function view(
   flips: readonly number[],
@@ -56,7 +56,7 @@ describe('a crash', () => {
     const seen = (stopped: boolean) => scoreObservation(...view([5], { lives }, { stopped })).crashes;
     expect(seen(true)).toMatchObject([{ kind: 'censored', observerEnded: true }]);
     expect(seen(false)[0]).not.toHaveProperty('observerEnded');
-    // a restart decides before
+    // If the peer restarts before the trial is stopped, the crash counts as missed rather than cut short.
     const missed = scoreObservation(...view([5], { lives: crashAt(500, 900) }, { stopped: true }));
     expect(missed.crashes[0]).not.toHaveProperty('observerEnded');
   });
@@ -103,7 +103,8 @@ describe('a crash', () => {
     const precise = scoreObservation(...view([5, 560], { lives: crashAt(500, undefined, 0.5) }));
     expect(precise).toMatchObject({ crashes: [{ time: 60 }], discarded: [] });
     const imprecise = scoreObservation(...view([5, 498, 499, 560], { lives: crashAt(500, undefined, 4) }));
-    // and no suspicion is a false positive while the peer may have been down
+    // The time of the crash is uncertain. A suspicion while the peer may already have been down is not a
+    // false positive.
     expect(imprecise).toMatchObject({ crashes: [], discarded: ['n1.0'], falsePositives: [] });
   });
 
@@ -151,9 +152,9 @@ describe('a false positive', () => {
     ['stall', { senderStalls: [{ from: 280, until: 320 }] }, false],
     ['stall', { observerStalls: [{ from: 291, until: 299 }] }, true],
     ['partition', { blocked: [{ from: 250, until: 295 }] }, false],
-    // a stall takes precedence over a partition
+    // If a stall and a partition both explain a false positive, the stall is reported as its cause.
     ['stall', { senderStalls: [{ from: 295, until: 296 }], blocked: [{ from: 250, until: 295 }] }, false],
-    // both ended before the last heartbeat was sent
+    // Both faults ended before the last heartbeat was sent, so neither explains the false positive.
     ['clean', { blocked: [{ from: 250, until: 270 }], senderStalls: [{ from: 250, until: 280 }] }, false],
   ] as const)('has cause %s after %j', (cause, truth, byObserver) => {
     const { falsePositives } = scoreObservation(...view([5, 300, 340], truth as Partial<PairGroundTruth>));
@@ -165,7 +166,8 @@ describe('a false positive', () => {
     const { observedTime, suspected } = scoreObservation(
       ...view([5, 300, 340], { blocked: [{ from: 290, until: 340 }] }, { policy }),
     );
-    // two intervals longer than the partition, until the next heartbeat arrives
+    // Suspicions are allowed during the partition and for two more heartbeat intervals, until the next
+    // heartbeat arrives.
     expect(totalSpanDuration(observedTime)).toBe(830);
     expect(totalSpanDuration(suspected)).toBe(0);
   });

@@ -5,8 +5,8 @@ import type { ComparisonSamples } from '../../base/stats/paired-tests.ts';
 import type { CrashOutcome, PerObserver } from '../../base/stats/survival.ts';
 
 /**
- * With at least this many trials, a test uses whole trials as its sampling units. With fewer, it uses time
- * blocks or single crashes.
+ * With at least this many trials, a statistical test treats each trial as one sample. With fewer, each block
+ * of time or each crash is a sample. The limit is a judgement call.
  */
 export const MIN_TRIALS_FOR_PER_TRIAL_TEST = 20;
 
@@ -53,8 +53,9 @@ const buildCrashKeys = memoizeWeak((crashes: ScenarioResult['trials']['crashes']
 );
 
 /**
- * Pairs the detection times of the crashes that every observer detected on both sides. With enough trials,
- * the test samples (`amounts`) are sums per trial rather than single crashes.
+ * Pairs the detection times that two candidates had for the same crashes. A crash is included only if every
+ * observer detected it with both candidates. `amounts` holds the samples for a paired test: one sum per trial
+ * if there are enough trials, or else one time per crash.
  */
 export function pairDetectionTimes(
   a: ReadonlyMap<string, ObservedCrash>,

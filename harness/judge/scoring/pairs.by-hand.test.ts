@@ -16,14 +16,20 @@ const PROTOCOL: PatternConfiguration = { label: 'swim', name: 'swim', params: {}
 const crashed = (from: number, until: number, given = {}) =>
   buildTestNodeLife(from, until, { crashed: true, ...given });
 
-/** @param states by the time at which they begin */
+/**
+ * Builds the observation of n1 by the node `to`.
+ * @param states the observer's opinions, keyed by the time at which each begins
+ */
 const watching = (to: string, states: Record<number, string>, given: Partial<Observation> = {}) =>
   buildLiteralObservation({ from: 'n1', to }, [], {
     opinions: [Object.entries(states).map(([at, state]) => ({ state, at: Number(at) }))] as never,
     ...given,
   });
 
-/** @param lives of n1 */
+/**
+ * Builds the observer–peer pairs of a test trial.
+ * @param lives the incarnations of the peer n1
+ */
 const pairsIn = (
   lives: NodeIncarnation[],
   observations: Observation[],
@@ -53,7 +59,8 @@ test('a pair has the heartbeats that arrived, without duplicates, unless a proto
 describe('a protocol that decides by itself', () => {
   test('heard of a peer at the start of each life, and five intervals before it stopped trusting it', () => {
     const lives = [crashed(0, 200), crashed(300, 1500), crashed(1700, 2500), buildTestNodeLife(2800, 3000)];
-    // 800 and 2000 point to the very start and end of a life; 1650 and 1800 end no trust
+    // The suspicions at 800 and 2000 ms would put a placeholder heartbeat exactly at the start or end of an
+    // incarnation. The changes at 1650 and 1800 ms do not follow trust. None of the four adds a heartbeat.
     const states = {
       0: 'suspect',
       310: 'trust',
@@ -163,7 +170,7 @@ describe('the view of a pair', () => {
 
   test('has the settings of the scenario and the observed time', () => {
     const view = viewIn(buildLiteralTrial());
-    // warming up again takes 20 intervals
+    // The default rewarm period is 20 heartbeat intervals.
     expect(view).toMatchObject({
       scored,
       policy: { paused: 'trust', partitioned: 'trust' },

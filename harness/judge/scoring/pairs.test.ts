@@ -4,7 +4,8 @@ import { buildObserverPeerPairs } from './pairs.ts';
 const names = ['n1', 'n2', 'n3', 'n4'];
 
 /**
- * Who can notice that a member crashes at 5 s, if n1 leads. Opinions are when the others began to suspect it.
+ * Returns the nodes that are expected to detect the crash of a node at 5 s, in a cluster that n1 leads.
+ * `opinions` gives the time at which each other node began to suspect the crashed node.
  */
 const noticedBy = (crashed: string, judges: object, opinions: Readonly<Record<string, number>> = {}) => {
   const trial = {

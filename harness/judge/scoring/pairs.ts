@@ -19,7 +19,7 @@ import {
 /** One observer and one of its peers, in one trial. */
 export interface ObserverPeerPair {
   readonly observation: Observation;
-  /** The heartbeats that the observer received, without stale heartbeats. */
+  /** The heartbeats that the observer received, without duplicates and reordered heartbeats. */
   readonly fresh: FreshHeartbeats;
   readonly truth: PairGroundTruth;
 }
@@ -49,21 +49,23 @@ export function buildObserverPeerPair(trial: RecordedTrial, observation: Observa
 }
 
 /**
- * A protocol is assumed to have last heard from a peer this many heartbeat intervals before suspecting it.
+ * A protocol such as SWIM does not report which messages it received. Scoring assumes that it last heard from
+ * a peer this many heartbeat intervals before suspecting the peer, and blames faults in that time. The number
+ * is a judgement call.
  */
 const CAUSE_LOOKBACK_INTERVALS = 5;
 
 /**
- * Creates placeholder heartbeats for a protocol that makes its own decisions and does not report what it
- * received. There is one heartbeat at the start of each incarnation of the peer, and one shortly before each
- * suspicion.
+ * Creates placeholder heartbeats for a protocol with its own failure detection, such as SWIM, which does not
+ * report what it received. There is one heartbeat at the start of each incarnation of the peer, and one
+ * shortly before each suspicion.
  */
 function createPlaceholderHeartbeats(
   trial: RecordedTrial,
   { link, from, until, opinions }: Observation,
 ): FreshHeartbeats {
-  // A crash is scored only if the observer has a heartbeat from that incarnation, so omit crashes that this
-  // observer need not detect.
+  // A crash is scored only if the observer has a heartbeat from the crashed incarnation. To exclude the
+  // crashes that this observer is not expected to detect, those incarnations get no placeholder heartbeat.
   const lives = getTrialLookups(trial)
     .node(link.from)
     .lives.filter((life) => !life.crashed || shouldObserverDetectCrash(trial, link, life));

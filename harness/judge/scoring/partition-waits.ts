@@ -28,7 +28,7 @@ interface PartitionedPair {
   readonly end: Ms;
 }
 
-const NO_WAITS: PartitionWaits = { unreachable: [], retrust: [] };
+const NO_REACTION_TIMES: PartitionWaits = { unreachable: [], retrust: [] };
 
 /**
  * Measures the reaction to each partition that began in a scored phase, and during which both nodes stayed
@@ -41,11 +41,12 @@ export function measurePartitionWaits(
   up: readonly TimeSpan[],
 ): PartitionWaits {
   const { observed, blocked: partitions } = truth;
-  if (partitions.length === 0) return NO_WAITS;
+  if (partitions.length === 0) return NO_REACTION_TIMES;
   const unreachable: OpinionChangeDelay[] = [];
   const retrust: OpinionChangeDelay[] = [];
   for (const [i, partition] of partitions.entries()) {
-    // Each incarnation of the observer has its own observation, which covers its own partitions.
+    // If the observer restarts, each of its incarnations is scored separately. Skip the partitions that do
+    // not lie within this incarnation.
     if (partition.from < observed.from || partition.until > observed.until) continue;
     const uptime = up.find(({ from, until }) => from <= partition.from && partition.until <= until);
     const isScored = scored.some(({ from, until }) => from <= partition.from && partition.from < until);

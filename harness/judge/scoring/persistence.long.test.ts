@@ -1,4 +1,7 @@
-/** Persistent suspicions from the command line to the summary, in virtual time. */
+/**
+ * Tests suspicions that outlast their allowance end to end, from the command line to the summary, in
+ * simulated runs.
+ */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -9,8 +12,8 @@ import { createTestFolder } from '../../dev/testing/projects.ts';
 const api = JSON.stringify(new URL('../../index.ts', import.meta.url).href);
 
 /**
- * With `readmitAfter`, a suspected peer stays suspected for so many milliseconds although its heartbeats
- * arrive.
+ * Returns the source code of a test protocol. The protocol keeps suspecting a peer for `readmitAfter`
+ * milliseconds after the peer's heartbeats have resumed.
  */
 const pattern = (allowance = '') => `import { definePattern } from ${api};
 export default definePattern({
@@ -93,7 +96,7 @@ describe('a protocol that readmits a restarted node', () => {
       pattern('allowance: () => 10_000,'),
     );
     expect(exitCode).toBe(1);
-    // two observers in two trials
+    // Two observers in each of two trials give four persistent suspicions.
     expect(scenario().rows[0].persistent).toMatchObject({ count: 4, endless: 0 });
     expect(scenario().rows[0].metrics.query_accuracy.value).toBeLessThan(0.99);
   });

@@ -15,7 +15,7 @@ import { buildPairGroundTruth, type PairGroundTruth } from './truth.ts';
 
 const span = (from: number, until: number) => ({ from, until });
 
-/** A heartbeat every 10 ms in these spans, delivered after 1 ms. */
+/** Builds heartbeats that are sent every 10 ms during the given periods, and arrive 1 ms later. */
 function heartbeats(...spans: { from: number; until: number }[]) {
   const sentAt = spans.flatMap(({ from, until }) =>
     Array.from({ length: (until - from) / 10 }, (_, i) => from + 10 * i),
@@ -29,7 +29,9 @@ function heartbeats(...spans: { from: number; until: number }[]) {
   };
 }
 
-/** A trial of one second, scored from 100 ms on. The allowance of its detector is 50 ms. */
+/**
+ * Builds the scoring input for a one-second trial, scored from 100 ms on. The detector's allowance is 50 ms.
+ */
 function view(
   truth: Partial<PairGroundTruth> = {},
   given: Partial<PairScoringContext> = {},
@@ -55,7 +57,10 @@ function view(
   };
 }
 
-/** Trust from the first heartbeat on; the first of `flips` is a suspicion. */
+/**
+ * Builds an opinion that trusts the peer from its first heartbeat on, and then alternates between suspect and
+ * trust at each of the given times.
+ */
 const opinion = (...flips: number[]) => new OpinionTimeline('suspect', [1, ...flips]);
 const persisted = (at: number, until: number) => ({
   at,

@@ -22,9 +22,15 @@ interface PairScoringInput {
 export interface PairTimeSpans {
   /** The spans in which both the observer and the peer were up. */
   readonly running: readonly TimeSpan[];
-  /** The parts of `running` without any fault that would justify a suspicion. */
+  /**
+   * The periods in which both nodes were up, and no fault, such as a partition or a pause, justified a
+   * suspicion.
+   */
   readonly healthy: readonly TimeSpan[];
-  /** The spans in which the scenario's truth policy allows suspicions. */
+  /**
+   * The periods in which the scenario's `truth` key allows suspecting the live peer, such as during a
+   * partition.
+   */
   readonly excused: readonly TimeSpan[];
   readonly observedTime: readonly TimeSpan[];
 }
@@ -50,9 +56,10 @@ export function findHealthySpans({ truth }: PairScoringInput, running: readonly 
 }
 
 /**
- * Finds the suspicions of a healthy peer that outlasted their allowance.
- * @returns the persistent suspicions, and all suspected time past an allowance. The latter includes
- * suspicions that outlasted only an estimated allowance and then ended, which are not persistent.
+ * Finds the suspicions that outlasted their allowance although the peer was up and reachable.
+ * @returns `persistent`, the suspicions that count as false positives, and `pastAllowance`, all suspected
+ * time after an allowance had ended. The two differ if the allowance is only an estimate, because a suspicion
+ * may then outlast it as long as it ends eventually.
  */
 export function findPersistentSuspicions(
   view: PairScoringInput,
@@ -94,7 +101,8 @@ export function findSuspectedTimeWithinAllowance(
   if (!view.truth.allowance) return [];
   const carriedOver = time.observedTime.flatMap(({ from, until }): TimeSpan[] => {
     const suspicion = suspicions[findLastStartedSpanIndex(suspicions, from)];
-    if (!suspicion || suspicion.until <= from || !spansRecovery(suspicion.from, from, view, time)) return [];
+    if (!suspicion || suspicion.until <= from || !beganBeforeRecovery(suspicion.from, from, view, time))
+      return [];
     return [{ from, until: Math.min(until, suspicion.until) }];
   });
   if (carriedOver.length === 0) return carriedOver;
@@ -106,10 +114,11 @@ export function findSuspectedTimeWithinAllowance(
 }
 
 /**
- * Returns whether a suspicion from `from` to `now` covers a restart of either node, or a period that was
- * unmonitored or excused.
+ * Returns whether a suspicion that lasts from `from` to `now` is left over from a time in which it was not
+ * wrong. Such times are a restart of either node, a period in which the observer did not monitor the peer,
+ * and a fault during which the scenario allows suspicions.
  */
-function spansRecovery(
+function beganBeforeRecovery(
   from: Ms,
   now: Ms,
   { truth }: PairScoringInput,
@@ -150,8 +159,8 @@ export function countReadmissions(
   { running, healthy }: PairTimeSpans,
 ): PeerReadmissionCounts {
   let counts = ZERO_READMISSION_COUNTS;
-  // Skip the first healthy span: it begins when the observer starts, so there is no earlier suspicion to
-  // revise.
+  // Skip the first period in which the peer was up and reachable. That period begins when the observer
+  // starts, so there is no earlier suspicion to end.
   for (let i = 1; i < healthy.length; i++) {
     const { from, until } = healthy[i]!;
     const isScored = from < (scored[findLastStartedSpanIndex(scored, from)]?.until ?? 0);

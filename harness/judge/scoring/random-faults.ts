@@ -24,8 +24,8 @@ export function findLongestRandomFaultDuration(plan: TrialPlan): Ms {
 }
 
 /**
- * Returns the largest number of pairs that one random fault could have affected at once, among the random
- * faults that did not occur in this trial.
+ * Returns the largest number of observer–peer pairs that a randomly timed fault could have hit at once. Only
+ * faults that happened not to occur in this trial are considered.
  */
 export function countMaxPairsAffectedByUnfiredFaults(plan: TrialPlan): number {
   const occurred = new Set(plan.faultEvents.map(({ fault }) => fault));

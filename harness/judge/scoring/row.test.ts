@@ -79,7 +79,7 @@ describe('a plain row', () => {
   });
 
   test('leaves out steps of the curve below 0.1 %, except the last', () => {
-    // 2000 crashes, so each is 0.05 %
+    // There are 2000 crashes, so each crash raises the detection curve by 0.05%.
     const detected = { times: [1, 2, 3, 4, 5, 6], counts: [1, 1, 1, 1, 1995, 1] };
     const few = buildCrashEvidence([buildTestCrashOutcome(1)]);
     const crashes = { ...few.crashes, times: { ...few.crashes.times, detected } };
@@ -129,7 +129,7 @@ describe('figures', () => {
     });
   });
 
-  // 4 crashes, of which the observer outlived 3 and noticed 2
+  // Of the 4 crashes, the observer survived 3 and detected 2.
   const crashes = crashesOf(
     buildTestCrashOutcome(100),
     buildTestCrashOutcome(300.0004),
@@ -243,7 +243,7 @@ describe('detection times', () => {
       return { times, counts: times.map(() => 1) };
     };
     expect(stored(from(1000))).toEqual(from(1000));
-    // from 1024 to 2048, these are whole numbers
+    // Times are rounded to 11 significant bits, which gives whole numbers between 1024 and 2048.
     expect(stored(from(1001)).times.slice(0, 2)).toEqual([1024, 1025]);
   });
 

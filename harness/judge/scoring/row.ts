@@ -20,8 +20,9 @@ type RowWithoutFigures = Omit<Row, 'figures' | 'detectionTimes'>;
 type RowName = Pick<Row, 'label' | 'detector' | 'title' | 'params' | 'modelOf'>;
 
 /**
- * Builds a row without its headline estimates (`figures`). They are added separately, because a row that
- * pools several scenarios gets them from other sources.
+ * Builds a result row with all its metrics, but without the summary values that headlines and charts use
+ * (`figures`). Those are added separately, because a row that pools several scenarios computes them
+ * differently.
  */
 export function buildRowWithoutFigures(
   { label, detector, title, params, modelOf }: RowName,
@@ -75,8 +76,8 @@ export function buildTraceReplayRow(
 }
 
 /**
- * Completes a row with its headline estimates and detection times.
- * @param crashes omit for a trace replay, which assumes a crash at every instant
+ * Completes a result row with its detection times, and with the summary values that headlines and charts use.
+ * @param crashes omit for a replayed trace, which has no individual crashes
  */
 export function addFiguresToRow(
   row: RowWithoutFigures,
@@ -118,12 +119,12 @@ function computeFigures(
   const traffic = getValue('bytes_sent');
   const metricFigures = extractFiguresFromMetrics(metrics);
   const longest = roundNullableTime(crashes?.times.detected.times.at(-1) ?? null);
-  // If too few crashes were detected for a median, a time of 0 only reflects an earlier suspicion and is not
-  // a real detection.
+  // A detection time of 0 means that the peer was already suspected when it crashed. If that is the longest
+  // time, and too few crashes were detected for a median, report no longest detection time.
   const slowest = metricFigures.typical === null && longest === 0 ? null : longest;
   const { count = 0, outlived = 0, noticed = 0 } = crashes ?? {};
-  // In a cluster, every node should be monitored by some other node, so unobserved crashes count as
-  // undetected.
+  // With a protocol or a real system, every node should be monitored by another node. A crash that no node
+  // observed therefore counts as undetected.
   const isCluster = row.traffic !== undefined;
   const expected = !isCluster ? outlived : count + getCount('crashes_unobserved');
   return {

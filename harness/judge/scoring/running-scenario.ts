@@ -30,7 +30,7 @@ export class RunningScenario {
   readonly #planned: PlannedScenario;
   /** The run's directory. */
   readonly #folder: string;
-  /** Released once final scoring starts, to free its memory. */
+  /** Adds up the scores of the trials. Set to undefined when final scoring starts, to free its memory. */
   #scorer: ScenarioScorer | undefined;
   #scored: Promise<ScoredScenario | undefined> | undefined;
   readonly #checkEarlyStop: EarlyStopCheck | undefined;
@@ -150,8 +150,8 @@ export class RunningScenario {
   }
 
   /**
-   * Writes a trial or a group of trials to the trace, and returns the trials that were written and scored as
-   * a result.
+   * Writes a trial or a group of trials to the trace. Returns the simulated trials that were scored by this
+   * call, which can include earlier trials that were waiting to be written.
    */
   #record(
     trial: RecordedTrial | RecordedTrialGroup,
@@ -159,7 +159,8 @@ export class RunningScenario {
   ): readonly RecordedTrial[] {
     if (score && 'plan' in trial) this.#scores.set(trial.plan.trialIndex, score);
     if (this.#isSimulated) assertHeapAvailable();
-    // Keep the logs if a failed node was never replaced, because the user will want to find out why.
+    // If a real system never replaced a failed node, keep the trial's logs, because the user will want to
+    // find out why.
     if ('plan' in trial && extractTrialFailovers(trial).some(hasFailedToFailOver))
       keepTrialLogs(liveTrialFolder(this.#folder, this.#planned.id, trial.plan.trialIndex));
     try {

@@ -86,7 +86,8 @@ export function loadSavedScenarioScore(folder: string, id: string): ScoredScenar
   }
   const evidence = [...saved.evidence].map(
     ([label, { sums, lateness }]) =>
-      // The random stream need not be restored, because pooling scenarios uses a separate stream.
+      // The state of the random number generator need not be restored, because pooling scenarios uses its own
+      // generator.
       [
         label,
         { ...sums, lateness: mergeLatenessTallies([{ parts: lateness }]), random: new Rng(result.seed) },

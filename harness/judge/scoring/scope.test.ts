@@ -85,7 +85,7 @@ describe('two links with partitions, and three pairs to which nothing happened',
       allowed: 2 * 7,
       reachable: 5 * 2000 - 300 - 200 - 100 + 10,
       suspectedReachable: 50 + 10 + 20,
-      // the first two cuts overlap, so they are one partition
+      // The first two link partitions overlap in time, so they count as one partition.
       unreachable: [[wait(1200, 100), wait(1400, 180)], [wait(2200, 90)]],
       retrust: [[wait(1200, 50), wait(1400, 20)]],
       outages: [],
@@ -190,7 +190,7 @@ describe('failovers of a real system', () => {
     buildTestFaultEvent(PAUSE, 2200, 2250),
     buildTestFaultEvent(PAUSE, 2500, 2550),
   ];
-  // the crashed member is ready at 1900 ms, so the pause at 1600 ms meets an incomplete cluster
+  // The crashed node is ready again at 1900 ms, so the pause at 1600 ms hits an incomplete cluster.
   const faultRecords = faultEvents.map(({ effect, from, until }, i) =>
     buildTestFaultRecord(i, [from, from], [until, effect === CRASH ? 1900 : until]),
   );

@@ -13,7 +13,8 @@ test('counts a crash once, however many observers notice it', async () => {
     detection_time_mean: { n: 1, low: null, high: null },
     already_suspected: { n: 1, views: 3 },
   });
-  // the interval is that of one crash, not of three
+  // The three observers saw the same crash, so the confidence interval is as wide as for a single
+  // observation.
   expect(row!.metrics['already_suspected']!.high).toBeGreaterThan(0.7);
 });
 
@@ -63,7 +64,7 @@ test('warns that detection time was not measured if every crash is discarded', a
 
 test('counts planned crashes that did not happen or that no observer could notice', async () => {
   const unheard = await scoreScriptedTrials(REPEATED_CRASHES_SCENARIO, {
-    // nothing from n1 arrives after its first crash
+    // No heartbeat from n1 arrives after its first crash.
     network: (link, at) => (link.from === 'n1' && at > 15_000 ? undefined : at + 1),
   });
   expect(unheard.result.rows[0]!).toMatchObject({

@@ -10,7 +10,10 @@ import { loadScenario } from '../../run/scenario/load.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
 import { ScenarioTraceReader, scenarioTracePath } from '../../trace/run-traces.ts';
 
-/** Two lost heartbeats in a row cause a false positive: about 300 per hour and pair. */
+/**
+ * Returns a scenario in which two consecutive lost heartbeats cause a false positive, about 300 times per
+ * link-hour.
+ */
 function lossy(limit: string, more: Partial<ScenarioInput> = {}): ScenarioInput {
   return {
     description: 'a test of early stopping',
@@ -42,7 +45,7 @@ async function completed(
   return runPlanned({ scenarios, ...how });
 }
 
-/** Everything that must not depend on the number of threads. */
+/** Returns the parts of a run's outcome that must not depend on the number of threads. */
 function comparable({ result, run: { folder } }: RunOutcome): unknown {
   const traces = join(folder, 'traces');
   const scenarios = result.scenarios.map(({ file: _, again: __, checks, ...rest }) => ({
@@ -56,7 +59,7 @@ function comparable({ result, run: { folder } }: RunOutcome): unknown {
 }
 
 test('stops a scenario after few trials if a threshold clearly fails, whatever the number of threads', async () => {
-  // traces contain the path of the scenario
+  // Traces contain the path of the scenario file, so the runs to compare must share a directory.
   const folder = createTestFolder();
   const first = await completed(lossy('< 20/h'), { folder });
   const second = await completed(lossy('< 20/h'), { folder, jobs: 2 });

@@ -7,7 +7,8 @@ test('detection times of a fixed timeout are spread over one heartbeat interval'
   const { result } = await scoreScriptedTrials(REPEATED_CRASHES_SCENARIO);
   const row = result.rows.find(({ label }) => label === 'fixed timeout=300ms')!;
   expect(row.crashes).toBe(24);
-  // heartbeats arrive 1 ms late, and crashes come 50 ms after the last heartbeat on average: 300 + 1 − 50
+  // The timeout is 300 ms, heartbeats take 1 ms, and crashes come 50 ms after the last heartbeat on average.
+  // The mean detection time is 300 + 1 − 50 ms.
   expect(row.metrics['detection_time_mean']!.value).toBeCloseTo(251, -0.5);
   expect(row.metrics['detection_time_p50']).toMatchObject({ n: 24 });
   expect(row.detection.at(-1)!.detected).toBeCloseTo(1, 9);
@@ -49,7 +50,7 @@ test('counts false positives by cause', async () => {
     {
       network: (link, at, seq) => {
         if (link.from === 'n2' && at >= 13_000 && at < 14_000) return undefined;
-        // a paused observer receives everything when it continues
+        // The observer is paused from 9 to 10 s, and receives all waiting heartbeats when it resumes.
         if (at >= 9000 && at < 10_000) return 10_000 + (at - 9000) / 1000;
         return link.from === 'n3' && seq === 200 ? undefined : at + 1;
       },
@@ -99,14 +100,14 @@ test('does not warn of a short warm-up for detectors that check periodically', a
 });
 
 test('warns if a detector suspects live peers all the time', async () => {
-  // it expects no delay, so every heartbeat is late
+  // This detector allows no delay at all, so every heartbeat arrives too late.
   const detectors = [{ use: 'nfd-u', with: { alpha: '0ms' }, grid: {} }];
   const { result } = await scoreScriptedTrials(
     { warmup: '3s', phases: [{ name: 'a', for: '10s' }] },
     { network: (_, at) => at + 150, detectors },
   );
   const [row] = result.rows;
-  // one endless suspicion on each of the three links
+  // Each of the three links has one suspicion that never ends.
   expect(row!.metrics).toMatchObject({ false_positives: { value: 3 }, query_accuracy: { value: 0 } });
   expect(result.warnings.map(({ id }) => id)).toContain('never-trusted');
 });

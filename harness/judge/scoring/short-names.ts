@@ -20,7 +20,10 @@ export function abbreviateLabels(rows: readonly Row[]): string[] {
   });
 }
 
-/** Drops the parameters that all configurations of a subject share, and the key of a lone remaining one. */
+/**
+ * Shortens a configuration's label by dropping the parameters that all configurations of its subject share.
+ * If one parameter remains, only its value is shown: `fixed timeout=1s` becomes `fixed 1s`.
+ */
 function abbreviateLabel(row: Row, label: LabelParts, labels: readonly LabelParts[]): string {
   const { name, params } = label;
   const siblings = labels.filter((other) => other.name === name);
@@ -28,7 +31,8 @@ function abbreviateLabel(row: Row, label: LabelParts, labels: readonly LabelPart
     siblings.length === 1 && params.length === 1
       ? params
       : params.filter((param) => !siblings.every((sibling) => sibling.params.includes(param)));
-  // A bare value is clear only if all siblings set the same parameters. For a protocol, it is never clear.
+  // A value without its parameter name is clear only if all configurations of the subject set the same
+  // parameters. Protocols always keep the name.
   const isProtocol = Object.keys(row.traffic ?? {}).length > 0 && row.modelOf === undefined;
   const canDropKey =
     distinguishing.length === 1 &&

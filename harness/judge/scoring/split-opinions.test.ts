@@ -7,7 +7,10 @@ import { findObserverDisagreementSpans } from './split-opinions.ts';
 
 const END = 30;
 
-/** Times are whole numbers, so many things happen at the same instant. */
+/**
+ * Generates random opinions for a cluster. All times are whole numbers, so that many changes happen at the
+ * same instant.
+ */
 function cluster(seed: number) {
   const random = new Rng(seed);
   const time = () => random.below(END);

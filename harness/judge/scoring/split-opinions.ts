@@ -19,7 +19,7 @@ export function findObserverDisagreementSpans(
   const split = new SpanEndpoints();
   for (const pairIndices of Map.groupBy(pairs.keys(), (i) => pairs[i]!.observation.link.from).values()) {
     const observers = new Set(pairIndices.map((i) => pairs[i]!.observation.link.to));
-    // Observers without a stored observation trusted the peer throughout.
+    // The trace omits the observers that trusted the peer throughout, so count them here.
     const isWatchedByAll = pairs[pairIndices[0]!]!.truth.watched === undefined;
     const quiet = quietPairs !== undefined && isWatchedByAll ? nodes.length - 1 - observers.size : 0;
     const suspicions = new SpanEndpoints();
@@ -57,8 +57,9 @@ class SpanEndpoints {
 }
 
 /**
- * Sweeps over two sets of spans, and reports in order each period in which `holds` is true for the numbers of
- * open spans in the two sets. `holds` must be false whenever no span of the first set is open.
+ * Finds the periods in which a condition holds for two sets of time spans, and passes each period to `onSpan`
+ * in order. `holds` receives how many spans of each set cover an instant. It must return false if the first
+ * number is 0.
  */
 function sweepSpans(
   first: SpanEndpoints,

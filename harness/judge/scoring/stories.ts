@@ -22,13 +22,13 @@ export interface ReplayablePeerHistory extends PeerIncarnationHistory {
   /** The zero-based trial index. Present only if the history comes from a run. */
   readonly trial?: number;
   /**
-   * Converts an observation time to the time since the start of the trace or run, as if all trials ran back
-   * to back.
+   * Converts a time in this history to the time since the start of the trace or run. For a run, the trials
+   * are treated as if they had run one after another.
    */
   time(at: Ms): Ms;
   /**
-   * What ended the gap after the last heartbeat, and when, on the scale of `time()`. Absent if the history
-   * comes from a run.
+   * How the gap after the peer's last heartbeat ended: the peer was heard again, the trace ended, or the peer
+   * is still silent. `until` is measured from the start of the trace. Absent if the history comes from a run.
    */
   readonly after?: {
     readonly what: 'heard again' | 'recording ended' | 'silent now';
@@ -36,11 +36,15 @@ export interface ReplayablePeerHistory extends PeerIncarnationHistory {
     /** The arrival time of the peer's last heartbeat, if that heartbeat was not recorded. */
     readonly unrecorded?: Ms | undefined;
   };
-  /** The time at which `watch` stopped expecting more heartbeats from the peer, on the scale of `time()`. */
+  /**
+   * The time at which `flatline watch` stopped expecting heartbeats from the peer, measured from the start of
+   * the trace.
+   */
   readonly forgotten?: Ms;
   /**
-   * The gaps that `watch` reported as false positives but did not record completely, over all incarnations of
-   * the peer. `byToday` says whether `watch` was using the current configuration at the time.
+   * The gaps of this peer that `flatline watch` reported as false positives, but that its trace does not
+   * contain completely. `byToday` is true if `watch` was already using the current configuration at that
+   * time.
    */
   readonly told?: readonly (TimeSpan & { readonly byToday: boolean })[];
   /**
@@ -53,7 +57,10 @@ export interface ReplayablePeerHistory extends PeerIncarnationHistory {
    * counted, but the user may still ask about it.
    */
   isEarly?(at: Ms): boolean;
-  /** The phase offset of the detector's periodic checks, as drawn at random for this link. */
+  /**
+   * For a detector that checks its deadline periodically: the offset of those checks on this link, as a
+   * random fraction of the period.
+   */
   readonly phase?: number;
   /** Wraps a detector so that it sees the local clocks that the two nodes had. */
   adapt(detector: Detector): Detector;

@@ -65,7 +65,8 @@ describe('the scoring plan', () => {
   });
 
   test('divides the chance of a false alarm among all live trials, or the first three simulated ones', () => {
-    // 6 tests in each trial: 2 phases × (2 links + all links together)
+    // Each trial has 6 statistical tests of its faults: in each of 2 phases, one for each of 2 links and one
+    // for all links together.
     expect(planOf({ cluster: 'live' }).falseAlarmsPerTest).toBe(1e-4 / (5 * 6));
     expect(planOf({ cluster: 'simulated' }).falseAlarmsPerTest).toBe(1e-4 / (3 * 6));
   });
@@ -96,8 +97,9 @@ const change = (state: OpinionChange['state'], exact: number, late = 0) => ({
 const slots = (count: number) => Array.from({ length: count }, (_, i) => 100 * i);
 
 /**
- * n1 crashes at 2450 ms, after a heartbeat at 2400 ms. The heartbeats of n2 at 1300 and 1400 ms are lost.
- * @param opinions what each candidate thought live of n1 and of n2
+ * Builds a trial in which n1 crashes at 2450 ms, after a heartbeat at 2400 ms. The heartbeats of n2 at 1300
+ * and 1400 ms are lost.
+ * @param opinions the opinions that each candidate formed of n1 and n2 during the live trial
  */
 function crashAndLoss(
   plan: Partial<TrialPlan>,
@@ -150,7 +152,7 @@ describe('a simulated trial', () => {
 
   test('is scored for each candidate, as a whole and by phase', async () => {
     const [short, long, ofRing] = (await scorer(candidates)).score(trial).candidates;
-    // suspects n2 from 1200 + 150 to 1500 ms, and n1 from 2400 + 150 ms on
+    // The 150 ms timeout suspects n2 from 1350 to 1500 ms, and n1 from 2550 ms on.
     const detection = { crash: 'n1.0', kind: 'detected', time: 100 };
     expect(short).toMatchObject({
       failures: [],
@@ -170,7 +172,7 @@ describe('a simulated trial', () => {
       disagreement: { liveOnly: 0, replayedOnly: 0 },
       cluster: undefined,
     });
-    // suspects n1 from 2400 + 350 ms on, which is after the deadline of 2600 ms
+    // The 350 ms timeout suspects n1 from 2750 ms on, but the expectation requires a suspicion by 2600 ms.
     expect(long).toMatchObject({
       whole: { crashes: [{ time: 300 }], suspected: 0 },
       expected: [{ violation: expect.any(String) }],
@@ -274,7 +276,7 @@ describe('self-checks', () => {
   });
 
   test('run only in the first three simulated trials', async () => {
-    // a heartbeat after the end of its observation makes a control fail
+    // A heartbeat that arrives after its observation has ended makes the self-check of the scoring code fail.
     const observations = [
       buildLiteralObservation(N1_TO_OBSERVER_LINK, [1500], {
         until: 1200,

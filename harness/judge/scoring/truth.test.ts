@@ -26,7 +26,8 @@ async function scored(fault: TestFaultInput, partitioned: TruthPolicy['partition
   const { result } = (await scoreScenario(buildTestPlannedScenario(plans, candidates), () =>
     createInMemoryTrialSource([trial]),
   ))!;
-  // all links fail together in a partition, and one by one otherwise: that widens intervals
+  // Confidence intervals are left out of the comparison. A partition hits all links together and so widens
+  // them, whereas packet loss hits each link independently.
   const values = result.rows.map(({ metrics }) =>
     Object.entries(metrics).map(([id, { value, n, views }]) => [id, value, n, views]),
   );

@@ -18,7 +18,7 @@ import { buildObserverPeerPairs, buildPairScoringInput } from './pairs.ts';
 import { findLateTimerProblems, findScoringSelfCheckProblem } from './validity.ts';
 
 describe('controls', () => {
-  /** Every 100 ms, both ends included. */
+  /** Returns the times from `first` to `last`, inclusive, in steps of 100 ms. */
   const slots = (first: number, last: number) =>
     Array.from({ length: (last - first) / 100 + 1 }, (_, i) => first + 100 * i);
   const timeout = (length: number): Detector => ({ heartbeat: (at) => at + length });
@@ -30,7 +30,7 @@ describe('controls', () => {
   };
   const steady = buildLiteralObservation(N1_TO_OBSERVER_LINK, slots(0, 2900));
   const calm = buildLiteralTrial({}, { observations: [steady] });
-  // suspicions from 1.5 to 2 s are excused
+  // This scenario allows suspicions during the partition from 1.5 to 2 s.
   const cut = buildLiteralTrial(
     {
       scenario: buildLiteralScenario({ truth: { paused: 'trust', partitioned: 'suspect' } }),
@@ -40,7 +40,7 @@ describe('controls', () => {
       observations: [buildLiteralObservation(N1_TO_OBSERVER_LINK, [...slots(0, 1400), ...slots(1800, 2900)])],
     },
   );
-  // the last heartbeat arrives 10 ms after the second crash
+  // The last heartbeat arrives 10 ms after the second crash.
   const lives = [
     buildTestNodeLife(0, 1500, { crashed: true }),
     buildTestNodeLife(1600, 2000, { crashed: true, incarnation: 1 }),

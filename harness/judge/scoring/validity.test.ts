@@ -9,13 +9,16 @@ import { buildScoringScope } from './scope.ts';
 import { getPlannedScoredSpans } from './truth.ts';
 import { findScoringSelfCheckProblem } from './validity.ts';
 
-/** The problem of each control in a trial with many faults. */
+/**
+ * Builds a trial with many faults. Returns a function that runs the scoring self-check on that trial with the
+ * given control detectors.
+ */
 async function faultyTrial(): Promise<(never?: Detector, always?: Detector) => string | undefined> {
   const faults = [{ fault: 'crash', node: 'senders', at: '2s', every: '4s', for: '1s' } as const];
   const planned = planFirstTestTrial({ phases: [{ name: 'only', for: '20s', faults }] });
   const folder = await writeScriptedTrial(createTestFolder(), {
     plan: planned,
-    // reordered and lost heartbeats, and a sender whose first heartbeats are lost
+    // This network reorders and loses heartbeats. It also loses all heartbeats of n3 in the first 5 s.
     network: ({ from }, at, seq) =>
       seq % 7 === 3 || (from === 'n3' && at < 5000) ? undefined : at + 40 * (seq % 5),
   });

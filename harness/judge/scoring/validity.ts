@@ -75,14 +75,14 @@ function checkAlwaysSuspectsScore({
 }
 
 /**
- * Timer lateness is checked only with at least this many suspicions. With fewer, a single late suspicion
- * could invalidate the run.
+ * Late timers can invalidate a run only if it has at least this many suspicions. With fewer, a single late
+ * suspicion could decide. The limit is a judgement call.
  */
 const MIN_SUSPICIONS = 10;
 
 /**
- * The fraction of suspicions that may be late in a valid run. A judgement call: some suspicions are always
- * late while other processes start, and this few do not change the medians.
+ * In a valid run, at most this fraction of suspicions may be raised well after their deadline. A judgement
+ * call: some timers always fire late while other processes start, and so few do not change the medians.
  */
 const MAX_LATE_FRACTION = 0.25;
 

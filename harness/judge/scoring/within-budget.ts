@@ -47,8 +47,9 @@ export function isTrafficCheck({ condition }: Pick<CheckResult, 'condition'>): b
 }
 
 /**
- * Chooses the fastest configuration within the budget. If traffic thresholds exclude an interval of a sweep,
- * the choice is repeated without them, to show what the traffic limit costs.
+ * Chooses the fastest configuration within the false-positive budget. In a sweep over heartbeat intervals,
+ * traffic thresholds can rule out every configuration of a short interval. The choice is then repeated
+ * without those thresholds, so that the report can show how fast that interval would be.
  */
 function chooseWithin(group: ScenarioGroup, budget: number): FastestWithinBudget {
   const choice = chooseWithChecks(group, budget, () => true);
@@ -62,7 +63,8 @@ function chooseWithChecks(
   budget: number,
   shouldCount: (check: CheckResult) => boolean,
 ): FastestWithinBudget {
-  // `findEligibleConfigurations` accepts a lone configuration whatever its flaws, so filter by flaw again.
+  // If a run has only one configuration, `findEligibleConfigurations` returns it even after a failed check or
+  // a persistent suspicion. Exclude it here.
   const eligible = findEligibleConfigurations(applyBudget(group, budget, shouldCount)).filter(
     ({ flaw }) => flaw === undefined || flaw === 'on a cliff',
   );
@@ -87,7 +89,8 @@ function chooseWithChecks(
 }
 
 /**
- * Returns the group as if it had run with this budget, keeping only the checks that `shouldCount` accepts.
+ * Returns the results of a group of scenarios as if the run had used this false-positive budget. Only the
+ * checks that `shouldCount` accepts are kept.
  */
 function applyBudget(
   group: ScenarioGroup,

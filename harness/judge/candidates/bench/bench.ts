@@ -32,8 +32,8 @@ import {
 } from './result.ts';
 
 /**
- * Measures the detectors in turn, each in a new thread. In a shared thread, the call to `heartbeat` would
- * become megamorphic, and V8 would slow down every detector after the first.
+ * Measures the detectors in turn, each in a new thread. V8 optimizes a call for the classes that it has seen,
+ * so in a shared thread every detector after the first would appear slower.
  * @param onStart Called with the name of each detector before it is measured.
  */
 export async function runBenchmark(
@@ -125,7 +125,7 @@ export async function resolveBenchmarkCandidates(
       for (const item of expandWindowSizes(
         candidate,
         definition,
-        await explicitParams(spec, folder),
+        await findExplicitParams(spec, folder),
         windows,
       ))
         listed.push({ label: item.candidate.label, spec, item });
@@ -141,7 +141,7 @@ export async function resolveBenchmarkCandidates(
 }
 
 /** Returns the parameters that the user or a system sets explicitly. */
-async function explicitParams(
+async function findExplicitParams(
   spec: CandidateSpec,
   folder: string,
 ): Promise<Readonly<Record<string, unknown>>> {
@@ -160,7 +160,7 @@ function expandWindowSizes(
   explicit: Readonly<Record<string, unknown>>,
   windows: readonly number[],
 ): BenchCandidate[] {
-  // The schema is checked too, because `window` can be a duration in a custom detector.
+  // The parameter must also accept a plain number, because a custom detector can use `window` for a duration.
   const param = WINDOW_PARAMS.find((name) => shape[name] && z.safeParse(shape[name], windows[0]).success);
   if (param === undefined) return [{ candidate, title, setting: candidate.label, window: null }];
   const current = candidate.params[param] as number;

@@ -10,18 +10,19 @@ import { measureBytesPerInstance } from './memory.ts';
 import type { CallTimingStats, DetectorBenchMetrics, DetectorMemoryUsage } from './result.ts';
 
 /**
- * Calls per timing sample. A judgement call: enough to make reading the clock negligible, and few enough for
- * slow detectors.
+ * The number of detector calls that are timed together as one sample. A judgement call: the number is large
+ * enough to make reading the clock negligible, and small enough for slow detectors.
  */
 export const CALLS_PER_SAMPLE = 1000;
 export const SYNTHETIC_HEARTBEAT_COUNT = 10 * CALLS_PER_SAMPLE;
 /**
- * Extra heartbeats that a detector gets after its window is full, so that start-up costs are not measured.
+ * The number of heartbeats that a detector receives after its window is full and before timing starts, so
+ * that start-up costs are not measured.
  */
 const SETTLING_HEARTBEATS = 100;
 /** The time budget for creating and filling the detectors of the memory measurement. */
 const MAX_FILL_TIME_MS: Ms = 5000;
-const MAX_BYTES = 2 ** 30;
+const MAX_TOTAL_INSTANCE_BYTES = 2 ** 30;
 
 /** The options for benchmarking one detector in a thread. */
 export interface DetectorBenchmarkOptions {
@@ -124,10 +125,10 @@ async function measureMemoryPerPeer(
   heartbeats: number,
   nsEach: number,
 ): Promise<DetectorMemoryUsage> {
-  // This rough first measurement also triggers compilation and caching, which must not count in the final
-  // one.
+  // The first, rough measurement estimates how many instances fit into memory. It also makes V8 compile the
+  // detector, so that the compiled code does not count in the final measurement.
   const estimate = Math.max(1, await measureBytesPerInstance(settled, 20));
-  const inMemory = Math.min(MAX_BYTES, freemem() / 2) / estimate;
+  const inMemory = Math.min(MAX_TOTAL_INSTANCE_BYTES, freemem() / 2) / estimate;
   const inTime = (1e6 * MAX_FILL_TIME_MS) / (nsEach * heartbeats);
   const peers = Math.max(1, Math.floor(Math.min(requestedPeers, inMemory, inTime)));
   return { bytesPerPeer: await measureBytesPerInstance(settled, peers), peers, heartbeats };

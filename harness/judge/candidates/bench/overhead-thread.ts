@@ -1,6 +1,6 @@
 /**
- * The worker thread that measures one detector's CPU time and memory during a run. It takes milliseconds, and
- * reuses the code behind `flatline bench` and `state_bytes`.
+ * The worker thread that measures one detector's CPU time and memory at the end of a run. It reuses the code
+ * behind `flatline bench` and the metric `state_bytes`, with much shorter time limits.
  */
 import { Bench } from 'tinybench';
 import type * as detectorModule from '../../../base/detector.ts';
@@ -30,27 +30,38 @@ import {
 
 export type DetectorCpuAndMemoryCost = Omit<DetectorOverhead, 'label'>;
 
-/** With six rounds, the fastest and the slowest round form a 97% confidence interval for the median. */
-const ROUNDS = 6;
+/**
+ * The number of timing rounds from which the CPU time per heartbeat is computed. With six rounds, the fastest
+ * and the slowest round form a 97% confidence interval for the median.
+ */
+const TIMING_ROUNDS = 6;
 const ROUND_TIME_MS: Ms = 1.5;
 const MIN_BATCHES = 9;
 /**
- * The target duration of a batch. It is far shorter than a scheduler time slice, so that a busy machine
- * preempts few batches.
+ * The target duration of a batch of heartbeats that are timed together. It is far shorter than a scheduler
+ * time slice, so that a busy machine preempts few batches.
  */
 const BATCH_NANOSECONDS = 50_000;
 /**
- * Rounds continue up to this limit until their results agree, because V8 compiles in the background, which
- * takes longer on a busy machine.
+ * Timing rounds are repeated until the last six agree, but at most this many times. Early rounds can be slow,
+ * because V8 compiles the detector in the background, which takes longer on a busy machine.
  */
 const MAX_ROUNDS = 24;
 const MAX_ROUND_SPREAD_RATIO = 1.3;
-/** The CPU time budgets for filling the window, for timing, and for one step of the memory measurement. */
+/**
+ * The CPU time that a detector may use to fill its window before timing starts. A slower detector is not
+ * measured.
+ */
 const MAX_FILL_TIME_MS: Ms = 100;
+/** Once timing has used this much CPU time, no extra rounds are run. */
 const MAX_TIMING_TIME_MS: Ms = 200;
+/**
+ * The memory measurement is skipped if feeding heartbeats to its detector instances is predicted to take
+ * longer than this.
+ */
 const MAX_MEMORY_TIME_MS: Ms = 700;
 /** How many heartbeats are fed between two checks of the CPU time while the window fills. */
-const FILL_STEP = 50;
+const FILL_STEP_HEARTBEATS = 50;
 
 const TOO_SLOW_MESSAGE = 'the detector is too slow to measure within a run; use flatline bench';
 
@@ -79,8 +90,8 @@ async function measureTimePerHeartbeat(
   definition: DetectorDefinition,
   { candidate, interval }: DetectorMeasurementRequest,
 ): Promise<(Estimate & { readonly value: number }) | undefined> {
-  // Each detector gets a copy of the loop. A shared loop would become megamorphic and slow down all but the
-  // first.
+  // Each detector gets its own copy of the timed loop. V8 optimizes a loop for the classes that it has seen,
+  // so a shared loop would slow down every detector after the first.
   const name = candidate.file ?? candidate.detector;
   const { feedHeartbeats, createHeartbeatFeeder } = await importSeparateInstance<typeof loops>(
     './hear',
@@ -97,8 +108,8 @@ async function measureTimePerHeartbeat(
   const toFill = countHeartbeatsToFillWindow(definition, candidate);
   const fillStart = getProcessCpuTime();
   let filled = 0;
-  for (; filled < toFill; filled += FILL_STEP) {
-    feedHeartbeats(detector, heartbeats, filled, FILL_STEP);
+  for (; filled < toFill; filled += FILL_STEP_HEARTBEATS) {
+    feedHeartbeats(detector, heartbeats, filled, FILL_STEP_HEARTBEATS);
     if (getProcessCpuTime() - fillStart > MAX_FILL_TIME_MS) return undefined;
   }
 
@@ -110,17 +121,17 @@ async function measureTimePerHeartbeat(
     const bench = new Bench({ time: ROUND_TIME_MS, iterations: MIN_BATCHES, warmup: false, throws: true });
     const [task] = bench.add('heartbeat', () => feedNext(batch), { async: false }).runSync();
     medians.push(toNanosecondsPerCall(task!, batch).p50);
-    // The first round is a warm-up, so more than `ROUNDS` rounds are needed.
-    if (medians.length <= ROUNDS) continue;
-    const last = medians.slice(-ROUNDS);
+    // The first round is a warm-up, so more than `TIMING_ROUNDS` rounds are needed.
+    if (medians.length <= TIMING_ROUNDS) continue;
+    const last = medians.slice(-TIMING_ROUNDS);
     if (
       findMax(last) <= MAX_ROUND_SPREAD_RATIO * findMin(last) ||
       getProcessCpuTime() - timingStart > MAX_TIMING_TIME_MS
     )
       break;
   }
-  const rounds = medians.slice(-ROUNDS);
-  return { value: median(rounds)!, low: findMin(rounds), high: findMax(rounds), n: ROUNDS };
+  const rounds = medians.slice(-TIMING_ROUNDS);
+  return { value: median(rounds)!, low: findMin(rounds), high: findMax(rounds), n: TIMING_ROUNDS };
 }
 
 /**
@@ -128,13 +139,13 @@ async function measureTimePerHeartbeat(
  * @param nsPerHeartbeat The result of the previous round, if there was one.
  */
 function chooseBatchSize(nsPerHeartbeat: number | undefined): number {
-  if (nsPerHeartbeat === undefined) return FILL_STEP;
+  if (nsPerHeartbeat === undefined) return FILL_STEP_HEARTBEATS;
   return Math.min(CALLS_PER_SAMPLE, Math.ceil(BATCH_NANOSECONDS / nsPerHeartbeat));
 }
 
 /**
- * Rebuilds a `FamilyDetector` from a separate copy of that class. Most detectors share the class, so its call
- * sites would otherwise become megamorphic.
+ * Rebuilds a `FamilyDetector` from a separately imported copy of that class. Most detectors share the class,
+ * and V8 would run its shared code more slowly with each further detector that it sees.
  */
 async function withOwnCallSites(detector: Detector, name: string): Promise<Detector> {
   if (!(detector instanceof FamilyDetector)) return detector;

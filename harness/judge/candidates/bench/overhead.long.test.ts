@@ -12,7 +12,10 @@ const INTERVAL = 100;
 
 const builtIn = (spec: string): Promise<Candidate> => resolveCandidateByName(spec, INTERVAL, 'test');
 
-/** @param body of `heartbeat(at)`, before it returns a deadline */
+/**
+ * Writes a detector to a file, and returns its candidate.
+ * @param body the code that `heartbeat(at)` runs before it returns a deadline
+ */
 function inFile(label: string, body: string, params: Candidate['params'] = {}): Candidate {
   const file = join(createTestFolder(), `${label}.mjs`);
   const source = `import { defineDetector } from 'flatline';
@@ -44,7 +47,7 @@ test('finds the CPU time and memory that were planted in a detector', async () =
   expect(value).toBeGreaterThan(2000);
   expect(value).toBeLessThan(4000);
   expect([low! <= value!, value! <= high!, n]).toEqual([true, true, 6]);
-  // 500 numbers of 8 bytes, and the objects around them
+  // The detector stores 500 numbers of 8 bytes each, and the objects that hold them add some more.
   expect(found!.memoryPerPeer!.value).toBeGreaterThan(3000);
   expect(found!.memoryPerPeer!.value).toBeLessThan(5500);
 });

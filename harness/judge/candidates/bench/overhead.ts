@@ -47,8 +47,9 @@ function createMeasuringThread(): MeasuringThread {
 const builtIn = { thread: createMeasuringThread(), costs: new Map<string, DetectorCpuAndMemoryCost>() };
 
 /**
- * Measures each distinct label once, at the first heartbeat interval with which it appears. Never throws: a
- * failure is reported in the label's entry.
+ * Measures the CPU time and memory of each configuration. A configuration that occurs in several scenarios is
+ * measured once, at the first scenario's heartbeat interval. A failed measurement does not throw, but is
+ * reported in that configuration's entry.
  */
 export async function measureDetectorOverhead(
   configurations: readonly ConfigurationToMeasure[],
@@ -104,8 +105,8 @@ class DetectorMeter {
     costs: new Map<string, DetectorCpuAndMemoryCost>(),
   };
   /**
-   * The reason for each detector whose measurement failed. The other configurations of such a detector are
-   * skipped.
+   * The error message for each detector whose measurement failed. The other configurations of such a detector
+   * are skipped.
    */
   readonly #failures = new Map<string, string>();
 

@@ -60,8 +60,8 @@ export const deadlineClauses: readonly ContractClause[] = [
   {
     sentence: 'moves the deadline forward with every heartbeat on time',
     check(subject) {
-      // The initial estimate can affect deadlines for as long as the detector's memory lasts, so that period
-      // is skipped.
+      // A detector's initial estimate can affect its deadlines until its window has filled with real gaps, so
+      // those first heartbeats are skipped.
       const memory = subject.definition.memory?.(subject.params) ?? 0;
       const settled = Math.max(100, Math.min(memory, 10_000));
       const heartbeats = generateRegularHeartbeats(settled + 200, subject.context.interval);

@@ -14,7 +14,7 @@ import { resolveCandidatesByName } from '../resolve.ts';
 import { buildContractChecks, contractOf } from './index.ts';
 
 describe.each(Object.values(detectors))('$name', (definition) => {
-  // A million heartbeats, as in `flatline detectors check`, would make these long tests.
+  // `flatline detectors check` uses a million heartbeats, which would be too slow for the unit tests.
   for (const { sentence, check } of contractOf(definition, { manyHeartbeats: 200_000 }))
     test(sentence, check);
 });
@@ -28,9 +28,9 @@ describe('with wrappers and settings of real systems', () => {
       ['phi', 'chen', 'two-window', 'kappa', 'akka'].map((name) => `${name}:samples=${policy}`),
     ),
     ...Object.entries(systems)
-      // these never forget a miss, by design
+      // Skip the systems that by design never forget a missed heartbeat.
       .filter(([, system]) => system.model(getDefaultSettingValues(system)).with['reset'] !== 'never')
-      // by default, Dask looks at its workers only every 600 heartbeats
+      // By default, Dask checks its workers only every 600 heartbeats, so its timeout is shortened here.
       .map(([name]) => `system:${name}${name === 'dask' ? ':distributed.scheduler.worker-ttl=30s' : ''}`),
   ];
   test.each(specs)('%s keeps the contract', async (spec) => {
@@ -44,7 +44,10 @@ describe('with wrappers and settings of real systems', () => {
   });
 });
 
-/** The message of each broken clause, by its sentence. */
+/**
+ * Checks a detector against the contract. Returns the error message of each violated rule, keyed by the
+ * rule's sentence.
+ */
 function brokenClauses(definition: (typeof detectors)[string]): Record<string, string> {
   return Object.fromEntries(
     contractOf(definition, { manyHeartbeats: 20_000 }).flatMap(({ sentence, check }) => {

@@ -9,15 +9,16 @@ import { BrokenClause } from './clause.ts';
 /** The number of heartbeats that are timed together as one sample. */
 const HEARTBEATS_PER_SAMPLE = 200;
 /**
- * The number of samples in each median. Medians are compared so that an occasional garbage collection has no
- * effect.
+ * The number of timing samples from which one median is computed. Medians are compared, so that an occasional
+ * garbage collection has no effect.
  */
 const SAMPLES_PER_MEDIAN = 9;
-/** A check that has used less CPU time than this is fast enough and never fails. */
+/** A detector is not reported as slowing down until the check has used at least this much CPU time. */
 const MIN_CPU_TIME_MS = 500;
 /**
- * The slowdown factors that must both be exceeded: since the start, and since half as many heartbeats. The
- * second excludes detectors that slow down only while their window fills.
+ * A detector is slowing down if its time per heartbeat has grown 4-fold since the start, and 1.5-fold since
+ * it had received half as many heartbeats. The second condition excludes detectors that slow down only until
+ * their window is full.
  */
 const SLOWDOWN_FACTORS = { sinceStart: 4, sinceHalf: 1.5 };
 /**
@@ -27,7 +28,7 @@ const SLOWDOWN_FACTORS = { sinceStart: 4, sinceHalf: 1.5 };
 const MIN_CONSECUTIVE_SLOWDOWNS = 3;
 
 /** Returns the CPU time of this process, which does not advance while other programs run. */
-function processorTime(): Ms {
+function readCpuTime(): Ms {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1000;
 }
@@ -35,19 +36,19 @@ function processorTime(): Ms {
 /** Times a detector's heartbeats, and fails the check if they keep getting slower. */
 export class DetectorSlowdownGuard {
   #heartbeats = 0;
-  #slower = 0;
+  #consecutiveSlowdowns = 0;
   readonly #clock: () => Ms;
   readonly #start: Ms;
   #last: Ms;
   /** The time per heartbeat in each sample, in milliseconds. */
   readonly #times: number[] = [];
   /**
-   * The sample count at which the next comparison happens. Comparing rarely makes a spurious failure less
-   * likely.
+   * The number of timing samples at which the detector's speed is next compared with its earlier speed.
+   * Comparing rarely makes a spurious failure less likely.
    */
-  #next = 2 * SAMPLES_PER_MEDIAN;
+  #nextComparison = 2 * SAMPLES_PER_MEDIAN;
 
-  constructor(clock = processorTime) {
+  constructor(clock = readCpuTime) {
     this.#clock = clock;
     this.#start = clock();
     this.#last = this.#start;
@@ -60,15 +61,15 @@ export class DetectorSlowdownGuard {
     const times = this.#times;
     times.push((now - this.#last) / HEARTBEATS_PER_SAMPLE);
     this.#last = now;
-    if (times.length < this.#next) return;
-    this.#next = Math.ceil(1.25 * times.length);
+    if (times.length < this.#nextComparison) return;
+    this.#nextComparison = Math.ceil(1.25 * times.length);
     const medianBefore = (end: number): number => median(times.slice(end - SAMPLES_PER_MEDIAN, end))!;
     const first = medianBefore(SAMPLES_PER_MEDIAN);
     const half = medianBefore(times.length >> 1);
     const last = medianBefore(times.length);
     const isSlower = last > SLOWDOWN_FACTORS.sinceStart * first && last > SLOWDOWN_FACTORS.sinceHalf * half;
-    this.#slower = isSlower ? this.#slower + 1 : 0;
-    if (now - this.#start < MIN_CPU_TIME_MS || this.#slower < MIN_CONSECUTIVE_SLOWDOWNS) return;
+    this.#consecutiveSlowdowns = isSlower ? this.#consecutiveSlowdowns + 1 : 0;
+    if (now - this.#start < MIN_CPU_TIME_MS || this.#consecutiveSlowdowns < MIN_CONSECUTIVE_SLOWDOWNS) return;
     const micros = (ms: number): string => `${Number((1000 * ms).toPrecision(2))} µs`;
     throw new BrokenClause(
       `the time per heartbeat keeps growing: ${micros(first)} at first, ${micros(last)} after ${this.#heartbeats} heartbeats`,

@@ -9,7 +9,10 @@ import {
   MIN_FRACTION_EXPLAINED_BY_CAUSE,
 } from './context.ts';
 
-/** The set of false positives that a check covers. Subsets are weighted either by count or by duration. */
+/**
+ * The false positives that a failed check covers. To tell whether a cause explains most of them, they are
+ * weighted by count or, for a check on query accuracy, by duration.
+ */
 export class WeightedFalsePositiveSet {
   readonly all: readonly FalsePositiveInContext[];
   readonly context: FailedCheckContext;
@@ -36,8 +39,8 @@ export class WeightedFalsePositiveSet {
   }
 
   /**
-   * Returns the false positives that match, or undefined if they are not a large enough majority. A suspicion
-   * that counts only because it persisted has no trigger, so it never matches.
+   * Returns the false positives that match, or undefined if they make up less than two thirds of the set. A
+   * suspicion that counts only because it outlasted its allowance never matches, because no gap triggered it.
    */
   most(
     matches: (falsePositive: FalsePositiveInContext) => boolean,
@@ -54,8 +57,8 @@ export class WeightedFalsePositiveSet {
 }
 
 /**
- * The cause for suspicions that outlasted their allowance. It is reported even for a few cases, because each
- * is a bug in the detector that no timeout can fix.
+ * Explains a failed check by suspicions that outlasted their allowance. This cause is reported even if it
+ * explains few of the false positives, because it points to a bug in the detector that no timeout can fix.
  */
 export const persistentSuspicionCause: FailedCheckCause<WeightedFalsePositiveSet> = {
   id: 'not-trusted-again',
@@ -185,16 +188,19 @@ export const falsePositiveTriggerCauses: readonly FailedCheckCause<WeightedFalse
 ];
 
 /**
- * A burst, phase or node is blamed only for at least this many false positives. Fewer could be concentrated
- * there by chance.
+ * A burst, phase or node is blamed only for at least this many false positives, because fewer could be
+ * concentrated there by chance. The limit is a judgement call.
  */
 const MIN_CONCENTRATED_FALSE_POSITIVES = 4;
-/** False positives that begin within this fraction of a link's observed time count as one burst. */
+/**
+ * False positives form one burst if they all begin within this fraction of a link's observed time. The
+ * fraction is a judgement call.
+ */
 const BURST_WINDOW_FRACTION = 0.02;
 
 /**
- * Causes that say where false positives were concentrated: in a burst, a phase, a peer or an observer. A
- * place that covers most of the observed time is not reported.
+ * Causes that say where false positives were concentrated: in one burst, one phase, one peer or one observer.
+ * A phase is not blamed if it covers most of the observed time.
  */
 export const falsePositiveConcentrationCauses: readonly FailedCheckCause<WeightedFalsePositiveSet>[] = [
   {

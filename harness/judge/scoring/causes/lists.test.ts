@@ -21,7 +21,7 @@ const context: FailedCheckContext = {
   observers: 5,
 };
 
-/** A false positive without any cause. */
+/** Builds a false positive that no known cause explains, unless `given` adds a cause. */
 function falsePositive(given: Partial<FalsePositiveInContext>, i = 0): FalsePositiveInContext {
   const place = { trial: i, sender: `n${i % 5}`, observer: `o${i % 5}`, phase: 'calm', heard: 1000 };
   const at = 1000 * i;
@@ -186,7 +186,7 @@ describe('causes of slow detection', () => {
     const slow = Array.from({ length: 6 }, () => crash(given));
     expect(sentenceOf(id, slow, limit)).toMatch(says);
     expect(sentenceOf(id, slow, limit)).toContain('6 of 6 ');
-    // in another phase, so that half of them are in each
+    // Add crashes in another phase, so that each phase has half of the crashes.
     const others = Array.from({ length: 6 }, () => crash({ phase: 'storm' }));
     expect(sentenceOf(id, [...slow, ...others], limit)).toBeUndefined();
   });

@@ -20,10 +20,11 @@ export interface SlowDetections {
 }
 
 /**
- * A gap of at least `intervals` heartbeat intervals counts as an outage. The outage is blamed for a slow
- * detection if it raised the timeout by at least `factor`.
+ * A slow detection is blamed on an earlier outage under two conditions. The outage was a gap of at least
+ * `intervals` heartbeat intervals, and it multiplied the detector's timeout by at least `factor`. Both values
+ * are judgement calls.
  */
-const OUTAGE = { intervals: 3, factor: 1.5 } as const;
+const REMEMBERED_OUTAGE_LIMITS = { intervals: 3, factor: 1.5 } as const;
 
 /**
  * The possible causes of slow detections. The first cause that explains most of the slow detections is
@@ -37,7 +38,9 @@ export const slowDetectionCauses: readonly FailedCheckCause<SlowDetections>[] = 
       const matching = findMajority(
         detections,
         ({ gap, timeout }) =>
-          !!gap && gap.length >= OUTAGE.intervals * interval && timeout >= OUTAGE.factor * gap.timeoutBefore,
+          !!gap &&
+          gap.length >= REMEMBERED_OUTAGE_LIMITS.intervals * interval &&
+          timeout >= REMEMBERED_OUTAGE_LIMITS.factor * gap.timeoutBefore,
       );
       if (!matching) return undefined;
       const typical = matching.find(({ timeout }) => timeout === computeMedianTimeout(matching))!;
@@ -117,7 +120,10 @@ export const slowDetectionCauses: readonly FailedCheckCause<SlowDetections>[] = 
   },
 ];
 
-/** Returns the slow detections that match, or undefined if they are not a large enough majority. */
+/**
+ * Returns the slow detections that match, or undefined if they make up less than two thirds of all slow
+ * detections.
+ */
 function findMajority(
   { slow }: SlowDetections,
   matches: (crash: CrashInContext) => boolean,
