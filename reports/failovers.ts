@@ -147,7 +147,8 @@ function buildDowntimeCell(writes: MedianFailover['writes']): string | TableCell
   if (!writes) return '–';
   const { failed } = writes;
   if (failed.length === 0) return 'none';
-  const [from, to] = [findMin(failed), findMax(failed)].map((time) => (time / 1000).toFixed(2));
+  const from = (findMin(failed) / 1000).toFixed(2);
+  const to = (findMax(failed) / 1000).toFixed(2);
   return {
     text: formatMedianDowntime(computeMedianOutage(writes)),
     ...(failed.length > 1 && { small: `${from}–${to}` }),

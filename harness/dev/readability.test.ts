@@ -13,7 +13,7 @@ const RULES = [
   },
   {
     rule: 'declare each variable in its own statement',
-    pattern: /\b(const|let) \[[\w, ]+\] = \[(?!\.{3})[^\]]*\];/,
+    pattern: /\b(const|let) \[[\w, ]+\] = \[(?!\.{3})[^\]]*\](;|\.map\()/,
     bad: 'const [from, until] = [0, 10];',
     good: 'const [from, until] = span;',
   },

@@ -103,9 +103,8 @@ export async function backtestNetwork({ kind, halves }: BacktestNetwork): Promis
   for (const name of BACKTESTED_SYSTEMS) {
     const system = systems[name]!;
     const current = getDefaultSettingValues(system);
-    const [replayFirstHalf, replaySecondHalf] = [first, second].map((recording) =>
-      createCachedReplay(system, recording),
-    ) as [Replay, Replay];
+    const replayFirstHalf = createCachedReplay(system, first);
+    const replaySecondHalf = createCachedReplay(system, second);
     const [currentResult] = await replayFirstHalf([current], 1);
     const { window } = first.input(system.model(current).interval);
     for (const [want, targetsFor] of Object.entries(TARGETS_BY_GOAL)) {
@@ -241,10 +240,8 @@ const SIGNIFICANCE_LEVEL = 0.01;
  */
 function hasMoreFalsePositives(result: ConfigurationReplayResult, other: ConfigurationReplayResult): boolean {
   const clustering = Math.max(1, result.clustering ?? 1, other.clustering ?? 1);
-  const [a, b] = [result, other].map(({ falsePositives }) => Math.round(falsePositives / clustering)) as [
-    number,
-    number,
-  ];
+  const a = Math.round(result.falsePositives / clustering);
+  const b = Math.round(other.falsePositives / clustering);
   return a > b && binomialTail(a, a + b) < SIGNIFICANCE_LEVEL;
 }
 

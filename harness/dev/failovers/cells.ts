@@ -68,8 +68,7 @@ const NOT_MEASURED = 'not measured yet';
 function formatCell(times: readonly Ms[], faults: number, typical: string): string {
   if (times.length === 0) return `never (${faults})`;
   const number = times.length === faults ? String(faults) : `${times.length} of ${faults}`;
-  const [from, to] = [findMin(times), findMax(times)].map((time) =>
-    formatMeasuredSeconds(time).replace(' s', ''),
-  );
+  const from = formatMeasuredSeconds(findMin(times)).replace(' s', '');
+  const to = formatMeasuredSeconds(findMax(times)).replace(' s', '');
   return `${typical} (${times.length > 1 ? `${from}–${to}, ` : ''}${number})`;
 }

@@ -24,9 +24,8 @@ export async function startRecorderProcess(...args: string[]) {
     stderr += String(chunk);
   });
   await expect.poll(() => stderr, { timeout: 30_000 }).toMatch(/listening on .*\n/);
-  const [udp, tcp] = ['udp', 'tcp'].map((kind) =>
-    Number(new RegExp(`${kind} 127.0.0.1:(\\d+)`).exec(stderr)![1]),
-  );
+  const udp = Number(/udp 127.0.0.1:(\d+)/.exec(stderr)![1]);
+  const tcp = Number(/tcp 127.0.0.1:(\d+)/.exec(stderr)![1]);
   const path = join(cwd, 'a.fltrace');
   return {
     run,

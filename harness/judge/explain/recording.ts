@@ -106,9 +106,8 @@ export async function explainTraceEvent(
   const { startedAt } = parts[0]!.about;
   const gap = asked && shiftGap(asked, ordered[0]!.offset);
   if (gap?.isAsked && gap.why === 'off' && span!.from > gap.from + MAX_EVENT_DISTANCE_MS) {
-    const [from, until] = [gap.from, gap.until ?? gap.from].map((time) =>
-      formatTraceTime(time, startedAt, selection),
-    );
+    const from = formatTraceTime(gap.from, startedAt, selection);
+    const until = formatTraceTime(gap.until ?? gap.from, startedAt, selection);
     throw notRecordedError(selection, `the watch was off from ${from} to ${until}`);
   }
   // If the requested time was not recorded, do not present another event in its place.
@@ -210,7 +209,8 @@ function parseRequestedSpan(
   // whole trace matters.
   const ownEnd = period.part.about.watched ? end : findEndTime(period);
   if (span.until >= start && span.from <= ownEnd + MAX_EVENT_DISTANCE_MS) return span;
-  const [from, until] = [start, end].map((time) => formatTraceTime(time, startedAt, selection));
+  const from = formatTraceTime(start, startedAt, selection);
+  const until = formatTraceTime(end, startedAt, selection);
   throw notRecordedError(selection, `the trace covers ${from} to ${until}`);
 }
 

@@ -72,9 +72,8 @@ export function assertTimeoutExceedsInterval(system: System, values: SettingValu
     ({ use, interval, with: { timeout } }) => use === 'fixed' && Number(timeout) <= interval,
   );
   if (!tooShort) return;
-  const [intervalText, timeoutText] = [tooShort.interval, Number(tooShort.with['timeout'])].map(
-    formatDurationExact,
-  );
+  const intervalText = formatDurationExact(tooShort.interval);
+  const timeoutText = formatDurationExact(Number(tooShort.with['timeout']));
   throw new FlatlineError(
     'invalid-value',
     `${system.title}: ${system.warning?.(values) ?? 'the timeout expires before the next heartbeat, so live peers are suspected'}\n  heartbeat interval ${intervalText}, timeout ${timeoutText}`,

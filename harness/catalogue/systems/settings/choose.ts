@@ -186,7 +186,8 @@ function areSeparateScopes(group: Group, other: Group): boolean {
 
 /** Returns whether the groups belong to different containers, services, masters or calls. */
 function areSeparatePrograms(group: Pick<Group, 'owner'>, other: Pick<Group, 'owner'>): boolean {
-  const [first, second] = [group, other].map(({ owner }) => JSON.stringify(owner.filter(isExclusive)));
+  const first = JSON.stringify(group.owner.filter(isExclusive));
+  const second = JSON.stringify(other.owner.filter(isExclusive));
   return first !== '[]' && second !== '[]' && first !== second;
 }
 

@@ -87,11 +87,9 @@ export function replaceWithSpaces(text: string): string {
  */
 export function hasOnlyKeyAndValue(text: string, { key, whole, from, to, syntax }: SettingsEntry): boolean {
   if (key.from < whole.from || key.to > from) return false;
-  const [start, between, end] = [
-    text.slice(whole.from, key.from),
-    text.slice(key.to, from),
-    text.slice(to, whole.to),
-  ] as [string, string, string];
+  const start = text.slice(whole.from, key.from);
+  const between = text.slice(key.to, from);
+  const end = text.slice(to, whole.to);
   // Sentinel puts the master's name before the value: `sentinel down-after-milliseconds mymaster 5000`.
   if (syntax === 'words' && /^sentinel\s+$/i.test(start)) return /^\s+\S+\s+$/.test(between);
   return (

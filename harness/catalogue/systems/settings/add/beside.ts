@@ -22,9 +22,8 @@ export function addBesideSimilarSetting(
   // setting uses the alias at the same index as the existing one.
   const names = listSettingNames(wanted.name, setting);
   const aliasIndex = listSettingNames(match.setting, system.settings[match.setting]!).indexOf(match.name);
-  const [oldName, newName] = [match.name, names[aliasIndex] ?? names[0]!].map((alias) =>
-    alias.replaceAll('"', ''),
-  ) as [string, string];
+  const oldName = match.name.replaceAll('"', '');
+  const newName = (names[aliasIndex] ?? names[0]!).replaceAll('"', '');
   const name = haveSameNamingStyle(oldName, newName)
     ? spellNameLike(text.slice(key.from, key.to), oldName, newName)
     : undefined;
@@ -68,7 +67,8 @@ function extendToFlag(text: string, { whole: { from, to } }: SettingsEntry): Tex
  * `leaderLeaseDurationSeconds` and `retry_timeout` could not.
  */
 export function haveSameNamingStyle(key: string, otherKey: string): boolean {
-  const [first, second] = [key, otherKey].map((name) => /[a-z][A-Z]/.test(name));
+  const first = /[a-z][A-Z]/.test(key);
+  const second = /[a-z][A-Z]/.test(otherKey);
   const parted = [key, otherKey].filter((name) => /[._-]/.test(name));
   return first === second || parted.length !== 1;
 }
@@ -153,15 +153,13 @@ function spellNameLike(written: string, known: string, wanted: string): string |
   // In a key such as AIRFLOW__SCHEDULER__HEARTBEAT_SEC, only the last part is replaced.
   const [, outer, last] = /^(.*__+)([^_].*)$/.exec(written) ?? [];
   if (outer !== undefined && last !== undefined) {
-    const [, name] = [known, wanted].map((dottedName) => dottedName.split('.').at(-1)!) as [string, string];
+    const name = wanted.split('.').at(-1)!;
     const added = spellNameLike(last, known.split('.').at(-1)!, name);
     return known.split('.').length === wanted.split('.').length && added ? outer + added : undefined;
   }
-  const [knownWords, writtenWords, added] = [known, written, wanted].map(splitKeyIntoWords) as [
-    string[],
-    string[],
-    string[],
-  ];
+  const knownWords = splitKeyIntoWords(known);
+  const writtenWords = splitKeyIntoWords(written);
+  const added = splitKeyIntoWords(wanted);
   // If the file's key omits leading words because enclosing blocks supply them, the new setting's name must
   // start with the same words.
   const outside = Math.max(0, knownWords.length - writtenWords.length);
