@@ -249,7 +249,7 @@ export function defineDetector<const S extends ParamFields>(
       : schema,
     ...(memory && { memory }),
     grid: source.grid ?? (() => buildDefaultGrid(schema, source.family?.param)),
-    ...normaliseBehaviour<ParamValues<S>>(source),
+    ...normalizeBehaviour<ParamValues<S>>(source),
   } as unknown as DetectorDefinition;
   return Object.assign(detector, {
     with: (params: ParamInputs<S> & WrapperParams) => ({ detector, params }),
@@ -300,7 +300,7 @@ function buildDefaultGrid(schema: ParamSchema, param?: string): Record<string, n
 }
 
 /** Converts any of the three ways to define a detector into the fields of a `DetectorDefinition`. */
-function normaliseBehaviour<P>(
+function normalizeBehaviour<P>(
   source: Behaviour<P>,
 ): Pick<DetectorDefinition<P>, 'create' | 'threshold' | 'family'> {
   const { family, level } = source;

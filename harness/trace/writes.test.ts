@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { createTestFolder } from '../dev/testing/projects.ts';
 import { JournalReader, JournalWriter, RECORD_KIND } from './journal.ts';
-import { summariseClientWrites } from './writes.ts';
+import { summarizeClientWrites } from './writes.ts';
 
 /** Builds the journal of a client that writes every 20 ms, with writes numbered from 1. */
 function journalOf(isStored: (at: number) => boolean, readBack?: (seq: number) => boolean): JournalReader {
@@ -23,7 +23,7 @@ test('writes failed from the last success to the next one', () => {
     (at) => at < 2000 || at > 5000,
     () => true,
   );
-  expect(summariseClientWrites(journal, 10_000)).toEqual({
+  expect(summarizeClientWrites(journal, 10_000)).toEqual({
     failed: [{ from: 1980, until: 5020 }],
     forgotten: [],
     confirmed: 349,
@@ -36,7 +36,7 @@ test('writes that were confirmed and are gone at the end did not fail', () => {
     () => true,
     (seq) => seq < 100 || seq > 200,
   );
-  expect(summariseClientWrites(journal, 10_000)).toEqual({
+  expect(summarizeClientWrites(journal, 10_000)).toEqual({
     failed: [],
     forgotten: [{ from: 1980, until: 4000 }],
     confirmed: 500,
@@ -46,7 +46,7 @@ test('writes that were confirmed and are gone at the end did not fail', () => {
 
 test('what was lost is unknown if nobody could read at the end', () => {
   expect(
-    summariseClientWrites(
+    summarizeClientWrites(
       journalOf(() => true),
       10_000,
     ),
@@ -54,7 +54,7 @@ test('what was lost is unknown if nobody could read at the end', () => {
 });
 
 test('everything is lost if the answer at the end is empty', () => {
-  const { forgotten, lost } = summariseClientWrites(
+  const { forgotten, lost } = summarizeClientWrites(
     journalOf(
       () => true,
       () => false,
@@ -78,7 +78,7 @@ test('what could be read once can be lost later', () => {
   for (const seq of [1, 2, 3]) journal.write({ kind: RECORD_KIND.readBack, flag: 1, seq, at: 6000 });
   journal.write({ kind: RECORD_KIND.readBack, at: 6000 });
   journal.close();
-  const { forgotten, lost } = summariseClientWrites(new JournalReader(path), 10_000);
+  const { forgotten, lost } = summarizeClientWrites(new JournalReader(path), 10_000);
   expect(forgotten).toEqual([
     { from: 0, until: 300 },
     { from: 2000, until: 3000 },
@@ -95,7 +95,7 @@ test('writes after the last reading are unread, not known to be stored', () => {
   journal.write({ kind: RECORD_KIND.readBack, seq: 1, at: 100 });
   journal.write({ kind: RECORD_KIND.readBack, at: 100 });
   journal.close();
-  expect(summariseClientWrites(new JournalReader(path), 300)).toMatchObject({
+  expect(summarizeClientWrites(new JournalReader(path), 300)).toMatchObject({
     confirmed: 3,
     lost: 0,
     unread: 2,

@@ -22,7 +22,7 @@ import {
 } from '../../catalogue/systems/settings/current.ts';
 import { formatSettingValue } from '../../catalogue/systems/settings/value.ts';
 import { LOG_ANALYSIS_SCHEMA, type LogAnalysisResult } from '../../judge/tuning/result.ts';
-import { analyseLoggedSuspicions } from '../../judge/tuning/system-log.ts';
+import { analyzeLoggedSuspicions } from '../../judge/tuning/system-log.ts';
 import { TRACE_FILE_SIGNATURE } from '../../trace/format.ts';
 import { createLogReadStream, openTextLog } from '../../trace/import/lines.ts';
 import { HeartbeatRowCollector, writeImportedTrace } from '../../trace/import/rows.ts';
@@ -237,7 +237,7 @@ function buildHistory(
     system: name,
     title: system.title,
     logs,
-    ...analyseLoggedSuspicions(system, today, log),
+    ...analyzeLoggedSuspicions(system, today, log),
     ...(clientDefaults && { clientDefaults }),
     ...(stated.length > 0 && { stated }),
     ...(log.unread !== undefined && { unread: log.unread }),

@@ -71,7 +71,7 @@ export class ProjectInstaller {
    * copy.
    * @returns The paths of the files written.
    */
-  async complete(stop: AbortSignal): Promise<string[]> {
+  async install(stop: AbortSignal): Promise<string[]> {
     const writtenPaths: string[] = [];
     const manifest = join(this.#folder, 'package.json');
     if (!existsSync(manifest)) {

@@ -17,7 +17,7 @@ import { type TimeSpan, totalSpanDuration } from '../../trace/timeline.ts';
 import {
   type ClientWriteSummary,
   STUCK_WRITE_THRESHOLD_MS,
-  summariseClientWrites,
+  summarizeClientWrites,
 } from '../../trace/writes.ts';
 import { EventDetectionTally } from '../scoring/aggregation/events.ts';
 import { judgeThreshold, type ThresholdVerdict } from '../scoring/checks/verdict.ts';
@@ -150,7 +150,7 @@ export function summarizeOutageTries(
       seq: journal.seq(i),
     }),
   ).sort((a, b) => a.from - b.from);
-  const writes = summariseClientWrites(journal, end, journal, shortest);
+  const writes = summarizeClientWrites(journal, end, journal, shortest);
   const failed = writes.failed.filter((gap) => isOutage(gap, attempts, pace));
   const losses = attributeLostWritesToTries(recorded, journal);
   const results = tries.map((recordedTry, i) => ({

@@ -85,7 +85,7 @@ export function addFiguresToRow(
   outages?: EventDetectionStats,
 ): Row {
   if (!crashes) return { ...row, figures: computeFigures(undefined, row) };
-  const writes = summariseWrites(row, outages);
+  const writes = summarizeWrites(row, outages);
   return {
     ...row,
     figures: { ...computeFigures(crashes, row), ...(writes && { writes }) },
@@ -93,7 +93,7 @@ export function addFiguresToRow(
   };
 }
 
-function summariseWrites(
+function summarizeWrites(
   { metrics }: RowWithoutFigures,
   outages: EventDetectionStats | undefined,
 ): Figures['writes'] {

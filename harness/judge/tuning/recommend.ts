@@ -99,7 +99,7 @@ export async function recommendConfigurationForTargets(request: TargetTuneReques
   const computeSensitivity = async (row: TuneResultRow): Promise<TuneResult['sensitivity']> =>
     systems
       .find(({ table }) => table.rows.some(({ setting }) => setting === row))
-      ?.table.listSensitivity(row) ?? analyseSensitivity(detectors.taskOf(row), second, replay);
+      ?.table.listSensitivity(row) ?? analyzeSensitivity(detectors.taskOf(row), second, replay);
   return {
     schema: TUNE_RESULT_SCHEMA,
     flatline: flatlineVersion(),
@@ -219,7 +219,7 @@ async function evaluateDetectors(
   };
 }
 
-async function analyseSensitivity(
+async function analyzeSensitivity(
   task: ReplayTask,
   input: ReplayInput,
   replay: Replay,

@@ -4,7 +4,7 @@ import type { TimedPeerEvent } from '../../catalogue/systems/logs/read.ts';
 import { getDefaultSettingValues } from '../../catalogue/systems/model/define.ts';
 import { evaluateSettingsWithoutTrace } from './answer.ts';
 import type { SettingValuesWithFailoverTime } from './result.ts';
-import { analyseLoggedSuspicions } from './system-log.ts';
+import { analyzeLoggedSuspicions } from './system-log.ts';
 
 const sentinel = systems['redis-sentinel']!;
 
@@ -17,7 +17,7 @@ function suspicion(peer: string, at: number, lasted: number): TimedPeerEvent[] {
 
 function historyWith(after: number, events: readonly TimedPeerEvent[]) {
   const today = { ...getDefaultSettingValues(sentinel), 'down-after-milliseconds': after };
-  return analyseLoggedSuspicions(sentinel, today, {
+  return analyzeLoggedSuspicions(sentinel, today, {
     events,
     length: 1e9,
     slow: [],

@@ -27,7 +27,7 @@ type History = Pick<
   | 'shorter'
 >;
 
-export function analyseLoggedSuspicions(system: System, today: SettingValues, log: ParsedSystemLog): History {
+export function analyzeLoggedSuspicions(system: System, today: SettingValues, log: ParsedSystemLog): History {
   const { events, length, hasDates } = log;
   const loggingSystem = withLoggingModel(system);
   const suspicions = reconstructSuspicions(events, shortestTimeout(loggingSystem, today));

@@ -4,7 +4,7 @@ import { VirtualClock } from '../../dev/testing/heartbeats.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
 import { computeOutagePerFault } from '../../judge/scoring/real-systems/write-downtime.ts';
 import { JournalReader, JournalWriter } from '../../trace/journal.ts';
-import { summariseClientWrites } from '../../trace/writes.ts';
+import { summarizeClientWrites } from '../../trace/writes.ts';
 import { createSystemWriter } from './system-writes.ts';
 import { WRITE_INTERVAL_MS, WriteLoop } from './write-loop.ts';
 
@@ -53,7 +53,7 @@ async function failover(atOnce: number, patience: number) {
   loop.stop();
   journal.close();
   const strike = { at: SILENT, healed: Number.POSITIVE_INFINITY };
-  const [outage] = computeOutagePerFault([strike], summariseClientWrites(new JournalReader(path), END), END);
+  const [outage] = computeOutagePerFault([strike], summarizeClientWrites(new JournalReader(path), END), END);
   return { outage: outage!.time, mostWaiting, searches, written };
 }
 
