@@ -14,7 +14,7 @@ import { measureSimulationSpeed } from './simulation-speed.ts';
 type Ending = Pick<Result, 'tookMs' | 'state' | 'answered' | 'failure' | 'parts'>;
 
 /** Returns the duration and final state of a run. A failure takes precedence over an interrupt. */
-export function describeEnding(run: {
+export function describeRunEnding(run: {
   readonly tookMs: Ms;
   readonly trialFailure: FlatlineError | undefined;
   readonly wasInterrupted: boolean;

@@ -16,7 +16,7 @@ import type { ReplayablePeerHistory } from '../scoring/stories.ts';
 import type { WatchedConfiguration } from '../watch/settings.ts';
 import { EVENT_TIME_TOLERANCE_MS, type UnrecordedPeriod } from './gaps.ts';
 import { type ConfigurationOutcome, chooseRemedy, replayEventWithConfiguration } from './remedies.ts';
-import type { ScorablePeerStory } from './run-stories.ts';
+import type { ScorablePeerHistory } from './run-stories.ts';
 import { type EventCriteria, EventSearch, type EventToExplain } from './search.ts';
 import type { ExplainedConfiguration } from './settings.ts';
 
@@ -140,7 +140,7 @@ interface Basis {
  * The data that `explain` searches in one pass: a whole trace, one period of a long trace, or one scenario of
  * a run.
  */
-export interface TraceChapter {
+export interface SearchableTracePart {
   readonly startedAt?: number | undefined;
   readonly scenario?: string;
   /**
@@ -152,7 +152,7 @@ export interface TraceChapter {
    * The time for which this part of the trace was recorded (default: until the end of the last peer history).
    */
   readonly length?: Ms;
-  stories(): Iterable<ScorablePeerStory>;
+  stories(): Iterable<ScorablePeerHistory>;
 }
 
 /** One trace file, with the metadata from its header. */
@@ -191,7 +191,7 @@ export class DataVolumeCounter {
     this.#chapterLength = Math.max(this.#chapterLength, story.time(story.until));
   }
 
-  endChapter({ length = this.#chapterLength }: TraceChapter): void {
+  endChapter({ length = this.#chapterLength }: SearchableTracePart): void {
     this.#length += length;
     this.#chapterLength = 0;
   }
@@ -210,8 +210,8 @@ export class DataVolumeCounter {
  * the gap that came closest to its timeout.
  * @param tally Accumulates the amount of data that was read.
  */
-export function findEventInChapter(
-  chapter: TraceChapter,
+export function findEventInTracePart(
+  chapter: SearchableTracePart,
   { settings }: Pick<ExplainedConfiguration, 'settings'>,
   wanted: EventCriteria,
   tally: DataVolumeCounter,
@@ -239,8 +239,8 @@ export function findEventInChapter(
  * comes first.
  */
 export function explainEvent(
-  { event, chapter }: { readonly event: EventToExplain; readonly chapter: TraceChapter },
-  chapters: Iterable<TraceChapter>,
+  { event, chapter }: { readonly event: EventToExplain; readonly chapter: SearchableTracePart },
+  chapters: Iterable<SearchableTracePart>,
   setting: ExplainedConfiguration,
   interval: Ms,
 ): Omit<Explanation, 'recording'> {

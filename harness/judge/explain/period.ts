@@ -9,9 +9,9 @@ import { type MergedWatchTrace, mergeWatchTrace } from '../../trace/one-recordin
 import { type TimeSpan, totalSpanDuration } from '../../trace/timeline.ts';
 import type { Trace } from '../../trace/trace.ts';
 import type { WatchEvent } from '../watch/peer.ts';
-import type { TraceChapter, TraceFileInfo } from './explain.ts';
-import { buildTraceStories } from './stories.ts';
-import { buildWatchStories } from './watched-stories.ts';
+import type { SearchableTracePart, TraceFileInfo } from './explain.ts';
+import { buildPeerHistoriesFromTrace } from './stories.ts';
+import { buildPeerHistoriesFromWatch } from './watched-stories.ts';
 
 /**
  * The maximum number of heartbeats that are loaded at once: about a week of 100 senders at one per second.
@@ -110,7 +110,7 @@ export class TracePeriod {
     return Math.max(0, this.span.from - until, from - this.span.until);
   }
 
-  chapter(interval: Ms): TraceChapter {
+  chapter(interval: Ms): SearchableTracePart {
     const { startedAt, offset, span, part } = this;
     const { parts, told, isAsWatched } = this.#source;
     const ownSpan = { from: span.from - offset, until: span.until - offset };
@@ -122,9 +122,14 @@ export class TracePeriod {
       ...(recording && { own: ownSpan, length: totalSpanDuration(recording.listened) }),
       stories() {
         const { trace, recording } = read();
-        if (!recording) return trace ? buildTraceStories(trace, part.path, interval) : [];
+        if (!recording) return trace ? buildPeerHistoriesFromTrace(trace, part.path, interval) : [];
         const watched = isAsWatched ? ownSpan : undefined;
-        return buildWatchStories(recording, part.path, interval, told && { events: told, isNewest, watched });
+        return buildPeerHistoriesFromWatch(
+          recording,
+          part.path,
+          interval,
+          told && { events: told, isNewest, watched },
+        );
       },
     };
   }

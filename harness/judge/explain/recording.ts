@@ -12,9 +12,9 @@ import {
   type EventSelectionOptions,
   type Explanation,
   explainEvent,
-  findEventInChapter,
+  findEventInTracePart,
   requireKnownPeer,
-  type TraceChapter,
+  type SearchableTracePart,
   type TraceFileInfo,
 } from './explain.ts';
 import { findRelevantUnrecordedPeriod, type UnrecordedPeriod } from './gaps.ts';
@@ -90,7 +90,7 @@ export async function explainTraceEvent(
     // The periods of a short trace all load the same heartbeats, which must be counted only once.
     const periodTally = seen.has(period.startedAt) ? new DataVolumeCounter() : tally;
     seen.add(period.startedAt);
-    const { found, closest } = findEventInChapter(
+    const { found, closest } = findEventInTracePart(
       period.chapter(current.interval),
       current.setting,
       wanted,
@@ -255,7 +255,7 @@ function* chaptersAround(
   period: TracePeriod,
   periods: readonly TracePeriod[],
   interval: Ms,
-): Generator<TraceChapter> {
+): Generator<SearchableTracePart> {
   const index = periods.indexOf(period);
   if (index < 0) return;
   const others = period.part.about.watched

@@ -12,16 +12,16 @@ import {
   type EventSelectionOptions,
   type Explanation,
   explainEvent,
-  findEventInChapter,
+  findEventInTracePart,
   type ReplayMismatch,
   type RunErrorCounts,
   requireKnownPeer,
-  type TraceChapter,
+  type SearchableTracePart,
   type TraceFileInfo,
 } from './explain.ts';
 import { parseAtFlag } from './instant.ts';
 import { findReplayMismatch, readRunResultForTrace, withDetectorErrorContext } from './replay-check.ts';
-import { buildTrialStories, type ExplainedRunSubject } from './run-stories.ts';
+import { buildPeerHistoriesFromTrial, type ExplainedRunSubject } from './run-stories.ts';
 import type { EventSearch, EventToExplain } from './search.ts';
 import { describeCandidateToExplain, type ExplainedConfiguration } from './settings.ts';
 
@@ -35,7 +35,7 @@ const MAX_EVENT_DISTANCE_INTERVALS = 60;
 /** One configuration in one scenario, with the counts from its replay. */
 interface SearchedRow {
   readonly candidate: Candidate;
-  readonly chapter: TraceChapter;
+  readonly chapter: SearchableTracePart;
   readonly setting: ExplainedConfiguration;
   readonly interval: Ms;
   readonly counts: RunErrorCounts;
@@ -73,7 +73,7 @@ async function searchRun(
       );
       const chapter = createScenarioChapter(path, run!, await loadSubject(candidate, run!));
       const { found, closest, counts } = await withDetectorErrorContext(candidate, () =>
-        findEventInChapter(chapter, setting, wanted, i === 0 ? tally : new DataVolumeCounter()),
+        findEventInTracePart(chapter, setting, wanted, i === 0 ? tally : new DataVolumeCounter()),
       );
       const mismatch =
         run!.candidates.includes(candidate) && findReplayMismatch(result, path, candidate, counts);
@@ -123,11 +123,12 @@ function createScenarioChapter(
   path: string,
   run: TracedScenarioRun,
   subject: ExplainedRunSubject,
-): TraceChapter {
+): SearchableTracePart {
   return {
     scenario: run.scenario.name,
     *stories() {
-      for (const trial of new ScenarioTraceReader(path).trials()) yield* buildTrialStories(trial, subject);
+      for (const trial of new ScenarioTraceReader(path).trials())
+        yield* buildPeerHistoriesFromTrial(trial, subject);
     },
   };
 }

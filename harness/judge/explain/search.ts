@@ -16,7 +16,7 @@ import type { ReplayablePeerHistory } from '../scoring/stories.ts';
 import type { WatchedConfiguration } from '../watch/settings.ts';
 import { EVENT_TIME_TOLERANCE_MS } from './gaps.ts';
 import { findPersistentSuspicionsInLife, mergePersistentSuspicions } from './persistent.ts';
-import type { ScorablePeerStory } from './run-stories.ts';
+import type { ScorablePeerHistory } from './run-stories.ts';
 
 /** The criteria that select the event to explain. */
 export interface EventCriteria {
@@ -126,7 +126,7 @@ export class EventSearch {
     };
   }
 
-  add(story: ScorablePeerStory): void {
+  add(story: ScorablePeerHistory): void {
     const { at, isImplied } = story;
     const judged = isImplied
       ? { deadlines: at.map(() => Number.POSITIVE_INFINITY), suspicions: [] }

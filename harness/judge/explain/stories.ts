@@ -30,7 +30,7 @@ export const MISSED_INTERVALS_UNTIL_GONE = 2;
  * @param file The path of the trace, for error messages.
  * @param interval The system's heartbeat interval.
  */
-export function* buildTraceStories(
+export function* buildPeerHistoriesFromTrace(
   trace: Trace,
   file: string,
   interval: Ms,

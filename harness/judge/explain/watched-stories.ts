@@ -65,7 +65,7 @@ const NEVER = Number.POSITIVE_INFINITY;
  * @param file The path of the trace, for error messages.
  * @param interval The system's heartbeat interval.
  */
-export function* buildWatchStories(
+export function* buildPeerHistoriesFromWatch(
   recording: MergedWatchTrace,
   file: string,
   interval: Ms,

@@ -9,7 +9,7 @@ import type { TrialPairOpinions } from './pairs.ts';
  * Collects the data for a scenario's timeline charts from the first trial of each protocol. Those trials have
  * the same faults, so all protocols are drawn in the same charts.
  */
-export class LinkPictureCollector {
+export class LinkTimelineCollector {
   readonly #planned: PlannedScenario;
   /**
    * The labels of the protocols whose first trial has been drawn. The empty string stands for trials without

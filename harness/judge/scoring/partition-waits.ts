@@ -15,7 +15,7 @@ export interface OpinionChangeDelay {
 }
 
 /** An observer's reaction times to the partitions of one link. */
-export interface PartitionWaits {
+export interface PartitionReactionTimes {
   /** For each partition, the time from its start until the peer was suspected. */
   readonly unreachable: readonly OpinionChangeDelay[];
   /** For each partition that healed while the peer was suspected, the time until the peer was trusted. */
@@ -28,18 +28,18 @@ interface PartitionedPair {
   readonly end: Ms;
 }
 
-const NO_REACTION_TIMES: PartitionWaits = { unreachable: [], retrust: [] };
+const NO_REACTION_TIMES: PartitionReactionTimes = { unreachable: [], retrust: [] };
 
 /**
  * Measures the reaction to each partition that began in a scored phase, and during which both nodes stayed
  * up.
  * @param up the spans in which the peer was running, without the rewarm periods
  */
-export function measurePartitionWaits(
+export function measurePartitionReactionTimes(
   { truth, scored, end }: PartitionedPair,
   opinion: OpinionTimeline,
   up: readonly TimeSpan[],
-): PartitionWaits {
+): PartitionReactionTimes {
   const { observed, blocked: partitions } = truth;
   if (partitions.length === 0) return NO_REACTION_TIMES;
   const unreachable: OpinionChangeDelay[] = [];
