@@ -1,4 +1,6 @@
-/** Keeps paraphrases of standard terms out of the manual and out of everything that flatline prints. */
+/**
+ * Keeps paraphrases of standard terms out of the manual, the comments and everything that flatline prints.
+ */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -20,11 +22,8 @@ const PARAPHRASES = [
   [/\bpolite stop/i, 'graceful shutdown'],
 ] as const;
 
-const COMMENT = /^\s*(\/\/|\/?\*)/;
-
 function findParaphrases(path: string, text: string): string[] {
   return text.split('\n').flatMap((line, index) => {
-    if (path.endsWith('.ts') && COMMENT.test(line)) return [];
     const found = PARAPHRASES.filter(([paraphrase]) => paraphrase.test(line));
     return found.map(([, term]) => `${path}:${index + 1}: write "${term}"`);
   });
@@ -36,12 +35,15 @@ function sourcesIn(directory: string): string[] {
     .filter((path) => /\.(ts|yaml)$/.test(path) && !/\.test\.ts$|\/(testdata|node_modules)\//.test(path));
 }
 
-test('a paraphrase is found in a message, but not in a comment', () => {
-  const source = "// taken for dead\nprint('phi took a live node for dead');";
-  expect(findParaphrases('a.ts', source)).toEqual(['a.ts:2: write "suspect, or false positive"']);
+test('a paraphrase is found in a comment and in a message', () => {
+  const source = "// The node stands still.\nprint('phi took a live node for dead');";
+  expect(findParaphrases('a.ts', source)).toEqual([
+    'a.ts:1: write "pauses, or stalls"',
+    'a.ts:2: write "suspect, or false positive"',
+  ]);
 });
 
-test('the manual and the messages use the standard terms', () => {
+test('the manual, the comments and the messages use the standard terms', () => {
   // the tutorial introduces each term in everyday words first
   const manual = ALL_MARKDOWN_PATHS.filter((path) => !path.startsWith('docs/learn/'));
   const sources = ['harness', 'reports', 'detectors', 'scenarios'].flatMap(sourcesIn);

@@ -1,9 +1,9 @@
 /**
  * Removes the time in which `flatline watch` was not listening, so that it does not count as a peer's
- * silence. While the process is paused, time stands still. If recording was interrupted (a *gap* in this
- * file), only the longer of the silences before and after the interruption counts. The live view applies
- * these rules to each heartbeat. All code that scores a trace of `flatline watch` applies them through
- * `removeWatchPauses`.
+ * silence. While the process is paused, the timeline does not advance. If recording was interrupted (a *gap*
+ * in this file), only the longer of the silences before and after the interruption counts. The live view
+ * applies these rules to each heartbeat. All code that scores a trace of `flatline watch` applies them
+ * through `removeWatchPauses`.
  */
 import type { Ms } from '../base/model.ts';
 import { roundToMicroseconds } from '../base/util/units.ts';
@@ -54,8 +54,8 @@ const JITTER_FRACTION = 0.05;
 const BUFFER_DRAIN_FRACTION = 0.1;
 
 /**
- * Maps one peer's heartbeats to a timeline that stands still while the observer is paused. Sequence numbers
- * are adjusted too, so that a pause leaves no hole in them.
+ * Maps one peer's heartbeats to a timeline that does not advance while the observer is paused. Sequence
+ * numbers are adjusted too, so that a pause leaves no hole in them.
  */
 export class PauseCompensator {
   readonly #interval: Ms;
@@ -82,7 +82,7 @@ export class PauseCompensator {
   /** When the first heartbeat arrived since the peer last restarted or recording last resumed. */
   #begunAt: Ms = 0;
   /**
-   * Set from an interruption of the recording until the next heartbeat. The timeline stands still at
+   * Set from an interruption of the recording until the next heartbeat. The timeline stays at
    * `heardUntil` until the silence after the interruption is as long as the silence before it.
    */
   #gap: { readonly heardUntil: Ms; readonly interval: Ms } | undefined;
