@@ -5,8 +5,9 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { validateXML } from 'xmllint-wasm';
+import type { CheckResult, InconclusivePolicy } from '../harness/base/result/checks.ts';
 import { decideCheckOutcome } from '../harness/base/result/outcome.ts';
-import type { CheckResult, InconclusivePolicy, Result } from '../harness/base/result.ts';
+import type { Result } from '../harness/base/result.ts';
 import { renderReportFiles } from '../harness/dev/testing/reports.ts';
 import {
   MARKUP_INJECTION_STRING,

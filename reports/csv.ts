@@ -1,6 +1,7 @@
 import { stringify } from 'csv-stringify/sync';
 import { OVERHEAD_CSV_FILE } from '../harness/base/measured.ts';
-import type { Result, Row, ScenarioResult } from '../harness/base/result.ts';
+import type { Row } from '../harness/base/result/row.ts';
+import type { Result, ScenarioResult } from '../harness/base/result.ts';
 import type { ConfidenceBounds } from '../harness/base/stats/intervals.ts';
 import type { BenchResult, CallTimingStats } from '../harness/judge/candidates/bench/result.ts';
 import { getRowHeartbeatInterval } from '../harness/judge/scoring/row-pattern.ts';

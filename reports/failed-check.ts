@@ -1,5 +1,7 @@
 /** Lays out a check that did not pass like a failed test: a title line, followed by labelled evidence. */
-import type { CheckResult, Finding, Result } from '../harness/base/result.ts';
+import type { CheckResult } from '../harness/base/result/checks.ts';
+import type { Finding } from '../harness/base/result/findings.ts';
+import type { Result } from '../harness/base/result.ts';
 import type { DisplayedVerdict } from './model.ts';
 import { formatHeartbeatInterval } from './quantities.ts';
 import { capitalizeFirstLetter, formatAbbreviatedList, MAX_LISTED_NAMES } from './text.ts';

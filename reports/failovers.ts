@@ -1,6 +1,7 @@
 /** Describes how real systems recovered from faults, in the same words for every report format. */
 import type { Ms } from '../harness/base/model.ts';
-import type { Failover, MedianFailover, Result } from '../harness/base/result.ts';
+import type { Failover, MedianFailover } from '../harness/base/result/failovers.ts';
+import type { Result } from '../harness/base/result.ts';
 import { findMax, findMin } from '../harness/base/stats/arrays.ts';
 import { formatDurationSpaced, formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import {

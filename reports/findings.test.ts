@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Finding } from '../harness/base/result.ts';
+import type { Finding } from '../harness/base/result/findings.ts';
 import { SAMPLE_RESULT_WITH_CHECKS } from '../harness/dev/testing/results.ts';
 import { describeFindings } from './findings.ts';
 

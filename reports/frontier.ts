@@ -1,5 +1,6 @@
 /** Builds the sentences that describe the result of a heartbeat-interval sweep. */
-import type { Finding, IntervalSweepStep, Result } from '../harness/base/result.ts';
+import type { Finding, IntervalSweepStep } from '../harness/base/result/findings.ts';
+import type { Result } from '../harness/base/result.ts';
 import { findMax } from '../harness/base/stats/arrays.ts';
 import {
   formatDurationInWords,

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Result, Row, ScenarioResult } from '../harness/base/result.ts';
+import type { Row } from '../harness/base/result/row.ts';
+import type { Result, ScenarioResult } from '../harness/base/result.ts';
 import { poissonInterval } from '../harness/base/stats/intervals.ts';
 import { describeInChromium } from '../harness/dev/testing/browser.ts';
 import { renderReportFiles } from '../harness/dev/testing/reports.ts';

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Row, ScenarioResult } from '../harness/base/result.ts';
+import type { Row } from '../harness/base/result/row.ts';
+import type { ScenarioResult } from '../harness/base/result.ts';
 import { SAMPLE_RUN_RESULT } from '../harness/dev/testing/results.ts';
 import { buildLongerRunCommand, estimateSimulationTime } from './next-run.ts';
 

@@ -4,8 +4,9 @@
  */
 import { detectors } from '../detectors/index.ts';
 import { DEFAULT_SEED, type Ms } from '../harness/base/model.ts';
+import type { Row } from '../harness/base/result/row.ts';
 import { sumScoredTime } from '../harness/base/result/values.ts';
-import type { Result, Row, ScenarioResult } from '../harness/base/result.ts';
+import type { Result, ScenarioResult } from '../harness/base/result.ts';
 import { sum } from '../harness/base/stats/arrays.ts';
 import { quoteShellArgument } from '../harness/base/util/escape.ts';
 import { formatDurationRoundedUp } from '../harness/base/util/format-time.ts';

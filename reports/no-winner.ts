@@ -1,5 +1,5 @@
 /** Builds the sentences for a run in which no configuration meets the false-positive budget. */
-import type { Finding } from '../harness/base/result.ts';
+import type { Finding } from '../harness/base/result/findings.ts';
 import { formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import { nounForCount, pluralize } from '../harness/base/util/text.ts';
 import { resolveFalsePositiveBudget } from '../harness/judge/scoring/budget.ts';

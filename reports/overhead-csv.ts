@@ -3,7 +3,8 @@
  * configuration.
  */
 import type { DetectorOverhead, MeasuredOverhead } from '../harness/base/measured.ts';
-import type { Result, Traffic } from '../harness/base/result.ts';
+import type { Traffic } from '../harness/base/result/row.ts';
+import type { Result } from '../harness/base/result.ts';
 import { poolTraffic } from '../harness/judge/scoring/figures.ts';
 import {
   EXTRAPOLATED_CLUSTER_SIZE,

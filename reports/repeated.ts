@@ -1,6 +1,6 @@
 /** Builds the sentences that compare simulated scenarios with a live run of the same scenarios. */
 
-import type { Finding, LiveAgreement, LiveRepeatFigures } from '../harness/base/result.ts';
+import type { Finding, LiveAgreement, LiveRepeatFigures } from '../harness/base/result/findings.ts';
 import { findMax } from '../harness/base/stats/arrays.ts';
 import type { Estimate } from '../harness/base/stats/intervals.ts';
 import { formatMeasuredSeconds } from '../harness/base/util/format-time.ts';

@@ -2,7 +2,10 @@
  * Summarises a real system's results in one scenario as labelled values: write downtime, failover, detection
  * time and false positives.
  */
-import type { Figures, Finding, MedianFailover, Row } from '../harness/base/result.ts';
+
+import type { MedianFailover } from '../harness/base/result/failovers.ts';
+import type { Finding } from '../harness/base/result/findings.ts';
+import type { Figures, Row } from '../harness/base/result/row.ts';
 import { findMax, findMin, sum } from '../harness/base/stats/arrays.ts';
 import { formatDurationSpaced, formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import { pluralize } from '../harness/base/util/text.ts';

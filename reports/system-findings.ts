@@ -2,7 +2,7 @@
  * Builds the sentences for findings about real systems: write downtime, and the time until all nodes detect a
  * crash.
  */
-import type { Finding } from '../harness/base/result.ts';
+import type { Finding } from '../harness/base/result/findings.ts';
 import { formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import { flatlineCommandPrefix } from '../harness/base/util/host.ts';
 import { pluralize } from '../harness/base/util/text.ts';

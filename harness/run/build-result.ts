@@ -1,7 +1,8 @@
 /** Assembles the contents of `result.json` from the manifest of a run, its scores and the way it ended. */
 
 import type { Ms } from '../base/model.ts';
-import { type Finding, type MetricInfo, RESULT_SCHEMA, type Result } from '../base/result.ts';
+import type { Finding } from '../base/result/findings.ts';
+import { type MetricInfo, RESULT_SCHEMA, type Result } from '../base/result.ts';
 import type { FlatlineError } from '../base/util/errors.ts';
 import { deriveFindings } from '../judge/scoring/findings.ts';
 import { perCandidateMetrics } from '../judge/scoring/metrics.ts';

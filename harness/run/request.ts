@@ -3,7 +3,8 @@
 import type { MeasuredOverhead } from '../base/measured.ts';
 import type { ClusterKind, PlannedScenario, Shard } from '../base/model.ts';
 import type { Progress } from '../base/progress.ts';
-import type { InconclusivePolicy, Result } from '../base/result.ts';
+import type { InconclusivePolicy } from '../base/result/checks.ts';
+import type { Result } from '../base/result.ts';
 import type { ExitCode, FlatlineError } from '../base/util/errors.ts';
 import type { RemoteWorkers } from '../base/workers/work.ts';
 import type { RunFolder } from '../trace/run-folder.ts';

@@ -27,7 +27,7 @@ import {
   type ScenarioIdentity,
   type Shard,
 } from '../base/model.ts';
-import type { InconclusivePolicy } from '../base/result.ts';
+import type { InconclusivePolicy } from '../base/result/checks.ts';
 import { FlatlineError, getErrorMessage, writeFailedError } from '../base/util/errors.ts';
 import { quoteShellArgument } from '../base/util/escape.ts';
 import { ensureFolder, writeFilesAtomically } from '../base/util/files.ts';

@@ -1,5 +1,5 @@
 import type { TopLevelSpec } from 'vega-lite';
-import type { ComparisonVerdict } from '../../harness/base/result.ts';
+import type { ComparisonVerdict } from '../../harness/base/result/checks.ts';
 import { findMax, findMin } from '../../harness/base/stats/arrays.ts';
 import type { ComparisonMargins, MetricComparison } from '../../harness/judge/compare/result.ts';
 import { DEFAULT_CHART_WIDTH_PX, type ThemeColourName, themeColour, VEGA_THEME_CONFIG } from './theme.ts';

@@ -1,5 +1,6 @@
 import type { TopLevelSpec } from 'vega-lite';
-import type { Row, ScenarioResult } from '../../harness/base/result.ts';
+import type { Row } from '../../harness/base/result/row.ts';
+import type { ScenarioResult } from '../../harness/base/result.ts';
 import { findMax, findMin } from '../../harness/base/stats/arrays.ts';
 import { buildLabelLayers, type Point2D, placeLabels, samplePolyline } from './labels.ts';
 import { listScenarioConfigurations } from './names.ts';

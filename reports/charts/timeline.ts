@@ -1,6 +1,7 @@
 import type { TopLevelSpec } from 'vega-lite';
 import type { PositionFieldDef } from 'vega-lite/types_unstable/channeldef.d.ts';
-import type { LinkTimeline, ScenarioResult, TruthSpan } from '../../harness/base/result.ts';
+import type { LinkTimeline, TruthSpan } from '../../harness/base/result/timeline.ts';
+import type { ScenarioResult } from '../../harness/base/result.ts';
 import { findLastStartedSpanIndex, findMax } from '../../harness/base/stats/arrays.ts';
 import { createShortNameLookup } from './names.ts';
 import { DEFAULT_CHART_WIDTH_PX, themeColour, VEGA_THEME_CONFIG } from './theme.ts';

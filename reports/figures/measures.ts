@@ -4,7 +4,7 @@
  */
 
 import type { MetricUnit } from '../../harness/base/model.ts';
-import type { Row } from '../../harness/base/result.ts';
+import type { Row } from '../../harness/base/result/row.ts';
 import type { Estimate } from '../../harness/base/stats/intervals.ts';
 import { FlatlineError } from '../../harness/base/util/errors.ts';
 import { didYouMean } from '../../harness/base/util/suggest.ts';

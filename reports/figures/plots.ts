@@ -2,7 +2,9 @@
  * Collects the data that figures and tables show: the configurations of a run or of `flatline tune`, with
  * their estimates.
  */
-import type { PooledResult, Row, ScenarioResult } from '../../harness/base/result.ts';
+
+import type { Row } from '../../harness/base/result/row.ts';
+import type { PooledResult, ScenarioResult } from '../../harness/base/result.ts';
 import { splitLabelIntoNameAndParams } from '../../harness/judge/candidates/label.ts';
 import { SYSTEM_MODEL_PREFIX } from '../../harness/judge/candidates/lineups.ts';
 import { findWinningConfigurations } from '../../harness/judge/scoring/answer.ts';

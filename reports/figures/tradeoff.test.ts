@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Figures } from '../../harness/base/result.ts';
+import type { Figures } from '../../harness/base/result/row.ts';
 import { requireFigureMetric } from './measures.ts';
 import type { FigurePanelData } from './plots.ts';
 import { buildTradeoffFigure, resolveHighlightedDetectors } from './tradeoff.ts';

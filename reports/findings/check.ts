@@ -1,6 +1,6 @@
 /** Describes the checks that did not pass. */
 
-import type { Finding } from '../../harness/base/result.ts';
+import type { Finding } from '../../harness/base/result/findings.ts';
 import { findMax } from '../../harness/base/stats/arrays.ts';
 import { buildFailedCheck, type CheckFinding, formatEvidenceParagraph } from '../failed-check.ts';
 import { describeLongerRun, formatSimulationTimeHint, formatSingleTraceHint } from './longer-run.ts';

@@ -1,7 +1,8 @@
 /** Describes the longer run that would pick a winner or decide an inconclusive check. */
 
 import type { Ms } from '../../harness/base/model.ts';
-import type { LongerRunAction, Result } from '../../harness/base/result.ts';
+import type { LongerRunAction } from '../../harness/base/result/findings.ts';
+import type { Result } from '../../harness/base/result.ts';
 import { formatDurationInWords, formatDurationRoundedUp } from '../../harness/base/util/format-time.ts';
 import { estimateSimulationTime } from '../next-run.ts';
 import type { ResultWithFindings } from './statement.ts';

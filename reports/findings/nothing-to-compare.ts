@@ -1,6 +1,6 @@
 /** Describes why a run has no detection times to compare. */
 
-import type { Finding } from '../../harness/base/result.ts';
+import type { Finding } from '../../harness/base/result/findings.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
 import type { FindingGroup } from '../best.ts';

@@ -1,6 +1,6 @@
 /** Describes why configurations were ruled out. */
 
-import type { RuledOutConfigurations } from '../../harness/base/result.ts';
+import type { RuledOutConfigurations } from '../../harness/base/result/findings.ts';
 import { sumBy } from '../../harness/base/stats/arrays.ts';
 import type { FindingGroup } from '../best.ts';
 import { formatNamesOrCount } from '../failed-check.ts';

@@ -1,6 +1,7 @@
 /** The text of a finding, in a form that every report format can use. */
 
-import type { Finding, Result } from '../../harness/base/result.ts';
+import type { Finding } from '../../harness/base/result/findings.ts';
+import type { Result } from '../../harness/base/result.ts';
 import type { FailedCheck } from '../failed-check.ts';
 
 export interface FindingStatement {

@@ -1,6 +1,6 @@
 /** Describes a run that is too short to choose the best configuration. */
 
-import type { Finding } from '../../harness/base/result.ts';
+import type { Finding } from '../../harness/base/result/findings.ts';
 import { formatDurationInWords, formatDurationRoundedUp } from '../../harness/base/util/format-time.ts';
 import { resolveFalsePositiveBudget } from '../../harness/judge/scoring/budget.ts';
 import { groupScenarios } from '../../harness/judge/scoring/summary.ts';

@@ -1,6 +1,6 @@
 /** Describes the best configuration, or the closest one if none is within the false-positive budget. */
 
-import type { Finding } from '../../harness/base/result.ts';
+import type { Finding } from '../../harness/base/result/findings.ts';
 import {
   describeRateUpperBound,
   type FindingGroup,

@@ -4,7 +4,7 @@
  */
 
 import type { Ms } from '../../harness/base/model.ts';
-import type { PersistentSuspicions } from '../../harness/base/result.ts';
+import type { PersistentSuspicions } from '../../harness/base/result/row.ts';
 import { formatDurationInWords, formatDurationTwoUnits } from '../../harness/base/util/format-time.ts';
 import { pluralize, wrapText } from '../../harness/base/util/text.ts';
 import type { Explanation } from '../../harness/judge/explain/explain.ts';

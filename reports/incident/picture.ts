@@ -3,7 +3,7 @@
  * Each row shows one heartbeat, the gap until the next heartbeat, and the timeout.
  */
 import type { Ms } from '../../harness/base/model.ts';
-import type { Incident, IncidentHeartbeat } from '../../harness/base/result.ts';
+import type { Incident, IncidentHeartbeat } from '../../harness/base/result/incident.ts';
 import { findMax } from '../../harness/base/stats/arrays.ts';
 import { formatDurationTwoUnits, formatSeconds } from '../../harness/base/util/format-time.ts';
 

@@ -1,6 +1,6 @@
 /** Builds the text of `flatline explain`: what happened in an incident from a trace, and why. */
 import type { Ms } from '../../harness/base/model.ts';
-import type { Incident } from '../../harness/base/result.ts';
+import type { Incident } from '../../harness/base/result/incident.ts';
 import { formatDurationInWords, formatDurationTwoUnits } from '../../harness/base/util/format-time.ts';
 import { pluralize, wrapText } from '../../harness/base/util/text.ts';
 import type { Explanation } from '../../harness/judge/explain/explain.ts';

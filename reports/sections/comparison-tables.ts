@@ -1,5 +1,5 @@
 /** The tables of `flatline compare`: one table per configuration, with a line per metric. */
-import type { ComparisonVerdict } from '../../harness/base/result.ts';
+import type { ComparisonVerdict } from '../../harness/base/result/checks.ts';
 import { formatDurationInSentence } from '../../harness/base/util/format-time.ts';
 import { formatPercent, formatPercentWithNines, formatThreeDigits } from '../../harness/base/util/units.ts';
 import {

@@ -1,6 +1,7 @@
 /** Tests that every report format shows a failed check like a failed test, with a title and evidence. */
 import { expect, test } from 'vitest';
-import type { CheckResult, Result } from '../../harness/base/result.ts';
+import type { CheckResult } from '../../harness/base/result/checks.ts';
+import type { Result } from '../../harness/base/result.ts';
 import { renderReportFiles } from '../../harness/dev/testing/reports.ts';
 import { SAMPLE_RESULT_WITH_CHECKS } from '../../harness/dev/testing/results.ts';
 import { deriveFindings } from '../../harness/judge/scoring/findings.ts';

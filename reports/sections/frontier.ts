@@ -2,7 +2,7 @@
  * The table for a sweep of heartbeat intervals: one row per interval, with its fastest configuration within
  * budget.
  */
-import type { IntervalSweepStep } from '../../harness/base/result.ts';
+import type { IntervalSweepStep } from '../../harness/base/result/findings.ts';
 import { findMax, findMin } from '../../harness/base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { formatList } from '../../harness/base/util/text.ts';

@@ -2,7 +2,8 @@
  * Tables that compare simulated scenarios with a live run of the same scenarios, with a row for each
  * configuration.
  */
-import type { LiveAgreement, LiveRepeatFigures, Result } from '../../harness/base/result.ts';
+import type { LiveAgreement, LiveRepeatFigures } from '../../harness/base/result/findings.ts';
+import type { Result } from '../../harness/base/result.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
 import { findWinningConfigurations } from '../../harness/judge/scoring/answer.ts';
 import { groupScenarios } from '../../harness/judge/scoring/summary.ts';

@@ -2,7 +2,8 @@
  * The table of all metrics. The columns are derived from the result, so a new metric needs no change here.
  */
 
-import type { MetricInfo, Row } from '../../harness/base/result.ts';
+import type { Row } from '../../harness/base/result/row.ts';
+import type { MetricInfo } from '../../harness/base/result.ts';
 import type { Estimate } from '../../harness/base/stats/intervals.ts';
 import {
   buildTable,

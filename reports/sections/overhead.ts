@@ -3,7 +3,7 @@
  * cluster, and the CPU time and memory of each detector.
  */
 import type { MeasuredOverhead } from '../../harness/base/measured.ts';
-import type { Traffic } from '../../harness/base/result.ts';
+import type { Traffic } from '../../harness/base/result/row.ts';
 import { formatList } from '../../harness/base/util/text.ts';
 import {
   countClusterLinks,

@@ -1,5 +1,7 @@
 /** Builds a labelled block of results for each real system in a scenario. */
-import type { Result, Row } from '../../harness/base/result.ts';
+
+import type { Row } from '../../harness/base/result/row.ts';
+import type { Result } from '../../harness/base/result.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import type { FindingStatement } from '../findings/statement.ts';
 import { createTextBlock, type ReportBlock } from '../model.ts';

@@ -1,6 +1,7 @@
 /** The configurations table of a run. Every report format shows the same rows in the same order. */
 import type { Ms } from '../../harness/base/model.ts';
-import type { Figures, ScenarioResult } from '../../harness/base/result.ts';
+import type { Figures } from '../../harness/base/result/row.ts';
+import type { ScenarioResult } from '../../harness/base/result.ts';
 import { downsampleEvenly } from '../../harness/base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { pluralize } from '../../harness/base/util/text.ts';

@@ -1,6 +1,6 @@
 /** The overhead of a configuration, as `run()` returns it. */
 import type { DetectorOverhead } from '../../base/measured.ts';
-import type { Row, Traffic } from '../../base/result.ts';
+import type { Row, Traffic } from '../../base/result/row.ts';
 import type { Estimate } from '../../base/stats/intervals.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import {

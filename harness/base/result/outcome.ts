@@ -1,5 +1,7 @@
 /** Decides whether checks and scenarios pass, given the run's policy on inconclusive checks. */
-import type { CheckResult, InconclusivePolicy, Result, ScenarioResult } from '../result.ts';
+
+import type { Result, ScenarioResult } from '../result.ts';
+import type { CheckResult, InconclusivePolicy } from './checks.ts';
 
 /** The effect of a check on the run as a whole. */
 type Outcome = 'passed' | 'warned' | 'failed' | 'invalid';

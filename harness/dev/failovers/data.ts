@@ -1,6 +1,6 @@
 /** The format of docs/failovers.json, which records how each system reacted to each fault. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import type { Failover } from '../../base/result.ts';
+import type { Failover } from '../../base/result/failovers.ts';
 
 export interface SystemFailoverResults {
   /** The name of the system, as passed to `--system`. */

@@ -3,7 +3,7 @@
  * does.
  */
 import { runFromOptions } from '../../app/api/run.ts';
-import type { Row } from '../../base/result.ts';
+import type { Row } from '../../base/result/row.ts';
 import { findSuite, readScenario } from '../../run/scenario/find.ts';
 import { createSourceCodeHasher, SIMULATION_ENTRY_FILES } from './code.ts';
 import type { ComputeStandingsOptions } from './compute.ts';

@@ -1,5 +1,5 @@
 /** Fixtures for tests of `compare`. */
-import type { PerTrialValues } from '../../base/result.ts';
+import type { PerTrialValues } from '../../base/result/row.ts';
 import type {
   ComparisonSide,
   ComparisonSideRow,

@@ -1,5 +1,6 @@
 /** Builds rows and scenario results from plain data, for tests whose expected totals are computed by hand. */
-import type { Figures, Row, ScenarioResult } from '../../base/result.ts';
+import type { Figures, Row } from '../../base/result/row.ts';
+import type { ScenarioResult } from '../../base/result.ts';
 import { SAMPLE_RUN_RESULT } from './results.ts';
 
 /**

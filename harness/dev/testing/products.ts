@@ -1,6 +1,6 @@
 /** Defines a crash test for real systems, covering gossip, Raft, a replica set and Java clusters. */
 import { expect, test } from 'vitest';
-import type { Failover } from '../../base/result.ts';
+import type { Failover } from '../../base/result/failovers.ts';
 import { getErrorMessage } from '../../base/util/errors.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 import { run } from '../../index.ts';

@@ -1,14 +1,9 @@
 /** Result fixtures: a small result with every kind of data, and a variant with checks of every verdict. */
 import type { Ms } from '../../base/model.ts';
-import {
-  type CheckResult,
-  type Incident,
-  type PerTrialValues,
-  RESULT_SCHEMA,
-  type Result,
-  type Row,
-  type ScenarioResult,
-} from '../../base/result.ts';
+import type { CheckResult } from '../../base/result/checks.ts';
+import type { Incident } from '../../base/result/incident.ts';
+import type { PerTrialValues, Row } from '../../base/result/row.ts';
+import { RESULT_SCHEMA, type Result, type ScenarioResult } from '../../base/result.ts';
 import type { Estimate } from '../../base/stats/intervals.ts';
 import { computeMeanDetectionTime } from '../../base/stats/restricted-mean.ts';
 import { computeMedianDetectionTime } from '../../base/stats/survival.ts';

@@ -1,6 +1,6 @@
 /** Compares measured values with what published formulas predict. */
 import type { Ms } from '../../base/model.ts';
-import type { CheckVerdict } from '../../base/result.ts';
+import type { CheckVerdict } from '../../base/result/checks.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import { poissonBounds } from '../../base/stats/intervals.ts';
 import type { CandidateSpec } from '../../judge/candidates/lineups.ts';

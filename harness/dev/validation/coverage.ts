@@ -3,7 +3,7 @@
  * that a long run of the same scenario finds.
  */
 import { runFromOptions } from '../../app/api/run.ts';
-import type { Row } from '../../base/result.ts';
+import type { Row } from '../../base/result/row.ts';
 import type { Estimate } from '../../base/stats/intervals.ts';
 import { perCandidateMetrics } from '../../judge/scoring/metrics.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';

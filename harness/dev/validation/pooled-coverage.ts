@@ -4,7 +4,7 @@
  */
 import type { Candidate } from '../../base/model.ts';
 import { buildAllTrialPlans } from '../../base/model.ts';
-import type { Figures } from '../../base/result.ts';
+import type { Figures } from '../../base/result/row.ts';
 import { median, sum } from '../../base/stats/arrays.ts';
 import type { Estimate } from '../../base/stats/intervals.ts';
 import { ruleOfThreeUpperBound } from '../../base/stats/intervals.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { PerTrialValues } from '../../base/result.ts';
+import type { PerTrialValues } from '../../base/result/row.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { buildComparisonSide, DEFAULT_TEST_COMPARE_OPTIONS } from '../../dev/testing/comparisons.ts';
 import { perCandidateMetrics } from '../scoring/metrics.ts';

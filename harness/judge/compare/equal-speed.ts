@@ -6,7 +6,7 @@
  * points, ln(false positives) is interpolated linearly. A side's value is the geometric mean along its curve,
  * taken at every detection time of either side that both curves cover.
  */
-import type { TrialBlockValues } from '../../base/result.ts';
+import type { TrialBlockValues } from '../../base/result/row.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import { computeHourlyRate } from '../../base/stats/mistakes.ts';
 import { decodeObservedCrashes } from '../scoring/paired-crashes.ts';

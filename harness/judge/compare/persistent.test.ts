@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { PersistentSuspicions } from '../../base/result.ts';
+import type { PersistentSuspicions } from '../../base/result/row.ts';
 import { buildComparisonSide, DEFAULT_TEST_COMPARE_OPTIONS } from '../../dev/testing/comparisons.ts';
 import { compareSides } from './compare.ts';
 import type { ComparisonSide } from './result.ts';

@@ -3,7 +3,7 @@
  * suspected peer cannot be suspected again, and its crash is detected in 0 s. New persistent suspicions are
  * therefore a regression by themselves, and they rule out `better` verdicts for their row.
  */
-import type { PersistentSuspicions } from '../../base/result.ts';
+import type { PersistentSuspicions } from '../../base/result/row.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import type { UnjudgedComparison } from './measures.ts';
 import type { MatchedRowPair } from './pairs.ts';

@@ -3,7 +3,7 @@
  * better.
  */
 import type { Ms } from '../../base/model.ts';
-import type { HeartbeatObstacle } from '../../base/result.ts';
+import type { HeartbeatObstacle } from '../../base/result/incident.ts';
 import { type ReplayedDeadlinesAndSuspicions, replayPeerIncarnation } from '../scoring/incident.ts';
 import { SILENCE_MARGIN } from '../tuning/silence-margin.ts';
 import type { WatchedConfiguration } from '../watch/settings.ts';

@@ -3,7 +3,8 @@
  * given time.
  */
 import type { Ms, NodeId } from '../../base/model.ts';
-import type { Incident, PersistentSuspicions } from '../../base/result.ts';
+import type { Incident } from '../../base/result/incident.ts';
+import type { PersistentSuspicions } from '../../base/result/row.ts';
 import { lowerBound, median } from '../../base/stats/arrays.ts';
 import type { TimeSpan } from '../../trace/timeline.ts';
 import type { CountedFalsePositive } from '../scoring/counted-false-positives.ts';

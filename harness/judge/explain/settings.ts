@@ -2,7 +2,7 @@
 
 import type { DetectorDefinition } from '../../base/detector.ts';
 import type { Candidate, Ms } from '../../base/model.ts';
-import type { IncidentCause } from '../../base/result.ts';
+import type { IncidentCause } from '../../base/result/incident.ts';
 import { parseAssignments } from '../../base/util/assignments.ts';
 import { formatDuration, formatDurationExact } from '../../base/util/format-time.ts';
 import { toScenarioParamSyntax } from '../../base/util/params.ts';

@@ -3,7 +3,7 @@
  * come from a run.
  */
 import type { Ms } from '../../base/model.ts';
-import type { HeartbeatObstacle } from '../../base/result.ts';
+import type { HeartbeatObstacle } from '../../base/result/incident.ts';
 import { findMax } from '../../base/stats/arrays.ts';
 import type { GroundTruthEvent, Observation, Trace, Trial } from '../../trace/trace.ts';
 import type { IncarnationHeartbeats } from '../candidates/replay.ts';

@@ -1,6 +1,6 @@
 /** Compares two measurements of `flatline outage`, or two configurations within one measurement. */
 import type { Ms } from '../../base/model.ts';
-import type { MedianWriteOutage } from '../../base/result.ts';
+import type { MedianWriteOutage } from '../../base/result/failovers.ts';
 import { centredRankSum, wilcoxonRankSumTest } from '../../base/stats/rank-test.ts';
 import { type LostWriteCounts, sumLostWrites } from './lost-writes.ts';
 import type { OutageConfigurationResult, OutageTryResult } from './tries.ts';

@@ -1,6 +1,6 @@
 /** Computes the write downtime and the lost writes of each try (fault injection) of `flatline outage`. */
 import type { Ms, ThresholdCondition } from '../../base/model.ts';
-import type { MedianWriteOutage } from '../../base/result.ts';
+import type { MedianWriteOutage } from '../../base/result/failovers.ts';
 import { findMax } from '../../base/stats/arrays.ts';
 import type { DetectionOutcome } from '../../base/stats/survival.ts';
 import { formatSeconds } from '../../base/util/format-time.ts';

@@ -2,7 +2,8 @@
  * The false-positive budget: how many false positives per link-hour a configuration may have and still be
  * chosen.
  */
-import type { CheckResult, ScenarioResult } from '../../base/result.ts';
+import type { CheckResult } from '../../base/result/checks.ts';
+import type { ScenarioResult } from '../../base/result.ts';
 import { findMin } from '../../base/stats/arrays.ts';
 import { memoizeWeak } from '../../base/stats/once.ts';
 

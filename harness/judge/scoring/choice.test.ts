@@ -3,7 +3,7 @@
  * simulated runs.
  */
 import { describe, expect, test } from 'vitest';
-import type { CheckResult } from '../../base/result.ts';
+import type { CheckResult } from '../../base/result/checks.ts';
 import { HOUR } from '../../base/util/units.ts';
 import {
   chooseBestConfiguration,

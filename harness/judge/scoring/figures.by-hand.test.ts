@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { Figures } from '../../base/result.ts';
+import type { Figures } from '../../base/result/row.ts';
 import { tabulateDetectionTimes } from '../../base/stats/survival.ts';
 import { buildTestRow } from '../../dev/testing/literal-rows.ts';
 import { poolFigures } from './figures.ts';

@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
 import { describeFindings } from '../../../reports/findings.ts';
-import type { CheckResult, Result, ResultWarning, Row } from '../../base/result.ts';
+import type { CheckResult } from '../../base/result/checks.ts';
+import type { Row } from '../../base/result/row.ts';
+import type { Result, ResultWarning } from '../../base/result.ts';
 import { poissonInterval } from '../../base/stats/intervals.ts';
 import {
   replaceRowCrashes,

@@ -2,7 +2,8 @@
  * For a run that compares several heartbeat intervals, builds the finding that lists the best configuration
  * at each interval.
  */
-import type { Finding, IntervalSweepStep, ScenarioResult } from '../../base/result.ts';
+import type { Finding, IntervalSweepStep } from '../../base/result/findings.ts';
+import type { ScenarioResult } from '../../base/result.ts';
 import { resolveFalsePositiveBudget } from './budget.ts';
 import { reliesOnThresholds } from './choice.ts';
 import { chooseDetectionStatistic } from './detection-statistic.ts';

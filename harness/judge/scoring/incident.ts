@@ -4,8 +4,13 @@
  */
 import type { Detector } from '../../base/detector.ts';
 import type { Ms } from '../../base/model.ts';
+import type {
+  HeartbeatObstacle,
+  Incident,
+  IncidentCause,
+  IncidentHeartbeat,
+} from '../../base/result/incident.ts';
 import { finiteOrNull } from '../../base/result/values.ts';
-import type { HeartbeatObstacle, Incident, IncidentCause, IncidentHeartbeat } from '../../base/result.ts';
 import { lowerBound } from '../../base/stats/arrays.ts';
 import { roundToMicroseconds } from '../../base/util/units.ts';
 import type { TimeSpan } from '../../trace/timeline.ts';

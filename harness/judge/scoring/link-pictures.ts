@@ -1,6 +1,6 @@
 /** Collects the data for the timeline charts of a scenario, while its trials are scored. */
 import type { PlannedScenario } from '../../base/model.ts';
-import type { LinkTimeline } from '../../base/result.ts';
+import type { LinkTimeline } from '../../base/result/timeline.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import { buildLinkTimelines } from './description.ts';
 import type { TrialPairOpinions } from './pairs.ts';

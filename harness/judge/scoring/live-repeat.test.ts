@@ -1,7 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { describeFindings } from '../../../reports/findings.ts';
 import { buildLiveRepeatTables } from '../../../reports/sections/live-repeat.ts';
-import type { Finding, Result, Row, ScenarioResult } from '../../base/result.ts';
+import type { Finding } from '../../base/result/findings.ts';
+import type { Row } from '../../base/result/row.ts';
+import type { Result, ScenarioResult } from '../../base/result.ts';
 import { poissonInterval } from '../../base/stats/intervals.ts';
 import { HOUR } from '../../base/util/units.ts';
 import { SAMPLE_RUN_RESULT } from '../../dev/testing/results.ts';

@@ -4,7 +4,8 @@
  * count.
  */
 
-import type { Finding, LiveAgreement, LiveRepeatFigures, ScenarioResult } from '../../base/result.ts';
+import type { Finding, LiveAgreement, LiveRepeatFigures } from '../../base/result/findings.ts';
+import type { ScenarioResult } from '../../base/result.ts';
 import { findMax } from '../../base/stats/arrays.ts';
 import type { Estimate } from '../../base/stats/intervals.ts';
 import { findWinningConfigurations } from './answer.ts';

@@ -1,7 +1,8 @@
 /** Tracks a candidate's longest false positive, together with the heartbeats that preceded it. */
 import type { DetectorDefinition } from '../../base/detector.ts';
 import type { Candidate, Ms } from '../../base/model.ts';
-import type { Incident, Row } from '../../base/result.ts';
+import type { Incident } from '../../base/result/incident.ts';
+import type { Row } from '../../base/result/row.ts';
 import { roundToMicroseconds } from '../../base/util/units.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import { isExternalProgram } from '../candidates/kinds.ts';

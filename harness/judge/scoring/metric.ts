@@ -3,7 +3,8 @@
  * a definition.
  */
 import type { Ms, Threshold, ThresholdAggregate, ThresholdMetricInfo } from '../../base/model.ts';
-import type { MetricInfo, PersistentSuspicions } from '../../base/result.ts';
+import type { PersistentSuspicions } from '../../base/result/row.ts';
+import type { MetricInfo } from '../../base/result.ts';
 import type { ConfidenceBounds, Estimate } from '../../base/stats/intervals.ts';
 import type { EventDetectionStats } from './aggregation/events.ts';
 import type { Evidence } from './aggregation/evidence.ts';

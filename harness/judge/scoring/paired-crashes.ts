@@ -1,5 +1,6 @@
 /** Pairs the detection times that two candidates had for the same crashes, for paired tests. */
-import type { Row, ScenarioResult } from '../../base/result.ts';
+import type { Row } from '../../base/result/row.ts';
+import type { ScenarioResult } from '../../base/result.ts';
 import { memoizeWeak } from '../../base/stats/once.ts';
 import type { ComparisonSamples } from '../../base/stats/paired-tests.ts';
 import type { CrashOutcome, PerObserver } from '../../base/stats/survival.ts';

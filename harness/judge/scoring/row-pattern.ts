@@ -5,7 +5,8 @@
 
 import type { Candidate, Ms, Scenario } from '../../base/model.ts';
 import { getPatternIntervalOverride } from '../../base/pattern-interval.ts';
-import type { Row, ScenarioResult } from '../../base/result.ts';
+import type { Row } from '../../base/result/row.ts';
+import type { ScenarioResult } from '../../base/result.ts';
 import { parseDuration } from '../../base/util/units.ts';
 
 /**

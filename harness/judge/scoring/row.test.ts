@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { Row } from '../../base/result.ts';
+import type { Row } from '../../base/result/row.ts';
 import {
   buildCrashEvidence,
   buildTestCrashOutcome,

@@ -1,7 +1,7 @@
 /** Builds a candidate's row in a result from its evidence. */
 import type { Ms } from '../../base/model.ts';
+import type { Figures, Row } from '../../base/result/row.ts';
 import { EMPTY_ESTIMATE } from '../../base/result/values.ts';
-import type { Figures, Row } from '../../base/result.ts';
 import { type DurationFrequencyTable, FrequencyTally } from '../../base/stats/frequencies.ts';
 import type { Estimate } from '../../base/stats/intervals.ts';
 import type { DetectionCurveStep, DetectionTimesByOutcome } from '../../base/stats/survival.ts';

@@ -2,7 +2,7 @@
  * Shortens the labels of configurations for headlines and charts, as from `fixed timeout=1s` to `fixed 1s`.
  */
 
-import type { Row } from '../../base/result.ts';
+import type { Row } from '../../base/result/row.ts';
 import { splitLabelIntoNameAndParams } from '../candidates/label.ts';
 
 type LabelParts = ReturnType<typeof splitLabelIntoNameAndParams>;

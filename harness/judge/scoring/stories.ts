@@ -2,7 +2,7 @@
 import type { Detector } from '../../base/detector.ts';
 import type { Ms } from '../../base/model.ts';
 import { getPatternIntervalOverride } from '../../base/pattern-interval.ts';
-import type { HeartbeatObstacle } from '../../base/result.ts';
+import type { HeartbeatObstacle } from '../../base/result/incident.ts';
 import { buildNodeClock, withNodeClocks } from '../../trace/clocks.ts';
 import { getTrialLookups } from '../../trace/lookups.ts';
 import type { TimeSpan } from '../../trace/timeline.ts';

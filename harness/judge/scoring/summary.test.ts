@@ -1,5 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import type { CheckResult, Row, ScenarioResult } from '../../base/result.ts';
+import type { CheckResult } from '../../base/result/checks.ts';
+import type { Row } from '../../base/result/row.ts';
+import type { ScenarioResult } from '../../base/result.ts';
 import { buildTestRow, buildTestScenarioResult } from '../../dev/testing/literal-rows.ts';
 import {
   findParetoFront,

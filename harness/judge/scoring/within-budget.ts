@@ -2,7 +2,9 @@
  * Finds the fastest configuration within any false-positive budget, which may differ from the budget that the
  * run used.
  */
-import type { BudgetVerdict, CheckResult } from '../../base/result.ts';
+
+import type { CheckResult } from '../../base/result/checks.ts';
+import type { BudgetVerdict } from '../../base/result/row.ts';
 import { memoizeWeak } from '../../base/stats/once.ts';
 import { findEligibleConfigurations } from './answer.ts';
 import { isFalsePositiveBudgetCheck, resolveFalsePositiveBudget } from './budget.ts';

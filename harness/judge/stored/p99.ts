@@ -2,7 +2,9 @@
  * Adds `figures.p99` to the rows of old results. Until 0.3.0, a row had the p99 of detection time only in
  * `metrics`.
  */
-import type { Result, Row } from '../../base/result.ts';
+
+import type { Row } from '../../base/result/row.ts';
+import type { Result } from '../../base/result.ts';
 
 export function backfillDetectionP99(result: Result): Result {
   const scenarios = result.scenarios.map((scenario) => ({

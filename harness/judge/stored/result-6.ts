@@ -2,13 +2,9 @@
  * Upgrades results of flatline 0.1 (schema `flatline-result/6`). Their rows have no `figures`, so the figures
  * are rebuilt from the stored metrics and per-trial columns.
  */
-import {
-  RESULT_SCHEMA,
-  type Result,
-  type ResultWarning,
-  type Row,
-  type ScenarioResult,
-} from '../../base/result.ts';
+
+import type { Row } from '../../base/result/row.ts';
+import { RESULT_SCHEMA, type Result, type ResultWarning, type ScenarioResult } from '../../base/result.ts';
 import { type CrashDetectionStats, CrashDetectionTally } from '../scoring/aggregation/events.ts';
 import { deriveFindings } from '../scoring/findings.ts';
 import { decodeObservedCrashes } from '../scoring/paired-crashes.ts';

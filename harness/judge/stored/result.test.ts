@@ -1,7 +1,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { Result, Row, ScenarioResult } from '../../base/result.ts';
+import type { Row } from '../../base/result/row.ts';
+import type { Result, ScenarioResult } from '../../base/result.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
 import { SAMPLE_RUN_RESULT } from '../../dev/testing/results.ts';
 import { run } from '../../index.ts';

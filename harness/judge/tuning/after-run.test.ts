@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
-import type { CheckResult, CheckVerdict, Row, ScenarioResult } from '../../base/result.ts';
+import type { CheckResult, CheckVerdict } from '../../base/result/checks.ts';
+import type { Row } from '../../base/result/row.ts';
+import type { ScenarioResult } from '../../base/result.ts';
 import { poissonInterval } from '../../base/stats/intervals.ts';
 import {
   replaceRowCrashes,

@@ -3,7 +3,7 @@
  * counts as up and reachable while its heartbeats arrive.
  */
 import type { Ms } from '../../base/model.ts';
-import type { PersistentSuspicions } from '../../base/result.ts';
+import type { PersistentSuspicions } from '../../base/result/row.ts';
 import { findMax } from '../../base/stats/arrays.ts';
 import { roundToMicroseconds } from '../../base/util/units.ts';
 import { computeAllowanceEnd, defaultDetectorAllowance } from '../scoring/allowance.ts';

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Result, Row } from '../../../harness/base/result.ts';
+import type { Row } from '../../../harness/base/result/row.ts';
+import type { Result } from '../../../harness/base/result.ts';
 import { poissonInterval } from '../../../harness/base/stats/intervals.ts';
 import { replaceRowCrashes, SAMPLE_RUN_RESULT } from '../../../harness/dev/testing/results.ts';
 import { deriveFindings } from '../../../harness/judge/scoring/findings.ts';

@@ -1,6 +1,7 @@
 /** Converts the results of a run into the points of its trade-off charts. */
 import type { Ms } from '../../../harness/base/model.ts';
-import type { Figures, ScenarioResult } from '../../../harness/base/result.ts';
+import type { Figures } from '../../../harness/base/result/row.ts';
+import type { ScenarioResult } from '../../../harness/base/result.ts';
 import { findMax, findMin } from '../../../harness/base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../../harness/base/util/format-time.ts';
 import { pluralize } from '../../../harness/base/util/text.ts';

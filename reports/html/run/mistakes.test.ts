@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Result, Row, ScenarioResult } from '../../../harness/base/result.ts';
+import type { Row } from '../../../harness/base/result/row.ts';
+import type { Result, ScenarioResult } from '../../../harness/base/result.ts';
 import { renderReportFiles } from '../../../harness/dev/testing/reports.ts';
 import { SAMPLE_LONGEST_FALSE_POSITIVE, SAMPLE_RUN_RESULT } from '../../../harness/dev/testing/results.ts';
 import { deriveFindings } from '../../../harness/judge/scoring/findings.ts';

@@ -3,7 +3,9 @@
  * command that explains the event in full.
  */
 import type { Ms } from '../../../harness/base/model.ts';
-import type { Incident, Row, ScenarioResult } from '../../../harness/base/result.ts';
+import type { Incident } from '../../../harness/base/result/incident.ts';
+import type { Row } from '../../../harness/base/result/row.ts';
+import type { ScenarioResult } from '../../../harness/base/result.ts';
 import { formatMeasuredSeconds } from '../../../harness/base/util/format-time.ts';
 import { pluralize } from '../../../harness/base/util/text.ts';
 import type { ConfigurationSummary } from '../../../harness/judge/scoring/summary.ts';

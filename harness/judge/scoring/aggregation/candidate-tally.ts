@@ -1,7 +1,8 @@
 /** Accumulates one candidate's scores over the trials of a scenario, and builds its result row and checks. */
 import type { DetectorDefinition } from '../../../base/detector.ts';
 import type { Candidate, ClusterKind, PlannedScenario, ScenarioChecks } from '../../../base/model.ts';
-import type { CheckResult, Row } from '../../../base/result.ts';
+import type { CheckResult } from '../../../base/result/checks.ts';
+import type { Row } from '../../../base/result/row.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { CompositeTally } from '../../../base/stats/tally.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';

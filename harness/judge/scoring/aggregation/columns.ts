@@ -2,7 +2,8 @@
  * Builds the compact per-trial results that a run stores, so that two runs of the same trials can be
  * compared.
  */
-import type { PerTrialValues, ScenarioResult, TrialBlockValues } from '../../../base/result.ts';
+import type { PerTrialValues, TrialBlockValues } from '../../../base/result/row.ts';
+import type { ScenarioResult } from '../../../base/result.ts';
 import type { TimeBlockSeries } from '../../../base/stats/blocks.ts';
 import { getBlockValues } from '../../../base/stats/rates.ts';
 import { roundToMicroseconds } from '../../../base/util/units.ts';

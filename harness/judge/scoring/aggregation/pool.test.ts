@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Row, ScenarioResult } from '../../../base/result.ts';
+import type { Row } from '../../../base/result/row.ts';
+import type { ScenarioResult } from '../../../base/result.ts';
 import {
   buildCrashEvidence,
   buildFalsePositiveEvidence,

@@ -1,6 +1,7 @@
 /** Pools each candidate's results over several scenarios. */
 import { isDeepStrictEqual } from 'node:util';
-import type { Figures, PooledResult, Row, ScenarioResult } from '../../../base/result.ts';
+import type { Figures, Row } from '../../../base/result/row.ts';
+import type { PooledResult, ScenarioResult } from '../../../base/result.ts';
 import type { Estimate } from '../../../base/stats/intervals.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { assertHeapAvailable } from '../../../base/util/memory.ts';

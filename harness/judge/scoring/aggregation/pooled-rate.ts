@@ -4,8 +4,8 @@
  * interval. docs/evidence/pooled-rates.md measures how often the interval contains the true rate.
  */
 
+import type { Figures } from '../../../base/result/row.ts';
 import { EMPTY_ESTIMATE, finiteOrNull } from '../../../base/result/values.ts';
-import type { Figures } from '../../../base/result.ts';
 import { findMax, sum } from '../../../base/stats/arrays.ts';
 import type { Estimate } from '../../../base/stats/intervals.ts';
 import { computeHourlyRate } from '../../../base/stats/mistakes.ts';

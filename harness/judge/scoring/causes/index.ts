@@ -3,7 +3,7 @@
  * `false-positives.ts` or `slow-detection.ts`.
  */
 import type { Expectation, ScenarioChecks, Threshold } from '../../../base/model.ts';
-import type { CheckResult } from '../../../base/result.ts';
+import type { CheckResult } from '../../../base/result/checks.ts';
 import { findMax } from '../../../base/stats/arrays.ts';
 import { requireMetric } from '../metrics.ts';
 import type { FailedCheckCause, FailedCheckContext } from './context.ts';

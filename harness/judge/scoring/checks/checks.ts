@@ -11,7 +11,7 @@ import type {
   Threshold,
   WithSourceLocation,
 } from '../../../base/model.ts';
-import type { CheckResult } from '../../../base/result.ts';
+import type { CheckResult } from '../../../base/result/checks.ts';
 import type { ValidationProblem } from '../../../base/util/problems.ts';
 import {
   combineProblemsIntoError,

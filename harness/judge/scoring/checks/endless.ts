@@ -3,7 +3,7 @@
  * be suspected again, so it causes a single false positive, and its crash counts as detected at once.
  */
 import type { Threshold } from '../../../base/model.ts';
-import type { PersistentSuspicions } from '../../../base/result.ts';
+import type { PersistentSuspicions } from '../../../base/result/row.ts';
 import { computeQueryAccuracy } from '../../../base/stats/mistakes.ts';
 import { formatDurationAbbreviated } from '../../../base/util/format-time.ts';
 import { pluralize } from '../../../base/util/text.ts';

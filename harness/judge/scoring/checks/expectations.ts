@@ -4,7 +4,7 @@
  */
 import * as z from 'zod';
 import type { Expectation, Ms, Scenario, WithSourceLocation } from '../../../base/model.ts';
-import type { CheckResult } from '../../../base/result.ts';
+import type { CheckResult } from '../../../base/result/checks.ts';
 import { CompositeTally } from '../../../base/stats/tally.ts';
 import { formatDurationAbbreviated, formatDurationExact } from '../../../base/util/format-time.ts';
 import type { ValidationProblem } from '../../../base/util/problems.ts';

@@ -10,7 +10,7 @@
  * higher error with few clusters of events: 6% with ten clusters, and 9% with six.
  */
 import type { ThresholdCondition } from '../../../base/model.ts';
-import type { CheckVerdict } from '../../../base/result.ts';
+import type { CheckVerdict } from '../../../base/result/checks.ts';
 import type { Estimate } from '../../../base/stats/intervals.ts';
 import { type ConfidenceBounds, normalQuantile } from '../../../base/stats/intervals.ts';
 import { formatDurationAbbreviated } from '../../../base/util/format-time.ts';

@@ -1,5 +1,5 @@
 /** Extrapolates the traffic of one link to a whole cluster. A link is one node monitoring another. */
-import type { Traffic } from '../../../base/result.ts';
+import type { Traffic } from '../../../base/result/row.ts';
 
 export type ClusterTopology = 'star' | 'all-to-all';
 

@@ -3,8 +3,8 @@
  * sending nodes.
  */
 
+import type { Traffic } from '../../../base/result/row.ts';
 import { EMPTY_ESTIMATE } from '../../../base/result/values.ts';
-import type { Traffic } from '../../../base/result.ts';
 import { sum } from '../../../base/stats/arrays.ts';
 import type { Estimate } from '../../../base/stats/intervals.ts';
 import { CompositeTally } from '../../../base/stats/tally.ts';

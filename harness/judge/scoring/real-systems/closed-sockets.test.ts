@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Figures } from '../../../base/result.ts';
+import type { Figures } from '../../../base/result/row.ts';
 import { buildClosedSocketWarnings } from './closed-sockets.ts';
 
 const row = (label: string, typical: number | null, modelOf?: string) => ({

@@ -2,7 +2,9 @@
  * Warns if a real system detected crashes much faster than its model, which assumes a host failure that
  * leaves sockets open.
  */
-import type { ResultWarning, Row } from '../../../base/result.ts';
+
+import type { Row } from '../../../base/result/row.ts';
+import type { ResultWarning } from '../../../base/result.ts';
 import { formatDurationAbbreviated } from '../../../base/util/format-time.ts';
 
 /**

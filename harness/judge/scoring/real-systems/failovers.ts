@@ -9,7 +9,8 @@ import {
   getStalledNode,
 } from '../../../base/effects.ts';
 import type { FaultEvent, Ms } from '../../../base/model.ts';
-import type { Failover, Figures, MedianFailover, MedianWriteOutage } from '../../../base/result.ts';
+import type { Failover, MedianFailover, MedianWriteOutage } from '../../../base/result/failovers.ts';
+import type { Figures } from '../../../base/result/row.ts';
 import { findMax, findMin } from '../../../base/stats/arrays.ts';
 import {
   computeMedianDetectionTime,

@@ -3,7 +3,7 @@
  * come from a scenario or from the user's own commands.
  */
 import type { Ms } from '../../../base/model.ts';
-import type { WriteOutage } from '../../../base/result.ts';
+import type { WriteOutage } from '../../../base/result/failovers.ts';
 import { findMax } from '../../../base/stats/arrays.ts';
 import { intersectSpans, type TimeSpan, totalSpanDuration } from '../../../trace/timeline.ts';
 import { type ClientWriteSummary, MIN_WRITE_OUTAGE_MS } from '../../../trace/writes.ts';

@@ -2,7 +2,7 @@
  * The traffic table for scenarios without a protocol. Each row is a heartbeat interval, with its fastest
  * configuration within budget.
  */
-import type { BudgetVerdict, Traffic } from '../../../../harness/base/result.ts';
+import type { BudgetVerdict, Traffic } from '../../../../harness/base/result/row.ts';
 import { formatMeasuredSeconds } from '../../../../harness/base/util/format-time.ts';
 import { resolveFalsePositiveBudget } from '../../../../harness/judge/scoring/budget.ts';
 import { chooseDetectionStatistic } from '../../../../harness/judge/scoring/detection-statistic.ts';

@@ -2,7 +2,7 @@
  * The traffic table for protocols. A protocol's traffic cannot be extrapolated from one link, so the table
  * shows only the cluster sizes that ran.
  */
-import type { Traffic } from '../../../../harness/base/result.ts';
+import type { Traffic } from '../../../../harness/base/result/row.ts';
 import { sum } from '../../../../harness/base/stats/arrays.ts';
 import { APPLICATION_MESSAGE_KIND } from '../../../../harness/catalogue/patterns/define.ts';
 import { poolFigures } from '../../../../harness/judge/scoring/figures.ts';

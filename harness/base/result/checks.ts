@@ -1,0 +1,76 @@
+/** The verdicts of checks and comparisons, as they are stored in results. */
+import type { MetricUnit } from '../model.ts';
+import type { Estimate } from '../stats/intervals.ts';
+
+/** How to treat inconclusive checks: accept them, accept them with a warning, or fail the run. */
+export type InconclusivePolicy = 'pass' | 'warn' | 'fail';
+
+/**
+ * The verdict on a check, a target of `tune` or a validated formula. flatline uses only these words and those
+ * of `ComparisonVerdict` for verdicts.
+ *
+ * - `pass`, `fail`: the condition holds or does not, with the requested confidence. A check that no number
+ *   of trials could decide also fails.
+ * - `inconclusive`: more trials would decide, or the scenario has nothing to measure.
+ * - `invalid`: the harness or the host failed, so the scenario is not evidence.
+ */
+export type CheckVerdict = 'pass' | 'fail' | 'inconclusive' | 'invalid';
+
+/**
+ * The verdict on b compared with a.
+ *
+ * - `better`, `worse`: the difference exceeds the margin.
+ * - `no difference`: any difference is within the margin.
+ * - `inconclusive`: there is too little data to decide.
+ */
+export type ComparisonVerdict = 'better' | 'worse' | 'no difference' | 'inconclusive';
+
+/** A threshold or an expectation, applied to one row. */
+export interface CheckResult {
+  /**
+   * The condition as written, such as `false_positive_rate{detector:phi} < 0.5/h` or `n1 suspected by all
+   * within 2s of cut`.
+   */
+  readonly condition: string;
+  readonly kind: 'threshold' | 'expectation';
+  /**
+   * The source location of the check: `file:line:column`, or `file, key` for a JavaScript or TypeScript
+   * module.
+   */
+  readonly where: string;
+  readonly level: 'fail' | 'warn';
+  /** The row's label. */
+  readonly row: string;
+  /** The phase to which the check applies; null if it applies to all scored time. */
+  readonly phase: string | null;
+  readonly verdict: CheckVerdict;
+  /** A sentence that explains the verdict: the measured value, its bounds and the evidence. */
+  readonly why: string;
+  /** Thresholds only: the measured value, with one-sided bounds at the requested confidence. */
+  readonly measured?: {
+    readonly unit: MetricUnit;
+    readonly limit: number;
+    readonly confidence: number;
+    readonly value: number | null;
+    readonly low: number | null;
+    readonly high: number | null;
+    /** The ID of the row's metric that has the same value, if there is one. */
+    readonly metric?: string;
+  };
+  /**
+   * For an inconclusive check: how many times longer the run must be to reach a verdict, assuming that events
+   * continue at the same rate. Null if no reasonable duration is enough, and absent if unknown.
+   */
+  readonly moreObservedTime?: number | null;
+  /**
+   * Set if the check failed because no number of trials could decide it: the run does not measure the metric,
+   * or its faults are shorter than the limit.
+   */
+  readonly undecidable?: true;
+  /** Set if the check failed because a live peer was never trusted again, whatever the measured value. */
+  readonly endless?: true;
+  /** The most likely cause, if the check did not pass and the data points to one. */
+  readonly likely?: string;
+  /** The value of the same metric in the baseline. */
+  readonly baseline?: Estimate;
+}

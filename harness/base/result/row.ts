@@ -1,0 +1,193 @@
+/** The results of one configuration in one scenario, as they are stored in `result.json`. */
+import type { Ms } from '../model.ts';
+import type { Estimate } from '../stats/intervals.ts';
+import type { DetectionTimesByOutcome } from '../stats/survival.ts';
+import type { Failover, WriteDowntimes } from './failovers.ts';
+import type { Incident } from './incident.ts';
+
+/**
+ * Values indexed by trial, and then by block of scored time. A run with many trials has a single block per
+ * trial.
+ */
+export type TrialBlockValues = readonly (readonly number[])[];
+
+/** The per-trial values of one row, which allow a paired comparison of two results of the same trials. */
+export interface PerTrialValues {
+  readonly falsePositives: TrialBlockValues;
+  /** The time for which live peers were wrongly suspected, in ms. */
+  readonly suspected: TrialBlockValues;
+  /**
+   * For each trial and observed crash: the detection time or, if the crash went undetected, how long it was
+   * observed.
+   */
+  readonly detection: readonly (readonly Ms[])[];
+  /**
+   * For each trial, one letter per observed crash: `d`etected, `m`issed, `c`ensored, or `o` if the observer
+   * ended first.
+   */
+  readonly outcomes: readonly string[];
+  /**
+   * The observed time and the crashes of each trial, for this row alone. Set only for protocols, because each
+   * protocol monitors different peers. Other rows use `trials` of the scenario.
+   */
+  readonly observed?: TrialExposure;
+}
+
+/** The observed time and the crashes of each trial. Detectors in one scenario share them. */
+export type TrialExposure = {
+  readonly observedTime: TrialBlockValues;
+  /**
+   * The number of consecutive trials that are added up in one entry of the per-trial arrays, such as
+   * `observedTime`. Set only in long runs (default: 1).
+   */
+  readonly trialsPerEntry?: number;
+  readonly crashes: readonly (readonly string[])[];
+};
+
+/** False positives that outlasted their allowance although the peer was up and reachable. */
+export interface PersistentSuspicions {
+  readonly count: number;
+  /** The number of suspicions that lasted until the trial ended, or until one of the two nodes crashed. */
+  readonly endless: number;
+  /** The longest time for which a live, reachable peer stayed suspected. */
+  readonly longest: Ms;
+}
+
+/** The results of one configuration in one scenario. */
+export interface Row {
+  /** The configuration's label, such as `phi threshold=3`. */
+  readonly label: string;
+  /** The detector's name. */
+  readonly detector: string;
+  /** The detector's display name. */
+  readonly title: string;
+  /** The parameter values. */
+  readonly params: Readonly<Record<string, unknown>>;
+  /** The estimates, by metric name. */
+  readonly metrics: Readonly<Record<string, Estimate>>;
+  /** The summary values that headlines, tables and charts use. */
+  readonly figures: Figures;
+  /** The detection curve: the fraction of crashes detected within each time. Very small steps are omitted. */
+  readonly detection: readonly { readonly time: Ms; readonly detected: number }[];
+  /** The number of crashes. */
+  readonly crashes: number;
+  /** The number of crash observations. Each crash counts once per observer. */
+  readonly views: number;
+  /** A subset of the metrics for each scored phase, if the scenario has several phases. */
+  readonly phases: readonly {
+    readonly phase: string;
+    readonly metrics: Readonly<Record<string, Estimate>>;
+  }[];
+  /** The detection times, by outcome. Absent for pooled rows, for traces, and if the detector threw. */
+  readonly detectionTimes?: DetectionTimesByOutcome;
+  /** The values of each trial. Absent whenever `detectionTimes` is absent. */
+  readonly trials?: PerTrialValues;
+  /** The longest false positive and its trial. Absent if there was none, for pooled rows, and for traces. */
+  readonly longest?: { readonly trial: number; readonly lasted: Ms; readonly incident: Incident };
+  /** The persistent suspicions. Absent if there were none. */
+  readonly persistent?: PersistentSuspicions;
+  /** Traffic per node and second, by message kind. Set only if the scenario selects a protocol. */
+  readonly traffic?: Readonly<Record<string, { readonly messages: number; readonly bytes: number }>>;
+  /**
+   * For the model of a real system: the label of that system's row. A model is never selected as the best
+   * configuration.
+   */
+  readonly modelOf?: string;
+  /** The failovers of a real system. Absent for pooled rows. */
+  readonly failovers?: readonly Failover[];
+  /** The error that the detector threw. If it is set, no metric of the row has a value. */
+  readonly error?: string;
+}
+
+/**
+ * The summary values of a row that headlines, charts and comparisons use. They come from the same estimates
+ * as the row's metrics.
+ */
+export interface Figures {
+  /** The number of crashes that at least one observer should have detected. */
+  readonly crashes: number;
+  /** The median detection time; null if there was no crash, or if too few were detected. */
+  readonly typical: Ms | null;
+  /**
+   * The 99th percentile of detection time; null if too few crashes were detected. Absent in results from
+   * flatline 0.3.0 and earlier.
+   */
+  readonly p99?: Ms | null;
+  /**
+   * The longest detection time; null if no crash was detected. For a replayed trace, this is the 99th
+   * percentile.
+   */
+  readonly slowest: Ms | null;
+  /**
+   * The mean detection time (the metric `detection_time_mean`), by which configurations are ranked for speed.
+   */
+  readonly mean: Ms | null;
+  /** The number of crashes that some observer never detected, or not before the node restarted. */
+  readonly unnoticed: number;
+  /**
+   * The number of suspicions of a live peer that the truth policy does not excuse (the metric
+   * `false_positives`).
+   */
+  readonly falsePositives: number;
+  /** The number of false positives that began during a partition. */
+  readonly suspectedWhileCut: number;
+  /** The number of suspicions of a live peer that the truth policy allows. They are not false positives. */
+  readonly excused: number;
+  /**
+   * The time for which live peers were observed, summed over all links. False positives are counted in this
+   * time.
+   */
+  readonly observedTime: Ms;
+  /**
+   * False positives per hour of observed time, with a 95% confidence interval. With no false positives, the
+   * upper bound is one-sided.
+   */
+  readonly perHour: Estimate;
+  /**
+   * The heartbeat traffic. Absent if none was counted, as for real systems and traces, and in results from
+   * flatline 0.3.0 and earlier.
+   */
+  readonly traffic?: Traffic;
+  /** Values that describe the cluster as a whole. Set only for protocols and real systems. */
+  readonly cluster?: {
+    /** The median time from a crash until all nodes had detected it. */
+    readonly knownToAll: Ms | null;
+    /** The bytes that a node sends per second; null if unknown, as for real systems. */
+    readonly traffic: number | null;
+  };
+  /** The effect of faults on writes. Set only for real systems that a client can write to. */
+  readonly writes?: WriteDowntimes & {
+    /** The total number of faults, including those that did not affect writes. */
+    readonly faults: number;
+    /** The number of acknowledged writes that were missing later; null if they could not be read back. */
+    readonly lost: number | null;
+  };
+  /** The median detection time of each phase that had crashes. */
+  readonly phases: readonly { readonly phase: string; readonly typical: Ms | null }[];
+}
+
+/** Heartbeat traffic per second. */
+export interface Traffic {
+  /**
+   * Whether the rates are per link or per node. Protocols report rates per node, because their links can
+   * change.
+   */
+  readonly per: 'link' | 'node';
+  /** Messages per second. */
+  readonly messages: number;
+  /** Payload bytes per second. */
+  readonly bytes: number;
+  /** Bytes per second on the wire, including TCP and IP headers, handshakes and ACKs. */
+  readonly wireBytes: number;
+  /** The measured time, summed over links or nodes. Used as the weight when scenarios are pooled. */
+  readonly seconds?: number;
+}
+
+/**
+ * How the best configuration compares with the false-positive budget.
+ *
+ * - `within budget`, `over budget`: with 95% confidence.
+ * - `undecided`: the run is too short to tell.
+ * - `none eligible`: every configuration is ruled out, for example by missed crashes or a failed check.
+ */
+export type BudgetVerdict = 'within budget' | 'over budget' | 'undecided' | 'none eligible';
