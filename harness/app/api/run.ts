@@ -9,7 +9,7 @@ import type { InconclusivePolicy } from '../../base/result/checks.ts';
 import type { Result } from '../../base/result.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { createModuleSource } from '../../base/util/source-file.ts';
-import { normalizeRequestedSystems } from '../../judge/candidates/products.ts';
+import { normalizeRequestedSystems } from '../../judge/candidates/real-systems.ts';
 import { type DetectorInput, parseDetectorInputs } from '../../judge/candidates/resolve.ts';
 import { thresholdsSchema } from '../../judge/scoring/checks/thresholds.ts';
 import { runPlanned } from '../../run/run.ts';

@@ -27,7 +27,7 @@ import {
   ruleOfThreeUpperBound,
   UNBOUNDED_INTERVAL,
 } from './intervals.ts';
-import { memoizeWeak } from './once.ts';
+import { memoizeWeak } from './memoize.ts';
 
 /**
  * A false-positive rate gets a confidence interval only if the run has at least this many blocks of time.

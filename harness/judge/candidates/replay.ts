@@ -10,7 +10,7 @@ import {
   createReorderedHeartbeatFeed,
   type ReorderedHeartbeatFeed,
   type ReorderedHeartbeats,
-} from './overtaken.ts';
+} from './reordered.ts';
 
 /**
  * The heartbeats that one observer received from one incarnation of a sender. Each incarnation is replayed

@@ -4,7 +4,7 @@
 
 import type { RecordedOutageTries } from '../../trace/outage/format.ts';
 import { openWritesJournal } from '../../trace/outage/writes-journal.ts';
-import type { DetectionTimeSetting } from '../tuning/noticing.ts';
+import type { DetectionTimeSetting } from '../tuning/detection-setting.ts';
 import { checkOutageLimits, type OutageCheck, type OutageLimits } from './checks.ts';
 import { compareOutageMeasurements, type OutageComparison } from './comparison.ts';
 import { type OutageMeasurementSummary, summarizeOutageTries } from './tries.ts';

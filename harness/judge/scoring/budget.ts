@@ -5,7 +5,7 @@
 import type { CheckResult } from '../../base/result/checks.ts';
 import type { ScenarioResult } from '../../base/result.ts';
 import { findMin } from '../../base/stats/arrays.ts';
-import { memoizeWeak } from '../../base/stats/once.ts';
+import { memoizeWeak } from '../../base/stats/memoize.ts';
 
 /**
  * The default budget, in false positives per link-hour. A judgement call: by the rule of three, three

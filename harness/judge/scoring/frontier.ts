@@ -4,7 +4,7 @@
  */
 import type { Ms } from '../../base/model.ts';
 import type { ScenarioResult } from '../../base/result.ts';
-import { memoizeWeak } from '../../base/stats/once.ts';
+import { memoizeWeak } from '../../base/stats/memoize.ts';
 import { resolveFalsePositiveBudget } from './budget.ts';
 import { type ConfigurationSummary, getRowChecks, groupScenarios, type ScenarioGroup } from './summary.ts';
 import { type FastestWithinBudget, findFastestWithinBudget, isTrafficCheck } from './within-budget.ts';

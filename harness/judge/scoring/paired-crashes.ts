@@ -1,7 +1,7 @@
 /** Pairs the detection times that two candidates had for the same crashes, for paired tests. */
 import type { Row } from '../../base/result/row.ts';
 import type { ScenarioResult } from '../../base/result.ts';
-import { memoizeWeak } from '../../base/stats/once.ts';
+import { memoizeWeak } from '../../base/stats/memoize.ts';
 import type { ComparisonSamples } from '../../base/stats/paired-tests.ts';
 import type { CrashOutcome, PerObserver } from '../../base/stats/survival.ts';
 

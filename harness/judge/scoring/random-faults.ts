@@ -3,7 +3,7 @@
  * must allow for faults that happened not to occur.
  */
 import type { FaultSpec, Ms, NodeId, TrialPlan } from '../../base/model.ts';
-import { memoizeWeak } from '../../base/stats/once.ts';
+import { memoizeWeak } from '../../base/stats/memoize.ts';
 
 /** The faults that take a node down. They are ignored here because they cause no false positives. */
 const CRASH_FAULTS = ['crash', 'shutdown'];

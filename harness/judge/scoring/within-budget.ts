@@ -5,7 +5,7 @@
 
 import type { CheckResult } from '../../base/result/checks.ts';
 import type { BudgetVerdict } from '../../base/result/row.ts';
-import { memoizeWeak } from '../../base/stats/once.ts';
+import { memoizeWeak } from '../../base/stats/memoize.ts';
 import { findEligibleConfigurations } from './answer.ts';
 import { isFalsePositiveBudgetCheck, resolveFalsePositiveBudget } from './budget.ts';
 import { chooseBestConfiguration, estimateTimeToDecide, meetsBudget } from './choice.ts';

@@ -7,7 +7,7 @@
 import type { FamilyState } from '../../base/detector.ts';
 import type { Ms } from '../../base/model.ts';
 import { TIME_EPSILON_MS } from '../../trace/timeline.ts';
-import type { ReorderedHeartbeatFeed } from '../candidates/overtaken.ts';
+import type { ReorderedHeartbeatFeed } from '../candidates/reordered.ts';
 import { type IncarnationHeartbeats, meanOfClampedUniform } from '../candidates/replay.ts';
 import { DetectionTimeDistribution, type MixturePart } from './detection-times.ts';
 

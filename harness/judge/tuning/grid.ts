@@ -3,7 +3,7 @@ import * as z from 'zod';
 import { detectorWrappers } from '../../../detectors/wrappers/index.ts';
 import { type DetectorDefinition, dropFamilyIfWrapped } from '../../base/detector.ts';
 import type { Candidate, Ms } from '../../base/model.ts';
-import { memoizeWeak } from '../../base/stats/once.ts';
+import { memoizeWeak } from '../../base/stats/memoize.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
 import { toScenarioParamSyntax } from '../../base/util/params.ts';

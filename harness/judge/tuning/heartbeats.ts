@@ -14,7 +14,7 @@ import {
   unpackBlocksInto,
 } from '../../trace/store.ts';
 import type { ClockOffset } from '../../trace/trace.ts';
-import type { ReorderedHeartbeats } from '../candidates/overtaken.ts';
+import type { ReorderedHeartbeats } from '../candidates/reordered.ts';
 import type { IncarnationHeartbeats } from '../candidates/replay.ts';
 
 /**

@@ -1,7 +1,7 @@
 /** Applies the overrides of a run to a parsed scenario. */
 import type { Ms, Scenario, ScenarioBody } from '../../base/model.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
-import type { ResolvedRealSystems } from '../../judge/candidates/products.ts';
+import type { ResolvedRealSystems } from '../../judge/candidates/real-systems.ts';
 import { MAX_TRIALS_PER_SCENARIO } from '../../judge/scoring/checks/sample-size.ts';
 import { isRegionListSpec, resolveRegionList } from '../../trace/generate/regions/regions.ts';
 import { adaptScenarioToInterval, type IntervalAdaptedScenario } from './at-interval.ts';

@@ -6,7 +6,7 @@ import { getCrashedNode } from '../../base/effects.ts';
 import type { FaultSpec, Ms, Scenario, ScenarioBody, ScenarioTimes } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { faults as builtIn } from '../../catalogue/faults/index.ts';
-import type { ResolvedRealSystems } from '../../judge/candidates/products.ts';
+import type { ResolvedRealSystems } from '../../judge/candidates/real-systems.ts';
 import type { SharedThresholds } from '../../judge/scoring/checks/checks.ts';
 import { findLongestDetectionLimit } from '../../judge/scoring/checks/thresholds.ts';
 import { expandScenarioFaults, type FaultDefinitionsByName } from './fault-events.ts';

@@ -6,7 +6,7 @@ import { FlatlineError } from '../../base/util/errors.ts';
 import {
   type RequestedRealSystems,
   rejectOptionsIncompatibleWithRealSystems,
-} from '../../judge/candidates/products.ts';
+} from '../../judge/candidates/real-systems.ts';
 import type { ParsedDetectors } from '../../judge/candidates/resolve.ts';
 import type { SharedThresholds } from '../../judge/scoring/checks/checks.ts';
 import type { ClusterCapabilities } from '../cluster/cluster.ts';

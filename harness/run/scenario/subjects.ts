@@ -20,7 +20,7 @@ import {
   getDefaultDetectorsForPatterns,
   resolvePatterns,
 } from '../../judge/candidates/patterns.ts';
-import type { ResolvedRealSystems } from '../../judge/candidates/products.ts';
+import type { ResolvedRealSystems } from '../../judge/candidates/real-systems.ts';
 import {
   type ParsedDetectors,
   resolveCandidates,

@@ -5,7 +5,7 @@
 import { getCrashedNode, targetsHost, targetsLinks } from '../../../base/effects.ts';
 import { linkName, type Ms, type TrialPlan } from '../../../base/model.ts';
 import type { TimeBlockSeries } from '../../../base/stats/blocks.ts';
-import { memoizeWeak } from '../../../base/stats/once.ts';
+import { memoizeWeak } from '../../../base/stats/memoize.ts';
 import { mergeSpans, type TimeSpan } from '../../../trace/timeline.ts';
 import type { PairScore, PairScoringContext } from '../observation.ts';
 import { findLongestRandomFaultDuration } from '../random-faults.ts';

@@ -3,7 +3,7 @@
  * observer's outcome is called a *view*.
  */
 import { sum } from '../../../base/stats/arrays.ts';
-import { memoizeWeak } from '../../../base/stats/once.ts';
+import { memoizeWeak } from '../../../base/stats/memoize.ts';
 import {
   type CrashOutcome,
   type DetectionCurveStep,

@@ -6,7 +6,7 @@
  */
 import { type Link, linkName, type Ms, type NodeId, type TrialPlan } from '../../../base/model.ts';
 import { sum } from '../../../base/stats/arrays.ts';
-import { memoizeWeak } from '../../../base/stats/once.ts';
+import { memoizeWeak } from '../../../base/stats/memoize.ts';
 import { getTrialLookups } from '../../../trace/lookups.ts';
 import { mergeSpans, type TimeSpan, totalSpanDuration } from '../../../trace/timeline.ts';
 import type { NodeIncarnation, Observation, RecordedTrial, RoleChange } from '../../../trace/trace.ts';

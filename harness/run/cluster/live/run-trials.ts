@@ -6,7 +6,7 @@ import { describeTrialForProgress } from '../../../base/progress.ts';
 import { asFlatlineError, EXIT_CODES, FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import { isLiveTrialFolder, readLiveTrial } from '../../../trace/live-trial.ts';
 import { liveTrialFolder } from '../../../trace/run-traces.ts';
-import { Semaphore } from '../slots.ts';
+import { Semaphore } from '../semaphore.ts';
 import { type RunTrialsRequest, runTrialsInRounds } from '../trials.ts';
 import { NetworkEngineDiedError } from './network.ts';
 import { PortPool } from './ports.ts';

@@ -1,6 +1,6 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { Semaphore } from './slots.ts';
+import { Semaphore } from './semaphore.ts';
 
 test('never gives out more slots than there are, and keeps the order of requests', async () => {
   const slots = new Semaphore(3);

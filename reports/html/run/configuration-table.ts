@@ -2,7 +2,7 @@
  * The "Configurations" section of the run page: a table with the values behind the charts, for the most
  * important configurations.
  */
-import { buildConfigurationTables } from '../../sections/trades.ts';
+import { buildConfigurationTables } from '../../sections/configuration-table.ts';
 import { type Html, html } from '../markup.ts';
 import { renderCurrentConfigurationForm } from './advice.ts';
 import {
