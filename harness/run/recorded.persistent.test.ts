@@ -82,7 +82,7 @@ test('a recorded row with 1 % accuracy is not ranked, although none of its suspi
   expect(scenario.rows[0]!.metrics['query_accuracy']!.value).toBeCloseTo(0.01, 6);
   expect(scenario.rows[0]!.persistent).toBeUndefined();
   const { configurations } = groupScenarios([{ ...scenario, checks: [] }])[0]!;
-  expect(configurations.map(({ isComparable, isBest }) => [isComparable, isBest])).toEqual([
+  expect(configurations.map(({ isComparable, isParetoOptimal }) => [isComparable, isParetoOptimal])).toEqual([
     [false, false],
     [true, true],
   ]);

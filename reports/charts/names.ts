@@ -9,7 +9,7 @@ export function listScenarioConfigurations(scenario: ScenarioResult): Configurat
   const configurations = groupScenarios([{ ...scenario, invalid: [] }]).flatMap(
     (group) => group.configurations,
   );
-  return configurations.sort((a, b) => Number(b.isBest) - Number(a.isBest));
+  return configurations.sort((a, b) => Number(b.isParetoOptimal) - Number(a.isParetoOptimal));
 }
 
 /** Returns a function that maps the label of a scenario's row to its short name. */

@@ -54,7 +54,7 @@ export function buildConfigurationTables(group: ScenarioGroup, place = 'in the r
   const formatTime = (time: Ms | null, { crashes }: ConfigurationSummary): string =>
     time === null && crashes === 0 ? '–' : formatMeasuredSeconds(time);
   if (shown.length === 0) return [];
-  const areAllOptimal = shown.length > 1 && shown.every(({ isBest }) => isBest);
+  const areAllOptimal = shown.length > 1 && shown.every(({ isParetoOptimal }) => isParetoOptimal);
   const hasP99 = chooseDetectionStatistic(group) === 'p99';
   const table = buildTable<ConfigurationSummary>(
     shown,
@@ -232,7 +232,7 @@ export function selectConfigurationsForTable(group: ScenarioGroup): readonly Con
     for (const configuration of downsampleEvenly(remaining, MAX_TABLE_ROWS - shown.size))
       shown.add(configuration);
   };
-  fill(configurations.filter(({ isBest }) => isBest));
+  fill(configurations.filter(({ isParetoOptimal }) => isParetoOptimal));
   fill(configurations);
   return placeModelsAfterSystems([...shown].toSorted(compareByFalsePositives));
 }

@@ -278,8 +278,8 @@ export type LongerRunAction = 'simulate' | 'observe' | 'record' | 'merge';
 /** Configurations that cannot be the best, with the reason that they share. */
 export interface RuledOutConfigurations {
   /**
-   * The reason for ruling them out. `live peers suspected` also covers configurations that have no results in
-   * some scenarios.
+   * Why these configurations cannot be the best. `live peers suspected` also covers configurations that have
+   * no results in some scenarios.
    */
   readonly why:
     | 'false positives'

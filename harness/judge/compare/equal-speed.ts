@@ -116,9 +116,9 @@ function coversTime(curve: readonly CurvePoint[], time: number): boolean {
  * Returns the geometric mean of a curve's false positives at the given detection times, split over blocks of
  * time so that `fiellerRatioTest` can estimate its variance.
  *
- * With weights w and false-positive counts N of the configurations, the mean is M = exp(Σ w·ln N). If a block
- * has n of a configuration's N events, its part of M is, to first order (delta method), dM = M · Σ w·n / N.
- * These parts add up to M, since Σ w = 1.
+ * Each configuration on the curve has an interpolation weight w and a false-positive count N. The mean is M =
+ * exp(Σ w·ln N). If a block has n of a configuration's N events, its part of M is, to first order (delta
+ * method), dM = M · Σ w·n / N. These parts add up to M, since Σ w = 1.
  */
 function interpolate(curve: readonly CurvePoint[], times: readonly number[]): TrialBlockValues {
   const weights = new Map<CurvePoint, number>();

@@ -25,7 +25,7 @@ import {
   unpackSenderLives,
 } from './stories.ts';
 
-/** The event log of `flatline watch`, and how it relates to the loaded part of the trace. */
+/** The event log of `flatline watch`, with the facts that decide which of its events apply to a replay. */
 interface WatchLog {
   readonly events: readonly WatchEvent[];
   /** Whether the loaded heartbeats are the newest in the trace. */

@@ -220,7 +220,7 @@ test('a setting that fails a check never wins, and one that passes all is named'
   expect(failed).toMatch(/^FAIL {2}crash › fixed 1s: detection_time.* fixed 2s passed all checks\.$/);
   expect(best).toMatch(/^Best: fixed 2s, the fastest /);
   const [group] = groupScenarios(given.scenarios);
-  expect(group!.configurations.map(({ isBest }) => isBest)).toEqual([false, true, false]);
+  expect(group!.configurations.map(({ isParetoOptimal }) => isParetoOptimal)).toEqual([false, true, false]);
 });
 
 test('a setting that fails a check in one project has not passed all of them', () => {

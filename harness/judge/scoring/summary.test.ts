@@ -118,7 +118,7 @@ describe('a setting', () => {
         rows: [{ row, scenario: only }],
         byScenario: new Map([['a', row.figures]]),
         isComparable: true,
-        isBest: true,
+        isParetoOptimal: true,
       },
     ]);
   });
@@ -138,9 +138,9 @@ describe('a setting', () => {
       buildTestScenarioResult('not begun', [buildTestRow('fixed', { observedTime: 0 })]),
     );
     expect(settings).toMatchObject([
-      { label: 'fixed', falsePositives: 7, isComparable: true, isBest: true },
-      { label: 'phi', falsePositives: 0, isComparable: false, isBest: false },
-      { label: 'chen', falsePositives: 0, isComparable: false, isBest: false },
+      { label: 'fixed', falsePositives: 7, isComparable: true, isParetoOptimal: true },
+      { label: 'phi', falsePositives: 0, isComparable: false, isParetoOptimal: false },
+      { label: 'chen', falsePositives: 0, isComparable: false, isParetoOptimal: false },
     ]);
     expect(settings.map(({ byScenario }) => [...byScenario.keys()])).toEqual([['a', 'b'], ['a'], ['a']]);
   });
@@ -180,7 +180,7 @@ describe('a setting', () => {
       undefined,
     ]);
     expect(settings.map(passesChecks)).toEqual([false, undefined, false, true, undefined]);
-    expect(settings.map(({ isBest }) => isBest)).toEqual([false, false, true, true, true]);
+    expect(settings.map(({ isParetoOptimal }) => isParetoOptimal)).toEqual([false, false, true, true, true]);
   });
 });
 

@@ -73,7 +73,7 @@ interface LengthenedFaults {
 }
 
 /**
- * Lengthens the short crashes of one phase, or of the background.
+ * Lengthens the short crashes of one phase, or those of the scenario's `background` faults.
  * @param crashes the entries of `specs` that may be lengthened
  */
 function lengthenWithin(

@@ -50,7 +50,7 @@ ${shown.map((falsePositive) => renderFalsePositive(falsePositive, page))}</secti
 }
 
 function getPriority(configuration: ConfigurationSummary, winner: ConfigurationSummary | undefined): number {
-  return configuration === winner ? 2 : Number(configuration.isBest);
+  return configuration === winner ? 2 : Number(configuration.isParetoOptimal);
 }
 
 function listLongestFalsePositives(configuration: ConfigurationSummary): FalsePositive[] {

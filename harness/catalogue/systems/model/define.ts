@@ -171,7 +171,7 @@ export interface SystemClientLibrary {
 export interface ClientLibraryOverrides extends Pick<System, 'version' | 'source' | 'besides' | 'note'> {
   /** The system's settings that the library does not have. The model must not depend on these settings. */
   readonly lacks?: readonly string[];
-  /** Returns the reason why the library rejects these values, in addition to the system's own limits. */
+  /** Returns why the client library rejects these values. The system's own limits are checked as well. */
   problem?(values: SettingValues): string | undefined;
 }
 
