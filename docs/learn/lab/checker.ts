@@ -26,9 +26,9 @@ import { formatValueWithUnit } from '../../../reports/text.ts';
 import { buildReliabilityNotes } from '../../../reports/trust.ts';
 import {
   buildErrorFeedback,
-  type ExerciseAnswer,
   type ExerciseCheckRequest,
   type ExerciseFeedback,
+  type ExerciseSolution,
   type ExerciseWorkerReply,
 } from './exercise/messages.ts';
 import { installContractPolyfills, registerReaderDetector } from './worker-node.ts';
@@ -56,7 +56,7 @@ async function checkAnswer({ answer, trials }: ExerciseCheckRequest): Promise<Ex
   return trials ? scoreTrials(candidate, trials) : checkContract(candidate, interval);
 }
 
-async function buildCandidate(answer: ExerciseAnswer, interval: number): Promise<Candidate> {
+async function buildCandidate(answer: ExerciseSolution, interval: number): Promise<Candidate> {
   if ('file' in answer) registerReaderDetector(answer.file, () => evaluateReaderFile(answer.file));
   const definition = await loadDetector({ detector: 'fixed' });
   const [label, params] =

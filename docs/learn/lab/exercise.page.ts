@@ -6,9 +6,9 @@
 import { checkAnswerInWorker } from './exercise/ask.ts';
 import {
   buildErrorFeedback,
-  type ExerciseAnswer,
   type ExerciseChecklistItem,
   type ExerciseFeedback,
+  type ExerciseSolution,
 } from './exercise/messages.ts';
 import {
   $,
@@ -123,7 +123,7 @@ interface ExerciseTask {
   readonly isCode: boolean;
   readonly label: string;
   readonly start: string;
-  readonly answerOf: (typed: string) => ExerciseAnswer;
+  readonly answerOf: (typed: string) => ExerciseSolution;
   /** Writes the reader's answer into the file or command that is shown for use in a terminal. */
   readonly takeHome: (typed: string) => void;
 }

@@ -38,7 +38,7 @@ export function findPersistentSuspicionsInLife(
 }
 
 /** Combines several summaries of persistent suspicions. Returns undefined for an empty list. */
-export function mergePersistentSuspicions(
+export function mergePersistenceCounts(
   parts: readonly PersistentSuspicions[],
 ): PersistentSuspicions | undefined {
   if (parts.length === 0) return undefined;

@@ -16,7 +16,7 @@ import {
 import type { ReplayablePeerHistory } from '../scoring/stories.ts';
 import type { WatchedConfiguration } from '../watch/settings.ts';
 import { EVENT_TIME_TOLERANCE_MS } from './gaps.ts';
-import { findPersistentSuspicionsInLife, mergePersistentSuspicions } from './persistent.ts';
+import { findPersistentSuspicionsInLife, mergePersistenceCounts } from './persistent.ts';
 import type { ScorablePeerHistory } from './run-stories.ts';
 
 /** The criteria that select the event to explain. */
@@ -118,7 +118,7 @@ export class EventSearch {
       .filter(
         ({ from, until, byToday }) => (byToday && this.#setting.isToday) || until - from > allowed,
       ).length;
-    const persistent = mergePersistentSuspicions(this.#persistent);
+    const persistent = mergePersistenceCounts(this.#persistent);
     return {
       falsePositives: this.#falsePositives + unrecorded,
       ...(unrecorded > 0 && { unrecorded }),

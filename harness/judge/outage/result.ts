@@ -3,7 +3,7 @@
  */
 
 import type { RecordedOutageTries } from '../../trace/outage/format.ts';
-import { openWritesJournal } from '../../trace/outage/writes-journal.ts';
+import { openVerifiedWritesJournal } from '../../trace/outage/writes-journal.ts';
 import type { DetectionTimeSetting } from '../tuning/detection-setting.ts';
 import { checkOutageLimits, type OutageCheck, type OutageLimits } from './checks.ts';
 import { compareOutageMeasurements, type OutageComparison } from './comparison.ts';
@@ -51,7 +51,7 @@ export interface OutageResult
  */
 export function computeOutageResult(recording: OutageMeasurement, folder: string): OutageResult {
   const { flatline, date, commands, system, names, pace, patience, reasons } = recording;
-  const journal = openWritesJournal(folder, recording);
+  const journal = openVerifiedWritesJournal(folder, recording);
   const figures = summarizeOutageTries(recording, journal, names.length > 0 ? names : [undefined]);
   const [first, ...others] = figures.settings;
   return {

@@ -142,7 +142,7 @@ export function formatRerunCommand(
  * Returns the scenario as it is stored, with its total number of trials. If `--interval` moved the faults,
  * their original times are added. If it has user-defined faults, a hash of the planned fault events is added.
  */
-export function withFaultIdentity(
+export function buildStoredScenario(
   { scenario, atOwnInterval }: AdaptedScenario,
   { planned, totalTrials }: TrialPlanningResult,
   ownFaults: FaultDefinitionsByName,

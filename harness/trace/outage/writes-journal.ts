@@ -29,7 +29,7 @@ export class RunningChecksum {
  * Opens the writes journal of an outage measurement, and verifies it.
  * @throws if the journal is missing, truncated or from another measurement
  */
-export function openWritesJournal(folder: string, recorded: RecordedOutageTries): JournalReader {
+export function openVerifiedWritesJournal(folder: string, recorded: RecordedOutageTries): JournalReader {
   const path = join(folder, WRITES_JOURNAL_FILE);
   const damagedError = (problem: string): FlatlineError =>
     new FlatlineError('invalid-file', `this outage measurement is damaged: ${problem}`, {

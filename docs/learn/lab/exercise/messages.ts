@@ -2,10 +2,10 @@
 import type { SimulatedLabTrial } from '../../../../harness/run/lab.ts';
 
 /** The reader's answer: either a detector file, or a value for a parameter of the fixed timeout. */
-export type ExerciseAnswer = { readonly file: string } | { readonly param: string; readonly value: string };
+export type ExerciseSolution = { readonly file: string } | { readonly param: string; readonly value: string };
 
 export interface ExerciseCheckRequest {
-  readonly answer: ExerciseAnswer;
+  readonly answer: ExerciseSolution;
   /**
    * The trials to score, as `flatline run --simulate` does. If absent, the worker checks the detector
    * contract, as `flatline detectors check` does.

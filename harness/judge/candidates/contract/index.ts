@@ -4,13 +4,13 @@ import type { Ms } from '../../../base/model.ts';
 import type { ContractClause, DetectorUnderTest } from './clause.ts';
 import { deadlineClauses } from './deadlines.ts';
 import { suspicionLevelClauses } from './levels.ts';
-import { detectorMemoryClauses } from './memory.ts';
+import { detectorStateClauses } from './memory.ts';
 import { purityClauses } from './purity.ts';
 
 const CLAUSES: readonly ContractClause[] = [
   ...purityClauses,
   ...deadlineClauses,
-  ...detectorMemoryClauses,
+  ...detectorStateClauses,
   ...suspicionLevelClauses,
 ];
 
