@@ -30,7 +30,7 @@ function sourcesWithRow(): string {
     });
   symlinkSync(join(packageRoot(), 'node_modules'), join(copy, 'node_modules'));
   const table = join(copy, 'harness/judge/scoring/metrics.ts');
-  const start = 'const metrics: readonly Metric[] = [';
+  const start = 'const metrics: readonly MetricDefinition[] = [';
   const text = readFileSync(table, 'utf8');
   expect(text).toContain(start);
   writeFileSync(table, text.replace(start, `${start}${ROW}`));
