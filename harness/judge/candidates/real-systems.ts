@@ -1,6 +1,6 @@
 /**
- * Resolves the real systems that a run starts. Each gives two rows in the report: the real system, followed
- * by its model.
+ * Resolves the real systems that a run starts. Each gives a row in the report, followed by a row for its model
+ * if it has one.
  */
 
 import { resolve } from 'node:path';
@@ -14,10 +14,7 @@ import { formatProblemList } from '../../base/util/text.ts';
 import { loadPattern } from '../../catalogue/patterns/load.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 import type { System } from '../../catalogue/systems/model/define.ts';
-import {
-  createFaultTolerancePredictor,
-  maxOverRandomTiming,
-} from '../../catalogue/systems/model/tolerance.ts';
+import { hasModel } from '../../catalogue/systems/model/missing.ts';
 import { buildFirstNodeProcesses } from '../../catalogue/systems/run/shared/processes.ts';
 import { resolveStartableSystemSpec } from '../../catalogue/systems/run/shared/startable.ts';
 import { loadSystemWithCurrentValues } from '../../catalogue/systems/settings/current.ts';
@@ -27,6 +24,7 @@ import {
 } from '../../catalogue/systems/settings/notices.ts';
 import { SYSTEM_MODEL_PREFIX } from './lineups.ts';
 import { resolveCandidates } from './resolve.ts';
+import { estimateSystemTiming } from './system-timing.ts';
 
 /** The real systems that the user requested with a flag, the config file or the API. */
 export interface RequestedRealSystems {
@@ -94,7 +92,7 @@ export interface ResolvedRealSystems {
   readonly members: number;
   /** The title of the system that needs the most nodes. */
   readonly title: string;
-  /** The longest worst-case failover time among the systems, as their models predict it. */
+  /** The longest worst-case failover time among the systems, as their models or settings suggest. */
   readonly slowest: Ms;
   /** Warnings about the settings file. */
   readonly warnings: readonly string[];
@@ -109,14 +107,15 @@ export async function resolveRealSystems(
   const duplicate = labels.find((label, i) => labels.indexOf(label) !== i);
   if (duplicate !== undefined)
     throw new FlatlineError('conflicting-options', `"${duplicate}" is listed twice`, { where: wanted.where });
-  const candidates = resolved.flatMap(({ realSystem, model }) => [realSystem, model]);
+  const candidates = resolved.flatMap(({ realSystem, model }) =>
+    model ? [realSystem, model] : [realSystem],
+  );
+  const models = resolved.flatMap(({ model }) => model ?? []);
   const members = Math.max(...resolved.map(({ run }) => run.members));
   return {
     candidates,
     // The models come first, so that a run that is killed early still has their trials.
-    patterns: [...resolved.map(({ model }) => model), ...resolved.map(({ realSystem }) => realSystem)].map(
-      ({ pattern }) => pattern!,
-    ),
+    patterns: [...models, ...resolved.map(({ realSystem }) => realSystem)].map(({ pattern }) => pattern!),
     members,
     title: resolved.find(({ run }) => run.members === members)!.title,
     slowest: Math.max(...resolved.map(({ slowest }) => slowest)),
@@ -147,10 +146,8 @@ async function resolveRealSystem(
     version === undefined ? name : `${name}@${version}`,
     ...shown.map((pair) => pair.join('=')),
   ].join(' ');
-  const { interval } = system.model(currentValues);
-  const slowest =
-    maxOverRandomTiming((luck) => createFaultTolerancePredictor(system, currentValues).takeover(luck)) +
-    (run.slower ?? 0);
+  const { interval, slowest } = estimateSystemTiming(system, currentValues);
+  const hasAllowance = slowest > 0 && !(run.log ?? system.log)?.lacksTrust;
   const heartbeat = { interval, transport: system.transport ?? 'oneshot' } as const;
   const notice = formatUsingDefaultsNotice(settingsFile);
   const pattern: PatternConfiguration = {
@@ -159,7 +156,8 @@ async function resolveRealSystem(
     ...(file !== undefined && { file }),
     params: values,
     ...({ counts: 'suspect', isProduct: true, heartbeat } as const),
-    ...(!(run.log ?? system.log)?.lacksTrust && { allowance: computeSystemAllowance(slowest, interval) }),
+    ...(hasAllowance && { allowance: computeSystemAllowance(slowest, interval) }),
+    ...(hasAllowance && !hasModel(system) && { isAllowanceEstimate: true as const }),
     ...(notice !== undefined && { defaultsNotice: notice }),
     ...(!run.client && { lacksClient: true as const }),
     ...(version !== undefined && { version }),
@@ -171,7 +169,9 @@ async function resolveRealSystem(
   return {
     realSystem,
     warnings: listSettingsFileNotices(settingsFile),
-    model: await buildModelCandidate(realSystem, { name, file }, Object.fromEntries(shown), folder),
+    model: hasModel(system)
+      ? await buildModelCandidate(realSystem, { name, file }, Object.fromEntries(shown), folder)
+      : undefined,
     run,
     title: system.title,
     slowest,

@@ -7,6 +7,7 @@ import { parseDuration } from '../../../base/util/units.ts';
 import type { SystemLogParser } from '../logs/events.ts';
 import type { RealSystemDefinition } from '../run/shared/define.ts';
 import type { CrashRecovery } from './crash-effect.ts';
+import { missingModel } from './missing.ts';
 
 /** The model of a system: its settings, their defaults, and the detector that they configure. */
 export interface System {
@@ -82,7 +83,7 @@ export interface System {
   readonly programs?: readonly string[];
   /** Models of the system's other failure detectors. */
   readonly variants?: Readonly<Record<string, System>>;
-  /** Maps values of the settings to a heartbeat interval and a detector. */
+  /** Maps values of the settings to a heartbeat interval and a detector. Throws if the system has no model. */
   model(values: SettingValues): SystemDetectorModel;
   /** Returns the reason why the system rejects these values, either at startup or as a change. */
   problem?(values: SettingValues): string | undefined;
@@ -284,15 +285,18 @@ export interface CustomSettingsFormat {
   add(text: string, path: string, value: string): { text: string; below: number; replaces?: true };
 }
 
-/** The argument of `defineSystem()`. A custom system needs only `settings` and `model`. */
+/** The argument of `defineSystem()`. A custom system needs `settings`, and `model` or `run`. */
 interface Description<S extends Readonly<Record<string, SystemSettingDefinition>>>
   extends Partial<Omit<System, 'settings' | 'model' | 'problem' | 'warning' | 'together' | 'run'>> {
   /** The system's settings, by the names that its documentation uses. */
   readonly settings: S;
   /** How `flatline run --system` starts the real system. */
   readonly run?: RealSystemDefinition<keyof S & string>;
-  /** Maps values of the settings to a heartbeat interval and a detector. */
-  model(values: Readonly<Record<keyof S, number>>): SystemDetectorModel;
+  /**
+   * Maps values of the settings to a heartbeat interval and a detector. Without a model, the system works only
+   * with `flatline run --system`.
+   */
+  model?(values: Readonly<Record<keyof S, number>>): SystemDetectorModel;
   /** Returns the reason why the system rejects these values, if it does. */
   problem?(values: Readonly<Record<keyof S, number>>): string | undefined;
   /** Returns a warning if the system accepts these values, but they are harmful or have no effect. */
@@ -309,7 +313,7 @@ export const settingsFormatNames = ['yaml', 'properties', 'words', 'hocon', 'hcl
 export type SettingsFormatName = (typeof settingsFormatNames)[number];
 
 /**
- * Defines the model of a system. Make the result the default export of its file.
+ * Defines a system: its model, how to start it, or both. Make the result the default export of its file.
  *
  * Takes the fields of `System`. In the fields below, TypeScript knows the setting names that you declare in
  * `settings`, and rejects any other name.
@@ -332,7 +336,7 @@ export function defineSystem<const S extends Readonly<Record<string, SystemSetti
   description: Description<S>,
 ): System {
   const defaults = { title: '', version: '', source: '', verified: 'source', protocol: 'heartbeat' };
-  return { ...defaults, ...description } as unknown as System;
+  return { ...defaults, ...description, model: description.model ?? missingModel } as unknown as System;
 }
 
 interface SettingOptions<V> {

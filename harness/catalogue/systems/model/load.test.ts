@@ -36,7 +36,7 @@ test('loads a file, which names the format of its settings file', async () => {
 
 describe('rejects a file', () => {
   test.each([
-    ['without a model', '', /its default export is not a system/],
+    ['without a model or run', '', /a system needs model, run or both/],
     ['with an unknown detector', MODEL.replace('fixed', 'fixd'), /did you mean "fixed"/],
     ['with a wrong parameter', MODEL.replace('timeout:', 'timout:'), /did you mean "timeout"/],
     ['without an interval', MODEL.replace('1000', '0'), /interval: must be greater than 0/],

@@ -18,6 +18,7 @@ import {
   type SystemDetectorModel,
   settingsFormatNames,
 } from './define.ts';
+import { hasModel } from './missing.ts';
 import { formatModelParams, getModelDetectorDefinition } from './modelled-detector.ts';
 
 /**
@@ -100,6 +101,13 @@ function assertValidSystem(system: System): void {
   if (typeof format === 'string' && !settingsFormatNames.includes(format as SettingsFormatName))
     throw new TypeError(`file.format must be one of ${settingsFormatNames.join(', ')}, not ${format}`);
   if (system.run) assertValidRun(system);
+  if (hasModel(system)) assertValidModel(system);
+  else if (!system.run) throw new TypeError('a system needs model, run or both');
+  const problem = system.problem?.(getDefaultSettingValues(system));
+  if (problem !== undefined) throw new TypeError(`problem() rejects the defaults: ${problem}`);
+}
+
+function assertValidModel(system: System): void {
   const model = buildDefaultModel(system);
   for (const { use } of listDetectors(model)) {
     if (!Object.hasOwn(detectors, use))
@@ -112,8 +120,6 @@ function assertValidSystem(system: System): void {
     throw new TypeError(
       `model() returns an invalid ${formatKeyPath(invalidParam.path)}: ${invalidParam.message}`,
     );
-  const problem = system.problem?.(getDefaultSettingValues(system));
-  if (problem !== undefined) throw new TypeError(`problem() rejects the defaults: ${problem}`);
 }
 
 /** Throws if the system's `run` is malformed, or if its log cannot show which node suspects which peer. */

@@ -3,6 +3,7 @@ import { FlatlineError } from '../../../base/util/errors.ts';
 import { formatDurationExact } from '../../../base/util/format-time.ts';
 import { getDefaultSettingValues, type SettingValues, type System } from '../model/define.ts';
 import { findModelProblem } from '../model/load.ts';
+import { hasModel } from '../model/missing.ts';
 import { getImplicitUnit, parseSettingValue, redactValueForDisplay } from './value.ts';
 
 /** Where a value came from, and the error code to use if the value is invalid. */
@@ -27,7 +28,7 @@ export function parseAndValidateValue(
   const written = redactValueForDisplay(text);
   const actualSuffix = written === undefined ? '' : `, not ${written}`;
   const problem =
-    value === undefined
+    value === undefined || !hasModel(system)
       ? undefined
       : findModelProblem(system.model({ ...getDefaultSettingValues(system), [name]: value }));
   const meaning = system.settings[name]!.off?.[text.trim().toLowerCase()];
@@ -83,5 +84,7 @@ export function assertTimeoutExceedsInterval(system: System, values: SettingValu
 
 /** Returns why the system cannot run with these values, or undefined if it can. */
 export function findSettingsProblem(system: System, values: SettingValues): string | undefined {
-  return system.problem?.(values) ?? findModelProblem(system.model(values))?.message;
+  const problem = system.problem?.(values);
+  if (problem !== undefined || !hasModel(system)) return problem;
+  return findModelProblem(system.model(values))?.message;
 }
