@@ -29,6 +29,8 @@ const EFFECT_KINDS: Readonly<Record<FaultEffect['kind'], EffectKind>> = {
   busy: { strikes: 'host', state: 'busy' },
   slow: { strikes: 'node', slows: true, state: 'slow' },
   clock: { strikes: 'node', changesClock: true, state: 'on a skewed clock' },
+  'wall-clock': { strikes: 'node', state: 'on a stepped wall clock' },
+  traffic: { strikes: 'node', state: 'sending messages' },
 };
 
 export function targetsLinks(

@@ -173,7 +173,9 @@ export type ClusterCapability =
   | 'duplicate'
   | 'reorder'
   | 'slow'
-  | 'clock';
+  | 'clock'
+  | 'wall-clock'
+  | 'traffic';
 
 // Section 3: faults, and their effects on nodes and links.
 
@@ -247,7 +249,20 @@ export type FaultEffect =
    * The node's clock is wrong. It jumps forward by `ahead` milliseconds until the effect ends. It also drifts
    * by `ppm` parts per million, and keeps the accumulated drift afterwards.
    */
-  | { readonly kind: 'clock'; readonly node: NodeId; readonly ahead: Ms; readonly ppm: number };
+  | { readonly kind: 'clock'; readonly node: NodeId; readonly ahead: Ms; readonly ppm: number }
+  /** The node's wall clock is `by` milliseconds ahead, or behind if negative. Its timers are not affected. */
+  | { readonly kind: 'wall-clock'; readonly node: NodeId; readonly by: Ms }
+  | ({ readonly kind: 'traffic'; readonly node: NodeId } & ApplicationTraffic);
+
+/** The application messages that a node sends on its connections, besides its heartbeats. */
+export interface ApplicationTraffic {
+  /** The size of each message. */
+  readonly bytes: number;
+  /** The steady rate, in messages per second. 0 if the node sends only the burst. */
+  readonly perSecond: number;
+  /** The number of messages that are sent at once when the traffic starts. */
+  readonly burst: number;
+}
 
 /**
  * An effect with its start and end time. Planning turns each fault into fault events before the trial starts.

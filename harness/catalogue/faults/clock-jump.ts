@@ -14,12 +14,18 @@ export default defineFault({
       .describe(
         '`forward` fires the skipped timers at once and skips heartbeats. `back` delays timers until the clock has caught up.',
       ),
+    // No default, because a default would change the hash of every scenario with this fault.
+    clock: z
+      .enum(['all', 'wall'])
+      .optional()
+      .describe(
+        '`all` moves the node’s timers too. `wall` moves only `Date`, and needs a connection system (default: all).',
+      ),
   },
-  effects: ({ by, direction }, context) =>
-    applyThroughoutFault(context, {
-      kind: 'clock',
-      node: context.node,
-      ahead: direction === 'forward' ? by : -by,
-      ppm: 0,
-    }),
+  effects({ by, direction, clock }, context) {
+    const { node } = context;
+    const ahead = direction === 'forward' ? by : -by;
+    if (clock === 'wall') return applyThroughoutFault(context, { kind: 'wall-clock', node, by: ahead });
+    return applyThroughoutFault(context, { kind: 'clock', node, ahead, ppm: 0 });
+  },
 });

@@ -40,6 +40,8 @@ const kinds: Readonly<Record<FaultEffect['kind'], z.ZodRawShape>> = {
   busy: { cores: z.int().min(1) },
   slow: { node, law: z.string() },
   clock: { node, ahead: z.number(), ppm: z.number() },
+  'wall-clock': { node, by: z.number() },
+  traffic: { node, bytes: z.int().min(1), perSecond: z.number().nonnegative(), burst: z.int().nonnegative() },
 };
 
 const [first, ...others] = Object.entries(kinds).map(([kind, fields]) =>

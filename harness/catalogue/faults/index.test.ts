@@ -136,6 +136,19 @@ test('a clock that is set back stays behind while the fault lasts', () => {
   expect(set).toMatchObject({ from: 0, until: 10_000, effect: { kind: 'clock', ahead: -5000, ppm: 0 } });
 });
 
+test('a jump of the wall clock has an effect of its own', () => {
+  const [step] = effectsOf('clock-jump', { by: '1h', direction: 'back', clock: 'wall' });
+  expect(step!.effect).toEqual({ kind: 'wall-clock', node: 'n1', by: -3_600_000 });
+});
+
+test('traffic needs a rate or a burst', () => {
+  const [sending] = effectsOf('traffic', { burst: 3 });
+  expect(sending!.effect).toEqual({ kind: 'traffic', node: 'n1', bytes: 20, perSecond: 0, burst: 3 });
+  const { problem } = faults.traffic as unknown as FaultDefinition;
+  expect(problem!({ perSecond: 0, burst: 0 })?.param).toBe('perSecond');
+  expect(problem!({ perSecond: 0.5, burst: 0 })).toBeUndefined();
+});
+
 test('rejects a clock drift of 0', () => {
   const { problem } = faults['clock-drift'] as unknown as FaultDefinition;
   expect([problem!({ ppm: 0 })?.param, problem!({ ppm: 1 })]).toEqual(['ppm', undefined]);

@@ -20,6 +20,7 @@ import slow from './slow.ts';
 import spike from './spike.ts';
 import stall from './stall.ts';
 import tcpOutage from './tcp-outage.ts';
+import traffic from './traffic.ts';
 
 /**
  * The built-in faults by name. Use `faults.loss.with({ rate: 0.05 })` in a TypeScript scenario or in a
@@ -47,6 +48,7 @@ export const faults = {
   slow,
   'clock-drift': clockDrift,
   'clock-jump': clockJump,
+  traffic,
 } as const;
 
 export type FaultName = keyof typeof faults;

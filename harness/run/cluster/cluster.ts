@@ -1,5 +1,6 @@
 /** The interface through which faults act on a cluster, and the faults that each kind of cluster supports. */
 import type {
+  ApplicationTraffic,
   ClusterCapability,
   ClusterKind,
   FaultEffect,
@@ -49,6 +50,13 @@ export interface Cluster {
    * `buildNodeClock`.
    */
   clock(node: NodeId): Promise<UndoFault>;
+  /**
+   * Moves a node's wall clock by `by` milliseconds, and leaves its timers alone. The returned `UndoFault`
+   * moves the clock back. Only connection systems support this.
+   */
+  stepWallClock?(node: NodeId, by: Ms): Promise<UndoFault>;
+  /** Makes a node send application messages. Only connection systems support this. */
+  traffic?(node: NodeId, options: ApplicationTraffic): Promise<UndoFault>;
   /** Returns the current leader, if one is known. Only real systems have leaders. */
   leader?(): NodeId | undefined;
 }
@@ -84,6 +92,14 @@ export type UnsupportedCapabilityCheck = (capability: ClusterCapability) => stri
 const SINGLE_PROCESS_REASON =
   'flatline’s own nodes have only one process; use the crash fault, or start a real system with --system';
 
+const CONNECTION_SYSTEM_FIX = 'use --system with a file that exports `server` and `client`';
+
+/** The capabilities that only connection systems have, with the reason why other clusters lack them. */
+const CONNECTION_SYSTEMS_ONLY: { readonly [capability in ClusterCapability]?: string } = {
+  traffic: `flatline cannot make these nodes send application messages; ${CONNECTION_SYSTEM_FIX}`,
+  'wall-clock': `flatline cannot step the wall clock of these nodes apart from their timers; ${CONNECTION_SYSTEM_FIX}`,
+};
+
 export const LIVE_CAPABILITIES: ClusterCapabilities = {
   cluster: 'live',
   refuses(capability, transport) {
@@ -93,7 +109,7 @@ export const LIVE_CAPABILITIES: ClusterCapabilities = {
     if (capability === 'pause' && process.platform === 'win32') {
       return 'Windows cannot pause a process; use the stall fault, or --simulate';
     }
-    return findTcpLimitation(capability, transport);
+    return CONNECTION_SYSTEMS_ONLY[capability] ?? findTcpLimitation(capability, transport);
   },
   maxNodes: 201,
   maxDuration: 24 * HOUR,
@@ -101,8 +117,10 @@ export const LIVE_CAPABILITIES: ClusterCapabilities = {
 
 export const SIMULATED_CAPABILITIES: ClusterCapabilities = {
   cluster: 'simulated',
-  refuses: (capability, transport) =>
-    capability === 'process' ? SINGLE_PROCESS_REASON : findTcpLimitation(capability, transport),
+  refuses(capability, transport) {
+    if (capability === 'process') return SINGLE_PROCESS_REASON;
+    return CONNECTION_SYSTEMS_ONLY[capability] ?? findTcpLimitation(capability, transport);
+  },
   maxNodes: 100_000,
   maxDuration: 8_760_000 * HOUR,
 };
@@ -113,7 +131,7 @@ export const SIMULATED_CAPABILITIES: ClusterCapabilities = {
  */
 export const REAL_SYSTEM_CAPABILITIES: ClusterCapabilities = {
   cluster: 'real',
-  refuses: (capability) => UNSUPPORTED_BY_REAL_SYSTEMS[capability],
+  refuses: (capability) => UNSUPPORTED_BY_REAL_SYSTEMS[capability] ?? CONNECTION_SYSTEMS_ONLY[capability],
   maxNodes: 250,
   maxDuration: 24 * HOUR,
 };
@@ -146,6 +164,8 @@ export function listRequiredCapabilities(effect: FaultEffect): ClusterCapability
     case 'busy':
     case 'slow':
     case 'clock':
+    case 'wall-clock':
+    case 'traffic':
       return [effect.kind];
   }
 }

@@ -1,5 +1,5 @@
 import { blocksEventLoop, moveEffectToNode } from '../../base/effects.ts';
-import type { Clock, FaultEvent, Ms, NodeId, TrialPlan } from '../../base/model.ts';
+import type { Clock, FaultEffect, FaultEvent, Ms, NodeId, TrialPlan } from '../../base/model.ts';
 import type { FaultStartOrEnd } from '../../trace/trace.ts';
 import type { Cluster, UndoFault } from './cluster.ts';
 
@@ -94,5 +94,16 @@ function startFault(cluster: Cluster, { effect, from, until }: FaultEvent, end: 
       return cluster.clock(effect.node);
     case 'stalled':
       return cluster.stall(effect.node, Math.min(until, end) - from);
+    case 'wall-clock':
+      return cluster.stepWallClock?.(effect.node, effect.by) ?? rejectUnsupportedEffect(effect);
+    case 'traffic': {
+      const { node, bytes, perSecond, burst } = effect;
+      return cluster.traffic?.(node, { bytes, perSecond, burst }) ?? rejectUnsupportedEffect(effect);
+    }
   }
+}
+
+/** Planning refuses the effects that a cluster lacks, so only a bug in flatline leads here. */
+function rejectUnsupportedEffect({ kind }: FaultEffect): Promise<never> {
+  return Promise.reject(new Error(`this cluster does not support the effect "${kind}"`));
 }
