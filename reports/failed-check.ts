@@ -1,7 +1,7 @@
 /** Lays out a check that did not pass like a failed test: a title line, followed by labelled evidence. */
 import type { CheckResult } from '../harness/base/result/checks.ts';
 import type { Finding } from '../harness/base/result/findings.ts';
-import type { Result } from '../harness/base/result.ts';
+import type { Result, ScenarioResult } from '../harness/base/result.ts';
 import type { DisplayedVerdict } from './model.ts';
 import { formatHeartbeatInterval } from './quantities.ts';
 import { capitalizeFirstLetter, formatAbbreviatedList, MAX_LISTED_NAMES } from './text.ts';
@@ -51,6 +51,7 @@ export function buildFailedCheck(
   const evidence: [string, string | undefined][] = [
     [undecidable ? 'undecidable' : 'measured', sample === '' ? reason : `${sample}: ${reason}`],
     ['likely cause', cause],
+    ...(kind === 'failed check' ? listHints(titles, scenarios) : []),
     ['to decide', toDecide],
     ['note', isUneven ? 'not every configuration is affected in every scenario' : undefined],
   ];
@@ -67,9 +68,26 @@ export function buildFailedCheck(
   };
 }
 
+/** Returns a scenario's hint on one line, however its author wrapped it. */
+export function formatHint({ hint }: Pick<ScenarioResult, 'hint'>): string | undefined {
+  return hint?.trim().replace(/\s+/g, ' ');
+}
+
+/** Lists the distinct hints of the scenarios with these titles. A hint that not all share names its own. */
+function listHints(titles: readonly string[], scenarios: Result['scenarios']): [string, string][] {
+  const hinted = scenarios.filter(({ title, hint }) => hint !== undefined && titles.includes(title));
+  return [...Map.groupBy(hinted, (scenario) => formatHint(scenario)!)].map(([hint, sharing]) => {
+    if (sharing.length === titles.length) return ['hint', hint];
+    return ['hint', `${formatAbbreviatedList(sharing.map(({ title }) => title))}: ${hint}`];
+  });
+}
+
 /** Formats a failed check's evidence as a paragraph, for formats that have no room for a list. */
 export function formatEvidenceParagraph({ evidence, passed }: FailedCheck): string {
-  const sentences = evidence.map(([label, text]) => `${capitalizeFirstLetter(label)}: ${text}.`);
+  const sentences = evidence.map(([label, text]) => {
+    const isPunctuated = label === 'hint' && /[.?!]$/.test(text);
+    return `${capitalizeFirstLetter(label)}: ${text}${isPunctuated ? '' : '.'}`;
+  });
   return [...sentences, ...(passed ? [passed] : [])].join(' ');
 }
 

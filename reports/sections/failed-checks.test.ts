@@ -86,3 +86,21 @@ test('a line does not break between a number and its unit', async () => {
   expect(stdout).toContain('x\n                1.40 s\n');
   expect(stdout).not.toContain('\u00a0');
 });
+
+function withHint(result: Result, hint: string): Result {
+  return { ...result, scenarios: result.scenarios.map((scenario) => ({ ...scenario, hint })) };
+}
+
+test.each(['fail', 'warn'] as const)('a hint is escaped below a check of level %s', async (level) => {
+  const result = withHint(runWith({ ...rate, level }), 'Is <b>\u001b\n  late?\n');
+  const files = await renderReportFiles(buildRunReport(result), ['terminal', 'markdown', 'junit']);
+  expect(files['stdout']).toMatch(/\n {2}hint +Is <b>\\u001b late\?\n/);
+  expect(files['summary.md']).toContain('Is \\<b\\>\\\\u001b late?');
+  expect(files['junit.xml']).toContain('hint          Is &#60;b&#62;\\u001b late?');
+});
+
+test('a hint is not printed for a check that passed or is inconclusive', async () => {
+  const result = withHint(runWith({ ...rate, verdict: 'inconclusive' }), 'Look at the timer.');
+  const files = await renderReportFiles(buildRunReport(result), ['terminal', 'markdown', 'junit']);
+  expect(Object.values(files).join()).not.toContain('Look at the timer.');
+});

@@ -3,7 +3,8 @@
  * it.
  */
 import type { Result } from '../../harness/base/result.ts';
-import type { FailedCheck } from '../failed-check.ts';
+import { listReportedChecks, toDisplayedVerdict } from '../checks.ts';
+import { type FailedCheck, formatCheckTitle, formatHint } from '../failed-check.ts';
 import { buildCheckExplainCommandLine } from '../incident/command.ts';
 import { createTextBlock, type LabelledValue, type ReportBlock } from '../model.ts';
 
@@ -37,6 +38,35 @@ export function buildFailedCheckBlocks(
     ...blocks,
     ...checks.flatMap(({ passed }) => (passed === undefined ? [] : [createTextBlock(passed)])),
   ];
+}
+
+/**
+ * Builds a block for each scenario that has a hint and only warned, from its first warning. Other warnings
+ * appear only in the section on checks.
+ */
+export function buildHintedWarningBlocks(result: Result): ReportBlock[] {
+  const hinted = listReportedChecks(result).filter(
+    ({ check, scenario }) => check.verdict === 'fail' && scenario.hint !== undefined,
+  );
+  return [...Map.groupBy(hinted, ({ scenario }) => scenario)].flatMap(
+    ([scenario, reported]): ReportBlock[] => {
+      if (reported.some(({ check }) => toDisplayedVerdict(check) === 'fail')) return [];
+      const { check } = reported[0]!;
+      const facts: LabelledValue[] = [
+        ['measured', check.why],
+        ['hint', formatHint(scenario)!],
+      ];
+      return [
+        {
+          kind: 'details',
+          verdict: 'warning',
+          summary: formatCheckTitle(scenario.title, check.row, check),
+          open: true,
+          blocks: [{ kind: 'facts', verdict: 'warning', facts }],
+        },
+      ];
+    },
+  );
 }
 
 function listCommands(result: Result, { example }: FailedCheck): [label: string, command: string][] {
