@@ -3,6 +3,7 @@
  * crash.
  */
 import type { Finding } from '../harness/base/result/findings.ts';
+import { quoteShellArgument } from '../harness/base/util/escape.ts';
 import { formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import { flatlineCommandPrefix } from '../harness/base/util/host.ts';
 import { pluralize } from '../harness/base/util/text.ts';
@@ -64,6 +65,9 @@ export function describeClusterWideDetection(
   };
 }
 
+/** Matches `--system` and its value in a command. The value of a sweep is quoted. */
+const SYSTEM_FLAG = /--system (?:'([^']*)'|(\S+))/g;
+
 /**
  * Builds the `flatline tune` command that recommends values for the user's settings file. That command needs
  * no trace. It includes `--system` only if exactly one system ran. Without the flag, `tune` uses every system
@@ -72,9 +76,11 @@ export function describeClusterWideDetection(
 export function buildTuneSettingsCommand(configurations: readonly ConfigurationSummary[]): string {
   // Take the `--system` values as the user typed them, because a system can be given as a file path.
   const typed = configurations.flatMap(({ rows }) =>
-    rows.flatMap(({ scenario }) => [...scenario.again.matchAll(/--system (\S+)/g)].map(([, spec]) => spec!)),
+    rows.flatMap(({ scenario }) =>
+      [...scenario.again.matchAll(SYSTEM_FLAG)].map(([, quoted, bare]) => quoted ?? bare!),
+    ),
   );
-  const systems = [...new Set(typed.map((spec) => spec.replace(/(?:@\d[\w.]*)?(?::[^:=]+=.*)?$/, '')))];
-  const flag = systems.length === 1 ? ` --system ${systems[0]!}` : '';
+  const systems = [...new Set(typed.map((spec) => spec.replace(/(?:@\d[\w.|]*)?(?::[^:=]+=.*)?$/, '')))];
+  const flag = systems.length === 1 ? ` --system ${quoteShellArgument(systems[0]!)}` : '';
   return `${flatlineCommandPrefix()} tune${flag} --settings <your file>`;
 }

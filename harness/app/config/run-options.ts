@@ -73,11 +73,11 @@ export const runOptionDefinitions = {
   system: {
     flag: [
       '--system <spec...>',
-      'real systems to start, such as redis-sentinel or redis-sentinel:down-after-milliseconds=5000 (see flatline list systems)',
+      "real systems to start, such as redis-sentinel, or 'etcd:election-timeout=1s|2s' to compare several values (see flatline list systems)",
     ],
     ...forCodeAndProject(
       z.union([nonEmptyString, z.array(nonEmptyString).min(1)]),
-      'Real systems to start and compare, such as `redis-sentinel` or `redis-sentinel:down-after-milliseconds=5000`. Cannot be combined with `cluster`.',
+      'Real systems to start and compare, such as `redis-sentinel`, or `etcd:election-timeout=1s|2s` for several values. Cannot be combined with `cluster`.',
     ),
   },
   settings: {

@@ -7,16 +7,16 @@ import { resolve } from 'node:path';
 import type { Candidate, ClusterKind, Ms, PatternConfiguration } from '../../base/model.ts';
 import type { UnreadInputOptions } from '../../base/unread.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { quoteShellArgument } from '../../base/util/escape.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
 import { docsPagePath } from '../../base/util/host.ts';
 import { formatProblemList } from '../../base/util/text.ts';
 import { loadPattern } from '../../catalogue/patterns/load.ts';
 import { systems } from '../../catalogue/systems/index.ts';
-import type { System } from '../../catalogue/systems/model/define.ts';
+import { getDefaultSettingValues, type System } from '../../catalogue/systems/model/define.ts';
 import { hasModel } from '../../catalogue/systems/model/missing.ts';
 import { buildFirstNodeProcesses } from '../../catalogue/systems/run/shared/processes.ts';
 import { resolveStartableSystemSpec } from '../../catalogue/systems/run/shared/startable.ts';
+import { expandSystemSweep } from '../../catalogue/systems/run/shared/sweep.ts';
 import { loadSystemWithCurrentValues } from '../../catalogue/systems/settings/current.ts';
 import {
   formatUsingDefaultsNotice,
@@ -24,11 +24,12 @@ import {
 } from '../../catalogue/systems/settings/notices.ts';
 import { SYSTEM_MODEL_PREFIX } from './lineups.ts';
 import { resolveCandidates } from './resolve.ts';
+import { formatModelSimulationFlags, suggestModelSimulation } from './simulation-advice.ts';
 import { estimateSystemTiming } from './system-timing.ts';
 
 /** The real systems that the user requested with a flag, the config file or the API. */
 export interface RequestedRealSystems {
-  /** The systems as the user wrote them, such as `redis-sentinel:down-after-milliseconds=5000`. */
+  /** The systems as the user wrote them, such as `etcd` or the sweep `etcd:election-timeout=1s|2s`. */
   readonly written: readonly string[];
   /** The path of a settings file that applies to all the systems. Without it, their defaults are used. */
   readonly settings?: string | undefined;
@@ -64,18 +65,24 @@ export function normalizeRequestedSystems({
  * Throws if real systems are combined with simulation, detectors or protocols. A real system runs in real
  * time and has its own failure detection.
  */
-export function rejectOptionsIncompatibleWithRealSystems(
-  { where, written }: RequestedRealSystems,
+export async function rejectOptionsIncompatibleWithRealSystems(
+  wanted: RequestedRealSystems,
   {
     cluster,
     detectors,
     patterns,
-  }: { readonly cluster: ClusterKind; readonly detectors?: unknown; readonly patterns?: unknown },
-): void {
+    ...reading
+  }: UnreadInputOptions & {
+    readonly cluster: ClusterKind;
+    readonly detectors?: unknown;
+    readonly patterns?: unknown;
+  },
+): Promise<void> {
+  const { where, settings, folder } = wanted;
   if (cluster === 'simulated')
     throw new FlatlineError('conflicting-options', 'a real system cannot be simulated', {
       where,
-      fix: `run its model instead: --simulate ${written.map((system) => `-d ${quoteShellArgument(SYSTEM_MODEL_PREFIX + system)}`).join(' ')}`,
+      fix: await suggestModelSimulation(expandSweeps(wanted), settings, { folder, reading }),
     });
   if (detectors || patterns)
     throw new FlatlineError('conflicting-options', 'a real system uses its own failure detection', {
@@ -102,7 +109,9 @@ export async function resolveRealSystems(
   wanted: RequestedRealSystems,
   reading: UnreadInputOptions = {},
 ): Promise<ResolvedRealSystems> {
-  const resolved = await Promise.all(wanted.written.map((text) => resolveRealSystem(text, wanted, reading)));
+  const resolved = await Promise.all(
+    expandSweeps(wanted).map((text) => resolveRealSystem(text, wanted, reading)),
+  );
   const labels = resolved.map(({ realSystem }) => realSystem.label);
   const duplicate = labels.find((label, i) => labels.indexOf(label) !== i);
   if (duplicate !== undefined)
@@ -121,6 +130,10 @@ export async function resolveRealSystems(
     slowest: Math.max(...resolved.map(({ slowest }) => slowest)),
     warnings: resolved.flatMap(({ warnings }) => warnings),
   };
+}
+
+function expandSweeps({ written, where }: RequestedRealSystems): string[] {
+  return written.flatMap((spec) => expandSystemSweep(spec, where));
 }
 
 async function resolveRealSystem(
@@ -220,10 +233,11 @@ async function buildModelCandidate(
   };
 }
 
-function notStartableError(name: string, { title }: System): FlatlineError {
+function notStartableError(name: string, system: System): FlatlineError {
+  const { interval } = system.model(getDefaultSettingValues(system));
   const startableNames = Object.keys(systems).filter((systemName) => systems[systemName]!.run);
-  return new FlatlineError('unsupported', `flatline cannot start ${title}`, {
+  return new FlatlineError('unsupported', `flatline cannot start ${system.title}`, {
     where: 'flag --system',
-    fix: `run its model instead: --simulate -d ${SYSTEM_MODEL_PREFIX}${name}. flatline can start ${startableNames.join(', ')}. To add another system, see ${docsPagePath('custom-systems.md')}`,
+    fix: `run its model instead: ${formatModelSimulationFlags([name], interval)}. flatline can start ${startableNames.join(', ')}. To add another system, see ${docsPagePath('custom-systems.md')}`,
   });
 }

@@ -83,11 +83,15 @@ export function mergeOverrides(
 }
 
 /** Throws if an override needs a real system and has none, or cannot be combined with a real system. */
-export function rejectConflictingOverrides({ capabilities, overrides, parsed }: ScenarioLoadRequest): void {
+export async function rejectConflictingOverrides({
+  capabilities,
+  overrides,
+  parsed,
+}: ScenarioLoadRequest): Promise<void> {
   const { cluster } = capabilities;
   if (overrides.systems) {
     if (overrides.interval) rejectIntervalWithSystems(overrides.systems);
-    rejectOptionsIncompatibleWithRealSystems(overrides.systems, { ...overrides, cluster });
+    await rejectOptionsIncompatibleWithRealSystems(overrides.systems, { ...overrides, cluster });
     return;
   }
   if (cluster === 'real') {

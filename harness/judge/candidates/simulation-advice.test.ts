@@ -1,0 +1,50 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import type { FlatlineError } from '../../base/util/errors.ts';
+import { type RunOptions, run } from '../../index.ts';
+
+/** etcd sends a heartbeat every 100 ms, and this scenario every 10 ms. */
+const scenario = {
+  stretch: false,
+  heartbeat: { interval: '10ms' },
+  duration: '10s',
+  faults: [{ fault: 'pause' as const, node: 'n1', at: '2s', for: '750ms' }],
+};
+
+const readFix = (options: RunOptions): Promise<string | undefined> =>
+  run({ scenario, simulate: true, ...options }).then(
+    () => undefined,
+    ({ fix }: FlatlineError) => fix,
+  );
+
+test('the suggested simulation survives the pauses that the real timeouts survive', async () => {
+  const fix = await readFix({ system: 'etcd:heartbeat-interval=50,election-timeout=250|2000' });
+  const interval = /--interval (\S+)/.exec(fix!)![1];
+  const detectors = [...fix!.matchAll(/-d (\S+)/g)].map(([, spec]) => spec!);
+  const result = await run({ scenario, simulate: true, trials: 1, interval, detectors });
+  expect(detectors.map((detector) => result.candidate(detector).falsePositives)).toEqual([1, 0]);
+});
+
+test('omits versions, and suggests one run for each heartbeat interval', async () => {
+  expect(await readFix({ system: 'etcd@3.5|3.6:heartbeat-interval=50|100' })).toMatch(
+    /: --simulate --interval 50ms -d system:etcd:heartbeat-interval=50ms; --simulate --interval 100ms -d system:etcd$/,
+  );
+});
+
+test('spells out the values of a settings file', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'flatline-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const settings = join(folder, 'etcd.yaml');
+  writeFileSync(settings, 'heartbeat-interval: 200\nelection-timeout: 3000\n');
+  expect(await readFix({ system: 'etcd', settings })).toMatch(
+    /--interval 200ms -d system:etcd:(?=.*heartbeat-interval=200ms)(?=.*election-timeout=3s)/,
+  );
+});
+
+test('a system that flatline cannot start is simulated at its own interval too', async () => {
+  expect(await readFix({ system: 'akka', simulate: false })).toContain(
+    '--simulate --interval 1s -d system:akka.',
+  );
+});
