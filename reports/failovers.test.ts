@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { buildFailoverTables, findClientsWithLongerDowntime } from './failovers.ts';
 
 const outage = (time, forgotten = 0) => ({ time, end: 'took over', forgotten });
-const resultWith = (failovers) =>
-  ({ scenarios: [{ invalid: [], rows: [{ label: 'redis-sentinel', failovers }] }] }) as never;
+const resultWith = (failovers, truth = { paused: 'trust', partitioned: 'suspect' }) =>
+  ({ scenarios: [{ invalid: [], truth, rows: [{ label: 'redis-sentinel', failovers }] }] }) as never;
 
 test('each kind of fault has a row of its own', () => {
   const [table] = buildFailoverTables(
@@ -18,6 +18,30 @@ test('each kind of fault has a row of its own', () => {
   expect(table!.rows.map(({ cells }) => cells.map(({ text }) => text))).toEqual([
     ['a crash', '2', '2.00 s', '3.00 s', '3.10 s', '–'],
     ['a partition', '1', '2.10 s', '–', 'none', '30.4 s'],
+  ]);
+});
+
+test('a suspicion after a pause or a partition is marked as wrong, unless the scenario allows it', () => {
+  const failovers = [
+    { kind: 'silent', node: 'n2', noticed: 660 },
+    { kind: 'paused', node: 'n2', noticed: 420 },
+    { kind: 'paused', node: 'n3' },
+    { kind: 'paused', node: 'n4', noticed: 420, early: true },
+    { kind: 'isolated', node: 'n2', noticed: 500 },
+  ];
+  const cellsWith = (truth) =>
+    buildFailoverTables(resultWith(failovers, truth))[0]!.rows.map(({ cells }) =>
+      cells.map(({ text }) => text),
+    );
+  expect(cellsWith({ paused: 'trust', partitioned: 'suspect' })).toEqual([
+    ['a host failure', '1', '–', '0.66 s'],
+    ['a process pause', '2', '1 of 2', '0.42 s'],
+    ['a partition', '1', '–', '0.50 s'],
+  ]);
+  expect(cellsWith({ paused: 'suspect', partitioned: 'trust' }).map((cells) => cells[2])).toEqual([
+    '–',
+    '–',
+    '1 of 1',
   ]);
 });
 

@@ -1,7 +1,7 @@
 /** Describes how real systems recovered from faults, in the same words for every report format. */
 import type { Ms } from '../harness/base/model.ts';
 import type { Failover, MedianFailover } from '../harness/base/result/failovers.ts';
-import type { Result } from '../harness/base/result.ts';
+import type { Result, ScenarioResult } from '../harness/base/result.ts';
 import { findMax, findMin } from '../harness/base/stats/arrays.ts';
 import { formatDurationSpaced, formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import {
@@ -69,6 +69,8 @@ export function findClientsWithLongerDowntime({
 
 interface FailoverRow extends MedianFailover {
   readonly label: string;
+  /** For each pause or partition that the system must tolerate, whether its node was suspected. */
+  readonly wronglySuspected: readonly boolean[];
 }
 
 /** Returns the failovers of all valid scenarios. */
@@ -86,10 +88,16 @@ export function buildFailoverTables({ scenarios }: Pick<Result, 'scenarios'>): T
   const valid = scenarios.filter(({ invalid }) => invalid.length === 0);
   const labels = [...new Set(valid.flatMap(({ rows }) => rows.map(({ label }) => label)))];
   const rows = labels.flatMap((label): FailoverRow[] => {
-    const failovers = valid.flatMap(
-      (scenario) => scenario.rows.find((row) => row.label === label)?.failovers ?? [],
-    );
-    return summarizeFailoversByKind(failovers).map((failover) => ({ ...failover, label }));
+    const failoversIn = (scenario: ScenarioResult): readonly Failover[] =>
+      scenario.rows.find((row) => row.label === label)?.failovers ?? [];
+    return summarizeFailoversByKind(valid.flatMap(failoversIn)).map((summary) => {
+      const wronglySuspected = valid
+        .filter((scenario) => mustTolerate(scenario, summary.kind))
+        .flatMap(failoversIn)
+        .filter(({ kind, early, node }) => kind === summary.kind && !early && node !== undefined)
+        .map(({ noticed }) => noticed !== undefined);
+      return { ...summary, label, wronglySuspected };
+    });
   });
   // With a single kind of fault a table adds nothing, because the report's text already states all the
   // values.
@@ -108,6 +116,12 @@ export function buildFailoverTables({ scenarios }: Pick<Result, 'scenarios'>): T
           ? [defineTextColumn<FailoverRow>('system', ({ label }) => nameOf(label))]
           : []),
         defineNumberColumn('faults', ({ faults }) => String(faults)),
+        defineNumberColumn(
+          'wrongly suspected',
+          ({ wronglySuspected: outcomes }) =>
+            outcomes.length === 0 ? '–' : `${outcomes.filter(Boolean).length} of ${outcomes.length}`,
+          'Of the faults that hit a single node, those after which it was suspected although the scenario counts it as alive. These suspicions are false positives.',
+        ),
         defineNumberColumn(
           'first suspicion p50',
           ({ noticed }) => (noticed === null ? '–' : formatMeasuredSeconds(noticed)),
@@ -142,6 +156,12 @@ export function buildFailoverTables({ scenarios }: Pick<Result, 'scenarios'>): T
       { settingOf: ({ label }) => label },
     ),
   ];
+}
+
+/** Returns whether the scenario's `truth` key makes a suspicion after this kind of fault a false positive. */
+function mustTolerate({ truth }: ScenarioResult, kind: Failover['kind']): boolean {
+  if (kind === 'paused') return truth.paused === 'trust';
+  return kind === 'isolated' && truth.partitioned === 'trust';
 }
 
 function buildDowntimeCell(writes: MedianFailover['writes']): string | TableCell {

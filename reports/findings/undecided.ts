@@ -6,11 +6,11 @@ import { resolveFalsePositiveBudget } from '../../harness/judge/scoring/budget.t
 import { groupScenarios } from '../../harness/judge/scoring/summary.ts';
 import { buildLongerRunCommand } from '../next-run.ts';
 import { formatFalsePositiveBudget } from '../quantities.ts';
-import { buildTuneSettingsCommand } from '../system-findings.ts';
 import { formatAbbreviatedList, MAX_LISTED_NAMES } from '../text.ts';
 import { formatSimulationTimeHint, formatSingleTraceHint } from './longer-run.ts';
 import { describeRuledOut } from './ruled-out.ts';
 import type { FindingStatement, ResultWithFindings } from './statement.ts';
+import { describeUndecidedSystems } from './undecided-systems.ts';
 
 export type UndecidedFinding = Extract<Finding, { readonly kind: 'too short to choose' }>;
 
@@ -40,12 +40,7 @@ export function describeUndecidedRun(
           ? `${isMany ? `any of ${remaining.length} configurations` : formatAbbreviatedList(names, 'or')} could be the best`
           : `${who} ${remaining[0]!.crashes > 0 ? 'detected every crash, with no' : 'had no'} false positives`;
   const text = `No winner yet${where}: ${state}.`;
-  if (group.cluster === 'real')
-    return {
-      text,
-      more: 'This run shows how fast each configuration is. Its false-positive rate depends on your network, so evaluate it with:',
-      command: buildTuneSettingsCommand(remaining),
-    };
+  if (group.cluster === 'real') return describeUndecidedSystems(finding, group, text);
   const tooShort = `The run is too short to tell which configuration detects crashes fastest with at most ${formatFalsePositiveBudget(resolveFalsePositiveBudget(group))}.`;
   const time = formatSimulationTimeHint(next, observe, scenarios, result);
   // Suggest a command only together with a time estimate, because the run may take hours.

@@ -95,7 +95,7 @@ function describeLiveRepeats(repeated: readonly PlannedScenario[]): string {
 }
 
 function formatEngine({ name, origin }: TracedScenarioRun['engine'], cluster: HeartbeatOrigin): string {
-  return `${cluster === 'real' ? 'system' : 'network'}: ${name} (${origin})`;
+  return `${cluster === 'real' ? 'programs' : 'network'}: ${name} (${origin})`;
 }
 
 /** Creates a display that logs one line when a live trial starts and one when it ends, for CI and pipes. */

@@ -25,6 +25,7 @@ const omitted = inPackage(
   'harness/judge/scoring/live-repeat.ts',
   'harness/judge/scoring/longest.ts',
   'harness/judge/scoring/real-systems/watchers.ts',
+  'reports/findings/undecided-systems.ts',
   'reports/frontier.ts',
   'reports/next-run.ts',
   'reports/repeated.ts',

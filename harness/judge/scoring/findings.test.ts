@@ -65,6 +65,15 @@ function rateOf(count: number, hours: number) {
   return { value: count / hours, low: low / hours, high: high / hours };
 }
 
+/** Adds a row for the model of each configuration, as in a run of real systems that have one. */
+function withModels(scenario: Result['scenarios'][0]): Result['scenarios'][0] {
+  const rows = scenario.rows.flatMap((row) => [
+    row,
+    { ...row, label: `model ${row.label}`, modelOf: row.label },
+  ]);
+  return { ...scenario, rows };
+}
+
 function said(given: Result): string[] {
   return describeFindings(given).map(({ text, more, command }) =>
     [text, more, command].filter(Boolean).join(' '),
@@ -324,7 +333,11 @@ test.each([
 ])('another run of a real system would not tell which timeout suits a network: %s', (systems) => {
   const short = run({ times: [100], hours: 0.1 }, { times: [200], hours: 0.1 });
   const again = `npx flatline run crash --system ${systems}`;
-  const scenarios = short.scenarios.map((scenario) => ({ ...scenario, cluster: 'real' as const, again }));
+  const scenarios = short.scenarios.map((scenario) => ({
+    ...withModels(scenario),
+    cluster: 'real' as const,
+    again,
+  }));
   const real = { ...short, scenarios };
   const [answer] = describeFindings({ ...real, findings: deriveFindings(real) });
   expect(answer!.command).toBe('npx flatline tune --system ./mine.ts --settings <your file>');
@@ -411,6 +424,47 @@ function realRun(...changes: readonly ((row: Row) => Partial<Row>)[]): Result {
   }));
   return { ...given, scenarios, findings: deriveFindings({ ...given, scenarios }) };
 }
+
+/** Builds the result of a short sweep of a real system without a model, fastest configuration first. */
+function realSweep(...falsePositives: readonly number[]): Result {
+  const given = run(
+    ...falsePositives.map((count, i) => ({ times: [500 * (i + 1)], hours: 0.05, falsePositives: count })),
+  );
+  const scenarios = given.scenarios.map((scenario) => ({
+    ...scenario,
+    cluster: 'real' as const,
+    rows: scenario.rows.map((row) => ({
+      ...row,
+      figures: { ...row.figures, cluster: { knownToAll: row.figures.typical, traffic: null } },
+    })),
+  }));
+  return { ...given, scenarios, findings: deriveFindings({ ...given, scenarios }) };
+}
+
+test('a sweep of a real system begins with the fastest configuration that had no false positives', () => {
+  const sweep = realSweep(8, 2, 0, 0);
+  expect(sweep.findings.map(({ kind }) => kind)).toEqual(['too short to choose', 'known to all']);
+  expect(describeFindings(sweep)[0]!.text).toBe(
+    'Best so far: fixed 3s, the fastest with no false positives (p50 1.50 s). Faster configurations had false positives: 8 with fixed 1s and 2 with fixed 2s.',
+  );
+});
+
+test('a sweep of a real system names no best configuration if all had false positives', () => {
+  expect(said(realSweep(3, 2))[0]).toMatch(/^No winner yet: fixed 1s or fixed 2s could be the best/);
+});
+
+test('a sweep of a real system without false positives begins with its detection times', () => {
+  expect(said(realSweep(0, 0))[0]).toMatch(
+    /^Time until all nodes detected a crash: p50 0.50 s with fixed 1s/,
+  );
+});
+
+test('a sweep suggests flatline tune only if the system has a model', () => {
+  const sweep = realSweep(2, 0);
+  expect(said(sweep)[0]).toMatch(/To decide, rerun with --observe \w+\.$/);
+  const scenarios = sweep.scenarios.map(withModels);
+  expect(describeFindings({ ...sweep, scenarios })[0]!.command).toMatch(/ tune --settings <your file>$/);
+});
 
 test('a graceful handover is neither a missed crash nor a run without faults', () => {
   const failovers = [{ trial: 0, at: 1000, kind: 'stopped', fault: 'shutdown' }] as const;

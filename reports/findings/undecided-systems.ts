@@ -1,0 +1,58 @@
+/** Describes a run of real systems that is too short to choose the best configuration. */
+
+import type { Finding } from '../../harness/base/result/findings.ts';
+import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
+import { findEligibleConfigurations } from '../../harness/judge/scoring/answer.ts';
+import type { ConfigurationSummary, ScenarioGroup } from '../../harness/judge/scoring/summary.ts';
+import { buildTuneSettingsCommand } from '../system-findings.ts';
+import { formatAbbreviatedList } from '../text.ts';
+import { describeLongerRun } from './longer-run.ts';
+import type { FindingStatement } from './statement.ts';
+
+/**
+ * Says what the run has shown, and how to learn more. Real systems run in real time, so few runs are long
+ * enough to prove a false-positive rate.
+ * @param noWinnerText the headline to use if false positives do not separate the configurations
+ */
+export function describeUndecidedSystems(
+  { candidates = [], next = 'observe', observe }: Extract<Finding, { readonly kind: 'too short to choose' }>,
+  group: ScenarioGroup,
+  noWinnerText: string,
+): Omit<FindingStatement, 'kind'> {
+  const { configurations } = group;
+  const remaining = configurations.filter(({ label }) => candidates.includes(label));
+  const text = describeBestSoFar(group, remaining) ?? noWinnerText;
+  // `flatline tune` works only for a system that has a model.
+  const canTune = remaining.every(({ label }) => configurations.some(({ modelOf }) => modelOf === label));
+  if (!canTune) {
+    const longerRun = describeLongerRun(next, observe, '');
+    return {
+      text,
+      more: `This run is too short to establish false-positive rates. To decide, ${longerRun}.`,
+    };
+  }
+  return {
+    text,
+    more: 'This run shows how fast each configuration is. Its false-positive rate depends on your network, so evaluate it with:',
+    command: buildTuneSettingsCommand(remaining),
+  };
+}
+
+/**
+ * Names the fastest configuration without false positives, and the faster ones that had some. Returns
+ * undefined unless there are both.
+ */
+function describeBestSoFar(
+  group: ScenarioGroup,
+  remaining: readonly ConfigurationSummary[],
+): string | undefined {
+  const fastestFirst = findEligibleConfigurations(group).toSorted((a, b) => a.mean! - b.mean!);
+  const best = fastestFirst.find((other) => other.falsePositives === 0 && remaining.includes(other));
+  if (!best) return undefined;
+  const faster = fastestFirst.filter(({ mean, falsePositives }) => mean! < best.mean! && falsePositives > 0);
+  if (faster.length === 0) return undefined;
+  const where = group.title === undefined ? '' : ` in ${group.title}`;
+  const answer = `${best.name}, the fastest with no false positives (p50 ${formatMeasuredSeconds(best.typical)})`;
+  const counts = faster.map(({ name, falsePositives }) => `${falsePositives} with ${name}`);
+  return `Best so far${where}: ${answer}. Faster configurations had false positives: ${formatAbbreviatedList(counts)}.`;
+}
